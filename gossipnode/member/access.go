@@ -22,7 +22,18 @@ type Access struct {
 	// authority that has signed those of all members. With them all calls use TLS, and a member may
 	// speak only for the hosts in its certificate. Changed files are read again.
 	Cert, Key, CA string
+
+	// Secret is the cluster's key, from "gossiprpc key" or [NewSecret], in place of Cert, Key and CA. With
+	// it all calls use TLS, and only holders of the key may speak, in any member's name. While the key is
+	// being changed, Secret has two keys with a comma between them: the first signs, both are trusted.
+	Secret string
+	// SecretFile names a file that is used in place of Secret. It is read again when it changes, so the
+	// key can be changed without a restart.
+	SecretFile string
 }
+
+// NewSecret returns a new random key for [Access.Secret].
+func NewSecret() string { return admission.NewKey() }
 
 // gate returns the guard of the member at host.
 func (a Access) gate(host string, log *slog.Logger) (*admission.Gate, error) {
@@ -32,7 +43,7 @@ func (a Access) gate(host string, log *slog.Logger) (*admission.Gate, error) {
 	}
 	gate, err := admission.New(admission.Settings{
 		Host: host, Verify: a.VerifyNames, Allow: strings.Join(networks, ","), Cluster: a.Cluster,
-		Cert: a.Cert, Key: a.Key, CA: a.CA,
+		Cert: a.Cert, Key: a.Key, CA: a.CA, Secret: a.Secret, KeyFile: a.SecretFile,
 	}, log)
 	if err != nil {
 		return nil, accessError{err}
@@ -46,6 +57,7 @@ type accessError struct{ err error }
 var fields = strings.NewReplacer(
 	"--allow", "Access.Networks", "--cluster", "Access.Cluster",
 	"--tls-cert", "Access.Cert", "--tls-key", "Access.Key", "--tls-ca", "Access.CA",
+	"--key-file", "Access.SecretFile", admission.KeyVariable, "Access.Secret",
 )
 
 func (e accessError) Error() string { return fields.Replace(e.err.Error()) }

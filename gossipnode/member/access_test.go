@@ -1,6 +1,7 @@
 package member_test
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -13,7 +14,7 @@ import (
 	"gossiprpc/harness/backend/authority"
 )
 
-// TestAccess checks that members with the same authority or cluster name talk to each other, and to
+// TestAccess checks that members with the same key, authority or cluster name talk to each other, and to
 // no others.
 func TestAccess(t *testing.T) {
 	signed := func(t *testing.T, by, host string) member.Access {
@@ -29,8 +30,14 @@ func TestAccess(t *testing.T) {
 			CA: filepath.Join(by, authority.CAFile),
 		}
 	}
+	secrets := map[string]string{}
+	keyed := func(_ *testing.T, by, _ string) member.Access {
+		secrets[by] = cmp.Or(secrets[by], member.NewSecret())
+		return member.Access{Secret: secrets[by]}
+	}
 	for name, access := range map[string]func(t *testing.T, by, host string) member.Access{
 		"certificates": signed,
+		"secret":       keyed,
 		"cluster":      func(_ *testing.T, by, _ string) member.Access { return member.Access{Cluster: filepath.Base(by)} },
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -77,6 +77,9 @@ func Main(args []string) int {
 }
 
 func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
+	if command.RefuseKey("gossipnode", args, stderr) {
+		return config.ExitWrongUse
+	}
 	var s settings
 	if code, done := config.Parse(&s, "gossipnode", description, args, stdout, stderr); done {
 		return code

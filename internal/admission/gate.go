@@ -6,11 +6,12 @@
 package admission
 
 import (
+	"cmp"
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"log/slog"
+	"net"
 	"net/netip"
 	"slices"
 	"strings"
@@ -31,8 +32,13 @@ type Settings struct {
 	From    string // source IP address of outgoing calls; empty: the system's choice
 	Cluster string // cluster whose processes may call; empty: the unnamed cluster, like the original's
 
+	// Secret is the cluster's key (see [NewKey]), or two keys during a change: the first one signs, and
+	// both are trusted. KeyFile names a file with such a text, which is read again when it changes. If
+	// both are set, KeyFile is used.
+	Secret, KeyFile string
+
 	// PEM files with the process's certificate, its key and the CA certificate. Set all three, or
-	// none for plain connections.
+	// none. They are an alternative to the cluster's key.
 	Cert, Key, CA string
 	Plain         string // comma-separated hosts that use plain HTTP even if TLS is on
 }
@@ -43,7 +49,7 @@ type Gate struct {
 	networks Networks
 	from     netip.Addr // zero: the system's choice
 	names    *names.Resolver
-	refused  conns.Window // refusals by caller; only the first of each minute is logged
+	refused  conns.Window // refusals by the other side's address; only the first of each minute is logged
 	keys     *keyring     // nil: no TLS
 	plain    []string
 	log      *slog.Logger
@@ -67,29 +73,41 @@ func New(s Settings, log *slog.Logger) (*Gate, error) {
 	if g.plain, err = s.plainHosts(); err != nil {
 		return nil, err
 	}
-	if secure, err := s.secure(); err != nil || !secure {
+	from, err := s.source(log)
+	if err != nil || from == nil {
 		return g, err
 	}
-	g.keys, err = newKeyring(files{s.Cert, s.Key, s.CA}, s.Host, log, time.Now)
+	g.keys, err = newKeyring(from, s.Host, log, time.Now)
 	return g, err
 }
 
-// secure reports whether TLS is configured.
-func (s Settings) secure() (bool, error) {
-	given := 0
-	for _, file := range []string{s.Cert, s.Key, s.CA} {
-		if file != "" {
-			given++
-		}
-	}
+// source returns where the process's certificate comes from, or nil if TLS is off.
+func (s Settings) source(log *slog.Logger) (source, error) {
+	keys, pem := secret{s.Secret, s.KeyFile, log}, files{s.Cert, s.Key, s.CA}
 	switch {
-	case given == 1 || given == 2:
-		return false, errors.New("--tls-cert, --tls-key and --tls-ca belong together: want all of them, or none")
-	case given == 0 && s.Plain != "":
-		return false, errors.New("--tls-plain without --tls-cert, --tls-key and --tls-ca: all calls use plain HTTP then")
+	case ContainsKey(s.KeyFile):
+		return nil, errors.New("--key-file: want the name of a file; the key itself belongs in " + KeyVariable)
+	case slices.ContainsFunc([]string{s.Cert, s.Key, s.CA}, ContainsKey):
+		return nil, errors.New("--tls-cert, --tls-key and --tls-ca name files; the cluster's key belongs in " + KeyVariable)
+	case s.keyed() && pem != files{}:
+		return nil, fmt.Errorf("%s together with --tls-cert, --tls-key or --tls-ca: want a key or certificates, not both",
+			keys.name())
+	case s.keyed():
+		return keys, nil
+	case s.Cert != "" && s.Key != "" && s.CA != "":
+		return pem, nil
+	case pem != files{}:
+		return nil, errors.New("--tls-cert, --tls-key and --tls-ca belong together: want all of them, or none")
+	case s.Plain != "":
+		return nil, errors.New("--tls-plain without --tls-cert or a key: all calls use plain HTTP then")
 	}
-	return given > 0, nil
+	return nil, nil
 }
+
+func (s Settings) keyed() bool { return s.Secret != "" || s.KeyFile != "" }
+
+// keyed reports whether the cluster is locked by a key.
+func (g *Gate) keyed() bool { return g != nil && g.settings.keyed() }
 
 const maxPlain = 64 // hosts
 
@@ -124,15 +142,17 @@ func (g *Gate) Client(o xmlrpc.ClientOptions) xmlrpc.ClientOptions {
 	}
 	o.Cluster = g.settings.Cluster
 	o.From = g.from
-	if g.keys != nil {
-		o.TLS = func(host string) *tls.Config {
-			if slices.Contains(g.plain, strings.ToLower(host)) {
-				return nil
-			}
-			return g.keys.client(host)
-		}
-	}
+	o.Secure, o.Failed = g.secure, g.callFailed
 	return o
+}
+
+// secure makes the TLS handshake on a new connection to host, unless that host is called in plain.
+func (g *Gate) secure(ctx context.Context, c net.Conn, host string) (net.Conn, error) {
+	if g.keys == nil || slices.Contains(g.plain, strings.ToLower(host)) {
+		return c, nil
+	}
+	secure := g.keys.client(c, host)
+	return secure, secure.HandshakeContext(ctx)
 }
 
 // Server returns o with a check of the caller, before each incoming call is read.
@@ -163,7 +183,7 @@ func (g *Gate) known(ctx context.Context, c xmlrpc.Caller) error {
 	if g.resolves(ctx, c.Addr, g.plain...) == nil {
 		return nil
 	}
-	return errors.New("uses plain HTTP, but its address belongs to no host in --tls-plain")
+	return errors.New(usesPlain + ", but its address belongs to no host in --tls-plain")
 }
 
 func nameOf(cluster string) string {
@@ -194,7 +214,7 @@ func (g *Gate) say(c xmlrpc.Caller, err error) error {
 // note logs a refusal, at most once a minute for each caller.
 func (g *Gate) note(caller netip.Addr, why error) {
 	if g.refused.Add(caller.String()) == 1 {
-		g.log.Warn("refused", "caller", caller, "why", why)
+		g.log.Warn("refused", "caller", caller, "why", cmp.Or(g.mismatch(why), why))
 	}
 }
 
@@ -217,6 +237,7 @@ func (g *Gate) check(ctx context.Context, c xmlrpc.Caller, r machine.Request) er
 // owns returns nil if the caller may speak for host.
 func (g *Gate) owns(ctx context.Context, c xmlrpc.Caller, host string) error {
 	switch {
+	case g.keyed() && c.Certificate != nil: // a holder of the key could sign any name
 	case g.keys != nil && c.Certificate != nil:
 		if err := c.Certificate.VerifyHostname(host); err != nil {
 			return err

@@ -9,24 +9,37 @@ import (
 // Listen returns a listener that accepts only callers in --allow, over TLS if the process has a
 // certificate. Connections from other addresses are closed before anything is read from them.
 func (g *Gate) Listen(l net.Listener) net.Listener {
-	if g == nil {
-		return l
+	if g == nil || g.keys == nil {
+		return g.listen(l, func(c net.Conn) net.Conn { return &unsecured{Conn: c, gate: g} })
 	}
-	return &listener{l, g, g.keys != nil}
+	return g.listen(l, func(c net.Conn) net.Conn { return newSecured(c, g.openCall) })
 }
 
-// ListenPage is like Listen without TLS: browsers and metrics scrapers have no certificates.
+// ListenPage is like Listen for browsers, which have no certificates. It uses TLS only if the cluster
+// has a key. The page must then be behind [Gate.Login].
 func (g *Gate) ListenPage(l net.Listener) net.Listener {
+	if !g.keyed() {
+		return g.ListenPlain(l)
+	}
+	return g.listen(l, func(c net.Conn) net.Conn { return newSecured(c, g.openPage) })
+}
+
+// ListenPlain is like Listen without TLS, for metrics scrapers and health probes.
+func (g *Gate) ListenPlain(l net.Listener) net.Listener {
+	return g.listen(l, func(c net.Conn) net.Conn { return c })
+}
+
+func (g *Gate) listen(l net.Listener, wrap func(net.Conn) net.Conn) net.Listener {
 	if g == nil {
 		return l
 	}
-	return &listener{l, g, false}
+	return &listener{l, g, wrap}
 }
 
 type listener struct {
 	net.Listener
-	gate   *Gate
-	secure bool
+	gate *Gate
+	wrap func(net.Conn) net.Conn
 }
 
 func (l *listener) Accept() (net.Conn, error) {
@@ -40,10 +53,7 @@ func (l *listener) Accept() (net.Conn, error) {
 			l.gate.note(from, errors.New("not in --allow"))
 			continue
 		}
-		if l.secure {
-			c = &secured{Conn: c, gate: l.gate}
-		}
-		return c, nil
+		return l.wrap(c), nil
 	}
 }
 

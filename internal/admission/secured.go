@@ -16,68 +16,71 @@ import (
 const handshakeRecord = 0x16
 
 // notTLS is the answer to plain HTTP on a port that requires TLS.
-const notTLS = "HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nConnection: close\r\n\r\nthis port speaks TLS"
+const notTLS = "HTTP/1.1 400 Bad Request (the caller " + usesPlain + ")\r\n" +
+	"Content-Type: text/plain\r\nConnection: close\r\n\r\nthis port speaks TLS"
 
 // secured is a connection that is opened, by TLS or in plain, when it is first used. The handshake
 // then runs under the reader's deadline, and a slow caller does not block the listener.
 type secured struct {
 	net.Conn
-	gate *Gate
-
-	once sync.Once
-	tls  *tls.Conn // nil: plain
-	in   io.Reader
-	out  io.Writer
-	err  error
+	opened func() (net.Conn, error)
 }
 
-// Read opens the connection on first use.
+func newSecured(c net.Conn, open func(c net.Conn, speaksTLS bool) (net.Conn, error)) *secured {
+	return &secured{c, sync.OnceValues(func() (net.Conn, error) {
+		var first [1]byte
+		if _, err := io.ReadFull(c, first[:]); err != nil {
+			return nil, err
+		}
+		return open(begun{c, io.MultiReader(bytes.NewReader(first[:]), c)}, first[0] == handshakeRecord)
+	})}
+}
+
 func (c *secured) Read(b []byte) (int, error) {
-	if c.once.Do(c.open); c.err != nil {
-		return 0, c.err
+	conn, err := c.opened()
+	if err != nil {
+		return 0, err
 	}
-	return c.in.Read(b)
+	return conn.Read(b)
 }
 
-// Write opens the connection on first use.
 func (c *secured) Write(b []byte) (int, error) {
-	if c.once.Do(c.open); c.err != nil {
-		return 0, c.err
+	conn, err := c.opened()
+	if err != nil {
+		return 0, err
 	}
-	return c.out.Write(b)
+	return conn.Write(b)
 }
 
 // PeerCertificate returns the caller's certificate, or nil if it has none or the handshake failed.
 func (c *secured) PeerCertificate() *x509.Certificate {
-	if c.once.Do(c.open); c.err != nil || c.tls == nil {
+	conn, err := c.opened()
+	secure, ok := conn.(*tls.Conn)
+	if err != nil || !ok {
 		return nil
 	}
-	return c.tls.ConnectionState().PeerCertificates[0] // the server's settings require one
+	return secure.ConnectionState().PeerCertificates[0] // the server's settings require one
 }
 
-func (c *secured) open() {
-	var first [1]byte
-	if _, err := io.ReadFull(c.Conn, first[:]); err != nil {
-		c.err = err
-		return
-	}
-	whole := io.MultiReader(bytes.NewReader(first[:]), c.Conn)
-	if first[0] != handshakeRecord {
-		c.in, c.out = whole, c.Conn
-		if len(c.gate.plain) == 0 {
-			_, _ = io.WriteString(c.Conn, notTLS) // the connection is closed either way
-			c.err = errors.New("speaks plain HTTP")
-			c.gate.note(addrOf(c.Conn), c.err)
+// openCall opens a connection from another process of the cluster.
+func (g *Gate) openCall(c net.Conn, speaksTLS bool) (net.Conn, error) {
+	var err error
+	switch {
+	case speaksTLS:
+		secure := g.keys.server(c)
+		// The reader has set a deadline on the connection.
+		if err = secure.HandshakeContext(context.Background()); err == nil {
+			return secure, nil
 		}
-		return
+		err = fmt.Errorf("TLS: %w", err)
+	case len(g.plain) > 0:
+		return c, nil
+	default:
+		_, _ = io.WriteString(c, notTLS) // the connection is closed either way
+		err = errors.New(usesPlain)
 	}
-	c.tls = tls.Server(begun{c.Conn, whole}, c.gate.keys.server())
-	c.in, c.out = c.tls, c.tls
-	// The reader has set a deadline on the connection.
-	if err := c.tls.HandshakeContext(context.Background()); err != nil {
-		c.err = fmt.Errorf("TLS: %w", err)
-		c.gate.note(addrOf(c.Conn), c.err)
-	}
+	g.note(addrOf(c), err)
+	return nil, err
 }
 
 // begun is a connection whose first byte has been read already. Reading from whole returns that
@@ -88,3 +91,32 @@ type begun struct {
 }
 
 func (b begun) Read(p []byte) (int, error) { return b.whole.Read(p) }
+
+// unsecured is a connection to a process without TLS. It logs a caller that begins a TLS handshake.
+type unsecured struct {
+	net.Conn
+	gate    *Gate
+	checked bool
+}
+
+func (c *unsecured) Read(b []byte) (int, error) {
+	n, err := c.Conn.Read(b)
+	if n > 0 && !c.checked {
+		c.checked = true
+		if b[0] == handshakeRecord {
+			c.gate.note(addrOf(c), errNoKeyHere)
+			// The caller learns the reason from an answer in plain. The connection is closed either way.
+			_, _ = io.WriteString(c.Conn, "HTTP/1.1 400 Bad Request\r\n\r\n")
+			return 0, errors.Join(errNoKeyHere, c.Close())
+		}
+	}
+	return n, err
+}
+
+// CloseWrite lets net/http end its refusal of a call whose body is still arriving.
+func (c *unsecured) CloseWrite() error {
+	if tcp, ok := c.Conn.(*net.TCPConn); ok {
+		return tcp.CloseWrite()
+	}
+	return nil
+}

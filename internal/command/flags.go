@@ -1,11 +1,15 @@
 package command
 
 import (
+	"fmt"
 	"io"
 	"log/slog"
+	"os"
+	"strings"
 	"time"
 
 	"gossiprpc/internal/admission"
+	"gossiprpc/internal/config"
 )
 
 // Flags are the settings that all three commands take; each embeds them in its
@@ -42,6 +46,7 @@ type Admission struct {
 // Calling has the part of Admission that also applies to a process without RPC methods, such as the
 // web dashboard.
 type Calling struct {
+	KeyFile  string `help:"File with the cluster's key, from gossiprpc key; or set GOSSIP_KEY. With a key, all calls are encrypted, and only its holders may call." type:"path" placeholder:"FILE"`
 	Allow    string `help:"Networks that may connect, such as 10.0.0.0/8,127.0.0.1; all when empty." placeholder:"CIDR,..."`
 	CallFrom string `help:"Source IP address of outgoing calls, such as the one that this process's name resolves to; the system's choice when empty." placeholder:"IP"`
 	Cluster  string `help:"Name of the cluster. With a name, calls from other clusters and from original nodes are refused." placeholder:"NAME"`
@@ -67,6 +72,7 @@ func (c Calling) Gate(host string, log *slog.Logger) (*admission.Gate, error) {
 func (c Calling) settings(host string) admission.Settings {
 	return admission.Settings{
 		Host: host, Allow: c.Allow, From: c.CallFrom, Cluster: c.Cluster,
+		Secret: os.Getenv(admission.KeyVariable), KeyFile: c.KeyFile,
 		Cert: c.TLSCert, Key: c.TLSKey, CA: c.TLSCA, Plain: c.TLSPlain,
 	}
 }
@@ -74,4 +80,17 @@ func (c Calling) settings(host string) admission.Settings {
 // Logger returns a logger that writes text lines of at least LogLevel.
 func (f Flags) Logger(stderr io.Writer) *slog.Logger {
 	return slog.New(slog.NewTextHandler(stderr, &slog.HandlerOptions{Level: f.LogLevel}))
+}
+
+// RefuseKey reports whether a key is among the arguments of the command name, and says so on stderr. It
+// must be called before the arguments are parsed, because the parser's errors would print the key.
+func RefuseKey(name string, args []string, stderr io.Writer) bool {
+	for _, arg := range args {
+		if flag, _, _ := strings.Cut(arg, "="); flag == "--key" || admission.ContainsKey(arg) {
+			fmt.Fprintf(stderr, "%s: every user of this machine can read a key on the command line: "+
+				"use --key-file FILE or the variable %s\n", config.Called(name), admission.KeyVariable)
+			return true
+		}
+	}
+	return false
 }

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"gossiprpc/internal/admission"
 	"gossiprpc/internal/gossip"
 )
 
@@ -49,15 +50,18 @@ func checkListen(at string) error {
 	return nil
 }
 
-// ListenPage opens HOST:PORT for people or their tools. It prints the URL, so that people can click
-// on it in a terminal.
-func ListenPage(ctx context.Context, at, what, path string, stderr io.Writer) (net.Listener, error) {
+// ListenPage opens HOST:PORT for the web page, behind gate. It prints the page's link, so that people can
+// click on it in a terminal.
+func ListenPage(ctx context.Context, at string, gate *admission.Gate, stderr io.Writer) (net.Listener, error) {
 	l, err := new(net.ListenConfig).Listen(ctx, "tcp", at)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", what, err)
+		return nil, fmt.Errorf("web page: %w", err)
 	}
-	fmt.Fprintf(stderr, "%s on http://%s%s\n", what, reachable(l), path)
-	return l, nil
+	fmt.Fprintf(stderr, "web page on %s\n", gate.PageLink(reachable(l)))
+	if fingerprint := gate.PageFingerprint(); fingerprint != "" {
+		fmt.Fprintf(stderr, "browsers warn of its certificate: accept it if its SHA-256 fingerprint is %s\n", fingerprint)
+	}
+	return gate.ListenPage(l), nil
 }
 
 // reachable returns the address under which this machine can reach l. For a listener on all

@@ -49,17 +49,16 @@ type Process struct {
 	Limits xmlrpc.ServerOptions // the process's clients share the memory budget in them
 	Log    *slog.Logger
 	Record *Recording // set by the command to record its machine; nil: no recording
-	Pages  []Page     // set by the command
+	Page   *Page      // set by the command; nil: none
 
 	flags  Flags
 	stderr io.Writer
 }
 
-// Page is served beside a process's port, to people or their tools.
+// Page is a web page that is served beside a process's port.
 type Page struct {
-	At         string // HOST:PORT to listen on
-	Name, Path string // for the line that tells its URL
-	Serve      func(context.Context, net.Listener) error
+	At    string // HOST:PORT to listen on
+	Serve func(context.Context, net.Listener) error
 }
 
 // Prepare checks the settings that all three commands take, and finds out the process's own name.
@@ -94,8 +93,8 @@ func (p *Process) Serve(methods xmlrpc.Methods, machine part) func(context.Conte
 	}
 }
 
-// Run opens the ports of the process and its pages, and then calls serve with the process's port. At
-// the same time it serves the pages and the metrics, unless m is nil, and runs the parts in beside.
+// Run opens the ports of the process and its page, and then calls serve with the process's port. At
+// the same time it serves the page and the metrics, unless m is nil, and runs the parts in beside.
 // When serve has ended, Run stops the others and waits for them. Its error is a [Failure].
 func (p *Process) Run(
 	ctx context.Context, m *metrics.Metrics, serve func(context.Context, net.Listener) error, beside ...part,
@@ -105,19 +104,22 @@ func (p *Process) Run(
 		return Failure{err}
 	}
 	defer l.Close()
-	pages := p.Pages
-	if m != nil {
-		pages = append(pages, Page{p.flags.Metrics, "metrics", "/metrics", func(ctx context.Context, l net.Listener) error {
-			return m.Serve(ctx, l, p.Log)
-		}})
-	}
-	for _, page := range pages {
-		l, err := ListenPage(ctx, page.At, page.Name, page.Path, p.stderr)
+	if p.Page != nil {
+		l, err := ListenPage(ctx, p.Page.At, p.Gate, p.stderr)
 		if err != nil {
 			return Failure{err}
 		}
 		defer l.Close()
-		beside = append(beside, func(ctx context.Context) error { return page.Serve(ctx, p.Gate.ListenPage(l)) })
+		beside = append(beside, func(ctx context.Context) error { return p.Page.Serve(ctx, l) })
+	}
+	if m != nil {
+		l, err := new(net.ListenConfig).Listen(ctx, "tcp", p.flags.Metrics)
+		if err != nil {
+			return Failure{fmt.Errorf("metrics: %w", err)}
+		}
+		defer l.Close()
+		fmt.Fprintf(p.stderr, "metrics on http://%s/metrics\n", reachable(l))
+		beside = append(beside, func(ctx context.Context) error { return m.Serve(ctx, p.Gate.ListenPlain(l), p.Log) })
 	}
 	err = together(ctx, func(ctx context.Context) error {
 		return p.Record.While(p.Log, func() error { return serve(ctx, l) })

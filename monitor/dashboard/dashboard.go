@@ -47,6 +47,8 @@ type Options struct {
 	Name    string // of the monitor, as the page shows it
 	Logger  *slog.Logger
 	Hosts   []string // names by which the page may be requested, see [guard.New]
+	// Login returns a handler that admits viewers to the page. If it is nil, all are admitted.
+	Login func(page http.Handler) http.Handler
 	// Hub has the event stream of a monitor in the same process, and its owner runs it. If Hub is
 	// nil, the dashboard polls the monitor while somebody looks at the page.
 	Hub *viewer.Hub
@@ -88,7 +90,11 @@ func New(o Options) *Dashboard {
 	mux.Handle("GET /api/v1/events", d.hub)
 	mux.HandleFunc("GET /api/v1/snapshot", d.snapshot)
 	mux.HandleFunc("GET /api/v1/results", d.resultList)
-	d.guarded = guard.New(o.Hosts...).Page(viewer.Secure(mux))
+	page := viewer.Secure(mux)
+	if o.Login != nil {
+		page = o.Login(page)
+	}
+	d.guarded = guard.New(o.Hosts...).Page(page)
 	return d
 }
 

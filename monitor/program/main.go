@@ -72,6 +72,9 @@ var protocols = kong.Vars{"protocols": strings.Join(protocol.Choices(), ", ")}
 
 // run runs the command until ctx, a signal or the menu ends it.
 func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
+	if command.RefuseKey("monitor", args, stderr) {
+		return config.ExitWrongUse
+	}
 	if len(args) > 0 && args[0] == "dashboard" {
 		return runDashboard(ctx, args[1:], stdout, stderr)
 	}
@@ -135,9 +138,9 @@ func (f flags) run(ctx context.Context, stdin io.Reader, stdout, stderr io.Write
 		beside = append(beside, hub.Run)
 		page := dashboard.New(dashboard.Options{
 			Monitor: ownMonitor{s, make(chan struct{}, 1)}, Name: string(p.Self), Logger: p.Log,
-			Hub: hub, Records: core.Records(c.Results), Hosts: append(hosts, p.Self.Name()),
+			Hub: hub, Records: core.Records(c.Results), Hosts: append(hosts, p.Self.Name()), Login: p.Gate.Login,
 		})
-		p.Pages = []command.Page{{At: f.Web, Name: webPage, Serve: page.Serve}}
+		p.Page = &command.Page{At: f.Web, Serve: page.Serve}
 	}
 	return p.Run(ctx, numbers, p.Serve(numbers.Measure(wire.MonitorMethods(s)), s.Run), beside...)
 }

@@ -71,20 +71,18 @@ func (f dashboardFlags) run(ctx context.Context, stderr io.Writer) error {
 		return err
 	}
 	defer client.Close()
-	l, err := command.ListenPage(ctx, f.Listen, webPage, "", stderr)
+	l, err := command.ListenPage(ctx, f.Listen, gate, stderr)
 	if err == nil {
 		err = dashboard.New(dashboard.Options{
-			Monitor: wire.Monitor{Client: client, HostPort: string(monitor)}, Name: string(monitor), Logger: log, Hosts: hosts,
-		}).Serve(ctx, gate.ListenPage(l))
+			Monitor: wire.Monitor{Client: client, HostPort: string(monitor)}, Name: string(monitor), Logger: log,
+			Hosts: hosts, Login: gate.Login,
+		}).Serve(ctx, l)
 	}
 	if err != nil {
 		return command.Failure{Err: err}
 	}
 	return nil
 }
-
-// webPage is the page's name in the line that tells its URL.
-const webPage = "web page"
 
 // ownMonitor lets the web page read the monitor in its own process.
 type ownMonitor struct {

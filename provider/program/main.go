@@ -44,6 +44,9 @@ var protocols = kong.Vars{"protocols": strings.Join(protocol.Choices(), ", ")}
 
 // run runs the command until ctx or a signal ends it, and returns the exit code.
 func run(ctx context.Context, args []string, _ io.Reader, stdout, stderr io.Writer) int {
+	if command.RefuseKey("provider", args, stderr) {
+		return config.ExitWrongUse
+	}
 	var f flags
 	if code, done := config.Parse(&f, "provider", description, args, stdout, stderr, protocols); done {
 		return code

@@ -1,0 +1,43 @@
+package admission
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"strings"
+)
+
+// The ways in which the keys of two processes differ. Both processes log it.
+var (
+	errOtherKey   = errors.New("the keys differ: it has another key than this process")
+	errNoKeyThere = errors.New("the keys differ: it has no key, and this process has one")
+	errNoKeyHere  = errors.New("the keys differ: it has a key or a certificate, and this process has none; " +
+		"set --key-file or " + KeyVariable)
+)
+
+// usesPlain is part of each refusal of a caller without TLS. The caller recognizes the refusal by it.
+const usesPlain = "uses plain HTTP"
+
+// mismatch returns how the keys differ if that is why a call or a handshake has failed, and else nil.
+func (g *Gate) mismatch(failure error) error {
+	says := func(text string) bool { return strings.Contains(failure.Error(), text) }
+	switch {
+	case g.keys == nil && says(usesPlain):
+		return errNoKeyHere
+	case !g.keyed():
+		return nil
+	case says(usesPlain), errors.As(failure, new(tls.RecordHeaderError)):
+		return errNoKeyThere
+	case errors.As(failure, new(x509.UnknownAuthorityError)), errors.As(failure, new(x509.HostnameError)),
+		says("tls: bad certificate"), says("tls: unknown certificate authority"): // a peer's alerts have no type
+		return errOtherKey
+	}
+	return nil
+}
+
+// callFailed logs that the keys differ, if they do, at most once a minute for each peer.
+func (g *Gate) callFailed(peer string, failure error) {
+	if why := g.mismatch(failure); why != nil && g.refused.Add(peer) == 1 {
+		g.log.Warn("cannot call", "peer", peer, "why", why)
+	}
+}
