@@ -320,7 +320,7 @@ var rooms = []room{
 		"harness/gossiprpc",
 		"gossipnode/program monitor/program provider/program harness/backend/local harness/tasks harness/tasks/containers " +
 			"harness/grade harness/measure/advise/recommend harness/measure/compare harness/tasks/hint harness/tasks/settings nodes " +
-			"internal/config",
+			"internal/admission internal/config",
 		"github.com/alecthomas/kong", false,
 	},
 }

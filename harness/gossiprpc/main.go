@@ -25,6 +25,7 @@ type commands struct {
 	Grade    gradeAll      `cmd:"" help:"Check the nodes of a whole class, and make a table."`
 	Chaos    chaos         `cmd:"" help:"Play random faults in virtual time, and look for a wrong verdict."`
 	Site     site          `cmd:"" help:"Write a web site that simulates clusters in the visitor's browser."`
+	Key      newKey        `cmd:"" help:"Make a key that locks a cluster."`
 	CA       ca            `cmd:"" name:"ca" help:"Make certificates for the processes of a cluster."`
 	Node     node          `cmd:"" passthrough:"" help:"Run one node of a cluster."`
 	Monitor  monitor       `cmd:"" passthrough:"" help:"Run the monitor of a cluster."`

@@ -2,7 +2,6 @@ package xmlrpc
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -31,9 +30,11 @@ type ClientOptions struct {
 	Logger      *slog.Logger  // logs slow name servers; nil: no log
 	Memory      *Memory       // budget for all connections; nil: a new one of DefaultMemory
 	Cluster     string        // value of ClusterHeader; empty: the header is not sent
-	// TLS returns the TLS settings for a new connection to a host. If TLS or its result is nil, the
-	// connection is not encrypted. The host's certificate must match ServerName in the settings.
-	TLS func(host string) *tls.Config
+	// Secure returns the connection to use in place of a new one to host, such as TLS on top of it.
+	// Optional.
+	Secure func(ctx context.Context, c net.Conn, host string) (net.Conn, error)
+	// Failed is told the error of each call that fails. Optional.
+	Failed func(hostport string, err error)
 }
 
 // DefaultClientOptions returns options for calls within one network.

@@ -2,7 +2,6 @@ package xmlrpc
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"net"
@@ -45,16 +44,12 @@ func (d dialer) dial(transport context.Context, network, addr string) (net.Conn,
 		}
 		return nil, err
 	}
-	if d.options.TLS == nil {
+	if d.options.Secure == nil {
 		return conn, nil
 	}
 	host, _, _ := net.SplitHostPort(addr) // the address has been checked
-	settings := d.options.TLS(host)
-	if settings == nil {
-		return conn, nil
-	}
-	secure := tls.Client(conn, settings)
-	if err := secure.HandshakeContext(ctx); err != nil {
+	secure, err := d.options.Secure(ctx, conn, host)
+	if err != nil {
 		_ = conn.Close() // the connection has not been used
 		return nil, err
 	}

@@ -15,6 +15,9 @@ import (
 func (c *Client) post(ctx context.Context, hostport, method string, document []byte, limit int64) (v Value, err error) {
 	defer func() {
 		if err != nil {
+			if c.options.Failed != nil {
+				c.options.Failed(hostport, err)
+			}
 			v, err = Value{}, fmt.Errorf("call %s on %s: %w", method, hostport, err)
 		}
 	}()
