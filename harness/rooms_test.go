@@ -60,7 +60,8 @@ var rooms = []room{
 	{"internal/metrics", "internal/config internal/xmlrpc", "github.com/prometheus/client_golang", false},
 	{"gossipnode/agreement", "internal/gossip", "", true},
 	{"gossipnode/detector", "internal/gossip", "", true},
-	{"gossipnode/protocol", "gossipnode/agreement gossipnode/detector gossipnode/swim internal/gossip", "", true},
+	{"gossipnode/bounds", "", "", true},
+	{"gossipnode/protocol", "gossipnode/agreement gossipnode/bounds gossipnode/detector gossipnode/swim internal/gossip", "", true},
 	{"gossipnode/swim", "internal/gossip", "", true},
 	{"gossipnode/process", "gossipnode/agreement gossipnode/detector gossipnode/protocol internal/gossip internal/machine", "", true},
 	{

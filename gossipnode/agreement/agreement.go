@@ -7,7 +7,7 @@
 //
 // [State.Step] takes an [Input] and the time, and returns the [Event]s that follow. The package is
 // pure: it has no clock, no network and no goroutines. gossipnode/protocol feeds it, calls the members
-// in [State.Doubtful], and sends the doubts along with the digests.
+// in [State.ToProbe], and sends the doubts along with the digests.
 package agreement
 
 import (
@@ -306,11 +306,11 @@ func (s *State) unanswered(in Unanswered) {
 	}
 }
 
-// Doubtful returns the members that the node should call at this heartbeat, sorted: the silent ones, and
+// ToProbe returns the members that the node should call at this heartbeat, sorted: the silent ones, and
 // those that another member has begun to doubt. After two T_fail only the rounds call them. Once in T_fail
-// the member with the oldest news is among them. Doubtful returns true if the node itself doubts any of
+// the member with the oldest news is among them. ToProbe returns true if the node itself doubts any of
 // them, so that the others should hear of it.
-func (s *State) Doubtful() (all []gossip.Address, tell bool) {
+func (s *State) ToProbe() (all []gossip.Address, tell bool) {
 	for a, m := range s.members {
 		call := m.accused.After(m.up) || a == s.stale
 		if !m.silent.IsZero() {

@@ -95,7 +95,7 @@ func TestTheUnnoticedAreCalled(t *testing.T) {
 		now = now.Add(time.Second)
 		s.Step(now, agreement.Beat{Generation: 1, Heartbeat: 2 + i})
 		s.Step(now, agreement.Unanswered{Node: "b:1", Called: now})
-		doubtful, _ := s.Doubtful()
+		doubtful, _ := s.ToProbe()
 		called = called || slices.Contains(doubtful, "c:1")
 	}
 	if !called {

@@ -121,7 +121,7 @@ func (c *cluster) play(t *testing.T, d *datadriven.TestData) string {
 		}
 		c.deliver(n, m)
 	case "doubts":
-		_, tells := c.find(args[0]).state.Doubtful()
+		_, tells := c.find(args[0]).state.ToProbe()
 		fmt.Fprintln(&c.out, tells)
 	case "verdicts":
 		v := c.find(args[0]).state.Verdicts()
@@ -156,7 +156,7 @@ func (c *cluster) second() {
 		}
 		n.heartbeat++
 		c.say(n, n.state.Step(c.now, agreement.Beat{Generation: n.generation, Heartbeat: n.heartbeat}))
-		doubtful, _ := n.state.Doubtful()
+		doubtful, _ := n.state.ToProbe()
 		for _, a := range doubtful {
 			c.call(n, c.find(a.Name()))
 		}

@@ -1,6 +1,6 @@
 package protocol
 
-import "math/bits"
+import "gossiprpc/gossipnode/bounds"
 
 // binaryRoundRobin sends round r to the node 2^r places further on (report, "Binary Round Robin
 // Gossip"). When 2^r reaches the size of the ring, it starts again at one place. News reaches all n
@@ -13,11 +13,8 @@ var binaryRoundRobin = Spec{
 	Name:    "brr",
 	Title:   "Binary Round Robin",
 	Ring:    ListRing,
-	Offset:  func(round int64, n int) int { return 1 << modulo(round, int64(ceilLog2(n))) },
-	Period:  ceilLog2,
-	Spread:  ceilLog2,
+	Offset:  func(round int64, n int) int { return 1 << modulo(round, int64(bounds.CeilLog2(n))) },
+	Period:  bounds.CeilLog2,
+	Spread:  bounds.CeilLog2,
 	Hearsay: always,
 }
-
-// ceilLog2 returns the number of powers of two below n.
-func ceilLog2(n int) int { return bits.Len(uint(n - 1)) }

@@ -3,6 +3,7 @@ package protocol
 import (
 	"time"
 
+	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/internal/gossip"
 )
 
@@ -75,6 +76,11 @@ type PaceMismatch struct {
 // once.
 type Full struct{ Known int }
 
+// Decided says that the status of a member has changed. Only nodes with [Config.Agree], and those that run
+// SWIM, emit it.
+type Decided struct{ agreement.Event }
+
+func (Decided) effect()         {}
 func (Full) effect()            {}
 func (Send) effect()            {}
 func (ReportHeartbeat) effect() {}

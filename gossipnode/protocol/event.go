@@ -2,8 +2,8 @@ package protocol
 
 import "gossiprpc/internal/gossip"
 
-// Event is an input of a node: one of [Tick], [Connect], [Receive], [Delivered], [Failed] and
-// [Members].
+// Event is an input of a node: one of [Tick], [Connect], [Receive], [Delivered], [Failed],
+// [Members] and [Leave].
 type Event interface{ event() }
 
 // Tick says only that time has passed. It is due at [Node.Deadline].
@@ -32,6 +32,11 @@ type Failed struct {
 // Members is the provider's list in join order, the answer to [FetchMembers].
 type Members struct{ List []gossip.Address }
 
+// Leave makes the node tell its peers that it leaves, if it decides by itself or runs SWIM. It must be the last
+// event but for the outcomes of the calls that follow.
+type Leave struct{}
+
+func (Leave) event()     {}
 func (Tick) event()      {}
 func (Connect) event()   {}
 func (Receive) event()   {}

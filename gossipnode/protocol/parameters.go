@@ -3,7 +3,8 @@ package protocol
 import (
 	"errors"
 	"fmt"
-	"time"
+	"slices"
+	"strings"
 
 	"gossiprpc/gossipnode/detector"
 )
@@ -40,41 +41,40 @@ func (p Parameters) Validate() error {
 	return p.Timing.Validate()
 }
 
-// boundMargin allows for message delays and slow machines. It does not scale with the intervals.
-const boundMargin = 2 * time.Second
-
-// DetectionBound returns the longest time that a cluster of the given size may take from the
-// simultaneous death of some nodes to the verdicts. It is the sum of T_fail, the rounds that the
-// last news needs to spread, two more rounds for different phases, and two seconds.
-//
-// The spread counts twice if rounds are not aligned or if more than two nodes die at once. With
-// more than two deaths, a round for each dead node replaces the second spread if that is longer:
-// see lostRounds.
-//
-// In crowded clusters nodes report opinions only with a heartbeat. So the part of the heartbeat
-// interval beyond one second is added.
-func (p Parameters) DetectionBound(nodes, deaths int) time.Duration {
-	rounds := p.spreadRounds(nodes)
+// checkDetector returns an error if the protocol cannot use the detector. The sequence check and SWIM
+// are detectors of their own.
+func (p Parameters) checkDetector() error {
+	own := ""
 	switch {
-	case deaths > 2:
-		rounds += max(rounds, p.Protocol.lostRounds(nodes, deaths))
-	case !p.Aligned:
-		rounds *= 2
+	case p.Detector.Rule != detector.Phi:
+	case p.Protocol.Slots:
+		own = "by their slots"
+	case p.Protocol.Pings:
+		own = "that do not answer its pings"
 	}
-	bound := p.Detector.Longest(p.Timing.Fail) + time.Duration(rounds+2)*p.Timing.Gossip + boundMargin
-	if nodes >= crowdedFrom {
-		bound += max(0, p.Timing.Heartbeat-boundMargin/2)
+	if own == "" {
+		return p.Detector.Validate()
 	}
-	return bound + p.doubt(nodes, deaths)
+	able := slices.DeleteFunc(All(), func(s Spec) bool { return s.Slots })
+	return fmt.Errorf("detector phi: %s suspects nodes %s, want one of %s", p.Protocol.Name, own, strings.Join(names(able), ", "))
 }
 
-// AgreementBound returns the longest time from the death of some nodes to the verdict of every node that
-// decides by itself. It is the sum of T_fail, the rounds until somebody calls the dead and all know it, and
-// two seconds. Under random gossip, chance can keep a node from being called for several rounds.
-func (p Parameters) AgreementBound(nodes int) time.Duration {
-	rounds := ceilLog2(max(nodes, 2)) + 2
-	if p.Protocol.Offset == nil {
-		rounds *= 2
+// CheckAgree returns an error if the nodes shall decide by themselves who has failed, but the protocol does
+// not allow it. Members of a SWIM group give verdicts of their own.
+func (p Parameters) CheckAgree(agree bool) error {
+	if agree && p.Protocol.Pings {
+		return fmt.Errorf("agree: nodes that run %s have verdicts of their own, want one of %s",
+			p.Protocol.Name, strings.Join(Names(), ", "))
 	}
-	return p.Timing.Fail + time.Duration(rounds)*p.Timing.Gossip + boundMargin
+	return nil
+}
+
+// rules returns the protocol as the node runs it. With phi any news of a node counts under random
+// gossip too, as in Cassandra. The node's own messages would come too seldom to learn from.
+func (p Parameters) rules() Spec {
+	s := p.Protocol
+	if p.Detector.Rule == detector.Phi {
+		s.Hearsay = always
+	}
+	return s
 }

@@ -6,6 +6,8 @@
 // here, and the caller supplies the random source. So the same code runs in a real process, in a
 // transcript and in virtual time.
 //
+// Begin with random.go, which is one protocol, and round.go, which is one round from top to bottom.
+//
 // The four gossip protocols differ in the targets of their rounds and in what counts as having heard of a
 // node. Each protocol is a [Spec] in a file of its own: random.go, roundrobin.go, binary.go,
 // sequencecheck.go. A fifth protocol needs one more file and a line in table. The rules and their

@@ -75,3 +75,7 @@ func (t Timing) Validate() error {
 	}
 	return nil
 }
+
+// Unanswered returns how long a node that decides by itself waits for an answer before it considers the peer
+// silent. On an overloaded machine, no answer comes within the 200 ms of a short round.
+func (t Timing) Unanswered() time.Duration { return min(t.Fail/2, time.Second) }

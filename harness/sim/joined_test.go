@@ -78,7 +78,7 @@ func TestJoinedClusterPacks(t *testing.T) {
 }
 
 // TestMemoryPerPair checks the memory that a large cluster needs for each ordered pair of
-// nodes. It consists of an endpoint of 48 bytes, a cell of the monitor's matrix, and a
+// nodes. It consists of an endpoint of 32 bytes, a cell of the monitor's matrix, and a
 // share of messages in transit and of suspicions. Comparing three cluster sizes removes
 // the memory that each node needs by itself.
 func TestMemoryPerPair(t *testing.T) {
@@ -96,7 +96,7 @@ func TestMemoryPerPair(t *testing.T) {
 	const step = 200
 	perPair := (held(3*step) - 2*held(2*step) + held(step)) / (2 * step * step)
 	t.Logf("%.1f bytes for each pair of nodes", perPair)
-	if perPair < 48 || perPair > 80 {
-		t.Errorf("%.1f bytes for each pair of nodes, want 48 to 80", perPair)
+	if perPair < 32 || perPair > 64 {
+		t.Errorf("%.1f bytes for each pair of nodes, want 32 to 64", perPair)
 	}
 }

@@ -53,6 +53,9 @@ func Draw(seed uint64) Plan {
 	if beginsBadly(seed) {
 		p.beginBadly()
 	}
+	if seed%25 == 7 { // more names than a round can call
+		p.Faults = append(p.Faults, Fault{Kind: OldNames, Number: 100})
+	}
 	slices.SortStableFunc(p.Faults, func(a, b Fault) int { return int(a.At - b.At) })
 	return p
 }

@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"gossiprpc/harness"
+	"gossiprpc/internal/machine"
 )
 
 // begin starts a fault and schedules its end.
@@ -73,6 +74,10 @@ func (y *player) begin(f Fault) {
 	case Case:
 		w.Type(strconv.Itoa(f.Number))
 		undo = func() { w.Type("cancel") }
+	case OldNames:
+		for _, a := range w.Ghosts(f.Number) {
+			w.Tell(harness.Provider, machine.Join{Node: a})
+		}
 	case Forget:
 		w.Type("forget " + f.Who[0])
 		y.excuses.end(excuse, w.Elapsed())

@@ -64,10 +64,11 @@ const (
 	Case      Kind = "case"      // test case Number is started at the menu, and cancelled at the end
 	Forget    Kind = "forget"    // the monitor is told to forget the node Who
 	Apart     Kind = "apart"     // the nodes Who reach the monitor and the provider, but not each other
+	OldNames  Kind = "old-names" // the provider lists Number more names, whose hosts are silent
 )
 
 // Kinds lists all kinds of faults.
-func Kinds() []Kind { return append(mixed(), Apart) }
+func Kinds() []Kind { return append(mixed(), Apart, OldNames) }
 
 // mixed lists the kinds that can be drawn for any time of a run. Another kind in this
 // list would change the plans of all seeds.
@@ -113,7 +114,7 @@ func (f Fault) String() string {
 		s += fmt.Sprintf(" %.0f%% on %s", 100*f.Share, f.links())
 	case Reorder:
 		s += fmt.Sprintf(" %.0f%% by %v on %s", 100*f.Share, f.Span, f.links())
-	case Case:
+	case Case, OldNames:
 		s += fmt.Sprintf(" %d", f.Number)
 	}
 	return s

@@ -65,7 +65,7 @@ func (w *witness) step(s sim.Step) error {
 			return fmt.Errorf("%s: %w", s.Name, err)
 		}
 	}
-	if err := w.versions(s.Now, s.Node); err != nil {
+	if err := w.versions(s.Node); err != nil {
 		return fmt.Errorf("%s: %w", s.Name, err)
 	}
 	return nil
@@ -191,13 +191,8 @@ func (w *witness) vector(now time.Time, v gossip.FaultVector) error {
 	return nil
 }
 
-// forgotten is the time, in units of T_fail, for which a node must have been silent
-// before another node may forget it. Only nodes that have hardly met are forgotten
-// (docs/DECISIONS.md, decision 2).
-const forgotten = 10
-
-// versions checks that no known version has gone back, and that no node was forgotten too soon.
-func (w *witness) versions(now time.Time, n *protocol.Node) error {
+// versions checks that no known version has gone back, and that no node was forgotten: no run lasts a day.
+func (w *witness) versions(n *protocol.Node) error {
 	for e := range n.Endpoints() {
 		v := version{e.Generation, e.Heartbeat}
 		if was, ok := w.version[e.Address]; ok && v.less(was) {
@@ -208,23 +203,8 @@ func (w *witness) versions(now time.Time, n *protocol.Node) error {
 			return fmt.Errorf("knows %s, although no message has mentioned it", e.Address)
 		}
 	}
-	if n.Known() == len(w.version) {
-		return nil
-	}
-	known := map[gossip.Address]bool{}
-	for e := range n.Endpoints() {
-		known[e.Address] = true
-	}
-	for a := range w.version {
-		if known[a] {
-			continue
-		}
-		if silent := now.Sub(w.heard[a]); silent < forgotten*w.timing.Fail {
-			return fmt.Errorf("forgot %s, although it heard of it %v before", a, silent)
-		}
-		delete(w.version, a)
-		delete(w.heard, a)
-		delete(w.suspected, a)
+	if n.Known() != len(w.version) {
+		return fmt.Errorf("knows only %d of the %d nodes that it knew", n.Known(), len(w.version))
 	}
 	return nil
 }

@@ -49,6 +49,7 @@ func newTruth(w *sim.World, names []string) *truth {
 	}
 	t.notices = noticing(p, 2*len(names))
 	w.Observe(sim.Hooks{Input: t.input, Result: t.result, Step: t.decided})
+	w.Observe(sim.Hooks{Step: t.heard})
 	return t
 }
 
@@ -78,6 +79,17 @@ func (t *truth) input(_ time.Time, in consensus.Input, events []consensus.Event)
 		} else if !t.hears() && now-t.last > t.fail {
 			t.blame("%s is declared dead, but the monitor hears nobody", n.name)
 		}
+	}
+}
+
+// heard checks that gossip works between the nodes that reach each other, from 2 T_fail after the last step.
+func (t *truth) heard(s sim.Step) {
+	if s.At-t.last < 2*t.fail {
+		return
+	}
+	reaches := func(from, to string) bool { return t.find(t.world.Address(from)).meets(t.find(t.world.Address(to))) }
+	if name := t.world.Unheard(s, reaches); name != "" {
+		t.blame("%s runs, but all nodes that it reaches suspect it", name)
 	}
 }
 

@@ -1,0 +1,52 @@
+package protocol
+
+import (
+	"time"
+
+	"gossiprpc/gossipnode/bounds"
+	"gossiprpc/gossipnode/detector"
+	"gossiprpc/gossipnode/swim"
+)
+
+// Package bounds has the formulas behind these methods, and their reasons.
+
+func (s Spec) schedule() bounds.Schedule {
+	return bounds.Schedule{Name: s.Name, Offset: s.Offset, Period: s.Period, Spread: s.Spread}
+}
+
+func (p Parameters) bounds() bounds.Parameters {
+	b := bounds.Parameters{
+		Schedule: p.Protocol.schedule(), Heartbeat: p.Timing.Heartbeat, Gossip: p.Timing.Gossip, Fail: p.Timing.Fail,
+		Silence: p.Detector.Longest(p.Timing.Fail), CrowdedFrom: crowdedFrom, Aligned: p.Aligned,
+		Phi: p.Detector.Rule == detector.Phi, HearsayClears: p.Protocol.Hearsay != nil && p.Protocol.Hearsay(true),
+	}
+	if p.Protocol.Pings {
+		b.SlowestPing = swim.Slowest * p.Timing.Heartbeat
+	}
+	return b
+}
+
+// SpreadRounds returns R*(n): the most rounds that news of one node needs to reach all n nodes.
+func (s Spec) SpreadRounds(n int) int { return s.schedule().SpreadRounds(n) }
+
+// SpreadRoundsFrom returns R(n) for news that starts in the given round. The protocol must have offsets.
+func (s Spec) SpreadRoundsFrom(n int, round int64) int {
+	return s.schedule().SpreadRoundsFrom(n, round)
+}
+
+// NewsSpread returns how long news that counts needs to reach every node.
+func (p Parameters) NewsSpread(nodes int) time.Duration { return p.bounds().NewsSpread(nodes) }
+
+// DetectionBound returns the longest time from the simultaneous death of some nodes to the monitor's verdicts.
+func (p Parameters) DetectionBound(nodes, deaths int) time.Duration {
+	return p.bounds().DetectionBound(nodes, deaths)
+}
+
+// AgreementBound returns the longest time from a death to the verdict of every node that decides by itself.
+func (p Parameters) AgreementBound(nodes int) time.Duration { return p.bounds().AgreementBound(nodes) }
+
+// RestPeriod returns how long a cluster must stay settled before it is at rest.
+func (p Parameters) RestPeriod(nodes int) time.Duration { return p.bounds().RestPeriod(nodes) }
+
+// SettleTime returns how long a cluster usually takes to settle after joining.
+func (p Parameters) SettleTime(nodes int) time.Duration { return p.bounds().SettleTime(nodes) }

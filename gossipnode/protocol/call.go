@@ -1,0 +1,52 @@
+package protocol
+
+import (
+	"time"
+
+	"gossiprpc/internal/gossip"
+)
+
+// call is a message under way.
+type call struct {
+	to       gossip.Address
+	at       time.Duration
+	round    int64         // the round that made the call, or never
+	answerBy time.Duration // when the call times out for its round; 0: no round waits for it
+}
+
+// never is the round of a call that belongs to none, and of a node before its first one.
+const never = -1
+
+func (n *core) send(to gossip.Address, m gossip.Message) uint64 {
+	n.lastID++
+	n.calls[n.lastID] = call{to: to, at: n.clock, round: never}
+	n.emit(Send{ID: n.lastID, To: to, Message: m})
+	return n.lastID
+}
+
+// outcome is how a call has ended.
+type outcome uint8
+
+const (
+	answered outcome = iota
+	failed
+	dropped // it was not made
+)
+
+func (n *Node) ended(id uint64, o outcome) {
+	c, underWay := n.calls[id]
+	delete(n.calls, id)
+	if e := n.find(c.to); e != nil && o == answered {
+		e.reached = true
+	}
+	if underWay {
+		n.way.callEnded(c, o)
+	}
+}
+
+func (f Failed) outcome() outcome {
+	if f.Dropped {
+		return dropped
+	}
+	return failed
+}

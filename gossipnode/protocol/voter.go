@@ -1,0 +1,195 @@
+package protocol
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"gossiprpc/gossipnode/agreement"
+	"gossiprpc/internal/gossip"
+)
+
+// voter is the [way] of a node with [Config.Agree]. It gossips as any other node, and decides with its peers
+// which members have failed. Package agreement has the rule. The voter makes the calls that the rule needs,
+// and adds the suspect matrix to its gossip.
+type voter struct {
+	*gossiper
+	state      *agreement.State
+	lastProbed gossip.Address // the node itself before the first probe
+}
+
+const (
+	// maxProbes limits the silent members that a node calls at a heartbeat. On an overloaded machine many
+	// are silent, and calls to all of them would keep it overloaded.
+	maxProbes = 3
+	// extraTargets is how many members a node gossips with at each heartbeat while one is unresponsive.
+	extraTargets = 3
+	// farewells is how many peers a node tells that it leaves. They tell the others.
+	farewells = 8
+)
+
+func newVoter(n *core, c Config) *voter {
+	v := &voter{
+		gossiper: newGossiper(n, c), lastProbed: c.Self,
+		state: agreement.New(agreement.Config{Self: c.Self, Heartbeat: c.Timing.Heartbeat, Fail: c.Timing.Fail}),
+	}
+	v.policy, n.appVersion = v, gossip.AppVersionDeciding
+	return v
+}
+
+// votes reports whether the peer is a voter too.
+func (e *endpoint) votes() bool { return e.appVersion == gossip.AppVersionDeciding }
+
+// decide passes an input to the agreement, and emits its events.
+func (n *voter) decide(in agreement.Input) {
+	for _, e := range n.state.Step(n.now, in) {
+		n.emit(Decided{e})
+	}
+}
+
+func (n *voter) verdicts() (agreement.Verdicts, bool) { return n.state.Verdicts(), true }
+
+func (n *voter) work() {
+	n.gossiper.work()
+	if due, ok := n.state.Deadline(); ok && !due.After(n.now) {
+		n.decide(agreement.Tick{})
+	}
+}
+
+func (n *voter) due() time.Duration {
+	next := n.gossiper.due()
+	if due, ok := n.state.Deadline(); ok {
+		next = min(next, n.clock+due.Sub(n.now))
+	}
+	return next
+}
+
+func (n *voter) afterBeat() {
+	n.decide(agreement.Beat{Generation: n.generation, Heartbeat: n.heartbeat})
+	if n.left {
+		return
+	}
+	n.noteLate()
+	silent, urgent := n.state.ToProbe()
+	n.probeSilent(silent)
+	// Extra gossip adds only load if there is a round at each heartbeat. Among 128 members on one machine it
+	// made further members unresponsive.
+	if urgent && n.timing.Gossip > n.timing.Heartbeat {
+		n.gossipExtra(silent)
+	}
+}
+
+// probeSilent calls some of the silent members, in turn.
+func (n *voter) probeSilent(silent []gossip.Address) {
+	call := slices.DeleteFunc(slices.Clone(silent), n.calling)
+	next, called := slices.BinarySearch(call, n.lastProbed)
+	if called {
+		next++
+	}
+	for i := range min(maxProbes, len(call)) {
+		n.lastProbed = call[(next+i)%len(call)]
+		n.count()
+		n.sendOwnEntry(n.lastProbed)
+	}
+}
+
+// gossipExtra gossips with some voters that are not silent, so that a verdict need not wait for the rounds.
+func (n *voter) gossipExtra(silent []gossip.Address) {
+	var others []gossip.Address
+	for a, e := range n.others() {
+		if _, in := slices.BinarySearch(silent, a); !in && !e.timedOut && !e.refused && e.votes() {
+			others = append(others, a)
+		}
+	}
+	for range min(extraTargets, len(others)) {
+		to, _ := pick(n.rand, others)
+		n.count()
+		n.send(to, n.gossipFor(n.find(to)))
+	}
+}
+
+func (n *voter) callEnded(c call, o outcome) {
+	if o == answered {
+		n.decide(agreement.Answered{Node: c.to})
+	} else if o != dropped {
+		n.unanswered(c)
+	}
+	n.gossiper.callEnded(c, o)
+}
+
+// noteLate counts late calls as unanswered, because they may take a whole round to fail.
+func (n *voter) noteLate() {
+	for _, id := range slices.Sorted(maps.Keys(n.calls)) {
+		if c := n.calls[id]; n.late(c) {
+			n.unanswered(c)
+		}
+	}
+}
+
+func (n *voter) late(c call) bool {
+	return n.clock-c.at >= max(n.answerTimeout(), n.timing.Unanswered())
+}
+
+func (n *voter) unanswered(c call) {
+	n.decide(agreement.Unanswered{Node: c.to, Called: n.instant(c.at)})
+}
+
+// calling reports whether a call to a peer is under way that may still be answered in time.
+func (n *voter) calling(peer gossip.Address) bool {
+	for _, c := range n.calls {
+		if c.to == peer && !n.late(c) {
+			return true
+		}
+	}
+	return false
+}
+
+// gossipFor returns the node's digest, with the rows of the matrix if the peer understands them.
+func (n *voter) gossipFor(e *endpoint) gossip.Message {
+	if !e.votes() {
+		return gossip.Gossip{Digest: n.Digest()}
+	}
+	return n.state.Matrix(n.now, n.Digest())
+}
+
+// merged passes a peer's digest on to the agreement, without the entries that the merge has ignored.
+func (n *voter) merged(from gossip.Address, m gossip.Matrix) {
+	heard := agreement.Heard{
+		From: from, Columns: m.Columns,
+		Digest: make(gossip.Digest, 0, len(m.Digest)), Rows: make([]gossip.Row, 0, len(m.Rows)),
+	}
+	at := 0
+	for i, entry := range m.Digest {
+		var known bool
+		if at, known = n.seek(at, entry.Address); !known || at == n.place {
+			continue
+		}
+		if e := &n.endpoints[at]; entry.NewerThan(e.generation, e.heartbeat) {
+			continue
+		}
+		heard.Digest = append(heard.Digest, entry)
+		if i < len(m.Rows) {
+			heard.Rows = append(heard.Rows, m.Rows[i])
+		}
+	}
+	n.decide(heard)
+}
+
+func (n *voter) expired(a gossip.Address, e *endpoint) bool { return plain{n.core}.expired(a, e) }
+
+func (n *voter) forgot(a gossip.Address) { n.decide(agreement.Forget{Node: a}) }
+
+// leave tells some peers that the node leaves. The node sends nothing else afterwards.
+func (n *voter) leave() {
+	n.beat() // a node may leave before its first heartbeat, and peers would not know its row
+	n.decide(agreement.Beat{Generation: n.generation, Heartbeat: n.heartbeat})
+	n.decide(agreement.Leave{})
+	sent := 0
+	for a, e := range n.others() {
+		if sent < farewells && !e.suspected && !e.timedOut && e.votes() {
+			n.send(a, n.gossipFor(e))
+			sent++
+		}
+	}
+	n.started, n.left = false, true
+}
