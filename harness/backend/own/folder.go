@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"gossiprpc/internal/plaintext"
@@ -15,11 +16,8 @@ import (
 // CommandFile is the name of the file that says how to start the program in its folder.
 const CommandFile = "command"
 
-// usual are the commands for folders without a [CommandFile], by the name of the program.
-var usual = []struct{ program, command string }{
-	{"node.py", "python3 node.py" + flags},
-	{"node.rb", "ruby node.rb" + flags},
-}
+// usual are the programs that start without a [CommandFile].
+var usual = []struct{ program, interpreter string }{{"node.py", "python3"}, {"node.rb", "ruby"}}
 
 const flags = " --name {name} --seed {seed} --monitor {monitor} --provider {provider}" +
 	" --heartbeat {heartbeat} --gossip {gossip} --fail {fail}"
@@ -45,30 +43,51 @@ func InFolder(folder string) (string, error) {
 	}
 	for _, u := range usual {
 		if _, err := os.Stat(filepath.Join(folder, u.program)); err == nil {
-			return u.command, nil
+			return u.interpreter + " " + u.program + flags, nil
 		}
 	}
 	return "", fmt.Errorf("nothing says how to start the program, want a file %s, node.py or node.rb", CommandFile)
 }
 
-// Find returns the command that starts the program in a folder, from any working directory. If argument is not
-// a folder, it is a command itself.
+// Find returns the command that starts a program, from any working directory. argument is the program's
+// folder or its file, or else a command itself.
 func Find(argument string) (string, error) {
-	if info, err := os.Stat(argument); err != nil || !info.IsDir() {
+	info, err := os.Stat(argument)
+	if err != nil {
 		if !strings.Contains(argument, "{") {
 			return "", fmt.Errorf("%q is neither a folder nor a command for a node, want {port} in the command", argument)
 		}
 		return argument, nil // most commands are not the name of a file
 	}
-	command, err := InFolder(argument)
+	folder, find := argument, InFolder
+	if !info.IsDir() {
+		folder, find = filepath.Dir(argument), forFile
+	}
+	command, err := find(argument)
 	if err != nil {
 		return "", fmt.Errorf("%s: %w", argument, err)
 	}
-	folder, err := filepath.Abs(argument)
+	folder, err = filepath.Abs(folder)
 	if err != nil {
 		return "", err
 	}
 	return "cd " + Quote(folder) + " && " + command, nil
+}
+
+// forFile returns the command that starts a program in its folder: the folder's own, if that names the program.
+func forFile(path string) (string, error) {
+	name := filepath.Base(path)
+	command, err := InFolder(filepath.Dir(path))
+	named := func(word string) bool { return filepath.Base(strings.Trim(word, `"'`)) == name }
+	if name == CommandFile || slices.ContainsFunc(strings.Fields(command), named) {
+		return command, err
+	}
+	for _, u := range usual {
+		if strings.EqualFold(filepath.Ext(name), filepath.Ext(u.program)) {
+			return u.interpreter + " " + Quote("./"+name) + flags, nil
+		}
+	}
+	return "", fmt.Errorf("want a program in Python or Ruby, or a file %s beside it that starts it", CommandFile)
 }
 
 // Quote returns a text as one word for the shell.

@@ -42,3 +42,22 @@ func TestInFolder(t *testing.T) {
 		t.Errorf("%s", got)
 	}
 }
+
+func TestFindAFile(t *testing.T) {
+	folder, command := t.TempDir(), "python3 my-node.py {port}"
+	for _, c := range [][2]string{
+		{CommandFile, command},
+		{"my-node.py", command},
+		{"node.py", "python3 './node.py'" + flags},
+		{"My Node.RB", "ruby './My Node.RB'" + flags},
+		{"node.c", ""},
+	} {
+		path := filepath.Join(folder, c[0])
+		if err := os.WriteFile(path, []byte(command), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		if got, err := Find(path); (err != nil) != (c[1] == "") || err == nil && got != "cd "+Quote(folder)+" && "+c[1] {
+			t.Errorf("%s: %q, %v, want %q", c[0], got, err, c[1])
+		}
+	}
+}
