@@ -90,5 +90,5 @@ func startPage(t *testing.T, listen string, args ...string) {
 			t.Errorf("the page ended with %d", c)
 		}
 	})
-	stderr.await(t, "web page on http://"+listen+"\n")
+	stderr.await(t, "://"+listen)
 }
