@@ -2,9 +2,11 @@ package nodes_test
 
 import (
 	"flag"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -75,6 +77,62 @@ func TestBeginnings(t *testing.T) {
 			passes(t, folder, "random", 2)
 		})
 	}
+}
+
+// next has what a student writes in place of the comments marked NEXT, for steps 3, 4 and 5.
+var next = map[string][][][2]string{
+	"python/node.py": {
+		{{"# NEXT (step 3)", `import random; tell(random.choice(others()),
+			"receiveGossip", copy_of_digest(), options.name) #`}},
+		{{"pass  # NEXT (step 4): take", `with lock: digest.update(
+			{a: max(v, digest.get(a, v)) for a, v in their_digest.items()}) #`}},
+		{
+			{"\nlock = ", "\nheard = {}\nlock = "},
+			{"(their_digest, sender):", "(their_digest, sender):\n    heard[sender] = time.time()"},
+			{"# NEXT (step 5)", `tell(options.monitor, "updateSuspectMatrix", options.name,
+				{a: int(time.time() - t > options.fail) for a, t in dict(heard).items()}, digest[options.name][1]) #`},
+		},
+	},
+	"ruby/node.rb": {
+		{{"# NEXT (step 3)", `tell(others.sample, "receiveGossip", copy_of_digest, NAME) #`}},
+	},
+}
+
+// TestNextInOrder checks that each step passes without the work of later ones.
+func TestNextInOrder(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes half a minute")
+	}
+	for program, steps := range next {
+		for i := range steps {
+			t.Run(fmt.Sprint(program, " step ", 3+i), func(t *testing.T) {
+				t.Parallel()
+				need(t, filepath.Dir(program))
+				passes(t, changed(t, "start/"+program, slices.Concat(steps[:i+1]...)), "random", 3+i)
+			})
+		}
+	}
+}
+
+// changed returns a folder with a copy of a program, in which some texts are replaced.
+func changed(t *testing.T, program string, changes [][2]string) string {
+	t.Helper()
+	original, err := os.ReadFile(program)
+	if err != nil {
+		t.Fatal(err)
+	}
+	text := string(original)
+	for _, c := range changes {
+		if n := strings.Count(text, c[0]); n != 1 {
+			t.Fatalf("%s has %q %d times, want it once", program, c[0], n)
+		}
+		text = strings.Replace(text, c[0], c[1], 1)
+	}
+	folder := t.TempDir()
+	if err := os.WriteFile(filepath.Join(folder, filepath.Base(program)), []byte(text), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	return folder
 }
 
 // wholeLadder has the protocol with which go tool mage test:all climbs all steps.
@@ -162,6 +220,11 @@ var mistakes = []mistake{
 		"nobody is ever suspected", "rr", [][2]string{{`self.suspect_silent_members()`, `pass`}}, 5, "T_fail",
 	},
 	{
+		"relayed news count under random", "random",
+		[][2]string{{`self.protocol != RANDOM and not only_own_messages`, `True`}},
+		5, "that others relay do not count",
+	},
+	{
 		"a suspicion never ends", "rr",
 		[][2]string{{`member.suspected = False`, `member.suspected = bool(member.suspected)`}},
 		5, "has gossiped again",
@@ -194,10 +257,6 @@ var mistakes = []mistake{
 
 // TestMistakes checks that the ladder stops at the right step for each mistake, and names it.
 func TestMistakes(t *testing.T) {
-	finished, err := os.ReadFile("python/node.py")
-	if err != nil {
-		t.Fatal(err)
-	}
 	for _, m := range mistakes {
 		t.Run(m.name, func(t *testing.T) {
 			t.Parallel()
@@ -205,18 +264,7 @@ func TestMistakes(t *testing.T) {
 			if testing.Short() && m.step > 2 {
 				t.Skip("takes half a minute")
 			}
-			text := string(finished)
-			for _, c := range m.changes {
-				if n := strings.Count(text, c[0]); n != 1 {
-					t.Fatalf("node.py has %q %d times, want it once", c[0], n)
-				}
-				text = strings.Replace(text, c[0], c[1], 1)
-			}
-			folder := t.TempDir()
-			if err := os.WriteFile(filepath.Join(folder, "node.py"), []byte(text), 0o644); err != nil {
-				t.Fatal(err)
-			}
-			s := climb(t, folder, m.protocol, m.step).Failed()
+			s := climb(t, changed(t, "python/node.py", m.changes), m.protocol, m.step).Failed()
 			if s == nil || s.Number != m.step || !strings.Contains(s.Explanation.Expected+s.Explanation.Came+s.Explanation.Hint, m.named) {
 				t.Errorf("%+v, want step %d and %q", s, m.step, m.named)
 				if s != nil {

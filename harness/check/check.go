@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,6 +20,7 @@ type Options struct {
 	Seed     uint64        // chooses what the check may choose, such as places in the ring
 	Until    int           // the last step to climb; 0: all
 	Folder   string        // for the program's output and all messages; made if it does not exist
+	MaxLog   int64         // size at which Command cuts off the output, for explanations; 0: own.MaxLog
 	// Doing is called when a long step begins with another part. Optional.
 	Doing func(what string)
 	// Began is called when a step begins, with the time that a good program needs for it. Ended is called
@@ -114,6 +116,7 @@ func (c *climb) take(ctx context.Context, s *Step) error {
 	switch {
 	case errors.As(err, &f):
 		s.Status, s.Explanation = Fail, &f.Explanation
+		f.Hint = cmp.Or(c.fullLog(s.Number, f.Run), f.Hint)
 	case err != nil:
 		return fmt.Errorf("step %d: %w", s.Number, err)
 	default:

@@ -83,6 +83,7 @@ func TestOurNode(t *testing.T) {
 func TestFirstStepFails(t *testing.T) {
 	for command, want := range map[string]string{
 		"echo '\x1b[2Jno luck {port}'; exit 3":                                        "exit status 3",
+		"read answer || exit 4 # {port}":                                              "exit status 4",
 		strings.Replace(ourNode(t), "--advertise {host}", "--advertise localhost", 1): "it calls itself localhost:",
 	} {
 		t.Run(want, func(t *testing.T) {

@@ -70,7 +70,7 @@ func (c *climb) cluster(ctx context.Context, mix, name string) error {
 
 // scenario returns the options for a cluster with nodes of the program, which get a mark for [endStrays].
 func (c *climb) scenario(mix, mark string) (o scenario.Options, err error) {
-	nodes, err := own.New("export "+marker+mark+"\n"+c.options.Command, mix)
+	nodes, err := own.New(noInput+"export "+marker+mark+"\n"+c.options.Command, mix)
 	if err != nil {
 		return o, err
 	}

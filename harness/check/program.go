@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -22,6 +23,32 @@ import (
 
 const host = "127.0.0.1"
 
+// noInput is a line for the shell. After it, a program that reads its input gets the end at once.
+const noInput = "exec </dev/null\n"
+
+// TooMuchOutput begins the hint for a program whose output has reached the limit.
+const TooMuchOutput = "The program prints too much"
+
+// logOf returns the file with the program's output in one of steps 1 to 6.
+func (c *climb) logOf(step int) string {
+	return filepath.Join(c.options.Folder, "step"+strconv.Itoa(step)+".log")
+}
+
+// fullLog returns a hint if the program's output has reached its limit in a step, or in that step's run.
+// The program cannot say so itself any more.
+func (c *climb) fullLog(step int, run string) string {
+	logs, limit := []string{c.logOf(step)}, cmp.Or(c.options.MaxLog, own.MaxLog)
+	for i := 1; run != "" && i <= clusterSize; i++ {
+		logs = append(logs, filepath.Join(run, fmt.Sprintf("node%d.log", i)))
+	}
+	for _, log := range logs {
+		if info, err := os.Stat(log); err == nil && info.Size() >= limit {
+			return fmt.Sprintf("%s: its output has reached the limit of %d MB.", TooMuchOutput, limit>>20)
+		}
+	}
+	return ""
+}
+
 // newStage returns a stage with monitor, provider and some peers. The program has not been started.
 func (c *climb) newStage(ctx context.Context, step, peers int) (*stage, error) {
 	client, err := xmlrpc.NewClient(xmlrpc.DefaultClientOptions())
@@ -30,7 +57,7 @@ func (c *climb) newStage(ctx context.Context, step, peers int) (*stage, error) {
 	}
 	s := &stage{
 		params: c.params, nodes: c.nodes, draw: rand.New(rand.NewPCG(c.options.Seed, uint64(step))), client: client,
-		log: filepath.Join(c.options.Folder, "step"+strconv.Itoa(step)+".log"), began: time.Now(),
+		log: c.logOf(step), began: time.Now(),
 		servers: map[gossip.Address]string{}, changed: make(chan struct{}, 1),
 		absent: map[string]absence{}, back: map[string]chan struct{}{},
 	}
@@ -58,7 +85,7 @@ func (s *stage) start(seed gossip.Address) error {
 	s.address = gossip.Address(net.JoinHostPort(host, strconv.Itoa(ports[0])))
 	s.enter()
 	names := s.names()
-	path, args := own.Shell(s.nodes.Command(own.Place{
+	path, args := own.Shell(noInput + s.nodes.Command(own.Place{
 		Host: host, Port: ports[0], Seed: string(seed), Monitor: string(names[judge.Monitor]),
 		Provider: string(names[judge.Provider]), Parameters: s.params,
 	}))

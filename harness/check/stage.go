@@ -178,7 +178,7 @@ func (s *stage) ended() error {
 	return s.fail(&judge.Complaint{
 		Expected: "the program runs until it is killed",
 		Came:     fmt.Sprintf("it has ended by itself after %.1f s: %v", time.Since(s.began).Seconds(), s.program.ProcessState),
-		Hint:     "Its last output says why, if it has printed an error.",
+		Hint:     "Its last output says why, if it has printed an error. It must not wait for input: there is none.",
 	})
 }
 

@@ -159,9 +159,11 @@ func suspects(s *stage) error {
 		return err
 	}
 	silent := s.peers[1+s.draw.IntN(len(s.peers)-1)]
-	s.mu.Lock()
-	silent.frozen = s.beat(silent)
-	s.mu.Unlock()
+	if s.params.Protocol.Hearsay(false) { // else the others go on relaying news of it, which must not count
+		s.mu.Lock()
+		silent.frozen = s.beat(silent)
+		s.mu.Unlock()
+	}
 	s.set(silent.name, dead)
 	if err := s.await(timing.Fail+3*timing.Gossip, judge.Suspects(silent.name, s.now())); err != nil {
 		return err

@@ -9,7 +9,7 @@ import (
 )
 
 type checkNode struct {
-	Command  string `arg:"" optional:"" help:"Starts your program, or a folder that has the command. The default is $NODE."`
+	Command  string `arg:"" optional:"" help:"Your program, its folder, or a command that starts it. The default is $NODE."`
 	JSON     bool   `name:"json" help:"Print the result as JSON."`
 	Until    int    `help:"The last step to check; default all." placeholder:"STEP"`
 	Settings any    `embed:""`
@@ -22,6 +22,7 @@ func (checkNode) Help() string {
 	return `Examples:
   gossiprpc check 'python3 node.py --port {port} --seed {seed} --monitor {monitor} --provider {provider}'
   gossiprpc check --protocol rr --until 3 my-node
+  gossiprpc check my-node/node.py
 
 The check is five times as fast if the command also takes {heartbeat}, {gossip} and {fail}.
 

@@ -90,7 +90,7 @@ func (t Transcript) order(row []round) *Complaint {
 	switch t.Protocol.Ring {
 	case protocol.NoRing:
 		c.Expected = "in each round a node that is drawn from all others"
-		c.Hint = "Draw the target anew in each round, from all nodes that the digest has but the node itself."
+		c.Hint = "Draw the target anew in each round, from all other nodes. The provider's getMapping lists them."
 		if distinct(row) >= 3 {
 			return nil
 		}

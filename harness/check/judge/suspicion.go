@@ -80,6 +80,10 @@ func Suspects(silent string, since time.Duration) Judge {
 			Came: "no call of updateSuspectMatrix", About: []string{"updateSuspectMatrix"},
 			Hint: "In each round a node looks for nodes that it has not heard of for {fail} seconds, and tells the monitor.",
 		}
+		if !t.Protocol.Hearsay(false) {
+			c.Hint += " Under " + t.Protocol.Name + " only a node's own messages are signs of its life: " +
+				"higher heartbeats that others relay do not count."
+		}
 		v, ok := t.vector(since)
 		if !ok {
 			return c

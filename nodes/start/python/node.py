@@ -2,7 +2,8 @@
 """The beginning of a gossip node, with Python's standard library.
 
 It registers, sends heartbeats, and answers handshakes. These are steps 1 and 2 of gossiprpc check.
-The comments marked NEXT say where to go on. The page OWN-NODE.md describes all messages.
+The comments marked NEXT say where to go on: begin with step 3, near the end.
+The page OWN-NODE.md describes all messages.
 """
 import argparse
 import datetime
@@ -47,6 +48,13 @@ def copy_of_digest():
     """Returns a copy for a message, because other threads may change the digest during the call."""
     with lock:
         return {address: list(version) for address, version in digest.items()}
+
+
+def others():
+    """Returns the other nodes in the provider's list, as a ring that begins after this node. It can be empty."""
+    ring = tell(options.provider, "getMapping") or []
+    place = ring.index(options.name) if options.name in ring else len(ring)
+    return ring[place + 1:] + ring[:place]
 
 
 def states(addresses):
@@ -98,9 +106,21 @@ tell(options.monitor, "setMapping", options.name)
 protocol = tell(options.provider, "setMapping", options.name)  # random 1, rr 2, scrr 3, brr 4
 in_background(tell, options.seed, "acceptSyn", {"_clusterId": 1, "_gDigestList": copy_of_digest()}, options.name)
 
-# NEXT (step 3): once in options.gossip seconds, send receiveGossip(copy_of_digest(), options.name) to the
-# protocol's target.
-# NEXT (step 5): suspect nodes that were silent for options.fail seconds: updateSuspectMatrix of the monitor.
+
+def gossip_round():
+    pass
+    # NEXT (step 3): choose the protocol's target among others(), and call its
+    # receiveGossip(copy_of_digest(), options.name). The digest has no other nodes before step 4.
+    # NEXT (step 5): suspect nodes that were silent for options.fail seconds: updateSuspectMatrix of the monitor.
+
+
+def gossip_for_ever():
+    while True:
+        time.sleep(options.gossip)
+        in_background(gossip_round)
+
+
+in_background(gossip_for_ever)
 while True:
     time.sleep(options.heartbeat)
     with lock:

@@ -2,7 +2,8 @@
 # The beginning of a gossip node, with Ruby's xmlrpc library (gem xmlrpc, Debian package ruby-xmlrpc).
 #
 # It registers, sends heartbeats, and answers handshakes. These are steps 1 and 2 of gossiprpc check.
-# The comments marked NEXT say where to go on. The page OWN-NODE.md describes all messages.
+# The comments marked NEXT say where to go on: begin with step 3, near the end.
+# The page OWN-NODE.md describes all messages.
 require "optparse"
 require "webrick"
 require "xmlrpc/client"
@@ -27,6 +28,7 @@ OptionParser.new do |parser|
   parser.on("--fail SECONDS", Float, "silence after which a node is suspected")
 end.parse!(into: options)
 NAME = options.fetch(:name)
+PROVIDER = options.fetch(:provider)
 TIMEOUT = options[:fail] / 4 # no call may wait for ever
 
 # The newest known version of each node: [app version, generation, heartbeat]. The generation is the
@@ -45,6 +47,12 @@ end
 
 # Returns a copy of the digest for a message, because other threads may change the digest during the call.
 def copy_of_digest = LOCK.synchronize { DIGEST.transform_values(&:dup) }
+
+# Returns the other nodes in the provider's list, as a ring that begins after this node. It can be empty.
+def others
+  ring = tell(PROVIDER, "getMapping") || []
+  ring.rotate(ring.index(NAME) || 0) - [NAME]
+end
 
 # Returns what is known of some nodes, in the long form that handshakes use.
 def states(addresses)
@@ -94,12 +102,21 @@ Thread.new do
 end
 
 tell(options[:monitor], "setMapping", NAME)
-protocol = tell(options[:provider], "setMapping", NAME) # random 1, rr 2, scrr 3, brr 4
+protocol = tell(PROVIDER, "setMapping", NAME) # random 1, rr 2, scrr 3, brr 4
 warn "The protocol's number is #{protocol}."
 Thread.new { tell(options[:seed], "acceptSyn", { "_clusterId" => 1, "_gDigestList" => copy_of_digest }, NAME) }
 
-# NEXT (step 3): once in options[:gossip] seconds, send receiveGossip(copy_of_digest, NAME) to the protocol's target.
-# NEXT (step 5): suspect nodes that were silent for options[:fail] seconds: updateSuspectMatrix of the monitor.
+Thread.new do
+  loop do
+    sleep options[:gossip]
+    Thread.new do # a gossip round
+      # NEXT (step 3): choose the protocol's target among others, and call its
+      # receiveGossip(copy_of_digest, NAME). The digest has no other nodes before step 4.
+      # NEXT (step 5): suspect nodes that were silent for options[:fail] seconds: updateSuspectMatrix of the monitor.
+    end
+  end
+end
+
 loop do
   sleep options[:heartbeat]
   LOCK.synchronize { DIGEST[NAME][2] += 1 }
