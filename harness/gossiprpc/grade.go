@@ -13,7 +13,7 @@ import (
 )
 
 type gradeAll struct {
-	Paths     []string      `arg:"" name:"submission" help:"Folder of a submission, or its only file."`
+	Paths     []string      `arg:"" name:"submission" help:"Folder of a submission, its ZIP file, or its only file."`
 	Command   string        `help:"Starts each program, in its folder. The default is in the folder's file command, or starts node.py or node.rb."`
 	Until     int           `help:"The last step to check; default all." placeholder:"STEP"`
 	Time      time.Duration `help:"Limit of time for a submission." default:"20m"`
@@ -29,6 +29,7 @@ func newGrade() gradeAll { return gradeAll{Settings: settings.Flags("check", "PR
 func (gradeAll) Help() string {
 	return `Examples:
   gossiprpc grade submissions/*/
+  gossiprpc grade submissions/*.zip
   gossiprpc grade --until 5 --command 'python3 main.py --port {port} --seed {seed} ...' submissions/*/`
 }
 

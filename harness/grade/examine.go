@@ -9,8 +9,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
-	"slices"
-	"strings"
+	"path/filepath"
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
@@ -21,13 +20,19 @@ import (
 // job tells the process that examines a submission what to do. It is a line of JSON on standard input. The
 // process ends when the input ends.
 type job struct {
-	Command, Place, Logs, Protocol string
-	Seed                           uint64
-	Until                          int
-	User                           int // that runs the submission; 0: the user of this process
-	Processes                      int
-	Alone                          bool // the process has a network of its own
+	Command, Logs, Protocol string
+	Folder                  string // has all files that the submission can write
+	Place                   string // the program's working directory, within Folder
+	Seed                    uint64
+	Until                   int
+	User                    int // that runs the submission; 0: the user of this process
+	Limits                  Limits
+	Isolation               isolation
+	Trial                   bool // there is no submission: the process only tries the isolation
 }
+
+// home returns the folder with the copy of the submission.
+func (j job) home() string { return filepath.Join(j.Folder, "node") }
 
 // news is a line of JSON that the process answers: a step that was taken, or why there is no further one.
 type news struct {
@@ -38,18 +43,16 @@ type news struct {
 // grace is the time limit for ending the cluster once the submission must stop.
 const grace = 10 * time.Second
 
-// examine starts a process that examines a submission, and enforces the limits.
-func (o Options) examine(ctx context.Context, j job) Result {
+// examine starts a process that examines a submission, and enforces the limits of time and files.
+func (o Options) examine(ctx context.Context, j job, stderr io.Writer) Result {
 	ctx, cancel := context.WithTimeoutCause(ctx, o.Limits.Time,
 		fmt.Errorf("stopped after %v, the limit of time for a submission", o.Limits.Time))
 	defer cancel()
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	cmd := exec.CommandContext(ctx, o.Self, "examine")
-	cmd.Dir, cmd.Env, cmd.Stderr = j.Place, environment(j.Place), os.Stderr
-	if j.Alone = isolate(cmd); !j.Alone {
-		j.Processes += threadsOf(cmp.Or(j.User, os.Geteuid())) // the system counts these too
-	}
+	cmd.Dir, cmd.Env, cmd.Stderr = j.Place, j.environment(), stderr
+	isolate(cmd, j.Isolation)
 	in, err := cmd.StdinPipe()
 	if err != nil {
 		return Result{Problem: err.Error()}
@@ -62,8 +65,7 @@ func (o Options) examine(ctx context.Context, j job) Result {
 	if err := cmd.Start(); err != nil {
 		return Result{Problem: "start the check: " + err.Error()}
 	}
-	go watch(ctx, memoryInterval, o.Limits.Memory, "memory", func() int64 { return memoryOf(cmd.Process.Pid) }, stop)
-	go watch(ctx, filesInterval, o.Limits.Files, "files", func() int64 { return sizeOf(j.Place) }, stop)
+	go limit{"files", o.Limits.Files, func() int64 { return sizeOf(j.Folder) }}.watch(ctx, filesInterval, stop)
 	var r Result
 	err = json.NewEncoder(in).Encode(j)
 	if err == nil {
@@ -96,15 +98,6 @@ func listen(out io.Reader) (r Result, err error) {
 	}
 }
 
-// environment returns the variables that submissions may see. The teacher's own are not among them.
-func environment(home string) []string {
-	kept := slices.DeleteFunc(os.Environ(), func(v string) bool {
-		name, _, _ := strings.Cut(v, "=")
-		return !slices.Contains([]string{"PATH", "LANG", "TZ"}, name) && !strings.HasPrefix(name, "GOSSIPRPC_")
-	})
-	return append(kept, "HOME="+home)
-}
-
 // Examine is the process that examines a submission. It takes a job from in, and writes news to out.
 func Examine(ctx context.Context, in io.Reader, out io.Writer, self string) error {
 	lines := json.NewDecoder(in)
@@ -112,29 +105,40 @@ func Examine(ctx context.Context, in io.Reader, out io.Writer, self string) erro
 	if err := lines.Decode(&j); err != nil {
 		return fmt.Errorf("examine is for gossiprpc itself: %w", err)
 	}
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
+	if j.Isolation != notIsolated && os.Getpid() == 1 {
+		return j.supervise(self, in)
+	}
+	if j.Trial {
+		return nil
+	}
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
 	go func() { // until the input ends
 		_, _ = io.Copy(io.Discard, in)
-		cancel()
+		stop(nil)
 	}()
+	memory := limit{"memory", j.Limits.Memory, j.memory} // shared memory can be seen from inside only
+	go memory.watch(ctx, memoryInterval, stop)
 	tell := json.NewEncoder(out)
 	err := j.climb(ctx, self, func(s check.Step) {
-		if err := tell.Encode(news{Step: &s}); err != nil {
-			cancel() // nobody reads
+		err := memory.exceeded() // the step may have failed because shared memory is full
+		if err == nil {
+			err = tell.Encode(news{Step: &s})
+		}
+		if err != nil {
+			stop(err)
 		}
 	})
-	if err != nil {
+	if err = cmp.Or(context.Cause(ctx), err); err != nil {
 		return tell.Encode(news{Problem: err.Error()})
 	}
 	return nil
 }
 
 func (j job) climb(ctx context.Context, self string, ended func(check.Step)) error {
-	if j.Alone {
-		if err := raiseLoopback(); err != nil {
-			return err
-		}
+	processes := j.Limits.Processes
+	if j.Isolation == notIsolated {
+		processes += threadsOf(cmp.Or(j.User, os.Geteuid())) // the system counts these too
 	}
 	command := j.Command
 	if command == "" {
@@ -156,8 +160,8 @@ func (j job) climb(ctx context.Context, self string, ended func(check.Step)) err
 		return err
 	}
 	_, err = check.Run(ctx, check.Options{
-		Command: confined(self, j.User, j.Processes, command), Protocol: spec, Seed: j.Seed, Until: j.Until,
-		Folder: j.Logs, Ended: ended,
+		Command: confined(self, j.User, processes, command), Protocol: spec, Seed: j.Seed, Until: j.Until,
+		Folder: j.Logs, MaxLog: maxFile, Ended: ended,
 	})
 	return err
 }

@@ -2,7 +2,8 @@
 //
 // Submissions are strangers' programs. So each is copied to a folder of its own, and a separate process climbs
 // the ladder of package check with it ([Examine]). On Linux, that process and the submission cannot reach other
-// processes, and have a network of their own. The submission itself runs as an ordinary user ([Confine]).
+// processes, and have a network and temporary folders of their own. The submission itself runs as an
+// ordinary user ([Confine]).
 package grade
 
 import (
@@ -28,6 +29,9 @@ type Options struct {
 	Limits   Limits
 	Folder   string // for tables and logs
 	Self     string // path of a program that calls Examine and Confine for the commands "examine" and "confine"
+
+	// Warn is told at the start what submissions can do that they should not, if anything.
+	Warn func(dangers string)
 }
 
 // Limits are what each submission may use.
@@ -54,15 +58,19 @@ func (r Result) Reached() int { return check.Report{Steps: r.Steps}.Reached() }
 // Failed returns the step that the submission has not passed, or nil.
 func (r Result) Failed() *check.Step { return check.Report{Steps: r.Steps}.Failed() }
 
-// Run grades all submissions, and writes the tables anew after each. It calls began with each submission's name,
-// and ended with its result.
+// Run grades all submissions, and writes the tables anew after each. It calls began with each submission's number
+// and name, and ended with its result.
 func Run(ctx context.Context, o Options, began func(name string), ended func(Result)) error {
 	all, err := find(o.Paths)
 	if err != nil {
 		return err
 	}
-	if o.Folder, err = filepath.Abs(o.Folder); err != nil { // each submission has a working directory of its own
+	if err := errors.Join(os.MkdirAll(o.Folder, 0o755), resolve(&o.Folder), resolve(&o.Self)); err != nil {
 		return err
+	}
+	level := o.bestIsolation(ctx)
+	if dangers := level.dangers(); dangers != "" {
+		o.Warn(dangers)
 	}
 	var results []Result
 	for i, s := range all {
@@ -70,9 +78,9 @@ func Run(ctx context.Context, o Options, began func(name string), ended func(Res
 		if err := os.MkdirAll(logs, 0o755); err != nil {
 			return err
 		}
-		began(plain(s.name))
+		began(fmt.Sprintf("%d of %d: %s", i+1, len(all), plain(s.name)))
 		start := time.Now()
-		r := o.grade(ctx, s, logs)
+		r := o.inScratch(level, logs, func(j job) Result { return o.grade(ctx, s, j) })
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
@@ -94,8 +102,17 @@ func harmless(r rune) rune {
 	return '_'
 }
 
-// grade grades one submission in a copy of its folder.
-func (o Options) grade(ctx context.Context, s submission, logs string) (r Result) {
+// resolve makes a path absolute and free of links. Each submission has a working directory of its own, and
+// a link may be in a folder that it does not see.
+func resolve(path *string) (err error) {
+	if *path, err = filepath.Abs(*path); err == nil {
+		*path, err = filepath.EvalSymlinks(*path)
+	}
+	return err
+}
+
+// inScratch calls do with a job that has a new temporary folder, and removes the folder afterwards.
+func (o Options) inScratch(level isolation, logs string, do func(job) Result) (r Result) {
 	folder, err := os.MkdirTemp("", "gossiprpc-grade-")
 	if err != nil {
 		return Result{Problem: err.Error()}
@@ -105,13 +122,31 @@ func (o Options) grade(ctx context.Context, s submission, logs string) (r Result
 			r.Problem = strings.TrimSpace(r.Problem + "\n" + err.Error())
 		}
 	}()
-	user := stranger()
-	place := filepath.Join(folder, "node")
-	if err := errors.Join(os.Chmod(folder, 0o755), s.copyTo(place, user)); err != nil {
+	j := job{
+		Command: o.Command, Folder: folder, Logs: logs, Protocol: o.Protocol, Seed: o.Seed, Until: o.Until,
+		User: stranger(), Limits: o.Limits, Isolation: level,
+	}
+	if err := errors.Join(os.Chmod(folder, 0o755), resolve(&j.Folder)); err != nil {
 		return Result{Problem: err.Error()}
 	}
-	return o.examine(ctx, job{
-		Command: o.Command, Place: place, Logs: logs, Protocol: o.Protocol, Seed: o.Seed, Until: o.Until,
-		User: user, Processes: o.Limits.Processes,
-	})
+	return do(j)
+}
+
+// grade grades a copy of one submission.
+func (o Options) grade(ctx context.Context, s submission, j job) Result {
+	err := s.copyTo(j.home())
+	if err == nil {
+		j.Place, err = locate(j.home(), o.Command, o.Limits.Files)
+	}
+	if err == nil {
+		err = handOver(j.home(), j.User)
+	}
+	if err != nil {
+		return Result{Problem: err.Error()}
+	}
+	r := o.examine(ctx, j, os.Stderr)
+	if failed := r.Failed(); failed != nil {
+		j.explain(failed.Explanation)
+	}
+	return r
 }

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"net"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"runtime"
 	"slices"
@@ -50,8 +49,8 @@ func submit(t *testing.T, class, name, command string) string {
 	return folder
 }
 
-// grade grades submissions up to step 1, and returns the results by name.
-func grade(t *testing.T, limits Limits, paths ...string) (results map[string]Result, folder string) {
+// options returns options that grade submissions up to step 1.
+func options(t *testing.T, limits Limits, paths ...string) Options {
 	t.Helper()
 	if runtime.GOOS == "windows" {
 		t.Skip("no sh there")
@@ -61,9 +60,18 @@ func grade(t *testing.T, limits Limits, paths ...string) (results map[string]Res
 	if err != nil {
 		t.Fatal(err)
 	}
-	o := Options{Paths: paths, Protocol: "rr", Seed: 1, Until: 1, Limits: limits, Folder: t.TempDir(), Self: self}
+	return Options{
+		Paths: paths, Protocol: "rr", Seed: 1, Until: 1, Limits: limits, Folder: t.TempDir(), Self: self,
+		Warn: func(dangers string) { t.Log(dangers) },
+	}
+}
+
+// grade grades submissions up to step 1, and returns the results by name.
+func grade(t *testing.T, limits Limits, paths ...string) (results map[string]Result, folder string) {
+	t.Helper()
+	o := options(t, limits, paths...)
 	results = map[string]Result{}
-	err = Run(t.Context(), o, func(string) {}, func(r Result) { results[r.Name] = r })
+	err := Run(t.Context(), o, func(string) {}, func(r Result) { results[r.Name] = r })
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -120,9 +128,9 @@ func TestConfinement(t *testing.T) {
 		submit(t, class, "user", "id -u; touch here && ls here"),
 		submit(t, class, "temporary files", "echo $TMPDIR"),
 	)
-	root, alone := os.Geteuid() == 0, isolate(exec.Command("true"))
+	root, alone := os.Geteuid() == 0, options(t, usualLimits).bestIsolation(t.Context()) != notIsolated
 	for name, want := range map[string]string{
-		"network": "refused", "environment": "token:", "files": "ermission denied", "processes": "fork",
+		"network": "refused", "environment": "token:", "files": "cat: ", "processes": "fork",
 		"user": "60606\nhere", "temporary files": "gossiprpc-grade-",
 	} {
 		if !root && slices.Contains([]string{"files", "user"}, name) {
@@ -205,7 +213,7 @@ func TestSubmissions(t *testing.T) {
 		t.Fatal(err)
 	}
 	group1, group2 := submit(t, class, "1/node", "one"), submit(t, class, "2/node", "two")
-	all, err := find([]string{file, group1, group2, class})
+	all, err := find([]string{file, submit(t, class, "__MACOSX", "") + "/", group1, group2, class})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -217,7 +225,7 @@ func TestSubmissions(t *testing.T) {
 		t.Errorf("%q, want %q", names, want)
 	}
 	place := filepath.Join(t.TempDir(), "place")
-	if err := all[0].copyTo(place, 0); err != nil {
+	if err := all[0].copyTo(place); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := os.Stat(filepath.Join(place, "node.py")); err != nil {

@@ -8,29 +8,12 @@ import (
 	"os/exec"
 	"runtime"
 	"strconv"
-	"strings"
 	"syscall"
 
 	"golang.org/x/sys/unix"
 
 	"gossiprpc/harness/backend/own"
 )
-
-// Dangers says what submissions may do that they should not, or "".
-func Dangers() string {
-	var may []string
-	if os.Geteuid() != 0 {
-		may = append(may, "read and change your files")
-	}
-	if !isolate(exec.Command("true")) { //nolint:noctx // it never starts
-		may = append(may, "use your network")
-	}
-	if len(may) == 0 {
-		return ""
-	}
-	return "Submissions can " + strings.Join(may, " and ") +
-		". If you do not trust them, run this command as root, and not in a container."
-}
 
 // stranger returns the user that runs submissions, or 0 if only root could change to another user. The number
 // has no entry in /etc/passwd, so no other program runs as this user.
@@ -42,22 +25,21 @@ func stranger() int {
 }
 
 // isolate gives a command a network of its own, without a way out, and processes of its own, which all end
-// with it. Only root may do this everywhere: other users get a user namespace, if the system allows it. It
-// returns false if there is no isolation.
-func isolate(cmd *exec.Cmd) bool {
+// with it. Only root may do this everywhere: other users get a user namespace, if the system allows it.
+func isolate(cmd *exec.Cmd, level isolation) {
+	if level == notIsolated {
+		return
+	}
 	alone := &syscall.SysProcAttr{Cloneflags: unix.CLONE_NEWNET | unix.CLONE_NEWPID | unix.CLONE_NEWIPC}
+	if level == ownFolders {
+		alone.Cloneflags |= unix.CLONE_NEWNS
+	}
 	if os.Geteuid() != 0 {
 		alone.Cloneflags |= unix.CLONE_NEWUSER
 		alone.UidMappings = []syscall.SysProcIDMap{{HostID: os.Geteuid(), Size: 1}}
 		alone.GidMappings = []syscall.SysProcIDMap{{HostID: os.Getegid(), Size: 1}}
 	}
-	try := exec.Command("true") //nolint:noctx // it ends at once
-	try.SysProcAttr = alone
-	if err := try.Run(); err != nil {
-		return false
-	}
 	cmd.SysProcAttr = alone
-	return true
 }
 
 // raiseLoopback turns on the loopback device of a new network.

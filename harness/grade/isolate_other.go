@@ -4,20 +4,19 @@ package grade
 
 import (
 	"errors"
+	"io"
 	"os/exec"
+
+	"gossiprpc/harness/backend/own"
 )
 
-// Dangers says what submissions may do that they should not.
-func Dangers() string {
-	return "Only Linux can confine submissions. Here they run as you, without limits of memory and processes: they can " +
-		"read and change your files, and use your network. Run this command on Linux if you do not trust them."
-}
+const maxFile = own.MaxLog
 
 func stranger() int { return 0 }
 
-func isolate(*exec.Cmd) bool { return false }
+func isolate(*exec.Cmd, isolation) {}
 
-func raiseLoopback() error { return nil }
+func (job) supervise(string, io.Reader) error { return errors.ErrUnsupported }
 
 func confined(_ string, _, _ int, command string) string { return command }
 
@@ -26,4 +25,4 @@ func Confine([]string) error { return errors.ErrUnsupported }
 
 func threadsOf(int) int { return 0 }
 
-func memoryOf(int) int64 { return 0 }
+func (job) memory() int64 { return 0 }

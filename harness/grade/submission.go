@@ -1,21 +1,27 @@
 package grade
 
 import (
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 )
 
-// submission is a student's program: a folder, or a single file.
+// submission is a student's program: a folder, a ZIP file or a single file.
 type submission struct {
 	name string // for people; no other submission has the same
 	path string
 }
 
-// find returns the submissions at some paths.
+// find returns the submissions at some paths. It leaves out clutter, which a pattern such as * matches too.
 func find(paths []string) ([]submission, error) {
+	paths = slices.DeleteFunc(slices.Clone(paths), func(path string) bool { return clutter(filepath.Base(path)) })
+	if len(paths) == 0 {
+		return nil, errors.New("no path is a submission, want folders, ZIP files or programs")
+	}
 	all := make([]submission, len(paths))
 	times := map[string]int{}
 	for i, path := range paths {
@@ -37,9 +43,9 @@ func find(paths []string) ([]submission, error) {
 	return all, nil
 }
 
-// copyTo copies the submission to a new folder, which belongs to a user. So programs can write there, and the
+// copyTo copies the submission to a new folder. So programs can write there, and the
 // original stays as it is. A single file gets the name under which the folder's command is found.
-func (s submission) copyTo(folder string, user int) error {
+func (s submission) copyTo(folder string) error {
 	info, err := os.Stat(s.path)
 	if err != nil {
 		return err
@@ -47,11 +53,19 @@ func (s submission) copyTo(folder string, user int) error {
 	if info.IsDir() {
 		err = os.CopyFS(folder, os.DirFS(s.path))
 	} else {
-		err = copyFile(s.path, filepath.Join(folder, "node"+strings.ToLower(filepath.Ext(s.path))))
+		err = copyFile(s.path, filepath.Join(folder, usualName(s.path)))
 	}
 	if err != nil {
 		return fmt.Errorf("copy: %w", err)
 	}
+	return nil
+}
+
+// usualName returns the name under which a program starts without a command.
+func usualName(program string) string { return "node" + strings.ToLower(filepath.Ext(program)) }
+
+// handOver makes a user the owner of all in a folder. User 0 means that the owner stays.
+func handOver(folder string, user int) error {
 	if user == 0 {
 		return nil
 	}

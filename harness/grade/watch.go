@@ -12,8 +12,23 @@ const (
 	filesInterval  = 500 * time.Millisecond
 )
 
-// watch calls stop if a submission holds more bytes than the limit. held measures them, and what names them.
-func watch(ctx context.Context, every time.Duration, limit int64, what string, held func() int64, stop context.CancelCauseFunc) {
+// limit bounds the bytes of memory or of files that a submission holds.
+type limit struct {
+	what string
+	most int64
+	held func() int64
+}
+
+// exceeded returns an error if the submission holds too much.
+func (l limit) exceeded() error {
+	if now := l.held(); now > l.most {
+		return fmt.Errorf("stopped at %d MB of %s, the limit is %d MB", now>>20, l.what, l.most>>20)
+	}
+	return nil
+}
+
+// watch calls stop when the limit is exceeded.
+func (l limit) watch(ctx context.Context, every time.Duration, stop context.CancelCauseFunc) {
 	tick := time.NewTicker(every)
 	defer tick.Stop()
 	for {
@@ -21,8 +36,8 @@ func watch(ctx context.Context, every time.Duration, limit int64, what string, h
 		case <-ctx.Done():
 			return
 		case <-tick.C:
-			if now := held(); now > limit {
-				stop(fmt.Errorf("stopped at %d MB of %s, the limit is %d MB", now>>20, what, limit>>20))
+			if err := l.exceeded(); err != nil {
+				stop(err)
 			}
 		}
 	}

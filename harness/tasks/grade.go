@@ -34,13 +34,9 @@ func Grade(ctx context.Context, out io.Writer, environ []string, o grade.Options
 	o.Folder = filepath.Join(runs, time.Now().Format("20060102-150405")+"-grade")
 	o.Protocol, o.Seed = v.Protocol.Name, cmp.Or(v.Seed, 1) // the same task for everybody
 	screen := terminal.On(out)
-	if dangers := grade.Dangers(); dangers != "" {
-		fmt.Fprintln(screen, screen.Fill(dangers, 0))
-	}
+	o.Warn = func(dangers string) { fmt.Fprintln(screen, screen.Fill(dangers, 0)) }
 	var results []grade.Result
-	begin := func(name string) {
-		screen.Bottom(fmt.Sprintf("%d of %d: %s", len(results)+1, len(o.Paths), name))
-	}
+	begin := func(name string) { screen.Bottom(name) }
 	err = grade.Run(ctx, o, begin, func(r grade.Result) { results = append(results, r) })
 	screen.Clear()
 	if len(results) == 0 {
