@@ -42,6 +42,8 @@ type host struct {
 	sent   int64              // bytes of calls to nodes since its last start
 	kept   map[int]connection // its open connections, by id of the other host
 
+	lookups map[int]lookup // by id of the other host
+
 	files map[string][]byte // contents by name; they outlive the process
 	out   bytes.Buffer      // terminal output
 }
@@ -76,6 +78,7 @@ func (w *World) start(h *host) {
 	h.clock.start()
 	h.free, h.inbox = w.now, nil
 	h.tickAt, h.spun, h.sent, h.kept = 0, false, 0, map[int]connection{}
+	h.lookups = map[int]lookup{}
 	w.tellProcess(h, Started)
 	w.equip(h)
 	w.act(h, machine.Start{})

@@ -80,7 +80,7 @@ func (w *World) call(h *host, e machine.Call) {
 		delete(h.kept, to.id)
 		c.dialing = true
 		if h.names > 0 {
-			w.At(w.Elapsed()+h.names, func() { w.request(c) })
+			w.lookUp(c)
 			return
 		}
 	}
