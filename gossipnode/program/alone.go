@@ -53,7 +53,7 @@ func (s settings) seeds() ([]gossip.Address, error) {
 		if err != nil {
 			return nil, fmt.Errorf("--seeds: %w", err)
 		}
-		seeds = append(seeds, gossip.Address(strings.ToLower(string(seed))))
+		seeds = append(seeds, seed.Canonical())
 	}
 	return seeds, nil
 }

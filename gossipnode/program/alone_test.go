@@ -97,3 +97,15 @@ func TestProtocolOfTheMonitor(t *testing.T) {
 		t.Errorf("exit code %d, protocol %q", code, s.Protocol)
 	}
 }
+
+func TestAddressesInFlags(t *testing.T) {
+	s := settings{Protocol: "brr", Monitor: "http://10.0.0.1:8000"}
+	s.Seeds = []string{"localhost.", "http://LOCALHOST.:5000"}
+	if monitor, err := s.monitor(); err != nil || monitor != "10.0.0.1:8000" {
+		t.Errorf("the monitor is %q, %v", monitor, err)
+	}
+	const self = "localhost:5000"
+	if seeds, err := s.seeds(); err != nil || len(seeds) != 2 || firstOther(seeds, self) != self {
+		t.Errorf("the seeds are %q, %v, want %s twice", seeds, err, self)
+	}
+}

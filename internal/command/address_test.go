@@ -10,16 +10,16 @@ import (
 func TestServerAddress(t *testing.T) {
 	for text, want := range map[string]string{
 		"monitor-node:8000": "monitor-node:8000", "http://monitor-node:8000": "monitor-node:8000",
-		" HTTP://10.0.0.1:8000/ ": "10.0.0.1:8000",
+		" HTTP://10.0.0.1:8000/ ": "10.0.0.1:8000", "http://10.0.0.1:8000/RPC2": "10.0.0.1:8000",
 	} {
 		if got, err := command.ServerAddress(text); err != nil || string(got) != want {
 			t.Errorf("%q: %q, %v, want %q", text, got, err, want)
 		}
 	}
 	for text, want := range map[string]string{
-		"https://monitor-node:8000":     "without https://; --tls-cert switches TLS on",
+		"https://monitor-node:8000":     "without https://; a key or --tls-cert switches TLS on",
 		"http://monitor-node":           "want name:port",
-		"http://monitor-node:8000/RPC2": `port "8000/RPC2"`,
+		"http://monitor-node:8000/page": `port "8000/page"`,
 		"[::1]:8000":                    "a host name in place of an IPv6 address",
 		"":                              "want name:port",
 	} {

@@ -18,13 +18,20 @@ const maxNameLength = 253
 // "node1:5000". The original calls the same text "ip".
 type Address string
 
-// NewAddress returns the address for a name and port from a process's own settings. It changes the
-// name to lower case, so that LOCALHOST and localhost are one node.
+// NewAddress returns the address for a name and port from a process's own settings. It is
+// [Address.Canonical].
 func NewAddress(name string, port int) (Address, error) {
-	if err := check(name, port); err != nil {
+	if err := check(strings.TrimRight(name, "."), port); err != nil {
 		return "", err
 	}
-	return Address(strings.ToLower(name) + ":" + strconv.Itoa(port)), nil
+	return Address(name + ":" + strconv.Itoa(port)).Canonical(), nil
+}
+
+// Canonical returns a node's address from a setting as that node calls itself: in lower case, and without
+// a dot after the name. So "LOCALHOST", "localhost." and "localhost" are one node.
+func (a Address) Canonical() Address {
+	name, port, _ := strings.Cut(string(a), ":")
+	return Address(strings.ToLower(strings.TrimRight(name, ".")) + ":" + port)
 }
 
 // ParseAddress checks an address that another process has sent. The port must have no sign and no
@@ -34,6 +41,9 @@ func ParseAddress(s string) (Address, error) {
 	name, port, ok := strings.Cut(s, ":")
 	if !ok {
 		return "", fmt.Errorf("%w %q: want name:port", ErrAddress, s)
+	}
+	if strings.HasPrefix(port, "//") {
+		return "", fmt.Errorf("%w %q: want name:port, not a URL", ErrAddress, s)
 	}
 	if isIPv6(s) {
 		return "", fmt.Errorf("%w %q: want name:port, with a host name in place of an IPv6 address", ErrAddress, s)
@@ -72,6 +82,9 @@ func CheckName(name string) error {
 func mistake(name string, i int) string {
 	if isIPv6(name) {
 		return "is an IPv6 address, want a host name that resolves to it"
+	}
+	if strings.Contains(name, "://") {
+		return "is a URL, want the host's name only"
 	}
 	if host, port, ok := strings.Cut(name, ":"); ok && CheckName(host) == nil {
 		if _, err := strconv.Atoi(port); err == nil {
