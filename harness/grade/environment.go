@@ -3,6 +3,7 @@ package grade
 import (
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -49,20 +50,28 @@ func (j job) explain(e *check.Explanation) {
 	case says(`no module named|cannot load such file|cannot find module|exit status 12[67]`):
 		e.Hint = "A package or a program is missing. Submissions have a home of their own, " +
 			"so install it for all users, or in a virtual environment in PATH that all can read."
-		if closed := slices.DeleteFunc(filepath.SplitList(os.Getenv("PATH")), j.reaches); len(closed) > 0 {
-			e.Hint += " They cannot read " + strings.Join(closed[:min(len(closed), 2)], " or ") + "."
+		if program := j.closedProgram(); program != "" {
+			e.Hint += " They cannot read your " + program + "."
 		}
 	}
+}
+
+// closedProgram returns a program of the command that the teacher has, but that the submission cannot read.
+func (j job) closedProgram() string {
+	for word := range strings.FieldsSeq(j.Command) {
+		if path, err := exec.LookPath(word); err == nil && !j.reaches(filepath.Dir(path)) {
+			return path
+		}
+	}
+	return ""
 }
 
 // reaches reports whether the submission can enter a folder that the teacher can enter.
 func (j job) reaches(folder string) bool {
 	for ; folder != filepath.Dir(folder); folder = filepath.Dir(folder) {
 		info, err := os.Stat(folder)
-		if err != nil {
-			return true // check finds nothing there either
-		}
-		if j.User != 0 && info.Mode()&0o001 == 0 || j.Isolation == ownFolders && slices.Contains(covered, folder) {
+		closed := err != nil || j.User != 0 && info.Mode()&0o001 == 0
+		if closed || j.Isolation == ownFolders && slices.Contains(covered, folder) {
 			return false
 		}
 	}

@@ -140,19 +140,12 @@ func (j job) climb(ctx context.Context, self string, ended func(check.Step)) err
 	if j.Isolation == notIsolated {
 		processes += threadsOf(cmp.Or(j.User, os.Geteuid())) // the system counts these too
 	}
-	command := j.Command
-	if command == "" {
-		var err error
-		if command, err = own.InFolder(j.Place); err != nil {
-			return err
-		}
-	}
 	spec, known := protocol.ByName(j.Protocol)
 	if !known {
 		return fmt.Errorf("unknown protocol %q", j.Protocol)
 	}
 	// Errors about the command must show it as the student wrote it, so it is checked before confined wraps it.
-	nodes, err := own.New(command, own.All)
+	nodes, err := own.New(j.Command, own.All)
 	if err == nil {
 		err = nodes.Check(protocol.DefaultParameters(spec), false)
 	}
@@ -160,7 +153,7 @@ func (j job) climb(ctx context.Context, self string, ended func(check.Step)) err
 		return err
 	}
 	_, err = check.Run(ctx, check.Options{
-		Command: confined(self, j.User, processes, command), Protocol: spec, Seed: j.Seed, Until: j.Until,
+		Command: confined(self, j.User, processes, j.Command), Protocol: spec, Seed: j.Seed, Until: j.Until,
 		Folder: j.Logs, MaxLog: maxFile, Ended: ended,
 	})
 	return err

@@ -16,6 +16,7 @@ import (
 	"strings"
 	"time"
 
+	"gossiprpc/harness/backend/own"
 	"gossiprpc/harness/check"
 )
 
@@ -137,6 +138,9 @@ func (o Options) grade(ctx context.Context, s submission, j job) Result {
 	err := s.copyTo(j.home())
 	if err == nil {
 		j.Place, err = locate(j.home(), o.Command, o.Limits.Files)
+	}
+	if err == nil && j.Command == "" {
+		j.Command, err = own.InFolder(j.Place)
 	}
 	if err == nil {
 		err = handOver(j.home(), j.User)

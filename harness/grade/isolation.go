@@ -6,6 +6,7 @@ import (
 	"os"
 	"runtime"
 	"strings"
+	"time"
 )
 
 // isolation says what a submission has for itself. Each level includes those before it.
@@ -28,7 +29,7 @@ func (o Options) bestIsolation(ctx context.Context) isolation {
 	if runtime.GOOS != "linux" {
 		return notIsolated
 	}
-	o.Limits.Time = grace
+	o.Limits.Time = time.Minute
 	for level := ownFolders; level > notIsolated; level-- {
 		r := o.inScratch(level, o.Folder, func(j job) Result {
 			j.Trial, j.Place = true, j.Folder

@@ -111,7 +111,7 @@ func TestTheTeachersPackages(t *testing.T) {
 	t.Setenv("PATH", closed+":"+os.Getenv("PATH"))
 	t.Setenv("PYTHONPATH", "/opt/course")
 	r := gradeOne(t, usualLimits, "echo $PYTHONPATH; teachers-python")
-	if !strings.Contains(r.Why(), "cannot read "+closed) || !strings.HasPrefix(output(t, r), "/opt/course\n") {
+	if !strings.Contains(r.Why(), "cannot read your "+closed) || !strings.HasPrefix(output(t, r), "/opt/course\n") {
 		t.Errorf("%q, with the output %q", r.Why(), output(t, r))
 	}
 }
