@@ -19,8 +19,8 @@ func Replay(ctx context.Context, out io.Writer, path string) error {
 	return replayError(err)
 }
 
-// ReplayAt prints what a process of a run knew at a given time. The time is relative to the
-// run's first event, such as 21.4s.
+// ReplayAt prints what a process of a run knew at a given time. The time is one that the
+// terminal or the page shows, such as 21.4s.
 func ReplayAt(ctx context.Context, out io.Writer, path, when, name string) error {
 	at, err := instant(when)
 	if err != nil {
@@ -62,7 +62,7 @@ func instant(text string) (time.Duration, error) {
 	}
 	d, err := time.ParseDuration(text)
 	if err != nil || d < 0 {
-		return 0, settings.WrongUse{Err: fmt.Errorf("time %q: want seconds since the run's first event, such as 21.4s", text)}
+		return 0, settings.WrongUse{Err: fmt.Errorf("time %q: want seconds since the cluster's start, such as 21.4s", text)}
 	}
 	return d, nil
 }

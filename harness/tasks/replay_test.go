@@ -3,9 +3,15 @@ package tasks
 import (
 	"errors"
 	"io"
+	"os"
+	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
+
+	"gossiprpc/harness/scenario"
+	"gossiprpc/harness/sim"
 )
 
 func TestInstantsAreSecondsSinceTheStart(t *testing.T) {
@@ -20,6 +26,27 @@ func TestInstantsAreSecondsSinceTheStart(t *testing.T) {
 	for _, text := range []string{"", "soon", "-1s", "-1", "5x", "NaN", "1e300"} {
 		if got, err := instant(text); exitOf(err) != exitUnknown {
 			t.Errorf("%q: %v, error %v", text, got, err)
+		}
+	}
+}
+
+// TestReplayHasTheClockOfTheTerminal asks about the moments just before and after a kill in the run's log.
+func TestReplayHasTheClockOfTheTerminal(t *testing.T) {
+	o := scenario.DefaultOptions()
+	o.Backend, o.Seed, o.Runs = sim.Backend{}, 1, t.TempDir()
+	run, err := scenario.Run(t.Context(), o, "test.txt", []byte("cluster 4 rr\nsleep 20s\nkill node4\nsleep 5s\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	log, err := os.ReadFile(filepath.Join(run.Folder, "log.txt"))
+	if err != nil || !regexp.MustCompile(`20\.0+ ?s? +kill node4`).Match(log) {
+		t.Fatalf("no kill at 20 s in the log: %v\n%s", err, log)
+	}
+	for when, killed := range map[string]bool{"19.9s": false, "20.1s": true} {
+		var out strings.Builder
+		err := ReplayAt(t.Context(), &out, run.Folder, when, "node4")
+		if err != nil || strings.Contains(out.String(), "killed") != killed {
+			t.Errorf("at %s: want killed %v, got error %v and\n%s", when, killed, err, &out)
 		}
 	}
 }

@@ -3,6 +3,7 @@ package viewer
 import (
 	"encoding/json"
 	"fmt"
+	"math"
 	"time"
 )
 
@@ -15,7 +16,7 @@ func ReadLine(line []byte) (time.Duration, Event, error) {
 	if err := json.Unmarshal(line, &head); err != nil {
 		return 0, nil, fmt.Errorf("event: %w", err)
 	}
-	at := time.Duration(head.At*1e6+0.5) * time.Microsecond
+	at := time.Duration(math.Round(head.At*1e6)) * time.Microsecond
 	read, known := kinds[head.Kind]
 	if !known {
 		return at, nil, nil

@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -40,7 +41,8 @@ func (r *Run) about(d clusterDetail) (viewer.Run, protocol.Spec, error) {
 	}
 	about := watch.About(p, max(nodes, len(d.Addresses)))
 	about.Backend, about.Seed = d.Backend, d.Seed
-	about.Start, about.Script, about.Name = r.start.Format(time.RFC3339Nano), string(script), filepath.Base(r.folder)
+	about.Start = cmp.Or(d.Began, r.start).Format(time.RFC3339Nano)
+	about.Script, about.Name = string(script), filepath.Base(r.folder)
 	return about, p.Protocol, nil
 }
 

@@ -33,7 +33,7 @@ func TestAddedNodeIsNamedWhenItStarts(t *testing.T) {
 			if e.Name == "node5" && named == 0 {
 				named = at
 			}
-			if at == 0 {
+			if at <= 0 {
 				begun++
 			}
 		case viewer.Act:

@@ -14,7 +14,7 @@ import (
 )
 
 // At prints what a process knew at a given time: the endpoints of a node, or the verdicts of the
-// monitor. The time is relative to the run's first event.
+// monitor. The time is on the clock of the terminal and the page.
 func (s *Story) At(ctx context.Context, out io.Writer, when time.Duration, name string) error {
 	k := knowledge{cast: cast{asked: name, node: -1}, when: when}
 	if err := s.read(ctx, k.take); err != nil {

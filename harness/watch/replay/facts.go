@@ -83,6 +83,7 @@ func (r *Run) retell(ctx context.Context, put Put) error {
 		spec: spec, run: about, start: r.start, state: viewer.NewState(),
 		versions: map[viewer.Pair]gossip.DigestEntry{}, reported: map[int]time.Duration{},
 	}
+	put = r.asPrinted(d.cluster, put)
 	f.stream = viewer.NewStream(func(at time.Duration, e viewer.Event) {
 		f.state.Put(at, e)
 		put(at, e)

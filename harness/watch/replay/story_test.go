@@ -119,9 +119,9 @@ func TestStoredRunsOpen(t *testing.T) {
 		observers                  int
 		failed                     string // the monitor's verdict at the end
 	}{
-		{"single-rr-8", "node8", "71\\.[67]", "node6, heartbeat 47", 7, "node8"},
-		{"revive-scrr-5", "node5", "37\\.[68]", "node2, heartbeat 20", 4, "nobody"},
-		{"single-brr-4", "node4", "6\\.[123]", "node[23], heartbeat 19", 3, "node4"},
+		{"single-rr-8", "node8", "(68\\.[89]|69\\.0)", "node6, heartbeat 47", 7, "node8"},
+		{"revive-scrr-5", "node5", "35\\.[02]", "node2, heartbeat 20", 4, "nobody"},
+		{"single-brr-4", "node4", "5\\.[789]", "node[23], heartbeat 19", 3, "node4"},
 	} {
 		run := filepath.Join(stored, c.run)
 		printed := why(t, run, c.victim)

@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -90,7 +91,14 @@ func (r *Run) begin(d clusterDetail, source viewer.Source, put Put) (*show, erro
 		return nil, err
 	}
 	about.Source = source
-	return r.show(d, about, spec, viewer.NewStream(put)), nil
+	return r.show(d, about, spec, viewer.NewStream(r.asPrinted(d, put))), nil
+}
+
+// asPrinted returns a Put that takes times since the run's first event, and passes them on as the
+// terminal printed them. The terminal's clock begins when all processes have started.
+func (r *Run) asPrinted(d clusterDetail, put Put) Put {
+	zero := r.at(cmp.Or(d.Began, r.start))
+	return func(at time.Duration, e viewer.Event) { put(at-zero, e) }
 }
 
 func (r *Run) show(d clusterDetail, about viewer.Run, spec protocol.Spec, stream *viewer.Stream) *show {

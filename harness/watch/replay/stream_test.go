@@ -129,16 +129,16 @@ func TestStreamHasWhatTheHarnessDid(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := []string{
-		"1s {Machines:[{Name:a Nodes:[0 5]} {Name:b Nodes:[1]}]}",
-		"6s {What:mark Nodes:[] Text:all have heard of each other}",
-		"30s {What:kill Nodes:[5] Text:node6}",
-		"31s {Groups:[[node1] [monitor]]}",
-		"31s {What:partition Nodes:[0] Text:node1 monitor}",
-		"32s {What:loss Nodes:[] Text:10%}",
-		"33s {What:heal Nodes:[] Text:}",
-		"35s {What:menu Nodes:[] Text:status}",
-		"36s {Who:harness Text:node1 is running}",
-		"1m30s {Verdict:fail Text:one; two}",
+		"0s {Machines:[{Name:a Nodes:[0 5]} {Name:b Nodes:[1]}]}",
+		"5s {What:mark Nodes:[] Text:all have heard of each other}",
+		"29s {What:kill Nodes:[5] Text:node6}",
+		"30s {Groups:[[node1] [monitor]]}",
+		"30s {What:partition Nodes:[0] Text:node1 monitor}",
+		"31s {What:loss Nodes:[] Text:10%}",
+		"32s {What:heal Nodes:[] Text:}",
+		"34s {What:menu Nodes:[] Text:status}",
+		"35s {Who:harness Text:node1 is running}",
+		"1m29s {Verdict:fail Text:one; two}",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("want -, got +:\n%s", diff)
@@ -152,8 +152,8 @@ func TestStreamHasWhatTheHarnessDid(t *testing.T) {
 // TestWhyNamesALostMachine checks that Why says whether a node died alone or with its machine.
 func TestWhyNamesALostMachine(t *testing.T) {
 	for hit, want := range map[string]string{
-		`"node6"`:         "it was killed at 30.000 s\n",
-		`"node5","node6"`: "it was killed at 30.000 s, with all nodes of machine2\n",
+		`"node6"`:         "it was killed at 29.000 s\n",
+		`"node5","node6"`: "it was killed at 29.000 s, with all nodes of machine2\n",
 	} {
 		folder := killed(t, "rr").write()
 		write(t, folder, "events.jsonl", `{"at_s":0,"event":"cluster","detail":{"backend":"sim","began":"2026-03-04T05:06:08Z"}}

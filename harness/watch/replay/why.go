@@ -210,7 +210,7 @@ func (c *chain) print(out io.Writer, v *verdict) error {
 		fmt.Fprintln(out, "it was alive: its last sign of life came at", seconds(v.lastSign))
 	case v.fate != "":
 		fmt.Fprintln(out, "it was", v.fate)
-	case v.lastSign > 0:
+	case v.lastSign != 0:
 		fmt.Fprintln(out, "its last sign of life came at", seconds(v.lastSign))
 	}
 	if v.observers == 0 {
