@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strings"
 
 	"gossiprpc/gossipnode/protocol"
@@ -88,7 +89,8 @@ func compile(ctx context.Context, file, released string) (simulated, support []b
 		return nil, nil, err
 	}
 	if _, err := goCommand(ctx, "build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w", "-o", file, simulator); err != nil {
-		return nil, nil, fmt.Errorf("no simulator in %s, and it cannot be compiled here: %w", released, err)
+		return nil, nil, fmt.Errorf("no simulator in %s, and none can be compiled here: "+
+			"run this in a checkout of gossiprpc, or use a release archive: %w", released, err)
 	}
 	root, err := goCommand(ctx, "env", "GOROOT")
 	if err != nil {
@@ -152,9 +154,20 @@ func sitePage(name string, protocols []string) ([]byte, error) {
 	return page, nil
 }
 
+// sourceFolder returns a folder of the source code that this program was built from, in a checkout or
+// in Go's module cache. It returns "" for the current folder if the source is unknown or gone.
+func sourceFolder() string {
+	_, file, _, _ := runtime.Caller(0)
+	if _, err := os.Stat(file); err != nil || !filepath.IsAbs(file) {
+		return ""
+	}
+	return filepath.Dir(file)
+}
+
 // goCommand runs the go command for WebAssembly, and returns its output.
 func goCommand(ctx context.Context, args ...string) (string, error) {
 	cmd := exec.CommandContext(ctx, "go", args...)
+	cmd.Dir = sourceFolder()
 	cmd.Env = append(os.Environ(), "GOOS=js", "GOARCH=wasm", "CGO_ENABLED=0")
 	out, err := cmd.Output()
 	if exit := (*exec.ExitError)(nil); errors.As(err, &exit) {
