@@ -94,7 +94,7 @@ func TestKillByClickIsExplained(t *testing.T) {
 	}
 	row := `document.querySelectorAll('[data-at="table"] tr')[gossip.views[0].state.order.indexOf(4)]`
 	await(ctx, t, "back at the kill nobody suspects the node",
-		row+`.cells[1].textContent .startsWith('alive (killed at ') && `+row+`.cells[3].textContent.startsWith('0 of')`)
+		row+`.cells[1].textContent .startsWith('not yet declared (killed at ') && `+row+`.cells[3].textContent.startsWith('0 of')`)
 	press(ctx, t, "l")
 	await(ctx, t, "the present has the verdict", row+`.cells[1].textContent .startsWith('failed (killed at ')`)
 	await(ctx, t, "the page was never loaded again", `window.markedBeforeTheKill === true`)

@@ -26,6 +26,7 @@ func TestSite(t *testing.T) {
 	defer cancel()
 	root := t.TempDir()
 	site := filepath.Join(root, "some", "where")
+	t.Chdir(root) // outside the checkout, as after go install
 	must(t, lab.Site(ctx, site))
 	simulator, err := os.Stat(filepath.Join(site, "sim.wasm"))
 	must(t, err)
@@ -43,6 +44,8 @@ func TestSite(t *testing.T) {
 		test func(*testing.T, context.Context, string)
 	}{
 		{"killed by a click", killedByAClick},
+		{"faster", func(t *testing.T, ctx context.Context, address string) { faster(ctx, t, address) }},
+		{"script panel", scriptPanel},
 		{"a new cluster", aNewCluster},
 		{"scripts", scriptsOfTheSite},
 		{"side by side", sideBySide},
@@ -127,6 +130,7 @@ func scriptsOfTheSite(t *testing.T, ctx context.Context, address string) {
 		fmt.Sprintf(`gossip.player.playing && gossip.player.t > %v && gossip.player.t < %v`, first-5, first+patience.Seconds()))
 	press(ctx, t, kb.End)
 	await(ctx, t, "the end", `gossip.player.t === gossip.views[0].history.finish`)
+	nothingToKill(ctx, t)
 	snapshot(ctx, t, "site-script.png")
 	acts := evaluate[[]string](ctx, t, `gossip.views[0].history.events.filter((e) => e.k === 'act').map((e) => e.what)`)
 	if want := []string{"mark", "partition", "heal", "mark"}; !slices.Equal(slices.Compact(acts), want) {

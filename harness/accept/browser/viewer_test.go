@@ -124,6 +124,14 @@ func TestViewer(t *testing.T) {
 		{"all lanes", allLanes},
 		{"two runs have one time axis", oneAxis},
 		{"one of two comes back", oneOfTwoReturns},
+		{"a dead node is declared alive", wronglyAlive},
+		{"observers of many nodes", observersOfMany},
+		{"killed, and not yet declared", notYetDeclared},
+		{"a finger on the matrix", fingerOnTheMatrix},
+		{"projector", projector},
+		{"ring of bars", ringOfBars},
+		{"opened after the first death", openedLate},
+		{"faster", func(ctx context.Context, t *testing.T, _ *simulated) { faster(ctx, t, runLab(t)) }},
 		{"page of a file", pageOfAFile},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -546,7 +554,7 @@ func nodesDisagree(ctx context.Context, t *testing.T, _ *simulated) {
 	visit(ctx, t, serveStream(t, run.lines))
 	at := (run.at[verdict] - time.Second).Seconds() // the nodes find this death sooner than the monitor
 	evaluate[bool](ctx, t, fmt.Sprintf(`(gossip.views[0].seek(%f), true)`, at))
-	await(ctx, t, "the panel lists the nodes", `/node1, .* hold it for failed, for \d+\.\d s now/.test(`+shows("node-parts")+`)`)
+	await(ctx, t, "the panel lists the nodes", `/node1, .* consider it failed, for \d+\.\d s now/.test(`+shows("node-parts")+`)`)
 }
 
 // twoViewers checks that two viewers of the same cluster do not affect each other. A third
@@ -638,6 +646,7 @@ func oneAxis(ctx context.Context, t *testing.T, run *simulated) {
 	await(ctx, t, "the death is at the same place in both, and so are all other times", `(([a, b]) =>
 		a[0] === 0 && a[1] < a[2] && a.every((x, i) => x === b[i]))(gossip.views.map(({ history, timeline }) =>
 		[history.chronicle.deaths[0].at, timeline.xOf(-10), timeline.xOf(10)]))`)
+	atAllSizes(ctx, t, "two-runs", func() { await(ctx, t, "no figure covers another", apart) })
 }
 
 // oneOfTwoReturns checks what the page says when one of two dead nodes has been started again. It
@@ -677,7 +686,8 @@ func actsOfTheLab(ctx context.Context, t *testing.T, run *simulated) {
 			Scripts: []viewer.Script{{Name: "mine", Text: "cluster 4 rr\nkil node4\n"}}, Protocols: []string{"rr"},
 		}}
 	})
-	mux.HandleFunc("GET /run.ndjson", func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(run.lines) })
+	running := run.lines[:bytes.LastIndex(run.lines, []byte(`{"t":`))] // without the end of the run
+	mux.HandleFunc("GET /run.ndjson", func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(running) })
 	asked := make(chan string, 10)
 	mux.HandleFunc("POST /lab/act", func(w http.ResponseWriter, r *http.Request) {
 		var body bytes.Buffer

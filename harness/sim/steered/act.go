@@ -16,6 +16,7 @@ import (
 func Acts() []string {
 	return []string{
 		"kill", "interrupt", "restart", "pause", "resume", "partition", "heal", "loss", "add", "menu", "script", "new",
+		"pace",
 	}
 }
 
@@ -26,6 +27,7 @@ type Act struct {
 	Share *float64 `json:"share"` // for loss
 	Line  string   `json:"line"`  // for menu
 	Text  string   `json:"text"`  // for script
+	Rate  float64  `json:"rate"`  // for pace: seconds of virtual time in one real second
 }
 
 // ReadAct parses an act, such as {"do":"kill","nodes":["node4"]}, and checks everything
@@ -67,6 +69,10 @@ func (a Act) check() error {
 	case "loss":
 		if a.Share == nil || *a.Share < 0 || *a.Share > 1 {
 			return errors.New("loss: want a share from 0 to 1")
+		}
+	case "pace":
+		if a.Rate < 0.1 || a.Rate > 50 {
+			return fmt.Errorf("pace: rate %g: want 0.1 to 50", a.Rate)
 		}
 	case "menu":
 		// The line becomes part of a script.

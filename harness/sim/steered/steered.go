@@ -124,6 +124,8 @@ func (c *Cluster) Act(text []byte) error {
 		return c.anew(next.Settings)
 	case a.Do == "script":
 		return c.script(a.Text)
+	case a.Do == "pace":
+		return nil // the caller of Advance keeps the pace
 	case c.play != nil:
 		return errors.New("a script is running: wait until it has ended, or start a new cluster")
 	case c.world == nil:

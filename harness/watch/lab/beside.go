@@ -29,7 +29,7 @@ const endWithin = 3 * time.Second
 // Serve calls run, and meanwhile serves the page. run must call opened once the run's folder exists.
 // Serve returns the error of run.
 func (b Beside) Serve(ctx context.Context, run func(opened func(folder string)) error) error {
-	page, err := withAuthors(viewer.PageConfig{Streams: []viewer.Feed{{SSE: "events"}}})
+	page, err := withAuthors(viewer.PageConfig{Streams: []viewer.Feed{{SSE: "events"}}, FromDeath: true})
 	if err != nil {
 		return err
 	}

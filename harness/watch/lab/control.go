@@ -29,7 +29,7 @@ func Run(ctx context.Context, o scenario.Options, paced bool, ready func(address
 	if err := o.Validate(); err != nil {
 		return err
 	}
-	c := &cluster{hub: viewer.NewHub(viewer.DefaultHistory), paced: paced, options: o, acts: make(chan act)}
+	c := &cluster{hub: viewer.NewHub(viewer.DefaultHistory), paced: paced, pace: 1, options: o, acts: make(chan act)}
 	token := rand.Text()
 	handler, err := control(c, token)
 	if err != nil {
@@ -51,9 +51,12 @@ const (
 )
 
 // actsOn returns the actions that a backend supports.
-func actsOn(b harness.Backend) []string {
+func actsOn(b harness.Backend, paced bool) []string {
 	return slices.DeleteFunc(steered.Acts(), func(act string) bool {
-		if act == "heal" {
+		switch act {
+		case "pace":
+			return !paced
+		case "heal":
 			return !harness.Can(b, "partition") && !harness.Can(b, "loss")
 		}
 		return !harness.Can(b, act)
@@ -68,7 +71,7 @@ func control(c *cluster, token string) (http.Handler, error) {
 		return nil, err
 	}
 	lab := &viewer.LabControl{
-		Act: "act", Header: tokenHeader, Token: token, Acts: actsOn(c.options.Backend),
+		Act: "act", Header: tokenHeader, Token: token, Acts: actsOn(c.options.Backend, c.paced),
 		Protocols: protocol.Choices(), Scripts: scripts,
 	}
 	page, err := withAuthors(viewer.PageConfig{Streams: []viewer.Feed{{SSE: "events"}}, Lab: lab})
@@ -123,6 +126,11 @@ func (c *cluster) action(text []byte) (func(context.Context) error, error) {
 		return c.anew(next)
 	case "script":
 		return c.script(a.Text), nil
+	case "pace":
+		if !c.paced {
+			return nil, errors.New("pace: this cluster runs in real time, want the backend sim")
+		}
+		return func(context.Context) error { c.pace = a.Rate; return nil }, nil
 	case "add":
 		return c.add, nil
 	case "heal":

@@ -171,7 +171,7 @@ func TestActsABackendHas(t *testing.T) {
 		{limited{cannot: []string{"partition", "loss"}}, []string{"partition", "heal", "loss"}},
 		{limited{cannot: []string{"loss"}}, []string{"loss"}},
 	} {
-		got := actsOn(c.backend)
+		got := actsOn(c.backend, true)
 		for _, act := range steered.Acts() {
 			if slices.Contains(got, act) == slices.Contains(c.missing, act) {
 				t.Errorf("%v has %v, want all but %v", c.backend, got, c.missing)

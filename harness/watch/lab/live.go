@@ -22,7 +22,8 @@ const recordLag = 2 * time.Second
 // of drive may use it.
 type cluster struct {
 	hub     *viewer.Hub
-	paced   bool // the cluster has virtual time, which must run as fast as the wall clock
+	paced   bool    // the cluster has virtual time, which must keep step with the wall clock
+	pace    float64 // if paced: seconds of virtual time in one real second
 	options scenario.Options
 	acts    chan act
 
@@ -69,7 +70,7 @@ func (c *cluster) drive(ctx context.Context) error {
 		if c.session != nil {
 			pause = 0
 			if c.paced {
-				pause = c.session.Step()
+				pause = time.Duration(float64(c.session.Step()) / c.pace)
 			}
 		}
 		select {

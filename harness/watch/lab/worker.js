@@ -1,12 +1,13 @@
 // Runs a simulation for the page: {id, act} in, {id, wrong} and {events} out. Its
-// time is kept to the wall clock's, but a script runs as fast as it can.
+// time is kept to the wall clock's, times the pace, but a script runs as fast as it can.
 // The offline page puts everything into one script, with the simulator as a data URL.
 if (!self.simulator) importScripts('wasm_exec.js', 'files.js');
 
 const every = 50;   // ms from batch to batch
-const share = 40;   // ms of them that a script may take
+const share = 40;   // ms of them that the simulation may take
 const longest = 2;  // s of time that are caught up with after a halt; more is left out
 
+let pace = 1;
 const ready = begin();
 ready.catch((e) => postMessage({ broken: `the simulation cannot be loaded: ${e.message}` }));
 
@@ -24,9 +25,11 @@ async function begin() {
     last = now;
     let text = '';
     const playing = simulationPlays();
-    if (!playing) text = simulationAdvance(Math.min(passed, longest));
-    else while (simulationPlays() && performance.now() - now < share) text += simulationAdvance(1);
-    if (text) postMessage({ events: parse(text), late: !playing && passed > longest });
+    let due = playing ? Infinity : Math.min(passed, longest) * pace;
+    for (; due > 0 && simulationPlays() === playing && performance.now() - now < share; due--) {
+      text += simulationAdvance(Math.min(due, 1));
+    }
+    if (text) postMessage({ events: parse(text), late: !playing && (passed > longest || due > 0) });
   }, every);
 }
 
@@ -39,5 +42,6 @@ onmessage = async ({ data: { id, act } }) => {
     return; // the page has been told
   }
   const wrong = simulationAct(JSON.stringify(act));
+  if (!wrong && act.do === 'pace') pace = act.rate;
   postMessage({ id, wrong: wrong && JSON.parse(wrong) });
 };

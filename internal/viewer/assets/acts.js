@@ -59,7 +59,7 @@ export class NodeMenu {
   show(focus) {
     const { chosen, state, ring } = this.view;
     const last = chosen.at(-1);
-    if (last === undefined || !ring.layout?.place.has(last)) { this.close(); return; }
+    if (!this.view.steerable || !ring.layout?.place.has(last)) { this.close(); return; }
     setText(this.title, range(state, chosen));
     setText(this.wrong, '');
     for (const { button, fits } of this.buttons) setHidden(button, !chosen.some((i) => fits(state, i)));

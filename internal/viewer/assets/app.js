@@ -1,3 +1,4 @@
+import { send } from './acts.js';
 import * as address from './address.js';
 import * as colours from './colours.js';
 import { setAttribute, setHidden, setText, make, patchList } from './dom.js';
@@ -11,12 +12,14 @@ const motion = matchMedia('(prefers-reduced-motion: reduce)');
 const stillEvery = 500; // ms between frames if the user prefers reduced motion
 
 const config = readConfig();
+const paced = config.lab?.acts?.includes('pace'); // the cluster has virtual time
 const player = new Player();
 const span = { from: 0, to: null, whole: () => [start(), end()] };
 let wanted = {};         // values from the address that have not been applied yet
 let complaints = [];
 let views = [];
 let beforeAct = false;   // a script has begun to play, and its first act is not known yet
+let beforeDeath = Boolean(config.fromDeath); // the first death must be shown, and is not known yet
 
 function readConfig() {
   try {
@@ -77,6 +80,25 @@ function take(view, events) {
   }
   if (first || (anew && !beforeAct)) settle(view);
   if (beforeAct && view === views[0]) skipCalm(view);
+  if (beforeDeath) rewind(view);
+}
+
+// rewind plays a live run from shortly before its first death, if the page was opened too late for it.
+function rewind({ history }) {
+  const [death] = history.chronicle.deaths, { gossip } = history.head.run ?? {};
+  if (!death) return;
+  beforeDeath = false;
+  if (history.finish - death.at < gossip) return;
+  seek(death.at - gossip);
+  player.playing = true;
+}
+
+// keepPace lets simulations run at the chosen speed while the page follows them.
+function keepPace() {
+  const rate = player.following ? player.rate : 1;
+  if (!paced || rate === current().pace || !current().steerable) return;
+  for (const v of views) v.setPace(rate);
+  send(config.lab, { do: 'pace', rate }).catch((e) => complaints.push(`speed: ${e.message}`));
 }
 
 // skipCalm goes to shortly before the first act of a script that has run faster than real time.
@@ -98,6 +120,7 @@ function settle(view) {
       complaints.push(`t is ${wanted.t}: this run ends at ${instant(view.end)}`);
     }
     seek(Math.min(wanted.t, view.end));
+    beforeDeath = false;
   } else if (view.present !== null) player.following = true;
   else {
     const death = view.history.chronicle.deaths[0];
@@ -331,7 +354,9 @@ function patchTransport() {
   const value = String(Math.round((player.t - begin) / Math.max(1e-9, finish - begin) * 1000));
   if (document.activeElement !== slider || player.playing || player.following) slider.value = value;
   setAttribute(slider, 'aria-valuetext', instant(player.t));
-  const rate = String(player.rate);
+  const real = player.following && !paced && present() !== null; // real time has one speed
+  setAttribute(get('speed'), 'disabled', real ? '' : null);
+  const rate = String(real ? 1 : player.rate);
   if (get('speed').value !== rate) {
     if (![...get('speed').options].some((o) => o.value === rate)) get('speed').append(new Option(`${rate}×`, rate));
     get('speed').value = rate;
@@ -349,6 +374,7 @@ function frame(now) {
   const elapsed = last === null ? 0 : Math.min(0.25, (now - last) / 1000);
   last = now;
   const running = player.playing || player.following;
+  keepPace();
   player.pass(elapsed, end(), present());
   if (motion.matches && running && now - lastStill < stillEvery && !views.some((v) => v.dirty)) return;
   lastStill = now;

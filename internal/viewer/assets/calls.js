@@ -139,7 +139,7 @@ function diamond(c, x, y, r) {
 // pattern describes how far apart callers and callees are in the latest round. It returns '' if
 // that is unknown.
 export function pattern(state, t) {
-  const order = state.order, n = order.length;
+  const order = state.ring, n = order.length;
   if (n < 2) return '';
   if (state.run?.protocol === 'swim') return `Each node pings another one every ${setting(state.run.heartbeat)}`;
   const places = new Map(order.map((i, p) => [i, p]));
@@ -164,7 +164,9 @@ export function pattern(state, t) {
   if ((counts.get(best) ?? 0) < all / 2) return 'The order of the nodes is not settled yet';
   const power = Math.log2(best);
   const how = state.run?.protocol === 'brr' && Number.isInteger(power) && best > 1 ? ` (2${superscript(power)})` : '';
-  return `Now each node calls the ${best === 1 ? 'next one' : `one ${best} places on`}${how}`;
+  const asShown = state.order.every((i, p) => places.get(i) === (places.get(state.order[0]) + p) % n);
+  return `Now each node calls the ${best === 1 ? 'next one' : `one ${best} places on`}${how}` +
+    (asShown ? '' : ', in the alphabetical order of addresses');
 }
 
 function superscript(n) {

@@ -8,7 +8,7 @@ const longestLane = 40_000; // maximum number of heartbeats kept for a node
 export class Chronicle {
   constructor() {
     this.lanes = [];
-    this.deaths = [];  // {node, at, from, first, last, verdict, end}: also pauses and cuts; see die
+    this.deaths = [];  // {node, at, from, first, last, verdict, revoked, end}: also pauses and cuts; see die
     this.entries = []; // {t, number, kind, node, event}: entries of the log
     this.heard = [];   // per node: numbers of the events with news for it
     this.deafness = []; // {from, to}
@@ -42,7 +42,7 @@ export class Chronicle {
   }
 
   noted(e, number, state) {
-    const entry = (kind, node = null) => this.entries.push({ t: e.t, number, kind, node, event: e });
+    const entry = (kind, node = null, event = e) => this.entries.push({ t: e.t, number, kind, node, event });
     switch (e.k) {
       case 'cell': this.suspicion(e.of, e, number, state); break;
       case 'row': for (let i = 0; i < state.n; i++) this.suspicion(i, e, number, state); break;
@@ -137,10 +137,11 @@ export class Chronicle {
   }
 
   // die begins a death. `from` says what happened then: death, pause, cut, or last heartbeat if the
-  // stream does not say when the node died.
+  // stream does not say when the node died. `revoked` has the times at which the monitor declared the
+  // node alive although it had not come back.
   die(i, at, from) {
     this.settle(i, at);
-    const death = { node: i, at, from, first: null, last: null, verdict: null, end: null, told: null };
+    const death = { node: i, at, from, first: null, last: null, verdict: null, revoked: [], end: null, told: null };
     this.deaths.push(death);
     this.open.set(i, death);
   }
@@ -168,9 +169,10 @@ export class Chronicle {
     } else {
       closeSpan(lane.verdicts, e.t);
       const death = this.open.get(e.node);
-      if (death && death.verdict !== null) this.settle(e.node, e.t);
+      if (death?.from === 'last heartbeat') this.settle(e.node, e.t);
+      else death?.revoked.push(e.t);
     }
-    entry('verdict', e.node);
+    entry('verdict', e.node, { ...e, dead: state.fate[e.node] === Dead });
   }
 
   // next and previous return the closest entry after and before time t, or null.

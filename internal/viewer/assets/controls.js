@@ -26,6 +26,7 @@ export class Controls {
     setHidden(this.at('scripts').parentElement, scripts.length === 0);
     for (const s of [{ name: '', text: '' }, ...scripts]) this.at('scripts').append(new Option(s.name));
     this.at('scripts').onchange = (e) => this.pick(e.target.value);
+    this.at('script-part').ontoggle = ({ target }) => { if (target.open) target.scrollIntoView({ block: 'nearest' }); };
     if (lab.script && !this.pick(lab.script)) this.say(`the lab has no script “${lab.script}”`, true);
     for (const p of lab.protocols ?? ['random', 'rr', 'brr', 'scrr', 'swim']) {
       this.at('protocol').append(new Option(p));
@@ -40,6 +41,12 @@ export class Controls {
     if (first) for (const key of ['protocol', 'nodes', 'seed']) this.at(key).value = first[key];
     setHidden(this.at('beside'), !lab.beside);
     if (lab.beside) this.at('beside').firstElementChild.href = lab.beside;
+  }
+
+  // offer shows or hides the acts that need a running cluster.
+  offer(steerable) {
+    setHidden(this.at('running'), !steerable);
+    setHidden(this.at('not-running'), steerable);
   }
 
   get picked() { return this.at('scripts').value; }

@@ -1,4 +1,4 @@
-import { counted, listed, range, seconds } from './words.js';
+import { counted, instant, listed, range, seconds } from './words.js';
 
 const longestReason = 160; // characters of the reason for a run's verdict
 
@@ -8,6 +8,7 @@ const fell = {
   cut: ['was cut off from the monitor', 'were cut off from the monitor', 'the cut'],
   'last heartbeat': ['has fallen silent', 'have fallen silent', 'the last heartbeat'],
 };
+const still = { death: 'dead', pause: 'paused', cut: 'cut off' };
 const rose = { death: 'started again', pause: 'resumed', cut: 'connected again', 'last heartbeat': 'heard again' };
 
 // headline returns the sentences that tell what is happening at time t. They have no running clock,
@@ -26,13 +27,15 @@ export function headline(history, state, t, steered) {
 function told(history, state, t, steered) {
   if (!state.order.length) return 'No node has joined yet.';
   if (state.deaf) return deafness(state, t);
-  const last = history.chronicle.deaths.findLast((d) => d.at <= t && !(d.from === 'last heartbeat' && d.verdict > t));
+  const begun = history.chronicle.deaths.filter((d) => d.at <= t && !(d.from === 'last heartbeat' && d.verdict > t));
+  const last = begun.at(-1);
   // Without an event of its death a node is only silent. Heartbeats that are a little late do not count.
   const silent = state.order.find((i) => state.fate[i] === 0 && !state.failed[i] && !state.unheard(i) &&
     state.beatAt[i] !== null && state.silent(i, t + state.run.fail / 4));
   if (silent !== undefined && !(last?.at > state.beatAt[silent])) return missed(state, [silent], 'last heartbeat');
   const over = !last || (last.end !== null && last.end < (state.testcase?.since ?? 0));
-  return over ? calm(state, steered) : fall(history, state, last, t);
+  const current = over ? begun.findLast((d) => (d.end === null || d.end > t) && !state.nodes[d.node].gone) : last;
+  return current ? fall(history, state, current, t) : calm(state, steered);
 }
 
 // hearing returns how many nodes the monitor hears, and how many it should hear.
@@ -91,6 +94,11 @@ function fall(history, state, { at, from }, t) {
     return `${names} ${is} back: declared alive ${seconds(back - since)} after ${nodes.length === 1 ? 'it' : 'they'} ` +
       `${was} ${rose[from]}.`;
   }
+  const wrong = deaths.find((d) => !state.failed[d.node] && d.revoked.includes(state.verdictAt[d.node]));
+  if (wrong) {
+    return `${state.name(wrong.node)} is still ${still[from]}. The monitor ${from === 'death' ? 'wrongly ' : ''}` +
+      `declared it alive at ${instant(state.verdictAt[wrong.node])}.`;
+  }
   const found = deaths.filter((d) => state.failed[d.node]);
   if (found.length < deaths.length) return missed(state, nodes, from);
   const last = Math.max(...nodes.map((i) => state.verdictAt[i]));
@@ -103,11 +111,11 @@ function missed(state, nodes, from) {
   const what = `${range(state, nodes)} ${fell[from][nodes.length === 1 ? 0 : 1]}.`;
   if (nodes.length > 1) {
     const failed = nodes.filter((i) => state.failed[i]).length;
-    const suspected = nodes.filter((i) => state.count[i] > 0).length;
     if (failed) return `${what} ${failed} of ${nodes.length} are declared failed.`;
-    if (suspected === nodes.length) return `${what} All of them are suspected.`;
-    return suspected ? `${what} ${suspected} of ${nodes.length} are suspected.` :
-      `${what} The other nodes still have news of them.`;
+    const counts = nodes.map((i) => state.count[i]), least = Math.min(...counts), most = Math.max(...counts);
+    if (!most) return `${what} No observer suspects them yet.`;
+    const observers = counted(Math.max(...nodes.map((i) => state.voters(i))), 'observer');
+    return `${what} Each is suspected by ${least < most ? `${least} to ` : ''}${most} of ${observers}.`;
   }
   const [i] = nodes, of = state.voters(i), count = state.count[i];
   const pings = state.run?.protocol === 'swim';

@@ -1,6 +1,6 @@
 import { Controls } from './controls.js';
 import { make, patchList, setAttribute, setHidden, setText } from './dom.js';
-import { caseTitle, condition, describe, instant, question, rule, seconds, trouble, truth } from './words.js';
+import { caseTitle, condition, describe, instant, question, rule, seconds, trouble, truth, undeclared } from './words.js';
 import { download, Past, resultText, toCSV } from './results.js';
 import { Up } from './state.js';
 import { explain } from './why.js';
@@ -81,7 +81,7 @@ export class Panels {
     const chosen = this.view.chosen.at(-1);
     const node = chosen ?? interesting(state);
     if (node < 0 || !state.nodes[node]) {
-      setText(at('node-name'), 'No node is suspected');
+      setText(at('node-name'), 'No verdict is near');
       setText(at('node-facts'), '');
       setText(at('node-head'),
         `${rule(state.run)} Select a node in the ring, the matrix or the timeline to read what is known of it.`);
@@ -185,7 +185,8 @@ export class Panels {
     }, (tr, i) => {
       const fate = truth(state, i);
       setText(tr.cells[0].firstChild, state.name(i));
-      setText(tr.cells[1], condition(state, i) + (fate ? ` (${fate})` : '') + (trouble(state, i) ? `: ${trouble(state, i)}` : ''));
+      const verdict = undeclared(state, i, t) ? 'not yet declared' : condition(state, i);
+      setText(tr.cells[1], verdict + (fate ? ` (${fate})` : '') + (trouble(state, i) ? `: ${trouble(state, i)}` : ''));
       setText(tr.cells[2], state.beatAt[i] === null ? 'none yet' : `${seconds(Math.max(0, t - state.beatAt[i]))} ago`);
       setText(tr.cells[3], `${state.count[i]} of ${state.voters(i)}`);
       setText(tr.cells[4], state.voice[i] ? 'yes' : 'no');

@@ -17,7 +17,8 @@ export function settings(run) {
       'Each node tells one other node this often what it knows.'],
     ['T_fail', run.fail, swim ? 'The monitor misses a node after this long without a heartbeat.' :
       'An observer suspects a node when it has had no news of it for this long.'],
-    [within, run.bound, 'The longest time from the death of one node to the verdict, with these settings.'],
+    [within, run.bound, 'The longest time from the death of one node to the verdict, with these settings. ' +
+      'It includes a reserve for late rounds and slow machines.'],
   ].filter(([, value]) => value).map(([name, value, about]) => [name, setting(value), about]);
   if (run.freshness === 'emission') {
     list.push(['news counts from', 'when it was sent', 'News that was long on its way is old when it arrives.']);

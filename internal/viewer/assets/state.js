@@ -5,6 +5,7 @@
 export const Up = 0, Dead = 1, Paused = 2; // last known action on a node
 
 const Never = -1e9; // earlier than any event, exact in 32 bits
+const byValue = new Intl.Collator('en', { numeric: true });
 
 export class State {
   constructor() { this.reset(null); }
@@ -43,11 +44,19 @@ export class State {
 
   get n() { return this.nodes.length; }
 
-  // order returns the known nodes in the order of the protocol's ring.
+  // ring returns the known nodes in the order of the protocol's ring.
+  get ring() {
+    return this.nodes.map((_, i) => i).filter((i) => !this.nodes[i].gone)
+      .sort((a, b) => this.nodes[a].ring - this.nodes[b].ring || a - b);
+  }
+
+  // order returns the nodes as the page shows them. This is the protocol's ring, unless that sorts
+  // addresses as text, which puts node1:5000 after node19:5000. Numbers then count by their value.
   get order() {
     if (!this.rank) {
-      this.rank = this.nodes.map((_, i) => i).filter((i) => !this.nodes[i].gone)
-        .sort((a, b) => this.nodes[a].ring - this.nodes[b].ring || a - b);
+      const { ring } = this, address = (i) => this.nodes[i].address;
+      const asText = ring.every((i, place) => place === 0 || address(ring[place - 1]) < address(i));
+      this.rank = asText ? ring.sort((a, b) => byValue.compare(address(a), address(b))) : ring;
     }
     return this.rank;
   }
@@ -119,13 +128,20 @@ export class State {
     return this.beatAt[i] === null || t - this.beatAt[i] >= (this.run?.fail || Infinity);
   }
 
-  // nearest returns the node that is closest to a verdict, or -1 if no node is suspected. Silent
+  // near reports whether a verdict about node i may come soon: it is suspected, and its heartbeats
+  // have been missing for half of T_fail. Without any heartbeat, half of the observers must suspect it.
+  near(i) {
+    if (this.deaf || this.failed[i] || this.count[i] === 0) return false;
+    return this.beatAt[i] === null ? this.share(i) >= 0.5 : this.silent(i, this.t + this.run.fail / 2);
+  }
+
+  // nearest returns the node that is closest to a verdict, or -1 if no verdict is near. Silent
   // nodes come first, and then the node with the largest share of observers that suspect it.
   nearest() {
     const lead = (i) => this.share(i) + (this.silent(i) ? 1 : 0);
     let best = -1;
     for (const i of this.order) {
-      if (this.failed[i] || this.count[i] === 0) continue;
+      if (!this.near(i)) continue;
       if (best < 0 || lead(i) > lead(best)) best = i;
     }
     return best;

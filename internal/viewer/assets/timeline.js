@@ -67,7 +67,7 @@ export class Timeline {
   lay(state) {
     const k = colours();
     this.letter = k.letter;
-    this.large = k.letter >= k.size;
+    this.large = document.documentElement.dataset.type === 'large';
     // The lanes of two runs begin at the same place.
     this.span.longest = state.order.reduce((m, i) => Math.max(m, state.name(i).length), this.span.longest ?? 5);
     const x = Math.min(this.surface.width * 0.25, 12 + Math.min(this.span.longest, 14) * this.letter * 0.6);
@@ -362,6 +362,7 @@ export class Timeline {
 
 function brief(entry, state) {
   const e = entry.event;
+  if (e.dead && !e.failed) return `${state.name(e.node)} wrongly alive`;
   if (entry.kind === 'verdict') return e.failed ? `${state.name(e.node)} failed` : `${state.name(e.node)} is alive`;
   if (entry.kind === 'deaf') return e.text ? 'deaf' : 'hears again';
   if (entry.kind === 'end') return ending({ verdict: e.verdict });

@@ -8,7 +8,7 @@ import { Ring } from './ring.js';
 import { Timeline } from './timeline.js';
 import { make, patchList, setAttribute, setHidden, setText } from './dom.js';
 import { settings, within as withinKey } from './settings.js';
-import { condition, counted, ending, pair, protocolTitle, rule, seconds, trouble, truth } from './words.js';
+import { condition, counted, ending, pair, protocolTitle, rule, seconds, trouble, truth, undeclared } from './words.js';
 
 const sources = {
   opening: 'opening', recorded: 'recorded', simulated: 'simulated', simulating: 'simulation, running',
@@ -33,6 +33,7 @@ export class View {
     this.connection = { state: 'opening', text: '' };
     this.awaySince = null;
     this.arrival = null;      // smallest difference seen between the page's clock and the stream's
+    this.pace = null;         // speed of a simulation, relative to the page's clock; null: not a simulation
     this.dirty = true;
     this.root = document.getElementById('view').content.firstElementChild.cloneNode(true);
     parent.append(this.root);
@@ -61,7 +62,7 @@ export class View {
     this.history.endless = this.live;
     this.history.append(events);
     if (generation !== this.history.generation || this.arrival === null) this.arrival = Infinity;
-    this.arrival = Math.min(this.arrival, performance.now() / 1000 - this.history.finish);
+    this.arrival = Math.min(this.arrival, this.clock(0) - this.history.finish);
     this.grown = true;
     this.panels.past.note(this.history.head);
     this.noteAway();
@@ -96,7 +97,23 @@ export class View {
     if (!this.live || this.history.head.end) return null;
     const ahead = this.history.head.run?.ahead;
     if (ahead || this.away || !this.flowing || !Number.isFinite(this.arrival)) return this.history.finish;
-    return Math.max(this.history.start, performance.now() / 1000 - this.arrival - 0.25);
+    const due = Math.max(this.history.start, this.clock(0.25) - this.arrival);
+    // A simulation may not keep up, and its nodes must not look silent because of that.
+    return this.pace === null ? due : Math.min(due, this.history.finish + (this.history.head.run?.heartbeat ?? 0));
+  }
+
+  // clock returns the page's time of some seconds ago, at the speed of the stream.
+  clock(ago) { return (performance.now() / 1000 - ago) * (this.pace ?? 1); }
+
+  setPace(pace) {
+    this.pace = pace;
+    this.arrival = Infinity;
+  }
+
+  // steerable reports whether the cluster takes acts: it has not ended, and no script controls it.
+  get steerable() {
+    const { run, end } = this.history.head;
+    return Boolean(run) && !end && !run.ahead && !run.script;
   }
 
   get end() { return Math.max(this.history.finish, this.present ?? 0); }
@@ -171,12 +188,14 @@ export class View {
     setText(this.at('rule'), run ? [rule(run), run.note].filter(Boolean).join(' ') : '');
     setAttribute(this.root, 'data-messages', run?.messages === false ? 'no' : 'yes');
     setAttribute(this.root, 'data-pings', run?.protocol === 'swim' ? 'yes' : 'no');
-    setText(this.at('headline'), run ? headline(this.history, state, t, Boolean(this.menu)) : '');
+    setText(this.at('headline'), run ? headline(this.history, state, t, Boolean(this.menu) && this.steerable) : '');
     setText(this.at('pattern'), run?.messages === false ? 'This source does not see messages' : pattern(state, t));
     const nearest = state.nearest();
     setText(this.at('column'), nearest < 0 ? '' :
       `${state.name(nearest)} is closest to a verdict`);
-    if (!this.chosen.length) this.menu?.close();
+    if (!this.chosen.length || !this.steerable) this.menu?.close();
+    this.panels.controls?.offer(this.steerable);
+    setAttribute(this.root, 'data-bars', this.ring.layout?.bars ? '' : null);
     setHidden(this.at('machines'), state.machines.length === 0);
     setHidden(this.at('differs'), !state.decides.includes(true));
     this.describeCanvases(state);
@@ -223,7 +242,8 @@ export class View {
   // nodeText returns the tooltip for a node.
   nodeText(i) {
     const s = this.state;
-    const what = [condition(s, i), trouble(s, i), truth(s, i)].filter(Boolean).join(', ');
+    const what = undeclared(s, i, this.shownT) ||
+      [condition(s, i), trouble(s, i), truth(s, i)].filter(Boolean).join(', ');
     const share = s.failed[i] ? '' : `; suspected by ${s.count[i]} of ${s.voters(i)}`;
     const beat = s.beatAt[i] === null ? '' : `; last heartbeat ${seconds(Math.max(0, this.shownT - s.beatAt[i]))} ago`;
     return `${s.name(i)}: ${what}${share}${beat}`;
@@ -275,9 +295,11 @@ export class View {
     matrix.addEventListener('pointerdown', (e) => { this.panFrom = this.matrix.zoom > 1 ? where(matrix, e) : null; });
     matrix.addEventListener('pointerleave', () => { this.pointedCell = null; this.dirty = true; this.say(null); });
     matrix.addEventListener('click', (e) => {
-      if (this.state && this.pointedCell) {
-        this.choose(this, this.state.order[this.pointedCell.column], e.shiftKey || e.ctrlKey || e.metaKey);
-      }
+      // A finger does not point at the cell before it touches it.
+      this.pointedCell = this.matrix.at(...where(matrix, e));
+      if (!this.pointedCell) return;
+      this.choose(this, this.state.order[this.pointedCell.column], e.shiftKey || e.ctrlKey || e.metaKey);
+      this.say(this.cellText(this.pointedCell), e.clientX, e.clientY);
     });
     matrix.addEventListener('wheel', (e) => {
       if (!e.ctrlKey && this.matrix.zoom === 1) return;

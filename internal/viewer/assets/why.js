@@ -1,5 +1,5 @@
 import { deafness } from './headline.js';
-import { counted, dueAt, instant, listed, seconds, through } from './words.js';
+import { capital, counted, dueAt, instant, listed, seconds, through, undeclared } from './words.js';
 
 const longestChain = 12;
 
@@ -94,7 +94,7 @@ export function explain(history, state, i, t) {
 // disagreement lists the nodes that decide by themselves and do not share the monitor's verdict.
 function disagreement(state, i, nodes, t) {
   const longest = t - Math.min(...nodes.map((o) => state.disagreesSince(o, i)));
-  const hold = `${nodes.length === 1 ? 'holds' : 'hold'} it for ${state.failed[i] ? 'alive' : 'failed'}`;
+  const hold = `${nodes.length === 1 ? 'considers' : 'consider'} it ${state.failed[i] ? 'alive' : 'failed'}`;
   const text = `${listed(nodes.map((o) => state.name(o)), 12)} ${hold}, for ${seconds(Math.max(0, longest))} now`;
   return { title: 'Disagree with the monitor', lines: [{ key: 'disagree', text }] };
 }
@@ -106,12 +106,13 @@ function headline(state, i, t, of) {
   if (state.failed[i]) return `Declared failed at ${instant(state.verdictAt[i])}; ${last}.`;
   const suspected = of === 0 ? 'no other observer counts now' :
     `suspected by ${state.count[i]} of ${counted(of, 'observer')}`;
-  if (!state.silent(i, t)) return `Alive: ${last}; ${suspected}.`;
+  const down = capital(undeclared(state, i, t));
+  if (!state.silent(i, t)) return `${down || 'Alive'}: ${last}; ${suspected}.`;
   const vouch = state.missing(i).filter((o) => state.heardAt(o, i) !== null).length;
-  if (state.deaf) return `Silent: ${last}; ${suspected}. ${deafness(state, t)}`;
+  if (state.deaf) return `${down || 'Silent'}: ${last}; ${suspected}. ${deafness(state, t)}`;
   const then = vouch ? `${counted(vouch, 'observer')} ${vouch === 1 ? 'reports' : 'report'} it alive` :
     'no observer reports it alive, so it will be declared failed';
-  return `Silent: ${last}; ${suspected}; ${then}.`;
+  return `${down || 'Silent'}: ${last}; ${suspected}; ${then}.`;
 }
 
 function missingPart(history, state, i, missing, t) {

@@ -66,6 +66,16 @@ export function condition(state, i) {
   return state.count[i] > 0 ? 'suspected' : 'alive';
 }
 
+// undeclared says what was done to a node that the monitor has not declared failed. It returns '' for
+// all other nodes.
+export function undeclared(state, i, t) {
+  if (state.failed[i] || state.fate[i] === 0) return '';
+  const ago = seconds(Math.max(0, t - state.fateAt[i]));
+  return `${state.fate[i] === 1 ? 'killed' : 'paused'} ${ago} ago, not yet declared failed`;
+}
+
+export function capital(text) { return text.charAt(0).toUpperCase() + text.slice(1); }
+
 // question asks for the reason of a node's condition.
 export function question(state, i) {
   const down = state.fate[i] !== 0 || state.unheard(i);
@@ -118,7 +128,7 @@ export function pair(history, state, by, of, t) {
   if (!state.voice[by]) parts.push('its opinion does not count now');
   const differs = state.disagreesSince(by, of);
   if (differs !== null) {
-    parts.push(`for ${seconds(Math.max(0, t - differs))} it has held ${b} for ` +
+    parts.push(`for ${seconds(Math.max(0, t - differs))} it has considered ${b} ` +
       `${state.failed[of] ? 'alive' : 'failed'}, unlike the monitor`);
   }
   return parts.join('; ');
@@ -186,6 +196,7 @@ export function describe(e, state) {
     case 'verdict':
       if (e.failed && !e.by?.length) return `verdict: ${name(e.node)} failed, because no observer reports it alive`;
       if (e.failed) return `verdict: ${name(e.node)} failed, because ${counted(e.by.length, 'observer')} agree`;
+      if (e.dead) return `wrong verdict: ${name(e.node)} is declared alive, but it is still dead`;
       return `verdict: ${name(e.node)} is alive` + (e.false ? ' (the earlier verdict was wrong)' : '');
     case 'deaf':
       return e.text ? `the monitor is ${e.text}` : 'the monitor hears enough nodes again';

@@ -1,0 +1,119 @@
+package browser
+
+import (
+	"context"
+	"fmt"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/chromedp/chromedp"
+
+	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/scenario"
+	"gossiprpc/harness/sim"
+	"gossiprpc/harness/sim/shown"
+	"gossiprpc/harness/watch/lab"
+	"gossiprpc/internal/viewer"
+)
+
+// wronglyAlive checks that a verdict does not bring a killed node back.
+func wronglyAlive(ctx context.Context, t *testing.T, _ *simulated) {
+	visit(ctx, t, serveStream(t, recordRun(t, func(w *shown.World) {
+		w.Act("kill", []string{"node8"}, "")
+		w.Kill("node8")
+		w.Run(30 * time.Second)
+		w.Tell(viewer.Verdict{Node: 7, False: true})
+		w.Run(2 * time.Second)
+		w.Tell(viewer.Verdict{Node: 7, Failed: true})
+	})))
+	for at, want := range map[float64]string{
+		51: "node8 is still dead. The monitor wrongly declared it alive at 50.00 s.",
+		52: "node8 was declared failed 32.0 s after the death.",
+	} {
+		if got := seeks(ctx, t, at); got != want {
+			t.Errorf("at %v s the headline says %q, want %q", at, got, want)
+		}
+	}
+	press(ctx, t, "3")
+	await(ctx, t, "the log names the mistake", shows("log")+`.includes('wrong verdict: node8 is declared alive')`)
+}
+
+// observersOfMany checks that the headline says how many observers suspect the nodes beyond a cut.
+func observersOfMany(ctx context.Context, t *testing.T, _ *simulated) {
+	visit(ctx, t, serveStream(t, recordRun(t, func(w *shown.World) {
+		w.Act("partition", strings.Fields("node5 node6 node7 node8"), "")
+		for of := 4; of < 8; of++ {
+			w.Tell(viewer.Cell{By: 0, Of: of, Suspect: true})
+		}
+		w.Tell(viewer.Cell{By: 1, Of: 4, Suspect: true})
+	})))
+	if got := seeks(ctx, t, 20); !strings.HasSuffix(got, "Each is suspected by 1 to 2 of 7 observers.") {
+		t.Errorf("the headline says %q", got)
+	}
+}
+
+// notYetDeclared checks what the page says around a death under random, where live nodes are suspected too.
+func notYetDeclared(ctx context.Context, t *testing.T, _ *simulated) {
+	run := simulate(t, 8, func(c *sim.Config) { c.Protocol, _ = protocol.ByName("random") })
+	visit(ctx, t, serveStream(t, run.lines))
+	seeks(ctx, t, 18)
+	for _, part := range []string{`gossip.views[0].nodeText(7)`, shows("node-head")} {
+		got := evaluate[string](ctx, t, part)
+		if !regexp.MustCompile(`^(node8: k|K)illed 6\.0 s ago, not yet declared failed`).MatchString(got) {
+			t.Errorf("%s: %q", part, got)
+		}
+	}
+	await(ctx, t, "its column is framed", shows("column")+` === 'node8 is closest to a verdict'`)
+	seeks(ctx, t, 49)
+	await(ctx, t, "no frame while all are alive, though some are suspected",
+		shows("column")+` === '' && gossip.views[0].state.count.some((c) => c > 0)`)
+}
+
+// ringOfBars checks legend and order of a ring with 64 nodes.
+func ringOfBars(ctx context.Context, t *testing.T, _ *simulated) {
+	run := simulate(t, 64, func(c *sim.Config) { c.Joined, c.Lean = true, true })
+	visit(ctx, t, serveStream(t, run.lines)+"#t=30")
+	atAllSizes(ctx, t, "bars", func() {
+		await(ctx, t, "the legend has bars too", `gossip.views[0].ring.layout.bars &&
+			((sign) => sign.offsetHeight > 2 * sign.offsetWidth)(document.querySelector('.sign.alive'))`)
+	})
+	await(ctx, t, "the nodes stand by their numbers", `(({ ring, state }) =>
+		ring.layout.order.every((i, place) => state.name(i) === 'node' + (place + 1)))(gossip.views[0])`)
+	await(ctx, t, "the caption names the order of calls", shows("pattern")+`.endsWith('order of addresses')`)
+}
+
+// openedLate opens the page of a scenario long after the first death.
+func openedLate(ctx context.Context, t *testing.T, _ *simulated) {
+	addresses := make(chan string, 1)
+	page := lab.Beside{Ready: func(a string) { addresses <- a }, Trouble: func(err error) { t.Error(err) }}
+	must(t, page.Serve(t.Context(), func(opened func(string)) error {
+		o := scenario.DefaultOptions()
+		o.Backend, o.Seed, o.Runs = sim.Backend{}, 1, t.TempDir()
+		run, err := scenario.Run(t.Context(), o, "test.txt", []byte("cluster 4 rr\nsleep 90s\nkill node4\nsleep 90s\n"))
+		must(t, err)
+		opened(run.Folder)
+		visit(ctx, t, <-addresses)
+		await(ctx, t, "the page plays the death",
+			`gossip.player.playing && `+shows("headline")+`.startsWith('node4 was killed')`)
+		return nil
+	}))
+}
+
+// faster sets the speed of a live simulation. At the old speed the test would run out of patience.
+func faster(ctx context.Context, t *testing.T, address string) {
+	visit(ctx, t, address)
+	press(ctx, t, "++++")
+	await(ctx, t, "time flies", fmt.Sprintf(`gossip.player.rate === 20 && gossip.player.following &&
+		gossip.player.t > %v`, evaluate[float64](ctx, t, `gossip.player.t`)+patience.Seconds()+5))
+	must(t, chromedp.Do(ctx, chromedp.Navigate("about:blank")))
+}
+
+// nothingToKill checks that a cluster that has ended offers no acts.
+func nothingToKill(ctx context.Context, t *testing.T) {
+	t.Helper()
+	press(ctx, t, "na")
+	await(ctx, t, "a node is selected, and no button acts on the cluster", `gossip.views[0].chosen.length === 1 &&
+		['kill', 'heal', 'add'].every((act) => !document.querySelector('[data-do=' + act + ']').checkVisibility())`)
+}
