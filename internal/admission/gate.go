@@ -152,7 +152,10 @@ func (g *Gate) secure(ctx context.Context, c net.Conn, host string) (net.Conn, e
 		return c, nil
 	}
 	secure := g.keys.client(c, host)
-	return secure, secure.HandshakeContext(ctx)
+	if err := secure.HandshakeContext(ctx); err != nil {
+		return nil, cmp.Or(g.mismatch(err), err)
+	}
+	return secure, nil
 }
 
 // Server returns o with a check of the caller, before each incoming call is read.

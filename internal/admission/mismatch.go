@@ -22,6 +22,8 @@ const usesPlain = "uses plain HTTP"
 func (g *Gate) mismatch(failure error) error {
 	says := func(text string) bool { return strings.Contains(failure.Error(), text) }
 	switch {
+	case errors.Is(failure, errOtherKey), errors.Is(failure, errNoKeyThere):
+		return failure
 	case g.keys == nil && says(usesPlain):
 		return errNoKeyHere
 	case !g.keyed():

@@ -57,11 +57,35 @@ func ListenPage(ctx context.Context, at string, gate *admission.Gate, stderr io.
 	if err != nil {
 		return nil, fmt.Errorf("web page: %w", err)
 	}
-	fmt.Fprintf(stderr, "web page on %s\n", gate.PageLink(reachable(l)))
-	if fingerprint := gate.PageFingerprint(); fingerprint != "" {
-		fmt.Fprintf(stderr, "browsers warn of its certificate: accept it if its SHA-256 fingerprint is %s\n", fingerprint)
+	page := &announced{Listener: gate.ListenPage(l), gate: gate, stderr: stderr}
+	page.announce()
+	return page, nil
+}
+
+// announced is the listener of a web page. After a change of the key it prints the page's new link, as soon
+// as a browser connects.
+type announced struct {
+	net.Listener
+	gate   *admission.Gate
+	stderr io.Writer
+	link   string // printed last
+}
+
+func (a *announced) Accept() (net.Conn, error) {
+	defer a.announce()
+	return a.Listener.Accept()
+}
+
+func (a *announced) announce() {
+	link := a.gate.PageLink(reachable(a))
+	if link == a.link {
+		return
 	}
-	return gate.ListenPage(l), nil
+	a.link = link
+	fmt.Fprintf(a.stderr, "web page on %s\n", link)
+	if sum := a.gate.PageFingerprint(); sum != "" {
+		fmt.Fprintf(a.stderr, "browsers warn of its certificate: accept it if its SHA-256 fingerprint is %s\n", sum)
+	}
 }
 
 // reachable returns the address under which this machine can reach l. For a listener on all

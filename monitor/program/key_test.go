@@ -9,9 +9,12 @@ import (
 	"net/http"
 	"net/http/cookiejar"
 	"net/url"
+	"os"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"gossiprpc/internal/admission"
 )
@@ -91,4 +94,36 @@ func TestAKeyLocksThePage(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestANewKeyGivesThePageANewLink(t *testing.T) {
+	file, at := filepath.Join(t.TempDir(), "key"), "127.0.0.1:"+strconv.Itoa(freePort(t))
+	newKey := func() *admission.Gate {
+		key := admission.NewKey()
+		gate, err := admission.New(admission.Settings{Secret: key}, slog.New(slog.DiscardHandler))
+		if err == nil {
+			err = os.WriteFile(file, []byte(key), 0o600)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		return gate
+	}
+	oldLink := newKey().PageLink(at)
+	p := startMonitor(t, "--protocol", "rr", "--web", at, "--key-file", file)
+	p.stderr.await(t, oldLink)
+	next := newKey()
+	b := browser(t, next.PageFingerprint())
+	tick, late := time.Tick(100*time.Millisecond), time.After(time.Minute)
+	for !strings.HasPrefix(shown(b.Get(oldLink)), "401 ") {
+		select {
+		case <-tick:
+		case <-late:
+			t.Fatalf("the old link gives %.200s", shown(b.Get(oldLink)))
+		}
+	}
+	if got := shown(b.Get(next.PageLink(at))); !strings.HasPrefix(got, "200 ") {
+		t.Errorf("the new link gives %.200s", got)
+	}
+	p.stderr.await(t, next.PageLink(at))
 }
