@@ -9,7 +9,7 @@ import (
 )
 
 type checkNode struct {
-	Command  string `arg:"" optional:"" help:"Your program, its folder, or a command that starts it. The default is $NODE."`
+	Command  string `arg:"" optional:"" help:"Your program, its folder, or its command. The default is $NODE."`
 	JSON     bool   `name:"json" help:"Print the result as JSON."`
 	Until    int    `help:"The last step to check; default all." placeholder:"STEP"`
 	Settings any    `embed:""`

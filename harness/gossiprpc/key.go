@@ -13,7 +13,7 @@ import (
 )
 
 type newKey struct {
-	File string `arg:"" optional:"" help:"New file for the key, which only you can read. By default the key is printed."`
+	File string `arg:"" optional:"" help:"New file for the key, which only you can read. By default it is printed."`
 }
 
 // Help returns the text that --help adds.

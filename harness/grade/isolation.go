@@ -45,8 +45,9 @@ func (o Options) bestIsolation(ctx context.Context) isolation {
 // dangers says what submissions may do that they should not, or "".
 func (level isolation) dangers() string {
 	if runtime.GOOS != "linux" {
-		return "Only Linux can confine submissions. Here they run as you, without limits of memory and processes: they " +
-			"can read and change your files, and use your network. Run this command on Linux if you do not trust them."
+		return "Only Linux can confine submissions. Here they run as you, without limits of memory and processes: " +
+			"they can read and change your files, and use your network. " +
+			"Run this command on Linux if you do not trust them."
 	}
 	who, may := "Submissions", []string{}
 	switch level {

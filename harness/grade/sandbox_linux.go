@@ -20,6 +20,10 @@ func (j job) supervise(self string, in io.Reader) error {
 	if err := raiseLoopback(); err != nil {
 		return err
 	}
+	place, err := os.Getwd() // to enter it again among the new mounts
+	if err != nil {
+		return err
+	}
 	if j.Isolation == ownFolders {
 		if err := j.mountFolders(self); err != nil {
 			return fmt.Errorf("mount folders for the submission: %w", err)
@@ -30,7 +34,7 @@ func (j job) supervise(self string, in io.Reader) error {
 		return err
 	}
 	child := exec.Command(self, "examine") //nolint:noctx // it ends with its input
-	child.Dir = j.Place
+	child.Dir = place
 	child.Stdin, child.Stdout, child.Stderr = io.MultiReader(bytes.NewReader(line), in), os.Stdout, os.Stderr
 	if err := child.Start(); err != nil {
 		return err
@@ -137,7 +141,8 @@ func (j job) nameUser() error {
 			return err
 		}
 		longer := filepath.Join(j.Folder, filepath.Base(file))
-		if err := errors.Join(os.WriteFile(longer, append([]byte(line), others...), 0o644), bind(longer, file)); err != nil {
+		err = errors.Join(os.WriteFile(longer, append([]byte(line), others...), 0o644), bind(longer, file))
+		if err != nil {
 			return fmt.Errorf("%s: %w", file, err)
 		}
 	}

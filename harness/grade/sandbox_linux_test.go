@@ -18,7 +18,8 @@ import (
 // itself, so that a fault in this package cannot skip the test.
 func needFolders(t *testing.T) {
 	t.Helper()
-	if out, err := exec.Command("unshare", "--net", "--pid", "--fork", "--mount-proc", "true").CombinedOutput(); err != nil {
+	out, err := exec.Command("unshare", "--net", "--pid", "--fork", "--mount-proc", "true").CombinedOutput()
+	if err != nil {
 		t.Skipf("needs root outside of a container: %v: %s", err, out)
 	}
 }
@@ -39,7 +40,8 @@ func TestRefusedIsolation(t *testing.T) {
 	} {
 		o := options(t, usualLimits, submit(t, t.TempDir(), "one", "echo I run"))
 		o.Self = put(t, filepath.Join(t.TempDir(), "weak"),
-			fmt.Sprintf("#!/bin/sh\nexec setpriv --inh-caps -all --bounding-set -%s %s \"$@\"", capability, own.Quote(o.Self)))
+			fmt.Sprintf("#!/bin/sh\nexec setpriv --inh-caps -all --bounding-set -%s %s \"$@\"",
+				capability, own.Quote(o.Self)))
 		var warned, printed string
 		o.Warn = func(dangers string) { warned += dangers }
 		err := Run(t.Context(), o, func(string) {}, func(r Result) { printed = output(t, r) })

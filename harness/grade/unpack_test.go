@@ -59,7 +59,8 @@ func TestLocate(t *testing.T) {
 			put(t, filepath.Join(home, file), c.text)
 		}
 		got, err := locate(home, c.command, 1<<20)
-		if place, found := strings.CutPrefix(c.want, "in "); found && (err != nil || got != filepath.Join(home, place)) ||
+		place, found := strings.CutPrefix(c.want, "in ")
+		if found && (err != nil || got != filepath.Join(home, place)) ||
 			!found && (err == nil || !strings.Contains(err.Error(), c.want)) {
 			t.Errorf("%s: %q, %v, want %q", c.files, got, err, c.want)
 		}

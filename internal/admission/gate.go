@@ -88,9 +88,9 @@ func (s Settings) source(log *slog.Logger) (source, error) {
 	case ContainsKey(s.KeyFile):
 		return nil, errors.New("--key-file: want the name of a file; the key itself belongs in " + KeyVariable)
 	case slices.ContainsFunc([]string{s.Cert, s.Key, s.CA}, ContainsKey):
-		return nil, errors.New("--tls-cert, --tls-key and --tls-ca name files; the cluster's key belongs in " + KeyVariable)
+		return nil, errors.New("--tls-cert, --tls-key and --tls-ca name files; a key belongs in " + KeyVariable)
 	case s.keyed() && pem != files{}:
-		return nil, fmt.Errorf("%s together with --tls-cert, --tls-key or --tls-ca: want a key or certificates, not both",
+		return nil, fmt.Errorf("%s together with --tls-cert, --tls-key or --tls-ca: want a key or certificates",
 			keys.name())
 	case s.keyed():
 		return keys, nil

@@ -74,13 +74,14 @@ func writeKeys(t *testing.T, file string, keys ...string) string {
 
 func TestBadKeys(t *testing.T) {
 	good, dir := NewKey(), t.TempDir()
+	empty := writeKeys(t, filepath.Join(dir, "empty"))
 	for want, s := range map[string]Settings{
 		"could be guessed. Make one with gossiprpc key":  {Secret: "swordfish"},
 		"GOSSIP_KEY: the key has 40 characters, want 66": {Secret: good[:40]},
 		"key 2 has a typing error":                       {Secret: good + "," + good[:keyLength-1] + "0"},
 		"holds 3 keys":                                   {Secret: strings.Repeat(good+" ", 3)},
 		"GOSSIP_KEY: holds no key":                       {Secret: " "},
-		"empty: holds no key":                            {KeyFile: writeKeys(t, filepath.Join(dir, "empty")), Secret: good},
+		"empty: holds no key":                            {KeyFile: empty, Secret: good},
 		"--key-file: open":                               {KeyFile: filepath.Join(dir, "missing")},
 		"want a regular file":                            {KeyFile: dir},
 		"want the name of a file":                        {KeyFile: good},

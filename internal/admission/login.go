@@ -54,7 +54,8 @@ func (g *Gate) Login(page http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		keys := g.keys.get().keys
 		given := strings.ToLower(strings.TrimSpace(r.FormValue(passField)))
-		if i := slices.IndexFunc(keys, func(k key) bool { return same(given, k.pass()) || same(given, k.text()) }); i >= 0 {
+		i := slices.IndexFunc(keys, func(k key) bool { return same(given, k.pass()) || same(given, k.text()) })
+		if i >= 0 {
 			http.SetCookie(w, keys[i].cookie())
 			reloadWithoutPass(w, r)
 			return

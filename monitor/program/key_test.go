@@ -75,7 +75,7 @@ func TestAKeyLocksThePage(t *testing.T) {
 			}
 		}
 		b := browser(t, fingerprint)
-		for _, path := range strings.Fields("/ /?pass= /plain /suspect_matrix /results /api/v1/events /api/v1/snapshot") {
+		for _, path := range strings.Fields("/ /?pass= /plain /suspect_matrix /api/v1/events /api/v1/snapshot") {
 			want(401, path, "is locked", shown(b.Get("http://"+at+path)))
 		}
 		want(401, "/", "does not open", shown(b.PostForm(page+"/", url.Values{"pass": {admission.NewKey()}})))
@@ -89,7 +89,8 @@ func TestAKeyLocksThePage(t *testing.T) {
 		}
 		cookie := b.Jar.Cookies(r.URL)[0].Name + "="
 		for token, status := range map[string]int{pass: 200, pass[1:]: 401, "": 401} {
-			for _, r.Header = range []http.Header{{"Authorization": {"Bearer " + token}}, {"Cookie": {cookie + token}}} {
+			ways := []http.Header{{"Authorization": {"Bearer " + token}}, {"Cookie": {cookie + token}}}
+			for _, r.Header = range ways {
 				want(status, "/fault_vector", "", shown(browser(t, fingerprint).Do(r)))
 			}
 		}

@@ -131,7 +131,8 @@ func (c tapped) await(t *testing.T, key string, failed int) {
 				agreed[n.Failed]++
 			}
 		}
-		return err == nil && len(s.Nodes) == len(c.nodes) && agreed[true] == failed && agreed[false] == len(c.nodes)-failed
+		return err == nil && len(s.Nodes) == len(c.nodes) && agreed[true] == failed &&
+			agreed[false] == len(c.nodes)-failed
 	})
 }
 
