@@ -167,7 +167,7 @@ func (c Config) self(l net.Listener) (gossip.Address, error) {
 func (c Config) others(self string) []string {
 	var all []string
 	for _, seed := range c.Seeds {
-		if seed = strings.ToLower(seed); seed != self && !slices.Contains(all, seed) {
+		if seed = string(gossip.Address(seed).Canonical()); seed != self && !slices.Contains(all, seed) {
 			all = append(all, seed)
 		}
 	}
