@@ -10,10 +10,10 @@ import (
 // Matrix returns the message that tells a peer the digest d and the rows of its endpoints. The caller
 // must not change the message, because all peers get the same one at an instant.
 func (s *State) Matrix(now time.Time, d gossip.Digest) gossip.Matrix {
-	if s.told.Columns == nil || !now.Equal(s.toldAt) || !slices.Equal(d, s.told.Digest) {
-		s.told, s.toldAt = s.write(now, d), now
+	if s.cached.Columns == nil || !now.Equal(s.cachedAt) || !slices.Equal(d, s.cached.Digest) {
+		s.cached, s.cachedAt = s.write(now, d), now
 	}
-	return s.told
+	return s.cached
 }
 
 // write builds the message. Its size grows with the square of the number of members.
@@ -30,7 +30,7 @@ func (s *State) write(now time.Time, d gossip.Digest) gossip.Matrix {
 			continue
 		}
 		said := known.opinions.over(columns)
-		row.Behind, row.Said, row.Suspected = e.Heartbeat-known.row, said.said, said.doubts
+		row.Behind, row.Said, row.Suspected = e.Heartbeat-known.row, said.said, said.suspected
 	}
 	return m
 }
@@ -42,12 +42,11 @@ func (s *State) columns() []gossip.Address {
 		return s.listed
 	}
 	all := make([]gossip.Address, 0, len(s.members))
-	for a, m := range s.members {
+	for _, m := range s.sorted {
 		if m.status != Gone {
-			all = append(all, a)
+			all = append(all, m.address)
 		}
 	}
-	slices.Sort(all)
 	s.listed = all
 	return all
 }

@@ -9,35 +9,35 @@ import (
 // opinions are a row of the matrix: what a member thinks of the others. It shares the memory of the
 // message that it came with.
 type opinions struct {
-	columns      []gossip.Address // sorted; bit i is about columns[i]
-	said, doubts gossip.Bits
+	columns         []gossip.Address // sorted; bit i is about columns[i]
+	said, suspected gossip.Bits
 }
 
 // own returns the opinions of the node itself.
 func (s *State) own() opinions {
 	o := opinions{columns: s.columns()}
-	o.said, o.doubts = gossip.NewBits(len(o.columns)), gossip.NewBits(len(o.columns))
+	o.said, o.suspected = gossip.NewBits(len(o.columns)), gossip.NewBits(len(o.columns))
 	for i, a := range o.columns {
 		if m := s.members[a]; m.lives {
 			o.said.Add(i)
-			if m.doubted {
-				o.doubts.Add(i)
+			if m.unresponsive {
+				o.suspected.Add(i)
 			}
 		}
 	}
 	return o
 }
 
-// doubt reports whether the member doubts a.
-func (o opinions) doubt(a gossip.Address) bool {
+// suspects reports whether the member suspects a.
+func (o opinions) suspects(a gossip.Address) bool {
 	i, listed := slices.BinarySearch(o.columns, a)
-	return listed && o.doubts.Has(i)
+	return listed && o.suspected.Has(i)
 }
 
-// vouch reports whether the member holds a for up.
-func (o opinions) vouch(a gossip.Address) bool {
+// vouches reports whether the member considers a alive.
+func (o opinions) vouches(a gossip.Address) bool {
 	i, listed := slices.BinarySearch(o.columns, a)
-	return listed && o.said.Has(i) && !o.doubts.Has(i)
+	return listed && o.said.Has(i) && !o.suspected.Has(i)
 }
 
 // over returns the opinions about other columns, which are sorted too.
@@ -53,8 +53,8 @@ func (o opinions) over(columns []gossip.Address) opinions {
 		}
 		if i < len(o.columns) && o.columns[i] == a && o.said.Has(i) {
 			to.said.Add(k)
-			if o.doubts.Has(i) {
-				to.doubts.Add(k)
+			if o.suspected.Has(i) {
+				to.suspected.Add(k)
 			}
 		}
 	}

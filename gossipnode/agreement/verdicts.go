@@ -1,14 +1,12 @@
 package agreement
 
 import (
-	"slices"
-	"strings"
 	"time"
 
 	"gossiprpc/internal/gossip"
 )
 
-// Verdicts is what a node holds the whole cluster for.
+// Verdicts is a node's view of the whole cluster.
 type Verdicts struct {
 	CutOff  bool     // the node hears fewer than half of the members, and declares nobody failed
 	Hears   int      // members that it hears, itself included
@@ -28,13 +26,26 @@ type Member struct {
 // Verdicts returns the verdicts as of the last step.
 func (s *State) Verdicts() Verdicts {
 	v := Verdicts{CutOff: s.cutOff, Members: make([]Member, 0, len(s.members))}
-	v.Hears, v.Of = s.hearing()
-	for a, m := range s.members {
+	v.Hears, v.Of = s.quorum()
+	for _, m := range s.sorted {
 		v.Members = append(v.Members, Member{
-			Node: a, Status: m.status, Since: m.since, Heard: m.at,
-			Unreachable: s.cutOff && m.status != Dead && m.status != Gone && s.silence(m) >= s.config.Fail,
+			Node: m.address, Status: m.status, Since: m.since, Heard: m.at,
+			Unreachable: s.cutOff && !m.ended() && s.silence(m) >= s.config.Fail,
 		})
 	}
-	slices.SortFunc(v.Members, func(a, b Member) int { return strings.Compare(string(a.Node), string(b.Node)) })
 	return v
 }
+
+// Status returns the status of a member, and since when it has had it. Other names are Unknown.
+func (s *State) Status(a gossip.Address) (Status, time.Time) {
+	if m := s.members[a]; m != nil {
+		return m.status, m.since
+	}
+	return Unknown, time.Time{}
+}
+
+// CutOff reports whether the node hears fewer than half of the members.
+func (s *State) CutOff() bool { return s.cutOff }
+
+// CalmSince returns the time since which no member has joined, changed its status, or been silent or accused.
+func (s *State) CalmSince() time.Time { return s.stirred }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"strconv"
+	"strings"
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
@@ -23,6 +24,9 @@ const (
 // notJoined is the fault that peers get while the node waits for the provider. The node has no
 // protocol yet, so the peers must gossip to another node.
 const notJoined = "not in the cluster yet: waiting for the provider"
+
+// otherProtocol ends the fault that peers get for a message of another protocol.
+const otherProtocol = "all nodes need the same protocol"
 
 // joined creates the protocol's state after the provider has answered which protocol it is.
 func (p *Process) joined(s protocol.Spec) {
@@ -77,8 +81,8 @@ func (p *Process) called(r machine.Request) {
 	case p.node == nil:
 		p.emit(machine.Reply{Fault: notJoined})
 	case !p.node.Understands(m.Message):
-		fault := fmt.Sprintf("%s runs %s, which has no message %s: all nodes need the same protocol",
-			p.config.Self, p.node.Protocol().Name, m.Message.Kind())
+		fault := fmt.Sprintf("%s runs %s, which has no message %s: %s",
+			p.config.Self, p.node.Protocol().Name, m.Message.Kind(), otherProtocol)
 		p.emit(machine.Reply{Fault: fault})
 		p.logPeer(machine.Warn, "a peer runs another protocol", field("node", p.config.Self), field("peer", m.From),
 			field("message", m.Message.Kind()))
@@ -130,6 +134,10 @@ func (p *Process) apply(e protocol.Effect) {
 			number("generation", e.Generation), number("heartbeat", e.Heartbeat))
 	case protocol.Full:
 		p.log(machine.Warn, "limit of known nodes reached, ignoring new ones", field("node", self), number("known", e.Known))
+	case protocol.ClockMismatch:
+		p.log(machine.Warn, "a peer's clock is more than a day ahead of this node's, so one of them will be considered "+
+			"failed: set the clocks, and restart the node whose clock was wrong",
+			field("node", self), field("peer", e.Peer), field("ahead", e.Ahead.Round(time.Minute).String()))
 	case protocol.PaceMismatch:
 		p.log(machine.Warn, "a peer has another heartbeat interval", field("node", self), field("peer", e.Peer),
 			field("observed", e.Observed.Round(time.Millisecond).String()), field("own", p.config.Timing.Heartbeat.String()))
@@ -241,7 +249,14 @@ func (p *Process) delivered(e machine.Ended) {
 		p.feed(protocol.Delivered{ID: id})
 		return
 	}
-	p.logFailure(peer, e.Error)
+	differs := e.Error.Fault && strings.Contains(e.Error.Text, otherProtocol)
+	if differs {
+		p.logPeer(machine.Warn, "a peer runs another protocol", field("node", p.config.Self), field("peer", peer),
+			field("fault", e.Error.Text))
+	} else {
+		p.logFailure(peer, e.Error)
+	}
+	lacks := e.Error.Fault && strings.Contains(e.Error.Text, "is not supported") // Python's words for an unknown method
 	p.saySeed(peer, e.Error)
-	p.feed(protocol.Failed{ID: id})
+	p.feed(protocol.Failed{ID: id, Unsupported: differs || lacks})
 }

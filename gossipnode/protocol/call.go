@@ -30,7 +30,8 @@ type outcome uint8
 const (
 	answered outcome = iota
 	failed
-	dropped // it was not made
+	dropped     // it was not made
+	unsupported // the peer does not know the kind of message
 )
 
 func (n *Node) ended(id uint64, o outcome) {
@@ -45,8 +46,11 @@ func (n *Node) ended(id uint64, o outcome) {
 }
 
 func (f Failed) outcome() outcome {
-	if f.Dropped {
+	switch {
+	case f.Dropped:
 		return dropped
+	case f.Unsupported:
+		return unsupported
 	}
 	return failed
 }

@@ -8,8 +8,8 @@ import (
 )
 
 // Effect is an output of a node: one of [Send], [ReportHeartbeat], [ReportStates], [ReportVector],
-// [FetchMembers], [Rejoin], [OpinionChanged], [SteppedOver], [PaceMismatch] and [Full]. The caller
-// must carry out the first six; the others are for logs and measurements.
+// [FetchMembers], [Rejoin], [OpinionChanged], [SteppedOver], [PaceMismatch], [ClockMismatch], [Full] and
+// [Decided]. The caller must carry out the first six; the others are for logs and measurements.
 type Effect interface{ effect() }
 
 // Send calls a peer. The caller must answer it with [Delivered] or [Failed].
@@ -72,6 +72,13 @@ type PaceMismatch struct {
 	Observed time.Duration // between two heartbeats
 }
 
+// ClockMismatch says that the clock of Peer is more than a day ahead of the node's own. The node ignores the
+// peer's heartbeats.
+type ClockMismatch struct {
+	Peer  gossip.Address
+	Ahead time.Duration // at least
+}
+
 // Full says that the node has reached the limit of known nodes and learns of no more. It is emitted
 // once.
 type Full struct{ Known int }
@@ -81,6 +88,7 @@ type Full struct{ Known int }
 type Decided struct{ agreement.Event }
 
 func (Decided) effect()         {}
+func (ClockMismatch) effect()   {}
 func (Full) effect()            {}
 func (Send) effect()            {}
 func (ReportHeartbeat) effect() {}

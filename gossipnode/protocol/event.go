@@ -27,6 +27,8 @@ type Failed struct {
 	// Dropped says that the call was not made, because too many others were under way. So it tells nothing
 	// about the peer.
 	Dropped bool
+	// Unsupported says that the peer runs, but has answered that it does not know this kind of message.
+	Unsupported bool
 }
 
 // Members is the provider's list in join order, the answer to [FetchMembers].

@@ -43,7 +43,7 @@ func (e *endpoint) votes() bool { return e.appVersion == gossip.AppVersionDecidi
 // decide passes an input to the agreement, and emits its events.
 func (n *voter) decide(in agreement.Input) {
 	for _, e := range n.state.Step(n.now, in) {
-		n.emit(Decided{e})
+		n.announce(e)
 	}
 }
 
@@ -175,7 +175,15 @@ func (n *voter) merged(from gossip.Address, m gossip.Matrix) {
 	n.decide(heard)
 }
 
-func (n *voter) expired(a gossip.Address, e *endpoint) bool { return plain{n.core}.expired(a, e) }
+// expired reports whether a verdict about a member has stood for a day. A node that is cut off forgets nobody:
+// it would soon be half of the members that it still knows.
+func (n *voter) expired(a gossip.Address, e *endpoint) bool {
+	status, since := n.state.Status(a)
+	return !active(status) && !n.state.CutOff() && n.now.Sub(since) >= forgetAfter && n.clock-e.heard >= forgetAfter
+}
+
+// active reports whether a member with this status has given a sign of life, and has not failed or left.
+func active(s agreement.Status) bool { return s == agreement.Running || s == agreement.Suspicion }
 
 func (n *voter) forgot(a gossip.Address) { n.decide(agreement.Forget{Node: a}) }
 

@@ -83,6 +83,8 @@ func (m *Member) Step(now time.Time, e Event) []Effect {
 		m.tick()
 	case Join:
 		m.join(e.Members)
+	case Remove:
+		m.forget(func(a gossip.Address) bool { return a == e.Member })
 	case Retry:
 		m.retry(e.Strangers)
 	case Leave:
@@ -126,14 +128,17 @@ func (m *Member) longAgo(p *peer, d time.Duration) bool {
 	return m.config.Forget > 0 && p.status >= Dead && m.now.Sub(p.since) >= d
 }
 
-// forget drops the members that have been dead for long, or have left.
-func (m *Member) forget() {
+// forget drops the members for which gone returns true.
+func (m *Member) forget(gone func(gossip.Address) bool) {
 	for i := len(m.order) - 1; i >= 0; i-- {
-		if a := m.order[i]; m.longAgo(m.peers[a], m.config.Forget) {
+		if a := m.order[i]; gone(a) {
 			delete(m.peers, a)
 			m.order = slices.Delete(m.order, i, i+1)
 			if i < m.turn {
 				m.turn--
+			}
+			if m.probe != nil && m.probe.target == a {
+				m.probe = nil
 			}
 			m.effects = append(m.effects, Forgotten{Peer: a})
 		}
@@ -196,7 +201,7 @@ func (m *Member) tick() {
 	}
 	if !m.now.Before(m.next) {
 		m.judge()
-		m.forget()
+		m.forget(func(a gossip.Address) bool { return m.longAgo(m.peers[a], m.config.Forget) })
 		m.begin()
 	}
 }

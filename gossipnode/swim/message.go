@@ -2,7 +2,7 @@ package swim
 
 import "gossiprpc/internal/gossip"
 
-// Event is an input of a member: [Tick], [Receive], [Join], [Retry] or [Leave].
+// Event is an input of a member: [Tick], [Receive], [Join], [Remove], [Retry] or [Leave].
 type Event interface{ event() }
 
 // Tick says only that time has passed. It is due at [Member.Deadline].
@@ -17,6 +17,9 @@ type Receive struct {
 // Join adds members to the group, or greets members that have restarted.
 type Join struct{ Members []gossip.Address }
 
+// Remove drops a member without a verdict.
+type Remove struct{ Member gossip.Address }
+
 // Retry pings a member that is held for dead, or a stranger, in case it can be reached again. The papers
 // have no such pings.
 type Retry struct{ Strangers []gossip.Address }
@@ -27,6 +30,7 @@ type Leave struct{}
 func (Tick) event()    {}
 func (Receive) event() {}
 func (Join) event()    {}
+func (Remove) event()  {}
 func (Retry) event()   {}
 func (Leave) event()   {}
 

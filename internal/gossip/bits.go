@@ -1,5 +1,7 @@
 package gossip
 
+import "iter"
+
 // Bits is a set of small numbers, such as the positions of nodes in a list. Number i is bit i%8 of
 // byte i/8, counted from the lowest bit.
 type Bits []byte
@@ -12,3 +14,16 @@ func (b Bits) Has(i int) bool { return i>>3 < len(b) && b[i>>3]>>(i&7)&1 == 1 }
 
 // Add adds i to the set, which must have room for it.
 func (b Bits) Add(i int) { b[i>>3] |= 1 << (i & 7) }
+
+// Below iterates over the members of the set that are less than n, in ascending order.
+func (b Bits) Below(n int) iter.Seq[int] {
+	return func(yield func(int) bool) {
+		for at, word := range b {
+			for i := 8 * at; word != 0 && i < min(n, 8*at+8); i++ {
+				if b.Has(i) && !yield(i) {
+					return
+				}
+			}
+		}
+	}
+}

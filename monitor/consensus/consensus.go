@@ -1,6 +1,5 @@
-// Package consensus gives names to the types by which harness/sim shows the monitor's view, so that
-// programs of other modules can use them. The rule itself is in internal/consensus, since the nodes
-// apply it too.
+// Package consensus decides nothing: it only keeps an import path for programs that use harness/sim.
+// The rule for verdicts is in internal/consensus.
 package consensus
 
 import (

@@ -12,18 +12,20 @@ import (
 type Excuse string
 
 // All excuses. Faults of other nodes, the monitor or the provider are no excuse. A node is
-// never declared dead if its heartbeats reach the monitor or if its peers hear from it.
+// never declared dead if its heartbeats reach the monitor or if an observer hears from it.
 const (
-	WasDown    Excuse = "the node itself was down or paused"
-	WasCutOff  Excuse = "the node itself was cut off from the monitor's side, or from another node"
-	WasSlow    Excuse = "the node itself was slow"
-	PeersLossy Excuse = "messages between nodes were lost or late"
-	LinksLossy Excuse = "messages to the monitor were lost or late"
+	WasDown      Excuse = "the node itself was down or paused"
+	WasCutOff    Excuse = "the node itself was cut off from the monitor's side, or from another node"
+	OnlyGossiped Excuse = "under random, the node and another one were cut off from the monitor"
+	WasSlow      Excuse = "the node itself was slow"
+	PeersLossy   Excuse = "messages between nodes were lost or late"
+	LinksLossy   Excuse = "messages to the monitor were lost or late"
 )
 
 // excuses records which nodes are excused, and until when.
 type excuses struct {
 	of     func(Fault) []excused // the excuses that a fault gives now
+	direct bool                  // only a node's own messages count as news of it
 	nodes  []string              // all nodes of the cluster, including newcomers
 	linger time.Duration         // how long an excuse outlasts its fault
 	spells map[excused]*spell
@@ -67,6 +69,8 @@ func (e *excuses) towardsMonitor(f Fault) []excused {
 	case Cut:
 		if nodes := onlyNodes(f.Who); len(nodes) == 2 {
 			each(WasCutOff, nodes)
+		} else if e.direct && slices.Contains(f.Who, harness.Monitor) {
+			each(OnlyGossiped, nodes)
 		}
 	case Apart:
 		each(WasCutOff, f.Who)
@@ -157,12 +161,21 @@ func (e *excuses) endAll(now time.Duration) {
 
 // find returns the excuse for a failure verdict about a node, or "" if there is none.
 func (e *excuses) find(node string, now time.Duration) Excuse {
+	holds := func(why Excuse, name string) bool {
+		s := e.spells[excused{why, name}]
+		return s != nil && (s.open > 0 || now < s.until)
+	}
 	for _, why := range []Excuse{WasDown, WasCutOff, WasSlow, PeersLossy, LinksLossy} {
 		for _, name := range []string{node, ""} {
-			if s := e.spells[excused{why, name}]; s != nil && (s.open > 0 || now < s.until) {
+			if holds(why, name) {
 				return why
 			}
 		}
+	}
+	// The node's rounds may all have gone to peers that cannot tell the monitor.
+	another := func(name string) bool { return name != node && holds(OnlyGossiped, name) }
+	if holds(OnlyGossiped, node) && slices.ContainsFunc(e.nodes, another) {
+		return OnlyGossiped
 	}
 	return ""
 }

@@ -65,6 +65,9 @@ func (w *witness) step(s sim.Step) error {
 			return fmt.Errorf("%s: %w", s.Name, err)
 		}
 	}
+	if _, received := s.Event.(protocol.Receive); !received && s.Node.Known() == len(w.version) {
+		return nil // only messages bring versions
+	}
 	if err := w.versions(s.Node); err != nil {
 		return fmt.Errorf("%s: %w", s.Name, err)
 	}

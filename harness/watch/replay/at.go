@@ -115,7 +115,8 @@ func (k *knowledge) learn(at time.Duration, e viewer.Event) {
 
 // goOn looks for the first message of the node's next round.
 func (k *knowledge) goOn(at time.Duration, e viewer.Event) {
-	if s, ok := e.(viewer.Send); ok && s.From == k.node && s.Message == "gossip" && s.Round > k.round {
+	if s, ok := e.(viewer.Send); ok && s.From == k.node && s.Round > k.round &&
+		(s.Message == "gossip" || s.Message == "syn") {
 		k.next, k.nextAt = &s, at
 	}
 }

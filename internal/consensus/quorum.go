@@ -27,18 +27,18 @@ func (h Hearing) String() string {
 // Nobody reports whether the monitor knows nodes and hears none of them.
 func (h Hearing) Nobody() bool { return h.Hears == 0 && h.Of > 0 }
 
-// hearing is the State's record of how well the monitor hears.
-type hearing struct {
-	deaf, nobody bool          // it hears fewer than half of the nodes, or none
-	changed      time.Time     // when deaf last changed
-	since        time.Time     // since when the monitor hears at least half of the nodes; zero while it does not
-	broken       bool          // the monitor heard half of the nodes for T_fail, and then stopped
-	total        time.Duration // for how long it has heard any node
+// quorum is the State's record of how well the monitor hears.
+type quorum struct {
+	noQuorum, nobody bool          // it hears fewer than half of the nodes, or none
+	changed          time.Time     // when noQuorum last changed
+	since            time.Time     // since when the monitor hears at least half of the nodes; zero while it does not
+	broken           bool          // the monitor heard half of the nodes for T_fail, and then stopped
+	total            time.Duration // for how long it has heard any node
 }
 
 // Hearing returns how many nodes the monitor hears now.
 func (s *State) Hearing() Hearing {
-	return Hearing{Hears: s.heard, Of: s.expected(), Deaf: s.hearing.deaf, Since: s.hearing.changed}
+	return Hearing{Hears: s.heard, Of: s.expected(), Deaf: s.quorum.noQuorum, Since: s.quorum.changed}
 }
 
 // expected returns the number of nodes that the monitor should hear: those not declared
@@ -63,25 +63,25 @@ func (s *State) expected() int {
 
 // DeafSince reports whether the monitor has been deaf at any time since t.
 func (s *State) DeafSince(t time.Time) bool {
-	return s.hearing.deaf || s.hearing.changed.After(t)
+	return s.quorum.noQuorum || s.quorum.changed.After(t)
 }
 
-// listen updates s.hearing and reports changes as events.
-func (s *State) listen() {
-	h, now := &s.hearing, s.Hearing()
-	deaf, nobody := 2*now.Hears < now.Of, now.Nobody()
-	if deaf != h.deaf || nobody != h.nobody {
-		if deaf != h.deaf {
+// updateQuorum updates s.quorum and reports changes as events.
+func (s *State) updateQuorum() {
+	h, now := &s.quorum, s.Hearing()
+	noQuorum, nobody := 2*now.Hears < now.Of, now.Nobody()
+	if noQuorum != h.noQuorum || nobody != h.nobody {
+		if noQuorum != h.noQuorum {
 			h.changed = s.now
 		}
-		h.deaf, h.nobody = deaf, nobody
+		h.noQuorum, h.nobody = noQuorum, nobody
 		kind := Hears
-		if deaf {
+		if noQuorum {
 			kind = Deaf
 		}
 		s.emit(Event{Kind: kind, Why: s.Hearing().String()})
 	}
-	switch hears := s.heard > 0 && !deaf; {
+	switch hears := s.heard > 0 && !noQuorum; {
 	case !hears:
 		h.broken = h.broken || !h.since.IsZero() && !h.since.Add(s.fail).After(s.now)
 		h.since = time.Time{}
@@ -90,25 +90,25 @@ func (s *State) listen() {
 	}
 }
 
-// hearsEnough reports whether the monitor has heard at least half of the nodes for long
+// quorumIsStable reports whether the monitor has heard at least half of the nodes for long
 // enough to trust the observers' agreement. After a start the monitor waits for T_fail,
 // because all nodes report within that time. After an interruption it waits for the whole
 // detection bound, because the nodes first have to find out what happened meanwhile.
-func (s *State) hearsEnough(bound time.Duration) bool {
+func (s *State) quorumIsStable(bound time.Duration) bool {
 	wait := s.fail
-	if s.hearing.broken {
+	if s.quorum.broken {
 		wait = bound
 	}
-	return !s.hearing.since.IsZero() && s.past(s.hearing.since.Add(wait))
+	return !s.quorum.since.IsZero() && s.past(s.quorum.since.Add(wait))
 }
 
 // obscure reports whether n may be an invented name: n is not an eligible observer, and fewer
 // than half of the eligible observers have an opinion about it.
 func (n *node) obscure() bool { return !n.Eligible && 2*n.Opinions < n.Observers }
 
-// patience returns the detection bound for the current numbers of nodes and deaths. It leaves
+// detectionBound returns the detection bound for the current numbers of nodes and deaths. It leaves
 // out obscure nodes, so that invented names cannot make the bound longer.
-func (s *State) patience() time.Duration {
+func (s *State) detectionBound() time.Duration {
 	nodes, dead := 0, 0
 	for _, n := range s.nodes {
 		if n.obscure() {

@@ -1,0 +1,170 @@
+package agreement
+
+import (
+	"time"
+
+	"gossiprpc/internal/gossip"
+)
+
+// conclude decides about all members at the current instant. Responsive members come first, because one that has
+// just returned counts in the verdicts about the others.
+func (s *State) conclude() {
+	var silent []*member
+	for _, m := range s.sorted {
+		switch {
+		case !m.lives:
+		case !m.silent.IsZero():
+			silent = append(silent, m)
+		case m.status != Running || m.restarted:
+			s.decide(m, false)
+		}
+		if m.active() && (!m.silent.IsZero() || m.accused.After(m.up)) {
+			s.stirred = s.now
+		}
+	}
+	open := len(silent) > 0 && s.mayAgree()
+	for _, m := range silent {
+		s.decide(m, open)
+	}
+	s.updateQuorum()
+}
+
+// decide updates the status of a member. open says that it may be declared failed: see mayAgree.
+func (s *State) decide(m *member, open bool) {
+	silent := s.silence(m)
+	switch {
+	case m.status == Gone && !m.restarted, m.status == Dead && !m.silent.IsZero():
+	case open && silent >= s.config.Fail && s.agreed(m):
+		m.failed = m.generation
+		s.change(m, Dead, Event{Kind: Failed, Others: s.accusers(m)})
+		m.silent, m.unresponsive = s.now, true // only a later sign of life takes the verdict back
+	case m.ended():
+		s.change(m, Running, Event{Kind: Returned, False: m.status == Dead && m.failed == m.generation})
+	case m.status == Unknown:
+		s.change(m, Running, Event{Kind: Joined})
+	case m.restarted && m.silent.IsZero():
+		s.change(m, Running, Event{Kind: Restarted})
+	case m.status == Running && silent >= s.config.Fail/2:
+		s.change(m, Suspicion, Event{Kind: Suspected})
+	case m.status == Suspicion && m.silent.IsZero():
+		s.change(m, Running, Event{Kind: Cleared})
+	}
+}
+
+// silence returns for how long the node has called a member in vain.
+func (s *State) silence(m *member) time.Duration {
+	if m.silent.IsZero() {
+		return 0
+	}
+	return s.now.Sub(m.silent)
+}
+
+// accusers returns the members that do not consider m alive, sorted. The node itself is one of them.
+func (s *State) accusers(m *member) []gossip.Address {
+	var all []gossip.Address
+	for _, by := range s.sorted {
+		if by.address == s.config.Self || by != m && s.accuses(by, m.address, m.silent) {
+			all = append(all, by.address)
+		}
+	}
+	return all
+}
+
+// accuses reports whether the member m does not consider a alive, and has said so since a has been silent. An older row
+// may be from before the node was cut off, and so may the row of a member that the node suspects too. A member that does
+// not know a agrees, but only T_fail after it has started: until then it may not have heard of a yet.
+func (s *State) accuses(m *member, a gossip.Address, silent time.Time) bool {
+	return m.counted() &&
+		m.rowAt.After(silent) &&
+		(m.opinions.suspects(a) || !m.opinions.vouches(a) && s.now.Sub(m.began) >= s.config.Fail)
+}
+
+// counted reports whether the opinions of a member can count.
+func (m *member) counted() bool { return m.votes() && m.hasRow && !m.unresponsive }
+
+// mayAgree reports whether the opinions of enough members can count for a verdict. It spares a node that is cut
+// off from a large cluster the work of agreed for each silent member.
+func (s *State) mayAgree() bool {
+	counted, of := 1, 0 // the node itself
+	for _, m := range s.sorted {
+		if m.votes() {
+			of++
+		}
+		if m.address != s.config.Self && m.counted() {
+			counted++
+		}
+	}
+	return 2*counted >= of
+}
+
+// agreed reports whether at least half of the members suspect m.
+func (s *State) agreed(m *member) bool {
+	_, of := s.quorum()
+	return 2*len(s.accusers(m)) >= of
+}
+
+// quorum returns how many members vote, and how many of them the node has not called in vain for
+// T_fail.
+func (s *State) quorum() (hears, of int) {
+	for _, m := range s.sorted {
+		if m.votes() {
+			of++
+			if s.silence(m) < s.config.Fail {
+				hears++
+			}
+		}
+	}
+	return hears, of
+}
+
+// updateQuorum reports when the node begins or ceases to be cut off.
+func (s *State) updateQuorum() {
+	hears, of := s.quorum()
+	if cutOff := 2*hears < of; cutOff != s.cutOff {
+		s.cutOff = cutOff
+		e := Event{Kind: Connected, Hears: hears, Of: of}
+		if s.cutOff {
+			e.Kind, e.Others = CutOff, s.unreachable()
+		}
+		s.emit(e)
+	}
+}
+
+// unreachable lists the members that the node has called in vain and that are not declared failed.
+func (s *State) unreachable() []gossip.Address {
+	var all []gossip.Address
+	for _, v := range s.Verdicts().Members {
+		if v.Unreachable {
+			all = append(all, v.Node)
+		}
+	}
+	return all
+}
+
+// Deadline returns when the next [Tick] is due. It returns false if nothing changes by itself.
+func (s *State) Deadline() (time.Time, bool) { return s.due, !s.due.IsZero() }
+
+// deadline computes the result of Deadline. It returns the zero time if there is none.
+func (s *State) deadline() (due time.Time) {
+	for _, m := range s.sorted {
+		if m.silent.IsZero() || m.ended() {
+			continue
+		}
+		for _, after := range []time.Duration{s.config.Fail / 2, s.config.Fail} {
+			if at := m.silent.Add(after); at.After(s.now) && (due.IsZero() || at.Before(due)) {
+				due = at
+			}
+		}
+	}
+	return due
+}
+
+// change gives a member a new status and reports it.
+func (s *State) change(m *member, to Status, e Event) {
+	m.status, m.since, s.listed = to, s.now, nil
+	m.restarted = m.restarted && to != Running
+	if m.address != s.config.Self {
+		e.Node = m.address
+		s.emit(e)
+	}
+}

@@ -1,0 +1,181 @@
+package agreement
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"gossiprpc/internal/gossip"
+)
+
+// member is what the node knows of a member.
+type member struct {
+	address               gossip.Address
+	generation, heartbeat int32
+	at                    time.Time // when it sent that heartbeat
+	lives                 bool      // it has been up since the node learnt of it: see readEntry
+	decides               bool      // it has a vote, as its app version shows
+	began                 time.Time // when the node first heard of the member's current process
+
+	up           time.Time // when it was last up, by a heartbeat or an answer
+	silent       time.Time // start of the first call since then that it did not answer; zero: there is none
+	unresponsive bool      // it is silent, and not by a single lost call: see unanswered
+	accused      time.Time // when another member last began to suspect it
+
+	opinions opinions  // of other members
+	row      int32     // heartbeat at which it had these opinions
+	rowAt    time.Time // when it sent that heartbeat
+	hasRow   bool      // in this generation
+
+	restarted bool // it runs in a new process, and no event has said so yet
+	status    Status
+	since     time.Time // when status last changed
+	failed    int32     // the generation that was declared failed
+}
+
+// ended reports whether the member was declared failed, or has left.
+func (m *member) ended() bool { return m.status == Dead || m.status == Gone }
+
+// active reports whether the member has given a sign of life, and has not ended since.
+func (m *member) active() bool { return m.lives && !m.ended() }
+
+// votes reports whether the member is active and decides by itself.
+func (m *member) votes() bool { return m.decides && m.active() }
+
+func (s *State) admit(a gossip.Address) *member {
+	self := a == s.config.Self
+	m := &member{address: a, status: Unknown, since: s.now, lives: self, decides: self}
+	at, _ := slices.BinarySearchFunc(s.sorted, a, func(m *member, a gossip.Address) int { return cmp.Compare(m.address, a) })
+	s.sorted = slices.Insert(s.sorted, at, m)
+	s.members[a], s.listed, s.stirred = m, nil, s.now
+	return m
+}
+
+// hear takes over what is new in a peer's gossip: risen heartbeats, and the rows of their senders.
+func (s *State) hear(in Heard) {
+	if all := s.columns(); slices.Equal(in.Columns, all) {
+		in.Columns = all // so that over need not compare the names for each row
+	}
+	for i, e := range in.Digest {
+		if e.Address == s.config.Self {
+			continue // nobody else can tell what this node thinks
+		}
+		row, aged := gossip.Row{}, e.Address == in.From
+		if i < len(in.Rows) {
+			row, aged = in.Rows[i], true
+		}
+		m := s.members[e.Address]
+		if m == nil && len(s.members) >= MaxMembers {
+			s.sayFull()
+			continue
+		}
+		learnt := m == nil
+		if learnt {
+			m = s.admit(e.Address)
+		}
+		s.readEntry(m, e, row, aged, !learnt || e.Address == in.From)
+		if row.Said != nil {
+			s.readRow(m, e, row, in.Columns)
+		}
+	}
+}
+
+// readEntry takes over what an entry tells of a member. aged says that the age of the news is known.
+//
+// A member that may have died before the node learnt of it does not count until it speaks, answers,
+// or has a higher heartbeat (proof). Otherwise a newcomer would count the dead among the members that
+// it should reach, and consider itself cut off.
+func (s *State) readEntry(m *member, e gossip.DigestEntry, row gossip.Row, aged, proof bool) {
+	newer := e.NewerThan(m.generation, m.heartbeat)
+	if row.Left && (newer || e.Generation == m.generation && e.Heartbeat == m.heartbeat) {
+		m.generation, m.heartbeat = e.Generation, e.Heartbeat
+		s.leave(m)
+		return
+	}
+	if !newer || m.status == Gone && e.Generation == m.generation {
+		return
+	}
+	if e.Generation > m.generation {
+		m.restarted, m.hasRow, m.began = m.lives || m.status == Gone, false, s.now
+	}
+	m.generation, m.heartbeat, m.decides = e.Generation, e.Heartbeat, e.AppVersion == gossip.AppVersionDeciding
+	m.lives = m.lives || proof
+	if aged {
+		m.at = s.now.Add(-row.Age)
+		m.alive(m.at)
+	}
+}
+
+// readRow takes over the row of a member, if it is new.
+func (s *State) readRow(m *member, e gossip.DigestEntry, row gossip.Row, columns []gossip.Address) {
+	reported := e.Heartbeat - row.Behind
+	if row.Behind > e.Heartbeat || !m.lives || m.status == Gone || e.Generation != m.generation || m.hasRow && reported <= m.row {
+		return
+	}
+	was := m.opinions
+	m.opinions = opinions{columns, row.Said, row.Suspected}
+	for i := range row.Suspected.Below(len(columns)) {
+		if a := columns[i]; !was.suspects(a) && s.members[a] != nil {
+			s.members[a].accused = s.now
+			if was.vouches(a) { // the accuser needs new rows for its verdict, even if all others have theirs
+				s.stirred = s.now
+			}
+		}
+	}
+	m.row, m.hasRow = reported, true
+	m.rowAt = s.now.Add(-row.Age - time.Duration(row.Behind)*s.config.Heartbeat)
+}
+
+// alive records that the member was up at the given time.
+func (m *member) alive(at time.Time) {
+	if at.After(m.up) {
+		m.up = at
+	}
+	if !m.up.After(m.silent) {
+		return
+	}
+	if m.unresponsive {
+		m.rowAt = time.Time{} // its opinions are from before its silence
+	}
+	m.silent, m.unresponsive = time.Time{}, false
+}
+
+// answered records that a member is up. It leaves a verdict as it is: news of the member will show whether
+// it has restarted.
+func (s *State) answered(a gossip.Address) {
+	if m := s.members[a]; m != nil && !m.ended() {
+		m.lives = true
+		m.alive(s.now)
+	}
+}
+
+// unanswered records that a member is silent. A single lost call is no reason to suspect it, unless
+// another member does. Otherwise all nodes would call each other all the time when messages are lost.
+// A call from before the node stood still may have failed for that reason.
+func (s *State) unanswered(in Unanswered) {
+	m := s.members[in.Node]
+	if m == nil || m.status == Gone || in.Called.Before(m.up) || in.Called.Before(s.woke) {
+		return
+	}
+	again := !m.silent.IsZero() && in.Called.After(m.silent)
+	m.unresponsive = m.unresponsive || again || m.accused.After(m.up)
+	if m.silent.IsZero() {
+		m.silent = in.Called
+	}
+}
+
+// leave marks a member that has left. It has no row and gets no verdict any more.
+func (s *State) leave(m *member) {
+	if m == nil || m.status == Gone {
+		return
+	}
+	m.hasRow, m.silent, m.unresponsive = false, time.Time{}, false
+	s.change(m, Gone, Event{Kind: Left})
+}
+
+func (s *State) sayFull() {
+	if !s.full {
+		s.full = true
+		s.emit(Event{Kind: Full})
+	}
+}

@@ -1,0 +1,103 @@
+package consensus
+
+import "time"
+
+// observe finds out which nodes are silent and which are observers, and counts the observers'
+// opinions about each node.
+func (s *State) observe() {
+	s.heard = 0
+	for _, n := range s.nodes {
+		if !s.silent(n) {
+			s.heard++
+		}
+	}
+	eligible, fresh := set{}.room(len(s.nodes)), set{}.room(len(s.nodes))
+	for i, n := range s.nodes {
+		change(s, &n.Fresh, s.within(n.HeartbeatAt, s.fail))
+		change(s, &n.Beating, s.beats(n))
+		if change(s, &n.Silent, s.silent(n)) {
+			kind := Beating
+			if n.Silent {
+				kind, n.SilentSince = Silent, s.now
+			}
+			s.emit(Event{Kind: kind, Node: n.Address, Incarnation: n.Incarnation})
+		}
+		if change(s, &n.Eligible, s.within(n.reportedAt, s.fail) && (n.named || s.heard == 1 && !n.Silent)) {
+			kind := Ineligible
+			if n.Eligible {
+				kind = Eligible
+			}
+			s.emit(Event{Kind: kind, Node: n.Address, Incarnation: n.Incarnation})
+		}
+		fresh.put(i, n.Fresh)
+		eligible.put(i, n.Eligible)
+	}
+	observers := eligible.in(eligible)
+	for _, j := range s.nodes {
+		others := observers
+		if j.Eligible {
+			others--
+		}
+		change(s, &j.Observers, others)
+		change(s, &j.Opinions, eligible.in(j.said, j.suspected))
+		change(s, &j.Suspecting, eligible.in(j.suspected))
+		j.SuspectedAt = time.Time{}
+		if len(j.standing) > 0 {
+			j.SuspectedAt = j.standing[0].at
+		}
+	}
+	if change(s, &s.unanimous, s.sameViews(fresh)) {
+		s.agreedAt = s.now
+	}
+}
+
+// sameViews reports whether all nodes with fresh heartbeats hold identical views.
+func (s *State) sameViews(fresh set) bool {
+	live, first := fresh.in(fresh), (*node)(nil)
+	for _, j := range s.nodes {
+		if by := fresh.in(j.suspected); by != 0 && by != live {
+			return false
+		}
+		if j.Fresh && first == nil {
+			first = j
+		}
+		if j.Fresh && j.view != first.view {
+			return false
+		}
+	}
+	return live > 0
+}
+
+// change stores a conclusion, and reports whether it is another one than before.
+func change[T comparable](s *State, at *T, to T) bool {
+	if *at == to {
+		return false
+	}
+	*at = to
+	s.revision++
+	return true
+}
+
+// past reports whether t has come. If not, the State must decide again at t.
+func (s *State) past(t time.Time) bool {
+	if !t.After(s.now) {
+		return true
+	}
+	if s.due.IsZero() || t.Before(s.due) {
+		s.due = t
+	}
+	return false
+}
+
+// within reports whether t is less than d ago. It returns false for the zero time.
+func (s *State) within(t time.Time, d time.Duration) bool { return !t.IsZero() && !s.past(t.Add(d)) }
+
+// silent reports whether n has sent no heartbeat and no registration within T_fail.
+func (s *State) silent(n *node) bool {
+	return !s.within(n.HeartbeatAt, s.fail) && !s.within(n.registeredAt, s.fail)
+}
+
+// beats reports whether n has fresh heartbeats of its present incarnation.
+func (s *State) beats(n *node) bool {
+	return s.within(n.HeartbeatAt, s.fail) && !n.HeartbeatAt.Before(n.Since)
+}
