@@ -22,7 +22,7 @@ func (s *State) observe() {
 			}
 			s.emit(Event{Kind: kind, Node: n.Address, Incarnation: n.Incarnation})
 		}
-		if change(s, &n.Eligible, s.within(n.reportedAt, s.fail) && (n.named || s.heard == 1 && !n.Silent)) {
+		if change(s, &n.Eligible, s.within(n.reportedAt, s.fail)) {
 			kind := Ineligible
 			if n.Eligible {
 				kind = Eligible

@@ -41,24 +41,16 @@ func (s *State) Hearing() Hearing {
 	return Hearing{Hears: s.heard, Of: s.expected(), Deaf: s.quorum.noQuorum, Since: s.quorum.changed}
 }
 
-// expected returns the number of nodes that the monitor should hear: those not declared
-// failed. If that number would make the monitor deaf, expected leaves out silent nodes that are
-// obscure.
+// expected returns the number of nodes that the monitor should hear: those that have called it, and are
+// not declared failed.
 func (s *State) expected() int {
-	alive, known := 0, 0
+	count := 0
 	for _, n := range s.nodes {
-		if n.Failed {
-			continue
-		}
-		alive++
-		if !n.Silent || !n.obscure() {
-			known++
+		if !n.Failed && !n.Unheard {
+			count++
 		}
 	}
-	if 2*s.heard >= alive {
-		return alive
-	}
-	return max(known, s.heard)
+	return count
 }
 
 // DeafSince reports whether the monitor has been deaf at any time since t.
@@ -102,22 +94,5 @@ func (s *State) quorumIsStable(bound time.Duration) bool {
 	return !s.quorum.since.IsZero() && s.past(s.quorum.since.Add(wait))
 }
 
-// obscure reports whether n may be an invented name: n is not an eligible observer, and fewer
-// than half of the eligible observers have an opinion about it.
-func (n *node) obscure() bool { return !n.Eligible && 2*n.Opinions < n.Observers }
-
-// detectionBound returns the detection bound for the current numbers of nodes and deaths. It leaves
-// out obscure nodes, so that invented names cannot make the bound longer.
-func (s *State) detectionBound() time.Duration {
-	nodes, dead := 0, 0
-	for _, n := range s.nodes {
-		if n.obscure() {
-			continue
-		}
-		nodes++
-		if n.Silent {
-			dead++
-		}
-	}
-	return s.bound(nodes, dead)
-}
+// detectionBound returns the bound for the current numbers of nodes and of silent ones.
+func (s *State) detectionBound() time.Duration { return s.bound(len(s.nodes), len(s.nodes)-s.heard) }

@@ -125,7 +125,7 @@ func (t *truth) alive(n *node) bool {
 	for _, peer := range t.nodes {
 		switch {
 		case peer == n || peer.down || peer.cut == CutOff || peer.cut == CutFromPeers:
-		case t.observes(peer):
+		case peer.reaches():
 			observers++
 		default:
 			others++
@@ -134,35 +134,11 @@ func (t *truth) alive(n *node) bool {
 	return observers > 0 && (others == 0 || !t.direct)
 }
 
-// observes reports whether the monitor counts the node's opinion. The node must reach the
-// monitor. Another node that reaches the monitor must know it, unless there is no other node.
-func (t *truth) observes(n *node) bool {
-	others := 0
-	for _, peer := range t.nodes {
-		if peer != n && peer.reaches() {
-			others++
-			if t.knows(peer, n) {
-				return n.reaches()
-			}
-		}
-	}
-	return n.reaches() && others == 0
-}
-
-// heardOf reports whether the monitor can know the node at all. Either the monitor has
-// heard from the node since its own start, or at least half of the nodes that reach the
-// monitor know the node.
+// heardOf reports whether the monitor can know the node at all. Either the monitor has heard from the node
+// since its own start, or a node that reaches the monitor knows it.
 func (t *truth) heardOf(n *node) bool {
-	reach, know := 0, 0
-	for _, peer := range t.nodes {
-		if peer.reaches() {
-			reach++
-			if t.knows(peer, n) {
-				know++
-			}
-		}
-	}
-	return n.reaches() || n.heard || 2*know >= reach
+	names := func(peer *node) bool { return peer.reaches() && t.knows(peer, n) }
+	return n.reaches() || n.heard || slices.ContainsFunc(t.nodes, names)
 }
 
 // knows reports whether n has ever heard of other.

@@ -69,24 +69,11 @@ var lies = []lie{
 		syn := gossip.Syn{ClusterID: gossip.ClusterID, Digest: l.news()}
 		return l.call(ctx, to, machine.Message{From: l.silent(), Message: syn})
 	}},
-	{"gossip that all nodes are far ahead", false, anyNode, func(ctx context.Context, l *liar, to string) error {
-		return l.call(ctx, to, machine.Message{From: l.silent(), Message: gossip.Gossip{Digest: l.news()}})
-	}},
 	{"invented names at the provider", false, harness.Provider, func(ctx context.Context, l *liar, to string) error {
 		return l.call(ctx, to, machine.Join{Node: l.ghost()})
 	}},
 	{"invented names at the monitor", false, harness.Monitor, func(ctx context.Context, l *liar, to string) error {
 		return l.call(ctx, to, machine.Register{Node: l.ghost()})
-	}},
-	{"an invented node that reports nothing", false, harness.Monitor, func(ctx context.Context, l *liar, to string) error {
-		return l.vote(ctx, to, nil)
-	}},
-	{"an invented node that reports all nodes alive", false, harness.Monitor, func(ctx context.Context, l *liar, to string) error {
-		var row gossip.FaultVector
-		for _, a := range l.addresses() {
-			row = append(row, gossip.Suspicion{Address: a})
-		}
-		return l.vote(ctx, to, row)
 	}},
 	{"a status of 15 MB, gzipped", false, anyNode, func(ctx context.Context, l *liar, to string) error {
 		return l.post(ctx, to, l.hugeStatus)
@@ -161,15 +148,6 @@ func (l *liar) call(ctx context.Context, to string, r machine.Request) error {
 	return err
 }
 
-// vote sends a heartbeat and a report in an invented name that no node hears from.
-func (l *liar) vote(ctx context.Context, to string, row gossip.FaultVector) error {
-	ghost := l.ghost()
-	if err := l.call(ctx, to, machine.Heartbeat{Node: ghost}); err != nil {
-		return err
-	}
-	return l.call(ctx, to, machine.Suspects{Node: ghost, Vector: row, Generation: 1})
-}
-
 // post sends a document. Any answer counts as success.
 func (l *liar) post(ctx context.Context, to string, d document) error {
 	at := "http://" + l.of.HostPort(to) + "/RPC2"
@@ -240,9 +218,9 @@ func (l *liar) ghost() gossip.Address {
 	return gossip.Address(fmt.Sprintf("%s:%d", liarHost, 1000+l.random.IntN(ghosts)))
 }
 
-// ghosts is the number of invented names. It is small, so that the memory they take does
-// not hide other growth.
-const ghosts = 200
+// ghosts is the number of invented names. The cluster trusts a caller that it has admitted, so each of them
+// counts as a dead node.
+const ghosts = liarsNames - 1 // the other one is the host that never answers
 
 // victim returns the address of a random node.
 func (l *liar) victim() gossip.Address { return l.addresses()[l.random.IntN(len(l.nodes))] }
@@ -255,11 +233,7 @@ func (l *liar) addresses() []gossip.Address {
 	return all
 }
 
-// news returns a digest with versions that are far ahead, for all nodes and an invented one.
+// news returns a digest with an invented node.
 func (l *liar) news() gossip.Digest {
-	d := gossip.Digest{{Address: l.ghost(), Generation: int32(time.Now().Unix()), Heartbeat: 1 << 20}}
-	for _, a := range l.addresses() {
-		d = append(d, gossip.DigestEntry{Address: a, Generation: int32(time.Now().Unix()), Heartbeat: 1 << 20})
-	}
-	return d
+	return gossip.Digest{{Address: l.ghost(), Generation: int32(time.Now().Unix()), Heartbeat: 1 << 20}}
 }

@@ -23,8 +23,7 @@ type pace struct {
 	speed float64
 }
 
-// liarsNames is how many invented names a ring may contain (docs/DECISIONS.md, decision
-// 2). They delay updates in the same way as dead nodes.
+// liarsNames is how many names the liar invents. They delay updates in the same way as dead nodes.
 const liarsNames = 3
 
 // bound returns the time within which the monitor must notice the death or the return of

@@ -1,44 +1,29 @@
 package consensus
 
 import (
-	"fmt"
 	"maps"
 	"time"
 
 	"gossiprpc/internal/gossip"
 )
 
-// A monitor that has just started does not know which nodes died before. So it adds the
-// unknown nodes that at least half of the nodes it hears name in their fault vectors. This
-// phase begins T_fail after the first node called, when all running nodes have registered. It
-// ends when the detection bound is over. After that, invented names must stay out, and Forget
-// is final.
+// A monitor that has just started does not know which nodes died before. So it adds the unknown nodes
+// that fault vectors name. This phase begins T_fail after the first node called, when all running
+// nodes have registered. It ends when the detection bound is over, so that Forget is final.
 
-// meet adds unknown nodes that enough fault vectors have named. v is the vector of i.
-func (s *State) meet(i *node, v gossip.FaultVector) {
+// takeIn adds the unknown nodes in the vector v of the observer i.
+func (s *State) takeIn(i *node, v gossip.FaultVector) {
 	if s.introduced || s.now.Before(s.began.Add(s.fail)) {
 		return
 	}
 	if !s.now.Before(s.began.Add(s.detectionBound())) {
 		s.introduced = true
-		clear(s.strangers)
 		maps.DeleteFunc(s.relayed, func(a gossip.Address, _ *relay) bool { return s.index[a] == nil || s.hasCalled(a) })
 		return
 	}
 	for _, c := range v {
-		if _, known := s.index[c.Address]; known || s.forgotten[c.Address] > 0 {
-			continue
-		}
-		by, counted := s.strangers[c.Address]
-		if !counted && len(s.nodes)+len(s.strangers) >= s.most {
-			continue
-		}
-		by = by.room(i.Index)
-		by.put(i.Index, true)
-		s.strangers[c.Address] = by
-		if n := by.in(by); 2*n >= s.heard {
-			delete(s.strangers, c.Address)
-			s.add(c.Address, Event{Kind: TakenIn, Why: fmt.Sprintf("named by %d of %d nodes", n, s.heard)}).Unheard = true
+		if s.index[c.Address] == nil && s.forgotten[c.Address] == 0 && len(s.nodes) < s.most {
+			s.add(c.Address, Event{Kind: TakenIn, Why: "named by " + string(i.Address)}).Unheard = true
 		}
 	}
 }
