@@ -197,7 +197,7 @@ var rooms = []room{
 	},
 	{
 		"harness/faults/chaos",
-		"harness harness/scenario harness/sim harness/tasks/terminal gossipnode/agreement gossipnode/protocol internal/consensus " +
+		"harness harness/scenario harness/sim harness/tasks/terminal gossipnode/agreement gossipnode/protocol internal/machine internal/consensus " +
 			"monitor/testcase internal/gossip",
 		"", false,
 	},

@@ -36,6 +36,8 @@ type Config struct {
 	Wrap func(machine.Machine) machine.Machine
 	Gate *admission.Gate // decides which callers are admitted; nil: all
 	Meta string          // what the program tells the other members about itself: see [Agent.Meta]
+	// KnownMeta returns the metadata of another member in the given generation, if the program has it. Optional.
+	KnownMeta func(member gossip.Address, generation int32) (string, bool)
 }
 
 // Agent is one node process. Its methods may be called from any goroutine.
@@ -63,6 +65,11 @@ func New(c Config) (*Agent, error) {
 	options.Timeout = max(2*c.Timing.Gossip, time.Second) // the machine gives each call its own timeout
 	options.Dial, options.Logger = c.Dial, c.Logger
 	options.MaxBody, options.Memory = c.Server.MaxBody, c.Server.Memory
+	if c.Quiet {
+		wire.OfferSummary(a.methods, a)
+		options.Timeout = max(options.Timeout, 2*c.Timing.Fail)
+		options.IdleTimeout = min(options.IdleTimeout, c.Timing.Fail) // only the successor's connection stays open
+	}
 	if a.peers, err = xmlrpc.NewClient(c.Gate.Client(options)); err != nil {
 		return nil, err
 	}

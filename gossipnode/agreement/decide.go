@@ -164,7 +164,7 @@ func (s *State) change(m *member, to Status, e Event) {
 	m.status, m.since, s.listed = to, s.now, nil
 	m.restarted = m.restarted && to != Running
 	if m.address != s.config.Self {
-		e.Node = m.address
+		e.Node, e.Generation = m.address, m.generation
 		s.emit(e)
 	}
 }

@@ -55,6 +55,8 @@ type Event struct {
 	At   time.Time
 	Kind Kind
 	Node gossip.Address // the member; empty for CutOff, Connected and Full
+	// Generation is that of Node. It is 0 under SWIM.
+	Generation int32
 	// Others are the members that suspect Node (Failed), or that are unreachable (CutOff), sorted.
 	Others []gossip.Address
 	False  bool // Returned: the same process still runs, so the verdict was wrong

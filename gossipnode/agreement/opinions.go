@@ -17,13 +17,18 @@ type opinions struct {
 func (s *State) own() opinions {
 	o := opinions{columns: s.columns()}
 	o.said, o.suspected = gossip.NewBits(len(o.columns)), gossip.NewBits(len(o.columns))
-	for i, a := range o.columns {
-		if m := s.members[a]; m.lives {
+	i := 0
+	for _, m := range s.sorted {
+		if m.status == Gone { // it has no column
+			continue
+		}
+		if m.lives {
 			o.said.Add(i)
 			if m.unresponsive {
 				o.suspected.Add(i)
 			}
 		}
+		i++
 	}
 	return o
 }

@@ -31,15 +31,23 @@ type Config struct {
 	// Seeds are the names of members to join through. One that answers is enough, and this member
 	// itself does not count. Without Seeds the member waits for others to join through it.
 	Seeds []string
+	// MayBeginAlone lets Join return without an error if no seed has answered within Fail. The member keeps
+	// calling its seeds. Set it if members with the same seeds start one after the other, as in a StatefulSet.
+	MayBeginAlone bool
 
 	// Meta is what this member tells the others about itself, such as the port of a service. They get
 	// it in [Member]. It has at most [MaxMeta] bytes.
 	Meta string
 
-	// Heartbeat and Gossip are the times between two signs of life, and between two messages to
-	// another member. A member that nobody has heard of for Fail is suspected. All members of a
-	// cluster need the same. Zero means 200 ms, 200 ms and 2 s, which suits one quiet network.
-	Heartbeat, Gossip, Fail time.Duration
+	// Heartbeat is the time between two calls to a member that does not answer. Zero means 200 ms. With a larger
+	// value a few lost calls are enough for a suspicion. All members need the same Heartbeat, Gossip and Fail.
+	Heartbeat time.Duration
+	// Gossip is the time between two rounds while a change spreads. Zero means 200 ms. A larger value sends less,
+	// and delays each event by about log2(members) times the difference.
+	Gossip time.Duration
+	// Fail is how long a member may leave calls unanswered before it is declared failed. Zero means 2 s. A larger
+	// value tolerates longer pauses and sends less while all is well. A death shows after one to three times Fail.
+	Fail time.Duration
 
 	// Access says who may speak in the cluster. By default that is everyone who reaches the port.
 	Access Access
@@ -86,6 +94,9 @@ func (c Config) checkName() error {
 		}
 		_, err := nameOf(c.Listener)
 		return err
+	}
+	if ip, err := netip.ParseAddr(hostOf(c.Name)); err == nil && ip.IsUnspecified() {
+		return fmt.Errorf("%q names no host: want the address at which other members reach this one", c.Name)
 	}
 	host, anyPort := strings.CutSuffix(c.Name, ":0")
 	if anyPort {
@@ -190,7 +201,7 @@ func (c Config) cluster(l net.Listener) (*Cluster, error) {
 	}
 	node := process.Config{
 		Self: self, ClusterID: gate.ClusterID(), Timing: c.timing(), Aligned: true, Connect: true, Agree: true,
-		Protocol: protocolName, Random: rand.Uint64(),
+		Quiet: true, Protocol: protocolName, Random: rand.Uint64(),
 	}
 	for _, seed := range c.others(string(self)) {
 		node.Seeds = append(node.Seeds, gossip.Address(seed))
@@ -200,15 +211,14 @@ func (c Config) cluster(l net.Listener) (*Cluster, error) {
 	}
 	server := xmlrpc.DefaultServerOptions()
 	server.Logger, server.Memory = log, xmlrpc.NewMemory(xmlrpc.DefaultMemory)
-	a, err := agent.New(agent.Config{Config: node, Server: server, Dial: c.Dial, Logger: log, Gate: gate, Meta: c.Meta})
+	members := newTable(Member{Name: string(self), State: Joined, Since: time.Now(), Meta: c.Meta})
+	a, err := agent.New(agent.Config{
+		Config: node, Server: server, Dial: c.Dial, Logger: log, Gate: gate, Meta: c.Meta, KnownMeta: members.knownMeta,
+	})
 	if err != nil {
 		return nil, err
 	}
-	cluster := &Cluster{
-		config: c, name: string(self), agent: a, events: make(chan Event), log: log,
-		members:  newTable(Member{Name: string(self), State: Joined, Since: time.Now(), Meta: c.Meta}),
-		greeting: make(chan struct{}, greetings),
-	}
+	cluster := &Cluster{config: c, name: string(self), agent: a, events: make(chan Event), log: log, members: members}
 	cluster.running, cluster.stop = context.WithCancel(context.Background())
 	a.OnVerdict(cluster.heard)
 	return cluster, nil

@@ -22,6 +22,7 @@ func TestValidate(t *testing.T) {
 		"setting Name: it is empty":     {},
 		"and Listener is at":            {Listener: everywhere},
 		`"a": want name:port`:           {Name: "a"},
+		`"0.0.0.0:5000" names no host`:  {Name: "0.0.0.0:5000"},
 		`port "x"`:                      {Name: "a:x"},
 		"holds ':', want letters":       {Name: "http://a:0"},
 		"host name in place of":         {Name: "[::1]:5000"},

@@ -5,66 +5,141 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/agreement"
+	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/gossip"
 )
 
-// Gossip does not carry metadata, because originals and nodes of earlier versions would not
-// understand it. So a member asks another one for its metadata when that one has joined or returned.
-// The program gets the event after the answer.
+// Gossip does not carry metadata, because originals and nodes of earlier versions would not understand it. So a
+// member asks another one for its metadata when that one has joined or returned. The same call asks for all other
+// metadata that is missing. The program gets each event after the answer.
 
-// greetings limits the questions under way.
-const greetings = 4
+// greeters is the number of goroutines that ask. With one, a silent member would hold up all questions.
+const greeters = 2
+
+// question is news of a member whose metadata is missing.
+type question struct {
+	Member     // as the program will get it
+	generation int32
+	began      time.Time
+	next       time.Time // when to ask
+	answered   bool      // Meta is set, but is not final: see answer
+}
 
 // heard takes a verdict of the node, which waits for it.
 func (c *Cluster) heard(e agreement.Event) {
-	if e.Kind == agreement.Full {
+	if e.Kind == agreement.Full || e.Kind == agreement.Forgotten {
 		c.log.Warn(e.String(), "member", c.name)
 	}
-	state, ok := states[e.Kind]
-	if !ok {
-		return
+	if state, ok := states[e.Kind]; ok {
+		c.members.note(Member{Name: string(e.Node), State: state, Since: e.At}, e.Generation)
 	}
-	m := Member{Name: string(e.Node), State: state, Since: e.At}
-	news, greeted := c.members.begin(m.Name)
-	if !m.Alive() || greeted && e.Kind == agreement.Cleared {
-		c.members.set(news, m)
-		return
-	}
-	c.members.doubt(m.Name)
-	c.work.Go(func() { c.greet(news, m) })
 }
 
-// greet asks a member for its metadata until it answers, or there is later news of it. After
-// Config.Fail without an answer, the program gets the event without metadata.
-func (c *Cluster) greet(news int, m Member) {
-	fail := c.config.timing().Fail
-	late := time.Now().Add(fail)
-	for c.members.latest(m.Name, news) {
-		meta, err := c.ask(m.Name, fail)
-		if err == nil {
-			m.Meta = meta
-			c.members.greet(news, m)
-			return
+// greet asks for metadata until the membership ends.
+func (c *Cluster) greet() {
+	timing := c.config.timing()
+	for c.running.Err() == nil {
+		q, wanted := c.members.nextQuestion(timing.Fail)
+		if q != nil {
+			c.ask(q, wanted)
+			continue
 		}
-		if !time.Now().Before(late) {
-			c.members.set(news, m)
+		var retry <-chan time.Time
+		if len(wanted) > 0 {
+			retry = time.After(timing.Gossip)
 		}
 		select {
-		case <-time.After(c.config.timing().Gossip):
+		case <-c.members.asks:
+		case <-retry:
 		case <-c.running.Done():
-			return
 		}
 	}
 }
 
-func (c *Cluster) ask(name string, patience time.Duration) (string, error) {
-	ctx, cancel := context.WithTimeout(c.running, patience)
+func (c *Cluster) ask(q *question, wanted gossip.Digest) {
+	timing, asked := c.config.timing(), time.Now()
+	ctx, cancel := context.WithTimeout(c.running, timing.Fail)
 	defer cancel()
-	select {
-	case c.greeting <- struct{}{}:
-		defer func() { <-c.greeting }()
-	case <-ctx.Done():
-		return "", ctx.Err()
+	metas, err := c.agent.MetasOf(ctx, gossip.Address(q.Name), wanted)
+	if err != nil {
+		c.log.Debug("no metadata yet", "member", c.name, "peer", q.Name, "err", err)
+		c.members.unanswered(q, timing)
+		return
 	}
-	return c.agent.MetaOf(ctx, gossip.Address(name))
+	c.members.answer(q, asked, metas.Own)
+	c.members.relayed(wanted, metas.Others)
+}
+
+// nextQuestion returns a question that is due, or nil, and the members of all open questions. It does not return
+// the same question again within the timeout.
+func (t *table) nextQuestion(timeout time.Duration) (due *question, wanted gossip.Digest) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	now := time.Now()
+	for name, e := range t.members { // in random order, so that members ask different peers
+		if q := e.question; q != nil {
+			wanted = append(wanted, gossip.DigestEntry{Address: gossip.Address(name), Generation: q.generation})
+			if due == nil && !q.next.After(now) {
+				due, q.next = q, now.Add(timeout)
+			}
+		}
+	}
+	return due, gossip.NewDigest(wanted)
+}
+
+// unanswered schedules a question again. After Fail the program gets the event with the last known metadata.
+func (t *table) unanswered(q *question, timing protocol.Timing) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	q.next = time.Now().Add(timing.Gossip)
+	if e := t.members[q.Name]; e != nil && e.question == q && time.Since(q.began) >= timing.Fail {
+		t.change(e, q.Member)
+	}
+}
+
+// answer records the metadata that a member has told of itself, unless there is later news of it. Gossip cannot
+// tell two processes apart that started in the same second. So the answer is final only if it was asked for a
+// second after the news.
+func (t *table) answer(q *question, asked time.Time, meta string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	q.next = q.began.Add(time.Second)
+	if e := t.members[q.Name]; e != nil && e.question == q {
+		t.setMeta(e, meta, !asked.Before(q.next))
+	}
+}
+
+// relayed records the final metadata that a peer has of the wanted members.
+func (t *table) relayed(wanted gossip.Digest, metas map[gossip.Address]string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, w := range wanted {
+		meta, known := metas[w.Address]
+		if e := t.members[string(w.Address)]; known && e != nil && e.question != nil && e.question.generation == w.Generation {
+			t.setMeta(e, meta, true)
+		}
+	}
+}
+
+func (t *table) setMeta(e *entry, meta string, final bool) {
+	q := e.question
+	if q.answered && meta != q.Meta { // the member has restarted
+		q.State, q.Since = Returned, time.Now()
+	}
+	q.Meta, q.answered = meta, true
+	t.change(e, q.Member)
+	e.final, e.generation = final, q.generation
+	if final {
+		e.question = nil
+	}
+}
+
+// knownMeta returns the final metadata of a member in the given generation.
+func (t *table) knownMeta(member gossip.Address, generation int32) (string, bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if e := t.members[string(member)]; e != nil && e.final && e.generation == generation {
+		return e.Meta, true
+	}
+	return "", false
 }

@@ -36,8 +36,6 @@ type Cluster struct {
 	events  chan Event
 	log     *slog.Logger
 
-	greeting chan struct{} // has an element for each member that is being asked
-
 	running context.Context // ends with the membership
 	stop    context.CancelFunc
 	work    sync.WaitGroup
@@ -45,8 +43,8 @@ type Cluster struct {
 }
 
 // Join makes this program a member of a cluster. It returns when another member has answered, or at
-// once if there are no other seeds. It keeps trying until ctx ends, and then returns an error. After
-// Join has returned, ctx no longer matters.
+// once if there are no other seeds. It keeps trying until ctx ends, and then returns an error: but see
+// [Config.MayBeginAlone]. After Join has returned, ctx no longer matters.
 func Join(ctx context.Context, c Config) (*Cluster, error) {
 	cluster, err := start(ctx, c)
 	if err != nil {
@@ -76,6 +74,9 @@ func start(ctx context.Context, c Config) (*Cluster, error) {
 	}
 	cluster.work.Go(func() { cluster.serve(l) })
 	cluster.work.Go(cluster.report)
+	for range greeters {
+		cluster.work.Go(cluster.greet)
+	}
 	return cluster, nil
 }
 
@@ -97,6 +98,9 @@ func (c *Cluster) meet(ctx context.Context) error {
 		case <-c.members.met:
 			return nil
 		case <-late:
+			if c.config.MayBeginAlone {
+				return nil
+			}
 			c.log.Warn("no seed has answered yet, trying again", "member", c.name, "seeds", strings.Join(seeds, ","))
 		case <-c.running.Done():
 			return errors.New("the member has ended")

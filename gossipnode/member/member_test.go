@@ -300,3 +300,43 @@ func TestEndedContext(t *testing.T) {
 		t.Errorf("got %v, want %v", err, context.Canceled)
 	}
 }
+
+// The last of several starts within a second wins, wherever in the second they begin.
+func TestCrashLoop(t *testing.T) {
+	for offset := time.Duration(0); offset < time.Second; offset += 70 * time.Millisecond {
+		synctest.Test(t, func(t *testing.T) {
+			n := membertest.NewNetwork()
+			all := joinAll(t, n, 2)
+			pass(offset)
+			for _, meta := range []string{"first", "second", "last"} {
+				c := n.Config("c:5000", "a:5000")
+				c.Meta = meta
+				if m := join(t, c); meta != "last" {
+					pass(250 * time.Millisecond)
+					crash(t, m)
+				}
+			}
+			pass(2 * fail)
+			for _, c := range all {
+				if m := c.Members()[2]; m.Meta != "last" || !m.Alive() {
+					t.Errorf("from %v: %s has %+v", offset, c.Name(), m)
+				}
+			}
+		})
+	}
+}
+
+// Each replica starts only when Join of the last one has returned.
+func TestReplicasStartInTurn(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n, names := membertest.NewNetwork(), []string{"a:5000", "b:5000", "c:5000"}
+		var all []*member.Cluster
+		for _, name := range names {
+			c := n.Config(name, names...)
+			c.MayBeginAlone = true
+			all = append(all, join(t, c))
+		}
+		pass(fail)
+		expect(t, all[0], "b:5000 joined", "c:5000 joined")
+	})
+}

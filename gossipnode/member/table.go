@@ -10,79 +10,60 @@ import (
 // table holds the latest state of each member, and which of them the program has not read yet.
 type table struct {
 	changed chan struct{} // signals a change; has a buffer of one
+	asks    chan struct{} // signals a new question to the greeters
 	met     chan struct{} // closed when another member is known to run
 
-	mu      sync.Mutex
-	members map[string]*entry
-	unread  []string // members with unread changes, the longest unread first
+	mu        sync.Mutex
+	members   map[string]*entry
+	unread    []string // members with unread changes, the longest unread first
+	nextPrune time.Time
 }
 
 type entry struct {
 	Member
-	news    int  // number of the latest news
-	shown   int  // number of the news that Member shows; lower while the member is asked for its metadata
-	greeted bool // Meta is that of the member's latest process
-	steps   int  // number of changes
-	read    int  // number of the last change that the program has read
+	question   *question // later news that waits for metadata; nil: none
+	final      bool      // Meta is that of the last process with this generation
+	generation int32
+	steps      int // number of changes
+	read       int // number of the last change that the program has read
 }
 
 func newTable(self Member) *table {
 	return &table{
-		changed: make(chan struct{}, 1), met: make(chan struct{}),
+		changed: make(chan struct{}, 1), asks: make(chan struct{}, greeters), met: make(chan struct{}),
 		members: map[string]*entry{self.Name: {Member: self}},
 	}
 }
 
-// begin returns the number of the latest news of a member. Older news no longer count.
-func (t *table) begin(name string) (news int, greeted bool) {
+// note records news of a member in the given generation. If the member runs and its metadata is missing, the
+// program gets the news later: see greet.go.
+func (t *table) note(m Member, generation int32) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	e := t.members[name]
+	e := t.members[m.Name]
 	if e == nil {
 		t.prune(time.Now())
 		e = &entry{}
-		t.members[name] = e
+		t.members[m.Name] = e
 	}
-	e.news++
-	return e.news, e.greeted
-}
-
-// doubt notes that a member may have other metadata now, because it may run in a new process.
-func (t *table) doubt(name string) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.members[name].greeted = false
-}
-
-// latest reports whether there is no later news of a member.
-func (t *table) latest(name string, news int) bool {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return t.members[name].news == news
-}
-
-// set records what has happened to a member, unless there is later news. It keeps the metadata.
-func (t *table) set(news int, m Member) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if e := t.members[m.Name]; e.news == news {
-		m.Meta = e.Meta
+	m.Meta, e.question = e.Meta, nil
+	if !m.Alive() || e.final && e.generation == generation {
 		t.change(e, m)
+		return
 	}
+	e.question = &question{Member: m, generation: generation, began: time.Now()}
+	signal(t.asks)
 }
 
-// greet is like set for a member that has told its metadata.
-func (t *table) greet(news int, m Member) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if e := t.members[m.Name]; e.news == news {
-		e.greeted = true
-		t.change(e, m)
+// signal wakes a reader of c, and never waits.
+func signal(c chan<- struct{}) {
+	select {
+	case c <- struct{}{}:
+	default:
 	}
 }
 
 func (t *table) change(e *entry, m Member) {
-	e.shown = e.news
 	if e.Member == m {
 		return
 	}
@@ -94,10 +75,7 @@ func (t *table) change(e *entry, m Member) {
 	if m.Alive() {
 		t.meet()
 	}
-	select {
-	case t.changed <- struct{}{}:
-	default:
-	}
+	signal(t.changed)
 }
 
 func (t *table) meet() {
@@ -111,14 +89,22 @@ func (t *table) meet() {
 // lasts is how long a member is kept after it has failed or left.
 const lasts = 24 * time.Hour
 
+// expired reports whether the member failed or left long ago, and there is no later news of it.
+func (e *entry) expired(now time.Time) bool {
+	return (e.State == Failed || e.State == Left) && e.question == nil && now.Sub(e.Since) > lasts
+}
+
 // prune drops members that failed or left long ago, so that the table does not grow for ever. It
 // keeps those with later news, which are about to return, and those whose end the program has yet to
 // read. A program that reads no events has never been told of them, so it misses nothing.
 func (t *table) prune(now time.Time) {
+	if now.Before(t.nextPrune) {
+		return
+	}
+	t.nextPrune = now.Add(time.Minute)
 	for name, e := range t.members {
-		over := (e.State == Failed || e.State == Left) && e.shown == e.news
 		offered := len(t.unread) > 0 && t.unread[0] == name // report may be sending it
-		if over && now.Sub(e.Since) > lasts && (e.steps == e.read || e.read == 0 && !offered) {
+		if e.expired(now) && (e.steps == e.read || e.read == 0 && !offered) {
 			delete(t.members, name)
 		}
 	}
@@ -156,7 +142,7 @@ func (t *table) all() []Member {
 	defer t.mu.Unlock()
 	all := make([]Member, 0, len(t.members))
 	for _, e := range t.members {
-		if e.State != 0 {
+		if e.State != 0 && !e.expired(time.Now()) {
 			all = append(all, e.Member)
 		}
 	}

@@ -1,18 +1,21 @@
 package member
 
 import (
+	"maps"
 	"slices"
 	"testing"
 	"time"
+
+	"gossiprpc/internal/gossip"
 )
 
-// TestLateAnswer checks that metadata that arrives late does not undo later news of its member.
+// Metadata that arrives late does not undo later news of its member.
 func TestLateAnswer(t *testing.T) {
 	table := newTable(Member{Name: "a:1", State: Joined})
-	joined, _ := table.begin("b:1")
-	failed, _ := table.begin("b:1")
-	table.set(failed, Member{Name: "b:1", State: Failed})
-	table.greet(joined, Member{Name: "b:1", State: Joined, Meta: "late"})
+	table.note(Member{Name: "b:1", State: Joined}, 1)
+	q, _ := table.nextQuestion(time.Second)
+	table.note(Member{Name: "b:1", State: Failed}, 1)
+	table.answer(q, time.Now(), "late")
 	e, step, unread := table.next()
 	if !unread || e != (Event{Member: Member{Name: "b:1", State: Failed}}) {
 		t.Errorf("%+v, want only that b has failed", e)
@@ -23,74 +26,42 @@ func TestLateAnswer(t *testing.T) {
 	}
 }
 
-// TestDoubt checks that a restarted member that is suspected before it has told its new metadata is
-// asked again.
-func TestDoubt(t *testing.T) {
+// Metadata counts, and is passed on, only for the generation that it came from.
+func TestMetadataOfAnotherGeneration(t *testing.T) {
 	table := newTable(Member{Name: "a:1", State: Joined})
-	joined, _ := table.begin("b:1")
-	table.greet(joined, Member{Name: "b:1", State: Joined, Meta: "old"})
-	if _, greeted := table.begin("b:1"); !greeted {
-		t.Error("b has told its metadata")
+	table.note(Member{Name: "b:1", State: Joined}, 1)
+	_, first := table.nextQuestion(0)
+	old := map[gossip.Address]string{"b:1": "old"}
+	table.relayed(first, old)
+	table.note(Member{Name: "b:1", State: Returned}, 1)
+	if q, _ := table.nextQuestion(0); q != nil {
+		t.Error("the same process is asked again")
 	}
-	table.doubt("b:1") // it has restarted
-	suspected, _ := table.begin("b:1")
-	table.set(suspected, Member{Name: "b:1", State: Suspected})
-	if _, greeted := table.begin("b:1"); greeted {
-		t.Error("b has not told its new metadata yet")
+	table.note(Member{Name: "b:1", State: Returned}, 2)
+	table.relayed(first, old)
+	if q, _ := table.nextQuestion(0); q == nil {
+		t.Error("the new process is not asked")
+	}
+	if meta, known := table.knownMeta("b:1", 2); known {
+		t.Errorf("%q is passed on for the new process", meta)
 	}
 }
 
-// TestPrune checks that members that failed a day ago are dropped when another one joins, unless the
-// program is being told of them. It need not have read of them, as some programs read no events.
+// Members that ended a day ago are dropped, unless the program is being told of them or they are returning. The
+// program need not have read of them, as some programs read no events.
 func TestPrune(t *testing.T) {
 	table := newTable(Member{Name: "a:1", State: Joined})
-	old := time.Now().Add(-lasts - time.Second)
-	all := []Member{
-		{Name: "read:1", State: Failed, Since: old},
-		{Name: "offered:1", State: Left, Since: old},
-		{Name: "unread:1", State: Failed, Since: old},
-		{Name: "runs:1", State: Joined, Since: old},
+	for _, name := range []string{"read:1", "offered:1", "unread:1", "returns:1"} {
+		table.note(Member{Name: name, State: Failed, Since: time.Now()}, 1)
 	}
-	for _, m := range all {
-		table.begin(m.Name)
-	}
-	for _, m := range all {
-		table.set(1, m)
-	}
+	table.note(Member{Name: "returns:1", State: Returned}, 2)
 	e, step, _ := table.next()
 	table.took(e.Name, step)
-	table.begin("new:1")
-	var names []string
-	for _, m := range table.all() {
-		names = append(names, m.Name)
+	table.prune(time.Now().Add(lasts + time.Second))
+	if got, want := slices.Sorted(maps.Keys(table.members)), []string{"a:1", "offered:1", "returns:1"}; !slices.Equal(got, want) {
+		t.Errorf("kept %v, want %v", got, want)
 	}
-	if want := []string{"a:1", "offered:1", "runs:1"}; !slices.Equal(names, want) {
-		t.Errorf("%v, want %v", names, want)
-	}
-	for _, want := range []string{"offered:1", "runs:1"} {
-		e, step, unread := table.next()
-		if !unread || e.Name != want {
-			t.Fatalf("%+v, want news of %s", e, want)
-		}
-		table.took(e.Name, step)
-	}
-}
-
-// TestPruneSparesReturning checks that a member that returns after a day is not dropped while it is
-// asked for its metadata.
-func TestPruneSparesReturning(t *testing.T) {
-	table := newTable(Member{Name: "a:1", State: Joined})
-	failed, _ := table.begin("b:1")
-	table.set(failed, Member{Name: "b:1", State: Failed, Since: time.Now().Add(-lasts - time.Second)})
-	e, step, _ := table.next()
-	table.took(e.Name, step)
-	returned, _ := table.begin("b:1")
-	table.begin("new:1")
-	if !table.latest("b:1", returned) {
-		t.Fatal("later news of b than its return")
-	}
-	table.greet(returned, Member{Name: "b:1", State: Returned})
-	if e, _, unread := table.next(); !unread || e.Name != "b:1" || e.State != Returned {
-		t.Errorf("%+v, want that b has returned", e)
+	if want := []string{"offered:1", "returns:1"}; !slices.Equal(table.unread, want) {
+		t.Errorf("unread %v, want %v", table.unread, want)
 	}
 }

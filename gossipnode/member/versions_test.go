@@ -35,6 +35,10 @@ func TestOtherNodes(t *testing.T) {
 		go func() { ended <- node.Run(ctx, c.Listener) }()
 		pass(5 * fail)
 		expect(t, all[0], "old:5000 joined")
+		pass(10 * fail)
+		if v, err := node.Vitals(ctx); err != nil || v.Known != 3 || v.Suspected > 0 {
+			t.Errorf("%+v, %v: the members must keep gossiping for this node", v, err)
+		}
 		kill()
 		if err := <-ended; err != nil {
 			t.Error(err)

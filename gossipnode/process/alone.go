@@ -1,6 +1,7 @@
 package process
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
@@ -31,6 +32,9 @@ func (p *Process) ownList() []gossip.Address {
 
 // validateServers checks the addresses of the monitor and the provider, or what takes their place.
 func (c Config) validateServers() error {
+	if c.Quiet && (c.Protocol == "" || c.Monitor != "") {
+		return errors.New("quiet: want a protocol and no monitor")
+	}
 	if c.Protocol == "" {
 		return checkAddresses(setting{"monitor", c.Monitor}, setting{"provider", c.Provider})
 	}

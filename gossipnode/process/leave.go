@@ -1,24 +1,29 @@
 package process
 
 import (
+	"maps"
+
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/machine"
 )
 
 // leave tells some peers that the node leaves the cluster, so that nobody takes that for a failure.
-// The process ends when the calls under way have ended.
+// The process ends when these calls have ended.
 func (p *Process) leave() {
 	if !p.config.Agree && (p.node == nil || !p.node.Protocol().Pings) {
 		p.print("leave needs --agree or the protocol swim: otherwise the other nodes cannot tell a node that leaves from one that fails\n")
 		p.prompt()
 		return
 	}
+	earlier := maps.Clone(p.peers)
 	if p.node != nil {
 		p.feed(protocol.Leave{})
 	}
 	p.goodbyes = map[uint64]bool{}
 	for id := range p.peers {
-		p.goodbyes[id] = true
+		if earlier[id] == "" {
+			p.goodbyes[id] = true
+		}
 	}
 	p.goodbye(0)
 }

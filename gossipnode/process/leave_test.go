@@ -18,21 +18,20 @@ func (r *rig) exited() bool {
 	return false
 }
 
-// TestLeave checks that a node that leaves ends when its calls have ended.
+// TestLeave checks that a node that leaves ends when its farewells have ended.
 func TestLeave(t *testing.T) {
 	r := newRig(t, func(c *process.Config) {
 		c.Agree, c.Protocol, c.Monitor, c.Provider = true, "brr", "", ""
 	})
 	r.step(machine.Start{})
-	syn := take[machine.Message](r)
-	if _, ok := syn.Request.(machine.Message).Message.(gossip.Syn); !ok {
-		t.Fatalf("the node called %+v, want a SYN", syn)
-	}
+	entry := gossip.DigestEntry{Address: peer, AppVersion: gossip.AppVersionDeciding, Generation: 100_000}
+	r.step(machine.Called{Request: machine.Message{From: peer, Message: gossip.Gossip{Digest: gossip.Digest{entry}}}})
+	r.calls = nil // earlier calls never end
 	r.step(machine.Line{Text: "leave"})
 	if r.exited() {
-		t.Error("the node has ended while a call is under way")
+		t.Error("the node has ended while its farewell is under way")
 	}
-	r.refuse(syn)
+	r.refuse(take[machine.Message](r))
 	if !r.exited() {
 		t.Error("the node has not ended")
 	}

@@ -4,9 +4,11 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
+	"gossiprpc/internal/command"
 	"gossiprpc/internal/config"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/wire"
@@ -73,7 +75,7 @@ func TestSwimLeaves(t *testing.T) {
 			"--protocol", "swim", "--profile", "lan", "--seeds", "127.0.0.1:"+first)...)
 	}
 	stays := start(first, "--on-verdict", `echo "$VERDICT $VERDICT_NODE" >>verdicts`)
-	leaves := start(second, "--connect", "--config", configFile(t, `{}`))
+	leaves := start(second)
 	eventually(t, "the nodes meet", func() bool { return strings.Contains(stays.out.String(), "knows 1 other") })
 	leaves.types("leave")
 	if code := leaves.exit(t); code != 0 {
@@ -107,5 +109,59 @@ func TestAddressesInFlags(t *testing.T) {
 	const self = "localhost:5000"
 	if seeds, err := s.seeds(); err != nil || len(seeds) != 2 || firstOther(seeds, self) != self {
 		t.Errorf("the seeds are %q, %v, want %s twice", seeds, err, self)
+	}
+}
+
+// pair starts two nodes with --agree. The second one joins through the first, and has further flags.
+func pair(t *testing.T, flags ...string) (first, second *session) {
+	t.Helper()
+	t.Chdir(t.TempDir())
+	seed := fmt.Sprint(freePort(t))
+	both := []string{
+		"--bind", "127.0.0.1", "--advertise", "127.0.0.1", "--agree", "--protocol", "brr", "--profile", "lan",
+		"--seeds", "127.0.0.1:" + seed,
+	}
+	first = begin(t, slices.Concat(both, []string{"--port", seed})...)
+	second = begin(t, slices.Concat(both, flags, []string{"--port", fmt.Sprint(freePort(t))})...)
+	t.Cleanup(func() {
+		first.cancel()
+		first.exit(t)
+	})
+	return first, second
+}
+
+func TestWaysToEnd(t *testing.T) {
+	terminate := func(s *session) { s.end(command.ErrTerminated) }
+	for name, test := range map[string]struct {
+		flags   []string
+		end     func(*session)
+		verdict string
+	}{
+		"leave":                    {nil, func(s *session) { s.types("leave") }, "has left"},
+		"SIGTERM":                  {nil, terminate, "has left"},
+		"SIGTERM without farewell": {[]string{"--no-leave-on-terminate"}, terminate, "has failed"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			stays, goes := pair(t, test.flags...)
+			eventually(t, "the nodes meet", func() bool { return strings.Contains(goes.out.String(), "knows 1 other") })
+			test.end(goes)
+			if code := goes.exit(t); code != 0 {
+				t.Errorf("exit code %d: %s", code, goes.errors)
+			}
+			eventually(t, test.verdict, func() bool { return strings.Contains(stays.out.String(), test.verdict) })
+		})
+	}
+}
+
+// A node that runs swim calls its seed once in T_fail. After three calls it would have declared the seed failed.
+func TestSeedWithAnotherProtocol(t *testing.T) {
+	_, odd := pair(t, "--protocol", "swim")
+	eventually(t, "three warnings", func() bool {
+		return strings.Count(odd.errors.String(), "runs brr, which has no message") >= 3
+	})
+	odd.cancel()
+	odd.exit(t)
+	if out := odd.out.String(); strings.Contains(out, "verdict") || strings.Contains(out, "suspects") {
+		t.Errorf("the node has an opinion of its seed:\n%s", out)
 	}
 }

@@ -34,6 +34,7 @@ which nodes it suspects or clears.
 
 With --agree the nodes decide by themselves who has failed. They then need no monitor,
 and with --protocol and --seeds no provider either. Nodes that run swim need no --agree.
+Such a node leaves the cluster when you type leave, or on SIGTERM.
 
 Examples:
   gossipnode --config config_files/config1.json
@@ -53,10 +54,11 @@ type settings struct {
 	Monitor  string `help:"Address of the monitor; monitor-node:8000 when empty. With --protocol a node has none by default." placeholder:"HOST:PORT"`
 	Provider string `help:"Address of the provider." default:"provider-node:9000"`
 
-	Agree     bool     `help:"Decide with the other nodes who has failed, and print the verdicts."`
-	OnVerdict string   `help:"Shell command to run for each verdict, which is in the variables VERDICT, VERDICT_NODE and VERDICT_TEXT. Needs --agree or --protocol swim." placeholder:"COMMAND"`
-	Protocol  string   `help:"Protocol of the cluster: random, rr, brr, scrr or swim. The node then calls no provider." placeholder:"NAME" env:"GOSSIP_NODE_PROTOCOL"`
-	Seeds     []string `help:"Nodes to join through, such as a:5000,b:5000. Needs --protocol." placeholder:"HOST:PORT,..."`
+	Agree            bool     `help:"Decide with the other nodes who has failed, and print the verdicts."`
+	OnVerdict        string   `help:"Shell command to run for each verdict, which is in the variables VERDICT, VERDICT_NODE and VERDICT_TEXT. Needs --agree or --protocol swim." placeholder:"COMMAND"`
+	LeaveOnTerminate bool     `help:"On SIGTERM a node that gives verdicts says that it leaves, so that no peer declares it failed." default:"true" negatable:""`
+	Protocol         string   `help:"Protocol of the cluster: random, rr, brr, scrr or swim. The node then calls no provider." placeholder:"NAME" env:"GOSSIP_NODE_PROTOCOL"`
+	Seeds            []string `help:"Nodes to join through, such as a:5000,b:5000. Needs --protocol." placeholder:"HOST:PORT,..."`
 	command.Intervals
 	Align        bool               `help:"Align rounds with the wall clock. With --no-align they start at connect, as in the original." default:"true" negatable:""`
 	Freshness    protocol.Freshness `help:"Time from which relayed news counts: its arrival, as in the original, or the emission of the heartbeat." default:"arrival" placeholder:"RULE"`
@@ -153,11 +155,16 @@ func (s settings) run(ctx context.Context, stdin io.Reader, stdout, stderr io.Wr
 	if s.OnVerdict != "" {
 		a.OnVerdict(onVerdict.put)
 	}
-	return p.Run(ctx, numbers, a.Run, onVerdict.serve, func(ctx context.Context) error {
-		if console {
-			a.Console(ctx, command.Lines(ctx, stdin, stderr))
-		} else {
+	serve := a.Run
+	if s.LeaveOnTerminate {
+		serve = func(ctx context.Context, l net.Listener) error { return runAndLeave(ctx, a, l) }
+	}
+	return p.Run(ctx, numbers, serve, onVerdict.serve, func(ctx context.Context) error {
+		if !console {
 			writeConfig(p.Self, seed, p.Log)
+		}
+		if console || s.Agree || own.Pings { // these nodes take "leave"
+			a.Console(ctx, command.Lines(ctx, stdin, stderr))
 		}
 		return nil
 	}, func(ctx context.Context) error {

@@ -72,14 +72,16 @@ type session struct {
 	out    *screen
 	errors *screen
 	cancel context.CancelFunc
+	end    context.CancelCauseFunc
 	code   chan int
 }
 
 func begin(t *testing.T, args ...string) *session {
 	t.Helper()
-	ctx, cancel := context.WithCancel(context.Background())
+	ctx, end := context.WithCancelCause(context.Background())
+	cancel := func() { end(nil) }
 	in, keys := io.Pipe()
-	s := &session{keys: keys, out: &screen{}, errors: &screen{}, cancel: cancel, code: make(chan int, 1)}
+	s := &session{keys: keys, out: &screen{}, errors: &screen{}, cancel: cancel, end: end, code: make(chan int, 1)}
 	go func() { s.code <- run(ctx, args, in, s.out, s.errors) }()
 	t.Cleanup(func() {
 		cancel()

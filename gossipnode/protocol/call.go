@@ -11,6 +11,7 @@ type call struct {
 	to       gossip.Address
 	at       time.Duration
 	round    int64         // the round that made the call, or never
+	probe    bool          // the peer was already silent: see probeSilent
 	answerBy time.Duration // when the call times out for its round; 0: no round waits for it
 }
 

@@ -26,6 +26,9 @@ type Config struct {
 	Random *rand.Rand
 	// Agree makes the node decide with its peers which members have failed: see voter.go.
 	Agree bool
+	// Quiet makes a node with Agree pause its rounds while nothing happens: see quiet.go. The node makes no
+	// periodic reports and asks for the list only once, so it is for clusters without monitor and provider.
+	Quiet bool
 	// Known holds nodes that the node knows and has shaken hands with from the start. It is for
 	// simulations of clusters that have already joined; processes leave it nil.
 	Known *Acquaintance
@@ -43,6 +46,9 @@ func (c Config) Validate() error {
 	}
 	if c.Random == nil {
 		return errors.New("random source: not set")
+	}
+	if c.Quiet && !c.Agree {
+		return errors.New("quiet: want Agree too")
 	}
 	if c.Generation < 0 {
 		return fmt.Errorf("generation %d: want 0 to %d", c.Generation, gossip.MaxGeneration)

@@ -25,7 +25,7 @@ const (
 
 // mostUnanswered returns the limit for the current number of known endpoints.
 func (n *gossiper) mostUnanswered() int {
-	return min(max(roundBytes/(entryBytes*len(n.addresses)), leastUnanswered), maxUnanswered)
+	return min(max(roundBytes/(entryBytes*len(n.addresses)), leastUnanswered), n.maxCalls)
 }
 
 // busy reports whether recent answers were late. Work that can wait is then postponed.

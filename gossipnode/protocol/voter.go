@@ -16,6 +16,7 @@ type voter struct {
 	*gossiper
 	state      *agreement.State
 	lastProbed gossip.Address // the node itself before the first probe
+	lateAfter  time.Duration  // the least time after which a call counts as unanswered
 }
 
 const (
@@ -30,7 +31,7 @@ const (
 
 func newVoter(n *core, c Config) *voter {
 	v := &voter{
-		gossiper: newGossiper(n, c), lastProbed: c.Self,
+		gossiper: newGossiper(n, c), lastProbed: c.Self, lateAfter: c.Timing.Unanswered(),
 		state: agreement.New(agreement.Config{Self: c.Self, Heartbeat: c.Timing.Heartbeat, Fail: c.Timing.Fail}),
 	}
 	v.policy, n.appVersion = v, gossip.AppVersionDeciding
@@ -65,11 +66,24 @@ func (n *voter) due() time.Duration {
 }
 
 func (n *voter) afterBeat() {
-	n.decide(agreement.Beat{Generation: n.generation, Heartbeat: n.heartbeat})
-	if n.left {
-		return
+	n.noteBeat()
+	if !n.left {
+		n.pursueSilent()
 	}
-	n.noteLate()
+}
+
+// noteBeat tells the agreement of a heartbeat. Late calls count as unanswered, because they may take long to fail.
+func (n *voter) noteBeat() {
+	n.decide(agreement.Beat{Generation: n.generation, Heartbeat: n.heartbeat})
+	for _, id := range slices.Sorted(maps.Keys(n.calls)) {
+		if c := n.calls[id]; n.late(c) {
+			n.unanswered(c)
+		}
+	}
+}
+
+// pursueSilent calls the members that may have failed, and tells others of them.
+func (n *voter) pursueSilent() {
 	silent, urgent := n.state.ToProbe()
 	n.probeSilent(silent)
 	// Extra gossip adds only load if there is a round at each heartbeat. Among 128 members on one machine it
@@ -81,15 +95,16 @@ func (n *voter) afterBeat() {
 
 // probeSilent calls some of the silent members, in turn.
 func (n *voter) probeSilent(silent []gossip.Address) {
-	call := slices.DeleteFunc(slices.Clone(silent), n.calling)
-	next, called := slices.BinarySearch(call, n.lastProbed)
+	due := slices.DeleteFunc(slices.Clone(silent), n.calling)
+	next, called := slices.BinarySearch(due, n.lastProbed)
 	if called {
 		next++
 	}
-	for i := range min(maxProbes, len(call)) {
-		n.lastProbed = call[(next+i)%len(call)]
+	for i := range min(maxProbes, len(due)) {
+		n.lastProbed = due[(next+i)%len(due)]
 		n.count()
-		n.sendOwnEntry(n.lastProbed)
+		id := n.sendOwnEntry(n.lastProbed)
+		n.calls[id] = call{to: n.lastProbed, at: n.clock, round: never, probe: true}
 	}
 }
 
@@ -117,17 +132,8 @@ func (n *voter) callEnded(c call, o outcome) {
 	n.gossiper.callEnded(c, o)
 }
 
-// noteLate counts late calls as unanswered, because they may take a whole round to fail.
-func (n *voter) noteLate() {
-	for _, id := range slices.Sorted(maps.Keys(n.calls)) {
-		if c := n.calls[id]; n.late(c) {
-			n.unanswered(c)
-		}
-	}
-}
-
 func (n *voter) late(c call) bool {
-	return n.clock-c.at >= max(n.answerTimeout(), n.timing.Unanswered())
+	return n.clock-c.at >= max(n.answerTimeout(), n.lateAfter)
 }
 
 func (n *voter) unanswered(c call) {

@@ -5,6 +5,7 @@ package command
 import (
 	"bufio"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"math/rand/v2"
@@ -22,17 +23,23 @@ import (
 // exitInterrupted is the exit code that shells expect of a process ended by Ctrl-C.
 const exitInterrupted = 130
 
+// ErrTerminated is the cause of a context that SIGTERM has ended.
+var ErrTerminated = errors.New("terminated")
+
 // WithSignals returns a context that ends at the first SIGINT or SIGTERM. One Ctrl-C is enough, and
 // the process does not say goodbye to others (docs/DECISIONS.md, decision 13). The returned
 // function releases the signals and returns the exit code: 130 after SIGINT, else 0.
 func WithSignals(ctx context.Context) (context.Context, func() int) {
 	interrupted, release := signal.NotifyContext(ctx, os.Interrupt)
-	ended, releaseTerm := signal.NotifyContext(interrupted, syscall.SIGTERM)
+	ended, end := context.WithCancelCause(interrupted)
+	terminated, releaseTerm := signal.NotifyContext(context.WithoutCancel(ctx), syscall.SIGTERM)
+	context.AfterFunc(terminated, func() { end(ErrTerminated) })
 	return ended, func() int {
 		code := config.ExitOK
 		if interrupted.Err() != nil && ctx.Err() == nil {
 			code = exitInterrupted
 		}
+		end(nil)
 		releaseTerm()
 		release()
 		return code

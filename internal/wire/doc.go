@@ -14,7 +14,7 @@
 //
 // These methods are extensions of the original's protocol: reportTraffic, reportSettings,
 // reportTerse, reportMarkedTerse, getProtocol, getStatus, getAwaits, getVerdicts, getMeta,
-// receiveMatrix and receiveProbe. Seven of the original's methods also have a terse form for large
+// receiveMatrix, summary and receiveProbe. Seven of the original's methods also have a terse form for large
 // clusters (terse.go, lists.go). An original process answers all of these with a fault.
 package wire
 
@@ -25,6 +25,8 @@ const (
 	acceptAck2    = "acceptAck2"
 	receiveGossip = "receiveGossip"
 	receiveMatrix = "receiveMatrix" // extension between nodes that decide by themselves: see matrix.go
+	summary       = "summary"       // extension between quiet nodes: see summary.go
+	getMetas      = "getMetas"      // extension between members of the library: see metas.go
 	receiveProbe  = "receiveProbe"  // extension between nodes that run SWIM: see probe.go
 
 	setMapping          = "setMapping" // monitor: register; provider: join

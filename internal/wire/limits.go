@@ -20,7 +20,8 @@ const (
 // depends on the number of nodes.
 func BodyLimit(method string) int64 {
 	switch strings.TrimSuffix(method, terse.suffix) {
-	case acceptSyn, acceptAck, acceptAck2, receiveGossip, receiveMatrix, sendEpStateMap, receiveStateMap, updateSuspectMatrix, reportAll, reportMarked:
+	case acceptSyn, acceptAck, acceptAck2, receiveGossip, receiveMatrix, getMetas,
+		sendEpStateMap, receiveStateMap, updateSuspectMatrix, reportAll, reportMarked:
 		return 0
 	case receiveProbe:
 		return probeCall

@@ -2,8 +2,12 @@ package wire
 
 import (
 	"context"
+	"maps"
 	"strings"
 	"testing"
+
+	"gossiprpc/internal/gossip"
+	"gossiprpc/internal/xmlrpc"
 )
 
 // namedNode is a node that supports getMeta.
@@ -34,5 +38,29 @@ func TestMetaOfAnOriginal(t *testing.T) {
 	hostport, c := serve(t, NodeMethods(&recorder{}))
 	if got, err := (Node{c, hostport}).Meta(t.Context()); err != nil || got != "" {
 		t.Errorf("got %q, %v, want nothing", got, err)
+	}
+}
+
+// relayingNode also supports getMetas. It knows b:1 in generation 7.
+type relayingNode struct{ namedNode }
+
+func (*relayingNode) KnownMeta(member gossip.Address, generation int32) (string, bool) {
+	return "of b", member == "b:1" && generation == 7
+}
+
+func TestMetas(t *testing.T) {
+	wanted := gossip.Digest{{Address: "a:1", Generation: 7}, {Address: "b:1", Generation: 7}}
+	for h, others := range map[Handler]map[gossip.Address]string{
+		&relayingNode{namedNode{meta: "own"}}: {"b:1": "of b"},
+		&namedNode{meta: "own"}:               nil, // of an earlier version
+	} {
+		hostport, c := serve(t, NodeMethods(h))
+		got, err := Node{c, hostport}.Metas(t.Context(), wanted)
+		if err != nil || got.Own != "own" || !maps.Equal(got.Others, others) {
+			t.Errorf("%T: got %+v, %v", h, got, err)
+		}
+	}
+	if _, err := decodeMetas(xmlrpc.ArrayValue(encodeMeta("own")), wanted); err == nil {
+		t.Error("an answer with too few values is accepted")
 	}
 }

@@ -234,3 +234,11 @@ func TestBeginnings(t *testing.T) {
 		}
 	}
 }
+
+// Under random, three of four nodes lose the monitor. The fourth may then hear none of them for T_fail.
+func TestRandomWithoutTheMonitor(t *testing.T) {
+	failure, tally, err := Play(Draw(78865))
+	if err != nil || failure != nil || tally.Excused[OnlyGossiped] == 0 {
+		t.Errorf("%v, %v, excused: %v", err, failure, tally.Excused)
+	}
+}

@@ -87,9 +87,9 @@ func (t *truth) heard(s sim.Step) {
 	if s.At-t.last < 2*t.fail {
 		return
 	}
-	reaches := func(from, to string) bool { return t.find(t.world.Address(from)).meets(t.find(t.world.Address(to))) }
-	if name := t.world.Unheard(s, reaches); name != "" {
-		t.blame("%s runs, but all nodes that it reaches suspect it", name)
+	reaches := func(peer string) bool { return t.find(s.Node.Self()).meets(t.find(t.world.Address(peer))) }
+	if t.world.Unheard(s, reaches) {
+		t.blame("%s runs, but all nodes that it reaches suspect it", s.Name)
 	}
 }
 

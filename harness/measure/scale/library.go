@@ -5,6 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
+	"slices"
+	"strings"
 	"time"
 
 	"gossiprpc/harness/backend/local"
@@ -15,13 +18,12 @@ import (
 // librarySizes are the numbers of members that Library compares.
 var librarySizes = []int{8, 32, 128}
 
-// mostWait returns how long the members of a cluster may take to join and to find the death. With
-// the default CALM, the whole comparison takes 10 minutes at most.
-func mostWait(nodes int) time.Duration { return time.Duration(20+nodes) * time.Second }
+// mostWait returns how long the members of a cluster may take to join, to settle and to find the death.
+func mostWait(nodes int) time.Duration { return time.Duration(40+nodes) * time.Second }
 
 // Library measures members of this project's library, and of hashicorp/memberlist, each with its
 // defaults for one network. The members of a cluster share a process. It prints both results for each
-// size. The error wraps ErrFailed if the library tells of a death later than memberlist.
+// size. The error wraps ErrFailed if the library tells of a death later than memberlist, or costs too much.
 func Library(ctx context.Context, out io.Writer, environ []string) error {
 	v, err := settings.Read("against", environ)
 	if err != nil {
@@ -39,9 +41,13 @@ func Library(ctx context.Context, out io.Writer, environ []string) error {
 		}
 	}
 	var all []pair
-	for _, nodes := range librarySizes {
+	sizes := librarySizes
+	if len(v.Sizes) > 0 {
+		sizes = v.Sizes
+	}
+	for _, nodes := range slices.Repeat(sizes, v.Repeat) {
 		one := func(name string) result {
-			screen.NowAndThen(fmt.Sprintf("%d members of %s", nodes, name))
+			screen.NowAndThen(fmt.Sprintf("%d of %d: %d members of %s", len(all)+1, len(sizes)*v.Repeat, nodes, name))
 			limited, cancel := context.WithTimeout(ctx, v.Calm+mostWait(nodes))
 			defer cancel()
 			p, err := measure(limited, programs, name, nodes, v.Calm)
@@ -69,34 +75,69 @@ type pair struct {
 	ours, theirs result
 }
 
-// beside prints the results. It returns an error if memberlist is faster at any size, or if a result is
-// missing.
+// The library may use this many times the bytes and the processor time of memberlist.
+const (
+	mostBytes = 5
+	mostCores = 1.5
+)
+
+// check returns an error if a result is missing, or if the library misses one of its aims.
+func (p pair) check() error {
+	switch err := errors.Join(p.ours.err, p.theirs.err); {
+	case err != nil:
+		return fmt.Errorf("%d members: %w", p.nodes, err)
+	case p.ours.Found > p.theirs.Found:
+		return fmt.Errorf("%w: of %d members, memberlist's are told first", ErrFailed, p.nodes)
+	case p.ours.Bytes > mostBytes*p.theirs.Bytes || p.ours.Cores > mostCores*p.theirs.Cores:
+		return fmt.Errorf("%w: %d members use %.1f times memberlist's bytes and %.1f times its processor time, "+
+			"want at most %v and %v", ErrFailed, p.nodes, p.ours.Bytes/p.theirs.Bytes, p.ours.Cores/p.theirs.Cores,
+			mostBytes, mostCores)
+	}
+	return nil
+}
+
+// span returns the range of a figure over the runs that have a result.
+func span(runs []result, format string, figure func(result) float64) string {
+	var values []float64
+	for _, r := range runs {
+		if r.err == nil {
+			values = append(values, figure(r))
+		}
+	}
+	if len(values) == 0 {
+		return "unknown"
+	}
+	ends := []string{fmt.Sprintf(format, slices.Min(values)), fmt.Sprintf(format, slices.Max(values))}
+	return strings.Join(slices.Compact(ends), " to ")
+}
+
+// beside prints the results, and returns the errors of all pairs.
 func beside(screen *terminal.Screen, calm time.Duration, all []pair) error {
 	t := terminal.Table{Columns: []terminal.Column{
 		{Title: "members", Right: true},
 		{Title: ""},
-		{Title: "joined in", Right: true},
-		{Title: "death told in", Right: true},
-		{Title: "core a member", Right: true},
-		{Title: "bytes/s a member", Right: true},
+		{Title: "joined, s", Right: true},
+		{Title: "death told, s", Right: true},
+		{Title: "core, %", Right: true},
+		{Title: "bytes/s", Right: true},
 	}}
 	var failed error
+	ours, theirs := map[int][]result{}, map[int][]result{}
 	for _, p := range all {
-		for _, r := range []result{p.ours, p.theirs} {
-			if r.err != nil {
-				t.Row(p.nodes, r.name, "unknown", "unknown", "unknown", "unknown")
-				failed = errors.Join(failed, fmt.Errorf("%d members: %w", p.nodes, r.err))
-				continue
-			}
-			t.Row(p.nodes, r.name, seconds(r.Joined), seconds(r.Found),
-				fmt.Sprintf("%.3f %%", 100*r.Cores/float64(p.nodes)), fmt.Sprintf("%.0f", r.Bytes))
-		}
-		if p.ours.err == nil && p.theirs.err == nil && p.ours.Found > p.theirs.Found {
-			failed = errors.Join(failed, fmt.Errorf("%w: of %d members, memberlist's are told first", ErrFailed, p.nodes))
+		ours[p.nodes], theirs[p.nodes] = append(ours[p.nodes], p.ours), append(theirs[p.nodes], p.theirs)
+		failed = errors.Join(failed, p.check())
+	}
+	for _, nodes := range slices.Sorted(maps.Keys(ours)) {
+		for _, runs := range [][]result{ours[nodes], theirs[nodes]} {
+			t.Row(nodes, runs[0].name,
+				span(runs, "%.1f", func(r result) float64 { return r.Joined }),
+				span(runs, "%.1f", func(r result) float64 { return r.Found }),
+				span(runs, "%.3f", func(r result) float64 { return 100 * r.Cores / float64(nodes) }),
+				span(runs, "%.0f", func(r result) float64 { return r.Bytes }))
 		}
 	}
 	screen.Table(t)
-	fmt.Fprint(screen, screen.Fill(fmt.Sprintf("Each measured once. Core and bytes: in %v before the death. The library's "+
-		"bytes have the headers of HTTP, memberlist's have none.\n", calm), 0))
+	fmt.Fprint(screen, screen.Fill(fmt.Sprintf("Runs of each: %d. Core and bytes: of one member, in %v before the death. "+
+		"The library's bytes have the headers of HTTP, memberlist's have none.\n", len(all)/len(ours), calm), 0))
 	return failed
 }

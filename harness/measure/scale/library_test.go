@@ -18,13 +18,14 @@ func TestBeside(t *testing.T) {
 	for theirs, slow := range map[float64]bool{5: false, 2: true} {
 		var out bytes.Buffer
 		err := beside(terminal.On(&out), time.Minute, []pair{
-			{8, result{peer: peer{Joined: 0.5, Found: 2.5, Cores: 0.08, Bytes: 4321}}, result{peer: peer{Joined: 0.25, Found: 6, Cores: 0.008, Bytes: 99}}},
+			{8, result{peer: peer{Joined: 0.5, Found: 2.5, Cores: 0.01, Bytes: 432}}, result{peer: peer{Joined: 0.25, Found: 6, Cores: 0.008, Bytes: 99}}},
+			{32, result{peer: peer{Found: 1}}, result{peer: peer{Found: 9}}},
 			{32, result{peer: peer{Found: 3}}, result{peer: peer{Found: theirs}}},
 		})
 		if errors.Is(err, ErrFailed) != slow {
 			t.Errorf("3 s beside %v s: %v", theirs, err)
 		}
-		for _, want := range []string{"32", "2.5s", "1.000 %", "4321", "6s", "0.100 %", "99", "1m0s"} {
+		for _, want := range []string{"32", "2.5", "0.125", "432", "6.0", "0.100", "1.0 to 3.0", "99", "1m0s"} {
 			if !strings.Contains(out.String(), want) {
 				t.Errorf("no %s in\n%s", want, &out)
 			}
@@ -33,7 +34,15 @@ func TestBeside(t *testing.T) {
 	var out bytes.Buffer
 	lost := errors.New("it never joined")
 	err := beside(terminal.On(&out), time.Minute, []pair{{8, result{err: lost}, result{peer: peer{Found: 6}}}})
-	if !errors.Is(err, lost) || errors.Is(err, ErrFailed) || !strings.Contains(out.String(), "unknown") || !strings.Contains(out.String(), "6s") {
+	if !errors.Is(err, lost) || errors.Is(err, ErrFailed) || !strings.Contains(out.String(), "unknown") || !strings.Contains(out.String(), "6.0") {
 		t.Errorf("%v\n%s", err, &out)
+	}
+}
+
+func TestLibraryCostsTooMuch(t *testing.T) {
+	for _, ours := range []peer{{Bytes: 501}, {Cores: 1.6}} {
+		if err := (pair{8, result{peer: ours}, result{peer: peer{Bytes: 100, Cores: 1}}}).check(); !errors.Is(err, ErrFailed) {
+			t.Errorf("%+v: %v", ours, err)
+		}
 	}
 }

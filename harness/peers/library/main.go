@@ -38,6 +38,9 @@ func main() {
 // victim is the index of the member that is killed.
 const victim = 1
 
+// settle is the time between joining and the measurement, in which news of the last joins dies down.
+const settle = 10 * time.Second
+
 // patience is the time limit for joining, and for noticing the death.
 const patience = 5 * time.Minute
 
@@ -131,6 +134,7 @@ func meet(c *member.Cluster, others int) error {
 
 // rest measures what the members use while nothing happens.
 func (o *outcome) rest(calm time.Duration, sent *traffic, nodes int) error {
+	time.Sleep(settle) //nolint:forbidigo // the same for both libraries, and neither tells when it is at rest
 	before, err := usage.Of(os.Getpid())
 	if err != nil {
 		return err

@@ -38,6 +38,9 @@ func main() {
 // victim is the index of the node that is killed.
 const victim = 1
 
+// settle is the time between joining and the measurement, in which news of the last joins dies down.
+const settle = 10 * time.Second
+
 // patience is the time limit for joining, and for noticing the death.
 const patience = 5 * time.Minute
 
@@ -127,6 +130,7 @@ func run(args []string) error {
 		return err
 	}
 	o := outcome{Joined: time.Since(began).Seconds()}
+	time.Sleep(settle) //nolint:forbidigo // the same for both libraries, and neither tells when it is at rest
 	before, err := processor()
 	if err != nil {
 		return err

@@ -166,7 +166,7 @@ var table = []setting{
 		read: func(v *Values, text string) bool { v.Figures = text; return true },
 	},
 	{
-		name: "REPEAT", usual: "10", own: map[string]string{"figures:real": "1"},
+		name: "REPEAT", usual: "10", own: map[string]string{"figures:real": "1", "against": "1"},
 		want: "runs of each point in a figure, 1 to 1000",
 		read: func(v *Values, text string) (ok bool) { v.Repeat, ok = whole(text, 1, 1000); return ok },
 	},

@@ -1,0 +1,27 @@
+package protocol
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"gossiprpc/gossipnode/agreement"
+	"gossiprpc/internal/gossip"
+)
+
+func TestOldestFailureEndsWithForgotten(t *testing.T) {
+	var all []gossip.DigestEntry
+	for i := range maxFailed + 2 {
+		all = append(all, gossip.DigestEntry{Address: gossip.Address(fmt.Sprintf("n%04d:1", i))})
+	}
+	n := newCore(Config{Self: all[0].Address, Known: NewAcquaintance(all)}, time.Time{}, time.Time{})
+	for _, e := range slices.Backward(all[1:]) {
+		n.clock += time.Second
+		n.announce(agreement.Event{Kind: agreement.Failed, Node: e.Address})
+	}
+	last := n.effects[len(n.effects)-1].(Decided)
+	if last.Kind != agreement.Forgotten || last.Node != all[len(all)-1].Address || len(n.failed) != maxFailed {
+		t.Errorf("the last verdict is %q, and %d names are kept", last, len(n.failed))
+	}
+}

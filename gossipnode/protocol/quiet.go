@@ -1,0 +1,187 @@
+package protocol
+
+import (
+	"encoding/binary"
+	"hash/crc32"
+	"math"
+	"slices"
+	"time"
+
+	"gossiprpc/gossipnode/agreement"
+	"gossiprpc/internal/gossip"
+)
+
+// quiet is the [way] of a node with [Config.Quiet]: a [voter] that has no rounds while the cluster is calm.
+//
+// Verdicts rest on unanswered calls, so it is enough that some node calls each member. A calm node sends a short
+// summary to the next running member in the order of their names. It takes up its rounds again if that call is not
+// answered, if a peer's summary differs from its own, or if gossip brings a change. Its rounds then wake the others.
+type quiet struct {
+	*voter
+	nextSummary time.Duration
+	differedAt  time.Duration // when a peer's summary last differed
+
+	// A member that does not understand summaries would forget its silent peers. So the cluster is never calm while
+	// that member runs.
+	listener gossip.DigestEntry
+}
+
+// maxWaiting is how many calls a node waits for before it skips rounds. Its rounds are short, so on a busy machine
+// further calls would pile up until none is answered in time.
+const maxWaiting = 2
+
+func newQuiet(n *core, c Config) *quiet {
+	if n.spec.Ring == ListRing {
+		n.spec.Ring = KnownRing // the list has only the seeds
+	}
+	q := &quiet{voter: newVoter(n, c)}
+	q.maxCalls = maxWaiting
+	return q
+}
+
+// calm reports whether the last change has had time to reach all members.
+func (n *quiet) calm() bool {
+	spread := n.timing.Fail + time.Duration(2*n.spec.SpreadRounds(len(n.addresses)))*n.timing.Gossip
+	return n.Known() > 0 && !n.runs(n.listener) &&
+		n.now.Sub(n.state.CalmSince()) >= spread && n.clock-n.differedAt >= spread
+}
+
+// runs reports whether a member is active, in the entry's generation.
+func (n *quiet) runs(m gossip.DigestEntry) bool {
+	status, _ := n.state.Status(m.Address)
+	e := n.find(m.Address)
+	return e != nil && e.generation == m.Generation && active(status)
+}
+
+// congested reports whether the node waits for too many calls. Calls to silent members count only while other
+// answers are slow too.
+func (n *quiet) congested() bool {
+	waiting := 0
+	for _, c := range n.calls {
+		if !n.late(c) && (!c.probe || n.answerTime > n.timing.Heartbeat) {
+			waiting++
+		}
+	}
+	return waiting >= maxWaiting
+}
+
+func (n *quiet) work() {
+	if n.calm() {
+		return
+	}
+	if n.congested() {
+		n.round, n.attempt.open = n.roundNumber(), false
+	}
+	n.voter.work()
+}
+
+func (n *quiet) due() time.Duration {
+	if n.calm() {
+		return math.MaxInt64
+	}
+	return n.voter.due()
+}
+
+func (n *quiet) afterBeat() {
+	// If all answers are slow, a late one says little about its peer.
+	n.lateAfter = max(n.timing.Unanswered(), 4*n.answerTime)
+	n.noteBeat()
+	if n.left {
+		return
+	}
+	if n.calm() {
+		for a, e := range n.others() {
+			if status, _ := n.state.Status(a); active(status) {
+				n.heardOf(a, e, n.clock) // otherwise its predecessor would have said so
+			}
+		}
+	} else if !n.congested() {
+		n.pursueSilent()
+	}
+	if n.started && n.clock >= n.nextSummary {
+		n.nextSummary = n.clock + n.timing.Fail*3/4
+		n.sendSummaries()
+	}
+}
+
+// sendSummaries calls the node's successor, and one member that may have returned. While a verdict is overdue it
+// also calls a random member. The others may have given that verdict long ago, and answer with their votes.
+// It does the same while a listener runs, because the listener passes no summary on.
+func (n *quiet) sendSummaries() {
+	var running, missing []gossip.Address
+	overdue := false
+	for a := range n.others() {
+		if status, since := n.state.Status(a); active(status) {
+			running = append(running, a)
+			overdue = overdue || status == agreement.Suspicion && n.now.Sub(since) > n.timing.Fail
+		} else if status != agreement.Gone {
+			missing = append(missing, a)
+		}
+	}
+	if len(running) > 0 {
+		next, _ := slices.BinarySearch(running, n.self)
+		n.sendSummary(running[next%len(running)])
+	}
+	if a, ok := pick(n.rand, missing); ok && !n.congested() {
+		n.sendSummary(a)
+	}
+	if n.calm() {
+		n.tendMembers() // as a round would
+	} else if a, ok := pick(n.rand, running); ok && (overdue || n.runs(n.listener)) {
+		n.sendSummary(a)
+	}
+}
+
+func (n *quiet) sendSummary(to gossip.Address) {
+	s := gossip.Summary{Mark: n.ownMark()}
+	if n.runs(n.listener) {
+		s.Listener, s.Generation = n.listener.Address, n.listener.Generation
+	}
+	if to != s.Listener {
+		n.count()
+		n.send(to, s)
+	}
+}
+
+// ownMark returns [gossip.Summary.Mark].
+func (n *quiet) ownMark() uint32 {
+	var text []byte
+	for i, a := range n.addresses {
+		generation := n.endpoints[i].generation
+		if i == n.place {
+			generation = n.generation
+		} else if status, _ := n.state.Status(a); !active(status) {
+			continue
+		}
+		text = binary.BigEndian.AppendUint32(append(text, a...), uint32(generation))
+	}
+	return crc32.ChecksumIEEE(text)
+}
+
+// receive answers a summary that differs from the node's own with gossip.
+func (n *quiet) receive(from gossip.Address, m gossip.Message) {
+	s, ok := m.(gossip.Summary)
+	if !ok {
+		n.voter.receive(from, m)
+		return
+	}
+	if listener := (gossip.DigestEntry{Address: s.Listener, Generation: s.Generation}); n.runs(listener) {
+		n.listener = listener
+	}
+	if s.Mark != n.ownMark() && !n.left && n.admit(from) {
+		n.differedAt = n.clock
+		n.find(from).greeted = false
+		n.greetBack(from)
+	}
+}
+
+// callEnded notes a peer that does not understand summaries. Its fault shows that it runs.
+func (n *quiet) callEnded(c call, o outcome) {
+	if e := n.find(c.to); e != nil && o == unsupported {
+		o = answered
+		if listener := (gossip.DigestEntry{Address: c.to, Generation: e.generation}); n.runs(listener) {
+			n.listener = listener
+		}
+	}
+	n.voter.callEnded(c, o)
+}

@@ -1,0 +1,54 @@
+package wire
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"strconv"
+
+	"gossiprpc/internal/gossip"
+	"gossiprpc/internal/machine"
+	"gossiprpc/internal/xmlrpc"
+)
+
+// Quiet nodes send a [gossip.Summary] by an extension. It has one argument, because each costs 50 bytes:
+//
+//	summary("ADDRESS MARK [LISTENER GENERATION]")
+//
+// MARK is hexadecimal. Other nodes answer that the method is not supported.
+
+// OfferSummary adds the extension to the methods of a quiet node.
+func OfferSummary(methods xmlrpc.Methods, h Handler) {
+	methods[summary] = takes(h, func(r reader) machine.Request { return argument(r, "summary", reader.summary) })
+}
+
+func tellSummary(ctx context.Context, c *xmlrpc.Client, to, from gossip.Address, s gossip.Summary) error {
+	text := fmt.Sprintf("%s %x", from, s.Mark)
+	if s.Listener != "" {
+		text += fmt.Sprintf(" %s %d", s.Listener, s.Generation)
+	}
+	return c.Tell(ctx, string(to), summary, func(dst []byte) []byte {
+		return append(appendTextArgument(appendCallStart(dst, summary), text), xmlrpc.CallEnd...)
+	})
+}
+
+func (r reader) summary() machine.Message {
+	const want = "ADDRESS MARK [LISTENER GENERATION]"
+	fields := bytes.Fields(r.Text())
+	if len(fields) != 2 && len(fields) != 4 {
+		r.Wrong(want)
+		return machine.Message{}
+	}
+	number := func(text []byte, base, bits int) uint64 {
+		n, err := strconv.ParseUint(string(text), base, bits)
+		if err != nil {
+			r.Wrong(want)
+		}
+		return n
+	}
+	s := gossip.Summary{Mark: uint32(number(fields[1], 16, 32))}
+	if len(fields) == 4 {
+		s.Listener, s.Generation = r.known(fields[2]), int32(number(fields[3], 10, 31))
+	}
+	return machine.Message{From: r.known(fields[0]), Message: s}
+}
