@@ -2,6 +2,7 @@ package promises
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"net"
 	"net/http"
@@ -67,18 +68,27 @@ func program(folder, name string) string {
 	return filepath.Join(folder, name)
 }
 
-func TestFlags(t *testing.T) {
+func TestCommandsAndFlags(t *testing.T) {
 	folder, helps := build(t), map[string]string{}
-	for _, line := range released(t, "flag") {
-		command, flag, variable := line[0], line[1], line[2]
-		help, known := helps[command]
-		if !known {
-			name, sub, _ := strings.Cut(command, "/")
-			help = output(t, program(folder, name), append(strings.Fields(sub), "--help")...)
-			helps[command] = help
+	programs := map[string]string{"gossiprpc": program(t.TempDir(), "gossiprpc")}
+	output(t, "go", "build", "-o", programs["gossiprpc"], "../../gossiprpc")
+	help := func(command string) string {
+		if helps[command] == "" {
+			words := strings.Split(command, "/")
+			text := output(t, cmp.Or(programs[words[0]], program(folder, words[0])), append(words[1:], "--help")...)
+			helps[command] = strings.ReplaceAll(text, "--[no-]", "--")
 		}
-		if !regexp.MustCompile(flag+`\b`).MatchString(help) || !strings.Contains(help, "$"+variable+")") {
-			t.Errorf("%s: no %s with $%s", command, flag, variable)
+		return helps[command]
+	}
+	for _, line := range released(t, "command") {
+		if !strings.Contains(help(line[0]), strings.ReplaceAll(line[0], "/", " ")) {
+			t.Errorf("no command %s", line[0])
+		}
+	}
+	for _, line := range released(t, "flag") {
+		text := help(line[0])
+		if !regexp.MustCompile(line[1]+`\b`).MatchString(text) || len(line) > 2 && !strings.Contains(text, "$"+line[2]+")") {
+			t.Errorf("%s: no %s", line[0], strings.Join(line[1:], " with $"))
 		}
 	}
 }
