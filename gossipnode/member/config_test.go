@@ -24,7 +24,7 @@ func TestValidate(t *testing.T) {
 		`"a": want name:port`:           {Name: "a"},
 		`"0.0.0.0:5000" names no host`:  {Name: "0.0.0.0:5000"},
 		`port "x"`:                      {Name: "a:x"},
-		"holds ':', want letters":       {Name: "http://a:0"},
+		"is a URL":                      {Name: "http://a:0"},
 		"host name in place of":         {Name: "[::1]:5000"},
 		`setting Seeds[1]: bad address`: {Name: "a:5000", Seeds: []string{"b:5000", "c:0"}},
 		"setting Meta has 513 bytes":    {Name: "a:5000", Meta: strings.Repeat("x", 513)},
