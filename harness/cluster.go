@@ -39,10 +39,20 @@ type ClusterSpec struct {
 
 	// Agree makes the nodes decide by themselves who has failed, beside the monitor.
 	Agree bool
+	// Alone leaves out the monitor and the provider. The nodes must decide by themselves: see [Deciding].
+	Alone bool
+	// Member is the program of members of hashicorp/memberlist, which run in place of all nodes. It needs Alone.
+	Member string
+
+	// Key is the file with the key that all processes share, or [NewKey]. If it is empty, there is no key.
+	Key string
 
 	TLS bool   // all processes use TLS, each with its own certificate
 	Dir string // existing folder of this run, where the backend stores the processes' logs
 }
+
+// NewKey is the [ClusterSpec.Key] of a cluster that makes a key of its own.
+const NewKey = "new"
 
 // Labels returns facts about the run that the monitor cannot know, for results.jsonl.
 func (s ClusterSpec) Labels(b Backend) map[string]string {
@@ -183,6 +193,16 @@ type Cutting interface {
 	// Cut drops everything that one process sends to another, both calls and answers, until Heal.
 	Cut(ctx context.Context, from, to string) error
 }
+
+// Locked is a Cluster whose key can be changed while it runs.
+type Locked interface {
+	Cluster
+	// ChangeKey gives all processes a new key, and returns when they refuse the old one.
+	ChangeKey(ctx context.Context, await Await) error
+}
+
+// Await lets time pass until done returns true or an error. what and detail are texts for people.
+type Await func(what string, done func() (ok bool, detail string, err error)) error
 
 // Witness is a Cluster that reports from which nodes the monitor has a sign of life. In any other
 // Cluster, a node counts as alive if the monitor knows it and does not consider it dead.

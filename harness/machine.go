@@ -15,7 +15,7 @@ type Placed interface {
 	Cluster
 	// Machines lists the computers that run nodes, in the order of their first nodes. So the first
 	// one runs node1. A node that is down stays on the computer where it ran last. If the cluster's
-	// specification has a number of machines, the list has as many.
+	// specification has a number of machines, the list has as many. It is nil if the backend has only one computer.
 	Machines(ctx context.Context) ([]Machine, error)
 }
 

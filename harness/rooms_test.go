@@ -135,35 +135,53 @@ var rooms = []room{
 	{"harness/watch/authors", "", "", false},
 	{
 		"harness/backend/live",
-		"harness harness/backend/authority internal/admission internal/gossip internal/wire internal/wire/statesfile " +
+		"harness internal/admission internal/gossip internal/plaintext internal/wire internal/wire/statesfile " +
 			"internal/xmlrpc",
-		"", false,
+		"golang.org/x/sync", false,
 	},
 	{
 		"harness/backend/local",
-		"harness harness/backend/authority harness/backend/child harness/backend/live harness/backend/local/relay harness/backend/own internal/gossip internal/wire " +
-			"internal/xmlrpc",
+		"harness harness/backend/cluster harness/backend/local/relay harness/backend/own " +
+			"harness/backend/place",
 		"", false,
+	},
+	{
+		"harness/backend/place",
+		"harness harness/backend/child harness/backend/own",
+		"", false,
+	},
+	{
+		"harness/backend/cluster",
+		"harness harness/backend/authority harness/backend/live harness/backend/own harness/backend/place " +
+			"internal/admission internal/gossip internal/wire internal/xmlrpc",
+		"golang.org/x/sync", false,
+	},
+	{
+		"harness/backend/ssh",
+		"harness harness/backend/cluster harness/backend/live harness/backend/local harness/backend/own " +
+			"harness/backend/place",
+		"golang.org/x/sync", false,
 	},
 	{"harness/backend/child", "", "", false},
 	{"harness/backend/own", "gossipnode/protocol internal/plaintext", "", false},
 	{"harness/backend/local/relay", "", "", false},
 	{
 		"harness/backend/docker",
-		"harness harness/backend/authority harness/backend/live harness/backend/own harness/tasks/tools internal/gossip " +
-			"internal/wire internal/xmlrpc",
+		"harness harness/backend/cluster harness/backend/live harness/backend/own harness/backend/place " +
+			"harness/tasks/tools",
 		"github.com/containerd/errdefs github.com/moby/moby golang.org/x/sync", false,
 	},
 	{
 		"harness/backend/swarm",
-		"harness harness/backend/docker harness/backend/live harness/tasks/tools internal/gossip internal/wire internal/xmlrpc",
+		"harness harness/backend/docker harness/backend/live harness/tasks/tools internal/admission " +
+			"internal/gossip internal/wire internal/xmlrpc",
 		"github.com/containerd/errdefs github.com/moby/moby golang.org/x/sync", false,
 	},
 	{"deploy/kubernetes", "", "", false},
 	{
 		"harness/backend/kubernetes",
-		"deploy/kubernetes harness harness/backend/authority harness/backend/child harness/backend/live harness/tasks/tools " +
-			"internal/gossip internal/wire internal/xmlrpc",
+		"deploy/kubernetes harness harness/backend/child harness/backend/cluster harness/backend/live " +
+			"harness/backend/place harness/tasks/tools",
 		"golang.org/x/sync", false,
 	},
 	{
@@ -221,7 +239,12 @@ var rooms = []room{
 	},
 	{"harness/tasks/start", "", "", false},
 	{"harness/tasks/hint", "harness/tasks/start", "", false},
-	{"harness/tasks/settings", "harness harness/backend/own harness/tasks/hint harness/tasks/terminal gossipnode/detector gossipnode/protocol", "", false},
+	{
+		"harness/tasks/settings",
+		"gossipnode/detector gossipnode/protocol harness harness/backend/own harness/tasks/hint " +
+			"harness/tasks/terminal internal/plaintext",
+		"", false,
+	},
 	{
 		"harness/measure/figures",
 		"harness harness/watch/authors harness/backend/docker harness/backend/local harness/scenario harness/tasks/settings harness/sim " +
@@ -296,15 +319,16 @@ var rooms = []room{
 	},
 	{
 		"harness/tasks",
-		"harness harness/backend/authority harness/backend/child harness/backend/local harness/backend/own harness/check harness/faults/chaos harness/faults/small harness/grade harness/scenario " +
-			"harness/sim harness/tasks/hint harness/tasks/settings harness/tasks/start harness/tasks/terminal harness/watch/authors harness/watch/lab " +
-			"harness/watch/replay gossipnode/protocol",
+		"gossipnode/protocol harness harness/backend/authority harness/backend/local harness/backend/own " +
+			"harness/check harness/faults/chaos harness/faults/small harness/grade harness/scenario harness/sim " +
+			"harness/tasks/hint harness/tasks/settings harness/tasks/start harness/tasks/terminal " +
+			"harness/watch/authors harness/watch/lab harness/watch/replay",
 		"", false,
 	},
 	{
 		"harness/tasks/containers",
-		"harness harness/backend/docker harness/backend/kubernetes harness/backend/own harness/backend/swarm harness/tasks/settings " +
-			"harness/upkeep/image",
+		"harness harness/backend/docker harness/backend/kubernetes harness/backend/local harness/backend/own " +
+			"harness/backend/ssh harness/backend/swarm harness/tasks/settings harness/upkeep/image",
 		"", false,
 	},
 	{

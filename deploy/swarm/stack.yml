@@ -62,7 +62,10 @@ services:
     <<: *process
     hostname: node{{.Task.Slot}}
     command: gossipnode
-    tmpfs: [/home/app_user/data]
+    # docker stack deploy drops the key tmpfs. A volume of that type belongs to root, and has the mode of the
+    # image's folder, so only one at /tmp is writable.
+    working_dir: /tmp
+    volumes: [{type: tmpfs, target: /tmp}]
     environment:
       <<: *settings
       GOSSIP_ADVERTISE: node{{.Task.Slot}}

@@ -10,19 +10,20 @@ import (
 
 // scenarioSettings are the settings of all commands that run scenarios.
 const scenarioSettings = "PROTOCOL NODES SPEED BACKEND NODE MIX NODE_IMAGE FRESHNESS DETECTOR " +
-	"PHI_THRESHOLD AGREE BEGIN SEED RUNS LIVE_PAGE IMAGE PREFIX CONTEXT PER_POD"
+	"PHI_THRESHOLD AGREE MONITOR KEY BEGIN SEED RUNS LIVE_PAGE IMAGE PREFIX CONTEXT PER_POD HOSTS FIRST_PORT"
 
 type demo struct {
 	Settings any `embed:""`
 }
 
-func newDemo() demo { return demo{settings.Flags("demo", scenarioSettings+" MONITOR")} }
+func newDemo() demo { return demo{settings.Flags("demo", scenarioSettings)} }
 
 // Help returns the text that --help adds.
 func (demo) Help() string {
 	return `Examples:
   gossiprpc demo
   gossiprpc demo --speed 5 --protocol rr
+  gossiprpc demo --key new --backend ssh --hosts lab1,lab2,user@lab3
   SPEED=5 gossiprpc demo`
 }
 

@@ -18,7 +18,7 @@ import (
 const description = `A lab for failure detection by gossip.
 
 Examples:
-  gossiprpc demo            one node dies, two die, one comes back: under two minutes
+  gossiprpc demo            one node dies, two die, one comes back: about a minute
   gossiprpc lab             a cluster in your browser
   gossiprpc COMMAND --help  explains a command and its settings`
 

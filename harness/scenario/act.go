@@ -65,6 +65,27 @@ func (r *run) add([]string) error {
 	return nil
 }
 
+// rekey changes the cluster's key. The verdicts are watched meanwhile, as in every wait.
+func (r *run) rekey([]string) error {
+	locked, ok := r.cluster.(harness.Locked)
+	switch {
+	case r.cluster == nil:
+		return errNoCluster
+	case r.spec.Key == "":
+		return errors.New("rekey: the cluster has no key, want key=new in its cluster line")
+	case !ok:
+		return fmt.Errorf("rekey: %w: its clusters keep their key", harness.ErrUnsupported)
+	}
+	r.say("change the cluster's key")
+	err := locked.ChangeKey(r.ctx, func(what string, done func() (bool, string, error)) error {
+		return r.until(what, r.joinLimit(), done)
+	})
+	if err == nil {
+		r.say("all processes have the new key, and refuse the old one")
+	}
+	return err
+}
+
 // change applies an action to processes and records their new state. It takes the time before
 // the action begins. Durations measured from it are therefore rather too long than too short.
 func (r *run) change(what string, args []string, up bool, do func([]string) error) error {
@@ -166,7 +187,7 @@ func (r *run) remember(at time.Time, verb string, names []string, alive bool) {
 			down++
 		}
 	}
-	bound := r.spec.DetectionBound(r.spec.Nodes, max(down, 1))
+	bound := r.detectionBound(max(down, 1))
 	if ran := r.spec.Nodes - down + len(nodes); !alive && 2*len(nodes) > ran {
 		// The monitor now hears fewer than half of the nodes. It waits for the bound, which begins when
 		// no observer has news of the dead nodes any more, and judges at the next heartbeat.
@@ -240,7 +261,7 @@ func (r *run) menu(args []string) error {
 	}
 	line := strings.Join(args, " ")
 	r.folder.event(r.elapsed(), "menu", line)
-	r.say("menu: %s", line)
+	r.remark("menu: %s", line)
 	r.typed = r.cluster.Now()
 	words := slices.Clone(args)
 	for i, w := range words {

@@ -44,9 +44,12 @@ func checkSpread(machines, nodes int) error {
 func (r *run) place() error {
 	all := spread(r.cluster.Nodes(), r.spec.Machines)
 	if placed, ok := r.cluster.(harness.Placed); ok {
-		var err error
-		if all, err = placed.Machines(r.ctx); err != nil {
+		computers, err := placed.Machines(r.ctx)
+		if err != nil {
 			return fmt.Errorf("find out which machine runs which node: %w", err)
+		}
+		if computers != nil {
+			all = computers
 		}
 		if want := r.spec.Machines; want > 0 && len(all) != want {
 			return fmt.Errorf("machines %d: the nodes are on %s already; write this line before the cluster line", want,

@@ -11,16 +11,16 @@ import (
 
 // judge names who declares nodes dead: the monitor, or the nodes themselves if there is none.
 func (r *run) judge() string {
-	if harness.Can(r.options.Backend, harness.Monitor) {
+	if r.options.Holds(harness.Monitor) {
 		return "the monitor"
 	}
 	return "the cluster"
 }
 
-// checkMonitor returns an error for the first line that needs a monitor or a provider, if the backend's clusters
-// have none. Lines behind the condition [monitor] do not count, and none after "[!monitor] stop" or skip.
-func checkMonitor(b harness.Backend, file string, text []byte) error {
-	if harness.Can(b, harness.Monitor) {
+// CheckMonitor returns an error for the first line that needs a monitor or a provider, if the cluster
+// has none. Lines behind the condition [monitor] do not count, and none after "[!monitor] stop" or skip.
+func (o Options) CheckMonitor(file string, text []byte) error {
+	if o.Holds(harness.Monitor) {
 		return nil
 	}
 	archive, err := parse(file, text)

@@ -33,7 +33,7 @@ func (r *run) partition(args []string) error {
 	}
 	err := r.change("partition", named, false, func([]string) error { return r.cluster.Partition(r.ctx, groups...) })
 	if err == nil {
-		r.cutOff = named
+		r.cutOff, r.firstSide = named, groups[0]
 		r.part(groups)
 	}
 	return err
@@ -63,7 +63,7 @@ func (r *run) heal([]string) error {
 		return fmt.Errorf("heal: %w", err)
 	}
 	cut := r.cutOff
-	r.cutOff = nil
+	r.cutOff, r.firstSide = nil, nil
 	r.setUp(cut, true)
 	for _, n := range r.nodes {
 		n.apart, n.excused = false, n.excused || n.apart // excused until the monitor declares it alive

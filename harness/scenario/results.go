@@ -132,7 +132,7 @@ func (r *run) awaitResults(limit time.Duration, args []string) error {
 	}
 	r.cases = append(r.cases, got)
 	r.folder.event(r.elapsed(), "result", got)
-	r.say(resultWord+"case %d, victims %s, %s from the act, %.1f s as printed, %d messages, %d false failures",
+	r.remark(resultWord+"case %d, victims %s, %s from the act, %.1f s as printed, %d messages, %d false failures",
 		got.Case, orNone(got.Victims), seconds(got.Measured), got.Printed, got.Messages, got.FalseFailures)
 	// The menu entry may come before the act (README, case 3).
 	passed := max(got.Measured, r.cluster.Now().Sub(r.typed))

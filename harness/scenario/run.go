@@ -22,6 +22,7 @@ type run struct {
 	options Options
 	folder  *folder
 	cluster harness.Cluster // nil until the script's cluster line
+	court   court
 	spec    harness.ClusterSpec
 
 	began     time.Time // on the cluster's clock
@@ -37,10 +38,11 @@ type run struct {
 	spreadOver  int               // number of machines that the script wants; 0: not stated
 	machineList []harness.Machine // nil: the nodes are not on several machines
 
-	cutOff []string        // processes in the groups of the current partition
-	mark   act             // last change to nodes; times are measured from it
-	typed  time.Time       // time of the last menu entry
-	again  map[string]bool // messages that the current repeat has already shown; nil outside repeat
+	cutOff    []string        // processes in the groups of the current partition
+	firstSide []string        // the first of these groups
+	mark      act             // last change to nodes; times are measured from it
+	typed     time.Time       // time of the last menu entry
+	again     map[string]bool // messages that the current repeat has already shown; nil outside repeat
 	// settled is true if the script has awaited it and no node has joined or come back since.
 	settled bool
 
@@ -63,6 +65,8 @@ type node struct {
 	excused bool      // an existing failure verdict may stand until the monitor takes it back
 	allowed bool      // the script allows the monitor to consider it dead
 	apart   bool      // cut off from the monitor, which may consider it dead
+
+	explained string // the last explanation of who suspects it
 }
 
 // act is a kill, an interrupt, a restart, or another change to nodes.
@@ -93,7 +97,10 @@ func (r *run) startCluster(args []string) error {
 	if err != nil {
 		return fmt.Errorf("start cluster: %w", err)
 	}
-	r.cluster, r.spec = c, spec
+	r.cluster, r.court, r.spec = c, c, spec
+	if deciding, ok := c.(harness.Deciding); ok && spec.Alone {
+		r.court = &jury{Deciding: deciding, run: r}
+	}
 	r.began, r.lastSample, r.monitorUp = c.Now(), c.Now(), true
 	r.nodes, r.byAddress, r.excused = map[string]*node{}, map[gossip.Address]string{}, map[Excuse]int{}
 	addresses := map[string]gossip.Address{}
@@ -123,8 +130,10 @@ func (r *run) readSpec(args []string) (harness.ClusterSpec, error) {
 	}
 	spec := harness.ClusterSpec{
 		Parameters: protocol.DefaultParameters(p), Nodes: n, Seed: r.options.Seed, Speed: r.options.Speed,
-		Dir: r.folder.path, Unrecorded: r.options.Unrecorded, Machines: r.spreadOver, Agree: r.options.Agree,
+		Dir: r.folder.path, Unrecorded: r.options.Unrecorded, Machines: r.spreadOver, Key: r.options.Key,
+		Alone: !r.options.Holds(harness.Monitor),
 	}
+	spec.Agree = r.options.Agree || spec.Alone && !p.Pings
 	if err := checkSpread(spec.Machines, n); err != nil {
 		return harness.ClusterSpec{}, err
 	}
@@ -163,8 +172,16 @@ func (r *run) readOption(spec *harness.ClusterSpec, arg string) error {
 		if spec.TLS = value == "on"; !spec.TLS && value != "off" {
 			err = fmt.Errorf("%q, want on or off", value)
 		}
+		if spec.TLS {
+			spec.Key = "" // certificates take its place
+		}
+	case "key":
+		if spec.Key, spec.TLS = harness.NewKey, false; value != harness.NewKey {
+			err = errors.New("want key=new; the setting KEY names a file")
+		}
 	default:
-		return fmt.Errorf("unknown option %q, want one of heartbeat, gossip, fail, align, freshness, detector, seed, tls", name)
+		return fmt.Errorf("unknown option %q, want one of heartbeat, gossip, fail, align, freshness, detector, seed, "+
+			"tls, key", name)
 	}
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
@@ -206,7 +223,16 @@ func (r *run) bound() time.Duration {
 	if r.cluster == nil {
 		return 0
 	}
-	return r.spec.DetectionBound(r.spec.Nodes, 1)
+	return r.detectionBound(1)
+}
+
+// detectionBound returns the time within which simultaneous deaths must be found.
+func (r *run) detectionBound(deaths int) time.Duration {
+	bound := r.spec.DetectionBound(r.spec.Nodes, deaths)
+	if r.spec.Alone && r.spec.Agree {
+		return max(bound, r.spec.AgreementBound(r.spec.Nodes))
+	}
+	return bound
 }
 
 func (a act) String() string { return a.verb + " " + strings.Join(a.names, " ") }

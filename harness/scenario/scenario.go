@@ -41,6 +41,9 @@ type Options struct {
 	Freshness protocol.Freshness
 	Detector  detector.Settings
 	Agree     bool   // the nodes decide by themselves who has failed, beside the monitor
+	Alone     bool   // there is no monitor and no provider, and the nodes' own verdicts count
+	Key       string // locks the cluster: see [harness.ClusterSpec.Key]
+	Explain   bool   // Progress hears who suspects a dead node and why, in place of the script's details
 	Begin     Begin  // $BEGIN; if empty, AtRest up to 32 nodes and JustJoined above
 	Seed      uint64 // for the nodes' random sources; if 0, a random one (see Outcome.Seed)
 	Runs      string // parent folder of the run's folder
@@ -108,7 +111,7 @@ func Run(ctx context.Context, o Options, file string, text []byte) (Outcome, err
 	text = plaintext.Decode(text)
 	engineText, err := translate(file, text)
 	if err == nil {
-		err = checkMonitor(o.Backend, file, text)
+		err = o.CheckMonitor(file, text)
 	}
 	if err != nil {
 		return Outcome{}, err
@@ -183,7 +186,7 @@ func (r *run) play(file, name string, text []byte) error {
 			Files:       []string{script},
 			WorkdirRoot: work,
 			Setup:       r.setup,
-			Condition:   r.holds,
+			Condition:   func(c string) (bool, error) { return r.options.Holds(c), nil },
 			Cmds:        commands,
 		})
 	})
@@ -258,12 +261,15 @@ func writeJSON(path string, v any) error {
 	return os.WriteFile(path, append(text, '\n'), 0o644)
 }
 
-// holds reports whether a condition in front of a line is true.
-func (r *run) holds(condition string) (bool, error) {
-	b := r.options.Backend
+// Holds reports whether a condition in front of a script's line is true.
+func (o Options) Holds(condition string) bool {
 	switch condition {
-	case "partition", "cut", "loss", harness.Monitor:
-		return harness.Can(b, condition), nil
+	case harness.Monitor:
+		return !o.Alone && harness.Can(o.Backend, condition)
+	case "loss":
+		return o.Key == "" && harness.Can(o.Backend, condition)
+	case "partition", "cut":
+		return harness.Can(o.Backend, condition)
 	}
-	return condition == b.Name(), nil
+	return condition == o.Backend.Name()
 }

@@ -66,7 +66,7 @@ func (r *run) cannotAsk(err error) (string, error) {
 
 // signs returns the nodes from which the monitor has a sign of life.
 func (r *run) signs() (map[string]bool, error) {
-	witness, ok := r.cluster.(harness.Witness)
+	witness, ok := r.court.(harness.Witness)
 	if !ok {
 		return r.known, nil
 	}

@@ -19,6 +19,9 @@ func (r *run) until(what string, limit time.Duration, done func() (bool, string,
 	deadline := r.cluster.Now().Add(limit)
 	shown := time.Time{}
 	detail := ""
+	if j, ok := r.court.(*jury); ok {
+		j.asked = time.Time{} // each line of a script sees new views
+	}
 	for {
 		if err := r.sample(); err != nil {
 			return err
@@ -39,7 +42,11 @@ func (r *run) until(what string, limit time.Duration, done func() (bool, string,
 		}
 		if now.Sub(shown) >= r.every(time.Second) {
 			shown = now
-			r.options.Progress.Waiting(r.elapsed(), what, r.suspicions(detail))
+			if r.options.Explain && r.mark.exists {
+				r.explain()
+			} else {
+				r.options.Progress.Waiting(r.elapsed(), what, r.suspicions(detail))
+			}
 		}
 		if err := r.wait(min(r.step(), deadline.Sub(now))); err != nil {
 			return fmt.Errorf("while waiting for %s: %w", what, err)
@@ -67,7 +74,7 @@ func (r *run) sample() error {
 	}
 	ctx, cancel := context.WithTimeout(r.ctx, 5*time.Second)
 	defer cancel()
-	live, dead, err := r.cluster.AliveDead(ctx)
+	live, dead, err := r.court.AliveDead(ctx)
 	r.unseen = err
 	now := r.cluster.Now()
 	if gap := now.Sub(r.lastSample); gap > r.blindness() {
@@ -192,20 +199,11 @@ func (r *run) suspicions(detail string) string {
 	if _, unheard := r.options.Progress.(Events); unheard || !r.monitorUp {
 		return detail
 	}
-	ctx, cancel := context.WithTimeout(r.ctx, 2*time.Second)
-	defer cancel()
-	matrix, errM := r.cluster.SuspectMatrix(ctx)
-	mapping, errI := r.cluster.Mapping(ctx)
-	if errors.Join(errM, errI) != nil {
-		return detail
-	}
-	index := map[string]int{}
-	for a, i := range mapping {
-		index[r.nameOf(a)] = i
-	}
+	opinions := r.opinions()
 	var down, up []string
 	for _, observed := range r.cluster.Nodes() {
-		switch text := r.suspectedBy(observed, matrix, index); {
+		by, not := opinions(observed)
+		switch text := r.suspectedBy(observed, by, not); {
 		case text == "":
 		case r.nodes[observed].up:
 			up = append(up, text)
@@ -220,25 +218,34 @@ func (r *run) suspicions(detail string) string {
 	return strings.Join(parts, "; ")
 }
 
-func (r *run) suspectedBy(observed string, matrix [][]int, index map[string]int) string {
-	j, known := index[observed]
-	if !known || r.dead[observed] {
-		return ""
-	}
-	var by, not []string
-	for _, observer := range r.cluster.Nodes() {
-		i, ok := index[observer]
-		if !ok || observer == observed || !r.nodes[observer].up || i >= len(matrix) || j >= len(matrix[i]) {
-			continue
+// opinions reads the suspect matrix. It returns a function that lists the running observers that suspect a node, and
+// those that do not. Both lists are empty if the node is declared dead, or if the matrix cannot be read.
+func (r *run) opinions() func(observed string) (by, not []string) {
+	ctx, cancel := context.WithTimeout(r.ctx, 2*time.Second)
+	defer cancel()
+	matrix, errM := r.court.SuspectMatrix(ctx)
+	mapping, errI := r.court.Mapping(ctx)
+	return func(observed string) (by, not []string) {
+		j, known := mapping[r.cluster.Address(observed)]
+		if errM != nil || errI != nil || !known || r.dead[observed] {
+			return nil, nil
 		}
-		if matrix[i][j] == 1 {
-			by = append(by, observer)
-		} else {
-			not = append(not, observer)
+		for _, observer := range r.cluster.Nodes() {
+			switch i, ok := mapping[r.cluster.Address(observer)]; {
+			case !ok || observer == observed || !r.nodes[observer].up || i >= len(matrix) || j >= len(matrix[i]):
+			case matrix[i][j] == 1:
+				by = append(by, observer)
+			default:
+				not = append(not, observer)
+			}
 		}
+		return by, not
 	}
+}
+
+func (r *run) suspectedBy(observed string, by, not []string) string {
 	switch {
-	case len(by) == 0 && r.nodes[observed].up:
+	case len(by) == 0 && (len(not) == 0 || r.nodes[observed].up):
 		return ""
 	case len(by) <= 3 && len(by) > 0:
 		return fmt.Sprintf("%s is suspected by %s", observed, strings.Join(by, " "))

@@ -22,8 +22,9 @@ func words() map[string]word {
 	return map[string]word{
 		"cluster": {
 			"N PROTOCOL [heartbeat=D] [gossip=D] [fail=D] [align=BOOL] [freshness=arrival|emission] [detector=timeout|phi|phi:THRESHOLD] " +
-				"[seed=N] [tls=on|off]",
-			"start monitor, provider and N nodes; tls=on gives them certificates", 2, 10, (*run).startCluster,
+				"[seed=N] [tls=on|off] [key=new]",
+			"start monitor, provider and N nodes; tls=on gives them certificates, key=new one shared key",
+			2, 11, (*run).startCluster,
 		},
 		"await": {
 			"joined | settled | results | dead NAME... | alive NAME... | menu REGEXP, each with [within D]",
@@ -50,6 +51,7 @@ func words() map[string]word {
 			"TEXT...", "enter a line at the monitor's menu; names of nodes are replaced by their addresses",
 			1, -1, (*run).menu,
 		},
+		"rekey": {"", "change the key of a cluster that has one, while it runs", 0, 0, (*run).rekey},
 		"sleep": {"D", "let time pass", 1, 1, (*run).sleep},
 		"repeat": {
 			"N WORD... [; WORD...]...", "run these words N times, 1 to 1000", 2, -1, (*run).repeat,
@@ -84,11 +86,11 @@ func Words() string {
 Names: node1, node2 and so on, ranges such as node2..node4, newest (the last node), others (all nodes
 that are not down, paused or cut off), machine 2 (all its nodes), monitor and provider. $LAST, $LAST2 and
 $LAST3 are the names of the last nodes.
-Machines are groups of nodes on one computer, and real machines on Kubernetes. Machine 1 runs node1. The
-monitor and the provider run on a machine of their own.
+Machines are groups of nodes on one computer, and real machines on Kubernetes and over SSH. Machine 1
+runs node1. The monitor and the provider do not die with a machine.
 Durations D are terms joined by '+': 20s (divided by SPEED), fail, 2*gossip, heartbeat, and bound (the
 time within which the monitor must react to the last act). Counts N may be ranges such as 0..3.
-A line may begin with conditions: [local] [docker] [sim], or [!local]; [partition] [cut] [loss] are true
+A line may begin with conditions: a backend, as in [sim] or [!ssh]; [partition] [cut] [loss] are true
 where these words work, and [monitor] if the cluster has one. If not, a node is dead if all others say so.
 $PROTOCOL, $NODES and $SPEED come from the environment. $BEGIN is settled, or joined in clusters of more
 than 32 nodes; BEGIN sets it.

@@ -1,6 +1,7 @@
 package tasks
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -12,7 +13,7 @@ import (
 	"gossiprpc/harness/tasks/settings"
 )
 
-// Engine runs clusters in containers.
+// Engine runs clusters in containers and on other computers.
 type Engine interface {
 	// Pick returns the backend that BACKEND names. Without a name it is docker.
 	Pick(ctx context.Context, out io.Writer, v settings.Values) (harness.Backend, error)
@@ -36,7 +37,9 @@ func pickBackend(v settings.Values, out io.Writer) (harness.Backend, error) {
 			return nil, settings.Wrongf("NODE=%s: %w", v.Node, err)
 		}
 		fmt.Fprintln(out, "members of hashicorp/memberlist, without a monitor")
-		return local.Memberlist{}, nil
+		v.Node, v.Backend = "", cmp.Or(v.Backend, "local")
+		on, err := pickBackend(v, out)
+		return local.Memberlist{On: on}, err
 	case v.Node != "":
 		return ownNodes(ctx, v, out)
 	case v.Backend == "sim":

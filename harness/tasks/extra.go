@@ -19,7 +19,7 @@ func Extra(ctx context.Context, out io.Writer, environ []string) error {
 	if err != nil {
 		return err
 	}
-	names, err := OtherScripts(out, o.Backend)
+	names, err := OtherScripts(out, o)
 	if err != nil {
 		return err
 	}
@@ -36,7 +36,7 @@ func Extra(ctx context.Context, out io.Writer, environ []string) error {
 
 // OtherScripts returns the names of the scripts that Extra runs. It prints those that the backend
 // cannot run.
-func OtherScripts(out io.Writer, backend harness.Backend) ([]string, error) {
+func OtherScripts(out io.Writer, o scenario.Options) ([]string, error) {
 	files, err := scenario.Scenarios.ReadDir("scenarios")
 	if err != nil {
 		return nil, err
@@ -51,8 +51,12 @@ func OtherScripts(out io.Writer, backend harness.Backend) ([]string, error) {
 		if err != nil {
 			return nil, err
 		}
-		if skips(string(text), backend) {
-			fmt.Fprintf(out, "\n%s: skipped, as the script says for backend %s\n", name, backend.Name())
+		if skips(string(text), o) {
+			fmt.Fprintf(out, "\n%s: skipped, as the script says for backend %s\n", name, o.Backend.Name())
+			continue
+		}
+		if o.CheckMonitor(name, text) != nil {
+			fmt.Fprintf(out, "\n%s: skipped, as it needs a monitor\n", name)
 			continue
 		}
 		names = append(names, name)
@@ -61,10 +65,10 @@ func OtherScripts(out io.Writer, backend harness.Backend) ([]string, error) {
 }
 
 // skips reports whether a script skips a backend, by its name or for what it cannot do.
-func skips(script string, backend harness.Backend) bool {
-	conditions := []string{backend.Name()}
-	for _, word := range []string{"partition", "cut", "loss"} {
-		if !harness.Can(backend, word) {
+func skips(script string, o scenario.Options) bool {
+	conditions := []string{o.Backend.Name()}
+	for _, word := range []string{"partition", "cut", "loss", harness.Monitor} {
+		if !o.Holds(word) {
 			conditions = append(conditions, "!"+word)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/docker"
 	"gossiprpc/harness/backend/kubernetes"
+	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
 )
 
@@ -22,7 +23,7 @@ func TestScriptsOfABackend(t *testing.T) {
 		{&docker.Backend{}, []string{cuts}},
 		{&kubernetes.Backend{}, []string{cuts, partitions}},
 	} {
-		scripts, err := OtherScripts(io.Discard, c.backend)
+		scripts, err := OtherScripts(io.Discard, scenario.Options{Backend: c.backend})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -90,7 +90,13 @@ func ReadOptions(v settings.Values, out io.Writer) (scenario.Options, error) {
 	o := scenario.DefaultOptions()
 	o.Backend, o.Progress = backend, scenario.NewPrinter(out)
 	o.Protocol, o.Nodes, o.Speed, o.Freshness = v.Protocol.Name, v.Nodes, v.Speed, v.Freshness
-	o.Detector, o.Agree = v.Detector, v.Agree
+	o.Detector, o.Agree, o.Alone, o.Key = v.Detector, v.Agree, v.Alone, v.Key
+	if v.Alone {
+		fmt.Fprintln(out, "no monitor and no provider: the nodes decide by themselves")
+	}
+	if v.Key != "" {
+		fmt.Fprintln(out, "all processes share one key, and encrypt their calls")
+	}
 	o.Seed, o.Begin = v.Seed, scenario.Begin(v.Begin)
 	o.Runs, err = folderForRuns(v, out)
 	return o, err
@@ -146,7 +152,7 @@ func readWatched(target string, out io.Writer, environ []string, arguments ...st
 // follow prepares a cluster for a live page. It returns false if a page cannot show it, because it runs
 // elsewhere, is not recorded or has no monitor.
 func follow(o scenario.Options) bool {
-	return o.Nodes <= lab.MostNodes && harness.Can(o.Backend, harness.Monitor) &&
+	return o.Nodes <= lab.MostNodes && o.Holds(harness.Monitor) &&
 		(o.Backend.Name() == "local" || Containers != nil && Containers.Follow(o.Backend))
 }
 

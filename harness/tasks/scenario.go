@@ -26,19 +26,25 @@ var Cases = []string{"single", "simultaneous", "revive"}
 
 // Demo runs the three test cases one after the other in one cluster.
 func Demo(ctx context.Context, out io.Writer, environ []string) error {
-	if v, err := settings.Read("demo", environ); err == nil && v.Alone {
-		return demoAlone(ctx, out, v)
-	}
 	o, err := readWatched("demo", out, environ)
 	if err != nil {
 		return err
 	}
 	p, _ := protocol.ByName(o.Protocol)
-	fmt.Fprintf(out, "%d nodes, %s (PROTOCOL=%s; all: %s).\n"+
-		"Three cases in one cluster: one node dies, two die at once, one of them comes\nback.\n\n",
-		o.Nodes, p.Title, p.Name, strings.Join(protocol.Choices(), ", "))
+	fmt.Fprintf(out, "%d nodes, %s (PROTOCOL=%s; all: %s).\n", o.Nodes, p.Title, p.Name,
+		strings.Join(protocol.Choices(), ", "))
+	o.Explain = true
+	if o.Alone && o.Nodes < leastForThreeDeaths {
+		fmt.Fprint(out, "One node dies, and comes back.\n\n")
+		return run(ctx, out, o, shipped("revive"))
+	}
+	fmt.Fprint(out, "Three cases in one cluster: one node dies, two die at once, one of them comes\nback.\n\n")
 	return run(ctx, out, o, shipped("demo"))
 }
+
+// leastForThreeDeaths is the size of the smallest demo without a monitor that has all three cases. More than half
+// of the nodes must stay, or they declare nobody failed.
+const leastForThreeDeaths = 6
 
 // File runs a user's own script.
 func File(ctx context.Context, out io.Writer, environ []string, file string) error {

@@ -3,7 +3,7 @@
 //
 // [Backend.Start] takes a harness.ClusterSpec and returns a harness.Cluster. It writes each
 // process's standard output and error to files in the run's folder. A container itself runs only a
-// shell. The process is started in it by exec, so it can be killed and restarted while the
+// shell. That shell starts the process, so it can be killed and restarted while the
 // container, its name and its files stay.
 //
 // All containers and networks of a backend have the label [Label], and the backend never touches

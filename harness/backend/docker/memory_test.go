@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -14,6 +15,7 @@ import (
 	"github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/client"
 
+	"gossiprpc/harness"
 	"gossiprpc/harness/backend/live"
 	"gossiprpc/internal/gossip"
 )
@@ -23,12 +25,16 @@ import (
 // come back.
 func TestOutOfMemory(t *testing.T) {
 	b := backend(t)
-	started, err := b.Start(t.Context(), specOf(5, t.TempDir()))
+	c, err := b.Start(t.Context(), specOf(5, t.TempDir()))
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer started.Close()
-	c := started.(*cluster)
+	defer c.Close()
+	engine, err := b.Connect(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer engine.Close()
 	ctx, stop := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer stop()
 	dead := func(want ...gossip.Address) {
@@ -48,10 +54,10 @@ func TestOutOfMemory(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	node := c.processes["node3"]
+	node := b.Prefix + "node3"
 	limit := func(mib int64) {
 		t.Helper()
-		_, err := c.engine.ContainerUpdate(ctx, node.container, client.ContainerUpdateOptions{
+		_, err := engine.ContainerUpdate(ctx, node, client.ContainerUpdateOptions{
 			Resources: &container.Resources{Memory: mib << 20, MemorySwap: mib << 20},
 		})
 		if err != nil {
@@ -59,9 +65,8 @@ func TestOutOfMemory(t *testing.T) {
 		}
 	}
 	limit(40)
-	flood(ctx, t, c, node)
-	if said := c.status(ctx, node.running); said != "exit status 137" {
-		t.Errorf("node3: %s, want that the kernel has killed it", said)
+	if err := flood(ctx, t, c, engine, node); !strings.Contains(err.Error(), "node3 ended by itself (exit status 137)") {
+		t.Errorf("%v, want that the kernel has killed node3", err)
 	}
 	if err := c.Kill(ctx, "node3"); err != nil { // tell the harness that this end was expected
 		t.Fatal(err)
@@ -74,16 +79,16 @@ func TestOutOfMemory(t *testing.T) {
 	dead()
 }
 
-// flood sends large incomplete calls to a process until it has ended.
-func flood(ctx context.Context, t *testing.T, c *cluster, p *process) {
+// flood sends large incomplete calls to a process until it has ended. It returns the cluster's error about that.
+func flood(ctx context.Context, t *testing.T, c harness.Cluster, engine *client.Client, node string) error {
 	t.Helper()
-	found, err := c.engine.ContainerInspect(ctx, p.container, client.ContainerInspectOptions{})
+	found, err := engine.ContainerInspect(ctx, node, client.ContainerInspectOptions{})
 	if err != nil {
 		t.Fatal(err)
 	}
 	address := ""
 	for _, n := range found.Container.NetworkSettings.Networks {
-		address = fmt.Sprintf("http://%s:%d/RPC2", n.IPAddress, p.port)
+		address = fmt.Sprintf("http://%s:5000/RPC2", n.IPAddress)
 	}
 	ctx, stop := context.WithCancel(ctx)
 	var calls sync.WaitGroup
@@ -110,9 +115,5 @@ func flood(ctx context.Context, t *testing.T, c *cluster, p *process) {
 			}
 		})
 	}
-	select {
-	case <-p.running.ended:
-	case <-ctx.Done():
-		t.Fatal("the node does not run out of memory")
-	}
+	return live.Poll(ctx, "the node to run out of memory", func() (bool, error) { return false, c.Wait(ctx, 0) })
 }

@@ -3,110 +3,75 @@ package docker
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strconv"
 
 	"github.com/moby/moby/api/types/network"
 	"github.com/moby/moby/client"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/backend/cluster"
 )
 
-// Partition gives each group its own network. The monitor's group stays in the original network,
-// through which the harness reaches the monitor. A group of one process gets no network.
-func (c *cluster) Partition(ctx context.Context, groups ...[]string) error {
-	sides, err := c.sides(groups)
-	if err != nil {
+// Disturb implements [cluster.Network]. Each side of a partition gets its own network, unless it has only one
+// process. The monitor's side stays in the first network, through which the harness reaches the monitor.
+func (g *ground) Disturb(ctx context.Context, f cluster.Faults) error {
+	if err := g.heal(ctx); err != nil {
 		return err
 	}
-	if err := c.Heal(ctx); err != nil {
-		return err
-	}
-	target := map[string]string{}
-	for i, side := range sides {
-		id := ""
-		if len(side) > 1 {
-			if id, err = c.makeNetwork(ctx, "part"+strconv.Itoa(i+1)); err != nil {
+	sizes, networks := map[int]int{}, map[int]string{f.Sides[harness.Monitor]: g.home}
+	for _, b := range g.boxes {
+		side := f.Sides[b.role.Name]
+		if sizes[side]++; sizes[side] > 1 && networks[side] == "" {
+			id, err := g.makeNetwork(ctx, "part"+strconv.Itoa(side))
+			if err != nil {
 				return err
 			}
-			c.parts = append(c.parts, id)
-		}
-		for _, member := range side {
-			target[member] = id
+			networks[side], g.parts = id, append(g.parts, id)
 		}
 	}
-	defer c.HearAgain()
-	return c.each(ctx, slices.Concat(sides...), func(ctx context.Context, p *process) error {
-		return c.move(ctx, p, target[p.name])
-	})
+	return each(g.boxes, func(b *box) error { return g.move(ctx, b, networks[f.Sides[b.role.Name]]) })
 }
 
-// sides returns the groups that must move to other networks. All processes that no group names form
-// one more group.
-func (c *cluster) sides(groups [][]string) ([][]string, error) {
-	named := map[string]bool{}
-	for _, group := range groups {
-		for _, name := range group {
-			if _, err := c.process(name); err != nil {
-				return nil, err
-			}
-			if named[name] {
-				return nil, fmt.Errorf("%s is in two groups", name)
-			}
-			named[name] = true
-		}
-	}
-	rest := slices.DeleteFunc(c.everyone(), func(name string) bool { return named[name] })
-	var sides [][]string
-	for _, group := range append(slices.Clone(groups), rest) {
-		if len(group) > 0 && !slices.Contains(group, harness.Monitor) {
-			sides = append(sides, group)
-		}
-	}
-	return sides, nil
-}
-
-// Heal moves all processes back into one network.
-func (c *cluster) Heal(ctx context.Context) error {
-	err := c.each(ctx, c.everyone(), func(ctx context.Context, p *process) error { return c.move(ctx, p, c.home) })
-	if err != nil {
+// heal moves all processes back into one network.
+func (g *ground) heal(ctx context.Context) error {
+	if err := each(g.boxes, func(b *box) error { return g.move(ctx, b, g.home) }); err != nil {
 		return err
 	}
-	for len(c.parts) > 0 {
-		if err := removeNetwork(ctx, c.engine, c.parts[0]); err != nil {
+	for len(g.parts) > 0 {
+		if err := removeNetwork(ctx, g.engine, g.parts[0]); err != nil {
 			return err
 		}
-		c.parts = c.parts[1:]
+		g.parts = g.parts[1:]
 	}
 	return nil
 }
 
 // move disconnects a container from its network and connects it to another one. If to is empty, the
 // container has no network afterwards.
-func (c *cluster) move(ctx context.Context, p *process, to string) error {
-	if p.network == to {
+func (g *ground) move(ctx context.Context, b *box, to string) error {
+	if b.network == to || b.Shell == nil || b.Lost() != nil {
 		return nil
 	}
-	if p.network != "" {
-		_, err := c.engine.NetworkDisconnect(ctx, p.network, client.NetworkDisconnectOptions{
-			Container: p.container,
+	if b.network != "" {
+		_, err := g.engine.NetworkDisconnect(ctx, b.network, client.NetworkDisconnectOptions{
+			Container: b.container,
 			Force:     true,
 		})
 		if err != nil {
-			return fmt.Errorf("disconnect container %s: %w", p.host, err)
+			return fmt.Errorf("disconnect container %s: %w", b.host, err)
 		}
-		p.network = ""
+		b.network = ""
 	}
 	if to == "" {
 		return nil
 	}
-	_, err := c.engine.NetworkConnect(ctx, to, client.NetworkConnectOptions{
-		Container:      p.container,
+	_, err := g.engine.NetworkConnect(ctx, to, client.NetworkConnectOptions{
+		Container:      b.container,
 		EndpointConfig: &network.EndpointSettings{},
 	})
 	if err != nil {
-		return fmt.Errorf("connect container %s: %w", p.host, err)
+		return fmt.Errorf("connect container %s: %w", b.host, err)
 	}
-	p.network = to
+	b.network = to
 	return nil
 }

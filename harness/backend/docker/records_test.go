@@ -2,14 +2,12 @@ package docker
 
 import (
 	"archive/tar"
-	"bytes"
 	"encoding/base64"
 	"errors"
 	"io"
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -55,32 +53,6 @@ func TestReadFile(t *testing.T) {
 	if got, err := ReadFile(t.Context(), engine, "c", "large"); got != nil || err == nil ||
 		!strings.Contains(err.Error(), "more than 67108864") {
 		t.Errorf("large: %q, %v, want an error about its size", got, err)
-	}
-}
-
-func TestRecordsAreSavedAsStreams(t *testing.T) {
-	file := filepath.Join(t.TempDir(), "node1-1.rec")
-	want := bytes.Repeat([]byte("record"), 1<<20)
-	if err := save(file, bytes.NewReader(want)); err != nil {
-		t.Fatal(err)
-	}
-	if got, err := os.ReadFile(file); err != nil || !bytes.Equal(got, want) {
-		t.Errorf("%d bytes, %v, want %d", len(got), err, len(want))
-	}
-	// The existing part of the file must not be written again, because somebody may be reading it.
-	if err := os.Truncate(file, 1000); err != nil {
-		t.Fatal(err)
-	}
-	reader, err := os.Open(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer reader.Close()
-	if err := save(file, bytes.NewReader(want)); err != nil {
-		t.Fatal(err)
-	}
-	if got, err := io.ReadAll(reader); err != nil || !bytes.Equal(got, want) {
-		t.Errorf("who follows it reads %d bytes, %v, want %d", len(got), err, len(want))
 	}
 }
 
@@ -130,6 +102,9 @@ func TestRecordsAreFollowed(t *testing.T) {
 func readRecord(t *testing.T, file string) (events int, end recording.End) {
 	t.Helper()
 	f, err := os.Open(file)
+	if errors.Is(err, os.ErrNotExist) {
+		return 0, end
+	}
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,30 +5,49 @@ import (
 	"fmt"
 	"net"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strconv"
 	"time"
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/child"
-	"gossiprpc/harness/tasks/tools"
+	"gossiprpc/harness/backend/cluster"
 )
 
-// Pods is a cluster without nodes. Programs of the caller play the nodes, in pods of their own.
-type Pods struct{ *cluster }
+// Pods is a cluster on Kubernetes.
+type Pods struct {
+	*cluster.Cluster
+	*ground
+}
 
-// StartPods starts the monitor, the provider and a number of other pods.
-func (b *Backend) StartPods(ctx context.Context, s harness.ClusterSpec, pods int) (Pods, error) {
-	c, err := b.begin(ctx, s, pods)
-	return Pods{c}, err
+// StartPods starts a cluster with a number of spare pods, in which programs of the caller can play the nodes.
+func (b *Backend) StartPods(ctx context.Context, s harness.ClusterSpec, spare int) (Pods, error) {
+	g := &ground{
+		backend: b, kubectl: b.kubectl(newNamespace()), spec: s, spare: spare, pods: map[string]*pod{},
+		stopped: func() bool { return ctx.Err() != nil },
+	}
+	c, err := cluster.Start(ctx, s, cluster.Options{Backend: b, Ground: g, Follow: b.Follow})
+	return Pods{c, g}, err
+}
+
+// Close implements [harness.Cluster].
+func (p Pods) Close() error {
+	if p.stopped() {
+		// Mage ends the harness five seconds after a Ctrl-C. This kubectl goes on.
+		ctx, cancel := context.WithTimeout(context.Background(), removeLimit)
+		defer cancel()
+		early := p.kubectl.command(ctx, removal(p.kubectl.namespace, "--wait=false")...)
+		if early.Start() == nil {
+			defer func() { _ = early.Wait() }() // the ground's own removal reports errors
+		}
+	}
+	return p.Cluster.Close()
 }
 
 // HostPort returns the IP address and the port at which the cluster reaches the monitor or the
 // provider.
 func (p Pods) HostPort(name string) string {
-	process := p.processes[name]
-	return net.JoinHostPort(process.pod.address, strconv.Itoa(process.port))
+	return net.JoinHostPort(p.pods[name].address, strconv.Itoa(cluster.Role{Name: name}.UsualPort()))
 }
 
 // IP returns the address of a pod. The pods are counted from 0.
@@ -41,48 +60,46 @@ func (p Pods) Architecture(ctx context.Context) (string, error) {
 	return p.kubectl.run(ctx, "get", "node", p.spares(0).machine, "--output", "jsonpath={.status.nodeInfo.architecture}")
 }
 
-// Install copies a program into the working directory of a pod.
-func (p Pods) Install(ctx context.Context, i int, program string) (err error) {
-	file, err := os.Open(program)
+// Install copies a program into the folder of a pod.
+func (p Pods) Install(ctx context.Context, i int, program string) error {
+	content, err := os.ReadFile(program)
 	if err != nil {
 		return err
 	}
-	defer file.Close()
-	cmd := p.kubectl.command(ctx, "exec", "--stdin", p.spares(i).name, "--",
-		"bash", "-c", `cat >"$1" && chmod +x "$1"`, "install", filepath.Base(program))
-	cmd.Stdin = file
-	_, err = tools.OutputOf(cmd)
-	return err
+	return p.spares(i).Write(ctx, filepath.Base(program), content, 0o700)
 }
 
-// Run starts a program in a pod, in which nothing else runs. It ends when its input does.
+// Run starts a program in the folder of a pod, in which nothing else runs. It ends when its input does.
 func (p Pods) Run(ctx context.Context, i int, log *os.File, command ...string) (*child.Process, error) {
-	pod := p.spares(i)
-	begin := []string{
-		"exec", "--stdin", "--quiet", pod.name, "--", "bash", "-c", `echo $$ >"$0"; exec "$@"`, "crowd." + pod.number + ".pid",
-	}
-	return p.kubectl.start(context.WithoutCancel(ctx), func(cmd *exec.Cmd) { cmd.Stderr = log }, append(begin, command...)...)
+	at := p.spares(i)
+	cmd := p.kubectl.command(context.WithoutCancel(ctx), append([]string{
+		"exec", "--stdin", "--quiet", at.name, "--", "bash", "-c", `cd "$0"; echo $$ >crowd.pid; exec "$@"`, at.Path("."),
+	}, command...)...)
+	cmd.Stderr = log
+	return child.Start(cmd)
 }
 
 // Usage returns the processor time that the monitor or the provider has used so far, and its resident
 // memory in bytes.
 func (p Pods) Usage(ctx context.Context, name string) (cpu time.Duration, memory int64, err error) {
-	return p.processes[name].pod.usage(ctx, name)
+	return p.pods[name].usage(ctx, strconv.Itoa(p.PID(name)))
 }
 
 // UsageOf does the same for the program in the i-th pod.
 func (p Pods) UsageOf(ctx context.Context, i int) (cpu time.Duration, memory int64, err error) {
-	return p.spares(i).usage(ctx, "crowd")
+	return p.spares(i).usage(ctx, "$(<"+p.spares(i).Path("crowd.pid")+")")
 }
 
-func (p *pod) usage(ctx context.Context, name string) (cpu time.Duration, memory int64, err error) {
-	text, err := p.Ask(ctx, "usage "+name)
+// usage asks what a process uses. pid is a bash word.
+func (p *pod) usage(ctx context.Context, pid string) (cpu time.Duration, memory int64, err error) {
+	text, err := p.Ask(ctx, "read -ra stat </proc/"+pid+"/stat && "+
+		"echo $((stat[13] + stat[14])) ${stat[23]} $(getconf CLK_TCK) $(getconf PAGESIZE)")
 	if err != nil {
 		return 0, 0, err
 	}
 	var ticks, pages, ticksPerSecond, pageSize int64
 	if _, err := fmt.Sscan(string(text), &ticks, &pages, &ticksPerSecond, &pageSize); err != nil {
-		return 0, 0, fmt.Errorf("usage of %s in pod %s: %q: %w", name, p.name, text, err)
+		return 0, 0, fmt.Errorf("usage in pod %s: %q: %w", p.name, text, err)
 	}
 	return time.Duration(ticks) * time.Second / time.Duration(ticksPerSecond), pages * pageSize, nil
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"os/exec"
 
-	"gossiprpc/harness/backend/child"
 	"gossiprpc/harness/tasks/tools"
 )
 
@@ -27,11 +26,4 @@ func (k kubectl) command(ctx context.Context, args ...string) *exec.Cmd {
 // run runs a command and returns its output.
 func (k kubectl) run(ctx context.Context, args ...string) (string, error) {
 	return tools.OutputOf(k.command(ctx, args...))
-}
-
-// start starts a command that stays until the harness ends it. equip sets its standard streams.
-func (k kubectl) start(ctx context.Context, equip func(*exec.Cmd), args ...string) (*child.Process, error) {
-	cmd := k.command(ctx, args...)
-	equip(cmd)
-	return child.Start(cmd)
 }

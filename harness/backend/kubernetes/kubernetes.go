@@ -42,6 +42,7 @@ type Backend struct {
 	Image   string // image with the three commands; default: "gossip"
 	Context string // context of kubectl; default: the current one
 	PerPod  int    // nodes in one pod; default: 1, or more if there are more than 32 nodes
+	Follow  bool   // copy flight records while they grow, for a live page
 
 	// Flags are additional flags for all processes, and Environment has additional variables
 	// ("NAME=value").
@@ -53,6 +54,15 @@ func (b *Backend) Name() string { return "kubernetes" }
 
 // Cannot implements [harness.Limited].
 func (b *Backend) Cannot() []string { return []string{"partition", "cut", "loss"} }
+
+// Start implements [harness.Backend].
+func (b *Backend) Start(ctx context.Context, s harness.ClusterSpec) (harness.Cluster, error) {
+	c, err := b.StartPods(ctx, s, 0)
+	if err != nil {
+		return nil, err
+	}
+	return c, nil
+}
 
 func (b *Backend) image() string { return cmp.Or(b.Image, "gossip") }
 
@@ -86,7 +96,8 @@ func (b *Backend) Available(ctx context.Context) error {
 // may returns nil if the user has a right in all namespaces.
 func (b *Backend) may(ctx context.Context, verb, what string) error {
 	began := time.Now()
-	said, err := b.kubectl("").run(ctx, "auth", "can-i", verb, what, "--all-namespaces")
+	resource, part, _ := strings.Cut(what, "/") // kubectl would take pods/exec for the pod named exec
+	said, err := b.kubectl("").run(ctx, "auth", "can-i", verb, resource, "--subresource="+part, "--all-namespaces")
 	switch {
 	case err == nil:
 		return nil

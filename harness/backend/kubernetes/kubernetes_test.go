@@ -20,7 +20,7 @@ func spec(t *testing.T, nodes int) harness.ClusterSpec {
 	return harness.ClusterSpec{Parameters: protocol.DefaultParameters(p), Nodes: nodes, Seed: 1, Dir: t.TempDir()}
 }
 
-func start(t *testing.T, b *Backend, s harness.ClusterSpec) *cluster {
+func start(t *testing.T, b *Backend, s harness.ClusterSpec) Pods {
 	t.Helper()
 	started, err := b.Start(t.Context(), s)
 	if err != nil {
@@ -31,7 +31,7 @@ func start(t *testing.T, b *Backend, s harness.ClusterSpec) *cluster {
 			t.Error(err)
 		}
 	})
-	return started.(*cluster)
+	return started.(Pods)
 }
 
 func TestActs(t *testing.T) {
@@ -143,11 +143,12 @@ func TestUnavailable(t *testing.T) {
 	if err := b.Available(t.Context()); err != nil {
 		t.Error(err)
 	}
-	if err := os.WriteFile(filepath.Join(folder, "may"), []byte("no"), 0o644); err != nil {
-		t.Fatal(err)
-	}
-	if err := b.Available(t.Context()); !errors.Is(err, ErrNoRights) || !strings.Contains(err.Error(), "may not create") {
-		t.Errorf("without rights: %v", err)
+	for file, want := range map[string]string{"may": "namespaces", "may-exec": "pods/exec"} {
+		file = filepath.Join(folder, file)
+		err := errors.Join(os.WriteFile(file, []byte("no"), 0o644), b.Available(t.Context()), os.Remove(file))
+		if !errors.Is(err, ErrNoRights) || !strings.Contains(err.Error(), "may not create "+want) {
+			t.Errorf("without the right for %s: %v", want, err)
+		}
 	}
 	if err := (&Backend{Context: "moon"}).Available(t.Context()); !errors.Is(err, ErrNoCluster) ||
 		!strings.Contains(err.Error(), "CONTEXT") {
@@ -181,47 +182,11 @@ func TestTrouble(t *testing.T) {
 			t.Fatal(err)
 		}
 		b := &Backend{Image: "registry.example/x"}
-		_, err := (&cluster{backend: b, spec: spec(t, 4)}).awaitPods(t.Context(), 6, time.Now().Add(-placeLimit))
+		_, err := (&ground{backend: b, spec: spec(t, 4)}).awaitPods(t.Context(), 6, time.Now().Add(-placeLimit))
 		if !errors.Is(err, c.want) || !strings.Contains(err.Error(), c.text) {
 			t.Errorf("%s: %v, want %s", c.status, err, c.text)
 		}
 	}
-}
-
-// A session that ends late leaves the processes of the next session alone.
-func TestLateEndOfASession(t *testing.T) {
-	folder := useStandIn(t)
-	k := kubectl{}
-	if err := (standIn{folder}).place(1); err != nil {
-		t.Fatal(err)
-	}
-	var status podStatus
-	status.Metadata.Name = "node-0"
-	open := func() *pod {
-		p, err := k.open(t.Context(), status)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return p
-	}
-	begin := func(p *pod) *life {
-		l, err := p.begin("node1", 1, []string{"/dev/null", "node1.out", "sleep", "60"})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if _, err := p.Ask(t.Context(), "until signal 0 node1 2>&1; do sleep 0.01; done"); err != nil {
-			t.Fatal(err)
-		}
-		return l
-	}
-	old, next := open(), open()
-	begin(old)
-	l := begin(next)
-	old.close()
-	if _, err := next.Ask(t.Context(), "signal 0 node1"); err != nil || l.hasEnded() {
-		t.Errorf("the process of the next session has ended with the old session: %v", err)
-	}
-	next.close()
 }
 
 // TestLostMachine checks that the run ends when the connection to a machine is lost, unless the script
@@ -238,13 +203,11 @@ func TestLostMachine(t *testing.T) {
 	}
 	lost := machines[1].Nodes
 	for _, name := range lost {
-		p := c.processes[name].pod
-		if err := p.session.Process.Kill(); err != nil {
-			t.Fatal(err)
-		}
-		<-p.session.Ended
+		host, _, _ := strings.Cut(string(c.Address(name)), ":")
+		c.pods[host].Close()
 	}
-	if err := c.Ended(); err == nil || errors.Is(err, harness.ErrEnded) || !strings.Contains(err.Error(), machines[1].Name) {
+	await(t, "the loss", func() bool { return c.Ended() != nil })
+	if err := c.Ended(); errors.Is(err, harness.ErrEnded) || !strings.Contains(err.Error(), machines[1].Name) {
 		t.Errorf("a lost machine: %v", err)
 	}
 	if err := c.Unplug(t.Context(), lost...); err != nil {

@@ -7,24 +7,22 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-
-	"gossiprpc/harness"
 )
 
 // ErrMachines is wrapped by the error for a script that wants more machines than there are.
 var ErrMachines = errors.New("too few machines")
 
 // choose returns the machines for the nodes if the script says how many it wants.
-func (c *cluster) choose(ctx context.Context) ([]string, error) {
-	wanted := c.spec.Machines
+func (g *ground) choose(ctx context.Context) ([]string, error) {
+	wanted := g.spec.Machines
 	if wanted == 0 {
 		return nil, nil
 	}
-	if n := c.podsOfNodes(); n < wanted {
+	if n := g.podsOfNodes(); n < wanted {
 		return nil, fmt.Errorf("%w: the script wants %d, and PER_POD=%d puts %d nodes in %d pods", ErrMachines, wanted,
-			c.backend.perPod(c.spec.Nodes), c.spec.Nodes, n)
+			g.backend.perPod(g.spec.Nodes), g.spec.Nodes, n)
 	}
-	usable, err := c.kubectl.machines(ctx)
+	usable, err := g.kubectl.machines(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -64,23 +62,3 @@ func (k kubectl) machines(ctx context.Context) ([]string, error) {
 	}
 	return names, nil
 }
-
-// Machines implements [harness.Placed].
-func (c *cluster) Machines(context.Context) ([]harness.Machine, error) {
-	var machines []harness.Machine
-	for _, name := range c.names {
-		on := c.processes[name].pod.machine
-		i := slices.IndexFunc(machines, func(m harness.Machine) bool { return m.Name == on })
-		if i < 0 {
-			i = len(machines)
-			machines = append(machines, harness.Machine{Name: on})
-		}
-		machines[i].Nodes = append(machines[i].Nodes, name)
-	}
-	return machines, nil
-}
-
-var (
-	_ harness.Placed     = (*cluster)(nil)
-	_ harness.Unplugging = (*cluster)(nil)
-)

@@ -99,10 +99,10 @@ func (p podStatus) trouble(image string, late bool) error {
 }
 
 // awaitPods waits until a number of pods run, and returns them. They were created at the time began.
-func (c *cluster) awaitPods(ctx context.Context, wanted int, began time.Time) (running []podStatus, err error) {
+func (g *ground) awaitPods(ctx context.Context, wanted int, began time.Time) (running []podStatus, err error) {
 	detail := ""
 	err = live.PollFor(ctx, fmt.Sprintf("%d pods to run", wanted), upLimit, time.Second, func() (bool, error) {
-		all, err := c.kubectl.pods(ctx)
+		all, err := g.kubectl.pods(ctx)
 		if err != nil {
 			return false, err
 		}
@@ -113,7 +113,7 @@ func (c *cluster) awaitPods(ctx context.Context, wanted int, began time.Time) (r
 		detail = fmt.Sprintf("%d of %d run", len(running), wanted)
 		placed, late := 0, time.Since(began) > placeLimit
 		for _, p := range all {
-			if err := p.trouble(c.backend.image(), late); err != nil {
+			if err := p.trouble(g.backend.image(), late); err != nil {
 				return false, err
 			}
 			if why := p.homeless(); why != "" {
@@ -124,20 +124,20 @@ func (c *cluster) awaitPods(ctx context.Context, wanted int, began time.Time) (r
 		}
 		if late && placed < len(all) {
 			return false, fmt.Errorf("%w: %d of %d fit (%s); PER_POD=%d runs more nodes in each pod", ErrTooLarge,
-				placed, wanted, detail, 2*c.backend.perPod(c.spec.Nodes))
+				placed, wanted, detail, 2*g.backend.perPod(g.spec.Nodes))
 		}
 		return false, nil
 	})
 	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
-		err = fmt.Errorf("%w (%s)%s", err, detail, c.warnings(ctx))
+		err = fmt.Errorf("%w (%s)%s", err, detail, g.warnings(ctx))
 	}
 	return running, err
 }
 
 // warnings returns the last warning that Kubernetes has noted in the namespace. It tells why pods
 // were not even created, such as a quota.
-func (c *cluster) warnings(ctx context.Context) string {
-	text, err := c.kubectl.run(ctx, "get", "events", "--field-selector", "type=Warning", "--sort-by", ".lastTimestamp",
+func (g *ground) warnings(ctx context.Context) string {
+	text, err := g.kubectl.run(ctx, "get", "events", "--field-selector", "type=Warning", "--sort-by", ".lastTimestamp",
 		"--output", `jsonpath={.items[-1:].message}`)
 	if err != nil || text == "" {
 		return ""

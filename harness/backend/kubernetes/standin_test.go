@@ -1,10 +1,10 @@
 package kubernetes
 
 import (
+	"bufio"
 	"context"
 	"encoding/json"
 	"fmt"
-	"io"
 	"net"
 	"os"
 	"os/exec"
@@ -54,8 +54,8 @@ done
 echo "listening on [::]:$port as $host:$port" >&2
 trap 'echo interrupted; exit' INT
 while read -r line; do
-	echo "typed $line"
 	echo "$line" >>results.txt
+	echo "typed $line"
 done
 read -r <> <(:) # waits for ever
 `
@@ -99,8 +99,10 @@ func (s standIn) run(args []string) error {
 	}
 	line := strings.Join(args, " ")
 	switch verb := args[0]; {
-	case verb == "auth":
+	case verb == "auth" && !strings.Contains(line, " create pods --subresource=exec "):
 		return s.answer("may", "yes")
+	case verb == "auth":
+		return s.answer("may-exec", "yes")
 	case verb == "apply":
 		return s.apply(args[2])
 	case verb == "get" && args[1] == "pods":
@@ -118,10 +120,6 @@ func (s standIn) run(args []string) error {
 	case verb == "exec":
 		at := slices.Index(args, "--")
 		return s.inPod(args[at-1], args[at+1:])
-	case verb == "attach":
-		return s.attach(args[len(args)-1])
-	case verb == "port-forward":
-		return s.forward(args[3], args[4])
 	}
 	return fmt.Errorf("%s: not expected", line)
 }
@@ -168,13 +166,6 @@ func (s standIn) place(nodes int) error {
 			return err
 		}
 	}
-	for _, pipe := range []string{"0", "1"} { // the standard streams of the monitor's pod
-		if path := s.file("fd" + pipe); exec.Command("test", "-p", path).Run() != nil {
-			if err := exec.Command("mkfifo", path).Run(); err != nil {
-				return err
-			}
-		}
-	}
 	return nil
 }
 
@@ -218,63 +209,40 @@ func (s standIn) namespaces() error {
 	return json.NewEncoder(os.Stdout).Encode(map[string]any{"items": items})
 }
 
-// inPod runs a command in the folder of a pod. The commands name the standard streams of the pod's
-// first process, which are pipes here.
+// inPod runs a command in the folder of a pod. All pods share this machine's network, so the provider's port
+// is replaced by a free one.
 func (s standIn) inPod(pod string, command []string) error {
+	port, err := s.provide()
+	if err != nil {
+		return err
+	}
 	cmd := exec.Command(command[0], command[1:]...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = s.file("pods", pod), os.Stdout, os.Stderr
 	in, err := cmd.StdinPipe()
 	if err != nil {
 		return err
 	}
-	if err := cmd.Start(); err != nil {
-		return err
-	}
 	go func() {
 		defer in.Close()
-		buffer := make([]byte, 1<<20) // the harness writes whole lines
-		for {
-			n, err := os.Stdin.Read(buffer)
-			if err != nil {
-				return
-			}
-			line := strings.ReplaceAll(string(buffer[:n]), "/proc/1/fd/", s.file("fd"))
-			if _, err := io.WriteString(in, line); err != nil {
-				return
-			}
+		for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
+			fmt.Fprintln(in, strings.ReplaceAll(lines.Text(), "'127.0.0.1' '9000'", fmt.Sprint("127.0.0.1 ", port)))
 		}
 	}()
-	return cmd.Wait()
+	return cmd.Run()
 }
 
-// attach connects the standard streams of the monitor's pod.
-func (s standIn) attach(string) error {
-	in, err := os.OpenFile(s.file("fd0"), os.O_RDWR, 0) // does not wait for a reader
+// provide plays the provider, which knows all nodes that were started, until this process ends.
+func (s standIn) provide() (port int, err error) {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
-		return err
+		return 0, err
 	}
-	out, err := os.OpenFile(s.file("fd1"), os.O_RDWR, 0)
-	if err != nil {
-		return err
-	}
-	go func() { _, _ = io.Copy(in, os.Stdin) }()
-	_, err = io.Copy(os.Stdout, out)
-	return err
-}
-
-// forward plays the provider, which knows all nodes that were started.
-func (s standIn) forward(_, ports string) error {
-	local, _, _ := strings.Cut(ports, ":")
-	l, err := net.Listen("tcp", "127.0.0.1:"+local)
-	if err != nil {
-		return err
-	}
-	fmt.Printf("Forwarding from %s -> 1\n", l.Addr())
 	server, err := xmlrpc.NewServer(wire.ProviderMethods(s), xmlrpc.DefaultServerOptions())
 	if err != nil {
-		return err
+		return 0, err
 	}
-	return server.Serve(context.Background(), l)
+	go func() { _ = server.Serve(context.Background(), l) }()
+	return l.Addr().(*net.TCPAddr).Port, nil
 }
 
 func (s standIn) Call(context.Context, machine.Request) (machine.Answer, error) {

@@ -41,12 +41,14 @@ type Processes interface {
 	Running() []Node
 	// Menu enters a line at the monitor's menu.
 	Menu(ctx context.Context, line string) error
-	// RemoveStates removes the monitor's states.json if it exists. ReadStates returns its content,
+	// RemoveStates removes or empties the monitor's states.json. ReadStates returns its content,
 	// or nothing if it does not exist.
 	RemoveStates(ctx context.Context) error
 	ReadStates(ctx context.Context) ([]byte, error)
 	// Awaits returns the reason why a running node is not settled, or "" if it is: see wire.Node.
 	Awaits(ctx context.Context, name string) (string, error)
+	// View returns what a running node thinks of the others, if the nodes decide by themselves.
+	View(ctx context.Context, name string) (harness.View, error)
 }
 
 // Now returns the wall clock's time.

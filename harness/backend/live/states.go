@@ -53,8 +53,12 @@ func (c Collected) Missing(running []Node) map[string][]string {
 }
 
 // Joined lists for each running node the others that it has not heard of. It makes the monitor
-// collect the nodes' states and reads them. After HearAgain, only later news counts.
+// collect the nodes' states and reads them. After HearAgain, only later news counts. Without a monitor, Joined
+// asks the nodes themselves.
 func (s *Servers) Joined(ctx context.Context) (map[string][]string, error) {
+	if s.Monitor.HostPort == "" {
+		return s.strangers(ctx)
+	}
 	collected, text, err := s.collect(ctx)
 	if err != nil {
 		return nil, err

@@ -27,22 +27,37 @@ func Build(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return buildIn(ctx, root, packages...)
+	return buildIn(ctx, root, nil, packages...)
 }
 
-// buildIn builds programs of the module in a folder.
-func buildIn(ctx context.Context, root string, packages ...string) (dir string, err error) {
+// BuildForLinux builds the program gossiprpc for other computers with this GOARCH, and returns its path.
+func BuildForLinux(ctx context.Context, architecture string) (string, error) {
+	root, err := moduleRoot(ctx)
+	if err != nil {
+		return "", err
+	}
+	folder, err := buildIn(ctx, root, forLinux(architecture), "-tags=light", "-ldflags=-s -w", "./harness/gossiprpc")
+	return filepath.Join(folder, "gossiprpc"), err
+}
+
+// forLinux returns the variables with which Go builds programs that need no C library.
+func forLinux(architecture string) []string {
+	return []string{"GOOS=linux", "GOARCH=" + architecture, "CGO_ENABLED=0"}
+}
+
+// buildIn builds programs of the module in a folder. env has additional variables, and args are for go build.
+func buildIn(ctx context.Context, root string, env []string, args ...string) (dir string, err error) {
 	cache, err := os.UserCacheDir()
 	if err != nil {
 		cache = os.TempDir() // there may be no home folder, for example in a container
 	}
-	sum := sha256.Sum256([]byte(root))
+	sum := sha256.Sum256([]byte(root + strings.Join(env, " ")))
 	dir = filepath.Join(cache, "gossiprpc", hex.EncodeToString(sum[:6]))
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return "", fmt.Errorf("build: %w", err)
 	}
-	cmd := exec.CommandContext(ctx, "go", append([]string{"build", "-o", dir + "/"}, packages...)...)
-	cmd.Dir = root
+	cmd := exec.CommandContext(ctx, "go", append([]string{"build", "-o", dir + "/"}, args...)...)
+	cmd.Dir, cmd.Env = root, append(os.Environ(), env...)
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("build: %w\n%s", err, bytes.TrimSpace(out))
 	}

@@ -9,24 +9,17 @@ package local
 import (
 	"context"
 	"errors"
-	"fmt"
 	"os"
-	"path/filepath"
 	"runtime"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
-	"time"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/backend/authority"
-	"gossiprpc/harness/backend/child"
-	"gossiprpc/harness/backend/live"
+	"gossiprpc/harness/backend/cluster"
 	"gossiprpc/harness/backend/local/relay"
 	"gossiprpc/harness/backend/own"
-	"gossiprpc/internal/wire"
-	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/harness/backend/place"
 )
 
 const host = "127.0.0.1"
@@ -92,130 +85,37 @@ func (b *Backend) Start(ctx context.Context, s harness.ClusterSpec) (harness.Clu
 	if b.Own != nil && runtime.GOOS == "windows" {
 		return nil, errNoShell
 	}
-	all, err := b.programs(ctx)
-	if err != nil {
+	if err := b.Own.Check(s.Parameters, false); err != nil {
 		return nil, err
 	}
-	return startAgain(func() (harness.Cluster, error) { return b.start(ctx, all, s) })
-}
-
-// startAgain calls start up to three times, as long as another program has taken a port first.
-func startAgain(start func() (harness.Cluster, error)) (harness.Cluster, error) {
-	for try := 1; ; try++ {
-		c, err := start()
-		if err == nil {
-			return c, nil
-		}
-		if try == 3 || !errors.Is(err, errPortTaken) {
+	var all programs
+	if s.Member == "" {
+		var err error
+		if all, err = b.programs(ctx); err != nil {
 			return nil, err
 		}
 	}
+	instead := map[string]cluster.Program{}
+	for name, command := range b.Instead {
+		instead[name] = cluster.Program{Kind: cluster.Alike, Command: command}
+	}
+	return cluster.Retry(func() (*cluster.Cluster, error) {
+		g := &ground{backend: b, programs: all, here: &place.Here{Folder: s.Dir, Env: environment(b.Environment)}}
+		if b.relayed() && s.Member == "" {
+			g.relays = relay.New(s.Timing.Fail, s.Seed)
+		}
+		return cluster.Start(ctx, s, cluster.Options{Backend: b, Ground: g, Own: b.Own, Instead: instead})
+	})
 }
+
+// errNoShell refuses users' nodes on Windows, where killing a command does not end what it has started.
+var errNoShell = errors.New("NODE: Windows runs nodes that you wrote only in containers, want NODE_IMAGE")
 
 // Processes has the addresses and process IDs of a cluster's processes, by name.
 type Processes interface {
 	HostPort(name string) string // the address that the process listens on
 	Numbers(name string) string  // HOST:PORT of the process's metrics; empty: it serves none
 	PID(name string) int         // process ID of the last start
-}
-
-type cluster struct {
-	dir      string // the run's folder
-	programs programs
-	spec     harness.ClusterSpec
-	flags    []string       // for all processes
-	env      []string       // for all processes
-	lives    map[string]int // number of starts of each process
-	instead  map[string][]string
-	own      *own.Nodes
-	theirs   map[string]bool  // nodes that the user wrote
-	logged   map[string]int64 // size of each process's log before its last start
-	names    []string
-	started  map[string]time.Time
-	commands map[string]commandLine
-	running  map[string]*child.Process // last process with each name, running or not
-	ports    map[string]int
-	numbers  map[string]int // ports for metrics
-
-	relays *relay.Network // nil: no relays
-	client *xmlrpc.Client
-	live.Servers
-
-	down      map[string]bool // ended by the harness
-	unplugged map[string]bool // down, but only stopped: see Unplug
-}
-
-func (b *Backend) start(ctx context.Context, all programs, s harness.ClusterSpec) (harness.Cluster, error) {
-	ports, err := FreePorts(ctx, 2*(s.Nodes+2)) // the second half is for metrics
-	if err != nil {
-		return nil, err
-	}
-	certificates := live.CertificatesIn(s.Dir, s.TLS)
-	if err := b.Own.Check(s.Parameters, false); err != nil {
-		return nil, err
-	}
-	if s.TLS {
-		if b.Own != nil {
-			return nil, errors.New("tls=on: nodes that you wrote have no certificates")
-		}
-		if err := certify(certificates, b.Instead, s); err != nil {
-			return nil, err
-		}
-	}
-	client, err := live.NewClient(certificates)
-	if err != nil {
-		return nil, err
-	}
-	c := newCluster(s, b.Environment)
-	c.programs, c.flags, c.instead, c.own, c.client = all, b.Flags, b.Instead, b.Own, client
-	c.Monitor = wire.Monitor{Client: client, HostPort: hostport(ports[0])}
-	c.Provider = wire.Provider{Client: client, HostPort: hostport(ports[1])}
-	if b.relayed() {
-		c.relays = relay.New(s.Timing.Fail, s.Seed)
-	}
-	if b.Metrics {
-		c.numbers[harness.Monitor], c.numbers[harness.Provider] = ports[s.Nodes+2], ports[s.Nodes+3]
-		for i := range s.Nodes {
-			c.numbers["node"+strconv.Itoa(i+1)] = ports[s.Nodes+4+i]
-		}
-	}
-	err = c.plan(s, ports[:s.Nodes+2], s.MonitorFlags(b))
-	for _, name := range slices.Concat([]string{harness.Monitor, harness.Provider}, c.names) {
-		if err == nil {
-			err = c.relay(name)
-		}
-	}
-	if err == nil {
-		err = c.startAll(ctx)
-	}
-	if err != nil {
-		return nil, errors.Join(err, c.Close())
-	}
-	return c, nil
-}
-
-// newCluster returns a cluster without processes.
-func newCluster(s harness.ClusterSpec, variables []string) *cluster {
-	c := &cluster{
-		dir: s.Dir, spec: s, env: environment(variables), lives: map[string]int{}, theirs: map[string]bool{},
-		logged: map[string]int64{}, started: map[string]time.Time{}, commands: map[string]commandLine{},
-		running: map[string]*child.Process{}, ports: map[string]int{}, numbers: map[string]int{},
-		down: map[string]bool{}, unplugged: map[string]bool{},
-	}
-	c.Processes = c
-	return c
-}
-
-// certify issues a certificate to each process. All of them are for the same host.
-func certify(dir string, instead map[string][]string, s harness.ClusterSpec) error {
-	if len(instead) > 0 {
-		return errors.New("tls=on: not supported with original (Python) processes in the cluster")
-	}
-	hosts := map[string][]string{harness.Monitor: {host}, harness.Provider: {host}}
-	for i := range s.Nodes {
-		hosts["node"+strconv.Itoa(i+1)] = []string{host}
-	}
-	return live.Certify(dir, hosts)
 }
 
 // environment returns the given variables, followed by the harness's own ones, which override them.
@@ -228,141 +128,4 @@ func environment(given []string) []string {
 		}
 	}
 	return env
-}
-
-// plan sets the command line of every process.
-func (c *cluster) plan(s harness.ClusterSpec, ports []int, facts []string) error {
-	if len(c.instead[harness.Monitor]) > 0 {
-		facts = nil // only our monitor writes results.jsonl
-	}
-	c.command(harness.Monitor, "monitor", c.dir, ports[0], slices.Concat(c.spec.TimingFlags(),
-		[]string{"--provider", hostport(ports[1]), "--results", filepath.Join(c.dir, "results.txt")}, facts)...)
-	c.command(harness.Provider, "provider", c.dir, ports[1], "--version", s.Protocol.Name)
-	nodePorts := ports[2:]
-	for i, port := range nodePorts {
-		seed := nodePorts[0]
-		if i == 0 {
-			seed = nodePorts[min(1, len(nodePorts)-1)] // as in the original's config1.json
-		}
-		if err := c.planNode(i, port, seed); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// planNode sets the command line of the i-th node, counted from 0.
-func (c *cluster) planNode(i, port, seed int) error {
-	name := "node" + strconv.Itoa(i+1)
-	c.names = append(c.names, name)
-	if c.own.Has(i+1, c.spec.Nodes) {
-		c.planOwn(name, port, seed)
-		return nil
-	}
-	home := filepath.Join(c.dir, name)
-	if err := os.MkdirAll(home, 0o755); err != nil {
-		return err
-	}
-	c.command(name, "gossipnode", home, port, slices.Concat(c.spec.TimingFlags(), c.spec.RuleFlags(), []string{
-		"--connect", "--seed-host", host, "--seed-port", strconv.Itoa(seed),
-		"--monitor", hostport(c.ports[harness.Monitor]), "--provider", hostport(c.ports[harness.Provider]),
-		"--seed", strconv.FormatUint(c.spec.Seed+uint64(i), 10),
-	})...)
-	return nil
-}
-
-// Add implements [harness.Growing].
-func (c *cluster) Add(ctx context.Context) error {
-	if c.spec.TLS {
-		return fmt.Errorf("%w: nodes that are added later have no certificates", harness.ErrUnsupported)
-	}
-	ports, err := FreePorts(ctx, 2) // the second is for metrics
-	if err != nil {
-		return err
-	}
-	i := len(c.names)
-	name := "node" + strconv.Itoa(i+1)
-	if len(c.numbers) > 0 {
-		c.numbers[name] = ports[1]
-	}
-	if err := c.planNode(i, ports[0], c.ports["node1"]); err != nil {
-		return err
-	}
-	if err := c.relay(name); err != nil {
-		return err
-	}
-	if err := c.launch(ctx, name); err != nil {
-		return err
-	}
-	return c.register(ctx, name)
-}
-
-type commandLine struct {
-	path string
-	args []string
-	home string // working directory
-}
-
-func (c *cluster) command(name, prog, home string, port int, args ...string) {
-	c.ports[name] = port
-	own := c.ownIP(name)
-	args = append([]string{"--bind", own, "--advertise", host, "--port", strconv.Itoa(port)}, args...)
-	if own != host {
-		args = append(args, "--call-from", own)
-	}
-	if n := c.numbers[name]; n > 0 {
-		args = append(args, "--metrics", hostport(n))
-	}
-	args = append(args, c.flags...)
-	if c.spec.TLS {
-		args = append(args, authority.Flags(live.CertificatesIn(c.dir, true), name)...)
-	}
-	first := c.programs[prog]
-	if other := c.instead[name]; len(other) > 0 {
-		first = other
-	}
-	c.commands[name] = commandLine{first[0], slices.Concat(first[1:], args), home}
-}
-
-// outFile returns the file that receives a process's standard output, across restarts.
-func (c *cluster) outFile(name string) string { return filepath.Join(c.dir, name+".out") }
-
-// logFile returns the file that receives a process's standard error, across restarts.
-func (c *cluster) logFile(name string) string { return filepath.Join(c.dir, name+".log") }
-
-func (c *cluster) startAll(ctx context.Context) error {
-	for _, name := range append([]string{harness.Monitor, harness.Provider}, c.names...) {
-		if err := c.launch(ctx, name); err != nil {
-			return err
-		}
-		if c.Address(name) != "" {
-			// Wait for each node before starting the next, so that the ring has the order of the
-			// names.
-			if err := c.register(ctx, name); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
-}
-
-// Close implements [harness.Cluster].
-func (c *cluster) Close() error {
-	c.client.Close()
-	c.endRecorded()
-	c.killAll()
-	if c.relays != nil {
-		c.relays.Close()
-	}
-	return nil
-}
-
-// killAll ends all processes.
-func (c *cluster) killAll() {
-	for _, p := range c.running {
-		_ = p.Signal(os.Kill) // the process may have ended already
-	}
-	for _, p := range c.running {
-		<-p.Ended
-	}
 }

@@ -1,6 +1,7 @@
 package local
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"net"
@@ -16,8 +17,12 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/backend/cluster"
+	"gossiprpc/harness/backend/live"
 	"gossiprpc/harness/scenario"
+	"gossiprpc/internal/admission"
 	"gossiprpc/internal/recording"
+	"gossiprpc/internal/wire"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -80,7 +85,7 @@ await alive others
 	}
 }
 
-func startFour(t *testing.T) (*cluster, string) {
+func startFour(t *testing.T) (*cluster.Cluster, string) {
 	t.Helper()
 	rr, _ := protocol.ByName("rr")
 	dir := t.TempDir()
@@ -98,7 +103,7 @@ func startFour(t *testing.T) (*cluster, string) {
 			t.Error(err)
 		}
 	})
-	return c.(*cluster), dir
+	return c.(*cluster.Cluster), dir
 }
 
 func TestJoinOrderIsTheNodesOrder(t *testing.T) {
@@ -120,13 +125,11 @@ func TestProcessThatEndsByItselfIsNoticed(t *testing.T) {
 		t.Fatal(err)
 	}
 	// Kill the node without telling the cluster.
-	if err := c.signal(os.Kill, "node2"); err != nil {
-		t.Fatal(err)
+	if p, err := os.FindProcess(c.PID("node2")); err != nil || p.Kill() != nil {
+		t.Fatal("cannot kill node2", err)
 	}
-	if err := c.awaitEnd(t.Context(), "node2"); err != nil {
-		t.Fatal(err)
-	}
-	if err := c.Wait(t.Context(), time.Millisecond); !errors.Is(err, harness.ErrEnded) ||
+	err := live.Poll(t.Context(), "the end", func() (bool, error) { return false, c.Wait(t.Context(), 0) })
+	if !errors.Is(err, harness.ErrEnded) ||
 		!strings.Contains(err.Error(), "node2") {
 		t.Errorf("Wait: %v, want node2 %v", err, harness.ErrEnded)
 	}
@@ -137,15 +140,10 @@ func TestActsOnProcessesThatHaveEnded(t *testing.T) {
 	if err := c.Kill(t.Context(), "node2", harness.Monitor); err != nil {
 		t.Fatal(err)
 	}
-	for _, name := range []string{"node2", harness.Monitor} {
-		if err := c.awaitEnd(t.Context(), name); err != nil {
-			t.Fatal(err)
-		}
-	}
 	for want, err := range map[string]error{
-		"node2 is not running":       c.Kill(t.Context(), "node2"),
-		"node9 is not running":       c.Pause(t.Context(), "node9"),
-		"the monitor is not running": c.Menu(t.Context(), "1"),
+		"node2 is not running":              c.Pause(t.Context(), "node2"),
+		"there is no node9 in this cluster": c.Pause(t.Context(), "node9"),
+		"the monitor is not running":        c.Menu(t.Context(), "1"),
 	} {
 		if err == nil || err.Error() != want {
 			t.Errorf("got %v, want %s", err, want)
@@ -158,21 +156,18 @@ func TestCloseEndsAll(t *testing.T) {
 	if err := c.Close(); err != nil {
 		t.Fatal(err)
 	}
-	for name, port := range c.ports {
-		if conn, err := net.Dial("tcp", hostport(port)); err == nil {
+	for _, name := range append(c.Nodes(), harness.Monitor, harness.Provider) {
+		if conn, err := net.Dial("tcp", c.HostPort(name)); err == nil {
 			conn.Close()
 			t.Errorf("%s still listens", name)
 		}
-	}
-	if err := c.Wait(t.Context(), time.Millisecond); err == nil {
-		t.Error("a closed cluster goes on")
 	}
 }
 
 // TestCloseLeavesWholeRecords checks that the flight records are complete for all processes that
 // run until the end, paused or not.
 func TestCloseLeavesWholeRecords(t *testing.T) {
-	c, _ := startFour(t)
+	c, dir := startFour(t)
 	if err := c.Kill(t.Context(), "node2"); err != nil {
 		t.Fatal(err)
 	}
@@ -182,8 +177,8 @@ func TestCloseLeavesWholeRecords(t *testing.T) {
 	if err := c.Close(); err != nil {
 		t.Fatal(err)
 	}
-	for name := range c.ports {
-		end, events := readRecord(t, c.spec.RecordFile(name, 1))
+	for _, name := range append(c.Nodes(), harness.Monitor, harness.Provider) {
+		end, events := readRecord(t, harness.ClusterSpec{Dir: dir}.RecordFile(name, 1))
 		if end.Proper != (name != "node2") || end.Proper && events == 0 {
 			t.Errorf("%s: %d events, end %+v", name, events, end)
 		}
@@ -213,7 +208,7 @@ func readRecord(t *testing.T, path string) (end recording.End, events int) {
 }
 
 func TestNotPossibleLocally(t *testing.T) {
-	c := &cluster{}
+	c, _ := startFour(t)
 	if err := c.Partition(t.Context(), []string{"node1"}); !errors.Is(err, harness.ErrUnsupported) {
 		t.Errorf("Partition: %v", err)
 	}
@@ -268,5 +263,79 @@ func TestEnvironmentWithoutOurs(t *testing.T) {
 	if strings.Contains(env, "GOSSIP_CONFIG") || !strings.Contains(env, "OTHER_THING=1") ||
 		strings.Contains(env, "OTHER_THING=0") || !strings.Contains(env, "NEW_THING=2") {
 		t.Error("want the given variables, and over them all but GOSSIP_*")
+	}
+}
+
+func runShipped(t *testing.T, o scenario.Options, name string) scenario.Outcome {
+	t.Helper()
+	text, err := scenario.Scenarios.ReadFile("scenarios/" + name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var progress bytes.Buffer
+	o.Nodes, o.Speed, o.Begin, o.Progress = 4, 5, scenario.JustJoined, scenario.NewPrinter(&progress)
+	out, err := scenario.Run(t.Context(), o, name, text)
+	if err != nil || out.Verdict != harness.Pass {
+		t.Fatalf("%s: %v, %v\n%s", out.Verdict, out.Reasons, err, &progress)
+	}
+	return out
+}
+
+func TestWithoutMonitor(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes a quarter of a minute")
+	}
+	b := &Backend{}
+	for _, name := range protocol.Choices() {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			o := options(t, b)
+			o.Protocol, o.Alone = name, true
+			logs, err := filepath.Glob(filepath.Join(runShipped(t, o, "revive.txt").Folder, "*.log"))
+			if err != nil || len(logs) != 4 {
+				t.Errorf("logs %v, %v, want those of the nodes only", logs, err)
+			}
+		})
+	}
+}
+
+// TestKey checks that all processes have the key of the user's file, and that the run's folder does not keep it.
+func TestKey(t *testing.T) {
+	o, key := options(t, &Backend{}), admission.NewKey()
+	o.Nodes, o.Speed, o.Key = 4, 2, filepath.Join(t.TempDir(), "key")
+	if err := os.WriteFile(o.Key, []byte("\ufeff# ours\r\n"+key+"\r\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	session, err := scenario.Open(t.Context(), o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	admitted := func(secret string) bool {
+		client, err := live.NewClient(admission.Settings{Secret: secret}, nil)
+		if err == nil {
+			defer client.Close()
+			_, err = wire.Node{Client: client, HostPort: string(session.Cluster().Address("node3"))}.Awaits(t.Context())
+		}
+		return err == nil
+	}
+	if !admitted(key) || admitted("") {
+		t.Errorf("admitted with the key: %t, without: %t", admitted(key), admitted(""))
+	}
+	for _, line := range []string{"await joined", "rekey", "expect alive others"} {
+		if met, err := session.Try(line); !met {
+			t.Errorf("%s: not met, %v", line, err)
+		}
+	}
+	if verdict, reasons := session.Judge(nil); verdict != harness.Pass || admitted(key) {
+		t.Errorf("%s: %v; admitted with the old key: %t", verdict, reasons, admitted(key))
+	}
+	if err := session.Close(); err != nil {
+		t.Error(err)
+	}
+	files, _ := filepath.Glob(filepath.Join(session.Folder(), "*"))
+	for _, file := range files {
+		if text, _ := os.ReadFile(file); admission.ContainsKey(string(text)) {
+			t.Errorf("%s has a key", file)
+		}
 	}
 }

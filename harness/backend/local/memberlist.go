@@ -1,12 +1,12 @@
 package local
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
-	"strconv"
+	"runtime"
 
 	"gossiprpc/harness"
 )
@@ -16,10 +16,14 @@ import (
 type Memberlist struct {
 	// Program is the path of the program. If it is empty, Start builds the program.
 	Program string
+	// On is the backend that runs the members. If it is nil, they run on this machine.
+	On harness.Backend
 }
 
-// Name returns "local".
-func (Memberlist) Name() string { return "local" }
+func (b Memberlist) on() harness.Backend { return cmp.Or[harness.Backend](b.On, &Backend{}) }
+
+// Name returns the name of the backend that runs the members.
+func (b Memberlist) Name() string { return b.on().Name() }
 
 // Cannot implements [harness.Limited].
 func (Memberlist) Cannot() []string { return []string{harness.Monitor} }
@@ -38,52 +42,32 @@ func MemberlistModule(ctx context.Context) (string, error) {
 }
 
 // BuildMemberlist builds the program of [Memberlist], and returns its path.
-func BuildMemberlist(ctx context.Context) (string, error) {
+func BuildMemberlist(ctx context.Context) (string, error) { return buildMemberlist(ctx, false) }
+
+func buildMemberlist(ctx context.Context, elsewhere bool) (string, error) {
 	module, err := MemberlistModule(ctx)
 	if err != nil {
 		return "", err
 	}
-	folder, err := buildIn(ctx, module, "./contest")
+	if elsewhere {
+		folder, err := buildIn(ctx, module, forLinux(runtime.GOARCH), "./contest")
+		return filepath.Join(folder, "contest"), err
+	}
+	folder, err := buildIn(ctx, module, nil, "./contest")
 	return executable(folder, "contest"), err
 }
 
 // Start implements [harness.Backend]. Members ping once in a heartbeat interval.
 func (b Memberlist) Start(ctx context.Context, s harness.ClusterSpec) (harness.Cluster, error) {
-	switch {
-	case !s.Protocol.Pings:
-		return nil, fmt.Errorf("%s: memberlist runs SWIM only, want $PROTOCOL or swim after the number of nodes", s.Protocol.Name)
-	case s.TLS:
-		return nil, fmt.Errorf("tls=on: %w: members of memberlist have no certificates", harness.ErrUnsupported)
+	if !s.Protocol.Pings {
+		return nil, fmt.Errorf("%s: memberlist runs SWIM only, want $PROTOCOL or swim after the number of nodes",
+			s.Protocol.Name)
 	}
-	if b.Program == "" {
+	if s.Alone, s.Member = true, b.Program; s.Member == "" {
 		var err error
-		if b.Program, err = BuildMemberlist(ctx); err != nil {
+		if s.Member, err = buildMemberlist(ctx, b.Name() != "local"); err != nil {
 			return nil, err
 		}
 	}
-	s.Unrecorded = true
-	return startAgain(func() (harness.Cluster, error) {
-		g := &group{cluster: newCluster(s, nil), program: b.Program, paused: map[string]bool{}, cuts: map[[2]string]bool{}}
-		for range s.Nodes {
-			if err := g.launchNew(ctx); err != nil {
-				return nil, errors.Join(err, g.Close())
-			}
-		}
-		if err := g.tell(true, g.names...); err != nil {
-			return nil, errors.Join(err, g.Close())
-		}
-		return g, nil
-	})
-}
-
-// launchNew starts one more member, which has joined nobody yet.
-func (g *group) launchNew(ctx context.Context) error {
-	ports, err := FreePorts(ctx, 1)
-	if err != nil {
-		return err
-	}
-	name := "node" + strconv.Itoa(len(g.names)+1)
-	g.names, g.ports[name] = append(g.names, name), ports[0]
-	g.commands[name] = commandLine{g.program, []string{hostport(ports[0]), g.spec.Timing.Heartbeat.String()}, g.dir}
-	return g.launch(ctx, name)
+	return b.on().Start(ctx, s)
 }

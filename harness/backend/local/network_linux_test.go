@@ -9,6 +9,7 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/backend/cluster"
 	"gossiprpc/harness/backend/live"
 	"gossiprpc/harness/scenario"
 )
@@ -80,7 +81,7 @@ func TestCutOffMonitor(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := started.(*cluster)
+	c := started.(*cluster.Cluster)
 	defer func() {
 		if err := c.Close(); err != nil {
 			t.Error(err)

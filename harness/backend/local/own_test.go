@@ -1,13 +1,11 @@
 package local
 
 import (
-	"context"
 	"runtime"
 	"strings"
 	"testing"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/backend/live"
 	"gossiprpc/harness/backend/own"
 	"gossiprpc/harness/scenario"
 )
@@ -69,16 +67,5 @@ func TestOwnNodesWithoutRelays(t *testing.T) {
 	}
 	if b := (&Backend{Own: nodes, Relays: true}); harness.Can(b, "partition") {
 		t.Error("clusters with users' nodes can be partitioned")
-	}
-}
-
-// A run that the user stops says nothing about the user's program.
-func TestStoppedStartBlamesNobody(t *testing.T) {
-	ctx, cancel := context.WithCancel(t.Context())
-	cancel()
-	c := &cluster{theirs: map[string]bool{"node1": true}}
-	err := c.blame("node1", live.Poll(ctx, "node1 to listen", func() (bool, error) { return false, nil }))
-	if err == nil || harness.Blames(err) {
-		t.Errorf("%v: the program is blamed", err)
 	}
 }

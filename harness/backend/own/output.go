@@ -75,19 +75,3 @@ func visible(r rune) rune {
 	}
 	return -1
 }
-
-// Log is a program's log that is open for appending. It drops all output beyond [MaxLog].
-type Log struct {
-	*os.File
-	Size int64
-}
-
-// Write implements [io.Writer].
-func (l *Log) Write(b []byte) (int, error) {
-	n, err := l.File.Write(b[:min(int64(len(b)), max(0, MaxLog-l.Size))])
-	l.Size += int64(n)
-	if err != nil {
-		return n, err
-	}
-	return len(b), nil
-}

@@ -115,20 +115,3 @@ func TestLastWords(t *testing.T) {
 		}
 	}
 }
-
-func TestLogIsLimited(t *testing.T) {
-	f, err := os.Create(filepath.Join(t.TempDir(), "node1.log"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer f.Close()
-	log := &Log{f, MaxLog - 5}
-	for range 3 {
-		if n, err := log.Write([]byte("yes\n")); n != 4 || err != nil {
-			t.Errorf("%d, %v: want no error", n, err)
-		}
-	}
-	if text, err := os.ReadFile(f.Name()); err != nil || string(text) != "yes\ny" {
-		t.Errorf("%q, %v: want the first 5 bytes", text, err)
-	}
-}

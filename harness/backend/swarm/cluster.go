@@ -19,6 +19,7 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/docker"
 	"gossiprpc/harness/backend/live"
+	"gossiprpc/internal/admission"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
@@ -58,11 +59,18 @@ func (b *Backend) Start(ctx context.Context, s harness.ClusterSpec) (harness.Clu
 	if s.TLS {
 		return nil, fmt.Errorf("tls=on: %w: the stack has no certificates", harness.ErrUnsupported)
 	}
+	if s.Member != "" {
+		return nil, fmt.Errorf("memberlist: %w: the stack runs only this project's programs", harness.ErrUnsupported)
+	}
+	key, err := live.ReadKey(s.Key)
+	if err != nil {
+		return nil, err
+	}
 	engine, err := b.connect(ctx)
 	if err != nil {
 		return nil, err
 	}
-	calls, err := live.NewClient("")
+	calls, err := live.NewClient(admission.Settings{Secret: key}, nil)
 	if err != nil {
 		return nil, errors.Join(err, engine.Close())
 	}
@@ -77,7 +85,7 @@ func (b *Backend) Start(ctx context.Context, s harness.ClusterSpec) (harness.Clu
 	c.close = sync.OnceValue(c.remove)
 	c.Processes = c
 	c.Monitor.Client, c.Provider.Client = calls, calls
-	if err := c.start(ctx); err != nil {
+	if err := c.start(ctx, key); err != nil {
 		return nil, errors.Join(err, c.Close())
 	}
 	return c, nil
@@ -101,11 +109,14 @@ func (b *Backend) Up(ctx context.Context, s harness.ClusterSpec) error {
 	return c.engine.Close()
 }
 
-func (c *cluster) start(ctx context.Context) error {
-	if err := c.backend.deploy(ctx, c.spec); err != nil {
+func (c *cluster) start(ctx context.Context, key string) error {
+	if err := c.backend.deploy(ctx, c.spec, key); err != nil {
 		return err
 	}
-	everyone := append([]string{harness.Monitor, harness.Provider}, c.names...)
+	everyone := c.Nodes()
+	if !c.spec.Alone {
+		everyone = append(everyone, harness.Monitor, harness.Provider)
+	}
 	err := poll(ctx, "the stack's tasks to run", upLimit, func() (bool, error) {
 		tasks, err := c.tasks(ctx)
 		if err != nil {
@@ -119,7 +130,7 @@ func (c *cluster) start(ctx context.Context) error {
 		}
 		return true, nil
 	})
-	if err != nil {
+	if err != nil || c.spec.Alone {
 		return err
 	}
 	c.Monitor.HostPort = net.JoinHostPort(c.running[harness.Monitor].address, "8000")
@@ -238,6 +249,9 @@ func (c *cluster) MenuOutput(context.Context) (string, error) {
 }
 
 func (c *cluster) Results(ctx context.Context) (text, records []byte, err error) {
+	if c.spec.Alone {
+		return nil, nil, nil
+	}
 	text, errText := c.read(ctx, "results.txt")
 	records, errRecords := c.read(ctx, "results.jsonl")
 	return text, records, errors.Join(errText, errRecords)
@@ -261,7 +275,20 @@ func (c *cluster) Awaits(ctx context.Context, name string) (string, error) {
 	if !ok {
 		return "", fmt.Errorf("%s is not running", name)
 	}
-	return wire.Node{Client: c.client, HostPort: net.JoinHostPort(t.address, strconv.Itoa(nodePort))}.Awaits(ctx)
+	return c.node(t).Awaits(ctx)
+}
+
+// View implements [live.Processes].
+func (c *cluster) View(ctx context.Context, name string) (harness.View, error) {
+	t, ok := c.running[name]
+	if !ok || c.paused[name] {
+		return harness.View{}, nil
+	}
+	return live.ViewOf(ctx, c.node(t))
+}
+
+func (c *cluster) node(t task) wire.Node {
+	return wire.Node{Client: c.client, HostPort: net.JoinHostPort(t.address, strconv.Itoa(nodePort))}
 }
 
 // Running implements [live.Processes].

@@ -15,6 +15,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -136,9 +137,23 @@ func (b *Backend) engine() []string {
 }
 
 // deploy deploys the stack with the docker command, because that can read the stack's file.
-func (b *Backend) deploy(ctx context.Context, s harness.ClusterSpec) error {
+// The files beside the stack's file add the key, or take the monitor and the provider away.
+func (b *Backend) deploy(ctx context.Context, s harness.ClusterSpec, key string) (err error) {
 	file := cmp.Or(b.File, "deploy/swarm/stack.yml")
-	return b.run(ctx, b.environment(s), "stack", "deploy", "--compose-file", file, b.stack())
+	args, environ := []string{"stack", "deploy", "--compose-file", file}, b.environment(s)
+	if s.Alone {
+		args = append(args, "--compose-file", filepath.Join(filepath.Dir(file), "alone.yml"))
+	}
+	if key != "" {
+		secret := filepath.Join(s.Dir, "key")
+		if err := os.WriteFile(secret, []byte(key), 0o600); err != nil {
+			return err
+		}
+		defer func() { err = errors.Join(err, os.Remove(secret)) }()
+		args = append(args, "--compose-file", filepath.Join(filepath.Dir(file), "key.yml"))
+		environ = append(environ, "KEY="+secret)
+	}
+	return b.run(ctx, environ, append(args, b.stack())...)
 }
 
 // Down removes the stack with its results, and waits until it is gone.

@@ -47,15 +47,18 @@ func run(t *testing.T, command ...string) {
 	}
 }
 
-// TestCases runs the three test cases. Swarm itself restarts the dead nodes.
+// TestCases runs the three test cases in a locked stack. Swarm itself restarts the dead nodes. Nodes must be
+// able to write to their working directory, which is in memory.
 func TestCases(t *testing.T) {
 	o := scenario.DefaultOptions()
 	o.Backend, o.Protocol, o.Nodes, o.Speed, o.Runs = backend(t), "brr", 5, 5, t.TempDir()
 	var progress bytes.Buffer
 	o.Progress = scenario.NewPrinter(&progress)
 	outcome, err := scenario.Run(t.Context(), o, "cases", []byte(`
-cluster $NODES $PROTOCOL
+cluster $NODES $PROTOCOL key=new
 await joined
+exec sh -c 'docker exec $(docker ps -qf name=gossip-test_node.1) sh -c "touch written && stat -fc %T ."'
+stdout tmpfs
 kill node4
 menu 1
 await results

@@ -1,5 +1,5 @@
-// Package containers lets the commands of harness/tasks run clusters in containers. It is a package of
-// its own because Docker's client takes long to compile.
+// Package containers lets the commands of harness/tasks run clusters in containers and over SSH. It is a
+// package of its own because Docker's client takes long to compile.
 package containers
 
 import (
@@ -11,7 +11,9 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/docker"
 	"gossiprpc/harness/backend/kubernetes"
+	"gossiprpc/harness/backend/local"
 	"gossiprpc/harness/backend/own"
+	"gossiprpc/harness/backend/ssh"
 	"gossiprpc/harness/backend/swarm"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/upkeep/image"
@@ -35,6 +37,8 @@ func (Engine) Pick(ctx context.Context, out io.Writer, v settings.Values) (harne
 	switch v.Backend {
 	case "kubernetes":
 		b = &kubernetes.Backend{Image: v.Image, Context: v.Context, PerPod: v.PerPod}
+	case "ssh":
+		b = &ssh.Backend{Hosts: v.Hosts, FirstPort: v.FirstPort, Program: local.Self}
 	case "swarm":
 		b = &swarm.Backend{Image: v.Image}
 	default:
@@ -50,7 +54,7 @@ func (Engine) Pick(ctx context.Context, out io.Writer, v settings.Values) (harne
 	if err := b.Available(ctx); err != nil {
 		return nil, err
 	}
-	if v.Backend != "kubernetes" {
+	if v.Backend != "kubernetes" && v.Backend != "ssh" {
 		warnIfStale(ctx, out, v.Image)
 	}
 	return b, nil
@@ -59,11 +63,17 @@ func (Engine) Pick(ctx context.Context, out io.Writer, v settings.Values) (harne
 // Follow makes a backend copy the flight records while a cluster runs. It returns false if the
 // backend cannot do that.
 func (Engine) Follow(b harness.Backend) bool {
-	containers, ok := b.(*docker.Backend)
-	if ok {
-		containers.Follow = true
+	switch b := b.(type) {
+	case *docker.Backend:
+		b.Follow = true
+	case *kubernetes.Backend:
+		b.Follow = true
+	case *ssh.Backend:
+		b.Follow = true
+	default:
+		return false
 	}
-	return ok
+	return true
 }
 
 // warnIfStale warns if the image was built from other source code than the current one. It

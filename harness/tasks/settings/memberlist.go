@@ -23,10 +23,10 @@ func (v *Values) runMemberlist(target string) error {
 		return fmt.Errorf("memberlist runs SWIM, not %s; want no PROTOCOL", v.Protocol.Name)
 	case v.Given("MIX"):
 		return fmt.Errorf("members of memberlist do not mix with other nodes, want no MIX")
-	case v.Backend != "" && v.Backend != "local":
-		return fmt.Errorf("memberlist runs as processes on this machine, not with BACKEND=%s; want BACKEND=local", v.Backend)
+	case v.Backend == "sim" || v.Backend == "swarm":
+		return fmt.Errorf("memberlist does not run with BACKEND=%s; want BACKEND=local, docker, kubernetes or ssh", v.Backend)
 	case v.NodeImage != "":
-		return fmt.Errorf("memberlist runs in no container, want no NODE_IMAGE")
+		return fmt.Errorf("memberlist needs no image of its own, want no NODE_IMAGE")
 	}
 	v.Protocol, _ = protocol.ByName("swim")
 	return nil

@@ -10,7 +10,6 @@ import (
 	"cmp"
 	"fmt"
 	"regexp"
-	"slices"
 	"strings"
 	"time"
 
@@ -24,7 +23,7 @@ type Values struct {
 	Protocol  protocol.Spec
 	Nodes     int
 	Speed     float64 // divides all intervals
-	Backend   string  // docker, kubernetes, local, sim or swarm; "": the target chooses
+	Backend   string  // docker, kubernetes, local, sim, ssh or swarm; "": the target chooses
 	Node      string  // command that starts a node that the user wrote, or Memberlist; "": this project's nodes
 	Mix       string  // which nodes Node starts: see own.New
 	NodeImage string  // image with the program of Node; "": it runs on this machine
@@ -35,7 +34,11 @@ type Values struct {
 	Runs      string // folder
 	Page      bool   // serve a live page for a scenario
 	Agree     bool   // the nodes also decide by themselves who has failed
-	Alone     bool   // no monitor: the nodes of the demo decide by themselves
+	Alone     bool   // no monitor: the nodes decide by themselves
+	Key       string // harness.NewKey, or the file with the cluster's key; "": none
+
+	Hosts     []string // destinations for ssh
+	FirstPort int      // of the processes there; 0: random
 
 	FirstSeed, LastSeed uint64 // for chaos
 	SmallSizes          []int  // numbers of nodes, ascending, for chaos:small
@@ -112,10 +115,13 @@ func Read(target string, environ []string, arguments ...string) (Values, error) 
 	}
 	v := Values{given: map[string]bool{}}
 	for _, s := range table {
-		if s.only != nil && !slices.Contains(s.only, target) {
+		text := set[s.name]
+		if !s.serves(target) || ofDisplay(target, typed[s.name]) {
 			continue
 		}
-		text := set[s.name]
+		if s.secret {
+			typed[s.name], _, _ = strings.Cut(typed[s.name], "=")
+		}
 		v.given[s.name] = text != ""
 		if text = cmp.Or(text, s.defaultFor(target)); text == "" {
 			continue
@@ -123,6 +129,9 @@ func Read(target string, environ []string, arguments ...string) (Values, error) 
 		if !s.read(&v, text) {
 			return Values{}, Wrongf("%s: %s", cmp.Or(typed[s.name], s.name+"="+text), s.objection(text))
 		}
+	}
+	if err := v.checkCluster(target); err != nil {
+		return Values{}, WrongUse{err}
 	}
 	if v.Node == Memberlist {
 		if err := v.runMemberlist(target); err != nil {

@@ -93,7 +93,7 @@ func TestWrong(t *testing.T) {
 		"SPEED=0":    "0.01 to 100", "SPEED=NaN": "SPEED=NaN", "SPEED=101": "SPEED=101", "SEED=0": "1 or more",
 		"SEED=-1":   "SEED=-1",
 		"SEEDS=9-3": "FROM 9 is greater than TO 3, want FROM-TO", "SEEDS=3": "SEEDS=3: want FROM-TO",
-		"BACKEND=moon":    "docker, kubernetes, local, sim or swarm",
+		"BACKEND=moon":    "docker, kubernetes, local, sim, ssh or swarm",
 		"FRESHNESS=x":     "arrival or emission",
 		"DETECTOR=phy":    "timeout or phi",
 		"PHI_THRESHOLD=3": "0.5 to 16, with DETECTOR=phi",
@@ -144,7 +144,7 @@ func TestMisspelt(t *testing.T) {
 	}
 }
 
-// TestVariableOfAnotherProgram checks that only the demo reads MONITOR.
+// TestVariableOfAnotherProgram checks that scenarios ignore the name of a display in MONITOR.
 func TestVariableOfAnotherProgram(t *testing.T) {
 	if _, err := Read("scenario:single", []string{"MONITOR=HDMI-1"}); err != nil {
 		t.Error(err)

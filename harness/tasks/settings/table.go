@@ -39,6 +39,7 @@ type setting struct {
 	// names are not taken for misspellings. Only the targets in only read it; nil: all.
 	common bool
 	only   []string
+	secret bool // errors do not repeat the value
 }
 
 var table = []setting{
@@ -62,10 +63,10 @@ var table = []setting{
 	},
 	{
 		name: "BACKEND", none: "docker, else local", own: map[string]string{"figures:real": "local", "lab": "local"},
-		want: "docker, kubernetes, local, sim or swarm",
+		want: "docker, kubernetes, local, sim, ssh or swarm",
 		read: func(v *Values, text string) bool {
 			v.Backend = text
-			return slices.Contains([]string{"docker", "kubernetes", "local", "sim", "swarm"}, text)
+			return slices.Contains([]string{"docker", "kubernetes", "local", "sim", "ssh", "swarm"}, text)
 		},
 	},
 	{
@@ -106,7 +107,7 @@ var table = []setting{
 		},
 	},
 	{
-		name: "BEGIN", none: "settled", want: "joined or settled",
+		name: "BEGIN", none: "settled", own: map[string]string{"demo": "joined"}, want: "joined or settled",
 		help: "when test cases begin; above 32 nodes: joined",
 		read: func(v *Values, text string) bool {
 			v.Begin = text
@@ -149,17 +150,19 @@ var table = []setting{
 	},
 	{
 		name: "AGREE", common: true, usual: "off", own: map[string]string{"compare": "on"}, want: "on or off",
-		only: []string{
-			"chaos", "chaos:small", "compare", "demo", "lab", "scenario:run", "scenario:single", "scenario:simultaneous",
-			"scenario:revive", "scenario:all",
-		},
+		only: []string{"chaos", "chaos:small", "compare", "demo", "lab", scenarios},
 		help: "on: the nodes also decide by themselves who has failed",
 		read: func(v *Values, text string) bool { v.Agree = text == "on"; return v.Agree || text == "off" },
 	},
 	{
-		name: "MONITOR", common: true, only: []string{"demo", "gossiprpc advise"}, none: "on; advise tries both", want: "on or off",
+		name: "MONITOR", common: true, only: []string{"demo", scenarios, "gossiprpc advise"},
+		none: "on; advise tries both", want: "on or off",
 		help: "off: the nodes decide by themselves",
 		read: func(v *Values, text string) bool { v.Alone = text == "off"; return v.Alone || text == "on" },
+	},
+	{
+		name: "KEY", common: true, secret: true, only: []string{"demo", "lab", scenarios, "swarm:up"}, usual: "off",
+		want: "new, off, or a file with the output of gossiprpc key", help: "locks the cluster", read: readKey,
 	},
 	{
 		name: "FIGURES", usual: "figures", want: "a folder", help: "of tables and plots",
@@ -260,6 +263,15 @@ var table = []setting{
 	{
 		name: "PER_POD", none: "1 up to 32 nodes", want: "nodes in one pod, 1 to 250", help: "for BACKEND=kubernetes",
 		read: func(v *Values, text string) (ok bool) { v.PerPod, ok = whole(text, 1, 250); return ok },
+	},
+	{
+		name: "HOSTS", common: true, none: "none", want: "computers such as lab1,user@lab2", help: "for BACKEND=ssh",
+		read: readHosts,
+	},
+	{
+		name: "FIRST_PORT", common: true, none: "random", want: "a port, 1024 to 55000",
+		help: "for BACKEND=ssh; each process takes the next one",
+		read: func(v *Values, text string) (ok bool) { v.FirstPort, ok = whole(text, 1024, 55000); return ok },
 	},
 	{
 		name: "PREFIX", none: "gossip-run-", want: "a prefix", help: "of the containers' names",

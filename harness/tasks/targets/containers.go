@@ -56,8 +56,8 @@ func containerJobs(out io.Writer, o scenario.Options, backend harness.Backend) (
 			jobs = append(jobs, job{o, script})
 		}
 	}
-	o.Protocol, o.Speed = full, 5
-	others, err := tasks.OtherScripts(out, backend)
+	o.Protocol, o.Speed, o.Backend = full, 5, backend
+	others, err := tasks.OtherScripts(out, o)
 	for _, script := range others {
 		if !slices.Contains(virtualOnly, script) {
 			jobs = append(jobs, job{o, script})

@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"slices"
+	"strings"
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
@@ -35,15 +36,21 @@ func swarmUp(ctx context.Context, out io.Writer, environ []string, nodes string)
 	p.Timing, p.Freshness = p.Timing.Scaled(v.Speed), v.Freshness
 	b := &swarm.Backend{Image: v.Image, Stack: stack}
 	fmt.Fprintf(out, "deploying stack %s: %d nodes, %s\n", stack, v.Nodes, v.Protocol.Title)
-	if err := b.Up(ctx, harness.ClusterSpec{Parameters: p, Nodes: v.Nodes, Speed: v.Speed, Dir: dir}); err != nil {
+	spec := harness.ClusterSpec{Parameters: p, Nodes: v.Nodes, Speed: v.Speed, Key: v.Key, Dir: dir}
+	if err := b.Up(ctx, spec); err != nil {
 		return tasks.Failed("%w", err)
 	}
+	page := "http://localhost:" + cmp.Or(os.Getenv("WEB_PORT"), "5000")
+	if v.Key != "" {
+		page = strings.Replace(page, "http", "https", 1) +
+			"\n  its key       docker exec $(docker ps -qf name=" + stack + "_monitor-node) cat /run/secrets/key"
+	}
 	fmt.Fprintf(out, "all %d nodes have heard of each other\n\n"+
-		"  web page      http://localhost:%s\n"+
+		"  web page      %s\n"+
 		"  menu          docker attach $(docker ps -qf name=%s_monitor-node)\n"+
 		"  kill a node   docker kill $(docker ps -qf name=%s_node.%d) (Swarm restarts it after a while)\n"+
 		"  remove all    go tool mage swarm:down\n",
-		v.Nodes, cmp.Or(os.Getenv("WEB_PORT"), "5000"), stack, stack, v.Nodes)
+		v.Nodes, page, stack, stack, v.Nodes)
 	return nil
 }
 

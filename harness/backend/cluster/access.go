@@ -1,0 +1,176 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"path"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/backend/authority"
+	"gossiprpc/harness/backend/live"
+	"gossiprpc/internal/admission"
+	"gossiprpc/internal/xmlrpc"
+)
+
+const (
+	certificates = "certificates" // folder
+	keyFile      = "key"
+)
+
+// secure prepares the cluster's key or its CA, if it has one, and the harness's client.
+func (c *Cluster) secure() error {
+	setting := "tls=on"
+	if c.spec.Key != "" {
+		setting = "key"
+	}
+	switch {
+	case !c.spec.TLS && c.spec.Key == "":
+	case c.options.Own != nil:
+		return fmt.Errorf("%s: nodes that you wrote have no certificates", setting)
+	case len(c.options.Instead) > 0:
+		return fmt.Errorf("%s: not supported with original (Python) processes in the cluster", setting)
+	case c.spec.Member != "":
+		return fmt.Errorf("%s: %w: members of memberlist have no certificates", setting, harness.ErrUnsupported)
+	case c.spec.TLS:
+		files, err := c.certify("harness")
+		if err != nil {
+			return err
+		}
+		return c.connect(admission.Settings{Cert: c.copyOf(files[0]), Key: c.copyOf(files[1]), CA: c.copyOf(files[2])})
+	}
+	keys, err := live.ReadKey(c.spec.Key)
+	if err != nil {
+		return err
+	}
+	return c.connect(admission.Settings{Secret: keys})
+}
+
+// connect replaces the harness's client.
+func (c *Cluster) connect(s admission.Settings) error {
+	client, err := live.NewClient(s, c.dial)
+	if err != nil {
+		return err
+	}
+	if c.client != nil {
+		c.client.Close()
+	}
+	c.keys, c.client, c.Monitor.Client, c.Provider.Client = s.Secret, client, client, client
+	return nil
+}
+
+// dial connects to a process from its own place, which also works during a partition.
+func (c *Cluster) dial(ctx context.Context, _, hostport string) (net.Conn, error) {
+	seat, ok := c.seats.Load(hostport)
+	if !ok {
+		return nil, fmt.Errorf("no process of this cluster has the address %s", hostport)
+	}
+	return seat.(Seat).dial(ctx)
+}
+
+// certificateFiles returns the files with a process's certificate, its private key, and the CA certificate.
+func certificateFiles(name string) []string {
+	base := path.Join(certificates, name)
+	return []string{base + ".pem", base + "-key.pem", path.Join(certificates, authority.CAFile)}
+}
+
+// certify issues a certificate in the run's folder, and returns its files.
+func (c *Cluster) certify(name string, hosts ...string) ([]string, error) {
+	a, err := authority.Open(c.copyOf(certificates))
+	if err != nil {
+		return nil, err
+	}
+	return certificateFiles(name), a.Issue(name, hosts...)
+}
+
+// giveAccess puts the key or a certificate in a process's place.
+func (c *Cluster) giveAccess(ctx context.Context, p *process) error {
+	if c.keys != "" {
+		return p.Place.Write(ctx, keyFile, []byte(c.keys), 0o600)
+	}
+	if !c.spec.TLS {
+		return nil
+	}
+	files, err := c.certify(p.Name, p.Host)
+	if err != nil {
+		return err
+	}
+	for _, file := range files {
+		text, err := os.ReadFile(c.copyOf(file))
+		if err == nil {
+			err = p.Place.Write(ctx, file, text, 0o600)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (c *Cluster) accessFlags(p *process) []string {
+	switch at := p.Place.Path; {
+	case c.keys != "":
+		return []string{"--key-file", at(keyFile)}
+	case c.spec.TLS:
+		files := certificateFiles(p.Name)
+		return []string{"--tls-cert", at(files[0]), "--tls-key", at(files[1]), "--tls-ca", at(files[2])}
+	}
+	return nil
+}
+
+// forgetKey removes the key from the run's folder, because people pass such folders on.
+func (c *Cluster) forgetKey() error {
+	if c.keys == "" {
+		return nil
+	}
+	return os.RemoveAll(c.copyOf(keyFile))
+}
+
+// ChangeKey implements [harness.Locked]. It takes the steps of SECURITY.md. After each one, a caller with
+// other keys finds out whether all processes have read their files.
+func (c *Cluster) ChangeKey(ctx context.Context, await harness.Await) error {
+	old, next := c.keys+"\n", admission.NewKey()+"\n"
+	for _, step := range []struct {
+		what, keys, caller string
+		admitted           bool
+	}{
+		{"trust the new key", old + next, next + old, true},
+		{"sign with the new key", next + old, next, true},
+		{"refuse the old key", next, old + next, false},
+	} {
+		if err := c.connect(admission.Settings{Secret: step.keys}); err != nil {
+			return err
+		}
+		for _, p := range only(c.all, running) {
+			if err := c.giveAccess(ctx, p); err != nil {
+				return err
+			}
+		}
+		behind := only(c.all, awake)
+		err := await("all processes to "+step.what, func() (bool, string, error) {
+			for ; len(behind) > 0; behind = behind[1:] {
+				if admitted, err := c.admits(ctx, behind[0], step.caller); admitted != step.admitted || err != nil {
+					return false, behind[0].Name + " does not yet", err
+				}
+			}
+			return true, "", nil
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// admits reports whether a process answers a caller with these keys. A fault is an answer, too.
+func (c *Cluster) admits(ctx context.Context, p *process, keys string) (bool, error) {
+	caller, err := live.NewClient(admission.Settings{Secret: keys}, c.dial)
+	if err != nil {
+		return false, err
+	}
+	defer caller.Close()
+	_, err = caller.Call(ctx, p.hostport(), "system.listMethods")
+	return err == nil || errors.As(err, new(*xmlrpc.Fault)), ctx.Err()
+}

@@ -1,0 +1,147 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/backend/live"
+	"gossiprpc/harness/backend/place"
+)
+
+// interruptLimit is how long a process may take to end after a Ctrl-C.
+const interruptLimit = 5 * time.Second
+
+// Kill implements [harness.Cluster].
+func (c *Cluster) Kill(ctx context.Context, names ...string) error {
+	return c.with(names, func(ps []*process) error { return c.end(ctx, place.Kill, ps) })
+}
+
+// Interrupt implements [harness.Cluster].
+func (c *Cluster) Interrupt(ctx context.Context, names ...string) error {
+	return c.with(names, func(ps []*process) error { return c.end(ctx, place.Interrupt, only(ps, running)) })
+}
+
+// Unplug implements [harness.Unplugging]. The port of a killed process refuses calls, but a lost machine
+// does not answer. So Unplug stops the processes for ever. Windows cannot do that, and kills them.
+func (c *Cluster) Unplug(ctx context.Context, names ...string) error {
+	return c.with(names, func(ps []*process) error {
+		err := signal(place.Stop, ps)
+		if errors.Is(err, harness.ErrUnsupported) {
+			return c.end(ctx, place.Kill, ps)
+		}
+		for _, p := range ps {
+			p.down = true
+		}
+		return err
+	})
+}
+
+// Restart implements [harness.Cluster].
+func (c *Cluster) Restart(ctx context.Context, names ...string) error {
+	return c.with(names, func(ps []*process) error {
+		if err := c.end(ctx, place.Kill, ps); err != nil {
+			return err
+		}
+		for _, p := range ps {
+			if err := c.launch(ctx, p); err != nil {
+				return err
+			}
+		}
+		return c.tell(true, ps)
+	})
+}
+
+// Pause implements [harness.Cluster].
+func (c *Cluster) Pause(_ context.Context, names ...string) error { return c.hold(place.Stop, names) }
+
+// Resume implements [harness.Cluster].
+func (c *Cluster) Resume(_ context.Context, names ...string) error {
+	return c.hold(place.Continue, names)
+}
+
+func (c *Cluster) hold(s place.Signal, names []string) error {
+	return c.with(names, func(ps []*process) error {
+		if i := slices.IndexFunc(ps, func(p *process) bool { return p.down }); i >= 0 {
+			return fmt.Errorf("%s is not running", ps[i].Name)
+		}
+		if err := signal(s, ps); err != nil {
+			return err
+		}
+		for _, p := range ps {
+			p.paused = s == place.Stop
+		}
+		return nil
+	})
+}
+
+// Menu implements [harness.Cluster].
+func (c *Cluster) Menu(_ context.Context, line string) error {
+	p := c.named[harness.Monitor]
+	if p == nil || p.down {
+		return errors.New("the monitor is not running")
+	}
+	if _, err := fmt.Fprintln(p.last.In, line); err != nil {
+		return fmt.Errorf("type at the monitor's menu: %w", err)
+	}
+	return nil
+}
+
+// with calls do with the named processes, if the cluster has them all.
+func (c *Cluster) with(names []string, do func([]*process) error) error {
+	ps := make([]*process, len(names))
+	for i, name := range names {
+		if ps[i] = c.named[name]; ps[i] == nil {
+			return fmt.Errorf("there is no %s in this cluster", name)
+		}
+	}
+	return do(ps)
+}
+
+// end sends a signal to all processes first, and only then waits until they have ended.
+func (c *Cluster) end(ctx context.Context, s place.Signal, ps []*process) error {
+	ps = only(ps, func(p *process) bool { return p.last != nil })
+	if err := signal(s, ps); err != nil {
+		return err
+	}
+	for _, p := range ps {
+		p.down = true
+	}
+	limit, cause := live.Patience, "SIGKILL"
+	if s == place.Interrupt {
+		limit, cause = interruptLimit, "a Ctrl-C"
+		if err := signal(place.Continue, only(ps, func(p *process) bool { return p.paused })); err != nil {
+			return err
+		}
+	}
+	late := time.After(limit)
+	for _, p := range ps {
+		select {
+		case <-p.last.Ended:
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-late:
+			return harness.Unmet(fmt.Errorf("%s is still running %s after %s", p.Name, limit, cause))
+		}
+	}
+	return nil
+}
+
+// signal sends a signal to processes. Those in one place get it at the same instant.
+func signal(s place.Signal, ps []*process) (failed error) {
+	byPlace := map[place.Place][]*place.Process{}
+	for _, p := range ps {
+		if p.last != nil {
+			byPlace[p.Place] = append(byPlace[p.Place], p.last)
+		}
+	}
+	for at, to := range byPlace {
+		if err := at.Signal(s, to...); at.Lost() == nil { // the processes of a lost place have ended
+			failed = errors.Join(failed, err)
+		}
+	}
+	return failed
+}

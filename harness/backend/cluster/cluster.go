@@ -1,0 +1,173 @@
+// Package cluster is the cluster of real processes, wherever they run. It knows their command lines and the order
+// of their starts, acts on them, and keeps their logs and records in the run's folder.
+//
+// A backend brings a [Ground], which gives each process a place and an address, and calls [Start].
+package cluster
+
+import (
+	"context"
+	"errors"
+	"strconv"
+	"sync"
+	"time"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/backend/live"
+	"gossiprpc/harness/backend/own"
+	"gossiprpc/harness/backend/place"
+	"gossiprpc/internal/xmlrpc"
+)
+
+// Options are what a backend adds to a cluster's specification.
+type Options struct {
+	Backend harness.Backend
+	Ground  Ground
+	Own     *own.Nodes         // nodes that the user wrote; nil: none
+	Instead map[string]Program // programs that run in place of ours, by the names of the processes
+	// Follow copies flight records to the run's folder while they grow, for a live page. Otherwise they are
+	// copied when the cluster is closed.
+	Follow bool
+}
+
+// Program is a program that is not part of this project.
+type Program struct {
+	Kind    Kind // Alike or Original
+	Command []string
+	Typed   string // line to type once the program listens; "": none
+}
+
+// Cluster implements [harness.Cluster].
+type Cluster struct {
+	live.Servers
+	options Options
+	spec    harness.ClusterSpec
+
+	all    []*process // in the order of their first starts
+	nodes  []*process
+	named  map[string]*process
+	seats  sync.Map // by HOST:PORT, for the goroutines of the client
+	faults Faults
+
+	client    *xmlrpc.Client
+	keys      string               // content of the key file; "": the cluster has no key
+	installed map[place.Place]bool // places that have the program of memberlist
+	followers sync.WaitGroup
+	close     func() error
+}
+
+var _ interface {
+	harness.Growing
+	harness.Cutting
+	harness.Deciding
+	harness.Locked
+	harness.Placed
+	harness.Unplugging
+	harness.Witness
+} = (*Cluster)(nil)
+
+// Start starts a cluster as [harness.Backend] describes it. The cluster closes the ground, also after an error.
+func Start(ctx context.Context, s harness.ClusterSpec, o Options) (*Cluster, error) {
+	c := &Cluster{options: o, spec: s, named: map[string]*process{}, installed: map[place.Place]bool{}}
+	c.Processes, c.close = c, sync.OnceValue(c.remove)
+	if err := c.start(ctx); err != nil {
+		return nil, errors.Join(err, c.Close())
+	}
+	return c, nil
+}
+
+func (c *Cluster) start(ctx context.Context) error {
+	if err := c.secure(); err != nil {
+		return err
+	}
+	var roles []Role
+	if !c.spec.Alone {
+		roles = append(roles, c.role(harness.Monitor, 0), c.role(harness.Provider, 0))
+	}
+	for i := range c.spec.Nodes {
+		roles = append(roles, c.node(i+1))
+	}
+	return c.admit(ctx, roles...)
+}
+
+// Add implements [harness.Growing].
+func (c *Cluster) Add(ctx context.Context) error { return c.admit(ctx, c.node(len(c.nodes)+1)) }
+
+func (c *Cluster) node(number int) Role { return c.role("node"+strconv.Itoa(number), number) }
+
+func (c *Cluster) role(name string, node int) Role {
+	switch {
+	case c.spec.Member != "":
+		return Role{name, node, Member}
+	case node > 0 && c.options.Own.Has(node, c.spec.Nodes):
+		return Role{name, node, Own}
+	}
+	return Role{name, node, c.options.Instead[name].Kind}
+}
+
+// admit starts new processes. Each node registers before the next one starts, so that the ring has the order
+// of the names.
+func (c *Cluster) admit(ctx context.Context, roles ...Role) error {
+	seats, err := c.options.Ground.Seat(ctx, roles...)
+	if err != nil {
+		return err
+	}
+	for i, r := range roles {
+		p := &process{Role: r, down: true}
+		c.seat(p, seats[i])
+		c.all, c.named[r.Name] = append(c.all, p), p
+		if r.Node > 0 {
+			c.nodes = append(c.nodes, p)
+		}
+	}
+	c.Monitor.HostPort, c.Provider.HostPort = c.HostPort(harness.Monitor), c.HostPort(harness.Provider)
+	added := c.all[len(c.all)-len(roles):]
+	for _, p := range added {
+		if err := c.launch(ctx, p); err != nil {
+			return err
+		}
+		if err := c.register(ctx, p); err != nil {
+			return err
+		}
+	}
+	return c.tell(true, added)
+}
+
+func (c *Cluster) seat(p *process, s Seat) {
+	p.Seat = s
+	c.seats.Store(s.hostport(), s)
+}
+
+// register waits until the provider has registered a node.
+func (c *Cluster) register(ctx context.Context, p *process) error {
+	switch {
+	case p.Node == 0 || c.spec.Alone:
+		return nil
+	case p.Kind != Own:
+		return c.AwaitAskedIn(ctx, p.Name, p.address())
+	}
+	err := c.AwaitOwn(ctx, c, p.Name)
+	if errors.Is(err, harness.ErrEnded) {
+		return err // Ended has added the output
+	}
+	return c.blame(ctx, p, err)
+}
+
+// saveLimit is the time limit for ending the processes and saving their files.
+const saveLimit = 3 * time.Minute
+
+// Close implements [harness.Cluster].
+func (c *Cluster) Close() error { return c.close() }
+
+// remove works in any state of the cluster, and also when the run's context has ended.
+func (c *Cluster) remove() error {
+	ctx, cancel := context.WithTimeout(context.Background(), saveLimit)
+	defer cancel()
+	if c.client != nil {
+		c.client.Close()
+	}
+	recorded := only(c.all, func(p *process) bool { return !p.down && c.record(p, p.lives) != "" })
+	_ = c.end(ctx, place.Interrupt, recorded) // completes the records; incomplete ones are still readable
+	err := errors.Join(c.end(ctx, place.Kill, c.all), c.save(ctx), c.options.Ground.Close(), c.forgetKey())
+	c.followers.Wait()
+	return err
+}

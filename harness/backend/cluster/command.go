@@ -1,0 +1,95 @@
+package cluster
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/backend/own"
+	"gossiprpc/harness/backend/place"
+)
+
+// command returns the command for a process's current life.
+func (c *Cluster) command(p *process) place.Command {
+	command := place.Command{Dir: ".", Out: p.Name + ".out", Log: p.log()}
+	if p.Node > 0 {
+		command.Dir = p.Name
+	}
+	switch other := c.options.Instead[p.Name]; p.Kind {
+	case Ours:
+		command.Args = slices.Concat(p.Command, c.flags(p))
+	case Alike:
+		command.Args = slices.Concat(other.Command, c.flags(p))
+	case Original:
+		command.Args, command.Dir = other.Command, ""
+	case Member:
+		command.Args = []string{c.memberProgram(p), p.hostport(), c.spec.Timing.Heartbeat.String()}
+	case Own:
+		return place.Command{Args: c.ownCommand(p), Env: []string{own.Unbuffered}, Out: p.log(), Log: p.log(), Tree: true}
+	}
+	return command
+}
+
+func (c *Cluster) flags(p *process) []string {
+	flags := slices.Concat([]string{"--port", strconv.Itoa(p.Port)}, c.roleFlags(p), c.accessFlags(p), p.Flags)
+	if p.Metrics != "" {
+		flags = append(flags, "--metrics", p.Metrics)
+	}
+	if record := c.record(p, p.lives); record != "" {
+		flags = append(flags, "--record", p.Place.Path(record))
+	}
+	return flags
+}
+
+func (c *Cluster) roleFlags(p *process) []string {
+	s := c.spec
+	switch p.Name {
+	case harness.Provider:
+		return []string{"--version", s.Protocol.Name}
+	case harness.Monitor:
+		flags := append(s.TimingFlags(), "--provider", c.Provider.HostPort, "--results", p.Place.Path("results.txt"))
+		if p.Kind == Ours { // only our monitor writes results.jsonl
+			flags = append(flags, s.MonitorFlags(c.options.Backend)...)
+		}
+		return flags
+	}
+	flags := append(s.TimingFlags(), s.RuleFlags()...)
+	flags = append(flags, "--connect", "--seed", strconv.FormatUint(s.Seed+uint64(p.Node-1), 10))
+	if s.Alone {
+		return append(flags, "--protocol", s.Protocol.Name, "--seeds", c.seeds())
+	}
+	return append(flags, "--seed-host", c.seed(p).Host, "--seed-port", strconv.Itoa(c.seed(p).Port),
+		"--monitor", c.Monitor.HostPort, "--provider", c.Provider.HostPort)
+}
+
+// seed returns the node that p joins through: node2 for node1, as in the original's config1.json, and node1
+// for all others.
+func (c *Cluster) seed(p *process) *process {
+	if p.Node == 1 && c.spec.Nodes > 1 {
+		return c.nodes[1]
+	}
+	return c.nodes[0]
+}
+
+// seeds lists the nodes to join through if no provider can name one that runs.
+func (c *Cluster) seeds() string {
+	const most = 4
+	var seeds []string
+	for _, p := range c.nodes[:min(most, len(c.nodes))] {
+		seeds = append(seeds, p.hostport())
+	}
+	return strings.Join(seeds, ",")
+}
+
+func (c *Cluster) ownCommand(p *process) []string {
+	line := c.options.Own.Command(own.Place{
+		Host: p.Host, Port: p.Port, Seed: c.seed(p).hostport(), Monitor: c.Monitor.HostPort,
+		Provider: c.Provider.HostPort, Parameters: c.spec.Parameters,
+	})
+	if len(p.Command) > 0 {
+		line = "exec " + p.Command[0] + " -c " + own.Quote(line)
+	}
+	shell, args := own.Shell(line)
+	return append([]string{shell}, args...)
+}

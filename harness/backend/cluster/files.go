@@ -1,0 +1,106 @@
+package cluster
+
+import (
+	"context"
+	"path"
+	"path/filepath"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/backend/place"
+)
+
+// copyOf returns the path of a place's file in the run's folder.
+func (c *Cluster) copyOf(file string) string { return filepath.Join(c.spec.Dir, file) }
+
+// fetch returns all of a growing file of a process, or nothing if the cluster lacks the process or the file.
+func (c *Cluster) fetch(ctx context.Context, name, file string) ([]byte, error) {
+	if p := c.named[name]; p != nil {
+		if err := p.Place.Fetch(ctx, file); err != nil {
+			return nil, err
+		}
+	}
+	return (&place.Here{Folder: c.spec.Dir}).Read(ctx, file)
+}
+
+// said returns what a process has logged in its last life.
+func (c *Cluster) said(ctx context.Context, p *process) (string, error) {
+	log, err := c.fetch(ctx, p.Name, p.log())
+	return string(log[min(p.logged, int64(len(log))):]), err
+}
+
+// MenuOutput implements [harness.Cluster].
+func (c *Cluster) MenuOutput(ctx context.Context) (string, error) {
+	text, err := c.fetch(ctx, harness.Monitor, "monitor.out")
+	return string(text), err
+}
+
+// Results implements [harness.Cluster].
+func (c *Cluster) Results(ctx context.Context) (text, records []byte, err error) {
+	if text, err = c.fetch(ctx, harness.Monitor, "results.txt"); len(text) > 0 {
+		records, err = c.fetch(ctx, harness.Monitor, "results.jsonl")
+	}
+	return text, records, err
+}
+
+// RemoveStates implements [live.Processes].
+func (c *Cluster) RemoveStates(ctx context.Context) error {
+	return c.named[harness.Monitor].Place.Write(ctx, "states.json", nil, 0o644)
+}
+
+// ReadStates implements [live.Processes].
+func (c *Cluster) ReadStates(ctx context.Context) ([]byte, error) {
+	return c.named[harness.Monitor].Place.Read(ctx, "states.json")
+}
+
+// record returns the file for the flight record of a life, or "" if the process is not recorded.
+func (c *Cluster) record(p *process, life int) string {
+	file := c.spec.RecordFile(p.Name, life)
+	if file == "" || p.Kind != Ours {
+		return ""
+	}
+	return path.Join(harness.RecordFolder, filepath.Base(file))
+}
+
+// followEvery is the polling interval for a record that a page follows.
+const followEvery = 250 * time.Millisecond
+
+// follow copies the record of a process's current life while it grows, if the options ask for that.
+func (c *Cluster) follow(p *process) {
+	at, life, record := p.Place, p.last, c.record(p, p.lives)
+	if !c.options.Follow || record == "" {
+		return
+	}
+	c.followers.Go(func() {
+		for ended := false; !ended; {
+			select {
+			case <-life.Ended:
+				ended = true
+			case <-time.After(followEvery):
+			}
+			_ = at.Fetch(context.Background(), record) // save tries again, and reports errors
+		}
+	})
+}
+
+// save copies the output, the logs and the records of all processes to the run's folder.
+func (c *Cluster) save(ctx context.Context) error {
+	var saving errgroup.Group
+	for _, p := range only(c.all, func(p *process) bool { return p.lives > 0 }) {
+		files := []string{p.Name + ".out", p.log()}
+		for life := 1; life <= p.lives && c.record(p, life) != ""; life++ {
+			files = append(files, c.record(p, life))
+		}
+		for _, file := range files {
+			saving.Go(func() error {
+				if err := p.Place.Fetch(ctx, file); p.Place.Lost() == nil {
+					return err
+				}
+				return nil // Ended has reported the loss, or the script has expected it
+			})
+		}
+	}
+	return saving.Wait()
+}

@@ -1,0 +1,88 @@
+package cluster
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"os"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/backend/live"
+	"gossiprpc/harness/backend/place"
+	"gossiprpc/internal/gossip"
+)
+
+// order tells a member of hashicorp/memberlist which faults the network has from now on, and whom it joins.
+// The member's own transport makes these faults: see the command harness/peers/memberlist/contest.
+type order struct {
+	Loss float64          `json:"loss"`
+	To   []gossip.Address `json:"to"`
+	From []gossip.Address `json:"from"`
+	Join []gossip.Address `json:"join"`
+}
+
+// mostJoined is how many others a member calls to join. If all call only one, at the same time, some may not hear
+// of each other for half a minute.
+const mostJoined = 8
+
+// tell gives the running members among ps their orders. To join, a member calls the first others that it can reach.
+func (c *Cluster) tell(join bool, ps []*process) error {
+	for _, p := range only(ps, func(p *process) bool { return p.Kind == Member && !p.down }) {
+		o := order{Loss: c.faults.Loss}
+		for _, other := range c.nodes {
+			to, from := c.faults.sever(p, other), c.faults.sever(other, p)
+			if to {
+				o.To = append(o.To, other.address())
+			}
+			if from {
+				o.From = append(o.From, other.address())
+			}
+			if join && !to && !from && other != p && awake(other) && len(o.Join) < mostJoined {
+				o.Join = append(o.Join, other.address())
+			}
+		}
+		if err := json.NewEncoder(p.last.In).Encode(o); err != nil {
+			return fmt.Errorf("tell %s about the network: %w", p.Name, err)
+		}
+	}
+	return nil
+}
+
+const memberFile = "memberlist"
+
+// memberProgram returns the path of a member's program in its place.
+func (c *Cluster) memberProgram(p *process) string {
+	if c.installed[p.Place] {
+		return p.Place.Path(memberFile)
+	}
+	return c.spec.Member
+}
+
+// installMember copies the program to a member's place, unless it is there.
+func (c *Cluster) installMember(ctx context.Context, p *process) error {
+	if _, here := p.Place.(*place.Here); p.Kind != Member || here || c.installed[p.Place] {
+		return nil
+	}
+	program, err := os.ReadFile(c.spec.Member)
+	if err == nil {
+		err = p.Place.Write(ctx, memberFile, program, 0o700)
+	}
+	c.installed[p.Place] = err == nil
+	return err
+}
+
+// memberView reads from a member's log what it thinks of the others.
+func (c *Cluster) memberView(ctx context.Context, p *process) (harness.View, error) {
+	log, err := c.said(ctx, p)
+	if err != nil {
+		return nil, err
+	}
+	verdicts, err := live.Verdicts(log)
+	view := harness.View{}
+	for _, v := range verdicts {
+		if view[v.About] = harness.Alive; v.Failed {
+			view[v.About] = harness.Failed
+		}
+	}
+	return view, err
+}

@@ -1,0 +1,174 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/backend/live"
+	"gossiprpc/harness/backend/own"
+	"gossiprpc/harness/backend/place"
+	"gossiprpc/internal/gossip"
+)
+
+// process is the monitor, the provider or a node, in all its lives.
+type process struct {
+	Role
+	Seat
+
+	lives   int            // number of starts
+	last    *place.Process // nil before the first start
+	started time.Time      // of the last life
+	logged  int64          // size of the log before the last life
+	down    bool           // not started yet, or ended by the harness
+	paused  bool
+}
+
+func (p *process) address() gossip.Address { return gossip.Address(p.hostport()) }
+
+// log returns the file that receives the standard error of all lives.
+func (p *process) log() string { return p.Name + ".log" }
+
+func running(p *process) bool { return !p.down }
+
+func awake(p *process) bool { return !p.down && !p.paused }
+
+// only returns the processes for which keep is true.
+func only(all []*process, keep func(*process) bool) []*process {
+	return slices.DeleteFunc(slices.Clone(all), func(p *process) bool { return !keep(p) })
+}
+
+// Retry calls start up to three times, as long as another program has taken a chosen port first.
+func Retry(start func() (*Cluster, error)) (harness.Cluster, error) {
+	for try := 1; ; try++ {
+		c, err := start()
+		if err == nil {
+			return c, nil
+		}
+		if try == 3 || !strings.Contains(err.Error(), "in use") { // the error is a line of a log
+			return nil, err
+		}
+	}
+}
+
+// launch starts a process and waits until it listens.
+func (c *Cluster) launch(ctx context.Context, p *process) error {
+	if err := c.prepare(ctx, p); err != nil {
+		return fmt.Errorf("start %s: %w", p.Name, err)
+	}
+	p.lives++
+	p.started = time.Now()
+	started, err := p.Place.Start(ctx, c.command(p))
+	if err != nil {
+		return fmt.Errorf("start %s: %w", p.Name, err)
+	}
+	p.last, p.down, p.paused = started, false, false
+	c.follow(p)
+	err = live.Poll(ctx, p.Name+" to listen", func() (bool, error) {
+		ended := started.HasEnded() // before the log is read, so that the log is complete
+		up, err := c.listens(ctx, p)
+		if !up && ended && err == nil {
+			err = fmt.Errorf("%s did not start %s", p.Name, c.ending(ctx, p))
+		}
+		return up, err
+	})
+	if typed := c.options.Instead[p.Name].Typed; err == nil && typed != "" {
+		_, err = fmt.Fprintln(started.In, typed)
+	}
+	return c.blame(ctx, p, err)
+}
+
+// prepare gives a process a place with all the files that it needs.
+func (c *Cluster) prepare(ctx context.Context, p *process) error {
+	if p.Place.Lost() != nil {
+		seats, err := c.options.Ground.Seat(ctx, p.Role)
+		if err != nil {
+			return err
+		}
+		c.seat(p, seats[0])
+	}
+	if err := p.Place.Fetch(ctx, p.log()); err != nil {
+		return err
+	}
+	if info, err := os.Stat(c.copyOf(p.log())); err == nil {
+		p.logged = info.Size()
+	}
+	if c.record(p, 1) != "" {
+		if err := os.MkdirAll(c.copyOf(harness.RecordFolder), 0o755); err != nil {
+			return err
+		}
+	}
+	return errors.Join(c.giveAccess(ctx, p), c.installMember(ctx, p))
+}
+
+// listens reports whether a process accepts connections.
+func (c *Cluster) listens(ctx context.Context, p *process) (bool, error) {
+	if p.Kind == Own || p.Kind == Original {
+		conn, err := p.dial(ctx)
+		if err != nil {
+			return false, p.Place.Lost()
+		}
+		return true, conn.Close()
+	}
+	log, err := c.said(ctx, p)
+	if err != nil || p.Kind != Ours {
+		return strings.Contains(log, "listening on "), err
+	}
+	line := ready.FindStringSubmatch(log)
+	if line != nil && line[1] != p.hostport() { // other nodes could not find it, and test cases would never end
+		return false, fmt.Errorf("%s reports a wrong name, want %s: %q", p.Name, p.hostport(), line[0])
+	}
+	return line != nil, nil
+}
+
+// ready matches the line that our processes log when they listen. It has the process's own name.
+var ready = regexp.MustCompile(`(?m)^listening on .* as (.*)\n`)
+
+// Ended returns an error if a process has ended by itself, or if its place is lost.
+func (c *Cluster) Ended() error {
+	i := slices.IndexFunc(c.all, func(p *process) bool { return !p.down && p.last.HasEnded() })
+	if i < 0 {
+		return nil
+	}
+	p, ctx := c.all[i], context.Background()
+	ending := c.ending(ctx, p)
+	if err := p.Place.Lost(); err != nil {
+		return fmt.Errorf("%s: %w", p.Name, err)
+	}
+	return c.blame(ctx, p, fmt.Errorf("%s %w %s", p.Name, harness.ErrEnded, ending))
+}
+
+// ending describes how a process has ended, with the last line of its log.
+func (c *Cluster) ending(ctx context.Context, p *process) string {
+	status := "(" + p.last.Status() + ")"
+	if p.Machine != "" {
+		status = "on " + p.Machine + " " + status
+	}
+	if p.Kind == Own { // blame adds its output
+		return status
+	}
+	log, err := c.said(ctx, p)
+	if err != nil {
+		log = err.Error()
+	}
+	log = strings.TrimSpace(log)
+	return status + ": " + log[strings.LastIndexByte(log, '\n')+1:]
+}
+
+// blame adds the last output to an error about a user's program. It returns errors about other
+// processes, and about a run that was stopped, unchanged.
+func (c *Cluster) blame(ctx context.Context, p *process, err error) error {
+	if err == nil || p.Kind != Own || errors.Is(err, context.Canceled) {
+		return err
+	}
+	if lost := p.Place.Fetch(ctx, p.log()); lost != nil {
+		return errors.Join(err, lost)
+	}
+	return harness.Unmet(fmt.Errorf("%w\n%s", err, own.LastWords(c.copyOf(p.log()), p.logged)))
+}

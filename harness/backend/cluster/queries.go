@@ -1,0 +1,102 @@
+package cluster
+
+import (
+	"context"
+	"slices"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/backend/live"
+	"gossiprpc/internal/gossip"
+	"gossiprpc/internal/wire"
+)
+
+// Nodes implements [harness.Cluster].
+func (c *Cluster) Nodes() []string {
+	names := make([]string, len(c.nodes))
+	for i, p := range c.nodes {
+		names[i] = p.Name
+	}
+	return names
+}
+
+// Address implements [harness.Cluster].
+func (c *Cluster) Address(node string) gossip.Address {
+	if p := c.named[node]; p != nil && p.Node > 0 {
+		return p.address()
+	}
+	return ""
+}
+
+// HostPort returns the address of a process in the cluster, or "" if there is no such process.
+func (c *Cluster) HostPort(name string) string {
+	if p := c.named[name]; p != nil {
+		return p.hostport()
+	}
+	return ""
+}
+
+// Numbers returns HOST:PORT of a process's metrics, or "" if it serves none.
+func (c *Cluster) Numbers(name string) string {
+	if p := c.named[name]; p != nil {
+		return p.Metrics
+	}
+	return ""
+}
+
+// PID returns the ID that a process had in its place at its last start, or 0.
+func (c *Cluster) PID(name string) int {
+	if p := c.named[name]; p != nil && p.last != nil {
+		return p.last.PID
+	}
+	return 0
+}
+
+// Machines implements [harness.Placed].
+func (c *Cluster) Machines(context.Context) (machines []harness.Machine, _ error) {
+	for _, p := range only(c.nodes, func(p *process) bool { return p.Machine != "" }) {
+		i := slices.IndexFunc(machines, func(m harness.Machine) bool { return m.Name == p.Machine })
+		if i < 0 {
+			i, machines = len(machines), append(machines, harness.Machine{Name: p.Machine})
+		}
+		machines[i].Nodes = append(machines[i].Nodes, p.Name)
+	}
+	return machines, nil
+}
+
+// Running implements [live.Processes].
+func (c *Cluster) Running() (nodes []live.Node) {
+	for _, p := range only(c.nodes, running) {
+		n := live.Node{Name: p.Name, Address: p.address(), Started: p.started}
+		if p.Kind == Own {
+			n.Joins = live.JoinTime(c.spec, len(c.nodes))
+		}
+		nodes = append(nodes, n)
+	}
+	return nodes
+}
+
+// Awaits implements [live.Processes].
+func (c *Cluster) Awaits(ctx context.Context, name string) (string, error) {
+	switch p := c.named[name]; {
+	case p.Kind == Member: // it has nothing to wait for after it has joined
+		return "", nil
+	case p.Kind == Own:
+		return "", wire.ErrCannotTell
+	case p.paused:
+		return "it is paused", nil
+	default:
+		return wire.Node{Client: c.client, HostPort: p.hostport()}.Awaits(ctx)
+	}
+}
+
+// View implements [live.Processes].
+func (c *Cluster) View(ctx context.Context, name string) (harness.View, error) {
+	switch p := c.named[name]; {
+	case p.Kind == Member:
+		return c.memberView(ctx, p)
+	case !awake(p):
+		return harness.View{}, nil
+	default:
+		return live.ViewOf(ctx, wire.Node{Client: c.client, HostPort: p.hostport()})
+	}
+}

@@ -1,0 +1,154 @@
+package docker
+
+import (
+	"context"
+	"errors"
+	"net"
+	"time"
+
+	"github.com/moby/moby/client"
+	"golang.org/x/sync/errgroup"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/backend/cluster"
+	"gossiprpc/harness/backend/live"
+	"gossiprpc/harness/backend/place"
+)
+
+// patience is the time limit for one request to the engine.
+const patience = live.Patience
+
+// atOnce limits the concurrent requests to create or remove containers. The engine does not handle
+// more of them any faster.
+const atOnce = 4
+
+// ground gives each process a container of its own, in one network.
+type ground struct {
+	backend *Backend
+	engine  *client.Client
+	prefix  string
+	run     string // the run's folder
+
+	boxes []*box
+	home  string   // network of all processes; "" until it is created
+	parts []string // networks of the current partition
+}
+
+// box is a container, and the place in it.
+type box struct {
+	*place.Shell // nil until the container runs
+	role         cluster.Role
+
+	host      string // name of the container, and host name in the network
+	container string // ID; "" until it is created
+	network   string // ID of the current network; "" while the process is cut off from all others
+	ip        string
+	published string // address of the process's port on this machine; "": none
+}
+
+// Dial uses the published port if there is one. The monitor is asked up to 50 times a second, and each call
+// through the shell starts three programs.
+func (b *box) Dial(ctx context.Context, hostport string) (net.Conn, error) {
+	if b.published != "" {
+		return new(net.Dialer).DialContext(ctx, "tcp", b.published)
+	}
+	return b.Shell.Dial(ctx, hostport)
+}
+
+// Start implements [harness.Backend].
+func (b *Backend) Start(ctx context.Context, s harness.ClusterSpec) (harness.Cluster, error) {
+	if err := b.Own.Check(s.Parameters, true); err != nil {
+		return nil, err
+	}
+	engine, err := b.Connect(ctx)
+	if err != nil {
+		return nil, err
+	}
+	instead := map[string]cluster.Program{}
+	for name, p := range b.Instead {
+		instead[name] = cluster.Program{Kind: cluster.Original, Command: p.Command, Typed: p.Typed}
+	}
+	c, err := cluster.Start(ctx, s, cluster.Options{
+		Backend: b, Ground: &ground{backend: b, engine: engine, prefix: b.prefix(), run: s.Dir},
+		Own: b.Own, Instead: instead, Follow: b.Follow,
+	})
+	if err != nil {
+		return nil, err
+	}
+	return c, nil
+}
+
+// Seat implements [cluster.Ground].
+func (g *ground) Seat(ctx context.Context, roles ...cluster.Role) (seats []cluster.Seat, err error) {
+	if len(g.parts) > 0 {
+		return nil, errors.New("a partition is in force, heal it first")
+	}
+	if g.home == "" {
+		if g.home, err = g.makeNetwork(ctx, "network"); err != nil {
+			return nil, err
+		}
+	}
+	var boxes []*box
+	for _, r := range roles {
+		b := &box{role: r, host: g.prefix + r.Name}
+		if r.Node == 0 {
+			b.host += "-node" // as in the original's README
+		}
+		boxes = append(boxes, b)
+	}
+	g.boxes = append(g.boxes, boxes...)
+	if err := each(boxes, func(b *box) error { return g.makeContainer(ctx, b) }); err != nil {
+		return nil, err
+	}
+	for _, b := range boxes {
+		seats = append(seats, g.seat(b))
+	}
+	return seats, nil
+}
+
+func (g *ground) seat(b *box) cluster.Seat {
+	s := cluster.Seat{Place: b, Host: b.host, Near: b.host, Port: b.role.UsualPort(), Flags: g.backend.Flags}
+	switch b.role.Kind {
+	case cluster.Ours: // other programs may listen only on the container's address
+		s.Command, s.Near = []string{b.role.Program()}, loopback.String()
+	case cluster.Own:
+		s.Command = []string{"bash"}
+	case cluster.Member:
+		s.Host = b.ip
+	}
+	return s
+}
+
+// each calls do for all containers, at most atOnce at a time, and returns the first error.
+func each(boxes []*box, do func(*box) error) error {
+	var g errgroup.Group
+	g.SetLimit(atOnce)
+	for _, b := range boxes {
+		g.Go(func() error { return do(b) })
+	}
+	return g.Wait()
+}
+
+// removeLimit is the time limit for removing a whole cluster.
+const removeLimit = 2 * time.Minute
+
+// Close implements [cluster.Ground].
+func (g *ground) Close() error {
+	ctx, cancel := context.WithTimeout(context.Background(), removeLimit)
+	defer cancel()
+	err := each(g.boxes, func(b *box) error {
+		if b.Shell != nil {
+			defer b.Close()
+		}
+		if b.container == "" {
+			return nil
+		}
+		return removeContainer(ctx, g.engine, b.container)
+	})
+	for _, id := range append(g.parts, g.home) {
+		if id != "" {
+			err = errors.Join(err, removeNetwork(ctx, g.engine, id))
+		}
+	}
+	return errors.Join(err, g.engine.Close())
+}

@@ -1,0 +1,50 @@
+package live
+
+import (
+	"context"
+
+	"golang.org/x/sync/errgroup"
+
+	"gossiprpc/harness"
+	"gossiprpc/internal/wire"
+)
+
+// ViewOf asks a node what it thinks of the others.
+func ViewOf(ctx context.Context, n wire.Node) (harness.View, error) {
+	verdicts, err := n.Verdicts(ctx)
+	view := harness.View{}
+	for _, m := range verdicts.Members {
+		view[m.Node] = harness.Opinion(m.Status)
+	}
+	return view, err
+}
+
+// Views implements [harness.Deciding]. It asks all nodes at once.
+func (s *Servers) Views(ctx context.Context, nodes ...string) ([]harness.View, error) {
+	views := make([]harness.View, len(nodes))
+	var asking errgroup.Group
+	for i, name := range nodes {
+		asking.Go(func() (err error) {
+			views[i], err = s.Processes.View(ctx, name)
+			return err
+		})
+	}
+	return views, asking.Wait()
+}
+
+// strangers lists for each running node the others that it does not consider alive.
+func (s *Servers) strangers(ctx context.Context) (map[string][]string, error) {
+	running, missing := s.Processes.Running(), map[string][]string{}
+	for _, n := range running {
+		view, err := s.Processes.View(ctx, n.Name)
+		if err != nil {
+			return nil, err
+		}
+		for _, other := range running {
+			if other.Name != n.Name && !view[other.Address].Lives() {
+				missing[n.Name] = append(missing[n.Name], other.Name)
+			}
+		}
+	}
+	return missing, nil
+}

@@ -1,0 +1,88 @@
+package local
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net"
+	"strconv"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/backend/cluster"
+	"gossiprpc/harness/backend/local/relay"
+	"gossiprpc/harness/backend/place"
+)
+
+// ground seats all processes on this machine, each with a port of its own.
+type ground struct {
+	backend  *Backend
+	programs programs
+	here     *place.Here
+	relays   *relay.Network // nil: no relays
+}
+
+// Seat implements [cluster.Ground].
+func (g *ground) Seat(ctx context.Context, roles ...cluster.Role) ([]cluster.Seat, error) {
+	ports, err := FreePorts(ctx, 2*len(roles)) // the second half is for metrics
+	if err != nil {
+		return nil, err
+	}
+	seats := make([]cluster.Seat, len(roles))
+	for i, r := range roles {
+		flags, err := g.connect(r, ports[i])
+		if err != nil {
+			return nil, err
+		}
+		seats[i] = cluster.Seat{
+			Place: g.here, Host: host, Near: host, Port: ports[i], Flags: append(flags, g.backend.Flags...),
+		}
+		if r.Kind == cluster.Ours {
+			seats[i].Command = g.programs[r.Program()]
+		}
+		if g.backend.Metrics {
+			seats[i].Metrics = hostport(ports[len(roles)+i])
+		}
+	}
+	return seats, nil
+}
+
+// connect starts a process's relay if the cluster has relays, and returns the flags for the process's addresses.
+// Behind a relay, a process listens on a loopback address of its own, and calls from it.
+func (g *ground) connect(r cluster.Role, port int) (flags []string, err error) {
+	if g.relays == nil {
+		return []string{"--bind", host, "--advertise", host}, nil
+	}
+	ip := cmp.Or(map[string]string{harness.Monitor: "127.1.0.1", harness.Provider: "127.1.0.2"}[r.Name],
+		fmt.Sprintf("127.2.%d.%d", r.Node>>8, r.Node&0xff))
+	err = g.relays.Relay(relay.Process{
+		Name: r.Name, Public: hostport(port), Own: net.JoinHostPort(ip, strconv.Itoa(port)), Node: r.Node > 0,
+	})
+	if err != nil {
+		return nil, err
+	}
+	return []string{"--bind", ip, "--advertise", host, "--call-from", ip}, nil
+}
+
+// Disturb implements [cluster.Network].
+func (g *ground) Disturb(_ context.Context, f cluster.Faults) error {
+	if g.relays == nil {
+		return nil // there is nothing to heal
+	}
+	g.relays.Partition(f.Sides)
+	g.relays.Lose(f.Loss)
+	if len(f.Cuts) == 0 {
+		g.relays.Mend()
+	}
+	for _, link := range f.Cuts {
+		g.relays.Cut(link[0], link[1])
+	}
+	return nil
+}
+
+// Close implements [cluster.Ground].
+func (g *ground) Close() error {
+	if g.relays != nil {
+		g.relays.Close()
+	}
+	return nil
+}

@@ -1,0 +1,68 @@
+package place
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path"
+	"path/filepath"
+	"time"
+)
+
+// part is the number of bytes that one question reads of a file.
+const part = 1 << 20
+
+// Path implements [Place].
+func (s *Shell) Path(file string) string { return path.Join(s.folder, file) }
+
+// Read implements [Place].
+func (s *Shell) Read(ctx context.Context, file string) (content []byte, err error) {
+	err = s.read(ctx, file, 0, func(b []byte) error {
+		content = append(content, b...)
+		return nil
+	})
+	return content, err
+}
+
+// Fetch implements [Place].
+func (s *Shell) Fetch(ctx context.Context, file string) error {
+	s.fetching.Lock()
+	defer s.fetching.Unlock()
+	return s.read(ctx, file, s.fetched[file], func(b []byte) error {
+		f, err := appendTo(filepath.Join(s.Run, file))
+		if err != nil {
+			return err
+		}
+		n, err := f.Write(b)
+		s.fetched[file] += n
+		return errors.Join(err, f.Close())
+	})
+}
+
+// read passes the content of a file after an offset to take, part by part.
+func (s *Shell) read(ctx context.Context, file string, offset int, take func([]byte) error) error {
+	for ; ; offset += part {
+		b, err := s.Ask(ctx, fmt.Sprintf("get %s %d %d", quote(file), offset, part))
+		if len(b) > 0 {
+			err = take(b)
+		}
+		if err != nil {
+			return fmt.Errorf("read %s: %w", file, err)
+		}
+		if len(b) < part {
+			return nil
+		}
+	}
+}
+
+// Write implements [Place]. The content is in no command line, where other users could read it.
+func (s *Shell) Write(ctx context.Context, file string, content []byte, mode fs.FileMode) error {
+	const slowest = 20_000 // bytes a second
+	ctx, cancel := context.WithTimeout(ctx, answerLimit+time.Duration(len(content)/slowest)*time.Second)
+	defer cancel()
+	if _, err := s.ask(ctx, fmt.Sprintf("put %s %d %o", quote(file), len(content), mode), content); err != nil {
+		return fmt.Errorf("write %s: %w", file, err)
+	}
+	return nil
+}

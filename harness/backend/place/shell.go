@@ -1,0 +1,208 @@
+package place
+
+import (
+	"bufio"
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/rand"
+	_ "embed" // for the functions of the shell
+	"fmt"
+	"io"
+	"os/exec"
+	"strings"
+	"sync"
+	"time"
+
+	"gossiprpc/harness/backend/child"
+	"gossiprpc/harness/backend/own"
+)
+
+//go:embed shell.sh
+var functions string
+
+const (
+	answerLimit = time.Minute     // for an answer of the shell
+	endLimit    = 5 * time.Second // for its end, after its input was closed
+)
+
+// Shell is the Place behind a bash that stays open. Starting a program in a container or over SSH takes 100 ms
+// or more, but a kill must take effect at once. When the shell's input closes, the shell kills its processes and
+// removes its folder.
+type Shell struct {
+	Name string // for messages, such as "pod node-1"
+	Run  string // the run's folder, on this machine
+	Temp string // bash word for the folder in which the shell creates its own
+
+	link    Link
+	folder  string
+	ended   chan struct{} // closed when all output has been read
+	mark    string        // ends each answer
+	turn    chan struct{} // full while a question is open
+	answers chan answer
+	sending sync.Mutex
+
+	fetching sync.Mutex
+	fetched  map[string]int // bytes of each file
+
+	mu         sync.Mutex
+	jobs       map[int]*job
+	lastJob    int
+	complaints []string // the last lines of standard error that are not reports
+}
+
+// Link is a connection to a bash.
+type Link struct {
+	In       io.WriteCloser
+	Out, Err io.Reader // both end when the shell has ended
+	Break    func()    // ends the connection by force
+}
+
+type answer struct {
+	text []byte
+	ok   bool
+}
+
+// Open connects to the bash that a command reaches, such as "ssh lab1 bash".
+func (s *Shell) Open(ctx context.Context, cmd *exec.Cmd) error {
+	out, toOut := io.Pipe()
+	complaints, toErr := io.Pipe()
+	cmd.Stdout, cmd.Stderr, cmd.WaitDelay = toOut, toErr, time.Second
+	p, err := child.Start(cmd)
+	if err != nil {
+		return fmt.Errorf("%s: %w", s.Name, err)
+	}
+	go func() {
+		<-p.Ended
+		_, _ = toOut.Close(), toErr.Close() // never fail
+	}()
+	return s.Connect(ctx, Link{p.In, out, complaints, func() { _ = p.Process.Kill() }})
+}
+
+// Connect prepares the bash at the other end of a link. After an error the link is closed.
+func (s *Shell) Connect(ctx context.Context, l Link) error {
+	s.link, s.mark, s.ended = l, rand.Text(), make(chan struct{})
+	s.turn, s.answers = make(chan struct{}, 1), make(chan answer, 1)
+	s.jobs, s.fetched = map[int]*job{}, map[string]int{}
+	go s.listen()
+	_, err := s.Ask(ctx, functions+":") // the answer has whatever the user's profile prints
+	var folder []byte
+	if err == nil {
+		folder, err = s.Ask(ctx, "begin "+s.Temp)
+	}
+	if s.folder = string(folder); err != nil {
+		s.Close()
+	}
+	return err
+}
+
+// listen reads the shell's output until the shell has ended.
+func (s *Shell) listen() {
+	var reading sync.WaitGroup
+	reading.Go(s.readAnswers)
+	s.readReports()
+	reading.Wait()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	close(s.ended)
+	for _, j := range s.jobs {
+		j.end("its place is lost")
+	}
+}
+
+func (s *Shell) readAnswers() {
+	var text []byte
+	for lines := bufio.NewReader(s.link.Out); ; {
+		line, err := lines.ReadBytes('\n')
+		if err != nil {
+			return
+		}
+		before, status, last := bytes.Cut(line, []byte(s.mark))
+		if text = append(text, before...); last {
+			s.answers <- answer{text, string(status) == "0\n"}
+			text = nil
+		}
+	}
+}
+
+// send enters a line, and then input for its command.
+func (s *Shell) send(line string, input ...byte) error {
+	s.sending.Lock()
+	defer s.sending.Unlock()
+	if _, err := s.link.In.Write(append([]byte(line+"\n"), input...)); err != nil {
+		s.awaitEnd()
+		return s.Lost()
+	}
+	return nil
+}
+
+// Ask runs a command and returns its output. If the command fails, the error has that output.
+func (s *Shell) Ask(ctx context.Context, command string) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, answerLimit)
+	defer cancel()
+	return s.ask(ctx, command, nil)
+}
+
+func (s *Shell) ask(ctx context.Context, command string, input []byte) ([]byte, error) {
+	answered := make(chan answer, 1)
+	select {
+	case s.turn <- struct{}{}:
+		go s.exchange(command, input, answered)
+	case <-ctx.Done():
+	}
+	select {
+	case a := <-answered:
+		if !a.ok {
+			return nil, fmt.Errorf("%s: %s", s.Name, cmp.Or(string(bytes.TrimSpace(a.text)), "a command has failed"))
+		}
+		return a.text, nil
+	case <-s.ended:
+		return nil, s.Lost()
+	case <-ctx.Done():
+		return nil, fmt.Errorf("%s does not answer: %w", s.Name, ctx.Err())
+	}
+}
+
+// exchange keeps the turn until the answer has come, even if the caller has given up. So no later question
+// gets this answer.
+func (s *Shell) exchange(command string, input []byte, answered chan<- answer) {
+	defer func() { <-s.turn }()
+	_ = s.send(command+" 2>&1; echo "+s.mark+"$?", input...) // after an error the shell has ended
+	select {
+	case a := <-s.answers:
+		answered <- a
+	case <-s.ended:
+	}
+}
+
+// Lost implements [Place].
+func (s *Shell) Lost() error {
+	if !closed(s.ended) {
+		return nil
+	}
+	return fmt.Errorf("no connection to %s: %s", s.Name, cmp.Or(s.complaint(), "it has ended"))
+}
+
+// Close ends the shell, and with it the processes.
+func (s *Shell) Close() {
+	_ = s.link.In.Close() // closed already if the shell has ended
+	s.awaitEnd()
+}
+
+func (s *Shell) awaitEnd() {
+	select {
+	case <-s.ended:
+	case <-time.After(endLimit): // the connection may be broken
+	}
+	s.link.Break()
+	<-s.ended
+}
+
+// quote returns the words of a command for bash.
+func quote(words ...string) string {
+	quoted := make([]string, len(words))
+	for i, w := range words {
+		quoted[i] = own.Quote(w)
+	}
+	return strings.Join(quoted, " ")
+}

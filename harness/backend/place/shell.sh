@@ -1,0 +1,70 @@
+# The functions with which the harness drives a bash. Jobs report on the shell's standard error, in
+# lines "job ID WHAT VALUE". Each line is short, so that lines of several jobs never mix.
+exec 3>&2
+
+# begin creates the shell's folder in another one, and prints its path.
+begin() {
+	hash base64 cat chmod dd head mkdir mkfifo mktemp mv rm || return
+	folder=$(mktemp -d "$1/gossiprpc.XXXXXXXX") || return
+	trap end EXIT # the shell ends with its input, and so with the harness
+	mkdir "$folder"/{inputs,records,certificates} && printf %s "$folder"
+}
+
+# end kills all jobs and removes the folder.
+end() {
+	trap '' HUP PIPE TERM
+	kill $(jobs -p)
+	wait
+	rm -rf "$folder"
+} 2>/dev/null
+
+# job runs a function in a process group of its own, and reports its start and end: job ID FUNCTION...
+job() {
+	local id=$1
+	shift
+	{
+		trap 'kill -KILL %%; wait; exit' HUP PIPE TERM
+		if mkfifo "$folder/inputs/$id" 2>&3; then
+			exec <>"$folder/inputs/$id"
+			set -m # makes the group; without it the process would also ignore SIGINT
+			"$@" <&0 &
+			wait $!
+			status=$?
+			kill -KILL -- -$!
+		fi
+		echo "job $id ended ${status:-1}" >&3
+		rm -f "$folder/inputs/$id"
+	} >/dev/null 2>&1 &
+}
+
+# enter writes to the standard input of a job: enter ID ESCAPED-BYTES
+enter() { [[ -p $folder/inputs/$1 ]] && printf %b "$2" 1<>"$folder/inputs/$1"; }
+
+# program is the job of a process: program DIR OUT LOG COMMAND...
+program() {
+	echo "job $id began $BASHPID" >&3
+	exec >>"$folder/$2" 2>>"$folder/$3" 3>&-
+	[[ -z $1 ]] || cd "$folder/$1" 2>/dev/null || { mkdir "$folder/$1" && cd "$folder/$1"; } || return
+	exec "${@:4}"
+}
+
+# tunnel is the job of a TCP connection: tunnel HOST PORT
+tunnel() {
+	set +m
+	exec 4<>"/dev/tcp/$1/$2" || return
+	echo "job $id began $BASHPID" >&3
+	cat <&0 >&4 &
+	while lines=$(dd bs=65536 count=1 <&4 | base64 -w 480) && [[ $lines ]]; do
+		for line in $lines; do echo "job $id data $line" >&3; done
+	done
+}
+
+# get prints a part of a file, if the file exists: get FILE OFFSET SIZE
+get() { [[ ! -e $folder/$1 ]] || dd if="$folder/$1" iflag=skip_bytes,fullblock skip="$2" bs="$3" count=1 status=none; }
+
+# put replaces a file by the next bytes of the shell's input: put FILE SIZE MODE. It reads them all even if the
+# disk is full, because the shell would take the rest for commands.
+put() {
+	head -c "$2" | { cat >"$folder/$1.new" || ! cat >/dev/null; } &&
+		chmod "$3" "$folder/$1.new" && mv -f "$folder/$1.new" "$folder/$1"
+}

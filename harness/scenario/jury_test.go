@@ -1,0 +1,60 @@
+package scenario
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"gossiprpc/harness"
+	"gossiprpc/internal/gossip"
+)
+
+// opinionated has the nodes 1 to 4. Each view has a letter for each node: alive, suspected, failed, or - for none.
+type opinionated struct {
+	harness.Cluster
+	views []string
+}
+
+func (opinionated) Nodes() []string { return strings.Fields("1 2 3 4") }
+
+func (opinionated) Address(node string) gossip.Address { return gossip.Address(node) }
+
+func (opinionated) Now() time.Time { return time.Time{} }
+
+func (c opinionated) Views(_ context.Context, nodes ...string) (views []harness.View, _ error) {
+	opinions := map[rune]harness.Opinion{'a': harness.Alive, 's': harness.Suspected, 'f': harness.Failed}
+	for _, node := range nodes {
+		view := harness.View{}
+		for i, letter := range c.views[node[0]-'1'] {
+			view[c.Address(c.Nodes()[i])] = opinions[letter]
+		}
+		views = append(views, view)
+	}
+	return views, nil
+}
+
+// TestJury checks whose opinions make the verdict.
+func TestJury(t *testing.T) {
+	for _, c := range []struct{ when, up, views, want string }{ // want: alive, dead, signs of life
+		{"nobody knows anybody", "1234", "a--- -a-- --a- ---a", "[] [] []"},
+		{"all know each other", "1234", "aaaa aaaa aaaa aaaa", "[1 2 3 4] [] [1 2 3 4]"},
+		{"one still only suspects", "123", "aaaf aaaf aaas aaaa", "[1 2 3 4] [] [1 2 3]"},
+		{"all who knew it have noticed a death", "123", "aaaf aaaf aaa- aaaa", "[1 2 3] [4] [1 2 3]"},
+		{"a running node is declared failed", "123", "aaff aaff aaaf aaaa", "[1 2] [3 4] [1 2]"},
+		{"a node is cut off", "12", "aaff aaff ffaf aaaa", "[1 2] [3 4] [1 2]"},
+		{"a partition names all nodes", "", "aaff aaff ffaf aaaa", "[3] [1 2 4] [3]"},
+	} {
+		j := &jury{Deciding: opinionated{views: strings.Fields(c.views)}}
+		j.run = &run{nodes: map[string]*node{}, firstSide: []string{"3"}}
+		for _, name := range j.Nodes() {
+			j.run.nodes[name] = &node{up: strings.Contains(c.up, name)}
+		}
+		alive, dead, err := j.AliveDead(t.Context())
+		signs, errSigns := j.Signs(t.Context())
+		if got := fmt.Sprint(alive, dead, signs); got != c.want || err != nil || errSigns != nil {
+			t.Errorf("%s: %s, %v, %v, want %s", c.when, got, err, errSigns, c.want)
+		}
+	}
+}

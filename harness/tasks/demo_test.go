@@ -1,0 +1,54 @@
+package tasks
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"gossiprpc/harness/scenario"
+)
+
+func simulatedDemo(t *testing.T, settings ...string) (printed string, outcome scenario.Outcome) {
+	t.Helper()
+	var out strings.Builder
+	runs := t.TempDir()
+	if err := Demo(t.Context(), &out, append(settings, "BACKEND=sim", "RUNS="+runs)); err != nil {
+		t.Fatalf("%v: %v\n%s", settings, err, &out)
+	}
+	files, _ := filepath.Glob(filepath.Join(runs, "*", "verdict.json"))
+	text, err := os.ReadFile(files[0])
+	if err = errors.Join(err, json.Unmarshal(text, &outcome)); err != nil {
+		t.Fatal(err)
+	}
+	return out.String(), outcome
+}
+
+// TestDemosFirstMinute checks in virtual time when the demo's first node dies, when the demo ends, and what it says.
+func TestDemosFirstMinute(t *testing.T) {
+	timed := regexp.MustCompile(`(?m)^ *([\d.]+) s +(.*)`)
+	plain := regexp.MustCompile(`^(starting|kill|restart|the monitor declares) |heard of each other|suspect.*T_fail`)
+	for seed := range 10 {
+		printed, outcome := simulatedDemo(t, fmt.Sprint("SEED=", seed+1))
+		for _, line := range timed.FindAllStringSubmatch(printed, -1) {
+			at, _ := strconv.ParseFloat(line[1], 64)
+			if !plain.MatchString(line[2]) || line[2] == "kill node7" && at > 15 {
+				t.Errorf("seed %d: %s", outcome.Seed, line[0])
+			}
+		}
+		for _, want := range []string{"s  kill node7\n", "node7 is suspected by node", "not yet by node", " just joined  "} {
+			if !strings.Contains(printed, want) || outcome.Took > 75*time.Second {
+				t.Fatalf("took %v, want 75 s at most, and %q:\n%s", outcome.Took, want, printed)
+			}
+		}
+	}
+	if printed, _ := simulatedDemo(t, "--begin=settled", "SEED=1"); !strings.Contains(printed, " at rest  ") {
+		t.Errorf("--begin settled:\n%s", printed)
+	}
+}

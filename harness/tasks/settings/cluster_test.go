@@ -1,0 +1,26 @@
+package settings
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestMonitorKeyAndHosts(t *testing.T) {
+	v, err := Read("scenario:pause", []string{"MONITOR=off", "--key=new", "HOSTS=lab1, me@lab2\r\nlab3,"})
+	if err != nil || !v.Alone || v.Key != "new" || !slices.Equal(v.Hosts, []string{"lab1", "me@lab2", "lab3"}) {
+		t.Errorf("%+v, %v", v, err)
+	}
+	for given, want := range map[string]string{
+		"MONITOR=of":              "MONITOR=of: want on or off",
+		"MONITOR=off NODES=129":   "NODES=129: without a monitor a cluster has at most 128",
+		"MONITOR=off NODE={port}": "NODE={port}: your nodes need a monitor",
+		"KEY=new NODE=memberlist": "NODE=memberlist: only this project's nodes take a key",
+		"KEY=new BACKEND=sim":     "BACKEND=sim: virtual time has no connections",
+		"--key=gossipkey-secret":  "--key: want new, off, or a file",
+		"KEY=.":                   "KEY: want new, off, or a file",
+	} {
+		_, err := Read("scenario:single", strings.Fields(given))
+		refused(t, given, err, want)
+	}
+}
