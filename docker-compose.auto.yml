@@ -4,6 +4,8 @@
 #   PROTOCOL=scrr docker-compose -f docker-compose.auto.yml up -d --scale node=6
 #   docker attach monitor-node     the menu; leave it by Ctrl-P Ctrl-Q
 #
+# If GOSSIP_KEY has the output of gossiprpc key, it locks the cluster and its page.
+#
 # Processes may start in any order: each waits for those that it needs. None needs a
 # shell, root, a capability, or a place to write but its working directory.
 x-gossip: &gossip
@@ -23,6 +25,7 @@ x-gossip: &gossip
   pids_limit: 256
   environment: &environment
     GOSSIP_METRICS: 127.0.0.1:9100 # /metrics and /healthz, for the container itself
+    GOSSIP_KEY: ${GOSSIP_KEY:-}
     GOMEMLIMIT: 200MiB
   healthcheck: &healthcheck
     test: [CMD, gossipnode, health, "127.0.0.1:9100"]
@@ -49,7 +52,7 @@ services:
     container_name: flask-app
     command: monitor dashboard --monitor monitor-node:8000 --listen :5000
     ports: ["${WEB_PORT:-5000}:5000"]
-    environment: {GOMEMLIMIT: 200MiB}
+    environment: {GOSSIP_KEY: "${GOSSIP_KEY:-}", GOMEMLIMIT: 200MiB}
     healthcheck: {disable: true} # it has no --metrics; the page itself says whether it hears the monitor
   node1:
     <<: *gossip

@@ -419,3 +419,17 @@ func TestUnknownFieldsAreRefused(t *testing.T) {
 		}
 	}
 }
+
+// TestKey checks that each process of the locked cluster gets the Secret as its key file, and keeps its volumes.
+func TestKey(t *testing.T) {
+	locked := buildFrom(t, filesys.MakeFsOnDisk(), "../../kubernetes-key")
+	for name, open := range build(t).pods {
+		pod := locked.pods[name].Spec
+		process := pod.Containers[0]
+		volume, mount := pod.Volumes[len(open.Spec.Volumes)], process.VolumeMounts[len(open.Spec.Containers[0].VolumeMounts)]
+		if volume.Secret.SecretName != "key" || *volume.Secret.DefaultMode != 0o440 || mount.Name != volume.Name ||
+			!slices.Contains(process.Env, corev1.EnvVar{Name: "GOSSIP_KEY_FILE", Value: mount.MountPath + "/key"}) {
+			t.Errorf("%s: volume %v at %v, variables %v", name, volume, mount, process.Env)
+		}
+	}
+}
