@@ -34,12 +34,12 @@ func (Backend) Name() string { return "sim" }
 
 // Start creates a world and runs it until the provider has registered all nodes.
 func (b Backend) Start(ctx context.Context, s harness.ClusterSpec) (harness.Cluster, error) {
-	if s.TLS {
-		return nil, errors.New("tls=on: there are no connections to encrypt in virtual time, only on backends local and docker")
+	if s.TLS || s.Key != "" {
+		return nil, errors.New("key or tls=on: there are no connections to encrypt in virtual time, want real processes")
 	}
 	c := DefaultConfig(s.Protocol)
 	c.Parameters, c.Nodes, c.Seed, c.Spread = s.Parameters, s.Nodes, s.Seed, s.Timing.Gossip
-	c.Labels, c.Agree = s.Labels(b), s.Agree
+	c.Labels, c.Agree, c.Alone = s.Labels(b), s.Agree, s.Alone
 	if b.Configure != nil {
 		b.Configure(&c)
 	}
@@ -327,6 +327,9 @@ func (c *cluster) Results(context.Context) (text, records []byte, err error) {
 func (c *cluster) Joined(context.Context) (map[string][]string, error) {
 	missing := map[string][]string{}
 	running := slices.DeleteFunc(c.world.Nodes(), func(n string) bool { return !c.world.named[n].up })
+	if c.world.config.Alone {
+		return c.strangers(running), nil
+	}
 	for _, name := range running {
 		h := c.world.named[name]
 		if c.whole[name] == h.life {

@@ -76,6 +76,12 @@ func (w *World) nodeConfig(h *host) process.Config {
 		Detector: w.config.Detector,
 		Agree:    w.config.Agree, Connect: true, Random: w.config.Seed + uint64(h.life) - 1,
 	}
+	if w.config.Alone {
+		c.Seed, c.Monitor, c.Provider, c.Protocol = "", "", "", w.config.Protocol.Name
+		for _, seed := range without(w.Nodes()[:min(4, w.config.Nodes)], h.name) {
+			c.Seeds = append(c.Seeds, w.Address(seed))
+		}
+	}
 	if w.known != nil && h.life == 1 {
 		c.Known, c.Connect = w.known.nodes, false
 	}

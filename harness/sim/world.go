@@ -35,6 +35,8 @@ type Config struct {
 	Lean bool
 	// Agree makes the nodes decide by themselves who has failed.
 	Agree bool
+	// Alone leaves out the monitor and the provider. Nodes join through the first four.
+	Alone bool
 	// Epoch is the wall time at the beginning. If it is zero, the seed decides, so that
 	// runs begin in different rounds of the protocols' cycles.
 	Epoch time.Time
@@ -140,8 +142,10 @@ func New(c Config) (*World, error) {
 		}
 		w.queue.push(event{at: at, kind: actionDue, do: func() { w.start(h) }})
 	}
-	w.start(w.monitor)
-	w.start(w.provider)
+	if !c.Alone {
+		w.start(w.monitor)
+		w.start(w.provider)
+	}
 	if c.Joined {
 		w.acquaint()
 	}

@@ -1,0 +1,39 @@
+package sim
+
+import (
+	"context"
+
+	"gossiprpc/harness"
+)
+
+// Views implements [harness.Deciding].
+func (c *cluster) Views(_ context.Context, nodes ...string) ([]harness.View, error) {
+	var views []harness.View
+	err := c.each(nodes, func(name string) { views = append(views, c.view(name)) })
+	return views, err
+}
+
+func (c *cluster) view(name string) harness.View {
+	view := harness.View{}
+	if node := c.world.Node(name); node != nil {
+		verdicts, _ := node.Verdicts()
+		for _, m := range verdicts.Members {
+			view[m.Node] = harness.Opinion(m.Status.String())
+		}
+	}
+	return view
+}
+
+// strangers lists for each running node the others that it does not consider alive.
+func (c *cluster) strangers(running []string) map[string][]string {
+	missing := map[string][]string{}
+	for _, name := range running {
+		view := c.view(name)
+		for _, other := range without(running, name) {
+			if !view[c.Address(other)].Lives() {
+				missing[name] = append(missing[name], other)
+			}
+		}
+	}
+	return missing
+}
