@@ -14,7 +14,7 @@ type labPage struct {
 
 func newLab() labPage {
 	return labPage{settings.Flags("lab", "PROTOCOL NODES SPEED BACKEND NODE MIX NODE_IMAGE FRESHNESS DETECTOR PHI_THRESHOLD SEED RUNS "+
-		"AGREE IMAGE PREFIX")}
+		"AGREE KEY IMAGE PREFIX CONTEXT PER_POD HOSTS FIRST_PORT")}
 }
 
 // Help returns the text that --help adds.

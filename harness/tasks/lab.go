@@ -63,7 +63,7 @@ func Lab(ctx context.Context, out io.Writer, environ []string) error {
 	}
 	paced := v.Backend == "sim"
 	if !paced && v.Backend != "local" && !Containers.Follow(o.Backend) {
-		return settings.Wrongf("BACKEND=%s: the lab cannot follow its records, want local, docker or sim", v.Backend)
+		return settings.Wrongf("BACKEND=%s: the lab cannot follow its records, want any other", v.Backend)
 	}
 	if paced {
 		o.Backend = sim.Backend{Live: true}
