@@ -31,18 +31,6 @@ func (n Node) Awaits(ctx context.Context) (string, error) {
 	return text, nil
 }
 
-// AwaitsCall returns the body of the call that Awaits makes, for callers with their own HTTP client.
-func AwaitsCall() []byte { return xmlrpc.AppendCall(nil, getAwaits) }
-
-// ParseAwaits reads the body of the answer to [AwaitsCall].
-func ParseAwaits(body []byte) (string, error) {
-	v, err := xmlrpc.ParseAnswer(body, xmlrpc.DefaultLimits())
-	if err != nil {
-		return "", cannotTell(err)
-	}
-	return decodeAwaits(v)
-}
-
 func cannotTell(err error) error {
 	var fault *xmlrpc.Fault
 	if errors.As(err, &fault) {

@@ -26,13 +26,6 @@ func TestAwaitsBothSides(t *testing.T) {
 		if got, err := n.Awaits(t.Context()); err != nil || got != want {
 			t.Errorf("awaits %q, %v, want %q", got, err, want)
 		}
-		if got, err := ParseAwaits(xmlrpc.AppendAnswer(nil, xmlrpc.StringValue(want))); err != nil || got != want {
-			t.Errorf("a body says %q, %v, want %q", got, err, want)
-		}
-	}
-	method, args, err := xmlrpc.ParseCall(AwaitsCall(), xmlrpc.DefaultLimits())
-	if err != nil || method != getAwaits || len(args) > 0 {
-		t.Errorf("the call's body is of %s %v, %v", method, args, err)
 	}
 }
 
@@ -42,17 +35,8 @@ func TestAwaitsOfAnOriginal(t *testing.T) {
 	if _, err := (Node{c, hostport}).Awaits(t.Context()); !errors.Is(err, ErrCannotTell) {
 		t.Errorf("%v, want %v", err, ErrCannotTell)
 	}
-	fault := xmlrpc.AppendFault(nil, &xmlrpc.Fault{Code: 1, Text: `method "getAwaits" is not supported`})
-	if _, err := ParseAwaits(fault); !errors.Is(err, ErrCannotTell) {
-		t.Errorf("a fault's body: %v, want %v", err, ErrCannotTell)
-	}
 	if _, err := (Node{c, "127.0.0.1:1"}).Awaits(t.Context()); err == nil || errors.Is(err, ErrCannotTell) {
 		t.Errorf("nobody listens: %v", err)
-	}
-	for _, body := range [][]byte{nil, xmlrpc.AppendAnswer(nil, xmlrpc.IntValue(3))} {
-		if _, err := ParseAwaits(body); err == nil || errors.Is(err, ErrCannotTell) {
-			t.Errorf("%q: %v", body, err)
-		}
 	}
 	odd, c := serve(t, xmlrpc.Methods{getAwaits: xmlrpc.Func(func(context.Context, []xmlrpc.Value) (xmlrpc.Value, error) {
 		return xmlrpc.IntValue(3), nil
