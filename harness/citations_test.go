@@ -92,3 +92,32 @@ func readTexts(t *testing.T, root string) map[string]string {
 	}
 	return texts
 }
+
+var (
+	link        = regexp.MustCompile(`\]\(([^)#:]*)(#[^)]+)?\)`)
+	title       = regexp.MustCompile(`(?m)^#+ (.+)$`)
+	punctuation = regexp.MustCompile(`[^\w -]`)
+)
+
+// TestLinks checks that each link between pages leads to a file, and to a heading if it names one.
+func TestLinks(t *testing.T) {
+	texts := readTexts(t, "..")
+	for name, text := range texts {
+		if !strings.HasSuffix(name, ".md") {
+			continue
+		}
+		for _, l := range link.FindAllStringSubmatch(text, -1) {
+			target := name
+			if l[1] != "" {
+				target = path.Join(path.Dir(name), l[1])
+			}
+			anchors := []string{""}
+			for _, h := range title.FindAllStringSubmatch(texts[target], -1) {
+				anchors = append(anchors, "#"+strings.ReplaceAll(punctuation.ReplaceAllString(strings.ToLower(h[1]), ""), " ", "-"))
+			}
+			if _, err := os.Stat(filepath.Join("..", target)); err != nil || !slices.Contains(anchors, l[2]) {
+				t.Errorf("%s links to %s%s, which is not here", name, l[1], l[2])
+			}
+		}
+	}
+}

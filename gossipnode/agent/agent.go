@@ -28,9 +28,9 @@ type Config struct {
 	// Server holds the limits of incoming calls. Its limits on size and memory also hold for the
 	// node's own calls.
 	Server xmlrpc.ServerOptions
-	Out    io.Writer   // the terminal; nil: none
-	Dial   xmlrpc.Dial // opens connections; nil: over TCP
-	Logger *slog.Logger
+	Out    io.Writer    // the terminal; nil: none
+	Dial   xmlrpc.Dial  // opens connections; nil: over TCP
+	Logger *slog.Logger // required
 	// Wrap returns the machine to run in place of the node's, such as one that records it.
 	// Optional.
 	Wrap func(machine.Machine) machine.Machine

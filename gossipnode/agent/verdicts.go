@@ -10,7 +10,7 @@ import (
 	"gossiprpc/internal/wire"
 )
 
-// Verdicts returns what the node holds the other members for. It implements [wire.VerdictsHandler].
+// Verdicts returns the node's view of all members. It implements [wire.VerdictsHandler].
 func (a *Agent) Verdicts(ctx context.Context) (wire.Verdicts, error) {
 	var verdicts agreement.Verdicts
 	decides, err := host.Look(ctx, a.host, func(time.Time) (ok bool) {
@@ -32,7 +32,7 @@ func (a *Agent) Verdicts(ctx context.Context) (wire.Verdicts, error) {
 	return v, nil
 }
 
-// OnVerdict makes the node call f for each change in what it holds the cluster for. f must return at
+// OnVerdict makes the node call f for each change in its view of the cluster. f must return at
 // once, because the node waits for it. OnVerdict must be called before Run.
 func (a *Agent) OnVerdict(f func(agreement.Event)) {
 	a.node.Observe(func(_ time.Time, _ protocol.Event, effects []protocol.Effect) {

@@ -101,11 +101,11 @@ func TestVerdictsAreTrue(t *testing.T) {
 				case agreement.Unknown:
 				case agreement.Dead, agreement.Gone:
 					if up {
-						t.Fatalf("%s holds %s for %s, but it runs", n.name, m.Node, m.Status)
+						t.Fatalf("%s considers %s %s, but it runs", n.name, m.Node, m.Status)
 					}
 				default:
 					if !up && 2*running >= len(names) {
-						t.Fatalf("%s holds %s for %v, but it is dead", n.name, m.Node, m.Status)
+						t.Fatalf("%s considers %s %v, but it is dead", n.name, m.Node, m.Status)
 					}
 				}
 			}

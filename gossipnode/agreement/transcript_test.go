@@ -27,7 +27,7 @@ import (
 //	leave NAME           the node says goodbye, and ends
 //	lie NAME ABOUT BEAT  the node claims that another one has sent that heartbeat, and suspects everybody
 //	doubts NAME          prints whether the node tells others that it doubts a member
-//	verdicts NAME        prints what a node holds the others for
+//	verdicts NAME        prints a node's view of the others
 func TestTranscripts(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		c := &cluster{now: time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC)}

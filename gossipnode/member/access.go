@@ -18,18 +18,13 @@ type Access struct {
 	// VerifyNames refuses a caller whose address does not belong to the host in whose name it speaks.
 	VerifyNames bool
 
-	// Cert, Key and CA are PEM files: the member's certificate, its key, and the certificate of the
-	// authority that has signed those of all members. With them all calls use TLS, and a member may
-	// speak only for the hosts in its certificate. Changed files are read again.
-	Cert, Key, CA string
-
-	// Secret is the cluster's key, from "gossiprpc key" or [NewSecret], in place of Cert, Key and CA. With
-	// it all calls use TLS, and only holders of the key may speak, in any member's name. While the key is
-	// being changed, Secret has two keys with a comma between them: the first signs, both are trusted.
-	Secret string
-	// SecretFile names a file that is used in place of Secret. It is read again when it changes, so the
-	// key can be changed without a restart.
-	SecretFile string
+	// Cert is a PEM file with the member's certificate. With it all calls use TLS, and a member may speak only for
+	// the hosts in its certificate. Empty means none. Changed files are read again.
+	Cert string
+	// Key is the PEM file with the private key of Cert.
+	Key string
+	// CA is the PEM file with the certificate of the authority that has signed those of all members.
+	CA string
 }
 
 // NewSecret returns a new random key for [Access.Secret].

@@ -5,7 +5,7 @@ import (
 	"gossiprpc/internal/machine"
 )
 
-// Verdicts returns what the node holds the other members for. It returns false if the node does not
+// Verdicts returns the node's view of all members. It returns false if the node does not
 // decide by itself, or has not joined yet.
 func (p *Process) Verdicts() (agreement.Verdicts, bool) {
 	if p.node == nil {

@@ -25,7 +25,7 @@ func TestDroppedCallsAreNoSilence(t *testing.T) {
 		}
 		verdicts, _ := c.node.Verdicts()
 		if m := verdicts.Members[1]; (m.Status == agreement.Dead) == dropped {
-			t.Errorf("dropped %t: %s is held for %s", dropped, m.Node, m.Status)
+			t.Errorf("dropped %t: %s is considered %s", dropped, m.Node, m.Status)
 		}
 	}
 }

@@ -12,11 +12,17 @@ import (
 // Parameters are the settings that all nodes of a cluster and its monitor share. They are read-only
 // and may be shared between goroutines.
 type Parameters struct {
-	Protocol  Spec
-	Timing    Timing
-	Aligned   bool      // rounds follow the wall clock; false: each node has a phase of its own
-	Freshness Freshness // the time from which relayed news counts
-	Detector  detector.Settings
+	// Protocol is required: see [ByName].
+	Protocol Spec
+	// Timing is required: see [DefaultTiming].
+	Timing Timing
+	// Aligned makes rounds follow the wall clock. If it is false, each node has a phase of its own, and news may
+	// take twice as long.
+	Aligned bool
+	// Freshness is the time from which relayed news counts. Zero means [Arrival].
+	Freshness Freshness
+	// Detector turns silence into a suspicion. Zero means the timeout T_fail.
+	Detector detector.Settings
 }
 
 // DefaultParameters returns the original's intervals, with aligned rounds and freshness by arrival.

@@ -11,7 +11,7 @@
 // The four gossip protocols differ in the targets of their rounds and in what counts as having heard of a
 // node. Each protocol is a [Spec] in a file of its own: random.go, roundrobin.go, binary.go,
 // sequencecheck.go. A fifth protocol needs one more file and a line in table. The rules and their
-// reasons are in docs/DECISIONS.md, decisions 1 to 6. Its glossary explains the terms. "Original"
+// reasons are in docs/DECISIONS.md, decisions 1 to 6. docs/GLOSSARY.md explains the terms. "Original"
 // means a node of the Python implementation, which may be in the same cluster.
 package protocol
 

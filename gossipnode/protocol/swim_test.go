@@ -45,7 +45,7 @@ func TestSwimSettles(t *testing.T) {
 			verdicts, _ := h.node.Verdicts()
 			for _, m := range verdicts.Members {
 				if want := w.nodes[m.Node.Name()].up; (m.Status == agreement.Running) != want || (m.Status == agreement.Dead) == want {
-					t.Errorf("seed %d: %s holds %s for %s; it runs: %t", seed, name, m.Node, m.Status, want)
+					t.Errorf("seed %d: %s considers %s %s; it runs: %t", seed, name, m.Node, m.Status, want)
 				}
 			}
 			for other, o := range w.nodes {
@@ -176,7 +176,7 @@ func TestSwimGreetsARestartedNode(t *testing.T) {
 	w.run(4 * time.Second)
 	verdicts, _ := w.nodes["node4"].node.Verdicts()
 	if m := verdicts.Members[4]; m.Node != address("node5") || m.Status != agreement.Dead {
-		t.Errorf("node4 holds %s for %s, want node5 for failed", m.Node, m.Status)
+		t.Errorf("node4 considers %s %s, want node5 failed", m.Node, m.Status)
 	}
 }
 
@@ -199,7 +199,7 @@ func TestSwimIgnoresTheFarFuture(t *testing.T) {
 	}
 	verdicts, _ := c.node.Verdicts()
 	if m := verdicts.Members[2]; m.Status == agreement.Dead {
-		t.Errorf("%s is held for dead", m.Node)
+		t.Errorf("%s is considered dead", m.Node)
 	}
 }
 

@@ -5,11 +5,18 @@ import (
 	"time"
 )
 
-// Timing holds the intervals that all nodes and the monitor of a cluster share.
+// Timing holds the intervals that all nodes and the monitor of a cluster share. Zero is invalid for each of them:
+// start from [DefaultTiming].
 type Timing struct {
-	Heartbeat time.Duration // between two heartbeats of a node
-	Gossip    time.Duration // between two gossip rounds
-	Fail      time.Duration // T_fail: an endpoint not heard of for this long is suspected
+	// Heartbeat is the time between two heartbeats of a node. With a larger value the monitor gets fewer calls, and
+	// fewer lost ones make a node silent.
+	Heartbeat time.Duration
+	// Gossip is the time between two rounds. With a larger value nodes send less, but news takes longer, so they
+	// suspect running nodes more often.
+	Gossip time.Duration
+	// Fail is T_fail: a node without news for this long is suspected. A larger value gives fewer false suspicions,
+	// and delays each verdict.
+	Fail time.Duration
 }
 
 // DefaultTiming returns the original's intervals: 1 s, 3 s and 10 s.

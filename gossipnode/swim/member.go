@@ -6,7 +6,7 @@
 // group of any size.
 //
 // The caller names the members, at the start or later. Two parts of a group that were cut off from each
-// other for long hold each other dead for good, as in the papers, unless the caller sends a [Retry] now and
+// other for long consider each other dead for good, as in the papers, unless the caller sends a [Retry] now and
 // then. A member that leaves says so, and nobody declares it dead.
 //
 // [Member.Step] takes an [Event] and the time, and returns [Effect]s. The package is pure: it has no
@@ -145,7 +145,7 @@ func (m *Member) forget(gone func(gossip.Address) bool) {
 	}
 }
 
-// standing returns what the member holds another one for.
+// standing returns the member's opinion of another one.
 func (m *Member) standing(of gossip.Address) Update {
 	p := m.peers[of]
 	u := Update{Member: of, Status: p.status, Incarnation: p.incarnation}
@@ -181,7 +181,7 @@ func earlier(a, b time.Time) time.Time {
 	return a
 }
 
-// Status returns what the member holds another one for.
+// Status returns the member's opinion of another one.
 func (m *Member) Status(of gossip.Address) Status {
 	if p := m.peers[of]; p != nil {
 		return p.status

@@ -228,7 +228,7 @@ func TestJoin(t *testing.T) {
 	}
 }
 
-// TestRetry checks that a member which is held for dead is pinged only on request, and hears of it.
+// TestRetry checks that a member which is considered dead is pinged only on request, and hears of it.
 func TestRetry(t *testing.T) {
 	b := newBench(t, "a b", false)
 	retry := func(strangers ...gossip.Address) string { return shownAll(b.Step(b.now, Retry{strangers})) }

@@ -20,7 +20,7 @@ type Join struct{ Members []gossip.Address }
 // Remove drops a member without a verdict.
 type Remove struct{ Member gossip.Address }
 
-// Retry pings a member that is held for dead, or a stranger, in case it can be reached again. The papers
+// Retry pings a member that is considered dead, or a stranger, in case it can be reached again. The papers
 // have no such pings.
 type Retry struct{ Strangers []gossip.Address }
 
@@ -43,7 +43,7 @@ type Send struct {
 	Message Message
 }
 
-// Changed says that the member holds Peer for something else now.
+// Changed says that Peer has another status now.
 type Changed struct {
 	Peer gossip.Address
 	Now  Status
@@ -62,7 +62,7 @@ type (
 	Message = gossip.Probe
 	// Update is news of a member.
 	Update = gossip.Update
-	// Status is what a member holds another one for.
+	// Status is a member's opinion of another one.
 	Status = gossip.MemberStatus
 )
 

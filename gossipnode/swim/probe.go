@@ -63,7 +63,7 @@ func (m *Member) askOthers(p *probe) {
 	}
 }
 
-// alive returns the members that are held for alive, without one, in random order.
+// alive returns the members that are considered alive, without one, in random order.
 func (m *Member) alive(without gossip.Address) []gossip.Address {
 	var all []gossip.Address
 	for _, a := range m.order {
@@ -150,7 +150,7 @@ func (m *Member) feel(change int) {
 	}
 }
 
-// retry pings one of the strangers and of the members that are held for dead. The ping tells a member so, and
+// retry pings one of the strangers and of the members that are considered dead. The ping tells a member so, and
 // it refutes that.
 func (m *Member) retry(strangers []gossip.Address) {
 	dead := slices.Clone(strangers)

@@ -93,10 +93,10 @@ func TestAMinorityConvictsNobody(t *testing.T) {
 		for _, a := range few {
 			for _, b := range many {
 				if _, failed := d.failed[a+" "+b]; failed || !d.cutOff[a] {
-					t.Errorf("%s: %s holds %s for failed: %v, and itself for cut off: %v", spec.Name, a, b, failed, d.cutOff[a])
+					t.Errorf("%s: %s considers %s failed: %v, and itself cut off: %v", spec.Name, a, b, failed, d.cutOff[a])
 				}
 				if _, failed := d.failed[b+" "+a]; !failed || d.cutOff[b] {
-					t.Errorf("%s: %s holds %s for failed: %v, and itself for cut off: %v", spec.Name, b, a, failed, d.cutOff[b])
+					t.Errorf("%s: %s considers %s failed: %v, and itself cut off: %v", spec.Name, b, a, failed, d.cutOff[b])
 				}
 			}
 		}

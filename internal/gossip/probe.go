@@ -61,7 +61,7 @@ func (u Update) Decoded() Update {
 	return u
 }
 
-// MemberStatus is what a member of a SWIM group holds another one for.
+// MemberStatus is a SWIM member's opinion of another one.
 type MemberStatus uint8
 
 // The statuses, from the best to the worst.

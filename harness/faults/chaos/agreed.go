@@ -145,7 +145,7 @@ func (y *player) disagreements() string {
 				wrong = status != agreement.Running && status != agreement.Suspicion
 			}
 			if wrong {
-				text += fmt.Sprintf("%s holds %s for %s, running: %v; ", observer, name, status, y.world.Running(name))
+				text += fmt.Sprintf("%s considers %s %s, running: %v; ", observer, name, status, y.world.Running(name))
 			}
 		}
 	}

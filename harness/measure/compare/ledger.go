@@ -6,7 +6,7 @@ import (
 	"gossiprpc/internal/gossip"
 )
 
-// ledger records who holds whom for failed. Its measures are those of Chen, Toueg and Aguilera (On the
+// ledger records who considers whom failed. Its measures are those of Chen, Toueg and Aguilera (On the
 // quality of service of failure detectors, 2002).
 type ledger struct {
 	held   map[pair]time.Duration // since when
@@ -21,7 +21,7 @@ type pair struct{ observer, node gossip.Address }
 
 func newLedger() *ledger { return &ledger{held: map[pair]time.Duration{}, first: -1} }
 
-// say records that an observer holds a node for failed, or no longer does.
+// say records that an observer considers a node failed, or no longer does.
 func (l *ledger) say(at time.Duration, observer, node gossip.Address, failed bool) {
 	p := pair{observer, node}
 	since, held := l.held[p]
@@ -68,7 +68,7 @@ func (l *ledger) kill(now time.Duration, victim gossip.Address) {
 	}
 }
 
-// found returns the time from the death until the last observer held the victim for failed. It returns
+// found returns the time from the death until the last observer considered the victim failed. It returns
 // false if one of them does not do so now.
 func (l *ledger) found(observers []gossip.Address) (last time.Duration, all bool) {
 	for _, o := range observers {

@@ -53,7 +53,7 @@ type rivals struct {
 	processes
 	servers []string                         // processes that are no nodes
 	log     func(node string) string         // the file with the verdicts of a node, if the nodes decide
-	dead    func() ([]gossip.Address, error) // whom the monitor holds for failed; nil: the nodes decide
+	dead    func() ([]gossip.Address, error) // whom the monitor considers failed; nil: the nodes decide
 
 	said []verdict // by the monitor
 }

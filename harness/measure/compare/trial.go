@@ -125,7 +125,7 @@ func pass(ctx context.Context, w cluster, d time.Duration) {
 	}
 }
 
-// settled reports whether all judges have held the victim for failed for T_fail. Late news can still
+// settled reports whether all judges have considered the victim failed for T_fail. Late news can still
 // take back a younger verdict.
 func (t trial) settled(w cluster, observers []gossip.Address) bool {
 	for _, r := range w.records() {

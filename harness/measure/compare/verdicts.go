@@ -44,7 +44,7 @@ func alarms(all []verdict, from, to time.Time) (count int) {
 }
 
 // found returns the seconds from a death to the verdict of the last judge, or NaN if one of them does not
-// hold the victim for failed.
+// consider the victim failed.
 func found(all []verdict, judges []gossip.Address, victim gossip.Address, died time.Time) float64 {
 	last := 0.0
 	for _, judge := range judges {

@@ -66,7 +66,7 @@ func TestIntervals(t *testing.T) {
 	}
 }
 
-// TestVerdicts follows the verdicts of three nodes. A running node that several hold for failed is one alarm.
+// TestVerdicts follows the verdicts of three nodes. A running node that several consider failed is one alarm.
 func TestVerdicts(t *testing.T) {
 	v := newVerdicts(true)
 	v.say("a", "b", true)

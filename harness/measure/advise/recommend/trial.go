@@ -122,7 +122,7 @@ func (t trial) kill(ctx context.Context, w *sim.World, judged *verdicts, name st
 	return 0, false
 }
 
-// verdicts records who holds whom for failed.
+// verdicts records who considers whom failed.
 type verdicts struct {
 	alone  bool                                       // the nodes decide, and not a monitor
 	held   map[gossip.Address]map[gossip.Address]bool // by node, then by judge
@@ -134,7 +134,7 @@ func newVerdicts(alone bool) *verdicts {
 	return &verdicts{alone: alone, held: map[gossip.Address]map[gossip.Address]bool{}, dead: map[gossip.Address]bool{}}
 }
 
-// say records a verdict. It is a false alarm if the node runs and nobody else holds it for failed.
+// say records a verdict. It is a false alarm if the node runs and nobody else considers it failed.
 func (v *verdicts) say(judge, node gossip.Address, failed bool) {
 	if v.dead[judge] {
 		return
@@ -161,7 +161,7 @@ func (v *verdicts) kill(a gossip.Address) {
 	}
 }
 
-// all reports whether every judge that runs holds the node for failed.
+// all reports whether every judge that runs considers the node failed.
 func (v *verdicts) all(node gossip.Address, nodes int) bool {
 	if v.alone {
 		return len(v.held[node]) == nodes-len(v.dead)
