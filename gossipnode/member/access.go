@@ -25,6 +25,14 @@ type Access struct {
 	Key string
 	// CA is the PEM file with the certificate of the authority that has signed those of all members.
 	CA string
+
+	// Secret is the cluster's key, from "gossiprpc key" or [NewSecret], in place of Cert, Key and CA. With
+	// it all calls use TLS, and only holders of the key may speak, in any member's name. While the key is
+	// being changed, Secret has two keys with a comma between them: the first signs, both are trusted.
+	Secret string
+	// SecretFile names a file that is used in place of Secret. It is read again when it changes, so the
+	// key can be changed without a restart.
+	SecretFile string
 }
 
 // NewSecret returns a new random key for [Access.Secret].
