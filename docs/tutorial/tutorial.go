@@ -1,10 +1,91 @@
-// Package tutorial has the scripts of docs/TUTORIAL.md, which the lab's pages offer in a list. Its
-// tests check that the scripts have the results that the tutorial describes.
+// Package tutorial has the lessons of the course. The page and docs/TUTORIAL.md are made from them.
+//
+// A lesson is one file: a scenario script, followed by the sections that docs/TEACHING.md describes.
+// The tests measure the answers. After a change of a lesson or of the protocols, this command writes
+// the answers and docs/TUTORIAL.md anew:
+//
+//	go test ./docs/tutorial -rewrite
 package tutorial
 
-import "embed"
+import (
+	"embed"
+	"fmt"
+	"io/fs"
+)
 
-// Scripts has one file for each exercise. The file's name has the exercise's number and topic.
-//
-//go:embed *.txt
-var Scripts embed.FS
+//go:embed path/*.txt *.txt
+var files embed.FS
+
+// Lesson is one idea, with a script that shows it. Its texts are Markdown.
+type Lesson struct {
+	File    string `json:"-"`       // relative to this package's folder
+	Name    string `json:"name"`    // of the file, without folder and extension
+	Further bool   `json:"further"` // the lesson is not on the path for beginners
+
+	Title    string `json:"title"`
+	Intro    string `json:"intro"`
+	Question string `json:"question"`
+	Reason   string `json:"reason"` // explains the answer
+	More     string `json:"more"`   // explains what the controls change
+
+	Show     string   `json:"show"`     // what the picture of the cluster shows, such as "silence node6"
+	Predict  string   `json:"predict"`  // "nodes", "highest", or the largest number that can be predicted
+	Measures []string `json:"measures"` // the first is predicted
+	Cues     []Cue    `json:"cues"`
+
+	Controls []Control `json:"controls"`
+	Variants []Variant `json:"variants"` // one for each combination of the controls' values
+	Played   int       `json:"played"`   // index of the variant with the file's own script
+	Nodes    []string  `json:"nodes"`    // the right prediction, if nodes are predicted
+	Claims   []Claim   `json:"-"`
+}
+
+// Cue is a text that the page shows at a moment of the run, such as "first suspicion".
+type Cue struct {
+	Moment string `json:"moment"`
+	Text   string `json:"text"`
+}
+
+// Control is something that the student can change in a lesson's script.
+type Control struct {
+	Label  string   `json:"label"`
+	Values []string `json:"values"`
+}
+
+// Variant is a lesson's script with one value for each control.
+type Variant struct {
+	Values []string `json:"values"`
+	Script string   `json:"script"`
+	// Answers has each measure's values for the seeds from 1 on. The page plays seed 1.
+	Answers map[string][]float64 `json:"answers"`
+}
+
+// Claim is a range of a measure that a lesson's texts rely on.
+type Claim struct {
+	Variants    string // a pattern for names of variants, as in [path.Match]
+	Measure     string
+	Least, Most float64
+}
+
+// Lessons returns the path for beginners, and then the further exercises.
+func Lessons() ([]Lesson, error) {
+	var all []Lesson
+	for _, pattern := range []string{"path/*.txt", "*.txt"} {
+		names, err := fs.Glob(files, pattern)
+		if err != nil {
+			return nil, err
+		}
+		for _, name := range names {
+			text, err := files.ReadFile(name)
+			if err != nil {
+				return nil, err
+			}
+			l, err := parse(name, text)
+			if err != nil {
+				return nil, fmt.Errorf("lesson %s: %w", name, err)
+			}
+			all = append(all, l)
+		}
+	}
+	return all, nil
+}

@@ -1,139 +1,157 @@
-package tutorial_test
+package tutorial
 
 import (
-	"io/fs"
+	"bytes"
+	"encoding/json"
+	"flag"
+	"fmt"
 	"math"
 	"os"
-	"regexp"
-	"strconv"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
-	"gossiprpc/docs/tutorial"
 	"gossiprpc/harness"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
-	"gossiprpc/harness/watch/replay"
+	"gossiprpc/harness/sim/steered"
 )
 
-// seeds are the seeds with which the tutorial's numbers are checked. Changed scripts run only with
-// the first one.
-var seeds = []uint64{1, 2}
+var rewrite = flag.Bool("rewrite", false, "measure all answers, and write them to the lessons and to TUTORIAL.md")
 
-// row is a row of a table in the tutorial. It gives the range of a measure for a script, perhaps
-// after a change to the script.
-type row struct {
-	script, was, becomes string
-	measure              string
-	least, most          float64
-}
-
-var (
-	scriptLink = regexp.MustCompile(`\]\(tutorial/([0-9a-z-]+\.txt)\)`)
-	tableRow   = regexp.MustCompile("^\\| (?:`(.+)` → `(.+)`)? *\\| ([^|]+) \\| ([0-9.]+) \\| ([0-9.]+) \\|$")
+const (
+	seeds    = 12 // runs of each variant
+	outdated = "if that is intended, run: go test ./docs/tutorial -rewrite"
 )
 
-// readTables reads the tables of the tutorial.
-func readTables(t *testing.T) []row {
+func must(t *testing.T, err error) {
 	t.Helper()
-	text, err := os.ReadFile("../TUTORIAL.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	var rows []row
-	script := ""
-	for number, line := range strings.Split(string(text), "\n") {
-		if found := scriptLink.FindStringSubmatch(line); found != nil {
-			script = found[1]
-		}
-		if !strings.HasPrefix(line, "|") || strings.HasPrefix(line, "| change |") || strings.HasPrefix(line, "|--") {
-			continue
-		}
-		cells := tableRow.FindStringSubmatch(line)
-		if cells == nil || script == "" {
-			t.Errorf("TUTORIAL.md:%d: %q is no row of a measure after the link of its script", number+1, line)
-			continue
-		}
-		least, err1 := strconv.ParseFloat(cells[4], 64)
-		most, err2 := strconv.ParseFloat(cells[5], 64)
-		if err1 != nil || err2 != nil || least > most {
-			t.Errorf("TUTORIAL.md:%d: from %s to %s?", number+1, cells[4], cells[5])
-		}
-		rows = append(rows, row{script, cells[1], cells[2], strings.TrimSpace(cells[3]), least, most})
-	}
-	return rows
 }
 
-// TestAnswers runs each script in virtual time, both unchanged and with the changes that the
-// tutorial suggests. It checks the results against the tutorial's tables.
+// TestAnswers checks that each run that the page can play has the stored answers, and that it agrees with
+// the lesson's claims. With -rewrite it measures all seeds, and stores the answers.
 func TestAnswers(t *testing.T) {
-	type version struct{ script, was, becomes string }
-	rows := map[version][]row{}
-	for _, r := range readTables(t) {
-		v := version{r.script, r.was, r.becomes}
-		rows[v] = append(rows[v], r)
-	}
-	files, err := fs.Glob(tutorial.Scripts, "*.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if len(files) != 12 {
-		t.Errorf("%d scripts, want 12", len(files))
-	}
-	for _, file := range files {
-		if rows[version{script: file}] == nil {
-			t.Errorf("the tutorial says nothing about %s", file)
-		}
-	}
-	for v, want := range rows {
-		t.Run(v.script+" "+v.becomes, func(t *testing.T) {
+	lessons, err := Lessons()
+	must(t, err)
+	t.Cleanup(func() { checkManual(t, lessons) }) // after all lessons
+	for i, l := range lessons {
+		t.Run(l.Name, func(t *testing.T) {
 			t.Parallel()
-			text, err := fs.ReadFile(tutorial.Scripts, v.script)
-			if err != nil {
-				t.Fatal(err)
-			}
-			if v.was != "" && strings.Count(string(text), "\ncluster "+v.was) != 1 {
-				t.Fatalf("the script has no cluster %s", v.was)
-			}
-			changed := strings.Replace(string(text), "\ncluster "+v.was, "\ncluster "+v.becomes, 1)
-			these := seeds
-			if v.was != "" {
-				these = seeds[:1]
-			}
-			for _, seed := range these {
-				got := run(t, v.script, changed, seed)
-				for _, r := range want {
-					value, told := got[r.measure]
-					if !told {
-						t.Errorf("seed %d: %s: nothing was measured", seed, r.measure)
-					} else if value = math.Round(10*value) / 10; value < r.least || value > r.most {
-						t.Errorf("seed %d: %s: %g, the tutorial says %g to %g", seed, r.measure, value, r.least, r.most)
-					}
-				}
+			if *rewrite {
+				lessons[i] = measureAnew(t, l)
+			} else {
+				checkAnswers(t, l)
 			}
 		})
 	}
 }
 
-// run runs a script and measures what its records show.
-func run(t *testing.T, name, text string, seed uint64) measures {
+func checkAnswers(t *testing.T, l Lesson) {
+	for i, v := range l.Variants {
+		r := run(t, l, v, 1)
+		for _, m := range l.Measures {
+			if stored := v.Answers[m]; len(stored) != seeds || stored[0] != r.got[m] {
+				t.Errorf("%s | %s: measured %g, stored %g; %s", v.name(), m, r.got[m], stored, outdated)
+			}
+		}
+		if got := r.nodes[l.Measures[0]]; i == l.Played && l.Predict == "nodes" && !slices.Equal(got, l.Nodes) {
+			t.Errorf("nodes: measured %v, stored %v; %s", got, l.Nodes, outdated)
+		}
+	}
+}
+
+// measureAnew replaces the answers in a lesson's file, and returns the new lesson.
+func measureAnew(t *testing.T, l Lesson) Lesson {
+	const section = "-- answers --\n"
+	text, err := os.ReadFile(l.File)
+	must(t, err)
+	text, _, _ = bytes.Cut(text, []byte(section))
+	text = append(text, section...)
+	for i, v := range l.Variants {
+		runs := make([]*reader, seeds)
+		for s := range runs {
+			runs[s] = run(t, l, v, s+1)
+		}
+		for _, m := range l.Measures {
+			text = fmt.Appendf(text, "%s | %s:", v.name(), m)
+			for _, r := range runs {
+				text = fmt.Appendf(text, " %g", r.got[m])
+			}
+			text = append(text, '\n')
+		}
+		if i == l.Played && l.Predict == "nodes" {
+			text = fmt.Appendf(text, "nodes: %s\n", strings.Join(runs[0].nodes[l.Measures[0]], " "))
+		}
+	}
+	l, err = parse(l.File, text)
+	must(t, err)
+	must(t, os.WriteFile(l.File, text, 0o644))
+	return l
+}
+
+// run plays a variant in the page's simulator, measures it, and checks the lesson's claims.
+func run(t *testing.T, l Lesson, v Variant, seed int) *reader {
 	t.Helper()
-	o := scenario.DefaultOptions()
-	o.Backend, o.Runs, o.Seed = sim.Backend{}, t.TempDir(), seed
-	outcome, err := scenario.Run(t.Context(), o, name, []byte(text))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if outcome.Verdict != harness.Pass {
-		t.Errorf("seed %d: %s: %s", seed, outcome.Verdict, strings.Join(outcome.Reasons, "; "))
-	}
-	played, err := replay.Open(outcome.Folder)
-	if err != nil {
-		t.Fatal(err)
-	}
 	r := newReader()
-	if err := played.Stream(t.Context(), r.put); err != nil {
-		t.Fatal(err)
+	cluster := steered.New(r.put)
+	for _, act := range []map[string]any{{"do": "new", "seed": seed}, {"do": "script", "text": v.Script}} {
+		text, err := json.Marshal(act)
+		must(t, err)
+		must(t, cluster.Act(text))
 	}
-	return r.got
+	for cluster.Playing() {
+		cluster.Advance(time.Second)
+	}
+	if r.end.Verdict != string(harness.Pass) {
+		t.Fatalf("%s, seed %d: %+v", v.name(), seed, r.end)
+	}
+	for m, value := range r.got {
+		r.got[m] = math.Round(10*value) / 10
+	}
+	for _, m := range l.Measures {
+		if _, ok := r.got[m]; !ok {
+			t.Fatalf("%s, seed %d: %s: nothing was measured", v.name(), seed, m)
+		}
+	}
+	for _, c := range l.Claims {
+		if value, ok := r.got[c.Measure]; c.covers(v) && (!ok || value < c.Least || value > c.Most) {
+			t.Errorf("%s, seed %d: %s: %g, the lesson claims %g to %g",
+				v.name(), seed, c.Measure, value, c.Least, c.Most)
+		}
+	}
+	return r
+}
+
+// TestLessonIsAScript runs a lesson's whole file, as gossiprpc scenario does.
+func TestLessonIsAScript(t *testing.T) {
+	text, err := files.ReadFile("01-one-death.txt")
+	must(t, err)
+	o := scenario.DefaultOptions()
+	o.Backend, o.Runs, o.Seed = sim.Backend{}, t.TempDir(), 1
+	if outcome, err := scenario.Run(t.Context(), o, "lesson.txt", text); err != nil || outcome.Verdict != harness.Pass {
+		t.Errorf("%+v, error %v", outcome, err)
+	}
+}
+
+func TestMistakesInALesson(t *testing.T) {
+	for sections, want := range map[string]string{
+		"":                                     "want title, show",
+		"-- quiz --\n":                         `section "quiz": want lesson`,
+		"-- lesson --\r\ntitel: A\r\n":         `lesson: "titel: A": want title`,
+		"-- lesson --\npredict: many":          "want nodes, highest, or a whole number",
+		"-- cues --\nverdict":                  "want key: value",
+		"-- change --\nnodes: 4":               "want choices in braces",
+		"-- change --\nprotocol: {rr|swim}":    "the script has none of these choices",
+		"-- claims --\n* | found, s: soon":     "want a range",
+		"-- claims --\n16 | found, s: 1 to 20": "no such variant",
+	} {
+		_, err := parse("a.txt", []byte("cluster 8 brr\n"+sections))
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: error %v, want %q", sections, err, want)
+		}
+	}
 }
