@@ -47,6 +47,14 @@ func LabSite(ctx context.Context, out io.Writer, dir string) error {
 	return nil
 }
 
+// Course serves the course to a browser on this machine, until it is interrupted.
+func Course(ctx context.Context, out io.Writer) error {
+	fmt.Fprintln(out, "preparing the simulator, which can take a minute the first time")
+	return lab.Course(ctx, lab.CourseAddress, func(address string) {
+		fmt.Fprintf(out, "open %s/ in a browser\n(Ctrl-C ends it)\n", address)
+	})
+}
+
 // Lab starts a cluster on this machine and shows it, with controls, until it is
 // interrupted.
 func Lab(ctx context.Context, out io.Writer, environ []string) error {

@@ -31,6 +31,8 @@ type PageConfig struct {
 	Lab     *LabControl `json:"lab,omitempty"` // the available actions; nil: none
 	// Plain is the address of a page without JavaScript. It is empty if there is none.
 	Plain string `json:"plain,omitempty"`
+	// Course has the lessons of docs/tutorial, or is nil. They run in the worker of the first stream.
+	Course any `json:"course,omitempty"`
 	// FromDeath makes a page that is opened after a live run's first death play the run from there.
 	FromDeath bool `json:"fromDeath,omitempty"`
 	// Authors has the times that the original's authors recorded for test cases.

@@ -18,9 +18,18 @@ func runLab(t *testing.T) string {
 	t.Helper()
 	o := scenario.DefaultOptions()
 	o.Backend, o.Protocol, o.Nodes, o.Speed, o.Seed, o.Runs = sim.Backend{Live: true}, "rr", 5, 5, 3, t.TempDir()
+	return served(t, func(ctx context.Context, ready func(string)) error { return lab.Run(ctx, o, true, ready) })
+}
+
+// served runs a server until the test ends, and returns its page's address.
+func served(t *testing.T, serve func(ctx context.Context, ready func(address string)) error) string {
+	t.Helper()
 	ctx, stop := context.WithCancel(t.Context())
 	ended, addresses := make(chan error, 1), make(chan string, 1)
-	go func() { ended <- lab.Run(ctx, o, true, func(a string) { addresses <- a }) }()
+	go func() {
+		ended <- serve(ctx, func(a string) { addresses <- a })
+		close(ended)
+	}()
 	t.Cleanup(func() {
 		stop()
 		must(t, <-ended)
@@ -29,7 +38,7 @@ func runLab(t *testing.T) string {
 	case a := <-addresses:
 		return a
 	case err := <-ended:
-		t.Fatalf("the lab has not begun: %v", err)
+		t.Fatalf("the server has not begun: %v", err)
 	}
 	return ""
 }

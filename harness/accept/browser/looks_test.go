@@ -40,6 +40,37 @@ func resultsStay(ctx context.Context, t *testing.T, _ *simulated) {
 		document.querySelectorAll('[data-at="results"] li').length === 1`)
 }
 
+// weakTexts lists the visible texts that have too little contrast.
+const weakTexts = `(() => {
+	const canvas = new OffscreenCanvas(1, 1).getContext('2d', { willReadFrequently: true });
+	const colour = (text, over) => {
+		canvas.fillStyle = over;
+		canvas.fillRect(0, 0, 1, 1);
+		canvas.fillStyle = text;
+		canvas.fillRect(0, 0, 1, 1);
+		return canvas.getImageData(0, 0, 1, 1).data;
+	};
+	const light = (c) => [0.2126, 0.7152, 0.0722].reduce((sum, share, i) => {
+		const v = c[i] / 255;
+		return sum + share * (v <= 0.04045 ? v / 12.92 : ((v + 0.055) / 1.055) ** 2.4);
+	}, 0);
+	const css = (c) => 'rgb(' + [...c].slice(0, 3).join() + ')';
+	const behind = (e) => !e ? '#fff' :
+		css(colour(getComputedStyle(e).backgroundColor, behind(e.parentElement)));
+	const weak = new Set();
+	for (const e of document.querySelectorAll('body *')) {
+		if (!e.checkVisibility() || e.closest(':disabled, .unseen, #spoken')) continue;
+		if (![...e.childNodes].some((n) => n.nodeType === 3 && n.textContent.trim())) continue;
+		const style = getComputedStyle(e), back = behind(e);
+		const [a, b] = [light(colour(style.color, back)), light(colour(back, back))].sort((x, y) => y - x);
+		const size = parseFloat(style.fontSize);
+		const large = size >= 24 || size >= 18.66 && style.fontWeight >= 700;
+		const ratio = (a + 0.05) / (b + 0.05);
+		if (ratio < (large ? 3 : 4.5)) weak.add(e.tagName + '.' + e.className + ' ' + ratio.toFixed(2));
+	}
+	return [...weak];
+})()`
+
 // contrast checks the contrast between all text and its background, as WCAG 2 requires it for level
 // AA.
 func contrast(ctx context.Context, t *testing.T, run *simulated) {
@@ -47,36 +78,7 @@ func contrast(ctx context.Context, t *testing.T, run *simulated) {
 	for _, theme := range []string{"light", "dark"} {
 		visit(ctx, t, address+"#t=30&node=8&theme="+theme)
 		for _, tab := range []string{"node", "cases", "log", "table"} {
-			weak := evaluate[[]string](ctx, t, `(() => {
-				gossip.views[0].panels.show("`+tab+`");
-				const canvas = new OffscreenCanvas(1, 1).getContext('2d', { willReadFrequently: true });
-				const colour = (text, over) => {
-					canvas.fillStyle = over;
-					canvas.fillRect(0, 0, 1, 1);
-					canvas.fillStyle = text;
-					canvas.fillRect(0, 0, 1, 1);
-					return canvas.getImageData(0, 0, 1, 1).data;
-				};
-				const light = (c) => [0.2126, 0.7152, 0.0722].reduce((sum, share, i) => {
-					const v = c[i] / 255;
-					return sum + share * (v <= 0.04045 ? v / 12.92 : ((v + 0.055) / 1.055) ** 2.4);
-				}, 0);
-				const css = (c) => 'rgb(' + [...c].slice(0, 3).join() + ')';
-				const behind = (e) => !e ? '#fff' :
-					css(colour(getComputedStyle(e).backgroundColor, behind(e.parentElement)));
-				const weak = new Set();
-				for (const e of document.querySelectorAll('body *')) {
-					if (!e.checkVisibility() || e.closest(':disabled, .unseen, #spoken')) continue;
-					if (![...e.childNodes].some((n) => n.nodeType === 3 && n.textContent.trim())) continue;
-					const style = getComputedStyle(e), back = behind(e);
-					const [a, b] = [light(colour(style.color, back)), light(colour(back, back))].sort((x, y) => y - x);
-					const size = parseFloat(style.fontSize);
-					const large = size >= 24 || size >= 18.66 && style.fontWeight >= 700;
-					const ratio = (a + 0.05) / (b + 0.05);
-					if (ratio < (large ? 3 : 4.5)) weak.add(e.tagName + '.' + e.className + ' ' + ratio.toFixed(2));
-				}
-				return [...weak];
-			})()`)
+			weak := evaluate[[]string](ctx, t, `gossip.views[0].panels.show("`+tab+`"), `+weakTexts)
 			if len(weak) > 0 {
 				t.Errorf("%s, %s: too little contrast: %q", theme, tab, weak)
 			}

@@ -22,7 +22,7 @@ import (
 // server.
 func TestSite(t *testing.T) {
 	program := chromium(t)
-	ctx, cancel := context.WithTimeout(t.Context(), 6*patience)
+	ctx, cancel := context.WithTimeout(t.Context(), 9*patience)
 	defer cancel()
 	root := t.TempDir()
 	site := filepath.Join(root, "some", "where")
@@ -44,12 +44,16 @@ func TestSite(t *testing.T) {
 		test func(*testing.T, context.Context, string)
 	}{
 		{"killed by a click", killedByAClick},
-		{"faster", func(t *testing.T, ctx context.Context, address string) { faster(ctx, t, address) }},
+		{"faster", func(t *testing.T, ctx context.Context, address string) { faster(ctx, t, address+"#seed=1") }},
 		{"script panel", scriptPanel},
 		{"a new cluster", aNewCluster},
 		{"scripts", scriptsOfTheSite},
 		{"side by side", sideBySide},
 		{"without a server", func(t *testing.T, ctx context.Context, _ string) { withoutAServer(t, ctx, site) }},
+		{"every lesson", func(t *testing.T, ctx context.Context, _ string) { everyLesson(ctx, t, site) }},
+		{"a lesson by keyboard", lessonByKeyboard},
+		{"a lesson on all screens", lessonOnAllScreens},
+		{"addresses of the course", courseAddresses},
 		{"simulator missing", func(t *testing.T, ctx context.Context, address string) {
 			must(t, os.Remove(filepath.Join(site, "sim.wasm")))
 			simulatorMissing(t, ctx, address)
@@ -85,7 +89,7 @@ func onNode(ctx context.Context, t *testing.T, act string) {
 }
 
 func killedByAClick(t *testing.T, ctx context.Context, address string) {
-	visit(ctx, t, address+"#nodes=6&seed=7&node=4")
+	visit(ctx, t, address+"#nodes=6&seed=7&node=4&speed=5")
 	await(ctx, t, "it runs, and follows",
 		shows("source")+`.startsWith('simulation, running') && gossip.player.following`)
 	await(ctx, t, "all are joined", `gossip.views[0].history.head.n === 6 && gossip.views[0].history.head.t > 5`)
@@ -101,7 +105,7 @@ func killedByAClick(t *testing.T, ctx context.Context, address string) {
 }
 
 func aNewCluster(t *testing.T, ctx context.Context, address string) {
-	visit(ctx, t, address)
+	visit(ctx, t, address+"#seed=1")
 	set := func(values string) {
 		t.Helper()
 		must(t, chromedp.Do(ctx, chromedp.Evaluate[chromedp.Void](
@@ -157,7 +161,7 @@ func play(ctx context.Context, t *testing.T, script string) {
 }
 
 func sideBySide(t *testing.T, ctx context.Context, address string) {
-	visit(ctx, t, address+"compare.html#node=2")
+	visit(ctx, t, address+"compare.html#node=2&speed=5")
 	await(ctx, t, "both run", `gossip.views.length === 2 &&
 		gossip.views.every((v) => v.history.head.n === 8 && v.history.head.t > 5)`)
 	await(ctx, t, "two protocols of one seed", `((a, b) =>
@@ -174,7 +178,9 @@ func sideBySide(t *testing.T, ctx context.Context, address string) {
 
 func simulatorMissing(t *testing.T, ctx context.Context, address string) {
 	load(ctx, t, address, `window.gossip`)
-	await(ctx, t, "it says so", shows("source")+`.includes('sim.wasm: 404')`)
+	await(ctx, t, "the course says so", part("waiting")+`.textContent.includes('sim.wasm: 404')`)
+	must(t, chromedp.Do(ctx, chromedp.Click(`#parts [value="lab"]`)))
+	await(ctx, t, "and so does the lab", shows("source")+`.includes('sim.wasm: 404')`)
 }
 
 // picturesIn is the environment variable with the folder for pictures.

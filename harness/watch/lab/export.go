@@ -56,13 +56,14 @@ func Export(ctx context.Context, run string) (string, error) {
 }
 
 var (
-	stylePlace  = regexp.MustCompile(`<link rel="stylesheet" href="([^"]+)">`)
+	stylePlace  = regexp.MustCompile(`<link rel="stylesheet" href="(style\.css)">`)
+	coursePlace = regexp.MustCompile(`<link rel="stylesheet" href="(course\.css)">`)
 	scriptPlace = regexp.MustCompile(`<script type="module" src="([^"]+)"></script>`)
 	headPlace   = regexp.MustCompile(`(<head>)`)
 	bodyEnd     = regexp.MustCompile(`(</body>)`)
 )
 
-// selfContained returns a page that contains its stylesheet, its scripts and the given streams.
+// selfContained returns a page that contains its styles, its scripts and the given streams.
 func selfContained(assets fs.FS, streams [][]byte, names []string) ([]byte, error) {
 	var c viewer.PageConfig
 	var elements bytes.Buffer
@@ -94,7 +95,7 @@ type inlining struct {
 	more  string // end of the policy's rule for scripts, and further rules
 }
 
-// inlined returns a page that contains its stylesheet, its scripts and the given elements.
+// inlined returns a page that contains its styles, its scripts and the given elements.
 func inlined(assets fs.FS, page, elements []byte, how inlining) ([]byte, error) {
 	modules, err := importMap(assets)
 	if err != nil {
@@ -103,14 +104,16 @@ func inlined(assets fs.FS, page, elements []byte, how inlining) ([]byte, error) 
 	nonce := how.nonce
 	policy := `<meta http-equiv="Content-Security-Policy" content="default-src 'none'; script-src 'nonce-` + nonce +
 		`'` + how.more + `; style-src 'nonce-` + nonce + `'; img-src data:; base-uri 'none'; form-action 'none'">`
+	style := func(file string) (string, error) {
+		text, err := fs.ReadFile(assets, file)
+		return `<style nonce="` + nonce + "\">\n" + string(text) + "</style>", err
+	}
 	for _, part := range []struct {
 		place *regexp.Regexp
 		text  func(file string) (string, error)
 	}{
-		{stylePlace, func(file string) (string, error) {
-			style, err := fs.ReadFile(assets, file)
-			return `<style nonce="` + nonce + "\">\n" + string(style) + "</style>", err
-		}},
+		{stylePlace, style},
+		{coursePlace, style},
 		{scriptPlace, func(string) (string, error) {
 			return `<script type="importmap" nonce="` + nonce + `">` + modules + "</script>\n" +
 				`<script type="module" nonce="` + nonce + `">` + how.begin + `</script>`, nil

@@ -125,12 +125,14 @@ func TestSelfContainedPage(t *testing.T) {
 	assets := fstest.MapFS{
 		"index.html": {Data: []byte(`<html><head>
 <link rel="stylesheet" href="style.css">
+<link rel="stylesheet" href="course.css">
 <script type="application/json" id="config">{}</script>
 <script type="module" src="app.js"></script>
 </head><body></body></html>`)},
-		"app.js":    {Data: []byte("import { text } from './b.js';\ndocument.title = text + '$1';\n")},
-		"b.js":      {Data: []byte("export const text = '</script><b>';\n")},
-		"style.css": {Data: []byte(`p { color: var(--c) }`)},
+		"app.js":     {Data: []byte("import { text } from './b.js';\ndocument.title = text + '$1';\n")},
+		"b.js":       {Data: []byte("export const text = '</script><b>';\n")},
+		"course.css": {},
+		"style.css":  {Data: []byte(`p { color: var(--c) }`)},
 	}
 	page, err := selfContained(assets, [][]byte{[]byte("one\n"), []byte("two\n")}, []string{"<a>", "b"})
 	if err != nil {
@@ -143,8 +145,8 @@ func TestSelfContainedPage(t *testing.T) {
 		}
 	}
 	nonce := regexp.MustCompile(`script-src 'nonce-(\w{20,})'`).FindStringSubmatch(text)
-	if nonce == nil || strings.Count(text, `nonce="`+nonce[1]+`"`) != 3 {
-		t.Error("want the policy's number at the style, the import map and the script")
+	if nonce == nil || strings.Count(text, `nonce="`+nonce[1]+`"`) != 4 {
+		t.Error("want the policy's number at the styles, the import map and the script")
 	}
 	var modules struct{ Imports map[string]string }
 	found := regexp.MustCompile(`<script type="importmap"[^>]*>(.*?)</script>`).FindStringSubmatch(text)

@@ -10,10 +10,20 @@ import (
 	"gossiprpc/internal/guard"
 )
 
+const anyPort = "127.0.0.1:0"
+
 // serve serves the page on a free port of 127.0.0.1 until ctx ends. ready receives the page's
 // address, which has no path.
 func serve(ctx context.Context, handler http.Handler, ready func(address string)) error {
-	l, err := new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0")
+	return serveAt(ctx, anyPort, handler, ready)
+}
+
+// serveAt is like serve, but tries the wanted address first.
+func serveAt(ctx context.Context, wanted string, handler http.Handler, ready func(address string)) error {
+	l, err := new(net.ListenConfig).Listen(ctx, "tcp", wanted)
+	if err != nil {
+		l, err = new(net.ListenConfig).Listen(ctx, "tcp", anyPort)
+	}
 	if err != nil {
 		return fmt.Errorf("page: %w", err)
 	}

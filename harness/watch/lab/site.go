@@ -12,6 +12,7 @@ import (
 	"runtime"
 	"strings"
 
+	"gossiprpc/docs/tutorial"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/sim/steered"
 	"gossiprpc/internal/viewer"
@@ -35,8 +36,8 @@ const (
 	alonePage, besidePage = "index.html", "compare.html"
 )
 
-// Site writes a static web site with a lab that runs in the visitor's browser. It contains the page
-// and the simulator, and works in any folder of any web server. [OfflinePage] also works without one.
+// Site writes a static web site with the course and a lab, which run in the visitor's browser. It contains
+// the page and the simulator, and works in any folder of any web server. [OfflinePage] also works without one.
 // The simulator comes from the folder site beside this program, where release archives have it.
 // Otherwise Site compiles it, which needs the go command and the source code of this module.
 func Site(ctx context.Context, dir string) error {
@@ -137,8 +138,13 @@ func sitePage(name string, protocols []string) ([]byte, error) {
 	}
 	c := viewer.PageConfig{Lab: &viewer.LabControl{
 		Acts: steered.Acts(), Protocols: protocol.Choices(), Settings: []string{"fail", "delay", "drift"},
-		Beside: map[string]string{alonePage: besidePage, besidePage: alonePage}[name], Scripts: scripts,
+		Beside: map[string]string{alonePage: besidePage, besidePage: alonePage + "#seed=1"}[name], Scripts: scripts,
 	}}
+	if name != besidePage {
+		if c.Course, err = tutorial.Lessons(); err != nil {
+			return nil, err
+		}
+	}
 	for _, p := range protocols {
 		start := &viewer.Beginning{Protocol: p, Nodes: begin.Nodes, Seed: begin.Seed}
 		c.Streams = append(c.Streams, viewer.Feed{Worker: "sim.js", Start: start})

@@ -13,6 +13,7 @@ const oneOf = (...words) => (text) =>
   words.includes(text) ? { value: text } : { wrong: `want ${words.slice(0, -1).join(', ')} or ${words.at(-1)}` };
 
 const fields = {
+  lesson: number(1, 999, true),
   protocol: oneOf('random', 'rr', 'brr', 'scrr', 'swim'),
   nodes: number(1, 16384, true),
   seed: (text) => /^\d{1,20}$/.test(text) ? { value: text } : { wrong: 'want a whole number' },

@@ -1,6 +1,7 @@
 import { send } from './acts.js';
 import * as address from './address.js';
 import * as colours from './colours.js';
+import { Course } from './course.js';
 import { setAttribute, setHidden, setText, make, patchList } from './dom.js';
 import { Player, rates } from './player.js';
 import { open } from './source.js';
@@ -17,7 +18,8 @@ const player = new Player();
 const span = { from: 0, to: null, whole: () => [start(), end()] };
 let wanted = {};         // values from the address that have not been applied yet
 let complaints = [];
-let views = [];
+let views = [];          // of the lab; empty until it is first shown
+let course = null;       // null until it is first shown
 let beforeAct = false;   // a script has begun to play, and its first act is not known yet
 let beforeDeath = Boolean(config.fromDeath); // the first death must be shown, and is not known yet
 
@@ -29,6 +31,30 @@ function readConfig() {
     return {};
   }
 }
+
+// Course and lab
+
+const inCourse = () => document.body.dataset.tabShown === 'course';
+
+// show shows the course or the lab, and starts it the first time.
+function show(tab, lesson) {
+  document.body.dataset.tabShown = tab;
+  for (const button of get('parts').children) setAttribute(button, 'aria-pressed', button.value === tab);
+  if (tab === 'course') {
+    course ??= new Course(config.course, config.streams[0].worker, writeLesson);
+    if (!course.lesson || (lesson && lesson !== course.number)) course.open(lesson);
+  } else if (!views.length) begin();
+}
+
+// route shows the course, unless the address has settings of the lab.
+function route() {
+  const { lesson, theme, type, ...ofLab } = wanted, count = config.course?.length ?? 0;
+  if (lesson > count) complaints.push(`there is no lesson ${lesson}: this page has ${count || 'none'}`);
+  show(count && (lesson || !Object.keys(ofLab).length) ? 'course' : 'lab', lesson <= count ? lesson : undefined);
+}
+
+setHidden(get('parts'), !config.course);
+for (const button of get('parts').children) button.onclick = () => { show(button.value); write(); };
 
 // Views
 
@@ -219,6 +245,7 @@ function write() {
 
 function writeNow() {
   writing = 0;
+  if (inCourse()) { writeLesson(); return; }
   const view = current(), run = view.history.head.run;
   if (!run) return;
   const node = view.chosen.at(-1);
@@ -227,11 +254,22 @@ function writeNow() {
     t: player.following ? '' : String(Math.round(player.t * 1000) / 1000),
     node: node === undefined ? '' : node + 1,
     speed: player.rate === 1 ? '' : player.rate,
-    theme: get('theme').dataset.chosen ?? '', type: document.documentElement.dataset.type === 'large' ? 'large' : '',
-    script: view.panels.controls?.picked,
+    script: view.panels.controls?.picked, ...looks(),
   });
   if (text !== location.hash) history.replaceState(null, '', text);
 }
+
+// writeLesson gives each lesson an entry in the browser's history.
+function writeLesson() {
+  const { lesson } = address.read(location.hash).values;
+  const moved = lesson <= config.course.length && lesson !== course.number;
+  if (moved) complaints = [];
+  history[moved ? 'pushState' : 'replaceState'](null, '', address.write({ lesson: course.number, ...looks() }));
+  document.title = `${course.lesson.title}: gossiprpc`;
+}
+
+const looks = () =>
+  ({ theme: get('theme').dataset.chosen, type: document.documentElement.dataset.type === 'large' ? 'large' : '' });
 
 function readAddress() {
   const { values, complaints: wrong } = address.read(location.hash);
@@ -244,7 +282,9 @@ function readAddress() {
 
 addEventListener('hashchange', () => {
   readAddress();
-  if (wanted.script) current().panels.controls?.pick(wanted.script);
+  route();
+  if (inCourse()) return;
+  if (wanted.script && current().panels.controls?.pick(wanted.script)) current().panels.show('lab');
   if (current().history.length) settle(current());
 });
 
@@ -336,8 +376,8 @@ addEventListener('keydown', (e) => {
   if (at.matches('input[type="range"]') && /^(Arrow|Home|End|Page)/.test(e.key)) return;
   if (e.key === ' ' && at.matches('button, summary, input')) return;
   if ((e.key === 'Home' || e.key === 'End') && at.matches('.panel')) return;
-  const act = keys[e.key];
-  if (!act || !views.length) return;
+  const act = (inCourse() ? { ...course.keys, b: keys.b, d: keys.d } : keys)[e.key];
+  if (!act) return;
   e.preventDefault();
   act();
 });
@@ -361,8 +401,6 @@ function patchTransport() {
     if (![...get('speed').options].some((o) => o.value === rate)) get('speed').append(new Option(`${rate}×`, rate));
     get('speed').value = rate;
   }
-  setHidden(get('complaints'), complaints.length === 0);
-  patchList(get('complaints'), [...new Set(complaints)], (c) => c, (c) => make('li', '', c));
   const run = current().history.head.run;
   const title = run ? `${run.name || run.protocol || 'gossiprpc'}: gossiprpc` : 'gossiprpc';
   if (document.title !== title) document.title = title;
@@ -373,6 +411,9 @@ function frame(now) {
   requestAnimationFrame(frame);
   const elapsed = last === null ? 0 : Math.min(0.25, (now - last) / 1000);
   last = now;
+  setHidden(get('complaints'), complaints.length === 0);
+  patchList(get('complaints'), [...new Set(complaints)], (c) => c, (c) => make('li', '', c));
+  if (inCourse()) { course.theatre.pass(elapsed); return; }
   const running = player.playing || player.following;
   keepPace();
   player.pass(elapsed, end(), present());
@@ -384,8 +425,10 @@ function frame(now) {
 
 setTheme();
 readAddress();
-begin();
+route();
 requestAnimationFrame(frame);
 
 // For tests and for the browser's console.
-globalThis.gossip = { views, player, seek, complain: () => complaints };
+globalThis.gossip = {
+  get views() { return views; }, get course() { return course; }, player, seek, complain: () => complaints,
+};

@@ -16,12 +16,25 @@ export function setAttribute(el, name, value) {
   if (el.getAttribute(name) !== String(value)) el.setAttribute(name, value);
 }
 
+export function setAttributes(el, values) {
+  for (const [name, value] of Object.entries(values)) setAttribute(el, name, value);
+}
+
 export function setHidden(el, hidden) { if (el.hidden !== hidden) el.hidden = hidden; }
 
 export function make(tag, className = '', text = '') {
   const el = document.createElement(tag);
   if (className) el.className = className;
   if (text) el.textContent = text;
+  return el;
+}
+
+// drawn makes an SVG element, and appends it to the parent if there is one.
+export function drawn(parent, tag, attributes = {}, text = '') {
+  const el = document.createElementNS('http://www.w3.org/2000/svg', tag);
+  setAttributes(el, attributes);
+  el.textContent = text;
+  parent?.append(el);
   return el;
 }
 

@@ -109,8 +109,28 @@ function fromWorker(stream, take, tell) {
     worker.postMessage({ id: count, act: what });
   });
   tell({ state: 'opening', text: '' });
-  act({ do: 'new', ...stream.start }).catch((e) => tell({ state: 'broken', text: e.message }));
+  if (stream.start) act({ do: 'new', ...stream.start }).catch((e) => tell({ state: 'broken', text: e.message }));
   return { act };
+}
+
+// scriptRunner returns a function that runs a script in a simulator of its own, and resolves to all
+// events of the run. Another script replaces one that still runs, whose promise is then rejected.
+export function scriptRunner(worker) {
+  let last = null; // {text, promise, resolve, reject, events}; events is set when the script has begun
+  const { act } = fromWorker({ worker }, (batch) => {
+    if (!last.events) return;
+    last.events = last.events.concat(batch);
+    if (batch.at(-1).k !== 'end-of-run') return;
+    last.resolve(last.events.slice(last.events.findLastIndex((e) => e.k === 'run')));
+  }, ({ state, text }) => { if (state === 'broken') last?.reject(new Error(text)); });
+  return (text) => {
+    if (last?.text === text) return last.promise;
+    last?.reject(new Error('another script has replaced it'));
+    const run = last = { text };
+    run.promise = new Promise((resolve, reject) => Object.assign(run, { resolve, reject }));
+    act({ do: 'script', text }).then(() => { run.events = []; }, run.reject);
+    return run.promise;
+  };
 }
 
 // fromServer reads server-sent events.

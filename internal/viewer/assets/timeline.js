@@ -397,7 +397,8 @@ function firstAfter(sorted, t) {
   return low;
 }
 
-function tick(wanted) {
+// tick returns the smallest round step of an axis that is at least as large as wanted.
+export function tick(wanted) {
   const power = 10 ** Math.floor(Math.log10(wanted));
   return power * ([1, 2, 5].find((m) => m * power >= wanted) ?? 10);
 }

@@ -1,0 +1,22 @@
+package main
+
+import (
+	"context"
+	"io"
+
+	"gossiprpc/harness/tasks"
+)
+
+type course struct{}
+
+// Help returns the text that --help adds.
+func (course) Help() string {
+	return `It prints an address on this machine. Add #lesson=3 for a lesson, and &type=large for a projector.
+
+Examples:
+  gossiprpc course
+  gossiprpc site DIR     the same as files, to host or to hand out`
+}
+
+// Run serves the course until Ctrl-C.
+func (course) Run(ctx context.Context, out io.Writer) error { return tasks.Course(ctx, out) }
