@@ -1,5 +1,5 @@
 // Package pictures makes the pictures in README.md. It simulates runs in virtual time, shows
-// them with the viewer in Chromium, and takes two screenshots and an animation.
+// them with the viewer in Chromium, and takes three screenshots and an animation.
 package pictures
 
 import (
@@ -19,6 +19,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"gossiprpc/harness/watch/lab"
 	"gossiprpc/internal/viewer"
 )
 
@@ -40,16 +41,15 @@ func Task(ctx context.Context, out io.Writer, dir string) error {
 		return err
 	}
 	for _, p := range []struct {
-		file  string
-		of    *run
-		theme string
-		make  func(context.Context, *run) ([]byte, error)
+		file string
+		make func() ([]byte, error)
 	}{
-		{"ring.png", few, "light", still},
-		{"dark.png", many, "dark", still},
-		{"death.gif", few, "light", moving},
+		{"ring.png", func() ([]byte, error) { return few.show(ctx, program, "light", still) }},
+		{"dark.png", func() ([]byte, error) { return many.show(ctx, program, "dark", still) }},
+		{"death.gif", func() ([]byte, error) { return few.show(ctx, program, "light", moving) }},
+		{"course.png", func() ([]byte, error) { return lesson(ctx, program) }},
 	} {
-		picture, err := p.of.show(ctx, program, p.theme, p.make)
+		picture, err := p.make()
 		if err != nil {
 			return fmt.Errorf("%s: %w", p.file, err)
 		}
@@ -84,6 +84,41 @@ func (r *run) show(
 	})
 	server := httptest.NewServer(viewer.Secure(mux))
 	defer server.Close()
+	address := fmt.Sprintf("%s/#t=%f&node=%d&theme=%s", server.URL, r.killed.Seconds(), r.victim, theme)
+	ready := fmt.Sprintf(`window.gossip?.views[0].state?.n > 0 && gossip.views[0].chosen[0] === %d`, r.victim-1)
+	return browse(ctx, program, address, ready, func(ctx context.Context) ([]byte, error) { return picture(ctx, r) })
+}
+
+// lesson returns a screenshot of the course: a comparison, beside the moment that explains it.
+func lesson(ctx context.Context, program string) ([]byte, error) {
+	site, err := os.MkdirTemp("", "site")
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = os.RemoveAll(site) }()
+	if err := lab.Site(ctx, site); err != nil {
+		return nil, err
+	}
+	address := "file://" + filepath.ToSlash(filepath.Join(site, lab.OfflinePage)) + "#lesson=4&theme=light"
+	return browse(ctx, program, address, `window.gossip?.course`, func(ctx context.Context) ([]byte, error) {
+		_, err := chromedp.Run(ctx, chromedp.Evaluate[bool](`(async ({ course }) => {
+			course.predict(10);
+			course.go('compare');
+			await course.stage();
+			course.theatre.seek(course.theatre.episode.cues.find((c) => c.moment === 'last news').t);
+			return true;
+		})(gossip)`, chromedp.EvalAwaitPromise))
+		if err != nil {
+			return nil, err
+		}
+		return chromedp.Run(ctx, chromedp.CaptureScreenshot())
+	})
+}
+
+// browse opens an address in a browser, waits until the expression ready is true, and calls picture.
+func browse(
+	ctx context.Context, program, address, ready string, picture func(context.Context) ([]byte, error),
+) ([]byte, error) {
 	profile, err := os.MkdirTemp("", "pictures")
 	if err != nil {
 		return nil, err
@@ -97,16 +132,13 @@ func (r *run) show(
 	defer endBrowser()
 	ctx, closeTab := chromedp.NewContext(ctx)
 	defer closeTab()
-	address := fmt.Sprintf("%s/#t=%f&node=%d&theme=%s", server.URL, r.killed.Seconds(), r.victim, theme)
 	if err := chromedp.Do(ctx, chromedp.EmulateViewport(1440, 900), chromedp.Navigate(address)); err != nil {
 		return nil, err
 	}
-	_, err = chromedp.Run(ctx, chromedp.Poll[bool](fmt.Sprintf(
-		`Boolean(window.gossip && gossip.views[0].state?.n > 0 && gossip.views[0].chosen[0] === %d)`, r.victim-1)))
-	if err != nil {
+	if _, err := chromedp.Run(ctx, chromedp.Poll[bool]("Boolean("+ready+")")); err != nil {
 		return nil, fmt.Errorf("the page has not loaded: %w", err)
 	}
-	return picture(ctx, r)
+	return picture(ctx)
 }
 
 // look makes the page show the given time, and returns a screenshot.
