@@ -121,7 +121,7 @@ var rooms = []room{
 		"*", false,
 	},
 	{"docs", "", "", false},
-	{"docs/tutorial", "", "", false},
+	{"docs/tutorial", "internal/plaintext", "github.com/rogpeppe/go-internal", false},
 	{"harness", "gossipnode/protocol internal/gossip", "", false},
 	{"harness/tasks/tools", "", "", false},
 	{"harness/tasks/terminal", "", "github.com/jedib0t/go-pretty/v6 golang.org/x/term", false},
@@ -309,7 +309,8 @@ var rooms = []room{
 	{"harness/accept/browser", "", "", false},
 	{
 		"harness/upkeep/pictures",
-		"harness/sim harness/sim/shown gossipnode/protocol internal/viewer", "github.com/chromedp/chromedp", false,
+		"harness/sim harness/sim/shown harness/watch/lab gossipnode/protocol internal/viewer",
+		"github.com/chromedp/chromedp", false,
 	},
 	{
 		"harness/watch/lab",

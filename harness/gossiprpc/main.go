@@ -12,6 +12,7 @@ import (
 )
 
 type commands struct {
+	Course   course        `cmd:"" help:"Learn in a browser how gossip finds failures: predict, run, understand."`
 	Demo     demo          `cmd:"" help:"Play three test cases: one node dies, two die at once, one comes back."`
 	Lab      labPage       `cmd:"" help:"Start a cluster and show it in a browser, with buttons to kill and restart nodes."`
 	Scenario play          `cmd:"" help:"Run test cases, or a script of your own."`
