@@ -213,15 +213,16 @@ var rooms = []room{
 		"harness harness/watch/replay harness/scenario harness/sim harness/sim/shown gossipnode/protocol internal/viewer",
 		"", false,
 	},
+	{"harness/faults", "harness/sim gossipnode/protocol", "", false},
 	{
 		"harness/faults/chaos",
-		"harness harness/scenario harness/sim harness/tasks/terminal gossipnode/agreement gossipnode/protocol internal/machine internal/consensus " +
+		"harness harness/faults harness/scenario harness/sim harness/tasks/terminal gossipnode/agreement gossipnode/protocol internal/machine internal/consensus " +
 			"monitor/testcase internal/gossip",
 		"", false,
 	},
 	{
 		"harness/faults/small",
-		"harness harness/sim harness/tasks/hint harness/tasks/terminal gossipnode/agreement gossipnode/protocol " +
+		"harness harness/faults harness/sim harness/tasks/hint harness/tasks/terminal gossipnode/agreement gossipnode/protocol " +
 			"internal/consensus monitor/testcase internal/gossip",
 		"", false,
 	},

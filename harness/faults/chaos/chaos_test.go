@@ -235,10 +235,12 @@ func TestBeginnings(t *testing.T) {
 	}
 }
 
-// Under random, three of four nodes lose the monitor. The fourth may then hear none of them for T_fail.
-func TestRandomWithoutTheMonitor(t *testing.T) {
-	failure, tally, err := Play(Draw(78865))
-	if err != nil || failure != nil || tally.Excused[OnlyGossiped] == 0 {
-		t.Errorf("%v, %v, excused: %v", err, failure, tally.Excused)
+// In these seeds a node loses the monitor while its gossip reaches no observer. ARCHITECTURE.md lists both limits.
+func TestKnownLimitsAreExcused(t *testing.T) {
+	for seed, why := range map[uint64]Excuse{78865: OnlyGossiped, 26282: RingFlooded} {
+		failure, tally, err := Play(Draw(seed))
+		if err != nil || failure != nil || tally.Excused[why] == 0 {
+			t.Errorf("seed %d: %v, %v, excused: %v", seed, err, failure, tally.Excused)
+		}
 	}
 }

@@ -17,6 +17,7 @@ const (
 	WasDown      Excuse = "the node itself was down or paused"
 	WasCutOff    Excuse = "the node itself was cut off from the monitor's side, or from another node"
 	OnlyGossiped Excuse = "under random, the node and another one were cut off from the monitor"
+	RingFlooded  Excuse = "the node was cut off from the monitor just after the provider had listed many silent names"
 	WasSlow      Excuse = "the node itself was slow"
 	PeersLossy   Excuse = "messages between nodes were lost or late"
 	LinksLossy   Excuse = "messages to the monitor were lost or late"
@@ -69,9 +70,11 @@ func (e *excuses) towardsMonitor(f Fault) []excused {
 	case Cut:
 		if nodes := onlyNodes(f.Who); len(nodes) == 2 {
 			each(WasCutOff, nodes)
-		} else if e.direct && slices.Contains(f.Who, harness.Monitor) {
+		} else if slices.Contains(f.Who, harness.Monitor) {
 			each(OnlyGossiped, nodes)
 		}
+	case OldNames:
+		each(RingFlooded, []string{""})
 	case Apart:
 		each(WasCutOff, f.Who)
 	case Partition:
@@ -174,8 +177,11 @@ func (e *excuses) find(node string, now time.Duration) Excuse {
 	}
 	// The node's rounds may all have gone to peers that cannot tell the monitor.
 	another := func(name string) bool { return name != node && holds(OnlyGossiped, name) }
-	if holds(OnlyGossiped, node) && slices.ContainsFunc(e.nodes, another) {
+	if e.direct && holds(OnlyGossiped, node) && slices.ContainsFunc(e.nodes, another) {
 		return OnlyGossiped
+	}
+	if holds(OnlyGossiped, node) && holds(RingFlooded, "") {
+		return RingFlooded
 	}
 	return ""
 }

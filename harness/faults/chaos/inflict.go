@@ -78,6 +78,7 @@ func (y *player) begin(f Fault) {
 		for _, a := range w.Ghosts(f.Number) {
 			w.Tell(harness.Provider, machine.Join{Node: a})
 		}
+		y.excuses.end(excuse, w.Elapsed())
 	case Forget:
 		w.Type("forget " + f.Who[0])
 		y.excuses.end(excuse, w.Elapsed())

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"gossiprpc/harness/faults"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/consensus"
 	"gossiprpc/internal/gossip"
@@ -88,7 +89,7 @@ func (t *truth) heard(s sim.Step) {
 		return
 	}
 	reaches := func(peer string) bool { return t.find(s.Node.Self()).meets(t.find(t.world.Address(peer))) }
-	if t.world.Unheard(s, reaches) {
+	if faults.Unheard(t.world, s, reaches) {
 		t.blame("%s runs, but all nodes that it reaches suspect it", s.Name)
 	}
 }
