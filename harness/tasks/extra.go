@@ -52,7 +52,7 @@ func OtherScripts(out io.Writer, o scenario.Options) ([]string, error) {
 			return nil, err
 		}
 		if skips(string(text), o) {
-			fmt.Fprintf(out, "\n%s: skipped, as the script says for backend %s\n", name, o.Backend.Name())
+			fmt.Fprintf(out, "\n%s: skipped, as the script says for this cluster on %s\n", name, o.Backend.Name())
 			continue
 		}
 		if o.CheckMonitor(name, text) != nil {

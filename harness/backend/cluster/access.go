@@ -143,19 +143,30 @@ func (c *Cluster) ChangeKey(ctx context.Context, await harness.Await) error {
 		if err := c.connect(admission.Settings{Secret: step.keys}); err != nil {
 			return err
 		}
-		for _, p := range only(c.all, running) {
-			if err := c.giveAccess(ctx, p); err != nil {
-				return err
-			}
+		err := inTurn(await, "get their key files", only(c.all, running), func(p *process) (bool, error) {
+			return true, c.giveAccess(ctx, p)
+		})
+		if err != nil {
+			return err
 		}
-		behind := only(c.all, awake)
-		err := await("all processes to "+step.what, func() (bool, string, error) {
-			for ; len(behind) > 0; behind = behind[1:] {
-				if admitted, err := c.admits(ctx, behind[0], step.caller); admitted != step.admitted || err != nil {
-					return false, behind[0].Name + " does not yet", err
-				}
-			}
-			return true, "", nil
+		err = inTurn(await, step.what, only(c.all, awake), func(p *process) (bool, error) {
+			admitted, err := c.admits(ctx, p, step.caller)
+			return admitted == step.admitted, err
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// inTurn waits until done is true for one process after the other. Each one has a wait of its own, so that the
+// scenario sees the verdicts in between.
+func inTurn(await harness.Await, what string, ps []*process, done func(*process) (bool, error)) error {
+	for _, p := range ps {
+		err := await("all processes to "+what, func() (bool, string, error) {
+			ok, err := done(p)
+			return ok, p.Name + " does not yet", err
 		})
 		if err != nil {
 			return err
