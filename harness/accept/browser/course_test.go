@@ -170,7 +170,7 @@ func lessonOnAllScreens(t *testing.T, ctx context.Context, address string) {
 			press(ctx, t, kb.ArrowLeft) // holds the run
 			atAllSizes(ctx, t, "lesson-"+step[0]+"-"+look, func() {
 				await(ctx, t, step[1]+" is in view, and the text fits", inView(step[1], 20)+
-					` && ((e) => e.scrollHeight <= e.clientHeight)(document.querySelector('.lesson .text'))`)
+					` && ((e) => e.scrollHeight <= e.clientHeight)(document.querySelector('.guide'))`)
 			})
 			if weak := evaluate[[]string](ctx, t, weakTexts); len(weak) > 0 {
 				t.Errorf("%s, %s: too little contrast: %q", look, step[0], weak)
