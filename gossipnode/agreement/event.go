@@ -55,7 +55,7 @@ type Event struct {
 	At   time.Time
 	Kind Kind
 	Node gossip.Address // the member; empty for CutOff, Connected and Full
-	// Generation is that of Node. It is 0 under SWIM.
+	// Generation is that of Node.
 	Generation int32
 	// Others are the members that suspect Node (Failed), or that are unreachable (CutOff), sorted.
 	Others []gossip.Address

@@ -25,12 +25,12 @@ type failure struct {
 // announce emits an event about a member. A failed member that joins again has returned.
 func (n *core) announce(e agreement.Event) {
 	if f, failed := n.failed[e.Node]; failed && e.Kind == agreement.Joined {
-		e.Kind, e.False = agreement.Returned, n.find(e.Node).generation == f.generation
+		e.Kind, e.False = agreement.Returned, e.Generation == f.generation
 	}
 	n.emit(Decided{e})
 	switch e.Kind {
 	case agreement.Failed:
-		n.failed[e.Node] = failure{n.clock, n.find(e.Node).generation}
+		n.failed[e.Node] = failure{n.clock, e.Generation}
 	case agreement.Returned, agreement.Left, agreement.Forgotten:
 		delete(n.failed, e.Node)
 	}

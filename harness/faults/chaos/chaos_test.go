@@ -237,7 +237,7 @@ func TestBeginnings(t *testing.T) {
 
 // In these seeds a node loses the monitor while its gossip reaches no observer. ARCHITECTURE.md lists both limits.
 func TestKnownLimitsAreExcused(t *testing.T) {
-	for seed, why := range map[uint64]Excuse{78865: OnlyGossiped, 26282: RingFlooded} {
+	for seed, why := range map[uint64]Excuse{78865: OnlyGossiped, 37666: OnlyGossiped, 26282: RingFlooded} {
 		failure, tally, err := Play(Draw(seed))
 		if err != nil || failure != nil || tally.Excused[why] == 0 {
 			t.Errorf("seed %d: %v, %v, excused: %v", seed, err, failure, tally.Excused)

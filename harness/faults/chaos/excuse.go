@@ -78,7 +78,11 @@ func (e *excuses) towardsMonitor(f Fault) []excused {
 	case Apart:
 		each(WasCutOff, f.Who)
 	case Partition:
-		each(WasCutOff, e.beyond(f.Who))
+		if beyond := e.beyond(f.Who); len(beyond) < len(e.nodes) {
+			each(WasCutOff, beyond)
+		} else { // only the monitor is cut off
+			each(OnlyGossiped, beyond)
+		}
 	case Slow:
 		each(WasSlow, f.Who)
 	case Lose, Reorder:
@@ -87,18 +91,11 @@ func (e *excuses) towardsMonitor(f Fault) []excused {
 	return out
 }
 
-// beyond returns the nodes that a partition cuts off from the monitor. It returns nil if
-// the partition does not separate any nodes from each other.
+// beyond returns the nodes that a partition cuts off from the monitor.
 func (e *excuses) beyond(group []string) []string {
-	inside := onlyNodes(group)
-	outside := slices.DeleteFunc(slices.Clone(e.nodes), func(n string) bool { return slices.Contains(inside, n) })
-	if slices.Contains(group, harness.Monitor) {
-		inside, outside = outside, inside
-	}
-	if len(outside) == 0 {
-		return nil // only the monitor is cut off
-	}
-	return inside
+	return slices.DeleteFunc(slices.Clone(e.nodes), func(n string) bool {
+		return slices.Contains(group, n) == slices.Contains(group, harness.Monitor)
+	})
 }
 
 func onlyNodes(names []string) []string {
