@@ -44,7 +44,7 @@ func TestOneMachineUsesLoopback(t *testing.T) {
 	}
 	err := live.Poll(t.Context(), "all five ports to be open on loopback", func() (bool, error) {
 		const listening = 10
-		sockets, err := system.NetTCP()
+		sockets, err := system.NetTCP() //nolint:staticcheck // its successor is another module
 		for _, s := range sockets {
 			if s.St == listening && s.LocalAddr.IsLoopback() {
 				ports = slices.DeleteFunc(ports, func(port int) bool { return port == int(s.LocalPort) })

@@ -50,7 +50,7 @@ func (g *ground) heal(ctx context.Context) error {
 // container has no network afterwards.
 func (g *ground) move(ctx context.Context, b *box, to string) error {
 	if b.network == to || b.Shell == nil || b.Lost() != nil {
-		return nil
+		return nil //nolint:nilerr // a container that is gone has no network
 	}
 	if b.network != "" {
 		_, err := g.engine.NetworkDisconnect(ctx, b.network, client.NetworkDisconnectOptions{
