@@ -80,7 +80,8 @@ func newRoom(t *testing.T) room {
 	ports, err := local.FreePorts(t.Context(), 1)
 	must(t, err)
 	for name, text := range roomFiles {
-		text = strings.NewReplacer("DIR/", r.folder+"/", "=DIR ", "="+r.folder+" ", "PORT", fmt.Sprint(ports[0])).Replace(text)
+		text = strings.NewReplacer("DIR/", r.folder+"/", "=DIR ", "="+r.folder+" ", "PORT", fmt.Sprint(ports[0])).
+			Replace(text)
 		must(t, os.MkdirAll(filepath.Dir(r.file(name)), 0o700))
 		must(t, os.WriteFile(r.file(name), []byte(text), 0o700))
 	}

@@ -24,7 +24,8 @@ func (v *Values) runMemberlist(target string) error {
 	case v.Given("MIX"):
 		return fmt.Errorf("members of memberlist do not mix with other nodes, want no MIX")
 	case v.Backend == "sim" || v.Backend == "swarm":
-		return fmt.Errorf("memberlist does not run with BACKEND=%s; want BACKEND=local, docker, kubernetes or ssh", v.Backend)
+		return fmt.Errorf("memberlist does not run with BACKEND=%s; want BACKEND=local, docker, kubernetes or ssh",
+			v.Backend)
 	case v.NodeImage != "":
 		return fmt.Errorf("memberlist needs no image of its own, want no NODE_IMAGE")
 	}

@@ -13,7 +13,8 @@ func TestMemberlist(t *testing.T) {
 		t.Error(err)
 	}
 	for with, want := range map[string]string{
-		"PROTOCOL=rr": "memberlist runs SWIM, not rr", "MIX=half": "want no MIX", "BACKEND=sim": "not run with BACKEND=sim; want BACKEND=local",
+		"PROTOCOL=rr": "memberlist runs SWIM, not rr", "MIX=half": "want no MIX",
+		"BACKEND=sim":     "not run with BACKEND=sim; want BACKEND=local",
 		"NODE_IMAGE=mine": "no NODE_IMAGE", "AGREE=on": "verdicts of their own",
 	} {
 		_, err := Read("scenario:single", []string{"NODE=memberlist", with})
