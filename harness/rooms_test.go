@@ -608,7 +608,7 @@ func TestObjections(t *testing.T) {
 			"gossiprpc/internal/gossip github.com/kolo/other",
 		},
 		{"monitor/dashboard", "gossiprpc/monitor/service", "gossiprpc/monitor/service"},
-		{"harness/backend/local", "gossiprpc/harness gossiprpc/harness/backend/child gossiprpc/internal/wire", ""},
+		{"harness/backend/cluster", "gossiprpc/harness gossiprpc/harness/backend/place gossiprpc/internal/wire", ""},
 		{
 			"harness/backend/local", "gossiprpc/monitor/service gossiprpc/gossipnode/agent",
 			"gossiprpc/monitor/service gossiprpc/gossipnode/agent",
