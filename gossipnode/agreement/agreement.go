@@ -1,6 +1,6 @@
 // Package agreement lets a node decide by itself which nodes of its cluster have failed.
 //
-// A node suspects a member that does not answer its calls. It gossips whom it suspected, and so hears whom
+// A node suspects a member that does not answer its calls. It gossips whom it suspects, and so hears whom
 // the others suspect. A member that a node has called in vain for T_fail has failed, if at least half of
 // the members suspect it too. So a node that is cut off with fewer than half of the members declares
 // nobody failed. It says so, and which members are unreachable.

@@ -45,7 +45,9 @@ func (m *member) votes() bool { return m.decides && m.active() }
 func (s *State) admit(a gossip.Address) *member {
 	self := a == s.config.Self
 	m := &member{address: a, status: Unknown, since: s.now, lives: self, decides: self}
-	at, _ := slices.BinarySearchFunc(s.sorted, a, func(m *member, a gossip.Address) int { return cmp.Compare(m.address, a) })
+	at, _ := slices.BinarySearchFunc(s.sorted, a, func(m *member, a gossip.Address) int {
+		return cmp.Compare(m.address, a)
+	})
 	s.sorted = slices.Insert(s.sorted, at, m)
 	s.members[a], s.listed, s.stirred = m, nil, s.now
 	return m
@@ -109,7 +111,8 @@ func (s *State) readEntry(m *member, e gossip.DigestEntry, row gossip.Row, aged,
 // readRow takes over the row of a member, if it is new.
 func (s *State) readRow(m *member, e gossip.DigestEntry, row gossip.Row, columns []gossip.Address) {
 	reported := e.Heartbeat - row.Behind
-	if row.Behind > e.Heartbeat || !m.lives || m.status == Gone || e.Generation != m.generation || m.hasRow && reported <= m.row {
+	if row.Behind > e.Heartbeat || !m.lives || m.status == Gone || e.Generation != m.generation ||
+		m.hasRow && reported <= m.row {
 		return
 	}
 	was := m.opinions

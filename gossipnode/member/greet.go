@@ -115,7 +115,8 @@ func (t *table) relayed(wanted gossip.Digest, metas map[gossip.Address]string) {
 	defer t.mu.Unlock()
 	for _, w := range wanted {
 		meta, known := metas[w.Address]
-		if e := t.members[string(w.Address)]; known && e != nil && e.question != nil && e.question.generation == w.Generation {
+		e := t.members[string(w.Address)]
+		if known && e != nil && e.question != nil && e.question.generation == w.Generation {
 			t.setMeta(e, meta, true)
 		}
 	}

@@ -37,7 +37,7 @@ func TestChaosNoticesBrokenGossip(t *testing.T) {
 			t.Fatal(err)
 		}
 		found, err := b.seeds(t.Context(), overlay, m.Seed, m.Seed)
-		if err != nil || !strings.Contains(found, "all other running nodes suspect it") {
+		if err != nil || !strings.Contains(found, "some peer hears each running node") {
 			t.Errorf("%s: seed %d finds %q, %v", m.Name, m.Seed, found, err)
 		}
 	}
