@@ -56,6 +56,7 @@ func (r *run) add([]string) error {
 		r.spec.Nodes++
 		r.nodes[name] = &node{up: err == nil}
 		r.byAddress[r.cluster.Address(name)] = name
+		r.recordRunning([]string{name}, err == nil)
 		err = errors.Join(err, r.place())
 	}
 	if err != nil {
@@ -113,6 +114,7 @@ func (r *run) change(what string, args []string, up bool, do func([]string) erro
 	}
 	r.say("%s %s", what, describe(args, names))
 	r.folder.event(r.elapsed(), what, names)
+	r.recordRunning(names, up) // before a restart, which may last until the verdict is taken back
 	if err := do(names); err != nil {
 		return fmt.Errorf("%s %s: %w", what, strings.Join(names, " "), err)
 	}

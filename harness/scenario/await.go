@@ -37,9 +37,9 @@ func (r *run) await(args []string) error {
 	}
 	switch what {
 	case "joined":
-		return r.awaitJoined(orElse(limit, r.joinLimit()), rest)
+		return r.thenBeginRates(r.awaitJoined(orElse(limit, r.joinLimit()), rest))
 	case "settled":
-		return r.awaitSettled(orElse(limit, r.settleLimit()), rest)
+		return r.thenBeginRates(r.awaitSettled(orElse(limit, r.settleLimit()), rest))
 	case "results":
 		return r.awaitResults(orElse(limit, 2*r.bound()+30*time.Second-r.sinceAct()), rest)
 	case "dead", "alive":

@@ -9,7 +9,7 @@ import (
 
 var expectWords = []string{
 	"case", "nodes", "victims", "within", "false-failures", "false-suspicions", "disputed",
-	"results", "dead", "alive",
+	"results", "dead", "alive", "observers-wrong",
 }
 
 // expect compares one fact with the last result, or with the monitor's current verdicts.
@@ -24,6 +24,8 @@ func (r *run) expect(args []string) error {
 		return r.expectVerdict(what == "alive", rest)
 	case "results":
 		return r.expectResults(rest)
+	case "observers-wrong":
+		return r.expectObserversWrong(rest)
 	}
 	if len(r.cases) == 0 {
 		return errors.New("no result yet: await results first")

@@ -21,7 +21,7 @@ import (
 //	events.jsonl   actions and observations, for machines
 //	*.log, *.out   standard error and output of each process (local)
 //	results.*      the monitor's results
-//	verdict.json   pass, fail or unknown, the reasons, and the test cases
+//	verdict.json   pass, fail or unknown, the reasons, the test cases and the measures
 //	records/       flight records of all processes, in runs that keep them
 //	story.jsonl.gz the run's events, computed from the files above (harness/watch/replay)
 type folder struct {

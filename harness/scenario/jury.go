@@ -41,6 +41,7 @@ func (j *jury) ask(ctx context.Context) error {
 	views, err := j.Views(ctx, jurors...)
 	if err == nil {
 		j.jurors, j.views, j.asked = jurors, views, j.Now()
+		j.run.watcher.SawViews(jurors, views)
 	}
 	return err
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/history"
 	"gossiprpc/internal/gossip"
 )
 
@@ -47,7 +48,7 @@ func TestJury(t *testing.T) {
 		{"a partition names all nodes", "", "aaff aaff ffaf aaaa", "[3] [1 2 4] [3]"},
 	} {
 		j := &jury{Deciding: opinionated{views: strings.Fields(c.views)}}
-		j.run = &run{nodes: map[string]*node{}, firstSide: []string{"3"}}
+		j.run = &run{nodes: map[string]*node{}, firstSide: []string{"3"}, watcher: history.Watch(j, true)}
 		for _, name := range j.Nodes() {
 			j.run.nodes[name] = &node{up: strings.Contains(c.up, name)}
 		}

@@ -65,6 +65,7 @@ func (r *run) heal([]string) error {
 	cut := r.cutOff
 	r.cutOff, r.firstSide = nil, nil
 	r.setUp(cut, true)
+	r.recordRunning(cut, true)
 	for _, n := range r.nodes {
 		n.apart, n.excused = false, n.excused || n.apart // excused until the monitor declares it alive
 	}

@@ -12,6 +12,7 @@ import (
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/history"
 	"gossiprpc/internal/gossip"
 )
 
@@ -24,6 +25,7 @@ type run struct {
 	cluster harness.Cluster // nil until the script's cluster line
 	court   court
 	spec    harness.ClusterSpec
+	watcher *history.Watcher
 
 	began     time.Time // on the cluster's clock
 	nodes     map[string]*node
@@ -32,7 +34,9 @@ type run struct {
 	// The monitor is not sampled while the script keeps it down.
 	monitorUp   bool
 	lastSample  time.Time
-	unseen      error           // error of the last sample, or nil
+	unseen      error // error of the last sample, or nil
+	lastMatrix  time.Time
+	calmed      bool            // the script has chosen the time for rates, by the word calm
 	known, dead map[string]bool // nodes known, and nodes considered dead, at the last sample
 
 	spreadOver  int               // number of machines that the script wants; 0: not stated
@@ -97,7 +101,7 @@ func (r *run) startCluster(args []string) error {
 	if err != nil {
 		return fmt.Errorf("start cluster: %w", err)
 	}
-	r.cluster, r.court, r.spec = c, c, spec
+	r.cluster, r.court, r.spec, r.watcher = c, c, spec, history.Watch(c, spec.Alone)
 	if deciding, ok := c.(harness.Deciding); ok && spec.Alone {
 		r.court = &jury{Deciding: deciding, run: r}
 	}
@@ -115,6 +119,11 @@ func (r *run) startCluster(args []string) error {
 		"freshness": spec.Freshness.String(), "seed": spec.Seed, "backend": r.options.Backend.Name(),
 		"began": r.began, "addresses": addresses,
 	})
+	if r.options.Loss > 0 {
+		if err := r.loss([]string{strconv.FormatFloat(r.options.Loss, 'g', -1, 64)}); err != nil {
+			return err
+		}
+	}
 	return r.place()
 }
 
@@ -133,10 +142,6 @@ func (r *run) readSpec(args []string) (harness.ClusterSpec, error) {
 		Dir: r.folder.path, Unrecorded: r.options.Unrecorded, Machines: r.spreadOver, Key: r.options.Key,
 		Alone: !r.options.Holds(harness.Monitor),
 	}
-	spec.Agree = r.options.Agree || spec.Alone && !p.Pings
-	if err := checkSpread(spec.Machines, n); err != nil {
-		return harness.ClusterSpec{}, err
-	}
 	spec.Timing, spec.Freshness = spec.Timing.Scaled(r.options.Speed), r.options.Freshness
 	spec.Detector = r.options.Detector
 	for _, arg := range args[2:] {
@@ -144,7 +149,11 @@ func (r *run) readSpec(args []string) (harness.ClusterSpec, error) {
 			return harness.ClusterSpec{}, err
 		}
 	}
-	return spec, cmp.Or(spec.CheckAgree(spec.Agree), spec.Validate())
+	if r.options.Adjust != nil {
+		r.options.Adjust(&spec)
+	}
+	spec.Agree = r.options.Agree || spec.Alone && !spec.Protocol.Pings
+	return spec, cmp.Or(checkSpread(spec.Machines, spec.Nodes), spec.CheckAgree(spec.Agree), spec.Validate())
 }
 
 func (r *run) readOption(spec *harness.ClusterSpec, arg string) error {

@@ -11,6 +11,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -21,6 +22,7 @@ import (
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/history"
 	"gossiprpc/internal/plaintext"
 
 	"github.com/rogpeppe/go-internal/testscript"
@@ -48,6 +50,11 @@ type Options struct {
 	Seed      uint64 // for the nodes' random sources; if 0, a random one (see Outcome.Seed)
 	Runs      string // parent folder of the run's folder
 	Progress  Progress
+	Loss      float64 // share of the messages between nodes that are lost from the start
+	// Variables are more variables for the script, by their names. Optional.
+	Variables map[string]string
+	// Adjust changes the cluster that the script's cluster line describes. Optional.
+	Adjust func(*harness.ClusterSpec)
 	// Name is the name of a [Session], which becomes part of its folder's name.
 	// The default is "lab".
 	Name string
@@ -99,6 +106,9 @@ type Outcome struct {
 	Cases     []CaseResult  `json:"cases"`
 	Took      time.Duration `json:"took_ns"` // on the cluster's clock
 	Folder    string        `json:"folder"`
+	// Measures has the figures of the history, by the names in [history.Measures].
+	Measures map[string]float64 `json:"measures,omitempty"`
+	History  history.History    `json:"-"`
 }
 
 // Run runs the script text. file is its name in messages. Run returns an error if the
@@ -136,7 +146,7 @@ func Run(ctx context.Context, o Options, file string, text []byte) (Outcome, err
 	if scriptErr == nil {
 		scriptErr = ctx.Err()
 	}
-	took := r.elapsed()
+	took, past := r.elapsed(), r.history()
 	if err := r.close(); err != nil {
 		r.doubts = append(r.doubts, err.Error())
 	}
@@ -144,6 +154,7 @@ func Run(ctx context.Context, o Options, file string, text []byte) (Outcome, err
 		Name: name, Protocol: o.Protocol, Nodes: o.Nodes, Speed: o.Speed, Seed: o.Seed,
 		Freshness: o.Freshness.String(),
 		Backend:   o.Backend.Name(), Cases: r.cases, Took: took, Folder: f.path,
+		History: past, Measures: past.Figures(),
 	}
 	if r.cluster != nil {
 		out.Protocol, out.Nodes, out.Seed = r.spec.Protocol.Name, r.spec.Nodes, r.spec.Seed
@@ -232,6 +243,7 @@ func (o Options) variables() map[string]string {
 	for i, name := range []string{"LAST", "LAST2", "LAST3"} {
 		all[name] = fmt.Sprintf("node%d", o.Nodes-i)
 	}
+	maps.Copy(all, o.Variables)
 	return all
 }
 

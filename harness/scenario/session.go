@@ -120,6 +120,12 @@ func (s *Session) During(do func()) error {
 	})
 }
 
+// Until watches the monitor's verdicts until done returns true. If that takes longer than limit, the error
+// [harness.Blames] the cluster. what, and the detail that done returns, are texts for people.
+func (s *Session) Until(what string, limit time.Duration, done func() (ok bool, detail string, err error)) error {
+	return s.run.until(what, limit, done)
+}
+
 // Wrong records an error that makes the session fail.
 func (s *Session) Wrong(text string) { s.run.wrong("%s", text) }
 
@@ -162,12 +168,12 @@ func (s *Session) Folder() string { return s.run.folder.path }
 func (s *Session) Close() error {
 	defer s.cancel()
 	r := s.run
-	took := r.elapsed()
+	took, past := r.elapsed(), r.history()
 	err := errors.Join(r.folder.keep("script.txt", []byte(s.Script())), r.close())
 	o := Outcome{
 		Name: r.options.Name, Verdict: s.verdict, Reasons: s.reasons, Protocol: r.spec.Protocol.Name,
 		Nodes: r.spec.Nodes, Speed: r.options.Speed, Seed: r.spec.Seed, Backend: r.options.Backend.Name(),
-		Took: took, Folder: r.folder.path,
+		Took: took, Folder: r.folder.path, Measures: past.Figures(),
 	}
 	return errors.Join(err, r.folder.finish(o, r.options.Progress))
 }

@@ -86,6 +86,7 @@ func (r *run) sample() error {
 		return r.ctx.Err()
 	}
 	r.lastSample = now
+	r.record(ctx, live, dead)
 	known, held := r.set(live, dead), r.set(dead)
 	r.noteChange(known, held)
 	before := r.dead

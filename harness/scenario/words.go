@@ -53,14 +53,17 @@ func words() map[string]word {
 		},
 		"rekey": {"", "change the key of a cluster that has one, while it runs", 0, 0, (*run).rekey},
 		"sleep": {"D", "let time pass", 1, 1, (*run).sleep},
+		"calm": {
+			"D", "let time pass, and give rates such as observers wrong for this time only", 1, 1, (*run).calm,
+		},
 		"repeat": {
 			"N WORD... [; WORD...]...", "run these words N times, 1 to 1000", 2, -1, (*run).repeat,
 		},
 		"allow": {"dead NAME...", "do not fail if the monitor declares these running nodes dead", 2, -1, (*run).allow},
 		"expect": {
 			"case N | nodes N | victims NAME... | within D | false-failures N | false-suspicions N | " +
-				"disputed N (of the last result); results N | dead NAME... | alive NAME...",
-			"fail unless this is true", 2, -1, (*run).expect,
+				"disputed N (of the last result); results N | dead NAME... | alive NAME... | observers-wrong P%",
+			"fail unless this is true; observers-wrong 5% means at most 5 %, and 70%..80% is a range", 2, -1, (*run).expect,
 		},
 	}
 }
@@ -99,5 +102,8 @@ expectation fails if the monitor does not know enough about the node, and the me
 A run fails if the monitor declares a running node dead, unless the node was down or paused for at
 least half of T_fail and came back less than T_fail ago. If the machine stood still just before, the
 verdict is unknown.
+Each run reports its measures. Times count from a kill, pause or partition; of several, the slowest counts.
+Rates count from await joined or await settled to the end, or else in the last calm. An observer is wrong
+while it suspects a running node.
 testscript's own words: ` + strings.Join(engineWords, " ") + ".\n"
 }

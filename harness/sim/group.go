@@ -110,18 +110,23 @@ func (g *Group) Kill(a gossip.Address) { g.members[a].up = false }
 
 // Stall stops a member for d, as [World.Stall] does.
 func (g *Group) Stall(a gossip.Address, d time.Duration) {
-	m := g.members[a]
-	if !m.up || m.stalled {
-		return
+	if m := g.members[a]; m.up && !m.stalled {
+		g.Pause(a)
+		g.At(g.Elapsed()+d, func() { g.Resume(a) })
 	}
-	m.stalled = true
-	g.At(g.Elapsed()+d, func() {
-		m.stalled = false
-		if g.draws.IntN(2) == 0 { // either the expired timers come first, or the waiting messages
-			g.step(m, swim.Tick{})
-		}
-		g.release(m)
-	})
+}
+
+// Pause stops a member until [Group.Resume].
+func (g *Group) Pause(a gossip.Address) { g.members[a].stalled = true }
+
+// Resume continues a member that was paused.
+func (g *Group) Resume(a gossip.Address) {
+	m := g.members[a]
+	m.stalled = false
+	if g.draws.IntN(2) == 0 { // either the expired timers come first, or the waiting messages
+		g.step(m, swim.Tick{})
+	}
+	g.release(m)
 }
 
 // Choke holds back all messages to and from a member for d, while its timers go on. A program does so

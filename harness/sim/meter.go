@@ -3,33 +3,21 @@ package sim
 import (
 	"fmt"
 	"maps"
-	"math/big"
-	"slices"
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
-	"gossiprpc/internal/consensus"
+	"gossiprpc/harness/history"
 	"gossiprpc/internal/gossip"
 )
 
 // Meter measures how well failures are detected in a world. It compares suspicions and
 // verdicts with the processes that really run.
 type Meter struct {
-	world  *World
-	from   time.Duration
-	result Result
-	nodes  map[gossip.Address]*metered
-	live   int
-	wrong  int           // ordered pairs of running nodes in which the first suspects the second
-	at     time.Duration // virtual time up to which durations have been summed
-}
-
-type metered struct {
-	place    int     // its bit in the others' suspects
-	suspects big.Int // running nodes that it suspects; a map of all pairs would be too large
-	running  bool    // up and not paused
-	death    int     // index of its Death + 1; 0 if it runs
-	mistake  int     // index of the monitor's open Mistake about it + 1; 0 if there is none
+	world    *World
+	recorder *history.Recorder
+	from     time.Duration
+	before   history.Tally // counts the suspicions that stood at the start
+	calls    map[string]int64
+	bytes    int64
 }
 
 // Result holds the measurements of a [Meter]. Points in time are virtual times since the
@@ -55,7 +43,7 @@ type Result struct {
 }
 
 // None stands for the time of an event that has not happened.
-const None time.Duration = -1
+const None = history.None
 
 // Death describes a node's death and how it was detected. The other times are relative to
 // At. They are 0 if the node was already suspected or declared failed when it died.
@@ -76,181 +64,42 @@ type Mistake struct {
 
 // NewMeter starts to measure w. Existing wrong suspicions and verdicts count from now on.
 func NewMeter(w *World) *Meter {
-	m := &Meter{world: w, from: w.Elapsed(), at: w.Elapsed(), nodes: map[gossip.Address]*metered{}}
-	m.result.Calls = map[string]int64{}
-	for _, h := range w.hosts {
-		if h.kind == aNode {
-			n := &metered{place: len(m.nodes), running: h.up && !h.paused}
-			m.nodes[h.address] = n
-			if n.running {
-				m.live++
-			}
-		}
+	m := &Meter{world: w, recorder: history.NewRecorder(w.Elapsed, false), from: w.Elapsed(), calls: map[string]int64{}}
+	for _, name := range w.Nodes() {
+		m.recorder.Runs(w.Address(name), w.Running(name) && !w.Paused(name))
 	}
-	for a, n := range m.nodes {
-		if node := w.Node(w.addressed[a].name); n.running && node != nil {
-			for e := range node.Endpoints() {
-				if peer := m.nodes[e.Address]; e.Suspected && peer != nil && peer.running {
-					m.mark(n, peer, 1)
-				}
+	w.Observe(Hooks{
+		Process: func(_ time.Duration, name string, c Change) {
+			if a := w.Address(name); a != "" {
+				m.recorder.Runs(a, c == Started || c == Resumed)
 			}
-		}
-	}
-	if monitor := w.Monitor(); monitor != nil {
-		for _, n := range monitor.Nodes() {
-			if n.Failed {
-				m.declare(n.Address)
-			}
-		}
-	}
-	w.Observe(Hooks{Step: m.step, Process: m.process, Sent: m.sent, Input: m.input})
+		},
+		Sent: func(_, _ gossip.Address, msg gossip.Message, bytes int) {
+			m.calls[msg.Kind()]++
+			m.bytes += int64(bytes)
+		},
+	})
+	w.tell(m.recorder)
+	m.before = m.recorder.Tally()
 	return m
 }
 
 // Result returns the measurements up to now.
 func (m *Meter) Result() Result {
-	m.sum()
-	r := m.result
-	r.From, r.To = m.from, m.world.Elapsed()
-	r.Deaths, r.Mistakes, r.Calls = slices.Clone(r.Deaths), slices.Clone(r.Mistakes), maps.Clone(r.Calls)
-	r.SuspectedBy = slices.Clone(r.SuspectedBy)
-	for i, observers := range r.SuspectedBy {
-		r.SuspectedBy[i] = maps.Clone(observers)
+	h := m.recorder.History()
+	wrong := h.Whole.Since(m.before).Suspicions
+	r := Result{
+		From: m.from, To: m.world.Elapsed(), Suspicions: wrong.Count, SuspicionTime: wrong.Time,
+		NodeTime: h.Whole.NodeTime, PairTime: wrong.Watched, Calls: maps.Clone(m.calls), Bytes: m.bytes,
+	}
+	for _, d := range h.Deaths {
+		r.Deaths = append(r.Deaths, Death{d.Node, d.At, d.Suspicions.First, d.Verdicts.First, d.Verdicts.Last()})
+		r.SuspectedBy = append(r.SuspectedBy, d.Suspicions.By)
+	}
+	for _, wrong := range h.Mistakes {
+		r.Mistakes = append(r.Mistakes, Mistake{wrong.Node, wrong.Began, wrong.Ended})
 	}
 	return r
-}
-
-// sum adds the time since its last call to the total durations.
-func (m *Meter) sum() {
-	d := m.world.Elapsed() - m.at
-	m.at += d
-	m.result.NodeTime += time.Duration(m.live) * d
-	m.result.PairTime += time.Duration(m.live*(m.live-1)) * d
-	m.result.SuspicionTime += time.Duration(m.wrong) * d
-}
-
-// mark records whether an observer suspects a running node: 1 if it does, 0 if not.
-func (m *Meter) mark(observer, peer *metered, suspects uint) {
-	m.sum()
-	m.wrong += int(suspects) - int(observer.suspects.Bit(peer.place))
-	observer.suspects.SetBit(&observer.suspects, peer.place, suspects)
-}
-
-func (m *Meter) process(at time.Duration, name string, c Change) {
-	a := m.world.Address(name)
-	if a == "" {
-		return
-	}
-	m.sum()
-	n := m.nodes[a]
-	if n == nil {
-		n = &metered{place: len(m.nodes)}
-		m.nodes[a] = n
-	}
-	running := c == Started || c == Resumed
-	if running == n.running {
-		return
-	}
-	n.running = running
-	if running {
-		m.live++
-		n.death = 0 // a failure verdict that still stands was right when it was made, so it is no Mistake
-		return
-	}
-	m.live--
-	for _, earlier := range m.result.SuspectedBy {
-		delete(earlier, a)
-	}
-	d, observers := Death{Node: a, At: at, Suspected: None, Verdict: None, Final: None}, map[gossip.Address]time.Duration{}
-	if n.mistake > 0 {
-		d.Verdict, d.Final = 0, 0
-		m.endMistake(n, at)
-	}
-	for address, other := range m.nodes {
-		if other.running {
-			observers[address] = None
-			if other.suspects.Bit(n.place) == 1 {
-				d.Suspected, observers[address] = 0, 0
-			}
-		}
-		m.mark(other, n, 0)
-		m.mark(n, other, 0)
-	}
-	m.result.Deaths, m.result.SuspectedBy = append(m.result.Deaths, d), append(m.result.SuspectedBy, observers)
-	n.death = len(m.result.Deaths)
-}
-
-func (m *Meter) endMistake(n *metered, at time.Duration) {
-	if n.mistake > 0 {
-		m.result.Mistakes[n.mistake-1].Ended = at
-		n.mistake = 0
-	}
-}
-
-func (m *Meter) step(s Step) {
-	self := s.Node.Self()
-	for _, effect := range s.Effects {
-		e, ok := effect.(protocol.OpinionChanged)
-		if !ok {
-			continue
-		}
-		n := m.nodes[e.Peer]
-		switch {
-		case n == nil:
-		case n.running && e.Suspected:
-			m.result.Suspicions++
-			m.mark(m.nodes[self], n, 1)
-		case n.running:
-			m.mark(m.nodes[self], n, 0)
-		case n.death > 0:
-			d, since := &m.result.Deaths[n.death-1], None
-			if e.Suspected {
-				since = s.At - d.At
-				if d.Suspected == None {
-					d.Suspected = since
-				}
-			}
-			m.result.SuspectedBy[n.death-1][self] = since
-		}
-	}
-}
-
-func (m *Meter) sent(_, _ gossip.Address, msg gossip.Message, bytes int) {
-	m.result.Calls[msg.Kind()]++
-	m.result.Bytes += int64(bytes)
-}
-
-func (m *Meter) input(_ time.Time, _ consensus.Input, events []consensus.Event) {
-	for _, e := range events {
-		switch e.Kind {
-		case consensus.Failed:
-			m.declare(e.Node)
-		case consensus.Alive:
-			if n := m.nodes[e.Node]; n != nil {
-				m.endMistake(n, m.world.Elapsed())
-				if n.death > 0 {
-					m.result.Deaths[n.death-1].Final = None
-				}
-			}
-		}
-	}
-}
-
-// declare records the monitor's verdict that a node has failed.
-func (m *Meter) declare(a gossip.Address) {
-	at := m.world.Elapsed()
-	switch n := m.nodes[a]; {
-	case n == nil:
-	case n.running:
-		m.result.Mistakes = append(m.result.Mistakes, Mistake{Node: a, Began: at, Ended: None})
-		n.mistake = len(m.result.Mistakes)
-	case n.death > 0:
-		d := &m.result.Deaths[n.death-1]
-		d.Final = at - d.At
-		if d.Verdict == None {
-			d.Verdict = d.Final
-		}
-	}
 }
 
 // Quality is the quality of service of a failure detector, as defined by Chen, Toueg and

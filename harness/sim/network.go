@@ -56,6 +56,7 @@ func (w *World) call(h *host, e machine.Call) {
 	switch r := e.Request.(type) {
 	case machine.Message:
 		c.bytes = size.OfMessage(h.address, r.Message)
+		w.cost.Messages++
 		for i := range w.hooks {
 			if f := w.hooks[i].Sent; f != nil {
 				f(h.address, e.To, r.Message, c.bytes)
@@ -71,6 +72,11 @@ func (w *World) call(h *host, e machine.Call) {
 			r.States = &states
 			c.request = r
 		}
+	}
+	if price := w.config.Price; price != nil && h.kind == aNode {
+		w.cost.Bytes += int64(price(e.Request))
+	} else {
+		w.cost.Bytes += int64(c.bytes)
 	}
 	if to == nil {
 		w.queue.push(event{at: w.now, kind: callEnds, host: h, life: c.life, call: c}) // no such name

@@ -45,6 +45,9 @@ type Config struct {
 	Machine func(node int) Machine
 	// Labels describe the run in the monitor's results.
 	Labels map[string]string
+	// Price returns the bytes that a call of a node adds to the cluster's cost. If Price is nil,
+	// these are the bodies of the messages to its peers.
+	Price func(machine.Request) int
 	// Wrap wraps each machine, for example in a flight recorder. Optional.
 	Wrap func(Life, machine.Machine) machine.Machine
 }
@@ -106,6 +109,7 @@ type World struct {
 	hooks     []Hooks
 	known     *known // set if the world begins joined
 	events    uint64
+	cost      harness.Cost
 }
 
 // leanStart is the time over which the nodes of a lean, joined world start. Until the

@@ -104,6 +104,11 @@ func (c *Cluster) with(names []string, do func([]*process) error) error {
 // end sends a signal to all processes first, and only then waits until they have ended.
 func (c *Cluster) end(ctx context.Context, s place.Signal, ps []*process) error {
 	ps = only(ps, func(p *process) bool { return p.last != nil })
+	for _, p := range ps {
+		if u, err := p.usage(); err == nil { // else it has just ended by itself, and must not delay the others
+			p.spent = u.CPU
+		}
+	}
 	if err := signal(s, ps); err != nil {
 		return err
 	}

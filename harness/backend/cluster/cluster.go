@@ -60,6 +60,7 @@ var _ interface {
 	harness.Cutting
 	harness.Deciding
 	harness.Locked
+	harness.Metered
 	harness.Placed
 	harness.Unplugging
 	harness.Witness

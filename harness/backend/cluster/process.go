@@ -28,6 +28,7 @@ type process struct {
 	logged  int64          // size of the log before the last life
 	down    bool           // not started yet, or ended by the harness
 	paused  bool
+	spent   time.Duration // processor time of the lives that have ended
 }
 
 func (p *process) address() gossip.Address { return gossip.Address(p.hostport()) }

@@ -1,10 +1,7 @@
 // Package usage measures what processes on this machine use.
 package usage
 
-import "time"
+import "gossiprpc/harness"
 
-// Usage has the processor time that a process has used so far, and the memory that it uses now.
-type Usage struct {
-	CPU    time.Duration // user and system time
-	Memory int64         // resident, bytes
-}
+// Usage is what a process uses.
+type Usage = harness.Usage

@@ -1,0 +1,49 @@
+package cluster
+
+import (
+	"context"
+	"fmt"
+	"runtime"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/backend/place"
+	"gossiprpc/harness/measure/usage"
+)
+
+// Cost implements [harness.Metered]. It has processor time and memory only if all processes can be measured.
+func (c *Cluster) Cost(context.Context) (cost harness.Cost, _ error) {
+	if len(only(c.all, measurable)) < len(c.all) {
+		return cost, nil
+	}
+	for _, p := range c.all {
+		u, err := p.usage()
+		if err != nil {
+			return cost, fmt.Errorf("%s: %w", p.Name, err)
+		}
+		switch p.Name {
+		case harness.Monitor:
+			cost.Monitor = u
+		case harness.Provider:
+			cost.Provider = u
+		default:
+			cost.Nodes.CPU += u.CPU
+			cost.Nodes.Memory += u.Memory
+		}
+	}
+	return cost, nil
+}
+
+// measurable reports whether the usage of a process can be read. The node of a user runs below a shell.
+func measurable(p *process) bool {
+	_, here := p.Place.(*place.Here)
+	return here && p.Kind != Own && runtime.GOOS == "linux"
+}
+
+// usage returns what a process has used in all its lives.
+func (p *process) usage() (u harness.Usage, err error) {
+	if measurable(p) && !p.down && !p.last.HasEnded() {
+		u, err = usage.Of(p.last.PID)
+	}
+	u.CPU += p.spent
+	return u, err
+}

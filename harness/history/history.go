@@ -1,0 +1,121 @@
+// Package history records how well a cluster detects failures, and calculates all figures from that.
+//
+// A [Recorder] hears which nodes really run, who suspects whom, and who declares whom failed. A [Watcher]
+// connects it to a cluster of any backend. The result is a [History], and each of the [Measures] is a
+// function of it. The terms are those of Chen, Toueg and Aguilera (On the quality of service of failure
+// detectors, 2002).
+//
+// An observer is a node that suspects others. A judge gives verdicts: either the monitor, or each node.
+package history
+
+import (
+	"time"
+
+	"gossiprpc/harness"
+	"gossiprpc/internal/gossip"
+)
+
+// None stands for the time of an event that has not happened.
+const None time.Duration = -1
+
+// Monitor is the judge of the monitor's verdicts.
+const Monitor gossip.Address = harness.Monitor
+
+// History is what happened in a run. It has only the sums of the suspicions of running nodes, because a large
+// cluster has millions of them.
+type History struct {
+	Deaths   []Death   // in order; a node that is paused or cut off counts as dead
+	Mistakes []Mistake // in order
+
+	Whole Tally        // of the whole run
+	Calm  Tally        // of the time for which rates are given
+	Cost  harness.Cost // of that time
+	Blind bool         // suspicions could not be seen
+}
+
+// Death describes how a node's death was detected. The times count from At. They are 0 if the node was already
+// suspected or declared failed when it died.
+type Death struct {
+	Node gossip.Address
+	At   time.Duration
+
+	Suspicions, Verdicts Detection
+
+	Cleared  time.Duration // from the node's return until no judge considered it failed; None: not seen
+	Standing int           // suspicions among running nodes at the time of the death
+}
+
+// Detection says when the observers, or the judges, noticed a death.
+type Detection struct {
+	First time.Duration // when any of them first did, even if it changed its mind later
+	// By has the time since which each one considers the node dead, or None. It leaves out those that are slow, or
+	// that went down while the node was dead.
+	By map[gossip.Address]time.Duration
+}
+
+// Last returns the time since which all consider the node dead, or None.
+func (d Detection) Last() time.Duration {
+	last := None
+	for _, since := range d.By {
+		if since == None {
+			return None
+		}
+		last = max(last, since)
+	}
+	return last
+}
+
+// Mean returns the mean time of those that have noticed the death, and how many have not.
+func (d Detection) Mean() (mean time.Duration, missed int) {
+	for _, since := range d.By {
+		if since == None {
+			missed++
+		} else {
+			mean += since
+		}
+	}
+	return mean / time.Duration(max(1, len(d.By)-missed)), missed
+}
+
+// Mistake is a false verdict: a judge has declared a running node failed.
+type Mistake struct {
+	Judge, Node  gossip.Address
+	Began, Ended time.Duration // Ended is None if the verdict still stands
+}
+
+// Tally has the sums over a stretch of time.
+type Tally struct {
+	Length    time.Duration
+	NodeTime  time.Duration // summed over the running nodes
+	JudgeTime time.Duration // summed over the judges
+
+	Suspicions, Verdicts Errors // about running nodes
+}
+
+// FalseVerdicts returns how many false verdicts one judge has given, on average.
+func (t Tally) FalseVerdicts() float64 {
+	return float64(t.Verdicts.Count) * (float64(t.Length) / float64(t.JudgeTime))
+}
+
+// Errors sums up the wrong opinions of the observers, or of the judges.
+type Errors struct {
+	Count   int           // that have begun
+	Time    time.Duration // for which they stood
+	Watched time.Duration // summed over all pairs of an observer or judge, and a running node
+}
+
+// Share returns the share of the time for which an opinion about a running node is wrong: 1 - P_A.
+func (e Errors) Share() float64 { return float64(e.Time) / float64(e.Watched) }
+
+func (e Errors) since(earlier Errors) Errors {
+	return Errors{e.Count - earlier.Count, e.Time - earlier.Time, e.Watched - earlier.Watched}
+}
+
+// Since returns the sums from an earlier tally to this one.
+func (t Tally) Since(earlier Tally) Tally {
+	return Tally{
+		Length: t.Length - earlier.Length, NodeTime: t.NodeTime - earlier.NodeTime,
+		JudgeTime:  t.JudgeTime - earlier.JudgeTime,
+		Suspicions: t.Suspicions.since(earlier.Suspicions), Verdicts: t.Verdicts.since(earlier.Verdicts),
+	}
+}

@@ -1,0 +1,214 @@
+package history
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"pgregory.net/rapid"
+
+	"gossiprpc/harness"
+	"gossiprpc/internal/gossip"
+	_ "gossiprpc/internal/property"
+)
+
+// stage is a cluster of the nodes a, b and c that a test plays by hand.
+type stage struct {
+	harness.Cluster
+	second int
+	dead   []gossip.Address
+	matrix [][]int
+	views  map[string]harness.View
+	cost   harness.Cost
+}
+
+func (s *stage) Nodes() []string                    { return []string{"a", "b", "c"} }
+func (s *stage) Address(node string) gossip.Address { return gossip.Address(node) }
+func (s *stage) Now() time.Time                     { return time.Unix(int64(s.second), 0) }
+
+func (s *stage) Cost(context.Context) (harness.Cost, error) { return s.cost, nil }
+
+func (s *stage) AliveDead(context.Context) (live, dead []gossip.Address, err error) {
+	return []gossip.Address{"a", "b"}, s.dead, nil
+}
+
+func (s *stage) SuspectMatrix(context.Context) ([][]int, error) {
+	if s.matrix == nil {
+		return nil, harness.ErrUnsupported
+	}
+	return s.matrix, nil
+}
+
+func (s *stage) Mapping(context.Context) (map[gossip.Address]int, error) {
+	return map[gossip.Address]int{"a": 0, "b": 1, "c": 2}, nil
+}
+
+func (s *stage) Views(_ context.Context, nodes ...string) (views []harness.View, _ error) {
+	for _, name := range nodes {
+		views = append(views, s.views[name])
+	}
+	return views, nil
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func checkFigures(t *testing.T, w *Watcher, want map[string]float64) {
+	t.Helper()
+	h, err := w.History(t.Context())
+	must(t, err)
+	near := cmp.Comparer(func(a, b float64) bool { return math.Abs(a-b) < 1e-9 })
+	if diff := cmp.Diff(want, h.Figures(), near); diff != "" {
+		t.Errorf("figures (-want +got):\n%s", diff)
+	}
+}
+
+// TestNodesJudge follows a run whose figures were worked out by hand. The calm lasts 10 s. Then c dies.
+func TestNodesJudge(t *testing.T) {
+	s := &stage{}
+	w := Watch(s, true)
+	at := func(second int, views map[string]harness.View) {
+		s.second, s.views = second, views
+		must(t, w.Look(t.Context()))
+	}
+	at(1, map[string]harness.View{"a": {"b": harness.Suspected}})
+	at(2, map[string]harness.View{"a": {"b": harness.Failed}})
+	at(4, map[string]harness.View{"a": {"b": harness.Alive}})
+	s.second, s.cost = 10, harness.Cost{
+		Messages: 60, Bytes: 3000, Nodes: harness.Usage{CPU: 90 * time.Millisecond, Memory: 6e6},
+	}
+	must(t, w.EndCalm(t.Context()))
+	w.Runs("c", false)
+	at(12, map[string]harness.View{"a": {"c": harness.Suspected}, "c": {"a": harness.Failed}})
+	at(13, map[string]harness.View{"a": {"c": harness.Failed}, "b": {"c": harness.Failed}})
+	at(14, map[string]harness.View{"a": {"c": harness.Suspected}}) // a takes its verdict back
+	at(16, map[string]harness.View{"a": {"c": harness.Failed}})
+	if s.second = 20; w.Final("c", 5*time.Second) || !w.Final("c", 4*time.Second) {
+		t.Error("at 20 s the verdict has stood for exactly 4 s")
+	}
+	w.Runs("c", true)
+	at(21, map[string]harness.View{"a": {"c": harness.Alive}})
+	at(23, map[string]harness.View{"b": {"c": harness.Alive}})
+	checkFigures(t, w, map[string]float64{
+		"first_suspicion_s": 2, "last_suspicion_s": 3, "verdict_s": 6, "deaths_missed": 0, "return_s": 3,
+		"false_verdicts_per_hour": 120, "wrong_suspicion_percent": 5, "messages_per_node_s": 2,
+		"bytes_per_node_s": 100, "processor_ms_per_node_s": 3, "memory_mb_per_node": 2,
+	})
+	want := []Mistake{{"a", "b", 2 * time.Second, 4 * time.Second}}
+	if diff := cmp.Diff(want, w.Recorder.History().Mistakes); diff != "" {
+		t.Errorf("mistakes (-want +got):\n%s", diff)
+	}
+}
+
+// TestMonitorJudges checks a death that was suspected and declared before it happened.
+func TestMonitorJudges(t *testing.T) {
+	s := &stage{}
+	w := Watch(s, false)
+	s.second, s.dead, s.matrix = 5, []gossip.Address{"c"}, [][]int{{0, 0, 1}, {0, 0, 0}}
+	must(t, w.Look(t.Context()))
+	s.second = 10
+	must(t, w.EndCalm(t.Context()))
+	w.Runs("c", false)
+	if w.Final("c", 0) {
+		t.Error("the verdict is final, although b does not suspect c")
+	}
+	checkFigures(t, w, map[string]float64{
+		"first_suspicion_s": 0, "verdict_s": 0, "deaths_missed": 0, "false_verdicts_per_hour": 360,
+		"wrong_suspicion_percent": 100. * 5 / 60,
+	})
+}
+
+// TestUnknownIsNotZero checks that figures are missing if the cluster does not show them.
+func TestUnknownIsNotZero(t *testing.T) {
+	s := &stage{}
+	w := Watch(s, false)
+	checkFigures(t, w, map[string]float64{})
+	s.second = 10
+	w.Runs("c", false)
+	must(t, w.Look(t.Context()))
+	checkFigures(t, w, map[string]float64{"deaths_missed": 1, "false_verdicts_per_hour": 0})
+}
+
+func TestSlowNodesAreNotAwaited(t *testing.T) {
+	s := &stage{}
+	w := Watch(s, true)
+	w.Slow("b")
+	w.Runs("c", false)
+	s.second = 7
+	w.Declare("a", "c", true)
+	if got := Verdict(w.Recorder.History()); got != 7 {
+		t.Errorf("verdict after %v s, want 7", got)
+	}
+}
+
+// TestTwin compares the recorder's sums with those of a twin that looks at all pairs in every second.
+func TestTwin(t *testing.T) {
+	type pair struct{ by, of gossip.Address }
+	nodes := []gossip.Address{"a", "b", "c", "d"}
+	rapid.Check(t, func(t *rapid.T) {
+		var now time.Duration
+		var want Tally
+		r := NewRecorder(func() time.Duration { return now }, true)
+		runs, suspects, declared, mistaken := map[gossip.Address]bool{}, map[pair]bool{}, map[pair]bool{}, map[pair]bool{}
+		for _, a := range nodes {
+			r.Runs(a, true)
+			runs[a] = true
+		}
+		for range rapid.IntRange(0, 60).Draw(t, "seconds") {
+			p := pair{rapid.SampledFrom(nodes).Draw(t, "by"), rapid.SampledFrom(nodes).Draw(t, "of")}
+			on, both := rapid.Bool().Draw(t, "on"), p.by != p.of && runs[p.by] && runs[p.of]
+			switch rapid.IntRange(0, 2).Draw(t, "what") {
+			case 0:
+				r.Runs(p.of, on)
+				runs[p.of] = on
+			case 1:
+				r.Suspect(p.by, p.of, on)
+				if both && on && !suspects[p] {
+					want.Suspicions.Count++
+				}
+				suspects[p] = on
+			case 2:
+				r.Declare(p.by, p.of, on)
+				if both && on && !declared[p] {
+					want.Verdicts.Count++
+					mistaken[p] = true
+				}
+				declared[p] = on
+			}
+			now += time.Second
+			want.Length = now
+			add := func(to *time.Duration, holds bool) {
+				if holds {
+					*to += time.Second
+				}
+			}
+			for _, by := range nodes {
+				add(&want.NodeTime, runs[by])
+				add(&want.JudgeTime, runs[by])
+				for _, of := range nodes {
+					p, both := pair{by, of}, by != of && runs[by] && runs[of]
+					mistaken[p] = mistaken[p] && declared[p] && both
+					add(&want.Suspicions.Watched, both)
+					add(&want.Verdicts.Watched, both)
+					add(&want.Suspicions.Time, both && suspects[p])
+					add(&want.Verdicts.Time, mistaken[p])
+				}
+			}
+		}
+		if got := r.Tally(); got != want {
+			t.Errorf("tally %+v, want %+v", got, want)
+		}
+	})
+}
+
+func ExampleFormat() {
+	fmt.Println(Format(0.12345), Format(52.49), Format(2811.7))
+	// Output: 0.123 52.5 2812
+}

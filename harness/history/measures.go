@@ -1,0 +1,148 @@
+package history
+
+import (
+	"math"
+	"slices"
+	"strconv"
+	"time"
+)
+
+// Measure is a figure that is calculated from a history.
+type Measure struct {
+	Name  string // in CSV and JSON files
+	Title string // for people
+	// Of returns the figure. It returns NaN if the history does not show it.
+	Of func(History) float64
+	// Spare orders the measures that a narrow table leaves out: the largest goes first, and 0 stays.
+	Spare int
+}
+
+// Measures are the figures that every run reports. A new one needs a function below, and a line here.
+var Measures = []Measure{
+	{"first_suspicion_s", "first suspicion, s", FirstSuspicion, 2},
+	{"last_suspicion_s", "all suspect, s", LastSuspicion, 4},
+	{"verdict_s", "verdict, s", Verdict, 0},
+	{"deaths_missed", "deaths missed", Missed, 5},
+	{"return_s", "alive again, s", Return, 2},
+	{"false_verdicts_per_hour", "false verdicts an hour", FalseVerdicts, 0},
+	{"wrong_suspicion_percent", "observers wrong, %", ObserversWrong, 0},
+	{"messages_per_node_s", "messages/s", Messages, 3},
+	{"bytes_per_node_s", "bytes/s", Bytes, 0},
+	{"processor_ms_per_node_s", "processor, ms/s", Processor, 1},
+	{"memory_mb_per_node", "memory, MB", Memory, 3},
+}
+
+// Named returns some of the measures, in their usual order.
+func Named(names ...string) []Measure {
+	return slices.DeleteFunc(slices.Clone(Measures), func(m Measure) bool { return !slices.Contains(names, m.Name) })
+}
+
+// Shown returns the measures that any of these histories shows.
+func Shown(all ...History) []Measure {
+	return slices.DeleteFunc(slices.Clone(Measures), func(m Measure) bool {
+		return !slices.ContainsFunc(all, func(h History) bool { return !math.IsNaN(m.Of(h)) })
+	})
+}
+
+// Figures returns the measures that a history shows, by their names.
+func (h History) Figures() map[string]float64 {
+	all := map[string]float64{}
+	for _, m := range Measures {
+		if v := m.Of(h); !math.IsNaN(v) {
+			all[m.Name] = v
+		}
+	}
+	return all
+}
+
+// Format returns a figure for people: with three digits, or as a whole number if it is larger.
+func Format(v float64) string {
+	if math.Abs(v) >= 100 {
+		return strconv.FormatFloat(v, 'f', 0, 64)
+	}
+	return strconv.FormatFloat(v, 'g', 3, 64)
+}
+
+// FirstSuspicion returns the seconds from a death until any observer suspects the node.
+func FirstSuspicion(h History) float64 {
+	return slowest(h, func(d Death) time.Duration { return d.Suspicions.First })
+}
+
+// LastSuspicion returns the seconds from a death until all observers suspect the node for good.
+func LastSuspicion(h History) float64 {
+	return slowest(h, func(d Death) time.Duration { return d.Suspicions.Last() })
+}
+
+// Verdict returns the seconds from a death until all judges consider the node failed for good: T_D.
+func Verdict(h History) float64 {
+	return slowest(h, func(d Death) time.Duration { return d.Verdicts.Last() })
+}
+
+// Return returns the seconds from a node's return until no judge considers it failed.
+func Return(h History) float64 { return slowest(h, func(d Death) time.Duration { return d.Cleared }) }
+
+// slowest returns the longest time in seconds, over the deaths that have one.
+func slowest(h History, of func(Death) time.Duration) float64 {
+	longest := None
+	for _, d := range h.Deaths {
+		longest = max(longest, of(d))
+	}
+	return Seconds(longest)
+}
+
+// Seconds returns a time in seconds, and NaN for None.
+func Seconds(d time.Duration) float64 {
+	if d == None {
+		return math.NaN()
+	}
+	return d.Seconds()
+}
+
+// Missed returns the number of deaths without a verdict of all judges.
+func Missed(h History) float64 {
+	if len(h.Deaths) == 0 {
+		return math.NaN()
+	}
+	missed := 0.0
+	for _, d := range h.Deaths {
+		if d.Verdicts.Last() == None {
+			missed++
+		}
+	}
+	return missed
+}
+
+// FalseVerdicts returns how often in an hour one judge declares a running node failed.
+func FalseVerdicts(h History) float64 { return h.Calm.FalseVerdicts() / h.Calm.Length.Hours() }
+
+// ObserversWrong returns the percentage of the time for which a running node suspects another one that runs.
+func ObserversWrong(h History) float64 {
+	if h.Blind {
+		return math.NaN()
+	}
+	return 100 * h.Calm.Suspicions.Share()
+}
+
+// Messages returns how many messages a node sends to its peers in a second. The answer to a call is no message.
+func Messages(h History) float64 { return rate(h, float64(h.Cost.Messages)) }
+
+// Bytes returns the size of these messages.
+func Bytes(h History) float64 { return rate(h, float64(h.Cost.Bytes)) }
+
+// Processor returns the milliseconds of processor time in a second, for each node. It includes monitor and provider.
+func Processor(h History) float64 {
+	return rate(h, 1000*(h.Cost.Nodes.CPU+h.Cost.Monitor.CPU+h.Cost.Provider.CPU).Seconds())
+}
+
+// Memory returns the resident memory of a node, in MB.
+func Memory(h History) float64 {
+	return rate(h, float64(h.Cost.Nodes.Memory)/1e6) * h.Calm.Length.Seconds()
+}
+
+// rate divides a cost by the seconds that the nodes ran. A cost of 0 was not measured.
+func rate(h History, cost float64) float64 {
+	if cost == 0 || h.Calm.NodeTime == 0 {
+		return math.NaN()
+	}
+	return cost / h.Calm.NodeTime.Seconds()
+}

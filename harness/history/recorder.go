@@ -1,0 +1,250 @@
+package history
+
+import (
+	"maps"
+	"math/big"
+	"slices"
+	"time"
+
+	"gossiprpc/internal/gossip"
+)
+
+// Recorder compares suspicions and verdicts with the nodes that really run. It ignores opinions that have
+// not changed, and those of or about nodes that it does not know. It belongs to one goroutine.
+type Recorder struct {
+	now     func() time.Duration
+	byNodes bool
+	nodes   map[gossip.Address]*member
+
+	deaths   []*Death
+	mistakes []Mistake
+	tally    Tally
+	summed   time.Duration // time up to which the tally is complete
+
+	running    int
+	suspicions int // that are wrong at present
+	verdicts   int // the same
+}
+
+// member is a node of the cluster.
+type member struct {
+	address  gossip.Address
+	place    int     // its bit in the others' suspects
+	suspects big.Int // a map of all pairs would be too large
+	// declared has the judges that consider it failed, each with the index of its open Mistake, or noMistake.
+	declared map[gossip.Address]int
+
+	runs, slow bool
+	death      *Death        // nil while it runs
+	changed    time.Duration // when the last opinion about its death changed
+	returning  *Death        // the death whose verdict still stands, although the node runs again
+	returned   time.Duration
+}
+
+const noMistake = -1
+
+// NewRecorder returns a recorder that reads the time from now. It records the verdicts of the nodes if byNodes
+// is true, and else those of the monitor.
+func NewRecorder(now func() time.Duration, byNodes bool) *Recorder {
+	return &Recorder{now: now, byNodes: byNodes, nodes: map[gossip.Address]*member{}, summed: now()}
+}
+
+// Runs records whether a node runs from now on. The first call for a node introduces it, and is no death.
+func (r *Recorder) Runs(node gossip.Address, runs bool) {
+	n := r.nodes[node]
+	if n == nil {
+		n = &member{address: node, place: len(r.nodes), declared: map[gossip.Address]int{}}
+		r.nodes[node] = n
+	}
+	if n.runs == runs {
+		return
+	}
+	r.sum()
+	if runs {
+		r.up(n)
+	} else {
+		r.down(n)
+	}
+}
+
+// Slow records that a node stops again and again. It counts as running, but no detection waits for it.
+func (r *Recorder) Slow(node gossip.Address) { r.nodes[node].slow = true }
+
+// up counts the suspicions of and about a node as wrong again. A verdict that still stands was right when it
+// was made, so it is no mistake.
+func (r *Recorder) up(n *member) {
+	r.suspicions += r.involving(n)
+	r.running++
+	n.runs, n.returning, n.returned = true, nil, r.now()
+	if r.condemned(n) {
+		n.returning = n.death
+	}
+	n.death = nil
+}
+
+func (r *Recorder) down(n *member) {
+	d := &Death{Node: n.address, At: r.now(), Cleared: None, Standing: r.suspicions}
+	r.deaths = append(r.deaths, d)
+	n.runs, n.death, n.changed, n.returning = false, d, d.At, nil
+	r.running--
+	r.suspicions -= r.involving(n)
+	for _, detection := range []*Detection{&d.Suspicions, &d.Verdicts} {
+		*detection = Detection{First: None, By: map[gossip.Address]time.Duration{}}
+	}
+	join := func(to *Detection, a gossip.Address, awaited, holds bool) {
+		if awaited {
+			to.By[a] = None
+		}
+		to.note(a, holds, 0)
+	}
+	for a, other := range r.nodes {
+		r.endMistake(n, a)
+		r.endMistake(other, n.address)
+		if other.death != nil {
+			delete(other.death.Suspicions.By, n.address)
+			delete(other.death.Verdicts.By, n.address)
+		}
+		if other.runs {
+			_, declared := n.declared[a]
+			join(&d.Suspicions, a, !other.slow, other.suspects.Bit(n.place) == 1)
+			join(&d.Verdicts, a, !other.slow && r.byNodes, declared)
+		}
+	}
+	r.endMistake(n, Monitor)
+	_, declared := n.declared[Monitor]
+	join(&d.Verdicts, Monitor, !r.byNodes, declared)
+}
+
+// involving counts the suspicions between n and the other running nodes.
+func (r *Recorder) involving(n *member) (count int) {
+	for _, other := range r.nodes {
+		if other.runs {
+			count += int(other.suspects.Bit(n.place) + n.suspects.Bit(other.place))
+		}
+	}
+	return count
+}
+
+// note records that an observer or judge considers the node dead, or no longer does. It reports whether the
+// detection waits for that one.
+func (d *Detection) note(by gossip.Address, dead bool, since time.Duration) (awaited bool) {
+	if !dead {
+		since = None
+	}
+	if d.First == None {
+		d.First = since
+	}
+	if _, awaited = d.By[by]; awaited {
+		d.By[by] = since
+	}
+	return awaited
+}
+
+// Suspect records that an observer suspects a node, or no longer does.
+func (r *Recorder) Suspect(observer, node gossip.Address, suspected bool) {
+	o, n := r.nodes[observer], r.nodes[node]
+	if o == nil || n == nil || o == n || (o.suspects.Bit(n.place) == 1) == suspected {
+		return
+	}
+	bit := 1 - o.suspects.Bit(n.place)
+	o.suspects.SetBit(&o.suspects, n.place, bit)
+	switch {
+	case !o.runs:
+	case n.runs:
+		r.sum()
+		r.suspicions += 2*int(bit) - 1
+		r.tally.Suspicions.Count += int(bit)
+	case n.death != nil && n.death.Suspicions.note(observer, suspected, r.now()-n.death.At):
+		n.changed = r.now()
+	}
+}
+
+// Declare records that a judge declares a node failed, or takes that back.
+func (r *Recorder) Declare(judge, node gossip.Address, failed bool) {
+	n := r.nodes[node]
+	if n == nil || judge == node || (judge == Monitor) == r.byNodes {
+		return
+	}
+	if _, held := n.declared[judge]; held == failed {
+		return
+	}
+	r.sum()
+	if failed {
+		n.declared[judge] = noMistake
+	} else {
+		r.endMistake(n, judge)
+		delete(n.declared, judge)
+	}
+	switch {
+	case !r.judges(judge):
+	case n.runs && failed:
+		n.declared[judge] = len(r.mistakes)
+		r.mistakes = append(r.mistakes, Mistake{Judge: judge, Node: node, Began: r.now(), Ended: None})
+		r.verdicts++
+		r.tally.Verdicts.Count++
+	case n.returning != nil && !r.condemned(n):
+		n.returning.Cleared, n.returning = r.now()-n.returned, nil
+	case n.death != nil && n.death.Verdicts.note(judge, failed, r.now()-n.death.At):
+		n.changed = r.now()
+	}
+}
+
+// Restarted records that the monitor or a node has lost all its opinions.
+func (r *Recorder) Restarted(who gossip.Address) {
+	for a := range r.nodes {
+		r.Suspect(who, a, false)
+		r.Declare(who, a, false)
+	}
+}
+
+// judges reports whether the verdicts of a judge count at present.
+func (r *Recorder) judges(a gossip.Address) bool {
+	return a == Monitor || r.nodes[a] != nil && r.nodes[a].runs
+}
+
+// condemned reports whether any judge considers n failed.
+func (r *Recorder) condemned(n *member) bool {
+	return slices.ContainsFunc(slices.Collect(maps.Keys(n.declared)), r.judges)
+}
+
+func (r *Recorder) endMistake(n *member, judge gossip.Address) {
+	if i, held := n.declared[judge]; held && i != noMistake {
+		r.mistakes[i].Ended, n.declared[judge] = r.now(), noMistake
+		r.verdicts--
+	}
+}
+
+// sum adds the time since its last call to the tally.
+func (r *Recorder) sum() {
+	d := r.now() - r.summed
+	r.summed += d
+	t, nodes := &r.tally, time.Duration(r.running)
+	judges, judged := time.Duration(1), nodes
+	if r.byNodes {
+		judges, judged = nodes, nodes-1
+	}
+	t.Length += d
+	t.NodeTime += nodes * d
+	t.JudgeTime += judges * d
+	t.Suspicions.Watched += nodes * (nodes - 1) * d
+	t.Suspicions.Time += time.Duration(r.suspicions) * d
+	t.Verdicts.Watched += judges * judged * d
+	t.Verdicts.Time += time.Duration(r.verdicts) * d
+}
+
+// Tally returns the sums up to now.
+func (r *Recorder) Tally() Tally {
+	r.sum()
+	return r.tally
+}
+
+// History returns what has been recorded. Its calm is the whole time.
+func (r *Recorder) History() History {
+	h := History{Mistakes: slices.Clone(r.mistakes), Whole: r.Tally(), Calm: r.Tally()}
+	for _, d := range r.deaths {
+		death := *d
+		death.Suspicions.By, death.Verdicts.By = maps.Clone(d.Suspicions.By), maps.Clone(d.Verdicts.By)
+		h.Deaths = append(h.Deaths, death)
+	}
+	return h
+}

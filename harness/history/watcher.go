@@ -1,0 +1,189 @@
+package history
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"gossiprpc/harness"
+	"gossiprpc/internal/gossip"
+)
+
+// Watched is the part of a cluster that a [Watcher] needs. The cluster must also be [Telling], or else a
+// [harness.Cluster], which the watcher can ask. Its cost is recorded if it is [harness.Metered].
+type Watched interface {
+	Nodes() []string
+	Address(node string) gossip.Address
+	Now() time.Time
+}
+
+// Telling is a cluster that reports each change of an opinion when it happens.
+type Telling interface {
+	// Tell passes the present opinions to the recorder, and all later ones.
+	Tell(*Recorder)
+}
+
+// Watcher records the history of a cluster. The caller says which nodes run, and calls [Watcher.Look] often.
+type Watcher struct {
+	*Recorder
+	cluster Watched
+	told    bool // the cluster is Telling
+	seen    bool // the watcher has seen suspicions
+
+	from, to *reading // of the calm; nil: the start, and the present
+}
+
+// reading is the tally and the cost at an instant.
+type reading struct {
+	tally Tally
+	cost  harness.Cost
+}
+
+// Watch begins the history of a cluster in which all nodes run. byNodes chooses the judges, as in [NewRecorder].
+func Watch(c Watched, byNodes bool) *Watcher {
+	began := c.Now()
+	w := &Watcher{Recorder: NewRecorder(func() time.Duration { return c.Now().Sub(began) }, byNodes), cluster: c}
+	for _, name := range c.Nodes() {
+		w.Runs(c.Address(name), true)
+	}
+	if telling, ok := c.(Telling); ok {
+		telling.Tell(w.Recorder)
+		w.told, w.seen = true, true
+	}
+	return w
+}
+
+// Look asks the cluster for its present opinions. It does nothing if the cluster is [Telling].
+func (w *Watcher) Look(ctx context.Context) error {
+	if w.told {
+		return nil
+	}
+	if !w.byNodes {
+		live, dead, err := w.cluster.(harness.Cluster).AliveDead(ctx)
+		if err != nil {
+			return err
+		}
+		w.SawVerdicts(live, dead)
+		return w.LookAtMatrix(ctx)
+	}
+	deciding, ok := w.cluster.(harness.Deciding)
+	if !ok {
+		return fmt.Errorf("verdicts of the nodes: %w", harness.ErrUnsupported)
+	}
+	var running []string
+	for _, name := range w.cluster.Nodes() {
+		if w.judges(w.cluster.Address(name)) {
+			running = append(running, name)
+		}
+	}
+	views, err := deciding.Views(ctx, running...)
+	if err == nil {
+		w.SawViews(running, views)
+	}
+	return err
+}
+
+// SawVerdicts records the monitor's verdicts, for callers that have asked it themselves.
+func (w *Watcher) SawVerdicts(live, dead []gossip.Address) {
+	if w.told {
+		return
+	}
+	for _, a := range live {
+		w.Declare(Monitor, a, false)
+	}
+	for _, a := range dead {
+		w.Declare(Monitor, a, true)
+	}
+}
+
+// SawViews records the views of some nodes, for callers that have asked them themselves.
+func (w *Watcher) SawViews(nodes []string, views []harness.View) {
+	if w.told {
+		return
+	}
+	w.seen = true
+	for i, view := range views {
+		observer := w.cluster.Address(nodes[i])
+		for a, opinion := range view {
+			w.Suspect(observer, a, opinion == harness.Suspected || opinion.Gone())
+			w.Declare(observer, a, opinion == harness.Failed)
+		}
+	}
+}
+
+// mostInMatrix is the size of the largest cluster whose suspect matrix is read. The monitor would spend its time
+// on writing a larger one.
+const mostInMatrix = 64
+
+// LookAtMatrix records the suspicions that the nodes have reported to the monitor.
+func (w *Watcher) LookAtMatrix(ctx context.Context) error {
+	if w.told || w.byNodes || len(w.nodes) > mostInMatrix {
+		return nil
+	}
+	c := w.cluster.(harness.Cluster)
+	matrix, err := c.SuspectMatrix(ctx)
+	if errors.Is(err, harness.ErrUnsupported) {
+		return nil
+	} else if err != nil {
+		return err
+	}
+	places, err := c.Mapping(ctx)
+	if err != nil {
+		return err
+	}
+	w.seen = true
+	for observer, i := range places {
+		for node, j := range places {
+			w.Suspect(observer, node, i < len(matrix) && j < len(matrix[i]) && matrix[i][j] == 1)
+		}
+	}
+	return nil
+}
+
+// Final reports whether all observers and judges consider a dead node dead, and none has changed its mind for
+// the time hold. Late news can still take back a younger verdict.
+func (w *Watcher) Final(node gossip.Address, hold time.Duration) bool {
+	n := w.nodes[node]
+	return w.now()-n.changed >= hold && n.death.Verdicts.Last() != None && (!w.seen || n.death.Suspicions.Last() != None)
+}
+
+// BeginCalm begins the time for which rates are given. It lasts until [Watcher.EndCalm], or else to the end.
+func (w *Watcher) BeginCalm(ctx context.Context) (err error) {
+	w.to = nil
+	w.from, err = w.read(ctx)
+	return err
+}
+
+// EndCalm ends the time for which rates are given.
+func (w *Watcher) EndCalm(ctx context.Context) (err error) {
+	w.to, err = w.read(ctx)
+	return err
+}
+
+func (w *Watcher) read(ctx context.Context) (r *reading, err error) {
+	r = &reading{tally: w.Tally()}
+	if metered, ok := w.cluster.(harness.Metered); ok {
+		if r.cost, err = metered.Cost(ctx); err != nil {
+			return r, fmt.Errorf("cost of the cluster: %w", err)
+		}
+	}
+	return r, nil
+}
+
+// History returns what has been recorded. After an error it lacks only the cost.
+func (w *Watcher) History(ctx context.Context) (h History, err error) {
+	from, to := w.from, w.to
+	if from == nil {
+		from = &reading{}
+	}
+	if to == nil {
+		to, err = w.read(ctx)
+	}
+	h = w.Recorder.History()
+	h.Calm, h.Blind = to.tally.Since(from.tally), !w.seen
+	if err == nil {
+		h.Cost = to.cost.Since(from.cost)
+	}
+	return h, err
+}
