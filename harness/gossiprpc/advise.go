@@ -4,7 +4,7 @@ import (
 	"context"
 	"io"
 
-	"gossiprpc/harness/measure/advise/recommend"
+	advice "gossiprpc/harness/measure/advise"
 	"gossiprpc/harness/tasks/settings"
 )
 
@@ -13,7 +13,7 @@ type advise struct {
 }
 
 func newAdvise() advise {
-	return advise{settings.Flags(recommend.Target, "NODES LOSS DELAY WITHIN FALSE_ALARMS BYTES MONITOR EFFORT SEED")}
+	return advise{settings.Flags(advice.Target, "NODES LOSS DELAY WITHIN FALSE_ALARMS BYTES MONITOR EFFORT SEED")}
 }
 
 // Help returns the text that --help adds.
@@ -31,5 +31,5 @@ Examples:
 
 // Run prints the advice.
 func (a advise) Run(ctx context.Context, out io.Writer) error {
-	return recommend.Task(ctx, out, given(a.Settings))
+	return advice.Recommend(ctx, out, given(a.Settings))
 }

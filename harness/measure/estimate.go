@@ -1,39 +1,37 @@
-package figures
+package measure
 
 import (
 	"fmt"
 	"math"
+	"slices"
+
+	"gossiprpc/harness/history"
 )
 
 // Estimate is a mean over independent runs, and half the width of its 95 % confidence interval by
 // Student's t-distribution. With one run there is no interval, and Half is NaN.
 type Estimate struct {
-	Runs       int
-	Mean, Half float64
+	Runs, Without int // runs with a value, and without one
+	Mean, Half    float64
+	Low, High     float64 // least and greatest value
 }
 
-// Mean returns the estimate of values. It ignores NaN, which stands for a run without a value.
+// Mean returns the estimate of values. NaN stands for a run without a value.
 func Mean(values []float64) Estimate {
-	var e Estimate
-	var sum, squares float64
-	for _, v := range values {
-		if !math.IsNaN(v) {
-			e.Runs++
-			sum += v
-		}
-	}
+	known := slices.DeleteFunc(slices.Clone(values), math.IsNaN)
+	e := Estimate{len(known), len(values) - len(known), math.NaN(), math.NaN(), math.NaN(), math.NaN()}
 	if e.Runs == 0 {
-		return Estimate{Mean: math.NaN(), Half: math.NaN()}
+		return e
 	}
-	e.Mean = sum / float64(e.Runs)
-	for _, v := range values {
-		if !math.IsNaN(v) {
-			squares += (v - e.Mean) * (v - e.Mean)
-		}
+	var sum, squares float64
+	for _, v := range known {
+		sum += v
 	}
-	e.Half = math.NaN()
-	if e.Runs > 1 {
-		free := e.Runs - 1
+	e.Mean, e.Low, e.High = sum/float64(e.Runs), slices.Min(known), slices.Max(known)
+	for _, v := range known {
+		squares += (v - e.Mean) * (v - e.Mean)
+	}
+	if free := e.Runs - 1; free > 0 {
 		e.Half = student(free) * math.Sqrt(squares/float64(free)/float64(e.Runs))
 	}
 	return e
@@ -53,9 +51,28 @@ func student(free int) float64 {
 		(3*math.Pow(z, 7)+19*math.Pow(z, 5)+17*z*z*z-15*z)/(384*n*n*n)
 }
 
+// String returns the estimate for people. It has an interval if the values differ, and says how many runs have
+// no value.
 func (e Estimate) String() string {
-	if math.IsNaN(e.Half) {
-		return fmt.Sprintf("%.3g", e.Mean)
+	if e.Runs == 0 {
+		return "none"
 	}
-	return fmt.Sprintf("%.3g ± %.2g", e.Mean, e.Half)
+	text := history.Format(e.Mean)
+	if e.High-e.Low > 1e-6*math.Abs(e.Mean) {
+		text += " ± " + history.Format(twoDigits(e.Half))
+	}
+	return text + e.Gaps()
+}
+
+// Gaps says how many runs have no value, if any.
+func (e Estimate) Gaps() string {
+	if e.Without == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" (not in %d of %d)", e.Without, e.Without+e.Runs)
+}
+
+func twoDigits(v float64) float64 {
+	unit := math.Pow(10, math.Floor(math.Log10(v))-1)
+	return math.Round(v/unit) * unit
 }

@@ -27,9 +27,9 @@ var Containers Engine
 
 const withoutContainers = "using processes on this machine; BACKEND=docker says why not containers"
 
-// pickBackend returns the backend that BACKEND names. Without a name it returns containers if
+// PickBackend returns the backend that BACKEND names. Without a name it returns containers if
 // they are available, or else processes on this machine, and prints which.
-func pickBackend(v settings.Values, out io.Writer) (harness.Backend, error) {
+func PickBackend(v settings.Values, out io.Writer) (harness.Backend, error) {
 	ctx := context.Background()
 	switch {
 	case v.Node == settings.Memberlist:
@@ -38,7 +38,7 @@ func pickBackend(v settings.Values, out io.Writer) (harness.Backend, error) {
 		}
 		fmt.Fprintln(out, "members of hashicorp/memberlist, without a monitor")
 		v.Node, v.Backend = "", cmp.Or(v.Backend, "local")
-		on, err := pickBackend(v, out)
+		on, err := PickBackend(v, out)
 		return local.Memberlist{On: on}, err
 	case v.Node != "":
 		return ownNodes(ctx, v, out)

@@ -83,7 +83,7 @@ func Unknown(format string, args ...any) error {
 
 // ReadOptions converts a target's settings to scenario options. Progress is written to out.
 func ReadOptions(v settings.Values, out io.Writer) (scenario.Options, error) {
-	backend, err := pickBackend(v, out)
+	backend, err := PickBackend(v, out)
 	if err != nil {
 		return scenario.Options{}, err
 	}

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/history"
+	"gossiprpc/harness/measure"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks/terminal"
 	"gossiprpc/harness/watch/authors"
@@ -48,7 +50,46 @@ func PrintResults(out *terminal.Screen, outcomes []scenario.Outcome) {
 		out.Table(t)
 		fmt.Fprintf(out, "\n%s\n", out.Paint(terminal.Faint, out.Fill(legend, 0)))
 	}
+	printMeasures(out, outcomes)
 	fmt.Fprint(out, reasons(out, outcomes))
+}
+
+// printMeasures prints the measures that any of the runs has: as a list for one run, and else with a row for each.
+func printMeasures(out *terminal.Screen, outcomes []scenario.Outcome) {
+	var histories []history.History
+	for _, o := range outcomes {
+		histories = append(histories, o.History)
+	}
+	shown := history.Shown(histories...)
+	if len(shown) == 0 {
+		return
+	}
+	t := terminal.Table{More: "; a wider window shows more, verdict.json all"}
+	if len(outcomes) == 1 {
+		t.Columns = []terminal.Column{{Title: "measure"}, {Title: "", Right: true}}
+		for _, m := range shown {
+			t.Row(m.Title, figure(outcomes[0], m))
+		}
+	} else {
+		t.Columns = append([]terminal.Column{{Title: "protocol", Same: true}, {Title: "script"}}, measure.Columns(shown)...)
+		for _, o := range outcomes {
+			row := []any{o.Protocol, o.Name}
+			for _, m := range shown {
+				row = append(row, figure(o, m))
+			}
+			t.Row(row...)
+		}
+	}
+	fmt.Fprintln(out)
+	out.Table(t)
+}
+
+// figure returns a measure of a run as a text, or "" if the run does not have it.
+func figure(o scenario.Outcome, m history.Measure) string {
+	if v, ok := o.Measures[m.Name]; ok {
+		return history.Format(v)
+	}
+	return ""
 }
 
 const legend = `measured: from the harness's own kill or restart to the result;

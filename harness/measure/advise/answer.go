@@ -1,4 +1,4 @@
-package recommend
+package advise
 
 import (
 	"context"
@@ -12,9 +12,9 @@ import (
 	"gossiprpc/harness/tasks/terminal"
 )
 
-// Task prints how to run the cluster that the settings describe. It returns an error if no candidate fulfils
+// Recommend prints how to run the cluster that the settings describe. It returns an error if no candidate fulfils
 // all wishes.
-func Task(ctx context.Context, out io.Writer, environ []string) error {
+func Recommend(ctx context.Context, out io.Writer, environ []string) error {
 	q, err := read(environ)
 	if err != nil {
 		return err

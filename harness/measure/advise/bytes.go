@@ -1,28 +1,17 @@
-package recommend
+package advise
 
 import (
-	"time"
-
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/wire/size"
 )
 
-// wiretap shows a node's calls.
-type wiretap struct {
-	machine.Machine
-	called func(machine.Request)
-}
-
-// Step passes the event on.
-func (t wiretap) Step(now time.Time, e machine.Event) []machine.Effect {
-	effects := t.Machine.Step(now, e)
-	for _, effect := range effects {
-		if c, ok := effect.(machine.Call); ok {
-			t.called(c.Request)
-		}
+// callBytes returns the bytes that a call costs in the real cluster. Without a monitor there is nobody to report to.
+func (c Candidate) callBytes(r machine.Request) int {
+	if _, toPeer := r.(machine.Message); c.Alone && !toPeer {
+		return 0
 	}
-	return effects
+	return sizeOf(r)
 }
 
 // Sizes in bytes. TestSizes compares them with real calls.

@@ -1,4 +1,4 @@
-package recommend
+package advise
 
 import (
 	"context"

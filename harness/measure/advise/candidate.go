@@ -1,4 +1,4 @@
-package recommend
+package advise
 
 import (
 	"cmp"
@@ -46,21 +46,13 @@ func kinds(nodes int, alone bool) []Candidate {
 // not wait for news.
 func (c Candidate) estimate(nodes int) time.Duration {
 	if c.Alone {
-		return c.bound(nodes)
+		return c.AgreementBound(nodes)
 	}
 	spread := c.NewsSpread(nodes)
 	if c.Freshness == protocol.Emission {
 		spread /= 2
 	}
 	return c.Timing.Fail + spread
-}
-
-// bound returns the longest time to a verdict that the rules promise if no message is lost.
-func (c Candidate) bound(nodes int) time.Duration {
-	if c.Alone {
-		return c.AgreementBound(nodes)
-	}
-	return c.DetectionBound(nodes, 1)
 }
 
 // rounds lists the ratios of T_fail to the gossip interval that are tried. The first is the original's. The

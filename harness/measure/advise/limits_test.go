@@ -9,21 +9,23 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/history"
+	"gossiprpc/harness/measure"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/tasks/terminal"
 )
 
-func question(t *testing.T, name, nodes, loss string, environ ...string) Question {
+func quickSearch(t *testing.T, out io.Writer, name string, environ ...string) search {
 	t.Helper()
-	q, err := read(environ, name, nodes, loss)
+	s, err := readSearch(terminal.On(out), environ, name)
 	if err != nil {
 		t.Fatal(err)
 	}
-	q.Runs, q.Calm = 2, 5*time.Minute
-	return q
+	s.Runs, s.Calm = 2, 2*time.Minute
+	return s
 }
 
-func TestRead(t *testing.T) {
+func TestReadSearch(t *testing.T) {
 	for _, c := range []struct{ protocol, nodes, loss, environ, want string }{
 		{"best", "8", "0", "", "random, rr"},
 		{"rr", "2", "0", "", "NODES=2: want a number of nodes, 4 to"},
@@ -33,7 +35,7 @@ func TestRead(t *testing.T) {
 		{"rr", "8", "0", "FAIL=2s", "more than the gossip interval"},
 		{"rr", "8", "0", "SERVERS_LOSS=2", "SERVERS_LOSS=2"},
 	} {
-		err := Task(t.Context(), io.Discard, []string{c.environ}, c.protocol, c.nodes, c.loss)
+		err := Limits(t.Context(), io.Discard, []string{c.environ, "NODES=" + c.nodes, "LOSS=" + c.loss}, c.protocol)
 		if err == nil || !strings.Contains(err.Error(), c.want) || !errors.As(err, new(settings.WrongUse)) {
 			t.Errorf("%+v: %v", c, err)
 		}
@@ -44,38 +46,30 @@ func TestRead(t *testing.T) {
 // Good means here that single observers are right under round robin, where they must hear of a node
 // within T_fail.
 func TestSmallestFail(t *testing.T) {
-	q := question(t, "rr", "8", "0")
-	good := func(a Answer) bool { return a.SafeForObservers(0.999) }
-	a, ok, err := q.SmallestFail(t.Context(), good)
-	if err != nil || !ok || !good(a) {
-		t.Fatalf("%+v, %v, %v", a.Timing, ok, err)
+	s := quickSearch(t, io.Discard, "rr", "LOSS=0")
+	good := (*attempt).safeForObservers
+	a, err := s.lowest(t.Context(), s.withFail, good)
+	if err != nil || a == nil || !good(a) {
+		t.Fatalf("%+v, %v", a, err)
 	}
-	less := q.Timing
-	less.Fail = a.Timing.Fail * 8 / 10
-	below, err := q.Ask(t.Context(), less)
-	if err != nil || good(below) {
-		t.Errorf("T_fail %v is the smallest, but %v is good too: accuracy %v, %v", a.Timing.Fail, less.Fail,
-			below.Observers.Accuracy, err)
+	less := s.Timing
+	less.Fail = a.Fail * 8 / 10
+	if below, err := s.try(t.Context(), less); err != nil || good(below) {
+		t.Errorf("T_fail %v is the smallest, but %v is good too, %v", a.Fail, less.Fail, err)
 	}
-	if wide, ok, err := q.LongestGossip(t.Context(), good); err != nil || !ok || wide.Timing.Gossip >= q.Timing.Gossip {
-		t.Errorf("at T_fail %v gossip every %v will do, %v; %v needs %v", q.Timing.Fail, wide.Timing.Gossip, err,
-			q.Timing.Gossip, a.Timing.Fail)
+	if wide, err := s.lowest(t.Context(), s.withGossip, good); err != nil || wide == nil || wide.Gossip >= s.Timing.Gossip {
+		t.Errorf("at T_fail %v: %+v, %v; want a shorter gossip interval than %v", s.Timing.Fail, wide, err, s.Timing.Gossip)
 	}
 }
 
 // TestUnsafe checks the warnings about deaths that were not found, and about wrong verdicts.
 func TestUnsafe(t *testing.T) {
-	q := question(t, "random", "8", "0.3", "FAIL=3300ms", "SERVERS_LOSS=0.3")
-	a, err := q.Ask(t.Context(), q.Timing)
-	if err != nil {
-		t.Fatal(err)
-	}
-	a.Missed++
-	a.Wrong++
-	w := strings.Join(q.warnings(a, Answer{}, false, Answer{}, false), "\n")
-	for _, want := range []string{"deaths were not found", "not safe"} {
-		if !strings.Contains(w, want) {
-			t.Errorf("warned of %q, want %q too", w, want)
+	wrong := history.Tally{Length: time.Hour, JudgeTime: time.Hour, Verdicts: history.Errors{Count: 2}}
+	a := &attempt{protocol.DefaultTiming(), measure.Histories{{Whole: wrong, Deaths: []history.Death{{}}}}}
+	w := strings.Join(warnings(a, nil, nil), "\n")
+	for _, want := range []string{"1 of 1 deaths were not found", "not safe: 2 verdicts"} {
+		if !strings.Contains(w, want) || a.safe() {
+			t.Errorf("safe: %v; warned of %q, want %q too", a.safe(), w, want)
 		}
 	}
 }
@@ -85,27 +79,22 @@ func TestUnsafe(t *testing.T) {
 func TestInterrupted(t *testing.T) {
 	var out strings.Builder
 	ctx, cancel := context.WithCancel(t.Context())
-	q := question(t, "brr", "4", "0")
-	q.Runs, q.Calm = 1, time.Minute
-	q.tell = func(_ protocol.Timing, runs int) {
-		if runs == 0 && len(q.asked) == 1 { // the first setting is done, and the second begins
-			cancel()
-		}
+	s := quickSearch(t, &out, "brr", "NODES=4")
+	if _, err := s.try(ctx, s.Timing); err != nil {
+		t.Fatal(err)
 	}
-	err := q.advise(ctx, terminal.On(&out))
-	if !errors.Is(err, context.Canceled) || len(q.asked) != 1 {
-		t.Errorf("%v, after %d settings", err, len(q.asked))
+	cancel()
+	if err := s.print(ctx); !errors.Is(err, context.Canceled) || len(s.tried) != 1 {
+		t.Errorf("%v, after %d settings", err, len(s.tried))
 	}
 	if !strings.Contains(out.String(), "\nas given") || strings.Contains(out.String(), "smallest") {
 		t.Errorf("want the one row that was found in\n%s", out.String())
 	}
 }
 
-func TestTask(t *testing.T) {
+func TestLimitsTable(t *testing.T) {
 	var out strings.Builder
-	q := question(t, "brr", "4", "0")
-	q.Runs, q.Calm = 1, time.Minute
-	if err := q.advise(t.Context(), terminal.On(&out)); err != nil {
+	if err := quickSearch(t, &out, "brr", "NODES=4").print(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	for _, want := range []string{

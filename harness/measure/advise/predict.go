@@ -1,15 +1,14 @@
-package recommend
+package advise
 
 import (
 	"context"
-	"fmt"
-	"runtime"
+	"math"
 	"slices"
-	"sync"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
+	"gossiprpc/harness/history"
+	"gossiprpc/harness/measure"
+	"gossiprpc/harness/sim"
 	"gossiprpc/harness/tasks/terminal"
 )
 
@@ -26,87 +25,56 @@ type prediction struct {
 	hard *prediction // the same with more loss; nil: not simulated
 }
 
-// plan is a candidate with its runs.
-type plan struct {
-	Candidate
-	loss float64
-	runs int
-	calm time.Duration // before the first death of each run
+// deaths returns how many nodes die in a trial. Most nodes must stay up, as in a real cluster.
+func (q question) deaths() int { return min(max(1, q.Nodes/8), 4) }
+
+// series returns the runs of a candidate. Run i of each candidate has the same seed.
+func (q question) series(c Candidate, loss float64, runs int, calm time.Duration) *measure.Series {
+	t := measure.Trial{Loss: loss, ServersLoss: loss, Delay: q.Delay, Calm: calm, Deaths: q.deaths()}
+	t.Parameters, t.Nodes, t.Seed, t.Agree = c.Parameters, q.Nodes, q.seed, c.Alone
+	play := func(ctx context.Context, t measure.Trial) (history.History, error) {
+		return t.Run(ctx, sim.Backend{Configure: func(config *sim.Config) {
+			t.Configure(config)
+			config.Price = c.callBytes
+		}})
+	}
+	return &measure.Series{Trial: t, Runs: runs, Play: play}
 }
 
-// measure simulates the plans on all processors. Run i of each plan has the same seed.
-func (q question) measure(ctx context.Context, screen *terminal.Screen, what string, plans []plan) ([]prediction, error) {
-	var whole, done time.Duration // expected processor time
-	outcomes := make([][]outcome, len(plans))
-	for i, p := range plans {
-		outcomes[i] = make([]outcome, p.runs)
-		whole += time.Duration(p.runs) * q.cost(p)
+// predict simulates the series.
+func predict(ctx context.Context, screen *terminal.Screen, what string, all []*measure.Series) ([]prediction, error) {
+	if err := measure.Work(ctx, screen, what, measure.Jobs(all...)); err != nil {
+		return nil, err
 	}
-	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(runtime.GOMAXPROCS(0))
-	var mu sync.Mutex
-	began := time.Now()
-	for i, p := range plans {
-		for run := range p.runs {
-			group.Go(func() (err error) {
-				if ctx.Err() != nil {
-					return ctx.Err()
-				}
-				t := trial{q.Cluster, p.Candidate, q.seed + uint64(run), p.calm}
-				t.Loss = p.loss
-				outcomes[i][run], err = t.run(ctx)
-				mu.Lock()
-				defer mu.Unlock()
-				done += q.cost(p)
-				left := time.Duration(float64(time.Since(began)) * float64(whole-done) / float64(done))
-				screen.NowAndThen(fmt.Sprintf("%s: %d %%, about %v left", what, 100*done/whole, left.Round(time.Second)))
-				return err
-			})
+	predictions := make([]prediction, len(all))
+	for i, s := range all {
+		predictions[i] = summary(s)
+	}
+	return predictions, nil
+}
+
+func summary(s *measure.Series) prediction {
+	p := prediction{Candidate: Candidate{s.Parameters, s.Agree}, missed: int(s.Sum(history.Missed))}
+	p.bytes, p.wrong = s.Mean(history.Bytes).Mean, s.Mean(history.ObserversWrong).Mean/100
+	p.alarms, p.watched = falseVerdicts(s.Histories)
+	for _, h := range s.Histories {
+		for _, d := range h.Deaths {
+			if found := d.Verdicts.Last(); found != history.None {
+				p.found = append(p.found, found)
+			}
 		}
-	}
-	err := group.Wait()
-	screen.Clear()
-	predictions := make([]prediction, len(plans))
-	for i, p := range plans {
-		predictions[i] = summary(p.Candidate, outcomes[i])
-	}
-	return predictions, err
-}
-
-func summary(c Candidate, runs []outcome) prediction {
-	p := prediction{Candidate: c}
-	for _, o := range runs {
-		p.found = append(p.found, o.found...)
-		p.missed += o.missed
-		p.alarms += o.alarms
-		p.watched += o.watched
-		p.bytes += o.bytes / float64(len(runs))
-		p.wrong += o.wrong / float64(len(runs))
 	}
 	slices.Sort(p.found)
 	return p
 }
 
-// cost returns about how much processor time a run takes.
-func (q question) cost(p plan) time.Duration {
-	rounds := q.overhead(p.Candidate) + float64(p.calm)/float64(p.Timing.Gossip)
-	return time.Duration(rounds * float64(q.roundCost(p.Alone)))
-}
-
-// roundCost returns the processor time of a gossip round. Nodes that decide by themselves take far longer,
-// because each one judges all others.
-func (q question) roundCost(alone bool) time.Duration {
-	n := time.Duration(q.Nodes)
-	if alone {
-		return (10*n + 7*n*n) * time.Microsecond
+// falseVerdicts returns how many false verdicts a judge has given in some runs, rounded up, and in how much time.
+// It includes the time after the deaths.
+func falseVerdicts(all measure.Histories) (count int, watched time.Duration) {
+	sum := 0.0
+	for _, h := range all {
+		sum += h.Whole.FalseVerdicts()
+		watched += h.Whole.Length
 	}
-	return (25*n + n*n) * time.Microsecond
-}
-
-// overhead returns the number of rounds in a run besides the calm.
-func (q question) overhead(c Candidate) float64 {
-	t := trial{Cluster: q.Cluster, Candidate: c}
-	perDeath := c.estimate(q.Nodes) + c.Timing.Fail
-	rounds := float64(WarmUp(t.Parameters, t.Nodes)+time.Duration(t.deaths())*perDeath) / float64(c.Timing.Gossip)
-	return rounds
+	return int(math.Ceil(sum)), watched
 }

@@ -1,9 +1,4 @@
-// Package recommend finds out how to run a cluster so that it fulfils a user's wishes: with which protocol,
-// detector and intervals, and with or without a monitor.
-//
-// The rules of the protocols say which candidates are worth a try. Short simulations show how long their
-// intervals may be, and longer ones test the best.
-package recommend
+package advise
 
 import (
 	"cmp"
@@ -14,12 +9,14 @@ import (
 
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/harness"
+	"gossiprpc/harness/measure"
 	"gossiprpc/harness/tasks/terminal"
 )
 
-// recommend returns the tested candidates, the best first.
+// recommend returns the tested candidates, the best first. The rules of the protocols say which candidates are worth
+// a try. Short simulations show how long their intervals may be, and longer ones test the best.
 func (q question) recommend(ctx context.Context, screen *terminal.Screen) ([]prediction, error) {
-	tried, err := q.measure(ctx, screen, "short simulations", q.scouts())
+	tried, err := predict(ctx, screen, "short simulations", q.scouts())
 	if err != nil {
 		return nil, err
 	}
@@ -38,7 +35,7 @@ func (q question) recommend(ctx context.Context, screen *terminal.Screen) ([]pre
 // test simulates the candidates for long, and returns the best first.
 func (q question) test(ctx context.Context, screen *terminal.Screen, what string, best []Candidate) ([]prediction, error) {
 	plans := append(q.long(best, q.Loss), q.long(best, q.hardLoss())...)
-	measured, err := q.measure(ctx, screen, what, plans)
+	measured, err := predict(ctx, screen, what, plans)
 	if err != nil {
 		return nil, err
 	}
@@ -54,9 +51,9 @@ func (q question) test(ctx context.Context, screen *terminal.Screen, what string
 func (q question) hardLoss() float64 { return min(max(2*q.Loss, 0.1), harness.MostLoss) }
 
 // scouts returns short runs of the candidates that should be the best by the rules.
-func (q question) scouts() []plan {
-	var plans []plan
-	runs := max(2, 8/trial{Cluster: q.Cluster}.deaths())
+func (q question) scouts() []*measure.Series {
+	var plans []*measure.Series
+	runs := max(2, 8/q.deaths())
 	for _, alone := range q.alone {
 		few := 4
 		if alone {
@@ -68,7 +65,7 @@ func (q question) scouts() []plan {
 				c.Timing.Fail = time.Duration(rounds * float64(usual.Gossip))
 				fail := float64(c.Timing.Fail) * float64(q.Within) / float64(c.estimate(q.Nodes))
 				c := c.with(time.Duration(fail), rounds, q.Delay)
-				plans = append(plans, plan{c, q.Loss, runs, 10 * c.Timing.Gossip})
+				plans = append(plans, q.series(c, q.Loss, runs, 10*c.Timing.Gossip))
 			}
 		}
 	}
@@ -126,8 +123,8 @@ func (q question) adjust(p *prediction) {
 }
 
 // long returns the long runs of the finalists.
-func (q question) long(best []Candidate, loss float64) []plan {
-	plans := make([]plan, len(best))
+func (q question) long(best []Candidate, loss float64) []*measure.Series {
+	plans := make([]*measure.Series, len(best))
 	for i, c := range best {
 		budget := 4 * time.Second // of processor time
 		if c.Alone {
@@ -136,10 +133,10 @@ func (q question) long(best []Candidate, loss float64) []plan {
 		if loss > q.Loss {
 			budget /= 2
 		}
-		p := plan{Candidate: c, loss: loss, runs: max(4, 16/trial{Cluster: q.Cluster}.deaths())}
-		rounds := q.effort*float64(budget)/float64(q.roundCost(c.Alone))/float64(p.runs) - q.overhead(c)
-		p.calm = time.Duration(max(rounds, 20) * float64(c.Timing.Gossip))
-		plans[i] = p
+		s := q.series(c, loss, max(4, 16/q.deaths()), 0)
+		rounds := (q.effort*float64(budget)/float64(s.Runs) - float64(s.Effort())) / float64(s.RoundEffort())
+		s.Calm = time.Duration(max(rounds, 20) * float64(c.Timing.Gossip))
+		plans[i] = s
 	}
 	return plans
 }

@@ -1,14 +1,15 @@
-package recommend
+package advise
 
 import (
 	"errors"
 	"io"
-	"reflect"
 	"strings"
 	"testing"
 	"time"
 
+	"gossiprpc/harness/measure"
 	"gossiprpc/harness/tasks/settings"
+	"gossiprpc/harness/tasks/terminal"
 )
 
 func TestRead(t *testing.T) {
@@ -25,7 +26,7 @@ func TestRead(t *testing.T) {
 		"--effort=NaN":                "--effort=NaN: want a number",
 		"--nodes=32 --within=forever": "--within=forever: want a duration",
 	} {
-		err := Task(t.Context(), io.Discard, strings.Fields(given))
+		err := Recommend(t.Context(), io.Discard, strings.Fields(given))
 		if err == nil || !strings.Contains(err.Error(), want) || !errors.As(err, new(settings.WrongUse)) {
 			t.Errorf("%s: %v, want %s", given, err, want)
 		}
@@ -66,53 +67,22 @@ func TestIntervals(t *testing.T) {
 	}
 }
 
-// TestVerdicts follows the verdicts of three nodes. A running node that several consider failed is one alarm.
-func TestVerdicts(t *testing.T) {
-	v := newVerdicts(true)
-	v.say("a", "b", true)
-	v.say("c", "b", true)
-	v.say("a", "b", false)
-	v.say("c", "b", false)
-	v.say("a", "b", true)
-	v.say("a", "b", false)
-	if v.alarms != 2 {
-		t.Errorf("%d alarms, want 2", v.alarms)
+// TestPredict checks that each death is found, and that a monitor costs bytes.
+func TestPredict(t *testing.T) {
+	q := question{Cluster: Cluster{16, 0.05, time.Millisecond}, seed: 3}
+	all, err := predict(t.Context(), terminal.On(io.Discard), "", []*measure.Series{
+		q.series(kinds(16, false)[0], q.Loss, 1, time.Minute), q.series(kinds(16, true)[0], q.Loss, 1, time.Minute),
+	})
+	if err != nil {
+		t.Fatal(err)
 	}
-	v.kill("b")
-	v.say("b", "a", true) // a dead node's word
-	v.say("a", "b", true)
-	if v.all("b", 3) {
-		t.Error("c has not declared b failed")
-	}
-	if v.say("c", "b", true); !v.all("b", 3) || v.alarms != 2 {
-		t.Errorf("%v, %d alarms; want a verdict of all, and 2", v.held, v.alarms)
-	}
-}
-
-// TestTrial checks that a seed gives the same results again, that each death is found, and that a monitor
-// costs bytes.
-func TestTrial(t *testing.T) {
-	var bytes []float64
-	for _, alone := range []bool{false, true} {
-		run := func() outcome {
-			c := kinds(8, alone)[0]
-			o, err := trial{Cluster{8, 0.05, time.Millisecond}, c, 3, time.Minute}.run(t.Context())
-			if err != nil {
-				t.Fatal(err)
-			}
-			return o
+	for _, p := range all {
+		if len(p.found) != 2 || p.missed > 0 || p.found[0] < time.Second || p.watched < time.Minute {
+			t.Errorf("%v: found %v, missed %d, watched for %v", p.Candidate, p.found, p.missed, p.watched)
 		}
-		o := run()
-		if again := run(); !reflect.DeepEqual(o, again) {
-			t.Errorf("alone %v: %+v and then %+v", alone, o, again)
-		}
-		if len(o.found) != 1 || o.missed > 0 || o.found[0] < time.Second || o.watched < time.Minute {
-			t.Errorf("alone %v: %+v", alone, o)
-		}
-		bytes = append(bytes, o.bytes)
 	}
-	if bytes[0] < 2*bytes[1] {
-		t.Errorf("%.0f bytes a second with a monitor, %.0f without", bytes[0], bytes[1])
+	if all[0].bytes < 2*all[1].bytes {
+		t.Errorf("%.0f bytes a second with a monitor, %.0f without", all[0].bytes, all[1].bytes)
 	}
 }
 

@@ -1,4 +1,11 @@
-package recommend
+// Package advise finds settings for a cluster by simulated trials. It answers two questions:
+//
+//   - [Recommend]: which protocol, detector and intervals fulfil a user's wishes, with a monitor or without?
+//   - [Limits]: how short may T_fail be for a given protocol, and how long the gossip interval?
+//
+// False verdicts that no run has shown are still possible. The upper end of the 95 % confidence interval of
+// their rate is three divided by the time watched.
+package advise
 
 import (
 	"time"
@@ -52,8 +59,7 @@ func read(environ []string) (question, error) {
 	}
 	switch least := 10 * shortest(v.Delay).Heartbeat; {
 	case v.Nodes > mostNodes:
-		return q, settings.Wrongf("%d nodes: advise takes %d at most, because larger clusters take too long to simulate",
-			v.Nodes, mostNodes)
+		return q, tooMany(v.Nodes)
 	case v.Alone && v.Nodes > mostAlone:
 		return q, settings.Wrongf("%d nodes: without a monitor advise takes %d at most, because larger clusters take too long to simulate",
 			v.Nodes, mostAlone)
@@ -65,4 +71,9 @@ func read(environ []string) (question, error) {
 		q.alone = []bool{false}
 	}
 	return q, nil
+}
+
+func tooMany(nodes int) error {
+	return settings.Wrongf("%d nodes: advise takes %d at most, because larger clusters take too long to simulate",
+		nodes, mostNodes)
 }

@@ -1,6 +1,10 @@
 package compare
 
 import (
+	"bytes"
+	"cmp"
+	"encoding/csv"
+	"fmt"
 	"io"
 	"math"
 	"os"
@@ -9,16 +13,17 @@ import (
 	"runtime"
 	"strings"
 	"testing"
-	"time"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/history"
+	"gossiprpc/harness/measure"
+	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/tasks/terminal"
 	"gossiprpc/internal/gossip"
 )
 
 func TestChoose(t *testing.T) {
 	chosen, err := Choose(strings.Fields("swim rr+emission brr+phi:1"))
-	if err != nil || len(chosen) != 3 || chosen[2].real.Detector.Threshold != 1 || chosen[0].Name != "swim" || chosen[1].Name != "rr+emission" {
+	if err != nil || len(chosen) != 3 || chosen[2].Detector.Threshold != 1 || chosen[0].Name != "swim" || chosen[1].Name != "rr+emission" {
 		t.Errorf("chose %v, %v", chosen, err)
 	}
 	for names, want := range map[string]string{
@@ -37,59 +42,37 @@ func TestChoose(t *testing.T) {
 	}
 }
 
-// TestLedger follows judgements about two nodes. One of them dies at 10 s.
-func TestLedger(t *testing.T) {
-	l := newLedger()
-	at := func(second int) time.Duration { return time.Duration(second) * time.Second }
-	l.say(at(1), "a", "b", true)
-	l.say(at(2), "a", "b", true)
-	l.say(at(4), "a", "b", false)
-	l.say(at(7), "c", "a", true)
-	if l.errors != 2 || l.mistaken(at(9)) != at(5) {
-		t.Errorf("%d mistakes for %v, want 2 for 5 s", l.errors, l.mistaken(at(9)))
+// simulate plays a contestant among 8 nodes under a fault, for each kind of judge.
+func simulate(t *testing.T, of Contestant, f fault, runs int) []entry {
+	t.Helper()
+	v, err := settings.Read("compare", []string{"NODES=8", "CALM=1m", fmt.Sprint("REPEAT=", runs)})
+	if err != nil {
+		t.Fatal(err)
 	}
-	l.kill(at(10), "b")
-	l.say(at(11), "b", "a", true) // a dead node's word
-	l.say(at(12), "a", "b", true)
-	if _, all := l.found([]gossip.Address{"a", "c"}); all || l.first != at(2) {
-		t.Errorf("found by all: %v, first after %v; want false and 2 s", all, l.first)
+	all := contest{Values: v}.entries(of, f)
+	if err := measure.Work(t.Context(), terminal.On(io.Discard), "", jobsOf(all)); err != nil {
+		t.Fatal(err)
 	}
-	l.say(at(13), "c", "b", true)
-	l.say(at(14), "a", "b", false)
-	l.say(at(16), "a", "b", true)
-	if last, all := l.found([]gossip.Address{"a", "c"}); !all || last != at(6) {
-		t.Errorf("found by all: %v after %v, want 6 s", all, last)
-	}
-	if l.errors != 2 || l.mistaken(at(20)) != at(16) {
-		t.Errorf("%d mistakes for %v, want 2 for 16 s: only c's word about a counts on", l.errors, l.mistaken(at(20)))
-	}
+	return all
 }
 
-func quick(seed uint64, s Setting) trial {
-	s.Nodes, s.Delay = 8, time.Millisecond
-	return trial{s, protocol.DefaultTiming(), seed, time.Minute, true}
-}
-
-// TestRepeats checks that a seed gives the same results again, and that every contestant finds the death.
+// TestRepeats checks that a seed gives the same results again, and that every contestant finds the same death.
 func TestRepeats(t *testing.T) {
+	victims := map[fault]gossip.Address{}
 	for _, c := range Contestants() {
-		if c.start == nil {
+		if c.Name == Memberlist {
 			continue
 		}
-		for _, s := range []Setting{{Loss: 0.05}, {Slow: 0.25}} {
-			first, err := quick(3, s).judged(t.Context(), c)
-			if err != nil {
-				t.Fatal(err)
-			}
-			if s.Loss > 0 {
-				again, err := quick(3, s).judged(t.Context(), c)
-				if err != nil || !reflect.DeepEqual(first, again) {
-					t.Errorf("%s, %v: %+v and then %+v, %v", c.Name, s, first, again, err)
+		for _, f := range []fault{{loss: 0.05}, {slow: 0.25}} {
+			for i, e := range simulate(t, c, f, 1) {
+				h := e.Histories[0]
+				victims[f] = cmp.Or(victims[f], h.Deaths[0].Node)
+				if found := history.Verdict(h); !(found > 1 && found < 120 && history.Bytes(h) > 0) ||
+					h.Deaths[0].Node != victims[f] {
+					t.Errorf("%s, %v: %v, death of %s, want that of %s", c.Name, f, h.Figures(), h.Deaths[0].Node, victims[f])
 				}
-			}
-			for _, o := range first {
-				if !(o.Found > 1 && o.Found < 120 && o.Messages > 0 && o.Bytes > 0) {
-					t.Errorf("%s, %v: %+v", c.Name, s, o)
+				if f.loss > 0 && !reflect.DeepEqual(h, simulate(t, c, f, 1)[i].Histories[0]) {
+					t.Errorf("%s, %v: the same seed gives another history", c.Name, f)
 				}
 			}
 		}
@@ -99,10 +82,10 @@ func TestRepeats(t *testing.T) {
 func TestDifference(t *testing.T) {
 	for want, values := range map[string][]float64{
 		"no difference seen": {9, 22, 29},
-		"+1 ± 0":             {11, 21, 31},
+		"+1":                 {11, 21, 31},
 		"-2.67 ± 1.4":        {7, 18, 27},
 
-		"+1 ± 0 (not in 1 of 3)": {math.NaN(), 21, 31},
+		"+1 (not in 1 of 3)": {math.NaN(), 21, 31},
 	} {
 		if got := difference(values, []float64{10, 20, 30}); got != want {
 			t.Errorf("%v: %q, want %q", values, got, want)
@@ -113,8 +96,8 @@ func TestDifference(t *testing.T) {
 func TestTask(t *testing.T) {
 	folder := t.TempDir()
 	var out strings.Builder
-	settings := strings.Fields("--nodes=4 --repeat=2 --calm=20s --slow=0 --figures=" + folder)
-	if err := Task(t.Context(), &out, settings, []string{"brr", "swim", "swim+2002"}); err != nil {
+	flags := strings.Fields("--nodes=4 --repeat=2 --calm=20s --slow=0 --figures=" + folder)
+	if err := Task(t.Context(), &out, flags, []string{"brr", "swim", "swim+2002"}); err != nil {
 		t.Fatal(err)
 	}
 	for _, want := range []string{"4 nodes, no faults", "4 nodes, 5 % of all messages lost", "difference to brr", "no difference seen"} {
@@ -156,57 +139,29 @@ func TestMemberlistIsRefusedAtOnce(t *testing.T) {
 	}
 }
 
-// TestProcesses measures a cluster of processes that loses messages.
-func TestProcesses(t *testing.T) {
+// TestInRealTime measures memberlist and a protocol as processes, with loss and with a slow node.
+func TestInRealTime(t *testing.T) {
 	if testing.Short() || runtime.GOOS != "linux" {
-		t.Skip("starts a cluster that loses messages")
+		t.Skip("starts clusters that lose messages")
 	}
-	p, _ := protocol.ByName("random")
-	trial := realTrial{Setting{Nodes: 4, Loss: 0.05}, protocol.LANTiming(), 1, time.Second, true, t.TempDir()}
-	for _, trial.Agree = range []bool{false, true} {
-		trial.Folder = t.TempDir()
-		o, err := trial.nodes(t.Context(), protocol.DefaultParameters(p))
-		if err != nil || !(o.Found >= 1) || o.Cores <= 0 {
-			t.Errorf("%+v, %v; want a verdict after a second or more", o, err)
-		}
-	}
-}
-
-func TestRealTable(t *testing.T) {
-	r := realResult{name: Memberlist, judge: byNodes, Setting: Setting{Nodes: 4, Loss: 0.05}, runs: []realOutcome{
-		{Found: 4, Alarms: 0, Cores: 0.02}, {Found: 6, Alarms: 4, Cores: 0.04},
-	}}
-	found, alarms, processor := r.means()
-	if found.Mean != 5 || math.Round(alarms.Mean) != 90 || processor.Mean != 7.5 {
-		t.Errorf("found after %v, %v alarms an hour, %v ms/s; want 5, 90 and 7.5", found, alarms, processor)
-	}
-	r.runs = append(r.runs, realOutcome{Found: math.NaN()})
-	var out strings.Builder
-	terminal.On(&out).Table(realTable([]realResult{r}))
-	for _, want := range []string{"memberlist", "5 %", "(not in 1 of 3)"} {
-		if !strings.Contains(out.String(), want) {
-			t.Errorf("no %q in\n%s", want, &out)
-		}
-	}
-}
-
-// TestNoMemberlist checks that a group whose program does not start is an error.
-func TestNoMemberlist(t *testing.T) {
 	folder := t.TempDir()
-	trial := realTrial{Setting: Setting{Nodes: 4}, Folder: folder}
-	if _, err := trial.memberlist(t.Context(), filepath.Join(folder, "missing")); err == nil {
-		t.Error("a group without a program has started")
+	var out strings.Builder
+	flags := strings.Fields("--nodes=4 --repeat=1 --calm=2s --heartbeat=200ms --gossip=400ms --fail=2s --figures=" + folder)
+	if err := Task(t.Context(), &out, flags, []string{"random", Memberlist}); err != nil {
+		t.Fatal(err)
 	}
-}
-
-// TestMemberlist measures a group of processes. One of them stops again and again.
-func TestMemberlist(t *testing.T) {
-	if testing.Short() || runtime.GOOS == "windows" {
-		t.Skip("builds and starts a group in real time")
+	text, err := os.ReadFile(filepath.Join(folder, "compare-4-real.csv"))
+	if err != nil {
+		t.Fatal(err)
 	}
-	trial := realTrial{Setting{Nodes: 4, Slow: 0.25}, protocol.LANTiming(), 1, time.Second, true, t.TempDir()}
-	o, err := trial.memberlist(t.Context(), "")
-	if err != nil || !(o.Found > 0) || o.Cores <= 0 {
-		t.Errorf("%+v, %v; want a verdict", o, err)
+	rows, err := csv.NewReader(bytes.NewReader(text)).ReadAll()
+	const head = "contestant,verdict_by,nodes,loss,slow,verdict_s,false_verdicts,cores\n"
+	if err != nil || len(rows) != 1+3*3 || !bytes.HasPrefix(text, []byte(head)) {
+		t.Fatalf("%v, want three judges under three faults in\n%s", err, text)
+	}
+	for _, row := range rows[1:] {
+		if verdict, cores := row[5], row[7]; verdict == "" || cores == "" {
+			t.Errorf("no verdict or no processor time in %q\n%s", row, &out)
+		}
 	}
 }

@@ -4,32 +4,44 @@
 package compare
 
 import (
+	"context"
 	"slices"
 	"strconv"
 	"strings"
 
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/history"
+	"gossiprpc/harness/measure"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/internal/config"
 )
 
+// Memberlist is the name of the contestant that runs in real time only.
+const Memberlist = settings.Memberlist
+
 // Contestant is a failure detector to compare.
 type Contestant struct {
-	Name  string                       // as the user names it, such as "brr+emission"
-	real  protocol.Parameters          // of nodes as processes; zero: there are none
-	cost  float64                      // of a run, compared with the other contestants
-	start func(trial) (cluster, error) // in virtual time; nil: only in real time
+	Name string // as the user names it, such as "brr+emission"
+	protocol.Parameters
+	// simulate plays a trial in virtual time. If it is nil, the usual simulation does.
+	simulate func(context.Context, measure.Trial) (history.History, error)
+}
+
+// pinging returns a contestant that runs a kind of SWIM.
+func pinging(name string) Contestant {
+	swim, _ := protocol.ByName("swim")
+	return Contestant{Name: name, Parameters: protocol.DefaultParameters(swim)}
 }
 
 // Contestants returns all contestants.
 func Contestants() []Contestant {
 	var all []Contestant
 	add := func(name string, p protocol.Parameters) {
-		all = append(all, gossiping(name, p))
+		all = append(all, Contestant{Name: name, Parameters: p})
 		p.Detector = detector.Settings{Rule: detector.Phi, Threshold: detector.DefaultThreshold}
 		if p.Validate() == nil { // a protocol with slots has a rule of its own
-			all = append(all, gossiping(name+"+phi", p))
+			all = append(all, Contestant{Name: name + "+phi", Parameters: p})
 		}
 	}
 	for _, p := range protocol.All() {
@@ -40,7 +52,7 @@ func Contestants() []Contestant {
 			add(p.Name+"+emission", parameters)
 		}
 	}
-	return append(all, swimming("swim", true), swimming("swim+2002", false), Contestant{Name: Memberlist})
+	return append(all, swimming("swim", true), swimming("swim+2002", false), pinging(Memberlist))
 }
 
 // Choose returns the contestants with these names. A threshold may follow phi, as in "brr+phi:1".
@@ -73,11 +85,11 @@ func choose(name string, known []Contestant) (Contestant, error) {
 	if err != nil {
 		return Contestant{}, settings.Wrongf("%s: want a threshold after the colon, such as brr+phi:1", name)
 	}
-	p := known[at].real
+	p := known[at].Parameters
 	if p.Detector, err = detector.Choose(p.Detector.Rule, &threshold); err != nil {
 		return Contestant{}, settings.Wrongf("%s: %w", name, err)
 	}
-	return gossiping(name, p), nil
+	return Contestant{Name: name, Parameters: p}, nil
 }
 
 func unknown(name string, known []Contestant) error {

@@ -5,6 +5,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"gossiprpc/harness/history"
 )
 
 // TestSwimInTheDocs checks that EXPERIMENTS.md has the times of the simulated swim, and does not give them
@@ -14,18 +16,9 @@ func TestSwimInTheDocs(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const seeds = 10
 	var means []string
-	for _, s := range []Setting{{}, {Loss: 0.05}, {Slow: 0.25}} {
-		sum := 0.0
-		for seed := range uint64(seeds) {
-			outcomes, err := quick(1+seed, s).judged(t.Context(), swimming("swim", true))
-			if err != nil {
-				t.Fatal(err)
-			}
-			sum += outcomes[0].Found
-		}
-		means = append(means, fmt.Sprintf("%.0f", sum/seeds))
+	for _, f := range []fault{{}, {loss: 0.05}, {slow: 0.25}} {
+		means = append(means, fmt.Sprintf("%.0f", simulate(t, swimming("swim", true), f, 10)[0].Mean(history.Verdict).Mean))
 	}
 	for _, row := range []string{"| swim | nodes | " + strings.Join(means, ", ") + " |", "| [hashicorp/memberlist]"} {
 		if !strings.Contains(string(page), "\n"+row) {

@@ -4,20 +4,24 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
+	"gossiprpc/harness"
 	"gossiprpc/harness/backend/local"
-	"gossiprpc/harness/measure/figures"
+	"gossiprpc/harness/history"
+	"gossiprpc/harness/measure"
+	"gossiprpc/harness/tasks"
+	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/tasks/terminal"
 )
 
-// Real time passes slowly, so runs in real time are fewer and shorter. Several go on at the same time, with
-// up to mostProcesses nodes together, so that they do not wait for each other's processor time.
+// Real time passes slowly, so runs in real time are fewer and shorter by default. On this machine several go on at
+// the same time, with up to mostProcesses nodes together, so that they do not wait for each other's processor time.
 const (
 	realRuns      = 3
 	realCalm      = 20 * time.Second
@@ -25,99 +29,94 @@ const (
 	mostProcesses = 100
 )
 
-// realResult has the runs of a contestant in real time under one condition.
-type realResult struct {
-	name, judge string
-	Setting
-	runs []realOutcome
+// realBackend returns the backend for runs in real time, or nil if the user wants none.
+func (c contest) realBackend(ctx context.Context, out io.Writer) (harness.Backend, error) {
+	members := slices.ContainsFunc(c.contestants, func(c Contestant) bool { return c.Name == Memberlist })
+	v := c.Values
+	if v.Node = ""; v.Backend == "" || v.Backend == "sim" {
+		if !members {
+			return nil, nil
+		}
+		v.Backend = "local"
+	}
+	if v.Nodes > mostReal {
+		return nil, settings.Wrongf("%d nodes: clusters in real time are measured with %d at most", v.Nodes, mostReal)
+	}
+	if members {
+		if _, err := local.MemberlistModule(ctx); err != nil {
+			return nil, settings.WrongUse{Err: err}
+		}
+	}
+	return tasks.PickBackend(v, out)
 }
 
-// inRealTime measures memberlist, and beside it the protocols that the user has named, as processes on this
-// machine. It prints a table of its own, because these figures depend on the machine.
-func (o options) inRealTime(ctx context.Context, screen *terminal.Screen) (err error) {
+// inRealTime measures the contestants as processes. It prints a table of its own, because these figures depend on
+// the machine.
+func (c contest) inRealTime(ctx context.Context, screen *terminal.Screen, b harness.Backend) (err error) {
 	folder, err := os.MkdirTemp("", "gossiprpc-compare-")
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(folder)) }()
-	program, err := local.BuildMemberlist(ctx)
-	if err != nil {
+	if !c.Given("REPEAT") {
+		c.Repeat = realRuns
+	}
+	if !c.Given("CALM") {
+		c.Calm = realCalm
+	}
+	results := c.realEntries(screen, b, folder)
+	if len(results) == 0 {
+		return nil
+	}
+	jobs, together := jobsOf(results), 1
+	for i := range jobs {
+		jobs[i].Weight = 1
+	}
+	if b.Name() == "local" {
+		together = mostProcesses / c.Nodes
+	}
+	if err := measure.WorkLimited(ctx, screen, "in real time", jobs, together); err != nil {
 		return err
 	}
-	var results []realResult
-	for _, c := range append(o.contestants, Contestant{Name: Memberlist}) {
-		if c.real.Protocol.Name == "" && c.Name != Memberlist {
-			continue // SWIM is measured in simulation only
-		}
-		screen.NowAndThen(c.Name + " in real time")
-		some, err := o.runReal(ctx, c, program, folder)
-		if err != nil {
-			return fmt.Errorf("%s in real time: %w", c.Name, err)
-		}
-		results = append(results, some...)
-	}
-	screen.Clear()
-	fmt.Fprintf(screen, "\n%d nodes as processes on this machine, in real time\n", o.conditions[0].Nodes)
+	fmt.Fprintf(screen, "\n%d nodes in real time, BACKEND=%s\n", c.Nodes, b.Name())
 	screen.Table(realTable(results))
-	fmt.Fprint(screen, "\n", screen.Fill(fmt.Sprintf("%d runs each, with %v before the death. Each node is a process, and slow "+
-		"ones are stopped for %v again and again. memberlist has its LAN defaults. Lost: packets of memberlist, and calls of the "+
-		"protocols between nodes. The processor time is that of all processes, with monitor and provider, for each node. "+
-		"DELAY is only simulated.\n", realRuns, realCalm, stop), 0))
-	return o.writeReal(results)
+	fmt.Fprint(screen, "\n", screen.Fill(fmt.Sprintf("%d runs each, with %v before the death. Each node is a process, "+
+		"and slow ones are stopped for %v again and again. memberlist has its LAN defaults. Lost: packets of memberlist, "+
+		"and calls of the protocols between nodes. The judges are asked four times in a heartbeat interval. The processor "+
+		"time is that of all processes, with monitor and provider, for each node; only BACKEND=local has it. "+
+		"DELAY is only simulated.\n", c.Repeat, c.Calm, measure.Stop), 0))
+	return c.writeReal(results)
 }
 
-// runReal plays all runs of a contestant. Those of the monitor are others than those of the nodes.
-func (o options) runReal(ctx context.Context, c Contestant, program, folder string) ([]realResult, error) {
-	judges := []string{byMonitor, byNodes}
-	if c.Name == Memberlist {
-		judges = judges[1:]
-	} else if !o.agree {
-		judges = judges[:1]
-	}
-	var results []realResult
-	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(max(1, mostProcesses/o.conditions[0].Nodes))
-	for _, condition := range o.conditions {
-		for _, judge := range judges {
-			r := realResult{name: c.Name, judge: judge, Setting: condition, runs: make([]realOutcome, realRuns)}
-			results = append(results, r)
-			for run := range realRuns {
-				group.Go(func() error {
-					own, err := os.MkdirTemp(folder, "run-")
-					if err != nil {
-						return err
+// realEntries returns the series that a backend can play. They keep their logs in folder.
+func (c contest) realEntries(out io.Writer, b harness.Backend, folder string) (all []entry) {
+	for _, contestant := range c.contestants {
+		on := b
+		if contestant.Name == Memberlist {
+			on = local.Memberlist{On: b}
+		} else if contestant.Protocol.Pings {
+			continue // these groups exist in simulation only
+		}
+		for _, f := range c.faults() {
+			if f.loss > 0 && !harness.Can(on, "loss") {
+				fmt.Fprintf(out, "%s: BACKEND=%s cannot lose messages, so that is left out\n", contestant.Name, b.Name())
+				continue
+			}
+			for _, e := range c.entries(contestant, f) {
+				e.Play = func(ctx context.Context, t measure.Trial) (h history.History, err error) {
+					if t.Dir, err = os.MkdirTemp(folder, "run-"); err != nil {
+						return h, err
 					}
-					t := realTrial{condition, o.timing, o.seed + uint64(run), realCalm, judge == byNodes, own}
-					if c.Name == Memberlist {
-						r.runs[run], err = t.memberlist(ctx, program)
-					} else {
-						r.runs[run], err = t.nodes(ctx, c.real)
-					}
-					return err
-				})
+					return t.Run(ctx, on)
+				}
+				all = append(all, e)
 			}
 		}
 	}
-	return results, group.Wait()
+	return all
 }
 
-// means returns the mean time to the verdict, false verdicts an hour by one judge, and milliseconds of
-// processor time that a node takes in a second.
-func (r realResult) means() (found, alarms, processor figures.Estimate) {
-	judges := 1
-	if r.judge == byNodes {
-		judges = r.Nodes
-	}
-	var f, a, p []float64
-	for _, o := range r.runs {
-		f = append(f, o.Found)
-		a = append(a, float64(o.Alarms)/float64(judges)/realCalm.Hours())
-		p = append(p, 1000*o.Cores/float64(r.Nodes))
-	}
-	return figures.Mean(f), figures.Mean(a), figures.Mean(p)
-}
-
-func realTable(results []realResult) terminal.Table {
+func realTable(results []entry) terminal.Table {
 	t := terminal.Table{Columns: []terminal.Column{
 		{Title: ""},
 		{Title: "verdict by", Wrap: 7},
@@ -126,24 +125,22 @@ func realTable(results []realResult) terminal.Table {
 		{Title: "false verdicts an hour", Wrap: 9, Right: true},
 		{Title: "processor, ms/s for a node", Wrap: 10, Right: true},
 	}}
-	for _, r := range results {
-		found, alarms, processor := r.means()
-		t.Row(r.name, r.judge, r.Setting, cell(found, len(r.runs)), plain(alarms), processor)
+	for _, e := range results {
+		t.Row(e.name, e.judge(), e.faults(), e.Mean(history.Verdict), e.Mean(history.FalseVerdicts),
+			e.Mean(history.Processor))
 	}
 	return t
 }
 
 // writeReal writes all runs.
-func (o options) writeReal(results []realResult) error {
+func (c contest) writeReal(results []entry) error {
 	var rows [][]string
-	for _, r := range results {
-		for _, run := range r.runs {
-			rows = append(rows, []string{
-				r.name, r.judge, strconv.Itoa(r.Nodes), figures.Number(r.Loss), figures.Number(r.Slow), figures.Number(run.Found),
-				strconv.Itoa(run.Alarms), figures.Number(run.Cores),
-			})
+	for _, e := range results {
+		for _, h := range e.Histories {
+			rows = append(rows, append(e.cells(), measure.Number(history.Verdict(h)), strconv.Itoa(h.Calm.Verdicts.Count),
+				measure.Number(history.Processor(h)*float64(e.Nodes)/1000)))
 		}
 	}
-	head := []string{"contestant", "verdict_by", "nodes", "loss", "slow", "verdict_s", "false_verdicts", "cores"}
-	return figures.WriteTable(filepath.Join(o.folder, fmt.Sprintf("compare-%d-real.csv", o.conditions[0].Nodes)), head, rows)
+	head := append(entryHead(), "verdict_s", "false_verdicts", "cores")
+	return measure.WriteTable(filepath.Join(c.Figures, fmt.Sprintf("compare-%d-real.csv", c.Nodes)), head, rows)
 }

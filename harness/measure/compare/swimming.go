@@ -1,44 +1,93 @@
 package compare
 
 import (
+	"context"
 	"time"
 
 	"gossiprpc/gossipnode/swim"
+	"gossiprpc/harness"
+	"gossiprpc/harness/history"
+	"gossiprpc/harness/measure"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/gossip"
 )
 
-// members is a group of SWIM members. A suspicion of theirs is no verdict yet.
-type members struct {
-	*sim.Group
-	own record
+// swimmers is a simulated group of SWIM members, as the subject of a trial. Their addresses are their names.
+type swimmers struct {
+	group    *sim.Group
+	statuses map[[2]gossip.Address]swim.Status // by observer and member, until there is a recorder
+	recorder *history.Recorder
+	cost     harness.Cost
 }
 
+// swimming returns the contestant for SWIM, with Lifeguard or without.
 func swimming(name string, lifeguard bool) Contestant {
-	return Contestant{Name: name, cost: 1, start: func(t trial) (cluster, error) {
-		c := sim.GroupConfig{
+	c := pinging(name)
+	c.simulate = func(ctx context.Context, t measure.Trial) (h history.History, err error) {
+		config := sim.GroupConfig{
 			Swim: swim.DefaultConfig("", nil), Nodes: t.Nodes, Seed: t.Seed, Loss: t.Loss,
 			Delay: sim.Delay{Shape: sim.Constant, Low: t.Delay},
 		}
-		c.Swim.Lifeguard = lifeguard
-		m := &members{own: record{judge: byNodes, suspicions: newLedger(), verdicts: newLedger()}}
-		var err error
-		m.Group, err = sim.NewGroup(c, sim.GroupHooks{Changed: m.changed, Sent: m.sent})
-		return m, err
-	}}
+		config.Swim.Lifeguard = lifeguard
+		s := &swimmers{statuses: map[[2]gossip.Address]swim.Status{}}
+		if s.group, err = sim.NewGroup(config, sim.GroupHooks{Changed: s.changed, Sent: s.sent}); err != nil {
+			return h, err
+		}
+		return t.Play(ctx, s)
+	}
+	return c
 }
 
-func (m *members) kill(a gossip.Address)                   { m.Kill(a) }
-func (m *members) stall(a gossip.Address, d time.Duration) { m.Stall(a, d) }
-func (m *members) records() []*record                      { return []*record{&m.own} }
-func (m *members) warmUp() time.Duration                   { return time.Minute }
-
-func (m *members) changed(at time.Duration, observer, about gossip.Address, now swim.Status) {
-	m.own.suspicions.say(at, observer, about, now != swim.Alive)
-	m.own.verdicts.say(at, observer, about, now == swim.Dead)
+func (s *swimmers) changed(_ time.Duration, observer, member gossip.Address, now swim.Status) {
+	if s.recorder == nil {
+		s.statuses[[2]gossip.Address{observer, member}] = now
+		return
+	}
+	s.recorder.Suspect(observer, member, now != swim.Alive)
+	s.recorder.Declare(observer, member, now == swim.Dead)
 }
 
-func (m *members) sent(_, _ gossip.Address, msg swim.Message) {
-	m.own.messages++
-	m.own.bytes += int64(msg.Size())
+func (s *swimmers) sent(_, _ gossip.Address, m swim.Message) {
+	s.cost.Messages++
+	s.cost.Bytes += int64(m.Size())
+}
+
+func (s *swimmers) Tell(r *history.Recorder) {
+	s.recorder = r
+	for pair, status := range s.statuses {
+		s.changed(0, pair[0], pair[1], status)
+	}
+}
+
+func (s *swimmers) Nodes() (names []string) {
+	for _, a := range s.group.Names() {
+		names = append(names, string(a))
+	}
+	return names
+}
+
+func (s *swimmers) Address(node string) gossip.Address { return gossip.Address(node) }
+
+func (s *swimmers) Now() time.Time { return time.Time{}.Add(s.group.Elapsed()) }
+
+func (s *swimmers) Cost(context.Context) (harness.Cost, error) { return s.cost, nil }
+
+func (s *swimmers) Wait(ctx context.Context, d time.Duration) error {
+	s.group.Run(d)
+	return ctx.Err()
+}
+
+func (s *swimmers) Kill(_ context.Context, names ...string) error { return each(names, s.group.Kill) }
+
+func (s *swimmers) Pause(_ context.Context, names ...string) error { return each(names, s.group.Pause) }
+
+func (s *swimmers) Resume(_ context.Context, names ...string) error {
+	return each(names, s.group.Resume)
+}
+
+func each(names []string, do func(gossip.Address)) error {
+	for _, name := range names {
+		do(gossip.Address(name))
+	}
+	return nil
 }

@@ -5,82 +5,55 @@ import (
 	"path/filepath"
 	"strconv"
 
+	"gossiprpc/harness/measure"
 	"gossiprpc/harness/measure/figures"
 	"gossiprpc/harness/tasks/terminal"
 )
 
 // explained says how to read the tables.
-func (o options) explained() string {
-	t := o.timing
+func (c contest) explained() string {
+	t := c.Timing
 	return fmt.Sprintf("Simulated with seeds %d to %d, and %v before the death; 95 %% intervals. "+
 		"Protocols: heartbeat %v, gossip %v, T_fail %v. SWIM: a ping a second. Times begin with the death of one node. "+
 		"A first suspicion at 0 s was there before. The verdict is the monitor's, or that of the last "+
-		"healthy node. False verdicts: as the monitor or one node gives them, about all nodes. Nodes wrong: share of "+
-		"time for which a node suspects another one that runs. Messages and bytes: from a node to its peers; "+
-		"a call and its answer are two messages, and bytes are those of the request. SWIM's messages count in a short "+
-		"binary form, the others as XML. Reports to the monitor do not count.\n",
-		o.seed, o.seed+uint64(o.repeat)-1, o.calm, t.Heartbeat, t.Gossip, t.Fail)
+		"healthy node. False verdicts: as the monitor or one node gives them, about all nodes. Observers wrong: share of "+
+		"time for which a node suspects another one that runs. Messages and bytes: from a node to its peers, without "+
+		"the answers of HTTP. SWIM's messages count in a short binary form, the others as XML. Reports to the monitor "+
+		"do not count.\n",
+		c.Seed, c.Seed+uint64(c.Repeat)-1, c.Calm, t.Heartbeat, t.Gossip, t.Fail)
+}
+
+// entryHead names the cells of an entry in CSV files.
+func entryHead() []string { return []string{"contestant", "verdict_by", "nodes", "loss", "slow"} }
+
+func (e entry) cells() []string {
+	return []string{e.name, e.judge(), strconv.Itoa(e.Nodes), measure.Number(e.Loss), measure.Number(e.Slow)}
 }
 
 // write writes the means, all runs, and the plot.
-func (o options) write(out *terminal.Screen, results [][]result) error {
-	base := fmt.Sprintf("compare-%d", o.conditions[0].Nodes)
-	head := []string{"contestant", "verdict_by", "nodes", "loss", "slow", "delay_s"}
-	meanHead, runHead := append(head[:len(head):len(head)], "runs", "found"), append(head[:len(head):len(head)], "seed")
-	for _, m := range all {
-		meanHead, runHead = append(meanHead, m.name+"_mean", m.name+"_ci95"), append(runHead, m.name)
-	}
-	var means, runs [][]string
+func (c contest) write(out *terminal.Screen, byFault [][]entry) error {
+	var points []measure.Point
 	var contests []figures.Contest
-	for i, c := range o.conditions {
-		contest := figures.Contest{Title: c.String()}
-		for _, r := range results[i] {
-			row := []string{
-				r.name, r.judge, strconv.Itoa(c.Nodes), figures.Number(c.Loss), figures.Number(c.Slow),
-				figures.Number(c.Delay.Seconds()),
-			}
-			found := r.mean(measure{of: func(o Outcome) float64 { return o.Found }})
-			mean := append(row[:len(row):len(row)], strconv.Itoa(len(r.runs)), strconv.Itoa(found.Runs))
-			for _, m := range all {
-				e := r.mean(m)
-				mean = append(mean, figures.Number(e.Mean), figures.Number(e.Half))
-			}
-			means = append(means, mean)
-			for _, run := range r.runs {
-				one := append(row[:len(row):len(row)], strconv.FormatUint(run.Seed, 10))
-				for _, m := range all {
-					one = append(one, figures.Number(m.of(run)))
-				}
-				runs = append(runs, one)
-			}
-			contest.Rivals = append(contest.Rivals, r.rival())
+	for _, entries := range byFault {
+		drawn := figures.Contest{Title: entries[0].faults()}
+		for _, e := range entries {
+			cells := append(e.cells(), measure.Number(e.Delay.Seconds()))
+			points = append(points, measure.Point{Settings: cells, FirstSeed: e.Seed, Histories: e.Histories})
+			drawn.Rivals = append(drawn.Rivals, figures.Rival{Name: e.name + ", " + e.judge(), Histories: e.Histories})
 		}
-		contests = append(contests, contest)
+		contests = append(contests, drawn)
 	}
-	if err := figures.WriteTable(filepath.Join(o.folder, base+".csv"), meanHead, means); err != nil {
+	name := fmt.Sprintf("compare-%d", c.Nodes)
+	base := filepath.Join(c.Figures, name)
+	if err := measure.WritePoints(base, append(entryHead(), "delay_s"), compared, points); err != nil {
 		return err
 	}
-	if err := figures.WriteTable(filepath.Join(o.folder, base+"-runs.csv"), runHead, runs); err != nil {
-		return err
-	}
-	title := fmt.Sprintf("%d nodes: verdicts by the monitor or by the nodes themselves, the fastest first", o.conditions[0].Nodes)
+	title := fmt.Sprintf("%d nodes: verdicts by the monitor or by the nodes themselves, the fastest first", c.Nodes)
 	note := fmt.Sprintf("%d simulated runs a point from seed %d, 95 %% intervals; heartbeat %v, gossip %v, T_fail %v; "+
-		"SWIM: a ping a second", o.repeat, o.seed, o.timing.Heartbeat, o.timing.Gossip, o.timing.Fail)
-	if err := figures.DrawContests(o.folder, base, title, note, contests); err != nil {
+		"SWIM: a ping a second", c.Repeat, c.Seed, c.Timing.Heartbeat, c.Timing.Gossip, c.Timing.Fail)
+	if err := figures.DrawContests(c.Figures, name, title, note, contests); err != nil {
 		return err
 	}
-	fmt.Fprintf(out, "\nfigure and tables: %s.png, .svg, .csv and -runs.csv\n", filepath.Join(o.folder, base))
+	fmt.Fprintf(out, "\nfigure and tables: %s.png, .svg, .csv and -runs.csv\n", base)
 	return nil
-}
-
-// rival returns the results as the figure shows them.
-func (r result) rival() figures.Rival {
-	mean := func(of func(Outcome) float64) figures.Estimate { return r.mean(measure{of: of}) }
-	return figures.Rival{
-		Name:   r.name + ", " + r.judge,
-		Time:   mean(func(o Outcome) float64 { return o.Found }),
-		Alarms: mean(func(o Outcome) float64 { return o.Alarms }),
-		Wrong:  mean(func(o Outcome) float64 { return 100 * o.Mistaken }),
-		Bytes:  mean(func(o Outcome) float64 { return o.Bytes }),
-	}
 }

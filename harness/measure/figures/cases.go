@@ -3,6 +3,7 @@ package figures
 import (
 	"context"
 	"fmt"
+	"io"
 	"math"
 	"os"
 	"path"
@@ -10,8 +11,8 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/measure"
 	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/sim"
 )
 
 // caseScripts are the scenario scripts of the three test cases.
@@ -79,31 +80,30 @@ func runCase(ctx context.Context, b harness.Backend, p point, seed uint64, folde
 	return r, err
 }
 
-// caseRuns returns the jobs that run the cases in virtual time, s.Runs times at each point. They
-// write into results.
-func caseRuns(s Options, folder string) (jobs []Job, results []caseRun) {
-	var plan []point
-	for _, p := range protocol.All() {
-		for _, f := range rules(p) {
-			for _, n := range s.CaseNodes {
-				for c := 1; c <= 3; c++ {
-					for _, begin := range []scenario.Begin{scenario.AtRest, scenario.JustJoined} {
-						plan = append(plan, point{"sim", p.Name, f, begin, c, n, s.Speed})
-					}
+// casePoints returns the points of the report's figures.
+func (o Options) casePoints() (all []point) {
+	for _, t := range o.trials(0, 0) {
+		for _, n := range o.CaseNodes {
+			for c := 1; c <= 3; c++ {
+				for _, begin := range []scenario.Begin{scenario.AtRest, scenario.JustJoined} {
+					all = append(all, point{"sim", t.Protocol.Name, t.Freshness, begin, c, n, o.Speed})
 				}
 			}
 		}
 	}
-	results = make([]caseRun, len(plan)*s.Runs)
-	for i, p := range plan {
-		for k := range s.Runs {
-			at := i*s.Runs + k
-			jobs = append(jobs, Job{p.weight(), func(ctx context.Context) error {
-				r, err := runCase(ctx, sim.Backend{}, p, s.Seed+uint64(k), folder)
-				if err != nil {
-					return fmt.Errorf("case %d, %s, %d nodes, %s: %w", p.Case, p.Protocol, p.Nodes, begun(p.Begin), err)
+	return all
+}
+
+// caseJobs returns the jobs that run the cases several times at each point. They write into results.
+func (o Options) caseJobs(b harness.Backend, points []point, runs int, folder string) (jobs []measure.Job, results []caseRun) {
+	results = make([]caseRun, len(points)*runs)
+	for i, p := range points {
+		p.Backend = b.Name()
+		for k := range runs {
+			jobs = append(jobs, measure.Job{Weight: p.weight(), Do: func(ctx context.Context) (err error) {
+				if results[i*runs+k], err = runCase(ctx, b, p, o.Seed+uint64(k), folder); err != nil {
+					return fmt.Errorf("%v: %w", p, err)
 				}
-				results[at] = r
 				return nil
 			}})
 		}
@@ -111,15 +111,27 @@ func caseRuns(s Options, folder string) (jobs []Job, results []caseRun) {
 	return jobs, results
 }
 
-// weight estimates the cost of running a point: rounds times messages times their length.
+func (p point) String() string {
+	return fmt.Sprintf("case %d, %s by %v, %d nodes, %s", p.Case, p.Protocol, p.Freshness, p.Nodes, begun(p.Begin))
+}
+
+// printFailed says which runs have not passed. Their folders stay.
+func printFailed(out io.Writer, runs []caseRun) {
+	for _, c := range runs {
+		if !c.Passed {
+			fmt.Fprintf(out, "%v, seed %d has not passed: %s\n", c.point, c.Seed, c.Why)
+		}
+	}
+}
+
+// weight estimates the processor time of a run.
 func (p point) weight() float64 {
 	spec, _ := protocol.ByName(p.Protocol)
-	rounds := float64(25)
+	t := measure.Trial{ClusterSpec: harness.ClusterSpec{Parameters: protocol.DefaultParameters(spec), Nodes: p.Nodes}}
 	if p.Begin == scenario.AtRest {
-		params := protocol.DefaultParameters(spec)
-		rounds += float64((params.SettleTime(p.Nodes) + params.RestPeriod(p.Nodes)) / params.Timing.Gossip)
+		t.Calm = t.SettleTime(p.Nodes) + t.RestPeriod(p.Nodes)
 	}
-	return 4 * rounds * float64(p.Nodes*p.Nodes)
+	return 4 * float64(t.Effort()) // scripts ask the cluster often, and keep records
 }
 
 // begun returns the state in which a case began, as a text.
@@ -130,21 +142,11 @@ func begun(b scenario.Begin) string {
 	return "just joined"
 }
 
-// rules returns the freshness rules to measure p with. Without hearsay the rules make no
-// difference, and one of them is enough.
-func rules(p protocol.Spec) []protocol.Freshness {
-	if !p.Hearsay(false) {
-		return []protocol.Freshness{protocol.Arrival}
-	}
-	return []protocol.Freshness{protocol.Arrival, protocol.Emission}
-}
-
 // caseSummary has the results of all runs at one point.
 type caseSummary struct {
 	point
 	Runs, Passed                     int
-	Seconds, Found, Messages, Falses Estimate
-	Low, High                        float64 // shortest and longest run, in seconds
+	Seconds, Found, Messages, Falses measure.Estimate
 	FirstSeed                        uint64
 }
 
@@ -159,7 +161,7 @@ func summarise(runs []caseRun) []caseSummary {
 		by[r.point] = append(by[r.point], r)
 	}
 	for _, p := range order {
-		s := caseSummary{point: p, Runs: len(by[p]), Low: math.Inf(1), High: math.Inf(-1), FirstSeed: by[p][0].Seed}
+		s := caseSummary{point: p, Runs: len(by[p]), FirstSeed: by[p][0].Seed}
 		var seconds, found, messages, falses []float64
 		for _, r := range by[p] {
 			if r.Passed {
@@ -167,11 +169,8 @@ func summarise(runs []caseRun) []caseSummary {
 			}
 			seconds, found = append(seconds, r.Measured), append(found, r.Found)
 			messages, falses = append(messages, r.Messages), append(falses, r.False)
-			if !math.IsNaN(r.Measured) {
-				s.Low, s.High = min(s.Low, r.Measured), max(s.High, r.Measured)
-			}
 		}
-		s.Seconds, s.Found, s.Messages, s.Falses = Mean(seconds), Mean(found), Mean(messages), Mean(falses)
+		s.Seconds, s.Found, s.Messages, s.Falses = measure.Mean(seconds), measure.Mean(found), measure.Mean(messages), measure.Mean(falses)
 		all = append(all, s)
 	}
 	return all
@@ -183,12 +182,21 @@ var caseHead = []string{
 	"messages_mean", "messages_ci95", "false_failures_mean", "false_failures_ci95",
 }
 
-func (s caseSummary) row() []string {
-	return []string{
-		s.Backend, s.Protocol, s.Freshness.String(), begun(s.Begin), strconv.Itoa(s.Case), strconv.Itoa(s.Nodes), Number(s.Speed), "0",
-		strconv.Itoa(s.Runs), strconv.Itoa(s.Passed), strconv.FormatUint(s.FirstSeed, 10),
-		Number(s.Seconds.Mean), Number(s.Seconds.Half), Number(s.Low), Number(s.High),
-		Number(s.Found.Mean), Number(s.Found.Half),
-		Number(s.Messages.Mean), Number(s.Messages.Half), Number(s.Falses.Mean), Number(s.Falses.Half),
+// writeCases writes a CSV file with a row for each point.
+func writeCases(path string, all []caseSummary) error {
+	var rows [][]string
+	for _, s := range all {
+		row := []string{
+			s.Backend, s.Protocol, s.Freshness.String(), begun(s.Begin), strconv.Itoa(s.Case), strconv.Itoa(s.Nodes),
+			measure.Number(s.Speed), "0", strconv.Itoa(s.Runs), strconv.Itoa(s.Passed), strconv.FormatUint(s.FirstSeed, 10),
+		}
+		for _, v := range []float64{
+			s.Seconds.Mean, s.Seconds.Half, s.Seconds.Low, s.Seconds.High, s.Found.Mean, s.Found.Half,
+			s.Messages.Mean, s.Messages.Half, s.Falses.Mean, s.Falses.Half,
+		} {
+			row = append(row, measure.Number(v))
+		}
+		rows = append(rows, row)
 	}
+	return measure.WriteTable(path, caseHead, rows)
 }

@@ -10,6 +10,8 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/history"
+	"gossiprpc/harness/measure"
 )
 
 // The colours and marks of the protocols, in the order of their table. If there are more protocols
@@ -41,12 +43,12 @@ var ruleTitles = map[protocol.Freshness]string{
 // in both.
 var bothRules = []protocol.Freshness{protocol.Arrival, protocol.Emission}
 
-func under(q Quality, rule protocol.Freshness) bool {
+func under(q *measure.Series, rule protocol.Freshness) bool {
 	return q.Freshness == rule || !q.Protocol.Hearsay(false)
 }
 
-// line returns a protocol's line through the qualities that take picks.
-func line(p protocol.Spec, all []Quality, take func(Quality) (dot, bool)) series {
+// line returns a protocol's line through the series that take picks.
+func line(p protocol.Spec, all []*measure.Series, take func(*measure.Series) (dot, bool)) series {
 	colour, glyph := look(p.Name)
 	s := series{name: p.Name, colour: colour, glyph: glyph, line: true}
 	for _, q := range all {
@@ -76,7 +78,7 @@ func byFormula(p protocol.Spec, t protocol.Timing, n int) float64 {
 }
 
 // detectionSheet shows the detection time against n.
-func detectionSheet(all []Quality, large []largeRun, timing protocol.Timing, note string) sheet {
+func detectionSheet(all []*measure.Series, large []largeRun, timing protocol.Timing, note string) sheet {
 	s := sheet{
 		name: "detection", title: "From the death of one node to the monitor's verdict for good, no loss", columns: 2,
 		width: 4.2 * vg.Inch, height: 3.6 * vg.Inch, note: note,
@@ -87,8 +89,8 @@ func detectionSheet(all []Quality, large []largeRun, timing protocol.Timing, not
 			ticksX: []float64{4, 8, 16, 32, 64, 128, 256, 512, 1024, 2048, 4096},
 		}
 		for _, p := range protocol.All() {
-			d.series = append(d.series, line(p, all, func(q Quality) (dot, bool) {
-				return around(float64(q.Nodes), q.Detection), under(q, rule)
+			d.series = append(d.series, line(p, all, func(q *measure.Series) (dot, bool) {
+				return around(float64(q.Nodes), q.Mean(history.Verdict)), under(q, rule)
 			}))
 			colour, glyph := look(p.Name)
 			single := series{colour: colour, glyph: glyph}
@@ -113,14 +115,12 @@ func detectionSheet(all []Quality, large []largeRun, timing protocol.Timing, not
 }
 
 // trafficSheet shows bytes and messages per node and second against n.
-func trafficSheet(all []Quality, note string) sheet {
+func trafficSheet(all []*measure.Series, note string) sheet {
 	s := sheet{
 		name: "traffic", title: "Traffic between nodes, per node and second, no loss", columns: 2,
 		width: 4.2 * vg.Inch, height: 3.4 * vg.Inch, note: note,
 	}
-	bytes := func(q Quality) Estimate { return q.Bytes }
-	messages := func(q Quality) Estimate { return q.Messages }
-	for i, pick := range []func(Quality) Estimate{bytes, messages} {
+	for i, of := range []figure{history.Bytes, history.Messages} {
 		d := panel{title: "bytes of calls' bodies", x: "nodes", y: "bytes per node and second", logX: true, logY: true}
 		if i == 1 {
 			d = panel{title: "calls begun", x: "nodes", y: "calls per node and second", logX: true}
@@ -128,8 +128,8 @@ func trafficSheet(all []Quality, note string) sheet {
 		for k, p := range protocol.All() {
 			// The lines coincide. Shift the points of each protocol, so that all can be seen.
 			apart := math.Pow(1.09, float64(k)-1.5)
-			l := line(p, all, func(q Quality) (dot, bool) {
-				at := around(float64(q.Nodes)*apart, pick(q))
+			l := line(p, all, func(q *measure.Series) (dot, bool) {
+				at := around(float64(q.Nodes)*apart, q.Mean(of))
 				return at, under(q, protocol.Arrival) && q.Calm > 0
 			})
 			d.series = append(d.series, l)
@@ -145,20 +145,20 @@ func trafficSheet(all []Quality, note string) sheet {
 }
 
 // frontierSheet shows the detection time against wrong suspicions, for several values of T_fail.
-func frontierSheet(all []Quality, note string) sheet {
+func frontierSheet(all []*measure.Series, note string) sheet {
 	s := sheet{
 		name: "frontier", columns: len(protocol.All()), width: 2.5 * vg.Inch, height: 3 * vg.Inch, note: note,
-		title: fmt.Sprintf("The frontier over T_fail: %d nodes, %g %% of messages between nodes lost", frontierNodes,
+		title: fmt.Sprintf("The frontier over T_fail: %d nodes, %g %% of messages between nodes lost", all[0].Nodes,
 			100*all[0].Loss),
 	}
 	for _, view := range []struct {
-		of    func(Quality) Mistakes
+		of    opinions
 		axis  string
 		floor float64
 		named bool
 	}{
-		{func(q Quality) Mistakes { return q.Observers }, "share of time an observer is wrong", 1e-5, true},
-		{func(q Quality) Mistakes { return q.Verdicts }, "share of time the verdict is wrong", 1e-6, false},
+		{observers, "share of time an observer is wrong", 1e-5, true},
+		{verdicts, "share of time the verdict is wrong", 1e-6, false},
 	} {
 		for _, p := range protocol.All() {
 			d := panel{
@@ -174,7 +174,7 @@ func frontierSheet(all []Quality, note string) sheet {
 					if q.Protocol.Name != p.Name || q.Freshness != rule {
 						continue
 					}
-					v := dot{x: q.Detection.Mean, y: 1 - view.of(q).Accuracy.Mean}
+					v := dot{x: q.Mean(history.Verdict).Mean, y: q.Mean(view.of.wrong).Mean}
 					if fail := q.Timing.Fail.Seconds(); view.named && (fail == 10 || fail == 24 || fail == 42) {
 						v.word = fmt.Sprintf("%g s", fail)
 					}
@@ -189,34 +189,24 @@ func frontierSheet(all []Quality, note string) sheet {
 }
 
 // qualitySheet shows how much of the time single observers are wrong, against the loss.
-func qualitySheet(all []Quality, note string) sheet {
+func qualitySheet(all []*measure.Series, note string) sheet {
 	s := sheet{
 		name: "quality", title: "Share of time in which opinions are wrong, over loss between nodes", columns: 3,
 		width: 3.1 * vg.Inch, height: 2.9 * vg.Inch, note: note,
 	}
-	for _, view := range []struct {
-		title string
-		of    func(Quality) Mistakes
-		rule  protocol.Freshness
-	}{
-		{"single observers, by arrival", func(q Quality) Mistakes { return q.Observers }, protocol.Arrival},
-		{"single observers, by emission", func(q Quality) Mistakes { return q.Observers }, protocol.Emission},
-	} {
+	for _, rule := range bothRules {
 		for _, n := range []int{8, 32, 128} {
-			d := panel{title: fmt.Sprintf("%s, %d nodes", view.title, n), x: "loss, %", y: "share wrong", minY: -0.02, maxY: 1}
+			d := panel{
+				title: fmt.Sprintf("single observers, by %v, %d nodes", rule, n), x: "loss, %", y: "share wrong",
+				minY: -0.02, maxY: 1,
+			}
 			for _, p := range protocol.All() {
-				d.series = append(d.series, line(p, all, func(q Quality) (dot, bool) {
-					return around(100*q.Loss, wrong(view.of(q).Accuracy)), q.Nodes == n && under(q, view.rule)
+				d.series = append(d.series, line(p, all, func(q *measure.Series) (dot, bool) {
+					return around(100*q.Loss, q.Mean(observers.wrong)), q.Nodes == n && under(q, rule)
 				}))
 			}
 			s.panels = append(s.panels, d)
 		}
 	}
 	return s
-}
-
-// wrong returns the share of time that is wrong, for an accuracy.
-func wrong(e Estimate) Estimate {
-	e.Mean = 1 - e.Mean
-	return e
 }

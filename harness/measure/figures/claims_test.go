@@ -1,38 +1,51 @@
 package figures
 
 import (
+	"io"
 	"math"
 	"testing"
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/history"
+	"gossiprpc/harness/measure"
 	"gossiprpc/harness/sim"
+	"gossiprpc/harness/tasks/terminal"
 	"gossiprpc/internal/gossip"
 )
 
-func setting(t *testing.T, name string, n int) Setting {
+func setting(t *testing.T, name string, n int) measure.Trial {
 	t.Helper()
-	p, ok := protocol.ByName(name)
-	if !ok {
-		t.Fatalf("no protocol %q", name)
+	for _, trial := range DefaultOptions().trials(n, 0) {
+		if trial.Protocol.Name == name {
+			return trial
+		}
 	}
-	return Setting{Protocol: p, Nodes: n, Timing: protocol.DefaultTiming()}
+	t.Fatalf("no protocol %q", name)
+	return measure.Trial{}
 }
 
-// measure returns the quality of a setting over several trials.
-func measure(t *testing.T, s Setting, runs int, calm time.Duration) Quality {
+// repeat plays a trial with several seeds.
+func repeat(t *testing.T, trial measure.Trial, runs int, calm time.Duration) *measure.Series {
 	t.Helper()
-	all := make([]Measurement, runs)
-	for i := range all {
-		trial := Trial{Setting: s, Seed: uint64(i) + 1, Warm: s.WarmUp(), Calm: calm}
-		sample, err := trial.Run(t.Context())
-		if err != nil {
-			t.Fatal(err)
-		}
-		all[i] = Measurement{trial, sample}
+	trial.Calm = calm
+	s := &measure.Series{Trial: trial, Runs: runs}
+	if err := measure.Work(t.Context(), terminal.On(io.Discard), "", measure.Jobs(s)); err != nil {
+		t.Fatal(err)
 	}
-	return Summarise(all)
+	return s
 }
+
+// config returns the settings of a trial's world.
+func config(trial measure.Trial, seed uint64) sim.Config {
+	c := sim.DefaultConfig(trial.Protocol)
+	c.Parameters, c.Nodes, c.Seed = trial.Parameters, trial.Nodes, seed
+	trial.Configure(&c)
+	return c
+}
+
+// mistakes counts the false verdicts of a whole run.
+func mistakes(h history.History) int { return len(h.Mistakes) }
 
 // TestRandomAccuracy checks how often single observers are right under random gossip. A node sends
 // T_fail/gossip messages within T_fail, each to another node. Only these nodes hear of it. An
@@ -44,13 +57,13 @@ func measure(t *testing.T, s Setting, runs int, calm time.Duration) Quality {
 func TestRandomAccuracy(t *testing.T) {
 	for _, n := range []int{8, 32} {
 		s := setting(t, "random", n)
-		q := measure(t, s, 3, 2*time.Minute)
+		q := repeat(t, s, 3, 2*time.Minute)
 		want := s.Timing.Fail.Seconds() / s.Timing.Gossip.Seconds() / float64(n-1)
-		if got := q.Observers.Accuracy; math.Abs(got.Mean-want) > got.Half+0.005 {
+		if got := q.Mean(observers.accuracy); math.Abs(got.Mean-want) > got.Half+0.005 {
 			t.Errorf("%d nodes: observers are right for %v of the time, want %.4f", n, got, want)
 		}
-		if q.Verdicts.Count > 0 {
-			t.Errorf("%d nodes: %d wrong verdicts", n, q.Verdicts.Count)
+		if q.Count(mistakes) > 0 {
+			t.Errorf("%d nodes: %d wrong verdicts", n, q.Count(mistakes))
 		}
 	}
 }
@@ -64,16 +77,16 @@ func TestRandomAccuracy(t *testing.T) {
 // message reaches 1/e of the nodes in a round. harness/sim/claims has the test of that.
 func TestRandomDetection(t *testing.T) {
 	s := setting(t, "random", 16)
-	q := measure(t, s, 40, 0)
+	found := repeat(t, s, 40, 0).Mean(history.Verdict)
 	beat, gossip, fail := s.Timing.Heartbeat.Seconds(), s.Timing.Gossip.Seconds(), s.Timing.Fail.Seconds()
 	want := fail - (beat/2 - beat*beat/(6*gossip))
-	if math.Abs(q.Detection.Mean-want) > q.Detection.Half+0.1 {
-		t.Errorf("found after %v s, want %g", q.Detection, want)
+	if math.Abs(found.Mean-want) > found.Half+0.1 {
+		t.Errorf("found after %v s, want %g", found, want)
 	}
-	if q.Low < fail-beat || q.High > fail+0.1 {
-		t.Errorf("found after %.2f to %.2f s, want %g to %g", q.Low, q.High, fail-beat, fail)
+	if found.Low < fail-beat || found.High > fail+0.1 {
+		t.Errorf("found after %.2f to %.2f s, want %g to %g", found.Low, found.High, fail-beat, fail)
 	}
-	t.Logf("%v s, by the formula %g", q.Detection, want)
+	t.Logf("%v s, by the formula %g", found, want)
 }
 
 // TestLoad checks that each node makes one call in each interval at any size, like SWIM and van
@@ -83,11 +96,11 @@ func TestLoad(t *testing.T) {
 		var perEntry [2]float64
 		for i, n := range []int{16, 64} {
 			s := setting(t, name, n)
-			q := measure(t, s, 2, time.Minute)
-			if want := 1 / s.Timing.Gossip.Seconds(); math.Abs(q.Messages.Mean-want) > want/100 {
-				t.Errorf("%s, %d nodes: %v calls a node and second, want %.4f", name, n, q.Messages, want)
+			q := repeat(t, s, 2, time.Minute)
+			if want := 1 / s.Timing.Gossip.Seconds(); math.Abs(q.Mean(history.Messages).Mean-want) > want/100 {
+				t.Errorf("%s, %d nodes: %v calls a node and second, want %.4f", name, n, q.Mean(history.Messages), want)
 			}
-			perEntry[i] = q.Bytes.Mean / float64(n)
+			perEntry[i] = q.Mean(history.Bytes).Mean / float64(n)
 		}
 		if perEntry[1] > perEntry[0] || perEntry[1] < 0.8*perEntry[0] {
 			t.Errorf("%s: %.1f bytes a second and entry at 16 nodes, %.1f at 64", name, perEntry[0], perEntry[1])
@@ -102,7 +115,7 @@ func TestPushSpread(t *testing.T) {
 	const n, runs = 64, 30
 	var rounds []float64
 	for seed := range uint64(runs) {
-		c := setting(t, "random", n).config(seed + 1)
+		c := config(setting(t, "random", n), seed+1)
 		c.Spread = 0
 		w, err := sim.New(c)
 		if err != nil {
@@ -122,7 +135,7 @@ func TestPushSpread(t *testing.T) {
 		}
 		rounds = append(rounds, float64(count))
 	}
-	e, want := Mean(rounds), math.Log2(n)+math.Log(n)
+	e, want := measure.Mean(rounds), math.Log2(n)+math.Log(n)
 	t.Logf("%v rounds, log2 n + ln n is %.2f", e, want)
 	if math.Abs(e.Mean-want) > 1.5 {
 		t.Errorf("%v rounds, want %.2f give or take 1.5", e, want)
@@ -145,22 +158,22 @@ func TestFreshness(t *testing.T) {
 	for _, name := range []string{"rr", "brr", "scrr"} {
 		for _, n := range []int{8, 32} {
 			for _, loss := range []float64{0, 0.1} {
-				var by [2]Quality
+				var by [2]*measure.Series
 				for _, rule := range bothRules {
 					s := setting(t, name, n)
 					s.Freshness, s.Loss = rule, loss
-					by[rule] = measure(t, s, 8, time.Minute)
+					by[rule] = repeat(t, s, 8, time.Minute)
 					q := by[rule]
 					t.Logf("%s, %d nodes, loss %g, %v: found in %v s, observers wrong for %.1f %%, "+
 						"%d wrong verdicts in %.1f node-hours",
-						name, n, loss, rule, q.Detection, 100*(1-q.Observers.Accuracy.Mean),
-						q.Verdicts.Count+q.WrongInDetection, q.Verdicts.Hours)
-					if loss == 0 && (q.Verdicts.Count+q.WrongInDetection > 0 || q.Missed > 0) {
+						name, n, loss, rule, q.Mean(history.Verdict), 100*(1-q.Mean(observers.accuracy).Mean),
+						q.Count(mistakes), q.Sum(verdicts.hours))
+					if loss == 0 && (q.Count(mistakes) > 0 || q.Sum(history.Missed) > 0) {
 						t.Errorf("%s, %d nodes, %v: %d wrong verdicts, %d deaths not found, without loss", name, n, rule,
-							q.Verdicts.Count+q.WrongInDetection, q.Missed)
+							q.Count(mistakes), int(q.Sum(history.Missed)))
 					}
 				}
-				if a, e := by[0].Detection, by[1].Detection; loss == 0 && e.Mean > a.Mean+0.1 {
+				if a, e := by[0].Mean(history.Verdict), by[1].Mean(history.Verdict); loss == 0 && e.Mean > a.Mean+0.1 {
 					t.Errorf("%s, %d nodes: by emission in %v s, by arrival in %v s", name, n, e, a)
 				}
 			}

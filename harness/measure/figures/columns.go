@@ -1,61 +1,154 @@
 package figures
 
 import (
-	"bytes"
-	"encoding/csv"
-	"io"
 	"math"
-	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"time"
 
-	"gossiprpc/harness/sim"
+	"gossiprpc/harness/history"
+	"gossiprpc/harness/measure"
 )
 
-var detectionHead = []string{
-	"protocol", "freshness", "nodes", "loss", "heartbeat_s", "gossip_s", "fail_s", "seed", "warm_s",
-	"first_verdict_s", "verdict_s", "observers_mean_s", "observers_missed", "wrongly_suspected_pairs",
+// column is a column of a CSV file that has a row for each series.
+type column struct {
+	name string
+	cell func(*measure.Series) string
 }
 
-func detectionRow(r Measurement) []string {
-	death := r.death()
-	mean, missed := r.observersTime()
-	return []string{
-		r.Protocol.Name, r.Freshness.String(), strconv.Itoa(r.Nodes), Number(r.Loss),
-		seconds(r.Timing.Heartbeat), seconds(r.Timing.Gossip), seconds(r.Timing.Fail),
-		strconv.FormatUint(r.Seed, 10), seconds(r.Warm),
-		seconds(death.Verdict), seconds(death.Final), Number(mean),
-		strconv.Itoa(missed), strconv.Itoa(r.Suspects),
+// figure is a function of a history, as the measures are.
+type figure = func(history.History) float64
+
+func number(name string, of func(*measure.Series) float64) []column {
+	return []column{{name, func(s *measure.Series) string { return measure.Number(of(s)) }}}
+}
+
+// mean returns two columns: the mean of a figure, and half the width of its interval.
+func mean(name string, of figure) []column {
+	return slices.Concat(
+		number(name+"_mean", func(s *measure.Series) float64 { return s.Mean(of).Mean }),
+		number(name+"_ci95", func(s *measure.Series) float64 { return s.Mean(of).Half }),
+	)
+}
+
+func sum(name string, of figure) []column {
+	return number(name, func(s *measure.Series) float64 { return s.Sum(of) })
+}
+
+func count(name string, of func(history.History) int) []column {
+	return []column{{name, func(s *measure.Series) string { return strconv.Itoa(s.Count(of)) }}}
+}
+
+func seed(name string) []column {
+	return []column{{name, func(s *measure.Series) string { return strconv.FormatUint(s.Seed, 10) }}}
+}
+
+var (
+	clusterColumns = slices.Concat(
+		[]column{
+			{"protocol", func(s *measure.Series) string { return s.Protocol.Name }},
+			{"freshness", func(s *measure.Series) string { return s.Freshness.String() }},
+		},
+		number("nodes", func(s *measure.Series) float64 { return float64(s.Nodes) }),
+		number("loss", func(s *measure.Series) float64 { return s.Loss }),
+	)
+	timingColumns = slices.Concat(
+		number("heartbeat_s", func(s *measure.Series) float64 { return s.Timing.Heartbeat.Seconds() }),
+		number("gossip_s", func(s *measure.Series) float64 { return s.Timing.Gossip.Seconds() }),
+		number("fail_s", func(s *measure.Series) float64 { return s.Timing.Fail.Seconds() }),
+	)
+	warmColumn = number("warm_s", func(s *measure.Series) float64 { return s.WarmUp().Seconds() })
+)
+
+// qualityColumns have the quality of service, as Chen, Toueg and Aguilera define it.
+var qualityColumns = slices.Concat(
+	clusterColumns,
+	number("servers_loss", func(s *measure.Series) float64 { return s.ServersLoss }),
+	timingColumns,
+	number("runs", func(s *measure.Series) float64 { return float64(s.Runs) }),
+	seed("first_seed"),
+	warmColumn,
+	number("calm_s", func(s *measure.Series) float64 { return s.Calm.Seconds() }),
+	mean("detection_s", history.Verdict),
+	number("detection_s_low", func(s *measure.Series) float64 { return s.Mean(history.Verdict).Low }),
+	number("detection_s_high", func(s *measure.Series) float64 { return s.Mean(history.Verdict).High }),
+	sum("missed", history.Missed),
+	mean("observer_detection_s", observerDetection),
+	verdicts.columns("verdict"),
+	count("verdict_mistakes_in_detection", func(h history.History) int { return h.Whole.Since(h.Calm).Verdicts.Count }),
+	observers.columns("observer"),
+	mean("messages_per_node_s", history.Messages),
+	mean("bytes_per_node_s", history.Bytes),
+)
+
+// largeColumns are those of large.csv, in which each series has one run.
+var largeColumns = slices.Concat(
+	clusterColumns, timingColumns, seed("seed"), warmColumn,
+	sum("first_verdict_s", func(h history.History) float64 { return history.Seconds(h.Deaths[0].Verdicts.First) }),
+	sum("verdict_s", history.Verdict),
+	sum("observers_mean_s", observerDetection),
+	count("observers_missed", func(h history.History) int { _, missed := h.Deaths[0].Suspicions.Mean(); return missed }),
+	count("wrongly_suspected_pairs", func(h history.History) int { return h.Deaths[0].Standing }),
+)
+
+// observerDetection returns the seconds after which an observer suspects the dead node for good, on average.
+func observerDetection(h history.History) float64 {
+	d, _ := h.Deaths[0].Suspicions.Mean()
+	return d.Seconds()
+}
+
+// opinions picks the errors of the monitor, or those of single observers, in the calm.
+type opinions func(history.History) history.Errors
+
+var (
+	verdicts  opinions = func(h history.History) history.Errors { return h.Calm.Verdicts }
+	observers opinions = func(h history.History) history.Errors { return h.Calm.Suspicions }
+)
+
+func (o opinions) count(h history.History) int { return o(h).Count }
+
+// hours returns for how long nodes were watched by the monitor, or pairs by the observers.
+func (o opinions) hours(h history.History) float64 { return o(h).Watched.Hours() }
+
+func (o opinions) wrong(h history.History) float64 { return o(h).Share() }
+
+// accuracy returns P_A, the share of the time without a mistake.
+func (o opinions) accuracy(h history.History) float64 { return 1 - o.wrong(h) }
+
+// rate returns the mistakes in an hour about one node.
+func (o opinions) rate(h history.History) float64 { return float64(o.count(h)) / o.hours(h) }
+
+// duration returns T_M, the mean length of a mistake in seconds.
+func (o opinions) duration(h history.History) float64 {
+	if o.count(h) == 0 {
+		return math.NaN()
 	}
+	return o(h).Time.Seconds() / float64(o.count(h))
 }
 
-// seconds formats d in seconds, and sim.None as an empty text.
-func seconds(d time.Duration) string {
-	if d == sim.None {
-		return ""
+func (o opinions) columns(of string) []column {
+	return slices.Concat(
+		sum(of+"_hours", o.hours),
+		count(of+"_mistakes", o.count),
+		mean(of+"_mistakes_per_hour", o.rate),
+		number(of+"_recurrence_s", func(s *measure.Series) float64 { // T_MR
+			return s.Sum(o.hours) * time.Hour.Seconds() / float64(s.Count(o.count))
+		}),
+		mean(of+"_duration_s", o.duration),
+		mean(of+"_accuracy", o.accuracy),
+	)
+}
+
+// writeSeries writes NAME.csv with a row for each series.
+func writeSeries(folder, name string, columns []column, all []*measure.Series) error {
+	var head []string
+	rows := make([][]string, len(all))
+	for _, c := range columns {
+		head = append(head, c.name)
+		for i, s := range all {
+			rows[i] = append(rows[i], c.cell(s))
+		}
 	}
-	return Number(d.Seconds())
-}
-
-// Number formats v with six digits, and NaN and infinity as an empty text.
-func Number(v float64) string {
-	if math.IsNaN(v) || math.IsInf(v, 0) {
-		return ""
-	}
-	return strconv.FormatFloat(v, 'g', 6, 64)
-}
-
-// writeRows writes lines of CSV.
-func writeRows(out io.Writer, rows ...[]string) error {
-	return csv.NewWriter(out).WriteAll(rows)
-}
-
-// WriteTable writes a CSV file.
-func WriteTable(path string, head []string, rows [][]string) error {
-	var text bytes.Buffer
-	if err := writeRows(&text, slices.Concat([][]string{head}, rows)...); err != nil {
-		return err
-	}
-	return os.WriteFile(path, text.Bytes(), 0o644)
+	return measure.WriteTable(filepath.Join(folder, name+".csv"), head, rows)
 }

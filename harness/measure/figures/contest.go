@@ -8,15 +8,15 @@ import (
 
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
+
+	"gossiprpc/harness/history"
+	"gossiprpc/harness/measure"
 )
 
-// Rival is a failure detector in a [Contest].
+// Rival is a failure detector in a [Contest], with its runs.
 type Rival struct {
-	Name   string
-	Time   Estimate // from a death to the verdict, in seconds
-	Alarms Estimate // false verdicts an hour, as the monitor or one node gives them
-	Wrong  Estimate // percentage of time for which a node suspects another one that runs
-	Bytes  Estimate // that a node sends in a second
+	Name string
+	measure.Histories
 }
 
 // Contest is what some failure detectors did under the same faults.
@@ -38,17 +38,17 @@ func DrawContests(folder, name, title, note string, all []Contest) error {
 	order := fastestFirst(all[0].Rivals)
 	s := sheet{name: name, title: title, note: note, columns: 4, width: 1.85 * vg.Inch}
 	s.height = vg.Length(1+0.23*float64(len(order))) * vg.Inch
-	for i, measure := range []struct {
+	for i, column := range []struct {
 		title string
-		of    func(Rival) Estimate
+		of    figure
 	}{
-		{"death to verdict, s", func(r Rival) Estimate { return r.Time }},
-		{"false verdicts an hour", func(r Rival) Estimate { return r.Alarms }},
-		{"single nodes wrong, %", func(r Rival) Estimate { return r.Wrong }},
-		{"bytes/s from a node", func(r Rival) Estimate { return r.Bytes }},
+		{"death to verdict, s", history.Verdict},
+		{"false verdicts an hour", history.FalseVerdicts},
+		{"observers wrong, %", history.ObserversWrong},
+		{"bytes/s from a node", history.Bytes},
 	} {
-		p := ranking(all, order, measure.of)
-		p.x = measure.title
+		p := ranking(all, order, column.of)
+		p.x = column.title
 		if i > 0 {
 			clear(p.rows) // the names stand beside the first panel
 		}
@@ -72,14 +72,14 @@ func fastestFirst(rivals []Rival) []int {
 
 // late returns the time of a rival. It is infinite if the rival has never found a death.
 func late(r Rival) float64 {
-	if math.IsNaN(r.Time.Mean) {
-		return math.Inf(1)
+	if e := r.Mean(history.Verdict); e.Runs > 0 {
+		return e.Mean
 	}
-	return r.Time.Mean
+	return math.Inf(1)
 }
 
 // ranking returns a panel with a row for each failure detector, and a point for each contest.
-func ranking(all []Contest, order []int, of func(Rival) Estimate) panel {
+func ranking(all []Contest, order []int, of figure) panel {
 	p := panel{rows: make([]string, len(order)), minY: -0.6, maxY: float64(len(order)) - 0.4, maxX: 1}
 	for i, c := range all {
 		line := contestLooks[i]
@@ -87,7 +87,7 @@ func ranking(all []Contest, order []int, of func(Rival) Estimate) panel {
 		for k, at := range order {
 			r, row := c.Rivals[at], len(order)-1-k // the first is at the top
 			p.rows[row] = r.Name
-			e := of(r)
+			e := r.Mean(of)
 			if math.IsNaN(e.Mean) {
 				continue
 			}

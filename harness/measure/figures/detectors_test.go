@@ -10,6 +10,8 @@ import (
 
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/history"
+	"gossiprpc/harness/measure"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/gossip"
 )
@@ -41,15 +43,15 @@ func TestDetectors(t *testing.T) {
 			for _, rule := range rules {
 				s := setting(t, name, n)
 				s.Freshness, s.Detector = protocol.Emission, rule
-				q := measure(t, s, 3, time.Minute)
+				q := repeat(t, s, 3, time.Minute)
 				t.Logf("%-6s %3d nodes, %-7v: suspected after %v s, declared dead after %v s, observers wrong for %.1f %%, "+
-					"%.0f times an hour", name, n, rule, q.ObserverDetection, q.Detection, 100*(1-q.Observers.Accuracy.Mean),
-					q.Observers.Rate.Mean)
-				if q.Verdicts.Count+q.WrongInDetection > 0 || q.Missed > 0 {
+					"%.0f times an hour", name, n, rule, q.Mean(observerDetection), q.Mean(history.Verdict), 100*(1-q.Mean(observers.accuracy).Mean),
+					q.Mean(observers.rate).Mean)
+				if q.Count(mistakes) > 0 || q.Sum(history.Missed) > 0 {
 					t.Errorf("%s, %d nodes, %v: %d wrong verdicts, %d deaths not found", name, n, rule,
-						q.Verdicts.Count+q.WrongInDetection, q.Missed)
+						q.Count(mistakes), int(q.Sum(history.Missed)))
 				}
-				if wrong := 1 - q.Observers.Accuracy.Mean; rule.Threshold == 2 && wrong > 0.05 {
+				if wrong := 1 - q.Mean(observers.accuracy).Mean; rule.Threshold == 2 && wrong > 0.05 {
 					t.Errorf("%s, %d nodes, %v: observers are wrong for %.1f %%, want 5 %% at most", name, n, rule, 100*wrong)
 				}
 			}
@@ -75,9 +77,9 @@ func TestNewsIsOlderThanTheTimeout(t *testing.T) {
 
 // oldNews returns the share of pairs and instants in which the first node's latest news of the second
 // is older than T_fail.
-func oldNews(t *testing.T, s Setting) float64 {
+func oldNews(t *testing.T, s measure.Trial) float64 {
 	t.Helper()
-	w, err := sim.New(s.config(1))
+	w, err := sim.New(config(s, 1))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -20,50 +20,36 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/measure"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks/settings"
 )
 
 var update = flag.Bool("update", false, "rewrite golden files")
 
-func TestEstimate(t *testing.T) {
-	for free, want := range map[int]float64{1: 12.706, 6: 2.447, 9: 2.262, 29: 2.045, 120: 1.980} {
-		if got := student(free); math.Abs(got-want) > 0.003 {
-			t.Errorf("student(%d) = %.4f, want %.3f", free, got, want)
-		}
-	}
-	e := Mean([]float64{1, 2, math.NaN(), 3})
-	if e.Runs != 3 || e.Mean != 2 || math.Abs(e.Half-4.303/math.Sqrt(3)) > 0.001 {
-		t.Errorf("estimate of 1, 2, 3: %+v", e)
-	}
-	if one := Mean([]float64{5}); one.Mean != 5 || !math.IsNaN(one.Half) {
-		t.Errorf("one run: %+v", one)
-	}
-}
-
 // TestGolden checks that the same seeds give the same table, byte for byte.
 func TestGolden(t *testing.T) {
-	rows := [][]string{qualityHead}
-	eachSetting(protocol.DefaultTiming(), func(s Setting) {
-		s.Nodes, s.Loss = 8, 0.1
-		rows = append(rows, measure(t, s, 2, time.Minute).row())
-	})
-	var table strings.Builder
-	if err := writeRows(&table, rows...); err != nil {
+	var all []*measure.Series
+	for _, trial := range DefaultOptions().trials(8, 0) {
+		trial.Loss = 0.1
+		all = append(all, repeat(t, trial, 2, time.Minute))
+	}
+	folder, golden := t.TempDir(), filepath.Join("testdata", "quality.csv")
+	if *update {
+		folder = "testdata"
+	}
+	if err := writeSeries(folder, "quality", qualityColumns, all); err != nil {
 		t.Fatal(err)
 	}
-	got := table.String()
-	golden := filepath.Join("testdata", "quality.csv")
-	if *update {
-		if err := os.WriteFile(golden, []byte(got), 0o644); err != nil {
-			t.Fatal(err)
-		}
+	got, err := os.ReadFile(filepath.Join(folder, "quality.csv"))
+	if err != nil {
+		t.Fatal(err)
 	}
 	want, err := os.ReadFile(golden)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got != string(want) {
+	if string(got) != string(want) {
 		t.Errorf("not as in %s (-update rewrites it; its diff is to be understood):\n%s", golden, got)
 	}
 }
@@ -106,8 +92,8 @@ func TestReadReal(t *testing.T) {
 func TestLargeTrials(t *testing.T) {
 	const n = 1024
 	warm := map[string]string{}
-	for _, trial := range largeTrials(n, 1) {
-		warm[trial.Protocol.Name+" "+trial.Freshness.String()] = seconds(trial.Warm)
+	for _, trial := range DefaultOptions().large(n) {
+		warm[trial.Protocol.Name+" "+trial.Freshness.String()] = measure.Number(trial.Warm.Seconds())
 	}
 	lines, err := csv.NewReader(strings.NewReader(largeCSV)).ReadAll()
 	if err != nil {
@@ -125,6 +111,22 @@ func TestLargeTrials(t *testing.T) {
 	}
 	if kept < 6 {
 		t.Errorf("%d lines of %d nodes, want 6 and more", kept, n)
+	}
+}
+
+// TestLargeColumns checks that new runs are written as the kept ones are, and can be read.
+func TestLargeColumns(t *testing.T) {
+	folder := t.TempDir()
+	if err := LargeTask(t.Context(), io.Discard, []string{"SIZES=8", "FIGURES=" + folder}); err != nil {
+		t.Fatal(err)
+	}
+	text, err := os.ReadFile(filepath.Join(folder, "large.csv"))
+	head, _, _ := strings.Cut(largeCSV, "\n")
+	if err != nil || !strings.HasPrefix(string(text), head+"\n") {
+		t.Fatalf("%v, want the head %s in\n%s", err, head, text)
+	}
+	if runs, err := largeRuns(string(text)); err != nil || len(runs) != len(DefaultOptions().large(8)) {
+		t.Errorf("%v, %v from\n%s", runs, err, text)
 	}
 }
 
@@ -251,7 +253,4 @@ func TestDraw(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	e := newEstimator(io.Discard, "x", []Job{{1, nil}})
-	e.done(1)
-	e.end()
 }

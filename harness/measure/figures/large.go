@@ -4,55 +4,51 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"io"
 	"slices"
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/history"
+	"gossiprpc/harness/measure"
+	"gossiprpc/harness/tasks/terminal"
 )
 
 // mostWarmRounds is how many rounds a large cluster may take to settle. With more rounds a run
 // would take hours.
 const mostWarmRounds = 100
 
-// largeTrials returns one trial for each protocol and rule at n nodes, the shortest first. A
-// protocol without hearsay has only one, because the rule makes no difference.
-func largeTrials(n int, seed uint64) []Trial {
-	var all []Trial
-	for _, p := range protocol.All() {
-		for _, rule := range rules(p) {
-			rounds := 7
-			if rule == protocol.Emission && p.Hearsay(true) {
-				rounds = p.SpreadRounds(n) + 4
-			}
-			if rounds > mostWarmRounds {
-				continue
-			}
-			s := Setting{Protocol: p, Nodes: n, Timing: protocol.DefaultTiming(), Freshness: rule}
-			all = append(all, Trial{Setting: s, Seed: seed, Warm: time.Duration(rounds) * s.Timing.Gossip})
+// large returns one run for each protocol and rule at n nodes, the shortest first.
+func (o Options) large(n int) (all []*measure.Series) {
+	for _, t := range o.trials(n, 0) {
+		rounds := 7
+		if t.Freshness == protocol.Emission && t.Protocol.Hearsay(true) {
+			rounds = t.Protocol.SpreadRounds(n) + 4
+		}
+		if t.Warm = time.Duration(rounds) * t.Timing.Gossip; rounds <= mostWarmRounds {
+			all = append(all, &measure.Series{Trial: t, Runs: 1})
 		}
 	}
-	slices.SortStableFunc(all, func(a, b Trial) int { return cmp.Compare(a.Warm, b.Warm) })
+	slices.SortStableFunc(all, func(a, b *measure.Series) int { return cmp.Compare(a.Warm, b.Warm) })
 	return all
 }
 
-// Large measures detection at n nodes, one run after the other. At 4096 nodes this takes half an
-// hour. After each run Large writes a line of CSV.
-func Large(ctx context.Context, out, table io.Writer, n int, seed uint64) error {
-	for _, t := range largeTrials(n, seed) {
-		if ctx.Err() != nil {
-			return ctx.Err()
+// measureLarge measures detection at the options' sizes, one run after the other. At 4096 nodes this takes half
+// an hour, so it writes large.csv after each run.
+func (o Options) measureLarge(ctx context.Context, screen *terminal.Screen) error {
+	var done []*measure.Series
+	for _, n := range o.Sizes {
+		for _, s := range o.large(n) {
+			began, what := time.Now(), fmt.Sprintf("%s, %v, %d nodes", s.Protocol.Name, s.Freshness, n)
+			if err := measure.Work(ctx, screen, what, measure.Jobs(s)); err != nil {
+				return err
+			}
+			done = append(done, s)
+			if err := writeSeries(o.Folder, "large", largeColumns, done); err != nil {
+				return err
+			}
+			fmt.Fprintf(screen, "%s: %s after the kill, %v\n", what, s.Mean(history.Verdict),
+				time.Since(began).Round(time.Second))
 		}
-		began := time.Now()
-		s, err := t.Run(ctx)
-		if err != nil {
-			return err
-		}
-		if err := writeRows(table, detectionRow(Measurement{t, s})); err != nil {
-			return err
-		}
-		fmt.Fprintf(out, "%s, %v, %d nodes: %v after the kill, %v\n", t.Protocol.Name, t.Freshness, n, s.death().Final,
-			time.Since(began).Round(time.Second))
 	}
 	return nil
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"math"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -15,8 +14,10 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/measure"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
+	"gossiprpc/harness/tasks/terminal"
 )
 
 // RealOptions are the settings of [Real].
@@ -34,9 +35,9 @@ type RealOptions struct {
 // gap is the difference between real and simulated runs, over all points.
 type gap struct {
 	Runs   int
-	Inside int      // real runs within the range of the simulated ones, give or take slack
-	Signed Estimate // seconds that real runs took longer than the simulated mean
-	Share  Estimate // the same as a share of the simulated mean
+	Inside int              // real runs within the range of the simulated ones, give or take slack
+	Signed measure.Estimate // seconds that real runs took longer than the simulated mean
+	Share  measure.Estimate // the same as a share of the simulated mean
 }
 
 // slack is how many seconds the harness's polling and the machine's other processes may add.
@@ -54,24 +55,21 @@ func compare(real []caseRun, simulated []caseSummary) gap {
 				continue
 			}
 			g.Runs++
-			if r.Measured >= s.Low-slack && r.Measured <= s.High+slack {
+			if r.Measured >= s.Seconds.Low-slack && r.Measured <= s.Seconds.High+slack {
 				g.Inside++
 			}
 			signed = append(signed, r.Measured-s.Seconds.Mean)
 			share = append(share, (r.Measured-s.Seconds.Mean)/s.Seconds.Mean)
 		}
 	}
-	g.Signed, g.Share = Mean(signed), Mean(share)
+	g.Signed, g.Share = measure.Mean(signed), measure.Mean(share)
 	return g
 }
 
 // Real runs the cases on a backend and in virtual time. It draws the real runs over the simulated
 // ones, and prints the gap between them to out.
 func Real(ctx context.Context, out io.Writer, s RealOptions) error {
-	if err := os.MkdirAll(s.Folder, 0o755); err != nil {
-		return err
-	}
-	scratch, err := os.MkdirTemp(s.Folder, "runs-")
+	scratch, err := s.scratch()
 	if err != nil {
 		return err
 	}
@@ -83,48 +81,25 @@ func Real(ctx context.Context, out io.Writer, s RealOptions) error {
 			}
 		}
 	}
-	band := make([]caseRun, len(points)*s.Simulated)
-	var jobs []Job
-	for i, p := range points {
-		for k := range s.Simulated {
-			jobs = append(jobs, Job{p.weight(), func(ctx context.Context) (err error) {
-				band[i*s.Simulated+k], err = runCase(ctx, sim.Backend{}, p, s.Seed+uint64(k), scratch)
-				return err
-			}})
-		}
-	}
-	if err := Work(ctx, out, "simulated", jobs); err != nil {
+	screen := terminal.On(out)
+	jobs, band := s.caseJobs(sim.Backend{}, points, s.Simulated, scratch)
+	if err := measure.Work(ctx, screen, "simulated", jobs); err != nil {
 		return err
 	}
 	// Run one cluster after the other: clusters that share a machine would slow each other down.
-	e := newEstimator(out, s.Backend.Name(), make([]Job, len(points)*s.Repeat))
-	e.weight = float64(len(points) * s.Repeat)
-	var real []caseRun
-	for k := range s.Repeat {
-		for _, p := range points {
-			p.Backend = s.Backend.Name()
-			r, err := runCase(ctx, s.Backend, p, s.Seed+uint64(k), scratch)
-			if err != nil {
-				return err
-			}
-			if !r.Passed {
-				fmt.Fprintf(out, "case %d, %s, %d nodes has not passed: %s\n", p.Case, p.Protocol, p.Nodes, r.Why)
-			}
-			real = append(real, r)
-			e.done(1)
-		}
+	jobs, real := s.caseJobs(s.Backend, points, s.Repeat, scratch)
+	for i := range jobs {
+		jobs[i].Weight = 1
 	}
-	e.end()
-	return s.report(out, real, summarise(band))
+	if err := measure.WorkLimited(ctx, screen, s.Backend.Name(), jobs, 1); err != nil {
+		return err
+	}
+	printFailed(screen, real)
+	return s.report(screen, real, summarise(band))
 }
 
 func (s RealOptions) report(out io.Writer, real []caseRun, simulated []caseSummary) error {
-	summaries := slices.Concat(simulated, summarise(real))
-	rows := make([][]string, len(summaries))
-	for i, c := range summaries {
-		rows[i] = c.row()
-	}
-	if err := WriteTable(filepath.Join(s.Folder, "real.csv"), caseHead, rows); err != nil {
+	if err := writeCases(filepath.Join(s.Folder, "real.csv"), slices.Concat(simulated, summarise(real))); err != nil {
 		return err
 	}
 	g := compare(real, simulated)
@@ -145,7 +120,7 @@ func (s RealOptions) report(out io.Writer, real []caseRun, simulated []caseSumma
 			within := series{name: "simulated: range and mean", colour: blue, line: true, band: true}
 			for _, q := range simulated {
 				if q.Case == c && q.Protocol == name {
-					within.points = append(within.points, dot{x: float64(q.Nodes), y: q.Seconds.Mean, low: q.Low, high: q.High})
+					within.points = append(within.points, dot{x: float64(q.Nodes), y: q.Seconds.Mean, low: q.Seconds.Low, high: q.Seconds.High})
 					d.ticksX = append(d.ticksX, float64(q.Nodes))
 				}
 			}
@@ -172,7 +147,7 @@ func (s RealOptions) report(out io.Writer, real []caseRun, simulated []caseSumma
 	return nil
 }
 
-func signedText(e Estimate) string {
+func signedText(e measure.Estimate) string {
 	if math.IsNaN(e.Half) {
 		return fmt.Sprintf("%+.2f", e.Mean)
 	}

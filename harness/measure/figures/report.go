@@ -8,6 +8,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/measure"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/watch/authors"
 )
@@ -21,12 +22,12 @@ type reportFigure struct {
 	name   string
 	cases  []int
 	floor  float64
-	ours   func(caseSummary) Estimate
+	ours   func(caseSummary) measure.Estimate
 	theirs func(authors.Reading) float64
 }
 
 // byCase returns three figures of the same measure, one for each case.
-func byCase(first int, floor float64, ours func(caseSummary) Estimate, theirs func(authors.Reading) float64) []reportFigure {
+func byCase(first int, floor float64, ours func(caseSummary) measure.Estimate, theirs func(authors.Reading) float64) []reportFigure {
 	var all []reportFigure
 	for c := 1; c <= 3; c++ {
 		all = append(all, reportFigure{first + c - 1, caseTitles[c], []int{c}, floor, ours, theirs})
@@ -35,17 +36,17 @@ func byCase(first int, floor float64, ours func(caseSummary) Estimate, theirs fu
 }
 
 func reportTimes() []reportFigure {
-	return byCase(5, 0, func(s caseSummary) Estimate { return s.Seconds }, func(r authors.Reading) float64 { return r.Seconds })
+	return byCase(5, 0, func(s caseSummary) measure.Estimate { return s.Seconds }, func(r authors.Reading) float64 { return r.Seconds })
 }
 
 func reportCounts() []reportFigure {
-	messages := byCase(8, 0.5, func(s caseSummary) Estimate { return s.Messages }, func(r authors.Reading) float64 { return r.Messages })
+	messages := byCase(8, 0.5, func(s caseSummary) measure.Estimate { return s.Messages }, func(r authors.Reading) float64 { return r.Messages })
 	return append(messages, reportFigure{
 		11,
 		"false failures",
 		[]int{1, 2, 3},
 		0.5,
-		func(s caseSummary) Estimate { return s.Falses },
+		func(s caseSummary) measure.Estimate { return s.Falses },
 		func(r authors.Reading) float64 { return r.FalseFailures },
 	})
 }

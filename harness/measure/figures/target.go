@@ -2,7 +2,6 @@ package figures
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -13,6 +12,7 @@ import (
 	"gossiprpc/harness/backend/local"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks/settings"
+	"gossiprpc/harness/tasks/terminal"
 )
 
 // Task is the target figures: it makes all figures.
@@ -73,7 +73,7 @@ func readReal(environ []string) (RealOptions, error) {
 }
 
 // LargeTask is the target figures:large: it writes large.csv into the figures' folder.
-func LargeTask(ctx context.Context, out io.Writer, environ []string) (err error) {
+func LargeTask(ctx context.Context, out io.Writer, environ []string) error {
 	v, err := settings.Read("figures:large", environ)
 	if err != nil {
 		return err
@@ -81,19 +81,10 @@ func LargeTask(ctx context.Context, out io.Writer, environ []string) (err error)
 	if err := os.MkdirAll(v.Figures, 0o755); err != nil {
 		return err
 	}
-	f, err := os.Create(filepath.Join(v.Figures, "large.csv"))
-	if err != nil {
+	if err := read(v).measureLarge(ctx, terminal.On(out)); err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, f.Close()) }()
-	if err := writeRows(f, detectionHead); err != nil {
-		return err
-	}
-	for _, n := range v.Sizes {
-		if err := Large(ctx, out, f, n, v.Seed); err != nil {
-			return err
-		}
-	}
-	fmt.Fprintf(out, "kept in %s; to have it drawn, put it at harness/measure/figures/large.csv\n", f.Name())
+	fmt.Fprintf(out, "kept in %s; to have it drawn, put it at harness/measure/figures/large.csv\n",
+		filepath.Join(v.Figures, "large.csv"))
 	return nil
 }

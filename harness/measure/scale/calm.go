@@ -5,59 +5,38 @@ import (
 	"time"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/measure/usage"
+	"gossiprpc/harness/history"
 )
 
-// instant is a time, with what the processes have used until then.
-type instant struct {
-	at                time.Time
-	sent              int64 // bytes of gossip
-	provider, monitor usage.Usage
-	nodes             usage.Usage
-}
-
-// calm begins the calm. The second call ends it, and reports what the cluster has used in the
-// meantime.
-func (c *cluster) calm() error {
-	now, err := c.measure(context.Background())
-	if err != nil {
-		return err
+// Cost implements [harness.Metered].
+func (c *cluster) Cost(ctx context.Context) (cost harness.Cost, err error) {
+	if cost.Provider, err = c.used(ctx, harness.Provider); err != nil {
+		return cost, err
 	}
-	if c.before.at.IsZero() {
-		c.before = now
-		c.begin()
-		return nil
-	}
-	took := now.at.Sub(c.before.at)
-	c.step().Took = took
-	cost := func(name string, before, now usage.Usage, of int) {
-		cores := (now.CPU - before.CPU).Seconds() / took.Seconds()
-		c.report.Costs = append(c.report.Costs, Cost{name, cores, now.Memory, of})
-	}
-	cost(harness.Provider, c.before.provider, now.provider, 0)
-	cost(harness.Monitor, c.before.monitor, now.monitor, 0)
-	cost(allNodes, c.before.nodes, now.nodes, len(c.names))
-	c.report.Calm = took.Round(time.Second)
-	c.report.Sent = float64(now.sent-c.before.sent) / took.Seconds() / float64(len(c.names))
-	return nil
-}
-
-func (c *cluster) measure(ctx context.Context) (now instant, err error) {
-	if now.provider, err = c.used(ctx, harness.Provider); err != nil {
-		return now, err
-	}
-	if now.monitor, err = c.used(ctx, harness.Monitor); err != nil {
-		return now, err
+	if cost.Monitor, err = c.used(ctx, harness.Monitor); err != nil {
+		return cost, err
 	}
 	for i := range c.crowds {
 		u, err := c.usedBy(ctx, i)
 		if err != nil {
-			return now, err
+			return cost, err
 		}
-		now.nodes.CPU += u.CPU
-		now.nodes.Memory += u.Memory
+		cost.Nodes.CPU += u.CPU
+		cost.Nodes.Memory += u.Memory
 	}
 	all, err := c.look()
-	now.at, now.sent = time.Now(), all.Sent
-	return now, err
+	cost.Bytes = all.Sent
+	return cost, err
+}
+
+// addCalm adds what a cluster of so many nodes has used while nothing happened.
+func (r *Report) addCalm(h history.History, nodes int) {
+	cost := func(name string, u harness.Usage, of int) Cost {
+		return Cost{name, u.CPU.Seconds() / h.Calm.Length.Seconds(), u.Memory, of}
+	}
+	r.Costs = []Cost{
+		cost(harness.Provider, h.Cost.Provider, 0), cost(harness.Monitor, h.Cost.Monitor, 0),
+		cost(allNodes, h.Cost.Nodes, nodes),
+	}
+	r.Steps[calmStep].Took, r.Calm, r.Sent = h.Calm.Length, h.Calm.Length.Round(time.Second), history.Bytes(h)
 }

@@ -32,7 +32,6 @@ type cluster struct {
 
 	report Report
 	began  time.Time // start of the last step
-	before instant   // start of the calm; zero: it has not begun
 	err    error     // errors from making the report
 }
 

@@ -72,15 +72,17 @@ const (
 	allNodes  = "all nodes"
 )
 
+// calmStep is the index of the step in which nothing happens.
+const calmStep = 1
+
 var stepNames = []string{
 	joined, "nothing happens", oneKilled, "three nodes are killed at once", "one of them comes back",
 }
 
-// script is the scenario for a cluster that has joined. The calm lasts from the first "await joined" to the
-// second. Each kill and each restart begins a step.
+// script is the scenario for a cluster that has joined. The calm, each kill and each restart begin a step.
 const script = `cluster $NODES $PROTOCOL heartbeat=%v gossip=%v fail=%v
 await joined
-sleep %v
+calm %v
 await joined
 
 kill node%d
@@ -137,6 +139,9 @@ func Run(ctx context.Context, o Options) (Report, error) {
 	options.Progress, options.Diary = progress(o.Tell), c.hear
 	text := fmt.Sprintf(script, o.Timing.Heartbeat, o.Timing.Gossip, o.Timing.Fail, o.Calm, o.Nodes/2+1)
 	out, err := scenario.Run(ctx, options, "scale.txt", []byte(text))
+	if len(c.report.Steps) > calmStep+1 {
+		c.report.addCalm(out.History, o.Nodes)
+	}
 	if err = errors.Join(err, c.err, ctx.Err()); err != nil {
 		return c.report, err
 	}
@@ -184,9 +189,7 @@ func (c *cluster) hear(line []byte) {
 	}
 	err := json.Unmarshal(line, &e)
 	switch e.Event {
-	case "joined":
-		err = c.calm()
-	case "kill", "restart":
+	case "calm", "kill", "restart":
 		c.begin()
 	case "result":
 		var result scenario.CaseResult

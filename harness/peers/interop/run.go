@@ -67,12 +67,16 @@ func Run(ctx context.Context, o Options, m Mix, spec protocol.Spec) (Report, err
 //go:embed scenarios/mixed.txt
 var mixed []byte
 
+// scenario returns the options of a run on a backend.
+func (o Options) scenario(b harness.Backend, spec protocol.Spec) scenario.Options {
+	return scenario.Options{
+		Backend: b, Protocol: spec.Name, Nodes: o.Nodes, Freshness: o.Freshness, Speed: o.Speed, Runs: o.Runs,
+		Progress: o.Progress,
+	}
+}
+
 func script(ctx context.Context, o Options, b harness.Backend, spec protocol.Spec, report Report) (Report, error) {
-	options := scenario.DefaultOptions()
-	options.Backend, options.Protocol, options.Nodes = b, spec.Name, o.Nodes
-	options.Freshness = o.Freshness
-	options.Speed, options.Runs, options.Progress = o.Speed, o.Runs, o.Progress
-	out, err := scenario.Run(ctx, options, report.Mix.Name+".txt", mixed)
+	out, err := scenario.Run(ctx, o.scenario(b, spec), report.Mix.Name+".txt", mixed)
 	if err != nil {
 		return report, err
 	}

@@ -1,18 +1,17 @@
 package interop
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
-	"gossiprpc/harness/watch/replay"
+	"gossiprpc/harness/scenario"
 	"gossiprpc/internal/gossip"
 )
 
@@ -20,45 +19,34 @@ import (
 // reports that it suspects the dead node, no live node is suspected by all Go nodes, and the menu
 // ends case 1.
 func watch(ctx context.Context, o Options, b harness.Backend, spec protocol.Spec, report Report) (Report, error) {
-	dir, err := filepath.Abs(o.Runs)
+	options := o.scenario(b, spec)
+	options.Name, options.Seed = report.Mix.Name, 1
+	s, err := scenario.Open(ctx, options)
 	if err != nil {
 		return report, err
 	}
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return report, err
-	}
-	if dir, err = os.MkdirTemp(dir, time.Now().Format("20060102-150405-")+report.Mix.Name+"-"+spec.Name+"-"); err != nil {
-		return report, err
-	}
-	report.Folder = dir
-	timing := protocol.DefaultTiming().Scaled(o.Speed)
-	p := protocol.Parameters{Protocol: spec, Timing: timing, Aligned: true, Freshness: o.Freshness}
-	c, err := b.Start(ctx, harness.ClusterSpec{Parameters: p, Nodes: o.Nodes, Seed: 1, Dir: dir})
-	if err != nil {
-		return report, err
-	}
-	w := &watcher{cluster: c, options: o, mix: report.Mix, timing: timing, began: c.Now()}
-	p.Aligned = false // the Python nodes' rounds are not aligned
-	w.bound = p.DetectionBound(o.Nodes, 1)
-	runErr := w.run(ctx)
-	report.Cases = w.cases
-	report.Verdict, report.Reasons = w.judge(runErr)
-	return report, errors.Join(c.Close(), replay.KeepStory(context.WithoutCancel(ctx), dir))
+	p := protocol.Parameters{Protocol: spec, Timing: protocol.DefaultTiming().Scaled(o.Speed), Freshness: o.Freshness}
+	// The bound is that of rounds which are not aligned, as those of the Python nodes are not.
+	w := &watcher{session: s, cluster: s.Cluster(), options: o, mix: report.Mix, bound: p.DetectionBound(o.Nodes, 1)}
+	report.Verdict, report.Reasons = w.judge(w.run(ctx))
+	report.Cases, report.Folder = w.cases, s.Folder()
+	return report, s.Close()
 }
 
+// watcher plays the test cases with a Python monitor, which writes no results that a script could read.
 type watcher struct {
+	session *scenario.Session
 	cluster harness.Cluster
 	options Options
 	mix     Mix
-	timing  protocol.Timing
 	bound   time.Duration
-	began   time.Time
 	blocks  int  // number of results that the menu has printed
 	busy    bool // the menu is still in a case that has not ended
 	cases   []Case
 }
 
-var errInVain = errors.New("timed out waiting")
+// inVain reports whether a wait has timed out.
+func inVain(err error) bool { return harness.Blames(err) && !errors.Is(err, harness.ErrEnded) }
 
 func (w *watcher) judge(err error) (harness.Verdict, []string) {
 	verdict, reasons := harness.Pass, []string(nil)
@@ -70,7 +58,7 @@ func (w *watcher) judge(err error) (harness.Verdict, []string) {
 	}
 	if err != nil {
 		reasons = append(reasons, err.Error())
-		if verdict = harness.Unknown; errors.Is(err, errInVain) {
+		if verdict = harness.Unknown; inVain(err) {
 			verdict = harness.Fail
 		}
 	}
@@ -78,15 +66,11 @@ func (w *watcher) judge(err error) (harness.Verdict, []string) {
 }
 
 func (w *watcher) run(ctx context.Context) error {
-	w.say("started")
-	err := w.until(ctx, "all nodes to join", w.timing.Fail*10+30*time.Second, func() (bool, error) {
-		missing, err := w.cluster.Joined(ctx)
-		return err == nil && len(missing) == 0, nil
-	})
-	if err != nil {
-		return err
+	for _, line := range []string{"allow dead others", "await joined"} { // the cases compare the verdicts themselves
+		if met, err := w.session.Try(line); err != nil || !met {
+			return cmp.Or(err, harness.Unmet(errors.New("the nodes have not joined")))
+		}
 	}
-	w.say("joined")
 	nodes := w.cluster.Nodes()
 	victim := nodes[w.options.Nodes-1]
 	if err := w.play(ctx, "1", []string{victim}, victim); err != nil || !w.options.Watch {
@@ -105,19 +89,16 @@ func (w *watcher) play(ctx context.Context, menu string, dead []string, names ..
 	if w.busy {
 		return nil // the previous case has not ended
 	}
-	verb, do := "kill", w.cluster.Kill
+	verb := "kill"
 	if menu == "3" {
-		verb, do = "restart", w.cluster.Restart
+		verb = "restart"
 	}
-	at := w.cluster.Now()
-	if err := do(ctx, names...); err != nil {
-		return err
+	at, what := w.cluster.Now(), verb+" "+strings.Join(names, " ")
+	for _, line := range []string{what, "menu " + menu} {
+		if err := w.session.Do(line); err != nil {
+			return err
+		}
 	}
-	if err := w.cluster.Menu(ctx, menu); err != nil {
-		return err
-	}
-	what := strings.Join(append([]string{verb}, names...), " ")
-	w.say(what + ", menu " + menu)
 	// The original ends cases 2 and 3 when all views agree, even if they are wrong, or never. If
 	// most nodes are Python nodes, its verdicts may also be wrong in case 1.
 	otherwise, seen := harness.Unknown, true
@@ -153,12 +134,12 @@ func (w *watcher) suspected(ctx context.Context, victim string, at time.Time) er
 	}
 	rows := Case{Name: "Go nodes' rows show " + victim, Verdict: harness.Pass}
 	detail := ""
-	err := w.until(ctx, "the Go nodes' rows", w.bound, func() (ok bool, err error) {
+	err := w.session.Until("the Go nodes' rows", w.bound, func() (ok bool, _ string, err error) {
 		detail, err = w.rows(ctx, victim)
-		return err == nil && detail == "", nil
+		return err == nil && detail == "", detail, ctx.Err()
 	})
 	rows.Took = w.cluster.Now().Sub(at)
-	if errors.Is(err, errInVain) {
+	if inVain(err) {
 		rows.Verdict, rows.Note, err = harness.Fail, detail, nil
 	}
 	if err == nil {
@@ -219,41 +200,17 @@ func (w *watcher) names(addresses []gossip.Address) string {
 // gets the verdict in otherwise.
 func (w *watcher) menuEnds(ctx context.Context, what string, at time.Time, otherwise harness.Verdict) (Case, error) {
 	c := Case{Name: what, Verdict: harness.Pass}
-	err := w.until(ctx, what, 2*w.bound, func() (bool, error) {
+	err := w.session.Until(what, 2*w.bound, func() (bool, string, error) {
 		text, err := w.cluster.MenuOutput(ctx)
-		if err != nil {
-			return false, ctx.Err()
-		}
-		return strings.Count(text, "Consensus Achieved") > w.blocks, nil
+		return err == nil && strings.Count(text, "Consensus Achieved") > w.blocks, "", ctx.Err()
 	})
 	c.Took = w.cluster.Now().Sub(at)
 	switch {
 	case err == nil:
 		w.blocks++
-		w.say(fmt.Sprintf("%s after %.1f s", what, c.Took.Seconds()))
-	case errors.Is(err, errInVain):
+	case inVain(err):
 		w.busy = true
 		c.Verdict, c.Note, err = otherwise, fmt.Sprintf("not ended after %.1f s", c.Took.Seconds()), nil
 	}
 	return c, err
 }
-
-func (w *watcher) until(ctx context.Context, what string, limit time.Duration, done func() (bool, error)) error {
-	deadline := w.cluster.Now().Add(limit)
-	for {
-		if ok, err := done(); ok || err != nil {
-			return err
-		}
-		if ctx.Err() != nil {
-			return ctx.Err()
-		}
-		if !w.cluster.Now().Before(deadline) {
-			return fmt.Errorf("%w for %s", errInVain, what)
-		}
-		if err := w.cluster.Wait(ctx, 50*time.Millisecond); err != nil {
-			return err
-		}
-	}
-}
-
-func (w *watcher) say(text string) { w.options.Progress.Event(w.cluster.Now().Sub(w.began), text) }

@@ -17,6 +17,14 @@ type Column struct {
 	Spare int  // columns with larger numbers are left out first if the table is too wide; 0: never
 }
 
+// Titled returns plain columns with these titles.
+func Titled(titles ...string) (columns []Column) {
+	for _, title := range titles {
+		columns = append(columns, Column{Title: title})
+	}
+	return columns
+}
+
 // Table is a table that fits any window. If the window is too narrow even for the columns
 // that cannot be left out, each cell gets a line of its own.
 type Table struct {

@@ -1,0 +1,61 @@
+package figures
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"gonum.org/v1/plot/vg"
+
+	"gossiprpc/harness/history"
+	"gossiprpc/harness/measure"
+)
+
+// Curves is a figure with a panel for each measure, against one setting.
+type Curves struct {
+	Title, Note string
+	Setting     string   // title of the horizontal axis
+	Values      []string // of the setting, as the user wrote them
+	// Places has the values as numbers. If it is nil, they stand side by side and no lines connect them.
+	Places   []float64
+	Measures []history.Measure
+	Lines    []Line
+}
+
+// Line has the runs for each value of the setting, with all other settings equal.
+type Line struct {
+	Name string
+	Runs []measure.Histories
+}
+
+// Draw writes NAME.png and NAME.svg into folder.
+func (c Curves) Draw(folder, name string) error {
+	s := sheet{name: name, title: c.Title, note: c.Note, columns: 3, width: 3.1 * vg.Inch, height: 2.4 * vg.Inch}
+	for _, m := range c.Measures {
+		s.panels = append(s.panels, c.panel(m))
+	}
+	if err := s.save(folder); err != nil {
+		return fmt.Errorf("figure: %w", err)
+	}
+	return nil
+}
+
+func (c Curves) panel(m history.Measure) panel {
+	p := panel{title: m.Title, x: c.Setting, ticksX: c.Places, wordsX: c.Values}
+	if c.Places == nil {
+		for i := range c.Values {
+			p.ticksX = append(p.ticksX, float64(i))
+		}
+	}
+	low, high := slices.Min(p.ticksX), slices.Max(p.ticksX)
+	p.logX = low > 0 && high >= 8*low
+	for i, l := range c.Lines {
+		s := series{name: l.Name, colour: colours[i%len(colours)], glyph: glyphs[i%len(glyphs)], line: c.Places != nil}
+		for k, runs := range l.Runs {
+			s.points = append(s.points, around(p.ticksX[k], runs.Mean(m.Of)))
+		}
+		slices.SortFunc(s.points, func(a, b dot) int { return cmp.Compare(a.x, b.x) })
+		p.series = append(p.series, s)
+	}
+	return p
+}

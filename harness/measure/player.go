@@ -1,0 +1,124 @@
+package measure
+
+import (
+	"context"
+	"time"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/history"
+)
+
+// player plays one trial. After the first error its methods do nothing.
+type player struct {
+	ctx     context.Context
+	trial   Trial
+	cluster Subject
+	asked   bool             // the cluster does not tell its opinions, so the watcher asks for them
+	watcher *history.Watcher // nil during the warm-up
+	slow    []*slowNode
+	cost    harness.Cost // of a cluster that is asked
+	err     error
+}
+
+// slowNode is a node that stops again and again.
+type slowNode struct {
+	name    string
+	stopped bool
+	due     time.Time // when it stops, or runs again
+}
+
+func newPlayer(ctx context.Context, c Subject, t Trial) *player {
+	_, tells := c.(history.Telling)
+	return &player{ctx: ctx, trial: t, cluster: c, asked: !tells}
+}
+
+// do calls f unless there was an error.
+func (p *player) do(f func(context.Context) error) {
+	if p.err == nil {
+		p.err = f(p.ctx)
+	}
+}
+
+// slowDown makes a node slow. It stops for the first time after the given time.
+func (p *player) slowDown(name string, after time.Duration) {
+	p.slow = append(p.slow, &slowNode{name: name, due: p.cluster.Now().Add(after)})
+}
+
+// pass lets the time d pass, or less if done returns true. done may be nil.
+func (p *player) pass(d time.Duration, done func() bool) {
+	step := p.trial.Timing.Heartbeat
+	if p.asked {
+		step /= 4
+	}
+	for end := p.cluster.Now().Add(d); p.err == nil && p.cluster.Now().Before(end) && (done == nil || !done()); {
+		wait := min(step, end.Sub(p.cluster.Now()))
+		for _, n := range p.slow {
+			p.follow(n)
+			wait = min(wait, n.due.Sub(p.cluster.Now()))
+		}
+		p.do(func(ctx context.Context) error { return p.cluster.Wait(ctx, wait) })
+		if p.watcher != nil {
+			p.do(p.watcher.Look)
+		}
+	}
+}
+
+// follow stops or resumes a slow node if that is due.
+func (p *player) follow(n *slowNode) {
+	if p.cluster.Now().Before(n.due) {
+		return
+	}
+	act := p.cluster.Pause
+	if n.stopped {
+		act = p.cluster.Resume
+	}
+	n.stopped, n.due = !n.stopped, n.due.Add(Stop)
+	p.do(func(ctx context.Context) error { return act(ctx, n.name) })
+}
+
+// warmUp lets the warm-up pass. If the cluster must be asked for its opinions, the answers take processor time.
+// Its cost is therefore measured now, in a calm without questions.
+func (p *player) warmUp() {
+	p.pass(p.trial.WarmUp(), nil)
+	if !p.asked {
+		return
+	}
+	unasked := history.Watch(p.cluster, p.trial.ByNodes())
+	p.do(unasked.BeginCalm)
+	p.pass(p.trial.Calm, nil)
+	p.do(func(ctx context.Context) error {
+		h, err := unasked.History(ctx)
+		p.cost = h.Cost
+		return err
+	})
+}
+
+// calm begins the history, and leaves the cluster alone.
+func (p *player) calm() {
+	p.watcher = history.Watch(p.cluster, p.trial.ByNodes())
+	for _, n := range p.slow {
+		p.watcher.Slow(p.cluster.Address(n.name))
+	}
+	p.do(p.watcher.Look) // opinions that stand already do not begin in the calm
+	p.do(p.watcher.BeginCalm)
+	p.pass(p.trial.Calm, nil)
+	p.do(p.watcher.EndCalm)
+}
+
+// kill ends a node, and waits until the verdict is final or the trial's patience is over.
+func (p *player) kill(name string) {
+	victim, hold := p.cluster.Address(name), p.trial.Timing.Fail
+	p.watcher.Runs(victim, false)
+	p.do(func(ctx context.Context) error { return p.cluster.Kill(ctx, name) })
+	p.pass(p.trial.patience(), func() bool { return p.watcher.Final(victim, hold) })
+}
+
+func (p *player) history() (h history.History, err error) {
+	if p.err != nil {
+		return h, p.err
+	}
+	if h, err = p.watcher.History(p.ctx); p.asked {
+		h.Cost = p.cost
+	}
+	return h, err
+}

@@ -1,0 +1,90 @@
+package measure
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"gossiprpc/harness/history"
+)
+
+// Series is a trial that is played with several seeds, from its own on.
+type Series struct {
+	Trial
+	Runs int
+	// Play plays one run. If it is nil, the run is simulated.
+	Play func(context.Context, Trial) (history.History, error)
+
+	Histories // one for each seed, when the jobs are done
+}
+
+// Jobs returns a job for each run of the series.
+func Jobs(all ...*Series) (jobs []Job) {
+	for _, s := range all {
+		s.Histories = make(Histories, s.Runs)
+		for i := range s.Runs {
+			t := s.Trial
+			t.Seed += uint64(i)
+			jobs = append(jobs, Job{float64(t.Effort()), func(ctx context.Context) (err error) {
+				if s.Play != nil {
+					s.Histories[i], err = s.Play(ctx, t)
+				} else {
+					s.Histories[i], err = t.Simulate(ctx)
+				}
+				if err != nil {
+					return fmt.Errorf("%s, %d nodes, seed %d: %w", t.Protocol.Name, t.Nodes, t.Seed, err)
+				}
+				return nil
+			}})
+		}
+	}
+	return jobs
+}
+
+// Effort returns about how much processor time the simulation of a trial takes.
+func (t Trial) Effort() time.Duration {
+	death := 2*t.Timing.Fail + t.NewsSpread(t.Nodes)
+	length := t.WarmUp() + t.Calm + time.Duration(max(1, t.Deaths))*death
+	return time.Duration(float64(length) / float64(t.Timing.Gossip) * float64(t.RoundEffort()))
+}
+
+// RoundEffort returns about how much processor time a simulated gossip round takes. Nodes that agree take far
+// longer, because each one judges all others.
+func (t Trial) RoundEffort() time.Duration {
+	n := time.Duration(t.Nodes)
+	if t.Agree {
+		return (10*n + 7*n*n) * time.Microsecond
+	}
+	return (25*n + n*n) * time.Microsecond
+}
+
+// Histories are those of several runs with the same settings.
+type Histories []history.History
+
+// Values returns a figure of each run.
+func (all Histories) Values(of func(history.History) float64) []float64 {
+	values := make([]float64, len(all))
+	for i, h := range all {
+		values[i] = of(h)
+	}
+	return values
+}
+
+// Mean returns the estimate of a figure.
+func (all Histories) Mean(of func(history.History) float64) Estimate { return Mean(all.Values(of)) }
+
+// Sum returns the sum of a figure.
+func (all Histories) Sum(of func(history.History) float64) (sum float64) {
+	for _, h := range all {
+		sum += of(h)
+	}
+	return sum
+}
+
+// Count returns the sum of a count.
+func (all Histories) Count(of func(history.History) int) (sum int) {
+	for _, h := range all {
+		sum += of(h)
+	}
+	return sum
+}

@@ -1,0 +1,152 @@
+// Package measure plays trials, and sums up their histories.
+//
+// A [Trial] lets a cluster settle, leaves it alone, kills nodes and waits for the verdicts. It uses only the
+// cluster's own time, so virtual and real clusters are measured alike. A [Series] repeats a trial with several
+// seeds, and [Work] plays many on all processors. The packages below this one are lists of trials, and tables.
+package measure
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"time"
+
+	"gossiprpc/gossipnode/detector"
+	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness"
+	"gossiprpc/harness/history"
+	"gossiprpc/harness/sim"
+)
+
+// Trial is one run. The nodes are its judges if they decide by themselves, and else the monitor is. Trials with
+// the same seed have the same slow nodes and the same deaths, so that small differences show.
+type Trial struct {
+	harness.ClusterSpec
+	Loss        float64       // share of the messages between nodes that are lost
+	ServersLoss float64       // the same for monitor and provider; only in simulation
+	Delay       time.Duration // of each message; only in simulation
+	Slow        float64       // share of the nodes that stop again and again
+
+	Warm   time.Duration // before anything is measured; 0: see [Trial.WarmUp]
+	Calm   time.Duration // in which mistakes and cost are measured
+	Deaths int           // after the calm, one after the other; 0: one
+}
+
+// Stop is the time for which a slow node stops. Then it runs for as long.
+const Stop = 5 * time.Second
+
+// SlowNodes returns how many nodes are slow.
+func (t Trial) SlowNodes() int { return int(math.Round(t.Slow * float64(t.Nodes))) }
+
+// ByNodes reports whether the nodes are the judges.
+func (t Trial) ByNodes() bool { return t.Agree || t.Alone }
+
+// WarmUp returns Warm, or else the time after which the start of a cluster has no influence any more. By then
+// news has reached all nodes, older news has timed out, and phi has learnt.
+func (t Trial) WarmUp() time.Duration {
+	if t.Warm > 0 || t.Protocol.Pings {
+		return cmp.Or(t.Warm, 6*t.Timing.Fail)
+	}
+	rounds := t.Protocol.SpreadRounds(t.Nodes) + 2
+	if t.Detector.Rule == detector.Phi {
+		rounds += detector.WindowSize
+	}
+	return time.Duration(rounds)*t.Timing.Gossip + 3*t.Timing.Fail
+}
+
+// patience returns the time after which a death counts as missed.
+func (t Trial) patience() time.Duration {
+	bound := t.DetectionBound(t.Nodes, 1)
+	if t.Agree {
+		bound = max(bound, t.AgreementBound(t.Nodes))
+	}
+	return 3*bound + time.Minute
+}
+
+// Configure gives a simulated cluster the trial's network, and starts it joined.
+func (t Trial) Configure(c *sim.Config) {
+	delay := sim.Delay{Shape: sim.Constant, Low: t.Delay}
+	c.Peers, c.Servers = sim.Network{Delay: delay, Loss: t.Loss}, sim.Network{Delay: delay, Loss: t.ServersLoss}
+	c.Joined = true
+}
+
+// Simulate plays the trial in virtual time.
+func (t Trial) Simulate(ctx context.Context) (history.History, error) {
+	return t.Run(ctx, sim.Backend{Configure: t.Configure})
+}
+
+// Run starts a cluster on a backend, waits until its nodes know each other, and plays the trial.
+func (t Trial) Run(ctx context.Context, b harness.Backend) (h history.History, err error) {
+	t.Unrecorded = true
+	c, err := b.Start(ctx, t.ClusterSpec)
+	if err != nil {
+		return h, err
+	}
+	defer func() { err = errors.Join(err, c.Close()) }()
+	if err := t.awaitJoined(ctx, c); err != nil {
+		return h, err
+	}
+	if t.Loss > 0 {
+		if err := c.Loss(ctx, t.Loss); err != nil {
+			return h, err
+		}
+	}
+	return t.Play(ctx, c)
+}
+
+func (t Trial) awaitJoined(ctx context.Context, c harness.Cluster) error {
+	limit := 10*t.Timing.Fail + time.Minute
+	for end := c.Now().Add(limit); ; {
+		missing, err := c.Joined(ctx) // a busy monitor may fail to answer, and is asked again
+		if err == nil && len(missing) == 0 {
+			return nil
+		}
+		if !c.Now().Before(end) {
+			return errors.Join(fmt.Errorf("the nodes do not know each other after %v", limit), err)
+		}
+		if err := c.Wait(ctx, t.Timing.Heartbeat/4); err != nil {
+			return err
+		}
+	}
+}
+
+// Subject is the part of a [harness.Cluster] that a trial acts on.
+type Subject interface {
+	history.Watched
+	Wait(ctx context.Context, d time.Duration) error
+	Kill(ctx context.Context, names ...string) error
+	Pause(ctx context.Context, names ...string) error
+	Resume(ctx context.Context, names ...string) error
+}
+
+// Play plays the trial on a cluster whose nodes know each other.
+func (t Trial) Play(ctx context.Context, c Subject) (history.History, error) {
+	random := rand.New(rand.NewPCG(t.Seed, 11))
+	phase := func(of time.Duration) time.Duration { return time.Duration(random.Int64N(int64(of))) }
+	nodes := c.Nodes()
+	random.Shuffle(len(nodes), func(i, k int) { nodes[i], nodes[k] = nodes[k], nodes[i] })
+	slow, victims := nodes[:t.SlowNodes()], nodes[t.SlowNodes():][:max(1, t.Deaths)]
+	p := newPlayer(ctx, c, t)
+	for _, name := range slow {
+		p.slowDown(name, phase(2*Stop))
+	}
+	p.warmUp()
+	p.calm()
+	for _, name := range victims {
+		p.pass(phase(t.Timing.Gossip), nil)
+		p.kill(name)
+	}
+	return p.history()
+}
+
+// Rules returns the rules of freshness to measure a protocol with. Without hearsay they make no difference, and
+// one of them is enough.
+func Rules(p protocol.Spec) []protocol.Freshness {
+	if !p.Hearsay(false) {
+		return []protocol.Freshness{protocol.Arrival}
+	}
+	return []protocol.Freshness{protocol.Arrival, protocol.Emission}
+}

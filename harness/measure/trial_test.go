@@ -1,0 +1,136 @@
+package measure
+
+import (
+	"context"
+	"errors"
+	"io"
+	"math"
+	"runtime"
+	"testing"
+	"time"
+
+	"go.uber.org/goleak"
+
+	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness"
+	"gossiprpc/harness/backend/local"
+	"gossiprpc/harness/history"
+	"gossiprpc/harness/sim"
+	"gossiprpc/harness/tasks/terminal"
+)
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
+func trialOf(name string) Trial {
+	p, _ := protocol.ByName(name)
+	return Trial{
+		ClusterSpec: harness.ClusterSpec{Parameters: protocol.DefaultParameters(p), Nodes: 8, Seed: 1},
+		Delay:       time.Millisecond, Calm: time.Minute,
+	}
+}
+
+// silent is a simulation whose clusters do not tell their opinions, so that they are asked as real ones are.
+type silent struct{ sim.Backend }
+
+func (b silent) Start(ctx context.Context, s harness.ClusterSpec) (harness.Cluster, error) {
+	c, err := b.Backend.Start(ctx, s)
+	return struct{ harness.Deciding }{c.(harness.Deciding)}, err
+}
+
+// TestAskedLikeTold measures the same run twice: by the simulator's events, and by questions.
+func TestAskedLikeTold(t *testing.T) {
+	for _, agree := range []bool{false, true} {
+		trial := trialOf("rr")
+		trial.Agree, trial.Deaths = agree, 2
+		asked, err := trial.Run(t.Context(), silent{sim.Backend{Configure: trial.Configure}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		trial.Warm = trial.WarmUp() + trial.Calm // a cluster that is asked has one more calm, for its cost
+		told, err := trial.Simulate(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		late := asked.Deaths[0].Verdicts.Last() - told.Deaths[0].Verdicts.Last()
+		if late < 0 || late > trial.Timing.Heartbeat/4 || len(told.Deaths) != 2 ||
+			history.Missed(asked)+history.Missed(told) > 0 {
+			t.Errorf("agree %v: asked %v, told %v; want two verdicts, as late as the next question", agree,
+				asked.Figures(), told.Figures())
+		}
+		if a, b := history.ObserversWrong(asked), history.ObserversWrong(told); !agree && !(math.Abs(a-b) < 0.5 && b > 1) {
+			t.Errorf("observers wrong: %v %% asked, %v %% told", a, b)
+		}
+	}
+}
+
+// TestSlowNodes checks that slow nodes stop for half of the time, and that their stops are no deaths.
+func TestSlowNodes(t *testing.T) {
+	trial := trialOf("brr")
+	trial.Slow = 0.25
+	var world *sim.World
+	stopped := map[string][]time.Duration{}
+	h, err := trial.Run(t.Context(), sim.Backend{Configure: trial.Configure, World: func(c sim.Config) (_ *sim.World, err error) {
+		world, err = sim.New(c)
+		world.Observe(sim.Hooks{Process: func(at time.Duration, name string, c sim.Change) {
+			if c == sim.Paused || c == sim.Resumed {
+				stopped[name] = append(stopped[name], at)
+			}
+		}})
+		return world, err
+	}})
+	if err != nil || len(stopped) != 2 || len(h.Deaths) != 1 || len(h.Deaths[0].Suspicions.By) != 5 {
+		t.Fatalf("%v; %d slow nodes, deaths %+v; want 2, and one death that 5 nodes must notice", err, len(stopped), h.Deaths)
+	}
+	for name, changes := range stopped {
+		for i := range changes[1:] {
+			if changes[i+1]-changes[i] != Stop {
+				t.Errorf("%s stops and runs at %v, want every %v", name, changes, Stop)
+			}
+		}
+		if last := changes[len(changes)-1]; world.Elapsed()-last > Stop {
+			t.Errorf("%s is not slow after %v", name, last)
+		}
+	}
+}
+
+// TestMissedDeath checks that a trial ends if the monitor hears nothing.
+func TestMissedDeath(t *testing.T) {
+	trial := trialOf("brr")
+	h, err := trial.Run(t.Context(), sim.Backend{Configure: trial.Configure, World: func(c sim.Config) (*sim.World, error) {
+		w, err := sim.New(c)
+		w.At(time.Minute, func() { w.Kill(harness.Monitor) })
+		return w, err
+	}})
+	if err != nil || history.Missed(h) != 1 || !math.IsNaN(history.Verdict(h)) {
+		t.Errorf("%v, %v; want a death without a verdict", h.Figures(), err)
+	}
+}
+
+func TestInterrupted(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	s := &Series{Trial: trialOf("brr"), Runs: 100, Play: func(ctx context.Context, t Trial) (history.History, error) {
+		cancel()
+		return t.Simulate(ctx)
+	}}
+	if err := Work(ctx, terminal.On(io.Discard), "", Jobs(s)); !errors.Is(err, context.Canceled) {
+		t.Errorf("error %v, want that of the context", err)
+	}
+}
+
+// TestProcesses measures real processes by the same trial.
+func TestProcesses(t *testing.T) {
+	if testing.Short() || runtime.GOOS != "linux" {
+		t.Skip("measures real processes")
+	}
+	trial := trialOf("random")
+	trial.Timing, trial.Calm, trial.Dir = protocol.LANTiming(), 2*time.Second, t.TempDir()
+	h, err := trial.Run(t.Context(), &local.Backend{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, m := range history.Named("verdict_s", "last_suspicion_s", "processor_ms_per_node_s", "memory_mb_per_node") {
+		if !(m.Of(h) > 0) {
+			t.Errorf("no %s in %v", m.Name, h.Figures())
+		}
+	}
+}
