@@ -6,35 +6,42 @@ import (
 	"slices"
 	"time"
 
+	"gossiprpc/harness/history"
 	"gossiprpc/internal/viewer"
 )
 
-// measures has what a run's events show, by the names in the lessons. The values are
-// seconds, percentages or counts. An event that has not happened has no entry.
+// measures has the figures of a run, by the names in the lessons. The values are seconds, percentages or counts.
+// An event that has not happened has no entry.
 type measures map[string]float64
 
+// fromHistory has the measures that gossiprpc measure finds.
+var fromHistory = map[string]func(history.History) float64{
+	"time to the first suspicion, s": history.FirstSuspicion,
+	"time until all suspect, s":      history.LastSuspicion,
+	"time to the verdict, s":         history.Verdict,
+	"time until declared alive, s":   history.Return,
+	"observers wrong, %":             history.ObserversWrong,
+	"traffic, messages in 3 s":       traffic,
+	"gossip, messages in 3 s":        traffic, // where all traffic is gossip
+	"wrong verdicts":                 func(h history.History) float64 { return float64(len(h.Mistakes)) },
+	"all to all (calculated), messages in 3 s": func(h history.History) float64 {
+		return float64(h.Calm.Suspicions.Watched) / float64(h.Calm.Length)
+	},
+}
+
+// traffic returns the messages of the whole cluster in a round of the calm.
+func traffic(h history.History) float64 {
+	return 3 * float64(h.Cost.Messages) / h.Calm.Length.Seconds()
+}
+
+// These measures follow what the page shows. Only single lessons ask for them.
 const (
-	// These times count from the action.
-	found      = "time to the verdict, s" // to the last one about the nodes concerned
-	firstDoubt = "time to the first suspicion, s"
-	allDoubt   = "time until all suspect, s"
-
-	// These times count from the end of the disturbance.
-	back   = "time until declared alive, s"
-	mended = "time until suspicions end, s"
-
-	// These are measured from the script's "menu status" to the first action.
-	calmWrong = "false suspicion, % of the time"
-	traffic   = "traffic, messages in 3 s"    // between nodes
-	gossiped  = "gossip, messages in 3 s"     // the same, where all of it is gossip
-	spread    = "time until all know, rounds" // of the heartbeat that node1 sends next
-	partners  = "partners of node1"
-
-	allToAll = "all to all (calculated), messages in 3 s"
+	mended   = "time until suspicions end, s" // from the end of the disturbance
+	spread   = "time until all know, rounds"  // of the heartbeat that node1 sends first in the calm
+	partners = "partners of node1"            // in the calm
 	bound    = "promised bound, s"
 	declared = "nodes declared failed"
 	doubted  = "suspected it before"    // how many observers suspected the first node before the action
-	wrongly  = "wrong verdicts"         // failure verdicts about nodes that were not disturbed
 	deaf     = "deaf, s"                // how long the monitor was deaf
 	forlorn  = "nodes that it suspects" // the most that a returning node suspects
 )
@@ -46,16 +53,13 @@ type reader struct {
 	state *viewer.State
 	end   viewer.EndOfRun
 
-	down  map[int]time.Duration // for nodes that are killed, paused or cut off: since when
 	acted bool
 	away  []int         // nodes that are paused or cut off
 	ended time.Duration // when an action ended the disturbance
 	back  map[int]bool  // nodes that returned at that time
 	torn  map[viewer.Pair]bool
 
-	calm           bool    // the script has said "menu status", and has not acted on a node yet
-	watched, wrong float64 // calm seconds, and the same summed over all suspicions
-	sent           float64 // messages in that time
+	calm bool // the calm has begun, and the script has not acted on a node yet
 
 	news int32         // the heartbeat of node1 that is followed
 	told time.Duration // when it reached the first node
@@ -64,14 +68,16 @@ type reader struct {
 
 func newReader() *reader {
 	return &reader{
-		got: measures{wrongly: 0, deaf: 0}, state: viewer.NewState(),
+		got: measures{deaf: 0}, state: viewer.NewState(),
 		nodes: map[string][]string{}, know: map[int]bool{},
-		down: map[int]time.Duration{}, back: map[int]bool{}, torn: map[viewer.Pair]bool{},
+		back: map[int]bool{}, torn: map[viewer.Pair]bool{},
 	}
 }
 
 func (r *reader) put(at time.Duration, e viewer.Event) {
-	r.pass(at)
+	if r.state.Deaf != "" {
+		r.got[deaf] += (at - r.state.At).Seconds()
+	}
 	switch e := e.(type) {
 	case viewer.Act:
 		r.act(at, e)
@@ -83,29 +89,13 @@ func (r *reader) put(at time.Duration, e viewer.Event) {
 		r.send(e)
 	case viewer.Heard:
 		r.heard(at, e)
-	case viewer.Cell:
-		r.cell(at, e)
 	case viewer.Verdict:
-		r.verdict(at, e)
+		if e.Failed {
+			r.count(declared, e.Node)
+		}
 	}
 	r.state.Put(at, e)
 	r.mend(at)
-}
-
-// pass adds the time since the last event.
-func (r *reader) pass(to time.Duration) {
-	passed := (to - r.state.At).Seconds()
-	if n := float64(len(r.state.Nodes)); r.calm && passed > 0 {
-		r.wrong += passed * float64(len(r.state.Cells))
-		r.watched += passed
-		r.got[allToAll] = n * (n - 1)
-		r.got[calmWrong] = 100 * r.wrong / r.watched / r.got[allToAll]
-		r.got[traffic] = 3 * r.sent / r.watched
-		r.got[gossiped] = r.got[traffic]
-	}
-	if r.state.Deaf != "" {
-		r.got[deaf] += passed
-	}
 }
 
 func (r *reader) act(at time.Duration, e viewer.Act) {
@@ -116,19 +106,17 @@ func (r *reader) act(at time.Duration, e viewer.Act) {
 			r.got[doubted] = float64(r.suspecting(func(p viewer.Pair) bool { return p.Of == e.Nodes[0] }))
 		}
 		for _, n := range e.Nodes {
-			r.down[n] = at
 			delete(r.back, n)
 		}
 		if e.What != "kill" {
 			r.away = append(r.away, e.Nodes...)
 		}
-	case "menu":
-		r.calm = e.Text == "status" && !r.acted
+	case "mark":
+		r.calm = e.Text == "a calm begins" && !r.acted
 	case "resume", "heal", "restart":
 		r.ended = at
 		for _, n := range append(r.away, e.Nodes...) {
 			r.back[n] = true
-			delete(r.down, n)
 		}
 		r.away = nil
 		maps.Copy(r.torn, r.state.Cells)
@@ -154,11 +142,7 @@ func (r *reader) count(measure string, node int) {
 }
 
 func (r *reader) send(e viewer.Send) {
-	if !r.calm {
-		return
-	}
-	r.sent++
-	if e.From == 0 {
+	if r.calm && e.From == 0 {
 		r.count(partners, e.To)
 	}
 }
@@ -177,32 +161,6 @@ func (r *reader) heard(at time.Duration, e viewer.Heard) {
 	}
 	if r.know[e.Node] = true; len(r.know) == len(r.state.Nodes)-1 {
 		r.got[spread] = 1 + math.Round((at-r.told).Seconds()/r.state.Run.Gossip)
-	}
-}
-
-func (r *reader) cell(at time.Duration, e viewer.Cell) {
-	since, down := r.down[e.Of]
-	if !down || !e.Suspect {
-		return
-	}
-	r.got[allDoubt] = (at - since).Seconds()
-	if _, told := r.got[firstDoubt]; !told {
-		r.got[firstDoubt] = r.got[allDoubt]
-	}
-}
-
-func (r *reader) verdict(at time.Duration, e viewer.Verdict) {
-	if e.Failed {
-		r.count(declared, e.Node)
-	}
-	since, down := r.down[e.Node]
-	switch {
-	case e.Failed && down:
-		r.got[found] = (at - since).Seconds()
-	case e.Failed && !r.back[e.Node]:
-		r.got[wrongly]++
-	case !e.Failed && r.back[e.Node]:
-		r.got[back] = (at - r.ended).Seconds()
 	}
 }
 

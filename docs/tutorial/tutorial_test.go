@@ -5,17 +5,22 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
+	"io"
 	"math"
 	"os"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/measure/sweep"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
 	"gossiprpc/harness/sim/steered"
+	"gossiprpc/harness/tasks/terminal"
+	"gossiprpc/harness/watch/replay"
 )
 
 var rewrite = flag.Bool("rewrite", false, "measure all answers, and write them to the lessons and to TUTORIAL.md")
@@ -52,7 +57,7 @@ func TestAnswers(t *testing.T) {
 
 func checkAnswers(t *testing.T, l Lesson) {
 	for i, v := range l.Variants {
-		r := run(t, l, v, 1)
+		r := measure(t, l, v, 1)[0]
 		for _, m := range l.Measures {
 			if stored := v.Answers[m]; len(stored) != seeds || stored[0] != r.got[m] {
 				t.Errorf("%s | %s: measured %g, stored %g; %s", v.name(), m, r.got[m], stored, outdated)
@@ -72,10 +77,7 @@ func measureAnew(t *testing.T, l Lesson) Lesson {
 	text, _, _ = bytes.Cut(text, []byte(section))
 	text = append(text, section...)
 	for i, v := range l.Variants {
-		runs := make([]*reader, seeds)
-		for s := range runs {
-			runs[s] = run(t, l, v, s+1)
-		}
+		runs := measure(t, l, v, seeds)
 		for _, m := range l.Measures {
 			text = fmt.Appendf(text, "%s | %s:", v.name(), m)
 			for _, r := range runs {
@@ -93,8 +95,31 @@ func measureAnew(t *testing.T, l Lesson) Lesson {
 	return l
 }
 
-// run plays a variant in the page's simulator, measures it, and checks the lesson's claims.
-func run(t *testing.T, l Lesson, v Variant, seed int) *reader {
+// measure plays a variant with the seeds from 1 on, as gossiprpc measure does. It also plays each seed in the page's
+// simulator, which must find the same.
+func measure(t *testing.T, l Lesson, v Variant, repeat int) (runs []*reader) {
+	t.Helper()
+	s, err := sweep.New([]string{fmt.Sprint("REPEAT=", repeat)}, l.File, []byte(v.Script), nil)
+	must(t, err)
+	must(t, s.Play(t.Context(), terminal.On(io.Discard), t.TempDir()))
+	for i, out := range s.Points[0].Outcomes {
+		r := watch(t, v, i+1)
+		if want := replay.End(string(harness.Pass), nil, out.Measures); !reflect.DeepEqual(r.end, want) {
+			t.Fatalf("%s, seed %d: the page ends with %+v, want %+v", v.name(), i+1, r.end, want)
+		}
+		for name, of := range fromHistory {
+			if value := of(out.History); !math.IsNaN(value) {
+				r.got[name] = value
+			}
+		}
+		checkClaims(t, l, v, i+1, r.got)
+		runs = append(runs, r)
+	}
+	return runs
+}
+
+// watch plays a variant in the page's simulator.
+func watch(t *testing.T, v Variant, seed int) *reader {
 	t.Helper()
 	r := newReader()
 	cluster := steered.New(r.put)
@@ -106,24 +131,26 @@ func run(t *testing.T, l Lesson, v Variant, seed int) *reader {
 	for cluster.Playing() {
 		cluster.Advance(time.Second)
 	}
-	if r.end.Verdict != string(harness.Pass) {
-		t.Fatalf("%s, seed %d: %+v", v.name(), seed, r.end)
-	}
-	for m, value := range r.got {
-		r.got[m] = math.Round(10*value) / 10
+	return r
+}
+
+// checkClaims rounds the measures of a run, and checks the lesson's claims.
+func checkClaims(t *testing.T, l Lesson, v Variant, seed int, got measures) {
+	t.Helper()
+	for m, value := range got {
+		got[m] = math.Round(10*value) / 10
 	}
 	for _, m := range l.Measures {
-		if _, ok := r.got[m]; !ok {
+		if _, ok := got[m]; !ok {
 			t.Fatalf("%s, seed %d: %s: nothing was measured", v.name(), seed, m)
 		}
 	}
 	for _, c := range l.Claims {
-		if value, ok := r.got[c.Measure]; c.covers(v) && (!ok || value < c.Least || value > c.Most) {
+		if value, ok := got[c.Measure]; c.covers(v) && (!ok || value < c.Least || value > c.Most) {
 			t.Errorf("%s, seed %d: %s: %g, the lesson claims %g to %g",
 				v.name(), seed, c.Measure, value, c.Least, c.Most)
 		}
 	}
-	return r
 }
 
 // TestLessonIsAScript runs a lesson's whole file, as gossiprpc scenario does.

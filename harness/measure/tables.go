@@ -8,6 +8,7 @@ import (
 	"os"
 	"slices"
 	"strconv"
+	"strings"
 
 	"gossiprpc/harness/history"
 	"gossiprpc/harness/tasks/terminal"
@@ -21,10 +22,18 @@ func Number(v float64) string {
 	return strconv.FormatFloat(v, 'g', 6, 64)
 }
 
-// WriteTable writes a CSV file.
+// WriteTable writes a CSV file. It puts an apostrophe before cells that a spreadsheet would take for formulas.
 func WriteTable(path string, head []string, rows [][]string) error {
+	lines := append([][]string{head}, rows...)
+	for _, line := range lines {
+		for i, cell := range line {
+			if _, err := strconv.ParseFloat(cell, 64); err != nil && strings.IndexAny(cell, "=+-@") == 0 {
+				line[i] = "'" + cell
+			}
+		}
+	}
 	var text bytes.Buffer
-	if err := csv.NewWriter(&text).WriteAll(append([][]string{head}, rows...)); err != nil {
+	if err := csv.NewWriter(&text).WriteAll(lines); err != nil {
 		return err
 	}
 	return os.WriteFile(path, text.Bytes(), 0o644)

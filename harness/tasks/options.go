@@ -83,6 +83,15 @@ func Unknown(format string, args ...any) error {
 
 // ReadOptions converts a target's settings to scenario options. Progress is written to out.
 func ReadOptions(v settings.Values, out io.Writer) (scenario.Options, error) {
+	o, err := ClusterOptions(v, out)
+	if err == nil {
+		o.Runs, err = folderForRuns(v, out)
+	}
+	return o, err
+}
+
+// ClusterOptions is like [ReadOptions], but leaves the folder for the runs to the caller.
+func ClusterOptions(v settings.Values, out io.Writer) (scenario.Options, error) {
 	backend, err := PickBackend(v, out)
 	if err != nil {
 		return scenario.Options{}, err
@@ -98,8 +107,7 @@ func ReadOptions(v settings.Values, out io.Writer) (scenario.Options, error) {
 		fmt.Fprintln(out, "all processes share one key, and encrypt their calls")
 	}
 	o.Seed, o.Begin = v.Seed, scenario.Begin(v.Begin)
-	o.Runs, err = folderForRuns(v, out)
-	return o, err
+	return o, nil
 }
 
 // folderForRuns returns the folder that RUNS names. Without a name it is in the working directory, or

@@ -19,6 +19,7 @@ import (
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/tasks/terminal"
 	"gossiprpc/harness/watch/lab"
+	"gossiprpc/internal/plaintext"
 )
 
 // Cases are the scenarios for the README's three test cases.
@@ -46,34 +47,46 @@ func Demo(ctx context.Context, out io.Writer, environ []string) error {
 // of the nodes must stay, or they declare nobody failed.
 const leastForThreeDeaths = 6
 
-// File runs a user's own script.
-func File(ctx context.Context, out io.Writer, environ []string, file string) error {
-	o, err := readWatched("scenario:run", out, environ)
+// Script runs a user's own file, or else a script that comes with the project.
+func Script(ctx context.Context, out io.Writer, environ []string, name string) error {
+	s, target, err := find(name)
 	if err != nil {
 		return err
 	}
-	return run(ctx, out, o, script{file, os.ReadFile})
-}
-
-// Script runs a user's own file, or else a script that comes with the project.
-func Script(ctx context.Context, out io.Writer, environ []string, name string) error {
-	names, _, err := scenario.Shipped()
+	o, err := readWatched(target, out, environ)
 	if err != nil {
 		return err
+	}
+	return run(ctx, out, o, s)
+}
+
+// ReadScript returns the file name and the text of a script, which it finds as [Script] does.
+func ReadScript(name string) (file string, text []byte, err error) {
+	s, _, err := find(name)
+	if err != nil {
+		return "", nil, err
+	}
+	if text, err = s.read(s.file); err != nil {
+		return "", nil, settings.Wrongf("scenario: %w", err)
+	}
+	return s.file, plaintext.Decode(text), nil
+}
+
+// find returns a user's own file, or else a script that comes with the project, and the target that runs it.
+func find(name string) (s script, target string, err error) {
+	names, _, err := scenario.Shipped()
+	if err != nil {
+		return s, "", err
 	}
 	info, err := os.Stat(name)
 	if err == nil && !info.IsDir() || filepath.Ext(name) != "" || filepath.Base(name) != name {
-		return File(ctx, out, environ, name)
+		return script{name, os.ReadFile}, "scenario:run", nil
 	}
 	if !slices.Contains(names, name) {
-		return settings.Wrongf("%q is neither a file nor a script that comes with the program: %s", name,
+		return s, "", settings.Wrongf("%q is neither a file nor a script that comes with the program: %s", name,
 			strings.Join(names, ", "))
 	}
-	o, err := readWatched("scenario:"+name, out, environ)
-	if err != nil {
-		return err
-	}
-	return run(ctx, out, o, shipped(name))
+	return shipped(name), "scenario:" + name, nil
 }
 
 // All runs the three cases for each protocol, each in a new cluster.

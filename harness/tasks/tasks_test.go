@@ -66,8 +66,8 @@ func TestWrongUse(t *testing.T) {
 		"seeds":        {Chaos(t.Context(), io.Discard, append(environ, "SEEDS=9-3")), "SEEDS=9-3"},
 		"small worlds": {ChaosSmall(t.Context(), io.Discard, []string{"SMALL_SIZES=0"}), "SMALL_SIZES=0: want numbers of"},
 		"NODES=4":      {ChaosSmall(t.Context(), io.Discard, []string{"NODES=4"}), "NODES=4: chaos:small takes"},
-		"no file":      {File(t.Context(), io.Discard, environ, "missing.txt"), "missing.txt"},
-		"bad file":     {File(t.Context(), io.Discard, environ, bad), bad + ":2: "},
+		"no file":      {Script(t.Context(), io.Discard, environ, "missing.txt"), "missing.txt"},
+		"bad file":     {Script(t.Context(), io.Discard, environ, bad), bad + ":2: "},
 	} {
 		var coded interface{ ExitStatus() int }
 		if c.err == nil || !strings.Contains(c.err.Error(), c.want) || !errors.As(c.err, &coded) ||

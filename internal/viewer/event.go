@@ -181,10 +181,17 @@ type (
 	}
 	// EndOfRun is the last event of a run that has ended.
 	EndOfRun struct {
-		Verdict string `json:"verdict"` // pass, fail or unknown; empty: not judged
-		Text    string `json:"text,omitempty"`
+		Verdict  string   `json:"verdict"` // pass, fail or unknown; empty: not judged
+		Text     string   `json:"text,omitempty"`
+		Measures []Figure `json:"measures,omitempty"`
 	}
 )
+
+// Figure is a measure of a whole run, as a text for people.
+type Figure struct {
+	Title string `json:"title"`
+	Value string `json:"value"`
+}
 
 // Machine is a computer, or a group of nodes that a script treats like a computer.
 type Machine struct {

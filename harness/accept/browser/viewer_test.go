@@ -66,7 +66,7 @@ func simulate(t testing.TB, nodes int, prepare func(*sim.Config)) *simulated {
 	w.Act("restart", []string{victim}, "")
 	w.Restart(victim)
 	w.Run(8 * time.Second)
-	w.End("", "")
+	w.Tell(viewer.EndOfRun{})
 	return s
 }
 

@@ -96,8 +96,3 @@ func (w *World) Index(name string) (int, bool) {
 
 // Tell adds an event from another source to the stream.
 func (w *World) Tell(e viewer.Event) { w.stream.Put(w.Elapsed(), e) }
-
-// End reports the end of the run.
-func (w *World) End(verdict, text string) {
-	w.Tell(viewer.EndOfRun{Verdict: verdict, Text: text})
-}

@@ -102,7 +102,7 @@ func (c *Cluster) goOn() {
 	if p.err != nil {
 		reasons = append(reasons, p.err.Error())
 	}
-	c.world.End(string(p.out.Verdict), strings.Join(reasons, "; "))
+	c.world.Tell(replay.End(string(p.out.Verdict), reasons, p.out.Measures))
 	c.world = nil
 }
 

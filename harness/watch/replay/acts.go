@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/history"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/recording"
 	"gossiprpc/internal/viewer"
@@ -148,6 +149,8 @@ func (h happening) event(index func(name string) (int, bool)) (viewer.Event, err
 		var text string
 		err := json.Unmarshal(h.Detail, &text)
 		return viewer.Log{Who: "harness", Text: text}, err
+	case "calm":
+		return viewer.Act{What: "mark", Text: "a calm begins"}, nil
 	case "joined":
 		return viewer.Act{What: "mark", Text: "all have heard of each other"}, nil
 	}
@@ -175,8 +178,9 @@ func (h happening) machines(index func(name string) (int, bool)) (viewer.Event, 
 
 // judgement is the part of verdict.json that the viewer shows.
 type judgement struct {
-	Verdict string   `json:"verdict"`
-	Reasons []string `json:"reasons"`
+	Verdict  string             `json:"verdict"`
+	Reasons  []string           `json:"reasons"`
+	Measures map[string]float64 `json:"measures"`
 }
 
 // readEnd reads the harness's verdict on the run. The result is empty if there is no verdict.
@@ -192,5 +196,16 @@ func (r *Run) readEnd() (viewer.EndOfRun, error) {
 	if err := json.Unmarshal(text, &o); err != nil {
 		return viewer.EndOfRun{}, fmt.Errorf("%s: %w", verdictName, err)
 	}
-	return viewer.EndOfRun{Verdict: o.Verdict, Text: strings.Join(o.Reasons, "; ")}, nil
+	return End(o.Verdict, o.Reasons, o.Measures), nil
+}
+
+// End returns the last event of a run. measures has the names of [history.Measures].
+func End(verdict string, reasons []string, measures map[string]float64) viewer.EndOfRun {
+	end := viewer.EndOfRun{Verdict: verdict, Text: strings.Join(reasons, "; ")}
+	for _, m := range history.Measures {
+		if v, ok := measures[m.Name]; ok {
+			end.Measures = append(end.Measures, viewer.Figure{Title: m.Title, Value: history.Format(v)})
+		}
+	}
+	return end
 }

@@ -6,16 +6,16 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
+	"reflect"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
+
 	"gossiprpc/harness/watch/replay"
 	"gossiprpc/internal/recording"
 	"gossiprpc/internal/viewer"
-
-	"github.com/google/go-cmp/cmp"
 )
 
 // growing copies the folder of a finished run step by step, as if the run were still going on.
@@ -152,7 +152,7 @@ func TestFollowedRunWithoutRecords(t *testing.T) {
 	if !errors.Is(err, replay.ErrUnrecorded) || !strings.HasPrefix(err.Error(), folder+": ") {
 		t.Errorf("error %v", err)
 	}
-	if want := []viewer.Event{viewer.EndOfRun{Verdict: "unknown", Text: "no cluster"}}; !slices.Equal(events, want) {
+	if want := []viewer.Event{viewer.EndOfRun{Verdict: "unknown", Text: "no cluster"}}; !reflect.DeepEqual(events, want) {
 		t.Errorf("events %v, want %v", events, want)
 	}
 }

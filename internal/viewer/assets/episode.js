@@ -5,7 +5,7 @@ const repairs = ['restart', 'resume', 'heal'];
 const before = 4; // s that are shown before the first fault
 const after = 1;  // s that are shown after the last cue
 
-// Episode is the part of a finished run that a lesson shows. It begins at the script's "menu status",
+// Episode is the part of a finished run that a lesson shows. It begins at the script's calm,
 // or shortly before the first fault.
 export class Episode {
   // If guided is false, the run is a variant for which the texts of the lesson's cues need not hold.
@@ -22,9 +22,9 @@ export class Episode {
     this.acts = acts.filter((e) => [...faults, ...repairs].includes(e.what));
     this.fault = acts.find((e) => faults.includes(e.what) && e.nodes);
     this.repair = acts.find((e) => repairs.includes(e.what));
-    const first = acts.find((e) => faults.includes(e.what) || e.text === 'status');
-    if (!first) throw new Error('the script has neither a fault nor the line “menu status”');
-    this.from = first.what === 'menu' ? first.t : first.t - before;
+    const first = acts.find((e) => faults.includes(e.what) || e.text === 'a calm begins');
+    if (!first) throw new Error('the script has neither a fault nor a calm');
+    this.from = first.what === 'mark' ? first.t : first.t - before;
     this.events = events.filter((e) => e.t >= this.from);
     this.news = this.events.filter((e) => e.k === 'heard' && e.node !== this.subject && e.of.includes(this.subject));
     this.knows = this.spread();

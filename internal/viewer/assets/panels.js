@@ -125,7 +125,7 @@ export class Panels {
     const test = state.testcase;
     setText(at('case-now'), test ? `The monitor has been measuring ${caseTitle(test.n)} for ` +
       `${seconds(Math.max(0, t - test.since))}. ` + (test.waiting ? `It waits: ${this.view.shorten(test.waiting)}` : '') :
-      state.results.length ? '' :
+      state.results.length || this.view.history.head.end?.measures.length ? '' :
         state.run?.messages === false ? 'Nothing is being measured. The results are in the monitor’s results.txt.' :
         'Nothing has been measured yet. To begin, type 1, 2 or 3 at the monitor’s menu.');
     const list = (key, items) => patchList(at(key), items, (e) => e.key, () => {
@@ -138,11 +138,23 @@ export class Panels {
     });
     const now = state.results.map(({ result }, key) => ({ key, result: this.past.beside(state.run, result) }));
     list('results', now.reverse());
+    this.patchMeasures();
     const earlier = this.past.before(this.view.history.head.run);
     setHidden(at('earlier-part'), earlier.length === 0);
     list('earlier', earlier);
     const none = this.results().length === 0;
     at('csv').disabled = at('json').disabled = none;
+  }
+
+  // patchMeasures shows the measures of a run that has ended, at whatever time the page stands.
+  patchMeasures() {
+    const measures = this.view.history.head.end?.measures ?? [];
+    setHidden(this.view.at('measures-part'), measures.length === 0);
+    patchList(this.view.at('measures'), measures, (m) => m.title, () => {
+      const li = make('li');
+      li.append(make('span'), make('b'));
+      return li;
+    }, (li, m) => [m.title, m.value].forEach((text, x) => setText(li.children[x], text)));
   }
 
   patchLog(t) {

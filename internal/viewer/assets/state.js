@@ -443,5 +443,7 @@ const steps = {
     }
   },
 
-  'end-of-run'(s, e) { s.end = { t: e.t, verdict: e.verdict ?? '', text: e.text ?? '' }; },
+  'end-of-run'(s, e) {
+    s.end = { t: e.t, verdict: e.verdict ?? '', text: e.text ?? '', measures: e.measures ?? [] };
+  },
 };

@@ -1,0 +1,155 @@
+package sweep
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/history"
+	"gossiprpc/harness/measure"
+	"gossiprpc/harness/measure/figures"
+	"gossiprpc/harness/tasks"
+	"gossiprpc/harness/tasks/terminal"
+)
+
+// Task measures a script, which is a file or comes with the program. It prints a table, and writes CSV files and a
+// plot. Runs that do not pass are measured too, and make it return an error afterwards.
+func Task(ctx context.Context, out io.Writer, environ []string, name string, vary []string) error {
+	file, script, err := tasks.ReadScript(name)
+	if err != nil {
+		return err
+	}
+	s, err := New(environ, file, script, vary)
+	if err != nil {
+		return err
+	}
+	if err := os.MkdirAll(s.settings.Figures, 0o755); err != nil {
+		return err
+	}
+	logs, err := os.MkdirTemp("", "gossiprpc-measure-")
+	if err != nil {
+		return err
+	}
+	screen := terminal.On(out)
+	if err := s.Play(ctx, screen, logs); err != nil {
+		return errors.Join(err, os.RemoveAll(logs))
+	}
+	var all []history.History
+	for _, p := range s.Points {
+		all = append(all, p.Histories...)
+	}
+	shown := history.Shown(all...)
+	screen.Table(s.table(shown))
+	fmt.Fprint(screen, "\n", screen.Fill(s.note()+". Messages, bytes, processor and memory: of one node.\n", 0))
+	return errors.Join(s.write(screen, shown), s.conclude(screen, logs))
+}
+
+func (s *Sweep) names() (all []string) {
+	for _, a := range s.axes {
+		all = append(all, a.name)
+	}
+	return all
+}
+
+func (s *Sweep) table(shown []history.Measure) terminal.Table {
+	t := terminal.Table{
+		Columns: slices.Concat(terminal.Titled(s.names()...), measure.Columns(shown), terminal.Titled("passed")),
+		More:    "; a wider window and the CSV files show more",
+	}
+	for _, p := range s.Points {
+		var row []any
+		for _, value := range p.Settings {
+			row = append(row, value)
+		}
+		count := len(p.Outcomes) - len(slices.DeleteFunc(slices.Clone(p.Outcomes), passed))
+		t.Row(append(append(row, p.Means(shown)...), fmt.Sprintf("%d of %d", count, len(p.Outcomes)))...)
+	}
+	return t
+}
+
+// note says how the figures were measured.
+func (s *Sweep) note() string {
+	var backends []string
+	for _, p := range s.Points {
+		backends = append(backends, p.options.Backend.Name())
+	}
+	slices.Sort(backends)
+	v := s.settings
+	return fmt.Sprintf("Means over the seeds %d to %d with 95 %% intervals, on %s", v.Seed, v.Seed+uint64(v.Repeat)-1,
+		strings.Join(slices.Compact(backends), " and "))
+}
+
+// mostLines is the number of lines that a plot can tell apart by colour and mark.
+const mostLines = 30
+
+// write writes the CSV files. If something varies, it also draws each measure against the first axis.
+func (s *Sweep) write(out io.Writer, shown []history.Measure) error {
+	script := strings.TrimSuffix(filepath.Base(s.file), filepath.Ext(s.file))
+	name := "measure-" + script
+	base := filepath.Join(s.settings.Figures, name)
+	points := make([]measure.Point, len(s.Points))
+	for i, p := range s.Points {
+		points[i] = p.Point
+	}
+	if err := measure.WritePoints(base, s.names(), history.Measures, points); err != nil {
+		return err
+	}
+	fmt.Fprintf(out, "tables: %s.csv and -runs.csv\n", base)
+	if len(s.axes) == 0 || len(s.Points) > mostLines*len(s.axes[0].values) {
+		fmt.Fprintf(out, "no figure: it needs a --vary, and %d combinations of further ones at most\n", mostLines)
+		return nil
+	}
+	x := s.axes[0]
+	c := figures.Curves{Title: script, Note: s.note(), Setting: x.name, Values: x.values, Places: x.places(), Measures: shown}
+	for along := range slices.Chunk(s.Points, len(x.values)) {
+		line := figures.Line{Name: strings.Join(s.pairs(along[0])[1:], ", ")}
+		for _, p := range along {
+			line.Runs = append(line.Runs, p.Histories)
+		}
+		c.Lines = append(c.Lines, line)
+	}
+	if err := c.Draw(s.settings.Figures, name); err != nil {
+		return err
+	}
+	fmt.Fprintf(out, "figure: %s.png and .svg\n", base)
+	return nil
+}
+
+// conclude prints for each point why its first run that did not pass has not, and returns an error if there is such
+// a run. It removes the folder with the logs unless a real cluster has left some.
+func (s *Sweep) conclude(screen *terminal.Screen, logs string) error {
+	count, kept := map[harness.Verdict]int{}, false
+	for _, p := range s.Points {
+		others := slices.DeleteFunc(slices.Clone(p.Outcomes), passed)
+		for _, o := range others {
+			count[o.Verdict]++
+		}
+		if len(others) == 0 {
+			continue
+		}
+		o := others[0]
+		text := fmt.Sprintf("%s: %s: %s", s.describe(p, o.Seed), tasks.PaintVerdict(screen, o.Verdict), o.Reasons[0])
+		if !p.simulated() {
+			text, kept = text+"; see "+o.Folder, true
+		}
+		fmt.Fprintln(screen, screen.Fill(text, 4))
+	}
+	var err error
+	if !kept {
+		err = os.RemoveAll(logs)
+	}
+	const counted = "; the table includes what was measured until they ended"
+	switch runs := len(s.Points) * s.settings.Repeat; {
+	case count[harness.Fail] > 0:
+		return errors.Join(tasks.Failed("%d of %d runs did not pass"+counted, count[harness.Fail]+count[harness.Unknown], runs), err)
+	case count[harness.Unknown] > 0:
+		return errors.Join(tasks.Unknown("%d of %d runs have no clear result"+counted, count[harness.Unknown], runs), err)
+	}
+	return err
+}
