@@ -28,24 +28,12 @@ func appendAddresses(dst []byte, addresses []gossip.Address) []byte {
 }
 
 func appendAddressArgument(dst []byte, a gossip.Address) []byte {
-	return appendTextArgument(dst, string(a))
+	return appendArgument(dst, xmlrpc.AppendString, string(a))
 }
 
-func appendTextArgument(dst []byte, text string) []byte {
+func appendArgument[T any](dst []byte, write func([]byte, T) []byte, t T) []byte {
 	dst = append(dst, xmlrpc.ParamStart...)
-	dst = xmlrpc.AppendString(dst, text)
-	return append(dst, xmlrpc.ParamEnd...)
-}
-
-func appendIntArgument(dst []byte, i int32) []byte {
-	dst = append(dst, xmlrpc.ParamStart...)
-	dst = xmlrpc.AppendInt(dst, i)
-	return append(dst, xmlrpc.ParamEnd...)
-}
-
-func appendArgument[All any](dst []byte, k kind[All], all All) []byte {
-	dst = append(dst, xmlrpc.ParamStart...)
-	dst = k.append(dst, all)
+	dst = write(dst, t)
 	return append(dst, xmlrpc.ParamEnd...)
 }
 

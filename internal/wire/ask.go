@@ -6,24 +6,14 @@ import (
 	"gossiprpc/internal/xmlrpc"
 )
 
-// ask makes a call and decodes its answer.
+// ask makes a call and reads its answer. Error messages call the answer what.
 func ask[T any](
-	ctx context.Context, c *xmlrpc.Client, hostport string, decode func(xmlrpc.Value) (T, error),
-	method string, args ...xmlrpc.Value,
+	ctx context.Context, c *xmlrpc.Client, hostport, method, what string, read func(reader) T, args ...xmlrpc.Value,
 ) (T, error) {
-	var none T
-	v, err := c.Call(ctx, hostport, method, args...)
+	var answer, none T
+	err := c.Ask(ctx, hostport, method, func(r *xmlrpc.Reader) { answer = argument(reader{r}, what, read) }, args...)
 	if err != nil {
 		return none, err
 	}
-	t, err := decode(v)
-	if err != nil {
-		return none, badAnswer(method, hostport, err)
-	}
-	return t, nil
-}
-
-func decodeText(v xmlrpc.Value) (text string, err error) {
-	err = v.Decode(&text)
-	return text, err
+	return answer, nil
 }

@@ -40,8 +40,9 @@ func (r reader) digest() gossip.Digest {
 	r.Struct()
 	entries := make([]gossip.DigestEntry, 0, r.atMost(digestFrame))
 	for a, more := r.entry(0); more; a, more = r.entry(len(entries)) {
-		e := gossip.DigestEntry{Address: a}
-		r.Ints(&e.AppVersion, &e.Generation, &e.Heartbeat)
+		r.Tuple(3, "ints")
+		e := gossip.DigestEntry{Address: a, AppVersion: r.Int(), Generation: r.Int(), Heartbeat: r.Int()}
+		r.EndTuple()
 		r.EndMember()
 		entries = append(entries, e)
 	}

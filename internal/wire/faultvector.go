@@ -44,9 +44,10 @@ func (r reader) cell() int {
 	return int(cell)
 }
 
-func (r reader) cells() []int {
+// cells reads a row of cells. expected is their probable number.
+func (r reader) cells(expected int) []int {
 	r.Array()
-	cells := make([]int, 0, r.AtMost(intFrame))
+	cells := make([]int, 0, expected)
 	for r.InArray() {
 		cells = append(cells, r.cell())
 	}

@@ -35,10 +35,10 @@ func (l *Lists) Members(ctx context.Context, p Provider) ([]gossip.Address, erro
 	mark, last := l.last(p.HostPort)
 	method := getMapping + terse.suffix
 	if len(last) > gossip.MaxPlain && !p.Client.Lacks(p.HostPort, method) {
-		text, err := ask(ctx, p.Client, p.HostPort, decodeText, method, xmlrpc.StringValue(mark))
+		text, err := ask(ctx, p.Client, p.HostPort, method, "list", reader.text, xmlrpc.StringValue(mark))
 		if err == nil {
 			if mark, last, err = parseList(text, mark, last); err != nil {
-				return nil, badAnswer(method, p.HostPort, err)
+				return nil, fmt.Errorf("call %s on %s: answer: %w", method, p.HostPort, err)
 			}
 			l.keep(p.HostPort, mark, last)
 			return last, nil
@@ -93,7 +93,7 @@ func begun(list []gossip.Address, mark string) int {
 	return n
 }
 
-func markArgument(r reader) string { return string(argument(r, "mark", reader.Text)) }
+func markArgument(r reader) string { return argument(r, "mark", reader.text) }
 
 // markedList returns the provider's method. Concurrent callers that need the whole list share one
 // answer.

@@ -18,11 +18,9 @@ import (
 // peer that does not know the method gets ordinary gossip at once, and for some minutes.
 
 func tellMatrix(ctx context.Context, c *xmlrpc.Client, to, from gossip.Address, m gossip.Matrix) error {
-	if !c.Lacks(string(to), receiveMatrix) {
-		err := c.Tell(ctx, string(to), receiveMatrix, func(dst []byte) []byte { return appendMatrixCall(dst, from, m) })
-		if !c.NoteLack(string(to), receiveMatrix, err) {
-			return err
-		}
+	write := func(dst []byte) []byte { return appendMatrixCall(dst, from, m) }
+	if supported, err := try(ctx, c, to, receiveMatrix, write); supported {
+		return err
 	}
 	return tell(ctx, c, to, machine.Message{From: from, Message: gossip.Gossip{Digest: m.Digest}})
 }

@@ -16,14 +16,12 @@ func (f form) appendMessage(dst []byte, m gossip.Message) []byte {
 		dst = f.digest.append(dst, m.Digest)
 		dst = append(dst, xmlrpc.MemberEnd+xmlrpc.StructEnd+xmlrpc.ParamEnd...)
 	case gossip.Ack:
-		dst = append(dst, xmlrpc.ParamStart...)
-		dst = appendAddresses(dst, m.Wanted)
-		dst = append(dst, xmlrpc.ParamEnd...)
-		dst = appendArgument(dst, f.states, m.States)
+		dst = appendArgument(dst, appendAddresses, m.Wanted)
+		dst = appendArgument(dst, f.states.append, m.States)
 	case gossip.Ack2:
-		dst = appendArgument(dst, f.states, m.States)
+		dst = appendArgument(dst, f.states.append, m.States)
 	case gossip.Gossip:
-		dst = appendArgument(dst, f.digest, m.Digest)
+		dst = appendArgument(dst, f.digest.append, m.Digest)
 	}
 	return dst
 }
@@ -59,9 +57,7 @@ func (f form) syn(r reader) machine.Request {
 	r.Param("syn")
 	r.Struct()
 	syn.ClusterID = r.intMember(clusterID)
-	r.Member(digestList)
-	syn.Digest = f.digest.read(r)
-	r.EndMember()
+	syn.Digest = member(r, digestList, f.digest.read)
 	r.EndStruct()
 	r.EndParam()
 	return machine.Message{Message: syn, From: r.sender()}

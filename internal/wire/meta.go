@@ -19,27 +19,20 @@ type MetaHandler interface {
 
 func encodeMeta(meta string) xmlrpc.Value { return xmlrpc.Base64Value([]byte(meta)) }
 
-var decodeMeta = answer("metadata", func(r reader) string {
+func (r reader) meta() string {
 	v := r.Value()
 	if v.Kind != xmlrpc.Base64 || len(v.Bytes) > MaxMeta {
 		r.Wrong(fmt.Sprintf("at most %d bytes in base64", MaxMeta))
 	}
 	return string(v.Bytes)
-})
+}
 
 // Meta asks the node for its program's metadata. The result is empty if the node answers with a
 // fault, as originals do.
 func (n Node) Meta(ctx context.Context) (string, error) {
-	v, err := n.Client.Call(ctx, n.HostPort, getMeta)
+	meta, err := ask(ctx, n.Client, n.HostPort, getMeta, "metadata", reader.meta)
 	if errors.As(err, new(*xmlrpc.Fault)) {
 		return "", nil
 	}
-	if err != nil {
-		return "", err
-	}
-	meta, err := decodeMeta(v)
-	if err != nil {
-		return "", badAnswer(getMeta, n.HostPort, err)
-	}
-	return meta, nil
+	return meta, err
 }

@@ -3,6 +3,7 @@ package wire
 import (
 	"context"
 	"maps"
+	"slices"
 	"strings"
 	"testing"
 
@@ -60,7 +61,12 @@ func TestMetas(t *testing.T) {
 			t.Errorf("%T: got %+v, %v", h, got, err)
 		}
 	}
-	if _, err := decodeMetas(xmlrpc.ArrayValue(encodeMeta("own")), wanted); err == nil {
-		t.Error("an answer with too few values is accepted")
+	for _, length := range []int{0, 1, 2, 4} {
+		v := xmlrpc.ArrayValue(slices.Repeat([]xmlrpc.Value{encodeMeta("own")}, length)...)
+		hostport, c := serve(t, xmlrpc.Methods{getMetas: answering(&v)})
+		_, err := Node{c, hostport}.Metas(t.Context(), wanted)
+		if err == nil || !strings.Contains(err.Error(), "want an array of 3 values") {
+			t.Errorf("an answer with %d values: %v", length, err)
+		}
 	}
 }

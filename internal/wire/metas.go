@@ -3,7 +3,6 @@ package wire
 import (
 	"context"
 	"errors"
-	"fmt"
 
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/xmlrpc"
@@ -46,31 +45,25 @@ func metasMethod(h MetasHandler) xmlrpc.Method {
 
 // Metas asks the node for its own metadata and for that of the wanted members. If the node answers with a fault,
 // Metas asks for its own alone.
-func (n Node) Metas(ctx context.Context, wanted gossip.Digest) (m Metas, err error) {
-	v, err := n.Client.Call(ctx, n.HostPort, getMetas, xmlrpc.StringValue(string(wanted.AppendBrief(nil))))
+func (n Node) Metas(ctx context.Context, wanted gossip.Digest) (Metas, error) {
+	read := func(r reader) Metas { return r.metas(wanted) }
+	members := xmlrpc.StringValue(string(wanted.AppendBrief(nil)))
+	m, err := ask(ctx, n.Client, n.HostPort, getMetas, "metadata", read, members)
 	if errors.As(err, new(*xmlrpc.Fault)) {
 		m.Own, err = n.Meta(ctx)
-		return m, err
-	}
-	if err != nil {
-		return m, err
-	}
-	if m, err = decodeMetas(v, wanted); err != nil {
-		return m, badAnswer(getMetas, n.HostPort, err)
-	}
-	return m, nil
-}
-
-func decodeMetas(v xmlrpc.Value, wanted gossip.Digest) (m Metas, err error) {
-	if v.Kind != xmlrpc.Array || len(v.Items) != 1+len(wanted) {
-		return m, fmt.Errorf("%w: want an array of %d values", xmlrpc.ErrValue, 1+len(wanted))
-	}
-	m.Others = map[gossip.Address]string{}
-	m.Own, err = decodeMeta(v.Items[0])
-	for i, item := range v.Items[1:] {
-		if err == nil && item.Kind != xmlrpc.Nil {
-			m.Others[wanted[i].Address], err = decodeMeta(item)
-		}
 	}
 	return m, err
+}
+
+func (r reader) metas(wanted gossip.Digest) Metas {
+	m := Metas{Others: map[gossip.Address]string{}}
+	r.Tuple(1+len(wanted), "values")
+	m.Own = r.meta()
+	for _, e := range wanted {
+		if !r.Nil() {
+			m.Others[e.Address] = r.meta()
+		}
+	}
+	r.EndTuple()
+	return m
 }

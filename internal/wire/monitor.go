@@ -2,7 +2,6 @@ package wire
 
 import (
 	"context"
-	"fmt"
 
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
@@ -35,15 +34,15 @@ func (m Monitor) UpdateSuspects(ctx context.Context, a gossip.Address, v gossip.
 // SuspectMatrix returns the monitor's suspect matrix. It has a row for each observer and a column
 // for each observed node, both in join order; 1 means suspected. It is nil if no node has joined.
 func (m Monitor) SuspectMatrix(ctx context.Context) ([][]int, error) {
-	return ask(ctx, m.Client, m.HostPort, answer("matrix", reader.matrix), getSuspectMatrix)
+	return ask(ctx, m.Client, m.HostPort, getSuspectMatrix, "matrix", reader.matrix)
 }
 
-// matrix reads a matrix without kolo, which needs more than a microsecond for each of the n*n cells.
 func (r reader) matrix() [][]int {
 	r.Array()
-	matrix := make([][]int, 0, r.AtMost(intFrame))
+	matrix, row := [][]int{}, []int{}
 	for r.InArray() {
-		matrix = append(matrix, r.cells())
+		row = r.cells(len(row))
+		matrix = append(matrix, row)
 	}
 	if len(matrix) == 1 && len(matrix[0]) == 0 {
 		return nil // the original's empty matrix: [[]]
@@ -53,60 +52,40 @@ func (r reader) matrix() [][]int {
 
 // FaultVector returns the monitor's verdict on each node in join order; 1 means failed.
 func (m Monitor) FaultVector(ctx context.Context) ([]int, error) {
-	return ask(ctx, m.Client, m.HostPort, answer("vector", reader.cells), getFaultVector)
+	return ask(ctx, m.Client, m.HostPort, getFaultVector, "vector", func(r reader) []int { return r.cells(0) })
 }
 
 // AliveDead returns the live and the failed nodes by the monitor's verdict, both in join order.
 func (m Monitor) AliveDead(ctx context.Context) (live, dead []gossip.Address, err error) {
-	n, err := ask(ctx, m.Client, m.HostPort, decodeNodes, showAliveDeadNode)
+	n, err := ask(ctx, m.Client, m.HostPort, showAliveDeadNode, "nodes", reader.nodes)
 	return n.live, n.dead, err
 }
 
-func decodeNodes(v xmlrpc.Value) (n nodes, err error) {
-	for _, name := range []string{liveNodes, deadNodes} { // kolo ignores missing members
-		if _, ok := v.Member(name); !ok {
-			return nodes{}, xmlrpc.WrongValue("nodes", v, "a struct with the member "+name)
-		}
-	}
-	var lists struct {
-		Live []string `xmlrpc:"live"`
-		Dead []string `xmlrpc:"dead"`
-	}
-	if err := v.Decode(&lists); err != nil {
-		return nodes{}, err
-	}
-	if n.live, err = parseAddresses(liveNodes, lists.Live); err != nil {
-		return nodes{}, err
-	}
-	if n.dead, err = parseAddresses(deadNodes, lists.Dead); err != nil {
-		return nodes{}, err
-	}
-	return n, nil
+func (r reader) nodes() (n nodes) {
+	r.Struct()
+	n.live = member(r, liveNodes, reader.addresses)
+	n.dead = member(r, deadNodes, reader.addresses)
+	r.EndStruct()
+	return n
 }
 
 // Results returns the text of results.txt as the monitor sends it, with <br> for each newline. An
 // original monitor answers with a fault if the file does not exist yet.
 func (m Monitor) Results(ctx context.Context) (string, error) {
-	return ask(ctx, m.Client, m.HostPort, decodeText, readFile)
+	return ask(ctx, m.Client, m.HostPort, readFile, "results", reader.text)
 }
 
 // Mapping returns each node's index in the join order.
 func (m Monitor) Mapping(ctx context.Context) (map[gossip.Address]int, error) {
-	return ask(ctx, m.Client, m.HostPort, decodeMapping, getMapping)
+	return ask(ctx, m.Client, m.HostPort, getMapping, "mapping", reader.mapping)
 }
 
-func decodeMapping(v xmlrpc.Value) (map[gossip.Address]int, error) {
-	var byText map[string]int32
-	if err := v.Decode(&byText); err != nil {
-		return nil, err
+func (r reader) mapping() map[gossip.Address]int {
+	r.Struct()
+	mapping := map[gossip.Address]int{}
+	for a, more := r.entry(0); more; a, more = r.entry(len(mapping)) {
+		mapping[a] = int(r.Int())
+		r.EndMember()
 	}
-	mapping := make(map[gossip.Address]int, len(byText))
-	for text, index := range byText {
-		a, err := parseAddress(text)
-		if err != nil {
-			return nil, fmt.Errorf("mapping: %w", err)
-		}
-		mapping[a] = int(index)
-	}
-	return mapping, nil
+	return mapping
 }

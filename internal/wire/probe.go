@@ -25,12 +25,12 @@ import (
 
 func appendProbeCall(dst []byte, from gossip.Address, p gossip.Probe) []byte {
 	dst = appendCallStart(dst, receiveProbe)
-	dst = appendTextArgument(dst, string(p.Type))
-	dst = appendIntArgument(dst, p.Number)
-	dst = appendTextArgument(dst, string(p.Target))
-	dst = appendIntArgument(dst, p.Generation)
-	dst = appendIntArgument(dst, p.Heartbeat)
-	dst = appendArgument(dst, updateLines.kind(), p.Updates)
+	dst = appendArgument(dst, xmlrpc.AppendString, string(p.Type))
+	dst = appendArgument(dst, xmlrpc.AppendInt, p.Number)
+	dst = appendArgument(dst, xmlrpc.AppendString, string(p.Target))
+	dst = appendArgument(dst, xmlrpc.AppendInt, p.Generation)
+	dst = appendArgument(dst, xmlrpc.AppendInt, p.Heartbeat)
+	dst = appendArgument(dst, updateLines.append, p.Updates)
 	dst = appendAddressArgument(dst, from)
 	return append(dst, xmlrpc.CallEnd...)
 }

@@ -18,39 +18,26 @@ type Provider struct {
 // Join adds a to the join order and returns the cluster's protocol. The result is 0 if the other
 // side is a monitor, which has a method of the same name and answers with nil.
 func (p Provider) Join(ctx context.Context, a gossip.Address) (gossip.ProtocolNumber, error) {
-	return ask(ctx, p.Client, p.HostPort, decodeJoin, setMapping, xmlrpc.StringValue(string(a)))
-}
-
-func decodeJoin(v xmlrpc.Value) (gossip.ProtocolNumber, error) {
-	if v.Kind == xmlrpc.Nil {
-		return 0, nil
+	read := func(r reader) gossip.ProtocolNumber {
+		if r.Nil() {
+			return 0
+		}
+		return r.protocol()
 	}
-	return decodeProtocol(v)
+	return ask(ctx, p.Client, p.HostPort, setMapping, "protocol", read, xmlrpc.StringValue(string(a)))
 }
 
 // Protocol returns the cluster's protocol without joining. It is an extension: an original provider
 // answers with a fault.
 func (p Provider) Protocol(ctx context.Context) (gossip.ProtocolNumber, error) {
-	return ask(ctx, p.Client, p.HostPort, decodeProtocol, getProtocol)
+	return ask(ctx, p.Client, p.HostPort, getProtocol, "protocol", reader.protocol)
 }
 
-func decodeProtocol(v xmlrpc.Value) (gossip.ProtocolNumber, error) {
-	var number int32
-	err := v.Decode(&number)
-	return gossip.ProtocolNumber(number), err
-}
+func (r reader) protocol() gossip.ProtocolNumber { return gossip.ProtocolNumber(r.Int()) }
 
 // Members returns all nodes that joined, in join order.
 func (p Provider) Members(ctx context.Context) ([]gossip.Address, error) {
-	return ask(ctx, p.Client, p.HostPort, decodeMembers, getMapping)
-}
-
-func decodeMembers(v xmlrpc.Value) ([]gossip.Address, error) {
-	var texts []string
-	if err := v.Decode(&texts); err != nil {
-		return nil, err
-	}
-	return parseAddresses("members", texts)
+	return ask(ctx, p.Client, p.HostPort, getMapping, "members", reader.addresses)
 }
 
 // ProviderMethods returns a provider's methods.
@@ -82,21 +69,4 @@ func parseAddress(text string) (gossip.Address, error) {
 		return "", fmt.Errorf("%w of %d characters, want at most %d", gossip.ErrAddress, len(text), maxAddress)
 	}
 	return gossip.ParseAddress(text)
-}
-
-func parseAddresses(what string, texts []string) ([]gossip.Address, error) {
-	addresses := make([]gossip.Address, len(texts))
-	for i, text := range texts {
-		a, err := parseAddress(text)
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", what, err)
-		}
-		addresses[i] = a
-	}
-	return addresses, nil
-}
-
-// badAnswer formats an error like those of the client.
-func badAnswer(method, hostport string, err error) error {
-	return fmt.Errorf("call %s on %s: answer: %w", method, hostport, err)
 }

@@ -61,19 +61,37 @@ func (r reader) entry(read int) (a gossip.Address, more bool) {
 	return r.known(name), true
 }
 
-func (r reader) intMember(name string) int32 {
-	r.Member(name)
-	i := r.Int()
-	r.EndMember()
-	return i
+func (r reader) text() string { return string(r.Text()) }
+
+func (r reader) boolean() bool {
+	v := r.Value()
+	if v.Kind != xmlrpc.Bool {
+		r.Wrong("a boolean")
+	}
+	return v.Int == 1
 }
 
-func (r reader) textMember(name string) []byte {
+// member reads the value of a struct's member.
+func member[T any](r reader, name string, read func(reader) T) T {
 	r.Member(name)
-	text := r.Text()
+	t := read(r)
 	r.EndMember()
-	return text
+	return t
 }
+
+// optional is like member, but returns the zero value if the member is missing.
+func optional[T any](r reader, name string, read func(reader) T) (t T) {
+	if r.Has(name) {
+		t = member(r, name, read)
+	}
+	return t
+}
+
+func (r reader) intMember(name string) int32 { return member(r, name, reader.Int) }
+
+func (r reader) textMember(name string) []byte { return member(r, name, reader.Text) }
+
+func (r reader) boolMember(name string) bool { return member(r, name, reader.boolean) }
 
 // argument reads an argument. Error messages use its name.
 func argument[T any](r reader, name string, read func(reader) T) T {
@@ -96,15 +114,6 @@ func (r reader) printable(text []byte, most int) string {
 		return ""
 	}
 	return string(text)
-}
-
-// answer returns a function that decodes an answer with read.
-func answer[T any](what string, read func(reader) T) func(xmlrpc.Value) (T, error) {
-	return func(v xmlrpc.Value) (T, error) {
-		r := xmlrpc.ReadValues(v)
-		t := argument(reader{&r}, what, read)
-		return t, r.End()
-	}
 }
 
 // lastFirst reverses entries that are not strictly sorted by address. The constructors keep the

@@ -66,7 +66,7 @@ func (t *Told) Report(ctx context.Context, m Monitor, r machine.Report) error {
 	}
 	if mark := t.markOf(m.HostPort, r); mark != "" {
 		err := m.Client.Tell(ctx, m.HostPort, marked, markedCall(r, mark))
-		if !isFault(err, errUnknownList) && !isFault(err, xmlrpc.NotSupported(marked)) {
+		if !xmlrpc.IsFault(err, errUnknownList) && !xmlrpc.IsFault(err, xmlrpc.NotSupported(marked)) {
 			return err
 		}
 	}
@@ -76,11 +76,6 @@ func (t *Told) Report(ctx context.Context, m Monitor, r machine.Report) error {
 		t.keep(m.HostPort, r.Suspects.Vector, markOfList(r.Suspects.Vector))
 	}
 	return err
-}
-
-func isFault(err, is error) bool {
-	var fault *xmlrpc.Fault
-	return errors.As(err, &fault) && fault.Text == xmlrpc.AsFault(is).Text
 }
 
 // markOf returns the mark of the report's node list if that was the last list sent to the monitor.
@@ -134,9 +129,9 @@ func wholeCall(r machine.Report) func([]byte) []byte {
 		}
 		dst = appendCallStart(dst, reportAll+terse.suffix)
 		dst = appendAddressArgument(dst, r.Node)
-		dst = vectorLines.append(append(dst, xmlrpc.ParamStart...), vector)
-		dst = stateLines.append(append(dst, xmlrpc.ParamEnd+xmlrpc.ParamStart...), states)
-		dst = appendCounts(append(dst, xmlrpc.ParamEnd+xmlrpc.ParamStart+xmlrpc.TextStart...), r)
+		dst = appendArgument(dst, vectorLines.append, vector)
+		dst = appendArgument(dst, stateLines.append, states)
+		dst = appendCounts(append(dst, xmlrpc.ParamStart+xmlrpc.TextStart...), r)
 		return append(dst, xmlrpc.TextEnd+xmlrpc.ParamEnd+xmlrpc.CallEnd...)
 	}
 }

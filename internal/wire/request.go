@@ -59,11 +59,24 @@ func tell(ctx context.Context, c *xmlrpc.Client, to gossip.Address, r machine.Re
 	write := func(f form) func([]byte) []byte {
 		return func(dst []byte) []byte { return f.appendCall(dst, r) }
 	}
-	if entries <= gossip.MaxPlain {
-		return c.Tell(ctx, string(to), method, write(plain))
+	if entries > gossip.MaxPlain {
+		if supported, err := try(ctx, c, to, method+terse.suffix, write(terse)); supported {
+			return err
+		}
 	}
-	return c.TellEither(ctx, string(to), xmlrpc.Form{Method: method + terse.suffix, Write: write(terse)},
-		xmlrpc.Form{Method: method, Write: write(plain)})
+	return c.Tell(ctx, string(to), method, write(plain))
+}
+
+// try calls an extension whose answer is nil, and reports whether the other side supports it. If not, try
+// makes no such call to that process for some minutes.
+func try(
+	ctx context.Context, c *xmlrpc.Client, to gossip.Address, method string, write func([]byte) []byte,
+) (supported bool, err error) {
+	if c.Lacks(string(to), method) {
+		return false, nil
+	}
+	err = c.Tell(ctx, string(to), method, write)
+	return !c.NoteLack(string(to), method, err), err
 }
 
 // methodOf returns the method for a request whose answer is nil, and the number of its entries. The
@@ -105,17 +118,15 @@ func (f form) appendCall(dst []byte, r machine.Request) []byte {
 		dst = appendAddressArgument(dst, r.Node)
 	case machine.States:
 		dst = appendAddressArgument(dst, r.Node)
-		dst = appendArgument(dst, f.states, r.Map)
-		dst = appendIntArgument(dst, r.Messages)
+		dst = appendArgument(dst, f.states.append, r.Map)
+		dst = appendArgument(dst, xmlrpc.AppendInt, r.Messages)
 	case machine.Suspects:
 		dst = appendAddressArgument(dst, r.Node)
-		dst = appendArgument(dst, f.vector, r.Vector)
-		dst = appendIntArgument(dst, r.Generation)
+		dst = appendArgument(dst, f.vector.append, r.Vector)
+		dst = appendArgument(dst, xmlrpc.AppendInt, r.Generation)
 	case machine.Traffic: // a double, because the count can exceed 32 bits
 		dst = appendAddressArgument(dst, r.Node)
-		dst = append(dst, xmlrpc.ParamStart...)
-		dst = xmlrpc.AppendDouble(dst, float64(r.Bytes))
-		dst = append(dst, xmlrpc.ParamEnd...)
+		dst = appendArgument(dst, xmlrpc.AppendDouble, float64(r.Bytes))
 	}
 	return append(dst, xmlrpc.CallEnd...)
 }

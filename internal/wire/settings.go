@@ -48,7 +48,7 @@ func (m Monitor) reportSettings(ctx context.Context, s machine.Settings) (machin
 	if s.Phi != 0 {
 		members = append(members, xmlrpc.Member{Name: settingsPhi, Value: xmlrpc.DoubleValue(s.Phi)})
 	}
-	return ask(ctx, m.Client, m.HostPort, decodeRival, reportSettings,
+	return ask(ctx, m.Client, m.HostPort, reportSettings, "answer", reader.rival,
 		xmlrpc.StringValue(string(s.Node)), xmlrpc.StructValue(members...))
 }
 
@@ -85,17 +85,15 @@ func readSettings(r reader) machine.Settings {
 	return s
 }
 
-func decodeRival(v xmlrpc.Value) (machine.Rival, error) {
-	if v.Kind == xmlrpc.Nil {
-		return machine.Rival{}, nil
-	}
-	return answer("answer", func(r reader) (rival machine.Rival) {
-		r.Struct()
-		rival.Process = r.printable(r.textMember(settingsRival), maxProcess)
-		rival.Runs = r.boolMember(rivalRuns)
-		r.EndStruct()
+func (r reader) rival() (rival machine.Rival) {
+	if r.Nil() {
 		return rival
-	})(v)
+	}
+	r.Struct()
+	rival.Process = r.printable(r.textMember(settingsRival), maxProcess)
+	rival.Runs = r.boolMember(rivalRuns)
+	r.EndStruct()
+	return rival
 }
 
 // intervalMember reads an interval and checks it against the range that a node accepts.
@@ -114,14 +112,4 @@ func (r reader) doubleMember(name string, most float64, want string) float64 {
 	}
 	r.EndMember()
 	return v.Float
-}
-
-func (r reader) boolMember(name string) bool {
-	r.Member(name)
-	v := r.Value()
-	if v.Kind != xmlrpc.Bool {
-		r.Wrong("a boolean")
-	}
-	r.EndMember()
-	return v.Int == 1
 }

@@ -48,36 +48,7 @@ type StatusHandler interface {
 
 // Status returns the monitor's status. It is an extension: an original monitor answers with a fault.
 func (m Monitor) Status(ctx context.Context) (Status, error) {
-	return ask(ctx, m.Client, m.HostPort, decodeStatus, getStatus)
-}
-
-// statusForm and nodeForm are the answer to getStatus as kolo decodes it. Times are in seconds.
-type statusForm struct {
-	Nodes   []nodeForm `xmlrpc:"nodes"`
-	Running string     `xmlrpc:"running"`
-	For     float64    `xmlrpc:"for"`
-	Waiting string     `xmlrpc:"waiting"`
-	Events  []string   `xmlrpc:"events"`
-	Deaf    string     `xmlrpc:"deaf"`
-
-	Protocol  string  `xmlrpc:"protocol"`
-	Heartbeat float64 `xmlrpc:"heartbeat"`
-	Gossip    float64 `xmlrpc:"gossip"`
-	Fail      float64 `xmlrpc:"fail"`
-	Bound     float64 `xmlrpc:"bound"`
-	Unwritten string  `xmlrpc:"unwritten"`
-}
-
-type nodeForm struct {
-	Address      string  `xmlrpc:"address"`
-	Failed       bool    `xmlrpc:"failed"`
-	Eligible     bool    `xmlrpc:"eligible"`
-	HeartbeatAge float64 `xmlrpc:"heartbeatAge"`
-	Incarnation  int     `xmlrpc:"incarnation"`
-	Suspecting   int     `xmlrpc:"suspecting"`
-	Observers    int     `xmlrpc:"observers"`
-	Missing      bool    `xmlrpc:"missing"`
-	Trouble      string  `xmlrpc:"trouble"`
+	return ask(ctx, m.Client, m.HostPort, getStatus, "status", reader.status)
 }
 
 // statusMatrix is the member with the suspect matrix. It is a bitmap whose rows are padded to whole
@@ -120,48 +91,69 @@ func encodeStatus(s Status) xmlrpc.Value {
 	)
 }
 
-func decodeStatus(v xmlrpc.Value) (Status, error) {
-	matrix, ok := v.Member(statusMatrix)
-	if !ok || matrix.Kind != xmlrpc.Base64 {
-		return Status{}, xmlrpc.WrongValue("status", v, "a struct with a base64 member "+statusMatrix)
-	}
-	rest := xmlrpc.Value{Kind: xmlrpc.Struct} // the part that kolo decodes
-	for _, m := range v.Members {
-		if m.Name != statusMatrix {
-			rest.Members = append(rest.Members, m)
-		}
-	}
-	var form statusForm
-	if err := rest.Decode(&form); err != nil {
-		return Status{}, err
-	}
-	s := Status{
-		Running: form.Running, For: seconds(form.For), Waiting: form.Waiting, Events: form.Events, Deaf: form.Deaf,
-		Protocol: form.Protocol, Heartbeat: seconds(form.Heartbeat), Gossip: seconds(form.Gossip),
-		Fail: seconds(form.Fail), Bound: seconds(form.Bound), Unwritten: form.Unwritten,
-	}
-	for _, n := range form.Nodes {
-		a, err := parseAddress(n.Address)
-		if err != nil {
-			return Status{}, fmt.Errorf("nodes: %w", err)
-		}
-		s.Nodes = append(s.Nodes, NodeStatus{
-			Address: a, Failed: n.Failed, Eligible: n.Eligible, HeartbeatAge: seconds(n.HeartbeatAge),
-			Incarnation: n.Incarnation, Suspecting: n.Suspecting, Observers: n.Observers,
-			Missing: n.Missing, Trouble: n.Trouble,
-		})
-	}
-	if len(matrix.Bytes) == 0 {
-		return s, nil
-	}
-	row := len(gossip.NewBits(len(s.Nodes)))
-	if len(matrix.Bytes) != row*len(s.Nodes) {
-		return Status{}, fmt.Errorf("%s has %d bytes, want %d for %d nodes", statusMatrix, len(matrix.Bytes), row*len(s.Nodes), len(s.Nodes))
-	}
-	for bits := range slices.Chunk(matrix.Bytes, row) {
-		s.Matrix = append(s.Matrix, bits)
-	}
-	return s, nil
+// status reads the answer to getStatus. Monitors of earlier versions send fewer members.
+func (r reader) status() (s Status) {
+	r.Struct()
+	s.Nodes = optional(r, "nodes", listOf(reader.nodeStatus))
+	s.Matrix = member(r, statusMatrix, func(r reader) []gossip.Bits { return r.bitmap(len(s.Nodes)) })
+	s.Running = optional(r, "running", reader.text)
+	s.For = optional(r, "for", reader.seconds)
+	s.Waiting = optional(r, "waiting", reader.text)
+	s.Events = optional(r, "events", listOf(reader.text))
+	s.Deaf = optional(r, "deaf", reader.text)
+	s.Protocol = optional(r, "protocol", reader.text)
+	s.Heartbeat = optional(r, "heartbeat", reader.seconds)
+	s.Gossip = optional(r, "gossip", reader.seconds)
+	s.Fail = optional(r, "fail", reader.seconds)
+	s.Bound = optional(r, "bound", reader.seconds)
+	s.Unwritten = optional(r, "unwritten", reader.text)
+	r.EndStruct()
+	return s
 }
 
-func seconds(s float64) time.Duration { return time.Duration(s * float64(time.Second)) }
+func (r reader) nodeStatus() (n NodeStatus) {
+	r.Struct()
+	n.Address = member(r, "address", reader.address)
+	n.Failed = optional(r, "failed", reader.boolean)
+	n.Eligible = optional(r, "eligible", reader.boolean)
+	n.HeartbeatAge = optional(r, "heartbeatAge", reader.seconds)
+	n.Incarnation = int(optional(r, "incarnation", reader.Int))
+	n.Suspecting = int(optional(r, "suspecting", reader.Int))
+	n.Observers = int(optional(r, "observers", reader.Int))
+	n.Missing = optional(r, "missing", reader.boolean)
+	n.Trouble = optional(r, "trouble", reader.text)
+	r.EndStruct()
+	return n
+}
+
+// bitmap reads the suspect matrix of that many nodes. It may be empty.
+func (r reader) bitmap(nodes int) (matrix []gossip.Bits) {
+	v, row := r.Value(), len(gossip.NewBits(nodes))
+	if v.Kind != xmlrpc.Base64 || len(v.Bytes) != 0 && len(v.Bytes) != row*nodes {
+		r.Wrong(fmt.Sprintf("%d bytes in base64 for %d nodes", row*nodes, nodes))
+		return nil
+	}
+	for bits := range slices.Chunk(v.Bytes, max(row, 1)) {
+		matrix = append(matrix, bits)
+	}
+	return matrix
+}
+
+func (r reader) seconds() time.Duration {
+	v := r.Value()
+	if v.Kind != xmlrpc.Double {
+		r.Wrong("a double, in seconds")
+	}
+	return time.Duration(v.Float * float64(time.Second))
+}
+
+// listOf returns a function that reads an array, and each item with read.
+func listOf[T any](read func(reader) T) func(reader) []T {
+	return func(r reader) (list []T) {
+		r.Array()
+		for r.InArray() && r.room(len(list)) {
+			list = append(list, read(r))
+		}
+		return list
+	}
+}

@@ -60,6 +60,13 @@ func decode[T any](read func(reader) T, args ...xmlrpc.Value) (T, error) {
 	return t, r.End()
 }
 
+// answer returns a function that reads a parsed answer.
+func answer[T any](what string, read func(reader) T) func(xmlrpc.Value) (T, error) {
+	return func(v xmlrpc.Value) (T, error) {
+		return decode(func(r reader) T { return argument(r, what, read) }, v)
+	}
+}
+
 // general reads a call that it first parses into Values.
 func general(document []byte, l xmlrpc.Limits) (any, error) {
 	method, args, err := xmlrpc.ParseCall(document, l)

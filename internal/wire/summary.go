@@ -28,7 +28,7 @@ func tellSummary(ctx context.Context, c *xmlrpc.Client, to, from gossip.Address,
 		text += fmt.Sprintf(" %s %d", s.Listener, s.Generation)
 	}
 	return c.Tell(ctx, string(to), summary, func(dst []byte) []byte {
-		return append(appendTextArgument(appendCallStart(dst, summary), text), xmlrpc.CallEnd...)
+		return append(appendArgument(appendCallStart(dst, summary), xmlrpc.AppendString, text), xmlrpc.CallEnd...)
 	})
 }
 

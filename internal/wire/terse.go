@@ -130,10 +130,7 @@ func appendStateLine(dst []byte, s *gossip.EndpointState) []byte {
 
 func appendCellLine(dst []byte, s *gossip.Suspicion) []byte {
 	dst = xmlrpc.AppendText(dst, string(s.Address))
-	if s.Suspected {
-		return append(dst, " 1"...)
-	}
-	return append(dst, " 0"...)
+	return append(dst, ' ', cellDigit(s.Suspected))
 }
 
 // line is the unread rest of a line.

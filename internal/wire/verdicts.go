@@ -3,7 +3,6 @@ package wire
 import (
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
 	"gossiprpc/internal/gossip"
@@ -64,7 +63,7 @@ func encodeVerdicts(v Verdicts) xmlrpc.Value {
 	)
 }
 
-var decodeVerdicts = answer("verdicts", func(r reader) (v Verdicts) {
+func (r reader) verdicts() (v Verdicts) {
 	r.Struct()
 	v.CutOff = r.boolMember(verdictsCutOff)
 	v.Hears, v.Of = int(r.intMember(verdictsHears)), int(r.intMember(verdictsOf))
@@ -74,7 +73,7 @@ var decodeVerdicts = answer("verdicts", func(r reader) (v Verdicts) {
 		m := Verdict{Node: a}
 		r.Struct()
 		m.Status = r.printable(r.textMember(verdictStatus), maxStatus)
-		m.Since = r.sinceMember()
+		m.Since = member(r, verdictSince, reader.since)
 		m.Unreachable = r.boolMember(verdictUnreachable)
 		r.EndStruct()
 		r.EndMember()
@@ -83,27 +82,17 @@ var decodeVerdicts = answer("verdicts", func(r reader) (v Verdicts) {
 	r.EndMember()
 	r.EndStruct()
 	return v
-})
+}
 
-func (r reader) sinceMember() time.Time {
-	r.Member(verdictSince)
+func (r reader) since() time.Time {
 	v := r.Value()
 	if v.Kind != xmlrpc.Double || !(v.Float >= 0 && v.Float < 1e11) {
 		r.Wrong("a double: Unix time in seconds")
 	}
-	r.EndMember()
 	return time.UnixMilli(int64(v.Float * 1000))
 }
 
 // Verdicts asks the node for its verdicts.
 func (n Node) Verdicts(ctx context.Context) (Verdicts, error) {
-	v, err := n.Client.Call(ctx, n.HostPort, getVerdicts)
-	if err != nil {
-		return Verdicts{}, fmt.Errorf("ask for verdicts: %w", err)
-	}
-	verdicts, err := decodeVerdicts(v)
-	if err != nil {
-		return Verdicts{}, badAnswer(getVerdicts, n.HostPort, err)
-	}
-	return verdicts, nil
+	return ask(ctx, n.Client, n.HostPort, getVerdicts, "verdicts", reader.verdicts)
 }

@@ -149,21 +149,21 @@ func TestStrangeAnswers(t *testing.T) {
 		want   string
 	}{
 		{"mapping", xmlrpc.NilValue(), "nil"},
-		{"mapping", text, "type mismatch"},
+		{"mapping", text, "want a struct"},
 		{"mapping", xmlrpc.StructValue(xmlrpc.Member{Name: "bad", Value: xmlrpc.IntValue(1)}), "bad address \"bad\""},
 		{"matrix", xmlrpc.NilValue(), "matrix is nil, want an array"},
 		{"matrix", texts, "matrix[0] is string \"x\", want an array"},
 		{"matrix", xmlrpc.ArrayValue(xmlrpc.ArrayValue(xmlrpc.IntValue(2))), "matrix[0][0] is int 2, want 0 or 1"},
 		{"vector", texts, "vector[0] is string \"x\", want an int of 32 bits"},
-		{"nodes", xmlrpc.StructValue(xmlrpc.Member{Name: "live", Value: texts}), "nodes is struct of 1, want a struct with the member dead"},
+		{"nodes", xmlrpc.StructValue(xmlrpc.Member{Name: "live", Value: xmlrpc.ArrayValue()}), "nodes has no member dead"},
 		{"nodes", text, "nodes is string \"x\", want a struct"},
-		{"nodes", xmlrpc.StructValue(xmlrpc.Member{Name: "live", Value: texts}, xmlrpc.Member{Name: "dead", Value: texts}), "live: bad address"},
-		{"results", xmlrpc.IntValue(1), "type mismatch"},
+		{"nodes", xmlrpc.StructValue(xmlrpc.Member{Name: "live", Value: texts}, xmlrpc.Member{Name: "dead", Value: texts}), "nodes[live][0]: bad address"},
+		{"results", xmlrpc.IntValue(1), "results is int 1, want a string"},
 		{"protocol", xmlrpc.NilValue(), "nil"},
-		{"join", xmlrpc.IntValue(1 << 31), "out of range"},
-		{"members", xmlrpc.ArrayValue(xmlrpc.IntValue(1)), "type mismatch"},
+		{"join", xmlrpc.IntValue(1 << 31), "want an int of 32 bits"},
+		{"members", xmlrpc.ArrayValue(xmlrpc.IntValue(1)), "members[0] is int 1, want a string"},
 		{"members", texts, "bad address \"x\""},
-		{"protocol", text, "type mismatch"},
+		{"protocol", text, "want an int of 32 bits"},
 	} {
 		answer = s.answer
 		err := calls[s.call]()

@@ -25,7 +25,7 @@ func gossip32() (string, []xmlrpc.Value) {
 func BenchmarkReadGossip32(b *testing.B) {
 	method, args := gossip32()
 	document := xmlrpc.AppendCall(nil, method, args...)
-	b.Run("scanner", func(b *testing.B) {
+	b.Run("ParseCall", func(b *testing.B) {
 		b.SetBytes(int64(len(document)))
 		b.ReportAllocs()
 		for b.Loop() {

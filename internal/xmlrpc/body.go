@@ -93,18 +93,14 @@ func isPacked(encoding string) (packed, known bool) {
 	return false, false
 }
 
-// methodIn finds the method name in the first bytes of a call without parsing the XML.
-func methodIn(head []byte) (string, bool) {
-	_, after, found := bytes.Cut(head, []byte("methodName"))
-	if !found {
-		return "", false
-	}
-	if _, after, found = bytes.Cut(after, []byte(">")); !found {
-		return "", false
-	}
+// methodIn finds the method name in the first bytes of a call without parsing the XML. It returns ""
+// if there is none.
+func methodIn(head []byte) string {
+	_, after, _ := bytes.Cut(head, []byte("methodName"))
+	_, after, _ = bytes.Cut(after, []byte(">"))
 	name, _, found := bytes.Cut(after, []byte("<"))
 	if !found || len(name) > maxMethodName {
-		return "", false
+		return ""
 	}
-	return string(name), true
+	return string(name)
 }

@@ -2,14 +2,12 @@ package xmlrpc
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"net"
 	"net/http"
 	"net/netip"
 	"net/url"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -98,7 +96,6 @@ func NewClient(o ClientOptions) (*Client, error) {
 		MaxIdleConnsPerHost:    1,
 		IdleConnTimeout:        o.IdleTimeout,
 		MaxResponseHeaderBytes: maxHeader,
-		DisableCompression:     true, // the client decompresses answers itself, within its limits
 	}
 	transport.DialContext = dialer{o, names.New(o.Lookup, o.Logger), transport.CloseIdleConnections}.dial
 	return &Client{options: o, transport: transport}, nil
@@ -107,16 +104,28 @@ func NewClient(o ClientOptions) (*Client, error) {
 // maxHeader is the maximum size of an answer's HTTP header in bytes.
 const maxHeader = 64 << 10
 
-// Call posts a call to the path /RPC2 at hostport and waits for the answer, at most for the
-// client's timeout. Errors begin with "call METHOD on HOST:PORT: ". They wrap a *Fault if the other
-// side answered with a fault, ErrLimit if the answer exceeds the limits, and the context's error if
-// it ended. The package comment says when a call is sent twice.
+// Ask posts a call to the path /RPC2 at hostport and waits for the answer, at most for the client's
+// timeout. It passes read to [ReadAnswer]. Errors begin with "call METHOD on HOST:PORT: ". They wrap a
+// *Fault if the other side answered with a fault, ErrLimit if the answer exceeds the limits, and the
+// context's error if it ended. The package comment says when a call is sent twice.
+func (c *Client) Ask(ctx context.Context, hostport, method string, read func(*Reader), args ...Value) error {
+	return c.post(ctx, hostport, method, AppendCall(nil, method, args...), c.options.MaxBody, read)
+}
+
+// Call is like Ask, but returns the answer as a Value.
 func (c *Client) Call(ctx context.Context, hostport, method string, args ...Value) (Value, error) {
-	document, err := callDocument(method, args)
-	if err != nil {
-		return Value{}, fmt.Errorf("call %s on %s: %w", method, hostport, err)
+	var answer Value
+	if err := c.Ask(ctx, hostport, method, func(r *Reader) { answer = r.answer() }, args...); err != nil {
+		return Value{}, err
 	}
-	return c.post(ctx, hostport, method, document, c.options.MaxBody)
+	return answer, nil
+}
+
+// answer reads an answer of any type.
+func (r *Reader) answer() Value {
+	r.Param("answer")
+	defer r.EndParam()
+	return r.Value()
 }
 
 // maxNil is the maximum size in bytes of an answer that should be nil. It leaves room for a fault.
@@ -125,42 +134,7 @@ const maxNil = 64 << 10
 // Tell makes a call to a method whose answer is nil or does not matter. write appends the whole
 // document, like AppendCall. Tell reads at most 64 KiB of the answer.
 func (c *Client) Tell(ctx context.Context, hostport, method string, write func([]byte) []byte) error {
-	_, err := c.post(ctx, hostport, method, write(nil), min(maxNil, c.options.MaxBody))
-	return err
-}
-
-// Form is a way to make a call: a method, and a function that appends the whole document.
-type Form struct {
-	Method string
-	Write  func([]byte) []byte
-}
-
-// TellEither calls Tell with the first form. If the other side does not support its method,
-// TellEither uses the second form, and remembers that for some minutes.
-func (c *Client) TellEither(ctx context.Context, hostport string, first, second Form) error {
-	if !c.Lacks(hostport, first.Method) {
-		err := c.Tell(ctx, hostport, first.Method, first.Write)
-		if !c.NoteLack(hostport, first.Method, err) {
-			return err
-		}
-	}
-	return c.Tell(ctx, hostport, second.Method, second.Write)
-}
-
-// Lacks reports whether a recent call found that the host does not support the method.
-func (c *Client) Lacks(hostport, method string) bool {
-	return c.lacks.has(lack{hostport, method}, time.Now())
-}
-
-// NoteLack reports whether err says that the host does not support the method. If so, the client
-// remembers it for some minutes.
-func (c *Client) NoteLack(hostport, method string, err error) bool {
-	var fault *Fault
-	if !errors.As(err, &fault) || fault.Text != AsFault(NotSupported(method)).Text {
-		return false
-	}
-	c.lacks.add(lack{hostport, method}, time.Now())
-	return true
+	return c.post(ctx, hostport, method, write(nil), min(maxNil, c.options.MaxBody), func(r *Reader) { r.answer() })
 }
 
 // BytesSent returns the total size of the bodies of all calls that got a connection. A call that is
@@ -170,18 +144,6 @@ func (c *Client) BytesSent() int64 { return c.sent.Load() }
 // Close closes the idle connections. It does not end calls that are in progress, and later calls
 // open new connections.
 func (c *Client) Close() { c.transport.CloseIdleConnections() }
-
-func checkMethod(name string) error {
-	if name == "" || len(name) > maxMethodName {
-		return fmt.Errorf("method name of %d characters, want 1 to %d", len(name), maxMethodName)
-	}
-	for i := range len(name) {
-		if c := name[i]; !startsName(c) && !strings.ContainsRune("0123456789.:/", rune(c)) {
-			return fmt.Errorf("method name %q holds %q, want letters, digits, '_', '.', ':' and '/' only", name, c)
-		}
-	}
-	return nil
-}
 
 func checkHostPort(hostport string) error {
 	host, port, err := net.SplitHostPort(hostport)

@@ -24,14 +24,14 @@ func TestWeCallPython(t *testing.T) {
 		t.Run(kind, func(t *testing.T) {
 			hostport := xmlrpctest.StartServer(t, kind)
 			c := client(t, nil)
-			plain := []xmlrpc.Value{ // written by kolo's encoder
+			plain := []xmlrpc.Value{
 				xmlrpc.IntValue(-7), xmlrpc.BoolValue(true), xmlrpc.StringValue(""), xmlrpc.StringValue("<ü>&\r\n"),
 				xmlrpc.StringValue(
 					strings.Repeat("long ", 1000),
 				), xmlrpc.ArrayValue(), xmlrpc.ArrayValue(xmlrpc.ArrayValue(xmlrpc.IntValue(1))),
 			}
 			all := append(
-				plain, // written by this package
+				plain,
 				xmlrpc.NilValue(),
 				xmlrpc.DoubleValue(0.1),
 				xmlrpc.Base64Value([]byte("bytes")),
@@ -86,13 +86,9 @@ func TestPythonHangsUp(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var counted []int
-	if err := v.Decode(&counted); err != nil {
-		t.Fatal(err)
-	}
 	for i := range calls {
-		if len(counted) != calls || counted[i] != i {
-			t.Fatalf("counted %v", counted)
+		if len(v.Items) != calls || v.Items[i].Int != int64(i) {
+			t.Fatalf("counted %v", v.Items)
 		}
 	}
 }
@@ -272,7 +268,7 @@ func TestRequestOnTheWire(t *testing.T) {
 	})
 	c := client(t, nil)
 	var sent int64
-	for _, args := range [][]xmlrpc.Value{nil, {xmlrpc.StringValue("kolo")}, {xmlrpc.NilValue()}, {xmlrpc.StringValue(strings.Repeat("x", 2<<20))}} {
+	for _, args := range [][]xmlrpc.Value{nil, {xmlrpc.StringValue("x")}, {xmlrpc.NilValue()}, {xmlrpc.StringValue(strings.Repeat("x", 2<<20))}} {
 		if _, err := c.Call(t.Context(), hostport, "m", args...); err != nil {
 			t.Fatal(err)
 		}
@@ -381,7 +377,7 @@ func TestBadAnswers(t *testing.T) {
 		{"204", "HTTP/1.1 204 No Content\r\n\r\n", "HTTP status 204"},
 		{"101", "HTTP/1.1 101 Switching Protocols\r\n\r\n", "HTTP status 101"},
 		{"no HTTP", "hello\r\n\r\n", "malformed HTTP"},
-		{"no XML", ok("", []byte("hello")), "malformed XML-RPC at byte 0"},
+		{"no XML", ok("", []byte("hello")), `malformed XML-RPC at byte 5: text "hello"`},
 		{"declaration", ok("", []byte("<!DOCTYPE x><methodResponse/>")), "is refused"},
 		{"cut short", "HTTP/1.1 200 OK\r\nContent-Length: 500\r\n\r\n<?xml", "read answer: unexpected EOF"},
 		{"too long", ok("", long), "answer over 10000 bytes: limit exceeded"},
@@ -573,9 +569,6 @@ func TestGivenUpWhileWaiting(t *testing.T) {
 func TestBadCalls(t *testing.T) {
 	c := client(t, nil)
 	for _, b := range []struct{ hostport, method, want string }{
-		{"127.0.0.1:1", "", "method name of 0 characters"},
-		{"127.0.0.1:1", "a</methodName>", "holds '<'"},
-		{"127.0.0.1:1", strings.Repeat("m", 256), "256 characters"},
 		{"node1", "m", "bad address \"node1\": want host:port"},
 		{":5000", "m", "bad address"},
 		{"node1:", "m", "bad address"},

@@ -6,6 +6,7 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -26,6 +27,10 @@ func TestWhatIsWrittenIsRead(t *testing.T) {
 		}
 		if gotMethod != method || same(args, gotArgs) != "" {
 			t.Fatalf("%q %s", gotMethod, same(args, gotArgs))
+		}
+		_, r := xmlrpc.ReadCall(document, xmlrpc.DefaultLimits())
+		if quick := r.Values(); r.End() == nil && same(args, quick) != "" {
+			t.Fatalf("the quick reader: %s", same(args, quick))
 		}
 		v := xmlrpc.ArrayValue(args...)
 		got, err := xmlrpc.ParseAnswer(xmlrpc.AppendAnswer(nil, v), xmlrpc.DefaultLimits())
@@ -125,7 +130,7 @@ func param(value string) string {
 	return "<?xml version='1.0'?><methodCall><methodName>m</methodName><params><param>" + value + "</param></params></methodCall>"
 }
 
-// TestAccepted checks documents that Python does not write but accepts. The scanner accepts them, too.
+// TestAccepted checks documents that Python does not write but accepts. ParseCall accepts them, too.
 func TestAccepted(t *testing.T) {
 	python := xmlrpctest.NewReferee(t)
 	str, num := xmlrpc.StringValue, xmlrpc.IntValue
@@ -171,6 +176,9 @@ func TestAccepted(t *testing.T) {
 		{param("<value><ex:biginteger>-5</ex:biginteger></value>"), num(-5)},
 		{param("<value><bigdecimal>1.5</bigdecimal></value>"), xmlrpc.DoubleValue(1.5)},
 		{param("<value>&#" + strings.Repeat("0", 100) + "65;&#x" + strings.Repeat("0", 100) + "41;</value>"), str("AA")},
+		{param("<?ü?><ü:value ü='1'>x</ü:value>"), str("x")},
+		{param("<![CDATA[ ]]>&#32;<value>x</value>"), str("x")},
+		{param("<value a='" + strings.Repeat("x", 4000) + "'>x</value>"), str("x")},
 		{param("<value a='&amp;&#65;]]>'>x</value>"), str("x")},
 		{param("<value>a<!-- > - & --> b<!----></value>"), str("a b")},
 		{param("<value><string><?a:b?>a<?php <b>&?>b</string></value>"), str("ab")},
@@ -211,50 +219,48 @@ func TestCallsWithoutParams(t *testing.T) {
 
 func TestRefused(t *testing.T) {
 	for _, c := range []struct{ document, want string }{
-		{"", "ends early"},
-		{"  \n", "ends early"},
+		{"", "nothing where <methodCall>"},
+		{"  \n", "nothing where <methodCall>"},
 		{"hello", "where a tag belongs"},
-		{"<methodCall>", "ends early"},
-		{"<methodCall/>", "is empty"},
+		{"<methodCall>", "unexpected EOF"},
+		{"<methodCall/>", "nothing where <methodName>"},
 		{"<methodResponse></methodResponse>", "where <methodCall> belongs"},
 		{"<!DOCTYPE x [<!ENTITY a 'b'>]><methodCall/>", "\"<!\""},
 		{param("<value><!x></value>"), "\"<!\""},
 		{param("<value>x</value>") + "<!DOCTYPE x>", "\"<!\""},
-		{param("<value><!-- a -- b --></value>"), "\"--\" in a comment"},
-		{param("<value><!-----></value>"), "\"--\" in a comment"},
-		{param("<value><!-- </value>"), "<!-- does not end"},
-		{param("<value><!--\x01--></value>"), "control character 0x01"},
-		{param("<value><![CDATA[\uFFFE]]></value>"), "XML forbids"},
-		{param("<value><![CDATA[x</value>"), "<![CDATA[ does not end"},
-		{param("<value><?p </value>"), "<? does not end"},
-		{param("<value><? p?></value>"), "without a proper name"},
-		{param("<value><?p&?></value>"), "without a proper name"},
-		{param("<value><?XML x?></value>"), "an XML declaration after"},
+		{param("<value><!-- a -- b --></value>"), "not allowed in comments"},
+		{param("<value><!-----></value>"), "not allowed in comments"},
+		{param("<value><!-- </value>"), "unexpected EOF"},
+		{param("<value><![CDATA[\uFFFE]]></value>"), "illegal character code U+FFFE"},
+		{param("<value><![CDATA[x</value>"), "unexpected EOF"},
+		{param("<value><?p </value>"), "unexpected EOF"},
+		{param("<value><? p?></value>"), "expected target name"},
+		{param("<value><?XML x?></value>"), "not at the document's start"},
+		{param("<value><?xml version='1.0' encoding='latin1'?></value>"), "CharsetReader"},
+		{param("<value>&" + strings.Repeat("e", 5000) + ";</value>"), "invalid character entity &eee"},
 		{param("<value>x</value>") + "<a>", "after the document"},
 		{param("<value>x</value>") + "x", "text \"x\" where a tag belongs"},
-		{" <?xml version='1.0'?><methodCall/>", "an XML declaration after"},
-		{"<!-- c --><?xml version='1.0'?><methodCall/>", "an XML declaration after"},
-		{"<?xml encoding='utf-8'?><methodCall/>", "no version"},
+		{" <?xml version='1.0'?><methodCall/>", "not at the document's start"},
+		{"<!-- c --><?xml version='1.0'?><methodCall/>", "not at the document's start"},
+		{"<?xml encoding='utf-8'?><methodCall/>", "declaration that is malformed"},
 		{"<?xml version='1.1'?><methodCall/>", "version \"1.1\""},
 		{"<?xml version='1.0' encoding='utf-16'?><methodCall/>", "encoding \"utf-16\" is not supported"},
-		{"<?xml version='1.0' standalone='maybe'?><methodCall/>", "standalone"},
-		{"<?xml version='1.0' other='x'?><methodCall/>", "holds"},
-		{"<?xml version='1.0", "does not end"},
-		{"<?xml version='1.0' encoding='us-ascii'?><methodCall><methodName>\xc3\xbc</methodName></methodCall>", "not US-ASCII"},
+		{"<?xml version='1.0' standalone='maybe'?><methodCall/>", "declaration that is malformed"},
+		{"<?xml version='1.0' other='x'?><methodCall/>", "declaration that is malformed"},
+		{"<?xml version='1.0", "unexpected EOF"},
 		{"\xff\xfe<\x00m\x00", "not UTF-8"},
 		{param("<value>\xc3</value>"), "not UTF-8"},
 		{param("<value>\xed\xa0\x80</value>"), "not UTF-8"},
-		{param("<value>\x00</value>"), "control character 0x00"},
-		{param("<value>\uFFFE</value>"), "XML forbids"},
-		{param("<value>a]]>b</value>"), "\"]]>\""},
-		{param("<value>&foo;</value>"), "entity \"&foo;\" is not known"},
-		{param("<value>&#0;</value>"), "entity \"&#0;\""},
-		{param("<value>&#x110000;</value>"), "entity \"&#x110000;\""},
-		{param("<value>&#xD800;</value>"), "is not known"},
-		{param("<value>&#-65;</value>"), "is not known"},
-		{param("<value>&#;</value>"), "is not known"},
-		{param("<value>&#x;</value>"), "is not known"},
-		{param("<value>a & b</value>"), "\"&\" without an entity"},
+		{param("<value>\x00</value>"), "illegal character code U+0000"},
+		{param("<value>\uFFFE</value>"), "illegal character code U+FFFE"},
+		{param("<value>a]]>b</value>"), "unescaped ]]>"},
+		{param("<value>&foo;</value>"), "invalid character entity &foo;"},
+		{param("<value>&#0;</value>"), "illegal character code U+0000"},
+		{param("<value>&#x110000;</value>"), "invalid character entity"},
+		{param("<value>&#-65;</value>"), "invalid character entity"},
+		{param("<value>&#;</value>"), "invalid character entity"},
+		{param("<value>&#x;</value>"), "invalid character entity"},
+		{param("<value>a & b</value>"), "no semicolon"},
 		{param("<value><int></int></value>"), "no whole number"},
 		{param("<value><int>1.5</int></value>"), "no whole number"},
 		{param("<value><int>0x10</int></value>"), "no whole number"},
@@ -271,29 +277,28 @@ func TestRefused(t *testing.T) {
 		{param("<value>x<int>1</int></value>"), "text \"x\" beside <int>"},
 		{param("<value><int>1</int>x</value>"), "where a tag belongs"},
 		{param("<value><int>1</int><int>2</int></value>"), "where </value> belongs"},
-		{param("<value><int>1</i4></value>"), "where </int> belongs"},
-		{param("<value><int>1</ex:int></value>"), "where </int> belongs"},
+		{param("<value><int>1</i4></value>"), "<int> closed by </i4>"},
+		{param("<value><int>1</ex:int></value>"), "closed by </int> in space ex"},
 		{param("<value><array><value>1</value></array></value>"), "where <data> belongs"},
 		{param("<value><array><data><int>1</int></data></array></value>"), "where <value> belongs"},
 		{param("<value><struct><name>a</name></struct></value>"), "where <member> belongs"},
 		{param("<value><struct><member><value>a</value></member></struct></value>"), "where <name> belongs"},
 		{param("<value><struct><member><name>a</name></member></struct></value>"), "where <value> belongs"},
-		{param("<value><struct><member/></struct></value>"), "where <member> belongs"},
+		{param("<value><struct><member/></struct></value>"), "nothing where <name> belongs"},
 		{param("<value>a</value><value>b</value>"), "where </param> belongs"},
 		{param(""), "where <value> belongs"},
-		{param("<value a=b>x</value>"), "quoted value"},
-		{param("<value a='<'>x</value>"), "in an attribute"},
-		{param("<value a='&b;'>x</value>"), "entity \"&b;\" is not known"},
-		{param("<value a='\uFFFE'>x</value>"), "XML forbids"},
-		{param("<value a='1'b='2'>x</value>"), "attribute"},
-		{param("<value>x</value b='2'>"), "attribute"},
-		{param("<a:b:value>x</a:b:value>"), "proper name"},
-		{param("< value>x</value>"), "proper name"},
-		{param("<value>x</value"), "does not end"},
+		{param("<value a=b>x</value>"), "unquoted or missing"},
+		{param("<value a='<'>x</value>"), "unescaped <"},
+		{param("<value a='&b;'>x</value>"), "invalid character entity &b;"},
+		{param("<value a='\uFFFE'>x</value>"), "illegal character code U+FFFE"},
+		{param("<value>x</value b='2'>"), "invalid characters between"},
+		{param("<a:b:value>x</a:b:value>"), "expected element name"},
+		{param("< value>x</value>"), "expected element name"},
+		{param("<value>x</value"), "invalid characters between"},
 	} {
 		_, _, err := xmlrpc.ParseCall([]byte(c.document), xmlrpc.DefaultLimits())
 		var syntax *xmlrpc.SyntaxError
-		if !errors.As(err, &syntax) || !strings.Contains(err.Error(), c.want) {
+		if !errors.As(err, &syntax) || !strings.Contains(err.Error(), c.want) || len(err.Error()) > 300 {
 			t.Errorf("%s\nerror %v, want %q", c.document, err, c.want)
 		}
 	}
@@ -304,14 +309,14 @@ func TestRefusedAnswers(t *testing.T) {
 		return "<methodResponse><fault><value><struct>" + members + "</struct></value></fault></methodResponse>"
 	}
 	for _, c := range []struct{ document, want string }{
-		{"<methodResponse></methodResponse>", "without value and fault"},
+		{"<methodResponse></methodResponse>", "nothing where <params> or <fault>"},
 		{"<methodResponse><params/></methodResponse>", "0 values, want 1"},
 		{"<methodResponse><params><param><value>a</value></param><param><value>b</value></param></params></methodResponse>", "2 values, want 1"},
 		{"<methodResponse><other/></methodResponse>", "where <params> or <fault> belongs"},
-		{"<methodResponse><!-- --></methodResponse>", "without value and fault"},
+		{"<methodResponse><!-- --></methodResponse>", "nothing where <params> or <fault>"},
 		{"<methodResponse><!DOCTYPE x></methodResponse>", "\"<!\""},
 		{"<html><body>hello</body></html>", "where <methodResponse> belongs"},
-		{"<methodResponse><fault/></methodResponse>", "holds no value"},
+		{"<methodResponse><fault/></methodResponse>", "nothing where <value> belongs"},
 		{fault(""), "faultCode"},
 		{fault("<member><name>faultCode</name><value>1</value></member><member><name>faultString</name><value>x</value></member>"), "int faultCode"},
 		{fault("<member><name>faultCode</name><value><int>4294967296</int></value></member><member><name>faultString</name><value>x</value></member>"), "int faultCode"},
@@ -327,50 +332,59 @@ func nested(depth int) string {
 	return param(strings.Repeat("<value><array><data>", depth) + strings.Repeat("</data></array></value>", depth))
 }
 
+// TestLimits checks both ways of reading at the limits of depth and values, and beyond them.
 func TestLimits(t *testing.T) {
 	limits := xmlrpc.Limits{MaxDepth: 64, MaxElements: 100}
-	if _, _, err := xmlrpc.ParseCall([]byte(nested(64)), limits); err != nil {
-		t.Errorf("depth 64: %v", err)
+	deep := func(depth int) string {
+		return strings.Repeat(xmlrpc.ArrayStart, depth) + strings.Repeat(xmlrpc.ArrayEnd, depth)
 	}
-	if _, _, err := xmlrpc.ParseCall([]byte(nested(65)), limits); !errors.Is(err, xmlrpc.ErrLimit) {
-		t.Errorf("depth 65: %v", err)
-	}
-	if _, _, err := xmlrpc.ParseCall([]byte(nested(1_000_000)), limits); !errors.Is(err, xmlrpc.ErrLimit) {
-		t.Errorf("depth 1000000: %v", err)
-	}
-	list := func(n int) []byte {
-		return []byte(param("<value><array><data>" + strings.Repeat("<value/>", n) + "</data></array></value>"))
-	}
-	if _, _, err := xmlrpc.ParseCall(list(99), limits); err != nil {
-		t.Errorf("100 values: %v", err)
-	}
-	if _, _, err := xmlrpc.ParseCall(list(100), limits); !errors.Is(err, xmlrpc.ErrLimit) {
-		t.Errorf("101 values: %v", err)
-	}
-}
-
-// TestMemoryIsASmallMultipleOfTheBody reads the worst documents for the scanner: the maximum number
-// of values in as few bytes as possible, and texts of many pieces.
-func TestMemoryIsASmallMultipleOfTheBody(t *testing.T) {
-	for _, c := range []struct {
+	list := func(item string, n int) string { return xmlrpc.ArrayStart + strings.Repeat(item, n) + xmlrpc.ArrayEnd }
+	const none, one = "<value><nil/></value>", xmlrpc.IntStart + "1" + xmlrpc.IntEnd
+	for name, c := range map[string]struct {
 		value string
 		want  error
 	}{
-		{"<array><data>" + strings.Repeat("<value/>", 2_000_000) + "</data></array>", xmlrpc.ErrLimit},
-		{strings.Repeat("x<!---->", 2_000_000), nil},
-		{strings.Repeat("<![CDATA[x]]>", 1_000_000), nil},
-		{"<int>1</int>" + strings.Repeat("<?p?>", 2_000_000), nil},
+		"depth 64":      {deep(64), nil},
+		"depth 65":      {deep(65), xmlrpc.ErrLimit},
+		"depth 1000000": {deep(1_000_000), xmlrpc.ErrLimit},
+		"100 values":    {list(one, 99), nil},
+		"101 values":    {list(one, 100), xmlrpc.ErrLimit},
+		"101 with nils": {list(none, 100), xmlrpc.ErrLimit},
+	} {
+		call := []byte(xmlrpc.CallStart + "m" + xmlrpc.CallParams + xmlrpc.ParamStart + c.value + xmlrpc.ParamEnd +
+			xmlrpc.CallEnd)
+		if _, _, err := xmlrpc.ParseCall(call, limits); !errors.Is(err, c.want) {
+			t.Errorf("%s: %v, want %v", name, err, c.want)
+		}
+		_, r := xmlrpc.ReadCall(call, limits)
+		r.Values()
+		if err := r.End(); (err == nil) != (c.want == nil) {
+			t.Errorf("%s: the quick reader ends with %v", name, err)
+		}
+	}
+}
+
+// TestMemoryIsASmallMultipleOfTheBody reads the worst documents for ParseCall: the maximum number
+// of values in as few bytes as possible, texts of many pieces, and many attributes.
+func TestMemoryIsASmallMultipleOfTheBody(t *testing.T) {
+	attributes := func(n int) string { return "<value" + strings.Repeat(" a=''", n) + "/>" }
+	for _, c := range []struct{ value, refusal string }{
+		{"<array><data>" + strings.Repeat("<value/>", 2_000_000) + "</data></array>", "limit exceeded"},
+		{strings.Repeat("x<!---->", 2_000_000), ""},
+		{strings.Repeat("<![CDATA[x]]>", 1_000_000), ""},
+		{"<int>1</int>" + strings.Repeat("<?p?>", 2_000_000), ""},
+		{"<array><data>" + attributes(2_000_000) + "</data></array>", "a tag of more than 4096 bytes"},
 	} {
 		body := []byte(param("<value>" + c.value + "</value>"))
-		result := testing.Benchmark(func(b *testing.B) {
-			for b.Loop() {
-				if _, _, err := xmlrpc.ParseCall(body, xmlrpc.DefaultLimits()); !errors.Is(err, c.want) {
-					b.Fatal(err)
-				}
-			}
-		})
-		// AllocedBytesPerOp includes garbage.
-		if got, most := result.AllocedBytesPerOp(), int64(16*len(body)); got > most {
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		_, _, err := xmlrpc.ParseCall(body, xmlrpc.DefaultLimits())
+		runtime.ReadMemStats(&after)
+		if (err == nil) != (c.refusal == "") || err != nil && !strings.Contains(err.Error(), c.refusal) {
+			t.Errorf("%.40s: %v, want %q", c.value, err, c.refusal)
+		}
+		// TotalAlloc includes garbage.
+		if got, most := after.TotalAlloc-before.TotalAlloc, uint64(16*len(body)); got > most {
 			t.Errorf("%.40s: %d bytes for a body of %d, want at most %d", c.value, got, len(body), most)
 		}
 	}

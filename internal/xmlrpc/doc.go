@@ -2,32 +2,15 @@
 // SimpleXMLRPCServer(allow_none=True) and ServerProxy. It knows nothing of gossip: methods have
 // names, and arguments and answers are Values.
 //
-// A Server reads documents from strangers, and a Client reads answers from peers. Both use one
-// strict scanner, which limits bytes, depth and values and refuses "<!" except for comments and
-// CDATA. Documents are written with the same bytes as Python's.
+// A Server reads documents from strangers, and a Client reads answers from peers. Both limit bytes,
+// depth and values. Documents are written with the same bytes as Python's: the canonical form.
 //
-// # What kolo is used for
+// # Two ways to read
 //
-// All calls use one net/http Transport. For Client.Call, github.com/kolo/xmlrpc writes the call and
-// decodes the answer. For gossip, heartbeats and reports, callers of Client.Tell write the document
-// themselves, because kolo takes about 80 times as long.
-//
-//   - Arguments: kolo writes strings, booleans, 32-bit ints and arrays of them. This package writes
-//     all other arguments, because kolo drops nil, does not escape struct keys and writes structs in
-//     random order.
-//   - Method names: kolo does not escape them, so they are checked before each call.
-//   - Answers: kolo finds faults by matching a pattern on raw bytes, recurses without limit, cuts
-//     strings at comments and misreads <value/>. So it never reads a peer's bytes. The scanner parses
-//     the answer into a Value, and this package writes the Value again for kolo. Response.Err then
-//     reads a fault, and Response.Unmarshal fills Go values in Value.Decode.
-//   - kolo's NewClient is not used, because it serialises calls and leaks goroutines.
-//
-// # Reading without Values
-//
-// A digest of 32 entries is 129 Values. Parsing it into Values costs more than ten times as much as
-// reading it directly. So a [Reader] reads a call directly from its bytes if it has the form that
-// Python writes. A call in any other form is parsed into Values first, and the same code then reads
-// those.
+// A quick [Reader] takes calls and answers in the canonical form directly from their bytes. Any other
+// document is parsed into Values with encoding/xml, and the same code then reads those. That takes
+// about 80 times as long. It is also the way of faults, of texts with entities or letters beyond ASCII,
+// and of documents with an error, because only this way can describe the error.
 //
 // # Delivery
 //

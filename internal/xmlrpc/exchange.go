@@ -29,7 +29,7 @@ func (s *Server) read(w http.ResponseWriter, r *http.Request, b *body) (c call, 
 	if err := s.begin(r, b, deadline); err != nil {
 		return c, held, err
 	}
-	name, _ := methodIn(b.Bytes())
+	name := methodIn(b.Bytes())
 	limit := s.options.MaxBody
 	if !b.whole {
 		if limit, err = s.limit(name, b); err != nil {

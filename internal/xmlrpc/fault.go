@@ -31,6 +31,12 @@ func AsFault(err error) *Fault {
 	return f.bounded()
 }
 
+// IsFault reports whether err wraps the fault that a server sends for cause.
+func IsFault(err, cause error) bool {
+	var f *Fault
+	return errors.As(err, &f) && f.Text == AsFault(cause).Text
+}
+
 // maxFaultText is the maximum length in bytes of a fault's text, sent or received. It keeps a
 // server from repeating a stranger's input in full.
 const maxFaultText = 4 << 10

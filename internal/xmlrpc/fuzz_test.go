@@ -44,6 +44,12 @@ func seeds(f *testing.F, suffix string) {
 	f.Add([]byte(param("<value a='b'><ex:nil/></value>")))
 	f.Add([]byte(param("<value a='&#065;'>a<!-- b -->\r<![CDATA[\n<&]]><?c d?></value><!-- e -->")))
 	f.Add([]byte(nested(3)))
+	all := xmlrpc.ArrayValue(
+		xmlrpc.NilValue(), xmlrpc.BoolValue(true), xmlrpc.DoubleValue(0.1), xmlrpc.IntValue(1<<40),
+		xmlrpc.Base64Value([]byte("bytes")), xmlrpc.DateTimeValue("20210506T10:00:00"), xmlrpc.StructValue(),
+	)
+	f.Add(xmlrpc.AppendCall(nil, "m", all))
+	f.Add(xmlrpc.AppendAnswer(nil, all))
 	f.Add(xmlrpc.AppendFault(nil, &xmlrpc.Fault{Code: 1, Text: "<class 'Exception'>:x"}))
 }
 
@@ -52,16 +58,18 @@ func FuzzParseCall(f *testing.F) {
 	limits := xmlrpc.Limits{MaxDepth: 16, MaxElements: 1000}
 	f.Fuzz(func(t *testing.T, document []byte) {
 		method, args, err := xmlrpc.ParseCall(document, limits)
+		quickMethod, r := xmlrpc.ReadCall(document, limits)
+		quickArgs := r.Values()
+		if r.End() == nil && len(quickMethod) <= 255 &&
+			(err != nil || string(quickMethod) != method || same(args, quickArgs) != "") {
+			t.Fatalf("the quick reader reads %q, encoding/xml %q, %v%s", quickMethod, method, err, same(args, quickArgs))
+		}
 		if err != nil {
 			var syntax *xmlrpc.SyntaxError
 			if !errors.As(err, &syntax) && !errors.Is(err, xmlrpc.ErrLimit) {
 				t.Fatalf("an error of another kind: %v", err)
 			}
 			return
-		}
-		twinMethod, twinArgs, err := twinCall(document)
-		if err != nil || twinMethod != method || same(twinArgs, args) != "" {
-			t.Fatalf("encoding/xml reads %q, %v%s", twinMethod, err, same(twinArgs, args))
 		}
 		again, againArgs, err := xmlrpc.ParseCall(xmlrpc.AppendCall(nil, method, args...), limits)
 		if err != nil || again != method || same(args, againArgs) != "" {
@@ -75,27 +83,27 @@ func FuzzParseAnswer(f *testing.F) {
 	limits := xmlrpc.Limits{MaxDepth: 16, MaxElements: 1000}
 	f.Fuzz(func(t *testing.T, document []byte) {
 		v, err := xmlrpc.ParseAnswer(document, limits)
+		var read xmlrpc.Value
+		readErr := xmlrpc.ReadAnswer(document, limits, func(r *xmlrpc.Reader) {
+			r.Param("answer")
+			read = r.Value()
+			r.EndParam()
+		})
+		if (readErr == nil) != (err == nil) || err == nil && same(v, read) != "" {
+			t.Fatalf("ReadAnswer reads %v, %v; ParseAnswer %v, %v", read, readErr, v, err)
+		}
 		var syntax *xmlrpc.SyntaxError
 		var fault *xmlrpc.Fault
 		switch {
 		case errors.As(err, &fault):
-			_, err := twinAnswer(document)
-			var twin *xmlrpc.Fault
-			if !errors.As(err, &twin) || *twin != *fault {
-				t.Fatalf("encoding/xml reads %v, the scanner %v", err, fault)
-			}
 			err = kolo.Response(xmlrpc.AppendFault(nil, fault)).Err()
 			if !errors.Is(err, kolo.FaultError{Code: fault.Code, String: fault.Text}) {
-				t.Fatalf("kolo reads %v, the scanner %v", err, fault)
+				t.Fatalf("kolo reads %v, ParseAnswer %v", err, fault)
 			}
 		case errors.As(err, &syntax), errors.Is(err, xmlrpc.ErrLimit):
 		case err != nil:
 			t.Fatalf("an error of another kind: %v", err)
 		default:
-			twin, err := twinAnswer(document)
-			if err != nil || same(twin, v) != "" {
-				t.Fatalf("encoding/xml reads %v%s", err, same(twin, v))
-			}
 			again, err := xmlrpc.ParseAnswer(xmlrpc.AppendAnswer(nil, v), limits)
 			if err != nil || same(v, again) != "" {
 				t.Fatalf("written and read again: %v%s", err, same(v, again))

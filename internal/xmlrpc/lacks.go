@@ -16,6 +16,21 @@ const (
 	maxLacks = 4096
 )
 
+// Lacks reports whether a recent call found that the host does not support the method.
+func (c *Client) Lacks(hostport, method string) bool {
+	return c.lacks.has(lack{hostport, method}, time.Now())
+}
+
+// NoteLack reports whether err says that the host does not support the method. If so, the client
+// remembers it for some minutes.
+func (c *Client) NoteLack(hostport, method string, err error) bool {
+	if err == nil || !IsFault(err, NotSupported(method)) {
+		return false
+	}
+	c.lacks.add(lack{hostport, method}, time.Now())
+	return true
+}
+
 // lacks remembers methods that hosts do not support. It is safe for concurrent use.
 type lacks struct {
 	mu    sync.Mutex

@@ -10,6 +10,8 @@ const (
 	DefaultMaxBody  = 16 << 20 // bytes, before and after decompression
 	DefaultMaxDepth = 64       // nesting depth of arrays and structs
 	maxMethodName   = 255      // bytes
+	maxDeclaration  = 256      // bytes of the XML declaration
+	maxTag          = 4 << 10  // bytes of a tag with its attributes
 
 	// A decoded value takes about 130 bytes even if its text is short, so the number of values has
 	// its own limit. With it, a call of maximum size takes a small multiple of the body limit. An

@@ -19,8 +19,8 @@ const (
 	patience   = 5 * time.Second // how long a call waits for memory
 
 	// PerByte is the amount of memory that a call takes for each byte of its document. The worst
-	// case is an array of <value/>: these 8 bytes take up to 288 in the scanner's stack while the
-	// stack grows.
+	// case is an array of <value/>: these 8 bytes become a Value of 112, and the old and the new
+	// slice both have it while the array grows.
 	PerByte = 40
 )
 

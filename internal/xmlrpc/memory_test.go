@@ -202,7 +202,7 @@ func TestPerByteCoversWhatReadingCosts(t *testing.T) {
 				}
 			}
 		}).AllocedBytesPerOp()
-		// Two thirds of the allocations are earlier sizes of the stack, which can be collected.
+		// Two thirds of the allocations are earlier sizes of the slice, which can be collected.
 		if most := int64(PerByte * len(document)); cost == 0 || cost > 3*most {
 			t.Errorf("%s: reading allocates %d bytes, want at most three times %d", name, cost, most)
 		}
@@ -215,8 +215,8 @@ func TestMethodIn(t *testing.T) {
 		"<m:methodCall><m:methodName a='b'>x</m:methodName>":                      "x",
 		"<methodCall><methodName>cut":                                             "", "<methodCall>": "", "": "", "<methodName": "",
 	} {
-		if got, ok := methodIn([]byte(head)); got != want && ok || ok != (want != "") {
-			t.Errorf("%q: %q, %t", head, got, ok)
+		if got := methodIn([]byte(head)); got != want {
+			t.Errorf("%q: %q, want %q", head, got, want)
 		}
 	}
 }

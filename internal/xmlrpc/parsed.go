@@ -3,7 +3,6 @@ package xmlrpc
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"strconv"
 )
 
@@ -40,7 +39,7 @@ func (p *parsed) path() string {
 		switch {
 		case in.at < 0:
 		case in.of.Kind == Struct:
-			path += "[" + shorten([]byte(in.of.Members[in.at].Name)) + "]"
+			path += "[" + shorten(in.of.Members[in.at].Name) + "]"
 		default:
 			path += "[" + strconv.Itoa(in.at) + "]"
 		}
@@ -77,42 +76,6 @@ func (r *Reader) noMore() {
 	if top := r.parsed.top(); r.err == nil && top.at+1 != len(top.of.Items) {
 		r.err = fmt.Errorf("%w: %d arguments, want %d", ErrValue, len(top.of.Items), top.at+1)
 	}
-}
-
-// Value reads a value of any type. A Reader that works on a document fails instead, and the
-// document is then parsed into Values.
-func (r *Reader) Value() Value {
-	if r.parsed == nil {
-		r.doc = nil
-		return Value{}
-	}
-	if v := r.next(); v != nil {
-		return *v
-	}
-	return Value{}
-}
-
-// Has reports whether the struct has a member with this name. Like Value, it fails for a Reader that
-// works on a document.
-func (r *Reader) Has(name string) bool {
-	if r.parsed == nil {
-		r.doc = nil
-		return false
-	}
-	return r.err == nil && slices.ContainsFunc(r.parsed.top().of.Members, func(m Member) bool { return m.Name == name })
-}
-
-// Values reads all remaining arguments, of any type. Like Value, it fails for a Reader that works
-// on a document.
-func (r *Reader) Values() []Value {
-	if r.parsed == nil {
-		r.doc = nil
-		return nil
-	}
-	top := r.parsed.top()
-	left := top.of.Items[top.at+1:]
-	top.at = len(top.of.Items) - 1
-	return left
 }
 
 // Wrong refuses the last value that was read. want describes what is allowed.
@@ -154,20 +117,15 @@ func (v *Value) show() string {
 
 const anyLength = -1
 
-// enter begins an array or a struct. length is the required number of items, or anyLength.
-func (r *Reader) enter(kind Kind, length int) {
+// enter begins an array or a struct, and reports whether the next value is one. length is the required
+// number of items, or anyLength.
+func (r *Reader) enter(kind Kind, length int) bool {
 	v := r.next()
-	switch {
-	case v == nil:
-	case v.Kind == kind && (length == anyLength || length == len(v.Items)):
-		r.parsed.within = append(r.parsed.within, place{of: v, at: -1})
-	case kind == Struct:
-		r.Wrong("a struct")
-	case length == anyLength:
-		r.Wrong("an array")
-	default:
-		r.Wrong(fmt.Sprintf("an array of %d ints", length))
+	if v == nil || v.Kind != kind || length != anyLength && length != len(v.Items) {
+		return false
 	}
+	r.parsed.within = append(r.parsed.within, place{of: v, at: -1})
+	return true
 }
 
 func (r *Reader) leave() {
@@ -228,4 +186,13 @@ func (r *Reader) textValue() []byte {
 		return nil
 	}
 	return []byte(v.Str)
+}
+
+func (r *Reader) nilValue() bool {
+	at := r.parsed.top().at
+	if v := r.next(); v != nil && v.Kind == Nil {
+		return true
+	}
+	r.parsed.top().at = at
+	return false
 }

@@ -11,40 +11,32 @@ import (
 	"net/url"
 )
 
-// post makes a call and reads its answer, which may have at most limit bytes.
-func (c *Client) post(ctx context.Context, hostport, method string, document []byte, limit int64) (v Value, err error) {
+// post makes a call and reads its answer, which may have at most that many bytes.
+func (c *Client) post(ctx context.Context, to, method string, doc []byte, most int64, read func(*Reader)) (err error) {
 	defer func() {
 		if err != nil {
 			if c.options.Failed != nil {
-				c.options.Failed(hostport, err)
+				c.options.Failed(to, err)
 			}
-			v, err = Value{}, fmt.Errorf("call %s on %s: %w", method, hostport, err)
+			err = fmt.Errorf("call %s on %s: %w", method, to, err)
 		}
 	}()
-	if err := errors.Join(checkMethod(method), checkHostPort(hostport)); err != nil {
-		return v, err
+	if err := checkHostPort(to); err != nil {
+		return err
 	}
 	timeout, cancel := context.WithTimeout(ctx, c.options.Timeout)
 	defer cancel()
 	b := bodies.Get().(*body)
 	defer b.free()
-	held, err := c.send(timeout, hostport, document, b, limit)
+	held, err := c.send(timeout, to, doc, b, most)
 	defer held.keep(0)
 	if err != nil {
 		if ctx.Err() == nil && timeout.Err() != nil {
 			err = fmt.Errorf("no answer within %s: %w", c.options.Timeout, timeout.Err())
 		}
-		return v, err
+		return err
 	}
-	if bytes.Equal(b.Bytes(), nilAnswer) { // nearly always
-		return v, nil
-	}
-	v, err = ParseAnswer(b.Bytes(), Limits{c.options.MaxDepth, c.options.MaxElements})
-	var f *Fault
-	if errors.As(err, &f) {
-		err = throughKolo(f)
-	}
-	return v, err
+	return ReadAnswer(b.Bytes(), Limits{c.options.MaxDepth, c.options.MaxElements}, read)
 }
 
 // send sends a call and reads the answer's document into b.
@@ -73,13 +65,10 @@ func (c *Client) send(ctx context.Context, to string, document []byte, b *body, 
 func (c *Client) request(ctx context.Context, to string, document []byte) *http.Request {
 	header := http.Header{
 		"User-Agent":      {"gossiprpc"},
-		"Accept-Encoding": {"gzip"},
+		"Accept-Encoding": {"gzip"}, // leaves decompression to read, which limits it
 		"Content-Type":    {"text/xml"},
-		"Idempotency-Key": nil, // allows the Transport to resend; nil is not sent as a header
 	}
-	if c.options.Cluster != "" {
-		header.Set(ClusterHeader, c.options.Cluster)
-	}
+	c.addHeaders(header)
 	counted, again := false, true
 	ctx = httptrace.WithClientTrace(context.WithValue(ctx, callKey{}, ctx), &httptrace.ClientTrace{
 		GotConn: func(httptrace.GotConnInfo) {
@@ -104,6 +93,21 @@ func (c *Client) request(ctx context.Context, to string, document []byte) *http.
 		},
 	}
 	return request.WithContext(ctx)
+}
+
+// RoundTrip lets an [http.Client] use the client's connections, with their TLS and the cluster's name.
+// The client's limits and its timeout do not apply.
+func (c *Client) RoundTrip(r *http.Request) (*http.Response, error) {
+	r = r.Clone(context.WithValue(r.Context(), callKey{}, r.Context()))
+	c.addHeaders(r.Header)
+	return c.transport.RoundTrip(r)
+}
+
+func (c *Client) addHeaders(h http.Header) {
+	h["Idempotency-Key"] = nil // allows the Transport to resend; nil is not sent as a header
+	if c.options.Cluster != "" {
+		h.Set(ClusterHeader, c.options.Cluster)
+	}
 }
 
 var errHungUp = errors.New("the peer closed two connections without an answer")

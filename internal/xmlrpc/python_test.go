@@ -23,7 +23,7 @@ func inUTF16(s string) string {
 	return string(b)
 }
 
-// TestPythonReadsTextsAlike builds texts from valid and broken pieces. Python and the scanner must
+// TestPythonReadsTextsAlike builds texts from valid and broken pieces. Python and ParseCall must
 // accept the same texts and read the same values.
 func TestPythonReadsTextsAlike(t *testing.T) {
 	python := xmlrpctest.NewReferee(t)
@@ -67,8 +67,8 @@ func differences() []difference {
 		}},
 		{"XML 1.1", "refused", []string{"<?xml version='1.1'?>" + call}},
 		{"an XML declaration of more than 256 bytes", "refused", []string{"<?xml version='1.0'" + large + "?>" + call}},
-		{"names with letters beyond ASCII, a colon in front, or two colons", "refused", []string{
-			param("<ü:value>x</ü:value>"), param("<value ü='1'>x</value>"), param("<?ü?><value>x</value>"),
+		{"a tag of more than 4 KiB", "refused", []string{param("<value a='" + large[:4<<10] + "'>x</value>")}},
+		{"names with a colon in front, or two colons", "refused", []string{
 			param("<:value>x</:value>"), param("<a:b:value>x</a:b:value>"),
 		}},
 		{"elements that are unknown, missing, repeated or out of order", "refused", []string{
@@ -81,7 +81,7 @@ func differences() []difference {
 		}},
 		{"text beside elements, or in `nil`", "refused", []string{
 			param("x<value>x</value>"), param("<value>x<int>1</int></value>"), param("<value><int>1</int>x</value>"),
-			param("<![CDATA[]]><value>x</value>"), param("<value><nil>x</nil></value>"),
+			param("<![CDATA[x]]><value>x</value>"), param("<value><nil>x</nil></value>"),
 		}},
 		{"numbers that their type cannot hold: 64 bits, 8 for `i1`, 16 for `i2`", "refused", []string{
 			param("<value><biginteger>9223372036854775808</biginteger></value>"),
@@ -105,6 +105,16 @@ func differences() []difference {
 		{"white space around a boolean", "read", []string{param("<value><boolean> 1 </boolean></value>")}},
 		{"an attribute given twice", "read", []string{param("<value a='1' a='2'>x</value>")}},
 		{"`utf8` for `utf-8`", "read", []string{"<?xml version='1.0' encoding='utf8'?>" + strings.Replace(call, "x", "ü", 1)}},
+		{"UTF-8 in a document that declares US-ASCII", "read", []string{
+			"<?xml version='1.0' encoding='us-ascii'?>" + strings.Replace(call, "x", "ü", 1),
+		}},
+		{"no space between attributes, or after the name of a processing instruction", "read", []string{
+			param("<value a='1'b='2'>x</value>"), param("<value><?p&?></value>"),
+		}},
+		{"control characters in comments and processing instructions", "read", []string{
+			param("<value><!--\x01--></value>"), param("<value><?p \x01?></value>"),
+		}},
+		{"a reference to a surrogate, such as `&#xD800;`", "read", []string{param("<value>&#xD800;</value>")}},
 	}
 }
 

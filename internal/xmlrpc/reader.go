@@ -10,10 +10,10 @@ import (
 // Reader reads a sequence of values for a caller that knows their types. After an error it returns
 // zero values. End returns the first error.
 //
-// [ReadCall] returns a Reader that works directly on the bytes of a document. It accepts only the
-// canonical form, which nearly all callers send, and does not say what is wrong with other
-// documents. [ReadValues] returns a Reader for Values, which [ParseCall] makes from a document in
-// any form. Its errors describe the problem. Both kinds read a canonical document alike.
+// The quick kind of Reader works directly on the bytes of a document. It accepts only the canonical
+// form, which nearly all processes send, and does not say what is wrong with other documents.
+// [ReadValues] returns a Reader for Values, which [ParseCall] and [ParseAnswer] make from a document
+// in any form. Its errors describe the problem. Both kinds read a canonical document alike.
 //
 // A Reader is not safe for concurrent use. It keeps nothing of the document.
 type Reader struct {
@@ -29,8 +29,9 @@ type Reader struct {
 
 var errNotCanonical = errors.New("not in canonical form")
 
-// ReadCall begins to read a call. The caller reads each argument between Param and EndParam, and
-// then calls EndCall. method is empty if the document does not begin like a canonical call.
+// ReadCall returns a quick Reader for a call. The caller reads each argument between Param and
+// EndParam, and then calls EndCall. method is empty if the document does not begin like a
+// canonical call.
 func ReadCall(document []byte, l Limits) (method []byte, r Reader) {
 	r = Reader{doc: document, limits: l}
 	r.skip(CallStart)
@@ -40,6 +41,28 @@ func ReadCall(document []byte, l Limits) (method []byte, r Reader) {
 		method = nil
 	}
 	return method, r
+}
+
+// ReadAnswer calls read with a quick Reader for an answer, whose value is read like an argument. If that
+// Reader fails, read runs again, on the parsed value. Errors are those of [ParseAnswer], or say what read
+// has refused.
+func ReadAnswer(document []byte, l Limits, read func(*Reader)) error {
+	r := Reader{doc: document, limits: l}
+	r.skip(answerHead)
+	read(&r)
+	if r.endsWith(answerTail) {
+		return nil
+	}
+	v, err := ParseAnswer(document, l)
+	if err != nil {
+		return err
+	}
+	r = ReadValues(v)
+	read(&r)
+	if err := r.End(); err != nil {
+		return fmt.Errorf("answer: %w", err)
+	}
+	return nil
 }
 
 // Param begins an argument. Error messages use its name.
@@ -77,11 +100,15 @@ func (r *Reader) End() error {
 		r.noMore()
 		return r.err
 	}
-	r.skip(CallEnd)
-	if r.doc == nil || r.pos != len(r.doc) || r.values > r.limits.MaxElements {
+	if !r.endsWith(CallEnd) {
 		return errNotCanonical
 	}
 	return nil
+}
+
+// endsWith reports whether the document is within the limits and has been read except for tail.
+func (r *Reader) endsWith(tail string) bool {
+	return r.skips(tail) && r.pos == len(r.doc) && r.values <= r.limits.MaxElements
 }
 
 // Refuse sets the error unless one is set already. The message names the last value that was read.
@@ -93,7 +120,8 @@ func (r *Reader) Refuse(err error) {
 }
 
 // AtMost returns an upper bound for the number of values in the array or struct that has just
-// begun, if each takes at least that many bytes.
+// begun, if each takes at least that many bytes. The bound can be as high as the rest of the document
+// allows, so it does not suit arrays that are repeated.
 func (r *Reader) AtMost(bytes int) int {
 	if r.parsed != nil {
 		return r.parsed.length()
@@ -120,12 +148,12 @@ func (r *Reader) skips(text string) bool {
 
 // Array begins an array. The caller reads an item each time that InArray returns true.
 func (r *Reader) Array() {
-	if r.parsed != nil {
-		r.enter(Array, anyLength)
-		return
+	if r.parsed == nil {
+		r.deeper()
+		r.skip(ArrayStart)
+	} else if !r.enter(Array, anyLength) {
+		r.Wrong("an array")
 	}
-	r.deeper()
-	r.skip(ArrayStart)
 }
 
 // InArray reports whether the array has another item. If not, it ends the array.
@@ -140,33 +168,27 @@ func (r *Reader) InArray() bool {
 	return r.doc != nil
 }
 
-// Ints reads an array of exactly len(into) ints.
-func (r *Reader) Ints(into ...*int32) {
-	if r.parsed != nil {
-		r.enter(Array, len(into))
-		for _, i := range into {
-			*i = r.Int()
-		}
-		r.leave()
-		return
+// Tuple begins an array of exactly that many items. The caller reads them and calls EndTuple. Error
+// messages call the items what.
+func (r *Reader) Tuple(items int, what string) {
+	if r.parsed == nil {
+		r.Array()
+	} else if !r.enter(Array, items) {
+		r.Wrong(fmt.Sprintf("an array of %d %s", items, what))
 	}
-	r.deeper()
-	r.skip(ArrayStart)
-	for _, i := range into {
-		*i = r.Int()
-	}
-	r.skip(ArrayEnd)
-	r.depth--
 }
+
+// EndTuple ends an array that Tuple has begun.
+func (r *Reader) EndTuple() { r.end(ArrayEnd) }
 
 // Struct begins a struct. The caller reads its members with Member or with NextMember.
 func (r *Reader) Struct() {
-	if r.parsed != nil {
-		r.enter(Struct, anyLength)
-		return
+	if r.parsed == nil {
+		r.deeper()
+		r.skip(StructStart)
+	} else if !r.enter(Struct, anyLength) {
+		r.Wrong("a struct")
 	}
-	r.deeper()
-	r.skip(StructStart)
 }
 
 // Member begins the member with this name. The caller then reads its value and calls EndMember. If
@@ -179,6 +201,19 @@ func (r *Reader) Member(name string) {
 	r.skip(MemberStart)
 	r.skip(name)
 	r.skip(NameEnd)
+}
+
+// Has reports whether the struct has a member with this name. The quick Reader looks only at the next
+// member. If the name comes later, that member stays unread, and the quick Reader fails.
+func (r *Reader) Has(name string) bool {
+	if r.parsed != nil {
+		_, has := r.parsed.top().of.Member(name)
+		return has && r.err == nil
+	}
+	at := r.pos
+	has := r.skips(MemberStart) && r.skips(name) && r.skips(NameEnd)
+	r.pos = at
+	return has
 }
 
 // NextMember begins the next member and returns its name, which may be a slice of the document. The
@@ -205,12 +240,14 @@ func (r *Reader) EndMember() {
 }
 
 // EndStruct ends a struct whose members were read with Member. It ignores members that were not read.
-func (r *Reader) EndStruct() {
+func (r *Reader) EndStruct() { r.end(StructEnd) }
+
+func (r *Reader) end(tags string) {
 	if r.parsed != nil {
 		r.leave()
 		return
 	}
-	r.skip(StructEnd)
+	r.skip(tags)
 	r.depth--
 }
 
@@ -258,6 +295,73 @@ func (r *Reader) Text() []byte {
 	text := r.plain()
 	r.skip(TextEnd)
 	return text
+}
+
+// Nil reads the next value if it is nil, and reports whether it was.
+func (r *Reader) Nil() bool {
+	if r.parsed != nil {
+		return r.nilValue()
+	}
+	if !r.skips(nilValue) {
+		return false
+	}
+	r.values++
+	return true
+}
+
+// Values reads all remaining arguments, of any type.
+func (r *Reader) Values() (args []Value) {
+	if r.parsed != nil {
+		top := r.parsed.top()
+		args, top.at = top.of.Items[top.at+1:], len(top.of.Items)-1
+		return args
+	}
+	for r.skips(ParamStart) {
+		args = append(args, r.Value())
+		r.EndParam()
+	}
+	return args
+}
+
+// Value reads a value of any type.
+func (r *Reader) Value() (v Value) {
+	switch {
+	case r.parsed != nil:
+		if next := r.next(); next != nil {
+			v = *next
+		}
+	case r.values >= r.limits.MaxElements:
+		r.doc = nil
+	case r.Nil():
+	case r.skips(ArrayStart):
+		r.deeper()
+		for v.Kind = Array; r.InArray(); {
+			v.Items = append(v.Items, r.Value())
+		}
+	case r.skips(StructStart):
+		r.deeper()
+		v.Kind = Struct
+		for name, more := r.NextMember(); more; name, more = r.NextMember() {
+			v.Members = append(v.Members, Member{string(name), r.Value()})
+			r.EndMember()
+		}
+	default:
+		v = r.scalar()
+	}
+	return v
+}
+
+// scalar reads <value><TYPE>TEXT</TYPE></value>.
+func (r *Reader) scalar() Value {
+	r.values++
+	r.skip("<value><")
+	name := string(r.plain())
+	r.skip(">")
+	v, err := scalar(name, string(r.plain()))
+	if err != nil || !r.skips("</") || !r.skips(name) || !r.skips("></value>\n") {
+		r.doc = nil
+	}
+	return v
 }
 
 // plainText has the bytes that need no escaping and no decoding in texts. These are tab, newline

@@ -87,7 +87,7 @@ func TestStatuses(t *testing.T) {
 		{"PUT on another path", nil, func(r *http.Request) { r.Method = http.MethodPut; target("/x")(r) }, 501, ""},
 		{"no length", nil, func(r *http.Request) { r.Header.Del("Content-Length") }, 411, "Content-Length is required"},
 		{"chunked", call, func(r *http.Request) { r.TransferEncoding = []string{"chunked"}; r.ContentLength = -1 }, 411, "chunked"},
-		{"empty", nil, nil, 200, "malformed XML-RPC at byte 0: the document ends early"},
+		{"empty", nil, nil, 200, "malformed XML-RPC at byte 0: nothing where &lt;methodCall&gt; belongs"},
 		{"no XML", []byte("hello"), nil, 200, "<name>faultCode</name>\n<value><int>1</int></value>"},
 		{"gzip", zipped(t, bytes.NewReader(call)), header("Content-Encoding", "GZIP"), 200, "<nil/>"},
 		{"identity", call, header("Content-Encoding", "identity"), 200, "<nil/>"},

@@ -11,8 +11,10 @@ const (
 	ParamStart = "<param>\n"
 	ParamEnd   = "</param>\n"
 
-	AnswerStart = xmlHeader + "<methodResponse>\n<params>\n" + ParamStart
-	AnswerEnd   = ParamEnd + "</params>\n</methodResponse>\n"
+	answerHead  = xmlHeader + "<methodResponse>\n<params>\n"
+	answerTail  = "</params>\n</methodResponse>\n"
+	AnswerStart = answerHead + ParamStart
+	AnswerEnd   = ParamEnd + answerTail
 
 	IntStart    = "<value><int>"
 	IntEnd      = "</int></value>\n"
