@@ -45,7 +45,7 @@ type Processes interface {
 	// or nothing if it does not exist.
 	RemoveStates(ctx context.Context) error
 	ReadStates(ctx context.Context) ([]byte, error)
-	// Awaits returns the reason why a running node is not settled, or "" if it is: see wire.Node.
+	// Awaits returns the reason why a running node is not settled, or "" if it is: see [Awaits].
 	Awaits(ctx context.Context, name string) (string, error)
 	// View returns what a running node thinks of the others, if the nodes decide by themselves.
 	View(ctx context.Context, name string) (harness.View, error)
@@ -65,11 +65,6 @@ func (s *Servers) Wait(ctx context.Context, d time.Duration) error {
 		return ctx.Err()
 	}
 	return s.Processes.Ended()
-}
-
-// AliveDead returns the live and the failed nodes by the monitor's verdict.
-func (s *Servers) AliveDead(ctx context.Context) (live, dead []gossip.Address, err error) {
-	return s.Monitor.AliveDead(ctx)
 }
 
 // Signs implements [harness.Witness]. An original monitor reports only which nodes it considers
@@ -94,11 +89,6 @@ func (s *Servers) SuspectMatrix(ctx context.Context) ([][]int, error) {
 	return s.Monitor.SuspectMatrix(ctx)
 }
 
-// Mapping returns each node's index in the join order.
-func (s *Servers) Mapping(ctx context.Context) (map[gossip.Address]int, error) {
-	return s.Monitor.Mapping(ctx)
-}
-
 // MonitorHostPort returns the monitor's address, for callers that query it directly.
 func (s *Servers) MonitorHostPort() string { return s.Monitor.HostPort }
 
@@ -108,7 +98,7 @@ func (s *Servers) AwaitAskedIn(ctx context.Context, name string, a gossip.Addres
 		if err := s.Processes.Ended(); err != nil {
 			return false, err
 		}
-		members, err := s.Provider.Members(ctx)
+		members, err := s.members(ctx)
 		return err == nil && slices.Contains(members, a), nil
 	})
 }
@@ -124,7 +114,7 @@ func (s *Servers) AwaitOwn(ctx context.Context, c harness.Cluster, node string) 
 		if err := s.Processes.Ended(); err != nil {
 			return false, err
 		}
-		members, err := s.Provider.Members(ctx)
+		members, err := s.members(ctx)
 		if err == nil && slices.Contains(members, want) {
 			return true, nil
 		}
