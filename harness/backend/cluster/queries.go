@@ -85,7 +85,7 @@ func (c *Cluster) Awaits(ctx context.Context, name string) (string, error) {
 	case p.paused:
 		return "it is paused", nil
 	default:
-		return wire.Node{Client: c.client, HostPort: p.hostport()}.Awaits(ctx)
+		return live.Awaits(ctx, wire.Node{Client: c.client, HostPort: p.hostport()})
 	}
 }
 

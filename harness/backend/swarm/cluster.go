@@ -275,7 +275,7 @@ func (c *cluster) Awaits(ctx context.Context, name string) (string, error) {
 	if !ok {
 		return "", fmt.Errorf("%s is not running", name)
 	}
-	return c.node(t).Awaits(ctx)
+	return live.Awaits(ctx, c.node(t))
 }
 
 // View implements [live.Processes].
