@@ -86,6 +86,30 @@ func TestManyValuesAtOnce(t *testing.T) {
 	p.holds(t, bound)
 }
 
+// TestCostlyXML sends calls of 15 MB with what encoding/xml needs most memory for.
+func TestCostlyXML(t *testing.T) {
+	p := node(t, "")
+	for want, value := range map[string]string{
+		"a tag of more than 4096 bytes": "<value" + strings.Repeat(" a=''", 3<<20) + "/>",
+		"more than 262144 values":       "<value><array><data>" + strings.Repeat("<value/>", 15<<17),
+		"invalid character entity":      "<value>&" + strings.Repeat("e", 15<<20) + ";</value>",
+		"is refused":                    "<!DOCTYPE " + strings.Repeat("a", 15<<20) + ">",
+	} {
+		call := packed(t, []byte("<methodCall><methodName>acceptSyn</methodName><params><param>"+value))
+		var calls sync.WaitGroup
+		for range 2 {
+			calls.Go(func() {
+				status, answer := p.post(t, call, "Content-Encoding", "gzip")
+				if status != 503 && (status != 200 || !strings.Contains(answer, want)) {
+					t.Errorf("%d %.300s, want %q", status, answer, want)
+				}
+			})
+		}
+		calls.Wait()
+	}
+	p.holds(t, bound)
+}
+
 // TestManyLinesAtOnce sends the maximum number of entries, each as short as possible, and then more
 // than the maximum.
 func TestManyLinesAtOnce(t *testing.T) {
