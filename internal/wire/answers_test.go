@@ -88,8 +88,9 @@ func TestMatrixTakesLittleMemory(t *testing.T) {
 		runtime.ReadMemStats(&before)
 		got, _ := readCounting(t, document, anything(reader.matrix))
 		runtime.ReadMemStats(&after)
-		if used := after.TotalAlloc - before.TotalAlloc; len(got.([][]int)) != len(matrix) || used > 3*uint64(len(document)) {
-			t.Errorf("%d rows take %d bytes for an answer of %d", len(got.([][]int)), used, len(document))
+		rows, used := len(got.([][]int)), after.TotalAlloc-before.TotalAlloc
+		if rows != len(matrix) || used > 3*uint64(len(document)) {
+			t.Errorf("%d rows take %d bytes for an answer of %d", rows, used, len(document))
 		}
 	}
 }

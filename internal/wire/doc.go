@@ -1,6 +1,6 @@
 // Package wire translates between the project's messages and XML-RPC. "The original" is the Python
-// program that this project reimplements. Its method and member names live only here (see "XML-RPC"
-// in docs/DECISIONS.md).
+// program that this project reimplements. Its method and member names are defined here (see "By XML-RPC"
+// in docs/API.md).
 //
 // [Do] makes the call for a machine's request. NodeMethods, MonitorMethods and ProviderMethods
 // return the methods of a server, which pass calls to a [Handler] as requests. [Monitor],

@@ -115,7 +115,8 @@ func TestStatusArrivesAsItWas(t *testing.T) {
 		t.Errorf("%v%s", err, same(want, got))
 	}
 	want.Matrix = []gossip.Bits{{0b10}}
-	if _, err := askStatus(t, want); err == nil || !strings.Contains(err.Error(), "status[matrix] is base64, want 2 bytes in base64 for 2 nodes") {
+	_, err = askStatus(t, want)
+	if err == nil || !strings.Contains(err.Error(), "status[matrix] is base64, want 2 bytes in base64 for 2 nodes") {
 		t.Errorf("a matrix of one row for two nodes: %v", err)
 	}
 	want.Nodes, want.Matrix = []NodeStatus{{Address: "no port"}}, nil

@@ -268,7 +268,8 @@ func TestRequestOnTheWire(t *testing.T) {
 	})
 	c := client(t, nil)
 	var sent int64
-	for _, args := range [][]xmlrpc.Value{nil, {xmlrpc.StringValue("x")}, {xmlrpc.NilValue()}, {xmlrpc.StringValue(strings.Repeat("x", 2<<20))}} {
+	long := xmlrpc.StringValue(strings.Repeat("x", 2<<20))
+	for _, args := range [][]xmlrpc.Value{nil, {xmlrpc.StringValue("x")}, {xmlrpc.NilValue()}, {long}} {
 		if _, err := c.Call(t.Context(), hostport, "m", args...); err != nil {
 			t.Fatal(err)
 		}

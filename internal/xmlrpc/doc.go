@@ -9,7 +9,7 @@
 //
 // A quick [Reader] takes calls and answers in the canonical form directly from their bytes. Any other
 // document is parsed into Values with encoding/xml, and the same code then reads those. That takes
-// about 80 times as long. It is also the way of faults, of texts with entities or letters beyond ASCII,
+// about 60 times as long. It is also the way of faults, of texts with entities or letters beyond ASCII,
 // and of documents with an error, because only this way can describe the error.
 //
 // # Delivery

@@ -62,7 +62,7 @@ func FuzzParseCall(f *testing.F) {
 		quickArgs := r.Values()
 		if r.End() == nil && len(quickMethod) <= 255 &&
 			(err != nil || string(quickMethod) != method || same(args, quickArgs) != "") {
-			t.Fatalf("the quick reader reads %q, encoding/xml %q, %v%s", quickMethod, method, err, same(args, quickArgs))
+			t.Fatalf("read quickly %q, parsed %q, %v%s", quickMethod, method, err, same(args, quickArgs))
 		}
 		if err != nil {
 			var syntax *xmlrpc.SyntaxError

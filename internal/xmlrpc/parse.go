@@ -16,8 +16,8 @@ func ParseCall(body []byte, l Limits) (method string, args []Value, err error) {
 	if method = d.text(); len(method) > maxMethodName {
 		d.fail("a method name of %d bytes, want at most %d", len(method), maxMethodName)
 	}
-	if len(body) > unreckoned && methodIn(body) != method { // the server used that name to limit the body
-		d.fail("a call of more than %d bytes has method name %q first as %q", unreckoned, shorten(method), methodIn(body))
+	if first := methodIn(body); len(body) > unreckoned && first != method { // the server's limit depends on first
+		d.fail("a call of more than %d bytes has method name %q first as %q", unreckoned, shorten(method), first)
 	}
 	if d.more("params") { // Python always writes params; kolo omits it if there are no arguments
 		args = d.params()
