@@ -64,8 +64,8 @@ func TestThisModulesLicences(t *testing.T) {
 	for _, m := range modules {
 		found[m.Path] = m
 	}
-	if m := found["github.com/kolo/xmlrpc"]; !m.Shipped || m.Version == "" || len(m.Licences) != 1 {
-		t.Errorf("the XML-RPC library is %+v", m)
+	if m := found["github.com/alecthomas/kong"]; !m.Shipped || m.Version == "" || len(m.Licences) != 1 {
+		t.Errorf("a library of the programs is %+v", m)
 	}
 	if m := found["pgregory.net/rapid"]; m.Shipped || len(m.Licences) != 1 {
 		t.Errorf("a library of tests is %+v", m)
