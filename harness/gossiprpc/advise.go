@@ -3,33 +3,48 @@ package main
 import (
 	"context"
 	"io"
+	"slices"
+	"strings"
 
-	advice "gossiprpc/harness/measure/advise"
+	"gossiprpc/harness/measure/advise"
 	"gossiprpc/harness/tasks/settings"
 )
 
-type advise struct {
-	Settings any `embed:""`
-}
-
-func newAdvise() advise {
-	return advise{settings.Flags(advice.Target, "NODES LOSS DELAY WITHIN FALSE_ALARMS BYTES MONITOR EFFORT SEED")}
+type giveAdvice struct {
+	Protocol string `arg:"" optional:"" help:"Find the limits of this protocol's intervals, in place of a recommendation."`
+	Settings any    `embed:""`
 }
 
 // Help returns the text that --help adds.
-func (advise) Help() string {
-	return `Says how to run a cluster: protocol, detector, intervals, and with or without a monitor. It simulates the best
-candidates before it answers. All wishes are optional. Above 64 nodes it tries clusters without a monitor only
-with --monitor off.
+func (giveAdvice) Help() string {
+	return `Without a protocol it says how to run a cluster: protocol, detector, intervals, and with or without a monitor.
+It simulates the best candidates before it answers. All wishes are optional. Above 64 nodes it tries clusters
+without a monitor only with --monitor off.
+
+With a protocol it finds the smallest safe T_fail and the longest safe gossip interval. It begins at --heartbeat,
+--gossip and --fail. --loss is then between nodes only, and --servers-loss is that to the monitor.
 
 Examples:
   gossiprpc advise --nodes 32
   gossiprpc advise --nodes 32 --loss 0.05 --delay 20ms --within 15s --bytes 3000
   gossiprpc advise --nodes 8 --within 5s --monitor off     nodes that decide by themselves
-  gossiprpc advise --nodes 8 --effort 10                   ten times the simulated time`
+  gossiprpc advise --nodes 8 --effort 10                   ten times the simulated time
+  gossiprpc advise rr --nodes 16 --loss 0.05               how short may T_fail be under rr?`
 }
 
 // Run prints the advice.
-func (a advise) Run(ctx context.Context, out io.Writer) error {
-	return advice.Recommend(ctx, out, given(a.Settings))
+func (a giveAdvice) Run(ctx context.Context, out io.Writer) error {
+	others, why := "--heartbeat --gossip --fail --servers-loss", "only with a protocol, as in advise rr"
+	if a.Protocol != "" {
+		others, why = "--delay --within --false-alarms --bytes --monitor --effort", "only without a protocol"
+	}
+	for _, flag := range settings.Given(a.Settings) {
+		if name, _, _ := strings.Cut(flag, "="); slices.Contains(strings.Fields(others), name) {
+			return settings.Wrongf("%s: %s", flag, why)
+		}
+	}
+	if a.Protocol != "" {
+		return advise.Limits(ctx, out, given(a.Settings), a.Protocol)
+	}
+	return advise.Recommend(ctx, out, given(a.Settings))
 }

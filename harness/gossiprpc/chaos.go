@@ -16,8 +16,8 @@ type chaos struct {
 
 func newChaos() chaos {
 	return chaos{
-		Hunt:  hunt{settings.Flags("chaos", "SEED SEEDS AGREE RUNS")},
-		Small: smallPlans{settings.Flags("chaos:small", "PROTOCOL SMALL_SIZES STEPS AGREE SEED RUNS")},
+		Hunt:  hunt{settings.Flags("chaos")},
+		Small: smallPlans{settings.Flags("chaos:small")},
 	}
 }
 

@@ -15,7 +15,7 @@ type checkNode struct {
 	Settings any    `embed:""`
 }
 
-func newCheck() checkNode { return checkNode{Settings: settings.Flags("check", "PROTOCOL SEED RUNS")} }
+func newCheck() checkNode { return checkNode{Settings: settings.Flags("check")} }
 
 // Help returns the text that --help adds.
 func (checkNode) Help() string {

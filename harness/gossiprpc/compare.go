@@ -16,7 +16,7 @@ type compare struct {
 }
 
 func newCompare() compare {
-	return compare{Settings: settings.Flags("compare", "NODES LOSS SLOW DELAY AGREE REPEAT SEED CALM HEARTBEAT GOSSIP FAIL FIGURES")}
+	return compare{Settings: settings.Flags("compare")}
 }
 
 // Help implements kong's HelpProvider.

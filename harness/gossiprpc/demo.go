@@ -8,15 +8,11 @@ import (
 	"gossiprpc/harness/tasks/settings"
 )
 
-// scenarioSettings are the settings of all commands that run scenarios.
-const scenarioSettings = "PROTOCOL NODES SPEED BACKEND NODE MIX NODE_IMAGE FRESHNESS DETECTOR " +
-	"PHI_THRESHOLD AGREE MONITOR KEY BEGIN SEED RUNS LIVE_PAGE IMAGE PREFIX CONTEXT PER_POD HOSTS FIRST_PORT"
-
 type demo struct {
 	Settings any `embed:""`
 }
 
-func newDemo() demo { return demo{settings.Flags("demo", scenarioSettings)} }
+func newDemo() demo { return demo{settings.Flags("demo")} }
 
 // Help returns the text that --help adds.
 func (demo) Help() string {

@@ -23,7 +23,7 @@ type gradeAll struct {
 	Settings  any           `embed:""`
 }
 
-func newGrade() gradeAll { return gradeAll{Settings: settings.Flags("check", "PROTOCOL SEED RUNS")} }
+func newGrade() gradeAll { return gradeAll{Settings: settings.Flags("check")} }
 
 // Help returns the text that --help adds.
 func (gradeAll) Help() string {

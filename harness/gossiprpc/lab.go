@@ -12,10 +12,7 @@ type labPage struct {
 	Settings any `embed:""`
 }
 
-func newLab() labPage {
-	return labPage{settings.Flags("lab", "PROTOCOL NODES SPEED BACKEND NODE MIX NODE_IMAGE FRESHNESS DETECTOR PHI_THRESHOLD SEED RUNS "+
-		"AGREE KEY IMAGE PREFIX CONTEXT PER_POD HOSTS FIRST_PORT")}
-}
+func newLab() labPage { return labPage{settings.Flags("lab")} }
 
 // Help returns the text that --help adds.
 func (labPage) Help() string {

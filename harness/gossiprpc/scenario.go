@@ -13,7 +13,7 @@ type play struct {
 	Settings any    `embed:""`
 }
 
-func newPlay() play { return play{Settings: settings.Flags("scenario:run", scenarioSettings)} }
+func newPlay() play { return play{Settings: settings.Flags("scenario:run")} }
 
 // Help returns the text that --help adds.
 func (play) Help() string {

@@ -18,7 +18,8 @@ var needMonitor = []string{"demo", "lab", "scenario:all", "scenario:extra"}
 func (v *Values) runMemberlist(target string) error {
 	switch {
 	case slices.Contains(needMonitor, target) || slices.Contains(gossipOnly, target):
-		return fmt.Errorf("members of memberlist have no monitor, which %s needs; want one scenario, such as single", target)
+		return fmt.Errorf("members of memberlist have no monitor, which %s needs; want one scenario, such as single",
+			target)
 	case v.Given("PROTOCOL") && !v.Protocol.Pings:
 		return fmt.Errorf("memberlist runs SWIM, not %s; want no PROTOCOL", v.Protocol.Name)
 	case v.Given("MIX"):

@@ -4,10 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/tasks/terminal"
 )
@@ -54,6 +56,45 @@ func TestSet(t *testing.T) {
 	}
 }
 
+// An argument replaces a flag, and a flag a variable. A value that is replaced need not be valid.
+func TestPrecedence(t *testing.T) {
+	v, err := Read("compare", []string{"--nodes=16", "NODES=x", "--fail=8s,9s", "FAIL=7s"}, "FAIL=9s")
+	if err != nil || v.Nodes != 16 || v.Timing.Fail != 9*time.Second {
+		t.Errorf("%d nodes, T_fail %v, %v; want 16 and 9s", v.Nodes, v.Timing.Fail, err)
+	}
+}
+
+// TestNames checks the names of settings that the compiler cannot check.
+func TestNames(t *testing.T) {
+	names := slices.Concat(restricted, common)
+	for name, target := range targets {
+		if _, err := Read(name, nil); err != nil {
+			t.Errorf("the defaults of %s: %v", name, err)
+		}
+		names = append(names, strings.Fields(target.flags+" "+target.defaults)...)
+	}
+	for _, pair := range names {
+		name, _, _ := strings.Cut(pair, "=")
+		if !slices.ContainsFunc(allSettings(), func(s setting) bool { return s.variable() == name }) {
+			t.Errorf("%s is not a setting", name)
+		}
+	}
+}
+
+// TestLimits gives each setting with a range its lowest and its highest value.
+func TestLimits(t *testing.T) {
+	for _, s := range settingsOf(new(input)) {
+		for _, text := range strings.Fields(s.Tag.Get("range")) {
+			if !slices.Contains([]string{"to", "or", "more"}, text) && !s.read(text) {
+				t.Errorf("%s=%s is refused", s.variable(), text)
+			}
+		}
+	}
+	if got := settingNamed("PHI_THRESHOLD").usual(); got != fmt.Sprint(detector.DefaultThreshold) {
+		t.Errorf("the help gives the threshold %s, want %v", got, detector.DefaultThreshold)
+	}
+}
+
 func TestSwim(t *testing.T) {
 	for _, target := range []string{"demo", "lab", "compare", "gossiprpc advise"} {
 		if v, err := Read(target, []string{"PROTOCOL=swim", "MONITOR=off"}); err != nil || v.Protocol.Name != "swim" {
@@ -66,7 +107,8 @@ func TestSwim(t *testing.T) {
 	} {
 		var wrong WrongUse
 		_, err := Read(target, []string{"PROTOCOL=swim", with})
-		if !errors.As(err, &wrong) || !strings.HasPrefix(err.Error(), "PROTOCOL=swim: ") || !strings.Contains(err.Error(), "want one of random, rr, ") {
+		if !errors.As(err, &wrong) || !strings.HasPrefix(err.Error(), "PROTOCOL=swim: ") ||
+			!strings.Contains(err.Error(), "want one of random, rr, ") {
 			t.Errorf("%s %s: %v", target, with, err)
 		}
 	}
@@ -78,10 +120,10 @@ func TestEmpty(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, s := range table {
-		got, err := Read("demo", []string{s.name + "="})
+	for _, s := range allSettings() {
+		got, err := Read("demo", []string{s.variable() + "="})
 		if err != nil || fmt.Sprint(got) != fmt.Sprint(want) {
-			t.Errorf("%s=: %v, or other values than the defaults", s.name, err)
+			t.Errorf("%s=: %v, or other values than the defaults", s.variable(), err)
 		}
 	}
 }
@@ -97,15 +139,18 @@ func TestWrong(t *testing.T) {
 		"FRESHNESS=x":     "arrival or emission",
 		"DETECTOR=phy":    "timeout or phi",
 		"PHI_THRESHOLD=3": "0.5 to 16, with DETECTOR=phi",
-		"REPEAT=0":        "1 to 1000", "SIZES=8,2": "SIZES=8,2", "CASES=4": "some of 1,2,3", "LOSS=10": "0 to 0.9",
-		"LOSS=NaN": "LOSS=NaN",
-		"GOSSIP=3": "a duration", "FAIL=2s": "do not go together",
+		"REPEAT=0":        "1 to 1000", "SIZES=8,2": "SIZES=8,2", "CASES=4": "test cases, 1 to 3", "LOSS=10": "0 to 0.9",
+		"LOSS=NaN": "LOSS=NaN", "CALM=999ms": "a duration, 1s or more", "BEGIN=now": "want joined or settled",
+		"LIVE_PAGE=true": "want on or off", "NODES=0x10": "NODES=0x10",
+		"MUTANTS=(": "a regular expression",
+		"GOSSIP=3":  "a duration", "FAIL=2s": "do not go together",
 	} {
 		_, err := Read("demo", []string{pair})
 		refused(t, pair, err, want)
 	}
 	for pair, want := range map[string]string{
-		"NODE=8": "NODES is the number of nodes", "NODE=x {prot}": "unknown slot {prot}", "MIX=some": "all, half or a number",
+		"NODE=8": "NODES is the number of nodes", "NODE=x {prot}": "unknown slot {prot}",
+		"MIX=some": "all, half or a number",
 	} {
 		_, err := Read("demo", []string{pair})
 		refused(t, pair, err, want)
@@ -134,8 +179,8 @@ func TestMisspelt(t *testing.T) {
 		refused(t, name, err, "did you mean "+known+"?")
 	}
 	for _, name := range []string{
-		"PATH", "HOME", "SHELL", "TERM", "MAIL", "LESS", "LANG", "USER", "PWD", "PAGER", "EDITOR", "CI", "GOOS", "GOROOT",
-		"GOFLAGS",
+		"PATH", "HOME", "SHELL", "TERM", "MAIL", "LESS", "LANG", "USER", "PWD", "PAGER", "EDITOR", "CI", "GOOS",
+		"GOROOT", "GOFLAGS",
 		"MODE", "CODE", "MAX", "CONTENT", "AGREED", "MONITORS", "HOST", "LINES", "COLUMNS", "", "GOSSIP_FAIL", "speed",
 	} {
 		if known := meant(name); known != "" {
@@ -163,12 +208,12 @@ func TestTable(t *testing.T) {
 			t.Errorf("too long: %s", line)
 		}
 	}
-	for _, s := range table {
-		if s.usual == "" && s.none == "" {
-			t.Errorf("%s: nothing is said about its default", s.name)
+	for _, s := range allSettings() {
+		if s.usual() == "" {
+			t.Errorf("%s: nothing is said about its default", s.variable())
 		}
-		if !strings.Contains(out.String(), "\n"+s.name+" ") {
-			t.Errorf("the table lacks %s", s.name)
+		if !strings.Contains(out.String(), "\n"+s.variable()+" ") {
+			t.Errorf("the table lacks %s", s.variable())
 		}
 	}
 }

@@ -1,0 +1,78 @@
+package settings
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+
+	"gossiprpc/harness/tasks/terminal"
+)
+
+// Flags returns a kong struct with the flags of a target. They keep their values as text, for [Given].
+func Flags(target string) any {
+	var fields []reflect.StructField
+	t := targetNamed(target)
+	for name := range strings.FieldsSeq(t.flags) {
+		s := settingNamed(name)
+		help := fmt.Sprintf("%s; default %s ($%s)", s.help(), cmp.Or(t.ownDefault(name), s.usual()), name)
+		fields = append(fields, reflect.StructField{
+			Name: name, Type: reflect.TypeFor[*string](),
+			Tag: reflect.StructTag(fmt.Sprintf("name:%q help:%q", s.Name, help)),
+		})
+	}
+	return reflect.New(reflect.StructOf(fields)).Interface()
+}
+
+// Given returns the flags that the user has set, in the form that [Read] accepts.
+func Given(flags any) []string {
+	var given []string
+	for field, value := range reflect.ValueOf(flags).Elem().Fields() {
+		if text := value.Interface().(*string); text != nil {
+			given = append(given, "--"+field.Tag.Get("name")+"="+*text)
+		}
+	}
+	return given
+}
+
+// help returns the help with the range in its first part: "a number, 0.01 to 100; divides all intervals".
+func (s setting) help() string {
+	parts := strings.Split(s.Help, ";")
+	if s.Tag.Has("range") {
+		parts[0] += ", " + s.Tag.Get("range")
+	}
+	return strings.Join(parts, ";")
+}
+
+// usual describes the default of targets that have none of their own.
+func (s setting) usual() string { return cmp.Or(s.Default, s.Tag.Get("unset")) }
+
+// Table returns a table that describes all settings.
+func Table() terminal.Table {
+	t := terminal.Table{Columns: []terminal.Column{
+		{Title: "SETTING"}, {Title: "DEFAULT"}, {Title: "VALUES", Wrap: 20},
+	}}
+	for _, s := range allSettings() {
+		parts := slices.Concat([]string{s.help()}, s.Tag.GetAll("note"), ownDefaults(s.variable()))
+		t.Row(s.variable(), s.usual(), strings.Join(parts, "; "))
+	}
+	return t
+}
+
+// ownDefaults lists the defaults that only some targets have, such as "1 for advise, figures".
+// Defaults that are lists of numbers are left out.
+func ownDefaults(name string) []string {
+	having := map[string][]string{}
+	for _, target := range slices.Sorted(maps.Keys(targets)) {
+		if value := targets[target].ownDefault(name); value != "" && !strings.Contains(value, ",") {
+			having[value] = append(having[value], target)
+		}
+	}
+	var all []string
+	for _, value := range slices.Sorted(maps.Keys(having)) {
+		all = append(all, value+" for "+strings.Join(having[value], ", "))
+	}
+	return all
+}

@@ -1,0 +1,117 @@
+package settings
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/alecthomas/kong"
+
+	"gossiprpc/gossipnode/detector"
+	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness"
+)
+
+// Values holds all settings. Each target uses those that it needs.
+//
+// Kong names a setting after its field: FirstPort is the variable FIRST_PORT and the flag --first-port. The help
+// begins with the valid values, which errors repeat up to the first semicolon. Three tags are not kong's:
+//
+//   - range has the limits of a number, a duration, or each number in a list;
+//   - unset says what happens without a value, if there is no default;
+//   - note continues the help in the table of all settings.
+type Values struct {
+	Protocol protocol.Spec `default:"scrr" help:"a protocol: ${protocols}" note:"figures:real runs all unless set"`
+
+	Nodes   int     `default:"8" range:"4 to 10000" help:"a number of nodes"` // two can die, and two agree
+	Speed   float64 `default:"1" range:"0.01 to 100" help:"a number; divides all intervals"`
+	Backend string  `unset:"docker, else local" help:"docker, kubernetes, local, sim, ssh or swarm"`
+
+	Node      string `unset:"this project's nodes" help:"${node}" note:"see docs/OWN-NODE.md"`
+	Mix       string `default:"all" help:"all, half or a number; nodes that NODE starts"`
+	NodeImage string `unset:"no container" help:"an image with bash to run NODE in containers"`
+
+	Freshness protocol.Freshness `default:"arrival" help:"arrival or emission; time from which relayed news counts"`
+
+	Begin string `unset:"settled" help:"joined or settled; when test cases begin; above 32 nodes: joined"`
+	Seed  uint64 `unset:"random" range:"1 or more" help:"a whole number"`
+	Runs  string `default:"runs" help:"a folder of the scenarios' runs"`
+	Page  bool   `name:"live-page" default:"on" help:"on or off; a page of the demo or a scenario while it runs"`
+	Agree bool   `default:"off" help:"on or off; on: the nodes also decide by themselves who has failed"`
+
+	// Key is harness.NewKey, a file, or "" for off.
+	Key string `default:"off" help:"new, off, or a file with the output of gossiprpc key; locks the cluster"`
+
+	SmallSizes []int `default:"1,2,3,4" range:"1 to 8" help:"numbers of nodes; for chaos:small"`
+	Steps      int   `default:"3" range:"1 to 3" help:"a number of steps; of the longest plans, for chaos:small"`
+
+	Mutants *regexp.Regexp `default:"." help:"a regular expression for the names of the mutants to test"`
+
+	Figures string `default:"figures" help:"a folder of tables and plots"`
+	Repeat  int    `default:"10" range:"1 to 1000" help:"runs of each point in a figure"`
+	Sizes   []int  `unset:"the figure's own" range:"4 to 10000" help:"numbers of nodes"`
+	Cases   []int  `default:"1" range:"1 to 3" help:"numbers of test cases; for figures:real"`
+
+	Loss        float64 `type:"loss" default:"0.05" help:"${loss}; lost on the way"`
+	ServersLoss float64 `type:"loss" default:"0" help:"${loss}; lost to and from the monitor, for advise"`
+	Slow        float64 `default:"0.25" range:"0 to 0.5" help:"a share of the nodes; these often stop for 5 s"`
+
+	Delay  time.Duration `default:"1ms" range:"0s to 1s" help:"a duration; the journey of a message"`
+	Within time.Duration `default:"30s" range:"1s to 1h" help:"a duration; from a death to the verdict"`
+	Calm   time.Duration `default:"20s" range:"1s or more" help:"a duration; quiet time before the first death"`
+
+	FalseAlarms float64 `default:"1" range:"0.01 to 1000" help:"a number; wrong verdicts that you can bear in a week"`
+	Bytes       float64 `unset:"no limit" range:"10 or more" help:"a number; bytes that a node may send in a second"`
+	Effort      float64 `default:"1" range:"0.1 to 1000" help:"a number; ${effort}"`
+
+	Image     string `unset:"gossip" help:"an image that containers run"`
+	Prefix    string `unset:"gossip-run-" help:"a prefix of the containers' names"`
+	BuildBase string `unset:"the Dockerfile's" help:"an image with Go to build the image with"`
+	RunBase   string `unset:"the Dockerfile's" help:"an image with bash and useradd that the image is built upon"`
+
+	Context string `unset:"kubectl's current one" help:"a context of kubectl for BACKEND=kubernetes"`
+	PerPod  int    `unset:"1 up to 32 nodes" range:"1 to 250" help:"nodes in one pod; for BACKEND=kubernetes"`
+
+	Hosts     []string `type:"hosts" unset:"none" help:"computers such as lab1,user@lab2; for BACKEND=ssh"`
+	FirstPort int      `unset:"random" range:"1024 to 55000" help:"a port; for the processes of BACKEND=ssh"`
+
+	Detector            detector.Settings `kong:"-"` // DETECTOR and PHI_THRESHOLD
+	Timing              protocol.Timing   `kong:"-"` // HEARTBEAT, GOSSIP and FAIL
+	FirstSeed, LastSeed uint64            `kong:"-"` // SEEDS, or SEED
+	Alone               bool              `kong:"-"` // MONITOR=off
+
+	typed map[string]string // the settings that the user has set, as typed
+}
+
+// input adds the settings from which [input.complete] derives the last fields of Values.
+type input struct {
+	Values
+
+	Rule string `name:"detector" default:"timeout" help:"timeout or phi; rule by which silence becomes a suspicion"`
+
+	PhiThreshold *float64 `unset:"2" help:"a number, ${threshold}, with DETECTOR=phi; ${phi}"`
+
+	Heartbeat time.Duration `default:"1s" help:"a duration; between two heartbeats" note:"for measurements"`
+	Gossip    time.Duration `default:"3s" help:"a duration; between two gossip rounds" note:"for measurements"`
+	Fail      time.Duration `default:"10s" help:"a duration; T_fail" note:"for measurements"`
+
+	Seeds   string `default:"1-10000" help:"FROM-TO, two whole numbers, 1 or more; chaos plays them all"`
+	Monitor bool   `unset:"on; advise tries both" help:"on or off; off: the nodes decide by themselves"`
+}
+
+// helpTexts returns the parts of help that are calculated, or too long for a tag.
+func helpTexts() kong.Vars {
+	return kong.Vars{
+		"protocols": strings.Join(protocol.Choices(), ", "),
+		"node": "memberlist, or a command that starts a node, such as python3 node.py {port}; " +
+			"other words: {name} {seed} {monitor} {provider} {heartbeat} {gossip} {fail}",
+		"loss":      fmt.Sprintf("a share of messages, 0 to %g", harness.MostLoss),
+		"phi":       "news is later than phi waits once in 10^this times",
+		"effort":    "multiplies the simulated time; 1 takes about a minute for 32 nodes",
+		"threshold": fmt.Sprintf("%g to %g", detector.LeastThreshold, detector.MostThreshold),
+	}
+}
+
+// Given reports whether the user has set the setting name.
+func (v Values) Given(name string) bool { return v.typed[name] != "" }
