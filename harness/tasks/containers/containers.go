@@ -15,8 +15,8 @@ import (
 	"gossiprpc/harness/backend/own"
 	"gossiprpc/harness/backend/ssh"
 	"gossiprpc/harness/backend/swarm"
+	"gossiprpc/harness/tasks/image"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/harness/upkeep/image"
 )
 
 // engineLimit is how long a Docker engine or a Kubernetes cluster may take to answer before it counts

@@ -71,9 +71,9 @@ func mayUseContainers(ctx context.Context) bool {
 	return err == nil || os.Getenv("DOCKER_HOST") != ""
 }
 
-// Upkeep builds harness/tasks/targets, and runs one of its targets.
+// Upkeep builds harness/upkeep/targets, and runs one of its targets.
 func Upkeep(ctx context.Context, args ...string) error {
-	return program(ctx, "./harness/tasks/targets", "", args)
+	return program(ctx, "./harness/upkeep/targets", "", args)
 }
 
 // program builds a package of the module in the working directory and runs it. If the program

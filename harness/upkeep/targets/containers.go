@@ -18,8 +18,8 @@ import (
 	"gossiprpc/harness/backend/docker"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks"
+	"gossiprpc/harness/tasks/image"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/harness/upkeep/image"
 )
 
 // virtualOnly are scripts that CI runs only in virtual time, because they take long.

@@ -5,8 +5,8 @@ import (
 	"io"
 
 	"gossiprpc/harness/backend/docker"
+	"gossiprpc/harness/tasks/image"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/harness/upkeep/image"
 )
 
 // buildImage builds the container image.
