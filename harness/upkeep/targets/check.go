@@ -103,7 +103,7 @@ func test(ctx context.Context, out io.Writer) error {
 		fmt.Fprintln(out, "\nno linter here: go tool mage lint builds it")
 	}
 	s.run("quick tests", func() (err error) {
-		t, err = goTest(ctx, out, []string{"-short", "-vet=off"}, "./...")
+		t, err = goTest(ctx, out, ".", []string{"-short", "-vet=off"}, "./...")
 		return err
 	})
 	if t.skipped > 0 {

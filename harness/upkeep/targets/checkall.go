@@ -72,11 +72,11 @@ func otherTests(ctx context.Context, out io.Writer, race []string) (tally, error
 	under := slices.DeleteFunc(strings.Fields(listed), func(name string) bool {
 		return slices.Contains(unraced, name) || slices.Contains(inRealTime, name)
 	})
-	t, err := goTest(ctx, out, slices.Concat(race, testFlags), under...)
-	rest, errRest := goTest(ctx, out, testFlags, unraced...)
+	t, err := goTest(ctx, out, ".", slices.Concat(race, testFlags), under...)
+	rest, errRest := goTest(ctx, out, ".", testFlags, unraced...)
 	t, err = t.plus(rest), errors.Join(err, errRest)
 	for _, module := range []string{"deploy/kubernetes/check", "harness/peers/memberlist"} {
-		more, errMore := goTest(ctx, out, []string{"-C", module}, "./...")
+		more, errMore := goTest(ctx, out, module, nil, "./...")
 		t, err = t.plus(more), errors.Join(err, errMore)
 	}
 	return t, err
@@ -189,7 +189,7 @@ func useRealTime(ctx context.Context, s *stages, race []string, v settings.Value
 	outcomes []scenario.Outcome,
 ) {
 	s.run("tests in real time", func() (err error) {
-		t, err = goTest(ctx, s.out, slices.Concat(race, testFlags, []string{"-p", "1"}), inRealTime...)
+		t, err = goTest(ctx, s.out, ".", slices.Concat(race, testFlags, []string{"-p", "1"}), inRealTime...)
 		return err
 	})
 	s.run("scenarios", func() (err error) {

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"gossiprpc/harness/tasks"
+	"gossiprpc/harness/tasks/terminal"
 )
 
 func TestWrongUse(t *testing.T) {
@@ -33,105 +34,77 @@ func TestWrongUse(t *testing.T) {
 	}
 }
 
-func TestReportCountsAndPrintsLikeGoTest(t *testing.T) {
-	events := `{"Action":"build-output","ImportPath":"a","Output":"a.go:1: broken\n"}
-{"Action":"output","Package":"p","Test":"TestA","Output":"=== RUN TestA\n"}
-{"Action":"pass","Package":"p","Test":"TestA"}
-{"Action":"skip","Package":"p","Test":"TestB"}
-{"Action":"output","Package":"p","Output":"ok  \tp\t0.1s\n"}
-{"Action":"pass","Package":"p"}
-{"Action":"output","Package":"q","Test":"TestC","Output":"    q_test.go:1: it is wrong\n"}
-{"Action":"output","Package":"q","Test":"TestC","Output":"--- FAIL: TestC (0.00s)\n"}
-{"Action":"fail","Package":"q","Test":"TestC"}
-{"Action":"output","Package":"q","Output":"FAIL\tq\t0.1s\n"}
-{"Action":"fail","Package":"q"}
-no JSON
-`
-	var out strings.Builder
-	got := report(&out, strings.NewReader(events))
-	counted := fmt.Sprint(got.passed, got.failed, got.skipped, got.failures, got.broken)
-	if want := "1 1 1 [q.TestC\n    q_test.go:1: it is wrong\n] []"; counted != want {
-		t.Errorf("counted %s, want %s", counted, want)
-	}
-	for _, want := range []string{"broken", "ok  \tp", "it is wrong", "FAIL\tq", "no JSON"} {
-		if !strings.Contains(out.String(), want) {
-			t.Errorf("%s\nlacks %q", out.String(), want)
-		}
-	}
-	if strings.Contains(out.String(), "RUN TestA") {
-		t.Error("it prints what a package that passed has said")
-	}
-}
-
 func TestGoTestFails(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := goTest(ctx, io.Discard, nil, "./none"); err == nil {
+	if _, err := goTest(ctx, io.Discard, ".", nil, "./none"); err == nil {
 		t.Error("a run that could not start went well")
 	}
 }
 
-// TestSecondTry tests a module with a test that fails the first time, and others that fail for good.
-func TestSecondTry(t *testing.T) {
-	const busy = `func TestBusy(t *testing.T) {
-		t.Run("part", func(t *testing.T) {
-			if os.Mkdir("tried", 0o700) == nil {
-				t.Error("the machine was busy")
-			}
-		})
-	}
-	func TestCalm(t *testing.T) {}
+// Tests of the module in TestSecondTry. first reports whether this is the first try.
+const (
+	preamble = `package tested
+		import ("os"; "sync"; "testing")
+		var lock sync.Mutex
+		func first(t *testing.T) bool { return os.Mkdir(t.Name()+".tried", 0o700) == nil }
+		func flaky(t *testing.T) { if first(t) { t.Error("busy") } }
+		func TestSkipped(t *testing.T) { t.Skip() }
 	`
+	busy  = "func TestBusy(t *testing.T) { b := first(t); t.Run(`part`, func(t *testing.T) { if b { t.Fail() } }) }\n"
+	wrong = "func TestWrong(t *testing.T) { t.Error(`wrong`) }\n"
+	leaks = `var code int
+		func TestMain(m *testing.M) { m.Run(); os.Exit(code) }
+		func TestLeaks(t *testing.T) { code = 1 }`
+	races = `func TestRace(t *testing.T) {
+		if first(t) { os.Stderr.WriteString("WARNING: DATA RACE\n"); t.Fail() }
+	}`
+)
+
+// TestSecondTry tests a module whose tests fail in different ways.
+func TestSecondTry(t *testing.T) {
+	flaky := func(n int) (tests string) {
+		for i := range n {
+			tests += fmt.Sprintf("func Test%d(t *testing.T) { flaky(t) }\n", i)
+		}
+		return tests
+	}
+	once := func(statement string) string {
+		return "func TestOnce(t *testing.T) { if first(t) { " + statement + " } }\n"
+	}
 	for name, c := range map[string]struct {
-		tests, want string
-		fails       bool
+		tests, counts, output string
+		fails                 bool
 	}{
-		"passes then": {busy, "3 passed, 0 failed, [tested.TestBusy/part\n    tested_test.go:6: the machine was busy\n tested.TestBusy\n]", false},
-		"one ends the others": {"func TestEarly(t *testing.T) { if os.Mkdir(\"early\", 0o700) == nil { t.Error(\"busy\") } }\n" +
-			"func TestExit(t *testing.T) { os.Exit(3) }", "0 passed, 1 failed, []", true},
-		"never passes": {busy + `func TestWrong(t *testing.T) { t.Error("wrong") }`, "3 passed, 1 failed, [tested.TestBusy/part\n    tested_test.go:6: the machine was busy\n tested.TestBusy\n]", true},
+		"passes then":    {busy, "2 passed, 0 failed, 1 skipped", "second try: tested.TestBusy/part\n", false},
+		"never passes":   {busy + wrong, "2 passed, 1 failed", "failed: tested.TestWrong\n    x_test.go:8: wrong", true},
+		"five fail":      {flaky(5), "5 passed, 0 failed", "second try: tested.Test4\n    x_test.go:5: busy", false},
+		"six fail":       {flaky(6), "0 passed, 6 failed", "failed: tested.Test5", true},
+		"panic":          {once("panic(1)"), "0 passed, 1 failed", "failed: tested.TestOnce", true},
+		"data race":      {races, "0 passed, 1 failed", "failed: tested.TestRace", true},
+		"fatal error":    {once("lock.Unlock()") + wrong, "1 passed, 0 failed", "cannot excuse", true},
+		"exit":           {flaky(1) + once("os.Exit(3)") + wrong, "2 passed, 0 failed", "cannot excuse", true},
+		"after the last": {leaks, "1 passed, 0 failed", "cannot excuse", true},
+		"no build":       {"var _ = nothing", "0 passed, 0 failed", "undefined: nothing", true},
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Chdir("../../..")
 			dir := t.TempDir()
-			for file, text := range map[string]string{
-				"go.mod":         "module tested\n",
-				"tested_test.go": "package tested\nimport (\"os\"; \"testing\")\n" + c.tests,
-			} {
+			for file, text := range map[string]string{"go.mod": "module tested\n", "x_test.go": preamble + c.tests} {
 				if err := os.WriteFile(filepath.Join(dir, file), []byte(text), 0o600); err != nil {
 					t.Fatal(err)
 				}
 			}
 			var out strings.Builder
-			got, err := goTest(t.Context(), &out, []string{"-C", dir}, ".")
-			said := fmt.Sprintf("%d passed, %d failed, %v", got.passed, got.failed, got.unsteady)
-			if said != c.want || (err != nil) != c.fails {
-				t.Errorf("%s, error %v; want %s\n%s", said, err, c.want, &out)
+			got, err := goTest(t.Context(), &out, dir, []string{"-vet=off"}, ".")
+			s := stages{out: &out, errs: []error{err}}
+			err = s.conclude(terminal.On(&out), got)
+			lines := strings.Split(strings.TrimSpace(out.String()), "\n")
+			if (err != nil) != c.fails || !strings.HasPrefix(lines[len(lines)-1], c.counts) ||
+				!strings.Contains(out.String(), c.output) {
+				t.Errorf("error %v; want %q, and %q at the end of\n%s", err, c.output, c.counts, &out)
 			}
 		})
-	}
-}
-
-func TestNoSecondTry(t *testing.T) {
-	failed := func(test, said string) tally { return tally{failures: []failure{{"p", test, []string{said}}}} }
-	all := tally{}
-	for i := range maxAgain {
-		all = all.plus(failed(fmt.Sprint("Test", i), "").plus(failed(fmt.Sprintf("Test%d/part", i), "")))
-	}
-	for name, c := range map[string]struct {
-		t    tally
-		want bool
-	}{
-		"nothing failed":     {tally{}, false},
-		"some tests":         {all, true},
-		"many tests":         {all.plus(failed("TestMore", "")), false},
-		"a panic":            {failed("TestA", "panic: it is nil [recovered]\n"), false},
-		"a timeout":          {failed("TestA", "panic: test timed out after 10m0s\n"), false},
-		"a race":             {failed("TestA", "    testing.go:1490: race detected during execution of test\n"), false},
-		"a package, no test": {all.plus(tally{broken: []string{"q"}}), false},
-	} {
-		if got := c.t.mayTryAgain(); got != c.want {
-			t.Errorf("%s: second try %v, want %v", name, got, c.want)
-		}
 	}
 }
 
