@@ -148,7 +148,7 @@ func TestImage(t *testing.T) {
 // The checksum must change if and only if a file in the image changes.
 func TestSource(t *testing.T) {
 	dir := t.TempDir()
-	for _, part := range inImage {
+	for _, part := range Sources {
 		if strings.Contains(part, ".") || part == "Dockerfile" {
 			write(t, dir+"/"+part, "x")
 		} else {

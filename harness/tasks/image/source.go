@@ -14,8 +14,8 @@ import (
 // sourceLabel is the image label with the checksum of the source; see [Source].
 const sourceLabel = "gossiprpc.source"
 
-// inImage are the parts of the repository that the Dockerfile copies.
-var inImage = []string{
+// Sources are the parts of the repository that the Dockerfile copies.
+var Sources = []string{
 	"Dockerfile", "go.mod", "go.sum", "internal", "gossipnode", "provider", "monitor",
 	"config_files",
 }
@@ -23,7 +23,7 @@ var inImage = []string{
 // Source returns a checksum of all files that the image is built from.
 func Source(dir string) (string, error) {
 	sum, root := sha256.New(), os.DirFS(dir)
-	for _, part := range inImage {
+	for _, part := range Sources {
 		err := fs.WalkDir(root, part, func(name string, entry fs.DirEntry, err error) error {
 			switch {
 			case err != nil:

@@ -16,7 +16,15 @@ func Output(ctx context.Context, name string, args ...string) (string, error) {
 	return OutputOf(exec.CommandContext(ctx, name, args...))
 }
 
-// OutputOf is Output for a command with a folder or an environment of its own.
+// OutputIn is Output for a program that runs in dir. env is added to the environment, such as GOOS=windows.
+func OutputIn(ctx context.Context, dir string, env []string, name string, args ...string) (string, error) {
+	cmd := exec.CommandContext(ctx, name, args...)
+	cmd.Dir = dir
+	cmd.Env = append(cmd.Environ(), env...)
+	return OutputOf(cmd)
+}
+
+// OutputOf is Output for a command that the caller has prepared.
 func OutputOf(cmd *exec.Cmd) (string, error) {
 	text, err := cmd.Output()
 	if exit := (*exec.ExitError)(nil); errors.As(err, &exit) && len(exit.Stderr) > 0 {

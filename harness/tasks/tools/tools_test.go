@@ -6,6 +6,14 @@ import (
 	"testing"
 )
 
+func TestOutputIn(t *testing.T) {
+	t.Setenv("OUTER", "a")
+	text, err := OutputIn(t.Context(), "..", []string{"INNER=b"}, "sh", "-c", "echo $OUTER $INNER tools/*_test.go")
+	if want := "a b tools/tools_test.go"; text != want || err != nil {
+		t.Errorf("got %q, %v, want %q", text, err, want)
+	}
+}
+
 func TestOutput(t *testing.T) {
 	for script, want := range map[string]struct{ text, err string }{
 		"echo ' hi '; echo oh >&2": {text: "hi"},

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path"
 	"path/filepath"
 	"strconv"
@@ -92,9 +91,7 @@ func (b *bench) build(ctx context.Context, overlay, program, verb string, args .
 	if overlay != "" {
 		args = append([]string{"-overlay", overlay}, args...)
 	}
-	cmd := exec.CommandContext(ctx, "go", append([]string{verb}, args...)...)
-	cmd.Dir = b.root
-	if _, err := tools.OutputOf(cmd); err != nil {
+	if _, err := tools.OutputIn(ctx, b.root, nil, "go", append([]string{verb}, args...)...); err != nil {
 		return errors.Join(ctx.Err(), fmt.Errorf("%w: %w", errBuild, err))
 	}
 	return nil
@@ -107,9 +104,7 @@ func (b *bench) testFlags(ctx context.Context, room string) ([]string, error) {
 		return flags, nil
 	}
 	imports := `{{join .TestImports "\n"}}{{"\n"}}{{join .XTestImports "\n"}}`
-	cmd := exec.CommandContext(ctx, "go", "list", "-f", imports, "./"+room)
-	cmd.Dir = b.root
-	text, err := tools.OutputOf(cmd)
+	text, err := tools.OutputIn(ctx, b.root, nil, "go", "list", "-f", imports, "./"+room)
 	if err != nil {
 		return nil, err
 	}

@@ -10,8 +10,8 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"gossiprpc/harness/tasks/settings"
@@ -90,9 +90,7 @@ type publication struct {
 func (p publication) git(args ...string) (string, error) { return p.run(p.dir, "git", args...) }
 
 func (p publication) run(dir, name string, args ...string) (string, error) {
-	cmd := exec.CommandContext(p.ctx, name, args...)
-	cmd.Dir = dir
-	return tools.OutputOf(cmd)
+	return tools.OutputIn(p.ctx, dir, nil, name, args...)
 }
 
 // rename renames the module in all files of the working tree.
@@ -103,11 +101,9 @@ func (p publication) rename(tree, from, to string) error {
 	}
 	names := strings.Split(strings.Trim(listed, "\x00"), "\x00")
 	var folders []string
-	seen := map[string]bool{}
 	for _, name := range names {
 		top, _, below := strings.Cut(name, "/")
-		if below && strings.HasSuffix(name, ".go") && !seen[top] {
-			seen[top] = true
+		if below && strings.HasSuffix(name, ".go") && !slices.Contains(folders, top) {
 			folders = append(folders, top)
 		}
 	}

@@ -13,7 +13,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -112,10 +111,8 @@ func (r *release) make(to string, systems []string) error {
 }
 
 func (r *release) run(env []string, name string, args ...string) (string, error) {
-	cmd := exec.CommandContext(r.ctx, name, args...)
-	cmd.Dir = r.dir
-	cmd.Env = append(append(os.Environ(), "CGO_ENABLED=0", "GOAMD64=v1"), env...) // for processors of any age
-	return tools.OutputOf(cmd)
+	env = append([]string{"CGO_ENABLED=0", "GOAMD64=v1"}, env...) // for processors of any age
+	return tools.OutputIn(r.ctx, r.dir, env, name, args...)
 }
 
 // identify finds the version and the time of the last commit.

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 
 	"gossiprpc/harness/tasks/tools"
@@ -60,12 +59,8 @@ func copyTree(to, from string) error {
 }
 
 func build(ctx context.Context, dir, out string, packages []string, env ...string) error {
-	cmd := exec.CommandContext(ctx, "go", append([]string{
-		"build", "-trimpath", "-buildvcs=false", "-ldflags", "-s -w", "-o", out + string(filepath.Separator),
-	}, packages...)...)
-	cmd.Dir = dir
-	cmd.Env = append(append(os.Environ(), "CGO_ENABLED=0"), env...)
-	_, err := tools.OutputOf(cmd)
+	flags := []string{"build", "-trimpath", "-buildvcs=false", "-ldflags", "-s -w", "-o", out + "/"}
+	_, err := tools.OutputIn(ctx, dir, append(env, "CGO_ENABLED=0"), "go", append(flags, packages...)...)
 	return err
 }
 

@@ -2,12 +2,8 @@ package supply
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
-	"os"
-	"os/exec"
 	"slices"
 	"strings"
 
@@ -63,28 +59,16 @@ func (m Module) licences() ([]string, error) {
 // deps returns the modules of the given packages and of all their imports, by path. env is added to
 // the environment, such as GOOS=windows.
 func deps(ctx context.Context, dir string, env []string, packages ...string) (map[string]Module, error) {
-	cmd := exec.CommandContext(ctx, "go", append([]string{"list", "-deps", "-json=Module"}, packages...)...)
-	cmd.Dir, cmd.Env = dir, append(os.Environ(), env...)
-	out, err := tools.OutputOf(cmd)
+	const format = "{{with .Module}}{{if not .Main}}{{.Path}} {{.Version}} {{.Dir}}{{end}}{{end}}"
+	out, err := tools.OutputIn(ctx, dir, env, "go", append([]string{"list", "-deps", "-f", format}, packages...)...)
 	if err != nil {
 		return nil, err
 	}
 	found := map[string]Module{}
-	for d := json.NewDecoder(strings.NewReader(out)); ; {
-		var p struct {
-			Module *struct {
-				Path, Version, Dir string
-				Main               bool
-			}
-		}
-		if err := d.Decode(&p); errors.Is(err, io.EOF) {
-			break
-		} else if err != nil {
-			return nil, fmt.Errorf("go list: %w", err)
-		}
-		if m := p.Module; m != nil && !m.Main {
-			found[m.Path] = Module{Path: m.Path, Version: m.Version, Dir: m.Dir}
-		}
+	for line := range strings.Lines(out) {
+		path, rest, _ := strings.Cut(strings.TrimSuffix(line, "\n"), " ")
+		version, folder, _ := strings.Cut(rest, " ")
+		found[path] = Module{Path: path, Version: version, Dir: folder}
 	}
 	return found, nil
 }

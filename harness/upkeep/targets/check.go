@@ -62,7 +62,7 @@ func lint(ctx context.Context, out io.Writer) error {
 	return command(ctx, out, nil, linter, "run", "./...")
 }
 
-// ownLinter is the path of the linter that Lint builds.
+// ownLinter is the path of the linter that lint builds.
 func ownLinter() string {
 	name := "golangci-lint"
 	if runtime.GOOS == "windows" {
@@ -149,7 +149,7 @@ func (s *stages) conclude(screen *terminal.Screen, t tally) error {
 	}
 	fmt.Fprintf(s.out, "%d passed, %d failed, %d skipped\n", t.passed, t.failed, t.skipped)
 	if err != nil {
-		return tasks.Failed("%w", err)
+		return tasks.Failed("%w", err) // also if a stage has exit code 2
 	}
 	return nil
 }

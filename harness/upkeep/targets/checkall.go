@@ -123,12 +123,12 @@ func testAll(ctx context.Context, out io.Writer, environ []string) error {
 	fmt.Fprintln(out, "build, vet and lint, licences, the same bytes twice, tests, chaos, some mutants,\n"+
 		"scenarios, nodes in other languages, soak, scenarios in containers, replay: up to 40 minutes on two cores")
 	if err := build(ctx, out); err != nil {
-		return tasks.Failed("%w", err)
+		return err
 	}
 	race := raceFlag(ctx, out)
 	later, err := os.CreateTemp("", "gossiprpc-test-*.txt")
 	if err != nil {
-		return tasks.Failed("%w", err)
+		return err
 	}
 	fmt.Fprintf(out, "\nstages that mostly calculate run beside those that mostly wait; their output is in %s until the end\n",
 		later.Name())

@@ -7,12 +7,13 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 )
 
 // command runs a program in the module's root and writes its output to out.
 func command(ctx context.Context, out io.Writer, env []string, name string, args ...string) error {
-	fmt.Fprintf(out, "$ %s\n", strings.Join(append(append(append([]string{}, env...), name), args...), " "))
+	fmt.Fprintf(out, "$ %s\n", strings.Join(slices.Concat(env, []string{name}, args), " "))
 	cmd := exec.CommandContext(ctx, name, args...)
 	cmd.Env = append(os.Environ(), env...)
 	cmd.Stdout, cmd.Stderr = out, out

@@ -113,7 +113,7 @@ func inContainers(ctx context.Context, out io.Writer, o scenario.Options, backen
 
 var errStale = errors.New("stale image")
 
-// ciContainers runs Containers as a part of Test. Without an engine or an image it is
+// ciContainers runs scenariosInContainers as a part of test:all. Without an engine or an image it is
 // skipped, except in CI, where it fails.
 func ciContainers(ctx context.Context, out io.Writer, v settings.Values, o scenario.Options) ([]scenario.Outcome,
 	error,

@@ -11,15 +11,12 @@ import (
 	"strings"
 
 	"gossiprpc/harness/tasks"
+	"gossiprpc/harness/tasks/image"
 	"gossiprpc/harness/upkeep/supply"
 )
 
-// programs are the packages in the container image. programSources are the parts of the
-// repository that they are built from (see the Dockerfile).
-var (
-	programs       = []string{"./monitor", "./provider", "./gossipnode"}
-	programSources = []string{"go.mod", "go.sum", "internal", "gossipnode", "monitor", "provider"}
-)
+// programs are the packages in the container image.
+var programs = []string{"./monitor", "./provider", "./gossipnode"}
 
 // licences lists all modules with their licences. It returns an error if a licence is not
 // allowed.
@@ -30,7 +27,7 @@ func licences(ctx context.Context, out io.Writer) error {
 		fmt.Fprintf(out, "%-16s %-15s %s %s\n", strings.Join(m.Licences, "+"), where, m.Path, m.Version)
 	}
 	if err != nil {
-		return tasks.Failed("%w", err)
+		return err
 	}
 	fmt.Fprintf(out, "%d modules; allowed licences: %s, and outside the programs also %s\n", len(modules),
 		strings.Join(supply.Allowed, ", "), strings.Join(supply.AllowedBeside, ", "))
@@ -41,27 +38,27 @@ func licences(ctx context.Context, out io.Writer) error {
 func bill(ctx context.Context, out io.Writer, file string) (err error) {
 	modules, err := supply.Modules(ctx, ".", programs...)
 	if err != nil {
-		return tasks.Failed("%w", err)
+		return err
 	}
 	dir, err := os.MkdirTemp("", "gossip-bill-")
 	if err != nil {
-		return tasks.Failed("%w", err)
+		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	args := append([]string{"build", "-trimpath", "-o", dir + string(filepath.Separator)}, programs...)
 	if err := command(ctx, out, []string{"CGO_ENABLED=0"}, "go", args...); err != nil {
-		return tasks.Failed("%w", err)
+		return err
 	}
 	built, err := filepath.Glob(filepath.Join(dir, "*"))
 	if err != nil {
-		return tasks.Failed("%w", err)
+		return err
 	}
 	f, err := os.Create(file)
 	if err != nil {
-		return tasks.Failed("%w", err)
+		return err
 	}
 	if err := errors.Join(supply.WriteBill(f, modules, built...), f.Close()); err != nil {
-		return tasks.Failed("%w", err)
+		return err
 	}
 	fmt.Fprintf(out, "%s is a bill of materials of %d programs\n", file, len(built))
 	return nil
@@ -70,8 +67,8 @@ func bill(ctx context.Context, out io.Writer, file string) (err error) {
 // reproducible builds the programs twice, in different folders, and compares them.
 func reproducible(ctx context.Context, out io.Writer) error {
 	fmt.Fprintln(out, "building monitor, provider and gossipnode twice, once from nothing (a minute or more)")
-	if err := supply.Reproducible(ctx, ".", programSources, programs); err != nil {
-		return tasks.Failed("%w", err)
+	if err := supply.Reproducible(ctx, ".", image.Sources, programs); err != nil {
+		return err
 	}
 	fmt.Fprintln(out, "both builds have the same bytes")
 	return nil
@@ -85,10 +82,7 @@ func vulnerabilities(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return tasks.Unknown(unknown, err)
 	}
-	var said strings.Builder
-	cmd := exec.CommandContext(ctx, path, "./...")
-	cmd.Stdout, cmd.Stderr = io.MultiWriter(out, &said), io.MultiWriter(out, &said)
-	err = cmd.Run()
+	err = command(ctx, out, nil, path, "./...")
 	const found = 3 // govulncheck's exit code
 	var ended *exec.ExitError
 	switch {

@@ -18,7 +18,7 @@ import (
 	"gossiprpc/harness/tasks/settings"
 )
 
-// stack is the name of the stack that SwarmUp deploys. Scenarios use another one.
+// stack is the name of the stack that swarmUp deploys. Scenarios use another one.
 const stack = "gossip"
 
 // swarmUp deploys a stack with the given number of nodes, and leaves it running.
@@ -29,7 +29,7 @@ func swarmUp(ctx context.Context, out io.Writer, environ []string, nodes string)
 	}
 	dir, err := os.MkdirTemp("", "gossip-swarm-")
 	if err != nil {
-		return tasks.Failed("%w", err)
+		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	p := protocol.DefaultParameters(v.Protocol)
@@ -38,7 +38,7 @@ func swarmUp(ctx context.Context, out io.Writer, environ []string, nodes string)
 	fmt.Fprintf(out, "deploying stack %s: %d nodes, %s\n", stack, v.Nodes, v.Protocol.Title)
 	spec := harness.ClusterSpec{Parameters: p, Nodes: v.Nodes, Speed: v.Speed, Key: v.Key, Dir: dir}
 	if err := b.Up(ctx, spec); err != nil {
-		return tasks.Failed("%w", err)
+		return err
 	}
 	page := "http://localhost:" + cmp.Or(os.Getenv("WEB_PORT"), "5000")
 	if v.Key != "" {
@@ -63,10 +63,10 @@ func swarmScenario(ctx context.Context, out io.Writer, environ []string, name, p
 	return tasks.Script(ctx, out, append(slices.Clone(environ), "--backend=swarm", "--protocol="+protocolName, "--nodes="+nodes), name)
 }
 
-// swarmDown removes the stack that SwarmUp has deployed, with its results.
+// swarmDown removes the stack that swarmUp has deployed, with its results.
 func swarmDown(ctx context.Context, out io.Writer) error {
 	if err := (&swarm.Backend{Stack: stack}).Down(ctx); err != nil {
-		return tasks.Failed("%w", err)
+		return err
 	}
 	fmt.Fprintf(out, "stack %s is gone\n", stack)
 	return nil
