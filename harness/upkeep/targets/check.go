@@ -90,7 +90,7 @@ func installedLinter(ctx context.Context) string {
 }
 
 // test runs the quick checks: build, vet, lint, and all tests that need no containers, no browser
-// and no minutes. Its last line counts the tests.
+// and no minutes. It leaves the tests of harness/upkeep to test:all. Its last line counts the tests.
 func test(ctx context.Context, out io.Writer) error {
 	var t tally
 	s := stages{out: out}
@@ -102,12 +102,17 @@ func test(ctx context.Context, out io.Writer) error {
 	} else {
 		fmt.Fprintln(out, "\nno linter here: go tool mage lint builds it")
 	}
-	s.run("quick tests", func() (err error) {
-		t, err = goTest(ctx, out, ".", []string{"-short", "-vet=off"}, "./...")
+	s.run("quick tests", func() error {
+		packages, err := packagesBut(ctx, func(name string) bool { return strings.Contains(name, "/harness/upkeep/") })
+		if err != nil {
+			return err
+		}
+		t, err = goTest(ctx, out, ".", []string{"-short", "-vet=off"}, packages...)
 		return err
 	})
 	if t.skipped > 0 {
-		fmt.Fprintln(out, "\nskipped tests need containers, a browser, minutes, or what this machine lacks: go tool mage test:all")
+		fmt.Fprintln(out, "\nskipped tests need containers, a browser, minutes, or what this machine lacks: "+
+			"go tool mage test:all")
 	}
 	return s.conclude(terminal.On(out), t)
 }

@@ -65,13 +65,12 @@ var testFlags = []string{"-timeout", "30m", "-vet=off"}
 
 // otherTests runs all tests but those of the packages inRealTime, with the race detector where it works.
 func otherTests(ctx context.Context, out io.Writer, race []string) (tally, error) {
-	listed, err := tools.Output(ctx, "go", "list", "./...")
+	under, err := packagesBut(ctx, func(name string) bool {
+		return slices.Contains(unraced, name) || slices.Contains(inRealTime, name)
+	})
 	if err != nil {
 		return tally{}, err
 	}
-	under := slices.DeleteFunc(strings.Fields(listed), func(name string) bool {
-		return slices.Contains(unraced, name) || slices.Contains(inRealTime, name)
-	})
 	t, err := goTest(ctx, out, ".", slices.Concat(race, testFlags), under...)
 	rest, errRest := goTest(ctx, out, ".", testFlags, unraced...)
 	t, err = t.plus(rest), errors.Join(err, errRest)

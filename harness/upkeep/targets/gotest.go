@@ -22,6 +22,12 @@ var secondTry = []string{
 	"--rerun-fails-abort-on-data-race",
 }
 
+// packagesBut returns the import paths of all packages of the module, except those that are left out.
+func packagesBut(ctx context.Context, leftOut func(name string) bool) ([]string, error) {
+	listed, err := tools.Output(ctx, "go", "list", "./...")
+	return slices.DeleteFunc(strings.Fields(listed), leftOut), err
+}
+
 // goTest runs the tests of packages of the module in dir, and counts them. flags are those of go test.
 func goTest(ctx context.Context, out io.Writer, dir string, flags []string, packages ...string) (t tally, err error) {
 	// With -n, go builds the tool and prints its path. The tool can then run in another module.
