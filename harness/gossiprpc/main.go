@@ -28,9 +28,9 @@ type commands struct {
 	Site     site          `cmd:"" help:"Write a web site that simulates clusters in the visitor's browser."`
 	Key      newKey        `cmd:"" help:"Make a key that locks a cluster."`
 	CA       ca            `cmd:"" name:"ca" help:"Make certificates for the processes of a cluster."`
-	Node     node          `cmd:"" passthrough:"" help:"Run one node of a cluster."`
-	Monitor  monitor       `cmd:"" passthrough:"" help:"Run the monitor of a cluster."`
-	Provider provider      `cmd:"" passthrough:"" help:"Run the provider, which has the member list."`
+	Node     runNode       `cmd:"" passthrough:"" help:"Run one node of a cluster."`
+	Monitor  runMonitor    `cmd:"" passthrough:"" help:"Run the monitor of a cluster."`
+	Provider runProvider   `cmd:"" passthrough:"" help:"Run the provider, which has the member list."`
 	Settings settingsTable `cmd:"" hidden:""`
 	Examine  examine       `cmd:"" hidden:""`
 	Confine  confine       `cmd:"" hidden:"" passthrough:""`

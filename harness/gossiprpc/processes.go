@@ -13,13 +13,13 @@ import (
 
 // The processes of a cluster are also programs of their own: gossipnode, monitor and provider.
 type (
-	node struct {
+	runNode struct {
 		Args []string `arg:"" optional:""`
 	}
-	monitor struct {
+	runMonitor struct {
 		Args []string `arg:"" optional:""`
 	}
-	provider struct {
+	runProvider struct {
 		Args []string `arg:"" optional:""`
 	}
 )
@@ -53,10 +53,10 @@ func ended(code int) error {
 }
 
 // Run runs a node.
-func (n node) Run() error { return ended(nodeprogram.Main(n.Args)) }
+func (n runNode) Run() error { return ended(nodeprogram.Main(n.Args)) }
 
 // Run runs a monitor.
-func (m monitor) Run() error { return ended(monitorprogram.Main(m.Args)) }
+func (m runMonitor) Run() error { return ended(monitorprogram.Main(m.Args)) }
 
 // Run runs a provider.
-func (p provider) Run() error { return ended(providerprogram.Main(p.Args)) }
+func (p runProvider) Run() error { return ended(providerprogram.Main(p.Args)) }

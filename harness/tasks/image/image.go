@@ -21,8 +21,8 @@ import (
 // ErrNoEngine is wrapped if there is no docker command, or if no Docker engine answers it.
 var ErrNoEngine = errors.New("no docker engine")
 
-// Options says what to build. All fields but Dir are optional.
-type Options struct {
+// Recipe says what to build. All fields but Dir are optional.
+type Recipe struct {
 	Dir       string    // the repository
 	Tag       string    // of the image; default: "gossip"
 	BuildBase string    // image with Go; default: the Dockerfile's
@@ -34,7 +34,7 @@ type Options struct {
 const MaxAdded = 44 << 20
 
 // Build builds the image. It uses existing stand-ins again.
-func Build(ctx context.Context, o Options) error {
+func Build(ctx context.Context, o Recipe) error {
 	o.Tag = cmp.Or(o.Tag, "gossip")
 	if o.Out == nil {
 		o.Out = io.Discard
@@ -75,7 +75,7 @@ func Build(ctx context.Context, o Options) error {
 }
 
 // weigh returns an error if the image adds more to its base than [MaxAdded].
-func (o Options) weigh(ctx context.Context, base string) error {
+func (o Recipe) weigh(ctx context.Context, base string) error {
 	added, err := Added(ctx, o.Tag, base)
 	if err != nil {
 		return err
@@ -107,7 +107,7 @@ type bases struct {
 
 // bases returns the images to build from: those in o, those that the Dockerfile names, or
 // stand-ins.
-func (o Options) bases(ctx context.Context, dockerfile string) (bases, error) {
+func (o Recipe) bases(ctx context.Context, dockerfile string) (bases, error) {
 	b := bases{build: o.BuildBase, run: o.RunBase}
 	for name, base := range map[string]*string{"BUILD_BASE": &b.build, "RUN_BASE": &b.run} {
 		if *base != "" {
@@ -132,7 +132,7 @@ func (o Options) bases(ctx context.Context, dockerfile string) (bases, error) {
 }
 
 // fetch pulls the images that this machine does not have yet.
-func (o Options) fetch(ctx context.Context, names ...string) error {
+func (o Recipe) fetch(ctx context.Context, names ...string) error {
 	for _, name := range names {
 		if exists(ctx, name) {
 			continue

@@ -79,7 +79,7 @@ func TestStandInTag(t *testing.T) {
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		tag, err := machine{goName: "go1.26.0 X:exp", cas: file}.tag()
+		tag, err := standInSources{goName: "go1.26.0 X:exp", cas: file}.tag()
 		if err != nil || !strings.HasPrefix(tag, "go1.26.0-") || len(tag) != len("go1.26.0-")+8 {
 			t.Errorf("tag %q, %v", tag, err)
 		}
@@ -106,7 +106,7 @@ func TestMissingIsListed(t *testing.T) {
 
 func TestNoDocker(t *testing.T) {
 	t.Setenv("PATH", t.TempDir())
-	err := Build(t.Context(), Options{Dir: "../../.."})
+	err := Build(t.Context(), Recipe{Dir: "../../.."})
 	if !errors.Is(err, ErrNoEngine) || strings.Contains(err.Error(), "\n") {
 		t.Errorf("got %v, want one line of %v", err, ErrNoEngine)
 	}

@@ -26,8 +26,8 @@ const (
 	buildStandIn = "gossip-stand-in-build" // its tag depends on the Go version and the certificates
 )
 
-// machine describes what stand-ins are made from.
-type machine struct {
+// standInSources describes what stand-ins are made from.
+type standInSources struct {
 	mirror string // apt mirror for debootstrap, from the machine's apt sources
 	goroot string
 	goName string // such as go1.26.8
@@ -37,7 +37,7 @@ type machine struct {
 // standIns returns the stand-ins, and makes them if they do not exist. The first is a bare
 // Debian made by debootstrap. The second adds this machine's Go installation and
 // certificates.
-func (o Options) standIns(ctx context.Context) (bases, error) {
+func (o Recipe) standIns(ctx context.Context) (bases, error) {
 	m, err := survey(ctx)
 	if err != nil {
 		return bases{}, err
@@ -62,8 +62,8 @@ func (o Options) standIns(ctx context.Context) (bases, error) {
 
 // survey collects everything that stand-ins are made from. Its error names all that is
 // missing.
-func survey(ctx context.Context) (machine, error) {
-	var m machine
+func survey(ctx context.Context) (standInSources, error) {
+	var m standInSources
 	var missing []string
 	need := func(ok bool, what string) {
 		if !ok {
@@ -111,7 +111,7 @@ func certificates() string {
 
 // tag returns a tag that changes with the builder's contents, so that an outdated image is
 // not reused.
-func (m machine) tag() (string, error) {
+func (m standInSources) tag() (string, error) {
 	text, err := os.ReadFile(m.cas)
 	if err != nil {
 		return "", err
@@ -121,7 +121,7 @@ func (m machine) tag() (string, error) {
 }
 
 // makeRun makes an image of a bare Debian, without the files that apt has left behind.
-func (m machine) makeRun(ctx context.Context, o Options, tag string) (err error) {
+func (m standInSources) makeRun(ctx context.Context, o Recipe, tag string) (err error) {
 	dir, err := os.MkdirTemp("", "gossip-stand-in-")
 	if err != nil {
 		return err
@@ -140,7 +140,7 @@ func (m machine) makeRun(ctx context.Context, o Options, tag string) (err error)
 }
 
 // makeBuild adds the Go tree and the certificates to the bare Debian.
-func (m machine) makeBuild(ctx context.Context, o Options, tag string) (err error) {
+func (m standInSources) makeBuild(ctx context.Context, o Recipe, tag string) (err error) {
 	fmt.Fprintf(o.Out, "copying %s and this machine's certificates into %s (a minute or two)\n", m.goName, tag)
 	container, err := tools.Output(ctx, "docker", "create", runStandIn, "true")
 	if err != nil {

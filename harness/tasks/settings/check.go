@@ -25,7 +25,7 @@ func ofDisplay(target, pair string) bool {
 }
 
 // complete checks the values that tags cannot describe, and derives the fields that have no setting of their own.
-func (in *input) complete() error {
+func (in *allFields) complete() error {
 	in.Timing = protocol.Timing{Heartbeat: in.Heartbeat, Gossip: in.Gossip, Fail: in.Fail}
 	in.Alone = in.Given("MONITOR") && !in.Monitor
 	if in.Key == "off" {
@@ -53,7 +53,7 @@ func isFile(name string) bool {
 	return err == nil && info.Mode().IsRegular()
 }
 
-func (in *input) chooseDetector() (err error) {
+func (in *allFields) chooseDetector() (err error) {
 	if _, err := detector.Choose(in.Rule, nil); err != nil {
 		return in.refuse("DETECTOR", "")
 	}
@@ -63,7 +63,7 @@ func (in *input) chooseDetector() (err error) {
 	return nil
 }
 
-func (in *input) chooseSeeds() error {
+func (in *allFields) chooseSeeds() error {
 	from, to, _ := strings.Cut(in.Seeds, "-")
 	first, okFirst := seed(from)
 	last, okLast := seed(to)

@@ -17,11 +17,11 @@ import (
 	"gossiprpc/internal/plaintext"
 )
 
-// setting is a field of [input], as kong has understood its tags.
+// setting is a field of [allFields], as kong has understood its tags.
 type setting struct{ *kong.Flag }
 
 // settingsOf returns the settings that fill the fields of in.
-func settingsOf(in *input) []setting {
+func settingsOf(in *allFields) []setting {
 	parser := kong.Must(in, kong.NoDefaultHelp(), helpTexts(),
 		kong.TypeMapper(reflect.TypeFor[int](), mapper(whole)), // kong would read 010 as an octal number
 		kong.TypeMapper(reflect.TypeFor[uint64](), mapper(seed)),
@@ -39,7 +39,7 @@ func settingsOf(in *input) []setting {
 }
 
 // allSettings returns the settings for their names, defaults and help.
-var allSettings = sync.OnceValue(func() []setting { return settingsOf(new(input)) })
+var allSettings = sync.OnceValue(func() []setting { return settingsOf(new(allFields)) })
 
 // settingNamed returns the setting with the name of a variable. It panics if there is none.
 func settingNamed(name string) setting {

@@ -39,7 +39,7 @@ func Read(target string, environ []string, arguments ...string) (Values, error) 
 	if err != nil {
 		return Values{}, err
 	}
-	in, t := input{Values: Values{typed: map[string]string{}}}, targetNamed(target)
+	in, t := allFields{Values: Values{typed: map[string]string{}}}, targetNamed(target)
 	for _, s := range settingsOf(&in) {
 		name := s.variable()
 		if !t.reads(name) || ofDisplay(target, typed[name]) {

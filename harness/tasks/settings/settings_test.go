@@ -83,7 +83,7 @@ func TestNames(t *testing.T) {
 
 // TestLimits gives each setting with a range its lowest and its highest value.
 func TestLimits(t *testing.T) {
-	for _, s := range settingsOf(new(input)) {
+	for _, s := range settingsOf(new(allFields)) {
 		for _, text := range strings.Fields(s.Tag.Get("range")) {
 			if !slices.Contains([]string{"to", "or", "more"}, text) && !s.read(text) {
 				t.Errorf("%s=%s is refused", s.variable(), text)
@@ -139,8 +139,8 @@ func TestWrong(t *testing.T) {
 		"FRESHNESS=x":     "arrival or emission",
 		"DETECTOR=phy":    "timeout or phi",
 		"PHI_THRESHOLD=3": "0.5 to 16, with DETECTOR=phi",
-		"REPEAT=0":        "1 to 1000", "SIZES=8,2": "SIZES=8,2", "CASES=4": "test cases, 1 to 3", "LOSS=10": "0 to 0.9",
-		"LOSS=NaN": "LOSS=NaN", "CALM=999ms": "a duration, 1s or more", "BEGIN=now": "want joined or settled",
+		"REPEAT=0":        "1 to 1000", "SIZES=8,2": "SIZES=8,2", "CASES=4": "test cases, 1 to 3",
+		"LOSS=10": "0 to 0.9", "LOSS=NaN": "LOSS=NaN", "CALM=999ms": "a duration, 1s or more", "BEGIN=now": "want joined or settled",
 		"LIVE_PAGE=true": "want on or off", "NODES=0x10": "NODES=0x10",
 		"MUTANTS=(": "a regular expression",
 		"GOSSIP=3":  "a duration", "FAIL=2s": "do not go together",

@@ -84,8 +84,8 @@ type Values struct {
 	typed map[string]string // the settings that the user has set, as typed
 }
 
-// input adds the settings from which [input.complete] derives the last fields of Values.
-type input struct {
+// allFields adds the settings from which [allFields.complete] derives the last fields of Values.
+type allFields struct {
 	Values
 
 	Rule string `name:"detector" default:"timeout" help:"timeout or phi; rule by which silence becomes a suspicion"`

@@ -13,8 +13,8 @@ import (
 // ErrUnnoticed is wrapped by the error of a run in which a mutant has survived.
 var ErrUnnoticed = errors.New("no test noticed")
 
-// Outcome is the result for one mutant.
-type Outcome struct {
+// MutantResult is the result for one mutant.
+type MutantResult struct {
 	Mutant  Mutant
 	Noticed string // what has noticed the mutant; empty: it survived
 }
@@ -29,7 +29,7 @@ type Trial struct {
 // Kept tries listed mutants one after the other, and prints its progress and a table of the
 // results. The error wraps ErrUnnoticed if a mutant has survived. Any other error means that
 // the result is unknown.
-func (t Trial) Kept(ctx context.Context, out io.Writer, all []Mutant) (outcomes []Outcome, err error) {
+func (t Trial) Kept(ctx context.Context, out io.Writer, all []Mutant) (outcomes []MutantResult, err error) {
 	texts, err := t.texts(all)
 	if err != nil {
 		return nil, err
@@ -55,7 +55,7 @@ func (t Trial) Kept(ctx context.Context, out io.Writer, all []Mutant) (outcomes 
 		if err != nil {
 			return outcomes, fmt.Errorf("mutant %q: %w", m.Name, err)
 		}
-		o := Outcome{m, noticed}
+		o := MutantResult{m, noticed}
 		outcomes = append(outcomes, o)
 		if noticed == "" {
 			survivors++
@@ -125,14 +125,14 @@ func (t Trial) try(ctx context.Context, b *bench, m Mutant, text string) (string
 
 const survived = "SURVIVED"
 
-func (o Outcome) word() string {
+func (o MutantResult) word() string {
 	if o.Noticed == "" {
 		return survived
 	}
 	return o.Noticed
 }
 
-func printTable(out io.Writer, outcomes []Outcome) {
+func printTable(out io.Writer, outcomes []MutantResult) {
 	t := terminal.Table{
 		Columns: []terminal.Column{
 			{Title: "mutant", Wrap: 16}, {Title: "noticed by", Wrap: 16}, {Title: "the rule that it breaks", Wrap: 20},

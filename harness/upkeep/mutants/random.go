@@ -11,8 +11,8 @@ import (
 	"time"
 )
 
-// Tally is the result of a random run.
-type Tally struct {
+// RandomResult is the result of a random run.
+type RandomResult struct {
 	Tried     int
 	Unnoticed []Mutant // without those that are explained
 	Explained int      // number of unnoticed mutants that the list explains as equal
@@ -25,7 +25,7 @@ type Tally struct {
 // lists as equal count as explained.
 func (t Trial) Random(
 	ctx context.Context, out io.Writer, room string, count int, seed uint64, known []Mutant,
-) (tally Tally, err error) {
+) (tally RandomResult, err error) {
 	edits, texts, err := sites(t.Root, room)
 	if err != nil {
 		return tally, err
@@ -113,7 +113,7 @@ func (m Mutant) String() string {
 	return s.String()
 }
 
-func (t Tally) print(out io.Writer, room string, took time.Duration) {
+func (t RandomResult) print(out io.Writer, room string, took time.Duration) {
 	fmt.Fprintf(out, "\n%s: %d changes that compile, in %.0f s\n", room, t.Tried, took.Seconds())
 	for _, m := range t.Unnoticed {
 		fmt.Fprintf(out, "\n%s", m)

@@ -72,8 +72,8 @@ func chromium() (string, error) {
 }
 
 // show opens the run's page in a browser, selects the node that dies, and calls picture.
-func (r *run) show(
-	ctx context.Context, program, theme string, picture func(context.Context, *run) ([]byte, error),
+func (r *deathRun) show(
+	ctx context.Context, program, theme string, picture func(context.Context, *deathRun) ([]byte, error),
 ) ([]byte, error) {
 	mux := http.NewServeMux()
 	viewer.Serve(mux, func() viewer.PageConfig {
@@ -155,7 +155,7 @@ func look(ctx context.Context, at time.Duration) ([]byte, error) {
 }
 
 // still returns a screenshot from shortly before the verdict.
-func still(ctx context.Context, r *run) ([]byte, error) {
+func still(ctx context.Context, r *deathRun) ([]byte, error) {
 	return look(ctx, r.found-300*time.Millisecond)
 }
 
@@ -166,7 +166,7 @@ const (
 )
 
 // moving returns an animation from before the kill until after the verdict.
-func moving(ctx context.Context, r *run) ([]byte, error) {
+func moving(ctx context.Context, r *deathRun) ([]byte, error) {
 	if err := chromedp.Do(ctx, chromedp.EmulateViewport(960, 720)); err != nil {
 		return nil, err
 	}

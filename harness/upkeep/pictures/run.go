@@ -11,19 +11,19 @@ import (
 	"gossiprpc/internal/viewer"
 )
 
-// run is a simulated run in which the last node dies.
-type run struct {
+// deathRun is a simulated run in which the last node dies.
+type deathRun struct {
 	lines  []byte // the events for the viewer
 	victim int    // number of the node that dies, from 1
 	killed time.Duration
 	found  time.Duration // when the monitor declared it failed
 }
 
-func simulate(nodes int) (*run, error) {
+func simulate(nodes int) (*deathRun, error) {
 	spec, _ := protocol.ByName("rr")
 	c := sim.DefaultConfig(spec)
 	c.Nodes, c.Seed = nodes, 7
-	r := &run{victim: nodes}
+	r := &deathRun{victim: nodes}
 	var failed error
 	w, err := shown.New(c, func(at time.Duration, e viewer.Event) {
 		lines, err := viewer.AppendLine(r.lines, at, e)

@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// entry is a file in an archive.
-type entry struct {
+// archivedFile is a file in an archive.
+type archivedFile struct {
 	name string
 	text []byte
 	mode fs.FileMode // 0o644 or 0o755
@@ -19,7 +19,7 @@ type entry struct {
 }
 
 // writeTar writes entries as tar.gz. The bytes depend on the arguments only.
-func writeTar(w io.Writer, entries []entry, when time.Time) error {
+func writeTar(w io.Writer, entries []archivedFile, when time.Time) error {
 	packed, err := gzip.NewWriterLevel(w, gzip.BestCompression)
 	if err != nil {
 		return err
@@ -41,7 +41,7 @@ func writeTar(w io.Writer, entries []entry, when time.Time) error {
 }
 
 // writeZip writes entries as zip. The bytes depend on the arguments only.
-func writeZip(w io.Writer, entries []entry, when time.Time) error {
+func writeZip(w io.Writer, entries []archivedFile, when time.Time) error {
 	z := zip.NewWriter(w)
 	for _, e := range entries {
 		h := &zip.FileHeader{Name: e.name, Method: zip.Deflate, Modified: when.UTC()}

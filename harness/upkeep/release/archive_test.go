@@ -22,7 +22,7 @@ func TestArchives(t *testing.T) {
 	when := time.Unix(1790000000, 0)
 	for name, c := range map[string]struct {
 		goos  string
-		write func(io.Writer, []entry, time.Time) error
+		write func(io.Writer, []archivedFile, time.Time) error
 		list  func(*testing.T, []byte) []string
 		want  []string
 	}{

@@ -73,7 +73,7 @@ type release struct {
 	version   string
 	flags     []string // of go build
 	when      time.Time
-	shared    []entry // what all archives have
+	shared    []archivedFile // what all archives have
 }
 
 func (r *release) make(to string, systems []string) error {
@@ -158,7 +158,7 @@ func (r *release) prepare() error {
 		if err != nil {
 			return err
 		}
-		r.shared = append(r.shared, entry{name: "completion/" + name, text: []byte(script + "\n"), mode: 0o644})
+		r.shared = append(r.shared, archivedFile{name: "completion/" + name, text: []byte(script + "\n"), mode: 0o644})
 	}
 	site := filepath.Join(r.work, "site")
 	if _, err := r.run(nil, own, "site", site); err != nil {
@@ -188,7 +188,7 @@ func (r *release) prepare() error {
 
 func (r *release) add(name, file string) error {
 	text, err := os.ReadFile(file)
-	r.shared = append(r.shared, entry{name: name, text: text, mode: 0o644})
+	r.shared = append(r.shared, archivedFile{name: name, text: text, mode: 0o644})
 	return err
 }
 
@@ -208,9 +208,9 @@ func (r *release) archive(system string) (string, []byte, error) {
 	if err != nil {
 		return "", nil, err
 	}
-	entries := append(programs(goos, text), entry{name: "LICENSES-OF-LIBRARIES", text: licences, mode: 0o644})
+	entries := append(programs(goos, text), archivedFile{name: "LICENSES-OF-LIBRARIES", text: licences, mode: 0o644})
 	entries = append(entries, r.shared...)
-	slices.SortFunc(entries, func(a, b entry) int { return strings.Compare(a.name, b.name) })
+	slices.SortFunc(entries, func(a, b archivedFile) int { return strings.Compare(a.name, b.name) })
 	name := strings.Join([]string{"gossiprpc", r.version, goos, goarch}, "-")
 	for i := range entries {
 		entries[i].name = name + "/" + entries[i].name
@@ -225,19 +225,19 @@ func (r *release) archive(system string) (string, []byte, error) {
 }
 
 // programs returns the program, and the names under which it is a monitor, a provider or a node.
-func programs(goos string, text []byte) []entry {
+func programs(goos string, text []byte) []archivedFile {
 	if goos == "windows" {
-		all := []entry{{name: "gossiprpc.exe", text: text, mode: 0o755}}
+		all := []archivedFile{{name: "gossiprpc.exe", text: text, mode: 0o755}}
 		for name, command := range processes {
-			all = append(all, entry{
+			all = append(all, archivedFile{
 				name: name + ".cmd", text: []byte("@\"%~dp0gossiprpc.exe\" " + command + " %*\r\n"), mode: 0o755,
 			})
 		}
 		return all
 	}
-	all := []entry{{name: "gossiprpc", text: text, mode: 0o755}}
+	all := []archivedFile{{name: "gossiprpc", text: text, mode: 0o755}}
 	for name := range processes {
-		all = append(all, entry{name: name, link: "gossiprpc", mode: 0o755})
+		all = append(all, archivedFile{name: name, link: "gossiprpc", mode: 0o755})
 	}
 	return all
 }

@@ -92,7 +92,7 @@ func installedLinter(ctx context.Context) string {
 // test runs the quick checks: build, vet, lint, and all tests that need no containers, no browser
 // and no minutes. It leaves the tests of harness/upkeep to test:all. Its last line counts the tests.
 func test(ctx context.Context, out io.Writer) error {
-	var t tally
+	var t testCounts
 	s := stages{out: out}
 	s.run("build and vet", func() error {
 		return errors.Join(command(ctx, out, nil, "go", "build", "./..."), vet(ctx, out))
@@ -134,7 +134,7 @@ func (s *stages) run(name string, do func() error) {
 
 // conclude prints how long each stage took, the failures, and the counts. It returns an error if
 // anything has failed.
-func (s *stages) conclude(screen *terminal.Screen, t tally) error {
+func (s *stages) conclude(screen *terminal.Screen, t testCounts) error {
 	fmt.Fprint(screen, screen.Fill(fmt.Sprintf("\ntook: %s\n", strings.Join(s.took, ", ")), 2))
 	err := errors.Join(s.errs...)
 	if err == nil && t.failed > 0 {

@@ -64,12 +64,12 @@ const agreedSeeds = 500
 var testFlags = []string{"-timeout", "30m", "-vet=off"}
 
 // otherTests runs all tests but those of the packages inRealTime, with the race detector where it works.
-func otherTests(ctx context.Context, out io.Writer, race []string) (tally, error) {
+func otherTests(ctx context.Context, out io.Writer, race []string) (testCounts, error) {
 	under, err := packagesBut(ctx, func(name string) bool {
 		return slices.Contains(unraced, name) || slices.Contains(inRealTime, name)
 	})
 	if err != nil {
-		return tally{}, err
+		return testCounts{}, err
 	}
 	t, err := goTest(ctx, out, ".", slices.Concat(race, testFlags), under...)
 	rest, errRest := goTest(ctx, out, ".", testFlags, unraced...)
@@ -91,8 +91,8 @@ func play(ctx context.Context, out io.Writer, last int, agree, runs string) erro
 }
 
 // finishedNodes checks that the finished nodes pass all steps of gossiprpc check. It skips a language that this
-// machine lacks, except in CI, where it fails. The tally has the nodes that passed only at the second try.
-func finishedNodes(ctx context.Context, out io.Writer, v settings.Values) (t tally, err error) {
+// machine lacks, except in CI, where it fails. The counts have the nodes that passed only at the second try.
+func finishedNodes(ctx context.Context, out io.Writer, v settings.Values) (t testCounts, err error) {
 	check := func(node, protocol, program string, try ...string) error {
 		if err := exec.CommandContext(ctx, program, try...).Run(); err != nil && os.Getenv("CI") == "" {
 			fmt.Fprintf(out, "\n%s is not checked: %s: %v\n", node, program, err)
@@ -133,7 +133,7 @@ func testAll(ctx context.Context, out io.Writer, environ []string) error {
 		later.Name())
 	calculated, s := stages{out: later}, stages{out: out}
 	var others sync.WaitGroup
-	var t tally
+	var t testCounts
 	others.Go(func() { t = calculate(ctx, &calculated, race, v) })
 	timed, outcomes := useRealTime(ctx, &s, race, v, o)
 	others.Wait()
@@ -166,7 +166,7 @@ func move(out io.Writer, file *os.File) error {
 
 // calculate runs the stages that need the processor most of the time. It leaves the processor to [useRealTime], which
 // runs beside it.
-func calculate(ctx context.Context, s *stages, race []string, v settings.Values) (t tally) {
+func calculate(ctx context.Context, s *stages, race []string, v settings.Values) (t testCounts) {
 	s.errs = append(s.errs, yieldToOthers())
 	s.run("vet and lint", func() error { return errors.Join(tidy(ctx, s.out), vet(ctx, s.out), lint(ctx, s.out)) })
 	s.run("licences", func() error { return licences(ctx, s.out) })
@@ -183,10 +183,9 @@ func calculate(ctx context.Context, s *stages, race []string, v settings.Values)
 	return t
 }
 
-// useRealTime runs the stages that wait most of the time. It returns the tally of the tests and the scenarios.
-func useRealTime(ctx context.Context, s *stages, race []string, v settings.Values, o scenario.Options) (t tally,
-	outcomes []scenario.Outcome,
-) {
+// useRealTime runs the stages that wait most of the time. It returns the counts of the tests, and the scenarios.
+func useRealTime(ctx context.Context, s *stages, race []string, v settings.Values, o scenario.Options,
+) (t testCounts, outcomes []scenario.Outcome) {
 	s.run("tests in real time", func() (err error) {
 		t, err = goTest(ctx, s.out, ".", slices.Concat(race, testFlags, []string{"-p", "1"}), inRealTime...)
 		return err

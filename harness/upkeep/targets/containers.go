@@ -38,29 +38,29 @@ func scenariosInContainers(ctx context.Context, out io.Writer, environ []string)
 	return tasks.Conclude(out, outcomes, err)
 }
 
-// job is a script that comes with the project, and how to run it.
-type job struct {
+// scriptRun is a script that comes with the project, and how to run it.
+type scriptRun struct {
 	scenario.Options
 	script string
 }
 
-func containerJobs(out io.Writer, o scenario.Options, backend harness.Backend) ([]job, error) {
+func containerJobs(out io.Writer, o scenario.Options, backend harness.Backend) ([]scriptRun, error) {
 	full := o.Protocol
-	var jobs []job
+	var jobs []scriptRun
 	for _, name := range protocol.Names() {
 		o.Protocol, o.Speed = name, 5
 		if name == full {
 			o.Speed = 1
 		}
 		for _, script := range tasks.Cases {
-			jobs = append(jobs, job{o, script})
+			jobs = append(jobs, scriptRun{o, script})
 		}
 	}
 	o.Protocol, o.Speed, o.Backend = full, 5, backend
 	others, err := tasks.OtherScripts(out, o)
 	for _, script := range others {
 		if !slices.Contains(virtualOnly, script) {
-			jobs = append(jobs, job{o, script})
+			jobs = append(jobs, scriptRun{o, script})
 		}
 	}
 	return jobs, err

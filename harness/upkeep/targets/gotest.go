@@ -29,7 +29,8 @@ func packagesBut(ctx context.Context, leftOut func(name string) bool) ([]string,
 }
 
 // goTest runs the tests of packages of the module in dir, and counts them. flags are those of go test.
-func goTest(ctx context.Context, out io.Writer, dir string, flags []string, packages ...string) (t tally, err error) {
+func goTest(ctx context.Context, out io.Writer, dir string, flags []string, packages ...string,
+) (t testCounts, err error) {
 	// With -n, go builds the tool and prints its path. The tool can then run in another module.
 	gotestsum, err := tools.Output(ctx, "go", "tool", "-modfile=harness/upkeep/tools.mod", "-n", "gotestsum")
 	if err != nil {
@@ -64,12 +65,12 @@ type testEvent struct {
 
 // count counts each test once, by its last try.
 //
-// It returns an error for a package that has failed outside of its tests, or before all of them had ended. Causes are a
-// leaked goroutine, a fatal error and os.Exit. gotestsum would report success after a second try of too few tests.
-func count(events io.Reader) (t tally, err error) {
+// It returns an error for a package that has failed outside of its tests, or before all of them had ended. Causes are
+// a leaked goroutine, a fatal error and os.Exit. gotestsum would report success after a second try of too few tests.
+func count(events io.Reader) (t testCounts, err error) {
 	said, last := map[testName][]string{}, map[testName]string{}
 	running, hasFailure := map[string]int{}, map[string]bool{} // by package
-	var failures []failure
+	var failures []failedTest
 	for lines := json.NewDecoder(events); lines.More(); {
 		var e testEvent
 		if errLine := lines.Decode(&e); errLine != nil {
@@ -85,7 +86,7 @@ func count(events io.Reader) (t tally, err error) {
 		case e.Action == "run":
 			running[e.Package]++
 		case e.Action == "fail" && last[e.testName] != "fail":
-			failures = append(failures, failure{e.testName, said[e.testName]})
+			failures = append(failures, failedTest{e.testName, said[e.testName]})
 			hasFailure[e.Package] = true
 			fallthrough
 		case e.Action == "fail", e.Action == "pass", e.Action == "skip":
@@ -93,5 +94,5 @@ func count(events io.Reader) (t tally, err error) {
 			last[e.testName] = e.Action
 		}
 	}
-	return newTally(last, failures), err
+	return newTestCounts(last, failures), err
 }

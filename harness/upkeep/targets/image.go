@@ -15,7 +15,7 @@ func buildImage(ctx context.Context, out io.Writer, environ []string) error {
 	if err != nil {
 		return err
 	}
-	return image.Build(ctx, image.Options{Dir: ".", Tag: v.Image, BuildBase: v.BuildBase, RunBase: v.RunBase, Out: out})
+	return image.Build(ctx, image.Recipe{Dir: ".", Tag: v.Image, BuildBase: v.BuildBase, RunBase: v.RunBase, Out: out})
 }
 
 // clean removes all containers and networks that the harness has left behind.

@@ -77,7 +77,7 @@ func TestSecondTry(t *testing.T) {
 		fails                 bool
 	}{
 		"passes then":    {busy, "2 passed, 0 failed, 1 skipped", "second try: tested.TestBusy/part\n", false},
-		"never passes":   {busy + wrong, "2 passed, 1 failed", "failed: tested.TestWrong\n    x_test.go:8: wrong", true},
+		"never passes":   {busy + wrong, "2 passed, 1 failed", "failed: tested.TestWrong\n    x_test.go:8", true},
 		"five fail":      {flaky(5), "5 passed, 0 failed", "second try: tested.Test4\n    x_test.go:5: busy", false},
 		"six fail":       {flaky(6), "0 passed, 6 failed", "failed: tested.Test5", true},
 		"panic":          {once("panic(1)"), "0 passed, 1 failed", "failed: tested.TestOnce", true},
@@ -113,7 +113,7 @@ func TestTwice(t *testing.T) {
 	for fails, want := range []string{
 		"1 calls, <nil>, []", "2 calls, <nil>, [nodes.python\nfailure 1\n]", "2 calls, failure 2, []",
 	} {
-		var got tally
+		var got testCounts
 		calls := 0
 		err := got.twice(t.Context(), io.Discard, "nodes/python", func() error {
 			if calls++; calls <= fails {

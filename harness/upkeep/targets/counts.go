@@ -9,15 +9,15 @@ import (
 	"strings"
 )
 
-// tally counts tests.
-type tally struct {
+// testCounts has the results of tests.
+type testCounts struct {
 	passed, failed, skipped int
-	failures                []failure
-	unsteady                []failure // tests that have passed only at the second try
+	failures                []failedTest
+	unsteady                []failedTest // tests that have passed only at the second try
 }
 
-// newTally counts the last result of each test. failures has those that failed at any try.
-func newTally(last map[testName]string, failures []failure) (t tally) {
+// newTestCounts counts the last result of each test. failures has those that failed at any try.
+func newTestCounts(last map[testName]string, failures []failedTest) (t testCounts) {
 	for _, f := range failures {
 		if last[f.testName] == "fail" {
 			t.failures = append(t.failures, f)
@@ -33,15 +33,15 @@ func newTally(last map[testName]string, failures []failure) (t tally) {
 	return t
 }
 
-func (t tally) plus(u tally) tally {
-	return tally{
+func (t testCounts) plus(u testCounts) testCounts {
+	return testCounts{
 		t.passed + u.passed, t.failed + u.failed, t.skipped + u.skipped,
 		slices.Concat(t.failures, u.failures), slices.Concat(t.unsteady, u.unsteady),
 	}
 }
 
 // twice calls a check of a folder, and calls it again if it fails.
-func (t *tally) twice(ctx context.Context, out io.Writer, folder string, check func() error) error {
+func (t *testCounts) twice(ctx context.Context, out io.Writer, folder string, check func() error) error {
 	first := check()
 	if first == nil || ctx.Err() != nil {
 		return first
@@ -51,12 +51,12 @@ func (t *tally) twice(ctx context.Context, out io.Writer, folder string, check f
 		return err
 	}
 	name := testName{path.Dir(folder), path.Base(folder)}
-	t.unsteady = append(t.unsteady, failure{name, []string{first.Error() + "\n"}})
+	t.unsteady = append(t.unsteady, failedTest{name, []string{first.Error() + "\n"}})
 	return nil
 }
 
-// failure is a failed test with its output.
-type failure struct {
+// failedTest is a failed test with its output.
+type failedTest struct {
 	testName
 	said []string
 }
@@ -66,7 +66,7 @@ type failure struct {
 const lastLines = 8
 
 // String returns the name of the test and the end of its output.
-func (f failure) String() string {
+func (f failedTest) String() string {
 	said := slices.DeleteFunc(slices.Clone(f.said), func(line string) bool {
 		return strings.HasPrefix(line, "===") || strings.HasPrefix(strings.TrimSpace(line), "---")
 	})
