@@ -188,7 +188,7 @@ func (Figures) Large(ctx context.Context) error { return start.Upkeep(ctx, "figu
 
 // Advise calculates the smallest safe T_fail: advise PROTOCOL NODES LOSS
 func Advise(ctx context.Context, protocol, nodes, loss string) error {
-	return start.Upkeep(ctx, "advise", protocol, nodes, loss)
+	return start.Gossiprpc(ctx, "advise", "--nodes="+nodes, "--loss="+loss, "--", protocol)
 }
 
 // Bench measures wire, nodes and monitor beside Python and kolo/xmlrpc: three minutes

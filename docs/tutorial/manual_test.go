@@ -1,4 +1,4 @@
-package tutorial
+package tutorial_test
 
 import (
 	"fmt"
@@ -7,10 +7,12 @@ import (
 	"strings"
 	"testing"
 	"text/template"
+
+	"gossiprpc/docs/tutorial"
 )
 
 // checkManual checks that TUTORIAL.md is what the lessons say. With -rewrite it writes the file.
-func checkManual(t *testing.T, lessons []Lesson) {
+func checkManual(t *testing.T, lessons []tutorial.Lesson) {
 	const file = "../TUTORIAL.md"
 	page, err := template.New("manual.tmpl").Funcs(template.FuncMap{
 		"number": func(i int) int { return i + 1 }, "seeds": func() int { return seeds }, "span": span,

@@ -1,4 +1,4 @@
-package tutorial
+package tutorial_test
 
 import (
 	"maps"

@@ -1,162 +1,20 @@
 package tutorial
 
 import (
-	"bytes"
-	"encoding/json"
-	"flag"
-	"fmt"
-	"io"
-	"math"
-	"os"
-	"reflect"
-	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/measure/sweep"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
-	"gossiprpc/harness/sim/steered"
-	"gossiprpc/harness/tasks/terminal"
-	"gossiprpc/harness/watch/replay"
 )
-
-var rewrite = flag.Bool("rewrite", false, "measure all answers, and write them to the lessons and to TUTORIAL.md")
-
-const (
-	seeds    = 12 // runs of each variant
-	outdated = "if that is intended, run: go test ./docs/tutorial -rewrite"
-)
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
-// TestAnswers checks that each run that the page can play has the stored answers, and that it agrees with
-// the lesson's claims. With -rewrite it measures all seeds, and stores the answers.
-func TestAnswers(t *testing.T) {
-	lessons, err := Lessons()
-	must(t, err)
-	t.Cleanup(func() { checkManual(t, lessons) }) // after all lessons
-	for i, l := range lessons {
-		t.Run(l.Name, func(t *testing.T) {
-			t.Parallel()
-			if *rewrite {
-				lessons[i] = measureAnew(t, l)
-			} else {
-				checkAnswers(t, l)
-			}
-		})
-	}
-}
-
-func checkAnswers(t *testing.T, l Lesson) {
-	for i, v := range l.Variants {
-		r := measure(t, l, v, 1)[0]
-		for _, m := range l.Measures {
-			if stored := v.Answers[m]; len(stored) != seeds || stored[0] != r.got[m] {
-				t.Errorf("%s | %s: measured %g, stored %g; %s", v.name(), m, r.got[m], stored, outdated)
-			}
-		}
-		if got := r.nodes[l.Measures[0]]; i == l.Played && l.Predict == "nodes" && !slices.Equal(got, l.Nodes) {
-			t.Errorf("nodes: measured %v, stored %v; %s", got, l.Nodes, outdated)
-		}
-	}
-}
-
-// measureAnew replaces the answers in a lesson's file, and returns the new lesson.
-func measureAnew(t *testing.T, l Lesson) Lesson {
-	const section = "-- answers --\n"
-	text, err := os.ReadFile(l.File)
-	must(t, err)
-	text, _, _ = bytes.Cut(text, []byte(section))
-	text = append(text, section...)
-	for i, v := range l.Variants {
-		runs := measure(t, l, v, seeds)
-		for _, m := range l.Measures {
-			text = fmt.Appendf(text, "%s | %s:", v.name(), m)
-			for _, r := range runs {
-				text = fmt.Appendf(text, " %g", r.got[m])
-			}
-			text = append(text, '\n')
-		}
-		if i == l.Played && l.Predict == "nodes" {
-			text = fmt.Appendf(text, "nodes: %s\n", strings.Join(runs[0].nodes[l.Measures[0]], " "))
-		}
-	}
-	l, err = parse(l.File, text)
-	must(t, err)
-	must(t, os.WriteFile(l.File, text, 0o644))
-	return l
-}
-
-// measure plays a variant with the seeds from 1 on, as gossiprpc measure does. It also plays each seed in the page's
-// simulator, which must find the same.
-func measure(t *testing.T, l Lesson, v Variant, repeat int) (runs []*reader) {
-	t.Helper()
-	s, err := sweep.New([]string{fmt.Sprint("REPEAT=", repeat)}, l.File, []byte(v.Script), nil)
-	must(t, err)
-	must(t, s.Play(t.Context(), terminal.On(io.Discard), t.TempDir()))
-	for i, out := range s.Points[0].Outcomes {
-		r := watch(t, v, i+1)
-		if want := replay.End(string(harness.Pass), nil, out.Measures); !reflect.DeepEqual(r.end, want) {
-			t.Fatalf("%s, seed %d: the page ends with %+v, want %+v", v.name(), i+1, r.end, want)
-		}
-		for name, of := range fromHistory {
-			if value := of(out.History); !math.IsNaN(value) {
-				r.got[name] = value
-			}
-		}
-		checkClaims(t, l, v, i+1, r.got)
-		runs = append(runs, r)
-	}
-	return runs
-}
-
-// watch plays a variant in the page's simulator.
-func watch(t *testing.T, v Variant, seed int) *reader {
-	t.Helper()
-	r := newReader()
-	cluster := steered.New(r.put)
-	for _, act := range []map[string]any{{"do": "new", "seed": seed}, {"do": "script", "text": v.Script}} {
-		text, err := json.Marshal(act)
-		must(t, err)
-		must(t, cluster.Act(text))
-	}
-	for cluster.Playing() {
-		cluster.Advance(time.Second)
-	}
-	return r
-}
-
-// checkClaims rounds the measures of a run, and checks the lesson's claims.
-func checkClaims(t *testing.T, l Lesson, v Variant, seed int, got measures) {
-	t.Helper()
-	for m, value := range got {
-		got[m] = math.Round(10*value) / 10
-	}
-	for _, m := range l.Measures {
-		if _, ok := got[m]; !ok {
-			t.Fatalf("%s, seed %d: %s: nothing was measured", v.name(), seed, m)
-		}
-	}
-	for _, c := range l.Claims {
-		if value, ok := got[c.Measure]; c.covers(v) && (!ok || value < c.Least || value > c.Most) {
-			t.Errorf("%s, seed %d: %s: %g, the lesson claims %g to %g",
-				v.name(), seed, c.Measure, value, c.Least, c.Most)
-		}
-	}
-}
 
 // TestLessonIsAScript runs a lesson's whole file, as gossiprpc scenario does.
 func TestLessonIsAScript(t *testing.T) {
 	text, err := files.ReadFile("01-one-death.txt")
-	must(t, err)
+	if err != nil {
+		t.Fatal(err)
+	}
 	o := scenario.DefaultOptions()
 	o.Backend, o.Runs, o.Seed = sim.Backend{}, t.TempDir(), 1
 	if outcome, err := scenario.Run(t.Context(), o, "lesson.txt", text); err != nil || outcome.Verdict != harness.Pass {

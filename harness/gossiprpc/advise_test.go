@@ -15,7 +15,7 @@ import (
 
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
-	advice "gossiprpc/harness/measure/advise"
+	"gossiprpc/harness/measure/advise"
 )
 
 // TestAdvice asks for advice with and without a monitor, and runs the commands that it prints.
@@ -47,9 +47,9 @@ func TestAdviceOfPhi(t *testing.T) {
 	}
 	brr, _ := protocol.ByName("brr")
 	for _, alone := range []bool{false, true} {
-		c := advice.Candidate{Parameters: protocol.DefaultParameters(brr), Alone: alone}
+		c := advise.Candidate{Parameters: protocol.DefaultParameters(brr), Alone: alone}
 		c.Freshness, c.Detector = protocol.Emission, detector.Settings{Rule: detector.Phi, Threshold: 1}
-		advice := c.Commands(advice.Cluster{Nodes: 4})
+		advice := c.Commands(advise.Cluster{Nodes: 4})
 		if n := strings.Count(advice, "--detector phi"); n < 3 {
 			t.Errorf("%d commands set phi, want those of two nodes and the scenario:\n%s", n, advice)
 		}

@@ -26,6 +26,7 @@ func (compare) Help() string {
   gossiprpc compare brr brr+phi:1 brr+emission          # other detectors and rules of freshness
   gossiprpc compare rr scrr --nodes 128 --agree off     # by the monitor alone, in a tenth of the time
   gossiprpc compare brr memberlist                      # also in real time; in a checkout
+  gossiprpc compare brr memberlist --backend docker     # the same in containers
   gossiprpc compare runs/ONE runs/OTHER                 # two runs side by side in a browser`
 }
 

@@ -9,6 +9,9 @@ import (
 	"os"
 
 	"github.com/alecthomas/kong"
+
+	"gossiprpc/harness/measure/advise"
+	"gossiprpc/harness/tasks/settings"
 )
 
 type commands struct {
@@ -19,7 +22,8 @@ type commands struct {
 	Check    checkNode     `cmd:"" help:"Check a node that you wrote, step by step, and explain the first mistake."`
 	Open     open          `cmd:"" help:"Show a run in a browser."`
 	Compare  compare       `cmd:"" help:"Measure failure detectors under the same faults, or show two runs in a browser."`
-	Advise   advise        `cmd:"" help:"Say which protocol, detector and intervals suit your cluster."`
+	Measure  measureScript `cmd:"" help:"Play a script with several settings and seeds, and make a table and a plot."`
+	Advise   giveAdvice    `cmd:"" help:"Say which protocol and intervals suit your cluster, or how short T_fail may be."`
 	Export   export        `cmd:"" help:"Write a page that shows a run without a server."`
 	Replay   replay        `cmd:"" help:"Ask why a node was declared failed, or what a node knew; or check a run's records."`
 	New      begin         `cmd:"" help:"Begin a node of your own, in Python or Ruby."`
@@ -43,7 +47,8 @@ type commands struct {
 func newCommands() *commands {
 	return &commands{
 		Demo: newDemo(), Lab: newLab(), Scenario: newPlay(), Compare: newCompare(), Chaos: newChaos(), Check: newCheck(),
-		Grade: newGrade(), Advise: newAdvise(),
+		Grade: newGrade(), Advise: giveAdvice{Settings: settings.Flags(advise.Target)},
+		Measure: measureScript{Settings: settings.Flags("measure")},
 	}
 }
 

@@ -87,9 +87,6 @@ func (s *Sweep) point(environ, values []string) (*Point, settings.Values, error)
 	if err != nil {
 		return nil, v, err
 	}
-	if v.Backend == "" && v.Node == "" && v.Key == "" {
-		v.Backend = "sim"
-	}
 	o, err := tasks.ClusterOptions(v, io.Discard)
 	if err != nil {
 		return nil, v, err

@@ -83,6 +83,9 @@ func (in *allFields) chooseSeeds() error {
 
 // combine returns an error if valid settings do not go together, or not with the target.
 func (v *Values) combine(target string) error {
+	if target == "measure" && !v.Given("BACKEND") && (v.Node != "" || v.Key != "") {
+		v.Backend = "" // these need real processes
+	}
 	if err := v.checkCluster(target); err != nil {
 		return err
 	}
@@ -96,7 +99,7 @@ func (v *Values) combine(target string) error {
 			return fmt.Errorf("PROTOCOL=%s: %w", v.Protocol.Name, err)
 		}
 	}
-	if err := v.Timing.Validate(); err != nil {
+	if err := v.Timing.Validate(); err != nil && target != "measure" { // a script may set the other intervals
 		return fmt.Errorf("HEARTBEAT, GOSSIP and FAIL do not go together: %w", err)
 	}
 	return nil

@@ -26,17 +26,21 @@ var targets = map[string]target{
 	"lab":     {flags: clusterFlags + "SEED RUNS" + backendFlags, defaults: "PROTOCOL=brr BACKEND=local"},
 	"check":   {flags: "PROTOCOL SEED RUNS", defaults: "PROTOCOL=random"},
 	"compare": {
-		flags:    "NODES LOSS SLOW DELAY AGREE REPEAT SEED CALM HEARTBEAT GOSSIP FAIL FIGURES",
+		flags:    "NODES LOSS SLOW DELAY AGREE REPEAT SEED CALM HEARTBEAT GOSSIP FAIL FIGURES BACKEND" + backendFlags,
 		defaults: "SEED=1 AGREE=on CALM=3m",
 	},
+	"measure": {
+		flags:    "REPEAT SEED FIGURES HEARTBEAT GOSSIP FAIL LOSS DELAY " + clusterFlags + "MONITOR BEGIN" + backendFlags,
+		defaults: "SEED=1 LOSS=0 BACKEND=sim",
+	},
 	"gossiprpc advise": {
-		flags:    "NODES LOSS DELAY WITHIN FALSE_ALARMS BYTES MONITOR EFFORT SEED",
+		flags:    "NODES LOSS DELAY WITHIN FALSE_ALARMS BYTES MONITOR EFFORT SEED HEARTBEAT GOSSIP FAIL SERVERS_LOSS",
 		defaults: "SEED=1 LOSS=0.01",
 	},
 	"chaos":         {flags: "SEED SEEDS AGREE RUNS"},
 	"chaos:small":   {flags: "PROTOCOL SMALL_SIZES STEPS AGREE SEED RUNS", defaults: "SEED=1"},
 	"swarm:up":      {flags: "KEY"},
-	"advise":        {defaults: "SEED=1"},
+	"advise":        {defaults: "SEED=1 LOSS=0.01"}, // with a protocol
 	"against":       {defaults: "PROTOCOL=brr REPEAT=1"},
 	"figures":       {defaults: "SEED=1 SIZES=4,8,16,32,64,128,256,512"},
 	"figures:large": {defaults: "SEED=1 SIZES=1024,2048,4096"},

@@ -50,7 +50,7 @@ func simulate(nodes int) (*deathRun, error) {
 	w.Act("kill", []string{victim}, "")
 	w.Kill(victim)
 	w.Run(c.DetectionBound(nodes, 1))
-	w.End("", "")
+	w.Tell(viewer.EndOfRun{})
 	if failed == nil && r.found == 0 {
 		failed = fmt.Errorf("%s was not found dead", victim)
 	}

@@ -9,7 +9,6 @@ import (
 	"io"
 	"os"
 
-	"gossiprpc/harness/measure/advise"
 	"gossiprpc/harness/measure/bench"
 	"gossiprpc/harness/measure/figures"
 	"gossiprpc/harness/measure/scale"
@@ -56,7 +55,6 @@ var targets = map[string]func(c call) error{
 	"figures:report":         func(c call) error { return figures.ReportTask(c, c.out, c.environ) },
 	"figures:real":           func(c call) error { return figures.RealTask(c, c.out, c.environ) },
 	"figures:large":          func(c call) error { return figures.LargeTask(c, c.out, c.environ) },
-	"advise":                 func(c call) error { return advise.Limits(c, c.out, append(c.environ, "NODES="+c.args[1], "LOSS="+c.args[2]), c.args[0]) },
 	"bench":                  func(c call) error { return bench.Task(c, c.out, c.environ) },
 	"scale":                  func(c call) error { return scale.Task(c, c.out, c.environ, c.args[0], c.args[1]) },
 	"against":                func(c call) error { return scale.Against(c, c.out, c.environ, c.args[0]) },

@@ -1,0 +1,37 @@
+package main
+
+import (
+	"context"
+	"io"
+
+	"gossiprpc/harness/tasks/settings"
+)
+
+type measureScript struct {
+	Script   string   `arg:"" help:"A file, or a script that comes with the program."`
+	Vary     []string `sep:"none" placeholder:"NAME=A,B" help:"A setting or a variable of the script, with its values. The first --vary is the plot's axis."`
+	Settings any      `embed:""`
+}
+
+// Help returns the text that --help adds.
+func (measureScript) Help() string {
+	return `Plays a script with every combination of the values, and with several seeds. Settings that you give replace those
+in the script's cluster line. It prints means with 95 % intervals, and writes CSV files and a plot.
+
+Examples:
+  gossiprpc measure single --protocol rr --vary fail=5s,10s,20s --vary nodes=8,32 --repeat 20
+  gossiprpc measure my-script.txt --vary protocol=random,brr,swim --vary loss=0,10%
+  gossiprpc measure my-script.txt --vary pause=2s,5s,20s        for a script with: sleep $PAUSE
+  gossiprpc measure single --node memberlist --backend docker --repeat 3
+  gossiprpc measure single --monitor off --backend kubernetes --repeat 3`
+}
+
+// sweepTask measures a script. Programs that are built with the tag light do not have it.
+var sweepTask = func(context.Context, io.Writer, []string, string, []string) error {
+	return settings.Wrongf("this build cannot draw plots; `go run ./harness/gossiprpc measure` can")
+}
+
+// Run measures the script.
+func (m measureScript) Run(ctx context.Context, out io.Writer) error {
+	return sweepTask(ctx, out, given(m.Settings), m.Script, m.Vary)
+}

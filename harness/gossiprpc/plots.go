@@ -1,0 +1,11 @@
+//go:build !light
+
+package main
+
+import (
+	detectors "gossiprpc/harness/measure/compare"
+	"gossiprpc/harness/measure/sweep"
+)
+
+// The tag light leaves measurements out, because their plots need large packages.
+func init() { contest, sweepTask = detectors.Task, sweep.Task }
