@@ -41,7 +41,7 @@ func goTest(ctx context.Context, out io.Writer, dir string, flags []string, pack
 		return t, err
 	}
 	defer func() { err = errors.Join(err, events.Close(), os.Remove(events.Name())) }()
-	fmt.Fprintf(out, "$ gotestsum -- %s, of %d packages in %s\n", strings.Join(flags, " "), len(packages), dir)
+	fmt.Fprintf(out, "$ gotestsum in %s: %d packages, flags %v\n", dir, len(packages), flags)
 	cmd := exec.CommandContext(ctx, gotestsum, slices.Concat(secondTry, []string{
 		"--format=standard-quiet", "--hide-summary=skipped", "--jsonfile=" + events.Name(),
 		"--packages=" + strings.Join(packages, " "), "--",
