@@ -41,7 +41,7 @@ var rooms = []room{
 	{"internal/wire/size", "internal/gossip", "", true},
 	{"internal/wire/statesfile", "internal/gossip", "", true},
 	{"internal/names", "", "golang.org/x/sync", false},
-	{"internal/xmlrpc", "internal/conns internal/names", "github.com/kolo/xmlrpc golang.org/x/sync", false},
+	{"internal/xmlrpc", "internal/conns internal/names", "golang.org/x/sync golang.org/x/text", false},
 	{"internal/conns", "", "", false},
 	{
 		"internal/admission",
@@ -127,8 +127,8 @@ var rooms = []room{
 	{"harness/tasks/terminal", "", "github.com/jedib0t/go-pretty/v6 golang.org/x/term", false},
 	{
 		"harness/scenario",
-		"harness harness/watch/replay harness/tasks/terminal gossipnode/detector gossipnode/protocol monitor/testcase internal/gossip " +
-			"internal/plaintext",
+		"gossipnode/detector gossipnode/protocol harness harness/history harness/tasks/terminal " +
+			"harness/watch/replay internal/gossip internal/plaintext monitor/testcase",
 		"github.com/rogpeppe/go-internal", false,
 	},
 	{"harness/backend/authority", "internal/gossip", "", false},
@@ -137,7 +137,7 @@ var rooms = []room{
 		"harness/backend/live",
 		"harness internal/admission internal/gossip internal/plaintext internal/wire internal/wire/statesfile " +
 			"internal/xmlrpc",
-		"golang.org/x/sync", false,
+		"github.com/kolo/xmlrpc golang.org/x/sync", false,
 	},
 	{
 		"harness/backend/local",
@@ -153,7 +153,7 @@ var rooms = []room{
 	{
 		"harness/backend/cluster",
 		"harness harness/backend/authority harness/backend/live harness/backend/own harness/backend/place " +
-			"internal/admission internal/gossip internal/wire internal/xmlrpc",
+			"harness/measure/usage internal/admission internal/gossip internal/wire internal/xmlrpc",
 		"golang.org/x/sync", false,
 	},
 	{
@@ -186,8 +186,9 @@ var rooms = []room{
 	},
 	{
 		"harness/sim",
-		"harness gossipnode/process gossipnode/protocol gossipnode/swim monitor/core internal/consensus monitor/testcase " +
-			"provider/registry internal/gossip internal/machine internal/recording internal/wire/size",
+		"gossipnode/agreement gossipnode/process gossipnode/protocol gossipnode/swim harness harness/history " +
+			"internal/consensus internal/gossip internal/machine internal/recording internal/wire/size " +
+			"monitor/core monitor/testcase provider/registry",
 		"", false,
 	},
 	{
@@ -198,9 +199,9 @@ var rooms = []room{
 	},
 	{
 		"harness/watch/replay",
-		"harness/tasks/terminal harness/watch gossipnode/process gossipnode/protocol monitor/core " +
-			"provider/registry internal/gossip internal/machine internal/recording internal/viewer " +
-			"internal/wire/size",
+		"gossipnode/process gossipnode/protocol harness/history harness/tasks/terminal harness/watch " +
+			"internal/gossip internal/machine internal/recording internal/viewer internal/wire/size monitor/core " +
+			"provider/registry",
 		"golang.org/x/sync", false,
 	},
 	{
@@ -244,35 +245,45 @@ var rooms = []room{
 		"harness/tasks/settings",
 		"gossipnode/detector gossipnode/protocol harness harness/backend/own harness/tasks/hint " +
 			"harness/tasks/terminal internal/plaintext",
-		"", false,
+		"github.com/alecthomas/kong", false,
+	},
+	{"harness/history", "harness internal/gossip", "", false},
+	{
+		"harness/measure",
+		"gossipnode/detector gossipnode/protocol harness harness/history harness/sim harness/tasks/terminal",
+		"golang.org/x/sync", false,
 	},
 	{
 		"harness/measure/figures",
-		"harness harness/watch/authors harness/backend/docker harness/backend/local harness/scenario harness/tasks/settings harness/sim " +
-			"harness/tasks/terminal gossipnode/detector gossipnode/protocol internal/consensus",
-		"golang.org/x/sync gonum.org/v1/plot", false,
+		"gossipnode/protocol harness harness/backend/docker harness/backend/local harness/history " +
+			"harness/measure harness/scenario harness/sim harness/tasks/settings harness/tasks/terminal " +
+			"harness/watch/authors",
+		"gonum.org/v1/plot", false,
 	},
 	{
 		"harness/measure/compare",
-		"gossipnode/agreement gossipnode/detector gossipnode/protocol gossipnode/swim harness harness/backend/live " +
-			"harness/backend/local harness/measure/advise/recommend harness/measure/figures harness/measure/usage harness/sim harness/tasks/settings harness/tasks/terminal " +
-			"internal/config internal/consensus internal/gossip",
-		"golang.org/x/sync", false,
+		"gossipnode/detector gossipnode/protocol gossipnode/swim harness harness/backend/local " +
+			"harness/history harness/measure harness/measure/figures harness/sim harness/tasks " +
+			"harness/tasks/settings harness/tasks/terminal internal/config internal/gossip",
+		"", false,
 	},
 	{
 		"harness/measure/advise",
-		"harness/measure/figures harness/tasks/settings harness/tasks/terminal gossipnode/protocol", "golang.org/x/sync", false,
+		"gossipnode/detector gossipnode/protocol harness harness/history harness/measure harness/sim " +
+			"harness/tasks/hint harness/tasks/settings harness/tasks/terminal internal/gossip internal/machine " +
+			"internal/wire/size",
+		"", false,
 	},
 	{
-		"harness/measure/advise/recommend",
-		"gossipnode/agreement gossipnode/detector gossipnode/protocol harness harness/sim harness/tasks/hint harness/tasks/settings " +
-			"harness/tasks/terminal internal/consensus internal/gossip internal/machine internal/wire/size",
-		"golang.org/x/sync", false,
+		"harness/measure/sweep",
+		"harness harness/history harness/measure harness/measure/figures harness/scenario harness/sim " +
+			"harness/tasks harness/tasks/settings harness/tasks/terminal internal/config",
+		"", false,
 	},
 	{
 		"harness/peers/interop",
-		"harness harness/backend/docker harness/backend/local harness/watch/replay harness/scenario harness/tasks/settings " +
-			"harness/tasks/terminal gossipnode/protocol internal/gossip",
+		"gossipnode/protocol harness harness/backend/docker harness/backend/local harness/scenario " +
+			"harness/tasks/settings harness/tasks/terminal internal/gossip",
 		"", false,
 	},
 	{"harness/peers/library", "gossipnode/member harness/measure/usage", "golang.org/x/sync/errgroup", false},
@@ -293,13 +304,14 @@ var rooms = []room{
 	},
 	{
 		"harness/measure/scale",
-		"harness harness/backend/child harness/measure/figures harness/backend/kubernetes harness/backend/live harness/backend/local harness/scenario harness/tasks/settings " +
-			"harness/tasks/terminal harness/measure/usage gossipnode/agent gossipnode/process gossipnode/protocol internal/gossip " +
-			"internal/xmlrpc",
+		"gossipnode/agent gossipnode/process gossipnode/protocol harness harness/backend/child " +
+			"harness/backend/kubernetes harness/backend/live harness/backend/local harness/history " +
+			"harness/measure/figures harness/measure/usage harness/scenario harness/tasks/settings " +
+			"harness/tasks/terminal internal/gossip internal/xmlrpc",
 		"github.com/alecthomas/kong golang.org/x/sync/errgroup", false,
 	},
-	{"harness/measure/usage", "", "github.com/prometheus/procfs golang.org/x/sys", false},
-	{"harness/upkeep/image", "harness/tasks/tools", "", false},
+	{"harness/measure/usage", "harness", "github.com/prometheus/procfs golang.org/x/sys", false},
+	{"harness/tasks/image", "harness/tasks/tools", "", false},
 	{"harness/upkeep/publish", "harness/tasks/settings harness/tasks/tools", "golang.org/x/mod", false},
 	{"harness/upkeep/release", "harness/tasks/settings harness/tasks/tools harness/upkeep/supply", "", false},
 	{"harness/upkeep/supply", "harness/tasks/tools", "", false},
@@ -322,32 +334,35 @@ var rooms = []room{
 	{
 		"harness/tasks",
 		"gossipnode/protocol harness harness/backend/authority harness/backend/local harness/backend/own " +
-			"harness/check harness/faults/chaos harness/faults/small harness/grade harness/scenario harness/sim " +
-			"harness/tasks/hint harness/tasks/settings harness/tasks/start harness/tasks/terminal " +
-			"harness/watch/authors harness/watch/lab harness/watch/replay",
+			"harness/check harness/faults/chaos harness/faults/small harness/grade harness/history " +
+			"harness/measure harness/scenario harness/sim harness/tasks/hint harness/tasks/settings " +
+			"harness/tasks/start harness/tasks/terminal harness/watch/authors harness/watch/lab " +
+			"harness/watch/replay internal/plaintext",
 		"", false,
 	},
 	{
 		"harness/tasks/containers",
 		"harness harness/backend/docker harness/backend/kubernetes harness/backend/local harness/backend/own " +
-			"harness/backend/ssh harness/backend/swarm harness/tasks/settings harness/upkeep/image",
+			"harness/backend/ssh harness/backend/swarm harness/tasks/settings harness/tasks/image",
 		"", false,
 	},
 	{
-		"harness/tasks/targets",
-		"harness harness/backend/docker harness/backend/local harness/backend/swarm harness/faults/soak harness/measure/advise " +
-			"harness/measure/bench harness/measure/figures harness/measure/scale harness/peers/interop harness/scenario " +
-			"harness/tasks harness/tasks/containers harness/tasks/settings harness/tasks/terminal harness/tasks/tools " +
-			"harness/upkeep/image harness/upkeep/mutants harness/upkeep/pictures harness/upkeep/publish harness/upkeep/release harness/upkeep/supply " +
-			"harness/watch/replay gossipnode/protocol",
+		"harness/upkeep/targets",
+		"gossipnode/protocol harness harness/backend/docker harness/backend/local harness/backend/swarm " +
+			"harness/faults/soak harness/measure/bench harness/measure/figures harness/measure/scale " +
+			"harness/peers/interop harness/scenario harness/tasks harness/tasks/containers harness/tasks/image " +
+			"harness/tasks/settings harness/tasks/terminal harness/tasks/tools harness/upkeep/mutants " +
+			"harness/upkeep/pictures harness/upkeep/publish harness/upkeep/release harness/upkeep/supply " +
+			"harness/watch/replay",
 		"golang.org/x/sync", false,
 	},
 	{"nodes", "", "", false},
 	{
 		"harness/gossiprpc",
-		"gossipnode/program monitor/program provider/program harness/backend/local harness/tasks harness/tasks/containers " +
-			"harness/grade harness/measure/advise/recommend harness/measure/compare harness/tasks/hint harness/tasks/settings nodes " +
-			"internal/admission internal/config",
+		"gossipnode/program harness/backend/local harness/grade harness/measure/advise " +
+			"harness/measure/compare harness/measure/sweep harness/tasks harness/tasks/containers " +
+			"harness/tasks/hint harness/tasks/settings internal/admission internal/config monitor/program nodes " +
+			"provider/program",
 		"github.com/alecthomas/kong", false,
 	},
 }
@@ -602,7 +617,7 @@ func TestObjections(t *testing.T) {
 			"gossipnode/protocol", "net/http os gossiprpc/internal/wire github.com/x/y",
 			"net/http os gossiprpc/internal/wire github.com/x/y",
 		},
-		{"internal/xmlrpc", "net/http github.com/kolo/xmlrpc gossiprpc/internal/xmlrpc/xmlrpctest", ""},
+		{"internal/xmlrpc", "net/http golang.org/x/text/encoding gossiprpc/internal/xmlrpc/xmlrpctest", ""},
 		{
 			"internal/xmlrpc", "gossiprpc/internal/gossip github.com/kolo/other",
 			"gossiprpc/internal/gossip github.com/kolo/other",

@@ -139,9 +139,9 @@ func Memory(h History) float64 {
 	return rate(h, float64(h.Cost.Nodes.Memory)/1e6) * h.Calm.Length.Seconds()
 }
 
-// rate divides a cost by the seconds that the nodes ran. A cost of 0 was not measured.
+// rate divides a cost by the seconds that the nodes ran. A cost of 0 or less was not measured to the end.
 func rate(h History, cost float64) float64 {
-	if cost == 0 || h.Calm.NodeTime == 0 {
+	if cost <= 0 || h.Calm.NodeTime == 0 {
 		return math.NaN()
 	}
 	return cost / h.Calm.NodeTime.Seconds()

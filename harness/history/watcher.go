@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -31,19 +32,21 @@ type Watcher struct {
 	told    bool // the cluster is Telling
 	seen    bool // the watcher has seen suspicions
 
-	from, to *reading // of the calm; nil: the start, and the present
+	from, to *reading // of the calm; to is nil while it lasts
 }
 
 // reading is the tally and the cost at an instant.
 type reading struct {
 	tally Tally
 	cost  harness.Cost
+	err   error // the cost is unknown
 }
 
 // Watch begins the history of a cluster in which all nodes run. byNodes chooses the judges, as in [NewRecorder].
 func Watch(c Watched, byNodes bool) *Watcher {
 	began := c.Now()
-	w := &Watcher{Recorder: NewRecorder(func() time.Duration { return c.Now().Sub(began) }, byNodes), cluster: c}
+	elapsed := func() time.Duration { return c.Now().Sub(began) }
+	w := &Watcher{Recorder: NewRecorder(elapsed, byNodes), cluster: c, from: &reading{}}
 	for _, name := range c.Nodes() {
 		w.Runs(c.Address(name), true)
 	}
@@ -149,41 +152,35 @@ func (w *Watcher) Final(node gossip.Address, hold time.Duration) bool {
 }
 
 // BeginCalm begins the time for which rates are given. It lasts until [Watcher.EndCalm], or else to the end.
-func (w *Watcher) BeginCalm(ctx context.Context) (err error) {
-	w.to = nil
-	w.from, err = w.read(ctx)
-	return err
-}
+func (w *Watcher) BeginCalm(ctx context.Context) { w.from, w.to = w.read(ctx), nil }
 
 // EndCalm ends the time for which rates are given.
-func (w *Watcher) EndCalm(ctx context.Context) (err error) {
-	w.to, err = w.read(ctx)
-	return err
-}
+func (w *Watcher) EndCalm(ctx context.Context) { w.to = w.read(ctx) }
 
-func (w *Watcher) read(ctx context.Context) (r *reading, err error) {
-	r = &reading{tally: w.Tally()}
+// costLimit is the time limit for reading a cluster's cost.
+const costLimit = 30 * time.Second
+
+func (w *Watcher) read(ctx context.Context) *reading {
+	r := &reading{tally: w.Tally()}
 	if metered, ok := w.cluster.(harness.Metered); ok {
-		if r.cost, err = metered.Cost(ctx); err != nil {
-			return r, fmt.Errorf("cost of the cluster: %w", err)
-		}
+		ctx, cancel := context.WithTimeout(ctx, costLimit)
+		defer cancel()
+		r.cost, r.err = metered.Cost(ctx)
 	}
-	return r, nil
+	return r
 }
 
-// History returns what has been recorded. After an error it lacks only the cost.
-func (w *Watcher) History(ctx context.Context) (h History, err error) {
+// History returns what has been recorded. The error says why the cost is missing; the rest is complete.
+func (w *Watcher) History(ctx context.Context) (History, error) {
 	from, to := w.from, w.to
-	if from == nil {
-		from = &reading{}
-	}
 	if to == nil {
-		to, err = w.read(ctx)
+		to = w.read(ctx)
 	}
-	h = w.Recorder.History()
+	h := w.Recorder.History()
 	h.Calm, h.Blind = to.tally.Since(from.tally), !w.seen
-	if err == nil {
-		h.Cost = to.cost.Since(from.cost)
+	if err := cmp.Or(from.err, to.err); err != nil {
+		return h, fmt.Errorf("cost of the cluster: %w", err)
 	}
-	return h, err
+	h.Cost = to.cost.Since(from.cost)
+	return h, nil
 }

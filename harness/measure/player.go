@@ -84,7 +84,7 @@ func (p *player) warmUp() {
 		return
 	}
 	unasked := history.Watch(p.cluster, p.trial.ByNodes())
-	p.do(unasked.BeginCalm)
+	unasked.BeginCalm(p.ctx)
 	p.pass(p.trial.Calm, nil)
 	p.do(func(ctx context.Context) error {
 		h, err := unasked.History(ctx)
@@ -100,9 +100,9 @@ func (p *player) calm() {
 		p.watcher.Slow(p.cluster.Address(n.name))
 	}
 	p.do(p.watcher.Look) // opinions that stand already do not begin in the calm
-	p.do(p.watcher.BeginCalm)
+	p.watcher.BeginCalm(p.ctx)
 	p.pass(p.trial.Calm, nil)
-	p.do(p.watcher.EndCalm)
+	p.watcher.EndCalm(p.ctx)
 }
 
 // kill ends a node, and waits until the verdict is final or the trial's patience is over.

@@ -42,7 +42,7 @@ func WriteTable(path string, head []string, rows [][]string) error {
 // Columns returns a column of a table for each measure.
 func Columns(measures []history.Measure) (columns []terminal.Column) {
 	for _, m := range measures {
-		columns = append(columns, terminal.Column{Title: m.Title, Right: true, Wrap: 9, Spare: m.Spare})
+		columns = append(columns, terminal.Column{Title: m.Title, Right: true, Wrap: 14, Spare: m.Spare})
 	}
 	return columns
 }

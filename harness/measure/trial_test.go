@@ -128,7 +128,8 @@ func TestProcesses(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, m := range history.Named("verdict_s", "last_suspicion_s", "processor_ms_per_node_s", "memory_mb_per_node") {
+	for _, m := range history.Named("verdict_s", "last_suspicion_s", "bytes_per_node_s",
+		"processor_ms_per_node_s", "memory_mb_per_node") {
 		if !(m.Of(h) > 0) {
 			t.Errorf("no %s in %v", m.Name, h.Figures())
 		}

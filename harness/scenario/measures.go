@@ -7,7 +7,6 @@ import (
 	"math"
 	"strconv"
 	"strings"
-	"time"
 
 	"gossiprpc/harness/history"
 	"gossiprpc/internal/gossip"
@@ -43,7 +42,7 @@ func (r *run) noteUnmeasured(err error) {
 // not. Nodes that join later do not begin it again.
 func (r *run) thenBeginRates(err error) error {
 	if err == nil && !r.calmed && !r.mark.exists {
-		r.noteUnmeasured(r.watcher.BeginCalm(r.ctx))
+		r.watcher.BeginCalm(r.ctx)
 	}
 	return err
 }
@@ -54,13 +53,9 @@ func (r *run) calm(args []string) error {
 	}
 	r.calmed = true
 	r.folder.event(r.elapsed(), "calm", nil)
-	if err := r.watcher.BeginCalm(r.ctx); err != nil {
-		return err
-	}
-	if err := r.sleep(args); err != nil {
-		return err
-	}
-	return r.watcher.EndCalm(r.ctx)
+	r.watcher.BeginCalm(r.ctx)
+	defer r.watcher.EndCalm(r.ctx)
+	return r.sleep(args)
 }
 
 // history returns what has happened so far. It also works when the run's context has ended.
@@ -68,9 +63,7 @@ func (r *run) history() history.History {
 	if r.cluster == nil {
 		return history.History{}
 	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.ctx), 10*time.Second)
-	defer cancel()
-	h, err := r.watcher.History(ctx)
+	h, err := r.watcher.History(context.WithoutCancel(r.ctx))
 	r.noteUnmeasured(err)
 	return h
 }

@@ -26,6 +26,7 @@ type Status struct {
 	// Unwritten names the results that could not be written yet, and the reason. It is empty if
 	// there are none.
 	Unwritten string
+	Bytes     int64 // that the nodes have reported to have sent to each other
 }
 
 // NodeStatus is a node's part of a Status.
@@ -88,6 +89,7 @@ func encodeStatus(s Status) xmlrpc.Value {
 		xmlrpc.Member{Name: "fail", Value: xmlrpc.DoubleValue(s.Fail.Seconds())},
 		xmlrpc.Member{Name: "bound", Value: xmlrpc.DoubleValue(s.Bound.Seconds())},
 		xmlrpc.Member{Name: "unwritten", Value: xmlrpc.StringValue(s.Unwritten)},
+		xmlrpc.Member{Name: "bytes", Value: xmlrpc.DoubleValue(float64(s.Bytes))},
 	)
 }
 
@@ -107,6 +109,7 @@ func (r reader) status() (s Status) {
 	s.Fail = optional(r, "fail", reader.seconds)
 	s.Bound = optional(r, "bound", reader.seconds)
 	s.Unwritten = optional(r, "unwritten", reader.text)
+	s.Bytes = int64(optional(r, "bytes", reader.double))
 	r.EndStruct()
 	return s
 }
@@ -139,12 +142,14 @@ func (r reader) bitmap(nodes int) (matrix []gossip.Bits) {
 	return matrix
 }
 
-func (r reader) seconds() time.Duration {
+func (r reader) seconds() time.Duration { return time.Duration(r.double() * float64(time.Second)) }
+
+func (r reader) double() float64 {
 	v := r.Value()
 	if v.Kind != xmlrpc.Double {
-		r.Wrong("a double, in seconds")
+		r.Wrong("a double")
 	}
-	return time.Duration(v.Float * float64(time.Second))
+	return v.Float
 }
 
 // listOf returns a function that reads an array, and each item with read.

@@ -22,15 +22,18 @@ func (s *Service) Status(ctx context.Context) (wire.Status, error) {
 	type seen struct {
 		core.Snapshot
 		matrix []gossip.Bits
+		bytes  int64
 	}
-	snapshot, err := host.Look(ctx, s.host, func(now time.Time) seen { return seen{s.core.Snapshot(now), s.core.Matrix()} })
+	snapshot, err := host.Look(ctx, s.host, func(now time.Time) seen {
+		return seen{s.core.Snapshot(now), s.core.Matrix(), s.core.State().Totals().Bytes}
+	})
 	if err != nil {
 		return wire.Status{}, err
 	}
 	out := wire.Status{
 		Matrix: snapshot.matrix, Deaf: snapshot.Deaf, Unwritten: snapshot.Unwritten,
 		Protocol: snapshot.Protocol, Heartbeat: snapshot.Timing.Heartbeat, Gossip: snapshot.Timing.Gossip,
-		Fail: snapshot.Timing.Fail, Bound: snapshot.Bound,
+		Fail: snapshot.Timing.Fail, Bound: snapshot.Bound, Bytes: snapshot.bytes,
 	}
 	for _, n := range snapshot.Nodes {
 		age := time.Duration(-1)

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"runtime"
 
@@ -10,8 +11,19 @@ import (
 	"gossiprpc/harness/measure/usage"
 )
 
-// Cost implements [harness.Metered]. It has processor time and memory only if all processes can be measured.
-func (c *Cluster) Cost(context.Context) (cost harness.Cost, _ error) {
+// Cost implements [harness.Metered]. It has the bytes that the nodes have reported to a monitor in its first life.
+// It has processor time and memory if all processes run on this machine.
+func (c *Cluster) Cost(ctx context.Context) (cost harness.Cost, _ error) {
+	if m := c.named[harness.Monitor]; m != nil && m.Kind == Ours && m.lives == 1 && !m.down {
+		if m.paused {
+			return cost, errors.New("the monitor is paused")
+		}
+		status, err := c.Monitor.Status(ctx)
+		if err != nil {
+			return cost, err
+		}
+		cost.Bytes = status.Bytes
+	}
 	if len(only(c.all, measurable)) < len(c.all) {
 		return cost, nil
 	}

@@ -139,7 +139,7 @@ func Run(ctx context.Context, o Options) (Report, error) {
 	options.Progress, options.Diary = progress(o.Tell), c.hear
 	text := fmt.Sprintf(script, o.Timing.Heartbeat, o.Timing.Gossip, o.Timing.Fail, o.Calm, o.Nodes/2+1)
 	out, err := scenario.Run(ctx, options, "scale.txt", []byte(text))
-	if len(c.report.Steps) > calmStep+1 {
+	if len(c.report.Steps) > calmStep+1 && out.History.Cost.Bytes > 0 { // else the run's log says why not
 		c.report.addCalm(out.History, o.Nodes)
 	}
 	if err = errors.Join(err, c.err, ctx.Err()); err != nil {
