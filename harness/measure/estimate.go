@@ -51,14 +51,14 @@ func student(free int) float64 {
 		(3*math.Pow(z, 7)+19*math.Pow(z, 5)+17*z*z*z-15*z)/(384*n*n*n)
 }
 
-// String returns the estimate for people. It has an interval if the values differ, and says how many runs have
-// no value.
+// String returns the estimate for people. It has an interval unless that is below the mean's last digit, and says
+// how many runs have no value.
 func (e Estimate) String() string {
 	if e.Runs == 0 {
 		return "none"
 	}
 	text := history.Format(e.Mean)
-	if e.High-e.Low > 1e-6*math.Abs(e.Mean) {
+	if e.Half > 5e-4*math.Abs(e.Mean) {
 		text += " ± " + history.Format(twoDigits(e.Half))
 	}
 	return text + e.Gaps()

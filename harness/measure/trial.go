@@ -18,7 +18,7 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
-	"gossiprpc/harness/sim"
+	"gossiprpc/internal/machine"
 )
 
 // Trial is one run. The nodes are its judges if they decide by themselves, and else the monitor is. Trials with
@@ -33,6 +33,8 @@ type Trial struct {
 	Warm   time.Duration // before anything is measured; 0: see [Trial.WarmUp]
 	Calm   time.Duration // in which mistakes and cost are measured
 	Deaths int           // after the calm, one after the other; 0: one
+
+	Price func(machine.Request) int // see [sim.Config]; optional, and only in simulation
 }
 
 // Stop is the time for which a slow node stops. Then it runs for as long.
@@ -64,18 +66,6 @@ func (t Trial) patience() time.Duration {
 		bound = max(bound, t.AgreementBound(t.Nodes))
 	}
 	return 3*bound + time.Minute
-}
-
-// Configure gives a simulated cluster the trial's network, and starts it joined.
-func (t Trial) Configure(c *sim.Config) {
-	delay := sim.Delay{Shape: sim.Constant, Low: t.Delay}
-	c.Peers, c.Servers = sim.Network{Delay: delay, Loss: t.Loss}, sim.Network{Delay: delay, Loss: t.ServersLoss}
-	c.Joined = true
-}
-
-// Simulate plays the trial in virtual time.
-func (t Trial) Simulate(ctx context.Context) (history.History, error) {
-	return t.Run(ctx, sim.Backend{Configure: t.Configure})
 }
 
 // Run starts a cluster on a backend, waits until its nodes know each other, and plays the trial.

@@ -106,6 +106,19 @@ func TestMissedDeath(t *testing.T) {
 	}
 }
 
+// TestServersLoss checks that the loss does not keep nodes from starting, and that it delays the verdict.
+func TestServersLoss(t *testing.T) {
+	trial := trialOf("random")
+	trial.ServersLoss = 0.3
+	s := &Series{Trial: trial, Runs: 10}
+	if err := Work(t.Context(), terminal.On(io.Discard), "", Jobs(s)); err != nil {
+		t.Fatal(err)
+	}
+	if found := s.Mean(history.Verdict); found.Without > 0 || found.High < 2*trial.Timing.Fail.Seconds() {
+		t.Errorf("verdicts after %+v, want some after more than twice T_fail", found)
+	}
+}
+
 func TestInterrupted(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	s := &Series{Trial: trialOf("brr"), Runs: 100, Play: func(ctx context.Context, t Trial) (history.History, error) {

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"strings"
+	"sync"
 )
 
 // Self is the path of a program that contains the commands monitor, provider and node. Clusters then
@@ -45,8 +46,13 @@ func forLinux(architecture string) []string {
 	return []string{"GOOS=linux", "GOARCH=" + architecture, "CGO_ENABLED=0"}
 }
 
+// building lets one build run at a time. Clusters that start together would else write the same files.
+var building sync.Mutex
+
 // buildIn builds programs of the module in a folder. env has additional variables, and args are for go build.
 func buildIn(ctx context.Context, root string, env []string, args ...string) (dir string, err error) {
+	building.Lock()
+	defer building.Unlock()
 	cache, err := os.UserCacheDir()
 	if err != nil {
 		cache = os.TempDir() // there may be no home folder, for example in a container

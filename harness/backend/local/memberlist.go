@@ -14,8 +14,6 @@ import (
 // Memberlist starts groups of hashicorp/memberlist, with a process for each member. They have no monitor and
 // no provider: the verdicts are those of the members.
 type Memberlist struct {
-	// Program is the path of the program. If it is empty, Start builds the program.
-	Program string
 	// On is the backend that runs the members. If it is nil, they run on this machine.
 	On harness.Backend
 }
@@ -41,9 +39,7 @@ func MemberlistModule(ctx context.Context) (string, error) {
 	return module, nil
 }
 
-// BuildMemberlist builds the program of [Memberlist], and returns its path.
-func BuildMemberlist(ctx context.Context) (string, error) { return buildMemberlist(ctx, false) }
-
+// buildMemberlist builds the program of [Memberlist], and returns its path.
 func buildMemberlist(ctx context.Context, elsewhere bool) (string, error) {
 	module, err := MemberlistModule(ctx)
 	if err != nil {
@@ -63,11 +59,10 @@ func (b Memberlist) Start(ctx context.Context, s harness.ClusterSpec) (harness.C
 		return nil, fmt.Errorf("%s: memberlist runs SWIM only, want $PROTOCOL or swim after the number of nodes",
 			s.Protocol.Name)
 	}
-	if s.Alone, s.Member = true, b.Program; s.Member == "" {
-		var err error
-		if s.Member, err = buildMemberlist(ctx, b.Name() != "local"); err != nil {
-			return nil, err
-		}
+	var err error
+	if s.Member, err = buildMemberlist(ctx, b.Name() != "local"); err != nil {
+		return nil, err
 	}
+	s.Alone = true
 	return b.on().Start(ctx, s)
 }

@@ -8,7 +8,6 @@ import (
 
 	"gossiprpc/harness/history"
 	"gossiprpc/harness/measure"
-	"gossiprpc/harness/sim"
 	"gossiprpc/harness/tasks/terminal"
 )
 
@@ -30,15 +29,9 @@ func (q question) deaths() int { return min(max(1, q.Nodes/8), 4) }
 
 // series returns the runs of a candidate. Run i of each candidate has the same seed.
 func (q question) series(c Candidate, loss float64, runs int, calm time.Duration) *measure.Series {
-	t := measure.Trial{Loss: loss, ServersLoss: loss, Delay: q.Delay, Calm: calm, Deaths: q.deaths()}
+	t := measure.Trial{Loss: loss, ServersLoss: loss, Delay: q.Delay, Calm: calm, Deaths: q.deaths(), Price: c.callBytes}
 	t.Parameters, t.Nodes, t.Seed, t.Agree = c.Parameters, q.Nodes, q.seed, c.Alone
-	play := func(ctx context.Context, t measure.Trial) (history.History, error) {
-		return t.Run(ctx, sim.Backend{Configure: func(config *sim.Config) {
-			t.Configure(config)
-			config.Price = c.callBytes
-		}})
-	}
-	return &measure.Series{Trial: t, Runs: runs, Play: play}
+	return &measure.Series{Trial: t, Runs: runs}
 }
 
 // predict simulates the series.
