@@ -67,7 +67,7 @@ func New(c Config) (*Agent, error) {
 	options.MaxBody, options.Memory = c.Server.MaxBody, c.Server.Memory
 	if c.Quiet {
 		wire.OfferSummary(a.methods, a)
-		options.Timeout = max(options.Timeout, 2*c.Timing.Fail)
+		options.Timeout = max(options.Timeout, 2*c.Timing.Fail, c.Stall)
 		options.IdleTimeout = min(options.IdleTimeout, c.Timing.Fail) // only the successor's connection stays open
 	}
 	if a.peers, err = xmlrpc.NewClient(c.Gate.Client(options)); err != nil {

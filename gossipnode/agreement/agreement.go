@@ -26,6 +26,8 @@ type Config struct {
 	Self      gossip.Address
 	Heartbeat time.Duration // between two heartbeats of a node
 	Fail      time.Duration // T_fail
+	// Stall is how long a member that does not refuse calls may be silent: see stall.go. It is at least Fail.
+	Stall time.Duration
 }
 
 // State is what one node knows of the members, and its verdicts. It is not safe for concurrent use.
@@ -48,7 +50,10 @@ type State struct {
 }
 
 // New returns the State of a node that knows nobody else.
-func New(c Config) *State { return &State{config: c, members: map[gossip.Address]*member{}} }
+func New(c Config) *State {
+	c.Stall = max(c.Stall, c.Fail)
+	return &State{config: c, members: map[gossip.Address]*member{}}
+}
 
 // Input is an input of [State.Step]: one of [Beat], [Heard], [Answered], [Unanswered], [Forget],
 // [Leave] and [Tick].
@@ -70,8 +75,9 @@ type Answered struct{ Node gossip.Address }
 
 // Unanswered says that a call to a member has failed.
 type Unanswered struct {
-	Node   gossip.Address
-	Called time.Time // when the call began
+	Node    gossip.Address
+	Called  time.Time // when the call began
+	Refused bool      // the call has failed quickly, as calls to a crashed process do
 }
 
 // Forget drops a member that the node no longer knows.
@@ -165,14 +171,14 @@ func (s *State) oldest() (oldest *member) {
 }
 
 // ToProbe returns the members that the node should call at this heartbeat, sorted: the silent ones, and
-// those that another member has begun to suspect. After two T_fail only the rounds call them. Once in T_fail
-// the member with the oldest news is among them. ToProbe returns true if the node itself suspects any of
-// them, so that the others should hear of it.
+// those that another member has begun to suspect. T_fail after [Config.Stall] only the rounds call them.
+// Once in T_fail the member with the oldest news is among them. ToProbe returns true if the node itself
+// suspects any of them, so that the others should hear of it.
 func (s *State) ToProbe() (all []gossip.Address, urgent bool) {
 	for _, m := range s.sorted {
 		call := m.accused.After(m.up) || m == s.stale
 		if !m.silent.IsZero() {
-			call = s.silence(m) < 2*s.config.Fail
+			call = s.silence(m) < s.config.Stall+s.config.Fail
 		}
 		if call && !m.ended() {
 			all = append(all, m.address)

@@ -34,9 +34,9 @@ func (s *State) decide(m *member, open bool) {
 	silent := s.silence(m)
 	switch {
 	case m.status == Gone && !m.restarted, m.status == Dead && !m.silent.IsZero():
-	case open && silent >= s.config.Fail && s.agreed(m):
+	case open && silent >= s.config.Fail && s.agreed(m, m.silent) && !s.mayBeStalled(m):
 		m.failed = m.generation
-		s.change(m, Dead, Event{Kind: Failed, Others: s.accusers(m)})
+		s.change(m, Dead, Event{Kind: Failed, Others: s.accusers(m, m.silent)})
 		m.silent, m.unresponsive = s.now, true // only a later sign of life takes the verdict back
 	case m.ended():
 		s.change(m, Running, Event{Kind: Returned, False: m.status == Dead && m.failed == m.generation})
@@ -59,23 +59,23 @@ func (s *State) silence(m *member) time.Duration {
 	return s.now.Sub(m.silent)
 }
 
-// accusers returns the members that do not consider m alive, sorted. The node itself is one of them.
-func (s *State) accusers(m *member) []gossip.Address {
+// accusers returns the node itself and the members that have accused m after since, sorted.
+func (s *State) accusers(m *member, since time.Time) []gossip.Address {
 	var all []gossip.Address
 	for _, by := range s.sorted {
-		if by.address == s.config.Self || by != m && s.accuses(by, m.address, m.silent) {
+		if by.address == s.config.Self || by != m && s.accuses(by, m.address, since) {
 			all = append(all, by.address)
 		}
 	}
 	return all
 }
 
-// accuses reports whether the member m does not consider a alive, and has said so since a has been silent. An older row
-// may be from before the node was cut off, and so may the row of a member that the node suspects too. A member that does
-// not know a agrees, but only T_fail after it has started: until then it may not have heard of a yet.
-func (s *State) accuses(m *member, a gossip.Address, silent time.Time) bool {
+// accuses reports whether the member m does not consider a alive, and has said so after since. An older row may be from
+// before the node was cut off, and so may the row of a member that the node suspects too. A member that does not know a
+// agrees, but only T_fail after it has started: until then it may not have heard of a yet.
+func (s *State) accuses(m *member, a gossip.Address, since time.Time) bool {
 	return m.counted() &&
-		m.rowAt.After(silent) &&
+		m.rowAt.After(since) &&
 		(m.opinions.suspects(a) || !m.opinions.vouches(a) && s.now.Sub(m.began) >= s.config.Fail)
 }
 
@@ -97,10 +97,10 @@ func (s *State) mayAgree() bool {
 	return 2*counted >= of
 }
 
-// agreed reports whether at least half of the members suspect m.
-func (s *State) agreed(m *member) bool {
+// agreed reports whether at least half of the members have accused m after since.
+func (s *State) agreed(m *member, since time.Time) bool {
 	_, of := s.quorum()
-	return 2*len(s.accusers(m)) >= of
+	return 2*len(s.accusers(m, since)) >= of
 }
 
 // quorum returns how many members vote, and how many of them the node has not called in vain for

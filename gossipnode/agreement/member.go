@@ -21,6 +21,7 @@ type member struct {
 	silent       time.Time // start of the first call since then that it did not answer; zero: there is none
 	unresponsive bool      // it is silent, and not by a single lost call: see unanswered
 	accused      time.Time // when another member last began to suspect it
+	stall        stall     // of its current silence
 
 	opinions opinions  // of other members
 	row      int32     // heartbeat at which it had these opinions
@@ -163,8 +164,9 @@ func (s *State) unanswered(in Unanswered) {
 	again := !m.silent.IsZero() && in.Called.After(m.silent)
 	m.unresponsive = m.unresponsive || again || m.accused.After(m.up)
 	if m.silent.IsZero() {
-		m.silent = in.Called
+		m.silent, m.stall = in.Called, stall{}
 	}
+	m.stall.note(in)
 }
 
 // leave marks a member that has left. It has no row and gets no verdict any more.

@@ -45,9 +45,12 @@ type Config struct {
 	// Gossip is the time between two rounds while a change spreads. Zero means 200 ms. A larger value sends less,
 	// and delays each event by about log2(members) times the difference.
 	Gossip time.Duration
-	// Fail is how long a member may leave calls unanswered before it is declared failed. Zero means 2 s. A larger
-	// value tolerates longer pauses and sends less while all is well. A death shows after one to three times Fail.
+	// Fail is how long a member may refuse calls, as a crashed process does, before it is declared failed. Zero means
+	// 2 s. A larger value sends less while all is well. A crash shows after one to three times Fail.
 	Fail time.Duration
+	// Stall is how long a member may neither answer nor refuse calls before it is declared failed. Its process may
+	// stand still, or its machine may be gone. Zero means Fail if that is set, and otherwise 6 s.
+	Stall time.Duration
 
 	// Access says who may speak in the cluster. By default that is everyone who reaches the port.
 	Access Access
@@ -82,6 +85,9 @@ func (c Config) Validate() error {
 	}
 	if err := c.timing().Validate(); err != nil {
 		return err
+	}
+	if fail := c.timing().Fail; c.stall() < fail || c.stall() > 24*time.Hour {
+		return fmt.Errorf("setting Stall is %v: want the fail interval %v to 24h", c.Stall, fail)
 	}
 	_, err := c.Access.gate(hostOf(c.Name), c.logger())
 	return err
@@ -124,6 +130,11 @@ func (c Config) timing() protocol.Timing {
 		Heartbeat: cmp.Or(c.Heartbeat, lan.Heartbeat), Gossip: cmp.Or(c.Gossip, lan.Gossip), Fail: cmp.Or(c.Fail, lan.Fail),
 	}
 }
+
+// defaultStall lets a member stand still for 5 s, and leaves it a second to answer.
+const defaultStall = 6 * time.Second
+
+func (c Config) stall() time.Duration { return cmp.Or(c.Stall, c.Fail, defaultStall) }
 
 func (c Config) logger() *slog.Logger {
 	if c.Logger != nil {
@@ -201,7 +212,7 @@ func (c Config) cluster(l net.Listener) (*Cluster, error) {
 	}
 	node := process.Config{
 		Self: self, ClusterID: gate.ClusterID(), Timing: c.timing(), Aligned: true, Connect: true, Agree: true,
-		Quiet: true, Protocol: protocolName, Random: rand.Uint64(),
+		Quiet: true, Stall: c.stall(), Protocol: protocolName, Random: rand.Uint64(),
 	}
 	for _, seed := range c.others(string(self)) {
 		node.Seeds = append(node.Seeds, gossip.Address(seed))

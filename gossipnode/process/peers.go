@@ -37,7 +37,7 @@ func (p *Process) joined(s protocol.Spec) {
 		},
 		Self: p.config.Self, Seed: p.config.Seed, Generation: generation(p.wall()), Known: p.config.Known,
 		Random: rand.New(rand.NewPCG(p.config.Random, nameHash(p.config.Self))), ClusterID: p.config.ClusterID,
-		Agree: p.config.Agree && !s.Pings, Quiet: p.config.Quiet,
+		Agree: p.config.Agree && !s.Pings, Quiet: p.config.Quiet, Stall: p.config.Stall,
 	}
 	if c.Known != nil {
 		c.Seed, c.Generation = "", c.Known.Generation(c.Self)
@@ -176,8 +176,8 @@ func (p *Process) answerBy() time.Duration {
 	if p.config.Agree {
 		timeout = max(timeout, p.config.Timing.Unanswered())
 	}
-	if p.config.Quiet { // it limits its calls itself
-		timeout = max(timeout, 2*p.config.Timing.Fail)
+	if p.config.Quiet { // it limits its calls itself, and a stalled peer answers them when it goes on
+		timeout = max(timeout, 2*p.config.Timing.Fail, p.config.Stall)
 	}
 	return timeout
 }

@@ -32,6 +32,7 @@ type Config struct {
 	Detector  detector.Settings  `json:"detector,omitzero"`
 	Agree     bool               `json:"agree,omitempty"`    // decide with the other nodes who has failed; SWIM does so without it
 	Quiet     bool               `json:"quiet,omitempty"`    // see protocol.Config; only with Protocol and without Monitor
+	Stall     time.Duration      `json:"stall,omitempty"`    // see protocol.Config
 	Protocol  string             `json:"protocol,omitempty"` // its name; with it the node needs no provider
 	Seeds     []gossip.Address   `json:"seeds,omitempty"`    // more nodes to join through, in place of the provider's list
 	Connect   bool               `json:"connect"`            // gossip without waiting for connect at the console

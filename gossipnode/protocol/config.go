@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"time"
 
 	"gossiprpc/internal/gossip"
 )
@@ -29,6 +30,9 @@ type Config struct {
 	// Quiet makes a node with Agree pause its rounds while nothing happens: see quiet.go. The node makes no
 	// periodic reports and asks for the list only once, so it is for clusters without monitor and provider.
 	Quiet bool
+	// Stall is how long a node with Agree waits for a member that neither answers nor refuses calls. It is at least
+	// T_fail.
+	Stall time.Duration
 	// Known holds nodes that the node knows and has shaken hands with from the start. It is for
 	// simulations of clusters that have already joined; processes leave it nil.
 	Known *Acquaintance

@@ -18,8 +18,9 @@ import (
 // answered, if a peer's summary differs from its own, or if gossip brings a change. Its rounds then wake the others.
 type quiet struct {
 	*voter
-	nextSummary time.Duration
-	differedAt  time.Duration // when a peer's summary last differed
+	nextSummary  time.Duration
+	differedAt   time.Duration // when a peer's summary last differed
+	lastAnswered time.Duration // start of the latest call that was answered
 
 	// A member that does not understand summaries would forget its silent peers. So the cluster is never calm while
 	// that member runs.
@@ -183,5 +184,12 @@ func (n *quiet) callEnded(c call, o outcome) {
 			n.listener = listener
 		}
 	}
+	usual := n.answerTime
 	n.voter.callEnded(c, o)
+	if o == answered {
+		n.lastAnswered = max(n.lastAnswered, c.at)
+	}
+	if n.lastAnswered > c.at+n.timing.Heartbeat { // later calls were answered first, so only this peer was slow
+		n.answerTime = usual
+	}
 }

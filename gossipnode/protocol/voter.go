@@ -32,7 +32,9 @@ const (
 func newVoter(n *core, c Config) *voter {
 	v := &voter{
 		gossiper: newGossiper(n, c), lastProbed: c.Self, lateAfter: c.Timing.Unanswered(),
-		state: agreement.New(agreement.Config{Self: c.Self, Heartbeat: c.Timing.Heartbeat, Fail: c.Timing.Fail}),
+		state: agreement.New(agreement.Config{
+			Self: c.Self, Heartbeat: c.Timing.Heartbeat, Fail: c.Timing.Fail, Stall: c.Stall,
+		}),
 	}
 	v.policy, n.appVersion = v, gossip.AppVersionDeciding
 	return v
@@ -137,7 +139,8 @@ func (n *voter) late(c call) bool {
 }
 
 func (n *voter) unanswered(c call) {
-	n.decide(agreement.Unanswered{Node: c.to, Called: n.instant(c.at)})
+	refused := n.clock-c.at < n.timing.Unanswered() // no call is late or times out that soon
+	n.decide(agreement.Unanswered{Node: c.to, Called: n.instant(c.at), Refused: refused})
 }
 
 // calling reports whether a call to a peer is under way that may still be answered in time.
