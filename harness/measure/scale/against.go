@@ -2,27 +2,14 @@ package scale
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
-	"os/exec"
-	"path/filepath"
-	"strconv"
-	"strings"
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/tasks/terminal"
 )
-
-// peer has the results that the programs in harness/peers/memberlist and harness/peers/library print.
-type peer struct {
-	Joined float64 `json:"joined_s"`
-	Found  float64 `json:"found_s"`
-	Cores  float64 `json:"cores"`
-	Bytes  float64 `json:"bytes_per_s"`
-}
 
 // Against measures how long it takes to find one death with the profile lan, and then with
 // hashicorp/memberlist and its LAN defaults. It prints both results. The error wraps ErrFailed
@@ -59,37 +46,6 @@ func Against(ctx context.Context, out io.Writer, environ []string, nodes string)
 		return err
 	}
 	return compare(screen, o, ours, theirs)
-}
-
-// build builds the program in a folder of harness/peers.
-func build(ctx context.Context, programs, folder string) error {
-	program, err := filepath.Abs(filepath.Join(programs, folder))
-	if err != nil {
-		return err
-	}
-	cmd := exec.CommandContext(ctx, "go", "build", "-o", program, ".")
-	cmd.Dir = filepath.Join("harness", "peers", folder)
-	if text, err := cmd.CombinedOutput(); err != nil {
-		return fmt.Errorf("build %s: %w\n%s", folder, err, text)
-	}
-	return nil
-}
-
-// measure runs a program that build has built, for so many nodes.
-func measure(ctx context.Context, programs, name string, nodes int, calm time.Duration) (p peer, err error) {
-	began := time.Now()
-	run := exec.CommandContext(ctx, filepath.Join(programs, name), strconv.Itoa(nodes), calm.String())
-	var failure strings.Builder
-	run.Stderr = &failure
-	text, err := run.Output()
-	switch {
-	case ctx.Err() != nil:
-		return p, fmt.Errorf("%s: no result after %v: %w", name, time.Since(began).Round(time.Second), ctx.Err())
-	case err != nil:
-		return p, fmt.Errorf("%s: %w: %s", name, err, strings.TrimSpace(failure.String()))
-	}
-	err = json.Unmarshal(text, &p)
-	return p, err
 }
 
 // compare prints both results, and returns an error if ours is not faster.

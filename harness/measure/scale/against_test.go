@@ -20,7 +20,7 @@ func TestPrograms(t *testing.T) {
 		t.Skip("measures real processes")
 	}
 	t.Chdir("../../..")
-	for _, name := range []string{"memberlist", "library"} {
+	for _, name := range []string{"memberlist", "ourmembers"} {
 		programs := t.TempDir()
 		if err := build(t.Context(), programs, name); err != nil {
 			t.Fatal(err)

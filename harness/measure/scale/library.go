@@ -23,7 +23,8 @@ func mostWait(nodes int) time.Duration { return time.Duration(40+nodes) * time.S
 
 // Library measures members of this project's library, and of hashicorp/memberlist, each with its
 // defaults for one network. The members of a cluster share a process. It prints both results for each
-// size. The error wraps ErrFailed if the library tells of a death later than memberlist, or costs too much.
+// size. The error wraps ErrFailed if the library gives a wrong verdict, tells of a death later than memberlist,
+// or costs too much.
 func Library(ctx context.Context, out io.Writer, environ []string) error {
 	v, err := settings.Read("against", environ)
 	if err != nil {
@@ -35,7 +36,7 @@ func Library(ctx context.Context, out io.Writer, environ []string) error {
 	if err != nil {
 		return err
 	}
-	for _, folder := range []string{"library", "memberlist"} {
+	for _, folder := range []string{"ourmembers", "memberlist"} {
 		if err := build(ctx, programs, folder); err != nil {
 			return err
 		}
@@ -46,14 +47,14 @@ func Library(ctx context.Context, out io.Writer, environ []string) error {
 		sizes = v.Sizes
 	}
 	for _, nodes := range slices.Repeat(sizes, v.Repeat) {
-		one := func(name string) result {
+		one := func(name, program string) result {
 			screen.NowAndThen(fmt.Sprintf("%d of %d: %d members of %s", len(all)+1, len(sizes)*v.Repeat, nodes, name))
 			limited, cancel := context.WithTimeout(ctx, v.Calm+mostWait(nodes))
 			defer cancel()
-			p, err := measure(limited, programs, name, nodes, v.Calm)
+			p, err := measure(limited, programs, program, nodes, v.Calm)
 			return result{name, p, err}
 		}
-		all = append(all, pair{nodes, one("library"), one("memberlist")})
+		all = append(all, pair{nodes, one("library", "ourmembers"), one("memberlist", "memberlist")})
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
@@ -62,7 +63,7 @@ func Library(ctx context.Context, out io.Writer, environ []string) error {
 	return beside(screen, v.Calm, all)
 }
 
-// result is what one program has printed, or why it has not.
+// result has the figures of one program, or why there are none.
 type result struct {
 	name string
 	peer
@@ -86,6 +87,8 @@ func (p pair) check() error {
 	switch err := errors.Join(p.ours.err, p.theirs.err); {
 	case err != nil:
 		return fmt.Errorf("%d members: %w", p.nodes, err)
+	case p.ours.Wrong > 0:
+		return fmt.Errorf("%w: %d members gave %d verdicts about running ones", ErrFailed, p.nodes, p.ours.Wrong)
 	case p.ours.Found > p.theirs.Found:
 		return fmt.Errorf("%w: of %d members, memberlist's are told first", ErrFailed, p.nodes)
 	case p.ours.Bytes > mostBytes*p.theirs.Bytes || p.ours.Cores > mostCores*p.theirs.Cores:

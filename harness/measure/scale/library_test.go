@@ -39,8 +39,8 @@ func TestBeside(t *testing.T) {
 	}
 }
 
-func TestLibraryCostsTooMuch(t *testing.T) {
-	for _, ours := range []peer{{Bytes: 501}, {Cores: 1.6}} {
+func TestLibraryMissesAnAim(t *testing.T) {
+	for _, ours := range []peer{{Bytes: 501}, {Cores: 1.6}, {Wrong: 1}} {
 		if err := (pair{8, result{peer: ours}, result{peer: peer{Bytes: 100, Cores: 1}}}).check(); !errors.Is(err, ErrFailed) {
 			t.Errorf("%+v: %v", ours, err)
 		}
