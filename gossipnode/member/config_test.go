@@ -30,6 +30,7 @@ func TestValidate(t *testing.T) {
 		"setting Meta has 513 bytes":    {Name: "a:5000", Meta: strings.Repeat("x", 513)},
 		"heartbeat interval 1ms: want":  {Name: "a:5000", Heartbeat: time.Millisecond},
 		"want more than the gossip":     {Name: "a:5000", Gossip: time.Minute},
+		"setting Stall is 1s: want":     {Name: "a:5000", Stall: time.Second},
 		`Access.Cluster "a b": want`:    {Name: "a:5000", Access: member.Access{Cluster: "a b"}},
 		"Access.Cert, Access.Key and":   {Name: "a:5000", Access: member.Access{Cert: "a.pem"}},
 		"Access.CA: open none.pem":      {Name: "a:5000", Access: member.Access{Cert: "a.pem", Key: "k.pem", CA: "none.pem"}},

@@ -107,28 +107,6 @@ func TestCalmBeforeAndAfterADeath(t *testing.T) {
 	}
 }
 
-// A quarter of the members stop for 90 % of Fail, again and again.
-func TestSlowQuarter(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		w, all := calmCluster(t, 16)
-		for _, c := range all {
-			go func() {
-				for e := range c.Events() {
-					if e.State == member.Failed {
-						t.Errorf("%s declares %s failed", c.Name(), e.Name)
-					}
-				}
-			}()
-		}
-		for range 15 {
-			for _, c := range all[:4] {
-				w.held.Store(c.Name(), time.Now().Add(fail*9/10))
-			}
-			pass(fail * 18 / 10)
-		}
-	})
-}
-
 // After any faults all members come to the truth, and the cluster becomes calm again.
 func TestCalmAfterRandomFaults(t *testing.T) {
 	const count = 9

@@ -119,3 +119,32 @@ func TestDoubtsAreToldAtOnce(t *testing.T) {
 		}
 	}
 }
+
+// Node 2 stalls for 5 s while node 3 answers at once. Afterwards a quiet node must not take all answers for slow.
+func TestOneStalledPeerDelaysNoSuspicion(t *testing.T) {
+	c := newLone(t, "brr", 3, nil, func(c *protocol.Config) {
+		c.Agree, c.Quiet, c.Timing, c.Stall = true, true, protocol.LANTiming(), 6*time.Second
+	})
+	c.gossips(2, entry(2, 1))
+	c.gossips(3, entry(3, 1))
+	var held []uint64
+	for range 25 {
+		c.pass(c.rounds)
+		for _, call := range c.calls {
+			if call.To == numbered(2) {
+				held = append(held, call.ID)
+			} else {
+				c.step(protocol.Delivered{ID: call.ID})
+			}
+		}
+	}
+	for _, id := range slices.Backward(held) {
+		c.step(protocol.Delivered{ID: id})
+	}
+	for range 15 {
+		c.pass(c.rounds) // nobody answers
+	}
+	if verdicts, _ := c.node.Verdicts(); verdicts.Members[2].Status != agreement.Suspicion {
+		t.Errorf("node 3 is %s after 3 s of silence", verdicts.Members[2].Status)
+	}
+}

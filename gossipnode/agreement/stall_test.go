@@ -1,0 +1,61 @@
+package agreement_test
+
+import (
+	"testing"
+	"time"
+
+	"gossiprpc/gossipnode/agreement"
+	"gossiprpc/internal/gossip"
+)
+
+// TestStall lets a call c in vain once a second. T_fail is 10 s and Stall is 30 s. The verdict needs the vote of b.
+func TestStall(t *testing.T) {
+	const never = 100
+	for name, c := range map[string]struct {
+		refused, votes [2]int32 // the first and the last second in which c refuses calls, and in which b votes
+		want           int32    // the second of the verdict
+	}{
+		"refusals":                     {[2]int32{0, never}, [2]int32{0, never}, 10},
+		"timeouts":                     {[2]int32{never, never}, [2]int32{0, never}, 30},
+		"a crash during a stall":       {[2]int32{15, never}, [2]int32{0, never}, 20},
+		"one broken connection":        {[2]int32{15, 15}, [2]int32{0, never}, 30},
+		"refusals and then timeouts":   {[2]int32{0, 8}, [2]int32{0, never}, 30},
+		"b suspects c only later":      {[2]int32{never, never}, [2]int32{18, never}, 38},
+		"a is cut off during the wait": {[2]int32{never, never}, [2]int32{0, 24}, never},
+	} {
+		s := agreement.New(agreement.Config{Self: "a:1", Heartbeat: time.Second, Fail: fail, Stall: 3 * fail})
+		began := time.Unix(1000, 0)
+		s.Step(began, agreement.Beat{Generation: 1, Heartbeat: 1})
+		s.Step(began, agreement.Heard{From: "c:1", Digest: entryOf("c:1", 1)})
+		s.Step(began, voteAgainstC(1))
+		second := int32(0)
+		for ; second < never; second++ {
+			now := began.Add(time.Duration(second) * time.Second)
+			during := func(span [2]int32) bool { return span[0] <= second && second <= span[1] }
+			s.Step(now, agreement.Unanswered{Node: "c:1", Called: now, Refused: during(c.refused)})
+			if during(c.votes) {
+				s.Step(now, voteAgainstC(2+second))
+			}
+			if status, _ := s.Status("c:1"); status == agreement.Dead {
+				break
+			}
+		}
+		if second != c.want {
+			t.Errorf("%s: verdict in second %d, want %d", name, second, c.want)
+		}
+	}
+}
+
+func entryOf(a gossip.Address, heartbeat int32) gossip.Digest {
+	return gossip.Digest{{Address: a, AppVersion: gossip.AppVersionDeciding, Generation: 1, Heartbeat: heartbeat}}
+}
+
+// voteAgainstC returns gossip in which b suspects c.
+func voteAgainstC(heartbeat int32) agreement.Heard {
+	c := gossip.NewBits(1)
+	c.Add(0)
+	return agreement.Heard{
+		From: "b:1", Digest: entryOf("b:1", heartbeat),
+		Columns: []gossip.Address{"c:1"}, Rows: []gossip.Row{{Said: c, Suspected: c}},
+	}
+}
