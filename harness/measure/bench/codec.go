@@ -10,13 +10,13 @@ import (
 	"testing"
 	"time"
 
+	kolo "github.com/kolo/xmlrpc"
+
 	"gossiprpc/harness/measure/usage"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
-
-	kolo "github.com/kolo/xmlrpc"
 )
 
 //go:embed bench.py

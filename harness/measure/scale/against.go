@@ -40,7 +40,7 @@ func Against(ctx context.Context, out io.Writer, environ []string, nodes string)
 		return err
 	}
 	screen.NowAndThen("the same by memberlist")
-	theirs, err := measure(ctx, o.Programs, "memberlist", o.Nodes, o.Calm)
+	theirs, err := runPeer(ctx, o.Programs, "memberlist", o.Nodes, o.Calm)
 	screen.Clear()
 	if err != nil {
 		return err

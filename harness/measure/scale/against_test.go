@@ -25,15 +25,15 @@ func TestPrograms(t *testing.T) {
 		if err := build(t.Context(), programs, name); err != nil {
 			t.Fatal(err)
 		}
-		p, err := measure(t.Context(), programs, name, 4, time.Second)
+		p, err := runPeer(t.Context(), programs, name, 4, 3*time.Second) // a quiet member sends every 1.5 s
 		if err != nil {
 			t.Fatal(err)
 		}
 		// Both suspect a member for some time before they declare it failed.
-		if p.Found < 1 || p.Joined <= 0 || p.Cores <= 0 || p.Bytes <= 0 {
+		if !(p.Found >= 1 && p.Joined > 0 && p.Cores > 0 && p.Bytes > 0) || p.Wrong > 0 {
 			t.Errorf("%s: %+v", name, p)
 		}
-		if _, err := measure(t.Context(), programs, name, 2, time.Second); err == nil ||
+		if _, err := runPeer(t.Context(), programs, name, 2, time.Second); err == nil ||
 			!strings.Contains(err.Error(), `"2": want a number of nodes, 3 or more`) {
 			t.Errorf("%s with 2 members: %v", name, err)
 		}

@@ -3,11 +3,8 @@ package scale
 import (
 	"cmp"
 	"context"
-	"encoding/csv"
 	"errors"
 	"fmt"
-	"io"
-	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -15,6 +12,7 @@ import (
 	"time"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/measure"
 	"gossiprpc/harness/measure/figures"
 	"gossiprpc/harness/tasks/terminal"
 )
@@ -55,11 +53,7 @@ func (r Report) growth(nodes int) figures.Growth {
 // curve writes what clusters of several sizes have used into folder, as a table and as a figure.
 func curve(screen *terminal.Screen, folder, protocol string, calm time.Duration, all []figures.Growth) error {
 	name := "scale-" + protocol
-	var text strings.Builder
-	if err := writeGrowth(&text, all); err != nil {
-		return err
-	}
-	if err := os.WriteFile(filepath.Join(folder, name+".csv"), []byte(text.String()), 0o644); err != nil {
+	if err := measure.WriteTable(filepath.Join(folder, name+".csv"), growthHead, growthRows(all)); err != nil {
 		return err
 	}
 	note := fmt.Sprintf("One run each on one machine; processor, memory and gossip over %v in which nothing happened.", calm)
@@ -70,12 +64,12 @@ func curve(screen *terminal.Screen, folder, protocol string, calm time.Duration,
 	return nil
 }
 
-func writeGrowth(w io.Writer, all []figures.Growth) error {
-	table := csv.NewWriter(w)
-	rows := [][]string{{
-		"nodes", "joined_s", "death_s", "bound_s", "sent_bytes_s",
-		"nodes_cores", "nodes_bytes", "monitor_cores", "monitor_bytes", "provider_cores", "provider_bytes",
-	}}
+var growthHead = []string{
+	"nodes", "joined_s", "death_s", "bound_s", "sent_bytes_s",
+	"nodes_cores", "nodes_bytes", "monitor_cores", "monitor_bytes", "provider_cores", "provider_bytes",
+}
+
+func growthRows(all []figures.Growth) (rows [][]string) {
 	number := func(v float64) string { return strconv.FormatFloat(v, 'f', -1, 64) }
 	seconds := func(d time.Duration) string { return number(d.Round(time.Millisecond).Seconds()) }
 	for _, g := range all {
@@ -85,7 +79,7 @@ func writeGrowth(w io.Writer, all []figures.Growth) error {
 		}
 		rows = append(rows, row)
 	}
-	return table.WriteAll(rows)
+	return rows
 }
 
 // each runs clusters of several sizes one after the other. A run that fails is counted, and its

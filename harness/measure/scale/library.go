@@ -19,7 +19,7 @@ import (
 var librarySizes = []int{8, 32, 128}
 
 // mostWait returns how long the members of a cluster may take to join, to settle and to find the death.
-func mostWait(nodes int) time.Duration { return time.Duration(40+nodes) * time.Second }
+func mostWait(nodes int) time.Duration { return time.Duration(50+nodes) * time.Second }
 
 // Library measures members of this project's library, and of hashicorp/memberlist, each with its
 // defaults for one network. The members of a cluster share a process. It prints both results for each
@@ -51,7 +51,7 @@ func Library(ctx context.Context, out io.Writer, environ []string) error {
 			screen.NowAndThen(fmt.Sprintf("%d of %d: %d members of %s", len(all)+1, len(sizes)*v.Repeat, nodes, name))
 			limited, cancel := context.WithTimeout(ctx, v.Calm+mostWait(nodes))
 			defer cancel()
-			p, err := measure(limited, programs, program, nodes, v.Calm)
+			p, err := runPeer(limited, programs, program, nodes, v.Calm)
 			return result{name, p, err}
 		}
 		all = append(all, pair{nodes, one("library", "ourmembers"), one("memberlist", "memberlist")})

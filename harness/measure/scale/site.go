@@ -27,8 +27,8 @@ type site interface {
 	// startCrowd starts the i-th crowd.
 	startCrowd(ctx context.Context, i int, log *os.File, flags ...string) (*child.Process, error)
 	// used returns what the monitor or the provider uses, and usedBy does so for the i-th crowd.
-	used(ctx context.Context, name string) (usage.Usage, error)
-	usedBy(ctx context.Context, i int) (usage.Usage, error)
+	used(ctx context.Context, name string) (harness.Usage, error)
+	usedBy(ctx context.Context, i int) (harness.Usage, error)
 }
 
 // here is a site on this machine.
@@ -71,9 +71,11 @@ func (h here) startCrowd(ctx context.Context, i int, log *os.File, flags ...stri
 	return p, err
 }
 
-func (h here) used(_ context.Context, name string) (usage.Usage, error) { return usage.Of(h.PID(name)) }
+func (h here) used(_ context.Context, name string) (harness.Usage, error) {
+	return usage.Of(h.PID(name))
+}
 
-func (h here) usedBy(_ context.Context, i int) (usage.Usage, error) { return usage.Of(h.pids[i]) }
+func (h here) usedBy(_ context.Context, i int) (harness.Usage, error) { return usage.Of(h.pids[i]) }
 
 // pods is a site on Kubernetes. Each crowd has its own pod.
 type pods struct{ kubernetes.Pods }
@@ -126,12 +128,12 @@ func (p pods) startCrowd(ctx context.Context, i int, log *os.File, flags ...stri
 	return p.Run(ctx, i, log, append([]string{"env", gcPercent, "./gossip-crowd"}, flags...)...)
 }
 
-func (p pods) used(ctx context.Context, name string) (u usage.Usage, err error) {
+func (p pods) used(ctx context.Context, name string) (u harness.Usage, err error) {
 	u.CPU, u.Memory, err = p.Usage(ctx, name)
 	return u, err
 }
 
-func (p pods) usedBy(ctx context.Context, i int) (u usage.Usage, err error) {
+func (p pods) usedBy(ctx context.Context, i int) (u harness.Usage, err error) {
 	u.CPU, u.Memory, err = p.UsageOf(ctx, i)
 	return u, err
 }

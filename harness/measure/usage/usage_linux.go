@@ -7,22 +7,24 @@ import (
 	"syscall"
 	"time"
 
+	"gossiprpc/harness"
+
 	"github.com/prometheus/procfs"
 	"golang.org/x/sys/unix"
 )
 
 // Of returns what a process uses.
-func Of(pid int) (Usage, error) {
+func Of(pid int) (harness.Usage, error) {
 	p, err := procfs.NewProc(pid)
 	if err != nil {
-		return Usage{}, err
+		return harness.Usage{}, err
 	}
 	s, err := p.Stat()
 	if err != nil {
-		return Usage{}, err
+		return harness.Usage{}, err
 	}
 	cpu, err := processor(pid)
-	return Usage{CPU: cpu, Memory: int64(s.ResidentMemory())}, err
+	return harness.Usage{CPU: cpu, Memory: int64(s.ResidentMemory())}, err
 }
 
 // processor returns the processor time of a process, including threads that have ended. It reads

@@ -5,10 +5,12 @@ package usage
 import (
 	"fmt"
 	"runtime"
+
+	"gossiprpc/harness"
 )
 
 // Of returns an error: only Linux is supported.
-func Of(int) (Usage, error) { return Usage{}, unknown() }
+func Of(int) (harness.Usage, error) { return harness.Usage{}, unknown() }
 
 // Share returns an error: only Linux is supported.
 func Share(int) (int64, error) { return 0, unknown() }

@@ -9,6 +9,7 @@ import (
 	"io"
 	"log"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -41,12 +42,16 @@ func run(args []string) error {
 	}
 	orders := bufio.NewScanner(os.Stdin)
 	for orders.Scan() {
-		if orders.Text() != "kill" {
+		victim, kill := strings.CutPrefix(orders.Text(), "kill ")
+		if !kill {
 			fmt.Println("sent", int64(payload(sink)))
 			continue
 		}
-		fmt.Println("killed", all[1].LocalNode().Name)
-		if err := all[1].Shutdown(); err != nil {
+		at := slices.IndexFunc(all, func(m *memberlist.Memberlist) bool { return m.LocalNode().Name == victim })
+		if at < 0 {
+			return fmt.Errorf("kill %q: no such member", victim)
+		}
+		if err := all[at].Shutdown(); err != nil {
 			return err
 		}
 	}

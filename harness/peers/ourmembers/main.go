@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -35,12 +36,16 @@ func run(ctx context.Context, args []string) error {
 	}
 	orders := bufio.NewScanner(os.Stdin)
 	for orders.Scan() {
-		if orders.Text() != "kill" {
+		victim, kill := strings.CutPrefix(orders.Text(), "kill ")
+		if !kill {
 			fmt.Println("sent", sent.Load())
 			continue
 		}
-		fmt.Println("killed", all[1].Name())
-		if err := all[1].Close(); err != nil {
+		at := slices.IndexFunc(all, func(m *member.Cluster) bool { return m.Name() == victim })
+		if at < 0 {
+			return fmt.Errorf("kill %q: no such member", victim)
+		}
+		if err := all[at].Close(); err != nil {
 			return err
 		}
 	}
