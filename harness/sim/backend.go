@@ -114,6 +114,9 @@ func (c *cluster) pass(ctx context.Context, d time.Duration) error {
 	return nil
 }
 
+// World returns the cluster's world, for the script words that only virtual time has.
+func (c *cluster) World() *World { return c.world }
+
 func (c *cluster) Nodes() []string { return c.world.Nodes() }
 
 func (c *cluster) Address(node string) gossip.Address { return c.world.Address(node) }
