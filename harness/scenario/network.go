@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"gossiprpc/harness"
 )
@@ -62,7 +63,16 @@ func (r *run) heal([]string) error {
 	if err := r.cluster.Heal(r.ctx); err != nil {
 		return fmt.Errorf("heal: %w", err)
 	}
-	cut := r.cutOff
+	for _, n := range r.nodes {
+		n.severed = false
+	}
+	r.reunite(at, "heal")
+	return nil
+}
+
+// reunite records that the partition has ended. Nodes that were killed stay down.
+func (r *run) reunite(at time.Time, verb string) {
+	cut := without(r.cutOff, func(name string) bool { return r.nodes[name] != nil && r.nodes[name].ended })
 	r.cutOff, r.firstSide = nil, nil
 	r.setUp(cut, true)
 	r.recordRunning(cut, true)
@@ -72,8 +82,7 @@ func (r *run) heal([]string) error {
 	if slices.Contains(cut, harness.Monitor) {
 		r.lastSample = r.cluster.Now()
 	}
-	r.remember(at, "heal", cut, true)
-	return nil
+	r.remember(at, verb, cut, true)
 }
 
 // cut cuts one direction of a link. All processes keep running, and none of them may be
@@ -104,6 +113,11 @@ func (r *run) cut(args []string) error {
 	r.folder.event(r.elapsed(), "cut", ends[:])
 	if err := cutting.Cut(r.ctx, ends[0], ends[1]); err != nil {
 		return fmt.Errorf("cut %s %s: %w", ends[0], ends[1], err)
+	}
+	for _, name := range ends {
+		if n := r.nodes[name]; n != nil && slices.Contains(ends[:], harness.Monitor) {
+			n.severed = true
+		}
 	}
 	return nil
 }

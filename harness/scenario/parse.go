@@ -180,6 +180,19 @@ func firstWord(line string) (name string, at int, args []string, err error) {
 	}
 }
 
+// ReadLine returns the word of a line and its arguments. Its error wraps [ErrScript] if the language lacks the
+// word, or if the number of arguments is wrong.
+func ReadLine(line string) (word string, args []string, err error) {
+	word, _, args, err = firstWord(line)
+	if err == nil {
+		err = checkWord(word, args)
+	}
+	if err != nil {
+		return "", nil, fmt.Errorf("%w: %w", ErrScript, err)
+	}
+	return word, args, nil
+}
+
 // known returns the name of the word that a script means, in whatever letter case. Other names
 // are returned as they are.
 func known(name string) string {

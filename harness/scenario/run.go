@@ -69,6 +69,7 @@ type node struct {
 	excused bool      // an existing failure verdict may stand until the monitor takes it back
 	allowed bool      // the script allows the monitor to consider it dead
 	apart   bool      // cut off from the monitor, which may consider it dead
+	severed bool      // its own link with the monitor was cut since the last heal
 
 	explained string // the last explanation of who suspects it
 }

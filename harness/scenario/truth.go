@@ -2,7 +2,9 @@ package scenario
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -66,12 +68,75 @@ func (r *run) cannotAsk(err error) (string, error) {
 
 // signs returns the nodes from which the monitor has a sign of life.
 func (r *run) signs() (map[string]bool, error) {
-	witness, ok := r.court.(harness.Witness)
+	signing, ok := r.court.(harness.Witness)
 	if !ok {
 		return r.known, nil
 	}
 	ctx, cancel := context.WithTimeout(r.ctx, 5*time.Second)
 	defer cancel()
-	living, err := witness.Signs(ctx)
+	living, err := signing.Signs(ctx)
 	return r.set(living), err
+}
+
+// converge waits until all verdicts are true and have stayed so for the time to hold.
+func (r *run) converge(args []string) error {
+	if r.cluster == nil {
+		return errNoCluster
+	}
+	untrue := map[string]func() (string, error){harness.Monitor: r.untrueVerdicts, "nodes": r.untrueViews}[args[0]]
+	if untrue == nil {
+		return fmt.Errorf("unknown word %q after converge, want monitor or nodes", args[0])
+	}
+	var spans [2]time.Duration
+	for i, arg := range args[1:] {
+		var err error
+		if spans[i], err = r.spans().parse(arg); err != nil {
+			return err
+		}
+	}
+	r.expectations++
+	limit, hold, right := max(0, spans[0]-r.sinceAct()), spans[1], r.cluster.Now()
+	return r.until("all verdicts to be true", limit+hold, func() (bool, string, error) {
+		text, err := untrue()
+		if text != "" {
+			right = r.cluster.Now()
+		}
+		return text == "" && r.cluster.Now().Sub(right) >= hold, text, err
+	})
+}
+
+// untrueVerdicts describes the monitor's wrong verdicts. A monitor that no node reaches need not find deaths.
+func (r *run) untrueVerdicts() (string, error) {
+	alive := without(r.cluster.Nodes(), func(name string) bool {
+		n := r.nodes[name]
+		return !n.up || n.severed || n.apart || slices.Contains(r.cutOff, name)
+	})
+	dead := without(r.cluster.Nodes(), func(n string) bool { return !r.nodes[n].ended || !r.known[n] })
+	text, _ := r.differs(alive, true) // the text includes the error
+	if text == "" && len(alive) > 0 {
+		text, _ = r.differs(dead, false)
+	}
+	return text, r.ctx.Err()
+}
+
+// untrueViews describes the first wrong opinion of a running node.
+func (r *run) untrueViews() (string, error) {
+	deciding, ok := r.cluster.(harness.Deciding)
+	if !ok || !r.spec.Agree && !r.spec.Alone {
+		return "", errors.New("converge nodes: the nodes give no verdicts, want AGREE=on")
+	}
+	running := without(r.cluster.Nodes(), func(n string) bool { return !r.nodes[n].up })
+	views, err := deciding.Views(r.ctx, running...)
+	if err != nil {
+		return fmt.Sprintf("the nodes cannot be asked: %v", err), r.ctx.Err()
+	}
+	for i, view := range views {
+		for _, name := range r.cluster.Nodes() {
+			n, lives := r.nodes[name], view[r.cluster.Address(name)].Lives()
+			if name != running[i] && (n.up && !lives || n.ended && lives) {
+				return fmt.Sprintf("%s does not consider %s %s", running[i], name, state(n.up)), nil
+			}
+		}
+	}
+	return "", nil
 }

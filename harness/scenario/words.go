@@ -19,7 +19,7 @@ type word struct {
 // words returns the script language without testscript's own commands. It is a function
 // because the code of the words refers back to it.
 func words() map[string]word {
-	return map[string]word{
+	return withPlanWords(map[string]word{
 		"cluster": {
 			"N PROTOCOL [heartbeat=D] [gossip=D] [fail=D] [align=BOOL] [freshness=arrival|emission] [detector=timeout|phi|phi:THRESHOLD] " +
 				"[seed=N] [tls=on|off] [key=new]",
@@ -65,7 +65,7 @@ func words() map[string]word {
 				"disputed N (of the last result); results N | dead NAME... | alive NAME... | observers-wrong P%",
 			"fail unless this is true; observers-wrong 5% means at most 5 %, and 70%..80% is a range", 2, -1, (*run).expect,
 		},
-	}
+	})
 }
 
 // engineWords are testscript's own commands. Its kill, which ends background commands, is

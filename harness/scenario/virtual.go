@@ -1,0 +1,147 @@
+package scenario
+
+import (
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/sim"
+	"gossiprpc/internal/machine"
+)
+
+// withPlanWords adds the words that the searches in harness/faults need for their plans.
+func withPlanWords(all map[string]word) map[string]word {
+	virtual := func(name, usage, help string, least, most int) {
+		run := func(r *run, args []string) error { return r.simulate(name, args) }
+		all[name] = word{usage, "sim only: " + help, least, most, run}
+	}
+	virtual("clock", "NODE [-]D", "move a node's wall clock forward or back", 2, 2)
+	virtual("ghosts", "N", "make the provider list N names whose hosts never answer", 1, 1)
+	virtual("mend", "[FROM TO]", "end this cut; without names, end the partition", 0, 2)
+	virtual("network", "peers|servers lose SHARE | duplicate SHARE | delay SHARE D",
+		"disturb this share of the messages between nodes, or of those with monitor and provider", 3, 4)
+	virtual("slow", "NODE D", "make a node need D for each event; 0s makes it fast again", 2, 2)
+	all["unplug"] = word{
+		"NAME...", "like kill, but on sim the computers end too, so that calls to them time out", 1, -1, (*run).unplug,
+	}
+	all["converge"] = word{
+		"monitor|nodes D [HOLD]", "fail unless all their verdicts are true within D of the last act, and stay so for HOLD",
+		2, 3, (*run).converge,
+	}
+	return all
+}
+
+func (r *run) unplug(args []string) error {
+	return r.change("kill", args, false, func(names []string) error {
+		if cluster, ok := r.cluster.(harness.Unplugging); ok {
+			return cluster.Unplug(r.ctx, names...)
+		}
+		return r.cluster.Kill(r.ctx, names...)
+	})
+}
+
+// simulate runs a word that only virtual time has.
+func (r *run) simulate(word string, args []string) error {
+	if r.cluster == nil {
+		return errNoCluster
+	}
+	virtual, ok := r.cluster.(interface{ World() *sim.World })
+	if !ok {
+		return fmt.Errorf("%s: %w: it needs virtual time", word, harness.ErrUnsupported)
+	}
+	r.say("%s", strings.TrimSpace(word+" "+strings.Join(args, " ")))
+	if err := simulate(virtual.World(), r.spans(), word, canonical(args)); err != nil {
+		return fmt.Errorf("%s: %w", word, err)
+	}
+	if word == "mend" && len(args) == 0 {
+		r.folder.event(r.elapsed(), "heal", nil) // the page knows no other end of a partition
+		r.reunite(r.cluster.Now(), word)
+	}
+	return nil
+}
+
+// Simulate applies clock, ghosts, mend, network or slow to a world. Word and arguments come from [ReadLine].
+func Simulate(w *sim.World, word string, args []string) error {
+	return simulate(w, spans{speed: 1, timing: w.Config().Timing}, word, args)
+}
+
+// mostGhosts limits the names of ghosts, because scripts may come over the network.
+const mostGhosts = 1000
+
+func simulate(w *sim.World, s spans, word string, args []string) error {
+	switch word {
+	case "clock", "slow":
+		text, back := strings.CutPrefix(args[1], "-")
+		d, err := s.parse(text)
+		switch {
+		case w.Address(args[0]) == "":
+			return fmt.Errorf("%q is not a node, want node1 to node%d", args[0], len(w.Nodes()))
+		case err != nil || d > time.Hour || back && word == "slow":
+			return fmt.Errorf("%q is not a duration of up to 1h: %s", args[1], spanHelp)
+		case word == "slow":
+			w.SetWork(args[0], d)
+		case back:
+			w.SetClock(args[0], -d)
+		default:
+			w.SetClock(args[0], d)
+		}
+	case "ghosts":
+		n, err := strconv.Atoi(args[0])
+		if err != nil || n < 1 || n > mostGhosts {
+			return fmt.Errorf("%q is not a number from 1 to %d", args[0], mostGhosts)
+		}
+		for _, a := range w.Ghosts(n) {
+			w.Tell(harness.Provider, machine.Join{Node: a})
+		}
+	case "mend":
+		switch {
+		case len(args) == 0:
+			w.Partition()
+		case len(args) == 2 && IsProcess(w, args[0]) && IsProcess(w, args[1]):
+			w.Mend(args[0], args[1])
+		default:
+			return fmt.Errorf("%q: want two processes or none", strings.Join(args, " "))
+		}
+	case "network":
+		return disturb(w, s, args)
+	default:
+		return errors.New("not a word of virtual time")
+	}
+	return nil
+}
+
+// IsProcess reports whether a world has a process with this name.
+func IsProcess(w *sim.World, name string) bool {
+	return name == harness.Monitor || name == harness.Provider || w.Address(name) != ""
+}
+
+// disturb runs the word network.
+func disturb(w *sim.World, s spans, args []string) error {
+	n, set := w.Peers(), w.SetPeers
+	if args[0] == "servers" {
+		n, set = w.Servers(), w.SetServers
+	} else if args[0] != "peers" {
+		return fmt.Errorf("unknown links %q, want peers or servers", args[0])
+	}
+	share, err := harness.ParseLoss(args[2])
+	switch {
+	case err != nil:
+		return fmt.Errorf("%q is not a share, want 0 to 1, such as 0.1 or 10%%", args[2])
+	case args[1] == "lose" && len(args) == 3:
+		n.Loss = share
+	case args[1] == "duplicate" && len(args) == 3:
+		n.Duplicate = share
+	case args[1] == "delay" && len(args) == 4:
+		n.Reorder = share
+		if n.Late, err = s.parse(args[3]); err != nil {
+			return err
+		}
+	default:
+		return fmt.Errorf("%q: want lose SHARE, duplicate SHARE or delay SHARE D", strings.Join(args[1:], " "))
+	}
+	set(n)
+	return nil
+}

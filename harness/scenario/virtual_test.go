@@ -1,0 +1,70 @@
+package scenario_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/scenario"
+	"gossiprpc/harness/sim"
+)
+
+// simulated runs lines, which are separated by "; ", on four nodes in virtual time.
+func simulated(t *testing.T, lines string) (scenario.Outcome, *sim.World) {
+	t.Helper()
+	var world *sim.World
+	o := scenario.DefaultOptions()
+	o.Runs, o.Seed, o.Agree, o.Unrecorded = t.TempDir(), 7, true, true
+	o.Backend = sim.Backend{World: func(c sim.Config) (_ *sim.World, err error) {
+		world, err = sim.New(c)
+		return world, err
+	}}
+	text := "cluster 4 rr\nawait joined\n" + strings.ReplaceAll(lines, "; ", "\n") + "\n"
+	out, err := scenario.Run(t.Context(), o, "plan.txt", []byte(text))
+	if err != nil {
+		t.Fatalf("%s: %v", lines, err)
+	}
+	return out, world
+}
+
+func TestWordsOfPlans(t *testing.T) {
+	for lines, want := range map[string]string{ // a part of the reasons, or "" for a pass
+		"unplug node4; converge monitor bound 20s; converge nodes 1m":                     "",
+		"unplug node4; converge monitor 1s":                                               "has not declared dead: node4",
+		"kill node4; converge nodes 1s":                                                   "does not consider node4 dead",
+		"partition node4; await dead node4; mend; await alive node4; partition node3":     "",
+		"cut node1 monitor; cut node2 monitor; kill node3 node4; converge monitor 30s":    "",
+		"cut node1 monitor; mend node1 monitor; kill node2..node4; await dead node2":      "",
+		"network servers lose 100%; sleep 15s; converge monitor 1s":                       "no sign of",
+		"network servers lose 100%; converge monitor 1s 30s":                              "no sign of",
+		"slow node1 1m; sleep 1m":                                                         "node1 is running, but",
+		"slow node1 1m; slow node1 0s; clock node2 -5s; ghosts 3; converge monitor 1s 1m": "",
+		"partition node4; kill node4; heal; converge monitor 1m":                          "",
+		"converge all 1s":           "want monitor or nodes",
+		"slow monitor 1s":           `"monitor" is not a node`,
+		"slow node1 -1s":            "not a duration",
+		"clock node1 2h":            "not a duration of up to 1h",
+		"ghosts 1001":               "from 1 to 1000",
+		"mend node1 node9":          "want two processes or none",
+		"network all lose 0.1":      "want peers or servers",
+		"network peers lose 2":      "not a share",
+		"network peers delay 0.1":   "delay SHARE D",
+		"network peers delay 0.1 x": "not a duration",
+	} {
+		out, _ := simulated(t, lines)
+		if (out.Verdict == harness.Pass) != (want == "") || !strings.Contains(fmt.Sprint(out.Reasons), want) {
+			t.Errorf("%s: %v %q, want %q", lines, out.Verdict, out.Reasons, want)
+		}
+	}
+}
+
+func TestNetwork(t *testing.T) {
+	_, w := simulated(t, "network peers duplicate 20%; network servers delay 0.3 gossip; network servers lose 0.1")
+	peers, servers := w.Config().Peers, w.Config().Servers
+	peers.Duplicate, servers.Reorder, servers.Late, servers.Loss = 0.2, 0.3, 3*time.Second, 0.1
+	if w.Peers() != peers || w.Servers() != servers {
+		t.Errorf("%+v and %+v, want %+v and %+v", w.Peers(), w.Servers(), peers, servers)
+	}
+}
