@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/faults"
 	"gossiprpc/harness/faults/chaos"
 	"gossiprpc/harness/faults/small"
 	"gossiprpc/harness/tasks/settings"
@@ -37,8 +38,12 @@ func ChaosReplay(out io.Writer, path string) error {
 
 // Hunt plays the seeds from first to last, and stores failing plans in the folder chaos of runs.
 func Hunt(ctx context.Context, out io.Writer, first, last uint64, agree bool, runs string) error {
-	err := chaos.Run(ctx, out, first, last, agree, filepath.Join(runs, "chaos"))
-	if errors.Is(err, chaos.ErrFound) {
+	return searched(chaos.Run(ctx, out, first, last, agree, filepath.Join(runs, "chaos")))
+}
+
+// searched gives the error of a search the exit code of a failure if a plan has failed.
+func searched(err error) error {
+	if errors.Is(err, faults.ErrFound) {
 		return exitError{exitFailed, err}
 	}
 	return err
@@ -54,7 +59,7 @@ func ChaosSmall(ctx context.Context, out io.Writer, environ []string) error {
 	if v.Given("NODES") {
 		return settings.Wrongf("NODES=%d: chaos:small takes SMALL_SIZES instead, such as SMALL_SIZES=1,2,3,4", v.Nodes)
 	}
-	o := small.Options{
+	o := small.Scope{
 		Nodes: v.SmallSizes, Steps: v.Steps, Seed: v.Seed, Agree: v.Agree, Folder: filepath.Join(v.Runs, "chaos"),
 	}
 	for _, p := range protocol.All() {
@@ -62,9 +67,5 @@ func ChaosSmall(ctx context.Context, out io.Writer, environ []string) error {
 			o.Protocols = append(o.Protocols, p.Name)
 		}
 	}
-	err = small.Run(ctx, out, o)
-	if errors.Is(err, small.ErrFound) {
-		return exitError{exitFailed, err}
-	}
-	return err
+	return searched(small.Run(ctx, out, o))
 }

@@ -14,12 +14,12 @@ func beginsBadly(seed uint64) bool { return seed%10 < 2 }
 
 // beginBadly puts a failure of many nodes before the plan's faults, soon after the
 // cluster has joined. It has its own random source.
-func (p *Plan) beginBadly() {
-	r := rand.New(rand.NewPCG(p.Seed, 0xbe61))
+func (d *Draft) beginBadly() {
+	r := rand.New(rand.NewPCG(d.Seed, 0xbe61))
 	after := func(most time.Duration) time.Duration {
 		return time.Duration(1+r.Int64N(int64(most/time.Millisecond))) * time.Millisecond
 	}
-	all := p.some(r, p.Nodes)
+	all := d.some(r, d.Nodes)
 	at := time.Millisecond
 	if r.IntN(2) == 0 {
 		at = after(20 * time.Second)
@@ -27,14 +27,14 @@ func (p *Plan) beginBadly() {
 	var begin []Fault
 	switch r.IntN(4) {
 	case 0: // all nodes lose power, and some return
-		back := 1 + r.IntN(p.Nodes)
+		back := 1 + r.IntN(d.Nodes)
 		begin = append(begin, Fault{Kind: Crash, At: at, For: after(20 * time.Second), Who: all[:back]})
-		if back < p.Nodes {
+		if back < d.Nodes {
 			begin = append(begin, Fault{Kind: Crash, At: at, Who: all[back:]})
 		}
 	case 1: // nodes reach the monitor and the provider, but not each other, and one node dies
 		begin = append(begin,
-			Fault{Kind: Apart, At: at, For: after(p.Chaos), Who: all},
+			Fault{Kind: Apart, At: at, For: after(d.Chaos), Who: all},
 			Fault{Kind: Crash, At: at + after(40*time.Second), Who: all[:1]})
 	case 2: // new nodes join and die soon
 		for range 1 + r.IntN(8) {
@@ -42,8 +42,8 @@ func (p *Plan) beginBadly() {
 		}
 	case 3: // most nodes die, and the monitor restarts
 		begin = append(begin,
-			Fault{Kind: Crash, At: at, Who: all[:max(1, p.Nodes-1-r.IntN(2))]},
+			Fault{Kind: Crash, At: at, Who: all[:max(1, d.Nodes-1-r.IntN(2))]},
 			Fault{Kind: Crash, At: at + after(20*time.Second), For: after(time.Second), Who: []string{harness.Monitor}})
 	}
-	p.Faults = slices.Concat(begin, p.Faults)
+	d.Faults = slices.Concat(begin, d.Faults)
 }

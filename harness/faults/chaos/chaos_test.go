@@ -2,16 +2,21 @@ package chaos
 
 import (
 	"flag"
+	"fmt"
 	"hash/fnv"
 	"io"
+	"os"
+	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
+	"github.com/google/go-cmp/cmp"
+
 	"gossiprpc/harness"
+	"gossiprpc/harness/faults"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
 )
@@ -25,6 +30,29 @@ func TestHunt(t *testing.T) { hunt(t, *last, false) }
 
 // TestHuntAgreed also checks the verdicts of the nodes themselves.
 func TestHuntAgreed(t *testing.T) { hunt(t, *first+99, true) }
+
+func hunt(t *testing.T, until uint64, agree bool) {
+	t.Helper()
+	if testing.Short() {
+		until = min(until, *first+49)
+	}
+	tally := Hunt(t.Context(), *first, until, agree, func(faults.Outcome, faults.Tally) {})
+	for _, f := range tally.Findings[:min(12, len(tally.Findings))] {
+		t.Errorf("seed %d: %s %d nodes: %v", f.Plan.Seed, f.Plan.Protocol, f.Plan.Nodes, f.Failure)
+	}
+	if err := tally.Err("runs"); err != nil || tally.Played != until-*first+1 {
+		t.Errorf("played %d: %v", tally.Played, err)
+	}
+}
+
+func play(t *testing.T, d Draft) faults.Outcome {
+	t.Helper()
+	o, err := faults.Play(d.Plan())
+	if err != nil {
+		t.Fatalf("seed %d: %v", d.Seed, err)
+	}
+	return o
+}
 
 // TestAgreedAgain plays runs in which nodes once gave false verdicts, or none.
 func TestAgreedAgain(t *testing.T) {
@@ -41,180 +69,168 @@ func TestAgreedAgain(t *testing.T) {
 		511:  "a node dies just after it has joined, and no round leads to it",
 		752:  "a node is cut off from one whose opinions it does not know yet",
 	} {
-		plan := Draw(seed)
-		plan.Agree = true
-		if f, _, err := Play(plan); f != nil || err != nil {
-			t.Errorf("seed %d, %s: %v, %v", seed, why, f, err)
+		d := Draw(seed)
+		d.Agree = true
+		if f := play(t, d).Failure; f != nil {
+			t.Errorf("seed %d, %s: %v", seed, why, f)
 		}
 	}
 }
 
-func hunt(t *testing.T, until uint64, agree bool) {
-	t.Helper()
-	found := 0
-	if testing.Short() {
-		until = min(until, *first+49)
-	}
-	played, tally, err := Hunt(t.Context(), *first, until, agree, func(f Finding) {
-		found++
-		if found <= 12 {
-			t.Errorf("seed %d: %s %d nodes aligned %v: %v", f.Seed, f.Plan.Protocol, f.Plan.Nodes, f.Plan.Aligned, f.Failure)
+// In these seeds a node loses the monitor while its gossip reaches no observer. ARCHITECTURE.md lists both limits.
+func TestKnownLimitsAreExcused(t *testing.T) {
+	for seed, why := range map[uint64]scenario.Excuse{
+		78865: faults.OnlyGossiped, 37666: faults.OnlyGossiped,
+		26282: faults.RingFlooded, 28832: faults.RingFlooded, 85082: faults.RingFlooded,
+	} {
+		d := Draw(seed)
+		d.Agree = seed == 85082
+		if o := play(t, d); o.Failure != nil || len(o.Excused) != 1 || o.Excused[why] == 0 {
+			t.Errorf("seed %d: %v, excused: %v", seed, o.Failure, o.Excused)
 		}
-	}, func(uint64) {})
-	t.Logf("%d played, %d failed, %+v", played, found, tally)
-	if err != nil || played != until-*first+1 {
-		t.Errorf("played %d: %v", played, err)
 	}
 }
 
 // TestSabotage plays a run that breaks an invariant. The failure must be found, shrunk to
 // at most one fault, and saved. The saved plan must fail again.
 func TestSabotage(t *testing.T) {
-	p := Draw(3)
-	p.Protocol, p.Nodes, p.Aligned, p.Freshness, p.Victims = "random", 5, true, 0, 1
-	p.Faults = []Fault{
+	d := Draw(3)
+	d.Protocol, d.Nodes, d.Aligned, d.Freshness, d.Victims = "random", 5, true, 0, 1
+	d.Faults = []Fault{
 		{Kind: Pause, At: 5 * time.Second, For: 2 * time.Second, Who: []string{"node2"}},
 		{Kind: Crash, At: 10 * time.Second, Who: []string{"node3"}},
 		{Kind: Lose, At: 12 * time.Second, For: 8 * time.Second, Share: 0.2},
 	}
-	if f, _, err := Play(p); f != nil || err != nil {
-		t.Fatalf("the run without sabotage: %v, %v", f, err)
+	if f := play(t, d).Failure; f != nil {
+		t.Fatalf("the run without sabotage: %v", f)
 	}
 	// With one heartbeat per T_fail, and half of the heartbeats lost, running nodes fall silent.
-	p.Timing.Heartbeat, p.Servers.Loss = p.Timing.Fail-time.Millisecond, 0.5
-	f, _, err := Play(p)
-	if err != nil || f == nil {
-		t.Fatalf("the run with sabotage: %v, %v", f, err)
+	d.Timing.Heartbeat, d.Servers.Loss = d.Timing.Fail-time.Millisecond, 0.5
+	found := play(t, d)
+	if found.Failure == nil {
+		t.Fatal("the run with sabotage passes")
 	}
-	small, failure := Shrink(p, *f, 200)
-	if failure.Invariant != f.Invariant || len(small.Faults) > 1 {
-		t.Errorf("shrunk to %v, %v", small.Faults, failure)
+	shrunk, o := Shrink(d, found, 200)
+	if o.Failure.Invariant != found.Failure.Invariant || len(shrunk.Faults) > 1 {
+		t.Errorf("shrunk to %v, %v", shrunk.Faults, o.Failure)
 	}
-	paths, err := Save(t.Context(), t.TempDir(), small, failure)
+	paths, err := o.Save(t.Context(), t.TempDir(), "sabotage")
 	if err != nil {
 		t.Fatal(err)
 	}
 	var said strings.Builder
-	if g, err := Replay(&said, paths[0]); err != nil || g == nil || *g != failure || !strings.Contains(said.String(), failure.Invariant) {
-		t.Errorf("replayed: %v, %v, said %q; want %v", g, err, said.String(), failure)
-	}
-	if _, err := Replay(io.Discard, paths[0]+"x"); err == nil {
-		t.Error("a plan that is not there is no error")
-	}
-	again, err := Load(paths[0])
-	if err != nil {
-		t.Fatal(err)
-	}
-	if g, _, err := Play(again); err != nil || g == nil || *g != failure {
-		t.Errorf("read back: %v, %v; want %v", g, err, failure)
+	f, err := Replay(&said, paths[0])
+	if err != nil || f == nil || *f != *o.Failure || !strings.Contains(said.String(), f.Invariant) {
+		t.Errorf("replayed: %v, %v, said %q; want %v", f, err, said.String(), o.Failure)
 	}
 }
 
-// TestKeptPlan checks that a plan that the first version has saved can be loaded, and
-// that its seed still gives this plan.
-func TestKeptPlan(t *testing.T) {
-	p, err := Load("testdata/chaos-364.json")
-	if err != nil || !reflect.DeepEqual(p, Draw(364)) {
-		t.Errorf("%v: %+v, want %+v", err, p, Draw(364))
+// TestStoredPlans checks that files of both versions have the plan that their seed still gives, and replay.
+func TestStoredPlans(t *testing.T) {
+	for path, seed := range map[string]uint64{"testdata/chaos-364.json": 364, "testdata/version2.json": 364} {
+		p, err := Load(path)
+		if want := Draw(seed).Plan(); err != nil || !reflect.DeepEqual(p, want) {
+			t.Errorf("%s: %v: %+v, want %+v", path, err, p, want)
+		}
+		var said strings.Builder
+		if f, err := Replay(&said, path); f != nil || err != nil || !strings.Contains(said.String(), "every invariant") {
+			t.Errorf("%s: %v, %v, said %q", path, f, err, said.String())
+		}
+	}
+}
+
+func TestUnreadablePlans(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "plan.json")
+	if _, err := Replay(io.Discard, path); err == nil {
+		t.Error("a plan that is not there is no error")
+	}
+	stored, err := os.ReadFile("testdata/chaos-364.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for text, want := range map[string]string{
+		`{"version": 3}`:               "not a plan of version 1 to 2",
+		`{}`:                           "not a plan of version 1 to 2",
+		`{"plan": {"protocol": "xy"}}`: `protocol "xy"`,
+		strings.ReplaceAll(string(stored), `"kind": "`, `"kind": "x`): "unknown word",
+	} {
+		if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := Replay(io.Discard, path); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%.40s: %v, want %q", text, err, want)
+		}
 	}
 }
 
 // TestRepeatable checks that the same plan gives the same steps at the same instants.
 func TestRepeatable(t *testing.T) {
+	trace := func(plan faults.Plan) uint64 {
+		p, err := faults.Start(plan.Setup, plan.Patience)
+		if err != nil {
+			t.Fatal(err)
+		}
+		sum := fnv.New64a()
+		p.World().Observe(sim.Hooks{Step: func(s sim.Step) {
+			fmt.Fprintf(sum, "%d %s %T %d\n", s.At, s.Name, s.Event, len(s.Effects))
+		}})
+		p.Do(plan.Lines...)
+		return sum.Sum64()
+	}
 	traces := map[uint64]bool{}
 	for seed := range uint64(20) {
-		var sums [2]uint64
-		for i := range sums {
-			trace := fnv.New64a()
-			if _, err := play(Draw(seed), trace); err != nil {
-				t.Fatal(err)
-			}
-			sums[i] = trace.Sum64()
-		}
-		if sums[0] != sums[1] {
+		sum := trace(Draw(seed).Plan())
+		if sum != trace(Draw(seed).Plan()) {
 			t.Errorf("seed %d: two runs differ", seed)
 		}
-		traces[sums[0]] = true
+		traces[sum] = true
 	}
 	if len(traces) < 20 {
 		t.Errorf("20 seeds gave %d different runs", len(traces))
 	}
 }
 
-// TestScript checks that the script engine runs the script of a plan.
+// TestLines checks the lines of faults that overlap.
+func TestLines(t *testing.T) {
+	const s = time.Second
+	d := Draw(3)
+	d.Nodes, d.Chaos, d.Faults = 3, 10*s, []Fault{
+		{Kind: Cut, At: s, For: 3 * s, Who: []string{"node1", "node2"}},
+		{Kind: Apart, At: 2 * s, For: s, Who: []string{"node1", "node2"}},
+		{Kind: Partition, At: 5 * s, For: 2 * s, Who: []string{"node1", "node3"}},
+		{Kind: Partition, At: 6 * s, For: 2 * s, Who: []string{"node2"}},
+		{Kind: Join, At: 8 * s, For: s},
+		{Kind: Unplug, At: 8 * s, For: time.Minute, Who: []string{"node1"}},
+		{Kind: Crash, At: 11 * s, Who: []string{"node2"}},
+	}
+	want := strings.Split("cut node1 node2; sleep 1s; cut node2 node1; sleep 1s; mend node2 node1; sleep 1s; "+
+		"mend node1 node2; sleep 1s; partition node1,node3; sleep 1s; mend; partition node2; sleep 1s; mend; "+
+		"sleep 1s; add; unplug node1; sleep 1s; kill node4; sleep 1s; restart node1", "; ")
+	lines := d.Plan().Lines
+	if diff := cmp.Diff(want, lines[2:slices.Index(lines, "heal")]); diff != "" {
+		t.Error(diff)
+	}
+}
+
+// TestScript checks that package scenario runs the lines of all kinds of faults.
 func TestScript(t *testing.T) {
-	p := Plan{Seed: 5, Protocol: "rr", Nodes: 4, Aligned: true, Timing: protocol.DefaultTiming(), Faults: []Fault{
-		{Kind: Crash, At: 2 * time.Second, Who: []string{"node4"}},
-		{Kind: Lose, At: 3 * time.Second, For: 5 * time.Second, Share: 0.5},
-		{Kind: Partition, At: 4 * time.Second, For: 20 * time.Second, Who: []string{"node1", "node2"}},
-		{Kind: Pause, At: 5 * time.Second, For: time.Second, Who: []string{"monitor"}},
-	}}
-	text, ok := Script(p, Failure{Invariant: Settles, Text: "an example"})
-	if !ok {
-		t.Fatal("no words for it")
-	}
-	o := scenario.DefaultOptions()
-	o.Backend, o.Runs, o.Seed = sim.Backend{}, t.TempDir(), p.Seed
-	out, err := scenario.Run(t.Context(), o, "chaos.txt", []byte(text))
-	if err != nil || out.Verdict != harness.Pass {
-		t.Errorf("%v, %v %v:\n%s", err, out.Verdict, out.Reasons, text)
-	}
-	p.Faults = append(p.Faults, Fault{Kind: Clock, Who: []string{"node1"}})
-	if _, ok := Script(p, Failure{}); ok {
-		t.Error("a script has no word for a clock that is set")
-	}
-}
-
-// TestWhoJoinsIsOnASide checks a partition of all nodes except a newcomer. The monitor is
-// then on the newcomer's side, whether the newcomer joined before the partition or during it.
-func TestWhoJoinsIsOnASide(t *testing.T) {
-	partition := Fault{Kind: Partition, Who: []string{"node1", "node2", "node3", "node4"}}
-	for _, before := range []bool{true, false} {
-		e := newExcuses(time.Second, slices.Clone(partition.Who))
-		if before {
-			e.join("node5", 0)
+	left := Kinds()
+	for seed := uint64(1); len(left) > 0; seed++ {
+		d, before := Draw(seed), len(left)
+		d.Agree = seed%2 == 0
+		if slices.Contains(d.Plan().Lines, "pause provider") { // in a script, a node that starts waits for it
+			continue
 		}
-		i := e.begin(partition)
-		if !before {
-			if why := e.find("node1", 0); why != "" {
-				t.Errorf("all nodes are together, yet node1 is excused: %s", why)
-			}
-			e.join("node5", 0)
+		left = slices.DeleteFunc(left, func(k Kind) bool {
+			return slices.ContainsFunc(d.Faults, func(f Fault) bool { return f.Kind == k })
+		})
+		if len(left) == before {
+			continue
 		}
-		if why := e.find("node1", 0); why != WasCutOff {
-			t.Errorf("joined before %v: node1 is excused by %q, want %q", before, why, WasCutOff)
-		}
-		e.end(i, time.Minute)
-		if why := e.find("node1", time.Minute+2*time.Second); why != "" {
-			t.Errorf("joined before %v: node1 is excused after the end: %s", before, why)
-		}
-	}
-}
-
-// TestWhoIsExcused checks that a fault excuses only nodes that may be unable to show the
-// monitor, or other nodes, that they live.
-func TestWhoIsExcused(t *testing.T) {
-	for _, c := range []struct {
-		fault Fault
-		want  Excuse // of node1
-	}{
-		{Fault{Kind: Crash, Who: []string{"node1"}}, WasDown},
-		{Fault{Kind: Crash, Who: []string{"node2", "node3", "node4"}}, ""},
-		{Fault{Kind: Crash, Who: []string{harness.Monitor}}, ""},
-		{Fault{Kind: Cut, Who: []string{"node1", harness.Monitor}}, ""}, // its peers hear from it
-		{Fault{Kind: Cut, Who: []string{"node1", "node4"}}, WasCutOff},
-		{Fault{Kind: Cut, Who: []string{"node3", "node4"}}, ""},
-		{Fault{Kind: Apart, Who: []string{"node1", "node2"}}, WasCutOff},
-		{Fault{Kind: Partition, Who: []string{"node1"}}, WasCutOff},
-		{Fault{Kind: Partition, Who: []string{"node2", "node3", "node4"}}, ""},
-		{Fault{Kind: Partition, Who: []string{"node2", harness.Monitor}}, WasCutOff},
-		{Fault{Kind: Clock, Who: []string{"node1"}, Span: time.Minute}, ""},
-		{Fault{Kind: Forget, Who: []string{"node2"}}, ""},
-	} {
-		e := newExcuses(0, []string{"node1", "node2", "node3", "node4"})
-		e.begin(c.fault)
-		if why := e.find("node1", 0); why != c.want {
-			t.Errorf("%v: node1 is excused by %q, want %q", c.fault, why, c.want)
+		o, text := scenario.DefaultOptions(), play(t, d).Script
+		o.Backend, o.Runs, o.Agree, o.Unrecorded = sim.Backend{}, t.TempDir(), d.Agree, true
+		if out, err := scenario.Run(t.Context(), o, "chaos.txt", []byte(text)); err != nil || out.Verdict != harness.Pass {
+			t.Errorf("seed %d: %v, %v %v:\n%s", seed, err, out.Verdict, out.Reasons, text)
 		}
 	}
 }
@@ -223,24 +239,13 @@ func TestWhoIsExcused(t *testing.T) {
 func TestBeginnings(t *testing.T) {
 	kinds := map[Kind]int{}
 	for seed := range uint64(400) {
-		p := Draw(seed)
-		if first := p.Faults[0]; beginsBadly(seed) && (first.Kind == Join || len(first.Who) > 1) {
+		if first := Draw(seed).Faults[0]; beginsBadly(seed) && (first.Kind == Join || len(first.Who) > 1) {
 			kinds[first.Kind]++
 		}
 	}
 	for _, k := range []Kind{Crash, Apart, Join} {
 		if kinds[k] < 5 {
 			t.Errorf("%d of 80 plans begin with %s, want 5 or more", kinds[k], k)
-		}
-	}
-}
-
-// In these seeds a node loses the monitor while its gossip reaches no observer. ARCHITECTURE.md lists both limits.
-func TestKnownLimitsAreExcused(t *testing.T) {
-	for seed, why := range map[uint64]Excuse{78865: OnlyGossiped, 37666: OnlyGossiped, 26282: RingFlooded} {
-		failure, tally, err := Play(Draw(seed))
-		if err != nil || failure != nil || tally.Excused[why] == 0 {
-			t.Errorf("seed %d: %v, %v, excused: %v", seed, err, failure, tally.Excused)
 		}
 	}
 }

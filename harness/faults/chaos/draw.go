@@ -8,27 +8,29 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/faults"
 	"gossiprpc/harness/sim"
 )
 
-// Draw returns the plan for a seed.
-func Draw(seed uint64) Plan {
+// Draw returns the draft for a seed.
+func Draw(seed uint64) Draft {
 	r := rand.New(rand.NewPCG(seed, 0xc4a05))
 	all := protocol.All()
-	p := Plan{
+	d := Draft{Setup: faults.Setup{
 		Seed: seed, Protocol: all[r.IntN(len(all))].Name, Nodes: 2 + r.IntN(9), Aligned: r.IntN(4) > 0,
-		Timing: protocol.DefaultTiming(), Chaos: time.Duration(30+r.IntN(90)) * time.Second,
-	}
+		Timing: protocol.DefaultTiming(),
+	}}
+	d.Chaos = time.Duration(30+r.IntN(90)) * time.Second
 	if r.IntN(8) == 0 {
-		p.Nodes = 11 + r.IntN(22)
+		d.Nodes = 11 + r.IntN(22)
 	}
-	p.Victims = 1 + r.IntN(2)
+	d.Victims = 1 + r.IntN(2)
 	if r.IntN(4) == 0 {
-		p.Victims = 1 + r.IntN(p.Nodes)
+		d.Victims = 1 + r.IntN(d.Nodes)
 	}
-	p.Silent = r.IntN(2) == 0
+	d.Silent = r.IntN(2) == 0
 	if r.IntN(4) == 0 {
-		p.Freshness = protocol.Emission
+		d.Freshness = protocol.Emission
 	}
 	delays := []sim.Delay{
 		{Shape: sim.Constant, Low: time.Millisecond},
@@ -36,8 +38,8 @@ func Draw(seed uint64) Plan {
 		{Shape: sim.Exponential, Low: time.Millisecond, High: 10 * time.Millisecond},
 		{Shape: sim.LogNormal, Low: time.Millisecond, High: 5 * time.Millisecond, Sigma: 1},
 	}
-	p.Peers.Delay, p.Servers.Delay = delays[r.IntN(len(delays))], delays[r.IntN(len(delays))]
-	p.drawMachines(r)
+	d.Peers.Delay, d.Servers.Delay = delays[r.IntN(len(delays))], delays[r.IntN(len(delays))]
+	d.drawMachines(r)
 	var on []Kind
 	for _, k := range mixed() {
 		if r.IntN(3) == 0 {
@@ -48,23 +50,23 @@ func Draw(seed uint64) Plan {
 		on = []Kind{Crash}
 	}
 	for range 1 + r.IntN(12) {
-		p.Faults = append(p.Faults, p.draw(r, on[r.IntN(len(on))]))
+		d.Faults = append(d.Faults, d.draw(r, on[r.IntN(len(on))]))
 	}
 	if beginsBadly(seed) {
-		p.beginBadly()
+		d.beginBadly()
 	}
 	if seed%25 == 7 { // more names than a round can call
-		p.Faults = append(p.Faults, Fault{Kind: OldNames, Number: 100})
+		d.Faults = append(d.Faults, Fault{Kind: OldNames, Number: 100})
 	}
-	slices.SortStableFunc(p.Faults, func(a, b Fault) int { return int(a.At - b.At) })
-	return p
+	slices.SortStableFunc(d.Faults, func(a, b Fault) int { return int(a.At - b.At) })
+	return d
 }
 
 // drawMachines gives some clusters inaccurate clocks, slow name lookups, or a node with a
 // seed address that does not exist.
-func (p *Plan) drawMachines(r *rand.Rand) {
+func (d *Draft) drawMachines(r *rand.Rand) {
 	offsets, drifts, slowNames, wrongSeed := r.IntN(4) == 0, r.IntN(4) == 0, r.IntN(8) == 0, r.IntN(8) == 0
-	for range p.Nodes {
+	for range d.Nodes {
 		m := sim.Machine{}
 		if offsets {
 			m.Offset = time.Duration(r.IntN(1000)-500) * time.Millisecond
@@ -75,22 +77,22 @@ func (p *Plan) drawMachines(r *rand.Rand) {
 		if slowNames {
 			m.Names = time.Duration(r.IntN(200)) * time.Millisecond
 		}
-		p.Machines = append(p.Machines, m)
+		d.Machines = append(d.Machines, m)
 	}
 	if wrongSeed {
-		p.Machines[r.IntN(p.Nodes)].Seed = "nowhere:5000"
+		d.Machines[r.IntN(d.Nodes)].Seed = "nowhere:5000"
 	}
-	p.Machines = append(p.Machines, sim.Machine{})
+	d.Machines = append(d.Machines, sim.Machine{})
 }
 
-func (p *Plan) draw(r *rand.Rand, k Kind) Fault {
+func (d *Draft) draw(r *rand.Rand, k Kind) Fault {
 	// Times are whole milliseconds, so that some faults coincide.
 	span := func(most time.Duration) time.Duration {
 		return time.Duration(1+r.Int64N(int64(most/time.Millisecond))) * time.Millisecond
 	}
-	f := Fault{Kind: k, At: span(p.Chaos)}
-	f.For = span(min(p.Chaos-f.At+time.Millisecond, 40*time.Second))
-	node := func() string { return fmt.Sprintf("node%d", 1+r.IntN(p.Nodes)) }
+	f := Fault{Kind: k, At: span(d.Chaos)}
+	f.For = span(min(d.Chaos-f.At+time.Millisecond, 40*time.Second))
+	node := func() string { return fmt.Sprintf("node%d", 1+r.IntN(d.Nodes)) }
 	process := func() string {
 		switch r.IntN(8) {
 		case 0:
@@ -107,7 +109,7 @@ func (p *Plan) draw(r *rand.Rand, k Kind) Fault {
 			break
 		}
 		if r.IntN(4) == 0 {
-			f.Who = p.some(r, 1+r.IntN(max(1, p.Nodes/2)))
+			f.Who = d.some(r, 1+r.IntN(max(1, d.Nodes/2)))
 		}
 		if r.IntN(3) == 0 {
 			f.For = 0
@@ -127,7 +129,7 @@ func (p *Plan) draw(r *rand.Rand, k Kind) Fault {
 			f.Who[1] = harness.Monitor
 		}
 	case Partition:
-		f.Who = p.some(r, 1+r.IntN(p.Nodes))
+		f.Who = d.some(r, 1+r.IntN(d.Nodes))
 		if r.IntN(4) == 0 {
 			f.Who = []string{process()}
 		}
@@ -144,9 +146,9 @@ func (p *Plan) draw(r *rand.Rand, k Kind) Fault {
 }
 
 // some returns the names of n different random nodes.
-func (p *Plan) some(r *rand.Rand, n int) []string {
+func (d *Draft) some(r *rand.Rand, n int) []string {
 	var names []string
-	for _, i := range r.Perm(p.Nodes)[:n] {
+	for _, i := range r.Perm(d.Nodes)[:n] {
 		names = append(names, fmt.Sprintf("node%d", i+1))
 	}
 	return names

@@ -1,13 +1,16 @@
 package chaos
 
-import "slices"
+import (
+	"slices"
 
-// Shrink removes faults from a failing plan and simplifies the others, as long as the
-// same invariant fails. budget is the maximum number of runs. Shrink returns the smallest
-// plan and its failure.
-func Shrink(p Plan, f Failure, budget int) (Plan, Failure) {
-	s := &shrinker{best: p, failure: f, left: budget}
-	for size := max(1, len(p.Faults)/2); size >= 1; {
+	"gossiprpc/harness/faults"
+)
+
+// Shrink removes faults from a draft and simplifies the others, as long as the invariant in its outcome still fails.
+// budget is the maximum number of runs. Shrink returns the smallest draft and its outcome.
+func Shrink(d Draft, o faults.Outcome, budget int) (Draft, faults.Outcome) {
+	s := &shrinker{best: d, outcome: o, left: budget}
+	for size := max(1, len(d.Faults)/2); size >= 1; {
 		if !s.without(size) {
 			size /= 2
 		}
@@ -15,26 +18,26 @@ func Shrink(p Plan, f Failure, budget int) (Plan, Failure) {
 	s.simplify()
 	for s.without(1) {
 	}
-	return s.best, s.failure
+	return s.best, s.outcome
 }
 
 type shrinker struct {
-	best    Plan
-	failure Failure
+	best    Draft
+	outcome faults.Outcome
 	left    int
 }
 
-// try plays a plan and keeps it if it fails in the same way.
-func (s *shrinker) try(p Plan) bool {
+// try plays a draft and keeps it if it fails in the same way.
+func (s *shrinker) try(d Draft) bool {
 	if s.left <= 0 {
 		return false
 	}
 	s.left--
-	f, _, err := Play(p)
-	if err != nil || f == nil || f.Invariant != s.failure.Invariant {
+	o, err := faults.Play(d.Plan())
+	if err != nil || o.Failure == nil || o.Failure.Invariant != s.outcome.Failure.Invariant {
 		return false
 	}
-	s.best, s.failure = p, *f
+	s.best, s.outcome = d, o
 	return true
 }
 
@@ -42,9 +45,9 @@ func (s *shrinker) try(p Plan) bool {
 // length of the group.
 func (s *shrinker) without(size int) bool {
 	for i := 0; i+size <= len(s.best.Faults); i++ {
-		p := s.best
-		p.Faults = slices.Delete(slices.Clone(p.Faults), i, i+size)
-		if s.try(p) {
+		d := s.best
+		d.Faults = slices.Delete(slices.Clone(d.Faults), i, i+size)
+		if s.try(d) {
 			return true
 		}
 	}
@@ -53,25 +56,25 @@ func (s *shrinker) without(size int) bool {
 
 // simplify makes all machines equal, shortens faults, and reduces the number of processes in them.
 func (s *shrinker) simplify() {
-	p := s.best
-	p.Machines = nil
-	s.try(p)
+	d := s.best
+	d.Machines = nil
+	s.try(d)
 	for i := range s.best.Faults {
 		for range 4 {
-			p := s.best
-			p.Faults = slices.Clone(p.Faults)
-			p.Faults[i].For /= 2
-			if p.Faults[i].For == 0 || !s.try(p) {
+			d := s.best
+			d.Faults = slices.Clone(d.Faults)
+			d.Faults[i].For /= 2
+			if d.Faults[i].For == 0 || !s.try(d) {
 				break
 			}
 		}
 		for len(s.best.Faults[i].Who) > 1 && s.best.Faults[i].Kind != Cut {
 			smaller := false
 			for k := range s.best.Faults[i].Who {
-				p := s.best
-				p.Faults = slices.Clone(p.Faults)
-				p.Faults[i].Who = slices.Delete(slices.Clone(p.Faults[i].Who), k, k+1)
-				if smaller = s.try(p); smaller {
+				d := s.best
+				d.Faults = slices.Clone(d.Faults)
+				d.Faults[i].Who = slices.Delete(slices.Clone(d.Faults[i].Who), k, k+1)
+				if smaller = s.try(d); smaller {
 					break
 				}
 			}

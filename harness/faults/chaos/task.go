@@ -2,120 +2,141 @@ package chaos
 
 import (
 	"context"
-	"errors"
+	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
+	"os"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"time"
 
+	"gossiprpc/harness/faults"
+	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks/terminal"
 )
-
-// ErrFound is wrapped by the error of [Run] if any run has failed.
-var ErrFound = errors.New("an invariant does not hold")
 
 // shrinkBudget is the maximum number of runs for shrinking one finding.
 const shrinkBudget = 400
 
+// Hunt plays the seeds from first to last: see [faults.Search]. With agree the nodes give verdicts too.
+func Hunt(ctx context.Context, first, last uint64, agree bool, done func(faults.Outcome, faults.Tally)) faults.Tally {
+	defer debug.SetGCPercent(debug.SetGCPercent(800)) // saves a quarter of the time, for some 100 MB of memory
+	return faults.Search(ctx, last-first+1, func(i uint64) (faults.Outcome, error) {
+		d := Draw(first + i)
+		d.Agree = agree
+		return faults.Play(d.Plan())
+	}, done)
+}
+
 // Run plays seeds and prints its progress to out. It shrinks the failing plans and saves
-// them in folder. Its error wraps ErrFound if any run failed.
+// them in folder. Its error wraps [faults.ErrFound] if any run failed.
 func Run(ctx context.Context, out io.Writer, first, last uint64, agree bool, folder string) error {
-	began, screen := time.Now(), terminal.On(out)
-	out = screen
-	var findings []Finding
-	played, tally, err := Hunt(ctx, first, last, agree, func(f Finding) {
-		findings = append(findings, f)
-		fmt.Fprint(screen, screen.Fill(fmt.Sprintf("seed %d: %v\n", f.Seed, f.Failure), 4))
-	}, func(n uint64) {
-		left := time.Duration(float64(time.Since(began)) / float64(n) * float64(last-first+1-n))
-		screen.NowAndThen(fmt.Sprintf("%d of %d runs, %d failed, about %v to go", n, last-first+1, len(findings),
-			left.Round(time.Second)))
+	screen, drawn := terminal.On(out), map[Kind]int{}
+	t := Hunt(ctx, first, last, agree, func(o faults.Outcome, t faults.Tally) {
+		for _, f := range Draw(o.Plan.Seed).Faults {
+			drawn[f.Kind]++
+		}
+		if o.Failure != nil {
+			fmt.Fprint(screen, screen.Fill(fmt.Sprintf("seed %d: %v\n", o.Plan.Seed, o.Failure), 4))
+		}
+		screen.NowAndThen(t.Progress("runs"))
 	})
-	if err != nil {
-		return err
-	}
-	for _, f := range findings {
+	for _, f := range t.Findings {
 		if ctx.Err() != nil {
 			break
 		}
-		plan, failure := Shrink(f.Plan, f.Failure, shrinkBudget)
-		paths, err := Save(ctx, folder, plan, failure)
-		if err != nil {
+		if err := keep(ctx, screen, f.Outcome, folder); err != nil {
 			return err
 		}
-		fmt.Fprintf(
-			out,
-			"\nseed %d, %s with %d nodes, shrunk from %d faults to %d: %v\n",
-			f.Seed,
-			plan.Protocol,
-			plan.Nodes,
-			len(f.Plan.Faults),
-			len(plan.Faults),
-			failure,
-		)
-		for _, fault := range plan.Faults {
-			fmt.Fprintf(out, "  %s\n", fault)
-		}
-		fmt.Fprintf(out, "  saved in %s; repeat with SEED=%d\n", strings.Join(paths, " and "), f.Seed)
 	}
-	tally.print(out)
-	fmt.Fprintf(
-		out,
-		"%d runs, seeds %d to %d, %d failed, in %v\n",
-		played,
-		first,
-		last,
-		len(findings),
-		time.Since(began).Round(time.Second),
-	)
-	switch {
-	case len(findings) > 0:
-		return fmt.Errorf("%w in %d of %d runs", ErrFound, len(findings), played)
-	case played < last-first+1:
-		return fmt.Errorf("stopped after %d of %d runs: %w", played, last-first+1, ctx.Err())
+	var kinds []string
+	for _, k := range Kinds() {
+		kinds = append(kinds, fmt.Sprintf("%s %d", k, drawn[k]))
 	}
+	fmt.Fprint(screen, screen.Fill(fmt.Sprintf("faults: %s\n", strings.Join(kinds, ", ")), 2))
+	printExcused(screen, t.Excused)
+	fmt.Fprintf(screen, "%d runs, seeds %d to %d, %d failed, in %v\n", t.Played, first, last, len(t.Findings),
+		time.Since(t.Began).Round(time.Second))
+	return t.Err("runs")
+}
+
+// keep shrinks the draft of a failed run, and prints and saves its plan.
+func keep(ctx context.Context, out io.Writer, o faults.Outcome, folder string) error {
+	d := Draw(o.Plan.Seed)
+	d.Agree = o.Plan.Agree
+	shrunk, o := Shrink(d, o, shrinkBudget)
+	paths, err := o.Save(ctx, folder, fmt.Sprintf("chaos-%d", d.Seed))
+	if err != nil {
+		return err
+	}
+	fmt.Fprintf(out, "\nseed %d, %s with %d nodes, shrunk from %d faults to %d: %v\n", d.Seed, d.Protocol, d.Nodes,
+		len(d.Faults), len(shrunk.Faults), o.Failure)
+	printLines(out, o.Plan.Lines[:o.Failure.Line])
+	fmt.Fprintf(out, "  saved in %s; repeat with SEED=%d\n", strings.Join(paths, " and "), d.Seed)
 	return nil
 }
 
-// Replay plays a plan that [Save] has written. It prints the plan's faults to out, and the
-// invariant that does not hold, if any. It returns an error if the plan cannot be read or run.
-func Replay(out io.Writer, path string) (*Failure, error) {
+// Load reads a stored plan of any version.
+func Load(path string) (faults.Plan, error) {
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return faults.Plan{}, fmt.Errorf("load plan: %w", err)
+	}
+	var file struct {
+		faults.Stored
+		Draft *Draft `json:"plan"` // version 1, which has no number
+	}
+	switch err := json.Unmarshal(text, &file); {
+	case err != nil:
+		return faults.Plan{}, fmt.Errorf("load plan %s: %w", path, err)
+	case file.Version == faults.Version:
+		return file.Plan, nil
+	case file.Version != 0 || file.Draft == nil:
+		return faults.Plan{}, fmt.Errorf("load plan %s: not a plan of version 1 to %d", path, faults.Version)
+	}
+	if _, err := faults.Start(file.Draft.Setup, faults.Patience{}); err != nil { // bounds need a valid cluster
+		return faults.Plan{}, fmt.Errorf("load %s: %w", path, err)
+	}
+	return file.Draft.Plan(), nil
+}
+
+// Replay plays a stored plan. It prints the plan's lines to out, and the invariant that does not hold, if any.
+// It returns an error if the plan cannot be read or run.
+func Replay(out io.Writer, path string) (*faults.Failure, error) {
 	p, err := Load(path)
 	if err != nil {
 		return nil, err
 	}
 	fmt.Fprintf(out, "%s with %d nodes, seed %d\n", p.Protocol, p.Nodes, p.Seed)
-	for _, f := range p.Faults {
-		fmt.Fprintf(out, "  %s\n", f)
-	}
-	failure, tally, err := Play(p)
+	printLines(out, p.Lines)
+	o, err := faults.Play(p)
 	switch {
 	case err != nil:
 		return nil, err
-	case failure != nil:
-		fmt.Fprintf(out, "%v\n", failure)
+	case o.Failure != nil:
+		fmt.Fprintln(out, o.Failure)
 	default:
-		tally.print(out)
+		printExcused(terminal.On(out), o.Excused)
 		fmt.Fprintln(out, "every invariant holds")
 	}
-	return failure, nil
+	return o.Failure, nil
 }
 
-// print lists the faults that occurred and the wrong verdicts that were excused.
-func (t Tally) print(out io.Writer) {
-	var faults, excused []string
-	for _, k := range Kinds() {
-		faults = append(faults, fmt.Sprintf("%s %d", k, t.Faults[k]))
+func printLines(out io.Writer, lines []string) {
+	for i, line := range lines {
+		fmt.Fprintf(out, "%4d  %s\n", i+1, line)
 	}
-	for why, n := range t.Excused {
-		excused = append(excused, fmt.Sprintf("%d: %s", n, why))
+}
+
+func printExcused(screen *terminal.Screen, excused map[scenario.Excuse]int) {
+	text := "wrong verdicts excused:\n"
+	for _, why := range slices.Sorted(maps.Keys(excused)) {
+		text += fmt.Sprintf("  %d: %s\n", excused[why], why)
 	}
-	slices.Sort(excused)
-	screen := terminal.On(out)
-	fmt.Fprint(screen, screen.Fill(fmt.Sprintf("faults: %s\n", strings.Join(faults, ", ")), 2))
 	if len(excused) == 0 {
-		excused = []string{"none"}
+		text += "  none\n"
 	}
-	fmt.Fprint(screen, screen.Fill(fmt.Sprintf("wrong verdicts excused:\n  %s\n", strings.Join(excused, "\n  ")), 4))
+	fmt.Fprint(screen, screen.Fill(text, 4))
 }

@@ -5,11 +5,11 @@ import (
 	"strings"
 )
 
-// Plans lists all plans with up to the given number of steps, for a cluster of the given
-// number of nodes. The shortest plans come first. They have no protocol yet. Plans that
+// Outlines lists all plans with up to the given number of steps, for a cluster of the given
+// number of nodes. The shortest plans come first. They have no protocol yet. Outlines that
 // differ only in the names of nodes, or in the order of simultaneous steps, are listed once.
-func Plans(nodes, steps int) []Plan {
-	var all []Plan
+func Outlines(nodes, steps int) []Outline {
+	var all []Outline
 	listed := map[string]bool{}
 	longest := []sketch{{nodes: make([]fate, nodes)}}
 	for range steps {
@@ -19,7 +19,7 @@ func Plans(nodes, steps int) []Plan {
 				if world := next.world(); !listed[world] {
 					listed[world] = true
 					longer = append(longer, next)
-					all = append(all, Plan{Nodes: nodes, Steps: next.steps})
+					all = append(all, Outline{Nodes: nodes, Steps: next.steps})
 				}
 			}
 		}
@@ -107,7 +107,7 @@ func (s sketch) with(next Step) sketch {
 	}
 	for i := range s.nodes {
 		f := &s.nodes[i]
-		if f.allows(next.Kind) && (next.Kind == Heal || next.Node == i || next.Node == All) {
+		if next.changes(i, f.state) {
 			f.undergo(next.Kind)
 			if next.Kind == Restart { // a crash and a restart at the same instant count as a restart
 				f.past = strings.TrimSuffix(f.past, string(Crash)+" "+s.now+";")

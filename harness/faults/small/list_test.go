@@ -9,7 +9,7 @@ import (
 // names of nodes or in the order of simultaneous steps.
 func TestPlansAreListedOnce(t *testing.T) {
 	listed := map[string]int{}
-	for _, p := range Plans(3, 2) {
+	for _, p := range Outlines(3, 2) {
 		listed[p.steps()]++
 	}
 	for steps, want := range map[string]int{
@@ -38,8 +38,8 @@ func TestPlansAreListedOnce(t *testing.T) {
 // TestShortestFirst checks that no plan comes after a longer one, whatever the
 // size of their clusters.
 func TestShortestFirst(t *testing.T) {
-	plans := Options{Nodes: []int{1, 2}, Steps: 2, Protocols: []string{"rr", "brr"}}.plans()
-	if !slices.IsSortedFunc(plans, func(a, b Plan) int { return len(a.Steps) - len(b.Steps) }) {
+	plans := Scope{Nodes: []int{1, 2}, Steps: 2, Protocols: []string{"rr", "brr"}}.outlines()
+	if !slices.IsSortedFunc(plans, func(a, b Outline) int { return len(a.Steps) - len(b.Steps) }) {
 		t.Error("a longer plan comes first")
 	}
 }

@@ -34,3 +34,8 @@ func (s *state) undergo(k Kind) {
 		s.cut = k
 	}
 }
+
+// changes reports whether the step changes the node with this number and state.
+func (s Step) changes(node int, n state) bool {
+	return n.allows(s.Kind) && (s.Kind == Heal || s.Node == node || s.Node == All)
+}

@@ -2,137 +2,78 @@ package small
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
-	"os"
-	"path/filepath"
-	"runtime"
 	"slices"
-	"sync"
 	"time"
 
-	"gossiprpc/harness/sim"
+	"gossiprpc/harness/faults"
 	"gossiprpc/harness/tasks/hint"
 	"gossiprpc/harness/tasks/terminal"
 )
 
-// ErrFound is wrapped by the error of [Run] if a plan fails.
-var ErrFound = errors.New("the monitor is wrong")
-
-// Options choose which plans [Run] plays.
-type Options struct {
+// Scope chooses which plans [Run] plays.
+type Scope struct {
 	Protocols []string
 	Nodes     []int // sizes of the clusters
 	Steps     int   // of the longest plans
 	Seed      uint64
 	Agree     bool   // check the verdicts of the nodes themselves too
-	Folder    string // for the script of the shortest failing plan
+	Folder    string // for the shortest failing plan
 }
 
 // mostTold is the maximum number of failing plans that Run lists.
 const mostTold = 10
 
-// Run plays all plans on all processors, shortest first, and prints its progress to out. It writes
-// the shortest failing plan as a scenario script. Its error wraps ErrFound if a plan fails.
-func Run(ctx context.Context, out io.Writer, o Options) error {
-	began, screen := time.Now(), terminal.On(out)
-	plans := o.plans()
-	fmt.Fprintf(screen, "%d plans\n", len(plans))
-	played, failures, err := playAll(ctx, plans, o, func(played, failed int) {
-		left := time.Duration(float64(time.Since(began)) / float64(played) * float64(len(plans)-played))
-		screen.NowAndThen(fmt.Sprintf("%d of %d plans, %d failed, about %v to go",
-			played, len(plans), failed, left.Round(time.Second)))
-	})
+// Run plays all plans on all processors, shortest first, and prints its progress to out. It saves
+// the shortest failing plan. Its error wraps [faults.ErrFound] if a plan fails.
+func Run(ctx context.Context, out io.Writer, s Scope) error {
+	screen, all := terminal.On(out), s.outlines()
+	fmt.Fprintf(screen, "%d plans\n", len(all))
+	t := faults.Search(ctx, uint64(len(all)),
+		func(i uint64) (faults.Outcome, error) { return all[i].Play(s.Seed, s.Agree) },
+		func(_ faults.Outcome, t faults.Tally) { screen.NowAndThen(t.Progress("plans")) })
+	fmt.Fprintf(screen, "%d plans, %d failed, in %v\n", t.Played, len(t.Findings), time.Since(t.Began).Round(time.Second))
+	if len(t.Findings) > 0 {
+		if err := report(context.WithoutCancel(ctx), screen, s.Folder, all, t.Findings); err != nil {
+			return err
+		}
+	}
+	return t.Err("plans")
+}
+
+// report lists the first failing plans and saves the first one.
+func report(ctx context.Context, out *terminal.Screen, folder string, all []Outline, found []faults.Finding) error {
+	for _, f := range found[:min(len(found), mostTold)] {
+		fmt.Fprint(out, out.Fill(fmt.Sprintf("%v: %v\n", all[f.Number], f.Failure), 4))
+	}
+	if more := len(found) - mostTold; more > 0 {
+		fmt.Fprintf(out, "and %d more\n", more)
+	}
+	paths, err := found[0].Save(ctx, folder, fmt.Sprintf("small-%d", found[0].Plan.Seed))
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(screen, "%d plans, %d failed, in %v\n", played, len(failures), time.Since(began).Round(time.Second))
-	if len(failures) > 0 {
-		return report(screen, o.Folder, failures, played)
-	}
-	if played < len(plans) {
-		return fmt.Errorf("stopped after %d of %d plans: %w", played, len(plans), ctx.Err())
+	plan := hint.Path(paths[0])
+	fmt.Fprintf(out, "\nThe shortest one as a script:\n\n%s\nPlay it again: %s\n", found[0].Script,
+		hint.Command("chaos replay "+plan, "chaos:replay "+plan))
+	if len(paths) > 1 {
+		script := hint.Path(paths[1])
+		fmt.Fprintf(out, "As a scenario: BACKEND=sim %s\n", hint.Command("scenario "+script, "scenario:run "+script))
 	}
 	return nil
 }
 
-// report lists the first failing plans and writes the script of the first one.
-func report(out *terminal.Screen, folder string, failures []Outcome, played int) error {
-	for _, f := range failures[:min(len(failures), mostTold)] {
-		fmt.Fprint(out, out.Fill(fmt.Sprintf("%v: %s\n", f.script.plan, f.Wrong), 4))
-	}
-	if more := len(failures) - mostTold; more > 0 {
-		fmt.Fprintf(out, "and %d more\n", more)
-	}
-	text := failures[0].script.text(failures[0].Wrong)
-	path := filepath.Join(folder, fmt.Sprintf("small-%d.txt", failures[0].script.seed))
-	if err := os.MkdirAll(folder, 0o755); err != nil {
-		return fmt.Errorf("keep script: %w", err)
-	}
-	if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
-		return fmt.Errorf("keep script: %w", err)
-	}
-	file := hint.Path(path)
-	fmt.Fprintf(out, "\nThe shortest one as a script:\n\n%s\nRun it again: BACKEND=sim %s\n", text,
-		hint.Command("scenario "+file, "scenario:run "+file))
-	return fmt.Errorf("%w after %d of %d plans", ErrFound, len(failures), played)
-}
-
-// plans lists the plans for all clusters and protocols, shortest first.
-func (o Options) plans() []Plan {
-	var all []Plan
-	for _, nodes := range o.Nodes {
-		for _, p := range Plans(nodes, o.Steps) {
-			for _, p.Protocol = range o.Protocols {
-				all = append(all, p)
+// outlines lists the outlines for all clusters and protocols, shortest first.
+func (s Scope) outlines() []Outline {
+	var all []Outline
+	for _, nodes := range s.Nodes {
+		for _, o := range Outlines(nodes, s.Steps) {
+			for _, o.Protocol = range s.Protocols {
+				all = append(all, o)
 			}
 		}
 	}
-	slices.SortStableFunc(all, func(a, b Plan) int { return len(a.Steps) - len(b.Steps) })
+	slices.SortStableFunc(all, func(a, b Outline) int { return len(a.Steps) - len(b.Steps) })
 	return all
-}
-
-// playAll plays plans on all processors. It returns the number of plans played, and the
-// failing ones in order. It calls progress after each plan.
-func playAll(ctx context.Context, plans []Plan, with Options, progress func(played, failed int)) (int, []Outcome, error) {
-	var mu sync.Mutex // guards the variables below
-	var next, played int
-	var broken error
-	failures := map[int]Outcome{}
-	take := func() (int, bool) {
-		mu.Lock()
-		defer mu.Unlock()
-		next++
-		return next - 1, next <= len(plans) && ctx.Err() == nil && broken == nil
-	}
-	var workers sync.WaitGroup
-	for range runtime.GOMAXPROCS(0) {
-		workers.Go(func() {
-			for i, ok := take(); ok; i, ok = take() {
-				o, err := play(ctx, plans[i], with.Seed, func(c *sim.Config) { c.Agree = with.Agree })
-				mu.Lock()
-				switch {
-				case ctx.Err() != nil:
-				case err != nil:
-					broken = err
-				default:
-					played++
-					if o.Wrong != "" {
-						failures[i] = o
-					}
-					progress(played, len(failures))
-				}
-				mu.Unlock()
-			}
-		})
-	}
-	workers.Wait()
-	var sorted []Outcome
-	for i := range plans {
-		if o, ok := failures[i]; ok {
-			sorted = append(sorted, o)
-		}
-	}
-	return played, sorted, broken
 }

@@ -1,20 +1,20 @@
 package small
 
 import (
-	"errors"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/faults"
 	"gossiprpc/harness/tasks/terminal"
 )
 
 // TestSmallWorlds plays the part of chaos:small that CI covers: all plans of one or two steps.
 func TestSmallWorlds(t *testing.T) {
 	var out strings.Builder
-	o := Options{Protocols: protocol.Names(), Nodes: []int{1, 2, 3, 4}, Steps: 2, Seed: 1, Folder: t.TempDir()}
+	o := Scope{Protocols: protocol.Names(), Nodes: []int{1, 2, 3, 4}, Steps: 2, Seed: 1, Folder: t.TempDir()}
 	if testing.Short() {
 		o.Nodes = []int{1, 2}
 	}
@@ -30,18 +30,29 @@ func TestSmallWorlds(t *testing.T) {
 	}
 }
 
-// TestShortestFailureIsKept checks that the shortest failing plan is written as a script.
+// TestShortestFailureIsKept checks that the first failing plan is saved, also as a script.
 func TestShortestFailureIsKept(t *testing.T) {
-	plans := Options{Protocols: []string{"rr"}, Nodes: []int{2}, Steps: 2}.plans()
+	all := []Outline{{Protocol: "rr", Nodes: 2, Steps: []Step{{Late, Crash, 0}}}}
+	o, err := all[0].Play(1, false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	o.Plan.Seed, o.Plan.Lines = 7, []string{"await joined within 1m", "kill node1", "converge monitor 1s"}
+	if o, err = faults.Play(o.Plan); err != nil || o.Failure == nil {
+		t.Fatalf("a death is found within a second: %v", err)
+	}
 	var out strings.Builder
 	folder := t.TempDir()
-	failures := []Outcome{{Wrong: "an example", script: script{plan: plans[0], seed: 7}}, {Wrong: "another"}}
-	err := report(terminal.On(&out), folder, failures, len(plans))
-	if !errors.Is(err, ErrFound) {
-		t.Errorf("%v, want %v", err, ErrFound)
+	if err := report(t.Context(), terminal.On(&out), folder, all, []faults.Finding{{Outcome: o}}); err != nil {
+		t.Fatal(err)
 	}
 	text, err := os.ReadFile(filepath.Join(folder, "small-7.txt"))
-	if err != nil || !strings.Contains(string(text), "cluster 2 rr seed=7") || !strings.Contains(out.String(), string(text)) {
-		t.Errorf("%v: kept %q, said %q", err, text, out.String())
+	if err != nil || !strings.Contains(string(text), "cluster 2 rr seed=7") {
+		t.Errorf("%v: kept %q", err, text)
+	}
+	for _, want := range []string{"late crash A", o.Script, "small-7.json", "small-7.txt"} {
+		if !strings.Contains(out.String(), want) {
+			t.Errorf("no %q in\n%s", want, out.String())
+		}
 	}
 }

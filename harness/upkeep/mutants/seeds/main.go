@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"time"
 
+	"gossiprpc/harness/faults"
 	"gossiprpc/harness/faults/chaos"
 )
 
@@ -39,20 +40,19 @@ func run(ctx context.Context, args []string, out io.Writer) int {
 		os.Exit(exitFound)
 	})
 	defer watch.Stop()
-	var least *chaos.Finding // the lowest seed that has failed before all runs have stopped
-	_, _, err = chaos.Hunt(ctx, first, last, false, func(f chaos.Finding) {
-		if least == nil || f.Seed < least.Seed {
-			least = &f
+	t := chaos.Hunt(ctx, first, last, false, func(o faults.Outcome, _ faults.Tally) {
+		watch.Reset(stuck)
+		if o.Failure != nil {
+			cancel()
 		}
-		cancel()
-	}, func(uint64) { watch.Reset(stuck) })
+	})
 	switch {
-	case err != nil:
-		fmt.Fprintln(out, err)
-		return exitUnfit
-	case least != nil:
-		fmt.Fprintf(out, "seed %d: %s\n", least.Seed, least.Failure.Invariant)
+	case len(t.Findings) > 0:
+		fmt.Fprintf(out, "seed %d: %s\n", t.Findings[0].Plan.Seed, t.Findings[0].Failure.Invariant)
 		return exitFound
+	case t.Interruption != nil:
+		fmt.Fprintln(out, t.Interruption)
+		return exitUnfit
 	}
 	return 0
 }

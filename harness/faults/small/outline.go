@@ -1,12 +1,8 @@
-// Package small plays every short plan on every small cluster, in virtual time.
+// Package small chooses every short plan on every small cluster for package faults.
 //
-// A [Plan] is a protocol, a cluster of a few nodes, and up to three steps: nodes crash,
-// restart, join or are cut off, links heal, or the monitor restarts. [Plans] lists all
-// plans. [Play] runs a plan and compares the monitor's verdicts with the truth: which
-// nodes run, and which processes their messages reach. [Run] plays all plans and writes
-// the shortest failing plan as a scenario script.
-//
-// Package chaos draws long plans for larger clusters from seeds.
+// An [Outline] is a protocol, a cluster of a few nodes, and up to three steps: nodes crash, restart, join or are cut
+// off, links heal, or the monitor restarts. [Outlines] lists them all, [Outline.Play] plays one as lines, and [Run]
+// plays all and saves the shortest that fails.
 package small
 
 import (
@@ -77,24 +73,24 @@ func (s Step) String() string {
 	return fmt.Sprintf("%s %c", text, 'A'+s.Node)
 }
 
-// Plan is a cluster and the steps that change it.
-type Plan struct {
+// Outline is a cluster and the steps that change it.
+type Outline struct {
 	Protocol string
 	Nodes    int
 	Steps    []Step
 }
 
-func (p Plan) String() string {
+func (o Outline) String() string {
 	nodes := "1 node"
-	if p.Nodes > 1 {
-		nodes = fmt.Sprintf("%d nodes", p.Nodes)
+	if o.Nodes > 1 {
+		nodes = fmt.Sprintf("%d nodes", o.Nodes)
 	}
-	return fmt.Sprintf("%s, %s: %s", p.Protocol, nodes, p.steps())
+	return fmt.Sprintf("%s, %s: %s", o.Protocol, nodes, o.steps())
 }
 
-func (p Plan) steps() string {
-	steps := make([]string, len(p.Steps))
-	for i, s := range p.Steps {
+func (o Outline) steps() string {
+	steps := make([]string, len(o.Steps))
+	for i, s := range o.Steps {
 		steps[i] = s.String()
 	}
 	return strings.Join(steps, ", ")

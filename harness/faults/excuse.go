@@ -1,0 +1,123 @@
+package faults
+
+import (
+	"slices"
+	"time"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/scenario"
+)
+
+// The excuses beside [scenario.WasDown]. Each applies during its fault, and afterwards for as long as the cluster
+// may need to recover. Faults of other nodes, the monitor or the provider are no excuse by themselves.
+const (
+	WasCutOff    scenario.Excuse = "the node itself was cut off from the monitor's side, or from another node"
+	OnlyGossiped scenario.Excuse = "under random, the node and another one were cut off from the monitor"
+	RingFlooded  scenario.Excuse = "the node was cut off from the monitor just after the provider had listed many " +
+		"silent names"
+	WasSlow    scenario.Excuse = "the node itself was slow"
+	PeersLossy scenario.Excuse = "messages between nodes were lost or late"
+	LinksLossy scenario.Excuse = "messages to the monitor were lost or late"
+)
+
+// trouble is a way in which faults affect a node.
+type trouble int
+
+const (
+	down          trouble = iota // it has ended or is paused
+	slowed                       // it needs time for each event
+	unheard                      // its heartbeats may not reach the monitor in time
+	offMonitor                   // it cannot call the monitor, but no partition cuts it off from other nodes
+	cutOff                       // a partition cuts it off from the monitor and some nodes, or a cut from a node
+	isolated                     // cuts keep it from all nodes
+	cutFromMember                // it is isolated, or a cut keeps it from a node that is not
+
+	// These affect the whole cluster, whose name is "".
+	peersLossy
+	serversLossy
+	flooded // the provider has listed silent names
+)
+
+type troubled struct {
+	by   trouble
+	node string
+}
+
+// note records whether a node has a trouble now.
+func (l *ledger) note(by trouble, node string, has bool) {
+	if key := (troubled{by, node}); has {
+		l.last[key] = lasting
+	} else if l.last[key] == lasting {
+		l.last[key] = l.world.Elapsed()
+	}
+}
+
+// had reports whether a node has had a trouble within the time d.
+func (l *ledger) had(by trouble, node string, d time.Duration) bool {
+	at, ever := l.last[troubled{by, node}]
+	return ever && l.world.Elapsed()-at < d
+}
+
+// lately reports whether a trouble can still explain a verdict.
+func (l *ledger) lately(by trouble, node string) bool { return l.had(by, node, l.patience.Verdicts) }
+
+// update notes the troubles of all nodes. It must be called after acts, before time passes.
+func (l *ledger) update() {
+	if l.steady() < 0 {
+		return // nodes that have not started yet are not down
+	}
+	l.note(peersLossy, "", l.peersLossy())
+	l.note(serversLossy, "", l.serversLossy())
+	l.note(flooded, "", false)
+	cutPeers := map[string][]string{}
+	for _, a := range l.nodes {
+		for _, b := range l.nodes {
+			if l.cuts[[2]string{a, b}] || l.cuts[[2]string{b, a}] {
+				cutPeers[a] = append(cutPeers[a], b)
+			}
+		}
+	}
+	alone := func(a string) bool {
+		both := func(b string) bool { return l.cuts[[2]string{a, b}] && l.cuts[[2]string{b, a}] }
+		return len(cutPeers[a]) > 0 && l.count(both) == len(l.nodes)-1
+	}
+	side := l.split().side
+	servers := l.runs(harness.Monitor) && l.runs(harness.Provider) && !l.serversLossy()
+	for _, n := range l.nodes {
+		beyond := side(n) != side(harness.Monitor) && l.count(func(peer string) bool { return side(peer) != side(n) }) > 0
+		l.note(down, n, !l.runs(n))
+		l.note(slowed, n, l.slow[n] > 0)
+		l.note(unheard, n, !servers || !l.reports(n) || !l.linked(n, harness.Provider) || l.slow[n] > 0)
+		l.note(offMonitor, n, !l.linked(n, harness.Monitor) && !beyond)
+		l.note(cutOff, n, beyond || len(cutPeers[n]) > 0)
+		l.note(isolated, n, alone(n))
+		l.note(cutFromMember, n, alone(n) || slices.ContainsFunc(cutPeers[n], func(b string) bool { return !alone(b) }))
+	}
+}
+
+// excuse returns the reason for which the monitor may declare a running node dead, or "" if there is none. A node
+// is never dead if its heartbeats reach the monitor or if an observer hears from it.
+func (l *ledger) excuse(node string) scenario.Excuse {
+	another := func(name string) bool { return name != node && l.lately(offMonitor, name) }
+	switch {
+	case !l.had(unheard, node, l.patience.Heartbeats):
+		return ""
+	case l.lately(down, node):
+		return scenario.WasDown
+	case l.lately(cutOff, node):
+		return WasCutOff
+	case l.lately(slowed, node):
+		return WasSlow
+	case l.lately(peersLossy, ""):
+		return PeersLossy
+	case l.lately(serversLossy, ""):
+		return LinksLossy
+	case !l.lately(offMonitor, node):
+		return ""
+	case !l.parameters.Protocol.Hearsay(false) && slices.ContainsFunc(l.nodes, another):
+		return OnlyGossiped // its rounds may all have gone to peers that cannot tell the monitor
+	case l.lately(flooded, ""):
+		return RingFlooded
+	}
+	return ""
+}

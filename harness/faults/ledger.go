@@ -1,0 +1,134 @@
+package faults
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness"
+	"gossiprpc/harness/sim"
+)
+
+// ledger records the faults that are in force, and when each node was last troubled.
+type ledger struct {
+	world      *sim.World
+	parameters protocol.Parameters
+	patience   Patience
+	nodes      []string
+
+	cuts   map[[2]string]bool
+	splits []split                  // all partitions so far; the last one is in force
+	slow   map[string]time.Duration // a node's time for each event
+	skew   map[string]time.Duration // how far a node's clock was moved
+	last   map[troubled]time.Duration
+
+	acted time.Duration // time of the last act
+	calm  bool          // the last acts were deaths in a cluster that had recovered from all faults
+}
+
+// split is a partition. Without groups, all processes are on one side.
+type split struct {
+	groups [][]string
+	ended  time.Duration
+}
+
+// lasting is the end of a fault that is still in force.
+const lasting time.Duration = math.MaxInt64
+
+func (s split) side(name string) int {
+	return slices.IndexFunc(s.groups, func(g []string) bool { return slices.Contains(g, name) })
+}
+
+func newLedger(w *sim.World, patience Patience) *ledger {
+	return &ledger{
+		world: w, parameters: w.Config().Parameters, patience: patience, nodes: w.Nodes(), acted: lasting,
+		cuts: map[[2]string]bool{}, splits: []split{{ended: lasting}},
+		slow: map[string]time.Duration{}, skew: map[string]time.Duration{}, last: map[troubled]time.Duration{},
+	}
+}
+
+// acts notes that a word is about to change the cluster.
+func (l *ledger) acts(word string) {
+	if l.steady() != 0 {
+		l.calm = l.steady() >= l.patience.Verdicts && l.undisturbed() && len(l.cuts) == 0 && l.split().groups == nil
+	}
+	l.calm = l.calm && (word == "kill" || word == "unplug")
+	l.acted = l.world.Elapsed()
+}
+
+// steady returns the time since the last act. It is negative until the cluster has joined.
+func (l *ledger) steady() time.Duration { return l.world.Elapsed() - l.acted }
+
+// part notes a partition, which replaces the last one.
+func (l *ledger) part(groups [][]string) {
+	l.splits[len(l.splits)-1].ended = l.world.Elapsed()
+	l.splits = append(l.splits, split{groups, lasting})
+}
+
+func (l *ledger) split() split { return l.splits[len(l.splits)-1] }
+
+// simulated notes a word that only virtual time has.
+func (l *ledger) simulated(word string, args []string) (err error) {
+	var d time.Duration
+	switch {
+	case word == "mend" && len(args) == 0:
+		l.part(nil)
+	case word == "mend":
+		delete(l.cuts, [2]string(args))
+	case word == "ghosts":
+		l.note(flooded, "", true)
+	case word == "slow":
+		l.slow[args[0]], err = time.ParseDuration(args[1])
+	case word == "clock":
+		d, err = time.ParseDuration(args[1])
+		l.skew[args[0]] += d
+	}
+	return err
+}
+
+// count returns the number of nodes for which chosen returns true.
+func (l *ledger) count(chosen func(node string) bool) int {
+	n := 0
+	for _, name := range l.nodes {
+		if chosen(name) {
+			n++
+		}
+	}
+	return n
+}
+
+// runs reports whether a process runs and is not paused.
+func (l *ledger) runs(name string) bool { return l.world.Running(name) && !l.world.Paused(name) }
+
+// open reports whether messages get from one process to another.
+func (l *ledger) open(from, to string) bool {
+	return l.split().side(from) == l.split().side(to) && !l.cuts[[2]string{from, to}]
+}
+
+// linked reports whether two processes can call each other.
+func (l *ledger) linked(a, b string) bool { return l.open(a, b) && l.open(b, a) }
+
+// reports reports whether a node runs and can call the monitor.
+func (l *ledger) reports(node string) bool { return l.runs(node) && l.linked(node, harness.Monitor) }
+
+// lossy reports whether a fault loses or delays more messages than the network does by itself.
+func lossy(now, usual sim.Network) bool { return now.Loss > usual.Loss || now.Reorder > usual.Reorder }
+
+func (l *ledger) peersLossy() bool { return lossy(l.world.Peers(), l.world.Config().Peers) }
+
+func (l *ledger) serversLossy() bool { return lossy(l.world.Servers(), l.world.Config().Servers) }
+
+// undisturbed reports whether deaths, cuts and a partition are the only faults in force.
+func (l *ledger) undisturbed() bool {
+	disturbed := func(n string) bool { return l.world.Paused(n) || l.slow[n] > 0 || l.skew[n] != 0 }
+	return !l.peersLossy() && !l.serversLossy() && !slices.ContainsFunc(l.nodes, disturbed)
+}
+
+// gossipWorks reports whether some peer must hear each running node by now.
+func (l *ledger) gossipWorks() bool {
+	if l.calm { // the dead may have had the last news of a node
+		return l.steady() >= l.parameters.Timing.Fail
+	}
+	return l.steady() >= l.patience.Gossip && l.undisturbed()
+}

@@ -1,0 +1,243 @@
+package faults
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness"
+	"gossiprpc/harness/scenario"
+	"gossiprpc/harness/sim"
+)
+
+// Player plays lines in virtual time. It skips all lines after a failure or an error.
+type Player struct {
+	plan    Plan
+	world   *sim.World
+	truth   *truth
+	script  strings.Builder
+	allowed []string // running nodes that the script allows to be declared dead
+	err     error
+}
+
+// Play plays a plan. The error is about a plan that cannot be played.
+func Play(plan Plan) (Outcome, error) {
+	p, err := Start(plan.Setup, plan.Patience)
+	if err != nil {
+		return Outcome{}, err
+	}
+	p.Do(plan.Lines...)
+	return p.Outcome()
+}
+
+// Start returns a player for a caller that chooses lines as the run goes on.
+func Start(s Setup, patience Patience) (*Player, error) {
+	spec, ok := protocol.ByName(s.Protocol)
+	if !ok || spec.Pings {
+		return nil, fmt.Errorf("plan: protocol %q, want one of %s", s.Protocol, strings.Join(protocol.Names(), ", "))
+	}
+	c := sim.DefaultConfig(spec)
+	c.Nodes, c.Aligned, c.Timing, c.Freshness, c.Agree = s.Nodes, s.Aligned, s.Timing, s.Freshness, s.Agree
+	c.Seed, c.Peers, c.Servers, c.Spread = s.Seed, s.Peers, s.Servers, s.Timing.Gossip
+	if len(s.Machines) > 0 {
+		c.Machine = func(node int) sim.Machine { return s.Machines[min(node, len(s.Machines))-1] }
+	}
+	w, err := sim.New(c)
+	if err != nil {
+		return nil, fmt.Errorf("plan: %w", err)
+	}
+	p := &Player{plan: Plan{Setup: s, Patience: patience}, world: w, truth: newTruth(w, patience)}
+	fmt.Fprintf(&p.script, "cluster %d %s seed=%d align=%v freshness=%v\n", s.Nodes, s.Protocol, s.Seed, s.Aligned,
+		s.Freshness)
+	return p, nil
+}
+
+// World returns the world for queries only.
+func (p *Player) World() *sim.World { return p.world }
+
+// Deaths returns the number of dead nodes that a test case must find.
+func (p *Player) Deaths() int { return p.truth.deaths() }
+
+// Outcome returns the result of the lines so far, or the error about a line that could not be played.
+func (p *Player) Outcome() (Outcome, error) {
+	return Outcome{Plan: p.plan, Failure: p.truth.failure, Excused: p.truth.excused, Script: p.script.String()}, p.err
+}
+
+// Do plays lines.
+func (p *Player) Do(lines ...string) {
+	for _, line := range lines {
+		p.plan.Lines = append(p.plan.Lines, line)
+		if p.err != nil || p.truth.failure != nil {
+			continue
+		}
+		p.truth.line = len(p.plan.Lines)
+		if err := p.do(line); err != nil {
+			p.err = fmt.Errorf("plan: line %d, %s: %w", p.truth.line, line, err)
+		}
+	}
+}
+
+func (p *Player) do(line string) error {
+	word, args, err := scenario.ReadLine(line)
+	if err != nil {
+		return err
+	}
+	switch word {
+	case "sleep", "await", "converge":
+		p.truth.update()
+		p.allow()
+		err = p.wait(word, args)
+	case "menu":
+		p.truth.typed(args)
+		if !p.world.Type(strings.Join(args, " ")) {
+			return nil // the script leaves the line out, because it would end there
+		}
+	default:
+		err = p.act(word, args)
+	}
+	fmt.Fprintln(&p.script, line)
+	return err
+}
+
+// allow permits the script verdicts about running nodes whose heartbeats may not arrive.
+func (p *Player) allow() {
+	t := p.truth
+	for _, name := range t.nodes {
+		hidden := !t.alive(name) || t.slow[name] > 0 || t.serversLossy()
+		if hidden && p.world.Running(name) && !slices.Contains(p.allowed, name) {
+			p.allowed = append(p.allowed, name)
+			fmt.Fprintln(&p.script, "allow dead", name)
+		}
+	}
+}
+
+// act changes the world, and tells the truth what the world does not show.
+func (p *Player) act(word string, args []string) error {
+	w, t := p.world, p.truth
+	t.acts(word)
+	if do, ok := map[string]func(...string){
+		"kill": w.Kill, "unplug": w.Unplug, "restart": w.Restart, "pause": w.Pause, "resume": w.Resume,
+	}[word]; ok {
+		return p.with(args, do)
+	}
+	switch word {
+	case "add":
+		t.nodes = append(t.nodes, w.Join())
+	case "cut":
+		return p.with(args, func(ends ...string) {
+			w.Cut(ends[0], ends[1])
+			t.cuts[[2]string(ends)] = true
+		})
+	case "partition":
+		var groups [][]string
+		for _, arg := range args {
+			groups = append(groups, strings.Split(arg, ","))
+		}
+		return p.with(slices.Concat(groups...), func(...string) {
+			w.Partition(groups...)
+			t.part(groups)
+		})
+	case "loss":
+		return scenario.Simulate(w, "network", []string{"peers", "lose", args[0]})
+	case "heal":
+		w.Heal()
+		t.part(nil)
+		clear(t.cuts)
+	default:
+		if err := scenario.Simulate(w, word, args); err != nil {
+			return err
+		}
+		return t.simulated(word, args)
+	}
+	return nil
+}
+
+// with calls do if all names are those of processes.
+func (p *Player) with(names []string, do func(...string)) error {
+	for _, name := range names {
+		if !scenario.IsProcess(p.world, name) {
+			return fmt.Errorf("%q is not a process of this cluster", name)
+		}
+	}
+	do(names...)
+	return nil
+}
+
+var errNoWait = errors.New("want await joined|results within D, or converge monitor|nodes D [HOLD]")
+
+// wait plays a line that takes time. Limits count from the last act.
+func (p *Player) wait(word string, args []string) error {
+	t := p.truth
+	if word == "await" {
+		if len(args) != 3 || args[1] != "within" {
+			return errNoWait
+		}
+		args = []string{args[0], args[2]}
+	}
+	if word != "sleep" {
+		word, args = word+" "+args[0], args[1:]
+	}
+	var spans [2]time.Duration
+	for i, arg := range args[:min(len(args), len(spans))] {
+		var err error
+		if spans[i], err = time.ParseDuration(arg); err != nil || spans[i] < 0 {
+			return fmt.Errorf("%q is not a duration such as 20s", arg)
+		}
+	}
+	within, hold := spans[0], spans[1]
+	switch word {
+	case "sleep":
+		p.pass(within, func() bool { return false })
+	case "await joined":
+		if !p.world.AwaitJoined(within) {
+			t.fail(Joins, "not joined within %v", within)
+		}
+		t.acts(word)
+	case "await results":
+		if !t.ended && !p.pass(within-t.steady(), func() bool { return t.ended }) {
+			t.fail(Ends, "no case has ended %v after the last act", within)
+		}
+	case "converge " + harness.Monitor:
+		invariant := Settles
+		if t.calm {
+			invariant = Detects
+		}
+		p.converge(invariant, within, hold, t.monitorErrors, &t.concluded)
+	case "converge nodes":
+		if !p.plan.Agree {
+			return errors.New("the nodes give no verdicts")
+		}
+		p.converge(Agree, within, hold, t.nodeErrors, &t.decided)
+	default:
+		return errNoWait
+	}
+	return nil
+}
+
+// pass lets time pass until done returns true or an invariant fails, but at most d. It reports whether done
+// returned true.
+func (p *Player) pass(d time.Duration, done func() bool) bool {
+	return p.world.RunUntil(func() bool { return p.truth.failure != nil || done() }, max(d, 0)) && p.truth.failure == nil
+}
+
+// converge fails unless wrong returns "" from some time within the limit on, for the time to hold. The truth sets
+// stale when wrong may have a new result.
+func (p *Player) converge(invariant string, within, hold time.Duration, wrong func() string, stale *bool) {
+	text := wrong()
+	right := func() bool {
+		if *stale {
+			text, *stale = wrong(), false
+		}
+		return text == ""
+	}
+	for p.truth.failure == nil {
+		if left := within - p.truth.steady(); !right() && (left <= 0 || !p.pass(left, right)) {
+			p.truth.fail(invariant, "%v after the last act: %s", p.truth.steady(), text)
+		} else if hold == 0 || !p.pass(hold, func() bool { return !right() }) {
+			return
+		}
+	}
+}

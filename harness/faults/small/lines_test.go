@@ -1,0 +1,52 @@
+package small
+
+import (
+	"strings"
+	"testing"
+
+	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness"
+	"gossiprpc/harness/scenario"
+	"gossiprpc/harness/sim"
+)
+
+// TestScript checks that the script of a passing plan is a passing scenario.
+func TestScript(t *testing.T) {
+	for i, outline := range Outlines(3, 2) {
+		if i%13 != 0 {
+			continue
+		}
+		outline.Protocol = protocol.Names()[i%4]
+		o, err := outline.Play(1, false)
+		if err != nil || o.Failure != nil {
+			t.Errorf("%v: %v, %v", outline, o.Failure, err)
+			continue
+		}
+		with := scenario.DefaultOptions()
+		with.Backend, with.Runs, with.Unrecorded = sim.Backend{}, t.TempDir(), true
+		run, err := scenario.Run(t.Context(), with, "small.txt", []byte(o.Script))
+		if err != nil || run.Verdict != harness.Pass {
+			t.Errorf("%v %v %v\n%s", err, run.Verdict, run.Reasons, o.Script)
+		}
+	}
+}
+
+// TestCases checks which test case a plan starts. It must await the result of each.
+func TestCases(t *testing.T) {
+	for _, c := range []struct {
+		steps []Step
+		want  string
+	}{
+		{[]Step{{Soon, Crash, 0}}, "menu 1"},
+		{[]Step{{Soon, Crash, 0}, {Soon, Crash, 1}}, "menu 2"},
+		{[]Step{{Soon, Crash, 0}, {Late, Restart, 0}}, "menu 3"},
+		{[]Step{{Soon, Crash, All}}, ""}, // the monitor hears nobody
+		{[]Step{{Soon, CutOff, 0}}, ""},
+	} {
+		o, err := Outline{Protocol: "rr", Nodes: 4, Steps: c.steps}.Play(1, false)
+		if err != nil || o.Failure != nil || !strings.Contains(o.Script, c.want) ||
+			strings.Contains(o.Script, "await results") != (c.want != "") {
+			t.Errorf("%v: %v, %v, want %q in\n%s", c.steps, err, o.Failure, c.want, o.Script)
+		}
+	}
+}
