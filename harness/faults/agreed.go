@@ -34,10 +34,13 @@ func (t *truth) excuseAmongNodes(s sim.Step, about string) scenario.Excuse {
 	share := func(chosen func(string) bool) int {
 		return t.count(func(n string) bool { return slices.Contains(members, n) && chosen(n) })
 	}
-	// The side of a partition that has at least half of the members may declare the others failed.
+	// The side of a partition that has at least half of the members may declare the others failed. With three or
+	// more sides any node may: after healing, the first sides to meet again can form such a half.
+	thirdSide := t.count(func(n string) bool { return t.lately(isolated, n) }) > 0
 	parted := func(p split) bool {
 		here := func(name string) bool { return p.side(name) == p.side(s.Name) }
-		return !here(about) && t.world.Elapsed()-p.ended < t.patience.Verdicts && 2*share(here) >= len(members)
+		return !here(about) && t.world.Elapsed()-p.ended < t.patience.Verdicts &&
+			(2*share(here) >= len(members) || len(p.groups) > 1 || thirdSide)
 	}
 	reached := func(n string) bool { return t.runs(n) && (t.open(s.Name, n) || t.open(n, s.Name)) }
 	switch {

@@ -13,6 +13,7 @@ import (
 const (
 	WasCutOff    scenario.Excuse = "the node itself was cut off from the monitor's side, or from another node"
 	OnlyGossiped scenario.Excuse = "under random, the node and another one were cut off from the monitor"
+	NewsLost     scenario.Excuse = "under random, the node was cut off from the monitor and another one restarted"
 	RingFlooded  scenario.Excuse = "the node was cut off from the monitor just after the provider had listed many " +
 		"silent names"
 	WasSlow    scenario.Excuse = "the node itself was slow"
@@ -25,6 +26,7 @@ type trouble int
 
 const (
 	down          trouble = iota // it has ended or is paused
+	restarted                    // it has just lost what it knew
 	slowed                       // it needs time for each event
 	unheard                      // its heartbeats may not reach the monitor in time
 	offMonitor                   // it cannot call the monitor, but no partition cuts it off from other nodes
@@ -86,6 +88,7 @@ func (l *ledger) update() {
 	for _, n := range l.nodes {
 		beyond := side(n) != side(harness.Monitor) && l.count(func(peer string) bool { return side(peer) != side(n) }) > 0
 		l.note(down, n, !l.runs(n))
+		l.note(restarted, n, false)
 		l.note(slowed, n, l.slow[n] > 0)
 		l.note(unheard, n, !servers || !l.reports(n) || !l.linked(n, harness.Provider) || l.slow[n] > 0)
 		l.note(offMonitor, n, !l.linked(n, harness.Monitor) && !beyond)
@@ -98,7 +101,11 @@ func (l *ledger) update() {
 // excuse returns the reason for which the monitor may declare a running node dead, or "" if there is none. A node
 // is never dead if its heartbeats reach the monitor or if an observer hears from it.
 func (l *ledger) excuse(node string) scenario.Excuse {
-	another := func(name string) bool { return name != node && l.lately(offMonitor, name) }
+	// Under random, all rounds of the node may have gone to peers that cannot tell the monitor.
+	another := func(by trouble, within time.Duration) bool {
+		had := func(name string) bool { return name != node && l.had(by, name, within) }
+		return !l.parameters.Protocol.Hearsay(false) && slices.ContainsFunc(l.nodes, had)
+	}
 	switch {
 	case !l.had(unheard, node, l.patience.Heartbeats):
 		return ""
@@ -114,8 +121,10 @@ func (l *ledger) excuse(node string) scenario.Excuse {
 		return LinksLossy
 	case !l.lately(offMonitor, node):
 		return ""
-	case !l.parameters.Protocol.Hearsay(false) && slices.ContainsFunc(l.nodes, another):
-		return OnlyGossiped // its rounds may all have gone to peers that cannot tell the monitor
+	case another(offMonitor, l.patience.Verdicts):
+		return OnlyGossiped
+	case another(restarted, l.parameters.Timing.Fail):
+		return NewsLost
 	case l.lately(flooded, ""):
 		return RingFlooded
 	}

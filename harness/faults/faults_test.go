@@ -50,6 +50,8 @@ func TestWhoIsExcused(t *testing.T) {
 		"cut node1 monitor; cut node1 node4":              WasCutOff,
 		"cut node1 monitor; cut node3 node4":              "",
 		"cut node1 monitor; cut node2 monitor":            OnlyGossiped,
+		"cut node1 monitor; restart node2":                NewsLost,
+		"cut node1 monitor; kill node2":                   "",
 		"cut node1 monitor; ghosts 50":                    RingFlooded,
 		"cut node1 monitor; loss 0.5":                     PeersLossy,
 		"restart node1":                                   scenario.WasDown,
@@ -87,14 +89,16 @@ const isolate2 = "cut node2 node1; cut node1 node2; cut node2 node3; cut node3 n
 // TestVerdictsOfNodes makes node1 say that node3 has failed.
 func TestVerdictsOfNodes(t *testing.T) {
 	for lines, excused := range map[string]bool{
-		"sleep 1s":              false,
-		"restart node3":         true,
-		"cut node3 node4":       true,
-		"partition node3":       true,
-		"partition node1,node2": true,
-		"partition node1":       false, // node1 is in a minority
-		"partition node4":       false,
-		isolate2:                false, // node1 and node3 reach each other
+		"sleep 1s":                        false,
+		"restart node3":                   true,
+		"cut node3 node4":                 true,
+		"partition node3":                 true,
+		"partition node1,node2":           true,
+		"partition node1":                 false, // node1 is in a minority
+		"partition node1 node2":           true,  // node1 may meet node2 first
+		"partition node1 node2; sleep 2m": false,
+		"partition node4":                 false,
+		isolate2:                          false, // node1 and node3 reach each other
 		strings.NewReplacer("1", "2", "2", "1").Replace(isolate2):                true,
 		strings.NewReplacer("1", "2", "2", "1").Replace(isolate2) + "; sleep 2m": false,
 	} {

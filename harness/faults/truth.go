@@ -74,13 +74,14 @@ func (t *truth) typed(args []string) {
 }
 
 func (t *truth) process(at time.Duration, name string, c sim.Change) {
-	if c != sim.Ended {
-		return
-	}
-	t.died[name] = at
-	t.update() // a restart takes no time, but counts as a fault
-	if name == harness.Monitor {
+	switch {
+	case c == sim.Ended:
+		t.died[name] = at
+		t.update() // a restart takes no time, but counts as a fault
+	case c == sim.Started && name == harness.Monitor:
 		clear(t.heard)
+	case c == sim.Started && t.died[name] > 0:
+		t.note(restarted, name, true)
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/faults"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
 )
@@ -47,6 +48,18 @@ func TestCases(t *testing.T) {
 		if err != nil || o.Failure != nil || !strings.Contains(o.Script, c.want) ||
 			strings.Contains(o.Script, "await results") != (c.want != "") {
 			t.Errorf("%v: %v, %v, want %q in\n%s", c.steps, err, o.Failure, c.want, o.Script)
+		}
+	}
+}
+
+// In these plans a running node is declared failed for a moment. ARCHITECTURE.md lists both limits.
+func TestKnownLimitsAreExcused(t *testing.T) {
+	for why, outline := range map[scenario.Excuse]Outline{
+		faults.NewsLost:  {"random", 3, []Step{{Soon, CutFromMonitor, 0}, {Next, Restart, 1}, {Next, Restart, 0}}},
+		faults.WasCutOff: {"rr", 3, []Step{{Soon, Join, 0}, {AtOnce, CutOff, All}, {Late, Heal, 0}}},
+	} {
+		if o, err := outline.Play(1, true); err != nil || o.Failure != nil || o.Excused[why] == 0 {
+			t.Errorf("%v: %v, %v, excused: %v", outline, err, o.Failure, o.Excused)
 		}
 	}
 }
