@@ -6,8 +6,8 @@ import (
 	"gossiprpc/harness/scenario"
 )
 
-// player applies episodes to a cluster and records how soon the monitor reacts.
-type player struct {
+// timekeeper hands the lines of episodes to a session and records how soon the monitor reacts.
+type timekeeper struct {
 	session *scenario.Session
 	pace    pace
 	found   map[Kind]*timing
@@ -21,7 +21,7 @@ type timing struct {
 }
 
 // play runs one episode. If the monitor does not react in time, the session's verdict says so.
-func (p *player) play(e Episode) error {
+func (p *timekeeper) play(e Episode) error {
 	t := p.found[e.Kind]
 	if t == nil {
 		t = &timing{}

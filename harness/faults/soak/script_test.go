@@ -63,8 +63,8 @@ func TestScript(t *testing.T) {
 	}
 }
 
-// simulated returns a player for a cluster in virtual time.
-func simulated(t *testing.T) *player {
+// simulated returns a timekeeper for a cluster in virtual time.
+func simulated(t *testing.T) *timekeeper {
 	t.Helper()
 	o := scenario.DefaultOptions()
 	o.Backend, o.Runs, o.Seed, o.Unrecorded = sim.Backend{}, t.TempDir(), 7, true
@@ -80,7 +80,7 @@ func simulated(t *testing.T) *player {
 	if met, err := s.Try("await joined"); err != nil || !met {
 		t.Fatalf("joined: %v, %v", met, err)
 	}
-	return &player{session: s, pace: scrrPace(1), found: map[Kind]*timing{}}
+	return &timekeeper{session: s, pace: scrrPace(1), found: map[Kind]*timing{}}
 }
 
 // TestEpisodesInVirtualTime checks that a working monitor reacts to each kind of episode in time.

@@ -15,8 +15,8 @@ import (
 	"gossiprpc/harness/scenario"
 )
 
-// Options configure a soak.
-type Options struct {
+// Config configures a soak.
+type Config struct {
 	Duration  time.Duration // including the calm at both ends, but not the cluster's start
 	Protocol  protocol.Spec
 	Freshness protocol.Freshness
@@ -55,7 +55,7 @@ type Outcome struct {
 }
 
 // Run soaks a cluster and reports events to tell. If Run returns an error, there is no outcome.
-func Run(ctx context.Context, o Options, tell scenario.Events) (out Outcome, err error) {
+func Run(ctx context.Context, o Config, tell scenario.Events) (out Outcome, err error) {
 	if o.Duration < Least {
 		return Outcome{}, fmt.Errorf("a soak of %v: want %v at least", o.Duration, Least)
 	}
@@ -79,7 +79,7 @@ func Run(ctx context.Context, o Options, tell scenario.Events) (out Outcome, err
 	}
 	parameters := protocol.DefaultParameters(o.Protocol)
 	parameters.Timing = parameters.Timing.Scaled(o.Speed)
-	p := &player{session: session, pace: pace{parameters, o.Nodes, o.Speed}, found: map[Kind]*timing{}}
+	p := &timekeeper{session: session, pace: pace{parameters, o.Nodes, o.Speed}, found: map[Kind]*timing{}}
 	out = Outcome{Seed: o.Seed, Folder: session.Folder(), Found: p.found}
 	soaking := time.Now()
 	err = out.soak(ctx, o, p, l)
@@ -93,10 +93,10 @@ func Run(ctx context.Context, o Options, tell scenario.Events) (out Outcome, err
 }
 
 // calmOf returns the length of the calm at the beginning and at the end.
-func calmOf(o Options) time.Duration { return min(max(o.Duration/8, 8*time.Second), time.Minute) }
+func calmOf(o Config) time.Duration { return min(max(o.Duration/8, 8*time.Second), time.Minute) }
 
 // soak runs the first calm, then the faults and the lies, and then the last calm.
-func (out *Outcome) soak(ctx context.Context, o Options, p *player, l *liar) error {
+func (out *Outcome) soak(ctx context.Context, o Config, p *timekeeper, l *liar) error {
 	end := time.Now().Add(o.Duration)
 	if met, err := p.session.Try("await joined"); err != nil || !met {
 		return err
@@ -132,7 +132,7 @@ func (out *Outcome) soak(ctx context.Context, o Options, p *player, l *liar) err
 }
 
 // calm lets the duration d pass without faults, and then measures all processes.
-func (p *player) calm(ctx context.Context, d time.Duration) (map[string]Vitals, error) {
+func (p *timekeeper) calm(ctx context.Context, d time.Duration) (map[string]Vitals, error) {
 	if _, err := p.session.Try("sleep " + p.pace.span(d)); err != nil {
 		return nil, err
 	}

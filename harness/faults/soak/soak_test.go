@@ -17,7 +17,7 @@ import (
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 func TestTooShort(t *testing.T) {
-	_, err := Run(t.Context(), Options{Duration: time.Second}, func(time.Duration, string) {})
+	_, err := Run(t.Context(), Config{Duration: time.Second}, func(time.Duration, string) {})
 	if err == nil || !strings.Contains(err.Error(), "a soak of 1s: want 30s at least") {
 		t.Error(err)
 	}

@@ -56,7 +56,7 @@ func ciSoaked(ctx context.Context, out io.Writer, v settings.Values) error {
 // soaked runs the soak test and prints the result.
 func soaked(ctx context.Context, out io.Writer, v settings.Values, d time.Duration) error {
 	screen := terminal.On(out)
-	o := soak.Options{
+	o := soak.Config{
 		Duration: d, Protocol: v.Protocol, Freshness: v.Freshness, Nodes: v.Nodes, Speed: v.Speed, Seed: v.Seed,
 		Runs: v.Runs,
 	}
