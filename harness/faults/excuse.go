@@ -86,7 +86,9 @@ func (l *ledger) update() {
 	side := l.split().side
 	servers := l.runs(harness.Monitor) && l.runs(harness.Provider) && !l.serversLossy()
 	for _, n := range l.nodes {
-		beyond := side(n) != side(harness.Monitor) && l.count(func(peer string) bool { return side(peer) != side(n) }) > 0
+		elsewhere := func(name string) bool { return side(name) != side(n) }
+		beyond := elsewhere(harness.Monitor) && slices.ContainsFunc(l.nodes, elsewhere)
+		member := func(peer string) bool { return !alone(peer) }
 		l.note(down, n, !l.runs(n))
 		l.note(restarted, n, false)
 		l.note(slowed, n, l.slow[n] > 0)
@@ -94,7 +96,7 @@ func (l *ledger) update() {
 		l.note(offMonitor, n, !l.linked(n, harness.Monitor) && !beyond)
 		l.note(cutOff, n, beyond || len(cutPeers[n]) > 0)
 		l.note(isolated, n, alone(n))
-		l.note(cutFromMember, n, alone(n) || slices.ContainsFunc(cutPeers[n], func(b string) bool { return !alone(b) }))
+		l.note(cutFromMember, n, alone(n) || slices.ContainsFunc(cutPeers[n], member))
 	}
 }
 

@@ -3,6 +3,7 @@ package faults
 import (
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -157,7 +158,7 @@ func TestLimits(t *testing.T) {
 		"network servers lose 1; converge monitor 0s 30s":   "is running but not heard",
 	} {
 		o, err := played(t, "rr", lines).Outcome()
-		if err != nil || (o.Failure == nil) != (want == "") || want != "" && !strings.Contains(o.Failure.Error(), want) {
+		if err != nil || (o.Failure == nil) != (want == "") || !strings.Contains(fmt.Sprint(o.Failure), want) {
 			t.Errorf("%s: %v, %v, want %q", lines, err, o.Failure, want)
 		}
 	}

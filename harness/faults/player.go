@@ -220,7 +220,8 @@ func (p *Player) wait(word string, args []string) error {
 // pass lets time pass until done returns true or an invariant fails, but at most d. It reports whether done
 // returned true.
 func (p *Player) pass(d time.Duration, done func() bool) bool {
-	return p.world.RunUntil(func() bool { return p.truth.failure != nil || done() }, max(d, 0)) && p.truth.failure == nil
+	stopped := p.world.RunUntil(func() bool { return p.truth.failure != nil || done() }, max(d, 0))
+	return stopped && p.truth.failure == nil
 }
 
 // converge fails unless wrong returns "" from some time within the limit on, for the time to hold. The truth sets

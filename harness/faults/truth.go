@@ -177,7 +177,7 @@ func (t *truth) result(r testcase.Result) {
 		undecided := n.Silent && !n.Failed && !n.Unheard
 		listed := slices.ContainsFunc(r.Disputed, func(d testcase.Dispute) bool { return d.Node == n.Address })
 		if undecided != listed {
-			t.fail(Results, "case %d ends: %s undecided %v, listed as disputed %v", r.Case, n.Address, undecided, listed)
+			t.fail(Results, "case %d ends: %s undecided %v, disputed %v", r.Case, n.Address, undecided, listed)
 		}
 	}
 }

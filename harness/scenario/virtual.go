@@ -28,7 +28,8 @@ func withPlanWords(all map[string]word) map[string]word {
 		"NAME...", "like kill, but on sim the computers end too, so that calls to them time out", 1, -1, (*run).unplug,
 	}
 	all["converge"] = word{
-		"monitor|nodes D [HOLD]", "fail unless all their verdicts are true within D of the last act, and stay so for HOLD",
+		"monitor|nodes D [HOLD]",
+		"fail unless all their verdicts are true within D of the last act, and stay so for HOLD",
 		2, 3, (*run).converge,
 	}
 	return all

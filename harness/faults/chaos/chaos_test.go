@@ -133,7 +133,8 @@ func TestStoredPlans(t *testing.T) {
 			t.Errorf("%s: %v: %+v, want %+v", path, err, p, want)
 		}
 		var said strings.Builder
-		if f, err := Replay(&said, path); f != nil || err != nil || !strings.Contains(said.String(), "every invariant") {
+		f, err := Replay(&said, path)
+		if f != nil || err != nil || !strings.Contains(said.String(), "every invariant") {
 			t.Errorf("%s: %v, %v, said %q", path, f, err, said.String())
 		}
 	}
@@ -229,7 +230,8 @@ func TestScript(t *testing.T) {
 		}
 		o, text := scenario.DefaultOptions(), play(t, d).Script
 		o.Backend, o.Runs, o.Agree, o.Unrecorded = sim.Backend{}, t.TempDir(), d.Agree, true
-		if out, err := scenario.Run(t.Context(), o, "chaos.txt", []byte(text)); err != nil || out.Verdict != harness.Pass {
+		out, err := scenario.Run(t.Context(), o, "chaos.txt", []byte(text))
+		if err != nil || out.Verdict != harness.Pass {
 			t.Errorf("seed %d: %v, %v %v:\n%s", seed, err, out.Verdict, out.Reasons, text)
 		}
 	}

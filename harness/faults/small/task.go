@@ -33,7 +33,8 @@ func Run(ctx context.Context, out io.Writer, s Scope) error {
 	t := faults.Search(ctx, uint64(len(all)),
 		func(i uint64) (faults.Outcome, error) { return all[i].Play(s.Seed, s.Agree) },
 		func(_ faults.Outcome, t faults.Tally) { screen.NowAndThen(t.Progress("plans")) })
-	fmt.Fprintf(screen, "%d plans, %d failed, in %v\n", t.Played, len(t.Findings), time.Since(t.Began).Round(time.Second))
+	fmt.Fprintf(screen, "%d plans, %d failed, in %v\n", t.Played, len(t.Findings),
+		time.Since(t.Began).Round(time.Second))
 	if len(t.Findings) > 0 {
 		if err := report(context.WithoutCancel(ctx), screen, s.Folder, all, t.Findings); err != nil {
 			return err
