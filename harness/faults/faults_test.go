@@ -164,6 +164,21 @@ func TestLimits(t *testing.T) {
 	}
 }
 
+// TestDeathBeforeTheMonitor checks when a monitor that has restarted must know a node that died before.
+func TestDeathBeforeTheMonitor(t *testing.T) {
+	for after, want := range map[string]bool{
+		"sleep 1m":                          true,
+		"partition node2; sleep 1m; heal":   true,
+		"partition monitor; sleep 1m; heal": false,
+		"sleep 1m; menu forget node1":       false,
+	} {
+		truth := passed(t, "rr", "kill node1; sleep 1m; restart monitor; "+after+"; converge monitor 1m")
+		if got := truth.mustKnow("node1"); got != want {
+			t.Errorf("%s: %v, want %v", after, got, want)
+		}
+	}
+}
+
 func TestBadLines(t *testing.T) {
 	for line, want := range map[string]string{
 		"dance":            "unknown word",

@@ -11,6 +11,7 @@ import (
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/consensus"
+	"gossiprpc/internal/gossip"
 	"gossiprpc/monitor/testcase"
 )
 
@@ -37,6 +38,9 @@ type truth struct {
 	heard     map[string]bool          // nodes that the monitor has heard since it started
 	forgotten map[string]bool          // nodes that the monitor was told to forget
 	died      map[string]time.Duration // when a process last ended
+
+	monitorBegan time.Duration
+	knew         map[string]gossip.Digest // what each node knew then
 
 	concluded bool // the monitor has had an input since its verdicts were last compared
 	decided   bool // a node has changed an opinion since the opinions were last compared
@@ -80,6 +84,12 @@ func (t *truth) process(at time.Duration, name string, c sim.Change) {
 		t.update() // a restart takes no time, but counts as a fault
 	case c == sim.Started && name == harness.Monitor:
 		clear(t.heard)
+		t.monitorBegan, t.knew = at, map[string]gossip.Digest{}
+		for _, peer := range t.nodes {
+			if n := t.world.Node(peer); n != nil {
+				t.knew[peer] = slices.Clone(n.Digest())
+			}
+		}
 	case c == sim.Started && t.died[name] > 0:
 		t.note(restarted, name, true)
 	}
@@ -196,15 +206,11 @@ func (t *truth) alive(name string) bool {
 }
 
 // mustKnow reports whether the monitor must know a node. Either it has heard the node since its own start, or a node
-// that reports to it knows the node.
+// that knew it then has reported ever since. The monitor takes names from others only soon after its start.
 func (t *truth) mustKnow(name string) bool {
 	knows := func(peer string) bool {
-		n := t.world.Node(peer)
-		if n == nil || !t.reports(peer) {
-			return false
-		}
-		_, known := n.Digest().Get(t.world.Address(name))
-		return known
+		_, knew := t.knew[peer].Get(t.world.Address(name))
+		return knew && !t.had(unheard, peer, t.world.Elapsed()-t.monitorBegan)
 	}
 	return t.reports(name) || !t.forgotten[name] && (t.heard[name] || slices.ContainsFunc(t.nodes, knows))
 }
