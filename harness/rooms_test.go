@@ -127,8 +127,8 @@ var rooms = []room{
 	{"harness/tasks/terminal", "", "github.com/jedib0t/go-pretty/v6 golang.org/x/term", false},
 	{
 		"harness/scenario",
-		"gossipnode/detector gossipnode/protocol harness harness/history harness/tasks/terminal " +
-			"harness/watch/replay internal/gossip internal/plaintext monitor/testcase",
+		"gossipnode/detector gossipnode/protocol harness harness/history harness/sim harness/tasks/terminal " +
+			"harness/watch/replay internal/gossip internal/machine internal/plaintext monitor/testcase",
 		"github.com/rogpeppe/go-internal", false,
 	},
 	{"harness/backend/authority", "internal/gossip", "", false},
@@ -214,17 +214,20 @@ var rooms = []room{
 		"harness harness/watch/replay harness/scenario harness/sim harness/sim/shown gossipnode/protocol internal/viewer",
 		"", false,
 	},
-	{"harness/faults", "harness/sim gossipnode/protocol", "", false},
+	{
+		"harness/faults",
+		"gossipnode/agreement gossipnode/protocol harness harness/scenario harness/sim internal/consensus " +
+			"internal/gossip monitor/testcase",
+		"", false,
+	},
 	{
 		"harness/faults/chaos",
-		"harness harness/faults harness/scenario harness/sim harness/tasks/terminal gossipnode/agreement gossipnode/protocol internal/machine internal/consensus " +
-			"monitor/testcase internal/gossip",
+		"gossipnode/protocol harness harness/faults harness/scenario harness/sim harness/tasks/terminal",
 		"", false,
 	},
 	{
 		"harness/faults/small",
-		"harness harness/faults harness/sim harness/tasks/hint harness/tasks/terminal gossipnode/agreement gossipnode/protocol " +
-			"internal/consensus monitor/testcase internal/gossip",
+		"gossipnode/protocol harness harness/faults harness/sim harness/tasks/hint harness/tasks/terminal",
 		"", false,
 	},
 	{"harness/check/judge", "gossipnode/protocol internal/gossip internal/machine", "", true},
@@ -250,7 +253,8 @@ var rooms = []room{
 	{"harness/history", "harness internal/gossip", "", false},
 	{
 		"harness/measure",
-		"gossipnode/detector gossipnode/protocol harness harness/history harness/sim harness/tasks/terminal",
+		"gossipnode/detector gossipnode/protocol harness harness/history harness/sim harness/tasks/terminal " +
+			"internal/machine",
 		"golang.org/x/sync", false,
 	},
 	{
@@ -286,7 +290,7 @@ var rooms = []room{
 			"harness/tasks/settings harness/tasks/terminal internal/gossip",
 		"", false,
 	},
-	{"harness/peers/library", "gossipnode/member harness/measure/usage", "golang.org/x/sync/errgroup", false},
+	{"harness/peers/ourmembers", "gossipnode/member", "golang.org/x/sync", false},
 	{
 		"harness/faults/soak",
 		"harness harness/backend/local harness/scenario harness/tasks/terminal gossipnode/protocol internal/gossip internal/machine " +
@@ -294,7 +298,7 @@ var rooms = []room{
 		"github.com/prometheus/common github.com/prometheus/procfs", false,
 	},
 	{"harness/upkeep/mutants", "harness/tasks/settings harness/tasks/terminal harness/tasks/tools", "", false},
-	{"harness/upkeep/mutants/seeds", "harness/faults/chaos", "", false},
+	{"harness/upkeep/mutants/seeds", "harness/faults harness/faults/chaos", "", false},
 	{"harness/accept/attacks", "", "", false},
 	{
 		"harness/measure/bench",
@@ -306,8 +310,8 @@ var rooms = []room{
 		"harness/measure/scale",
 		"gossipnode/agent gossipnode/process gossipnode/protocol harness harness/backend/child " +
 			"harness/backend/kubernetes harness/backend/live harness/backend/local harness/history " +
-			"harness/measure/figures harness/measure/usage harness/scenario harness/tasks/settings " +
-			"harness/tasks/terminal internal/gossip internal/xmlrpc",
+			"harness/measure harness/measure/figures harness/measure/usage harness/scenario " +
+			"harness/tasks/settings harness/tasks/terminal internal/gossip internal/xmlrpc",
 		"github.com/alecthomas/kong golang.org/x/sync/errgroup", false,
 	},
 	{"harness/measure/usage", "harness", "github.com/prometheus/procfs golang.org/x/sys", false},
@@ -334,7 +338,7 @@ var rooms = []room{
 	{
 		"harness/tasks",
 		"gossipnode/protocol harness harness/backend/authority harness/backend/local harness/backend/own " +
-			"harness/check harness/faults/chaos harness/faults/small harness/grade harness/history " +
+			"harness/check harness/faults harness/faults/chaos harness/faults/small harness/grade harness/history " +
 			"harness/measure harness/scenario harness/sim harness/tasks/hint harness/tasks/settings " +
 			"harness/tasks/start harness/tasks/terminal harness/watch/authors harness/watch/lab " +
 			"harness/watch/replay internal/plaintext",
