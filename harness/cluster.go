@@ -204,9 +204,9 @@ type Locked interface {
 // Await lets time pass until done returns true or an error. what and detail are texts for people.
 type Await func(what string, done func() (ok bool, detail string, err error)) error
 
-// Witness is a Cluster that reports from which nodes the monitor has a sign of life. In any other
+// Sensing is a Cluster that reports from which nodes the monitor has a sign of life. In any other
 // Cluster, a node counts as alive if the monitor knows it and does not consider it dead.
-type Witness interface {
+type Sensing interface {
 	Cluster
 	// Signs lists the nodes from which the monitor has a sign of life: a heartbeat or registration
 	// within T_fail, or an observer that currently reports the node as alive.

@@ -49,7 +49,7 @@ func TestAdviceOfPhi(t *testing.T) {
 	for _, alone := range []bool{false, true} {
 		c := advise.Candidate{Parameters: protocol.DefaultParameters(brr), Alone: alone}
 		c.Freshness, c.Detector = protocol.Emission, detector.Settings{Rule: detector.Phi, Threshold: 1}
-		advice := c.Commands(advise.Cluster{Nodes: 4})
+		advice := c.Commands(advise.Conditions{Nodes: 4})
 		if n := strings.Count(advice, "--detector phi"); n < 3 {
 			t.Errorf("%d commands set phi, want those of two nodes and the scenario:\n%s", n, advice)
 		}

@@ -54,7 +54,7 @@ func (r *run) add([]string) error {
 	err := growing.Add(r.ctx)
 	if all := r.cluster.Nodes(); len(all) > r.spec.Nodes { // a node that did not start can be restarted
 		r.spec.Nodes++
-		r.nodes[name] = &node{up: err == nil}
+		r.nodes[name] = &nodeTruth{up: err == nil}
 		r.byAddress[r.cluster.Address(name)] = name
 		r.recordRunning([]string{name}, err == nil)
 		err = errors.Join(err, r.place())

@@ -22,7 +22,7 @@ const (
 
 // excuse returns the reason for which the monitor may declare a running node failed now, or "" if
 // there is none.
-func (r *run) excuse(n *node) Excuse {
+func (r *run) excuse(n *nodeTruth) Excuse {
 	switch now := r.cluster.Now(); {
 	case now.Before(n.grace):
 		return WasDown
@@ -35,7 +35,7 @@ func (r *run) excuse(n *node) Excuse {
 // returned records that a node runs again. An existing failure verdict may stand until
 // the monitor takes it back. A node that was away for at least half of T_fail may also be
 // declared failed during the next T_fail.
-func (r *run) returned(name string, n *node) {
+func (r *run) returned(name string, n *nodeTruth) {
 	now := r.cluster.Now()
 	n.up, n.excused = true, r.dead[name] || r.unseen != nil
 	if now.Sub(n.since) >= r.spec.Timing.Fail/2 {

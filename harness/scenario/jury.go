@@ -74,7 +74,7 @@ func (j *jury) AliveDead(ctx context.Context) (live, dead []gossip.Address, err 
 	return live, dead, err
 }
 
-// Signs implements [harness.Witness].
+// Signs implements [harness.Sensing].
 func (j *jury) Signs(ctx context.Context) ([]gossip.Address, error) {
 	live, _, err := j.AliveDead(ctx)
 	doubted := func(a gossip.Address) bool { return j.any(j.run.nameOf(a), harness.Opinion.Gone) }

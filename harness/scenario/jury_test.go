@@ -48,9 +48,9 @@ func TestJury(t *testing.T) {
 		{"a partition names all nodes", "", "aaff aaff ffaf aaaa", "[3] [1 2 4] [3]"},
 	} {
 		j := &jury{Deciding: opinionated{views: strings.Fields(c.views)}}
-		j.run = &run{nodes: map[string]*node{}, firstSide: []string{"3"}, watcher: history.Watch(j, true)}
+		j.run = &run{nodes: map[string]*nodeTruth{}, firstSide: []string{"3"}, watcher: history.Watch(j, true)}
 		for _, name := range j.Nodes() {
-			j.run.nodes[name] = &node{up: strings.Contains(c.up, name)}
+			j.run.nodes[name] = &nodeTruth{up: strings.Contains(c.up, name)}
 		}
 		alive, dead, err := j.AliveDead(t.Context())
 		signs, errSigns := j.Signs(t.Context())

@@ -28,7 +28,7 @@ type run struct {
 	watcher *history.Watcher
 
 	began     time.Time // on the cluster's clock
-	nodes     map[string]*node
+	nodes     map[string]*nodeTruth
 	byAddress map[gossip.Address]string
 
 	// The monitor is not sampled while the script keeps it down.
@@ -60,8 +60,8 @@ type run struct {
 	excused  map[Excuse]int // number of false failure verdicts by excuse
 }
 
-// node is the true state of a node as the harness knows it, whatever the monitor concludes.
-type node struct {
+// nodeTruth is the true state of a node as the harness knows it, whatever the monitor concludes.
+type nodeTruth struct {
 	up      bool      // running, not paused, not cut off
 	ended   bool      // killed or interrupted, and not started again
 	since   time.Time // when it last went down
@@ -107,12 +107,12 @@ func (r *run) startCluster(args []string) error {
 		r.court = &jury{Deciding: deciding, run: r}
 	}
 	r.began, r.lastSample, r.monitorUp = c.Now(), c.Now(), true
-	r.nodes, r.byAddress, r.excused = map[string]*node{}, map[gossip.Address]string{}, map[Excuse]int{}
+	r.nodes, r.byAddress, r.excused = map[string]*nodeTruth{}, map[gossip.Address]string{}, map[Excuse]int{}
 	addresses := map[string]gossip.Address{}
 	for _, name := range c.Nodes() {
 		addresses[name] = c.Address(name)
 		// No other node knows this node yet, so none can wrongly suspect it.
-		r.nodes[name] = &node{up: true}
+		r.nodes[name] = &nodeTruth{up: true}
 		r.byAddress[c.Address(name)] = name
 	}
 	r.folder.event(0, "cluster", map[string]any{

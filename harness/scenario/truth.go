@@ -68,13 +68,13 @@ func (r *run) cannotAsk(err error) (string, error) {
 
 // signs returns the nodes from which the monitor has a sign of life.
 func (r *run) signs() (map[string]bool, error) {
-	signing, ok := r.court.(harness.Witness)
+	sensing, ok := r.court.(harness.Sensing)
 	if !ok {
 		return r.known, nil
 	}
 	ctx, cancel := context.WithTimeout(r.ctx, 5*time.Second)
 	defer cancel()
-	living, err := signing.Signs(ctx)
+	living, err := sensing.Signs(ctx)
 	return r.set(living), err
 }
 

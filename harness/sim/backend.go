@@ -56,15 +56,17 @@ func (b Backend) Start(ctx context.Context, s harness.ClusterSpec) (harness.Clus
 	if err != nil {
 		return nil, err
 	}
-	cluster := &cluster{backend: b, world: w, record: record, whole: map[string]uint32{}, since: map[string]gossip.DigestEntry{}}
+	cluster := &worldCluster{
+		backend: b, world: w, record: record, whole: map[string]uint32{}, since: map[string]gossip.DigestEntry{},
+	}
 	if !cluster.settle(ctx, w.Nodes()) {
 		return nil, errors.Join(ctx.Err(), errors.New("simulation: the provider has not registered all nodes"))
 	}
 	return cluster, nil
 }
 
-// cluster adapts a World to [harness.Cluster].
-type cluster struct {
+// worldCluster adapts a World to [harness.Cluster].
+type worldCluster struct {
 	backend Backend
 	world   *World
 	record  *records // nil: nothing is recorded
@@ -77,9 +79,9 @@ type cluster struct {
 }
 
 var (
-	_ harness.Growing    = (*cluster)(nil)
-	_ harness.Unplugging = (*cluster)(nil)
-	_ harness.Witness    = (*cluster)(nil)
+	_ harness.Growing    = (*worldCluster)(nil)
+	_ harness.Unplugging = (*worldCluster)(nil)
+	_ harness.Sensing    = (*worldCluster)(nil)
 )
 
 // settleLimit is how long processes may take to start.
@@ -87,7 +89,7 @@ const settleLimit = time.Minute
 
 // settle waits until the named processes run and the provider has registered the nodes
 // among them. A node that cannot reach the provider need only run.
-func (c *cluster) settle(ctx context.Context, names []string) bool {
+func (c *worldCluster) settle(ctx context.Context, names []string) bool {
 	for range settleLimit / (10 * time.Millisecond) {
 		if ctx.Err() != nil {
 			return false
@@ -106,7 +108,7 @@ func (c *cluster) settle(ctx context.Context, names []string) bool {
 	return false
 }
 
-func (c *cluster) pass(ctx context.Context, d time.Duration) error {
+func (c *worldCluster) pass(ctx context.Context, d time.Duration) error {
 	if c.backend.Pass != nil {
 		return c.backend.Pass(ctx, d)
 	}
@@ -115,15 +117,15 @@ func (c *cluster) pass(ctx context.Context, d time.Duration) error {
 }
 
 // World returns the cluster's world, for the script words that only virtual time has.
-func (c *cluster) World() *World { return c.world }
+func (c *worldCluster) World() *World { return c.world }
 
-func (c *cluster) Nodes() []string { return c.world.Nodes() }
+func (c *worldCluster) Nodes() []string { return c.world.Nodes() }
 
-func (c *cluster) Address(node string) gossip.Address { return c.world.Address(node) }
+func (c *worldCluster) Address(node string) gossip.Address { return c.world.Address(node) }
 
-func (c *cluster) Now() time.Time { return c.world.Now() }
+func (c *worldCluster) Now() time.Time { return c.world.Now() }
 
-func (c *cluster) Wait(ctx context.Context, d time.Duration) error {
+func (c *worldCluster) Wait(ctx context.Context, d time.Duration) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
@@ -136,21 +138,21 @@ func (c *cluster) Wait(ctx context.Context, d time.Duration) error {
 	return nil
 }
 
-func (c *cluster) Kill(_ context.Context, names ...string) error {
+func (c *worldCluster) Kill(_ context.Context, names ...string) error {
 	return c.each(names, func(name string) { c.world.Kill(name) })
 }
 
 // Unplug implements [harness.Unplugging].
-func (c *cluster) Unplug(_ context.Context, names ...string) error {
+func (c *worldCluster) Unplug(_ context.Context, names ...string) error {
 	return c.each(names, func(name string) { c.world.Unplug(name) })
 }
 
 // Interrupt is the same as Kill: an interrupted process sends nothing before it ends.
-func (c *cluster) Interrupt(ctx context.Context, names ...string) error {
+func (c *worldCluster) Interrupt(ctx context.Context, names ...string) error {
 	return c.Kill(ctx, names...)
 }
 
-func (c *cluster) Restart(ctx context.Context, names ...string) error {
+func (c *worldCluster) Restart(ctx context.Context, names ...string) error {
 	if err := c.each(names, func(name string) { c.world.Restart(name) }); err != nil {
 		return err
 	}
@@ -162,7 +164,7 @@ func (c *cluster) Restart(ctx context.Context, names ...string) error {
 }
 
 // Add implements [harness.Growing].
-func (c *cluster) Add(ctx context.Context) error {
+func (c *worldCluster) Add(ctx context.Context) error {
 	name := c.world.Join()
 	if !c.settle(ctx, []string{name}) {
 		return errors.Join(ctx.Err(), fmt.Errorf("%s is not up within %v", name, settleLimit))
@@ -171,15 +173,15 @@ func (c *cluster) Add(ctx context.Context) error {
 	return nil
 }
 
-func (c *cluster) Pause(_ context.Context, names ...string) error {
+func (c *worldCluster) Pause(_ context.Context, names ...string) error {
 	return c.each(names, func(name string) { c.world.Pause(name) })
 }
 
-func (c *cluster) Resume(_ context.Context, names ...string) error {
+func (c *worldCluster) Resume(_ context.Context, names ...string) error {
 	return c.each(names, func(name string) { c.world.Resume(name) })
 }
 
-func (c *cluster) Partition(_ context.Context, groups ...[]string) error {
+func (c *worldCluster) Partition(_ context.Context, groups ...[]string) error {
 	if err := c.each(slices.Concat(groups...), func(string) {}); err != nil {
 		return err
 	}
@@ -190,7 +192,7 @@ func (c *cluster) Partition(_ context.Context, groups ...[]string) error {
 
 // hearAgain makes Joined wait until all running nodes have heard of each other again. It
 // is called when links are cut, because newer entries cannot pass the cut.
-func (c *cluster) hearAgain() {
+func (c *worldCluster) hearAgain() {
 	clear(c.whole)
 	for _, name := range c.world.Nodes() {
 		c.since[name] = c.own(name)
@@ -198,7 +200,7 @@ func (c *cluster) hearAgain() {
 }
 
 // hearOf makes Joined wait until all running nodes have heard of the nodes that were just started.
-func (c *cluster) hearOf(started []string) {
+func (c *worldCluster) hearOf(started []string) {
 	clear(c.whole)
 	for _, name := range started {
 		e := c.own(name)
@@ -209,7 +211,7 @@ func (c *cluster) hearOf(started []string) {
 
 // own returns a node's digest entry about itself. The entry is zero if name is not a
 // node, or a node that has not registered yet.
-func (c *cluster) own(name string) (e gossip.DigestEntry) {
+func (c *worldCluster) own(name string) (e gossip.DigestEntry) {
 	if node := c.world.Node(name); node != nil {
 		e, _ = node.Digest().Get(c.Address(name))
 	}
@@ -217,12 +219,12 @@ func (c *cluster) own(name string) (e gossip.DigestEntry) {
 }
 
 // Cut implements [harness.Cutting].
-func (c *cluster) Cut(_ context.Context, from, to string) error {
+func (c *worldCluster) Cut(_ context.Context, from, to string) error {
 	c.hearAgain()
 	return c.each([]string{from, to}, func(string) { c.world.Cut(from, to) })
 }
 
-func (c *cluster) Loss(_ context.Context, share float64) error {
+func (c *worldCluster) Loss(_ context.Context, share float64) error {
 	if share < 0 || share > 1 {
 		return fmt.Errorf("loss %g: want 0 to 1", share)
 	}
@@ -230,12 +232,12 @@ func (c *cluster) Loss(_ context.Context, share float64) error {
 	return nil
 }
 
-func (c *cluster) Heal(context.Context) error {
+func (c *worldCluster) Heal(context.Context) error {
 	c.world.Heal()
 	return nil
 }
 
-func (c *cluster) each(names []string, do func(string)) error {
+func (c *worldCluster) each(names []string, do func(string)) error {
 	for _, name := range names {
 		if c.world.named[name] == nil {
 			return fmt.Errorf("%q is not a process of this cluster", name)
@@ -249,26 +251,26 @@ func (c *cluster) each(names []string, do func(string)) error {
 
 var errNoMonitor = errors.New("the monitor does not run")
 
-func (c *cluster) Menu(_ context.Context, line string) error {
+func (c *worldCluster) Menu(_ context.Context, line string) error {
 	if !c.world.Type(line) {
 		return errNoMonitor
 	}
 	return nil
 }
 
-func (c *cluster) MenuOutput(context.Context) (string, error) {
+func (c *worldCluster) MenuOutput(context.Context) (string, error) {
 	return c.world.monitor.out.String(), nil
 }
 
 // asked returns the monitor, or errNoMonitor if the monitor does not run or is paused.
-func (c *cluster) asked() (*core.Core, error) {
+func (c *worldCluster) asked() (*core.Core, error) {
 	if h := c.world.monitor; h.up && !h.paused {
 		return h.monitor, nil
 	}
 	return nil, errNoMonitor
 }
 
-func (c *cluster) AliveDead(context.Context) (live, dead []gossip.Address, err error) {
+func (c *worldCluster) AliveDead(context.Context) (live, dead []gossip.Address, err error) {
 	m, err := c.asked()
 	if err != nil {
 		return nil, nil, err
@@ -277,8 +279,8 @@ func (c *cluster) AliveDead(context.Context) (live, dead []gossip.Address, err e
 	return live, dead, nil
 }
 
-// Signs implements [harness.Witness].
-func (c *cluster) Signs(context.Context) ([]gossip.Address, error) {
+// Signs implements [harness.Sensing].
+func (c *worldCluster) Signs(context.Context) ([]gossip.Address, error) {
 	m, err := c.asked()
 	if err != nil {
 		return nil, err
@@ -292,7 +294,7 @@ func (c *cluster) Signs(context.Context) ([]gossip.Address, error) {
 	return living, nil
 }
 
-func (c *cluster) SuspectMatrix(context.Context) ([][]int, error) {
+func (c *worldCluster) SuspectMatrix(context.Context) ([][]int, error) {
 	m, err := c.asked()
 	if err != nil {
 		return nil, err
@@ -310,7 +312,7 @@ func (c *cluster) SuspectMatrix(context.Context) ([][]int, error) {
 	return matrix, nil
 }
 
-func (c *cluster) Mapping(context.Context) (map[gossip.Address]int, error) {
+func (c *worldCluster) Mapping(context.Context) (map[gossip.Address]int, error) {
 	m, err := c.asked()
 	if err != nil {
 		return nil, err
@@ -322,12 +324,12 @@ func (c *cluster) Mapping(context.Context) (map[gossip.Address]int, error) {
 	return mapping, nil
 }
 
-func (c *cluster) Results(context.Context) (text, records []byte, err error) {
+func (c *worldCluster) Results(context.Context) (text, records []byte, err error) {
 	files := c.world.monitor.files
 	return slices.Clone(files[results]), slices.Clone(files[resultLines]), nil
 }
 
-func (c *cluster) Joined(context.Context) (map[string][]string, error) {
+func (c *worldCluster) Joined(context.Context) (map[string][]string, error) {
 	missing := map[string][]string{}
 	running := slices.DeleteFunc(c.world.Nodes(), func(n string) bool { return !c.world.named[n].up })
 	if c.world.config.Alone {
@@ -357,7 +359,7 @@ func (c *cluster) Joined(context.Context) (map[string][]string, error) {
 }
 
 // Unsettled implements [harness.Cluster].
-func (c *cluster) Unsettled(context.Context) (harness.Unrest, error) {
+func (c *worldCluster) Unsettled(context.Context) (harness.Unrest, error) {
 	unrest := harness.Unrest{Awaits: map[string]string{}}
 	for _, name := range c.world.Nodes() {
 		h := c.world.named[name]
@@ -381,7 +383,7 @@ func without(all []string, name string) []string {
 }
 
 // Close saves the flight records. There are no processes to end.
-func (c *cluster) Close() error {
+func (c *worldCluster) Close() error {
 	r := c.record
 	c.record = nil
 	return r.save()

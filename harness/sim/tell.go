@@ -12,10 +12,10 @@ import (
 )
 
 // Tell implements [history.Telling].
-func (c *cluster) Tell(r *history.Recorder) { c.world.tell(r) }
+func (c *worldCluster) Tell(r *history.Recorder) { c.world.tell(r) }
 
 // Cost implements [harness.Metered]. Virtual time takes no processor time and no memory.
-func (c *cluster) Cost(context.Context) (harness.Cost, error) { return c.world.cost, nil }
+func (c *worldCluster) Cost(context.Context) (harness.Cost, error) { return c.world.cost, nil }
 
 // tell passes the present suspicions and verdicts to a recorder, and all later ones.
 func (w *World) tell(r *history.Recorder) {

@@ -7,13 +7,13 @@ import (
 )
 
 // Views implements [harness.Deciding].
-func (c *cluster) Views(_ context.Context, nodes ...string) ([]harness.View, error) {
+func (c *worldCluster) Views(_ context.Context, nodes ...string) ([]harness.View, error) {
 	var views []harness.View
 	err := c.each(nodes, func(name string) { views = append(views, c.view(name)) })
 	return views, err
 }
 
-func (c *cluster) view(name string) harness.View {
+func (c *worldCluster) view(name string) harness.View {
 	view := harness.View{}
 	if node := c.world.Node(name); node != nil {
 		verdicts, _ := node.Verdicts()
@@ -25,7 +25,7 @@ func (c *cluster) view(name string) harness.View {
 }
 
 // strangers lists for each running node the others that it does not consider alive.
-func (c *cluster) strangers(running []string) map[string][]string {
+func (c *worldCluster) strangers(running []string) map[string][]string {
 	missing := map[string][]string{}
 	for _, name := range running {
 		view := c.view(name)

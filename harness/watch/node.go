@@ -13,9 +13,9 @@ import (
 	"gossiprpc/internal/viewer"
 )
 
-// node wraps a node's state machine and reports its events to the viewer.
-type node struct {
-	cluster *Cluster
+// narratedNode wraps a node's state machine and reports its events to the viewer.
+type narratedNode struct {
+	cluster *Narrator
 	stream  *viewer.Stream
 	life    Life
 	process *process.Process
@@ -28,17 +28,17 @@ type node struct {
 	begun bool                // the protocol has handled an event
 }
 
-func (c *Cluster) node(l Life, p *process.Process) *node {
-	n := &node{cluster: c, stream: c.stream, life: l, process: p, calls: map[uint64]uint64{}}
+func (c *Narrator) node(l Life, p *process.Process) *narratedNode {
+	n := &narratedNode{cluster: c, stream: c.stream, life: l, process: p, calls: map[uint64]uint64{}}
 	p.Observe(n.observe)
 	return n
 }
 
 // Deadline implements [machine.Machine].
-func (n *node) Deadline() (time.Time, bool) { return n.process.Deadline() }
+func (n *narratedNode) Deadline() (time.Time, bool) { return n.process.Deadline() }
 
 // Step implements [machine.Machine].
-func (n *node) Step(now time.Time, ev machine.Event) []machine.Effect {
+func (n *narratedNode) Step(now time.Time, ev machine.Event) []machine.Effect {
 	n.now = n.life.At(now)
 	switch ev := ev.(type) {
 	case machine.Start:
@@ -56,13 +56,13 @@ func (n *node) Step(now time.Time, ev machine.Event) []machine.Effect {
 	return effects
 }
 
-func (n *node) start() {
+func (n *narratedNode) start() {
 	n.self = n.stream.Name(n.now, n.life.Self, n.life.Name)
 	n.cluster.rank(n.now)
 	n.put(viewer.Start{Who: n.life.Name, Node: &n.self, Life: n.life.Number})
 }
 
-func (n *node) effect(e machine.Effect) {
+func (n *narratedNode) effect(e machine.Effect) {
 	switch e := e.(type) {
 	case machine.Call:
 		if m, ok := e.Request.(machine.Message); ok {
@@ -79,7 +79,7 @@ func (n *node) effect(e machine.Effect) {
 	}
 }
 
-func (n *node) send(c machine.Call, m gossip.Message) {
+func (n *narratedNode) send(c machine.Call, m gossip.Message) {
 	s := viewer.Send{ID: n.stream.Call(), From: n.self, To: n.stream.Node(n.now, c.To), Message: m.Kind()}
 	if next, ok := n.process.Node().NextRound(); ok {
 		s.Round = next.Number - 1
@@ -101,7 +101,7 @@ func outcome(e *machine.CallError) viewer.Outcome {
 	return viewer.Refused
 }
 
-func (n *node) observe(now time.Time, ev protocol.Event, effects []protocol.Effect) {
+func (n *narratedNode) observe(now time.Time, ev protocol.Event, effects []protocol.Effect) {
 	if r, ok := ev.(protocol.Receive); ok {
 		n.compare(now, r.From, r.Message.Kind())
 	} else if !n.begun {
@@ -129,7 +129,7 @@ func (n *node) observe(now time.Time, ev protocol.Event, effects []protocol.Effe
 
 // compare reports what a message has changed in the node's knowledge. It walks through the old and
 // the new endpoints together, as both are sorted by address.
-func (n *node) compare(now time.Time, from gossip.Address, kind string) {
+func (n *narratedNode) compare(now time.Time, from gossip.Address, kind string) {
 	heard := viewer.Heard{Node: n.self, Message: kind}
 	before := n.known
 	after := n.spare[:0]
@@ -173,7 +173,7 @@ func startingAt(sorted []protocol.Endpoint, a gossip.Address) []protocol.Endpoin
 	return sorted
 }
 
-func (n *node) add(h *viewer.Heard, e protocol.Endpoint, renewed bool, now time.Time) {
+func (n *narratedNode) add(h *viewer.Heard, e protocol.Endpoint, renewed bool, now time.Time) {
 	h.Of = append(h.Of, n.stream.Node(n.now, e.Address))
 	h.Beat = append(h.Beat, e.Heartbeat)
 	counts, age := 0, 0.0
@@ -183,4 +183,4 @@ func (n *node) add(h *viewer.Heard, e protocol.Endpoint, renewed bool, now time.
 	h.Renewed, h.Age = append(h.Renewed, counts), append(h.Age, age)
 }
 
-func (n *node) put(e viewer.Event) { n.stream.Put(n.now, e) }
+func (n *narratedNode) put(e viewer.Event) { n.stream.Put(n.now, e) }

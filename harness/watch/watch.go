@@ -1,7 +1,7 @@
 // Package watch reports the events of a cluster's state machines to the viewer. The machines run in
 // virtual time, or are replayed from flight records.
 //
-// [Cluster.Watch] takes a machine and returns one that behaves in the same way, but also reports
+// [Narrator.Watch] takes a machine and returns one that behaves in the same way, but also reports
 // its events to the viewer's stream (internal/viewer).
 package watch
 
@@ -18,15 +18,15 @@ import (
 	"gossiprpc/provider/registry"
 )
 
-// Cluster is a watched cluster. It must not be used concurrently.
-type Cluster struct {
+// Narrator reports the events of one cluster. It must not be used concurrently.
+type Narrator struct {
 	stream *viewer.Stream
 	spec   protocol.Spec
 	joined []gossip.Address // in join order
 }
 
 // New returns a Cluster that reports to s. spec is the protocol of its nodes.
-func New(s *viewer.Stream, spec protocol.Spec) *Cluster { return &Cluster{stream: s, spec: spec} }
+func New(s *viewer.Stream, spec protocol.Spec) *Narrator { return &Narrator{stream: s, spec: spec} }
 
 // Life is one run of a process, from its start to its end.
 type Life struct {
@@ -37,7 +37,7 @@ type Life struct {
 }
 
 // Name introduces nodes before anything else happens, so that their indices have this order.
-func (c *Cluster) Name(at time.Duration, names []string, addresses []gossip.Address) {
+func (c *Narrator) Name(at time.Duration, names []string, addresses []gossip.Address) {
 	for i, a := range addresses {
 		c.stream.Name(at, a, names[i])
 	}
@@ -46,7 +46,7 @@ func (c *Cluster) Name(at time.Duration, names []string, addresses []gossip.Addr
 
 // rank reports the order of the ring if the ring consists of the known endpoints. These are sorted
 // by address.
-func (c *Cluster) rank(at time.Duration) {
+func (c *Narrator) rank(at time.Duration) {
 	if c.spec.Ring == protocol.KnownRing {
 		c.stream.Ring(at, c.stream.Known())
 	}
@@ -54,7 +54,7 @@ func (c *Cluster) rank(at time.Duration) {
 
 // Watch returns a machine that replaces m and reports its events. m must not have handled any event
 // yet.
-func (c *Cluster) Watch(l Life, m machine.Machine) machine.Machine {
+func (c *Narrator) Watch(l Life, m machine.Machine) machine.Machine {
 	switch m := m.(type) {
 	case *process.Process:
 		return c.node(l, m)
@@ -69,7 +69,7 @@ func (c *Cluster) Watch(l Life, m machine.Machine) machine.Machine {
 
 // starting reports the start of the monitor or the provider.
 type starting struct {
-	cluster *Cluster
+	cluster *Narrator
 	life    Life
 	machine.Machine
 }
@@ -83,7 +83,7 @@ func (s *starting) Step(now time.Time, ev machine.Event) []machine.Effect {
 
 // provider reports the ring if the ring is the provider's list.
 type provider struct {
-	cluster *Cluster
+	cluster *Narrator
 	life    Life
 	machine.Machine
 }
@@ -108,7 +108,7 @@ func entered(effects []machine.Effect) bool {
 	return false
 }
 
-func (c *Cluster) join(at time.Duration, a gossip.Address) {
+func (c *Narrator) join(at time.Duration, a gossip.Address) {
 	c.joined = append(c.joined, a)
 	if c.spec.Ring == protocol.ListRing {
 		c.stream.Ring(at, c.joined)

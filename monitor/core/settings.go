@@ -16,8 +16,8 @@ import (
 // mixed replaces the protocol's name if the nodes run different protocols.
 const mixed = "mixed"
 
-// Cluster describes the settings that the nodes have reported. Original nodes report none.
-type Cluster struct {
+// Reported describes the settings that the nodes have reported. Original nodes report none.
+type Reported struct {
 	Protocol string          // a protocol's name, or mixed; empty: no node has reported one
 	Timing   protocol.Timing // each interval is the longest of any node
 	Phi      float64         // highest threshold of the detector phi; 0: all nodes use the timeout
@@ -27,7 +27,7 @@ type Cluster struct {
 // consensus knows have an entry.
 type nodeSettings struct {
 	nodes   map[gossip.Address]*toldSettings
-	cluster Cluster
+	cluster Reported
 	changed bool            // cluster may be out of date: see survey
 	nextAt  time.Time       // earliest time of the next survey
 	warned  protocol.Timing // the intervals that the last warning was about
@@ -188,7 +188,7 @@ func flags(t protocol.Timing) string {
 // bound then apply to new test cases and to a running one.
 func (c *Core) survey() {
 	c.settings.changed = false
-	var now Cluster
+	var now Reported
 	for i := range c.state.Len() {
 		n := c.state.At(i)
 		t := c.settings.nodes[n.Address]
@@ -222,7 +222,7 @@ func (c *Core) survey() {
 
 // boundOf returns the detection bound for the settings that nodes have reported. If the
 // monitor's own T_fail is longer, it is used instead of theirs.
-func (c Config) boundOf(cluster Cluster) func(nodes, deaths int) time.Duration {
+func (c Config) boundOf(cluster Reported) func(nodes, deaths int) time.Duration {
 	p := protocol.Parameters{Timing: cluster.Timing, Aligned: c.Aligned, Detector: suspicion(cluster.Phi)}
 	p.Timing.Fail = max(c.Timing.Fail, cluster.Timing.Fail)
 	if spec, ok := protocol.ByName(cluster.Protocol); ok {
@@ -234,11 +234,11 @@ func (c Config) boundOf(cluster Cluster) func(nodes, deaths int) time.Duration {
 
 // Cluster returns the settings that the nodes have reported. If they have reported none, it returns
 // the monitor's own, and the protocol that the provider has named.
-func (c *Core) Cluster() Cluster {
+func (c *Core) Cluster() Reported {
 	if c.settings.cluster.Protocol != "" {
 		return c.settings.cluster
 	}
-	return Cluster{Protocol: cmp.Or(c.setup.Protocol, c.named), Timing: c.config.Timing}
+	return Reported{Protocol: cmp.Or(c.setup.Protocol, c.named), Timing: c.config.Timing}
 }
 
 // Bound returns the detection bound for one death in the current cluster.

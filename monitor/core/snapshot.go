@@ -16,7 +16,7 @@ type Snapshot struct {
 	Nodes  []NodeStatus // in join order
 	Case   *CaseStatus  // nil if no test case is running
 	Events []Entry      // the latest events, oldest first
-	Cluster
+	Reported
 	Bound time.Duration // the detection bound for one death
 	// Unwritten says which results are not written yet, and why. Empty: all are.
 	Unwritten string
@@ -46,7 +46,7 @@ func (c *Core) Snapshot(now time.Time) Snapshot {
 	s := Snapshot{
 		Now: now, Case: c.Running(),
 		Events: c.log.latest(snapshotEvents), Unwritten: c.unwritten(),
-		Cluster: c.Cluster(), Bound: c.Bound(),
+		Reported: c.Cluster(), Bound: c.Bound(),
 	}
 	for i := range s.Events {
 		s.Events[i].At = s.Events[i].At.In(c.zone) // for people only, never for calculations

@@ -63,7 +63,7 @@ var _ interface {
 	harness.Metered
 	harness.Placed
 	harness.Unplugging
-	harness.Witness
+	harness.Sensing
 } = (*Cluster)(nil)
 
 // Start starts a cluster as [harness.Backend] describes it. The cluster closes the ground, also after an error.

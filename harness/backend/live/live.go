@@ -67,7 +67,7 @@ func (s *Servers) Wait(ctx context.Context, d time.Duration) error {
 	return s.Processes.Ended()
 }
 
-// Signs implements [harness.Witness]. An original monitor reports only which nodes it considers
+// Signs implements [harness.Sensing]. An original monitor reports only which nodes it considers
 // alive.
 func (s *Servers) Signs(ctx context.Context) ([]gossip.Address, error) {
 	status, err := s.Monitor.Status(ctx)

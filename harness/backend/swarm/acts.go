@@ -18,16 +18,16 @@ import (
 )
 
 // Kill implements [harness.Cluster].
-func (c *cluster) Kill(ctx context.Context, names ...string) error {
+func (c *stackCluster) Kill(ctx context.Context, names ...string) error {
 	return c.end(ctx, "SIGKILL", names)
 }
 
 // Interrupt implements [harness.Cluster].
-func (c *cluster) Interrupt(ctx context.Context, names ...string) error {
+func (c *stackCluster) Interrupt(ctx context.Context, names ...string) error {
 	return c.end(ctx, "SIGINT", names)
 }
 
-func (c *cluster) end(ctx context.Context, signal string, names []string) error {
+func (c *stackCluster) end(ctx context.Context, signal string, names []string) error {
 	for _, name := range names {
 		if name == harness.Monitor {
 			return fmt.Errorf("end %s: %w: its menu would be lost", name, harness.ErrUnsupported)
@@ -46,7 +46,7 @@ func (c *cluster) end(ctx context.Context, signal string, names []string) error 
 }
 
 // over reports whether a task has ended.
-func (c *cluster) over(ctx context.Context, t task) (bool, error) {
+func (c *stackCluster) over(ctx context.Context, t task) (bool, error) {
 	found, err := c.engine.ContainerInspect(ctx, t.container, client.ContainerInspectOptions{})
 	if cerrdefs.IsNotFound(err) {
 		return true, nil
@@ -59,7 +59,7 @@ func (c *cluster) over(ctx context.Context, t task) (bool, error) {
 
 // each calls do for several tasks at the same time. When all calls have succeeded, it calls then
 // for each task. It skips tasks that have ended.
-func (c *cluster) each(ctx context.Context, names []string, do func(context.Context, string, task) error,
+func (c *stackCluster) each(ctx context.Context, names []string, do func(context.Context, string, task) error,
 	then func(name string),
 ) error {
 	g, ctx := errgroup.WithContext(ctx)
@@ -87,7 +87,7 @@ func (c *cluster) each(ctx context.Context, names []string, do func(context.Cont
 }
 
 // Returned implements [harness.SelfHealing].
-func (c *cluster) Returned(ctx context.Context, names ...string) (bool, error) {
+func (c *stackCluster) Returned(ctx context.Context, names ...string) (bool, error) {
 	tasks, err := c.tasks(ctx)
 	if err != nil {
 		return false, err
@@ -102,7 +102,7 @@ func (c *cluster) Returned(ctx context.Context, names ...string) (bool, error) {
 
 // Restart kills the tasks that are still running, and waits until Swarm has started their
 // successors.
-func (c *cluster) Restart(ctx context.Context, names ...string) error {
+func (c *stackCluster) Restart(ctx context.Context, names ...string) error {
 	if err := c.Kill(ctx, names...); err != nil {
 		return err
 	}
@@ -121,7 +121,7 @@ func (c *cluster) Restart(ctx context.Context, names ...string) error {
 }
 
 // Pause implements [harness.Cluster].
-func (c *cluster) Pause(ctx context.Context, names ...string) error {
+func (c *stackCluster) Pause(ctx context.Context, names ...string) error {
 	names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return c.paused[name] })
 	return c.each(ctx, names, func(ctx context.Context, _ string, t task) error {
 		_, err := c.engine.ContainerPause(ctx, t.container, client.ContainerPauseOptions{})
@@ -130,7 +130,7 @@ func (c *cluster) Pause(ctx context.Context, names ...string) error {
 }
 
 // Resume implements [harness.Cluster].
-func (c *cluster) Resume(ctx context.Context, names ...string) error {
+func (c *stackCluster) Resume(ctx context.Context, names ...string) error {
 	names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !c.paused[name] })
 	return c.each(ctx, names, func(ctx context.Context, _ string, t task) error {
 		_, err := c.engine.ContainerUnpause(ctx, t.container, client.ContainerUnpauseOptions{})
@@ -139,20 +139,20 @@ func (c *cluster) Resume(ctx context.Context, names ...string) error {
 }
 
 // Partition implements [harness.Cluster].
-func (c *cluster) Partition(context.Context, ...[]string) error {
+func (c *stackCluster) Partition(context.Context, ...[]string) error {
 	return fmt.Errorf("partition: %w: a task cannot leave its service's network", harness.ErrUnsupported)
 }
 
 // Loss implements [harness.Cluster].
-func (c *cluster) Loss(context.Context, float64) error {
+func (c *stackCluster) Loss(context.Context, float64) error {
 	return fmt.Errorf("loss: %w: the stack's network cannot drop messages", harness.ErrUnsupported)
 }
 
 // Heal implements [harness.Cluster]. There is nothing to heal.
-func (c *cluster) Heal(context.Context) error { return nil }
+func (c *stackCluster) Heal(context.Context) error { return nil }
 
 // Ended implements [live.Processes].
-func (c *cluster) Ended() error {
+func (c *stackCluster) Ended() error {
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()
 	tasks, err := c.tasks(ctx)
@@ -168,7 +168,7 @@ func (c *cluster) Ended() error {
 }
 
 // execute runs a program in a process's container and waits until it has ended.
-func (c *cluster) execute(ctx context.Context, name string, command ...string) error {
+func (c *stackCluster) execute(ctx context.Context, name string, command ...string) error {
 	_, conn, err := docker.Exec(ctx, c.engine, c.running[name].container, command...)
 	if err != nil {
 		return fmt.Errorf("run %v in %s: %w", command, name, err)

@@ -34,8 +34,8 @@ const (
 	dataDir     = "/home/app_user/data" // the monitor's results, on a volume
 )
 
-// cluster is used from one goroutine.
-type cluster struct {
+// stackCluster is a cluster that a stack runs. It is used from one goroutine.
+type stackCluster struct {
 	backend *Backend
 	engine  *client.Client
 	spec    harness.ClusterSpec
@@ -74,7 +74,7 @@ func (b *Backend) Start(ctx context.Context, s harness.ClusterSpec) (harness.Clu
 	if err != nil {
 		return nil, errors.Join(err, engine.Close())
 	}
-	c := &cluster{
+	c := &stackCluster{
 		backend: b, engine: engine, spec: s, client: calls,
 		running: map[string]task{}, ended: map[string]string{}, paused: map[string]bool{},
 		output: filepath.Join(s.Dir, "monitor.out"),
@@ -97,7 +97,7 @@ func (b *Backend) Up(ctx context.Context, s harness.ClusterSpec) error {
 	if err != nil {
 		return err
 	}
-	c := started.(*cluster)
+	c := started.(*stackCluster)
 	err = poll(ctx, "all nodes to have heard of each other", upLimit, func() (bool, error) {
 		missing, err := c.Joined(ctx)
 		return len(missing) == 0, err
@@ -109,7 +109,7 @@ func (b *Backend) Up(ctx context.Context, s harness.ClusterSpec) error {
 	return c.engine.Close()
 }
 
-func (c *cluster) start(ctx context.Context, key string) error {
+func (c *stackCluster) start(ctx context.Context, key string) error {
 	if err := c.backend.deploy(ctx, c.spec, key); err != nil {
 		return err
 	}
@@ -147,7 +147,7 @@ func (c *cluster) start(ctx context.Context, key string) error {
 }
 
 // attach connects to the monitor's terminal.
-func (c *cluster) attach(ctx context.Context) error {
+func (c *stackCluster) attach(ctx context.Context) error {
 	attached, err := c.engine.ContainerAttach(ctx, c.running[harness.Monitor].container, client.ContainerAttachOptions{
 		Stream: true, Stdin: true, Stdout: true, Stderr: true, Logs: true,
 	})
@@ -168,7 +168,7 @@ func (c *cluster) attach(ctx context.Context) error {
 }
 
 // remove removes the stack. It works in any state of the stack.
-func (c *cluster) remove() error {
+func (c *stackCluster) remove() error {
 	// Clean up even if the run's own context has ended.
 	ctx, cancel := context.WithTimeout(context.Background(), removeLimit)
 	defer cancel()
@@ -178,7 +178,7 @@ func (c *cluster) remove() error {
 }
 
 // letGo closes all connections to the stack's processes.
-func (c *cluster) letGo() {
+func (c *stackCluster) letGo() {
 	c.client.Close()
 	if c.menu.Conn != nil {
 		c.menu.Close()
@@ -187,7 +187,7 @@ func (c *cluster) letGo() {
 }
 
 // saveLogs saves the output of each task. Swarm keeps the containers of ended tasks.
-func (c *cluster) saveLogs(ctx context.Context) error {
+func (c *stackCluster) saveLogs(ctx context.Context) error {
 	all := client.ContainerListOptions{All: true, Filters: ofStack(c.backend.stack())}
 	found, err := c.engine.ContainerList(ctx, all)
 	if err != nil {
@@ -205,7 +205,7 @@ func (c *cluster) saveLogs(ctx context.Context) error {
 	return failed
 }
 
-func (c *cluster) saveLog(ctx context.Context, container, path string) (err error) {
+func (c *stackCluster) saveLog(ctx context.Context, container, path string) (err error) {
 	logs, err := c.engine.ContainerLogs(ctx, container, client.ContainerLogsOptions{ShowStdout: true, ShowStderr: true})
 	if err != nil {
 		return fmt.Errorf("read the log of container %s: %w", container, err)
@@ -222,33 +222,33 @@ func (c *cluster) saveLog(ctx context.Context, container, path string) (err erro
 	return err
 }
 
-var _ harness.SelfHealing = (*cluster)(nil)
+var _ harness.SelfHealing = (*stackCluster)(nil)
 
 // Close implements [harness.Cluster].
-func (c *cluster) Close() error { return c.close() }
+func (c *stackCluster) Close() error { return c.close() }
 
 // Nodes implements [harness.Cluster].
-func (c *cluster) Nodes() []string { return slices.Clone(c.names) }
+func (c *stackCluster) Nodes() []string { return slices.Clone(c.names) }
 
 // Address implements [harness.Cluster].
-func (c *cluster) Address(node string) gossip.Address {
+func (c *stackCluster) Address(node string) gossip.Address {
 	if !slices.Contains(c.names, node) {
 		return ""
 	}
 	return gossip.Address(net.JoinHostPort(node, strconv.Itoa(nodePort)))
 }
 
-func (c *cluster) Menu(_ context.Context, line string) error {
+func (c *stackCluster) Menu(_ context.Context, line string) error {
 	_, err := io.WriteString(c.menu.Conn, line+"\n")
 	return err
 }
 
-func (c *cluster) MenuOutput(context.Context) (string, error) {
+func (c *stackCluster) MenuOutput(context.Context) (string, error) {
 	text, err := os.ReadFile(c.output)
 	return string(text), err
 }
 
-func (c *cluster) Results(ctx context.Context) (text, records []byte, err error) {
+func (c *stackCluster) Results(ctx context.Context) (text, records []byte, err error) {
 	if c.spec.Alone {
 		return nil, nil, nil
 	}
@@ -257,20 +257,20 @@ func (c *cluster) Results(ctx context.Context) (text, records []byte, err error)
 	return text, records, errors.Join(errText, errRecords)
 }
 
-func (c *cluster) read(ctx context.Context, file string) ([]byte, error) {
+func (c *stackCluster) read(ctx context.Context, file string) ([]byte, error) {
 	return docker.ReadFile(ctx, c.engine, c.running[harness.Monitor].container, dataDir+"/"+file)
 }
 
 // ReadStates implements [live.Processes].
-func (c *cluster) ReadStates(ctx context.Context) ([]byte, error) { return c.read(ctx, "states.json") }
+func (c *stackCluster) ReadStates(ctx context.Context) ([]byte, error) { return c.read(ctx, "states.json") }
 
 // RemoveStates implements [live.Processes].
-func (c *cluster) RemoveStates(ctx context.Context) error {
+func (c *stackCluster) RemoveStates(ctx context.Context) error {
 	return c.execute(ctx, harness.Monitor, "rm", "-f", dataDir+"/states.json")
 }
 
 // Awaits implements [live.Processes].
-func (c *cluster) Awaits(ctx context.Context, name string) (string, error) {
+func (c *stackCluster) Awaits(ctx context.Context, name string) (string, error) {
 	t, ok := c.running[name]
 	if !ok {
 		return "", fmt.Errorf("%s is not running", name)
@@ -279,7 +279,7 @@ func (c *cluster) Awaits(ctx context.Context, name string) (string, error) {
 }
 
 // View implements [live.Processes].
-func (c *cluster) View(ctx context.Context, name string) (harness.View, error) {
+func (c *stackCluster) View(ctx context.Context, name string) (harness.View, error) {
 	t, ok := c.running[name]
 	if !ok || c.paused[name] {
 		return harness.View{}, nil
@@ -287,12 +287,12 @@ func (c *cluster) View(ctx context.Context, name string) (harness.View, error) {
 	return live.ViewOf(ctx, c.node(t))
 }
 
-func (c *cluster) node(t task) wire.Node {
+func (c *stackCluster) node(t task) wire.Node {
 	return wire.Node{Client: c.client, HostPort: net.JoinHostPort(t.address, strconv.Itoa(nodePort))}
 }
 
 // Running implements [live.Processes].
-func (c *cluster) Running() []live.Node {
+func (c *stackCluster) Running() []live.Node {
 	var nodes []live.Node
 	for _, name := range c.names {
 		if t, ok := c.running[name]; ok {

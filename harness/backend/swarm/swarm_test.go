@@ -96,7 +96,7 @@ func TestTaskName(t *testing.T) {
 		"gossip_node.3":              "",
 		"":                           "",
 	} {
-		c := &cluster{backend: &Backend{Stack: "gossip"}}
+		c := &stackCluster{backend: &Backend{Stack: "gossip"}}
 		if got := c.processOf(map[string]string{"com.docker.swarm.task.name": name}); got != want {
 			t.Errorf("%q is %q, want %q", name, got, want)
 		}

@@ -26,7 +26,7 @@ type task struct {
 }
 
 // tasks returns the latest running task of each process. Paused tasks count as running.
-func (c *cluster) tasks(ctx context.Context) (map[string]task, error) {
+func (c *stackCluster) tasks(ctx context.Context) (map[string]task, error) {
 	found, err := c.engine.ContainerList(ctx, client.ContainerListOptions{Filters: ofStack(c.backend.stack())})
 	if err != nil {
 		return nil, fmt.Errorf("list containers: %w", err)
@@ -54,7 +54,7 @@ func byCreation(a, b container.Summary) int { return cmp.Compare(a.Created, b.Cr
 
 // processOf returns the name of the process that runs in a container with these labels, or "" if
 // the container does not belong to the stack. A task's name has the form STACK_SERVICE.SLOT.ID.
-func (c *cluster) processOf(labels map[string]string) string {
+func (c *stackCluster) processOf(labels map[string]string) string {
 	name, ours := strings.CutPrefix(labels["com.docker.swarm.task.name"], c.backend.stack()+"_")
 	parts := strings.Split(name, ".")
 	if !ours || len(parts) != 3 {

@@ -244,7 +244,7 @@ func brief(d time.Duration) string {
 
 // commands returns the command lines that run the best candidate, and the settings for Go programs.
 func (q question) commands(all []prediction) string {
-	text := all[0].Commands(q.Cluster)
+	text := all[0].Commands(q.Conditions)
 	for i, p := range all {
 		if p.Alone && p.Protocol.Name == "brr" && p.Detector.Rule == "" {
 			return text + "\n" + p.member(i == 0)

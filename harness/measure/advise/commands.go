@@ -15,7 +15,7 @@ import (
 func program() string { return hint.Path(os.Args[0]) }
 
 // Commands returns the command lines that start a cluster with these settings, and those that show a death in it.
-func (c Candidate) Commands(of Cluster) string {
+func (c Candidate) Commands(of Conditions) string {
 	return c.processes() + "\nTo watch a node die on this machine:\n\n" + c.scenario(of)
 }
 
@@ -54,7 +54,7 @@ func (c Candidate) processes() string {
 const mostProcesses = 64
 
 // scenario returns commands that show a death in a cluster with these settings.
-func (c Candidate) scenario(of Cluster) string {
+func (c Candidate) scenario(of Conditions) string {
 	flags := fmt.Sprintf(" --nodes %d", of.Nodes)
 	if of.Nodes > mostProcesses {
 		flags += " --backend sim"

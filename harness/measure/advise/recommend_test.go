@@ -69,7 +69,7 @@ func TestIntervals(t *testing.T) {
 
 // TestPredict checks that each death is found, and that a monitor costs bytes.
 func TestPredict(t *testing.T) {
-	q := question{Cluster: Cluster{16, 0.05, time.Millisecond}, seed: 3}
+	q := question{Conditions: Conditions{16, 0.05, time.Millisecond}, seed: 3}
 	all, err := predict(t.Context(), terminal.On(io.Discard), "", []*measure.Series{
 		q.series(kinds(16, false)[0], q.Loss, 1, time.Minute), q.series(kinds(16, true)[0], q.Loss, 1, time.Minute),
 	})
@@ -113,7 +113,7 @@ func TestCompare(t *testing.T) {
 
 // TestTexts checks that the answer claims no more than the simulation shows.
 func TestTexts(t *testing.T) {
-	q := question{Cluster: Cluster{Nodes: 8, Loss: 0.01}, Wishes: Wishes{Within: time.Minute, FalseAlarms: 1, Bytes: 100}}
+	q := question{Conditions: Conditions{Nodes: 8, Loss: 0.01}, Wishes: Wishes{Within: time.Minute, FalseAlarms: 1, Bytes: 100}}
 	p := prediction{
 		Candidate: kinds(8, false)[0], found: []time.Duration{80 * time.Second}, bytes: 300, watched: 3 * time.Hour, wrong: 0.5,
 		hard: &prediction{alarms: 2, watched: time.Hour},
@@ -144,7 +144,7 @@ func TestTexts(t *testing.T) {
 
 func TestLargeScenariosAreSimulated(t *testing.T) {
 	for nodes, want := range map[int]bool{mostProcesses: false, mostProcesses + 1: true} {
-		text := kinds(nodes, false)[0].scenario(Cluster{Nodes: nodes})
+		text := kinds(nodes, false)[0].scenario(Conditions{Nodes: nodes})
 		if strings.Contains(text, " --backend sim") != want {
 			t.Errorf("%d nodes: simulated %v, want %v:\n%s", nodes, !want, want, text)
 		}

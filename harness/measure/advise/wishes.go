@@ -13,8 +13,8 @@ import (
 	"gossiprpc/harness/tasks/settings"
 )
 
-// Cluster is what the user knows of the cluster.
-type Cluster struct {
+// Conditions are what the user knows of the cluster.
+type Conditions struct {
 	Nodes int
 	Loss  float64       // share of all messages that are lost, those to the monitor too
 	Delay time.Duration // of each message
@@ -29,7 +29,7 @@ type Wishes struct {
 
 // question is a cluster with the user's wishes.
 type question struct {
-	Cluster
+	Conditions
 	Wishes
 	alone  []bool // ways to decide: false: with a monitor, true: without
 	effort float64
@@ -51,7 +51,7 @@ func read(environ []string) (question, error) {
 		return question{}, err
 	}
 	q := question{
-		Cluster: Cluster{v.Nodes, v.Loss, v.Delay}, Wishes: Wishes{v.Within, v.FalseAlarms, v.Bytes},
+		Conditions: Conditions{v.Nodes, v.Loss, v.Delay}, Wishes: Wishes{v.Within, v.FalseAlarms, v.Bytes},
 		alone: []bool{v.Alone}, effort: v.Effort, seed: v.Seed,
 	}
 	if !v.Given("MONITOR") {

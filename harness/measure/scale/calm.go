@@ -9,7 +9,7 @@ import (
 )
 
 // Cost implements [harness.Metered].
-func (c *cluster) Cost(ctx context.Context) (cost harness.Cost, err error) {
+func (c *crowdCluster) Cost(ctx context.Context) (cost harness.Cost, err error) {
 	if cost.Provider, err = c.used(ctx, harness.Provider); err != nil {
 		return cost, err
 	}

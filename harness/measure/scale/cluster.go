@@ -22,8 +22,8 @@ import (
 // scans the stacks of all connections, runs a third as often.
 const gcPercent = "GOGC=300"
 
-// cluster is a cluster whose nodes are in crowds. It is also the backend that starts this cluster.
-type cluster struct {
+// crowdCluster is a cluster whose nodes are in crowds. It is also the backend that starts this cluster.
+type crowdCluster struct {
 	Options
 	site
 	crowds []*child.Process
@@ -43,7 +43,7 @@ type place struct {
 }
 
 // Name implements harness.Backend.
-func (c *cluster) Name() string {
+func (c *crowdCluster) Name() string {
 	if c.Kubernetes != nil {
 		return c.Kubernetes.Name()
 	}
@@ -52,7 +52,7 @@ func (c *cluster) Name() string {
 
 // Start implements harness.Backend. It returns when all nodes know each other: until then the
 // machine may be too busy for the right verdicts.
-func (c *cluster) Start(ctx context.Context, s harness.ClusterSpec) (harness.Cluster, error) {
+func (c *crowdCluster) Start(ctx context.Context, s harness.ClusterSpec) (harness.Cluster, error) {
 	of := s
 	of.Nodes, of.Speed, of.Unrecorded = 0, 0, true // the intervals are the script's own
 	open := c.here
@@ -71,7 +71,7 @@ func (c *cluster) Start(ctx context.Context, s harness.ClusterSpec) (harness.Clu
 	return c, nil
 }
 
-func (c *cluster) startCrowds(ctx context.Context, s harness.ClusterSpec) error {
+func (c *crowdCluster) startCrowds(ctx context.Context, s harness.ClusterSpec) error {
 	c.places = map[string]place{}
 	for i := range c.Crowds {
 		first, next := i*s.Nodes/c.Crowds, (i+1)*s.Nodes/c.Crowds
@@ -104,7 +104,7 @@ func (c *cluster) startCrowds(ctx context.Context, s harness.ClusterSpec) error 
 // nodes that join at once have nothing but first meetings: three times the messages of a cluster at rest.
 const startsPerSecond = 10
 
-func (c *cluster) startNodes(ctx context.Context, _ harness.ClusterSpec) error {
+func (c *crowdCluster) startNodes(ctx context.Context, _ harness.ClusterSpec) error {
 	next := time.NewTicker(time.Second / startsPerSecond)
 	defer next.Stop()
 	for i, name := range c.names {
@@ -126,12 +126,12 @@ const poll = 500 * time.Millisecond
 
 // limit returns the timeout for joining, and for coming to rest. It depends on the machine, not on the
 // protocol.
-func (c *cluster) limit() time.Duration {
+func (c *crowdCluster) limit() time.Duration {
 	return time.Minute + time.Duration(len(c.names))*500*time.Millisecond
 }
 
 // join waits until every node knows every other one, and the monitor knows them all.
-func (c *cluster) join(ctx context.Context, _ harness.ClusterSpec) error {
+func (c *crowdCluster) join(ctx context.Context, _ harness.ClusterSpec) error {
 	c.begin()
 	missing := ""
 	err := live.PollFor(ctx, "all to know each other", c.limit(), poll, func() (done bool, err error) {
@@ -148,7 +148,7 @@ func (c *cluster) join(ctx context.Context, _ harness.ClusterSpec) error {
 }
 
 // missing returns what is missing until all nodes know each other, or "" if they do.
-func (c *cluster) missing(ctx context.Context) (string, error) {
+func (c *crowdCluster) missing(ctx context.Context) (string, error) {
 	all, err := c.look()
 	if err != nil {
 		return "", err
@@ -165,7 +165,7 @@ func (c *cluster) missing(ctx context.Context) (string, error) {
 }
 
 // settle waits until the nodes are at rest. A timeout is no error: in a large ring it can take an hour.
-func (c *cluster) settle(ctx context.Context, _ harness.ClusterSpec) error {
+func (c *crowdCluster) settle(ctx context.Context, _ harness.ClusterSpec) error {
 	err := live.PollFor(ctx, "all to be at rest", c.limit(), poll, func() (bool, error) {
 		all, err := c.look()
 		c.Tell(fmt.Sprintf("%d nodes are not at rest yet", all.Awaits))
@@ -179,7 +179,7 @@ func (c *cluster) settle(ctx context.Context, _ harness.ClusterSpec) error {
 }
 
 // look returns the summary of all nodes.
-func (c *cluster) look() (all crowd.Summary, err error) {
+func (c *crowdCluster) look() (all crowd.Summary, err error) {
 	for _, p := range c.crowds {
 		s, err := c.ask(p, "look")
 		if err != nil {
@@ -191,7 +191,7 @@ func (c *cluster) look() (all crowd.Summary, err error) {
 }
 
 // ask gives a crowd an order and returns its answer.
-func (c *cluster) ask(p *child.Process, order string) (s crowd.Summary, err error) {
+func (c *crowdCluster) ask(p *child.Process, order string) (s crowd.Summary, err error) {
 	answer, err := p.Ask(order)
 	if err != nil {
 		return s, fmt.Errorf("crowd%d, see its log: %w", slices.Index(c.crowds, p)+1, err)
@@ -200,13 +200,13 @@ func (c *cluster) ask(p *child.Process, order string) (s crowd.Summary, err erro
 }
 
 // Nodes implements harness.Cluster, as the methods below do.
-func (c *cluster) Nodes() []string { return slices.Clone(c.names) }
+func (c *crowdCluster) Nodes() []string { return slices.Clone(c.names) }
 
-func (c *cluster) Address(name string) gossip.Address {
+func (c *crowdCluster) Address(name string) gossip.Address {
 	return c.places[name].address
 }
 
-func (c *cluster) Wait(ctx context.Context, d time.Duration) error {
+func (c *crowdCluster) Wait(ctx context.Context, d time.Duration) error {
 	for i, p := range c.crowds {
 		select {
 		case <-p.Ended:
@@ -218,7 +218,7 @@ func (c *cluster) Wait(ctx context.Context, d time.Duration) error {
 }
 
 // Kill ends nodes, those of one crowd at the same instant.
-func (c *cluster) Kill(_ context.Context, names ...string) error {
+func (c *crowdCluster) Kill(_ context.Context, names ...string) error {
 	ports := map[*child.Process]string{}
 	for _, name := range names {
 		p, ok := c.places[name]
@@ -236,7 +236,7 @@ func (c *cluster) Kill(_ context.Context, names ...string) error {
 }
 
 // Restart starts nodes that do not run.
-func (c *cluster) Restart(_ context.Context, names ...string) error {
+func (c *crowdCluster) Restart(_ context.Context, names ...string) error {
 	for _, name := range names {
 		p, ok := c.places[name]
 		if !ok {
@@ -254,7 +254,7 @@ func (c *cluster) Restart(_ context.Context, names ...string) error {
 }
 
 // Joined returns an error until all nodes know each other. Crowds do not tell which node misses which.
-func (c *cluster) Joined(ctx context.Context) (map[string][]string, error) {
+func (c *crowdCluster) Joined(ctx context.Context) (map[string][]string, error) {
 	missing, err := c.missing(ctx)
 	if missing != "" {
 		err = errors.New(missing)
@@ -262,15 +262,15 @@ func (c *cluster) Joined(ctx context.Context) (map[string][]string, error) {
 	return nil, err
 }
 
-func (c *cluster) Unsettled(context.Context) (harness.Unrest, error) {
+func (c *crowdCluster) Unsettled(context.Context) (harness.Unrest, error) {
 	return harness.Unrest{}, harness.ErrUnsupported
 }
 
 // SuspectMatrix is not supported: scenarios read the matrix once a second, and it has a cell for each pair
 // of nodes.
-func (c *cluster) SuspectMatrix(context.Context) ([][]int, error) { return nil, harness.ErrUnsupported }
+func (c *crowdCluster) SuspectMatrix(context.Context) ([][]int, error) { return nil, harness.ErrUnsupported }
 
-func (c *cluster) Close() error {
+func (c *crowdCluster) Close() error {
 	for _, p := range c.crowds {
 		_ = p.Process.Kill() // it may have ended
 		_ = p.End()          // the error says that it was killed

@@ -132,7 +132,7 @@ func (r Report) Passed() bool {
 // Run starts a cluster, runs the scenario on it, and ends it. A step that fails is in the report.
 // An error means that something could not be run or measured.
 func Run(ctx context.Context, o Options) (Report, error) {
-	c := &cluster{Options: o}
+	c := &crowdCluster{Options: o}
 	options := scenario.DefaultOptions()
 	options.Backend, options.Protocol, options.Nodes, options.Seed = c, o.Protocol.Name, o.Nodes, o.Seed
 	options.Freshness, options.Runs, options.Opened = o.Freshness, o.Runs, o.Opened
@@ -149,7 +149,7 @@ func Run(ctx context.Context, o Options) (Report, error) {
 }
 
 // judge adds to the report why the run has not passed. It returns an error if the run broke off.
-func (c *cluster) judge(out scenario.Outcome) error {
+func (c *crowdCluster) judge(out scenario.Outcome) error {
 	reasons := strings.Join(out.Reasons, "; ")
 	switch {
 	case out.Verdict == harness.Pass:
@@ -173,16 +173,16 @@ func (p progress) Waiting(_ time.Duration, what, detail string) {
 }
 
 // begin begins the next step.
-func (c *cluster) begin() {
+func (c *crowdCluster) begin() {
 	c.report.Steps = append(c.report.Steps, Step{Name: stepNames[len(c.report.Steps)]})
 	c.began = time.Now()
 }
 
 // step returns the latest step.
-func (c *cluster) step() *Step { return &c.report.Steps[len(c.report.Steps)-1] }
+func (c *crowdCluster) step() *Step { return &c.report.Steps[len(c.report.Steps)-1] }
 
 // hear adds a line of the scenario's events.jsonl to the report.
-func (c *cluster) hear(line []byte) {
+func (c *crowdCluster) hear(line []byte) {
 	var e struct {
 		Event  string
 		Detail json.RawMessage

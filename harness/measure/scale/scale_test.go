@@ -82,7 +82,7 @@ func TestJudge(t *testing.T) {
 		{steps: 4, verdict: harness.Unknown, cases: 1, broken: true},
 		{steps: 0, verdict: harness.Fail, broken: true},
 	} {
-		r := &cluster{}
+		r := &crowdCluster{}
 		for range c.steps {
 			r.begin()
 		}

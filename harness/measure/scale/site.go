@@ -43,7 +43,7 @@ type servers interface {
 	local.Processes
 }
 
-func (c *cluster) here(ctx context.Context, s harness.ClusterSpec) (site, error) {
+func (c *crowdCluster) here(ctx context.Context, s harness.ClusterSpec) (site, error) {
 	backend := &local.Backend{
 		Programs: c.Programs, Flags: []string{"--connections", strconv.Itoa(connections(c.Options.Nodes))},
 		Environment: []string{gcPercent},
@@ -80,7 +80,7 @@ func (h here) usedBy(_ context.Context, i int) (harness.Usage, error) { return u
 // pods is a site on Kubernetes. Each crowd has its own pod.
 type pods struct{ kubernetes.Pods }
 
-func (c *cluster) onKubernetes(ctx context.Context, s harness.ClusterSpec) (site, error) {
+func (c *crowdCluster) onKubernetes(ctx context.Context, s harness.ClusterSpec) (site, error) {
 	b := *c.Kubernetes
 	b.Flags = []string{"--connections", strconv.Itoa(connections(c.Options.Nodes))}
 	b.Environment = []string{gcPercent}

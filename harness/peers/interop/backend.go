@@ -31,26 +31,26 @@ func (b Backend) Start(ctx context.Context, s harness.ClusterSpec) (harness.Clus
 	if err != nil {
 		return nil, err
 	}
-	return &cluster{Cluster: inner, mix: b.Mix, spec: s}, nil
+	return &mixedCluster{Cluster: inner, mix: b.Mix, spec: s}, nil
 }
 
-// cluster is a mixed cluster. It differs from other clusters only in Joined.
-type cluster struct {
+// mixedCluster is a mixed cluster. It differs from other clusters only in Joined.
+type mixedCluster struct {
 	harness.Cluster
 	mix  Mix
 	spec harness.ClusterSpec
 	told time.Time // when Joined first found that no node was missing
 }
 
-// Signs implements [harness.Witness].
-func (c *cluster) Signs(ctx context.Context) ([]gossip.Address, error) {
-	return c.Cluster.(harness.Witness).Signs(ctx)
+// Signs implements [harness.Sensing].
+func (c *mixedCluster) Signs(ctx context.Context) ([]gossip.Address, error) {
+	return c.Cluster.(harness.Sensing).Signs(ctx)
 }
 
 // Joined checks whether all Go nodes have heard of each other. If the monitor is a Python process,
 // Joined checks only whether the monitor knows all nodes. Python nodes cannot be asked, so the
 // cluster counts as joined only one cycle of rounds later.
-func (c *cluster) Joined(ctx context.Context) (map[string][]string, error) {
+func (c *mixedCluster) Joined(ctx context.Context) (map[string][]string, error) {
 	missing, err := c.lacking(ctx)
 	if err != nil || len(missing) > 0 {
 		return missing, err
@@ -64,7 +64,7 @@ func (c *cluster) Joined(ctx context.Context) (map[string][]string, error) {
 	return nil, nil
 }
 
-func (c *cluster) lacking(ctx context.Context) (map[string][]string, error) {
+func (c *mixedCluster) lacking(ctx context.Context) (map[string][]string, error) {
 	lacking := map[string][]string{}
 	if c.mix.Python(harness.Monitor) {
 		mapping, err := c.Mapping(ctx)

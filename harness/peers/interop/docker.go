@@ -44,5 +44,5 @@ func (b Docker) Start(ctx context.Context, s harness.ClusterSpec) (harness.Clust
 	if err != nil {
 		return nil, err
 	}
-	return &cluster{Cluster: inner, mix: b.Mix, spec: s}, nil
+	return &mixedCluster{Cluster: inner, mix: b.Mix, spec: s}, nil
 }

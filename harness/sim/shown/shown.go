@@ -19,7 +19,7 @@ import (
 // World is a simulated cluster that reports each step to a stream. It belongs to one goroutine.
 type World struct {
 	*sim.World
-	cluster *watch.Cluster
+	cluster *watch.Narrator
 	stream  *viewer.Stream
 }
 

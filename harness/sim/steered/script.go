@@ -27,7 +27,7 @@ type Wrong struct {
 	Column int    `json:"column,omitempty"`
 }
 
-// Explain describes an error of [Cluster.Act] for a page, with its position in the
+// Explain describes an error of [Simulator.Act] for a page, with its position in the
 // script if it has one.
 func Explain(err error) Wrong {
 	answer := Wrong{Error: err.Error()}
@@ -50,7 +50,7 @@ type play struct {
 }
 
 // script ends the current cluster and starts a script instead.
-func (c *Cluster) script(text string) error {
+func (c *Simulator) script(text string) error {
 	c.end()
 	p := &play{}
 	p.next, p.stop = iter.Pull(func(yield func(time.Duration) bool) {
@@ -65,7 +65,7 @@ func (c *Cluster) script(text string) error {
 }
 
 // run runs a script in a temporary folder.
-func (c *Cluster) run(text string, yield func(time.Duration) bool) (out scenario.Outcome, err error) {
+func (c *Simulator) run(text string, yield func(time.Duration) bool) (out scenario.Outcome, err error) {
 	runs, err := os.MkdirTemp("", "script")
 	if err != nil {
 		return out, fmt.Errorf("script: %w", err)
@@ -88,7 +88,7 @@ func (c *Cluster) run(text string, yield func(time.Duration) bool) (out scenario
 }
 
 // goOn resumes the script until it waits again. If the script has ended, goOn ends its cluster too.
-func (c *Cluster) goOn() {
+func (c *Simulator) goOn() {
 	p := c.play
 	var more bool
 	if p.wait, more = p.next(); more {
@@ -107,7 +107,7 @@ func (c *Cluster) goOn() {
 }
 
 // end cancels the running script, if any, and drops the cluster.
-func (c *Cluster) end() {
+func (c *Simulator) end() {
 	p := c.play
 	c.play, c.world = nil, nil
 	if p != nil {
@@ -116,12 +116,12 @@ func (c *Cluster) end() {
 }
 
 // Playing reports whether a script runs. A script may run faster than real time.
-func (c *Cluster) Playing() bool { return c.play != nil }
+func (c *Simulator) Playing() bool { return c.play != nil }
 
 // stage is the backend for scripts. It reports the events of their clusters to the viewer.
 type stage struct {
 	sim.Backend
-	c    *Cluster
+	c    *Simulator
 	pass func(context.Context, time.Duration) error
 }
 
@@ -151,7 +151,7 @@ func (s stage) Start(ctx context.Context, spec harness.ClusterSpec) (harness.Clu
 }
 
 // note passes a line of the harness's diary, with an action or observation, to the viewer.
-func (c *Cluster) note(line []byte) {
+func (c *Simulator) note(line []byte) {
 	if c.world == nil {
 		return
 	}

@@ -1,6 +1,6 @@
 // Package steered runs a cluster in virtual time that a web page can act on.
 //
-// [Cluster.Act] takes actions as JSON, in the format of the lab's page. [Cluster.Advance]
+// [Simulator.Act] takes actions as JSON, in the format of the lab's page. [Simulator.Advance]
 // lets time pass. The events go to the viewer. The package also runs in a browser: see
 // the command in wasm.
 package steered
@@ -79,9 +79,9 @@ func (s Settings) network(c *sim.Config) {
 	}
 }
 
-// Cluster is the simulated cluster that currently runs. It belongs to one goroutine. The
+// Simulator is the simulated cluster that currently runs. It belongs to one goroutine. The
 // first act must create a cluster.
-type Cluster struct {
+type Simulator struct {
 	put      func(at time.Duration, e viewer.Event)
 	settings Settings
 	world    *shown.World // nil if no cluster runs
@@ -90,12 +90,12 @@ type Cluster struct {
 
 // New returns a Cluster without any nodes yet. put receives all events, of one
 // cluster after the other.
-func New(put func(at time.Duration, e viewer.Event)) *Cluster {
-	return &Cluster{put: put, settings: DefaultSettings()}
+func New(put func(at time.Duration, e viewer.Event)) *Simulator {
+	return &Simulator{put: put, settings: DefaultSettings()}
 }
 
 // Advance lets time pass.
-func (c *Cluster) Advance(d time.Duration) {
+func (c *Simulator) Advance(d time.Duration) {
 	for d > 0 && c.play != nil {
 		step := min(d, c.play.wait)
 		c.world.Run(step)
@@ -111,7 +111,7 @@ func (c *Cluster) Advance(d time.Duration) {
 
 // Act performs an action for the page; [ReadAct] describes the format. A new cluster
 // keeps all settings that the action does not mention.
-func (c *Cluster) Act(text []byte) error {
+func (c *Simulator) Act(text []byte) error {
 	next := struct {
 		Do string `json:"do"`
 		Settings
@@ -134,7 +134,7 @@ func (c *Cluster) Act(text []byte) error {
 	return c.do(a)
 }
 
-func (c *Cluster) anew(s Settings) error {
+func (c *Simulator) anew(s Settings) error {
 	config, err := s.config()
 	if err != nil {
 		return err
@@ -148,7 +148,7 @@ func (c *Cluster) anew(s Settings) error {
 	return nil
 }
 
-func (c *Cluster) do(a Act) error {
+func (c *Simulator) do(a Act) error {
 	w := c.world
 	switch a.Do {
 	case "heal":
@@ -178,7 +178,7 @@ func (c *Cluster) do(a Act) error {
 }
 
 // disturb performs the actions that name processes.
-func (c *Cluster) disturb(a Act) error {
+func (c *Simulator) disturb(a Act) error {
 	w := c.world
 	known := append(w.Nodes(), harness.Monitor, harness.Provider)
 	for _, name := range a.Nodes {

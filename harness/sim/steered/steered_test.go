@@ -12,7 +12,7 @@ import (
 	"gossiprpc/internal/viewer"
 )
 
-func start(t *testing.T, act string) (*Cluster, *viewer.State) {
+func start(t *testing.T, act string) (*Simulator, *viewer.State) {
 	t.Helper()
 	state := viewer.NewState()
 	c := New(state.Put)
@@ -21,7 +21,7 @@ func start(t *testing.T, act string) (*Cluster, *viewer.State) {
 	return c, state
 }
 
-func do(t *testing.T, c *Cluster, act string) {
+func do(t *testing.T, c *Simulator, act string) {
 	t.Helper()
 	if err := c.Act([]byte(act)); err != nil {
 		t.Fatalf("%s: %v", act, err)
@@ -147,7 +147,7 @@ func TestScripts(t *testing.T) {
 	}
 }
 
-func script(t *testing.T, c *Cluster, text string) {
+func script(t *testing.T, c *Simulator, text string) {
 	t.Helper()
 	act, err := json.Marshal(Act{Do: "script", Text: text})
 	if err != nil {
@@ -157,7 +157,7 @@ func script(t *testing.T, c *Cluster, text string) {
 }
 
 // playOut lets time pass until the script ends, in steps that do not match the script's own waits.
-func playOut(t *testing.T, c *Cluster) {
+func playOut(t *testing.T, c *Simulator) {
 	t.Helper()
 	for range 3000 {
 		c.Advance(370 * time.Millisecond)

@@ -29,7 +29,7 @@ func Run(ctx context.Context, o scenario.Options, paced bool, ready func(address
 	if err := o.Validate(); err != nil {
 		return err
 	}
-	c := &cluster{hub: viewer.NewHub(viewer.DefaultHistory), paced: paced, pace: 1, options: o, acts: make(chan act)}
+	c := &liveCluster{hub: viewer.NewHub(viewer.DefaultHistory), paced: paced, pace: 1, options: o, acts: make(chan act)}
 	token := rand.Text()
 	handler, err := control(c, token)
 	if err != nil {
@@ -65,7 +65,7 @@ func actsOn(b harness.Backend, paced bool) []string {
 
 // control returns the handler for the page, its event stream and its actions. All their addresses
 // begin with the token.
-func control(c *cluster, token string) (http.Handler, error) {
+func control(c *liveCluster, token string) (http.Handler, error) {
 	scripts, err := scripts()
 	if err != nil {
 		return nil, err
@@ -94,7 +94,7 @@ func control(c *cluster, token string) (http.Handler, error) {
 	return viewer.Secure(all), nil
 }
 
-func takeAct(w http.ResponseWriter, r *http.Request, c *cluster) {
+func takeAct(w http.ResponseWriter, r *http.Request, c *liveCluster) {
 	text, err := io.ReadAll(http.MaxBytesReader(w, r.Body, mostAsked))
 	if err != nil {
 		refuse(w, http.StatusBadRequest, fmt.Errorf("act: %w", err))
@@ -115,7 +115,7 @@ func takeAct(w http.ResponseWriter, r *http.Request, c *cluster) {
 
 // action parses an action and returns the function that performs it. It returns an error if the
 // action is invalid.
-func (c *cluster) action(text []byte) (func(context.Context) error, error) {
+func (c *liveCluster) action(text []byte) (func(context.Context) error, error) {
 	var next settings
 	a, err := steered.ReadAct(text, &next)
 	if err != nil {
@@ -150,7 +150,7 @@ func (c *cluster) action(text []byte) (func(context.Context) error, error) {
 const MostNodes = 64
 
 // add starts one more node.
-func (c *cluster) add(ctx context.Context) error {
+func (c *liveCluster) add(ctx context.Context) error {
 	if c.session != nil && c.session.Nodes() >= MostNodes {
 		return fmt.Errorf("add: the cluster has %d nodes, and the page can show at most %d", c.session.Nodes(), MostNodes)
 	}
@@ -167,7 +167,7 @@ type settings struct {
 }
 
 // anew returns a function that replaces the current cluster by a new one.
-func (c *cluster) anew(a settings) (func(context.Context) error, error) {
+func (c *liveCluster) anew(a settings) (func(context.Context) error, error) {
 	if _, ok := protocol.ByName(a.Protocol); a.Protocol != "" && !ok {
 		return nil, fmt.Errorf("protocol %q: want one of %s", a.Protocol, strings.Join(protocol.Choices(), ", "))
 	}
@@ -201,7 +201,7 @@ func refuse(w http.ResponseWriter, status int, err error) {
 }
 
 // sendScript sends a script that repeats all actions on the cluster so far.
-func sendScript(w http.ResponseWriter, r *http.Request, c *cluster) {
+func sendScript(w http.ResponseWriter, r *http.Request, c *liveCluster) {
 	var text string
 	err := c.ask(r.Context(), func(context.Context) error {
 		if c.session == nil {

@@ -18,9 +18,9 @@ import (
 // recordLag is the maximum delay until an event of a real process is in its flight record.
 const recordLag = 2 * time.Second
 
-// cluster is the lab's current cluster, with the event stream for its viewers. Only the goroutine
+// liveCluster is the lab's current cluster, with the event stream for its viewers. Only the goroutine
 // of drive may use it.
-type cluster struct {
+type liveCluster struct {
 	hub     *viewer.Hub
 	paced   bool    // the cluster has virtual time, which must keep step with the wall clock
 	pace    float64 // if paced: seconds of virtual time in one real second
@@ -42,7 +42,7 @@ type act struct {
 }
 
 // ask passes an action to drive, and waits for its result.
-func (c *cluster) ask(ctx context.Context, do func(ctx context.Context) error) error {
+func (c *liveCluster) ask(ctx context.Context, do func(ctx context.Context) error) error {
 	if c.playing.Load() {
 		return errors.New("a script is running: wait until it has ended")
 	}
@@ -61,7 +61,7 @@ func (c *cluster) ask(ctx context.Context, do func(ctx context.Context) error) e
 }
 
 // drive starts the cluster, and then lets time pass and performs actions until ctx ends.
-func (c *cluster) drive(ctx context.Context) error {
+func (c *liveCluster) drive(ctx context.Context) error {
 	if err := c.open(ctx, c.options); err != nil {
 		return err
 	}
@@ -94,7 +94,7 @@ func (c *cluster) drive(ctx context.Context) error {
 
 // pass lets a short time pass. If the cluster has failed, pass closes it. The page continues to
 // show its last state.
-func (c *cluster) pass(ctx context.Context) {
+func (c *liveCluster) pass(ctx context.Context) {
 	now, err := c.session.Wait()
 	c.written.Store(&now)
 	if err != nil && ctx.Err() == nil {
@@ -104,13 +104,13 @@ func (c *cluster) pass(ctx context.Context) {
 
 // tell reports why a run has ended, on the terminal and on the page. It must be called only after
 // the run's follower has ended.
-func (c *cluster) tell(why string) {
+func (c *liveCluster) tell(why string) {
 	c.options.Progress.Event(0, why)
 	c.hub.Put(c.last, viewer.EndOfRun{Text: why})
 }
 
 // put adds an event of the current run to the stream.
-func (c *cluster) put(at time.Duration, e viewer.Event) {
+func (c *liveCluster) put(at time.Duration, e viewer.Event) {
 	c.last = at
 	if run, ok := e.(viewer.Run); ok {
 		run.Ahead = c.paced && c.playing.Load() // scripts do not wait in virtual time
@@ -120,7 +120,7 @@ func (c *cluster) put(at time.Duration, e viewer.Event) {
 }
 
 // open closes the current cluster and starts a new one.
-func (c *cluster) open(ctx context.Context, o scenario.Options) error {
+func (c *liveCluster) open(ctx context.Context, o scenario.Options) error {
 	if err := c.close(); err != nil {
 		return err
 	}
@@ -134,7 +134,7 @@ func (c *cluster) open(ctx context.Context, o scenario.Options) error {
 }
 
 // follow streams a run to the viewers, from its beginning.
-func (c *cluster) follow(ctx context.Context, folder string) {
+func (c *liveCluster) follow(ctx context.Context, folder string) {
 	c.written.Store(&time.Time{})
 	written := func() time.Time { return time.Now().Add(-recordLag) }
 	if c.paced {
@@ -153,7 +153,7 @@ func (c *cluster) follow(ctx context.Context, folder string) {
 }
 
 // close ends the cluster, and waits until all its events have been streamed.
-func (c *cluster) close() error {
+func (c *liveCluster) close() error {
 	if c.session == nil {
 		return nil
 	}
@@ -163,7 +163,7 @@ func (c *cluster) close() error {
 }
 
 // word returns a function that runs one line of a script.
-func (c *cluster) word(line string) func(context.Context) error {
+func (c *liveCluster) word(line string) func(context.Context) error {
 	return func(context.Context) error {
 		if c.session == nil {
 			return errors.New("no cluster runs: start a new one")
@@ -173,7 +173,7 @@ func (c *cluster) word(line string) func(context.Context) error {
 }
 
 // script returns a function that schedules a script. The script replaces the current cluster.
-func (c *cluster) script(text string) func(context.Context) error {
+func (c *liveCluster) script(text string) func(context.Context) error {
 	return func(context.Context) error {
 		c.job = text
 		return nil
@@ -181,7 +181,7 @@ func (c *cluster) script(text string) func(context.Context) error {
 }
 
 // play runs the scheduled script. Other actions are refused until the script has ended.
-func (c *cluster) play(ctx context.Context) error {
+func (c *liveCluster) play(ctx context.Context) error {
 	text := c.job
 	c.job = ""
 	if err := c.close(); err != nil {

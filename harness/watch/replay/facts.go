@@ -168,19 +168,19 @@ type facts struct {
 	joined   []gossip.Address                   // in join order
 }
 
-// witness takes the place of a process's machine. It reports the calls that the process has
+// standIn takes the place of a process's machine. It reports the calls that the process has
 // received.
-type witness struct {
+type standIn struct {
 	*facts
 	life watch.Life
 	kind recording.Kind
 }
 
 // Deadline implements [machine.Machine].
-func (w *witness) Deadline() (time.Time, bool) { return time.Time{}, false }
+func (w *standIn) Deadline() (time.Time, bool) { return time.Time{}, false }
 
 // Step implements [machine.Machine].
-func (w *witness) Step(now time.Time, ev machine.Event) []machine.Effect {
+func (w *standIn) Step(now time.Time, ev machine.Event) []machine.Effect {
 	at := w.life.At(now)
 	switch ev := ev.(type) {
 	case machine.Start:
@@ -191,7 +191,7 @@ func (w *witness) Step(now time.Time, ev machine.Event) []machine.Effect {
 	return nil
 }
 
-func (w *witness) begin(at time.Duration) {
+func (w *standIn) begin(at time.Duration) {
 	start := viewer.Start{Who: w.life.Name, Life: w.life.Number}
 	switch w.kind {
 	case recording.Node:
@@ -213,7 +213,7 @@ func (w *witness) begin(at time.Duration) {
 	w.stream.Put(at, start)
 }
 
-func (w *witness) called(at time.Duration, r machine.Request) {
+func (w *standIn) called(at time.Duration, r machine.Request) {
 	switch r := r.(type) {
 	case machine.Message:
 		w.message(at, r)
@@ -243,7 +243,7 @@ func (f *facts) join(at time.Duration, node gossip.Address) {
 }
 
 // message reports a call between nodes, from the record of the receiver.
-func (w *witness) message(at time.Duration, m machine.Message) {
+func (w *standIn) message(at time.Duration, m machine.Message) {
 	to, from := w.stream.Node(at, w.life.Self), w.stream.Node(at, m.From)
 	send := viewer.Send{ID: w.stream.Call(), From: from, To: to, Message: m.Message.Kind()}
 	if w.run.Aligned {
@@ -256,7 +256,7 @@ func (w *witness) message(at time.Duration, m machine.Message) {
 
 // heard returns what the receiver learns from a message. Every message is a sign of life from its
 // sender.
-func (w *witness) heard(at time.Duration, to, from int, m machine.Message) viewer.Heard {
+func (w *standIn) heard(at time.Duration, to, from int, m machine.Message) viewer.Heard {
 	h := viewer.Heard{Node: to, Via: from, Message: m.Message.Kind()}
 	add := func(of int, e gossip.DigestEntry, renewed int) {
 		pair := viewer.Pair{By: to, Of: of}

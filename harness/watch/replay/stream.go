@@ -79,7 +79,7 @@ type show struct {
 	run     *Run
 	diary   clusterDetail
 	stream  *viewer.Stream
-	cluster *watch.Cluster
+	cluster *watch.Narrator
 	facts   *facts // nil: the machines are replayed
 	line    timeline
 }
@@ -132,7 +132,7 @@ func (s *show) addLife(l *life, next func() (recording.Record, error)) error {
 	life := watch.Life{Name: l.name, Self: l.header.Self, Number: l.number, At: s.run.at}
 	var m machine.Machine
 	if s.facts != nil {
-		m = &witness{s.facts, life, l.header.Kind}
+		m = &standIn{s.facts, life, l.header.Kind}
 	} else {
 		played, err := rebuild(l.header)
 		if err != nil {
