@@ -11,15 +11,15 @@ import (
 )
 
 type giveAdvice struct {
-	Protocol string `arg:"" optional:"" help:"Find the limits of this protocol's intervals, in place of a recommendation."`
+	Protocol string `arg:"" optional:"" help:"Find the limits of this protocol's intervals."`
 	Settings any    `embed:""`
 }
 
 // Help returns the text that --help adds.
 func (giveAdvice) Help() string {
-	return `Without a protocol it says how to run a cluster: protocol, detector, intervals, and with or without a monitor.
-It simulates the best candidates before it answers. All wishes are optional. Above 64 nodes it tries clusters
-without a monitor only with --monitor off.
+	return `Without a protocol it says how to run a cluster: protocol, detector, intervals, and with or without a
+monitor. It simulates the best candidates before it answers. All wishes are optional. Above 64 nodes it tries
+clusters without a monitor only with --monitor off.
 
 With a protocol it finds the smallest safe T_fail and the longest safe gossip interval. It begins at --heartbeat,
 --gossip and --fail. --loss is then between nodes only, and --servers-loss is that to the monitor.

@@ -23,7 +23,7 @@ type commands struct {
 	Open     open          `cmd:"" help:"Show a run in a browser."`
 	Compare  compare       `cmd:"" help:"Measure failure detectors under the same faults, or show two runs in a browser."`
 	Measure  measureScript `cmd:"" help:"Play a script with several settings and seeds, and make a table and a plot."`
-	Advise   giveAdvice    `cmd:"" help:"Say which protocol and intervals suit your cluster, or how short T_fail may be."`
+	Advise   giveAdvice    `cmd:"" help:"Say which protocol and intervals suit your cluster."`
 	Export   export        `cmd:"" help:"Write a page that shows a run without a server."`
 	Replay   replay        `cmd:"" help:"Ask why a node was declared failed, or what a node knew; or check a run's records."`
 	New      begin         `cmd:"" help:"Begin a node of your own, in Python or Ruby."`

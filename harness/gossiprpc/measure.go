@@ -9,14 +9,15 @@ import (
 
 type measureScript struct {
 	Script   string   `arg:"" help:"A file, or a script that comes with the program."`
-	Vary     []string `sep:"none" placeholder:"NAME=A,B" help:"A setting or a variable of the script, with its values. The first --vary is the plot's axis."`
+	Vary     []string `sep:"none" placeholder:"NAME=A,B" help:"A setting or a script's variable, with its values."`
 	Settings any      `embed:""`
 }
 
 // Help returns the text that --help adds.
 func (measureScript) Help() string {
-	return `Plays a script with every combination of the values, and with several seeds. Settings that you give replace those
-in the script's cluster line. It prints means with 95 % intervals, and writes CSV files and a plot.
+	return `Plays a script with every combination of the values, and with several seeds. Settings that you give
+replace those in the script's cluster line. It prints means with 95 % intervals, and writes CSV files and a plot
+over the first --vary.
 
 Examples:
   gossiprpc measure single --protocol rr --vary fail=5s,10s,20s --vary nodes=8,32 --repeat 20

@@ -71,7 +71,8 @@ func WritePoints(base string, head []string, measures []history.Measure, points 
 	}
 	var means, runs [][]string
 	for _, p := range points {
-		row := append(slices.Clone(p.Settings), strconv.Itoa(len(p.Histories)), strconv.Itoa(p.Mean(history.Verdict).Runs))
+		found := p.Mean(history.Verdict).Runs
+		row := append(slices.Clone(p.Settings), strconv.Itoa(len(p.Histories)), strconv.Itoa(found))
 		for _, m := range measures {
 			e := p.Mean(m.Of)
 			row = append(row, Number(e.Mean), Number(e.Half))

@@ -95,7 +95,7 @@ func percentages(text string) (least, most float64, err error) {
 		most, err = strconv.ParseFloat(last, 64)
 	}
 	if err != nil || !percent || !(0 <= least && least <= most && most <= 100) {
-		return 0, 0, fmt.Errorf("%q: want a percentage from 0%% to 100%%, such as 5%%, or a range such as 70%%..80%%", text)
+		return 0, 0, fmt.Errorf("%q: want a percentage up to 100%%, such as 5%%, or a range such as 70%%..80%%", text)
 	}
 	return least, most, nil
 }

@@ -63,7 +63,8 @@ func words() map[string]word {
 		"expect": {
 			"case N | nodes N | victims NAME... | within D | false-failures N | false-suspicions N | " +
 				"disputed N (of the last result); results N | dead NAME... | alive NAME... | observers-wrong P%",
-			"fail unless this is true; observers-wrong 5% means at most 5 %, and 70%..80% is a range", 2, -1, (*run).expect,
+			"fail unless this is true; observers-wrong 5% means at most 5 %, and 70%..80% is a range",
+			2, -1, (*run).expect,
 		},
 	})
 }

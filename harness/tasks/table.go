@@ -71,7 +71,8 @@ func printMeasures(out *terminal.Screen, outcomes []scenario.Outcome) {
 			t.Row(m.Title, figure(outcomes[0], m))
 		}
 	} else {
-		t.Columns = append([]terminal.Column{{Title: "protocol", Same: true}, {Title: "script"}}, measure.Columns(shown)...)
+		t.Columns = append([]terminal.Column{{Title: "protocol", Same: true}, {Title: "script"}},
+			measure.Columns(shown)...)
 		for _, o := range outcomes {
 			row := []any{o.Protocol, o.Name}
 			for _, m := range shown {

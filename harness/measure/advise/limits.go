@@ -68,6 +68,9 @@ var ladder = []float64{
 	17, 19, 21, 23, 25, 28, 31, 35, 39, 44, 49, 55, 62, 70, 80, 90, 100, 115, 130, 150, 175, 200,
 }
 
+// intervalsAt returns the intervals for a step of the ladder.
+type intervalsAt func(rounds float64) protocol.Timing
+
 // withFail returns the given intervals, with so many gossip rounds in T_fail. It changes T_fail.
 func (s search) withFail(rounds float64) protocol.Timing {
 	s.Timing.Fail = roundStep(rounds * float64(s.Timing.Gossip))
@@ -86,7 +89,7 @@ func roundStep(d float64) time.Duration {
 
 // lowest returns the attempt at the lowest step of the ladder that is good, or nil if none is. All higher steps
 // must be good too.
-func (s search) lowest(ctx context.Context, at func(float64) protocol.Timing, good func(*attempt) bool) (*attempt, error) {
+func (s search) lowest(ctx context.Context, at intervalsAt, good func(*attempt) bool) (*attempt, error) {
 	var found *attempt
 	for first, last := 0, len(ladder)-1; first <= last; {
 		middle := (first + last) / 2

@@ -77,7 +77,7 @@ func (s search) print(ctx context.Context) error {
 	var found [4]*attempt
 	for i, row := range []struct {
 		title string
-		at    func(float64) protocol.Timing
+		at    intervalsAt
 		good  func(*attempt) bool
 	}{
 		{fmt.Sprintf("smallest T_fail at gossip %v", s.Timing.Gossip), s.withFail, (*attempt).safe},
@@ -159,14 +159,14 @@ func warnings(given, safe, forObservers *attempt) (all []string) {
 	}
 	switch right := given.right(); {
 	case right < leastRight && forObservers != nil:
-		warn("single observers are wrong %.0f %% of the time. The suspect matrix shows these errors, but a verdict needs "+
-			"more than one observer. T_fail %v would avoid them", 100-right, forObservers.Fail)
+		warn("single observers are wrong %.0f %% of the time. The suspect matrix shows these errors, but a verdict "+
+			"needs more than one observer. T_fail %v would avoid them", 100-right, forObservers.Fail)
 	case right < leastRight:
 		warn("single observers are wrong %.0f %% of the time, and no tested T_fail avoids that", 100-right)
 	}
 	if given.Fail < 3*given.Heartbeat {
-		warn("T_fail %v is less than three heartbeats of %v: the monitor may take one or two lost heartbeats for a death",
-			given.Fail, given.Heartbeat)
+		warn("T_fail %v is less than three heartbeats of %v: the monitor may take one or two lost heartbeats "+
+			"for a death", given.Fail, given.Heartbeat)
 	}
 	if given.Fail < 2*given.Gossip {
 		warn("T_fail %v is less than two rounds of %v: one lost message causes a suspicion", given.Fail, given.Gossip)

@@ -81,10 +81,10 @@ func (c contest) inRealTime(ctx context.Context, screen *terminal.Screen, b harn
 	fmt.Fprintf(screen, "\n%d nodes in real time, BACKEND=%s\n", c.Nodes, b.Name())
 	screen.Table(realTable(results))
 	fmt.Fprint(screen, "\n", screen.Fill(fmt.Sprintf("%d runs each, with %v before the death. Each node is a process, "+
-		"and slow ones are stopped for %v again and again. memberlist has its LAN defaults. Lost: packets of memberlist, "+
-		"and calls of the protocols between nodes. The judges are asked four times in a heartbeat interval. The processor "+
-		"time is that of all processes, with monitor and provider, for each node; only BACKEND=local has it. "+
-		"DELAY is only simulated.\n", c.Repeat, c.Calm, measure.Stop), 0))
+		"and slow ones are stopped for %v again and again. memberlist has its LAN defaults. Lost: packets of "+
+		"memberlist, and calls of the protocols between nodes. The judges are asked four times in a heartbeat "+
+		"interval. The processor time is that of all processes, with monitor and provider, for each node; only "+
+		"BACKEND=local has it. DELAY is only simulated.\n", c.Repeat, c.Calm, measure.Stop), 0))
 	return c.writeReal(results)
 }
 
@@ -137,8 +137,8 @@ func (c contest) writeReal(results []entry) error {
 	var rows [][]string
 	for _, e := range results {
 		for _, h := range e.Histories {
-			rows = append(rows, append(e.cells(), measure.Number(history.Verdict(h)), strconv.Itoa(h.Calm.Verdicts.Count),
-				measure.Number(history.Processor(h)*float64(e.Nodes)/1000)))
+			rows = append(rows, append(e.cells(), measure.Number(history.Verdict(h)),
+				strconv.Itoa(h.Calm.Verdicts.Count), measure.Number(history.Processor(h)*float64(e.Nodes)/1000)))
 		}
 	}
 	head := append(entryHead(), "verdict_s", "false_verdicts", "cores")

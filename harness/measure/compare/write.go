@@ -16,10 +16,10 @@ func (c contest) explained() string {
 	return fmt.Sprintf("Simulated with seeds %d to %d, and %v before the death; 95 %% intervals. "+
 		"Protocols: heartbeat %v, gossip %v, T_fail %v. SWIM: a ping a second. Times begin with the death of one node. "+
 		"A first suspicion at 0 s was there before. The verdict is the monitor's, or that of the last "+
-		"healthy node. False verdicts: as the monitor or one node gives them, about all nodes. Observers wrong: share of "+
-		"time for which a node suspects another one that runs. Messages and bytes: from a node to its peers, without "+
-		"the answers of HTTP. SWIM's messages count in a short binary form, the others as XML. Reports to the monitor "+
-		"do not count.\n",
+		"healthy node. False verdicts: as the monitor or one node gives them, about all nodes. Observers wrong: "+
+		"share of time for which a node suspects another one that runs. Messages and bytes: from a node to its "+
+		"peers, without the answers of HTTP. SWIM's messages count in a short binary form, the others as XML. "+
+		"Reports to the monitor do not count.\n",
 		c.Seed, c.Seed+uint64(c.Repeat)-1, c.Calm, t.Heartbeat, t.Gossip, t.Fail)
 }
 

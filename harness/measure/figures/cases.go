@@ -95,8 +95,9 @@ func (o Options) casePoints() (all []point) {
 }
 
 // caseJobs returns the jobs that run the cases several times at each point. They write into results.
-func (o Options) caseJobs(b harness.Backend, points []point, runs int, folder string) (jobs []measure.Job, results []caseRun) {
-	results = make([]caseRun, len(points)*runs)
+func (o Options) caseJobs(b harness.Backend, points []point, runs int, folder string) ([]measure.Job, []caseRun) {
+	var jobs []measure.Job
+	results := make([]caseRun, len(points)*runs)
 	for i, p := range points {
 		p.Backend = b.Name()
 		for k := range runs {
@@ -170,7 +171,8 @@ func summarise(runs []caseRun) []caseSummary {
 			seconds, found = append(seconds, r.Measured), append(found, r.Found)
 			messages, falses = append(messages, r.Messages), append(falses, r.False)
 		}
-		s.Seconds, s.Found, s.Messages, s.Falses = measure.Mean(seconds), measure.Mean(found), measure.Mean(messages), measure.Mean(falses)
+		s.Seconds, s.Found = measure.Mean(seconds), measure.Mean(found)
+		s.Messages, s.Falses = measure.Mean(messages), measure.Mean(falses)
 		all = append(all, s)
 	}
 	return all
@@ -188,7 +190,8 @@ func writeCases(path string, all []caseSummary) error {
 	for _, s := range all {
 		row := []string{
 			s.Backend, s.Protocol, s.Freshness.String(), begun(s.Begin), strconv.Itoa(s.Case), strconv.Itoa(s.Nodes),
-			measure.Number(s.Speed), "0", strconv.Itoa(s.Runs), strconv.Itoa(s.Passed), strconv.FormatUint(s.FirstSeed, 10),
+			measure.Number(s.Speed), "0", strconv.Itoa(s.Runs), strconv.Itoa(s.Passed),
+			strconv.FormatUint(s.FirstSeed, 10),
 		}
 		for _, v := range []float64{
 			s.Seconds.Mean, s.Seconds.Half, s.Seconds.Low, s.Seconds.High, s.Found.Mean, s.Found.Half,

@@ -120,7 +120,8 @@ func (s RealOptions) report(out io.Writer, real []caseRun, simulated []caseSumma
 			within := series{name: "simulated: range and mean", colour: blue, line: true, band: true}
 			for _, q := range simulated {
 				if q.Case == c && q.Protocol == name {
-					within.points = append(within.points, dot{x: float64(q.Nodes), y: q.Seconds.Mean, low: q.Seconds.Low, high: q.Seconds.High})
+					within.points = append(within.points,
+						dot{x: float64(q.Nodes), y: q.Seconds.Mean, low: q.Seconds.Low, high: q.Seconds.High})
 					d.ticksX = append(d.ticksX, float64(q.Nodes))
 				}
 			}

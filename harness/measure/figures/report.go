@@ -22,12 +22,18 @@ type reportFigure struct {
 	name   string
 	cases  []int
 	floor  float64
-	ours   func(caseSummary) measure.Estimate
-	theirs func(authors.Reading) float64
+	ours   ourValue
+	theirs theirValue
 }
 
+// These pick the value of a figure from our runs, and from a reading of the original.
+type (
+	ourValue   func(caseSummary) measure.Estimate
+	theirValue func(authors.Reading) float64
+)
+
 // byCase returns three figures of the same measure, one for each case.
-func byCase(first int, floor float64, ours func(caseSummary) measure.Estimate, theirs func(authors.Reading) float64) []reportFigure {
+func byCase(first int, floor float64, ours ourValue, theirs theirValue) []reportFigure {
 	var all []reportFigure
 	for c := 1; c <= 3; c++ {
 		all = append(all, reportFigure{first + c - 1, caseTitles[c], []int{c}, floor, ours, theirs})
@@ -36,11 +42,13 @@ func byCase(first int, floor float64, ours func(caseSummary) measure.Estimate, t
 }
 
 func reportTimes() []reportFigure {
-	return byCase(5, 0, func(s caseSummary) measure.Estimate { return s.Seconds }, func(r authors.Reading) float64 { return r.Seconds })
+	return byCase(5, 0, func(s caseSummary) measure.Estimate { return s.Seconds },
+		func(r authors.Reading) float64 { return r.Seconds })
 }
 
 func reportCounts() []reportFigure {
-	messages := byCase(8, 0.5, func(s caseSummary) measure.Estimate { return s.Messages }, func(r authors.Reading) float64 { return r.Messages })
+	messages := byCase(8, 0.5, func(s caseSummary) measure.Estimate { return s.Messages },
+		func(r authors.Reading) float64 { return r.Messages })
 	return append(messages, reportFigure{
 		11,
 		"false failures",

@@ -1,6 +1,8 @@
 package sweep
 
 import (
+	"errors"
+	"fmt"
 	"math"
 	"regexp"
 	"slices"
@@ -38,27 +40,35 @@ func readAxes(arguments []string, script []byte) (axes []axis, err error) {
 		}
 	}
 	for _, argument := range arguments {
-		name, list, _ := strings.Cut(argument, "=")
-		a := axis{name: plain(name), variable: own[plain(name)]}
-		for value := range strings.SplitSeq(list, ",") {
-			if value = strings.TrimSpace(value); value == "" || slices.Contains(a.values, value) {
-				return nil, settings.Wrongf("--vary %s: want a name and different values, such as fail=5s,10s,20s", argument)
-			}
-			a.values = append(a.values, value)
+		a, err := readAxis(argument, allowed)
+		if err == nil && slices.ContainsFunc(axes, func(b axis) bool { return b.name == a.name }) {
+			err = fmt.Errorf("%s varies already, want all its values in one list", a.name)
 		}
-		switch {
-		case slices.ContainsFunc(axes, func(b axis) bool { return b.name == a.name }):
-			return nil, settings.Wrongf("--vary %s: %s varies already, want all its values in one list", argument, a.name)
-		case slices.Contains(allowed, a.name):
-			axes = append(axes, a)
-		case config.Nearest(a.name, allowed) != "":
-			return nil, settings.Wrongf("--vary %s: unknown name, did you mean %s?", argument, config.Nearest(a.name, allowed))
-		default:
-			return nil, settings.Wrongf("--vary %s: unknown name, want a $VARIABLE of the script or one of %s", argument,
-				strings.Join(varied, ", "))
+		if err != nil {
+			return nil, settings.Wrongf("--vary %s: %w", argument, err)
 		}
+		a.variable = own[a.name]
+		axes = append(axes, a)
 	}
 	return axes, nil
+}
+
+func readAxis(argument string, allowed []string) (axis, error) {
+	name, list, _ := strings.Cut(argument, "=")
+	a := axis{name: plain(name)}
+	for value := range strings.SplitSeq(list, ",") {
+		if value = strings.TrimSpace(value); value == "" || slices.Contains(a.values, value) {
+			return a, errors.New("want a name and different values, such as fail=5s,10s,20s")
+		}
+		a.values = append(a.values, value)
+	}
+	if slices.Contains(allowed, a.name) {
+		return a, nil
+	}
+	if nearest := config.Nearest(a.name, allowed); nearest != "" {
+		return a, fmt.Errorf("unknown name, did you mean %s?", nearest)
+	}
+	return a, fmt.Errorf("unknown name, want a $VARIABLE of the script or one of %s", strings.Join(varied, ", "))
 }
 
 // plain returns the name of a setting or variable as that of a flag.

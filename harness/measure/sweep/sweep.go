@@ -99,7 +99,8 @@ func (s *Sweep) point(environ, values []string) (*Point, settings.Values, error)
 		return nil, v, settings.Wrongf("DELAY=%v: only BACKEND=sim delays messages", v.Delay)
 	}
 	if o.Loss = v.Loss; v.Loss > 0 && !o.Holds("loss") {
-		return nil, v, settings.Wrongf("LOSS=%g: this cluster cannot lose messages, want BACKEND=sim or local, and no KEY", v.Loss)
+		return nil, v, settings.Wrongf("LOSS=%g: this cluster cannot lose messages, want BACKEND=sim or local, and no KEY",
+			v.Loss)
 	}
 	o.Variables, o.Adjust, o.Unrecorded, o.Progress = variables, adjust(v), true, scenario.Silent{}
 	return &Point{Point: measure.Point{Settings: values, FirstSeed: v.Seed}, options: o}, v, nil
@@ -138,7 +139,8 @@ func (s *Sweep) Play(ctx context.Context, screen *terminal.Screen, folder string
 		p.options.Runs = folder
 		p.Histories, p.Outcomes = make(measure.Histories, s.settings.Repeat), make([]scenario.Outcome, s.settings.Repeat)
 		for i := range p.Outcomes {
-			jobs = append(jobs, measure.Job{Weight: weight, Do: func(ctx context.Context) error { return s.run(ctx, p, i) }})
+			do := func(ctx context.Context) error { return s.run(ctx, p, i) }
+			jobs = append(jobs, measure.Job{Weight: weight, Do: do})
 		}
 	}
 	return measure.WorkLimited(ctx, screen, "measure", jobs, together)

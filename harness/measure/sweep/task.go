@@ -106,7 +106,9 @@ func (s *Sweep) write(out io.Writer, shown []history.Measure) error {
 		return nil
 	}
 	x := s.axes[0]
-	c := figures.Curves{Title: script, Note: s.note(), Setting: x.name, Values: x.values, Places: x.places(), Measures: shown}
+	c := figures.Curves{
+		Title: script, Note: s.note(), Setting: x.name, Values: x.values, Places: x.places(), Measures: shown,
+	}
 	for along := range slices.Chunk(s.Points, len(x.values)) {
 		line := figures.Line{Name: strings.Join(s.pairs(along[0])[1:], ", ")}
 		for _, p := range along {
@@ -140,16 +142,17 @@ func (s *Sweep) conclude(screen *terminal.Screen, logs string) error {
 		}
 		fmt.Fprintln(screen, screen.Fill(text, 4))
 	}
-	var err error
 	if !kept {
-		err = os.RemoveAll(logs)
+		if err := os.RemoveAll(logs); err != nil {
+			return err
+		}
 	}
 	const counted = "; the table includes what was measured until they ended"
-	switch runs := len(s.Points) * s.settings.Repeat; {
+	switch runs, others := len(s.Points)*s.settings.Repeat, count[harness.Fail]+count[harness.Unknown]; {
 	case count[harness.Fail] > 0:
-		return errors.Join(tasks.Failed("%d of %d runs did not pass"+counted, count[harness.Fail]+count[harness.Unknown], runs), err)
-	case count[harness.Unknown] > 0:
-		return errors.Join(tasks.Unknown("%d of %d runs have no clear result"+counted, count[harness.Unknown], runs), err)
+		return tasks.Failed("%d of %d runs did not pass"+counted, others, runs)
+	case others > 0:
+		return tasks.Unknown("%d of %d runs have no clear result"+counted, others, runs)
 	}
-	return err
+	return nil
 }

@@ -30,7 +30,8 @@ var targets = map[string]target{
 		defaults: "SEED=1 AGREE=on CALM=3m",
 	},
 	"measure": {
-		flags:    "REPEAT SEED FIGURES HEARTBEAT GOSSIP FAIL LOSS DELAY " + clusterFlags + "MONITOR BEGIN" + backendFlags,
+		flags: "REPEAT SEED FIGURES HEARTBEAT GOSSIP FAIL LOSS DELAY " + clusterFlags +
+			"MONITOR BEGIN" + backendFlags,
 		defaults: "SEED=1 LOSS=0 BACKEND=sim",
 	},
 	"gossiprpc advise": {
