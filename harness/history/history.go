@@ -53,6 +53,17 @@ type Detection struct {
 	By map[gossip.Address]time.Duration
 }
 
+// Earliest returns the time since which any one considers the node dead without a break, or None.
+func (d Detection) Earliest() time.Duration {
+	earliest := None
+	for _, since := range d.By {
+		if earliest == None || since != None && since < earliest {
+			earliest = since
+		}
+	}
+	return earliest
+}
+
 // Last returns the time since which all consider the node dead, or None.
 func (d Detection) Last() time.Duration {
 	last := None

@@ -86,9 +86,14 @@ func TestNodesJudge(t *testing.T) {
 	}
 	w.EndCalm(t.Context())
 	w.Runs("c", false)
+	at(11, map[string]harness.View{"b": {"c": harness.Suspected}})
+	at(11, map[string]harness.View{"b": {"c": harness.Alive}}) // this suspicion does not last
 	at(12, map[string]harness.View{"a": {"c": harness.Suspected}, "c": {"a": harness.Failed}})
 	at(13, map[string]harness.View{"a": {"c": harness.Failed}, "b": {"c": harness.Failed}})
 	at(14, map[string]harness.View{"a": {"c": harness.Suspected}}) // a takes its verdict back
+	if found := Verdict(w.Recorder.History()); !math.IsNaN(found) {
+		t.Errorf("a verdict after %v s, although a has taken it back", found)
+	}
 	at(16, map[string]harness.View{"a": {"c": harness.Failed}})
 	if s.second = 20; w.Final("c", 5*time.Second) || !w.Final("c", 4*time.Second) {
 		t.Error("at 20 s the verdict has stood for exactly 4 s")

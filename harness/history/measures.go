@@ -63,9 +63,9 @@ func Format(v float64) string {
 	return strconv.FormatFloat(v, 'g', 3, 64)
 }
 
-// FirstSuspicion returns the seconds from a death until any observer suspects the node.
+// FirstSuspicion returns the seconds from a death until any observer suspects the node for good.
 func FirstSuspicion(h History) float64 {
-	return slowest(h, func(d Death) time.Duration { return d.Suspicions.First })
+	return slowest(h, func(d Death) time.Duration { return d.Suspicions.Earliest() })
 }
 
 // LastSuspicion returns the seconds from a death until all observers suspect the node for good.

@@ -148,7 +148,8 @@ func (w *Watcher) LookAtMatrix(ctx context.Context) error {
 // the time hold. Late news can still take back a younger verdict.
 func (w *Watcher) Final(node gossip.Address, hold time.Duration) bool {
 	n := w.nodes[node]
-	return w.now()-n.changed >= hold && n.death.Verdicts.Last() != None && (!w.seen || n.death.Suspicions.Last() != None)
+	all := n.death.Verdicts.Last() != None && (!w.seen || n.death.Suspicions.Last() != None)
+	return all && w.now()-n.changed >= hold
 }
 
 // BeginCalm begins the time for which rates are given. It lasts until [Watcher.EndCalm], or else to the end.

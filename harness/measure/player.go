@@ -2,6 +2,7 @@ package measure
 
 import (
 	"context"
+	"math/rand/v2"
 	"time"
 
 	"gossiprpc/harness"
@@ -25,6 +26,7 @@ type slowNode struct {
 	name    string
 	stopped bool
 	due     time.Time // when it stops, or runs again
+	random  *rand.Rand
 }
 
 func newPlayer(ctx context.Context, c Subject, t Trial) *player {
@@ -39,9 +41,14 @@ func (p *player) do(f func(context.Context) error) {
 	}
 }
 
-// slowDown makes a node slow. It stops for the first time after the given time.
-func (p *player) slowDown(name string, after time.Duration) {
-	p.slow = append(p.slow, &slowNode{name: name, due: p.cluster.Now().Add(after)})
+// slowDown makes a node slow.
+func (p *player) slowDown(name string, random *rand.Rand) {
+	p.slow = append(p.slow, &slowNode{name: name, due: p.cluster.Now().Add(upTo(random, 2*Stop)), random: random})
+}
+
+// upTo returns a random time from 0 to d.
+func upTo(random *rand.Rand, d time.Duration) time.Duration {
+	return time.Duration(random.Int64N(int64(d)))
 }
 
 // pass lets the time d pass, or less if done returns true. done may be nil.
@@ -68,11 +75,13 @@ func (p *player) follow(n *slowNode) {
 	if p.cluster.Now().Before(n.due) {
 		return
 	}
-	act := p.cluster.Pause
+	act, length := p.cluster.Pause, Stop
 	if n.stopped {
-		act = p.cluster.Resume
+		// A node's timers start anew when it resumes. Without a random part, each stop would hit the same
+		// instant of its round, and the figures would depend on which comes first.
+		act, length = p.cluster.Resume, Stop-time.Second/2+upTo(n.random, time.Second)
 	}
-	n.stopped, n.due = !n.stopped, n.due.Add(Stop)
+	n.stopped, n.due = !n.stopped, n.due.Add(length)
 	p.do(func(ctx context.Context) error { return act(ctx, n.name) })
 }
 

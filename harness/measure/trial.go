@@ -37,7 +37,7 @@ type Trial struct {
 	Price func(machine.Request) int // see [sim.Config]; optional, and only in simulation
 }
 
-// Stop is the time for which a slow node stops. Then it runs for as long.
+// Stop is the time for which a slow node stops. Then it runs for as long, give or take half a second.
 const Stop = 5 * time.Second
 
 // SlowNodes returns how many nodes are slow.
@@ -115,18 +115,17 @@ type Subject interface {
 // Play plays the trial on a cluster whose nodes know each other.
 func (t Trial) Play(ctx context.Context, c Subject) (history.History, error) {
 	random := rand.New(rand.NewPCG(t.Seed, 11))
-	phase := func(of time.Duration) time.Duration { return time.Duration(random.Int64N(int64(of))) }
 	nodes := c.Nodes()
 	random.Shuffle(len(nodes), func(i, k int) { nodes[i], nodes[k] = nodes[k], nodes[i] })
 	slow, victims := nodes[:t.SlowNodes()], nodes[t.SlowNodes():][:max(1, t.Deaths)]
 	p := newPlayer(ctx, c, t)
 	for _, name := range slow {
-		p.slowDown(name, phase(2*Stop))
+		p.slowDown(name, rand.New(rand.NewPCG(random.Uint64(), 0)))
 	}
 	p.warmUp()
 	p.calm()
 	for _, name := range victims {
-		p.pass(phase(t.Timing.Gossip), nil)
+		p.pass(upTo(random, t.Timing.Gossip), nil)
 		p.kill(name)
 	}
 	return p.history()

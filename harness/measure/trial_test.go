@@ -82,12 +82,20 @@ func TestSlowNodes(t *testing.T) {
 		t.Fatalf("%v; %d slow nodes, deaths %+v; want 2, and one death that 5 nodes must notice", err, len(stopped), h.Deaths)
 	}
 	for name, changes := range stopped {
+		ran := map[time.Duration]bool{}
 		for i := range changes[1:] {
-			if changes[i+1]-changes[i] != Stop {
-				t.Errorf("%s stops and runs at %v, want every %v", name, changes, Stop)
+			length := changes[i+1] - changes[i]
+			if i%2 == 1 {
+				ran[length] = true
+			}
+			if i%2 == 0 && length != Stop || (length-Stop).Abs() > time.Second/2 {
+				t.Errorf("%s stops and runs at %v, want a change about every %v", name, changes, Stop)
 			}
 		}
-		if last := changes[len(changes)-1]; world.Elapsed()-last > Stop {
+		if len(ran) < 2 {
+			t.Errorf("%s always runs for %v, so its stops keep in step with its timers", name, ran)
+		}
+		if last := changes[len(changes)-1]; world.Elapsed()-last > Stop+time.Second {
 			t.Errorf("%s is not slow after %v", name, last)
 		}
 	}

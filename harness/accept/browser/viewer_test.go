@@ -597,9 +597,14 @@ func beginAndEndOfALab(ctx context.Context, t *testing.T, run *simulated) {
 	await(ctx, t, "a cluster is being started", `/being built and started/.test(`+shows("source")+`)`)
 	l.feed(run, 0, 15*time.Second, "")
 	await(ctx, t, "it runs", shows("source")+` === 'live'`)
-	l.hub.Put(16*time.Second, viewer.EndOfRun{Text: "the cluster has broken down: node3 has ended by itself"})
+	l.hub.Put(16*time.Second, viewer.EndOfRun{
+		Text:     "the cluster has broken down: node3 has ended by itself",
+		Measures: []viewer.Figure{{Title: "observers wrong, %", Value: "4.5"}},
+	})
 	await(ctx, t, "it has broken down",
 		shows("source")+` === 'ended: the cluster has broken down: node3 has ended by itself'`)
+	evaluate[bool](ctx, t, `(document.querySelector('[data-tab=cases]').click(), true)`)
+	await(ctx, t, "its measures", `/observers wrong, %\s+4.5/.test(document.querySelector('.measures').innerText)`)
 
 	l = goLive(t)
 	l.hub.Put(0, viewer.EndOfRun{Verdict: "unknown", Text: "start cluster: no such file"})

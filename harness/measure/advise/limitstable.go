@@ -113,7 +113,7 @@ func limitsTable(rule protocol.Freshness) terminal.Table {
 			{Title: "B/s", Right: true, Spare: 1},
 			{Title: "calls/s", Right: true},
 			{Title: "observers right", Right: true},
-			{Title: "wrong verdicts", Wrap: 10},
+			{Title: "wrong verdicts", Wrap: 21},
 		},
 		Colour: func(_ int, cell string) terminal.Colour {
 			if strings.Contains(cell, wrongWord) {

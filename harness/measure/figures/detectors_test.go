@@ -43,7 +43,11 @@ func TestDetectors(t *testing.T) {
 			for _, rule := range rules {
 				s := setting(t, name, n)
 				s.Freshness, s.Detector = protocol.Emission, rule
-				q := repeat(t, s, 3, time.Minute)
+				calm := time.Minute
+				if n > 32 { // a minute would be a small part of the cycle of rr
+					calm = time.Duration(n) * s.Timing.Gossip
+				}
+				q := repeat(t, s, 3, calm)
 				t.Logf("%-6s %3d nodes, %-7v: suspected after %v s, declared dead after %v s, observers wrong for %.1f %%, "+
 					"%.0f times an hour", name, n, rule, q.Mean(observerDetection), q.Mean(history.Verdict), 100*(1-q.Mean(observers.accuracy).Mean),
 					q.Mean(observers.rate).Mean)
