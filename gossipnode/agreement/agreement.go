@@ -3,7 +3,8 @@
 // A node suspects a member that does not answer its calls. It gossips whom it suspects, and so hears whom
 // the others suspect. A member that a node has called in vain for T_fail has failed, if at least half of
 // the members suspect it too. So a node that is cut off with fewer than half of the members declares
-// nobody failed. It says so, and which members are unreachable.
+// nobody failed. It says so, and which members are unreachable. With [Config.Stall] the verdict comes later
+// if the calls time out than if they are refused.
 //
 // [State.Step] takes an [Input] and the time, and returns the [Event]s that follow. The package is
 // pure: it has no clock, no network and no goroutines. gossipnode/protocol feeds it, calls the members

@@ -70,9 +70,9 @@ func (s *State) accusers(m *member, since time.Time) []gossip.Address {
 	return all
 }
 
-// accuses reports whether the member m does not consider a alive, and has said so after since. An older row may be from
-// before the node was cut off, and so may the row of a member that the node suspects too. A member that does not know a
-// agrees, but only T_fail after it has started: until then it may not have heard of a yet.
+// accuses reports whether the member m does not consider a alive, and has said so after since. An older row may be
+// from before the node was cut off, and so may the row of a member that the node suspects too. A member that does not
+// know a agrees, but only T_fail after it has started: until then it may not have heard of a yet.
 func (s *State) accuses(m *member, a gossip.Address, since time.Time) bool {
 	return m.counted() &&
 		m.rowAt.After(since) &&

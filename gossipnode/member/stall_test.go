@@ -65,7 +65,7 @@ func slowQuarter(t *testing.T, count int, seed uint64) {
 	pass(30*time.Second + moment())
 	dead.Store(unplugged.Name(), true)
 	w.Cut(unplugged.Name())
-	found(unplugged, 15*time.Second)
+	found(unplugged, 20*time.Second)
 	pass(moment())
 	dead.Store(crashed.Name(), true)
 	crash(t, crashed)
