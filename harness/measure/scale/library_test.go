@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"gossiprpc/harness/history"
 	"gossiprpc/harness/tasks/terminal"
 )
 
@@ -44,5 +45,26 @@ func TestLibraryMissesAnAim(t *testing.T) {
 		if err := (pair{8, result{peer: ours}, result{peer: peer{Bytes: 100, Cores: 1}}}).check(); !errors.Is(err, ErrFailed) {
 			t.Errorf("%+v: %v", ours, err)
 		}
+	}
+}
+
+// TestReadingVerdicts checks that repeated lines count once, and that a verdict about a running member is a mistake.
+func TestReadingVerdicts(t *testing.T) {
+	m := &members{names: map[string]bool{}, known: map[[2]string]bool{}}
+	hear := func(lines string) {
+		for line := range strings.SplitSeq(lines, ", ") {
+			m.hear(line)
+		}
+	}
+	hear("known a a, known a b, known b a, known c a, failed c b")
+	w := history.Watch(m, true)
+	w.Runs("b", false)
+	hear("failed b a, failed b a, failed c a, known c a")
+	if w.Final("b", 0) || len(m.known) != 3 {
+		t.Errorf("%d pairs have met, want 3; and c has not declared b failed yet", len(m.known))
+	}
+	hear("failed b c")
+	if mistakes := w.Recorder.History().Mistakes; !w.Final("b", 0) || len(mistakes) != 1 || m.early != 1 {
+		t.Errorf("mistakes %v and %d early ones, want one of each, and a final verdict", mistakes, m.early)
 	}
 }

@@ -28,7 +28,7 @@ func main() {
 func run(args []string) error {
 	nodes, err := strconv.Atoi(strings.Join(args, " "))
 	if err != nil || nodes < 3 {
-		return fmt.Errorf("%q: want a number of nodes, 3 or more", args)
+		return fmt.Errorf("%q: want a number of nodes, 3 or more", strings.Join(args, " "))
 	}
 	sink := metrics.NewInmemSink(time.Hour, 24*time.Hour)
 	options := metrics.DefaultConfig("")

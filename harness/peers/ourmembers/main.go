@@ -27,7 +27,7 @@ func main() {
 func run(ctx context.Context, args []string) error {
 	nodes, err := strconv.Atoi(strings.Join(args, " "))
 	if err != nil || nodes < 3 {
-		return fmt.Errorf("%q: want a number of nodes, 3 or more", args)
+		return fmt.Errorf("%q: want a number of nodes, 3 or more", strings.Join(args, " "))
 	}
 	var sent traffic
 	all, err := start(ctx, nodes, &sent)
