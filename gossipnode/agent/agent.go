@@ -43,7 +43,7 @@ type Config struct {
 // Agent is one node process. Its methods may be called from any goroutine.
 type Agent struct {
 	config         Config
-	node           *process.Process // accessed through host.Look only
+	node           *process.Machine // accessed through host.Look only
 	methods        xmlrpc.Methods
 	host           *host.Host
 	peers, servers *xmlrpc.Client

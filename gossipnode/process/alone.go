@@ -13,7 +13,7 @@ import (
 // monitor either.
 
 // admitItself starts the protocol that the settings name.
-func (p *Process) admitItself() {
+func (p *Machine) admitItself() {
 	spec, _ := protocol.ByName(p.config.Protocol) // Validate has checked it
 	p.provider.asked, p.provider.number = true, int32(spec.Number)
 	p.joined(spec)
@@ -21,7 +21,7 @@ func (p *Process) admitItself() {
 
 // ownList returns what stands for the provider's list: the seeds and all nodes that the node knows,
 // sorted, so that nodes that know the same members have the same ring.
-func (p *Process) ownList() []gossip.Address {
+func (p *Machine) ownList() []gossip.Address {
 	list := append([]gossip.Address{p.config.Self}, p.config.Seeds...)
 	for _, e := range p.node.Digest() {
 		list = append(list, e.Address)

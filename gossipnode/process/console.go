@@ -15,7 +15,7 @@ const prompt = "\n1.connect\n2.stop\n3.collect"
 // digestFile is the file that collect writes.
 const digestFile = "digestList.json"
 
-func (p *Process) prompt() {
+func (p *Machine) prompt() {
 	if p.config.Console {
 		p.emit(machine.Print{Text: prompt})
 		p.said.atPrompt = true
@@ -23,7 +23,7 @@ func (p *Process) prompt() {
 }
 
 // typed handles a typed line: one of the original's commands, or its number.
-func (p *Process) typed(line string) {
+func (p *Machine) typed(line string) {
 	p.said.atPrompt = false // the typed line has ended with a newline
 	switch line {
 	case "":
@@ -43,12 +43,12 @@ func (p *Process) typed(line string) {
 	p.prompt()
 }
 
-func (p *Process) print(format string, args ...any) {
+func (p *Machine) print(format string, args ...any) {
 	p.emit(machine.Print{Text: fmt.Sprintf(format, args...)})
 }
 
 // startRounds starts the rounds now, or as soon as the provider has admitted the node.
-func (p *Process) startRounds() {
+func (p *Machine) startRounds() {
 	p.connect = true
 	if p.node != nil {
 		p.feed(protocol.Connect{})
@@ -57,7 +57,7 @@ func (p *Process) startRounds() {
 
 // collect writes the original's digestList.json, which maps each address to [app version,
 // generation, heartbeat].
-func (p *Process) collect() {
+func (p *Machine) collect() {
 	if p.node == nil {
 		p.print("nothing to collect yet: the node waits for the provider\n")
 		return
@@ -76,7 +76,7 @@ func (p *Process) collect() {
 }
 
 // written handles the outcome of collect.
-func (p *Process) written(e machine.Written) {
+func (p *Machine) written(e machine.Written) {
 	if e.Error != "" {
 		p.log(machine.Warn, "digest not written", field("err", e.Error))
 	}

@@ -10,7 +10,7 @@ import (
 )
 
 // A node takes events and returns effects, which the caller carries out.
-func ExampleProcess_Step() {
+func ExampleMachine_Step() {
 	node, err := process.New(process.Config{
 		Self: "node1:5000", Seed: "node2:5000", Monitor: "monitor-node:8000", Provider: "provider-node:9000",
 		Timing: protocol.DefaultTiming(), Aligned: true, Connect: true,

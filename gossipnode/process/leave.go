@@ -9,7 +9,7 @@ import (
 
 // leave tells some peers that the node leaves the cluster, so that nobody takes that for a failure.
 // The process ends when these calls have ended.
-func (p *Process) leave() {
+func (p *Machine) leave() {
 	if !p.config.Agree && (p.node == nil || !p.node.Protocol().Pings) {
 		p.print("leave needs --agree or the protocol swim: otherwise the other nodes cannot tell a node that leaves from one that fails\n")
 		p.prompt()
@@ -30,7 +30,7 @@ func (p *Process) leave() {
 
 // goodbye notes that the call with this ID has ended. It ends the process if the node leaves, and
 // that was the last call.
-func (p *Process) goodbye(id uint64) {
+func (p *Machine) goodbye(id uint64) {
 	if p.goodbyes == nil {
 		return
 	}

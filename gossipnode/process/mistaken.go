@@ -11,7 +11,7 @@ import (
 // and joins by the same method, setMapping. A provider answers with the number of its protocol, a
 // monitor with nil, and originals do the same. identify turns a wrong answer into an error, so that
 // the call is retried.
-func (p *Process) identify(kind callKind, e machine.Ended) machine.Ended {
+func (p *Machine) identify(kind callKind, e machine.Ended) machine.Ended {
 	switch number := e.Answer.Protocol; {
 	case e.Error != nil:
 	case kind == toMonitor && number != 0:
@@ -26,7 +26,7 @@ func (p *Process) identify(kind callKind, e machine.Ended) machine.Ended {
 
 // mistaken prints and logs once that a setting names the wrong process. It returns the error of the
 // call.
-func (p *Process) mistaken(said *bool, a gossip.Address, what string) *machine.CallError {
+func (p *Machine) mistaken(said *bool, a gossip.Address, what string) *machine.CallError {
 	text := fmt.Sprintf("%s %s", a, what)
 	if !*said {
 		*said = true

@@ -66,7 +66,7 @@ func (r reports) large() bool {
 }
 
 // report puts a report of the protocol into the outbox.
-func (p *Process) report(e protocol.Effect) {
+func (p *Machine) report(e protocol.Effect) {
 	q := &p.reports.queue
 	switch e := e.(type) {
 	case protocol.ReportHeartbeat:
@@ -85,7 +85,7 @@ func (p *Process) report(e protocol.Effect) {
 
 // flush starts to send the queued reports, unless a flush is under way or waits for a retry. An
 // unregistered node registers even if there is nothing to report.
-func (p *Process) flush() {
+func (p *Machine) flush() {
 	o := &p.reports
 	if p.config.Monitor == "" {
 		o.queue = reports{}
@@ -99,7 +99,7 @@ func (p *Process) flush() {
 }
 
 // flushOn makes the next call of a flush.
-func (p *Process) flushOn() {
+func (p *Machine) flushOn() {
 	o, self := &p.reports, p.config.Self
 	switch {
 	case !o.registered && o.introduced:
@@ -130,7 +130,7 @@ func (p *Process) flushOn() {
 }
 
 // together returns the reports of the flush as a single one.
-func (p *Process) together() machine.Report {
+func (p *Machine) together() machine.Report {
 	self := p.config.Self
 	r := machine.Report{Node: self}
 	if v := p.reports.sending.vector; v != nil {
@@ -149,7 +149,7 @@ const maxBeside = 3
 // beatBeside sends a heartbeat if the monitor has not answered the current call for half a
 // heartbeat interval. It returns false if it has sent none. A lost call is noticed late, and the
 // node must not fall silent until then.
-func (p *Process) beatBeside() bool {
+func (p *Machine) beatBeside() bool {
 	o := &p.reports
 	if o.step == idle || p.now.Sub(o.began) < p.config.Timing.Heartbeat/2 || o.beside == maxBeside {
 		return false
@@ -159,13 +159,13 @@ func (p *Process) beatBeside() bool {
 	return true
 }
 
-func (p *Process) tell(s step, r machine.Request) {
+func (p *Machine) tell(s step, r machine.Request) {
 	p.reports.step, p.reports.began = s, p.now
 	p.call(toMonitor, p.config.Monitor, r)
 }
 
 // reported handles the outcome of a call to the monitor.
-func (p *Process) reported(e machine.Ended) {
+func (p *Machine) reported(e machine.Ended) {
 	o := &p.reports
 	done := o.step
 	if !p.provider.asked { // registering has ended, successfully or not: see start
@@ -223,7 +223,7 @@ func (o *outbox) through(done step) {
 // faulted handles a fault, by which the monitor refuses a report. The monitor may have forgotten
 // the node, so the node asks for the known names before it sends anything else. It then sends a
 // refused vector once more, with only these names.
-func (p *Process) faulted(done step, text string) {
+func (p *Machine) faulted(done step, text string) {
 	o, self := &p.reports, p.config.Self
 	switch {
 	case done == reporting: // an original, or it refuses a part: send the parts alone
@@ -276,7 +276,7 @@ func (o *outbox) putBack() {
 }
 
 // noticeMonitor logs once that the monitor is away, and once that it is back.
-func (p *Process) noticeMonitor(err *machine.CallError) {
+func (p *Machine) noticeMonitor(err *machine.CallError) {
 	switch was := p.reports.away; {
 	case err != nil && !was:
 		p.log(machine.Warn, "the monitor does not answer, trying again",

@@ -29,7 +29,7 @@ const notJoined = "not in the cluster yet: waiting for the provider"
 const otherProtocol = "all nodes need the same protocol"
 
 // joined creates the protocol's state after the provider has answered which protocol it is.
-func (p *Process) joined(s protocol.Spec) {
+func (p *Machine) joined(s protocol.Spec) {
 	c := protocol.Config{
 		Parameters: protocol.Parameters{
 			Protocol: s, Timing: p.config.Timing, Aligned: p.config.Aligned, Freshness: p.config.Freshness,
@@ -73,7 +73,7 @@ func generation(start time.Time) int32 {
 }
 
 // called handles a call from a peer.
-func (p *Process) called(r machine.Request) {
+func (p *Machine) called(r machine.Request) {
 	m, ok := r.(machine.Message)
 	switch {
 	case !ok:
@@ -94,7 +94,7 @@ func (p *Process) called(r machine.Request) {
 
 // feed steps the protocol and applies the effects. Some have an outcome at once, which is the next
 // event: a send that cannot even start, or a list that needs no provider.
-func (p *Process) feed(ev protocol.Event) {
+func (p *Machine) feed(ev protocol.Event) {
 	for {
 		effects := p.node.StepWithWall(p.now, p.wall(), ev)
 		for _, observe := range p.observe {
@@ -111,7 +111,7 @@ func (p *Process) feed(ev protocol.Event) {
 	}
 }
 
-func (p *Process) apply(e protocol.Effect) {
+func (p *Machine) apply(e protocol.Effect) {
 	self := p.config.Self
 	switch e := e.(type) {
 	case protocol.Send:
@@ -144,7 +144,7 @@ func (p *Process) apply(e protocol.Effect) {
 	}
 }
 
-func (p *Process) send(e protocol.Send) {
+func (p *Machine) send(e protocol.Send) {
 	answer := answers(e.Message)
 	if p.sending >= maxSends || answer && len(p.answering) >= maxAnswers {
 		p.logPeer(machine.Warn, "too many calls to peers under way, dropping one", field("node", p.config.Self), field("peer", e.To))
@@ -168,7 +168,7 @@ func (p *Process) send(e protocol.Send) {
 //
 // A node that decides by itself takes any answer for a sign of life. So it waits longer if its rounds
 // are short: on an overloaded machine, no answer comes within the 200 ms of the profile lan.
-func (p *Process) answerBy() time.Duration {
+func (p *Machine) answerBy() time.Duration {
 	timeout := p.config.Timing.Gossip
 	if p.node.Crowded() {
 		timeout *= 2
@@ -203,7 +203,7 @@ type peerLines struct {
 
 // logPeer logs a line about a call to a peer. It holds lines beyond the limit back, and logs their
 // number later.
-func (p *Process) logPeer(level machine.Level, text string, fields ...machine.Field) {
+func (p *Machine) logPeer(level machine.Level, text string, fields ...machine.Field) {
 	l := &p.lines
 	if !p.now.Before(l.until) {
 		if l.held > 0 {
@@ -227,7 +227,7 @@ const maxUnreached = 16
 // answered a call: a firewall may be in the way, or the peer's name cannot be looked up. Other
 // failures are as common as crashes, and a fault is an answer. For T_fail after joining there are
 // no warnings, because peers that are started together may not listen yet.
-func (p *Process) logFailure(peer gossip.Address, err *machine.CallError) {
+func (p *Machine) logFailure(peer gossip.Address, err *machine.CallError) {
 	const text = "peer not reached"
 	fields := []machine.Field{field("node", p.config.Self), field("peer", peer), field("err", err.Text)}
 	expected := err.Fault || p.now.Before(p.warnsAt) || p.node.Reached(peer)
@@ -240,7 +240,7 @@ func (p *Process) logFailure(peer gossip.Address, err *machine.CallError) {
 }
 
 // delivered handles the outcome of a call to a peer.
-func (p *Process) delivered(e machine.Ended) {
+func (p *Machine) delivered(e machine.Ended) {
 	p.sending--
 	id := e.ID >> kindBits
 	delete(p.answering, id)

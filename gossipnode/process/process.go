@@ -70,9 +70,9 @@ func (c Config) Validate() error {
 	return c.Timing.Validate()
 }
 
-// Process is one node from the start of its process to its end. It must not be
+// Machine is one node from the start of its process to its end. It must not be
 // shared between goroutines.
-type Process struct {
+type Machine struct {
 	config  Config
 	now     time.Time     // of the event being handled
 	ahead   time.Duration // offset of the wall clock: see machine.WallClock
@@ -106,11 +106,11 @@ type Process struct {
 type Observer func(now time.Time, ev protocol.Event, effects []protocol.Effect)
 
 // New returns a node whose process has not started.
-func New(c Config) (*Process, error) {
+func New(c Config) (*Machine, error) {
 	if err := c.Validate(); err != nil {
 		return nil, err
 	}
-	return &Process{
+	return &Machine{
 		config: c, connect: c.Connect,
 		answering: map[uint64]bool{}, peers: map[uint64]gossip.Address{}, unreached: map[gossip.Address]bool{},
 		jitter:   rand.New(rand.NewPCG(^c.Random, nameHash(c.Self))),
@@ -120,14 +120,14 @@ func New(c Config) (*Process, error) {
 }
 
 // Observe adds an observer.
-func (p *Process) Observe(o Observer) { p.observe = append(p.observe, o) }
+func (p *Machine) Observe(o Observer) { p.observe = append(p.observe, o) }
 
 // Node returns the protocol's state, or nil if the provider has not admitted the node yet. The
 // caller must not step it.
-func (p *Process) Node() *protocol.Node { return p.node }
+func (p *Machine) Node() *protocol.Node { return p.node }
 
 // Awaits returns why the node is not settled, or "" if it is.
-func (p *Process) Awaits() string {
+func (p *Machine) Awaits() string {
 	if p.node == nil {
 		return "it has not joined the provider yet"
 	}
@@ -135,7 +135,7 @@ func (p *Process) Awaits() string {
 }
 
 // Step implements [machine.Machine].
-func (p *Process) Step(now time.Time, ev machine.Event) []machine.Effect {
+func (p *Machine) Step(now time.Time, ev machine.Event) []machine.Effect {
 	if clock, ok := ev.(machine.WallClock); ok {
 		p.ahead = clock.Ahead
 		return nil
@@ -162,10 +162,10 @@ func (p *Process) Step(now time.Time, ev machine.Event) []machine.Effect {
 }
 
 // wall returns what the wall clock shows.
-func (p *Process) wall() time.Time { return p.now.Add(p.ahead) }
+func (p *Machine) wall() time.Time { return p.now.Add(p.ahead) }
 
 // Deadline implements [machine.Machine].
-func (p *Process) Deadline() (time.Time, bool) {
+func (p *Machine) Deadline() (time.Time, bool) {
 	var next time.Time
 	for _, at := range []time.Time{p.provider.retryAt, p.reports.retryAt, p.beatAt} {
 		if !at.IsZero() && (next.IsZero() || at.Before(next)) {
@@ -184,7 +184,7 @@ func (p *Process) Deadline() (time.Time, bool) {
 // that call has ended, as the original does. Otherwise a peer might hear from a restarted node and
 // tell the monitor before the node does. The monitor would then conclude that the node had never
 // died, and count the correct verdict as a mistake.
-func (p *Process) start() {
+func (p *Machine) start() {
 	p.prompt()
 	if p.config.Monitor == "" {
 		p.join()
@@ -196,13 +196,13 @@ func (p *Process) start() {
 
 // beat tells the monitor that the process is alive while it waits for the provider, which may be
 // away for long. After joining, the protocol sends the heartbeats.
-func (p *Process) beat() {
+func (p *Machine) beat() {
 	p.beatAt = p.now.Add(p.config.Timing.Heartbeat)
 	p.reports.queue.heartbeat = true
 	p.flush()
 }
 
-func (p *Process) timers() {
+func (p *Machine) timers() {
 	if due(p.beatAt, p.now) {
 		p.beat()
 	}
@@ -236,7 +236,7 @@ const (
 	kindBits        = 3
 )
 
-func (p *Process) ended(e machine.Ended) {
+func (p *Machine) ended(e machine.Ended) {
 	p.sent = max(p.sent, e.Sent)
 	switch kind := callKind(e.ID & (1<<kindBits - 1)); kind {
 	case toPeer:
@@ -256,7 +256,7 @@ func monitorLimit(t protocol.Timing) time.Duration { return max(t.Fail/3, 500*ti
 
 // call starts a call to the monitor or the provider. An original provider may take seconds to
 // answer.
-func (p *Process) call(kind callKind, to gossip.Address, r machine.Request) {
+func (p *Machine) call(kind callKind, to gossip.Address, r machine.Request) {
 	timeout := max(p.config.Timing.Fail, 5*time.Second)
 	if kind == toMonitor || kind == toMonitorBeside {
 		timeout = monitorLimit(p.config.Timing)
@@ -265,9 +265,9 @@ func (p *Process) call(kind callKind, to gossip.Address, r machine.Request) {
 	p.emit(machine.Call{ID: p.lastID<<kindBits | uint64(kind), To: to, Request: r, Timeout: timeout})
 }
 
-func (p *Process) emit(e machine.Effect) { p.effects = append(p.effects, e) }
+func (p *Machine) emit(e machine.Effect) { p.effects = append(p.effects, e) }
 
-func (p *Process) log(level machine.Level, text string, fields ...machine.Field) {
+func (p *Machine) log(level machine.Level, text string, fields ...machine.Field) {
 	p.emit(machine.Log{Level: level, Text: text, Fields: fields})
 }
 

@@ -27,7 +27,7 @@ const (
 // deadline.
 type rig struct {
 	t     *testing.T
-	node  *process.Process
+	node  *process.Machine
 	now   time.Time
 	calls []machine.Call
 	out   []machine.Effect // the other effects

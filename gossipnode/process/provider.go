@@ -20,7 +20,7 @@ type provider struct {
 }
 
 // join asks the provider to admit the node.
-func (p *Process) join() {
+func (p *Machine) join() {
 	if p.config.Protocol != "" {
 		p.admitItself()
 		return
@@ -30,7 +30,7 @@ func (p *Process) join() {
 }
 
 // list fetches the provider's list, unless a fetch is already under way.
-func (p *Process) list() {
+func (p *Machine) list() {
 	if p.config.Protocol != "" {
 		p.next = append(p.next, protocol.Members{List: p.ownList()})
 		return
@@ -42,7 +42,7 @@ func (p *Process) list() {
 }
 
 // provided handles the outcome of a call to the provider.
-func (p *Process) provided(kind callKind, e machine.Ended) {
+func (p *Machine) provided(kind callKind, e machine.Ended) {
 	p.noticeProvider(e.Error)
 	switch kind {
 	case toJoin:
@@ -59,7 +59,7 @@ func (p *Process) provided(kind callKind, e machine.Ended) {
 
 // letIn handles the provider's answer to join. A failed call is retried. An unknown protocol ends
 // the process.
-func (p *Process) letIn(e machine.Ended) {
+func (p *Machine) letIn(e machine.Ended) {
 	if e.Error != nil {
 		p.provider.retryAt = p.now.Add(p.provider.waits.Next(p.jitter))
 		return
@@ -75,7 +75,7 @@ func (p *Process) letIn(e machine.Ended) {
 
 // letInAgain handles the answer of a provider that had forgotten the node. The node keeps its
 // protocol, even if the provider has another one now.
-func (p *Process) letInAgain(e machine.Ended) {
+func (p *Machine) letInAgain(e machine.Ended) {
 	switch {
 	case e.Error != nil:
 	case int32(e.Answer.Protocol) != p.provider.number:
@@ -87,7 +87,7 @@ func (p *Process) letInAgain(e machine.Ended) {
 }
 
 // noticeProvider logs once that the provider is away, and once that it is back.
-func (p *Process) noticeProvider(err *machine.CallError) {
+func (p *Machine) noticeProvider(err *machine.CallError) {
 	switch was := p.provider.away; {
 	case err != nil && !was:
 		if p.node == nil {

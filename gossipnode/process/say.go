@@ -21,7 +21,7 @@ type said struct {
 }
 
 // say prints a line for people, if Talk is set.
-func (p *Process) say(format string, args ...any) {
+func (p *Machine) say(format string, args ...any) {
 	if !p.config.Talk {
 		return
 	}
@@ -34,7 +34,7 @@ func (p *Process) say(format string, args ...any) {
 
 // sayKnown prints how many other nodes the node knows, if that has changed. It does so at most once
 // in a gossip interval, because in a large cluster the number changes with each message.
-func (p *Process) sayKnown() {
+func (p *Machine) sayKnown() {
 	if p.node == nil {
 		return
 	}
@@ -56,7 +56,7 @@ func (p *Process) sayKnown() {
 
 // saySeed prints once that the seed cannot be reached, if no peer has answered a call yet. The node
 // goes on trying the seed and the provider's other nodes.
-func (p *Process) saySeed(peer gossip.Address, err *machine.CallError) {
+func (p *Machine) saySeed(peer gossip.Address, err *machine.CallError) {
 	if peer != p.config.Seed || p.answered || p.said.noSeed || !p.config.SeedNews {
 		return
 	}
@@ -66,7 +66,7 @@ func (p *Process) saySeed(peer gossip.Address, err *machine.CallError) {
 }
 
 // sayOpinion prints which node is suspected or cleared, and why.
-func (p *Process) sayOpinion(e protocol.OpinionChanged) {
+func (p *Machine) sayOpinion(e protocol.OpinionChanged) {
 	silent := "silent for " + p.config.Timing.Fail.String()
 	if p.config.Detector.Rule == detector.Phi {
 		silent = "silent for longer than usual"

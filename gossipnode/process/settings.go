@@ -20,7 +20,7 @@ type settings struct {
 }
 
 // settings returns the settings to report now.
-func (p *Process) settings() machine.Settings {
+func (p *Machine) settings() machine.Settings {
 	t := p.config.Timing
 	return machine.Settings{
 		Node: p.config.Self, Protocol: gossip.ProtocolNumber(p.provider.number),
@@ -32,7 +32,7 @@ func (p *Process) settings() machine.Settings {
 }
 
 // settingsDue reports whether the flush under way has to send the settings.
-func (p *Process) settingsDue() bool {
+func (p *Machine) settingsDue() bool {
 	s := &p.reports.settings
 	if p.config.Process == "" || s.refused || s.sent {
 		return false
@@ -40,7 +40,7 @@ func (p *Process) settingsDue() bool {
 	return p.settings() != s.told || !p.now.Before(s.againAt)
 }
 
-func (p *Process) sendSettings() {
+func (p *Machine) sendSettings() {
 	s := &p.reports.settings
 	s.told, s.againAt, s.sent = p.settings(), p.now.Add(p.config.Timing.Fail), true
 	p.tell(describing, s.told)
@@ -57,7 +57,7 @@ func (s *settings) suspectRival() {
 
 // meet handles the monitor's answer to the settings. The answer says whether another process runs
 // with the node's name.
-func (p *Process) meet(r machine.Rival) {
+func (p *Machine) meet(r machine.Rival) {
 	s := &p.reports.settings
 	s.rival = r.Process
 	if !r.Runs || r.Process == s.warned {

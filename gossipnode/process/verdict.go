@@ -7,7 +7,7 @@ import (
 
 // Verdicts returns the node's view of all members. It returns false if the node does not
 // decide by itself, or has not joined yet.
-func (p *Process) Verdicts() (agreement.Verdicts, bool) {
+func (p *Machine) Verdicts() (agreement.Verdicts, bool) {
 	if p.node == nil {
 		return agreement.Verdicts{}, false
 	}
@@ -16,7 +16,7 @@ func (p *Process) Verdicts() (agreement.Verdicts, bool) {
 
 // decided tells people about a verdict. Joins and open suspicions only go to the log, because the
 // node already prints whom it knows and suspects.
-func (p *Process) decided(e agreement.Event) {
+func (p *Machine) decided(e agreement.Event) {
 	p.log(machine.Info, "verdict", field("node", p.config.Self), field("kind", e.Kind.String()), field("text", e.String()))
 	if e.IsVerdict() {
 		p.say("verdict: %s", e)

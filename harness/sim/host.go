@@ -34,7 +34,7 @@ type host struct {
 	inbox  []item // calls and events that wait while it is paused or busy
 
 	machine machine.Machine
-	node    *process.Process // state machine of a node, else nil
+	node    *process.Machine // state machine of a node, else nil
 	monitor *core.Core       // state machine of the monitor, else nil
 
 	tickAt int64              // virtual time of the only valid tick in the queue, or 0

@@ -18,7 +18,7 @@ type narratedNode struct {
 	cluster *Narrator
 	stream  *viewer.Stream
 	life    Life
-	process *process.Process
+	process *process.Machine
 
 	self  int
 	now   time.Duration     // time of the current step
@@ -28,7 +28,7 @@ type narratedNode struct {
 	begun bool                // the protocol has handled an event
 }
 
-func (c *Narrator) node(l Life, p *process.Process) *narratedNode {
+func (c *Narrator) node(l Life, p *process.Machine) *narratedNode {
 	n := &narratedNode{cluster: c, stream: c.stream, life: l, process: p, calls: map[uint64]uint64{}}
 	p.Observe(n.observe)
 	return n

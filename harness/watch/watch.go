@@ -56,7 +56,7 @@ func (c *Narrator) rank(at time.Duration) {
 // yet.
 func (c *Narrator) Watch(l Life, m machine.Machine) machine.Machine {
 	switch m := m.(type) {
-	case *process.Process:
+	case *process.Machine:
 		return c.node(l, m)
 	case *core.Core:
 		return &starting{c, l, feed.Watch(c.stream, m, l.At)}
