@@ -15,7 +15,7 @@ import (
 // a function that makes a decision, that decision belongs in a machine.
 var vocabulary = map[string]string{
 	"protocol":  "Acquaintance NewAcquaintance DefaultParameters Parameters Spec Node Event Effect OpinionChanged Decided",
-	"process":   "New Config Process Observer",
+	"process":   "New Config Machine Observer",
 	"core":      "New DefaultConfig Config Core Observer",
 	"registry":  "NewProvider Config",
 	"consensus": "State Input Event Failed Alive",

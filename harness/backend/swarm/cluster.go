@@ -262,7 +262,9 @@ func (c *stackCluster) read(ctx context.Context, file string) ([]byte, error) {
 }
 
 // ReadStates implements [live.Processes].
-func (c *stackCluster) ReadStates(ctx context.Context) ([]byte, error) { return c.read(ctx, "states.json") }
+func (c *stackCluster) ReadStates(ctx context.Context) ([]byte, error) {
+	return c.read(ctx, "states.json")
+}
 
 // RemoveStates implements [live.Processes].
 func (c *stackCluster) RemoveStates(ctx context.Context) error {

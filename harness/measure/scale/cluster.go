@@ -268,7 +268,9 @@ func (c *crowdCluster) Unsettled(context.Context) (harness.Unrest, error) {
 
 // SuspectMatrix is not supported: scenarios read the matrix once a second, and it has a cell for each pair
 // of nodes.
-func (c *crowdCluster) SuspectMatrix(context.Context) ([][]int, error) { return nil, harness.ErrUnsupported }
+func (c *crowdCluster) SuspectMatrix(context.Context) ([][]int, error) {
+	return nil, harness.ErrUnsupported
+}
 
 func (c *crowdCluster) Close() error {
 	for _, p := range c.crowds {

@@ -84,7 +84,8 @@ func TestExportedPageHoldsTheWholeRun(t *testing.T) {
 	if first, _, _ := strings.Cut(stream.String(), "\n"); !strings.Contains(first, `"k":"run"`) {
 		t.Errorf("the stream begins with %s", first)
 	}
-	if !strings.HasSuffix(stream.String(), `"k":"end-of-run","verdict":"pass"}`+"\n") {
+	last := regexp.MustCompile(`"k":"end-of-run","verdict":"pass","measures":.*"observers wrong, %".*\n$`)
+	if !last.MatchString(stream.String()) {
 		t.Errorf("the stream ends with %s", stream.String()[stream.Len()-100:])
 	}
 	for _, outside := range []string{` src="`, `<link rel="stylesheet"`, `@import`} {

@@ -138,7 +138,7 @@ func TestStreamHasWhatTheHarnessDid(t *testing.T) {
 		"32s {What:heal Nodes:[] Text:}",
 		"34s {What:menu Nodes:[] Text:status}",
 		"35s {Who:harness Text:node1 is running}",
-		"1m29s {Verdict:fail Text:one; two}",
+		"1m29s {Verdict:fail Text:one; two Measures:[]}",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("want -, got +:\n%s", diff)
