@@ -23,6 +23,7 @@ type stage struct {
 	matrix [][]int
 	views  map[string]harness.View
 	cost   harness.Cost
+	brief  map[string][]gossip.Address // verdicts between two views
 }
 
 func (s *stage) Nodes() []string                    { return []string{"a", "b", "c"} }
@@ -51,6 +52,11 @@ func (s *stage) Views(_ context.Context, nodes ...string) (views []harness.View,
 		views = append(views, s.views[name])
 	}
 	return views, nil
+}
+
+func (s *stage) Declared(_ context.Context, node string) ([]gossip.Address, error) {
+	defer delete(s.brief, node)
+	return s.brief[node], nil
 }
 
 func must(t *testing.T, err error) {
@@ -139,6 +145,18 @@ func TestUnknownIsNotZero(t *testing.T) {
 	w.Runs("c", false)
 	must(t, w.Look(t.Context()))
 	checkFigures(t, w, map[string]float64{"deaths_missed": 1, "false_verdicts_per_hour": 0})
+}
+
+// TestBriefVerdicts checks that a verdict counts once, whether a view shows it or not.
+func TestBriefVerdicts(t *testing.T) {
+	s := &stage{views: map[string]harness.View{"a": {"b": harness.Alive, "c": harness.Failed}}}
+	w := Watch(s, true)
+	for _, s.brief = range []map[string][]gossip.Address{{"a": {"b"}}, {"a": {"c"}}, nil} {
+		must(t, w.Look(t.Context()))
+	}
+	if diff := cmp.Diff([]Mistake{{"a", "b", 0, 0}, {"a", "c", 0, None}}, w.Recorder.History().Mistakes); diff != "" {
+		t.Errorf("mistakes (-want +got):\n%s", diff)
+	}
 }
 
 func TestSlowNodesAreNotAwaited(t *testing.T) {

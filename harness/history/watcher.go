@@ -80,6 +80,9 @@ func (w *Watcher) Look(ctx context.Context) error {
 			running = append(running, name)
 		}
 	}
+	if err := w.Recall(ctx); err != nil {
+		return err
+	}
 	views, err := deciding.Views(ctx, running...)
 	if err == nil {
 		w.SawViews(running, views)
@@ -98,6 +101,25 @@ func (w *Watcher) SawVerdicts(live, dead []gossip.Address) {
 	for _, a := range dead {
 		w.Declare(Monitor, a, true)
 	}
+}
+
+// Recall records the verdicts that the nodes have given since the last call, if the cluster is [harness.Recalling].
+// The next views take back those that no longer stand, so they must be asked for afterwards.
+func (w *Watcher) Recall(ctx context.Context) error {
+	recalling, ok := w.cluster.(harness.Recalling)
+	if !ok {
+		return nil
+	}
+	for _, name := range w.cluster.Nodes() {
+		failed, err := recalling.Declared(ctx, name)
+		if err != nil {
+			return fmt.Errorf("verdicts of %s: %w", name, err)
+		}
+		for _, a := range failed {
+			w.Declare(w.cluster.Address(name), a, true)
+		}
+	}
+	return nil
 }
 
 // SawViews records the views of some nodes, for callers that have asked them themselves.

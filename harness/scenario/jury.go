@@ -38,6 +38,7 @@ func (j *jury) ask(ctx context.Context) error {
 	if slices.Equal(jurors, j.jurors) && j.Now().Sub(j.asked) < j.run.spec.Timing.Heartbeat/2 {
 		return nil
 	}
+	j.run.noteUnmeasured(j.run.watcher.Recall(ctx))
 	views, err := j.Views(ctx, jurors...)
 	if err == nil {
 		j.jurors, j.views, j.asked = jurors, views, j.Now()

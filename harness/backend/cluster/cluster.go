@@ -62,6 +62,7 @@ var _ interface {
 	harness.Locked
 	harness.Metered
 	harness.Placed
+	harness.Recalling
 	harness.Unplugging
 	harness.Sensing
 } = (*Cluster)(nil)

@@ -77,12 +77,11 @@ func (c *Cluster) memberView(ctx context.Context, p *process) (harness.View, err
 	if err != nil {
 		return nil, err
 	}
-	verdicts, err := live.Verdicts(log)
 	view := harness.View{}
-	for _, v := range verdicts {
+	for _, v := range live.Verdicts(log) {
 		if view[v.About] = harness.Alive; v.Failed {
 			view[v.About] = harness.Failed
 		}
 	}
-	return view, err
+	return view, nil
 }

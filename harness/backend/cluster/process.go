@@ -22,13 +22,14 @@ type process struct {
 	Role
 	Seat
 
-	lives   int            // number of starts
-	last    *place.Process // nil before the first start
-	started time.Time      // of the last life
-	logged  int64          // size of the log before the last life
-	down    bool           // not started yet, or ended by the harness
-	paused  bool
-	spent   time.Duration // processor time of the lives that have ended
+	lives    int            // number of starts
+	last     *place.Process // nil before the first start
+	started  time.Time      // of the last life
+	logged   int64          // size of the log before the last life
+	recalled int            // bytes in which Declared has looked for verdicts
+	down     bool           // not started yet, or ended by the harness
+	paused   bool
+	spent    time.Duration // processor time of the lives that have ended
 }
 
 func (p *process) address() gossip.Address { return gossip.Address(p.hostport()) }

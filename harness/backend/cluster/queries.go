@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"bytes"
 	"context"
 	"slices"
 
@@ -99,4 +100,28 @@ func (c *Cluster) View(ctx context.Context, name string) (harness.View, error) {
 	default:
 		return live.ViewOf(ctx, wire.Node{Client: c.client, HostPort: p.hostport()})
 	}
+}
+
+// Declared implements [harness.Recalling].
+func (c *Cluster) Declared(ctx context.Context, node string) (failed []gossip.Address, _ error) {
+	p, file := c.named[node], node+".out"
+	if p.down {
+		return nil, nil
+	}
+	if p.Kind == Member {
+		file = p.log()
+	}
+	text, err := c.fetch(ctx, node, file)
+	if err != nil {
+		return nil, err
+	}
+	unread := text[min(p.recalled, len(text)):]
+	unread = unread[:bytes.LastIndexByte(unread, '\n')+1]
+	p.recalled += len(unread)
+	for _, v := range live.Verdicts(string(unread)) {
+		if v.Failed {
+			failed = append(failed, v.About)
+		}
+	}
+	return failed, nil
 }
