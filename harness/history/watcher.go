@@ -104,7 +104,7 @@ func (w *Watcher) SawVerdicts(live, dead []gossip.Address) {
 }
 
 // Recall records the verdicts that the nodes have given since the last call, if the cluster is [harness.Recalling].
-// The next views take back those that no longer stand, so they must be asked for afterwards.
+// The next views take back those that no longer stand, so the caller must ask for the views afterwards.
 func (w *Watcher) Recall(ctx context.Context) error {
 	recalling, ok := w.cluster.(harness.Recalling)
 	if !ok {

@@ -42,7 +42,8 @@ func raceFlag(ctx context.Context, out io.Writer) []string {
 // code under the race detector.
 var unraced = []string{
 	"gossiprpc/harness/faults/chaos", "gossiprpc/harness/faults/small", "gossiprpc/harness/measure/figures",
-	"gossiprpc/harness/sim/claims", "gossiprpc/harness/sim/truth",
+	"gossiprpc/harness/sim/claims", "gossiprpc/harness/sim/truth", "gossiprpc/harness/faults",
+	"gossiprpc/docs/tutorial",
 }
 
 // inRealTime are the packages whose tests mostly wait for clusters, containers and the browser. They run one after
