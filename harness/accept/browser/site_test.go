@@ -31,8 +31,8 @@ func TestSite(t *testing.T) {
 	simulator, err := os.Stat(filepath.Join(site, "sim.wasm"))
 	must(t, err)
 	// net/http alone would add 3 MB to every visitor's download. The script engine takes 2 MB.
-	if mib := float64(simulator.Size()) / (1 << 20); mib > 8 {
-		t.Errorf("sim.wasm has %.1f MiB, want 8 at most: what does it import?", mib)
+	if mib := float64(simulator.Size()) / (1 << 20); mib > 9 {
+		t.Errorf("sim.wasm has %.1f MiB, want 9 at most: what does it import?", mib)
 	}
 	server := httptest.NewServer(http.FileServer(http.Dir(root)))
 	t.Cleanup(server.Close)

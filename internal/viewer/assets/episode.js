@@ -102,8 +102,9 @@ const moments = {
   'long silence': (p) => p.news.map(({ t, node }) => ({ t: t - 0.5, node }))
     .find(({ t, node }) => t > p.from && t - p.history.at(t).heardAt(node, p.subject) > p.run.fail),
   'last news': (p) => p.news.findLast((e) => p.renews(e)),
-  'first suspicion': (p) => {
-    const e = p.cells(true, p.fault)[0];
+  'first suspicion': (p) => { // the first that late news does not lift again
+    const lifted = p.cells(false, p.fault).filter((l) => l.t < (p.repair?.t ?? Infinity));
+    const e = p.cells(true, p.fault).find((s) => !lifted.some((l) => l.by === s.by && l.of === s.of && l.t > s.t));
     return e && { t: e.t, node: p.subject < 0 ? e.of : e.by };
   },
   'last observer': (p) => {
