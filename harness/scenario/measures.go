@@ -21,11 +21,11 @@ func (r *run) recordRunning(names []string, running bool) {
 	}
 }
 
-// record adds a sample of the monitor's verdicts to the history. It reads the suspect matrix too, but only twice
-// in a heartbeat interval. A jury records its views itself.
+// record adds a sample of the monitor's verdicts to the history. It reads the suspect matrix too, twice in a
+// heartbeat interval and with each new verdict. A jury records its views itself.
 func (r *run) record(ctx context.Context, live, dead []gossip.Address) {
 	r.watcher.SawVerdicts(live, dead)
-	if now := r.cluster.Now(); now.Sub(r.lastMatrix) >= r.spec.Timing.Heartbeat/2 {
+	if now := r.cluster.Now(); now.Sub(r.lastMatrix) >= r.spec.Timing.Heartbeat/2 || len(r.set(dead)) > len(r.dead) {
 		r.lastMatrix = now
 		r.noteUnmeasured(r.watcher.LookAtMatrix(ctx))
 	}
