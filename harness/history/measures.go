@@ -87,12 +87,17 @@ func Verdict(h History) float64 {
 	return slowest(h, func(d Death) (time.Duration, bool) { return d.Verdicts.Last(), len(d.Verdicts.By) > 0 })
 }
 
-// FirstVerdict returns the seconds from a death until any of several judges considers the node failed for good. For a
-// paused node, that is the longest pause that the cluster would have forgiven.
+// FirstVerdict is [Forgiven] in a cluster with several judges. With one judge it would repeat [Verdict].
 func FirstVerdict(h History) float64 {
 	if !slices.ContainsFunc(h.Deaths, func(d Death) bool { return len(d.Verdicts.By) > 1 }) {
 		return math.NaN()
 	}
+	return Forgiven(h)
+}
+
+// Forgiven returns the seconds from a death until any judge considers the node failed for good. For a paused node,
+// that is the longest pause that the cluster would have forgiven.
+func Forgiven(h History) float64 {
 	return slowest(h, func(d Death) (time.Duration, bool) { return d.Verdicts.Earliest(), len(d.Verdicts.By) > 0 })
 }
 

@@ -53,11 +53,15 @@ func upTo(random *rand.Rand, d time.Duration) time.Duration {
 	return time.Duration(random.Int64N(int64(d)))
 }
 
+// lookEvery is the polling interval for real clusters. It is the same for all contestants with their default timing,
+// so that it delays all their verdicts alike.
+const lookEvery = 250 * time.Millisecond
+
 // pass lets the time d pass, or less if done returns true. done may be nil.
 func (p *player) pass(d time.Duration, done func() bool) {
 	step := p.trial.Timing.Heartbeat
 	if p.asked {
-		step /= 4
+		step = min(p.trial.Timing.Fail/8, lookEvery)
 	}
 	for end := p.cluster.Now().Add(d); p.err == nil && p.cluster.Now().Before(end) && (done == nil || !done()); {
 		wait := min(step, end.Sub(p.cluster.Now()))
@@ -122,6 +126,9 @@ func (p *player) kill(names []string) {
 		p.watcher.Runs(p.cluster.Address(name), false)
 	}
 	p.do(func(ctx context.Context) error {
+		if p.trial.Hang {
+			return p.cluster.Pause(ctx, names...)
+		}
 		if !p.trial.Power {
 			return p.cluster.Kill(ctx, names...)
 		}

@@ -35,6 +35,7 @@ type Trial struct {
 	Deaths int           // after the calm, one after the other; 0: one
 	Rack   bool          // the nodes that die are neighbours, and die at once
 	Power  bool          // their machines die too, so that calls to them get no refusal
+	Hang   bool          // their processes only stand still, for good
 	Fault  *Fault        // in place of the deaths; optional
 
 	timeout time.Duration // of a [harness.Foreign] system

@@ -35,6 +35,9 @@ func (c *Cluster) command(p *process) place.Command {
 
 func (c *Cluster) flags(p *process) []string {
 	flags := slices.Concat([]string{"--port", strconv.Itoa(p.Port)}, c.roleFlags(p), c.accessFlags(p), p.Flags)
+	if c.logsView(p) {
+		flags = append(flags, "--log-level", "info")
+	}
 	if p.Metrics != "" {
 		flags = append(flags, "--metrics", p.Metrics)
 	}

@@ -27,6 +27,8 @@ type process struct {
 	started  time.Time      // of the last life
 	logged   int64          // size of the log before the last life
 	recalled int            // bytes in which Declared has looked for verdicts
+	view     harness.View   // the last answer of a node that logs each change of it
+	changes  int            // that it had logged before that answer, and starts
 	down     bool           // not started yet, or ended by the harness
 	paused   bool
 	spent    time.Duration // processor time of the lives that have ended

@@ -99,9 +99,31 @@ func (c *Cluster) View(ctx context.Context, name string) (harness.View, error) {
 		return c.contestantView(ctx, p)
 	case !awake(p):
 		return harness.View{}, nil
+	case c.logsView(p):
+		return c.loggedView(ctx, p)
 	default:
 		return live.ViewOf(ctx, wire.Node{Client: c.client, HostPort: p.hostport()})
 	}
+}
+
+// logsView reports whether a node logs each change of its opinions.
+func (c *Cluster) logsView(p *process) bool {
+	return p.Kind == Ours && p.Node > 0 && (c.spec.Agree || c.spec.Protocol.Library)
+}
+
+// loggedView asks a node only after it has logged a change, or has restarted. Each call through a shell starts
+// programs, which would take the processor from the nodes.
+func (c *Cluster) loggedView(ctx context.Context, p *process) (harness.View, error) {
+	log, err := c.fetch(ctx, p.Name, p.log())
+	changes := p.lives + bytes.Count(log, []byte(" msg=verdict "))
+	if err != nil || changes == p.changes {
+		return p.view, err
+	}
+	view, err := live.ViewOf(ctx, wire.Node{Client: c.client, HostPort: p.hostport()})
+	if err == nil {
+		p.view, p.changes = view, changes
+	}
+	return view, err
 }
 
 // Declared implements [harness.Recalling].

@@ -29,6 +29,7 @@ func conditions(v settings.Values) ([]condition, error) {
 			"rack", fmt.Sprintf("%d neighbours die at once", quarter),
 			measure.Trial{Power: v.Death != "crash", Rack: true, Deaths: quarter},
 		},
+		{"hang", "a process stands still for good", measure.Trial{Hang: true}},
 		{"loss", fmt.Sprintf("%.4g %% of all messages lost", 100*v.Loss), lossy},
 		{"slow", fmt.Sprintf("%d of %d nodes slow", slow.SlowNodes(), v.Nodes), slow},
 		{"pause", "a process stands still for 5 s", measure.Trial{Fault: measure.Pause}},
@@ -54,7 +55,9 @@ func conditions(v settings.Values) ([]condition, error) {
 }
 
 // atRest reports whether a single node dies, and nothing happens before.
-func (c condition) atRest() bool { return c.Fault == nil && !c.Rack && c.Loss == 0 && c.Slow == 0 }
+func (c condition) atRest() bool {
+	return c.Fault == nil && !c.Rack && !c.Hang && c.Loss == 0 && c.Slow == 0
+}
 
 // needs returns the words for [harness.Can] that a backend must have.
 func (c condition) needs() (words []string) {
@@ -64,6 +67,9 @@ func (c condition) needs() (words []string) {
 	if c.Power {
 		words = append(words, "unplug")
 	}
+	if c.Hang {
+		words = append(words, "pause")
+	}
 	if c.Loss > 0 {
 		words = append(words, "loss")
 	}
@@ -72,7 +78,7 @@ func (c condition) needs() (words []string) {
 
 // Measures of deaths, of a calm, and of half-broken nodes.
 var (
-	ofDeaths = history.Named("first_suspicion_s", "verdict_s")
+	ofDeaths = history.Named("first_suspicion_s", "verdict_s", "first_verdict_s")
 	ofCalm   = history.Named("false_verdicts_per_hour", "wrong_suspicion_percent", "messages_per_node_s",
 		"wire_bytes_per_node_s", "processor_ms_per_node_s")
 	ofFaults = history.Named("healthy_nodes_failed", "faulty_node_verdicts", "verdict_changes")

@@ -11,6 +11,7 @@ import (
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/contestant"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/internal/config"
 )
@@ -24,13 +25,16 @@ type Contestant struct {
 	harness.ClusterSpec        // without nodes and seed
 	OwnTiming           bool   // HEARTBEAT, GOSSIP and FAIL do not apply
 	Foreign             bool   // another system, which the setting NODE names; it runs in real time only
+
+	node  string  // the value of NODE, for another system
+	speed float64 // divides all intervals
 }
 
 // running returns the contestant whose nodes have these parameters. A detector with verdicts of its own
 // runs without a monitor.
 func running(name string, p protocol.Parameters) Contestant {
 	alone, own := p.Protocol.Decides(), p.Protocol.Pings || p.Timing != protocol.DefaultTiming()
-	return Contestant{Name: name, ClusterSpec: harness.ClusterSpec{Parameters: p, Alone: alone}, OwnTiming: own}
+	return Contestant{Name: name, ClusterSpec: harness.ClusterSpec{Parameters: p, Alone: alone}, OwnTiming: own, speed: 1}
 }
 
 // Contestants returns all contestants.
@@ -59,11 +63,12 @@ func Contestants() []Contestant {
 func foreign(name string) Contestant {
 	swim, _ := protocol.ByName("swim")
 	c := running(name, protocol.DefaultParameters(swim))
-	c.Foreign = true
+	c.Foreign, c.node = true, name
 	return c
 }
 
-// Choose returns the contestants with these names. A threshold may follow phi, as in "brr+phi:1".
+// Choose returns the contestants with these names. A threshold may follow phi, as in "brr+phi:1", and a speed
+// may follow last, as in "memberlist:speed=2".
 func Choose(names []string) ([]Contestant, error) {
 	known := Contestants()
 	var chosen []Contestant
@@ -81,6 +86,9 @@ func Choose(names []string) ([]Contestant, error) {
 }
 
 func choose(name string, known []Contestant) (Contestant, error) {
+	if plain, text, given := strings.Cut(name, ":speed="); given && !contestant.Is(plain) {
+		return paced(plain, text, known)
+	}
 	if settings.IsContestant(name) {
 		return foreign(name), nil
 	}
@@ -106,6 +114,19 @@ func choose(name string, known []Contestant) (Contestant, error) {
 		return Contestant{}, settings.Wrongf("%s: %w", name, err)
 	}
 	return running(name, p), nil
+}
+
+// paced returns a contestant whose intervals are all divided by a speed.
+func paced(name, speed string, known []Contestant) (Contestant, error) {
+	c, err := choose(name, known)
+	if err != nil {
+		return c, err
+	}
+	c.Name = name + ":speed=" + speed
+	if c.speed, err = strconv.ParseFloat(speed, 64); err != nil || !(c.speed >= 0.01 && c.speed <= 10) {
+		return c, settings.Wrongf("%s: want a speed from 0.01 to 10, such as %s:speed=2", c.Name, name)
+	}
+	return c, nil
 }
 
 func unknown(name string, known []Contestant) error {

@@ -51,9 +51,7 @@ func (c contest) realBackends(out io.Writer) ([]harness.Backend, error) {
 	}
 	var all []harness.Backend
 	for _, of := range c.contestants {
-		if v.Node = ""; of.Foreign {
-			v.Node = of.Name
-		}
+		v.Node = of.node
 		b, err := tasks.PickBackend(v, out)
 		if err != nil {
 			return nil, err
@@ -92,7 +90,8 @@ func (c contest) inRealTime(ctx context.Context, screen *terminal.Screen, backen
 	if err = measure.WorkLimited(ctx, screen, "in real time", jobs, together); !anyRun(results) {
 		return err
 	}
-	c.print(screen, fmt.Sprintf("in real time, BACKEND=%s, means of %d runs", b.Name(), c.Repeat), results)
+	how := fmt.Sprintf("in real time, BACKEND=%s, means of %d runs", b.Name(), c.Repeat)
+	c.print(screen, how, results)
 	for i, on := range backends {
 		if foreign, ok := on.(harness.Foreign); ok {
 			system, _ := foreign.System()
@@ -103,7 +102,8 @@ func (c contest) inRealTime(ctx context.Context, screen *terminal.Screen, backen
 		return errors.Join(err, failed)
 	}
 	base := filepath.Join(c.Figures, c.name()+"-real")
-	return errors.Join(err, writeConditions(screen, base, results), writeReal(base+".csv", plain(results)))
+	return errors.Join(err, writeConditions(screen, base, results), writeReal(base+".csv", plain(results)),
+		c.drawPatience(screen, c.name()+"-real", how, results))
 }
 
 // realEntries returns the series that the backends can play. They keep their logs in folder.

@@ -49,6 +49,11 @@ func byCondition(all []entry) [][]entry {
 	return grouped(all, func(e entry) string { return e.under.name })
 }
 
+// rows returns the entries of each contestant and judge.
+func rows(all []entry) [][]entry {
+	return grouped(all, func(e entry) string { return e.name + " " + e.judge() })
+}
+
 // print prints the overview, and with DETAILS the tables of each condition.
 func (c contest) print(screen *terminal.Screen, how string, all []entry) {
 	fmt.Fprintf(screen, "\n%d nodes %s\n\n", c.Nodes, how)
@@ -90,7 +95,7 @@ func overview(all []entry) terminal.Table {
 	}
 	ask("healthy", "failed", history.HealthyFailed, func(e entry) bool { return e.Fault != nil })
 	ask("bytes", "per s", history.Wire, func(e entry) bool { return e.under.atRest() && e.Calm > 0 })
-	for _, row := range grouped(all, func(e entry) string { return e.name + " " + e.judge() }) {
+	for _, row := range rows(all) {
 		cells := []any{row[0].name, row[0].judge()}
 		for _, answer := range answers {
 			cells = append(cells, answer(row))

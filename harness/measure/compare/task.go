@@ -49,7 +49,8 @@ func Task(ctx context.Context, out io.Writer, environ []string, names []string) 
 	}
 	screen := terminal.On(out)
 	c.setAside = sync.OnceValue(func() error {
-		return measure.SetAside(screen, c.Figures, c.name(), c.name()+"-conditions", c.name()+"-real-conditions")
+		return measure.SetAside(screen, c.Figures, c.name(), c.name()+"-conditions", c.name()+"-real-conditions",
+			c.name()+"-patience", c.name()+"-real-patience")
 	})
 	if err := c.inVirtualTime(ctx, screen); err != nil {
 		return err
@@ -77,6 +78,7 @@ func (c contest) entries(of Contestant, under []condition) (all []entry) {
 		if !of.OwnTiming {
 			t.Timing = c.Timing
 		}
+		t.Timing = t.Timing.Scaled(of.speed)
 		all = append(all, entry{of.Name, u, &measure.Series{Trial: t, Runs: c.Repeat}})
 		if c.Agree && !t.ByNodes() && t.CheckAgree(true) == nil {
 			t.Agree, t.Alone = true, true
@@ -100,11 +102,12 @@ func (c contest) inVirtualTime(ctx context.Context, screen *terminal.Screen) err
 	if !anyRun(all) {
 		return err
 	}
-	c.print(screen, fmt.Sprintf("in virtual time, means of seeds %d to %d", c.Seed, c.Seed+uint64(c.Repeat)-1), all)
+	how := fmt.Sprintf("in virtual time, means of seeds %d to %d", c.Seed, c.Seed+uint64(c.Repeat)-1)
+	c.print(screen, how, all)
 	if failed := c.setAside(); failed != nil {
 		return errors.Join(err, failed)
 	}
-	return errors.Join(err, c.write(screen, all))
+	return errors.Join(err, c.write(screen, all), c.drawPatience(screen, c.name(), how, all))
 }
 
 // anyRun reports whether there are results to show, even if the work has ended early.

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 
 	"gossiprpc/harness/history"
 	"gossiprpc/harness/measure"
@@ -76,5 +77,42 @@ func (c contest) write(out *terminal.Screen, all []entry) error {
 		return err
 	}
 	fmt.Fprintf(out, "figure and tables: %s.png, .svg, .csv and -runs.csv\n", base)
+	return nil
+}
+
+// drawPatience draws the time to find a dead machine against the longest pause that is forgiven, if both were
+// measured. Contestants that differ only in what follows a colon make one curve.
+func (c contest) drawPatience(out *terminal.Screen, name, how string, all []entry) error {
+	system := func(e entry) string {
+		base, _, _ := strings.Cut(e.name, ":")
+		if !e.ByNodes() {
+			return base + " with a monitor"
+		}
+		return base
+	}
+	var points []figures.Patience
+	for _, row := range rows(all) {
+		_, setting, _ := strings.Cut(row[0].name, ":")
+		p := figures.Patience{System: system(row[0]), Setting: setting}
+		for _, e := range row {
+			switch e.under.name {
+			case "power":
+				p.Finds = e.Mean(history.Verdict)
+			case "hang":
+				p.Forgives = e.Mean(history.Forgiven)
+			}
+		}
+		if p.Finds.Mean > 0 && p.Forgives.Mean > 0 {
+			points = append(points, p)
+		}
+	}
+	if len(points) == 0 {
+		return nil
+	}
+	name += "-patience"
+	if err := figures.DrawPatience(c.Figures, name, fmt.Sprintf("%d nodes %s", c.Nodes, how), points); err != nil {
+		return err
+	}
+	fmt.Fprintf(out, "dead machines against forgiven pauses: %s.png and .svg\n", filepath.Join(c.Figures, name))
 	return nil
 }
