@@ -145,8 +145,12 @@ func (q question) sureness(p prediction) string {
 		seen = fmt.Sprintf("there were %d", p.hard.alarms)
 	}
 	fmt.Fprintf(&b, "With %.4g %% of the messages lost %s in %s.\n", 100*q.hardLoss(), seen, span(p.hard.watched))
-	fmt.Fprintf(&b, "Slow machines were not simulated: a node that stands still for longer than T_fail, %v, may be declared failed.\n",
-		p.Timing.Fail)
+	name, stall := "T_fail", p.Timing.Fail
+	if p.Protocol.Library {
+		name, stall = "Stall", p.Timing.LibraryStall()
+	}
+	fmt.Fprintf(&b, "Slow machines were not simulated: a node that stands still for longer than %s, %v, "+
+		"may be declared failed.\n", name, stall)
 	if p.wrong > 0.05 {
 		fmt.Fprintf(&b, "Do not act on suspicions of single nodes: they are wrong for %.0f %% of the time.\n", 100*p.wrong)
 	}

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/measure"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/tasks/terminal"
@@ -147,6 +148,18 @@ func TestLargeScenariosAreSimulated(t *testing.T) {
 		text := kinds(nodes, false)[0].scenario(Conditions{Nodes: nodes})
 		if strings.Contains(text, " --backend sim") != want {
 			t.Errorf("%d nodes: simulated %v, want %v:\n%s", nodes, !want, want, text)
+		}
+	}
+}
+
+// TestStall checks that the answer names the interval that limits a stall.
+func TestStall(t *testing.T) {
+	for name, want := range map[string]string{"brr": "longer than T_fail, 4s,", "library": "longer than Stall, 12s,"} {
+		spec, _ := protocol.ByName(name)
+		p := prediction{Candidate: Candidate{protocol.DefaultParameters(spec), true}, alarms: 1, hard: &prediction{}}
+		p.Timing.Fail = 4 * time.Second
+		if text := (question{}).sureness(p); !strings.Contains(text, want) {
+			t.Errorf("%s: no %q in\n%s", name, want, text)
 		}
 	}
 }
