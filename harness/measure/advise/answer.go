@@ -13,7 +13,7 @@ import (
 )
 
 // Recommend prints how to run the cluster that the settings describe. It returns an error if no candidate fulfils
-// all wishes.
+// all wishes. If ctx ends early, it prints the candidates that have finished.
 func Recommend(ctx context.Context, out io.Writer, environ []string) error {
 	q, err := read(environ)
 	if err != nil {
@@ -24,6 +24,7 @@ func Recommend(ctx context.Context, out io.Writer, environ []string) error {
 		q.Nodes, 100*q.Loss, q.Delay), 0))
 	all, err := q.recommend(ctx, screen)
 	if err != nil {
+		printPartial(screen, all)
 		return err
 	}
 	best, unmet := all[0], q.unmet(all[0])
@@ -46,6 +47,26 @@ func Recommend(ctx context.Context, out io.Writer, environ []string) error {
 		return nil
 	}
 	return fmt.Errorf("no way was found to fulfil all wishes. With the closest %s%s", strings.Join(unmet, ", and "), q.compromise(best))
+}
+
+// printPartial prints the candidates that had finished when the work ended.
+func printPartial(screen *terminal.Screen, all []prediction) {
+	if len(all) == 0 {
+		fmt.Fprintln(screen, "Partial: the work ended before any candidate had finished.")
+		return
+	}
+	t := terminal.Table{Columns: []terminal.Column{
+		{Title: "candidate", Wrap: 16},
+		{Title: "intervals", Wrap: 16},
+		{Title: "from a death to the verdict", Wrap: 16},
+		{Title: "false alarms", Wrap: 10},
+		{Title: "bytes a second", Right: true},
+	}}
+	for _, p := range all {
+		t.Row(p.Candidate, p.intervals(), p.times(), p.alarmsSeen(), number(p.bytes))
+	}
+	screen.Table(t)
+	fmt.Fprint(screen, screen.Fill("Partial: the work ended before all runs were done, so nothing is recommended.\n", 0))
 }
 
 // compromise says what else would help if the bytes are too many: longer intervals, or no monitor.

@@ -35,16 +35,18 @@ func (q question) series(c Candidate, loss float64, runs int, calm time.Duration
 	return &measure.Series{Trial: t, Runs: runs}
 }
 
-// predict simulates the series.
-func predict(ctx context.Context, screen *terminal.Screen, what string, all []*measure.Series) ([]prediction, error) {
-	if err := measure.Work(ctx, screen, what, measure.Jobs(all...)); err != nil {
-		return nil, err
+// predict simulates the series, and some others beside them. If the work ends early, it returns the predictions of
+// the series that have finished.
+func predict(ctx context.Context, screen *terminal.Screen, what string, all []*measure.Series,
+	beside ...*measure.Series,
+) (finished []prediction, err error) {
+	err = measure.Work(ctx, screen, what, measure.Jobs(slices.Concat(all, beside)...))
+	for _, s := range all {
+		if !s.Partial() {
+			finished = append(finished, summary(s))
+		}
 	}
-	predictions := make([]prediction, len(all))
-	for i, s := range all {
-		predictions[i] = summary(s)
-	}
-	return predictions, nil
+	return finished, err
 }
 
 func summary(s *measure.Series) prediction {

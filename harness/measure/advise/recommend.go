@@ -17,33 +17,39 @@ import (
 
 // recommend returns the tested candidates, the best first. The rules of the protocols say which candidates are worth
 // a try. Short simulations show how long their intervals may be, and longer ones test the best.
+//
+// With an error it returns the candidates that have finished, in the last stage and in the one before.
 func (q question) recommend(ctx context.Context, screen *terminal.Screen) ([]prediction, error) {
 	tried, err := predict(ctx, screen, "short simulations", q.scouts())
 	if err != nil {
-		return nil, err
+		return tried, err
 	}
-	best := q.finalists(tried)
-	finals, err := q.test(ctx, screen, "long simulations", best)
-	if err != nil || q.excess(finals[0]).time <= 1 {
-		return finals, err
+	finals, err := q.test(ctx, screen, "long simulations", q.finalists(tried))
+	if err != nil {
+		return append(finals, tried...), err
+	}
+	shorter := q.finalists(finals)
+	if q.excess(finals[0]).time <= 1 || shorter[0].Timing.Fail >= finals[0].Timing.Fail {
+		return finals, nil
 	}
 	// More deaths have shown that the intervals are too long.
-	if shorter := q.finalists(slices.Clone(finals)); shorter[0].Timing.Fail < finals[0].Timing.Fail {
-		return q.test(ctx, screen, "again, with shorter intervals", shorter)
+	again, err := q.test(ctx, screen, "again, with shorter intervals", shorter)
+	if err != nil {
+		return append(again, finals...), err
 	}
-	return finals, nil
+	return again, nil
 }
 
 // test simulates the candidates for long, and returns the best first.
 func (q question) test(ctx context.Context, screen *terminal.Screen, what string, best []Candidate) ([]prediction, error) {
-	plans := append(q.long(best, q.Loss), q.long(best, q.hardLoss())...)
-	measured, err := predict(ctx, screen, what, plans)
+	lossy := q.long(best, q.hardLoss())
+	finals, err := predict(ctx, screen, what, q.long(best, q.Loss), lossy...)
 	if err != nil {
-		return nil, err
+		return finals, err
 	}
-	finals := measured[:len(best)]
-	for i := range finals {
-		finals[i].hard = &measured[len(best)+i]
+	for i, s := range lossy {
+		hard := summary(s)
+		finals[i].hard = &hard
 	}
 	slices.SortStableFunc(finals, q.compare)
 	return finals, nil
@@ -82,6 +88,7 @@ func (q question) scouts() []*measure.Series {
 // finalists returns the best candidates, with adjusted intervals: two with a monitor and two without, or
 // three if the user wants only one of these.
 func (q question) finalists(tried []prediction) []Candidate {
+	tried = slices.Clone(tried)
 	for i := range tried {
 		q.adjust(&tried[i])
 	}

@@ -1,6 +1,7 @@
 package advise
 
 import (
+	"context"
 	"errors"
 	"io"
 	"strings"
@@ -162,4 +163,23 @@ func TestStall(t *testing.T) {
 			t.Errorf("%s: no %q in\n%s", name, want, text)
 		}
 	}
+}
+
+// TestPartial ends the work later and later, until a candidate has finished. The long simulations never do.
+func TestPartial(t *testing.T) {
+	for limit := time.Duration(0); limit < time.Minute; limit = 2*limit + 100*time.Millisecond {
+		var out strings.Builder
+		ctx, cancel := context.WithTimeout(t.Context(), limit)
+		err := Recommend(ctx, &out, []string{"--nodes=4", "--monitor=on", "--effort=100"})
+		cancel()
+		text := out.String()
+		if !errors.Is(err, context.DeadlineExceeded) || !strings.Contains(text, "\nPartial: ") ||
+			strings.Contains(text, "Recommended") {
+			t.Fatalf("after %v: %v\n%s", limit, err, text)
+		}
+		if strings.Contains(text, "random with a monitor") && strings.Contains(text, "on average") {
+			return
+		}
+	}
+	t.Error("no candidate was shown")
 }
