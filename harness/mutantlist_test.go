@@ -17,7 +17,7 @@ func TestTheListOfMutantsFits(t *testing.T) {
 	}
 	kept := 0
 	for _, m := range all {
-		if err := m.Fits(root); err != nil {
+		if _, err := m.Mutate(root); err != nil {
 			t.Error(err)
 		}
 		if m.Equal == "" {

@@ -102,12 +102,7 @@ func (c Candidate) intervals() string {
 func (q question) table(p prediction) terminal.Table {
 	t := terminal.Table{
 		Columns: []terminal.Column{{Title: "", Wrap: 16}, {Title: "you want", Wrap: 7}, {Title: "simulated", Wrap: 20}},
-		Colour: func(_ int, cell string) terminal.Colour {
-			if strings.HasPrefix(cell, tooMuch) {
-				return terminal.Bad
-			}
-			return terminal.Plain
-		},
+		Colour:  terminal.BadIf(tooMuch),
 	}
 	e := q.excess(p)
 	t.Row("from a death to the verdict", brief(q.Within)+" at most", mark(e.time)+p.times())

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"strings"
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/history"
@@ -115,13 +114,8 @@ func limitsTable(rule protocol.Freshness) terminal.Table {
 			{Title: "observers right", Right: true},
 			{Title: "wrong verdicts", Wrap: 21},
 		},
-		Colour: func(_ int, cell string) terminal.Colour {
-			if strings.Contains(cell, wrongWord) {
-				return terminal.Bad
-			}
-			return terminal.Plain
-		},
-		More: "; a wider window shows more",
+		Colour: terminal.BadIf(wrongWord),
+		More:   "; a wider window shows more",
 	}
 }
 

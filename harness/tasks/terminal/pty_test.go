@@ -63,7 +63,7 @@ func TestTheWindowIsAsWideAsItIs(t *testing.T) {
 	t.Setenv("COLUMNS", "7")
 	s, slave, read := onTerminal(t, 40)
 	defer read()
-	if got := s.Columns(); got != 40 {
+	if got := s.size(); got != 40 {
 		t.Errorf("%d columns, want 40", got)
 	}
 	for _, c := range []struct {
@@ -73,7 +73,7 @@ func TestTheWindowIsAsWideAsItIs(t *testing.T) {
 		if err := pty.Setsize(slave, &pty.Winsize{Rows: 24, Cols: c.set}); err != nil {
 			t.Fatal(err)
 		}
-		if got := s.Columns(); got != c.want {
+		if got := s.size(); got != c.want {
 			t.Errorf("%d columns, want %d", got, c.want)
 		}
 	}

@@ -20,9 +20,9 @@ import (
 type Screen struct {
 	mu       sync.Mutex
 	out      io.Writer
-	size     func() (columns int)
-	terminal bool // out is a terminal
-	live     bool // the last line can be updated in place
+	size     func() (columns int) // current width of the window; 0: no limit
+	terminal bool                 // out is a terminal
+	live     bool                 // the last line can be updated in place
 	colours  bool
 	bottom   bool      // the last line was written by Bottom
 	told     time.Time // when NowAndThen last printed a line
@@ -65,9 +65,6 @@ func columnsOf(text string) int {
 // Terminal reports whether the output is a terminal.
 func (s *Screen) Terminal() bool { return s.terminal }
 
-// Columns returns the current width of the window, or 0 if there is no limit.
-func (s *Screen) Columns() int { return s.size() }
-
 // Write removes the line that Bottom has written, and prints p.
 func (s *Screen) Write(p []byte) (int, error) {
 	s.mu.Lock()
@@ -85,7 +82,7 @@ func (s *Screen) Bottom(line string) bool {
 		return false
 	}
 	s.clear()
-	fmt.Fprint(s.out, Shorten(line, s.size()-1))
+	fmt.Fprint(s.out, shorten(line, s.size()-1))
 	s.bottom = true
 	return true
 }
@@ -126,8 +123,8 @@ func (s *Screen) clear() {
 	}
 }
 
-// Shorten cuts a line to a width. A line that wraps could not be updated in place.
-func Shorten(line string, most int) string {
+// shorten cuts a line to a width. A line that wraps could not be updated in place.
+func shorten(line string, most int) string {
 	line = strings.ReplaceAll(line, "\n", " ")
 	switch {
 	case text.StringWidthWithoutEscSequences(line) <= most:
@@ -146,15 +143,11 @@ func fill(lines string, columns, indent int) string {
 	if columns == 0 {
 		return lines
 	}
-	var b strings.Builder
-	for line := range strings.Lines(lines) {
-		whole, newline := strings.CutSuffix(line, "\n")
-		b.WriteString(hang(whole, columns, indent))
-		if newline {
-			b.WriteString("\n")
-		}
+	all := strings.Split(lines, "\n")
+	for i, line := range all {
+		all[i] = hang(line, columns, indent)
 	}
-	return b.String()
+	return strings.Join(all, "\n")
 }
 
 // leastHanging is the minimum width for words beside an indent.

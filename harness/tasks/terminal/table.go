@@ -40,6 +40,16 @@ type Table struct {
 	rows [][]string
 }
 
+// BadIf returns a [Table.Colour] that marks the cells with a word as bad.
+func BadIf(word string) func(int, string) Colour {
+	return func(_ int, cell string) Colour {
+		if strings.Contains(cell, word) {
+			return Bad
+		}
+		return Plain
+	}
+}
+
 // Row adds a row. Missing cells are empty.
 func (t *Table) Row(cells ...any) {
 	row := make([]string, len(t.Columns))
@@ -57,81 +67,80 @@ func (s *Screen) Table(t Table) {
 // gap separates two columns.
 const gap = "  "
 
-// render formats the table for a window. If columns is 0, the width is not limited.
-func (t Table) render(columns int, colours bool) string {
-	shown := make([]int, len(t.Columns))
-	for i := range shown {
-		shown[i] = i
+// column is a Column with its place in the rows, and its widths.
+type column struct {
+	Column
+	place int
+	least int // with all cells broken as far as possible
+	width int // with none broken, until the table is narrowed
+}
+
+// render formats the table for a window. If its width is 0, it is not limited.
+func (t Table) render(window int, colours bool) string {
+	if !colours {
+		t.Colour = nil
 	}
-	if columns == 0 || t.natural(shown) <= columns {
-		return t.lines(shown, t.widths(shown, columns), colours)
+	var all []column
+	for place := range t.Columns {
+		all = append(all, t.measure(place))
+	}
+	if _, width := total(all); window == 0 || width <= window {
+		return t.lines(all)
 	}
 	var before, after string
-	rest, same := t.common(shown)
+	rest, same := t.common(all)
 	if len(same) > 0 {
-		before = fill(strings.Join(same, "; ")+"\n", columns, 0)
+		before = fill(strings.Join(same, "; ")+"\n", window, 0)
 	}
-	shown = slices.Clone(rest)
+	shown := slices.Clone(rest)
 	var left []string
-	for t.least(shown) > columns {
-		i := t.spare(shown)
-		if i < 0 {
-			return before + t.records(rest, columns, colours)
+	for !narrow(shown, window) {
+		spare := slices.MaxFunc(shown, func(a, b column) int { return a.Spare - b.Spare })
+		if spare.Spare == 0 {
+			return before + t.records(rest, window)
 		}
-		left = append(left, t.Columns[shown[i]].Title)
-		shown = slices.Delete(shown, i, i+1)
+		left = append(left, spare.Title)
+		shown = slices.DeleteFunc(shown, func(c column) bool { return c == spare })
 	}
 	if len(left) > 0 {
-		after = fill(fmt.Sprintf("Left out: %s%s\n", strings.Join(left, ", "), t.More), columns, 0)
+		after = fill(fmt.Sprintf("Left out: %s%s\n", strings.Join(left, ", "), t.More), window, 0)
 	}
-	return before + t.lines(shown, t.widths(shown, columns), colours) + after
+	return before + t.lines(shown) + after
 }
 
 // common removes the columns in which all rows are equal, and returns their titles and
 // values.
-func (t Table) common(shown []int) (rest []int, same []string) {
-	for _, c := range shown {
-		column := t.Columns[c]
-		agree := column.Same && len(t.rows) > 0 &&
-			!slices.ContainsFunc(t.rows, func(row []string) bool { return row[c] != t.rows[0][c] })
+func (t Table) common(all []column) (rest []column, same []string) {
+	for _, c := range all {
+		agree := c.Same && len(t.rows) > 0 &&
+			!slices.ContainsFunc(t.rows, func(row []string) bool { return row[c.place] != t.rows[0][c.place] })
 		switch {
 		case !agree:
 			rest = append(rest, c)
-		case t.rows[0][c] != "":
-			same = append(same, column.Title+": "+t.rows[0][c])
+		case t.rows[0][c.place] != "":
+			same = append(same, c.Title+": "+t.rows[0][c.place])
 		}
 	}
 	return rest, same
 }
 
-// spare returns the index in shown of the column to leave out next, or -1 if none may be.
-func (t Table) spare(shown []int) int {
-	found := -1
-	for i, c := range shown {
-		if t.Columns[c].Spare > 0 && (found < 0 || t.Columns[c].Spare > t.Columns[shown[found]].Spare) {
-			found = i
-		}
-	}
-	return found
-}
-
-// bounds returns a column's width with all cells broken as far as possible, and with none
-// broken.
-func (t Table) bounds(c int) (least, most int) {
-	column := t.Columns[c]
+// measure returns the column at a place.
+func (t Table) measure(place int) column {
+	c := column{Column: t.Columns[place], place: place}
+	c.least, c.width = longestWord(c.Title), text.LongestLineLen(c.Title)
 	for _, row := range t.rows {
-		wide := text.LongestLineLen(row[c])
-		most = max(most, wide)
-		if column.Wrap > 0 {
-			wide = min(wide, max(column.Wrap, longestWord(row[c])))
+		wide := text.LongestLineLen(row[place])
+		c.width = max(c.width, wide)
+		if c.Wrap > 0 {
+			wide = min(wide, max(c.Wrap, longestWord(row[place])))
 		}
-		least = max(least, wide)
+		c.least = max(c.least, wide)
 	}
-	inGroup := func(i int) bool { return i >= 0 && i < len(t.Columns) && t.Columns[i].Group == column.Group }
-	if !inGroup(c-1) && !inGroup(c+1) {
-		least, most = max(least, longestWord(column.Group)), max(most, len(column.Group))
+	inGroup := func(i int) bool { return i >= 0 && i < len(t.Columns) && t.Columns[i].Group == c.Group }
+	if !inGroup(place-1) && !inGroup(place+1) {
+		c.least, c.width = max(c.least, longestWord(c.Group)), max(c.width, len(c.Group))
 	}
-	return max(least, longestWord(column.Title)), max(most, text.LongestLineLen(column.Title))
+	return c
 }
 
 func longestWord(s string) int {
@@ -142,138 +151,117 @@ func longestWord(s string) int {
 	return longest
 }
 
-func (t Table) natural(shown []int) int {
-	total := len(gap) * (len(shown) - 1)
+// total returns the widths of some columns side by side.
+func total(shown []column) (least, width int) {
 	for _, c := range shown {
-		_, most := t.bounds(c)
-		total += most
+		least += c.least + len(gap)
+		width += c.width + len(gap)
 	}
-	return total
+	return least - len(gap), width - len(gap)
 }
 
-func (t Table) least(shown []int) int {
-	total := len(gap) * (len(shown) - 1)
-	for _, c := range shown {
-		least, _ := t.bounds(c)
-		total += least
+// narrow narrows the widest columns until they fit the window. If they cannot, it changes nothing and returns false.
+func narrow(shown []column, window int) bool {
+	least, width := total(shown)
+	if least > window {
+		return false
 	}
-	return total
-}
-
-// widths narrows the widest columns until the table fits.
-func (t Table) widths(shown []int, columns int) []int {
-	widths, least := make([]int, len(shown)), make([]int, len(shown))
-	for i, c := range shown {
-		least[i], widths[i] = t.bounds(c)
-	}
-	for over := t.natural(shown) - columns; columns > 0 && over > 0; over-- {
-		widest := -1
-		for i := range widths {
-			if widths[i] > least[i] && (widest < 0 || widths[i] > widths[widest]) {
-				widest = i
+	for ; width > window; width-- {
+		var widest *column
+		for i, c := range shown {
+			if c.width > c.least && (widest == nil || c.width > widest.width) {
+				widest = &shown[i]
 			}
 		}
-		widths[widest]-- // there is such a column, because least(shown) fits
+		widest.width--
 	}
-	return widths
+	return true
 }
 
-func (t Table) lines(shown, widths []int, colours bool) string {
+func (t Table) lines(shown []column) string {
 	var b strings.Builder
-	titles := make([]string, len(t.Columns))
-	rule := make([]string, len(shown))
-	for i, c := range shown {
-		titles[c] = t.Columns[c].Title
-		rule[i] = strings.Repeat("-", widths[i])
+	if slices.ContainsFunc(shown, func(c column) bool { return c.Group != "" }) {
+		b.WriteString(titles(groups(shown)))
 	}
-	b.WriteString(t.groups(shown, widths))
-	t.line(&b, titles, shown, widths, func(int, string) Colour { return Plain }, false)
-	b.WriteString(strings.Join(rule, gap) + "\n")
+	b.WriteString(titles(shown))
+	b.WriteString(Table{}.line(shown, func(c column) string { return strings.Repeat("-", c.width) }))
 	for _, row := range t.rows {
-		t.line(&b, row, shown, widths, t.Colour, colours)
+		b.WriteString(t.line(shown, func(c column) string { return row[c.place] }))
 	}
 	return b.String()
 }
 
-// groups returns the lines with the titles of the groups, or "" if no column has one.
-func (t Table) groups(shown, widths []int) string {
-	var above Table
-	var places, spans []int
-	var titles []string
+// groups returns a column for each group, as wide as its members together.
+func groups(shown []column) (all []column) {
 	for i, c := range shown {
-		if group := t.Columns[c].Group; i > 0 && group == titles[len(titles)-1] {
-			spans[len(spans)-1] += len(gap) + widths[i]
+		if i > 0 && c.Group == shown[i-1].Group {
+			all[len(all)-1].width += len(gap) + c.width
 		} else {
-			places, spans, titles = append(places, len(places)), append(spans, widths[i]), append(titles, group)
+			all = append(all, column{Column: Column{Title: c.Group}, width: c.width})
 		}
 	}
-	if strings.Join(titles, "") == "" {
-		return ""
-	}
-	var b strings.Builder
-	above.Columns = Titled(titles...)
-	above.line(&b, titles, places, spans, nil, false)
-	return b.String()
+	return all
 }
 
-func (t Table) line(
-	b *strings.Builder, row []string, shown, widths []int, colour func(int, string) Colour, colours bool,
-) {
+func titles(shown []column) string {
+	return Table{}.line(shown, func(c column) string { return c.Title })
+}
+
+// line formats a row. It takes several lines if cells are broken.
+func (t Table) line(shown []column, cell func(column) string) string {
 	broken := make([][]string, len(shown))
 	height := 0
 	for i, c := range shown {
-		broken[i] = strings.Split(fill(row[c], widths[i], 0), "\n")
+		broken[i] = strings.Split(fill(cell(c), c.width, 0), "\n")
 		height = max(height, len(broken[i]))
 	}
+	var b strings.Builder
 	for k := range height {
-		line := ""
+		parts := make([]string, len(shown))
 		for i, c := range shown {
-			cell := ""
+			part := ""
 			if k < len(broken[i]) {
-				cell = broken[i][k]
+				part = broken[i][k]
 			}
 			align := text.AlignLeft
-			if t.Columns[c].Right {
+			if c.Right {
 				align = text.AlignRight
 			}
-			cell = align.Apply(cell, widths[i])
+			part = align.Apply(part, c.width)
 			if i == len(shown)-1 {
-				cell = strings.TrimRight(cell, " ")
+				part = strings.TrimRight(part, " ")
 			}
-			if colour != nil {
-				cell = paint(colours, colour(c, row[c]), cell)
-			}
-			if i > 0 {
-				line += gap
-			}
-			line += cell
+			parts[i] = t.paint(c, cell(c), part)
 		}
-		b.WriteString(strings.TrimRight(line, " ") + "\n")
+		b.WriteString(strings.TrimRight(strings.Join(parts, gap), " ") + "\n")
 	}
+	return b.String()
+}
+
+// paint gives a part of a cell the colour of the cell.
+func (t Table) paint(c column, cell, part string) string {
+	if t.Colour == nil {
+		return part
+	}
+	return paint(true, t.Colour(c.place, cell), part)
 }
 
 // records formats the table with a line for each cell.
-func (t Table) records(shown []int, columns int, colours bool) string {
+func (t Table) records(shown []column, window int) string {
 	var b strings.Builder
 	wide := 0
 	for _, c := range shown {
-		wide = max(wide, text.StringWidthWithoutEscSequences(t.Columns[c].fullTitle()))
+		wide = max(wide, text.StringWidthWithoutEscSequences(c.fullTitle()))
 	}
 	for i, row := range t.rows {
 		if i > 0 {
 			b.WriteString("\n")
 		}
 		for _, c := range shown {
-			cell := row[c]
-			if cell == "" {
-				continue
+			if cell := row[c.place]; cell != "" {
+				title := text.AlignLeft.Apply(c.fullTitle(), wide) + gap
+				b.WriteString(fill(title+t.paint(c, cell, cell)+"\n", window, wide+len(gap)))
 			}
-			colour := Plain
-			if t.Colour != nil {
-				colour = t.Colour(c, cell)
-			}
-			title := text.AlignLeft.Apply(t.Columns[c].fullTitle(), wide) + gap
-			b.WriteString(fill(title+paint(colours, colour, cell)+"\n", columns, wide+len(gap)))
 		}
 	}
 	return b.String()

@@ -133,7 +133,7 @@ func TestShorten(t *testing.T) {
 		most int
 		want string
 	}{{"abcdef", 6, "abcdef"}, {"abcdefg", 6, "abc..."}, {"ab\ncd", 6, "ab cd"}, {"äöüäöüä", 6, "äöü..."}, {"abcd", 2, "ab"}, {"a", -1, ""}} {
-		if got := Shorten(c.line, c.most); got != c.want {
+		if got := shorten(c.line, c.most); got != c.want {
 			t.Errorf("%q to %d: %q, want %q", c.line, c.most, got, c.want)
 		}
 	}
@@ -172,7 +172,7 @@ func TestWhatIsNoTerminalIsPlain(t *testing.T) {
 		t.Setenv("COLUMNS", columns)
 		var out bytes.Buffer
 		s := On(&out)
-		if got := s.Columns(); got != want {
+		if got := s.size(); got != want {
 			t.Errorf("COLUMNS=%s: %d, want %d", columns, got, want)
 		}
 		if got := s.Paint(Bad, "fail"); got != "fail" || s.Bottom("x") {

@@ -28,7 +28,7 @@ func TestChaosNoticesBrokenGossip(t *testing.T) {
 		}
 	}()
 	for _, m := range controls {
-		text, err := m.mutate(b.root)
+		text, err := m.Mutate(b.root)
 		if err != nil {
 			t.Fatal(err)
 		}

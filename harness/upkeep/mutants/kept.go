@@ -1,6 +1,7 @@
 package mutants
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -75,7 +76,7 @@ func (t Trial) Kept(ctx context.Context, out io.Writer, all []Mutant) (outcomes 
 func (t Trial) texts(all []Mutant) ([]string, error) {
 	texts, errs := make([]string, len(all)), make([]error, len(all))
 	for i, m := range all {
-		texts[i], errs[i] = m.mutate(t.Root)
+		texts[i], errs[i] = m.Mutate(t.Root)
 	}
 	return texts, errors.Join(errs...)
 }
@@ -125,24 +126,14 @@ func (t Trial) try(ctx context.Context, b *bench, m Mutant, text string) (string
 
 const survived = "SURVIVED"
 
-func (o MutantResult) word() string {
-	if o.Noticed == "" {
-		return survived
-	}
-	return o.Noticed
-}
+func (o MutantResult) word() string { return cmp.Or(o.Noticed, survived) }
 
 func printTable(out io.Writer, outcomes []MutantResult) {
 	t := terminal.Table{
 		Columns: []terminal.Column{
 			{Title: "mutant", Wrap: 16}, {Title: "noticed by", Wrap: 16}, {Title: "the rule that it breaks", Wrap: 20},
 		},
-		Colour: func(_ int, cell string) terminal.Colour {
-			if cell == survived {
-				return terminal.Bad
-			}
-			return terminal.Plain
-		},
+		Colour: terminal.BadIf(survived),
 	}
 	for _, o := range outcomes {
 		t.Row(o.Mutant.Name, o.word(), o.Mutant.Rule)

@@ -55,14 +55,9 @@ func (m Mutant) apply(text string) (string, error) {
 	return text, nil
 }
 
-// Fits returns an error if the mutant no longer applies to the module at root.
-func (m Mutant) Fits(root string) error {
-	_, err := m.mutate(root)
-	return err
-}
-
-// mutate returns the changed text of the mutant's file.
-func (m Mutant) mutate(root string) (string, error) {
+// Mutate returns the changed text of the mutant's file. It returns an error if the mutant no longer applies to the
+// module at root.
+func (m Mutant) Mutate(root string) (string, error) {
 	text, err := os.ReadFile(filepath.Join(root, filepath.FromSlash(m.File)))
 	if err != nil {
 		return "", fmt.Errorf("mutant %q is out of date: %w", m.Name, err)
