@@ -2,7 +2,6 @@ package figures
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"slices"
 
@@ -54,10 +53,7 @@ func DrawContests(folder, name, title, note string, all []Contest) error {
 		}
 		s.panels = append(s.panels, p)
 	}
-	if err := s.save(folder); err != nil {
-		return fmt.Errorf("figure: %w", err)
-	}
-	return nil
+	return s.save(folder)
 }
 
 // fastestFirst returns the places of the rivals, sorted by their time.

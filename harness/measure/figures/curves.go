@@ -2,7 +2,6 @@ package figures
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"gonum.org/v1/plot/vg"
@@ -35,10 +34,7 @@ func (c Curves) Draw(folder, name string) error {
 	for _, m := range c.Measures {
 		s.panels = append(s.panels, c.panel(m))
 	}
-	if err := s.save(folder); err != nil {
-		return fmt.Errorf("figure: %w", err)
-	}
-	return nil
+	return s.save(folder)
 }
 
 func (c Curves) panel(m history.Measure) panel {

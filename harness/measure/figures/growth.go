@@ -1,7 +1,6 @@
 package figures
 
 import (
-	"fmt"
 	"image/color"
 	"math"
 	"time"
@@ -71,10 +70,7 @@ func DrawGrowth(folder, name, title, note string, all []Growth) error {
 	s := sheet{
 		name: name, title: title, note: note, columns: 2, width: 4 * vg.Inch, height: 2.6 * vg.Inch, panels: panels,
 	}
-	if err := s.save(folder); err != nil {
-		return fmt.Errorf("figure: %w", err)
-	}
-	return nil
+	return s.save(folder)
 }
 
 // secondsOf returns d in seconds. It returns NaN, which is not drawn, if d was not measured.

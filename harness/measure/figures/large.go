@@ -1,10 +1,16 @@
 package figures
 
 import (
+	"bytes"
 	"cmp"
 	"context"
+	"encoding/csv"
+	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
+	"strconv"
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
@@ -54,4 +60,41 @@ func (o Options) measureLarge(ctx context.Context, screen *terminal.Screen) erro
 		}
 	}
 	return nil
+}
+
+// largeRun is a line of large.csv.
+type largeRun struct {
+	protocol  string
+	freshness protocol.Freshness
+	nodes     int
+	verdict   float64 // seconds
+}
+
+// readLarge returns the runs that [LargeTask] has written into a folder, if any. They take too long to be measured
+// each time.
+func readLarge(folder string) (all []largeRun, err error) {
+	text, err := os.ReadFile(filepath.Join(folder, "large.csv"))
+	if errors.Is(err, os.ErrNotExist) {
+		return nil, nil
+	} else if err != nil {
+		return nil, err
+	}
+	lines, err := csv.NewReader(bytes.NewReader(text)).ReadAll()
+	if err != nil {
+		return nil, fmt.Errorf("large.csv: %w", err)
+	}
+	if len(lines) == 0 || len(lines[0]) != len(largeColumns) {
+		return nil, errors.New("large.csv: want the columns that figures:large writes")
+	}
+	for _, fields := range lines[1:] {
+		rule, errRule := protocol.ParseFreshness(fields[1])
+		n, errNodes := strconv.Atoi(fields[2])
+		if err := cmp.Or(errRule, errNodes); err != nil {
+			return nil, fmt.Errorf("large.csv: %w", err)
+		}
+		if verdict, err := strconv.ParseFloat(fields[10], 64); err == nil { // else not found within the limit
+			all = append(all, largeRun{fields[0], rule, n, verdict})
+		}
+	}
+	return all, nil
 }

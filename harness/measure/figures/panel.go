@@ -55,7 +55,7 @@ type dot struct {
 // around returns a dot for an estimate, with its interval.
 func around(x float64, e measure.Estimate) dot {
 	d := dot{x: x, y: e.Mean}
-	if !math.IsNaN(e.Half) && e.Half > 0 {
+	if e.Half > 0 { // false for NaN
 		d.low, d.high = e.Mean-e.Half, e.Mean+e.Half
 	}
 	return d
@@ -125,7 +125,7 @@ func (p panel) plot() (*plot.Plot, error) {
 	case p.logY && !math.IsInf(low, 0):
 		d.Y.Scale = logScale{}
 		d.Y.Min, d.Y.Max = low/1.25, high*1.25
-		d.Y.Tick.Marker = p.logTicks()
+		d.Y.Tick.Marker = plot.TickerFunc(p.logTicks)
 	case !p.logY && p.maxY == 0 && !math.IsInf(low, 0):
 		d.Y.Min, d.Y.Max = min(0, low), cmp.Or(high*1.08, 1)
 	}
@@ -161,23 +161,21 @@ func (s logScale) Normalize(low, high, x float64) float64 {
 
 // alike gives all panels the same range, so that they can be compared.
 func alike(panels []panel) {
-	low, high := math.Inf(1), 0.0
-	for i := range panels {
-		l, h := panels[i].span()
-		low, high = min(low, l), max(high, h)
-	}
+	low, high := span(panels)
 	for i := range panels {
 		panels[i].minY, panels[i].maxY = low, high
 	}
 }
 
-// span returns a range for a logarithmic axis that includes all values.
-func (p panel) span() (low, high float64) {
+// span returns a range for a logarithmic axis that includes all values of the panels.
+func span(panels []panel) (low, high float64) {
 	low, high = math.Inf(1), 0
-	for _, s := range p.series {
-		for _, v := range s.points {
-			if y := p.lift(v.y); !math.IsNaN(y) && y > 0 {
-				low, high = min(low, y), max(high, y, v.high/1.3)
+	for _, p := range panels {
+		for _, s := range p.series {
+			for _, v := range s.points {
+				if y := p.lift(v.y); y > 0 {
+					low, high = min(low, y), max(high, y, v.high/1.3)
+				}
 			}
 		}
 	}
@@ -193,31 +191,28 @@ func (p panel) lift(y float64) float64 {
 }
 
 // logTicks labels powers of ten. If the range is small, it also labels 2 and 5 between them.
-func (p panel) logTicks() plot.Ticker {
-	return plot.TickerFunc(func(low, high float64) []plot.Tick {
-		var ticks []plot.Tick
-		if low <= 0 || math.IsInf(high, 0) {
-			return nil
-		}
-		few := high/low < 400
-		for exponent := math.Floor(math.Log10(low)); exponent <= math.Ceil(math.Log10(high)); exponent++ {
-			for _, m := range []float64{1, 2, 3, 4, 5, 6, 7, 8, 9} {
-				v := m * math.Pow(10, exponent)
-				if v < low || v > high || v <= p.floorY*1.001 {
-					continue
-				}
-				t := plot.Tick{Value: v}
-				if m == 1 || few && (m == 2 || m == 5) {
-					t.Label = tickLabel(v)
-				}
-				ticks = append(ticks, t)
+func (p panel) logTicks(low, high float64) (ticks []plot.Tick) {
+	if low <= 0 || math.IsInf(high, 0) {
+		return nil
+	}
+	few := high/low < 400
+	for exponent := math.Floor(math.Log10(low)); exponent <= math.Ceil(math.Log10(high)); exponent++ {
+		for m := 1.0; m <= 9; m++ {
+			v := m * math.Pow(10, exponent)
+			if v < low || v > high || v <= p.floorY*1.001 {
+				continue
 			}
+			t := plot.Tick{Value: v}
+			if m == 1 || few && (m == 2 || m == 5) {
+				t.Label = tickLabel(v)
+			}
+			ticks = append(ticks, t)
 		}
-		if p.floorY > 0 && low <= p.floorY {
-			ticks = append(ticks, plot.Tick{Value: p.floorY, Label: "0"})
-		}
-		return ticks
-	})
+	}
+	if p.floorY > 0 && low <= p.floorY {
+		ticks = append(ticks, plot.Tick{Value: p.floorY, Label: "0"})
+	}
+	return ticks
 }
 
 // labelled returns the ticks of a linear axis that have a label.

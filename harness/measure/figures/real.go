@@ -148,11 +148,9 @@ func (s RealOptions) report(out io.Writer, real []caseRun, simulated []caseSumma
 			sheet.panels = append(sheet.panels, d)
 		}
 	}
+	_, high := span(sheet.panels)
 	for i := range sheet.panels {
-		_, high := sheet.panels[i].span()
-		for k := range sheet.panels {
-			sheet.panels[k].maxY = max(sheet.panels[k].maxY, high)
-		}
+		sheet.panels[i].maxY = high
 	}
 	if err := sheet.save(s.Folder); err != nil {
 		return err

@@ -22,42 +22,37 @@ type reportFigure struct {
 	name   string
 	cases  []int
 	floor  float64
-	ours   ourValue
-	theirs theirValue
+	ours   func(caseSummary) measure.Estimate
+	theirs func(authors.Reading) float64
 }
 
-// These pick the value of a figure from our runs, and from a reading of the original.
-type (
-	ourValue   func(caseSummary) measure.Estimate
-	theirValue func(authors.Reading) float64
-)
-
-// byCase returns three figures of the same measure, one for each case.
-func byCase(first int, floor float64, ours ourValue, theirs theirValue) []reportFigure {
-	var all []reportFigure
+// byCase returns a figure of the same measure for each case, numbered from f's own number on.
+func (f reportFigure) byCase() (all []reportFigure) {
 	for c := 1; c <= 3; c++ {
-		all = append(all, reportFigure{first + c - 1, caseTitles[c], []int{c}, floor, ours, theirs})
+		f.name, f.cases = caseTitles[c], []int{c}
+		all = append(all, f)
+		f.number++
 	}
 	return all
 }
 
-func reportTimes() []reportFigure {
-	return byCase(5, 0, func(s caseSummary) measure.Estimate { return s.Seconds },
-		func(r authors.Reading) float64 { return r.Seconds })
-}
-
-func reportCounts() []reportFigure {
-	messages := byCase(8, 0.5, func(s caseSummary) measure.Estimate { return s.Messages },
-		func(r authors.Reading) float64 { return r.Messages })
-	return append(messages, reportFigure{
-		11,
-		"false failures",
-		[]int{1, 2, 3},
-		0.5,
-		func(s caseSummary) measure.Estimate { return s.Falses },
-		func(r authors.Reading) float64 { return r.FalseFailures },
-	})
-}
+var (
+	reportTimes = reportFigure{
+		number: 5,
+		ours:   func(s caseSummary) measure.Estimate { return s.Seconds },
+		theirs: func(r authors.Reading) float64 { return r.Seconds },
+	}
+	reportMessages = reportFigure{
+		number: 8, floor: 0.5,
+		ours:   func(s caseSummary) measure.Estimate { return s.Messages },
+		theirs: func(r authors.Reading) float64 { return r.Messages },
+	}
+	reportFalses = reportFigure{
+		number: 11, name: "false failures", cases: []int{1, 2, 3}, floor: 0.5,
+		ours:   func(s caseSummary) measure.Estimate { return s.Falses },
+		theirs: func(r authors.Reading) float64 { return r.FalseFailures },
+	}
+)
 
 // reportSheets returns the report's figures, with our results and the original's.
 func reportSheets(ours []caseSummary, setting string) ([]sheet, error) {
@@ -76,7 +71,7 @@ func reportSheets(ours []caseSummary, setting string) ([]sheet, error) {
 			note: setting + "; bars: 95 % intervals; figure 11 has a point for each case",
 		},
 	}
-	for i, figures := range [][]reportFigure{reportTimes(), reportCounts()} {
+	for i, figures := range [][]reportFigure{reportTimes.byCase(), append(reportMessages.byCase(), reportFalses)} {
 		s := &sheets[i]
 		s.columns, s.width, s.height = len(protocol.All()), 2.5*vg.Inch, 1.8*vg.Inch
 		for row, f := range figures {

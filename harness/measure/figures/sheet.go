@@ -1,10 +1,12 @@
 package figures
 
 import (
+	"errors"
 	"fmt"
 	"image/color"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/text"
@@ -41,22 +43,23 @@ func (s sheet) save(folder string) error {
 		vgimg.UseBackgroundColor(color.White))}
 	vector := vgsvg.New(w, h)
 	for ending, c := range map[string]vg.CanvasWriterTo{".png": image, ".svg": vector} {
-		if err := s.draw(draw.New(c)); err != nil {
-			return fmt.Errorf("%s: %w", s.name, err)
-		}
-		f, err := os.Create(filepath.Join(folder, s.name+ending))
-		if err != nil {
-			return err
-		}
-		if _, err := c.WriteTo(f); err != nil {
-			f.Close()
-			return fmt.Errorf("write %s: %w", f.Name(), err)
-		}
-		if err := f.Close(); err != nil {
-			return err
+		if err := s.write(c, filepath.Join(folder, s.name+ending)); err != nil {
+			return fmt.Errorf("figure %s: %w", s.name, err)
 		}
 	}
 	return nil
+}
+
+func (s sheet) write(c vg.CanvasWriterTo, path string) error {
+	if err := s.draw(draw.New(c)); err != nil {
+		return err
+	}
+	f, err := os.Create(path)
+	if err != nil {
+		return err
+	}
+	_, err = c.WriteTo(f)
+	return errors.Join(err, f.Close())
 }
 
 func (s sheet) draw(c draw.Canvas) error {
@@ -81,23 +84,16 @@ func (s sheet) draw(c draw.Canvas) error {
 		Rows: rows, Cols: s.columns, PadX: 10, PadY: 10, PadLeft: 8, PadRight: 14,
 		PadBottom: legendTop + 2, PadTop: 4,
 	}
-	plots := make([][]*plot.Plot, rows)
-	for i := range s.panels {
-		p, err := s.panels[i].plot()
-		if err != nil {
+	plots := make([]*plot.Plot, rows*s.columns) // nil at the end of the last row
+	for i, p := range s.panels {
+		var err error
+		if plots[i], err = p.plot(); err != nil {
 			return err
 		}
-		plots[i/s.columns] = append(plots[i/s.columns], p)
 	}
-	for len(plots[rows-1]) < s.columns {
-		plots[rows-1] = append(plots[rows-1], nil)
-	}
-	for i, row := range plot.Align(plots, tiles, middle) {
-		for k, area := range row {
-			if plots[i][k] != nil {
-				plots[i][k].Draw(area)
-			}
-		}
+	areas := plot.Align(slices.Collect(slices.Chunk(plots, s.columns)), tiles, middle)
+	for i := range s.panels {
+		plots[i].Draw(areas[i/s.columns][i%s.columns])
 	}
 	return nil
 }

@@ -30,7 +30,7 @@ func ReportTask(ctx context.Context, out io.Writer, environ []string) error {
 	if err != nil {
 		return err
 	}
-	return Report(ctx, out, read(v))
+	return read(v).withCases(ctx, terminal.On(out), nil, func(bool) error { return nil })
 }
 
 // RealTask is the target figures:real. It runs the test cases with real processes, and compares

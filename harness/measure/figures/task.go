@@ -38,11 +38,6 @@ func Make(ctx context.Context, out io.Writer, s Options) error {
 	})
 }
 
-// Report measures the three test cases, and draws only the figures of the original's report.
-func Report(ctx context.Context, out io.Writer, s Options) error {
-	return s.withCases(ctx, terminal.On(out), nil, func(bool) error { return nil })
-}
-
 // withCases does some jobs together with the three test cases. Then it calls write, and writes the results of
 // the cases. If the work ends early, it writes tables of what has finished, and no plots.
 func (s Options) withCases(
