@@ -63,23 +63,18 @@ func Run(ctx context.Context, o Options) (Report, error) {
 	for i, s := range ladder {
 		r.Steps[i] = Step{Number: i + 1, Title: s.title, Status: NotReached}
 	}
-	if err := c.prepare(); err != nil {
+	last := len(ladder)
+	if o.Until > 0 {
+		last = min(last, o.Until)
+	}
+	err := c.prepare()
+	for i := 0; i < last && err == nil && r.Failed() == nil; i++ {
+		err = c.take(ctx, &r.Steps[i])
+	}
+	if err != nil {
 		r.Problem = err.Error()
-		return r, err
 	}
-	for i := range r.Steps {
-		if o.Until > 0 && i >= o.Until {
-			break
-		}
-		if err := c.take(ctx, &r.Steps[i]); err != nil {
-			r.Problem = err.Error()
-			return r, err
-		}
-		if r.Steps[i].Status == Fail {
-			break
-		}
-	}
-	return r, nil
+	return r, err
 }
 
 // ErrCommand is wrapped by errors about a command that cannot start nodes.

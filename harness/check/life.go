@@ -12,13 +12,10 @@ import (
 func (s *stage) live() {
 	interval := s.params.Timing.Gossip
 	for {
-		now := time.Now()
-		round := now.UnixNano()/int64(interval) + 1
-		next := time.NewTimer(time.Unix(0, round*int64(interval)).Sub(now))
+		round := time.Now().UnixNano()/int64(interval) + 1
 		select {
-		case <-next.C:
+		case <-time.After(time.Until(time.Unix(0, round*int64(interval)))):
 		case <-s.ctx.Done():
-			next.Stop()
 			return
 		}
 		for _, p := range s.due(round) {

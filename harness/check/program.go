@@ -76,8 +76,8 @@ func (c *climb) newStage(ctx context.Context, step, peers int) (*stage, error) {
 	return s, nil
 }
 
-// start starts the program. It gets a seed to greet.
-func (s *stage) start(seed gossip.Address) error {
+// start starts the program, and waits until it has registered. The first peer is its seed.
+func (s *stage) start() error {
 	ports, err := local.FreePorts(s.ctx, 1)
 	if err != nil {
 		return err
@@ -86,7 +86,7 @@ func (s *stage) start(seed gossip.Address) error {
 	s.enter()
 	names := s.names()
 	path, args := own.Shell(noInput + s.nodes.Command(own.Place{
-		Host: host, Port: ports[0], Seed: string(seed), Monitor: string(names[judge.Monitor]),
+		Host: host, Port: ports[0], Seed: string(names[judge.Seed]), Monitor: string(names[judge.Monitor]),
 		Provider: string(names[judge.Provider]), Parameters: s.params,
 	}))
 	log, err := os.Create(s.log)
@@ -100,8 +100,10 @@ func (s *stage) start(seed gossip.Address) error {
 	s.mu.Lock()
 	s.began = time.Now()
 	s.mu.Unlock()
-	s.program, err = child.StartTree(cmd)
-	return err
+	if s.program, err = child.StartTree(cmd); err != nil {
+		return err
+	}
+	return s.await(0, judge.Registers)
 }
 
 // mark returns the mark of the program for [endStrays].

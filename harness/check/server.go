@@ -7,8 +7,10 @@ import (
 	"errors"
 	"io"
 	"log/slog"
+	"maps"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"strings"
 
 	"gossiprpc/harness/check/judge"
@@ -39,9 +41,9 @@ func (s *stage) newServer() (*http.Server, error) {
 	options.Logger = slog.New(slog.DiscardHandler)
 	calls := map[string]http.Handler{}
 	for kind, methods := range map[string]xmlrpc.Methods{
-		judge.Monitor:  wire.MonitorMethods(monitorHandler{handler: handler{s}}),
-		judge.Provider: wire.ProviderMethods(handler{s}),
-		"":             wire.NodeMethods(handler{s}),
+		judge.Monitor:  wire.MonitorMethods(handler{stage: s}),
+		judge.Provider: wire.ProviderMethods(handler{stage: s}),
+		"":             wire.NodeMethods(handler{stage: s}),
 	} {
 		for name := range methods {
 			if _, original := judge.Methods(kind)[name]; !original {
@@ -86,10 +88,8 @@ func (s *stage) nameOf(a net.Addr) string {
 	return s.servers[gossip.Address(a.String())]
 }
 
-// call is what the server of a call finds out about it.
-type call struct{ request machine.Request }
-
-type callKey struct{}
+// requestKey is the key in a call's context at which the handler stores what the program says.
+type requestKey struct{}
 
 // receive records a call of the program and answers it.
 func (s *stage) receive(w http.ResponseWriter, r *http.Request, to string, next http.Handler) {
@@ -101,44 +101,28 @@ func (s *stage) receive(w http.ResponseWriter, r *http.Request, to string, next 
 	if !s.answers(r.Context(), to, document) {
 		panic(http.ErrAbortHandler) // closes the connection
 	}
-	c := &call{}
-	r = r.WithContext(context.WithValue(r.Context(), callKey{}, c))
+	var request machine.Request
+	r = r.WithContext(context.WithValue(r.Context(), requestKey{}, &request))
 	r.Body = io.NopCloser(bytes.NewReader(document))
 	r.Header.Del("Accept-Encoding")
-	a := answer{header: http.Header{}, status: http.StatusOK}
-	next.ServeHTTP(&a, r)
+	answer := httptest.NewRecorder() // keeps the answer until the call has been recorded
+	next.ServeHTTP(answer, r)
 	method, text := s.read(document)
-	s.record(judge.Message{From: judge.Node, To: to, Method: method, Request: c.request, Refused: a.refusal()}, text)
-	a.send(w)
-	if m, ok := c.request.(machine.Message); ok && m.From == s.address {
+	s.record(judge.Message{From: judge.Node, To: to, Method: method, Request: request, Refused: refusal(answer)}, text)
+	maps.Copy(w.Header(), answer.Header())
+	w.WriteHeader(answer.Code)
+	_, _ = answer.Body.WriteTo(w) // an error means that the caller has gone
+	if m, ok := request.(machine.Message); ok && m.From == s.address {
 		s.work.Go(func() { s.answer(s.peer(to), m.Message) })
 	}
 }
 
-// answer keeps the answer to a call until the call has been recorded.
-type answer struct {
-	header http.Header
-	status int
-	bytes.Buffer
-}
-
-func (a *answer) Header() http.Header    { return a.header }
-func (a *answer) WriteHeader(status int) { a.status = status }
-
-func (a *answer) send(w http.ResponseWriter) {
-	for name, values := range a.header {
-		w.Header()[name] = values
+// refusal says why a call was refused, or returns "".
+func refusal(answer *httptest.ResponseRecorder) string {
+	if answer.Code != http.StatusOK {
+		return "HTTP status " + http.StatusText(answer.Code) + ", " + answer.Body.String()
 	}
-	w.WriteHeader(a.status)
-	_, _ = w.Write(a.Bytes()) // an error means that the caller has gone
-}
-
-// refusal says why the call was refused, or returns "".
-func (a *answer) refusal() string {
-	if a.status != http.StatusOK {
-		return "HTTP status " + http.StatusText(a.status) + ", " + a.String()
-	}
-	_, err := xmlrpc.ParseAnswer(a.Bytes(), xmlrpc.DefaultLimits())
+	_, err := xmlrpc.ParseAnswer(answer.Body.Bytes(), xmlrpc.DefaultLimits())
 	return reason(err)
 }
 
@@ -156,11 +140,15 @@ func reason(err error) string {
 }
 
 // handler answers the calls of the program.
-type handler struct{ stage *stage }
+type handler struct {
+	stage *stage
+	// MonitorHandler is nil. The questions of the web app are not among the methods that the server offers.
+	wire.MonitorHandler
+}
 
 // Call implements [wire.Handler].
 func (h handler) Call(ctx context.Context, r machine.Request) (machine.Answer, error) {
-	ctx.Value(callKey{}).(*call).request = r
+	*ctx.Value(requestKey{}).(*machine.Request) = r
 	switch r.(type) {
 	case machine.Join:
 		return machine.Answer{Protocol: h.stage.params.Protocol.Number}, nil
@@ -170,20 +158,8 @@ func (h handler) Call(ctx context.Context, r machine.Request) (machine.Answer, e
 	return machine.Answer{}, nil
 }
 
-// monitorHandler also answers the questions of nodes. Those of the web app are not among the methods
-// that the server offers.
-type monitorHandler struct {
-	handler
-	wire.MonitorHandler
-}
-
-// Call implements [wire.Handler].
-func (h monitorHandler) Call(ctx context.Context, r machine.Request) (machine.Answer, error) {
-	return h.handler.Call(ctx, r)
-}
-
 // Mapping implements [wire.MonitorHandler].
-func (h monitorHandler) Mapping(context.Context) (map[gossip.Address]int, error) {
+func (h handler) Mapping(context.Context) (map[gossip.Address]int, error) {
 	mapping := map[gossip.Address]int{}
 	for i, a := range h.stage.members() {
 		mapping[a] = i

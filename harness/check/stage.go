@@ -125,8 +125,7 @@ const (
 
 // await waits until a judge has no complaint. within is how long that takes at most on an idle machine.
 func (s *stage) await(within time.Duration, j judge.Judge) error {
-	began, tick := time.Now(), time.NewTicker(look)
-	defer tick.Stop()
+	began, tick := time.Now(), time.Tick(look)
 	for {
 		t := s.transcript()
 		c := judge.Misuse(t)
@@ -141,7 +140,7 @@ func (s *stage) await(within time.Duration, j judge.Judge) error {
 		}
 		select {
 		case <-s.changed:
-		case <-tick.C:
+		case <-tick:
 		case <-s.program.Ended:
 			return s.ended()
 		case <-s.ctx.Done():

@@ -42,10 +42,7 @@ var ladder = []step{
 
 // registers is step 1.
 func registers(s *stage) error {
-	if err := s.start(s.peers[0].address); err != nil {
-		return err
-	}
-	if err := s.await(0, judge.Registers); err != nil {
+	if err := s.start(); err != nil {
 		return err
 	}
 	return s.await(10*s.params.Timing.Heartbeat, judge.Beats)
@@ -67,10 +64,7 @@ func shakesHands(s *stage) error {
 
 // join starts the program and waits until it has greeted its seed.
 func (s *stage) join() error {
-	if err := s.start(s.peers[0].address); err != nil {
-		return err
-	}
-	if err := s.await(0, judge.Registers); err != nil {
+	if err := s.start(); err != nil {
 		return err
 	}
 	if err := s.listens(); err != nil {

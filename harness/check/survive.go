@@ -33,10 +33,7 @@ func survives(s *stage) error {
 func (s *stage) survivesDeadSeed() error {
 	seed, timing := s.peers[0], s.params.Timing
 	s.set(seed.name, dead)
-	if err := s.start(seed.address); err != nil {
-		return err
-	}
-	if err := s.await(0, judge.Registers); err != nil {
+	if err := s.start(); err != nil {
 		return err
 	}
 	if err := s.listens(); err != nil {

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"gossiprpc/internal/gossip"
-	"gossiprpc/internal/machine"
 )
 
 // Version is what a digest says of a node.
@@ -19,13 +18,9 @@ func (v Version) String() string { return fmt.Sprintf("[1, %d, %d]", v.Generatio
 
 // versions returns what the program's digests have said of a node after a time.
 func (t Transcript) versions(of string, after time.Duration) (all []at[Version]) {
-	for _, m := range t.Messages {
-		r, ok := m.Request.(machine.Message)
-		if !ok || m.From != Node || m.At < after {
-			continue
-		}
-		if e, ok := digestOf(r.Message).Get(t.Addresses[of]); ok {
-			all = append(all, at[Version]{m.At, Version{e.Generation, e.Heartbeat}})
+	for _, r := range t.rounds(after) {
+		if e, ok := r.digest.Get(t.Addresses[of]); ok {
+			all = append(all, at[Version]{r.time, Version{e.Generation, e.Heartbeat}})
 		}
 	}
 	return all

@@ -13,8 +13,9 @@ import (
 
 // round is a message that the program sent by itself: gossip or a SYN.
 type round struct {
-	time time.Duration
-	to   string
+	time   time.Duration
+	to     string
+	digest gossip.Digest
 }
 
 func (t Transcript) rounds(after time.Duration) (all []round) {
@@ -25,7 +26,7 @@ func (t Transcript) rounds(after time.Duration) (all []round) {
 		}
 		switch r.Message.(type) {
 		case gossip.Syn, gossip.Gossip:
-			all = append(all, round{m.At, m.To})
+			all = append(all, round{m.At, m.To, digestOf(r.Message)})
 		}
 	}
 	return all
