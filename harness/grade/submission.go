@@ -50,10 +50,13 @@ func (s submission) copyTo(folder string) error {
 	if err != nil {
 		return err
 	}
-	if info.IsDir() {
+	switch {
+	case info.IsDir():
 		err = os.CopyFS(folder, os.DirFS(s.path))
-	} else {
+	case info.Mode().IsRegular():
 		err = copyFile(s.path, filepath.Join(folder, usualName(s.path)))
+	default:
+		err = fmt.Errorf("%s is not a file or a folder", s.path)
 	}
 	if err != nil {
 		return fmt.Errorf("copy: %w", err)
@@ -78,9 +81,6 @@ func handOver(folder string, user int) error {
 }
 
 func copyFile(from, to string) error {
-	if info, err := os.Stat(from); err != nil || !info.Mode().IsRegular() {
-		return fmt.Errorf("%s is not a file or a folder", from)
-	}
 	text, err := os.ReadFile(from)
 	if err != nil {
 		return err

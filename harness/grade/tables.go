@@ -13,6 +13,7 @@ import (
 	"strings"
 	"unicode"
 
+	"gossiprpc/harness/check"
 	"gossiprpc/harness/tasks/terminal"
 )
 
@@ -46,16 +47,14 @@ func writeCSV(out *bytes.Buffer, results []Result) error {
 		"submission", "steps passed", "steps", "seconds", "stopped at", "expected", "came", "likely mistake", "logs",
 	}}
 	for _, r := range results {
-		row := []string{r.Name, strconv.Itoa(r.Reached()), strconv.Itoa(r.Of), fmt.Sprintf("%.0f", r.Took.Seconds())}
-		switch s := r.Failed(); {
-		case s != nil && s.Explanation != nil:
-			row = append(row, s.Title, s.Explanation.Expected, s.Explanation.Came, s.Explanation.Hint)
-		case r.Problem != "":
-			row = append(row, "", "", r.Problem, "")
-		default:
-			row = append(row, "", "", "", "")
+		e := &check.Explanation{Came: r.Problem}
+		if s := r.Failed(); s != nil && s.Explanation != nil {
+			e = s.Explanation
 		}
-		row = append(row, filepath.Base(r.Logs))
+		row := []string{
+			r.Name, strconv.Itoa(r.Reached()), strconv.Itoa(r.Of), fmt.Sprintf("%.0f", r.Took.Seconds()),
+			r.StoppedAt(), e.Expected, e.Came, e.Hint, filepath.Base(r.Logs),
+		}
 		for i := range row {
 			row[i] = noFormula(row[i])
 		}
@@ -104,10 +103,7 @@ func (r Result) Why() string {
 // plain makes one line of a text, without characters that control a terminal.
 func plain(text string) string {
 	return strings.Join(strings.Fields(strings.Map(func(r rune) rune {
-		if unicode.IsSpace(r) {
-			return ' '
-		}
-		if unicode.IsPrint(r) {
+		if unicode.IsSpace(r) || unicode.IsPrint(r) {
 			return r
 		}
 		return -1

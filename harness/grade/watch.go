@@ -3,6 +3,8 @@ package grade
 import (
 	"context"
 	"fmt"
+	"io/fs"
+	"path/filepath"
 	"time"
 )
 
@@ -29,16 +31,28 @@ func (l limit) exceeded() error {
 
 // watch calls stop when the limit is exceeded.
 func (l limit) watch(ctx context.Context, every time.Duration, stop context.CancelCauseFunc) {
-	tick := time.NewTicker(every)
-	defer tick.Stop()
-	for {
+	for tick := time.Tick(every); ; {
 		select {
 		case <-ctx.Done():
 			return
-		case <-tick.C:
+		case <-tick:
 			if err := l.exceeded(); err != nil {
 				stop(err)
 			}
 		}
 	}
+}
+
+// sizeOf returns the size of all files in a folder. It leaves out what disappears meanwhile or cannot be read.
+func sizeOf(folder string) (sum int64) {
+	_ = filepath.WalkDir(folder, func(_ string, entry fs.DirEntry, err error) error { // it returns no error
+		if err != nil {
+			return nil //nolint:nilerr // see above
+		}
+		if info, err := entry.Info(); err == nil && info.Mode().IsRegular() {
+			sum += info.Size()
+		}
+		return nil
+	})
+	return sum
 }
