@@ -12,7 +12,6 @@ import (
 	"encoding/pem"
 	"errors"
 	"fmt"
-	"math/big"
 	"net"
 	"os"
 	"path/filepath"
@@ -75,10 +74,10 @@ func (a *Authority) load() error {
 	if err != nil {
 		return err
 	}
-	if a.cert, err = x509.ParseCertificate(cert); err != nil {
-		return fmt.Errorf("authority in %s: %w", a.dir, err)
+	if a.cert, err = x509.ParseCertificate(cert); err == nil {
+		a.key, err = x509.ParseECPrivateKey(key)
 	}
-	if a.key, err = x509.ParseECPrivateKey(key); err != nil {
+	if err != nil {
 		return fmt.Errorf("authority in %s: %w", a.dir, err)
 	}
 	if time.Now().After(a.cert.NotAfter) {
@@ -134,9 +133,6 @@ func (a *Authority) IssueFor(file string, from, until time.Time, hosts ...string
 func (a *Authority) sign(t *x509.Certificate, file string) (*x509.Certificate, *ecdsa.PrivateKey, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
-		return nil, nil, err
-	}
-	if t.SerialNumber, err = rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 120)); err != nil {
 		return nil, nil, err
 	}
 	parent, signer := a.cert, a.key

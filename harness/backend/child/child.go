@@ -38,7 +38,11 @@ var guard = sync.OnceValues(func() (*exec.Cmd, error) {
 // Start starts a command. A Ctrl-C at the terminal does not reach the program.
 func Start(cmd *exec.Cmd) (*Process, error) {
 	p := &Process{Cmd: cmd}
-	if err := p.start(); err != nil {
+	g, err := guard()
+	if err != nil {
+		return nil, fmt.Errorf("start %s: guard: %w", filepath.Base(cmd.Path), err)
+	}
+	if err := p.startWith(g, func() {}); err != nil {
 		return nil, fmt.Errorf("start %s: %w", filepath.Base(cmd.Path), err)
 	}
 	return p, nil
@@ -77,14 +81,6 @@ func (p *Process) Signal(s os.Signal) error {
 	default:
 		return signalGroup(p.guard.Process.Pid, s)
 	}
-}
-
-func (p *Process) start() error {
-	g, err := guard()
-	if err != nil {
-		return fmt.Errorf("guard: %w", err)
-	}
-	return p.startWith(g, func() {})
 }
 
 // startWith starts the program in the guard's process group. It calls then when the program has ended,

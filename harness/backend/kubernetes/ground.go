@@ -118,13 +118,13 @@ func (g *ground) podsOfNodes() int {
 func (g *ground) Close() error {
 	ctx, cancel := context.WithTimeout(context.Background(), removeLimit+expiry)
 	defer cancel()
-	failed := g.forgetLost(ctx)
+	errLost := g.forgetLost(ctx)
 	var closing sync.WaitGroup
 	for _, p := range g.pods {
 		closing.Go(p.Close)
 	}
 	closing.Wait()
-	failed = errors.Join(failed, g.kubectl.remove(ctx, g.kubectl.namespace))
+	_, errRemove := g.kubectl.run(ctx, removal(g.kubectl.namespace)...)
 	switch {
 	case g.lease == nil:
 	case g.stopped():
@@ -134,7 +134,7 @@ func (g *ground) Close() error {
 			slog.Warn("what a crashed run has left was not removed", "err", err)
 		}
 	}
-	return failed
+	return errors.Join(errLost, errRemove)
 }
 
 // forgetLost removes the pods of lost machines. Otherwise Kubernetes would wait until these machines say

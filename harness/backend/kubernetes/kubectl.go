@@ -2,7 +2,10 @@ package kubernetes
 
 import (
 	"context"
+	"encoding/json"
+	"fmt"
 	"os/exec"
+	"slices"
 
 	"gossiprpc/harness/tasks/tools"
 )
@@ -26,4 +29,17 @@ func (k kubectl) command(ctx context.Context, args ...string) *exec.Cmd {
 // run runs a command and returns its output.
 func (k kubectl) run(ctx context.Context, args ...string) (string, error) {
 	return tools.OutputOf(k.command(ctx, args...))
+}
+
+// list returns the resources of a kind. T has the parts of their descriptions that the caller reads.
+func list[T any](ctx context.Context, k kubectl, kind string, flags ...string) ([]T, error) {
+	text, err := k.run(ctx, slices.Concat([]string{"get", kind}, flags, []string{"--output", "json"})...)
+	if err != nil {
+		return nil, err
+	}
+	var found struct{ Items []T }
+	if err := json.Unmarshal([]byte(text), &found); err != nil {
+		return nil, fmt.Errorf("kubectl get %s: %w", kind, err)
+	}
+	return found.Items, nil
 }

@@ -110,5 +110,3 @@ func (b *Backend) may(ctx context.Context, verb, what string) error {
 	}
 	return fmt.Errorf("%w: %w; CONTEXT names another context of kubectl", ErrNoCluster, err)
 }
-
-var _ harness.Backend = (*Backend)(nil)

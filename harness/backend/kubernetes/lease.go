@@ -2,8 +2,6 @@ package kubernetes
 
 import (
 	"context"
-	"encoding/json"
-	"fmt"
 	"log/slog"
 	"maps"
 	"sync"
@@ -43,13 +41,11 @@ func takeLease(ctx context.Context, k kubectl) (*lease, error) {
 }
 
 func (l *lease) renew(ctx context.Context) {
-	tick := time.NewTicker(renewEvery)
-	defer tick.Stop()
-	for {
+	for tick := time.Tick(renewEvery); ; {
 		select {
 		case <-ctx.Done():
 			return
-		case now := <-tick.C:
+		case now := <-tick:
 			limited, cancel := context.WithTimeout(ctx, expiry/2) // a kubectl that hangs must leave time for another
 			_, err := l.kubectl.run(limited, "annotate", "--overwrite", "namespace", l.kubectl.namespace,
 				renewed+"="+now.Format(time.RFC3339))
@@ -71,29 +67,21 @@ func (l *lease) renew(ctx context.Context) {
 // namespaces returns the value of the annotation for each namespace that a run has created and that
 // is not ending already.
 func (l *lease) namespaces(ctx context.Context) (map[string]string, error) {
-	text, err := l.kubectl.run(ctx, "get", "namespaces", "--selector", Label, "--output", "json")
-	if err != nil {
-		return nil, err
-	}
-	var list struct {
-		Items []struct {
-			Metadata struct {
-				Name              string
-				Annotations       map[string]string
-				DeletionTimestamp string
-			}
+	type namespace struct {
+		Metadata struct {
+			Name              string
+			Annotations       map[string]string
+			DeletionTimestamp string
 		}
 	}
-	if err := json.Unmarshal([]byte(text), &list); err != nil {
-		return nil, fmt.Errorf("kubectl get namespaces: %w", err)
-	}
+	all, err := list[namespace](ctx, l.kubectl, "namespaces", "--selector", Label)
 	found := map[string]string{}
-	for _, item := range list.Items {
+	for _, item := range all {
 		if value, ok := item.Metadata.Annotations[renewed]; ok && item.Metadata.DeletionTimestamp == "" {
 			found[item.Metadata.Name] = value
 		}
 	}
-	return found, nil
+	return found, err
 }
 
 // halt stops the renewal.
@@ -109,10 +97,8 @@ func (l *lease) end(ctx context.Context) error {
 	if err := l.forgetLiving(ctx); err != nil || len(l.others) == 0 {
 		return err
 	}
-	wait := time.NewTimer(time.Until(l.since.Add(expiry)))
-	defer wait.Stop()
 	select {
-	case <-wait.C:
+	case <-time.After(time.Until(l.since.Add(expiry))):
 	case <-ctx.Done():
 		return ctx.Err()
 	}
@@ -147,13 +133,8 @@ func (l *lease) forgetLiving(ctx context.Context) error {
 	return nil
 }
 
-// remove removes a namespace if it has the project's label, and waits until it is gone.
-func (k kubectl) remove(ctx context.Context, namespace string) error {
-	_, err := k.run(ctx, removal(namespace)...)
-	return err
-}
-
-// removal returns the command that removes a namespace.
+// removal returns the command that removes a namespace if it has the project's label. Without flags the command
+// waits until the namespace is gone.
 func removal(namespace string, flags ...string) []string {
 	return append([]string{
 		"delete", "namespaces", "--selector", Label, "--field-selector", "metadata.name=" + namespace, "--ignore-not-found",

@@ -2,7 +2,6 @@ package kubernetes
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -35,24 +34,16 @@ func (g *ground) choose(ctx context.Context) ([]string, error) {
 
 // machines lists the machines that take pods.
 func (k kubectl) machines(ctx context.Context) ([]string, error) {
-	text, err := k.run(ctx, "get", "nodes", "--output", "json")
-	if err != nil {
-		return nil, err
-	}
-	var list struct {
-		Items []struct {
-			Metadata struct{ Labels map[string]string }
-			Spec     struct {
-				Unschedulable bool
-				Taints        []struct{ Effect string }
-			}
+	type machine struct {
+		Metadata struct{ Labels map[string]string }
+		Spec     struct {
+			Unschedulable bool
+			Taints        []struct{ Effect string }
 		}
 	}
-	if err := json.Unmarshal([]byte(text), &list); err != nil {
-		return nil, fmt.Errorf("kubectl get nodes: %w", err)
-	}
+	all, err := list[machine](ctx, k, "nodes")
 	var names []string
-	for _, item := range list.Items {
+	for _, item := range all {
 		closed := slices.ContainsFunc(item.Spec.Taints, func(t struct{ Effect string }) bool {
 			return strings.HasPrefix(t.Effect, "No") // NoSchedule or NoExecute
 		})
@@ -60,5 +51,5 @@ func (k kubectl) machines(ctx context.Context) ([]string, error) {
 			names = append(names, item.Metadata.Labels["kubernetes.io/hostname"])
 		}
 	}
-	return names, nil
+	return names, err
 }

@@ -15,6 +15,8 @@ import (
 //go:embed overlay.yaml
 var overlayText string
 
+var overlayTemplate = template.Must(template.New("overlay").Parse(overlayText))
+
 // overlay has what a run changes in the manifests of deploy/kubernetes.
 type overlay struct {
 	Namespace, Image string
@@ -41,15 +43,11 @@ func (o overlay) MonitorCPU() int { return 100 + o.Pods*o.PerPod/2 }
 
 // write writes the manifests and the overlay to a new folder.
 func (o overlay) write(folder string) error {
-	parsed, err := template.New("overlay").Parse(overlayText)
-	if err != nil {
-		return err
-	}
 	if err := os.CopyFS(filepath.Join(folder, "base"), kubernetes.Manifests); err != nil {
 		return fmt.Errorf("write the manifests: %w", err)
 	}
 	var text strings.Builder
-	if err := parsed.Execute(&text, o); err != nil {
+	if err := overlayTemplate.Execute(&text, o); err != nil {
 		return err
 	}
 	return os.WriteFile(filepath.Join(folder, "kustomization.yaml"), []byte(text.String()), 0o644)

@@ -2,7 +2,6 @@ package kubernetes
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -40,18 +39,6 @@ type podStatus struct {
 			}
 		}
 	}
-}
-
-func (k kubectl) pods(ctx context.Context) ([]podStatus, error) {
-	text, err := k.run(ctx, "get", "pods", "--output", "json")
-	if err != nil {
-		return nil, err
-	}
-	var list struct{ Items []podStatus }
-	if err := json.Unmarshal([]byte(text), &list); err != nil {
-		return nil, fmt.Errorf("kubectl get pods: %w", err)
-	}
-	return list.Items, nil
 }
 
 // host returns the name of the pod in the cluster.
@@ -102,7 +89,7 @@ func (p podStatus) trouble(image string, late bool) error {
 func (g *ground) awaitPods(ctx context.Context, wanted int, began time.Time) (running []podStatus, err error) {
 	detail := ""
 	err = live.PollFor(ctx, fmt.Sprintf("%d pods to run", wanted), upLimit, time.Second, func() (bool, error) {
-		all, err := g.kubectl.pods(ctx)
+		all, err := list[podStatus](ctx, g.kubectl, "pods")
 		if err != nil {
 			return false, err
 		}

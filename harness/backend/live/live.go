@@ -57,10 +57,8 @@ func (s *Servers) Now() time.Time { return time.Now() }
 // Wait waits for the duration d. It returns an error if a process has ended by itself in the
 // meantime.
 func (s *Servers) Wait(ctx context.Context, d time.Duration) error {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
 	select {
-	case <-timer.C:
+	case <-time.After(d):
 	case <-ctx.Done():
 		return ctx.Err()
 	}
@@ -141,14 +139,12 @@ func Poll(ctx context.Context, what string, done func() (bool, error)) error {
 func PollFor(ctx context.Context, what string, limit, every time.Duration, done func() (bool, error)) error {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	tick := time.NewTicker(every)
-	defer tick.Stop()
-	for {
+	for tick := time.Tick(every); ; {
 		if ok, err := done(); ok || err != nil {
 			return err
 		}
 		select {
-		case <-tick.C:
+		case <-tick:
 		case <-ctx.Done():
 			return fmt.Errorf("waiting for %s: %w", what, ctx.Err())
 		}

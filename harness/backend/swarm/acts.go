@@ -3,7 +3,6 @@ package swarm
 import (
 	"context"
 	"fmt"
-	"io"
 	"maps"
 	"slices"
 	"time"
@@ -13,7 +12,6 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/backend/docker"
 	"gossiprpc/harness/backend/live"
 )
 
@@ -28,10 +26,8 @@ func (c *stackCluster) Interrupt(ctx context.Context, names ...string) error {
 }
 
 func (c *stackCluster) end(ctx context.Context, signal string, names []string) error {
-	for _, name := range names {
-		if name == harness.Monitor {
-			return fmt.Errorf("end %s: %w: its menu would be lost", name, harness.ErrUnsupported)
-		}
+	if slices.Contains(names, harness.Monitor) {
+		return fmt.Errorf("end %s: %w: its menu would be lost", harness.Monitor, harness.ErrUnsupported)
 	}
 	return c.each(ctx, names, func(ctx context.Context, name string, t task) error {
 		if _, err := c.engine.ContainerKill(ctx, t.container, client.ContainerKillOptions{Signal: signal}); err != nil {
@@ -165,17 +161,6 @@ func (c *stackCluster) Ended() error {
 		}
 	}
 	return nil
-}
-
-// execute runs a program in a process's container and waits until it has ended.
-func (c *stackCluster) execute(ctx context.Context, name string, command ...string) error {
-	_, conn, err := docker.Exec(ctx, c.engine, c.running[name].container, command...)
-	if err != nil {
-		return fmt.Errorf("run %v in %s: %w", command, name, err)
-	}
-	defer conn.Close()
-	_, err = io.Copy(io.Discard, conn.Reader) // returns when the program has ended
-	return err
 }
 
 // poll is like [live.PollFor], with a longer polling interval for the slow steps of an

@@ -268,7 +268,14 @@ func (c *stackCluster) ReadStates(ctx context.Context) ([]byte, error) {
 
 // RemoveStates implements [live.Processes].
 func (c *stackCluster) RemoveStates(ctx context.Context) error {
-	return c.execute(ctx, harness.Monitor, "rm", "-f", dataDir+"/states.json")
+	command := []string{"rm", "-f", dataDir + "/states.json"}
+	_, conn, err := docker.Exec(ctx, c.engine, c.running[harness.Monitor].container, command...)
+	if err != nil {
+		return fmt.Errorf("run %v in %s: %w", command, harness.Monitor, err)
+	}
+	defer conn.Close()
+	_, err = io.Copy(io.Discard, conn.Reader) // returns when the program has ended
+	return err
 }
 
 // Awaits implements [live.Processes].

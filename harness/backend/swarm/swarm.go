@@ -14,7 +14,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -42,7 +41,6 @@ type Backend struct {
 	File  string // compose file of the stack; default: "deploy/swarm/stack.yml"
 	Image string // image with the three commands; default: "gossip"
 	Stack string // name of the stack; default: "gossip-run"
-	Host  string // engine, as in docker.Backend
 	Web   int    // port of the web page on this machine; 0: 5000
 }
 
@@ -65,7 +63,7 @@ func (b *Backend) Available(ctx context.Context) error {
 }
 
 func (b *Backend) connect(ctx context.Context) (*client.Client, error) {
-	engine, err := (&docker.Backend{Image: b.Image, Host: b.Host}).Connect(ctx)
+	engine, err := (&docker.Backend{Image: b.Image}).Connect(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -112,13 +110,13 @@ func (b *Backend) environment(s harness.ClusterSpec) []string {
 		labels = append(labels, name+"="+value)
 	}
 	slices.Sort(labels)
-	environ := append(b.engine(),
-		"IMAGE="+cmp.Or(b.Image, "gossip"), "PROTOCOL="+s.Protocol.Name, "NODES="+strconv.Itoa(s.Nodes),
-		"HEARTBEAT="+s.Timing.Heartbeat.String(), "GOSSIP="+s.Timing.Gossip.String(), "FAIL="+s.Timing.Fail.String(),
-		"ALIGN="+strconv.FormatBool(s.Aligned), "FRESHNESS="+s.Freshness.String(),
-		"AGREE="+strconv.FormatBool(s.Agree),
-		"LABEL="+strings.Join(labels, ";"), "RESTART_DELAY="+restartDelay(s).String(),
-	)
+	environ := []string{
+		"IMAGE=" + cmp.Or(b.Image, "gossip"), "PROTOCOL=" + s.Protocol.Name, "NODES=" + strconv.Itoa(s.Nodes),
+		"HEARTBEAT=" + s.Timing.Heartbeat.String(), "GOSSIP=" + s.Timing.Gossip.String(),
+		"FAIL=" + s.Timing.Fail.String(), "ALIGN=" + strconv.FormatBool(s.Aligned),
+		"FRESHNESS=" + s.Freshness.String(), "AGREE=" + strconv.FormatBool(s.Agree),
+		"LABEL=" + strings.Join(labels, ";"), "RESTART_DELAY=" + restartDelay(s).String(),
+	}
 	if s.Detector.Rule != "" {
 		environ = append(environ, "DETECTOR="+s.Detector.Rule, fmt.Sprintf("PHI_THRESHOLD=%g", s.Detector.Threshold))
 	}
@@ -126,14 +124,6 @@ func (b *Backend) environment(s harness.ClusterSpec) []string {
 		environ = append(environ, "WEB_PORT="+strconv.Itoa(b.Web))
 	}
 	return environ
-}
-
-// engine returns an environment in which the docker command uses the right engine.
-func (b *Backend) engine() []string {
-	if b.Host == "" {
-		return os.Environ()
-	}
-	return append(os.Environ(), "DOCKER_HOST="+b.Host)
 }
 
 // deploy deploys the stack with the docker command, because that can read the stack's file.
@@ -153,12 +143,13 @@ func (b *Backend) deploy(ctx context.Context, s harness.ClusterSpec, key string)
 		args = append(args, "--compose-file", filepath.Join(filepath.Dir(file), "key.yml"))
 		environ = append(environ, "KEY="+secret)
 	}
-	return b.run(ctx, environ, append(args, b.stack())...)
+	_, err = tools.OutputIn(ctx, ".", environ, "docker", append(args, b.stack())...)
+	return err
 }
 
 // Down removes the stack with its results, and waits until it is gone.
 func (b *Backend) Down(ctx context.Context) (err error) {
-	engine, err := docker.Dial(ctx, b.Host)
+	engine, err := docker.Dial(ctx, "")
 	if err != nil {
 		return err
 	}
@@ -167,7 +158,7 @@ func (b *Backend) Down(ctx context.Context) (err error) {
 }
 
 func (b *Backend) down(ctx context.Context, engine *client.Client) error {
-	if err := b.run(ctx, b.engine(), "stack", "rm", b.stack()); err != nil {
+	if _, err := tools.Output(ctx, "docker", "stack", "rm", b.stack()); err != nil {
 		return err
 	}
 	// Docker removes the parts of a stack one after the other: services, tasks, the network.
@@ -189,12 +180,3 @@ func (b *Backend) down(ctx context.Context, engine *client.Client) error {
 		return err == nil, nil // the volume stays in use for a moment
 	})
 }
-
-func (b *Backend) run(ctx context.Context, environ []string, args ...string) error {
-	cmd := exec.CommandContext(ctx, "docker", args...)
-	cmd.Env = environ
-	_, err := tools.OutputOf(cmd)
-	return err
-}
-
-var _ harness.Backend = (*Backend)(nil)

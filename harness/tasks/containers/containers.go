@@ -60,7 +60,7 @@ func (Engine) Pick(ctx context.Context, out io.Writer, v settings.Values) (harne
 		return nil, err
 	}
 	if v.Backend != "kubernetes" && v.Backend != "ssh" {
-		warnIfStale(ctx, out, v.Image)
+		warnIfStale(ctx, out, cmp.Or(v.Image, "gossip"))
 	}
 	return b, nil
 }
@@ -104,9 +104,6 @@ func (Engine) Follow(b harness.Backend) bool {
 // warnIfStale warns if the image was built from other source code than the current one. It
 // prints nothing if it cannot find out.
 func warnIfStale(ctx context.Context, out io.Writer, tag string) {
-	if tag == "" {
-		tag = "gossip"
-	}
 	if stale, err := image.Stale(ctx, ".", tag); err == nil && stale {
 		fmt.Fprintf(out, "image %s was built from other source code; rebuild it with go tool mage image\n", tag)
 	}
