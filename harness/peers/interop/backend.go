@@ -10,10 +10,7 @@ import (
 )
 
 // Backend starts mixed clusters of processes on loopback. It is safe for concurrent use.
-type Backend struct {
-	Mix      Mix
-	Programs string // see local.Backend
-}
+type Backend struct{ Mix Mix }
 
 // Name returns "local", so that scripts for local clusters also run on mixed ones.
 func (b Backend) Name() string { return "local" }
@@ -27,7 +24,7 @@ func (b Backend) Start(ctx context.Context, s harness.ClusterSpec) (harness.Clus
 	if err != nil {
 		return nil, err
 	}
-	inner, err := (&local.Backend{Programs: b.Programs, Instead: python.Instead(s.Nodes, b.Mix.Python)}).Start(ctx, s)
+	inner, err := (&local.Backend{Instead: python.Instead(s.Nodes, b.Mix.Python)}).Start(ctx, s)
 	if err != nil {
 		return nil, err
 	}

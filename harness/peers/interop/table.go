@@ -9,8 +9,8 @@ import (
 	"gossiprpc/harness/tasks/terminal"
 )
 
-// PrintTable prints the reports as a table with a row for each case.
-func PrintTable(out io.Writer, reports []Report) {
+// printTable prints the reports as a table with a row for each case.
+func printTable(out io.Writer, reports []Report) {
 	screen := terminal.On(out)
 	t := terminal.Table{
 		Columns: []terminal.Column{

@@ -2,28 +2,29 @@ package interop
 
 import (
 	"context"
+	"fmt"
 	"io"
+	"slices"
 
+	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks/settings"
 )
 
-// mixedNodes is the number of nodes in a mix. It is fixed, because the script names its victims.
-const mixedNodes = 8
-
 // Mixed implements `mage interop:mixed PEERS`. peers is an image that contains the original's
 // programs, or "local". With "local", the Python programs of this repository run on loopback.
+// It returns an error if a required run has not passed. If ctx ends early, it prints the results so far.
 func Mixed(ctx context.Context, out io.Writer, environ []string, peers string) error {
 	v, err := settings.Read("interop:mixed", environ)
 	if err != nil {
 		return err
 	}
-	if v.Nodes != mixedNodes {
-		return settings.Wrongf("NODES=%d: interop:mixed needs %d nodes, because its scenario names the victims",
-			v.Nodes, mixedNodes)
-	}
 	o := DefaultOptions()
+	if v.Nodes != o.Nodes {
+		return settings.Wrongf("NODES=%d: interop:mixed needs %d nodes, because its scenario names the victims",
+			v.Nodes, o.Nodes)
+	}
 	o.Watch, o.Progress = true, scenario.NewPrinter(out)
 	o.Speed, o.Freshness, o.Runs = v.Speed, v.Freshness, v.Runs
 	if peers != "local" {
@@ -32,5 +33,33 @@ func Mixed(ctx context.Context, out io.Writer, environ []string, peers string) e
 		}
 		o.Start = func(m Mix) harness.Backend { return Docker{Mix: m, Image: peers, Prefix: v.Prefix} }
 	}
-	return All(ctx, out, o)
+	reports, err := runAll(ctx, out, o)
+	if len(reports) > 0 {
+		fmt.Fprintln(out)
+		printTable(out, reports)
+	}
+	bad := slices.DeleteFunc(reports, func(r Report) bool { return !r.Required || r.Verdict == harness.Pass })
+	if err == nil && len(bad) > 0 {
+		return fmt.Errorf("%d required runs did not pass", len(bad))
+	}
+	return err
+}
+
+// runAll runs every mix with every protocol.
+func runAll(ctx context.Context, out io.Writer, o Options) (reports []Report, err error) {
+	for _, mix := range Mixes() {
+		for _, spec := range protocol.All() {
+			if ctx.Err() != nil {
+				return reports, ctx.Err()
+			}
+			fmt.Fprintf(out, "\n%s: %s, %s, %d nodes, SPEED=%g\n", mix.Name, mix.Title, spec.Name, o.Nodes, o.Speed)
+			r, err := Run(ctx, o, mix, spec)
+			if err != nil {
+				return reports, fmt.Errorf("mix %s, %s: %w", mix.Name, spec.Name, err)
+			}
+			fmt.Fprintf(out, "%s %q; logs in %s\n", r.Verdict, r.Reasons, r.Folder)
+			reports = append(reports, r)
+		}
+	}
+	return reports, nil
 }
