@@ -1,13 +1,16 @@
 package mutants
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
+	"os/exec"
 	"path"
 	"path/filepath"
+	"runtime"
 	"strconv"
 	"strings"
 	"time"
@@ -97,6 +100,26 @@ func (b *bench) build(ctx context.Context, overlay, program, verb string, args .
 	return nil
 }
 
+// grace is how long a program may take to end itself after its timeout.
+const grace = 10 * time.Second
+
+// bounded is a shell script that runs its arguments with at most 4 GiB of memory, if the
+// system supports the limit. A mutant may loop for ever and allocate memory.
+const bounded = `ulimit -v 4194304 2>/dev/null; exec "$0" "$@"`
+
+// run runs a program with a timeout, and returns its output.
+func (b *bench) run(ctx context.Context, limit time.Duration, dir, program string, args ...string) (string, error) {
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	if runtime.GOOS != "windows" {
+		program, args = "sh", append([]string{"-c", bounded, program}, args...)
+	}
+	cmd := exec.CommandContext(ctx, program, args...)
+	cmd.Dir, cmd.WaitDelay = dir, grace
+	text, err := cmd.CombinedOutput()
+	return string(text), err
+}
+
 // testFlags returns additional flags for the tests of a package. With them, property tests
 // draw the same values in each run.
 func (b *bench) testFlags(ctx context.Context, room string) ([]string, error) {
@@ -130,8 +153,5 @@ func failedTest(text string) string {
 			panicked = line
 		}
 	}
-	if panicked == "" {
-		return "fails"
-	}
-	return panicked
+	return cmp.Or(panicked, "fails")
 }

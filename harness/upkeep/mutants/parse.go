@@ -2,7 +2,6 @@ package mutants
 
 import (
 	"embed"
-	"errors"
 	"fmt"
 	"io/fs"
 	"slices"
@@ -117,24 +116,20 @@ func (m *Mutant) change(line string, fresh bool) {
 }
 
 func (m Mutant) complete() error {
-	var missing error
+	var missing string
 	switch {
+	case slices.ContainsFunc(m.Hunks, func(h Hunk) bool { return h.Old == "" || h.Old == h.New }):
+		missing = "has a change that removes no line"
 	case m.Name == "":
-		missing = errors.New("has no name")
+		missing = "has no name"
 	case m.File == "":
-		missing = errors.New("names no file")
+		missing = "names no file"
 	case (m.Rule == "") == (m.Equal == ""):
-		missing = errors.New("needs either the key rule or the key equal")
+		missing = "needs either the key rule or the key equal"
 	case len(m.Hunks) == 0:
-		missing = errors.New("changes nothing")
+		missing = "changes nothing"
+	default:
+		return nil
 	}
-	for _, h := range m.Hunks {
-		if h.Old == "" || h.Old == h.New {
-			missing = errors.New("has a change that removes no line")
-		}
-	}
-	if missing != nil {
-		return fmt.Errorf("mutant %q %w", m.Name, missing)
-	}
-	return nil
+	return fmt.Errorf("mutant %q %s", m.Name, missing)
 }

@@ -7,6 +7,7 @@ package release
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -119,11 +120,8 @@ func (r *release) run(env []string, name string, args ...string) (string, error)
 func (r *release) identify() error {
 	// The number of digits is fixed because git's own choice differs between clones.
 	version, err := r.run(nil, "git", "describe", "--tags", "--always", "--abbrev=12")
-	if err != nil {
-		return fmt.Errorf("find the version: %w", err)
-	}
-	changed, err := r.run(nil, "git", "status", "--porcelain")
-	if err != nil {
+	changed, errChanged := r.run(nil, "git", "status", "--porcelain")
+	if err := cmp.Or(err, errChanged); err != nil {
 		return fmt.Errorf("find the version: %w", err)
 	}
 	version = strings.ReplaceAll(version, "/", "-") // it becomes a part of file names
@@ -131,11 +129,8 @@ func (r *release) identify() error {
 		version += "-modified"
 	}
 	seconds, err := r.run(nil, "git", "log", "-1", "--format=%ct")
-	if err != nil {
-		return fmt.Errorf("find the time of the last commit: %w", err)
-	}
-	unix, err := strconv.ParseInt(seconds, 10, 64)
-	if err != nil {
+	unix, errNumber := strconv.ParseInt(seconds, 10, 64)
+	if err := cmp.Or(err, errNumber); err != nil {
 		return fmt.Errorf("find the time of the last commit: %w", err)
 	}
 	variable, err := r.run(nil, "go", "list", versioned)
@@ -173,27 +168,22 @@ func (r *release) prepare() error {
 			return err
 		}
 	}
-	listed, err := r.run(nil, "git", "ls-files", "-z", "--",
-		"README.md", "LICENSE", "ARCHITECTURE.md", "SECURITY.md", "config_files", "docs", "nodes", ":!*.go")
-	if err != nil {
-		return err
-	}
-	for name := range strings.SplitSeq(strings.Trim(listed, "\x00"), "\x00") {
-		if err := r.add(name, filepath.Join(r.dir, filepath.FromSlash(name))); err != nil {
-			return err
-		}
-	}
-	return r.addSource()
+	return errors.Join(
+		r.addListed("", "README.md", "LICENSE", "ARCHITECTURE.md", "SECURITY.md", "config_files", "docs", "nodes",
+			":!*.go"),
+		// The modules of "gossiprpc new detector" are built against this folder.
+		r.addListed("source/", ":!*_test.go", ":!*/testdata/*", ":!docs/pictures", ":!.*"),
+	)
 }
 
-// addSource adds the folder source, against which the modules of "gossiprpc new detector" are built.
-func (r *release) addSource() error {
-	listed, err := r.run(nil, "git", "ls-files", "-z", "--", ":!*_test.go", ":!*/testdata/*", ":!docs/pictures", ":!.*")
+// addListed adds the repository's files that match git's patterns, with a prefix before their names.
+func (r *release) addListed(prefix string, patterns ...string) error {
+	listed, err := r.run(nil, "git", append([]string{"ls-files", "-z", "--"}, patterns...)...)
 	if err != nil {
 		return err
 	}
 	for name := range strings.SplitSeq(strings.Trim(listed, "\x00"), "\x00") {
-		if err := r.add("source/"+name, filepath.Join(r.dir, filepath.FromSlash(name))); err != nil {
+		if err := r.add(prefix+name, filepath.Join(r.dir, filepath.FromSlash(name))); err != nil {
 			return err
 		}
 	}

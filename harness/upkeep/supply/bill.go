@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"net/url"
 	"path/filepath"
 	"slices"
@@ -59,10 +60,9 @@ func WriteBill(w io.Writer, modules []Module, programs ...string) error {
 		}
 	}
 	b := bill{BomFormat: "CycloneDX", SpecVersion: "1.5", Version: 1}
-	for _, c := range parts {
-		b.Components = append(b.Components, c)
+	for _, name := range slices.Sorted(maps.Keys(parts)) {
+		b.Components = append(b.Components, parts[name])
 	}
-	slices.SortFunc(b.Components, func(a, c component) int { return strings.Compare(a.Name, c.Name) })
 	e := json.NewEncoder(w)
 	e.SetIndent("", "  ")
 	e.SetEscapeHTML(false)

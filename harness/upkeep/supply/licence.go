@@ -59,48 +59,44 @@ func Classify(text string) string {
 	return ""
 }
 
-// filesOf returns the paths of the files in a module's top folder whose names begin with one of these.
-func filesOf(dir string, beginnings ...string) ([]string, error) {
+// licenceFile is a file with a licence or a notice.
+type licenceFile struct{ path, text string }
+
+// filesOf reads the files in a module's top folder whose names begin with one of these. There must be one at least.
+func filesOf(dir string, beginnings ...string) ([]licenceFile, error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return nil, err
 	}
-	var files []string
+	var files []licenceFile
 	for _, e := range entries {
-		upper := strings.ToUpper(e.Name())
-		if strings.HasSuffix(upper, ".DOCS") {
-			continue // for the documentation, which is not compiled
+		upper, path := strings.ToUpper(e.Name()), filepath.Join(dir, e.Name())
+		named := slices.ContainsFunc(beginnings, func(b string) bool { return strings.HasPrefix(upper, b) })
+		if !named || !e.Type().IsRegular() || strings.HasSuffix(upper, ".DOCS") { // documentation is not compiled
+			continue
 		}
-		if e.Type().IsRegular() && slices.ContainsFunc(beginnings, func(b string) bool { return strings.HasPrefix(upper, b) }) {
-			files = append(files, filepath.Join(dir, e.Name()))
+		text, err := os.ReadFile(path)
+		if err != nil {
+			return nil, err
 		}
+		files = append(files, licenceFile{path, string(text)})
+	}
+	if len(files) == 0 {
+		return nil, fmt.Errorf("%w: there is no licence file in %s", ErrLicence, dir)
 	}
 	return files, nil
 }
 
 // licenceOf returns the licences of a module, from the files in its top folder.
-func licenceOf(dir string) ([]string, error) {
+func licenceOf(dir string) (names []string, err error) {
 	files, err := filesOf(dir, "LICENSE", "LICENCE", "COPYING")
-	if err != nil {
-		return nil, err
-	}
-	var names []string
-	for _, file := range files {
-		text, err := os.ReadFile(file)
-		if err != nil {
-			return nil, err
-		}
-		name := Classify(string(text))
+	for _, f := range files {
+		name := Classify(f.text)
 		if name == "" {
-			return nil, fmt.Errorf("%w: the text of %s is unknown", ErrLicence, file)
+			return nil, fmt.Errorf("%w: the text of %s is unknown", ErrLicence, f.path)
 		}
-		if !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-	}
-	if len(names) == 0 {
-		return nil, fmt.Errorf("%w: there is no licence file in %s", ErrLicence, dir)
+		names = append(names, name)
 	}
 	slices.Sort(names)
-	return names, nil
+	return slices.Compact(names), err
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -44,18 +43,9 @@ func Texts(ctx context.Context, dir string, env []string, program string) ([]byt
 // appendTexts appends the licence and notice files of one folder, under a heading.
 func appendTexts(all *bytes.Buffer, heading, dir string) error {
 	files, err := filesOf(dir, "LICENSE", "LICENCE", "COPYING", "NOTICE", "PATENTS")
-	if err != nil {
-		return err
+	for _, f := range files {
+		fmt.Fprintf(all, "\n%s\n%s, %s\n\n%s\n", strings.Repeat("=", 72), heading, filepath.Base(f.path),
+			strings.TrimSpace(f.text))
 	}
-	if len(files) == 0 {
-		return fmt.Errorf("%w: there is no licence file in %s", ErrLicence, dir)
-	}
-	for _, file := range files {
-		text, err := os.ReadFile(file)
-		if err != nil {
-			return err
-		}
-		fmt.Fprintf(all, "\n%s\n%s, %s\n\n%s\n", strings.Repeat("=", 72), heading, filepath.Base(file), bytes.TrimSpace(text))
-	}
-	return nil
+	return err
 }

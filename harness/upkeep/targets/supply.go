@@ -84,11 +84,10 @@ func vulnerabilities(ctx context.Context, out io.Writer) error {
 	}
 	err = command(ctx, out, nil, path, "./...")
 	const found = 3 // govulncheck's exit code
-	var ended *exec.ExitError
-	switch {
+	switch ended, ok := errors.AsType[*exec.ExitError](err); {
 	case err == nil:
 		return nil
-	case errors.As(err, &ended) && ended.ExitCode() == found:
+	case ok && ended.ExitCode() == found:
 		return tasks.Failed("govulncheck has found vulnerabilities")
 	}
 	return tasks.Unknown(unknown, err)
