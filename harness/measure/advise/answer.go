@@ -13,7 +13,7 @@ import (
 )
 
 // Recommend prints how to run the cluster that the settings describe. It returns an error if no candidate fulfils
-// all wishes.
+// all wishes. If ctx ends early, it prints the candidates that have finished.
 func Recommend(ctx context.Context, out io.Writer, environ []string) error {
 	q, err := read(environ)
 	if err != nil {
@@ -24,6 +24,7 @@ func Recommend(ctx context.Context, out io.Writer, environ []string) error {
 		q.Nodes, 100*q.Loss, q.Delay), 0))
 	all, err := q.recommend(ctx, screen)
 	if err != nil {
+		printPartial(screen, all)
 		return err
 	}
 	best, unmet := all[0], q.unmet(all[0])
@@ -46,6 +47,26 @@ func Recommend(ctx context.Context, out io.Writer, environ []string) error {
 		return nil
 	}
 	return fmt.Errorf("no way was found to fulfil all wishes. With the closest %s%s", strings.Join(unmet, ", and "), q.compromise(best))
+}
+
+// printPartial prints the candidates that had finished when the work ended.
+func printPartial(screen *terminal.Screen, all []prediction) {
+	if len(all) == 0 {
+		fmt.Fprintln(screen, "Partial: the work ended before any candidate had finished.")
+		return
+	}
+	t := terminal.Table{Columns: []terminal.Column{
+		{Title: "candidate", Wrap: 16},
+		{Title: "intervals", Wrap: 16},
+		{Title: "from a death to the verdict", Wrap: 16},
+		{Title: "false alarms", Wrap: 10},
+		{Title: "bytes a second", Right: true},
+	}}
+	for _, p := range all {
+		t.Row(p.Candidate, p.intervals(), p.times(), p.alarmsSeen(), number(p.bytes))
+	}
+	screen.Table(t)
+	fmt.Fprint(screen, screen.Fill("Partial: the work ended before all runs were done, so nothing is recommended.\n", 0))
 }
 
 // compromise says what else would help if the bytes are too many: longer intervals, or no monitor.
@@ -81,12 +102,7 @@ func (c Candidate) intervals() string {
 func (q question) table(p prediction) terminal.Table {
 	t := terminal.Table{
 		Columns: []terminal.Column{{Title: "", Wrap: 16}, {Title: "you want", Wrap: 7}, {Title: "simulated", Wrap: 20}},
-		Colour: func(_ int, cell string) terminal.Colour {
-			if strings.HasPrefix(cell, tooMuch) {
-				return terminal.Bad
-			}
-			return terminal.Plain
-		},
+		Colour:  terminal.BadIf(tooMuch),
 	}
 	e := q.excess(p)
 	t.Row("from a death to the verdict", brief(q.Within)+" at most", mark(e.time)+p.times())
@@ -145,8 +161,12 @@ func (q question) sureness(p prediction) string {
 		seen = fmt.Sprintf("there were %d", p.hard.alarms)
 	}
 	fmt.Fprintf(&b, "With %.4g %% of the messages lost %s in %s.\n", 100*q.hardLoss(), seen, span(p.hard.watched))
-	fmt.Fprintf(&b, "Slow machines were not simulated: a node that stands still for longer than T_fail, %v, may be declared failed.\n",
-		p.Timing.Fail)
+	name, stall := "T_fail", p.Timing.Fail
+	if p.Protocol.Library {
+		name, stall = "Stall", p.Timing.LibraryStall()
+	}
+	fmt.Fprintf(&b, "Slow machines were not simulated: a node that stands still for longer than %s, %v, "+
+		"may be declared failed.\n", name, stall)
 	if p.wrong > 0.05 {
 		fmt.Fprintf(&b, "Do not act on suspicions of single nodes: they are wrong for %.0f %% of the time.\n", 100*p.wrong)
 	}

@@ -1,12 +1,14 @@
 package advise
 
 import (
+	"context"
 	"errors"
 	"io"
 	"strings"
 	"testing"
 	"time"
 
+	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/measure"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/tasks/terminal"
@@ -149,4 +151,35 @@ func TestLargeScenariosAreSimulated(t *testing.T) {
 			t.Errorf("%d nodes: simulated %v, want %v:\n%s", nodes, !want, want, text)
 		}
 	}
+}
+
+// TestStall checks that the answer names the interval that limits a stall.
+func TestStall(t *testing.T) {
+	for name, want := range map[string]string{"brr": "longer than T_fail, 4s,", "library": "longer than Stall, 12s,"} {
+		spec, _ := protocol.ByName(name)
+		p := prediction{Candidate: Candidate{protocol.DefaultParameters(spec), true}, alarms: 1, hard: &prediction{}}
+		p.Timing.Fail = 4 * time.Second
+		if text := (question{}).sureness(p); !strings.Contains(text, want) {
+			t.Errorf("%s: no %q in\n%s", name, want, text)
+		}
+	}
+}
+
+// TestPartial ends the work later and later, until a candidate has finished. The long simulations never do.
+func TestPartial(t *testing.T) {
+	for limit := time.Duration(0); limit < time.Minute; limit = 2*limit + 100*time.Millisecond {
+		var out strings.Builder
+		ctx, cancel := context.WithTimeout(t.Context(), limit)
+		err := Recommend(ctx, &out, []string{"--nodes=4", "--monitor=on", "--effort=100"})
+		cancel()
+		text := out.String()
+		if !errors.Is(err, context.DeadlineExceeded) || !strings.Contains(text, "\nPartial: ") ||
+			strings.Contains(text, "Recommended") {
+			t.Fatalf("after %v: %v\n%s", limit, err, text)
+		}
+		if strings.Contains(text, "random with a monitor") && strings.Contains(text, "on average") {
+			return
+		}
+	}
+	t.Error("no candidate was shown")
 }
