@@ -197,6 +197,25 @@ func TestACallerWithoutAddressSpeaksForNobody(t *testing.T) {
 	}
 }
 
+// A node wraps each message that was addressed to another name than its own. The caller chooses that name.
+func TestMisdirectedMessagesAreChecked(t *testing.T) {
+	gate := gateOf(t, Settings{Verify: true})
+	here := xmlrpc.WithCaller(t.Context(), xmlrpc.Caller{Addr: netip.MustParseAddr("127.0.0.1")})
+	for want, m := range map[string]machine.Message{
+		"speaks for 127.0.0.2:5000": {From: "127.0.0.2:5000", Message: gossip.Gossip{}},
+		"cluster number 7":          {From: "127.0.0.1:5000", Message: gossip.Syn{ClusterID: 7}},
+	} {
+		err := gate.Admit(here, machine.Misdirected{Message: m, To: "alias:5000"})
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("error %v, want %q", err, want)
+		}
+	}
+	own := machine.Message{From: "127.0.0.1:5000", Message: gossip.Gossip{}}
+	if err := gate.Admit(here, machine.Misdirected{Message: own, To: "alias:5000"}); err != nil {
+		t.Errorf("in the caller's own name: %v", err)
+	}
+}
+
 func TestOnlyAllowedNetworksMayConnect(t *testing.T) {
 	gate, err := New(Settings{Allow: "127.0.0.2,10.0.0.0/8"}, slog.New(slog.DiscardHandler))
 	if err != nil {

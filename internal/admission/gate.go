@@ -222,13 +222,17 @@ func (g *Gate) note(caller netip.Addr, why error) {
 }
 
 func (g *Gate) check(ctx context.Context, c xmlrpc.Caller, r machine.Request) error {
+	if wrapped, ok := r.(machine.Misdirected); ok {
+		r = wrapped.Message
+	}
 	if m, isMessage := r.(machine.Message); isMessage {
 		if syn, isSyn := m.Message.(gossip.Syn); isSyn && syn.ClusterID != g.ClusterID() {
 			return fmt.Errorf("the SYN is from cluster number %d, want %d", syn.ClusterID, g.ClusterID())
 		}
 	}
-	node, claims := claimed(r)
-	if !claims {
+	// Only the sender is checked. Entries about other nodes in a digest or a state map are relayed news.
+	node := r.Sender()
+	if node == "" {
 		return nil
 	}
 	if err := g.owns(ctx, c, node.Name()); err != nil {
