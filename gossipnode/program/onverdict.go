@@ -1,7 +1,6 @@
 package program
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"log/slog"
@@ -67,7 +66,7 @@ func (c *hook) run(ctx context.Context, e agreement.Event) {
 	out := &head{}
 	process.Stdout, process.Stderr = out, out
 	err := process.Run()
-	fields := []any{"verdict", e.String(), "output", strings.ToValidUTF8(out.String(), "?")}
+	fields := []any{"verdict", e.String(), "output", strings.ToValidUTF8(string(*out), "?")}
 	switch {
 	case ctx.Err() != nil:
 	case limited.Err() != nil:
@@ -96,11 +95,9 @@ func (c *hook) environment(e agreement.Event) []string {
 }
 
 // head keeps the first bytes that are written to it.
-type head struct{ bytes.Buffer }
+type head []byte
 
 func (h *head) Write(p []byte) (int, error) {
-	if room := commandOutput - h.Len(); room > 0 {
-		h.Buffer.Write(p[:min(len(p), room)])
-	}
+	*h = append(*h, p[:min(len(p), commandOutput-len(*h))]...)
 	return len(p), nil
 }

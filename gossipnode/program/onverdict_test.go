@@ -58,6 +58,18 @@ func TestOnVerdict(t *testing.T) {
 }
 
 // TestAloneSettings checks what takes the place of monitor and provider.
+func TestOnVerdictLogsOnlyTheFirstOutput(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("the command is for sh")
+	}
+	var log bytes.Buffer
+	h := newHook("printf %0100000d 1", "a:1", slog.New(slog.NewTextHandler(&log, nil)))
+	h.run(t.Context(), agreement.Event{Kind: agreement.Failed, Node: "b:1"})
+	if log.Len() < commandOutput || log.Len() > 2*commandOutput {
+		t.Errorf("%d bytes in the log, want about %d", log.Len(), commandOutput)
+	}
+}
+
 func TestAloneSettings(t *testing.T) {
 	for _, c := range []struct{ args, want string }{
 		{"--seeds a:5000", "--seeds needs --protocol"},
