@@ -292,3 +292,13 @@ func TestSlowViewerIsDropped(t *testing.T) {
 		t.Errorf("the slow viewer has read %d bytes in the end, error %v: it was to be cut off", n, err)
 	}
 }
+
+func TestASnapshotHasTheRulesOfTheSettings(t *testing.T) {
+	s, rules := viewer.NewState(), viewer.Rules{Title: "SWIM", Own: true}
+	s.Put(0, viewer.Settings{Protocol: "swim", Rules: rules})
+	late := viewer.NewState()
+	s.Restate(late.Put)
+	if late.Run.Rules != rules {
+		t.Errorf("rules %+v, want %+v", late.Run.Rules, rules)
+	}
+}

@@ -56,7 +56,7 @@ func (s *State) Put(at time.Duration, e Event) {
 		s.At, s.Run = at, e
 	case Settings:
 		s.Run.Protocol, s.Run.Heartbeat, s.Run.Gossip = e.Protocol, e.Heartbeat, e.Gossip
-		s.Run.Fail, s.Run.Bound = e.Fail, e.Bound
+		s.Run.Fail, s.Run.Bound, s.Run.Rules = e.Fail, e.Bound, e.Rules
 	case Node:
 		if e.Index == len(s.Nodes) {
 			s.Nodes = append(s.Nodes, e)
