@@ -15,8 +15,6 @@ import (
 	"gossiprpc/harness/watch"
 	"gossiprpc/internal/recording"
 	"gossiprpc/internal/viewer"
-	"gossiprpc/monitor/core"
-	"gossiprpc/provider/registry"
 )
 
 // about describes the run as far as its flight records and the harness's diary tell. If no record
@@ -50,30 +48,19 @@ func (r *Run) about(d clusterDetail) (viewer.Run, protocol.Spec, error) {
 
 // settings copies the cluster's parameters from a process's settings to p.
 func (l *life) settings(p *protocol.Parameters) error {
-	switch l.header.Kind {
-	case recording.Node:
-		var c process.Config
-		if err := json.Unmarshal(l.header.Settings, &c); err != nil {
-			return err
-		}
-		p.Timing, p.Aligned, p.Freshness, p.Detector = c.Timing, c.Aligned, c.Freshness, c.Detector
-		if spec, ok := protocol.ByName(c.Protocol); ok {
-			p.Protocol = spec
-		}
-	case recording.Monitor:
-		var c core.Config
-		if err := json.Unmarshal(l.header.Settings, &c); err != nil {
-			return err
-		}
-		if spec, ok := protocol.ByName(c.Protocol); ok {
-			p.Protocol = spec
-		}
-	case recording.Provider:
-		var c registry.Config
-		if err := json.Unmarshal(l.header.Settings, &c); err != nil {
-			return err
-		}
-		p.Protocol, _ = protocol.ByName(c.Protocol)
+	// The settings of all three processes name the protocol alike. Only those of nodes have the other parameters.
+	var named struct{ Protocol string }
+	if err := json.Unmarshal(l.header.Settings, &named); err != nil {
+		return err
 	}
-	return nil
+	if spec, ok := protocol.ByName(named.Protocol); ok || l.header.Kind == recording.Provider {
+		p.Protocol = spec
+	}
+	if l.header.Kind != recording.Node {
+		return nil
+	}
+	var c process.Config
+	err := json.Unmarshal(l.header.Settings, &c)
+	p.Timing, p.Aligned, p.Freshness, p.Detector = c.Timing, c.Aligned, c.Freshness, c.Detector
+	return err
 }

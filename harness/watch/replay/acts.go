@@ -55,13 +55,22 @@ func (c clusterDetail) began(l *life) bool {
 // diary reads a run's diary. The first line describes the cluster.
 type diary struct {
 	cluster clusterDetail
+	file    *os.File // nil if the run has no diary
 	lines   *bufio.Reader
 	number  int
 	partial []byte // the beginning of a line that is still being written
 }
 
-func readDiary(r io.Reader) (*diary, error) {
-	d := &diary{lines: bufio.NewReader(r)}
+// openDiary opens the harness's diary. If the run has none, the result is an empty diary.
+func (r *Run) openDiary() (*diary, error) {
+	f, err := os.Open(filepath.Join(r.folder, diaryName))
+	if errors.Is(err, fs.ErrNotExist) {
+		return &diary{lines: bufio.NewReader(strings.NewReader(""))}, nil
+	}
+	if err != nil {
+		return nil, fmt.Errorf("open the harness's diary: %w", err)
+	}
+	d := &diary{file: f, lines: bufio.NewReader(f)}
 	h, err := d.next()
 	if errors.Is(err, io.EOF) {
 		return d, nil // the run ended before the cluster had started
@@ -72,8 +81,13 @@ func readDiary(r io.Reader) (*diary, error) {
 	if err == nil {
 		err = json.Unmarshal(h.Detail, &d.cluster)
 	}
+	if err != nil {
+		d.close()
+	}
 	return d, err
 }
+
+func (d *diary) close() { closeQuietly(d.file) }
 
 // next returns the next line. It returns io.EOF after the last complete line. If the run is still
 // going on, a later call may return more.
@@ -118,13 +132,7 @@ func (h happening) event(index func(name string) (int, bool)) (viewer.Event, err
 	case "kill", "interrupt", "restart", "pause", "resume", "partition", "cut":
 		var names []string
 		err := json.Unmarshal(h.Detail, &names)
-		a := viewer.Act{What: h.Event, Text: strings.Join(names, " ")}
-		for _, name := range names {
-			if i, ok := index(name); ok {
-				a.Nodes = append(a.Nodes, i)
-			}
-		}
-		return a, err
+		return viewer.Act{What: h.Event, Text: strings.Join(names, " "), Nodes: indices(names, index)}, err
 	case "groups":
 		var e viewer.Groups
 		err := json.Unmarshal(h.Detail, &e.Groups)
@@ -166,33 +174,35 @@ func (h happening) machines(index func(name string) (int, bool)) (viewer.Event, 
 	err := json.Unmarshal(h.Detail, &all)
 	e := viewer.Machines{Machines: make([]viewer.Machine, len(all))}
 	for i, m := range all {
-		e.Machines[i] = viewer.Machine{Name: m.Name, Nodes: []int{}}
-		for _, name := range m.Nodes {
-			if node, ok := index(name); ok {
-				e.Machines[i].Nodes = append(e.Machines[i].Nodes, node)
-			}
-		}
+		e.Machines[i] = viewer.Machine{Name: m.Name, Nodes: append([]int{}, indices(m.Nodes, index)...)}
 	}
 	return e, err
 }
 
-// judgement is the part of verdict.json that the viewer shows.
-type judgement struct {
-	Verdict  string             `json:"verdict"`
-	Reasons  []string           `json:"reasons"`
-	Measures map[string]float64 `json:"measures"`
+// indices returns the indices of those names that belong to nodes.
+func indices(names []string, index func(name string) (int, bool)) (all []int) {
+	for _, name := range names {
+		if i, ok := index(name); ok {
+			all = append(all, i)
+		}
+	}
+	return all
 }
 
 // readEnd reads the harness's verdict on the run. The result is empty if there is no verdict.
-func (r *Run) readEnd() (viewer.EndOfRun, error) {
-	text, err := os.ReadFile(filepath.Join(r.folder, verdictName))
+func readEnd(folder string) (viewer.EndOfRun, error) {
+	text, err := os.ReadFile(filepath.Join(folder, verdictName))
 	if errors.Is(err, fs.ErrNotExist) {
 		return viewer.EndOfRun{}, nil
 	}
 	if err != nil {
 		return viewer.EndOfRun{}, fmt.Errorf("verdict: %w", err)
 	}
-	var o judgement
+	var o struct {
+		Verdict  string             `json:"verdict"`
+		Reasons  []string           `json:"reasons"`
+		Measures map[string]float64 `json:"measures"`
+	}
 	if err := json.Unmarshal(text, &o); err != nil {
 		return viewer.EndOfRun{}, fmt.Errorf("%s: %w", verdictName, err)
 	}

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/process"
-	"gossiprpc/harness/watch/replay"
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/recording"
 	"gossiprpc/internal/wire"
@@ -22,7 +21,7 @@ func nodeOf32(b *testing.B) ([]byte, []recording.Record) {
 	b.Helper()
 	r := rehearse(b, "scrr", 32)
 	r.Run(10 * time.Minute)
-	file := r.records[replay.FileName("node5", 1)].Bytes()
+	file := r.records["node5-1.rec"].Bytes()
 	return file, events(b, file)
 }
 

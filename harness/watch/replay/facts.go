@@ -6,7 +6,9 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
+	"maps"
 	"math"
 	"os"
 	"path/filepath"
@@ -42,16 +44,16 @@ func (r *Run) unchanged(ctx context.Context) (bool, error) {
 // unchanged reports whether today's machine still produces the recorded effects of this life. If
 // the record is damaged, only the events before the damage count.
 func (l *life) unchanged(ctx context.Context) (bool, error) {
-	f, reader, err := l.read()
-	if err != nil {
-		return false, err
-	}
-	defer closeQuietly(f)
-	m, err := rebuild(reader.Header)
+	m, err := l.rebuild()
 	if err != nil {
 		return false, nil // today's machine does not accept the recorded settings
 	}
-	for _, err := range recording.Play(reader, m) {
+	r, err := l.open()
+	if err != nil {
+		return false, err
+	}
+	defer r.close()
+	for _, err := range recording.Play(r.Reader, m) {
 		if differs := (*recording.Difference)(nil); errors.As(err, &differs) {
 			return false, nil
 		}
@@ -88,16 +90,16 @@ func (r *Run) retell(ctx context.Context, put Put) error {
 		f.state.Put(at, e)
 		put(at, e)
 	})
-	s := r.show(d.cluster, about, spec, f.stream)
+	s := r.show(d, about, spec, f.stream)
 	s.facts = f
 	results, err := r.readResults()
 	if err != nil {
 		return err
 	}
-	if err := s.line.add(math.MaxInt, &resultTrack{f, results}); err != nil {
+	if err := s.line.add(math.MaxInt, f.track(results)); err != nil {
 		return err
 	}
-	return r.play(ctx, s, d)
+	return s.play(ctx)
 }
 
 // result is a line of the monitor's results.jsonl.
@@ -134,28 +136,22 @@ func (r *Run) readResults() ([]result, error) {
 // revival is the number of the test case in which dead nodes come back.
 const revival = 3
 
-// resultTrack reports the ends of test cases, and the verdicts that ended them.
-type resultTrack struct {
-	*facts
-	next []result
-}
-
-func (t *resultTrack) peek() (time.Duration, bool, error) {
-	if len(t.next) == 0 {
-		return 0, false, nil
+// track returns a track that reports the ends of test cases, and the verdicts that ended them.
+func (f *facts) track(results []result) track {
+	return func() (time.Duration, func() error, error) {
+		if len(results) == 0 {
+			return 0, nil, io.EOF
+		}
+		r, at := results[0], results[0].Ended.Sub(f.start)
+		results = results[1:]
+		return at, func() error {
+			for _, victim := range r.Victims {
+				f.verdict(at, f.stream.Node(at, victim), r.Case != revival)
+			}
+			f.stream.Put(at, viewer.Case{Number: r.Case, What: viewer.CaseEnds, Result: r.line})
+			return nil
+		}, nil
 	}
-	return t.next[0].Ended.Sub(t.start), true, nil
-}
-
-func (t *resultTrack) play() error {
-	r := t.next[0]
-	t.next = t.next[1:]
-	at := r.Ended.Sub(t.start)
-	for _, victim := range r.Victims {
-		t.verdict(at, t.stream.Node(at, victim), r.Case != revival)
-	}
-	t.stream.Put(at, viewer.Case{Number: r.Case, What: viewer.CaseEnds, Result: r.line})
-	return nil
 }
 
 // facts converts received messages and the harness's observations to events for the viewer.
@@ -200,11 +196,7 @@ func (w *standIn) begin(at time.Duration) {
 	case recording.Node:
 		node := w.stream.Name(at, w.life.Self, w.life.Name)
 		start.Node = &node
-		for pair := range w.versions {
-			if pair.By == node {
-				delete(w.versions, pair)
-			}
-		}
+		maps.DeleteFunc(w.versions, func(p viewer.Pair, _ gossip.DigestEntry) bool { return p.By == node })
 		if w.spec.Ring == protocol.KnownRing {
 			w.stream.Ring(at, w.stream.Known())
 		}
@@ -370,17 +362,15 @@ func (f *facts) saw(at time.Duration, h happening, index func(name string) (int,
 	case "declared dead", "declared alive":
 		var names []string
 		if err := json.Unmarshal(h.Detail, &names); err != nil {
-			return fmt.Errorf("%s: %s: %w", diaryName, h.Event, err)
+			return err
 		}
-		for _, name := range names {
-			if of, ok := index(name); ok {
-				f.verdict(at, of, h.Event == "declared dead")
-			}
+		for _, of := range indices(names, index) {
+			f.verdict(at, of, h.Event == "declared dead")
 		}
 	case "menu":
 		var line string
 		if err := json.Unmarshal(h.Detail, &line); err != nil {
-			return fmt.Errorf("%s: %s: %w", diaryName, h.Event, err)
+			return err
 		}
 		if number := slices.Index([]string{"1", "2", "3"}, line) + 1; number > 0 {
 			f.stream.Put(at, viewer.Case{Number: number, What: viewer.CaseBegins})

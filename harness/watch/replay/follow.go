@@ -11,7 +11,6 @@ import (
 	"slices"
 	"time"
 
-	"gossiprpc/internal/recording"
 	"gossiprpc/internal/viewer"
 )
 
@@ -34,31 +33,34 @@ var ErrUnrecorded = errors.New("the run has ended without any records")
 func (f Follower) Stream(ctx context.Context, put Put) error {
 	tick := time.NewTicker(f.Every)
 	defer tick.Stop()
-	var p pursuit
-	defer p.close()
+	var s *show // nil: the cluster has not started yet
+	defer func() {
+		if s != nil {
+			s.close()
+		}
+	}()
 	for {
 		written := f.Written()
 		over := exists(filepath.Join(f.Folder, verdictName))
 		if over {
 			written = time.Unix(math.MaxInt32, 0) // everything has been written
 		}
-		if err := p.look(f.Folder, written, put); err != nil {
+		var err error
+		if s == nil {
+			s, err = f.begin(written, put)
+		} else {
+			err = s.addNew()
+		}
+		if err == nil && s != nil {
+			err = s.catchUp(context.WithoutCancel(ctx), written)
+		}
+		switch {
+		case err != nil:
 			return err
-		}
-		if p.show != nil {
-			if err := p.play(written); err != nil {
-				return err
-			}
-		}
-		if over && p.show != nil {
-			end, err := p.show.run.readEnd()
-			if err == nil {
-				p.show.stream.Put(0, end)
-			}
-			return err
-		}
-		if over {
-			end, err := (&Run{folder: f.Folder}).readEnd()
+		case over && s != nil:
+			return s.end()
+		case over:
+			end, err := readEnd(f.Folder)
 			if err != nil {
 				return err
 			}
@@ -78,118 +80,64 @@ func exists(path string) bool {
 	return !errors.Is(err, fs.ErrNotExist)
 }
 
-// pursuit is the progress in following a run.
-type pursuit struct {
-	show  *show // nil: the cluster has not started yet
-	diary diaryFile
-	lives []*chase
-}
-
-// chase is the open flight record of one life.
-type chase struct {
-	file   *os.File
-	reader *recording.Reader
-}
-
-func (p *pursuit) close() {
-	p.diary.close()
-	for _, l := range p.lives {
-		closeQuietly(l.file)
+// begin starts the replay. It returns nil until the first events of all initial processes are on the
+// disk, because times are relative to the run's first event.
+func (f Follower) begin(written time.Time, put Put) (*show, error) {
+	if !exists(filepath.Join(f.Folder, diaryName)) || !exists(filepath.Join(f.Folder, recordFolder)) {
+		return nil, nil
 	}
+	run, err := Open(f.Folder)
+	if errors.Is(err, errNoRecord) || errors.Is(err, errNoRecords) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	d, err := run.openDiary()
+	if err != nil {
+		return nil, err
+	}
+	if d.cluster.Began.IsZero() || written.Before(d.cluster.Began) {
+		d.close()
+		return nil, nil
+	}
+	s, err := run.begin(d, viewer.Live, put)
+	if err != nil {
+		d.close()
+		return nil, err
+	}
+	return s, s.addAll()
 }
 
-// look opens flight records that are new. It does nothing until the first events of all initial
-// processes are on the disk, because times are relative to the run's first event.
-func (p *pursuit) look(folder string, written time.Time, put Put) error {
-	if p.show == nil {
-		return p.begin(folder, written, put)
-	}
-	paths, err := filepath.Glob(filepath.Join(folder, recordFolder, "*.rec"))
+// addNew adds the flight records that are new.
+func (s *show) addNew() error {
+	paths, err := filepath.Glob(filepath.Join(s.run.folder, recordFolder, "*.rec"))
 	if err != nil {
 		return err
 	}
-	slices.Sort(paths)
 	for _, path := range paths {
-		if slices.ContainsFunc(p.show.run.lives, func(l *life) bool { return l.path == path }) {
+		if slices.ContainsFunc(s.run.lives, func(l *life) bool { return l.path == path }) {
 			continue
 		}
-		l, err := openLife(path)
-		if errors.Is(err, recording.ErrNoHeader) || err == nil && l.first.IsZero() {
-			continue
+		l, err := readLife(path)
+		if err == nil && l != nil {
+			s.run.lives = append(s.run.lives, l)
+			err = s.addLife(l)
 		}
 		if err != nil {
 			return err
 		}
-		p.show.run.lives = append(p.show.run.lives, l)
-		p.show.run.names[l.header.Self] = l.name
-		if err := p.follow(l); err != nil {
-			return err
-		}
 	}
 	return nil
 }
 
-func (p *pursuit) begin(folder string, written time.Time, put Put) error {
-	if !exists(filepath.Join(folder, diaryName)) || !exists(filepath.Join(folder, recordFolder)) {
-		return nil
+// catchUp replays all events up to the given time.
+func (s *show) catchUp(ctx context.Context, written time.Time) error {
+	for _, r := range s.records {
+		r.Grown()
 	}
-	run, err := Open(folder)
-	if errors.Is(err, errNoRecord) || errors.Is(err, errNoRecords) {
-		return nil
-	}
-	if err != nil {
+	if err := s.line.again(); err != nil {
 		return err
 	}
-	d, err := run.openDiary()
-	if err != nil {
-		return err
-	}
-	if d.cluster.Began.IsZero() || written.Before(d.cluster.Began) {
-		d.close()
-		return nil
-	}
-	p.diary = d
-	if p.show, err = run.begin(d.cluster, viewer.Live, put); err != nil {
-		return err
-	}
-	if err := p.show.addActs(d.next); err != nil {
-		return err
-	}
-	for _, l := range run.lives {
-		if err := p.follow(l); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// follow adds the record of a life.
-func (p *pursuit) follow(l *life) error {
-	f, reader, err := l.read()
-	if err != nil {
-		return err
-	}
-	p.lives = append(p.lives, &chase{f, reader})
-	return p.show.addLife(l, reader.Next)
-}
-
-// play replays all events up to the given time.
-func (p *pursuit) play(written time.Time) error {
-	for _, l := range p.lives {
-		l.reader.Grown()
-	}
-	line := &p.show.line
-	if err := line.again(); err != nil {
-		return err
-	}
-	until := written.Sub(p.show.run.start)
-	for {
-		at, more := line.next()
-		if !more || at > until {
-			return nil
-		}
-		if err := line.step(); err != nil {
-			return err
-		}
-	}
+	return s.line.play(ctx, s.run.at(written))
 }

@@ -29,10 +29,14 @@ func builder[C any, M machine.Machine](build func(C) (M, error)) func(json.RawMe
 }
 
 // rebuild returns the machine that was recorded, in its initial state.
-func rebuild(h recording.Header) (machine.Machine, error) {
-	build, ok := machines[h.Kind]
+func (l *life) rebuild() (machine.Machine, error) {
+	build, ok := machines[l.header.Kind]
 	if !ok {
-		return nil, fmt.Errorf("a process of kind %q is unknown", h.Kind)
+		return nil, fmt.Errorf("%s: a process of kind %q is unknown", l.file, l.header.Kind)
 	}
-	return build(h.Settings)
+	m, err := build(l.header.Settings)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", l.file, err)
+	}
+	return m, nil
 }

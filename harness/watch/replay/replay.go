@@ -51,15 +51,10 @@ func (s Summary) String() string {
 // records that end early. Its last line says that all effects are equal, or shows the first event
 // whose effects differ.
 func Folder(ctx context.Context, out io.Writer, path string) (Summary, error) {
-	run, err := Open(path)
+	r, err := Open(path)
 	if err != nil {
 		return Summary{}, err
 	}
-	return run.Check(ctx, out)
-}
-
-// Check is like [Folder], for a run that is already open.
-func (r *Run) Check(ctx context.Context, out io.Writer) (Summary, error) {
 	played := make([]outcome, len(r.lives))
 	screen := terminal.On(out)
 	out = screen
@@ -108,13 +103,17 @@ type outcome struct {
 
 func (l *life) check(ctx context.Context) (outcome, error) {
 	var o outcome
-	p, err := l.open()
+	m, err := l.rebuild()
 	if err != nil {
 		return o, err
 	}
-	defer p.close()
+	r, err := l.open()
+	if err != nil {
+		return o, err
+	}
+	defer r.close()
 	sent := traffic{self: l.header.Self, open: map[uint64]int{}}
-	for s, err := range p.steps() {
+	for s, err := range recording.Play(r.Reader, m) {
 		if errors.As(err, &o.differs) {
 			return o, nil
 		}
@@ -128,7 +127,7 @@ func (l *life) check(ctx context.Context) (outcome, error) {
 			return o, ctx.Err()
 		}
 	}
-	o.end = p.reader.End()
+	o.end = r.End()
 	return o, nil
 }
 

@@ -3,6 +3,7 @@ package replay_test
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -84,7 +85,7 @@ func (r *rehearsal) wrap(l sim.Life, m machine.Machine) machine.Machine {
 		r.t.Fatal(err)
 	}
 	b := &bytes.Buffer{}
-	r.records[replay.FileName(l.Name, int(l.Number))] = b
+	r.records[fmt.Sprintf("%s-%d.rec", l.Name, l.Number)] = b
 	return recording.Wrap(m, b, h, 0)
 }
 

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"iter"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -14,8 +13,6 @@ import (
 	"strings"
 	"time"
 
-	"gossiprpc/internal/gossip"
-	"gossiprpc/internal/machine"
 	"gossiprpc/internal/recording"
 )
 
@@ -24,7 +21,6 @@ type Run struct {
 	folder string  // the run's folder, or the folder of a single record
 	lives  []*life // sorted by name and number, nodes last
 	start  time.Time
-	names  map[gossip.Address]string
 	empty  []string // file names of records without any event
 }
 
@@ -42,9 +38,6 @@ type life struct {
 // recordFolder is the name of the folder for flight records in a run's folder.
 const recordFolder = "records"
 
-// FileName returns the file name for the record of a process's life. Lives are counted from 1.
-func FileName(name string, number int) string { return fmt.Sprintf("%s-%d.rec", name, number) }
-
 // Errors of [Open] for runs that have only just begun.
 var (
 	errNoRecord  = errors.New("no record with an event")
@@ -59,21 +52,20 @@ func Open(path string) (*Run, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &Run{folder: path, names: map[gossip.Address]string{}}
+	r := &Run{folder: path}
 	if info, err := os.Stat(path); err == nil && !info.IsDir() || filepath.Base(path) == recordFolder {
 		r.folder = filepath.Dir(path)
 	}
 	for _, p := range paths {
-		l, err := openLife(p)
-		if errors.Is(err, recording.ErrNoHeader) || err == nil && l.first.IsZero() {
-			r.empty = append(r.empty, filepath.Base(p))
-			continue
-		}
+		l, err := readLife(p)
 		if err != nil {
 			return nil, err
 		}
+		if l == nil {
+			r.empty = append(r.empty, filepath.Base(p))
+			continue
+		}
 		r.lives = append(r.lives, l)
-		r.names[l.header.Self] = l.name
 		if r.start.IsZero() || l.first.Before(r.start) {
 			r.start = l.first
 		}
@@ -105,18 +97,18 @@ func recordPaths(path string) ([]string, error) {
 	return nil, fmt.Errorf("%s: %w in this folder or in its folder %s", path, errNoRecords, recordFolder)
 }
 
-func openLife(path string) (*life, error) {
+// readLife reads the beginning of a record. It returns nil if the record has no event.
+func readLife(path string) (*life, error) {
 	l := &life{path: path, file: filepath.Base(path), number: 1}
-	f, err := os.Open(path)
-	if err != nil {
-		return nil, fmt.Errorf("record: %w", err)
+	r, err := l.open()
+	if errors.Is(err, recording.ErrNoHeader) {
+		return nil, nil
 	}
-	defer closeQuietly(f)
-	reader, err := recording.NewReader(f)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", l.file, err)
+		return nil, err
 	}
-	l.header = reader.Header
+	defer r.close()
+	l.header = r.Header
 	l.name = l.header.Self.Name()
 	if m := fileName.FindStringSubmatch(l.file); m != nil {
 		l.name = m[1]
@@ -124,10 +116,10 @@ func openLife(path string) (*life, error) {
 			return nil, fmt.Errorf("%s: %w", l.file, err)
 		}
 	}
-	rec, err := reader.Next()
+	rec, err := r.Next()
 	switch {
 	case errors.Is(err, io.EOF):
-		return l, nil
+		return nil, nil
 	case err != nil:
 		return nil, fmt.Errorf("%s: %w", l.file, err)
 	}
@@ -165,40 +157,24 @@ func (l *life) rank() int {
 // at converts a time on the run's clock to the time since the run's first event.
 func (r *Run) at(t time.Time) time.Duration { return t.Sub(r.start) }
 
-// player replays the record of one life.
-type player struct {
-	file    *os.File
-	reader  *recording.Reader
-	machine machine.Machine
+// record is the open flight record of a life.
+type record struct {
+	*recording.Reader
+	file *os.File
 }
 
-func (l *life) open() (*player, error) {
-	f, reader, err := l.read()
-	if err != nil {
-		return nil, err
-	}
-	p := &player{file: f, reader: reader}
-	if p.machine, err = rebuild(reader.Header); err != nil {
-		p.close()
-		return nil, fmt.Errorf("%s: %w", l.file, err)
-	}
-	return p, nil
-}
-
-// read opens the life's record and reads its header.
-func (l *life) read() (*os.File, *recording.Reader, error) {
+// open opens the life's record and reads its header.
+func (l *life) open() (record, error) {
 	f, err := os.Open(l.path)
 	if err != nil {
-		return nil, nil, fmt.Errorf("record: %w", err)
+		return record{}, fmt.Errorf("record: %w", err)
 	}
 	reader, err := recording.NewReader(f)
 	if err != nil {
 		closeQuietly(f)
-		return nil, nil, fmt.Errorf("%s: %w", l.file, err)
+		return record{}, fmt.Errorf("%s: %w", l.file, err)
 	}
-	return f, reader, nil
+	return record{reader, f}, nil
 }
 
-func (p *player) steps() iter.Seq2[recording.Step, error] { return recording.Play(p.reader, p.machine) }
-
-func (p *player) close() { closeQuietly(p.file) }
+func (r record) close() { closeQuietly(r.file) }
