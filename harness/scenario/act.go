@@ -42,9 +42,6 @@ func (r *run) resume(args []string) error {
 
 // add starts one more node. Its start counts as an act, like a restart.
 func (r *run) add([]string) error {
-	if r.cluster == nil {
-		return errNoCluster
-	}
 	growing, ok := r.cluster.(harness.Growing)
 	if !ok {
 		return fmt.Errorf("add: %w: its clusters cannot grow", harness.ErrUnsupported)
@@ -74,8 +71,6 @@ func (r *run) add([]string) error {
 func (r *run) rekey([]string) error {
 	locked, ok := r.cluster.(harness.Locked)
 	switch {
-	case r.cluster == nil:
-		return errNoCluster
 	case r.spec.Key == "":
 		return errors.New("rekey: the cluster has no key, want key=new in its cluster line")
 	case !ok:
@@ -122,7 +117,11 @@ func (r *run) change(what string, args []string, up bool, do func([]string) erro
 	if err := do(names); err != nil {
 		return fmt.Errorf("%s %s: %w", what, strings.Join(names, " "), err)
 	}
-	r.setEnded(what, names)
+	for _, name := range names {
+		if n := r.nodes[name]; n != nil && (what == "kill" || what == "interrupt" || what == "restart") {
+			n.ended = !up
+		}
+	}
 	if up {
 		r.setUp(names, true)
 		r.monitorUp = r.monitorUp || endsOrStarts
@@ -164,20 +163,6 @@ func (r *run) setUp(names []string, up bool) {
 			r.returned(name, n)
 		default:
 			n.up, n.since = false, r.cluster.Now()
-		}
-	}
-}
-
-// setEnded records which nodes' processes have ended.
-func (r *run) setEnded(what string, names []string) {
-	for _, name := range names {
-		if n := r.nodes[name]; n != nil {
-			switch what {
-			case "kill", "interrupt":
-				n.ended = true
-			case "restart":
-				n.ended = false
-			}
 		}
 	}
 }
@@ -251,7 +236,7 @@ func (r *run) repeat(args []string) error {
 	defer func() { r.again = nil }()
 	for range times {
 		for _, line := range lines {
-			if err := r.word(line[0], words()[line[0]], false, line[1:]); err != nil {
+			if err := r.word(line[0], false, line[1:]); err != nil {
 				return err
 			}
 		}
@@ -262,9 +247,6 @@ func (r *run) repeat(args []string) error {
 // menu enters a line at the monitor's menu. The menu wants the addresses of nodes.
 // Scripts cannot know them, so menu puts them in place of the nodes' names.
 func (r *run) menu(args []string) error {
-	if r.cluster == nil {
-		return errNoCluster
-	}
 	line := strings.Join(args, " ")
 	r.folder.event(r.elapsed(), "menu", line)
 	r.remark("menu: %s", line)
@@ -282,9 +264,6 @@ func (r *run) menu(args []string) error {
 }
 
 func (r *run) sleep(args []string) error {
-	if r.cluster == nil {
-		return errNoCluster
-	}
 	d, err := r.spans().parse(args[0])
 	if err != nil {
 		return err
@@ -297,9 +276,6 @@ func (r *run) sleep(args []string) error {
 }
 
 func (r *run) allow(args []string) error {
-	if r.cluster == nil {
-		return errNoCluster
-	}
 	names, err := r.nodesOnly(args[1:])
 	if err != nil {
 		return err
@@ -312,9 +288,6 @@ func (r *run) allow(args []string) error {
 
 // faulty tells the history which nodes are half broken from now on. They may be declared dead.
 func (r *run) faulty(args []string) error {
-	if r.cluster == nil {
-		return errNoCluster
-	}
 	names, err := r.nodesOnly(args)
 	if err != nil {
 		return err

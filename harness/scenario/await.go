@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,9 +20,6 @@ var awaitWords = []string{"joined", "settled", "results", "dead", "alive", "menu
 func (r *run) joinLimit() time.Duration { return 10*r.spec.Timing.Fail + 60*time.Second }
 
 func (r *run) await(args []string) error {
-	if r.cluster == nil {
-		return errNoCluster
-	}
 	what, rest := args[0], args[1:]
 	limit := time.Duration(0)
 	if i := slices.Index(rest, "within"); i >= 0 {
@@ -35,26 +33,22 @@ func (r *run) await(args []string) error {
 		// Limits count from the last act, not from this line.
 		limit, rest = d-r.sinceAct(), rest[:i]
 	}
+	if len(rest) > 0 && (what == "joined" || what == "settled" || what == "results") {
+		return fmt.Errorf("%q: await %s takes no argument but within", rest[0], what)
+	}
 	switch what {
 	case "joined":
-		return r.thenBeginRates(r.awaitJoined(orElse(limit, r.joinLimit()), rest))
+		return r.thenBeginRates(r.awaitJoined(cmp.Or(limit, r.joinLimit())))
 	case "settled":
-		return r.thenBeginRates(r.awaitSettled(orElse(limit, r.settleLimit()), rest))
+		return r.thenBeginRates(r.awaitSettled(cmp.Or(limit, r.settleLimit())))
 	case "results":
-		return r.awaitResults(orElse(limit, 2*r.bound()+30*time.Second-r.sinceAct()), rest)
+		return r.awaitResults(cmp.Or(limit, 2*r.bound()+30*time.Second-r.sinceAct()))
 	case "dead", "alive":
-		return r.awaitVerdict(orElse(limit, r.bound()-r.sinceAct()), what == "alive", rest)
+		return r.awaitVerdict(cmp.Or(limit, r.bound()-r.sinceAct()), what == "alive", rest)
 	case "menu":
-		return r.awaitMenu(orElse(limit, r.bound()), rest)
+		return r.awaitMenu(cmp.Or(limit, r.bound()), rest)
 	}
 	return fmt.Errorf("unknown word %q after await, want one of %s", what, strings.Join(awaitWords, ", "))
-}
-
-func orElse(d, otherwise time.Duration) time.Duration {
-	if d == 0 {
-		return otherwise
-	}
-	return d
 }
 
 func (r *run) sinceAct() time.Duration {
@@ -64,10 +58,7 @@ func (r *run) sinceAct() time.Duration {
 	return r.cluster.Now().Sub(r.mark.at)
 }
 
-func (r *run) awaitJoined(limit time.Duration, args []string) error {
-	if len(args) > 0 {
-		return fmt.Errorf("%q: await joined takes no argument but within", args[0])
-	}
+func (r *run) awaitJoined(limit time.Duration) error {
 	err := r.until("all nodes to have heard of each other", limit, func() (bool, string, error) {
 		ctx, cancel := context.WithTimeout(r.ctx, 5*time.Second)
 		defer cancel()

@@ -3,14 +3,43 @@ package scenario
 import (
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 
 	"github.com/rogpeppe/go-internal/testscript"
 )
 
+// command runs one word of a script. neg is true after a '!'.
+type command func(neg bool, args []string) error
+
+// interpret runs a script with testscript's engine, in the folder work. file is the script's name in the log and in
+// errors. interpret returns the engine, and the error that has ended the script.
+func (r *run) interpret(work, name, file string, text []byte, commands map[string]command) (*engineT, error) {
+	t, script := &engineT{}, filepath.Join(work, name+".txt")
+	if err := os.WriteFile(script, text, 0o644); err != nil {
+		return t, err
+	}
+	p := testscript.Params{
+		Files: []string{script}, WorkdirRoot: work, Setup: r.setup,
+		Condition: func(c string) (bool, error) { return r.options.Holds(c), nil },
+		Cmds:      map[string]func(*testscript.TestScript, bool, []string){},
+	}
+	var wordErr error
+	for word, do := range commands {
+		p.Cmds[word] = func(ts *testscript.TestScript, neg bool, args []string) {
+			wordErr = do(neg, args)
+			ts.Check(wordErr)
+		}
+	}
+	t.Run(name, func(t testscript.T) { testscript.RunT(t, p) })
+	t.log = strings.NewReplacer(script, file, engineKill, "kill").Replace(t.log)
+	return t, t.result(wordErr)
+}
+
 // engineT implements [testscript.T] outside of go test.
 type engineT struct {
-	log     strings.Builder
+	log     string
 	failed  bool
 	skipped bool
 	why     string // reason for skipping the rest
@@ -35,7 +64,7 @@ func (t *engineT) FailNow() {
 	panic(errStop)
 }
 
-func (t *engineT) Log(args ...any) { t.log.WriteString(fmt.Sprint(args...) + "\n") }
+func (t *engineT) Log(args ...any) { t.log += fmt.Sprint(args...) + "\n" }
 
 func (t *engineT) Parallel() {}
 
@@ -52,7 +81,7 @@ func (t *engineT) Run(_ string, f func(testscript.T)) {
 
 // result returns the error that ended the script, or nil. It adds the file and line from
 // the engine's log, which has the form "FAIL: file:line: text".
-func (t *engineT) result(log string, wordErr error) error {
+func (t *engineT) result(wordErr error) error {
 	if t.skipped {
 		if t.why == "" {
 			return errors.New("the script skipped the rest")
@@ -63,7 +92,7 @@ func (t *engineT) result(log string, wordErr error) error {
 		return nil
 	}
 	place, text := "", "the script failed"
-	for line := range strings.Lines(log) {
+	for line := range strings.Lines(t.log) {
 		if rest, ok := strings.CutPrefix(line, "FAIL: "); ok {
 			if parts := strings.SplitN(strings.TrimSpace(rest), ": ", 2); len(parts) == 2 {
 				place, text = parts[0]+": ", parts[1]

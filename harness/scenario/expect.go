@@ -14,9 +14,6 @@ var expectWords = []string{
 
 // expect compares one fact with the last result, or with the monitor's current verdicts.
 func (r *run) expect(args []string) error {
-	if r.cluster == nil {
-		return errNoCluster
-	}
 	r.expectations++
 	what, rest := args[0], args[1:]
 	switch what {

@@ -48,9 +48,6 @@ func (r *run) thenBeginRates(err error) error {
 }
 
 func (r *run) calm(args []string) error {
-	if r.cluster == nil {
-		return errNoCluster
-	}
 	r.calmed = true
 	r.folder.event(r.elapsed(), "calm", nil)
 	r.watcher.BeginCalm(r.ctx)

@@ -40,7 +40,7 @@ func (o Options) CheckMonitor(file string, text []byte) error {
 			return nil
 		}
 		if err := needsMonitor(name, args); err != nil {
-			return placed(line, i+1, at, fmt.Errorf("%s:%d: %w: %w", file, i+1, ErrScript, err))
+			return placed(file, line, i+1, at, err)
 		}
 	}
 	return nil

@@ -14,9 +14,6 @@ import (
 // partition cuts groups of processes off. The processes in the script's groups count as
 // down, because the others may declare them dead.
 func (r *run) partition(args []string) error {
-	if r.cluster == nil {
-		return errNoCluster
-	}
 	if r.cutOff != nil {
 		return errors.New("a partition is in force, heal it first")
 	}
@@ -55,9 +52,6 @@ func (r *run) part(groups [][]string) {
 }
 
 func (r *run) heal([]string) error {
-	if r.cluster == nil {
-		return errNoCluster
-	}
 	at := r.cluster.Now()
 	r.say("heal")
 	r.folder.event(r.elapsed(), "heal", nil)
@@ -107,9 +101,6 @@ func (r *run) cut(args []string) error {
 
 // loss sets the loss between all nodes, or on the links from or to some processes.
 func (r *run) loss(args []string) error {
-	if r.cluster == nil {
-		return errNoCluster
-	}
 	share, err := harness.ParseLoss(args[0])
 	if err != nil {
 		return err
@@ -131,8 +122,6 @@ func (r *run) loss(args []string) error {
 func (r *run) mend(args []string) (err error) {
 	var links []harness.Link
 	switch {
-	case r.cluster == nil:
-		return errNoCluster
 	case len(args) == 0:
 		return r.endPartition()
 	case isDirection(args[0]):

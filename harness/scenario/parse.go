@@ -31,6 +31,14 @@ var (
 // engineKill is the engine's name for our word kill; see [engineWords].
 const engineKill = "kill-process"
 
+// forEngine returns the engine's name for a word.
+func forEngine(name string) string {
+	if name == "kill" {
+		return engineKill
+	}
+	return name
+}
+
 // PlaceError is an error at a position in a script. Line and Column count from 1, and
 // Column counts characters.
 type PlaceError struct {
@@ -43,7 +51,8 @@ func (e *PlaceError) Error() string { return e.Err.Error() }
 func (e *PlaceError) Unwrap() error { return e.Err }
 
 // placed returns an error about the words of a line. at is the byte offset of the first word.
-func placed(line string, number, at int, err error) error {
+func placed(file, line string, number, at int, err error) error {
+	err = fmt.Errorf("%s:%d: %w: %w", file, number, ErrScript, err)
 	return &PlaceError{Line: number, Column: utf8.RuneCountInString(line[:at]) + 1, Err: err}
 }
 
@@ -66,13 +75,9 @@ func translate(file string, text []byte) ([]byte, error) {
 			begun = true
 		}
 		if err != nil {
-			return nil, placed(line, i+1, at, fmt.Errorf("%s:%d: %w: %w", file, i+1, ErrScript, err))
+			return nil, placed(file, line, i+1, at, err)
 		}
-		engineName := name
-		if name == "kill" {
-			engineName = engineKill
-		}
-		lines[i] = line[:at] + engineName + line[at+len(name):]
+		lines[i] = line[:at] + forEngine(name) + line[at+len(name):]
 	}
 	archive.Comment = []byte(strings.Join(lines, "\n"))
 	return txtar.Format(archive), nil
@@ -122,13 +127,11 @@ func CheckGuest(file string, text []byte) error {
 	if len(archive.Files) > 0 {
 		return fmt.Errorf("%s: %w: it has files in it, want words only", file, ErrScript)
 	}
-	number := 0
-	for line := range strings.Lines(string(archive.Comment)) {
-		number++
+	for i, line := range strings.Split(string(archive.Comment), "\n") {
 		name, at, _, err := firstWord(line)
 		if _, ok := words()[name]; err == nil && name != "" && !ok && !slices.Contains(harmless, name) {
-			return placed(line, number, at, fmt.Errorf("%s:%d: %w: %q is a word of testscript's own, want one of %s",
-				file, number, ErrScript, name, ownWords()))
+			err := fmt.Errorf("%q is a word of testscript's own, want one of %s", name, ownWords())
+			return placed(file, line, i+1, at, err)
 		}
 	}
 	return nil

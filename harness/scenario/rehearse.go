@@ -5,12 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/rogpeppe/go-internal/testscript"
 	"github.com/rogpeppe/go-internal/txtar"
 
 	"gossiprpc/harness"
@@ -86,8 +84,7 @@ func (u *understudy) Start(ctx context.Context, s harness.ClusterSpec) (harness.
 
 // play runs the script's lines. Testscript's own words get a prefix, and are only noted.
 func (u *understudy) play(file string, text []byte) error {
-	var wordErr error
-	commands := map[string]func(*testscript.TestScript, bool, []string){}
+	commands := map[string]command{}
 	archive := txtar.Parse(text)
 	lines := strings.Split(string(archive.Comment), "\n")
 	for i, line := range lines {
@@ -96,30 +93,19 @@ func (u *understudy) play(file string, text []byte) error {
 			continue
 		}
 		lines[i] = line[:at] + "rehearse-" + line[at:]
-		commands["rehearse-"+name] = func(ts *testscript.TestScript, neg bool, args []string) {
-			wordErr = u.word(strings.Replace(name, engineKill, "kill", 1), neg, args)
-			ts.Check(wordErr)
+		commands["rehearse-"+name] = func(neg bool, args []string) error {
+			return u.word(strings.Replace(name, engineKill, "kill", 1), neg, args)
 		}
 	}
 	variables := u.run.options.variables()
 	for _, f := range archive.Files {
 		u.Lines = append(u.Lines, os.Expand(string(f.Data), func(name string) string { return variables[name] }))
 	}
-	script := filepath.Join(u.run.folder.path, "script.txt")
-	if err := os.WriteFile(script, []byte(strings.Join(lines, "\n")), 0o644); err != nil {
-		return err
-	}
-	t := &engineT{}
-	t.Run("rehearsal", func(t testscript.T) {
-		testscript.RunT(t, testscript.Params{
-			Files: []string{script}, WorkdirRoot: u.run.folder.path, Setup: u.run.setup, Cmds: commands,
-			Condition: func(c string) (bool, error) { return u.run.options.Holds(c), nil },
-		})
-	})
+	t, err := u.run.interpret(u.run.folder.path, "script", file, []byte(strings.Join(lines, "\n")), commands)
 	if t.skipped && u.run.cluster != nil {
 		return nil
 	}
-	return t.result(strings.ReplaceAll(t.log.String(), script, file), wordErr)
+	return err
 }
 
 // word plays one line. It ignores the errors that only the rehearsal has.
@@ -128,8 +114,7 @@ func (u *understudy) word(name string, neg bool, args []string) error {
 	if name != "cluster" {
 		u.Lines = append(u.Lines, line)
 	}
-	w, ours := words()[name]
-	if !ours {
+	if _, ours := words()[name]; !ours {
 		return nil
 	}
 	if name == "repeat" && checkWord(name, args) == nil {
@@ -142,7 +127,7 @@ func (u *understudy) word(name string, neg bool, args []string) error {
 		return nil
 	}
 	u.starting = name == "cluster" || name == "restart" || name == "add"
-	err := u.run.word(name, w, neg, args)
+	err := u.run.word(name, neg, args)
 	if err == nil && name == "cluster" {
 		u.world.Run(time.Millisecond) // rates need some time
 	}

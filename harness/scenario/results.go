@@ -100,10 +100,7 @@ func (r *run) readCase(fields [][]byte, line []byte) (CaseResult, error) {
 }
 
 // awaitResults waits for the next result that the script has not awaited yet.
-func (r *run) awaitResults(limit time.Duration, args []string) error {
-	if len(args) > 0 {
-		return fmt.Errorf("%q: await results takes no argument but within", args[0])
-	}
+func (r *run) awaitResults(limit time.Duration) error {
 	next := len(r.cases)
 	var got CaseResult
 	err := r.until("the monitor's result", limit, func() (bool, string, error) {

@@ -6,6 +6,7 @@
 package scenario
 
 import (
+	"cmp"
 	"context"
 	"embed"
 	"encoding/json"
@@ -19,13 +20,13 @@ import (
 	"strings"
 	"time"
 
+	"github.com/rogpeppe/go-internal/testscript"
+
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
 	"gossiprpc/internal/plaintext"
-
-	"github.com/rogpeppe/go-internal/testscript"
 )
 
 // Scenarios are the scripts that the project ships, under scenarios/.
@@ -140,7 +141,7 @@ func Run(ctx context.Context, o Options, file string, text []byte) (Outcome, err
 		o.Opened(f.path)
 	}
 	r := &run{ctx: ctx, options: o, folder: f}
-	scriptErr := errors.Join(f.keep("script.txt", text))
+	scriptErr := f.keep("script.txt", text)
 	if scriptErr == nil {
 		scriptErr = r.play(file, name, engineText)
 	}
@@ -175,42 +176,15 @@ func (r *run) play(file, name string, text []byte) error {
 		return err
 	}
 	defer os.RemoveAll(work)
-	script := filepath.Join(work, name+".txt")
-	if err := os.WriteFile(script, text, 0o644); err != nil {
-		return err
+	commands := map[string]command{}
+	for name := range words() {
+		commands[forEngine(name)] = func(neg bool, args []string) error { return r.word(name, neg, args) }
 	}
-	var wordErr error
-	commands := map[string]func(*testscript.TestScript, bool, []string){}
-	for name, w := range words() {
-		command := func(ts *testscript.TestScript, neg bool, args []string) {
-			wordErr = r.word(name, w, neg, args)
-			ts.Check(wordErr)
-		}
-		engineName := name
-		if name == "kill" {
-			engineName = engineKill
-		}
-		commands[engineName] = command
-	}
-	t := &engineT{}
-	t.Run(name, func(t testscript.T) {
-		testscript.RunT(t, testscript.Params{
-			Files:       []string{script},
-			WorkdirRoot: work,
-			Setup:       r.setup,
-			Condition:   func(c string) (bool, error) { return r.options.Holds(c), nil },
-			Cmds:        commands,
-		})
-	})
-	log := strings.ReplaceAll(t.log.String(), script, file)
-	log = strings.ReplaceAll(log, engineKill, "kill")
-	if err := r.folder.keep("engine.txt", []byte(log)); err != nil {
-		return err
-	}
-	return t.result(log, wordErr)
+	t, err := r.interpret(work, name, file, text, commands)
+	return cmp.Or(r.folder.keep("engine.txt", []byte(t.log)), err)
 }
 
-func (r *run) word(name string, w word, neg bool, args []string) error {
+func (r *run) word(name string, neg bool, args []string) error {
 	if err := r.ctx.Err(); err != nil {
 		return err
 	}
@@ -221,7 +195,7 @@ func (r *run) word(name string, w word, neg bool, args []string) error {
 	if err := checkWord(name, args); err != nil {
 		return err
 	}
-	err := w.run(r, args)
+	err := words()[name].run(r, args)
 	if err != nil && r.ctx.Err() != nil {
 		return r.ctx.Err()
 	}

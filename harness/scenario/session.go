@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -34,9 +35,7 @@ func Open(ctx context.Context, o Options) (*Session, error) {
 	if o.Seed == 0 {
 		o.Seed = 1 + rand.N(uint64(1<<31))
 	}
-	if o.Name == "" {
-		o.Name = "lab"
-	}
+	o.Name = cmp.Or(o.Name, "lab")
 	f, err := newFolder(o.Runs, fmt.Sprintf("%s-%s-%d", o.Name, o.Protocol, o.Nodes), time.Now())
 	if err != nil {
 		return nil, err
@@ -78,18 +77,15 @@ func (s *Session) Try(line string) (met bool, err error) {
 }
 
 func (s *Session) do(line string, allowed []string) error {
-	name, _, args, err := firstWord(line)
-	if err == nil {
-		err = checkWord(name, args)
-	}
-	if err == nil && !slices.Contains(allowed, name) {
-		err = fmt.Errorf("%q is not allowed here, want one of %s", name, strings.Join(allowed, ", "))
-	}
+	name, args, err := ReadLine(line)
 	if err != nil {
-		return fmt.Errorf("%w: %w", ErrScript, err)
+		return err
+	}
+	if !slices.Contains(allowed, name) {
+		return fmt.Errorf("%w: %q is not allowed here, want one of %s", ErrScript, name, strings.Join(allowed, ", "))
 	}
 	passed := s.run.elapsed() - s.last
-	if err := s.run.word(name, words()[name], false, args); err != nil {
+	if err := s.run.word(name, false, args); err != nil {
 		return err
 	}
 	if name != "cluster" && passed >= time.Millisecond {

@@ -44,12 +44,9 @@ func (r *run) settleLimit() time.Duration {
 
 // awaitSettled waits until no running node has a handshake under way or due, and then for a rest
 // period. Nodes that cannot tell are given the time that a cluster usually takes to settle.
-func (r *run) awaitSettled(limit time.Duration, args []string) error {
-	if len(args) > 0 {
-		return fmt.Errorf("%q: await settled takes no argument but within", args[0])
-	}
+func (r *run) awaitSettled(limit time.Duration) error {
 	began := r.cluster.Now()
-	if err := r.awaitJoined(min(limit, r.joinLimit()), nil); err != nil {
+	if err := r.awaitJoined(min(limit, r.joinLimit())); err != nil {
 		return err
 	}
 	s := settling{run: r, joined: r.cluster.Now(), rest: r.spec.RestPeriod(r.spec.Nodes), phase: r.phase()}

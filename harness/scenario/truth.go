@@ -80,9 +80,6 @@ func (r *run) signs() (map[string]bool, error) {
 
 // converge waits until all verdicts are true and have stayed so for the time to hold.
 func (r *run) converge(args []string) error {
-	if r.cluster == nil {
-		return errNoCluster
-	}
 	untrue := map[string]func() (string, error){harness.Monitor: r.untrueVerdicts, "nodes": r.untrueViews}[args[0]]
 	if untrue == nil {
 		return fmt.Errorf("unknown word %q after converge, want monitor or nodes", args[0])

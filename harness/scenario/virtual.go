@@ -17,7 +17,7 @@ import (
 func withPlanWords(all map[string]word) map[string]word {
 	virtual := func(name, usage, help string, least, most int) {
 		run := func(r *run, args []string) error { return r.simulate(name, args) }
-		all[name] = word{usage, "sim only: " + help, least, most, run}
+		all[name] = word{usage, "sim only: " + help, least, most, onCluster(run)}
 	}
 	virtual("calls", "FROM TO drop|refuse|hang|pass",
 		"break the calls of these nodes to those, but not the calls back; FROM and TO are lists", 3, 3)
@@ -30,16 +30,13 @@ func withPlanWords(all map[string]word) map[string]word {
 	all["converge"] = word{
 		"monitor|nodes D [HOLD]",
 		"fail unless all their verdicts are true within D of the last act, and stay so for HOLD",
-		2, 3, (*run).converge,
+		2, 3, onCluster((*run).converge),
 	}
 	return all
 }
 
 // simulate runs a word that only virtual time has.
 func (r *run) simulate(word string, args []string) error {
-	if r.cluster == nil {
-		return errNoCluster
-	}
 	virtual, ok := r.cluster.(interface{ World() *sim.World })
 	if !ok {
 		return fmt.Errorf("%s: %w: it needs virtual time", word, harness.ErrUnsupported)

@@ -28,7 +28,7 @@ func words() map[string]word {
 		},
 		"await": {
 			"joined | settled | results | dead NAME... | alive NAME... | menu REGEXP, each with [within D]",
-			"wait until this is true; settled means joined, and no handshake due", 1, -1, (*run).await,
+			"wait until this is true; settled means joined, and no handshake due", 1, -1, onCluster((*run).await),
 		},
 		"machines": {
 			"N", "spread the nodes over N machines, before or after the cluster line; kill machine 2 then ends all nodes of one " +
@@ -38,11 +38,12 @@ func words() map[string]word {
 		"kill":      {"NAME...", "end processes at once (SIGKILL)", 1, -1, (*run).kill},
 		"interrupt": {"NAME...", "end processes with one Ctrl-C", 1, -1, (*run).interrupt},
 		"restart":   {"NAME...", "start processes again; those that still run are killed first", 1, -1, (*run).restart},
-		"add":       {"", "start one more node; its name has the next number", 0, 0, (*run).add},
+		"add":       {"", "start one more node; its name has the next number", 0, 0, onCluster((*run).add)},
 		"pause":     {"NAME...", "stop processes without ending them; their machines accept connections", 1, -1, (*run).pause},
 		"resume":    {"NAME...", "resume paused processes", 1, -1, (*run).resume},
 		"partition": {
-			"NAME[,NAME...]...", "cut these groups off from each other and from all others", 1, -1, (*run).partition,
+			"NAME[,NAME...]...", "cut these groups off from each other and from all others",
+			1, -1, onCluster((*run).partition),
 		},
 		"unplug": {
 			"NAME...", "end processes with their machines: calls get no answer and no refusal, until restart",
@@ -54,37 +55,51 @@ func words() map[string]word {
 		},
 		"loss": {
 			"SHARE [from|to NAME...]", "drop this share of the messages between nodes, such as 0.1 or 10%; or of all " +
-				"that these processes send or receive", 1, -1, (*run).loss,
+				"that these processes send or receive", 1, -1, onCluster((*run).loss),
 		},
 		"mend": {
 			"[FROM TO | from NAME... | to NAME...]", "end this cut or this loss; without names, end the partition",
-			0, -1, (*run).mend,
+			0, -1, onCluster((*run).mend),
 		},
-		"heal": {"", "end partition, cuts and loss", 0, 0, (*run).heal},
+		"heal": {"", "end partition, cuts and loss", 0, 0, onCluster((*run).heal)},
 		"menu": {
 			"TEXT...", "enter a line at the monitor's menu; names of nodes are replaced by their addresses",
-			1, -1, (*run).menu,
+			1, -1, onCluster((*run).menu),
 		},
-		"rekey": {"", "change the key of a cluster that has one, while it runs", 0, 0, (*run).rekey},
-		"sleep": {"D", "let time pass", 1, 1, (*run).sleep},
+		"rekey": {"", "change the key of a cluster that has one, while it runs", 0, 0, onCluster((*run).rekey)},
+		"sleep": {"D", "let time pass", 1, 1, onCluster((*run).sleep)},
 		"calm": {
-			"D", "let time pass, and give rates such as observers wrong for this time only", 1, 1, (*run).calm,
+			"D", "let time pass, and give rates such as observers wrong for this time only",
+			1, 1, onCluster((*run).calm),
 		},
 		"repeat": {
 			"N WORD... [; WORD...]...", "run these words N times, 1 to 1000", 2, -1, (*run).repeat,
 		},
 		"faulty": {
 			"NAME...", "allow verdicts about these half-broken nodes, count their changes, and count the healthy nodes " +
-				"that are declared failed", 1, -1, (*run).faulty,
+				"that are declared failed", 1, -1, onCluster((*run).faulty),
 		},
-		"allow": {"dead NAME...", "do not fail if the monitor declares these running nodes dead", 2, -1, (*run).allow},
+		"allow": {
+			"dead NAME...", "do not fail if the monitor declares these running nodes dead",
+			2, -1, onCluster((*run).allow),
+		},
 		"expect": {
 			"case N | nodes N | victims NAME... | within D | false-failures N | false-suspicions N | " +
 				"disputed N (of the last result); results N | dead NAME... | alive NAME... | observers-wrong P%",
 			"fail unless this is true; observers-wrong 5% means at most 5 %, and 70%..80% is a range",
-			2, -1, (*run).expect,
+			2, -1, onCluster((*run).expect),
 		},
 	})
+}
+
+// onCluster returns a word's function that fails if the script has not started a cluster yet.
+func onCluster(do func(*run, []string) error) func(*run, []string) error {
+	return func(r *run, args []string) error {
+		if r.cluster == nil {
+			return errNoCluster
+		}
+		return do(r, args)
+	}
 }
 
 // engineWords are testscript's own commands. Its kill, which ends background commands, is
