@@ -159,7 +159,7 @@ func (s settings) run(ctx context.Context, stdin io.Reader, stdout, stderr io.Wr
 	}
 	var numbers *metrics.Metrics
 	if s.Metrics != "" {
-		numbers = newMetrics(a)
+		numbers = metrics.New("gossipnode", a.Vitals, samples)
 		a.Measure(numbers.Measure)
 	}
 	onVerdict := newHook(s.OnVerdict, p.Self, p.Log)

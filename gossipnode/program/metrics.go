@@ -1,9 +1,6 @@
 package program
 
 import (
-	"context"
-
-	"gossiprpc/gossipnode/agent"
 	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/gossipnode/process"
 	"gossiprpc/internal/metrics"
@@ -24,21 +21,6 @@ var (
 	sentKind       = metrics.Counter("gossip_node_sent_bytes_total", "Bytes of requests sent to other nodes.")
 )
 
-var kinds = []*metrics.Kind{
-	infoKind, knownKind, suspectedKind, generationKind, callsKind, monitorKind, providerKind, heartbeatsKind, messagesKind,
-	sentKind, verdictsKind, cutOffKind,
-}
-
-func newMetrics(a *agent.Agent) *metrics.Metrics {
-	return metrics.New("gossipnode", kinds, func(ctx context.Context, yield func(metrics.Sample)) error {
-		v, err := a.Vitals(ctx)
-		if err == nil {
-			samples(v, yield)
-		}
-		return err
-	})
-}
-
 func samples(v process.Vitals, yield func(metrics.Sample)) {
 	if v.Protocol != "" {
 		yield(infoKind.Of(1, v.Protocol))
@@ -47,21 +29,14 @@ func samples(v process.Vitals, yield func(metrics.Sample)) {
 	yield(knownKind.Of(float64(v.Known)))
 	yield(suspectedKind.Of(float64(v.Suspected)))
 	yield(callsKind.Of(float64(v.Calls)))
-	yield(monitorKind.Of(up(v.MonitorAway)))
-	yield(providerKind.Of(up(v.ProviderAway)))
+	yield(monitorKind.Of(metrics.Bit(!v.MonitorAway)))
+	yield(providerKind.Of(metrics.Bit(!v.ProviderAway)))
 	if v.Verdicts != nil {
 		verdictSamples(*v.Verdicts, yield)
 	}
 	yield(heartbeatsKind.Of(float64(v.Heartbeat)))
 	yield(messagesKind.Of(float64(v.Messages)))
 	yield(sentKind.Of(float64(v.Sent)))
-}
-
-func up(away bool) float64 {
-	if away {
-		return 0
-	}
-	return 1
 }
 
 func verdictSamples(v agreement.Verdicts, yield func(metrics.Sample)) {
@@ -72,5 +47,5 @@ func verdictSamples(v agreement.Verdicts, yield func(metrics.Sample)) {
 	for status := agreement.Running; status <= agreement.Gone; status++ {
 		yield(verdictsKind.Of(float64(count[status]), status.String()))
 	}
-	yield(cutOffKind.Of(up(!v.CutOff)))
+	yield(cutOffKind.Of(metrics.Bit(v.CutOff)))
 }

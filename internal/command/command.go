@@ -72,15 +72,6 @@ func ProcessName() string {
 	return fmt.Sprintf("process %d on %.64s (%08x)", os.Getpid(), host, rand.Uint32())
 }
 
-// own returns the address of this process in the cluster (see [config.OwnName]).
-func own(ctx context.Context, advertise string, port int) (gossip.Address, error) {
-	name, err := config.OwnName(ctx, advertise)
-	if err != nil {
-		return "", err
-	}
-	return gossip.NewAddress(name, port)
-}
-
 // pasted removes what a line may have from a web page or from the beginning of a file.
 var pasted = strings.NewReplacer("\u00a0", " ", "\ufeff", "")
 

@@ -77,9 +77,9 @@ func (c Calling) settings(host string) admission.Settings {
 	}
 }
 
-// Logger returns a logger that writes text lines of at least LogLevel.
-func (f Flags) Logger(stderr io.Writer) *slog.Logger {
-	return slog.New(slog.NewTextHandler(stderr, &slog.HandlerOptions{Level: f.LogLevel}))
+// Logger returns a logger that writes text lines of at least this level.
+func Logger(stderr io.Writer, level slog.Level) *slog.Logger {
+	return slog.New(slog.NewTextHandler(stderr, &slog.HandlerOptions{Level: level}))
 }
 
 // RefuseKey reports whether a key is among the arguments of the command name, and says so on stderr. It

@@ -40,12 +40,12 @@ var (
 
 // measureLock adds the state of the lock to a process's metrics.
 func measureLock(m *metrics.Metrics, gate *admission.Gate) {
-	m.Add([]*metrics.Kind{lockedMetric, keyMetric}, func(_ context.Context, yield func(metrics.Sample)) error {
-		lock, number := gate.Lock(), map[bool]float64{true: 1}
-		yield(lockedMetric.Of(number[lock.Locked]))
+	m.Add(func(_ context.Context, yield func(metrics.Sample)) error {
+		lock := gate.Lock()
+		yield(lockedMetric.Of(metrics.Bit(lock.Locked)))
 		for i, key := range lock.Keys {
 			if i == 0 || key != lock.Keys[0] { // a file may have one key twice
-				yield(keyMetric.Of(number[i == 0], key))
+				yield(keyMetric.Of(metrics.Bit(i == 0), key))
 			}
 		}
 		return nil

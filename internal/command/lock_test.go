@@ -38,8 +38,8 @@ func TestTheLockShows(t *testing.T) {
 				defer func() { <-time.After(5 * time.Second) }()
 				return os.WriteFile(file, []byte(next+"\n"+sample), 0o600)
 			}))
-			m := metrics.New("node", []*metrics.Kind{metrics.Gauge("other", "")},
-				func(context.Context, func(metrics.Sample)) error { return nil })
+			m := metrics.New("node", func(context.Context) (int, error) { return 0, nil },
+				func(int, func(metrics.Sample)) {})
 			measureLock(m, gate)
 			page := httptest.NewRecorder()
 			m.ServeHTTP(page, httptest.NewRequest(http.MethodGet, "/metrics", nil))

@@ -63,14 +63,17 @@ type Page struct {
 
 // Prepare checks the settings that all three commands take, and finds out the process's own name.
 func (f Flags) Prepare(ctx context.Context, port int, stderr io.Writer) (*Process, error) {
-	p := &Process{Log: f.Logger(stderr), flags: f, stderr: stderr}
+	p := &Process{Log: Logger(stderr, f.LogLevel), flags: f, stderr: stderr}
 	if f.Metrics != "" {
 		if err := CheckListen(f.Metrics); err != nil {
 			return nil, fmt.Errorf("--metrics %w", err)
 		}
 	}
-	var err error
-	if p.Self, err = own(ctx, f.Advertise, port); err != nil {
+	name, err := config.OwnName(ctx, f.Advertise)
+	if err != nil {
+		return nil, err
+	}
+	if p.Self, err = gossip.NewAddress(name, port); err != nil {
 		return nil, err
 	}
 	if p.Gate, err = f.Gate(p.Self.Name(), p.Log); err != nil {

@@ -25,7 +25,7 @@ import (
 // Metrics holds the metrics of a process. It is safe for concurrent use.
 type Metrics struct {
 	registry *prometheus.Registry
-	look     func(context.Context, func(Sample)) error
+	look     source
 }
 
 // Sample is a value in a snapshot.
@@ -54,56 +54,61 @@ func Counter(name, help string, labels ...string) *Kind {
 // Of returns a sample of this kind.
 func (k *Kind) Of(value float64, labels ...string) Sample { return Sample{k, value, labels} }
 
+// Bit returns 1 for true, and 0 for false.
+func Bit(b bool) float64 {
+	if b {
+		return 1
+	}
+	return 0
+}
+
 // lookLimit is the timeout for a snapshot.
 const lookLimit = 5 * time.Second
 
-// New returns the metrics of the process with this name. look takes a snapshot of the process and
-// yields its samples. Each sample must be of one of the kinds. An error from look means that there
-// is no snapshot.
-func New(process string, kinds []*Kind, look func(context.Context, func(Sample)) error) *Metrics {
-	m := &Metrics{registry: prometheus.NewRegistry(), look: look}
+// New returns the metrics of the process with this name. look takes a snapshot of the process, and samples
+// yields the snapshot's samples.
+func New[V any](process string, look func(context.Context) (V, error), samples func(V, func(Sample))) *Metrics {
+	m := &Metrics{registry: prometheus.NewRegistry()}
+	m.look = func(ctx context.Context, yield func(Sample)) error {
+		v, err := look(ctx)
+		if err == nil {
+			samples(v, yield)
+		}
+		return err
+	}
 	about := prometheus.NewGauge(prometheus.GaugeOpts{
 		Name: "gossip_build_info", Help: "Always 1. The labels have the name and the version of the process.",
 		ConstLabels: prometheus.Labels{"process": process, "version": config.Version()},
 	})
 	about.Set(1)
 	m.registry.MustRegister(
-		about, snapshots{look, kinds}, collectors.NewGoCollector(),
+		about, m.look, collectors.NewGoCollector(),
 		collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),
 	)
 	return m
 }
 
-// Add adds metrics from another source. Its arguments are like those of [New].
-func (m *Metrics) Add(kinds []*Kind, look func(context.Context, func(Sample)) error) {
-	m.registry.MustRegister(snapshots{look, kinds})
+// Add adds the samples that look yields for each request.
+func (m *Metrics) Add(look func(context.Context, func(Sample)) error) {
+	m.registry.MustRegister(source(look))
 }
 
-// snapshots is a prometheus.Collector for the samples that look yields.
-type snapshots struct {
-	look  func(context.Context, func(Sample)) error
-	kinds []*Kind
-}
+// source is a prometheus.Collector for the samples that it yields. Its error means that there is no snapshot.
+type source func(context.Context, func(Sample)) error
 
-func (s snapshots) Describe(out chan<- *prometheus.Desc) {
-	for _, k := range s.kinds {
-		out <- k.desc
-	}
-}
+// Describe describes nothing, so the registry takes samples of any kind.
+func (source) Describe(chan<- *prometheus.Desc) {}
 
-func (s snapshots) Collect(out chan<- prometheus.Metric) {
+func (look source) Collect(out chan<- prometheus.Metric) {
 	ctx, cancel := context.WithTimeout(context.Background(), lookLimit)
 	defer cancel()
-	err := s.look(ctx, func(sample Sample) {
+	err := look(ctx, func(sample Sample) {
 		out <- prometheus.MustNewConstMetric(sample.Kind.desc, sample.Kind.value, sample.Value, sample.Labels...)
 	})
 	if err != nil {
-		out <- prometheus.NewInvalidMetric(s.kinds[0].desc, fmt.Errorf("snapshot: %w", err))
+		out <- prometheus.NewInvalidMetric(Gauge("gossip_snapshot", "").desc, fmt.Errorf("snapshot: %w", err))
 	}
 }
-
-// Gatherer returns the source of all metrics.
-func (m *Metrics) Gatherer() prometheus.Gatherer { return m.registry }
 
 // ServeHTTP serves /metrics and /healthz.
 func (m *Metrics) ServeHTTP(w http.ResponseWriter, r *http.Request) {

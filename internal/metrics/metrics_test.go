@@ -25,12 +25,10 @@ var (
 )
 
 func sampled(err error) *metrics.Metrics {
-	return metrics.New("test", []*metrics.Kind{beats, peers}, func(_ context.Context, yield func(metrics.Sample)) error {
-		if err == nil {
-			yield(beats.Of(7))
-			yield(peers.Of(3, "alive"))
-		}
-		return err
+	look := func(context.Context) (float64, error) { return 7, err }
+	return metrics.New("test", look, func(v float64, yield func(metrics.Sample)) {
+		yield(beats.Of(v))
+		yield(peers.Of(3, "alive"))
 	})
 }
 

@@ -128,7 +128,7 @@ func (f flags) run(ctx context.Context, stdin io.Reader, stdout, stderr io.Write
 	}
 	var numbers *metrics.Metrics
 	if f.Metrics != "" {
-		numbers = newMetrics(s)
+		numbers = metrics.New("monitor", s.Vitals, samples)
 	}
 	beside := []func(context.Context) error{func(ctx context.Context) error {
 		s.Console(ctx, command.Lines(ctx, stdin, stderr))

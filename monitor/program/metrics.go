@@ -1,12 +1,10 @@
 package program
 
 import (
-	"context"
 	"strconv"
 
 	"gossiprpc/internal/metrics"
 	"gossiprpc/monitor/core"
-	"gossiprpc/monitor/service"
 	"gossiprpc/monitor/testcase"
 )
 
@@ -31,21 +29,6 @@ var (
 	observersKind  = metrics.Gauge("gossip_monitor_node_observers", "Eligible observers of the node.", "node")
 )
 
-var kinds = []*metrics.Kind{
-	nodesKind, deafKind, runningKind, caseSecondsKind, messagesKind, trafficKind, falseFailuresKind, falseSuspicionsKind,
-	failedKind, eligibleKind, ageKind, suspectingKind, observersKind,
-}
-
-func newMetrics(s *service.Service) *metrics.Metrics {
-	return metrics.New("monitor", kinds, func(ctx context.Context, yield func(metrics.Sample)) error {
-		v, err := s.Vitals(ctx)
-		if err == nil {
-			samples(v, yield)
-		}
-		return err
-	})
-}
-
 func samples(v core.Vitals, yield func(metrics.Sample)) {
 	failed := 0
 	for i, n := range v.Nodes {
@@ -56,8 +39,8 @@ func samples(v core.Vitals, yield func(metrics.Sample)) {
 			continue
 		}
 		name := string(n.Address)
-		yield(failedKind.Of(one(n.Failed), name))
-		yield(eligibleKind.Of(one(n.Eligible), name))
+		yield(failedKind.Of(metrics.Bit(n.Failed), name))
+		yield(eligibleKind.Of(metrics.Bit(n.Eligible), name))
 		yield(suspectingKind.Of(float64(n.Suspecting), name))
 		yield(observersKind.Of(float64(n.Observers), name))
 		if !n.HeartbeatAt.IsZero() {
@@ -66,9 +49,9 @@ func samples(v core.Vitals, yield func(metrics.Sample)) {
 	}
 	yield(nodesKind.Of(float64(len(v.Nodes)-failed), "alive"))
 	yield(nodesKind.Of(float64(failed), "failed"))
-	yield(deafKind.Of(one(v.Deaf)))
+	yield(deafKind.Of(metrics.Bit(v.Deaf)))
 	for _, c := range []testcase.Case{testcase.Single, testcase.Simultaneous, testcase.Revival} {
-		yield(runningKind.Of(one(v.Case == c), strconv.Itoa(int(c))))
+		yield(runningKind.Of(metrics.Bit(v.Case == c), strconv.Itoa(int(c))))
 	}
 	age := 0.0
 	if v.Case != 0 {
@@ -79,11 +62,4 @@ func samples(v core.Vitals, yield func(metrics.Sample)) {
 	yield(trafficKind.Of(float64(v.Totals.Bytes)))
 	yield(falseFailuresKind.Of(float64(v.Totals.FalseFailures)))
 	yield(falseSuspicionsKind.Of(float64(v.Totals.FalseSuspicions)))
-}
-
-func one(yes bool) float64 {
-	if yes {
-		return 1
-	}
-	return 0
 }

@@ -59,7 +59,7 @@ func (f dashboardFlags) run(ctx context.Context, stderr io.Writer) error {
 	if err != nil {
 		return fmt.Errorf("--web-host %w", err)
 	}
-	log := slog.New(slog.NewTextHandler(stderr, &slog.HandlerOptions{Level: f.LogLevel}))
+	log := command.Logger(stderr, f.LogLevel)
 	gate, err := f.Gate("", log)
 	if err != nil {
 		return err

@@ -14,15 +14,12 @@ var (
 	membersKind = metrics.Gauge("gossip_provider_members", "Number of nodes that have joined.")
 )
 
-var kinds = []*metrics.Kind{infoKind, membersKind}
-
 func newMetrics(h *host.Host, p *registry.Provider, protocol string) *metrics.Metrics {
-	return metrics.New("provider", kinds, func(ctx context.Context, yield func(metrics.Sample)) error {
-		members, err := host.Look(ctx, h, func(time.Time) int { return p.Len() })
-		if err == nil {
-			yield(infoKind.Of(1, protocol))
-			yield(membersKind.Of(float64(members)))
-		}
-		return err
+	look := func(ctx context.Context) (int, error) {
+		return host.Look(ctx, h, func(time.Time) int { return p.Len() })
+	}
+	return metrics.New("provider", look, func(members int, yield func(metrics.Sample)) {
+		yield(infoKind.Of(1, protocol))
+		yield(membersKind.Of(float64(members)))
 	})
 }
