@@ -2,7 +2,6 @@ package consensus
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"gossiprpc/internal/gossip"
@@ -94,13 +93,4 @@ func (e Event) String() string {
 	return fmt.Sprintf("%s: %s", e.Node, e.Kind)
 }
 
-func names(as []gossip.Address) string {
-	var b strings.Builder
-	for i, a := range as {
-		if i > 0 {
-			b.WriteString(", ")
-		}
-		b.WriteString(string(a))
-	}
-	return b.String()
-}
+func names(as []gossip.Address) string { return gossip.Few(as, len(as)) }

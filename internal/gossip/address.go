@@ -119,6 +119,18 @@ func (a Address) Port() int {
 	return n
 }
 
+// Few lists addresses for people: at most so many, and then the number of the others.
+func Few(all []Address, most int) string {
+	names := make([]string, min(len(all), most))
+	for i := range names {
+		names[i] = string(all[i])
+	}
+	if len(all) > most {
+		return fmt.Sprintf("%s and %d more", strings.Join(names, ", "), len(all)-most)
+	}
+	return strings.Join(names, ", ")
+}
+
 // isIPv6 reports whether s is an IPv6 address, with or without brackets and a port. Colons end the
 // name in an Address, so that such an address cannot be a name.
 func isIPv6(s string) bool {

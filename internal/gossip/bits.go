@@ -15,6 +15,15 @@ func (b Bits) Has(i int) bool { return i>>3 < len(b) && b[i>>3]>>(i&7)&1 == 1 }
 // Add adds i to the set, which must have room for it.
 func (b Bits) Add(i int) { b[i>>3] |= 1 << (i & 7) }
 
+// Cells returns 1 for each number below n that is in the set, and 0 for the others.
+func (b Bits) Cells(n int) []int {
+	cells := make([]int, n)
+	for i := range b.Below(n) {
+		cells[i] = 1
+	}
+	return cells
+}
+
 // Below iterates over the members of the set that are less than n, in ascending order.
 func (b Bits) Below(n int) iter.Seq[int] {
 	return func(yield func(int) bool) {

@@ -23,17 +23,7 @@ const (
 // Kind returns the type of the message.
 func (p Probe) Kind() string { return string(p.Type) }
 
-// Size returns the length of the message in bytes if it had a plain binary form: one byte for the type
-// and for the length of each list or name, and four for each number. It leaves out the version.
-func (p Probe) Size() int {
-	size := 1 + 4 + 1 + len(p.Target) + 1
-	for _, u := range p.Updates {
-		size += 1 + len(u.Member) + 1 + 4 + 1 + len(u.From)
-	}
-	return size
-}
-
-// MaxUpdates limits the updates in a [Probe], so that its binary form fits into one packet: see Size.
+// MaxUpdates limits the updates in a [Probe], so that it would fit into one packet in a plain binary form.
 const MaxUpdates = 32
 
 // Update is news of a member of a SWIM group.

@@ -3,7 +3,6 @@ package core
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"gossiprpc/internal/consensus"
@@ -39,13 +38,7 @@ func (s said) String() string { return string(s) }
 const maxNamed = 8
 
 // few returns the first few names, and the number of the others.
-func few(as []gossip.Address) string {
-	names := make([]string, 0, maxNamed)
-	for _, a := range as[:min(maxNamed, len(as))] {
-		names = append(names, string(a))
-	}
-	return strings.Join(names, ", ") + more(len(as)-maxNamed)
-}
+func few(as []gossip.Address) string { return gossip.Few(as, maxNamed) }
 
 func more(n int) string {
 	if n <= 0 {

@@ -2,6 +2,7 @@ package core
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"gossiprpc/internal/machine"
@@ -101,15 +102,11 @@ func (c *Core) say(now time.Time, text string) {
 
 // unwritten says which files lack results, and why. It returns "" if there are none.
 func (c *Core) unwritten() string {
-	var text string
+	var texts []string
 	for _, o := range c.outlets {
-		if o.why == "" {
-			continue
+		if o.why != "" {
+			texts = append(texts, fmt.Sprintf("%s: %d not written yet, %s", o.file, len(c.queue)-o.done, short(o.why)))
 		}
-		if text != "" {
-			text += "; "
-		}
-		text += fmt.Sprintf("%s: %d not written yet, %s", o.file, len(c.queue)-o.done, short(o.why))
 	}
-	return text
+	return strings.Join(texts, "; ")
 }

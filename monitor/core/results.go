@@ -1,10 +1,10 @@
 package core
 
 import (
+	"cmp"
 	"strings"
 	"time"
 
-	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
 	"gossiprpc/monitor/testcase"
 )
@@ -84,19 +84,13 @@ func (c *Core) writeAll(now time.Time) {
 func (c *Core) tell(r testcase.Result, failures []string) {
 	c.printf("%s", r.Terminal())
 	for _, d := range r.Disputed {
-		c.printf("disputed: %s is silent but not declared failed: not suspected by %s\n", d.Node, orNobody(d.Missing))
+		by := cmp.Or(few(d.Missing), "nobody")
+		c.printf("disputed: %s is silent but not declared failed: not suspected by %s\n", d.Node, by)
 	}
 	if len(failures) > 0 {
 		c.printf("this result is not written yet, %s\n", strings.Join(failures, "; "))
 	}
 	c.prompt()
-}
-
-func orNobody(as []gossip.Address) string {
-	if len(as) == 0 {
-		return "nobody"
-	}
-	return few(as)
 }
 
 const recordsEnding = ".jsonl"

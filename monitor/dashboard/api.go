@@ -55,21 +55,14 @@ func (d *Dashboard) snapshot(w http.ResponseWriter, r *http.Request) {
 			Suspecting: n.Suspecting, Observers: n.Observers, Trouble: n.Trouble,
 		}
 		if n.HeartbeatAge >= 0 {
-			age := n.HeartbeatAge.Seconds()
-			f.Heartbeat = &age
+			f.Heartbeat = new(n.HeartbeatAge.Seconds())
 		}
 		form.Nodes = append(form.Nodes, f)
 	}
 	if r.URL.Query().Get("matrix") == "1" {
 		form.Matrix = [][]int{}
 		for _, row := range s.Matrix {
-			cells := make([]int, len(s.Nodes))
-			for j := range cells {
-				if row.Has(j) {
-					cells[j] = 1
-				}
-			}
-			form.Matrix = append(form.Matrix, cells)
+			form.Matrix = append(form.Matrix, row.Cells(len(s.Nodes)))
 		}
 	}
 	d.sendJSON(w, form)

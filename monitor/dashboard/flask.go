@@ -1,7 +1,6 @@
 package dashboard
 
 import (
-	"encoding/json"
 	"errors"
 	"html"
 	"io"
@@ -48,14 +47,9 @@ func (d *Dashboard) status(w http.ResponseWriter, r *http.Request) {
 		d.refuse(w, err)
 		return
 	}
-	w.Header().Set("Content-Type", "application/json")
-	answer := struct {
-		Dead []gossip.Address `json:"dead"`
-		Live []gossip.Address `json:"live"`
-	}{append([]gossip.Address{}, dead...), append([]gossip.Address{}, live...)}
-	if err := json.NewEncoder(w).Encode(answer); err != nil {
-		d.log.Debug("cannot send the status", "err", err)
-	}
+	d.sendJSON(w, map[string][]gossip.Address{
+		"dead": append([]gossip.Address{}, dead...), "live": append([]gossip.Address{}, live...),
+	})
 }
 
 // results sends the monitor's answer to readFile. The answer has HTML line breaks, and everything

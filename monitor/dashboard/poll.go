@@ -3,6 +3,7 @@ package dashboard
 import (
 	"bytes"
 	"context"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -172,11 +173,7 @@ func (p *poller) dropped(s wire.Status) {
 		if _, known := p.nodes[a]; known && !listed[a] {
 			p.put(viewer.Gone{Node: p.node(a)})
 			delete(p.nodes, a)
-			for pair := range p.cells {
-				if pair[0] == a || pair[1] == a {
-					delete(p.cells, pair)
-				}
-			}
+			maps.DeleteFunc(p.cells, func(pair [2]gossip.Address, _ bool) bool { return slices.Contains(pair[:], a) })
 		}
 	}
 }

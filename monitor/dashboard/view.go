@@ -27,13 +27,11 @@ type view struct {
 const widestMatrix = 64
 
 func (d *Dashboard) ask(ctx context.Context) view {
-	v := view{Monitor: d.name}
 	status, original, err := d.readStatus(ctx)
 	if err != nil {
 		return view{Monitor: d.name, Error: err.Error()}
 	}
-	v.Original = original
-	v.Status = status
+	v := view{Monitor: d.name, Original: original, Status: status}
 	for _, n := range status.Nodes {
 		if n.Failed {
 			v.Failed++
@@ -101,14 +99,8 @@ func (d *Dashboard) statusOfOriginal(ctx context.Context) (wire.Status, error) {
 	return s, nil
 }
 
-// Cells returns whether the observer of row i suspects each node. The template uses it.
-func (v view) Cells(i int) []bool {
-	cells := make([]bool, len(v.Status.Nodes))
-	for j := range cells {
-		cells[j] = v.Status.Matrix[i].Has(j)
-	}
-	return cells
-}
+// Cells returns 1 for each node that the observer of row i suspects, and 0 for the others. The template uses it.
+func (v view) Cells(i int) []int { return v.Status.Matrix[i].Cells(len(v.Status.Nodes)) }
 
 // Name returns the observer of row i. The template uses it.
 func (v view) Name(i int) gossip.Address { return v.Status.Nodes[i].Address }
@@ -120,7 +112,7 @@ func age(d time.Duration) string {
 	if d < 0 {
 		return "unknown"
 	}
-	return fmt.Sprintf("%.1f s", d.Seconds())
+	return seconds(d)
 }
 
 func seconds(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds()) }

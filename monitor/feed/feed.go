@@ -97,15 +97,14 @@ func (m *Monitor) Step(now time.Time, ev machine.Event) []machine.Effect {
 	}
 	m.now = m.at(now)
 	effects := m.core.Step(now, ev)
-	if _, typed := ev.(machine.Line); typed {
+	switch ev := ev.(type) {
+	case machine.Line:
 		m.typed(now)
-	}
-	if call, ok := ev.(machine.Called); ok {
-		if s, ok := call.Request.(machine.Settings); ok {
+	case machine.Called:
+		if s, ok := ev.Request.(machine.Settings); ok {
 			m.settings(now, s.Node)
 		}
-	}
-	if _, ended := ev.(machine.Ended); ended {
+	case machine.Ended:
 		m.learn() // the provider may have named the protocol
 	}
 	if m.running != 0 && !now.Before(m.lookAt) {

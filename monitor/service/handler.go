@@ -59,12 +59,7 @@ func (s *Service) SuspectMatrix(ctx context.Context) ([][]int, error) {
 	}
 	matrix := make([][]int, len(now.rows))
 	for i, row := range now.rows {
-		matrix[i] = make([]int, now.nodes)
-		for j := range matrix[i] {
-			if row.Has(j) {
-				matrix[i][j] = 1
-			}
-		}
+		matrix[i] = row.Cells(now.nodes)
 	}
 	return matrix, nil
 }

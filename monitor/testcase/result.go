@@ -70,10 +70,7 @@ type Dispute struct {
 }
 
 func (r *Run) result(now time.Time, s *consensus.State, f findings) Result {
-	since := func(t time.Time) *float64 {
-		seconds := t.Sub(r.began).Seconds()
-		return &seconds
-	}
+	since := func(t time.Time) *float64 { return new(t.Sub(r.began).Seconds()) }
 	totals := s.Totals()
 	res := Result{
 		Case: r.kind, Title: r.kind.Title(), Began: r.began, Ended: now, Seconds: now.Sub(r.began).Seconds(),
@@ -122,8 +119,7 @@ func (r *Run) result(now time.Time, s *consensus.State, f findings) Result {
 		}
 	}
 	if allReportTraffic(s) {
-		bytes := totals.Bytes - r.before.Bytes
-		res.Bytes = &bytes
+		res.Bytes = new(totals.Bytes - r.before.Bytes)
 	}
 	return res
 }
@@ -139,40 +135,33 @@ func allReportTraffic(s *consensus.State) bool {
 
 const heading = "------------- Consensus Achieved --------------\n"
 
-// File returns the block that the original appends to results.txt, byte for byte. In cases 2
-// and 3 the original has no colon before the message count.
-func (r Result) File() string {
-	colon := ": "
+// colon returns what follows the label of the message count. In cases 2 and 3 the original has no colon there.
+func (r Result) colon() string {
 	if r.Case != Single {
-		colon = ""
+		return ""
 	}
-	return fmt.Sprintf(
-		"\n\n%s%s\nRun time for detection: %s\nTotal Messages exchanged for consensus%s%d\nFalse Failure Detection Count: %d\nTotal number of nodes in cluster: %d\n",
-		heading,
-		r.Title,
-		pythonFloat(r.Seconds),
-		colon,
-		r.Messages,
-		r.FalseFailures,
-		r.Nodes,
-	)
+	return ": "
+}
+
+// File returns the block that the original appends to results.txt, byte for byte.
+func (r Result) File() string {
+	const block = "\n\n" + heading + `%s
+Run time for detection: %s
+Total Messages exchanged for consensus%s%d
+False Failure Detection Count: %d
+Total number of nodes in cluster: %d
+`
+	return fmt.Sprintf(block, r.Title, pythonFloat(r.Seconds), r.colon(), r.Messages, r.FalseFailures, r.Nodes)
 }
 
 // Terminal returns the block that the original prints. Python's print puts an additional
 // space between a label and its value.
 func (r Result) Terminal() string {
-	colon := ": "
-	if r.Case != Single {
-		colon = ""
-	}
-	return fmt.Sprintf(
-		"%sRun time for detection:  %s\nTotal Messages exchanged for consensus%s %d\nFalse Failure Detection Count:  %d\n",
-		heading,
-		pythonFloat(r.Seconds),
-		colon,
-		r.Messages,
-		r.FalseFailures,
-	)
+	const block = heading + `Run time for detection:  %s
+Total Messages exchanged for consensus%s %d
+False Failure Detection Count:  %d
+`
+	return fmt.Sprintf(block, pythonFloat(r.Seconds), r.colon(), r.Messages, r.FalseFailures)
 }
 
 // Line returns the result as a line of results.jsonl, with its newline.

@@ -125,22 +125,7 @@ func suspicion(s *consensus.State, n consensus.Node, ahead time.Duration) string
 	case len(reason.Missing) == 1:
 		return fmt.Sprintf("%s, %s does not yet", text, reason.Missing[0])
 	case len(reason.Missing) > 1:
-		return fmt.Sprintf("%s, %s do not yet", text, list(reason.Missing))
+		return fmt.Sprintf("%s, %s do not yet", text, gossip.Few(reason.Missing, maxObserversNamed))
 	}
 	return text
-}
-
-func list(as []gossip.Address) string {
-	var b strings.Builder
-	for i, a := range as {
-		if i == maxObserversNamed {
-			fmt.Fprintf(&b, " and %d more", len(as)-i)
-			break
-		}
-		if i > 0 {
-			b.WriteString(", ")
-		}
-		b.WriteString(string(a))
-	}
-	return b.String()
 }
