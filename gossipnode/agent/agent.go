@@ -4,6 +4,7 @@
 package agent
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -87,10 +88,7 @@ func New(c Config) (*Agent, error) {
 	if a.servers, err = xmlrpc.NewClient(c.Gate.Client(options)); err != nil {
 		return nil, err
 	}
-	out := c.Out
-	if out == nil {
-		out = io.Discard
-	}
+	out := cmp.Or(c.Out, io.Discard)
 	a.host = host.New(whole, host.Options{
 		Peers: a.peers, Servers: a.servers, Out: out, Logger: c.Logger, Admit: c.Gate.Admit,
 	})

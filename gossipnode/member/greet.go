@@ -44,15 +44,20 @@ func (c *Cluster) greet() {
 			c.ask(q, wanted)
 			continue
 		}
-		var retry <-chan time.Time
-		if len(wanted) > 0 {
-			retry = time.After(timing.Gossip)
-		}
-		select {
-		case <-c.members.asks:
-		case <-retry:
-		case <-c.running.Done():
-		}
+		c.idle(c.members.asks, len(wanted) > 0)
+	}
+}
+
+// idle waits for a signal, or until the membership ends. With retry it waits for a gossip interval at most.
+func (c *Cluster) idle(signal <-chan struct{}, retry bool) {
+	var due <-chan time.Time
+	if retry {
+		due = time.After(c.config.timing().Gossip)
+	}
+	select {
+	case <-signal:
+	case <-due:
+	case <-c.running.Done():
 	}
 }
 

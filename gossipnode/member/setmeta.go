@@ -36,15 +36,7 @@ func (c *Cluster) announce() {
 			c.members.told(change, c.tell(change.To, change) || helper != "" && c.tell(helper, change), timing.Gossip)
 			continue
 		}
-		var retry <-chan time.Time
-		if open {
-			retry = time.After(timing.Gossip)
-		}
-		select {
-		case <-c.members.untold:
-		case <-retry:
-		case <-c.running.Done():
-		}
+		c.idle(c.members.untold, open)
 	}
 }
 

@@ -102,10 +102,7 @@ type configFile struct {
 func (f *configFile) Validate(*kong.Application) error { return nil }
 
 func (f *configFile) Resolve(_ *kong.Context, _ *kong.Path, flag *kong.Flag) (any, error) {
-	if envName(flag) != "" {
-		return nil, nil
-	}
-	if v, ok := f.values[flag.Name]; ok {
+	if v, ok := f.values[flag.Name]; ok && envName(flag) == "" {
 		return v, nil
 	}
 	return nil, nil

@@ -49,9 +49,9 @@ const wantObject = `want a JSON object such as {"port": 5000}`
 // error names the file, and the line or the field if possible. It is an error if a field is
 // unknown, occurs twice, or has a value of the wrong kind.
 func Load(path string, fields []Field) (map[string]string, error) {
-	text, err := read(path)
+	text, err := regular.Read(path, maxFile)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("config file: %w", err)
 	}
 	if len(bytes.TrimSpace(plaintext.Decode(text))) == 0 {
 		return nil, fmt.Errorf("config file %s is empty, %s", path, wantObject)
@@ -61,14 +61,6 @@ func Load(path string, fields []Field) (map[string]string, error) {
 		return nil, fmt.Errorf("config file %s: %w", path, err)
 	}
 	return values, nil
-}
-
-func read(path string) ([]byte, error) {
-	text, err := regular.Read(path, maxFile)
-	if err != nil {
-		return nil, fmt.Errorf("config file: %w", err)
-	}
-	return text, nil
 }
 
 // decode returns the values of a JSON object.
@@ -175,7 +167,6 @@ func describe(value any) string {
 		if v == '[' {
 			return "an array"
 		}
-		return "an object"
 	case []any:
 		return "an array"
 	}

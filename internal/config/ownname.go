@@ -12,6 +12,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/miekg/dns"
+
 	"gossiprpc/internal/gossip"
 )
 
@@ -24,7 +26,7 @@ import (
 // other containers use.
 func OwnName(ctx context.Context, advertise string) (string, error) {
 	o := ownName{
-		servers:   systemServers,
+		servers:   func() []string { return serversIn("/etc/resolv.conf") },
 		addresses: ownAddresses,
 		hostname:  os.Hostname,
 		engine:    "127.0.0.11:53",
@@ -160,23 +162,15 @@ func ownAddresses() []netip.Addr {
 	return own
 }
 
-// systemServers returns the DNS servers in /etc/resolv.conf. Where that file is missing, as on
+// serversIn returns the DNS servers in a resolv.conf. Where that file is missing, as on
 // Windows, there are none, and the host name is used.
-func systemServers() []string {
-	text, err := os.ReadFile("/etc/resolv.conf")
+func serversIn(file string) (servers []string) {
+	c, err := dns.ClientConfigFromFile(file)
 	if err != nil {
 		return nil
 	}
-	return parseServers(string(text))
-}
-
-func parseServers(resolvConf string) []string {
-	var servers []string
-	for line := range strings.Lines(resolvConf) {
-		words := strings.Fields(line)
-		if len(words) >= 2 && words[0] == "nameserver" {
-			servers = append(servers, net.JoinHostPort(words[1], "53"))
-		}
+	for _, host := range c.Servers {
+		servers = append(servers, net.JoinHostPort(host, c.Port))
 	}
 	return servers
 }

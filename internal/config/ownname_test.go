@@ -5,6 +5,8 @@ import (
 	"errors"
 	"net"
 	"net/netip"
+	"os"
+	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -257,8 +259,13 @@ func TestOwnNameHereEndsInTime(t *testing.T) {
 }
 
 func TestParseServers(t *testing.T) {
-	got := parseServers("# made by the engine\nsearch x\nnameserver 127.0.0.11\noptions ndots:0\nnameserver\tfe80::1\nnameserver\n")
-	if d := cmp.Diff([]string{"127.0.0.11:53", "[fe80::1]:53"}, got); d != "" {
+	file := filepath.Join(t.TempDir(), "resolv.conf")
+	text := []byte("# made by the engine\nsearch x\nnameserver 127.0.0.11\n" +
+		"options ndots:0\nnameserver\tfe80::1\nnameserver\n")
+	if err := os.WriteFile(file, text, 0o644); err != nil {
+		t.Fatal(err)
+	}
+	if d := cmp.Diff([]string{"127.0.0.11:53", "[fe80::1]:53"}, serversIn(file)); d != "" {
 		t.Error(d)
 	}
 }

@@ -158,6 +158,3 @@ func (r *Recorder) put() {
 
 // Err returns the error that ended the recording. Reaching the limit is not an error.
 func (r *Recorder) Err() error { return r.err }
-
-// Size returns the number of bytes written.
-func (r *Recorder) Size() int64 { return r.size }

@@ -160,13 +160,6 @@ func (h *Hub) forget(n int) {
 	h.first += uint64(n)
 }
 
-// State calls look with the state after all processed events. look must not keep a reference to it.
-func (h *Hub) State(look func(*State)) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	look(h.state)
-}
-
 // Watchers returns the number of connected viewers. Viewers that poll count as one.
 func (h *Hub) Watchers() int {
 	h.mu.Lock()

@@ -32,9 +32,8 @@ func OfferMetaChange(methods xmlrpc.Methods, take func(context.Context, MetaChan
 }
 
 func (r reader) metaChange() (c MetaChange) {
-	name := func(r reader) gossip.Address { return r.known(r.Text()) }
-	c.From, c.Owner = argument(r, "sender", name), argument(r, "owner", name)
-	c.Generation = argument(r, "generation", func(r reader) int32 { return r.Int() })
+	c.From, c.Owner = argument(r, "sender", reader.address), argument(r, "owner", reader.address)
+	c.Generation = argument(r, "generation", reader.Int)
 	c.Version = argument(r, "version", func(r reader) int64 {
 		version, err := strconv.ParseInt(string(r.Text()), 10, 64)
 		if err != nil {
@@ -42,7 +41,7 @@ func (r reader) metaChange() (c MetaChange) {
 		}
 		return version
 	})
-	c.Meta, c.To = argument(r, "metadata", reader.meta), argument(r, "receiver", name)
+	c.Meta, c.To = argument(r, "metadata", reader.meta), argument(r, "receiver", reader.address)
 	return c
 }
 

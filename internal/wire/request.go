@@ -17,8 +17,8 @@ func Do(ctx context.Context, c *xmlrpc.Client, to gossip.Address, r machine.Requ
 	var answer machine.Answer
 	var err error
 	switch r := r.(type) {
-	case machine.Register: // the same method as for Join; only a provider answers with a number
-		answer.Protocol, err = provider.Join(ctx, r.Node)
+	case machine.Register, machine.Join: // one method; only a provider answers with a number
+		answer.Protocol, err = provider.Join(ctx, r.Sender())
 	case machine.Settings:
 		answer.Rival, err = monitor.reportSettings(ctx, r)
 	case machine.Report:
@@ -27,8 +27,6 @@ func Do(ctx context.Context, c *xmlrpc.Client, to gossip.Address, r machine.Requ
 		var mapping map[gossip.Address]int
 		mapping, err = monitor.Mapping(ctx)
 		answer.Addresses = joinOrder(mapping)
-	case machine.Join:
-		answer.Protocol, err = provider.Join(ctx, r.Node)
 	case machine.Members:
 		answer.Addresses, err = provider.Members(ctx)
 	case machine.Protocol:

@@ -227,11 +227,8 @@ func readStateLine(l *line) (s gossip.EndpointState) {
 
 func readCellLine(l *line) (s gossip.Suspicion) {
 	s.Address = l.address()
-	switch cell := l.last(); {
-	case len(cell) != 1 || cell[0] < '0' || cell[0] > '1':
-		l.bad = true
-	default:
-		s.Suspected = cell[0] == '1'
-	}
+	cell := l.last()
+	s.Suspected = string(cell) == "1"
+	l.bad = l.bad || !s.Suspected && string(cell) != "0"
 	return s
 }

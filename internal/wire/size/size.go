@@ -76,19 +76,10 @@ func OfMessage(from gossip.Address, m gossip.Message) int {
 }
 
 func digestSize(d gossip.Digest) int {
-	if len(d) > gossip.MaxPlain {
-		return terse + textFrame + linesSize(d)
-	}
 	size := structFrame + len(d)*digestFrame
-	for i := range d {
-		e := &d[i]
-		size += len(e.Address) + digits(e.AppVersion) + digits(e.Generation) + digits(e.Heartbeat)
+	if len(d) > gossip.MaxPlain {
+		size = terse + textFrame + len(d)*len("   \n")
 	}
-	return size
-}
-
-func linesSize(d gossip.Digest) int {
-	size := len(d) * len("   \n")
 	for i := range d {
 		e := &d[i]
 		size += len(e.Address) + digits(e.AppVersion) + digits(e.Generation) + digits(e.Heartbeat)
