@@ -5,20 +5,12 @@ import (
 	"io"
 
 	"gossiprpc/harness/tasks"
-	"gossiprpc/harness/tasks/settings"
 )
 
 type chaos struct {
 	Hunt   hunt       `cmd:"" default:"withargs" help:"Play random faults, drawn from seeds. The default."`
 	Small  smallPlans `cmd:"" help:"Play every short plan on every cluster of one to four nodes."`
 	Replay chaosPlan  `cmd:"" help:"Play a plan that chaos has stored."`
-}
-
-func newChaos() chaos {
-	return chaos{
-		Hunt:  hunt{settings.Flags("chaos")},
-		Small: smallPlans{settings.Flags("chaos:small")},
-	}
 }
 
 type hunt struct {

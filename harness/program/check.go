@@ -5,7 +5,6 @@ import (
 	"io"
 
 	"gossiprpc/harness/tasks"
-	"gossiprpc/harness/tasks/settings"
 )
 
 type checkNode struct {
@@ -14,8 +13,6 @@ type checkNode struct {
 	Until    int    `help:"The last step to check; default all." placeholder:"STEP"`
 	Settings any    `embed:""`
 }
-
-func newCheck() checkNode { return checkNode{Settings: settings.Flags("check")} }
 
 // Help returns the text that --help adds.
 func (checkNode) Help() string {

@@ -41,10 +41,18 @@ type commands struct {
 	AsFlag     kong.VersionFlag `name:"version" help:"Print the version."`
 }
 
+// newCommands returns the commands. Each has the settings of a mage target as flags.
 func newCommands() *commands {
+	of := settings.Flags
 	return &commands{
-		Demo: newDemo(), Lab: newLab(), Scenario: newPlay(), Compare: newCompare(), Chaos: newChaos(), Check: newCheck(),
-		Grade: newGrade(), Advise: giveAdvice{Settings: settings.Flags(advise.Target)},
-		Measure: measureScript{Settings: settings.Flags("measure")},
+		Demo:     demo{of("demo")},
+		Lab:      labPage{of("lab")},
+		Scenario: play{Settings: of("scenario:run")},
+		Check:    checkNode{Settings: of("check")},
+		Compare:  compare{Settings: of("compare")},
+		Measure:  measureScript{Settings: of("measure")},
+		Advise:   giveAdvice{Settings: of(advise.Target)},
+		Grade:    gradeAll{Settings: of("check")},
+		Chaos:    chaos{Hunt: hunt{of("chaos")}, Small: smallPlans{of("chaos:small")}},
 	}
 }

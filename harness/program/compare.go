@@ -16,10 +16,6 @@ type compare struct {
 	Settings any      `embed:""`
 }
 
-func newCompare() compare {
-	return compare{Settings: settings.Flags("compare")}
-}
-
 // Help implements kong's HelpProvider.
 func (compare) Help() string {
 	return `Examples:

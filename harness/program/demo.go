@@ -5,14 +5,11 @@ import (
 	"io"
 
 	"gossiprpc/harness/tasks"
-	"gossiprpc/harness/tasks/settings"
 )
 
 type demo struct {
 	Settings any `embed:""`
 }
-
-func newDemo() demo { return demo{settings.Flags("demo")} }
 
 // Help returns the text that --help adds.
 func (demo) Help() string {

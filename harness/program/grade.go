@@ -9,7 +9,6 @@ import (
 	"gossiprpc/harness/backend/local"
 	"gossiprpc/harness/grade"
 	"gossiprpc/harness/tasks"
-	"gossiprpc/harness/tasks/settings"
 )
 
 type gradeAll struct {
@@ -22,8 +21,6 @@ type gradeAll struct {
 	Processes int           `help:"Limit of processes and threads for a submission." default:"1000"`
 	Settings  any           `embed:""`
 }
-
-func newGrade() gradeAll { return gradeAll{Settings: settings.Flags("check")} }
 
 // Help returns the text that --help adds.
 func (gradeAll) Help() string {

@@ -5,14 +5,11 @@ import (
 	"io"
 
 	"gossiprpc/harness/tasks"
-	"gossiprpc/harness/tasks/settings"
 )
 
 type labPage struct {
 	Settings any `embed:""`
 }
-
-func newLab() labPage { return labPage{settings.Flags("lab")} }
 
 // Help returns the text that --help adds.
 func (labPage) Help() string {

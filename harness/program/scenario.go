@@ -5,15 +5,12 @@ import (
 	"io"
 
 	"gossiprpc/harness/tasks"
-	"gossiprpc/harness/tasks/settings"
 )
 
 type play struct {
 	Script   string `arg:"" help:"A file, a script that comes with the program, all, extra, or words."`
 	Settings any    `embed:""`
 }
-
-func newPlay() play { return play{Settings: settings.Flags("scenario:run")} }
 
 // Help returns the text that --help adds.
 func (play) Help() string {

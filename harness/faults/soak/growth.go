@@ -48,13 +48,8 @@ func grown(name string, before, after Vitals, processes int) []string {
 				name, c.before, c.after, c.what, c.most))
 		}
 	}
-	return append(over, gorged(name, after)...)
-}
-
-// gorged reports a peak memory above the limit.
-func gorged(name string, v Vitals) []string {
-	if v.Peak <= mostPeak {
-		return nil
+	if after.Peak > mostPeak {
+		over = append(over, fmt.Sprintf("%s: peak memory %d MB, want at most %d", name, after.Peak/mb, mostPeak/mb))
 	}
-	return []string{fmt.Sprintf("%s: peak memory %d MB, want at most %d", name, v.Peak/mb, mostPeak/mb)}
+	return over
 }

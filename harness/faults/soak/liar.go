@@ -73,18 +73,11 @@ func (l *liar) silent() gossip.Address { return gossip.Address(l.ears.Addr().Str
 
 // run tells lies until ctx ends. It returns when all its goroutines have ended.
 func (l *liar) run(ctx context.Context) {
-	var all sync.WaitGroup
-	defer all.Wait()
 	defer l.client.Close()
-	listened := make(chan struct{})
-	go func() {
-		defer close(listened)
-		l.listen()
-	}()
-	defer func() {
-		_ = l.ears.Close() // which ends listen
-		<-listened
-	}()
+	var listening sync.WaitGroup
+	listening.Go(l.listen)
+	defer listening.Wait()
+	defer l.ears.Close() // which ends listen
 	for ctx.Err() == nil {
 		what := lies[l.random.IntN(len(lies))]
 		to := l.whom(what.to)

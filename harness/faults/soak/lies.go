@@ -4,12 +4,15 @@ import (
 	"bytes"
 	"compress/gzip"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"math"
 	"net"
 	"net/http"
+	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"gossiprpc/harness"
@@ -79,7 +82,7 @@ var lies = []lie{
 		return l.post(ctx, to, l.hugeStatus)
 	}},
 	{"261,000 numbers, eight times at once", false, "", func(ctx context.Context, l *liar, to string) error {
-		return l.together(8, func() error { return l.post(ctx, to, l.manyValues) })
+		return together(8, func() error { return l.post(ctx, to, l.manyValues) })
 	}},
 	{"an unknown method of a megabyte", false, "", func(ctx context.Context, l *liar, to string) error {
 		return l.post(ctx, to, l.hugeMethod)
@@ -110,10 +113,7 @@ type document struct {
 
 func (l *liar) prepare() error {
 	huge := xmlrpc.StringValue(strings.Repeat("s", 15*mb))
-	many := make([]xmlrpc.Value, 261_000)
-	for i := range many {
-		many[i] = xmlrpc.IntValue(1)
-	}
+	many := slices.Repeat([]xmlrpc.Value{xmlrpc.IntValue(1)}, 261_000)
 	own := xmlrpc.StringValue(string(l.silent()))
 	member := func(name string, v xmlrpc.Value) xmlrpc.Value {
 		return xmlrpc.StructValue(xmlrpc.Member{Name: name, Value: v})
@@ -133,13 +133,9 @@ func (l *liar) prepare() error {
 func packed(text []byte) (document, error) {
 	var b bytes.Buffer
 	z := gzip.NewWriter(&b)
-	if _, err := z.Write(text); err != nil {
-		return document{}, err
-	}
-	if err := z.Close(); err != nil {
-		return document{}, err
-	}
-	return document{text: b.Bytes(), packed: true}, nil
+	_, err := z.Write(text)
+	err = errors.Join(err, z.Close())
+	return document{text: b.Bytes(), packed: true}, err
 }
 
 // call makes a call to the named process.
@@ -172,19 +168,15 @@ func (l *liar) post(ctx context.Context, to string, d document) error {
 	return err
 }
 
-// together calls do n times concurrently and returns the last error.
-func (l *liar) together(n int, do func() error) error {
-	ended := make(chan error, n)
-	for range n {
-		go func() { ended <- do() }()
+// together calls do n times concurrently and returns their errors.
+func together(n int, do func() error) error {
+	errs := make([]error, n)
+	var all sync.WaitGroup
+	for i := range errs {
+		all.Go(func() { errs[i] = do() })
 	}
-	var last error
-	for range n {
-		if err := <-ended; err != nil {
-			last = err
-		}
-	}
-	return last
+	all.Wait()
+	return errors.Join(errs...)
 }
 
 // holdFor is how long connections are held open, which is about as long as a server allows.
@@ -192,7 +184,7 @@ const holdFor = 4 * time.Second
 
 // hold opens n connections and sends only the beginning of a call on each.
 func (l *liar) hold(ctx context.Context, to string, n int, beginning string) error {
-	return l.together(n, func() error {
+	return together(n, func() error {
 		c, err := l.dialer.DialContext(ctx, "tcp", l.of.HostPort(to))
 		if err != nil {
 			return err

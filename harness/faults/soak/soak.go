@@ -7,6 +7,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"slices"
+	"sync"
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
@@ -106,14 +107,11 @@ func (out *Outcome) soak(ctx context.Context, o Config, p *timekeeper, l *liar) 
 		return err
 	}
 	lying, stop := context.WithCancel(ctx)
-	lied := make(chan struct{})
-	go func() {
-		defer close(lied)
-		l.run(lying)
-	}()
+	var lied sync.WaitGroup
+	lied.Go(func() { l.run(lying) })
 	silence := func() {
 		stop()
-		<-lied
+		lied.Wait()
 	}
 	defer silence()
 	d := newDrawer(o.Seed, p.session.Cluster().Nodes(), p.pace.Timing.Fail)

@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/subtle"
@@ -180,15 +181,9 @@ func (c *liveCluster) anew(a settings) (func(context.Context) error, error) {
 	return func(ctx context.Context) error {
 		o := c.options
 		o.Seed = a.Seed
-		if a.Protocol != "" {
-			o.Protocol = a.Protocol
-		}
-		if a.Nodes != 0 {
-			o.Nodes = a.Nodes
-		}
-		if a.Speed != 0 {
-			o.Speed = a.Speed
-		}
+		o.Protocol = cmp.Or(a.Protocol, o.Protocol)
+		o.Nodes = cmp.Or(a.Nodes, o.Nodes)
+		o.Speed = cmp.Or(a.Speed, o.Speed)
 		return c.open(ctx, o)
 	}, nil
 }

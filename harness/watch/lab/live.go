@@ -140,16 +140,12 @@ func (c *liveCluster) follow(ctx context.Context, folder string) {
 	if c.paced {
 		written = func() time.Time { return *c.written.Load() }
 	}
-	ctx, stop := context.WithCancel(ctx)
-	g, ctx := errgroup.WithContext(ctx)
+	var g errgroup.Group
 	g.Go(func() error {
 		f := replay.Follower{Folder: folder, Written: written, Every: 100 * time.Millisecond}
 		return f.Stream(ctx, c.put)
 	})
-	c.following = func() error {
-		defer stop()
-		return g.Wait()
-	}
+	c.following = g.Wait
 }
 
 // close ends the cluster, and waits until all its events have been streamed.

@@ -153,11 +153,7 @@ func sitePage(name string, protocols []string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	page, err := viewer.Page(viewer.Assets(), c)
-	if err != nil {
-		return nil, err
-	}
-	return page, nil
+	return viewer.Page(viewer.Assets(), c)
 }
 
 // sourceFolder returns a folder of the source code that this program was built from, in a checkout or
