@@ -134,3 +134,24 @@ func TestAnOriginalThatSpeaksAgainIsGreeted(t *testing.T) {
 		t.Errorf("rounds %v go to it", rounds)
 	}
 }
+
+// In a ring a quiet original gets a SYN out of turn, before it is suspected. A quiet node of ours gets none.
+func TestAFadingOriginalGetsASynOutOfTurn(t *testing.T) {
+	for generation, want := range map[int32]bool{57_600: true, int32(began.Unix()): false} {
+		c := newLone(t, "rr", 16, map[int]int32{16: generation}, nil)
+		c.hear(16)
+		syns := 0
+		for range 3 { // the last round is the only one between T_fail less a round, and T_fail
+			c.pass(c.rounds - time.Second/2)
+			c.answerAll()
+			for _, call := range c.calls {
+				if call.To == numbered(16) && call.Message.Kind() == "syn" {
+					syns++
+				}
+			}
+		}
+		if syns > 1 || (syns == 1) != want {
+			t.Errorf("generation %d: %d SYNs within T_fail, want one: %v", generation, syns, want)
+		}
+	}
+}

@@ -22,7 +22,7 @@ func (s *State) observe() {
 			}
 			s.emit(Event{Kind: kind, Node: n.Address, Incarnation: n.Incarnation})
 		}
-		if change(s, &n.Eligible, s.within(n.reportedAt, s.fail)) {
+		if change(s, &n.Eligible, s.within(n.reportedAt, s.fail) && !s.blocked(n)) {
 			kind := Ineligible
 			if n.Eligible {
 				kind = Eligible
@@ -92,9 +92,19 @@ func (s *State) past(t time.Time) bool {
 // within reports whether t is less than d ago. It returns false for the zero time.
 func (s *State) within(t time.Time, d time.Duration) bool { return !t.IsZero() && !s.past(t.Add(d)) }
 
-// silent reports whether n has sent no heartbeat and no registration within T_fail.
-func (s *State) silent(n *node) bool {
+// silent reports whether n has sent no heartbeat and no registration within T_fail, and is not blocked.
+func (s *State) silent(n *node) bool { return s.stopped(n) && !s.blocked(n) }
+
+func (s *State) stopped(n *node) bool {
 	return !s.within(n.HeartbeatAt, s.fail) && !s.within(n.registeredAt, s.fail)
+}
+
+// blocked reports whether n is a node of the original that runs without its timers. A call to a silent machine blocks
+// its one thread for heartbeats and suspicions for two minutes. Its other threads keep reporting that all nodes are
+// alive, which proves only its own life. Nodes that report their traffic are no originals.
+func (s *State) blocked(n *node) bool {
+	late := n.reportedAt.Sub(n.HeartbeatAt) > s.fail/2 // later than the last report of a node that has died
+	return !n.TrafficReported && late && s.stopped(n) && s.within(n.reportedAt, s.fail)
 }
 
 // beats reports whether n has fresh heartbeats of its present incarnation.

@@ -20,6 +20,7 @@ type Options struct {
 	Freshness protocol.Freshness
 	Runs      string // parent folder of the runs' folders
 	Progress  scenario.Progress
+	Power     bool // nodes die together with their machines
 	Watch     bool // with a Python monitor, also run cases 2 and 3, which may never end
 	// Start creates the backend for a mix; nil: processes on loopback.
 	Start func(Mix) harness.Backend
@@ -71,7 +72,7 @@ var mixed []byte
 func (o Options) scenario(b harness.Backend, spec protocol.Spec) scenario.Options {
 	return scenario.Options{
 		Backend: b, Protocol: spec.Name, Nodes: o.Nodes, Freshness: o.Freshness, Speed: o.Speed, Runs: o.Runs,
-		Progress: o.Progress,
+		Progress: o.Progress, Power: o.Power,
 	}
 }
 

@@ -26,7 +26,7 @@ func Mixed(ctx context.Context, out io.Writer, environ []string, peers string) e
 			v.Nodes, o.Nodes)
 	}
 	o.Watch, o.Progress = true, scenario.NewPrinter(out)
-	o.Speed, o.Freshness, o.Runs = v.Speed, v.Freshness, v.Runs
+	o.Speed, o.Freshness, o.Runs, o.Power = v.Speed, v.Freshness, v.Runs, v.Power()
 	if peers != "local" {
 		if v.Speed != 1 {
 			return settings.Wrongf("SPEED=%g: the original's intervals cannot be set, want 1", v.Speed)

@@ -41,6 +41,7 @@ var targets = map[string]target{
 	},
 	"chaos":         {flags: "SEED SEEDS PROTOCOL NODE DETECTOR PHI_THRESHOLD AGREE RUNS"},
 	"chaos:small":   {flags: "PROTOCOL NODE DETECTOR PHI_THRESHOLD SMALL_SIZES STEPS AGREE SEED RUNS", defaults: "SEED=1"},
+	"interop:mixed": {flags: "DEATH"},
 	"swarm:up":      {flags: "KEY"},
 	"advise":        {defaults: "SEED=1 LOSS=0.01"}, // with a protocol
 	"against":       {defaults: "PROTOCOL=brr REPEAT=1"},
