@@ -117,13 +117,13 @@ func detectionSheet(all []*measure.Series, large []largeRun, timing protocol.Tim
 // trafficSheet shows bytes and messages per node and second against n.
 func trafficSheet(all []*measure.Series, note string) sheet {
 	s := sheet{
-		name: "traffic", title: "Traffic between nodes, per node and second, no loss", columns: 2,
+		name: "traffic", title: "Traffic of a node, no loss", columns: 2,
 		width: 4.2 * vg.Inch, height: 3.4 * vg.Inch, note: note,
 	}
-	for i, of := range []figure{history.Bytes, history.Messages} {
-		d := panel{title: "bytes of calls' bodies", x: "nodes", y: "bytes per node and second", logX: true, logY: true}
+	for i, of := range []figure{history.Wire, history.Messages} {
+		d := panel{title: "all that a node sends, with headers", x: "nodes", y: "bytes per node and second", logX: true, logY: true}
 		if i == 1 {
-			d = panel{title: "calls begun", x: "nodes", y: "calls per node and second", logX: true}
+			d = panel{title: "calls to other nodes", x: "nodes", y: "calls per node and second", logX: true}
 		}
 		for k, p := range protocol.All() {
 			// The lines coincide. Shift the points of each protocol, so that all can be seen.

@@ -113,11 +113,13 @@ func (s Options) writeTables(out *terminal.Screen, grid, frontier, sizes []*meas
 func (s Options) draw(large []largeRun, grid, frontier, sizes []*measure.Series) error {
 	intervals := fmt.Sprintf("heartbeat %v, gossip %v", s.Timing.Heartbeat, s.Timing.Gossip)
 	fail := fmt.Sprintf(", T_fail %v", s.Timing.Fail)
+	runs := fmt.Sprintf("at rest; %s%s; up to %d runs a point from seed %d, 95 %% intervals", intervals, fail, s.Runs, s.Seed)
+	if len(large) > 0 {
+		runs += "; points without a line: one run each, from large.csv"
+	}
 	return s.save([]sheet{
-		detectionSheet(sizes, large, s.Timing, fmt.Sprintf("at rest; %s%s; up to %d runs a point from seed %d, 95 %% intervals; "+
-			"points without a line: one run each, from large.csv", intervals, fail, s.Runs, s.Seed)),
-		trafficSheet(sizes, fmt.Sprintf("at rest; %s; request bodies between nodes, reports to the monitor left out; "+
-			"points of one n are set apart", intervals)),
+		detectionSheet(sizes, large, s.Timing, runs),
+		trafficSheet(sizes, fmt.Sprintf("at rest; %s; points of one n are set apart", intervals)),
 		frontierSheet(frontier, fmt.Sprintf("at rest; %s; %d runs a point from seed %d, %v without a death in each; words: T_fail",
 			intervals, frontier[0].Runs, s.Seed, frontier[0].Calm)),
 		qualitySheet(grid, fmt.Sprintf("at rest; %s%s; %d runs a point from seed %d (2 at 128 nodes), 95 %% intervals", intervals,
