@@ -150,7 +150,7 @@ var rooms = []room{
 	},
 	{
 		"harness/backend/local",
-		"harness harness/backend/cluster harness/backend/local/relay harness/backend/own " +
+		"harness harness/backend/cluster harness/backend/local/relay harness/backend/own nodes " +
 			"harness/backend/place",
 		"", false,
 	},

@@ -40,7 +40,7 @@ func BeginDetector(name, folder, source string) ([]string, error) {
 
 // requirements returns go.mod and go.sum. They repeat those of the source, so that Go need not search for anything.
 func requirements(name, source string) ([]file, error) {
-	source, version := cmp.Or(source, ownSource()), "v0.0.0"
+	source, version := cmp.Or(source, OwnSource()), "v0.0.0"
 	own := "detector/" + name // a bare name could be that of a standard package
 	if info, ok := debug.ReadBuildInfo(); ok && source == "" && info.Main.Sum != "" {
 		text := fmt.Appendf(nil, "module %s\n\ngo 1.26.0\n\nrequire %s %s\n", own, module, info.Main.Version)
@@ -74,8 +74,8 @@ func requirements(name, source string) ([]file, error) {
 	return []file{{"go.mod", append(text, ")\n"...)}, {"go.sum", sums}}, nil
 }
 
-// ownSource returns the folder with this program's source, or "" if there is none or Go downloads it.
-func ownSource() string {
+// OwnSource returns the folder with this program's source, or "" if there is none or Go downloads it.
+func OwnSource() string {
 	if info, ok := debug.ReadBuildInfo(); ok && info.Main.Sum != "" {
 		return ""
 	}

@@ -53,15 +53,11 @@ func upTo(random *rand.Rand, d time.Duration) time.Duration {
 	return time.Duration(random.Int64N(int64(d)))
 }
 
-// lookEvery is the polling interval for real clusters. It is the same for all contestants with their default timing,
-// so that it delays all their verdicts alike.
-const lookEvery = 250 * time.Millisecond
-
 // pass lets the time d pass, or less if done returns true. done may be nil.
 func (p *player) pass(d time.Duration, done func() bool) {
 	step := p.trial.Timing.Heartbeat
 	if p.asked {
-		step = min(p.trial.Timing.Fail/8, lookEvery)
+		step = p.trial.Polling()
 	}
 	for end := p.cluster.Now().Add(d); p.err == nil && p.cluster.Now().Before(end) && (done == nil || !done()); {
 		wait := min(step, end.Sub(p.cluster.Now()))

@@ -24,9 +24,10 @@ func (compare) Help() string {
   gossiprpc compare brr swim --details                  # also intervals, and differences over the same seeds
   gossiprpc compare brr brr+phi:1 brr+emission          # other detectors and rules of freshness
   gossiprpc compare rr scrr --nodes 128 --agree off     # by the monitor alone, in a tenth of the time
-  gossiprpc compare brr memberlist                      # also in real time; in a checkout
+  gossiprpc compare brr memberlist                      # also in real time; needs Go
   gossiprpc compare brr memberlist --backend docker     # the same in containers
   gossiprpc compare redis erlang:net-ticktime=8s ./mine # other systems, and a folder with a program of yours
+  gossiprpc compare library library:speed=2 swim --conditions power,hang   # what patience costs
   gossiprpc compare runs/ONE runs/OTHER                 # two runs side by side in a browser`
 }
 

@@ -21,7 +21,7 @@ func (play) Help() string {
   gossiprpc scenario all --backend sim                   all three for each protocol
   gossiprpc scenario extra                               the other scripts
   gossiprpc scenario single --monitor off                the nodes decide by themselves
-  gossiprpc scenario single --node memberlist            members of hashicorp/memberlist, in a checkout
+  gossiprpc scenario single --node memberlist            members of hashicorp/memberlist; needs Go
   gossiprpc scenario my-script.txt                       a script of your own
   gossiprpc scenario words                               the script language`
 }

@@ -27,15 +27,15 @@ type jury struct {
 	asked  time.Time
 }
 
-// ask brings the views up to date. Each view has all nodes, so the same jurors are asked only twice in a
-// heartbeat interval.
+// ask brings the views up to date. Each view has all nodes, so the same jurors are asked only once in a
+// polling interval.
 func (j *jury) ask(ctx context.Context) error {
 	nodes := j.run.nodes
 	jurors := without(j.Nodes(), func(name string) bool { return !nodes[name].up || nodes[name].ended })
 	if len(jurors) == 0 { // a partition has named all nodes, so its first group judges
 		jurors = without(j.run.firstSide, func(name string) bool { return nodes[name].ended })
 	}
-	if slices.Equal(jurors, j.jurors) && j.Now().Sub(j.asked) < j.run.spec.Timing.Heartbeat/2 {
+	if slices.Equal(jurors, j.jurors) && j.Now().Sub(j.asked) < j.run.spec.Polling() {
 		return nil
 	}
 	j.run.noteUnmeasured(j.run.watcher.Recall(ctx))

@@ -3,12 +3,15 @@ package local
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"runtime"
 
 	"gossiprpc/harness"
+	"gossiprpc/nodes"
 )
 
 // Memberlist starts groups of hashicorp/memberlist, with a process for each member. They have no monitor and
@@ -31,17 +34,20 @@ func (b Memberlist) Cannot() []string {
 	return []string{harness.Monitor, "unplug"} // the members' own transport makes the other faults
 }
 
-// MemberlistModule returns the folder of the module that uses memberlist. Only a checkout has it.
+// MemberlistModule returns the folder of the module that uses memberlist. It lies in the checkout around the working
+// directory, or else in this program's own source.
 func MemberlistModule(ctx context.Context) (string, error) {
-	root, err := moduleRoot(ctx)
-	module := filepath.Join(root, "harness", "peers", "memberlist")
-	if err == nil {
-		_, err = os.Stat(filepath.Join(module, "go.mod"))
+	if _, err := exec.LookPath("go"); err != nil {
+		return "", fmt.Errorf("memberlist needs Go: %w", err)
 	}
-	if err != nil {
-		return "", fmt.Errorf("memberlist runs only in a checkout of this project, with Go: %w", err)
+	root, _ := moduleRoot(ctx) // "" outside of a module
+	for _, source := range []string{root, nodes.OwnSource()} {
+		module := filepath.Join(source, "harness", "peers", "memberlist")
+		if _, err := os.Stat(filepath.Join(module, "go.mod")); err == nil && source != "" {
+			return module, nil
+		}
 	}
-	return module, nil
+	return "", errors.New("memberlist needs this project's source, want a checkout as the working directory")
 }
 
 // buildMemberlist builds the program of [Memberlist], and returns its path.

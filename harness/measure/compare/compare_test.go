@@ -35,6 +35,8 @@ func TestChoose(t *testing.T) {
 		"scrr+phi":        "scrr+phi: detector phi: scrr suspects nodes by their slots",
 		"brr+phi:99":      "brr+phi:99: phi threshold 99: want 0.5 to 16",
 		"brr+phi:x":       "want a threshold after the colon",
+		"swim:speed=NaN":  "swim:speed=NaN: want a speed from 0.01 to 10",
+		"redis:speed=2":   `unknown parameter "speed"`,
 		"swim:3":          "only the detector phi has one",
 	} {
 		if _, err := Choose(strings.Fields(names)); err == nil || !strings.Contains(err.Error(), want) {
@@ -136,6 +138,33 @@ func TestOverview(t *testing.T) {
 	}
 }
 
+// TestPatience checks both ends of a curve. Members of all-to-all declare a node failed T_fail after its last
+// heartbeat, whether it has died or stands still. The library forgives a pause for longer than it waits for a machine.
+func TestPatience(t *testing.T) {
+	for name, fail := range map[string]float64{"all-to-all": 10, "all-to-all:speed=2": 5} {
+		for _, e := range simulate(t, name, "power,hang", 3) {
+			if got := e.Mean(history.Forgiven).Mean; got < 0.9*fail || got > 1.01*fail {
+				t.Errorf("%s, %s: first verdict after %v s, want up to a heartbeat before %v s", name, e.under.name, got, fail)
+			}
+		}
+	}
+	e := simulate(t, "library", "power,hang", 3)
+	if finds, forgives := e[0].Mean(history.Verdict).Mean, e[1].Mean(history.Forgiven).Mean; finds > 5 || forgives < 6 {
+		t.Errorf("library: finds a dead machine in %v s and forgives %v s, want at most 5 and at least 6", finds, forgives)
+	}
+	folder := t.TempDir()
+	flags := strings.Fields("--conditions=power,hang --repeat=2 --calm=1s --agree=off --figures=" + folder)
+	if err := Task(t.Context(), io.Discard, flags, []string{"swim", "swim:speed=2", "brr"}); err != nil {
+		t.Fatal(err)
+	}
+	drawn, err := os.ReadFile(filepath.Join(folder, "compare-8-patience.svg"))
+	for _, want := range []string{">swim<", ">speed=2<", ">brr with a monitor<"} {
+		if err != nil || strings.Count(string(drawn), want) != 1 {
+			t.Errorf("want %s once in the figure, %v", want, err)
+		}
+	}
+}
+
 func TestDifference(t *testing.T) {
 	for want, values := range map[string][]float64{
 		"no difference seen": {9, 22, 29},
@@ -189,7 +218,8 @@ func TestTask(t *testing.T) {
 // TestMemberlistIsRefusedAtOnce checks that nothing is simulated if memberlist cannot be measured afterwards.
 func TestMemberlistIsRefusedAtOnce(t *testing.T) {
 	t.Chdir(t.TempDir())
-	for setting, want := range map[string]string{"--nodes=65": "64 at most", "--nodes=8": "only in a checkout"} {
+	t.Setenv("PATH", "")
+	for setting, want := range map[string]string{"--nodes=65": "64 at most", "--nodes=8": "memberlist needs Go"} {
 		var out strings.Builder
 		err := Task(t.Context(), &out, []string{setting}, []string{"rr", Memberlist})
 		if err == nil || !strings.Contains(err.Error(), want) || out.Len() > 0 {

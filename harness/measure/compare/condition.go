@@ -48,7 +48,10 @@ func conditions(v settings.Values) ([]condition, error) {
 			return nil, settings.Wrongf("unknown condition %q, want some of %s", name, strings.Join(names, ", "))
 		}
 	}
-	off := map[string]bool{"crash": power, "power": v.Death == "crash", "loss": v.Loss == 0, "slow": v.Slow == 0}
+	off := map[string]bool{
+		"crash": power, "power": v.Death == "crash", "loss": v.Loss == 0, "slow": v.Slow == 0,
+		"hang": true, // the table has no room for it
+	}
 	return slices.DeleteFunc(all, func(c condition) bool {
 		return len(chosen) == 0 && off[c.name] || len(chosen) > 0 && !slices.Contains(chosen, c.name)
 	}), nil

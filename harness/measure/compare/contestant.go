@@ -86,11 +86,15 @@ func Choose(names []string) ([]Contestant, error) {
 }
 
 func choose(name string, known []Contestant) (Contestant, error) {
-	if plain, text, given := strings.Cut(name, ":speed="); given && !contestant.Is(plain) {
-		return paced(plain, text, known)
-	}
-	if settings.IsContestant(name) {
+	if contestant.Is(name) { // its own parameters may follow
+		_, err := contestant.Find(name)
+		if err != nil {
+			return Contestant{}, settings.WrongUse{Err: err}
+		}
 		return foreign(name), nil
+	}
+	if plain, text, given := strings.Cut(name, ":speed="); given {
+		return paced(plain, text, known)
 	}
 	if p, err := protocol.Parse(name); err == nil && p.Decides() { // its parameters may follow, as in classic:cleanup=3
 		return running(name, protocol.DefaultParameters(p)), nil

@@ -2,7 +2,6 @@ package figures
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"gonum.org/v1/plot/vg"
@@ -37,7 +36,7 @@ func DrawPatience(folder, name, note string, all []Patience) error {
 	}
 	equal := []dot{{x: shortest / 1.3, y: shortest / 1.3}, {x: longest * 1.5, y: longest * 1.5}}
 	p.series = append(p.series, series{name: "both equal", colour: grey, dashes: dotted, line: true, points: equal})
-	for _, tick := range p.logTicks().Ticks(equal[0].x, equal[1].x) {
+	for _, tick := range p.logTicks(equal[0].x, equal[1].x) {
 		if tick.Label != "" {
 			p.ticksX = append(p.ticksX, tick.Value)
 		}
@@ -46,8 +45,5 @@ func DrawPatience(folder, name, note string, all []Patience) error {
 		name: name, title: "What patience costs: right and low is good", note: note + "; 95 % intervals",
 		columns: 1, width: 6.4 * vg.Inch, height: 4.4 * vg.Inch, panels: []panel{p},
 	}
-	if err := s.save(folder); err != nil {
-		return fmt.Errorf("figure: %w", err)
-	}
-	return nil
+	return s.save(folder)
 }

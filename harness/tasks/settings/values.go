@@ -60,7 +60,7 @@ type Values struct {
 	ServersLoss float64 `type:"loss" default:"0" help:"${loss}; lost to and from the monitor, for advise"`
 	Slow        float64 `default:"0.25" range:"0 to 0.5" help:"a share of the nodes; these often stop for 5 s"`
 
-	Conditions string `unset:"all" help:"some of crash, power, rack, hang, loss, slow, pause, blip, lossy, deaf, link"`
+	Conditions string `unset:"all but hang" help:"some of crash, power, rack, hang, loss, slow, pause, blip, lossy, deaf, link"`
 	Details    bool   `default:"off" help:"on or off; on: compare also prints a table for each condition"`
 	Together   int    `unset:"as many as fit" range:"1 to 32" help:"a number of real clusters that compare runs at once"`
 
