@@ -201,6 +201,9 @@ func (n *quiet) callEnded(c call, o outcome) {
 		}
 	}
 	usual := n.answerTime
+	if o == answered && n.calm() { // with so few calls, slow answers of long ago would count for many seconds
+		n.answerTime = 0
+	}
 	n.voter.callEnded(c, o)
 	if o == answered {
 		n.lastAnswered = max(n.lastAnswered, c.at)
