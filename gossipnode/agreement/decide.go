@@ -94,20 +94,23 @@ func (s *State) failed(m *member, open bool) bool {
 func (s *State) accusers(m *member, since time.Time) []gossip.Address {
 	var all []gossip.Address
 	for _, by := range s.sorted {
-		if by.address == s.config.Self || by != m && s.accuses(by, m.address, since) {
+		if s.accuses(by, m, since) {
 			all = append(all, by.address)
 		}
 	}
 	return all
 }
 
-// accuses reports whether the member m does not consider a alive, and has said so after since. An older row may be
-// from before the node was cut off, and so may the row of a member that the node suspects too. A member that does not
-// know a agrees, but only T_fail after it has started: until then it may not have heard of a yet.
-func (s *State) accuses(m *member, a gossip.Address, since time.Time) bool {
-	return m.counted() &&
-		m.rowAt.After(since) &&
-		(m.opinions.suspects(a) || !m.opinions.vouches(a) && s.now.Sub(m.startedAt) >= s.config.Fail)
+// accuses reports whether by is the node itself, or does not consider the silent member m alive and has said so after
+// since. An older row may be from before the node was cut off, and so may the row of a member that the node suspects
+// too. A member that does not know m agrees, but only T_fail after it has started: until then it may not have heard
+// of m yet.
+func (s *State) accuses(by, m *member, since time.Time) bool {
+	if by.address == s.config.Self {
+		return true
+	}
+	return by != m && by.counted() && by.rowAt.After(since) &&
+		(by.opinions.suspects(m.address) || !by.opinions.vouches(m.address) && s.now.Sub(by.startedAt) >= s.config.Fail)
 }
 
 // counted reports whether the opinions of a member can count.
@@ -130,8 +133,16 @@ func (s *State) mayAgree() bool {
 
 // agreed reports whether at least half of the members have accused m after since.
 func (s *State) agreed(m *member, since time.Time) bool {
-	_, of := s.quorum()
-	return 2*len(s.accusers(m, since)) >= of
+	accusing, of := 0, 0
+	for _, by := range s.sorted {
+		if by.votes() {
+			of++
+		}
+		if s.accuses(by, m, since) {
+			accusing++
+		}
+	}
+	return 2*accusing >= of
 }
 
 // quorum returns how many members vote, and how many of them the node has not called in vain for

@@ -2,7 +2,6 @@ package agreement
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"gossiprpc/internal/gossip"
@@ -102,17 +101,7 @@ func (e Event) String() string {
 // mostNamed limits the members that a sentence names.
 const mostNamed = 8
 
-func join(all []gossip.Address) string {
-	names := make([]string, 0, mostNamed)
-	for _, a := range all[:min(mostNamed, len(all))] {
-		names = append(names, string(a))
-	}
-	text := strings.Join(names, ", ")
-	if more := len(all) - mostNamed; more > 0 {
-		text += fmt.Sprintf(" and %d more", more)
-	}
-	return text
-}
+func join(all []gossip.Address) string { return gossip.Few(all, mostNamed) }
 
 func (s *State) emit(e Event) {
 	e.At, s.stirred = s.now, s.now

@@ -63,7 +63,7 @@ func (t *truth) excuseAmongNodes(s sim.Step, about string) scenario.Excuse {
 	return ""
 }
 
-// nodeErrors describes what healthy nodes get wrong about others. A node must know all healthy nodes and declare none
+// nodeErrors describes what the first healthy node gets wrong about others. A node must know all healthy nodes and declare none
 // of them failed. Under random gossip it may suspect one for a moment. It must declare the dead nodes failed that it
 // knows, unless more than half of all nodes are dead. Then it must say that it is cut off, because it cannot tell the
 // two apart. While links are bad, nothing is promised unless more than half of the nodes are healthy.
@@ -100,6 +100,9 @@ func (t *truth) nodeErrors() string {
 			if wrong {
 				all = append(all, fmt.Sprintf("%s considers %s %s, running: %v", observer, name, status, running))
 			}
+		}
+		if len(all) > 0 {
+			break
 		}
 	}
 	return strings.Join(all, "; ")

@@ -118,25 +118,33 @@ func (l *ledger) calls(from, to string) bool {
 // and again.
 func (l *ledger) healthy() []string {
 	nodes := slices.DeleteFunc(slices.Clone(l.nodes), func(n string) bool { return !l.runs(n) })
-	for !l.whole() {
-		worst, most := 0, 0
-		for i, a := range nodes {
-			bad := 0
-			for _, b := range nodes {
-				if !l.calls(a, b) || !l.calls(b, a) {
-					bad++
-				}
-			}
-			if bad > most {
-				worst, most = i, bad
+	if l.whole() {
+		return nodes
+	}
+	apart := make([][]int, len(nodes)) // for each node, the others with which it has a bad link
+	for i, a := range nodes {
+		for k, b := range nodes[:i] {
+			if !l.calls(a, b) || !l.calls(b, a) {
+				apart[i], apart[k] = append(apart[i], k), append(apart[k], i)
 			}
 		}
-		if most == 0 {
+	}
+	for len(nodes) > 0 {
+		worst := 0
+		for i := range apart {
+			if len(apart[i]) > len(apart[worst]) {
+				worst = i
+			}
+		}
+		if len(apart[worst]) == 0 {
 			break
 		}
-		nodes = slices.Delete(nodes, worst, worst+1)
+		for _, k := range apart[worst] {
+			apart[k] = slices.DeleteFunc(apart[k], func(i int) bool { return i == worst })
+		}
+		nodes[worst], apart[worst] = "", nil
 	}
-	return nodes
+	return slices.DeleteFunc(nodes, func(n string) bool { return n == "" })
 }
 
 // count returns the number of nodes for which chosen returns true.
