@@ -69,6 +69,10 @@ func taken(what, name string) error {
 // loopback is the address at which the monitor's port is published for the harness.
 var loopback = netip.MustParseAddr("127.0.0.1")
 
+// scratch is a container's folder for logs and records. It is in memory, because the harness reads the logs several
+// times a second, and some engines serve each read of their own file system by a program.
+const scratch = "/tmp/run"
+
 // makeContainer creates and starts a process's container, and attaches to its shell.
 func (g *ground) makeContainer(ctx context.Context, b *box) error {
 	if err := ctx.Err(); err != nil {
@@ -78,6 +82,9 @@ func (g *ground) makeContainer(ctx context.Context, b *box) error {
 	host := &container.HostConfig{AutoRemove: true, NetworkMode: container.NetworkMode(g.prefix + "network")}
 	if b.role.Kind == cluster.Own || b.role.Kind == cluster.Contestant {
 		config.Image = g.backend.OwnImage
+	}
+	if b.role.Kind != cluster.Own { // their output has no limit that memory could hold
+		host.Tmpfs = map[string]string{scratch: "exec,mode=1777"}
 	}
 	// Docker accepts connections to a published port before the process listens, and only our monitor logs that.
 	if b.role.Name == harness.Monitor && b.role.Kind == cluster.Ours {
@@ -146,7 +153,10 @@ func (g *ground) open(ctx context.Context, b *box) error {
 	if err != nil {
 		return err
 	}
-	b.Shell = &place.Shell{Name: "container " + b.host, Run: g.run, Temp: "/tmp"}
+	b.Shell = &place.Shell{Name: "container " + b.host, Run: g.run, Temp: scratch}
+	if b.role.Kind == cluster.Own {
+		b.Temp = "/tmp"
+	}
 	err = b.Connect(ctx, shell)
 	if err == nil && b.role.Kind == cluster.Original { // it writes results to its working directory
 		_, err = b.Ask(ctx, `ln -s "$PWD/results.txt" `+b.Path("results.txt"))
