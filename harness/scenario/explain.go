@@ -31,8 +31,8 @@ func (r *run) explain() {
 // reason returns why the observers of a cluster suspect a node.
 func reason(p harness.ClusterSpec) string {
 	switch {
-	case p.Protocol.Pings:
-		return "that has not answered a ping"
+	case p.Protocol.Decides() && !strings.Contains(p.Protocol.Suspects, "{"):
+		return p.Protocol.Suspects
 	case p.Protocol.Decides():
 		return "by the rule of " + p.Protocol.Family()
 	case p.Alone:

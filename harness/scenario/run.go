@@ -146,6 +146,7 @@ func (r *run) readSpec(args []string) (harness.ClusterSpec, error) {
 		return harness.ClusterSpec{}, fmt.Errorf("unknown protocol %q, want one of %s", args[1],
 			strings.Join(protocol.Choices(), ", "))
 	}
+	r.options.Alone = r.options.Alone || p.Library // no provider can name its rules
 	spec := harness.ClusterSpec{
 		Parameters: protocol.DefaultParameters(p), Nodes: n, Seed: r.options.Seed, Speed: r.options.Speed,
 		Dir: r.folder.path, Unrecorded: r.options.Unrecorded, Machines: r.spreadOver, Key: r.options.Key,
