@@ -1,6 +1,7 @@
 package agreement
 
 import (
+	"slices"
 	"time"
 
 	"gossiprpc/internal/gossip"
@@ -71,9 +72,16 @@ func (s *State) unanswered(in Unanswered) {
 // not watch it in the node's place.
 const excusedFor = 150
 
-// excused reports whether a bad link explains why a member does not answer.
+// excused reports whether a bad link explains why a member does not answer. The node then relies on others to watch
+// the member, so it must reach one that knows the member.
 func (s *State) excused(m *member) bool {
-	return m.outOfReach && !m.accused() && s.now.Sub(m.aliveAt) < excusedFor*s.config.Fail
+	accused := m.accused() || !m.silence.agreedAt.IsZero() // a newcomer agrees without an accusation
+	watches := func(by *member) bool {
+		reached := by.address != s.config.Self && !by.silent() && !by.outOfReach
+		return reached && by.counted() && by.opinions.vouches(m.address)
+	}
+	return m.outOfReach && !accused && s.now.Sub(m.aliveAt) < excusedFor*s.config.Fail &&
+		slices.ContainsFunc(s.sorted, watches)
 }
 
 // Doubtful reports whether the node expects no answer from a member: it is silent, or behind a bad link.

@@ -48,6 +48,7 @@ func TestMissedDeathsAgain(t *testing.T) {
 		why      string
 	}{
 		{"library", 2346, "a member misses that an accusation has ended and begun anew"},
+		{"library", 16441, "a bad link excuses a member although nobody else watches it"},
 		{"library", 14672, "a calm member keeps the slow answers of long ago in mind"},
 		{"swim", 630, "the name of the dead leads to a member that does not know it"},
 	} {

@@ -85,3 +85,20 @@ func TestLibrary(t *testing.T) {
 		t.Errorf("%v:\n%s", err, out.String())
 	}
 }
+
+// A bad link does not excuse a member that the others agree on. Calls in vain to it would not count for the verdict.
+func TestADeafMemberDiesAndAnotherJoins(t *testing.T) {
+	library, played := faults.Detector{Protocol: "library"}, 0
+	for _, o := range (Scope{Detector: library, Nodes: []int{2}, Steps: 3}).outlines() {
+		if !strings.Contains(o.String(), "at once deaf A, next crash A") {
+			continue
+		}
+		played++
+		if outcome, err := o.Play(1, library); err != nil || outcome.Failure != nil {
+			t.Errorf("%v: %v, %v", o, outcome.Failure, err)
+		}
+	}
+	if played == 0 {
+		t.Error("no such plan")
+	}
+}
