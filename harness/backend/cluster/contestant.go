@@ -56,9 +56,9 @@ func (c *Cluster) readOpinions(output string, take func(gossip.Address, harness.
 }
 
 func (c *Cluster) contestantView(ctx context.Context, p *process) (harness.View, error) {
-	output, err := c.said(ctx, p)
+	output, err := c.opinions(ctx, p)
 	view := harness.View{}
-	c.readOpinions(output, func(about gossip.Address, o harness.Opinion) { view[about] = o })
+	c.readOpinions(p.lastLife(output), func(about gossip.Address, o harness.Opinion) { view[about] = o })
 	return view, err
 }
 

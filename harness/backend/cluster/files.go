@@ -26,11 +26,26 @@ func (c *Cluster) fetch(ctx context.Context, name, file string) ([]byte, error) 
 	return (&place.Here{Folder: c.spec.Dir}).Read(ctx, file)
 }
 
+// opinions returns the output in which a node gives its verdicts, of all its lives.
+func (c *Cluster) opinions(ctx context.Context, p *process) ([]byte, error) {
+	file := p.Name + ".out"
+	if p.Kind == Member || p.Kind == Contestant || c.logsView(p) {
+		file = p.log()
+	}
+	if err := p.Place.Follow(ctx, file, "verdict|^(up|suspect|down)[[:blank:]]"); err != nil {
+		return nil, err
+	}
+	return (&place.Here{Folder: c.spec.Dir}).Read(ctx, file)
+}
+
 // said returns what a process has logged in its last life.
 func (c *Cluster) said(ctx context.Context, p *process) (string, error) {
 	log, err := c.fetch(ctx, p.Name, p.log())
-	return string(log[min(p.logged, int64(len(log))):]), err
+	return p.lastLife(log), err
 }
+
+// lastLife returns the part of a process's log that its last life has written.
+func (p *process) lastLife(log []byte) string { return string(log[min(p.logged, int64(len(log))):]) }
 
 // MenuOutput implements [harness.Cluster].
 func (c *Cluster) MenuOutput(ctx context.Context) (string, error) {

@@ -77,12 +77,12 @@ func (c *Cluster) installMember(ctx context.Context, p *process) error {
 
 // memberView reads from a member's log what it thinks of the others.
 func (c *Cluster) memberView(ctx context.Context, p *process) (harness.View, error) {
-	log, err := c.said(ctx, p)
+	log, err := c.opinions(ctx, p)
 	if err != nil {
 		return nil, err
 	}
 	view := harness.View{}
-	for _, v := range live.Verdicts(log) {
+	for _, v := range live.Verdicts(p.lastLife(log)) {
 		if view[v.About] = harness.Alive; v.Failed {
 			view[v.About] = harness.Failed
 		}

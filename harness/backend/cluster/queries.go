@@ -114,7 +114,7 @@ func (c *Cluster) logsView(p *process) bool {
 // loggedView asks a node only after it has logged a change, or has restarted. Each call through a shell starts
 // programs, which would take the processor from the nodes.
 func (c *Cluster) loggedView(ctx context.Context, p *process) (harness.View, error) {
-	log, err := c.fetch(ctx, p.Name, p.log())
+	log, err := c.opinions(ctx, p)
 	changes := p.lives + bytes.Count(log, []byte(" msg=verdict "))
 	if err != nil || changes == p.changes {
 		return p.view, err
@@ -128,14 +128,11 @@ func (c *Cluster) loggedView(ctx context.Context, p *process) (harness.View, err
 
 // Declared implements [harness.Recalling].
 func (c *Cluster) Declared(ctx context.Context, node string) (failed []gossip.Address, _ error) {
-	p, file := c.named[node], node+".out"
+	p := c.named[node]
 	if p.down {
 		return nil, nil
 	}
-	if p.Kind == Member || p.Kind == Contestant {
-		file = p.log()
-	}
-	text, err := c.fetch(ctx, node, file)
+	text, err := c.opinions(ctx, p)
 	if err != nil {
 		return nil, err
 	}

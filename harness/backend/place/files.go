@@ -40,6 +40,28 @@ func (s *Shell) Fetch(ctx context.Context, file string) error {
 	})
 }
 
+// Follow implements [Place]. A job of the shell reports the lines that match, so a quiet file costs no question.
+func (s *Shell) Follow(ctx context.Context, file, pattern string) error {
+	s.following.Lock()
+	defer s.following.Unlock()
+	watcher := s.watchers[file]
+	if watcher == nil {
+		p, err := s.begin(ctx, nil, "watch", file, pattern)
+		if err != nil {
+			return fmt.Errorf("follow %s: %w", file, err)
+		}
+		watcher = p.In.(*job)
+		s.watchers[file] = watcher
+	} else if !watcher.news.Swap(false) && !closed(watcher.ended) {
+		return nil
+	}
+	err := s.Fetch(ctx, file)
+	if err != nil {
+		watcher.news.Store(true)
+	}
+	return err
+}
+
 // read passes the content of a file after an offset to take, part by part.
 func (s *Shell) read(ctx context.Context, file string, offset int, take func([]byte) error) error {
 	for ; ; offset += part {

@@ -97,5 +97,8 @@ func (h *Here) Write(_ context.Context, file string, content []byte, mode fs.Fil
 // Fetch implements [Place]. The files are in the run's folder already.
 func (*Here) Fetch(context.Context, string) error { return nil }
 
+// Follow implements [Place].
+func (*Here) Follow(context.Context, string, string) error { return nil }
+
 // Lost implements [Place].
 func (*Here) Lost() error { return nil }

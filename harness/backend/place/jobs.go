@@ -12,9 +12,10 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 )
 
-// job is a process or a TCP connection of a shell.
+// job is a process, a TCP connection or the watcher of a file in a shell.
 type job struct {
 	shell  *Shell
 	id     int
@@ -22,6 +23,7 @@ type job struct {
 	ended  chan struct{}
 	status string   // set when the job has ended
 	data   net.Conn // takes what a connection receives; nil for a process
+	news   atomic.Bool // the job watches a file, and has seen a line since the last look
 }
 
 // Start implements [Place]. Signals always reach the programs that the process has started, too.
@@ -147,6 +149,8 @@ func (s *Shell) report(line string) (to net.Conn, data []byte) {
 		if pid, err := strconv.Atoi(value); err == nil {
 			j.began <- pid
 		}
+	case what == "saw":
+		j.news.Store(true)
 	case what == "ended":
 		j.end("exit status " + value)
 	case what == "data":

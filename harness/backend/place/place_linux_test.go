@@ -140,6 +140,30 @@ func TestFiles(t *testing.T) {
 	}
 }
 
+func TestFollowFetchesOnlyAfterAMatch(t *testing.T) {
+	s := open(t)
+	say := func(text string) {
+		_, err := s.Ask(t.Context(), "{ printf "+quote(text)+" >>"+quote(s.Path("log"))+"; }")
+		must(t, err)
+	}
+	copied := func() string {
+		must(t, s.Follow(t.Context(), "log", "^down"))
+		text, err := os.ReadFile(filepath.Join(s.Run, "log"))
+		must(t, err)
+		return string(text)
+	}
+	say(`first\n`)
+	if got := copied(); got != "first\n" {
+		t.Errorf("the first copy is %q", got)
+	}
+	say(`not down\n`)
+	if got := copied(); got != "first\n" {
+		t.Errorf("after a line that does not match, the copy is %q", got)
+	}
+	say(`Down 1\n`)
+	await(t, "the line that matches", func() bool { return copied() == "first\nnot down\nDown 1\n" })
+}
+
 func TestLateAnswerGoesToNobody(t *testing.T) {
 	s := open(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)

@@ -46,6 +46,9 @@ type Shell struct {
 	fetching sync.Mutex
 	fetched  map[string]int // bytes of each file
 
+	following sync.Mutex
+	watchers  map[string]*job // by file
+
 	mu         sync.Mutex
 	jobs       map[int]*job
 	lastJob    int
@@ -84,7 +87,7 @@ func (s *Shell) Open(ctx context.Context, cmd *exec.Cmd) error {
 func (s *Shell) Connect(ctx context.Context, l Link) error {
 	s.link, s.mark, s.ended = l, rand.Text(), make(chan struct{})
 	s.turn, s.answers = make(chan struct{}, 1), make(chan answer, 1)
-	s.jobs, s.fetched = map[int]*job{}, map[string]int{}
+	s.jobs, s.fetched, s.watchers = map[int]*job{}, map[string]int{}, map[string]*job{}
 	go s.listen()
 	_, err := s.Ask(ctx, functions+":") // the answer has whatever the user's profile prints
 	var folder []byte

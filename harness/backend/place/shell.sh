@@ -59,6 +59,16 @@ tunnel() {
 	done
 }
 
+# watch is the job that reports each line of a file that matches, from the first on: watch FILE PATTERN
+watch() {
+	set +m
+	echo "job $id began $BASHPID" >&3
+	: >>"$folder/$1"
+	tail -n +1 -s 0.1 -f "$folder/$1" | while IFS= read -r line; do
+		[[ ${line,,} =~ $2 ]] && echo "job $id saw line" >&3
+	done
+}
+
 # get prints a part of a file, if the file exists: get FILE OFFSET SIZE
 get() {
 	[[ -e $folder/$1 ]] || return 0
