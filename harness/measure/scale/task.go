@@ -229,6 +229,6 @@ func (r Report) print(screen *terminal.Screen) {
 	if !r.Settled {
 		rest = "nodes were still exchanging first digests, which takes one period of the ring"
 	}
-	fmt.Fprint(screen, screen.Fill(fmt.Sprintf("Measured once, for %v; %s. A node sends %.1f KiB of gossip a second.\n",
+	fmt.Fprint(screen, screen.Fill(fmt.Sprintf("Measured once, for %v; %s. A node sends %.1f KiB of call bodies a second.\n",
 		r.Calm, rest, r.Sent/1024), 0))
 }
