@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -81,7 +82,7 @@ func (r *run) sample() error {
 	now := r.cluster.Now()
 	if gap := now.Sub(r.lastSample); gap > r.blindness() {
 		r.doubts = append(r.doubts, fmt.Sprintf("%s's verdicts could not be seen for %s before %s: %v",
-			r.judge(), seconds(gap), seconds(r.elapsed()), err))
+			r.judge(), seconds(gap), seconds(r.elapsed()), cmp.Or(err, errors.New("an act or an answer took that long"))))
 		r.lastSample = now
 	}
 	if err != nil {

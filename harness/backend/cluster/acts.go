@@ -55,8 +55,8 @@ func (c *Cluster) Restart(ctx context.Context, names ...string) error {
 		if err := c.plug(ctx, true, ps); err != nil {
 			return err
 		}
-		for _, p := range ps {
-			if err := c.launch(ctx, p); err != nil {
+		for _, nodes := range []bool{false, true} { // an original ends if it finds no monitor
+			if err := c.launch(ctx, only(ps, func(p *process) bool { return (p.Node > 0) == nodes })...); err != nil {
 				return err
 			}
 		}

@@ -61,8 +61,20 @@ func Retry(start func() (*Cluster, error)) (harness.Cluster, error) {
 	}
 }
 
-// launch starts a process and waits until it listens.
-func (c *Cluster) launch(ctx context.Context, p *process) error {
+// launch starts processes, and waits until they listen. They start up side by side, because a script sees no verdict
+// meanwhile.
+func (c *Cluster) launch(ctx context.Context, ps ...*process) error {
+	for _, step := range []func(context.Context, *process) error{c.spawn, c.awaitListening} {
+		for _, p := range ps {
+			if err := step(ctx, p); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (c *Cluster) spawn(ctx context.Context, p *process) error {
 	if err := c.prepare(ctx, p); err != nil {
 		return fmt.Errorf("start %s: %w", p.Name, err)
 	}
@@ -74,8 +86,12 @@ func (c *Cluster) launch(ctx context.Context, p *process) error {
 	}
 	p.last, p.down, p.paused = started, false, false
 	c.follow(p)
-	err = live.Poll(ctx, p.Name+" to listen", func() (bool, error) {
-		ended := started.HasEnded() // before the log is read, so that the log is complete
+	return nil
+}
+
+func (c *Cluster) awaitListening(ctx context.Context, p *process) error {
+	err := live.Poll(ctx, p.Name+" to listen", func() (bool, error) {
+		ended := p.last.HasEnded() // before the log is read, so that the log is complete
 		up, err := c.listens(ctx, p)
 		if !up && ended && err == nil {
 			err = fmt.Errorf("%s did not start %s", p.Name, c.ending(ctx, p))
@@ -83,7 +99,7 @@ func (c *Cluster) launch(ctx context.Context, p *process) error {
 		return up, err
 	})
 	if typed := c.options.Instead[p.Name].Typed; err == nil && typed != "" {
-		_, err = fmt.Fprintln(started.In, typed)
+		_, err = fmt.Fprintln(p.last.In, typed)
 	}
 	return c.blame(ctx, p, err)
 }
