@@ -86,7 +86,10 @@ func (c *Cluster) spawn(ctx context.Context, p *process) error {
 	}
 	p.last, p.down, p.paused = started, false, false
 	c.follow(p)
-	return nil
+	if c.spec.Alone { // the first look at a file takes longest, and those of a script have a time limit
+		_, err = c.opinions(ctx, p)
+	}
+	return err
 }
 
 func (c *Cluster) awaitListening(ctx context.Context, p *process) error {

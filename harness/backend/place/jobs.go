@@ -21,8 +21,8 @@ type job struct {
 	id     int
 	began  chan int // receives the ID of the process group
 	ended  chan struct{}
-	status string   // set when the job has ended
-	data   net.Conn // takes what a connection receives; nil for a process
+	status string      // set when the job has ended
+	data   net.Conn    // takes what a connection receives; nil for a process
 	news   atomic.Bool // the job watches a file, and has seen a line since the last look
 }
 

@@ -41,6 +41,7 @@ type series struct {
 	band   bool // draw the intervals as an area, not as bars
 
 	wordsBelow bool
+	wordsLeft  bool // above the points, and ending at them
 	points     []dot
 }
 
@@ -281,7 +282,11 @@ func (p panel) add(d *plot.Plot, s series) error {
 		scatter.GlyphStyle = s.glyphStyle()
 		d.Add(scatter)
 	}
-	d.Add(words{textStyle(6.5, s.colour), dots, s.wordsBelow})
+	style := textStyle(6.5, s.colour)
+	if s.wordsLeft {
+		style.XAlign = -1.2
+	}
+	d.Add(words{style, dots, s.wordsBelow})
 	return nil
 }
 

@@ -26,6 +26,7 @@ func DrawPatience(folder, name, note string, all []Patience) error {
 			i = len(p.series)
 			p.series = append(p.series, series{
 				name: at.System, colour: colours[i%len(colours)], glyph: glyphs[i%len(glyphs)], line: true,
+				wordsBelow: i%2 == 0, wordsLeft: i%2 == 1, // the curves rise, and often lie close together
 			})
 		}
 		d := around(at.Forgives.Mean, at.Finds)
