@@ -29,9 +29,9 @@ type reportFigure struct {
 // byCase returns a figure of the same measure for each case, numbered from f's own number on.
 func (f reportFigure) byCase() (all []reportFigure) {
 	for c := 1; c <= 3; c++ {
-		f.name, f.cases = caseTitles[c], []int{c}
-		all = append(all, f)
-		f.number++
+		of := f
+		of.number, of.name, of.cases = f.number+c-1, caseTitles[c], []int{c}
+		all = append(all, of)
 	}
 	return all
 }
