@@ -63,10 +63,10 @@ func (t *truth) excuseAmongNodes(s sim.Step, about string) scenario.Excuse {
 	return ""
 }
 
-// nodeErrors describes what the first healthy node gets wrong about others. A node must know all healthy nodes and declare none
-// of them failed. Under random gossip it may suspect one for a moment. It must declare the dead nodes failed that it
-// knows, unless more than half of all nodes are dead. Then it must say that it is cut off, because it cannot tell the
-// two apart. While links are bad, nothing is promised unless more than half of the nodes are healthy.
+// nodeErrors describes what the first healthy node gets wrong about others. A node must know all healthy nodes and
+// declare none of them failed. Under random gossip it may suspect one for a moment. It must declare the dead nodes
+// failed that it knows, unless more than half of all nodes are dead. Then it must say that it is cut off, because it
+// cannot tell the two apart. While links are bad, nothing is promised unless more than half of the nodes are healthy.
 func (t *truth) nodeErrors() string {
 	healthy, spec := t.healthy(), t.parameters.Protocol
 	if !t.whole() && 2*len(healthy) <= len(t.nodes) {
