@@ -51,8 +51,8 @@ type ClusterSpec struct {
 	Dir string // existing folder of this run, where the backend stores the processes' logs
 }
 
-// Polling returns how often a real cluster is asked for its opinions. It is the same for all detectors with their
-// default timing, so that it delays all their verdicts alike.
+// Polling returns the interval at which the harness asks a real cluster for its opinions. All detectors get the same
+// interval with their default timing, so polling delays their verdicts alike.
 func (s ClusterSpec) Polling() time.Duration { return min(s.Timing.Fail/8, 250*time.Millisecond) }
 
 // NewKey is the [ClusterSpec.Key] of a cluster that makes a key of its own.

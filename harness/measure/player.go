@@ -87,8 +87,8 @@ func (p *player) follow(n *slowNode) {
 	p.do(func(ctx context.Context) error { return act(ctx, n.name) })
 }
 
-// warmUp lets the warm-up pass. If the cluster must be asked for its opinions, the answers take processor time.
-// Its cost is therefore measured now, in a calm without questions.
+// warmUp lets the warm-up pass. Questions about a real cluster's opinions take its processor time. So warmUp also
+// measures that cluster's cost, in a calm without questions.
 func (p *player) warmUp() {
 	p.pass(p.trial.WarmUp(), nil)
 	if !p.asked {

@@ -27,8 +27,8 @@ type process struct {
 	started  time.Time      // of the last life
 	logged   int64          // size of the log before the last life
 	recalled int            // bytes in which Declared has looked for verdicts
-	view     harness.View   // the last answer of a node that logs each change of it
-	changes  int            // that it had logged before that answer, and starts
+	view     harness.View   // the node's last answer: see loggedView
+	changes  int            // number of starts and logged changes before that answer
 	down     bool           // not started yet, or ended by the harness
 	paused   bool
 	spent    time.Duration // processor time of the lives that have ended
@@ -86,7 +86,7 @@ func (c *Cluster) spawn(ctx context.Context, p *process) error {
 	}
 	p.last, p.down, p.paused = started, false, false
 	c.follow(p)
-	if c.spec.Alone { // the first look at a file takes longest, and those of a script have a time limit
+	if c.spec.Alone { // the first look at a file is slow, and a script's looks have a time limit
 		_, err = c.opinions(ctx, p)
 	}
 	return err
