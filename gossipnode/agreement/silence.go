@@ -90,6 +90,9 @@ func (s *State) Doubtful(a gossip.Address) bool {
 	return m == nil || m.silent() || m.outOfReach || !m.active()
 }
 
+// Woke returns when the node last went on after it had stood still.
+func (s *State) Woke() time.Time { return s.woke }
+
 // WantsKnock reports whether a knock can tell more about a call that is late. One accepted knock is enough for a
 // silence. Further ones would fill the backlog of a stalled process, which then looks like a dead machine.
 func (s *State) WantsKnock(late Unanswered) bool {

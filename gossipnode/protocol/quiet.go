@@ -208,7 +208,8 @@ func (n *quiet) callEnded(c call, o outcome) {
 	if o == answered {
 		n.lastAnswered = max(n.lastAnswered, c.at)
 	}
-	if n.lastAnswered > c.at+n.timing.Heartbeat { // later calls were answered first, so only this peer was slow
+	// If later calls were answered first, only this peer was slow. If the node stood still, no peer was.
+	if n.lastAnswered > c.at+n.timing.Heartbeat || n.instant(c.at).Before(n.state.Woke()) {
 		n.answerTime = usual
 	}
 }
