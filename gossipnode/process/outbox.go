@@ -107,7 +107,7 @@ func (p *Machine) flushOn() {
 		p.tell(asking, machine.Mapping{})
 	case !o.registered:
 		p.tell(registering, machine.Register{Node: self})
-	case o.sending.heartbeat && o.sending.large() && !o.apart:
+	case (o.sending.heartbeat || o.sending.vector != nil) && o.sending.large() && !o.apart:
 		p.tell(reporting, p.together())
 	case o.sending.heartbeat:
 		p.tell(beating, machine.Heartbeat{Node: self})

@@ -367,6 +367,17 @@ func TestAReportThatIsRefused(t *testing.T) {
 	await[machine.Report](r)
 }
 
+// A vector in a call of its own names all nodes, which would add to the load that has made the answer late.
+func TestAReportAfterALateAnswerIsShort(t *testing.T) {
+	r := joined(t, knowing(100))
+	late := await[machine.Report](r)
+	for range 3 {
+		r.answer(await[machine.Heartbeat](r), machine.Answer{})
+	}
+	r.answer(late, machine.Answer{})
+	take[machine.Report](r)
+}
+
 // The next report contains everything that a lost one should have reported.
 func TestAReportThatIsLost(t *testing.T) {
 	r := joined(t, knowing(100))

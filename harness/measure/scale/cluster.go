@@ -34,7 +34,7 @@ type crowdCluster struct {
 	began  time.Time // start of the last step
 	err    error     // errors from making the report
 
-	foreignBefore time.Duration // see [crowdCluster.foreign], at the start of the last step
+	busyBefore time.Duration // see [crowdCluster.busy], at the start of the last step
 }
 
 // place is the crowd and the address of a node.

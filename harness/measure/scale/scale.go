@@ -46,7 +46,7 @@ type Step struct {
 	Bound time.Duration // 0: there is none
 	Wrong string        // what went wrong; empty: the step has passed
 
-	foreign float64 // share of the machine that others took meanwhile
+	busy float64 // share of the machine that was in use meanwhile
 }
 
 // Report has the results of a run.
@@ -183,7 +183,7 @@ func (p progress) Waiting(_ time.Duration, what, detail string) {
 func (c *crowdCluster) begin() {
 	c.noteStarving()
 	c.report.Steps = append(c.report.Steps, Step{Name: stepNames[len(c.report.Steps)]})
-	c.began, c.foreignBefore = time.Now(), c.foreign()
+	c.began, c.busyBefore = time.Now(), c.busy()
 }
 
 // step returns the latest step.

@@ -13,15 +13,15 @@ import (
 func TestStarvedRunIsUnknown(t *testing.T) {
 	for _, c := range []struct {
 		verdict harness.Verdict
-		foreign float64
+		busy    float64
 		want    string
 	}{
-		{harness.Fail, 0.05, "fail: late"},
-		{harness.Fail, 0.6, "unknown: late"},
+		{harness.Fail, 0.6, "fail: late"},
+		{harness.Fail, 0.95, "unknown: late"},
 		{harness.Unknown, 0, "unknown: it broke off"},
 	} {
 		r := &crowdCluster{}
-		r.report.Steps = []Step{{Name: joined, foreign: 0.9}, {Name: oneKilled, foreign: c.foreign}}
+		r.report.Steps = []Step{{Name: joined, busy: 0.9}, {Name: oneKilled, busy: c.busy}}
 		if err := r.judge(scenario.Outcome{Verdict: c.verdict, Reasons: []string{"late"}}); err != nil {
 			t.Fatal(err)
 		}

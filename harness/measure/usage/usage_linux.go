@@ -83,5 +83,5 @@ func Machine() (time.Duration, error) {
 	}
 	s, err := fs.Stat()
 	all := s.CPUTotal
-	return time.Duration((all.User + all.Nice + all.System + all.Steal) * float64(time.Second)), err
+	return time.Duration((all.User + all.Nice + all.System + all.IRQ + all.SoftIRQ + all.Steal) * float64(time.Second)), err
 }
