@@ -44,9 +44,6 @@ func (t *traffic) check(s recording.Step) error {
 			bytes := size.OfMessage(t.self, m.Message)
 			t.open[call.ID] = bytes
 			t.begun += bytes
-			if s, ok := m.Message.(gossip.Summary); ok { // its size counts only the frame and the sender
-				t.begun += len("summary ffffffff  2147483647") + len(s.Listener)
-			}
 		}
 	}
 	return nil

@@ -12,7 +12,6 @@ const (
 
 	header    = 137 // of HTTP, in a call
 	empty     = 195 // a call with a name and perhaps a number
-	summary   = 160 // a summary without its addresses
 	vector    = 280 // a fault vector without opinions
 	opinion   = 72  // an opinion in the vector
 	report    = 380 // a report without opinions and states
@@ -23,9 +22,6 @@ const (
 func OfCall(r machine.Request) int {
 	switch r := r.(type) {
 	case machine.Message:
-		if s, ok := r.Message.(gossip.Summary); ok {
-			return header + summary + len(r.From) + len(s.Listener)
-		}
 		return header + OfMessage(r.From, r.Message)
 	case machine.States:
 		return header + OfMessage(r.Node, gossip.Ack2{States: r.Map})

@@ -69,6 +69,11 @@ func OfMessage(from gossip.Address, m gossip.Message) int {
 		for _, a := range m.Members {
 			size += textFrame + len(a)
 		}
+	case gossip.Summary:
+		size += len("summary") + len(" ") + len(strconv.FormatUint(uint64(m.Mark), 16))
+		if m.Listener != "" {
+			size += len("  ") + len(m.Listener) + digits(m.Generation)
+		}
 	case gossip.Gossip:
 		size += len("receiveGossip") + paramFrame + digestSize(m.Digest)
 	}

@@ -24,7 +24,9 @@ func (sink) Call(context.Context, machine.Request) (machine.Answer, error) {
 
 // TestOfMessage compares the computed size with what the client posts.
 func TestOfMessage(t *testing.T) {
-	server, err := xmlrpc.NewServer(wire.NodeMethods(sink{}), xmlrpc.DefaultServerOptions())
+	methods := wire.NodeMethods(sink{})
+	wire.OfferSummary(methods, sink{})
+	server, err := xmlrpc.NewServer(methods, xmlrpc.DefaultServerOptions())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -68,6 +70,8 @@ func TestOfMessage(t *testing.T) {
 		gossip.Ack2{States: largeStates},
 		gossip.Gossip{Digest: digest},
 		gossip.Gossip{},
+		gossip.Summary{Mark: 0xfedcba98},
+		gossip.Summary{Mark: 0xab, Listener: "old:5000", Generation: 1_700_000_000},
 		gossip.Matrix{Digest: digest, Columns: []gossip.Address{"a:1", "b:1"}, Rows: []gossip.Row{
 			{Age: time.Minute, Said: gossip.Bits{3}, Suspected: gossip.Bits{2}}, {Left: true}, {},
 		}},
