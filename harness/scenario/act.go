@@ -112,13 +112,14 @@ func (r *run) change(what string, args []string, up bool, do func([]string) erro
 		}
 	}
 	r.say("%s %s", what, describe(args, names))
-	r.folder.event(r.elapsed(), what, names)
+	event := strings.Replace(what, "unplug", "kill", 1) // records and page know only one kind of death
+	r.folder.event(r.elapsed(), event, names)
 	r.recordRunning(names, up) // before a restart, which may last until the verdict is taken back
 	if err := do(names); err != nil {
 		return fmt.Errorf("%s %s: %w", what, strings.Join(names, " "), err)
 	}
 	for _, name := range names {
-		if n := r.nodes[name]; n != nil && (what == "kill" || what == "interrupt" || what == "restart") {
+		if n := r.nodes[name]; n != nil && (event == "kill" || what == "interrupt" || what == "restart") {
 			n.ended = !up
 		}
 	}

@@ -223,7 +223,7 @@ func (r *run) drop(word string, share float64, links []harness.Link) error {
 
 // unplug ends processes together with their machines.
 func (r *run) unplug(args []string) error {
-	return r.change("kill", args, false, func(names []string) error {
+	return r.change("unplug", args, false, func(names []string) error {
 		cluster, ok := r.cluster.(harness.Unplugging)
 		if !ok || !r.options.Holds("unplug") {
 			r.say("unplug: here the process ends, but its machine still answers; sim, docker and local on Linux are silent")

@@ -187,6 +187,7 @@ export class View {
     });
     setText(this.at('rule'), run ? [rule(run), run.note].filter(Boolean).join(' ') : '');
     setAttribute(this.root, 'data-messages', run?.messages === false ? 'no' : 'yes');
+    setAttribute(this.root, 'data-alone', run?.alone ? 'yes' : 'no');
     setAttribute(this.root, 'data-pings', run?.rules?.own ? 'yes' : 'no');
     setText(this.at('headline'), run ? headline(this.history, state, t, Boolean(this.menu) && this.steerable) : '');
     setText(this.at('pattern'), run?.messages === false ? 'This source does not see messages' : pattern(state, t));
