@@ -10,7 +10,7 @@ import (
 // leave tells some peers that the node leaves the cluster, so that nobody takes that for a failure.
 // The process ends when these calls have ended.
 func (p *Machine) leave() {
-	if !p.config.Agree && (p.node == nil || !p.node.Protocol().Pings) {
+	if !p.config.Agree && (p.node == nil || !p.node.Protocol().Leaves()) {
 		p.print("leave needs --agree or the protocol swim: otherwise the other nodes cannot tell a node that leaves from one that fails\n")
 		p.prompt()
 		return

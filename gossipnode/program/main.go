@@ -174,7 +174,7 @@ func (s settings) run(ctx context.Context, stdin io.Reader, stdout, stderr io.Wr
 		if !console {
 			writeConfig(p.Self, seed, p.Log)
 		}
-		if console || s.Agree || own.Pings || own.Library { // these nodes take "leave"
+		if console || s.Agree || own.Leaves() {
 			a.Console(ctx, command.Lines(ctx, stdin, stderr))
 		}
 		return nil

@@ -64,6 +64,20 @@ type Spec struct {
 // rounds, and takes no rule of freshness, suspicion or agreement.
 func (s Spec) Decides() bool { return s.Pings || s.Library || s.kind != nil }
 
+// Leaves reports whether nodes can say that they leave, also without [Config.Agree].
+func (s Spec) Leaves() bool { return s.Pings || s.Library }
+
+// Reason returns why a node usually suspects a peer.
+func (s Spec) Reason() Reason {
+	switch {
+	case s.kind != nil:
+		return Detected
+	case s.Pings:
+		return Unanswered
+	}
+	return Silent
+}
+
 // Opaque reports whether only the detector reads the protocol's messages. A node then knows the versions only of
 // the peers that send to it.
 func (s Spec) Opaque() bool { return s.kind != nil }

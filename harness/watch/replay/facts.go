@@ -331,16 +331,12 @@ func (f *facts) vector(at time.Duration, r machine.Suspects) {
 // reason guesses why an observer has changed its opinion, because reports do not say so.
 func (f *facts) reason(at time.Duration, p viewer.Pair, suspected bool) string {
 	switch {
-	case f.spec.Opaque() && suspected:
-		return string(protocol.Detected)
-	case f.spec.Pings && suspected:
-		return string(protocol.Unanswered)
 	case !suspected:
 		return string(protocol.Heard)
 	case f.spec.Slots && viewer.Seconds(at-f.state.News[p].Heard) < f.run.Fail:
 		return string(protocol.MissedSlot)
 	}
-	return string(protocol.Silent)
+	return string(f.spec.Reason())
 }
 
 // voices reports whose opinions count. These are the observers that have sent a report within
