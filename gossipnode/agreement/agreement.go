@@ -46,6 +46,7 @@ type State struct {
 	cutOff   bool
 	full     bool
 	now      time.Time
+	slept    time.Time // when the node last began to stand still
 	woke     time.Time // when the node last went on after it had stood still
 	stirred  time.Time // see CalmSince
 	stale    *member   // the member with the oldest news, if this heartbeat is to call it
@@ -153,12 +154,20 @@ func (s *State) wake(now time.Time) {
 	if now.Sub(s.now) <= max(s.config.Fail/2, 2*s.config.Heartbeat) {
 		return
 	}
-	s.woke = now
+	s.slept, s.woke = s.now, now
 	for _, m := range s.sorted {
 		if m.status != Dead {
 			m.silence = silence{}
 		}
 	}
+}
+
+// queued returns for how long a message may have waited to be read, because the node has stood still.
+func (s *State) queued() time.Duration {
+	if s.slept.IsZero() || s.now.Sub(s.woke) >= s.config.Heartbeat {
+		return 0
+	}
+	return s.woke.Sub(s.slept)
 }
 
 func (s *State) beat(in Beat) {

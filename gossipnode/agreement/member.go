@@ -73,6 +73,7 @@ func (s *State) hear(in Heard) {
 		if i < len(in.Rows) {
 			row, aged = in.Rows[i], true
 		}
+		row.Age += s.queued()
 		m := s.members[e.Address]
 		if m == nil && len(s.members) >= MaxMembers {
 			s.sayFull()
