@@ -162,12 +162,13 @@ func (s *State) wake(now time.Time) {
 	}
 }
 
-// queued returns for how long a message may have waited to be read, because the node has stood still.
-func (s *State) queued() time.Duration {
+// arrival returns since when a message may have waited to be read. It is earlier than now after the node has stood
+// still.
+func (s *State) arrival() time.Time {
 	if s.slept.IsZero() || s.now.Sub(s.woke) >= s.config.Heartbeat {
-		return 0
+		return s.now
 	}
-	return s.woke.Sub(s.slept)
+	return s.slept
 }
 
 func (s *State) beat(in Beat) {

@@ -73,7 +73,6 @@ func (s *State) hear(in Heard) {
 		if i < len(in.Rows) {
 			row, aged = in.Rows[i], true
 		}
-		row.Age += s.queued()
 		m := s.members[e.Address]
 		if m == nil && len(s.members) >= MaxMembers {
 			s.sayFull()
@@ -111,7 +110,7 @@ func (s *State) readEntry(m *member, e gossip.DigestEntry, row gossip.Row, aged,
 	m.generation, m.heartbeat, m.decides = e.Generation, e.Heartbeat, e.AppVersion == gossip.AppVersionDeciding
 	m.proven = m.proven || proof
 	if aged {
-		m.beatAt = s.now.Add(-row.Age)
+		m.beatAt = s.arrival().Add(-row.Age)
 		m.alive(m.beatAt)
 	}
 	m.outOfReach = m.outOfReach && !m.restarted
@@ -127,7 +126,7 @@ func (s *State) readRow(m *member, e gossip.DigestEntry, row gossip.Row, columns
 	was := m.opinions
 	m.opinions = opinions{columns, row.Said, row.Suspected}
 	m.row, m.hasRow = reported, true
-	m.rowAt = s.now.Add(-row.Age - time.Duration(row.Behind)*s.config.Heartbeat)
+	m.rowAt = s.arrival().Add(-row.Age).Add(-time.Duration(row.Behind) * s.config.Heartbeat)
 	for i := range row.Suspected.Below(len(columns)) {
 		accused := s.members[columns[i]]
 		// An accusation that lasts counts again, because the node may have missed that it ended and began anew.

@@ -52,6 +52,7 @@ func TestMissedDeathsAgain(t *testing.T) {
 		{"library", 14672, "a calm member keeps the slow answers of long ago in mind"},
 		{"library", 39844, "a member takes its own pause for a slow answer"},
 		{"library", 57672, "a member passes on what has waited during its pause as if it were new"},
+		{"library", 80231, "news of unknown age, read after a pause, lies in the future"},
 		{"swim", 630, "the name of the dead leads to a member that does not know it"},
 	} {
 		if f := play(t, DrawFor(c.seed, faults.Detector{Protocol: c.protocol})).Failure; f != nil {
