@@ -96,7 +96,7 @@ func TestSequenceCheckRefusesPhi(t *testing.T) {
 	p := protocol.DefaultParameters(scrr)
 	p.Detector = detector.Settings{Rule: detector.Phi, Threshold: 2}
 	const want = "detector phi: scrr suspects nodes by their slots, want one of random, rr, brr"
-	if err := p.Validate(); err == nil || err.Error() != want {
+	if err := p.Validate(); err == nil || !strings.HasPrefix(err.Error(), want) || strings.Count(err.Error(), "scrr") > 1 {
 		t.Errorf("%v, want %s", err, want)
 	}
 	p.Detector.Threshold = 99

@@ -23,7 +23,9 @@ const phiThreshold = 1
 // death soonest by the rules. If several are equal, brr comes first, and the timeout before phi.
 func kinds(nodes int, alone bool) []Candidate {
 	var all []Candidate
-	for _, p := range slices.Backward(protocol.All()) {
+	protocols := protocol.All()
+	slices.Reverse(protocols[:4]) // the original's, of which brr is the last
+	for _, p := range protocols {
 		c := Candidate{Parameters: protocol.DefaultParameters(p), Alone: alone}
 		all = append(all, c)
 		c.Freshness = protocol.Emission

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"gossiprpc/harness"
@@ -91,6 +92,7 @@ func (c contest) inRealTime(ctx context.Context, screen *terminal.Screen, backen
 		return err
 	}
 	how := fmt.Sprintf("in real time, BACKEND=%s, means of %d runs", b.Name(), c.Repeat)
+	how = strings.Replace(how, "means of 1 runs", "one run", 1)
 	c.print(screen, how, results)
 	for i, on := range backends {
 		if foreign, ok := on.(harness.Foreign); ok {
