@@ -37,6 +37,11 @@ type figure struct {
 	detail     string
 }
 
+// add adds a round. format prints both values.
+func (f *figure) add(format string, ours, theirs float64) {
+	f.ratios, f.detail = append(f.ratios, theirs/ours), fmt.Sprintf(format, ours, theirs)
+}
+
 func (f figure) median() float64 {
 	sorted := slices.Sorted(slices.Values(f.ratios))
 	return sorted[len(sorted)/2]
@@ -89,8 +94,6 @@ func (m measurement) compare(ctx context.Context, what string, ours side, peers 
 			return nil, fmt.Errorf("%s by %s: %w", what, s.name, err)
 		}
 	}
-	var first float64
-	last := make([]float64, len(peers))
 	for round := range m.rounds {
 		if err := ctx.Err(); err != nil {
 			return nil, err
@@ -100,23 +103,16 @@ func (m measurement) compare(ctx context.Context, what string, ours side, peers 
 		if err != nil {
 			return nil, err
 		}
-		first = own
 		for i := range peers {
 			theirs, err := peers[i].cost()
 			if err != nil {
 				return nil, err
 			}
-			last[i] = theirs
-			figures[i].ratios = append(figures[i].ratios, theirs/own)
+			figures[i].add("%.3g us, %.3g us", own*1e6, theirs*1e6)
 		}
-	}
-	for i := range figures {
-		figures[i].detail = fmt.Sprintf("%s, %s", micro(first), micro(last[i]))
 	}
 	return figures, nil
 }
-
-func micro(seconds float64) string { return fmt.Sprintf("%.3g us", seconds*1e6) }
 
 // peer is a side that ours is compared with. wanted is how many times as fast ours should be.
 type peer struct {

@@ -82,16 +82,16 @@ func TestAllSidesWork(t *testing.T) {
 		t.Fatal(err)
 	}
 	const rest = "a node of 8 at rest"
-	if len(nodes) != 2 || told[rest] != 3 {
+	if len(nodes) != 4 || told[rest] != 3 {
 		t.Errorf("%d figures of nodes, told %d", len(nodes), told[rest])
 	}
 	for i := range nodes {
 		nodes[i].what = rest
 	}
-	delete(told, rest+": two clusters join")
+	delete(told, rest+": the clusters join")
 	all := slices.Concat(codecs, served, []figure{monitor}, nodes)
-	if len(all) != 8 || len(told) != 5 {
-		t.Errorf("%d figures of %v, want 8 of 5 kinds", len(all), told)
+	if len(all) != 10 || len(told) != 5 {
+		t.Errorf("%d figures of %v, want 10 of 5 kinds", len(all), told)
 	}
 	for _, f := range all {
 		if len(f.ratios) != 3 || f.median() <= 0 || told[f.what] != 3 {

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
@@ -16,43 +17,65 @@ import (
 	"gossiprpc/harness/peers/interop"
 )
 
-// A node may use as much processor time as Python's node, and half of the memory of the original's.
-// The original's node took 37 MB resident on a machine where Python's, which is leaner, took 26 MB.
+// A node may use a third more processor time than a Go program that only makes the same calls. The ratio to Python's
+// node depends on the machine, for both programs. A node may use half of the memory of the original's, which took
+// 37 MB resident on a machine where Python's, which is leaner, took 26 MB.
 const (
-	wantedTime   = 1
+	wantedTime   = 0.75
 	wantedMemory = 2 * 26.0 / 37
 )
 
-// clusterNodes is the number of nodes in each of the two clusters.
+// clusterNodes is the number of nodes in each cluster.
 const clusterNodes = 8
 
-// running is a cluster, with the processor time that its nodes have used.
+// running is the nodes of a cluster.
 type running struct {
-	cluster harness.Cluster
-	spent   time.Duration // processor time of all nodes, up to the last look
+	pids  []int
+	spent time.Duration // processor time of all nodes, up to the last look
 }
 
-// look returns the processor time that all nodes have used since the last look, and their memory.
+// look returns the seconds of processor time that a node has used since the last look, and its bytes of memory.
 // The memory of a node is what it holds alone, and its part of what processes share.
-func (c *running) look() (spent time.Duration, memory int64, err error) {
-	for _, name := range c.cluster.Nodes() {
-		pid := c.cluster.(local.Processes).PID(name)
-		u, err := usage.Of(pid)
-		if err != nil {
+func (c *running) look() (seconds, memory float64, err error) {
+	before := c.spent
+	c.spent = 0
+	for _, pid := range c.pids {
+		u, errOf := usage.Of(pid)
+		share, errShare := usage.Share(pid)
+		if err := errors.Join(errOf, errShare); err != nil {
 			return 0, 0, err
 		}
-		share, err := usage.Share(pid)
-		if err != nil {
-			return 0, 0, err
-		}
-		spent, memory = spent+u.CPU, memory+share
+		c.spent, memory = c.spent+u.CPU, memory+float64(share)
 	}
-	spent, c.spent = spent-c.spent, spent
-	return spent, memory, nil
+	return (c.spent - before).Seconds() / clusterNodes, memory / clusterNodes, nil
 }
 
-// nodes compares the nodes of two clusters that run at the same time, and in which nothing happens.
-// One cluster is ours. The other has Python programs that behave like the original.
+// startBare starts the baseline: a program that stands for the monitor, and one for each node. They end with ctx.
+func startBare(ctx context.Context, program string, heartbeat time.Duration) (*running, error) {
+	var all []*process
+	var ports []string
+	for range 1 + clusterNodes {
+		p, err := start(ctx, program, heartbeat.String())
+		if err != nil {
+			return nil, err
+		}
+		port, err := p.port()
+		if err != nil {
+			return nil, err
+		}
+		all, ports = append(all, p), append(ports, strconv.Itoa(port))
+	}
+	_, err := fmt.Fprintln(all[0].In)
+	nodes := &running{}
+	for _, p := range all[1:] {
+		_, failed := fmt.Fprintln(p.In, strings.Join(ports, " "))
+		nodes.pids, err = append(nodes.pids, p.Process.Process.Pid), errors.Join(err, failed)
+	}
+	return nodes, err
+}
+
+// nodes compares the nodes of three clusters that run at the same time, and in which nothing happens. One cluster is
+// ours. One has Python programs that behave like the original, and one has Go programs that only make our calls.
 func (m measurement) nodes(ctx context.Context, folder string) (figures []figure, err error) {
 	const what = "a node of 8 at rest"
 	python, err := interop.NewPython(folder)
@@ -63,11 +86,14 @@ func (m measurement) nodes(ctx context.Context, folder string) (figures []figure
 	random, _ := protocol.ByName("random")
 	spec := harness.ClusterSpec{Parameters: protocol.DefaultParameters(random), Nodes: clusterNodes, Unrecorded: true}
 	spec.Timing = spec.Timing.Scaled(m.speed)
-	m.tell(what+": two clusters join", 0)
-	var clusters []*running
+	m.tell(what+": the clusters join", 0)
+	ctx, end := context.WithCancel(ctx)
+	defer end()
+	var clusters []harness.Cluster
+	var groups []*running
 	defer func() {
 		for _, c := range clusters {
-			err = errors.Join(err, c.cluster.Close())
+			err = errors.Join(err, c.Close())
 		}
 	}()
 	for i, backend := range []*local.Backend{{}, {Instead: python.Instead(clusterNodes, all)}} {
@@ -79,37 +105,47 @@ func (m measurement) nodes(ctx context.Context, folder string) (figures []figure
 		if err != nil {
 			return nil, err
 		}
-		clusters = append(clusters, &running{cluster: c})
+		clusters, groups = append(clusters, c), append(groups, &running{})
+		for _, name := range c.Nodes() {
+			groups[i].pids = append(groups[i].pids, c.(local.Processes).PID(name))
+		}
 	}
-	if err := clusters[0].cluster.Wait(ctx, 2*spec.Timing.Fail); err != nil {
+	baseline, err := startBare(ctx, filepath.Join(folder, "server"), spec.Timing.Heartbeat)
+	if err != nil {
 		return nil, err
 	}
-	const peer = "Python's node"
-	processor := figure{what: what + ", processor time", peer: peer, wanted: wantedTime}
-	memory := figure{what: what + ", memory", peer: peer, wanted: wantedMemory}
+	if err := clusters[0].Wait(ctx, 2*spec.Timing.Fail); err != nil {
+		return nil, err
+	}
+	const ours, original, bare = 0, 1, 2
+	figures = []figure{
+		{what: what + ", processor time", peer: "only its calls in Go", wanted: wantedTime},
+		{what: what + ", processor time", peer: "Python's node"},
+		{what: "only its calls in Go, processor time", peer: "Python's node"},
+		{what: what + ", memory", peer: "Python's node", wanted: wantedMemory},
+	}
 	for round := range m.rounds + 1 {
-		var spent, held [2]float64
-		for i, c := range clusters {
-			s, h, err := c.look()
-			if err != nil {
+		var spent, held [3]float64
+		for i, c := range append(groups, baseline) {
+			if spent[i], held[i], err = c.look(); err != nil {
 				return nil, err
 			}
-			spent[i], held[i] = s.Seconds()/clusterNodes, float64(h)/clusterNodes
 		}
 		if round > 0 { // round 0 includes the start of the nodes
-			processor.ratios = append(processor.ratios, spent[1]/spent[0])
-			memory.ratios = append(memory.ratios, held[1]/held[0])
+			const cores = "%.2g %%, %.2g %% of a processor"
 			percent := 100 / m.calm.Seconds()
-			processor.detail = fmt.Sprintf("%.2g %%, %.2g %% of a processor", spent[0]*percent, spent[1]*percent)
-			memory.detail = fmt.Sprintf("%.3g MB, %.3g MB", held[0]/1e6, held[1]/1e6)
+			figures[0].add(cores, spent[ours]*percent, spent[bare]*percent)
+			figures[1].add(cores, spent[ours]*percent, spent[original]*percent)
+			figures[2].add(cores, spent[bare]*percent, spent[original]*percent)
+			figures[3].add("%.3g MB, %.3g MB", held[ours]/1e6, held[original]/1e6)
 		}
 		if round == m.rounds {
 			break
 		}
 		m.tell(what, round+1)
-		if err := clusters[0].cluster.Wait(ctx, m.calm); err != nil {
+		if err := clusters[0].Wait(ctx, m.calm); err != nil {
 			return nil, err
 		}
 	}
-	return []figure{processor, memory}, nil
+	return figures, nil
 }

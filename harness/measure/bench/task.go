@@ -114,10 +114,10 @@ func show(screen *terminal.Screen, figures []figure, allocations float64) error 
 	fmt.Fprint(screen, screen.Fill(fmt.Sprintf("The original's monitor is estimated: one call takes it %.1f times as "+
 		"long as Python takes here to read receiveGossip(32). Our monitor may use %d processors, the original runs on "+
 		"one.\n", originalReadings, processors), 0))
-	fmt.Fprint(screen, screen.Fill("The nodes are from two clusters that run side by side, with the protocol random and "+
+	fmt.Fprint(screen, screen.Fill("The nodes are from clusters that run side by side, with the protocol random and "+
 		"the original's intervals. Python's node behaves like the original, but was written for this project and is "+
-		"leaner. Wanted: no more processor time than Python's node, and half of the original's memory. Memory: what a "+
-		"process has alone, and its part of shared memory.\n", 0))
+		"leaner. \"Only its calls\" is a program that makes the calls of our node with net/http, and nothing else. "+
+		"Memory: what a process has alone, and its part of shared memory; wanted is half of the original's.\n", 0))
 	if allocations > mostAllocations {
 		slow++
 	}

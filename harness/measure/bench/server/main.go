@@ -1,15 +1,20 @@
 // Command server is this project's server, with methods that do nothing. Package bench calls it. It
 // prints its port, and ends when its standard input does.
+//
+// With a heartbeat interval as its argument it is the baseline for a node: see bare. It then reads a line of ports.
 package main
 
 import (
 	"bufio"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"log"
 	"net"
 	"os"
+	"strings"
+	"time"
 
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/wire"
@@ -29,6 +34,14 @@ func run() error {
 		return err
 	}
 	fmt.Println(listener.Addr().(*net.TCPAddr).Port)
+	if len(os.Args) > 1 {
+		heartbeat, errArg := time.ParseDuration(os.Args[1])
+		ports, errIn := bufio.NewReader(os.Stdin).ReadString('\n')
+		if err := errors.Join(errArg, errIn); err != nil {
+			return err
+		}
+		return bare(context.Background(), listener, heartbeat, strings.Fields(ports))
+	}
 	ctx, cancel := context.WithCancel(context.Background())
 	go func() {
 		_, _ = bufio.NewReader(os.Stdin).WriteTo(io.Discard)
