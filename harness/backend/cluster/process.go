@@ -184,8 +184,15 @@ func (c *Cluster) ending(ctx context.Context, p *process) string {
 		log = err.Error()
 	}
 	log = strings.TrimSpace(log)
-	return status + ": " + log[strings.LastIndexByte(log, '\n')+1:]
+	last := log[strings.LastIndexByte(log, '\n')+1:]
+	if greeting.MatchString(last) {
+		return status
+	}
+	return status + ": " + last
 }
+
+// greeting matches the lines that our processes log at their start. They do not explain an end.
+var greeting = regexp.MustCompile(`^(listening on|locked with|not locked:) `)
 
 // blame adds the last output to an error about a user's program. It returns errors about other
 // processes, and about a run that was stopped, unchanged.

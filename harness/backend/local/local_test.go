@@ -129,9 +129,9 @@ func TestProcessThatEndsByItselfIsNoticed(t *testing.T) {
 		t.Fatal("cannot kill node2", err)
 	}
 	err := live.Poll(t.Context(), "the end", func() (bool, error) { return false, c.Wait(t.Context(), 0) })
-	if !errors.Is(err, harness.ErrEnded) ||
-		!strings.Contains(err.Error(), "node2") {
-		t.Errorf("Wait: %v, want node2 %v", err, harness.ErrEnded)
+	if !errors.Is(err, harness.ErrEnded) || !strings.Contains(err.Error(), "node2") ||
+		strings.Contains(err.Error(), "locked") {
+		t.Errorf("Wait: %v, want node2 %v, without the lines of its start", err, harness.ErrEnded)
 	}
 }
 

@@ -105,7 +105,7 @@ func (c *liveCluster) pass(ctx context.Context) {
 // tell reports why a run has ended, on the terminal and on the page. It must be called only after
 // the run's follower has ended.
 func (c *liveCluster) tell(why string) {
-	c.options.Progress.Event(0, why)
+	c.options.Progress.Event(c.last, why)
 	c.hub.Put(c.last, viewer.EndOfRun{Text: why})
 }
 
