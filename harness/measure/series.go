@@ -1,6 +1,7 @@
 package measure
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"sync"
@@ -12,6 +13,7 @@ import (
 // Series is a trial that is played with several seeds, from its own on.
 type Series struct {
 	Trial
+	Name string // in errors; default: the protocol's
 	Runs int
 	// Play plays one run. If it is nil, the run is simulated.
 	Play func(context.Context, Trial) (history.History, error)
@@ -37,7 +39,7 @@ func Jobs(all ...*Series) (jobs []Job) {
 					h, err = t.Simulate(ctx)
 				}
 				if err != nil {
-					return fmt.Errorf("%s, %d nodes, seed %d: %w", t.Protocol.Name, t.Nodes, t.Seed, err)
+					return fmt.Errorf("%s, %d nodes, seed %d: %w", cmp.Or(s.Name, t.Protocol.Name), t.Nodes, t.Seed, err)
 				}
 				mu.Lock()
 				defer mu.Unlock()

@@ -14,7 +14,6 @@ import (
 
 // entry has the runs of a contestant under one condition, for one kind of judge.
 type entry struct {
-	name  string
 	under condition
 	*measure.Series
 }
@@ -51,7 +50,7 @@ func byCondition(all []entry) [][]entry {
 
 // rows returns the entries of each contestant and judge.
 func rows(all []entry) [][]entry {
-	return grouped(all, func(e entry) string { return e.name + " " + e.judge() })
+	return grouped(all, func(e entry) string { return e.Name + " " + e.judge() })
 }
 
 // print prints the overview, and with DETAILS the tables of each condition.
@@ -67,8 +66,8 @@ func (c contest) print(screen *terminal.Screen, how string, all []entry) {
 	for _, entries := range byCondition(all) {
 		fmt.Fprintf(screen, "\n%d nodes, %s\n", c.Nodes, entries[0].under.title)
 		screen.Table(means(entries))
-		if entries[0].Play == nil && entries[0].name != entries[len(entries)-1].name { // real runs make no pairs
-			fmt.Fprintf(screen, "\ndifference to %s, over the same seeds\n", entries[0].name)
+		if entries[0].Play == nil && entries[0].Name != entries[len(entries)-1].Name { // real runs make no pairs
+			fmt.Fprintf(screen, "\ndifference to %s, over the same seeds\n", entries[0].Name)
 			screen.Table(differences(entries))
 		}
 	}
@@ -96,7 +95,7 @@ func overview(all []entry) terminal.Table {
 	ask("healthy", "failed", history.HealthyFailed, func(e entry) bool { return e.Fault != nil })
 	ask("bytes", "per s", history.Wire, func(e entry) bool { return e.under.atRest() && e.Calm > 0 })
 	for _, row := range rows(all) {
-		cells := []any{row[0].name, row[0].judge()}
+		cells := []any{row[0].Name, row[0].judge()}
 		for _, answer := range answers {
 			cells = append(cells, answer(row))
 		}
@@ -171,7 +170,7 @@ func means(all []entry) terminal.Table {
 	compared := all[0].measures()
 	t := terminal.Table{Columns: columns(compared), More: "; a wider window and the CSV files show more"}
 	for _, e := range all {
-		t.Row(append([]any{e.name, e.judge()}, e.Means(compared)...)...)
+		t.Row(append([]any{e.Name, e.judge()}, e.Means(compared)...)...)
 	}
 	return t
 }
@@ -184,14 +183,14 @@ func differences(all []entry) terminal.Table {
 	for _, e := range all {
 		base := all[0]
 		for _, b := range all {
-			if b.name == base.name && b.judge() == e.judge() {
+			if b.Name == base.Name && b.judge() == e.judge() {
 				base = b
 			}
 		}
-		if e.name == base.name {
+		if e.Name == base.Name {
 			continue
 		}
-		row := []any{e.name, e.judge()}
+		row := []any{e.Name, e.judge()}
 		if e.judge() != base.judge() {
 			row[1] = e.judge() + ", not " + base.judge()
 		}

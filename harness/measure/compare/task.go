@@ -79,10 +79,10 @@ func (c contest) entries(of Contestant, under []condition) (all []entry) {
 			t.Timing = c.Timing
 		}
 		t.Timing = t.Timing.Scaled(of.speed)
-		all = append(all, entry{of.Name, u, &measure.Series{Trial: t, Runs: c.Repeat}})
+		all = append(all, entry{u, &measure.Series{Trial: t, Name: of.Name, Runs: c.Repeat}})
 		if c.Agree && !t.ByNodes() && t.CheckAgree(true) == nil {
 			t.Agree, t.Alone = true, true
-			all = append(all, entry{of.Name, u, &measure.Series{Trial: t, Runs: c.Repeat}})
+			all = append(all, entry{u, &measure.Series{Trial: t, Name: of.Name, Runs: c.Repeat}})
 		}
 	}
 	return all

@@ -17,7 +17,7 @@ import (
 func entryHead() []string { return []string{"contestant", "verdict_by", "nodes", "loss", "slow"} }
 
 func (e entry) cells() []string {
-	return []string{e.name, e.judge(), strconv.Itoa(e.Nodes), measure.Number(e.Loss), measure.Number(e.Slow)}
+	return []string{e.Name, e.judge(), strconv.Itoa(e.Nodes), measure.Number(e.Loss), measure.Number(e.Slow)}
 }
 
 // plain returns the entries that loss and slow tell apart: those with a calm, in which one node dies.
@@ -66,7 +66,7 @@ func (c contest) write(out *terminal.Screen, all []entry) error {
 	for _, entries := range byCondition(plain(all)) {
 		drawn := figures.Contest{Title: entries[0].under.title}
 		for _, e := range entries {
-			drawn.Rivals = append(drawn.Rivals, figures.Rival{Name: e.name + ", " + e.judge(), Histories: e.Histories})
+			drawn.Rivals = append(drawn.Rivals, figures.Rival{Name: e.Name + ", " + e.judge(), Histories: e.Histories})
 		}
 		contests = append(contests, drawn)
 	}
@@ -84,7 +84,7 @@ func (c contest) write(out *terminal.Screen, all []entry) error {
 // measured. Contestants that differ only in what follows a colon make one curve.
 func (c contest) drawPatience(out *terminal.Screen, name, how string, all []entry) error {
 	system := func(e entry) string {
-		base, _, _ := strings.Cut(e.name, ":")
+		base, _, _ := strings.Cut(e.Name, ":")
 		if !e.ByNodes() {
 			return base + " with a monitor"
 		}
@@ -92,7 +92,7 @@ func (c contest) drawPatience(out *terminal.Screen, name, how string, all []entr
 	}
 	var points []figures.Patience
 	for _, row := range rows(all) {
-		_, setting, _ := strings.Cut(row[0].name, ":")
+		_, setting, _ := strings.Cut(row[0].Name, ":")
 		p := figures.Patience{System: system(row[0]), Setting: setting}
 		for _, e := range row {
 			switch e.under.name {
