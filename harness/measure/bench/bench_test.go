@@ -82,16 +82,19 @@ func TestAllSidesWork(t *testing.T) {
 		t.Fatal(err)
 	}
 	const rest = "a node of 8 at rest"
-	if len(nodes) != 4 || told[rest] != 3 {
+	if len(nodes) != 3 || told[rest] != 3 {
 		t.Errorf("%d figures of nodes, told %d", len(nodes), told[rest])
+	}
+	if want := min(1.3, 0.75*nodes[1].median()); nodes[0].wanted != want {
+		t.Errorf("a node must reach %v, want %v", nodes[0].wanted, want)
 	}
 	for i := range nodes {
 		nodes[i].what = rest
 	}
 	delete(told, rest+": the clusters join")
 	all := slices.Concat(codecs, served, []figure{monitor}, nodes)
-	if len(all) != 10 || len(told) != 5 {
-		t.Errorf("%d figures of %v, want 10 of 5 kinds", len(all), told)
+	if len(all) != 9 || len(told) != 5 {
+		t.Errorf("%d figures of %v, want 9 of 5 kinds", len(all), told)
 	}
 	for _, f := range all {
 		if len(f.ratios) != 3 || f.median() <= 0 || told[f.what] != 3 {

@@ -17,11 +17,12 @@ import (
 	"gossiprpc/harness/peers/interop"
 )
 
-// A node may use a third more processor time than a Go program that only makes the same calls. The ratio to Python's
-// node depends on the machine, for both programs. A node may use half of the memory of the original's, which took
-// 37 MB resident on a machine where Python's, which is leaner, took 26 MB.
+// Python's node should take 1.3 times the processor time of ours. On some machines a Go program that only makes the same
+// calls does not reach that, so three quarters of its ratio are enough. A node may use half of the memory of the
+// original's, which took 37 MB resident on a machine where Python's, which is leaner, took 26 MB.
 const (
-	wantedTime   = 0.75
+	wantedTime   = 1.3
+	wantedOfBare = 0.75
 	wantedMemory = 2 * 26.0 / 37
 )
 
@@ -119,7 +120,6 @@ func (m measurement) nodes(ctx context.Context, folder string) (figures []figure
 	}
 	const ours, original, bare = 0, 1, 2
 	figures = []figure{
-		{what: what + ", processor time", peer: "only its calls in Go", wanted: wantedTime},
 		{what: what + ", processor time", peer: "Python's node"},
 		{what: "only its calls in Go, processor time", peer: "Python's node"},
 		{what: what + ", memory", peer: "Python's node", wanted: wantedMemory},
@@ -134,10 +134,9 @@ func (m measurement) nodes(ctx context.Context, folder string) (figures []figure
 		if round > 0 { // round 0 includes the start of the nodes
 			const cores = "%.2g %%, %.2g %% of a processor"
 			percent := 100 / m.calm.Seconds()
-			figures[0].add(cores, spent[ours]*percent, spent[bare]*percent)
-			figures[1].add(cores, spent[ours]*percent, spent[original]*percent)
-			figures[2].add(cores, spent[bare]*percent, spent[original]*percent)
-			figures[3].add("%.3g MB, %.3g MB", held[ours]/1e6, held[original]/1e6)
+			figures[0].add(cores, spent[ours]*percent, spent[original]*percent)
+			figures[1].add(cores, spent[bare]*percent, spent[original]*percent)
+			figures[2].add("%.3g MB, %.3g MB", held[ours]/1e6, held[original]/1e6)
 		}
 		if round == m.rounds {
 			break
@@ -147,5 +146,6 @@ func (m measurement) nodes(ctx context.Context, folder string) (figures []figure
 			return nil, err
 		}
 	}
+	figures[0].wanted = min(wantedTime, wantedOfBare*figures[1].median())
 	return figures, nil
 }

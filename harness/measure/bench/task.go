@@ -117,6 +117,7 @@ func show(screen *terminal.Screen, figures []figure, allocations float64) error 
 	fmt.Fprint(screen, screen.Fill("The nodes are from clusters that run side by side, with the protocol random and "+
 		"the original's intervals. Python's node behaves like the original, but was written for this project and is "+
 		"leaner. \"Only its calls\" is a program that makes the calls of our node with net/http, and nothing else. "+
+		"The node must reach 1.3, or three quarters of that program's ratio. "+
 		"Memory: what a process has alone, and its part of shared memory; wanted is half of the original's.\n", 0))
 	if allocations > mostAllocations {
 		slow++

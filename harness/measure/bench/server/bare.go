@@ -25,9 +25,11 @@ type wakeUp struct {
 	calls          []call
 }
 
+// wakeUps are the same in all programs, because the nodes of the bench start nearly together too. A program that wakes
+// up just after another one finds warm caches.
 var wakeUps = []wakeUp{
-	{1, rand.Float64(), []call{{1, 175, false}, {3, 890, false}, {10, 850, false}, {12, 100, false}}}, // heartbeat
-	{3, 0, []call{{1, 1700, true}, {1, 6200, false}, {1, 230, false}, {1, 890, false}}},               // round
+	{1, 0.5, []call{{1, 175, false}, {3, 890, false}, {10, 850, false}, {12, 100, false}}}, // heartbeat
+	{3, 0, []call{{1, 1700, true}, {1, 6200, false}, {1, 230, false}, {1, 890, false}}},    // round
 	{3, 1, []call{{1, 890, false}}}, // suspicion
 }
 
