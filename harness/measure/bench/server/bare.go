@@ -56,7 +56,11 @@ func bare(ctx context.Context, l net.Listener, heartbeat time.Duration, ports []
 func (w wakeUp) run(ctx context.Context, heartbeat time.Duration, ports []string, body []byte) error {
 	period, offset := time.Duration(w.period*float64(heartbeat)), time.Duration(w.offset*float64(heartbeat))
 	for n := 0; ; n++ {
-		time.Sleep(time.Until(time.Now().Add(-offset).Truncate(period).Add(period + offset)))
+		select {
+		case <-time.After(time.Until(time.Now().Add(-offset).Truncate(period).Add(period + offset))):
+		case <-ctx.Done():
+			return ctx.Err()
+		}
 		for _, c := range w.calls {
 			if n%c.every != 0 {
 				continue
