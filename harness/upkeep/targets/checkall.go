@@ -38,12 +38,12 @@ func raceFlag(ctx context.Context, out io.Writer) []string {
 }
 
 // unraced are the packages that are tested without the race detector. They only calculate in
-// virtual time, and take ten times as long with it. The tests of harness/sim run the same
-// code under the race detector.
+// virtual time, and take ten times as long with it. The tests of harness/measure run simulations
+// side by side under the race detector.
 var unraced = []string{
 	"gossiprpc/harness/faults/chaos", "gossiprpc/harness/faults/small", "gossiprpc/harness/measure/figures",
 	"gossiprpc/harness/sim/claims", "gossiprpc/harness/sim/truth", "gossiprpc/harness/faults",
-	"gossiprpc/docs/tutorial",
+	"gossiprpc/harness/sim", "gossiprpc/docs/tutorial",
 }
 
 // inRealTime are the packages whose tests mostly wait for clusters, containers and the browser. They run one after
@@ -124,9 +124,6 @@ func testAll(ctx context.Context, out io.Writer, environ []string) error {
 	}
 	fmt.Fprintln(out, "build, vet and lint, licences, the same bytes twice, tests, chaos, some mutants,\n"+
 		"scenarios, nodes in other languages, soak, scenarios in containers, replay: up to 40 minutes on two cores")
-	if err := build(ctx, out); err != nil {
-		return err
-	}
 	race := raceFlag(ctx, out)
 	later, err := os.CreateTemp("", "gossiprpc-test-*.txt")
 	if err != nil {
@@ -171,6 +168,7 @@ func move(out io.Writer, file *os.File) error {
 // runs beside it.
 func calculate(ctx context.Context, s *stages, race []string, v settings.Values) (t testCounts) {
 	s.errs = append(s.errs, yieldToOthers())
+	s.run("build", func() error { return build(ctx, s.out) })
 	s.run("vet and lint", func() error { return errors.Join(tidy(ctx, s.out), vet(ctx, s.out), lint(ctx, s.out)) })
 	s.run("licences", func() error { return licences(ctx, s.out) })
 	s.run("the same bytes twice", func() error { return reproducible(ctx, s.out) })
