@@ -124,6 +124,9 @@ func testAll(ctx context.Context, out io.Writer, environ []string) error {
 	}
 	fmt.Fprintln(out, "build, vet and lint, licences, the same bytes twice, tests, chaos, some mutants,\n"+
 		"scenarios, nodes in other languages, soak, scenarios in containers, replay: up to 40 minutes on two cores")
+	if _, err := local.Build(ctx); err != nil { // otherwise tests would write the programs at the same time
+		return err
+	}
 	race := raceFlag(ctx, out)
 	later, err := os.CreateTemp("", "gossiprpc-test-*.txt")
 	if err != nil {
