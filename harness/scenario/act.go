@@ -112,7 +112,10 @@ func (r *run) change(what string, args []string, up bool, do func([]string) erro
 		}
 	}
 	r.say("%s %s", what, describe(args, names))
-	event := strings.Replace(what, "unplug", "kill", 1) // records and page know only one kind of death
+	event := what
+	if what == "unplug" { // the records and the page know only one kind of death
+		event = "kill"
+	}
 	r.folder.event(r.elapsed(), event, names)
 	r.recordRunning(names, up) // before a restart, which may last until the verdict is taken back
 	if err := do(names); err != nil {

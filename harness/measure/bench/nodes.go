@@ -17,9 +17,10 @@ import (
 	"gossiprpc/harness/peers/interop"
 )
 
-// Python's node should take 1.3 times the processor time of ours. On some machines a Go program that only makes the same
-// calls does not reach that, so three quarters of its ratio are enough. A node may use half of the memory of the
-// original's, which took 37 MB resident on a machine where Python's, which is leaner, took 26 MB.
+// Python's node should take 1.3 times the processor time of ours. The baseline, a Go program that only makes the same
+// calls, does not always reach that. So three quarters of the baseline's ratio are enough too.
+//
+// A node may use half of the memory of the original's node, which took 37 MB resident where Python's took 26 MB.
 const (
 	wantedTime   = 1.3
 	wantedOfBare = 0.75

@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"gossiprpc/harness"
@@ -92,7 +91,9 @@ func (c contest) inRealTime(ctx context.Context, screen *terminal.Screen, backen
 		return err
 	}
 	how := fmt.Sprintf("in real time, BACKEND=%s, means of %d runs", b.Name(), c.Repeat)
-	how = strings.Replace(how, "means of 1 runs", "one run", 1)
+	if c.Repeat == 1 {
+		how = fmt.Sprintf("in real time, BACKEND=%s, one run", b.Name())
+	}
 	c.print(screen, how, results)
 	for i, on := range backends {
 		if foreign, ok := on.(harness.Foreign); ok {

@@ -1,7 +1,8 @@
 // Command server is this project's server, with methods that do nothing. Package bench calls it. It
 // prints its port, and ends when its standard input does.
 //
-// With a heartbeat interval as its argument it is the baseline for a node: see bare. It then reads a line of ports.
+// With a heartbeat interval as its argument the command is the baseline for a node: see bare. It then reads a line of
+// ports, and runs until it is killed.
 package main
 
 import (
