@@ -1,9 +1,13 @@
 package check
 
 import (
+	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"net"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"os/exec"
 	"runtime"
@@ -19,6 +23,7 @@ import (
 	"gossiprpc/harness/check/judge"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
+	"gossiprpc/internal/xmlrpc"
 )
 
 // asNode is the variable that makes the test program behave as this project's node.
@@ -186,6 +191,32 @@ func TestTakenPort(t *testing.T) {
 	s := &stage{ctx: t.Context(), address: gossip.Address(l.Addr().String())}
 	if err := s.ended(); !errors.Is(err, errPortTaken) {
 		t.Errorf("%v, want %v", err, errPortTaken)
+	}
+}
+
+// TestHangingUpIsNoMisuse checks that a program is not blamed for a correct call whose answer it has not waited for.
+func TestHangingUpIsNoMisuse(t *testing.T) {
+	s, err := climber(t, "rr", ourNode(t)).newStage(t.Context(), 1, 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	provider, err := net.ResolveTCPAddr("tcp", string(s.names()[judge.Provider]))
+	if err != nil {
+		t.Error(err)
+	}
+	gone, hangUp := context.WithCancel(context.WithValue(t.Context(), http.LocalAddrContextKey, provider))
+	hangUp()
+	const calls = 40 // a method notices only by chance that its caller has gone
+	for range calls {
+		r := httptest.NewRequestWithContext(gone, http.MethodPost, "/RPC2", bytes.NewReader(xmlrpc.AppendCall(nil, "getMapping")))
+		r.Header.Set("Content-Type", "text/xml")
+		s.http.Handler.ServeHTTP(httptest.NewRecorder(), r)
+	}
+	if tr := s.transcript(); len(tr.Messages) != calls || judge.Misuse(tr) != nil {
+		t.Errorf("%d calls are recorded, want %d; the complaint is %+v", len(tr.Messages), calls, judge.Misuse(tr))
+	}
+	if err := s.close(); err != nil {
+		t.Error(err)
 	}
 }
 
