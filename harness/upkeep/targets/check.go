@@ -103,7 +103,7 @@ func test(ctx context.Context, out io.Writer) error {
 		if err != nil {
 			return err
 		}
-		t, err = goTest(ctx, out, ".", []string{"-short", "-vet=off"}, packages...)
+		t, err = goTest(ctx, out, ".", nil, []string{"-short", "-vet=off"}, packages...)
 		return err
 	})
 	if t.skipped > 0 {

@@ -72,11 +72,11 @@ func otherTests(ctx context.Context, out io.Writer, race []string) (testCounts, 
 	if err != nil {
 		return testCounts{}, err
 	}
-	t, err := goTest(ctx, out, ".", slices.Concat(race, testFlags), under...)
-	rest, errRest := goTest(ctx, out, ".", testFlags, unraced...)
+	t, err := goTest(ctx, out, ".", nil, slices.Concat(race, testFlags), under...)
+	rest, errRest := goTest(ctx, out, ".", []string{"GOGC=400"}, testFlags, unraced...) // saves a fifth of the time
 	t, err = t.plus(rest), errors.Join(err, errRest)
 	for _, module := range []string{"deploy/kubernetes/check", "harness/peers/memberlist"} {
-		more, errMore := goTest(ctx, out, module, nil, "./...")
+		more, errMore := goTest(ctx, out, module, nil, nil, "./...")
 		t, err = t.plus(more), errors.Join(err, errMore)
 	}
 	return t, err
@@ -196,7 +196,7 @@ func calculate(ctx context.Context, s *stages, race []string, v settings.Values)
 func useRealTime(ctx context.Context, s *stages, race []string, v settings.Values, o scenario.Options,
 ) (t testCounts, outcomes []scenario.Outcome) {
 	s.run("tests in real time", func() (err error) {
-		t, err = goTest(ctx, s.out, ".", slices.Concat(race, testFlags, []string{"-p", "1"}), inRealTime...)
+		t, err = goTest(ctx, s.out, ".", nil, slices.Concat(race, testFlags, []string{"-p", "1"}), inRealTime...)
 		return err
 	})
 	s.run("scenarios", func() (err error) {

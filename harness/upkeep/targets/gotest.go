@@ -28,8 +28,9 @@ func packagesBut(ctx context.Context, leftOut func(name string) bool) ([]string,
 	return slices.DeleteFunc(strings.Fields(listed), leftOut), err
 }
 
-// goTest runs the tests of packages of the module in dir, and counts them. flags are those of go test.
-func goTest(ctx context.Context, out io.Writer, dir string, flags []string, packages ...string,
+// goTest runs the tests of packages of the module in dir, and counts them. env has further variables of the
+// environment, and flags are those of go test.
+func goTest(ctx context.Context, out io.Writer, dir string, env, flags []string, packages ...string,
 ) (t testCounts, err error) {
 	// With -n, go builds the tool and prints its path. The tool can then run in another module.
 	gotestsum, err := tools.Output(ctx, "go", "tool", "-modfile=harness/upkeep/tools.mod", "-n", "gotestsum")
@@ -47,6 +48,7 @@ func goTest(ctx context.Context, out io.Writer, dir string, flags []string, pack
 		"--packages=" + strings.Join(packages, " "), "--",
 	}, flags)...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = dir, out, out
+	cmd.Env = append(cmd.Environ(), env...)
 	if err = cmd.Run(); err != nil {
 		err = fmt.Errorf("go test: %w", err)
 	}

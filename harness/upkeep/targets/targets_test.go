@@ -37,7 +37,7 @@ func TestWrongUse(t *testing.T) {
 func TestGoTestFails(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := goTest(ctx, io.Discard, ".", nil, "./none"); err == nil {
+	if _, err := goTest(ctx, io.Discard, ".", nil, nil, "./none"); err == nil {
 		t.Error("a run that could not start went well")
 	}
 }
@@ -96,7 +96,7 @@ func TestSecondTry(t *testing.T) {
 				}
 			}
 			var out strings.Builder
-			got, err := goTest(t.Context(), &out, dir, []string{"-vet=off"}, ".")
+			got, err := goTest(t.Context(), &out, dir, nil, []string{"-vet=off"}, ".")
 			s := stages{out: &out, errs: []error{err}}
 			err = s.conclude(terminal.On(&out), got)
 			lines := strings.Split(strings.TrimSpace(out.String()), "\n")
