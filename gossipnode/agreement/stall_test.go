@@ -83,6 +83,24 @@ func TestOutage(t *testing.T) {
 	}
 }
 
+// TestAgeAfterAPause lets a read gossip of b after a pause of a minute. The gossip may have waited for all that time.
+func TestAgeAfterAPause(t *testing.T) {
+	s := agreement.New(agreement.Config{Self: "a:1", Heartbeat: time.Second, Fail: fail})
+	began := time.Unix(1000, 0)
+	s.Step(began, agreement.Beat{Generation: 1, Heartbeat: 1})
+	for i, c := range []struct{ readAt, wantAge time.Duration }{
+		{time.Second, 0},
+		{61 * time.Second, time.Minute},
+		{62 * time.Second, 0}, // all that has waited is read by now
+	} {
+		now, news := began.Add(c.readAt), entryOf("b:1", int32(i+1))
+		s.Step(now, agreement.Heard{From: "b:1", Digest: news})
+		if age := s.Matrix(now, news).Rows[0].Age; age != c.wantAge {
+			t.Errorf("news that is read after %v is passed on with the age %v, want %v", c.readAt, age, c.wantAge)
+		}
+	}
+}
+
 func entryOf(a gossip.Address, heartbeat int32) gossip.Digest {
 	return gossip.Digest{{Address: a, AppVersion: gossip.AppVersionDeciding, Generation: 1, Heartbeat: heartbeat}}
 }
