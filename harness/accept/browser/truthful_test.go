@@ -1,6 +1,7 @@
 package browser
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"regexp"
@@ -82,6 +83,16 @@ func ringOfBars(ctx context.Context, t *testing.T, _ *simulated) {
 	await(ctx, t, "the nodes stand by their numbers", `(({ ring, state }) =>
 		ring.layout.order.every((i, place) => state.name(i) === 'node' + (place + 1)))(gossip.views[0])`)
 	await(ctx, t, "the caption names the order of calls", shows("pattern")+`.endsWith('order of addresses')`)
+}
+
+// legendOfTheMonitor checks that the legend explains the monitor's signs only in a cluster that has a monitor.
+func legendOfTheMonitor(ctx context.Context, t *testing.T, run *simulated) {
+	const explained = `[...document.querySelectorAll('.legend .monitored')].some((e) => getComputedStyle(e).display !== 'none')`
+	visit(ctx, t, serveStream(t, run.lines)+"#t=30")
+	await(ctx, t, "the legend has the monitor's signs", explained)
+	alone := bytes.Replace(run.lines, []byte(`"k":"run",`), []byte(`"k":"run","alone":true,`), 1)
+	visit(ctx, t, serveStream(t, alone)+"#t=30")
+	await(ctx, t, "the legend leaves them out", `gossip.views[0].state.run?.alone && !`+explained)
 }
 
 // openedLate opens the page of a scenario long after the first death.

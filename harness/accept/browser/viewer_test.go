@@ -130,6 +130,7 @@ func TestViewer(t *testing.T) {
 		{"a finger on the matrix", fingerOnTheMatrix},
 		{"projector", projector},
 		{"ring of bars", ringOfBars},
+		{"legend without a monitor", legendOfTheMonitor},
 		{"opened after the first death", openedLate},
 		{"faster", func(ctx context.Context, t *testing.T, _ *simulated) { faster(ctx, t, runLab(t)) }},
 		{"page of a file", pageOfAFile},
