@@ -47,11 +47,11 @@ var unraced = []string{
 }
 
 // inRealTime are the packages whose tests mostly wait for clusters, containers and the browser. They run one after
-// the other, beside stages that calculate.
+// the other, beside stages that calculate. With the low priority of those stages their nodes would miss their times.
 var inRealTime = []string{
 	"gossiprpc/harness/accept/archive", "gossiprpc/harness/accept/attacks", "gossiprpc/harness/accept/browser",
 	"gossiprpc/harness/accept/byhand", "gossiprpc/harness/accept/scrape", "gossiprpc/harness/backend/docker",
-	"gossiprpc/harness/backend/swarm",
+	"gossiprpc/harness/backend/swarm", "gossiprpc/harness/check",
 }
 
 // ciSeeds is the number of seeds of chaos that CI plays, which takes about a minute.
