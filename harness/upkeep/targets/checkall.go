@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +12,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"golang.org/x/sync/errgroup"
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/local"
@@ -47,12 +50,16 @@ var unraced = []string{
 }
 
 // inRealTime are the packages whose tests mostly wait for clusters, containers and the browser. They run one after
-// the other, beside stages that calculate. With the low priority of those stages their nodes would miss their times.
+// the other, beside stages that calculate.
 var inRealTime = []string{
 	"gossiprpc/harness/accept/archive", "gossiprpc/harness/accept/attacks", "gossiprpc/harness/accept/browser",
 	"gossiprpc/harness/accept/byhand", "gossiprpc/harness/accept/scrape", "gossiprpc/harness/backend/docker",
-	"gossiprpc/harness/backend/swarm", "gossiprpc/harness/check",
+	"gossiprpc/harness/backend/swarm",
 }
+
+// ofTiming are the packages whose tests judge the timing of nodes. They need little of the processor, but with a low
+// priority their nodes miss rounds.
+var ofTiming = []string{"gossiprpc/harness/check", "gossiprpc/nodes"}
 
 // ciSeeds is the number of seeds of chaos that CI plays, which takes about a minute.
 const ciSeeds = 2000
@@ -64,10 +71,10 @@ const agreedSeeds = 500
 // machine. The stage "vet and lint" has vetted the tests.
 var testFlags = []string{"-timeout", "30m", "-vet=off"}
 
-// otherTests runs all tests but those of the packages inRealTime, with the race detector where it works.
+// otherTests runs all tests but those of the packages inRealTime and ofTiming, with the race detector where it works.
 func otherTests(ctx context.Context, out io.Writer, race []string) (testCounts, error) {
 	under, err := packagesBut(ctx, func(name string) bool {
-		return slices.Contains(unraced, name) || slices.Contains(inRealTime, name)
+		return slices.Contains(slices.Concat(unraced, inRealTime, ofTiming), name)
 	})
 	if err != nil {
 		return testCounts{}, err
@@ -195,8 +202,9 @@ func calculate(ctx context.Context, s *stages, race []string, v settings.Values)
 // useRealTime runs the stages that wait most of the time. It returns the counts of the tests, and the scenarios.
 func useRealTime(ctx context.Context, s *stages, race []string, v settings.Values, o scenario.Options,
 ) (t testCounts, outcomes []scenario.Outcome) {
+	flags := slices.Concat(race, testFlags, []string{"-p", "1"})
 	s.run("tests in real time", func() (err error) {
-		t, err = goTest(ctx, s.out, ".", nil, slices.Concat(race, testFlags, []string{"-p", "1"}), inRealTime...)
+		t, err = goTest(ctx, s.out, ".", nil, flags, inRealTime...)
 		return err
 	})
 	s.run("scenarios", func() (err error) {
@@ -204,9 +212,18 @@ func useRealTime(ctx context.Context, s *stages, race []string, v settings.Value
 		return err
 	})
 	s.run("nodes in other languages", func() error {
+		var beside errgroup.Group
+		var text bytes.Buffer
+		var tests testCounts
+		beside.Go(func() (err error) {
+			tests, err = goTest(ctx, &text, ".", nil, flags, ofTiming...)
+			return err
+		})
 		nodes, err := finishedNodes(ctx, s.out, v)
-		t = t.plus(nodes)
-		return err
+		err = errors.Join(err, beside.Wait())
+		t = t.plus(nodes).plus(tests)
+		_, errOut := text.WriteTo(s.out)
+		return errors.Join(err, errOut)
 	})
 	s.run("soak", func() error { return ciSoaked(ctx, s.out, v) })
 	s.run("scenarios in containers", func() error {
