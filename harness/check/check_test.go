@@ -163,6 +163,25 @@ func leaveStray(t *testing.T, check func(Options) error) {
 	}
 }
 
+// TestStagesEndOnlyTheirOwn checks that a stage spares the program of another one that has drawn the same port.
+func TestStagesEndOnlyTheirOwn(t *testing.T) {
+	var marks [2]string
+	for i := range marks {
+		s, err := climber(t, "rr", ourNode(t)).newStage(t.Context(), 1, 1)
+		if err != nil {
+			t.Fatal(err)
+		}
+		s.address = "127.0.0.1:12000"
+		marks[i] = s.mark
+		if err := s.close(); err != nil {
+			t.Error(err)
+		}
+	}
+	if marks[0] == marks[1] {
+		t.Errorf("both programs get the mark %q", marks[0])
+	}
+}
+
 // TestUnmarked checks that programs without a mark are never ended.
 func TestUnmarked(t *testing.T) {
 	if pids, err := having(""); len(pids) > 0 || err != nil {

@@ -4,10 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"path"
 	"strings"
-	"time"
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
@@ -39,7 +37,7 @@ func (c *climb) cluster(ctx context.Context, mix, name string) error {
 	if err != nil {
 		return err
 	}
-	mark := fmt.Sprintf("%d-%d", os.Getpid(), time.Now().UnixNano())
+	mark := newMark()
 	o, err := c.scenario(mix, mark)
 	if err != nil {
 		return err

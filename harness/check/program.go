@@ -57,7 +57,7 @@ func (c *climb) newStage(ctx context.Context, step, peers int) (*stage, error) {
 	}
 	s := &stage{
 		params: c.params, nodes: c.nodes, draw: rand.New(rand.NewPCG(c.options.Seed, uint64(step))), client: client,
-		log: c.logOf(step), began: time.Now(),
+		log: c.logOf(step), mark: newMark(), began: time.Now(),
 		servers: map[gossip.Address]string{}, changed: make(chan struct{}, 1),
 		absent: map[string]absence{}, back: map[string]chan struct{}{},
 	}
@@ -95,7 +95,7 @@ func (s *stage) start() error {
 	}
 	defer log.Close()
 	cmd := exec.Command(path, args...) //nolint:noctx // it ends with the stage
-	cmd.Env = append(os.Environ(), own.Unbuffered, marker+s.mark())
+	cmd.Env = append(os.Environ(), own.Unbuffered, marker+s.mark)
 	cmd.Stdout, cmd.Stderr = log, log
 	s.mu.Lock()
 	s.began = time.Now()
@@ -105,9 +105,6 @@ func (s *stage) start() error {
 	}
 	return s.await(0, judge.Registers)
 }
-
-// mark returns the mark of the program for [endStrays].
-func (s *stage) mark() string { return fmt.Sprintf("%d %s", os.Getpid(), s.address) }
 
 // errPortTaken is the error of a program that has ended while another one listens on its port.
 var errPortTaken = errors.New("the command has ended, but a program listens on the node's port: " +

@@ -31,6 +31,7 @@ type stage struct {
 	nodes  *own.Nodes
 	draw   *rand.Rand
 	log    string // file with the program's output
+	mark   string // of the program, for [endStrays]
 	client *xmlrpc.Client
 	http   *http.Server
 	work   sync.WaitGroup
@@ -225,7 +226,7 @@ func (s *stage) close() error {
 	if s.program != nil {
 		_ = s.program.Signal(os.Kill) // it may have ended by itself
 		_ = s.program.End()           // killed, as it should be
-		errStrays = endStrays(s.mark())
+		errStrays = endStrays(s.mark)
 	}
 	err := errors.Join(errStrays, s.http.Close())
 	s.work.Wait()

@@ -1,6 +1,7 @@
 package check
 
 import (
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"os"
@@ -17,6 +18,9 @@ const strayLimit = 5 * time.Second
 // marker is the start of the environment variable that marks a checked program, and all that it starts. Its value is
 // the mark.
 const marker = "GOSSIPRPC_CHECKED="
+
+// newMark returns a mark that no other program has. An address would not do, because two checks can draw the same port.
+func newMark() string { return rand.Text() }
 
 // endStrays kills all programs with a mark. Programs that have left the process group of the submission, for example
 // with setsid, still have inherited its environment. Only Linux shows it, in /proc.
