@@ -83,7 +83,7 @@ func TestOutage(t *testing.T) {
 	}
 }
 
-// TestAgeAfterAPause lets a read gossip of b after a pause of a minute. The gossip may have waited for all that time.
+// TestAgeAfterAPause pauses node a for a minute. The gossip that a reads next may have waited for all that time.
 func TestAgeAfterAPause(t *testing.T) {
 	s := agreement.New(agreement.Config{Self: "a:1", Heartbeat: time.Second, Fail: fail})
 	began := time.Unix(1000, 0)

@@ -163,15 +163,15 @@ func leaveStray(t *testing.T, check func(Options) error) {
 	}
 }
 
-// TestStagesEndOnlyTheirOwn checks that a stage spares the program of another one that has drawn the same port.
-func TestStagesEndOnlyTheirOwn(t *testing.T) {
+// TestMarksDiffer checks that two stages of the same step and seed mark their programs differently. A stage kills all
+// programs that have its mark.
+func TestMarksDiffer(t *testing.T) {
 	var marks [2]string
 	for i := range marks {
 		s, err := climber(t, "rr", ourNode(t)).newStage(t.Context(), 1, 1)
 		if err != nil {
 			t.Fatal(err)
 		}
-		s.address = "127.0.0.1:12000"
 		marks[i] = s.mark
 		if err := s.close(); err != nil {
 			t.Error(err)

@@ -102,7 +102,7 @@ func (s *stage) receive(w http.ResponseWriter, r *http.Request, to string, next 
 		panic(http.ErrAbortHandler) // closes the connection
 	}
 	var request machine.Request
-	// The call is judged by what it says, even if the program has stopped waiting for the answer.
+	// The check judges a call by its content, even if the program has stopped waiting for the answer.
 	r = r.WithContext(context.WithValue(context.WithoutCancel(r.Context()), requestKey{}, &request))
 	r.Body = io.NopCloser(bytes.NewReader(document))
 	r.Header.Del("Accept-Encoding")
