@@ -35,6 +35,7 @@ var rooms = []room{
 	{"internal/consensus/transcript", "internal/consensus internal/gossip internal/machine", "*", false},
 	{"internal/host", "internal/machine internal/regular internal/wire internal/xmlrpc", "", false},
 	{"internal/property", "", "pgregory.net/rapid", false},
+	{"internal/needs", "", "", false},
 	{"internal/recording", "internal/gossip internal/machine", "", false},
 	{"internal/viewer", "internal/gossip", "", false},
 	{"internal/wire", "internal/gossip internal/machine internal/xmlrpc", "", false},

@@ -1,0 +1,65 @@
+// Package needs lets a test say what it needs. The test calls these functions first, also through a helper.
+//
+// The tests have three sizes. A test is in the quick set (go test -short) unless it calls [Seconds], [Containers] or
+// [Browser], which leave it to CI, or [Minutes], which leaves it to go tool mage test:all.
+//
+// A failed test gets a second try only if it has called [Processes], [Containers] or [Browser], because a busy machine
+// can make such a test fail. A skip for any other reason than the size fails CI.
+package needs
+
+import (
+	"os"
+	"testing"
+)
+
+// All is the environment variable that go tool mage test:all sets. Any value lets the tests of [Minutes] run.
+const All = "TEST_ALL"
+
+// The keys of the attributes by which the test runner learns of a test's needs.
+const (
+	LeftTo   = "left-to"   // the test is skipped because of its size; the value is CI or test:all
+	RealTime = "real-time" // the test gets a second try; the value says what runs in real time
+)
+
+// Seconds skips the test in the quick set. It is for tests that take more than about two seconds.
+func Seconds(tb testing.TB) {
+	tb.Helper()
+	if testing.Short() {
+		tb.Attr(LeftTo, "CI")
+		tb.Skip("takes seconds: runs without -short")
+	}
+}
+
+// Minutes skips the test except in test:all. It is for tests that take more than about half a minute.
+func Minutes(tb testing.TB) {
+	tb.Helper()
+	if testing.Short() || os.Getenv(All) == "" {
+		tb.Attr(LeftTo, "test:all")
+		tb.Skip("takes long: runs with " + All + "=on and without -short")
+	}
+}
+
+// Processes says that the test depends on the timing of real processes. It does not change the test's size.
+func Processes(tb testing.TB) { tb.Attr(RealTime, "processes") }
+
+// Containers says that the test runs containers, and skips it in the quick set.
+func Containers(tb testing.TB) {
+	tb.Helper()
+	Seconds(tb)
+	tb.Attr(RealTime, "containers")
+}
+
+// Browser says that the test opens pages in Chromium, and skips it in the quick set.
+func Browser(tb testing.TB) {
+	tb.Helper()
+	Seconds(tb)
+	tb.Attr(RealTime, "browser")
+}
+
+// Present skips the test if err says that this machine lacks something, such as a program. CI fails for such a skip.
+func Present(tb testing.TB, what string, err error) {
+	tb.Helper()
+	if err != nil {
+		tb.Skipf("needs %s: %v", what, err)
+	}
+}
