@@ -8,7 +8,8 @@ import (
 )
 
 type demo struct {
-	Settings any `embed:""`
+	Details  bool `help:"Also print each step, the times of the original, and all measures."`
+	Settings any  `embed:""`
 }
 
 // Help returns the text that --help adds.
@@ -22,5 +23,5 @@ func (demo) Help() string {
 
 // Run plays the demo.
 func (d demo) Run(ctx context.Context, out io.Writer) error {
-	return tasks.Demo(ctx, out, given(d.Settings))
+	return tasks.Demo(ctx, out, withDetails(given(d.Settings), d.Details))
 }

@@ -111,10 +111,10 @@ func TestAnywhere(t *testing.T) {
 	}
 	_, hint, found := strings.Cut(string(out), "see it: "+cmd.Args[0]+" open ")
 	run, _, _ := strings.Cut(hint, "\n")
-	if !found || filepath.Dir(filepath.Dir(run)) != cmd.Dir {
+	if !found || filepath.Dir(run) != "runs" {
 		t.Fatalf("the run is in %q, want a folder in %s and the command that shows it in\n%s", run, cmd.Dir, out)
 	}
-	out, err = started(t, "replay", run, "why", "node3").CombinedOutput()
+	out, err = started(t, "replay", filepath.Join(cmd.Dir, run), "why", "node3").CombinedOutput()
 	if err != nil || !strings.Contains(string(out), "node3") {
 		t.Errorf("why: %v\n%s", err, out)
 	}

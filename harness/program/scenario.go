@@ -9,6 +9,7 @@ import (
 
 type play struct {
 	Script   string `arg:"" help:"A file, a script that comes with the program, all, extra, or words."`
+	Details  bool   `help:"Also print each step, the times of the original, and all measures."`
 	Settings any    `embed:""`
 }
 
@@ -28,13 +29,22 @@ func (play) Help() string {
 
 // Run runs the script.
 func (p play) Run(ctx context.Context, out io.Writer) error {
+	environ := withDetails(given(p.Settings), p.Details)
 	switch p.Script {
 	case "words":
 		return tasks.Words(out)
 	case "all":
-		return tasks.All(ctx, out, given(p.Settings))
+		return tasks.All(ctx, out, environ)
 	case "extra":
-		return tasks.Extra(ctx, out, given(p.Settings))
+		return tasks.Extra(ctx, out, environ)
 	}
-	return tasks.Script(ctx, out, given(p.Settings), p.Script)
+	return tasks.Script(ctx, out, environ, p.Script)
+}
+
+// withDetails adds the flag --details to the settings, if the user has given it.
+func withDetails(environ []string, details bool) []string {
+	if details {
+		return append(environ, "--details=on")
+	}
+	return environ
 }

@@ -106,7 +106,8 @@ func (r *run) awaitVerdict(limit time.Duration, alive bool, args []string) error
 		return errors.New("which nodes?")
 	}
 	r.expectations++
-	return r.until(strings.Join(names, " ")+" to be declared "+state(alive), limit, func() (bool, string, error) {
+	what := listed(names) + " to be declared " + state(alive)
+	return r.awaitFor(Awaited{Nodes: names, Alive: alive}, what, limit, func() (bool, string, error) {
 		differs, _ := r.differs(names, alive) // differs includes the text of the error
 		return differs == "", differs, r.ctx.Err()
 	})

@@ -80,6 +80,7 @@ func (r *run) expectWithin(c CaseResult, args []string) error {
 	if err != nil {
 		return err
 	}
+	r.tighten(limit)
 	if c.Measured > limit {
 		return unmetf("%s after %s: expected within %s", seconds(c.Measured), c.Act, seconds(limit))
 	}

@@ -9,23 +9,48 @@ import (
 	"gossiprpc/harness"
 )
 
-// explain says who suspects the nodes that are down, and who does not yet. It gives the reason once, and says
-// nothing about a node whose observers have not changed their minds.
-func (r *run) explain() {
+// Up to these sizes, a run reports each change of the suspicions about a node that is down.
+const (
+	mostToFollow     = 16 // nodes
+	mostDownToFollow = 3
+)
+
+// explain tells in plain words what the run waits for. While nodes are down and have no verdict, it says who suspects
+// them. A small cluster gets a line for each change, and a large one a count.
+func (r *run) explain(what string) {
+	nodes := r.cluster.Nodes()
+	down := without(nodes, func(n string) bool { return r.nodes[n].up || r.dead[n] })
+	if len(down) == 0 || !r.monitorUp {
+		r.options.Progress.Waiting(r.elapsed(), what, "")
+		return
+	}
 	opinions := r.opinions()
-	for _, node := range r.cluster.Nodes() {
-		by, not := opinions(node)
-		if r.nodes[node].up || len(by)+len(not) == 0 {
-			continue
-		}
-		if text := explanation(node, by, not); text != r.nodes[node].explained {
-			if !slices.ContainsFunc(r.cluster.Nodes(), func(n string) bool { return r.nodes[n].explained != "" }) {
-				r.say("a node suspects a peer %s", reason(r.spec))
-			}
-			r.nodes[node].explained = text
-			r.say("%s", text)
+	for _, node := range down {
+		switch by, not := opinions(node); {
+		case len(by)+len(not) == 0: // the opinions cannot be read
+			r.options.Progress.Waiting(r.elapsed(), what, "")
+			return
+		case len(nodes) > mostToFollow || len(down) > mostDownToFollow:
+			count := fmt.Sprintf("%d of %d suspect %s", len(by), len(by)+len(not), node)
+			r.options.Progress.Waiting(r.elapsed(), what, count)
+			return
+		default:
+			r.sayChange(node, explanation(node, by, not))
 		}
 	}
+}
+
+// sayChange says who suspects a node, unless that has not changed. The first time, it also gives the reason.
+func (r *run) sayChange(node, text string) {
+	if text == r.nodes[node].explained {
+		return
+	}
+	_, foreign := r.options.Backend.(harness.Foreign)
+	if !foreign && !slices.ContainsFunc(r.cluster.Nodes(), func(n string) bool { return r.nodes[n].explained != "" }) {
+		r.say("nodes suspect a peer %s", reason(r.spec))
+	}
+	r.nodes[node].explained = text
+	r.say("%s", text)
 }
 
 // reason returns why the observers of a cluster suspect a node.

@@ -95,5 +95,5 @@ func (p *Printer) Waiting(at time.Duration, what, detail string) {
 		return
 	}
 	p.last, p.told = what, at
-	fmt.Fprintf(p.screen, "%6.1f s    %s\n", at.Seconds(), text)
+	fmt.Fprintln(p.screen, p.screen.Bounded().Fill(fmt.Sprintf("%6.1f s    %s", at.Seconds(), text), margin+2))
 }

@@ -103,7 +103,8 @@ func (r *run) readCase(fields [][]byte, line []byte) (CaseResult, error) {
 func (r *run) awaitResults(limit time.Duration) error {
 	next := len(r.cases)
 	var got CaseResult
-	err := r.until("the monitor's result", limit, func() (bool, string, error) {
+	awaited := Awaited{Nodes: r.mark.names, Alive: r.mark.alive, IsCase: true}
+	err := r.awaitFor(awaited, "the monitor's result", limit, func() (bool, string, error) {
 		cases, err := r.readResults()
 		if err != nil {
 			return false, err.Error(), r.ctx.Err()
@@ -129,9 +130,10 @@ func (r *run) awaitResults(limit time.Duration) error {
 	}
 	r.cases = append(r.cases, got)
 	r.folder.event(r.elapsed(), "result", got)
-	r.remark(resultWord+"case %d, victims %s, %s from the act, %.1f s as printed, %d messages, %d false failures",
+	r.remark(resultWord+"case %d, victims %s, %s after the action, %.1f s in results.txt, %d messages, "+
+		"%d false failures",
 		got.Case, orNone(got.Victims), seconds(got.Measured), got.Printed, got.Messages, got.FalseFailures)
-	// The menu entry may come before the act (README, case 3).
+	// The menu entry may come before the act (in case 3).
 	passed := max(got.Measured, r.cluster.Now().Sub(r.typed))
 	if got.Printed > (passed + r.step()).Seconds() {
 		r.wrong("the monitor printed %.3f s, but only %.3f s had passed since the act and the menu entry", got.Printed,

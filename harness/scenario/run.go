@@ -52,6 +52,7 @@ type run struct {
 	settled bool
 
 	cases        []CaseResult
+	awaited      []Awaited
 	expectations int
 	wrongs       []string // each makes the run fail
 	doubts       []string // each keeps the run from passing

@@ -47,7 +47,7 @@ type Options struct {
 	Alone     bool   // there is no monitor and no provider, and the nodes' own verdicts count
 	Key       string // locks the cluster: see [harness.ClusterSpec.Key]
 	Power     bool   // kill ends nodes together with their machines, as unplug does
-	Explain   bool   // Progress hears who suspects a dead node and why, in place of the script's details
+	Explain   bool   // Progress hears plain words and who suspects a dead node, in place of the script's details
 	Begin     Begin  // $BEGIN; if empty, AtRest up to 32 nodes and JustJoined above
 	Seed      uint64 // for the nodes' random sources; if 0, a random one (see Outcome.Seed)
 	Runs      string // parent folder of the run's folder
@@ -108,6 +108,10 @@ type Outcome struct {
 	Cases     []CaseResult  `json:"cases"`
 	Took      time.Duration `json:"took_ns"` // on the cluster's clock
 	Folder    string        `json:"folder"`
+	// Awaited has the test cases and verdicts that the script has waited for.
+	Awaited []Awaited `json:"awaited,omitempty"`
+	// Judge says whose verdicts count: "monitor" or "nodes".
+	Judge string `json:"judge,omitempty"`
 	// Measures has the figures of the history, by the names in [history.Measures].
 	Measures map[string]float64 `json:"measures,omitempty"`
 	History  history.History    `json:"-"`
@@ -163,6 +167,7 @@ func Run(ctx context.Context, o Options, file string, text []byte) (Outcome, err
 		out.Freshness = r.spec.Freshness.String()
 	}
 	out.Verdict, out.Reasons = judge(scriptErr, r.wrongs, r.doubts, r.expectations)
+	out.Awaited, out.Judge = r.judgeAwaited(scriptErr), r.judgeName()
 	for _, reason := range out.Reasons {
 		f.log(took, string(out.Verdict)+": "+reason)
 	}

@@ -115,7 +115,7 @@ func TestWaitReportsVerdicts(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if want := "the monitor declares dead: node3 (12.0 s after kill node3)"; last != want {
+	if want := "the monitor declares dead: node3 (12.0 s after the kill)"; last != want {
 		t.Errorf("the last message is %q, want %q", last, want)
 	}
 	if err := s.Close(); err != nil {

@@ -54,7 +54,8 @@ func (r *run) awaitSettled(limit time.Duration) error {
 		return err
 	}
 	r.settled = true
-	r.say("at rest: no handshake is due, and none has been for %s", seconds(s.rest))
+	r.remark("no handshake is due, and none has been for %s", seconds(s.rest))
+	r.say("the cluster is at rest: the extra messages of joining have ended")
 	r.folder.event(r.elapsed(), "settled", map[string]any{"rest_s": s.rest.Seconds(), "cannot_tell": s.mute})
 	return nil
 }
@@ -91,7 +92,8 @@ func (s *settling) look() (done bool, detail string, err error) {
 		return false, s.detail, nil
 	}
 	quiet := now.Sub(s.since)
-	return quiet >= s.rest+s.phase, fmt.Sprintf("no handshake has been due for %s of %s", seconds(min(quiet, s.rest)), seconds(s.rest)), nil
+	detail = fmt.Sprintf("no handshake has been due for %s of %s", seconds(min(quiet, s.rest)), seconds(s.rest))
+	return quiet >= s.rest+s.phase, detail, nil
 }
 
 func (s *settling) ask(now time.Time) error {

@@ -51,7 +51,7 @@ func TestAwaitSettledWaitsForAPeriodOfTheRing(t *testing.T) {
 	}
 	for _, want := range []string{
 		"all 8 nodes have heard of each other", "the cluster to be at rest: node3: a handshake with node7 is due",
-		"no handshake has been due for 3.0 s of 21.0 s", "at rest: no handshake is due, and none has been for 21.0 s",
+		"no handshake has been due for 3.0 s of 21.0 s", "no handshake is due, and none has been for 21.0 s",
 	} {
 		if !strings.Contains(said, want) {
 			t.Errorf("progress lacks %q:\n%s", want, said)

@@ -19,6 +19,9 @@ import (
 func (r *run) until(what string, limit time.Duration, done func() (bool, string, error)) error {
 	deadline := r.cluster.Now().Add(limit)
 	shown := time.Time{}
+	if r.options.Explain && r.mark.alive { // a node's return is noticed at once, which needs no line
+		shown = r.cluster.Now()
+	}
 	detail := ""
 	if j, ok := r.court.(*jury); ok {
 		j.asked = time.Time{} // each line of a script sees new views
@@ -43,10 +46,8 @@ func (r *run) until(what string, limit time.Duration, done func() (bool, string,
 		}
 		if now.Sub(shown) >= r.every(time.Second) {
 			shown = now
-			if r.options.Explain && r.mark.exists {
-				r.explain()
-			} else if r.options.Explain {
-				r.options.Progress.Waiting(r.elapsed(), what, "")
+			if r.options.Explain {
+				r.explain(what)
 			} else {
 				r.options.Progress.Waiting(r.elapsed(), what, r.suspicions(detail))
 			}
@@ -150,7 +151,7 @@ func (r *run) sinceMark() string {
 	if !r.mark.exists {
 		return ""
 	}
-	return fmt.Sprintf(" (%s after %s)", seconds(r.cluster.Now().Sub(r.mark.at)), r.mark)
+	return fmt.Sprintf(" (%s after the %s)", seconds(r.sinceAct()), r.mark.verb)
 }
 
 // judgeSample judges the monitor's current verdicts. before holds the nodes that were

@@ -33,7 +33,7 @@ func simulatedDemo(t *testing.T, settings ...string) (printed string, outcome sc
 // TestDemosFirstMinute checks in virtual time when the demo's first node dies, when the demo ends, and what it says.
 func TestDemosFirstMinute(t *testing.T) {
 	timed := regexp.MustCompile(`(?m)^ *([\d.]+) s +(.*)`)
-	plain := regexp.MustCompile(`^(starting|kill|restart|the monitor declares) |heard of each other|suspect`)
+	plain := regexp.MustCompile(`^(starting|kill|restart|the monitor declares) |heard of each other|suspect|s to pass`)
 	for seed := range 10 {
 		printed, outcome := simulatedDemo(t, fmt.Sprint("SEED=", seed+1))
 		for _, line := range timed.FindAllStringSubmatch(printed, -1) {
@@ -45,13 +45,13 @@ func TestDemosFirstMinute(t *testing.T) {
 		if got := strings.Count(printed, "no news for T_fail"); got != 1 {
 			t.Errorf("seed %d: the reason for suspicions stands %d times, want once", outcome.Seed, got)
 		}
-		for _, want := range []string{"s  kill node7\n", "node7 is suspected by ", "not yet by ", " just joined  "} {
-			if !strings.Contains(printed, want) || outcome.Took > 75*time.Second {
+		for _, want := range []string{"s  kill node7\n", "node7 is suspected by ", "not yet by "} {
+			if !strings.Contains(printed, want) || outcome.Took > 75*time.Second || outcome.Cases[0].AtRest {
 				t.Fatalf("took %v, want 75 s at most, and %q:\n%s", outcome.Took, want, printed)
 			}
 		}
 	}
-	if printed, _ := simulatedDemo(t, "--begin=settled", "SEED=1"); !strings.Contains(printed, " at rest  ") {
+	if printed, outcome := simulatedDemo(t, "--begin=settled", "SEED=1"); !outcome.Cases[0].AtRest {
 		t.Errorf("--begin settled:\n%s", printed)
 	}
 }

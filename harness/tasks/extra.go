@@ -27,11 +27,11 @@ func Extra(ctx context.Context, out io.Writer, environ []string) error {
 	for _, name := range names {
 		outcome, err := Announced(ctx, out, o, name)
 		if err != nil {
-			return Conclude(out, outcomes, err)
+			return concludeAfter(out, outcomes, !o.Explain, err)
 		}
 		outcomes = append(outcomes, outcome)
 	}
-	return Conclude(out, outcomes, nil)
+	return conclude(out, outcomes, !o.Explain)
 }
 
 // OtherScripts returns the names of the scripts that Extra runs. It prints those that the backend

@@ -154,6 +154,7 @@ func readWatched(target string, out io.Writer, environ []string, arguments ...st
 	if err != nil {
 		return watched{}, err
 	}
+	o.Explain = !v.Details
 	return watched{o, v.Page && follow(o)}, nil
 }
 

@@ -15,14 +15,13 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/tasks/hint"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/tasks/terminal"
 	"gossiprpc/harness/watch/lab"
 	"gossiprpc/internal/plaintext"
 )
 
-// Cases are the scenarios for the README's three test cases.
+// Cases are the scenarios for the original's three test cases.
 var Cases = []string{"single", "simultaneous", "revive"}
 
 // Demo runs the three test cases one after the other in one cluster.
@@ -34,7 +33,6 @@ func Demo(ctx context.Context, out io.Writer, environ []string) error {
 	p, _ := protocol.ByName(o.Protocol)
 	fmt.Fprintf(out, "%d nodes, %s (PROTOCOL=%s).\nAll protocols: %s.\n", o.Nodes, p.Title, p.Name,
 		strings.Join(protocol.Choices(), ", "))
-	o.Explain = true
 	if o.Alone && o.Nodes < leastForThreeDeaths {
 		fmt.Fprint(out, "One node dies, and comes back.\n\n")
 		return run(ctx, out, o, shipped("revive"))
@@ -96,7 +94,7 @@ func All(ctx context.Context, out io.Writer, environ []string) error {
 		return err
 	}
 	outcomes, err := ThreeCases(ctx, out, o)
-	return Conclude(out, outcomes, err)
+	return concludeAfter(out, outcomes, !o.Explain, err)
 }
 
 // Words prints an explanation of the script language.
@@ -141,7 +139,7 @@ func run(ctx context.Context, out io.Writer, w watched, s script) error {
 		if err != nil {
 			return err
 		}
-		return conclude(out, []scenario.Outcome{outcome})
+		return conclude(out, []scenario.Outcome{outcome}, !w.Explain)
 	}
 	if !w.page {
 		return one()
@@ -200,7 +198,7 @@ func leavePage(ctx context.Context, p scenario.Progress, o scenario.Outcome) {
 		p.Event(o.Took, fmt.Sprintf("page of this run: %v", err))
 	}
 	if page != "" {
-		p.Event(o.Took, "see "+page)
+		p.Event(o.Took, "see "+nearby(page))
 	}
 }
 
@@ -209,56 +207,4 @@ func leavePage(ctx context.Context, p scenario.Progress, o scenario.Outcome) {
 func hasRecords(o scenario.Outcome) bool {
 	_, err := os.Stat(filepath.Join(o.Folder, harness.RecordFolder))
 	return !errors.Is(err, fs.ErrNotExist)
-}
-
-// showHow prints the command that shows a run in a browser. It picks the first run that did
-// not pass, or else the first run.
-func showHow(out io.Writer, outcomes []scenario.Outcome) {
-	notPassed := slices.IndexFunc(outcomes, func(o scenario.Outcome) bool { return o.Verdict != harness.Pass })
-	if shown := outcomes[max(0, notPassed)]; hasRecords(shown) {
-		folder := hint.Path(shown.Folder)
-		fmt.Fprintf(out, "see it: %s\n", hint.Command("open "+folder, "lab:open "+folder))
-	}
-}
-
-// Conclude is like conclude, for runs that an error may have cut short.
-func Conclude(out io.Writer, outcomes []scenario.Outcome, err error) error {
-	switch {
-	case err == nil:
-		return conclude(out, outcomes)
-	case len(outcomes) == 0:
-		return err
-	}
-	return errors.Join(conclude(out, outcomes), err)
-}
-
-// conclude prints the results, and returns an error unless all runs have passed. A single
-// script that expects nothing is not an error.
-func conclude(out io.Writer, outcomes []scenario.Outcome) error {
-	screen := terminal.On(out)
-	PrintResults(screen, outcomes)
-	fmt.Fprintln(out)
-	showHow(out, outcomes)
-	count := map[harness.Verdict]int{}
-	for _, o := range outcomes {
-		count[o.Verdict]++
-	}
-	switch all := len(outcomes); {
-	case count[harness.Pass] == all:
-	case all == 1 && count[harness.Ran] == 1:
-		fmt.Fprintf(out, "%s to the end; the script has no expectations, so there is no verdict\nlogs in %s\n",
-			PaintVerdict(screen, harness.Ran), outcomes[0].Folder)
-		return nil
-	case count[harness.Fail] > 0:
-		return Failed("%d of %d scenarios did not pass", all-count[harness.Pass], all)
-	default:
-		return exitError{exitUnknown, fmt.Errorf("%d of %d scenarios have no clear result", all-count[harness.Pass], all)}
-	}
-	if len(outcomes) == 1 {
-		fmt.Fprintf(out, "%s; logs in %s\n", screen.Paint(terminal.Good, "passed"), outcomes[0].Folder)
-	} else {
-		fmt.Fprintf(out, "%s; logs in %s\n", screen.Paint(terminal.Good, fmt.Sprintf("all %d scenarios passed",
-			len(outcomes))), filepath.Dir(outcomes[0].Folder))
-	}
-	return nil
 }

@@ -2,7 +2,7 @@ package tasks
 
 import (
 	"fmt"
-	"strings"
+	"slices"
 	"time"
 
 	"gossiprpc/harness"
@@ -13,45 +13,46 @@ import (
 	"gossiprpc/harness/watch/authors"
 )
 
-// PrintResults prints what was expected, what was measured, and what the original's authors
-// once recorded. In a narrow window it leaves out some columns.
+// PrintResults prints all that is known about runs: details of their test cases, their measures, and the summary.
 func PrintResults(out *terminal.Screen, outcomes []scenario.Outcome) {
+	if len(outcomes) > 0 {
+		printCases(out, outcomes)
+		printMeasures(out, outcomes)
+		printSummary(out.Bounded(), outcomes)
+	}
+}
+
+// printCases prints how each test case began, its times, and the time that the original's authors once recorded.
+// In a narrow window it leaves out some columns.
+func printCases(out *terminal.Screen, outcomes []scenario.Outcome) {
+	if !slices.ContainsFunc(outcomes, func(o scenario.Outcome) bool { return len(o.Cases) > 0 }) {
+		return
+	}
+	const toResult = "time to the result"
 	t := terminal.Table{
 		Columns: []terminal.Column{
 			{Title: "protocol", Same: true},
-			{Title: "case", Right: true},
-			{Title: "run", Wrap: 16, Same: true, Spare: 4},
-			{Title: "begun", Same: true, Spare: 2},
-			{Title: "done", Wrap: 11, Spare: 5}, // the column expected says it too
-			{Title: "expected", Wrap: 14},
-			{Title: "measured", Right: true},
-			{Title: "as printed", Right: true, Spare: 3},
-			{Title: "the original", Right: true},
+			{Title: "run", Wrap: 16, Same: true, Spare: 3},
+			{Title: "cluster was", Same: true, Spare: 2},
+			{Title: "action", Wrap: 16},
+			{Title: "from the action", Group: toResult, Right: true},
+			{Title: "from the menu", Group: toResult, Right: true},
+			{Title: "in the original", Group: toResult, Right: true},
 			{Title: "messages", Right: true, Spare: 1},
-			{Title: "false failures", Right: true, Same: true},
-			{Title: "false suspicions", Right: true, Same: true},
-			{Title: "verdict", Same: true},
+			{Title: "false suspicions", Right: true},
 		},
-		Colour: func(_ int, cell string) terminal.Colour { return verdictColour(harness.Verdict(cell)) },
-		More:   "; a wider window shows more, results.jsonl all",
+		More: "; a wider window shows more, verdict.json all",
 	}
 	for _, o := range outcomes {
 		for _, c := range o.Cases {
-			t.Row(o.Protocol, c.Case, runText(o), begunText(c), c.Act, expectedText(c), seconds(c.Measured),
-				fmt.Sprintf("%.1f s", c.Printed), authors.Time(o.Protocol, c.Case, c.Nodes, o.Speed),
-				c.Messages, c.FalseFailures, c.FalseSuspicions, o.Verdict)
-		}
-		if len(o.Cases) == 0 {
-			t.Row(o.Protocol, "", runText(o), "", o.Name, "", "", "", "", "", "", "", o.Verdict)
+			t.Row(o.Protocol, runText(o), begunText(c), c.Act, seconds(c.Measured), fmt.Sprintf("%.1f s", c.Printed),
+				authors.Time(o.Protocol, c.Case, c.Nodes, o.Speed), c.Messages, c.FalseSuspicions)
 		}
 	}
-	if len(outcomes) != 1 || len(outcomes[0].Cases) > 0 {
-		fmt.Fprintln(out)
-		out.Table(t)
-		fmt.Fprintf(out, "\n%s\n", out.Paint(terminal.Faint, out.Fill(legend, 0)))
-	}
-	printMeasures(out, outcomes)
-	fmt.Fprint(out, reasons(out, outcomes))
+	fmt.Fprintln(out)
+	out.Table(t)
+	const legend = "In the original: the time that its authors recorded, divided by the speed."
+	fmt.Fprintln(out, out.Paint(terminal.Faint, out.Fill(legend, 0)))
 }
 
 // printMeasures prints the measures that any of the runs has: as a list for one run, and else with a row for each.
@@ -96,10 +97,7 @@ func figure(o scenario.Outcome, m history.Measure) string {
 	return ""
 }
 
-const legend = `measured: from the harness's own kill or restart to the result;
-begun: the cluster was at rest, or just joined: handshakes still spread news;
-as printed: from the menu entry to the result, by the monitor;
-the original: times that its authors recorded, divided by SPEED, for comparison.`
+func colourVerdicts(_ int, cell string) terminal.Colour { return verdictColour(harness.Verdict(cell)) }
 
 func verdictColour(v harness.Verdict) terminal.Colour {
 	switch v {
@@ -119,7 +117,8 @@ func PaintVerdict(out *terminal.Screen, v harness.Verdict) string {
 }
 
 func runText(o scenario.Outcome) string {
-	return fmt.Sprintf("%s, %d nodes, SPEED=%g, %s, seed %d", o.Backend, o.Nodes, o.Speed, o.Freshness, o.Seed)
+	return fmt.Sprintf("%s, %d nodes, speed %g, freshness %s, seed %d", o.Backend, o.Nodes, o.Speed, o.Freshness,
+		o.Seed)
 }
 
 func begunText(c scenario.CaseResult) string {
@@ -129,28 +128,4 @@ func begunText(c scenario.CaseResult) string {
 	return "just joined"
 }
 
-func expectedText(c scenario.CaseResult) string {
-	state := "dead"
-	if c.Case == 3 {
-		state = "alive"
-	}
-	return fmt.Sprintf("%s %s within %s", strings.Join(c.Acted, " "), state, seconds(c.Bound))
-}
-
 func seconds(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds()) }
-
-// reasons lists why runs have not passed, and where their logs are.
-func reasons(out *terminal.Screen, outcomes []scenario.Outcome) string {
-	var b strings.Builder
-	for _, o := range outcomes {
-		if o.Verdict == harness.Pass || o.Verdict == harness.Ran && len(outcomes) == 1 {
-			continue
-		}
-		fmt.Fprintf(&b, "\n%s %s at %d nodes: %s\n", o.Name, o.Protocol, o.Nodes, PaintVerdict(out, o.Verdict))
-		for _, r := range o.Reasons {
-			b.WriteString(out.Fill("  "+r+"\n", 4))
-		}
-		fmt.Fprintf(&b, "  see %s (seed %d)\n", o.Folder, o.Seed)
-	}
-	return b.String()
-}

@@ -80,7 +80,8 @@ func TestWrongUse(t *testing.T) {
 func outcome(v harness.Verdict) scenario.Outcome {
 	return scenario.Outcome{
 		Name: "single", Verdict: v, Backend: "local", Freshness: "arrival", Protocol: "rr", Nodes: 8, Speed: 1,
-		Seed: 42, Folder: "/runs/x",
+		Seed: 42, Folder: "/runs/x", Judge: "monitor",
+		Awaited: []scenario.Awaited{awaited(false, 33, "node8")},
 		Cases: []scenario.CaseResult{{
 			Case: 1, Act: "kill node8", Acted: []string{"node8"}, Victims: []string{"node8"}, Nodes: 8,
 			Bound: 33 * time.Second, Measured: 16200 * time.Millisecond, Printed: 16.1, Messages: 77,
@@ -88,9 +89,15 @@ func outcome(v harness.Verdict) scenario.Outcome {
 	}
 }
 
+func awaited(alive bool, within time.Duration, nodes ...string) scenario.Awaited {
+	return scenario.Awaited{
+		Nodes: nodes, Alive: alive, Within: within * time.Second, IsCase: true, Came: true, Verdict: harness.Pass,
+	}
+}
+
 func TestConclude(t *testing.T) {
 	var out strings.Builder
-	if err := conclude(&out, []scenario.Outcome{outcome(harness.Pass)}); err != nil {
+	if err := conclude(&out, []scenario.Outcome{outcome(harness.Pass)}, true); err != nil {
 		t.Error(err)
 	}
 	for _, want := range []string{
@@ -105,7 +112,7 @@ func TestConclude(t *testing.T) {
 		out.Reset()
 		o := outcome(v)
 		o.Reasons = []string{"it rained"}
-		err := conclude(&out, []scenario.Outcome{outcome(harness.Pass), o})
+		err := conclude(&out, []scenario.Outcome{outcome(harness.Pass), o}, false)
 		if err == nil || !strings.Contains(err.Error(), "1 of 2") {
 			t.Errorf("%s: %v, want an error", v, err)
 		}
@@ -139,7 +146,7 @@ func TestHowToSeeARun(t *testing.T) {
 		{[]scenario.Outcome{outcome(harness.Pass)}, ""},
 	} {
 		var out strings.Builder
-		_ = conclude(&out, c.outcomes) // another test checks the error
+		_ = conclude(&out, c.outcomes, false) // another test checks the error
 		_, after, found := strings.Cut(out.String(), "see it: go tool mage lab:open ")
 		if folder, _, _ := strings.Cut(after, "\n"); folder != c.want || found != (c.want != "") {
 			t.Errorf("lab:open %q, want %q in\n%s", folder, c.want, out.String())
@@ -158,11 +165,13 @@ func TestResults(t *testing.T) {
 		Case: 3, Act: "restart node7", Acted: []string{"node7"}, Nodes: 8, Bound: 33 * time.Second,
 		Measured: 1731 * time.Millisecond, Printed: 1.7, Messages: 8,
 	})
+	demo.Name = "demo"
+	demo.Awaited = append(demo.Awaited, awaited(false, 39, "node6", "node7"), awaited(true, 33, "node7"))
 	fails := outcome(harness.Fail)
 	fails.Protocol, fails.Reasons = "scrr", []string{"node1 runs, and the monitor declared it dead: a false failure, " +
 		"seen 12.4 s after kill node8"}
 	quiet := outcome(harness.Ran)
-	quiet.Name, quiet.Cases = "look", nil
+	quiet.Name, quiet.Cases, quiet.Awaited = "look", nil, nil
 	datadriven.RunTest(t, "testdata/results.txt", func(t *testing.T, d *datadriven.TestData) string {
 		columns := ""
 		d.MaybeScanArgs(t, "columns", &columns)
@@ -171,11 +180,11 @@ func TestResults(t *testing.T) {
 		var err error
 		switch d.Cmd {
 		case "demo":
-			err = conclude(&out, []scenario.Outcome{demo})
+			err = conclude(&out, []scenario.Outcome{demo}, d.HasArg("details"))
 		case "all":
-			err = conclude(&out, []scenario.Outcome{demo, fails})
+			err = conclude(&out, []scenario.Outcome{demo, fails}, false)
 		case "ran":
-			err = conclude(&out, []scenario.Outcome{quiet})
+			err = conclude(&out, []scenario.Outcome{quiet}, false)
 		}
 		return fmt.Sprintf("%serror: %v\n", out.String(), err)
 	})
@@ -202,7 +211,7 @@ func TestAllInterrupted(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	out := &stopping{after: "pass", stop: cancel}
 	err := All(ctx, out, []string{"BACKEND=sim", "NODES=4", "RUNS=" + t.TempDir()})
-	if !errors.Is(err, context.Canceled) || !strings.Contains(out.String(), "measured: from") {
+	if !errors.Is(err, context.Canceled) || !strings.Contains(out.String(), fromFile) {
 		t.Errorf("%v, want a table in\n%s", err, out)
 	}
 }
@@ -235,7 +244,7 @@ func TestTableSaysHowItWasMeasured(t *testing.T) {
 	PrintResults(terminal.On(&out), []scenario.Outcome{o})
 	text := out.String()
 	for _, want := range []string{
-		"local, 8 nodes, SPEED=5, emission, seed 77", "at rest", "just joined", "node8 dead within 8.0 s", "1.0 s ",
+		"local, 8 nodes, speed 5, freshness emission, seed 77", "at rest", "just joined", "1.0 s ",
 	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("the table lacks %q:\n%s", want, text)

@@ -62,6 +62,14 @@ func columnsOf(text string) int {
 	return n
 }
 
+// Bounded returns a Screen for the same output. If s has no limit, as in a pipe, the new Screen has the usual width.
+func (s *Screen) Bounded() *Screen {
+	if s.size() > 0 {
+		return s
+	}
+	return &Screen{out: s, size: func() int { return usual }}
+}
+
 // Terminal reports whether the output is a terminal.
 func (s *Screen) Terminal() bool { return s.terminal }
 

@@ -19,7 +19,7 @@ type Column struct {
 }
 
 // fullTitle returns the title with its group.
-func (c Column) fullTitle() string { return strings.TrimSpace(c.Group + " " + c.Title) }
+func (c Column) fullTitle() string { return strings.Join(strings.Fields(c.Group+" "+c.Title), " ") }
 
 // Titled returns plain columns with these titles.
 func Titled(titles ...string) (columns []Column) {

@@ -1,0 +1,65 @@
+package scenario
+
+import (
+	"time"
+
+	"gossiprpc/harness"
+)
+
+// Awaited is a test case or a verdict that a script has waited for, with what came of it.
+type Awaited struct {
+	Nodes  []string      `json:"nodes"`
+	Alive  bool          `json:"alive"`     // the nodes had to be declared alive, not dead
+	Within time.Duration `json:"within_ns"` // the script's limit, from the last act
+	IsCase bool          `json:"is_case"`   // the script waited for a result in results.txt
+	Came   bool          `json:"came"`
+	Took   time.Duration `json:"took_ns"` // from the last act, if it came
+	// Verdict is the verdict on the run up to the next Awaited, or up to its end.
+	Verdict harness.Verdict `json:"verdict"`
+}
+
+// Expected describes the awaited state, as in "node7 node8 dead".
+func (a Awaited) Expected() string {
+	if len(a.Nodes) == 0 {
+		return "a result"
+	}
+	return listed(a.Nodes) + " " + state(a.Alive)
+}
+
+// awaitFor is like until, and keeps the wait for the run's outcome.
+func (r *run) awaitFor(a Awaited, what string, limit time.Duration, done func() (bool, string, error)) error {
+	r.judgeAwaited(nil)
+	a.Within = limit + r.sinceAct()
+	err := r.until(what, limit, done)
+	if a.Came = err == nil; a.Came {
+		a.Took = r.sinceAct()
+	}
+	r.awaited = append(r.awaited, a)
+	return err
+}
+
+// judgeAwaited gives the latest wait its verdict, and returns all waits. err is the error that has ended the run.
+func (r *run) judgeAwaited(err error) []Awaited {
+	if n := len(r.awaited); n > 0 {
+		r.awaited[n-1].Verdict, _ = judge(err, r.wrongs, r.doubts, r.expectations)
+	}
+	return r.awaited
+}
+
+// tighten lowers the limit of the latest test case, because the script expects its result sooner than it waited.
+func (r *run) tighten(limit time.Duration) {
+	for i := len(r.awaited) - 1; i >= 0; i-- {
+		if a := &r.awaited[i]; a.IsCase {
+			a.Within = min(a.Within, limit)
+			return
+		}
+	}
+}
+
+// judgeName returns the value of [Outcome.Judge].
+func (r *run) judgeName() string {
+	if r.options.Holds(harness.Monitor) {
+		return harness.Monitor
+	}
+	return "nodes"
+}

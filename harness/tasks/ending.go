@@ -1,0 +1,223 @@
+package tasks
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/scenario"
+	"gossiprpc/harness/tasks/hint"
+	"gossiprpc/harness/tasks/terminal"
+)
+
+// Conclude prints the results of runs that the error err may have cut short. It returns an error unless all runs
+// have passed.
+func Conclude(out io.Writer, outcomes []scenario.Outcome, err error) error {
+	return concludeAfter(out, outcomes, false, err)
+}
+
+func concludeAfter(out io.Writer, outcomes []scenario.Outcome, details bool, err error) error {
+	switch {
+	case err == nil:
+		return conclude(out, outcomes, details)
+	case len(outcomes) == 0:
+		return err
+	}
+	return errors.Join(conclude(out, outcomes, details), err)
+}
+
+// conclude prints the results, and returns an error unless all runs have passed. A single
+// script that expects nothing is not an error.
+func conclude(out io.Writer, outcomes []scenario.Outcome, details bool) error {
+	screen := terminal.On(out)
+	if details {
+		printCases(screen, outcomes)
+	}
+	// People write scripts of their own for the measures.
+	if details || len(outcomes) == 1 && !isTestCase(outcomes[0].Name) {
+		printMeasures(screen, outcomes)
+	}
+	printSummary(screen.Bounded(), outcomes)
+	fmt.Fprintln(out)
+	showHow(out, outcomes)
+	count := map[harness.Verdict]int{}
+	for _, o := range outcomes {
+		count[o.Verdict]++
+	}
+	switch all := len(outcomes); {
+	case count[harness.Pass] == all:
+	case all == 1 && count[harness.Ran] == 1:
+		fmt.Fprintf(out, "%s to the end; the script has no expectations, so there is no verdict\nlogs in %s\n",
+			PaintVerdict(screen, harness.Ran), nearby(outcomes[0].Folder))
+		return nil
+	case count[harness.Fail] > 0:
+		return Failed("%d of %d scenarios did not pass", all-count[harness.Pass], all)
+	default:
+		return Unknown("%d of %d scenarios have no clear result", all-count[harness.Pass], all)
+	}
+	passed, folder := "passed", outcomes[0].Folder
+	if len(outcomes) > 1 {
+		passed, folder = fmt.Sprintf("all %d scenarios passed", len(outcomes)), filepath.Dir(folder)
+	}
+	fmt.Fprintf(out, "%s; logs in %s\n", screen.Paint(terminal.Good, passed), nearby(folder))
+	return nil
+}
+
+func isTestCase(script string) bool { return script == "demo" || slices.Contains(Cases, script) }
+
+// printSummary prints a row for each test case: what was expected, what results.txt says, and whether the case has
+// passed. If no run has test cases, as without a monitor, it prints a row for each awaited verdict.
+func printSummary(out *terminal.Screen, outcomes []scenario.Outcome) {
+	cases := slices.ContainsFunc(outcomes, func(o scenario.Outcome) bool {
+		return slices.ContainsFunc(o.Awaited, func(a scenario.Awaited) bool { return a.IsCase })
+	})
+	heading, differing := compareRuns(outcomes)
+	t := terminal.Table{Colour: colourVerdicts}
+	for _, f := range differing {
+		t.Columns = append(t.Columns, terminal.Column{Title: f.title})
+	}
+	seen := []terminal.Column{{Title: "declared after", Right: true}}
+	if cases {
+		seen = []terminal.Column{
+			{Title: "time", Group: fromFile, Right: true},
+			{Title: "false\nfailures", Group: fromFile, Right: true},
+			{Title: "messages", Group: fromFile, Right: true, Spare: 1},
+		}
+		if len(outcomes) > 1 { // names need the room
+			seen = seen[:2]
+		}
+	}
+	t.Columns = slices.Concat(t.Columns, []terminal.Column{{Title: "case"}, {Title: "expected", Wrap: 14}}, seen,
+		terminal.Titled("result"))
+	for _, o := range outcomes {
+		var first []any
+		for _, f := range differing {
+			first = append(first, f.of(o))
+		}
+		for _, r := range summaryRows(o, cases) {
+			t.Row(slices.Concat(first, []any{r.name, r.expected}, r.seen[:len(seen)], []any{r.verdict})...)
+		}
+	}
+	fmt.Fprintf(out, "\n%s\n", out.Fill(heading, 0))
+	if len(outcomes) > 1 || len(outcomes[0].Awaited) > 0 {
+		fmt.Fprintln(out)
+		out.Table(t)
+	}
+	fmt.Fprint(out, reasons(out, outcomes))
+}
+
+const fromFile = "results.txt says"
+
+// summaryRow is a row of printSummary.
+type summaryRow struct {
+	name, expected string
+	seen           [3]any // time, false failures and messages
+	verdict        harness.Verdict
+}
+
+// summaryRows returns the rows for the test cases of a run, or else for its awaited verdicts. There is at least one
+// row, and the last has the run's verdict.
+func summaryRows(o scenario.Outcome, cases bool) (rows []summaryRow) {
+	results := o.Cases
+	for _, a := range o.Awaited {
+		if a.IsCase != cases {
+			continue
+		}
+		r := summaryRow{caseName(o, a), a.Expected() + " within " + seconds(a.Within), [3]any{"none", "", ""}, a.Verdict}
+		switch {
+		case a.Came && cases:
+			c := results[0]
+			r.seen, results = [3]any{fmt.Sprintf("%.1f s", c.Printed), c.FalseFailures, c.Messages}, results[1:]
+		case a.Came:
+			r.seen[0] = seconds(a.Took)
+		}
+		rows = append(rows, r)
+	}
+	if len(rows) == 0 {
+		rows = append(rows, summaryRow{name: o.Name, seen: [3]any{"", "", ""}})
+	}
+	rows[len(rows)-1].verdict = o.Verdict
+	return rows
+}
+
+// caseName returns the name of a run's script. For the demo, it returns the name of the test case.
+func caseName(o scenario.Outcome, a scenario.Awaited) string {
+	switch {
+	case o.Name != "demo":
+		return o.Name
+	case a.Alive:
+		return Cases[2]
+	case len(a.Nodes) > 1:
+		return Cases[1]
+	}
+	return Cases[0]
+}
+
+// fact is something that the summary says about each run.
+type fact struct {
+	title  string // of its column if the runs differ in it; "": it is then left out
+	phrase string // in the heading if they do not
+	of     func(scenario.Outcome) any
+}
+
+var facts = []fact{
+	{"protocol", "%v", func(o scenario.Outcome) any { return o.Protocol }},
+	{"", "%v nodes", func(o scenario.Outcome) any { return o.Nodes }},
+	{"backend", "on %v", func(o scenario.Outcome) any { return o.Backend }},
+	{"", "speed %v", func(o scenario.Outcome) any { return o.Speed }},
+	{"", "seed %v", func(o scenario.Outcome) any { return o.Seed }},
+	{"judge", "judged by the %v", func(o scenario.Outcome) any { return o.Judge }},
+}
+
+// compareRuns returns a heading with the facts that all runs share, and the facts that need a column.
+func compareRuns(outcomes []scenario.Outcome) (heading string, differing []fact) {
+	var shared []string
+	for _, f := range facts {
+		first := f.of(outcomes[0])
+		if !slices.ContainsFunc(outcomes, func(o scenario.Outcome) bool { return f.of(o) != first }) {
+			shared = append(shared, fmt.Sprintf(f.phrase, first))
+		} else if f.title != "" {
+			differing = append(differing, f)
+		}
+	}
+	return strings.Join(shared, ", "), differing
+}
+
+// reasons lists why runs have not passed, and where their logs are.
+func reasons(out *terminal.Screen, outcomes []scenario.Outcome) string {
+	var b strings.Builder
+	for _, o := range outcomes {
+		if o.Verdict == harness.Pass || o.Verdict == harness.Ran && len(outcomes) == 1 {
+			continue
+		}
+		fmt.Fprintf(&b, "\n%s %s at %d nodes: %s\n", o.Name, o.Protocol, o.Nodes, PaintVerdict(out, o.Verdict))
+		for _, r := range o.Reasons {
+			b.WriteString(out.Fill("  "+r+"\n", 4))
+		}
+		fmt.Fprintf(&b, "  see %s (seed %d)\n", nearby(o.Folder), o.Seed)
+	}
+	return b.String()
+}
+
+// showHow prints the command that shows a run in a browser. It picks the first run that did
+// not pass, or else the first run.
+func showHow(out io.Writer, outcomes []scenario.Outcome) {
+	notPassed := slices.IndexFunc(outcomes, func(o scenario.Outcome) bool { return o.Verdict != harness.Pass })
+	if shown := outcomes[max(0, notPassed)]; hasRecords(shown) {
+		folder := hint.Path(nearby(shown.Folder))
+		fmt.Fprintf(out, "see it: %s\n", hint.Command("open "+folder, "lab:open "+folder))
+	}
+}
+
+// nearby returns a path relative to the working directory if it lies there, and else unchanged.
+func nearby(path string) string {
+	if here, err := os.Getwd(); err == nil {
+		return strings.TrimPrefix(path, here+string(filepath.Separator))
+	}
+	return path
+}

@@ -1,0 +1,103 @@
+package tasks
+
+import (
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// simulated plays a script, or "demo" or "all", in virtual time and returns its output, as a pipe gets it.
+func simulated(t *testing.T, name string, settings ...string) (string, error) {
+	t.Helper()
+	var out strings.Builder
+	var err error
+	switch environ := append(settings, "BACKEND=sim", "SEED=1"); name {
+	case "demo":
+		err = Demo(t.Context(), &out, environ)
+	case "all":
+		err = All(t.Context(), &out, environ)
+	default:
+		err = Script(t.Context(), &out, environ, name)
+	}
+	return out.String(), err
+}
+
+// inNewFolder prepares a test whose output does not depend on the window, the folder or the program's name.
+func inNewFolder(t *testing.T) {
+	t.Helper()
+	t.Chdir(t.TempDir())
+	t.Setenv("COLUMNS", "")
+	was := os.Args[0]
+	os.Args[0] = "gossiprpc"
+	t.Cleanup(func() { os.Args[0] = was })
+}
+
+// TestReadAtAGlance checks that all lines of the test cases fit 80 columns and have no words of the implementation,
+// and that the runs end with the case, the expectation, the judge and the result.
+func TestReadAtAGlance(t *testing.T) {
+	inNewFolder(t)
+	jargon := regexp.MustCompile(`digest|handshake|as printed|arrival|begun|verdict|menu:|B/s`)
+	for line, end := range map[string]string{
+		"single":                `judged by the monitor\n(?s:.*)\nsingle +node8 dead within 33.0 s +[\d.]+ s +0 +\d+ +pass\n`,
+		"revive NODES=17":       `\nrevive +node17 alive within [\d.]+ s +[\d.]+ s +0 +\d+ +pass\n`,
+		"all NODES=4":           `\nrandom +simultaneous +node3 node4 dead within [\d.]+ s +[\d.]+ s +0 +pass\n`,
+		"demo":                  `\nsingle .* pass\nsimultaneous .* pass\nrevive .* pass\n`,
+		"demo PROTOCOL=swim":    `\nsingle .* pass\nsimultaneous .* pass\nrevive .* pass\n`,
+		"demo MONITOR=off":      `judged by the nodes\n(?s:.*)\nsimultaneous +node2 node8 dead within .* [\d.]+ s +pass\n`,
+		"simultaneous NODES=20": `waiting for the monitor's result: \d+ of 18 suspect node19\n`,
+	} {
+		words := strings.Fields(line)
+		out, err := simulated(t, words[0], words[1:]...)
+		if err != nil || !regexp.MustCompile(end).MatchString(out) {
+			t.Errorf("%s: %v, want %s in\n%s", line, err, end, out)
+		}
+		for printed := range strings.SplitSeq(out, "\n") {
+			if len(printed) > 80 || jargon.MatchString(printed) {
+				t.Errorf("%s: want plain words in 80 columns, got %d:\n%s", line, len(printed), printed)
+			}
+		}
+	}
+}
+
+func TestDetails(t *testing.T) {
+	inNewFolder(t)
+	out, err := simulated(t, "single", "--details=on")
+	for _, want := range []string{"is due", "menu: 1", "in the original", "at rest", "observers wrong, %", fromFile} {
+		if err != nil || !strings.Contains(out, want) {
+			t.Errorf("%v, want %q in\n%s", err, want, out)
+		}
+	}
+}
+
+func TestOwnScriptHasItsMeasures(t *testing.T) {
+	inNewFolder(t)
+	if err := os.WriteFile("mine.txt", []byte("cluster 4 rr\nawait joined\ncalm 10s\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if out, err := simulated(t, "mine.txt"); err != nil || !strings.Contains(out, "observers wrong, %") {
+		t.Errorf("%v, want the measures in\n%s", err, out)
+	}
+}
+
+// TestEachCaseHasItsResult checks that a run that fails shows which of its cases has failed, and against what limit.
+func TestEachCaseHasItsResult(t *testing.T) {
+	inNewFolder(t)
+	const first = "cluster 8 rr\nawait joined\nkill node8\nmenu 1\nawait results\nexpect within 30s\n"
+	const passed = `\nmine +node8 dead within 30.0 s .* pass\n`
+	for script, want := range map[string]string{
+		first + "kill node7\nmenu 2\nawait results within 40s": passed + `mine +node7 dead within 40.0 s +none +fail\n`,
+		first + "kill node7\nmenu 1\nawait results\nexpect within 2s": passed +
+			`mine +node7 dead within 2.0 s +[\d.]+ s +0 +\d+ +fail\n`,
+		"cluster 4 rr\nawait joined\nkill node4\nawait dead node4 within 1s": `\nmine +node4 dead within 1.0 s +none +fail\n`,
+		"cluster 4 rr\nawait joined\nexpect dead node4":                      `monitor\n\nmine rr at 4 nodes: fail\n`,
+	} {
+		if err := os.WriteFile("mine.txt", []byte(script), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		out, err := simulated(t, "mine.txt")
+		if ExitStatus(err) != exitFailed || err == nil || !regexp.MustCompile(want).MatchString(out) {
+			t.Errorf("%q: %v, want a failure and %s in\n%s", script, err, want, out)
+		}
+	}
+}
