@@ -45,7 +45,7 @@ type commands struct {
 func newCommands() *commands {
 	of := settings.Flags
 	return &commands{
-		Demo:     demo{of("demo")},
+		Demo:     demo{Settings: of("demo")},
 		Lab:      labPage{of("lab")},
 		Scenario: play{Settings: of("scenario:run")},
 		Check:    checkNode{Settings: of("check")},
