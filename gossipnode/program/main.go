@@ -40,8 +40,10 @@ Such a node leaves the cluster when you type leave, or on SIGTERM.
 Examples:
   gossipnode --config config_files/config1.json
   gossipnode
-  gossipnode --port 5001 --advertise 127.0.0.1 --seed-host 127.0.0.1 --monitor 127.0.0.1:8000 --provider 127.0.0.1:9000
-  gossipnode --agree --protocol brr --seeds a:5000,b:5000 --on-verdict 'logger "$VERDICT_TEXT"'
+  gossipnode --port 5001 --advertise 127.0.0.1 --seed-host 127.0.0.1 \
+    --monitor 127.0.0.1:8000 --provider 127.0.0.1:9000
+  gossipnode --agree --protocol brr --seeds a:5000,b:5000 \
+    --on-verdict 'logger "$VERDICT_TEXT"'
 
 Settings come from the flag, the variable GOSSIP_<FLAG>, the config file or the
 default, in that order.`

@@ -26,10 +26,10 @@ With a protocol it finds the smallest safe T_fail and the longest safe gossip in
 
 Examples:
   gossiprpc advise --nodes 32
-  gossiprpc advise --nodes 32 --loss 0.05 --delay 20ms --within 15s --bytes 3000
-  gossiprpc advise --nodes 8 --within 5s --monitor off     nodes that decide by themselves
-  gossiprpc advise --nodes 8 --effort 10                   ten times the simulated time
-  gossiprpc advise rr --nodes 16 --loss 0.05               how short may T_fail be under rr?`
+  gossiprpc advise --nodes 32 --loss 5% --within 15s --bytes 3000
+  gossiprpc advise --within 5s --monitor off    the nodes decide alone
+  gossiprpc advise --effort 10                  ten times the simulated time
+  gossiprpc advise rr --nodes 16 --loss 5%      how short may T_fail be?`
 }
 
 // Run prints the advice.

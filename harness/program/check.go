@@ -17,9 +17,9 @@ type checkNode struct {
 // Help returns the text that --help adds.
 func (checkNode) Help() string {
 	return `Examples:
-  gossiprpc check 'python3 node.py --port {port} --seed {seed} --monitor {monitor} --provider {provider}'
-  gossiprpc check --protocol rr --until 3 my-node
   gossiprpc check my-node/node.py
+  gossiprpc check --protocol rr --until 3 my-node
+  gossiprpc check './node {port} {seed} {monitor} {provider}'
 
 The check is five times as fast if the command also takes {heartbeat}, {gossip} and {fail}.
 

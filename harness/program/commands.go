@@ -12,32 +12,37 @@ import (
 )
 
 type commands struct {
-	Course   course        `cmd:"" help:"Learn in a browser how gossip finds failures: predict, run, understand."`
-	Demo     demo          `cmd:"" help:"Play three test cases: one node dies, two die at once, one comes back."`
-	Lab      labPage       `cmd:"" help:"Start a cluster and show it in a browser, with buttons to kill and restart nodes."`
-	Scenario play          `cmd:"" help:"Run test cases, or a script of your own."`
-	Check    checkNode     `cmd:"" help:"Check a node that you wrote, step by step, and explain the first mistake."`
-	Open     open          `cmd:"" help:"Show a run in a browser."`
-	Compare  compare       `cmd:"" help:"Measure failure detectors under the same faults, or show two runs in a browser."`
-	Measure  measureScript `cmd:"" help:"Play a script with several settings and seeds, and make a table and a plot."`
-	Advise   giveAdvice    `cmd:"" help:"Say which protocol and intervals suit your cluster."`
-	Export   export        `cmd:"" help:"Write a page that shows a run without a server."`
-	Replay   replay        `cmd:"" help:"Ask why a node was declared failed, or what a node knew; or check a run's records."`
-	New      begin         `cmd:"" help:"Begin a failure detector of your own in Go, or a node in Python or Ruby."`
-	Grade    gradeAll      `cmd:"" help:"Check the nodes of a whole class, and make a table."`
-	Chaos    chaos         `cmd:"" help:"Play random faults in virtual time, and look for a wrong verdict."`
-	Site     site          `cmd:"" help:"Write a web site that simulates clusters in the visitor's browser."`
-	Key      newKey        `cmd:"" help:"Make a key that locks a cluster."`
-	CA       ca            `cmd:"" name:"ca" help:"Make certificates for the processes of a cluster."`
-	Node     runNode       `cmd:"" passthrough:"" help:"Run one node of a cluster."`
-	Monitor  runMonitor    `cmd:"" passthrough:"" help:"Run the monitor of a cluster."`
-	Provider runProvider   `cmd:"" passthrough:"" help:"Run the provider, which has the member list."`
+	Demo     demo    `cmd:"" group:"test" help:"Play the three test cases in one cluster: about a minute."`
+	Scenario play    `cmd:"" group:"test" help:"Run a test case, or a script of your own."`
+	Lab      labPage `cmd:"" group:"test" help:"Kill and restart nodes in a browser."`
+
+	Open   open   `cmd:"" group:"see" help:"Show a run in a browser."`
+	Replay replay `cmd:"" group:"see" help:"Ask why a node was declared failed, or check a run's records."`
+	Export export `cmd:"" group:"see" help:"Write a page that shows a run without a server."`
+
+	Course course    `cmd:"" group:"learn" help:"Learn in a browser how gossip finds failures."`
+	New    begin     `cmd:"" group:"learn" help:"Begin a detector in Go, or a node in Python or Ruby."`
+	Check  checkNode `cmd:"" group:"learn" help:"Check a node that you wrote, and explain its first mistake."`
+	Grade  gradeAll  `cmd:"" group:"learn" help:"Check the nodes of a whole class, and make a table."`
+	Site   site      `cmd:"" group:"learn" help:"Write a web site that simulates clusters in the browser."`
+
+	Compare compare       `cmd:"" group:"measure" help:"Measure detectors under the same faults, or show two runs."`
+	Measure measureScript `cmd:"" group:"measure" help:"Play a script with several settings, and plot the means."`
+	Advise  giveAdvice    `cmd:"" group:"measure" help:"Say which protocol and intervals suit your cluster."`
+	Chaos   chaos         `cmd:"" group:"measure" help:"Play random faults in virtual time, and look for a wrong verdict."`
+
+	Node     runNode     `cmd:"" group:"run" passthrough:"" help:"Run one node of a cluster."`
+	Monitor  runMonitor  `cmd:"" group:"run" passthrough:"" help:"Run the monitor of a cluster."`
+	Provider runProvider `cmd:"" group:"run" passthrough:"" help:"Run the provider, which has the member list."`
+	Key      newKey      `cmd:"" group:"run" help:"Make a key that locks a cluster."`
+	CA       ca          `cmd:"" group:"run" name:"ca" help:"Make certificates for the processes of a cluster."`
+
 	Settings settingsTable `cmd:"" hidden:""`
 	Examine  examine       `cmd:"" hidden:""`
 	Confine  confine       `cmd:"" hidden:"" passthrough:""`
-	Version  version       `cmd:"" help:"Print the version."`
+	Version  version       `cmd:"" group:"other" help:"Print the version."`
 
-	Completion completion       `cmd:"" help:"Print a completion script for bash, zsh or fish."`
+	Completion completion       `cmd:"" group:"other" help:"Print a completion script for bash, zsh or fish."`
 	AsFlag     kong.VersionFlag `name:"version" help:"Print the version."`
 }
 

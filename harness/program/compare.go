@@ -19,16 +19,15 @@ type compare struct {
 // Help implements kong's HelpProvider.
 func (compare) Help() string {
 	return `Examples:
-  gossiprpc compare random brr swim --nodes 32          # time, mistakes and traffic of three detectors
-  gossiprpc compare brr swim --conditions power,lossy   # only two columns of the table
-  gossiprpc compare brr swim --details                  # also intervals, and differences over the same seeds
-  gossiprpc compare brr brr+phi:1 brr+emission          # other detectors and rules of freshness
-  gossiprpc compare rr scrr --nodes 128 --agree off     # by the monitor alone, in a tenth of the time
-  gossiprpc compare brr memberlist                      # also in real time; needs Go
-  gossiprpc compare brr memberlist --backend docker     # the same in containers
-  gossiprpc compare redis erlang:net-ticktime=8s ./mine # other systems, and a folder with a program of yours
-  gossiprpc compare library library:speed=2 swim --conditions power,hang   # what patience costs
-  gossiprpc compare runs/ONE runs/OTHER                 # two runs side by side in a browser`
+  gossiprpc compare random brr swim --nodes 32       # time, mistakes, bytes
+  gossiprpc compare brr swim --conditions power,link # only two columns
+  gossiprpc compare brr brr+phi:1 brr+emission       # variants of brr
+  gossiprpc compare rr scrr --nodes 128 --agree off  # by the monitor: fast
+  gossiprpc compare brr memberlist                   # real time; needs Go
+  gossiprpc compare brr memberlist --backend docker  # in containers
+  gossiprpc compare redis:node-timeout=5s ./mine     # other systems
+  gossiprpc compare library library:speed=2          # what patience costs
+  gossiprpc compare runs/ONE runs/OTHER              # two runs in a browser`
 }
 
 // contest measures failure detectors. Programs that are built with the tag light do not have it.
@@ -44,11 +43,7 @@ func (c compare) Run(ctx context.Context, out io.Writer) error {
 		}
 		return tasks.LabOpen(ctx, out, c.What[0], c.What[1])
 	}
-	environ := given(c.Settings)
-	if c.Details {
-		environ = append(environ, "--details=on")
-	}
-	return contest(ctx, out, environ, c.What)
+	return contest(ctx, out, withDetails(given(c.Settings), c.Details), c.What)
 }
 
 // isRun reports whether an argument is the folder of a run, or would be one if it existed.

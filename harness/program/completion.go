@@ -16,8 +16,9 @@ type completion struct {
 // Help returns the text that --help adds.
 func (completion) Help() string {
 	return `Examples:
-  source <(gossiprpc completion bash)                                         now
-  gossiprpc completion bash > ~/.local/share/bash-completion/completions/gossiprpc    always`
+  source <(gossiprpc completion bash)                   # in this shell
+  gossiprpc completion bash \
+    > ~/.local/share/bash-completion/completions/gossiprpc    # always`
 }
 
 // Run prints the script.

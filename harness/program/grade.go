@@ -27,7 +27,7 @@ func (gradeAll) Help() string {
 	return `Examples:
   gossiprpc grade submissions/*/
   gossiprpc grade submissions/*.zip
-  gossiprpc grade --until 5 --command 'python3 main.py --port {port} --seed {seed} ...' submissions/*/`
+  gossiprpc grade --until 5 --command './node {port} ...' submissions/*/`
 }
 
 // Run grades all submissions.

@@ -20,9 +20,9 @@ replace those in the script's cluster line. It prints means with 95 % intervals,
 over the first --vary. Earlier results move to figures/earlier. After Ctrl-C it writes the runs that have finished.
 
 Examples:
-  gossiprpc measure single --protocol rr --vary fail=5s,10s,20s --vary nodes=8,32 --repeat 20
-  gossiprpc measure my-script.txt --vary protocol=random,brr,swim --vary loss=0,10%
-  gossiprpc measure my-script.txt --vary pause=2s,5s,20s        for a script with: sleep $PAUSE
+  gossiprpc measure single --vary fail=5s,10s,20s --vary nodes=8,32
+  gossiprpc measure mine.txt --vary protocol=random,swim --vary loss=0,10%
+  gossiprpc measure mine.txt --vary pause=2s,20s    # for: sleep $PAUSE
   gossiprpc measure single --node memberlist --backend docker --repeat 3
   gossiprpc measure single --monitor off --backend kubernetes --repeat 3`
 }

@@ -23,7 +23,7 @@ type begin struct {
 // Help returns the text that --help adds.
 func (begin) Help() string {
 	return `Examples:
-  gossiprpc new detector mine     # then: cd mine && go run . compare mine brr swim
+  gossiprpc new detector mine && cd mine && go run . compare mine brr swim
   gossiprpc new python my-node`
 }
 

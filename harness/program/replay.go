@@ -19,7 +19,7 @@ func (replay) Help() string {
 	return `Without a question, the run's records are replayed and must have the same effects.
 
 Examples:
-  gossiprpc replay RUN why node8         why the monitor declared node8 failed
+  gossiprpc replay RUN why node8         why node8 was declared failed
   gossiprpc replay RUN at 21.4s node3    what node3 knew at that time`
 }
 

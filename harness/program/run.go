@@ -15,12 +15,7 @@ import (
 	"gossiprpc/internal/config"
 )
 
-const description = `A lab for failure detection by gossip.
-
-Examples:
-  gossiprpc demo            one node dies, two die, one comes back: about a minute
-  gossiprpc lab             a cluster in your browser
-  gossiprpc COMMAND --help  explains a command and its settings`
+const description = "A lab for failure detection by gossip. Begin with: gossiprpc demo"
 
 // Exit codes, besides 0.
 const (
@@ -32,9 +27,9 @@ const (
 func run(args []string, stdout, stderr io.Writer) int {
 	const name = "gossiprpc"
 	helped := false
-	parser, err := kong.New(newCommands(), kong.Name(name), kong.Description(description), kong.Writers(stdout, stderr),
-		kong.Exit(func(int) { helped = true }), kong.ConfigureHelp(kong.HelpOptions{Compact: true}),
-		kong.Vars{"version": versionLine()}, kong.WithHyphenPrefixedParameters(true))
+	parser, err := kong.New(newCommands(), append(config.Help(flagGroups), kong.Name(name), kong.Description(description),
+		kong.Writers(stdout, stderr), kong.Exit(func(int) { helped = true }), kong.ExplicitGroups(commandGroups),
+		kong.Vars{"version": versionLine()}, kong.WithHyphenPrefixedParameters(true))...)
 	if err != nil {
 		panic(err) // the commands are wrong, whatever the arguments
 	}

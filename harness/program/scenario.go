@@ -16,15 +16,13 @@ type play struct {
 // Help returns the text that --help adds.
 func (play) Help() string {
 	return `Examples:
-  gossiprpc scenario single --protocol rr --nodes 16     one node dies
-  gossiprpc scenario simultaneous                        two die at once
-  gossiprpc scenario revive                              a dead node comes back
-  gossiprpc scenario all --backend sim                   all three for each protocol
-  gossiprpc scenario extra                               the other scripts
-  gossiprpc scenario single --monitor off                the nodes decide by themselves
-  gossiprpc scenario single --node memberlist            members of hashicorp/memberlist; needs Go
-  gossiprpc scenario my-script.txt                       a script of your own
-  gossiprpc scenario words                               the script language`
+  gossiprpc scenario single --protocol rr    one node dies
+  gossiprpc scenario simultaneous            two die at once
+  gossiprpc scenario revive                  a dead node comes back
+  gossiprpc scenario all --backend sim       all three for each protocol
+  gossiprpc scenario extra                   the other scripts
+  gossiprpc scenario my-script.txt           a script of your own
+  gossiprpc scenario words                   the script language`
 }
 
 // Run runs the script.

@@ -56,7 +56,7 @@ func TestEmptyVariablesAreNotSet(t *testing.T) {
 		t.Errorf("with an empty variable, limit %d, want the file's 9: %s", got.Limit, said)
 	}
 	t.Setenv("GOSSIP_LIMIT", "")
-	if _, said, _ := parseEvery("--help"); !strings.Contains(said, "$GOSSIP_LIMIT") {
+	if _, said, _ := parseEvery("--help-all"); !strings.Contains(said, "$GOSSIP_LIMIT") {
 		t.Errorf("the help does not name an empty variable: %s", said)
 	}
 }

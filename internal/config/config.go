@@ -50,7 +50,7 @@ func Parse(cli any, name, description string, args []string, stdout, stderr io.W
 		kong.DefaultEnvars("GOSSIP"),
 		kong.WithBeforeResolve(file.load),
 		kong.Resolvers(file),
-	}, slices.Concat(mappers, opts)...)
+	}, slices.Concat(mappers, Help(processGroups), opts)...)
 	parser, err := kong.New(cli, all...)
 	if err == nil {
 		if said, code, asked := word(name, args, parser.Model.Flags); asked {
@@ -118,7 +118,7 @@ func (f *configFile) load(ctx *kong.Context) error {
 	fields := []Field{{Name: "host", Kind: String}}
 	for _, flag := range ctx.Flags() {
 		switch flag.Name {
-		case "help", "host":
+		case "help", "help-all", "host":
 		case "config":
 			f.path, _ = ctx.FlagValue(flag).(string)
 		default:

@@ -47,7 +47,8 @@ and stop. "monitor dashboard" shows any monitor as a web page.
 Examples:
   monitor --config config_files/monitor.json
   monitor --config config_files/monitor.json --web :8080
-  monitor --advertise 127.0.0.1 --provider 127.0.0.1:9000 --results /tmp/results.txt
+  monitor --advertise 127.0.0.1 --provider 127.0.0.1:9000 \
+    --results /tmp/results.txt
 
 Settings come from the flag, the variable GOSSIP_<FLAG>, the config file or the
 default, in that order.`

@@ -84,7 +84,7 @@ func commandsAndFlags(t *testing.T, gossiprpc string) {
 	help := func(command string) string {
 		if helps[command] == "" {
 			words := strings.Split(command, "/")
-			text := output(t, cmp.Or(programs[words[0]], program(folder, words[0])), append(words[1:], "--help")...)
+			text := output(t, cmp.Or(programs[words[0]], program(folder, words[0])), append(words[1:], "--help-all")...)
 			helps[command] = strings.ReplaceAll(text, "--[no-]", "--")
 		}
 		return helps[command]

@@ -1,0 +1,72 @@
+package program
+
+import (
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/alecthomas/kong"
+)
+
+// helpOf returns the output of a command line. The processes of a cluster print by themselves, so it starts them.
+func helpOf(t *testing.T, line string) string {
+	t.Helper()
+	var out strings.Builder
+	if !regexp.MustCompile(`^(node|monitor|provider) `).MatchString(line) {
+		if code := run(strings.Fields(line), &out, &out); code != 0 {
+			t.Fatalf("%s: exit code %d\n%s", line, code, &out)
+		}
+		return out.String()
+	}
+	cmd := started(t, strings.Fields(line)...)
+	cmd.Stdout = &out
+	if err := cmd.Run(); err != nil {
+		t.Fatalf("%s: %v\n%s", line, err, &out)
+	}
+	return out.String()
+}
+
+// TestHelpAtAGlance checks the help of every command: it fits 80 columns, has about ten flags, and says how many more
+// --help-all has.
+func TestHelpAtAGlance(t *testing.T) {
+	t.Setenv("COLUMNS", "80")
+	const mostFlags = 12
+	flag := regexp.MustCompile(`(?m)^  (?:-\w, |    )?--(?:\[no-\])?[a-z-]+(?:=\S+)?(?:  |$)`)
+	more := regexp.MustCompile(`\n(\d+) more flags: gossiprpc [a-z ]+ --help-all\n$`)
+	lines := []string{"", "monitor dashboard"}
+	for _, command := range kong.Must(newCommands(), kong.Vars{"version": ""}).Model.Leaves(true) {
+		lines = append(lines, command.Path())
+		if command.ClosestGroup() == nil {
+			t.Errorf("the command %s is in no group", command.Path())
+		}
+	}
+	for _, line := range lines {
+		short, all := helpOf(t, line+" --help"), helpOf(t, line+" --help-all")
+		shown, rest := len(flag.FindAllString(short, -1)), 0
+		if found := more.FindStringSubmatch(short); found != nil {
+			rest, _ = strconv.Atoi(found[1]) // the pattern has only digits
+		}
+		if total := len(flag.FindAllString(all, -1)); shown > mostFlags || shown+rest != total {
+			t.Errorf("%s: %d flags and %d more, want at most %d, and %d in all:\n%s", line, shown, rest, mostFlags,
+				total, short)
+		}
+		for printed := range strings.SplitSeq(all, "\n") {
+			if len(printed) > 80 {
+				t.Errorf("%s: %d columns, want at most 80:\n%s", line, len(printed), printed)
+			}
+		}
+	}
+}
+
+func TestHelpBeginsWithTheTestCases(t *testing.T) {
+	beginning := regexp.MustCompile(`^Usage: .*\n\n(.+\n)+\nTest cases:\n  demo .*\n  scenario `)
+	if out := helpOf(t, ""); !beginning.MatchString(out) {
+		t.Errorf("want the test cases after the description:\n%s", out)
+	}
+	short, all := helpOf(t, "scenario --help"), helpOf(t, "scenario --help-all")
+	if !strings.Contains(short, "Detector:\n  --protocol=") || strings.Contains(short, "--first-port") ||
+		!strings.Contains(all, "--first-port=") {
+		t.Errorf("want --protocol in its group, and --first-port only with --help-all:\n%s\n%s", short, all)
+	}
+}
