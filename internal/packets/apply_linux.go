@@ -23,7 +23,7 @@ func apply(r rules) error {
 	if err != nil {
 		return err
 	}
-	table := c.AddTable(&nftables.Table{Family: nftables.TableFamilyIPv4, Name: "faults"})
+	table := c.AddTable(&nftables.Table{Family: nftables.TableFamilyINet, Name: "faults"}) // IPv4 and IPv6
 	c.FlushTable(table)
 	drop := func(name string, hook *nftables.ChainHook, match ...expr.Any) {
 		chain := c.AddChain(&nftables.Chain{
@@ -45,7 +45,10 @@ func apply(r rules) error {
 			return err
 		}
 		// The receiver drops the packets. A rule at the sender would give the sending program an error.
+		// The kernel has joined fragments by then, so a datagram is lost as one packet.
 		drop("in", nftables.ChainHookInput,
+			&expr.Meta{Key: expr.MetaKeyNFPROTO, Register: 1},
+			&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: []byte{unix.NFPROTO_IPV4}},
 			&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseNetworkHeader, Offset: 12, Len: 4}, // source address
 			&expr.Lookup{SourceRegister: 1, SetName: set.Name, SetID: set.ID},
 			&expr.Numgen{Register: 1, Modulus: scale, Type: unix.NFT_NG_RANDOM},

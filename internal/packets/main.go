@@ -17,7 +17,7 @@ import (
 // rules says which packets vanish. Loopback is never affected.
 type rules struct {
 	Drop      map[netip.Addr]float64 // share of the packets from each IPv4 address
-	Unplugged bool                   // no packet comes in or goes out
+	Unplugged bool                   // no packet comes in or goes out, by IPv4 or IPv6
 }
 
 func main() {
