@@ -21,14 +21,15 @@ func Provide(ctx context.Context, out io.Writer, wanted, base string, packages [
 		return base, nil
 	case wanted != "" && exists(ctx, wanted):
 		return wanted, nil
-	case list != "" && exists(ctx, built):
-		return built, nil
 	case wanted != "":
 		fmt.Fprintf(out, "pulling the image %s\n", wanted)
 		if _, err := tools.Output(ctx, "docker", "pull", "--quiet", "--", wanted); err == nil || list == "" {
 			return wanted, err
 		}
-		fmt.Fprintf(out, "%s cannot be pulled\n", wanted)
+		fmt.Fprintf(out, "%s cannot be pulled, so Debian's %s takes its place\n", wanted, list)
+	}
+	if exists(ctx, built) {
+		return built, nil
 	}
 	fmt.Fprintf(out, "building %s from %s and Debian's %s\n", built, base, list)
 	// The apt mirror may be reachable only from this machine's own network.
