@@ -43,6 +43,9 @@ type ClusterSpec struct {
 	Alone bool
 	// Member is the program of members of hashicorp/memberlist, which run in place of all nodes. It needs Alone.
 	Member string
+	// Joining is how long the start waits for the members of a [Foreign] system to find each other, if that is longer
+	// than a minute.
+	Joining time.Duration
 
 	// Key is the file with the key that all processes share, or [NewKey]. If it is empty, there is no key.
 	Key string

@@ -1,6 +1,6 @@
 // Package contestant reads contestants: folders that let the harness run any program as a failure detector.
 //
-// A folder has the file contestant.json and the bash script start, which starts one member and prints its opinions.
+// A folder has the bash script start, which starts one member and prints its opinions. It may have a contestant.json.
 // docs/ADD-A-PROTOCOL.md describes both. The folders beside this file come with the program.
 package contestant
 
@@ -9,7 +9,6 @@ import (
 	"cmp"
 	"embed"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -23,17 +22,14 @@ import (
 	"gossiprpc/internal/plaintext"
 )
 
-//go:embed erlang redis
+//go:embed corosync erlang redis
 var shipped embed.FS
 
-// The files that each contestant has.
+// The files that the harness reads.
 const (
 	Description = "contestant.json"
 	Script      = "start"
 )
-
-// mostBytes limits the files of a folder, because each member gets a copy.
-const mostBytes = 128 << 20
 
 // Contestant is the content of a folder. All fields of the description are optional.
 type Contestant struct {
@@ -44,13 +40,19 @@ type Contestant struct {
 	Parameters map[string]string `json:"parameters"` // with their values
 	Timeout    string            `json:"timeout"`    // the parameter that says how long the system waits
 
-	Files map[string][]byte `json:"-"` // by name; subfolders are left out
+	User         string   `json:"user"`         // name or number, with an optional group; default: the image's
+	Capabilities []string `json:"capabilities"` // of Linux, beside those that each container has
+
+	Files   map[string][]byte `json:"-"` // by their paths in the folder, with slashes
+	LeftOut []string          `json:"-"` // the subfolders that cannot be copied, each with the reason
 }
 
 var (
 	settings    = regexp.MustCompile(`(:[\w-]+=[^:]*)*$`)
 	parameter   = regexp.MustCompile(`^[a-z][a-z0-9-]*$`)
 	packageName = regexp.MustCompile(`^[a-z0-9][a-z0-9+.-]+$`)
+	user        = regexp.MustCompile(`^(\w[\w.-]*(:\w[\w.-]*)?)?$`)
+	capability  = regexp.MustCompile(`^[A-Za-z_]+$`)
 )
 
 // Shipped returns the names of the contestants that come with the program.
@@ -69,11 +71,14 @@ func open(name string) (folder fs.FS, base string, set []string) {
 	return os.DirFS(base), base, set
 }
 
-// Is reports whether a name means a contestant: one that comes with the program, or a folder with a description.
+// Is reports whether a name means a contestant: one that comes with the program, or a folder with a script or
+// a description.
 func Is(name string) bool {
 	folder, _, _ := open(name)
-	_, err := fs.Stat(folder, Description)
-	return name != "" && err == nil
+	return name != "" && slices.ContainsFunc([]string{Script, Description}, func(file string) bool {
+		_, err := fs.Stat(folder, file)
+		return err == nil
+	})
 }
 
 // Find reads a contestant. Values of parameters may follow its name, as in redis:node-timeout=2s.
@@ -92,40 +97,24 @@ func Find(name string) (*Contestant, error) {
 	return c, nil
 }
 
-func (c *Contestant) read(folder fs.FS) error {
-	entries, err := fs.ReadDir(folder, ".")
-	if err != nil {
-		return err
-	}
-	var size int64
-	for _, entry := range entries {
-		info, err := fs.Stat(folder, entry.Name())
-		if err != nil {
-			return err
-		}
-		if !info.Mode().IsRegular() {
-			continue
-		}
-		if size += info.Size(); size > mostBytes {
-			return fmt.Errorf("its files have more than %d MiB, want larger programs in an image", mostBytes>>20)
-		}
-		if c.Files[entry.Name()], err = fs.ReadFile(folder, entry.Name()); err != nil {
-			return err
-		}
-	}
-	if len(c.Files[Script]) == 0 {
-		return errors.New("want a bash script with the name start, which starts one member")
-	}
-	c.Files[Script] = bytes.ReplaceAll(plaintext.Decode(c.Files[Script]), []byte("\r\n"), []byte("\n"))
-	return nil
-}
-
 func (c *Contestant) describe() error {
-	d := json.NewDecoder(bytes.NewReader(plaintext.Decode(c.Files[Description])))
+	text, found := c.Files[Description]
+	if !found {
+		return nil
+	}
+	d := json.NewDecoder(bytes.NewReader(plaintext.Decode(text)))
 	d.DisallowUnknownFields()
 	if err := d.Decode(c); err != nil {
-		return fmt.Errorf("%s: %w; want texts for title, image, version and timeout, a list of packages, and "+
-			"parameters with texts as values", Description, err)
+		return fmt.Errorf("%s: %w; want texts for title, image, version, timeout and user, lists of packages and "+
+			"capabilities, and parameters with texts as values", Description, err)
+	}
+	if !user.MatchString(c.User) {
+		return fmt.Errorf("user %q: want a name or a number, such as root or 1000:1000", c.User)
+	}
+	for _, name := range c.Capabilities {
+		if !capability.MatchString(name) {
+			return fmt.Errorf("capability %q: want the name of a Linux capability, such as IPC_LOCK", name)
+		}
 	}
 	for name := range c.Parameters {
 		if !parameter.MatchString(name) {

@@ -1,9 +1,12 @@
 package contestant
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -13,6 +16,7 @@ func TestShippedContestantsNameTheirTimeouts(t *testing.T) {
 	for name, want := range map[string]string{
 		"redis":                   "Redis Cluster, node-timeout=15s 15s [NODE_TIMEOUT=15s NODE_TIMEOUT_MS=15000]",
 		"Redis:Node-Timeout=1.5s": "Redis Cluster, node-timeout=1.5s 1.5s [NODE_TIMEOUT=1.5s NODE_TIMEOUT_MS=1500]",
+		"corosync":                "Corosync, token=3s 3s [TOKEN=3s TOKEN_MS=3000]",
 		"erlang":                  "Erlang, net-ticktime=60s 1m0s [NET_TICKTIME=60s NET_TICKTIME_MS=60000]",
 	} {
 		c, err := Find(name)
@@ -43,6 +47,9 @@ func TestFolders(t *testing.T) {
 		{`{"parameters":{"a b":"3"}}`, "a", "", `parameter "a b"`},
 		{`{"packages":["a b"]}`, "a", "", `package "a b"`},
 		{`{"timeout":"wait"}`, "a", "", `timeout "wait"`},
+		{`{"user":"root","capabilities":["NET_RAW"]}`, "a", "", `mine "a"`},
+		{`{"user":"a b"}`, "a", "", `user "a b"`},
+		{`{"capabilities":["net raw"]}`, "a", "", `capability "net raw"`},
 	} {
 		folder := filepath.Join(t.TempDir(), "mine")
 		if err := os.CopyFS(folder, fstest.MapFS{
@@ -58,5 +65,42 @@ func TestFolders(t *testing.T) {
 		if !strings.Contains(got, c.want) {
 			t.Errorf("%s%s: %s, want %s", c.description, c.settings, got, c.want)
 		}
+	}
+}
+
+func TestFolderWithoutDescription(t *testing.T) {
+	folder := t.TempDir()
+	if _, err := Find(folder); Is(folder) || !strings.Contains(fmt.Sprint(err), "want a bash script with the name start") {
+		t.Errorf("an empty folder: %v, is a contestant: %t", err, Is(folder))
+	}
+	if err := os.WriteFile(filepath.Join(folder, Script), []byte("a"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := Find(folder); err != nil || !Is(folder) {
+		t.Errorf("a folder with only a script: %v, is a contestant: %t", err, Is(folder))
+	}
+}
+
+// TestSubfolders also has subfolders that cannot be copied. Earlier versions read none, so these must not be an error.
+func TestSubfolders(t *testing.T) {
+	files := fstest.MapFS{
+		Script: {Data: []byte("a")}, Description: {Data: []byte("{}")}, "lib/deep/.b": {}, "zoo/a": {},
+		".git/HEAD": {}, "runs/old/node1.log": {}, "large/a": {}, "large/b": {},
+	}
+	for i := range mostFiles {
+		files[fmt.Sprint("many/", i)] = &fstest.MapFile{}
+	}
+	folder := t.TempDir()
+	if err := cmp.Or(os.CopyFS(folder, files), os.Truncate(filepath.Join(folder, "large", "b"), mostBytes)); err != nil {
+		t.Fatal(err)
+	}
+	c, err := Find(folder)
+	if err != nil {
+		t.Fatal(err)
+	}
+	const want = "[contestant.json lib/deep/.b start zoo/a] [large: the files have more than 128 MiB, want larger " +
+		"programs in an image many: the subfolders have more than 1000 files, want an archive or an image]"
+	if got := fmt.Sprint(slices.Sorted(maps.Keys(c.Files)), c.LeftOut); got != want {
+		t.Errorf("got  %s\nwant %s", got, want)
 	}
 }

@@ -1,6 +1,7 @@
 package contestant
 
 import (
+	"context"
 	"errors"
 	"io"
 	"os"
@@ -9,11 +10,12 @@ import (
 	"slices"
 	"syscall"
 	"testing"
+	"time"
 )
 
-// redisCLI answers CLUSTER NODES as Redis 7.0 does, while the second of two nodes fails.
+// redisCLI answers CLUSTER NODES as Redis 7.0 does, while the second of two nodes fails. No other host answers.
 const redisCLI = `#!/bin/sh
-case "$*" in *nodes) cat <<END
+case "$*" in *-h*) exit 1 ;; *nodes) cat <<END
 a1 10.0.0.1:5000@15000 myself,master - 0 0 1 connected 1
 b2 10.0.0.2:5000@15000 master - 0 0 2 connected 2
 b2 10.0.0.2:5000@15000 master,fail? - 0 0 2 connected 2
@@ -23,7 +25,8 @@ END
 esac
 `
 
-// TestRedisWritesWholeLines checks that the server's log cannot come between the words of an opinion.
+// TestRedisWritesWholeLines checks that the server's log cannot come between the words of an opinion. The member
+// starts while all others are dead, and must not wait for them.
 func TestRedisWritesWholeLines(t *testing.T) {
 	if _, err := exec.LookPath("mawk"); err != nil && os.Getenv("CI") == "" {
 		t.Skip(err)
@@ -40,8 +43,10 @@ func TestRedisWritesWholeLines(t *testing.T) {
 	}
 	in, out := os.NewFile(uintptr(ends[0]), "in"), os.NewFile(uintptr(ends[1]), "out")
 	defer in.Close()
-	cmd := exec.CommandContext(t.Context(), "bash", "redis/"+Script)
-	cmd.Env, cmd.Stdout = []string{"PATH=" + programs + ":" + os.Getenv("PATH")}, out
+	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, "bash", "redis/"+Script)
+	cmd.Env, cmd.Stdout = []string{"PATH=" + programs + ":" + os.Getenv("PATH"), "MEMBERS=10.0.0.2"}, out
 	if err := errors.Join(cmd.Run(), out.Close()); err != nil {
 		t.Fatal(err)
 	}

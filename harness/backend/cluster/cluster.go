@@ -93,7 +93,7 @@ func (c *Cluster) start(ctx context.Context) error {
 	if err := c.admit(ctx, roles...); err != nil {
 		return err
 	}
-	return c.awaitContestants(ctx, joinLimit)
+	return c.awaitContestants(ctx, max(joinLimit, c.spec.Joining))
 }
 
 // Add implements [harness.Growing].

@@ -17,13 +17,16 @@ import (
 	"gossiprpc/internal/gossip"
 )
 
+// contestantFolder is the folder of a place in which a contestant runs, apart from the harness's own files.
+const contestantFolder = "contestant"
+
 // installContestant copies the contestant's files to a member's place. A restarted member keeps what it has changed.
 func (c *Cluster) installContestant(ctx context.Context, p *process) error {
 	if p.Kind != Contestant || c.installed[p.Place] {
 		return nil
 	}
 	for name, content := range c.options.Contestant.Files {
-		if err := p.Place.Write(ctx, name, content, 0o700); err != nil {
+		if err := p.Place.Write(ctx, contestantFolder+"/"+name, content, 0o700); err != nil {
 			return err
 		}
 	}
@@ -38,7 +41,8 @@ func (c *Cluster) contestantCommand(p *process) place.Command {
 	}
 	env := append(c.options.Contestant.Environment(),
 		"ADDRESS="+p.Host, "NUMBER="+strconv.Itoa(p.Node), "MEMBERS="+strings.Join(others, " "))
-	return place.Command{Args: []string{"bash", contestant.Script}, Env: env, Dir: ".", Out: p.log(), Log: p.log()}
+	args := []string{"bash", contestant.Script}
+	return place.Command{Args: args, Env: env, Dir: contestantFolder, Out: p.log(), Log: p.log()}
 }
 
 // opinionLine matches the lines in which a contestant gives an opinion. A port after the address does not count.
@@ -62,7 +66,8 @@ func (c *Cluster) contestantView(ctx context.Context, p *process) (harness.View,
 	return view, err
 }
 
-// joinLimit is how long the members of a contestant may take to find each other. Tests shorten it.
+// joinLimit is how long the members of a contestant may take to find each other, unless the cluster's specification
+// gives them longer. Tests shorten it.
 var joinLimit = live.Patience
 
 // awaitContestants waits until each member of a contestant has named all others. The error has the last output of a
@@ -79,8 +84,8 @@ func (c *Cluster) awaitContestants(ctx context.Context, limit time.Duration) err
 			return len(missing) == 0, errors.Join(err, c.Ended())
 		})
 		if errors.Is(err, context.DeadlineExceeded) && len(missing) > 0 {
-			return c.blame(ctx, p, fmt.Errorf("%s has not joined within %v: want the line \"up %s\" about %s", p.Name,
-				limit, missing[0].Host, missing[0].Name))
+			return c.blame(ctx, p, fmt.Errorf("%s has not joined within %v: want the line \"up %s\" about %s, "+
+				"which must not stay in a buffer", p.Name, limit, missing[0].Host, missing[0].Name))
 		}
 		if err != nil {
 			return err

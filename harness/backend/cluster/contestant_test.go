@@ -26,19 +26,19 @@ func (g *numbered) Seat(_ context.Context, roles ...Role) (seats []Seat, _ error
 
 func (*numbered) Close() error { return nil }
 
-func startScript(t *testing.T, script string) (*Cluster, error) {
+func startScript(t *testing.T, joining time.Duration, script string) (*Cluster, error) {
 	t.Helper()
 	if runtime.GOOS == "windows" {
 		t.Skip("no bash there")
 	}
 	g := &numbered{place.Here{Folder: t.TempDir()}}
-	return Start(t.Context(), harness.ClusterSpec{Nodes: 3, Alone: true, Dir: g.Folder}, Options{
+	return Start(t.Context(), harness.ClusterSpec{Nodes: 3, Alone: true, Joining: joining, Dir: g.Folder}, Options{
 		Ground: g, Contestant: &contestant.Contestant{Files: map[string][]byte{contestant.Script: []byte(script)}},
 	})
 }
 
 func TestContestantsOpinionsCountInOrder(t *testing.T) {
-	c, err := startScript(t, `[ $NUMBER = 1 ] &&
+	c, err := startScript(t, 0, `[ $NUMBER = 1 ] &&
 		printf 'down h2\nup h2\nDOWN h3:7\r\nsuspect h3\nup stranger\nshutting down h2\ndown h2' ||
 		printf 'up %s\n' $MEMBERS; read`)
 	if err != nil {
@@ -59,13 +59,25 @@ func TestContestantThatDoesNotJoinShowsItsOutput(t *testing.T) {
 	for script, wants := range map[string][]string{
 		"echo no licence; exit 3": {"ended by itself (exit status 3)", "no licence"},
 		"echo up node2; read":     {`node1 has not joined within 2s: want the line "up h2" about node2`, "up node2"},
-		"read":                    {"has not joined", "it has printed nothing"},
+		"read":                    {"has not joined", "buffer", "it has printed nothing"},
 	} {
-		_, err := startScript(t, script)
+		_, err := startScript(t, 0, script)
 		for _, want := range wants {
 			if !strings.Contains(fmt.Sprint(err), want) {
 				t.Errorf("%s: %v, want %s", script, err, want)
 			}
 		}
+	}
+}
+
+func TestContestantMayJoinForLonger(t *testing.T) {
+	defer func(limit time.Duration) { joinLimit = limit }(joinLimit)
+	joinLimit = time.Millisecond
+	c, err := startScript(t, time.Minute, `sleep 0.3; printf 'up %s\n' $MEMBERS; read`)
+	if err == nil {
+		err = c.Close()
+	}
+	if err != nil {
+		t.Error(err)
 	}
 }

@@ -81,7 +81,10 @@ func (g *ground) makeContainer(ctx context.Context, b *box) error {
 	config := attachable(cmp.Or(g.backend.Instead[b.role.Name].Image, g.backend.image()), g.backend.prefix(), "bash")
 	host := &container.HostConfig{AutoRemove: true, NetworkMode: container.NetworkMode(g.prefix + "network")}
 	if b.role.Kind == cluster.Own || b.role.Kind == cluster.Contestant {
-		config.Image = g.backend.OwnImage
+		config.Image, host.Init = g.backend.OwnImage, new(false) // the shell must be the first process: see open
+	}
+	if b.role.Kind == cluster.Contestant {
+		config.User, host.CapAdd = g.contestant.User, g.contestant.Capabilities
 	}
 	if b.role.Kind != cluster.Own { // their output has no limit that memory could hold
 		host.Tmpfs = map[string]string{scratch: "exec,mode=1777"}
@@ -154,6 +157,7 @@ func (g *ground) open(ctx context.Context, b *box) error {
 		return err
 	}
 	b.Shell = &place.Shell{Name: "container " + b.host, Run: g.run, Temp: scratch}
+	b.OwnContainer = b.role.Kind == cluster.Own || b.role.Kind == cluster.Contestant
 	if b.role.Kind == cluster.Own {
 		b.Temp = "/tmp"
 	}

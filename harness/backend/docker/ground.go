@@ -31,6 +31,8 @@ type ground struct {
 	free    func() // gives the prefix back
 	run     string // the run's folder
 
+	contestant *contestant.Contestant // runs in place of all nodes; nil: none
+
 	filtered bool           // each container has a filter
 	faults   cluster.Faults // that the filters make
 
@@ -79,7 +81,7 @@ func (b *Backend) start(ctx context.Context, s harness.ClusterSpec, of *contesta
 	for name, p := range b.Instead {
 		instead[name] = cluster.Program{Kind: cluster.Original, Command: p.Command, Typed: p.Typed}
 	}
-	g := &ground{backend: b, engine: engine, run: s.Dir, filtered: b.Missing() == nil}
+	g := &ground{backend: b, engine: engine, run: s.Dir, contestant: of, filtered: b.Missing() == nil}
 	g.prefix, g.free = b.reserve()
 	c, err := cluster.Start(ctx, s, cluster.Options{
 		Backend: b, Ground: g, Own: b.Own, Contestant: of, Instead: instead, Follow: b.Follow,

@@ -1,8 +1,10 @@
 package own
 
 import (
+	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"strings"
 	"unicode"
@@ -32,7 +34,7 @@ const (
 func LastWords(log string, offset int64) string {
 	lines, err := LastLines(log, offset)
 	switch {
-	case err != nil:
+	case err != nil && !errors.Is(err, fs.ErrNotExist): // the copy of a log is created with its first byte
 		return "    its output cannot be read: " + err.Error()
 	case len(lines) == 0:
 		return "    it has printed nothing"

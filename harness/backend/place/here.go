@@ -88,6 +88,9 @@ func (h *Here) Read(_ context.Context, file string) ([]byte, error) {
 // Write implements [Place].
 func (h *Here) Write(_ context.Context, file string, content []byte, mode fs.FileMode) error {
 	file = h.Path(file)
+	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
+		return err
+	}
 	if err := os.WriteFile(file+".new", content, mode); err != nil {
 		return err
 	}

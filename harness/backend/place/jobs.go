@@ -90,7 +90,11 @@ func (s *Shell) Signal(signal Signal, to ...*Process) error {
 	if groups.Len() == 0 {
 		return nil
 	}
-	return s.send(fmt.Sprintf("kill -%s --%s 2>/dev/null", signal, &groups))
+	line := fmt.Sprintf("kill -%s --%s 2>/dev/null", signal, &groups)
+	if signal == Stop || signal == Continue { // a job kills the strays itself, before it reports its end
+		line += "; strays " + string(signal)
+	}
+	return s.send(line)
 }
 
 // Write writes to the job's standard input.

@@ -131,8 +131,8 @@ func TestFiles(t *testing.T) {
 			t.Fatalf("the copy has %d bytes, %v, want %d", len(got), err, size)
 		}
 	}
-	err := s.Write(t.Context(), "no/folder", bytes.Repeat([]byte("exit\n"), 100_000), 0o600)
-	if err == nil || !strings.Contains(err.Error(), "write no/folder: lab1: ") {
+	err := s.Write(t.Context(), "records/a b/no folder", bytes.Repeat([]byte("exit\n"), 100_000), 0o600)
+	if err == nil || !strings.Contains(err.Error(), "write records/a b/no folder: lab1: ") {
 		t.Errorf("a file that cannot be written: %v", err)
 	}
 	if read(t, s, "records/a b") != string(content) {

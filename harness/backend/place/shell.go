@@ -33,6 +33,9 @@ type Shell struct {
 	Name string // for messages, such as "pod node-1"
 	Run  string // the run's folder, on this machine
 	Temp string // bash word for the folder in which the shell creates its own
+	// OwnContainer says that the shell is the first process of a container, and runs one program at a time. Stop,
+	// Continue and the program's end then also hit the daemons that the program has started.
+	OwnContainer bool
 
 	link    Link
 	folder  string
@@ -91,8 +94,12 @@ func (s *Shell) Connect(ctx context.Context, l Link) error {
 	go s.listen()
 	_, err := s.Ask(ctx, functions+":") // the answer has whatever the user's profile prints
 	var folder []byte
+	begin := "begin " + s.Temp
+	if s.OwnContainer {
+		begin += " own-container"
+	}
 	if err == nil {
-		folder, err = s.Ask(ctx, "begin "+s.Temp)
+		folder, err = s.Ask(ctx, begin)
 	}
 	if err == nil {
 		s.ahead, err = s.readClock(ctx)

@@ -2,8 +2,9 @@
 # lines "job ID WHAT VALUE". Each line is short, so that lines of several jobs never mix.
 exec 3>&2
 
-# begin creates the shell's folder in another one, and prints its path.
+# begin creates the shell's folder in another one, and prints its path: begin FOLDER [own-container]
 begin() {
+	own_container=$2
 	hash base64 cat chmod dd head mkdir mkfifo mktemp mv rm || return
 	folder=$(mktemp -d "$1/gossiprpc.XXXXXXXX") || return
 	trap end EXIT # the shell ends with its input, and so with the harness
@@ -31,11 +32,28 @@ job() {
 			wait $!
 			status=$?
 			kill -KILL -- -$!
+			[[ $1 != program ]] || strays KILL
 		fi
 		echo "job $id ended ${status:-1}" >&3
 		rm -f "$folder/inputs/$id"
 	} >/dev/null 2>&1 &
 }
+
+# strays sends a signal to all that programs have started in the shell's container, also to daemons, which leave their
+# process group: strays SIGNAL. It does nothing unless the container is the shell's own. It spares the shell's helpers,
+# which have its descriptor 3. It looks again until it finds no new process, because a daemon may fork meanwhile.
+strays() {
+	[[ $own_container && $$ == 1 ]] || return 0
+	local process hit=' ' again=1
+	while [[ $again ]]; do
+		again=
+		for process in /proc/[0-9]*; do
+			[[ $hit == *" $process "* || $process/fd/3 -ef /proc/1/fd/3 ]] && continue
+			kill "-$1" "${process#/proc/}"
+			hit+="$process " again=1
+		done
+	done
+} 2>/dev/null
 
 # enter writes to the standard input of a job: enter ID ESCAPED-BYTES
 enter() { [[ -p $folder/inputs/$1 ]] && printf %b "$2" 1<>"$folder/inputs/$1"; }
@@ -80,6 +98,7 @@ get() {
 # put replaces a file by the next bytes of the shell's input: put FILE SIZE MODE. It reads them all even if the
 # disk is full, because the shell would take the rest for commands.
 put() {
+	[[ $1 != */* || -d $folder/${1%/*} ]] || mkdir -p "$folder/${1%/*}"
 	head -c "$2" | { cat >"$folder/$1.new" || ! cat >/dev/null; } &&
 		chmod "$3" "$folder/$1.new" && mv -f "$folder/$1.new" "$folder/$1"
 }

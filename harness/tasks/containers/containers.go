@@ -75,6 +75,12 @@ func pickContestant(ctx context.Context, out io.Writer, v settings.Values) (harn
 	if err != nil {
 		return nil, err
 	}
+	for _, why := range c.LeftOut {
+		fmt.Fprintf(out, "%s: the members do not get the subfolder %s\n", c.Title, why)
+	}
+	if len(c.Capabilities) > 0 {
+		fmt.Fprintf(out, "%s: its containers get the capabilities %s\n", c.Title, strings.Join(c.Capabilities, " "))
+	}
 	if c.Version != "" {
 		version, err := image.Ask(ctx, on.OwnImage, c.Version)
 		if err != nil {
