@@ -109,6 +109,9 @@ func (r *run) awaitVerdict(limit time.Duration, alive bool, args []string) error
 	what := listed(names) + " to be declared " + state(alive)
 	return r.awaitFor(Awaited{Nodes: names, Alive: alive}, what, limit, func() (bool, string, error) {
 		differs, _ := r.differs(names, alive) // differs includes the text of the error
+		if alive && differs == "" {
+			differs = r.mute(names)
+		}
 		return differs == "", differs, r.ctx.Err()
 	})
 }

@@ -32,23 +32,24 @@ type folder struct {
 	err    error              // the first failure to write; reported at the end
 }
 
-// newFolder creates a folder for one run under root. If root is new, a .gitignore file keeps it out of Git.
-func newFolder(root, name string, now time.Time) (*folder, error) {
+// MakeFolder creates a folder for one run under root, and returns its path. If root is new, a .gitignore file keeps
+// it out of Git.
+func MakeFolder(root, name string, now time.Time) (string, error) {
 	name = strings.ReplaceAll(name, ":", "-") // as in mine:misses=5; Windows allows no colon
 	root, err := filepath.Abs(root)
 	if err != nil {
-		return nil, err
+		return "", err
 	}
 	if err := os.MkdirAll(root, 0o755); err != nil {
-		return nil, fmt.Errorf("folder for runs: %w", err)
+		return "", fmt.Errorf("folder for runs: %w", err)
 	}
 	others, err := os.ReadDir(root)
 	if err != nil {
-		return nil, fmt.Errorf("folder for runs: %w", err)
+		return "", fmt.Errorf("folder for runs: %w", err)
 	}
 	if len(others) == 0 { // else Git would also ignore the user's own files
 		if err := os.WriteFile(filepath.Join(root, ".gitignore"), []byte("*\n"), 0o644); err != nil {
-			return nil, fmt.Errorf("folder for runs: %w", err)
+			return "", fmt.Errorf("folder for runs: %w", err)
 		}
 	}
 	base := filepath.Join(root, now.Format("20060102-150405")+"-"+name)
@@ -56,12 +57,19 @@ func newFolder(root, name string, now time.Time) (*folder, error) {
 	for i := 2; ; i++ {
 		err := os.Mkdir(path, 0o755)
 		if err == nil {
-			break
+			return path, nil
 		}
 		if !errors.Is(err, os.ErrExist) {
-			return nil, fmt.Errorf("folder for this run: %w", err)
+			return "", fmt.Errorf("folder for this run: %w", err)
 		}
 		path = fmt.Sprintf("%s-%d", base, i)
+	}
+}
+
+func newFolder(root, name string, now time.Time) (*folder, error) {
+	path, err := MakeFolder(root, name, now)
+	if err != nil {
+		return nil, err
 	}
 	f := &folder{path: path}
 	if f.events, err = os.Create(filepath.Join(path, "events.jsonl")); err != nil {

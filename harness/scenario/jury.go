@@ -66,7 +66,7 @@ func (j *jury) AliveDead(ctx context.Context) (live, dead []gossip.Address, err 
 	err = j.ask(ctx)
 	for _, node := range j.Nodes() {
 		switch {
-		case j.any(node, harness.Opinion.Lives):
+		case j.any(node, harness.Opinion.Lives) || len(j.owing(node)) > 0:
 			live = append(live, j.Address(node))
 		case j.any(node, harness.Opinion.Gone):
 			dead = append(dead, j.Address(node))

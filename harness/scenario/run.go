@@ -22,6 +22,7 @@ type run struct {
 	ctx     context.Context
 	options Options
 	folder  *folder
+	script  []byte          // nil if the lines come one by one
 	cluster harness.Cluster // nil until the script's cluster line
 	court   court
 	spec    harness.ClusterSpec
@@ -154,7 +155,7 @@ func (r *run) readSpec(args []string) (harness.ClusterSpec, error) {
 		Alone: !r.options.Holds(harness.Monitor),
 	}
 	spec.Timing, spec.Freshness = spec.Timing.Scaled(r.options.Speed), r.options.Freshness
-	spec.Detector = r.options.Detector
+	spec.Detector, spec.Joining = r.options.Detector, r.joining()
 	for _, arg := range args[2:] {
 		if err := r.readOption(&spec, arg); err != nil {
 			return harness.ClusterSpec{}, err

@@ -144,7 +144,7 @@ func Run(ctx context.Context, o Options, file string, text []byte) (Outcome, err
 	if o.Opened != nil {
 		o.Opened(f.path)
 	}
-	r := &run{ctx: ctx, options: o, folder: f}
+	r := &run{ctx: ctx, options: o, folder: f, script: text}
 	scriptErr := f.keep("script.txt", text)
 	if scriptErr == nil {
 		scriptErr = r.play(file, name, engineText)

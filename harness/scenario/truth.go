@@ -52,6 +52,7 @@ func (r *run) differs(names []string, alive bool) (string, error) {
 		parts = append(parts, r.judge()+" has declared dead: "+strings.Join(wrong, " "))
 	case len(wrong) > 0:
 		parts = append(parts, r.judge()+" has not declared dead: "+strings.Join(wrong, " "))
+		parts = append(parts, r.unsaid(wrong)...)
 	}
 	if len(unknown) > 0 {
 		parts = append(parts, r.judge()+" does not know "+strings.Join(unknown, " "))

@@ -1,0 +1,84 @@
+package scenario
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/history"
+)
+
+// This file has the rules for the members of a contestant. The harness knows only what such a member prints, and
+// silence must not count as consent.
+
+// joining returns the limit of the script's first line that awaits the nodes' joining, or 0 if it names none. The
+// start of a contestant's cluster waits for the same thing, and must not give up sooner.
+func (r *run) joining() time.Duration {
+	variables := r.options.variables()
+	for line := range strings.Lines(string(r.script)) {
+		word, _, args, _ := firstWord(os.Expand(line, func(name string) string { return variables[name] }))
+		if word != "await" || len(args) == 0 || args[0] != "joined" && args[0] != "settled" {
+			continue
+		}
+		limit, _ := r.spans().parse(args[len(args)-1]) // the line itself reports a bad limit
+		return limit
+	}
+	return 0
+}
+
+// members returns the jury of a contestant's cluster, or nil for other clusters.
+func (r *run) members() *jury {
+	if _, foreign := r.options.Backend.(harness.Foreign); !foreign {
+		return nil
+	}
+	j, _ := r.court.(*jury)
+	return j
+}
+
+// owing returns the members of a contestant from which the history still awaits a verdict about a dead node.
+func (j *jury) owing(node string) []string {
+	if j.run.members() == nil || j.run.nodes[node].up {
+		return nil
+	}
+	for _, d := range slices.Backward(j.run.watcher.Recorder.History().Deaths) {
+		if d.Node == j.Address(node) {
+			return without(j.jurors, func(juror string) bool { return d.Verdicts.By[j.Address(juror)] != history.None })
+		}
+	}
+	return nil
+}
+
+// unsaid explains why the members of a contestant have not declared nodes dead.
+func (r *run) unsaid(names []string) (reasons []string) {
+	j := r.members()
+	if j == nil {
+		return nil
+	}
+	for _, node := range names {
+		opinion := func(juror string) harness.Opinion { return j.views[slices.Index(j.jurors, juror)][j.Address(node)] }
+		silent := without(j.owing(node), func(juror string) bool { return opinion(juror) != "" })
+		if said := without(j.jurors, func(juror string) bool { return !opinion(juror).Gone() }); len(said) > 0 {
+			reasons = append(reasons, fmt.Sprintf("only %s said down of %s", listed(said), node))
+		}
+		if len(silent) > 0 {
+			reasons = append(reasons, fmt.Sprintf("%s said nothing about %s", listed(silent), node))
+		}
+	}
+	return reasons
+}
+
+// mute names the first of these members of a contestant that has given no opinion since its start. It returns "" if
+// there is none.
+func (r *run) mute(names []string) string {
+	if j := r.members(); j != nil && len(j.jurors) > 1 {
+		for i, juror := range j.jurors {
+			if slices.Contains(names, juror) && len(j.views[i]) == 0 {
+				return juror + " has said nothing since its start"
+			}
+		}
+	}
+	return ""
+}

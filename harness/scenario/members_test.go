@@ -1,0 +1,62 @@
+package scenario
+
+import (
+	"fmt"
+	"maps"
+	"strings"
+	"testing"
+	"time"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/history"
+	"gossiprpc/internal/gossip"
+)
+
+// foreign makes a backend that of a contestant.
+type foreign struct{ harness.Backend }
+
+func (foreign) System() (string, time.Duration) { return "System", 0 }
+
+func TestStartWaitsAsLongAsTheScriptAwaitsJoining(t *testing.T) {
+	for script, want := range map[string]time.Duration{
+		"await joined within 2m # slow":                   2 * time.Minute,
+		"sleep 1s\n[docker] await $BEGIN within 1m+30s\n": 90 * time.Second,
+		"await joined\nawait joined within 5m":            0,
+		"await dead node1 within 5m":                      0,
+	} {
+		r := &run{options: DefaultOptions(), script: []byte(script), folder: &folder{}}
+		r.options.Backend = foreign{}
+		if spec, err := r.readSpec([]string{"4", "swim"}); spec.Joining != want || err != nil {
+			t.Errorf("%q: %v, %v, want %v", script, spec.Joining, err, want)
+		}
+	}
+}
+
+// TestSilenceOfAMemberIsNoVerdict lets node 4 die while the jurors up run. The others start afterwards.
+func TestSilenceOfAMemberIsNoVerdict(t *testing.T) {
+	for _, c := range []struct{ when, up, views, want string }{ // want: dead nodes, reasons, a mute member
+		{"all say down", "123", "-aaf a-af aa-f", "[4] [only 3 nodes said down of 4] "},
+		{
+			"a member says nothing", "123", "-aaf ---- aa-f",
+			"[] [only 1 3 said down of 4 2 said nothing about 4] 2 has said nothing since its start",
+		},
+		{"only a leader says down", "123", "-aaf a-aa aa-a", "[] [only 1 said down of 4] "},
+		{"a member starts after the death", "13", "-aaf a-a- aa-f", "[4] [only 1 3 said down of 4] "},
+	} {
+		j := &jury{Deciding: opinionated{views: strings.Fields(c.views)}}
+		r := &run{nodes: map[string]*nodeTruth{}, court: j, watcher: history.Watch(j, true)}
+		j.run, r.options.Backend = r, foreign{}
+		for _, name := range j.Nodes() {
+			r.nodes[name] = &nodeTruth{up: name != "4"}
+			r.watcher.Runs(j.Address(name), strings.Contains(c.up, name))
+		}
+		r.watcher.Runs("2", true)
+		_, dead, err := j.AliveDead(t.Context())
+		for _, view := range j.views { // a contestant's view lacks the members of which it has said nothing
+			maps.DeleteFunc(view, func(_ gossip.Address, o harness.Opinion) bool { return o == "" })
+		}
+		if got := fmt.Sprint(dead, r.unsaid([]string{"4"}), " ", r.mute(j.Nodes())); got != c.want || err != nil {
+			t.Errorf("%s: %q, %v, want %q", c.when, got, err, c.want)
+		}
+	}
+}
