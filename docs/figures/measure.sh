@@ -1,0 +1,61 @@
+#!/usr/bin/env bash
+# measure.sh NAME... measures docs/figures/NAME.csv again, and then writes the pages' tables from the CSV files.
+# The runs' other files stay in figures/NAME. Further flags of compare go in MORE, such as MORE="--repeat 3".
+set -euo pipefail
+cd "$(dirname "$0")/../.."
+
+# compare FILE ARGUMENT... runs a comparison, and keeps the file FILE-conditions.csv.
+compare() {
+	# shellcheck disable=SC2086 # MORE is a list of words
+	go run ./harness/gossiprpc compare "${@:2}" ${MORE:-} --figures "$out"
+	cp "$out/$1-conditions.csv" "$csv"
+}
+
+for name in "$@"; do
+	out=figures/$name csv=docs/figures/$name.csv
+	case $name in
+	# Virtual time gives the same numbers on each machine. These three take about a minute together.
+	detectors)
+		compare compare-32 random rr brr scrr swim swim+2002 library --nodes 32 --conditions crash,loss,slow \
+			--calm 1m --repeat 5
+		cp "$out/compare-32.png" docs/figures/detectors.png
+		;;
+	rules)
+		compare compare-32 rr+emission brr+emission random+phi rr+emission+phi brr+emission+phi:1 --nodes 32 \
+			--conditions crash --agree off --calm 1m --repeat 5
+		;;
+	hard)
+		compare compare-8 random brr swim library --nodes 8 --agree off --calm 1m --repeat 10
+		;;
+
+	# Real time needs a quiet machine. Containers need the image of `go tool mage image`.
+	containers)
+		compare compare-8-real brr --backend docker --conditions crash,power,loss --agree off --repeat 3
+		;;
+	systems)
+		compare compare-8-real library:speed=2 library library:speed=0.25 \
+			memberlist:speed=2 memberlist memberlist:speed=0.25 \
+			redis:node-timeout=2s redis:node-timeout=5s redis erlang:net-ticktime=4s erlang:net-ticktime=15s erlang \
+			--backend docker --conditions power,hang --calm 15s --repeat 5
+		cp "$out/compare-8-real-patience.png" docs/figures/patience.png
+		;;
+	library)
+		compare compare-8-real library memberlist --backend docker --conditions crash,rack,pause,blip,lossy --repeat 10
+		;;
+	scale)
+		RUNS=$out go tool mage scale brr 8,1000
+		cp "$out/scale-brr.csv" "$csv"
+		;;
+	bench)
+		mkdir -p "$out"
+		go tool mage bench | tee "$out/bench.txt"
+		awk -F '  +' 'BEGIN { print "what,peer,ratio" } $4 ~ / to / { printf "\"%s\",\"%s\",%s\n", $1, $2, $3 }' \
+			"$out/bench.txt" >"$csv"
+		;;
+	*)
+		echo "measure.sh: unknown name $name, want that of a CSV file in docs/figures" >&2
+		exit 2
+		;;
+	esac
+done
+go test ./docs/figures -rewrite
