@@ -3,7 +3,6 @@ package xmlrpc_test
 import (
 	"encoding/binary"
 	"errors"
-	"os"
 	"strings"
 	"testing"
 	"unicode/utf16"
@@ -41,13 +40,15 @@ func TestPythonReadsTextsAlike(t *testing.T) {
 	})
 }
 
-// difference is a row of the table in docs/INTEROP.md. The table lists forms that Python's
-// xmlrpc.client refuses and this package accepts, or the reverse.
+// difference is a form that Python's xmlrpc.client refuses and this package reads, or the reverse. No client that was
+// tried writes these forms. All others are read as Python reads them: comments, CDATA, prefixes, attributes,
+// biginteger, and bigdecimal rounded to a double.
 type difference struct {
 	form, here string
 	documents  []string
 }
 
+// differences returns all known differences. The comment above each gives its reason.
 func differences() []difference {
 	call := strings.TrimPrefix(param("<value>x</value>"), "<?xml version='1.0'?>")
 	answer := func(s string) string { return "<methodResponse>" + s + "</methodResponse>" }
@@ -57,19 +58,26 @@ func differences() []difference {
 	}
 	large := strings.Repeat(" ", 8<<10)
 	return []difference{
+		// Entities can make a short document huge.
 		{"`<!DOCTYPE`", "refused", []string{
 			"<!DOCTYPE methodCall>" + call,
 			"<!DOCTYPE methodCall [<!ENTITY e 'v'>]>" + strings.Replace(call, "x", "&e;", 1),
 		}},
+		// Python also reads its other codecs with one byte a character.
 		{"encodings other than UTF-8, UTF-16, ASCII, ISO 8859, Windows and KOI8", "refused", []string{
 			"<?xml version='1.0' encoding='cp437'?>" + call,
 		}},
+		// It has other line ends and control characters.
 		{"XML 1.1", "refused", []string{"<?xml version='1.1'?>" + call}},
+		// A full declaration has about 60 bytes.
 		{"an XML declaration of more than 256 bytes", "refused", []string{"<?xml version='1.0'" + large + "?>" + call}},
+		// Attributes take over ten times their size in memory.
 		{"a tag of more than 4 KiB", "refused", []string{param("<value a='" + large[:4<<10] + "'>x</value>")}},
+		// XML-RPC's names have at most one prefix.
 		{"names with a colon in front, or two colons", "refused", []string{
 			param("<:value>x</:value>"), param("<a:b:value>x</a:b:value>"),
 		}},
+		// Python guesses, and can take a struct's values for names.
 		{"elements that are unknown, missing, repeated or out of order", "refused", []string{
 			param(""), param("<value>a</value><value>b</value>"), param("<value><int>1</int><int>2</int></value>"),
 			param("<value><array><value>a</value></array></value>"), param("<value><array><data/><data/></array></value>"),
@@ -78,50 +86,61 @@ func differences() []difference {
 			strings.ReplaceAll(call, "methodCall", "call"), "<methodCall><params/></methodCall>",
 			answer("<params/>"), answer("<params><param><value>a</value></param><param><value>b</value></param></params>"),
 		}},
+		// Python drops it.
 		{"text beside elements, or in `nil`", "refused", []string{
 			param("x<value>x</value>"), param("<value>x<int>1</int></value>"), param("<value><int>1</int>x</value>"),
 			param("<![CDATA[x]]><value>x</value>"), param("<value><nil>x</nil></value>"),
 		}},
+		// They would arrive changed.
 		{"numbers that their type cannot hold: 64 bits, 8 for `i1`, 16 for `i2`", "refused", []string{
 			param("<value><biginteger>9223372036854775808</biginteger></value>"),
 			param("<value><i1>128</i1></value>"), param("<value><i2>32768</i2></value>"),
 			param("<value><double>1e400</double></value>"), param("<value><bigdecimal>1e400</bigdecimal></value>"),
 		}},
+		// XML-RPC has no such numbers.
 		{"`1_000`, `-nan`, and digits and spaces beyond ASCII in numbers", "refused", []string{
 			param("<value><int>1_000</int></value>"), param("<value><double>-nan</double></value>"),
 			param("<value><int>٣</int></value>"), param("<value><int>\u00a07</int></value>"),
 		}},
+		// Python drops them, and hides damage.
 		{"characters in base64 that are not of it, or follow its padding", "refused", []string{
 			param("<value><base64>AQ*ID</base64></value>"), param("<value><base64>AQ==AQID</base64></value>"),
 		}},
+		// The method's size limit is set before the call is parsed.
 		{"a call of more than 8 KiB with markup or entities in its method's name, or `methodName` in a comment before it", "refused", []string{
 			strings.Replace(call, ">m<", ">m<!-- -->n<", 1) + large, strings.Replace(call, ">m<", ">&#109;<", 1) + large,
 			"<!-- <methodName>n</methodName> -->" + call + large,
 		}},
+		// Callers compare the code as an int.
 		{"a fault with a code beyond 32 bits, or without a text", "refused", []string{
 			fault("<int>4294967296</int>", "x"), fault("<int>1</int>", "<nil/>"),
 		}},
+		// It is as harmless as around numbers.
 		{"white space around a boolean", "read", []string{param("<value><boolean> 1 </boolean></value>")}},
+		// Attributes are ignored.
 		{"an attribute given twice", "read", []string{param("<value a='1' a='2'>x</value>")}},
+		// The meaning is clear.
 		{"`utf8` for `utf-8`", "read", []string{"<?xml version='1.0' encoding='utf8'?>" + strings.Replace(call, "x", "ü", 1)}},
+		// The meaning is clear.
 		{"UTF-8 in a document that declares US-ASCII", "read", []string{
 			"<?xml version='1.0' encoding='us-ascii'?>" + strings.Replace(call, "x", "ü", 1),
 		}},
+		// Both are ignored.
 		{"no space between attributes, or after the name of a processing instruction", "read", []string{
 			param("<value a='1'b='2'>x</value>"), param("<value><?p&?></value>"),
 		}},
+		// Both are ignored.
 		{"control characters in comments and processing instructions", "read", []string{
 			param("<value><!--\x01--></value>"), param("<value><?p \x01?></value>"),
 		}},
+		// It becomes U+FFFD.
 		{"a reference to a surrogate, such as `&#xD800;`", "read", []string{param("<value>&#xD800;</value>")}},
 	}
 }
 
 func TestDifferencesFromPython(t *testing.T) {
 	python := xmlrpctest.NewReferee(t)
-	var rows []string
 	for _, d := range differences() {
-		rows = append(rows, d.form+" | "+d.here)
 		for _, document := range d.documents {
 			var err error
 			if strings.HasPrefix(document, "<methodResponse>") {
@@ -139,20 +158,6 @@ func TestDifferencesFromPython(t *testing.T) {
 				t.Errorf("%s: Python does the same (%v): %.300q", d.form, err, document)
 			}
 		}
-	}
-	interop, err := os.ReadFile("../../docs/INTEROP.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, table, _ := strings.Cut(string(interop), "\n| form | here | reason |\n|---|---|---|\n")
-	table, _, _ = strings.Cut(table, "\n\n")
-	var listed []string
-	for line := range strings.Lines(table) {
-		cells := strings.Split(strings.TrimPrefix(line, "| "), " | ")
-		listed = append(listed, strings.Join(cells[:min(2, len(cells))], " | "))
-	}
-	if diff := same(rows, listed); diff != "" {
-		t.Errorf("the table of forms in docs/INTEROP.md differs from this test's: %s", diff)
 	}
 }
 
