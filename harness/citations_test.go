@@ -15,6 +15,7 @@ var (
 	page     = regexp.MustCompile(`[A-Za-z0-9_.-]+\.md\b`)
 	issue    = regexp.MustCompile(`(?i)\bissues? #?[0-9]+`)
 	decision = regexp.MustCompile(`\bdecisions? ([0-9]+)`)
+	section  = regexp.MustCompile(`([A-Z-]+\.md), "([^"]+)"`)
 	heading  = regexp.MustCompile(`(?m)^## ([0-9]+)\. `)
 )
 
@@ -30,6 +31,11 @@ func TestCitations(t *testing.T) {
 	for name, text := range texts {
 		for _, dangling := range dangling(text, pages, texts["docs/DECISIONS.md"]) {
 			t.Errorf("%s cites %s, which is not here", name, dangling)
+		}
+		for _, s := range section.FindAllStringSubmatch(text, -1) {
+			if !strings.Contains(texts[s[1]]+texts["docs/"+s[1]], "# "+s[2]+"\n") {
+				t.Errorf("%s cites the section %q, which %s does not have", name, s[2], s[1])
+			}
 		}
 	}
 }

@@ -3,6 +3,8 @@
 // Its input is a call and its caller, as described by the connection ([xmlrpc.Caller]). Its output
 // is nil, or an error that becomes the call's fault. Without settings a cluster is open, like the
 // original: every caller may speak for every node.
+//
+// The cluster's key is in key.go, secret.go and keyring.go, and the page's login in login.go.
 package admission
 
 import (

@@ -8,6 +8,9 @@
 //
 // Web pages and callers read the state between two steps with [Core.Snapshot], [Core.Matrix]
 // and similar methods, which change nothing.
+//
+// The menu is in menu.go. outlet.go retries results that cannot be written. settings.go and strangers.go
+// warn of nodes with other settings, or of another cluster.
 package core
 
 import (

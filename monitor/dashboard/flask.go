@@ -12,8 +12,7 @@ import (
 	"gossiprpc/internal/xmlrpc"
 )
 
-// The routes of the original's Flask app, in its text forms (docs/DECISIONS.md, "What
-// the web app serves").
+// The routes of the original's Flask app, in its text forms (docs/INTEROP.md, "Its web app").
 
 func (d *Dashboard) suspectMatrix(w http.ResponseWriter, r *http.Request) {
 	matrix, err := d.monitor.SuspectMatrix(r.Context())

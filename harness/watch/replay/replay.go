@@ -5,6 +5,9 @@
 //
 // The input is a run's folder or a single record. The folder has a record for each life of a
 // process, named records/<name>-<life>.rec.
+//
+// story.go writes a run's story when the run ends. A run without a story is replayed if its effects are still
+// equal. Otherwise facts.go reconstructs the story from messages, reports and results.
 package replay
 
 import (
