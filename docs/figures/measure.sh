@@ -49,8 +49,8 @@ for name in "$@"; do
 	bench)
 		mkdir -p "$out"
 		go tool mage bench | tee "$out/bench.txt"
-		awk -F '  +' 'BEGIN { print "what,peer,ratio" } $4 ~ / to / { printf "\"%s\",\"%s\",%s\n", $1, $2, $3 }' \
-			"$out/bench.txt" >"$csv"
+		awk -F '  +' 'BEGIN { print "what,peer,ratio" }
+			$1 != "" && $3 ~ /^[0-9.e+]+$/ { printf "\"%s\",\"%s\",%s\n", $1, $2, $3 }' "$out/bench.txt" >"$csv"
 		;;
 	*)
 		echo "measure.sh: unknown name $name, want that of a CSV file in docs/figures" >&2
