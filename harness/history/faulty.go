@@ -8,7 +8,8 @@ import (
 	"gossiprpc/internal/gossip"
 )
 
-// Faulty names the nodes that run, but are half broken. The other nodes and the monitor are healthy.
+// Faulty names the nodes that run, but are half broken. The other nodes and the monitor are healthy. Several faulty
+// nodes may be the ends of a bad link, so their verdicts about each other count.
 type Faulty struct {
 	Nodes  []gossip.Address
 	Since  time.Duration
@@ -19,25 +20,26 @@ type Faulty struct {
 func (w *Watcher) MarkFaulty(nodes ...gossip.Address) {
 	w.faulty = Faulty{Nodes: nodes, Since: w.now(), Judges: 1}
 	if w.byNodes {
-		w.faulty.Judges = w.running - len(nodes)
+		w.faulty.Judges = max(1, w.running-len(nodes))
 	}
 }
 
-// verdicts returns the false verdicts of healthy judges since the fault began: about faulty nodes, and about others.
+// verdicts returns the false verdicts of healthy judges that have stood since the fault began, however old they are:
+// those about faulty nodes, and those about others.
 func (f Faulty) verdicts(all []Mistake) (faulty, healthy []Mistake) {
 	for _, m := range all {
 		switch {
-		case m.Began < f.Since || slices.Contains(f.Nodes, m.Judge):
+		case m.Ended != None && m.Ended <= f.Since:
 		case slices.Contains(f.Nodes, m.Node):
 			faulty = append(faulty, m)
-		default:
+		case !slices.Contains(f.Nodes, m.Judge):
 			healthy = append(healthy, m)
 		}
 	}
 	return faulty, healthy
 }
 
-// HealthyFailed returns how many healthy nodes were declared failed by any healthy judge, beside a faulty node.
+// HealthyFailed returns how many healthy nodes were declared failed by any healthy judge since [Watcher.MarkFaulty].
 func HealthyFailed(h History) float64 {
 	if h.Faulty.Judges == 0 {
 		return math.NaN()

@@ -29,11 +29,26 @@ type History struct {
 	Deaths   []Death   // in order; a node that is paused or cut off counts as dead
 	Mistakes []Mistake // in order
 	Faulty   Faulty
+	ByNodes  bool // the nodes are the judges, not the monitor
+
+	// Stood counts the false verdicts that stood when the calm began.
+	Stood int
+	// Absent has the running nodes that all judges held failed when the calm began, and that no judge has cleared
+	// since. Such a node may never have taken part, so the result of the run is unknown.
+	Absent []gossip.Address
 
 	Whole Tally        // of the whole run
 	Calm  Tally        // of the time for which rates are given
 	Cost  harness.Cost // of that time
 	Blind bool         // suspicions could not be seen
+}
+
+// Judge returns who gives the verdicts: "monitor" or "nodes".
+func (h History) Judge() string {
+	if h.ByNodes {
+		return "nodes"
+	}
+	return string(Monitor)
 }
 
 // AtBest returns the history as if all that it still waits for had happened at the last instant. Its times are lower
@@ -57,8 +72,8 @@ func (h History) AtBest() History {
 	return h
 }
 
-// Death describes how a node's death was detected. The times count from At. They are 0 if the node was already
-// suspected or declared failed when it died.
+// Death describes how a node's death was detected. The times count from At. A suspicion that stood when the
+// node died has the time 0. A verdict that stood then is no detection.
 type Death struct {
 	Node gossip.Address
 	At   time.Duration
@@ -75,8 +90,8 @@ type Death struct {
 // Detection says when the observers, or the judges, noticed a death.
 type Detection struct {
 	First time.Duration // when any of them first did, even if it changed its mind later
-	// By has the time since which each one considers the node dead, or None. It leaves out those that are slow, or
-	// that went down while the node was dead.
+	// By has the time since which each one considers the node dead, or None. It leaves out those that are slow, those
+	// that went down while the node was dead, and judges whose verdict has stood since before the death.
 	By map[gossip.Address]time.Duration
 }
 

@@ -119,7 +119,7 @@ func TestNodesJudge(t *testing.T) {
 	}
 }
 
-// TestMonitorJudges checks a death that was suspected and declared before it happened.
+// TestMonitorJudges checks a death that was suspected and declared before it happened. That is no detection.
 func TestMonitorJudges(t *testing.T) {
 	s := &stage{}
 	w := Watch(s, false)
@@ -132,7 +132,7 @@ func TestMonitorJudges(t *testing.T) {
 		t.Error("the verdict is final, although b does not suspect c")
 	}
 	checkFigures(t, w, map[string]float64{
-		"first_suspicion_s": 0, "verdict_s": 0, "deaths_missed": 0, "false_verdicts_per_hour": 360,
+		"first_suspicion_s": 0, "deaths_missed": 1, "false_verdicts_per_hour": 360,
 		"wrong_suspicion_percent": 100. * 5 / 60,
 	})
 }
@@ -268,4 +268,34 @@ func TestTwin(t *testing.T) {
 func ExampleFormat() {
 	fmt.Println(Format(0.12345), Format(52.49), Format(2811.7))
 	// Output: 0.123 52.5 2812
+}
+
+// TestVerdictsFromTheWarmUp begins the calm while both others hold c failed, and a also holds b failed.
+func TestVerdictsFromTheWarmUp(t *testing.T) {
+	s := &stage{}
+	w := Watch(s, true)
+	w.Declare("a", "b", true)
+	w.Declare("a", "c", true)
+	w.Declare("b", "c", true)
+	w.BeginCalm(t.Context())
+	s.second = 10
+	w.EndCalm(t.Context())
+	w.Runs("c", false)
+	h, err := w.History(t.Context())
+	must(t, err)
+	if !math.IsNaN(Verdict(h)) || Missed(h) != 1 || math.Round(FalseVerdicts(h)) != 360 || fmt.Sprint(h.Absent) != "[c]" {
+		t.Errorf("%v, absent: %v; want no detection, one false verdict of a judge in 10 s, and c", h.Figures(), h.Absent)
+	}
+	if !w.Final("c", 0) {
+		t.Error("the trial waits for verdicts that stand already")
+	}
+	s.second = 12
+	w.Declare("b", "c", false)
+	if h = w.Recorder.History(); !math.IsInf(Verdict(h), 1) || h.Absent != nil {
+		t.Errorf("verdict after %v s, absent: %v; want none of both after b has cleared c", Verdict(h), h.Absent)
+	}
+	s.second = 15
+	if w.Declare("b", "c", true); Verdict(w.Recorder.History()) != 5 {
+		t.Errorf("verdict after %v s, want the 5 s of b", Verdict(w.Recorder.History()))
+	}
 }

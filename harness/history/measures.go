@@ -127,7 +127,8 @@ func Seconds(d time.Duration) float64 {
 	return d.Seconds()
 }
 
-// Missed returns the number of deaths without a verdict of all judges.
+// Missed returns the number of deaths without a verdict of all judges. A death that all judges had declared before
+// it happened counts too.
 func Missed(h History) float64 {
 	if len(h.Deaths) == 0 {
 		return math.NaN()
@@ -141,8 +142,12 @@ func Missed(h History) float64 {
 	return missed
 }
 
-// FalseVerdicts returns how often in an hour one judge declares a running node failed.
-func FalseVerdicts(h History) float64 { return h.Calm.FalseVerdicts() / h.Calm.Length.Hours() }
+// FalseVerdicts returns how often in an hour one judge declares a running node failed. The verdicts that stood
+// when the calm began count too.
+func FalseVerdicts(h History) float64 {
+	h.Calm.Verdicts.Count += h.Stood
+	return h.Calm.FalseVerdicts() / h.Calm.Length.Hours()
+}
 
 // ObserversWrong returns the percentage of the time for which a running node suspects another one that runs.
 func ObserversWrong(h History) float64 {

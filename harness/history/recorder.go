@@ -34,7 +34,11 @@ type member struct {
 	// declared has the judges that consider it failed, each with the index of its open Mistake, or noMistake.
 	declared map[gossip.Address]int
 
+	// prejudged has the judges whose verdict has stood since before the node's death.
+	prejudged map[gossip.Address]bool
+
 	runs, slow bool
+	absent     bool          // see [History.Absent]
 	death      *Death        // nil while it runs
 	changed    time.Duration // when the last opinion about its death changed
 	returning  *Death        // the death whose verdict still stands, although the node runs again
@@ -103,11 +107,13 @@ func (r *Recorder) down(n *member) {
 	for _, detection := range []*Detection{&d.Suspicions, &d.Verdicts} {
 		*detection = Detection{First: None, By: map[gossip.Address]time.Duration{}}
 	}
-	join := func(to *Detection, a gossip.Address, awaited, holds bool) {
-		if awaited {
-			to.By[a] = None
+	n.prejudged = map[gossip.Address]bool{}
+	await := func(judge gossip.Address) {
+		if _, stands := n.declared[judge]; stands {
+			n.prejudged[judge] = true
+		} else {
+			d.Verdicts.By[judge] = None
 		}
-		to.note(a, holds, 0)
 	}
 	for a, other := range r.nodes {
 		r.endMistake(n, a)
@@ -115,16 +121,22 @@ func (r *Recorder) down(n *member) {
 		if other.death != nil {
 			delete(other.death.Suspicions.By, n.address)
 			delete(other.death.Verdicts.By, n.address)
+			delete(other.prejudged, n.address)
 		}
-		if other.runs {
-			_, declared := n.declared[a]
-			join(&d.Suspicions, a, !other.slow, other.suspects.Bit(n.place) == 1)
-			join(&d.Verdicts, a, !other.slow && r.byNodes, declared)
+		if !other.runs {
+			continue
+		}
+		if !other.slow {
+			d.Suspicions.By[a] = None
+		}
+		d.Suspicions.note(a, other.suspects.Bit(n.place) == 1, 0)
+		if !other.slow && r.byNodes {
+			await(a)
 		}
 	}
-	r.endMistake(n, Monitor)
-	_, declared := n.declared[Monitor]
-	join(&d.Verdicts, Monitor, !r.byNodes, declared)
+	if r.endMistake(n, Monitor); !r.byNodes {
+		await(Monitor)
+	}
 }
 
 // involving counts the suspicions between n and the other running nodes.
@@ -186,6 +198,11 @@ func (r *Recorder) Declare(judge, node gossip.Address, failed bool) {
 	} else {
 		r.endMistake(n, judge)
 		delete(n.declared, judge)
+		n.absent = n.absent && !r.judges(judge)
+		if n.death != nil && n.prejudged[judge] { // the judge must find the death after all
+			delete(n.prejudged, judge)
+			n.death.Verdicts.By[judge] = None
+		}
 	}
 	switch {
 	case !r.judges(judge):
@@ -217,6 +234,18 @@ func (r *Recorder) judges(a gossip.Address) bool {
 // condemned reports whether any judge considers n failed.
 func (r *Recorder) condemned(n *member) bool {
 	return slices.ContainsFunc(slices.Collect(maps.Keys(n.declared)), r.judges)
+}
+
+// markAbsent marks the running nodes that all judges consider failed now, and no others.
+func (r *Recorder) markAbsent() {
+	judges := 1
+	if r.byNodes {
+		judges = r.running - 1
+	}
+	for _, n := range r.nodes {
+		wrong := slices.DeleteFunc(slices.Collect(maps.Values(n.declared)), func(i int) bool { return i == noMistake })
+		n.absent = judges > 0 && len(wrong) == judges
+	}
 }
 
 func (r *Recorder) endMistake(n *member, judge gossip.Address) {
@@ -252,10 +281,13 @@ func (r *Recorder) Tally() Tally {
 
 // History returns what has been recorded. Its calm is the whole time.
 func (r *Recorder) History() History {
-	h := History{Mistakes: slices.Clone(r.mistakes), Whole: r.Tally(), Calm: r.Tally()}
-	for _, n := range r.nodes {
-		r.clock(n)
+	h := History{Mistakes: slices.Clone(r.mistakes), ByNodes: r.byNodes, Whole: r.Tally(), Calm: r.Tally()}
+	for a, n := range r.nodes {
+		if r.clock(n); n.absent {
+			h.Absent = append(h.Absent, a)
+		}
 	}
+	slices.Sort(h.Absent)
 	for _, d := range r.deaths {
 		death := *d
 		death.Suspicions.By, death.Verdicts.By = maps.Clone(d.Suspicions.By), maps.Clone(d.Verdicts.By)

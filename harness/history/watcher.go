@@ -40,6 +40,7 @@ type Watcher struct {
 // reading is the tally and the cost at an instant.
 type reading struct {
 	tally Tally
+	wrong int // false verdicts that stand
 	cost  harness.Cost
 	err   error // the cost is unknown
 }
@@ -172,12 +173,16 @@ func (w *Watcher) LookAtMatrix(ctx context.Context) error {
 // the time hold. Late news can still take back a younger verdict.
 func (w *Watcher) Final(node gossip.Address, hold time.Duration) bool {
 	n := w.nodes[node]
-	all := n.death.Verdicts.Last() != None && (!w.seen || n.death.Suspicions.Last() != None)
+	found := n.death.Verdicts.Last() != None || len(n.death.Verdicts.By) == 0 && len(n.prejudged) > 0
+	all := found && (!w.seen || n.death.Suspicions.Last() != None)
 	return all && w.now()-n.changed >= hold
 }
 
 // BeginCalm begins the time for which rates are given. It lasts until [Watcher.EndCalm], or else to the end.
-func (w *Watcher) BeginCalm(ctx context.Context) { w.from, w.to = w.read(ctx), nil }
+func (w *Watcher) BeginCalm(ctx context.Context) {
+	w.from, w.to = w.read(ctx), nil
+	w.markAbsent()
+}
 
 // EndCalm ends the time for which rates are given.
 func (w *Watcher) EndCalm(ctx context.Context) { w.to = w.read(ctx) }
@@ -186,7 +191,7 @@ func (w *Watcher) EndCalm(ctx context.Context) { w.to = w.read(ctx) }
 const costLimit = 30 * time.Second
 
 func (w *Watcher) read(ctx context.Context) *reading {
-	r := &reading{tally: w.Tally()}
+	r := &reading{tally: w.Tally(), wrong: w.verdicts}
 	if metered, ok := w.cluster.(harness.Metered); ok {
 		ctx, cancel := context.WithTimeout(ctx, costLimit)
 		defer cancel()
@@ -202,7 +207,7 @@ func (w *Watcher) History(ctx context.Context) (History, error) {
 		to = w.read(ctx)
 	}
 	h := w.Recorder.History()
-	h.Calm, h.Blind, h.Faulty = to.tally.Since(from.tally), !w.seen, w.faulty
+	h.Calm, h.Stood, h.Blind, h.Faulty = to.tally.Since(from.tally), from.wrong, !w.seen, w.faulty
 	if err := cmp.Or(from.err, to.err); err != nil {
 		return h, fmt.Errorf("cost of the cluster: %w", err)
 	}

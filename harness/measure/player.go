@@ -9,6 +9,7 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
+	"gossiprpc/internal/gossip"
 )
 
 // player plays one trial. After the first error its methods do nothing.
@@ -107,10 +108,13 @@ func (p *player) warmUp() {
 // calm begins the history, and leaves the cluster alone.
 func (p *player) calm() {
 	p.watcher = history.Watch(p.cluster, p.trial.ByNodes())
+	var slow []gossip.Address
 	for _, n := range p.slow {
+		slow = append(slow, p.cluster.Address(n.name))
 		p.watcher.Slow(p.cluster.Address(n.name))
 	}
-	p.do(p.watcher.Look) // opinions that stand already do not begin in the calm
+	p.do(p.watcher.Look)          // opinions that stand already do not begin in the calm
+	p.watcher.MarkFaulty(slow...) // also without any, so that each trial counts the healthy nodes that fail
 	p.watcher.BeginCalm(p.ctx)
 	p.pass(p.trial.Calm, nil)
 	p.watcher.EndCalm(p.ctx)

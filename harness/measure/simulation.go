@@ -1,6 +1,7 @@
 package measure
 
 import (
+	"cmp"
 	"context"
 
 	"gossiprpc/harness"
@@ -15,7 +16,7 @@ func (t Trial) Simulate(ctx context.Context) (history.History, error) {
 
 // Configure makes a simulated cluster start joined, with the trial's delay and its loss between nodes.
 func (t Trial) Configure(c *sim.Config) {
-	c.Servers = sim.Network{Delay: sim.Delay{Shape: sim.Constant, Low: t.Delay}}
+	c.Servers = sim.Network{Delay: cmp.Or(t.Delays, sim.Delay{Shape: sim.Constant, Low: t.Delay})}
 	c.Peers = sim.Network{Delay: c.Servers.Delay, Loss: t.Loss}
 	c.Joined = true
 }

@@ -83,6 +83,11 @@ func WritePoints(base string, head []string, measures []history.Measure, points 
 		both.OfRun = func(p, _ int) string { return both.OfPoint(p) }
 		return both
 	}
+	ofRuns := func(name string, cell func(Histories) string) Extra {
+		both := ofPoint(name, func(p Point) string { return cell(p.Histories) })
+		both.OfRun = func(p, run int) string { return cell(points[p].Histories[run : run+1]) }
+		return both
+	}
 	for i, name := range head {
 		columns = append(columns, ofBoth(name, func(p Point) string { return p.Settings[i] }))
 	}
@@ -96,13 +101,14 @@ func WritePoints(base string, head []string, measures []history.Measure, points 
 			ofPoint(m.Name+"_ci95", func(p Point) string { return Number(p.Mean(m.Of).Half) }),
 			Extra{Name: m.Name, OfRun: func(p, run int) string { return Number(m.Of(points[p].Histories[run])) }})
 		if strings.HasSuffix(m.Title, ", s") {
-			above := ofPoint(m.Name+"_above", func(p Point) string { return Number(p.Mean(m.Of).Above) })
-			above.OfRun = func(p, run int) string { return Number(points[p].Histories[run : run+1].Mean(m.Of).Above) }
-			bounds = append(bounds, above)
+			bounds = append(bounds, ofRuns(m.Name+"_above", func(h Histories) string { return Number(h.Mean(m.Of).Above) }))
 		}
 	}
 	cut := strconv.FormatBool(slices.ContainsFunc(points, func(p Point) bool { return p.Partial }))
 	columns = slices.Concat(columns, bounds, []Extra{ofBoth("partial", func(Point) string { return cut })}, extras)
+	columns = append(columns,
+		ofRuns("mistake_duration_s", func(h Histories) string { d, _ := h.Mistakes(); return Number(d) }),
+		ofRuns("mistake_recurrence_s", func(h Histories) string { _, r := h.Mistakes(); return Number(r) }))
 	return writeColumns(base, columns, points)
 }
 

@@ -19,6 +19,7 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
+	"gossiprpc/harness/sim"
 )
 
 // Trial is one run. The nodes are its judges if they decide by themselves, and else the monitor is. Trials with
@@ -28,6 +29,7 @@ type Trial struct {
 	Loss        float64       // share of the messages between nodes that are lost
 	ServersLoss float64       // the same for monitor and provider; only in simulation
 	Delay       time.Duration // of each message; only in simulation
+	Delays      sim.Delay     // replaces Delay if it has a shape
 	Slow        float64       // share of the nodes that stop again and again
 
 	Warm   time.Duration // before anything is measured; 0: see [Trial.WarmUp]

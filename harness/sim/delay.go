@@ -1,9 +1,12 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"strconv"
+	"strings"
 	"time"
 )
 
@@ -27,6 +30,36 @@ type Delay struct {
 
 // DefaultDelay returns the delay of a quiet local network: 1 ms each way.
 func DefaultDelay() Delay { return Delay{Shape: Constant, Low: time.Millisecond} }
+
+// DelayForms lists the texts that [ParseDelay] reads.
+const DelayForms = "a duration, uniform:LOW:HIGH, exponential:LOW:MEAN or lognormal:LOW:MEDIAN:SIGMA"
+
+// ParseDelay reads a delay such as "5ms", "uniform:1ms:50ms" or "lognormal:1ms:20ms:0.5". Durations are at most 1 s,
+// and sigma is at most 3.
+func ParseDelay(text string) (Delay, error) {
+	parts := strings.Split(text, ":")
+	if len(parts) == 1 {
+		parts = []string{string(Constant), text}
+	}
+	d := Delay{Shape: Shape(parts[0])}
+	ok := len(parts) == map[Shape]int{Constant: 2, Uniform: 3, Exponential: 3, LogNormal: 4}[d.Shape]
+	parts = append(parts, "0", "0")
+	low, errLow := time.ParseDuration(parts[1])
+	high, errHigh := time.ParseDuration(parts[2])
+	sigma, errSigma := strconv.ParseFloat(parts[3], 64)
+	d.Low, d.High, d.Sigma = low, high, sigma
+	if !ok || cmp.Or(errLow, errHigh, errSigma, d.validate()) != nil || max(low, high) > time.Second || !(sigma <= 3) {
+		return Delay{}, fmt.Errorf("want %s; durations from 0s to 1s with the lower one first, and sigma from 0 to 3",
+			DelayForms)
+	}
+	return d, nil
+}
+
+// Mean returns the mean delay.
+func (d Delay) Mean() time.Duration {
+	share := map[Shape]float64{Uniform: 0.5, Exponential: 1, LogNormal: math.Exp(d.Sigma * d.Sigma / 2)}[d.Shape]
+	return d.Low + time.Duration(share*float64(d.High-d.Low))
+}
 
 func (d Delay) draw(r *rand.Rand) int64 {
 	low, rest := int64(d.Low), float64(d.High-d.Low)

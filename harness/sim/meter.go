@@ -46,7 +46,7 @@ type Result struct {
 const None = history.None
 
 // Death describes a node's death and how it was detected. The other times are relative to
-// At. They are 0 if the node was already suspected or declared failed when it died.
+// At. A suspicion that stood when the node died has the time 0. A verdict that stood then is no detection.
 type Death struct {
 	Node      gossip.Address
 	At        time.Duration

@@ -78,8 +78,8 @@ func TestMeterBeginsAmidMistakes(t *testing.T) {
 	if want := 10 * 10 * time.Second; before.SuspicionTime != want || after.SuspicionTime != want || after.Suspicions != 0 {
 		t.Errorf("suspicions for %v, later %v, want %v; %d new ones", before.SuspicionTime, after.SuspicionTime, want, after.Suspicions)
 	}
-	if d := after.Deaths[0]; d.Suspected != 0 || d.Verdict != 0 || d.Final != 0 {
-		t.Errorf("%+v: want it found at once", d)
+	if d := after.Deaths[0]; d.Suspected != 0 || d.Verdict != None || d.Final != None {
+		t.Errorf("%+v: want it suspected at once, and no detection by the old verdict", d)
 	}
 	if by := after.SuspectedBy[0]; len(by) != 5 || by["node1:5000"] != 0 {
 		t.Errorf("suspected by %v, want five nodes from the beginning", by)

@@ -60,6 +60,10 @@ func (c contest) print(screen *terminal.Screen, how string, all []entry) {
 	if slices.ContainsFunc(all, entry.Partial) {
 		fmt.Fprintln(screen, "Partial: the work ended before all runs were done.")
 	}
+	for _, why := range unknowns(all) {
+		*c.unknown = true
+		fmt.Fprint(screen, screen.Fill("Unknown: "+why+".\n", 2))
+	}
 	if !c.Details {
 		return
 	}
@@ -73,9 +77,19 @@ func (c contest) print(screen *terminal.Screen, how string, all []entry) {
 	}
 }
 
+// unknowns returns a sentence for each row with a run whose result is unknown.
+func unknowns(all []entry) (sentences []string) {
+	for _, row := range rows(all) {
+		if i := slices.IndexFunc(row, func(e entry) bool { return e.Unknown() != "" }); i >= 0 {
+			sentences = append(sentences, fmt.Sprintf("%s, %s: %s", row[i].Name, row[i].under.name, row[i].Unknown()))
+		}
+	}
+	return sentences
+}
+
 // overview returns a table with a row for each contestant and judge, and a column for each question.
 func overview(all []entry) terminal.Table {
-	t := terminal.Table{Columns: []terminal.Column{{Title: ""}, {Title: "judge"}}}
+	t := terminal.Table{Columns: []terminal.Column{{Title: ""}, {Title: "judge"}}, More: " (bytes)"}
 	var answers []func(row []entry) string
 	ask := func(group, title string, of func(history.History) float64, in func(entry) bool) {
 		if !slices.ContainsFunc(all, in) {
@@ -92,8 +106,12 @@ func overview(all []entry) terminal.Table {
 		}
 		ask(group, u.name, of, func(e entry) bool { return e.under.name == u.name })
 	}
-	ask("healthy", "failed", history.HealthyFailed, func(e entry) bool { return e.Fault != nil })
+	ask("false", "per h", history.FalseVerdicts, func(e entry) bool { return e.Calm > 0 })
+	ask("healthy", "failed", history.HealthyFailed, func(entry) bool { return true })
 	ask("bytes", "per s", history.Wire, func(e entry) bool { return e.under.atRest() && e.Calm > 0 })
+	if last := &t.Columns[len(t.Columns)-1]; last.Group == "bytes" {
+		last.Spare = 1 // a narrow window keeps speed and accuracy
+	}
 	for _, row := range rows(all) {
 		cells := []any{row[0].Name, row[0].judge()}
 		for _, answer := range answers {
@@ -112,7 +130,9 @@ func answer(row []entry, of func(history.History) float64, in func(entry) bool) 
 			continue
 		}
 		mean := e.Mean(of)
-		if mean.Late > 0 {
+		if e.Unknown() != "" {
+			return "?"
+		} else if mean.Late > 0 {
 			return "miss"
 		}
 		most, known = max(most, mean.Mean), true
@@ -133,8 +153,10 @@ func (c contest) legend() string {
 		fmt.Fprintf(&b, "%-6s %s\n", u.name, u.title)
 	}
 	b.WriteString("A death is found when the monitor, or the last healthy node, says so; miss: not in every run.\n" +
-		"Changes: a healthy judge declares the faulty node failed, or takes that back.\n" +
-		"Healthy failed: other nodes that healthy judges declare failed meanwhile, in the worst condition.\n" +
+		"A verdict that stood before the death is no detection, and counts as false.\n" +
+		"Changes: a healthy judge, or the other end of the link, declares the faulty node failed or takes that back.\n" +
+		"False per h: verdicts of one judge about running nodes, in the worst of rest, loss and slow.\n" +
+		"Healthy failed: other nodes that healthy judges declare failed, in the worst of all conditions.\n" +
 		"Bytes: all that a node sends at rest, with all headers; containers count them, local does not.\n")
 	if !c.Details {
 		return b.String() + "--details adds intervals, more measures, and differences.\n"
@@ -142,7 +164,8 @@ func (c contest) legend() string {
 	t := c.Timing
 	fmt.Fprintf(&b, "Intervals are 95 %%. Protocols: heartbeat %v, gossip %v, T_fail %v; others have their own.\n"+
 		"A first suspicion at 0 s was there before. False verdicts: of one judge, about all nodes.\n"+
-		"Observers wrong: share of the time for which a node suspects another one that runs.\n",
+		"Observers wrong: share of the time for which a node suspects another one that runs.\n"+
+		"A mistake is a false verdict of one judge about one node. It lasts T_M, and recurs after T_MR.\n",
 		t.Heartbeat, t.Gossip, t.Fail)
 	return b.String()
 }
@@ -169,8 +192,17 @@ func columns(measures []history.Measure) []terminal.Column {
 func means(all []entry) terminal.Table {
 	compared := all[0].measures()
 	t := terminal.Table{Columns: columns(compared), More: "; a wider window and the CSV files show more"}
+	calm := all[0].Calm > 0
+	if calm {
+		t.Columns = append(t.Columns, terminal.Column{Title: "mistake lasts, s", Right: true, Spare: 1},
+			terminal.Column{Title: "mistake recurs, s", Right: true, Spare: 1})
+	}
 	for _, e := range all {
-		t.Row(append([]any{e.Name, e.judge()}, e.Means(compared)...)...)
+		row := append([]any{e.Name, e.judge()}, e.Means(compared)...)
+		if duration, recurrence := e.Mistakes(); calm {
+			row = append(row, measure.Mean([]float64{duration}), measure.Mean([]float64{recurrence})) // or "none"
+		}
+		t.Row(row...)
 	}
 	return t
 }

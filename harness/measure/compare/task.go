@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"gossiprpc/harness/measure"
+	"gossiprpc/harness/tasks"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/tasks/terminal"
 )
@@ -22,11 +23,12 @@ type contest struct {
 	conditions  []condition
 	settings.Values
 	setAside func() error // keeps the files of an earlier comparison; only its first call does anything
+	unknown  *bool        // a table has had a run whose result is unknown
 }
 
 // Task compares the contestants. It prints tables, and writes CSV files and a plot.
 func Task(ctx context.Context, out io.Writer, environ []string, names []string) (err error) {
-	var c contest
+	c := contest{unknown: new(bool)}
 	if c.contestants, err = Choose(names); err != nil {
 		return err
 	}
@@ -61,6 +63,9 @@ func Task(ctx context.Context, out io.Writer, environ []string, names []string) 
 		}
 	}
 	fmt.Fprint(screen, "\n", screen.Paint(terminal.Faint, screen.Fill(c.legend(), 0)))
+	if *c.unknown {
+		return tasks.Unknown("some runs have no clear result: see the lines that begin with Unknown")
+	}
 	return nil
 }
 

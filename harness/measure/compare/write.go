@@ -33,7 +33,11 @@ func writePoints(base string, all []entry, measures []history.Measure, column st
 			Settings: append(e.cells(), of(e)), FirstSeed: e.Seed, Histories: e.Histories, Partial: e.Partial(),
 		})
 	}
-	return measure.WritePoints(base, append(entryHead(), column), measures, points)
+	return measure.WritePoints(base, append(entryHead(), column), measures, points, measure.Extra{
+		Name:    "unknown",
+		OfPoint: func(p int) string { return points[p].Unknown() },
+		OfRun:   func(p, run int) string { return points[p].Histories[run : run+1].Unknown() },
+	})
 }
 
 // writeConditions writes all measures of all conditions.

@@ -59,6 +59,9 @@ func (s *Sweep) task(ctx context.Context, screen *terminal.Screen) error {
 // remarks returns what else the reader of the table must know.
 func (s *Sweep) remarks(all measure.Histories, shown []history.Measure) string {
 	text := "Cluster of the first row: " + s.Points[0].describeCluster() + "\n"
+	if !s.judgesDiffer() {
+		text += "Judge: " + s.Points[0].judge() + "\n"
+	}
 	for _, a := range s.axes {
 		if !a.setting && !a.parameter && !a.inCluster && slices.Contains(varied(), a.name) {
 			text += fmt.Sprintf("%s is the script's $%s, not the setting.\n", a.name, a.variable)
@@ -68,6 +71,13 @@ func (s *Sweep) remarks(all measure.Histories, shown []history.Measure) string {
 		text += "more than: runs ended, or nodes came back, before the event. A script that waits longer gives a mean.\n"
 	}
 	return text
+}
+
+// judge returns who gives the verdicts of a point.
+func (p *Point) judge() string { return history.History{ByNodes: p.plan.Cluster.Alone}.Judge() }
+
+func (s *Sweep) judgesDiffer() bool {
+	return slices.ContainsFunc(s.Points, func(p *Point) bool { return p.judge() != s.Points[0].judge() })
 }
 
 // runs returns how many runs have finished.
@@ -86,13 +96,17 @@ func (s *Sweep) names() (all []string) {
 }
 
 func (s *Sweep) table(shown []history.Measure) terminal.Table {
+	labels := s.names()
+	if s.judgesDiffer() {
+		labels = append(labels, "judge")
+	}
 	t := terminal.Table{
-		Columns: slices.Concat(terminal.Titled(s.names()...), measure.Columns(shown), terminal.Titled("passed")),
+		Columns: slices.Concat(terminal.Titled(labels...), measure.Columns(shown), terminal.Titled("passed")),
 		More:    "; a wider window and the CSV files show more",
 	}
 	for _, p := range s.Points {
 		var row []any
-		for _, value := range p.Settings {
+		for _, value := range append(slices.Clone(p.Settings), p.judge())[:len(labels)] {
 			row = append(row, value)
 		}
 		t.Row(append(append(row, p.Means(shown)...), fmt.Sprintf("%d of %d", p.passes(), len(p.Outcomes)))...)
@@ -118,11 +132,13 @@ func (s *Sweep) note() string {
 // extras returns the columns that say how the runs have ended, and what their clusters were.
 func (s *Sweep) extras() []measure.Extra {
 	cluster := func(p int) string { return s.Points[p].describeCluster() }
+	judge := func(p int) string { return s.Points[p].judge() }
 	return []measure.Extra{
 		{Name: "passed", OfPoint: func(p int) string { return fmt.Sprint(s.Points[p].passes()) }},
 		{Name: "outcome", OfRun: func(p, run int) string { return string(s.Points[p].Outcomes[run].Verdict) }},
 		{Name: "reason", OfRun: func(p, run int) string { return strings.Join(s.Points[p].Outcomes[run].Reasons, "; ") }},
 		{Name: "cluster", OfPoint: cluster, OfRun: func(p, _ int) string { return cluster(p) }},
+		{Name: "verdict_by", OfPoint: judge, OfRun: func(p, _ int) string { return judge(p) }},
 	}
 }
 
