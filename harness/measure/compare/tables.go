@@ -60,6 +60,9 @@ func (c contest) print(screen *terminal.Screen, how string, all []entry) {
 	if slices.ContainsFunc(all, entry.Partial) {
 		fmt.Fprintln(screen, "Partial: the work ended before all runs were done.")
 	}
+	for _, who := range somes(all) {
+		fmt.Fprint(screen, screen.Fill("Some: "+who+".\n", 2))
+	}
 	for _, why := range unknowns(all) {
 		*c.unknown = true
 		fmt.Fprint(screen, screen.Fill("Unknown: "+why+".\n", 2))
@@ -133,7 +136,7 @@ func answer(row []entry, of func(history.History) float64, in func(entry) bool) 
 		if e.Unknown() != "" {
 			return "?"
 		} else if mean.Late > 0 {
-			return "miss"
+			return e.missed()
 		}
 		most, known = max(most, mean.Mean), true
 	}

@@ -1,0 +1,37 @@
+package compare
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"gossiprpc/harness/history"
+	"gossiprpc/harness/measure"
+	"gossiprpc/harness/tasks/terminal"
+	"gossiprpc/internal/gossip"
+)
+
+func TestTableSaysIfOnlySomeMembersSayDown(t *testing.T) {
+	run := func(a, b time.Duration) history.History {
+		by := map[gossip.Address]time.Duration{"a": a, "b": b}
+		return history.History{Deaths: []history.Death{{Verdicts: history.Detection{By: by}}}}
+	}
+	leader, none := run(2*time.Second, history.None), run(history.None, history.None)
+	for _, c := range []struct {
+		runs       measure.Histories
+		cell, note string
+	}{
+		{measure.Histories{leader}, "some", "Some: mine, crash: at most 1 of 2 members said down; first verdict, s: 2"},
+		{measure.Histories{none, leader}, "some", "at most 1 of 2"},
+		{measure.Histories{none}, "miss", ""},
+		{measure.Histories{leader, run(1, 1)}, "miss", ""},
+	} {
+		var out strings.Builder
+		e := entry{condition{name: "crash"}, &measure.Series{Name: "mine", Histories: c.runs}}
+		contest{}.print(terminal.On(&out), "", []entry{e})
+		if text := out.String(); !strings.Contains(text, " "+c.cell) || !strings.Contains(text, c.note) ||
+			strings.Contains(text, "Some:") != (c.note != "") {
+			t.Errorf("want the cell %q and the note %q in\n%s", c.cell, c.note, text)
+		}
+	}
+}
