@@ -57,18 +57,23 @@ type (
 	CallFailed struct {
 		To   Address
 		Sent time.Time
+		// Refused is true if the peer's machine has answered that the node does not run there. A firewall can
+		// say so too. If it is false, the peer was silent or the message could not be sent.
+		Refused bool
 	}
 )
 
-// Effect is one of [Send], [Suspect], [Declare] and [Clear]. Each must name a peer from [Members]. Saying the same
-// about a peer again is harmless.
+// Effect is one of [Send], [Suspect], [Declare], [Clear] and [Note]. Each must name a peer from [Members]. Saying the
+// same about a peer again is harmless.
 type Effect interface{ effect() }
 
 type (
 	// Send sends a message, which only the peer's detector reads. Messages can be lost, doubled or reordered.
 	Send struct {
-		To   Address
-		Body []byte // at most MaxBody bytes; it is copied
+		To Address
+		// Body has at most MaxBody bytes. The node copies it after Step has returned. So the next step may use
+		// the same buffer, but another message of this step may not.
+		Body []byte
 	}
 	// Suspect says that the peer may have failed. A monitor counts it as the node's vote.
 	Suspect struct{ Peer Address }
@@ -76,10 +81,19 @@ type (
 	Declare struct{ Peer Address }
 	// Clear says that there is news of the peer's life. It ends a suspicion and a verdict.
 	Clear struct{ Peer Address }
+	// Note explains the detector's opinion of a peer, as in "phi is 8.2". It changes nothing. The page and
+	// "replay RUN why NODE" show each node's last note.
+	Note struct {
+		Peer Address
+		Text string // cut off after MaxNote characters
+	}
 )
 
 // MaxBody is the largest size of a message in bytes.
 const MaxBody = gossip.MaxBody
+
+// MaxNote is the largest number of characters that a note keeps.
+const MaxNote = 200
 
 func (Tick) event()       {}
 func (Members) event()    {}
@@ -90,3 +104,4 @@ func (Send) effect()    {}
 func (Suspect) effect() {}
 func (Declare) effect() {}
 func (Clear) effect()   {}
+func (Note) effect()    {}

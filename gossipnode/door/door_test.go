@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/door"
+	"gossiprpc/gossipnode/door/textbook"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/sim"
 )
@@ -44,6 +45,8 @@ func (d *unruly) Step(now time.Time, e door.Event) []door.Effect {
 		return []door.Effect{door.Declare{Peer: d.Self}}
 	case rule == 6:
 		return []door.Effect{nil}
+	case rule == 7:
+		return []door.Effect{door.Note{Peer: d.Self}}
 	case tick:
 		return []door.Effect{door.Send{To: d.peers[0]}}
 	}
@@ -80,6 +83,7 @@ func TestUnrulyDetectorsGetAnError(t *testing.T) {
 	for rule, want := range map[int]string{
 		1: `ticks in a heartbeat interval`, 2: `panics at door_test.go:\d+: out of ideas`, 3: `floods: more than \d+ messages`,
 		4: `a message of 262145 bytes`, 5: `door.Declare names "node\d:5000", want a peer`, 6: `returns <nil>`,
+		7: `door.Note names "node\d:5000"`,
 	} {
 		want = fmt.Sprintf(`^detector unruly:rule=%d on node\d:5000, seed 42: .*%s`, rule, want)
 		if err := unrulyWorld(t, rule, 4).Err(); !regexp.MustCompile(want).MatchString(fmt.Sprint(err)) {
@@ -124,5 +128,74 @@ func TestWrongKindsAndParametersAreRefused(t *testing.T) {
 		if !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%v, want %s", err, want)
 		}
+	}
+}
+
+// chatty is all-to-all with a note for each failed call. It also answers each heartbeat, and overwrites the answer's
+// buffer in its next step.
+type chatty struct {
+	door.Detector
+	buffer []byte
+}
+
+func (d *chatty) Step(now time.Time, e door.Event) []door.Effect {
+	copy(d.buffer, "xxx")
+	effects := d.Detector.Step(now, e)
+	switch e := e.(type) {
+	case door.CallFailed:
+		return append(effects, door.Note{Peer: e.To, Text: fmt.Sprint("refused\n", e.Refused, strings.Repeat("ä", 300))})
+	case door.Received:
+		if d.buffer = []byte("yes"); len(e.Body) == 0 {
+			return append(effects, door.Send{To: e.From, Body: d.buffer})
+		} else if string(e.Body) != "yes" {
+			panic("a body has changed on its way")
+		}
+	}
+	return effects
+}
+
+var errChatty = protocol.Add(door.Kind{
+	Name: "chatty", New: func(n door.Node) door.Detector { return &chatty{Detector: textbook.AllToAll.New(n)} },
+})
+
+func chattyWorld(t *testing.T) *sim.World {
+	t.Helper()
+	spec, _ := protocol.ByName("chatty")
+	c := sim.DefaultConfig(spec)
+	c.Alone = true
+	w, err := sim.New(c)
+	if err != nil || errChatty != nil {
+		t.Fatal(err, errChatty)
+	}
+	w.Run(10 * time.Second)
+	return w
+}
+
+func TestNotesTellARefusalFromSilence(t *testing.T) {
+	w, notes := chattyWorld(t), map[string]string{}
+	w.Observe(sim.Hooks{Step: func(s sim.Step) {
+		for _, e := range s.Effects {
+			if note, ok := e.(protocol.Noted); ok {
+				notes[note.Peer.Name()] = note.Text
+			}
+		}
+	}})
+	w.Kill("node2")
+	w.Unplug("node3")
+	w.Run(10 * time.Second)
+	for name, want := range map[string]string{"node2": "refused trueä", "node3": "refused falseä"} {
+		if got := notes[name]; w.Err() != nil || !strings.HasPrefix(got, want) || len([]rune(got)) != door.MaxNote {
+			t.Errorf("%v; the note about %s is %q, want %d characters that begin with %q", w.Err(), name, got, door.MaxNote, want)
+		}
+	}
+}
+
+func TestASlowNodeMayAnswerItsBacklog(t *testing.T) {
+	w := chattyWorld(t)
+	w.SetWork("node1", 500*time.Millisecond)
+	w.Run(2 * time.Minute)
+	w.SetWork("node1", 0)
+	if w.Run(10 * time.Second); w.Err() != nil {
+		t.Error(w.Err())
 	}
 }

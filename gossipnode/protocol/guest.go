@@ -7,7 +7,9 @@ import (
 	"hash/crc32"
 	"math"
 	"slices"
+	"strings"
 	"time"
+	"unicode"
 
 	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/gossipnode/door"
@@ -31,12 +33,30 @@ type guest struct {
 
 	countedFrom  time.Duration // start of the period for which the allowances hold
 	sends, ticks int           // what remains of them
+	ticked       int           // ticks so far
+}
+
+// Noted says that a detector of package door has explained its opinion of Peer.
+type Noted struct {
+	Peer gossip.Address
+	Text string
+}
+
+func (Noted) effect() {}
+
+// Ticks returns how many ticks the node's detector of package door has had, or 0 if there is none.
+func (n *Node) Ticks() int {
+	if g, ok := n.way.(*guest); ok {
+		return g.ticked
+	}
+	return 0
 }
 
 // A detector floods if it needs more than this in a heartbeat interval, for each member and for ten more.
 const (
 	sendsPerMember = 20
 	ticksPerMember = 100
+	savedIntervals = 60 // unused messages of so many intervals remain allowed
 )
 
 func newGuest(n *core, c Config) *guest {
@@ -107,7 +127,7 @@ func (n *guest) post(to gossip.Address, m gossip.Opaque) {
 
 func (n *guest) callEnded(c call, o outcome) {
 	if o != answered {
-		n.step(door.CallFailed{To: c.to, Sent: n.instant(c.at)})
+		n.step(door.CallFailed{To: c.to, Sent: n.instant(c.at), Refused: o == refused})
 	}
 }
 
@@ -140,9 +160,11 @@ func (n *guest) due() time.Duration {
 }
 
 // allow renews the allowances. A node that was paused gets those of the whole pause, for the messages that wait.
+// A node that was slow has such a backlog too, and answers it with the messages that it has saved.
 func (n *guest) allow(intervals int) {
-	members := intervals * (len(n.addresses) + 10)
-	n.countedFrom, n.sends, n.ticks = n.clock, sendsPerMember*members, ticksPerMember*members
+	members := len(n.addresses) + 10
+	saved := min(n.sends, savedIntervals*sendsPerMember*members)
+	n.countedFrom, n.sends, n.ticks = n.clock, saved+intervals*sendsPerMember*members, intervals*ticksPerMember*members
 }
 
 // step steps the detector and applies its effects.
@@ -156,6 +178,7 @@ func (n *guest) step(ev door.Event) {
 	switch ev := ev.(type) {
 	case door.Tick:
 		n.ticks--
+		n.ticked++
 	case door.Members:
 		n.sends += sendsPerMember * len(ev.New)
 	}
@@ -194,8 +217,14 @@ func (n *guest) apply(effect door.Effect) error {
 		return n.rule(effect, e.Peer, agreement.Dead)
 	case door.Clear:
 		return n.rule(effect, e.Peer, agreement.Running)
+	case door.Note:
+		if n.find(e.Peer) == nil {
+			return stranger(effect, e.Peer)
+		}
+		n.emit(Noted{e.Peer, fmt.Sprintf("%.*s", door.MaxNote, strings.Map(printable, e.Text))})
+		return nil
 	}
-	return fmt.Errorf("it returns %T, want door.Send, door.Suspect, door.Declare or door.Clear", effect)
+	return fmt.Errorf("it returns %T, want door.Send, door.Suspect, door.Declare, door.Clear or door.Note", effect)
 }
 
 // rule takes over what the detector says about a peer. A suspicion does not end a verdict.
@@ -214,6 +243,14 @@ func (n *guest) rule(effect door.Effect, peer gossip.Address, status agreement.S
 		n.stand(peer, status, Detected)
 	}
 	return nil
+}
+
+// printable replaces line ends and other control characters with a space.
+func printable(r rune) rune {
+	if unicode.IsControl(r) {
+		return ' '
+	}
+	return r
 }
 
 func stranger(effect door.Effect, a gossip.Address) error {

@@ -119,6 +119,8 @@ func (n *narratedNode) observe(now time.Time, ev protocol.Event, effects []proto
 			n.put(viewer.Opinion{
 				Node: n.self, Of: n.stream.Node(n.now, e.Peer), Suspect: e.Suspected, Why: string(e.Reason),
 			})
+		case protocol.Noted:
+			n.put(viewer.Note{Node: n.self, Of: n.stream.Node(n.now, e.Peer), Text: e.Text})
 		case protocol.Decided:
 			if e.Kind == agreement.Failed || e.Kind == agreement.Returned {
 				n.put(viewer.Decision{Node: n.self, Of: n.stream.Node(n.now, e.Node), Failed: e.Kind == agreement.Failed})

@@ -130,6 +130,12 @@ type (
 		Of     int  `json:"of"`
 		Failed bool `json:"failed"`
 	}
+	// Note reports how a node's detector explains its opinion of another node.
+	Note struct {
+		Node int    `json:"node"`
+		Of   int    `json:"of"`
+		Text string `json:"text"`
+	}
 	// Beat is a heartbeat that the monitor has accepted.
 	Beat struct {
 		Node int `json:"node"`
@@ -249,6 +255,7 @@ func (Away) kind() string     { return "away" }
 func (Heard) kind() string    { return "heard" }
 func (Opinion) kind() string  { return "opinion" }
 func (Decision) kind() string { return "decision" }
+func (Note) kind() string     { return "note" }
 func (Beat) kind() string     { return "beat" }
 func (Cell) kind() string     { return "cell" }
 func (Row) kind() string      { return "row" }

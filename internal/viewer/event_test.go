@@ -41,6 +41,7 @@ func examples() (times []time.Duration, events []viewer.Event) {
 	add(9, viewer.Groups{Groups: [][]string{{"node1", "monitor"}, {"node2", "node3"}}})
 	add(18.5, viewer.Opinion{Node: 1, Of: 7, Suspect: true, Why: "silent"})
 	add(18.5, viewer.Decision{Node: 1, Of: 7, Failed: true})
+	add(18.5, viewer.Note{Node: 1, Of: 7, Text: "6 questions are unanswered"})
 	add(18.51, viewer.Cell{By: 1, Of: 7, Suspect: true})
 	add(20, viewer.Trouble{Node: 5, Text: "reaches no peer"})
 	add(26.8, viewer.Verdict{Node: 7, Failed: true, By: []int{0, 1}})

@@ -34,7 +34,7 @@ var kinds = map[string]func([]byte) (Event, error){
 	Act{}.kind(): as[Act], Groups{}.kind(): as[Groups], Send{}.kind(): as[Send], CallEnd{}.kind(): as[CallEnd], Heard{}.kind(): as[Heard],
 	Opinion{}.kind(): as[Opinion], Decision{}.kind(): as[Decision], Beat{}.kind(): as[Beat], Cell{}.kind(): as[Cell], Row{}.kind(): as[Row],
 	Voice{}.kind(): as[Voice], Verdict{}.kind(): as[Verdict], Settings{}.kind(): as[Settings], Trouble{}.kind(): as[Trouble],
-	Deaf{}.kind(): as[Deaf], Away{}.kind(): as[Away],
+	Deaf{}.kind(): as[Deaf], Away{}.kind(): as[Away], Note{}.kind(): as[Note],
 	Case{}.kind(): as[Case], Log{}.kind(): as[Log], EndOfRun{}.kind(): as[EndOfRun],
 }
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"maps"
 	"math"
 	"slices"
 	"text/tabwriter"
@@ -14,7 +15,7 @@ import (
 )
 
 // Why explains each failure verdict about a node. It prints how the last news of the node spread,
-// when each observer began to suspect the node, and when the monitor declared it failed.
+// when each observer began to suspect the node, and when it was declared failed.
 func (s *Story) Why(ctx context.Context, out io.Writer, name string) error {
 	c := chain{cast: cast{asked: name, node: -1}, observers: map[int]*observer{}}
 	if err := s.read(ctx, c.take); err != nil {
@@ -27,10 +28,12 @@ func (s *Story) Why(ctx context.Context, out io.Writer, name string) error {
 	c.printNote(out)
 	if len(c.verdicts) == 0 {
 		text := "the monitor has never declared it failed"
-		if !slices.Contains(c.others, monitorName) || c.run.Note == retoldAlone {
+		if c.run.Alone {
+			text = "at no time have half of the other nodes declared it failed"
+		} else if !slices.Contains(c.others, monitorName) || c.run.Note == retoldAlone {
 			text = "the monitor's verdicts are not recorded here"
 		}
-		_, err := fmt.Fprintf(out, "%s: %s\n", c.title(), text)
+		_, err := fmt.Fprintf(out, "%s: %s\n%s", c.title(), text, c.notes())
 		return err
 	}
 	for i, v := range c.verdicts {
@@ -40,6 +43,7 @@ func (s *Story) Why(ctx context.Context, out io.Writer, name string) error {
 		if err := c.print(out, v); err != nil {
 			return err
 		}
+		fmt.Fprint(out, v.notes)
 	}
 	return nil
 }
@@ -59,6 +63,7 @@ type observer struct {
 	begins   time.Duration // start of the observer's current life
 	lastSign time.Duration // the observer's last sign of life
 	opinion  opinion
+	note     string    // its detector's last note in this life, with the time
 	hearings []hearing // in all lives of the observer
 }
 
@@ -68,7 +73,8 @@ type verdict struct {
 	observers int
 	fate      string        // fate of the node
 	lastSign  time.Duration // the node's last sign of life in that life, even if it came after the verdict
-	doubts    []doubt       // sorted by their beginning
+	notes     string
+	doubts    []doubt // sorted by their beginning
 }
 
 // doubt is an observer's suspicion of the node.
@@ -94,7 +100,7 @@ func (c *chain) take(at time.Duration, e viewer.Event) {
 				c.endLife()
 			}
 			o := c.sign(*e.Node, at)
-			o.recorded, o.begins, o.opinion = true, at, opinion{}
+			o.recorded, o.begins, o.opinion, o.note = true, at, opinion{}, ""
 		}
 	case viewer.Send:
 		c.sign(e.From, at)
@@ -103,6 +109,10 @@ func (c *chain) take(at time.Duration, e viewer.Event) {
 	case viewer.Opinion:
 		if o := c.sign(e.Node, at); e.Of == c.node {
 			o.opinion = opinion{at, e}
+		}
+	case viewer.Note:
+		if o := c.sign(e.Node, at); e.Of == c.node {
+			o.note = seconds(at) + ": " + e.Text
 		}
 	case viewer.Cell:
 		// If the observer has no record, its report to the monitor shows its opinion.
@@ -148,7 +158,7 @@ func (c *chain) sign(node int, at time.Duration) *observer {
 }
 
 func (c *chain) verdict(at time.Duration, by []int) *verdict {
-	v := &verdict{at: at, observers: len(by), fate: c.fate}
+	v := &verdict{at: at, observers: len(by), fate: c.fate, notes: c.notes()}
 	for _, node := range by {
 		if o := c.observers[node]; o != nil {
 			v.doubts = append(v.doubts, o.doubt())
@@ -156,6 +166,16 @@ func (c *chain) verdict(at time.Duration, by []int) *verdict {
 	}
 	slices.SortStableFunc(v.doubts, func(a, b doubt) int { return cmp.Compare(a.began(), b.began()) })
 	return v
+}
+
+// notes returns a line for each observer's last note about the node.
+func (c *chain) notes() (text string) {
+	for _, node := range slices.Sorted(maps.Keys(c.observers)) {
+		if note := c.observers[node].note; note != "" {
+			text += fmt.Sprintf("%s noted at %s\n", c.nodes[node].Name, note)
+		}
+	}
+	return text
 }
 
 // doubt returns the observer's current suspicion.
@@ -223,6 +243,11 @@ func (c *chain) print(out io.Writer, v *verdict) error {
 	}
 	c.printPath(out, v)
 	if err := c.printDoubts(out, v); err != nil {
+		return err
+	}
+	if c.run.Alone {
+		_, err := fmt.Fprintf(out, "\nthese %d nodes had declared it failed by then, at least half of the others\n",
+			v.observers)
 		return err
 	}
 	end := v.doubts[len(v.doubts)-1]

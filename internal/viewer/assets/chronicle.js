@@ -1,6 +1,6 @@
 import { Dead, Paused, Up } from './state.js';
 
-const longestLane = 40_000; // maximum number of heartbeats kept for a node
+const longestLane = 40_000; // maximum number of heartbeats, and of notes, kept for a node
 
 // Chronicle collects the data of a whole stream for the timeline and the log. For each node it has
 // the heartbeats, the share of observers that suspect it, and the verdicts. It also has the deaths
@@ -18,7 +18,7 @@ export class Chronicle {
 
   lane(i) {
     while (this.lanes.length <= i) {
-      this.lanes.push({ beats: [], shareAt: [], share: [], verdicts: [], fates: [] });
+      this.lanes.push({ beats: [], shareAt: [], share: [], verdicts: [], fates: [], notes: [] });
       this.heard.push([]);
     }
     return this.lanes[i];
@@ -30,6 +30,10 @@ export class Chronicle {
       const beats = this.lane(e.node).beats;
       beats.push(e.t);
       if (beats.length > longestLane) beats.splice(0, longestLane / 2);
+    }
+    if (e.k === 'note') {
+      const notes = this.lane(e.of).notes;
+      if (notes.push(e) > longestLane) notes.splice(0, longestLane / 2);
     }
     if (e.k === 'heard') {
       this.lane(e.node);

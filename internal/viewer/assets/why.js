@@ -72,6 +72,8 @@ export function explain(history, state, i, t) {
       }],
     });
   }
+  const notes = lastNotes(history, state, i, t);
+  if (notes.length) parts.push({ title: 'What the detectors note', lines: notes });
   const suspecting = state.order.filter((o) => o !== i && state.suspects(o, i));
   if (suspecting.length && !state.failed[i]) {
     const muted = suspecting.filter((o) => !state.voice[o]);
@@ -89,6 +91,21 @@ export function explain(history, state, i, t) {
     parts.push({ title: `${name} itself suspects`, lines: [{ key: 'views', text }] });
   }
   return { head, parts };
+}
+
+/**
+ * lastNotes returns a line for each node's last note about node i, up to the time t.
+ * @param {import('./history.js').History} history
+ * @param {import('./state.js').State} state
+ * @param {number} i
+ * @param {number} t
+ * @returns {{key: string, node: number, text: string}[]}
+ */
+function lastNotes(history, state, i, t) {
+  const last = new Map(history.chronicle.lanes[i]?.notes.filter((e) => e.t <= t).map((e) => [e.node, e]));
+  return state.order.filter((o) => last.has(o)).map((o) => ({
+    key: `note${o}`, node: o, text: `${state.name(o)} at ${instant(last.get(o).t)}: ${last.get(o).text}`,
+  }));
 }
 
 // disagreement lists the nodes that decide by themselves and do not share the monitor's verdict.

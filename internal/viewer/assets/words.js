@@ -186,6 +186,7 @@ export function describe(e, state) {
     case 'decision':
       if (e.node === e.of) return `${name(e.node)} decides by itself who has failed`;
       return `${name(e.node)} declares ${name(e.of)} ${e.failed ? 'failed' : 'alive'}`;
+    case 'note': return `${name(e.node)} notes about ${name(e.of)}: ${e.text}`;
     case 'beat': return `heartbeat of ${name(e.node)} reaches the monitor`;
     case 'cell':
       return `the monitor learns: ${name(e.by)} ${e.suspect ? 'suspects' : 'no longer suspects'} ${name(e.of)}`;
