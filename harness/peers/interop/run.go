@@ -22,6 +22,7 @@ type Options struct {
 	Progress  scenario.Progress
 	Power     bool // nodes die together with their machines
 	Watch     bool // with a Python monitor, also run cases 2 and 3, which may never end
+	Explain   bool // see [scenario.Options.Explain]
 	// Start creates the backend for a mix; nil: processes on loopback.
 	Start func(Mix) harness.Backend
 }
@@ -72,7 +73,7 @@ var mixed []byte
 func (o Options) scenario(b harness.Backend, spec protocol.Spec) scenario.Options {
 	return scenario.Options{
 		Backend: b, Protocol: spec.Name, Nodes: o.Nodes, Freshness: o.Freshness, Speed: o.Speed, Runs: o.Runs,
-		Progress: o.Progress, Power: o.Power,
+		Progress: o.Progress, Power: o.Power, Explain: o.Explain,
 	}
 }
 

@@ -18,8 +18,8 @@ func printTable(out io.Writer, reports []Report) {
 			{Title: "protocol"},
 			{Title: "run"},
 			{Title: "case", Wrap: 10},
-			{Title: "verdict"},
-			{Title: "s", Right: true},
+			{Title: "result"},
+			{Title: "took, s", Right: true},
 			{Title: "note", Wrap: 16},
 		},
 		Colour: func(_ int, cell string) terminal.Colour {
@@ -48,6 +48,6 @@ func printTable(out io.Writer, reports []Report) {
 			t.Row(r.Mix.Name, r.Protocol, run, "", "", "", fmt.Sprint(r.Reasons))
 		}
 	}
-	screen.Table(t)
-	fmt.Fprintln(screen, "\nVerdicts in brackets are for information: these runs and cases need not pass.")
+	screen.Bounded().Table(t)
+	fmt.Fprintln(screen, "\nResults in brackets are for information: these runs and cases need not pass.")
 }

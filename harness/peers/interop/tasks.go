@@ -25,7 +25,7 @@ func Mixed(ctx context.Context, out io.Writer, environ []string, peers string) e
 		return settings.Wrongf("NODES=%d: interop:mixed needs %d nodes, because its scenario names the victims",
 			v.Nodes, o.Nodes)
 	}
-	o.Watch, o.Progress = true, scenario.NewPrinter(out)
+	o.Watch, o.Progress, o.Explain = true, scenario.NewPrinter(out), !v.Details
 	o.Speed, o.Freshness, o.Runs, o.Power = v.Speed, v.Freshness, v.Runs, v.Power()
 	if peers != "local" {
 		if v.Speed != 1 {
@@ -52,12 +52,15 @@ func runAll(ctx context.Context, out io.Writer, o Options) (reports []Report, er
 			if ctx.Err() != nil {
 				return reports, ctx.Err()
 			}
-			fmt.Fprintf(out, "\n%s: %s, %s, %d nodes, SPEED=%g\n", mix.Name, mix.Title, spec.Name, o.Nodes, o.Speed)
+			fmt.Fprintf(out, "\n%s: %s\n%s, %d nodes, SPEED=%g\n", mix.Name, mix.Title, spec.Name, o.Nodes, o.Speed)
 			r, err := Run(ctx, o, mix, spec)
 			if err != nil {
 				return reports, fmt.Errorf("mix %s, %s: %w", mix.Name, spec.Name, err)
 			}
-			fmt.Fprintf(out, "%s %q; logs in %s\n", r.Verdict, r.Reasons, r.Folder)
+			fmt.Fprintf(out, "%s; logs in %s\n", r.Verdict, r.Folder)
+			for _, reason := range r.Reasons {
+				fmt.Fprintln(out, " ", reason)
+			}
 			reports = append(reports, r)
 		}
 	}

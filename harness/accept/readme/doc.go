@@ -1,0 +1,2 @@
+// Package readme tests the commands in README.md and docs/SCENARIOS.md, and the output that these pages show.
+package readme
