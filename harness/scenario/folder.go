@@ -116,6 +116,9 @@ func (f *folder) note(err error) {
 // finish writes the run's verdict, which tells followers that the run has ended. Then it
 // writes the run's story. If that fails, finish reports it, and the verdict stands.
 func (f *folder) finish(o Outcome, p Progress) error {
+	if printer, ok := p.(*Printer); ok {
+		printer.screen.Clear() // a script may end with a wait
+	}
 	err := writeJSON(filepath.Join(f.path, "verdict.json"), o)
 	if e := replay.KeepStory(context.Background(), f.path); e != nil {
 		text := fmt.Sprintf("the story of this run could not be kept: %v", e)
