@@ -137,7 +137,7 @@ var rooms = []room{
 	{"harness/tasks/terminal", "", "github.com/jedib0t/go-pretty/v6 golang.org/x/term", false},
 	{
 		"harness/scenario",
-		"gossipnode/detector gossipnode/protocol harness harness/history harness/sim harness/tasks/terminal " +
+		"gossipnode/detector gossipnode/protocol harness harness/choice harness/history harness/sim harness/tasks/terminal " +
 			"harness/watch/replay internal/gossip internal/machine internal/plaintext monitor/testcase",
 		"github.com/rogpeppe/go-internal", false,
 	},
@@ -258,9 +258,10 @@ var rooms = []room{
 	{
 		"harness/tasks/settings",
 		"gossipnode/detector gossipnode/protocol harness harness/backend/own harness/contestant harness/tasks/hint " +
-			"harness/tasks/terminal internal/plaintext",
+			"harness/choice harness/tasks/start harness/tasks/terminal internal/config internal/plaintext",
 		"github.com/alecthomas/kong", false,
 	},
+	{"harness/choice", "gossipnode/detector gossipnode/protocol harness/contestant", "", false},
 	{"harness/history", "harness internal/gossip", "", false},
 	{
 		"harness/measure",
@@ -277,7 +278,7 @@ var rooms = []room{
 	},
 	{
 		"harness/measure/compare",
-		"gossipnode/detector gossipnode/protocol harness harness/contestant " +
+		"harness harness/choice harness/contestant " +
 			"harness/history harness/measure harness/measure/figures harness/tasks " +
 			"harness/tasks/settings harness/tasks/terminal internal/config",
 		"", false,
@@ -290,8 +291,8 @@ var rooms = []room{
 	},
 	{
 		"harness/measure/sweep",
-		"gossipnode/detector harness harness/history harness/measure harness/measure/figures harness/scenario harness/sim " +
-			"harness/tasks harness/tasks/settings harness/tasks/terminal internal/config internal/plaintext",
+		"gossipnode/detector harness harness/history harness/measure harness/measure/figures harness/scenario " +
+			"harness/choice harness/tasks harness/tasks/settings harness/tasks/terminal internal/config internal/plaintext",
 		"", false,
 	},
 	{
@@ -348,7 +349,7 @@ var rooms = []room{
 	{
 		"harness/tasks",
 		"gossipnode/protocol harness harness/backend/authority harness/backend/local harness/backend/own " +
-			"harness/check harness/contestant harness/faults harness/faults/chaos harness/faults/small harness/grade harness/history " +
+			"harness/check harness/choice harness/faults harness/faults/chaos harness/faults/small harness/grade harness/history " +
 			"harness/measure harness/scenario harness/sim harness/tasks/hint harness/tasks/settings " +
 			"harness/tasks/start harness/tasks/terminal harness/watch/authors harness/watch/lab " +
 			"harness/watch/replay internal/plaintext",
@@ -374,7 +375,7 @@ var rooms = []room{
 	{"harness/gossiprpc", "harness/program", "", false},
 	{
 		"harness/program",
-		"gossipnode/door gossipnode/protocol harness harness/tasks/image " +
+		"gossipnode/door gossipnode/protocol harness harness/choice harness/tasks/image " +
 			"gossipnode/program harness/backend/local harness/grade harness/measure/advise " +
 			"harness/measure/compare harness/measure/sweep harness/tasks harness/tasks/containers " +
 			"harness/tasks/hint harness/tasks/settings internal/admission internal/config monitor/program nodes " +

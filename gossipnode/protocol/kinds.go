@@ -29,7 +29,7 @@ func Add(k door.Kind) error {
 	added.Lock()
 	defer added.Unlock()
 	s := specOf(&k)
-	for _, other := range slices.Concat(table, []Spec{pinging}, added.specs) {
+	for _, other := range slices.Concat(table, []Spec{pinging, barePinging(), library}, added.specs) {
 		if other.Name == s.Name || other.Number == s.Number {
 			return fmt.Errorf("detector %s: the protocol %s has this name, or its hash; want another name",
 				s.Name, other.Name)

@@ -64,6 +64,9 @@ type Spec struct {
 // rounds, and takes no rule of freshness, suspicion or agreement.
 func (s Spec) Decides() bool { return s.Pings || s.Library || s.kind != nil }
 
+// NeverMonitored reports whether the protocol runs only in clusters without monitor and provider.
+func (s Spec) NeverMonitored() bool { return s.Library }
+
 // Leaves reports whether nodes can say that they leave, also without [Config.Agree].
 func (s Spec) Leaves() bool { return s.Pings || s.Library }
 

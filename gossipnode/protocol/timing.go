@@ -1,6 +1,7 @@
 package protocol
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 )
@@ -54,6 +55,11 @@ func (t Timing) With(heartbeat, gossip, fail *time.Duration) Timing {
 		}
 	}
 	return t
+}
+
+// Or returns t with each zero interval replaced by that of other.
+func (t Timing) Or(other Timing) Timing {
+	return Timing{cmp.Or(t.Heartbeat, other.Heartbeat), cmp.Or(t.Gossip, other.Gossip), cmp.Or(t.Fail, other.Fail)}
 }
 
 // Scaled returns t with all intervals divided by speed.

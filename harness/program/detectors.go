@@ -8,6 +8,7 @@ import (
 
 	"gossiprpc/gossipnode/door"
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/choice"
 )
 
 // extended is true if the program has detectors that the usual image lacks.
@@ -18,13 +19,21 @@ var extended bool
 func Main(detectors ...door.Kind) int {
 	stuck := func(err error) { os.Exit(exitCode(err, "gossiprpc", os.Stderr)) } // nothing else stops a goroutine
 	for _, k := range detectors {
-		if err := protocol.Add(watched(k, stuck)); err != nil {
+		if err := add(watched(k, stuck)); err != nil {
 			fmt.Fprintf(os.Stderr, "gossiprpc: %v\n", err)
 			return exitWrongUse
 		}
 		extended = true
 	}
 	return run(commandLine(os.Args), os.Stdout, os.Stderr)
+}
+
+// add makes a detector a protocol of this program, unless another detector has its name.
+func add(k door.Kind) error {
+	if err := choice.CheckFree(k.Name); err != nil {
+		return err
+	}
+	return protocol.Add(k)
 }
 
 // stuckAfter is how many seconds a call of a detector may take.

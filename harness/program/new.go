@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"gossiprpc/gossipnode/door"
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/choice"
 	"gossiprpc/harness/tasks/hint"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/nodes"
@@ -50,8 +50,8 @@ func (b begin) detector(out io.Writer) error {
 	if err := door.CheckName(name); err != nil {
 		return settings.Wrongf("a detector has the name of its folder: %w", err)
 	}
-	if _, taken := protocol.ByName(name); taken {
-		return settings.Wrongf("there is a protocol %s already, want a folder with another name", name)
+	if err := choice.CheckFree(name); err != nil {
+		return settings.Wrongf("a detector has the name of its folder: %w", err)
 	}
 	paths, err := nodes.BeginDetector(name, b.Folder, b.Source)
 	if err != nil {

@@ -1,7 +1,6 @@
 package scenario
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/choice"
 	"gossiprpc/harness/history"
 	"gossiprpc/internal/gossip"
 )
@@ -26,6 +25,7 @@ type run struct {
 	cluster harness.Cluster // nil until the script's cluster line
 	court   court
 	spec    harness.ClusterSpec
+	chosen  choice.Detector // that the cluster line names
 	watcher *history.Watcher
 
 	began     time.Time // on the cluster's clock
@@ -101,6 +101,9 @@ func (r *run) startCluster(args []string) error {
 		return err
 	}
 	title := spec.Protocol.Title
+	if r.chosen.Foreign() {
+		title = r.chosen.Label()
+	}
 	if foreign, ok := r.options.Backend.(harness.Foreign); ok {
 		title, _ = foreign.System()
 	}
@@ -136,105 +139,10 @@ func (r *run) startCluster(args []string) error {
 	return r.place()
 }
 
-func (r *run) readSpec(args []string) (harness.ClusterSpec, error) {
-	n, err := strconv.Atoi(args[0])
-	if err != nil || n < 1 || n > 10000 {
-		return harness.ClusterSpec{}, fmt.Errorf("%q is not a number of nodes, want 1 to 10000", args[0])
-	}
-	p, err := protocol.Parse(args[1])
-	if err != nil && strings.Contains(args[1], ":") {
-		return harness.ClusterSpec{}, err
-	} else if err != nil {
-		return harness.ClusterSpec{}, fmt.Errorf("unknown protocol %q, want one of %s", args[1],
-			strings.Join(protocol.Choices(), ", "))
-	}
-	r.options.Alone = r.options.Alone || p.Library // no provider can name its rules
-	spec := harness.ClusterSpec{
-		Parameters: protocol.DefaultParameters(p), Nodes: n, Seed: r.options.Seed, Speed: r.options.Speed,
-		Dir: r.folder.path, Unrecorded: r.options.Unrecorded, Machines: r.spreadOver, Key: r.options.Key,
-		Alone: !r.options.Holds(harness.Monitor),
-	}
-	spec.Timing, spec.Freshness = spec.Timing.Scaled(r.options.Speed), r.options.Freshness
-	spec.Detector, spec.Joining = r.options.Detector, r.joining()
-	for _, arg := range args[2:] {
-		if err := r.readOption(&spec, arg); err != nil {
-			return harness.ClusterSpec{}, err
-		}
-	}
-	if r.options.Adjust != nil {
-		r.options.Adjust(&spec)
-	}
-	spec.Agree = r.options.Agree || spec.Alone && !spec.Protocol.Decides()
-	return spec, cmp.Or(checkSpread(spec.Machines, spec.Nodes), spec.CheckAgree(spec.Agree), spec.Validate())
-}
-
-func (r *run) readOption(spec *harness.ClusterSpec, arg string) error {
-	name, value, ok := strings.Cut(arg, "=")
-	if !ok {
-		return fmt.Errorf("%q: want name=value", arg)
-	}
-	var err error
-	switch name {
-	case "heartbeat":
-		spec.Timing.Heartbeat, err = r.spans().parse(value)
-	case "gossip":
-		spec.Timing.Gossip, err = r.spans().parse(value)
-	case "fail":
-		spec.Timing.Fail, err = r.spans().parse(value)
-	case "align":
-		spec.Aligned, err = strconv.ParseBool(value)
-	case "freshness":
-		spec.Freshness, err = protocol.ParseFreshness(value)
-	case "detector":
-		spec.Detector, err = readDetector(value, spec.Detector)
-	case "seed":
-		spec.Seed, err = strconv.ParseUint(value, 10, 64)
-	case harness.Monitor:
-		if spec.Alone, r.options.Alone = true, true; value != "off" {
-			err = fmt.Errorf("%q, want off", value)
-		}
-	case "tls":
-		if spec.TLS = value == "on"; !spec.TLS && value != "off" {
-			err = fmt.Errorf("%q, want on or off", value)
-		}
-		if spec.TLS {
-			spec.Key = "" // certificates take its place
-		}
-	case "key":
-		if spec.Key, spec.TLS = harness.NewKey, false; value != harness.NewKey {
-			err = errors.New("want key=new; the setting KEY names a file")
-		}
-	default:
-		return fmt.Errorf("unknown option %q, want one of heartbeat, gossip, fail, align, freshness, detector, seed, "+
-			"tls, key, monitor", name)
-	}
-	if err != nil {
-		return fmt.Errorf("%s: %w", name, err)
-	}
-	return nil
-}
-
-// readDetector reads a detector, such as "phi" or "phi:3". Without a threshold, the one that the user has set
-// stays.
-func readDetector(text string, set detector.Settings) (detector.Settings, error) {
-	rule, number, given := strings.Cut(text, ":")
-	if !given {
-		if strings.EqualFold(rule, set.Rule) {
-			return set, nil
-		}
-		return detector.Choose(rule, nil)
-	}
-	threshold, err := strconv.ParseFloat(number, 64)
-	if err != nil {
-		return set, fmt.Errorf("%q: want a threshold after the colon, such as phi:3", text)
-	}
-	return detector.Choose(rule, &threshold)
-}
-
 func (r *run) spans() spans {
 	timing := r.spec.Timing
 	if r.cluster == nil {
-		timing = protocol.DefaultTiming().Scaled(r.options.Speed)
+		timing = r.options.Timing.Or(protocol.DefaultTiming()).Scaled(r.options.Speed)
 	}
 	return spans{speed: r.options.Speed, timing: timing, bound: r.bound()}
 }

@@ -37,9 +37,11 @@ var Scenarios embed.FS
 // Options say how to run a script.
 type Options struct {
 	Backend  harness.Backend
-	Protocol string  // $PROTOCOL
+	Protocol string  // $PROTOCOL: a name of package choice
 	Nodes    int     // $NODES; $LAST is the last node's name, $LAST2 the one before it, $LAST3 the next
 	Speed    float64 // divides all intervals; 1 is the original's pace
+	// Timing replaces the intervals of the protocol, before Speed divides them. Intervals that are 0 replace none.
+	Timing protocol.Timing
 	// Freshness decides whether a relayed heartbeat counts from its arrival or from its emission.
 	Freshness protocol.Freshness
 	Detector  detector.Settings
@@ -164,7 +166,10 @@ func Run(ctx context.Context, o Options, file string, text []byte) (Outcome, err
 	}
 	if r.cluster != nil {
 		out.Protocol, out.Nodes, out.Seed = r.spec.Protocol.Name, r.spec.Nodes, r.spec.Seed
-		out.Freshness = r.spec.Freshness.String()
+		out.Freshness, out.Speed = r.spec.Freshness.String(), r.options.Speed
+		if r.chosen.Foreign() {
+			out.Protocol = r.chosen.Label()
+		}
 	}
 	out.Verdict, out.Reasons = judge(scriptErr, r.wrongs, r.doubts, r.expectations)
 	out.Awaited, out.Judge = r.judgeAwaited(scriptErr), r.judgeName()
@@ -225,24 +230,6 @@ func (o Options) variables() map[string]string {
 	}
 	maps.Copy(all, o.Variables)
 	return all
-}
-
-// asked returns the protocol and the number of nodes from the script's cluster line. If
-// that line cannot be read, it returns those of the options.
-func (o Options) asked(text []byte) string {
-	variables := o.variables()
-	for line := range strings.SplitSeq(string(text), "\n") {
-		word, _, args, err := firstWord(line)
-		if err != nil || word != "cluster" || len(args) < 2 {
-			continue
-		}
-		expand := func(s string) string { return os.Expand(s, func(name string) string { return variables[name] }) }
-		nodes, err := strconv.Atoi(expand(args[0]))
-		if p, ok := protocol.ByName(expand(args[1])); ok && err == nil {
-			return fmt.Sprintf("%s-%d", p.Name, nodes)
-		}
-	}
-	return fmt.Sprintf("%s-%d", o.Protocol, o.Nodes)
 }
 
 func writeJSON(path string, v any) error {

@@ -3,13 +3,14 @@ package tasks
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/local"
 	"gossiprpc/harness/backend/own"
-	"gossiprpc/harness/contestant"
+	"gossiprpc/harness/choice"
 	"gossiprpc/harness/sim"
 	"gossiprpc/harness/tasks/settings"
 )
@@ -26,87 +27,93 @@ type Engine interface {
 // Containers is the Engine of this program. It is nil if the program was built without containers.
 var Containers Engine
 
-const withoutContainers = "using processes on this machine; BACKEND=docker says why not containers"
+// StandIn returns the backend that runs in place of a chosen one. Tests replace it, to see what real backends get.
+var StandIn = func(b harness.Backend) harness.Backend { return b }
 
 // PickBackend returns the backend that BACKEND names. Without a name it returns containers if
 // they are available, or else processes on this machine, and prints which.
 func PickBackend(v settings.Values, out io.Writer) (harness.Backend, error) {
-	ctx := context.Background()
-	switch {
-	case v.Node == settings.Memberlist:
+	if v.Node != v.Choice.Source { // the caller has set the field
+		d, err := choice.ParseNode(v.Node, choice.Detector{})
+		if err != nil {
+			return nil, settings.WrongUse{Err: err}
+		}
+		v.Use(d)
+	}
+	if copied := v; v.Given("BACKEND") {
+		if err := copied.ChooseBackend(v.Choice); err != nil {
+			return nil, err
+		}
+	}
+	b, err := pickForNodes(context.Background(), v, out)
+	if err != nil {
+		return nil, err
+	}
+	return StandIn(b), nil
+}
+
+// pickForNodes returns the backend that runs the chosen nodes.
+func pickForNodes(ctx context.Context, v settings.Values, out io.Writer) (harness.Backend, error) {
+	switch d := v.Choice; d.Runs {
+	case choice.Memberlist:
 		if _, err := local.MemberlistModule(ctx); err != nil {
-			return nil, settings.Wrongf("NODE=%s: %w", v.Node, err)
+			return nil, settings.WrongUse{Err: err}
 		}
 		fmt.Fprintln(out, "members of hashicorp/memberlist, without a monitor")
 		v.Node, v.Backend = "", cmp.Or(v.Backend, "local")
-		on, err := PickBackend(v, out)
+		on, err := pick(ctx, v, out)
 		return local.Memberlist{On: on}, err
-	case contestant.Is(v.Node):
-		return pickContestant(ctx, v, out)
-	case v.Node != "":
-		return ownNodes(ctx, v, out)
+	case choice.Folder:
+		v.Backend = "docker"
+		b, err := pickElsewhere(ctx, v, out)
+		if err != nil {
+			return nil, settings.Wrongf("%s runs in containers: %w", d.Source, err)
+		}
+		return b, nil
+	case choice.Command:
+		fmt.Fprintf(out, v.Spell("nodes of yours (MIX=%s): %s\n"), v.Mix, d.Source)
+		if v.NodeImage == "" {
+			nodes, err := own.New(d.Source, v.Mix)
+			return &local.Backend{Own: nodes}, err
+		}
+		b, err := pickElsewhere(ctx, v, out)
+		if err != nil {
+			return nil, v.Errorf("NODE_IMAGE", "%w", err)
+		}
+		return b, nil
+	}
+	return pick(ctx, v, out)
+}
+
+// pick returns the backend for this project's nodes.
+func pick(ctx context.Context, v settings.Values, out io.Writer) (harness.Backend, error) {
+	switch {
+	case v.Backend == "sim" && v.Given("DELAY"):
+		return sim.Backend{Configure: func(c *sim.Config) { c.Peers.Delay.Low, c.Servers.Delay.Low = v.Delay, v.Delay }}, nil
 	case v.Backend == "sim":
 		return sim.Backend{}, nil
 	case v.Backend == "local":
 		return &local.Backend{Relays: true}, nil
-	case v.Backend == "" && Containers == nil:
-		fmt.Fprintln(out, withoutContainers)
-		return &local.Backend{Relays: true}, nil
-	case Containers == nil:
-		return nil, settings.Wrongf("BACKEND=%s: this program was built without containers", v.Backend)
 	}
-	b, err := Containers.Pick(ctx, out, v)
+	b, err := pickElsewhere(ctx, v, out)
 	switch {
+	case v.Given("BACKEND") && err != nil:
+		return nil, v.Errorf("BACKEND", "%w", err)
 	case v.Backend != "" && err != nil:
-		return nil, settings.Wrongf("BACKEND=%s: %w", v.Backend, err)
+		return nil, settings.Wrongf(v.Spell("the other settings need BACKEND=%s: %w"), v.Backend, err)
 	case err != nil:
-		fmt.Fprintln(out, withoutContainers)
+		fmt.Fprintln(out, v.Spell("using processes on this machine; BACKEND=docker says why not containers"))
 		return &local.Backend{Relays: true}, nil //nolint:nilerr // processes take the place of containers
 	case v.Backend == "":
-		fmt.Fprintln(out, "using containers; BACKEND=local uses processes on this machine")
+		fmt.Fprintln(out, v.Spell("using containers; BACKEND=local uses processes on this machine"))
 	}
 	return b, nil
 }
 
-// pickContestant returns the backend for the contestant that NODE names.
-func pickContestant(ctx context.Context, v settings.Values, out io.Writer) (b harness.Backend, err error) {
+// pickElsewhere returns a backend in containers or on other computers.
+func pickElsewhere(ctx context.Context, v settings.Values, out io.Writer) (harness.Backend, error) {
 	if Containers == nil {
-		return nil, settings.Wrongf("%s: this program was built without containers", v.Node)
+		return nil, errors.New("this program was built without containers")
 	}
-	if v.Contestant, err = contestant.Find(v.Node); err == nil {
-		v.Backend = "docker"
-		b, err = Containers.Pick(ctx, out, v)
-	}
-	if err != nil {
-		return nil, settings.Wrongf("%s runs in containers: %w", v.Node, err)
-	}
-	return b, nil
-}
-
-// ownNodes returns the backend for clusters with nodes that the user wrote: containers if there is an
-// image with their program, or else processes on this machine.
-func ownNodes(ctx context.Context, v settings.Values, out io.Writer) (harness.Backend, error) {
-	nodes, err := own.New(v.Node, v.Mix)
-	if err != nil {
-		return nil, settings.Wrongf("NODE=%s: %w", v.Node, err)
-	}
-	switch {
-	case v.Backend != "" && v.Backend != "local" && v.Backend != "docker":
-		return nil, settings.Wrongf("BACKEND=%s: it cannot run NODE, want local or docker", v.Backend)
-	case v.Backend == "docker" && v.NodeImage == "":
-		return nil, settings.Wrongf("BACKEND=docker: NODE runs in an image of its own, want NODE_IMAGE too")
-	case v.Backend == "local" && v.NodeImage != "":
-		return nil, settings.Wrongf("NODE_IMAGE=%s: BACKEND=local runs no containers, want BACKEND=docker", v.NodeImage)
-	case v.NodeImage != "" && Containers == nil:
-		return nil, settings.Wrongf("NODE_IMAGE=%s: this program was built without containers", v.NodeImage)
-	}
-	fmt.Fprintf(out, "nodes of yours (MIX=%s): %s\n", v.Mix, v.Node)
-	if v.NodeImage == "" {
-		return &local.Backend{Own: nodes}, nil
-	}
-	b, err := Containers.Pick(ctx, out, v)
-	if err != nil {
-		return nil, settings.Wrongf("NODE_IMAGE=%s: %w", v.NodeImage, err)
-	}
-	return b, nil
+	return Containers.Pick(ctx, out, v)
 }

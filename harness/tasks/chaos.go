@@ -5,7 +5,6 @@ import (
 	"errors"
 	"io"
 	"path/filepath"
-	"strings"
 
 	"gossiprpc/harness/faults"
 	"gossiprpc/harness/faults/chaos"
@@ -21,26 +20,17 @@ func Chaos(ctx context.Context, out io.Writer, environ []string) error {
 	if err != nil {
 		return err
 	}
-	d, err := searchedDetector(v)
-	if err != nil {
-		return err
-	}
+	d := searchedDetector(v)
 	return searched(chaos.Run(ctx, out, v.FirstSeed, v.LastSeed, d, filepath.Join(v.Runs, "chaos")))
 }
 
 // searchedDetector returns the detector that the settings choose for a search.
-func searchedDetector(v settings.Values) (faults.Detector, error) {
-	d := faults.Detector{Agree: v.Agree, Suspicion: v.Detector}
-	if v.Node != "" {
-		return d, settings.Wrongf("NODE=%s: it does not run in virtual time, want NODE=library or a PROTOCOL", v.Node)
-	}
+func searchedDetector(v settings.Values) faults.Detector {
+	d := faults.Detector{Agree: v.Choice.Agree, Suspicion: v.Choice.Detector}
 	if v.Given("PROTOCOL") {
-		d.Protocol = strings.Join(append([]string{v.Protocol.Name}, v.Protocol.Changed()...), ":")
+		d.Protocol = v.Choice.Base()
 	}
-	if err := d.Validate(); err != nil {
-		return d, settings.WrongUse{Err: err}
-	}
-	return d, nil
+	return d
 }
 
 // ChaosReplay plays a plan that chaos has stored.
@@ -78,10 +68,7 @@ func ChaosSmall(ctx context.Context, out io.Writer, environ []string) error {
 	if v.Given("NODES") {
 		return settings.Wrongf("NODES=%d: chaos:small takes SMALL_SIZES instead, such as SMALL_SIZES=1,2,3,4", v.Nodes)
 	}
-	d, err := searchedDetector(v)
-	if err != nil {
-		return err
-	}
+	d := searchedDetector(v)
 	o := small.Scope{Nodes: v.SmallSizes, Steps: v.Steps, Seed: v.Seed, Detector: d, Folder: filepath.Join(v.Runs, "chaos")}
 	return searched(small.Run(ctx, out, o))
 }

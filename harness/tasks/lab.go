@@ -80,14 +80,14 @@ func Lab(ctx context.Context, out io.Writer, environ []string) error {
 		return err
 	}
 	if v.Nodes > lab.MostNodes {
-		return settings.WrongUse{Err: fmt.Errorf("NODES=%d: the lab shows 2 to %d nodes", v.Nodes, lab.MostNodes)}
+		return v.Errorf("NODES", "the lab shows 2 to %d nodes", lab.MostNodes)
 	}
-	paced := v.Backend == "sim"
-	if !paced && v.Backend != "local" && !Containers.Follow(o.Backend) {
-		return settings.Wrongf("BACKEND=%s: the lab cannot follow its records, want any other", v.Backend)
-	}
+	simulated, paced := o.Backend.(sim.Backend)
 	if paced {
-		o.Backend = sim.Backend{Live: true}
+		simulated.Live = true
+		o.Backend = simulated
+	} else if o.Backend.Name() != "local" && !Containers.Follow(o.Backend) {
+		return v.Errorf("BACKEND", "the lab cannot follow its records, want any other")
 	}
 	return lab.Run(ctx, o, paced, func(address string) {
 		fmt.Fprintf(out, "\n%s\n(Ctrl-C ends it; anyone who knows this address can control the cluster)\n\n", address)

@@ -6,6 +6,7 @@
 package tasks
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -15,6 +16,7 @@ import (
 	"syscall"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/choice"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/tasks/start"
@@ -83,6 +85,12 @@ func Unknown(format string, args ...any) error {
 
 // ReadOptions converts a target's settings to scenario options. Progress is written to out.
 func ReadOptions(v settings.Values, out io.Writer) (scenario.Options, error) {
+	if err := v.Refuse(out, v.Unused()); err != nil {
+		return scenario.Options{}, err
+	}
+	if v.GaveWay != "" {
+		fmt.Fprintln(out, v.GaveWay)
+	}
 	o, err := ClusterOptions(v, out)
 	if err == nil {
 		o.Runs, err = folderForRuns(v, out)
@@ -90,7 +98,7 @@ func ReadOptions(v settings.Values, out io.Writer) (scenario.Options, error) {
 	return o, err
 }
 
-// ClusterOptions is like [ReadOptions], but leaves the folder for the runs to the caller.
+// ClusterOptions is like [ReadOptions], but leaves the folder for the runs and the unused settings to the caller.
 func ClusterOptions(v settings.Values, out io.Writer) (scenario.Options, error) {
 	backend, err := PickBackend(v, out)
 	if err != nil {
@@ -98,9 +106,15 @@ func ClusterOptions(v settings.Values, out io.Writer) (scenario.Options, error) 
 	}
 	o := scenario.DefaultOptions()
 	o.Backend, o.Progress = backend, scenario.NewPrinter(out)
-	o.Protocol, o.Nodes, o.Speed, o.Freshness = v.Protocol.Name, v.Nodes, v.Speed, v.Freshness
-	o.Detector, o.Agree, o.Alone, o.Key = v.Detector, v.Agree, v.Alone, v.Key
-	if v.Alone {
+	d := v.Choice
+	o.Protocol, o.Nodes, o.Speed, o.Timing, o.Key = d.Base(), v.Nodes, v.Speed, v.Intervals, v.Key
+	o.Freshness, o.Detector, o.Agree, o.Alone = v.Freshness, v.Detector, v.Agree, v.Alone
+	if v.Given("LOSS") && v.Loss > 0 {
+		if o.Loss = v.Loss; !o.Holds("loss") {
+			return o, v.Errorf("LOSS", "this cluster cannot lose messages, want BACKEND=sim or local, and no KEY or NODE")
+		}
+	}
+	if v.Alone && !d.Foreign() {
 		fmt.Fprintln(out, "no monitor and no provider: the nodes decide by themselves")
 	}
 	if v.Key != "" {
@@ -134,28 +148,51 @@ func folderForRuns(v settings.Values, out io.Writer) (string, error) {
 
 // Read reads scenario options from an environment and from arguments, which are settings too.
 func Read(target string, out io.Writer, environ []string, arguments ...string) (scenario.Options, error) {
-	w, err := readWatched(target, out, environ, arguments...)
+	w, err := readWatched(target, out, environ, nil, arguments...)
 	return w.Options, err
 }
 
 // watched is a scenario to run, perhaps with a web page that shows it live.
 type watched struct {
 	scenario.Options
-	page bool
+	values settings.Values
+	page   bool
 }
 
-// readWatched is like Read, and also decides whether there is a live page.
-func readWatched(target string, out io.Writer, environ []string, arguments ...string) (watched, error) {
-	v, err := settings.Read(target, environ, arguments...)
+// readWatched is like Read, and also decides whether there is a live page. It refuses the flags that a script
+// ignores. The script is nil if the target runs several.
+func readWatched(target string, out io.Writer, environ []string, script []byte, arguments ...string) (watched, error) {
+	v, err := settings.Read(target, ForScript(environ, script), arguments...)
 	if err != nil {
 		return watched{}, err
+	}
+	if target == "scenario:all" {
+		v.GaveWay = "" // it has no default protocol
 	}
 	o, err := ReadOptions(v, out)
 	if err != nil {
 		return watched{}, err
 	}
 	o.Explain = !v.Details
-	return watched{o, v.Page && follow(o)}, nil
+	w, unused := watched{o, v, v.Page && follow(o)}, settings.Reasons{}
+	if d, cluster, ok := o.Planned(script); ok {
+		unused = v.Replaced(d, cluster)
+	}
+	unused.Add(script != nil && !bytes.Contains(script, []byte("BEGIN")), "BEGIN", "the script has no $BEGIN")
+	unused.Add(v.Page && (!w.page || script == nil), "LIVE_PAGE", fmt.Sprintf("a page follows only one script, "+
+		"in real time, with a monitor and up to %d nodes", lab.MostNodes))
+	return w, v.Refuse(out, unused)
+}
+
+// ForScript returns the settings for a script. Another system in its cluster line becomes the default of PROTOCOL,
+// because that system needs a backend of its own.
+func ForScript(environ []string, script []byte) []string {
+	if args, _ := scenario.DefaultOptions().ClusterLine(script); args != nil {
+		if d, err := choice.Parse(args[1]); err == nil && d.Foreign() {
+			return append([]string{"PROTOCOL=" + d.Base()}, environ...)
+		}
+	}
+	return environ
 }
 
 // follow prepares a cluster for a live page. It returns false if a page cannot show it, because it runs

@@ -26,13 +26,18 @@ var Cases = []string{"single", "simultaneous", "revive"}
 
 // Demo runs the three test cases one after the other in one cluster.
 func Demo(ctx context.Context, out io.Writer, environ []string) error {
-	o, err := readWatched("demo", out, environ)
+	text, err := shipped("demo").text()
 	if err != nil {
 		return err
 	}
-	p, _ := protocol.ByName(o.Protocol)
-	fmt.Fprintf(out, "%d nodes, %s (PROTOCOL=%s).\nAll protocols: %s.\n", o.Nodes, p.Title, p.Name,
-		strings.Join(protocol.Choices(), ", "))
+	o, err := readWatched("demo", out, environ, text)
+	if err != nil {
+		return err
+	}
+	if d := o.values.Choice; !d.Foreign() {
+		fmt.Fprintf(out, o.values.Spell("%d nodes, %s (PROTOCOL=%s).\nAll protocols: %s.\n"), o.Nodes, d.Protocol.Title,
+			d.Base(), strings.Join(protocol.Choices(), ", "))
+	}
 	if o.Alone && o.Nodes < leastForThreeDeaths {
 		fmt.Fprint(out, "One node dies, and comes back.\n\n")
 		return run(ctx, out, o, shipped("revive"))
@@ -51,7 +56,11 @@ func Script(ctx context.Context, out io.Writer, environ []string, name string) e
 	if err != nil {
 		return err
 	}
-	o, err := readWatched(target, out, environ)
+	text, err := s.text()
+	if err != nil {
+		return err
+	}
+	o, err := readWatched(target, out, environ, text)
 	if err != nil {
 		return err
 	}
@@ -64,10 +73,8 @@ func ReadScript(name string) (file string, text []byte, err error) {
 	if err != nil {
 		return "", nil, err
 	}
-	if text, err = s.read(s.file); err != nil {
-		return "", nil, settings.Wrongf("scenario: %w", err)
-	}
-	return s.file, plaintext.Decode(text), nil
+	text, err = s.text()
+	return s.file, text, err
 }
 
 // find returns a user's own file, or else a script that comes with the project, and the target that runs it.
@@ -87,13 +94,25 @@ func find(name string) (s script, target string, err error) {
 	return shipped(name), "scenario:" + name, nil
 }
 
-// All runs the three cases for each protocol, each in a new cluster.
+// All runs the three cases for the chosen protocol, or else for each gossip protocol, each in a new cluster.
 func All(ctx context.Context, out io.Writer, environ []string) error {
-	o, err := Read("scenario:all", out, environ)
+	o, err := readWatched("scenario:all", out, environ, nil)
 	if err != nil {
 		return err
 	}
-	outcomes, err := ThreeCases(ctx, out, o)
+	names := []string{o.Protocol}
+	if !o.values.Given("PROTOCOL") {
+		names = slices.DeleteFunc(protocol.Names(), func(name string) bool {
+			d := o.values.Choice
+			d.Protocol, _ = protocol.ByName(name)
+			err := d.Validate()
+			if err != nil {
+				fmt.Fprintf(out, "%s is left out: %v\n", name, err)
+			}
+			return err != nil
+		})
+	}
+	outcomes, err := casesOf(ctx, out, o.Options, names)
 	return concludeAfter(out, outcomes, !o.Explain, err)
 }
 
@@ -109,8 +128,12 @@ func Words(out io.Writer) error {
 
 // ThreeCases runs the three cases for each protocol.
 func ThreeCases(ctx context.Context, out io.Writer, o scenario.Options) ([]scenario.Outcome, error) {
+	return casesOf(ctx, out, o, protocol.Names())
+}
+
+func casesOf(ctx context.Context, out io.Writer, o scenario.Options, protocols []string) ([]scenario.Outcome, error) {
 	var outcomes []scenario.Outcome
-	for _, name := range protocol.Names() {
+	for _, name := range protocols {
 		for _, kase := range Cases {
 			o.Protocol = name
 			outcome, err := Announced(ctx, out, o, kase)
@@ -127,6 +150,14 @@ func ThreeCases(ctx context.Context, out io.Writer, o scenario.Options) ([]scena
 type script struct {
 	file string
 	read func(string) ([]byte, error)
+}
+
+func (s script) text() ([]byte, error) {
+	text, err := s.read(s.file)
+	if err != nil {
+		return nil, settings.Wrongf("scenario: %w", err)
+	}
+	return plaintext.Decode(text), nil
 }
 
 func shipped(name string) script {
@@ -156,7 +187,7 @@ func besidePage(ctx context.Context, out io.Writer, run func(opened func(string)
 	stayed := false
 	page := lab.Beside{
 		Ready: func(address string) {
-			fmt.Fprintf(out, "to watch it: %s/ (LIVE_PAGE=off: no page)\n\n", address)
+			fmt.Fprintf(out, settings.Values{}.Spell("to watch it: %s/ (LIVE_PAGE=off: no page)\n\n"), address)
 		},
 		Trouble: func(err error) { fmt.Fprintf(out, "the page: %v\n", err) },
 	}
@@ -174,9 +205,9 @@ func besidePage(ctx context.Context, out io.Writer, run func(opened func(string)
 }
 
 func runOne(ctx context.Context, o scenario.Options, s script) (scenario.Outcome, error) {
-	text, err := s.read(s.file)
+	text, err := s.text()
 	if err != nil {
-		return scenario.Outcome{}, settings.Wrongf("scenario: %w", err)
+		return scenario.Outcome{}, err
 	}
 	outcome, err := scenario.Run(ctx, o, s.file, text)
 	if errors.Is(err, scenario.ErrScript) {

@@ -4,150 +4,93 @@
 package compare
 
 import (
+	"errors"
+	"io"
 	"slices"
-	"strconv"
 	"strings"
 
-	"gossiprpc/gossipnode/detector"
-	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/choice"
 	"gossiprpc/harness/contestant"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/internal/config"
 )
 
 // Memberlist is the name of the other system that also runs without containers.
-const Memberlist = settings.Memberlist
+const Memberlist = choice.MemberlistName
 
-// Contestant is a failure detector to compare.
+// Contestant is a failure detector as a row of the tables.
 type Contestant struct {
 	Name                string // as the user names it, such as "brr+emission"
 	harness.ClusterSpec        // without nodes and seed
 	OwnTiming           bool   // HEARTBEAT, GOSSIP and FAIL do not apply
-	Foreign             bool   // another system, which the setting NODE names; it runs in real time only
+	Foreign             bool   // another system; it runs in real time only
 
-	node  string  // the value of NODE, for another system
-	speed float64 // divides all intervals
+	chosen choice.Detector
+	speed  float64 // divides all intervals
 }
 
-// running returns the contestant whose nodes have these parameters. A detector with verdicts of its own
-// runs without a monitor.
-func running(name string, p protocol.Parameters) Contestant {
-	alone, own := p.Protocol.Decides(), p.Protocol.Pings || p.Timing != protocol.DefaultTiming()
-	return Contestant{Name: name, ClusterSpec: harness.ClusterSpec{Parameters: p, Alone: alone}, OwnTiming: own, speed: 1}
-}
-
-// Contestants returns all contestants.
+// Contestants returns all contestants that need no containers.
 func Contestants() []Contestant {
-	var all []Contestant
-	add := func(name string, p protocol.Parameters) {
-		all = append(all, running(name, p))
-		p.Detector = detector.Settings{Rule: detector.Phi, Threshold: detector.DefaultThreshold}
-		if p.Validate() == nil { // a protocol with slots has a rule of its own
-			all = append(all, running(name+"+phi", p))
-		}
-	}
-	for _, name := range append(protocol.Choices(), "swim+2002", settings.Library) {
-		p, _ := protocol.ByName(name)
-		parameters := protocol.DefaultParameters(p)
-		add(name, parameters)
-		if p.Hearsay(false) && !p.Decides() { // else the rule of freshness makes no difference
-			parameters.Freshness = protocol.Emission
-			add(p.Name+"+emission", parameters)
-		}
-	}
-	return append(all, foreign(Memberlist))
+	all, _ := Choose(slices.DeleteFunc(choice.Variants(), contestant.Is)) // the names are valid
+	return all
 }
 
-// foreign returns the contestant for another system. Its members decide by themselves, as those of SWIM do.
-func foreign(name string) Contestant {
-	swim, _ := protocol.ByName("swim")
-	c := running(name, protocol.DefaultParameters(swim))
-	c.Foreign, c.node = true, name
-	return c
-}
-
-// Choose returns the contestants with these names. A threshold may follow phi, as in "brr+phi:1", and a speed
-// may follow last, as in "memberlist:speed=2".
-func Choose(names []string) ([]Contestant, error) {
-	known := Contestants()
-	var chosen []Contestant
+// Choose returns the contestants with these names: see package choice. A folder comes before a protocol of its
+// name. Nodes that give verdicts run without a monitor.
+func Choose(names []string) (all []Contestant, _ error) {
 	for i, name := range names {
-		c, err := choose(name, known)
-		if err != nil {
-			return nil, err
+		parse := choice.Parse
+		if contestant.Is(name) {
+			parse = choice.ParseFolder
 		}
-		if slices.Contains(names[:i], name) {
+		d, err := parse(name)
+		switch {
+		case errors.Is(err, choice.ErrUnknown):
+			return nil, unknown(name)
+		case err != nil:
+			return nil, settings.Wrongf("%s: %w", name, err)
+		case slices.Contains(names[:i], name):
 			return nil, settings.Wrongf("%s is named twice", name)
 		}
-		chosen = append(chosen, c)
+		cluster := harness.ClusterSpec{Parameters: d.Parameters, Agree: d.Agree, Alone: d.Agree || !d.Gossips()}
+		all = append(all, Contestant{name, cluster, d.OwnTiming(), d.Foreign(), d, d.Speed})
 	}
-	return chosen, nil
+	return all, nil
 }
 
-func choose(name string, known []Contestant) (Contestant, error) {
-	if contestant.Is(name) { // its own parameters may follow
-		_, err := contestant.Find(name)
-		if err != nil {
-			return Contestant{}, settings.WrongUse{Err: err}
-		}
-		return foreign(name), nil
-	}
-	if plain, text, given := strings.Cut(name, ":speed="); given {
-		return paced(plain, text, known)
-	}
-	if p, err := protocol.Parse(name); err == nil && p.Decides() { // its parameters may follow, as in classic:cleanup=3
-		return running(name, protocol.DefaultParameters(p)), nil
-	} else if err != nil && strings.Contains(name, "=") {
-		return Contestant{}, settings.WrongUse{Err: err}
-	}
-	plain, number, given := strings.Cut(name, ":")
-	at := slices.IndexFunc(known, func(c Contestant) bool { return c.Name == plain })
-	if at < 0 {
-		return Contestant{}, unknown(plain, known)
-	}
-	if !given {
-		return known[at], nil
-	}
-	threshold, err := strconv.ParseFloat(number, 64)
-	if err != nil {
-		return Contestant{}, settings.Wrongf("%s: want a threshold after the colon, such as brr+phi:1", name)
-	}
-	p := known[at].Parameters
-	if p.Detector, err = detector.Choose(p.Detector.Rule, &threshold); err != nil {
-		return Contestant{}, settings.Wrongf("%s: %w", name, err)
-	}
-	return running(name, p), nil
-}
-
-// paced returns a contestant whose intervals are all divided by a speed.
-func paced(name, speed string, known []Contestant) (Contestant, error) {
-	c, err := choose(name, known)
-	if err != nil {
-		return c, err
-	}
-	c.Name = name + ":speed=" + speed
-	if c.speed, err = strconv.ParseFloat(speed, 64); err != nil || !(c.speed >= 0.01 && c.speed <= 10) {
-		return c, settings.Wrongf("%s: want a speed from 0.01 to 10, such as %s:speed=2", c.Name, name)
-	}
-	return c, nil
-}
-
-func unknown(name string, known []Contestant) error {
-	first, options, _ := strings.Cut(name, "+")
-	if p, ok := protocol.ByName(first); ok && options == detector.Phi {
-		parameters := protocol.DefaultParameters(p)
-		parameters.Detector = detector.Settings{Rule: detector.Phi, Threshold: detector.DefaultThreshold}
-		if err := parameters.Validate(); err != nil {
-			return settings.Wrongf("%s: %w", name, err)
-		}
-	}
-	var names []string
-	for _, c := range known {
-		names = append(names, c.Name)
-	}
-	if nearest := config.Nearest(name, names); nearest != "" {
+func unknown(name string) error {
+	known := choice.Variants()
+	if nearest := config.Nearest(name, known); nearest != "" {
 		return settings.Wrongf("unknown contestant %q, did you mean %q?", name, nearest)
 	}
-	return settings.Wrongf("unknown contestant %q, want some of %s", name, strings.Join(names, ", "))
+	return settings.Wrongf("unknown contestant %q, want some of %s", name, strings.Join(known, ", "))
+}
+
+// settle returns the settings with the backend that runs all contestants. It refuses the flags that change nothing.
+func (c contest) settle(out io.Writer) (settings.Values, error) {
+	v := c.Values
+	var all []choice.Detector
+	for _, of := range c.contestants {
+		all = append(all, of.chosen)
+	}
+	if err := v.ChooseBackend(all...); err != nil {
+		return v, err
+	}
+	if v.Backend == "" {
+		v.Backend = "local"
+	}
+	none := func(is func(Contestant) bool) bool { return !slices.ContainsFunc(c.contestants, is) }
+	never := func(is func(condition) bool) bool { return !slices.ContainsFunc(c.conditions, is) }
+	lossy, slow := func(u condition) bool { return u.Loss > 0 }, func(u condition) bool { return u.Slow > 0 }
+	unused := v.Unused()
+	unused.Add(none(func(of Contestant) bool { return !of.OwnTiming }), "PROFILE HEARTBEAT GOSSIP FAIL",
+		"these detectors keep their own intervals; want a name such as swim:speed=2")
+	unused.Add(none(func(of Contestant) bool { return !of.Alone }), "AGREE", "these nodes always judge by themselves")
+	unused.Add(v.Loss > 0 && never(lossy), "LOSS", "CONDITIONS lacks loss")
+	unused.Add(v.Slow > 0 && never(slow), "SLOW", "CONDITIONS lacks slow")
+	unused.Add(v.Given("CONDITIONS") && never(lossy) && never(slow) && never(func(u condition) bool { return u.Rack }),
+		"DEATH", "CONDITIONS says how the nodes die")
+	unused.Add(v.Backend == "sim", "TOGETHER", "no real cluster runs")
+	return v, v.Refuse(out, unused)
 }

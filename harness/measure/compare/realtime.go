@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/contestant"
 	"gossiprpc/harness/history"
 	"gossiprpc/harness/measure"
 	"gossiprpc/harness/tasks"
@@ -36,28 +35,19 @@ var mostAtOnce = map[string]int{"local": 100, "docker": 32}
 // realBackends returns each contestant's backend for runs in real time, or nil if the user wants none. All run on the
 // same kind of backend. The other systems choose it if the user has not.
 func (c contest) realBackends(out io.Writer) ([]harness.Backend, error) {
-	v := c.Values
-	if v.Backend == "" || v.Backend == "sim" {
-		if !slices.ContainsFunc(c.contestants, func(c Contestant) bool { return c.Foreign }) {
-			return nil, nil
-		}
-		v.Backend = "local"
-		if slices.ContainsFunc(c.contestants, func(c Contestant) bool { return contestant.Is(c.Name) }) {
-			v.Backend = "docker"
-		}
+	v, err := c.settle(out)
+	if err != nil || v.Backend == "sim" {
+		return nil, err
 	}
 	if v.Nodes > mostReal {
 		return nil, settings.Wrongf("%d nodes: clusters in real time are measured with %d at most", v.Nodes, mostReal)
 	}
 	var all []harness.Backend
 	for _, of := range c.contestants {
-		v.Node = of.node
+		v.Use(of.chosen)
 		b, err := tasks.PickBackend(v, out)
 		if err != nil {
 			return nil, err
-		}
-		if b.Name() != v.Backend {
-			return nil, settings.Wrongf("BACKEND=%s: %s runs only with BACKEND=%s", v.Backend, of.Name, b.Name())
 		}
 		all = append(all, b)
 	}

@@ -3,6 +3,8 @@ package sweep
 import (
 	"context"
 	"fmt"
+	"io"
+	"maps"
 	"slices"
 	"strings"
 
@@ -15,23 +17,55 @@ import (
 // adjust puts the settings that the user has given in place of those in the script. All others stay.
 func (p *Point) adjust(s *harness.ClusterSpec) {
 	v := p.values
-	timing := v.Timing.Scaled(v.Speed)
-	for name, set := range map[string]func(){
-		"NODES":     func() { s.Nodes = v.Nodes },
-		"PROTOCOL":  func() { s.Protocol = v.Protocol },
-		"HEARTBEAT": func() { s.Timing.Heartbeat = timing.Heartbeat },
-		"GOSSIP":    func() { s.Timing.Gossip = timing.Gossip },
-		"FAIL":      func() { s.Timing.Fail = timing.Fail },
-		"FRESHNESS": func() { s.Freshness = v.Freshness },
-	} {
-		if v.Given(name) || name == "PROTOCOL" && v.Foreign() {
-			set()
-		}
+	if v.Given("NODES") {
+		s.Nodes = v.Nodes
 	}
-	same := s.Detector.Rule == v.Detector.Rule
-	if same && v.Given("PHI_THRESHOLD") || !same && v.Given("DETECTOR") && !p.keepsRule {
+	if v.Given("PROTOCOL") {
+		if s.Timing == s.Protocol.DefaultTiming().Scaled(v.Speed) {
+			s.Timing = v.Protocol.DefaultTiming().Scaled(v.Speed)
+		}
+		s.Protocol = v.Protocol
+	}
+	if v.Given("FRESHNESS") {
+		s.Freshness = v.Freshness
+	}
+	if v.Given("DETECTOR") && s.Detector.Rule != v.Detector.Rule {
 		s.Detector = v.Detector
 	}
+	if v.Given("PHI_THRESHOLD") && s.Detector.Rule == detector.Phi {
+		s.Detector.Threshold = v.Threshold
+	}
+	s.Timing = v.Intervals.Scaled(v.Speed).Or(s.Timing)
+}
+
+// giveWay gives all rows the same default protocol, if that of one row has given way to its rules.
+func (s *Sweep) giveWay(out io.Writer) {
+	i := slices.IndexFunc(s.Points, func(p *Point) bool { return p.values.GaveWay != "" })
+	if i < 0 {
+		return
+	}
+	if strings.Contains(string(s.script), "PROTOCOL") {
+		fmt.Fprintln(out, s.Points[i].values.GaveWay)
+	}
+	for _, p := range s.Points {
+		p.options.Protocol = s.Points[i].options.Protocol
+	}
+}
+
+// checkUse refuses the flags that have no effect in any row.
+func (s *Sweep) checkUse(out io.Writer) error {
+	var inAll settings.Reasons
+	for _, p := range s.Points {
+		unused := p.values.Unused()
+		unused.Add(p.plan.Cluster.Detector.Rule != detector.Phi, "PHI_THRESHOLD",
+			"only the detector phi has a threshold; want DETECTOR=phi, or --vary detector=timeout,phi")
+		unused.Add(!strings.Contains(string(s.script), "BEGIN"), "BEGIN", "the script has no $BEGIN")
+		if inAll == nil {
+			inAll = unused
+		}
+		maps.DeleteFunc(inAll, func(name, _ string) bool { return unused[name] == "" })
+	}
+	return s.settings.Refuse(out, inAll)
 }
 
 // describeCluster returns the settings of a cluster, in the form of a script's cluster line.
@@ -58,8 +92,6 @@ func (s *Sweep) checkLabel(p *Point, cluster harness.ClusterSpec) error {
 	switch v := p.values; {
 	case describeCluster(wanted) != describeCluster(cluster):
 		why = "the cluster has " + describeCluster(cluster)
-	case v.Given("PHI_THRESHOLD") && cluster.Detector.Rule != detector.Phi:
-		why = "only the detector phi has a threshold; want --detector phi, or --vary detector=timeout,phi:1,phi:8"
 	case s.sets("agree") && cluster.Agree != v.Agree:
 		why = "nodes without a monitor always agree; want --vary agree with --monitor on, or only --vary monitor=on,off"
 	case s.sets("monitor") && cluster.Alone != v.Alone:

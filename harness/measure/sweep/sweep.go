@@ -3,11 +3,11 @@
 package sweep
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"os"
 	"runtime"
 	"slices"
@@ -15,9 +15,9 @@ import (
 
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/harness"
+	"gossiprpc/harness/choice"
 	"gossiprpc/harness/measure"
 	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/sim"
 	"gossiprpc/harness/tasks"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/tasks/terminal"
@@ -37,8 +37,7 @@ type Sweep struct {
 	file     string
 	script   []byte
 	axes     []axis
-	node     string          // the contestant whose parameters can vary; "": none
-	detector string          // the protocol whose parameters can vary, if there is no contestant
+	owner    string          // the setting, as typed, that names the detector whose parameters can vary
 	settings settings.Values // of the first point
 }
 
@@ -47,30 +46,32 @@ type Point struct {
 	measure.Point
 	Outcomes []scenario.Outcome // by seed
 
-	values    settings.Values
-	keepsRule bool // the user has given a threshold of phi, and leaves the detector to the script
-	options   scenario.Options
-	plan      scenario.Rehearsal
+	values  settings.Values
+	options scenario.Options
+	plan    scenario.Rehearsal
 }
 
 // New checks the settings of all combinations. vary has arguments such as "fail=5s,10s".
 func New(environ []string, file string, script []byte, vary []string) (*Sweep, error) {
 	script = plaintext.Decode(script)
-	var node, detector string
+	environ = tasks.ForScript(environ, script)
+	var owner string
 	var parameters []string
 	// The points report wrong settings, which may be right together with the values that vary.
-	if v, err := settings.Read("measure", environ); err == nil && v.Contestant != nil {
-		node, parameters = v.Node, v.Contestant.Names()
-	} else if err == nil {
-		detector, parameters = v.Protocol.Name, slices.Sorted(maps.Keys(v.Protocol.Parameters()))
+	if v, err := settings.Read("measure", environ); err == nil {
+		owner, parameters = v.Typed("PROTOCOL"), v.Choice.Tunable()
 	}
 	axes, err := readAxes(vary, script, parameters)
 	if err != nil {
 		return nil, err
 	}
-	s, runs := &Sweep{file: file, script: script, axes: axes, node: node, detector: detector}, 1.0
+	s, runs := &Sweep{file: file, script: script, axes: axes, owner: owner}, 1.0
 	for _, a := range axes {
-		if a.name == "protocol" && detector != "" && slices.ContainsFunc(axes, func(b axis) bool { return b.parameter }) {
+		flag := slices.IndexFunc(environ, func(pair string) bool { return strings.HasPrefix(pair, "--"+a.name+"=") })
+		if a.setting && flag >= 0 {
+			return nil, settings.Wrongf("%s: --vary %s replaces it, want one of them", environ[flag], a.name)
+		}
+		if a.name == "protocol" && slices.ContainsFunc(axes, func(b axis) bool { return b.parameter }) {
 			return nil, settings.Wrongf("--vary protocol: want parameters in its values, as in protocol=brr,classic:cleanup=3")
 		}
 		runs *= float64(len(a.values))
@@ -100,10 +101,7 @@ func tooMany(runs float64) error {
 // point reads the settings with one value of each axis.
 func (s *Sweep) point(environ, values []string) (*Point, settings.Values, error) {
 	var arguments []string
-	variables, owner := map[string]string{}, "--node="+s.node
-	if s.node == "" {
-		owner = "--protocol=" + s.detector
-	}
+	variables, owner := map[string]string{}, s.owner
 	for i, a := range s.axes {
 		if a.variable != "" {
 			variables[a.variable] = values[i]
@@ -116,42 +114,19 @@ func (s *Sweep) point(environ, values []string) (*Point, settings.Values, error)
 			arguments = append(arguments, a.flags(values[i])...)
 		}
 	}
-	all := slices.Concat(environ, arguments)
-	keepsRule := has(all, "phi-threshold") && !has(all, "detector")
-	if keepsRule {
-		arguments = append(arguments, "--detector=phi") // or the threshold would be refused
-	}
 	v, err := settings.Read("measure", environ, arguments...)
 	if err != nil {
 		return nil, v, withExample(err)
+	}
+	if v.Backend != "sim" && v.Given("DELAY") { // the rows would differ in more than their labels say
+		return nil, v, v.Errorf("DELAY", "only BACKEND=sim delays messages")
 	}
 	o, err := tasks.ClusterOptions(v, io.Discard)
 	if err != nil {
 		return nil, v, err
 	}
-	if v.Backend == "sim" {
-		o.Backend = sim.Backend{Configure: func(c *sim.Config) {
-			c.Peers.Delay.Low, c.Servers.Delay.Low = v.Delay, v.Delay
-		}}
-	} else if v.Given("DELAY") {
-		return nil, v, settings.Wrongf("DELAY=%v: only BACKEND=sim delays messages", v.Delay)
-	}
-	if o.Loss = v.Loss; v.Loss > 0 && !o.Holds("loss") {
-		return nil, v, settings.Wrongf("LOSS=%g: this cluster cannot lose messages, want BACKEND=sim or local, and no KEY",
-			v.Loss)
-	}
 	o.Variables, o.Detector, o.Unrecorded, o.Progress = variables, detector.Settings{}, true, scenario.Silent{}
-	return &Point{
-		Point: measure.Point{Settings: values, FirstSeed: v.Seed}, values: v, keepsRule: keepsRule, options: o,
-	}, v, nil
-}
-
-// has reports whether a list of variables and flags sets a setting.
-func has(pairs []string, setting string) bool {
-	return slices.ContainsFunc(pairs, func(pair string) bool {
-		name, value, _ := strings.Cut(pair, "=")
-		return value != "" && (name == "--"+setting || name == strings.ToUpper(strings.ReplaceAll(setting, "-", "_")))
-	})
+	return &Point{Point: measure.Point{Settings: values, FirstSeed: v.Seed}, values: v, options: o}, v, nil
 }
 
 // Play checks the script with all values, plays all runs, and shows the progress. Real clusters, except those of
@@ -159,6 +134,7 @@ func has(pairs []string, setting string) bool {
 // Those that do not pass leave their logs in folder. If Play ends
 // early, each point has the runs of its first seeds.
 func (s *Sweep) Play(ctx context.Context, screen *terminal.Screen, folder string) error {
+	s.giveWay(screen)
 	for i, p := range s.Points {
 		screen.NowAndThen(fmt.Sprintf("measure: checking row %d of %d", i+1, len(s.Points)))
 		if err := s.rehearse(ctx, p); err != nil {
@@ -167,7 +143,7 @@ func (s *Sweep) Play(ctx context.Context, screen *terminal.Screen, folder string
 		}
 	}
 	screen.Clear()
-	if err := s.checkEffects(); err != nil {
+	if err := cmp.Or(s.checkEffects(), s.checkUse(screen)); err != nil {
 		return err
 	}
 	together := runtime.GOMAXPROCS(0)
@@ -176,7 +152,7 @@ func (s *Sweep) Play(ctx context.Context, screen *terminal.Screen, folder string
 		if !p.simulated() {
 			together = 1
 		}
-		if s.node != "" {
+		if !slices.ContainsFunc(s.Points, func(p *Point) bool { return p.values.Choice.Runs != choice.Folder }) {
 			together = max(1, mostContainers/p.plan.Cluster.Nodes)
 		}
 	}

@@ -122,8 +122,8 @@ func TestWrongUse(t *testing.T) {
 		{"", "fail=5s fail=6s", "fail varies already"},
 		{"", "nodes=8,2", "--nodes=2: want a number of nodes"},
 		{"", "fail=8s,2s", "fail=2s: mine.txt:1: fail interval 2s: want more than"},
-		{"", "fail=5,20", "want a duration; for example --vary fail=5s,20s"},
-		{"--backend=local", "delay=5ms", "only BACKEND=sim delays messages"},
+		{"", "fail=5,20", "want a duration, 10ms to 24h; for example --vary fail=5s,20s"},
+		{"--backend=local", "delay=5ms", "only --backend sim delays messages"},
 		{"--repeat=101", "speed=" + thousand, "101000 runs or more: want 100000 at most"},
 	} {
 		_, err := run(t, oneDeath, "--repeat=1 "+c.flags, strings.Fields(c.vary)...)

@@ -13,10 +13,7 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/docker"
 	"gossiprpc/harness/backend/kubernetes"
-	"gossiprpc/harness/backend/local"
-	"gossiprpc/harness/backend/own"
 	"gossiprpc/harness/backend/ssh"
-	"gossiprpc/harness/backend/swarm"
 	"gossiprpc/harness/tasks/image"
 	"gossiprpc/harness/tasks/settings"
 )
@@ -35,26 +32,9 @@ func (Engine) Pick(ctx context.Context, out io.Writer, v settings.Values) (harne
 	}
 	ctx, cancel := context.WithTimeout(ctx, engineLimit)
 	defer cancel()
-	var b interface {
-		harness.Backend
-		Available(context.Context) error
-	}
-	switch v.Backend {
-	case "kubernetes":
-		b = &kubernetes.Backend{Image: v.Image, Context: v.Context, PerPod: v.PerPod}
-	case "ssh":
-		b = &ssh.Backend{Hosts: v.Hosts, FirstPort: v.FirstPort, Program: local.Self}
-	case "swarm":
-		b = &swarm.Backend{Image: v.Image}
-	default:
-		containers := &docker.Backend{Image: v.Image, Prefix: v.Prefix, OwnImage: v.NodeImage}
-		if v.Node != "" {
-			var err error
-			if containers.Own, err = own.New(v.Node, v.Mix); err != nil {
-				return nil, err
-			}
-		}
-		b = containers
+	b, err := Describe(v)
+	if err != nil {
+		return nil, err
 	}
 	if err := b.Available(ctx); err != nil {
 		return nil, err

@@ -2,41 +2,42 @@ package settings
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"os"
 	"slices"
 	"strings"
+	"time"
 
-	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/own"
-	"gossiprpc/harness/contestant"
+	"gossiprpc/harness/choice"
 )
 
-// mostAlone is the largest number of nodes without a monitor. The harness asks each of them about all others.
-const mostAlone = 128
-
-// ofDisplay reports whether a variable is the one in which desktops name a display, such as MONITOR=HDMI-1.
-// Scenarios ignore it.
-func ofDisplay(target, pair string) bool {
-	value, ok := strings.CutPrefix(pair, "MONITOR=")
-	return ok && strings.HasPrefix(target, scenarios) && strings.ContainsAny(value, "0123456789") && len(value) > 1
+// ofOtherProgram reports whether a variable has a setting's name but belongs to another program, such as
+// MONITOR=HDMI-1 of a desktop. The commands that start one cluster ignore it.
+func (t target) ofOtherProgram(pair string) bool {
+	one := strings.HasPrefix(t.name, scenarios) || t.name == "lab"
+	switch name, value, _ := strings.Cut(pair, "="); name {
+	case "MONITOR":
+		return one && strings.ContainsAny(value, "0123456789") && len(value) > 1
+	case "DELAY":
+		_, err := time.ParseDuration(value)
+		return (one || t.name == "demo") && err != nil
+	case "PROFILE":
+		_, ours := protocol.ProfileTiming(value)
+		return !ours
+	}
+	return false
 }
 
 // complete checks the values that tags cannot describe, and derives the fields that have no setting of their own.
 func (in *allFields) complete() error {
-	in.Timing = protocol.Timing{Heartbeat: in.Heartbeat, Gossip: in.Gossip, Fail: in.Fail}
-	in.Alone = in.Given("MONITOR") && !in.Monitor
-	if err := in.chooseLibrary(); err != nil {
-		return err
-	}
 	if in.Key == "off" {
 		in.Key = ""
 	}
 	switch {
-	case !slices.Contains([]string{"", "docker", "kubernetes", "local", "sim", "ssh", "swarm"}, in.Backend):
+	case in.Backend != "" && !slices.Contains(choice.Detector{}.Backends(), in.Backend):
 		return in.refuse("BACKEND", "")
 	case !slices.Contains([]string{"", "joined", "settled"}, in.Begin):
 		return in.refuse("BEGIN", "")
@@ -46,17 +47,21 @@ func (in *allFields) complete() error {
 		return in.refuse("MIX", "")
 	case in.Key != "" && in.Key != harness.NewKey && !isFile(in.Key):
 		return in.refuse("KEY", "")
-	case contestant.Is(in.Node):
-		var err error
-		if in.Contestant, err = contestant.Find(in.Node); err != nil {
-			return err
-		}
-	case in.Node != "":
-		if _, err := own.New(in.Node, own.All); err != nil {
-			return in.refuse("NODE", err.Error())
-		}
 	}
-	return cmp.Or(in.chooseDetector(), in.chooseSeeds())
+	if err := cmp.Or(in.chooseSeeds(), in.chooseIntervals(), in.chooseDetector()); err != nil {
+		return err
+	}
+	if err := in.Timing.Validate(); err != nil && in.target.name != "measure" { // a script may set other intervals
+		like := "FAIL"
+		if !in.Given(like) {
+			like = "GOSSIP"
+		}
+		return Wrongf(in.spell(like, "HEARTBEAT, GOSSIP and FAIL do not go together: %w"), err)
+	}
+	if in.target.hasFlag("BACKEND") && in.target.detectors != byArguments {
+		return in.ChooseBackend(in.Choice)
+	}
+	return nil
 }
 
 func isFile(name string) bool {
@@ -64,13 +69,12 @@ func isFile(name string) bool {
 	return err == nil && info.Mode().IsRegular()
 }
 
-func (in *allFields) chooseDetector() (err error) {
-	if _, err := detector.Choose(in.Rule, nil); err != nil {
-		return in.refuse("DETECTOR", "")
+func (in *allFields) chooseIntervals() error {
+	profile, ok := protocol.ProfileTiming(in.Profile)
+	if !ok && in.Given("PROFILE") {
+		return in.refuse("PROFILE", "")
 	}
-	if in.Detector, err = detector.Choose(in.Rule, in.PhiThreshold); err != nil {
-		return in.refuse("PHI_THRESHOLD", "")
-	}
+	in.Intervals = protocol.Timing{Heartbeat: in.Heartbeat, Gossip: in.Gossip, Fail: in.Fail}.Or(profile)
 	return nil
 }
 
@@ -82,52 +86,12 @@ func (in *allFields) chooseSeeds() error {
 	case !okFirst || !okLast:
 		return in.refuse("SEEDS", "")
 	case first > last:
-		return in.refuse("SEEDS", fmt.Sprintf("FROM %d is greater than TO %d", first, last))
+		return in.refuse("SEEDS", fmt.Sprintf("FROM %d is greater than TO %d,", first, last))
 	case in.Given("SEED") && in.Given("SEEDS"):
-		return fmt.Errorf("%s and %s: want one of them", in.typed["SEED"], in.typed["SEEDS"])
+		return Wrongf("%s and %s: want one of them", in.typed["SEED"], in.typed["SEEDS"])
 	case in.Given("SEED"):
 		first, last = in.Seed, in.Seed
 	}
 	in.FirstSeed, in.LastSeed = first, last
-	return nil
-}
-
-// combine returns an error if valid settings do not go together, or not with the target.
-func (v *Values) combine(target string) error {
-	if target == "measure" && !v.Given("BACKEND") && (v.Node != "" || v.Key != "") {
-		v.Backend = "" // these need real processes
-	}
-	if err := v.checkCluster(target); err != nil {
-		return err
-	}
-	if v.Foreign() {
-		if err := v.runForeign(target); err != nil {
-			return fmt.Errorf("NODE=%s: %w", v.Node, err)
-		}
-	}
-	if v.Protocol.Decides() {
-		if err := checkDeciding(target, *v); err != nil {
-			return fmt.Errorf("PROTOCOL=%s: %w", v.Protocol.Name, err)
-		}
-	}
-	if err := v.Timing.Validate(); err != nil && target != "measure" { // a script may set the other intervals
-		return fmt.Errorf("HEARTBEAT, GOSSIP and FAIL do not go together: %w", err)
-	}
-	return nil
-}
-
-// checkCluster returns an error if the monitor or the key do not go with the other settings.
-func (v Values) checkCluster(target string) error {
-	alone := v.Alone && target != "gossiprpc advise"
-	switch {
-	case alone && v.Node != "" && !v.Foreign():
-		return fmt.Errorf("NODE=%s: your nodes need a monitor, want MONITOR=on", v.Node)
-	case alone && v.Nodes > mostAlone:
-		return fmt.Errorf("NODES=%d: without a monitor a cluster has at most %d", v.Nodes, mostAlone)
-	case v.Key != "" && v.Node != "":
-		return fmt.Errorf("NODE=%s: only this project's nodes take a key, want no KEY", v.Node)
-	case v.Key != "" && v.Backend == "sim":
-		return errors.New("BACKEND=sim: virtual time has no connections to encrypt, want no KEY")
-	}
 	return nil
 }

@@ -1,7 +1,6 @@
 package settings
 
 import (
-	"slices"
 	"testing"
 )
 
@@ -13,15 +12,16 @@ func TestMemberlist(t *testing.T) {
 		t.Error(err)
 	}
 	for with, want := range map[string]string{
-		"PROTOCOL=rr": "memberlist runs SWIM, not rr", "MIX=half": "want no MIX",
-		"BACKEND=sim":     "not run with BACKEND=sim; want BACKEND=local",
-		"NODE_IMAGE=mine": "no NODE_IMAGE", "AGREE=on": "verdicts of their own",
+		"PROTOCOL=rr": "memberlist has its own protocol", "AGREE=on": "verdicts of their own",
+		"BACKEND=sim": "NODE=memberlist does not run there, want BACKEND=local",
 	} {
 		_, err := Read("scenario:single", []string{"NODE=memberlist", with})
 		refused(t, with, err, want)
 	}
-	for _, target := range slices.Concat(needMonitor, gossipOnly) {
+	for target, want := range map[string]string{
+		"lab": "have no monitor, which lab needs", "scale": "knows only the gossip protocols", "chaos": "virtual time",
+	} {
 		_, err := Read(target, []string{"NODE=memberlist"})
-		refused(t, target, err, "have no monitor, which "+target+" needs")
+		refused(t, target, err, want)
 	}
 }

@@ -13,7 +13,6 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/internal/plaintext"
 )
@@ -28,7 +27,6 @@ func settingsOf(in *allFields) []setting {
 		kong.TypeMapper(reflect.TypeFor[uint64](), mapper(seed)),
 		kong.TypeMapper(reflect.TypeFor[[]int](), mapper(ascending)),
 		kong.TypeMapper(reflect.TypeFor[bool](), mapper(onOrOff)),
-		kong.TypeMapper(reflect.TypeFor[protocol.Spec](), mapper(protocol.ByName)),
 		kong.NamedMapper("loss", mapper(loss)),
 		kong.NamedMapper("hosts", mapper(hosts)),
 	)

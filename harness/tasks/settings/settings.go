@@ -12,7 +12,6 @@ import (
 	"slices"
 	"strings"
 
-	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/tasks/hint"
 )
 
@@ -40,10 +39,11 @@ func Read(target string, environ []string, arguments ...string) (Values, error) 
 	if err != nil {
 		return Values{}, err
 	}
-	in, t := allFields{Values: Values{typed: map[string]string{}}}, targetNamed(target)
+	t := targetNamed(target)
+	in := allFields{Values: Values{typed: map[string]string{}, target: t}}
 	for _, s := range settingsOf(&in) {
 		name := s.variable()
-		if !t.reads(name) || ofDisplay(target, typed[name]) {
+		if !t.reads(name) || t.ofOtherProgram(typed[name]) {
 			continue
 		}
 		in.typed[name] = typed[name]
@@ -52,14 +52,11 @@ func Read(target string, environ []string, arguments ...string) (Values, error) 
 			text = cmp.Or(t.ownDefault(name), s.Default)
 		}
 		if (given || text != "") && !s.read(text) {
-			return Values{}, WrongUse{in.refuse(name, "")}
+			return Values{}, in.refuse(name, "")
 		}
 	}
 	if err := in.complete(); err != nil {
-		return Values{}, WrongUse{err}
-	}
-	if err := in.combine(target); err != nil {
-		return Values{}, WrongUse{err}
+		return Values{}, err
 	}
 	return in.Values, nil
 }
@@ -85,24 +82,4 @@ func collect(environ, arguments []string) (map[string]string, error) {
 		typed[variableOf(strings.TrimPrefix(name, "--"))] = pair
 	}
 	return typed, nil
-}
-
-// refuse returns the error for a setting's value. A reason is optional.
-func (v Values) refuse(name, reason string) error {
-	typed := v.typed[name]
-	switch as, value, _ := strings.Cut(typed, "="); {
-	case name == "KEY":
-		typed = as // the value may be the key itself
-	case name == "PROTOCOL" && strings.Contains(value, ":"):
-		if _, err := protocol.Parse(value); err != nil {
-			return fmt.Errorf("%s: %w", typed, err)
-		}
-	case value == "":
-		typed += `""`
-	}
-	if reason != "" {
-		reason += ", "
-	}
-	want, _, _ := strings.Cut(settingNamed(name).help(), ";")
-	return fmt.Errorf("%s: %swant %s", typed, reason, want)
 }

@@ -20,7 +20,7 @@ func TestDefaults(t *testing.T) {
 		t.Fatal(err)
 	}
 	if v.Protocol.Name != "scrr" || v.Nodes != 8 || v.Speed != 1 || v.Backend != "" || v.Seed != 0 ||
-		v.Runs != "runs" || v.Loss != 0.05 {
+		v.Runs != "runs" || v.Loss != 0 {
 		t.Errorf("%+v", v)
 	}
 	if v.Timing != protocol.DefaultTiming() || v.FirstSeed != 1 || v.LastSeed != 10_000 || v.Repeat != 10 ||

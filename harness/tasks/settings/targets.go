@@ -7,65 +7,80 @@ import (
 
 // target is a command of gossiprpc or a mage target. One without flags and defaults of its own needs no entry.
 type target struct {
-	flags    string // the settings that are also flags, in the order of the help
-	defaults string // NAME=value, where the default differs from that in Values
+	name      string
+	flags     string // the settings that are also flags, in the order of the help
+	defaults  string // NAME=value, where the default differs from that in Values
+	detectors detectors
 }
+
+// detectors says which detectors a target runs.
+type detectors uint8
+
+const (
+	anyDetector detectors = iota
+	simulated             // those that run in virtual time, with the rules that are among the target's flags
+	gossipOnly            // the gossip protocols, with the rules that are among the target's flags
+	byArguments           // PROTOCOL does not choose them
+)
 
 // scenarios stands for all targets that run scripts.
 const scenarios = "scenario:"
 
 const (
-	clusterFlags  = "PROTOCOL NODES SPEED BACKEND NODE MIX NODE_IMAGE FRESHNESS DETECTOR PHI_THRESHOLD AGREE KEY "
+	// clusterFlags are the settings of a cluster. Each command that starts one takes them all.
+	clusterFlags = "PROTOCOL NODES SPEED BACKEND MONITOR SEED" + timingFlags + " DEATH LOSS DELAY KEY " +
+		"NODE MIX NODE_IMAGE FRESHNESS DETECTOR PHI_THRESHOLD AGREE" + backendFlags
+	timingFlags   = " PROFILE HEARTBEAT GOSSIP FAIL"
 	backendFlags  = " IMAGE PREFIX CONTEXT PER_POD HOSTS FIRST_PORT"
-	scenarioFlags = clusterFlags + "MONITOR DEATH BEGIN SEED RUNS LIVE_PAGE" + backendFlags
+	scenarioFlags = clusterFlags + " BEGIN RUNS LIVE_PAGE"
+	searchFlags   = " PROTOCOL NODE DETECTOR PHI_THRESHOLD AGREE RUNS"
 )
 
 var targets = map[string]target{
-	"demo":    {flags: scenarioFlags, defaults: "BEGIN=joined"},
-	scenarios: {flags: scenarioFlags},
-	"lab":     {flags: clusterFlags + "SEED RUNS" + backendFlags, defaults: "PROTOCOL=brr BACKEND=local"},
-	"check":   {flags: "PROTOCOL SEED RUNS", defaults: "PROTOCOL=random"},
+	"demo":    {flags: scenarioFlags, defaults: "BEGIN=joined LOSS=0"},
+	scenarios: {flags: scenarioFlags, defaults: "LOSS=0"},
+	"lab":     {flags: clusterFlags + " RUNS", defaults: "PROTOCOL=brr BACKEND=local LOSS=0"},
+	"measure": {flags: "REPEAT FIGURES " + clusterFlags + " BEGIN", defaults: "SEED=1 LOSS=0 BACKEND=sim"},
+	"check":   {flags: "PROTOCOL SEED RUNS", defaults: "PROTOCOL=random", detectors: gossipOnly},
 	"compare": {
-		flags: "NODES CONDITIONS DEATH LOSS SLOW DELAY AGREE REPEAT SEED CALM HEARTBEAT GOSSIP FAIL FIGURES " +
+		flags: "NODES CONDITIONS DEATH LOSS SLOW DELAY AGREE REPEAT SEED CALM" + timingFlags + " FIGURES " +
 			"BACKEND TOGETHER" + backendFlags,
-		defaults: "SEED=1 AGREE=on CALM=3m",
-	},
-	"measure": {
-		flags: "REPEAT SEED FIGURES HEARTBEAT GOSSIP FAIL LOSS DELAY " + clusterFlags +
-			"MONITOR DEATH BEGIN" + backendFlags,
-		defaults: "SEED=1 LOSS=0 BACKEND=sim",
+		defaults: "SEED=1 AGREE=on CALM=3m BACKEND=sim", detectors: byArguments,
 	},
 	"gossiprpc advise": {
 		flags:    "NODES DEATH LOSS DELAY WITHIN FALSE_ALARMS BYTES MONITOR EFFORT SEED HEARTBEAT GOSSIP FAIL SERVERS_LOSS",
-		defaults: "SEED=1 LOSS=0.01",
+		defaults: "SEED=1 LOSS=0.01", detectors: byArguments,
 	},
-	"chaos":         {flags: "SEED SEEDS PROTOCOL NODE DETECTOR PHI_THRESHOLD AGREE RUNS"},
-	"chaos:small":   {flags: "PROTOCOL NODE DETECTOR PHI_THRESHOLD SMALL_SIZES STEPS AGREE SEED RUNS", defaults: "SEED=1"},
+	"chaos":         {flags: "SEED SEEDS" + searchFlags, detectors: simulated},
+	"chaos:small":   {flags: "SMALL_SIZES STEPS SEED" + searchFlags, defaults: "SEED=1", detectors: simulated},
 	"interop:mixed": {flags: "DEATH"},
 	"swarm:up":      {flags: "KEY"},
-	"advise":        {defaults: "SEED=1 LOSS=0.01"}, // with a protocol
-	"against":       {defaults: "PROTOCOL=brr REPEAT=1"},
-	"figures":       {defaults: "SEED=1 SIZES=4,8,16,32,64,128,256,512"},
-	"figures:large": {defaults: "SEED=1 SIZES=1024,2048,4096"},
-	"figures:real":  {defaults: "SEED=1 SIZES=8,16,32 BACKEND=local REPEAT=1"},
+	"advise":        {defaults: "SEED=1 LOSS=0.01", detectors: gossipOnly}, // with a protocol
+	"scale":         {flags: "FRESHNESS SPEED", detectors: gossipOnly},
+	"against":       {flags: "FRESHNESS", defaults: "PROTOCOL=brr REPEAT=1", detectors: gossipOnly},
+	"figures":       {defaults: "SEED=1 SIZES=4,8,16,32,64,128,256,512", detectors: gossipOnly},
+	"figures:large": {defaults: "SEED=1 SIZES=1024,2048,4096", detectors: gossipOnly},
+	"figures:real":  {defaults: "SEED=1 SIZES=8,16,32 BACKEND=local REPEAT=1", detectors: gossipOnly},
 	"mutants":       {defaults: "SEEDS=1-2000"},
-	"soak":          {defaults: "SPEED=5"},
+	"soak":          {flags: "FRESHNESS SPEED", defaults: "SPEED=5", detectors: gossipOnly},
 }
 
 // restricted are the settings that a target reads only if they are among its flags. All targets read the others.
 var restricted = strings.Fields("AGREE MONITOR KEY DEATH SLOW DELAY WITHIN FALSE_ALARMS BYTES EFFORT " +
-	"CONDITIONS TOGETHER")
+	"CONDITIONS TOGETHER PROFILE")
 
 func targetNamed(name string) target {
+	t := targets[name]
 	if strings.HasPrefix(name, scenarios) {
-		name = scenarios
+		t = targets[scenarios]
 	}
-	return targets[name]
+	t.name = name
+	return t
 }
 
-func (t target) reads(name string) bool {
-	return !slices.Contains(restricted, name) || slices.Contains(strings.Fields(t.flags), name)
-}
+func (t target) hasFlag(name string) bool { return slices.Contains(strings.Fields(t.flags), name) }
+
+func (t target) reads(name string) bool { return !slices.Contains(restricted, name) || t.hasFlag(name) }
 
 // ownDefault returns the target's own default for a setting, or "".
 func (t target) ownDefault(name string) string {

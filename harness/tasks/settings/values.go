@@ -3,7 +3,6 @@ package settings
 import (
 	"fmt"
 	"regexp"
-	"strings"
 	"time"
 
 	"github.com/alecthomas/kong"
@@ -11,6 +10,7 @@ import (
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/choice"
 	"gossiprpc/harness/contestant"
 )
 
@@ -23,8 +23,6 @@ import (
 //   - unset says what happens without a value, if there is no default;
 //   - note continues the help in the table of all settings.
 type Values struct {
-	Protocol protocol.Spec `default:"scrr" help:"a protocol: ${protocols}" note:"figures:real runs all unless set"`
-
 	Nodes   int     `default:"8" range:"4 to 10000" help:"a number of nodes"` // two can die, and two agree
 	Speed   float64 `default:"1" range:"0.01 to 100" help:"a number; divides all intervals"`
 	Backend string  `unset:"docker, else local" help:"docker, kubernetes, local, sim, ssh or swarm"`
@@ -83,26 +81,40 @@ type Values struct {
 	Hosts     []string `type:"hosts" unset:"none" help:"computers such as lab1,user@lab2; for BACKEND=ssh"`
 	FirstPort int      `unset:"random" range:"1024 to 55000" help:"a port; for the processes of BACKEND=ssh"`
 
-	Detector            detector.Settings      `kong:"-"` // DETECTOR and PHI_THRESHOLD
-	Timing              protocol.Timing        `kong:"-"` // HEARTBEAT, GOSSIP and FAIL
-	FirstSeed, LastSeed uint64                 `kong:"-"` // SEEDS, or SEED
-	Contestant          *contestant.Contestant `kong:"-"` // NODE, if it names one
-	Alone               bool                   `kong:"-"` // MONITOR=off
+	// Choice is the detector that PROTOCOL, NODE, FRESHNESS, DETECTOR, PHI_THRESHOLD, AGREE and MONITOR choose.
+	Choice    choice.Detector `kong:"-"`
+	GaveWay   string          `kong:"-"` // says why Choice lacks the default protocol; "" if it does not
+	Threshold float64         `kong:"-"` // of phi, even if Choice has another rule
+	Intervals protocol.Timing `kong:"-"` // those that PROFILE, HEARTBEAT, GOSSIP and FAIL set; the others are 0
 
-	typed map[string]string // the settings that the user has set, as typed
+	// These repeat parts of Choice: see [Values.Use].
+	Protocol   protocol.Spec          `kong:"-"`
+	Detector   detector.Settings      `kong:"-"`
+	Timing     protocol.Timing        `kong:"-"`
+	Contestant *contestant.Contestant `kong:"-"`
+	Alone      bool                   `kong:"-"`
+
+	FirstSeed, LastSeed uint64 `kong:"-"` // SEEDS, or SEED
+
+	target target
+	typed  map[string]string // the settings that the user has set, as typed
 }
 
 // allFields adds the settings from which [allFields.complete] derives the last fields of Values.
 type allFields struct {
+	Name string `name:"protocol" default:"scrr" help:"a protocol: ${protocols}" note:"figures:real runs all unless set"`
+
 	Values
 
 	Rule string `name:"detector" default:"timeout" help:"timeout or phi; rule by which silence becomes a suspicion"`
 
 	PhiThreshold *float64 `unset:"2" help:"a number, ${threshold}, with DETECTOR=phi; ${phi}"`
 
-	Heartbeat time.Duration `default:"1s" help:"a duration; between two heartbeats" note:"for measurements"`
-	Gossip    time.Duration `default:"3s" help:"a duration; between two gossip rounds" note:"for measurements"`
-	Fail      time.Duration `default:"10s" help:"a duration; T_fail" note:"for measurements"`
+	Profile string `unset:"the protocol's own" help:"original or lan; all three intervals; lan is 200ms, 200ms and 2s"`
+
+	Heartbeat time.Duration `unset:"1s" range:"10ms to 24h" help:"a duration; between two heartbeats"`
+	Gossip    time.Duration `unset:"3s" range:"10ms to 24h" help:"a duration; between two gossip rounds"`
+	Fail      time.Duration `unset:"10s" range:"10ms to 24h" help:"a duration; T_fail"`
 
 	Seeds   string `default:"1-10000" help:"FROM-TO, two whole numbers, 1 or more; chaos plays them all"`
 	Monitor bool   `unset:"on; advise tries both" help:"on or off; off: the nodes decide by themselves"`
@@ -111,10 +123,9 @@ type allFields struct {
 // helpTexts returns the parts of help that are calculated, or too long for a tag.
 func helpTexts() kong.Vars {
 	return kong.Vars{
-		"protocols": strings.Join(protocol.Choices(), ", "),
-		"node": "library, memberlist, redis, erlang, the folder of a contestant, or a command that starts a node, such as " +
-			"python3 node.py {port}; " +
-			"other words: {name} {seed} {monitor} {provider} {heartbeat} {gossip} {fail}",
+		"protocols": choice.Allowed(),
+		"node": "a command that starts a node, such as python3 node.py {port}; " +
+			"other words: {name} {seed} {monitor} {provider} {heartbeat} {gossip} {fail}; or the name of another system",
 		"loss":      fmt.Sprintf("a share of messages, 0 to %g", harness.MostLoss),
 		"phi":       "news is later than phi waits once in 10^this times",
 		"effort":    "multiplies the simulated time; 1 takes about a minute for 32 nodes",
@@ -124,6 +135,3 @@ func helpTexts() kong.Vars {
 
 // Power reports whether nodes die together with their machines.
 func (v Values) Power() bool { return v.Death == "power" }
-
-// Given reports whether the user has set the setting name.
-func (v Values) Given(name string) bool { return v.typed[name] != "" }

@@ -1,0 +1,156 @@
+package scenario
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	"gossiprpc/gossipnode/detector"
+	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness"
+	"gossiprpc/harness/choice"
+)
+
+// ClusterLine returns the arguments of a script's first cluster line with their variables expanded, or nil if there
+// is no such line. sure is false if conditions or the script's own variables may lead to another cluster.
+func (o Options) ClusterLine(text []byte) (args []string, sure bool) {
+	variables, sure := o.variables(), true
+	for line := range strings.Lines(string(text)) {
+		word, at, args, err := firstWord(strings.TrimSuffix(line, "\n"))
+		sure = sure && word != "env"
+		if err != nil || word != "cluster" || len(args) < 2 {
+			continue
+		}
+		for i, arg := range args {
+			args[i] = os.Expand(arg, func(name string) string { return variables[name] })
+		}
+		return args, sure && strings.TrimSpace(line[:at]) == ""
+	}
+	return nil, false
+}
+
+// Planned returns the detector and the cluster that a script will start. It returns false if only a run can tell.
+func (o Options) Planned(text []byte) (choice.Detector, harness.ClusterSpec, bool) {
+	args, sure := o.ClusterLine(text)
+	if !sure {
+		return choice.Detector{}, harness.ClusterSpec{}, false
+	}
+	r := &run{options: o, folder: &folder{}, script: text}
+	spec, err := r.readSpec(args)
+	return r.chosen, spec, err == nil
+}
+
+// asked returns the detector and the number of nodes from the script's cluster line, for the name of the run. If
+// that line cannot be read, it returns those of the options.
+func (o Options) asked(text []byte) string {
+	if args, _ := o.ClusterLine(text); args != nil {
+		nodes, errNodes := strconv.Atoi(args[0])
+		if d, err := choice.Parse(args[1]); err == nil && errNodes == nil {
+			return fmt.Sprintf("%s-%d", d.Label(), nodes)
+		}
+	}
+	return fmt.Sprintf("%s-%d", filepath.Base(o.Protocol), o.Nodes)
+}
+
+// readSpec reads the arguments of a cluster line. Rules in the detector's name add to those of the options.
+func (r *run) readSpec(args []string) (harness.ClusterSpec, error) {
+	n, err := strconv.Atoi(args[0])
+	if err != nil || n < 1 || n > 10000 {
+		return harness.ClusterSpec{}, fmt.Errorf("%q is not a number of nodes, want 1 to 10000", args[0])
+	}
+	d, err := choice.Parse(args[1])
+	switch {
+	case errors.Is(err, choice.ErrUnknown):
+		return harness.ClusterSpec{}, err
+	case err != nil:
+		return harness.ClusterSpec{}, fmt.Errorf("%s: %w", args[1], err)
+	case d.Foreign() && (d.Base() != r.options.Protocol || harness.Can(r.options.Backend, harness.Monitor)):
+		return harness.ClusterSpec{}, fmt.Errorf("%s needs a backend of its own, want it as the protocol of the run too",
+			args[1])
+	}
+	o := &r.options
+	r.chosen, o.Alone, o.Agree, o.Speed = d, o.Alone || d.Alone, o.Agree || d.Agree, o.Speed*d.Speed
+	spec := harness.ClusterSpec{
+		Parameters: d.Parameters, Nodes: n, Seed: o.Seed, Speed: o.Speed, Dir: r.folder.path, Unrecorded: o.Unrecorded,
+		Machines: r.spreadOver, Key: o.Key, Alone: !o.Holds(harness.Monitor), Joining: r.joining(),
+	}
+	spec.Timing = o.Timing.Or(d.Timing).Scaled(o.Speed)
+	spec.Freshness, spec.Detector = max(d.Freshness, o.Freshness), cmp.Or(d.Detector, o.Detector)
+	for _, arg := range args[2:] {
+		if err := r.readOption(&spec, arg); err != nil {
+			return harness.ClusterSpec{}, err
+		}
+	}
+	if r.options.Adjust != nil {
+		r.options.Adjust(&spec)
+	}
+	spec.Agree = r.options.Agree || spec.Alone && !spec.Protocol.Decides()
+	return spec, cmp.Or(checkSpread(spec.Machines, spec.Nodes), spec.CheckAgree(spec.Agree), spec.Validate())
+}
+
+func (r *run) readOption(spec *harness.ClusterSpec, arg string) error {
+	name, value, ok := strings.Cut(arg, "=")
+	if !ok {
+		return fmt.Errorf("%q: want name=value", arg)
+	}
+	var err error
+	switch name {
+	case "heartbeat":
+		spec.Timing.Heartbeat, err = r.spans().parse(value)
+	case "gossip":
+		spec.Timing.Gossip, err = r.spans().parse(value)
+	case "fail":
+		spec.Timing.Fail, err = r.spans().parse(value)
+	case "align":
+		spec.Aligned, err = strconv.ParseBool(value)
+	case "freshness":
+		spec.Freshness, err = protocol.ParseFreshness(value)
+	case "detector":
+		spec.Detector, err = readDetector(value, spec.Detector)
+	case "seed":
+		spec.Seed, err = strconv.ParseUint(value, 10, 64)
+	case harness.Monitor:
+		if spec.Alone, r.options.Alone = true, true; value != "off" {
+			err = fmt.Errorf("%q, want off", value)
+		}
+	case "tls":
+		if spec.TLS = value == "on"; !spec.TLS && value != "off" {
+			err = fmt.Errorf("%q, want on or off", value)
+		}
+		if spec.TLS {
+			spec.Key = "" // certificates take its place
+		}
+	case "key":
+		if spec.Key, spec.TLS = harness.NewKey, false; value != harness.NewKey {
+			err = errors.New("want key=new; the setting KEY names a file")
+		}
+	default:
+		return fmt.Errorf("unknown option %q, want one of heartbeat, gossip, fail, align, freshness, detector, seed, "+
+			"tls, key, monitor", name)
+	}
+	if err != nil {
+		return fmt.Errorf("%s: %w", name, err)
+	}
+	return nil
+}
+
+// readDetector reads a detector, such as "phi" or "phi:3". Without a threshold, the one that the user has set
+// stays.
+func readDetector(text string, set detector.Settings) (detector.Settings, error) {
+	rule, number, given := strings.Cut(text, ":")
+	if !given {
+		if strings.EqualFold(rule, set.Rule) {
+			return set, nil
+		}
+		return detector.Choose(rule, nil)
+	}
+	threshold, err := strconv.ParseFloat(number, 64)
+	if err != nil {
+		return set, fmt.Errorf("%q: want a threshold after the colon, such as phi:3", text)
+	}
+	return detector.Choose(rule, &threshold)
+}

@@ -1,0 +1,76 @@
+package settings
+
+import (
+	"slices"
+	"strings"
+
+	"gossiprpc/harness/choice"
+)
+
+// onlyOn has the settings that only some backends use.
+var onlyOn = []struct{ setting, backends string }{
+	{"IMAGE", "docker kubernetes swarm"},
+	{"PREFIX", "docker"},
+	{"CONTEXT", "kubernetes"},
+	{"PER_POD", "kubernetes"},
+	{"HOSTS", "ssh"},
+	{"FIRST_PORT", "ssh"},
+	{"DELAY", "sim"},
+}
+
+// ChooseBackend returns an error if BACKEND cannot run the detectors with these settings. If the user has named no
+// backend, the default gives way to one that can, and then to one that uses the flags that the user has typed.
+// An empty backend stands for docker if that is available, and else local.
+func (v *Values) ChooseBackend(of ...choice.Detector) error {
+	able := choice.Detector{}.Backends()
+	// narrow keeps some backends. It changes nothing and returns false if none would be left, or not the user's.
+	narrow := func(to ...string) bool {
+		left := slices.DeleteFunc(slices.Clone(able), func(b string) bool { return !slices.Contains(to, b) })
+		if len(left) == 0 || v.Given("BACKEND") && !slices.Contains(left, v.Backend) {
+			return false
+		}
+		able = left
+		return true
+	}
+	for _, d := range of {
+		own := d.Runs == choice.Command
+		switch {
+		case !narrow(d.Backends()...):
+			return v.Errorf("BACKEND", "%s does not run there, want BACKEND=%s", v.nodesTyped(d), oneOf(d.Backends()))
+		case own && v.NodeImage == "" && !narrow("local"):
+			return v.Errorf("BACKEND", "NODE runs in an image of its own there, want NODE_IMAGE too")
+		case own && v.NodeImage != "" && !narrow("docker"):
+			return v.Errorf("NODE_IMAGE", "%s runs no containers, want BACKEND=docker", v.Typed("BACKEND"))
+		}
+	}
+	if v.Key != "" && !narrow("local", "docker", "kubernetes", "ssh", "swarm") {
+		return v.Errorf("BACKEND", "virtual time has no connections to encrypt, want no KEY")
+	}
+	for _, only := range onlyOn {
+		if v.isFlag(only.setting) {
+			narrow(strings.Fields(only.backends)...) // if it fails, [Values.Unused] has the flag
+		}
+	}
+	switch {
+	case slices.Contains(able, v.Backend):
+	case slices.Contains(able, "docker") && slices.Contains(able, "local"):
+		v.Backend = ""
+	default:
+		v.Backend = able[0]
+	}
+	return nil
+}
+
+// nodesTyped returns the flag or variable that has chosen the nodes, or else their name.
+func (v Values) nodesTyped(d choice.Detector) string {
+	if v.Choice.Source == d.Source && v.Given(v.ofNodes()) {
+		return v.Typed(v.ofNodes())
+	}
+	return d.Label()
+}
+
+// oneOf returns a text such as "local, docker or ssh".
+func oneOf(words []string) string {
+	last := len(words) - 1
+	return strings.TrimPrefix(strings.Join(words[:last], ", ")+" or ", " or ") + words[last]
+}

@@ -1,0 +1,209 @@
+package settings
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"strings"
+
+	"gossiprpc/gossipnode/detector"
+	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/backend/own"
+	"gossiprpc/harness/choice"
+	"gossiprpc/harness/contestant"
+	"gossiprpc/internal/config"
+)
+
+// Values of NODE that are no commands.
+const (
+	Library    = choice.LibraryName
+	Memberlist = choice.MemberlistName
+)
+
+// IsContestant reports whether a name means another system: memberlist, or a contestant's folder.
+func IsContestant(name string) bool { return name == Memberlist || contestant.Is(name) }
+
+// Foreign reports whether the nodes are those of another system.
+func (v Values) Foreign() bool { return v.Choice.Foreign() }
+
+// Use makes d the detector, also in the fields that repeat parts of it.
+func (v *Values) Use(d choice.Detector) {
+	v.Choice, v.Node, v.Contestant, v.Alone, v.Agree = d, d.Source, d.Folder, d.Alone, d.Agree
+	v.Protocol, v.Timing, v.Freshness, v.Detector = d.Protocol, d.Timing, d.Freshness, d.Detector
+}
+
+// chooseDetector turns PROTOCOL, and the settings that are other spellings of its parts, into one detector.
+func (in *allFields) chooseDetector() error {
+	if in.target.detectors == byArguments {
+		in.Protocol, _ = protocol.ByName(in.Name)
+		in.Timing, in.Alone = in.Intervals.Or(protocol.DefaultTiming()), in.Given("MONITOR") && !in.Monitor
+		return nil
+	}
+	d, err := choice.Parse(in.Name)
+	if errors.Is(err, choice.ErrUnknown) {
+		if nearest := config.Nearest(in.Name, choice.Variants()); nearest != "" {
+			return in.refuse("PROTOCOL", "did you mean "+nearest+"? Otherwise")
+		}
+		return in.refuse("PROTOCOL", "")
+	} else if err != nil {
+		return in.Errorf("PROTOCOL", "%w", err)
+	}
+	if d, err = in.withNode(d); err != nil {
+		return err
+	}
+	if d, err = in.withRules(d); err != nil {
+		return err
+	}
+	if d.Validate() != nil && !in.Given("PROTOCOL") && d.Detector.Rule == detector.Phi {
+		d.Protocol, _ = protocol.ByName("brr")
+		in.GaveWay = "the default protocol " + in.Name + " has no phi, so brr takes its place"
+	}
+	if err := d.Validate(); err != nil {
+		return in.Errorf("PROTOCOL", "%w"+in.rulesTyped(), err)
+	}
+	if d.Runs == choice.Folder { // see [Values.Unused]
+		in.Speed, in.Intervals = 1, protocol.Timing{}
+	}
+	in.Speed *= d.Speed
+	d.Timing = in.Intervals.Or(d.Timing)
+	in.Use(d)
+	return cmp.Or(in.checkTarget(), in.checkNodes())
+}
+
+// withNode applies NODE to the detector that PROTOCOL names.
+func (in *allFields) withNode(named choice.Detector) (choice.Detector, error) {
+	if in.Node == "" {
+		return named, nil
+	}
+	d, err := choice.ParseNode(in.Node, named)
+	if in.target.name == "check" { // NODE may be the folder of a node there
+		d, err = named, nil
+		d.Runs, d.Source = choice.Command, in.Node
+	}
+	switch {
+	case err != nil:
+		return d, in.Errorf("NODE", "%w", err)
+	case d.Runs == choice.Command:
+		if other, err := choice.Parse(in.Node); err == nil && other.Runs == choice.Ours && in.NodeImage == "" {
+			return d, in.Errorf("NODE", "this is a protocol and no command, want PROTOCOL=%s", in.Node)
+		}
+		if _, err := own.New(in.Node, own.All); err != nil {
+			return d, in.refuse("NODE", err.Error()+",")
+		}
+		if named.Foreign() {
+			return d, in.Errorf("NODE", "%s names the nodes already, want no NODE", in.Typed("PROTOCOL"))
+		}
+		return d, nil
+	case in.Given("PROTOCOL") && named.Base() != d.Base() && (d.Runs != choice.Memberlist || named.Base() != "swim"):
+		return d, in.Errorf("NODE", "%s has its own protocol, want no PROTOCOL", d.Label())
+	}
+	in.typed["PROTOCOL"] = in.typed["NODE"]
+	return d, nil
+}
+
+// withRules applies the settings of freshness, suspicion and verdicts. A rule in the name counts as its setting.
+func (in *allFields) withRules(d choice.Detector) (_ choice.Detector, err error) {
+	named := d
+	rule, err := detector.Choose(in.Rule, nil)
+	if err != nil {
+		return d, in.refuse("DETECTOR", "")
+	}
+	d.Detector = cmp.Or(d.Detector, rule)
+	if in.PhiThreshold != nil {
+		phi, err := detector.Choose(detector.Phi, in.PhiThreshold)
+		if in.Threshold = phi.Threshold; d.Detector.Rule == detector.Phi {
+			d.Detector = phi
+		} else if in.target.name != "measure" { // there the script or another row may have phi
+			err = errors.ErrUnsupported
+		}
+		if err != nil {
+			return d, in.refuse("PHI_THRESHOLD", "")
+		}
+	}
+	ownThreshold := cmp.Or(named.Detector.Threshold, detector.DefaultThreshold) != detector.DefaultThreshold
+	for _, part := range []struct {
+		setting        string
+		inName, agrees bool
+	}{
+		{"FRESHNESS", named.Freshness == protocol.Emission, in.Freshness == protocol.Emission},
+		{"DETECTOR", named.Detector.Rule == detector.Phi, rule.Rule == detector.Phi},
+		{"PHI_THRESHOLD", ownThreshold, d.Detector == named.Detector},
+		{"AGREE", named.Agree, in.Agree},
+		{"SPEED", named.Speed != 1, true}, // both apply
+	} {
+		switch {
+		case !part.inName:
+		case in.target.detectors != anyDetector && !in.target.hasFlag(part.setting):
+			return d, in.Errorf("PROTOCOL", "%s does not take the "+part.setting+" in this name, want %s", in.target.name,
+				d.Base())
+		case !in.Given(part.setting):
+			in.typed[part.setting] = in.typed["PROTOCOL"]
+		case !part.agrees:
+			return d, in.Errorf(part.setting, "%s says otherwise, want one of them", in.Typed("PROTOCOL"))
+		}
+	}
+	d.Freshness, d.Agree = max(d.Freshness, in.Freshness), d.Agree || in.Agree
+	if d.Detector.Rule == detector.Phi {
+		in.Threshold = d.Detector.Threshold
+	}
+	if in.Given("MONITOR") && in.Monitor && d.Alone {
+		return d, in.Errorf("PROTOCOL", "members of %s have no monitor, want MONITOR=off", d.Label())
+	}
+	d.Alone = d.Alone || in.Given("MONITOR") && !in.Monitor
+	return d, nil
+}
+
+// rulesTyped returns the end of a message that names the rules that the user has set beside PROTOCOL.
+func (v Values) rulesTyped() string {
+	given := slices.DeleteFunc(strings.Fields("NODE FRESHNESS DETECTOR AGREE"), func(name string) bool {
+		return !v.Given(name) || v.typed[name] == v.typed["PROTOCOL"]
+	})
+	if len(given) == 0 {
+		return ""
+	}
+	return "; or leave out " + strings.Join(given, " or ")
+}
+
+// checkTarget returns an error if the target cannot run the detector.
+func (v Values) checkTarget() error {
+	switch d, t := v.Choice, v.target; {
+	case t.detectors == gossipOnly && !d.Gossips():
+		return v.Errorf("PROTOCOL", "%s knows only the gossip protocols, want one of %s", t.name,
+			strings.Join(protocol.Names(), ", "))
+	case t.detectors == simulated && d.Runs != choice.Ours:
+		return v.Errorf(v.ofNodes(), "it does not run in virtual time, want a PROTOCOL such as brr, swim or library")
+	case d.Foreign() && (t.name == "lab" || t.name == "scenario:extra" || t.name == "swarm:up"):
+		return v.Errorf("PROTOCOL", "members of %s have no monitor, which %s needs; want one scenario, such as single",
+			d.Label(), t.name)
+	}
+	return nil
+}
+
+// ofNodes returns the setting that says what the nodes are.
+func (v Values) ofNodes() string {
+	if v.Given("NODE") {
+		return "NODE"
+	}
+	return "PROTOCOL"
+}
+
+// mostAlone is the largest number of nodes without a monitor. The harness asks each of them about all others.
+const mostAlone = 128
+
+// checkNodes returns an error if the nodes do not go with the other settings.
+func (v Values) checkNodes() error {
+	switch d := v.Choice; {
+	case d.Alone && d.Runs == choice.Command:
+		return v.Errorf("NODE", "your nodes need a monitor, want MONITOR=on")
+	case d.Alone && !d.Foreign() && v.Nodes > mostAlone:
+		return v.Errorf("NODES", "without a monitor a cluster has at most %d", mostAlone)
+	case d.Alone && d.Gossips() && v.Given("AGREE") && !d.Agree:
+		return v.Errorf("AGREE", "nodes without a monitor always agree, want no AGREE, or MONITOR=on")
+	case d.Runs != choice.Ours && v.Key != "":
+		return v.Errorf(v.ofNodes(), "only this project's nodes take a key, want no KEY")
+	}
+	return nil
+}
+
+// TimingOf returns the intervals that the user has set, and the protocol's own for the others.
+func (v Values) TimingOf(s protocol.Spec) protocol.Timing { return v.Intervals.Or(s.DefaultTiming()) }
