@@ -65,6 +65,9 @@ func (r *run) history() history.History {
 	return h
 }
 
+var errUnmeasured = errors.New("observers-wrong: nothing was measured, want some time with two running nodes " +
+	"before this line, and at most 64 real nodes with a monitor")
+
 func (r *run) expectObserversWrong(args []string) error {
 	want := strings.Join(args, "")
 	least, most, err := percentages(want)
@@ -73,8 +76,7 @@ func (r *run) expectObserversWrong(args []string) error {
 	}
 	switch got := history.ObserversWrong(r.history()); {
 	case math.IsNaN(got):
-		return errors.New("observers-wrong: nothing was measured, want some time with two running nodes before " +
-			"this line, and at most 64 real nodes with a monitor")
+		return errUnmeasured
 	case got < least || got > most:
 		return unmetf("observers wrong: expected %g to %g %% of the time, got %s %%", least, most, history.Format(got))
 	}

@@ -132,7 +132,8 @@ func (u *understudy) word(name string, neg bool, args []string) error {
 		u.world.Run(time.Millisecond) // rates need some time
 	}
 	realOnly := errors.Is(err, harness.ErrUnsupported) || u.run.machineList == nil && strings.Contains(line, machineWord)
-	if errors.Is(err, errNoWait) || harness.Blames(err) || realOnly && u.Name() != "sim" {
+	needsTime := errors.Is(err, errNoWait) || errors.Is(err, errUnmeasured)
+	if needsTime || harness.Blames(err) || realOnly && u.Name() != "sim" {
 		return nil
 	}
 	return err
