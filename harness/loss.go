@@ -23,3 +23,6 @@ func ParseLoss(text string) (share float64, err error) {
 	}
 	return share, nil
 }
+
+// LossOfOne is a word for [Can]: a single node loses a share of what it sends or receives. It needs loss too.
+const LossOfOne = "loss of one"

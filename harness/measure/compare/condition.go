@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"gossiprpc/harness"
 	"gossiprpc/harness/history"
 	"gossiprpc/harness/measure"
 	"gossiprpc/harness/tasks/settings"
@@ -66,6 +67,9 @@ func (c condition) atRest() bool {
 func (c condition) needs() (words []string) {
 	if c.Fault != nil {
 		words = append(words, c.Fault.Needs)
+	}
+	if c.Fault == measure.Lossy {
+		words = append(words, harness.LossOfOne)
 	}
 	if c.Power {
 		words = append(words, "unplug")
