@@ -35,11 +35,12 @@ const (
 	cutOff                    // a partition cuts it off from the monitor and some nodes, or a cut from a node
 	unreached                 // a bad link keeps one node from calling another: see pair
 	parted                    // the same, by a partition
+	missed                    // a message between it and a server was lost or late
+	missedTwo                 // the same has happened before; the time is that of the earlier message
 
 	// These affect the whole cluster, whose name is "".
 	peersLossy // see severe
-	serversLossy
-	flooded // the provider has listed silent names
+	flooded    // the provider has listed silent names
 )
 
 type troubled struct {
@@ -71,11 +72,25 @@ func (l *ledger) excusing() time.Duration { return 2 * l.parameters.Timing.Fail 
 // pair names the calls of one node to another.
 func pair(from, to string) string { return from + ">" + to }
 
-// leastLoss is the least share of lost or late messages that can explain a verdict.
+// leastLoss is the least share of lost or late messages between nodes that can explain a verdict.
 const leastLoss = 0.2
 
 // severe reports whether a network loses or delays enough messages to explain a verdict.
 func severe(n sim.Network) bool { return n.Loss+n.Reorder >= leastLoss }
+
+// miss notes a lost or late message. One such message between a node and the servers must not silence the node. Two
+// can, at any share of loss, because each costs a timeout and a wait for the retry.
+func (l *ledger) miss(from, to string) {
+	if from == harness.Monitor || from == harness.Provider {
+		from = to
+	} else if to != harness.Monitor && to != harness.Provider {
+		return
+	}
+	if at, ever := l.last[troubled{missed, from}]; ever {
+		l.last[troubled{missedTwo, from}] = at
+	}
+	l.last[troubled{missed, from}] = l.world.Elapsed()
+}
 
 // update notes the troubles of all nodes. It must be called after acts, before time passes.
 func (l *ledger) update() {
@@ -83,7 +98,6 @@ func (l *ledger) update() {
 		return // nodes that have not started yet are not down
 	}
 	l.note(peersLossy, "", severe(l.world.Peers()))
-	l.note(serversLossy, "", severe(l.world.Servers()))
 	l.note(flooded, "", false)
 	side, cutPeers := l.split().side, map[string]bool{}
 	for _, a := range l.nodes {
@@ -126,7 +140,7 @@ func (l *ledger) excuse(node string) scenario.Excuse {
 		return WasSlow
 	case l.lately(peersLossy, ""):
 		return PeersLossy
-	case l.lately(serversLossy, ""):
+	case l.lately(missedTwo, node):
 		return LinksLossy
 	case !l.lately(offMonitor, node):
 		return ""

@@ -69,7 +69,9 @@ func TestWhoIsExcused(t *testing.T) {
 		"partition node1,node2,node3,node4; add":          WasCutOff, // the new node is on the monitor's side
 		"slow node1 100ms":                                WasSlow,
 		"slow node2 100ms":                                "",
-		"network servers delay 0.5 2s":                    LinksLossy,
+		"network servers delay 0.5 2s; sleep 3s":          LinksLossy,
+		"network servers lose 0.15; sleep 10s":            LinksLossy,
+		"network servers lose 0.5":                        "", // nothing is lost yet
 		"network servers duplicate 0.5":                   "",
 		"clock node1 1m":                                  "",
 		"menu forget node2":                               "",
@@ -220,5 +222,21 @@ func TestSearch(t *testing.T) {
 	cancel()
 	if err := Search(ctx, 100, fails, nothing).Err("runs"); !errors.Is(err, context.Canceled) {
 		t.Errorf("%v, want %v", err, context.Canceled)
+	}
+}
+
+// TestOneLostMessage checks that only the second lost message between a node and the servers excuses a verdict.
+func TestOneLostMessage(t *testing.T) {
+	l := passed(t, "random", "network servers lose 0.000001")
+	for _, c := range []struct {
+		from, to string
+		want     scenario.Excuse
+	}{
+		{"node1", "monitor", ""}, {"node1", "node2", ""}, {"node2", "monitor", ""}, {"monitor", "node1", LinksLossy},
+	} {
+		l.miss(c.from, c.to)
+		if why := l.excuse("node1"); why != c.want {
+			t.Errorf("after a loss from %s to %s: node1 is excused by %q, want %q", c.from, c.to, why, c.want)
+		}
 	}
 }

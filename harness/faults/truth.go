@@ -58,7 +58,7 @@ func newTruth(w *sim.World, patience Patience) *truth {
 		ledger: newLedger(w, patience), auditors: map[string]*auditor{}, heard: map[string]bool{},
 		forgotten: map[string]bool{}, died: map[string]time.Duration{}, excused: map[scenario.Excuse]int{},
 	}
-	w.Observe(sim.Hooks{Step: t.step, Process: t.process, Input: t.input, Result: t.result})
+	w.Observe(sim.Hooks{Step: t.step, Process: t.process, Input: t.input, Result: t.result, Missed: t.miss})
 	return t
 }
 

@@ -18,6 +18,8 @@ type Hooks struct {
 	Process func(at time.Duration, name string, change Change)
 	// Sent is called when a node begins a call to a peer. bytes is the size of the call's body.
 	Sent func(from, to gossip.Address, m gossip.Message, bytes int)
+	// Missed is called when a network's Loss or Reorder loses or delays a message between two processes.
+	Missed func(from, to string)
 	// Input is called after the monitor has handled an input. events are its conclusions.
 	Input func(at time.Time, in consensus.Input, events []consensus.Event)
 	// Result is called when a test case has ended.
@@ -56,6 +58,14 @@ func (w *World) tellProcess(h *host, c Change) {
 	for i := range w.hooks {
 		if f := w.hooks[i].Process; f != nil {
 			f(w.Elapsed(), h.name, c)
+		}
+	}
+}
+
+func (w *World) tellMissed(from, to *host) {
+	for i := range w.hooks {
+		if f := w.hooks[i].Missed; f != nil {
+			f(from.name, to.name)
 		}
 	}
 }

@@ -150,6 +150,7 @@ func (w *World) travel(from, to *host) (int64, bool) {
 		return 0, false
 	}
 	if n.Loss > 0 && w.random.Float64() < n.Loss {
+		w.tellMissed(from, to)
 		return 0, false
 	}
 	if share := w.dropped(from, to); share > 0 && w.random.Float64() < share {
@@ -157,6 +158,7 @@ func (w *World) travel(from, to *host) (int64, bool) {
 	}
 	at := w.now + n.Delay.draw(w.random)
 	if n.Reorder > 0 && w.random.Float64() < n.Reorder {
+		w.tellMissed(from, to)
 		at += int64(n.Late)
 	}
 	return at, true
