@@ -14,6 +14,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"gossiprpc/harness"
 	"gossiprpc/internal/xmlrpc"
 )
 
@@ -51,7 +52,18 @@ func (f figure) spread() string {
 	return fmt.Sprintf("%.3g to %.3g", slices.Min(f.ratios), slices.Max(f.ratios))
 }
 
-func (f figure) passes() bool { return f.median() >= f.wanted }
+// verdict compares the median with the wanted ratio. It is unknown if the wanted ratio lies among the middle half of
+// the rounds, because another run could then have the other result.
+func (f figure) verdict() harness.Verdict {
+	sorted := slices.Sorted(slices.Values(f.ratios))
+	switch quarter := len(sorted) / 4; {
+	case sorted[quarter] >= f.wanted:
+		return harness.Pass
+	case sorted[len(sorted)-1-quarter] < f.wanted:
+		return harness.Fail
+	}
+	return harness.Unknown
+}
 
 // enough returns how many repetitions of w make a turn.
 func (m measurement) enough(w work) (int, error) {

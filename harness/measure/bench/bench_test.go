@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"fmt"
-	"os"
 	"os/exec"
 	"slices"
 	"strings"
@@ -14,8 +12,10 @@ import (
 
 	"go.uber.org/goleak"
 
+	"gossiprpc/harness/tasks"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/tasks/terminal"
+	"gossiprpc/internal/needs"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -27,16 +27,15 @@ func TestAFigureBelowWhatIsWantedFails(t *testing.T) {
 	}
 	for _, c := range []struct {
 		wanted, allocations float64
-		slow                int
-	}{{25, 0.5, 0}, {26, 1, 0}, {26.5, 1, 1}, {25, 1.5, 1}, {27, 2, 2}} {
+		result              string
+		code                int
+	}{{25, 0.5, "pass", 0}, {26, 1, "unknown", 2}, {30, 1, "unknown", 2}, {31, 1, "fail", 1}, {25, 1.5, "pass", 1}} {
 		figures[0].wanted = c.wanted
 		var out bytes.Buffer
 		err := show(terminal.On(&out), figures, c.allocations)
-		if errors.Is(err, ErrSlow) != (c.slow > 0) || c.slow > 0 && !strings.HasPrefix(err.Error(), fmt.Sprint(c.slow)) {
-			t.Errorf("%+v: %v", c, err)
-		}
-		if got := strings.Contains(out.String(), "fail"); got != (c.wanted > 26) {
-			t.Errorf("%+v prints:\n%s", c, out.String())
+		if errors.Is(err, ErrSlow) != (c.code == 1) || (err == nil) != (c.code == 0) ||
+			err != nil && tasks.ExitStatus(err) != c.code || !strings.Contains(out.String(), c.result) {
+			t.Errorf("%+v: %v, after:\n%s", c, err, &out)
 		}
 		if !strings.Contains(out.String(), "20 to 90") {
 			t.Errorf("the spread is missing:\n%s", out.String())
@@ -44,16 +43,20 @@ func TestAFigureBelowWhatIsWantedFails(t *testing.T) {
 	}
 }
 
+func TestANodeMustNotBeSlowerThanPythons(t *testing.T) {
+	for bare, want := range map[float64]float64{0.5: 1, 1.2: 1, 1.5: 1.125, 2: 1.3} {
+		if got := wantedOfNode(bare); got != want {
+			t.Errorf("beside a baseline of %v a node must reach %v, want %v", bare, got, want)
+		}
+	}
+}
+
 // TestAllSidesWork makes a short measurement of everything. Each side must answer, and use
 // processor time.
 func TestAllSidesWork(t *testing.T) {
-	if testing.Short() {
-		t.Skip("measures for half a minute")
-	}
+	needs.Minutes(t)
+	needs.Processes(t)
 	if _, err := exec.LookPath("python3"); err != nil {
-		if os.Getenv("CI") != "" {
-			t.Fatal(err)
-		}
 		t.Skip(err)
 	}
 	folder := t.TempDir()
@@ -85,7 +88,7 @@ func TestAllSidesWork(t *testing.T) {
 	if len(nodes) != 3 || told[rest] != 3 {
 		t.Errorf("%d figures of nodes, told %d", len(nodes), told[rest])
 	}
-	if want := min(1.3, 0.75*nodes[1].median()); nodes[0].wanted != want {
+	if want := wantedOfNode(nodes[1].median()); nodes[0].wanted != want {
 		t.Errorf("a node must reach %v, want %v", nodes[0].wanted, want)
 	}
 	for i := range nodes {

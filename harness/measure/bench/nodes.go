@@ -18,7 +18,7 @@ import (
 )
 
 // Python's node should take 1.3 times the processor time of ours. The baseline, a Go program that only makes the same
-// calls, does not always reach that. So three quarters of the baseline's ratio are enough too.
+// calls, does not always reach that. So three quarters of the baseline's ratio are enough too, but never less than 1.
 //
 // A node may use half of the memory of the original's node, which took 37 MB resident where Python's took 26 MB.
 const (
@@ -26,6 +26,9 @@ const (
 	wantedOfBare = 0.75
 	wantedMemory = 2 * 26.0 / 37
 )
+
+// wantedOfNode returns the ratio of processor time that a node must reach, given the ratio of the baseline.
+func wantedOfNode(bare float64) float64 { return max(1, min(wantedTime, wantedOfBare*bare)) }
 
 // clusterNodes is the number of nodes in each cluster.
 const clusterNodes = 8
@@ -147,6 +150,6 @@ func (m measurement) nodes(ctx context.Context, folder string) (figures []figure
 			return nil, err
 		}
 	}
-	figures[0].wanted = min(wantedTime, wantedOfBare*figures[1].median())
+	figures[0].wanted = wantedOfNode(figures[1].median())
 	return figures, nil
 }

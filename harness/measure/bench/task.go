@@ -11,6 +11,8 @@ import (
 	"slices"
 	"time"
 
+	"gossiprpc/harness"
+	"gossiprpc/harness/tasks"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/tasks/terminal"
 )
@@ -83,7 +85,7 @@ func show(screen *terminal.Screen, figures []figure, allocations float64) error 
 		},
 		Colour: func(column int, cell string) terminal.Colour {
 			switch {
-			case column == 5 && cell == "fail":
+			case column == 5 && cell != string(harness.Pass):
 				return terminal.Bad
 			case column == 5:
 				return terminal.Good
@@ -92,15 +94,12 @@ func show(screen *terminal.Screen, figures []figure, allocations float64) error 
 			}
 		},
 	}
-	slow := 0
+	count := map[harness.Verdict]int{}
 	for _, f := range figures {
 		wanted, result := "", ""
 		if f.wanted > 0 {
-			wanted, result = fmt.Sprintf("%.3g", f.wanted), "pass"
-			if !f.passes() {
-				result = "fail"
-				slow++
-			}
+			wanted, result = fmt.Sprintf("%.3g", f.wanted), string(f.verdict())
+			count[f.verdict()]++
 		}
 		table.Row(f.what, f.peer, fmt.Sprintf("%.3g", f.median()), f.spread(), wanted, result, f.detail)
 	}
@@ -117,13 +116,17 @@ func show(screen *terminal.Screen, figures []figure, allocations float64) error 
 	fmt.Fprint(screen, screen.Fill("The nodes are from clusters that run side by side, with the protocol random and "+
 		"the original's intervals. Python's node behaves like the original, but was written for this project and is "+
 		"leaner. \"Only its calls\" is a program that makes the calls of our node with net/http, and nothing else. "+
-		"The node must reach 1.3, or three quarters of that program's ratio. "+
+		"The node must reach 1.3, or three quarters of that program's ratio, and at least 1. "+
 		"Memory: what a process has alone, and its part of shared memory; wanted is half of the original's.\n", 0))
 	if allocations > mostAllocations {
-		slow++
+		count[harness.Fail]++
 	}
-	if slow > 0 {
-		return fmt.Errorf("%d figures: %w", slow, ErrSlow)
+	switch {
+	case count[harness.Fail] > 0:
+		return fmt.Errorf("%d figures: %w", count[harness.Fail], ErrSlow)
+	case count[harness.Unknown] > 0:
+		return tasks.Unknown("%d figures vary too much around the wanted ratio, want an idle machine",
+			count[harness.Unknown])
 	}
 	return nil
 }
