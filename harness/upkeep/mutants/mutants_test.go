@@ -5,11 +5,15 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"reflect"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"gossiprpc/internal/needs"
 )
 
 // tiny returns a trial of a small module. One of the module's functions is covered by its
@@ -30,9 +34,7 @@ func parsed(t *testing.T, text string) []Mutant {
 // TestKept tries a mutant that the tests notice, one that only chaos notices, and one that
 // changes nothing and survives.
 func TestKept(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds programs many times")
-	}
+	needs.Minutes(t)
 	all := parsed(t, `
 mutant: the smallest
 rule: the largest is returned
@@ -159,4 +161,26 @@ func files(t *testing.T) map[string]string {
 		t.Fatal(err)
 	}
 	return all
+}
+
+// TestSample checks that a commit always chooses the same mutants, and that other commits reach all the others.
+func TestSample(t *testing.T) {
+	all, err := Read(List, "list")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if a, b := sample(all, "a"), sample(all, "a"); len(a) != sampled || !reflect.DeepEqual(a, b) {
+		t.Errorf("one commit chooses %v and %v, want the same %d", a, b, sampled)
+	}
+	chosen := map[string]bool{}
+	for commit := range 1000 {
+		for _, m := range sample(all, strconv.Itoa(commit)) {
+			chosen[m.Name] = true
+		}
+	}
+	for _, m := range all {
+		if chosen[m.Name] != (m.Equal == "") {
+			t.Errorf("%s: chosen is %v", m.Name, chosen[m.Name])
+		}
+	}
 }

@@ -4,12 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"io"
 	"slices"
 	"strconv"
 	"time"
 
 	"gossiprpc/harness/tasks/settings"
+	"gossiprpc/harness/tasks/tools"
 )
 
 // testLimit is the timeout for the tests of one package. The slowest take some seconds, and a
@@ -44,20 +46,29 @@ func Task(ctx context.Context, out io.Writer, environ []string) error {
 	return sure(err)
 }
 
-// Sample tries every tenth listed mutant, with few seeds of chaos, because CI has no time for
-// all of them.
+// sampled is the number of mutants that [Sample] tries.
+const sampled = 6
+
+// Sample tries a few listed mutants, because CI has no time for all of them. The commit chooses them, so the same
+// commit always has the same result, and each mutant has its turn.
 func Sample(ctx context.Context, out io.Writer) error {
 	all, err := Read(List, "list")
 	if err != nil {
 		return unsure{err}
 	}
-	all = slices.DeleteFunc(all, func(m Mutant) bool { return m.Equal != "" })
-	var some []Mutant
-	for i := 0; i < len(all); i += 10 {
-		some = append(some, all[i])
+	commit, err := tools.Output(ctx, "git", "rev-parse", "HEAD")
+	if err != nil {
+		return unsure{err}
 	}
-	_, err = Trial{Root: ".", Limit: testLimit, First: 1, Last: 200}.Kept(ctx, out, some)
+	_, err = Trial{Root: ".", Limit: testLimit, First: 1, Last: 200}.Kept(ctx, out, sample(all, commit))
 	return sure(err)
+}
+
+// sample returns the mutants that a commit chooses. They are neighbours in the list, so they need few packages.
+func sample(all []Mutant, commit string) []Mutant {
+	all = slices.DeleteFunc(slices.Clone(all), func(m Mutant) bool { return m.Equal != "" })
+	first := int(crc32.ChecksumIEEE([]byte(commit)) % uint32(len(all)))
+	return slices.Concat(all[first:], all[:first])[:min(sampled, len(all))]
 }
 
 // RandomTask tries random mutants of a package; see [Trial.Random].
