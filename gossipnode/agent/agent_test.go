@@ -7,13 +7,16 @@ import (
 	"log/slog"
 	"net"
 	"slices"
+	"strconv"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"go.uber.org/goleak"
 
 	"gossiprpc/gossipnode/agent"
+	"gossiprpc/gossipnode/member/membertest"
 	"gossiprpc/gossipnode/process"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/gossip"
@@ -162,15 +165,50 @@ type running struct {
 	end     func()
 }
 
+// memory is the network of the running test, or nil if the test uses real sockets. No test runs beside another.
+var memory *membertest.Network
+
+// lastPort is the last port that was given out in memory.
+var lastPort = 1024
+
+// inMemory runs a test in virtual time, on a network in memory.
+func inMemory(t *testing.T, test func(t *testing.T)) {
+	t.Helper()
+	defer func() { memory = nil }()
+	synctest.Test(t, func(t *testing.T) {
+		memory = membertest.NewNetwork()
+		test(t)
+	})
+}
+
+// dial returns how the running test opens connections.
+func dial() xmlrpc.Dial {
+	if memory == nil {
+		return nil
+	}
+	return memory.Config("127.0.0.1:1").Dial
+}
+
+func clientOptions() xmlrpc.ClientOptions {
+	options := xmlrpc.DefaultClientOptions()
+	options.Dial = dial()
+	return options
+}
+
 func listen(t *testing.T, at string) net.Listener {
 	t.Helper()
-	var l net.Listener
-	eventually(t, "listening on "+at, func() bool {
-		var err error
-		l, err = net.Listen("tcp", at)
-		return err == nil
-	})
-	return l
+	if memory == nil {
+		l, err := net.Listen("tcp", at)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return l
+	}
+	if at == anyPort {
+		lastPort++
+		at = "127.0.0.1:" + strconv.Itoa(lastPort)
+	}
+	return memory.Config(at).Listener
 }
 
 func start(t *testing.T, l net.Listener, run func(ctx context.Context, l net.Listener) error) running {
@@ -220,6 +258,7 @@ func config(l net.Listener, seed, monitor, provider gossip.Address) agent.Config
 			Connect: true, Timing: fast, Aligned: true,
 		},
 		Server: limits,
+		Dial:   dial(),
 		Logger: slog.New(slog.DiscardHandler),
 	}
 }
@@ -238,7 +277,7 @@ const anyPort = "127.0.0.1:0"
 
 func TestNodesFindADeadPeerAndItsReturn(t *testing.T) {
 	for _, name := range []string{"rr", "swim"} {
-		t.Run(name, func(t *testing.T) { findADeadPeer(t, name) })
+		t.Run(name, func(t *testing.T) { inMemory(t, func(t *testing.T) { findADeadPeer(t, name) }) })
 	}
 }
 
@@ -265,83 +304,91 @@ func findADeadPeer(t *testing.T, name string) {
 }
 
 func TestNodeWaitsForMonitorAndProvider(t *testing.T) {
-	monitorAt, providerAt := listen(t, anyPort), listen(t, anyPort)
-	m, p := gossip.Address(monitorAt.Addr().String()), gossip.Address(providerAt.Addr().String())
-	monitorAt.Close()
-	providerAt.Close()
-	n1 := node(t, anyPort, "", m, p)
-	n2 := node(t, anyPort, n1.address, m, p)
-	serve(t, string(p), wire.ProviderMethods(&providerDouble{}))
-	monitor := newMonitorDouble()
-	serve(t, string(m), wire.MonitorMethods(monitor))
-	eventually(t, "node1 trusts node2", monitor.trusts(n1.address, n2.address))
-	eventually(t, "node2 trusts node1", monitor.trusts(n2.address, n1.address))
+	inMemory(t, func(t *testing.T) {
+		monitorAt, providerAt := listen(t, anyPort), listen(t, anyPort)
+		m, p := gossip.Address(monitorAt.Addr().String()), gossip.Address(providerAt.Addr().String())
+		monitorAt.Close()
+		providerAt.Close()
+		n1 := node(t, anyPort, "", m, p)
+		n2 := node(t, anyPort, n1.address, m, p)
+		serve(t, string(p), wire.ProviderMethods(&providerDouble{}))
+		monitor := newMonitorDouble()
+		serve(t, string(m), wire.MonitorMethods(monitor))
+		eventually(t, "node1 trusts node2", monitor.trusts(n1.address, n2.address))
+		eventually(t, "node2 trusts node1", monitor.trusts(n2.address, n1.address))
+	})
 }
 
 // A restarted monitor knows no nodes, and an original monitor refuses a vector with an unknown
 // name. So the node registers again and sends only names that the monitor knows.
 func TestNodeRegistersAgainAtAMonitorThatForgot(t *testing.T) {
-	monitor := newMonitorDouble()
-	monitor.strict = true
-	m := serve(t, anyPort, wire.MonitorMethods(monitor))
-	p := serve(t, anyPort, wire.ProviderMethods(&providerDouble{}))
-	n1 := node(t, anyPort, "", m.address, p.address)
-	n2 := node(t, anyPort, n1.address, m.address, p.address)
-	eventually(t, "both know each other", func() bool {
-		return monitor.trusts(n1.address, n2.address)() && monitor.trusts(n2.address, n1.address)()
+	inMemory(t, func(t *testing.T) {
+		monitor := newMonitorDouble()
+		monitor.strict = true
+		m := serve(t, anyPort, wire.MonitorMethods(monitor))
+		p := serve(t, anyPort, wire.ProviderMethods(&providerDouble{}))
+		n1 := node(t, anyPort, "", m.address, p.address)
+		n2 := node(t, anyPort, n1.address, m.address, p.address)
+		eventually(t, "both know each other", func() bool {
+			return monitor.trusts(n1.address, n2.address)() && monitor.trusts(n2.address, n1.address)()
+		})
+		n2.end()
+		monitor.forget()
+		eventually(t, "node1 is registered again", monitor.read(func() bool { return monitor.registered[n1.address] == 2 }))
+		eventually(t, "node1 leaves the unknown node2 out", monitor.read(func() bool {
+			v := monitor.vectors[n1.address]
+			_, named := v.Get(n2.address)
+			return monitor.refused > 0 && len(v) == 1 && !named
+		}))
 	})
-	n2.end()
-	monitor.forget()
-	eventually(t, "node1 is registered again", monitor.read(func() bool { return monitor.registered[n1.address] == 2 }))
-	eventually(t, "node1 leaves the unknown node2 out", monitor.read(func() bool {
-		v := monitor.vectors[n1.address]
-		_, named := v.Get(n2.address)
-		return monitor.refused > 0 && len(v) == 1 && !named
-	}))
 }
 
 // While the monitor is away, gossip goes on. When it returns, it gets the latest reports.
 func TestReportsSurviveTheMonitorsAbsence(t *testing.T) {
-	monitor := newMonitorDouble()
-	m := serve(t, anyPort, wire.MonitorMethods(monitor))
-	p := serve(t, anyPort, wire.ProviderMethods(&providerDouble{}))
-	n1 := node(t, anyPort, "", m.address, p.address)
-	n2 := node(t, anyPort, n1.address, m.address, p.address)
-	eventually(t, "node1 trusts node2", monitor.trusts(n1.address, n2.address))
-	m.end()
-	n2.end()
-	serve(t, string(m.address), wire.MonitorMethods(monitor))
-	eventually(t, "node1 suspects node2", monitor.suspects(n1.address, n2.address))
-	if got := monitor.registered[n1.address]; got != 1 {
-		t.Errorf("node1 registered %d times at a monitor that knew it, want once", got)
-	}
+	inMemory(t, func(t *testing.T) {
+		monitor := newMonitorDouble()
+		m := serve(t, anyPort, wire.MonitorMethods(monitor))
+		p := serve(t, anyPort, wire.ProviderMethods(&providerDouble{}))
+		n1 := node(t, anyPort, "", m.address, p.address)
+		n2 := node(t, anyPort, n1.address, m.address, p.address)
+		eventually(t, "node1 trusts node2", monitor.trusts(n1.address, n2.address))
+		m.end()
+		n2.end()
+		serve(t, string(m.address), wire.MonitorMethods(monitor))
+		eventually(t, "node1 suspects node2", monitor.suspects(n1.address, n2.address))
+		if got := monitor.registered[n1.address]; got != 1 {
+			t.Errorf("node1 registered %d times at a monitor that knew it, want once", got)
+		}
+	})
 }
 
 // A node says why it is not settled, even before the provider has admitted it.
 func TestNodeSaysWhatItAwaits(t *testing.T) {
-	monitor := newMonitorDouble()
-	m := serve(t, anyPort, wire.MonitorMethods(monitor))
-	providerAt := listen(t, anyPort)
-	p := gossip.Address(providerAt.Addr().String())
-	providerAt.Close()
-	n1 := node(t, anyPort, "", m.address, p)
-	client, err := xmlrpc.NewClient(xmlrpc.DefaultClientOptions())
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(client.Close)
-	says := func(of running, want string) func() bool {
-		return func() bool {
-			what, err := wire.Node{Client: client, HostPort: string(of.address)}.Awaits(t.Context())
-			return err == nil && what == want
+	inMemory(t, func(t *testing.T) {
+		monitor := newMonitorDouble()
+		m := serve(t, anyPort, wire.MonitorMethods(monitor))
+		providerAt := listen(t, anyPort)
+		p := gossip.Address(providerAt.Addr().String())
+		providerAt.Close()
+		n1 := node(t, anyPort, "", m.address, p)
+		client, err := xmlrpc.NewClient(clientOptions())
+		if err != nil {
+			t.Fatal(err)
 		}
-	}
-	eventually(t, "node1 waits for the provider", says(n1, "it has not joined the provider yet"))
-	serve(t, string(p), wire.ProviderMethods(&providerDouble{}))
-	eventually(t, "node1 has found nobody", says(n1, "it has not found another node"))
-	n2 := node(t, anyPort, n1.address, m.address, p)
-	eventually(t, "node1 is settled", says(n1, ""))
-	eventually(t, "node2 is settled", says(n2, ""))
+		t.Cleanup(client.Close)
+		says := func(of running, want string) func() bool {
+			return func() bool {
+				what, err := wire.Node{Client: client, HostPort: string(of.address)}.Awaits(t.Context())
+				return err == nil && what == want
+			}
+		}
+		eventually(t, "node1 waits for the provider", says(n1, "it has not joined the provider yet"))
+		serve(t, string(p), wire.ProviderMethods(&providerDouble{}))
+		eventually(t, "node1 has found nobody", says(n1, "it has not found another node"))
+		n2 := node(t, anyPort, n1.address, m.address, p)
+		eventually(t, "node1 is settled", says(n1, ""))
+		eventually(t, "node2 is settled", says(n2, ""))
+	})
 }
 
 // counter counts the messages from each node.
@@ -384,7 +431,7 @@ func TestASlowNameHoldsUpNobodyElse(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	client, err := xmlrpc.NewClient(xmlrpc.DefaultClientOptions())
+	client, err := xmlrpc.NewClient(clientOptions())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -67,7 +67,7 @@ func newPairAt(
 			})
 		}
 	}).address
-	options := xmlrpc.DefaultClientOptions()
+	options := clientOptions()
 	var err error
 	if p.client, err = xmlrpc.NewClient(options); err != nil {
 		t.Fatal(err)
@@ -197,10 +197,11 @@ func TestStrangersThatAnswerBadly(t *testing.T) {
 		"with noise":   func(_ context.Context, conn net.Conn) { request(conn); fmt.Fprint(conn, "\x00\x01\x02\r\n\r\n") },
 	} {
 		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			p := newPair(t, treat)
-			p.beat(t, 57_600, 7)
-			p.steady(t, nil)
+			inMemory(t, func(t *testing.T) {
+				p := newPair(t, treat)
+				p.beat(t, 57_600, 7)
+				p.steady(t, nil)
+			})
 		})
 	}
 }
@@ -208,128 +209,132 @@ func TestStrangersThatAnswerBadly(t *testing.T) {
 // The stranger begins handshakes and never finishes them: it does not answer a SYN with an ACK, or
 // an ACK with an ACK2. Its messages still count as having heard of it.
 func TestHandshakesThatStop(t *testing.T) {
-	t.Parallel()
-	nothingMore := func(_ context.Context, conn net.Conn) {
-		request(conn)
-		answerWith(conn, string(xmlrpc.AppendAnswer(nil, xmlrpc.NilValue())))
-	}
-	p := newPair(t, nothingMore)
-	p.monitor.mu.Lock()
-	p.monitor.known[p.stranger] = 2
-	p.monitor.mu.Unlock()
-	p.steady(t, func(beat int) {
-		p.tell(
-			t,
-			gossip.Syn{
-				ClusterID: gossip.ClusterID,
-				Digest: gossip.Digest{
-					{Address: p.stranger, AppVersion: 1, Generation: 57_600, Heartbeat: int32(beat)},
-				},
-			},
-		)
-		if beat > 10 && p.monitor.suspects(p.a.address, p.stranger)() {
-			t.Fatal("it sends SYN all the time, and is suspected")
+	inMemory(t, func(t *testing.T) {
+		nothingMore := func(_ context.Context, conn net.Conn) {
+			request(conn)
+			answerWith(conn, string(xmlrpc.AppendAnswer(nil, xmlrpc.NilValue())))
 		}
-	})
-	eventually(t, "it is suspected once it says nothing", func() bool {
-		return p.monitor.suspects(p.a.address, p.stranger)() && p.monitor.suspects(p.b.address, p.stranger)()
+		p := newPair(t, nothingMore)
+		p.monitor.mu.Lock()
+		p.monitor.known[p.stranger] = 2
+		p.monitor.mu.Unlock()
+		p.steady(t, func(beat int) {
+			p.tell(
+				t,
+				gossip.Syn{
+					ClusterID: gossip.ClusterID,
+					Digest: gossip.Digest{
+						{Address: p.stranger, AppVersion: 1, Generation: 57_600, Heartbeat: int32(beat)},
+					},
+				},
+			)
+			if beat > 10 && p.monitor.suspects(p.a.address, p.stranger)() {
+				t.Fatal("it sends SYN all the time, and is suspected")
+			}
+		})
+		eventually(t, "it is suspected once it says nothing", func() bool {
+			return p.monitor.suspects(p.a.address, p.stranger)() && p.monitor.suspects(p.b.address, p.stranger)()
+		})
 	})
 }
 
 // The state maps lack their sender. They contain an unknown node without a status, and the receiver
 // with a strange version. The monitor knows no such node.
 func TestStrangeStateMaps(t *testing.T) {
-	t.Parallel()
-	p := newPair(t, func(_ context.Context, conn net.Conn) {
-		request(conn)
-		answerWith(conn, string(xmlrpc.AppendAnswer(nil, xmlrpc.NilValue())))
-	})
-	ghost := gossip.Address("127.0.0.1:9") // nobody listens there
-	p.steady(t, func(beat int) {
-		states := gossip.StateMap{
-			{Address: ghost, AppVersion: -1, Generation: 0, Heartbeat: -5, Updated: time.Now().Add(time.Hour)},
-			{
-				Address:    p.a.address,
-				AppVersion: 1,
-				Generation: 82_800,
-				Heartbeat:  int32(beat),
-				Status:     "Left",
-				Updated:    time.Now(),
-			},
+	inMemory(t, func(t *testing.T) {
+		p := newPair(t, func(_ context.Context, conn net.Conn) {
+			request(conn)
+			answerWith(conn, string(xmlrpc.AppendAnswer(nil, xmlrpc.NilValue())))
+		})
+		ghost := gossip.Address("127.0.0.1:9") // nobody listens there
+		p.steady(t, func(beat int) {
+			states := gossip.StateMap{
+				{Address: ghost, AppVersion: -1, Generation: 0, Heartbeat: -5, Updated: time.Now().Add(time.Hour)},
+				{
+					Address:    p.a.address,
+					AppVersion: 1,
+					Generation: 82_800,
+					Heartbeat:  int32(beat),
+					Status:     "Left",
+					Updated:    time.Now(),
+				},
+			}
+			p.tell(t, gossip.Ack{Wanted: []gossip.Address{ghost, "nobody:1"}, States: states})
+			p.tell(t, gossip.Ack2{States: states})
+			p.tell(t, gossip.Ack2{})
+			p.tell(t, gossip.Gossip{})
+		})
+		if p.monitor.read(func() bool { return p.monitor.refused == 0 })() {
+			t.Error("the monitor never saw a name it does not know: the test shows nothing")
 		}
-		p.tell(t, gossip.Ack{Wanted: []gossip.Address{ghost, "nobody:1"}, States: states})
-		p.tell(t, gossip.Ack2{States: states})
-		p.tell(t, gossip.Ack2{})
-		p.tell(t, gossip.Gossip{})
 	})
-	if p.monitor.read(func() bool { return p.monitor.refused == 0 })() {
-		t.Error("the monitor never saw a name it does not know: the test shows nothing")
-	}
 }
 
 // The generation of an original is the hour of its start, so it falls at midnight. After a restart
 // within the hour only the heartbeat falls. The node must not suspect a peer that sends messages,
 // whatever its version.
 func TestGenerationsThatGoBack(t *testing.T) {
-	t.Parallel()
-	p := newPair(t, func(_ context.Context, conn net.Conn) {
-		request(conn)
-		answerWith(conn, string(xmlrpc.AppendAnswer(nil, xmlrpc.NilValue())))
-	})
-	p.monitor.mu.Lock()
-	p.monitor.known[p.stranger] = 2
-	p.monitor.mu.Unlock()
-	p.steady(t, func(beat int) {
-		switch {
-		case beat < 7:
-			p.beat(t, 82_800, int32(1000+beat))
-		case beat < 14:
-			p.beat(t, 0, int32(beat-7)) // past midnight, restarted
-		default:
-			p.beat(t, 0, 0) // the heartbeat does not rise
-		}
-		if p.monitor.suspects(p.a.address, p.stranger)() || p.monitor.suspects(p.b.address, p.stranger)() {
-			t.Fatalf("suspected at beat %d", beat)
-		}
+	inMemory(t, func(t *testing.T) {
+		p := newPair(t, func(_ context.Context, conn net.Conn) {
+			request(conn)
+			answerWith(conn, string(xmlrpc.AppendAnswer(nil, xmlrpc.NilValue())))
+		})
+		p.monitor.mu.Lock()
+		p.monitor.known[p.stranger] = 2
+		p.monitor.mu.Unlock()
+		p.steady(t, func(beat int) {
+			switch {
+			case beat < 7:
+				p.beat(t, 82_800, int32(1000+beat))
+			case beat < 14:
+				p.beat(t, 0, int32(beat-7)) // past midnight, restarted
+			default:
+				p.beat(t, 0, 0) // the heartbeat does not rise
+			}
+			if p.monitor.suspects(p.a.address, p.stranger)() || p.monitor.suspects(p.b.address, p.stranger)() {
+				t.Fatalf("suspected at beat %d", beat)
+			}
+		})
 	})
 }
 
 // The monitor answers slowly, drops every third connection, and answers heartbeats with a string.
 func TestTroublesomeMonitor(t *testing.T) {
-	t.Parallel()
-	m := newMonitorDouble()
-	methods := wire.MonitorMethods(m)
-	inner, err := xmlrpc.NewServer(methods, xmlrpc.DefaultServerOptions())
-	if err != nil {
-		t.Fatal(err)
-	}
-	var mu sync.Mutex
-	calls := 0
-	heartbeat := methods["setheartbeatTime"]
-	methods["setheartbeatTime"] = xmlrpc.Func(func(ctx context.Context, args []xmlrpc.Value) (xmlrpc.Value, error) {
-		_, err := heartbeat.Call(ctx, args)
-		return xmlrpc.StringValue("thanks"), err
+	inMemory(t, func(t *testing.T) {
+		m := newMonitorDouble()
+		methods := wire.MonitorMethods(m)
+		inner, err := xmlrpc.NewServer(methods, xmlrpc.DefaultServerOptions())
+		if err != nil {
+			t.Fatal(err)
+		}
+		var mu sync.Mutex
+		calls := 0
+		heartbeat := methods["setheartbeatTime"]
+		methods["setheartbeatTime"] = xmlrpc.Func(func(ctx context.Context, args []xmlrpc.Value) (xmlrpc.Value, error) {
+			_, err := heartbeat.Call(ctx, args)
+			return xmlrpc.StringValue("thanks"), err
+		})
+		monitor := start(t, listen(t, anyPort), func(ctx context.Context, l net.Listener) error {
+			server := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				mu.Lock()
+				calls++
+				drop := calls%3 == 0
+				mu.Unlock()
+				if drop {
+					panic(http.ErrAbortHandler)
+				}
+				select {
+				case <-time.After(fast.Heartbeat):
+				case <-ctx.Done():
+					return
+				}
+				inner.ServeHTTP(w, r)
+			})}
+			defer context.AfterFunc(ctx, func() { server.Close() })()
+			_ = server.Serve(l)
+			return nil
+		})
+		p := newPairAt(t, m, monitor.address, func(context.Context, net.Conn) {})
+		p.steady(t, nil)
 	})
-	monitor := start(t, listen(t, anyPort), func(ctx context.Context, l net.Listener) error {
-		server := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			mu.Lock()
-			calls++
-			drop := calls%3 == 0
-			mu.Unlock()
-			if drop {
-				panic(http.ErrAbortHandler)
-			}
-			select {
-			case <-time.After(fast.Heartbeat):
-			case <-r.Context().Done():
-				return
-			}
-			inner.ServeHTTP(w, r)
-		})}
-		defer context.AfterFunc(ctx, func() { server.Close() })()
-		_ = server.Serve(l)
-		return nil
-	})
-	p := newPairAt(t, m, monitor.address, func(context.Context, net.Conn) {})
-	p.steady(t, nil)
 }
