@@ -13,6 +13,7 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/backend/own"
 	"gossiprpc/harness/check"
+	"gossiprpc/internal/needs"
 	"gossiprpc/nodes"
 )
 
@@ -56,12 +57,10 @@ func need(t *testing.T, language string) {
 	t.Helper()
 	try := map[string][]string{"python": {"python3", "-c", ""}, "ruby": {"ruby", "-rxmlrpc/server", "-rwebrick", "-e", ""}}[language]
 	out, err := exec.CommandContext(t.Context(), try[0], try[1:]...).CombinedOutput()
-	switch {
-	case err != nil && os.Getenv("CI") != "":
-		t.Fatalf("CI is set, and %s cannot run: %v %s", language, err, out)
-	case err != nil:
-		t.Skip(language, " cannot run: ", err)
+	if err != nil {
+		t.Skipf("%s cannot run: %v %s", language, err, out)
 	}
+	needs.Processes(t)
 }
 
 // TestBeginnings checks that what gossiprpc new writes passes the first two steps.
@@ -100,9 +99,8 @@ var next = map[string][][][2]string{
 
 // TestNextInOrder checks that each step passes without the work of later ones.
 func TestNextInOrder(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes half a minute")
-	}
+	needs.Seconds(t)
+	needs.Processes(t)
 	for program, steps := range next {
 		for i := range steps {
 			t.Run(fmt.Sprint(program, " step ", 3+i), func(t *testing.T) {
@@ -142,9 +140,8 @@ var wholeLadder = map[string]string{"python": "scrr", "ruby": "brr"}
 // which need the machine for themselves: go tool mage test:all climbs the whole ladder apart from the tests, with the
 // protocols that are left out here.
 func TestFinishedNodes(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes a minute")
-	}
+	needs.Minutes(t)
+	needs.Processes(t)
 	for _, language := range nodes.Languages() {
 		for _, p := range protocol.Names() {
 			if wholeLadder[language] == p {
@@ -261,8 +258,8 @@ func TestMistakes(t *testing.T) {
 		t.Run(m.name, func(t *testing.T) {
 			t.Parallel()
 			need(t, "python")
-			if testing.Short() && m.step > 2 {
-				t.Skip("takes half a minute")
+			if m.step > 2 {
+				needs.Minutes(t)
 			}
 			s := climb(t, changed(t, "python/node.py", m.changes), m.protocol, m.step).Failed()
 			if s == nil || s.Number != m.step || !strings.Contains(s.Explanation.Expected+s.Explanation.Came+s.Explanation.Hint, m.named) {

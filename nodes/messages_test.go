@@ -4,7 +4,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 )
@@ -37,24 +36,22 @@ func TestMessagesInDocs(t *testing.T) {
 	if len(messages) < 8 {
 		t.Errorf("%d messages, want each kind", len(messages))
 	}
-	recorded := ""
-	for try := 0; try < 3 && len(messages) > 0; try++ { // on a busy machine a step can end before the first gossip
-		folder := climb(t, "python", "random", 2).Folder
-		for _, file := range []string{"step1.txt", "step2.txt"} {
-			text, err := os.ReadFile(filepath.Join(folder, file))
-			if err != nil {
-				t.Fatal(err)
-			}
-			recorded += string(text)
+	recorded, folder := "", climb(t, "python", "random", 2).Folder
+	for _, file := range []string{"step1.txt", "step2.txt"} {
+		text, err := os.ReadFile(filepath.Join(folder, file))
+		if err != nil {
+			t.Fatal(err)
 		}
-		captured := map[string]bool{}
-		for _, m := range when.Split(recorded, -1) {
-			captured[shape(m)] = true
-		}
-		messages = slices.DeleteFunc(messages, func(m string) bool { return captured[shape(m)] })
+		recorded += string(text)
+	}
+	captured := map[string]bool{}
+	for _, m := range when.Split(recorded, -1) {
+		captured[shape(m)] = true
 	}
 	for _, m := range messages {
-		t.Errorf("no such message was recorded: %s\n%s", m, recorded)
+		if !captured[shape(m)] {
+			t.Errorf("no such message was recorded: %s\n%s", m, recorded)
+		}
 	}
 	heartbeat, err := os.ReadFile("../internal/wire/testdata/monitor.setheartbeatTime.call.xml")
 	if err != nil {

@@ -19,6 +19,7 @@ import (
 	"gossiprpc/harness/sim"
 	"gossiprpc/harness/tasks/terminal"
 	"gossiprpc/internal/machine"
+	"gossiprpc/internal/needs"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -142,9 +143,11 @@ func TestInterrupted(t *testing.T) {
 
 // TestProcesses measures real processes by the same trial.
 func TestProcesses(t *testing.T) {
-	if testing.Short() || runtime.GOOS != "linux" {
-		t.Skip("measures real processes")
+	if runtime.GOOS != "linux" {
+		t.Skip("needs Linux")
 	}
+	needs.Seconds(t)
+	needs.Processes(t)
 	trial := trialOf("random")
 	trial.Timing, trial.Calm, trial.Dir = protocol.LANTiming(), 2*time.Second, t.TempDir()
 	h, err := trial.Run(t.Context(), &local.Backend{})

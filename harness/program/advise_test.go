@@ -16,13 +16,16 @@ import (
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/measure/advise"
+	"gossiprpc/internal/needs"
 )
 
 // TestAdvice asks for advice with and without a monitor, and runs the commands that it prints.
 func TestAdvice(t *testing.T) {
-	if testing.Short() || runtime.GOOS == "windows" {
-		t.Skip("starts a cluster by a shell")
+	if runtime.GOOS == "windows" {
+		t.Skip("needs a Unix shell and signals")
 	}
+	needs.Seconds(t)
+	needs.Processes(t)
 	for _, monitor := range []string{"on", "off"} {
 		t.Run(monitor, func(t *testing.T) {
 			cmd := started(t, "advise", "--nodes", "4", "--within", "10s", "--effort", "0.1", "--monitor", monitor)
@@ -42,9 +45,11 @@ func TestAdvice(t *testing.T) {
 
 // TestAdviceOfPhi runs the commands that are printed if phi is the best detector.
 func TestAdviceOfPhi(t *testing.T) {
-	if testing.Short() || runtime.GOOS == "windows" {
-		t.Skip("starts a cluster by a shell")
+	if runtime.GOOS == "windows" {
+		t.Skip("needs a Unix shell and signals")
 	}
+	needs.Seconds(t)
+	needs.Processes(t)
 	brr, _ := protocol.ByName("brr")
 	for _, alone := range []bool{false, true} {
 		c := advise.Candidate{Parameters: protocol.DefaultParameters(brr), Alone: alone}

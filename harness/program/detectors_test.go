@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/door"
+	"gossiprpc/internal/needs"
 )
 
 // waiting is a detector whose steps last until the channel is closed.
@@ -36,9 +37,7 @@ func TestADetectorThatDoesNotReturnIsNamed(t *testing.T) {
 
 // TestNewDetector builds the module that "new detector" writes, and runs its detector as processes.
 func TestNewDetector(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it builds a program")
-	}
+	needs.Seconds(t)
 	dir := filepath.Join(t.TempDir(), "my detectors", "mine")
 	var said strings.Builder
 	if code := run([]string{"new", "detector", dir, "--source", "../.."}, &said, &said); code != 0 {

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"gossiprpc/internal/needs"
 )
 
 // asProgram is the variable that makes the test program behave as gossiprpc, also when it starts
@@ -101,9 +103,8 @@ func TestWrongUse(t *testing.T) {
 
 // TestAnywhere runs a scenario with real processes, and asks why its node was declared failed.
 func TestAnywhere(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts a cluster")
-	}
+	needs.Seconds(t)
+	needs.Processes(t)
 	cmd := started(t, "scenario", "single", "--backend", "local", "--nodes", "4", "--speed", "10")
 	out, err := cmd.CombinedOutput()
 	if err != nil {
@@ -122,9 +123,11 @@ func TestAnywhere(t *testing.T) {
 
 // TestCtrlC interrupts a scenario. All processes must have ended when the program has.
 func TestCtrlC(t *testing.T) {
-	if testing.Short() || runtime.GOOS != "linux" {
-		t.Skip("starts a cluster, and looks for its processes in /proc")
+	if runtime.GOOS != "linux" {
+		t.Skip("needs Linux")
 	}
+	needs.Seconds(t)
+	needs.Processes(t)
 	cmd := started(t, "demo", "--backend", "local", "--nodes", "4")
 	out, err := cmd.StdoutPipe()
 	if err != nil {

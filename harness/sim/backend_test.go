@@ -15,6 +15,7 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
+	"gossiprpc/internal/needs"
 )
 
 // deaths lists the scripts about failures that are hard to detect, and about live nodes
@@ -34,13 +35,13 @@ func protocols() []protocol.Spec {
 	return all
 }
 
-// TestScenarios runs all other shipped scripts under all protocols.
+// TestScenarios runs all other shipped scripts under all protocols. Except in test:all, the protocols take turns.
 func TestScenarios(t *testing.T) {
 	scripts, err := scenario.Scenarios.ReadDir("scenarios")
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, script := range scripts {
+	for i, script := range scripts {
 		if slices.Contains(deaths, strings.TrimSuffix(script.Name(), ".txt")) {
 			continue
 		}
@@ -48,7 +49,10 @@ func TestScenarios(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, p := range protocols() {
+		for k, p := range protocols() {
+			if needs.BySize(k != i%len(protocols()), false) {
+				continue
+			}
 			if p.Decides() && script.Name() == "emission.txt" {
 				continue // it has no relayed news
 			}
@@ -77,7 +81,7 @@ func TestDeaths(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, p := range protocols() {
-			for seed := range uint64(3) {
+			for seed := range needs.BySize[uint64](1, 3) {
 				t.Run(fmt.Sprintf("%s/%s/%d", name, p.Name, seed+1), func(t *testing.T) {
 					o := options(t, p.Name, 8)
 					o.Seed = seed + 1
@@ -202,6 +206,7 @@ await menu unknown.node
 
 // TestLarge runs the three test cases with 64 nodes, or with SIM_NODES nodes.
 func TestLarge(t *testing.T) {
+	needs.Seconds(t)
 	nodes := 64
 	if n := os.Getenv("SIM_NODES"); n != "" {
 		if err := json.Unmarshal([]byte(n), &nodes); err != nil {

@@ -11,6 +11,7 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
+	"gossiprpc/internal/needs"
 )
 
 // TestPack checks that unpack restores each message, and that only gossip about all nodes
@@ -82,6 +83,7 @@ func TestJoinedClusterPacks(t *testing.T) {
 // share of messages in transit and of suspicions. Comparing three cluster sizes removes
 // the memory that each node needs by itself.
 func TestMemoryPerPair(t *testing.T) {
+	needs.Seconds(t)
 	held := func(nodes int) float64 {
 		c := config(t, "brr", nodes)
 		c.Joined, c.Lean = true, true

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/backend/docker"
 	"gossiprpc/harness/backend/kubernetes"
+	"gossiprpc/harness/backend/local"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
 )
@@ -20,7 +20,7 @@ func TestScriptsOfABackend(t *testing.T) {
 		without []string
 	}{
 		{&sim.Backend{}, []string{encrypts}},
-		{&docker.Backend{}, nil},
+		{&local.Backend{}, []string{cuts, partitions}},
 		{&kubernetes.Backend{}, []string{cuts, partitions}},
 	} {
 		scripts, err := OtherScripts(io.Discard, scenario.Options{Backend: c.backend})

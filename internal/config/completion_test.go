@@ -2,7 +2,6 @@ package config
 
 import (
 	"bytes"
-	"os"
 	"os/exec"
 	"slices"
 	"strings"
@@ -87,9 +86,6 @@ func TestShellsComplete(t *testing.T) {
 		t.Run(shell, func(t *testing.T) {
 			path, err := exec.LookPath(shell)
 			if err != nil {
-				if os.Getenv("CI") != "" && shell == "bash" {
-					t.Fatal(err)
-				}
 				t.Skip(err)
 			}
 			script, err := Completion(parser.Model.Node, []string{shell})

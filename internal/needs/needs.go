@@ -39,6 +39,14 @@ func Minutes(tb testing.TB) {
 	}
 }
 
+// BySize returns the first value, or in test:all the second. A value is a size of the test, such as a number of seeds.
+func BySize[T any](usual, all T) T {
+	if testing.Short() || os.Getenv(All) == "" {
+		return usual
+	}
+	return all
+}
+
 // Processes says that the test depends on the timing of real processes. It does not change the test's size.
 func Processes(tb testing.TB) { tb.Attr(RealTime, "processes") }
 

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"gossiprpc/internal/xmlrpc"
@@ -21,42 +22,35 @@ func TestDialWaitsForADescriptor(t *testing.T) {
 	hostport := serve(t, xmlrpc.Methods{
 		"m": xmlrpc.Func(func(context.Context, []xmlrpc.Value) (xmlrpc.Value, error) { return xmlrpc.NilValue(), nil }),
 	}, xmlrpc.DefaultServerOptions())
-	for i, lack := range []error{syscall.EMFILE, syscall.ENFILE, syscall.ENOBUFS, syscall.EADDRNOTAVAIL} {
+	for _, lack := range []error{syscall.EMFILE, syscall.ENFILE, syscall.ENOBUFS, syscall.EADDRNOTAVAIL} {
 		var dials, lacking atomic.Int64
-		c := client(t, func(o *xmlrpc.ClientOptions) {
+		short := func(o *xmlrpc.ClientOptions) {
 			o.Dial = func(ctx context.Context, network, addr string) (net.Conn, error) {
 				if dials.Add(1); lacking.Add(-1) >= 0 {
 					return nil, fmt.Errorf("dial: %w", os.NewSyscallError("socket", lack))
 				}
 				return new(net.Dialer).DialContext(ctx, network, addr)
 			}
-		})
+		}
+		c := client(t, short)
 		lacking.Store(2)
 		if _, err := c.Call(t.Context(), hostport, "m"); err != nil || dials.Load() != 3 {
 			t.Errorf("%v twice: %d dials, %v", lack, dials.Load(), err)
 		}
 		c.Close()
 
-		if i > 0 {
-			continue // takes seconds for each error
-		}
-		lacking.Store(1 << 40)
-		const timeout = time.Second
-		said := false
-		for tries := 0; tries < 5 && !said; tries++ { // a busy machine may not dial in time
+		synctest.Test(t, func(t *testing.T) {
 			dials.Store(0)
+			lacking.Store(1 << 40)
+			const timeout = time.Second
 			ctx, cancel := context.WithTimeout(t.Context(), timeout)
+			defer cancel()
 			began := time.Now()
-			_, err := c.Call(ctx, hostport, "m")
-			cancel()
-			if took := time.Since(began); err == nil || took < timeout/2 || dials.Load() > 30 {
+			_, err := client(t, short).Call(ctx, hostport, "m")
+			if took := time.Since(began); !errors.Is(err, lack) || took < timeout/2 || dials.Load() > 30 {
 				t.Errorf("%v for ever: %d dials in %v, %v", lack, dials.Load(), took, err)
 			}
-			said = errors.Is(err, lack)
-		}
-		if !said {
-			t.Errorf("no call said that it lacked a descriptor (%v)", lack)
-		}
+		})
 	}
 
 	refused := client(t, func(o *xmlrpc.ClientOptions) {

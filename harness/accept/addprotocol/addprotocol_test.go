@@ -10,13 +10,16 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"gossiprpc/internal/needs"
 )
 
 // TestPage carries out all steps of the page, in order.
 func TestPage(t *testing.T) {
-	if testing.Short() || runtime.GOOS == "windows" {
-		t.Skip("it builds everything anew, by a shell's commands")
+	if runtime.GOOS == "windows" {
+		t.Skip("needs a Unix shell and signals")
 	}
+	needs.Minutes(t)
 	page, err := os.ReadFile("../../../docs/ADD-A-PROTOCOL.md")
 	if err != nil {
 		t.Fatal(err)

@@ -10,6 +10,7 @@ import (
 
 	"gossiprpc/harness/tasks/tools"
 	"gossiprpc/harness/upkeep/release"
+	"gossiprpc/internal/needs"
 )
 
 // visit unpacks the archive from standard input into an empty folder, and uses it as a new user does.
@@ -33,14 +34,10 @@ cmp site/sim.wasm /tmp/site/sim.wasm
 // TestArchive plays the demo from an archive, with real processes, in a container that has no
 // network. The container's image has neither Go nor the source code.
 func TestArchive(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds an archive and runs a container")
-	}
+	needs.Minutes(t)
+	needs.Containers(t)
 	const image = "gossip"
 	if _, err := tools.Output(t.Context(), "docker", "image", "inspect", "--format", "{{.Id}}", image); err != nil {
-		if os.Getenv("CI") != "" {
-			t.Fatal(err)
-		}
 		t.Skip(err)
 	}
 	folder := t.TempDir()

@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"gossiprpc/internal/needs"
 	"gossiprpc/internal/xmlrpc"
 )
 
@@ -368,9 +369,8 @@ func TestBombsAsAnswers(t *testing.T) {
 // TestOddFiles uses a pipe as results file or config file. This once made a process hang, or start
 // threads without limit.
 func TestOddFiles(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs real processes")
-	}
+	needs.Seconds(t)
+	needs.Processes(t)
 	dir, err := build()
 	if err != nil {
 		t.Fatal(err)

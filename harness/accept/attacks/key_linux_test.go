@@ -18,6 +18,7 @@ import (
 	"gossiprpc/internal/admission"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
+	"gossiprpc/internal/needs"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
 )
@@ -221,9 +222,8 @@ func TestAChangeOfTheKey(t *testing.T) {
 }
 
 func TestAKeyOnTheCommandLine(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs real processes")
-	}
+	needs.Seconds(t)
+	needs.Processes(t)
 	dir, err := build()
 	if err != nil {
 		t.Fatal(err)

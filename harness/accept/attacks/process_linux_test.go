@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"gossiprpc/harness/backend/local"
+	"gossiprpc/internal/needs"
 	"gossiprpc/internal/xmlrpc"
 )
 
@@ -40,9 +41,8 @@ type process struct {
 // one that sets a limit.
 func start(t *testing.T, shell, program string, args ...string) process {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("runs real processes")
-	}
+	needs.Seconds(t)
+	needs.Processes(t)
 	dir, err := build()
 	if err != nil {
 		t.Fatal(err)

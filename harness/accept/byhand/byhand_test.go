@@ -12,6 +12,7 @@ import (
 
 	"gossiprpc/harness/backend/live"
 	"gossiprpc/internal/gossip"
+	"gossiprpc/internal/needs"
 	"gossiprpc/internal/wire/statesfile"
 )
 
@@ -26,9 +27,7 @@ const (
 
 // TestByHand types the commands of docs/BY-HAND.md into real terminals.
 func TestByHand(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes two minutes")
-	}
+	needs.Containers(t)
 	needsDocker(t)
 	text, err := os.ReadFile("../../../docs/BY-HAND.md")
 	if err != nil {
@@ -86,27 +85,23 @@ func TestByHand(t *testing.T) {
 // already use the names. In CI the test fails instead.
 func needsDocker(t *testing.T) {
 	t.Helper()
-	skip := t.Skip
-	if os.Getenv("CI") != "" {
-		skip = t.Fatal
-	}
 	if err := exec.CommandContext(t.Context(), "docker", "image", "inspect", "gossip").Run(); err != nil {
-		skip("no docker engine, or no image gossip (go tool mage image)")
+		t.Skip("no docker engine, or no image gossip (go tool mage image)")
 	}
 	if composeCommand() == "" {
-		skip("neither docker-compose nor docker compose")
+		t.Skip("neither docker-compose nor docker compose")
 	}
 	out, err := exec.CommandContext(t.Context(), "docker", "ps", "-a", "--format", "{{.Names}}").Output()
 	if err != nil {
 		t.Fatal(err)
 	}
 	if exec.CommandContext(t.Context(), "docker", "network", "inspect", "gossip-network").Run() == nil {
-		skip("docker-compose down first: there is a network gossip-network")
+		t.Skip("docker-compose down first: there is a network gossip-network")
 	}
 	for name := range strings.Lines(string(out)) {
 		for _, ours := range []string{"node1", "node2", "monitor-node", "provider-node", "flask-app", "gossiprpc_node"} {
 			if strings.HasPrefix(name, ours) {
-				skip("docker-compose down first: there is a container " + name)
+				t.Skip("docker-compose down first: there is a container " + name)
 			}
 		}
 	}

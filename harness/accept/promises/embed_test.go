@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"gossiprpc/harness/backend/local"
+	"gossiprpc/internal/needs"
 )
 
 // ownModule builds a program in testdata as a module of its own, and returns its path.
@@ -52,9 +53,8 @@ func TestJoins(t *testing.T) {
 
 // TestEmbed runs testdata/embed, which uses the packages that version feff13d had.
 func TestEmbed(t *testing.T) {
-	if testing.Short() {
-		t.Skip("compiles most of the project for the other module")
-	}
+	needs.Seconds(t)
+	needs.Processes(t)
 	embed := ownModule(t, "embed")
 	folder, monitor, provider := build(t), freePort(t), freePort(t)
 	start(t, program(folder, "provider"), []string{provider}, "--port", port(provider), "--version", "scrr")

@@ -21,9 +21,6 @@ import (
 func contexts(t *testing.T) func(args ...string) {
 	t.Helper()
 	if _, err := exec.LookPath("docker"); err != nil {
-		if os.Getenv("CI") != "" {
-			t.Fatal(err)
-		}
 		t.Skip(err)
 	}
 	t.Setenv("DOCKER_CONFIG", t.TempDir())

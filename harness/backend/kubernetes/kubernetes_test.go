@@ -12,6 +12,7 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/live"
+	"gossiprpc/internal/needs"
 )
 
 func spec(t *testing.T, nodes int) harness.ClusterSpec {
@@ -192,9 +193,8 @@ func TestTrouble(t *testing.T) {
 // TestLostMachine checks that the run ends when the connection to a machine is lost, unless the script
 // has ended the nodes of that machine.
 func TestLostMachine(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts many processes")
-	}
+	needs.Seconds(t)
+	needs.Processes(t)
 	useStandIn(t)
 	c := start(t, &Backend{}, spec(t, 4))
 	machines, err := c.Machines(t.Context())

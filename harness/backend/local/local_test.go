@@ -21,6 +21,7 @@ import (
 	"gossiprpc/harness/backend/live"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/internal/admission"
+	"gossiprpc/internal/needs"
 	"gossiprpc/internal/recording"
 	"gossiprpc/internal/wire"
 )
@@ -282,9 +283,8 @@ func runShipped(t *testing.T, o scenario.Options, name string) scenario.Outcome 
 }
 
 func TestWithoutMonitor(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes a quarter of a minute")
-	}
+	needs.Seconds(t)
+	needs.Processes(t)
 	b := &Backend{}
 	for _, name := range protocol.Choices() {
 		t.Run(name, func(t *testing.T) {

@@ -10,13 +10,16 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/scenario"
+	"gossiprpc/internal/needs"
 )
 
 // TestMemberlist plays a death, a partition, a cut of one link and a pause with members of memberlist.
 func TestMemberlist(t *testing.T) {
-	if testing.Short() || runtime.GOOS == "windows" {
-		t.Skip("takes half a minute")
+	if runtime.GOOS == "windows" {
+		t.Skip("needs a Unix shell and signals")
 	}
+	needs.Seconds(t)
+	needs.Processes(t)
 	o := scenario.DefaultOptions()
 	o.Backend, o.Protocol, o.Nodes, o.Runs = Memberlist{}, "swim", 4, t.TempDir()
 	out, err := scenario.Run(t.Context(), o, "memberlist.txt", []byte(`
@@ -53,6 +56,7 @@ expect alive node1..node5
 
 // TestMemberlistCannot checks that nothing starts if a script wants what memberlist has not.
 func TestMemberlistCannot(t *testing.T) {
+	needs.Seconds(t)
 	for want, change := range map[string]func(*harness.ClusterSpec){
 		"rr: memberlist runs SWIM only": func(s *harness.ClusterSpec) { s.Protocol, _ = protocol.ByName("rr") },
 		"no certificates":               func(s *harness.ClusterSpec) { s.TLS = true },

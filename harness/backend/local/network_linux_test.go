@@ -12,6 +12,7 @@ import (
 	"gossiprpc/harness/backend/cluster"
 	"gossiprpc/harness/backend/live"
 	"gossiprpc/harness/scenario"
+	"gossiprpc/internal/needs"
 )
 
 // TestRelays tests relays with real processes. First one node is cut off from all others, and a
@@ -19,9 +20,8 @@ import (
 // failed. A killed node must refuse calls through its relay, too. Finally all messages between
 // nodes are lost, and each node must suspect all others.
 func TestRelays(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes half a minute")
-	}
+	needs.Seconds(t)
+	needs.Processes(t)
 	script := `
 [!partition] expect dead node1
 [!loss] expect dead node1

@@ -19,6 +19,7 @@ import (
 	"gossiprpc/harness/backend/live"
 	"gossiprpc/harness/backend/local"
 	"gossiprpc/harness/tasks/tools"
+	"gossiprpc/internal/needs"
 	"gossiprpc/internal/recording"
 )
 
@@ -82,9 +83,10 @@ Host *
 func newRoom(t *testing.T) room {
 	t.Helper()
 	const server = "/usr/sbin/sshd"
-	if _, err := os.Stat(server); testing.Short() || err != nil && os.Getenv("CI") == "" {
-		t.Skip("needs openssh-server, and half a minute")
-	}
+	needs.Minutes(t)
+	needs.Processes(t)
+	_, err := os.Stat(server)
+	needs.Present(t, "openssh-server", err)
 	r := room{t.TempDir()}
 	ports, err := local.FreePorts(t.Context(), 1)
 	must(t, err)

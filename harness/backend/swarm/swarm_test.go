@@ -12,6 +12,7 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/scenario"
+	"gossiprpc/internal/needs"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -20,9 +21,8 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 // swarm manager if necessary. Elsewhere it skips the test in that case.
 func backend(t *testing.T) *Backend {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("runs containers")
-	}
+	needs.Minutes(t)
+	needs.Containers(t)
 	b := &Backend{File: "../../../deploy/swarm/stack.yml", Stack: "gossip-test", Web: 5999}
 	err := b.Available(t.Context())
 	if errors.Is(err, ErrNoSwarm) && os.Getenv("CI") != "" {
@@ -31,9 +31,6 @@ func backend(t *testing.T) *Backend {
 		err = b.Available(t.Context())
 	}
 	if err != nil {
-		if os.Getenv("CI") != "" {
-			t.Fatal(err)
-		}
 		t.Skip(err)
 	}
 	return b

@@ -9,6 +9,7 @@ import (
 	"gossiprpc/harness/faults"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
+	"gossiprpc/internal/needs"
 )
 
 // TestScript checks that the script of a passing plan is a passing scenario.
@@ -76,10 +77,8 @@ func TestManySidesNeedNoExcuse(t *testing.T) {
 
 // TestLibrary plays the library's small worlds of four members with up to two steps.
 func TestLibrary(t *testing.T) {
-	s := Scope{Detector: faults.Detector{Protocol: "library"}, Nodes: []int{4}, Steps: 2, Seed: 1, Folder: t.TempDir()}
-	if testing.Short() {
-		s.Steps = 1
-	}
+	s := Scope{Detector: faults.Detector{Protocol: "library"}, Nodes: []int{4}, Seed: 1, Folder: t.TempDir()}
+	s.Steps = needs.BySize(1, 2)
 	var out strings.Builder
 	if err := Run(t.Context(), &out, s); err != nil {
 		t.Errorf("%v:\n%s", err, out.String())

@@ -8,20 +8,21 @@ import (
 
 	"gossiprpc/harness/faults"
 	"gossiprpc/harness/tasks/terminal"
+	"gossiprpc/internal/needs"
 )
 
-// TestSmallWorlds plays the part of chaos:small that CI covers: all plans of one or two steps.
+// TestSmallWorlds plays a part of chaos:small: all plans of one step, or in test:all of two steps.
 func TestSmallWorlds(t *testing.T) {
 	var out strings.Builder
-	o := Scope{Nodes: []int{1, 2, 3, 4}, Steps: 2, Seed: 1, Folder: t.TempDir()}
-	if testing.Short() {
-		o.Nodes = []int{1, 2}
+	o := Scope{
+		Nodes: needs.BySize([]int{1, 2, 3}, []int{1, 2, 3, 4}), Steps: needs.BySize(1, 2), Seed: 1,
+		Folder: t.TempDir(),
 	}
 	if err := Run(t.Context(), &out, o); err != nil {
 		t.Errorf("%v\n%s", err, out.String())
 	}
 	o.Agree = true
-	if !testing.Short() { // one protocol takes as long as the rest of this test may
+	if o.Steps > 1 { // one protocol takes as long as the rest of this test may
 		o.Protocol, o.Nodes = "brr", []int{2, 3}
 	}
 	if err := Run(t.Context(), &out, o); err != nil {

@@ -20,6 +20,7 @@ import (
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/tasks/terminal"
 	"gossiprpc/internal/gossip"
+	"gossiprpc/internal/needs"
 )
 
 func TestChoose(t *testing.T) {
@@ -230,9 +231,11 @@ func TestMemberlistIsRefusedAtOnce(t *testing.T) {
 
 // TestInRealTime measures memberlist and a protocol as processes, with loss and with a slow node.
 func TestInRealTime(t *testing.T) {
-	if testing.Short() || runtime.GOOS != "linux" {
-		t.Skip("starts clusters that lose messages")
+	if runtime.GOOS != "linux" {
+		t.Skip("needs Linux")
 	}
+	needs.Seconds(t)
+	needs.Processes(t)
 	folder := t.TempDir()
 	var out strings.Builder
 	flags := strings.Fields("--nodes=4 --repeat=1 --calm=2s --heartbeat=200ms --gossip=400ms --fail=2s " +

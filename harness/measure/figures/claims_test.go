@@ -12,6 +12,7 @@ import (
 	"gossiprpc/harness/sim"
 	"gossiprpc/harness/tasks/terminal"
 	"gossiprpc/internal/gossip"
+	"gossiprpc/internal/needs"
 )
 
 func setting(t *testing.T, name string, n int) measure.Trial {
@@ -92,6 +93,7 @@ func TestRandomDetection(t *testing.T) {
 // TestLoad checks that each node makes one call in each interval at any size, like SWIM and van
 // Renesse's gossip, and that the bytes grow with n, as the digest does.
 func TestLoad(t *testing.T) {
+	needs.Seconds(t)
 	for _, name := range protocol.Names() {
 		var perEntry [2]float64
 		for i, n := range []int{16, 64} {
@@ -112,6 +114,7 @@ func TestLoad(t *testing.T) {
 // nodes there too, although the protocol ignores it. With uniform draws, news reaches all nodes in
 // log2 n + ln n rounds, plus a constant (Pittel, 1987). Our nodes draw no node twice within T_fail.
 func TestPushSpread(t *testing.T) {
+	needs.Minutes(t)
 	const n, runs = 64, 30
 	var rounds []float64
 	for seed := range uint64(runs) {
@@ -152,11 +155,11 @@ func reached(w *sim.World, of gossip.Address, generation, heartbeat int32) bool 
 	return true
 }
 
-// TestFreshness compares both rules at 8 and 32 nodes, with and without loss between nodes. Without
-// loss no verdict may be wrong, and detection by emission may not be slower than by arrival.
+// TestFreshness compares both rules at 8 and 32 nodes, with and without loss between nodes. No verdict
+// may be wrong, and detection by emission may not be slower than by arrival. Under loss, its observers err more.
 func TestFreshness(t *testing.T) {
 	for _, name := range []string{"rr", "brr", "scrr"} {
-		for _, n := range []int{8, 32} {
+		for _, n := range needs.BySize([]int{8}, []int{8, 32}) {
 			for _, loss := range []float64{0, 0.1} {
 				var by [2]*measure.Series
 				for _, rule := range bothRules {
@@ -168,13 +171,17 @@ func TestFreshness(t *testing.T) {
 						"%d wrong verdicts in %.1f node-hours",
 						name, n, loss, rule, q.Mean(history.Verdict), 100*(1-q.Mean(observers.accuracy).Mean),
 						q.Count(mistakes), q.Sum(verdicts.hours))
-					if loss == 0 && (q.Count(mistakes) > 0 || q.Sum(history.Missed) > 0) {
-						t.Errorf("%s, %d nodes, %v: %d wrong verdicts, %d deaths not found, without loss", name, n, rule,
+					if q.Count(mistakes) > 0 || q.Sum(history.Missed) > 0 {
+						t.Errorf("%s, %d nodes, loss %g, %v: %d wrong verdicts, %d deaths not found", name, n, loss, rule,
 							q.Count(mistakes), int(q.Sum(history.Missed)))
 					}
 				}
-				if a, e := by[0].Mean(history.Verdict), by[1].Mean(history.Verdict); loss == 0 && e.Mean > a.Mean+0.1 {
-					t.Errorf("%s, %d nodes: by emission in %v s, by arrival in %v s", name, n, e, a)
+				if a, e := by[0].Mean(history.Verdict), by[1].Mean(history.Verdict); e.Mean > a.Mean+0.1 {
+					t.Errorf("%s, %d nodes, loss %g: by emission in %v s, by arrival in %v s", name, n, loss, e, a)
+				}
+				if a, e := by[0].Mean(observers.accuracy), by[1].Mean(observers.accuracy); loss > 0 && e.Mean >= a.Mean {
+					t.Errorf("%s, %d nodes, loss %g: observers are right for %v by emission, and only %v by arrival",
+						name, n, loss, e, a)
 				}
 			}
 		}

@@ -14,6 +14,7 @@ import (
 	"gossiprpc/harness/measure"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/gossip"
+	"gossiprpc/internal/needs"
 )
 
 // detectorSizes returns the numbers of nodes in DETECTOR_SIZES, such as "8,32,128", or else 8 and 32.
@@ -37,6 +38,7 @@ func detectorSizes(t *testing.T) []int {
 // TestDetectors compares the timeout with phi, by emission and with the same seeds. With phi, observers
 // must be right nearly all the time.
 func TestDetectors(t *testing.T) {
+	needs.Seconds(t)
 	rules := []detector.Settings{{}, {Rule: detector.Phi, Threshold: 1}, {Rule: detector.Phi, Threshold: 2}}
 	for _, name := range []string{"random", "rr", "brr"} {
 		for _, n := range detectorSizes(t) {

@@ -23,6 +23,7 @@ import (
 	"gossiprpc/harness/measure"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks/settings"
+	"gossiprpc/internal/needs"
 )
 
 var update = flag.Bool("update", false, "rewrite golden files")
@@ -131,9 +132,7 @@ func TestCompare(t *testing.T) {
 
 // TestMake runs the whole target with the smallest settings.
 func TestMake(t *testing.T) {
-	if testing.Short() {
-		t.Skip("some seconds")
-	}
+	needs.Seconds(t)
 	s := DefaultOptions()
 	s.Folder, s.Runs, s.Sizes, s.CaseNodes = t.TempDir(), 1, []int{4, 8}, []int{8}
 	s.small = true

@@ -12,13 +12,13 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/tasks/terminal"
+	"gossiprpc/internal/needs"
 )
 
 // TestPrograms has both programs find a death among four members.
 func TestPrograms(t *testing.T) {
-	if testing.Short() {
-		t.Skip("measures real processes")
-	}
+	needs.Minutes(t)
+	needs.Processes(t)
 	t.Chdir("../../..")
 	for _, name := range []string{"memberlist", "ourmembers"} {
 		programs := t.TempDir()

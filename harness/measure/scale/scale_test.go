@@ -22,15 +22,15 @@ import (
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/tasks/terminal"
+	"gossiprpc/internal/needs"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // TestASmallRun runs all steps with 12 nodes in 2 processes.
 func TestASmallRun(t *testing.T) {
-	if testing.Short() {
-		t.Skip("measures real processes")
-	}
+	needs.Minutes(t)
+	needs.Processes(t)
 	spec, _ := protocol.ByName("brr")
 	programs, err := local.Build(t.Context())
 	if err != nil {

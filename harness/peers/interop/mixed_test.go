@@ -11,6 +11,7 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/scenario"
+	"gossiprpc/internal/needs"
 )
 
 // TestMixed runs every mix with two of the protocols, and every protocol with at least two mixes. The
@@ -21,9 +22,8 @@ func TestMixed(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("no signals there")
 	}
-	if testing.Short() {
-		t.Skip("takes minutes")
-	}
+	needs.Minutes(t)
+	needs.Processes(t)
 	needPython(t)
 	for i, mix := range Mixes() {
 		for j, spec := range protocol.All() {

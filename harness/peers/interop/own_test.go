@@ -12,6 +12,7 @@ import (
 	"gossiprpc/harness/backend/own"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/watch/replay"
+	"gossiprpc/internal/needs"
 )
 
 // runOwn runs a script on a cluster in which a command with slots starts every second node. These nodes
@@ -51,9 +52,8 @@ func TestOwnNodeWithAWrongName(t *testing.T) {
 // TestOwnNodes runs a cluster with the Python node as if a user had written it: half of the nodes are
 // started by a command with slots. A shell and the program that it starts must die together.
 func TestOwnNodes(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes 20 seconds")
-	}
+	needs.Seconds(t)
+	needs.Processes(t)
 	out := runOwn(t, "{host}", `machines 2
 cluster 4 $PROTOCOL
 await joined

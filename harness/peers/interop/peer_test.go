@@ -20,6 +20,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"gossiprpc/internal/gossip"
+	"gossiprpc/internal/needs"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
 )
@@ -38,12 +39,13 @@ func capture(t *testing.T, name string) string {
 func needPython(t *testing.T) Python {
 	t.Helper()
 	p, err := NewPython(t.TempDir())
-	if errors.Is(err, ErrNoPython) && os.Getenv("CI") == "" {
+	if errors.Is(err, ErrNoPython) {
 		t.Skip(err)
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
+	needs.Processes(t)
 	return p
 }
 

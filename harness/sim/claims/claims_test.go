@@ -9,6 +9,7 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/sim"
+	"gossiprpc/internal/needs"
 )
 
 func spec(t *testing.T, name string) protocol.Spec {
@@ -97,9 +98,7 @@ func TestUntouched(t *testing.T) {
 // failed and must find the dead nodes within the bound (docs/DECISIONS.md, decision 2).
 // CLAIM_RUNS sets the number of runs.
 func TestHalfDies(t *testing.T) {
-	if testing.Short() {
-		t.Skip("simulates hours")
-	}
+	needs.Minutes(t)
 	runs := 30
 	if n := os.Getenv("CLAIM_RUNS"); n != "" {
 		if err := json.Unmarshal([]byte(n), &runs); err != nil {
@@ -174,6 +173,9 @@ func TestNeighboursDie(t *testing.T) {
 		{"brr", 64, 32, 2},
 		{"scrr", 32, 16, 5},
 	} {
+		if c.nodes > needs.BySize(16, 64) {
+			continue
+		}
 		s := spec(t, c.name)
 		config := sim.DefaultConfig(s)
 		config.Nodes = c.nodes

@@ -9,6 +9,7 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/gossip"
+	"gossiprpc/internal/needs"
 )
 
 // dieSilently kills nodes and cuts them off, like a power cut. Calls to them time out
@@ -105,9 +106,12 @@ func TestSilentDeaths(t *testing.T) {
 			{32, 16, 10},
 			{64, 32, 2},
 		} {
+			if c.nodes > needs.BySize(32, 64) {
+				continue
+			}
 			for _, neighbours := range []bool{true, false} {
 				slowest := time.Duration(0)
-				for seed := range c.seeds {
+				for seed := range min(c.seeds, needs.BySize[uint64](1, 20)) {
 					d := silentDeaths{c.nodes, c.deaths, neighbours, seed + 1}
 					r, err := d.measure(s)
 					if err != nil {

@@ -9,6 +9,7 @@ import (
 	"gossiprpc/gossipnode/swim"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/gossip"
+	"gossiprpc/internal/needs"
 )
 
 func groupOf(t *testing.T, nodes int, seed uint64, lifeguard bool, hooks sim.GroupHooks) *sim.Group {
@@ -27,6 +28,7 @@ func groupOf(t *testing.T, nodes int, seed uint64, lifeguard bool, hooks sim.Gro
 // TestSwimFirstDetection checks how many periods pass until the first member notices a death: e/(e-1) on
 // average (SWIM, 3.1). The death comes just before a period, and the paper counts whole ones.
 func TestSwimFirstDetection(t *testing.T) {
+	needs.Seconds(t)
 	const runs = 400
 	var sum float64
 	for seed := range uint64(runs) {
@@ -112,6 +114,7 @@ func falseDeaths(t *testing.T, lifeguard bool) int {
 // TestLifeguard checks that Lifeguard prevents most false failures by slow members. Its authors saw them
 // fall to less than a fiftieth over all their experiments (arXiv:1707.00788v1).
 func TestLifeguard(t *testing.T) {
+	needs.Seconds(t)
 	with, without := falseDeaths(t, true), falseDeaths(t, false)
 	t.Logf("%d false verdicts with Lifeguard, %d without", with, without)
 	if without < 100 || with*20 > without {

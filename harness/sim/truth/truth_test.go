@@ -8,6 +8,7 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/sim"
+	"gossiprpc/internal/needs"
 )
 
 // seeds returns the number of runs for each row, which TRUTH_SEEDS can set. The tables in
@@ -47,9 +48,7 @@ func each(t *testing.T, sizes []int, seeds int, do func(c sim.Config) (Outcome, 
 // TestDeafMonitor checks that a monitor that is cut off or paused declares no live node
 // failed and ends no test case.
 func TestDeafMonitor(t *testing.T) {
-	if testing.Short() {
-		t.Skip("simulates hours")
-	}
+	needs.Minutes(t)
 	for _, f := range []Fault{CutOff, Stopped} {
 		t.Run(string(f), func(t *testing.T) {
 			for name, outcomes := range each(t, []int{8, 16, 32}, seeds(t, 4), func(c sim.Config) (Outcome, error) {
@@ -66,9 +65,7 @@ func TestDeafMonitor(t *testing.T) {
 // TestLossEverywhere checks that at most a thousandth of node-time has a wrong verdict
 // when up to a fifth of all messages is lost.
 func TestLossEverywhere(t *testing.T) {
-	if testing.Short() {
-		t.Skip("simulates hours")
-	}
+	needs.Minutes(t)
 	for name, share := range map[string]float64{"5 %": 0.05, "10 %": 0.1, "20 %": 0.2} {
 		t.Run(name, func(t *testing.T) {
 			for name, outcomes := range each(t, []int{8, 16, 32}, seeds(t, 3), func(c sim.Config) (Outcome, error) {
@@ -97,7 +94,7 @@ func TestOrdinaryDeaths(t *testing.T) {
 		{"three quarters", func(n int) int { return 3 * n / 4 }, 2},
 	} {
 		t.Run(d.name, func(t *testing.T) {
-			each(t, []int{8, 16, 32}, seeds(t, 4), func(c sim.Config) (Outcome, error) {
+			each(t, []int{8, 16, 32}, seeds(t, needs.BySize(1, 4)), func(c sim.Config) (Outcome, error) {
 				deaths := d.deaths(c.Nodes)
 				limit := d.bounds * c.DetectionBound(c.Nodes, deaths)
 				o, err := Die(c, deaths, 0, limit)

@@ -10,14 +10,14 @@ import (
 
 	"golang.org/x/mod/module"
 	"golang.org/x/mod/zip"
+
+	"gossiprpc/internal/needs"
 )
 
 // TestInstall installs the program by the module's public address, from a module proxy in a folder, and
 // plays the demo.
 func TestInstall(t *testing.T) {
-	if testing.Short() {
-		t.Skip("compiles the project under another name")
-	}
+	needs.Minutes(t)
 	version := module.Version{Path: "example.org/you/lab", Version: "v0.1.0"}
 	tree := copyOf(t, "../../..")
 	p := publication{t.Context(), tree}

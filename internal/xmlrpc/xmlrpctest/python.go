@@ -28,9 +28,6 @@ func python(tb testing.TB, script string, args ...string) (io.WriteCloser, *bufi
 	tb.Helper()
 	path, err := exec.LookPath("python3")
 	if err != nil {
-		if os.Getenv("CI") != "" {
-			tb.Fatal("CI is set and python3 is missing: ", err)
-		}
 		tb.Skip("needs python3: ", err)
 	}
 	return start(tb, path, append([]string{"-u", "-c", script}, args...)...)

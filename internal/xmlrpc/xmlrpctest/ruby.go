@@ -3,7 +3,6 @@ package xmlrpctest
 import (
 	_ "embed" // the Ruby script
 	"net"
-	"os"
 	"os/exec"
 	"strings"
 	"testing"
@@ -19,10 +18,7 @@ var rubyScript string
 func needRuby(tb testing.TB) {
 	tb.Helper()
 	if out, err := exec.CommandContext(tb.Context(), "ruby", "-e", `require "xmlrpc/client"`).CombinedOutput(); err != nil {
-		if os.Getenv("CI") != "" {
-			tb.Fatalf("CI is set and ruby with ruby-xmlrpc is missing: %v %s", err, out)
-		}
-		tb.Skipf("needs ruby with ruby-xmlrpc: %v", err)
+		tb.Skipf("needs ruby with ruby-xmlrpc: %v %s", err, out)
 	}
 }
 

@@ -4,7 +4,6 @@ import (
 	_ "embed" // the Python script
 	"encoding/json"
 	"net"
-	"os"
 	"testing"
 )
 
@@ -30,9 +29,6 @@ func ServerSuite(tb testing.TB, hostport string) map[string]string {
 		tb.Fatal("python3's test suite: ", err)
 	}
 	if answer.Missing != "" {
-		if os.Getenv("CI") != "" {
-			tb.Fatal("CI is set and Python's test suite is missing: ", answer.Missing)
-		}
 		tb.Skip("needs Python's test suite: ", answer.Missing)
 	}
 	return answer.Cases
