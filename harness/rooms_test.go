@@ -34,7 +34,7 @@ var rooms = []room{
 	{"internal/consensus", "internal/gossip internal/machine", "", true},
 	{"internal/consensus/transcript", "internal/consensus internal/gossip internal/machine", "*", false},
 	{"internal/host", "internal/machine internal/regular internal/wire internal/xmlrpc", "", false},
-	{"internal/property", "", "pgregory.net/rapid", false},
+	{"internal/property", "internal/needs", "pgregory.net/rapid", false},
 	{"internal/needs", "", "", false},
 	{"internal/recording", "internal/gossip internal/machine", "", false},
 	{"internal/viewer", "internal/gossip", "", false},
@@ -313,7 +313,7 @@ var rooms = []room{
 	{"harness/accept/attacks", "", "", false},
 	{
 		"harness/measure/bench",
-		"harness harness/backend/child harness/peers/interop harness/backend/local harness/tasks/settings harness/tasks/terminal harness/measure/usage " +
+		"harness harness/backend/child harness/peers/interop harness/backend/local harness/tasks harness/tasks/settings harness/tasks/terminal harness/measure/usage " +
 			"gossipnode/protocol internal/gossip internal/machine internal/wire internal/xmlrpc",
 		"github.com/kolo/xmlrpc", false,
 	},
