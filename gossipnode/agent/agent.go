@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"math"
 	"net"
 	"time"
 
@@ -41,6 +42,8 @@ type Config struct {
 	KnownMeta func(member gossip.Address, generation int32) (string, bool)
 	// MetaChanged takes new metadata of another member: see [Agent.ChangeMeta]. Optional.
 	MetaChanged func(context.Context, wire.MetaChange) error
+	// MetaValue returns the latest metadata of a member in the given generation: see [Agent.MetaValuesOf]. Optional.
+	MetaValue func(member gossip.Address, generation int32) (wire.MetaValue, bool)
 }
 
 // Agent is one node process. Its methods may be called from any goroutine.
@@ -68,13 +71,16 @@ func New(c Config) (*Agent, error) {
 	if c.MetaChanged != nil {
 		wire.OfferMetaChange(a.methods, a.metaChanged)
 	}
+	if c.MetaValue != nil {
+		wire.OfferMetaValues(a.methods, c.MetaValue)
+	}
 	options := xmlrpc.DefaultClientOptions()
 	options.Timeout = max(2*c.Timing.Gossip, time.Second) // the machine gives each call its own timeout
 	options.Dial, options.Logger = c.Dial, c.Logger
 	options.MaxBody, options.Memory = c.Server.MaxBody, c.Server.Memory
 	if c.Quiet {
 		wire.OfferSummary(a.methods, a)
-		options.Brief = true
+		options.Brief, options.KeepNames = true, math.MaxInt64 // a calm node looks up no name for days
 		options.Timeout = max(options.Timeout, 2*c.Timing.Fail, c.Stall)
 		options.IdleTimeout = min(options.IdleTimeout, c.Timing.Fail) // only the successor's connection stays open
 	}
@@ -149,6 +155,11 @@ func (a *Agent) Receive(ctx context.Context, from gossip.Address, m gossip.Messa
 // Awaits returns why the node is not settled, or "" if it is. It implements [wire.SettledHandler].
 func (a *Agent) Awaits(ctx context.Context) (string, error) {
 	return host.Look(ctx, a.host, func(time.Time) string { return a.node.Awaits() })
+}
+
+// LookUp looks up the host of a peer, so that the node can call the peer if the name server fails later.
+func (a *Agent) LookUp(ctx context.Context, peer gossip.Address) error {
+	return a.peers.LookUp(ctx, string(peer))
 }
 
 // Console passes typed lines to the node until lines is closed or ctx ends.

@@ -29,6 +29,11 @@ func (a *Agent) MetasOf(ctx context.Context, peer gossip.Address, wanted gossip.
 	return wire.Node{Client: a.servers, HostPort: string(peer)}.Metas(ctx, wanted)
 }
 
+// MetaValuesOf asks a peer for the latest metadata of the wanted members.
+func (a *Agent) MetaValuesOf(ctx context.Context, peer gossip.Address, wanted gossip.Digest) (wire.MetaValues, error) {
+	return wire.Node{Client: a.servers, HostPort: string(peer)}.MetaValues(ctx, wanted)
+}
+
 // ChangeMeta tells a peer of new metadata.
 func (a *Agent) ChangeMeta(ctx context.Context, peer gossip.Address, c wire.MetaChange) error {
 	c.From = a.config.Self

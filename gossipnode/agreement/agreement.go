@@ -36,6 +36,8 @@ type Config struct {
 	Recover time.Duration
 	// Second makes a suspicion wait for a second member's accusation.
 	Second bool
+	// Witness makes a verdict wait until the node has opened a connection to some member: see [State.Witnesses].
+	Witness bool
 }
 
 // State is what one node knows of the members, and its verdicts. It is not safe for concurrent use.
@@ -48,6 +50,7 @@ type State struct {
 	now      time.Time
 	slept    time.Time // when the node last began to stand still
 	woke     time.Time // when the node last went on after it had stood still
+	dialed   time.Time // start of the latest knock that was accepted
 	stirred  time.Time // see CalmSince
 	stale    *member   // the member with the oldest news, if this heartbeat is to call it
 	checked  time.Time // when stale was last set
@@ -94,7 +97,10 @@ type Unanswered struct {
 }
 
 // Accepted says that a member's machine has accepted a knock: see [State.WantsKnock].
-type Accepted struct{ Node gossip.Address }
+type Accepted struct {
+	Node   gossip.Address
+	Called time.Time // when the knock began
+}
 
 // Forget drops a member that the node no longer knows.
 type Forget struct{ Node gossip.Address }
@@ -129,6 +135,7 @@ func (s *State) Step(now time.Time, in Input) []Event {
 	case Unanswered:
 		s.unanswered(in)
 	case Accepted:
+		s.dialed = latest(s.dialed, in.Called)
 		if m := s.members[in.Node]; m != nil {
 			m.acceptedAt = now
 		}

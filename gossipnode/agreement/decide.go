@@ -78,7 +78,7 @@ func (s *State) seconded(m *member) bool {
 // A wait longer than T_fail ends with new votes, because the node may have been cut off meanwhile.
 func (s *State) failed(m *member, open bool) bool {
 	t := &m.silence
-	if !open || !s.agreed(m, t.since) {
+	if !open || !s.witnessed(m) || !s.agreed(m, t.since) {
 		t.agreedAt = time.Time{}
 		return false
 	}

@@ -46,8 +46,9 @@ func (m *member) ended() bool { return m.status == Dead || m.status == Gone }
 // active reports whether the member has given a sign of life, and has not ended since.
 func (m *member) active() bool { return m.proven && !m.ended() }
 
-// votes reports whether the member is active and decides by itself.
-func (m *member) votes() bool { return m.decides && m.active() }
+// votes reports whether the member decides by itself, and is active or recovering. Without the votes of recovering
+// members, a healthy majority might be too few for a verdict.
+func (m *member) votes() bool { return m.decides && (m.active() || m.recovering()) }
 
 func (s *State) admit(a gossip.Address) *member {
 	self := a == s.config.Self

@@ -101,6 +101,34 @@ func (s *State) WantsKnock(late Unanswered) bool {
 		late.Called.After(m.aliveAt) && (!late.Routine || !s.excused(m))
 }
 
+// Witnesses returns the responsive members if a verdict needs a knock at one of them, and otherwise nil.
+//
+// A full conntrack table or a failed name server lets no new connection through, while open ones still carry
+// accusations. Calls in vain then say nothing about a member.
+func (s *State) Witnesses() (all []gossip.Address) {
+	if !slices.ContainsFunc(s.sorted, func(m *member) bool {
+		return m.active() && m.silent() && !s.witnessed(m) && s.seconded(m)
+	}) {
+		return nil
+	}
+	for _, m := range s.sorted {
+		if m.address != s.config.Self && m.votes() && !m.silent() {
+			all = append(all, m.address)
+		}
+	}
+	return all
+}
+
+// witnessed reports whether the node has opened a connection since m fell silent, or needs no witness. One of two
+// members has none.
+func (s *State) witnessed(m *member) bool {
+	if !s.config.Witness || !s.dialed.Before(m.silence.since) {
+		return true
+	}
+	_, of := s.quorum()
+	return of <= 2
+}
+
 // accepts reports whether the member's machine has accepted a knock since the member's last sign of life.
 func (m *member) accepts() bool { return m.acceptedAt.After(m.aliveAt) }
 

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/agent"
+	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/gossipnode/process"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/gossip"
@@ -247,10 +248,13 @@ func (c Config) cluster(l net.Listener) (*Cluster, error) {
 	server := xmlrpc.DefaultServerOptions()
 	server.Logger, server.Memory = log, xmlrpc.NewMemory(xmlrpc.DefaultMemory)
 	members := newTable(Member{Name: string(self), State: Joined, Since: time.Now(), Meta: c.Meta})
-	cluster := &Cluster{config: c, name: string(self), events: make(chan Event), log: log, members: members}
+	cluster := &Cluster{
+		config: c, name: string(self), events: make(chan Event), log: log, members: members,
+		started: make(chan gossip.Address, agreement.MaxMembers),
+	}
 	cluster.agent, err = agent.New(agent.Config{
 		Config: node, Server: server, Dial: c.Dial, Logger: log, Gate: gate,
-		Meta: c.Meta, KnownMeta: members.knownMeta, MetaChanged: cluster.metaChanged,
+		Meta: c.Meta, KnownMeta: members.firstValue, MetaValue: members.value, MetaChanged: cluster.metaChanged,
 	})
 	if err != nil {
 		return nil, err

@@ -24,6 +24,8 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/agent"
+	"gossiprpc/gossipnode/agreement"
+	"gossiprpc/internal/gossip"
 )
 
 // Cluster is a cluster as seen by this program, which is one of its members. Its methods may be
@@ -34,6 +36,7 @@ type Cluster struct {
 	agent   *agent.Agent
 	members *table
 	events  chan Event
+	started chan gossip.Address // members whose host is still to be looked up
 	log     *slog.Logger
 
 	running context.Context // ends with the membership
@@ -74,9 +77,9 @@ func start(ctx context.Context, c Config) (*Cluster, error) {
 	}
 	cluster.work.Go(func() { cluster.serve(l) })
 	cluster.work.Go(cluster.report)
-	for range greeters {
-		cluster.work.Go(cluster.greet)
-		cluster.work.Go(cluster.announce)
+	cluster.work.Go(cluster.shareMeta)
+	if c.Dial == nil {
+		cluster.work.Go(cluster.lookUp)
 	}
 	return cluster, nil
 }
@@ -85,6 +88,38 @@ func start(ctx context.Context, c Config) (*Cluster, error) {
 func (c *Cluster) serve(l net.Listener) {
 	defer c.stop()
 	c.err = c.agent.Run(c.running, l)
+}
+
+// heard takes a verdict of the node, which waits for it.
+func (c *Cluster) heard(e agreement.Event) {
+	switch e.Kind {
+	case agreement.Full, agreement.Forgotten:
+		c.log.Warn(e.String(), "member", c.name)
+	case agreement.Joined, agreement.Returned, agreement.Restarted:
+		select {
+		case c.started <- e.Node:
+		default: // the first call to the member looks it up
+		}
+	}
+	if state, ok := states[e.Kind]; ok {
+		c.members.note(Member{Name: string(e.Node), State: state, Since: e.At}, e.Generation)
+	}
+}
+
+// lookUp looks up the host of each new process, one in a gossip interval. A calm member calls few others, and would
+// have no address for the rest if the name server failed.
+func (c *Cluster) lookUp() {
+	for {
+		select {
+		case peer := <-c.started:
+			if err := c.agent.LookUp(c.running, peer); err != nil {
+				c.log.Debug("host not looked up", "member", c.name, "peer", peer, "err", err)
+			}
+			c.wait(c.running, time.After(c.config.timing().Gossip))
+		case <-c.running.Done():
+			return
+		}
+	}
 }
 
 // meet waits until another member is known. It returns an error if ctx or the membership ends first.
@@ -128,6 +163,23 @@ func (c *Cluster) Name() string { return c.name }
 // that failed or left are dropped after a day.
 func (c *Cluster) Members() []Member { return c.members.all() }
 
+// Health says how well a member is connected. Programs can export it as a metric.
+type Health struct {
+	CutOff bool // the member hears fewer than half of the members, and declares nobody failed
+	Hears  int  // members that it has not called in vain for Fail, itself included
+	Of     int  // members that have not failed or left, itself included
+}
+
+// Health returns the member's health. A member that has ended is cut off, and hears nobody.
+func (c *Cluster) Health() Health {
+	v, err := c.agent.Vitals(c.running)
+	if err != nil || v.Verdicts == nil {
+		return Health{CutOff: true}
+	}
+	// Before its first heartbeat the node does not count itself.
+	return Health{CutOff: v.Verdicts.CutOff, Hears: max(v.Verdicts.Hears, 1), Of: max(v.Verdicts.Of, 1)}
+}
+
 // Events returns the channel that tells of changes of other members, beginning with those that this
 // member met when it joined. All calls return the same channel. It is closed when the membership
 // ends.
@@ -137,14 +189,10 @@ func (c *Cluster) Members() []Member { return c.members.all() }
 func (c *Cluster) Events() <-chan Event { return c.events }
 
 // Leave tells the other members that this one leaves, so that nobody takes it for a failure, and ends
-// the membership. It returns an error if ctx ends first. The membership has ended then, too.
+// the membership. It returns nil when a member that stays has the news, or when no other member runs. It returns
+// an error if ctx ends first, or if no member answers within Stall. The membership has ended then, too.
 func (c *Cluster) Leave(ctx context.Context) error {
-	// The others tell the processes of a member apart by the second in which each began. In that
-	// second nobody can leave, or they would not notice if it joined again. If the clock has been set
-	// back, that second seems to be far ahead.
-	if v, err := c.agent.Vitals(ctx); err == nil {
-		c.wait(ctx, time.After(min(time.Until(time.Unix(int64(v.Generation)+1, 0)), time.Second)))
-	}
+	c.flushMeta(ctx)
 	c.agent.Leave(ctx)
 	c.wait(ctx, nil)
 	return errors.Join(ctx.Err(), c.Close())

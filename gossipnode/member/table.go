@@ -11,57 +11,66 @@ import (
 
 // table holds the latest state of each member, and which of them the program has not read yet.
 type table struct {
-	changed chan struct{} // signals a change; has a buffer of one
-	asks    chan struct{} // signals a new question to the greeters
-	untold  chan struct{} // signals to the announcers that a member may lack this one's metadata
-	met     chan struct{} // closed when another member is known to run
+	// The signals have a buffer of one.
+	changed   chan struct{} // the program has a change to read
+	outOfStep chan struct{} // an exchange of metadata may be due
+	exchanged chan struct{} // the result of allTold may have changed
+	met       chan struct{} // closed when another member is known to run
 
-	mu        sync.Mutex
-	members   map[string]*entry
-	unread    []string // members with unread changes, the longest unread first
-	nextPrune time.Time
+	mu                   sync.Mutex
+	self                 *entry
+	members              map[string]*entry
+	unread               []string // members with unread changes, the longest unread first
+	nextPrune            time.Time
+	exchanges, questions int // under way; a question is an exchange that asks
 }
 
 type entry struct {
-	Member
-	question   *question // later news that waits for metadata; nil: none
-	final      bool      // first is that of the last process with this generation
-	generation int32
-	steps      int // number of changes
-	read       int // number of the last change that the program has read
-
-	first       string          // metadata with which that process began
-	running     int32           // generation of the latest news
-	update      wire.MetaChange // the member's latest change: see setmeta.go
-	toldVersion int64           // of the last change of this member that it has taken
-	nextTelling time.Time
+	Member // as the program gets it
+	*incarnation
+	waiting Member // later news that waits for metadata; zero: none
+	steps   int    // number of changes
+	read    int    // number of the last change that the program has read
 }
 
 func newTable(self Member) *table {
+	own := &entry{Member: self, incarnation: &incarnation{value: wire.MetaValue{Meta: self.Meta}}}
 	return &table{
-		changed: make(chan struct{}, 1), asks: make(chan struct{}, greeters), met: make(chan struct{}),
-		untold: make(chan struct{}, greeters), members: map[string]*entry{self.Name: {Member: self}},
+		changed: make(chan struct{}, 1), outOfStep: make(chan struct{}, 1), exchanged: make(chan struct{}, 1),
+		met: make(chan struct{}), self: own, members: map[string]*entry{self.Name: own},
 	}
 }
 
 // note records news of a member in the given generation. If the member runs and its metadata is missing, the
-// program gets the news later: see greet.go.
+// program gets the news later: see incarnation.go.
 func (t *table) note(m Member, generation int32) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	e := t.members[m.Name]
-	if e == nil {
+	switch {
+	case e == nil && m.State == Left: // a stranger
+		return
+	case e == nil:
 		t.prune(time.Now())
 		e = &entry{}
 		t.members[m.Name] = e
+	case m.State == Joined && e.State != 0: // the node forgets members earlier than the table
+		m.State = Returned
 	}
-	m.Meta, e.question, e.running, e.toldVersion = e.Meta, nil, generation, 0
-	if !m.Alive() || e.final && e.generation == generation {
+	if e.incarnation == nil || e.generation != generation {
+		e.incarnation = &incarnation{generation: generation, met: time.Now()}
+	}
+	if e.waiting = m; !m.Alive() || e.certainty != missing {
 		t.change(e, m)
-		return
 	}
-	e.question = &question{Member: m, generation: generation, began: time.Now()}
-	signal(t.asks)
+	signal(t.outOfStep)
+	signal(t.exchanged)
+}
+
+func (t *table) alive(name string) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.members[name] != nil && t.members[name].Alive()
 }
 
 // signal wakes a reader of c, and never waits.
@@ -72,8 +81,12 @@ func signal(c chan<- struct{}) {
 	}
 }
 
+// change makes m the state of a member, with its last known metadata.
 func (t *table) change(e *entry, m Member) {
-	if m.Meta = e.current(m.Meta); e.Member == m {
+	if m.Meta, e.waiting = e.Meta, (Member{}); e.certainty != missing {
+		m.Meta = e.value.Meta
+	}
+	if e.Member == m {
 		return
 	}
 	if e.steps == e.read {
@@ -83,7 +96,6 @@ func (t *table) change(e *entry, m Member) {
 	e.steps++
 	if m.Alive() {
 		t.meet()
-		signal(t.untold)
 	}
 	signal(t.changed)
 }
@@ -101,7 +113,7 @@ const lasts = 24 * time.Hour
 
 // expired reports whether the member failed or left long ago, and there is no later news of it.
 func (e *entry) expired(now time.Time) bool {
-	return (e.State == Failed || e.State == Left) && e.question == nil && now.Sub(e.Since) > lasts
+	return (e.State == Failed || e.State == Left) && e.waiting.State == 0 && now.Sub(e.Since) > lasts
 }
 
 // prune drops members that failed or left long ago, so that the table does not grow for ever. It

@@ -1,23 +1,40 @@
 package member
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
+	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/gossip"
+	"gossiprpc/internal/wire"
 )
+
+// answer ends the exchange that is due with the owner's answer, and reports whether one was due.
+func answer(table *table, v wire.MetaValue) bool {
+	due, _ := table.dueExchanges()
+	for _, x := range due {
+		table.ended(x, table.answered(x, x.peer, valueOfB(v)), protocol.LANTiming())
+	}
+	return len(due) > 0
+}
+
+func valueOfB(v wire.MetaValue) wire.MetaValues {
+	return wire.MetaValues{Of: map[gossip.Address]wire.MetaValue{"b:1": v}, Latest: true}
+}
 
 // Metadata that arrives late does not undo later news of its member.
 func TestLateAnswer(t *testing.T) {
 	table := newTable(Member{Name: "a:1", State: Joined})
 	table.note(Member{Name: "b:1", State: Joined}, 1)
-	q, _ := table.nextQuestion(time.Second)
+	due, _ := table.dueExchanges()
 	table.note(Member{Name: "b:1", State: Failed}, 1)
-	table.answer(q, time.Now(), "late")
+	table.answered(due[0], "b:1", valueOfB(wire.MetaValue{Meta: "late"}))
 	e, step, unread := table.next()
-	if !unread || e != (Event{Member: Member{Name: "b:1", State: Failed}}) {
+	if !unread || e != (Event{Member: Member{Name: "b:1", State: Failed, Meta: "late"}}) {
 		t.Errorf("%+v, want only that b has failed", e)
 	}
 	table.took(e.Name, step)
@@ -30,20 +47,54 @@ func TestLateAnswer(t *testing.T) {
 func TestMetadataOfAnotherGeneration(t *testing.T) {
 	table := newTable(Member{Name: "a:1", State: Joined})
 	table.note(Member{Name: "b:1", State: Joined}, 1)
-	_, first := table.nextQuestion(0)
-	old := map[gossip.Address]string{"b:1": "old"}
-	table.relayed(first, old)
+	first, _ := table.dueExchanges()
+	old := valueOfB(wire.MetaValue{Meta: "old"})
+	table.ended(first[0], table.answered(first[0], "c:1", old), protocol.LANTiming())
 	table.note(Member{Name: "b:1", State: Returned}, 1)
-	if q, _ := table.nextQuestion(0); q != nil {
+	if _, open := table.dueExchanges(); open {
 		t.Error("the same process is asked again")
 	}
 	table.note(Member{Name: "b:1", State: Returned}, 2)
-	table.relayed(first, old)
-	if q, _ := table.nextQuestion(0); q == nil {
+	table.answered(first[0], "c:1", old)
+	if due, _ := table.dueExchanges(); len(due) == 0 {
 		t.Error("the new process is not asked")
 	}
-	if meta, known := table.knownMeta("b:1", 2); known {
-		t.Errorf("%q is passed on for the new process", meta)
+	if v, known := table.value("b:1", 2); known {
+		t.Errorf("%+v is passed on for the new process", v)
+	}
+}
+
+// A second process of the same generation replaces the value of the first, although its version is lower.
+func TestRestartWithinTheSecond(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		table := newTable(Member{Name: "a:1", State: Joined})
+		table.note(Member{Name: "b:1", State: Joined}, 1)
+		answer(table, wire.MetaValue{Version: 7, Meta: "of the first"})
+		if _, known := table.value("b:1", 1); known || answer(table, wire.MetaValue{}) {
+			t.Error("within the second the value is passed on, or asked for again")
+		}
+		<-time.After(time.Second)
+		answer(table, wire.MetaValue{Meta: "of the second"})
+		if b := table.all()[1]; b.State != Returned || b.Meta != "of the second" || answer(table, wire.MetaValue{}) {
+			t.Errorf("%+v, want that b has returned with its new value, and is not asked again", b)
+		}
+	})
+}
+
+// An answer that a change has overtaken does not undo the change.
+func TestOvertakenAnswer(t *testing.T) {
+	table := newTable(Member{Name: "a:1", State: Joined})
+	table.note(Member{Name: "b:1", State: Joined}, 1)
+	due, _ := table.dueExchanges()
+	for _, version := range []int64{2, 1} {
+		change := wire.MetaChange{Owner: "b:1", Generation: 1, Version: version, Meta: fmt.Sprint("version ", version)}
+		if err := table.update(change); err != nil {
+			t.Fatal(err)
+		}
+	}
+	table.answered(due[0], "b:1", valueOfB(wire.MetaValue{Meta: "first"}))
+	if b := table.all()[1]; b.Meta != "version 2" {
+		t.Errorf("%+v, want version 2", b)
 	}
 }
 

@@ -8,7 +8,7 @@ import (
 )
 
 // leave tells some peers that the node leaves the cluster, so that nobody takes that for a failure.
-// The process ends when these calls have ended.
+// The process ends when these calls have ended. A quiet node says itself when it is gone.
 func (p *Machine) leave() {
 	if !p.config.Agree && (p.node == nil || !p.node.Protocol().Leaves()) {
 		p.print("leave needs --agree or the protocol swim: otherwise the other nodes cannot tell a node that leaves from one that fails\n")
@@ -20,6 +20,9 @@ func (p *Machine) leave() {
 	if p.node != nil {
 		p.feed(protocol.Leave{})
 	}
+	if p.node != nil && p.config.Quiet {
+		return
+	}
 	p.goodbyes = map[uint64]bool{}
 	for id := range p.peers {
 		if earlier[id] == "" {
@@ -27,6 +30,18 @@ func (p *Machine) leave() {
 		}
 	}
 	p.goodbye(0)
+}
+
+// Unheard is the error with which a quiet node ends if it has left in vain.
+const Unheard = "leave: no member has answered, so the others may declare this one failed"
+
+// gone ends the process of a quiet node that has left.
+func (p *Machine) gone(e protocol.Gone) {
+	var exit machine.Exit
+	if e.Unheard {
+		exit.Error = Unheard
+	}
+	p.emit(exit)
 }
 
 // goodbye notes that the call with this ID has ended. It ends the process if the node leaves, and

@@ -32,6 +32,9 @@ const otherProtocol = "all nodes need the same protocol"
 // otherNode is in the fault that peers get for a message to another node.
 const otherNode = "is not here: its name leads to"
 
+// isLeaving ends the fault that peers get from a quiet node that leaves.
+const isLeaving = "is leaving the cluster"
+
 // joined creates the protocol's state after the provider has answered which protocol it is.
 func (p *Machine) joined(s protocol.Spec) {
 	s, err := s.With(p.config.Set...)
@@ -103,6 +106,9 @@ func (p *Machine) called(r machine.Request) {
 		p.emit(machine.Reply{Fault: fault})
 		p.logPeer(machine.Warn, "a peer runs another protocol", field("node", p.config.Self), field("peer", m.From),
 			field("message", m.Message.Kind()))
+	case p.leaving && p.config.Quiet: // a peer that leaves too must find a node that stays
+		p.emit(machine.Reply{Fault: fmt.Sprintf("%s %s", p.config.Self, isLeaving)})
+		p.feed(protocol.Receive{From: m.From, Message: m.Message})
 	default:
 		p.emit(machine.Reply{Answer: machine.Answer{Gap: p.node.Gap(m.Message)}})
 		p.feed(protocol.Receive{From: m.From, Message: m.Message})
@@ -147,6 +153,8 @@ func (p *Machine) apply(e protocol.Effect) {
 		p.sayOpinion(e)
 	case protocol.Decided:
 		p.decided(e.Event)
+	case protocol.Gone:
+		p.gone(e)
 	case protocol.Broken:
 		p.emit(machine.Exit{Error: e.Err.Error()})
 	case protocol.SteppedOver:
@@ -194,9 +202,6 @@ func (p *Machine) send(e protocol.Send) {
 // A node that decides by itself takes any answer for a sign of life. So it waits longer if its rounds
 // are short: on an overloaded machine, no answer comes within the 200 ms of the profile lan.
 func (p *Machine) answerBy() time.Duration {
-	if p.leaving && p.config.Quiet { // a silent peer must not hold the program up
-		return p.config.Timing.Unanswered()
-	}
 	timeout := p.config.Timing.Gossip
 	if p.node.Crowded() {
 		timeout *= 2
@@ -289,7 +294,8 @@ func (p *Machine) delivered(e machine.Ended) {
 	}
 	lacks := e.Error.Fault && strings.Contains(e.Error.Text, "is not supported") // Python's words for an unknown method
 	p.saySeed(peer, e.Error)
-	refused := e.Error.Cause == machine.Refused || e.Error.Fault && strings.Contains(e.Error.Text, otherNode)
+	refused := e.Error.Cause == machine.Refused ||
+		e.Error.Fault && (strings.Contains(e.Error.Text, otherNode) || strings.Contains(e.Error.Text, isLeaving))
 	p.feed(protocol.Failed{ID: id, Unsupported: differs || lacks, Refused: refused})
 }
 

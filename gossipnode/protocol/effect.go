@@ -7,9 +7,9 @@ import (
 	"gossiprpc/internal/gossip"
 )
 
-// Effect is an output of a node: one of [Send], [ReportHeartbeat], [ReportStates], [ReportVector],
-// [FetchMembers], [Rejoin], [OpinionChanged], [SteppedOver], [PaceMismatch], [ClockMismatch], [Full],
-// [Decided] and [Broken]. The caller must carry out the first six; the others are for logs and measurements.
+// Effect is an output of a node. The caller must carry out [Send], [Knock], [ReportHeartbeat], [ReportStates],
+// [ReportVector], [FetchMembers] and [Rejoin], and end the node after [Gone] or [Broken]. [OpinionChanged],
+// [SteppedOver], [PaceMismatch], [ClockMismatch], [Full] and [Decided] are for logs and measurements.
 type Effect interface{ effect() }
 
 // Send calls a peer. The caller must answer it with [Delivered] or [Failed].
@@ -20,7 +20,7 @@ type Send struct {
 }
 
 // Knock opens a fresh connection to a peer and closes it. The caller must answer it with [Delivered] or [Failed].
-// Only a node whose [Config.Outage] is below its [Config.Stall] knocks.
+// A node knocks only with [Config.Quiet], or if its [Config.Outage] is below its [Config.Stall].
 type Knock struct {
 	ID     uint64
 	To     gossip.Address
@@ -99,6 +99,12 @@ type Decided struct{ agreement.Event }
 // Broken says that a detector of package door has panicked, flooded or broken another rule. The node has stopped it.
 type Broken struct{ Err error }
 
+// Gone says that a node with [Config.Quiet] has finished its [Leave].
+type Gone struct {
+	Unheard bool // no peer has answered, and some may still run
+}
+
+func (Gone) effect()            {}
 func (Broken) effect()          {}
 func (Decided) effect()         {}
 func (ClockMismatch) effect()   {}

@@ -19,14 +19,15 @@ type endpoint struct {
 	directRound int32 // round of its last direct message (sequencecheck.go)
 	keptSlot    bool  // it kept its last slot (sequencecheck.go)
 	suspected   bool
-	timedOut    bool // the last call of a round to it timed out
-	refused     bool // it refused the last call of a round
-	opinion     bool // false: learnt of, but neither heard of nor suspected yet
-	lived       bool // the node has heard of it since it learnt the name
-	reached     bool // it has answered a call
-	withheld    bool // it gets the other nodes' entries as soon as it answers a call: see statesFor
-	greeted     bool // it got a message in its present life; for an original: the last one was a SYN
+	lastCall    outcome // of a round: answered, refused, or failed if it timed out
+	opinion     bool    // false: learnt of, but neither heard of nor suspected yet
+	lived       bool    // the node has heard of it since it learnt the name
+	reached     bool    // it has answered a call
+	withheld    bool    // it gets the other nodes' entries as soon as it answers a call: see statesFor
+	greeted     bool    // it got a message in its present life; for an original: the last one was a SYN
 }
+
+func (e *endpoint) timedOut() bool { return e.lastCall == failed }
 
 // maxKnown limits how many nodes a node knows. Peers would reject a larger digest because of its
 // size.

@@ -29,13 +29,11 @@ func (n *gossiper) mostUnanswered() int {
 }
 
 // busy reports whether recent answers were late. Work that can wait is then postponed.
-func (n *gossiper) busy() bool { return n.answerTime > n.refusalTimeout() }
+func (n *gossiper) busy() bool { return n.lag > n.refusalTimeout() }
 
-// noteAnswer records how long a peer took to answer. A slow answer raises answerTime at once. Each
+// raiseLag returns the lag after an answer that took this long. A slow answer raises the lag at once. Each
 // quicker one lowers it by a quarter, so that a few quick answers shorten the timeout again.
-func (n *gossiper) noteAnswer(took time.Duration) {
-	n.answerTime = max(took, n.answerTime-n.answerTime/4)
-}
+func raiseLag(lag, took time.Duration) time.Duration { return max(took, lag-lag/4) }
 
 // tell sends a peer the message of this round, which is normally the greeting. In a crowded cluster
 // whose peers are busy, the later waves carry only the node's own entry. Their purpose is to show

@@ -17,7 +17,11 @@ import (
 // gossip brings a change. Its rounds then wake the others.
 type quiet struct {
 	*voter
+	stall        time.Duration
+	departed     map[gossip.Address]departure
+	farewell     farewell
 	walk         walk
+	covered      bool // the node has more than one running peer
 	nextSummary  time.Duration
 	differedAt   time.Duration // when a peer's summary last differed
 	lastAnswered time.Duration // start of the latest call that was answered
@@ -35,8 +39,8 @@ func newQuiet(n *core, c Config) *quiet {
 	if n.spec.Ring == ListRing {
 		n.spec.Ring = KnownRing // the list has only the seeds
 	}
-	q := &quiet{voter: newVoter(n, c)}
-	q.maxCalls = maxWaiting
+	q := &quiet{voter: newVoter(n, c), stall: max(c.Stall, c.Timing.Fail), departed: map[gossip.Address]departure{}}
+	q.policy, q.waits = q, q
 	return q
 }
 
@@ -54,41 +58,31 @@ func (n *quiet) runs(m gossip.DigestEntry) bool {
 	return e != nil && e.generation == m.Generation && active(status)
 }
 
-// congested reports whether the node waits for too many calls. Calls from which it expects no answer count only
-// while other answers are slow too.
-func (n *quiet) congested() bool {
-	waiting := 0
-	for _, c := range n.calls {
-		if c.knockFor == 0 && !n.late(c) && (!n.state.Doubtful(c.to) || n.answerTime > n.timing.Heartbeat) {
-			waiting++
-		}
-	}
-	return waiting >= maxWaiting
-}
-
 func (n *quiet) work() {
-	if n.calm() {
+	if n.left || n.calm() {
 		return
 	}
 	if n.congested() {
-		n.round, n.attempt.open = n.roundNumber(), false
+		n.skipRound()
 	}
 	n.voter.work()
 }
 
 func (n *quiet) due() time.Duration {
-	if n.calm() {
+	if n.left || n.calm() {
 		return math.MaxInt64
 	}
 	return n.voter.due()
 }
 
 func (n *quiet) afterBeat() {
-	// If all answers are slow, a late one says little about its peer.
-	n.lateAfter = max(n.timing.Unanswered(), 4*n.answerTime)
-	n.noteBeat()
 	if n.left {
+		n.sayFarewell(farewells)
 		return
+	}
+	n.noteBeat()
+	if a, ok := pick(n.rand, n.state.Witnesses()); ok {
+		n.knockAt(a, n.clock, n.lateAfter(a))
 	}
 	if n.calm() {
 		for a, e := range n.others() {
@@ -116,7 +110,7 @@ func (n *quiet) sendSummaries() {
 		if status, since := n.state.Status(a); active(status) {
 			running = append(running, a)
 			overdue = overdue || status == agreement.Suspicion && n.now.Sub(since) > n.timing.Fail
-		} else if status != agreement.Gone {
+		} else {
 			missing = append(missing, a)
 		}
 	}
@@ -170,17 +164,32 @@ func (n *quiet) ownMark() uint32 {
 	return crc32.ChecksumIEEE(text)
 }
 
-// receive answers a summary that differs from the node's own with gossip.
+// receive handles a message. A node that leaves only notes who else has left.
 func (n *quiet) receive(from gossip.Address, m gossip.Message) {
-	s, ok := m.(gossip.Summary)
-	if !ok {
-		n.voter.receive(from, m)
+	all := asMatrix(m)
+	if n.readDepartures(all); n.left {
 		return
 	}
+	n.outliveEarlierProcess(all)
+	n.correct(from, all)
+	sender, _ := all.Digest.Get(from)
+	sender.Address = from
+	if n.find(from) == nil && n.ignores(sender) { // a farewell may name members that only its sender knew
+		n.merge(from, all.Digest)
+		n.merged(from, all)
+	} else if s, ok := m.(gossip.Summary); ok {
+		n.readSummary(from, s)
+	} else {
+		n.voter.receive(from, m)
+	}
+}
+
+// readSummary answers a summary that differs from the node's own with gossip.
+func (n *quiet) readSummary(from gossip.Address, s gossip.Summary) {
 	if listener := (gossip.DigestEntry{Address: s.Listener, Generation: s.Generation}); n.runs(listener) {
 		n.listener = listener
 	}
-	if s.Mark != n.ownMark() && !n.left && n.admit(from) {
+	if s.Mark != n.ownMark() && n.admit(from) {
 		n.differedAt = n.clock
 		n.find(from).greeted = false
 		n.greetBack(from)
@@ -189,6 +198,10 @@ func (n *quiet) receive(from gossip.Address, m gossip.Message) {
 
 // callEnded notes a peer that does not understand summaries. Its fault shows that it runs.
 func (n *quiet) callEnded(c call, o outcome) {
+	if n.left {
+		n.farewellEnded(c, o)
+		return
+	}
 	if c.knockFor > 0 {
 		n.knockEnded(c, o)
 		return
@@ -200,16 +213,5 @@ func (n *quiet) callEnded(c call, o outcome) {
 			n.listener = listener
 		}
 	}
-	usual := n.answerTime
-	if o == answered && n.calm() { // with so few calls, slow answers of long ago would count for many seconds
-		n.answerTime = 0
-	}
 	n.voter.callEnded(c, o)
-	if o == answered {
-		n.lastAnswered = max(n.lastAnswered, c.at)
-	}
-	// If later calls were answered first, only this peer was slow. If the node stood still, no peer was.
-	if n.lastAnswered > c.at+n.timing.Heartbeat || n.instant(c.at).Before(n.state.Woke()) {
-		n.answerTime = usual
-	}
 }

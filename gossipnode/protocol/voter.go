@@ -15,11 +15,23 @@ import (
 // and adds the suspect matrix to its gossip.
 type voter struct {
 	*gossiper
+	waits      waits
 	state      *agreement.State
-	lastProbed gossip.Address // the node itself before the first probe
-	lateAfter  time.Duration  // the least time after which a call counts as unanswered
-	covered    bool           // other members watch the peers that the node cannot reach: see watch.go
+	lastProbed gossip.Address              // the node itself before the first probe
+	quickest   map[gossip.Address]quickest // see answers.go
 }
+
+// waits has the places at which a [quiet] node judges unanswered calls in another way than a voter.
+type waits interface {
+	lateAfter(peer gossip.Address) time.Duration // returns the age from which a call counts as unanswered
+	routine(c call) bool                         // see [agreement.Unanswered]
+}
+
+func (n *voter) lateAfter(gossip.Address) time.Duration { return n.timing.Unanswered() }
+func (*voter) routine(call) bool                        { return false }
+func (*voter) ignores(gossip.DigestEntry) bool          { return false }
+
+func (n *voter) nextLag(c call, lag time.Duration) time.Duration { return raiseLag(lag, n.clock-c.at) }
 
 const (
 	// maxProbes limits the silent members that a node calls at a heartbeat. On an overloaded machine many
@@ -35,13 +47,13 @@ const (
 
 func newVoter(n *core, c Config) *voter {
 	v := &voter{
-		gossiper: newGossiper(n, c), lastProbed: c.Self, lateAfter: c.Timing.Unanswered(),
+		gossiper: newGossiper(n, c), lastProbed: c.Self, quickest: map[gossip.Address]quickest{},
 		state: agreement.New(agreement.Config{
 			Self: c.Self, Heartbeat: c.Timing.Heartbeat, Fail: c.Timing.Fail, Stall: c.Stall, Outage: c.Outage,
-			Recover: c.Recover, Second: c.Quiet,
+			Recover: c.Recover, Second: c.Quiet, Witness: c.Quiet,
 		}),
 	}
-	v.policy, n.appVersion = v, gossip.AppVersionDeciding
+	v.policy, v.waits, n.appVersion = v, v, gossip.AppVersionDeciding
 	return v
 }
 
@@ -91,15 +103,12 @@ func (n *voter) noteBeat() {
 		if n.late(c) {
 			n.decide(n.inVain(c, failed))
 		}
-		if n.clock-c.at >= n.moment() && !n.left && n.state.WantsKnock(n.inVain(c, failed)) {
+		if n.clock-c.at >= n.moment(c.to) && !n.left && n.state.WantsKnock(n.inVain(c, failed)) {
 			knocks = append(knocks, id)
 		}
 	}
 	n.knock(knocks)
 }
-
-// moment returns the time within which a running machine normally answers a call or a knock.
-func (n *voter) moment() time.Duration { return max(n.timing.Fail/12, 4*n.answerTime) }
 
 // knock knocks at the peers of some of these calls, in turn.
 func (n *voter) knock(ids []uint64) {
@@ -114,15 +123,20 @@ func (n *voter) knock(ids []uint64) {
 		c := n.calls[id]
 		if len(knocking) < maxKnocks && !slices.Contains(knocking, c.to) {
 			knocking = append(knocking, c.to)
-			n.lastID++
-			n.calls[n.lastID] = call{to: c.to, at: n.clock, round: never, knockFor: max(c.at, 1), counts: true}
-			n.emit(Knock{ID: n.lastID, To: c.to, Within: n.moment()})
+			n.knockAt(c.to, c.at, n.knockTime(c.to))
 		}
 		if slices.Contains(knocking, c.to) {
 			c.knockedAt = n.clock
 			n.calls[id] = c
 		}
 	}
+}
+
+// knockAt knocks at a peer. Without a connection, a call that began at the given time counts as unanswered too.
+func (n *voter) knockAt(peer gossip.Address, called, within time.Duration) {
+	n.lastID++
+	n.calls[n.lastID] = call{to: peer, at: n.clock, round: never, knockFor: max(called, 1), counts: true}
+	n.emit(Knock{ID: n.lastID, To: peer, Within: within})
 }
 
 // pursueSilent calls the members that may have failed, and tells others of them.
@@ -155,14 +169,14 @@ func (n *voter) probeSilent(silent []gossip.Address) {
 func (n *voter) gossipExtra(silent []gossip.Address) {
 	var others []gossip.Address
 	for a, e := range n.others() {
-		if _, in := slices.BinarySearch(silent, a); !in && !e.timedOut && !e.refused && e.votes() {
+		if _, in := slices.BinarySearch(silent, a); !in && e.lastCall == answered && e.votes() {
 			others = append(others, a)
 		}
 	}
 	for range min(extraTargets, len(others)) {
 		to, _ := pick(n.rand, others)
 		n.count()
-		n.send(to, n.gossipFor(n.find(to)))
+		n.send(to, n.gossipFor(to))
 	}
 }
 
@@ -172,6 +186,7 @@ func (n *voter) callEnded(c call, o outcome) {
 		return
 	}
 	if o == answered {
+		n.noteAnswerTime(c)
 		n.decide(agreement.Answered{Node: c.to})
 	} else if o != dropped {
 		n.decide(n.inVain(c, o))
@@ -183,7 +198,7 @@ func (n *voter) callEnded(c call, o outcome) {
 func (n *voter) knockEnded(c call, o outcome) {
 	switch o {
 	case answered:
-		n.decide(agreement.Accepted{Node: c.to})
+		n.decide(agreement.Accepted{Node: c.to, Called: n.instant(c.at)})
 	case refused, unreachable:
 		n.decide(agreement.Unanswered{Node: c.to, Called: n.instant(c.knockFor)})
 		n.decide(n.inVain(c, o))
@@ -191,12 +206,12 @@ func (n *voter) knockEnded(c call, o outcome) {
 }
 
 func (n *voter) late(c call) bool {
-	return n.clock-c.at >= max(n.answerTimeout(), n.lateAfter)
+	return n.clock-c.at >= max(n.answerTimeout(), n.waits.lateAfter(c.to))
 }
 
 // inVain describes a call that has failed or is late.
 func (n *voter) inVain(c call, o outcome) agreement.Unanswered {
-	in := agreement.Unanswered{Node: c.to, Called: n.instant(c.at), Routine: n.covered && !c.counts}
+	in := agreement.Unanswered{Node: c.to, Called: n.instant(c.at), Routine: n.waits.routine(c)}
 	switch o {
 	case refused:
 		in.Cause = agreement.Refused
@@ -217,8 +232,8 @@ func (n *voter) calling(peer gossip.Address) bool {
 }
 
 // gossipFor returns the node's digest, with the rows of the matrix if the peer understands them.
-func (n *voter) gossipFor(e *endpoint) gossip.Message {
-	if !e.votes() {
+func (n *voter) gossipFor(to gossip.Address) gossip.Message {
+	if !n.find(to).votes() {
 		return gossip.Gossip{Digest: n.Digest()}
 	}
 	return n.state.Matrix(n.now, n.Digest())
@@ -257,23 +272,31 @@ func (n *voter) expired(a gossip.Address, e *endpoint) bool {
 // active reports whether a member with this status has given a sign of life, and has not failed or left.
 func active(s agreement.Status) bool { return s == agreement.Running || s == agreement.Suspicion }
 
-func (n *voter) forgot(a gossip.Address) { n.decide(agreement.Forget{Node: a}) }
+func (n *voter) forgot(a gossip.Address) {
+	delete(n.quickest, a)
+	n.decide(agreement.Forget{Node: a})
+}
 
-// leave tells some peers that the node leaves. The node sends nothing else afterwards.
-func (n *voter) leave() {
+// markOwnDeparture ends the node's rounds. Its gossip from now on says that it has left.
+func (n *voter) markOwnDeparture() {
 	n.beat() // a node may leave before its first heartbeat, and peers would not know its row
 	n.decide(agreement.Beat{Generation: n.generation, Heartbeat: n.heartbeat})
 	n.decide(agreement.Leave{})
+	n.started, n.left = false, true
+}
+
+// leave tells some peers that the node leaves. The node sends nothing else afterwards.
+func (n *voter) leave() {
+	n.markOwnDeparture()
 	var peers []gossip.Address
 	for a, e := range n.others() {
-		if !e.suspected && !e.timedOut && e.votes() {
+		if !e.suspected && !e.timedOut() && e.votes() {
 			peers = append(peers, a)
 		}
 	}
 	told := min(farewells, len(peers))
 	for i := range told { // from all over the ring, because neighbours often fail together
 		a := peers[i*len(peers)/told]
-		n.send(a, n.gossipFor(n.find(a)))
+		n.send(a, n.gossipFor(a))
 	}
-	n.started, n.left = false, true
 }

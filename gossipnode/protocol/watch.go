@@ -33,11 +33,14 @@ func (n *quiet) beginWalk(running []gossip.Address) {
 	}
 }
 
+// routine reports whether other members watch the peer of a call if the node cannot reach it.
+func (n *quiet) routine(c call) bool { return n.covered && !c.counts }
+
 // walkOn takes the next step of a walk, unless the last call may still be answered in a moment.
 func (n *quiet) walkOn() {
 	w := &n.walk
 	if _, waiting := n.calls[w.call]; waiting {
-		if n.clock-w.at < n.moment() {
+		if n.clock-w.at < n.moment(w.peer) {
 			return
 		}
 		w.gap = true

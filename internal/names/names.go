@@ -25,7 +25,7 @@ const (
 	// slow is the duration from which a lookup is logged, at most once a minute.
 	slow      = time.Second
 	complains = time.Minute
-	// lasts is how long a cached answer can replace a new one.
+	// lasts is the default of Resolver.Keep.
 	lasts   = 5 * time.Minute
 	maxKept = 4096 // hosts
 )
@@ -40,6 +40,9 @@ func System(ctx context.Context, host string) ([]netip.Addr, error) {
 
 // Resolver looks up hosts and caches their latest addresses. It is safe for concurrent use.
 type Resolver struct {
+	// Keep is how long a cached answer can replace a new one. It must be set before the first call.
+	Keep time.Duration
+
 	lookup Lookup
 	log    *slog.Logger
 	asking singleflight.Group
@@ -56,7 +59,7 @@ type answer struct {
 
 // New returns a Resolver that uses l and logs slow lookups.
 func New(l Lookup, log *slog.Logger) *Resolver {
-	return &Resolver{lookup: l, log: log, kept: map[string]answer{}}
+	return &Resolver{Keep: lasts, lookup: l, log: log, kept: map[string]answer{}}
 }
 
 // Find returns the addresses of host.
@@ -70,7 +73,7 @@ func (r *Resolver) Find(ctx context.Context, host string) ([]netip.Addr, error) 
 		return []netip.Addr{a}, nil
 	}
 	result := r.asking.DoChan(host, func() (any, error) { return r.ask(context.WithoutCancel(ctx), host) })
-	last, known := r.Last(host, lasts)
+	last, known := r.Last(host, r.Keep)
 	var late <-chan time.Time
 	if known {
 		late = time.After(patience)

@@ -27,6 +27,7 @@ const (
 	receiveMatrix = "receiveMatrix" // extension between nodes that decide by themselves: see matrix.go
 	summary       = "summary"       // extension between quiet nodes: see summary.go
 	getMetas      = "getMetas"      // extension between members of the library: see metas.go
+	getMetaValues = "getMetaValues" // extension between members of the library: see metavalues.go
 	changeMeta    = "changeMeta"    // extension between members of the library: see metachange.go
 	receiveProbe  = "receiveProbe"  // extension between nodes that run SWIM: see probe.go
 	receiveOpaque = "receiveOpaque" // extension between nodes that run a detector of package door: see opaque.go

@@ -34,15 +34,17 @@ func OfferMetaChange(methods xmlrpc.Methods, take func(context.Context, MetaChan
 func (r reader) metaChange() (c MetaChange) {
 	c.From, c.Owner = argument(r, "sender", reader.address), argument(r, "owner", reader.address)
 	c.Generation = argument(r, "generation", reader.Int)
-	c.Version = argument(r, "version", func(r reader) int64 {
-		version, err := strconv.ParseInt(string(r.Text()), 10, 64)
-		if err != nil {
-			r.Wrong("a whole number in a string")
-		}
-		return version
-	})
+	c.Version = argument(r, "version", reader.metaVersion)
 	c.Meta, c.To = argument(r, "metadata", reader.meta), argument(r, "receiver", reader.address)
 	return c
+}
+
+func (r reader) metaVersion() int64 {
+	version, err := strconv.ParseInt(string(r.Text()), 10, 64)
+	if err != nil {
+		r.Wrong("a whole number in a string")
+	}
+	return version
 }
 
 // ChangeMeta tells the node of new metadata. A node that lacks the extension keeps the old metadata, which is no

@@ -24,10 +24,12 @@ type ClientOptions struct {
 	IdleTimeout time.Duration // after which an idle connection is closed; less than the servers' timeout
 	From        netip.Addr    // local address for outgoing connections; zero: chosen by the system
 	Lookup      names.Lookup  // resolves host names; nil: names.System
-	Dial        Dial          // opens connections, ignoring From and Lookup; nil: over TCP
-	Logger      *slog.Logger  // logs slow name servers; nil: no log
-	Memory      *Memory       // budget for all connections; nil: a new one of DefaultMemory
-	Cluster     string        // value of ClusterHeader; empty: the header is not sent
+	// KeepNames is how long the last address of a host is used while lookups fail, if that is above five minutes.
+	KeepNames time.Duration
+	Dial      Dial         // opens connections, ignoring From and Lookup; nil: over TCP
+	Logger    *slog.Logger // logs slow name servers; nil: no log
+	Memory    *Memory      // budget for all connections; nil: a new one of DefaultMemory
+	Cluster   string       // value of ClusterHeader; empty: the header is not sent
 	// Brief leaves out the headers User-Agent and Accept-Encoding. They are 7 % of what a calm member sends.
 	Brief bool
 	// Secure returns the connection to use in place of a new one to host, such as TLS on top of it.
@@ -102,6 +104,7 @@ func NewClient(o ClientOptions) (*Client, error) {
 		DisableCompression:     o.Brief,
 	}
 	d := dialer{o, names.New(o.Lookup, o.Logger), transport.CloseIdleConnections}
+	d.names.Keep = max(d.names.Keep, o.KeepNames)
 	transport.DialContext = d.dial
 	return &Client{options: o, transport: transport, dialer: d}, nil
 }

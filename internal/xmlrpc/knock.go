@@ -31,6 +31,14 @@ func (c *Client) Knock(ctx context.Context, hostport string) error {
 	return fmt.Errorf("knock at %s: %w", hostport, err)
 }
 
+// LookUp looks up the host of hostport, so that calls have an address if the name server fails later.
+func (c *Client) LookUp(ctx context.Context, hostport string) error {
+	ctx, cancel := context.WithTimeout(ctx, c.options.Timeout)
+	defer cancel()
+	_, err := c.dialer.prepare(ctx, hostport)
+	return err
+}
+
 // prepare returns a Dial for a host that needs no name server, because a slow one says nothing about the host. The
 // lookup may take half of the time that is left.
 func (d dialer) prepare(ctx context.Context, hostport string) (Dial, error) {

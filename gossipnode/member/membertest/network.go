@@ -10,6 +10,7 @@ import (
 	"net"
 	"strings"
 	"sync"
+	"time"
 
 	"gossiprpc/gossipnode/member"
 )
@@ -22,13 +23,20 @@ type Network struct {
 	parts     int                      // number of cuts so far
 	part      map[string]int           // the part of the network in which each member is; 0 if it is not listed
 	paused    map[string]chan struct{} // each is closed when its member goes on
+	oneWay    map[route]bool           // see CutOneWay
+	delays    map[route]time.Duration  // half of a round trip
 }
+
+// route is the direction from one member to another.
+type route struct{ from, to string }
+
+func newRoute(from, to string) route { return route{strings.ToLower(from), strings.ToLower(to)} }
 
 // NewNetwork returns a network without members.
 func NewNetwork() *Network {
 	return &Network{
 		listeners: map[string]*listener{}, links: map[*link]bool{}, part: map[string]int{},
-		paused: map[string]chan struct{}{},
+		paused: map[string]chan struct{}{}, oneWay: map[route]bool{}, delays: map[route]time.Duration{},
 	}
 }
 
@@ -55,11 +63,34 @@ func (n *Network) Cut(members ...string) {
 	for _, name := range members {
 		n.part[strings.ToLower(name)] = n.parts
 	}
+	n.breakLinks()
+}
+
+// CutOneWay drops the calls of one member to another, as a firewall does. Calls in the other direction are still
+// answered.
+func (n *Network) CutOneWay(from, to string) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.oneWay[newRoute(from, to)] = true
+	n.breakLinks()
+}
+
+func (n *Network) isCut(r route) bool { return n.part[r.from] != n.part[r.to] || n.oneWay[r] }
+
+// breakLinks closes the connections that cross a cut.
+func (n *Network) breakLinks() {
 	for l := range n.links {
-		if n.part[l.from] != n.part[l.to] {
+		if n.isCut(l.route) {
 			l.close()
 		}
 	}
+}
+
+// Delay sets the time of a round trip between two members. A new connection takes one round trip more, as over TCP.
+func (n *Network) Delay(a, b string, roundTrip time.Duration) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.delays[newRoute(a, b)], n.delays[newRoute(b, a)] = roundTrip/2, roundTrip/2
 }
 
 // Heal undoes all cuts.
@@ -67,6 +98,7 @@ func (n *Network) Heal() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	clear(n.part)
+	clear(n.oneWay)
 }
 
 // Pause makes members stand still for the others, as a stopped process does: they accept connections, but neither
@@ -95,8 +127,10 @@ func (n *Network) Resume(members ...string) {
 
 // link is an open connection.
 type link struct {
-	from, to string
-	ends     [2]net.Conn
+	route
+	ends    [2]net.Conn
+	writer  *conn     // the end that wrote last
+	arrival time.Time // when the other end may read what that end has written since its turn began
 }
 
 func (l *link) close() {
@@ -109,7 +143,13 @@ var errRefused = errors.New("connection refused")
 
 func (n *Network) dial(ctx context.Context, from, to string) (net.Conn, error) {
 	near, far := net.Pipe()
-	l := &link{from, to, [2]net.Conn{near, far}}
+	l := &link{route: route{from, to}, ends: [2]net.Conn{near, far}}
+	n.mu.Lock()
+	roundTrip := 2 * n.delays[l.route]
+	n.mu.Unlock()
+	if !wait(roundTrip, ctx.Done()) {
+		return nil, fmt.Errorf("dial %s: %w", to, ctx.Err())
+	}
 	at, reached := n.open(l)
 	if !reached {
 		<-ctx.Done()
@@ -117,13 +157,26 @@ func (n *Network) dial(ctx context.Context, from, to string) (net.Conn, error) {
 	}
 	err := errRefused
 	if at != nil {
-		err = at.accept(ctx, n.conn(far, at.name, address(from), func() {}))
+		err = at.accept(ctx, n.conn(l, far, at.name, address(from), func() {}))
 	}
 	if err != nil {
 		n.forget(l)
 		return nil, fmt.Errorf("dial %s: %w", to, err)
 	}
-	return n.conn(near, address(from), at.name, func() { n.forget(l) }), nil
+	return n.conn(l, near, address(from), at.name, func() { n.forget(l) }), nil
+}
+
+// wait lets d pass, and returns false if done is closed first.
+func wait(d time.Duration, done <-chan struct{}) bool {
+	if d <= 0 {
+		return true
+	}
+	select {
+	case <-time.After(d):
+		return true
+	case <-done:
+		return false
+	}
 }
 
 // open adds a connection, and returns the listener that it leads to, or nil. It returns false if the
@@ -131,7 +184,7 @@ func (n *Network) dial(ctx context.Context, from, to string) (net.Conn, error) {
 func (n *Network) open(l *link) (*listener, bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.part[l.from] != n.part[l.to] {
+	if n.isCut(l.route) {
 		return nil, false
 	}
 	n.links[l] = true
@@ -155,13 +208,14 @@ type conn struct {
 	net.Conn
 	local, remote address
 	network       *Network
+	link          *link
 	closed        chan struct{}
 	release       func()
 }
 
-func (n *Network) conn(end net.Conn, local, remote address, release func()) *conn {
+func (n *Network) conn(l *link, end net.Conn, local, remote address, release func()) *conn {
 	closed := make(chan struct{})
-	return &conn{end, local, remote, n, closed, sync.OnceFunc(func() { close(closed); release() })}
+	return &conn{end, local, remote, n, l, closed, sync.OnceFunc(func() { close(closed); release() })}
 }
 
 // await waits until the member at this end is not paused, or the end is closed.
@@ -180,6 +234,12 @@ func (c *conn) await() {
 func (c *conn) Read(p []byte) (int, error) {
 	n, err := c.Conn.Read(p)
 	if n > 0 {
+		c.network.mu.Lock()
+		arrival := c.link.arrival
+		c.network.mu.Unlock()
+		if !wait(time.Until(arrival), c.closed) {
+			return 0, net.ErrClosed
+		}
 		c.await()
 	}
 	return n, err
@@ -187,6 +247,11 @@ func (c *conn) Read(p []byte) (int, error) {
 
 func (c *conn) Write(p []byte) (int, error) {
 	c.await()
+	c.network.mu.Lock()
+	if l := c.link; l.writer != c { // all parts of a request or an answer travel together
+		l.writer, l.arrival = c, time.Now().Add(c.network.delays[l.route])
+	}
+	c.network.mu.Unlock()
 	return c.Conn.Write(p)
 }
 

@@ -2,6 +2,9 @@ package membertest_test
 
 import (
 	"context"
+	"errors"
+	"io"
+	"net"
 	"os"
 	"strings"
 	"testing"
@@ -86,4 +89,58 @@ func TestPage(t *testing.T) {
 	if !found || !whole || !strings.Contains(string(test), begin+example+end) {
 		t.Errorf("the page's example differs from TestFailover:\n%s", example)
 	}
+}
+
+// echo returns the settings of two members. Each sends back the bytes that it gets.
+func echo(t *testing.T, n *membertest.Network) (a, b member.Config) {
+	a, b = n.Config("a:1"), n.Config("b:1")
+	for _, l := range []net.Listener{a.Listener, b.Listener} {
+		context.AfterFunc(t.Context(), func() { _ = l.Close() })
+		go func() {
+			for conn, err := l.Accept(); err == nil; conn, err = l.Accept() {
+				_, _ = io.Copy(conn, conn) // until the caller closes its end
+			}
+		}()
+	}
+	return a, b
+}
+
+// call sends a byte on a new connection, and waits for the answer.
+func call(t *testing.T, from member.Config, to string) error {
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	conn, err := from.Dial(ctx, "tcp", to)
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	if _, err = conn.Write([]byte{1}); err == nil {
+		_, err = conn.Read(make([]byte, 1))
+	}
+	return err
+}
+
+func TestDelay(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := membertest.NewNetwork()
+		a, _ := echo(t, n)
+		n.Delay("B:1", "a:1", 300*time.Millisecond)
+		began := time.Now()
+		if err := call(t, a, "b:1"); err != nil || time.Since(began) != 600*time.Millisecond {
+			t.Errorf("the call takes %v and returns %v, want two round trips", time.Since(began), err)
+		}
+	})
+}
+
+func TestCutOneWay(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := membertest.NewNetwork()
+		a, b := echo(t, n)
+		n.CutOneWay("a:1", "b:1")
+		there, back := call(t, a, "b:1"), call(t, b, "a:1")
+		n.Heal()
+		if healed := call(t, a, "b:1"); !errors.Is(there, context.DeadlineExceeded) || back != nil || healed != nil {
+			t.Errorf("across the cut: %v; back: %v; after Heal: %v", there, back, healed)
+		}
+	})
 }

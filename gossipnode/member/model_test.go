@@ -1,0 +1,225 @@
+package member_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"net"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"gossiprpc/gossipnode/member"
+	"gossiprpc/internal/needs"
+	_ "gossiprpc/internal/property"
+)
+
+// TestModel draws what operators do and what goes wrong, and checks the promises in world_test.go. For a long search:
+//
+//	TEST_ALL=on go test ./gossipnode/member -run 'TestModel$' -rapid.checks 5000 -rapid.seed 1 -timeout 0
+func TestModel(t *testing.T) {
+	needs.Minutes(t)
+	rapid.Check(t, func(rt *rapid.T) {
+		if problems := plans.Draw(rt, "plan").play(t); len(problems) > 0 {
+			rt.Fatal(strings.Join(problems, "\n"))
+		}
+	})
+}
+
+// TestModelBriefly plays a few fixed plans of the model.
+func TestModelBriefly(t *testing.T) {
+	needs.Seconds(t)
+	for seed := range 12 {
+		p := plans.Example(seed)
+		if problems := p.play(t); len(problems) > 0 {
+			t.Errorf("%+v:\n%s", p, strings.Join(problems, "\n"))
+		}
+	}
+}
+
+// plan is one case of the model.
+type plan struct {
+	Members, Seeds int
+	Links          string // which links are long
+	RoundTrip      int    // of the long links, in milliseconds
+	Steps          []step
+}
+
+// step is one act. Who chooses its members, Many their number, and the pause after it lasts Then milliseconds.
+type step struct {
+	Act             string
+	Who, Many, Then int
+}
+
+var plans = rapid.Custom(func(t *rapid.T) plan {
+	steps := rapid.Custom(func(t *rapid.T) step {
+		return step{
+			Act: rapid.SampledFrom(actNames).Draw(t, "act"), Who: rapid.IntRange(0, 99).Draw(t, "who"),
+			Many: rapid.IntRange(1, 12).Draw(t, "many"),
+			Then: rapid.SampledFrom([]int{0, 30, 250, 900, 2100, 7300, 12000}).Draw(t, "then"),
+		}
+	})
+	return plan{
+		Members: rapid.IntRange(3, 12).Draw(t, "members"), Seeds: rapid.IntRange(1, 2).Draw(t, "seeds"),
+		Links:     rapid.SampledFrom([]string{"none", "one member", "a third", "any", "all"}).Draw(t, "links"),
+		RoundTrip: 400 - rapid.IntRange(0, 399).Draw(t, "less than 400 ms"),
+		Steps:     rapid.SliceOfN(steps, 1, 6).Draw(t, "steps"),
+	}
+})
+
+func (p plan) roundTrip(a, b int) time.Duration {
+	long := time.Duration(p.RoundTrip) * time.Millisecond
+	switch {
+	case p.Links == "any":
+		return time.Millisecond + time.Duration(rand.New(rand.NewPCG(uint64(a), uint64(b))).Int64N(int64(long)))
+	case p.Links == "all", p.Links == "one member" && (a == 2 || b == 2), p.Links == "a third" && (a%3 == 1 || b%3 == 1):
+		return long
+	}
+	return time.Millisecond
+}
+
+func (p plan) play(t *testing.T) []string {
+	return inWorld(t, p.Members, []int{0, 1}[:p.Seeds], p.roundTrip, func(w *world) {
+		for _, s := range p.Steps {
+			s.do(w)
+			pass(time.Duration(s.Then) * time.Millisecond)
+		}
+		w.agree()
+		w.rest()
+		w.agree()
+	})
+}
+
+var actNames = []string{
+	"join", "set meta", "leave", "leave and return", "drain", "restart", "start again", "crash", "lose power", "hang",
+	"pause", "cut", "leave during a cut", "cut one way", "no new connections",
+}
+
+// some returns up to most of the members.
+func (s step) some(all []int, most int) []int {
+	rand.New(rand.NewPCG(uint64(s.Who), 0)).Shuffle(len(all), func(i, k int) { all[i], all[k] = all[k], all[i] })
+	return all[:max(0, min(s.Many, most, len(all)))]
+}
+
+// do plays what operators do. They do not wait for the cluster, except before they end a seed: newcomers may know
+// nobody else yet.
+func (s step) do(w *world) {
+	running := w.running()
+	who := s.some(running, len(running)-1)
+	ends := slices.Contains([]string{"leave", "leave and return", "drain", "restart"}, s.Act)
+	if ends && slices.ContainsFunc(running, func(i int) bool { return w.slots[i].seed }) &&
+		slices.ContainsFunc(who, func(i int) bool { return w.slots[i].seed }) {
+		w.agree()
+	}
+	switch s.Act {
+	case "join":
+		for range min(s.Many, 4) {
+			w.add()
+		}
+	case "set meta":
+		w.setMeta(who...)
+	case "leave":
+		w.leave(who...)
+	case "leave and return":
+		w.leave(who...)
+		for _, i := range who {
+			w.start(i)
+		}
+	case "drain":
+		w.drain(who...)
+	case "restart":
+		for _, i := range who[:min(len(who), (len(running)-1)/2)] {
+			w.setMeta(i)
+			pass(time.Duration(s.Who) * time.Millisecond)
+			w.crash(i)
+			w.start(i)
+		}
+	case "start again":
+		for i, slot := range w.slots {
+			if slot.state != member.Joined && (slot.seed || i%2 == s.Who%2) {
+				w.start(i)
+			}
+		}
+	default:
+		w.agree()
+		pass(time.Duration(s.Then) * time.Millisecond)
+		s.fault(w)
+	}
+}
+
+// drain lets members change their metadata and leave at once. The others must get the last value.
+func (w *world) drain(all ...int) {
+	w.agree()
+	w.setMeta(all...)
+	w.leave(all...)
+	w.await(settle, func(of int, m member.Member) string {
+		if slices.Contains(all, of) && m.Meta != w.slots[of].meta {
+			return w.slots[of].meta
+		}
+		return ""
+	})
+}
+
+// fault lets something go wrong with fewer than half of the members.
+func (s step) fault(w *world) {
+	running := w.running()
+	who := s.some(running, (len(running)-1)/2)
+	if len(who) == 0 {
+		return
+	}
+	others, length := running[len(who):], time.Duration(1+s.Who%40)*time.Second
+	switch s.Act {
+	case "crash":
+		w.crash(who...)
+		w.found(who...)
+	case "lose power":
+		each(w.Cut, who...)
+		w.crash(who...)
+		w.found(who...)
+	case "hang":
+		each(w.Pause, who...)
+		w.dead(who...)
+		w.found(who...)
+		w.crash(who...)
+		each(w.Resume, who...)
+	case "pause":
+		each(w.Pause, who[0])
+		pass(4500 * time.Millisecond)
+		each(w.Resume, who[0])
+		pass(fail)
+	case "cut":
+		w.excuse(length, who...)
+		each(w.Cut, who...)
+		w.setMeta(others[0])
+		pass(length)
+	case "leave during a cut":
+		w.excuse(length+5*fail, who[0])
+		each(w.Cut, who[0])
+		if len(running) > 3 {
+			w.leave(others[0])
+		}
+		pass(length)
+	case "cut one way":
+		w.excuse(length+bound(len(running)), who[0])
+		for _, peer := range others[:1+s.Who%len(others)] {
+			ends := []string{numbered(who[0]), numbered(peer)}
+			w.CutOneWay(ends[s.Many%2], ends[1-s.Many%2])
+		}
+		pass(length)
+	case "no new connections":
+		w.failDials(dialErrors[s.Who%len(dialErrors)])
+		w.crash(who[0])
+		pass(length)
+		w.failDials(nil)
+	default:
+		panic(fmt.Sprint("unknown act ", s.Act))
+	}
+	w.Heal()
+	w.agree()
+}
+
+// dialErrors are those of a name server that is away, a full conntrack table, and a firewall.
+var dialErrors = []error{&net.DNSError{Err: "server misbehaving", IsTemporary: true}, errDropped, syscall.ECONNREFUSED}

@@ -1,0 +1,339 @@
+package member_test
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"math/bits"
+	"net"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"gossiprpc/gossipnode/member"
+	"gossiprpc/gossipnode/member/membertest"
+)
+
+// world is a cluster with the default settings, and the truth about it. Its members have numbers from 0. Its methods
+// act as operators and faults do, and check the library's promises.
+type world struct {
+	*membertest.Network
+	seeds     []int
+	roundTrip func(a, b int) time.Duration
+	began     time.Time
+	bytes     atomic.Int64
+	readers   sync.WaitGroup
+
+	mu       sync.Mutex
+	slots    []*slot
+	dialErr  error // ends all new connections, if set
+	problems []string
+}
+
+// slot is the truth about one name.
+type slot struct {
+	cluster *member.Cluster
+	state   member.State // Joined, Failed or Left
+	meta    string
+	former  []string  // the values that it had before, each until metaAt at the latest
+	metaAt  time.Time // when meta was set
+	excused time.Time // until when verdicts about it, or by it, may be wrong
+	seed    bool      // some process has had it as a seed
+	dials   int       // attempts to connect to it
+}
+
+// logs gets the lines of all members. Replace it to see why a case fails.
+var logs = slog.DiscardHandler
+
+// settle is how long a cluster may take to agree after a change. It includes the longest hold of a failed member.
+const settle = time.Minute
+
+// inWorld plays in a settled cluster in virtual time, and returns the promises that were broken.
+func inWorld(t *testing.T, count int, seeds []int, roundTrip func(a, b int) time.Duration, play func(*world)) []string {
+	t.Helper()
+	var w *world
+	synctest.Test(t, func(*testing.T) {
+		w = &world{Network: membertest.NewNetwork(), seeds: seeds, roundTrip: roundTrip, began: time.Now()}
+		for range count {
+			w.add()
+			pass(37 * time.Millisecond)
+		}
+		w.agree()
+		play(w)
+		for i, s := range w.slots {
+			w.Resume(numbered(i))
+			_ = s.cluster.Close() // Leave has returned the same error
+		}
+		w.readers.Wait()
+	})
+	return w.problems
+}
+
+// near is the round trip of a local network.
+func near(_, _ int) time.Duration { return time.Millisecond }
+
+// farFrom returns round trips of d to the members in far.
+func farFrom(d time.Duration, far ...int) func(a, b int) time.Duration {
+	return func(a, b int) time.Duration {
+		if slices.Contains(far, a) || slices.Contains(far, b) {
+			return d
+		}
+		return time.Millisecond
+	}
+}
+
+// bound is the bound in docs/LIBRARY.md.
+func bound(members int) time.Duration {
+	return 6*fail + time.Duration(members+2*bits.Len(uint(members-1)))*200*time.Millisecond
+}
+
+// locked calls f, which may use the slots.
+func (w *world) locked(f func()) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	f()
+}
+
+func (w *world) errorf(format string, args ...any) {
+	w.locked(func() {
+		w.problems = append(w.problems, fmt.Sprintf("at %v: ", time.Since(w.began))+fmt.Sprintf(format, args...))
+	})
+}
+
+// running returns the members whose process runs.
+func (w *world) running() (all []int) {
+	for i, s := range w.slots {
+		if s.state == member.Joined {
+			all = append(all, i)
+		}
+	}
+	return all
+}
+
+// add starts a member with a new name, and returns its number.
+func (w *world) add() int {
+	i := len(w.slots)
+	w.locked(func() { w.slots = append(w.slots, &slot{seed: slices.Contains(w.seeds, i)}) })
+	for k := range i {
+		w.Delay(numbered(i), numbered(k), w.roundTrip(k, i))
+	}
+	w.start(i)
+	return i
+}
+
+// start starts a process. If no seed runs, a member that is no seed also joins through a running one.
+func (w *world) start(i int) {
+	c, running := w.Config(numbered(i)), w.running()
+	for _, seed := range w.seeds {
+		c.Seeds = append(c.Seeds, numbered(seed))
+	}
+	if !slices.ContainsFunc(w.seeds, func(seed int) bool { return seed == i || slices.Contains(running, seed) }) {
+		c.Seeds = append(c.Seeds, numbered(running[0]))
+		w.locked(func() { w.slots[running[0]].seed = true })
+	}
+	c.MayBeginAlone, c.Logger, c.Dial = true, slog.New(logs), w.dialer(c.Dial)
+	c.Meta = w.nextMeta(i)
+	cluster, err := member.Join(context.Background(), c)
+	if err != nil {
+		panic(err) // the settings are valid, and the member may begin alone
+	}
+	s := w.slots[i]
+	w.locked(func() {
+		if s.state == member.Failed {
+			s.excused = time.Now().Add(settle)
+		}
+		s.cluster, s.state = cluster, member.Joined
+	})
+	w.readers.Go(func() {
+		for e := range cluster.Events() {
+			w.judge(i, e)
+		}
+	})
+}
+
+func numberOf(name string) (i int) {
+	if _, err := fmt.Sscanf(name, "m%d:", &i); err != nil {
+		panic(err)
+	}
+	return i
+}
+
+func (w *world) dialer(dial func(context.Context, string, string) (net.Conn, error),
+) func(context.Context, string, string) (net.Conn, error) {
+	return func(ctx context.Context, network, to string) (conn net.Conn, err error) {
+		w.locked(func() {
+			if err = w.dialErr; numberOf(to) < len(w.slots) {
+				w.slots[numberOf(to)].dials++
+			}
+		})
+		if err == errDropped { //nolint:errorlint // it is never wrapped
+			<-ctx.Done()
+			return nil, ctx.Err()
+		}
+		if err == nil {
+			conn, err = dial(ctx, network, to)
+		}
+		if err != nil {
+			return nil, err
+		}
+		return tallied{conn, &w.bytes}, nil
+	}
+}
+
+// judge checks an event that member i has got.
+func (w *world) judge(i int, e member.Event) {
+	var by, of slot
+	w.locked(func() { by, of = *w.slots[i], *w.slots[numberOf(e.Name)] })
+	if now := time.Now(); now.Before(by.excused) || now.Before(of.excused) {
+		return
+	}
+	if e.State == member.Failed && of.state != member.Failed {
+		w.errorf("%s declares %s failed, which has %v", numbered(i), e.Name, of.state)
+	}
+	if e.Alive() && slices.Contains(of.former, e.Meta) && time.Since(of.metaAt) > 5*fail {
+		w.errorf("%s is told the old metadata %q of %s", numbered(i), e.Meta, e.Name)
+	}
+}
+
+// nextMeta returns new metadata for a member, and notes it as the true one.
+func (w *world) nextMeta(i int) (meta string) {
+	w.locked(func() {
+		s := w.slots[i]
+		s.former, s.metaAt = append(s.former, s.meta), time.Now()
+		s.meta = fmt.Sprint("value ", len(s.former))
+		meta = s.meta
+	})
+	return meta
+}
+
+func (w *world) setMeta(all ...int) {
+	for _, i := range all {
+		if err := w.slots[i].cluster.SetMeta(w.nextMeta(i)); err != nil {
+			w.errorf("%v", err)
+		}
+	}
+}
+
+// leave lets members leave within a few milliseconds.
+func (w *world) leave(all ...int) {
+	var leaving sync.WaitGroup
+	for k, i := range all {
+		w.locked(func() { w.slots[i].state = member.Left })
+		leaving.Go(func() {
+			pass(time.Duration(k) * time.Millisecond)
+			if err := w.slots[i].cluster.Leave(context.Background()); err != nil {
+				w.errorf("%s: %v", numbered(i), err)
+			}
+		})
+	}
+	leaving.Wait()
+}
+
+// dead notes that the others may declare members failed.
+func (w *world) dead(all ...int) {
+	for _, i := range all {
+		w.locked(func() { w.slots[i].state, w.slots[i].excused = member.Failed, time.Now().Add(settle) })
+	}
+}
+
+func (w *world) crash(all ...int) {
+	w.dead(all...)
+	for _, i := range all {
+		if err := w.slots[i].cluster.Close(); err != nil {
+			w.errorf("%s: %v", numbered(i), err)
+		}
+	}
+}
+
+// excuse allows verdicts about members, and by them, for d and until they have settled.
+func (w *world) excuse(d time.Duration, all ...int) {
+	for _, i := range all {
+		w.locked(func() { w.slots[i].excused = time.Now().Add(d + settle) })
+	}
+}
+
+// each calls act with the name of each member.
+func each(act func(...string), all ...int) {
+	for _, i := range all {
+		act(numbered(i))
+	}
+}
+
+// failDials ends all new connections with err, or with nil no longer. Open connections go on.
+func (w *world) failDials(err error) { w.locked(func() { w.dialErr = err }) }
+
+// await reports a problem unless wrong returns "" within the limit, for what each running member knows of each name.
+func (w *world) await(limit time.Duration, wrong func(of int, m member.Member) string) {
+	var all []string
+	for end := time.Now().Add(limit); !time.Now().After(end); pass(fail / 10) {
+		all = nil
+		for _, by := range w.running() {
+			known := make([]member.Member, len(w.slots))
+			for _, m := range w.slots[by].cluster.Members() {
+				known[numberOf(m.Name)] = m
+			}
+			for of, m := range known {
+				if want := wrong(of, m); want != "" {
+					all = append(all, fmt.Sprintf("%d has %d as %v with %q, want %s", by, of, m.State, m.Meta, want))
+				}
+			}
+		}
+		if len(all) == 0 {
+			return
+		}
+	}
+	w.errorf("after %v: %s", limit, strings.Join(all[:min(len(all), 4)], "; "))
+}
+
+// found checks that all running members declare the victims failed within the bound.
+func (w *world) found(victims ...int) {
+	w.await(bound(len(w.running())+len(victims)), func(of int, m member.Member) string {
+		if slices.Contains(victims, of) && m.State != member.Failed {
+			return "failed"
+		}
+		return ""
+	})
+}
+
+// agree checks that all running members come to the truth. A newcomer need not know members that have ended, and
+// a member that was away may have missed the last life of a name.
+func (w *world) agree() {
+	w.await(settle, func(of int, m member.Member) string {
+		switch s := w.slots[of]; {
+		case s.state == member.Joined && (!m.Alive() || m.Meta != s.meta):
+			return "alive with " + s.meta
+		case s.state == member.Failed && (m.Alive() || m.State == member.Suspected):
+			return "failed"
+		case s.state == member.Left && m.State != 0 && m.State != member.Left:
+			return "left"
+		}
+		return ""
+	})
+}
+
+// rest checks that a settled cluster costs no more than one in which nobody has come and gone.
+func (w *world) rest() {
+	const seconds = 9
+	pass(5 * fail)
+	w.locked(func() {
+		for _, s := range w.slots {
+			s.dials = 0
+		}
+	})
+	before := w.bytes.Load()
+	pass(seconds * time.Second)
+	if rate := int(w.bytes.Load()-before) / seconds / len(w.running()); rate > calmRate {
+		w.errorf("a member at rest sends %d bytes a second, want at most %d", rate, calmRate)
+	}
+	for i, s := range w.slots {
+		var dials int
+		w.locked(func() { dials = s.dials })
+		if s.state == member.Left && dials > 0 && !s.seed {
+			w.errorf("%s has left, and is called %d times", numbered(i), dials)
+		}
+	}
+}

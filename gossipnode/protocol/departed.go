@@ -1,0 +1,140 @@
+package protocol
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"time"
+
+	"gossiprpc/gossipnode/agreement"
+	"gossiprpc/internal/gossip"
+)
+
+// A quiet node forgets a member as soon as that member has left, so it calls the name only if it is a seed. The node
+// keeps a note of the departure. It gossips the note for a short while, and later only to peers that have missed it.
+
+// departure is the last entry of a process that has left.
+type departure struct {
+	entry gossip.DigestEntry
+	at    time.Duration // when the process left
+}
+
+// toldFor is how long, in Stall, a departure is gossiped. A peer that is away for longer has been declared failed.
+const toldFor = 3
+
+// ignores reports whether an entry is of a process that has left, or of an earlier one.
+func (n *quiet) ignores(e gossip.DigestEntry) bool {
+	d, left := n.departed[e.Address]
+	return left && e.Generation <= d.entry.Generation
+}
+
+// readDepartures forgets the members that a peer's gossip names as left.
+func (n *quiet) readDepartures(m gossip.Matrix) {
+	var known agreement.Heard
+	for i, row := range m.Rows {
+		e := m.Digest[i]
+		was := n.find(e.Address)
+		if !row.Left || e.Address == n.self || n.ignores(e) || n.ahead(e.Generation) ||
+			was != nil && was.generation > e.Generation {
+			continue
+		}
+		n.departed[e.Address] = departure{e, n.clock - row.Age}
+		if was != nil {
+			e.Heartbeat = math.MaxInt32 // no news of that process is later
+			known.Digest, known.Rows = append(known.Digest, e), append(known.Rows, row)
+		}
+	}
+	if len(known.Digest) > 0 {
+		n.decide(known)
+		n.forget(func(a gossip.Address, _ *endpoint) bool { _, left := known.Digest.Get(a); return left })
+	}
+	if len(n.departed) > maxFailed {
+		all := n.departures(func(departure) bool { return true })
+		slices.SortStableFunc(all, func(a, b gossip.DigestEntry) int {
+			return cmp.Compare(n.departed[a.Address].at, n.departed[b.Address].at)
+		})
+		for _, oldest := range all[:len(all)-maxFailed] {
+			delete(n.departed, oldest.Address)
+		}
+	}
+}
+
+// departures returns the entries of the chosen departures, unless a new process has the name.
+func (n *quiet) departures(chosen func(departure) bool) (all gossip.Digest) {
+	for a, d := range n.departed {
+		if chosen(d) && n.find(a) == nil {
+			all = append(all, d.entry)
+		}
+	}
+	return gossip.NewDigest(all)
+}
+
+// gossipFor adds the recent departures to the node's gossip. A failed peer gets all since it was last heard of.
+func (n *quiet) gossipFor(to gossip.Address) gossip.Message {
+	since := n.clock
+	if status, at := n.state.Status(to); status == agreement.Dead {
+		since -= n.now.Sub(at)
+	}
+	left := n.departures(func(d departure) bool { return since-d.at < toldFor*n.stall })
+	if len(left) == 0 || !n.find(to).votes() {
+		return n.voter.gossipFor(to)
+	}
+	return n.markLeft(n.state.Matrix(n.now, gossip.NewDigest(append(left, n.Digest()...))))
+}
+
+// markLeft returns a copy of m in which the entries of departures have their rows.
+func (n *quiet) markLeft(m gossip.Matrix) gossip.Matrix {
+	m.Rows = slices.Clone(m.Rows)
+	for i, e := range m.Digest {
+		if n.ignores(e) {
+			m.Rows[i] = gossip.Row{Left: true, Age: (n.clock - n.departed[e.Address].at).Truncate(gossip.AgeUnit)}
+		}
+	}
+	return m
+}
+
+// correct tells a peer of old departures that its message has missed. The peer also learns if its own name has left
+// in a generation that is not below its own, and then takes a higher one.
+func (n *quiet) correct(peer gossip.Address, m gossip.Matrix) {
+	var missed gossip.Digest
+	for i, e := range m.Digest {
+		if !n.ignores(e) || n.find(e.Address) != nil || m.Rows != nil && m.Rows[i].Left {
+			continue
+		}
+		if d := n.departed[e.Address]; e.Address == peer || m.Rows != nil && n.clock-d.at >= toldFor*n.stall {
+			missed = append(missed, d.entry)
+		}
+	}
+	if len(missed) > 0 {
+		n.send(peer, n.markLeft(gossip.Matrix{Digest: missed, Rows: make([]gossip.Row, len(missed))}))
+	}
+}
+
+// outliveEarlierProcess takes a new generation if a message shows an earlier process in the node's own. Otherwise
+// peers would not notice the restart.
+func (n *quiet) outliveEarlierProcess(m gossip.Matrix) {
+	for i, e := range m.Digest {
+		if e.Address == n.self && !n.ahead(e.Generation) &&
+			(e.NewerThan(n.generation, n.heartbeat) || m.Rows != nil && m.Rows[i].Left) {
+			e.Heartbeat = math.MaxInt32
+			n.stepOver(e)
+		}
+	}
+}
+
+// asMatrix returns the entries of any gossip message, and their rows if it has some.
+func asMatrix(m gossip.Message) (all gossip.Matrix) {
+	switch m := m.(type) {
+	case gossip.Matrix:
+		return m
+	case gossip.Gossip:
+		all.Digest = m.Digest
+	case gossip.Syn:
+		all.Digest = m.Digest
+	case gossip.Ack:
+		all.Digest = digestOf(m.States)
+	case gossip.Ack2:
+		all.Digest = digestOf(m.States)
+	}
+	return all
+}

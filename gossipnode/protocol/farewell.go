@@ -1,0 +1,75 @@
+package protocol
+
+import (
+	"slices"
+	"time"
+
+	"gossiprpc/gossipnode/agreement"
+	"gossiprpc/internal/gossip"
+)
+
+// A quiet node that leaves tells its peers until one has answered, or all have refused. Peers that are leaving too
+// refuse. A peer that answers and leaves later passes the news on in its own farewell.
+
+// farewell is the state of a node that leaves.
+type farewell struct {
+	began  time.Duration
+	untold []gossip.Address // peers to call, in this order
+	heard  bool             // a peer that stays has the news
+}
+
+func (n *quiet) leave() {
+	if n.left {
+		return
+	}
+	n.markOwnDeparture()
+	clear(n.calls)
+	n.farewell.began = n.clock
+	for a, e := range n.others() {
+		if status, _ := n.state.Status(a); e.votes() && status != agreement.Dead {
+			n.farewell.untold = append(n.farewell.untold, a)
+		}
+	}
+	untold := n.farewell.untold // in random order, because neighbours often fail together
+	n.rand.Shuffle(len(untold), func(i, k int) { untold[i], untold[k] = untold[k], untold[i] })
+	n.sayFarewell(farewells)
+}
+
+// sayFarewell calls up to count more peers unless one has the news, and emits [Gone] when the node may end.
+func (n *quiet) sayFarewell(count int) {
+	f := &n.farewell
+	f.untold = slices.DeleteFunc(f.untold, func(a gossip.Address) bool { return f.heard || n.find(a) == nil })
+	count = min(count, len(f.untold))
+	for _, a := range f.untold[:count] {
+		n.send(a, n.gossipFor(a))
+	}
+	f.untold = f.untold[count:]
+	switch waited := n.clock - f.began; {
+	case len(n.calls) == 0 && len(f.untold) == 0, f.heard && waited >= n.timing.Unanswered():
+		n.emit(Gone{})
+	case waited >= n.stall:
+		n.emit(Gone{Unheard: n.missesFarewell()})
+	}
+}
+
+// missesFarewell reports whether a member that has not refused the farewell may declare the node failed.
+func (n *quiet) missesFarewell() bool {
+	for a := range n.others() {
+		if status, _ := n.state.Status(a); active(status) && (n.waitsFor(a) || slices.Contains(n.farewell.untold, a)) {
+			return true
+		}
+	}
+	return false
+}
+
+// farewellEnded handles the end of a call of the farewell.
+func (n *quiet) farewellEnded(c call, o outcome) {
+	switch o {
+	case answered:
+		n.farewell.heard = true
+	case failed, dropped:
+		n.farewell.untold = append(n.farewell.untold, c.to)
+		return // the next heartbeat tries again
+	}
+	n.sayFarewell(1)
+}
