@@ -37,7 +37,7 @@ type side struct {
 	column   string  // of the file
 	unit     float64 // divides the value; optional
 	interval bool    // the 95 % interval follows the value
-	gaps     bool    // cells without a line in the file stay empty
+	gaps     bool    // a cell stays empty if the file lacks one of its lines
 }
 
 func (s side) as(title string) side  { s.title = title; return s }
@@ -104,10 +104,11 @@ func (m measurements) cell(file string, row, col side) (cell, error) {
 	maps.Copy(where, col.where)
 	c := cell{source: fmt.Sprint(file, ".csv ", column, " ", where)}
 	lines := slices.DeleteFunc(slices.Clone(m[file]), func(l line) bool { return !l.matches(where) })
-	if len(lines) == 0 && (row.gaps || col.gaps) {
+	want := max(1, len(where["condition"]))
+	if len(lines) < want && (row.gaps || col.gaps) {
 		return c, nil
 	}
-	if want := max(1, len(where["condition"])); len(lines) != want {
+	if len(lines) != want {
 		return c, fmt.Errorf("%s: %d lines, want %d", c.source, len(lines), want)
 	}
 	most, measure := -1.0, strings.TrimSuffix(column, "_mean")

@@ -100,7 +100,9 @@ var tables = map[string]table{
 			under("`lossy`: a node loses 80 % of what it sends, for a minute", changes, "lossy"),
 			under("`deaf`: a node receives nothing for 20 s, twice", changes, "deaf"),
 			under("`link`: two neighbours are cut apart for a minute", changes, "link"),
-			under("healthy nodes failed, at worst", healthyFailed, "pause", "blip", "lossy", "deaf", "link"),
+			under("false verdicts an hour, at worst", falseVerdicts, "crash", "loss", "slow"),
+			under("healthy nodes failed, at worst", healthyFailed,
+				"crash", "power", "rack", "loss", "slow", "pause", "blip", "lossy", "deaf", "link"),
 			under("bytes/s at rest", sent, "crash"),
 		},
 		columns: []side{
