@@ -70,3 +70,25 @@ func TestMetas(t *testing.T) {
 		}
 	}
 }
+
+func TestMetaValues(t *testing.T) {
+	wanted := gossip.Digest{{Address: "a:1", Generation: 7}, {Address: "b:1", Generation: 7}}
+	methods := NodeMethods(&relayingNode{namedNode{meta: "own"}})
+	hostport, c := serve(t, maps.Clone(methods))
+	got, err := Node{c, hostport}.MetaValues(t.Context(), wanted)
+	want := map[gossip.Address]MetaValue{"b:1": {Meta: "of b"}, gossip.Address(hostport): {Meta: "own"}}
+	if err != nil || got.Latest || !maps.Equal(got.Of, want) {
+		t.Errorf("a node of an earlier version: got %+v, %v, want %v", got, err, want)
+	}
+
+	want = map[gossip.Address]MetaValue{"b:1": {1 << 60, "\x00 changed"}}
+	OfferMetaValues(methods, func(member gossip.Address, generation int32) (MetaValue, bool) {
+		v, known := want[member]
+		return v, known && generation == 7
+	})
+	hostport, c = serve(t, methods)
+	got, err = Node{c, hostport}.MetaValues(t.Context(), wanted)
+	if err != nil || !got.Latest || !maps.Equal(got.Of, want) {
+		t.Errorf("got %+v, %v, want %v", got, err, want)
+	}
+}

@@ -44,29 +44,31 @@ func OfferMetaValues(methods xmlrpc.Methods, value func(gossip.Address, int32) (
 // MetaValues asks the node for the metadata of the wanted members. If it answers with a fault, MetaValues asks as
 // [Node.Metas] does.
 func (n Node) MetaValues(ctx context.Context, wanted gossip.Digest) (MetaValues, error) {
-	all := MetaValues{Of: map[gossip.Address]MetaValue{}}
-	read := func(r reader) bool {
-		r.Tuple(2*len(wanted), "values")
-		for _, e := range wanted {
-			if !r.Nil() {
-				all.Of[e.Address] = MetaValue{r.metaVersion(), r.meta()}
-			} else if !r.Nil() {
-				r.Wrong("nil")
-			}
-		}
-		r.EndTuple()
-		return true
-	}
-	var err error
+	read := func(r reader) MetaValues { return r.metaValues(wanted) }
 	members := xmlrpc.StringValue(string(wanted.AppendBrief(nil)))
-	all.Latest, err = ask(ctx, n.Client, n.HostPort, getMetaValues, "metadata", read, members)
+	all, err := ask(ctx, n.Client, n.HostPort, getMetaValues, "metadata", read, members)
 	if !errors.As(err, new(*xmlrpc.Fault)) {
 		return all, err
 	}
 	first, err := n.Metas(ctx, wanted)
+	all = MetaValues{Of: map[gossip.Address]MetaValue{}}
 	for member, meta := range first.Others {
 		all.Of[member] = MetaValue{Meta: meta}
 	}
 	all.Of[gossip.Address(n.HostPort)] = MetaValue{Meta: first.Own}
 	return all, err
+}
+
+func (r reader) metaValues(wanted gossip.Digest) MetaValues {
+	all := MetaValues{Of: map[gossip.Address]MetaValue{}, Latest: true}
+	r.Tuple(2*len(wanted), "values")
+	for _, e := range wanted {
+		if !r.Nil() {
+			all.Of[e.Address] = MetaValue{r.metaVersion(), r.meta()}
+		} else if !r.Nil() {
+			r.Wrong("nil")
+		}
+	}
+	r.EndTuple()
+	return all
 }
