@@ -138,7 +138,7 @@ var rooms = []room{
 	{
 		"harness/scenario",
 		"gossipnode/detector gossipnode/protocol harness harness/choice harness/history harness/sim harness/tasks/terminal " +
-			"harness/watch/replay internal/gossip internal/machine internal/plaintext monitor/testcase",
+			"harness/exam harness/watch/replay internal/gossip internal/machine internal/plaintext monitor/testcase",
 		"github.com/rogpeppe/go-internal", false,
 	},
 	{"harness/backend/authority", "internal/gossip", "", false},
@@ -258,11 +258,16 @@ var rooms = []room{
 	{
 		"harness/tasks/settings",
 		"gossipnode/detector gossipnode/protocol harness harness/backend/own harness/contestant harness/tasks/hint " +
-			"harness/choice harness/tasks/start harness/tasks/terminal internal/config internal/plaintext",
+			"harness/choice harness/sim harness/tasks/start harness/tasks/terminal internal/config internal/plaintext",
 		"github.com/alecthomas/kong", false,
 	},
 	{"harness/choice", "gossipnode/detector gossipnode/protocol harness/contestant", "", false},
 	{"harness/history", "harness internal/gossip", "", false},
+	{
+		"harness/exam",
+		"gossipnode/door gossipnode/process gossipnode/protocol harness harness/history harness/sim internal/machine",
+		"", false,
+	},
 	{
 		"harness/measure",
 		"gossipnode/detector gossipnode/protocol harness harness/history harness/sim harness/tasks/terminal " +
@@ -278,7 +283,7 @@ var rooms = []room{
 	},
 	{
 		"harness/measure/compare",
-		"harness harness/choice harness/contestant " +
+		"harness harness/choice harness/contestant harness/exam " +
 			"harness/history harness/measure harness/measure/figures harness/tasks " +
 			"harness/tasks/settings harness/tasks/terminal internal/config",
 		"", false,
@@ -292,7 +297,7 @@ var rooms = []room{
 	{
 		"harness/measure/sweep",
 		"gossipnode/detector harness harness/history harness/measure harness/measure/figures harness/scenario " +
-			"harness/choice harness/tasks harness/tasks/settings harness/tasks/terminal internal/config internal/plaintext",
+			"harness/exam harness/choice harness/tasks harness/tasks/settings harness/tasks/terminal internal/config internal/plaintext",
 		"", false,
 	},
 	{
@@ -349,7 +354,7 @@ var rooms = []room{
 	{
 		"harness/tasks",
 		"gossipnode/protocol harness harness/backend/authority harness/backend/local harness/backend/own " +
-			"harness/check harness/choice harness/faults harness/faults/chaos harness/faults/small harness/grade harness/history " +
+			"harness/check harness/choice harness/exam harness/faults harness/faults/chaos harness/faults/small harness/grade harness/history " +
 			"harness/measure harness/scenario harness/sim harness/tasks/hint harness/tasks/settings " +
 			"harness/tasks/start harness/tasks/terminal harness/watch/authors harness/watch/lab " +
 			"harness/watch/replay internal/plaintext",

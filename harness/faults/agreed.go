@@ -11,12 +11,22 @@ import (
 	"gossiprpc/harness/sim"
 )
 
+// MayErr excuses the false verdicts of detectors without agreement that have no other excuse.
+const MayErr scenario.Excuse = "no other excuse applies, but this detector may err if it takes the verdict back"
+
 // nodeVerdict checks a verdict of a node that decides by itself.
 func (t *truth) nodeVerdict(s sim.Step, d protocol.Decided) {
 	t.decided = true
-	if about := d.Node.Name(); d.Kind == agreement.Failed && t.world.Address(about) != "" && t.agrees() {
-		t.accuse(Sound, about, t.excuseAmongNodes(s, about), fmt.Sprintf("%s says: %v", s.Name, d.Event))
+	about := d.Node.Name()
+	if d.Kind != agreement.Failed || t.world.Address(about) == "" {
+		return
 	}
+	t.declared[pair(s.Name, about)] = t.world.Elapsed()
+	why := t.excuseAmongNodes(s, about)
+	if why == "" && !t.agrees() {
+		why = MayErr
+	}
+	t.accuse(Sound, about, why, fmt.Sprintf("%s says: %v", s.Name, d.Event))
 }
 
 // agrees reports whether the nodes' verdicts rest on agreement. Other detectors may give false verdicts.
@@ -67,6 +77,7 @@ func (t *truth) excuseAmongNodes(s sim.Step, about string) scenario.Excuse {
 // declare none of them failed. Under random gossip it may suspect one for a moment. It must declare the dead nodes
 // failed that it knows, unless more than half of all nodes are dead. Then it must say that it is cut off, because it
 // cannot tell the two apart. While links are bad, nothing is promised unless more than half of the nodes are healthy.
+// A detector that may err must take back each false verdict from before the last act, once all links work.
 func (t *truth) nodeErrors() string {
 	healthy, spec := t.healthy(), t.parameters.Protocol
 	if !t.whole() && 2*len(healthy) <= len(t.nodes) {
@@ -94,7 +105,8 @@ func (t *truth) nodeErrors() string {
 			status, running := seen[name], t.world.Running(name)
 			wrong := status != agreement.Dead && status != agreement.Unknown && !verdicts.CutOff
 			if running {
-				wrong = accurate && name != observer && slices.Contains(healthy, name) &&
+				overdue := status == agreement.Dead && t.whole() && t.declared[pair(observer, name)] <= t.acted
+				wrong = (accurate || overdue) && name != observer && slices.Contains(healthy, name) &&
 					(meet || status != agreement.Unknown) && status != agreement.Running && status != agreement.Suspicion
 			}
 			if wrong {

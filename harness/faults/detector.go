@@ -11,7 +11,7 @@ import (
 //
 //	gossip with a monitor        the monitor finds each death, and declares no running node dead without an excuse
 //	Agree, and the library       so does each healthy node, while more than half of the nodes are healthy
-//	SWIM and other detectors     each healthy node finds each death; false verdicts are allowed
+//	SWIM and other detectors     each healthy node finds each death; false verdicts are counted, and must end
 type Detector struct {
 	Protocol  string            // empty: the gossip protocols that go with Suspicion
 	Suspicion detector.Settings // of gossip protocols

@@ -25,6 +25,8 @@ type ledger struct {
 	skew   map[string]time.Duration // how far a node's clock was moved
 	last   map[troubled]time.Duration
 
+	declared map[string]time.Duration // when a node last declared another one failed: see pair
+
 	acted time.Duration // time of the last act
 	calm  bool          // the last acts were deaths in a cluster that had recovered from all faults
 }
@@ -47,6 +49,7 @@ func newLedger(w *sim.World, patience Patience) *ledger {
 		world: w, parameters: w.Config().Parameters, patience: patience, nodes: w.Nodes(), acted: lasting,
 		cuts: map[[2]string]bool{}, broken: map[[2]string]bool{}, splits: []split{{ended: lasting}},
 		slow: map[string]time.Duration{}, skew: map[string]time.Duration{}, last: map[troubled]time.Duration{},
+		declared: map[string]time.Duration{},
 	}
 }
 

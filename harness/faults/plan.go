@@ -98,7 +98,12 @@ func (o Outcome) Save(ctx context.Context, folder, name string) ([]string, error
 	if err != nil {
 		return nil, fmt.Errorf("save plan: %w", err)
 	}
-	script := fmt.Appendf(nil, "# %s\n# %s\n%s", o.Failure.Invariant, o.Failure.Text, o.Script)
+	command := "scenario " + name + ".txt --backend sim"
+	if o.Plan.Agree {
+		command += " --agree on"
+	}
+	script := fmt.Appendf(nil, "# %s\n# %s\n# Play it with: %s\n%s", o.Failure.Invariant, o.Failure.Text, command,
+		o.Script)
 	if fails, err := o.fails(ctx, script); err != nil || !fails {
 		return []string{base + ".json"}, err
 	}
@@ -114,8 +119,6 @@ func (o Outcome) fails(ctx context.Context, script []byte) (bool, error) {
 	defer os.RemoveAll(dir)
 	with := scenario.DefaultOptions()
 	with.Backend, with.Runs, with.Agree, with.Unrecorded = sim.Backend{}, dir, o.Plan.Agree, true
-	spec, _ := protocol.ByName(o.Plan.Protocol) // the plan has been played
-	with.Alone, with.Detector = spec.Decides(), o.Plan.Detector
 	run, err := scenario.Run(ctx, with, "plan.txt", script)
 	return run.Verdict == harness.Fail, err
 }

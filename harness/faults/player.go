@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"gossiprpc/gossipnode/detector"
 	"gossiprpc/harness"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
@@ -49,8 +50,15 @@ func Start(s Setup, patience Patience) (*Player, error) {
 		return nil, fmt.Errorf("plan: %w", err)
 	}
 	p := &Player{plan: Plan{Setup: s, Patience: patience}, world: w, truth: newTruth(w, patience)}
-	fmt.Fprintf(&p.script, "cluster %d %s seed=%d align=%v freshness=%v\n", s.Nodes, s.Protocol, s.Seed, s.Aligned,
+	fmt.Fprintf(&p.script, "cluster %d %s seed=%d align=%v freshness=%v", s.Nodes, s.Protocol, s.Seed, s.Aligned,
 		s.Freshness)
+	if s.Detector.Rule == detector.Phi {
+		fmt.Fprintf(&p.script, " detector=phi:%g", s.Detector.Threshold)
+	}
+	if c.Alone {
+		p.script.WriteString(" monitor=off")
+	}
+	p.script.WriteString("\n")
 	return p, nil
 }
 
@@ -102,11 +110,12 @@ func (p *Player) do(line string) error {
 	return err
 }
 
-// allow permits the script verdicts about running nodes whose heartbeats may not arrive.
+// allow permits the script verdicts about running nodes whose heartbeats may not arrive, and all verdicts of a
+// detector that may err.
 func (p *Player) allow() {
 	t := p.truth
 	for _, name := range t.nodes {
-		hidden := !t.alive(name) || t.slow[name] > 0 || t.serversLossy()
+		hidden := !t.alive(name) || t.slow[name] > 0 || t.serversLossy() || p.world.Config().Alone && !t.agrees()
 		if hidden && p.world.Running(name) && !slices.Contains(p.allowed, name) {
 			p.allowed = append(p.allowed, name)
 			fmt.Fprintln(&p.script, "allow dead", name)

@@ -11,6 +11,7 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/choice"
+	"gossiprpc/harness/exam"
 	"gossiprpc/harness/history"
 	"gossiprpc/internal/gossip"
 )
@@ -99,6 +100,9 @@ func (r *run) startCluster(args []string) error {
 	spec, err := r.readSpec(args)
 	if err != nil {
 		return err
+	}
+	if err := exam.Admit(r.ctx, spec.Parameters, spec.Alone); err != nil && r.ctx.Err() == nil {
+		r.wrong("%v", err) // the run goes on, so that its records show the fault
 	}
 	title := spec.Protocol.Title
 	if r.chosen.Foreign() {

@@ -25,6 +25,7 @@ import (
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/exam"
 	"gossiprpc/harness/history"
 	"gossiprpc/internal/plaintext"
 )
@@ -175,6 +176,9 @@ func Run(ctx context.Context, o Options, file string, text []byte) (Outcome, err
 	out.Awaited, out.Judge = r.judgeAwaited(scriptErr), r.judgeName()
 	for _, reason := range out.Reasons {
 		f.log(took, string(out.Verdict)+": "+reason)
+	}
+	if exam.Applies(r.spec.Protocol) && !o.Unrecorded { // the story comes from a replay of the detector
+		return out, exam.Silently(func() error { return f.finish(out, o.Progress) })
 	}
 	return out, f.finish(out, o.Progress)
 }

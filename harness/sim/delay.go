@@ -32,10 +32,10 @@ type Delay struct {
 func DefaultDelay() Delay { return Delay{Shape: Constant, Low: time.Millisecond} }
 
 // DelayForms lists the texts that [ParseDelay] reads.
-const DelayForms = "a duration, uniform:LOW:HIGH, exponential:LOW:MEAN or lognormal:LOW:MEDIAN:SIGMA"
+const DelayForms = "a duration, 0s to 1s, or uniform:LOW:HIGH, exponential:LOW:MEAN or lognormal:LOW:MEDIAN:SIGMA " +
+	"with such durations and a sigma of 0 to 3"
 
-// ParseDelay reads a delay such as "5ms", "uniform:1ms:50ms" or "lognormal:1ms:20ms:0.5". Durations are at most 1 s,
-// and sigma is at most 3.
+// ParseDelay reads a delay such as "5ms", "uniform:1ms:50ms" or "lognormal:1ms:20ms:0.5".
 func ParseDelay(text string) (Delay, error) {
 	parts := strings.Split(text, ":")
 	if len(parts) == 1 {
@@ -49,8 +49,7 @@ func ParseDelay(text string) (Delay, error) {
 	sigma, errSigma := strconv.ParseFloat(parts[3], 64)
 	d.Low, d.High, d.Sigma = low, high, sigma
 	if !ok || cmp.Or(errLow, errHigh, errSigma, d.validate()) != nil || max(low, high) > time.Second || !(sigma <= 3) {
-		return Delay{}, fmt.Errorf("want %s; durations from 0s to 1s with the lower one first, and sigma from 0 to 3",
-			DelayForms)
+		return Delay{}, fmt.Errorf("delay %q: want %s", text, DelayForms)
 	}
 	return d, nil
 }

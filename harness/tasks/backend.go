@@ -89,7 +89,7 @@ func pickForNodes(ctx context.Context, v settings.Values, out io.Writer) (harnes
 func pick(ctx context.Context, v settings.Values, out io.Writer) (harness.Backend, error) {
 	switch {
 	case v.Backend == "sim" && v.Given("DELAY"):
-		return sim.Backend{Configure: func(c *sim.Config) { c.Peers.Delay.Low, c.Servers.Delay.Low = v.Delay, v.Delay }}, nil
+		return sim.Backend{Configure: func(c *sim.Config) { c.Peers.Delay, c.Servers.Delay = v.Delays, v.Delays }}, nil
 	case v.Backend == "sim":
 		return sim.Backend{}, nil
 	case v.Backend == "local":

@@ -6,6 +6,8 @@ import (
 	"io"
 	"path/filepath"
 
+	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/exam"
 	"gossiprpc/harness/faults"
 	"gossiprpc/harness/faults/chaos"
 	"gossiprpc/harness/faults/small"
@@ -18,6 +20,9 @@ import (
 func Chaos(ctx context.Context, out io.Writer, environ []string) error {
 	v, err := settings.Read("chaos", environ)
 	if err != nil {
+		return err
+	}
+	if err := exam.Admit(ctx, protocol.DefaultParameters(v.Protocol), true); err != nil {
 		return err
 	}
 	d := searchedDetector(v)
@@ -63,6 +68,9 @@ func searched(err error) error {
 func ChaosSmall(ctx context.Context, out io.Writer, environ []string) error {
 	v, err := settings.Read("chaos:small", environ)
 	if err != nil {
+		return err
+	}
+	if err := exam.Admit(ctx, protocol.DefaultParameters(v.Protocol), true); err != nil {
 		return err
 	}
 	if v.Given("NODES") {

@@ -17,6 +17,7 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/choice"
+	"gossiprpc/harness/exam"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/tasks/start"
@@ -173,6 +174,15 @@ func readWatched(target string, out io.Writer, environ []string, script []byte, 
 	if err != nil {
 		return watched{}, err
 	}
+	if target != "demo" && !(v.Given("LIVE_PAGE") && v.Page) && !o.Alone { // the live page needs a monitor
+		judged := script
+		if target == "scenario:all" {
+			judged = []byte("cluster $NODES $PROTOCOL") // its three scripts also run without a monitor
+		}
+		if o.Alone = JudgesItself(v, o, judged); o.Alone {
+			fmt.Fprintln(out, v.Spell("the detector's own verdicts count; MONITOR=on lets a monitor judge"))
+		}
+	}
 	o.Explain = !v.Details
 	w, unused := watched{o, v, v.Page && follow(o)}, settings.Reasons{}
 	if d, cluster, ok := o.Planned(script); ok {
@@ -182,6 +192,16 @@ func readWatched(target string, out io.Writer, environ []string, script []byte, 
 	unused.Add(v.Page && (!w.page || script == nil), "LIVE_PAGE", fmt.Sprintf("a page follows only one script, "+
 		"in real time, with a monitor and up to %d nodes", lab.MostNodes))
 	return w, v.Refuse(out, unused)
+}
+
+// JudgesItself reports whether a script runs without a monitor, because its detector gives verdicts of its own. That
+// needs a detector that the user has written or chosen, and a script that runs without a monitor. MONITOR decides if
+// it is set.
+func JudgesItself(v settings.Values, o scenario.Options, script []byte) bool {
+	_, cluster, ok := o.Planned(script)
+	chosen := exam.Applies(cluster.Protocol) || cluster.Protocol.Decides() && v.Protocol.Decides()
+	o.Alone = true
+	return ok && chosen && !v.Given("MONITOR") && cluster.Nodes <= settings.MostAlone && o.CheckMonitor("", script) == nil
 }
 
 // ForScript returns the settings for a script. Another system in its cluster line becomes the default of PROTOCOL,

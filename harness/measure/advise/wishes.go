@@ -51,6 +51,9 @@ func read(environ []string) (question, error) {
 	if err != nil {
 		return question{}, err
 	}
+	if v.Delay != v.Delays.Low {
+		return question{}, v.Errorf("DELAY", "advise takes no distribution, want a duration")
+	}
 	q := question{
 		Conditions: Conditions{v.Nodes, v.Loss, v.Delay}, Wishes: Wishes{v.Within, v.FalseAlarms, v.Bytes},
 		alone: []bool{v.Alone}, power: v.Power(), effort: v.Effort, seed: v.Seed,

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync"
 
+	"gossiprpc/harness/exam"
 	"gossiprpc/harness/measure"
 	"gossiprpc/harness/tasks"
 	"gossiprpc/harness/tasks/settings"
@@ -75,7 +76,7 @@ func (c contest) entries(of Contestant, under []condition) (all []entry) {
 	rest := slices.IndexFunc(under, condition.atRest)
 	for i, u := range under {
 		t := u.Trial
-		t.ClusterSpec, t.Delay = of.ClusterSpec, c.Delay
+		t.ClusterSpec, t.Delay, t.Delays = of.ClusterSpec, c.Delay, c.Delays
 		t.Nodes, t.Seed = c.Nodes, c.Seed
 		if i == rest || t.Loss > 0 || t.Slow > 0 { // the other conditions would only measure the same calm again
 			t.Calm = c.Calm
@@ -98,6 +99,11 @@ func (c contest) inVirtualTime(ctx context.Context, screen *terminal.Screen) err
 	for _, contestant := range c.contestants {
 		if !contestant.Foreign {
 			all = append(all, c.entries(contestant, c.conditions)...)
+		}
+	}
+	for _, e := range all {
+		if err := exam.Admit(ctx, e.Parameters, true); err != nil {
+			return err
 		}
 	}
 	if len(all) == 0 {

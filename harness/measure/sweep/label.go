@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -10,7 +11,9 @@ import (
 
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/harness"
+	"gossiprpc/harness/exam"
 	"gossiprpc/harness/scenario"
+	"gossiprpc/harness/tasks"
 	"gossiprpc/harness/tasks/settings"
 )
 
@@ -111,6 +114,8 @@ func (s *Sweep) sets(name string) bool {
 func (s *Sweep) rehearse(ctx context.Context, p *Point) (err error) {
 	o := p.options
 	o.Seed, o.Adjust = p.FirstSeed, p.adjust
+	o.Alone = o.Alone || tasks.JudgesItself(p.values, o, s.script)
+	p.options.Alone = o.Alone
 	if p.plan, err = scenario.Rehearse(ctx, o, s.file, s.script); ctx.Err() != nil {
 		return ctx.Err()
 	} else if err != nil {
@@ -122,7 +127,7 @@ func (s *Sweep) rehearse(ctx context.Context, p *Point) (err error) {
 			return settings.Wrongf("--vary loss: the script's line %q would replace it, want: loss $LOSS", line)
 		}
 	}
-	return s.checkLabel(p, p.plan.Cluster)
+	return cmp.Or(s.checkLabel(p, p.plan.Cluster), exam.Admit(ctx, p.plan.Cluster.Parameters, p.plan.Cluster.Alone))
 }
 
 // checkEffects returns an error if a variable of the script varies, but all its values give the same runs.

@@ -23,7 +23,8 @@ func (t target) ofOtherProgram(pair string) bool {
 		return one && strings.ContainsAny(value, "0123456789") && len(value) > 1
 	case "DELAY":
 		_, err := time.ParseDuration(value)
-		return (one || t.name == "demo") && err != nil
+		_, ours := delay(value)
+		return (one || t.name == "demo") && err != nil && !ours
 	case "PROFILE":
 		_, ours := protocol.ProfileTiming(value)
 		return !ours
@@ -36,7 +37,7 @@ func (in *allFields) complete() error {
 	if in.Key == "off" {
 		in.Key = ""
 	}
-	switch {
+	switch in.Delay = in.Delays.Mean(); {
 	case in.Backend != "" && !slices.Contains(choice.Detector{}.Backends(), in.Backend):
 		return in.refuse("BACKEND", "")
 	case !slices.Contains([]string{"", "joined", "settled"}, in.Begin):

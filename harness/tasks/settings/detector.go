@@ -187,16 +187,16 @@ func (v Values) ofNodes() string {
 	return "PROTOCOL"
 }
 
-// mostAlone is the largest number of nodes without a monitor. The harness asks each of them about all others.
-const mostAlone = 128
+// MostAlone is the largest number of nodes without a monitor. The harness asks each of them about all others.
+const MostAlone = 128
 
 // checkNodes returns an error if the nodes do not go with the other settings.
 func (v Values) checkNodes() error {
 	switch d := v.Choice; {
 	case d.Alone && d.Runs == choice.Command:
 		return v.Errorf("NODE", "your nodes need a monitor, want MONITOR=on")
-	case d.Alone && !d.Foreign() && v.Nodes > mostAlone:
-		return v.Errorf("NODES", "without a monitor a cluster has at most %d", mostAlone)
+	case d.Alone && !d.Foreign() && v.Nodes > MostAlone:
+		return v.Errorf("NODES", "without a monitor a cluster has at most %d", MostAlone)
 	case d.Alone && d.Gossips() && v.Given("AGREE") && !d.Agree:
 		return v.Errorf("AGREE", "nodes without a monitor always agree, want no AGREE, or MONITOR=on")
 	case d.Runs != choice.Ours && v.Key != "":

@@ -14,6 +14,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/sim"
 	"gossiprpc/internal/plaintext"
 )
 
@@ -27,6 +28,7 @@ func settingsOf(in *allFields) []setting {
 		kong.TypeMapper(reflect.TypeFor[uint64](), mapper(seed)),
 		kong.TypeMapper(reflect.TypeFor[[]int](), mapper(ascending)),
 		kong.TypeMapper(reflect.TypeFor[bool](), mapper(onOrOff)),
+		kong.TypeMapper(reflect.TypeFor[sim.Delay](), mapper(delay)),
 		kong.NamedMapper("loss", mapper(loss)),
 		kong.NamedMapper("hosts", mapper(hosts)),
 	)
@@ -127,6 +129,11 @@ func onOrOff(text string) (on, ok bool) { return text == "on", text == "on" || t
 func loss(text string) (float64, bool) {
 	share, err := harness.ParseLoss(text)
 	return share, err == nil && share <= harness.MostLoss
+}
+
+func delay(text string) (sim.Delay, bool) {
+	d, err := sim.ParseDelay(text)
+	return d, err == nil
 }
 
 var comment = regexp.MustCompile(`#.*`)

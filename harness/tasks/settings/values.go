@@ -12,6 +12,7 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/choice"
 	"gossiprpc/harness/contestant"
+	"gossiprpc/harness/sim"
 )
 
 // Values holds all settings. Each target uses those that it needs.
@@ -62,7 +63,8 @@ type Values struct {
 	Details    bool   `default:"off" help:"on or off; on: compare also prints a table for each condition"`
 	Together   int    `unset:"as many as fit" range:"1 to 32" help:"a number of real clusters that compare runs at once"`
 
-	Delay  time.Duration `default:"1ms" range:"0s to 1s" help:"a duration; the journey of a message"`
+	Delays sim.Delay     `name:"delay" default:"1ms" help:"${delay}; the journey of a message"`
+	Delay  time.Duration `kong:"-"` // the mean of Delays
 	Within time.Duration `default:"30s" range:"1s to 1h" help:"a duration; from a death to the verdict"`
 	Calm   time.Duration `default:"20s" range:"1s or more" help:"a duration; quiet time before the first death"`
 
@@ -127,6 +129,7 @@ func helpTexts() kong.Vars {
 		"node": "a command that starts a node, such as python3 node.py {port}; " +
 			"other words: {name} {seed} {monitor} {provider} {heartbeat} {gossip} {fail}; or the name of another system",
 		"loss":      fmt.Sprintf("a share of messages, 0 to %g", harness.MostLoss),
+		"delay":     sim.DelayForms,
 		"phi":       "news is later than phi waits once in 10^this times",
 		"effort":    "multiplies the simulated time; 1 takes about a minute for 32 nodes",
 		"threshold": fmt.Sprintf("%g to %g", detector.LeastThreshold, detector.MostThreshold),
