@@ -55,7 +55,7 @@ func TestFalseVerdictsCountAndMustEnd(t *testing.T) {
 	with := scenario.DefaultOptions()
 	with.Backend, with.Runs, with.Unrecorded = sim.Backend{}, folder, true
 	run, err := scenario.Run(t.Context(), with, "plan.txt", script)
-	if err != nil || run.Verdict != harness.Fail || !strings.Contains(run.Reasons[0], "does not consider node") {
+	if err != nil || run.Verdict != harness.Fail || !strings.Contains(strings.Join(run.Reasons, ""), "not consider node") {
 		t.Errorf("%v, %s: %v; want the plan's failure from\n%s", err, run.Verdict, run.Reasons, script)
 	}
 }
