@@ -265,7 +265,8 @@ var rooms = []room{
 	{"harness/history", "harness internal/gossip", "", false},
 	{
 		"harness/exam",
-		"gossipnode/door gossipnode/process gossipnode/protocol harness harness/history harness/sim internal/machine",
+		"gossipnode/door/textbook gossipnode/process gossipnode/protocol harness harness/history harness/sim " +
+			"internal/machine",
 		"", false,
 	},
 	{
