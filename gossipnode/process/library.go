@@ -1,21 +1,19 @@
 package process
 
 import (
-	"cmp"
 	"fmt"
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
 )
 
-// Resolved returns the settings with which the node runs. The protocol "library" stands for the rules of
-// gossipnode/member, and for its defaults of the waits that are zero.
+// Resolved returns the settings with which the node runs: see [protocol.Config.Resolved].
 func (c Config) Resolved() Config {
-	if spec, _ := protocol.ByName(c.Protocol); spec.Library {
-		c.Protocol, c.Agree, c.Quiet = "brr", true, true // brr spreads news in the fewest rounds
-		c.Outage = cmp.Or(c.Outage, c.Stall, c.Timing.LibraryOutage())
-		c.Stall = cmp.Or(c.Stall, max(c.Outage, c.Timing.LibraryStall()))
-		c.Recover = cmp.Or(c.Recover, c.Timing.Fail)
+	if spec, _ := protocol.ByName(c.Protocol); spec.Style() == protocol.Library {
+		p := protocol.Parameters{Protocol: spec, Timing: c.Timing}
+		r := protocol.Config{Parameters: p, Stall: c.Stall, Outage: c.Outage, Recover: c.Recover}.Resolved()
+		c.Protocol, c.Agree, c.Quiet = r.Protocol.Name, r.Agree, r.Quiet
+		c.Stall, c.Outage, c.Recover = r.Stall, r.Outage, r.Recover
 	}
 	return c
 }

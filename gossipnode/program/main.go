@@ -102,7 +102,7 @@ func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 func (s settings) run(ctx context.Context, stdin io.Reader, stdout, stderr io.Writer) error {
 	own, _ := protocol.ByName(s.Protocol) // Validate checks the name
 	profile, _ := protocol.ProfileTiming(s.Profile)
-	if own.Library {
+	if own.Style() == protocol.Library {
 		profile = own.DefaultTiming()
 	}
 	timing := profile.With(s.Heartbeat, s.Gossip, s.Fail)
@@ -189,7 +189,7 @@ func (s settings) run(ctx context.Context, stdin io.Reader, stdout, stderr io.Wr
 // checkWaits checks --stall, --outage and --recover as far as the node's own settings do not.
 func (s settings) checkWaits(own protocol.Spec, timing protocol.Timing) error {
 	switch {
-	case (s.Stall != 0 || s.Outage != 0 || s.Recover != 0) && !s.Agree && !own.Library:
+	case (s.Stall != 0 || s.Outage != 0 || s.Recover != 0) && !s.Agree && own.Style() != protocol.Library:
 		return errors.New("--stall, --outage and --recover need --agree or --protocol library")
 	case s.Stall != 0 && s.Stall < timing.Fail:
 		return fmt.Errorf("--stall %v: want at least the fail interval %v", s.Stall, timing.Fail)

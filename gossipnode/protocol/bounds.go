@@ -20,7 +20,7 @@ func (p Parameters) bounds(nodes int) bounds.Parameters {
 		Silence: p.Detector.Longest(p.Timing.Fail), CrowdedFrom: crowdedFrom, Aligned: p.Aligned,
 		Phi: p.Detector.Rule == detector.Phi, HearsayClears: p.Protocol.Hearsay != nil && p.Protocol.Hearsay(true),
 	}
-	if p.Protocol.Pings {
+	if p.Protocol.Style() == SWIM {
 		b.SlowestPing = swim.Slowest * p.Timing.Heartbeat
 	}
 	if k := p.Protocol.kind; k != nil && k.Bound != nil {
@@ -43,7 +43,7 @@ func (p Parameters) NewsSpread(nodes int) time.Duration { return p.bounds(nodes)
 
 // DetectionBound returns the longest time from the simultaneous death of some nodes to the monitor's verdicts.
 func (p Parameters) DetectionBound(nodes, deaths int) time.Duration {
-	if p.Protocol.Library {
+	if p.Protocol.Style() == Library {
 		return p.libraryBound(nodes)
 	}
 	return p.bounds(nodes).DetectionBound(nodes, deaths)
@@ -51,7 +51,7 @@ func (p Parameters) DetectionBound(nodes, deaths int) time.Duration {
 
 // AgreementBound returns the longest time from a death to the verdict of every node that decides by itself.
 func (p Parameters) AgreementBound(nodes int) time.Duration {
-	if p.Protocol.Library {
+	if p.Protocol.Style() == Library {
 		return p.libraryBound(nodes)
 	}
 	return p.bounds(nodes).AgreementBound(nodes)

@@ -44,6 +44,18 @@ type Config struct {
 	Known *Acquaintance
 }
 
+// Resolved returns the settings with which the node runs. The library is brr with Agree and Quiet, and has defaults
+// for the waits that are zero.
+func (c Config) Resolved() Config {
+	if c.Protocol.Style() == Library {
+		c.Protocol, c.Agree, c.Quiet = binaryRoundRobin, true, true // brr spreads news in the fewest rounds
+		c.Outage = cmp.Or(c.Outage, c.Stall, c.Timing.LibraryOutage())
+		c.Stall = cmp.Or(c.Stall, max(c.Outage, c.Timing.LibraryStall()))
+		c.Recover = cmp.Or(c.Recover, c.Timing.Fail)
+	}
+	return c
+}
+
 // Validate returns an error for the first invalid field.
 func (c Config) Validate() error {
 	if _, err := gossip.ParseAddress(string(c.Self)); err != nil {
@@ -56,9 +68,6 @@ func (c Config) Validate() error {
 	}
 	if c.Random == nil {
 		return errors.New("random source: not set")
-	}
-	if c.Protocol.Library {
-		return errors.New("protocol library: it is for whole processes, want brr with Agree and Quiet")
 	}
 	if c.Quiet && !c.Agree {
 		return errors.New("quiet: want Agree too")

@@ -56,7 +56,7 @@ func (p Parameters) checkDetector() error {
 	own := ""
 	switch {
 	case p.Detector.Rule != detector.Phi:
-	case p.Protocol.Slots:
+	case p.Protocol.Style() == SequenceCheck:
 		own = "by their slots"
 	case p.Protocol.Decides():
 		own = "by a rule of its own"
@@ -64,7 +64,7 @@ func (p Parameters) checkDetector() error {
 	if own == "" {
 		return p.Detector.Validate()
 	}
-	able := slices.DeleteFunc(All(), func(s Spec) bool { return s.Slots })
+	able := slices.DeleteFunc(All(), func(s Spec) bool { return s.Style() == SequenceCheck })
 	return fmt.Errorf("detector phi: %s suspects nodes %s, want one of %s", p.Protocol.Name, own, strings.Join(names(able), ", "))
 }
 
@@ -77,6 +77,9 @@ func (p Parameters) CheckAgree(agree bool) error {
 	}
 	return nil
 }
+
+// Votes reports whether the nodes decide by package agreement, given their [Config.Agree].
+func (p Parameters) Votes(agree bool) bool { return agree || p.Protocol.Style() == Library }
 
 // rules returns the protocol as the node runs it. With phi any news of a node counts under random
 // gossip too, as in Cassandra. The node's own messages would come too seldom to learn from.

@@ -60,30 +60,55 @@ type Spec struct {
 	values map[string]any // of its parameters
 }
 
+// Style is the way in which the nodes of a protocol find out who has failed.
+type Style uint8
+
+// The styles of the protocols.
+const (
+	Gossip        Style = iota // rounds of gossip, and a rule for silence
+	SequenceCheck              // rounds in which each node knows whose message is due: see sequencecheck.go
+	SWIM                       // pings: see swim.go
+	Library                    // the rules of gossipnode/member, in a cluster without a monitor: see library.go
+	Guest                      // a detector of package door: see guest.go
+)
+
+// Style returns the protocol's style. Other packages ask it in place of the fields Slots, Pings and Library.
+func (s Spec) Style() Style {
+	switch {
+	case s.kind != nil:
+		return Guest
+	case s.Pings:
+		return SWIM
+	case s.Library:
+		return Library
+	case s.Slots:
+		return SequenceCheck
+	}
+	return Gossip
+}
+
 // Decides reports whether the protocol is a detector with messages and verdicts of its own. It then has no gossip
 // rounds, and takes no rule of freshness, suspicion or agreement.
-func (s Spec) Decides() bool { return s.Pings || s.Library || s.kind != nil }
-
-// NeverMonitored reports whether the protocol runs only in clusters without monitor and provider.
-func (s Spec) NeverMonitored() bool { return s.Library }
+func (s Spec) Decides() bool { return s.Style() >= SWIM }
 
 // Leaves reports whether nodes can say that they leave, also without [Config.Agree].
-func (s Spec) Leaves() bool { return s.Pings || s.Library }
+func (s Spec) Leaves() bool { return s.Style() == SWIM || s.Style() == Library }
 
 // Reason returns why a node usually suspects a peer.
 func (s Spec) Reason() Reason {
-	switch {
-	case s.kind != nil:
+	switch s.Style() {
+	case Guest:
 		return Detected
-	case s.Pings:
+	case SWIM:
 		return Unanswered
+	default:
+		return Silent
 	}
-	return Silent
 }
 
 // Opaque reports whether only the detector reads the protocol's messages. A node then knows the versions only of
 // the peers that send to it.
-func (s Spec) Opaque() bool { return s.kind != nil }
+func (s Spec) Opaque() bool { return s.Style() == Guest }
 
 // Listed returns an error unless the protocol is the one that [ByName] finds. The processes of a cluster pass on
 // only its name or number, so they can run no other.

@@ -59,7 +59,7 @@ func (d Detector) Relays() bool {
 }
 
 // OwnTiming reports whether the detector keeps its own intervals when it is compared with others.
-func (d Detector) OwnTiming() bool { return !d.Gossips() && !d.Protocol.Opaque() }
+func (d Detector) OwnTiming() bool { return !d.Gossips() && d.Protocol.Style() != protocol.Guest }
 
 // Backends returns the backends that can run the nodes.
 func (d Detector) Backends() []string {

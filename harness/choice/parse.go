@@ -68,7 +68,7 @@ func Parse(name string) (Detector, error) {
 		base, rules = head, nil
 	}
 	spec, ours := protocol.ByName(base)
-	d := Detector{Parameters: protocol.DefaultParameters(spec), Speed: 1, Alone: spec.NeverMonitored()}
+	d := Detector{Parameters: protocol.DefaultParameters(spec), Speed: 1, Alone: spec.Style() == protocol.Library}
 	switch {
 	case ours:
 	case base == MemberlistName:

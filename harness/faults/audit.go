@@ -163,7 +163,7 @@ func (au *auditor) counted(a gossip.Address) time.Time {
 //
 // Rounds follow the wall clock. Shortly after the clock was set, slot checks nothing.
 func (au *auditor) slot(now time.Time, peer gossip.Address) error {
-	if !au.spec.Slots {
+	if au.spec.Style() != protocol.SequenceCheck {
 		return fmt.Errorf("suspects %s for a missed slot, but its protocol has no slots", peer)
 	}
 	if !au.jumped.IsZero() && now.Sub(au.jumped) < 5*au.timing.Gossip {

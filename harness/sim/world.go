@@ -75,7 +75,7 @@ func (c Config) Validate() error {
 	switch {
 	case c.Nodes < 1:
 		return fmt.Errorf("nodes %d: want 1 or more", c.Nodes)
-	case c.Protocol.Library && !c.Alone:
+	case c.Protocol.Style() == protocol.Library && !c.Alone:
 		return errors.New("protocol library: its members have no monitor, want Alone")
 	case c.Spread < 0:
 		return fmt.Errorf("spread %v: want 0 or more", c.Spread)

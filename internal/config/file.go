@@ -207,29 +207,31 @@ func Nearest(name string, words []string) string {
 	best, found := max(2, utf8.RuneCountInString(name)/3)+1, ""
 	plain := strings.ReplaceAll(strings.ToLower(name), "-", "_")
 	for _, w := range words {
-		if d := edits(plain, w); d < best && d < len(w) {
+		if d := Edits(plain, w); d < best && d < len(w) {
 			best, found = d, w
 		}
 	}
 	return found
 }
 
-// edits returns the Levenshtein distance between a and b.
-func edits(a, b string) int {
-	row := make([]int, len(b)+1)
-	for j := range row {
-		row[j] = j
-	}
-	for i := range len(a) {
-		diagonal := row[0]
-		row[0] = i + 1
-		for j := range len(b) {
-			cost := 1
-			if a[i] == b[j] {
-				cost = 0
+// Edits returns how many letters must be removed, added, changed, or swapped with their neighbours to turn a into b.
+func Edits(a, b string) int {
+	var before, last []int // the two rows above
+	for i := range len(a) + 1 {
+		row := make([]int, len(b)+1)
+		for j := range row {
+			switch {
+			case i == 0 || j == 0:
+				row[j] = i + j
+			case a[i-1] == b[j-1]:
+				row[j] = last[j-1]
+			case i > 1 && j > 1 && a[i-1] == b[j-2] && a[i-2] == b[j-1]:
+				row[j] = 1 + min(last[j], row[j-1], last[j-1], before[j-2])
+			default:
+				row[j] = 1 + min(last[j], row[j-1], last[j-1])
 			}
-			diagonal, row[j+1] = row[j+1], min(row[j+1]+1, row[j]+1, diagonal+cost)
 		}
+		before, last = last, row
 	}
-	return row[len(b)]
+	return last[len(b)]
 }

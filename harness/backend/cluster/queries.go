@@ -108,7 +108,7 @@ func (c *Cluster) View(ctx context.Context, name string) (harness.View, error) {
 
 // logsView reports whether a node logs each change of its opinions.
 func (c *Cluster) logsView(p *process) bool {
-	return p.Kind == Ours && p.Node > 0 && (c.spec.Agree || c.spec.Protocol.Library)
+	return p.Kind == Ours && p.Node > 0 && c.spec.Votes(c.spec.Agree)
 }
 
 // loggedView asks a node only after it has logged a change, or has restarted. Each call through a shell starts

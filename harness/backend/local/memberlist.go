@@ -66,7 +66,7 @@ func buildMemberlist(ctx context.Context, elsewhere bool) (string, error) {
 
 // Start implements [harness.Backend]. Members ping once in a heartbeat interval.
 func (b Memberlist) Start(ctx context.Context, s harness.ClusterSpec) (harness.Cluster, error) {
-	if !s.Protocol.Pings {
+	if !s.Protocol.Decides() {
 		return nil, fmt.Errorf("%s: memberlist runs SWIM only, want $PROTOCOL or swim after the number of nodes",
 			s.Protocol.Name)
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
 )
@@ -110,7 +111,7 @@ func Suspects(silent string, since time.Duration) Judge {
 // early reports whether a suspicion came clearly before T_fail. The sequence check may suspect a node
 // sooner.
 func (t Transcript) early(of string, when time.Duration) bool {
-	return !t.Protocol.Slots && when-t.heard(of, when) < t.Timing.Fail*3/4
+	return t.Protocol.Style() != protocol.SequenceCheck && when-t.heard(of, when) < t.Timing.Fail*3/4
 }
 
 func (t Transcript) signsOfLife() string {

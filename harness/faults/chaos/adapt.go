@@ -63,7 +63,7 @@ func (d *Draft) leaveAlone(spec protocol.Spec) {
 	})
 	faster := d.Timing.Fail / spec.DefaultTiming().Fail
 	d.Timing, d.Freshness, d.Chaos = spec.DefaultTiming(), protocol.Arrival, d.Chaos/faster
-	d.Aligned = d.Aligned || spec.Library // it has no such setting
+	d.Aligned = d.Aligned || spec.Style() == protocol.Library // it has no such setting
 	for _, all := range [][]Fault{d.Faults, d.Last} {
 		for i := range all {
 			f := &all[i]

@@ -242,7 +242,7 @@ func (w *writer) finishBroken(d Draft, victims, others []string) {
 		w.say("redirect %s %s", victims[0], others[0])
 	}
 	switch p := d.parameters(); {
-	case p.Protocol.Library:
+	case p.Protocol.Style() == protocol.Library:
 		w.say("converge nodes %v %v", p.AgreementBound(len(w.nodes)), d.Timing.Fail)
 	case p.Protocol.Decides():
 		w.say("converge nodes %v", d.settleLimit())

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/tasks/terminal"
 )
 
@@ -162,7 +163,7 @@ func (q question) sureness(p prediction) string {
 	}
 	fmt.Fprintf(&b, "With %.4g %% of the messages lost %s in %s.\n", 100*q.hardLoss(), seen, span(p.hard.watched))
 	name, stall := "T_fail", p.Timing.Fail
-	if p.Protocol.Library {
+	if p.Protocol.Style() == protocol.Library {
 		name, stall = "Stall", p.Timing.LibraryStall()
 	}
 	fmt.Fprintf(&b, "Slow machines were not simulated: a node that stands still for longer than %s, %v, "+
@@ -266,7 +267,7 @@ func brief(d time.Duration) string {
 func (q question) commands(all []prediction) string {
 	text := all[0].Commands(q.Conditions)
 	for i, p := range all {
-		if p.Protocol.Library {
+		if p.Protocol.Style() == protocol.Library {
 			return text + "\n" + p.member(i == 0)
 		}
 	}

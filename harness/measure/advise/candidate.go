@@ -47,7 +47,7 @@ func kinds(nodes int, alone bool) []Candidate {
 // the node spreads. By emission, news that spreads slowly counts for less. Nodes that decide by themselves do
 // not wait for news.
 func (c Candidate) estimate(nodes int) time.Duration {
-	if c.Protocol.Library {
+	if c.Protocol.Style() == protocol.Library {
 		return 3 * c.Timing.Fail
 	}
 	if c.Alone {
@@ -64,7 +64,7 @@ func (c Candidate) estimate(nodes int) time.Duration {
 // second suits protocols that relay news: for the same bytes and the same time to a verdict T_fail is longer,
 // so the nodes bear longer pauses.
 func (c Candidate) rounds() []float64 {
-	if c.Protocol.Library {
+	if c.Protocol.Style() == protocol.Library {
 		return []float64{10} // as in its defaults
 	}
 	if c.Alone {

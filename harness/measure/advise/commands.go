@@ -35,7 +35,7 @@ func (c Candidate) processes() string {
 		"put their addresses in place of 127.0.0.1:\n\n")
 	if c.Alone {
 		agree := "--agree "
-		if c.Protocol.Library {
+		if c.Protocol.Decides() {
 			agree = ""
 		}
 		for _, port := range []int{5001, 5002} {
@@ -63,9 +63,7 @@ func (c Candidate) scenario(of Conditions) string {
 	if of.Nodes > mostProcesses {
 		flags += " --backend sim"
 	}
-	if c.Protocol.Library {
-		flags += " --node library"
-	} else if c.Alone {
+	if c.Alone && !c.Protocol.Decides() {
 		flags += " --agree on"
 	}
 	if c.Freshness != protocol.Arrival {

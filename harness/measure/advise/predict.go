@@ -31,7 +31,7 @@ func (q question) deaths() int { return min(max(1, q.Nodes/8), 4) }
 func (q question) series(c Candidate, loss float64, runs int, calm time.Duration) *measure.Series {
 	t := measure.Trial{Loss: loss, ServersLoss: loss, Delay: q.Delay, Calm: calm, Deaths: q.deaths(), Power: q.power}
 	t.Parameters, t.Nodes, t.Seed, t.Alone = c.Parameters, q.Nodes, q.seed, c.Alone
-	t.Agree = c.Alone && !c.Protocol.Library
+	t.Agree = c.Alone && !c.Protocol.Decides()
 	return &measure.Series{Trial: t, Runs: runs}
 }
 

@@ -13,7 +13,10 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/docker"
 	"gossiprpc/harness/backend/kubernetes"
+	"gossiprpc/harness/backend/local"
+	"gossiprpc/harness/backend/own"
 	"gossiprpc/harness/backend/ssh"
+	"gossiprpc/harness/backend/swarm"
 	"gossiprpc/harness/tasks/image"
 	"gossiprpc/harness/tasks/settings"
 )
@@ -43,6 +46,29 @@ func (Engine) Pick(ctx context.Context, out io.Writer, v settings.Values) (harne
 		warnIfStale(ctx, out, cmp.Or(v.Image, "gossip"))
 	}
 	return b, nil
+}
+
+// Backend is a backend that may be unavailable.
+type Backend interface {
+	harness.Backend
+	Available(context.Context) error
+}
+
+// Describe returns the backend that the settings describe. It asks no engine and no computer.
+func Describe(v settings.Values) (_ Backend, err error) {
+	switch v.Backend {
+	case "kubernetes":
+		return &kubernetes.Backend{Image: v.Image, Context: v.Context, PerPod: v.PerPod}, nil
+	case "ssh":
+		return &ssh.Backend{Hosts: v.Hosts, FirstPort: v.FirstPort, Program: local.Self}, nil
+	case "swarm":
+		return &swarm.Backend{Image: v.Image}, nil
+	}
+	b := &docker.Backend{Image: v.Image, Prefix: v.Prefix, OwnImage: v.NodeImage}
+	if v.Node != "" && v.Contestant == nil {
+		b.Own, err = own.New(v.Node, v.Mix)
+	}
+	return b, err
 }
 
 // pickContestant provides the image of a contestant, and adds the system's version to its title.

@@ -1,6 +1,7 @@
 package settings
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"regexp"
@@ -15,6 +16,20 @@ func (v Values) Given(name string) bool { return v.typed[name] != "" }
 
 // Typed returns a setting as the user has typed it, such as "--nodes=8" or "NODES=8". It is empty if it is not set.
 func (v Values) Typed(name string) string { return v.typed[name] }
+
+// Effective returns the target's settings as flags, with the user's values or else the defaults. It leaves out
+// settings that have neither, and those that are only part of another one's value.
+func (v Values) Effective() (flags []string) {
+	for name := range strings.FieldsSeq(v.target.flags) {
+		s := settingNamed(name)
+		as, value, given := strings.Cut(v.typed[name], "=")
+		value = cmp.Or(value, v.target.ownDefault(name), s.Default)
+		if value != "" && (!given || variableOf(strings.TrimPrefix(as, "--")) == name) {
+			flags = append(flags, "--"+s.Name+"="+value)
+		}
+	}
+	return flags
+}
 
 func (v Values) isFlag(name string) bool { return strings.HasPrefix(v.typed[name], "--") }
 

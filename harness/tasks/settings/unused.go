@@ -68,7 +68,8 @@ func (v Values) Replaced(d choice.Detector, s harness.ClusterSpec) Reasons {
 	r, t := Reasons{}, v.Intervals.Or(s.Timing).Scaled(s.Speed)
 	const own = "the script's cluster line has its own value"
 	r.Add(s.Nodes != v.Nodes, "NODES", own+"; want $NODES there")
-	r.Add(d.Base() != v.Choice.Base(), "PROTOCOL", own+"; want $PROTOCOL there")
+	standsFor := v.Foreign() && d.Base() == "swim" // in a script, swim also stands for the other system of the run
+	r.Add(d.Base() != v.Choice.Base() && !standsFor, "PROTOCOL", own+"; want $PROTOCOL there")
 	r.Add(v.Intervals.Heartbeat != 0 && s.Timing.Heartbeat != t.Heartbeat, "HEARTBEAT", own)
 	r.Add(v.Intervals.Gossip != 0 && s.Timing.Gossip != t.Gossip, "GOSSIP", own)
 	r.Add(v.Intervals.Fail != 0 && s.Timing.Fail != t.Fail, "FAIL", own)

@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/swarm"
 	"gossiprpc/harness/scenario"
@@ -32,11 +31,12 @@ func swarmUp(ctx context.Context, out io.Writer, environ []string, nodes string)
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	p := protocol.DefaultParameters(v.Protocol)
-	p.Timing, p.Freshness = p.Timing.Scaled(v.Speed), v.Freshness
+	p := v.Choice.Parameters
+	p.Timing = p.Timing.Scaled(v.Speed)
 	b := &swarm.Backend{Image: v.Image, Stack: stack}
 	fmt.Fprintf(out, "deploying stack %s: %d nodes, %s\n", stack, v.Nodes, v.Protocol.Title)
 	spec := harness.ClusterSpec{Parameters: p, Nodes: v.Nodes, Speed: v.Speed, Key: v.Key, Dir: dir}
+	spec.Agree, spec.Alone = v.Choice.Agree, v.Choice.Alone
 	if err := b.Up(ctx, spec); err != nil {
 		return err
 	}
@@ -60,7 +60,9 @@ func swarmScenario(ctx context.Context, out io.Writer, environ []string, name, p
 	if _, err := scenario.Scenarios.ReadFile("scenarios/" + name + ".txt"); err != nil {
 		return settings.Wrongf("no scenario %q, want one of harness/scenario/scenarios", name)
 	}
-	return tasks.Script(ctx, out, append(slices.Clone(environ), "--backend=swarm", "--protocol="+protocolName, "--nodes="+nodes), name)
+	// These are variables, so a script may have other values in its cluster line.
+	given := []string{"BACKEND=swarm", "PROTOCOL=" + protocolName, "NODES=" + nodes}
+	return tasks.Script(ctx, out, slices.Concat(environ, given), name)
 }
 
 // swarmDown removes the stack that swarmUp has deployed, with its results.

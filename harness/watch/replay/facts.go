@@ -333,7 +333,7 @@ func (f *facts) reason(at time.Duration, p viewer.Pair, suspected bool) string {
 	switch {
 	case !suspected:
 		return string(protocol.Heard)
-	case f.spec.Slots && viewer.Seconds(at-f.state.News[p].Heard) < f.run.Fail:
+	case f.spec.Style() == protocol.SequenceCheck && viewer.Seconds(at-f.state.News[p].Heard) < f.run.Fail:
 		return string(protocol.MissedSlot)
 	}
 	return string(f.spec.Reason())

@@ -1,0 +1,173 @@
+//go:build !light
+
+package program
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"gossiprpc/gossipnode/door/textbook"
+	"gossiprpc/internal/needs"
+)
+
+// script writes a script that starts a cluster and ends, and returns its path.
+func script(t *testing.T, cluster string) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "mine.txt")
+	if err := os.WriteFile(path, []byte("cluster "+cluster+"\nawait joined\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+// oneCluster runs a command line, and returns the one real cluster that it has asked for.
+func oneCluster(t *testing.T, line string) string {
+	t.Helper()
+	r := try(t, strings.Fields(line)...)
+	if len(r.clusters) != 1 || wrongUse(r.err) {
+		t.Fatalf("%s: %d clusters, %v; want one\n%s", line, len(r.clusters), r.err, r.out)
+	}
+	return r.clusters[0]
+}
+
+// TestOneNameEverywhere requires the same cluster from --protocol, the older flags, the cluster line and --vary.
+func TestOneNameEverywhere(t *testing.T) {
+	needs.Seconds(t)
+	const rest = " --backend=docker --seed=1"
+	open, seen := script(t, "4 $PROTOCOL"), map[string]bool{}
+	for name, flags := range map[string]string{
+		"brr":                     "--protocol=BRR",
+		"brr+phi":                 "--detector=phi",
+		"rr+emission+agree+phi:8": "--protocol=rr --freshness=emission --agree=on --detector=phi --phi-threshold=8",
+		"library:speed=2":         "--node=library --speed=2",
+		"redis:node-timeout=5s":   "--node=redis:node-timeout=5s",
+	} {
+		want := oneCluster(t, "scenario "+open+" --protocol="+name+rest)
+		if seen[want] {
+			t.Errorf("%s gives the cluster of another name: %s", name, want)
+		}
+		seen[want] = true
+		for _, line := range []string{
+			"scenario " + open + " " + flags, "scenario " + script(t, "4 "+name),
+			"measure " + open + " --repeat=1 --vary=protocol=" + name, "measure " + script(t, "4 "+name) + " --repeat=1",
+		} {
+			if got := oneCluster(t, line+rest); got != want {
+				t.Errorf("%s:\n%s, want that of --protocol=%s:\n%s", line, got, name, want)
+			}
+		}
+	}
+}
+
+func TestRunsHaveTheContestantsName(t *testing.T) {
+	r := try(t, "scenario", script(t, "4 $PROTOCOL"), "--protocol=redis")
+	if found, _ := filepath.Glob("runs/*-mine-redis-4"); len(found) != 1 || strings.Contains(r.out, "swim") {
+		t.Errorf("%v: folders %q, want one of redis, and no word of swim in\n%s", r.err, found, r.out)
+	}
+}
+
+func TestDefaultsGiveWay(t *testing.T) {
+	r := try(t, "scenario", "single", "--detector=phi", "--backend=sim", "--nodes=4")
+	if r.err != nil || !strings.Contains(r.out, "the default protocol scrr has no phi, so brr takes its place") {
+		t.Errorf("%v\n%s", r.err, r.out)
+	}
+	for flag, want := range map[string]string{"--hosts=lab1": "ssh", "--context=c": "kubernetes", "--prefix=p": "docker"} {
+		if got := oneCluster(t, "lab "+flag); !strings.HasPrefix(got, want) {
+			t.Errorf("lab %s: %s, want %s", flag, got, want)
+		}
+	}
+}
+
+func TestAllClustersTakeTheSameSettings(t *testing.T) {
+	all, open := flagsByCommand(), script(t, "4 $PROTOCOL")
+	for _, flag := range all["lab"] {
+		for _, command := range []string{"scenario", "demo", "measure"} {
+			if !slices.Contains(all[command], flag) && flag != "runs" {
+				t.Errorf("%s lacks --%s", command, flag)
+			}
+		}
+	}
+	for _, command := range []string{"scenario " + open, "demo --nodes=4", "lab", "measure --repeat=1 " + open} {
+		got := oneCluster(t, command+" --backend=local --profile=lan --fail=3s --monitor=off")
+		if !strings.Contains(got, "{Heartbeat:200ms Gossip:200ms Fail:3s}") || !strings.Contains(got, "Alone:true") {
+			t.Errorf("%s: %s, want the intervals of lan with T_fail 3s, and no monitor", command, got)
+		}
+	}
+}
+
+func TestAllPlaysTheChosenProtocol(t *testing.T) {
+	r := try(t, "scenario", "all", "--protocol=all-to-all", "--backend=sim", "--nodes=6")
+	if found, _ := filepath.Glob("runs/*-all-to-all-6"); r.err != nil || len(found) != 3 || len(r.files) != 3 {
+		t.Errorf("%v: %d runs, want only the three of all-to-all: %q", r.err, len(r.files), found)
+	}
+}
+
+func TestThresholdOfTheRowWithPhi(t *testing.T) {
+	r := try(t, "measure", script(t, "4 $PROTOCOL"), "--vary=detector=timeout,phi", "--phi-threshold=8", "--repeat=1",
+		"--backend=local")
+	if len(r.clusters) != 2 || strings.Count(fmt.Sprint(r.clusters), "Name:brr ") != 2 ||
+		!strings.Contains(r.clusters[0], "Detector:phi 8") || !strings.Contains(r.clusters[1], "Detector:timeout") {
+		t.Errorf("%v: %q, want brr with phi 8 and with the timeout", r.err, r.clusters)
+	}
+}
+
+func TestRefusedWithTheRemedy(t *testing.T) {
+	own := "scenario " + script(t, "4 rr fail=5s") + " --backend=sim "
+	for line, want := range map[string]string{
+		"demo --node=swim":                           "--node=swim: this is a protocol and no command, want --protocol swim",
+		"demo --node=x_{port} --backend=sim":         "--node=x_{port} does not run there, want --backend local or docker",
+		"demo --monitor=off --agree=off":             "--agree=off: nodes without a monitor always agree",
+		"demo --backend=docker --delay=5ms":          "--delay=5ms: it has no effect, because only --backend sim uses it",
+		"compare brr --backend=docker --delay=5ms":   "--delay=5ms: it has no effect",
+		"compare redis --backend=sim":                "--backend=sim: redis does not run there, want --backend docker",
+		"compare memberlist --backend=sim":           "--backend=sim: memberlist does not run there",
+		"demo --protocol=scrr --detector=phi":        "want one of random, rr, brr; or leave out --detector",
+		"demo --protocol=brr+phi --detector=timeout": "--detector=timeout: --protocol=brr+phi says otherwise",
+		"demo --protocol=swin":                       "--protocol=swin: did you mean swim?",
+		"demo --protocol=redis --fail=5s":            "redis has its own intervals; want its parameters [node-timeout]",
+		"chaos --protocol=brr+emission":              "chaos does not take the --freshness in this name, want brr",
+		"measure single --fail=5s --vary=fail=6s,7s": "--fail=5s: --vary fail replaces it",
+		own + "--nodes=5":                            "--nodes=5: it has no effect, because the script's cluster line",
+		own + "--protocol=brr":                       "want $PROTOCOL there",
+		own + "--fail=7s":                            "--fail=7s: it has no effect",
+		own + "--begin=joined":                       "the script has no $BEGIN",
+	} {
+		r := try(t, strings.Fields(line)...)
+		if !wrongUse(r.err) || !strings.Contains(r.err.Error(), want) || len(r.clusters) > 0 {
+			t.Errorf("%s: %v after %d clusters, want %q before any", line, r.err, len(r.clusters), want)
+		}
+	}
+}
+
+// All commands share the environment. So a variable without effect gets a note, and those of other programs none.
+func TestVariables(t *testing.T) {
+	for _, pair := range []string{"IMAGE=mine", "PROFILE=release", "DELAY=5", "MONITOR=HDMI-1"} {
+		name, value, _ := strings.Cut(pair, "=")
+		t.Setenv(name, value)
+	}
+	r := try(t, "scenario", script(t, "4 rr"), "--backend=sim")
+	if r.err != nil || strings.Count(r.out, "no effect") != 1 || !strings.Contains(r.out, "IMAGE=mine: it has no effect") {
+		t.Errorf("%v, want a run with one note\n%s", r.err, r.out)
+	}
+	t.Setenv("NODE", "swim")
+	if r := try(t, "lab"); !strings.HasSuffix(fmt.Sprint(r.err), "want PROTOCOL=swim") {
+		t.Errorf("%v, want the remedy as a variable", r.err)
+	}
+}
+
+func TestOwnDetectorsCannotTakeAName(t *testing.T) {
+	for _, name := range []string{"library", "redis", "memberlist"} {
+		k := textbook.AllToAll
+		k.Name = name
+		want := "there is a detector " + name + " already"
+		if err := add(k); !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("Main with %s: %v", name, err)
+		}
+		if r := try(t, "new", "detector", name); !strings.Contains(fmt.Sprint(r.err), want) {
+			t.Errorf("new detector %s: %v", name, r.err)
+		}
+	}
+}
