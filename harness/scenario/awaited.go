@@ -8,7 +8,7 @@ import (
 
 // Awaited is a test case or a verdict that a script has waited for, with what came of it.
 type Awaited struct {
-	Nodes  []string      `json:"nodes"`
+	Nodes  []string      `json:"nodes"`     // empty for a test case that no act has caused
 	Alive  bool          `json:"alive"`     // the nodes had to be declared alive, not dead
 	Within time.Duration `json:"within_ns"` // the script's limit, from the last act
 	IsCase bool          `json:"is_case"`   // the script waited for a result in results.txt
@@ -18,12 +18,12 @@ type Awaited struct {
 	Verdict harness.Verdict `json:"verdict"`
 }
 
-// Expected describes the awaited state, as in "node7 node8 dead".
+// Expected describes what the script has waited for, as in "node7 node8 dead within 33.0 s".
 func (a Awaited) Expected() string {
 	if len(a.Nodes) == 0 {
 		return "a result"
 	}
-	return listed(a.Nodes) + " " + state(a.Alive)
+	return listed(a.Nodes) + " " + state(a.Alive) + " within " + seconds(a.Within)
 }
 
 // awaitFor is like until, and keeps the wait for the run's outcome.

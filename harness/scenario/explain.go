@@ -20,7 +20,7 @@ const (
 func (r *run) explain(what string) {
 	nodes := r.cluster.Nodes()
 	down := without(nodes, func(n string) bool { return r.nodes[n].up || r.dead[n] })
-	if len(down) == 0 || !r.monitorUp {
+	if len(down) == 0 || !r.monitorUp || r.again != nil { // in a repeat, nodes go down and up too often
 		r.options.Progress.Waiting(r.elapsed(), what, "")
 		return
 	}

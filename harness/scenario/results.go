@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -127,6 +128,9 @@ func (r *run) awaitResults(limit time.Duration) error {
 		if r.mark.noted {
 			got.Found = r.mark.took
 		}
+	}
+	if !slices.ContainsFunc(got.Victims, func(n string) bool { return slices.Contains(got.Acted, n) }) {
+		r.awaited[len(r.awaited)-1].Nodes = nil // the last act was about other nodes
 	}
 	r.cases = append(r.cases, got)
 	r.folder.event(r.elapsed(), "result", got)

@@ -142,14 +142,18 @@ func (r *run) noteChange(known, dead map[string]bool) {
 		if names := changes[c[0]]; len(names) > 0 {
 			slices.SortFunc(names, harness.CompareNames)
 			r.folder.event(r.elapsed(), c[0], names)
-			r.say("%s %s: %s%s", r.judge(), c[1], strings.Join(names, " "), r.sinceMark())
+			r.say("%s %s: %s%s", r.judge(), c[1], strings.Join(names, " "), r.sinceMark(names))
 		}
 	}
 }
 
-func (r *run) sinceMark() string {
+// sinceMark says how long ago the last act was. It names the act's nodes unless they include these nodes.
+func (r *run) sinceMark(names []string) string {
 	if !r.mark.exists {
 		return ""
+	}
+	if slices.ContainsFunc(names, func(n string) bool { return !slices.Contains(r.mark.names, n) }) {
+		return fmt.Sprintf(" (%s after %s)", seconds(r.sinceAct()), r.mark)
 	}
 	return fmt.Sprintf(" (%s after the %s)", seconds(r.sinceAct()), r.mark.verb)
 }

@@ -120,25 +120,38 @@ func Words() string {
 		fmt.Fprintf(&b, "  %s\n      %s\n", strings.TrimSpace(name+" "+w.usage), w.help)
 	}
 	return b.String() + `
-Names: node1, node2 and so on, ranges such as node2..node4, newest (the last node), others (all nodes
-that are not down, paused or cut off), machine 2 (all its nodes), monitor and provider. $LAST, $LAST2 and
-$LAST3 are the names of the last nodes.
-Machines are groups of nodes on one computer, and real machines on Kubernetes and over SSH. Machine 1
-runs node1. The monitor and the provider do not die with a machine.
-Durations D are terms joined by '+': 20s (divided by SPEED), fail, 2*gossip, heartbeat, and bound (the
-time within which the monitor must react to the last act). Counts N may be ranges such as 0..3.
-A line may begin with conditions: a backend, as in [sim] or [!ssh]; [partition] [cut] [loss] [unplug]
-are true where these words work, and [monitor] if the cluster has one. If not, a node is dead if all others
-say so.
-$PROTOCOL, $NODES and $SPEED come from the environment. $BEGIN is settled, or joined in clusters of more
-than 32 nodes; BEGIN sets it.
-A node is alive if the monitor knows it, has not declared it dead, and has a sign of its life. An
-expectation fails if the monitor does not know enough about the node, and the message says so.
-A run fails if the monitor declares a running node dead, unless the node was down or paused for at
-least half of T_fail and came back less than T_fail ago. If the machine stood still just before, the
-verdict is unknown.
-Each run reports its measures. Times count from a kill, pause or partition; of several, the slowest counts.
-Rates count from await joined or await settled to the end, or else in the last calm. An observer is wrong
-while it suspects a running node.
+Names: node1, node2 and so on, ranges such as node2..node4, newest (the last
+node), others (all nodes that are not down, paused or cut off), machine 2 (all
+its nodes), monitor and provider. $LAST, $LAST2 and $LAST3 are the names of the
+last nodes.
+
+Machines are groups of nodes on one computer, and real machines on Kubernetes
+and over SSH. Machine 1 runs node1. The monitor and the provider do not die with
+a machine.
+
+Durations D are terms joined by '+': 20s (divided by SPEED), fail, 2*gossip,
+heartbeat, and bound (the time within which the monitor must react to the last
+act). Counts N may be ranges such as 0..3.
+
+A line may begin with conditions: a backend, as in [sim] or [!ssh]; [partition]
+[cut] [loss] [unplug] are true where these words work, and [monitor] if the
+cluster has one. If not, a node is dead if all others say so.
+
+$PROTOCOL, $NODES and $SPEED come from the environment. $BEGIN is settled, or
+joined in clusters of more than 32 nodes; BEGIN sets it.
+
+A node is alive if the monitor knows it, has not declared it dead, and has a
+sign of its life. An expectation fails if the monitor does not know enough about
+the node, and the message says so.
+
+A run fails if the monitor declares a running node dead, unless the node was
+down or paused for at least half of T_fail and came back less than T_fail ago.
+If the machine stood still just before, the verdict is unknown.
+
+Each run keeps its measures. Times count from a kill, pause or partition; of
+several, the slowest counts. Rates count from await joined or await settled to
+the end, or else in the last calm. An observer is wrong while it suspects a
+running node.
+
 testscript's own words: ` + strings.Join(engineWords, " ") + ".\n"
 }

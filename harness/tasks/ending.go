@@ -128,7 +128,7 @@ func summaryRows(o scenario.Outcome, cases bool) (rows []summaryRow) {
 		if a.IsCase != cases {
 			continue
 		}
-		r := summaryRow{caseName(o, a), a.Expected() + " within " + seconds(a.Within), [3]any{"none", "", ""}, a.Verdict}
+		r := summaryRow{caseName(o, a), a.Expected(), [3]any{"none", "", ""}, a.Verdict}
 		switch {
 		case a.Came && cases:
 			c := results[0]

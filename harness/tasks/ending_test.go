@@ -60,6 +60,16 @@ func TestReadAtAGlance(t *testing.T) {
 	}
 }
 
+// TestActOnAnotherNode checks that a result and a verdict are not ascribed to a later act on another node.
+func TestActOnAnotherNode(t *testing.T) {
+	inNewFolder(t)
+	out, err := simulated(t, "slow")
+	if want := `node8 \([\d.]+ s after \w+ node3\)(?s:.*)\nslow +a result +[\d.]+ s `; err != nil ||
+		!regexp.MustCompile(want).MatchString(out) {
+		t.Errorf("%v, want %s in\n%s", err, want, out)
+	}
+}
+
 func TestDetails(t *testing.T) {
 	inNewFolder(t)
 	out, err := simulated(t, "single", "--details=on")

@@ -119,10 +119,10 @@ func All(ctx context.Context, out io.Writer, environ []string) error {
 // Words prints an explanation of the script language.
 func Words(out io.Writer) error {
 	names, _, err := scenario.Shipped()
-	screen := terminal.On(out)
-	fmt.Fprintf(screen, "The words of scenario scripts:\n\n%s\n", scenario.Words())
-	fmt.Fprint(screen, screen.Fill(fmt.Sprintf("Examples: the folder of each run has its script. These come with the program: %s.\n",
-		strings.Join(names, ", ")), 0))
+	screen := terminal.On(out).Bounded()
+	fmt.Fprintf(screen, "The words of scenario scripts:\n\n%s\n", screen.Fill(scenario.Words(), 6))
+	const examples = "Examples: the folder of each run has its script. These come with the program: %s.\n"
+	fmt.Fprint(screen, screen.Fill(fmt.Sprintf(examples, strings.Join(names, ", ")), 0))
 	return err
 }
 
