@@ -62,7 +62,7 @@ func (p *Printer) Event(at time.Duration, text string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.last = ""
-	line := p.screen.Fill(fmt.Sprintf("%6.1f s  %s", at.Seconds(), text), margin)
+	line := p.screen.Bounded().Fill(fmt.Sprintf("%6.1f s  %s", at.Seconds(), text), margin)
 	fmt.Fprintln(p.screen, p.screen.Paint(colourOf(text), line))
 }
 

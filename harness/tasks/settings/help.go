@@ -17,7 +17,11 @@ func Flags(target string) any {
 	t := targetNamed(target)
 	for name := range strings.FieldsSeq(t.flags) {
 		s := settingNamed(name)
-		help := fmt.Sprintf("%s; default %s ($%s)", s.help(), cmp.Or(t.ownDefault(name), s.usual()), name)
+		usual := s.usual()
+		if all, one, ok := strings.Cut(usual, "; "); ok && !strings.HasSuffix(target, strings.Fields(one)[0]) {
+			usual = all // the rest is about another command, as in "on; advise tries both"
+		}
+		help := fmt.Sprintf("%s; default %s ($%s)", s.help(), cmp.Or(t.ownDefault(name), usual), name)
 		kind := reflect.TypeFor[*string]()
 		if s.IsSlice() { // the flag may be repeated
 			kind = reflect.TypeFor[[]string]()
