@@ -1,8 +1,11 @@
 package scenario
 
 import (
+	"fmt"
 	"time"
 
+	"gossiprpc/gossipnode/detector"
+	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 )
 
@@ -62,4 +65,18 @@ func (r *run) judgeName() string {
 		return harness.Monitor
 	}
 	return "nodes"
+}
+
+// rules returns the value of [Outcome.Rules].
+func (r *run) rules() (rules string) {
+	if r.spec.Freshness == protocol.Emission {
+		rules += "+emission"
+	}
+	if r.spec.Agree && !r.spec.Alone { // without a monitor, the judge says it
+		rules += "+agree"
+	}
+	if r.spec.Detector.Rule == detector.Phi {
+		rules += fmt.Sprintf("+phi:%g", r.spec.Detector.Threshold)
+	}
+	return rules
 }

@@ -113,6 +113,8 @@ type Outcome struct {
 	Folder    string        `json:"folder"`
 	// Awaited has the test cases and verdicts that the script has waited for.
 	Awaited []Awaited `json:"awaited,omitempty"`
+	// Rules has the rules beside the protocol's own, in the form of a detector's name: "+emission+phi:2".
+	Rules string `json:"rules,omitempty"`
 	// Judge says whose verdicts count: "monitor" or "nodes".
 	Judge string `json:"judge,omitempty"`
 	// Measures has the figures of the history, by the names in [history.Measures].
@@ -173,7 +175,7 @@ func Run(ctx context.Context, o Options, file string, text []byte) (Outcome, err
 		}
 	}
 	out.Verdict, out.Reasons = judge(scriptErr, r.wrongs, r.doubts, r.expectations)
-	out.Awaited, out.Judge = r.judgeAwaited(scriptErr), r.judgeName()
+	out.Awaited, out.Judge, out.Rules = r.judgeAwaited(scriptErr), r.judgeName(), r.rules()
 	for _, reason := range out.Reasons {
 		f.log(took, string(out.Verdict)+": "+reason)
 	}

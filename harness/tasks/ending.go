@@ -166,7 +166,7 @@ type fact struct {
 }
 
 var facts = []fact{
-	{"protocol", "%v", func(o scenario.Outcome) any { return o.Protocol }},
+	{"protocol", "%v", func(o scenario.Outcome) any { return o.Protocol + o.Rules }},
 	{"", "%v nodes", func(o scenario.Outcome) any { return o.Nodes }},
 	{"backend", "on %v", func(o scenario.Outcome) any { return o.Backend }},
 	{"", "speed %v", func(o scenario.Outcome) any { return o.Speed }},

@@ -38,15 +38,18 @@ func inNewFolder(t *testing.T) {
 func TestReadAtAGlance(t *testing.T) {
 	inNewFolder(t)
 	jargon := regexp.MustCompile(`digest|handshake|as printed|arrival|begun|verdict|menu:|B/s`)
-	for line, end := range map[string]string{
-		"single":                `judged by the monitor\n(?s:.*)\nsingle +node8 dead within 33.0 s +[\d.]+ s +0 +\d+ +pass\n`,
-		"revive NODES=17":       `\nrevive +node17 alive within [\d.]+ s +[\d.]+ s +0 +\d+ +pass\n`,
-		"all NODES=4":           `\nrandom +simultaneous +node3 node4 dead within [\d.]+ s +[\d.]+ s +0 +pass\n`,
-		"demo":                  `\nsingle .* pass\nsimultaneous .* pass\nrevive .* pass\n`,
-		"demo PROTOCOL=swim":    `\nsingle .* pass\nsimultaneous .* pass\nrevive .* pass\n`,
-		"demo MONITOR=off":      `judged by the nodes\n(?s:.*)\nsimultaneous +node2 node8 dead within .* [\d.]+ s +pass\n`,
-		"simultaneous NODES=20": `waiting for the monitor's result: \d+ of 18 suspect node19\n`,
+	for _, c := range [][2]string{
+		{"single", `judged by the monitor\n(?s:.*)\nsingle +node8 dead within 33.0 s +[\d.]+ s +0 +\d+ +pass\n`},
+		{"revive NODES=17", `\nrevive +node17 alive within [\d.]+ s +[\d.]+ s +0 +\d+ +pass\n`},
+		{"all NODES=4", `\nrandom +simultaneous +node3 node4 dead within [\d.]+ s +[\d.]+ s +0 +pass\n`},
+		{"single PROTOCOL=brr+emission+agree+phi", `\nbrr\+emission\+agree\+phi:2, 8 nodes, on sim, speed 1, seed 1, `},
+		{"single PROTOCOL=library", `judged by the nodes\n`},
+		{"demo", `\nsingle .* pass\nsimultaneous .* pass\nrevive .* pass\n`},
+		{"demo PROTOCOL=swim", `\nsingle .* pass\nsimultaneous .* pass\nrevive .* pass\n`},
+		{"demo MONITOR=off", `judged by the nodes\n(?s:.*)\nsimultaneous +node2 node8 dead within .* [\d.]+ s +pass\n`},
+		{"simultaneous NODES=20", `waiting for the monitor's result: \d+ of 18 suspect node19\n`},
 	} {
+		line, end := c[0], c[1]
 		words := strings.Fields(line)
 		out, err := simulated(t, words[0], words[1:]...)
 		if err != nil || !regexp.MustCompile(end).MatchString(out) {
@@ -94,13 +97,14 @@ func TestOwnScriptHasItsMeasures(t *testing.T) {
 func TestEachCaseHasItsResult(t *testing.T) {
 	inNewFolder(t)
 	const first = "cluster 8 rr\nawait joined\nkill node8\nmenu 1\nawait results\nexpect within 30s\n"
+	const small = "cluster 4 rr\nawait joined\n"
 	const passed = `\nmine +node8 dead within 30.0 s .* pass\n`
 	for script, want := range map[string]string{
 		first + "kill node7\nmenu 2\nawait results within 40s": passed + `mine +node7 dead within 40.0 s +none +fail\n`,
 		first + "kill node7\nmenu 1\nawait results\nexpect within 2s": passed +
 			`mine +node7 dead within 2.0 s +[\d.]+ s +0 +\d+ +fail\n`,
-		"cluster 4 rr\nawait joined\nkill node4\nawait dead node4 within 1s": `\nmine +node4 dead within 1.0 s +none +fail\n`,
-		"cluster 4 rr\nawait joined\nexpect dead node4":                      `monitor\n\nmine rr at 4 nodes: fail\n`,
+		small + "kill node4\nawait dead node4 within 1s": `\nmine +node4 dead within 1.0 s +none +fail\n`,
+		small + "expect dead node4":                      `monitor\n\nmine rr at 4 nodes: fail\n`,
 	} {
 		if err := os.WriteFile("mine.txt", []byte(script), 0o600); err != nil {
 			t.Fatal(err)
