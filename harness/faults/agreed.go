@@ -30,7 +30,7 @@ func (t *truth) nodeVerdict(s sim.Step, d protocol.Decided) {
 }
 
 // agrees reports whether the nodes' verdicts rest on agreement. Other detectors may give false verdicts.
-func (t *truth) agrees() bool { return t.world.Config().Agree || t.parameters.Protocol.Library }
+func (t *truth) agrees() bool { return t.parameters.Votes(t.world.Config().Agree) }
 
 // excuseAmongNodes returns the reason for which a node may declare a running one failed, or "" if there is none.
 // It does not depend on the monitor, but on what the nodes hear of each other.
@@ -84,9 +84,10 @@ func (t *truth) nodeErrors() string {
 		return ""
 	}
 	// Without a provider, nodes meet only through their seeds. SWIM tells of a newcomer only a few times.
-	meet := !spec.Decides() || spec.Library && slices.ContainsFunc(t.nodes[:min(4, t.world.Config().Nodes)],
-		func(seed string) bool { return slices.Contains(healthy, seed) })
-	accurate := t.agrees() || spec.Pings && t.whole()
+	seeds := t.nodes[:min(4, t.world.Config().Nodes)]
+	meet := !spec.Decides() || spec.Style() == protocol.Library &&
+		slices.ContainsFunc(seeds, func(seed string) bool { return slices.Contains(healthy, seed) })
+	accurate := t.agrees() || spec.Style() == protocol.SWIM && t.whole()
 	var all []string
 	for _, observer := range healthy {
 		node := t.world.Node(observer)

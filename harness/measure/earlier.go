@@ -26,7 +26,7 @@ func Prepare(folder string) error {
 func SetAside(out io.Writer, folder string, names ...string) error {
 	kept := ""
 	for _, name := range names {
-		for _, ending := range []string{".csv", "-runs.csv", "-real.csv", ".png", ".svg"} {
+		for _, ending := range []string{".csv", "-runs.csv", "-real.csv", ".png", ".svg", "-how.txt"} {
 			file := filepath.Join(folder, name+ending)
 			info, err := os.Lstat(file)
 			if errors.Is(err, fs.ErrNotExist) {

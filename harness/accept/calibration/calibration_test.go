@@ -93,6 +93,7 @@ func TestCalibration(t *testing.T) {
 		"own verdicts count":      l.ownVerdictsCount,
 		"the template passes":     l.templatePasses,
 		"printed lines come once": l.linesComeOnce,
+		"files have a recipe":     l.filesHaveARecipe,
 		"why has notes":           l.whyHasNotesAndNoMonitor,
 		"delays vary":             l.delaysVary,
 	} {
@@ -199,6 +200,22 @@ func (l lab) delaysVary(t *testing.T) {
 		varying, _ := l.run(t, line+" --repeat 1 --delay lognormal:0s:100ms:3")
 		if a, b := figures(steady, title), figures(varying, title); len(a) != 1 || len(b) != 1 || b[0] <= a[0] {
 			t.Errorf("%s: want more %q with varying delays, in\n%s\n%s", line, title, steady, varying)
+		}
+	}
+}
+
+// filesHaveARecipe checks the file that says how to make the tables again.
+func (l lab) filesHaveARecipe(t *testing.T) {
+	for file, line := range map[string]string{
+		"compare-4-how.txt":      "compare mine --nodes 4 --repeat 1 --conditions crash --figures kept",
+		"measure-single-how.txt": "measure single --protocol mine --repeat 1 --figures kept",
+	} {
+		l.run(t, line)
+		text, err := os.ReadFile(filepath.Join(string(l), "kept", file))
+		for _, want := range []string{"command: lab.exe " + line + "\n", "version: ", "--delay=1ms", "misses:3"} {
+			if err != nil || !strings.Contains(string(text), want) {
+				t.Errorf("%s: %v, want %q in\n%s", file, err, want, text)
+			}
 		}
 	}
 }

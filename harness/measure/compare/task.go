@@ -23,7 +23,7 @@ type contest struct {
 	contestants []Contestant
 	conditions  []condition
 	settings.Values
-	setAside func() error // keeps the files of an earlier comparison; only its first call does anything
+	setAside func() error // keeps earlier files, and writes the recipe; only its first call does anything
 	unknown  *bool        // a table has had a run whose result is unknown
 }
 
@@ -52,8 +52,12 @@ func Task(ctx context.Context, out io.Writer, environ []string, names []string) 
 	}
 	screen := terminal.On(out)
 	c.setAside = sync.OnceValue(func() error {
-		return measure.SetAside(screen, c.Figures, c.name(), c.name()+"-conditions", c.name()+"-real-conditions",
+		err := measure.SetAside(screen, c.Figures, c.name(), c.name()+"-conditions", c.name()+"-real-conditions",
 			c.name()+"-patience", c.name()+"-real-patience")
+		if err != nil {
+			return err
+		}
+		return c.writeRecipe(backends != nil)
 	})
 	if err := c.inVirtualTime(ctx, screen); err != nil {
 		return err

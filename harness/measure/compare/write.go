@@ -10,6 +10,7 @@ import (
 	"gossiprpc/harness/history"
 	"gossiprpc/harness/measure"
 	"gossiprpc/harness/measure/figures"
+	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/tasks/terminal"
 )
 
@@ -52,6 +53,20 @@ func writeConditions(out *terminal.Screen, base string, all []entry) error {
 
 // name begins the names of all files.
 func (c contest) name() string { return fmt.Sprintf("compare-%d", c.Nodes) }
+
+// writeRecipe writes how to make all files of the comparison again.
+func (c contest) writeRecipe(inRealTime bool) error {
+	lines := []string{c.Recipe()}
+	if inRealTime {
+		lines = append(lines, fmt.Sprintf("defaults in real time: --repeat=%d --calm=%v", realRuns, realCalm))
+	}
+	for _, of := range c.contestants {
+		if lines = append(lines, settings.Tuning(of.chosen)); !of.Foreign && len(c.conditions) > 0 {
+			lines = append(lines, fmt.Sprintf("intervals of %s: %+v", of.Name, c.entries(of, c.conditions)[0].Timing))
+		}
+	}
+	return settings.WriteRecipe(filepath.Join(c.Figures, c.name()), lines...)
+}
 
 // write writes the files of the simulations, and the plot.
 func (c contest) write(out *terminal.Screen, all []entry) error {

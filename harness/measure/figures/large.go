@@ -41,7 +41,7 @@ func (o Options) large(n int) (all []*measure.Series) {
 // measureLarge measures detection at the options' sizes, one run after the other. At 4096 nodes this takes half
 // an hour, so it writes large.csv after each run.
 func (o Options) measureLarge(ctx context.Context, screen *terminal.Screen) error {
-	if err := measure.SetAside(screen, o.Folder, "large"); err != nil {
+	if err := o.setAside(screen, "large"); err != nil {
 		return err
 	}
 	var done []*measure.Series

@@ -1,7 +1,12 @@
 package figures
 
 import (
+	"fmt"
+	"io"
+	"path/filepath"
+
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/measure"
 	"gossiprpc/harness/tasks/settings"
 )
 
@@ -24,6 +29,14 @@ func DefaultOptions() Options {
 		Folder: "figures", Seed: 1, Runs: 10, Loss: 0.05, Timing: protocol.DefaultTiming(), Speed: 1,
 		CaseNodes: []int{8, 16, 32}, Sizes: []int{4, 8, 16, 32, 64, 128, 256, 512},
 	}
+}
+
+// setAside keeps the earlier files with these names, and writes the recipe of the new ones under the first name.
+func (o Options) setAside(out io.Writer, names ...string) error {
+	if err := measure.SetAside(out, o.Folder, names...); err != nil {
+		return err
+	}
+	return settings.WriteRecipe(filepath.Join(o.Folder, names[0]), fmt.Sprintf("settings, with defaults: %+v", o))
 }
 
 // read returns the options that the user has set.

@@ -97,7 +97,7 @@ func Real(ctx context.Context, out io.Writer, s RealOptions) error {
 		return stopped
 	}
 	printFailed(screen, real)
-	if err := measure.SetAside(screen, s.Folder, "real", "real-partial"); err != nil {
+	if err := s.setAside(screen, "real", "real-partial"); err != nil {
 		return errors.Join(stopped, err)
 	}
 	if stopped != nil {

@@ -27,7 +27,7 @@ func Make(ctx context.Context, out io.Writer, s Options) error {
 	grid, frontier, sizes := s.grid(), s.frontier(), s.sizes()
 	screen := terminal.On(out)
 	return s.withCases(ctx, screen, measure.Jobs(slices.Concat(grid, frontier, sizes)...), func(whole bool) error {
-		err := measure.SetAside(screen, s.Folder, "quality", "frontier", "detection", "traffic")
+		err := s.setAside(screen, "quality", "frontier", "detection", "traffic")
 		if err == nil {
 			err = s.writeTables(screen, grid, frontier, sizes)
 		}
@@ -50,7 +50,7 @@ func (s Options) withCases(
 	}
 	caseJobs, cases := s.caseJobs(sim.Backend{}, s.casePoints(), s.Runs, scratch)
 	stopped := measure.Work(ctx, screen, "figures", append(jobs, caseJobs...))
-	if err := measure.SetAside(screen, s.Folder, "cases", "cases-partial", "report-times", "report-counts"); err != nil {
+	if err := s.setAside(screen, "cases", "cases-partial", "report-times", "report-counts"); err != nil {
 		return errors.Join(stopped, err)
 	}
 	if stopped != nil {

@@ -172,7 +172,7 @@ func TestEarlierResultsStay(t *testing.T) {
 	}
 	latest, _ := filepath.Glob("figures/measure-*")
 	earlier, _ := filepath.Glob("figures/earlier/*/*")
-	if len(latest) != 2 || len(earlier) != 4+2 {
+	if len(latest) != 3 || len(earlier) != 5+3 {
 		t.Fatalf("latest %q, earlier %q; want the plot of the first sweep only among the earlier files", latest, earlier)
 	}
 	if kept, err := os.ReadFile(earlier[slices.IndexFunc(earlier, func(f string) bool {

@@ -15,6 +15,7 @@ import (
 	"gossiprpc/harness/measure"
 	"gossiprpc/harness/measure/figures"
 	"gossiprpc/harness/tasks"
+	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/tasks/terminal"
 )
 
@@ -158,6 +159,14 @@ func (s *Sweep) write(out io.Writer, shown []history.Measure) error {
 		return err
 	}
 	if err := measure.WritePoints(base, s.names(), history.Measures, points, s.extras()...); err != nil {
+		return err
+	}
+	recipe := []string{s.settings.Recipe() + " (first row)"}
+	for _, p := range s.Points {
+		recipe = append(recipe, fmt.Sprintf("%scluster %s; %s", s.prefix(p), p.describeCluster(),
+			settings.Tuning(p.values.Choice)))
+	}
+	if err := settings.WriteRecipe(base, append(recipe, "script:", string(s.script))...); err != nil {
 		return err
 	}
 	fmt.Fprintf(out, "tables: %s.csv and -runs.csv\n", base)
