@@ -236,7 +236,7 @@ func TestPages(t *testing.T) {
 		}
 	}
 	for name := range tables {
-		if places[name] > 1 {
+		if places[name] != 1 {
 			t.Errorf("the table %s stands %d times, want once", name, places[name])
 		}
 	}
