@@ -73,7 +73,7 @@ func Parse(name string) (Detector, error) {
 	case ours:
 	case base == MemberlistName:
 		d = foreign(Memberlist, base)
-	case contestant.Is(name) || isFolder(name) || strings.ContainsAny(parts[0], `/\`):
+	case contestant.Is(name) || isFolder(parts[0]):
 		return ParseFolder(name)
 	default:
 		return d, fmt.Errorf("%w %q, want one of %s", ErrUnknown, name, Allowed())

@@ -63,7 +63,7 @@ func TestParse(t *testing.T) {
 		"brr:speed=NaN":   "want a speed from 0.01 to 10",
 		"classic:cleanup": "cleanup",
 		"./Mine:pause=1s": `unknown parameter "pause"`,
-		"./missing":       "contestant ./missing",
+		"./missing":       "or a contestant's folder",
 	} {
 		if _, err := Parse(name); !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%s: %v, want %s", name, err, want)

@@ -115,7 +115,7 @@ func TestThresholdOfTheRowWithPhi(t *testing.T) {
 }
 
 func TestRefusedWithTheRemedy(t *testing.T) {
-	own := "scenario " + script(t, "4 rr fail=5s") + " --backend=sim "
+	own := "scenario " + script(t, "4 random fail=5s") + " --backend=sim "
 	for line, want := range map[string]string{
 		"demo --node=swim":                           "--node=swim: this is a protocol and no command, want --protocol swim",
 		"demo --node=x_{port} --backend=sim":         "--node=x_{port} does not run there, want --backend local or docker",
@@ -130,6 +130,8 @@ func TestRefusedWithTheRemedy(t *testing.T) {
 		"demo --protocol=redis --fail=5s":            "redis has its own intervals; want its parameters [node-timeout]",
 		"chaos --protocol=brr+emission":              "chaos does not take the --freshness in this name, want brr",
 		"measure single --fail=5s --vary=fail=6s,7s": "--fail=5s: --vary fail replaces it",
+		"demo --protocol=brr:speed=10 --speed=50":    "--speed=50: with the speed in the name it is 500",
+		own + "--freshness=emission":                 "random counts no relayed news",
 		own + "--nodes=5":                            "--nodes=5: it has no effect, because the script's cluster line",
 		own + "--protocol=brr":                       "want $PROTOCOL there",
 		own + "--fail=7s":                            "--fail=7s: it has no effect",

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"gossiprpc/gossipnode/detector"
+	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 )
 
@@ -64,7 +65,7 @@ func reason(p harness.ClusterSpec) string {
 		return "that has not answered for half of T_fail"
 	case p.Detector.Rule == detector.Phi:
 		return "that is silent for longer than usual"
-	case p.Protocol.Slots:
+	case p.Protocol.Style() == protocol.SequenceCheck:
 		return "after a missed message, or no news for T_fail"
 	}
 	return "after no news of it for T_fail"

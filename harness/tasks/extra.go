@@ -81,7 +81,7 @@ func Announced(ctx context.Context, out io.Writer, o scenario.Options, name stri
 	if ctx.Err() != nil {
 		return scenario.Outcome{}, ctx.Err()
 	}
-	fmt.Fprintf(out, "\n%s, %s, %d nodes, SPEED=%g, %s\n", name, o.Protocol, o.Nodes, o.Speed, o.Backend.Name())
+	fmt.Fprintf(out, "\n%s, %s, %d nodes, speed %g, %s\n", name, o.Protocol, o.Nodes, o.Speed, o.Backend.Name())
 	outcome, err := runOne(ctx, o, shipped(name))
 	if err == nil {
 		fmt.Fprintln(out, PaintVerdict(terminal.On(out), outcome.Verdict))

@@ -167,8 +167,8 @@ func readWatched(target string, out io.Writer, environ []string, script []byte, 
 	if err != nil {
 		return watched{}, err
 	}
-	if target == "scenario:all" {
-		v.GaveWay = "" // it has no default protocol
+	if target == "scenario:all" || script != nil && !bytes.Contains(script, []byte("PROTOCOL")) {
+		v.GaveWay = "" // the default protocol plays no part
 	}
 	o, err := ReadOptions(v, out)
 	if err != nil {

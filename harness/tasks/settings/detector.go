@@ -3,6 +3,8 @@ package settings
 import (
 	"cmp"
 	"errors"
+	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -64,7 +66,9 @@ func (in *allFields) chooseDetector() error {
 	if d.Runs == choice.Folder { // see [Values.Unused]
 		in.Speed, in.Intervals = 1, protocol.Timing{}
 	}
-	in.Speed *= d.Speed
+	if in.Speed *= d.Speed; !within(reflect.ValueOf(in.Speed), settingNamed("SPEED").Tag.Get("range")) {
+		return in.refuse("SPEED", fmt.Sprintf("with the speed in the name it is %g,", in.Speed))
+	}
 	d.Timing = in.Intervals.Or(d.Timing)
 	in.Use(d)
 	return cmp.Or(in.checkTarget(), in.checkNodes())

@@ -74,6 +74,9 @@ func (v Values) Replaced(d choice.Detector, s harness.ClusterSpec) Reasons {
 	r.Add(v.Intervals.Gossip != 0 && s.Timing.Gossip != t.Gossip, "GOSSIP", own)
 	r.Add(v.Intervals.Fail != 0 && s.Timing.Fail != t.Fail, "FAIL", own)
 	r.Add(s.Freshness != v.Freshness, "FRESHNESS", own)
+	d.Parameters = s.Parameters
+	r.Add(s.Freshness == protocol.Emission && !d.Relays(), "FRESHNESS", d.Base()+" counts no relayed news")
+	r.Add(s.Agree && !v.Agree, "AGREE", own)
 	r.Add(s.Detector.Rule != v.Detector.Rule, "DETECTOR", own)
 	r.Add(s.Detector != v.Detector, "PHI_THRESHOLD", own)
 	r.Add(s.Alone && !v.Alone, "MONITOR", own)
