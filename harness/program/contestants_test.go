@@ -1,0 +1,57 @@
+package program
+
+import (
+	"cmp"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"gossiprpc/harness/backend/docker"
+	"gossiprpc/internal/needs"
+)
+
+// TestBrokenContestants runs the folders in testdata/contestants through each command that takes a contestant. A trial
+// of compare restarts no member, so compare cannot meet the defect of mute.
+func TestBrokenContestants(t *testing.T) {
+	needs.Minutes(t)
+	needs.Containers(t)
+	image := cmp.Or(os.Getenv("IMAGE"), "gossip")
+	needs.Present(t, "Docker with the image", (&docker.Backend{Image: image}).Available(t.Context()))
+	data, err := filepath.Abs("testdata/contestants")
+	if err != nil {
+		t.Fatal(err)
+	}
+	const compare = " --conditions crash --repeat 1 --calm 2s"
+	for i, c := range []struct {
+		line   string // @ stands for the folder with the test data
+		status int
+		want   string
+	}{
+		{"scenario @/calm.txt --node @/early-end", 1, "node2 is running, but .* declared it dead"},
+		{"measure @/calm.txt --node @/early-end --repeat 1", 1, "node2 is running, but .* declared it dead"},
+		{"compare @/early-end" + compare, 2, `node2`},
+		{"scenario @/restart.txt --node @/mute", 1, "node2 said nothing about node4"},
+		{"measure @/restart.txt --node @/mute --repeat 1", 1, "node2 said nothing about node4"},
+		{"scenario revive --node @/mute", 1, "node4 has said nothing since its start"},
+		{"scenario @/restart.txt --node @/leader", 1, "only node1 said down"},
+		{"compare @/leader" + compare, 0, `(?s)nodes +some .*at most 1 of 3 members said down`},
+	} {
+		t.Run(strings.ReplaceAll(c.line, "@/", ""), func(t *testing.T) {
+			t.Parallel()
+			args := append(strings.Fields(c.line), "--nodes=4", "--image="+image, "--prefix=gossip-broken-"+strconv.Itoa(i)+"-")
+			for k := range args {
+				args[k] = strings.Replace(args[k], "@", data, 1)
+			}
+			cmd := started(t, args...)
+			cmd.Env = append(os.Environ(), asProgram+"=1")
+			out, err := cmd.CombinedOutput()
+			text := strings.Join(strings.Fields(string(out)), " ") // long lines are folded
+			if cmd.ProcessState.ExitCode() != c.status || !regexp.MustCompile(c.want).MatchString(text) {
+				t.Errorf("%v, want status %d and %q in\n%s", err, c.status, c.want, out)
+			}
+		})
+	}
+}
