@@ -31,6 +31,7 @@ func (g *ground) makeNetwork(ctx context.Context, name string) (string, error) {
 	defer cancel()
 	made, err := g.engine.NetworkCreate(create, name, client.NetworkCreateOptions{
 		Driver: "bridge", Labels: map[string]string{Label: g.backend.prefix()},
+		EnableIPv6: new(false), // whatever the engine's default: cuts and loss match IPv4 addresses
 	})
 	if cerrdefs.IsConflict(err) || cerrdefs.IsAlreadyExists(err) {
 		return "", taken("network", name)
