@@ -285,7 +285,7 @@ var rooms = []room{
 	{
 		"harness/measure/compare",
 		"harness harness/choice harness/contestant harness/exam " +
-			"harness/history harness/measure harness/measure/figures harness/tasks " +
+			"harness/history harness/measure harness/measure/figures harness/scenario harness/tasks " +
 			"harness/tasks/settings harness/tasks/terminal internal/config",
 		"", false,
 	},

@@ -39,6 +39,7 @@ var unseen = map[string]string{
 	"chaos small: detector":                "the same",
 	"lab: death loss delay runs":           "the lab ends before its cluster runs; the options are those of scenario",
 	"compare: together":                    "it changes only how long the real runs take",
+	"compare: runs":                        "only real runs have logs: see harness/measure/compare",
 	"check: json until protocol seed runs": "needs a real node: see harness/check",
 	"grade: command until time memory files processes protocol seed runs": "needs real nodes: see harness/grade",
 	"course: port": "see course_test.go",

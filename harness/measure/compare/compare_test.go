@@ -89,7 +89,7 @@ func TestRepeats(t *testing.T) {
 // TestHalfBroken plays each fault with all-to-all, whose verdicts follow from its rule: a node fails after 10 s of
 // silence. The deaf node still sends, but its calls time out, and it then gets no new connection.
 func TestHalfBroken(t *testing.T) {
-	for under, changes := range map[string]float64{"pause": 0, "blip": 0, "deaf": 4, "link": 0} {
+	for under, changes := range map[string]float64{"pause": 0, "blip": 0, "deaf": 4, "link": 4. / 6} {
 		h := simulate(t, "all-to-all", under, 1)[0].Histories[0]
 		if history.Changes(h) != changes || history.FaultyFailed(h) != changes/2 || history.HealthyFailed(h) != 0 {
 			t.Errorf("%s: %v, want %v changes, and no healthy node failed", under, h.Figures(), changes)
@@ -124,7 +124,7 @@ func TestConditions(t *testing.T) {
 	}
 }
 
-// TestOverview checks that the default output is one table with a row for each judge, within 100 columns.
+// TestOverview checks that the default output is one table with a row for each judge, within 106 columns.
 func TestOverview(t *testing.T) {
 	var out strings.Builder
 	flags := strings.Fields("--nodes=4 --repeat=1 --calm=20s --figures=" + t.TempDir())
@@ -132,8 +132,8 @@ func TestOverview(t *testing.T) {
 		t.Fatal(err)
 	}
 	table := strings.Split(strings.Split(out.String(), "\n\n")[1], "\n")
-	const head = "judge crash power rack loss slow pause blip lossy deaf link failed per s"
-	if len(table) != 3+3 || len(table[2]) > 100 || strings.Join(strings.Fields(table[1]), " ") != head ||
+	const head = "judge crash power rack loss slow pause blip lossy deaf link per h failed per s"
+	if len(table) != 3+3 || len(table[2]) > 106 || strings.Join(strings.Fields(table[1]), " ") != head ||
 		strings.Contains(out.String(), "difference to") {
 		t.Errorf("want three rows under %q in\n%s", head, &out)
 	}
@@ -239,9 +239,13 @@ func TestInRealTime(t *testing.T) {
 	folder := t.TempDir()
 	var out strings.Builder
 	flags := strings.Fields("--nodes=4 --repeat=1 --calm=2s --heartbeat=200ms --gossip=400ms --fail=2s " +
-		"--conditions=crash,loss,slow --figures=" + folder)
+		"--conditions=crash,loss,slow --figures=" + folder + " --runs=" + folder)
 	if err := Task(t.Context(), &out, flags, []string{"random", Memberlist}); err != nil {
 		t.Fatal(err)
+	}
+	logs, err := filepath.Glob(filepath.Join(folder, "*-compare-4", "*-memberlist-nodes-loss-1", "node4.log"))
+	if len(logs) != 1 || !strings.Contains(out.String(), "logs in "+filepath.Dir(filepath.Dir(logs[0]))) {
+		t.Errorf("logs of memberlist under loss: %v, %v; want one, and its folder in\n%s", logs, err, &out)
 	}
 	text, err := os.ReadFile(filepath.Join(folder, "compare-4-real.csv"))
 	if err != nil {

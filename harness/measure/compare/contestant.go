@@ -91,6 +91,6 @@ func (c contest) settle(out io.Writer) (settings.Values, error) {
 	unused.Add(v.Slow > 0 && never(slow), "SLOW", "CONDITIONS lacks slow")
 	unused.Add(v.Given("CONDITIONS") && never(lossy) && never(slow) && never(func(u condition) bool { return u.Rack }),
 		"DEATH", "CONDITIONS says how the nodes die")
-	unused.Add(v.Backend == "sim", "TOGETHER", "no real cluster runs")
+	unused.Add(v.Backend == "sim", "TOGETHER RUNS", "no real cluster runs")
 	return v, v.Refuse(out, unused)
 }

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -15,6 +14,7 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
 	"gossiprpc/harness/measure"
+	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/tasks/terminal"
@@ -57,11 +57,11 @@ func (c contest) realBackends(out io.Writer) ([]harness.Backend, error) {
 // inRealTime measures the contestants as processes. It prints a table of its own, because these figures depend on
 // the machine.
 func (c contest) inRealTime(ctx context.Context, screen *terminal.Screen, backends []harness.Backend) (err error) {
-	folder, err := os.MkdirTemp("", "gossiprpc-compare-")
+	folder, err := scenario.MakeFolder(c.Runs, c.name(), time.Now())
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, os.RemoveAll(folder)) }()
+	defer fmt.Fprintf(screen, "logs in %s\n", folder)
 	if !c.Given("REPEAT") {
 		c.Repeat = realRuns
 	}
@@ -99,7 +99,7 @@ func (c contest) inRealTime(ctx context.Context, screen *terminal.Screen, backen
 		c.drawPatience(screen, c.name()+"-real", how, results))
 }
 
-// realEntries returns the series that the backends can play. They keep their logs in folder.
+// realEntries returns the series that the backends can play. Each run keeps its logs in a folder below folder.
 func (c contest) realEntries(out io.Writer, backends []harness.Backend, folder string) (all []entry) {
 	for i, of := range c.contestants {
 		on := backends[i]
@@ -115,7 +115,8 @@ func (c contest) realEntries(out io.Writer, backends []harness.Backend, folder s
 				e.Warm = realWarm
 			}
 			e.Play = func(ctx context.Context, t measure.Trial) (h history.History, err error) {
-				if t.Dir, err = os.MkdirTemp(folder, "run-"); err != nil {
+				name := fmt.Sprintf("%s-%s-%s-%d", filepath.Base(of.Name), e.judge(), e.under.name, t.Seed)
+				if t.Dir, err = scenario.MakeFolder(folder, name, time.Now()); err != nil {
 					return h, err
 				}
 				return t.Run(ctx, on)

@@ -44,7 +44,7 @@ var targets = map[string]target{
 	"check":   {flags: "PROTOCOL SEED RUNS", defaults: "PROTOCOL=random", detectors: gossipOnly},
 	"compare": {
 		flags: "NODES CONDITIONS DEATH LOSS SLOW DELAY AGREE REPEAT SEED CALM" + timingFlags + " FIGURES " +
-			"BACKEND TOGETHER" + backendFlags,
+			"BACKEND TOGETHER RUNS" + backendFlags,
 		defaults: "SEED=1 AGREE=on CALM=3m BACKEND=sim", detectors: byArguments,
 	},
 	"gossiprpc advise": {
