@@ -18,6 +18,9 @@ type farewell struct {
 	heard  bool             // a peer that stays has the news
 }
 
+// Leaving reports whether the node has begun to tell its peers that it leaves.
+func (n *Node) Leaving() bool { return n.left }
+
 func (n *quiet) leave() {
 	if n.left {
 		return

@@ -37,7 +37,7 @@ const (
 	// maxProbes limits the silent members that a node calls at a heartbeat. On an overloaded machine many
 	// are silent, and calls to all of them would keep it overloaded.
 	maxProbes = 3
-	// maxKnocks limits the knocks under way.
+	// maxKnocks limits the knocks that a node begins within a moment.
 	maxKnocks = 8
 	// extraTargets is how many members a node gossips with at each heartbeat while one is unresponsive.
 	extraTargets = 3
@@ -115,7 +115,7 @@ func (n *voter) knock(ids []uint64) {
 	slices.SortStableFunc(ids, func(a, b uint64) int { return cmp.Compare(n.calls[a].knockedAt, n.calls[b].knockedAt) })
 	var knocking []gossip.Address
 	for _, c := range n.calls {
-		if c.knockFor > 0 {
+		if c.knockFor > 0 && n.clock-c.at <= n.moment(c.to) { // a longer knock must not hold up the next one
 			knocking = append(knocking, c.to)
 		}
 	}

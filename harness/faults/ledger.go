@@ -161,8 +161,11 @@ func (l *ledger) count(chosen func(node string) bool) int {
 	return n
 }
 
-// runs reports whether a process runs and is not paused.
-func (l *ledger) runs(name string) bool { return l.world.Running(name) && !l.world.Paused(name) }
+// runs reports whether a process runs, and is neither paused nor leaving.
+func (l *ledger) runs(name string) bool {
+	node := l.world.Node(name)
+	return l.world.Running(name) && !l.world.Paused(name) && (node == nil || !node.Leaving())
+}
 
 // open reports whether messages get from one process to another.
 func (l *ledger) open(from, to string) bool {

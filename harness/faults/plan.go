@@ -74,8 +74,8 @@ type Outcome struct {
 }
 
 // Version is the version of the files that [Outcome.Save] writes. Version 2 has no detector, no cluster without a
-// monitor and no half-broken nodes.
-const Version = 3
+// monitor and no half-broken nodes. Version 3 lacks the words distance and leave.
+const Version = 4
 
 // Stored is the content of such a file.
 type Stored struct {

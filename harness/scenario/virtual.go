@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/machine"
@@ -21,6 +22,8 @@ func withPlanWords(all map[string]word) map[string]word {
 	}
 	virtual("calls", "FROM TO drop|refuse|hang|pass",
 		"break the calls of these nodes to those, but not the calls back; FROM and TO are lists", 3, 3)
+	virtual("distance", "FROM TO D", "add D to each round trip between these nodes and those; FROM and TO are lists", 3, 3)
+	virtual("leave", "NODE...", "let nodes that give verdicts leave on purpose", 1, -1)
 	virtual("redirect", "NODE OTHER", "make a dead node's name lead to another node, until it restarts", 2, 2)
 	virtual("clock", "NODE [-]D", "move a node's wall clock forward or back", 2, 2)
 	virtual("ghosts", "N", "make the provider list N names whose hosts never answer", 1, 1)
@@ -48,7 +51,8 @@ func (r *run) simulate(word string, args []string) error {
 	return nil
 }
 
-// Simulate applies calls, clock, ghosts, mend, network, redirect or slow to a world. Word and arguments come from [ReadLine].
+// Simulate applies calls, clock, distance, ghosts, leave, mend, network, redirect or slow to a world. Word and
+// arguments come from [ReadLine].
 func Simulate(w *sim.World, word string, args []string) error {
 	return simulate(w, spans{speed: 1, timing: w.Config().Timing}, word, args)
 }
@@ -75,6 +79,18 @@ func simulate(w *sim.World, s spans, word string, args []string) error {
 		}
 	case "calls":
 		return breakCalls(w, strings.Split(args[0], ","), strings.Split(args[1], ","), args[2])
+	case "distance":
+		d, err := s.parse(args[2])
+		if err != nil || d > time.Hour {
+			return fmt.Errorf("%q is not a duration of up to 1h: %s", args[2], spanHelp)
+		}
+		return eachPair(w, strings.Split(args[0], ","), strings.Split(args[1], ","),
+			func(a, b string) { w.SetDistance(a, b, d) })
+	case "leave":
+		if c := w.Config(); !c.Agree && !c.Protocol.Leaves() && c.Protocol.Style() != protocol.Library {
+			return fmt.Errorf("nodes of %s cannot leave: want library, swim or --agree", c.Protocol.Name)
+		}
+		return eachPair(w, args, args[:1], func(name, _ string) { w.Leave(name) })
 	case "redirect":
 		if w.Address(args[0]) == "" || w.Running(args[0]) || w.Address(args[1]) == "" {
 			return fmt.Errorf("%q: want a dead node and another node", strings.Join(args, " "))
@@ -113,6 +129,11 @@ func breakCalls(w *sim.World, from, to []string, how string) error {
 	if !ok {
 		return fmt.Errorf("%q: want drop, refuse, hang or pass", how)
 	}
+	return eachPair(w, from, to, func(a, b string) { w.Break(a, b, breakage) })
+}
+
+// eachPair calls do for each node in from with each node in to. It returns an error if a name is no node's.
+func eachPair(w *sim.World, from, to []string, do func(a, b string)) error {
 	for _, name := range slices.Concat(from, to) {
 		if w.Address(name) == "" {
 			return fmt.Errorf("%q is not a node, want node1 to node%d", name, len(w.Nodes()))
@@ -120,7 +141,7 @@ func breakCalls(w *sim.World, from, to []string, how string) error {
 	}
 	for _, a := range from {
 		for _, b := range to {
-			w.Break(a, b, breakage)
+			do(a, b)
 		}
 	}
 	return nil

@@ -25,6 +25,13 @@ func (w *World) Unplug(names ...string) {
 	}
 }
 
+// Leave makes a running node tell the others that it leaves, and then end. Only nodes that give verdicts can leave.
+func (w *World) Leave(name string) {
+	if h := w.host(name); h.up {
+		w.deliver(h, h.life, machine.Line{Text: "leave"})
+	}
+}
+
 // Restart starts processes again under the same names, after killing those that still run.
 func (w *World) Restart(names ...string) {
 	for _, name := range names {

@@ -179,7 +179,7 @@ func (w *World) step(h *host, ev machine.Event) machine.Reply {
 		case machine.Log:
 		case machine.Exit:
 			exits = true
-			if e.Error != "" && h.kind == aNode && w.err == nil {
+			if e.Error != "" && e.Error != process.Unheard && h.kind == aNode && w.err == nil {
 				w.err = errors.New(e.Error)
 			}
 		}

@@ -157,6 +157,9 @@ func (w *World) travel(from, to *host) (int64, bool) {
 		return 0, false
 	}
 	at := w.now + n.Delay.draw(w.random)
+	if len(w.far) > 0 {
+		at += w.far[link{from.id, to.id}]
+	}
 	if n.Reorder > 0 && w.random.Float64() < n.Reorder {
 		w.tellMissed(from, to)
 		at += int64(n.Late)
@@ -316,6 +319,12 @@ func (w *World) SetServers(n Network) { w.servers = n }
 
 // Servers returns how messages travel between nodes, monitor and provider.
 func (w *World) Servers() Network { return w.servers }
+
+// SetDistance sets by how much a round trip between two processes is longer than the network's.
+func (w *World) SetDistance(a, b string, roundTrip time.Duration) {
+	from, to := w.host(a).id, w.host(b).id
+	w.far[link{from, to}], w.far[link{to, from}] = int64(roundTrip/2), int64(roundTrip/2)
+}
 
 // Cut stops messages in one direction between two processes. Messages in transit still arrive.
 func (w *World) Cut(from, to string) { w.Drop(from, to, 1) }

@@ -103,6 +103,7 @@ type World struct {
 	peers   Network
 	servers Network
 	broken  map[link]Breakage
+	far     map[link]int64   // additional delay of each link
 	drops   map[link]float64 // share that each link loses; 1 if it is cut
 
 	hosts     []*host // monitor, provider, node1 ...
@@ -128,7 +129,7 @@ func New(c Config) (*World, error) {
 	}
 	w := &World{
 		config: c, random: rand.New(rand.NewPCG(c.Seed, 1)), draws: rand.New(rand.NewPCG(c.Seed, 2)),
-		peers: c.Peers, servers: c.Servers, drops: map[link]float64{},
+		peers: c.Peers, servers: c.Servers, drops: map[link]float64{}, far: map[link]int64{},
 		broken: map[link]Breakage{}, named: map[string]*host{}, addressed: map[gossip.Address]*host{},
 	}
 	w.epoch = c.Epoch.UnixNano()

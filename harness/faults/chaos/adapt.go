@@ -26,6 +26,9 @@ func DrawFor(seed uint64, det faults.Detector) Draft {
 	if spec.Decides() {
 		d.leaveAlone(spec)
 	}
+	if spec.Style() == protocol.Library {
+		d.operate()
+	}
 	return d
 }
 
@@ -53,6 +56,26 @@ func (d *Draft) breakHalf() {
 		d.Last = append(d.Last, f)
 	}
 	d.Heir = r.IntN(4) == 0
+}
+
+// operate gives a third of the seeds long links, and two fifths nodes that leave. It has its own random source.
+func (d *Draft) operate() {
+	r := rand.New(rand.NewPCG(d.Seed, 0x0be7))
+	longest := d.Timing.Fail / 6 // with the network's own delays, the round trip for which the bound holds
+	for links := 1 + r.IntN(4); d.Seed%3 == 0 && links > 0; links-- {
+		d.Far = append(d.Far, Distance{
+			d.some(r, 1+r.IntN(d.Nodes)), d.some(r, d.Nodes-r.IntN(d.Nodes)*r.IntN(2)),
+			time.Duration(1+r.Int64N(longest.Milliseconds())) * time.Millisecond,
+		})
+	}
+	for leaves := 1 + r.IntN(3); d.Seed%5 < 2 && leaves > 0; leaves-- {
+		f := d.draw(r, Leave)
+		if f.Who = d.some(r, 1+r.IntN(d.Nodes-1)); r.IntN(3) == 0 {
+			f.For = 0
+		}
+		d.Faults = append(d.Faults, f)
+	}
+	slices.SortStableFunc(d.Faults, func(a, b Fault) int { return cmp.Compare(a.At, b.At) })
 }
 
 // leaveAlone fits the draft to a protocol without monitor and provider, and to its intervals.

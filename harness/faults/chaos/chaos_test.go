@@ -180,8 +180,8 @@ func TestUnreadablePlans(t *testing.T) {
 		t.Fatal(err)
 	}
 	for text, want := range map[string]string{
-		`{"version": 4}`:               "not a plan of version 1 to 3",
-		`{}`:                           "not a plan of version 1 to 3",
+		`{"version": 5}`:               "not a plan of version 1 to 4",
+		`{}`:                           "not a plan of version 1 to 4",
 		`{"plan": {"protocol": "xy"}}`: `protocol "xy"`,
 		strings.ReplaceAll(string(stored), `"kind": "`, `"kind": "x`): "unknown word",
 	} {
@@ -245,7 +245,7 @@ func TestLines(t *testing.T) {
 
 // TestScript checks that package scenario runs the lines of all kinds of faults.
 func TestScript(t *testing.T) {
-	left := Kinds()
+	left := slices.DeleteFunc(Kinds(), func(k Kind) bool { return k == Leave }) // see TestOperation
 	for seed := uint64(1); len(left) > 0; seed++ {
 		d, before := DrawFor(seed, faults.Detector{}), len(left)
 		d.Agree = seed%2 == 0 && len(d.Last) == 0              // a script expects true verdicts of half-broken nodes too

@@ -26,6 +26,15 @@ type Draft struct {
 	// before that. Heir says that the victims' names then lead to another node.
 	Last []Fault `json:"last,omitempty"`
 	Heir bool    `json:"heir,omitempty"`
+
+	Far []Distance `json:"far,omitempty"` // in force from the start
+}
+
+// Distance makes the round trips between two groups of nodes longer.
+type Distance struct {
+	From      []string      `json:"from"`
+	To        []string      `json:"to"`
+	RoundTrip time.Duration `json:"round_trip"`
 }
 
 // Kind is what a fault does.
@@ -49,6 +58,7 @@ const (
 	Forget    Kind = "forget"    // the monitor is told to forget the node Who
 	Apart     Kind = "apart"     // the nodes Who reach the monitor and the provider, but not each other
 	OldNames  Kind = "old-names" // the provider lists Number more names, whose hosts are silent
+	Leave     Kind = "leave"     // the nodes Who leave on purpose, for good if For is 0; only members of the library
 
 	// These make the node Who[0] half broken. Its calls end as How says. Further nodes in Who are the only ones that
 	// the fault concerns.
@@ -58,7 +68,7 @@ const (
 )
 
 // Kinds lists all kinds of faults.
-func Kinds() []Kind { return append(mixed(), Apart, OldNames, Mute, Deaf, Lossy) }
+func Kinds() []Kind { return append(mixed(), Apart, OldNames, Mute, Deaf, Lossy, Leave) }
 
 // mixed lists the kinds that can be drawn for any time of a run. Another kind in this
 // list would change the plans of all seeds.

@@ -30,6 +30,9 @@ func (d Draft) Plan() faults.Plan {
 	for range d.Nodes {
 		w.addNode()
 	}
+	for _, far := range d.Far {
+		w.say("distance %s %s %v", strings.Join(far.From, ","), strings.Join(far.To, ","), far.RoundTrip)
+	}
 	w.say("await joined within 90s")
 	w.faults(d.Faults, d.Chaos)
 	settle := d.settleLimit()
@@ -105,8 +108,12 @@ func (w *writer) begin(f Fault) (undo func()) {
 		return func() { w.say(format, end) }
 	}
 	switch f.Kind {
-	case Crash, Unplug:
-		w.end(f.Kind == Unplug, f.Who...)
+	case Crash, Unplug, Leave:
+		if f.Kind == Leave {
+			w.leave(f.Who)
+		} else {
+			w.end(f.Kind == Unplug, f.Who...)
+		}
 		return func() {
 			w.each("restart", f.Who, func(n string) bool { return w.down[n] })
 			for _, name := range f.Who {
@@ -162,6 +169,16 @@ func (w *writer) begin(f Fault) (undo func()) {
 
 func (w *writer) end(unplug bool, names ...string) {
 	w.say("%s %s", map[bool]string{false: "kill", true: "unplug"}[unplug], strings.Join(names, " "))
+	for _, name := range names {
+		w.down[name] = true
+	}
+}
+
+// leave lets nodes leave. A paused node would never get to do so.
+func (w *writer) leave(names []string) {
+	for _, word := range []string{"resume", "leave"} {
+		w.each(word, names, func(n string) bool { return !w.down[n] })
+	}
 	for _, name := range names {
 		w.down[name] = true
 	}

@@ -59,6 +59,9 @@ func (s *shrinker) simplify() {
 	d := s.best
 	d.Machines = nil
 	s.try(d)
+	d = s.best
+	d.Far = nil
+	s.try(d)
 	for i := len(s.best.Last) - 1; i >= 0; i-- {
 		d := s.best
 		d.Last = slices.Delete(slices.Clone(d.Last), i, i+1)

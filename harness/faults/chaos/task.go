@@ -92,7 +92,7 @@ func Load(path string) (faults.Plan, error) {
 	switch err := json.Unmarshal(text, &file); {
 	case err != nil:
 		return faults.Plan{}, fmt.Errorf("load plan %s: %w", path, err)
-	case file.Version == 2, file.Version == faults.Version:
+	case file.Version >= 2 && file.Version <= faults.Version:
 		return file.Plan, nil
 	case file.Version != 0 || file.Draft == nil:
 		return faults.Plan{}, fmt.Errorf("load plan %s: not a plan of version 1 to %d", path, faults.Version)

@@ -1,0 +1,38 @@
+package chaos
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"gossiprpc/gossipnode/agreement"
+	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/faults"
+)
+
+// TestOperation checks that plans of the library have long links and leaves, and that both take effect.
+func TestOperation(t *testing.T) {
+	lines := DrawFor(15, faults.Detector{Protocol: "library"}).Plan().Lines
+	for _, word := range []string{"distance ", "leave "} {
+		if !slices.ContainsFunc(lines, func(line string) bool { return strings.HasPrefix(line, word) }) {
+			t.Errorf("no line begins with %q: %q", word, lines)
+		}
+	}
+
+	setup := faults.Setup{Protocol: "library", Nodes: 3, Aligned: true, Timing: protocol.LANTiming()}
+	p, err := faults.Start(setup, faults.Patience{Verdicts: time.Minute})
+	if err != nil {
+		t.Fatal(err)
+	}
+	knows := func() bool {
+		v, _ := p.World().Node("node1").Verdicts()
+		return slices.ContainsFunc(v.Members, func(m agreement.Member) bool { return m.Node.Name() == "node3" })
+	}
+	p.Do("distance node3 node1,node2 300ms", "await joined within 90s", "sleep 10s", "leave node3", "sleep 100ms")
+	early := knows()
+	p.Do("sleep 1s")
+	if o, err := p.Outcome(); err != nil || o.Failure != nil || !early || knows() || p.World().Running("node3") {
+		t.Errorf("%v, %v; node3 is known after 0.1 s: %v, after 1.1 s: %v", err, o.Failure, early, knows())
+	}
+}
