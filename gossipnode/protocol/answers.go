@@ -1,6 +1,7 @@
 package protocol
 
 import (
+	"slices"
 	"time"
 
 	"gossiprpc/internal/gossip"
@@ -17,6 +18,9 @@ const quickestLasts = 30
 
 // noteAnswerTime records how long a peer took to answer a call.
 func (n *voter) noteAnswerTime(c call) {
+	if n.find(c.to) == nil && !slices.Contains(n.list, c.to) {
+		return // the record would never be forgotten
+	}
 	last, known := n.quickest[c.to]
 	if took := n.clock - c.at; !known || took <= last.took || n.clock-last.at > quickestLasts*n.timing.Fail {
 		n.quickest[c.to] = quickest{took, n.clock}

@@ -126,7 +126,9 @@ func (n *quiet) outliveEarlierProcess(m gossip.Matrix) {
 func asMatrix(m gossip.Message) (all gossip.Matrix) {
 	switch m := m.(type) {
 	case gossip.Matrix:
-		return m
+		if all = m; len(m.Rows) != len(m.Digest) {
+			all.Rows = nil
+		}
 	case gossip.Gossip:
 		all.Digest = m.Digest
 	case gossip.Syn:
