@@ -47,7 +47,7 @@ func TestWordsOfPlans(t *testing.T) {
 		"slow monitor 1s":           `"monitor" is not a node`,
 		"slow node1 -1s":            "not a duration",
 		"clock node1 2h":            "not a duration of up to 1h",
-		"leave node1":               "cannot leave",
+		"leave node9":               `"node9" is not a node`,
 		"distance node1 node9 1s":   `"node9" is not a node`,
 		"distance node1 node2 2h":   "not a duration of up to 1h",
 		"ghosts 1001":               "from 1 to 1000",
