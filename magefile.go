@@ -23,10 +23,13 @@ func Settings(ctx context.Context) error { return start.Gossiprpc(ctx, "settings
 // Test has the targets that check the project.
 type Test mg.Namespace
 
-// Default runs the quick checks: build, vet, lint, and all tests that need no containers, browser or minutes
+// Default runs the quick checks: build, vet, and all tests that need no containers, browser or minutes
 func (Test) Default(ctx context.Context) error { return start.Upkeep(ctx, "test") }
 
-// All runs everything that CI runs: race detector, chaos, mutants, scenarios, soak, containers
+// CI runs what the quick checks leave to CI: go tool mage test test:ci
+func (Test) CI(ctx context.Context) error { return start.Upkeep(ctx, "test:ci") }
+
+// All runs every check: also long tests, fresh seeds of chaos, all mutants, soak, and all scripts in containers
 func (Test) All(ctx context.Context) error { return start.Upkeep(ctx, "test:all") }
 
 // Build builds everything for Linux, macOS and Windows
@@ -108,7 +111,7 @@ type Docker mg.Namespace
 // Clean removes all containers and networks that the harness has left behind
 func (Docker) Clean(ctx context.Context) error { return start.Upkeep(ctx, "docker:clean") }
 
-// Scenarios runs what CI runs in containers: the cases of all protocols, and most other scripts
+// Scenarios runs what test:all runs in containers: the cases of all protocols, and most other scripts
 func (Docker) Scenarios(ctx context.Context) error { return start.Upkeep(ctx, "docker:scenarios") }
 
 // Swarm has the targets for clusters on Docker Swarm.

@@ -9,11 +9,8 @@ import (
 	"path/filepath"
 	"runtime"
 	"strings"
-	"time"
 
 	"gossiprpc/harness/backend/local"
-	"gossiprpc/harness/tasks"
-	"gossiprpc/harness/tasks/terminal"
 	"gossiprpc/harness/tasks/tools"
 )
 
@@ -35,7 +32,7 @@ func build(ctx context.Context, out io.Writer) error {
 
 func vet(ctx context.Context, out io.Writer) error {
 	return errors.Join(
-		command(ctx, out, nil, "go", "vet", "./..."),
+		command(ctx, out, []string{lessGC}, "go", "vet", "./..."),
 		command(ctx, out, nil, "go", "vet", "-tags", "mage", "."),
 	)
 }
@@ -87,70 +84,4 @@ func installedLinter(ctx context.Context) string {
 		}
 	}
 	return ""
-}
-
-// test runs the quick checks: build, vet, lint, and all tests that need no containers, no browser
-// and no minutes. It leaves the tests of harness/upkeep to test:all. Its last line counts the tests.
-func test(ctx context.Context, out io.Writer) error {
-	var t testCounts
-	s := stages{out: out}
-	s.run("build and vet", func() error {
-		return errors.Join(command(ctx, out, nil, "go", "build", "./..."), vet(ctx, out))
-	})
-	s.run("lint", func() error { return lint(ctx, out) })
-	s.run("quick tests", func() error {
-		packages, err := packagesBut(ctx, func(name string) bool { return strings.Contains(name, "/harness/upkeep/") })
-		if err != nil {
-			return err
-		}
-		t, err = goTest(ctx, out, ".", nil, []string{"-short", "-vet=off"}, packages...)
-		return err
-	})
-	if t.skipped > 0 {
-		fmt.Fprintln(out, "\nskipped tests need containers, a browser, minutes, or what this machine lacks: "+
-			"go tool mage test:all")
-	}
-	return s.conclude(terminal.On(out), t)
-}
-
-// stages runs the parts of a check one after the other, even if earlier ones have failed, and
-// records how long each takes.
-type stages struct {
-	out  io.Writer
-	errs []error
-	took []string
-}
-
-func (s *stages) run(name string, do func() error) {
-	fmt.Fprintf(s.out, "\n== %s\n", name)
-	began := time.Now()
-	s.errs = append(s.errs, do())
-	s.took = append(s.took, fmt.Sprintf("%s %v", name, time.Since(began).Round(time.Second)))
-}
-
-// conclude prints how long each stage took, the failures, and the counts. It returns an error if
-// anything has failed.
-func (s *stages) conclude(screen *terminal.Screen, t testCounts) error {
-	fmt.Fprint(screen, screen.Fill(fmt.Sprintf("\ntook: %s\n", strings.Join(s.took, ", ")), 2))
-	err := errors.Join(s.errs...)
-	if err == nil && t.failed > 0 {
-		err = errors.New("not all have passed")
-	}
-	if err == nil && t.passed == 0 {
-		err = errors.New("nothing was tested")
-	}
-	for _, f := range t.unsteady {
-		fmt.Fprintf(s.out, "passed only at the second try: %v", f)
-	}
-	for _, f := range t.failures {
-		fmt.Fprintf(s.out, "failed: %v", f)
-	}
-	if err != nil {
-		fmt.Fprintf(s.out, "FAILED: %v\n", err)
-	}
-	fmt.Fprintf(s.out, "%d passed, %d failed, %d skipped\n", t.passed, t.failed, t.skipped)
-	if err != nil {
-		return tasks.Failed("%w", err) // also if a stage has exit code 2
-	}
-	return nil
 }

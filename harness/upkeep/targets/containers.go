@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 	"sync"
 
@@ -22,10 +21,10 @@ import (
 	"gossiprpc/harness/tasks/settings"
 )
 
-// virtualOnly are scripts that CI runs only in virtual time, because they take long.
+// virtualOnly are scripts that test:all runs only in virtual time, because they take long.
 var virtualOnly = []string{"early-deaths", "forgotten", "long-pause", "monitor-restarted", "newcomers"}
 
-// scenariosInContainers runs the scenarios that CI runs in containers. It runs the three cases for all
+// scenariosInContainers runs the scenarios that test:all runs in containers. It runs the three cases for all
 // protocols: at normal speed for the protocol in PROTOCOL, and five times as fast for the
 // others. For that protocol it also runs the other scripts, except those that take long.
 func scenariosInContainers(ctx context.Context, out io.Writer, environ []string) error {
@@ -34,7 +33,7 @@ func scenariosInContainers(ctx context.Context, out io.Writer, environ []string)
 		return err
 	}
 	containers := o.Backend.(*docker.Backend)
-	outcomes, err := inContainers(ctx, out, o, containers, containers.Beside())
+	outcomes, err := inContainers(ctx, out, o, true, containers, containers.Beside())
 	return tasks.Conclude(out, outcomes, err)
 }
 
@@ -44,17 +43,22 @@ type scriptRun struct {
 	script string
 }
 
-func containerJobs(out io.Writer, o scenario.Options, backend harness.Backend) ([]scriptRun, error) {
+// containerJobs returns the three cases of all protocols at five times the normal speed. With all, it returns what
+// [scenariosInContainers] runs.
+func containerJobs(out io.Writer, o scenario.Options, backend harness.Backend, all bool) ([]scriptRun, error) {
 	full := o.Protocol
 	var jobs []scriptRun
 	for _, name := range protocol.Names() {
 		o.Protocol, o.Speed = name, 5
-		if name == full {
+		if all && name == full {
 			o.Speed = 1
 		}
 		for _, script := range tasks.Cases {
 			jobs = append(jobs, scriptRun{o, script})
 		}
+	}
+	if !all {
+		return jobs, nil
 	}
 	o.Protocol, o.Speed, o.Backend = full, 5, backend
 	others, err := tasks.OtherScripts(out, o)
@@ -68,9 +72,9 @@ func containerJobs(out io.Writer, o scenario.Options, backend harness.Backend) (
 
 // inContainers runs as many scripts at a time as there are backends, because scripts spend most of
 // their time waiting. It prints the output of each when it has ended.
-func inContainers(ctx context.Context, out io.Writer, o scenario.Options, backends ...harness.Backend,
+func inContainers(ctx context.Context, out io.Writer, o scenario.Options, all bool, backends ...harness.Backend,
 ) ([]scenario.Outcome, error) {
-	jobs, err := containerJobs(out, o, backends[0])
+	jobs, err := containerJobs(out, o, backends[0], all)
 	if err != nil {
 		return nil, err
 	}
@@ -113,14 +117,13 @@ func inContainers(ctx context.Context, out io.Writer, o scenario.Options, backen
 
 var errStale = errors.New("stale image")
 
-// ciContainers runs scenariosInContainers as a part of test:all. Without an engine or an image it is
+// ciContainers runs [inContainers] as a part of test:ci or test:all. Without an engine or an image it is
 // skipped, except in CI, where it fails.
-func ciContainers(ctx context.Context, out io.Writer, v settings.Values, o scenario.Options) ([]scenario.Outcome,
-	error,
-) {
+func ciContainers(ctx context.Context, out io.Writer, v settings.Values, o scenario.Options, all bool,
+) ([]scenario.Outcome, error) {
 	containers := &docker.Backend{Image: v.Image, Prefix: v.Prefix}
 	if err := containers.Available(ctx); err != nil {
-		if os.Getenv("CI") != "" {
+		if inCI() {
 			return nil, fmt.Errorf("scenarios in containers: %w", err)
 		}
 		fmt.Fprintf(out, "\nno scenarios in containers: %v\n", err)
@@ -130,5 +133,5 @@ func ciContainers(ctx context.Context, out io.Writer, v settings.Values, o scena
 		return nil, fmt.Errorf("scenarios in containers: the image was built from other source code, "+
 			"rebuild it with `go tool mage image` (%w)", errors.Join(errStale, err))
 	}
-	return inContainers(ctx, out, o, containers, containers.Beside())
+	return inContainers(ctx, out, o, all, containers, containers.Beside())
 }

@@ -6,95 +6,121 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"os/exec"
 	"slices"
 	"strings"
 
-	"gossiprpc/harness/tasks/tools"
+	"gossiprpc/internal/needs"
 )
 
-// secondTry are the flags of gotestsum. Many tests use real time, processes and containers, and a busy machine can
-// make one of them fail. So a failed test gets a second try, alone. There is none after a panic or a data race, or if
-// more than five tests have failed.
-var secondTry = []string{
-	"--rerun-fails=1", "--rerun-fails-run-root-test", "--rerun-fails-max-failures=5",
-	"--rerun-fails-abort-on-data-race",
+// mostSecondTries is the number of failed tests from which on a busy machine is no likely cause.
+const mostSecondTries = 5
+
+// suite is a call of go test.
+type suite struct {
+	dir      string   // of the module
+	env      []string // further variables of the environment
+	flags    []string
+	packages []string
 }
 
-// packagesBut returns the import paths of all packages of the module, except those that are left out.
-func packagesBut(ctx context.Context, leftOut func(name string) bool) ([]string, error) {
-	listed, err := tools.Output(ctx, "go", "list", "./...")
-	return slices.DeleteFunc(strings.Fields(listed), leftOut), err
+// run runs the tests. A test that has failed gets a second try, alone, if it says that it needs real time: see package
+// needs. There is none after a panic or a data race.
+func (s suite) run(ctx context.Context, out io.Writer) (results, error) {
+	all, err := s.once(ctx, out)
+	again := all.again()
+	if err != nil || len(again) > mostSecondTries {
+		return all, err
+	}
+	for _, test := range again {
+		fmt.Fprintf(out, "%v gets a second try\n", test)
+		second, errSecond := s.only(test.Package, test.Test).once(ctx, out)
+		all, err = all.update(second), errors.Join(err, errSecond)
+	}
+	return all, err
 }
 
-// goTest runs the tests of packages of the module in dir, and counts them. env has further variables of the
-// environment, and flags are those of go test.
-func goTest(ctx context.Context, out io.Writer, dir string, env, flags []string, packages ...string,
-) (t testCounts, err error) {
-	// With -n, go builds the tool and prints its path. The tool can then run in another module.
-	gotestsum, err := tools.Output(ctx, "go", "tool", "-modfile=harness/upkeep/tools.mod", "-n", "gotestsum")
+// only returns the suite with some tests of one package.
+func (s suite) only(pkg string, tests ...string) suite {
+	s.packages, s.flags = []string{pkg}, append(slices.Clone(s.flags), "-run", "^("+strings.Join(tests, "|")+")$")
+	return s
+}
+
+// once calls go test once. A failed test is no error, because the results have it.
+func (s suite) once(ctx context.Context, out io.Writer) (results, error) {
+	cmd := exec.CommandContext(ctx, "go", slices.Concat([]string{"test", "-json", "-vet=off"}, s.flags, s.packages)...)
+	var said strings.Builder
+	cmd.Dir, cmd.Env, cmd.Stderr = s.dir, append(cmd.Environ(), s.env...), &said
+	events, err := cmd.StdoutPipe()
+	if err == nil {
+		err = cmd.Start()
+	}
 	if err != nil {
-		return t, err
+		return nil, fmt.Errorf("go test: %w", err)
 	}
-	events, err := os.CreateTemp("", "gossiprpc-test-*.json")
-	if err != nil {
-		return t, err
+	all, err := read(events, out)
+	if failed := cmd.Wait(); failed != nil && err == nil && all.count("fail") == 0 {
+		err = fmt.Errorf("go test: %w", failed)
 	}
-	defer func() { err = errors.Join(err, events.Close(), os.Remove(events.Name())) }()
-	fmt.Fprintf(out, "$ gotestsum in %s: %d packages, flags %v\n", dir, len(packages), flags)
-	cmd := exec.CommandContext(ctx, gotestsum, slices.Concat(secondTry, []string{
-		"--format=standard-quiet", "--hide-summary=skipped", "--jsonfile=" + events.Name(),
-		"--packages=" + strings.Join(packages, " "), "--",
-	}, flags)...)
-	cmd.Dir, cmd.Stdout, cmd.Stderr = dir, out, out
-	cmd.Env = append(cmd.Environ(), env...)
-	if err = cmd.Run(); err != nil {
-		err = fmt.Errorf("go test: %w", err)
-	}
-	t, errCount := count(events)
-	return t, errors.Join(err, errCount)
+	fmt.Fprint(out, said.String())
+	return all, err
 }
-
-// testName names a test, or a package if Test is empty.
-type testName struct{ Package, Test string }
 
 // testEvent is a line of the JSON output of go test (see `go doc test2json`).
 type testEvent struct {
 	testName
-	Action, Output string
+	Action, Output, Key, Value string
+	Elapsed                    float64
 }
 
-// count counts each test once, by its last try.
+// read reads the events of go test. It prints a line for each package, and the output of each test that fails.
 //
 // It returns an error for a package that has failed outside of its tests, or before all of them had ended. Causes are
-// a leaked goroutine, a fatal error and os.Exit. gotestsum would report success after a second try of too few tests.
-func count(events io.Reader) (t testCounts, err error) {
-	said, last := map[testName][]string{}, map[testName]string{}
-	running, hasFailure := map[string]int{}, map[string]bool{} // by package
-	var failures []failedTest
+// a leaked goroutine, a fatal error and os.Exit.
+func read(events io.Reader, out io.Writer) (all results, err error) {
+	running, failed := map[testName]*result{}, map[string]bool{}
 	for lines := json.NewDecoder(events); lines.More(); {
 		var e testEvent
 		if errLine := lines.Decode(&e); errLine != nil {
-			return t, fmt.Errorf("read the events of go test: %w", errLine)
+			_, errRest := io.Copy(out, events)
+			return all, errors.Join(fmt.Errorf("read the events of go test: %w", errLine), errRest)
 		}
-		switch {
-		case e.Test == "":
-			if e.Action == "fail" && (running[e.Package] > 0 || !hasFailure[e.Package]) {
-				err = errors.Join(err, fmt.Errorf("%s has failed, and a second try cannot excuse it", e.Package))
+		r := running[e.testName]
+		if r == nil {
+			r = &result{testName: e.testName}
+			running[e.testName] = r
+		}
+		switch e.Action {
+		case "build-output":
+			fmt.Fprint(out, e.Output)
+		case "output":
+			r.Said = append(r.Said, e.Output)
+		case "attr":
+			r.RealTime = r.RealTime || e.Key == needs.RealTime
+			if e.Key == needs.LeftTo {
+				r.LeftTo = e.Value
 			}
-		case e.Action == "output":
-			said[e.testName] = append(said[e.testName], e.Output)
-		case e.Action == "run":
-			running[e.Package]++
-		case e.Action == "fail" && last[e.testName] != "fail":
-			failures = append(failures, failedTest{e.testName, said[e.testName]})
-			hasFailure[e.Package] = true
-			fallthrough
-		case e.Action == "fail", e.Action == "pass", e.Action == "skip":
-			running[e.Package]--
-			last[e.testName] = e.Action
+		case "pass", "fail", "skip":
+			delete(running, e.testName)
+			r.Action, r.Seconds = e.Action, e.Elapsed
+			r.print(out)
+			if e.Test != "" {
+				all, failed[e.Package] = append(all, *r), failed[e.Package] || e.Action == "fail"
+			} else if e.Action == "fail" && (printUnfinished(out, running, e.Package) || !failed[e.Package]) {
+				err = errors.Join(err, fmt.Errorf("%s has failed outside of a test, or before its tests had ended", e.Package))
+			}
 		}
 	}
-	return newTestCounts(last, failures), err
+	return all, err
+}
+
+// printUnfinished prints the output of a package's tests that have not ended, and reports whether there are any.
+func printUnfinished(out io.Writer, running map[testName]*result, pkg string) (found bool) {
+	for name, r := range running {
+		if name.Package == pkg {
+			found = true
+			fmt.Fprint(out, strings.Join(r.Said, ""))
+		}
+	}
+	return found
 }

@@ -14,7 +14,7 @@ func kubernetesTest(ctx context.Context, out io.Writer, environ []string) error 
 	if err != nil {
 		return err
 	}
-	outcomes, err := inContainers(ctx, out, o, o.Backend)
+	outcomes, err := inContainers(ctx, out, o, true, o.Backend)
 	if err == nil {
 		demo, errDemo := tasks.Announced(ctx, out, o, "demo")
 		if err = errDemo; err == nil {

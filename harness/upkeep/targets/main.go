@@ -31,10 +31,11 @@ type call struct {
 
 var targets = map[string]func(c call) error{
 	"test":                   func(c call) error { return test(c, c.out) },
+	"test:ci":                func(c call) error { return testCI(c, c.out, c.environ) },
 	"test:all":               func(c call) error { return testAll(c, c.out, c.environ) },
 	"build":                  func(c call) error { return build(c, c.out) },
 	"lint":                   func(c call) error { return lint(c, c.out) },
-	"chaos":                  func(c call) error { return tasks.Chaos(c, c.out, c.environ) }, // a stage of test:all
+	"chaos":                  func(c call) error { return tasks.Chaos(c, c.out, c.environ) }, // a stage of test:ci and test:all
 	"soak":                   func(c call) error { return runSoak(c, c.out, c.environ, c.args[0]) },
 	"mutants":                func(c call) error { return mutants.Task(c, c.out, c.environ) },
 	"mutants:random":         func(c call) error { return mutants.RandomTask(c, c.out, c.environ, c.args[0], c.args[1], c.args[2]) },

@@ -17,8 +17,8 @@ import (
 	"gossiprpc/harness/tasks/terminal"
 )
 
-// ciSoak is the duration of the soak test in CI.
-const ciSoak = 75 * time.Second
+// soakInTests is the duration of the soak test in test:all.
+const soakInTests = 75 * time.Second
 
 // runSoak runs a cluster of real processes with random faults and a liar.
 func runSoak(ctx context.Context, out io.Writer, environ []string, duration string) error {
@@ -43,14 +43,14 @@ func runSoak(ctx context.Context, out io.Writer, environ []string, duration stri
 	return soaked(ctx, out, v, d)
 }
 
-// ciSoaked runs the soak test as a part of Test, with the settings of Test.
-func ciSoaked(ctx context.Context, out io.Writer, v settings.Values) error {
+// shortSoak runs the soak test as a part of test:all.
+func shortSoak(ctx context.Context, out io.Writer, v settings.Values) error {
 	if runtime.GOOS != "linux" {
 		fmt.Fprintln(out, "no soak: it needs Linux")
 		return nil
 	}
 	v.Speed, v.Nodes = 5, 8
-	return soaked(ctx, out, v, ciSoak)
+	return soaked(ctx, out, v, soakInTests)
 }
 
 // soaked runs the soak test and prints the result.

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"gossiprpc/harness/tasks"
-	"gossiprpc/harness/tasks/terminal"
+	"gossiprpc/internal/needs"
 )
 
 func TestWrongUse(t *testing.T) {
@@ -37,7 +37,7 @@ func TestWrongUse(t *testing.T) {
 func TestGoTestFails(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := goTest(ctx, io.Discard, ".", nil, nil, "./none"); err == nil {
+	if _, err := (suite{packages: []string{"./none"}}).run(ctx, io.Discard); err == nil {
 		t.Error("a run that could not start went well")
 	}
 }
@@ -48,21 +48,24 @@ const (
 		import ("os"; "sync"; "testing")
 		var lock sync.Mutex
 		func first(t *testing.T) bool { return os.Mkdir(t.Name()+".tried", 0o700) == nil }
-		func flaky(t *testing.T) { if first(t) { t.Error("busy") } }
-		func TestSkipped(t *testing.T) { t.Skip() }
+		func real(t *testing.T) { t.Attr("` + needs.RealTime + `", "processes") }
+		func flaky(t *testing.T) { if real(t); first(t) { t.Error("busy") } }
+		func TestLong(t *testing.T) { t.Attr("` + needs.LeftTo + `", "test:all"); t.Skip("takes long") }
 	`
-	busy  = "func TestBusy(t *testing.T) { b := first(t); t.Run(`part`, func(t *testing.T) { if b { t.Fail() } }) }\n"
-	wrong = "func TestWrong(t *testing.T) { t.Error(`wrong`) }\n"
+	part  = "b := first(t); t.Run(`part`, func(t *testing.T) { if b { t.Fail() } })"
+	busy  = "func TestBusy(t *testing.T) { real(t); " + part + " }\n"
+	mixed = "func TestMixed(t *testing.T) { t.Run(`real`, real); " + part + " }\n"
+	wrong = "func TestWrong(t *testing.T) { real(t); t.Error(`wrong`) }\n"
+	lacks = "func TestLacks(t *testing.T) { t.Skip(`no ruby`) }\n"
 	leaks = `var code int
 		func TestMain(m *testing.M) { m.Run(); os.Exit(code) }
 		func TestLeaks(t *testing.T) { code = 1 }`
-	races = `func TestRace(t *testing.T) {
-		if first(t) { os.Stderr.WriteString("WARNING: DATA RACE\n"); t.Fail() }
-	}`
 )
 
-// TestSecondTry tests a module whose tests fail in different ways.
+// TestSecondTry tests a module whose tests fail in different ways, as CI would.
 func TestSecondTry(t *testing.T) {
+	needs.Seconds(t)
+	t.Setenv("CI", "true")
 	flaky := func(n int) (tests string) {
 		for i := range n {
 			tests += fmt.Sprintf("func Test%d(t *testing.T) { flaky(t) }\n", i)
@@ -72,23 +75,26 @@ func TestSecondTry(t *testing.T) {
 	once := func(statement string) string {
 		return "func TestOnce(t *testing.T) { if first(t) { " + statement + " } }\n"
 	}
+	const race = `real(t); os.Stderr.WriteString("WARNING: DATA RACE\n"); t.Fail()`
 	for name, c := range map[string]struct {
 		tests, counts, output string
 		fails                 bool
 	}{
-		"passes then":    {busy, "2 passed, 0 failed, 1 skipped", "second try: tested.TestBusy/part\n", false},
-		"never passes":   {busy + wrong, "2 passed, 1 failed", "failed: tested.TestWrong\n    x_test.go:8", true},
-		"five fail":      {flaky(5), "5 passed, 0 failed", "second try: tested.Test4\n    x_test.go:5: busy", false},
-		"six fail":       {flaky(6), "0 passed, 6 failed", "failed: tested.Test5", true},
-		"panic":          {once("panic(1)"), "0 passed, 1 failed", "failed: tested.TestOnce", true},
-		"data race":      {races, "0 passed, 1 failed", "failed: tested.TestRace", true},
-		"fatal error":    {once("lock.Unlock()") + wrong, "1 passed, 0 failed", "cannot excuse", true},
-		"exit":           {flaky(1) + once("os.Exit(3)") + wrong, "2 passed, 0 failed", "cannot excuse", true},
-		"after the last": {leaks, "1 passed, 0 failed", "cannot excuse", true},
-		"no build":       {"var _ = nothing", "0 passed, 0 failed", "undefined: nothing", true},
+		"passes then":     {busy, "2 passed, 0 failed, 1 skipped", "second try: tested.TestBusy/part\n", false},
+		"skip by size":    {once(""), "1 passed, 0 failed, 1 skipped", "tested.TestLong: x_test.go:7: takes long", false},
+		"unexpected skip": {once("") + lacks, "1 passed, 0 failed, 2 skipped", "TestLacks: x_test.go:9: no ruby", true},
+		"a property":      {once("t.Error(`seed 7`)"), "0 passed, 1 failed", "TestOnce\n    x_test.go:8: seed 7", true},
+		"a virtual part":  {mixed, "1 passed, 2 failed", "failed: tested.TestMixed/part", true},
+		"never passes":    {busy + wrong, "2 passed, 1 failed", "failed: tested.TestWrong\n    x_test.go:9", true},
+		"six fail":        {flaky(6), "0 passed, 6 failed", "failed: tested.Test5", true},
+		"panic":           {once("real(t); panic(1)"), "0 passed, 1 failed", "failed: tested.TestOnce", true},
+		"data race":       {once(race), "0 passed, 1 failed", "failed: tested.TestOnce", true},
+		"fatal error":     {once("real(t); lock.Unlock()"), "0 passed", "unlock of unlocked mutex", true},
+		"exit":            {flaky(1) + once("os.Exit(3)"), "0 passed, 1 failed", "before its tests had ended", true},
+		"after the last":  {leaks, "1 passed, 0 failed", "outside of a test", true},
+		"no build":        {"var _ = nothing", "0 passed, 0 failed", "undefined: nothing", true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			t.Chdir("../../..")
 			dir := t.TempDir()
 			for file, text := range map[string]string{"go.mod": "module tested\n", "x_test.go": preamble + c.tests} {
 				if err := os.WriteFile(filepath.Join(dir, file), []byte(text), 0o600); err != nil {
@@ -96,9 +102,9 @@ func TestSecondTry(t *testing.T) {
 				}
 			}
 			var out strings.Builder
-			got, err := goTest(t.Context(), &out, dir, nil, []string{"-vet=off"}, ".")
-			s := stages{out: &out, errs: []error{err}}
-			err = s.conclude(terminal.On(&out), got)
+			s := stages{out: &out}
+			s.test("tests", func() (results, error) { return suite{dir: dir, packages: []string{"."}}.run(t.Context(), &out) })
+			err := s.conclude()
 			lines := strings.Split(strings.TrimSpace(out.String()), "\n")
 			if (err != nil) != c.fails || !strings.HasPrefix(lines[len(lines)-1], c.counts) ||
 				!strings.Contains(out.String(), c.output) {
@@ -108,21 +114,20 @@ func TestSecondTry(t *testing.T) {
 	}
 }
 
-// TestTwice lets a check of a folder fail some times.
-func TestTwice(t *testing.T) {
-	for fails, want := range []string{
-		"1 calls, <nil>, []", "2 calls, <nil>, [nodes.python\nfailure 1\n]", "2 calls, failure 2, []",
+// TestSuites checks which packages get the race detector.
+func TestSuites(t *testing.T) {
+	t.Chdir("../../..")
+	both, err := newSuites(t.Context(), io.Discard, false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	concurrent, sequential := fmt.Sprintln(both.concurrent.packages), fmt.Sprintln(both.sequential.packages)
+	for folder, list := range map[string]string{
+		"/internal/host ": concurrent, "/gossipnode/member ": concurrent, "/harness/measure ": concurrent,
+		"/harness/sim ": sequential, "/internal/consensus ": sequential,
 	} {
-		var got testCounts
-		calls := 0
-		err := got.twice(t.Context(), io.Discard, "nodes/python", func() error {
-			if calls++; calls <= fails {
-				return fmt.Errorf("failure %d", calls)
-			}
-			return nil
-		})
-		if said := fmt.Sprintf("%d calls, %v, %v", calls, err, got.unsteady); said != want {
-			t.Errorf("it fails %d times: %s, want %s", fails, said, want)
+		if !strings.Contains(list, folder) {
+			t.Errorf("%s is not among %s", folder, list)
 		}
 	}
 }

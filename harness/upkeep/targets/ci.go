@@ -1,0 +1,157 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"sync"
+
+	"golang.org/x/sync/errgroup"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/scenario"
+	"gossiprpc/harness/tasks"
+	"gossiprpc/harness/tasks/settings"
+	"gossiprpc/harness/tasks/terminal"
+	"gossiprpc/harness/upkeep/mutants"
+)
+
+// testCI goes on where test has ended: it runs the tests that the quick set has left to CI, lint, fixed seeds of
+// chaos, some mutants, and the three cases of all protocols in containers. Its last line counts the tests of both.
+func testCI(ctx context.Context, out io.Writer, environ []string) error {
+	c, err := newCheck(ctx, out, environ)
+	if err != nil {
+		return err
+	}
+	text, err := os.ReadFile(quickResults)
+	if err != nil {
+		return settings.Wrongf("test:ci needs the results of test, want go tool mage test test:ci: %v", err)
+	}
+	var quick results
+	if err := errors.Join(json.Unmarshal(text, &quick), os.Remove(quickResults)); err != nil {
+		return fmt.Errorf("%s: %w", quickResults, err)
+	}
+	left := quick.where(func(r result) bool { return r.LeftTo == "CI" })
+	s := stages{out: out, tests: quick}
+	s.errs = append(s.errs, s.beside(func(s *stages) {
+		s.run("lint", func() error { return errors.Join(tidy(ctx, s.out), lint(ctx, s.out), licences(ctx, s.out)) })
+		s.test("longer tests", func() (results, error) { return c.sequential.each(ctx, s.out, left, 1) })
+		s.test("other modules", func() (results, error) { return otherModules(ctx, s.out) })
+		c.chaos(ctx, s, 1, 500)
+		s.run("some mutants", func() error { return mutants.Sample(ctx, s.out) })
+	}, func(s *stages) {
+		s.test("tests in real time", func() (results, error) { return c.concurrent.each(ctx, s.out, left, 3) })
+		c.play(s, "test cases in containers", func() ([]scenario.Outcome, error) {
+			return ciContainers(ctx, s.out, c.values, c.options, false)
+		})
+	}))
+	return c.conclude(ctx, &s)
+}
+
+// check has what test:ci and test:all share.
+type check struct {
+	suites
+	values   settings.Values
+	options  scenario.Options
+	outcomes []scenario.Outcome
+}
+
+func newCheck(ctx context.Context, out io.Writer, environ []string) (*check, error) {
+	v, err := settings.Read("test", environ)
+	if err != nil {
+		return nil, err
+	}
+	o, err := tasks.ReadOptions(v, out)
+	if err != nil {
+		return nil, err
+	}
+	both, err := newSuites(ctx, out, true)
+	return &check{suites: both, values: v, options: o}, err
+}
+
+// each runs those of the wanted tests that are in the suite, in several packages at a time.
+func (s suite) each(ctx context.Context, out io.Writer, wanted results, together int) (all results, err error) {
+	var running errgroup.Group
+	var ending sync.Mutex
+	running.SetLimit(together)
+	for _, pkg := range s.packages {
+		var tests []string
+		for _, r := range wanted {
+			if r.Package == pkg && !slices.Contains(tests, r.root().Test) {
+				tests = append(tests, r.root().Test)
+			}
+		}
+		if len(tests) == 0 {
+			continue
+		}
+		running.Go(func() error {
+			var text bytes.Buffer
+			more, errMore := s.only(pkg, tests...).run(ctx, &text)
+			ending.Lock()
+			defer ending.Unlock()
+			all, err = all.update(more), errors.Join(err, errMore)
+			_, errOut := text.WriteTo(out)
+			return errOut
+		})
+	}
+	errOut := running.Wait()
+	return all, errors.Join(err, errOut)
+}
+
+// otherModules tests the modules that keep large dependencies out of go.mod.
+func otherModules(ctx context.Context, out io.Writer) (all results, err error) {
+	for _, module := range []string{"deploy/kubernetes/check", "harness/peers/memberlist"} {
+		more, errMore := suite{dir: module, packages: []string{"./..."}}.run(ctx, out)
+		all, err = all.update(more), errors.Join(err, errMore)
+	}
+	return all, err
+}
+
+// chaos plays seeds from first on. Nodes that decide by themselves, and the library, get a quarter of them each. Each
+// search has a process of its own, whose priority can be low.
+func (c *check) chaos(ctx context.Context, s *stages, first, count uint64) {
+	for _, search := range []struct {
+		detector string
+		count    uint64
+	}{{"AGREE=off", count}, {"AGREE=on", count / 4}, {"PROTOCOL=library", count / 4}} {
+		seeds := fmt.Sprintf("SEEDS=%d-%d", first, first+search.count-1)
+		s.run("chaos with "+search.detector+" "+seeds, func() error {
+			self, err := os.Executable()
+			if err != nil {
+				return err
+			}
+			environ := []string{lessGC, "SEED=", "PROTOCOL=", "AGREE=", seeds, search.detector, "RUNS=" + c.values.Runs}
+			return command(ctx, s.out, environ, self, "chaos")
+		})
+	}
+}
+
+// play runs a stage that plays scripts.
+func (c *check) play(s *stages, name string, do func() ([]scenario.Outcome, error)) {
+	s.run(name, func() error {
+		outcomes, err := do()
+		c.outcomes = append(c.outcomes, outcomes...)
+		return err
+	})
+}
+
+// conclude replays the runs of the scripts, and counts them as tests.
+func (c *check) conclude(ctx context.Context, s *stages) error {
+	if len(c.outcomes) > 0 {
+		s.run("replay", func() error { return replayAll(ctx, s.out, c.outcomes) })
+		tasks.PrintResults(terminal.On(s.out), c.outcomes)
+	}
+	for _, o := range c.outcomes {
+		r := result{testName: testName{"scenario", o.Folder}, Action: "pass"}
+		if o.Verdict != harness.Pass {
+			r.Action, r.Said = "fail", []string{fmt.Sprintln(o.Verdict, o.Reasons)}
+		}
+		s.tests = append(s.tests, r)
+	}
+	return s.conclude()
+}
