@@ -2,7 +2,9 @@ package interop
 
 import (
 	"errors"
+	"fmt"
 	"os"
+	"os/exec"
 	"runtime"
 	"slices"
 	"strings"
@@ -10,7 +12,9 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/backend/docker"
 	"gossiprpc/harness/scenario"
+	"gossiprpc/harness/tasks/image"
 	"gossiprpc/internal/needs"
 )
 
@@ -52,6 +56,39 @@ func TestMixed(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+// standInImage has the stand-ins under the original's file names. They run five times as fast as the original.
+const standInImage = `FROM %s
+USER root
+COPY . .
+RUN printf '#!/bin/sh\nexec python3 -B "$@" --heartbeat 200ms --gossip 600ms --fail 2s\n' >/usr/local/bin/python && \
+	chmod +x /usr/local/bin/python && cp node.py gossip_server.py
+USER app_user
+`
+
+// TestMixedInContainers plays the three cases with Python nodes in half of the containers.
+func TestMixedInContainers(t *testing.T) {
+	needs.Containers(t)
+	needs.Present(t, "Docker and the image", new(docker.Backend).Available(t.Context()))
+	base, err := image.Provide(t.Context(), t.Output(), "", "gossip", []string{"python3"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	const name = "gossip-test-python"
+	build := exec.CommandContext(t.Context(), "docker", "build", "--force-rm", "-t", name, "-f", "-", "testdata/python")
+	build.Stdin = strings.NewReader(fmt.Sprintf(standInImage, base))
+	if said, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, said)
+	}
+	o := DefaultOptions()
+	o.Runs, o.Progress = t.TempDir(), scenario.NewPrinter(t.Output())
+	o.Start = func(m Mix) harness.Backend { return Docker{Mix: m, Image: name, Prefix: "gossip-test-mixed-"} }
+	brr, _ := protocol.ByName("brr")
+	report, err := Run(t.Context(), o, Mixes()[0], brr)
+	if err != nil || report.Verdict != harness.Pass || len(report.Cases) != 4 {
+		t.Errorf("%v: %s after %d cases: %q", err, report.Verdict, len(report.Cases), report.Reasons)
 	}
 }
 
