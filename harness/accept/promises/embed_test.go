@@ -46,6 +46,8 @@ func ownModule(t *testing.T, name string) string {
 
 // TestJoins runs testdata/joins, which starts three members of the library and ends one.
 func TestJoins(t *testing.T) {
+	needs.Seconds(t)
+	needs.Processes(t)
 	if got := output(t, ownModule(t, "joins")); !strings.Contains(got, "third has failed\n") { // beside log lines
 		t.Errorf("got %q, want that the third member has failed", got)
 	}

@@ -1,145 +1,225 @@
 package promises
 
 import (
+	"flag"
+	"fmt"
 	"go/ast"
+	"go/importer"
 	"go/parser"
 	"go/token"
 	"go/types"
-	"path"
-	"path/filepath"
+	"io"
+	"maps"
+	"os"
+	"os/exec"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 )
 
-// TestLibrary compares all exported names of the library, and their types, with the list.
-func TestLibrary(t *testing.T) {
-	listed, have := compareNames(t, "library", "gossipnode/member", "gossipnode/member/membertest")
-	for _, name := range have {
-		if !slices.Contains(listed, name) {
-			t.Errorf("testdata/released.txt lacks the line %q, which promises to keep that name", "library "+name)
+var addExports = flag.String("add-exports", "", "promise the exports of the packages whose folders begin like this")
+
+const exportsFile = "testdata/exports.txt"
+
+// exports has the type of each exported name, such as "harness/sim.New". A field or method has the name of its type in
+// front. A star marks the methods that only a pointer has.
+type exports map[string]string
+
+// TestExports checks that programs of other modules can still use each released name as they did. New names of the
+// library are promised at once, and those of other packages at a release.
+func TestExports(t *testing.T) {
+	today, promised := load(t, "../../.."), exports{}
+	for line := range strings.Lines(read(t, exportsFile)) {
+		name, kind, _ := strings.Cut(strings.TrimSpace(line), " ")
+		promised[name] = kind
+	}
+	for _, broken := range today.breaks(promised) {
+		t.Error(broken)
+	}
+	for _, name := range slices.Sorted(maps.Keys(today)) {
+		switch {
+		case promised[name] != "" || strings.HasPrefix(name, "=") || strings.Contains("/"+name, "/internal/"):
+		case *addExports != "" && strings.HasPrefix("./"+name, *addExports):
+			promised[name] = today[name]
+		case strings.HasPrefix(name, "gossipnode/member"):
+			t.Errorf("%s is not promised, want go test -run TestExports -add-exports ./gossipnode/member", name)
+		}
+	}
+	if *addExports != "" {
+		var text strings.Builder
+		for _, name := range slices.Sorted(maps.Keys(promised)) {
+			fmt.Fprintln(&text, name, promised[name])
+		}
+		if err := os.WriteFile(exportsFile, []byte(text.String()), 0o644); err != nil {
+			t.Fatal(err)
 		}
 	}
 }
 
-// TestPackages checks the other packages that programs may import. Their new names are listed at a release.
-func TestPackages(t *testing.T) {
-	compareNames(t, "package", "gossipnode/agent", "gossipnode/protocol", "harness/sim", "harness/scenario")
-}
-
-// compareNames checks that the packages in these folders export all listed names of a kind.
-func compareNames(t *testing.T, kind string, folders ...string) (listed, have []string) {
-	t.Helper()
-	for _, folder := range folders {
-		files, err := filepath.Glob("../../../" + folder + "/*.go")
-		if err != nil || len(files) == 0 {
-			t.Fatalf("%s: %d files, %v", folder, len(files), err)
+// breaks describes the promised names that are gone, or have another type.
+func (today exports) breaks(promised exports) (all []string) {
+	for _, name := range slices.Sorted(maps.Keys(promised)) {
+		kind, found := today[name]
+		if !found {
+			kind, found = today[strings.Replace(name, ".*", ".", 1)] // a pointer has the methods of its value
 		}
-		for _, file := range files {
-			if strings.HasSuffix(file, "_test.go") {
-				continue
-			}
-			parsed, err := parser.ParseFile(token.NewFileSet(), file, nil, parser.SkipObjectResolution)
-			if err != nil {
-				t.Fatal(err)
-			}
-			for _, name := range exported(parsed) {
-				have = append(have, path.Base(folder)+" "+name)
-			}
-		}
-	}
-	for _, words := range released(t, kind) {
-		name := strings.Join(words, " ")
-		if listed = append(listed, name); !slices.Contains(have, name) {
-			t.Errorf("no longer exported: %s", name)
-		}
-	}
-	return listed, have
-}
-
-// exported returns the exported names of a file with their types: "Join func(...) ...", and fields and
-// methods as "Config.Name string".
-func exported(file *ast.File) (all []string) {
-	add := func(of string, name *ast.Ident, kind ast.Expr) {
-		if name.IsExported() {
-			all = append(all, strings.TrimSpace(of+name.Name+" "+typeText(kind)))
-		}
-	}
-	for _, d := range file.Decls {
-		switch d := d.(type) {
-		case *ast.FuncDecl:
-			of := receiver(d)
-			if of == "" || ast.IsExported(of) {
-				add(of, d.Name, d.Type)
-			}
-		case *ast.GenDecl:
-			for _, spec := range d.Specs {
-				switch s := spec.(type) {
-				case *ast.ValueSpec:
-					for _, name := range s.Names {
-						add("", name, nil)
-					}
-				case *ast.TypeSpec:
-					fields, isStruct := s.Type.(*ast.StructType)
-					if !isStruct {
-						add("", s.Name, s.Type)
-						continue
-					}
-					add("", s.Name, ast.NewIdent("struct"))
-					for _, f := range fields.Fields.List {
-						for _, name := range fieldNames(f) {
-							if s.Name.IsExported() {
-								add(s.Name.Name+".", name, f.Type)
-							}
-						}
-					}
-				}
-			}
+		if !found {
+			all = append(all, name+" is gone")
+		} else if today.resolved(kind) != today.resolved(promised[name]) {
+			all = append(all, fmt.Sprintf("%s is %s, and was %s", name, kind, promised[name]))
 		}
 	}
 	return all
 }
 
-// receiver returns the type of a method with a dot, or "" for a function.
-func receiver(d *ast.FuncDecl) string {
-	if d.Recv == nil {
-		return ""
-	}
-	return strings.TrimPrefix(types.ExprString(d.Recv.List[0].Type), "*") + "."
-}
+var typeName = regexp.MustCompile(`\w[\w/.-]*\.\w+|interface\{\}`)
 
-// fieldNames returns the names of a field. An embedded field is called as its type.
-func fieldNames(f *ast.Field) []*ast.Ident {
-	if len(f.Names) > 0 {
-		return f.Names
-	}
-	name := types.ExprString(f.Type)
-	return []*ast.Ident{ast.NewIdent(name[strings.LastIndex(name, ".")+1:])}
-}
-
-// typeText returns a type without the names of parameters, which may change.
-func typeText(kind ast.Expr) string {
-	if kind == nil {
-		return ""
-	}
-	ast.Inspect(kind, func(n ast.Node) bool {
-		if f, ok := n.(*ast.FuncType); ok {
-			for _, list := range []*ast.FieldList{f.Params, f.Results} {
-				if list != nil {
-					list.List = unnamed(list.List)
-				}
-			}
+// resolved replaces each alias in a type by the type that it stands for.
+func (today exports) resolved(kind string) string {
+	return typeName.ReplaceAllStringFunc(kind, func(name string) string {
+		if target, isAlias := today["="+name]; isAlias {
+			return today.resolved(target)
 		}
-		return true
+		return strings.Replace(name, "interface{}", "any", 1)
 	})
-	return types.ExprString(kind)
 }
 
-func unnamed(named []*ast.Field) (all []*ast.Field) {
-	for _, f := range named {
-		for range max(1, len(f.Names)) {
-			all = append(all, &ast.Field{Type: f.Type})
+// load returns the exports of a module's packages on Linux, from the files that the compiler writes.
+func load(t *testing.T, root string) exports {
+	t.Helper()
+	list := exec.CommandContext(t.Context(), "go", "list", "-C", root, "-export", "-deps", "-f",
+		`{{.ImportPath}};{{.Export}};{{if and .Module .Module.Main (ne .Name "main")}}{{.Module.Path}}{{end}}`, "./...")
+	list.Env, list.Stderr = append(os.Environ(), "GOOS=linux"), t.Output()
+	listed, err := list.Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	files, all := map[string]string{}, exports{}
+	compiled := importer.ForCompiler(token.NewFileSet(), "gc", func(path string) (io.ReadCloser, error) {
+		return os.Open(files[path])
+	})
+	for line := range strings.Lines(string(listed)) { // a package comes after its imports
+		words := strings.Split(strings.TrimSpace(line), ";")
+		if files[words[0]] = words[1]; words[1] == "" || words[2] == "" {
+			continue
 		}
+		p, err := compiled.Import(words[0])
+		if err != nil {
+			t.Fatal(err)
+		}
+		all.add(p, words[2]+"/")
 	}
 	return all
+}
+
+// add adds the exports of a package, and its aliases with "=" in front. Paths are written without the module's.
+func (today exports) add(p *types.Package, module string) {
+	folder := func(p *types.Package) string { return strings.TrimPrefix(p.Path(), module) }
+	text := func(kind types.Type) string { return types.TypeString(unnamed(kind), folder) }
+	for _, short := range p.Scope().Names() {
+		o, name := p.Scope().Lookup(short), folder(p)+"."+short
+		declared, isType := o.(*types.TypeName)
+		switch {
+		case !o.Exported():
+			continue
+		case !isType:
+			today[name] = text(o.Type())
+			continue
+		case declared.IsAlias():
+			today["="+name] = text(types.Unalias(o.Type()))
+		}
+		switch under := o.Type().Underlying().(type) {
+		case *types.Struct:
+			today[name] = "struct"
+		case *types.Interface: // a new method would break the types that implement it
+			var methods []string
+			for m := range under.Methods() {
+				methods = append(methods, m.Name())
+			}
+			today[name] = strings.TrimSpace("interface " + strings.Join(methods, ","))
+		default:
+			today[name] = text(under)
+		}
+		for member := range members(o.Type(), map[types.Type]bool{}) {
+			if found, _, _ := types.LookupFieldOrMethod(o.Type(), false, p, member); found != nil {
+				today[name+"."+member] = text(found.Type())
+			} else if found, _, _ := types.LookupFieldOrMethod(o.Type(), true, p, member); found != nil {
+				today[name+".*"+member] = text(found.Type())
+			}
+		}
+	}
+}
+
+// members returns the exported names of a type's fields and methods, also of those that it inherits.
+func members(of types.Type, seen map[types.Type]bool) map[string]bool {
+	names := map[string]bool{}
+	if pointer, ok := of.(*types.Pointer); ok {
+		of = pointer.Elem()
+	}
+	for _, receiver := range []types.Type{of, types.NewPointer(of)} {
+		for m := range types.NewMethodSet(receiver).Methods() {
+			names[m.Obj().Name()] = true
+		}
+	}
+	if fields, ok := of.Underlying().(*types.Struct); ok && !seen[of] {
+		seen[of] = true
+		for f := range fields.Fields() {
+			if names[f.Name()] = true; f.Embedded() {
+				maps.Copy(names, members(f.Type(), seen))
+			}
+		}
+	}
+	maps.DeleteFunc(names, func(name string, _ bool) bool { return !token.IsExported(name) })
+	return names
+}
+
+// unnamed returns a type without the names of parameters, which may change.
+func unnamed(kind types.Type) types.Type {
+	signature, ok := kind.(*types.Signature)
+	if !ok || signature.TypeParams() != nil {
+		return kind
+	}
+	list := func(named *types.Tuple) *types.Tuple {
+		var all []*types.Var
+		for v := range named.Variables() {
+			all = append(all, types.NewParam(token.NoPos, nil, "", unnamed(v.Type())))
+		}
+		return types.NewTuple(all...)
+	}
+	return types.NewSignatureType(nil, nil, nil, list(signature.Params()), list(signature.Results()), signature.Variadic())
+}
+
+// TestBreaks changes a package in ways that break its users, and in ways that do not.
+func TestBreaks(t *testing.T) {
+	const released = `type base struct{ Size int }; func (*base) Stop(now bool) {}; type Node struct{ base }
+		type Name string; func New(n Name) *Node { return nil }; type Rule interface{ Step() }`
+	of := func(source string) exports {
+		files := token.NewFileSet()
+		file, err := parser.ParseFile(files, "p.go", "package p; "+source, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		p, err := new(types.Config).Check("m/p", files, []*ast.File{file}, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		all := exports{}
+		all.add(p, "m/")
+		return all
+	}
+	for _, c := range []struct{ old, changed, want string }{
+		{"type Name string", "type Name = Address; type Address string", ""},
+		{"(*base) Stop(now bool)", "(Node) Stop(atOnce bool)", ""},
+		{"struct{ base }", "struct{ base; More int }", ""},
+		{"func (*base) Stop(now bool) {};", "", "p.Node.*Stop is gone"},
+		{"Size int", "Size int64", "p.Node.Size is int64, and was int"},
+		{"New(n Name)", "New(n ...Name)", "p.New is func(...p.Name) *p.Node, and was func(p.Name) *p.Node"},
+		{"Step() }", "Step(); Tick() }", "p.Rule is interface Step,Tick, and was interface Step"},
+	} {
+		got := of(strings.Replace(released, c.old, c.changed, 1)).breaks(of(released))
+		if strings.Join(got, "; ") != c.want {
+			t.Errorf("%s becomes %s: %q, want %q", c.old, c.changed, got, c.want)
+		}
+	}
 }

@@ -19,6 +19,7 @@ import (
 	"gossiprpc/gossipnode/member"
 	"gossiprpc/harness/backend/local"
 	"gossiprpc/harness/tasks"
+	"gossiprpc/internal/needs"
 	"gossiprpc/internal/xmlrpc"
 )
 
@@ -71,8 +72,12 @@ func program(folder, name string) string {
 
 // TestCommands builds gossiprpc once for all tests that need it.
 func TestCommands(t *testing.T) {
+	needs.Seconds(t)
 	gossiprpc := program(t.TempDir(), "gossiprpc")
 	output(t, "go", "build", "-o", gossiprpc, "../../gossiprpc")
+	t.Run("words", func(t *testing.T) { everyWord(t, gossiprpc) })
+	t.Run("docs", func(t *testing.T) { everyCommand(t, gossiprpc) })
+	t.Run("memberlist", func(t *testing.T) { memberlistAsProcesses(t, gossiprpc) })
 	t.Run("flags", func(t *testing.T) { commandsAndFlags(t, gossiprpc) })
 	t.Run("tables", func(t *testing.T) { tables(t, gossiprpc) })
 	t.Run("stored plan", func(t *testing.T) { storedPlan(t, gossiprpc) })
@@ -199,6 +204,7 @@ func port(address string) string {
 // TestRoutesAndMethods asks a running monitor, provider, node and member for every released HTTP route
 // and RPC method.
 func TestRoutesAndMethods(t *testing.T) {
+	needs.Processes(t)
 	folder := build(t)
 	at := map[string]string{}
 	for _, name := range []string{"monitor", "provider", "gossipnode", "member", "web", "metrics"} {

@@ -1,0 +1,152 @@
+package promises
+
+import (
+	"bytes"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/rogpeppe/go-internal/txtar"
+
+	"gossiprpc/harness/tasks"
+	"gossiprpc/internal/needs"
+)
+
+func scripts(t *testing.T) []txtar.File {
+	return txtar.Parse([]byte(read(t, "testdata/words.txt"))).Files
+}
+
+// TestAllWordsAreUsed checks that the scripts of [everyWord] have each word of the usage lines, also the new ones.
+func TestAllWordsAreUsed(t *testing.T) {
+	var help bytes.Buffer
+	if err := tasks.Words(&help); err != nil {
+		t.Fatal(err)
+	}
+	word, used := regexp.MustCompile(`[a-z][a-z-]*`), map[string][]string{}
+	for _, script := range scripts(t) {
+		for line := range strings.Lines(string(script.Data)) {
+			words := word.FindAllString(line, -1)
+			used[words[0]] = append(used[words[0]], words...)
+		}
+	}
+	usages := regexp.MustCompile(`(?m)^  [a-z].*$`).FindAllString(help.String(), -1)
+	if len(usages) < 20 {
+		t.Fatalf("%d usage lines in:\n%s", len(usages), &help)
+	}
+	for _, usage := range usages {
+		words := word.FindAllString(regexp.MustCompile(`\(.*?\)|each with`).ReplaceAllString(usage, ""), -1)
+		for _, w := range words {
+			if !slices.Contains(used[words[0]], w) {
+				t.Errorf("no script in testdata/words.txt has %s with %s", words[0], w)
+			}
+		}
+	}
+}
+
+// everyWord plays the scripts with each command that takes a script.
+func everyWord(t *testing.T, gossiprpc string) {
+	all := scripts(t)
+	t.Chdir(t.TempDir())
+	for _, script := range all {
+		backend, file := path.Split(script.Name)
+		if err := os.WriteFile(file, script.Data, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		for _, command := range []string{"scenario", "measure --repeat 1"} {
+			t.Run(script.Name+" "+command, func(t *testing.T) {
+				if command += " --backend " + path.Clean(backend); backend != "sim/" {
+					needs.Processes(t)
+					command += " --speed 5"
+				}
+				output(t, gossiprpc, append(strings.Fields(command), file)...)
+			})
+		}
+	}
+}
+
+var (
+	// shown matches a command in a block of code or in the text, without its comment and redirections.
+	shown = regexp.MustCompile("(?m)(?:^(?:\\$ )?|`)gossiprpc ([^`#&>|\\\\\n]+)")
+	// simulated matches the commands that can run in virtual time, if they have arguments.
+	simulated = regexp.MustCompile(`^(advise|chaos|compare|demo|measure|scenario) `)
+	// elsewhere matches a placeholder, and what needs other programs, computers or earlier commands. The tests of the
+	// pages and of the backends run such commands.
+	elsewhere = regexp.MustCompile(`\b[A-Z]{2,}\b|[$'"*]|--help|--backend (docker|kubernetes|local|ssh|swarm)|` +
+		`\b(corosync|erlang|memberlist|mine|redis)\b| \./|--mix`)
+	// large matches the settings that make a command take long.
+	large = regexp.MustCompile(`--(nodes|repeat|calm|seeds)[ =]\S+`)
+)
+
+// shownCommands returns the commands that the docs show, or showed in a released version, without "gossiprpc".
+func shownCommands(t *testing.T) (all []string) {
+	pages, _ := filepath.Glob("../../../docs/*.md") // the pattern is valid
+	for _, page := range append(pages, "../../../README.md", "../../../SECURITY.md", "testdata/shown.txt") {
+		for _, found := range shown.FindAllStringSubmatch(read(t, page), -1) {
+			name, _, _ := strings.Cut(found[1], " ")
+			if !strings.HasPrefix(found[0], "gossiprpc") || slices.ContainsFunc(released(t, "command"), func(c []string) bool {
+				return strings.HasPrefix(c[0]+"/", "gossiprpc/"+name+"/")
+			}) { // a sentence may begin with the program's name
+				all = append(all, strings.TrimSpace(found[1]))
+			}
+		}
+	}
+	return all
+}
+
+// small returns the arguments of a command at a small size in virtual time. If it cannot run there, the arguments
+// only make the program read its flags.
+func small(command string) string {
+	if !simulated.MatchString(command) || elsewhere.MatchString(command) {
+		return regexp.MustCompile(`'.*'|".*"|\$\S+`).ReplaceAllString(command, "text") + " --help"
+	}
+	name, _, _ := strings.Cut(command, " ")
+	command = large.ReplaceAllString(command, "") + map[string]string{
+		"advise": " --nodes 6", "chaos": " --seeds 1-2", "compare": " --nodes 6 --repeat 1 --calm 10s",
+		"measure": " --repeat 1",
+	}[name]
+	return strings.Join(strings.Fields(command), " ")
+}
+
+// everyCommand runs the commands of the docs. A short script stands for those that the reader writes.
+func everyCommand(t *testing.T, gossiprpc string) {
+	var commands []string
+	for _, command := range shownCommands(t) {
+		if !strings.Contains(command, "COMMAND") {
+			commands = append(commands, small(command))
+		}
+	}
+	if slices.Sort(commands); len(commands) < 40 {
+		t.Fatalf("only these commands were found: %q", commands)
+	}
+	folder := t.TempDir()
+	const script = "cluster $NODES $PROTOCOL\nawait settled\ncalm 30s\nexpect observers-wrong 100%\n"
+	for _, file := range regexp.MustCompile(` ([\w-]+\.txt)`).FindAllStringSubmatch(strings.Join(commands, " "), -1) {
+		if err := os.WriteFile(filepath.Join(folder, file[1]), []byte(script), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := os.CopyFS(filepath.Join(folder, "docs", "tutorial"), os.DirFS("../../../docs/tutorial")); err != nil {
+		t.Fatal(err)
+	}
+	t.Chdir(folder)
+	t.Setenv("BACKEND", "sim")
+	for _, command := range slices.Compact(commands) {
+		t.Run(command, func(t *testing.T) { output(t, gossiprpc, strings.Fields(command)...) })
+	}
+}
+
+// memberlistAsProcesses compares memberlist without containers. That backend cannot play all conditions.
+func memberlistAsProcesses(t *testing.T, gossiprpc string) {
+	needs.Processes(t)
+	t.Setenv("FIGURES", t.TempDir())
+	t.Setenv("RUNS", t.TempDir())
+	const command = "compare memberlist:speed=4 --nodes 4 --repeat 1"
+	said := output(t, gossiprpc, strings.Fields(command+needs.BySize(" --calm 1s --conditions crash,lossy", ""))...)
+	if !strings.Contains(said, "cannot play lossy, so that is left out") {
+		t.Errorf("it does not say what it leaves out:\n%s", said)
+	}
+}
