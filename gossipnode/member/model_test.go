@@ -48,7 +48,7 @@ type plan struct {
 	Steps          []step
 }
 
-// step is one act. Who chooses its members, Many their number, and the pause after it lasts Then milliseconds.
+// step is one act. The field Who chooses its members, and Many their number. A pause of Then milliseconds follows.
 type step struct {
 	Act             string
 	Who, Many, Then int
@@ -75,7 +75,8 @@ func (p plan) roundTrip(a, b int) time.Duration {
 	switch {
 	case p.Links == "any":
 		return time.Millisecond + time.Duration(rand.New(rand.NewPCG(uint64(a), uint64(b))).Int64N(int64(long)))
-	case p.Links == "all", p.Links == "one member" && (a == 2 || b == 2), p.Links == "a third" && (a%3 == 1 || b%3 == 1):
+	case p.Links == "all", p.Links == "one member" && (a == 2 || b == 2),
+		p.Links == "a third" && (a%3 == 1 || b%3 == 1):
 		return long
 	}
 	return time.Millisecond

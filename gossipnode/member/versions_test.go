@@ -76,7 +76,9 @@ func TestMetadataOfEarlierVersions(t *testing.T) {
 			t.Errorf("got %+v, want the first value", e)
 		}
 		v, err := node.Vitals(t.Context())
-		change := calls.MetaChange{Owner: "old:5000", Generation: v.Generation, Version: 1, Meta: "second", To: "a:5000"}
+		change := calls.MetaChange{
+			Owner: "old:5000", Generation: v.Generation, Version: 1, Meta: "second", To: "a:5000",
+		}
 		if err := errors.Join(err, node.ChangeMeta(t.Context(), "a:5000", change), a.SetMeta("draining")); err != nil {
 			t.Fatal(err)
 		}
@@ -84,7 +86,8 @@ func TestMetadataOfEarlierVersions(t *testing.T) {
 		if got := a.Members()[1]; got.Meta != "second" || len(changes) != 1 || (<-changes).Meta != "draining" {
 			t.Errorf("the member has %+v, want the second value, and that it tells its own", got)
 		}
-		metas, err := node.MetasOf(t.Context(), "a:5000", gossip.Digest{{Address: "old:5000", Generation: v.Generation}})
+		wanted := gossip.Digest{{Address: "old:5000", Generation: v.Generation}}
+		metas, err := node.MetasOf(t.Context(), "a:5000", wanted)
 		if err != nil || metas.Own != "" || len(metas.Others) > 0 {
 			t.Errorf("got %+v, %v, want no changed values: they would look like restarts", metas, err)
 		}

@@ -22,7 +22,7 @@ func withPlanWords(all map[string]word) map[string]word {
 	}
 	virtual("calls", "FROM TO drop|refuse|hang|pass",
 		"break the calls of these nodes to those, but not the calls back; FROM and TO are lists", 3, 3)
-	virtual("distance", "FROM TO D", "add D to each round trip between these nodes and those; FROM and TO are lists", 3, 3)
+	virtual("distance", "FROM TO D", "add D to the round trips between the lists of nodes FROM and TO", 3, 3)
 	virtual("leave", "NODE...", "let nodes that give verdicts leave on purpose", 1, -1)
 	virtual("redirect", "NODE OTHER", "make a dead node's name lead to another node, until it restarts", 2, 2)
 	virtual("clock", "NODE [-]D", "move a node's wall clock forward or back", 2, 2)
