@@ -97,7 +97,8 @@ func (d Detector) Label() string { return filepath.Base(d.Base()) }
 func (d Detector) Validate() error {
 	switch {
 	case d.Foreign() && (d.Agree || d.Freshness == protocol.Emission || d.Detector.Rule == detector.Phi):
-		return fmt.Errorf("members of %s have rules and verdicts of their own, want no emission, phi or agree", d.Label())
+		return fmt.Errorf("members of %s have rules and verdicts of their own, want no emission, phi or agree",
+			d.Label())
 	case d.Runs == Command && !d.Gossips():
 		return fmt.Errorf("nodes of your own cannot run it, want one of %s", list(protocol.Names()))
 	}

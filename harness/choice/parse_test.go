@@ -2,8 +2,10 @@ package choice
 
 import (
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -79,5 +81,27 @@ func TestNoNewDetectorTakesAName(t *testing.T) {
 	}
 	if err := CheckFree("mine"); err != nil {
 		t.Error(err)
+	}
+}
+
+// TestNoCodeAsksASwitch looks for code outside package protocol that reads the fields behind Spec.Style.
+func TestNoCodeAsksASwitch(t *testing.T) {
+	asks := regexp.MustCompile(`(Protocol|spec)\.(Slots|Pings|Library)\b`)
+	source := os.DirFS("../..")
+	for _, top := range []string{"gossipnode", "monitor", "provider", "harness"} {
+		err := fs.WalkDir(source, top, func(path string, _ fs.DirEntry, err error) error {
+			if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") ||
+				strings.HasPrefix(path, "gossipnode/protocol/") {
+				return err
+			}
+			text, err := fs.ReadFile(source, path)
+			if found := asks.Find(text); found != nil {
+				t.Errorf("%s reads %s, want Style()", path, found)
+			}
+			return err
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
 	}
 }

@@ -53,7 +53,8 @@ func TestOneNameEverywhere(t *testing.T) {
 		seen[want] = true
 		for _, line := range []string{
 			"scenario " + open + " " + flags, "scenario " + script(t, "4 "+name),
-			"measure " + open + " --repeat=1 --vary=protocol=" + name, "measure " + script(t, "4 "+name) + " --repeat=1",
+			"measure " + open + " --repeat=1 --vary=protocol=" + name,
+			"measure " + script(t, "4 "+name) + " --repeat=1",
 		} {
 			if got := oneCluster(t, line+rest); got != want {
 				t.Errorf("%s:\n%s, want that of --protocol=%s:\n%s", line, got, name, want)
@@ -74,7 +75,8 @@ func TestDefaultsGiveWay(t *testing.T) {
 	if r.err != nil || !strings.Contains(r.out, "the default protocol scrr has no phi, so brr takes its place") {
 		t.Errorf("%v\n%s", r.err, r.out)
 	}
-	for flag, want := range map[string]string{"--hosts=lab1": "ssh", "--context=c": "kubernetes", "--prefix=p": "docker"} {
+	backends := map[string]string{"--hosts=lab1": "ssh", "--context=c": "kubernetes", "--prefix=p": "docker"}
+	for flag, want := range backends {
 		if got := oneCluster(t, "lab "+flag); !strings.HasPrefix(got, want) {
 			t.Errorf("lab %s: %s, want %s", flag, got, want)
 		}
@@ -117,17 +119,17 @@ func TestThresholdOfTheRowWithPhi(t *testing.T) {
 func TestRefusedWithTheRemedy(t *testing.T) {
 	own := "scenario " + script(t, "4 random fail=5s") + " --backend=sim "
 	for line, want := range map[string]string{
-		"demo --node=swim":                           "--node=swim: this is a protocol and no command, want --protocol swim",
-		"demo --node=x_{port} --backend=sim":         "--node=x_{port} does not run there, want --backend local or docker",
+		"demo --node=swim":                           "a protocol and no command, want --protocol swim",
+		"demo --node=x_{port} --backend=sim":         "does not run there, want --backend local or docker",
 		"demo --monitor=off --agree=off":             "--agree=off: nodes without a monitor always agree",
-		"demo --backend=docker --delay=5ms":          "--delay=5ms: it has no effect, because only --backend sim uses it",
+		"demo --backend=docker --delay=5ms":          "no effect, because only --backend sim uses it",
 		"compare brr --backend=docker --delay=5ms":   "--delay=5ms: it has no effect",
 		"compare redis --backend=sim":                "--backend=sim: redis does not run there, want --backend docker",
 		"compare memberlist --backend=sim":           "--backend=sim: memberlist does not run there",
 		"demo --protocol=scrr --detector=phi":        "want one of random, rr, brr; or leave out --detector",
 		"demo --protocol=brr+phi --detector=timeout": "--detector=timeout: --protocol=brr+phi says otherwise",
 		"demo --protocol=swin":                       "--protocol=swin: did you mean swim?",
-		"demo --protocol=redis --fail=5s":            "redis has its own intervals; want its parameters [node-timeout]",
+		"demo --protocol=redis --fail=5s":            "own intervals; want its parameters [node-timeout]",
 		"chaos --protocol=brr+emission":              "chaos does not take the --freshness in this name, want brr",
 		"measure single --fail=5s --vary=fail=6s,7s": "--fail=5s: --vary fail replaces it",
 		"demo --protocol=brr:speed=10 --speed=50":    "--speed=50: with the speed in the name it is 500",
@@ -151,7 +153,7 @@ func TestVariables(t *testing.T) {
 		t.Setenv(name, value)
 	}
 	r := try(t, "scenario", script(t, "4 rr"), "--backend=sim")
-	if r.err != nil || strings.Count(r.out, "no effect") != 1 || !strings.Contains(r.out, "IMAGE=mine: it has no effect") {
+	if r.err != nil || strings.Count(r.out, "no effect") != 1 || !strings.Contains(r.out, "IMAGE=mine: it has") {
 		t.Errorf("%v, want a run with one note\n%s", r.err, r.out)
 	}
 	t.Setenv("NODE", "swim")

@@ -69,7 +69,7 @@ func (r *run) readSpec(args []string) (harness.ClusterSpec, error) {
 	case err != nil:
 		return harness.ClusterSpec{}, fmt.Errorf("%s: %w", args[1], err)
 	case d.Foreign() && (d.Base() != r.options.Protocol || harness.Can(r.options.Backend, harness.Monitor)):
-		return harness.ClusterSpec{}, fmt.Errorf("%s needs a backend of its own, want it as the protocol of the run too",
+		return harness.ClusterSpec{}, fmt.Errorf("%s needs its own backend, want it as the run's protocol too",
 			args[1])
 	}
 	o := &r.options

@@ -112,7 +112,7 @@ func ClusterOptions(v settings.Values, out io.Writer) (scenario.Options, error) 
 	o.Freshness, o.Detector, o.Agree, o.Alone = v.Freshness, v.Detector, v.Agree, v.Alone
 	if v.Given("LOSS") && v.Loss > 0 {
 		if o.Loss = v.Loss; !o.Holds("loss") {
-			return o, v.Errorf("LOSS", "this cluster cannot lose messages, want BACKEND=sim or local, and no KEY or NODE")
+			return o, v.Errorf("LOSS", "this cluster loses no messages, want BACKEND=sim or local, and no KEY or NODE")
 		}
 	}
 	if v.Alone && !d.Foreign() {

@@ -115,13 +115,12 @@ func (in *allFields) withRules(d choice.Detector) (_ choice.Detector, err error)
 	d.Detector = cmp.Or(d.Detector, rule)
 	if in.PhiThreshold != nil {
 		phi, err := detector.Choose(detector.Phi, in.PhiThreshold)
-		if in.Threshold = phi.Threshold; d.Detector.Rule == detector.Phi {
-			d.Detector = phi
-		} else if in.target.name != "measure" { // there the script or another row may have phi
-			err = errors.ErrUnsupported
-		}
-		if err != nil {
+		hasPhi := d.Detector.Rule == detector.Phi
+		if err != nil || !hasPhi && in.target.name != "measure" { // there the script or another row may have phi
 			return d, in.refuse("PHI_THRESHOLD", "")
+		}
+		if in.Threshold = phi.Threshold; hasPhi {
+			d.Detector = phi
 		}
 	}
 	ownThreshold := cmp.Or(named.Detector.Threshold, detector.DefaultThreshold) != detector.DefaultThreshold
@@ -138,8 +137,8 @@ func (in *allFields) withRules(d choice.Detector) (_ choice.Detector, err error)
 		switch {
 		case !part.inName:
 		case in.target.detectors != anyDetector && !in.target.hasFlag(part.setting):
-			return d, in.Errorf("PROTOCOL", "%s does not take the "+part.setting+" in this name, want %s", in.target.name,
-				d.Base())
+			return d, in.Errorf("PROTOCOL", "%s does not take the "+part.setting+" in this name, want %s",
+				in.target.name, d.Base())
 		case !in.Given(part.setting):
 			in.typed[part.setting] = in.typed["PROTOCOL"]
 		case !part.agrees:

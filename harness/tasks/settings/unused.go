@@ -56,10 +56,8 @@ func (v Values) Unused() Reasons {
 	r.Add(d.Runs == choice.Command && v.Mix == "all" && d.Agree, "AGREE", "your nodes do not get it; want MIX=half")
 	r.Add(d.Freshness == protocol.Emission && !d.Relays(), "FRESHNESS", d.Base()+" counts no relayed news")
 	r.Add(d.Runs == choice.Memberlist, "GOSSIP FAIL", "memberlist takes all its intervals from HEARTBEAT")
-	if d.Runs == choice.Folder {
-		r.Add(true, "SPEED PROFILE HEARTBEAT GOSSIP FAIL", fmt.Sprintf("%s has its own intervals; want its parameters %v",
-			d.Label(), d.Tunable()))
-	}
+	r.Add(d.Runs == choice.Folder, "SPEED PROFILE HEARTBEAT GOSSIP FAIL",
+		fmt.Sprintf("%s has its own intervals; want its parameters %v", d.Label(), d.Tunable()))
 	return r
 }
 
