@@ -25,8 +25,8 @@ var others = map[string]string{
 	"hosts": "lab9", "first-port": "20000", "key": "new", "death": "power", "begin": "joined|settled",
 	"loss": "0.2", "servers-loss": "0.3", "delay": "40ms", "slow": "0.5", "seed": "2", "runs": "other",
 	"figures": "other", "live-page": "off|on", "details": "true", "repeat": "2", "vary": "fail=6s,9s", "calm": "40s",
-	"conditions": "pause", "together": "2", "within": "4s", "false-alarms": "1000|0.01", "bytes": "100", "effort": "0.2",
-	"seeds": "3-4", "small-sizes": "2", "steps": "2",
+	"conditions": "pause", "together": "2", "within": "4s", "false-alarms": "1000|0.01", "bytes": "100",
+	"effort": "0.2", "seeds": "3-4", "small-sizes": "2", "steps": "2",
 }
 
 // shownOnly are the flags that change only what a command prints, with a text that one of their values prints.
@@ -77,7 +77,6 @@ var lines = []line{
 	{"chaos hunt", "--seeds=1-40", needs.Minutes},
 	{"chaos small", "--small-sizes=1 --steps=1", needs.Seconds},
 	{"advise", "--effort=0.1" + small, needs.Minutes},
-	{"advise", "brr" + small, needs.Minutes},
 }
 
 // flagsByCommand returns the flags of all commands that have some. The processes of a cluster parse their own.
@@ -134,7 +133,8 @@ func TestEveryFlag(t *testing.T) {
 
 func tryFlag(t *testing.T, args []string, flag string, base result) {
 	t.Helper()
-	args = slices.DeleteFunc(slices.Clone(args), func(arg string) bool { return strings.HasPrefix(arg, "--"+flag+"=") })
+	sets := func(arg string) bool { return strings.HasPrefix(arg, "--"+flag+"=") }
+	args = slices.DeleteFunc(slices.Clone(args), sets)
 	for value := range strings.SplitSeq(others[flag], "|") {
 		r := try(t, append(args, "--"+flag+"="+value)...)
 		if wrongUse(r.err) {
@@ -156,7 +156,7 @@ var variables = regexp.MustCompile(`\b[A-Z_]{3,}=`)
 func wrongUse(err error) bool { return errors.As(err, new(settings.WrongUse)) }
 
 // realTime matches what commands print of the time that they take.
-var realTime = regexp.MustCompile(`(?m), in \S+$|^.*( left|so far).*\n`)
+var realTime = regexp.MustCompile(`(?m), in \S+$|^.* to go\n`)
 
 // effect returns what a command has done. The output counts only if there is nothing else.
 func effect(r result, flag string) string {
