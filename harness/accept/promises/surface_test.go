@@ -18,6 +18,7 @@ import (
 
 	"gossiprpc/gossipnode/member"
 	"gossiprpc/harness/backend/local"
+	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks"
 	"gossiprpc/internal/needs"
 	"gossiprpc/internal/xmlrpc"
@@ -136,12 +137,8 @@ func TestSettings(t *testing.T) {
 
 // TestWords looks for each released word of the script language in the usage line of its command.
 func TestWords(t *testing.T) {
-	var text bytes.Buffer
-	if err := tasks.Words(&text); err != nil {
-		t.Fatal(err)
-	}
 	for _, line := range released(t, "word") {
-		usage := regexp.MustCompile(`(?m)^  ` + line[0] + `\b.*$`).FindString(text.String())
+		usage := regexp.MustCompile(`(?m)^  ` + line[0] + `\b.*$`).FindString(scenario.Words())
 		words := regexp.MustCompile(`[\w-]+=?`).FindAllString(usage, -1)
 		for _, word := range line {
 			if !slices.Contains(words, word) {

@@ -1,7 +1,6 @@
 package promises
 
 import (
-	"bytes"
 	"os"
 	"path"
 	"path/filepath"
@@ -12,7 +11,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/txtar"
 
-	"gossiprpc/harness/tasks"
+	"gossiprpc/harness/scenario"
 	"gossiprpc/internal/needs"
 )
 
@@ -22,10 +21,6 @@ func scripts(t *testing.T) []txtar.File {
 
 // TestAllWordsAreUsed checks that the scripts of [everyWord] have each word of the usage lines, also the new ones.
 func TestAllWordsAreUsed(t *testing.T) {
-	var help bytes.Buffer
-	if err := tasks.Words(&help); err != nil {
-		t.Fatal(err)
-	}
 	word, used := regexp.MustCompile(`[a-z][a-z-]*`), map[string][]string{}
 	for _, script := range scripts(t) {
 		for line := range strings.Lines(string(script.Data)) {
@@ -33,9 +28,9 @@ func TestAllWordsAreUsed(t *testing.T) {
 			used[words[0]] = append(used[words[0]], words...)
 		}
 	}
-	usages := regexp.MustCompile(`(?m)^  [a-z].*$`).FindAllString(help.String(), -1)
+	usages := regexp.MustCompile(`(?m)^  [a-z].*$`).FindAllString(scenario.Words(), -1)
 	if len(usages) < 20 {
-		t.Fatalf("%d usage lines in:\n%s", len(usages), &help)
+		t.Fatalf("%d usage lines in:\n%s", len(usages), scenario.Words())
 	}
 	for _, usage := range usages {
 		words := word.FindAllString(regexp.MustCompile(`\(.*?\)|each with`).ReplaceAllString(usage, ""), -1)
