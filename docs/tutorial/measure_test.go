@@ -26,7 +26,6 @@ var fromHistory = map[string]func(history.History) float64{
 	"observers wrong, %":             history.ObserversWrong,
 	"traffic, messages in 3 s":       traffic,
 	"between nodes, messages in 3 s": traffic,
-	"traffic, bytes/s of a node":     history.Wire,
 	"wrong verdicts":                 func(h history.History) float64 { return float64(len(h.Mistakes)) },
 }
 
@@ -45,7 +44,7 @@ const (
 	declared = "nodes declared failed"
 	doubted  = "suspected it before"    // how many observers suspected the first node before the action
 	deaf     = "deaf, s"                // how long the monitor was deaf
-	forlorn  = "nodes that it suspects" // the most that a returning node suspects
+	forlorn  = "nodes that it suspects" // a second after a node has returned
 )
 
 // reader follows the events of a run, like a person who watches the page.
@@ -177,11 +176,12 @@ func (r *reader) mend(at time.Duration) {
 	if len(r.back) == 0 {
 		return
 	}
-	of := map[int]float64{}
-	for p := range r.state.Cells {
-		if r.back[p.By] {
-			of[p.By]++
-			r.got[forlorn] = max(r.got[forlorn], of[p.By])
+	if at <= r.ended+time.Second {
+		r.got[forlorn] = 0
+		for p := range r.state.Opinions {
+			if r.back[p.By] {
+				r.got[forlorn]++
+			}
 		}
 	}
 	for p := range r.torn {

@@ -31,10 +31,17 @@ func parse(file string, content []byte) (Lesson, error) {
 			*field = text
 			continue
 		}
+		if section.Name == "play" {
+			if len(l.Controls) > 0 {
+				return l, errors.New("section play: want it before the section change")
+			}
+			l.Variants[0].Play = text + "\n"
+			continue
+		}
 		add, ok := lists[section.Name]
 		if !ok {
-			return l, fmt.Errorf("section %q: want lesson, intro, question, cues, reason, change, more, claims "+
-				"or answers", section.Name)
+			return l, fmt.Errorf("section %q: want lesson, intro, question, cues, reason, play, change, more, "+
+				"claims or answers", section.Name)
 		}
 		if err := readList(text, add); err != nil {
 			return l, fmt.Errorf("%s: %w", section.Name, err)
@@ -86,7 +93,10 @@ func (l *Lesson) addCue(moment, text string) error {
 	return nil
 }
 
-var choices = regexp.MustCompile(`^(.*)\{(.+)\}(.*)$`)
+var (
+	choices     = regexp.MustCompile(`^(.*)\{(.+)\}(.*)$`)
+	clusterLine = regexp.MustCompile(`(?m)^cluster .*\n`)
+)
 
 // addControl reads a line such as "T_fail, s: fail={5|10|20}s", and multiplies the variants. The script
 // must contain one of the choices. A choice can have a label: "node1..node4 as 4".
@@ -110,11 +120,16 @@ func (l *Lesson) addControl(label, pattern string) error {
 	}
 	var all []Variant
 	place := words(texts[own])
+	if v := l.Variants[l.Played]; !place.MatchString(clusterLine.FindString(v.Script) + v.Play) {
+		return fmt.Errorf("the control does nothing in the student's own cluster: want %q in the cluster line, "+
+			"or in the section play", texts[own])
+	}
 	for _, v := range l.Variants {
 		for i, text := range texts {
 			all = append(all, Variant{
 				Values: append(slices.Clone(v.Values), c.Values[i]), Answers: map[string][]float64{},
 				Script: place.ReplaceAllString(v.Script, "${1}"+text+"${2}"),
+				Play:   place.ReplaceAllString(v.Play, "${1}"+text+"${2}"),
 			})
 		}
 	}

@@ -56,6 +56,8 @@ type Control struct {
 type Variant struct {
 	Values []string `json:"values"`
 	Script string   `json:"script"`
+	// Play has the script lines with which the student's own cluster begins: the lesson's fault, if it has one.
+	Play string `json:"play,omitempty"`
 	// Answers has each measure's values for the seeds from 1 on. The page plays seed 1.
 	Answers map[string][]float64 `json:"answers"`
 }

@@ -31,6 +31,8 @@ func TestMistakesInALesson(t *testing.T) {
 		"-- cues --\nverdict":                  "want key: value",
 		"-- change --\nnodes: 4":               "want choices in braces",
 		"-- change --\nprotocol: {rr|swim}":    "the script has none of these choices",
+		"loss 1%\n-- change --\nlost: {1|2}%":  "does nothing in the student's own cluster",
+		"-- change --\nn: {4|8}\n-- play --":   "want it before the section change",
 		"-- claims --\n* | found, s: soon":     "want a range",
 		"-- claims --\n16 | found, s: 1 to 20": "no such variant",
 	} {

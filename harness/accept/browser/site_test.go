@@ -51,6 +51,7 @@ func TestSite(t *testing.T) {
 		{"side by side", sideBySide},
 		{"without a server", func(t *testing.T, ctx context.Context, _ string) { withoutAServer(t, ctx, site) }},
 		{"every lesson", func(t *testing.T, ctx context.Context, _ string) { everyLesson(ctx, t, site) }},
+		{"every control", func(t *testing.T, ctx context.Context, address string) { controlsWork(ctx, t, address, false) }},
 		{"a lesson by keyboard", lessonByKeyboard},
 		{"stored progress", storedProgress},
 		{"a lesson on all screens", lessonOnAllScreens},

@@ -1,6 +1,7 @@
 // @ts-check
 // An aside stands beside the ring, and shows what one observer knows.
 import { drawn, make, patchList, setAttribute, setText } from './dom.js';
+import { legible } from './legible.js';
 import { phiOf, remembered, threshold } from './phi.js';
 
 /**
@@ -44,6 +45,37 @@ export function table(root) {
 }
 
 /**
+ * ballot makes the list of the votes about the subject. Without a monitor each vote is a verdict.
+ * @param {HTMLElement} root
+ * @returns {Aside}
+ */
+export function ballot(root) {
+  const caption = make('figcaption'), rows = make('tbody'), all = make('table', 'carried ballot'), sum = make('p');
+  all.append(rows);
+  root.replaceChildren(caption, all, sum);
+  const create = () => {
+    const row = make('tr');
+    row.append(make('th'), make('td'));
+    return row;
+  };
+  return ({ episode: { subject, monitored }, state, t }) => {
+    /** @param {number} by */
+    const against = (by) => monitored ? state.suspects(by, subject) : state.ownOpinion(by, subject);
+    const observers = state.order.filter((/** @type {number} */ i) => i !== subject);
+    setText(caption, `${monitored ? 'Votes' : 'Verdicts'} on ${state.name(subject)}`);
+    patchList(rows, observers, Number, create, (/** @type {any} */ row, /** @type {number} */ by) => {
+      const vote = !against(by) ? 'alive' : monitored ? 'suspected' : 'failed';
+      setText(row.firstChild, state.name(by));
+      setText(row.lastChild, `“${subject + 1} ${vote}”`);
+      setAttribute(row, 'data-vote', vote);
+    });
+    const count = observers.filter(against).length, silence = Math.floor(t - state.beatAt[subject]);
+    setText(sum, !monitored ? 'Each node decides alone.' :
+      `${count} against, ${observers.length - count} for.\nLast heartbeat: ${silence}\u00a0s ago`);
+  };
+}
+
+/**
  * accrual makes two charts over the length of a silence: the gaps that an observer has seen between news of the
  * subject, and the phi that follows from them.
  * @param {HTMLElement} root
@@ -52,16 +84,16 @@ export function table(root) {
 export function accrual(root) {
   const caption = make('figcaption'), longest = 24, most = 4;
   root.replaceChildren(caption);
-  const svg = drawn(root, 'svg', { viewBox: '0 0 260 300', role: 'img' });
+  const svg = legible(drawn(root, 'svg', { viewBox: '0 0 260 310', role: 'img' }));
   const x = (/** @type {number} */ s) => 24 + 226 * Math.min(s, longest) / longest;
   const y = (/** @type {number} */ phi) => 258 - 120 * Math.min(phi, most) / most;
   const ticks = [0, 6, 12, 18, 24];
   drawn(svg, 'path', { class: 'grid', d: `M24,100H250M24,258H250${ticks.map((s) => `M${x(s)},20V262`).join('')}` });
-  for (const s of ticks) drawn(svg, 'text', { x: x(s), y: 272 }, String(s));
+  for (const s of ticks) drawn(svg, 'text', { x: x(s), y: 275 }, String(s));
   for (const phi of [0, threshold, most]) drawn(svg, 'text', { x: 10, y: y(phi) }, String(phi));
-  drawn(svg, 'text', { x: 137, y: 290 }, 'silence, s');
+  drawn(svg, 'text', { x: 137, y: 298 }, 'silence, s');
   drawn(svg, 'path', { class: 'limit', d: `M24,${y(threshold)}H250` });
-  drawn(svg, 'text', { x: 60, y: y(threshold) - 10 }, 'threshold');
+  drawn(svg, 'text', { x: 76, y: y(threshold) - 13 }, 'threshold');
   const [bars, curve, now] = ['gaps', 'curve', 'guess'].map((name) => drawn(svg, 'path', { class: name }));
   const dot = drawn(svg, 'circle', { r: 6 });
   const [count, value] = [9, 122].map((at) => drawn(svg, 'text', { class: 'value', x: 137, y: at }));

@@ -91,10 +91,10 @@ export function drawLines(c, k, lines, n) {
     }
   };
   stroke(lines.gossip, k.gossip, Math.max(0.12, 0.55 / Math.sqrt(busy)), busy > 2 ? 0.8 : 1.2);
-  stroke(lines.shake, k.shake, Math.max(0.12, 0.5 / Math.sqrt(busy)), busy > 2 ? 0.8 : 1.2);
+  stroke(lines.shake, k.gossip, Math.max(0.12, 0.5 / Math.sqrt(busy)), busy > 2 ? 0.8 : 1.2);
   stroke(lines.chosen, k.gossip, 0.9, 1.8);
   c.setLineDash([4, 4]);
-  stroke(lines.lost, k.failed, 0.8, 1.2);
+  stroke(lines.lost, k.soft, 0.8, 1.2);
   c.setLineDash([]);
   c.globalAlpha = 1;
 }
@@ -102,7 +102,7 @@ export function drawLines(c, k, lines, n) {
 export function drawSigns(c, k, signs, n) {
   const r = (n > 128 ? 1.6 : n > 40 ? 2.2 : n > 16 ? 3 : 4.5) * Math.max(1, k.letter / 16);
   for (const kind of ['gossip', 'shake']) {
-    c.fillStyle = k[kind];
+    c.fillStyle = k.gossip;
     c.beginPath();
     for (const [x, y] of signs[kind]) {
       if (kind === 'gossip') { c.moveTo(x + r, y); c.arc(x, y, r, 0, turn); }
@@ -110,7 +110,7 @@ export function drawSigns(c, k, signs, n) {
     }
     c.fill();
   }
-  c.strokeStyle = k.failed;
+  c.strokeStyle = k.ink;
   c.lineWidth = 2;
   for (const [x, y, fade] of signs.lost) {
     c.globalAlpha = fade;

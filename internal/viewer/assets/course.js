@@ -1,12 +1,13 @@
 import { colours } from './colours.js';
 import { make, setAttribute, setHidden, setText } from './dom.js';
 import { Episode } from './episode.js';
+import { lenses } from './lenses.js';
 import { plots, strip, unitOf } from './plots.js';
 import { judge, kindOf, namesOf, Progress, readNumber, valid } from './prediction.js';
 import { setProse } from './prose.js';
-import { Sandbox } from './sandbox.js';
+import { remarks } from './remarks.js';
+import { Sandbox, tools } from './sandbox.js';
 import { scriptRunner } from './source.js';
-import { Up } from './state.js';
 import { Theatre } from './theatre.js';
 import { capital } from './words.js';
 import { Workshop } from './workshop.js';
@@ -19,6 +20,9 @@ const outcomes = {
 const opening = {
   title: 'Click a node to kill it.', further: false, variants: [{ script: 'cluster 8 brr', values: [] }], played: 0,
 };
+
+// ownRule is the name of the student's rule among the drafts.
+const ownRule = { name: 'rule of suspicion' };
 
 // Course leads through the lessons. Each has the steps predict, run, compare, change and play. From change,
 // the step watch plays a variant. The last lesson of the path also has the step rule. The attribute data-in
@@ -34,7 +38,10 @@ export class Course {
     this.root = document.getElementById('course');
     const at = this.at = (key) => this.root.querySelector(`[data-part="${key}"]`);
     this.theatre = new Theatre(at, { pick: (name) => this.pick(name), ended: () => this.ended() });
-    this.workshop = new Workshop(at, this.simulate, moved);
+    this.workshop = new Workshop(at, this.simulate, this.drafts.guesses[ownRule.name], () => {
+      this.drafts.keep(ownRule, this.workshop.text);
+      moved();
+    });
     for (const button of this.root.querySelectorAll('[data-go]')) button.onclick = () => this.go(button.dataset.go);
     at('form').onsubmit = (e) => { e.preventDefault(); this.go('run'); };
     const number = at('number'), slider = at('slider');
@@ -42,12 +49,18 @@ export class Course {
     at('none').onclick = () => this.predict([]);
     at('opening').onclick = () => this.open(0);
     at('anew').onclick = () => this.go(this.step);
+    at('mend').onclick = () => this.act((t) => this.sandbox.mend(t));
     slider.oninput = () => { number.value = slider.value; this.predict(slider.valueAsNumber); };
     at('picture').onkeydown = (e) => { if (e.key === 'Enter' && this.step === 'predict') at('start').click(); };
     at('onward').onclick = () => this.open(this.number + 1);
     at('all').onclick = () => at('contents').showModal();
     at('close').onclick = () => at('contents').close();
-    at('forget').onclick = () => { this.progress.forget(); this.drafts.forget(); this.open(1); };
+    at('forget').onclick = () => {
+      this.progress.forget();
+      this.drafts.forget();
+      this.workshop.text = undefined;
+      this.open(1);
+    };
     addEventListener('resize', () => { if (this.step === 'change') this.drawPlots(); });
   }
 
@@ -62,6 +75,7 @@ export class Course {
     setText(at('onward'), number ? 'Next lesson' : 'Begin the lessons');
     this.steps = [...at('steps').children].map((button) => button.dataset.go)
       .filter((step) => step !== 'rule' || lesson === this.lessons.findLast((l) => !l.further));
+    this.tool = Object.values(tools).find((word) => this.variant.play?.startsWith(word)) ?? 'kill';
     if (number) this.fill();
     this.go(number ? 'predict' : 'open');
     this.moved();
@@ -78,6 +92,11 @@ export class Course {
     this.makeForm();
     at('controls').replaceChildren(...lesson.controls.map((control, i) =>
       choice(control, `control${i}`, this.variant.values[i], (value) => this.change(i, value))));
+    const values = Object.keys(tools), chosen = values.find((value) => tools[value] === this.tool);
+    at('tools').replaceChildren(choice({ label: 'a click on a node', values }, 'tool', chosen, (value) => {
+      this.tool = tools[value];
+      this.offerTool();
+    }));
   }
 
   makeForm() {
@@ -91,13 +110,25 @@ export class Course {
   }
 
   pick(name) {
-    const { picked, episode, t } = this.theatre;
-    if (this.sandbox && episode) {
-      const state = episode.history.at(t), runs = state.fate[state.nodes.findIndex((n) => n.name === name)] === Up;
-      this.sandbox.act(t - episode.from, `${runs ? 'kill' : 'restart'} ${name}`);
-      this.playOn();
-    }
+    const { picked, episode } = this.theatre;
     if (picked) this.predict(picked.includes(name) ? picked.filter((n) => n !== name) : [...picked, name].sort());
+    else this.act((t) => this.sandbox.click(episode, t, name, this.tool));
+  }
+
+  // act lets a function add to the sandbox's script at the present time, and plays on.
+  act(add) {
+    const { episode, t } = this.theatre;
+    if (!this.sandbox || !episode) return;
+    add(t - episode.from);
+    this.playOn();
+  }
+
+  // offerTool gives the picture the chosen tool. A network can be mended if the tool or the lesson cuts it.
+  offerTool() {
+    const { theatre, sandbox, tool } = this;
+    theatre.tool = sandbox ? tool : null;
+    theatre.draw();
+    setHidden(this.at('mend'), !sandbox || !/partition|cut/.test(tool + this.variant.play));
   }
 
   // predict notes a prediction, and offers the steps that it opens.
@@ -144,7 +175,9 @@ export class Course {
     const predicted = lesson.variants.find((v) => step !== 'predict' && v.values[0] === this.guess);
     const own = predicted ?? lesson.variants[lesson.played], variant = step === 'watch' ? this.variant : own;
     theatre.wait('The cluster is being simulated …');
-    this.sandbox = ['open', 'play'].includes(step) ? new Sandbox(this.variant.script) : null;
+    this.sandbox = ['open', 'play'].includes(step) ? new Sandbox(this.variant) : null;
+    theatre.brief = ['predict', 'compare'].includes(step);
+    this.offerTool();
     if (this.sandbox) return this.playOn();
     if (step === 'rule') return this.workshop.open();
     if (step === 'change') return;
@@ -172,6 +205,7 @@ export class Course {
       if (turn !== this.turn) return;
       if (events.at(-1).verdict === 'fail') throw new Error(events.at(-1).text);
       const episode = new Episode({ show: 'free', cues: [] }, script, events, false);
+      episode.cues = remarks(episode, (state) => lenses.free.observer({ state }));
       theatre.load(episode, theatre.episode ? theatre.t : episode.from);
       theatre.toggle();
     } catch (e) {

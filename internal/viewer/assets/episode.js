@@ -37,21 +37,23 @@ export class Episode {
     this.news = this.events.filter((e) => e.k === 'heard' && e.node !== this.subject && e.of.includes(this.subject));
     this.knows = this.spread();
     this.calls = flights(this.events, this.history);
-    this.beats = this.events.filter((e) => e.k === 'beat');
+    this.beats = events.filter((e) => e.k === 'beat');
     const cues = lesson.cues.flatMap((cue) => this.place(cue)).sort((a, b) => a.t - b.t);
     this.cues = guided ? cues : [];
     this.to = cues.length && cues.length === lesson.cues.length ? Math.min(finish, cues.at(-1).t + after) : finish;
   }
 
-  // place returns a list with the cue at its time and node. It is empty if the moment never comes.
+  // place returns a list with the cue at its time. It is empty if the moment never comes. The cue is about the node
+  // that stands for {node} in its text, or else about all nodes that the text names.
   place({ moment, text }) {
     if (!moments[moment]) throw new Error(`cue “${moment}”: want one of ${Object.keys(moments).join(', ')}`);
     const e = moments[moment](this);
     if (!e) return [];
-    const node = e.node ?? e.by ?? e.from ?? (e.nodes?.length === 1 ? e.nodes[0] : -1);
+    const { head } = this.history, node = e.node ?? e.by ?? e.from, named = text.match(/\bnode\d+/g) ?? [];
+    const nodes = text.includes('{node}') ? [node] : head.order.filter((i) => named.includes(head.name(i)));
     // The cue comes a little late, so that the events of the same instant have happened.
     const t = moment === 'start' ? e.t : Math.min(this.history.finish, e.t + 0.02);
-    return [{ moment, t, exact: e.t, node, text: text.replaceAll('{node}', this.history.head.name(node)) }];
+    return [{ moment, t, exact: e.t, nodes, text: text.replaceAll('{node}', head.name(node)) }];
   }
 
   // beat returns the subject's heartbeat in an event of the kind heard.
@@ -127,6 +129,11 @@ const moments = {
   refutation: (p) => p.calls.find((c) => p.turn(c)?.suspect === false),
   'own verdict': (p) => p.events.find((e) => e.k === 'decision' && e.failed),
   'false suspicion': (p) => p.cells(true).find((e) => e.t < (p.fault?.t ?? Infinity)),
+  outvoted: (p) => { // the most votes against the running subject, while the monitor hears nothing from it
+    const votes = (e) => p.history.at(e.t).count[p.subject];
+    const unheard = p.cells(true).filter((e) => e.t < p.fault.t && p.history.at(e.t).silent(p.subject));
+    return unheard.sort((a, b) => votes(b) - votes(a))[0];
+  },
   'suspicion ends': (p) => p.cells(false, p.cells(true)[0])[0],
   'long silence': (p) => p.arrivals(p.observer).map((t) => ({ t: t - 0.5, node: p.observer }))
     .find(({ t, node }) => t > p.from && t - p.history.at(t).heardAt(node, p.subject) > p.run.fail),
@@ -134,8 +141,7 @@ const moments = {
   'last news': (p) => p.news.findLast((e) => p.renews(e)),
   'first suspicion': (p) => { // the first that late news does not lift again
     const lifted = p.cells(false, p.fault).filter((l) => l.t < (p.repair?.t ?? Infinity));
-    const e = p.cells(true, p.fault).find((s) => !lifted.some((l) => l.by === s.by && l.of === s.of && l.t > s.t));
-    return e && { t: e.t, node: p.subject < 0 ? e.of : e.by };
+    return p.cells(true, p.fault).find((s) => !lifted.some((l) => l.by === s.by && l.of === s.of && l.t > s.t));
   },
   'last observer': (p) => {
     const e = p.cells(true, p.fault).at(-1);

@@ -1,33 +1,46 @@
 // A lens chooses the one thing that a lesson's picture shows. Its functions take a scene, which is
 // {episode, state, t}:
 //
-//   node(scene, i)    returns {is, arc, note}: the node's look, the filled share of its ring, and a remark
+//   node(scene, i)    returns {is, arc, share, tag, note}: the node's look, the filled share of its ring, the share
+//                     of the observers that suspect it, its own suspicion, and a remark
 //   call(scene, call) reports whether a call is drawn
 //   status(scene)     returns a line that sums the picture up
 //   legend(episode)   returns the meanings of the signs that the lens gives to nodes; '' is the usual one
 //   aside             makes what stands beside the ring; observer(scene) says whose knowledge it shows
-import { accrual, table } from './asides.js';
+import { accrual, ballot, table } from './asides.js';
 import { declares } from './episode.js';
 import { Up } from './state.js';
 import { range } from './words.js';
 
-// opinion returns the look of an observer's opinion of a node, with the time left until it suspects it.
+// share returns the share of the running observers that suspect a node.
+function share(state, of) {
+  const observers = state.order.filter((by) => by !== of && state.fate[by] === Up);
+  return observers.filter((by) => state.ownOpinion(by, of)).length / Math.max(1, observers.length);
+}
+
+// suspecting returns the tag of an observer that suspects some nodes, such as "2, 5–8".
+const suspecting = (names) => ({ kind: 'suspects', text: `${names}?`, said: `suspects ${names}` });
+
+// opinion returns the look of an observer's opinion of a node, with the time left until it suspects it. Under a
+// monitor, the own verdict of a node is only its vote. SWIM's nodes tell a verdict from a suspicion.
 function opinion({ episode, state, t }, by, of) {
-  if (by === of) return { is: 'subject' };
-  if (declares(state, by, of)) return { is: 'suspects', note: `“${of + 1} failed”` };
-  if (state.ownOpinion(by, of)) return { is: 'suspects' };
+  if (by === of) return { is: 'subject', share: share(state, of) };
+  if (declares(state, by, of) && (episode.pings || !episode.monitored)) {
+    return { tag: { kind: 'declares', text: `“${of + 1} failed”` } };
+  }
+  if (state.ownOpinion(by, of)) return { tag: suspecting(of + 1) };
   const silence = Math.max(0, t - (state.heardAt(by, of) ?? t));
   if (episode.timers) return { arc: Math.max(0, 1 - silence / episode.run.fail) };
   return episode.own ? {} : { note: `${Math.floor(silence)} s` };
 }
 
-// suspicions returns the look of a node with the numbers of the nodes that it suspects, such as "2, 5–8".
+// suspicions returns the look of a node with its observers' suspicions and with its own.
 function suspicions({ state }, by) {
   const has = (i) => i >= 0 && i < state.n && state.ownOpinion(by, i);
   const all = state.nodes.map((_, i) => i).filter(has), ends = all.filter((i) => !has(i + 1));
   const runs = all.filter((i) => !has(i - 1)).map((i, k) => i === ends[k] ? i + 1 : `${i + 1}–${ends[k] + 1}`);
-  if (!all.length || state.fate[by] !== Up) return {};
-  return { is: 'suspects', note: `${state.n > 8 ? '' : 'suspects '}${runs.join(', ')}` };
+  const names = runs.length > 2 ? `${all.length} nodes` : runs.join(', ');
+  return { share: share(state, by), tag: all.length ? suspecting(names) : null };
 }
 
 function declared({ episode, state }) {
@@ -57,7 +70,7 @@ const silence = {
     return `${count} of ${state.n - 1} suspect ${subjectOf(episode)}\n${declared(scene)}`;
   },
   legend: (episode) => ({
-    subject: '', suspects: `suspects ${subjectOf(episode)}`, ...episode.timers && { timer: '' },
+    subject: '', suspected: '', suspects: `suspects ${subjectOf(episode)}`, ...episode.timers && { timer: '' },
     ...!episode.own && { message: `news of ${subjectOf(episode)}` },
   }),
 };
@@ -66,7 +79,7 @@ const verdicts = {
   node: suspicions,
   call: () => true,
   status: declared,
-  legend: () => ({ suspects: 'suspects the nodes named at it' }),
+  legend: () => ({ suspected: '', suspects: '' }),
 };
 
 export const lenses = {
@@ -75,16 +88,18 @@ export const lenses = {
   lives: {
     ...silence,
     node(scene, i) {
-      const { episode, state } = scene, { is } = silence.node(scene, i);
-      if (i === episode.subject) return { is, note: `life ${state.nodes[i].life}` };
+      const { episode, state } = scene, look = { ...silence.node(scene, i), arc: 0 };
+      if (i === episode.subject) return { ...look, note: `life ${state.nodes[i].life}` };
       const life = episode.news.some((e) => e.node === i && e.t <= scene.t && e.gen?.[e.of.indexOf(episode.subject)]);
       const beat = episode.beat(episode.history.event(state.heardBy(i, episode.subject)));
-      return { is, note: `life ${life ? 2 : 1}, no. ${beat}` };
+      return { ...look, note: `life ${life ? 2 : 1}, no. ${beat}` };
     },
     legend: (episode) => (({ timer, ...others }) => others)(silence.legend(episode)),
   },
 
   phi: { ...silence, aside: (episode) => episode.learns && accrual, observer: ({ episode }) => episode.observer },
+
+  votes: { ...silence, aside: () => ballot, observer: () => -1 },
 
   opinions: {
     ...verdicts,
@@ -121,9 +136,10 @@ export const lenses = {
   messages: {
     node: () => ({}),
     call: () => true,
-    status({ episode: { calls, beats }, t }) {
-      const count = (list) => list.filter((e) => e.t <= t).length;
-      return `Between nodes: ${count(calls)}\nTo the monitor: ${count(beats)}`;
+    status({ episode: { calls, beats, run }, t }) {
+      if (t < calls[0].t) return '';
+      const count = (list) => list.filter((e) => e.t <= t && e.t > t - run.gossip).length;
+      return `In the last ${run.gossip} s: ${count(calls)} between nodes,\n${count(beats)} to the monitor`;
     },
     legend: () => ({}),
     rounds: true,

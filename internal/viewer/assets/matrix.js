@@ -126,7 +126,7 @@ export class Matrix {
     for (const i of chosen) {
       const place = order.indexOf(i);
       if (place < 0) continue;
-      c.strokeStyle = k.select;
+      c.strokeStyle = k.watch;
       c.lineWidth = 1.5;
       c.strokeRect(x(place), l.y + 0.75, l.cell, l.side - 1.5);
       c.strokeRect(l.x + 0.75, y(place), l.side - 1.5, l.cell);

@@ -1,4 +1,5 @@
 import { drawn, patchList, setAttribute, setAttributes, setText } from './dom.js';
+import { legible } from './legible.js';
 import { seats } from './seats.js';
 import { signs } from './signs.js';
 import { Dead, Paused } from './state.js';
@@ -7,6 +8,18 @@ const radius = 196; // of the ring, in the units of the picture's viewBox
 const monitorAt = [244, -232];
 const beatTravel = 0.5; // s for which a heartbeat is shown on its way to the monitor
 const fates = { [Dead]: 'dead', [Paused]: 'frozen' };
+
+// marks has the selectors of the signs that are parts of a node or a wall.
+const marks = {
+  down: '[data-fate]', failed: '[data-is="failed"]', pointed: '[data-pointed]', cut: '.wall:not([d=""])',
+  suspects: '[data-tag="suspects"]', suspected: '.level:not([d=""])', subject: '.node', knows: '.node', timer: '.node',
+};
+
+// level returns the lower part of a disc, filled up to a share of its height.
+function level(r, share) {
+  const y = r * (1 - 2 * Math.min(share, 0.999)), x = Math.sqrt(r * r - y * y);
+  return share > 0 ? `M${-x},${y}A${r},${r} 0 ${Number(share > 0.5)} 0 ${x},${y}z` : '';
+}
 
 // signOf returns the name of a message's sign, and of its call's outcome once it has arrived.
 export function signOf(episode, call, arrived) {
@@ -20,6 +33,7 @@ export function signOf(episode, call, arrived) {
 export class Picture {
   constructor(svg, pick) {
     this.pick = pick;
+    this.svg = legible(svg);
     this.mesh = drawn(svg, 'path', { class: 'mesh' });
     this.spokes = drawn(svg, 'path', { class: 'spokes' });
     this.beats = drawn(svg, 'g');
@@ -27,14 +41,29 @@ export class Picture {
     this.calls = drawn(svg, 'g');
     this.nodes = drawn(svg, 'g');
     this.monitor = drawn(svg, 'g', { class: 'monitor', transform: `translate(${monitorAt})` });
-    drawn(this.monitor, 'rect', { x: -48, y: -20, width: 96, height: 40, rx: 7 });
+    drawn(this.monitor, 'rect', { x: '-2.4em', y: '-1em', width: '4.8em', height: '2em', rx: 7 });
     drawn(this.monitor, 'text', {}, 'monitor');
+    this.listen(this.monitor, 'monitor');
   }
 
-  // draw shows a scene with these calls. `pointed` is the node that a cue is about. `picked` has the names of the
-  // predicted nodes while they can be picked. If `free` is true, nodes are buttons. If `still` is true, messages
-  // do not move.
-  draw(scene, lens, { calls, pointed, picked, free, still }) {
+  // shows reports whether the picture has a sign now.
+  shows(sign) { return Boolean(this.svg.querySelector(marks[sign] ?? `[data-sign="${sign}"]`)); }
+
+  // listen lets a click or a key pick a process, while it can be picked.
+  listen(g, name) {
+    g.onclick = () => { if (g.hasAttribute('tabindex')) this.pick(name); };
+    g.onkeydown = (e) => {
+      if (e.key !== ' ' && (e.key !== 'Enter' || g.getAttribute('role') !== 'button')) return;
+      e.preventDefault();
+      e.stopPropagation();
+      this.pick(name);
+    };
+  }
+
+  // draw shows a scene with these calls. `pointed` has the nodes that a cue is about. `picked` has the names of the
+  // predicted nodes while they can be picked. With a `tool`, nodes are buttons, and so is the monitor if the tool can
+  // cut it off. If `still` is true, messages do not move.
+  draw(scene, lens, { calls, pointed, picked, tool, still }) {
     const { state, episode, t } = scene;
     const { order, walls, shift, gap } = seats(state), scale = radius / (1 + gap / 2);
     this.size = Math.min(34, 400 / order.length);
@@ -47,7 +76,10 @@ export class Picture {
     this.walls = walls.map(({ to, at }) => ({ to, at: at * scale }));
     this.drawWalls(state);
     const monitored = episode.monitored && !lens.nodesOnly;
-    setAttribute(this.monitor, 'display', monitored ? null : 'none');
+    setAttributes(this.monitor, {
+      display: monitored ? null : 'none', role: tool === 'partition' ? 'button' : null,
+      tabindex: tool === 'partition' ? 0 : null,
+    });
     const heard = order.filter((i) => monitored && t - state.beatAt[i] < 1.1 * episode.run.heartbeat);
     setAttribute(this.spokes, 'd', heard.map((i) => `M${this.spots.get(i)}L${monitorAt}`).join(''));
     this.drawBeats(monitored && begun && !still ? episode.beats : [], t);
@@ -55,8 +87,8 @@ export class Picture {
     patchList(this.nodes, order, (i) => i, (i) => this.makeNode(state.name(i)), (g, i) => {
       this.drawNode(g, scene, i, lens.node(scene, i));
       setAttributes(g, {
-        'data-pointed': i === pointed ? '' : null, role: picked ? 'checkbox' : free ? 'button' : 'img',
-        tabindex: picked || free ? 0 : null, 'aria-checked': picked ? picked.includes(state.name(i)) : null,
+        'data-pointed': pointed.includes(i) ? '' : null, role: picked ? 'checkbox' : tool ? 'button' : 'img',
+        tabindex: picked || tool ? 0 : null, 'aria-checked': picked ? picked.includes(state.name(i)) : null,
       });
     });
   }
@@ -69,6 +101,7 @@ export class Picture {
     for (const link of state.oneWay) {
       const [from, to] = [link.from, link.to].map((name) => state.nodes.findIndex((n) => n.name === name));
       if (from >= 0 && to >= 0) lines.push(`M${this.way({ from, to }).join('L')}`);
+      else if (from >= 0) lines.push(`M${this.spots.get(from)}Q20,${monitorAt[1]} ${monitorAt}`);
     }
     setAttribute(this.wall, 'd', lines.join(''));
   }
@@ -78,41 +111,39 @@ export class Picture {
     drawn(g, 'circle', { class: 'halo' });
     drawn(g, 'circle', { class: 'arc', pathLength: 1, transform: 'rotate(-90)' });
     drawn(g, 'circle', { class: 'body' });
+    drawn(g, 'path', { class: 'level' });
     drawn(g, 'text', { class: 'number' }, name.replace('node', ''));
-    drawn(g, 'text', { class: 'note' });
-    drawn(g, 'text', { class: 'note' });
-    g.onclick = () => this.pick(name);
-    g.onkeydown = (e) => {
-      if (e.key !== ' ' && (e.key !== 'Enter' || g.getAttribute('role') !== 'button')) return;
-      e.preventDefault();
-      e.stopPropagation();
-      this.pick(name);
-    };
+    const remarks = drawn(g, 'g', { class: 'remarks' });
+    drawn(remarks, 'rect', { y: '-.7em', height: '1.4em', rx: '.7em' });
+    for (let k = 0; k < 3; k++) drawn(remarks, 'text', { class: 'note' });
+    this.listen(g, name);
     return g;
   }
 
-  drawNode(g, { episode, state }, i, { is = '', arc = 0, note = '' }) {
-    const [halo, ring, body, number, ...remarks] = g.children, [x, y] = this.spots.get(i), r = this.size;
+  drawNode(g, { episode, state }, i, { is = '', arc = 0, share = 0, tag = null, note = '' }) {
+    const [halo, ring, body, filled, number, remarks] = g.children, [x, y] = this.spots.get(i), r = this.size;
     const fate = fates[state.fate[i]], failed = episode.failed(state, i), look = failed ? 'failed' : is;
-    const texts = (fate ? [fate] : [failed && 'alive!', note]).filter(Boolean), suspects = is === 'suspects' && !fate;
+    const texts = (fate ? [fate] : [tag?.text, failed && 'alive!', note]).filter(Boolean);
     setAttributes(g, {
       transform: `translate(${x} ${y})`, 'data-is': look, 'data-fate': fate ?? null,
-      'data-suspects': suspects ? '' : null,
-      'aria-label': [state.name(i), ['failed', 'suspects', 'knows'].includes(look) && look, ...texts]
-        .filter(Boolean).join(', '),
+      'data-tag': tag && !fate ? tag.kind : null,
+      'aria-label': [state.name(i), ['failed', 'knows'].includes(look) ? look : share > 0 && 'suspected',
+        ...texts.map((text) => text === tag?.text && tag.said || text)].filter(Boolean).join(', '),
     });
     setAttribute(halo, 'r', r * 1.6);
-    const share = failed ? Number(suspects) : arc;
-    setAttributes(ring, { r: r * 1.2, 'stroke-width': r * 0.2, 'stroke-dasharray': `${share} 1` });
+    setAttributes(ring, { r: r * 1.2, 'stroke-width': r * 0.2, 'stroke-dasharray': `${failed ? 0 : arc} 1` });
     setAttribute(body, 'r', r);
+    setAttribute(filled, 'd', level(r - 1, failed ? 0 : share));
     setAttribute(number, 'font-size', r * 0.9);
     // Long remarks have no room beside a small ring.
     const beside = texts.every((text) => text.length <= 6) || state.n > 12, up = y < -1 ? -1 : 1;
-    const out = (r * 1.45 + 14) / Math.hypot(x, y);
-    remarks.forEach((remark, k) => {
-      const [left, top] = beside ? [x * out * 1.3, y * out] : [0, up * (r + 20)];
-      setAttributes(remark, { x: left, y: top + up * 19 * k });
-      setText(remark, texts[k] ?? '');
+    const out = (r * 1.35 + 14) / Math.hypot(x, y), [pill, ...lines] = remarks.children;
+    setAttribute(remarks, 'transform', `translate(${beside ? [x * out * 1.3, y * out] : [0, up * (r + 22)]})`);
+    const width = 0.58 * (tag?.text.length ?? 0) + 1;
+    setAttributes(pill, { x: `${-width / 2}em`, width: `${width}em` });
+    lines.forEach((line, k) => {
+      setAttribute(line, 'y', `${up * 1.3 * k}em`);
+      setText(line, texts[k] ?? '');
     });
   }
 

@@ -1,6 +1,7 @@
 // The functions here draw the measured answers of a lesson. A measure's name ends with its unit, if it
 // has one: "time to the verdict, s".
 import { drawn, make } from './dom.js';
+import { legible } from './legible.js';
 import { tick } from './timeline.js';
 import { capital } from './words.js';
 
@@ -21,7 +22,8 @@ function scale(most) {
 function figure(caption, width, height) {
   const root = make('figure', 'chart');
   root.append(make('figcaption', '', caption));
-  return [root, drawn(root, 'svg', { viewBox: `0 0 ${width} ${height}`, role: 'img', 'aria-label': caption })];
+  const svg = drawn(root, 'svg', { viewBox: `0 0 ${width} ${height}`, role: 'img', 'aria-label': caption });
+  return [root, legible(svg)];
 }
 
 // strip shows the values of many runs as dots on one axis, and the predicted number if there is one.

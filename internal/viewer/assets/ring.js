@@ -97,7 +97,7 @@ export class Ring {
   // drawWalls draws a line where a partition separates nodes.
   drawWalls(c, k, l) {
     const outer = l.radius + (l.bars ? l.bar : l.dot) + 16;
-    c.strokeStyle = k.failed;
+    c.strokeStyle = k.soft;
     c.lineWidth = Math.max(3, k.letter / 5);
     c.setLineDash([k.letter * 0.8, k.letter * 0.5]);
     for (const { to: [x, y], from } of l.walls) {
@@ -158,7 +158,7 @@ export class Ring {
       c.arc(x, y, r + 5, 0, turn);
       c.stroke();
       if (left > 0) {
-        c.strokeStyle = left < 0.5 ? k.suspect : k.alive;
+        c.strokeStyle = left < 0.5 ? k.ink : k.alive;
         c.beginPath();
         c.arc(x, y, r + 5, -Math.PI / 2, -Math.PI / 2 + turn * left);
         c.stroke();
@@ -187,7 +187,7 @@ export class Ring {
     }
     c.lineWidth = width;
     for (const [path, colour] of [
-      [track, k.line], [filled, k.suspect], [failed, k.failed], [left, k.alive], [late, k.suspect], [dead, k.ink],
+      [track, k.line], [filled, k.suspect], [failed, k.failed], [left, k.alive], [late, k.ink], [dead, k.ink],
     ]) {
       c.strokeStyle = colour;
       c.stroke(path);
@@ -222,7 +222,7 @@ export class Ring {
   }
 
   drawChosen(c, k, l, p, fixed) {
-    c.strokeStyle = k.select;
+    c.strokeStyle = k.watch;
     c.lineWidth = fixed ? 2.5 : 1.5;
     c.beginPath();
     if (l.bars) {

@@ -111,7 +111,7 @@ function readTerm(words, names) {
     return term;
   }
   const term = chain(0);
-  if (words.length) throw unexpected(words[0] === ',' ? 'a decimal point, as in 2.5' : 'an operator, such as > or *');
+  if (words.length) throw unexpected('an operator, such as > or *');
   return term;
 }
 
@@ -135,12 +135,16 @@ export function readRule(text) {
   let rule;
   for (const [i, line] of text.toLowerCase().split('\n').entries()) {
     const words = (line.replace(/(#|\/\/).*/, '').replace(/;\s*$/, '')
-      .match(/\d*\.?\d+|\w+|[<>]=|&&|\|\||\S/g) || [])
+      .match(/\d+,\d+(?![\d.])|\d*\.?\d+|\w+|[<>]=|&&|\|\||\S/g) || [])
       .map((word) => Object.keys(spellings).includes(word) ? spellings[word] : word);
     if (!words.length) continue;
     try {
       if (words.some((word) => ['while', 'for', 'do'].includes(word))) {
         throw new Error('a loop might never end: want arithmetic, which the page repeats for each moment');
+      }
+      const [, whole, part] = words.map((word) => /^(\d+),(\d+)$/.exec(word)).find(Boolean) || [];
+      if (whole) {
+        throw new Error(`is “${whole},${part}” one number or two? Write “${whole}.${part}” or “${whole}, ${part}”`);
       }
       if (rule) throw new Error('the condition has come already: want it in the last line');
       if (words[1] === '=' && /^[a-z]/.test(words[0])) names.set(words[0], readTerm(words.slice(2), names));

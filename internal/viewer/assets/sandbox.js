@@ -1,31 +1,93 @@
 // @ts-check
+import { Dead, Paused } from './state.js';
 
-const ahead = 60;    // s that are simulated beyond the present
+const ahead = 60;    // s that are simulated beyond the last act
 const longest = 600; // s after which the cluster begins anew
+const calm = 1;      // s before the first act
+
+/**
+ * after returns the time of an act that is asked for at time t.
+ * @param {number} t
+ */
+const after = (t) => Math.floor(10 * Math.max(t, calm) + 1) / 10;
+
+// tools has the script's word for each thing that a click can do to a node.
+export const tools = { 'kills it': 'kill', 'freezes it': 'pause', 'cuts it off': 'partition' };
 
 // Sandbox is a cluster to play with. It writes each act into a script. A simulation repeats exactly, so the run of
-// the longer script has the same past.
+// the longer script has the same past. Times count from the script's calm.
 export class Sandbox {
-  /** @param {string} script The sandbox has the cluster of this script. */
-  constructor(script) {
+  /**
+   * @param {{script: string, play?: string}} variant The sandbox has the cluster of the script, and begins with the
+   *   lines of play.
+   */
+  constructor({ script, play = '' }) {
     const [cluster, count] = /^cluster (\d+).*/m.exec(script) || ['', ''];
-    this.lines = [cluster, 'sleep 30s', `allow dead node1..node${count}`, 'calm 1s'];
-    this.written = 1; // s that the lines take, from the calm on
-    this.end = ahead;
+    this.head = [cluster, 'sleep 30s', `allow dead node1..node${count}`, `calm ${calm}s`];
+    /** @type {{t: number, line: string}[]} */
+    this.acts = [];
+    let t = calm;
+    for (const line of play.split('\n').filter(Boolean)) {
+      const [, seconds] = /^sleep ([\d.]+)s\b/.exec(line) || [];
+      if (seconds) t += Number(seconds); else this.acts.push({ t, line });
+    }
+    this.end = t + ahead;
+    /** Lines that break links, and must be repeated after each heal. */
+    this.lasting = this.acts.map(({ line }) => line).filter((line) => /\b(loss|cut) /.test(line));
   }
 
-  get script() { return [...this.lines, `sleep ${(this.end - this.written).toFixed(1)}s`, ''].join('\n'); }
+  get script() {
+    let now = calm;
+    const lines = [...this.acts, { t: this.end, line: '' }].flatMap(({ t, line }) => {
+      const wait = (t - now).toFixed(1);
+      now = t;
+      return Number(wait) > 0 ? [`sleep ${wait}s`, line] : [line];
+    });
+    return [...this.head, ...lines].join('\n');
+  }
 
   /**
-   * act adds a line to the script. Times count from the calm.
+   * click uses a tool on a node or on the monitor. A dead or frozen node runs again, whatever the tool is.
+   * @param {import('./episode.js').Episode} episode the run of the script so far
    * @param {number} t
-   * @param {string} line
+   * @param {string} name
+   * @param {string} tool
    */
-  act(t, line) {
-    const wait = Math.max(0.1, Math.ceil(10 * (t - this.written)) / 10);
-    this.lines.push(`sleep ${wait.toFixed(1)}s`, line);
-    this.written += wait;
-    this.end = this.written + ahead;
+  click({ history, from }, t, name, tool) {
+    const state = history.at(from + after(t) + 0.01); // an earlier click may be due at the same time
+    /** @type {string[]} */
+    const names = state.nodes.map((/** @type {{name: string}} */ node) => node.name);
+    const fate = state.fate[names.indexOf(name)];
+    const word = fate === Dead ? 'restart' : fate === Paused ? 'resume' : tool;
+    if (word !== 'partition') {
+      this.act(t, [`${word} ${name}`], name);
+      return;
+    }
+    const sides = [...state.side, state.monitorSide];
+    const group = [...names, 'monitor'].filter((other, i) => Boolean(sides[i]) !== (other === name));
+    this.act(t, ['heal', ...this.lasting, ...group.length ? [`partition ${group.join(',')}`] : []], 'heal');
+  }
+
+  /**
+   * mend ends all cuts. A loss goes on, because a control of the lesson sets it.
+   * @param {number} t
+   */
+  mend(t) {
+    this.lasting = this.lasting.filter((line) => line.includes('loss '));
+    this.act(t, ['heal', ...this.lasting], 'heal');
+  }
+
+  /**
+   * act adds lines to the script, just after a time. It drops the lesson's later acts that have a word.
+   * @param {number} t
+   * @param {string[]} lines
+   * @param {string} word
+   */
+  act(t, lines, word) {
+    const at = after(t);
+    this.acts = this.acts.filter((a) => a.t <= at || !a.line.split(' ').includes(word))
+      .concat(lines.map((line) => ({ t: at, line }))).sort((a, b) => a.t - b.t);
+    this.end = this.acts[this.acts.length - 1].t + ahead;
   }
 
   // extend makes the script longer. It returns false if it is long enough to slow the page down.

@@ -8,26 +8,44 @@ import { mean, remembered } from './phi.js';
  * @typedef {Span & {gaps: number[], died?: number}} Silence It lasts from one arrival to the next.
  * @typedef {{mistakes: Span[], found: Span[], missed: number, time: number}} Score
  *   found has the suspicions of dead nodes, and time is the mean from a death to its suspicion.
+ * @typedef {{mistakes: number, missed: number, time: number}} Total
  */
 
 export const inTime = 10; // s within which a death must be found
 const step = 0.05;        // s between two questions to a rule
 const learning = 20;      // number of first gaps, which are not judged
+const alike = 0.1;        // s by which a time must be shorter to count as quicker
 
-/** @param {string} fault lines for the start @param {string} life lines for the time between deaths */
-const script = (fault, life) => [
-  'cluster 2 rr gossip=1s heartbeat=1s fail=30s', 'await settled', fault, 'calm 1s', life,
-  ...['0.2s', '0.5s', '0.8s'].flatMap((phase) => [life, `sleep ${phase}`, 'kill node2', 'sleep 14s', 'restart node2']),
+/**
+ * script returns a script in which node2 sends a heartbeat each second, and dies after each of its lives.
+ * @param {string[]} lives lines for the time before each death
+ */
+const script = (...lives) => [
+  'cluster 2 rr gossip=1s heartbeat=1s fail=30s', 'await settled', 'calm 1s', lives[0],
+  ...lives.flatMap((life, i) => [life, `sleep 0.${2 + 3 * i}s`, 'kill node2', 'sleep 14s', 'restart node2']),
   'sleep 8s', '',
 ].join('\n');
 
-// networks has the scripts that record how node1 hears node2, which sends once a second and dies three times.
-export const networks = {
-  Calm: script('network peers delay 30% 200ms', 'sleep 40s'),
-  Lossy: script('loss 25%', 'sleep 40s'),
-  Stuttering: script('', [[7, 3], [9, 4], [6, 2], [5, 4]]
-    .map(([runs, stands]) => `sleep ${runs}s\ncut node2 node1\nsleep ${stands}s\nheal`).join('\n') + '\nsleep 2s'),
-};
+/** @param {number[]} halts for how many seconds node2 stands still, each time after some seconds of work */
+const stutter = (...halts) =>
+  `${halts.map((halt) => `sleep 5s\npause node2\nsleep ${halt}s\nresume node2`).join('\n')}\nsleep 2s`;
+
+const calm = 'network peers delay 30% 200ms\nsleep 40s';
+const lossy = 'loss 25%\nsleep 40s';
+
+// networks has the scripts that record how node1 hears node2.
+export const networks = [
+  { name: 'Calm', about: 'some heartbeats are a little late', script: script(calm, calm, calm) },
+  { name: 'Lossy', about: 'one message in four is lost', script: script(lossy, lossy, lossy) },
+  {
+    name: 'Stuttering', about: 'the sender often halts for 2 to 4 s',
+    script: script(stutter(3.9, 2.2, 3.3, 2.7, 3.6), stutter(3.1, 4.1, 2.4, 3.7, 2.9), stutter(3.4, 2.1, 4, 2.6, 3.8)),
+  },
+  {
+    name: 'Changing', about: 'calm, then ever longer halts, then calm again',
+    script: script('sleep 25s', stutter(1, 1.8, 2.5, 3.1, 3.6, 4, 4.4, 4.7, 5, 5.2, 4.8, 5.1), 'sleep 75s'),
+  },
+];
 
 /**
  * silences returns the silences in the run of a network's script.
@@ -61,7 +79,7 @@ export function score(rule, recorded) {
   const times = [];
   let missed = 0;
   for (const { from, to, gaps, died } of recorded) {
-    let steps = 0;
+    let steps = 1; // a rule may divide by the silence
     while (from + steps * step < to && !rule(steps * step, gaps)) steps++;
     const at = Math.min(to, from + steps * step), lived = died === undefined ? to : died;
     if (at < lived) mistakes.push({ from: at, to: lived });
@@ -74,10 +92,25 @@ export function score(rule, recorded) {
 }
 
 /**
- * beats reports whether a score has at most half of the mistakes of another one. If neither has
- * any, the sooner one wins.
- * @param {Score} a
- * @param {Score} b
+ * total adds the scores of all networks up. Each network has the same number of deaths.
+ * @param {Score[]} scores
+ * @returns {Total}
  */
-export const beats = (a, b) => a.missed === 0 &&
-  a.mistakes.length <= b.mistakes.length / 2 && (b.mistakes.length > 0 || a.time < b.time - step);
+export const total = (scores) => ({
+  mistakes: scores.flatMap((s) => s.mistakes).length, missed: scores.reduce((sum, s) => sum + s.missed, 0),
+  time: mean(scores.map((s) => s.time)),
+});
+
+// limits has all timeouts that differ in their effect, because a rule is asked only once in each step.
+export const limits = Array.from({ length: Math.round((inTime + 1) / step) }, (_, i) => i * step);
+
+/**
+ * rivalOf returns the index of the timeout that a rule has to beat: the one with the fewest mistakes among those
+ * that are as quick as the rule. The rule wins if it makes fewer mistakes, and finds each death in time.
+ * @param {Total} own
+ * @param {Total[]} timeouts from the shortest to the longest
+ */
+export function rivalOf(own, timeouts) {
+  const { mistakes } = timeouts.filter((t, i) => i === 0 || t.time <= own.time + alike).slice(-1)[0];
+  return timeouts.findIndex((t) => t.mistakes <= mistakes);
+}

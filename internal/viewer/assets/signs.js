@@ -1,6 +1,6 @@
 // @ts-check
-// The picture and its legend use the same signs. Each colour has one meaning: blue is a message or its news, orange
-// a suspicion at the node that holds it, red a verdict, purple the watched node, and grey or black a fault.
+// The picture and its legend use the same signs. Each colour has one meaning, as in the lab: blue is a message or its
+// news, orange fills or names a suspected node, red is a verdict, purple the watched node, and grey or black a fault.
 import { drawn, make } from './dom.js';
 
 const dot = 'M-7,0a7,7 0 1 0 14,0a7,7 0 1 0 -14,0';
@@ -23,11 +23,13 @@ export const signs = {
   cut: ['M-9,0H9', 'cut'],
   timer: ['M0,-8A8,8 0 1 1 -8,0', 'timer'],
   subject: [disc, 'watched node'],
-  suspects: [disc, 'has a suspicion'],
+  suspects: ['M-6,-5h12a5,5 0 0 1 0,10h-12a5,5 0 0 1 0,-10z', '“6?”: suspects node6'],
+  suspected: ['M-9,0a9,9 0 1 0 18,0z', 'how many suspect it'],
   knows: [disc, 'has the news'],
   down: [disc, 'dead or frozen'],
   failed: [disc, 'declared failed'],
   pointed: [disc, 'meant by the caption'],
+  mistake: [square, 'mistake'],
 };
 
 /**

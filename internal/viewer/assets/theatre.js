@@ -9,7 +9,7 @@ import { tenths } from './words.js';
 const motion = matchMedia('(prefers-reduced-motion: reduce)');
 const longestStretch = 8; // s of the viewer's time from one cue to the next
 const fastest = 8;        // above this speed timers only flicker
-const readingTime = (text) => 1.5 + text.length / 20;
+const readingTime = ({ text, rest }) => rest ?? 1.5 + text.length / 20;
 const since = {
   kill: 'the death', pause: 'the freeze', partition: 'the cut', restart: 'the restart', resume: 'waking up',
   heal: 'the repair', cut: 'the cut',
@@ -24,6 +24,8 @@ export class Theatre {
     this.picture = new Picture(at('picture'), pick);
     this.holds = false; // the run stops at the next cue, and waits for the presenter
     this.picked = null; // names of the predicted nodes, while they can be picked
+    this.tool = null;   // the script's word for a click on a node, while the student plays with the cluster
+    this.brief = false; // the legend below the picture has only the signs that are in it now
     at('toggle').onclick = () => this.toggle();
     at('cue-before').onclick = () => this.back();
     at('cue-after').onclick = () => this.forth();
@@ -49,8 +51,10 @@ export class Theatre {
     const aside = lens.aside?.(episode);
     this.aside = aside ? aside(this.at('aside')) : null;
     setHidden(this.at('aside'), !aside);
-    this.at('signs').replaceChildren(...Object.entries(this.legend())
-      .map(([name, meaning]) => legendEntry(name, meaning || undefined)));
+    const legend = Object.entries(this.legend());
+    for (const part of ['signs', 'key']) {
+      this.at(part).replaceChildren(...legend.map(([name, meaning]) => legendEntry(name, meaning || undefined)));
+    }
     this.at('marks').replaceChildren(...episode.cues.map(({ t }) => {
       const mark = make('i');
       mark.style.left = `${100 * (t - episode.from) / this.length}%`;
@@ -66,7 +70,7 @@ export class Theatre {
       ...this.calls.flatMap((c) => [signOf(episode, c, false), signOf(episode, c, true)]).sort(),
       episode.monitored && !lens.nodesOnly && 'beat', acted('partition', 'cut') && 'cut',
       acted('kill', 'pause') && 'down', episode.verdicts(true).length && 'failed',
-      episode.cues.some((c) => c.node >= 0) && 'pointed',
+      episode.cues.some((c) => c.nodes.length) && 'pointed',
     ];
     return { ...Object.fromEntries(names.filter(Boolean).map((name) => [name, ''])), ...lens.legend(episode) };
   }
@@ -82,7 +86,7 @@ export class Theatre {
     if (!this.episode) return;
     const { from, to, cues } = this.episode;
     if (this.t >= to) this.seek(from);
-    if (this.t === from && cues[0]?.t === from) this.rest = readingTime(cues[0].text);
+    if (this.t === from && cues[0]?.t === from) this.rest = readingTime(cues[0]);
     this.playing = !this.playing;
     this.holds = false;
     this.draw();
@@ -129,7 +133,7 @@ export class Theatre {
     const next = cues.find((c) => c.t > this.t), goal = next?.t ?? to;
     this.t = Math.min(goal, advance(this.calls, this.t, elapsed, this.pace(goal)));
     if (this.t === next?.t && this.holds) this.playing = false;
-    else if (this.t === next?.t) this.rest = readingTime(next.text);
+    else if (this.t === next?.t) this.rest = readingTime(next);
     this.draw();
   }
 
@@ -148,11 +152,13 @@ export class Theatre {
 
   draw() {
     if (!this.episode) return;
-    const { episode, t, at, cue, lens, picked } = this;
+    const { episode, t, at, cue, lens, picked, tool } = this;
     const scene = { episode, t, state: episode.history.at(t) }, now = cue && t - cue.t < 0.5;
-    this.picture.draw(scene, lens, {
-      calls: this.calls, pointed: now ? cue.node : -1, picked, free: lens === lenses.free, still: motion.matches,
-    });
+    const pointed = now && t > episode.from ? cue.nodes : [];
+    this.picture.draw(scene, lens, { calls: this.calls, pointed, picked, tool, still: motion.matches });
+    for (const entry of at('signs').children) {
+      setHidden(entry, this.brief && !this.picture.shows(entry.querySelector('path').dataset.sign));
+    }
     this.aside?.(scene, lens.observer(scene));
     const [clock, of] = this.clock();
     setText(at('clock'), clock);

@@ -158,7 +158,7 @@ export class Timeline {
     const lane = history.chronicle.lanes[row.node];
     const middle = y + row.lane / 2, bottom = y + row.lane - 2, tall = row.lane - 5;
     c.textAlign = 'right';
-    c.fillStyle = chosen.includes(row.node) ? k.select : row.deaths.length ? k.ink : k.soft;
+    c.fillStyle = chosen.includes(row.node) ? k.watch : row.deaths.length ? k.ink : k.soft;
     c.font = `${chosen.includes(row.node) || row.deaths.length ? '600 ' : ''}${this.letter}px ${k.font}`;
     c.fillText(state.name(row.node), l.x - 7, middle, l.x - 8);
     c.fillStyle = k.line;

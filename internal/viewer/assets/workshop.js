@@ -1,21 +1,25 @@
 // @ts-check
 import { drawn, make, setAttribute, setText } from './dom.js';
+import { legible } from './legible.js';
 import { phiOf } from './phi.js';
 import { readRule } from './rule.js';
-import { beats, inTime, networks, score, silences } from './score.js';
+import { inTime, limits, networks, rivalOf, score, silences, total } from './score.js';
 import { legendEntry } from './signs.js';
-import { counted } from './words.js';
+import { counted, setting } from './words.js';
 
 /**
  * @typedef {import('./score.js').Score} Score
- * @typedef {{name: string, recorded: import('./score.js').Silence[], rival: Score, curves: Score[][]}} Network
+ * @typedef {import('./score.js').Total} Total
+ * @typedef {import('./score.js').Silence} Silence
  */
 
-const fixed = 3.5; // s of the timeout that the student has to beat
+const firstRule = 'silence > 3';
+const thresholds = [0.5, 1, 2, 3, 4, 5, 6, 8, 10]; // of phi, with a point on its curve each
+const phiFail = 3.5;                               // s of T_fail, with which phi begins to learn
+const mostMistakes = 60;                           // that the chart has room for
 
-// The curves have a point for each of these timeouts, and for each of these thresholds of phi.
-const limits = [1.1, 1.5, 2.1, 2.5, 3.1, fixed, 4.1, 5.1, 6.1, 8.1];
-const thresholds = [0.5, 1, 2, 3, 5, 8, 12, 16];
+const aboutPhi = 'Phi learns too, and yet stays near the timeouts. It gains time on the calm network, and loses ' +
+  'it on the others: it expects a bell curve, but their gaps are mostly 1 s, and a few are very long.';
 
 /** @param {unknown} e */
 const messageOf = (e) => e instanceof Error ? e.message : String(e);
@@ -27,7 +31,7 @@ const timeout = (limit) => (silence) => silence > limit;
 function accrued(threshold) {
   const known = new WeakMap();
   return (silence, gaps) => {
-    if (!known.has(gaps)) known.set(gaps, phiOf(gaps, fixed));
+    if (!known.has(gaps)) known.set(gaps, phiOf(gaps, phiFail));
     return known.get(gaps)(silence) >= threshold;
   };
 }
@@ -37,36 +41,44 @@ export class Workshop {
   /**
    * @param {(part: string) => any} at returns a part of the course's page
    * @param {(script: string) => Promise<import('./flights.js').Event[]>} simulate
+   * @param {unknown} text the rule that the browser has kept, if any
    * @param {() => void} changed is called when the student has changed the rule
    */
-  constructor(at, simulate, changed) {
+  constructor(at, simulate, text, changed) {
     this.at = at;
     this.simulate = simulate;
-    /** @type {Network[]} */
-    this.networks = [];
+    /** @type {Silence[][]} for each network */
+    this.recorded = [];
+    /** @type {Total[]} */
+    this.timeouts = [];
+    /** @type {Total[]} */
+    this.phis = [];
     this.turn = 0;
-    this.text = 'silence > 3 * mean(gaps)';
+    this.text = text;
     at('rule').oninput = () => { this.judge(); changed(); };
   }
 
-  /** @returns {string} */
+  /** @returns {any} */
   get text() { return this.at('rule').value; }
 
-  set text(text) { this.at('rule').value = text; }
+  set text(text) { this.at('rule').value = typeof text === 'string' ? text : firstRule; }
+
+  /** @param {import('./score.js').Rule} rule */
+  play(rule) { return this.recorded.map((network) => score(rule, network)); }
 
   // open records the networks that are still missing, and scores the rule.
   async open() {
     const turn = ++this.turn;
-    this.say('The three networks are being recorded …', '');
+    this.say('The networks are being recorded …', '');
     try {
-      for (const [name, script] of Object.entries(networks).slice(this.networks.length)) {
+      for (const { script } of networks.slice(this.recorded.length)) {
         const recorded = silences(await this.simulate(script));
         if (turn !== this.turn) return;
-        const curves = [limits.map(timeout), thresholds.map(accrued)];
-        this.networks.push({
-          name, recorded, rival: score(timeout(fixed), recorded),
-          curves: curves.map((rules) => rules.map((rule) => score(rule, recorded))),
-        });
+        this.recorded.push(recorded);
+      }
+      if (!this.timeouts.length) {
+        this.timeouts = limits.map((limit) => total(this.play(timeout(limit))));
+        this.phis = thresholds.map((threshold) => total(this.play(accrued(threshold))));
       }
       this.judge();
     } catch (e) {
@@ -75,13 +87,18 @@ export class Workshop {
   }
 
   judge() {
-    if (this.networks.length < Object.keys(networks).length) return;
+    if (!this.timeouts.length) return;
     try {
-      const rule = readRule(this.text), scores = this.networks.map((n) => score(rule, n.recorded));
-      const won = this.networks.filter((n, i) => beats(scores[i], n.rival)).length, all = won === scores.length;
-      this.at('scores').replaceChildren(...this.networks.map((n, i) => result(n, scores[i])), legend());
-      if (all) this.say('✓ Your rule beats the fixed timeout on all three.', 'won');
-      else this.say(`Your rule wins on ${won} of 3.`, '');
+      const scores = this.play(readRule(this.text)), own = total(scores), best = rivalOf(own, this.timeouts);
+      const rival = this.timeouts[best], rivals = this.play(timeout(limits[best]));
+      this.at('scores').replaceChildren(
+        ...networks.map((network, i) => result(network, this.recorded[i], { you: scores[i], timeout: rivals[i] })),
+        legend(), tradeOff(this.timeouts, this.phis, own), make('p', 'small', aboutPhi));
+      const both = `${counted(own.mistakes, 'mistake')}, and ${own.time.toFixed(1)} s to find a death. ` +
+        `The best timeout that is as quick (${setting(limits[best])}) makes ${rival.mistakes}.`;
+      if (own.missed) this.say(`Not yet: ${counted(own.missed, 'death')} not found within ${inTime} s.`, '');
+      else if (own.mistakes < rival.mistakes) this.say(`✓ You win: ${both}`, 'won');
+      else this.say(`Not yet: ${both}`, '');
     } catch (e) {
       this.say(`${messageOf(e)}.`, 'error');
     }
@@ -94,64 +111,73 @@ export class Workshop {
   }
 }
 
+/** @param {Total} t */
+const said = ({ mistakes, missed, time }) =>
+  `${counted(mistakes, 'mistake')}, ${missed ? 'too late' : `${time.toFixed(1)}\u00a0s`}`;
+
 function legend() {
   const list = make('ul', 'legend');
   list.append(
-    legendEntry('beat', 'heartbeat arrives'), legendEntry('down', 'the node is dead'),
-    legendEntry('suspects', 'mistake'), legendEntry('failed', 'death found'),
-    make('li', 'key line0', 'all timeouts'), make('li', 'key line2', 'phi'),
-  );
+    legendEntry('beat', 'heartbeat'), legendEntry('down', 'dead'), legendEntry('mistake'),
+    legendEntry('failed', 'death found'));
   return list;
 }
 
 /**
- * result shows how a rule has done on a network.
- * @param {Network} network
- * @param {Score} own
+ * result shows the heartbeats on a network, and below them a lane for each rule.
+ * @param {{name: string, about: string}} network
+ * @param {Silence[]} recorded
+ * @param {Record<string, Score>} scores by the names of the rules
  */
-function result(network, own) {
-  const root = make('div', 'score'), line = make('p'), won = beats(own, network.rival);
-  const said = (/** @type {Score} */ s) => `${counted(s.mistakes.length, 'mistake')}, ` +
-    (s.missed ? `${counted(s.missed, 'death')} not found in ${inTime} s` : `found in ${s.time.toFixed(1)} s`);
-  line.append(make('b', '', `${network.name}: ${won ? '✓ you win' : 'not yet'}. `),
-    `You: ${said(own)}. Timeout of ${fixed} s: ${said(network.rival)}.`);
-  root.append(line);
-  timeline(drawn(root, 'svg', { viewBox: '0 0 480 130', role: 'img', 'aria-label': 'Timeline' }), network, own);
-  tradeOff(drawn(root, 'svg', { viewBox: '0 0 240 130', role: 'img', 'aria-label': 'Mistakes by time' }), network, own);
+function result({ name, about }, recorded, scores) {
+  const root = make('div', 'score'), title = make('p');
+  const start = recorded[0].from, length = recorded[recorded.length - 1].to - start;
+  title.append(make('b', '', `${name}: `), about);
+  root.append(title);
+  /** @type {(svg: Element, kind: string, spans: import('./score.js').Span[]) => void} */
+  const bars = (svg, kind, spans) => spans.forEach(({ from, to }) =>
+    drawn(svg, 'rect', { class: kind, x: from, width: Math.max(length / 200, to - from), height: 1 }));
+  /** @type {(label: string, outcome: string) => Element} */
+  const lane = (label, outcome) => {
+    const svg = drawn(null, 'svg', { viewBox: `${start} 0 ${length} 1`, preserveAspectRatio: 'none' });
+    bars(svg, 'dead', recorded.flatMap(({ died, to }) => died === undefined ? [] : [{ from: died, to }]));
+    root.append(make('span', '', label), svg, make('span', '', outcome));
+    return svg;
+  };
+  drawn(lane('', ''), 'path', { class: 'arrivals', d: recorded.map((s) => `M${s.from},0v1`).join('') });
+  for (const [label, own] of Object.entries(scores)) {
+    const svg = lane(label, said(total([own])));
+    bars(svg, 'mistake', own.mistakes);
+    bars(svg, 'found', own.found);
+  }
   return root;
 }
 
-/** @param {Element} svg @param {Network} network @param {Score} own */
-function timeline(svg, { recorded, rival }, own) {
-  const start = recorded[0].from, length = recorded[recorded.length - 1].to - start;
-  const x = (/** @type {number} */ t) => 58 + 418 * (t - start) / length;
-  /** @type {(kind: string, spans: import('./score.js').Span[], y: number, height: number) => void} */
-  const bars = (kind, spans, y, height) => spans.forEach(({ from, to }) =>
-    drawn(svg, 'rect', { class: kind, x: x(from), y, width: Math.max(2, x(to) - x(from)), height }));
-  bars('dead', recorded.flatMap(({ died, to }) => died === undefined ? [] : [{ from: died, to }]), 6, 100);
-  drawn(svg, 'path', { class: 'arrivals', d: recorded.map((s) => `M${x(s.from)},12v22`).join('') });
-  ['arrivals', 'you', 'timeout'].forEach((name, lane) => drawn(svg, 'text', { x: 27, y: 23 + 33 * lane }, name));
-  [own, rival].forEach(({ mistakes, found }, lane) => {
-    bars('mistake', mistakes, 45 + 33 * lane, 22);
-    bars('found', found, 45 + 33 * lane, 22);
-  });
-  for (let s = 0; s < length - 8; s += 60) drawn(svg, 'text', { x: x(start + s), y: 119 }, `${s} s`);
-}
-
-/** @param {Element} svg @param {Network} network @param {Score} own */
-function tradeOff(svg, { curves }, own) {
-  const most = Math.max(4, ...[own, ...curves.flat()].map((s) => s.mistakes.length));
-  const x = (/** @type {number} */ time) => 34 + 196 * Math.min(1, time / inTime);
-  const spot = (/** @type {Score} */ s) => [x(s.time), 96 - 76 * s.mistakes.length / most];
-  drawn(svg, 'path', { class: 'grid', d: 'M34,16V96H230' });
-  for (const time of [0, inTime / 2, inTime]) drawn(svg, 'text', { x: x(time), y: 108 }, String(time));
-  drawn(svg, 'text', { x: 132, y: 122 }, 'time to find a death, s');
-  drawn(svg, 'text', { x: 34, y: 7 }, 'mistakes');
-  drawn(svg, 'text', { x: 18, y: 22 }, String(most));
-  drawn(svg, 'text', { x: 18, y: 96 }, '0');
-  curves.forEach((scores, i) =>
-    drawn(svg, 'path', { class: `line line${2 * i}`, d: `M${scores.map(spot).join('L')}` }));
-  const [cx, cy] = spot(own);
+/**
+ * tradeOff shows mistakes over time, for all networks together.
+ * @param {Total[]} timeouts
+ * @param {Total[]} phis
+ * @param {Total} own
+ */
+function tradeOff(timeouts, phis, own) {
+  const root = make('figure', 'chart trade'), caption = make('figcaption', '', 'Mistakes on all four');
+  caption.append(make('span', 'key line0', 'all timeouts'), make('span', 'key line2', 'phi'));
+  root.append(caption);
+  const svg = legible(drawn(root, 'svg', { viewBox: '0 0 480 200', role: 'img', 'aria-label': 'Mistakes by time' }));
+  const x = (/** @type {number} */ time) => 36 + 430 * Math.min(1, time / inTime);
+  const y = (/** @type {number} */ mistakes) => 152 - 140 * Math.min(1, mistakes / mostMistakes);
+  const spots = (/** @type {Total[]} */ all) => all.map((t) => [x(t.time), y(t.mistakes)]);
+  const steps = spots(timeouts).map(([left, top]) => `H${left}V${top}`).join('');
+  drawn(svg, 'path', { class: 'winning', d: `M${x(0)},${y(0)}V${y(mostMistakes)}${steps}V${y(0)}z` });
+  drawn(svg, 'text', { x: x(1.5), y: y(9) }, 'rules win here');
+  drawn(svg, 'path', { class: 'grid', d: `M${x(0)},${y(mostMistakes)}V${y(0)}H${x(inTime)}` });
+  for (let time = 0; time <= inTime; time += 2) drawn(svg, 'text', { x: x(time), y: 167 }, String(time));
+  for (let n = 0; n <= mostMistakes; n += 20) drawn(svg, 'text', { x: 16, y: y(n) }, String(n));
+  drawn(svg, 'text', { x: x(inTime / 2), y: 188 }, 'mean time to find a death, s');
+  drawn(svg, 'path', { class: 'line line0', d: `M${x(0)},${y(mostMistakes)}${steps}` });
+  drawn(svg, 'path', { class: 'line line2', d: `M${spots(phis).join('L')}` });
+  const [[cx, cy]] = spots([own]);
   drawn(svg, 'circle', { class: 'yours', cx, cy, r: 5 });
-  drawn(svg, 'text', { class: 'value', x: Math.min(226, cx + 18), y: cy - 10 }, 'you');
+  drawn(svg, 'text', { class: 'value', x: Math.max(60, cx - 26), y: Math.max(24, cy - 8) }, 'you');
+  return root;
 }

@@ -1,0 +1,42 @@
+package browser
+
+import (
+	"context"
+	"fmt"
+	"testing"
+
+	"gossiprpc/docs/tutorial"
+)
+
+// happenings is an expression for what the nodes and the monitor do in the staged run, without the script's own acts.
+const happenings = `gossip.course.theatre.episode.history.events
+	.filter((e) => !['run', 'act', 'log', 'end-of-run'].includes(e.k)).map((e) => JSON.stringify(e))`
+
+// controlsWork moves each control of each lesson in the step with the student's own cluster. Each move must give
+// another run, which is not merely longer or shorter. If all is false, a control moves only to one other value.
+func controlsWork(ctx context.Context, t *testing.T, address string, all bool) {
+	lessons, err := tutorial.Lessons()
+	must(t, err)
+	load(ctx, t, address, staged)
+	for i, l := range lessons {
+		evaluate[bool](ctx, t, fmt.Sprintf(`(gossip.course.open(%d), gossip.course.go('play'), true)`, i+1))
+		await(ctx, t, l.Name+" plays", staged)
+		for c, control := range l.Controls {
+			evaluate[int](ctx, t, `(window.runs = [`+happenings+`]).length`)
+			for _, value := range control.Values {
+				if value == l.Variants[l.Played].Values[c] {
+					continue
+				}
+				tap(ctx, t, fmt.Sprintf(`[name="control%d"][value=%q]`, c, value))
+				await(ctx, t, l.Name+" plays with "+value, staged)
+				if !evaluate[bool](ctx, t, `((run) => runs.every((other) =>
+					run.some((e, i) => i < other.length && e !== other[i])) && runs.push(run) > 0)(`+happenings+`)`) {
+					t.Errorf("lesson %d, %s: %s gives the same run as another value", i+1, control.Label, value)
+				}
+				if !all {
+					break
+				}
+			}
+		}
+	}
+}
