@@ -8,7 +8,6 @@ import (
 	"log/slog"
 	"net"
 	"net/http/httptest"
-	"os"
 	"os/exec"
 	"strings"
 	"sync/atomic"
@@ -22,6 +21,7 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/local"
 	"gossiprpc/internal/gossip"
+	"gossiprpc/internal/needs"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
 	"gossiprpc/monitor/dashboard"
@@ -138,30 +138,18 @@ func must(t testing.TB, err error) {
 	}
 }
 
-// findChromium returns the browser's path, or "" if there is none.
-func findChromium() string {
+// chromium returns the browser's path, and says that the test needs it.
+func chromium(t testing.TB) (path string) {
+	t.Helper()
+	needs.Browser(t)
+	var err error
 	for _, name := range []string{"chromium", "chromium-browser", "google-chrome"} {
-		if path, err := exec.LookPath(name); err == nil {
-			return path
+		if path, err = exec.LookPath(name); err == nil {
+			break
 		}
 	}
-	return ""
-}
-
-// chromium returns the browser's path. Without a browser it skips the test, or fails it in CI.
-func chromium(t *testing.T) string {
-	t.Helper()
-	if testing.Short() {
-		t.Skip("looks at pages with a browser")
-	}
-	if path := findChromium(); path != "" {
-		return path
-	}
-	if os.Getenv("CI") != "" {
-		t.Fatal("no chromium here, and CI must have one")
-	}
-	t.Skip("no chromium here")
-	return ""
+	needs.Present(t, "Chromium", err)
+	return path
 }
 
 func startCluster(ctx context.Context, t *testing.T) harness.Cluster {

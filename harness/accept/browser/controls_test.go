@@ -40,3 +40,44 @@ func controlsWork(ctx context.Context, t *testing.T, address string, all bool) {
 		}
 	}
 }
+
+// ownFaults causes each kind of fault by clicks, and ends it again.
+func ownFaults(ctx context.Context, t *testing.T, address string) {
+	load(ctx, t, address, staged)
+	try := func(lesson int) {
+		evaluate[bool](ctx, t, fmt.Sprintf(`(gossip.course.open(%d), gossip.course.go('play'), true)`, lesson))
+	}
+	node := func(n int) string { return fmt.Sprintf(`[data-name="node%d"]`, n) }
+	failed := func(want string) string {
+		return `String([...document.querySelectorAll('.node[data-is="failed"] .number')].map((e) => e.textContent)
+			.sort()) === '` + want + `'`
+	}
+
+	try(7)
+	tap(ctx, t, `[name="control0"][value="2"]`)
+	playUntil(ctx, t, failed("7,8"))
+	tap(ctx, t, node(8))
+	tap(ctx, t, node(6))
+	playUntil(ctx, t, failed("6,7"))
+	tap(ctx, t, `[data-part="mend"]`)
+	playUntil(ctx, t, failed(""))
+	tap(ctx, t, `.monitor`)
+	playUntil(ctx, t, part("status")+`.textContent.includes('I hear too little')`)
+
+	try(1)
+	playUntil(ctx, t, has(node(6)+`[data-fate="frozen"]`))
+	tap(ctx, t, node(2))
+	playUntil(ctx, t, failed("2,6"))
+	playUntil(ctx, t, failed("2")) // the lesson wakes node6 up
+	tap(ctx, t, node(2))
+	playUntil(ctx, t, failed(""))
+
+	try(21)
+	playUntil(ctx, t, has(`.call [data-sign="unanswered"]`))
+	tap(ctx, t, `[name="tool"][value="cuts it off"]`)
+	tap(ctx, t, node(3))
+	playUntil(ctx, t, failed("3"))
+	tap(ctx, t, `[data-part="mend"]`)
+	playUntil(ctx, t, failed(""))
+	await(ctx, t, "the loss goes on", `gossip.course.theatre.episode.history.head.loss === '20%'`)
+}

@@ -47,8 +47,8 @@ func predictions(l tutorial.Lesson) (wrong, right []string) {
 	return []string{l.Predict}, []string{fmt.Sprint(math.Round(answer(l.Variants[l.Played])))}
 }
 
-// predictAndPlay enters a prediction, and plays the run to its end. It returns the clock at each cue.
-func predictAndPlay(ctx context.Context, t *testing.T, l tutorial.Lesson, prediction []string) map[string]string {
+// predict enters a prediction, and starts the run.
+func predict(ctx context.Context, t *testing.T, l tutorial.Lesson, prediction []string) {
 	t.Helper()
 	for _, value := range prediction {
 		switch l.Predict {
@@ -62,6 +62,11 @@ func predictAndPlay(ctx context.Context, t *testing.T, l tutorial.Lesson, predic
 		}
 	}
 	tap(ctx, t, `[data-part="start"]`)
+}
+
+// playToTheEnd plays a lesson's run. It returns the clock at each cue.
+func playToTheEnd(ctx context.Context, t *testing.T) map[string]string {
+	t.Helper()
 	await(ctx, t, "it plays", `gossip.course.theatre.playing`)
 	return evaluate[map[string]string](ctx, t, `(() => {
 		const { theatre } = gossip.course, clocks = {};
@@ -72,7 +77,8 @@ func predictAndPlay(ctx context.Context, t *testing.T, l tutorial.Lesson, predic
 	})()`)
 }
 
-// everyLesson plays the whole course from the offline page, with a wrong and a right prediction each.
+// everyLesson plays the whole course from the offline page, with a wrong and a right prediction each. It uses the
+// screen of a projector, with large type.
 func everyLesson(ctx context.Context, t *testing.T, site string) {
 	file := filepath.Join(site, lab.OfflinePage)
 	info, err := os.Stat(file)
@@ -84,22 +90,35 @@ func everyLesson(ctx context.Context, t *testing.T, site string) {
 	must(t, err)
 	address := "file://" + filepath.ToSlash(file)
 	opening(ctx, t, address)
+	must(t, chromedp.Do(ctx, chromedp.EmulateViewport(1024, 768)))
+	defer func() { must(t, chromedp.Do(ctx, chromedp.EmulateViewport(1440, 900))) }()
+	press(ctx, t, "b")
 	tap(ctx, t, `[data-part="onward"]`)
 	for i, l := range lessons {
 		await(ctx, t, l.Name+" opens, and does not run without a prediction", fmt.Sprintf(
-			`%s && location.hash === '#lesson=%d' && %s.disabled && document.querySelector('[data-go="run"]').disabled`,
+			`%s && location.hash.startsWith('#lesson=%d&') && %s.disabled && document.querySelector('[data-go="run"]').disabled`,
 			staged, i+1, part("start")))
+		checkLooks(ctx, t, l.Name)
 		wrong, right := predictions(l)
 		for j, prediction := range [][]string{wrong, right} {
 			tap(ctx, t, `[data-go="predict"]`)
-			checkCues(t, l, predictAndPlay(ctx, t, l, prediction))
+			await(ctx, t, "the ring is there", staged)
+			if predict(ctx, t, l, prediction); j == 0 {
+				await(ctx, t, "it plays", `gossip.course.theatre.playing`)
+				checkLooks(ctx, t, l.Name)
+				tap(ctx, t, `.onward [data-go="compare"]`)
+			} else {
+				checkCues(t, l, playToTheEnd(ctx, t))
+			}
 			got := evaluate[string](ctx, t, `((e) => e.hidden ? 'hidden' : e.dataset.is)(`+part("outcome")+`)`)
 			if want := []string{"wrong", "right"}[j]; got != want {
 				t.Errorf("%s: the outcome of %v is %s, want %s", l.Name, prediction, got, want)
 			}
 		}
 		checkPicture(ctx, t, i+1)
+		checkLooks(ctx, t, l.Name)
 		tap(ctx, t, `.primary[data-go="change"]`)
+		checkLooks(ctx, t, l.Name)
 		before := evaluate[string](ctx, t, part("plots")+`.innerHTML`)
 		tap(ctx, t, `[name="control0"]:not(:checked)`)
 		after := evaluate[string](ctx, t, part("plots")+`.innerHTML`)
@@ -110,9 +129,29 @@ func everyLesson(ctx context.Context, t *testing.T, site string) {
 			tap(ctx, t, `[data-part="onward"]`)
 		}
 	}
-	ownRule(ctx, t, address)
 	freePlay(ctx, t, address)
 	predictionsAsTyped(ctx, t, address)
+}
+
+// checkLooks checks the current step: labels of drawings can be read, a run's ring has room, and buttons that do
+// different things have different names.
+func checkLooks(ctx context.Context, t *testing.T, lesson string) {
+	t.Helper()
+	for _, wrong := range evaluate[[]string](ctx, t, afterFrames(`(() => {
+		const seen = (selector) => [...document.querySelectorAll('#course ' + selector)]
+			.filter((e) => e.checkVisibility() && e.textContent);
+		const height = (e) => parseFloat(getComputedStyle(e).fontSize) * e.getScreenCTM().a;
+		const does = (e) => e.dataset.go ?? e.dataset.part, buttons = seen('button');
+		return [
+			...seen('svg text:not(.number)').filter((e) => height(e) < 12).map((e) => e.textContent + ' is too small'),
+			...seen('.picture').filter((e) => gossip.course.step === 'run' && e.getScreenCTM().a < 0.65)
+				.map(() => 'the ring is too small'),
+			...buttons.filter((a) => buttons.some((b) => (a.textContent === b.textContent) && does(a) !== does(b)))
+				.map((e) => 'two buttons are called ' + e.textContent),
+		].map((text) => gossip.course.step + ': ' + text);
+	})()`)) {
+		t.Errorf("%s, %s", lesson, wrong)
+	}
 }
 
 // checkCues checks that a run has shown all cues, and that its clock has agreed with the stored answer.

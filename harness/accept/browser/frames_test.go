@@ -14,15 +14,9 @@ import (
 // BenchmarkFrames measures the time between two frames while a large run plays, with software
 // rendering. The goal is a median below 16 ms with 128 nodes, and below 33 ms with 512.
 func BenchmarkFrames(b *testing.B) {
-	program := ""
+	program := chromium(b)
 	for _, nodes := range []int{8, 128, 512, 1000} {
 		b.Run(fmt.Sprint(nodes), func(b *testing.B) {
-			if program == "" {
-				program = findChromium()
-			}
-			if program == "" {
-				b.Skip("no chromium here")
-			}
 			run := simulate(b, nodes, func(c *sim.Config) { c.Joined, c.Lean = true, true })
 			address := serveStream(b, run.lines)
 			ctx, cancel := context.WithTimeout(b.Context(), 5*time.Minute)

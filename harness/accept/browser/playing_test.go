@@ -3,7 +3,6 @@ package browser
 import (
 	"context"
 	"fmt"
-	"net/url"
 	"strings"
 	"testing"
 
@@ -47,12 +46,44 @@ func opening(ctx context.Context, t *testing.T, address string) {
 	if waited += playUntil(ctx, t, has(`[data-name="node5"][data-is="failed"]`)); waited > 20 {
 		t.Errorf("the death is found after %.0f s of the viewer's time, want 20 s at most", waited)
 	}
+	await(ctx, t, "the caption says what a click does", part("cue")+`.textContent.endsWith('Click it to restart it.')`)
 	evaluate[bool](ctx, t, `gossip.course.theatre.playing = false`)
 	atAllSizes(ctx, t, "opening", func() {
 		await(ctx, t, "ring and table are in view", inView(".picture", 250)+" && "+inView(".carried", 120))
 	})
 	tap(ctx, t, `[data-name="node5"]`)
 	playUntil(ctx, t, `!`+has(`[data-is="failed"]`))
+}
+
+// surprises kills each node of the opening, at another time. A caption must explain the first suspicion of a running
+// node, and each time that the dead node's row in the table turns healthy again.
+func surprises(ctx context.Context, t *testing.T, address string) {
+	load(ctx, t, address+"#lesson=0", staged)
+	seen := map[string]bool{}
+	for node := 1; node <= 8; node++ {
+		tap(ctx, t, `[data-part="anew"]`)
+		await(ctx, t, "a new cluster", staged)
+		evaluate[bool](ctx, t, fmt.Sprintf(`(({ theatre }) => (theatre.seek(theatre.episode.from + %d), true))(
+			gossip.course)`, 2+node*node%9))
+		tap(ctx, t, fmt.Sprintf(`[data-name="node%d"]`, node))
+		await(ctx, t, "it dies", `gossip.course.theatre.episode.acts.length === 1`)
+		captions := evaluate[map[string]string](ctx, t, fmt.Sprintf(`(({ theatre }, dead = %d) => {
+			const opinions = theatre.episode.events.filter((e) => e.k === 'opinion');
+			const caption = (e) => e && (theatre.seek(e.t + 0.03), `+part("cue")+`.textContent);
+			return {
+				'is still dead': caption(opinions.find((e) => e.node === Number(dead === 0) && e.of === dead && !e.suspect)),
+				'runs, but': caption(opinions.find((e) => e.of !== dead && e.suspect)),
+			};
+		})(gossip.course)`, node-1))
+		for want, got := range captions {
+			if seen[want] = true; !strings.Contains(got, want) {
+				t.Errorf("death of node%d: the caption is %q, want %q", node, got, want)
+			}
+		}
+	}
+	if len(seen) != 2 {
+		t.Errorf("the deaths have caused only %v, want both surprises", seen)
+	}
 }
 
 // freePlay plays with the cluster of a finished lesson, in the chosen variant.
@@ -80,55 +111,22 @@ func predictionsAsTyped(ctx context.Context, t *testing.T, address string) {
 	await(ctx, t, "the prediction is kept", `gossip.course.guess === 12.5 && `+part("number")+`.value === '12.5'`)
 }
 
-// ownRule opens a rule from a link, and then writes good and bad ones.
-func ownRule(ctx context.Context, t *testing.T, address string) {
-	load(ctx, t, address+"#rule="+url.PathEscape("silence > 3.5"), `window.gossip`)
-	await(ctx, t, "the timeout does not beat itself", part("rule-said")+`.textContent === 'Your rule wins on 0 of 3.'`)
-	atAllSizes(ctx, t, "rule", func() {
-		await(ctx, t, "each network has its point and its three deaths, and some have mistakes",
-			`document.querySelectorAll('.yours').length === 3 && document.querySelectorAll('.found').length === 18 && `+
-				has(".mistake"))
-	})
-	for rule, want := range map[string]string{
-		"worst = max(gaps)\r\nSilence > worst + 1.2;  # a margin": "on all three",
-
-		"silence > 60":                    "wins on 0 of 3", // it makes no mistake, and finds no death
-		"silence > 0":                     "wins on 0 of 3",
-		"":                                "must be a condition",
-		"silence >":                       "Line 1: the line ends",
-		"silence > 2,5":                   "want a decimal point",
-		"silence > gaps":                  "got a number and a list",
-		"silence > 1 / 0":                 "gives no number",
-		"x = x + 1\nsilence > x":          "Line 1: found “x”",
-		"\nwhile (true) {}":               "Line 2: a loop might never end",
-		"document.title = '<b>'":          "found “document”",
-		"constructor(1) > 1":              "found “constructor”",
-		strings.Repeat("(", 1001):         "want 1000 at most",
-		"a = silence\n" + doubled + "a>0": "wins on 0 of 3",
-	} {
-		got := evaluate[string](ctx, t, fmt.Sprintf(
-			`((e) => (e.value = %q, e.dispatchEvent(new Event('input')), %s.textContent))(%s)`,
-			rule, part("rule-said"), part("rule")))
-		if !strings.Contains(got, want) {
-			t.Errorf("rule %.40q: the page says %q, want %q", rule, got, want)
-		}
-	}
-}
-
-// doubled would take 2^100 steps if a name were calculated anew at each use.
-var doubled = strings.Repeat("a=a+a\n", 100)
-
 // pictured has what a lesson's picture must show at a cue. all(selector) returns the texts of such elements.
 var pictured = map[int]map[string]string{
 	1: {
 		"first suspicion": `all('.monitor:not([display])').length && all('.picture [data-sign="beat"]').length &&
-			!episode.calls.some((c) => c.lost === 'refused')`,
+			!episode.calls.some((c) => c.lost === 'refused') &&
+			String(all('.node:has(.level:not([d=""])) .number')) === '3'`, // orange fills the suspected node
 	},
-	2: {"round 3": `/Between nodes: 36\nTo the monitor: \d\d/.test(all('[data-part="status"]'))`},
-	5: {"own verdict": `!episode.monitored && all('.monitor[display]').length && /“6 failed”/.test(all('.note'))`},
+	2: {"round 3": `/: 12 between nodes,\n36 to the monitor/.test(all('[data-part="status"]'))`},
+	5: {
+		"outvoted":      `/^[23] against, [45] for.\nLast heartbeat: [1-5]\d/.test(all('.ballot + p'))`,
+		"last observer": `all('[data-vote="alive"]').length === 1`,
+		"verdict":       `all('[data-vote="suspected"]').length === 7`,
+	},
 	7: {
-		"before repair": `/suspects 6–8/.test(all('[data-name="node1"]')) &&
-			/suspects 1–5/.test(all('[data-name="node7"]'))`,
+		"before repair": `/6–8\?/.test(all('[data-name="node1"]')) &&
+			/1–5\?/.test(all('[data-name="node7"]'))`,
 	},
 	9: {
 		"rescue":            `['ping', 'ping-req', 'ping-ack'].every((s) => all('.call [data-sign="' + s + '"]').length)`,
@@ -139,6 +137,7 @@ var pictured = map[int]map[string]string{
 	10: {
 		"long silence": `/phi [01]\./.test(all('.aside .value'))`,
 		"threshold":    `/phi 2\.0/.test(all('.aside .value'))`, // the page's phi agrees with the node's
+		"verdict":      `all('[data-tag="suspects"]').length === 11`,
 	},
 	12: {
 		"round 1": `String(all('[data-is="knows"]')) === '2'`,
@@ -150,16 +149,20 @@ var pictured = map[int]map[string]string{
 		"call waits":      `all('.call [data-sign="waits"]').length`,
 	},
 	19: {"deaf": `document.querySelector('.wall').getAttribute('d') && !all('.picture [data-sign="beat"]').length`},
+	22: {
+		"alive again": `all('.carried [data-is="fresh"]').length === 7 && !all('[data-name="node6"][data-tag]').length`,
+	},
 }
 
 // checkPicture checks the picture at the cues of a lesson that has just been played. Each sign must be in the
-// legend, and no message may leave before the one that has caused it has arrived.
+// legend, a ring may mark only a node that the caption names, and no message may leave before its cause has arrived.
 func checkPicture(ctx context.Context, t *testing.T, lesson int) {
 	t.Helper()
 	await(ctx, t, "the run is there", staged)
 	conditions := map[string]string{"": `episode.cues.every(({ t }) => (theatre.seek(t),
 		[...document.querySelectorAll('.picture [data-sign]')].every((e) =>
-			all('.legend [data-sign="' + e.dataset.sign + '"]').length))) &&
+			all('[data-part="signs"] li:not([hidden]) [data-sign="' + e.dataset.sign + '"]').length) &&
+		all('[data-pointed] .number').every((n) => RegExp('node' + n + '\\b').test(all('.cue'))))) &&
 		theatre.calls.every((cause) => theatre.calls.every((c) =>
 			c.from !== cause.to || c.t !== cause.heard?.t || c.leaves >= cause.arrives))`}
 	for moment, condition := range pictured[lesson] {

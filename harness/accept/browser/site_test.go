@@ -16,6 +16,7 @@ import (
 	"github.com/chromedp/chromedp/kb"
 
 	"gossiprpc/harness/watch/lab"
+	"gossiprpc/internal/needs"
 )
 
 // TestSite finds a dead node in a simulation. The site is served from a subfolder of a plain file
@@ -51,7 +52,14 @@ func TestSite(t *testing.T) {
 		{"side by side", sideBySide},
 		{"without a server", func(t *testing.T, ctx context.Context, _ string) { withoutAServer(t, ctx, site) }},
 		{"every lesson", func(t *testing.T, ctx context.Context, _ string) { everyLesson(ctx, t, site) }},
-		{"every control", func(t *testing.T, ctx context.Context, address string) { controlsWork(ctx, t, address, false) }},
+		{"every control", func(t *testing.T, ctx context.Context, at string) { controlsWork(ctx, t, at, false) }},
+		{"every value of every control", func(t *testing.T, ctx context.Context, address string) {
+			needs.Minutes(t)
+			controlsWork(ctx, t, address, true)
+		}},
+		{"own faults", func(t *testing.T, ctx context.Context, address string) { ownFaults(ctx, t, address) }},
+		{"surprises", func(t *testing.T, ctx context.Context, address string) { surprises(ctx, t, address) }},
+		{"own rule", func(t *testing.T, ctx context.Context, address string) { ownRule(ctx, t, address) }},
 		{"a lesson by keyboard", lessonByKeyboard},
 		{"stored progress", storedProgress},
 		{"a lesson on all screens", lessonOnAllScreens},

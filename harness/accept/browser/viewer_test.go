@@ -117,6 +117,7 @@ func TestViewer(t *testing.T) {
 		{"begin and end of a lab", beginAndEndOfALab},
 		{"results of one cluster after the other", resultsStay},
 		{"contrast", contrast},
+		{"colours", coloursOfTheLab},
 		{"print", printed},
 		{"all sizes", allSizes},
 		{"acts of the lab", actsOfTheLab},

@@ -1,4 +1,4 @@
-// Package pictures makes the pictures in README.md. It simulates runs in virtual time, shows
+// Package pictures makes the pictures of the manual. It simulates runs in virtual time, shows
 // them with the viewer in Chromium, and takes three screenshots and an animation.
 package pictures
 
@@ -47,7 +47,7 @@ func Task(ctx context.Context, out io.Writer, dir string) error {
 		{"ring.png", func() ([]byte, error) { return few.show(ctx, program, "light", still) }},
 		{"dark.png", func() ([]byte, error) { return many.show(ctx, program, "dark", still) }},
 		{"death.gif", func() ([]byte, error) { return few.show(ctx, program, "light", moving) }},
-		{"course.png", func() ([]byte, error) { return lesson(ctx, program) }},
+		{"course.png", func() ([]byte, error) { return opening(ctx, program) }},
 	} {
 		picture, err := p.make()
 		if err != nil {
@@ -89,8 +89,8 @@ func (r *deathRun) show(
 	return browse(ctx, program, address, ready, func(ctx context.Context) ([]byte, error) { return picture(ctx, r) })
 }
 
-// lesson returns a screenshot of the course: a comparison, beside the moment that explains it.
-func lesson(ctx context.Context, program string) ([]byte, error) {
+// opening returns a screenshot of the course's first page, while a death is being found.
+func opening(ctx context.Context, program string) ([]byte, error) {
 	site, err := os.MkdirTemp("", "site")
 	if err != nil {
 		return nil, err
@@ -99,13 +99,16 @@ func lesson(ctx context.Context, program string) ([]byte, error) {
 	if err := lab.Site(ctx, site); err != nil {
 		return nil, err
 	}
-	address := "file://" + filepath.ToSlash(filepath.Join(site, lab.OfflinePage)) + "#lesson=4&theme=light"
-	return browse(ctx, program, address, `window.gossip?.course`, func(ctx context.Context) ([]byte, error) {
+	address := "file://" + filepath.ToSlash(filepath.Join(site, lab.OfflinePage)) + "#lesson=0&theme=light"
+	const ready = `window.gossip?.course?.theatre.episode`
+	return browse(ctx, program, address, ready, func(ctx context.Context) ([]byte, error) {
 		_, err := chromedp.Run(ctx, chromedp.Evaluate[bool](`(async ({ course }) => {
-			course.predict(10);
-			course.go('compare');
-			await course.stage();
-			course.theatre.seek(course.theatre.episode.cues.find((c) => c.moment === 'last news').t);
+			const { theatre } = course;
+			theatre.seek(theatre.episode.from + 2);
+			course.pick('node5');
+			await course.acting;
+			const suspicion = theatre.episode.events.find((e) => e.k === 'opinion' && e.node === 0 && e.of === 4);
+			theatre.seek(suspicion.t + 0.05);
 			return true;
 		})(gossip)`, chromedp.EvalAwaitPromise))
 		if err != nil {

@@ -33,6 +33,7 @@ export class Course {
     this.lessons = lessons;
     this.moved = moved;
     this.simulate = scriptRunner(worker);
+    this.acting = Promise.resolve(); // ends when the run has all of the student's acts
     this.progress = new Progress('gossiprpc course'); // of finished lessons
     this.drafts = new Progress('gossiprpc course drafts');
     this.root = document.getElementById('course');
@@ -110,17 +111,20 @@ export class Course {
   }
 
   pick(name) {
-    const { picked, episode } = this.theatre;
+    const { picked } = this.theatre;
     if (picked) this.predict(picked.includes(name) ? picked.filter((n) => n !== name) : [...picked, name].sort());
-    else this.act((t) => this.sandbox.click(episode, t, name, this.tool));
+    else this.act((t) => this.sandbox.click(this.theatre.episode, t, name, this.tool));
   }
 
-  // act lets a function add to the sandbox's script at the present time, and plays on.
+  // act lets a function add to the sandbox's script at the present time, and plays on. It waits for the run of the
+  // act before, because a click depends on what that act has done.
   act(add) {
-    const { episode, t } = this.theatre;
-    if (!this.sandbox || !episode) return;
-    add(t - episode.from);
-    this.playOn();
+    const { sandbox, theatre } = this;
+    this.acting = this.acting.then(() => {
+      if (!sandbox || sandbox !== this.sandbox || !theatre.episode) return;
+      add(theatre.t - theatre.episode.from);
+      return this.playOn();
+    });
   }
 
   // offerTool gives the picture the chosen tool. A network can be mended if the tool or the lesson cuts it.
