@@ -96,7 +96,8 @@ func everyLesson(ctx context.Context, t *testing.T, site string) {
 	tap(ctx, t, `[data-part="onward"]`)
 	for i, l := range lessons {
 		await(ctx, t, l.Name+" opens, and does not run without a prediction", fmt.Sprintf(
-			`%s && location.hash.startsWith('#lesson=%d&') && %s.disabled && document.querySelector('[data-go="run"]').disabled`,
+			`%s && location.hash.startsWith('#lesson=%d&') && %s.disabled &&
+			document.querySelector('[data-go="run"]').disabled`,
 			staged, i+1, part("start")))
 		checkLooks(ctx, t, l.Name)
 		wrong, right := predictions(l)

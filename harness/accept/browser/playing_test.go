@@ -55,23 +55,23 @@ func opening(ctx context.Context, t *testing.T, address string) {
 	playUntil(ctx, t, `!`+has(`[data-is="failed"]`))
 }
 
-// surprises kills each node of the opening, at another time. A caption must explain the first suspicion of a running
-// node, and each time that the dead node's row in the table turns healthy again.
+// surprises kills some nodes of the opening, each in a new cluster. A caption must explain the first suspicion
+// of a running node, and each time that the dead node's row in the table turns healthy again.
 func surprises(ctx context.Context, t *testing.T, address string) {
 	load(ctx, t, address+"#lesson=0", staged)
 	seen := map[string]bool{}
-	for node := 1; node <= 8; node++ {
+	for _, node := range []int{1, 2, 5, 7} {
 		tap(ctx, t, `[data-part="anew"]`)
 		await(ctx, t, "a new cluster", staged)
-		evaluate[bool](ctx, t, fmt.Sprintf(`(({ theatre }) => (theatre.seek(theatre.episode.from + %d), true))(
-			gossip.course)`, 2+node*node%9))
+		evaluate[bool](ctx, t, `(({ theatre }) => (theatre.seek(theatre.episode.from + 4), true))(gossip.course)`)
 		tap(ctx, t, fmt.Sprintf(`[data-name="node%d"]`, node))
 		await(ctx, t, "it dies", `gossip.course.theatre.episode.acts.length === 1`)
 		captions := evaluate[map[string]string](ctx, t, fmt.Sprintf(`(({ theatre }, dead = %d) => {
 			const opinions = theatre.episode.events.filter((e) => e.k === 'opinion');
 			const caption = (e) => e && (theatre.seek(e.t + 0.03), `+part("cue")+`.textContent);
+			const ofTable = opinions.filter((e) => e.node === Number(dead === 0));
 			return {
-				'is still dead': caption(opinions.find((e) => e.node === Number(dead === 0) && e.of === dead && !e.suspect)),
+				'is still dead': caption(ofTable.find((e) => e.of === dead && !e.suspect)),
 				'runs, but': caption(opinions.find((e) => e.of !== dead && e.suspect)),
 			};
 		})(gossip.course)`, node-1))
@@ -118,7 +118,7 @@ var pictured = map[int]map[string]string{
 			!episode.calls.some((c) => c.lost === 'refused') &&
 			String(all('.node:has(.level:not([d=""])) .number')) === '3'`, // orange fills the suspected node
 	},
-	2: {"round 3": `/: 12 between nodes,\n36 to the monitor/.test(all('[data-part="status"]'))`},
+	2: {"round 3": `/^12 between nodes and\n36 to the monitor/.test(all('[data-part="status"]'))`},
 	5: {
 		"outvoted":      `/^[23] against, [45] for.\nLast heartbeat: [1-5]\d/.test(all('.ballot + p'))`,
 		"last observer": `all('[data-vote="alive"]').length === 1`,

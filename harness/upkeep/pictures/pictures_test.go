@@ -7,8 +7,9 @@ import (
 	"image/draw"
 	"image/gif"
 	"image/png"
-	"os"
 	"testing"
+
+	"gossiprpc/internal/needs"
 )
 
 // An animation of frames with few colours must show exactly these frames.
@@ -69,13 +70,9 @@ func TestRareColours(t *testing.T) {
 }
 
 func TestStill(t *testing.T) {
+	needs.Browser(t)
 	program, err := chromium()
-	if err != nil && os.Getenv("CI") == "" {
-		t.Skip(err)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	needs.Present(t, "Chromium", err)
 	r, err := simulate(8)
 	if err != nil {
 		t.Fatal(err)

@@ -69,7 +69,7 @@ export function ballot(root) {
       setText(row.lastChild, `“${subject + 1} ${vote}”`);
       setAttribute(row, 'data-vote', vote);
     });
-    const count = observers.filter(against).length, silence = Math.floor(t - state.beatAt[subject]);
+    const count = observers.filter(against).length, silence = Math.floor(t - state.beatAt?.[subject]);
     setText(sum, !monitored ? 'Each node decides alone.' :
       `${count} against, ${observers.length - count} for.\nLast heartbeat: ${silence}\u00a0s ago`);
   };

@@ -139,7 +139,7 @@ export const lenses = {
     status({ episode: { calls, beats, run }, t }) {
       if (t < calls[0].t) return '';
       const count = (list) => list.filter((e) => e.t <= t && e.t > t - run.gossip).length;
-      return `In the last ${run.gossip} s: ${count(calls)} between nodes,\n${count(beats)} to the monitor`;
+      return `${count(calls)} between nodes and\n${count(beats)} to the monitor in ${run.gossip} s`;
     },
     legend: () => ({}),
     rounds: true,

@@ -5,7 +5,7 @@ import { signs } from './signs.js';
 import { Dead, Paused } from './state.js';
 
 const radius = 196; // of the ring, in the units of the picture's viewBox
-const monitorAt = [244, -232];
+const monitorAt = [234, -236];
 const beatTravel = 0.5; // s for which a heartbeat is shown on its way to the monitor
 const fates = { [Dead]: 'dead', [Paused]: 'frozen' };
 
@@ -97,7 +97,7 @@ export class Picture {
   drawWalls(state) {
     const lines = this.walls.map(({ to: [x, y], at }) =>
       `M${x * at - y * 230},${y * at + x * 230}l${y * 460},${-x * 460}`);
-    if (state.order.every((i) => state.unheard(i))) lines.push('M140,-262L292,-130');
+    if (state.order.every((i) => state.unheard(i))) lines.push('M130,-266L282,-134');
     for (const link of state.oneWay) {
       const [from, to] = [link.from, link.to].map((name) => state.nodes.findIndex((n) => n.name === name));
       if (from >= 0 && to >= 0) lines.push(`M${this.way({ from, to }).join('L')}`);

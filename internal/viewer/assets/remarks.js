@@ -51,13 +51,13 @@ export function remarks({ history, events, from, own, run }, shown) {
   const start = { moment: 'start', text: 'All nodes run, and send each other signs of life.', nodes: [], rest: 0 };
   /** @type {(Remark & {t: number, exact: number})[]} */
   const all = [{ ...start, t: from, exact: from }];
-  const explained = new Set();
+  const explained = new Set(), stateAt = (/** @type {number} */ t) => /** @type {State} */ (history.at(t));
   let acted = from;
   /** @type {(e: Event) => Remark | undefined} */
   function opinion({ t, node: by, of, suspect }) {
-    const state = history.at(t), runs = state.fate[of] === Up, [observer, peer] = [state.name(by), state.name(of)];
+    const state = stateAt(t), runs = state.fate[of] === Up, [observer, peer] = [state.name(by), state.name(of)];
     if (!suspect && !runs && (!explained.has('relapse') || by === shown(state))) {
-      const text = `${peer} is still ${state.fate[of] === Dead ? 'dead' : 'frozen'}, but its last sign of life ` +
+      const text = `${peer} is still ${state.fate[of] === Dead ? 'dead' : 'frozen'}, but an old sign of life ` +
         `has only now reached ${observer}, and ended the suspicion there.`;
       return { moment: 'relapse', text, nodes: [by], rest: surprise };
     }
@@ -73,9 +73,9 @@ export function remarks({ history, events, from, own, run }, shown) {
     if (e.k === 'act' && e.what !== 'mark') {
       explained.clear();
       acted = e.t;
-      remark = { moment: e.what, text: actText(history.head, e), nodes: [], rest: 0 };
+      remark = { moment: e.what, text: actText(stateAt(e.t), e), nodes: [], rest: 0 };
     } else if (e.k === 'verdict' && e.failed) {
-      remark = { moment: 'verdict', text: verdictText(history.at(e.t), e), nodes: [], rest: 0 };
+      remark = { moment: 'verdict', text: verdictText(stateAt(e.t), e), nodes: [], rest: 0 };
     } else if (e.k === 'opinion') remark = opinion(e);
     if (!remark || !remark.text) continue;
     explained.add(remark.moment);
