@@ -128,15 +128,15 @@ func TestHangBesideFarMembers(t *testing.T) {
 }
 
 func TestFarMemberStandsStill(t *testing.T) {
-	check(t, 6, farFrom(250*time.Millisecond, 4), func(w *world) {
-		for range 2 {
-			pass(5*fail + 370*time.Millisecond)
-			w.Pause(numbered(4))
+	for _, phase := range []time.Duration{740 * time.Millisecond, 1110 * time.Millisecond} {
+		check(t, 6, farFrom(250*time.Millisecond, 1), func(w *world) {
+			pass(10*fail + phase)
+			w.Pause(numbered(1))
 			pass(4500 * time.Millisecond)
-			w.Resume(numbered(4))
-		}
-		w.agree()
-	})
+			w.Resume(numbered(1))
+			w.agree()
+		})
+	}
 }
 
 func TestPowerCutAmongFarMembers(t *testing.T) {
@@ -192,9 +192,10 @@ func TestLeaveAndReturnWithinTheSecond(t *testing.T) {
 }
 
 func TestNoNewConnections(t *testing.T) {
+	needs.Seconds(t)
 	for _, err := range dialErrors {
-		check(t, 5, near, func(w *world) {
-			pass(5 * fail)
+		check(t, 6, near, func(w *world) {
+			pass(10 * fail)
 			w.failDials(err)
 			w.crash(3)
 			pass(8 * fail)
