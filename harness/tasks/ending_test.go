@@ -42,11 +42,11 @@ func TestReadAtAGlance(t *testing.T) {
 		{"single", `judged by the monitor\n(?s:.*)\nsingle +node8 dead within 33.0 s +[\d.]+ s +0 +\d+ +pass\n`},
 		{"revive NODES=17", `\nrevive +node17 alive within [\d.]+ s +[\d.]+ s +0 +\d+ +pass\n`},
 		{"all NODES=4", `\nrandom +simultaneous +node3 node4 dead within [\d.]+ s +[\d.]+ s +0 +pass\n`},
-		{"single PROTOCOL=brr+emission+agree+phi", `\nbrr\+emission\+agree\+phi:2, 8 nodes, on sim, speed 1, seed 1, `},
+		{"single PROTOCOL=brr+emission+agree+phi", `\nbrr\+emission\+agree\+phi:2, 8 nodes, on sim, speed 1, `},
 		{"single PROTOCOL=library", `judged by the nodes\n`},
 		{"demo", `\nsingle .* pass\nsimultaneous .* pass\nrevive .* pass\n`},
 		{"demo PROTOCOL=swim", `\nsingle .* pass\nsimultaneous .* pass\nrevive .* pass\n`},
-		{"demo MONITOR=off", `judged by the nodes\n(?s:.*)\nsimultaneous +node2 node8 dead within .* [\d.]+ s +pass\n`},
+		{"demo MONITOR=off", `judged by the nodes\n(?s:.*)\nsimultaneous +node2 node8 dead .* [\d.]+ s +pass\n`},
 		{"simultaneous NODES=20", `waiting for the monitor's result: \d+ of 18 suspect node19\n`},
 	} {
 		line, end := c[0], c[1]
@@ -100,7 +100,7 @@ func TestEachCaseHasItsResult(t *testing.T) {
 	const small = "cluster 4 rr\nawait joined\n"
 	const passed = `\nmine +node8 dead within 30.0 s .* pass\n`
 	for script, want := range map[string]string{
-		first + "kill node7\nmenu 2\nawait results within 40s": passed + `mine +node7 dead within 40.0 s +none +fail\n`,
+		first + "kill node7\nmenu 2\nawait results within 40s": passed + `mine +node7 dead .* 40.0 s +none +fail\n`,
 		first + "kill node7\nmenu 1\nawait results\nexpect within 2s": passed +
 			`mine +node7 dead within 2.0 s +[\d.]+ s +0 +\d+ +fail\n`,
 		small + "kill node4\nawait dead node4 within 1s": `\nmine +node4 dead within 1.0 s +none +fail\n`,

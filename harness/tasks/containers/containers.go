@@ -117,6 +117,6 @@ func (Engine) Follow(b harness.Backend) bool {
 // prints nothing if it cannot find out.
 func warnIfStale(ctx context.Context, out io.Writer, tag string) {
 	if stale, err := image.Stale(ctx, ".", tag); err == nil && stale {
-		fmt.Fprintf(out, "image %s was built from other source code; rebuild it with go tool mage image\n", tag)
+		fmt.Fprintf(out, "image %s is from other source code; rebuild it with go tool mage image\n", tag)
 	}
 }
