@@ -16,29 +16,29 @@ const (
 	mostDownToFollow = 3
 )
 
-// explain tells in plain words what the run waits for. While nodes are down and have no verdict, it says who suspects
-// them. A small cluster gets a line for each change, and a large one a count.
-func (r *run) explain(what string) {
+// explain tells what the run waits for, and who suspects the nodes that are down and have no verdict. With
+// [Options.Explain] it leaves out detail, and a small cluster gets a line for each change of the suspicions.
+func (r *run) explain(what, detail string) {
+	if r.options.Explain {
+		detail = ""
+	}
 	nodes := r.cluster.Nodes()
 	down := without(nodes, func(n string) bool { return r.nodes[n].up || r.dead[n] })
-	if len(down) == 0 || !r.monitorUp || r.again != nil { // in a repeat, nodes go down and up too often
-		r.options.Progress.Waiting(r.elapsed(), what, "")
-		return
-	}
-	opinions := r.opinions()
-	for _, node := range down {
-		switch by, not := opinions(node); {
+	if _, unheard := r.options.Progress.(Events); !unheard && r.monitorUp && len(down) > 0 {
+		opinions := r.opinions()
+		switch by, not := opinions(down[0]); {
 		case len(by)+len(not) == 0: // the opinions cannot be read
-			r.options.Progress.Waiting(r.elapsed(), what, "")
-			return
-		case len(nodes) > mostToFollow || len(down) > mostDownToFollow:
-			count := fmt.Sprintf("%d of %d suspect %s", len(by), len(by)+len(not), node)
-			r.options.Progress.Waiting(r.elapsed(), what, count)
+		case r.options.Explain && r.again == nil && len(nodes) <= mostToFollow && len(down) <= mostDownToFollow:
+			for _, node := range down {
+				by, not = opinions(node)
+				r.sayChange(node, explanation(node, by, not))
+			}
 			return
 		default:
-			r.sayChange(node, explanation(node, by, not))
+			detail = fmt.Sprintf("%s; %d of %d suspect %s", detail, len(by), len(by)+len(not), down[0])
 		}
 	}
+	r.options.Progress.Waiting(r.elapsed(), what, strings.TrimPrefix(detail, "; "))
 }
 
 // sayChange says who suspects a node, unless that has not changed. The first time, it also gives the reason.

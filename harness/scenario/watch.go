@@ -46,11 +46,7 @@ func (r *run) until(what string, limit time.Duration, done func() (bool, string,
 		}
 		if now.Sub(shown) >= r.every(time.Second) {
 			shown = now
-			if r.options.Explain {
-				r.explain(what)
-			} else {
-				r.options.Progress.Waiting(r.elapsed(), what, r.suspicions(detail))
-			}
+			r.explain(what, detail)
 		}
 		if err := r.wait(min(r.step(), deadline.Sub(now))); err != nil {
 			return fmt.Errorf("while waiting for %s: %w", what, err)
@@ -202,31 +198,6 @@ func (r *run) found(names []string, alive bool) bool {
 	return !slices.ContainsFunc(names, func(n string) bool { return !r.known[n] || r.dead[n] == alive })
 }
 
-// suspicions adds to detail which nodes suspect which. Nodes that are down come first. This is only for
-// people, so suspicions leaves out what the monitor does not answer.
-func (r *run) suspicions(detail string) string {
-	if _, unheard := r.options.Progress.(Events); unheard || !r.monitorUp {
-		return detail
-	}
-	opinions := r.opinions()
-	var down, up []string
-	for _, observed := range r.cluster.Nodes() {
-		by, not := opinions(observed)
-		switch text := r.suspectedBy(observed, by, not); {
-		case text == "":
-		case r.nodes[observed].up:
-			up = append(up, text)
-		default:
-			down = append(down, text)
-		}
-	}
-	parts := few(append(down, up...))
-	if detail != "" {
-		parts = append([]string{detail}, parts...)
-	}
-	return strings.Join(parts, "; ")
-}
-
 // opinions reads the suspect matrix. It returns a function that lists the running observers that suspect a node, and
 // those that do not. Both lists are empty if the node is declared dead, or if the matrix cannot be read.
 func (r *run) opinions() func(observed string) (by, not []string) {
@@ -250,19 +221,6 @@ func (r *run) opinions() func(observed string) (by, not []string) {
 		}
 		return by, not
 	}
-}
-
-func (r *run) suspectedBy(observed string, by, not []string) string {
-	switch {
-	case len(by) == 0 && (len(not) == 0 || r.nodes[observed].up):
-		return ""
-	case len(by) <= 3 && len(by) > 0:
-		return fmt.Sprintf("%s is suspected by %s", observed, strings.Join(by, " "))
-	case len(not) > 0 && len(not) <= 3:
-		return fmt.Sprintf("%s: %d of %d suspect it, not yet %s", observed, len(by), len(by)+len(not),
-			strings.Join(not, " "))
-	}
-	return fmt.Sprintf("%s: %d of %d suspect it", observed, len(by), len(by)+len(not))
 }
 
 // seconds formats a duration for people.

@@ -22,10 +22,7 @@ func Conclude(out io.Writer, outcomes []scenario.Outcome, err error) error {
 }
 
 func concludeAfter(out io.Writer, outcomes []scenario.Outcome, details bool, err error) error {
-	switch {
-	case err == nil:
-		return conclude(out, outcomes, details)
-	case len(outcomes) == 0:
+	if len(outcomes) == 0 {
 		return err
 	}
 	return errors.Join(conclude(out, outcomes, details), err)
@@ -39,7 +36,7 @@ func conclude(out io.Writer, outcomes []scenario.Outcome, details bool) error {
 		printCases(screen, outcomes)
 	}
 	// People write scripts of their own for the measures.
-	if details || len(outcomes) == 1 && !isTestCase(outcomes[0].Name) {
+	if details || len(outcomes) == 1 && outcomes[0].Name != "demo" && !slices.Contains(Cases, outcomes[0].Name) {
 		printMeasures(screen, outcomes)
 	}
 	printSummary(screen.Bounded(), outcomes)
@@ -67,8 +64,6 @@ func conclude(out io.Writer, outcomes []scenario.Outcome, details bool) error {
 	fmt.Fprintf(out, "%s; logs in %s\n", screen.Paint(terminal.Good, passed), nearby(folder))
 	return nil
 }
-
-func isTestCase(script string) bool { return script == "demo" || slices.Contains(Cases, script) }
 
 // printSummary prints a row for each test case: what was expected, what results.txt says, and whether the case has
 // passed. If no run has test cases, as without a monitor, it prints a row for each awaited verdict.
@@ -99,8 +94,8 @@ func printSummary(out *terminal.Screen, outcomes []scenario.Outcome) {
 		for _, f := range differing {
 			first = append(first, f.of(o))
 		}
-		for _, r := range summaryRows(o, cases) {
-			t.Row(slices.Concat(first, []any{r.name, r.expected}, r.seen[:len(seen)], []any{r.verdict})...)
+		for _, row := range summaryRows(o, cases) {
+			t.Row(slices.Concat(first, row[:2+len(seen)], row[5:])...)
 		}
 	}
 	fmt.Fprintf(out, "\n%s\n", out.Fill(heading, 0))
@@ -113,35 +108,27 @@ func printSummary(out *terminal.Screen, outcomes []scenario.Outcome) {
 
 const fromFile = "results.txt says"
 
-// summaryRow is a row of printSummary.
-type summaryRow struct {
-	name, expected string
-	seen           [3]any // time, false failures and messages
-	verdict        harness.Verdict
-}
-
-// summaryRows returns the rows for the test cases of a run, or else for its awaited verdicts. There is at least one
-// row, and the last has the run's verdict.
-func summaryRows(o scenario.Outcome, cases bool) (rows []summaryRow) {
+// summaryRows returns the rows for the test cases of a run, or else for its awaited verdicts. A row has case,
+// expectation, time, false failures, messages and result. The last row has the run's result.
+func summaryRows(o scenario.Outcome, cases bool) (rows [][]any) {
 	results := o.Cases
 	for _, a := range o.Awaited {
-		if a.IsCase != cases {
-			continue
-		}
-		r := summaryRow{caseName(o, a), a.Expected(), [3]any{"none", "", ""}, a.Verdict}
+		row := []any{caseName(o, a), a.Expected(), "none", "", "", a.Verdict}
 		switch {
+		case a.IsCase != cases:
+			continue
 		case a.Came && cases:
 			c := results[0]
-			r.seen, results = [3]any{fmt.Sprintf("%.1f s", c.Printed), c.FalseFailures, c.Messages}, results[1:]
+			row[2], row[3], row[4], results = fmt.Sprintf("%.1f s", c.Printed), c.FalseFailures, c.Messages, results[1:]
 		case a.Came:
-			r.seen[0] = seconds(a.Took)
+			row[2] = seconds(a.Took)
 		}
-		rows = append(rows, r)
+		rows = append(rows, row)
 	}
 	if len(rows) == 0 {
-		rows = append(rows, summaryRow{name: o.Name, seen: [3]any{"", "", ""}})
+		return [][]any{{o.Name, "", "", "", "", o.Verdict}}
 	}
-	rows[len(rows)-1].verdict = o.Verdict
+	rows[len(rows)-1][5] = o.Verdict
 	return rows
 }
 

@@ -137,6 +137,7 @@ func TestSettings(t *testing.T) {
 
 // TestWords looks for each released word of the script language in the usage line of its command.
 func TestWords(t *testing.T) {
+	t.Setenv("COLUMNS", "1000") // each word on one line
 	for _, line := range released(t, "word") {
 		usage := regexp.MustCompile(`(?m)^  ` + line[0] + `\b.*$`).FindString(scenario.Words())
 		words := regexp.MustCompile(`[\w-]+=?`).FindAllString(usage, -1)
