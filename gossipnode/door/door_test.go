@@ -143,7 +143,8 @@ func (d *chatty) Step(now time.Time, e door.Event) []door.Effect {
 	effects := d.Detector.Step(now, e)
 	switch e := e.(type) {
 	case door.CallFailed:
-		return append(effects, door.Note{Peer: e.To, Text: fmt.Sprint("refused\n", e.Refused, strings.Repeat("ä", 300))})
+		text := fmt.Sprint("refused\n", e.Refused, strings.Repeat("ä", 300))
+		return append(effects, door.Note{Peer: e.To, Text: text})
 	case door.Received:
 		if d.buffer = []byte("yes"); len(e.Body) == 0 {
 			return append(effects, door.Send{To: e.From, Body: d.buffer})
@@ -185,7 +186,7 @@ func TestNotesTellARefusalFromSilence(t *testing.T) {
 	w.Run(10 * time.Second)
 	for name, want := range map[string]string{"node2": "refused trueä", "node3": "refused falseä"} {
 		if got := notes[name]; w.Err() != nil || !strings.HasPrefix(got, want) || len([]rune(got)) != door.MaxNote {
-			t.Errorf("%v; the note about %s is %q, want %d characters that begin with %q", w.Err(), name, got, door.MaxNote, want)
+			t.Errorf("%v; %s: %q, want %d characters that begin with %q", w.Err(), name, got, door.MaxNote, want)
 		}
 	}
 }

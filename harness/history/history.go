@@ -34,7 +34,7 @@ type History struct {
 	// Stood counts the false verdicts that stood when the calm began.
 	Stood int
 	// Absent has the running nodes that all judges held failed when the calm began, and that no judge has cleared
-	// since. Such a node may never have taken part, so the result of the run is unknown.
+	// since. These nodes may never have taken part, so the result of the run is unknown.
 	Absent []gossip.Address
 
 	Whole Tally        // of the whole run

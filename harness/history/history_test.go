@@ -283,7 +283,8 @@ func TestVerdictsFromTheWarmUp(t *testing.T) {
 	w.Runs("c", false)
 	h, err := w.History(t.Context())
 	must(t, err)
-	if !math.IsNaN(Verdict(h)) || Missed(h) != 1 || math.Round(FalseVerdicts(h)) != 360 || fmt.Sprint(h.Absent) != "[c]" {
+	found := !math.IsNaN(Verdict(h)) || Missed(h) != 1
+	if found || math.Round(FalseVerdicts(h)) != 360 || fmt.Sprint(h.Absent) != "[c]" {
 		t.Errorf("%v, absent: %v; want no detection, one false verdict of a judge in 10 s, and c", h.Figures(), h.Absent)
 	}
 	if !w.Final("c", 0) {

@@ -101,7 +101,8 @@ func WritePoints(base string, head []string, measures []history.Measure, points 
 			ofPoint(m.Name+"_ci95", func(p Point) string { return Number(p.Mean(m.Of).Half) }),
 			Extra{Name: m.Name, OfRun: func(p, run int) string { return Number(m.Of(points[p].Histories[run])) }})
 		if strings.HasSuffix(m.Title, ", s") {
-			bounds = append(bounds, ofRuns(m.Name+"_above", func(h Histories) string { return Number(h.Mean(m.Of).Above) }))
+			above := func(h Histories) string { return Number(h.Mean(m.Of).Above) }
+			bounds = append(bounds, ofRuns(m.Name+"_above", above))
 		}
 	}
 	cut := strconv.FormatBool(slices.ContainsFunc(points, func(p Point) bool { return p.Partial }))

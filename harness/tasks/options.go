@@ -201,7 +201,8 @@ func JudgesItself(v settings.Values, o scenario.Options, script []byte) bool {
 	_, cluster, ok := o.Planned(script)
 	chosen := exam.Applies(cluster.Protocol) || cluster.Protocol.Decides() && v.Protocol.Decides()
 	o.Alone = true
-	return ok && chosen && !v.Given("MONITOR") && cluster.Nodes <= settings.MostAlone && o.CheckMonitor("", script) == nil
+	possible := ok && cluster.Nodes <= settings.MostAlone && o.CheckMonitor("", script) == nil
+	return chosen && possible && !v.Given("MONITOR")
 }
 
 // ForScript returns the settings for a script. Another system in its cluster line becomes the default of PROTOCOL,

@@ -25,6 +25,7 @@ func TestNotes(t *testing.T) {
 	visit(ctx, t, serveStream(t, run))
 	seeks(ctx, t, 22.5)
 	evaluate[bool](ctx, t, `(gossip.views[0].choose(gossip.views[0], 1, false), true)`)
+	panel := shows("node-parts")
 	await(ctx, t, "the panel has the second note only",
-		`/node1 at 22.00 s: <b>second<.b>/.test(`+shows("node-parts")+`) && !/first|third/.test(`+shows("node-parts")+`)`)
+		`/node1 at 22.00 s: <b>second<.b>/.test(`+panel+`) && !/first|third/.test(`+panel+`)`)
 }

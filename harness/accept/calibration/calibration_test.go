@@ -128,7 +128,9 @@ func (l lab) weakDetectorsShow(t *testing.T) {
 		{"mine:misses=1", "loss.txt", rate, "per h"},
 		{"mine", "dead-link", changes, "link"},
 	} {
-		titles := map[string]string{"scenario": c.inScripts, "measure": c.inScripts, "compare": c.inCompare, "chaos": allowed}
+		titles := map[string]string{
+			"scenario": c.inScripts, "measure": c.inScripts, "compare": c.inCompare, "chaos": allowed,
+		}
 		for command, line := range commands(c.detector, c.script) {
 			out, _ := l.run(t, line)
 			if got := figures(out, titles[command]); len(got) != 1 || got[0] <= 0 {
@@ -181,7 +183,9 @@ func (l lab) whyHasNotesAndNoMonitor(t *testing.T) {
 	if err != nil || len(runs) != 1 {
 		t.Fatalf("runs %v, %v; want one", runs, err)
 	}
-	for node, want := range map[string]string{"node8": `node\d noted at .*: 6 questions are unanswered`, "node1": "at no time"} {
+	for node, want := range map[string]string{
+		"node8": `node\d noted at .*: 6 questions are unanswered`, "node1": "at no time",
+	} {
 		out, code := l.run(t, "replay asked/"+filepath.Base(runs[0])+" why "+node)
 		if code != 0 || !regexp.MustCompile(want).MatchString(out) || strings.Contains(out, "monitor") {
 			t.Errorf("exit code %d, want %q and no monitor in\n%s", code, want, out)

@@ -55,7 +55,8 @@ func TestFalseVerdictsCountAndMustEnd(t *testing.T) {
 	with := scenario.DefaultOptions()
 	with.Backend, with.Runs, with.Unrecorded = sim.Backend{}, folder, true
 	run, err := scenario.Run(t.Context(), with, "plan.txt", script)
-	if err != nil || run.Verdict != harness.Fail || !strings.Contains(strings.Join(run.Reasons, ""), "not consider node") {
+	reasons := strings.Join(run.Reasons, "; ")
+	if err != nil || run.Verdict != harness.Fail || !strings.Contains(reasons, "does not consider node") {
 		t.Errorf("%v, %s: %v; want the plan's failure from\n%s", err, run.Verdict, run.Reasons, script)
 	}
 }

@@ -40,7 +40,8 @@ func TestAMemberThatNeverTookPart(t *testing.T) {
 	}
 	c.print(terminal.On(&out), "", all)
 	text := strings.Join(strings.Fields(out.String()), " ")
-	if !*c.unknown || !strings.Contains(text, "all-to-all nodes ? ? ? ? ? Unknown: all-to-all, crash: all judges have held node2:5000") {
+	const want = "all-to-all nodes ? ? ? ? ? Unknown: all-to-all, crash: all judges have held node2:5000"
+	if !*c.unknown || !strings.Contains(text, want) {
 		t.Errorf("want an unknown row that names node2 in\n%s", &out)
 	}
 }
@@ -62,6 +63,6 @@ func TestMistakesOfADeadLink(t *testing.T) {
 	}})
 	runs := measure.Histories{h, {Calm: history.Tally{Verdicts: history.Errors{Watched: 800 * time.Second}}}}
 	if duration, recurrence := runs.Mistakes(); err != nil || duration < 50 || duration > 53 || recurrence != 1000 {
-		t.Errorf("%v: a mistake lasts %v s and recurs after %v s, want 50 to 53 and (1200 + 800) / 2", err, duration, recurrence)
+		t.Errorf("%v: T_M is %v s and T_MR %v s, want 50 to 53 and (1200 + 800) / 2", err, duration, recurrence)
 	}
 }
