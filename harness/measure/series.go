@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"math"
+	"strings"
 	"sync"
 	"time"
 
@@ -109,4 +111,27 @@ func (all Histories) Count(of func(history.History) int) (sum int) {
 		sum += of(h)
 	}
 	return sum
+}
+
+// Mistakes returns Chen's mean mistake duration T_M and mean mistake recurrence time T_MR in seconds. They describe
+// the false verdicts of one judge about one node. The calms of all runs count as one, because a mean of the runs
+// would leave out those without a mistake. Both are NaN if no run has one.
+func (all Histories) Mistakes() (duration, recurrence float64) {
+	count := float64(all.Count(func(h history.History) int { return h.Calm.Verdicts.Count + h.Stood }))
+	if count == 0 || all.Sum(func(h history.History) float64 { return h.Calm.Length.Seconds() }) == 0 {
+		return math.NaN(), math.NaN()
+	}
+	return all.Sum(func(h history.History) float64 { return h.Calm.Verdicts.Time.Seconds() }) / count,
+		all.Sum(func(h history.History) float64 { return h.Calm.Verdicts.Watched.Seconds() }) / count
+}
+
+// Unknown returns why the result of a run is unknown, or "" if that of each run is known.
+func (all Histories) Unknown() string {
+	for _, h := range all {
+		if len(h.Absent) > 0 {
+			names := strings.Trim(fmt.Sprint(h.Absent), "[]")
+			return "all judges have held " + names + " for dead since the warm-up"
+		}
+	}
+	return ""
 }

@@ -46,12 +46,12 @@ func TestNewDetector(t *testing.T) {
 	cmd := exec.CommandContext(t.Context(), "go", "run", "-tags=light", ".", "scenario", "single",
 		"--protocol=mine:misses=5", "--backend=local", "--nodes=4", "--speed=4", "--live-page=off")
 	cmd.Dir, cmd.Env = dir, append(os.Environ(), "GOWORK=off")
-	if out, err := cmd.CombinedOutput(); err != nil || !strings.Contains(string(out), "mine:misses=5 ") {
+	if out, err := cmd.CombinedOutput(); err != nil || !strings.Contains(string(out), "mine:misses=5,") {
 		t.Errorf("%v\n%s", err, out)
 	}
 	for want, args := range map[string][]string{
 		"exists already":           {dir, "--source", "../.."},
-		"there is a protocol swim": {filepath.Join(dir, "SWIM")},
+		"there is a detector swim": {filepath.Join(dir, "SWIM")},
 		"want a lower-case letter": {filepath.Join(dir, "a_b")},
 		"want --source":            {filepath.Join(dir, "other"), "--source", dir},
 	} {

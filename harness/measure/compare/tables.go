@@ -25,12 +25,7 @@ func jobsOf(all []entry) (jobs []measure.Job) {
 	return jobs
 }
 
-func (e entry) judge() string {
-	if e.ByNodes() {
-		return "nodes"
-	}
-	return "monitor"
-}
+func (e entry) judge() string { return history.History{ByNodes: e.ByNodes()}.Judge() }
 
 // grouped returns the entries that have the same key, in the order in which the keys first appear.
 func grouped(all []entry, key func(entry) string) (groups [][]entry) {
