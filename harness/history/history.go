@@ -34,8 +34,9 @@ type History struct {
 	// Stood counts the false verdicts that stood when the calm began.
 	Stood int
 	// Absent has the running nodes that all judges held failed when the calm began, and that no judge has cleared
-	// since. These nodes may never have taken part, so the result of the run is unknown.
-	Absent []gossip.Address
+	// since. These nodes may never have taken part, so the result of the run is unknown. A [Watcher] gives the
+	// nodes' names, which their logs have too, and a bare [Recorder] gives their addresses.
+	Absent []string
 
 	Whole Tally        // of the whole run
 	Calm  Tally        // of the time for which rates are given

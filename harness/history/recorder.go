@@ -284,7 +284,7 @@ func (r *Recorder) History() History {
 	h := History{Mistakes: slices.Clone(r.mistakes), ByNodes: r.byNodes, Whole: r.Tally(), Calm: r.Tally()}
 	for a, n := range r.nodes {
 		if r.clock(n); n.absent {
-			h.Absent = append(h.Absent, a)
+			h.Absent = append(h.Absent, string(a))
 		}
 	}
 	slices.Sort(h.Absent)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"gossiprpc/harness"
@@ -208,6 +209,11 @@ func (w *Watcher) History(ctx context.Context) (History, error) {
 	}
 	h := w.Recorder.History()
 	h.Calm, h.Stood, h.Blind, h.Faulty = to.tally.Since(from.tally), from.wrong, !w.seen, w.faulty
+	for _, name := range w.cluster.Nodes() {
+		if i := slices.Index(h.Absent, string(w.cluster.Address(name))); i >= 0 {
+			h.Absent[i] = name
+		}
+	}
 	if err := cmp.Or(from.err, to.err); err != nil {
 		return h, fmt.Errorf("cost of the cluster: %w", err)
 	}

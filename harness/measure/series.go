@@ -129,8 +129,7 @@ func (all Histories) Mistakes() (duration, recurrence float64) {
 func (all Histories) Unknown() string {
 	for _, h := range all {
 		if len(h.Absent) > 0 {
-			names := strings.Trim(fmt.Sprint(h.Absent), "[]")
-			return "all judges have held " + names + " for dead since the warm-up"
+			return "all judges have held " + strings.Join(h.Absent, " ") + " for dead since the warm-up"
 		}
 	}
 	return ""

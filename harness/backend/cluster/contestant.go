@@ -70,17 +70,19 @@ func (c *Cluster) contestantView(ctx context.Context, p *process) (harness.View,
 // gives them longer. Tests shorten it.
 var joinLimit = live.Patience
 
-// awaitContestants waits until each member of a contestant has named all others. The error has the last output of a
-// member that has not.
+// awaitContestants waits until each member of a contestant has said "up" of all others, even if it has taken that back
+// since. The error has the last output of a member that has not.
 func (c *Cluster) awaitContestants(ctx context.Context, limit time.Duration) error {
 	const every = 250 * time.Millisecond
 	waiting, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	for _, p := range only(c.nodes, func(p *process) bool { return p.Kind == Contestant }) {
-		missing := c.nodes
+		missing := only(c.nodes, func(other *process) bool { return other != p })
 		err := live.PollFor(waiting, p.Name+" to join", limit, every, func() (bool, error) {
-			view, err := c.contestantView(ctx, p)
-			missing = only(missing, func(other *process) bool { return other != p && !view[other.address()].Lives() })
+			output, err := c.opinions(ctx, p)
+			c.readOpinions(string(output), func(about gossip.Address, o harness.Opinion) {
+				missing = only(missing, func(other *process) bool { return other.address() != about || !o.Lives() })
+			})
 			return len(missing) == 0, errors.Join(err, c.Ended())
 		})
 		if errors.Is(err, context.DeadlineExceeded) && len(missing) > 0 {

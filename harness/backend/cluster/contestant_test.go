@@ -81,3 +81,13 @@ func TestContestantMayJoinForLonger(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestContestantHasJoinedAlthoughItHasTakenItsWordBack(t *testing.T) {
+	c, err := startScript(t, 0, `echo "$(printf 'up %s\n' $MEMBERS; printf 'down %s\n' $MEMBERS)"; read`)
+	if err == nil {
+		err = c.Close()
+	}
+	if err != nil {
+		t.Error(err)
+	}
+}
