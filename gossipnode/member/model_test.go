@@ -130,6 +130,7 @@ func (s step) do(w *world) {
 			w.start(i)
 		}
 	case "drain":
+		w.agree()
 		w.drain(who...)
 	case "restart":
 		for _, i := range who[:min(len(who), (len(running)-1)/2)] {
@@ -153,7 +154,6 @@ func (s step) do(w *world) {
 
 // drain lets members change their metadata and leave at once. The others must get the last value.
 func (w *world) drain(all ...int) {
-	w.agree()
 	w.setMeta(all...)
 	w.leave(all...)
 	w.await(settle, func(of int, m member.Member) string {

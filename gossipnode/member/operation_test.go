@@ -55,9 +55,9 @@ func TestOnlySeedLeavesAndReturns(t *testing.T) {
 
 func TestMostMembersLeaveAtOnce(t *testing.T) {
 	needs.Seconds(t)
-	for first := range 4 {
+	for seed, leaving := range []int{21, 21, 23, 23} {
 		check(t, 24, near, func(w *world) {
-			w.leave(step{Who: first, Many: 21}.some(w.running(), 21)...)
+			w.leave(step{Who: seed, Many: leaving}.some(w.running(), leaving)...)
 			w.agree()
 		})
 	}
@@ -77,7 +77,8 @@ func TestLeftMemberIsGone(t *testing.T) {
 
 // A member that was cut off for longer than departures are gossiped does not declare the leaver failed.
 func TestDepartureDuringALongCut(t *testing.T) {
-	check(t, 4, near, func(w *world) {
+	check(t, 4, farFrom(400*time.Millisecond, 0, 3), func(w *world) {
+		pass(5 * fail)
 		w.excuse(time.Minute, 1)
 		w.Cut(numbered(1))
 		w.leave(2)
@@ -165,6 +166,8 @@ func TestNewcomerGetsTheLatestMetadata(t *testing.T) {
 func TestSetMetaBeforeLeave(t *testing.T) {
 	check(t, 5, farFrom(300*time.Millisecond, 1), func(w *world) {
 		pass(fail)
+		w.setMeta(3) // the calls with this value hold up those with the next
+		pass(100 * time.Millisecond)
 		w.drain(3)
 	})
 }

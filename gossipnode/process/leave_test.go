@@ -1,6 +1,8 @@
 package process_test
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
 	"gossiprpc/gossipnode/process"
@@ -34,6 +36,26 @@ func TestLeave(t *testing.T) {
 	r.refuse(take[machine.Message](r))
 	if !r.exited() {
 		t.Error("the node has not ended")
+	}
+}
+
+// TestLeaveOfTheLibrary checks that a member that leaves refuses calls, and goes on if its farewell is lost.
+func TestLeaveOfTheLibrary(t *testing.T) {
+	r := newRig(t, func(c *process.Config) { c.Protocol, c.Monitor, c.Provider, c.Seed = "library", "", "", "" })
+	r.step(machine.Start{})
+	entry := gossip.DigestEntry{Address: peer, AppVersion: gossip.AppVersionDeciding, Generation: 100_000}
+	call := machine.Called{Request: machine.Message{From: peer, Message: gossip.Gossip{Digest: gossip.Digest{entry}}}}
+	r.step(call)
+	r.calls = nil // earlier calls never end
+	r.step(machine.Line{Text: "leave"})
+	r.step(machine.Ended{ID: take[machine.Message](r).ID, Error: &machine.CallError{Text: "no answer"}})
+	r.step(call)
+	refuses := slices.ContainsFunc(r.out, func(e machine.Effect) bool {
+		reply, ok := e.(machine.Reply)
+		return ok && strings.Contains(reply.Fault, "is leaving")
+	})
+	if r.exited() || !refuses {
+		t.Errorf("ended: %v, refuses calls: %v; want a node that goes on and refuses", r.exited(), refuses)
 	}
 }
 

@@ -118,6 +118,7 @@ func (n *quiet) sendSummaries() {
 	if a, ok := pick(n.rand, missing); ok && !n.congested() && !n.waitsFor(a) {
 		n.sendSummary(a)
 	}
+	n.reconnect() // also if answers were late: without peers, no later answer would end that
 	if n.calm() {
 		n.tendMembers() // as a round would
 	} else if a, ok := pick(n.rand, running); ok && (overdue || n.runs(n.listener)) {

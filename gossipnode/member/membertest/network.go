@@ -259,7 +259,7 @@ func (c *conn) LocalAddr() net.Addr  { return c.local }
 func (c *conn) RemoteAddr() net.Addr { return c.remote }
 
 func (c *conn) Close() error {
-	c.release()
+	defer c.release() // afterwards, or a paused member's write could still get through
 	return c.Conn.Close()
 }
 

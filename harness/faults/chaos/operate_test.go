@@ -36,3 +36,13 @@ func TestOperation(t *testing.T) {
 		t.Errorf("%v, %v; node3 is known after 0.1 s: %v, after 1.1 s: %v", err, o.Failure, early, knows())
 	}
 }
+
+// TestLibraryAgain plays seeds that once failed. In the first, members die while others are held. In the second, a
+// member's last answers were late, and all its peers leave and return.
+func TestLibraryAgain(t *testing.T) {
+	for _, seed := range []uint64{5000569, 8000531} {
+		if o := play(t, DrawFor(seed, faults.Detector{Protocol: "library"})); o.Failure != nil {
+			t.Errorf("seed %d: %v", seed, o.Failure)
+		}
+	}
+}
