@@ -307,7 +307,7 @@ func TestStopped(t *testing.T) {
 func TestBadScripts(t *testing.T) {
 	for script, want := range map[string][]string{
 		"\nOne node dies\ncluster 8 scrr\n": {"mine.txt:2: ", `unknown word "One"`, "if this is a title, begin it with #"},
-		"cluster 8 scrr\nkil node1\n":       {"mine.txt:2: ", `"kil"`, "kill, loss", "testscript's cd"},
+		"cluster 8 scrr\nkil node1\n":       {"mine.txt:2: ", `"kil"`, "kill, leave, loss", "testscript's cd"},
 		"\n# x\nkill\n":                     {"mine.txt:3: ", `"kill" lacks an argument`, "kill NAME..."},
 		"cluster 8\n":                       {"mine.txt:1: ", "lacks an argument", "cluster N PROTOCOL"},
 		"heal now\n":                        {"mine.txt:1: ", "an argument too many"},
