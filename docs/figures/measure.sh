@@ -4,11 +4,12 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
-# compare FILE ARGUMENT... runs a comparison, and keeps the file FILE-conditions.csv.
+# compare FILE ARGUMENT... runs a comparison, and keeps FILE-conditions.csv and its settings.
 compare() {
 	# shellcheck disable=SC2086 # MORE is a list of words
 	go run ./harness/gossiprpc compare "${@:2}" ${MORE:-} --figures "$out"
 	cp "$out/$1-conditions.csv" "$csv"
+	cp "$out/${1%-real}-how.txt" "docs/figures/$name-how.txt"
 }
 
 for name in "$@"; do
