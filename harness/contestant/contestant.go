@@ -65,7 +65,8 @@ func Shipped() []string {
 func open(name string) (folder fs.FS, base string, set []string) {
 	at := settings.FindStringIndex(name)[0]
 	base, set = name[:at], strings.Split(name[at:], ":")[1:]
-	if folder, err := fs.Sub(shipped, strings.ToLower(base)); err == nil && slices.Contains(Shipped(), strings.ToLower(base)) {
+	lower := strings.ToLower(base)
+	if folder, err := fs.Sub(shipped, lower); err == nil && slices.Contains(Shipped(), lower) {
 		return folder, base, set
 	}
 	return os.DirFS(base), base, set

@@ -70,7 +70,7 @@ func TestFolders(t *testing.T) {
 
 func TestFolderWithoutDescription(t *testing.T) {
 	folder := t.TempDir()
-	if _, err := Find(folder); Is(folder) || !strings.Contains(fmt.Sprint(err), "want a bash script with the name start") {
+	if _, err := Find(folder); Is(folder) || !strings.Contains(fmt.Sprint(err), "with the name start") {
 		t.Errorf("an empty folder: %v, is a contestant: %t", err, Is(folder))
 	}
 	if err := os.WriteFile(filepath.Join(folder, Script), []byte("a"), 0o644); err != nil {
@@ -91,7 +91,7 @@ func TestSubfolders(t *testing.T) {
 		files[fmt.Sprint("many/", i)] = &fstest.MapFile{}
 	}
 	folder := t.TempDir()
-	if err := cmp.Or(os.CopyFS(folder, files), os.Truncate(filepath.Join(folder, "large", "b"), mostBytes)); err != nil {
+	if err := cmp.Or(os.CopyFS(folder, files), os.Truncate(folder+"/large/b", mostBytes)); err != nil {
 		t.Fatal(err)
 	}
 	c, err := Find(folder)

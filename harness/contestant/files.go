@@ -84,7 +84,8 @@ func (c *copier) level(folder string) (subfolders []string, _ error) {
 			subfolders = append(subfolders, name)
 		case info.Mode().IsRegular():
 			if c.bytes += info.Size(); c.bytes > mostBytes {
-				return nil, fmt.Errorf("the files have more than %d MiB, want larger programs in an image", mostBytes>>20)
+				return nil, fmt.Errorf("the files have more than %d MiB, want larger programs in an image",
+					mostBytes>>20)
 			}
 			if c.files[name], err = fs.ReadFile(c.from, name); err != nil {
 				return nil, err

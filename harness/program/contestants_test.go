@@ -42,7 +42,8 @@ func TestBrokenContestants(t *testing.T) {
 	} {
 		t.Run(strings.ReplaceAll(c.line, "@/", ""), func(t *testing.T) {
 			t.Parallel()
-			args := append(strings.Fields(c.line), "--nodes=4", "--image="+image, "--prefix=gossip-broken-"+strconv.Itoa(i)+"-")
+			prefix := "gossip-broken-" + strconv.Itoa(i) + "-"
+			args := append(strings.Fields(c.line), "--nodes=4", "--image="+image, "--prefix="+prefix)
 			for k := range args {
 				args[k] = strings.Replace(args[k], "@", data, 1)
 			}

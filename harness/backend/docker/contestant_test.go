@@ -113,7 +113,8 @@ func TestUnplugLetsNoIPv6Pass(t *testing.T) {
 		return out
 	}
 	network := b.Prefix + "six"
-	docker(ctx, "network", "create", "--label", Label+"="+b.Prefix, "--ipv6", "--subnet", "fd67:6f73:7369::/64", network)
+	docker(ctx, "network", "create", "--label", Label+"="+b.Prefix, "--ipv6",
+		"--subnet", "fd67:6f73:7369::/64", network)
 	t.Cleanup(func() { docker(context.Background(), "network", "rm", network) })
 	c, err := contest(t, b, map[string]string{"start": joins})
 	if err != nil {

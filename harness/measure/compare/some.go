@@ -35,7 +35,8 @@ func (e entry) missed() string {
 func somes(all []entry) (sentences []string) {
 	for _, e := range all {
 		if found, of := e.fewJudges(); found > 0 && e.Fault == nil {
-			sentences = append(sentences, fmt.Sprintf("%s, %s: at most %d of %d members said down; first verdict, s: %v",
+			sentences = append(sentences, fmt.Sprintf(
+				"%s, %s: at most %d of %d members said down; first verdict, s: %v",
 				e.Name, e.under.name, found, of, e.Mean(history.Forgiven)))
 		}
 	}
