@@ -293,7 +293,8 @@ func TestFill(t *testing.T) {
 		t.Fatal(err)
 	}
 	columns := []side{under("crash", verdict, "crash").withInterval(), under("worst", verdict, "crash", "loss")}
-	got, _, err := m.fill(table{"{runs} runs", "a", append(contestants("x", "y"), contestant("z").withGaps()), columns})
+	rows := append(contestants("x", "y"), contestant("z").withGaps())
+	got, _, err := m.fill(table{"{runs} runs", "a", rows, columns})
 	want := "| 3 to 5 runs | crash | worst |\n|---|---|---|\n" +
 		"| `x` | 4.4 ± 0.3 | 1,235 |\n| `y` | 0.004 ± 0.0 | miss |\n| `z` | | |\n"
 	if got != want || err != nil {
