@@ -23,7 +23,7 @@ const (
 // need it.
 func (c *Contestant) read(folder fs.FS) error {
 	all := copier{from: folder, files: c.Files}
-	subfolders, err := all.level(".")
+	subfolders, err := all.add(".")
 	if err != nil {
 		return err
 	}
@@ -37,7 +37,7 @@ func (c *Contestant) read(folder fs.FS) error {
 		}
 		with := all
 		with.files = maps.Clone(all.files)
-		if err := with.tree(name); err != nil {
+		if _, err := with.add(name); err != nil {
 			c.LeftOut = append(c.LeftOut, name+": "+err.Error())
 		} else {
 			all = with
@@ -55,17 +55,8 @@ type copier struct {
 	count int // of the entries in subfolders
 }
 
-// tree reads a subfolder and all below it.
-func (c *copier) tree(folder string) error {
-	below, err := c.level(folder)
-	for i := 0; err == nil && i < len(below); i++ {
-		err = c.tree(below[i])
-	}
-	return err
-}
-
-// level reads the regular files of one folder, and returns its subfolders. It follows links.
-func (c *copier) level(folder string) (subfolders []string, _ error) {
+// add reads a folder, and follows links. It returns the subfolders of the top folder, and reads all others too.
+func (c *copier) add(folder string) (subfolders []string, _ error) {
 	entries, err := fs.ReadDir(c.from, folder)
 	if err != nil {
 		return nil, err
@@ -80,8 +71,12 @@ func (c *copier) level(folder string) (subfolders []string, _ error) {
 		switch info, err := fs.Stat(c.from, name); {
 		case err != nil:
 			return nil, err
-		case info.IsDir():
+		case info.IsDir() && folder == ".":
 			subfolders = append(subfolders, name)
+		case info.IsDir():
+			if _, err := c.add(name); err != nil {
+				return nil, err
+			}
 		case info.Mode().IsRegular():
 			if c.bytes += info.Size(); c.bytes > mostBytes {
 				return nil, fmt.Errorf("the files have more than %d MiB, want larger programs in an image",

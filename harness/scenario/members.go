@@ -11,9 +11,6 @@ import (
 	"gossiprpc/harness/history"
 )
 
-// This file has the rules for the members of a contestant. The harness knows only what such a member prints, and
-// silence must not count as consent.
-
 // joining returns the limit of the script's first line that awaits the nodes' joining, or 0 if it names none. The
 // start of a contestant's cluster waits for the same thing, and must not give up sooner.
 func (r *run) joining() time.Duration {
@@ -29,12 +26,11 @@ func (r *run) joining() time.Duration {
 	return 0
 }
 
-// members returns the jury of a contestant's cluster, or nil for other clusters.
-func (r *run) members() *jury {
-	if _, foreign := r.options.Backend.(harness.Foreign); !foreign {
-		return nil
+// members returns the jury of a contestant's cluster, or nil for other clusters. Its silence is no consent.
+func (r *run) members() (j *jury) {
+	if _, foreign := r.options.Backend.(harness.Foreign); foreign {
+		j, _ = r.court.(*jury)
 	}
-	j, _ := r.court.(*jury)
 	return j
 }
 

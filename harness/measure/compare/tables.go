@@ -55,8 +55,11 @@ func (c contest) print(screen *terminal.Screen, how string, all []entry) {
 	if slices.ContainsFunc(all, entry.Partial) {
 		fmt.Fprintln(screen, "Partial: the work ended before all runs were done.")
 	}
-	for _, who := range somes(all) {
-		fmt.Fprint(screen, screen.Fill("Some: "+who+".\n", 2))
+	for _, e := range all {
+		if found, of := e.fewJudges(); found > 0 && e.Fault == nil {
+			fmt.Fprintf(screen, "Some: %s, %s: at most %d of %d members said down; first verdict, s: %v.\n",
+				e.Name, e.under.name, found, of, e.Mean(history.Forgiven))
+		}
 	}
 	for _, why := range unknowns(all) {
 		*c.unknown = true
@@ -131,7 +134,10 @@ func answer(row []entry, of func(history.History) float64, in func(entry) bool) 
 		if e.Unknown() != "" {
 			return "?"
 		} else if mean.Late > 0 {
-			return e.missed()
+			if found, _ := e.fewJudges(); found > 0 {
+				return "some"
+			}
+			return "miss"
 		}
 		most, known = max(most, mean.Mean), true
 	}
