@@ -105,14 +105,14 @@ func TestOthersRunTheRest(t *testing.T) {
 	}
 }
 
-// TestMageTargets runs README's mage targets five times as fast as a user does.
+// TestMageTargets runs README's mage targets five times as fast as a user does, and without the wait for rest.
 func TestMageTargets(t *testing.T) {
 	needs.Containers(t)
 	needs.Present(t, "the image gossip", exec.CommandContext(t.Context(), "docker", "image", "inspect", "gossip").Run())
 	commands, _ := read(t, "README.md")
 	for _, c := range commands {
 		if strings.Contains(c.line, "go tool mage ") && !slices.Contains(inCI, c.line) {
-			run(t, c, root, "SPEED=5", "RUNS="+t.TempDir())
+			run(t, c, root, "SPEED=5", "BEGIN=joined", "RUNS="+t.TempDir())
 		}
 	}
 }
