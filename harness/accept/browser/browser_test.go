@@ -217,6 +217,9 @@ func openWith(
 		chromedp.UserDataDir(t.TempDir()),
 		chromedp.Flag("disable-quic", true), chromedp.Flag("disable-background-networking", true),
 		chromedp.Flag("disable-component-update", true), chromedp.Flag("disable-sync", true),
+		// Otherwise each page that is loaded starts a process of its own.
+		chromedp.Flag("disable-features", "BackForwardCache,ProactivelySwapBrowsingInstance"),
+		chromedp.Flag("disable-site-isolation-trials", true),
 	}, more...)...)
 	ctx, closeTab := chromedp.NewContext(ctx)
 	// chromedp ends the browser with the context of its first action, so this action must not have

@@ -56,8 +56,8 @@ func ownFaults(ctx context.Context, t *testing.T, address string) {
 	try(7)
 	tap(ctx, t, `[name="control0"][value="2"]`)
 	playUntil(ctx, t, failed("7,8"))
-	tap(ctx, t, node(8))
-	tap(ctx, t, node(6))
+	// The second click comes before the first has taken effect.
+	evaluate[bool](ctx, t, `(gossip.course.pick('node8'), gossip.course.pick('node6'), true)`)
 	playUntil(ctx, t, failed("6,7"))
 	tap(ctx, t, `[data-part="mend"]`)
 	playUntil(ctx, t, failed(""))

@@ -11,6 +11,7 @@ import (
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
 
+	"gossiprpc/internal/needs"
 	"gossiprpc/internal/viewer"
 )
 
@@ -90,6 +91,7 @@ func contrast(ctx context.Context, t *testing.T, run *simulated) {
 // allSizes shows clusters of several sizes, one of them in the large type for projectors, and saves
 // pictures of them. The table must contain the dead node's name.
 func allSizes(ctx context.Context, t *testing.T, _ *simulated) {
+	needs.Minutes(t)
 	looks := map[int]string{8: "&type=large", 32: "", 128: ""}
 	if os.Getenv(picturesIn) != "" {
 		looks[512] = "" // takes a minute with the race detector

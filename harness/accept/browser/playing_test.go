@@ -68,7 +68,7 @@ func surprises(ctx context.Context, t *testing.T, address string) {
 		await(ctx, t, "it dies", `gossip.course.theatre.episode.acts.length === 1`)
 		captions := evaluate[map[string]string](ctx, t, fmt.Sprintf(`(({ theatre }, dead = %d) => {
 			const opinions = theatre.episode.events.filter((e) => e.k === 'opinion');
-			const caption = (e) => e && (theatre.seek(e.t + 0.03), `+part("cue")+`.textContent);
+			const caption = (e) => e && (theatre.seek(e.t + 0.02), `+part("cue")+`.textContent);
 			const ofTable = opinions.filter((e) => e.node === Number(dead === 0));
 			return {
 				'is still dead': caption(ofTable.find((e) => e.of === dead && !e.suspect)),

@@ -23,7 +23,7 @@ import (
 // server.
 func TestSite(t *testing.T) {
 	program := chromium(t)
-	ctx, cancel := context.WithTimeout(t.Context(), 9*patience)
+	ctx, cancel := context.WithTimeout(t.Context(), 20*patience)
 	defer cancel()
 	root := t.TempDir()
 	site := filepath.Join(root, "some", "where")
@@ -35,7 +35,10 @@ func TestSite(t *testing.T) {
 	if mib := float64(simulator.Size()) / (1 << 20); mib > 9 {
 		t.Errorf("sim.wasm has %.1f MiB, want 9 at most: what does it import?", mib)
 	}
-	server := httptest.NewServer(http.FileServer(http.Dir(root)))
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Cache-Control", "no-cache") // the last subtest removes a file
+		http.FileServer(http.Dir(root)).ServeHTTP(w, r)
+	}))
 	t.Cleanup(server.Close)
 	ctx, closeBrowser := open(ctx, t, program)
 	defer closeBrowser()

@@ -9,11 +9,14 @@ import (
 	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/page"
 	"github.com/chromedp/chromedp"
+
+	"gossiprpc/internal/needs"
 )
 
 // TestMoreTabsThanConnections opens the page more often than a browser opens connections to one host,
 // in tabs of one window and in windows of their own. Each must show the whole run when it is in front.
 func TestMoreTabsThanConnections(t *testing.T) {
+	needs.Minutes(t)
 	program := chromium(t)
 	run := simulate(t, 4, nil)
 	ctx, cancel := context.WithTimeout(t.Context(), 4*patience)

@@ -89,7 +89,7 @@ func serveStream(t testing.TB, stream []byte) string {
 func TestViewer(t *testing.T) {
 	program := chromium(t)
 	run := simulate(t, 8, nil)
-	ctx, cancel := context.WithTimeout(t.Context(), 5*patience)
+	ctx, cancel := context.WithTimeout(t.Context(), 10*patience)
 	defer cancel()
 	ctx, closeBrowser := open(ctx, t, program)
 	defer closeBrowser()

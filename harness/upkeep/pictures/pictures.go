@@ -107,7 +107,7 @@ func opening(ctx context.Context, program string) ([]byte, error) {
 			theatre.seek(theatre.episode.from + 2);
 			course.pick('node5');
 			await course.acting;
-			const suspicion = theatre.episode.events.find((e) => e.k === 'opinion' && e.node === 0 && e.of === 4);
+			const suspicion = theatre.episode.events.findLast((e) => e.k === 'opinion' && e.node === 0 && e.of === 4);
 			theatre.seek(suspicion.t + 0.05);
 			return true;
 		})(gossip)`, chromedp.EvalAwaitPromise))

@@ -88,11 +88,12 @@ export const lenses = {
   lives: {
     ...silence,
     node(scene, i) {
-      const { episode, state } = scene, look = { ...silence.node(scene, i), arc: 0 };
+      const { episode, state } = scene, look = silence.node(scene, i);
       if (i === episode.subject) return { ...look, note: `life ${state.nodes[i].life}` };
       const life = episode.news.some((e) => e.node === i && e.t <= scene.t && e.gen?.[e.of.indexOf(episode.subject)]);
       const beat = episode.beat(episode.history.event(state.heardBy(i, episode.subject)));
-      return { ...look, note: `life ${life ? 2 : 1}, no. ${beat}` };
+      const text = `life ${life ? 2 : 1}, no. ${beat}`;
+      return look.tag ? { tag: { ...look.tag, text, said: `${look.tag.said}, ${text}` } } : { note: text };
     },
     legend: (episode) => (({ timer, ...others }) => others)(silence.legend(episode)),
   },

@@ -97,7 +97,7 @@ export class Picture {
   drawWalls(state) {
     const lines = this.walls.map(({ to: [x, y], at }) =>
       `M${x * at - y * 230},${y * at + x * 230}l${y * 460},${-x * 460}`);
-    if (state.order.every((i) => state.unheard(i))) lines.push('M130,-266L282,-134');
+    if (state.order.every((i) => state.unheard(i))) lines.push('M116,-262L274,-122');
     for (const link of state.oneWay) {
       const [from, to] = [link.from, link.to].map((name) => state.nodes.findIndex((n) => n.name === name));
       if (from >= 0 && to >= 0) lines.push(`M${this.way({ from, to }).join('L')}`);

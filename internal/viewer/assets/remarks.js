@@ -11,6 +11,7 @@ import { capital, range } from './words.js';
  */
 
 const surprise = 3; // s for which the run stands still at an event that looks like a fault of the page
+const lasts = 4;    // s of the run after which the caption of such an event gives way to the one before
 const grace = 3;    // s of the run for which a false suspicion does not replace the caption of an act
 
 /** @type {(state: State, e: Event) => string} */
@@ -81,5 +82,9 @@ export function remarks({ history, events, from, own, run }, shown) {
     explained.add(remark.moment);
     all.push({ ...remark, t: e.t + 0.02, exact: e.t });
   }
-  return all;
+  return all.flatMap((remark, i) => {
+    const t = remark.t + lasts, before = all.slice(0, i).filter(({ rest }) => !rest).pop();
+    const expires = remark.rest && before && !(i + 1 < all.length && all[i + 1].t <= t);
+    return expires ? [remark, { ...before, t, exact: t }] : [remark];
+  });
 }

@@ -4,12 +4,13 @@ import { Dead, Paused } from './state.js';
 const ahead = 60;    // s that are simulated beyond the last act
 const longest = 600; // s after which the cluster begins anew
 const calm = 1;      // s before the first act
+const ticks = 5;     // in a second. A script's sleep lasts a whole number of them.
 
 /**
- * after returns the time of an act that is asked for at time t.
+ * after returns the next time at which the script can act.
  * @param {number} t
  */
-const after = (t) => Math.floor(10 * Math.max(t, calm) + 1) / 10;
+const after = (t) => Math.floor(ticks * Math.max(t, calm) + 1) / ticks;
 
 // tools has the script's word for each thing that a click can do to a node.
 export const tools = { 'kills it': 'kill', 'freezes it': 'pause', 'cuts it off': 'partition' };
@@ -54,7 +55,7 @@ export class Sandbox {
    * @param {string} tool
    */
   click({ history, from }, t, name, tool) {
-    const state = history.at(from + after(t) + 0.01); // an earlier click may be due at the same time
+    const state = history.at(from + after(t) + 0.5 / ticks); // an earlier click may be due at the same time
     /** @type {string[]} */
     const names = state.nodes.map((/** @type {{name: string}} */ node) => node.name);
     const fate = state.fate[names.indexOf(name)];

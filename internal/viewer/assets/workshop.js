@@ -95,7 +95,7 @@ export class Workshop {
         ...networks.map((network, i) => result(network, this.recorded[i], { you: scores[i], timeout: rivals[i] })),
         legend(), tradeOff(this.timeouts, this.phis, own), make('p', 'small', aboutPhi));
       const both = `${counted(own.mistakes, 'mistake')}, and ${own.time.toFixed(1)} s to find a death. ` +
-        `The best timeout that is as quick (${setting(limits[best])}) makes ${rival.mistakes}.`;
+        `The best timeout that is as quick is ${setting(limits[best])}, with ${counted(rival.mistakes, 'mistake')}.`;
       if (own.missed) this.say(`Not yet: ${counted(own.missed, 'death')} not found within ${inTime} s.`, '');
       else if (own.mistakes < rival.mistakes) this.say(`✓ You win: ${both}`, 'won');
       else this.say(`Not yet: ${both}`, '');
