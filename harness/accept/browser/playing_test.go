@@ -32,11 +32,15 @@ func has(selector string) string {
 	return fmt.Sprintf(`Boolean(document.querySelector(%q))`, selector)
 }
 
+// atFourSeconds stops the run at a fixed time, so that a click has the same effect on a busy machine.
+const atFourSeconds = `(({ theatre }) => (theatre.seek(theatre.episode.from + 4), true))(gossip.course)`
+
 // opening kills a node of the first page, and follows its row in the table up to the verdict.
 func opening(ctx context.Context, t *testing.T, address string) {
 	load(ctx, t, address, staged)
 	await(ctx, t, "one sentence", part("title")+`.textContent === 'Click a node to kill it.'`)
 	playUntil(ctx, t, has(`.call`)+` && `+has(`.carried [data-is="fresh"]`))
+	evaluate[bool](ctx, t, atFourSeconds)
 	tap(ctx, t, `[data-name="node5"]`)
 	waited := playUntil(ctx, t, has(`.carried [data-is="suspected"]`))
 	row := evaluate[string](ctx, t, `document.querySelector('.carried [data-is="suspected"]').innerText`)
@@ -63,7 +67,7 @@ func surprises(ctx context.Context, t *testing.T, address string) {
 	for _, node := range []int{1, 2, 5, 7} {
 		tap(ctx, t, `[data-part="anew"]`)
 		await(ctx, t, "a new cluster", staged)
-		evaluate[bool](ctx, t, `(({ theatre }) => (theatre.seek(theatre.episode.from + 4), true))(gossip.course)`)
+		evaluate[bool](ctx, t, atFourSeconds)
 		tap(ctx, t, fmt.Sprintf(`[data-name="node%d"]`, node))
 		await(ctx, t, "it dies", `gossip.course.theatre.episode.acts.length === 1`)
 		captions := evaluate[map[string]string](ctx, t, fmt.Sprintf(`(({ theatre }, dead = %d) => {

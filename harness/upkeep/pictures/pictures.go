@@ -107,8 +107,7 @@ func opening(ctx context.Context, program string) ([]byte, error) {
 			theatre.seek(theatre.episode.from + 2);
 			course.pick('node5');
 			await course.acting;
-			const suspicion = theatre.episode.events.findLast((e) => e.k === 'opinion' && e.node === 0 && e.of === 4);
-			theatre.seek(suspicion.t + 0.05);
+			theatre.seek(theatre.episode.cues.find((c) => c.moment === 'verdict').t - 3.9);
 			return true;
 		})(gossip)`, chromedp.EvalAwaitPromise))
 		if err != nil {

@@ -37,8 +37,8 @@ function actText(state, { what, nodes = [], text }) {
 /** @type {(state: State, e: Event) => string} */
 function verdictText(state, { node }) {
   const begin = `The monitor declares ${state.name(node)} failed`;
-  if (state.fate[node] === Dead) return `${begin}. Click it to restart it.`;
-  return `${begin}, although it ${state.fate[node] === Up ? 'runs' : 'is only frozen'}.`;
+  if (state.fate?.[node] === Dead) return `${begin}. Click it to restart it.`;
+  return `${begin}, although it ${state.fate?.[node] === Up ? 'runs' : 'is only frozen'}.`;
 }
 
 /**
@@ -56,14 +56,14 @@ export function remarks({ history, events, from, own, run }, shown) {
   let acted = from;
   /** @type {(e: Event) => Remark | undefined} */
   function opinion({ t, node: by, of, suspect }) {
-    const state = stateAt(t), runs = state.fate[of] === Up, [observer, peer] = [state.name(by), state.name(of)];
+    const state = stateAt(t), runs = state.fate?.[of] === Up, [observer, peer] = [state.name(by), state.name(of)];
     if (!suspect && !runs && (!explained.has('relapse') || by === shown(state))) {
-      const text = `${peer} is still ${state.fate[of] === Dead ? 'dead' : 'frozen'}, but an old sign of life ` +
+      const text = `${peer} is still ${state.fate?.[of] === Dead ? 'dead' : 'frozen'}, but an old sign of life ` +
         `has only now reached ${observer}, and ended the suspicion there.`;
       return { moment: 'relapse', text, nodes: [by], rest: surprise };
     }
     if (!suspect || !runs || state.apart(of, by) || explained.has('false suspicion') || t < acted + grace) return;
-    const relays = !own && run.protocol !== 'random' && state.fate.some((/** @type {number} */ fate) => fate !== Up);
+    const relays = !own && run.protocol !== 'random' && state.fate?.some((/** @type {number} */ fate) => fate !== Up);
     const text = `${peer} runs, but ${observer} has had no news of it in time, and suspects it.` +
       (relays ? ' A silent node passes no news on.' : '');
     return { moment: 'false suspicion', text, nodes: [by], rest: surprise };
