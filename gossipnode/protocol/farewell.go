@@ -58,7 +58,8 @@ func (n *quiet) sayFarewell(count int) {
 // missesFarewell reports whether a member that has not refused the farewell may declare the node failed.
 func (n *quiet) missesFarewell() bool {
 	for a := range n.others() {
-		if status, _ := n.state.Status(a); active(status) && (n.waitsFor(a) || slices.Contains(n.farewell.untold, a)) {
+		status, _ := n.state.Status(a)
+		if active(status) && (n.waitsFor(a, 0) || slices.Contains(n.farewell.untold, a)) {
 			return true
 		}
 	}

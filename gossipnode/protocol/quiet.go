@@ -115,7 +115,7 @@ func (n *quiet) sendSummaries() {
 		}
 	}
 	n.beginWalk(running)
-	if a, ok := pick(n.rand, missing); ok && !n.congested() && !n.waitsFor(a) {
+	if a, ok := pick(n.rand, missing); ok && !n.congested() && !n.waitsFor(a, n.moment(a)) {
 		n.sendSummary(a)
 	}
 	n.reconnect() // also if answers were late: without peers, no later answer would end that
@@ -126,11 +126,11 @@ func (n *quiet) sendSummaries() {
 	}
 }
 
-// waitsFor reports whether a call to a peer is under way, however late. Further calls would only fill the backlog of
-// a stalled process.
-func (n *quiet) waitsFor(peer gossip.Address) bool {
+// waitsFor reports whether a call to a peer has been under way for at least this long. Further calls would only fill
+// the backlog of a stalled process. Younger calls say nothing: with a far peer, one may always be under way.
+func (n *quiet) waitsFor(peer gossip.Address, age time.Duration) bool {
 	for _, c := range n.calls {
-		if c.to == peer {
+		if c.to == peer && n.clock-c.at >= age {
 			return true
 		}
 	}
