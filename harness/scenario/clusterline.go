@@ -154,3 +154,11 @@ func readDetector(text string, set detector.Settings) (detector.Settings, error)
 	}
 	return detector.Choose(rule, &threshold)
 }
+
+// protocolName returns the name of what the nodes run. Another system has its own name, not that of SWIM.
+func (r *run) protocolName() string {
+	if r.chosen.Foreign() {
+		return r.chosen.Label()
+	}
+	return r.spec.Protocol.Name
+}

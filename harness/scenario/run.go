@@ -131,7 +131,7 @@ func (r *run) startCluster(args []string) error {
 		r.byAddress[c.Address(name)] = name
 	}
 	r.folder.event(0, "cluster", map[string]any{
-		"nodes": spec.Nodes, "protocol": spec.Protocol.Name, "timing": spec.Timing, "aligned": spec.Aligned,
+		"nodes": spec.Nodes, "protocol": r.protocolName(), "timing": spec.Timing, "aligned": spec.Aligned,
 		"freshness": spec.Freshness.String(), "seed": spec.Seed, "backend": r.options.Backend.Name(),
 		"began": r.began, "addresses": addresses,
 	})

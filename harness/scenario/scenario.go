@@ -168,11 +168,8 @@ func Run(ctx context.Context, o Options, file string, text []byte) (Outcome, err
 		History: past, Measures: past.Figures(),
 	}
 	if r.cluster != nil {
-		out.Protocol, out.Nodes, out.Seed = r.spec.Protocol.Name, r.spec.Nodes, r.spec.Seed
+		out.Protocol, out.Nodes, out.Seed = r.protocolName(), r.spec.Nodes, r.spec.Seed
 		out.Freshness, out.Speed = r.spec.Freshness.String(), r.options.Speed
-		if r.chosen.Foreign() {
-			out.Protocol = r.chosen.Label()
-		}
 	}
 	out.Verdict, out.Reasons = judge(scriptErr, r.wrongs, r.doubts, r.expectations)
 	out.Awaited, out.Judge, out.Rules = r.judgeAwaited(scriptErr), r.judgeName(), r.rules()

@@ -167,7 +167,7 @@ func (s *Session) Close() error {
 	took, past := r.elapsed(), r.history()
 	err := errors.Join(r.folder.keep("script.txt", []byte(s.Script())), r.close())
 	o := Outcome{
-		Name: r.options.Name, Verdict: s.verdict, Reasons: s.reasons, Protocol: r.spec.Protocol.Name,
+		Name: r.options.Name, Verdict: s.verdict, Reasons: s.reasons, Protocol: r.protocolName(),
 		Nodes: r.spec.Nodes, Speed: r.options.Speed, Seed: r.spec.Seed, Backend: r.options.Backend.Name(),
 		Took: took, Folder: r.folder.path, Measures: past.Figures(),
 	}
