@@ -374,7 +374,7 @@ var rooms = []room{
 			"harness/peers/interop harness/scenario harness/tasks harness/tasks/containers harness/tasks/image " +
 			"harness/tasks/settings harness/tasks/terminal harness/tasks/tools harness/upkeep/mutants " +
 			"harness/upkeep/pictures harness/upkeep/publish harness/upkeep/release harness/upkeep/supply " +
-			"harness/watch/replay",
+			"harness/watch/replay internal/needs",
 		"golang.org/x/sync", false,
 	},
 	{"nodes", "", "golang.org/x/mod", false},

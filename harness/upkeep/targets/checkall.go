@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
+	"os"
 	"os/exec"
 
 	"gossiprpc/harness/backend/local"
@@ -17,7 +18,7 @@ import (
 
 // testAll runs every check of the project. Its last line counts the tests and scenarios.
 func testAll(ctx context.Context, out io.Writer, environ []string) error {
-	c, err := newCheck(ctx, out, environ)
+	c, err := newCheck(ctx, out, environ, "-p", "2")
 	if err != nil {
 		return err
 	}
@@ -25,19 +26,21 @@ func testAll(ctx context.Context, out io.Writer, environ []string) error {
 	if _, err := local.Build(ctx); err != nil { // otherwise tests would write the programs at the same time
 		return err
 	}
-	c.concurrent.env, c.sequential.env = []string{lessGC, needs.All + "=on"}, []string{lessGC, needs.All + "=on"}
-	c.concurrent.flags = append(c.concurrent.flags, "-p", "2")
+	if err := os.Setenv(needs.All, "on"); err != nil {
+		return err
+	}
 	s := stages{out: out}
 	s.errs = append(s.errs, s.beside(func(s *stages) {
 		s.run("build and vet", func() error { return errors.Join(build(ctx, s.out), vet(ctx, s.out)) })
 		s.run("lint", func() error { return errors.Join(tidy(ctx, s.out), lint(ctx, s.out), licences(ctx, s.out)) })
 		s.run("the same bytes twice", func() error { return reproducible(ctx, s.out) })
-		s.test("tests in virtual time", func() (results, error) { return c.sequential.run(ctx, s.out) })
+		s.test("tests in virtual time", func() (results, error) { return c.virtual.run(ctx, s.out) })
 		s.test("other modules", func() (results, error) { return otherModules(ctx, s.out) })
 		c.chaos(ctx, s, 1+rand.Uint64N(1e9), 2000)
 		s.run("mutants", func() error { return mutants.Task(ctx, s.out, []string{"SEEDS=1-200"}) })
 	}, func(s *stages) {
-		s.test("tests in real time", func() (results, error) { return c.concurrent.run(ctx, s.out) })
+		s.test("browser", func() (results, error) { return c.browser.run(ctx, s.out) })
+		s.test("programs and lab", func() (results, error) { return c.programs.with(c.lab).raced(ctx, s.out).run(ctx, s.out) })
 		c.play(s, "scenarios", func() ([]scenario.Outcome, error) { return localScenarios(ctx, s.out, c.options) })
 		s.run("nodes in other languages", func() error { return finishedNodes(ctx, s.out, c.values.Runs) })
 		s.run("soak", func() error { return shortSoak(ctx, s.out, c.values) })

@@ -40,12 +40,14 @@ func testCI(ctx context.Context, out io.Writer, environ []string) error {
 	s := stages{out: out, tests: quick}
 	s.errs = append(s.errs, s.beside(func(s *stages) {
 		s.run("lint", func() error { return errors.Join(tidy(ctx, s.out), lint(ctx, s.out), licences(ctx, s.out)) })
-		s.test("longer tests", func() (results, error) { return c.sequential.each(ctx, s.out, left, 1) })
+		s.test("longer tests", func() (results, error) { return c.virtual.each(ctx, s.out, left, 1) })
 		s.test("other modules", func() (results, error) { return otherModules(ctx, s.out) })
 		c.chaos(ctx, s, 1, 500)
 		s.run("some mutants", func() error { return mutants.Sample(ctx, s.out) })
 	}, func(s *stages) {
-		s.test("tests in real time", func() (results, error) { return c.concurrent.each(ctx, s.out, left, 3) })
+		s.test("browser", func() (results, error) { return c.browser.each(ctx, s.out, left, 1) })
+		s.test("programs", func() (results, error) { return c.programs.raced(ctx, s.out).each(ctx, s.out, left, 2) })
+		s.test("lab", func() (results, error) { return c.lab.each(ctx, s.out, left, 3) })
 		c.play(s, "test cases in containers", func() ([]scenario.Outcome, error) {
 			return ciContainers(ctx, s.out, c.values, c.options, false)
 		})
@@ -61,7 +63,7 @@ type check struct {
 	outcomes []scenario.Outcome
 }
 
-func newCheck(ctx context.Context, out io.Writer, environ []string) (*check, error) {
+func newCheck(ctx context.Context, out io.Writer, environ []string, flags ...string) (*check, error) {
 	v, err := settings.Read("test", environ)
 	if err != nil {
 		return nil, err
@@ -70,8 +72,8 @@ func newCheck(ctx context.Context, out io.Writer, environ []string) (*check, err
 	if err != nil {
 		return nil, err
 	}
-	both, err := newSuites(ctx, out, true)
-	return &check{suites: both, values: v, options: o}, err
+	parts, err := newSuites(ctx, flags...)
+	return &check{suites: parts, values: v, options: o}, err
 }
 
 // each runs those of the wanted tests that are in the suite, in several packages at a time.

@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -117,17 +118,16 @@ func TestSecondTry(t *testing.T) {
 // TestSuites checks which packages get the race detector.
 func TestSuites(t *testing.T) {
 	t.Chdir("../../..")
-	both, err := newSuites(t.Context(), io.Discard, false)
+	parts, err := newSuites(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
-	concurrent, sequential := fmt.Sprintln(both.concurrent.packages), fmt.Sprintln(both.sequential.packages)
-	for folder, list := range map[string]string{
-		"/internal/host ": concurrent, "/gossipnode/member ": concurrent, "/harness/measure ": concurrent,
-		"/harness/sim ": sequential, "/internal/consensus ": sequential,
+	for folder, part := range map[string]suite{
+		"/internal/host": parts.programs, "/gossipnode/member": parts.programs, "/harness/measure": parts.lab,
+		"/harness/sim": parts.virtual, "/internal/consensus": parts.virtual, "/harness/accept/browser": parts.browser,
 	} {
-		if !strings.Contains(list, folder) {
-			t.Errorf("%s is not among %s", folder, list)
+		if !slices.ContainsFunc(part.packages, func(p string) bool { return strings.HasSuffix(p, folder) }) {
+			t.Errorf("%s is not among %s", folder, part.packages)
 		}
 	}
 }
