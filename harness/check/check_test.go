@@ -23,6 +23,7 @@ import (
 	"gossiprpc/harness/check/judge"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
+	"gossiprpc/internal/needs"
 	"gossiprpc/internal/xmlrpc"
 )
 
@@ -64,6 +65,8 @@ func climber(t *testing.T, name, command string) *climb {
 // TestOurNode checks this project's node in steps 1 to 6. Steps that depend on the protocol run for each. All
 // run at once, because they mostly wait.
 func TestOurNode(t *testing.T) {
+	needs.Seconds(t)
+	needs.Processes(t)
 	var all sync.WaitGroup
 	defer all.Wait()
 	for i, s := range ladder {
@@ -136,6 +139,7 @@ func TestStraysEnd(t *testing.T) {
 // leaveStray calls check with a command that leaves a program behind. The program holds a pipe open.
 func leaveStray(t *testing.T, check func(Options) error) {
 	t.Helper()
+	needs.Processes(t)
 	dir := t.TempDir()
 	if out, err := exec.CommandContext(t.Context(), "mkfifo", dir+"/started", dir+"/held").CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)

@@ -11,6 +11,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"gossiprpc/internal/needs"
 )
 
 // redisCLI answers CLUSTER NODES as Redis 7.0 does, while the second of two nodes fails. No other host answers.
@@ -28,6 +30,7 @@ esac
 // TestRedisWritesWholeLines checks that the server's log cannot come between the words of an opinion. The member
 // starts while all others are dead, and must not wait for them.
 func TestRedisWritesWholeLines(t *testing.T) {
+	needs.Processes(t)
 	if _, err := exec.LookPath("mawk"); err != nil && os.Getenv("CI") == "" {
 		t.Skip(err)
 	}

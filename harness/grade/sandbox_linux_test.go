@@ -12,12 +12,14 @@ import (
 	"golang.org/x/sys/unix"
 
 	"gossiprpc/harness/backend/own"
+	"gossiprpc/internal/needs"
 )
 
 // needFolders skips a test on a system that gives submissions no folders of their own. It asks the system
 // itself, so that a fault in this package cannot skip the test.
 func needFolders(t *testing.T) {
 	t.Helper()
+	needs.Processes(t)
 	out, err := exec.Command("unshare", "--net", "--pid", "--fork", "--mount-proc", "true").CombinedOutput()
 	if err != nil {
 		t.Skipf("needs root outside of a container: %v: %s", err, out)

@@ -66,6 +66,7 @@ func TestAdviceOfPhi(t *testing.T) {
 // startProcesses starts the processes in the advice, and waits until the last one knows the other node.
 func startProcesses(t *testing.T, program, advice string) {
 	t.Helper()
+	needs.Processes(t)
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	ports := freePorts(t, "5001", "5002", "8000", "9000")
@@ -118,6 +119,7 @@ func freePorts(t *testing.T, ports ...string) *strings.Replacer {
 // watchDeath runs the scenario in the advice, in virtual time.
 func watchDeath(t *testing.T, advice string) {
 	t.Helper()
+	needs.Processes(t)
 	_, script, _ := strings.Cut(advice, "\ncat > ")
 	script, rest, _ := strings.Cut(script, "\nEND\n")
 	command, _, _ := strings.Cut(rest, "\n")

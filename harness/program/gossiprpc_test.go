@@ -28,6 +28,7 @@ func TestMain(m *testing.M) {
 // folder.
 func started(t *testing.T, args ...string) *exec.Cmd {
 	t.Helper()
+	needs.Processes(t)
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)

@@ -11,11 +11,14 @@ import (
 	"time"
 
 	"github.com/creack/pty"
+
+	"gossiprpc/internal/needs"
 )
 
 // TestBackground starts a process with a console as "process &" in a real shell. Reading the terminal
 // must not stop it, and fg gives it the console.
 func TestBackground(t *testing.T) {
+	needs.Processes(t)
 	bash, err := exec.LookPath("bash")
 	if err != nil {
 		t.Skip("no bash")

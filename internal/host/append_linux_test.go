@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"gossiprpc/internal/needs"
 	"gossiprpc/internal/regular"
 )
 
@@ -71,6 +72,7 @@ func TestAppendingChild(t *testing.T) {
 
 func child(t *testing.T, path string, from int, more ...string) *exec.Cmd {
 	t.Helper()
+	needs.Processes(t)
 	c := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestAppendingChild$")
 	c.Env = append(os.Environ(), childFile+"="+path, childFrom+"="+strconv.Itoa(from))
 	c.Env = append(c.Env, more...)

@@ -19,6 +19,7 @@ import (
 	"go.uber.org/goleak"
 
 	"gossiprpc/internal/machine"
+	"gossiprpc/internal/needs"
 	"gossiprpc/internal/recording"
 )
 
@@ -53,6 +54,7 @@ func recordUntilKilled(path string) error {
 }
 
 func TestAKilledProcessLeavesWholeRecords(t *testing.T) {
+	needs.Processes(t)
 	path := filepath.Join(t.TempDir(), "killed.rec")
 	cmd := exec.CommandContext(t.Context(), os.Args[0])
 	cmd.Env = append(os.Environ(), "RECORD_UNTIL_KILLED="+path)

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"gossiprpc/internal/gossip"
+	"gossiprpc/internal/needs"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
 )
@@ -139,6 +140,7 @@ func frozen(t *testing.T, dir string) (mend func()) {
 
 func run(t *testing.T, name string, args ...string) {
 	t.Helper()
+	needs.Processes(t)
 	// The test's context cannot be used here, because it has ended when cleanups run.
 	if out, err := exec.Command(name, args...).CombinedOutput(); err != nil {
 		t.Fatalf("%s %v: %v: %s", name, args, err, out)

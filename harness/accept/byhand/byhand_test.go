@@ -126,6 +126,7 @@ func compose(command string) string {
 // uses these names.
 func sweep(t *testing.T) {
 	t.Helper()
+	needs.Processes(t)
 	out, err := exec.CommandContext(context.Background(), "sh", "-c", "cd ../../.. && "+composeCommand()+
 		" -f docker-compose.auto.yml down -v --timeout 2 2>&1; "+
 		"docker rm -f $(docker ps -aq --filter network=gossip-network) 2>/dev/null; "+

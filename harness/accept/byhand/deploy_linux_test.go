@@ -16,10 +16,12 @@ import (
 	"gossiprpc/harness/backend/child"
 	"gossiprpc/harness/backend/live"
 	"gossiprpc/harness/backend/local"
+	"gossiprpc/internal/needs"
 )
 
 // TestOneMachineUsesLoopback runs the first commands of DEPLOY.md on free ports, and looks where they listen.
 func TestOneMachineUsesLoopback(t *testing.T) {
+	needs.Processes(t)
 	page, errPage := os.ReadFile("../../../docs/DEPLOY.md")
 	programs, errBuild := local.Build(t.Context())
 	ports, errPorts := local.FreePorts(t.Context(), 5)

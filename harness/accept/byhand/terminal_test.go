@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/creack/pty"
+
+	"gossiprpc/internal/needs"
 )
 
 // terminal is a pseudo-terminal with a shell in the repository's root folder.
@@ -32,6 +34,7 @@ type terminal struct {
 
 func openTerminal(t *testing.T, name string) *terminal {
 	t.Helper()
+	needs.Processes(t)
 	shell := exec.CommandContext(t.Context(), "bash", "--norc", "--noprofile")
 	shell.Dir = "../../.."
 	shell.Env = append(os.Environ(), "PS1=$ ", "TERM=dumb", "HISTFILE=")

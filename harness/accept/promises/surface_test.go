@@ -163,6 +163,7 @@ func freePort(t *testing.T) string {
 // start runs a program until the test ends, and returns when it listens at all addresses.
 func start(t *testing.T, path string, listens []string, args ...string) {
 	t.Helper()
+	needs.Processes(t)
 	cmd := exec.CommandContext(t.Context(), path, append(args, "--bind", "127.0.0.1", "--advertise", "127.0.0.1")...)
 	cmd.Dir = t.TempDir()
 	var said bytes.Buffer

@@ -155,6 +155,7 @@ var endless = map[string]string{" course": "http://", " open ": "http://", " int
 // run runs a command in a folder. The command must print the page's lines in their order, and succeed.
 func run(t *testing.T, c command, folder string, settings ...string) {
 	t.Helper()
+	needs.Processes(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "bash", "-c", c.line+" 2>&1")

@@ -21,6 +21,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil/promlint"
 
 	"gossiprpc/harness/backend/local"
+	"gossiprpc/internal/needs"
 )
 
 // patience is a time limit that allows for a very busy machine.
@@ -42,6 +43,7 @@ type process struct{ name, page string }
 // start runs a command until the test ends, and waits until its metrics are available.
 func start(t *testing.T, folder, name string, args ...string) process {
 	t.Helper()
+	needs.Processes(t)
 	at := "127.0.0.1:" + freePort(t)
 	path := filepath.Join(folder, name)
 	if runtime.GOOS == "windows" {
@@ -111,6 +113,7 @@ func (p process) await(t *testing.T, lines ...string) string {
 // cluster starts a monitor, a provider and two nodes, and waits until the nodes know each other.
 func cluster(t *testing.T) (all []process, pages []string) {
 	t.Helper()
+	needs.Processes(t)
 	folder, err := local.Build(t.Context())
 	if err != nil {
 		t.Fatal(err)

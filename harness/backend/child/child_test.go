@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"go.uber.org/goleak"
+
+	"gossiprpc/internal/needs"
 )
 
 // The test binary plays the other programs when this variable says so.
@@ -75,6 +77,7 @@ func role(name string) *exec.Cmd {
 
 // TestChildrenEndWithAKilledHarness reads a pipe that ends when the harness and both children have.
 func TestChildrenEndWithAKilledHarness(t *testing.T) {
+	needs.Processes(t)
 	harness := role("harness")
 	out, err := harness.StdoutPipe()
 	if err != nil {
@@ -101,6 +104,7 @@ func TestChildrenEndWithAKilledHarness(t *testing.T) {
 }
 
 func TestAskAndEnd(t *testing.T) {
+	needs.Processes(t)
 	p, err := Start(role("echo"))
 	if err != nil {
 		t.Fatal(err)
@@ -122,6 +126,7 @@ func TestAskAndEnd(t *testing.T) {
 }
 
 func TestSignals(t *testing.T) {
+	needs.Processes(t)
 	p, err := Start(role("deaf"))
 	if err != nil {
 		t.Fatal(err)
@@ -182,6 +187,7 @@ func TestTreesEndAsAWhole(t *testing.T) {
 }
 
 func TestStartOfNothing(t *testing.T) {
+	needs.Processes(t)
 	missing := exec.Command(filepath.Join(t.TempDir(), "missing"))
 	for _, start := range []func(*exec.Cmd) (*Process, error){Start, StartTree} {
 		if _, err := start(missing); err == nil || !strings.Contains(err.Error(), "start missing") {

@@ -14,6 +14,7 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/place"
+	"gossiprpc/internal/needs"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -33,6 +34,7 @@ func (g *scripted) Close() error { g.closed = true; return nil }
 
 // TestLaunch checks that a start waits until a process listens, and refuses a process with a wrong name.
 func TestLaunch(t *testing.T) {
+	needs.Processes(t)
 	if runtime.GOOS == "windows" {
 		t.Skip("no sh there")
 	}

@@ -12,6 +12,7 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/place"
 	"gossiprpc/harness/contestant"
+	"gossiprpc/internal/needs"
 )
 
 // numbered is a ground in which node N has the host hN.
@@ -28,6 +29,7 @@ func (*numbered) Close() error { return nil }
 
 func startScript(t *testing.T, joining time.Duration, script string) (*Cluster, error) {
 	t.Helper()
+	needs.Processes(t)
 	if runtime.GOOS == "windows" {
 		t.Skip("no bash there")
 	}

@@ -18,6 +18,7 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/live"
+	"gossiprpc/internal/needs"
 )
 
 func TestNoEngine(t *testing.T) {
@@ -172,6 +173,7 @@ func TestHarnessCrashes(t *testing.T) {
 // crash starts a cluster in a separate harness process, and kills that process.
 func crash(t *testing.T, prefix string) {
 	t.Helper()
+	needs.Processes(t)
 	cmd := exec.CommandContext(t.Context(), os.Args[0])
 	cmd.Env = append(os.Environ(), crashEnv+"="+prefix)
 	out, err := cmd.StdoutPipe()

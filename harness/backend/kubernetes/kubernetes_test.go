@@ -23,6 +23,7 @@ func spec(t *testing.T, nodes int) harness.ClusterSpec {
 
 func start(t *testing.T, b *Backend, s harness.ClusterSpec) Pods {
 	t.Helper()
+	needs.Processes(t)
 	started, err := b.Start(t.Context(), s)
 	if err != nil {
 		t.Fatal(err)

@@ -88,6 +88,7 @@ await alive others
 
 func startFour(t *testing.T) (*cluster.Cluster, string) {
 	t.Helper()
+	needs.Processes(t)
 	rr, _ := protocol.ByName("rr")
 	dir := t.TempDir()
 	c, err := (&Backend{}).Start(t.Context(), harness.ClusterSpec{
@@ -219,6 +220,7 @@ func TestNotPossibleLocally(t *testing.T) {
 }
 
 func TestStartFails(t *testing.T) {
+	needs.Processes(t)
 	rr, _ := protocol.ByName("rr")
 	spec := harness.ClusterSpec{
 		Parameters: protocol.Parameters{Protocol: rr, Timing: protocol.DefaultTiming()}, Nodes: 4,

@@ -57,6 +57,7 @@ expect alive node1..node5
 // TestMemberlistCannot checks that nothing starts if a script wants what memberlist has not.
 func TestMemberlistCannot(t *testing.T) {
 	needs.Seconds(t)
+	needs.Processes(t)
 	for want, change := range map[string]func(*harness.ClusterSpec){
 		"rr: memberlist runs SWIM only": func(s *harness.ClusterSpec) { s.Protocol, _ = protocol.ByName("rr") },
 		"no certificates":               func(s *harness.ClusterSpec) { s.TLS = true },

@@ -73,6 +73,7 @@ loss 0
 // has no sign of life from any of them. After the cut, the nodes must hear of each other again
 // before they count as joined.
 func TestCutOffMonitor(t *testing.T) {
+	needs.Processes(t)
 	brr, _ := protocol.ByName("brr")
 	started, err := (&Backend{Relays: true}).Start(t.Context(), harness.ClusterSpec{
 		Parameters: protocol.Parameters{Protocol: brr, Timing: protocol.DefaultTiming().Scaled(10), Aligned: true},
@@ -129,6 +130,7 @@ func TestCutOffMonitor(t *testing.T) {
 }
 
 func TestWhatRelaysCannot(t *testing.T) {
+	needs.Processes(t)
 	rr, _ := protocol.ByName("rr")
 	c, err := (&Backend{Relays: true}).Start(t.Context(), harness.ClusterSpec{
 		Parameters: protocol.Parameters{Protocol: rr, Timing: protocol.DefaultTiming().Scaled(10), Aligned: true},

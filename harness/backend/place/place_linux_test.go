@@ -22,6 +22,7 @@ import (
 	"go.uber.org/goleak"
 
 	"gossiprpc/harness/backend/live"
+	"gossiprpc/internal/needs"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -41,6 +42,7 @@ func await(t *testing.T, what string, done func() bool) {
 // open returns a bash of this machine, whose profile writes unfinished lines to both outputs.
 func open(t *testing.T) *Shell {
 	t.Helper()
+	needs.Processes(t)
 	temp := filepath.Join(t.TempDir(), "it's here")
 	must(t, os.Mkdir(temp, 0o700))
 	s := &Shell{Name: "lab1", Run: t.TempDir(), Temp: quote(temp)}
@@ -57,6 +59,7 @@ func inBoth(t *testing.T, test func(*testing.T, Place)) {
 
 func start(t *testing.T, at Place, script string) *Process {
 	t.Helper()
+	needs.Processes(t)
 	p, err := at.Start(t.Context(), Command{
 		Args: []string{"sh", "-c", script}, Env: []string{"WORD=a b"}, Dir: "home", Out: "out", Log: "log", Tree: true,
 	})
@@ -223,6 +226,7 @@ func TestNothingStays(t *testing.T) {
 }
 
 func TestTheClockIsRead(t *testing.T) {
+	needs.Processes(t)
 	if ahead := open(t).Ahead(); ahead != 0 {
 		t.Errorf("this machine is %v ahead of itself", ahead)
 	}

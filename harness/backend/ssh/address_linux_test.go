@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"gossiprpc/harness/backend/place"
+	"gossiprpc/internal/needs"
 )
 
 // network plays iproute2 on a computer with a bridge for containers, and the address $OWN on eth0.
@@ -26,6 +27,7 @@ ip() {
 }`
 
 func TestAddresses(t *testing.T) {
+	needs.Processes(t)
 	profile := filepath.Join(t.TempDir(), "profile")
 	must(t, os.WriteFile(profile, []byte(network), 0o600))
 	for reached, want := range map[string]string{ // each host as REACHED=OWN

@@ -153,6 +153,7 @@ await alive machine 2
 
 // TestCommand uses the finished program as DEPLOY.md does.
 func TestCommand(t *testing.T) {
+	needs.Processes(t)
 	r := newRoom(t)
 	_, err := tools.Output(t.Context(), "go", "build", "-o", r.file("gossiprpc"), "../../gossiprpc")
 	must(t, err)

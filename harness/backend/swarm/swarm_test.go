@@ -38,6 +38,7 @@ func backend(t *testing.T) *Backend {
 
 func run(t *testing.T, command ...string) {
 	t.Helper()
+	needs.Processes(t)
 	said, err := exec.CommandContext(context.Background(), command[0], command[1:]...).CombinedOutput()
 	if err != nil {
 		t.Errorf("%v: %v: %s", command, err, said)

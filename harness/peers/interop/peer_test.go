@@ -68,6 +68,7 @@ func startPeer(t *testing.T, role string, args ...string) (hostport string, stdi
 
 func startPeerAt(t *testing.T, hostport, role string, args ...string) (string, io.Writer) {
 	t.Helper()
+	needs.Processes(t)
 	_, port, _ := net.SplitHostPort(hostport)
 	command := append(needPython(t).Command(role), "--bind", "127.0.0.1", "--advertise", "127.0.0.1", "--port", port)
 	cmd := exec.Command(command[0], append(command[1:], args...)...)

@@ -7,12 +7,15 @@ import (
 	"runtime"
 	"testing"
 	"time"
+
+	"gossiprpc/internal/needs"
 )
 
 const role = "GOSSIPRPC_TEST_ROLE"
 
 // TestEndWithMage kills a process in the place of mage. The program that it has started must end.
 func TestEndWithMage(t *testing.T) {
+	needs.Processes(t)
 	again := func(as string) *exec.Cmd {
 		t.Setenv(role, as)
 		cmd := exec.Command(os.Args[0], "-test.run=^TestEndWithMage$", "-test.timeout=2m")
