@@ -128,6 +128,16 @@ func TestHangBesideFarMembers(t *testing.T) {
 	}
 }
 
+// The rounds of three members lead to member 2, and all three hang.
+func TestAllSourcesOfGossipHang(t *testing.T) {
+	check(t, 8, farFrom(331*time.Millisecond, 2), func(w *world) {
+		pass(5 * fail)
+		each(w.Pause, 0, 1, 6)
+		w.dead(0, 1, 6)
+		w.found(0, 1, 6)
+	})
+}
+
 func TestFarMemberStandsStill(t *testing.T) {
 	for _, phase := range []time.Duration{740 * time.Millisecond, 1110 * time.Millisecond} {
 		check(t, 6, farFrom(250*time.Millisecond, 1), func(w *world) {

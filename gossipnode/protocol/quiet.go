@@ -208,6 +208,7 @@ func (n *quiet) callEnded(c call, o outcome) {
 		return
 	}
 	n.walk.ended(c, o)
+	n.wakeBehindGap(c, o)
 	if e := n.find(c.to); e != nil && o == unsupported {
 		o = answered
 		if listener := (gossip.DigestEntry{Address: c.to, Generation: e.generation}); n.runs(listener) {

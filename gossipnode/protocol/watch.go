@@ -66,6 +66,16 @@ func (w *walk) ended(c call, o outcome) {
 	}
 }
 
+// wakeBehindGap gossips with a member that a walk has reached past others, unless the node is calm. All members whose
+// rounds lead to that member may be silent, and it would stay calm until the first verdict.
+func (n *quiet) wakeBehindGap(c call, o outcome) {
+	if o == answered && c.counts && c.to == n.walk.peer && c.at == n.walk.at && n.find(c.to) != nil && !n.calm() {
+		n.count()
+		id := n.send(c.to, n.gossipFor(c.to))
+		n.calls[id] = call{to: c.to, at: max(n.clock, c.at+1), round: never} // not the walk's own call, even at the same instant
+	}
+}
+
 // Gap returns the node's answer to a message. It is true for a summary if the sender cannot rely on the node to watch
 // the members after it. The node has called one of them in vain, or it has other members in mind than the sender.
 func (n *Node) Gap(m gossip.Message) bool {
