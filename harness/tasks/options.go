@@ -174,7 +174,7 @@ func readWatched(target string, out io.Writer, environ []string, script []byte, 
 	if err != nil {
 		return watched{}, err
 	}
-	if target != "demo" && !(v.Given("LIVE_PAGE") && v.Page) && !o.Alone { // the live page needs a monitor
+	if target != "demo" && (!v.Given("LIVE_PAGE") || !v.Page) && !o.Alone { // the live page needs a monitor
 		judged := script
 		if target == "scenario:all" {
 			judged = []byte("cluster $NODES $PROTOCOL") // its three scripts also run without a monitor

@@ -42,7 +42,14 @@ func (b Beside) Serve(ctx context.Context, run func(opened func(folder string)) 
 	defer stop()
 	g, watching := errgroup.WithContext(watching)
 	g.Go(func() error { return hub.Run(watching) })
-	g.Go(func() error { return serve(watching, viewer.Secure(mux), b.Ready) })
+	ready := make(chan struct{})
+	g.Go(func() error {
+		return serve(watching, viewer.Secure(mux), func(address string) { b.Ready(address); close(ready) })
+	})
+	select { // Ready and run may print to the same writer
+	case <-ready:
+	case <-watching.Done():
+	}
 	var followed chan struct{} // closed after the run's last event; nil: the run has no folder
 	ran := run(func(folder string) {
 		followed = make(chan struct{})
