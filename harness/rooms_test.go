@@ -314,7 +314,10 @@ var rooms = []room{
 			"internal/wire internal/xmlrpc",
 		"github.com/prometheus/common github.com/prometheus/procfs", false,
 	},
-	{"harness/upkeep/mutants", "harness/tasks/settings harness/tasks/terminal harness/tasks/tools", "", false},
+	{
+		"harness/upkeep/mutants",
+		"harness/tasks/settings harness/tasks/start harness/tasks/terminal harness/tasks/tools internal/needs", "", false,
+	},
 	{"harness/upkeep/mutants/seeds", "harness/faults harness/faults/chaos", "", false},
 	{"harness/accept/attacks", "", "", false},
 	{
@@ -374,7 +377,7 @@ var rooms = []room{
 			"harness/peers/interop harness/scenario harness/tasks harness/tasks/containers harness/tasks/image " +
 			"harness/tasks/settings harness/tasks/terminal harness/tasks/tools harness/upkeep/mutants " +
 			"harness/upkeep/pictures harness/upkeep/publish harness/upkeep/release harness/upkeep/supply " +
-			"harness/watch/replay internal/needs",
+			"harness/tasks/start harness/watch/replay internal/needs",
 		"golang.org/x/sync", false,
 	},
 	{"nodes", "", "golang.org/x/mod", false},

@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"gossiprpc/internal/needs"
 )
 
 var (
@@ -21,6 +23,7 @@ func shape(text string) string {
 
 // TestMessagesInDocs checks that the messages in OWN-NODE.md are what the finished Python node sends and gets.
 func TestMessagesInDocs(t *testing.T) {
+	needs.Seconds(t)
 	t.Parallel()
 	need(t, "python")
 	page, err := os.ReadFile("../docs/OWN-NODE.md")

@@ -10,6 +10,7 @@ import (
 
 	"gossiprpc/gossipnode/member"
 	"gossiprpc/gossipnode/member/membertest"
+	"gossiprpc/internal/needs"
 )
 
 // slowDown holds up a member's traffic for 5 s in every 10 s, until the test ends.
@@ -26,7 +27,7 @@ func (w *wires) slowDown(t *testing.T, name string, first time.Duration) {
 
 // A quarter of the members are slow. None is declared failed, and a crash and a pulled cable are still found.
 func TestSlowQuarter(t *testing.T) {
-	for count, seeds := range map[int]uint64{8: 8, 32: 2} {
+	for count, seeds := range needs.BySize(map[int]uint64{8: 3}, map[int]uint64{8: 8, 32: 2}) {
 		for seed := range seeds {
 			t.Run(fmt.Sprintf("%d members, seed %d", count, seed), func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) { slowQuarter(t, count, seed) })

@@ -54,6 +54,7 @@ func TestRefusedIsolation(t *testing.T) {
 }
 
 func TestASubmissionIsAlone(t *testing.T) {
+	needs.Seconds(t)
 	needFolders(t)
 	name := fmt.Sprint("gossiprpc-test-", os.Getpid())
 	for _, folder := range []string{"/tmp/", "/run/"} {
@@ -79,6 +80,7 @@ func TestASubmissionIsAlone(t *testing.T) {
 }
 
 func TestSharedMemoryAndTemporaryFilesCount(t *testing.T) {
+	needs.Seconds(t)
 	needFolders(t)
 	limits := usualLimits
 	limits.Memory, limits.Files = 200<<20, 5<<20

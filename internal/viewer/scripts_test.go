@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"gossiprpc/internal/needs"
 )
 
 // untyped are the scripts without JSDoc types. All others must pass tsc and eslint.
@@ -35,6 +37,7 @@ func checker(t *testing.T, program string, args ...string) (string, bool) {
 }
 
 func TestScriptsHaveTypes(t *testing.T) {
+	needs.Seconds(t)
 	t.Parallel()
 	out, _ := checker(t, "tsc", "--project", ".", "--pretty", "false") // it also reports on the untyped scripts
 	for line := range strings.Lines(out) {
@@ -45,6 +48,7 @@ func TestScriptsHaveTypes(t *testing.T) {
 }
 
 func TestScriptsPassESLint(t *testing.T) {
+	needs.Seconds(t)
 	t.Parallel()
 	paths, err := filepath.Glob("assets/*.js")
 	if err != nil {

@@ -21,6 +21,7 @@ import (
 
 // TestOneMachineUsesLoopback runs the first commands of DEPLOY.md on free ports, and looks where they listen.
 func TestOneMachineUsesLoopback(t *testing.T) {
+	needs.Seconds(t)
 	needs.Processes(t)
 	page, errPage := os.ReadFile("../../../docs/DEPLOY.md")
 	programs, errBuild := local.Build(t.Context())

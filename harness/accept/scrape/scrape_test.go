@@ -139,6 +139,7 @@ func cluster(t *testing.T) (all []process, pages []string) {
 }
 
 func TestNumbersOfRealProcesses(t *testing.T) {
+	needs.Seconds(t)
 	all, pages := cluster(t)
 	exported := map[string]bool{}
 	for i, p := range all {

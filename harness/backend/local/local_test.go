@@ -306,6 +306,7 @@ func TestWithoutMonitor(t *testing.T) {
 
 // TestKey checks that all processes have the key of the user's file, and that the run's folder does not keep it.
 func TestKey(t *testing.T) {
+	needs.Seconds(t)
 	o, key := options(t, &Backend{}), admission.NewKey()
 	o.Nodes, o.Speed, o.Key = 4, 2, filepath.Join(t.TempDir(), "key")
 	if err := os.WriteFile(o.Key, []byte("\ufeff# ours\r\n"+key+"\r\n"), 0o600); err != nil {

@@ -73,6 +73,7 @@ loss 0
 // has no sign of life from any of them. After the cut, the nodes must hear of each other again
 // before they count as joined.
 func TestCutOffMonitor(t *testing.T) {
+	needs.Seconds(t)
 	needs.Processes(t)
 	brr, _ := protocol.ByName("brr")
 	started, err := (&Backend{Relays: true}).Start(t.Context(), harness.ClusterSpec{

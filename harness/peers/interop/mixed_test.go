@@ -95,6 +95,7 @@ func TestMixedInContainers(t *testing.T) {
 // TestMixedSettles checks that a mixed cluster settles, although Python nodes cannot tell whether
 // they have settled.
 func TestMixedSettles(t *testing.T) {
+	needs.Seconds(t)
 	if runtime.GOOS == "windows" {
 		t.Skip("no signals there")
 	}

@@ -15,7 +15,9 @@ import (
 	"strings"
 	"time"
 
+	"gossiprpc/harness/tasks/start"
 	"gossiprpc/harness/tasks/tools"
+	"gossiprpc/internal/needs"
 )
 
 // errBuild is wrapped by errors about mutants that do not compile. They say nothing about the
@@ -116,6 +118,7 @@ func (b *bench) run(ctx context.Context, limit time.Duration, dir, program strin
 	}
 	cmd := exec.CommandContext(ctx, program, args...)
 	cmd.Dir, cmd.WaitDelay = dir, grace
+	cmd.Env = append(cmd.Environ(), needs.All+"=", start.Mage+"=") // a mutant meets the same tests under each target
 	text, err := cmd.CombinedOutput()
 	return string(text), err
 }

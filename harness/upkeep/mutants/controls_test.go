@@ -5,11 +5,14 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"gossiprpc/internal/needs"
 )
 
 // The controls are nodes whose gossip is broken on purpose, while their heartbeats still reach the monitor. Chaos
 // must notice each of them without the help of other tests.
 func TestChaosNoticesBrokenGossip(t *testing.T) {
+	needs.Minutes(t)
 	all, err := Read(List, "list")
 	if err != nil {
 		t.Fatal(err)

@@ -87,6 +87,7 @@ file: largest/largest.go
 // TestNothingCanBeTold checks the errors for a list that is out of date, a mutant that does
 // not compile, and a package that does not exist.
 func TestNothingCanBeTold(t *testing.T) {
+	needs.Seconds(t)
 	const head = "mutant: odd one\nrule: x\nfile: largest/largest.go\n"
 	for list, want := range map[string]string{
 		head + "-	return n / n\n+	return n\n":                    `mutant "odd one" is out of date`,
@@ -122,6 +123,7 @@ func TestWhatFailsAnyway(t *testing.T) {
 
 // TestALoopThatNeverEnds checks that a timeout counts as noticing the mutant.
 func TestALoopThatNeverEnds(t *testing.T) {
+	needs.Seconds(t)
 	trial := tiny()
 	trial.Limit = time.Second
 	all := parsed(t, "mutant: endless\nrule: x\nfile: largest/largest.go\n"+
@@ -134,6 +136,7 @@ func TestALoopThatNeverEnds(t *testing.T) {
 
 // TestTheTreeStaysAsItIs checks that mutants change nothing in the source tree.
 func TestTheTreeStaysAsItIs(t *testing.T) {
+	needs.Seconds(t)
 	before := files(t)
 	all := parsed(t, "mutant: m\nrule: x\nfile: largest/largest.go\n-	return n + n\n+	return n\n")
 	if _, err := tiny().Kept(t.Context(), io.Discard, all); err != nil {

@@ -6,11 +6,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"gossiprpc/internal/needs"
 )
 
 // TestRandom tries all possible changes to the tiny package. Only those that no test covers,
 // or that change nothing, may survive.
 func TestRandom(t *testing.T) {
+	needs.Minutes(t)
 	var out strings.Builder
 	tally, err := tiny().Random(t.Context(), &out, "largest", 100, 3, nil)
 	if err != nil {
@@ -39,6 +42,7 @@ func TestRandom(t *testing.T) {
 }
 
 func TestRandomRepeats(t *testing.T) {
+	needs.Minutes(t)
 	var texts [2]string
 	for i := range texts {
 		tally, err := tiny().Random(t.Context(), io.Discard, "largest", 2, 11, nil)

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"gossiprpc/harness/tasks/settings"
+	"gossiprpc/internal/needs"
 )
 
 func TestAddresses(t *testing.T) {
@@ -109,6 +110,7 @@ func git(t *testing.T, dir string, args ...string) string {
 
 // TestModule publishes twice. The second commit must follow the first, so that no push needs force.
 func TestModule(t *testing.T) {
+	needs.Seconds(t)
 	dir := repository(t)
 	publish := func() string {
 		t.Helper()

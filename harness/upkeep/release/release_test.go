@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"gossiprpc/internal/needs"
 )
 
 // small has the files of a repository that is laid out like this one. Its program writes a site and
@@ -38,6 +40,7 @@ func main() {
 
 // TestMake builds an archive of the same commit in two clones. Both must have the same bytes.
 func TestMake(t *testing.T) {
+	needs.Seconds(t)
 	origin := t.TempDir()
 	for name, text := range small {
 		write(t, filepath.Join(origin, name), text)

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"gossiprpc/internal/needs"
 )
 
 func write(t *testing.T, dir string, files map[string]string) {
@@ -77,6 +79,7 @@ func TestThisModulesLicences(t *testing.T) {
 }
 
 func TestTwoBuilds(t *testing.T) {
+	needs.Minutes(t)
 	dir := t.TempDir()
 	write(t, dir, map[string]string{
 		"go.mod":       "module example\n",

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"gossiprpc/harness/tasks/start"
 	"gossiprpc/internal/needs"
 )
 
@@ -50,7 +51,8 @@ func (s suite) only(pkg string, tests ...string) suite {
 func (s suite) once(ctx context.Context, out io.Writer) (results, error) {
 	cmd := exec.CommandContext(ctx, "go", slices.Concat([]string{"test", "-json", "-vet=off"}, s.flags, s.packages)...)
 	var said strings.Builder
-	cmd.Dir, cmd.Env, cmd.Stderr = s.dir, append(cmd.Environ(), s.env...), &said
+	cmd.Dir, cmd.Stderr = s.dir, &said
+	cmd.Env = slices.Concat(cmd.Environ(), s.env, []string{start.Mage + "="}) // mage does not start what is tested
 	events, err := cmd.StdoutPipe()
 	if err == nil {
 		err = cmd.Start()

@@ -28,7 +28,7 @@ func test(ctx context.Context, out io.Writer) error {
 		if err != nil {
 			return nil, err
 		}
-		rest := parts.virtual.with(parts.lab, parts.browser)
+		rest := parts.lab.with(parts.virtual, parts.browser)
 		if !inCI() {
 			return rest.with(parts.programs).run(ctx, out)
 		}

@@ -33,8 +33,9 @@ type suites struct {
 // newSuites returns the suites of the module. A package is concurrent if it or its tests import a package for that.
 func newSuites(ctx context.Context, flags ...string) (suites, error) {
 	// The timeout is for the tests of one package, and allows for a busy machine.
-	all := suite{env: []string{lessGC}, flags: slices.Concat(flags, []string{"-timeout", "30m"})}
+	all := suite{flags: slices.Concat(flags, []string{"-timeout", "30m"})}
 	s := suites{all, all, all, all}
+	s.virtual.env = []string{lessGC} // other tests measure the memory of programs
 	listed, err := tools.Output(ctx, "go", "list", "-f", `{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}} `+
 		`{{join .Imports " "}} {{join .TestImports " "}} {{join .XTestImports " "}}{{end}}`, "./...")
 	for line := range strings.Lines(listed) {
