@@ -48,6 +48,11 @@ func (r *run) simulate(word string, args []string) error {
 	if err := simulate(virtual.World(), r.spans(), word, canonical(args)); err != nil {
 		return fmt.Errorf("%s: %w", word, err)
 	}
+	if word == "leave" {
+		for _, name := range canonical(args) {
+			r.nodes[name].up, r.nodes[name].ended, r.nodes[name].since = false, true, r.cluster.Now()
+		}
+	}
 	return nil
 }
 
