@@ -14,6 +14,7 @@ import (
 
 	"gossiprpc/gossipnode/member"
 	"gossiprpc/gossipnode/member/membertest"
+	"gossiprpc/internal/needs"
 )
 
 // wires is a network that counts bytes, and can hold up the traffic of members.
@@ -110,7 +111,7 @@ func TestCalmBeforeAndAfterADeath(t *testing.T) {
 // After any faults all members come to the truth, and the cluster becomes calm again.
 func TestCalmAfterRandomFaults(t *testing.T) {
 	const count = 9
-	for seed := range uint64(12) {
+	for seed := range needs.BySize[uint64](4, 12) {
 		synctest.Test(t, func(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 0))
 			w, all := calmCluster(t, count)

@@ -130,7 +130,12 @@ func everyCommand(t *testing.T, gossiprpc string) {
 	t.Chdir(folder)
 	t.Setenv("BACKEND", "sim")
 	for _, command := range slices.Compact(commands) {
-		t.Run(command, func(t *testing.T) { output(t, gossiprpc, strings.Fields(command)...) })
+		t.Run(command, func(t *testing.T) {
+			if strings.HasPrefix(command, "advise") && !strings.HasSuffix(command, "--help") {
+				needs.Minutes(t) // accept/readme runs one such command in CI
+			}
+			output(t, gossiprpc, strings.Fields(command)...)
+		})
 	}
 }
 

@@ -55,6 +55,7 @@ func TestClientSpeaksOldAPI(t *testing.T) {
 }
 
 func TestDemo(t *testing.T) {
+	needs.Minutes(t)
 	b := backend(t)
 	text, err := os.ReadFile("../../scenario/scenarios/demo.txt")
 	if err != nil {
@@ -67,6 +68,7 @@ func TestDemo(t *testing.T) {
 // callers. This works here because each name has its own IP address, which stays the same after all
 // actions.
 func TestFaults(t *testing.T) {
+	needs.Minutes(t)
 	b := backend(t)
 	b.Flags = []string{"--verify-sender"}
 	runScript(t, b, "rr", 5, `
@@ -113,6 +115,7 @@ expect alive others
 }
 
 func TestMonitorAndProviderRestart(t *testing.T) {
+	needs.Minutes(t)
 	runScript(t, backend(t), "brr", 4, `
 cluster $NODES $PROTOCOL
 await joined
@@ -134,6 +137,7 @@ expect alive others
 // declared failed, and no live one, however long it takes. A node that comes back after the name
 // server must be declared alive.
 func TestNamesAreAway(t *testing.T) {
+	needs.Minutes(t)
 	b := backend(t)
 	each := func(do string) string {
 		return `exec sh -c 'for p in monitor-node provider-node node1 node2 node3 node4 node5; do ` +

@@ -18,12 +18,14 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/live"
 	"gossiprpc/internal/gossip"
+	"gossiprpc/internal/needs"
 )
 
 // TestOutOfMemory gives a node's container too little memory for large calls, so that the kernel
 // kills the node. The monitor must declare only this node failed. With more memory, the node must
 // come back.
 func TestOutOfMemory(t *testing.T) {
+	needs.Minutes(t)
 	b := backend(t)
 	c, err := b.Start(t.Context(), specOf(5, t.TempDir()))
 	if err != nil {

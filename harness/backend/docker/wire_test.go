@@ -8,10 +8,12 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/history"
 	"gossiprpc/harness/measure"
+	"gossiprpc/internal/needs"
 )
 
 // TestSimulatedBytes holds the bytes that the simulator reckons within 25 % of those that containers send.
 func TestSimulatedBytes(t *testing.T) {
+	needs.Minutes(t)
 	for name, alone := range map[string]bool{"brr": false, "swim": true} {
 		t.Run(name, func(t *testing.T) {
 			b := backend(t)

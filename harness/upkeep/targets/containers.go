@@ -133,5 +133,6 @@ func ciContainers(ctx context.Context, out io.Writer, v settings.Values, o scena
 		return nil, fmt.Errorf("scenarios in containers: the image was built from other source code, "+
 			"rebuild it with `go tool mage image` (%w)", errors.Join(errStale, err))
 	}
-	return inContainers(ctx, out, o, all, containers, containers.Beside())
+	second := containers.Beside()
+	return inContainers(ctx, out, o, all, containers, second, second.Beside())
 }
