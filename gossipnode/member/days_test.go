@@ -44,6 +44,9 @@ func TestCutOffForDays(t *testing.T) {
 		n.Cut("c:5000")
 		pass(50 * time.Hour)
 		expect(t, all[2], "a:5000 suspected", "b:5000 suspected")
+		if h := all[2].Health(); !h.CutOff || h.Of != 3 {
+			t.Errorf("%+v, want a member of 3 that is cut off: it must forget nobody without a verdict", h)
+		}
 		expect(t, all[0], "c:5000 failed")
 		n.Heal()
 		pass(2 * time.Hour)
