@@ -121,12 +121,13 @@ func TestPageOfAnOriginalMonitor(t *testing.T) {
 		`document.querySelector('[data-node="node2:5000"]').textContent.includes('failed')`)
 }
 
+// await waits until a condition holds in the page. chromedp.Poll may address the page from before a navigation.
 func await(ctx context.Context, t *testing.T, what, condition string) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	if _, err := chromedp.Run(ctx, chromedp.Poll[bool](condition,
-		chromedp.WithPollingTimeout(patience))); err != nil {
+	poll := `(async () => { while (!await (` + condition + `)) await new Promise(requestAnimationFrame); return true; })()`
+	if _, err := chromedp.Run(ctx, chromedp.Evaluate[bool](poll, chromedp.EvalAwaitPromise)); err != nil {
 		t.Fatalf("%s: %v", what, err)
 	}
 }
