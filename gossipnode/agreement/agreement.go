@@ -183,12 +183,13 @@ func (s *State) beat(in Beat) {
 	m := s.members[self]
 	if m == nil {
 		m = s.admit(self)
+		m.life, m.decides = proven, true
 	}
 	if m.status == Gone {
 		return
 	}
 	m.generation, m.heartbeat, m.beatAt, m.aliveAt = in.Generation, in.Heartbeat, s.now, s.now
-	m.row, m.rowAt, m.hasRow, m.opinions = in.Heartbeat, s.now, true, s.own()
+	m.row, m.rowAt, m.opinions = in.Heartbeat, s.now, s.own()
 	s.stale = nil
 	if s.now.Sub(s.checked) >= s.config.Fail {
 		s.stale, s.checked = s.oldest(), s.now

@@ -24,10 +24,10 @@ func (s *State) conclude() {
 	var silent []*member
 	for _, m := range s.sorted {
 		switch {
-		case !m.proven:
+		case m.life == named:
 		case m.silent():
 			silent = append(silent, m)
-		case m.status != Running || m.restarted:
+		case m.status != Running || m.life == restarted:
 			s.decide(m, false)
 		}
 		if m.active() && (m.silent() || m.accused()) || m.recovering() {
@@ -44,7 +44,7 @@ func (s *State) conclude() {
 // decide updates the status of a member. open says that it may be declared failed: see mayAgree.
 func (s *State) decide(m *member, open bool) {
 	switch {
-	case m.status == Gone && !m.restarted, m.status == Dead && !s.recovered(m):
+	case m.status == Gone && m.life != restarted, m.status == Dead && !s.recovered(m):
 	case !m.ended() && m.silent() && s.failed(m, open):
 		s.change(m, Dead, Event{Kind: Failed, Others: s.accusers(m, m.silence.since)})
 		s.noteFailure(m)
@@ -52,7 +52,7 @@ func (s *State) decide(m *member, open bool) {
 		s.change(m, Running, Event{Kind: Returned, False: m.status == Dead && m.failure.generation == m.generation})
 	case m.status == Unknown:
 		s.change(m, Running, Event{Kind: Joined})
-	case m.restarted && !m.silent():
+	case m.life == restarted && !m.silent():
 		s.change(m, Running, Event{Kind: Restarted})
 	case m.status == Running && s.suspect(m):
 		s.change(m, Suspicion, Event{Kind: Suspected})
@@ -114,35 +114,40 @@ func (s *State) accuses(by, m *member, since time.Time) bool {
 }
 
 // counted reports whether the opinions of a member can count.
-func (m *member) counted() bool { return m.votes() && m.hasRow && !m.silence.repeated }
+func (m *member) counted() bool { return m.votes() && m.row != noRow && !m.silence.repeated }
 
 // mayAgree reports whether the opinions of enough members can count for a verdict. It spares a node that is cut
 // off from a large cluster the work of agreed for each silent member.
 func (s *State) mayAgree() bool {
-	counted, of := 1, 0 // the node itself
-	for _, m := range s.sorted {
-		if m.votes() {
-			of++
-		}
-		if m.address != s.config.Self && m.counted() {
-			counted++
-		}
-	}
-	return 2*counted >= of
+	return s.half(func(by *member) bool { return by.address == s.config.Self || by.counted() })
 }
 
 // agreed reports whether at least half of the members have accused m after since.
 func (s *State) agreed(m *member, since time.Time) bool {
-	accusing, of := 0, 0
-	for _, by := range s.sorted {
-		if by.votes() {
-			of++
+	return s.half(func(by *member) bool { return s.accuses(by, m, since) })
+}
+
+// half reports whether at least half of the active members are chosen, or half of the active and the failed ones.
+//
+// The second count has the votes of recovering members, without which a healthy majority might be too few. A
+// recovering member shows that a verdict was wrong, so the other failed members may run too.
+func (s *State) half(chosen func(*member) bool) bool {
+	var active, failed int // the chosen ones less the others
+	for _, m := range s.sorted {
+		if !m.decides || m.life == named || m.status == Gone {
+			continue
 		}
-		if s.accuses(by, m, since) {
-			accusing++
+		count := &active
+		if m.status == Dead {
+			count = &failed
+		}
+		if chosen(m) {
+			*count++
+		} else {
+			*count--
 		}
 	}
-	return 2*accusing >= of
+	return active >= 0 || active+failed >= 0
 }
 
 // quorum returns how many members vote, and how many of them the node has not called in vain for
@@ -205,7 +210,9 @@ func (s *State) deadline() (due time.Time) {
 // change gives a member a new status and reports it.
 func (s *State) change(m *member, to Status, e Event) {
 	m.status, m.statusSince, s.listed = to, s.now, nil
-	m.restarted = m.restarted && to != Running
+	if to == Running {
+		m.life = proven
+	}
 	if m.address != s.config.Self {
 		e.Node, e.Generation = m.address, m.generation
 		s.emit(e)

@@ -26,7 +26,7 @@ func (s *State) write(now time.Time, d gossip.Digest) gossip.Matrix {
 			continue
 		}
 		row.Age, row.Left = max(now.Sub(known.beatAt), 0).Truncate(gossip.AgeUnit), known.status == Gone
-		if !known.hasRow || e.Heartbeat < known.row {
+		if known.row == noRow || e.Heartbeat < known.row {
 			continue
 		}
 		said := known.opinions.over(columns)

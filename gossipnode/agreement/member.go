@@ -14,7 +14,7 @@ type member struct {
 	generation, heartbeat int32
 	beatAt                time.Time // when it sent that heartbeat
 	startedAt             time.Time // when the node first heard of the member's current process
-	proven                bool      // it has been up since the node learnt of it: see readEntry
+	life                  life      // of that process
 	decides               bool      // it has a vote, as its app version shows
 
 	aliveAt    time.Time // when it was last up, by a heartbeat or an answer
@@ -27,15 +27,25 @@ type member struct {
 	firstAccusedAt time.Time // when the first accusation since aliveAt was made
 
 	opinions opinions  // of other members
-	row      int32     // heartbeat at which it had these opinions
+	row      int32     // heartbeat at which it had these opinions, or noRow
 	rowAt    time.Time // when it sent that heartbeat
-	hasRow   bool      // in this generation
 
 	status      Status
 	statusSince time.Time
-	restarted   bool // it runs in a new process, and no event has said so yet
 	failure     failure
 }
+
+// life is what the node knows of a member's process.
+type life uint8
+
+const (
+	named     life = iota // the node has only learnt the name: see readEntry
+	proven                // the member has been up since then
+	restarted             // it runs in a new process, and no event has said so yet
+)
+
+// noRow is the row of a member whose current process has told no opinions.
+const noRow = -1
 
 // accused reports whether another member has begun to suspect the member since its last sign of life.
 func (m *member) accused() bool { return m.accusedAt.After(m.aliveAt) }
@@ -44,15 +54,13 @@ func (m *member) accused() bool { return m.accusedAt.After(m.aliveAt) }
 func (m *member) ended() bool { return m.status == Dead || m.status == Gone }
 
 // active reports whether the member has given a sign of life, and has not ended since.
-func (m *member) active() bool { return m.proven && !m.ended() }
+func (m *member) active() bool { return m.life != named && !m.ended() }
 
-// votes reports whether the member decides by itself, and is active or recovering. Without the votes of recovering
-// members, a healthy majority might be too few for a verdict.
+// votes reports whether the member decides by itself, and is active or recovering. See [State.half].
 func (m *member) votes() bool { return m.decides && (m.active() || m.recovering()) }
 
 func (s *State) admit(a gossip.Address) *member {
-	self := a == s.config.Self
-	m := &member{address: a, status: Unknown, statusSince: s.now, proven: self, decides: self}
+	m := &member{address: a, status: Unknown, statusSince: s.now, row: noRow}
 	at, _ := slices.BinarySearchFunc(s.sorted, a, func(m *member, a gossip.Address) int {
 		return cmp.Compare(m.address, a)
 	})
@@ -106,27 +114,31 @@ func (s *State) readEntry(m *member, e gossip.DigestEntry, row gossip.Row, aged,
 		return
 	}
 	if e.Generation > m.generation {
-		m.restarted, m.hasRow, m.startedAt = m.proven || m.status == Gone, false, s.now
+		m.row, m.startedAt = noRow, s.now
+		if m.life != named || m.status == Gone {
+			m.life = restarted
+		}
 	}
 	m.generation, m.heartbeat, m.decides = e.Generation, e.Heartbeat, e.AppVersion == gossip.AppVersionDeciding
-	m.proven = m.proven || proof
+	if proof {
+		m.life = max(m.life, proven)
+	}
 	if aged {
 		m.beatAt = s.arrival().Add(-row.Age)
 		m.alive(m.beatAt)
 	}
-	m.outOfReach = m.outOfReach && !m.restarted
+	m.outOfReach = m.outOfReach && m.life != restarted
 }
 
 // readRow takes over the row of a member, if it is new.
 func (s *State) readRow(m *member, e gossip.DigestEntry, row gossip.Row, columns []gossip.Address) {
 	reported := e.Heartbeat - row.Behind
-	if row.Behind > e.Heartbeat || !m.proven || m.status == Gone || e.Generation != m.generation ||
-		m.hasRow && reported <= m.row {
+	if row.Behind > e.Heartbeat || m.life == named || m.status == Gone || e.Generation != m.generation ||
+		reported <= m.row {
 		return
 	}
 	was := m.opinions
-	m.opinions = opinions{columns, row.Said, row.Suspected}
-	m.row, m.hasRow = reported, true
+	m.row, m.opinions = reported, opinions{columns, row.Said, row.Suspected}
 	m.rowAt = s.arrival().Add(-row.Age).Add(-time.Duration(row.Behind) * s.config.Heartbeat)
 	for i := range row.Suspected.Below(len(columns)) {
 		accused := s.members[columns[i]]
@@ -161,7 +173,7 @@ func (m *member) alive(at time.Time) {
 func (s *State) answered(a gossip.Address) {
 	if m := s.members[a]; m != nil && (!m.ended() || m.recovering()) {
 		m.alive(s.now)
-		m.proven, m.answeredAt, m.outOfReach = true, s.now, false
+		m.life, m.answeredAt, m.outOfReach = max(m.life, proven), s.now, false
 	}
 }
 
@@ -170,7 +182,7 @@ func (s *State) leave(m *member) {
 	if m == nil || m.status == Gone {
 		return
 	}
-	m.hasRow, m.silence = false, silence{}
+	m.row, m.silence = noRow, silence{}
 	s.change(m, Gone, Event{Kind: Left})
 }
 

@@ -22,7 +22,7 @@ func (s *State) own() opinions {
 		if m.status == Gone { // it has no column
 			continue
 		}
-		if m.proven {
+		if m.life != named {
 			o.said.Add(i)
 			if m.silence.repeated {
 				o.suspected.Add(i)

@@ -18,9 +18,8 @@ type endpoint struct {
 	heartbeat   int32
 	directRound int32 // round of its last direct message (sequencecheck.go)
 	keptSlot    bool  // it kept its last slot (sequencecheck.go)
-	suspected   bool
+	opinion     opinion
 	lastCall    outcome // of a round: answered, refused, or failed if it timed out
-	opinion     bool    // false: learnt of, but neither heard of nor suspected yet
 	lived       bool    // the node has heard of it since it learnt the name
 	reached     bool    // it has answered a call
 	withheld    bool    // it gets the other nodes' entries as soon as it answers a call: see statesFor
@@ -87,7 +86,7 @@ func (n *core) acquaint(known *Acquaintance) {
 		}
 	}
 	for i := range n.endpoints {
-		n.endpoints[i].greeted, n.endpoints[i].opinion = true, true
+		n.endpoints[i].greeted, n.endpoints[i].opinion = true, trusted
 	}
 }
 

@@ -236,7 +236,7 @@ func (n *guest) rule(effect door.Effect, peer gossip.Address, status agreement.S
 	case status == agreement.Running:
 		e.heard, e.lived = n.clock, true
 		n.formOpinion(e)
-		if e.suspected {
+		if e.suspected() {
 			n.stand(peer, status, Heard)
 		}
 	case n.standings[peer].status < status:

@@ -34,9 +34,8 @@ func (n *judge) stand(peer gossip.Address, status agreement.Status, why Reason) 
 	e, was := n.find(peer), n.standings[peer]
 	n.standings[peer] = standing{status, n.now, e.generation}
 	if status == agreement.Running {
-		e.suspected, n.vectorDirty = false, true
-		n.emit(OpinionChanged{Peer: peer, Reason: why})
-	} else if !e.suspected {
+		n.trust(peer, e, why)
+	} else if !e.suspected() {
 		n.suspect(peer, e, why)
 	}
 	verdict := agreement.Event{At: n.now, Node: peer, Generation: e.generation}
@@ -61,7 +60,7 @@ func (n *judge) verdicts() (agreement.Verdicts, bool) {
 			e, s := &n.endpoints[i], n.standings[a]
 			m.Heard = n.instant(e.heard)
 			switch {
-			case !e.opinion:
+			case e.opinion == learntOf:
 				m.Status = agreement.Unknown
 			case !s.since.IsZero():
 				m.Status, m.Since = s.status, s.since
@@ -114,7 +113,7 @@ func (n *judge) enlist(names []gossip.Address) (members []gossip.Address) {
 
 func (n *judge) awaits() string {
 	for a, e := range n.others() {
-		if !e.opinion {
+		if e.opinion == learntOf {
 			return "it has not heard of " + string(a)
 		}
 	}

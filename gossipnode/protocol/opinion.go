@@ -4,19 +4,35 @@ import (
 	"gossiprpc/internal/gossip"
 )
 
+// opinion is what a node thinks of an endpoint.
+type opinion uint8
+
+const (
+	learntOf opinion = iota // neither heard of nor suspected yet
+	trusted
+	suspected
+)
+
+func (e *endpoint) suspected() bool { return e.opinion == suspected }
+
 // formOpinion records that the node has an opinion of an endpoint.
 func (n *core) formOpinion(e *endpoint) {
-	if !e.opinion {
-		e.opinion = true
+	if e.opinion == learntOf {
+		e.opinion = trusted
 		n.shape++
 	}
 }
 
 func (n *core) suspect(a gossip.Address, e *endpoint, why Reason) {
-	e.suspected = true
 	n.formOpinion(e)
-	n.vectorDirty = true
+	e.opinion, n.vectorDirty = suspected, true
 	n.emit(OpinionChanged{Peer: a, Suspected: true, Reason: why})
+}
+
+func (n *core) trust(a gossip.Address, e *endpoint, why Reason) {
+	n.formOpinion(e)
+	e.opinion, n.vectorDirty = trusted, true
+	n.emit(OpinionChanged{Peer: a, Reason: why})
 }
 
 // FaultVector returns the node's opinions. It has the node itself as alive, and leaves out
@@ -24,8 +40,8 @@ func (n *core) suspect(a gossip.Address, e *endpoint, why Reason) {
 func (n *core) FaultVector() gossip.FaultVector {
 	cells := make(gossip.FaultVector, 0, len(n.addresses))
 	for i, a := range n.addresses {
-		if e := &n.endpoints[i]; e.opinion || i == n.place {
-			cells = append(cells, gossip.Suspicion{Address: a, Suspected: e.suspected})
+		if e := &n.endpoints[i]; e.opinion != learntOf || i == n.place {
+			cells = append(cells, gossip.Suspicion{Address: a, Suspected: e.suspected()})
 		}
 	}
 	return cells

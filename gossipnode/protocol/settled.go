@@ -27,7 +27,7 @@ func (n *Node) Awaits() string {
 func (n *gossiper) awaits() string {
 	for _, a := range n.roundTargets() {
 		e := n.find(a)
-		if e == nil || e.suspected && e.lastCall != answered {
+		if e == nil || e.suspected() && e.lastCall != answered {
 			continue
 		}
 		if met := e.greeted || e.original() && e.reached; !met || e.withheld {

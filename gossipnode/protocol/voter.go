@@ -290,7 +290,7 @@ func (n *voter) leave() {
 	n.markOwnDeparture()
 	var peers []gossip.Address
 	for a, e := range n.others() {
-		if !e.suspected && !e.timedOut() && e.votes() {
+		if !e.suspected() && !e.timedOut() && e.votes() {
 			peers = append(peers, a)
 		}
 	}
