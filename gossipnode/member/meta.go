@@ -111,6 +111,7 @@ func (c *Cluster) flushMeta(ctx context.Context) {
 	for ctx.Err() == nil && c.running.Err() == nil && !c.members.allTold() {
 		select {
 		case <-c.members.exchanged:
+		case <-c.running.Done():
 		case <-ctx.Done():
 		}
 	}

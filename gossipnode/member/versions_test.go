@@ -6,12 +6,14 @@ import (
 	"log/slog"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"gossiprpc/gossipnode/agent"
 	"gossiprpc/gossipnode/member/membertest"
 	"gossiprpc/gossipnode/process"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/gossip"
+	"gossiprpc/internal/machine"
 	calls "gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
 )
@@ -90,6 +92,68 @@ func TestMetadataOfEarlierVersions(t *testing.T) {
 		metas, err := node.MetasOf(t.Context(), "a:5000", wanted)
 		if err != nil || metas.Own != "" || len(metas.Others) > 0 {
 			t.Errorf("got %+v, %v, want no changed values: they would look like restarts", metas, err)
+		}
+	})
+}
+
+// ahead is a process whose wall clock is an hour ahead.
+type ahead struct{ machine.Machine }
+
+func (m ahead) Step(now time.Time, e machine.Event) []machine.Effect {
+	m.Machine.Step(now, machine.WallClock{Ahead: time.Hour})
+	return m.Machine.Step(now, e)
+}
+
+// TestMetadataAfterTheClockWasSetBack restarts a member. Its generation and its versions follow the clock, so those of
+// the earlier process are higher.
+func TestMetadataAfterTheClockWasSetBack(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := membertest.NewNetwork()
+		a := joinAll(t, n, 1)[0]
+		has := func(want string) {
+			t.Helper()
+			pass(fail)
+			if got := a.Members()[1]; got.Meta != want || !got.Alive() {
+				t.Errorf("got %+v, want it alive with %q", got, want)
+			}
+		}
+		c := n.Config("b:5000")
+		node, err := agent.New(agent.Config{
+			Config: process.Config{
+				Self: "b:5000", Seed: "a:5000", Protocol: "library", Timing: protocol.LANTiming(), Connect: true,
+			},
+			Server: xmlrpc.DefaultServerOptions(), Dial: c.Dial, Logger: slog.New(slog.DiscardHandler), Meta: "first",
+			Wrap: func(m machine.Machine) machine.Machine { return ahead{m} },
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		ctx, kill := context.WithCancel(t.Context())
+		ended := make(chan error)
+		go func() { ended <- node.Run(ctx, c.Listener) }()
+		has("first")
+		v, err := node.Vitals(ctx)
+		if err != nil || int64(v.Generation) <= time.Now().Unix() {
+			t.Fatalf("%+v, %v: want a generation in the future", v, err)
+		}
+		err = node.ChangeMeta(ctx, "a:5000", calls.MetaChange{
+			Owner: "b:5000", Generation: v.Generation, Version: time.Now().Add(time.Hour).UnixNano(), Meta: "draining",
+			To: "a:5000",
+		})
+		has("draining")
+		kill()
+		if err := errors.Join(err, <-ended); err != nil {
+			t.Fatal(err)
+		}
+
+		c = n.Config("b:5000", "a:5000")
+		c.Meta = "starting"
+		b := join(t, c)
+		for _, meta := range []string{"ready", "busy"} {
+			if err := b.SetMeta(meta); err != nil {
+				t.Fatal(err)
+			}
+			has(meta)
 		}
 	})
 }
