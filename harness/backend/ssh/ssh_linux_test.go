@@ -165,7 +165,7 @@ func TestCommand(t *testing.T) {
 		return cmd
 	}
 	out, err := command("scenario script.txt --speed 5 --key new").CombinedOutput()
-	if err != nil || !bytes.Contains(out, []byte("machine 2 (lab2) has node2 node4")) {
+	if err != nil || !regexp.MustCompile(`machine 2 \(lab2\) has node2\s+node4`).Match(out) {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	for _, file := range []string{"node2.log", "results.txt", "records/node4-2.rec", "story.jsonl.gz"} {
