@@ -38,9 +38,11 @@ func Run(ctx context.Context, o scenario.Options, paced bool, ready func(address
 	}
 	g, ctx := errgroup.WithContext(ctx)
 	g.Go(func() error { return c.hub.Run(ctx) })
-	g.Go(func() error { return c.drive(ctx) })
 	g.Go(func() error {
-		return serve(ctx, handler, func(address string) { ready(address + "/" + token + "/") })
+		return serve(ctx, handler, func(address string) {
+			ready(address + "/" + token + "/")
+			g.Go(func() error { return c.drive(ctx) }) // afterwards, because both may print to the same writer
+		})
 	})
 	return g.Wait()
 }
