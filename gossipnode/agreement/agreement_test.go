@@ -102,3 +102,19 @@ func TestTheUnnoticedAreCalled(t *testing.T) {
 		t.Error("the node has not called c, which it has not heard for three T_fail")
 	}
 }
+
+// The node may miss that b has cleared c and accuses it anew. So it calls c again if the accusation lasts for T_fail.
+func TestLastingAccusation(t *testing.T) {
+	s := agreement.New(agreement.Config{Self: "a:1", Heartbeat: time.Second, Fail: fail})
+	began := time.Unix(1000, 0)
+	s.Step(began, agreement.Heard{From: "c:1", Digest: entryOf("c:1", 1)})
+	s.Step(began, voteAgainstC(1))
+	s.Step(began, agreement.Answered{Node: "c:1"})
+	for second := range int32(13) {
+		passed := time.Duration(second) * time.Second
+		s.Step(began.Add(passed), voteAgainstC(2+second))
+		if called, _ := s.ToProbe(); (len(called) > 0) != (passed > fail) {
+			t.Errorf("%v after c has answered, the node calls %v", passed, called)
+		}
+	}
+}

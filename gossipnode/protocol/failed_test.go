@@ -25,3 +25,15 @@ func TestOldestFailureEndsWithForgotten(t *testing.T) {
 		t.Errorf("the last verdict is %q, and %d names are kept", last, len(n.failed))
 	}
 }
+
+// The agreement has forgotten the member, and takes it for a new one.
+func TestFailedMemberThatJoinsHasReturned(t *testing.T) {
+	for generation, mistake := range map[int32]bool{7: true, 8: false} {
+		n := newCore(Config{Self: "a:1"}, time.Time{}, time.Time{})
+		n.announce(agreement.Event{Kind: agreement.Failed, Node: "b:1", Generation: 7})
+		n.announce(agreement.Event{Kind: agreement.Joined, Node: "b:1", Generation: generation})
+		if got := n.effects[1].(Decided); got.Kind != agreement.Returned || got.False != mistake || len(n.failed) > 0 {
+			t.Errorf("generation %d: the verdict is %q, and %d names are kept", generation, got, len(n.failed))
+		}
+	}
+}

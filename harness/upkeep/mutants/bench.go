@@ -11,6 +11,7 @@ import (
 	"path"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -66,7 +67,7 @@ func (b *bench) overlay(file, text string) (string, error) {
 
 // test runs the tests of the package in the folder room, with an overlay unless that is
 // empty. It returns the test that has failed, or "" if none has.
-func (b *bench) test(ctx context.Context, overlay, room string) (string, error) {
+func (b *bench) test(ctx context.Context, overlay, room string, more ...string) (string, error) {
 	flags, err := b.testFlags(ctx, room)
 	if err != nil {
 		return "", err
@@ -80,7 +81,7 @@ func (b *bench) test(ctx context.Context, overlay, room string) (string, error) 
 		return "", nil // the package has no tests
 	}
 	defer os.Remove(program)
-	flags = append([]string{"-test.failfast", "-test.timeout=" + b.limit.String()}, flags...)
+	flags = slices.Concat([]string{"-test.failfast", "-test.timeout=" + b.limit.String()}, flags, more)
 	text, err := b.run(ctx, b.limit+grace, filepath.Join(b.root, filepath.FromSlash(room)), program, flags...)
 	if err == nil {
 		return "", nil

@@ -111,7 +111,13 @@ func (t Trial) try(ctx context.Context, b *bench, m Mutant, text string) (string
 	if err != nil {
 		return "", err
 	}
-	for _, room := range m.Rooms() {
+	rooms := m.Rooms()
+	if m.Test != "" {
+		if noticed, err := b.test(ctx, overlay, rooms[len(rooms)-1], "-test.run=^"+m.Test+"$"); noticed != "" || err != nil {
+			return noticed, err
+		}
+	}
+	for _, room := range rooms {
 		if noticed, err := b.test(ctx, overlay, room); noticed != "" || err != nil {
 			return noticed, err
 		}

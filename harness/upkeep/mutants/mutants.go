@@ -25,6 +25,7 @@ type Mutant struct {
 	Rule  string   // the rule that it breaks
 	Equal string   // why the change has no noticeable effect; empty: it has one
 	Also  []string // folders of further packages whose tests should notice it
+	Test  string   // a test in the last of its packages that notices it, and runs first to save time; optional
 	Seed  uint64   // a seed with which chaos notices it; 0: none
 	File  string   // the changed file, relative to the module's root
 	Hunks []Hunk

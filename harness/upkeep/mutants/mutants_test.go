@@ -38,12 +38,14 @@ func TestKept(t *testing.T) {
 	all := parsed(t, `
 mutant: the smallest
 rule: the largest is returned
+test: TestOf
 file: largest/largest.go
 -		if n > most {
 +		if n < most {
 
 mutant: not twice
 rule: twice is twice
+test: TestThatIsGone
 file: largest/largest.go
 -	return n + n
 +	return n * n

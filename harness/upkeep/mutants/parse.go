@@ -53,7 +53,7 @@ func Read(lists fs.FS, folder string) ([]Mutant, error) {
 //
 // Empty lines and lines with # are ignored. An entry whose change has no noticeable effect
 // has the key equal, with the reason, in place of rule. The key seed names a seed of chaos
-// that notices a mutant that no test notices.
+// that notices a mutant that no test notices. The key test sets [Mutant.Test].
 func Parse(text string) ([]Mutant, error) {
 	var all []Mutant
 	var m *Mutant
@@ -81,6 +81,8 @@ func Parse(text string) ([]Mutant, error) {
 			m.Equal = value
 		case key == "also":
 			m.Also = strings.Fields(value)
+		case key == "test":
+			m.Test = value
 		case key == "seed":
 			seed, err := strconv.ParseUint(value, 10, 64)
 			if err != nil || seed == 0 {
