@@ -148,3 +148,25 @@ func TestOneStalledPeerDelaysNoSuspicion(t *testing.T) {
 		t.Errorf("node 3 is %s after 3 s of silence", verdicts.Members[2].Status)
 	}
 }
+
+// Answers that have waited while the node stood still do not make later calls seem in time.
+func TestOwnPauseDelaysNoSuspicion(t *testing.T) {
+	c := newLone(t, "brr", 3, nil, func(c *protocol.Config) {
+		c.Agree, c.Quiet, c.Timing, c.Stall = true, true, protocol.LANTiming(), 6*time.Second
+	})
+	c.gossips(2, entry(2, 1))
+	c.gossips(3, entry(3, 1))
+	for _, took := range []time.Duration{0, 0, 0, 3 * time.Second} {
+		c.pass(c.rounds)
+		c.now = c.now.Add(took)
+		for _, call := range c.calls {
+			c.step(protocol.Delivered{ID: call.ID})
+		}
+	}
+	for range 15 {
+		c.pass(c.rounds) // nobody answers
+	}
+	if verdicts, _ := c.node.Verdicts(); verdicts.Members[2].Status != agreement.Suspicion {
+		t.Errorf("node 3 is %s after 3 s of silence", verdicts.Members[2].Status)
+	}
+}
