@@ -170,3 +170,30 @@ func TestOwnPauseDelaysNoSuspicion(t *testing.T) {
 		t.Errorf("node 3 is %s after 3 s of silence", verdicts.Members[2].Status)
 	}
 }
+
+// No quick answer may follow the late ones, so the node would seem busy for ever.
+func TestQuietNodeCallsItsSeedAfterLateAnswers(t *testing.T) {
+	c := newLone(t, "brr", 2, nil, func(c *protocol.Config) { c.Agree, c.Quiet, c.Timing = true, true, protocol.LANTiming() })
+	seed := numbered(9)
+	c.gossips(2, entry(2, 1))
+	c.step(protocol.Members{List: []gossip.Address{numbered(1), seed}})
+	for round, late := 0, false; !late; round++ {
+		c.pass(c.rounds)
+		for _, call := range c.calls {
+			if call.To == seed {
+				continue
+			}
+			if late = round > 15; late { // by then the rounds no longer go to the seed
+				c.now = c.now.Add(2 * c.rounds)
+			}
+			c.step(protocol.Delivered{ID: call.ID})
+		}
+	}
+	for range 25 {
+		c.pass(c.rounds) // nobody answers
+		if slices.ContainsFunc(c.calls, func(call protocol.Send) bool { return call.To == seed }) {
+			return
+		}
+	}
+	t.Error("the node has not called its seed for 5 s")
+}
