@@ -180,6 +180,14 @@ func TestSetMetaBeforeLeave(t *testing.T) {
 		pass(100 * time.Millisecond)
 		w.drain(3)
 	})
+	check(t, 5, near, func(w *world) { // member 1 stands still for longer than a farewell waits
+		pass(fail)
+		w.Pause(numbered(1))
+		time.AfterFunc(fail*3/4, func() { w.Resume(numbered(1)) })
+		w.setMeta(3)
+		pass(10 * time.Millisecond)
+		w.drain(3)
+	})
 }
 
 func TestSetMetaBeforeARestartWithinTheSecond(t *testing.T) {

@@ -3,7 +3,6 @@ package program
 import (
 	"bufio"
 	"context"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -15,6 +14,7 @@ import (
 
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/backend/local"
 	"gossiprpc/harness/measure/advise"
 	"gossiprpc/internal/needs"
 )
@@ -104,14 +104,13 @@ func startProcesses(t *testing.T, program, advice string) {
 // freePorts returns a replacer of ports by free ones.
 func freePorts(t *testing.T, ports ...string) *strings.Replacer {
 	t.Helper()
+	free, err := local.FreePorts(t.Context(), len(ports))
+	if err != nil {
+		t.Fatal(err)
+	}
 	var pairs []string
-	for _, port := range ports {
-		l, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer l.Close()
-		pairs = append(pairs, port, strconv.Itoa(l.Addr().(*net.TCPAddr).Port))
+	for i, port := range ports {
+		pairs = append(pairs, port, strconv.Itoa(free[i]))
 	}
 	return strings.NewReplacer(pairs...)
 }
