@@ -132,7 +132,7 @@ func (s *State) agreed(m *member, since time.Time) bool {
 // The second count has the votes of recovering members, without which a healthy majority might be too few. A
 // recovering member shows that a verdict was wrong, so the other failed members may run too.
 func (s *State) half(chosen func(*member) bool) bool {
-	var active, failed int // the chosen ones less the others
+	var active, failed int // each is the number of chosen members minus that of the others
 	for _, m := range s.sorted {
 		if !m.decides || m.life == named || m.status == Gone {
 			continue

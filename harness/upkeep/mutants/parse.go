@@ -53,7 +53,7 @@ func Read(lists fs.FS, folder string) ([]Mutant, error) {
 //
 // Empty lines and lines with # are ignored. An entry whose change has no noticeable effect
 // has the key equal, with the reason, in place of rule. The key seed names a seed of chaos
-// that notices a mutant that no test notices. The key test sets [Mutant.Test].
+// that notices a mutant that no test notices. The key test names a test that runs first.
 func Parse(text string) ([]Mutant, error) {
 	var all []Mutant
 	var m *Mutant
