@@ -11,6 +11,7 @@ import (
 	"gossiprpc/internal/command"
 	"gossiprpc/internal/config"
 	"gossiprpc/internal/gossip"
+	"gossiprpc/internal/needs"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
 )
@@ -18,7 +19,7 @@ import (
 // TestNodesDecide runs three nodes without monitor and provider. One ends, and the others say so.
 func TestNodesDecide(t *testing.T) {
 	t.Chdir(t.TempDir())
-	ports := []int{freePort(t), freePort(t), freePort(t)}
+	ports := []int{needs.Port(t), needs.Port(t), needs.Port(t)}
 	address := func(i int) string { return fmt.Sprintf("127.0.0.1:%d", ports[i]) }
 	var nodes []*session
 	for _, port := range ports {
@@ -69,7 +70,7 @@ func TestNodesDecide(t *testing.T) {
 // which needs no --agree.
 func TestSwimLeaves(t *testing.T) {
 	t.Chdir(t.TempDir())
-	first, second := fmt.Sprint(freePort(t)), fmt.Sprint(freePort(t))
+	first, second := fmt.Sprint(needs.Port(t)), fmt.Sprint(needs.Port(t))
 	start := func(port string, more ...string) *session {
 		return begin(t, append(more, "--port", port, "--bind", "127.0.0.1", "--advertise", "127.0.0.1",
 			"--protocol", "swim", "--profile", "lan", "--seeds", "127.0.0.1:"+first)...)
@@ -116,13 +117,13 @@ func TestAddressesInFlags(t *testing.T) {
 func pair(t *testing.T, flags ...string) (first, second *session) {
 	t.Helper()
 	t.Chdir(t.TempDir())
-	seed := fmt.Sprint(freePort(t))
+	seed := fmt.Sprint(needs.Port(t))
 	both := []string{
 		"--bind", "127.0.0.1", "--advertise", "127.0.0.1", "--agree", "--protocol", "brr", "--profile", "lan",
 		"--seeds", "127.0.0.1:" + seed,
 	}
 	first = begin(t, slices.Concat(both, []string{"--port", seed})...)
-	second = begin(t, slices.Concat(both, flags, []string{"--port", fmt.Sprint(freePort(t))})...)
+	second = begin(t, slices.Concat(both, flags, []string{"--port", fmt.Sprint(needs.Port(t))})...)
 	t.Cleanup(func() {
 		first.cancel()
 		first.exit(t)

@@ -20,6 +20,7 @@ import (
 
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
+	"gossiprpc/internal/needs"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
 )
@@ -56,16 +57,6 @@ func eventually(t *testing.T, what string, condition func() bool) {
 	}
 }
 
-func freePort(t *testing.T) int {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
-	return l.Addr().(*net.TCPAddr).Port
-}
-
 // session is a running command with its terminal.
 type session struct {
 	keys   io.WriteCloser
@@ -87,9 +78,14 @@ func begin(t *testing.T, args ...string) *session {
 		cancel()
 		keys.Close()
 	})
-	eventually(t, "the node listens", func() bool { return strings.Contains(s.errors.String(), "listening on ") })
+	eventually(t, "the node listens or ends", func() bool { return len(s.code) > 0 || s.listens() })
+	if !s.listens() {
+		t.Fatalf("the node has ended: %s", s.errors)
+	}
 	return s
 }
+
+func (s *session) listens() bool { return strings.Contains(s.errors.String(), "listening on ") }
 
 func (s *session) types(line string) { fmt.Fprintln(s.keys, line) }
 
@@ -123,7 +119,7 @@ func configFile(t *testing.T, text string) string {
 
 func TestConsole(t *testing.T) {
 	t.Chdir(t.TempDir())
-	s := begin(t, alone(freePort(t), "--config", configFile(t, `{"seed_host": "node2"}`), "--quiet")...)
+	s := begin(t, alone(needs.Port(t), "--config", configFile(t, `{"seed_host": "node2"}`), "--quiet")...)
 	eventually(t, "the prompt", func() bool { return s.out.String() == "\n1.connect\n2.stop\n3.collect" })
 	s.types("conect")
 	eventually(t, "a clear line", func() bool {
@@ -139,7 +135,7 @@ func TestConsole(t *testing.T) {
 }
 
 func TestConsoleClosedIsNoError(t *testing.T) {
-	port := freePort(t)
+	port := needs.Port(t)
 	s := begin(t, alone(port, "--config", configFile(t, `{}`))...)
 	s.keys.Close()
 	client, err := xmlrpc.NewClient(xmlrpc.DefaultClientOptions())
@@ -162,7 +158,7 @@ func TestConsoleClosedIsNoError(t *testing.T) {
 // The console's collect writes the same file as the original.
 func TestCollect(t *testing.T) {
 	t.Chdir(t.TempDir())
-	providerPort, port := freePort(t), freePort(t)
+	providerPort, port := needs.Port(t), needs.Port(t)
 	self := gossip.Address(fmt.Sprintf("127.0.0.1:%d", port))
 	server, err := xmlrpc.NewServer(wire.ProviderMethods(oneNode(self)), xmlrpc.DefaultServerOptions())
 	if err != nil {
@@ -201,7 +197,7 @@ func (o oneNode) Call(context.Context, machine.Request) (machine.Answer, error) 
 
 func TestWithoutConfigItWritesOne(t *testing.T) {
 	t.Chdir(t.TempDir())
-	port := freePort(t)
+	port := needs.Port(t)
 	s := begin(t, alone(port, "--quiet")...)
 	name := fmt.Sprintf("config_%d", port)
 	want := fmt.Sprintf(`{"host":"127.0.0.1","port":%d,"seed_host":"node1","seed_port":5000}`, port)
@@ -214,7 +210,7 @@ func TestWithoutConfigItWritesOne(t *testing.T) {
 	}
 	s.cancel()
 	s.exit(t)
-	loud := begin(t, alone(freePort(t))...)
+	loud := begin(t, alone(needs.Port(t))...)
 	eventually(t, "a word", func() bool { return loud.out.String() == "waits for the provider at 127.0.0.1:1\n" })
 	loud.cancel()
 	loud.exit(t)

@@ -4,13 +4,14 @@ import (
 	"bufio"
 	"context"
 	"io"
-	"net"
 	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"gossiprpc/internal/needs"
 
 	"github.com/alecthomas/kong"
 )
@@ -34,12 +35,7 @@ func fakeSimulator(t *testing.T) {
 
 func TestCourseServesOnItsPort(t *testing.T) {
 	fakeSimulator(t)
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	address := l.Addr().String()
-	l.Close()
+	address := needs.Address(t)
 	all := newCommands()
 	parser := kong.Must(all, kong.Vars{"version": ""})
 	if _, err := parser.Parse([]string{"course", "--port", strings.TrimPrefix(address, "127.0.0.1:")}); err != nil {

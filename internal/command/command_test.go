@@ -17,6 +17,7 @@ import (
 
 	"gossiprpc/internal/command"
 	"gossiprpc/internal/gossip"
+	"gossiprpc/internal/needs"
 )
 
 func TestMain(m *testing.M) {
@@ -63,7 +64,7 @@ func TestSignalsEndTheContext(t *testing.T) {
 
 func TestListenSaysItIsReadyOrWhyNot(t *testing.T) {
 	var said bytes.Buffer
-	first, err := command.Listen(t.Context(), "127.0.0.1", freeAddress(t), &said)
+	first, err := command.Listen(t.Context(), "127.0.0.1", gossip.Address(needs.Address(t)), &said)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -76,18 +77,6 @@ func TestListenSaysItIsReadyOrWhyNot(t *testing.T) {
 	if _, err := command.Listen(t.Context(), "127.0.0.1", taken, io.Discard); err == nil || !strings.Contains(err.Error(), string(taken)) {
 		t.Errorf("a taken port: error %v does not name %s", err, taken)
 	}
-}
-
-func freeAddress(t *testing.T) gossip.Address {
-	t.Helper()
-	l, err := command.Listen(t.Context(), "127.0.0.1", "127.0.0.1:0", io.Discard)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := l.Close(); err != nil {
-		t.Fatal(err)
-	}
-	return gossip.Address(l.Addr().String())
 }
 
 func TestLines(t *testing.T) {

@@ -15,6 +15,7 @@ import (
 	"go.uber.org/goleak"
 
 	"gossiprpc/internal/gossip"
+	"gossiprpc/internal/needs"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
 	"gossiprpc/monitor/dashboard"
@@ -219,14 +220,7 @@ func TestWideMatrixIsLeftOut(t *testing.T) {
 }
 
 func TestMonitorAway(t *testing.T) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	gone := l.Addr().String()
-	if err := l.Close(); err != nil {
-		t.Fatal(err)
-	}
+	gone := needs.Address(t)
 	page := openAt(t, gone)
 	for _, path := range []string{"/status", "/results", "/suspect_matrix", "/fault_vector"} {
 		if status, _, body := get(t, page.URL+path); status != http.StatusBadGateway || !strings.Contains(body, gone) {

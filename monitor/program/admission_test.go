@@ -7,9 +7,10 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"testing"
+
+	"gossiprpc/internal/needs"
 )
 
 // get requests url from a local address on loopback.
@@ -37,7 +38,7 @@ func get(t *testing.T, from, url string) (string, error) {
 // TestOnlyAllowedNetworksReachMonitorAndPage checks that --allow applies to the monitor and
 // to its web page. The page must still be able to read its own monitor.
 func TestOnlyAllowedNetworksReachMonitorAndPage(t *testing.T) {
-	web := "127.0.0.1:" + strconv.Itoa(freePort(t))
+	web := needs.Address(t)
 	p := startMonitor(t, "--allow", "127.0.0.2", "--web", web, "--protocol", "rr")
 	p.stderr.await(t, "web page on http://"+web+"\n")
 	if text, err := get(t, "127.0.0.2", "http://"+web+"/fault_vector"); err != nil || text != "[]" {

@@ -11,12 +11,12 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
 
 	"gossiprpc/internal/admission"
+	"gossiprpc/internal/needs"
 )
 
 // browser returns a client with cookies that accepts only the certificate with this fingerprint.
@@ -56,11 +56,11 @@ func TestAKeyLocksThePage(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	own, fingerprint := "127.0.0.1:"+strconv.Itoa(freePort(t)), gate.PageFingerprint()
+	own, fingerprint := needs.Address(t), gate.PageFingerprint()
 	p := startMonitor(t, "--protocol", "rr", "--web", own)
 	p.stderr.await(t, "web page on "+gate.PageLink(own)+"\n")
 	p.stderr.await(t, fingerprint)
-	apart := "127.0.0.1:" + strconv.Itoa(freePort(t))
+	apart := needs.Address(t)
 	startPage(t, apart, "--monitor", p.monitor.HostPort)
 	_, pass, _ := strings.Cut(gate.PageLink(own), "pass=")
 	if strings.Contains(key, pass[:8]) || admission.ContainsKey(pass) {
@@ -98,7 +98,7 @@ func TestAKeyLocksThePage(t *testing.T) {
 }
 
 func TestANewKeyGivesThePageANewLink(t *testing.T) {
-	file, at := filepath.Join(t.TempDir(), "key"), "127.0.0.1:"+strconv.Itoa(freePort(t))
+	file, at := filepath.Join(t.TempDir(), "key"), needs.Address(t)
 	newKey := func() *admission.Gate {
 		key := admission.NewKey()
 		gate, err := admission.New(admission.Settings{Secret: key}, slog.New(slog.DiscardHandler))

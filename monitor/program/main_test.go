@@ -18,6 +18,7 @@ import (
 
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
+	"gossiprpc/internal/needs"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
 )
@@ -79,7 +80,7 @@ type process struct {
 
 func startMonitor(t *testing.T, args ...string) *process {
 	t.Helper()
-	port := strconv.Itoa(freePort(t))
+	port := strconv.Itoa(needs.Port(t))
 	in, out := io.Pipe()
 	ctx, cancel := context.WithCancel(t.Context())
 	client, err := xmlrpc.NewClient(xmlrpc.DefaultClientOptions())
@@ -111,16 +112,6 @@ func startMonitor(t *testing.T, args ...string) *process {
 	})
 	p.stderr.await(t, "listening on 127.0.0.1:"+port+" as monitor-node:"+port+"\n")
 	return p
-}
-
-func freePort(t *testing.T) int {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = l.Close() }()
-	return l.Addr().(*net.TCPAddr).Port
 }
 
 func (p *process) typed(t *testing.T, line string) {

@@ -2,11 +2,11 @@ package program
 
 import (
 	"path/filepath"
-	"strconv"
 	"strings"
 	"testing"
 
 	"gossiprpc/harness/backend/authority"
+	"gossiprpc/internal/needs"
 )
 
 // TestThePageAsksAMonitorThatSpeaksTLS checks that a page can read a monitor that uses TLS:
@@ -23,7 +23,7 @@ func TestThePageAsksAMonitorThatSpeaksTLS(t *testing.T) {
 	if err := a.Issue("page"); err != nil {
 		t.Fatal(err)
 	}
-	own := "127.0.0.1:" + strconv.Itoa(freePort(t))
+	own := needs.Address(t)
 	secure := append(authority.Flags(dir, "monitor-node"), "--cluster", "lab", "--protocol", "rr")
 	p := startMonitor(t, append(secure, "--web", own)...)
 	p.stderr.await(t, "web page on http://"+own+"\n")
@@ -36,7 +36,7 @@ func TestThePageAsksAMonitorThatSpeaksTLS(t *testing.T) {
 	for _, c := range []struct {
 		cluster, want string
 	}{{"lab", "[]"}, {"other", `the call is from cluster "other"`}} {
-		other := "127.0.0.1:" + strconv.Itoa(freePort(t))
+		other := needs.Address(t)
 		startPage(t, other, append(authority.Flags(dir, "page"), "--cluster", c.cluster, "--monitor", p.monitor.HostPort)...)
 		if text, err := get(t, "127.0.0.1", "http://"+other+"/fault_vector"); err != nil || !strings.Contains(text, c.want) {
 			t.Errorf("a page of cluster %s says %q, %v", c.cluster, text, err)

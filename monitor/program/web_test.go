@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"gossiprpc/internal/needs"
 )
 
 func TestThePageReadsOneStatusAtATime(t *testing.T) {
@@ -28,7 +30,7 @@ func TestATakenPageEndsTheMonitorBeforeItBegins(t *testing.T) {
 	defer func() { _ = taken.Close() }()
 	var stdout, stderr strings.Builder
 	code := run(t.Context(), []string{
-		"--bind", "127.0.0.1", "--advertise", "127.0.0.1", "--port", strconv.Itoa(freePort(t)), "--web", taken.Addr().String(),
+		"--bind", "127.0.0.1", "--advertise", "127.0.0.1", "--port", strconv.Itoa(needs.Port(t)), "--web", taken.Addr().String(),
 	}, strings.NewReader(""), &stdout, &stderr)
 	if code != 1 || stdout.Len() > 0 || !strings.Contains(stderr.String(), "monitor: web page: listen") {
 		t.Errorf("exit code %d, output %q, errors %q", code, stdout.String(), stderr.String())

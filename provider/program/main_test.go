@@ -14,27 +14,18 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/gossip"
+	"gossiprpc/internal/needs"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-func freePort(t *testing.T) string {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
-	return strconv.Itoa(l.Addr().(*net.TCPAddr).Port)
-}
-
 // start runs the command until the test ends. It returns the address, and what the command printed
 // before it listened.
 func start(t *testing.T, args ...string) (hostport, said string) {
 	t.Helper()
-	port := freePort(t)
+	port := strconv.Itoa(needs.Port(t))
 	ctx, cancel := context.WithCancel(context.Background())
 	reader, writer := io.Pipe()
 	code := make(chan int, 1)

@@ -58,7 +58,7 @@ func TestEmbed(t *testing.T) {
 	needs.Seconds(t)
 	needs.Processes(t)
 	embed := ownModule(t, "embed")
-	folder, monitor, provider := build(t), freePort(t), freePort(t)
+	folder, monitor, provider := build(t), needs.Address(t), needs.Address(t)
 	start(t, program(folder, "provider"), []string{provider}, "--port", port(provider), "--version", "scrr")
 	start(t, program(folder, "monitor"), []string{monitor}, "--port", port(monitor), "--provider", provider)
 	const want = "simulated\nscenario: pass [node8]\njoined\n"

@@ -149,17 +149,6 @@ func TestWords(t *testing.T) {
 	}
 }
 
-// freePort returns an address on loopback with a free port.
-func freePort(t *testing.T) string {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
-	return l.Addr().String()
-}
-
 // start runs a program until the test ends, and returns when it listens at all addresses.
 func start(t *testing.T, path string, listens []string, args ...string) {
 	t.Helper()
@@ -207,7 +196,7 @@ func TestRoutesAndMethods(t *testing.T) {
 	folder := build(t)
 	at := map[string]string{}
 	for _, name := range []string{"monitor", "provider", "gossipnode", "member", "web", "metrics"} {
-		at[name] = freePort(t)
+		at[name] = needs.Address(t)
 	}
 	start(t, program(folder, "provider"), []string{at["provider"]}, "--port", port(at["provider"]), "--version", "scrr")
 	results := filepath.Join(t.TempDir(), "results.txt")

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"os"
 	"os/exec"
@@ -27,16 +26,6 @@ import (
 // patience is a time limit that allows for a very busy machine.
 const patience = 2 * time.Minute
 
-func freePort(t *testing.T) string {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = l.Close() }()
-	return strconv.Itoa(l.Addr().(*net.TCPAddr).Port)
-}
-
 // process is a process with a metrics page.
 type process struct{ name, page string }
 
@@ -44,7 +33,7 @@ type process struct{ name, page string }
 func start(t *testing.T, folder, name string, args ...string) process {
 	t.Helper()
 	needs.Processes(t)
-	at := "127.0.0.1:" + freePort(t)
+	at := needs.Address(t)
 	path := filepath.Join(folder, name)
 	if runtime.GOOS == "windows" {
 		path += ".exe"
@@ -118,10 +107,10 @@ func cluster(t *testing.T) (all []process, pages []string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	monitor, provider := freePort(t), freePort(t)
+	monitor, provider := strconv.Itoa(needs.Port(t)), strconv.Itoa(needs.Port(t))
 	m := start(t, folder, "monitor", "--port", monitor, "--provider", "127.0.0.1:"+provider)
 	p := start(t, folder, "provider", "--port", provider, "--version", "rr")
-	nodes := []string{freePort(t), freePort(t)}
+	nodes := []string{strconv.Itoa(needs.Port(t)), strconv.Itoa(needs.Port(t))}
 	all = []process{m, p}
 	for i, port := range nodes {
 		all = append(all, start(t, folder, "gossipnode", "--port", port, "--monitor", "127.0.0.1:"+monitor,

@@ -49,21 +49,11 @@ func needPython(t *testing.T) Python {
 	return p
 }
 
-func freePort(t *testing.T) string {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
-	return l.Addr().String()
-}
-
 // startPeer runs a Python program until the test ends. role is monitor, provider or node. It
 // returns the program's address and its standard input.
 func startPeer(t *testing.T, role string, args ...string) (hostport string, stdin io.Writer) {
 	t.Helper()
-	return startPeerAt(t, freePort(t), role, args...)
+	return startPeerAt(t, needs.Address(t), role, args...)
 }
 
 func startPeerAt(t *testing.T, hostport, role string, args ...string) (string, io.Writer) {
@@ -383,7 +373,7 @@ func startNodeOnStage(t *testing.T, config, seed, monitor, provider string) (str
 		"--seed-host", host, "--seed-port", port, "--monitor", monitor, "--provider", provider,
 		"--heartbeat", "50ms", "--gossip", "150ms", "--fail", "500ms", "--generation", "57600", "--config", config,
 	}
-	_, own, err := net.SplitHostPort(freePort(t))
+	_, own, err := net.SplitHostPort(needs.Address(t))
 	if err != nil {
 		t.Fatal(err)
 	}

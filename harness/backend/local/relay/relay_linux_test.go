@@ -16,6 +16,7 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/local/relay"
+	"gossiprpc/internal/needs"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -51,23 +52,13 @@ func newCluster(t *testing.T, processes ...relay.Process) *cluster {
 		var serving sync.WaitGroup
 		serving.Go(func() { _ = server.Serve(l) })
 		t.Cleanup(func() { _ = server.Close(); serving.Wait() })
-		p.Own, p.Public = l.Addr().String(), free(t)
+		p.Own, p.Public = l.Addr().String(), needs.Address(t)
 		if err := c.network.Relay(p); err != nil {
 			t.Fatal(err)
 		}
 		c.public[p.Name] = p.Public
 	}
 	return c
-}
-
-func free(t *testing.T) string {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = l.Close() }()
-	return l.Addr().String()
 }
 
 // addressOf returns the IP address from which a process calls and on which it listens.
@@ -253,7 +244,7 @@ func TestConnectionsEndWithTheirCallers(t *testing.T) {
 	defer func() { _ = l.Close() }()
 	network := relay.New(hold, 7)
 	defer network.Close()
-	p := relay.Process{Name: "node1", Public: free(t), Own: l.Addr().String()}
+	p := relay.Process{Name: "node1", Public: needs.Address(t), Own: l.Addr().String()}
 	if err := network.Relay(p); err != nil {
 		t.Fatal(err)
 	}
@@ -281,7 +272,7 @@ func TestConnectionsEndWithTheirCallers(t *testing.T) {
 func TestRefusal(t *testing.T) {
 	network := relay.New(hold, 7)
 	defer network.Close()
-	p := relay.Process{Name: "node1", Public: free(t), Own: free(t)}
+	p := relay.Process{Name: "node1", Public: needs.Address(t), Own: needs.Address(t)}
 	if err := network.Relay(p); err != nil {
 		t.Fatal(err)
 	}
