@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"runtime"
 	"sync"
 	"testing"
 
@@ -141,23 +142,32 @@ func TestBodyLimits(t *testing.T) {
 	}
 }
 
+// allocated returns the bytes that a function allocates, as the mean of 100 calls.
+func allocated(do func()) int {
+	const calls = 100
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	for range calls {
+		do()
+	}
+	runtime.ReadMemStats(&after)
+	return int(after.TotalAlloc-before.TotalAlloc) / calls
+}
+
 // TestReadingASmallCallIsCheap checks that memory is allocated for as many entries as the document
 // can hold, not for the maximum number.
 func TestReadingASmallCallIsCheap(t *testing.T) {
 	digest := gossip.NewDigest([]gossip.DigestEntry{{Address: "a:1", AppVersion: 1, Generation: 1, Heartbeat: 1}})
 	for _, f := range []form{plain, terse} {
 		document := f.appendCall(nil, machine.Message{From: "b:1", Message: gossip.Gossip{Digest: digest}})
-		r := testing.Benchmark(func(b *testing.B) {
-			b.ReportAllocs()
-			for b.Loop() {
-				_, c := xmlrpc.ReadCall(document, xmlrpc.DefaultLimits())
-				if m := f.gossip(reader{&c}); m == nil || c.End() != nil {
-					b.Fatal("not read straight")
-				}
+		got := allocated(func() {
+			_, c := xmlrpc.ReadCall(document, xmlrpc.DefaultLimits())
+			if m := f.gossip(reader{&c}); m == nil || c.End() != nil {
+				t.Fatal("not read straight")
 			}
 		})
-		if most := int64(4 * len(document)); r.N == 0 || r.AllocedBytesPerOp() > most {
-			t.Errorf("%d bytes to read a call of %d, want at most %d", r.AllocedBytesPerOp(), len(document), most)
+		if most := 4 * len(document); got == 0 || got > most {
+			t.Errorf("%d bytes to read a call of %d, want at most %d", got, len(document), most)
 		}
 	}
 }

@@ -290,21 +290,18 @@ func TestReportsWeighAsSaid(t *testing.T) {
 		{"reportMarkedTerse", markedCall(r, markOfList(r.Suspects.Vector))(nil)},
 	} {
 		m := methods[test.method]
-		b := testing.Benchmark(func(b *testing.B) {
-			b.ReportAllocs()
-			for b.Loop() {
-				_, c := xmlrpc.ReadCall(test.document, lax)
-				do := m(&c)
-				if do == nil {
-					b.Fatal("not read straight")
-				}
-				if _, err := do(b.Context()); err != nil {
-					b.Fatal(err)
-				}
+		got := allocated(func() {
+			_, c := xmlrpc.ReadCall(test.document, lax)
+			do := m(&c)
+			if do == nil {
+				t.Fatal("not read straight")
+			}
+			if _, err := do(t.Context()); err != nil {
+				t.Fatal(err)
 			}
 		})
-		if most := xmlrpc.PerByte * int64(len(test.document)); b.N == 0 || b.AllocedBytesPerOp() > most {
-			t.Errorf("%s: %d bytes to read %d, want at most %d", test.method, b.AllocedBytesPerOp(), len(test.document), most)
+		if most := xmlrpc.PerByte * len(test.document); got == 0 || got > most {
+			t.Errorf("%s: %d bytes to read %d, want at most %d", test.method, got, len(test.document), most)
 		}
 	}
 }

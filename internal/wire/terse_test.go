@@ -219,17 +219,14 @@ func TestLinesWeighAsSaid(t *testing.T) {
 		methods := NodeMethods(r)
 		maps.Copy(methods, MonitorMethods(r))
 		m := methods[name+"Terse"]
-		b := testing.Benchmark(func(b *testing.B) {
-			b.ReportAllocs()
-			for b.Loop() {
-				_, c := xmlrpc.ReadCall(document, lax)
-				if m(&c) == nil {
-					b.Fatal("not read straight")
-				}
+		got := allocated(func() {
+			_, c := xmlrpc.ReadCall(document, lax)
+			if m(&c) == nil {
+				t.Fatal("not read straight")
 			}
 		})
-		if most := xmlrpc.PerByte * int64(len(document)); b.N == 0 || b.AllocedBytesPerOp() > most {
-			t.Errorf("%s: %d bytes to read %d, want at most %d", name, b.AllocedBytesPerOp(), len(document), most)
+		if most := xmlrpc.PerByte * len(document); got == 0 || got > most {
+			t.Errorf("%s: %d bytes to read %d, want at most %d", name, got, len(document), most)
 		}
 	}
 }

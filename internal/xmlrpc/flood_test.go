@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/http"
 	"runtime"
+	"runtime/debug"
 	"strings"
 	"sync"
 	"testing"
@@ -23,6 +24,7 @@ import (
 func peak(t *testing.T, f func()) int64 {
 	t.Helper()
 	var m runtime.MemStats
+	defer debug.SetGCPercent(debug.SetGCPercent(100)) // as in the programs, whatever GOGC says
 	runtime.GC()
 	runtime.ReadMemStats(&m)
 	before, most := m.HeapAlloc, m.HeapAlloc

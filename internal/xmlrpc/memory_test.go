@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"runtime"
 	"strings"
 	"sync"
 	"testing"
@@ -194,14 +195,13 @@ func TestPerByteCoversWhatReadingCosts(t *testing.T) {
 		"members": "<struct>" + string(bytes.Repeat([]byte("<member><name/><value/></member>"), 100_000)) + "</struct>",
 	} {
 		document := []byte("<methodCall><methodName>x</methodName><params><param><value>" + value + "</value></param></params></methodCall>")
-		cost := testing.Benchmark(func(b *testing.B) {
-			b.ReportAllocs()
-			for b.Loop() {
-				if _, _, err := ParseCall(document, DefaultLimits()); err != nil {
-					b.Fatal(err)
-				}
-			}
-		}).AllocedBytesPerOp()
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		if _, _, err := ParseCall(document, DefaultLimits()); err != nil {
+			t.Fatal(err)
+		}
+		runtime.ReadMemStats(&after)
+		cost := int64(after.TotalAlloc - before.TotalAlloc)
 		// Two thirds of the allocations are earlier sizes of the slice, which can be collected.
 		if most := int64(PerByte * len(document)); cost == 0 || cost > 3*most {
 			t.Errorf("%s: reading allocates %d bytes, want at most three times %d", name, cost, most)

@@ -20,7 +20,8 @@ const quickResults = "runs/quick-tests.json"
 func test(ctx context.Context, out io.Writer) error {
 	s := stages{out: out}
 	s.run("build and vet", func() error {
-		return errors.Join(command(ctx, out, []string{lessGC}, "go", "build", "./..."), vet(ctx, out))
+		// The programs are thrown away, so they need no symbols.
+		return errors.Join(command(ctx, out, []string{lessGC}, "go", "build", "-ldflags=-s", "./..."), vet(ctx, out))
 	})
 	s.test("quick tests", func() (all results, err error) {
 		// Many tests wait for sockets and processes, so more packages run at a time than there are processors.
@@ -28,9 +29,11 @@ func test(ctx context.Context, out io.Writer) error {
 		if err != nil {
 			return nil, err
 		}
-		rest := parts.lab.with(parts.virtual, parts.browser)
+		// No quick test measures the memory of a program. Those that wait run first, so that no processor idles at the end.
+		parts.programs.env, parts.lab.env = parts.virtual.env, parts.virtual.env
+		rest := parts.lab.with(parts.browser, parts.virtual)
 		if !inCI() {
-			return rest.with(parts.programs).run(ctx, out)
+			return parts.programs.with(rest).run(ctx, out)
 		}
 		all, err = parts.programs.raced(ctx, out).run(ctx, out)
 		more, errMore := rest.run(ctx, out)
