@@ -254,6 +254,7 @@ var mistakes = []mistake{
 
 // TestMistakes checks that the ladder stops at the right step for each mistake, and names it.
 func TestMistakes(t *testing.T) {
+	needs.Seconds(t)
 	for _, m := range mistakes {
 		t.Run(m.name, func(t *testing.T) {
 			t.Parallel()

@@ -20,6 +20,7 @@ import (
 	"gossiprpc/harness/sim/steered"
 	"gossiprpc/harness/tasks/terminal"
 	"gossiprpc/harness/watch/replay"
+	"gossiprpc/internal/needs"
 )
 
 var rewrite = flag.Bool("rewrite", false, "measure all answers, and write them to the lessons and to TUTORIAL.md")
@@ -39,6 +40,7 @@ func must(t *testing.T, err error) {
 // TestAnswers checks that each run that the page can play has the stored answers, and that it agrees with
 // the lesson's claims. With -rewrite it measures all seeds, and stores the answers.
 func TestAnswers(t *testing.T) {
+	needs.Seconds(t)
 	lessons, err := tutorial.Lessons()
 	must(t, err)
 	t.Cleanup(func() { checkManual(t, lessons) }) // after all lessons

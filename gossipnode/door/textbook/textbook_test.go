@@ -6,6 +6,7 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/sim"
+	"gossiprpc/internal/needs"
 )
 
 func config(t *testing.T, name string, nodes int) sim.Config {
@@ -71,6 +72,7 @@ func mistakeBound(n, messages int) float64 {
 // TestClassicMistakes takes the paper's cluster of 50 members with a round of 1.6 s. Its analysis wants a T_fail of
 // 34 s for one mistake in 1000 rounds. Runs cannot show that rate, so they are compared at shorter times.
 func TestClassicMistakes(t *testing.T) {
+	needs.Seconds(t)
 	const n, round, rounds = 50, 1600 * time.Millisecond, 300
 	bound := func(fail time.Duration) float64 { return mistakeBound(n, int(n*fail/round)) }
 	if bound(33*time.Second) < 1e-3 || bound(35*time.Second) > 1e-3 {

@@ -64,6 +64,7 @@ func simulate(t *testing.T, name, under string, runs int) []entry {
 
 // TestRepeats checks that a seed gives the same results again, and that every contestant finds the same death.
 func TestRepeats(t *testing.T) {
+	needs.Seconds(t)
 	victims := map[string]gossip.Address{}
 	for _, c := range Contestants() {
 		if c.Foreign {

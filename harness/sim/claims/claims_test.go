@@ -78,6 +78,7 @@ func TestSpreadFormulas(t *testing.T) {
 
 // TestUntouched checks that about one in e nodes receives no gossip in a round of random gossip.
 func TestUntouched(t *testing.T) {
+	needs.Seconds(t)
 	c := sim.DefaultConfig(spec(t, "random"))
 	c.Nodes, c.Joined = 64, true
 	share, err := Untouched(c, 10*time.Minute)
