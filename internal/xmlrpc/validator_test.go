@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"gossiprpc/internal/needs"
 	"gossiprpc/internal/xmlrpc"
 	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
@@ -156,6 +157,7 @@ func rubyBytes(v xmlrpc.Value) xmlrpc.Value {
 }
 
 func TestValidator(t *testing.T) {
+	needs.Seconds(t)
 	hostport := serve(t, validatorMethods(), quiet())
 	check := func(t *testing.T, call func(t *testing.T, c validatorCase) (xmlrpc.Value, error), as func(xmlrpc.Value) xmlrpc.Value) {
 		t.Helper()
@@ -198,6 +200,7 @@ func TestValidator(t *testing.T) {
 
 // TestRuby checks what the tests with Python do not cover: Ruby's own forms, nil and faults.
 func TestRuby(t *testing.T) {
+	needs.Seconds(t)
 	hostport := serve(t, methods(), quiet())
 	ruby := xmlrpctest.NewRuby(t, hostport)
 	values := []xmlrpc.Value{

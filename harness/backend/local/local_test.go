@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -27,6 +28,18 @@ import (
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
+var buildOnce = sync.OnceValues(func() (string, error) { return Build(context.Background()) })
+
+// built returns the folder of the programs. Go takes half a second to see that they are current, so it is asked once.
+func built(t *testing.T) string {
+	t.Helper()
+	folder, err := buildOnce()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return folder
+}
 
 func options(t *testing.T, b *Backend) scenario.Options {
 	t.Helper()
@@ -71,7 +84,7 @@ expect alive others
 restart monitor
 await alive others
 `
-	out, err := scenario.Run(t.Context(), options(t, &Backend{}), "real.txt", []byte(script))
+	out, err := scenario.Run(t.Context(), options(t, &Backend{Programs: built(t)}), "real.txt", []byte(script))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -91,7 +104,7 @@ func startFour(t *testing.T) (*cluster.Cluster, string) {
 	needs.Processes(t)
 	rr, _ := protocol.ByName("rr")
 	dir := t.TempDir()
-	c, err := (&Backend{}).Start(t.Context(), harness.ClusterSpec{
+	c, err := (&Backend{Programs: built(t)}).Start(t.Context(), harness.ClusterSpec{
 		Parameters: protocol.Parameters{
 			Protocol: rr, Timing: protocol.DefaultTiming().Scaled(10),
 			Aligned: true,
@@ -307,7 +320,7 @@ func TestWithoutMonitor(t *testing.T) {
 // TestKey checks that all processes have the key of the user's file, and that the run's folder does not keep it.
 func TestKey(t *testing.T) {
 	needs.Seconds(t)
-	o, key := options(t, &Backend{}), admission.NewKey()
+	o, key := options(t, &Backend{Programs: built(t)}), admission.NewKey()
 	o.Nodes, o.Speed, o.Key = 4, 2, filepath.Join(t.TempDir(), "key")
 	if err := os.WriteFile(o.Key, []byte("\ufeff# ours\r\n"+key+"\r\n"), 0o600); err != nil {
 		t.Fatal(err)

@@ -57,7 +57,7 @@ await menu '3 of 3 observers suspect it'
 expect alive node1..node4
 loss 0
 `
-	o := options(t, &Backend{Relays: true})
+	o := options(t, &Backend{Programs: built(t), Relays: true})
 	o.Speed = 5
 	out, err := scenario.Run(t.Context(), o, "relays.txt", []byte(script))
 	if err != nil {
@@ -76,7 +76,7 @@ func TestCutOffMonitor(t *testing.T) {
 	needs.Seconds(t)
 	needs.Processes(t)
 	brr, _ := protocol.ByName("brr")
-	started, err := (&Backend{Relays: true}).Start(t.Context(), harness.ClusterSpec{
+	started, err := (&Backend{Programs: built(t), Relays: true}).Start(t.Context(), harness.ClusterSpec{
 		Parameters: protocol.Parameters{Protocol: brr, Timing: protocol.DefaultTiming().Scaled(10), Aligned: true},
 		Nodes:      3, Seed: 1, Dir: t.TempDir(),
 	})
@@ -133,7 +133,7 @@ func TestCutOffMonitor(t *testing.T) {
 func TestWhatRelaysCannot(t *testing.T) {
 	needs.Processes(t)
 	rr, _ := protocol.ByName("rr")
-	c, err := (&Backend{Relays: true}).Start(t.Context(), harness.ClusterSpec{
+	c, err := (&Backend{Programs: built(t), Relays: true}).Start(t.Context(), harness.ClusterSpec{
 		Parameters: protocol.Parameters{Protocol: rr, Timing: protocol.DefaultTiming().Scaled(10), Aligned: true},
 		Nodes:      2, Seed: 1, Dir: t.TempDir(), TLS: true,
 	})

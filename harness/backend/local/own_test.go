@@ -15,10 +15,6 @@ func TestOwnNodesThatFail(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("no sh there")
 	}
-	programs, err := Build(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
 	for _, c := range []struct {
 		name, command, script string
 		verdict               harness.Verdict
@@ -45,7 +41,7 @@ func TestOwnNodesThatFail(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			out, err := scenario.Run(t.Context(), options(t, &Backend{Programs: programs, Own: nodes}), "own.txt", []byte(c.script))
+			out, err := scenario.Run(t.Context(), options(t, &Backend{Programs: built(t), Own: nodes}), "own.txt", []byte(c.script))
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"runtime"
 	"strconv"
+
+	"gossiprpc/harness/backend/local"
 )
 
 // quickResults is the file in which test leaves its results for test:ci.
@@ -20,8 +22,10 @@ const quickResults = "runs/quick-tests.json"
 func test(ctx context.Context, out io.Writer) error {
 	s := stages{out: out}
 	s.run("build and vet", func() error {
-		// The programs are thrown away, so they need no symbols.
-		return errors.Join(command(ctx, out, []string{lessGC}, "go", "build", "-ldflags=-s", "./..."), vet(ctx, out))
+		// Only the programs that tests start are linked. The tests would otherwise write them at the same time.
+		err := command(ctx, out, []string{lessGC}, "go", "build", "-buildmode=archive", "./...")
+		_, errPrograms := local.Build(ctx)
+		return errors.Join(err, errPrograms, vet(ctx, out))
 	})
 	s.test("quick tests", func() (all results, err error) {
 		// Many tests wait for sockets and processes, so more packages run at a time than there are processors.
