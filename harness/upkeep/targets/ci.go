@@ -37,7 +37,7 @@ func testCI(ctx context.Context, out io.Writer, environ []string) error {
 		return fmt.Errorf("%s: %w", quickResults, err)
 	}
 	left := quick.where(func(r result) bool { return r.LeftTo == "CI" })
-	s := stages{out: out, tests: quick}
+	s := stages{out: out, larger: []string{"test:all"}, tests: quick}
 	s.errs = append(s.errs, s.beside(func(s *stages) {
 		s.run("lint", func() error { return errors.Join(tidy(ctx, s.out), lint(ctx, s.out), licences(ctx, s.out)) })
 		s.test("longer tests", func() (results, error) { return c.virtual.each(ctx, s.out, left, 1) })

@@ -48,8 +48,12 @@ func (s suite) only(pkg string, tests ...string) suite {
 }
 
 // once calls go test once. A failed test is no error, because the results have it.
+//
+// Go's test cache is off. It does not know the source of the programs that a test starts, and it would answer for a
+// test that draws fresh seeds.
 func (s suite) once(ctx context.Context, out io.Writer) (results, error) {
-	cmd := exec.CommandContext(ctx, "go", slices.Concat([]string{"test", "-json", "-vet=off"}, s.flags, s.packages)...)
+	args := slices.Concat([]string{"test", "-json", "-vet=off", "-count=1"}, s.flags, s.packages)
+	cmd := exec.CommandContext(ctx, "go", args...)
 	var said strings.Builder
 	cmd.Dir, cmd.Stderr = s.dir, &said
 	cmd.Env = slices.Concat(cmd.Environ(), s.env, []string{start.Mage + "="}) // mage does not start what is tested

@@ -20,7 +20,7 @@ const quickResults = "runs/quick-tests.json"
 // test builds and vets everything, and runs the quick tests. In CI those of the programs run with the race
 // detector. Its last line counts the tests.
 func test(ctx context.Context, out io.Writer) error {
-	s := stages{out: out}
+	s := stages{out: out, larger: []string{"CI", "test:all"}}
 	s.run("build and vet", func() error {
 		// Only the programs that tests start are linked. The tests would otherwise write them at the same time.
 		err := command(ctx, out, []string{lessGC}, "go", "build", "-buildmode=archive", "./...")

@@ -97,7 +97,7 @@ func (all results) again() (tests []testName) {
 // lastLines is the number of output lines that the summary repeats for each failed test.
 const lastLines = 8
 
-// update adds later results. They replace those of the same tests.
+// update adds later results. They replace those of the same tests, but a skip replaces no failure.
 func (all results) update(later results) results {
 	index := map[testName]int{}
 	for i, r := range all {
@@ -110,6 +110,9 @@ func (all results) update(later results) results {
 			continue
 		}
 		if all[i].Action == "fail" {
+			if r.Action == "skip" {
+				continue
+			}
 			r.FirstTry = cmp.Or(all[i].last(lastLines), "\n")
 		}
 		all[i] = r
@@ -118,15 +121,16 @@ func (all results) update(later results) results {
 }
 
 // report names the skipped tests with their reasons, the slowest tests, and those that have failed at any try. Outside
-// of CI it leaves out the tests that were skipped for their size. It returns an error if a test has failed, or if CI
-// has skipped a test for another reason than its size.
-func (all results) report(out io.Writer, ci bool) error {
+// of CI it leaves out the tests that were left to one of the larger sets. It returns an error if a test has failed, or
+// if CI has skipped any other test.
+func (all results) report(out io.Writer, ci bool, larger []string) error {
 	unexpected := 0
 	for _, r := range all {
-		if r.Action == "skip" && (ci || r.LeftTo == "") {
+		expected := slices.Contains(larger, r.LeftTo)
+		if r.Action == "skip" && (ci || !expected) {
 			fmt.Fprintf(out, "skipped: %v: %s\n", r.testName, strings.TrimSpace(r.last(1)))
 		}
-		if r.Action == "skip" && r.LeftTo == "" {
+		if r.Action == "skip" && !expected {
 			unexpected++
 		}
 	}
@@ -146,7 +150,7 @@ func (all results) report(out io.Writer, ci bool) error {
 	case all.count("fail") > 0:
 		return fmt.Errorf("%d tests have failed", all.count("fail"))
 	case ci && unexpected > 0:
-		return fmt.Errorf("%d tests were skipped for another reason than their size, want none in CI", unexpected)
+		return fmt.Errorf("%d tests were skipped and not left to a larger set, want none in CI", unexpected)
 	case all.count("pass") == 0:
 		return errors.New("nothing was tested")
 	}

@@ -19,10 +19,11 @@ func inCI() bool { return os.Getenv("CI") != "" }
 // stages runs the parts of a check one after the other, even if earlier ones have failed, and
 // records how long each takes.
 type stages struct {
-	out   io.Writer
-	errs  []error
-	took  []string
-	tests results
+	out    io.Writer
+	larger []string // the sets of tests to which this one may leave a test: CI, test:all
+	errs   []error
+	took   []string
+	tests  results
 }
 
 func (s *stages) run(name string, do func() error) {
@@ -70,7 +71,7 @@ func (s *stages) beside(calculate, wait func(*stages)) error {
 func (s *stages) conclude() error {
 	screen := terminal.On(s.out)
 	fmt.Fprint(screen, screen.Fill(fmt.Sprintf("\ntook: %s\n", strings.Join(s.took, ", ")), 2))
-	err := errors.Join(append(s.errs, s.tests.report(s.out, inCI()))...)
+	err := errors.Join(append(s.errs, s.tests.report(s.out, inCI(), s.larger))...)
 	if err != nil {
 		fmt.Fprintf(s.out, "FAILED: %v\n", err)
 	}

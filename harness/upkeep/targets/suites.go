@@ -68,9 +68,9 @@ func (s suite) with(others ...suite) suite {
 }
 
 // raced returns the suite with the race detector, if that works. On Linux it needs a C compiler, which a machine with
-// only Go lacks.
+// only Go lacks. CI fails without one.
 func (s suite) raced(ctx context.Context, out io.Writer) suite {
-	if runtime.GOOS != "darwin" {
+	if runtime.GOOS != "darwin" && !inCI() {
 		cc, err := tools.Output(ctx, "go", "env", "CC")
 		cgo, errCgo := tools.Output(ctx, "go", "env", "CGO_ENABLED")
 		_, errCC := exec.LookPath(strings.Fields(cc + " none")[0])

@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -43,7 +44,7 @@ func TestGoTestFails(t *testing.T) {
 	}
 }
 
-// Tests of the module in TestSecondTry. first reports whether this is the first try.
+// Tests for [module]. first reports whether this is the first try.
 const (
 	preamble = `package tested
 		import ("os"; "sync"; "testing")
@@ -58,10 +59,23 @@ const (
 	mixed = "func TestMixed(t *testing.T) { t.Run(`real`, real); " + part + " }\n"
 	wrong = "func TestWrong(t *testing.T) { real(t); t.Error(`wrong`) }\n"
 	lacks = "func TestLacks(t *testing.T) { t.Skip(`no ruby`) }\n"
+	quits = "func TestQuits(t *testing.T) { real(t); if first(t) { t.Fatal(`wrong`) }; t.Skip(`port in use`) }\n"
 	leaks = `var code int
 		func TestMain(m *testing.M) { m.Run(); os.Exit(code) }
 		func TestLeaks(t *testing.T) { code = 1 }`
 )
+
+// module writes a module that has the preamble and the tests.
+func module(t *testing.T, tests string) suite {
+	t.Helper()
+	dir := t.TempDir()
+	for file, text := range map[string]string{"go.mod": "module tested\n", "x_test.go": preamble + tests} {
+		if err := os.WriteFile(filepath.Join(dir, file), []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return suite{dir: dir, packages: []string{"."}}
+}
 
 // TestSecondTry tests a module whose tests fail in different ways, as CI would.
 func TestSecondTry(t *testing.T) {
@@ -87,6 +101,7 @@ func TestSecondTry(t *testing.T) {
 		"a property":      {once("t.Error(`seed 7`)"), "0 passed, 1 failed", "TestOnce\n    x_test.go:8: seed 7", true},
 		"a virtual part":  {mixed, "1 passed, 2 failed", "failed: tested.TestMixed/part", true},
 		"never passes":    {busy + wrong, "2 passed, 1 failed", "failed: tested.TestWrong\n    x_test.go:9", true},
+		"skips then":      {quits, "0 passed, 1 failed", "failed: tested.TestQuits\n    x_test.go:8: wrong", true},
 		"six fail":        {flaky(6), "0 passed, 6 failed", "failed: tested.Test5", true},
 		"panic":           {once("real(t); panic(1)"), "0 passed, 1 failed", "failed: tested.TestOnce", true},
 		"data race":       {once(race), "0 passed, 1 failed", "failed: tested.TestOnce", true},
@@ -96,15 +111,9 @@ func TestSecondTry(t *testing.T) {
 		"no build":        {"var _ = nothing", "0 passed, 0 failed", "undefined: nothing", true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			dir := t.TempDir()
-			for file, text := range map[string]string{"go.mod": "module tested\n", "x_test.go": preamble + c.tests} {
-				if err := os.WriteFile(filepath.Join(dir, file), []byte(text), 0o600); err != nil {
-					t.Fatal(err)
-				}
-			}
 			var out strings.Builder
-			s := stages{out: &out}
-			s.test("tests", func() (results, error) { return suite{dir: dir, packages: []string{"."}}.run(t.Context(), &out) })
+			s := stages{out: &out, larger: []string{"test:all"}}
+			s.test("tests", func() (results, error) { return module(t, c.tests).run(t.Context(), &out) })
 			err := s.conclude()
 			lines := strings.Split(strings.TrimSpace(out.String()), "\n")
 			if (err != nil) != c.fails || !strings.HasPrefix(lines[len(lines)-1], c.counts) ||
@@ -112,6 +121,49 @@ func TestSecondTry(t *testing.T) {
 				t.Errorf("error %v; want %q, and %q at the end of\n%s", err, c.output, c.counts, &out)
 			}
 		})
+	}
+}
+
+// TestNoResultIsCached runs a test that passes only once, for a reason that Go's test cache does not see.
+func TestNoResultIsCached(t *testing.T) {
+	needs.Seconds(t)
+	t.Setenv("GOFLAGS", "")
+	tested := module(t, "func TestBreaks(t *testing.T) { if !first(t) { t.Fail() } }")
+	for _, want := range []string{"pass", "fail"} {
+		var out strings.Builder
+		if all, err := tested.run(t.Context(), &out); err != nil || all.count(want) != 1 {
+			t.Fatalf("error %v; want the test to %s:\n%s", err, want, &out)
+		}
+	}
+}
+
+// TestSkipsBySize checks that a set of tests may leave a test only to a larger set.
+func TestSkipsBySize(t *testing.T) {
+	t.Setenv("CI", "true")
+	for _, c := range []struct {
+		larger []string
+		leftTo string
+		fails  bool
+	}{
+		{[]string{"CI", "test:all"}, "CI", false},
+		{[]string{"test:all"}, "test:all", false},
+		{[]string{"test:all"}, "CI", true},
+		{nil, "test:all", true},
+	} {
+		s := stages{out: io.Discard, larger: c.larger, tests: results{{Action: "pass"}, {Action: "skip", LeftTo: c.leftTo}}}
+		if err := s.conclude(); (err != nil) != c.fails {
+			t.Errorf("a test is left to %s, and the larger sets are %q: error %v", c.leftTo, c.larger, err)
+		}
+	}
+}
+
+func TestOnlyCIInsistsOnTheRaceDetector(t *testing.T) {
+	t.Setenv("CC", "no-such-compiler")
+	for ci, want := range map[string]bool{"true": true, "": runtime.GOOS == "darwin"} {
+		t.Setenv("CI", ci)
+		if flags := (suite{}).raced(t.Context(), io.Discard).flags; slices.Contains(flags, "-race") != want {
+			t.Errorf("CI=%s without a C compiler: flags %q", ci, flags)
+		}
 	}
 }
 
