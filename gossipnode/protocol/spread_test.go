@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/internal/needs"
 )
 
 // table1 is the report's table 1: the rounds that news needs, starting at offset 1.
@@ -170,7 +171,7 @@ func TestNodesSpreadAsTable1(t *testing.T) {
 			t.Run(fmt.Sprintf("%s/%d", name, n), func(t *testing.T) {
 				w := newNetwork(t, name, timing)
 				w.cluster(n)
-				w.run(10 * time.Minute)
+				w.run(needs.BySize(3*time.Minute, 10*time.Minute))
 				period := int64(spec.Period(n))
 				for start := range period {
 					w.untilRound(start, period)

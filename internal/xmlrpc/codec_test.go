@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"gossiprpc/internal/needs"
 	"gossiprpc/internal/xmlrpc"
 	"gossiprpc/internal/xmlrpc/xmlrpctest"
 
@@ -370,12 +371,13 @@ func TestLimits(t *testing.T) {
 // of values in as few bytes as possible, texts of many pieces, and many attributes.
 func TestMemoryIsASmallMultipleOfTheBody(t *testing.T) {
 	attributes := func(n int) string { return "<value" + strings.Repeat(" a=''", n) + "/>" }
+	many := needs.BySize(200_000, 2_000_000)
 	for _, c := range []struct{ value, refusal string }{
 		{"<array><data>" + strings.Repeat("<value/>", 2_000_000) + "</data></array>", "limit exceeded"},
-		{strings.Repeat("x<!---->", 2_000_000), ""},
-		{strings.Repeat("<![CDATA[x]]>", 1_000_000), ""},
-		{"<int>1</int>" + strings.Repeat("<?p?>", 2_000_000), ""},
-		{"<array><data>" + attributes(2_000_000) + "</data></array>", "a tag of more than 4096 bytes"},
+		{strings.Repeat("x<!---->", many), ""},
+		{strings.Repeat("<![CDATA[x]]>", many/2), ""},
+		{"<int>1</int>" + strings.Repeat("<?p?>", many), ""},
+		{"<array><data>" + attributes(many) + "</data></array>", "a tag of more than 4096 bytes"},
 	} {
 		body := []byte(param("<value>" + c.value + "</value>"))
 		var before, after runtime.MemStats

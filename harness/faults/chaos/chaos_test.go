@@ -64,7 +64,7 @@ func TestMissedDeathsAgain(t *testing.T) {
 func hunt(t *testing.T, until uint64, d faults.Detector) {
 	t.Helper()
 	if testing.Short() {
-		until = min(until, *first+49)
+		until = min(until, *first+19)
 	}
 	tally := Hunt(t.Context(), *first, until, d, func(faults.Outcome, faults.Tally) {})
 	for _, f := range tally.Findings[:min(12, len(tally.Findings))] {

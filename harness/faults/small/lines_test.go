@@ -15,7 +15,7 @@ import (
 // TestScript checks that the script of a passing plan is a passing scenario.
 func TestScript(t *testing.T) {
 	for i, outline := range Outlines(3, 2) {
-		if i%13 != 0 {
+		if i%needs.BySize(41, 13) != 0 {
 			continue
 		}
 		outline.Protocol = protocol.Names()[i%4]

@@ -140,7 +140,7 @@ func TestDeathsUnderLoss(t *testing.T) {
 // verdict about another one by at most T_fail.
 func TestOneNodeUnheard(t *testing.T) {
 	for _, ahead := range []time.Duration{0, 5 * time.Second, time.Minute} {
-		each(t, []int{8, 16}, seeds(t, 4), func(c sim.Config) (Outcome, error) {
+		each(t, []int{8, 16}, seeds(t, needs.BySize(1, 4)), func(c sim.Config) (Outcome, error) {
 			bound := c.DetectionBound(c.Nodes, 1)
 			o, err := Unheard(c, ahead)
 			if err != nil {
