@@ -226,7 +226,9 @@ func (r *run) unplug(args []string) error {
 	return r.change("unplug", args, false, func(names []string) error {
 		cluster, ok := r.cluster.(harness.Unplugging)
 		if !ok || !r.options.Holds("unplug") {
-			r.say("unplug: here the process ends, but its machine still answers; sim, docker and local on Linux are silent")
+			r.caveat = "unplug: here the process ends, but its machine still answers; " +
+				"sim, docker, and local as root on Linux are silent"
+			r.say("%s", r.caveat)
 		}
 		if ok {
 			return cluster.Unplug(r.ctx, names...)

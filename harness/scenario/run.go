@@ -58,6 +58,7 @@ type run struct {
 	expectations int
 	wrongs       []string // each makes the run fail
 	doubts       []string // each keeps the run from passing
+	caveat       string   // see [Outcome.Caveat]
 
 	late     time.Time      // until then, the machine's standstill excuses false verdicts
 	verdicts int            // number of failure verdicts seen

@@ -117,6 +117,8 @@ type Outcome struct {
 	Rules string `json:"rules,omitempty"`
 	// Judge says whose verdicts count: "monitor" or "nodes".
 	Judge string `json:"judge,omitempty"`
+	// Caveat names a fault that the backend has played in a weaker form, if there is one.
+	Caveat string `json:"caveat,omitempty"`
 	// Measures has the figures of the history, by the names in [history.Measures].
 	Measures map[string]float64 `json:"measures,omitempty"`
 	History  history.History    `json:"-"`
@@ -166,6 +168,7 @@ func Run(ctx context.Context, o Options, file string, text []byte) (Outcome, err
 		Freshness: o.Freshness.String(),
 		Backend:   o.Backend.Name(), Cases: r.cases, Took: took, Folder: f.path,
 		History: past, Measures: past.Figures(),
+		Caveat: r.caveat,
 	}
 	if r.cluster != nil {
 		out.Protocol, out.Nodes, out.Seed = r.protocolName(), r.spec.Nodes, r.spec.Seed

@@ -90,7 +90,7 @@ func (c *Cluster) plug(ctx context.Context, in bool, ps []*process) error {
 // dropsPackets reports whether the ground can make all faults of the network.
 func (c *Cluster) dropsPackets() bool {
 	_, ok := c.options.Ground.(Network)
-	return ok && harness.Can(c.options.Backend, "cut")
+	return ok && harness.Can(c.options.Backend, "unplug")
 }
 
 // disturb replaces the faults, for a word of a script.

@@ -55,10 +55,13 @@ func (b *Backend) Name() string { return "local" }
 
 // Cannot implements [harness.Limited].
 func (b *Backend) Cannot() []string {
-	if b.relayed() {
-		return nil
+	switch {
+	case !b.relayed():
+		return []string{"partition", "cut", "loss"}
+	case !relay.CanUnplug():
+		return []string{"unplug"}
 	}
-	return []string{"partition", "cut", "loss"}
+	return nil
 }
 
 func (b *Backend) relayed() bool { return b.Relays && b.Own == nil && runtime.GOOS == "linux" }

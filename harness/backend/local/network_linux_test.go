@@ -3,6 +3,7 @@ package local
 import (
 	"errors"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -66,6 +67,41 @@ loss 0
 	if out.Verdict != harness.Pass {
 		log, _ := os.ReadFile(filepath.Join(out.Folder, "log.txt"))
 		t.Fatalf("%s: %v\n%s", out.Verdict, out.Reasons, log)
+	}
+}
+
+// TestUnplugWithoutPrivileges unplugs a node as an ordinary user, for whom newer kernels refuse the relays' packet
+// filter. Root runs the test again without its capability to do that.
+func TestUnplugWithoutPrivileges(t *testing.T) {
+	needs.Seconds(t)
+	needs.Processes(t)
+	const again = "TEST_WITHOUT_NET_ADMIN"
+	if os.Geteuid() == 0 && os.Getenv(again) == "" {
+		t.Setenv(again, "on")
+		out, err := exec.CommandContext(t.Context(), "setpriv", "--inh-caps", "-all", "--bounding-set", "-net_admin",
+			os.Args[0], "-test.run=^"+t.Name()+"$").CombinedOutput()
+		if err != nil {
+			t.Fatalf("%v\n%s", err, out)
+		}
+		return
+	}
+	const script = `
+cluster 4 rr
+await joined
+unplug node4
+await dead node4 within 2*bound
+restart node4
+await alive node4 within bound
+`
+	o := options(t, &Backend{Programs: built(t), Relays: true})
+	var said strings.Builder
+	o.Speed, o.Progress = 5, scenario.NewPrinter(&said)
+	out, err := scenario.Run(t.Context(), o, "unplug.txt", []byte(script))
+	if err != nil || out.Verdict != harness.Pass {
+		t.Fatalf("%v, %s: %v\n%s", err, out.Verdict, out.Reasons, &said)
+	}
+	if can := harness.Can(o.Backend, "unplug"); can == strings.Contains(said.String(), "unplug: here") {
+		t.Errorf("the backend can unplug: %v; want a note exactly if it cannot:\n%s", can, &said)
 	}
 }
 

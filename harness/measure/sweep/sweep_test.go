@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"gossiprpc/harness"
 	"gossiprpc/harness/history"
 	"gossiprpc/harness/tasks"
 	"gossiprpc/harness/tasks/terminal"
@@ -62,6 +63,28 @@ func TestFormula(t *testing.T) {
 		}
 		if found.Runs != 3 || found.Low < c.fail-1.1 || found.High > c.fail+0.1 || found.Low == found.High {
 			t.Errorf("%v: verdicts after %+v, want three different times just below %v s", p.Settings, found, c.fail)
+		}
+	}
+}
+
+// answering is a backend whose machines cannot fall silent.
+type answering struct{ harness.Backend }
+
+func (answering) Cannot() []string { return []string{"unplug"} }
+
+func TestAWeakerFaultIsNamed(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for weaker, want := range map[bool]int{false: 0, true: 1} {
+		s, err := New([]string{"--repeat=2"}, "x.txt", []byte(strings.Replace(oneDeath, "kill", "unplug", 1)), nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if o := &s.Points[0].options; weaker {
+			o.Backend = answering{o.Backend}
+		}
+		var out strings.Builder
+		if err := s.task(t.Context(), terminal.On(&out)); err != nil || strings.Count(out.String(), "unplug: here") != want {
+			t.Errorf("error %v; want %d notes about unplug:\n%s", err, want, &out)
 		}
 	}
 }

@@ -68,6 +68,13 @@ func (s *Sweep) remarks(all measure.Histories, shown []history.Measure) string {
 			text += fmt.Sprintf("%s is the script's $%s, not the setting.\n", a.name, a.variable)
 		}
 	}
+	for _, p := range s.Points {
+		for _, o := range p.Outcomes {
+			if o.Caveat != "" && !strings.Contains(text, o.Caveat) {
+				text += o.Caveat + "\n"
+			}
+		}
+	}
 	if slices.ContainsFunc(shown, func(m history.Measure) bool { return all.Mean(m.Of).Late > 0 }) {
 		text += "more than: runs ended, or nodes came back, before the event. A script that waits longer gives a mean.\n"
 	}

@@ -67,9 +67,7 @@ func (n *Network) Relay(p Process) error {
 	if err != nil {
 		return err
 	}
-	var config net.ListenConfig
-	config.SetMultipathTCP(false) // such sockets take no packet filter
-	l, err := config.Listen(n.ctx, "tcp", p.Public)
+	l, err := listen(n.ctx, p.Public)
 	if err != nil {
 		return err
 	}
@@ -93,6 +91,12 @@ func (n *Network) Relay(p Process) error {
 	return nil
 }
 
+func listen(ctx context.Context, address string) (net.Listener, error) {
+	var config net.ListenConfig
+	config.SetMultipathTCP(false) // such sockets take no packet filter
+	return config.Listen(ctx, "tcp", address)
+}
+
 // Partition cuts the connections between processes on different sides. sides maps the names of
 // processes to their sides. All other processes form one more side. A new partition replaces the
 // earlier one.
@@ -104,6 +108,15 @@ func (n *Network) Partition(sides map[string]int) {
 func (n *Network) Drop(shares map[harness.Link]float64) {
 	n.change(func() { n.drops = shares })
 }
+
+// CanUnplug reports whether the kernel allows [Network.Unplug]. Newer versions of Linux let only a process with
+// CAP_NET_ADMIN filter the packets of a TCP socket.
+func CanUnplug() bool { return mayFilter() }
+
+var mayFilter = sync.OnceValue(func() bool {
+	l, err := listen(context.Background(), "127.0.0.1:0")
+	return err == nil && errors.Join(silence(l.(syscall.Conn), true), l.Close()) == nil
+})
 
 // Unplug makes the relays of these processes answer nothing, not even a connection request. All others answer again.
 func (n *Network) Unplug(names map[string]bool) (err error) {

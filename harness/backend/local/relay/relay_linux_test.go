@@ -176,6 +176,9 @@ func TestCut(t *testing.T) {
 }
 
 func TestUnpluggedRelayAnswersNothing(t *testing.T) {
+	if !relay.CanUnplug() {
+		t.Skip("filters the packets of a TCP socket: needs CAP_NET_ADMIN")
+	}
 	c := newCluster(t, relay.Process{Name: "node1", Node: true}, relay.Process{Name: "node2", Node: true})
 	one := c.client("node1")
 	if err := errors.Join(c.call(one, "node2", long), c.network.Unplug(map[string]bool{"node2": true})); err != nil {
