@@ -71,6 +71,8 @@ func TestRename(t *testing.T) {
 // repository returns a committed repository with a module that has two packages.
 func repository(t *testing.T) string {
 	t.Helper()
+	_, missing := exec.LookPath("git")
+	needs.Present(t, "git", missing)
 	dir := t.TempDir()
 	for name, text := range map[string]string{
 		"go.mod":      "module lab\n\ngo 1.26\n",

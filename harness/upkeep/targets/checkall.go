@@ -48,6 +48,8 @@ func testAll(ctx context.Context, out io.Writer, environ []string) error {
 			return ciContainers(ctx, s.out, c.values, c.options, true)
 		})
 	}))
+	// This stage runs alone, because it keeps all processors busy and has tests in real time.
+	s.run("the quick tests with Go alone", func() error { return asNewcomer(ctx, out, c.values.Image) })
 	return c.conclude(ctx, &s)
 }
 
