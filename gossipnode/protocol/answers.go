@@ -27,6 +27,21 @@ func (n *voter) noteAnswerTime(c call) {
 	}
 }
 
+// noteBacklog records whether the node is behind with its events. An answer that it reads after more than T_fail has
+// waited in its queue, where newer signs of life may still wait. The node has caught up when it reads an answer in
+// time, or no late one for T_fail. A pause of the node is no backlog.
+func (n *voter) noteBacklog(c call) {
+	n.behindUntil = 0
+	if n.clock-c.at > n.timing.Fail && !n.instant(c.at).Before(n.state.Woke()) {
+		n.behindUntil = n.clock + n.timing.Fail
+	}
+}
+
+func (n *voter) behind() bool { return n.clock < n.behindUntil }
+
+// behind returns false, because a stalled peer of a quiet node may answer after T_fail.
+func (*quiet) behind() bool { return false }
+
 // answerTime returns how long a peer needs for a call if nobody is busy, or 0 if it has never answered. A call on a
 // new connection takes two round trips.
 func (n *voter) answerTime(peer gossip.Address) time.Duration {

@@ -30,6 +30,47 @@ func TestDroppedCallsAreNoSilence(t *testing.T) {
 	}
 }
 
+// TestBacklogDelaysSuspicion gives a node one answer after some time, and then none. If that time shows a backlog, the
+// node suspects its peer T_fail later than usual.
+func TestBacklogDelaysSuspicion(t *testing.T) {
+	for name, test := range map[string]struct {
+		steps       int
+		step        time.Duration
+		least, most int // seconds from the answer to the suspicion
+	}{
+		"an answer within T_fail": {10, time.Second, 5, 8},
+		"a later answer":          {11, time.Second, 10, 18},
+		"a pause of the node":     {1, 11 * time.Second, 5, 8},
+	} {
+		c := newLone(t, "rr", 2, nil, func(c *protocol.Config) { c.Agree = true })
+		c.step(protocol.Connect{})
+		for c.gossips(2, entry(2, 1)); len(c.calls) == 0; {
+			c.pass(time.Second)
+		}
+		held := c.calls[0].ID
+		for range test.steps {
+			c.pass(test.step)
+			for _, call := range c.calls {
+				c.step(protocol.Delivered{ID: call.ID})
+			}
+		}
+		c.step(protocol.Delivered{ID: held})
+		seconds := 0
+		for ; seconds <= test.most; seconds++ {
+			if verdicts, _ := c.node.Verdicts(); verdicts.Members[1].Status != agreement.Running {
+				break
+			}
+			c.pass(time.Second)
+			for _, call := range c.calls {
+				c.step(protocol.Failed{ID: call.ID})
+			}
+		}
+		if seconds < test.least || seconds > test.most {
+			t.Errorf("%s: suspected after %d s, want %d to %d", name, seconds, test.least, test.most)
+		}
+	}
+}
+
 // TestNodeThatHasLeftIsQuiet lets a node leave while another one is silent. Peers that hear of a later heartbeat would
 // not believe the farewell.
 func TestNodeThatHasLeftIsQuiet(t *testing.T) {

@@ -15,16 +15,18 @@ import (
 // and adds the suspect matrix to its gossip.
 type voter struct {
 	*gossiper
-	waits      waits
-	state      *agreement.State
-	lastProbed gossip.Address              // the node itself before the first probe
-	quickest   map[gossip.Address]quickest // see answers.go
+	waits       waits
+	state       *agreement.State
+	lastProbed  gossip.Address              // the node itself before the first probe
+	quickest    map[gossip.Address]quickest // see answers.go
+	behindUntil time.Duration               // see noteBacklog
 }
 
 // waits has the places at which a [quiet] node judges unanswered calls in another way than a voter.
 type waits interface {
 	lateAfter(peer gossip.Address) time.Duration // returns the age from which a call counts as unanswered
 	routine(c call) bool                         // see [agreement.Unanswered]
+	behind() bool                                // reports whether calls in vain are too old to count
 }
 
 func (n *voter) lateAfter(gossip.Address) time.Duration { return n.timing.Unanswered() }
@@ -100,7 +102,7 @@ func (n *voter) noteBeat() {
 		if c.knockFor > 0 {
 			continue
 		}
-		if n.late(c) {
+		if n.late(c) && !n.waits.behind() {
 			n.decide(n.inVain(c, failed))
 		}
 		if n.clock-c.at >= n.moment(c.to) && !n.left && n.state.WantsKnock(n.inVain(c, failed)) {
@@ -188,7 +190,8 @@ func (n *voter) callEnded(c call, o outcome) {
 	if o == answered {
 		n.noteAnswerTime(c)
 		n.decide(agreement.Answered{Node: c.to})
-	} else if o != dropped {
+		n.noteBacklog(c)
+	} else if o != dropped && !n.waits.behind() {
 		n.decide(n.inVain(c, o))
 	}
 	n.gossiper.callEnded(c, o)

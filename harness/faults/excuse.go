@@ -129,6 +129,9 @@ func (l *ledger) excuse(node string) scenario.Excuse {
 		had := func(name string) bool { return name != node && l.had(by, name, within) }
 		return !l.parameters.Protocol.Hearsay(false) && slices.ContainsFunc(l.nodes, had)
 	}
+	// The monitor has only the reports of peers about a node that cannot call it.
+	observes := func(peer string) bool { return peer != node && l.reports(peer) }
+	losing := l.count(func(peer string) bool { return observes(peer) && l.lately(missedTwo, peer) })
 	switch {
 	case !l.had(unheard, node, l.patience.Heartbeats):
 		return ""
@@ -144,6 +147,8 @@ func (l *ledger) excuse(node string) scenario.Excuse {
 		return LinksLossy
 	case !l.lately(offMonitor, node):
 		return ""
+	case losing > 0 && losing == l.count(observes), another(missedTwo, l.excusing()):
+		return LinksLossy
 	case another(offMonitor, l.excusing()):
 		return OnlyGossiped
 	case another(restarted, l.parameters.Timing.Fail):

@@ -225,6 +225,28 @@ func TestSearch(t *testing.T) {
 	}
 }
 
+// TestLostReports checks whose lost messages excuse a verdict about node1. Only random passes no news on.
+func TestLostReports(t *testing.T) {
+	for _, c := range []struct {
+		protocol, line, losing string
+		want                   scenario.Excuse
+	}{
+		{"rr", "cut node1 monitor", "node2 node3 node4", LinksLossy},
+		{"rr", "cut node1 monitor", "node2 node3", ""},
+		{"random", "cut node1 monitor", "node2", LinksLossy},
+		{"random", "network servers lose 0.000001", "node2 node3 node4", ""},
+	} {
+		l := passed(t, c.protocol, c.line)
+		for peer := range strings.FieldsSeq(c.losing) {
+			l.miss(peer, "monitor")
+			l.miss(peer, "monitor")
+		}
+		if why := l.excuse("node1"); why != c.want {
+			t.Errorf("%+v: node1 is excused by %q", c, why)
+		}
+	}
+}
+
 // TestOneLostMessage checks that only the second lost message between a node and the servers excuses a verdict.
 func TestOneLostMessage(t *testing.T) {
 	l := passed(t, "random", "network servers lose 0.000001")

@@ -98,6 +98,8 @@ func TestAgreedAgain(t *testing.T) {
 		328:  "a node that has just restarted passes opinions on before it knows all members",
 		511:  "a node dies just after it has joined, and no round leads to it",
 		752:  "a node is cut off from one whose opinions it does not know yet",
+
+		132413513: "a slow node reads old accusations before the answers that refute them",
 	} {
 		d := Draw(seed)
 		d.Agree = true
@@ -107,11 +109,12 @@ func TestAgreedAgain(t *testing.T) {
 	}
 }
 
-// In these seeds a node loses the monitor while its gossip reaches no observer. ARCHITECTURE.md lists both limits.
+// In these seeds a node loses the monitor while no observer can report it. ARCHITECTURE.md lists these limits.
 func TestKnownLimitsAreExcused(t *testing.T) {
 	for seed, why := range map[uint64]scenario.Excuse{
 		78865: faults.OnlyGossiped, 37666: faults.OnlyGossiped,
 		26282: faults.RingFlooded, 28832: faults.RingFlooded, 85082: faults.RingFlooded,
+		132413940: faults.LinksLossy,
 	} {
 		d := Draw(seed)
 		d.Agree = seed == 85082

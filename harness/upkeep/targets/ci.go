@@ -128,7 +128,10 @@ func (c *check) chaos(ctx context.Context, s *stages, first, count uint64) {
 				return err
 			}
 			environ := []string{lessGC, "SEED=", "PROTOCOL=", "AGREE=", seeds, search.detector, "RUNS=" + c.values.Runs}
-			return command(ctx, s.out, environ, self, "chaos")
+			if err := command(ctx, s.out, environ, self, "chaos"); err != nil {
+				return fmt.Errorf("chaos with %s %s: %w", search.detector, seeds, err)
+			}
+			return nil
 		})
 	}
 }

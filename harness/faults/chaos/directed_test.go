@@ -1,0 +1,60 @@
+package chaos
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"testing"
+	"time"
+
+	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/faults"
+	"gossiprpc/harness/sim"
+	"gossiprpc/internal/needs"
+)
+
+// directed searches a combination of faults that random plans seldom have. draw returns lines, separated by "; ".
+func directed(t *testing.T, nodes int, agree bool, draw func(*rand.Rand) string) faults.Tally {
+	t.Helper()
+	needs.Seconds(t)
+	quiet, names := sim.Network{Delay: sim.DefaultDelay()}, protocol.Names()
+	tally := faults.Search(t.Context(), needs.BySize[uint64](200, 4000), func(i uint64) (faults.Outcome, error) {
+		r := rand.New(rand.NewPCG(i, 0))
+		return faults.Play(faults.Plan{
+			Setup: faults.Setup{
+				Seed: i + 1, Protocol: names[r.IntN(len(names))], Nodes: nodes + r.IntN(3), Aligned: true,
+				Timing: protocol.DefaultTiming(), Peers: quiet, Servers: quiet, Agree: agree,
+			},
+			Patience: faults.Patience{Heartbeats: 20 * time.Second, Gossip: time.Minute, Verdicts: time.Minute},
+			Lines:    strings.Split("await joined within 90s; sleep 20s; "+draw(r), "; "),
+		})
+	}, func(faults.Outcome, faults.Tally) {})
+	for _, f := range tally.Findings[:min(5, len(tally.Findings))] {
+		t.Errorf("seed %d: %s %d nodes: %v\n%q", f.Plan.Seed, f.Plan.Protocol, f.Plan.Nodes, f.Failure, f.Plan.Lines)
+	}
+	if err := tally.Err("runs"); err != nil {
+		t.Error(err)
+	}
+	return tally
+}
+
+// TestJudgeFallsBehind lets node1 read accusations of node3 long after node3 has gone on. When node1 has caught up, it
+// must find a death in time.
+func TestJudgeFallsBehind(t *testing.T) {
+	directed(t, 6, true, func(r *rand.Rand) string {
+		return fmt.Sprintf("pause node1; sleep %ds; pause node3; slow node1 %dms; sleep 2s; resume node1; sleep %ds; "+
+			"resume node3; sleep 1m; slow node1 0s; sleep 20s; unplug node2; converge nodes 42s",
+			5+r.IntN(20), 150+r.IntN(150), 3+r.IntN(15))
+	})
+}
+
+// TestObserversLoseReports cuts a node off from the monitor while the other nodes lose their reports about it.
+func TestObserversLoseReports(t *testing.T) {
+	tally := directed(t, 3, false, func(r *rand.Rand) string {
+		return fmt.Sprintf("cut node3 monitor; network servers lose 0.%d; sleep 1m; network servers lose 0; "+
+			"converge monitor 1m 30s", 10+r.IntN(50))
+	})
+	if tally.Excused[faults.LinksLossy] == 0 {
+		t.Error("no run has a false verdict, so the search misses the limit")
+	}
+}
