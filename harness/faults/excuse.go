@@ -15,6 +15,7 @@ const (
 	WasCutOff    scenario.Excuse = "the node itself was cut off from the monitor's side, or from another node"
 	OnlyGossiped scenario.Excuse = "under random, the node and another one were cut off from the monitor"
 	NewsLost     scenario.Excuse = "under random, the node was cut off from the monitor and another one restarted"
+	NewsErased   scenario.Excuse = "under random, the node was cut off from the monitor and another one was forgotten"
 	RingFlooded  scenario.Excuse = "the node was cut off from the monitor just after the provider had listed many " +
 		"silent names"
 	WasSlow    scenario.Excuse = "the node itself was slow"
@@ -28,6 +29,7 @@ type trouble int
 const (
 	down       trouble = iota // it has ended or is paused
 	restarted                 // it has just lost what it knew
+	erased                    // the monitor was just told to forget it, with its opinions
 	joining                   // it waits for the provider, and takes no messages
 	slowed                    // it needs time for each event
 	unheard                   // its heartbeats may not reach the monitor in time
@@ -40,7 +42,7 @@ const (
 
 	// These affect the whole cluster, whose name is "".
 	peersLossy // see severe
-	flooded    // the provider has listed silent names
+	flooded    // the provider has listed silent names, or a node has just fetched them
 )
 
 type troubled struct {
@@ -60,7 +62,15 @@ func (l *ledger) note(by trouble, node string, has bool) {
 // had reports whether a node has had a trouble within the time d.
 func (l *ledger) had(by trouble, node string, d time.Duration) bool {
 	at, ever := l.last[troubled{by, node}]
-	return ever && l.world.Elapsed()-at < d
+	return ever && l.world.Elapsed()-l.ago-at < d
+}
+
+// before returns the ledger for a verdict of some time ago. A monitor that was paused gives the verdicts of its pause
+// afterwards, each with the time at which it was due.
+func (l *ledger) before(ago time.Duration) *ledger {
+	then := *l
+	then.ago = ago
+	return &then
 }
 
 // lately reports whether a trouble can still explain a verdict.
@@ -114,6 +124,7 @@ func (l *ledger) update() {
 		beyond := elsewhere(harness.Monitor) && slices.ContainsFunc(l.nodes, elsewhere)
 		l.note(down, n, !l.runs(n))
 		l.note(restarted, n, false)
+		l.note(erased, n, false)
 		l.note(slowed, n, l.slow[n] > 0)
 		l.note(unheard, n, !servers || !l.reports(n) || !l.linked(n, harness.Provider) || l.slow[n] > 0)
 		l.note(offMonitor, n, !l.linked(n, harness.Monitor) && !beyond)
@@ -153,6 +164,8 @@ func (l *ledger) excuse(node string) scenario.Excuse {
 		return OnlyGossiped
 	case another(restarted, l.parameters.Timing.Fail):
 		return NewsLost
+	case another(erased, l.parameters.Timing.Fail):
+		return NewsErased
 	case l.lately(flooded, ""):
 		return RingFlooded
 	}

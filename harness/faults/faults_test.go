@@ -52,6 +52,7 @@ func TestWhoIsExcused(t *testing.T) {
 		"cut node1 monitor; cut node3 node4":              "",
 		"cut node1 monitor; cut node2 monitor":            OnlyGossiped,
 		"cut node1 monitor; restart node2":                NewsLost,
+		"cut node1 monitor; menu forget node2":            NewsErased,
 		"cut node1 monitor; kill node2":                   "",
 		"cut node1 monitor; ghosts 50":                    RingFlooded,
 		"cut node1 monitor; loss 0.5":                     PeersLossy,

@@ -40,6 +40,7 @@ type truth struct {
 	heard     map[string]bool          // nodes that the monitor has heard since it started
 	forgotten map[string]bool          // nodes that the monitor was told to forget
 	died      map[string]time.Duration // when a process last ended
+	fetched   map[string]bool          // nodes that have fetched silent names from the provider
 
 	monitorBegan time.Duration
 	knew         map[string]gossip.Digest // what each node knew then
@@ -57,6 +58,7 @@ func newTruth(w *sim.World, patience Patience) *truth {
 	t := &truth{
 		ledger: newLedger(w, patience), auditors: map[string]*auditor{}, heard: map[string]bool{},
 		forgotten: map[string]bool{}, died: map[string]time.Duration{}, excused: map[scenario.Excuse]int{},
+		fetched: map[string]bool{},
 	}
 	w.Observe(sim.Hooks{Step: t.step, Process: t.process, Input: t.input, Result: t.result, Missed: t.miss})
 	return t
@@ -76,6 +78,7 @@ func (t *truth) typed(args []string) {
 		t.acts(args[0])
 		t.forgotten[args[1]] = true
 		t.note(unheard, args[1], true)
+		t.note(erased, args[1], true)
 	}
 }
 
@@ -103,6 +106,10 @@ func (t *truth) step(s sim.Step) {
 	gossips := !t.parameters.Protocol.Decides()
 	if gossips {
 		t.audit(s)
+	}
+	if m, ok := s.Event.(protocol.Members); ok && !t.fetched[s.Name] && len(m.List) > len(t.nodes) {
+		t.fetched[s.Name] = true
+		t.last[troubled{flooded, ""}] = t.world.Elapsed()
 	}
 	for _, effect := range s.Effects {
 		switch e := effect.(type) {
@@ -150,7 +157,7 @@ func (t *truth) allSuspect(s sim.Step) bool {
 }
 
 // input checks the failure verdicts of the monitor.
-func (t *truth) input(_ time.Time, in consensus.Input, events []consensus.Event) {
+func (t *truth) input(now time.Time, in consensus.Input, events []consensus.Event) {
 	t.concluded, t.heard[in.Sender().Name()] = true, true
 	for _, e := range events {
 		if e.Kind != consensus.Failed {
@@ -159,7 +166,7 @@ func (t *truth) input(_ time.Time, in consensus.Input, events []consensus.Event)
 		if !t.hears() && t.steady() > t.patience.Heartbeats {
 			t.fail(Deaf, "%v", e)
 		}
-		t.accuse(Accurate, e.Node.Name(), t.excuse(e.Node.Name()), e.String())
+		t.accuse(Accurate, e.Node.Name(), t.before(now.Sub(e.At)).excuse(e.Node.Name()), e.String())
 	}
 }
 

@@ -34,6 +34,7 @@ type quorum struct {
 	since            time.Time     // since when the monitor hears at least half of the nodes; zero while it does not
 	broken           bool          // the monitor heard half of the nodes for T_fail, and then stopped
 	total            time.Duration // for how long it has heard any node
+	resumed          time.Time     // when it last heard a node after it had heard nobody
 }
 
 // Hearing returns how many nodes the monitor hears now.
@@ -65,6 +66,9 @@ func (s *State) updateQuorum() {
 	if noQuorum != h.noQuorum || nobody != h.nobody {
 		if noQuorum != h.noQuorum {
 			h.changed = s.now
+		}
+		if h.nobody && !nobody {
+			h.resumed = s.now
 		}
 		h.noQuorum, h.nobody = noQuorum, nobody
 		kind := Hears

@@ -109,12 +109,21 @@ func TestAgreedAgain(t *testing.T) {
 	}
 }
 
+// TestDeafMonitorAgain plays runs in which the monitor was paused or cut off while a verdict was almost due.
+func TestDeafMonitorAgain(t *testing.T) {
+	for _, seed := range []uint64{132425831, 132429548, 132430328} {
+		if f := play(t, Draw(seed)).Failure; f != nil {
+			t.Errorf("seed %d: %v", seed, f)
+		}
+	}
+}
+
 // In these seeds a node loses the monitor while no observer can report it. ARCHITECTURE.md lists these limits.
 func TestKnownLimitsAreExcused(t *testing.T) {
 	for seed, why := range map[uint64]scenario.Excuse{
 		78865: faults.OnlyGossiped, 37666: faults.OnlyGossiped,
 		26282: faults.RingFlooded, 28832: faults.RingFlooded, 85082: faults.RingFlooded,
-		132413940: faults.LinksLossy,
+		132413940: faults.LinksLossy, 132423707: faults.RingFlooded, 300014147: faults.NewsErased,
 	} {
 		d := Draw(seed)
 		d.Agree = seed == 85082

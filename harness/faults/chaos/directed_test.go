@@ -58,3 +58,11 @@ func TestObserversLoseReports(t *testing.T) {
 		t.Error("no run has a false verdict, so the search misses the limit")
 	}
 }
+
+// TestMonitorHearsAgain makes the monitor deaf shortly before its verdict about a missing node, which then returns.
+func TestMonitorHearsAgain(t *testing.T) {
+	directed(t, 3, false, func(r *rand.Rand) string {
+		deaf := []string{"pause monitor; sleep 40s; resume monitor", "partition monitor; sleep 40s; mend"}[r.IntN(2)]
+		return fmt.Sprintf("partition node2,node3; sleep %dms; mend; %s; converge monitor 1m 30s", r.IntN(40_000), deaf)
+	})
+}
