@@ -243,6 +243,15 @@ var mistakes = []mistake{
 		6, "timeout",
 	},
 	{
+		"a slow peer holds up the rounds, but no other call", "rr",
+		[][2]string{
+			{`in_background(node.gossip, round_number)`, `node.gossip(round_number)`},
+			{`socket.setdefaulttimeout(`, `print(`},
+			{`in_background(node.beat)`, `in_background(node.beat); in_background(tell, node.options.seed, "acceptAck2", {}, node.address)`},
+		},
+		6, "timeout",
+	},
+	{
 		"heartbeats end when the monitor is away", "rr",
 		[][2]string{
 			{`in_background(node.beat)`, `node.beat()`},

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"slices"
 
 	"gossiprpc/harness/check/judge"
 	"gossiprpc/internal/gossip"
@@ -97,7 +98,8 @@ func manyEntries(s *stage) (judge.Trouble, error) {
 	return t, nil
 }
 
-// slowPeer makes a peer accept a call and never answer it.
+// slowPeer makes a peer accept the call of a round and never answer it. Other calls, such as an ACK, can come from
+// other threads, and say nothing about the rounds.
 func slowPeer(s *stage) (judge.Trouble, error) {
 	t := judge.Trouble{
 		What: "a peer accepts a call and does not answer it",
@@ -108,9 +110,16 @@ func slowPeer(s *stage) (judge.Trouble, error) {
 		names = append(names, p.name)
 		s.set(p.name, hanging)
 	}
-	err := s.await(4*s.params.Timing.Gossip, judge.Tries(s.now(), 1, t.Hint, names...))
+	var called string
+	tries := judge.Tries(s.now(), 1, t.Hint, names...)
+	err := s.await(4*s.params.Timing.Gossip, func(seen judge.Transcript) *judge.Complaint {
+		seen.Messages = slices.DeleteFunc(slices.Clone(seen.Messages), func(m judge.Message) bool { return !lostRound(m) })
+		if n := len(seen.Messages); n > 0 {
+			called = seen.Messages[n-1].To
+		}
+		return tries(seen)
+	})
 	t.Since = s.now()
-	called := s.lastLost()
 	for _, name := range names {
 		if name != called {
 			s.set(name, present)
@@ -119,16 +128,9 @@ func slowPeer(s *stage) (judge.Trouble, error) {
 	return t, err
 }
 
-// lastLost returns the name of the process that got the last call without an answer.
-func (s *stage) lastLost() (name string) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, m := range s.messages {
-		if m.Lost {
-			name = m.To
-		}
-	}
-	return name
+// lostRound reports whether a message is the call of a round that got no answer.
+func lostRound(m judge.Message) bool {
+	return m.Lost && (m.Method == "acceptSyn" || m.Method == "receiveGossip")
 }
 
 // monitorRestarts takes the monitor away for several heartbeats.
