@@ -230,7 +230,7 @@ func TestBadInput(t *testing.T) {
 	}{
 		{"port out of range", []string{"--port", "70000"}, 2, []string{"70000", "65535"}},
 		{"port of the file out of range", []string{"--config", configFile(t, `{"port": 0}`)}, 2, []string{"port", "0", "65535"}},
-		{"unknown field", []string{"--config", configFile(t, `{"sed_host": "a"}`)}, 2, []string{"sed_host", "seed_host"}},
+		{"unknown field", []string{"--config", configFile(t, `{"keyfile": "a"}`)}, 2, []string{"keyfile", "key_file"}},
 		{"missing file", []string{"--config", "nowhere.json"}, 2, []string{"nowhere.json"}},
 		{"bad name", []string{"--advertise", "a b"}, 2, []string{`"a b"`}},
 		{"bad monitor", []string{"--monitor", "nowhere"}, 2, []string{"--monitor", "nowhere", "name:port"}},

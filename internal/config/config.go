@@ -115,7 +115,7 @@ func (f *configFile) load(ctx *kong.Context) error {
 		return nil
 	}
 	f.loaded = true
-	fields := []Field{{Name: "host", Kind: String}}
+	var fields []Field
 	for _, flag := range ctx.Flags() {
 		switch flag.Name {
 		case "help", "help-all", "host":
@@ -128,14 +128,12 @@ func (f *configFile) load(ctx *kong.Context) error {
 	if f.path == "" {
 		return nil
 	}
-	values, err := Load(f.path, fields)
-	if err != nil {
-		return err
+	values, warnings, err := Load(f.path, fields)
+	for _, warning := range warnings {
+		fmt.Fprintf(ctx.Stderr, "%s: warning: %s\n", ctx.Model.Name, warning)
 	}
-	// The original's files have "host": "localhost", which no other node can use as a name.
-	delete(values, "host")
 	f.values = values
-	return nil
+	return err
 }
 
 // source returns where a flag's value came from, for an error message.

@@ -112,7 +112,7 @@ func TestWrongUse(t *testing.T) {
 		{file: "-", args: []string{"--port", "abc"}, want: []string{"--port", "abc"}},
 		{file: "-", env: "65536", want: []string{"GOSSIP_PORT: 65536 is no port"}},
 		{file: "-", env: "x", want: []string{"GOSSIP_PORT"}},
-		{file: "-", args: []string{"--config", "/nowhere/at/all.json"}, want: []string{"/nowhere/at/all.json", "no such file"}},
+		{file: "-", args: []string{"--config", "/nowhere/at/all.json"}, want: []string{"config file", "all.json"}},
 		{file: `{"port":70000}`, want: []string{`FILE: field "port": 70000 is no port, want 1 to 65535`}},
 		{file: `{"seed_port":-1}`, want: []string{`FILE: field "seed_port": -1 is no port`}},
 		{file: ``, want: []string{"FILE is empty"}},
@@ -132,22 +132,16 @@ func TestWrongUse(t *testing.T) {
 		{file: "{\"seed_host\": \"K\xf6ln\"}", want: []string{"line 1, column 17: the byte 0xF6 is not UTF-8"}},
 		{file: "port: 5000", want: []string{"FILE: line 1, column 1: want a JSON object such as"}},
 		{file: `[1]`, want: []string{"FILE: holds an array, want a JSON object"}},
-		{file: `{"seedhost":"x"}`, want: []string{`FILE: unknown field "seedhost", did you mean "seed_host"?`}},
-		{file: `{"Port":1}`, want: []string{`unknown field "Port", did you mean "port"?`}},
-		{file: `{"colour":1}`, want: []string{`unknown field "colour", known are align, heartbeat, host, port, seed_host, seed_port`}},
-		{file: `{"config":"x"}`, want: []string{`unknown field "config"`}},
-		{file: `{"port":"5000"}`, want: []string{`FILE: field "port": the text "5000", want a number: write 5000 without`}},
+		{file: `{"port":"50x"}`, want: []string{`FILE: field "port": the text "50x", want a whole number`}},
+		{file: `{"port":"70000"}`, want: []string{`FILE: field "port": 70000 is no port`}},
 		{file: `{"port":1.5}`, want: []string{`FILE: field "port": the number 1.5, want a whole number`}},
 		{file: `{"port":1e999}`, want: []string{`field "port"`, "out of range"}},
 		{file: `{"port":null}`, want: []string{`field "port": null, want a whole number`}},
 		{file: `{"port":[5000]}`, want: []string{`field "port": an array, want a whole number`}},
 		{file: `{"seed_host":5}`, want: []string{`field "seed_host": the number 5, want a text`}},
-		{file: `{"host":5}`, want: []string{`field "host": the number 5, want a text`}},
 		{file: `{"heartbeat":3}`, want: []string{`field "heartbeat": the number 3, want a duration text such as "3s"`}},
 		{file: `{"heartbeat":"soon"}`, want: []string{`field "heartbeat": the text "soon", want a duration text`}},
 		{file: `{"align":"no"}`, want: []string{`field "align": the text "no", want true or false`}},
-		{file: `{"port":1,"port":2}`, want: []string{`field "port" is there twice`}},
-		{file: `{"host":"a","host":"b"}`, want: []string{`field "host" is there twice`}},
 	} {
 		t.Run(c.file+c.env+strings.Join(c.args, " "), func(t *testing.T) {
 			args, path := c.args, ""
@@ -192,5 +186,28 @@ func TestWholeNumbersAsJSONWritesThem(t *testing.T) {
 	got, text, _, done := parse(t, "--config", writeFile(t, "\xef\xbb\xbf{\"port\":5e3,\"seed_port\":6000.0}"))
 	if done || got.Port != 5000 || got.SeedPort != 6000 {
 		t.Errorf("ports %d and %d, want 5000 and 6000: %s", got.Port, got.SeedPort, text)
+	}
+}
+
+// The original reads three fields with Python's json, and never looks at the others.
+func TestFilesThatTheOriginalReads(t *testing.T) {
+	for fields, warning := range map[string]string{
+		`"seed_port":"5001"`:                      "",
+		`"seed_port":" 5001 "`:                    "",
+		`"seed_port":5001,"host":null`:            "",
+		`"seed_port":5001,"comment":"lab 3"`:      `unknown field "comment" is ignored`,
+		`"seed_port":5001,"notes":{"a":[1,"\n"]}`: `unknown field "notes" is ignored`,
+		`"seed_port":5001,"seedhost":"x"`:         `unknown field "seedhost" is ignored, did you mean "seed_host"?`,
+		`"seed_port":5001,"Port":1`:               `unknown field "Port" is ignored, did you mean "port"?`,
+		`"seed_port":null,"seed_port":5001`:       `field "seed_port" is there twice, and only its last value counts`,
+	} {
+		path := writeFile(t, "{"+fields+"}")
+		if warning != "" {
+			warning = "gossipnode: warning: config file " + path + ": " + warning + "\n"
+		}
+		got, said, _, done := parse(t, "--config", path)
+		if done || got.SeedPort != 5001 || got.Port != 5000 || said != warning {
+			t.Errorf("%s: %+v and %q, want the seed's port 5001 and %q", fields, got, said, warning)
+		}
 	}
 }

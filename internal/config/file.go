@@ -2,10 +2,14 @@ package config
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"maps"
 	"math"
 	"reflect"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -45,66 +49,111 @@ const maxFile = 1 << 20
 
 const wantObject = `want a JSON object such as {"port": 5000}`
 
-// Load reads a JSON object of settings, and returns their values as texts by field name. Every
-// error names the file, and the line or the field if possible. It is an error if a field is
-// unknown, occurs twice, or has a value of the wrong kind.
-func Load(path string, fields []Field) (map[string]string, error) {
+// Read returns the fields of a config file. Numbers have the type json.Number. Errors and warnings name the file,
+// and the line or the field if possible.
+func Read(path string) (object map[string]any, warnings []string, err error) {
 	text, err := regular.Read(path, maxFile)
 	if err != nil {
-		return nil, fmt.Errorf("config file: %w", err)
+		return nil, nil, fmt.Errorf("config file: %w", err)
 	}
 	if len(bytes.TrimSpace(plaintext.Decode(text))) == 0 {
-		return nil, fmt.Errorf("config file %s is empty, %s", path, wantObject)
+		return nil, nil, fmt.Errorf("config file %s is empty, %s", path, wantObject)
 	}
-	values, err := decode(text, fields)
+	object, repeated, err := decode(text)
 	if err != nil {
-		return nil, fmt.Errorf("config file %s: %w", path, err)
+		return nil, nil, fmt.Errorf("config file %s: %w", path, err)
 	}
-	return values, nil
+	for _, name := range repeated {
+		twice := fmt.Sprintf("config file %s: field %q is there twice", path, name)
+		if guardsAccess(name) {
+			return nil, nil, errors.New(twice)
+		}
+		warnings = append(warnings, twice+", and only its last value counts")
+	}
+	return object, warnings, nil
 }
 
-// decode returns the values of a JSON object.
-func decode(text []byte, fields []Field) (map[string]string, error) {
+// Load returns the values of a config file as texts, by the names of the fields. The original ignores unknown
+// fields, so they get only a warning, unless they seem to guard access.
+func Load(path string, fields []Field) (values map[string]string, warnings []string, err error) {
+	object, warnings, err := Read(path)
+	if err != nil {
+		return nil, nil, err
+	}
+	delete(object, "host") // the original's files have it, but no program reads it
+	names := make([]string, len(fields))
+	for i, f := range fields {
+		names[i] = fieldName(f.Name)
+	}
+	values = map[string]string{}
+	for _, name := range slices.Sorted(maps.Keys(object)) {
+		if i := slices.Index(names, name); i >= 0 {
+			if values[fields[i].Name], err = Text(object[name], fields[i].Kind); err != nil {
+				return nil, nil, fmt.Errorf("config file %s: field %q: %w", path, name, err)
+			}
+			continue
+		}
+		unknown, hint := fmt.Sprintf("config file %s: unknown field %q", path, name), ""
+		if near := Nearest(name, names); near != "" {
+			hint = fmt.Sprintf(", did you mean %q?", near)
+		}
+		if guardsAccess(name) {
+			return nil, nil, errors.New(unknown + cmp.Or(hint, ", known are "+strings.Join(names, ", ")))
+		}
+		warnings = append(warnings, unknown+" is ignored"+hint)
+	}
+	return values, warnings, nil
+}
+
+// guards are the fields that say who may call a process, and guardLike matches other names for them.
+var (
+	guards    = strings.Fields("allow bind call_from cluster key_file tls_ca tls_cert tls_key tls_plain verify_sender")
+	guardLike = regexp.MustCompile(`^(key|secret|tls|ssl|allow(ed|list)?|verify|bind|cluster_?name)(_|$)`)
+)
+
+// guardsAccess reports whether a field is likely meant to keep callers out.
+func guardsAccess(name string) bool {
+	name = strings.TrimPrefix(strings.Trim(fieldName(strings.ToLower(name)), "_ "), "gossip_")
+	near := func(guard string) bool { return Edits(name, guard) <= len(guard)/3 }
+	return guardLike.MatchString(name) || slices.ContainsFunc(guards, near) && name != "kind" // a word of its own
+}
+
+// decode returns the fields of a JSON object, and the names that occur again.
+func decode(text []byte) (object map[string]any, repeated []string, err error) {
 	text = plaintext.Decode(text)
 	if err := checkSyntax(text); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.UseNumber()
 	start, err := d.Token()
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	if start != json.Delim('{') {
-		return nil, fmt.Errorf("holds %s, %s", describe(start), wantObject)
+		return nil, nil, fmt.Errorf("holds %s, %s", describe(start), wantObject)
 	}
-	values := map[string]string{}
+	object = map[string]any{}
 	for d.More() {
 		key, err := d.Token()
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		name, _ := key.(string)
 		var value any
 		if err := d.Decode(&value); err != nil {
-			return nil, err
+			return nil, nil, err
 		}
-		i := slices.IndexFunc(fields, func(f Field) bool { return fieldName(f.Name) == name })
-		if i < 0 {
-			return nil, unknownField(name, fields)
+		if _, twice := object[name]; twice {
+			repeated = append(repeated, name)
 		}
-		f := fields[i]
-		if _, twice := values[f.Name]; twice {
-			return nil, fmt.Errorf("field %q is there twice", name)
-		}
-		if values[f.Name], err = textOf(value, f.Kind); err != nil {
-			return nil, fmt.Errorf("field %q: %w", name, err)
-		}
+		object[name] = value
 	}
-	return values, nil
+	return object, repeated, nil
 }
 
-func textOf(value any, kind Kind) (string, error) {
+// Text returns a value of [Read] as the text of a flag, or an error if it is of another kind. A number may have quotes.
+func Text(value any, kind Kind) (string, error) {
 	wrong := fmt.Errorf("%s, want %s", describe(value), kind)
 	switch v := value.(type) {
 	case string:
@@ -115,8 +164,9 @@ func textOf(value any, kind Kind) (string, error) {
 			}
 			return v, nil
 		case Whole, Number:
-			if _, err := strconv.ParseFloat(v, 64); err == nil {
-				return "", fmt.Errorf("the text %q, want a number: write %s without the quotes", v, v)
+			n := json.Number(strings.TrimSpace(v))
+			if _, err := n.Float64(); err == nil {
+				return Text(n, kind)
 			}
 		case Duration:
 			if _, err := time.ParseDuration(v); err == nil {
@@ -187,18 +237,6 @@ func kindOf(t reflect.Type) Kind {
 		return Number
 	}
 	return String
-}
-
-func unknownField(name string, fields []Field) error {
-	names := make([]string, 0, len(fields))
-	for _, f := range fields {
-		names = append(names, fieldName(f.Name))
-	}
-	slices.Sort(names)
-	if near := Nearest(name, names); near != "" {
-		return fmt.Errorf("unknown field %q, did you mean %q?", name, near)
-	}
-	return fmt.Errorf("unknown field %q, known are %s", name, strings.Join(names, ", "))
 }
 
 // Nearest returns the word with the fewest edits from name, or "" if all differ by more than two

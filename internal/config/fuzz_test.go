@@ -21,7 +21,7 @@ func FuzzDecode(f *testing.F) {
 		f.Add([]byte(text))
 	}
 	f.Fuzz(func(t *testing.T, text []byte) {
-		values, err := decode(text, fields)
+		object, _, err := decode(text)
 		if err != nil {
 			if err.Error() == "" {
 				t.Fatal("refused without a reason")
@@ -29,11 +29,10 @@ func FuzzDecode(f *testing.F) {
 			return
 		}
 		for _, field := range fields {
-			value, given := values[field.Name]
-			if !given {
+			value, err := Text(object[fieldName(field.Name)], field.Kind)
+			if err != nil {
 				continue
 			}
-			var err error
 			switch field.Kind {
 			case Whole:
 				_, err = strconv.ParseInt(value, 10, 64)
