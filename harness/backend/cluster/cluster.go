@@ -26,6 +26,7 @@ type Options struct {
 	Own        *own.Nodes             // nodes that the user wrote; nil: none
 	Contestant *contestant.Contestant // runs in place of all nodes; nil: none
 	Instead    map[string]Program     // programs that run in place of ours, by the names of the processes
+	Configs    map[string][]byte      // texts of config files, by their names in config_files
 	// Follow copies flight records to the run's folder while they grow, for a live page. Otherwise they are
 	// copied when the cluster is closed.
 	Follow bool

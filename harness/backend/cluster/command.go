@@ -35,6 +35,9 @@ func (c *Cluster) command(p *process) place.Command {
 
 func (c *Cluster) flags(p *process) []string {
 	flags := slices.Concat([]string{"--port", strconv.Itoa(p.Port)}, c.roleFlags(p), c.accessFlags(p), p.Flags)
+	if file, text := c.config(p); text != nil {
+		flags = append(flags, "--config", p.Place.Path(file))
+	}
 	if c.logsView(p) {
 		flags = append(flags, "--log-level", "info")
 	}
@@ -45,6 +48,19 @@ func (c *Cluster) flags(p *process) []string {
 		flags = append(flags, "--record", p.Place.Path(record))
 	}
 	return flags
+}
+
+// configFiles names the file with which the original's README starts each process. Other nodes have none.
+var configFiles = map[string]string{
+	harness.Monitor: "monitor.json", harness.Provider: "provider.json", "node1": "config1.json", "node2": "config2.json",
+}
+
+// config returns a process's config file in its place. The text is nil if it has none.
+func (c *Cluster) config(p *process) (file string, text []byte) {
+	if p.Kind != Ours {
+		return "", nil
+	}
+	return "config_files/" + configFiles[p.Name], c.options.Configs[configFiles[p.Name]]
 }
 
 func (c *Cluster) roleFlags(p *process) []string {

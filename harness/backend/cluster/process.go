@@ -127,6 +127,11 @@ func (c *Cluster) prepare(ctx context.Context, p *process) error {
 			return err
 		}
 	}
+	if file, text := c.config(p); text != nil {
+		if err := p.Place.Write(ctx, file, text, 0o644); err != nil {
+			return err
+		}
+	}
 	return errors.Join(c.giveAccess(ctx, p), c.installMember(ctx, p), c.installContestant(ctx, p))
 }
 

@@ -56,6 +56,8 @@ type Backend struct {
 
 	// Flags are additional flags for all processes of this project.
 	Flags []string
+	// Configs has the texts of the config files of monitor, provider, node1 and node2, by their names in config_files.
+	Configs map[string][]byte
 
 	// Own are nodes that the user wrote, which run in place of ours. OwnImage is the image with their
 	// program, and must contain bash.

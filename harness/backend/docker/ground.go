@@ -84,7 +84,7 @@ func (b *Backend) start(ctx context.Context, s harness.ClusterSpec, of *contesta
 	g := &ground{backend: b, engine: engine, run: s.Dir, contestant: of, filtered: b.Missing() == nil}
 	g.prefix, g.free = b.reserve()
 	c, err := cluster.Start(ctx, s, cluster.Options{
-		Backend: b, Ground: g, Own: b.Own, Contestant: of, Instead: instead, Follow: b.Follow,
+		Backend: b, Ground: g, Own: b.Own, Contestant: of, Instead: instead, Follow: b.Follow, Configs: b.Configs,
 	})
 	if err != nil {
 		return nil, err

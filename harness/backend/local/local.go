@@ -32,6 +32,8 @@ type Backend struct {
 	Programs string
 	// Flags are additional flags for all processes.
 	Flags []string
+	// Configs has the texts of the config files of monitor, provider, node1 and node2, by their names in config_files.
+	Configs map[string][]byte
 	// Environment has additional variables for all processes ("NAME=value"). Variables of the
 	// harness's own environment override them.
 	Environment []string
@@ -111,7 +113,9 @@ func (b *Backend) Start(ctx context.Context, s harness.ClusterSpec) (harness.Clu
 		if on.relayed() {
 			g.relays, g.locked = relay.New(s.Timing.Fail, s.Seed), s.TLS || s.Key != ""
 		}
-		return cluster.Start(ctx, s, cluster.Options{Backend: on, Ground: g, Own: b.Own, Instead: instead})
+		return cluster.Start(ctx, s, cluster.Options{
+			Backend: on, Ground: g, Own: b.Own, Instead: instead, Configs: b.Configs,
+		})
 	})
 }
 

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"net"
 	"os"
 	"os/exec"
@@ -356,5 +357,33 @@ func TestKey(t *testing.T) {
 		if text, _ := os.ReadFile(file); admission.ContainsKey(string(text)) {
 			t.Errorf("%s has a key", file)
 		}
+	}
+}
+
+// A process warns of an unknown field, so its log shows which file it has read.
+func TestConfigFiles(t *testing.T) {
+	needs.Processes(t)
+	files := map[string]string{
+		"monitor": "monitor.json", "provider": "provider.json", "node1": "config1.json", "node2": "config2.json",
+	}
+	b := &Backend{Programs: built(t), Configs: map[string][]byte{}}
+	for name, file := range files {
+		b.Configs[file] = []byte(`{"port": 1, "for ` + name + `": true}`)
+	}
+	script := []byte("cluster 3 rr\nawait alive others\n")
+	out, err := scenario.Run(t.Context(), options(t, b), "files.txt", script)
+	if err != nil || out.Verdict != harness.Pass {
+		t.Fatal(out.Verdict, out.Reasons, err)
+	}
+	for name, file := range files {
+		log, err := os.ReadFile(filepath.Join(out.Folder, name+".log"))
+		if !strings.Contains(string(log), "for "+name) {
+			t.Errorf("%s has not read %s: %s, %v", name, file, log, err)
+		}
+	}
+	b.Configs["provider.json"] = []byte("port: 9000")
+	out, err = scenario.Run(t.Context(), options(t, b), "files.txt", script)
+	if said := fmt.Sprint(out.Reasons, err); out.Verdict == harness.Pass || !strings.Contains(said, "provider.json") {
+		t.Errorf("with a broken file: %s, %s", out.Verdict, said)
 	}
 }
