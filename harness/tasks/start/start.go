@@ -15,6 +15,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"os/signal"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -82,10 +83,45 @@ func Upkeep(ctx context.Context, args ...string) error {
 // program builds a package of the module in the working directory and runs it. If the program
 // fails, it has printed its error, and this process ends with the same exit code.
 func program(ctx context.Context, pkg, tags string, args []string) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	go whenOrphaned(ctx, cancel)
 	file, err := build(ctx, pkg, tags)
-	if err != nil {
-		return err
+	// After a Ctrl-C, mage would wait only 5 s for the program to remove its cluster. Ignore takes the signal from mage.
+	signal.Ignore(os.Interrupt)
+	ctx, stop := signal.NotifyContext(ctx, os.Interrupt, syscall.SIGTERM)
+	defer stop()
+	if err == nil {
+		err = execute(ctx, file, args)
 	}
+	switch {
+	case ctx.Err() == nil:
+	case err == nil:
+		os.Exit(0) // mage has not seen the signal, and would start the next target
+	default:
+		fmt.Fprintln(os.Stderr, "Error: interrupted")
+		os.Exit(2)
+	}
+	return err
+}
+
+// launcher is the process of the mage command, which has compiled and started the magefile.
+var launcher = os.Getppid()
+
+// whenOrphaned calls end if the launcher ends before ctx. It dies of a SIGTERM without passing the signal on.
+func whenOrphaned(ctx context.Context, end func()) {
+	for poll := time.Tick(200 * time.Millisecond); os.Getppid() == launcher; {
+		select {
+		case <-poll:
+		case <-ctx.Done():
+			return
+		}
+	}
+	end()
+}
+
+// execute runs a program that is built. If ctx ends, it asks the program to end, and waits for it.
+func execute(ctx context.Context, file string, args []string) error {
 	cmd := exec.CommandContext(ctx, file, args...)
 	release, err := tie(cmd)
 	if err != nil {
