@@ -33,19 +33,24 @@ func (Engine) Pick(ctx context.Context, out io.Writer, v settings.Values) (harne
 	if v.Contestant != nil {
 		return pickContestant(ctx, out, v)
 	}
-	ctx, cancel := context.WithTimeout(ctx, engineLimit)
+	limited, cancel := context.WithTimeout(ctx, engineLimit)
 	defer cancel()
 	b, err := Describe(v)
 	if err != nil {
 		return nil, err
 	}
-	if err := b.Available(ctx); err != nil {
+	if err := b.Available(limited); err != nil {
 		return nil, err
 	}
-	if v.Backend != "kubernetes" && v.Backend != "ssh" {
-		warnIfStale(ctx, out, cmp.Or(v.Image, "gossip"))
+	recipe := image.Recipe{Dir: ".", Tag: v.Image, BuildBase: v.BuildBase, RunBase: v.RunBase, Out: out}
+	switch {
+	case v.Backend == "ssh" || v.Choice.Foreign(): // the programs do not come from the image
+	case v.Backend == "kubernetes": // its machines have images of their own
+		image.WarnUnmatched(ctx, recipe)
+	default:
+		err = image.Current(ctx, recipe)
 	}
-	return b, nil
+	return b, err
 }
 
 // Backend is a backend that may be unavailable.
@@ -111,12 +116,4 @@ func (Engine) Follow(b harness.Backend) bool {
 		return false
 	}
 	return true
-}
-
-// warnIfStale warns if the image was built from other source code than the current one. It
-// prints nothing if it cannot find out.
-func warnIfStale(ctx context.Context, out io.Writer, tag string) {
-	if stale, err := image.Stale(ctx, ".", tag); err == nil && stale {
-		fmt.Fprintf(out, "image %s is from other source code; rebuild it with go tool mage image\n", tag)
-	}
 }

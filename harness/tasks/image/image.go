@@ -30,11 +30,17 @@ type Recipe struct {
 	Out       io.Writer // for progress messages; default: discarded
 }
 
-// MaxAdded limits the bytes that the image may add to its base.
+// MaxAdded is the tests' limit for the bytes that the image adds to its base.
 const MaxAdded = 50 << 20
 
-// Build builds the image. It uses existing stand-ins again.
+// Build builds the image. It uses existing stand-ins again. It replaces an image of another project only if o.Tag
+// names it.
 func Build(ctx context.Context, o Recipe) error {
+	if o.Tag == "" && exists(ctx, "gossip") {
+		if _, err := ownLabels(ctx, "gossip"); err != nil {
+			return err
+		}
+	}
 	o.Tag = cmp.Or(o.Tag, "gossip")
 	if o.Out == nil {
 		o.Out = io.Discard
@@ -55,39 +61,28 @@ func Build(ctx context.Context, o Recipe) error {
 		return err
 	}
 	args := []string{
-		"build", "-t", o.Tag, "--label", sourceLabel + "=" + source,
+		"build", "--force-rm", "-t", o.Tag, "--label", sourceLabel + "=" + source,
 		"--build-arg", "BUILD_BASE=" + bases.build, "--build-arg", "RUN_BASE=" + bases.run,
 	}
 	if proxy, err := tools.Output(ctx, "go", "env", "GOPROXY"); err == nil {
 		args = append(args, "--build-arg", "GOPROXY="+proxy)
 	}
-	if bases.standIns {
+	if strings.HasPrefix(bases.build, buildStandIn) {
+		o.BuildBase, o.RunBase = bases.build, bases.run
 		// The module proxy may be reachable only from this machine's own network.
 		args = append(args, "--network", "host")
 	}
+	args = append(args, "--label", basesLabel+"="+o.BuildBase+" "+o.RunBase)
 	fmt.Fprintf(o.Out, "building %s from %s and %s\n", o.Tag, bases.build, bases.run)
 	build := exec.CommandContext(ctx, "docker", append(args, o.Dir)...)
 	build.Stdout, build.Stderr = o.Out, o.Out
 	if err := build.Run(); err != nil {
 		return fmt.Errorf("build image %s: %w", o.Tag, err)
 	}
-	return o.weigh(ctx, bases.run)
-}
-
-// weigh returns an error if the image adds more to its base than [MaxAdded].
-func (o Recipe) weigh(ctx context.Context, base string) error {
-	added, err := Added(ctx, o.Tag, base)
-	if err != nil {
-		return err
-	}
-	fmt.Fprintf(o.Out, "%s adds %.1f MB to its base\n", o.Tag, float64(added)/1e6)
-	if added > MaxAdded {
-		return fmt.Errorf("image %s adds %d bytes to its base, more than %d", o.Tag, added, MaxAdded)
-	}
 	return nil
 }
 
-// Added returns how many bytes larger an image is than its base.
+// Added returns how many bytes larger an image is than its base. New engines count packed and unpacked layers.
 func Added(ctx context.Context, tag, base string) (int64, error) {
 	sizes, err := tools.Output(ctx, "docker", "image", "inspect", "--format", "{{.Size}}", tag, base)
 	if err != nil {
@@ -100,10 +95,7 @@ func Added(ctx context.Context, tag, base string) (int64, error) {
 	return ours - theirs, nil
 }
 
-type bases struct {
-	build, run string
-	standIns   bool
-}
+type bases struct{ build, run string }
 
 // bases returns the images to build from: those in o, those that the Dockerfile names, or
 // stand-ins.

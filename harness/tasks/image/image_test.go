@@ -2,6 +2,7 @@ package image
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -133,11 +134,11 @@ func TestImage(t *testing.T) {
 		"gossip"); err != nil || out != "app_user [bash]" {
 		t.Errorf("user and command %q, %v", out, err)
 	}
-	if !exists(t.Context(), runStandIn) {
-		return // Build checks the size with any base
-	}
-	if added, err := Added(t.Context(), "gossip", runStandIn); err != nil || added > MaxAdded || added < 1<<20 {
-		t.Errorf("the image adds %d bytes to its base, %v, want at most %d", added, err, MaxAdded)
+	// The size that docker reports depends on the engine's image store.
+	var added int
+	out, err := Ask(t.Context(), "gossip", "du -sbc /usr/local/bin /home | tail -1")
+	if _, errScan := fmt.Sscan(out, &added); err != nil || errScan != nil || added > MaxAdded || added < 1<<20 {
+		t.Errorf("the image adds %q to its base, %v, want at most %d bytes", out, err, MaxAdded)
 	}
 }
 

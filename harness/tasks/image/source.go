@@ -3,6 +3,7 @@ package image
 import (
 	"context"
 	"crypto/sha256"
+	"encoding/json"
 	"fmt"
 	"io/fs"
 	"os"
@@ -11,8 +12,11 @@ import (
 	"gossiprpc/harness/tasks/tools"
 )
 
-// sourceLabel is the image label with the checksum of the source; see [Source].
-const sourceLabel = "gossiprpc.source"
+// The labels that [Build] gives an image.
+const (
+	sourceLabel = "gossiprpc.source" // see [Source]
+	basesLabel  = "gossiprpc.bases"  // the base images to build and to run, unless they are the Dockerfile's
+)
 
 // Sources are the parts of the repository that the Dockerfile copies.
 var Sources = []string{
@@ -52,7 +56,16 @@ func Stale(ctx context.Context, dir, tag string) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	then, err := tools.Output(ctx, "docker", "image", "inspect", "--format",
-		`{{index .Config.Labels "`+sourceLabel+`"}}`, tag)
-	return err == nil && then != "" && then != now, err
+	labels, err := labelsOf(ctx, tag)
+	return labels[sourceLabel] != "" && labels[sourceLabel] != now, err
+}
+
+func labelsOf(ctx context.Context, tag string) (labels map[string]string, err error) {
+	text, err := tools.Output(ctx, "docker", "image", "inspect", "--format", "{{json .Config}}", tag)
+	if err != nil {
+		return nil, err
+	}
+	var config struct{ Labels map[string]string } // new engines leave out an empty field
+	err = json.Unmarshal([]byte(text), &config)
+	return config.Labels, err
 }

@@ -46,7 +46,7 @@ func (o Recipe) standIns(ctx context.Context) (bases, error) {
 	if err != nil {
 		return bases{}, err
 	}
-	b := bases{build: buildStandIn + ":" + tag, run: runStandIn, standIns: true}
+	b := bases{build: buildStandIn + ":" + tag, run: runStandIn}
 	if !exists(ctx, b.run) {
 		if err := m.makeRun(ctx, o, b.run); err != nil {
 			return bases{}, fmt.Errorf("make %s: %w", b.run, err)

@@ -2,7 +2,6 @@ package main
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -115,8 +114,6 @@ func inContainers(ctx context.Context, out io.Writer, o scenario.Options, all bo
 	return ended, err
 }
 
-var errStale = errors.New("stale image")
-
 // ciContainers runs [inContainers] as a part of test:ci or test:all. Without an engine or an image it is
 // skipped, except in CI, where it fails.
 func ciContainers(ctx context.Context, out io.Writer, v settings.Values, o scenario.Options, all bool,
@@ -129,9 +126,8 @@ func ciContainers(ctx context.Context, out io.Writer, v settings.Values, o scena
 		fmt.Fprintf(out, "\nno scenarios in containers: %v\n", err)
 		return nil, nil
 	}
-	if stale, err := image.Stale(ctx, ".", cmp.Or(containers.Image, "gossip")); err != nil || stale {
-		return nil, fmt.Errorf("scenarios in containers: the image was built from other source code, "+
-			"rebuild it with `go tool mage image` (%w)", errors.Join(errStale, err))
+	if err := image.Current(ctx, image.Recipe{Dir: ".", Tag: v.Image, Out: out}); err != nil {
+		return nil, fmt.Errorf("scenarios in containers: %w", err)
 	}
 	second := containers.Beside()
 	return inContainers(ctx, out, o, all, containers, second, second.Beside())
