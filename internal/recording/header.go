@@ -18,6 +18,10 @@ const (
 	Provider Kind = "provider"
 )
 
+// Edition numbers the rules of the machines. It rises with the first change of a rule after a release, so that a
+// replay can tell other rules from a damaged record.
+const Edition = 1
+
 // Header describes the process that a recording is from.
 type Header struct {
 	Kind Kind           `json:"kind"`
@@ -26,6 +30,8 @@ type Header struct {
 	// be made from them again.
 	Settings json.RawMessage `json:"settings"`
 	Version  string          `json:"version"` // of the program
+	// Edition is the program's [Edition]. Releases up to 8d4defb have 0.
+	Edition int `json:"edition,omitempty"`
 	// Started is when the recording began. A node that joins its provider in that second uses it,
 	// in Unix seconds, as its generation.
 	Started time.Time `json:"started"`
@@ -42,7 +48,7 @@ func NewHeader(k Kind, self gossip.Address, settings any, version string, now ti
 	}
 	zone, offset := now.Zone()
 	return Header{
-		Kind: k, Self: self, Settings: text, Version: version,
+		Kind: k, Self: self, Settings: text, Version: version, Edition: Edition,
 		Started: now.Round(0), Zone: zone, Offset: offset,
 	}, nil
 }

@@ -160,6 +160,8 @@ func (k *knowledge) printNode(out io.Writer) error {
 		}
 		if o := k.suspects[of]; o.Suspect {
 			suspected = "since " + o.String()
+		} else if k.run.Note == retoldBlind || k.run.Note == retoldAlone && !slices.Contains(k.others, monitorName) {
+			suspected = "not recorded" // opinions come from the monitor's record
 		}
 		fmt.Fprintf(table, "%s\t%d\t%d\t%s\t%s\t%s\n", k.nodes[of].Name, h.generation, h.heartbeat, seconds(heard),
 			k.through(of, h), suspected)

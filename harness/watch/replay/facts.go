@@ -26,7 +26,9 @@ import (
 // Notes for streams that come from [Run.retell].
 const (
 	retold = "This run has no story and was recorded under other rules. " +
-		"Messages, reports and verdicts are the run's own; today's rules fill the gaps."
+		"Messages, reports and verdicts are the run's own; which news counted, and why, is inferred."
+	retoldBlind = "This run has no story and was recorded under other rules. " +
+		"Messages and the cluster's verdicts are the run's own; the opinions of single nodes were not kept."
 	retoldAlone = "This record has no story and was made under other rules. " +
 		"Messages and reports are its own; the monitor's verdicts were not kept."
 )
@@ -80,6 +82,8 @@ func (r *Run) retell(ctx context.Context, put Put) error {
 	about.Source, about.Note = viewer.Recorded, retold
 	if d.file == nil {
 		about.Note = retoldAlone
+	} else if about.Alone {
+		about.Note = retoldBlind
 	}
 	f := &facts{
 		spec: spec, run: about, start: r.start, state: viewer.NewState(),

@@ -160,8 +160,18 @@ func (r *Run) differs(out io.Writer, l *life, d *recording.Difference) error {
 	if err := w.Flush(); err != nil {
 		return err
 	}
+	if l.header.Edition < recording.Edition {
+		return otherRules(fmt.Sprintf("an earlier release has made this run, and today's rules act otherwise from "+
+			"event %d of %s on; why, at, open and export still show what happened then", d.Number, l.file))
+	}
 	return fmt.Errorf("%s, event %d: %w", l.file, d.Number, ErrDiffers)
 }
+
+// otherRules is the [ErrDiffers] of a record from an earlier release.
+type otherRules string
+
+func (o otherRules) Error() string { return string(o) }
+func (otherRules) Unwrap() error   { return ErrDiffers }
 
 // oneLine formats an event or an effect. It prints the names of its types, from the outside in, and
 // then its fields as JSON: Called Register {"Request":{"Node":"node3:5000"}}.

@@ -28,7 +28,9 @@ func (s *Story) Why(ctx context.Context, out io.Writer, name string) error {
 	c.printNote(out)
 	if len(c.verdicts) == 0 {
 		text := "the monitor has never declared it failed"
-		if c.run.Alone {
+		if c.run.Note == retoldBlind {
+			text = "the harness saw no verdict of all other nodes about it"
+		} else if c.run.Alone && c.run.Note != retoldAlone {
 			text = "at no time have half of the other nodes declared it failed"
 		} else if !slices.Contains(c.others, monitorName) || c.run.Note == retoldAlone {
 			text = "the monitor's verdicts are not recorded here"
@@ -233,7 +235,7 @@ func (c *chain) print(out io.Writer, v *verdict) error {
 	case v.lastSign != 0:
 		fmt.Fprintln(out, "its last sign of life came at", seconds(v.lastSign))
 	}
-	if v.observers == 0 {
+	if v.observers == 0 && c.run.Note != retoldBlind {
 		_, err := fmt.Fprintln(out, "no observer suspected it by then")
 		return err
 	}

@@ -1,0 +1,76 @@
+package replay_test
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"gossiprpc/harness/watch/replay"
+)
+
+// Version 8d4defb has made these runs, and has printed their answers.txt. Its case 3 ended at the first heartbeat.
+const (
+	oldRevival = "testdata/8d4defb/revive-brr-4"
+	oldLibrary = "testdata/8d4defb/single-library-4"
+)
+
+func TestReplayBlamesTheRulesOfAnEarlierRelease(t *testing.T) {
+	earlier := regexp.MustCompile(`an earlier release .* from event \d+ of \S+\.rec on`)
+	for run, want := range map[string]bool{oldRevival: true, otherRules(t, simulated(t)): false} {
+		_, err := replay.Folder(t.Context(), t.Output(), run)
+		if !errors.Is(err, replay.ErrDiffers) || earlier.MatchString(err.Error()) != want {
+			t.Errorf("%s: %v; want an earlier release named: %t", run, err, want)
+		}
+	}
+}
+
+func TestOldRunsGiveTheirOwnAnswers(t *testing.T) {
+	for _, run := range []string{oldRevival, oldLibrary} {
+		want, err := os.ReadFile(filepath.Join(run, "answers.txt"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if diff := cmp.Diff(string(want), why(t, run, "node4")+at(t, run, time.Hour, "node1")); diff != "" {
+			t.Errorf("%s: then -, now +:\n%s", run, diff)
+		}
+	}
+}
+
+// withoutStory returns a copy of a run under other rules that has only its records, and the harness's notes.
+func withoutStory(t *testing.T, run string) string {
+	t.Helper()
+	run = otherRules(t, run)
+	if err := os.Remove(filepath.Join(run, replay.StoryFile)); err != nil {
+		t.Fatal(err)
+	}
+	return run
+}
+
+// Pages of open and export show the stream. Today's monitor would not end this case within the run.
+func TestOldCaseEndsWhenItDid(t *testing.T) {
+	result, err := os.ReadFile(filepath.Join(oldRevival, "results.jsonl"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, run := range []string{oldRevival, withoutStory(t, oldRevival)} {
+		if !strings.Contains(stream(t, run), strings.TrimSpace(string(result))) {
+			t.Errorf("the stream of %s lacks the result %s", run, result)
+		}
+	}
+}
+
+// Without a monitor, no record has a node's opinions.
+func TestOldRunInventsNoOpinion(t *testing.T) {
+	run := withoutStory(t, oldLibrary)
+	text := why(t, run, "node4") + at(t, run, time.Hour, "node1")
+	if !strings.Contains(text, "declared failed at 5.0") || strings.Contains(text, "no observer suspected") ||
+		strings.Count(text, "not recorded\n") != 3 {
+		t.Errorf("want the verdict that the harness saw, and no opinion:\n%s", text)
+	}
+}
