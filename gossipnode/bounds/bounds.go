@@ -48,6 +48,19 @@ func (p Parameters) DetectionBound(nodes, deaths int) time.Duration {
 	return bound + p.slowdown(nodes, deaths)
 }
 
+// ReturnBound returns the longest time from a node's return until all nodes have its new generation. Every gossip
+// protocol relays generations. In a ring they spread like a dead node's last heartbeat, and T_fail allows for a dead
+// seed. Random targets give no certainty: after log2 n + ln n + c rounds, some node lacks the news once in e^c cases.
+func (p Parameters) ReturnBound(nodes, deaths int) time.Duration {
+	p.HearsayClears = true
+	bound := p.DetectionBound(nodes, deaths)
+	if p.Offset == nil && nodes > 2 {
+		const c = 10
+		bound += time.Duration(CeilLog2(nodes)+int(math.Log(float64(nodes)))+c) * p.Gossip
+	}
+	return bound
+}
+
 // lostRounds returns how many rounds in a row may spread nothing when the given number of nodes die
 // at once. If a run of neighbours in the ring dies, the offsets of the live nodes may lead into it
 // for as many rounds as it is long. All of these nodes then call the same node, the first one

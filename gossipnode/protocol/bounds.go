@@ -49,6 +49,11 @@ func (p Parameters) DetectionBound(nodes, deaths int) time.Duration {
 	return p.bounds(nodes).DetectionBound(nodes, deaths)
 }
 
+// ReturnBound returns the longest time from a node's return until all nodes have reported it to the monitor.
+func (p Parameters) ReturnBound(nodes, deaths int) time.Duration {
+	return p.bounds(nodes).ReturnBound(nodes, deaths) + p.Timing.StateInterval(nodes) - p.Timing.Gossip
+}
+
 // AgreementBound returns the longest time from a death to the verdict of every node that decides by itself.
 func (p Parameters) AgreementBound(nodes int) time.Duration {
 	if p.Protocol.Style() == Library {

@@ -206,7 +206,9 @@ func (t *truth) result(r testcase.Result) {
 			t.fail(Results, "case %d names %s as a victim, but the monitor's verdict differs", r.Case, n.Address)
 		}
 		undecided := n.Silent && !n.Failed && !n.Unheard
-		listed := slices.ContainsFunc(r.Disputed, func(d testcase.Dispute) bool { return d.Node == n.Address })
+		listed := slices.ContainsFunc(r.Disputed, func(d testcase.Dispute) bool {
+			return d.Node == n.Address && d.UnawareOf == ""
+		})
 		if undecided != listed {
 			t.fail(Results, "case %d ends: %s undecided %v, disputed %v", r.Case, n.Address, undecided, listed)
 		}

@@ -269,8 +269,12 @@ func TestObserverSeesInputsAndResults(t *testing.T) {
 		},
 		Result: func(r testcase.Result) { results = append(results, r.Case) },
 	})
-	typed(m, n3Dies(t, m), "1")
-	if inputs != 3+12*4+1 || !cmp.Equal(failed, []gossip.Address{"n3:1"}) || !cmp.Equal(results, []testcase.Case{1}) {
+	now := n3Dies(t, m)
+	typed(m, now, "1")
+	for _, node := range []gossip.Address{"n1:1", "n2:1"} {
+		m.Step(now.Add(time.Second), machine.Called{Request: machine.Heartbeat{Node: node}})
+	}
+	if inputs != 3+12*4+1+2 || !cmp.Equal(failed, []gossip.Address{"n3:1"}) || !cmp.Equal(results, []testcase.Case{1}) {
 		t.Errorf("%d inputs, failed %v, results %v", inputs, failed, results)
 	}
 }

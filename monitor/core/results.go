@@ -2,6 +2,7 @@ package core
 
 import (
 	"cmp"
+	"math"
 	"strings"
 	"time"
 
@@ -83,7 +84,22 @@ func (c *Core) writeAll(now time.Time) {
 // tell prints a result, and why it is not written yet.
 func (c *Core) tell(r testcase.Result, failures []string) {
 	c.printf("%s", r.Terminal())
+	verdict := "failed"
+	if r.Case == testcase.Revival {
+		verdict = "alive"
+		c.printf("%s is back: %s\n", few(r.Victims), r.RestsOn)
+	}
+	for _, v := range r.Verdicts {
+		if v.At <= 0 {
+			c.printf("%s was declared %s %.1f s before the entry; the run time counts from the entry\n",
+				v.Node, verdict, math.Abs(v.At))
+		}
+	}
 	for _, d := range r.Disputed {
+		if d.UnawareOf != "" {
+			c.printf("disputed: %s does not know that %s is back\n", d.Node, d.UnawareOf)
+			continue
+		}
 		by := cmp.Or(few(d.Missing), "nobody")
 		c.printf("disputed: %s is silent but not declared failed: not suspected by %s\n", d.Node, by)
 	}

@@ -2,9 +2,13 @@ package core
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
+
+	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/internal/gossip"
 )
 
 const statusEvents = 10
@@ -14,8 +18,12 @@ const statusEvents = 10
 func (c *Core) status(now time.Time) {
 	s := c.Snapshot(now)
 	count := map[string]int{}
+	var lonely []gossip.Address
 	for _, n := range s.Nodes {
 		count[verdict(n)]++
+		if !n.Silent && c.hearsNobody(n.Address) {
+			lonely = append(lonely, n.Address)
+		}
 	}
 	c.printf("%d nodes: %d alive, %d failed", len(s.Nodes), count["alive"], count["failed"])
 	if n := count["missing"]; n > 0 {
@@ -24,6 +32,9 @@ func (c *Core) status(now time.Time) {
 	c.printf("\n")
 	if s.Deaf != "" {
 		c.printf("%s\n", s.Deaf)
+	}
+	if len(lonely) > 0 {
+		c.printf("no gossip: %d of the nodes that report hear no other node: %s\n", len(lonely), few(lonely))
 	}
 	if s.Unwritten != "" {
 		c.printf("%s\n", s.Unwritten)
@@ -37,6 +48,18 @@ func (c *Core) status(now time.Time) {
 		return
 	}
 	c.printf("%s: running for %.1f s; %s\n", s.Case.Case.Title(), s.Now.Sub(s.Case.Began).Seconds(), s.Case.Waiting)
+}
+
+// hearsNobody reports whether a node's last state map has no news of a peer from the last 2 T_fail. Its times are
+// all by the node's own clock. Detectors that give their own verdicts may rest for longer.
+func (c *Core) hearsNobody(a gossip.Address) bool {
+	cluster, states := c.Cluster(), c.state.States(a)
+	spec, _ := protocol.ByName(cluster.Protocol)
+	own, ok := states.Get(a)
+	return ok && !spec.Decides() && c.state.Hearing().Hears > 1 &&
+		!slices.ContainsFunc(states, func(e gossip.EndpointState) bool {
+			return e.Address != a && own.Updated.Sub(e.Updated) < 2*cluster.Timing.Fail
+		})
 }
 
 func (c *Core) table(nodes []NodeStatus) string {

@@ -28,6 +28,8 @@ type Result struct {
 	Victims  []gossip.Address `json:"victims"`
 	Verdicts []Verdict        `json:"verdicts"` // one for each victim
 	Disputed []Dispute        `json:"disputed"`
+	// RestsOn says in case 3 how the monitor knows that the nodes have learnt of the return.
+	RestsOn string `json:"rests_on,omitempty"`
 
 	FirstSuspicion *float64 `json:"first_suspicion_s"` // the earliest that stood until its victim's verdict
 	Verdict        *float64 `json:"verdict_s"`         // the latest verdict about a victim
@@ -62,11 +64,14 @@ type Verdict struct {
 	At             float64        `json:"verdict_s"`
 }
 
-// Dispute describes a node that was silent but not declared failed when the case ended.
+// Dispute describes a node that was silent but not declared failed when the case ended, or that did not know
+// of a return.
 type Dispute struct {
 	Node    gossip.Address   `json:"node"`
 	Verdict string           `json:"verdict"` // always "alive"
 	Missing []gossip.Address `json:"missing"` // eligible observers that say it is alive
+	// UnawareOf is the revived node that Node does not know of. It is empty if Node is silent.
+	UnawareOf gossip.Address `json:"unaware_of,omitempty"`
 }
 
 func (r *Run) result(now time.Time, s *consensus.State, f findings) Result {
@@ -110,6 +115,7 @@ func (r *Run) result(now time.Time, s *consensus.State, f findings) Result {
 		d := Dispute{Node: n.Address, Verdict: "alive", Missing: append([]gossip.Address{}, reason.Missing...)}
 		res.Disputed = append(res.Disputed, d)
 	}
+	res.Disputed, res.RestsOn = append(res.Disputed, f.unaware...), evidences[f.restsOn]
 	if at, ok := s.Unanimous(); ok {
 		// Views may have been identical before the last verdict. Then the verdict's time
 		// counts.

@@ -6,13 +6,16 @@
 // docs/DECISIONS.md.
 //
 // A case ends when there are enough victims (or a revived node), and no node is disputed:
-// silent but not declared failed. Disputed nodes delay the end by at most the detection
-// bound. After that the case ends, and its result lists them.
+// silent but not declared failed, or unaware of the return. Disputed nodes delay the end by at
+// most the bound. After that the case ends, and its result lists them. The monitor must also have
+// heard all other nodes since the entry, because the user may just have ended one of them.
 package testcase
 
 import (
+	"slices"
 	"time"
 
+	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/consensus"
 	"gossiprpc/internal/gossip"
 )
@@ -23,7 +26,7 @@ type Case int
 const (
 	Single       Case = 1 // at least one victim
 	Simultaneous Case = 2 // at least two victims
-	Revival      Case = 3 // at least one failed node is alive again, in a new incarnation
+	Revival      Case = 3 // at least one failed node is alive again in a new incarnation, and the nodes know it
 )
 
 // Title returns the original's name for the case.
@@ -86,6 +89,11 @@ type Run struct {
 	began  time.Time
 	before consensus.Totals
 
+	spec   protocol.Spec // zero while the protocol is unknown, which has the bounds of random
+	relays bool          // the protocol is known to relay generations
+	learnt map[news]evidence
+
+	checked  time.Time
 	seen     uint64 // revision of the State at the last check
 	enough   bool   // there are enough victims, or a revived node
 	since    time.Time
@@ -95,7 +103,12 @@ type Run struct {
 // Begin starts a test case. All cases of a monitor share memory. A case that is dropped
 // before its end does not change memory.
 func Begin(now time.Time, c Case, s *consensus.State, memory *Memory, setup Setup) *Run {
-	return &Run{kind: c, setup: setup, memory: memory, began: now, before: s.Totals(), seen: s.Revision() - 1}
+	r := &Run{
+		kind: c, setup: setup, memory: memory, began: now, before: s.Totals(), seen: s.Revision(),
+		learnt: map[news]evidence{},
+	}
+	r.Identify(setup.Protocol, setup.Bound)
+	return r
 }
 
 // Case returns which test case this is.
@@ -106,8 +119,10 @@ func (r *Run) Began() time.Time { return r.began }
 
 // Identify sets the cluster's protocol and its detection bound, if they become known only
 // after the case began.
-func (r *Run) Identify(protocol string, bound func(nodes, deaths int) time.Duration) {
-	r.setup.Protocol, r.setup.Bound = protocol, bound
+func (r *Run) Identify(name string, bound func(nodes, deaths int) time.Duration) {
+	r.setup.Protocol, r.setup.Bound = name, bound
+	spec, known := protocol.ByName(name)
+	r.spec, r.relays = spec, known && !spec.Decides()
 	r.seen-- // the bound is another one: look again
 }
 
@@ -115,13 +130,21 @@ func (r *Run) Identify(protocol string, bound func(nodes, deaths int) time.Durat
 // is no such time. The deadlines of [consensus.State.NextDeadline] apply as well.
 func (r *Run) Next() (time.Time, bool) { return r.deadline, r.enough }
 
+// Heartbeats and state maps can end a case without a new revision. Among more than atOnce nodes they come so often
+// that Check pauses between two looks at them.
+const (
+	atOnce = 256
+	pause  = 20 * time.Millisecond
+)
+
 // Check reports whether the case is over, and returns its result if so. Call it after every
 // Step of s, and at Next. Do not use the Run after its end.
 func (r *Run) Check(now time.Time, s *consensus.State) (Result, bool) {
-	if s.Revision() == r.seen && (!r.enough || now.Before(r.deadline)) {
+	pauses := s.Len() > atOnce && now.Sub(r.checked) < pause && now.Before(r.deadline)
+	if s.Revision() == r.seen && (!r.enough || pauses) {
 		return Result{}, false
 	}
-	r.seen = s.Revision()
+	r.seen, r.checked = s.Revision(), now
 	f := r.assess(s)
 	enough := len(f.counted) >= r.kind.needs()
 	if !r.enough {
@@ -129,22 +152,42 @@ func (r *Run) Check(now time.Time, s *consensus.State) (Result, bool) {
 	}
 	r.enough = enough
 	r.deadline = r.since.Add(f.bound)
-	if !enough || len(f.disputed) > 0 && now.Before(r.deadline) {
+	if !enough || f.open() && now.Before(r.deadline) {
 		return Result{}, false
 	}
 	for _, n := range f.counted {
 		r.memory.add(r.kind, n)
 	}
+	if r.kind != Revival {
+		f.counted = r.latest(f.counted)
+	}
 	return r.result(now, s, f), true
+}
+
+// latest returns the victims that the case is about. It leaves out spare ones whose verdict came before the entry,
+// and before the later ones died.
+func (r *Run) latest(victims []consensus.Node) []consensus.Node {
+	newestFirst := func(a, b consensus.Node) int { return b.SilentSince.Compare(a.SilentSince) }
+	needed := slices.SortedFunc(slices.Values(victims), newestFirst)[r.kind.needs()-1]
+	dead := needed.SilentSince.Add(-r.setup.Fail / 2) // well after its last heartbeat
+	return slices.DeleteFunc(victims, func(n consensus.Node) bool {
+		return !n.FailedAt.After(r.began) && n.FailedAt.Before(dead)
+	})
 }
 
 // findings is the state of the cluster, as far as a case needs it.
 type findings struct {
 	counted  []consensus.Node // victims, or revived nodes in case 3
 	disputed []consensus.Node // silent nodes that are not declared failed
+	unheard  []gossip.Address // other nodes without a heartbeat since the entry
+	unaware  []Dispute        // nodes that do not know of a return
+	restsOn  evidence
 	dead     int
 	bound    time.Duration
 }
+
+// open reports whether a node delays the end.
+func (f findings) open() bool { return len(f.disputed)+len(f.unheard)+len(f.unaware) > 0 }
 
 func (r *Run) assess(s *consensus.State) findings {
 	var f findings
@@ -154,6 +197,8 @@ func (r *Run) assess(s *consensus.State) findings {
 		n := s.At(i)
 		if r.counts(n, returned) {
 			f.counted = append(f.counted, n)
+		} else if r.awaits(n) {
+			f.unheard = append(f.unheard, n.Address)
 		}
 		if disputed(n) {
 			f.disputed = append(f.disputed, n)
@@ -163,7 +208,21 @@ func (r *Run) assess(s *consensus.State) findings {
 		}
 	}
 	f.bound = r.setup.Bound(s.Len(), f.dead)
+	if r.kind == Revival {
+		f.bound = max(f.bound, r.returnBound(s.Len(), f.dead))
+		for _, n := range f.counted {
+			r.follow(s, n, &f)
+		}
+	}
 	return f
+}
+
+// awaits reports whether the user may just have ended n or, in case 3, started it again.
+func (r *Run) awaits(n consensus.Node) bool {
+	if r.kind == Revival {
+		return !n.Silent && !n.FailedAt.IsZero() && n.HeartbeatAt.Before(n.Since)
+	}
+	return n.Fresh && !n.HeartbeatAt.After(r.began)
 }
 
 // counts reports whether n is a victim or, in case 3, was revived since the given time.

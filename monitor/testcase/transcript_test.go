@@ -60,7 +60,9 @@ func (p *player) command(t *testing.T, d *datadriven.TestData) {
 		d.ScanArgs(t, "case", &number)
 		d.ScanArgs(t, "at", &at)
 		p.advance(p.start.Add(time.Duration(at) * time.Second))
-		p.run = testcase.Begin(p.now, testcase.Case(number), p.state, p.memory, setup())
+		s := setup()
+		d.MaybeScanArgs(t, "protocol", &s.Protocol)
+		p.run = testcase.Begin(p.now, testcase.Case(number), p.state, p.memory, s)
 		p.check()
 	case "cancel":
 		p.run = nil
@@ -139,6 +141,9 @@ func (p *player) check() {
 		orNone(r.Verdict),
 		orNone(r.Unanimous),
 	)
+	if r.RestsOn != "" {
+		fmt.Fprintf(&p.out, "  %s\n", r.RestsOn)
+	}
 	for _, d := range r.Disputed {
 		fmt.Fprintf(&p.out, "  disputed: %s %s, missing %v\n", d.Node, d.Verdict, d.Missing)
 	}

@@ -2,11 +2,13 @@ package testcase_test
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
 	"pgregory.net/rapid"
 
+	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/consensus"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
@@ -22,6 +24,7 @@ type plain struct {
 	ended  map[gossip.Address]bool // victims of earlier cases that have not been heard since
 	back   map[gossip.Address]bool // nodes revived in earlier cases and not declared failed since
 	enough time.Time
+	told   map[string]bool // observers that have reported a life of a revived node alive
 
 	disputed []gossip.Address
 	due      time.Time // when the case ends although nodes are disputed; zero: none are
@@ -56,6 +59,21 @@ func (p *plain) over(now time.Time, s *consensus.State) (victims []consensus.Nod
 	if p.kind == testcase.Simultaneous {
 		need = 2
 	}
+	waits, bound := false, setup().Bound(s.Len(), dead)
+	for _, n := range s.Nodes() {
+		if p.kind == testcase.Revival {
+			waits = waits || !n.Silent && !n.FailedAt.IsZero() && n.Since.After(n.HeartbeatAt)
+		} else {
+			waits = waits || now.Sub(n.HeartbeatAt) < s.Fail() && !n.HeartbeatAt.After(p.began)
+		}
+	}
+	if p.kind == testcase.Revival {
+		random, _ := protocol.ByName("random")
+		bound = protocol.DefaultParameters(random).ReturnBound(s.Len(), dead)
+		for _, n := range victims {
+			p.disputed = append(p.disputed, p.unaware(s, n)...)
+		}
+	}
 	if len(victims) < need {
 		p.enough = time.Time{}
 		return nil, false
@@ -63,10 +81,38 @@ func (p *plain) over(now time.Time, s *consensus.State) (victims []consensus.Nod
 	if p.enough.IsZero() {
 		p.enough = now
 	}
-	if len(p.disputed) > 0 {
-		p.due = p.enough.Add(setup().Bound(s.Len(), dead))
+	if waits || len(p.disputed) > 0 {
+		p.due = p.enough.Add(bound)
 	}
 	return victims, !now.Before(p.due)
+}
+
+// unaware returns all other nodes that the monitor hears, unless one of them has reported n alive. The drawn nodes
+// send no state maps, so they keep their generations.
+func (p *plain) unaware(s *consensus.State, n consensus.Node) (all []gossip.Address) {
+	reason, _ := s.Reason(n.Address)
+	known := false
+	for _, o := range s.Nodes() {
+		if key := fmt.Sprint(o.Address, n.Address, n.Incarnation); !o.Silent && o.Address != n.Address {
+			p.told[key] = p.told[key] || slices.Contains(reason.Missing, o.Address)
+			known, all = known || p.told[key], append(all, o.Address)
+		}
+	}
+	if known {
+		return nil
+	}
+	return all
+}
+
+// spare reports whether n was declared failed before the case, and enough other victims have died after that.
+func (p *plain) spare(n consensus.Node, victims []consensus.Node) bool {
+	later := 0
+	for _, o := range victims {
+		if o.SilentSince.Sub(n.FailedAt) > setup().Fail/2 {
+			later++
+		}
+	}
+	return p.kind != testcase.Revival && !n.FailedAt.After(p.began) && later >= int(p.kind)
 }
 
 // compare compares a result with the victims and disputed nodes of the plain rule.
@@ -78,6 +124,9 @@ func (p *plain) compare(t *rapid.T, now time.Time, victims []consensus.Node, got
 		return &seconds
 	}
 	for _, n := range victims {
+		if p.spare(n, victims) {
+			continue
+		}
 		addresses = append(addresses, n.Address)
 		at := after(n.ClearedAt)
 		if p.kind != testcase.Revival {
@@ -170,7 +219,7 @@ func TestCasesEndWhenPlainDefinitionSays(t *testing.T) {
 			if run == nil && rapid.Bool().Draw(t, "begin") {
 				twin.hear(s.Step(now, consensus.Tick{}))
 				twin.kind, twin.began = testcase.Case(rapid.IntRange(1, 3).Draw(t, "case")), now
-				twin.enough, twin.due = time.Time{}, time.Time{}
+				twin.enough, twin.due, twin.told = time.Time{}, time.Time{}, map[string]bool{}
 				run = testcase.Begin(now, twin.kind, s, memory, setup())
 			}
 			twin.hear(s.Step(now, draw(t, all)))

@@ -33,6 +33,16 @@ func (r *Run) Waiting(s *consensus.State, ahead time.Duration) string {
 		for _, n := range f.disputed {
 			about.add(func() string { return suspicion(s, n, ahead) })
 		}
+		if len(f.unheard) > 0 {
+			parts = append(parts, "no heartbeat since the entry from "+gossip.Few(f.unheard, maxObserversNamed))
+		}
+		var unaware []gossip.Address
+		for _, d := range f.unaware {
+			unaware = append(unaware, d.Node)
+		}
+		if slices.Sort(unaware); len(unaware) > 0 {
+			parts = append(parts, "the news has not reached "+gossip.Few(slices.Compact(unaware), maxObserversNamed))
+		}
 	}
 	parts = append(parts, about.first...)
 	if about.more > 0 {
