@@ -95,7 +95,7 @@ var rooms = []room{
 		"*", false,
 	},
 	{"monitor/consensus", "internal/consensus internal/machine", "", true},
-	{"monitor/testcase", "internal/consensus internal/gossip", "", true},
+	{"monitor/testcase", "gossipnode/protocol internal/consensus internal/gossip", "", true},
 	{
 		"monitor/core",
 		"internal/consensus monitor/testcase gossipnode/detector gossipnode/protocol internal/gossip internal/machine " +
@@ -138,6 +138,7 @@ var rooms = []room{
 	{
 		"harness/scenario",
 		"gossipnode/detector gossipnode/protocol harness harness/choice harness/history harness/sim harness/tasks/terminal " +
+			"gossipnode/door/textbook gossipnode/swim " +
 			"harness/exam harness/watch/replay internal/gossip internal/machine internal/plaintext monitor/testcase",
 		"github.com/rogpeppe/go-internal", false,
 	},

@@ -11,6 +11,7 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/internal/gossip"
+	"gossiprpc/monitor/testcase"
 )
 
 func (r *run) kill(args []string) error {
@@ -263,6 +264,9 @@ func (r *run) menu(args []string) error {
 	}
 	if err := r.cluster.Menu(r.ctx, strings.Join(words, " ")); err != nil {
 		return fmt.Errorf("menu %s: %w", line, err)
+	}
+	if kind := slices.Index([]string{"1", "2", "3"}, line) + 1; kind > 0 {
+		return r.enter(testcase.Case(kind))
 	}
 	return nil
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"gossiprpc/harness"
+	"gossiprpc/monitor/testcase"
 )
 
 var awaitWords = []string{"joined", "settled", "results", "dead", "alive", "menu"}
@@ -21,6 +22,9 @@ func (r *run) joinLimit() time.Duration { return 10*r.spec.Timing.Fail + 60*time
 
 func (r *run) await(args []string) error {
 	what, rest := args[0], args[1:]
+	if what == "results" && r.mark.alive && r.entry.kind == testcase.Revival {
+		r.mark.bound = r.returnBound()
+	}
 	limit := time.Duration(0)
 	if i := slices.Index(rest, "within"); i >= 0 {
 		if len(rest) != i+2 {
@@ -42,7 +46,7 @@ func (r *run) await(args []string) error {
 	case "settled":
 		return r.thenBeginRates(r.awaitSettled(cmp.Or(limit, r.settleLimit())))
 	case "results":
-		return r.awaitResults(cmp.Or(limit, 2*r.bound()+30*time.Second-r.sinceAct()))
+		return r.awaitResults(limit)
 	case "dead", "alive":
 		return r.awaitVerdict(cmp.Or(limit, r.bound()-r.sinceAct()), what == "alive", rest)
 	case "menu":

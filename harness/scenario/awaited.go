@@ -53,7 +53,8 @@ func (r *run) judgeAwaited(err error) []Awaited {
 func (r *run) tighten(limit time.Duration) {
 	for i := len(r.awaited) - 1; i >= 0; i-- {
 		if a := &r.awaited[i]; a.IsCase {
-			a.Within = min(a.Within, limit)
+			r.waited = min(r.waited, limit)
+			a.Within = r.waited
 			return
 		}
 	}

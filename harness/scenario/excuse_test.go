@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"gossiprpc/harness"
+	"gossiprpc/monitor/testcase"
 )
 
 // TestExcuses checks which false failure verdicts are excused. T_fail is 10 s, and the
@@ -69,5 +70,22 @@ func TestExcuses(t *testing.T) {
 				t.Errorf("%s, want %s with %q: %s", out.Verdict, c.verdict, c.reason, text)
 			}
 		})
+	}
+}
+
+// A standstill that is too short to excuse a verdict can still spoil the figures.
+func TestWrongFiguresAfterAStandstillAreUnknown(t *testing.T) {
+	for still, want := range map[time.Duration]harness.Verdict{0: harness.Fail, 2 * time.Second: harness.Unknown} {
+		for figure, change := range map[string]func(*testcase.Result){
+			"time":     func(r *testcase.Result) { r.Seconds -= 2 },
+			"messages": func(r *testcase.Result) { r.Messages = 10 },
+		} {
+			b := goodBackend()
+			b.stillAt, b.stillFor, b.change = 6*time.Second, still, change
+			out := runScript(t, b, begin+"kill node8\nmenu 1\nawait results\nexpect figures\n")
+			if out.Verdict != want || !strings.Contains(out.Reasons[0], figure) {
+				t.Errorf("wrong %s after a standstill of %v: %s %q, want %s", figure, still, out.Verdict, out.Reasons, want)
+			}
+		}
 	}
 }

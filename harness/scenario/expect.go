@@ -9,7 +9,7 @@ import (
 
 var expectWords = []string{
 	"case", "nodes", "victims", "within", "false-failures", "false-suspicions", "disputed",
-	"results", "dead", "alive", "observers-wrong",
+	"results", "dead", "alive", "observers-wrong", "gossip", "figures",
 }
 
 // expect compares one fact with the last result, or with the monitor's current verdicts.
@@ -29,6 +29,14 @@ func (r *run) expect(args []string) error {
 	}
 	c := r.cases[len(r.cases)-1]
 	switch what {
+	case "gossip", "figures":
+		if r.entry.digests == nil {
+			return fmt.Errorf("expect %s: want a script that has begun a test case, as by menu 1", what)
+		}
+		if what == "gossip" {
+			return r.expectGossip(c)
+		}
+		return r.expectFigures(c)
 	case "case":
 		return expectCount("case", rest, c.Case)
 	case "nodes":

@@ -161,7 +161,7 @@ func (c *fakeCluster) conclude() {
 	}
 	r := testcase.Result{
 		Case: c.kase, Title: c.kase.Title(), Seconds: c.now.Sub(c.caseBegan).Seconds(),
-		Nodes: len(c.names), Messages: 100,
+		Nodes: len(c.names), Messages: int64(len(c.names)) * int64(c.now.Sub(c.caseBegan)/c.spec.Timing.Gossip),
 	}
 	dead := c.dead()
 	for n := range c.died {
@@ -291,6 +291,16 @@ func (c *fakeCluster) Joined(context.Context) (map[string][]string, error) {
 		return map[string][]string{"node1": {"node2"}}, nil
 	}
 	return nil, nil
+}
+
+// Digests lets each node have the present heartbeats of all.
+func (c *fakeCluster) Digests(context.Context) (all digests, own []string, _ error) {
+	all, digest := digests{}, make(gossip.Digest, len(c.names))
+	for i, n := range c.names {
+		digest[i] = gossip.DigestEntry{Address: c.Address(n), Heartbeat: int32(c.now.Sub(c.began).Seconds())}
+		all[c.Address(n)] = digest
+	}
+	return all, nil, nil
 }
 
 func (c *fakeCluster) Unsettled(context.Context) (harness.Unrest, error) {

@@ -2,9 +2,13 @@ package scenario
 
 import (
 	"context"
+	"fmt"
+	"math"
 	"slices"
+	"strings"
 	"time"
 
+	"gossiprpc/gossipnode/door/textbook"
 	"gossiprpc/harness"
 	"gossiprpc/internal/gossip"
 )
@@ -80,6 +84,27 @@ func (j *jury) Signs(ctx context.Context) ([]gossip.Address, error) {
 	live, _, err := j.AliveDead(ctx)
 	doubted := func(a gossip.Address) bool { return j.any(j.run.nameOf(a), harness.Opinion.Gone) }
 	return slices.DeleteFunc(live, doubted), err
+}
+
+// accusers says which jurors have given up these running nodes.
+func (j *jury) accusers(nodes []string) string {
+	var parts []string
+	for _, node := range nodes {
+		by := without(j.jurors, func(juror string) bool {
+			return !j.views[slices.Index(j.jurors, juror)][j.Address(node)].Gone()
+		})
+		parts = append(parts, node+" is declared dead by "+strings.Join(few(by), " "))
+	}
+	text, spec := strings.Join(few(parts), ", "), j.run.spec
+	if spec.Protocol.Family() != textbook.Classic.Name {
+		return text
+	}
+	// docs/ADD-A-PROTOCOL.md has this rule of thumb.
+	if need := time.Duration(3.5 * math.Log2(float64(spec.Nodes)) * float64(spec.Timing.Gossip)); need > spec.Timing.Fail {
+		text += fmt.Sprintf("; classic needs a T_fail of about %s at %d nodes, and has %s",
+			seconds(need), spec.Nodes, seconds(spec.Timing.Fail))
+	}
+	return text
 }
 
 // SuspectMatrix has empty rows for the nodes that are not jurors.

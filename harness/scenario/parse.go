@@ -227,6 +227,9 @@ func checkWord(name string, args []string) error {
 		}
 		return fmt.Errorf("unknown word %q, want one of %s", name, knownWords())
 	}
+	if name == "expect" && len(args) > 0 && (args[0] == "gossip" || args[0] == "figures") {
+		w.least, w.most = 1, 1
+	}
 	if len(args) < w.least {
 		return fmt.Errorf("%q lacks an argument, want: %s %s", strings.Join(append([]string{name}, args...), " "), name,
 			w.usage)

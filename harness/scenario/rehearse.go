@@ -38,7 +38,7 @@ func Rehearse(ctx context.Context, o Options, file string, text []byte) (_ Rehea
 	}
 	u := &understudy{Backend: o.Backend}
 	o.Backend, o.Progress = u, Silent{}
-	u.run = &run{ctx: ctx, options: o, folder: f, cases: []CaseResult{{}}}
+	u.run = &run{ctx: ctx, options: o, folder: f, script: text, cases: []CaseResult{{}}}
 	err = errors.Join(u.play(file, text), u.run.close(), f.close())
 	if u.Cluster = u.run.spec; err == nil && u.run.cluster == nil {
 		err = fmt.Errorf("%s: the script starts no cluster on %s, want a line such as: cluster 8 rr", file, u.Name())

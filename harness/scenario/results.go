@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"gossiprpc/harness"
 	"gossiprpc/monitor/testcase"
 )
 
@@ -32,17 +34,27 @@ type CaseResult struct {
 	FalseFailures   int           `json:"false_failures"`
 	FalseSuspicions int           `json:"false_suspicions"`
 	Unanimous       *float64      `json:"unanimous_s"` // from the menu entry
+	// RestsOn says in case 3 how the monitor knows that the nodes have learnt of the return.
+	RestsOn string `json:"rests_on,omitempty"`
 }
 
 // block matches a test case in results.txt, in the original's format: two blank lines,
 // and a colon that cases 2 and 3 lack.
 var block = regexp.MustCompile(`\n\n------------- Consensus Achieved --------------
 (Test Case for [^\n]+)
-Run time for detection: ([0-9.e+-]+)
-Total Messages exchanged for consensus(?:: )?(\d+)
-False Failure Detection Count: (\d+)
-Total number of nodes in cluster: (\d+)
+Run time for detection: ((?:0|[1-9]\d*)\.(?:0|\d*[1-9])|[1-9](?:\.\d*[1-9])?e-\d\d)
+Total Messages exchanged for consensus(?:: )*(0|[1-9]\d*)
+False Failure Detection Count: (0|[1-9]\d*)
+Total number of nodes in cluster: (0|[1-9]\d*)
 `)
+
+// originals has the original's title of each case, and the text before its number of messages. They are not taken
+// from the monitor's code, which they check.
+var originals = []struct{ title, label string }{
+	1: {"Test Case for Single Node failure", "consensus: "},
+	2: {"Test Case for Simultaneous Failure", "consensus"},
+	3: {"Test Case for Dead Node becomes Alive", "consensus"},
+}
 
 // readResults returns the test cases in results.txt and results.jsonl, which must agree.
 func (r *run) readResults() ([]CaseResult, error) {
@@ -51,9 +63,9 @@ func (r *run) readResults() ([]CaseResult, error) {
 		return nil, err
 	}
 	blocks := block.FindAllSubmatch(text, -1)
-	if rest := block.ReplaceAll(text, nil); len(bytes.TrimSpace(rest)) > 0 {
+	if rest := block.ReplaceAll(text, nil); len(rest) > 0 {
 		// The monitor may still be appending a result, so the caller tries again.
-		return nil, fmt.Errorf("results.txt contains text that is not a result: %q", lastLine(string(rest)))
+		return nil, fmt.Errorf("results.txt contains text that is not a result: %.300q", rest)
 	}
 	lines := bytes.SplitAfter(records, []byte("\n"))
 	lines = lines[:len(lines)-1] // the last element does not end with a newline
@@ -81,41 +93,60 @@ func (r *run) readCase(fields [][]byte, line []byte) (CaseResult, error) {
 		return CaseResult{}, fmt.Errorf("results.txt: %w", err)
 	}
 	c := CaseResult{
-		Printed: printed, Messages: messages, FalseFailures: falseFailures, Nodes: nodes,
+		Printed: printed, Messages: messages, FalseFailures: falseFailures, Nodes: nodes, RestsOn: record.RestsOn,
 		Victims: r.named(record.Victims), Unanimous: record.Unanimous, FalseSuspicions: int(record.FalseSuspicions),
 	}
-	for _, k := range []testcase.Case{testcase.Single, testcase.Simultaneous, testcase.Revival} {
-		if string(fields[1]) == k.Title() {
-			c.Case = int(k)
+	for k, o := range originals {
+		if string(fields[1]) != o.title {
+			continue
+		}
+		c.Case = k
+		if want := o.label + string(fields[3]); !bytes.Contains(fields[0], []byte(want)) {
+			return CaseResult{}, unmetf("results.txt lacks %q, which the original writes in case %d", want, k)
 		}
 	}
 	for _, d := range record.Disputed {
 		c.Disputed = append(c.Disputed, r.nameOf(d.Node))
 	}
 	if c.Case != int(record.Case) || messages != int(record.Messages) || falseFailures != int(record.FalseFailures) ||
-		nodes != record.Nodes {
-		return CaseResult{}, fmt.Errorf("results.txt and results.jsonl differ: %q, %s", strings.TrimSpace(string(fields[0])),
-			line)
+		nodes != record.Nodes || printed != record.Seconds {
+		return CaseResult{}, unmetf("results.txt and results.jsonl differ: %q, %s", strings.TrimSpace(string(fields[0])),
+			bytes.TrimSpace(line))
 	}
 	return c, nil
 }
 
-// awaitResults waits for the next result that the script has not awaited yet.
+// awaitResults waits for the next result that the script has not awaited yet. Without a limit it waits well
+// beyond the bound, so that a late result can be seen.
 func (r *run) awaitResults(limit time.Duration) error {
 	next := len(r.cases)
 	var got CaseResult
 	awaited := Awaited{Nodes: r.mark.names, Alive: r.mark.alive, IsCase: true}
-	err := r.awaitFor(awaited, "the monitor's result", limit, func() (bool, string, error) {
+	patience := cmp.Or(limit, 2*r.bound()+30*time.Second-r.sinceAct())
+	what := "the monitor's result"
+	if r.mark.alive && r.entry.kind == testcase.Revival {
+		what = "the nodes to learn of the return"
+	}
+	err := r.awaitFor(awaited, what, patience, func() (bool, string, error) {
+		asked := r.cluster.Now()
 		cases, err := r.readResults()
+		if harness.Blames(err) {
+			return false, "", err
+		}
 		if err != nil {
 			return false, err.Error(), r.ctx.Err()
 		}
 		if len(cases) <= next {
+			r.entry.lasted = asked.Sub(r.entry.at)
 			return false, "", nil
 		}
 		got = cases[next]
 		return true, "", nil
 	})
+	row := &r.awaited[len(r.awaited)-1]
+	if r.waited = row.Within; limit == 0 && row.Took <= r.bound() {
+		row.Within = r.bound()
+	}
 	if err != nil {
 		if text, menuErr := r.cluster.MenuOutput(r.ctx); menuErr == nil {
 			err = fmt.Errorf("%w (the menu's last line: %q)", err, lastLine(text))
@@ -130,13 +161,16 @@ func (r *run) awaitResults(limit time.Duration) error {
 		}
 	}
 	if !slices.ContainsFunc(got.Victims, func(n string) bool { return slices.Contains(got.Acted, n) }) {
-		r.awaited[len(r.awaited)-1].Nodes = nil // the last act was about other nodes
+		row.Nodes = nil // the last act was about other nodes
 	}
 	r.cases = append(r.cases, got)
 	r.folder.event(r.elapsed(), "result", got)
 	r.remark(resultWord+"case %d, victims %s, %s after the action, %.1f s in results.txt, %d messages, "+
 		"%d false failures",
 		got.Case, orNone(got.Victims), seconds(got.Measured), got.Printed, got.Messages, got.FalseFailures)
+	if got.RestsOn != "" && len(got.Disputed) == 0 {
+		r.say("%s is back: %s", listed(got.Victims), got.RestsOn)
+	}
 	// The menu entry may come before the act (in case 3).
 	passed := max(got.Measured, r.cluster.Now().Sub(r.typed))
 	if got.Printed > (passed + r.step()).Seconds() {

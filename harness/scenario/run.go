@@ -49,12 +49,14 @@ type run struct {
 	cuts      map[harness.Link]bool // links that the word cut has cut
 	mark      act                   // last change to nodes; times are measured from it
 	typed     time.Time             // time of the last menu entry
-	again     map[string]bool       // messages that the current repeat has already shown; nil outside repeat
+	entry     entry
+	again     map[string]bool // messages that the current repeat has already shown; nil outside repeat
 	// settled is true if the script has awaited it and no node has joined or come back since.
 	settled bool
 
 	cases        []CaseResult
 	awaited      []Awaited
+	waited       time.Duration // the limit of the last wait for a test case
 	expectations int
 	wrongs       []string // each makes the run fail
 	doubts       []string // each keeps the run from passing
@@ -127,8 +129,10 @@ func (r *run) startCluster(args []string) error {
 	addresses := map[string]gossip.Address{}
 	for _, name := range c.Nodes() {
 		addresses[name] = c.Address(name)
-		// No other node knows this node yet, so none can wrongly suspect it.
 		r.nodes[name] = &nodeTruth{up: true}
+		if spec.Alone { // a peer may have timed the node before its start, and needs its first message
+			r.nodes[name].grace = c.Now().Add(2 * spec.Timing.Heartbeat)
+		}
 		r.byAddress[c.Address(name)] = name
 	}
 	r.folder.event(0, "cluster", map[string]any{

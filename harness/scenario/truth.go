@@ -57,7 +57,9 @@ func (r *run) differs(names []string, alive bool) (string, error) {
 	if len(unknown) > 0 {
 		parts = append(parts, r.judge()+" does not know "+strings.Join(unknown, " "))
 	}
-	if len(silent) > 0 {
+	if j, ok := r.court.(*jury); ok && len(silent) > 0 {
+		parts = append(parts, j.accusers(silent))
+	} else if len(silent) > 0 {
 		parts = append(parts, fmt.Sprintf("%s has no sign of %s's life", r.judge(), strings.Join(silent, "'s, ")))
 	}
 	return strings.Join(parts, "; "), nil

@@ -85,8 +85,10 @@ func words() map[string]word {
 		},
 		"expect": {
 			"case N | nodes N | victims NAME... | within D | false-failures N | false-suspicions N | " +
-				"disputed N (of the last result); results N | dead NAME... | alive NAME... | observers-wrong P%",
-			"fail unless this is true; observers-wrong 5% means at most 5 %, and 70%..80% is a range",
+				"disputed N | gossip | figures (of the last result); results N | dead NAME... | alive NAME... | " +
+				"observers-wrong P%",
+			"fail unless this is true; observers-wrong 5% means at most 5 %, and 70%..80% is a range; gossip means that " +
+				"new heartbeats spread during the case, and figures that its time and messages fit the harness's clock",
 			2, -1, onCluster((*run).expect),
 		},
 	})
@@ -131,7 +133,7 @@ a machine.
 
 Durations D are terms joined by '+': 20s (divided by SPEED), fail, 2*gossip,
 heartbeat, and bound (the time within which the monitor must react to the last
-act). Counts N may be ranges such as 0..3.
+act, or case 3 must end). Counts N may be ranges such as 0..3.
 
 A line may begin with conditions: a backend, as in [sim] or [!ssh]; [partition]
 [cut] [loss] [unplug] are true where these words work, and [monitor] if the

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"gossiprpc/harness"
+	"gossiprpc/internal/gossip"
 )
 
 // Views implements [harness.Deciding].
@@ -22,6 +23,17 @@ func (c *worldCluster) view(name string) harness.View {
 		}
 	}
 	return view
+}
+
+// Digests returns the digest of each running node. It asks the nodes, and not the monitor.
+func (c *worldCluster) Digests(context.Context) (_ map[gossip.Address]gossip.Digest, own []string, _ error) {
+	digests := map[gossip.Address]gossip.Digest{}
+	for _, name := range c.Nodes() {
+		if node := c.world.Node(name); node != nil {
+			digests[c.Address(name)] = node.Digest()
+		}
+	}
+	return digests, nil, nil
 }
 
 // strangers lists for each running node the others that it does not consider alive.

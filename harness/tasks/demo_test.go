@@ -33,7 +33,8 @@ func simulatedDemo(t *testing.T, settings ...string) (printed string, outcome sc
 // TestDemosFirstMinute checks in virtual time when the demo's first node dies, when the demo ends, and what it says.
 func TestDemosFirstMinute(t *testing.T) {
 	timed := regexp.MustCompile(`(?m)^ *([\d.]+) s +(.*)`)
-	plain := regexp.MustCompile(`^(starting|kill|restart|the monitor declares) |heard of each other|suspect|s to pass`)
+	plain := regexp.MustCompile(`^(starting|kill|restart|the monitor declares) |heard of each other|suspect|` +
+		`learn of the return|is back: |heartbeats to spread`)
 	for seed := range 10 {
 		printed, outcome := simulatedDemo(t, fmt.Sprint("SEED=", seed+1))
 		for _, line := range timed.FindAllStringSubmatch(printed, -1) {

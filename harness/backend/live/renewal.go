@@ -1,48 +1,35 @@
 package live
 
 import (
-	"cmp"
-	"encoding/json"
-	"fmt"
 	"slices"
 
 	"gossiprpc/internal/gossip"
+	"gossiprpc/internal/wire/statesfile"
 )
 
 // renewal tracks which nodes have heard of each other since links were last cut.
 type renewal struct {
-	before map[gossip.Address]heartbeat // each node's heartbeat right after the cut; nil: not read yet
-	since  map[gossip.Address]heartbeat // each node's first later heartbeat
-}
-
-type heartbeat struct {
-	Generation int64 `json:"generation"`
-	Value      int64 `json:"heartBeatValue"`
-}
-
-func (h heartbeat) before(other heartbeat) bool {
-	return cmp.Or(cmp.Compare(h.Generation, other.Generation), cmp.Compare(h.Value, other.Value)) < 0
+	before map[gossip.Address]gossip.DigestEntry // each node's heartbeat right after the cut; nil: not read yet
+	since  map[gossip.Address]gossip.DigestEntry // each node's first later heartbeat
 }
 
 // HearAgain makes Joined wait until all running nodes have heard of each other again. It is called
 // when links are cut, because newer heartbeats cannot pass the cut.
-func (s *Servers) HearAgain() { s.renewal = &renewal{since: map[gossip.Address]heartbeat{}} }
+func (s *Servers) HearAgain() { s.renewal = &renewal{since: map[gossip.Address]gossip.DigestEntry{}} }
 
 // look adds to missing the pairs of nodes that have not heard of each other since the cut. states
 // is the monitor's states.json.
 func (r *renewal) look(states []byte, running []Node, missing map[string][]string) error {
-	var reported map[gossip.Address]map[gossip.Address]struct {
-		HeartBeat heartbeat `json:"heartBeat"`
-	}
-	if err := json.Unmarshal(states, &reported); err != nil {
-		return fmt.Errorf("states.json: %w", err)
+	reported, err := statesfile.Digests(states)
+	if err != nil {
+		return err
 	}
 	first := r.before == nil
 	if first {
-		r.before = map[gossip.Address]heartbeat{}
+		r.before = map[gossip.Address]gossip.DigestEntry{}
 	}
 	for _, n := range running {
-		own := reported[n.Address][n.Address].HeartBeat
+		own, _ := reported[n.Address].Get(n.Address)
 		if first {
 			r.before[n.Address] = own
 		}
@@ -56,7 +43,8 @@ func (r *renewal) look(states []byte, running []Node, missing map[string][]strin
 		}
 		for _, other := range running {
 			news, ok := r.since[other.Address]
-			heard := ok && !reported[n.Address][other.Address].HeartBeat.before(news)
+			has, _ := reported[n.Address].Get(other.Address)
+			heard := ok && !news.NewerThan(has.Generation, has.Heartbeat)
 			if !heard && other.Joins == 0 && !slices.Contains(missing[n.Name], other.Name) {
 				missing[n.Name] = append(missing[n.Name], other.Name)
 			}

@@ -77,6 +77,21 @@ func (s *Servers) Joined(ctx context.Context) (map[string][]string, error) {
 	return missing, err
 }
 
+// Digests returns the versions in each node's last state map, and lists the running nodes that the user wrote.
+func (s *Servers) Digests(ctx context.Context) (_ map[gossip.Address]gossip.Digest, own []string, _ error) {
+	_, text, err := s.collect(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	for _, n := range s.Processes.Running() {
+		if n.Joins > 0 {
+			own = append(own, n.Name)
+		}
+	}
+	digests, err := statesfile.Digests(text)
+	return digests, own, err
+}
+
 // collect makes the monitor write states.json, and reads the file.
 func (s *Servers) collect(ctx context.Context) (collected Collected, text []byte, err error) {
 	if err := s.Processes.RemoveStates(ctx); err != nil {

@@ -7,6 +7,8 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	"gossiprpc/internal/gossip"
@@ -53,6 +55,22 @@ func Generations(states []byte) (map[gossip.Address]map[gossip.Address]int64, er
 		out[node] = make(map[gossip.Address]int64, len(endpoints))
 		for a, e := range endpoints {
 			out[node][a] = e.HeartBeat.Generation
+		}
+	}
+	return out, nil
+}
+
+// Digests reads states.json, and returns the versions in each node's last report.
+func Digests(states []byte) (map[gossip.Address]gossip.Digest, error) {
+	var all map[gossip.Address]map[gossip.Address]endpoint
+	if err := json.Unmarshal(states, &all); err != nil {
+		return nil, fmt.Errorf("states.json: %w", err)
+	}
+	out := make(map[gossip.Address]gossip.Digest, len(all))
+	for node, endpoints := range all {
+		for _, a := range slices.Sorted(maps.Keys(endpoints)) {
+			h := endpoints[a].HeartBeat
+			out[node] = append(out[node], gossip.DigestEntry{Address: a, Generation: h.Generation, Heartbeat: h.Value})
 		}
 	}
 	return out, nil

@@ -1,0 +1,39 @@
+package cases_test
+
+import (
+	"sync"
+	"testing"
+	"time"
+
+	"gossiprpc/gossipnode/door"
+	"gossiprpc/gossipnode/door/textbook"
+	"gossiprpc/gossipnode/protocol"
+)
+
+// addImpatient adds all-to-all with a T_fail that is shorter than the start of a cluster.
+var addImpatient = sync.OnceValue(func() error {
+	kind := textbook.AllToAll
+	kind.Name, kind.New = "impatient", func(n door.Node) door.Detector {
+		n.Fail = 1500 * time.Millisecond
+		return textbook.AllToAll.New(n)
+	}
+	return protocol.Add(kind)
+})
+
+// With a short T_fail, a node declares its seed dead before the seed has started.
+func TestVerdictBeforeTheFirstStartIsRight(t *testing.T) {
+	if err := addImpatient(); err != nil {
+		t.Fatal(err)
+	}
+	o := options(t, "impatient", 4, 1)
+	for o.Alone = true; o.Seed <= 40; o.Seed++ {
+		wantPasses(t, o, "single")
+	}
+}
+
+func TestFailureNamesTheAccuser(t *testing.T) {
+	o := options(t, "classic", 8, 1)
+	o.Alone = true
+	out := playText(t, o, "calm", "cluster 8 classic\nawait joined\nrepeat 100 sleep 1s ; expect alive others\n")
+	wantFailure(t, out, `node\d is declared dead by node\d.*; classic needs a T_fail of about 31.5 s at 8 nodes, and has 10`)
+}
