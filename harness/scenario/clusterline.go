@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"time"
 
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
@@ -161,4 +162,23 @@ func (r *run) protocolName() string {
 		return r.chosen.Label()
 	}
 	return r.spec.Protocol.Name
+}
+
+// unusual returns the value of [Outcome.Unusual]. It has the intervals before the speed divides them.
+func (r *run) unusual() string {
+	var all []string
+	add := func(name string, value, usual any) {
+		if value != usual {
+			all = append(all, fmt.Sprint(name, " ", value))
+		}
+	}
+	t, usual := r.spec.Timing.Scaled(1/r.options.Speed), r.spec.Protocol.DefaultTiming()
+	add("heartbeat", t.Heartbeat.Round(time.Microsecond), usual.Heartbeat)
+	add("gossip", t.Gossip.Round(time.Microsecond), usual.Gossip)
+	add("fail", t.Fail.Round(time.Microsecond), usual.Fail)
+	add("loss", r.options.Loss, 0.0)
+	if r.options.Power {
+		all = append(all, "death power")
+	}
+	return strings.Join(all, ", ")
 }

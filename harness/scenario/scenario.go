@@ -25,6 +25,7 @@ import (
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/choice"
 	"gossiprpc/harness/exam"
 	"gossiprpc/harness/history"
 	"gossiprpc/internal/plaintext"
@@ -41,6 +42,8 @@ type Options struct {
 	Protocol string  // $PROTOCOL: a name of package choice
 	Nodes    int     // $NODES; $LAST is the last node's name, $LAST2 the one before it, $LAST3 the next
 	Speed    float64 // divides all intervals; 1 is the original's pace
+	// Chosen is the detector that Protocol names, if the caller has it. The cluster line then need not look for it.
+	Chosen *choice.Detector
 	// Timing replaces the intervals of the protocol, before Speed divides them. Intervals that are 0 replace none.
 	Timing protocol.Timing
 	// Freshness decides whether a relayed heartbeat counts from its arrival or from its emission.
@@ -115,6 +118,8 @@ type Outcome struct {
 	Awaited []Awaited `json:"awaited,omitempty"`
 	// Rules has the rules beside the protocol's own, in the form of a detector's name: "+emission+phi:2".
 	Rules string `json:"rules,omitempty"`
+	// Unusual has the intervals and faults that differ from the defaults, such as "fail 30s, loss 0.1".
+	Unusual string `json:"unusual,omitempty"`
 	// Judge says whose verdicts count: "monitor" or "nodes".
 	Judge string `json:"judge,omitempty"`
 	// Caveat names a fault that the backend has played in a weaker form, if there is one.
@@ -172,7 +177,7 @@ func Run(ctx context.Context, o Options, file string, text []byte) (Outcome, err
 	}
 	if r.cluster != nil {
 		out.Protocol, out.Nodes, out.Seed = r.protocolName(), r.spec.Nodes, r.spec.Seed
-		out.Freshness, out.Speed = r.spec.Freshness.String(), r.options.Speed
+		out.Freshness, out.Speed, out.Unusual = r.spec.Freshness.String(), r.options.Speed, r.unusual()
 	}
 	out.Verdict, out.Reasons = judge(scriptErr, r.wrongs, r.doubts, r.expectations)
 	out.Awaited, out.Judge, out.Rules = r.judgeAwaited(scriptErr), r.judgeName(), r.rules()
