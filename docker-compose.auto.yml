@@ -10,9 +10,6 @@
 # shell, root, a capability, or a place to write but its working directory.
 x-gossip: &gossip
   image: gossip
-  build:
-    context: .
-    args: [BUILD_BASE, RUN_BASE, GOPROXY]
   stdin_open: true
   tty: true
   networks: [gossip-network]
@@ -37,6 +34,10 @@ services:
   monitor-node:
     <<: *gossip
     container_name: monitor-node
+    # Only the first service builds the image: builds of one tag collide if they run at once.
+    build:
+      context: .
+      args: [BUILD_BASE, RUN_BASE, GOPROXY]
     command: monitor --config ../config_files/monitor.json
     mem_limit: 512m
     environment: {<<: *environment, GOMEMLIMIT: 400MiB}

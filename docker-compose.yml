@@ -6,11 +6,6 @@
 # For a cluster that starts by itself see docker-compose.auto.yml.
 x-gossip: &gossip
   image: gossip
-  build:
-    context: .
-    # Taken from the environment if they are set there. `go tool mage image` builds the same
-    # image without them.
-    args: [BUILD_BASE, RUN_BASE, GOPROXY]
   command: bash
   stdin_open: true
   tty: true
@@ -22,7 +17,13 @@ services:
   monitor-node:
     <<: *gossip
     container_name: monitor-node
-    # For `monitor --web :5000`.
+    # Only the first service builds the image: builds of one tag collide if they run at once.
+    build:
+      context: .
+      # Taken from the environment if they are set there. `go tool mage image` builds the same
+      # image without them.
+      args: [BUILD_BASE, RUN_BASE, GOPROXY]
+    # For `monitor --web :5000`. On macOS, AirPlay has port 5000: set WEB_PORT.
     ports: ["${WEB_PORT:-5000}:5000"]
   provider-node:
     <<: *gossip
