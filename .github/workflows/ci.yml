@@ -16,3 +16,18 @@ jobs:
           go-version-file: go.mod
       # Root installs packages and mounts disks. The weekly run is test:all.
       - run: sudo --preserve-env env "PATH=$PATH" .ci/run ${{ github.event_name == 'schedule' && 'all' || '' }}
+  laptop:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-latest, windows-latest]
+    runs-on: ${{ matrix.os }}
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-go@v5
+        with:
+          go-version-file: go.mod
+      - run: go tool mage demo
+      - run: go tool mage test
+        env:
+          CI: "" # as on a laptop, a test may skip what the system lacks

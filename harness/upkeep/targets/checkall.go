@@ -48,8 +48,9 @@ func testAll(ctx context.Context, out io.Writer, environ []string) error {
 			return ciContainers(ctx, s.out, c.values, c.options, true)
 		})
 	}))
-	// This stage runs alone, because it keeps all processors busy and has tests in real time.
+	// These stages run alone, because they keep all processors busy and have tests in real time.
 	s.run("the quick tests with Go alone", func() error { return asNewcomer(ctx, out, c.values.Image) })
+	s.run("the quick tests as on a laptop", func() error { return asLaptop(ctx, out) })
 	return c.conclude(ctx, &s)
 }
 

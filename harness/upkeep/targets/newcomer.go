@@ -36,3 +36,18 @@ func asNewcomer(ctx context.Context, out io.Writer, image string) error {
 		"-v", source+":/source:ro", "-v", root+":/go:ro", "-v", modules+":/modules:ro",
 		cmp.Or(image, "gossip"), "sh", "-c", script)
 }
+
+// asLaptop runs README's test command in a clone as Git for Windows makes it, and with the single loopback address of
+// macOS. Only the relays keep their addresses, because they run on Linux alone. The clone has what is committed.
+func asLaptop(ctx context.Context, out io.Writer) error {
+	if _, err := tools.Output(ctx, "unshare", "--net", "ip", "link"); err != nil && !inCI() {
+		fmt.Fprintf(out, "not checked, want root on Linux: %v\n", err)
+		return nil
+	}
+	const script = `clone=$(mktemp -d); trap 'rm -rf "$clone"' EXIT
+git clone --quiet --config core.autocrlf=true . "$clone"; cd "$clone"
+ip link set lo up; ip address del 127.0.0.1/8 dev lo
+for a in 127.0.0.1/32 127.1.0.1/16 127.2.0.1/16; do ip address add $a dev lo; done
+go tool mage test`
+	return command(ctx, out, []string{"CI=", "GOPROXY=off"}, "unshare", "--net", "sh", "-ec", script)
+}
