@@ -114,7 +114,7 @@ type Backend interface {
 // Limited is a Backend whose clusters do not support all words of the script language, or have no monitor.
 type Limited interface {
 	Backend
-	// Cannot lists the unsupported words among partition, cut, loss and unplug, and monitor if there is none.
+	// Cannot lists the unsupported words, such as partition, loss or pause, and monitor if there is none.
 	Cannot() []string
 }
 

@@ -82,7 +82,8 @@ var ErrCommand = errors.New("the command cannot start a node")
 
 func (c *climb) prepare() (err error) {
 	if runtime.GOOS == "windows" {
-		return fmt.Errorf("%w: Windows runs nodes that you wrote only in containers", ErrCommand)
+		return fmt.Errorf("%w: check needs a Unix shell. On Windows, run gossiprpc for Linux in WSL (wsl --install)",
+			ErrCommand)
 	}
 	if c.nodes, err = own.New(c.options.Command, own.All); err != nil {
 		return fmt.Errorf("%w: %w", ErrCommand, err)

@@ -33,7 +33,8 @@ func appendTo(path string, data []byte) (err error) {
 	marked := replace(mark, fmt.Appendf(nil, "%d %d .\n", end, end+int64(len(data)))) == nil
 	if err = writeSynced(f, data); err != nil {
 		err = fmt.Errorf("append: %w", err)
-		if cut := f.Truncate(end); cut != nil {
+		// Windows denies f.Truncate for a file that is open for appending.
+		if cut := os.Truncate(path, end); cut != nil {
 			return errors.Join(err, fmt.Errorf("cut off what was written: %w", cut)) // the mark stays for the next call
 		}
 	}
@@ -66,7 +67,7 @@ func cutTorn(f *os.File, mark string) error {
 	var from, to int64
 	// A mark without its final dot is incomplete: no data was written after it.
 	if _, err := fmt.Sscanf(string(text), "%d %d .\n", &from, &to); err == nil && from < end && end < to {
-		if err := f.Truncate(from); err != nil {
+		if err := os.Truncate(f.Name(), from); err != nil {
 			return err
 		}
 	}

@@ -48,6 +48,9 @@ func only(all []*process, keep func(*process) bool) []*process {
 	return slices.DeleteFunc(slices.Clone(all), func(p *process) bool { return !keep(p) })
 }
 
+// portTaken matches the texts of Unix and of Windows.
+var portTaken = regexp.MustCompile("in use|Only one usage of each socket address")
+
 // Retry calls start up to three times, as long as another program has taken a chosen port first.
 func Retry(start func() (*Cluster, error)) (harness.Cluster, error) {
 	for try := 1; ; try++ {
@@ -55,7 +58,7 @@ func Retry(start func() (*Cluster, error)) (harness.Cluster, error) {
 		if err == nil {
 			return c, nil
 		}
-		if try == 3 || !strings.Contains(err.Error(), "in use") { // the error is a line of a log
+		if try == 3 || !portTaken.MatchString(err.Error()) { // the error is a line of a log
 			return nil, err
 		}
 	}

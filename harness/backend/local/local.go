@@ -58,6 +58,8 @@ func (b *Backend) Name() string { return "local" }
 // Cannot implements [harness.Limited].
 func (b *Backend) Cannot() []string {
 	switch {
+	case runtime.GOOS == "windows": // it has no signals
+		return []string{"partition", "cut", "loss", "pause", "resume", "interrupt"}
 	case !b.relayed():
 		return []string{"partition", "cut", "loss"}
 	case !relay.CanUnplug():

@@ -31,7 +31,11 @@ func (b Memberlist) Cannot() []string {
 	if b.Name() == "docker" && harness.Can(b.On, "unplug") {
 		return []string{harness.Monitor}
 	}
-	return []string{harness.Monitor, "unplug", harness.LossOfOne} // the members' own transport makes the other faults
+	cannot := []string{harness.Monitor, "unplug", harness.LossOfOne} // the members' own transport makes the other faults
+	if !harness.Can(b.on(), "pause") {
+		return append(cannot, "pause", "resume", "interrupt")
+	}
+	return cannot
 }
 
 // MemberlistModule returns the folder of the module that uses memberlist. It lies in the checkout around the working
