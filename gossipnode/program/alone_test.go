@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -75,14 +76,18 @@ func TestSwimLeaves(t *testing.T) {
 		return begin(t, append(more, "--port", port, "--bind", "127.0.0.1", "--advertise", "127.0.0.1",
 			"--protocol", "swim", "--profile", "lan", "--seeds", "127.0.0.1:"+first)...)
 	}
-	stays := start(first, "--on-verdict", `echo "$VERDICT $VERDICT_NODE" >>verdicts`)
+	command, lineEnd := `echo "$VERDICT $VERDICT_NODE" >>verdicts`, "\n"
+	if runtime.GOOS == "windows" {
+		command, lineEnd = `(echo %VERDICT% %VERDICT_NODE%)>>verdicts`, "\r\n"
+	}
+	stays := start(first, "--on-verdict", command)
 	leaves := start(second)
 	eventually(t, "the nodes meet", func() bool { return strings.Contains(stays.out.String(), "knows 1 other") })
 	leaves.types("leave")
 	if code := leaves.exit(t); code != 0 {
 		t.Errorf("exit code %d: %s", code, leaves.errors)
 	}
-	want := "left 127.0.0.1:" + second + "\n"
+	want := "left 127.0.0.1:" + second + lineEnd
 	eventually(t, "the command runs", func() bool {
 		text, err := os.ReadFile("verdicts")
 		return err == nil && string(text) == want

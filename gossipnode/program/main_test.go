@@ -235,7 +235,7 @@ func TestBadInput(t *testing.T) {
 		{"bad name", []string{"--advertise", "a b"}, 2, []string{`"a b"`}},
 		{"bad monitor", []string{"--monitor", "nowhere"}, 2, []string{"--monitor", "nowhere", "name:port"}},
 		{"fail below gossip", []string{"--fail", "2s"}, 2, []string{"fail", "2s", "3s"}},
-		{"taken port", alone(taken.Addr().(*net.TCPAddr).Port), 1, []string{"in use"}},
+		{"taken port", alone(taken.Addr().(*net.TCPAddr).Port), 1, []string{"bind: "}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			var errors bytes.Buffer

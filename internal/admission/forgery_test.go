@@ -13,6 +13,7 @@ import (
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/host"
 	"gossiprpc/internal/machine"
+	"gossiprpc/internal/needs"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
 )
@@ -128,6 +129,7 @@ func claims(node gossip.Address) map[string]machine.Request {
 // TestNobodySpeaksForAnother makes each call from the node's own address and from a stranger's.
 // Only the node may speak in its name. It may report on a third node.
 func TestNobodySpeaksForAnother(t *testing.T) {
+	needs.Loopbacks(t)
 	gate, err := New(Settings{Verify: true}, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
@@ -164,6 +166,7 @@ func TestNobodySpeaksForAnother(t *testing.T) {
 }
 
 func TestWithoutSettingsAllMaySpeak(t *testing.T) {
+	needs.Loopbacks(t)
 	gate, err := New(Settings{}, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
@@ -217,6 +220,7 @@ func TestMisdirectedMessagesAreChecked(t *testing.T) {
 }
 
 func TestOnlyAllowedNetworksMayConnect(t *testing.T) {
+	needs.Loopbacks(t)
 	gate, err := New(Settings{Allow: "127.0.0.2,10.0.0.0/8"}, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)

@@ -16,6 +16,7 @@ import (
 	"gossiprpc/harness/backend/authority"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
+	"gossiprpc/internal/needs"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
 )
@@ -147,6 +148,7 @@ func TestWhoHasNoGoodCertificateIsRefused(t *testing.T) {
 // Hosts in --tls-plain are called over plain HTTP and may call over it, each from its own address
 // and in its own name. All other callers need TLS.
 func TestOriginalsSpeakPlain(t *testing.T) {
+	needs.Loopbacks(t)
 	l := newLab(t, []string{"node1", "node1"})
 	settings := l.settings("node1", "node1")
 	settings.Plain = "OLD1,old2" // host names ignore letter case

@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/alecthomas/kong"
+
+	"gossiprpc/internal/needs"
 )
 
 type completed struct {
@@ -84,10 +86,9 @@ func TestShellsComplete(t *testing.T) {
 		"fish": `complete -C $argv[1] | string replace -r '\t.*' ''; true`,
 	} {
 		t.Run(shell, func(t *testing.T) {
+			needs.Unix(t, shell) // its bash.exe only starts WSL
 			path, err := exec.LookPath(shell)
-			if err != nil {
-				t.Skip(err)
-			}
+			needs.Present(t, shell, err)
 			script, err := Completion(parser.Model.Node, []string{shell})
 			if err != nil {
 				t.Fatal(err)

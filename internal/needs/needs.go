@@ -10,6 +10,8 @@ package needs
 
 import (
 	"os"
+	"os/exec"
+	"runtime"
 	"testing"
 )
 
@@ -70,5 +72,20 @@ func Present(tb testing.TB, what string, err error) {
 	tb.Helper()
 	if err != nil {
 		tb.Skipf("needs %s: %v", what, err)
+	}
+}
+
+// Program skips the test unless a command succeeds. To find the program is not enough: Windows and macOS have a
+// python3 that only says how to install it.
+func Program(tb testing.TB, name string, args ...string) {
+	tb.Helper()
+	Present(tb, name, exec.CommandContext(tb.Context(), name, args...).Run())
+}
+
+// Unix skips the test on Windows, which lacks what is named: for example signals, or the modes of files.
+func Unix(tb testing.TB, what string) {
+	tb.Helper()
+	if runtime.GOOS == "windows" {
+		tb.Skipf("needs %s, which Windows lacks", what)
 	}
 }

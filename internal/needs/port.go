@@ -35,3 +35,11 @@ func Address(tb testing.TB) string {
 	tb.Helper()
 	return "127.0.0.1:" + strconv.Itoa(Port(tb))
 }
+
+// Loopbacks skips the test if 127.0.0.1 is the only loopback address, as on macOS.
+func Loopbacks(tb testing.TB) {
+	tb.Helper()
+	l, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 2)})
+	Present(tb, "more than one loopback address", err)
+	_ = l.Close()
+}

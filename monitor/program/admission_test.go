@@ -38,6 +38,7 @@ func get(t *testing.T, from, url string) (string, error) {
 // TestOnlyAllowedNetworksReachMonitorAndPage checks that --allow applies to the monitor and
 // to its web page. The page must still be able to read its own monitor.
 func TestOnlyAllowedNetworksReachMonitorAndPage(t *testing.T) {
+	needs.Loopbacks(t)
 	web := needs.Address(t)
 	p := startMonitor(t, "--allow", "127.0.0.2", "--web", web, "--protocol", "rr")
 	p.stderr.await(t, "web page on http://"+web+"\n")

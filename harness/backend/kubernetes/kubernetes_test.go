@@ -37,6 +37,7 @@ func start(t *testing.T, b *Backend, s harness.ClusterSpec) Pods {
 }
 
 func TestActs(t *testing.T) {
+	needs.Program(t, "bash", "-c", "[[ $BASHPID ]] && dd iflag=skip_bytes") // a pod's bash and dd, not those of macOS
 	folder := useStandIn(t)
 	s := spec(t, 4)
 	c := start(t, &Backend{PerPod: 2}, s)

@@ -18,6 +18,7 @@ import (
 
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
+	"gossiprpc/internal/needs"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
 )
@@ -63,9 +64,8 @@ read -r <> <(:) # waits for ever
 // useStandIn makes kubectl a stand-in for this test. It returns the folder with its state.
 func useStandIn(t *testing.T) string {
 	t.Helper()
-	if _, err := exec.LookPath("bash"); err != nil {
-		t.Skip(err)
-	}
+	needs.Unix(t, "a shell with job control")
+	needs.Program(t, "bash", "-c", "")
 	own, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)

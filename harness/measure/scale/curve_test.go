@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -22,6 +23,9 @@ func TestSizes(t *testing.T) {
 		t.Errorf("%v, want %v", got, want)
 	}
 	for _, wrong := range []string{"8,", "8,7", "8,many", "8,5000"} {
+		if wrong == "8,5000" && runtime.GOOS != "linux" {
+			continue // other systems refuse the 8 first
+		}
 		err := Task(t.Context(), &bytes.Buffer{}, []string{"RUNS=" + t.TempDir()}, "brr", wrong)
 		if use := new(settings.WrongUse); !errors.As(err, use) || !strings.Contains(err.Error(), "NODES=") {
 			t.Errorf("%q: %v, want it to say which number is wrong", wrong, err)

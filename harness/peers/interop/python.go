@@ -32,6 +32,9 @@ type Python struct{ interpreter, folder string }
 // NewPython copies the Python programs into a new folder in dir.
 func NewPython(dir string) (Python, error) {
 	interpreter, err := exec.LookPath("python3")
+	if err == nil { // Windows and macOS have one that only says how to install it
+		err = exec.Command(interpreter, "-V").Run() //nolint:noctx // it ends at once
+	}
 	if err != nil {
 		return Python{}, fmt.Errorf("%w: %w", ErrNoPython, err)
 	}

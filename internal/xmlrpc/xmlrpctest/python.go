@@ -14,6 +14,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"gossiprpc/internal/needs"
 )
 
 //go:embed referee.py
@@ -26,18 +28,15 @@ var serverScript string
 // if the test is killed.
 func python(tb testing.TB, script string, args ...string) (io.WriteCloser, *bufio.Reader) {
 	tb.Helper()
-	path, err := exec.LookPath("python3")
-	if err != nil {
-		tb.Skip("needs python3: ", err)
-	}
-	return start(tb, path, append([]string{"-u", "-c", script}, args...)...)
+	needs.Program(tb, "python3", "-V")
+	return start(tb, "python3", append([]string{"-u", "-c", script}, args...)...)
 }
 
 // start starts a program that ends when its standard input is closed.
 func start(tb testing.TB, path string, args ...string) (io.WriteCloser, *bufio.Reader) {
 	tb.Helper()
 	cmd := exec.CommandContext(context.WithoutCancel(tb.Context()), path, args...)
-	cmd.Stderr = os.Stderr
+	cmd.Stderr, cmd.Env = os.Stderr, append(os.Environ(), "PYTHONUTF8=1") // pipes have a code page on Windows
 	in, err := cmd.StdinPipe()
 	if err != nil {
 		tb.Fatal(err)
