@@ -42,7 +42,10 @@ var rooms = []room{
 	{"internal/wire/size", "internal/gossip internal/machine", "", true},
 	{"internal/wire/statesfile", "internal/gossip", "", true},
 	{"internal/names", "", "golang.org/x/sync", false},
-	{"internal/xmlrpc", "internal/conns internal/names internal/plaintext", "golang.org/x/sync golang.org/x/text", false},
+	{
+		"internal/xmlrpc", "internal/conns internal/names internal/needs internal/plaintext",
+		"golang.org/x/sync golang.org/x/text", false,
+	},
 	{"internal/conns", "", "", false},
 	{"internal/packets", "", "github.com/google/nftables golang.org/x/sys", false},
 	{
@@ -336,7 +339,7 @@ var rooms = []room{
 		"github.com/alecthomas/kong golang.org/x/sync/errgroup", false,
 	},
 	{"harness/measure/usage", "harness", "github.com/prometheus/procfs golang.org/x/sys", false},
-	{"harness/tasks/image", "harness/tasks/tools", "", false},
+	{"harness/tasks/image", "harness/tasks/hint harness/tasks/start harness/tasks/tools", "", false},
 	{"harness/upkeep/publish", "harness/tasks/settings harness/tasks/tools", "golang.org/x/mod", false},
 	{"harness/upkeep/release", "harness/tasks/settings harness/tasks/tools harness/upkeep/supply", "", false},
 	{"harness/upkeep/supply", "harness/tasks/tools", "", false},
@@ -407,6 +410,7 @@ func listPackages(t *testing.T) []listed {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), "go", "list",
 		"-json=ImportPath,Dir,Imports,GoFiles,TestImports,XTestImports", module+"/...")
+	cmd.Env = append(cmd.Environ(), "GOOS=linux") // other systems leave files out
 	out, err := cmd.Output()
 	if err != nil {
 		t.Fatalf("go list: %v", err)

@@ -139,7 +139,7 @@ func Run(ctx context.Context, o Options, file string, text []byte) (Outcome, err
 	text = plaintext.Decode(text)
 	engineText, err := translate(file, text)
 	if err == nil {
-		err = o.CheckMonitor(file, text)
+		err = errors.Join(o.CheckMonitor(file, text), o.CheckSignals(file, text))
 	}
 	if err != nil {
 		return Outcome{}, err
