@@ -6,6 +6,7 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/consensus"
 	"gossiprpc/internal/gossip"
+	"gossiprpc/internal/machine"
 	"gossiprpc/monitor/testcase"
 )
 
@@ -20,6 +21,8 @@ type Hooks struct {
 	Sent func(from, to gossip.Address, m gossip.Message, bytes int)
 	// Missed is called when a network's Loss or Reorder loses or delays a message between two processes.
 	Missed func(from, to string)
+	// MissedRequest is called too, unless that message is the answer to the request.
+	MissedRequest func(machine.Request)
 	// Input is called after the monitor has handled an input. events are its conclusions.
 	Input func(at time.Time, in consensus.Input, events []consensus.Event)
 	// Result is called when a test case has ended.
@@ -62,10 +65,13 @@ func (w *World) tellProcess(h *host, c Change) {
 	}
 }
 
-func (w *World) tellMissed(from, to *host) {
+func (w *World) tellMissed(c *call, from, to *host) {
 	for i := range w.hooks {
 		if f := w.hooks[i].Missed; f != nil {
 			f(from.name, to.name)
+		}
+		if f := w.hooks[i].MissedRequest; f != nil && (from == c.from || c.dialing) {
+			f(c.request)
 		}
 	}
 }

@@ -11,7 +11,8 @@ import (
 )
 
 // Network describes how messages travel between two processes. A call takes two messages,
-// one in each direction. If no connection is open, setting one up takes two more.
+// one in each direction. If no connection is open, setting one up takes two more. Those take time, but
+// chance never loses them. So each request has the same chance to arrive, whatever became of earlier calls.
 type Network struct {
 	Delay     Delay
 	Loss      float64       // share of messages that are lost; their calls time out
@@ -121,7 +122,7 @@ func (w *World) request(c *call) {
 		c.from.sent += int64(c.bytes)
 	}
 	w.transmitRequest(c)
-	there, ok := w.travel(c.from, c.to)
+	there, ok := w.travel(c, c.from, c.to)
 	if !ok {
 		w.expires(c)
 		return
@@ -131,7 +132,7 @@ func (w *World) request(c *call) {
 		return
 	}
 	if n := w.networkOf(c.from, c.to); n.Duplicate > 0 && w.random.Float64() < n.Duplicate {
-		if again, ok := w.travel(c.from, c.to); ok {
+		if again, ok := w.travel(c, c.from, c.to); ok {
 			w.queue.push(event{at: again, kind: callComes, call: c})
 		}
 	}
@@ -142,18 +143,19 @@ func (w *World) expires(c *call) {
 	w.queue.push(event{at: max(c.deadline, w.now), kind: callEnds, host: c.from, life: c.life, call: c})
 }
 
-// travel returns the arrival time of a message that is sent now. It returns false if
+// travel returns the arrival time of a call's message that is sent now. It returns false if
 // the message is lost.
-func (w *World) travel(from, to *host) (int64, bool) {
+func (w *World) travel(c *call, from, to *host) (int64, bool) {
 	n := w.networkOf(from, to)
 	if !w.open(from, to) {
 		return 0, false
 	}
-	if n.Loss > 0 && w.random.Float64() < n.Loss {
-		w.tellMissed(from, to)
+	spared := c.dialing && !c.knocks() && c.to.up // a knock and a refused call have no other messages to lose
+	if !spared && n.Loss > 0 && w.random.Float64() < n.Loss {
+		w.tellMissed(c, from, to)
 		return 0, false
 	}
-	if share := w.dropped(from, to); share > 0 && w.random.Float64() < share {
+	if share := w.dropped(from, to); !spared && share > 0 && w.random.Float64() < share {
 		return 0, false
 	}
 	at := w.now + n.Delay.draw(w.random)
@@ -161,7 +163,7 @@ func (w *World) travel(from, to *host) (int64, bool) {
 		at += w.far[link{from.id, to.id}]
 	}
 	if n.Reorder > 0 && w.random.Float64() < n.Reorder {
-		w.tellMissed(from, to)
+		w.tellMissed(c, from, to)
 		at += int64(n.Late)
 	}
 	return at, true
@@ -216,7 +218,7 @@ func (w *World) comes(c *call) {
 // accept answers a connection request. The kernel does so even for a paused process. The
 // call's request follows when the answer has reached the caller.
 func (w *World) accept(c *call) {
-	back, arrives := w.travel(c.to, c.from)
+	back, arrives := w.travel(c, c.to, c.from)
 	if !arrives || back > c.deadline {
 		w.expires(c)
 		return
@@ -263,7 +265,7 @@ func (w *World) unserved(c *call) {
 
 // answer sends the outcome of a call back to the caller. ok is false for a refusal.
 func (w *World) answer(c *call, ok bool) {
-	back, arrives := w.travel(c.to, c.from)
+	back, arrives := w.travel(c, c.to, c.from)
 	if !arrives || back > c.deadline {
 		w.expires(c)
 		return
