@@ -12,12 +12,14 @@ import (
 // outbox sends the node's reports to the monitor without delaying gossip. It keeps the latest
 // report of each kind and makes one call at a time. While the monitor is away, newer reports
 // replace older ones. If the monitor has forgotten the node, the node registers again.
+// Heartbeats go in each interval, whatever becomes of the other reports: see heartbeat.
 type outbox struct {
 	queue   reports // for the next flush
 	sending reports // in the flush under way
 	step    step
 	began   time.Time // when the current call of the flush began
 	beside  int       // heartbeats under way beside the flush
+	beatBy  time.Time // when a waiting heartbeat goes beside the flush; zero: none waits
 	retryAt time.Time // when to retry after a failure; zero: not due
 	waits   machine.Waits
 
@@ -70,9 +72,7 @@ func (p *Machine) report(e protocol.Effect) {
 	q := &p.reports.queue
 	switch e := e.(type) {
 	case protocol.ReportHeartbeat:
-		if !p.beatBeside() {
-			q.heartbeat = true
-		}
+		p.heartbeat()
 	case protocol.ReportStates:
 		q.states = &e
 	case protocol.ReportVector:
@@ -143,24 +143,46 @@ func (p *Machine) together() machine.Report {
 	return r
 }
 
-// maxBeside limits the heartbeats under way beside a flush.
-const maxBeside = 3
-
-// beatBeside sends a heartbeat if the monitor has not answered the current call for half a
-// heartbeat interval. It returns false if it has sent none. A lost call is noticed late, and the
-// node must not fall silent until then.
-func (p *Machine) beatBeside() bool {
+// heartbeat queues a heartbeat, or sends it beside the flush if that waits for a retry or a late answer. A call is late
+// after half a heartbeat interval. Until then the heartbeat waits, because an original monitor has a backlog of 5.
+func (p *Machine) heartbeat() {
 	o := &p.reports
-	if o.step == idle || p.now.Sub(o.began) < p.config.Timing.Heartbeat/2 || o.beside == maxBeside {
-		return false
+	o.queue.heartbeat = true
+	switch {
+	case o.step != idle:
+		o.beatBy = o.began.Add(p.config.Timing.Heartbeat / 2)
+	case !o.retryAt.IsZero():
+		o.beatBy = p.now
 	}
-	o.beside++
-	p.call(toMonitorBeside, p.config.Monitor, machine.Heartbeat{Node: p.config.Self})
-	return true
+	p.beatBeside()
+}
+
+// maxBeside limits the heartbeats under way beside a flush to those that begin within one timeout: 4 with the
+// original's intervals, and never more than 8.
+func maxBeside(t protocol.Timing) int { return int(min(monitorLimit(t)/t.Heartbeat+1, 8)) }
+
+// beatBeside sends the waiting heartbeat if it is due.
+func (p *Machine) beatBeside() {
+	o := &p.reports
+	if !due(o.beatBy, p.now) {
+		return
+	}
+	o.beatBy = time.Time{}
+	switch {
+	case o.step == idle && !o.introduced: // a registration after a heartbeat would look like a restart
+		o.retryAt = p.now
+	case o.beside < maxBeside(p.config.Timing):
+		o.beside++
+		o.queue.heartbeat = false
+		p.call(toMonitorBeside, p.config.Monitor, machine.Heartbeat{Node: p.config.Self})
+	}
 }
 
 func (p *Machine) tell(s step, r machine.Request) {
 	p.reports.step, p.reports.began = s, p.now
+	if s == beating || s == reporting {
+		p.reports.beatBy = time.Time{}
+	}
 	p.call(toMonitor, p.config.Monitor, r)
 }
 
@@ -182,6 +204,8 @@ func (p *Machine) reported(e machine.Ended) {
 		o.putBack()
 		o.step, o.choosy, o.apart = idle, false, false
 		o.registered = false // it may have been restarted: ask before the next report
+		// Another monitor may take the node in by a heartbeat, without a registration.
+		o.noTraffic, o.settings.refused = false, false
 		o.retryAt = p.now.Add(o.waits.Next(p.jitter))
 		p.noticeMonitor(e.Error)
 		return

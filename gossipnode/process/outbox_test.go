@@ -2,6 +2,8 @@ package process_test
 
 import (
 	"fmt"
+	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -97,7 +99,7 @@ func TestWaitsForTheMonitor(t *testing.T) {
 	var wait time.Duration
 	for range 10 {
 		r.refuse(c)
-		c, wait = r.untilCall(7 * time.Second)
+		c, wait = r.untilRetry(7 * time.Second)
 		if _, asks := c.Request.(machine.Mapping); !asks {
 			t.Fatalf("the first call after a failure is %T, want the question who is known", c.Request)
 		}
@@ -118,7 +120,7 @@ func TestWaitsForTheMonitor(t *testing.T) {
 	}
 	c, _ = r.untilCall(3 * time.Second)
 	r.refuse(c)
-	if _, wait = r.untilCall(7 * time.Second); wait > time.Second {
+	if _, wait = r.untilRetry(7 * time.Second); wait > time.Second {
 		t.Errorf("the first wait of the next absence takes %v, want half a heartbeat", wait)
 	}
 	if n := r.said("the monitor does not answer"); n != 2 {
@@ -134,7 +136,7 @@ func TestWaitsForTheMonitorAreShort(t *testing.T) {
 		for range 10 {
 			r.refuse(c)
 			var wait time.Duration
-			if c, wait = r.untilCall(time.Minute); wait > limit+50*time.Millisecond { // the test looks every 50 ms
+			if c, wait = r.untilRetry(time.Minute); wait > limit+50*time.Millisecond { // the test looks every 50 ms
 				t.Errorf("speed %g: waits %v, want %v at most", speed, wait, limit)
 			}
 		}
@@ -189,7 +191,7 @@ func TestARefusedReportIsNotRepeated(t *testing.T) {
 func TestNothingIsLostByAFailure(t *testing.T) {
 	lost := func(r *rig, c machine.Call) string {
 		r.refuse(c)
-		asks, _ := r.untilCall(time.Second)
+		asks, _ := r.untilRetry(time.Second)
 		r.answer(asks, machine.Answer{Addresses: []gossip.Address{self}})
 		for range 3 {
 			again, waited := r.untilCall(0)
@@ -391,5 +393,59 @@ func TestAReportThatIsLost(t *testing.T) {
 	next := await[machine.Report](r).Request.(machine.Report)
 	if next.States == nil || next.Suspects == nil || next.Traffic == nil {
 		t.Errorf("the next report is %+v, want all that was lost", next)
+	}
+}
+
+// Each interval has a heartbeat, whichever calls are refused or lost. The calls fit the backlog of an original.
+func TestAHeartbeatInEachInterval(t *testing.T) {
+	const step = 100 * time.Millisecond
+	for seed := range uint64(20) {
+		r, random := joined(t, nil), rand.New(rand.NewPCG(seed, 0))
+		last, ends := r.now, map[uint64]time.Time{}
+		var lost []machine.Call
+		for end := r.now.Add(time.Minute); r.now.Before(end); {
+			for len(lost) > 0 && !r.now.Before(ends[lost[0].ID]) {
+				r.refuse(lost[0])
+				lost = lost[1:]
+			}
+			r.toMonitor(step, func(c machine.Call) {
+				if _, beats := c.Request.(machine.Heartbeat); beats {
+					last = r.now
+				}
+				switch random.IntN(4) {
+				case 0:
+					r.answer(c, machine.Answer{Addresses: []gossip.Address{self}})
+				case 1:
+					r.refuse(c)
+				default:
+					lost, ends[c.ID] = append(lost, c), r.now.Add(c.Timeout)
+				}
+			})
+			if gap := r.now.Sub(last); gap > 1600*time.Millisecond || len(lost) > 5 {
+				t.Fatalf("seed %d: no heartbeat for %v, and %d calls under way", seed, gap, len(lost))
+			}
+		}
+	}
+}
+
+// A node that starts before its monitor tries to register in each interval, and sends nothing else.
+func TestRegistrationComesBeforeHeartbeats(t *testing.T) {
+	r := newRig(t, nil)
+	r.step(machine.Start{})
+	requests := r.toMonitor(30*time.Second, r.refuse)
+	if len(requests) < 29 || len(slices.Compact(slices.Clone(requests))) != 1 {
+		t.Errorf("%#v, want a registration in each of 30 seconds", requests)
+	}
+}
+
+// untilRetry is like untilCall, but refuses the heartbeats that go meanwhile.
+func (r *rig) untilRetry(d time.Duration) (machine.Call, time.Duration) {
+	r.t.Helper()
+	for since := r.now; ; {
+		c, _ := r.untilCall(d - r.now.Sub(since))
+		if _, beats := c.Request.(machine.Heartbeat); !beats {
+			return c, r.now.Sub(since)
+		}
+		r.refuse(c)
 	}
 }

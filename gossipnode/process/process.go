@@ -176,7 +176,7 @@ func (p *Machine) wall() time.Time { return p.now.Add(p.ahead) }
 // Deadline implements [machine.Machine].
 func (p *Machine) Deadline() (time.Time, bool) {
 	var next time.Time
-	for _, at := range []time.Time{p.provider.retryAt, p.reports.retryAt, p.beatAt} {
+	for _, at := range []time.Time{p.provider.retryAt, p.reports.retryAt, p.reports.beatBy, p.beatAt} {
 		if !at.IsZero() && (next.IsZero() || at.Before(next)) {
 			next = at
 		}
@@ -207,7 +207,9 @@ func (p *Machine) start() {
 // away for long. After joining, the protocol sends the heartbeats.
 func (p *Machine) beat() {
 	p.beatAt = p.now.Add(p.config.Timing.Heartbeat)
-	p.reports.queue.heartbeat = true
+	if p.provider.asked { // otherwise the first registration is under way
+		p.heartbeat()
+	}
 	p.flush()
 }
 
@@ -222,6 +224,7 @@ func (p *Machine) timers() {
 	if p.node != nil && due(p.node.Deadline(), p.now) {
 		p.feed(protocol.Tick{})
 	}
+	p.beatBeside()
 	if due(p.reports.retryAt, p.now) {
 		p.reports.retryAt = time.Time{}
 		p.flush()
@@ -241,7 +244,7 @@ const (
 	toJoin
 	toRejoin
 	toList
-	toMonitorBeside // a heartbeat beside an unanswered call: see beatBeside
+	toMonitorBeside // a heartbeat beside the flush: see heartbeat
 	toKnock
 	kindBits = 3
 )
@@ -263,7 +266,7 @@ func (p *Machine) ended(e machine.Ended) {
 }
 
 // monitorLimit returns the timeout of a call to the monitor, which is also the longest retry delay.
-// A single lost answer must not silence the node for T_fail.
+// A single lost answer must not hold up the node's reports for T_fail.
 func monitorLimit(t protocol.Timing) time.Duration { return max(t.Fail/3, 500*time.Millisecond) }
 
 // call starts a call to the monitor or the provider. An original provider may take seconds to

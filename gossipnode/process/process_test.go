@@ -247,10 +247,10 @@ func TestReportsLatestWins(t *testing.T) {
 	r := joined(t, nil)
 	beat := await[machine.Heartbeat](r)
 	r.pass(10 * time.Second)
-	if beats := strings.Count(r.under(), "Heartbeat"); beats != 3 || strings.Contains(r.under(), "Suspects") {
-		t.Fatalf("calls under way: %s; want three more heartbeats, and no reports", r.under())
+	if beats := strings.Count(r.under(), "Heartbeat"); beats != 4 || strings.Contains(r.under(), "Suspects") {
+		t.Fatalf("calls under way: %s; want four more heartbeats, and no reports", r.under())
 	}
-	for range 3 {
+	for range 4 {
 		r.refuse(take[machine.Heartbeat](r))
 	}
 	r.refuse(beat)
@@ -258,7 +258,7 @@ func TestReportsLatestWins(t *testing.T) {
 		t.Errorf("said %v, want that the monitor is away", r.out)
 	}
 	r.pass(6 * time.Second)
-	for range 3 {
+	for range 4 {
 		r.refuse(take[machine.Heartbeat](r))
 	}
 	r.answer(take[machine.Mapping](r), machine.Answer{Addresses: []gossip.Address{self}})

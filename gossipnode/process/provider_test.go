@@ -231,7 +231,7 @@ func TestTheNodesInstantsBeforeALongWait(t *testing.T) {
 	c := await[machine.Heartbeat](r)
 	for range 10 {
 		r.refuse(c)
-		c, _ = r.untilCall(7 * time.Second)
+		c, _ = r.untilRetry(7 * time.Second)
 	}
 	r.refuse(c) // the delay is about five seconds now
 	if at, _ := r.node.Deadline(); !at.Equal(r.node.Node().Deadline()) || at.After(r.now.Add(time.Second)) {

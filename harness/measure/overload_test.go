@@ -37,9 +37,9 @@ func TestOverloadEnds(t *testing.T) {
 	}
 	w.Run(time.Minute)
 	calls := []float64{
-		callsInARound(busy, 10), callsInARound(overloaded, 5), callsInARound(busy, 5), callsInARound(busy, 5),
+		callsInARound(busy, 10), callsInARound(overloaded, 5), callsInARound(busy, 7), callsInARound(busy, 5),
 	}
-	if calls[0] > 1.1 || calls[1] < 2 || calls[1] > 3 || calls[3] > 1.15 {
+	if calls[0] > 1.1 || calls[1] < 2 || calls[1] > 3 || calls[3] > 1.1 {
 		t.Errorf("calls in a round before, in and after the overload: %.2f; want 1, then 2 to 3, and 1 in the end", calls)
 	}
 }
