@@ -37,10 +37,17 @@ func play(t *testing.T, s *consensus.State, r *transcript.Reader, start time.Tim
 		if err != nil {
 			t.Fatalf("%s: %v", d.Pos, err)
 		}
-		for _, step := range steps {
-			for _, e := range s.Step(start.Add(step.At), step.Input) {
+		feed := func(at time.Time, in consensus.Input) {
+			for _, e := range s.Step(at, in) {
 				fmt.Fprintf(&b, "%s %s\n", e.At.Sub(start), e)
 			}
+		}
+		for i, step := range steps {
+			at, runs := start.Add(step.At), i > 0 || !d.HasArg("after-pause")
+			for due, ok := s.NextDeadline(); runs && ok && due.Before(at); due, ok = s.NextDeadline() {
+				feed(due, consensus.Tick{})
+			}
+			feed(at, step.Input)
 		}
 	case "nodes":
 		for _, n := range s.Nodes() {
