@@ -7,6 +7,7 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
+	"gossiprpc/internal/machine"
 )
 
 // The excuses beside [scenario.WasDown]. Each applies during its fault, and for 2 T_fail
@@ -20,7 +21,9 @@ const (
 		"silent names"
 	WasSlow    scenario.Excuse = "the node itself was slow"
 	PeersLossy scenario.Excuse = "messages between nodes were lost or late"
-	LinksLossy scenario.Excuse = "messages to the monitor were lost or late"
+	LinksLossy scenario.Excuse = "all heartbeats of the node were lost or late for T_fail"
+
+	reportsLost scenario.Excuse = "the node was cut off from the monitor, and reports of its observers were lost or late"
 )
 
 // trouble is a way in which faults affect a node.
@@ -37,8 +40,11 @@ const (
 	cutOff                    // a partition cuts it off from the monitor and some nodes, or a cut from a node
 	unreached                 // a bad link keeps one node from calling another: see pair
 	parted                    // the same, by a partition
-	missed                    // a message between it and a server was lost or late
+	missed                    // a message between it and the monitor was lost or late
 	missedTwo                 // the same has happened before; the time is that of the earlier message
+	missedBeat                // a heartbeat was lost or late, and the monitor has heard none since
+	missedFrom                // the first of an unbroken row of such heartbeats
+	missedAll                 // that row spans T_fail
 
 	// These affect the whole cluster, whose name is "".
 	peersLossy // see severe
@@ -62,15 +68,7 @@ func (l *ledger) note(by trouble, node string, has bool) {
 // had reports whether a node has had a trouble within the time d.
 func (l *ledger) had(by trouble, node string, d time.Duration) bool {
 	at, ever := l.last[troubled{by, node}]
-	return ever && l.world.Elapsed()-l.ago-at < d
-}
-
-// before returns the ledger for a verdict of some time ago. A monitor that was paused gives the verdicts of its pause
-// afterwards, each with the time at which it was due.
-func (l *ledger) before(ago time.Duration) *ledger {
-	then := *l
-	then.ago = ago
-	return &then
+	return ever && l.world.Elapsed()-at < d
 }
 
 // lately reports whether a trouble can still explain a verdict.
@@ -88,12 +86,37 @@ const leastLoss = 0.2
 // severe reports whether a network loses or delays enough messages to explain a verdict.
 func severe(n sim.Network) bool { return n.Loss+n.Reorder >= leastLoss }
 
-// miss notes a lost or late message. One such message between a node and the servers must not silence the node. Two
-// can, at any share of loss, because each costs a timeout and a wait for the retry.
+// isBeat reports whether a request ends a node's silence at the monitor.
+func isBeat(r machine.Request) bool {
+	switch r.(type) {
+	case machine.Heartbeat, machine.Register, machine.Report:
+		return true
+	}
+	return false
+}
+
+// missBeat notes a lost or late heartbeat. An interval in which the node has sent none breaks the row, because the
+// network is not to blame for it. A heartbeat may wait for half an interval, also at both ends of the row.
+func (l *ledger) missBeat(r machine.Request) {
+	if !isBeat(r) {
+		return
+	}
+	node, now, t := r.Sender().Name(), l.world.Elapsed(), l.parameters.Timing
+	if !l.had(missedBeat, node, t.Heartbeat*7/4) {
+		l.last[troubled{missedFrom, node}] = now
+	}
+	l.last[troubled{missedBeat, node}] = now
+	if !l.had(missedFrom, node, t.Fail-3*t.Heartbeat) {
+		l.last[troubled{missedAll, node}] = now
+	}
+}
+
+// miss notes a lost or late message between a node and the monitor. Two can hold up the node's fault vector for
+// T_fail, because each costs a timeout and a wait for the retry.
 func (l *ledger) miss(from, to string) {
-	if from == harness.Monitor || from == harness.Provider {
+	if from == harness.Monitor {
 		from = to
-	} else if to != harness.Monitor && to != harness.Provider {
+	} else if to != harness.Monitor {
 		return
 	}
 	if at, ever := l.last[troubled{missed, from}]; ever {
@@ -154,12 +177,12 @@ func (l *ledger) excuse(node string) scenario.Excuse {
 		return WasSlow
 	case l.lately(peersLossy, ""):
 		return PeersLossy
-	case l.lately(missedTwo, node):
+	case l.lately(missedAll, node):
 		return LinksLossy
 	case !l.lately(offMonitor, node):
 		return ""
 	case losing > 0 && losing == l.count(observes), another(missedTwo, l.excusing()):
-		return LinksLossy
+		return reportsLost
 	case another(offMonitor, l.excusing()):
 		return OnlyGossiped
 	case another(restarted, l.parameters.Timing.Fail):

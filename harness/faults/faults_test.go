@@ -14,6 +14,7 @@ import (
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/consensus"
 	"gossiprpc/internal/gossip"
+	"gossiprpc/internal/machine"
 	"gossiprpc/monitor/testcase"
 )
 
@@ -70,8 +71,11 @@ func TestWhoIsExcused(t *testing.T) {
 		"partition node1,node2,node3,node4; add":          WasCutOff, // the new node is on the monitor's side
 		"slow node1 100ms":                                WasSlow,
 		"slow node2 100ms":                                "",
-		"network servers delay 0.5 2s; sleep 3s":          LinksLossy,
-		"network servers lose 0.15; sleep 10s":            LinksLossy,
+		"network servers delay 0.5 2s; sleep 3s":          "",
+		"network servers delay 1 15s; sleep 10s":          LinksLossy,
+		"network servers lose 0.3; sleep 30s":             "",
+		"network servers lose 1; sleep 6s":                "",
+		"network servers lose 1; sleep 10s":               LinksLossy,
 		"network servers lose 0.5":                        "", // nothing is lost yet
 		"network servers duplicate 0.5":                   "",
 		"clock node1 1m":                                  "",
@@ -232,9 +236,9 @@ func TestLostReports(t *testing.T) {
 		protocol, line, losing string
 		want                   scenario.Excuse
 	}{
-		{"rr", "cut node1 monitor", "node2 node3 node4", LinksLossy},
+		{"rr", "cut node1 monitor", "node2 node3 node4", reportsLost},
 		{"rr", "cut node1 monitor", "node2 node3", ""},
-		{"random", "cut node1 monitor", "node2", LinksLossy},
+		{"random", "cut node1 monitor", "node2", reportsLost},
 		{"random", "network servers lose 0.000001", "node2 node3 node4", ""},
 	} {
 		l := passed(t, c.protocol, c.line)
@@ -248,18 +252,16 @@ func TestLostReports(t *testing.T) {
 	}
 }
 
-// TestOneLostMessage checks that only the second lost message between a node and the servers excuses a verdict.
-func TestOneLostMessage(t *testing.T) {
-	l := passed(t, "random", "network servers lose 0.000001")
-	for _, c := range []struct {
-		from, to string
-		want     scenario.Excuse
-	}{
-		{"node1", "monitor", ""}, {"node1", "node2", ""}, {"node2", "monitor", ""}, {"monitor", "node1", LinksLossy},
-	} {
-		l.miss(c.from, c.to)
-		if why := l.excuse("node1"); why != c.want {
-			t.Errorf("after a loss from %s to %s: node1 is excused by %q, want %q", c.from, c.to, why, c.want)
+// TestUnsentHeartbeats checks that loss is no excuse for a node that has left out heartbeats.
+func TestUnsentHeartbeats(t *testing.T) {
+	for gap, want := range map[time.Duration]scenario.Excuse{time.Second: LinksLossy, 2 * time.Second: ""} {
+		l := passed(t, "random", "cut node1 monitor")
+		for range 10 {
+			l.world.Run(gap)
+			l.missBeat(machine.Heartbeat{Node: l.world.Address("node1")})
+		}
+		if why := l.excuse("node1"); why != want {
+			t.Errorf("a heartbeat every %v: node1 is excused by %q, want %q", gap, why, want)
 		}
 	}
 }

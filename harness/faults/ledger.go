@@ -29,7 +29,6 @@ type ledger struct {
 
 	acted time.Duration // time of the last act
 	calm  bool          // the last acts were deaths in a cluster that had recovered from all faults
-	ago   time.Duration // see before
 }
 
 // split is a partition. Without groups, all processes are on one side.

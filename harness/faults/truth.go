@@ -60,7 +60,9 @@ func newTruth(w *sim.World, patience Patience) *truth {
 		forgotten: map[string]bool{}, died: map[string]time.Duration{}, excused: map[scenario.Excuse]int{},
 		fetched: map[string]bool{},
 	}
-	w.Observe(sim.Hooks{Step: t.step, Process: t.process, Input: t.input, Result: t.result, Missed: t.miss})
+	w.Observe(sim.Hooks{
+		Step: t.step, Process: t.process, Input: t.input, Result: t.result, Missed: t.miss, MissedRequest: t.missBeat,
+	})
 	return t
 }
 
@@ -157,8 +159,11 @@ func (t *truth) allSuspect(s sim.Step) bool {
 }
 
 // input checks the failure verdicts of the monitor.
-func (t *truth) input(now time.Time, in consensus.Input, events []consensus.Event) {
+func (t *truth) input(_ time.Time, in consensus.Input, events []consensus.Event) {
 	t.concluded, t.heard[in.Sender().Name()] = true, true
+	if isBeat(in) {
+		delete(t.last, troubled{missedBeat, in.Sender().Name()})
+	}
 	for _, e := range events {
 		if e.Kind != consensus.Failed {
 			continue
@@ -166,7 +171,7 @@ func (t *truth) input(now time.Time, in consensus.Input, events []consensus.Even
 		if !t.hears() && t.steady() > t.patience.Heartbeats {
 			t.fail(Deaf, "%v", e)
 		}
-		t.accuse(Accurate, e.Node.Name(), t.before(now.Sub(e.At)).excuse(e.Node.Name()), e.String())
+		t.accuse(Accurate, e.Node.Name(), t.excuse(e.Node.Name()), e.String())
 	}
 }
 

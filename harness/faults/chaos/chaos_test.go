@@ -121,9 +121,9 @@ func TestDeafMonitorAgain(t *testing.T) {
 // In these seeds a node loses the monitor while no observer can report it. ARCHITECTURE.md lists these limits.
 func TestKnownLimitsAreExcused(t *testing.T) {
 	for seed, why := range map[uint64]scenario.Excuse{
-		78865: faults.OnlyGossiped, 37666: faults.OnlyGossiped,
+		78865: faults.OnlyGossiped,
 		26282: faults.RingFlooded, 28832: faults.RingFlooded, 85082: faults.RingFlooded,
-		132413940: faults.LinksLossy, 132423707: faults.RingFlooded, 300014147: faults.NewsErased,
+		132423707: faults.RingFlooded, 300014147: faults.NewsErased,
 	} {
 		d := Draw(seed)
 		d.Agree = seed == 85082

@@ -54,7 +54,7 @@ func TestObserversLoseReports(t *testing.T) {
 		return fmt.Sprintf("cut node3 monitor; network servers lose 0.%d; sleep 1m; network servers lose 0; "+
 			"converge monitor 1m 30s", 10+r.IntN(50))
 	})
-	if tally.Excused[faults.LinksLossy] == 0 {
+	if len(tally.Excused) == 0 {
 		t.Error("no run has a false verdict, so the search misses the limit")
 	}
 }
@@ -64,5 +64,12 @@ func TestMonitorHearsAgain(t *testing.T) {
 	directed(t, 3, false, func(r *rand.Rand) string {
 		deaf := []string{"pause monitor; sleep 40s; resume monitor", "partition monitor; sleep 40s; mend"}[r.IntN(2)]
 		return fmt.Sprintf("partition node2,node3; sleep %dms; mend; %s; converge monitor 1m 30s", r.IntN(40_000), deaf)
+	})
+}
+
+// TestHeartbeatsAreLost loses so many calls to the monitor that the nodes wait for a retry most of the time.
+func TestHeartbeatsAreLost(t *testing.T) {
+	directed(t, 3, false, func(r *rand.Rand) string {
+		return fmt.Sprintf("network servers lose 0.%d; sleep 2m; heal; converge monitor 1m", 20+r.IntN(50))
 	})
 }
