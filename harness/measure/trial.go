@@ -65,6 +65,15 @@ func (t Trial) WarmUp() time.Duration {
 	return time.Duration(rounds)*t.Timing.Gossip + 3*t.Timing.Fail
 }
 
+// phases returns the time from which the instant of a fault is drawn. The rounds of gossip follow the wall clock, so
+// trials begin anywhere in their cycle, and one round is enough.
+func (t Trial) phases() time.Duration {
+	if t.Protocol.Decides() {
+		return t.Cycle(t.Nodes)
+	}
+	return t.Timing.Gossip
+}
+
 // patience returns the time after which a death counts as missed.
 func (t Trial) patience() time.Duration {
 	bound := t.DetectionBound(t.Nodes, 1)
@@ -134,7 +143,7 @@ func (t Trial) Play(ctx context.Context, c Subject) (history.History, error) {
 	p.warmUp()
 	p.calm()
 	if t.Fault != nil {
-		p.pass(upTo(random, t.Timing.Gossip), nil)
+		p.pass(upTo(random, t.phases()), nil)
 		p.bear(victims[0])
 		return p.history()
 	}
@@ -143,7 +152,7 @@ func (t Trial) Play(ctx context.Context, c Subject) (history.History, error) {
 		deaths = [][]string{neighbours(c.Nodes(), victims[0], len(victims))}
 	}
 	for _, names := range deaths {
-		p.pass(upTo(random, t.Timing.Gossip), nil)
+		p.pass(upTo(random, t.phases()), nil)
 		p.kill(names)
 	}
 	return p.history()

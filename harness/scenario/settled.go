@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/internal/gossip"
 )
@@ -39,8 +40,10 @@ func (o Options) begin() Begin {
 // settleLimit returns the default time limit for settling. It is generous, because some
 // pairs of nodes meet late if rounds are not aligned or if originals are among the nodes.
 func (r *run) settleLimit() time.Duration {
-	return 3*r.spec.SettleTime(r.spec.Nodes) + r.spec.RestPeriod(r.spec.Nodes) + r.joinLimit()
+	return 3*r.spec.SettleTime(r.spec.Nodes) + r.restPeriod() + r.joinLimit()
 }
+
+const atRest = "the cluster to be at rest"
 
 // awaitSettled waits until no running node has a handshake under way or due, and then for a rest
 // period. Nodes that cannot tell are given the time that a cluster usually takes to settle.
@@ -49,8 +52,11 @@ func (r *run) awaitSettled(limit time.Duration) error {
 	if err := r.awaitJoined(min(limit, r.joinLimit())); err != nil {
 		return err
 	}
-	s := settling{run: r, joined: r.cluster.Now(), rest: r.spec.RestPeriod(r.spec.Nodes), phase: r.phase()}
-	if err := r.until("the cluster to be at rest", limit-r.cluster.Now().Sub(began), s.look); err != nil {
+	s := settling{run: r, joined: r.cluster.Now(), rest: r.restPeriod()}
+	if err := r.until(atRest, limit-r.cluster.Now().Sub(began), s.look); err != nil {
+		return err
+	}
+	if err := r.passPhase(); err != nil {
 		return err
 	}
 	r.settled = true
@@ -60,11 +66,27 @@ func (r *run) awaitSettled(limit time.Duration) error {
 	return nil
 }
 
-// phase returns an additional rest of up to one gossip interval, drawn from the seed.
-// Clusters settle at the end of a round. Without this rest, the next act would always
-// come at the same point of a round.
+// restPeriod returns for how long the cluster must stay settled. Members of the library go on with their rounds for
+// T_fail and two spreads of news, and the last summaries that differ begin that time anew.
+func (r *run) restPeriod() time.Duration {
+	if r.spec.Protocol.Style() == protocol.Library {
+		return 2 * (r.spec.Timing.Fail + 2*r.spec.NewsSpread(r.spec.Nodes))
+	}
+	return r.spec.RestPeriod(r.spec.Nodes)
+}
+
+// phase returns an additional rest of up to one cycle of the protocol, drawn from the seed. Without it, the next act
+// would come at about the same point of the cycle in all runs.
 func (r *run) phase() time.Duration {
-	return time.Duration(rand.New(rand.NewPCG(r.spec.Seed, 0)).Int64N(int64(r.spec.Timing.Gossip)))
+	return time.Duration(rand.New(rand.NewPCG(r.spec.Seed, 0)).Int64N(int64(r.spec.Cycle(r.spec.Nodes))))
+}
+
+// passPhase lets the phase pass. It does not count towards a script's time limit.
+func (r *run) passPhase() error {
+	end := r.cluster.Now().Add(r.phase())
+	return r.until(atRest, r.phase(), func() (bool, string, error) {
+		return !r.cluster.Now().Before(end), "a random part of the protocol's cycle passes", nil
+	})
 }
 
 // settling is the progress of a cluster towards rest.
@@ -72,7 +94,6 @@ type settling struct {
 	*run
 	joined time.Time
 	rest   time.Duration
-	phase  time.Duration
 	asked  time.Time
 	since  time.Time // since when it has been settled; zero if it is not
 	detail string
@@ -93,7 +114,7 @@ func (s *settling) look() (done bool, detail string, err error) {
 	}
 	quiet := now.Sub(s.since)
 	detail = fmt.Sprintf("no handshake has been due for %s of %s", seconds(min(quiet, s.rest)), seconds(s.rest))
-	return quiet >= s.rest+s.phase, detail, nil
+	return quiet >= s.rest, detail, nil
 }
 
 func (s *settling) ask(now time.Time) error {

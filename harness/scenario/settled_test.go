@@ -13,10 +13,11 @@ import (
 
 const rest = "cluster 8 rr\nawait settled\n"
 
-// justAfter reports whether took exceeds least by at most one gossip interval (3 s)
-// and two polls (2 s).
-func justAfter(took, least time.Duration) bool {
-	return took >= least && took <= least+3*time.Second+2*time.Second
+// justAfter reports whether a run of 8 nodes of rr has taken least, its phase, and at most two polls (2 s).
+func justAfter(out Outcome, least time.Duration) bool {
+	rr := protocol.DefaultParameters(protocol.All()[1])
+	least += (&run{spec: harness.ClusterSpec{Parameters: rr, Nodes: 8, Seed: out.Seed}}).phase()
+	return out.Took >= least && out.Took <= least+2*time.Second
 }
 
 // heard is a Progress that keeps all messages.
@@ -46,7 +47,7 @@ func TestAwaitSettledWaitsForAPeriodOfTheRing(t *testing.T) {
 	b.settlesAt = 40 * time.Second
 	out, said := runSettled(t, b, rest+"expect alive others\n", nil)
 	// The nodes are asked once a second. With 8 nodes, rr's ring has 7 rounds of 3 s.
-	if least := 61 * time.Second; out.Verdict != harness.Pass || !justAfter(out.Took, least) {
+	if least := 61 * time.Second; out.Verdict != harness.Pass || !justAfter(out, least) {
 		t.Errorf("%s after %v, want pass just after %v: %v", out.Verdict, out.Took, least, out.Reasons)
 	}
 	for _, want := range []string{
@@ -63,18 +64,19 @@ func TestAwaitSettledWaitsForAPeriodOfTheRing(t *testing.T) {
 	}
 }
 
-func TestRestEndsAtAnyMomentOfARound(t *testing.T) {
+func TestRestEndsAtAnyMomentOfACycle(t *testing.T) {
 	early, late := false, false
 	for seed := uint64(1); seed <= 20; seed++ {
 		r := &run{spec: harness.ClusterSpec{Parameters: protocol.DefaultParameters(protocol.All()[1]), Seed: seed}}
-		gossip, phase := r.spec.Timing.Gossip, r.phase()
-		if phase < 0 || phase >= gossip || phase != r.phase() {
-			t.Fatalf("seed %d: phase %v, then %v, want the same twice, below %v", seed, phase, r.phase(), gossip)
+		r.spec.Nodes = 8
+		cycle, phase := 7*r.spec.Timing.Gossip, r.phase()
+		if phase < 0 || phase >= cycle || phase != r.phase() {
+			t.Fatalf("seed %d: phase %v, then %v, want the same twice, below %v", seed, phase, r.phase(), cycle)
 		}
-		early, late = early || phase < gossip/3, late || phase > 2*gossip/3
+		early, late = early || phase < cycle/3, late || phase > 2*cycle/3
 	}
 	if !early || !late {
-		t.Errorf("of 20 seeds some early in a round: %v, some late: %v, want both", early, late)
+		t.Errorf("of 20 seeds some early in a cycle: %v, some late: %v, want both", early, late)
 	}
 }
 
@@ -101,7 +103,7 @@ func TestAwaitSettledAmongOriginals(t *testing.T) {
 	b.originals = []string{"node2", "node4"}
 	out, said := runSettled(t, b, rest+"expect alive others\n", nil)
 	// The cluster has joined after 5 s. The originals are given 27 s, and 21 s of rest follow.
-	if least := 53 * time.Second; out.Verdict != harness.Pass || !justAfter(out.Took, least) {
+	if least := 53 * time.Second; out.Verdict != harness.Pass || !justAfter(out, least) {
 		t.Errorf("%s after %v, want pass just after %v: %v", out.Verdict, out.Took, least, out.Reasons)
 	}
 	if want := "node2 node4 cannot tell whether they have settled; waiting 27.0 s instead"; !strings.Contains(said, want) {
