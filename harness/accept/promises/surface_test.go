@@ -78,6 +78,7 @@ func TestCommands(t *testing.T) {
 	output(t, "go", "build", "-o", gossiprpc, "../../gossiprpc")
 	t.Run("words", func(t *testing.T) { everyWord(t, gossiprpc) })
 	t.Run("docs", func(t *testing.T) { everyCommand(t, gossiprpc) })
+	t.Run("lines", func(t *testing.T) { everyLine(t, gossiprpc) })
 	t.Run("memberlist", func(t *testing.T) { memberlistAsProcesses(t, gossiprpc) })
 	t.Run("flags", func(t *testing.T) { commandsAndFlags(t, gossiprpc) })
 	t.Run("tables", func(t *testing.T) { tables(t, gossiprpc) })
