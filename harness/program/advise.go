@@ -3,11 +3,8 @@ package program
 import (
 	"context"
 	"io"
-	"slices"
-	"strings"
 
 	"gossiprpc/harness/measure/advise"
-	"gossiprpc/harness/tasks/settings"
 )
 
 type giveAdvice struct {
@@ -34,17 +31,8 @@ Examples:
 
 // Run prints the advice.
 func (a giveAdvice) Run(ctx context.Context, out io.Writer) error {
-	others, why := "--heartbeat --gossip --fail --servers-loss", "only with a protocol, as in advise rr"
 	if a.Protocol != "" {
-		others, why = "--delay --within --false-alarms --bytes --monitor --effort", "only without a protocol"
+		return given(a.Settings).With("PROTOCOL", a.Protocol).Run(ctx, out, "advise", advise.FindLimits)
 	}
-	for _, flag := range settings.Given(a.Settings) {
-		if name, _, _ := strings.Cut(flag, "="); slices.Contains(strings.Fields(others), name) {
-			return settings.Wrongf("%s: %s", flag, why)
-		}
-	}
-	if a.Protocol != "" {
-		return advise.Limits(ctx, out, given(a.Settings), a.Protocol)
-	}
-	return advise.Recommend(ctx, out, given(a.Settings))
+	return given(a.Settings).Run(ctx, out, advise.Target, advise.Answer)
 }

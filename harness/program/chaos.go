@@ -19,7 +19,7 @@ type hunt struct {
 
 // Run plays the seeds.
 func (h hunt) Run(ctx context.Context, out io.Writer) error {
-	return tasks.Chaos(ctx, out, given(h.Settings))
+	return given(h.Settings).Run(ctx, out, "chaos", tasks.PlaySeeds)
 }
 
 type smallPlans struct {
@@ -28,7 +28,7 @@ type smallPlans struct {
 
 // Run plays the plans.
 func (s smallPlans) Run(ctx context.Context, out io.Writer) error {
-	return tasks.ChaosSmall(ctx, out, given(s.Settings))
+	return given(s.Settings).Run(ctx, out, "chaos:small", tasks.PlaySmall)
 }
 
 type chaosPlan struct {

@@ -28,5 +28,6 @@ Exit codes: 0 all steps passed, 1 a step has failed, 2 no clear result or wrong 
 
 // Run checks the program.
 func (c checkNode) Run(ctx context.Context, out io.Writer) error {
-	return tasks.Check(ctx, out, given(c.Settings), tasks.CheckOptions{Command: c.Command, Until: c.Until, JSON: c.JSON})
+	o := tasks.CheckOptions{Command: c.Command, Until: c.Until, JSON: c.JSON}
+	return given(c.Settings).Run(ctx, out, "check", o.Run)
 }

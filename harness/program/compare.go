@@ -31,14 +31,14 @@ func (compare) Help() string {
 }
 
 // contest measures failure detectors. Programs that are built with the tag light do not have it.
-var contest = func(context.Context, io.Writer, []string, []string) error {
+var contest = func(context.Context, io.Writer, settings.Input, []string) error {
 	return settings.Wrongf("this build only shows two runs; `go run ./harness/gossiprpc compare` measures failure detectors")
 }
 
 // Run shows two runs until Ctrl-C, or measures failure detectors.
 func (c compare) Run(ctx context.Context, out io.Writer) error {
 	if len(c.What) == 2 && (isRun(c.What[0]) || isRun(c.What[1])) {
-		if flags := settings.Given(c.Settings); len(flags) > 0 {
+		if flags := (settings.Input{}).WithFlags(c.Settings).Typed(); len(flags) > 0 {
 			return settings.Wrongf("%s: only for measurements, not to show two runs", strings.Join(flags, " "))
 		}
 		return tasks.LabOpen(ctx, out, c.What[0], c.What[1])

@@ -23,5 +23,5 @@ func (demo) Help() string {
 
 // Run plays the demo.
 func (d demo) Run(ctx context.Context, out io.Writer) error {
-	return tasks.Demo(ctx, out, withDetails(given(d.Settings), d.Details))
+	return withDetails(given(d.Settings), d.Details).Run(ctx, out, "demo", tasks.PlayDemo)
 }

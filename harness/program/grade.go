@@ -32,10 +32,10 @@ func (gradeAll) Help() string {
 
 // Run grades all submissions.
 func (g gradeAll) Run(ctx context.Context, out io.Writer) error {
-	return tasks.Grade(ctx, out, given(g.Settings), grade.Options{
+	return given(g.Settings).Run(ctx, out, "check", tasks.Class{
 		Paths: g.Paths, Command: g.Command, Until: g.Until, Self: local.Self,
 		Limits: grade.Limits{Time: g.Time, Memory: g.Memory << 20, Files: g.Files << 20, Processes: g.Processes},
-	})
+	}.Run)
 }
 
 // examine and confine are processes that grade starts.

@@ -21,5 +21,5 @@ func (labPage) Help() string {
 
 // Run starts a cluster and shows it until Ctrl-C.
 func (l labPage) Run(ctx context.Context, out io.Writer) error {
-	return tasks.Lab(ctx, out, given(l.Settings))
+	return given(l.Settings).Run(ctx, out, "lab", tasks.ServeLab)
 }

@@ -28,7 +28,7 @@ Examples:
 }
 
 // sweepTask measures a script. Programs that are built with the tag light do not have it.
-var sweepTask = func(context.Context, io.Writer, []string, string, []string) error {
+var sweepTask = func(context.Context, io.Writer, settings.Input, string, []string) error {
 	return settings.Wrongf("this build cannot draw plots; `go run ./harness/gossiprpc measure` can")
 }
 

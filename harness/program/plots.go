@@ -8,4 +8,4 @@ import (
 )
 
 // The tag light leaves measurements out, because their plots need large packages.
-func init() { contest, sweepTask = detectors.Task, sweep.Task }
+func init() { contest, sweepTask = detectors.Run, sweep.Run }

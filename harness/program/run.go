@@ -73,4 +73,4 @@ func exitCode(err error, name string, stderr io.Writer) int {
 }
 
 // given returns the settings from the environment and from a command's flags.
-func given(flags any) []string { return append(os.Environ(), settings.Given(flags)...) }
+func given(flags any) settings.Input { return settings.From(os.Environ()).WithFlags(flags) }

@@ -5,6 +5,7 @@ import (
 	"io"
 
 	"gossiprpc/harness/tasks"
+	"gossiprpc/harness/tasks/settings"
 )
 
 type play struct {
@@ -27,22 +28,22 @@ func (play) Help() string {
 
 // Run runs the script.
 func (p play) Run(ctx context.Context, out io.Writer) error {
-	environ := withDetails(given(p.Settings), p.Details)
+	in := withDetails(given(p.Settings), p.Details)
 	switch p.Script {
 	case "words":
 		return tasks.Words(out)
 	case "all":
-		return tasks.All(ctx, out, environ)
+		return in.Run(ctx, out, "scenario:all", tasks.PlayAll)
 	case "extra":
-		return tasks.Extra(ctx, out, environ)
+		return in.Run(ctx, out, "scenario:extra", tasks.PlayExtra)
 	}
-	return tasks.Script(ctx, out, environ, p.Script)
+	return tasks.PlayScript(ctx, out, in, p.Script)
 }
 
 // withDetails adds the flag --details to the settings, if the user has given it.
-func withDetails(environ []string, details bool) []string {
+func withDetails(in settings.Input, details bool) settings.Input {
 	if details {
-		return append(environ, "--details=on")
+		return in.With("--details", "on")
 	}
-	return environ
+	return in
 }

@@ -32,8 +32,8 @@ type offline struct{ containers.Engine }
 
 func (offline) Pick(_ context.Context, _ io.Writer, v settings.Values) (harness.Backend, error) {
 	b, err := containers.Describe(v)
-	if on, ok := b.(*docker.Backend); ok && v.Contestant != nil {
-		return docker.Contestant{On: on, Folder: v.Contestant}, err
+	if on, ok := b.(*docker.Backend); ok && v.Choice.Folder != nil {
+		return docker.Contestant{On: on, Folder: v.Choice.Folder}, err
 	}
 	return b, err
 }

@@ -50,11 +50,23 @@ func (o Options) Planned(text []byte) (choice.Detector, harness.ClusterSpec, boo
 func (o Options) asked(text []byte) string {
 	if args, _ := o.ClusterLine(text); args != nil {
 		nodes, errNodes := strconv.Atoi(args[0])
-		if d, err := choice.Parse(args[1]); err == nil && errNodes == nil {
+		if d, err := o.detector(args[1]); err == nil && errNodes == nil {
 			return fmt.Sprintf("%s-%d", d.Label(), nodes)
 		}
 	}
 	return fmt.Sprintf("%s-%d", filepath.Base(o.Protocol), o.Nodes)
+}
+
+// detector returns the detector that a cluster line names. If another system is chosen, it takes the place of any.
+func (o Options) detector(name string) (d choice.Detector, err error) {
+	chosen := o.Chosen != nil && o.Chosen.Base() == o.Protocol
+	if chosen && name == o.Protocol {
+		return *o.Chosen, nil
+	}
+	if d, err = choice.Parse(name); chosen && o.Chosen.Foreign() && d.Base() != o.Protocol {
+		return *o.Chosen, err
+	}
+	return d, err
 }
 
 // readSpec reads the arguments of a cluster line. Rules in the detector's name add to those of the options.
@@ -63,18 +75,20 @@ func (r *run) readSpec(args []string) (harness.ClusterSpec, error) {
 	if err != nil || n < 1 || n > 10000 {
 		return harness.ClusterSpec{}, fmt.Errorf("%q is not a number of nodes, want 1 to 10000", args[0])
 	}
-	d, err := choice.Parse(args[1])
+	d, err := r.options.detector(args[1])
 	switch {
 	case errors.Is(err, choice.ErrUnknown):
 		return harness.ClusterSpec{}, err
 	case err != nil:
 		return harness.ClusterSpec{}, fmt.Errorf("%s: %w", args[1], err)
-	case d.Foreign() && (d.Base() != r.options.Protocol || harness.Can(r.options.Backend, harness.Monitor)):
+	case d.Foreign() && d.Base() != r.options.Protocol,
+		d.Foreign() && r.options.Backend != nil && harness.Can(r.options.Backend, harness.Monitor):
 		return harness.ClusterSpec{}, fmt.Errorf("%s needs its own backend, want it as the run's protocol too",
 			args[1])
 	}
 	o := &r.options
-	r.chosen, o.Alone, o.Agree, o.Speed = d, o.Alone || d.Alone, o.Agree || d.Agree, o.Speed*d.Speed
+	o.Alone = o.Alone || d.Foreign() || d.Protocol.Style() == protocol.Library
+	r.chosen, o.Agree, o.Speed = d, o.Agree || d.Agree, o.Speed*d.Speed
 	spec := harness.ClusterSpec{
 		Parameters: d.Parameters, Nodes: n, Seed: o.Seed, Speed: o.Speed, Dir: r.folder.path, Unrecorded: o.Unrecorded,
 		Machines: r.spreadOver, Key: o.Key, Alone: !o.Holds(harness.Monitor), Joining: r.joining(),

@@ -29,6 +29,9 @@ func (o Options) CheckMonitor(file string, text []byte) error {
 	}
 	for i, line := range strings.Split(string(archive.Comment), "\n") {
 		name, at, args, err := firstWord(line)
+		if err == nil && name != "" {
+			err = checkWord(name, args)
+		}
 		if err != nil {
 			return err
 		}

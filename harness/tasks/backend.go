@@ -30,22 +30,10 @@ var Containers Engine
 // StandIn returns the backend that runs in place of a chosen one. Tests replace it, to see what real backends get.
 var StandIn = func(b harness.Backend) harness.Backend { return b }
 
-// PickBackend returns the backend that BACKEND names. Without a name it returns containers if
-// they are available, or else processes on this machine, and prints which.
-func PickBackend(v settings.Values, out io.Writer) (harness.Backend, error) {
-	if v.Node != v.Choice.Source { // the caller has set the field
-		d, err := choice.ParseNode(v.Node, choice.Detector{})
-		if err != nil {
-			return nil, settings.WrongUse{Err: err}
-		}
-		v.Use(d)
-	}
-	if copied := v; v.Given("BACKEND") {
-		if err := copied.ChooseBackend(v.Choice); err != nil {
-			return nil, err
-		}
-	}
-	b, err := pickForNodes(context.Background(), v, out)
+// BackendOf returns the backend of a plan. If it names none, BackendOf returns containers if they are available, or
+// else processes on this machine, and prints which.
+func BackendOf(ctx context.Context, out io.Writer, v settings.Values) (harness.Backend, error) {
+	b, err := pickForNodes(ctx, v, out)
 	if err != nil {
 		return nil, err
 	}

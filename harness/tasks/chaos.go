@@ -14,15 +14,11 @@ import (
 	"gossiprpc/harness/tasks/settings"
 )
 
-// Chaos plays random faults, drawn from SEED or SEEDS, and looks for a run in which the
+// PlaySeeds plays random faults, drawn from SEED or SEEDS, and looks for a run in which the
 // cluster breaks an invariant. A failing plan is shrunk and stored in the folder chaos of
 // RUNS.
-func Chaos(ctx context.Context, out io.Writer, environ []string) error {
-	v, err := settings.Read("chaos", environ)
-	if err != nil {
-		return err
-	}
-	if err := exam.Admit(ctx, protocol.DefaultParameters(v.Protocol), true); err != nil {
+func PlaySeeds(ctx context.Context, out io.Writer, v settings.Values) error {
+	if err := exam.Admit(ctx, protocol.DefaultParameters(v.Choice.Protocol), true); err != nil {
 		return err
 	}
 	d := searchedDetector(v)
@@ -63,14 +59,10 @@ func searched(err error) error {
 	return err
 }
 
-// ChaosSmall plays every short plan on every small cluster (PROTOCOL, SMALL_SIZES, STEPS,
+// PlaySmall plays every short plan on every small cluster (PROTOCOL, SMALL_SIZES, STEPS,
 // SEED).
-func ChaosSmall(ctx context.Context, out io.Writer, environ []string) error {
-	v, err := settings.Read("chaos:small", environ)
-	if err != nil {
-		return err
-	}
-	if err := exam.Admit(ctx, protocol.DefaultParameters(v.Protocol), true); err != nil {
+func PlaySmall(ctx context.Context, out io.Writer, v settings.Values) error {
+	if err := exam.Admit(ctx, protocol.DefaultParameters(v.Choice.Protocol), true); err != nil {
 		return err
 	}
 	if v.Given("NODES") {

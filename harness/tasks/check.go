@@ -1,6 +1,7 @@
 package tasks
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -25,16 +26,9 @@ type CheckOptions struct {
 	JSON    bool
 }
 
-// Check climbs the ladder with one program that the user wrote, and prints how far it comes.
-func Check(ctx context.Context, out io.Writer, environ []string, o CheckOptions) error {
-	v, err := settings.Read("check", environ)
-	if err != nil {
-		return err
-	}
-	if o.Command == "" {
-		o.Command = v.Node
-	}
-	if o.Command == "" {
+// Run climbs the ladder with one program that the user wrote, and prints how far it comes.
+func (o CheckOptions) Run(ctx context.Context, out io.Writer, v settings.Values) (err error) {
+	if o.Command = cmp.Or(o.Command, v.Node); o.Command == "" {
 		return settings.Wrongf("no program to check, want a command such as 'python3 node.py --port {port} ...', or a folder")
 	}
 	if o.Until < 0 || o.Until > check.Steps() {
@@ -54,7 +48,7 @@ func Check(ctx context.Context, out io.Writer, environ []string, o CheckOptions)
 	screen := terminal.On(progress)
 	title := ""
 	options := check.Options{
-		Command: o.Command, Protocol: v.Protocol, Seed: v.Seed, Until: o.Until,
+		Command: o.Command, Protocol: v.Choice.Protocol, Seed: cmp.Or(v.Seed, 1+rand.N(uint64(1<<31))), Until: o.Until,
 		Folder: filepath.Join(runs, time.Now().Format("20060102-150405.000")+"-check"),
 		Began: func(s check.Step, usual time.Duration) {
 			title = fmt.Sprintf("%d. %s: takes about %v", s.Number, s.Title, usual.Round(time.Second))
@@ -62,9 +56,6 @@ func Check(ctx context.Context, out io.Writer, environ []string, o CheckOptions)
 		},
 		Doing: func(what string) { screen.Bottom(title + " (" + what + ")") },
 		Ended: func(s check.Step) { printStep(screen, s) },
-	}
-	if options.Seed == 0 {
-		options.Seed = 1 + rand.N(uint64(1<<31))
 	}
 	report, err := check.Run(ctx, options)
 	if errors.Is(err, check.ErrCommand) {

@@ -158,6 +158,7 @@ var facts = []fact{
 	{"backend", "on %v", func(o scenario.Outcome) any { return o.Backend }},
 	{"", "speed %v", func(o scenario.Outcome) any { return o.Speed }},
 	{"", "seed %v", func(o scenario.Outcome) any { return o.Seed }},
+	{"", "%v", func(o scenario.Outcome) any { return o.Unusual }},
 	{"judge", "judged by the %v", func(o scenario.Outcome) any { return o.Judge }},
 }
 
@@ -172,7 +173,7 @@ func compareRuns(outcomes []scenario.Outcome) (heading string, differing []fact)
 			differing = append(differing, f)
 		}
 	}
-	return strings.Join(shared, ", "), differing
+	return strings.Join(slices.DeleteFunc(shared, func(s string) bool { return s == "" }), ", "), differing
 }
 
 // reasons lists why runs have not passed, and where their logs are.

@@ -1,21 +1,22 @@
 package tasks
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
-	"path"
 	"slices"
 	"strings"
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/scenario"
+	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/tasks/terminal"
 )
 
-// Extra runs all scripts except the three cases and the demo, with one protocol.
-func Extra(ctx context.Context, out io.Writer, environ []string) error {
-	o, err := Read("scenario:extra", out, environ)
+// PlayExtra runs all scripts except the three cases and the demo, with one protocol.
+func PlayExtra(ctx context.Context, out io.Writer, v settings.Values) error {
+	o, err := Prepare(ctx, out, v)
 	if err != nil {
 		return err
 	}
@@ -23,45 +24,25 @@ func Extra(ctx context.Context, out io.Writer, environ []string) error {
 	if err != nil {
 		return err
 	}
-	var outcomes []scenario.Outcome
-	for _, name := range names {
-		outcome, err := Announced(ctx, out, o, name)
-		if err != nil {
-			return concludeAfter(out, outcomes, !o.Explain, err)
-		}
-		outcomes = append(outcomes, outcome)
-	}
-	return conclude(out, outcomes, !o.Explain)
+	outcomes, err := playEach(ctx, out, o, []string{o.Protocol}, names)
+	return concludeAfter(out, outcomes, v.Details, err)
 }
 
-// OtherScripts returns the names of the scripts that Extra runs. It prints those that the backend
-// cannot run.
-func OtherScripts(out io.Writer, o scenario.Options) ([]string, error) {
-	files, err := scenario.Scenarios.ReadDir("scenarios")
-	if err != nil {
-		return nil, err
-	}
-	var names []string
-	for _, file := range files {
-		name := strings.TrimSuffix(file.Name(), ".txt")
-		if name == "demo" || slices.Contains(Cases, name) {
-			continue
-		}
-		text, err := scenario.Scenarios.ReadFile(path.Join("scenarios", file.Name()))
-		if err != nil {
-			return nil, err
-		}
-		if skips(string(text), o) {
+// OtherScripts returns the names of the scripts that [PlayExtra] runs. It prints those that the backend cannot run.
+func OtherScripts(out io.Writer, o scenario.Options) (names []string, err error) {
+	all, texts, err := scenario.Shipped()
+	for i, name := range all {
+		switch {
+		case name == "demo" || slices.Contains(Cases, name):
+		case skips(texts[i], o):
 			fmt.Fprintf(out, "\n%s: skipped, as the script says for this cluster on %s\n", name, o.Backend.Name())
-			continue
-		}
-		if o.CheckMonitor(name, text) != nil {
+		case o.CheckMonitor(name, []byte(texts[i])) != nil:
 			fmt.Fprintf(out, "\n%s: skipped, as it needs a monitor\n", name)
-			continue
+		default:
+			names = append(names, name)
 		}
-		names = append(names, name)
 	}
-	return names, nil
+	return names, err
 }
 
 // skips reports whether a script skips a backend, by its name or for what it cannot do.
@@ -78,11 +59,14 @@ func skips(script string, o scenario.Options) bool {
 // Announced runs a script that comes with the project. It prints the script's name before and the
 // verdict after it.
 func Announced(ctx context.Context, out io.Writer, o scenario.Options, name string) (scenario.Outcome, error) {
-	if ctx.Err() != nil {
-		return scenario.Outcome{}, ctx.Err()
+	s := shipped(name)
+	if err := cmp.Or(ctx.Err(), s.missing(name)); err != nil {
+		return scenario.Outcome{}, err
 	}
+	_, cluster, _ := o.Planned(s.text)
+	o.Nodes = cmp.Or(cluster.Nodes, o.Nodes)
 	fmt.Fprintf(out, "\n%s, %s, %d nodes, speed %g, %s\n", name, o.Protocol, o.Nodes, o.Speed, o.Backend.Name())
-	outcome, err := runOne(ctx, o, shipped(name))
+	outcome, err := runOne(ctx, o, s)
 	if err == nil {
 		fmt.Fprintln(out, PaintVerdict(terminal.On(out), outcome.Verdict))
 	}

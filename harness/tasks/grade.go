@@ -18,13 +18,13 @@ import (
 	"gossiprpc/harness/tasks/terminal"
 )
 
-// Grade checks all submissions of a class, and prints a table of the results.
-func Grade(ctx context.Context, out io.Writer, environ []string, o grade.Options) error {
-	v, err := settings.Read("check", environ)
-	if err != nil {
-		return err
-	}
-	if err := validate(o, v.Protocol); err != nil {
+// Class has the submissions of a class, and their limits.
+type Class grade.Options
+
+// Run checks all submissions of a class, and prints a table of the results.
+func (c Class) Run(ctx context.Context, out io.Writer, v settings.Values) error {
+	o := grade.Options(c)
+	if err := validate(o, v.Choice.Protocol); err != nil {
 		return err
 	}
 	runs, err := folderForRuns(v, out)
@@ -32,7 +32,7 @@ func Grade(ctx context.Context, out io.Writer, environ []string, o grade.Options
 		return err
 	}
 	o.Folder = filepath.Join(runs, time.Now().Format("20060102-150405")+"-grade")
-	o.Protocol, o.Seed = v.Protocol.Name, cmp.Or(v.Seed, 1) // the same task for everybody
+	o.Protocol, o.Seed = v.Choice.Protocol.Name, cmp.Or(v.Seed, 1) // the same task for everybody
 	screen := terminal.On(out)
 	o.Warn = func(dangers string) { fmt.Fprintln(screen, screen.Fill(dangers, 0)) }
 	var results []grade.Result

@@ -68,20 +68,17 @@ func Course(ctx context.Context, out io.Writer, port int) error {
 	})
 }
 
-// Lab starts a cluster on this machine and shows it, with controls, until it is
+// ServeLab starts a cluster on this machine and shows it, with controls, until it is
 // interrupted.
-func Lab(ctx context.Context, out io.Writer, environ []string) error {
-	v, err := settings.Read("lab", environ)
-	if err != nil {
-		return err
-	}
-	o, err := ReadOptions(v, out)
+func ServeLab(ctx context.Context, out io.Writer, v settings.Values) error {
+	o, err := Prepare(ctx, out, v)
 	if err != nil {
 		return err
 	}
 	if v.Nodes > lab.MostNodes {
 		return v.Errorf("NODES", "the lab shows 2 to %d nodes", lab.MostNodes)
 	}
+	o.Explain = false
 	simulated, paced := o.Backend.(sim.Backend)
 	if paced {
 		simulated.Live = true

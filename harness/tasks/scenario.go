@@ -1,6 +1,7 @@
 package tasks
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -24,86 +25,67 @@ import (
 // Cases are the scenarios for the original's three test cases.
 var Cases = []string{"single", "simultaneous", "revive"}
 
-// Demo runs the three test cases one after the other in one cluster.
-func Demo(ctx context.Context, out io.Writer, environ []string) error {
-	text, err := shipped("demo").text()
+// PlayDemo runs the three test cases one after the other in one cluster.
+func PlayDemo(ctx context.Context, out io.Writer, v settings.Values) error {
+	o, err := Prepare(ctx, out, v)
 	if err != nil {
 		return err
 	}
-	o, err := readWatched("demo", out, environ, text)
-	if err != nil {
-		return err
-	}
-	if d := o.values.Choice; !d.Foreign() {
-		fmt.Fprintf(out, o.values.Spell("%d nodes, %s (PROTOCOL=%s).\nAll protocols: %s.\n"), o.Nodes, d.Protocol.Title,
+	if d := v.Choice; !d.Foreign() {
+		fmt.Fprintf(out, v.Spell("%d nodes, %s (PROTOCOL=%s).\nAll protocols: %s.\n"), o.Nodes, d.Protocol.Title,
 			d.Base(), strings.Join(protocol.Choices(), ", "))
 	}
 	if o.Alone && o.Nodes < leastForThreeDeaths {
 		fmt.Fprint(out, "One node dies, and comes back.\n\n")
-		return run(ctx, out, o, shipped("revive"))
+		return run(ctx, out, v, o, shipped("revive"))
 	}
 	fmt.Fprint(out, "Three cases in one cluster: one node dies, two die at once, one of them comes\nback.\n\n")
-	return run(ctx, out, o, shipped("demo"))
+	return run(ctx, out, v, o, shipped("demo"))
 }
 
 // leastForThreeDeaths is the size of the smallest demo without a monitor that has all three cases. More than half
 // of the nodes must stay, or they declare nobody failed.
 const leastForThreeDeaths = 6
 
-// Script runs a user's own file, or else a script that comes with the project.
-func Script(ctx context.Context, out io.Writer, environ []string, name string) error {
-	s, target, err := find(name)
+// PlayScript runs the script that [ReadScript] finds.
+func PlayScript(ctx context.Context, out io.Writer, in settings.Input, name string) (err error) {
+	if name, in.Script, err = ReadScript(name); err != nil {
+		return err
+	}
+	v, err := in.Plan("scenario:run")
 	if err != nil {
 		return err
 	}
-	text, err := s.text()
+	o, err := Prepare(ctx, out, v)
 	if err != nil {
 		return err
 	}
-	o, err := readWatched(target, out, environ, text)
-	if err != nil {
-		return err
-	}
-	return run(ctx, out, o, s)
+	return run(ctx, out, v, o, script{name, in.Script})
 }
 
-// ReadScript returns the file name and the text of a script, which it finds as [Script] does.
+// ReadScript returns the file name and the text of a user's own file, or else of a script that comes with the project.
 func ReadScript(name string) (file string, text []byte, err error) {
-	s, _, err := find(name)
-	if err != nil {
-		return "", nil, err
-	}
-	text, err = s.text()
-	return s.file, text, err
-}
-
-// find returns a user's own file, or else a script that comes with the project, and the target that runs it.
-func find(name string) (s script, target string, err error) {
-	names, _, err := scenario.Shipped()
-	if err != nil {
-		return s, "", err
-	}
 	info, err := os.Stat(name)
 	if err == nil && !info.IsDir() || filepath.Ext(name) != "" || filepath.Base(name) != name {
-		return script{name, os.ReadFile}, "scenario:run", nil
+		if text, err = os.ReadFile(name); err != nil {
+			err = settings.Wrongf("scenario: %w", err)
+		}
+		return name, plaintext.Decode(text), err
 	}
-	if !slices.Contains(names, name) {
-		return s, "", settings.Wrongf("%q is neither a file nor a script that comes with the program: %s", name,
-			strings.Join(names, ", "))
-	}
-	return shipped(name), "scenario:" + name, nil
+	s := shipped(name)
+	return s.file, s.text, s.missing(name)
 }
 
-// All runs the three cases for the chosen protocol, or else for each gossip protocol, each in a new cluster.
-func All(ctx context.Context, out io.Writer, environ []string) error {
-	o, err := readWatched("scenario:all", out, environ, nil)
+// PlayAll runs the three cases for the chosen protocol, or else for each gossip protocol, each in a new cluster.
+func PlayAll(ctx context.Context, out io.Writer, v settings.Values) error {
+	v.GaveWay = "" // the default protocol plays no part
+	o, err := Prepare(ctx, out, v)
 	if err != nil {
 		return err
 	}
 	names := []string{o.Protocol}
-	if !o.values.Given("PROTOCOL") {
+	if d := v.Choice; !v.Given("PROTOCOL") {
 		names = slices.DeleteFunc(protocol.Names(), func(name string) bool {
-			d := o.values.Choice
 			d.Protocol, _ = protocol.ByName(name)
 			err := d.Validate()
 			if err != nil {
@@ -112,8 +94,8 @@ func All(ctx context.Context, out io.Writer, environ []string) error {
 			return err != nil
 		})
 	}
-	outcomes, err := casesOf(ctx, out, o.Options, names)
-	return concludeAfter(out, outcomes, !o.Explain, err)
+	outcomes, err := playEach(ctx, out, o, names, Cases)
+	return concludeAfter(out, outcomes, v.Details, err)
 }
 
 // Words prints an explanation of the script language.
@@ -128,15 +110,15 @@ func Words(out io.Writer) error {
 
 // ThreeCases runs the three cases for each protocol.
 func ThreeCases(ctx context.Context, out io.Writer, o scenario.Options) ([]scenario.Outcome, error) {
-	return casesOf(ctx, out, o, protocol.Names())
+	return playEach(ctx, out, o, protocol.Names(), Cases)
 }
 
-func casesOf(ctx context.Context, out io.Writer, o scenario.Options, protocols []string) ([]scenario.Outcome, error) {
+// playEach runs some scripts that come with the project, with each of some protocols.
+func playEach(ctx context.Context, out io.Writer, o scenario.Options, with, names []string) ([]scenario.Outcome, error) {
 	var outcomes []scenario.Outcome
-	for _, name := range protocols {
-		for _, kase := range Cases {
-			o.Protocol = name
-			outcome, err := Announced(ctx, out, o, kase)
+	for _, o.Protocol = range with {
+		for _, name := range names {
+			outcome, err := Announced(ctx, out, o, name)
 			if err != nil {
 				return outcomes, err
 			}
@@ -146,39 +128,43 @@ func casesOf(ctx context.Context, out io.Writer, o scenario.Options, protocols [
 	return outcomes, nil
 }
 
-// script is the name of a scenario's file, with the function that reads it.
 type script struct {
 	file string
-	read func(string) ([]byte, error)
+	text []byte
 }
 
-func (s script) text() ([]byte, error) {
-	text, err := s.read(s.file)
-	if err != nil {
-		return nil, settings.Wrongf("scenario: %w", err)
-	}
-	return plaintext.Decode(text), nil
-}
-
+// shipped returns a script that comes with the project. See [script.missing].
 func shipped(name string) script {
-	return script{path.Join("scenarios", name+".txt"), scenario.Scenarios.ReadFile}
+	file := path.Join("scenarios", name+".txt")
+	text, _ := scenario.Scenarios.ReadFile(file)
+	return script{file, text}
 }
 
-func run(ctx context.Context, out io.Writer, w watched, s script) error {
-	one := func() error {
-		outcome, err := runOne(ctx, w.Options, s)
+// missing returns an error if the project has no script with this name.
+func (s script) missing(name string) error {
+	if names, _, err := scenario.Shipped(); s.text == nil {
+		return cmp.Or(err, settings.Wrongf("%q is neither a file nor a script that comes with the program: %s", name,
+			strings.Join(names, ", ")))
+	}
+	return nil
+}
+
+// run runs one script, with a live page if the plan has one and a page can follow the cluster.
+func run(ctx context.Context, out io.Writer, v settings.Values, o scenario.Options, s script) error {
+	one := func(opened func(string)) error {
+		o.Opened = opened
+		outcome, err := runOne(ctx, o, s)
 		if err != nil {
 			return err
 		}
-		return conclude(out, []scenario.Outcome{outcome}, !w.Explain)
+		return conclude(out, []scenario.Outcome{outcome}, v.Details)
 	}
-	if !w.page {
-		return one()
+	if v.Page && follow(o) {
+		return besidePage(ctx, out, one)
 	}
-	return besidePage(ctx, out, func(opened func(string)) error {
-		w.Opened = opened
-		return one()
-	})
+	unused := settings.Reasons{}
+	unused.Add(v.Page, "LIVE_PAGE", fmt.Sprintf("a page needs real time, a monitor and up to %d nodes", lab.MostNodes))
+	return errors.Join(v.Note(out, unused), one(nil))
 }
 
 // besidePage calls run, and meanwhile serves a live page and prints its address. On a terminal, the
@@ -205,11 +191,7 @@ func besidePage(ctx context.Context, out io.Writer, run func(opened func(string)
 }
 
 func runOne(ctx context.Context, o scenario.Options, s script) (scenario.Outcome, error) {
-	text, err := s.text()
-	if err != nil {
-		return scenario.Outcome{}, err
-	}
-	outcome, err := scenario.Run(ctx, o, s.file, text)
+	outcome, err := scenario.Run(ctx, o, s.file, s.text)
 	if errors.Is(err, scenario.ErrScript) {
 		return outcome, settings.WrongUse{Err: err}
 	}

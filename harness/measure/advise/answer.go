@@ -10,13 +10,14 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/tasks/terminal"
 )
 
-// Recommend prints how to run the cluster that the settings describe. It returns an error if no candidate fulfils
+// Answer prints how to run the cluster that the settings describe. It returns an error if no candidate fulfils
 // all wishes. If ctx ends early, it prints the candidates that have finished.
-func Recommend(ctx context.Context, out io.Writer, environ []string) error {
-	q, err := read(environ)
+func Answer(ctx context.Context, out io.Writer, v settings.Values) error {
+	q, err := read(out, v)
 	if err != nil {
 		return err
 	}
@@ -266,6 +267,9 @@ func brief(d time.Duration) string {
 // commands returns the command lines that run the best candidate, and the settings for Go programs.
 func (q question) commands(all []prediction) string {
 	text := all[0].Commands(q.Conditions)
+	if q.power { // the scenario's command is the last line
+		text = strings.TrimSuffix(text, "\n") + " --death power\n"
+	}
 	for i, p := range all {
 		if p.Protocol.Style() == protocol.Library {
 			return text + "\n" + p.member(i == 0)

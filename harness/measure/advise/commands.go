@@ -59,12 +59,12 @@ const mostProcesses = 64
 
 // scenario returns commands that show a death in a cluster with these settings.
 func (c Candidate) scenario(of Conditions) string {
-	flags := fmt.Sprintf(" --nodes %d", of.Nodes)
+	flags := " --monitor on"
+	if c.Alone {
+		flags = " --monitor off"
+	}
 	if of.Nodes > mostProcesses {
 		flags += " --backend sim"
-	}
-	if c.Alone && !c.Protocol.Decides() {
-		flags += " --agree on"
 	}
 	if c.Freshness != protocol.Arrival {
 		flags += " --freshness " + c.Freshness.String()

@@ -17,7 +17,11 @@ import (
 
 func quickSearch(t *testing.T, out io.Writer, name string, environ ...string) search {
 	t.Helper()
-	s, err := readSearch(terminal.On(out), environ, name)
+	v, err := settings.From(environ).With("PROTOCOL", name).Plan("advise")
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := readSearch(terminal.On(out), v)
 	if err != nil {
 		t.Fatal(err)
 	}

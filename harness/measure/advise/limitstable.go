@@ -1,6 +1,7 @@
 package advise
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -13,10 +14,10 @@ import (
 	"gossiprpc/harness/tasks/terminal"
 )
 
-// Limits prints the smallest safe T_fail and the longest safe gossip interval of a protocol. If ctx ends early, it
+// FindLimits prints the smallest safe T_fail and the longest safe gossip interval of a protocol. If ctx ends early, it
 // prints those found so far.
-func Limits(ctx context.Context, out io.Writer, environ []string, name string) error {
-	s, err := readSearch(terminal.On(out), environ, name)
+func FindLimits(ctx context.Context, out io.Writer, v settings.Values) error {
+	s, err := readSearch(terminal.On(out), v)
 	if err != nil {
 		return err
 	}
@@ -30,20 +31,18 @@ func Limits(ctx context.Context, out io.Writer, environ []string, name string) e
 	return nil
 }
 
-func readSearch(screen *terminal.Screen, environ []string, name string) (search, error) {
+func readSearch(screen *terminal.Screen, v settings.Values) (search, error) {
 	s := search{screen: screen, tried: map[protocol.Timing]*attempt{}}
-	v, err := settings.Read("advise", environ, "PROTOCOL="+name)
-	if err != nil {
-		return s, err
-	}
 	if v.Nodes > mostNodes {
 		return s, tooMany(v.Nodes)
 	}
-	s.Parameters = protocol.DefaultParameters(v.Protocol)
-	s.Nodes, s.Seed, s.Timing = v.Nodes, v.Seed, v.Timing
-	s.Loss, s.ServersLoss, s.Delay = v.Loss, v.ServersLoss, sim.DefaultDelay().Low
+	s.Parameters = protocol.DefaultParameters(v.Choice.Protocol)
+	s.Nodes, s.Seed, s.Timing, s.Power = v.Nodes, v.Seed, v.Choice.Timing, v.Power()
+	s.Loss, s.ServersLoss, s.Delay, s.Delays = v.Loss, v.ServersLoss, cmp.Or(v.Delay, sim.DefaultDelay().Low), v.Delays
 	s.Runs, s.Calm = budget(s.Nodes, s.Timing)
-	return s, nil
+	unused := settings.Reasons{}
+	unused.Add(true, "WITHIN FALSE_ALARMS BYTES MONITOR EFFORT", "it counts only without a protocol")
+	return s, v.Note(screen, unused)
 }
 
 // introduce prints the question, and how to read the answers.
@@ -52,7 +51,8 @@ func (s search) introduce() {
 		"(SERVERS_LOSS); heartbeat %v, gossip %v, T_fail %v (HEARTBEAT, GOSSIP, FAIL).\n\n",
 		s.Protocol.Title, s.Nodes, 100*s.Loss, 100*s.ServersLoss, s.Timing.Heartbeat, s.Timing.Gossip, s.Timing.Fail)
 	text += fmt.Sprintf("Each setting is tested in %d simulated runs of %v, from seed %d, with aligned rounds and "+
-		"delays of %v. At the end of each run a node is killed.\n", s.Runs, s.Calm, s.Seed, s.Delay)
+		"delays of %v. At the end of each run a node %s.\n", s.Runs, s.Calm, s.Seed, s.Delay,
+		map[bool]string{false: "is killed", true: "loses power"}[s.Power])
 	text += fmt.Sprintf("Safe: no verdict about a running node was wrong, and each death was found. "+
 		"\"Observers too\": in addition, single observers are right at least %d %% of the time. "+
 		"Wrong verdicts are given with the hours watched. If there were none, their true rate is below the one in "+

@@ -1,13 +1,14 @@
 // Package advise finds settings for a cluster by simulated trials. It answers two questions:
 //
-//   - [Recommend]: which protocol, detector and intervals fulfil a user's wishes, with a monitor or without?
-//   - [Limits]: how short may T_fail be for a given protocol, and how long the gossip interval?
+//   - [Answer]: which protocol, detector and intervals fulfil a user's wishes, with a monitor or without?
+//   - [FindLimits]: how short may T_fail be for a given protocol, and how long the gossip interval?
 //
 // False verdicts that no run has shown are still possible. The upper end of the 95 % confidence interval of
 // their rate is three divided by the time watched.
 package advise
 
 import (
+	"io"
 	"time"
 
 	"gossiprpc/harness/tasks/settings"
@@ -46,17 +47,13 @@ const (
 	mostAlone = 128
 )
 
-func read(environ []string) (question, error) {
-	v, err := settings.Read(Target, environ)
-	if err != nil {
-		return question{}, err
-	}
+func read(out io.Writer, v settings.Values) (question, error) {
 	if v.Delay != v.Delays.Low {
 		return question{}, v.Errorf("DELAY", "advise takes no distribution, want a duration")
 	}
 	q := question{
 		Conditions: Conditions{v.Nodes, v.Loss, v.Delay}, Wishes: Wishes{v.Within, v.FalseAlarms, v.Bytes},
-		alone: []bool{v.Alone}, power: v.Power(), effort: v.Effort, seed: v.Seed,
+		alone: []bool{v.Choice.Alone}, power: v.Power(), effort: v.Effort, seed: v.Seed,
 	}
 	if !v.Given("MONITOR") {
 		q.alone = []bool{false, true}
@@ -64,7 +61,7 @@ func read(environ []string) (question, error) {
 	switch least := 10 * shortest(v.Delay).Heartbeat; {
 	case v.Nodes > mostNodes:
 		return q, tooMany(v.Nodes)
-	case v.Alone && v.Nodes > mostAlone:
+	case v.Choice.Alone && v.Nodes > mostAlone:
 		return q, settings.Wrongf("%d nodes: without a monitor advise takes %d at most, because larger clusters take too long to simulate",
 			v.Nodes, mostAlone)
 	case v.Within < least:
@@ -74,7 +71,9 @@ func read(environ []string) (question, error) {
 	if v.Nodes > mostAlone/2 && !v.Given("MONITOR") {
 		q.alone = []bool{false}
 	}
-	return q, nil
+	unused := settings.Reasons{}
+	unused.Add(true, "HEARTBEAT GOSSIP FAIL SERVERS_LOSS", "it counts only with a protocol, as in advise rr")
+	return q, v.Note(out, unused)
 }
 
 func tooMany(nodes int) error {

@@ -23,11 +23,8 @@ const mostAllocations = 1
 // ErrSlow is wrapped by the error if a figure is below its target.
 var ErrSlow = errors.New("slower than wanted")
 
-// Task makes all comparisons, and prints the ratios to out.
-func Task(ctx context.Context, out io.Writer, environ []string) (err error) {
-	if _, err := settings.Read("bench", environ); err != nil {
-		return err
-	}
+// Run makes all comparisons, and prints the ratios to out.
+func Run(ctx context.Context, out io.Writer, _ settings.Values) (err error) {
 	if runtime.GOOS != "linux" {
 		return settings.Wrongf("bench: %s has no /proc to read processor time from", runtime.GOOS)
 	}

@@ -49,7 +49,7 @@ func TestChoose(t *testing.T) {
 // simulate plays a contestant among 8 nodes under a condition, for each kind of judge.
 func simulate(t *testing.T, name, under string, runs int) []entry {
 	t.Helper()
-	v, err := settings.Read("compare", []string{"NODES=8", "CALM=1m", "CONDITIONS=" + under, fmt.Sprint("REPEAT=", runs)})
+	v, err := settings.From([]string{"NODES=8", "CALM=1m", "CONDITIONS=" + under, fmt.Sprint("REPEAT=", runs)}).Plan("compare")
 	chosen, errNames := Choose([]string{name})
 	borne, errUnder := conditions(v)
 	if err := errors.Join(err, errNames, errUnder); err != nil {
@@ -111,7 +111,7 @@ func TestConditions(t *testing.T) {
 		"--death=crash --loss=0":       "crash rack slow pause blip lossy deaf link",
 		"--conditions=Link,crash,link": "crash link",
 	} {
-		v, err := settings.Read("compare", strings.Fields(flags))
+		v, err := settings.From(strings.Fields(flags)).Plan("compare")
 		chosen, errChosen := conditions(v)
 		var names []string
 		for _, c := range chosen {

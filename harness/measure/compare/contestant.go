@@ -67,7 +67,7 @@ func unknown(name string) error {
 	return settings.Wrongf("unknown contestant %q, want some of %s", name, strings.Join(known, ", "))
 }
 
-// settle returns the settings with the backend that runs all contestants. It refuses the flags that change nothing.
+// settle returns the settings with the backend that runs all contestants. It names the settings that change nothing.
 func (c contest) settle(out io.Writer) (settings.Values, error) {
 	v := c.Values
 	var all []choice.Detector
@@ -92,5 +92,5 @@ func (c contest) settle(out io.Writer) (settings.Values, error) {
 	unused.Add(v.Given("CONDITIONS") && never(lossy) && never(slow) && never(func(u condition) bool { return u.Rack }),
 		"DEATH", "CONDITIONS says how the nodes die")
 	unused.Add(v.Backend == "sim", "TOGETHER RUNS", "no real cluster runs")
-	return v, v.Refuse(out, unused)
+	return v, v.Note(out, unused)
 }

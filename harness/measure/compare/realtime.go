@@ -34,10 +34,10 @@ var mostAtOnce = map[string]int{"local": 100, "docker": 32}
 
 // realBackends returns each contestant's backend for runs in real time, or nil if the user wants none. All run on the
 // same kind of backend. The other systems choose it if the user has not.
-func (c contest) realBackends(out io.Writer) ([]harness.Backend, error) {
-	v, err := c.settle(out)
-	if err != nil || v.Backend == "sim" {
-		return nil, err
+func (c contest) realBackends(ctx context.Context, out io.Writer) ([]harness.Backend, error) {
+	v := c.Values
+	if v.Backend == "sim" {
+		return nil, nil
 	}
 	if v.Nodes > mostReal {
 		return nil, settings.Wrongf("%d nodes: clusters in real time are measured with %d at most", v.Nodes, mostReal)
@@ -45,7 +45,7 @@ func (c contest) realBackends(out io.Writer) ([]harness.Backend, error) {
 	var all []harness.Backend
 	for _, of := range c.contestants {
 		v.Use(of.chosen)
-		b, err := tasks.PickBackend(v, out)
+		b, err := tasks.BackendOf(ctx, out, v)
 		if err != nil {
 			return nil, err
 		}

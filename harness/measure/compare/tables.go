@@ -165,7 +165,7 @@ func (c contest) legend() string {
 	if !c.Details {
 		return b.String() + "--details adds intervals, more measures, and differences.\n"
 	}
-	t := c.Timing
+	t := c.Choice.Timing
 	fmt.Fprintf(&b, "Intervals are 95 %%. Protocols: heartbeat %v, gossip %v, T_fail %v; others have their own.\n"+
 		"A first suspicion at 0 s was there before. False verdicts: of one judge, about all nodes.\n"+
 		"Observers wrong: share of the time for which a node suspects another one that runs.\n"+

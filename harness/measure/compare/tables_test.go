@@ -17,7 +17,7 @@ import (
 
 // TestAMemberThatNeverTookPart cuts a member off after the nodes have joined, as if its server had ended.
 func TestAMemberThatNeverTookPart(t *testing.T) {
-	v, err := settings.Read("compare", []string{"NODES=4", "CALM=20s", "CONDITIONS=crash,pause", "REPEAT=1"})
+	v, err := settings.From([]string{"NODES=4", "CALM=20s", "CONDITIONS=crash,pause", "REPEAT=1"}).Plan("compare")
 	chosen, errNames := Choose([]string{"all-to-all"})
 	borne, errUnder := conditions(v)
 	if err := errors.Join(err, errNames, errUnder); err != nil {

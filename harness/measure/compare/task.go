@@ -27,13 +27,13 @@ type contest struct {
 	unknown  *bool        // a table has had a run whose result is unknown
 }
 
-// Task compares the contestants. It prints tables, and writes CSV files and a plot.
-func Task(ctx context.Context, out io.Writer, environ []string, names []string) (err error) {
+// Run compares the contestants. It prints tables, and writes CSV files and a plot.
+func Run(ctx context.Context, out io.Writer, in settings.Input, names []string) (err error) {
 	c := contest{unknown: new(bool)}
 	if c.contestants, err = Choose(names); err != nil {
 		return err
 	}
-	if c.Values, err = settings.Read("compare", environ); err != nil {
+	if c.Values, err = in.Plan("compare"); err != nil {
 		return err
 	}
 	if c.conditions, err = conditions(c.Values); err != nil {
@@ -43,7 +43,10 @@ func Task(ctx context.Context, out io.Writer, environ []string, names []string) 
 		return settings.Wrongf("%d nodes: compare takes %d at most, because larger clusters take too long to simulate",
 			c.Nodes, mostNodes)
 	}
-	backends, err := c.realBackends(out) // before the simulations, which take minutes
+	if c.Values, err = c.settle(out); err != nil {
+		return err
+	}
+	backends, err := c.realBackends(ctx, out) // before the simulations, which take minutes
 	if err != nil {
 		return err
 	}
@@ -86,7 +89,7 @@ func (c contest) entries(of Contestant, under []condition) (all []entry) {
 			t.Calm = c.Calm
 		}
 		if !of.OwnTiming {
-			t.Timing = c.Timing
+			t.Timing = c.Choice.Timing
 		}
 		t.Timing = t.Timing.Scaled(of.speed)
 		all = append(all, entry{u, &measure.Series{Trial: t, Name: of.Name, Runs: c.Repeat}})

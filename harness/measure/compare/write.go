@@ -91,7 +91,8 @@ func (c contest) write(out *terminal.Screen, all []entry) error {
 	}
 	title := fmt.Sprintf("%d nodes: verdicts by the monitor or by the nodes themselves, the fastest first", c.Nodes)
 	note := fmt.Sprintf("%d simulated runs a point from seed %d, 95 %% intervals; heartbeat %v, gossip %v, T_fail %v; "+
-		"SWIM: a ping a second", c.Repeat, c.Seed, c.Timing.Heartbeat, c.Timing.Gossip, c.Timing.Fail)
+		"SWIM: a ping a second", c.Repeat, c.Seed, c.Choice.Timing.Heartbeat, c.Choice.Timing.Gossip,
+		c.Choice.Timing.Fail)
 	if err := figures.DrawContests(c.Figures, name, title, note, contests); err != nil {
 		return err
 	}

@@ -57,11 +57,11 @@ func TestGolden(t *testing.T) {
 
 func TestRead(t *testing.T) {
 	// The target's settings and this package must have the same defaults.
-	v, err := settings.Read("figures", nil)
+	v, err := settings.From(nil).Plan("figures")
 	if got := read(v); err != nil || !reflect.DeepEqual(got, DefaultOptions()) {
 		t.Errorf("%+v, %v, want %+v", got, err, DefaultOptions())
 	}
-	v, err = settings.Read("figures", []string{"SIZES=64, 8", "FIGURES=x", "LOSS=10%", "REPEAT=3"})
+	v, err = settings.From([]string{"SIZES=64, 8", "FIGURES=x", "LOSS=10%", "REPEAT=3"}).Plan("figures")
 	if o := read(v); err != nil || !reflect.DeepEqual(o.Sizes, []int{8, 64}) || o.Folder != "x" || o.Loss != 0.1 ||
 		o.Runs != 3 {
 		t.Errorf("%+v, %v", o, err)
@@ -74,17 +74,24 @@ func TestRead(t *testing.T) {
 }
 
 func TestReadReal(t *testing.T) {
-	o, err := readReal(nil)
+	plan := func(environ ...string) settings.Values {
+		v, err := settings.From(environ).Plan("figures:real")
+		if err != nil {
+			t.Fatal(err)
+		}
+		return v
+	}
+	o, err := readReal(plan())
 	if err != nil || len(o.Protocols) != len(protocol.All()) || o.Repeat != 1 || o.Backend.Name() != "local" ||
 		len(o.Nodes) != 3 {
 		t.Errorf("%+v, %v", o, err)
 	}
-	o, err = readReal([]string{"PROTOCOL=rr", "NODES=8", "CASES=3,1", "BACKEND=docker"})
+	o, err = readReal(plan("PROTOCOL=rr", "NODES=8", "CASES=3,1", "BACKEND=docker"))
 	if err != nil || !reflect.DeepEqual(o.Protocols, []string{"rr"}) || !reflect.DeepEqual(o.Nodes, []int{8}) ||
 		!reflect.DeepEqual(o.Cases, []int{1, 3}) || o.Backend.Name() != "docker" {
 		t.Errorf("%+v, %v", o, err)
 	}
-	if _, err := readReal([]string{"BACKEND=sim"}); !errors.As(err, new(settings.WrongUse)) {
+	if _, err := readReal(plan("BACKEND=sim")); !errors.As(err, new(settings.WrongUse)) {
 		t.Errorf("BACKEND=sim: %v", err)
 	}
 }

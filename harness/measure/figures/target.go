@@ -15,39 +15,27 @@ import (
 	"gossiprpc/harness/tasks/terminal"
 )
 
-// Task is the target figures: it makes all figures.
-func Task(ctx context.Context, out io.Writer, environ []string) error {
-	v, err := settings.Read("figures", environ)
-	if err != nil {
-		return err
-	}
+// MakeAll is the target figures: it makes all figures.
+func MakeAll(ctx context.Context, out io.Writer, v settings.Values) error {
 	return Make(ctx, out, read(v))
 }
 
-// ReportTask is the target figures:report: it makes only the figures of the original's report.
-func ReportTask(ctx context.Context, out io.Writer, environ []string) error {
-	v, err := settings.Read("figures", environ)
-	if err != nil {
-		return err
-	}
+// MakeReport is the target figures:report: it makes only the figures of the original's report.
+func MakeReport(ctx context.Context, out io.Writer, v settings.Values) error {
 	return read(v).withCases(ctx, terminal.On(out), nil, func(bool) error { return nil })
 }
 
-// RealTask is the target figures:real. It runs the test cases with real processes, and compares
+// MakeReal is the target figures:real. It runs the test cases with real processes, and compares
 // them with simulated ones.
-func RealTask(ctx context.Context, out io.Writer, environ []string) error {
-	o, err := readReal(environ)
+func MakeReal(ctx context.Context, out io.Writer, v settings.Values) error {
+	o, err := readReal(v)
 	if err != nil {
 		return err
 	}
 	return Real(ctx, out, o)
 }
 
-func readReal(environ []string) (RealOptions, error) {
-	v, err := settings.Read("figures:real", environ)
-	if err != nil {
-		return RealOptions{}, err
-	}
+func readReal(v settings.Values) (RealOptions, error) {
 	o := RealOptions{
 		Options: read(v), Protocols: protocol.Names(), Cases: v.Cases, Nodes: v.Sizes, Repeat: v.Repeat,
 		Simulated: 40, Begin: scenario.AtRest,
@@ -56,7 +44,7 @@ func readReal(environ []string) (RealOptions, error) {
 		o.Begin = scenario.Begin(v.Begin)
 	}
 	if v.Given("PROTOCOL") {
-		o.Protocols = []string{v.Protocol.Name}
+		o.Protocols = []string{v.Choice.Protocol.Name}
 	}
 	if v.Given("NODES") {
 		o.Nodes = []int{v.Nodes}
@@ -72,12 +60,8 @@ func readReal(environ []string) (RealOptions, error) {
 	return o, nil
 }
 
-// LargeTask is the target figures:large: it writes large.csv into the figures' folder.
-func LargeTask(ctx context.Context, out io.Writer, environ []string) error {
-	v, err := settings.Read("figures:large", environ)
-	if err != nil {
-		return err
-	}
+// MakeLarge is the target figures:large: it writes large.csv into the figures' folder.
+func MakeLarge(ctx context.Context, out io.Writer, v settings.Values) error {
 	if err := os.MkdirAll(v.Figures, 0o755); err != nil {
 		return err
 	}

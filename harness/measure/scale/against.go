@@ -11,22 +11,22 @@ import (
 	"gossiprpc/harness/tasks/terminal"
 )
 
-// Against measures how long it takes to find one death with the profile lan, and then with
+// Race measures how long it takes to find one death with the profile lan, and then with
 // hashicorp/memberlist and its LAN defaults. It prints both results. The error wraps ErrFailed
 // unless the monitor's verdict comes before the last node of memberlist notices the death. If nodes
-// is "library", Against calls [Library] instead.
-func Against(ctx context.Context, out io.Writer, environ []string, nodes string) error {
+// is "library", Race compares the Go library instead.
+func Race(ctx context.Context, out io.Writer, in settings.Input, nodes string) error {
 	if nodes == "library" {
-		return Library(ctx, out, environ)
+		return in.Run(ctx, out, "against", raceLibrary)
 	}
-	v, err := settings.Read("against", environ, "NODES="+nodes)
+	v, err := in.With("NODES", nodes).Plan("against")
 	if err != nil {
 		return err
 	}
 	if v.Backend == "kubernetes" {
 		return settings.Wrongf("BACKEND=kubernetes: against compares clusters on this machine only")
 	}
-	v.Timing = protocol.LANTiming()
+	v.Choice.Timing = protocol.LANTiming()
 	screen := terminal.On(out)
 	o, err := prepare(ctx, v)
 	if err != nil {

@@ -21,15 +21,11 @@ var librarySizes = []int{8, 32, 128}
 // mostWait returns how long the members of a cluster may take to join, to settle and to find the death.
 func mostWait(nodes int) time.Duration { return time.Duration(50+nodes) * time.Second }
 
-// Library measures members of this project's library, and of hashicorp/memberlist, each with its
+// raceLibrary measures members of this project's library, and of hashicorp/memberlist, each with its
 // defaults for one network. The members of a cluster share a process. It prints both results for each
 // size. The error wraps ErrFailed if the library gives a wrong verdict, tells of a death later than memberlist,
 // or costs too much.
-func Library(ctx context.Context, out io.Writer, environ []string) error {
-	v, err := settings.Read("against", environ)
-	if err != nil {
-		return err
-	}
+func raceLibrary(ctx context.Context, out io.Writer, v settings.Values) error {
 	screen := terminal.On(out)
 	defer screen.Clear()
 	programs, err := local.Build(ctx)

@@ -47,21 +47,21 @@ func (inDoubt) ExitStatus() int { return 2 }
 // same address here, and one address may have three quarters of the connections.
 func connections(nodes int) int { return 2*nodes + spare }
 
-// Task runs clusters of a protocol, one for each number of nodes (such as "8,32,128"), and prints
+// Grow runs clusters of a protocol, one for each number of nodes (such as "8,32,128"), and prints
 // the results. If there are several clusters, it also draws what they have used.
-func Task(ctx context.Context, out io.Writer, environ []string, name, nodes string) error {
+func Grow(ctx context.Context, out io.Writer, in settings.Input, name, nodes string) error {
 	screen := terminal.On(out)
 	var wanted []settings.Values
 	for _, n := range sizes(nodes) { // check all sizes before the first run
-		v, err := settings.Read("scale", environ, "PROTOCOL="+name, "NODES="+n)
+		v, err := in.With("PROTOCOL", name).With("NODES", n).Plan("scale")
 		if err != nil {
 			return err
 		}
 		if _, err := crowds(v); err != nil {
 			return err
 		}
-		v.Timing = v.Timing.Scaled(v.Speed)
-		if err := v.Timing.Validate(); err != nil {
+		v.Choice.Timing = v.Choice.Timing.Scaled(v.Speed)
+		if err := v.Choice.Timing.Validate(); err != nil {
 			return settings.Wrongf("SPEED=%g: %w", v.Speed, err)
 		}
 		wanted = append(wanted, v)
@@ -139,7 +139,7 @@ func prepare(ctx context.Context, v settings.Values) (o Options, err error) {
 	}
 	o = Options{
 		Parameters: protocol.Parameters{
-			Protocol: v.Protocol, Timing: v.Timing, Aligned: true, Freshness: v.Freshness,
+			Protocol: v.Choice.Protocol, Timing: v.Choice.Timing, Aligned: true, Freshness: v.Freshness,
 		},
 		Nodes: v.Nodes, Seed: v.Seed, Runs: v.Runs, Crowds: processes, Calm: v.Calm,
 	}

@@ -97,13 +97,7 @@ func (a *axis) place(script string) {
 	a.setting = slices.Contains(varied(), a.name) && !passed && !timed
 }
 
-// flags returns the flags for a value of a setting.
-func (a axis) flags(value string) []string {
-	if rule, threshold, both := strings.Cut(value, ":"); both && a.name == "detector" {
-		return []string{"--detector=" + rule, "--phi-threshold=" + threshold}
-	}
-	return []string{"--" + a.name + "=" + value}
-}
+func (a axis) asVariable() string { return strings.ToUpper(strings.ReplaceAll(a.name, "-", "_")) }
 
 func readAxis(argument string, allowed []string) (axis, error) {
 	name, list, _ := strings.Cut(argument, "=")

@@ -12,8 +12,8 @@ func TestADetectorsParametersVary(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, v, err := s.point(environ, []string{"3"}); err != nil || v.Protocol.Name != "classic:cleanup=3" {
-		t.Errorf("the second point runs %s, %v; want classic:cleanup=3", v.Protocol.Name, err)
+	if got := s.Points[1].options.Protocol; got != "classic:cleanup=3" {
+		t.Errorf("the second point runs %s, want classic:cleanup=3", got)
 	}
 	for want, vary := range map[string][]string{
 		"cleanup=x: want a number":      {"cleanup=1,x"},

@@ -9,37 +9,11 @@ import (
 	"slices"
 	"strings"
 
-	"gossiprpc/gossipnode/detector"
 	"gossiprpc/harness"
 	"gossiprpc/harness/exam"
 	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/tasks"
 	"gossiprpc/harness/tasks/settings"
 )
-
-// adjust puts the settings that the user has given in place of those in the script. All others stay.
-func (p *Point) adjust(s *harness.ClusterSpec) {
-	v := p.values
-	if v.Given("NODES") {
-		s.Nodes = v.Nodes
-	}
-	if v.Given("PROTOCOL") {
-		if s.Timing == s.Protocol.DefaultTiming().Scaled(v.Speed) {
-			s.Timing = v.Protocol.DefaultTiming().Scaled(v.Speed)
-		}
-		s.Protocol = v.Protocol
-	}
-	if v.Given("FRESHNESS") {
-		s.Freshness = v.Freshness
-	}
-	if v.Given("DETECTOR") && s.Detector.Rule != v.Detector.Rule {
-		s.Detector = v.Detector
-	}
-	if v.Given("PHI_THRESHOLD") && s.Detector.Rule == detector.Phi {
-		s.Detector.Threshold = v.Threshold
-	}
-	s.Timing = v.Intervals.Scaled(v.Speed).Or(s.Timing)
-}
 
 // giveWay gives all rows the same default protocol, if that of one row has given way to its rules.
 func (s *Sweep) giveWay(out io.Writer) {
@@ -47,28 +21,28 @@ func (s *Sweep) giveWay(out io.Writer) {
 	if i < 0 {
 		return
 	}
-	if strings.Contains(string(s.script), "PROTOCOL") {
-		fmt.Fprintln(out, s.Points[i].values.GaveWay)
-	}
+	fmt.Fprintln(out, s.Points[i].values.GaveWay)
 	for _, p := range s.Points {
 		p.options.Protocol = s.Points[i].options.Protocol
 	}
+	s.settings.Choice.Protocol = s.Points[i].values.Choice.Protocol
 }
 
-// checkUse refuses the flags that have no effect in any row.
+// checkUse names the settings that have no effect in any row. If such a setting varies, the labels would mislead.
 func (s *Sweep) checkUse(out io.Writer) error {
-	var inAll settings.Reasons
+	inAll := s.settings.Unused()
 	for _, p := range s.Points {
 		unused := p.values.Unused()
-		unused.Add(p.plan.Cluster.Detector.Rule != detector.Phi, "PHI_THRESHOLD",
-			"only the detector phi has a threshold; want DETECTOR=phi, or --vary detector=timeout,phi")
-		unused.Add(!strings.Contains(string(s.script), "BEGIN"), "BEGIN", "the script has no $BEGIN")
-		if inAll == nil {
-			inAll = unused
-		}
 		maps.DeleteFunc(inAll, func(name, _ string) bool { return unused[name] == "" })
 	}
-	return s.settings.Refuse(out, inAll)
+	for _, a := range s.axes {
+		if name := a.asVariable(); a.setting && len(a.values) > 1 && inAll[name] != "" {
+			return settings.Wrongf("--vary %s: it has no effect, because %s", a.name, s.settings.Spell(inAll[name]))
+		} else if a.setting && s.given.Given(name) {
+			fmt.Fprintf(out, "note: %s: --vary %s replaces it\n", s.given.Typed(name), a.name)
+		}
+	}
+	return s.settings.Note(out, inAll)
 }
 
 // describeCluster returns the settings of a cluster, in the form of a script's cluster line.
@@ -91,13 +65,13 @@ func (p *Point) describeCluster() string {
 func (s *Sweep) checkLabel(p *Point, cluster harness.ClusterSpec) error {
 	var why string
 	wanted := cluster
-	p.adjust(&wanted)
+	p.options.Adjust(&wanted)
 	switch v := p.values; {
 	case describeCluster(wanted) != describeCluster(cluster):
 		why = "the cluster has " + describeCluster(cluster)
 	case s.sets("agree") && cluster.Agree != v.Agree:
 		why = "nodes without a monitor always agree; want --vary agree with --monitor on, or only --vary monitor=on,off"
-	case s.sets("monitor") && cluster.Alone != v.Alone:
+	case s.sets("monitor") && cluster.Alone != v.Choice.Alone:
 		why = "these nodes have no monitor; want no --vary monitor"
 	default:
 		return nil
@@ -112,11 +86,7 @@ func (s *Sweep) sets(name string) bool {
 
 // rehearse checks the script with the values of a point.
 func (s *Sweep) rehearse(ctx context.Context, p *Point) (err error) {
-	o := p.options
-	o.Seed, o.Adjust = p.FirstSeed, p.adjust
-	o.Alone = o.Alone || tasks.JudgesItself(p.values, o, s.script)
-	p.options.Alone = o.Alone
-	if p.plan, err = scenario.Rehearse(ctx, o, s.file, s.script); ctx.Err() != nil {
+	if p.plan, err = scenario.Rehearse(ctx, p.options, s.file, s.script); ctx.Err() != nil {
 		return ctx.Err()
 	} else if err != nil {
 		return settings.Wrongf("%s%w", s.prefix(p), err)
@@ -145,13 +115,13 @@ func (s *Sweep) checkEffects() error {
 		for i, p := range s.Points {
 			matters = matters || i/stride%len(a.values) > 0 && effect(p) != effect(s.Points[i-stride])
 		}
-		switch variable := strings.ToUpper(a.name); {
+		switch {
 		case !matters && a.inCluster:
 			return settings.Wrongf("--vary %s: all values give the cluster %s; want no setting that replaces $%s", a.name,
 				describeCluster(s.Points[0].plan.Cluster), a.variable)
 		case !matters:
 			return settings.Wrongf("--vary %s: all values give the same runs, want $%s in a line of the script that runs",
-				a.name, strings.ReplaceAll(variable, "-", "_"))
+				a.name, a.asVariable())
 		}
 		stride *= len(a.values)
 	}

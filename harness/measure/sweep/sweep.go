@@ -13,7 +13,6 @@ import (
 	"slices"
 	"strings"
 
-	"gossiprpc/gossipnode/detector"
 	"gossiprpc/harness"
 	"gossiprpc/harness/choice"
 	"gossiprpc/harness/measure"
@@ -37,7 +36,7 @@ type Sweep struct {
 	file     string
 	script   []byte
 	axes     []axis
-	owner    string          // the setting, as typed, that names the detector whose parameters can vary
+	given    settings.Values // without the values that vary
 	settings settings.Values // of the first point
 }
 
@@ -51,26 +50,16 @@ type Point struct {
 	plan    scenario.Rehearsal
 }
 
-// New checks the settings of all combinations. vary has arguments such as "fail=5s,10s".
-func New(environ []string, file string, script []byte, vary []string) (*Sweep, error) {
-	script = plaintext.Decode(script)
-	environ = tasks.ForScript(environ, script)
-	var owner string
-	var parameters []string
-	// The points report wrong settings, which may be right together with the values that vary.
-	if v, err := settings.Read("measure", environ); err == nil {
-		owner, parameters = v.Typed("PROTOCOL"), v.Choice.Tunable()
-	}
-	axes, err := readAxes(vary, script, parameters)
+// plan checks the settings of all combinations. vary has arguments such as "fail=5s,10s".
+func plan(ctx context.Context, in settings.Input, file string, script []byte, vary []string) (*Sweep, error) {
+	in.Script = plaintext.Decode(script)
+	given, _ := in.Plan("measure") // the points report wrong settings, which may be right with the values that vary
+	axes, err := readAxes(vary, in.Script, given.Choice.Tunable())
 	if err != nil {
 		return nil, err
 	}
-	s, runs := &Sweep{file: file, script: script, axes: axes, owner: owner}, 1.0
+	s, runs := &Sweep{file: file, script: in.Script, axes: axes, given: given}, 1.0
 	for _, a := range axes {
-		flag := slices.IndexFunc(environ, func(pair string) bool { return strings.HasPrefix(pair, "--"+a.name+"=") })
-		if a.setting && flag >= 0 {
-			return nil, settings.Wrongf("%s: --vary %s replaces it, want one of them", environ[flag], a.name)
-		}
 		if a.name == "protocol" && slices.ContainsFunc(axes, func(b axis) bool { return b.parameter }) {
 			return nil, settings.Wrongf("--vary protocol: want parameters in its values, as in protocol=brr,classic:cleanup=3")
 		}
@@ -80,12 +69,12 @@ func New(environ []string, file string, script []byte, vary []string) (*Sweep, e
 		return nil, tooMany(runs)
 	}
 	for i, values := range combinations(axes) {
-		p, v, err := s.point(environ, values)
+		p, err := s.point(ctx, in, values)
 		if err != nil {
 			return nil, err
 		}
 		if i == 0 {
-			if s.settings, runs = v, runs*float64(v.Repeat); runs > mostRuns {
+			if s.settings, runs = p.values, runs*float64(p.values.Repeat); runs > mostRuns {
 				return nil, tooMany(runs)
 			}
 		}
@@ -98,35 +87,37 @@ func tooMany(runs float64) error {
 	return settings.Wrongf("%.0f runs or more: want %d at most, by fewer values or a smaller --repeat", runs, mostRuns)
 }
 
-// point reads the settings with one value of each axis.
-func (s *Sweep) point(environ, values []string) (*Point, settings.Values, error) {
-	var arguments []string
-	variables, owner := map[string]string{}, s.owner
+// point resolves the settings with one value of each axis.
+func (s *Sweep) point(ctx context.Context, in settings.Input, values []string) (*Point, error) {
+	in.Variables = map[string]string{}
+	as, name := "--protocol", s.given.Choice.Base()
+	if s.given.Given("PROTOCOL") {
+		as, name, _ = strings.Cut(s.given.Typed("PROTOCOL"), "=")
+	}
 	for i, a := range s.axes {
 		if a.variable != "" {
-			variables[a.variable] = values[i]
+			in.Variables[a.variable] = values[i]
 		}
-		if a.parameter {
-			owner += ":" + a.name + "=" + values[i]
-			arguments = append(arguments, owner)
-		}
-		if a.setting {
-			arguments = append(arguments, a.flags(values[i])...)
+		switch rule, threshold, both := strings.Cut(values[i], ":"); {
+		case a.parameter:
+			name += ":" + a.name + "=" + values[i]
+			in = in.With(as, name)
+		case a.setting && a.name == "detector" && both:
+			in = in.With("--detector", rule).With("--phi-threshold", threshold)
+		case a.setting:
+			in = in.With("--"+a.name, values[i])
 		}
 	}
-	v, err := settings.Read("measure", environ, arguments...)
+	v, err := in.Plan("measure")
 	if err != nil {
-		return nil, v, withExample(err)
+		return nil, withExample(err)
 	}
 	if v.Backend != "sim" && v.Given("DELAY") { // the rows would differ in more than their labels say
-		return nil, v, v.Errorf("DELAY", "only BACKEND=sim delays messages")
+		return nil, v.Errorf("DELAY", "only BACKEND=sim delays messages")
 	}
-	o, err := tasks.ClusterOptions(v, io.Discard)
-	if err != nil {
-		return nil, v, err
-	}
-	o.Variables, o.Detector, o.Unrecorded, o.Progress = variables, detector.Settings{}, true, scenario.Silent{}
-	return &Point{Point: measure.Point{Settings: values, FirstSeed: v.Seed}, values: v, options: o}, v, nil
+	o, err := tasks.OnBackend(ctx, io.Discard, v)
+	o.Unrecorded, o.Progress = true, scenario.Silent{}
+	return &Point{Point: measure.Point{Settings: values, FirstSeed: v.Seed}, values: v, options: o}, err
 }
 
 // Play checks the script with all values, plays all runs, and shows the progress. Real clusters, except those of
@@ -181,7 +172,7 @@ func (s *Sweep) run(ctx context.Context, p *Point, i int) error {
 	o, seed := p.options, p.FirstSeed+uint64(i)
 	cluster := new(harness.ClusterSpec)
 	o.Seed, o.Adjust = seed, func(spec *harness.ClusterSpec) {
-		p.adjust(spec)
+		p.options.Adjust(spec)
 		spec.Seed, cluster = seed, spec // a seed in the script would make all runs equal
 	}
 	out, err := scenario.Run(ctx, o, s.file, s.script)

@@ -19,15 +19,15 @@ import (
 	"gossiprpc/harness/tasks/terminal"
 )
 
-// Task measures a script, which is a file or comes with the program. It prints a table, and writes CSV files and a
+// Run measures a script, which is a file or comes with the program. It prints a table, and writes CSV files and a
 // plot. Runs that do not pass are measured too, and make it return an error afterwards. If it ends early, table and
 // files have the runs that have finished.
-func Task(ctx context.Context, out io.Writer, environ []string, name string, vary []string) error {
+func Run(ctx context.Context, out io.Writer, in settings.Input, name string, vary []string) error {
 	file, script, err := tasks.ReadScript(name)
 	if err != nil {
 		return err
 	}
-	s, err := New(environ, file, script, vary)
+	s, err := plan(ctx, in, file, script, vary)
 	if err != nil {
 		return err
 	}

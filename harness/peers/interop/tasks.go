@@ -12,14 +12,13 @@ import (
 	"gossiprpc/harness/tasks/settings"
 )
 
-// Mixed implements `mage interop:mixed PEERS`. peers is an image that contains the original's
-// programs, or "local". With "local", the Python programs of this repository run on loopback.
+// Peers is an image that contains the original's programs. With "local", the Python programs of this repository run
+// on loopback.
+type Peers string
+
+// Run implements `mage interop:mixed PEERS`.
 // It returns an error if a required run has not passed. If ctx ends early, it prints the results so far.
-func Mixed(ctx context.Context, out io.Writer, environ []string, peers string) error {
-	v, err := settings.Read("interop:mixed", environ)
-	if err != nil {
-		return err
-	}
+func (peers Peers) Run(ctx context.Context, out io.Writer, v settings.Values) error {
 	o := DefaultOptions()
 	if v.Nodes != o.Nodes {
 		return settings.Wrongf("NODES=%d: interop:mixed needs %d nodes, because its scenario names the victims",
@@ -31,7 +30,7 @@ func Mixed(ctx context.Context, out io.Writer, environ []string, peers string) e
 		if v.Speed != 1 {
 			return settings.Wrongf("SPEED=%g: the original's intervals cannot be set, want 1", v.Speed)
 		}
-		o.Start = func(m Mix) harness.Backend { return Docker{Mix: m, Image: peers, Prefix: v.Prefix} }
+		o.Start = func(m Mix) harness.Backend { return Docker{Mix: m, Image: string(peers), Prefix: v.Prefix} }
 	}
 	reports, err := runAll(ctx, out, o)
 	if len(reports) > 0 {

@@ -30,7 +30,7 @@ type Engine struct{}
 
 // Pick returns the backend that BACKEND names. Without a name it is docker.
 func (Engine) Pick(ctx context.Context, out io.Writer, v settings.Values) (harness.Backend, error) {
-	if v.Contestant != nil {
+	if v.Choice.Folder != nil {
 		return pickContestant(ctx, out, v)
 	}
 	limited, cancel := context.WithTimeout(ctx, engineLimit)
@@ -70,7 +70,7 @@ func Describe(v settings.Values) (_ Backend, err error) {
 		return &swarm.Backend{Image: v.Image}, nil
 	}
 	b := &docker.Backend{Image: v.Image, Prefix: v.Prefix, OwnImage: v.NodeImage}
-	if v.Node != "" && v.Contestant == nil {
+	if v.Node != "" && v.Choice.Folder == nil {
 		b.Own, err = own.New(v.Node, v.Mix)
 	}
 	return b, err
@@ -78,7 +78,7 @@ func Describe(v settings.Values) (_ Backend, err error) {
 
 // pickContestant provides the image of a contestant, and adds the system's version to its title.
 func pickContestant(ctx context.Context, out io.Writer, v settings.Values) (harness.Backend, error) {
-	c, on := *v.Contestant, &docker.Backend{Image: cmp.Or(v.Image, "gossip"), Prefix: v.Prefix, OwnImage: v.NodeImage}
+	c, on := *v.Choice.Folder, &docker.Backend{Image: cmp.Or(v.Image, "gossip"), Prefix: v.Prefix, OwnImage: v.NodeImage}
 	err := on.Available(ctx)
 	if err == nil && on.OwnImage == "" {
 		on.OwnImage, err = image.Provide(ctx, out, c.Image, on.Image, c.Packages)

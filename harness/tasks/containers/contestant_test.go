@@ -21,15 +21,15 @@ func pass(t *testing.T, node, script string) (history.History, string) {
 	t.Helper()
 	needs.Containers(t)
 	t.Parallel()
-	v, err := settings.Read("scenario:single", os.Environ(), "NODE="+node, "PREFIX=gossip-contestant-")
+	v, err := settings.From(os.Environ()).With("NODE", node).With("PREFIX", "gossip-contestant-").Plan("scenario:run")
 	if err != nil {
 		t.Fatal(err)
 	}
 	needs.Present(t, "Docker with the image", (&docker.Backend{Image: v.Image}).Available(t.Context()))
-	v.Contestant.Image = ""
+	v.Choice.Folder.Image = ""
 	var log bytes.Buffer
 	o := scenario.DefaultOptions()
-	o.Protocol, o.Runs, o.Progress = v.Protocol.Name, t.TempDir(), scenario.NewPrinter(&log)
+	o.Protocol, o.Runs, o.Progress = v.Choice.Protocol.Name, t.TempDir(), scenario.NewPrinter(&log)
 	if o.Backend, err = (Engine{}).Pick(t.Context(), &log, v); err != nil {
 		t.Fatal(err)
 	}

@@ -47,7 +47,8 @@ func (v *Values) ChooseBackend(of ...choice.Detector) error {
 		return v.Errorf("BACKEND", "virtual time has no connections to encrypt, want no KEY")
 	}
 	for _, only := range onlyOn {
-		if v.isFlag(only.setting) {
+		// Variables such as HOSTS stay set from other commands, and must not move a run to other computers.
+		if v.typed[only.setting].isFlag() || only.setting == misleading && v.Given(misleading) {
 			narrow(strings.Fields(only.backends)...) // if it fails, [Values.Unused] has the flag
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -12,19 +13,20 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/own"
 	"gossiprpc/harness/choice"
+	"gossiprpc/harness/sim"
 )
 
 // ofOtherProgram reports whether a variable has a setting's name but belongs to another program, such as
 // MONITOR=HDMI-1 of a desktop. The commands that start one cluster ignore it.
-func (t target) ofOtherProgram(pair string) bool {
-	one := strings.HasPrefix(t.name, scenarios) || t.name == "lab"
-	switch name, value, _ := strings.Cut(pair, "="); name {
+func (t target) ofOtherProgram(e entry) bool {
+	one := strings.HasPrefix(t.name, scenarios) || t.name == "lab" || t.name == "advise"
+	switch value := e.text; e.as {
 	case "MONITOR":
 		return one && strings.ContainsAny(value, "0123456789") && len(value) > 1
 	case "DELAY":
 		_, err := time.ParseDuration(value)
-		_, ours := delay(value)
-		return (one || t.name == "demo") && err != nil && !ours
+		_, notOurs := sim.ParseDelay(value)
+		return (one || t.name == "demo") && err != nil && notOurs != nil
 	case "PROFILE":
 		_, ours := protocol.ProfileTiming(value)
 		return !ours
@@ -49,15 +51,16 @@ func (in *allFields) complete() error {
 	case in.Key != "" && in.Key != harness.NewKey && !isFile(in.Key):
 		return in.refuse("KEY", "")
 	}
+	in.overruled = Reasons{}
 	if err := cmp.Or(in.chooseSeeds(), in.chooseIntervals(), in.chooseDetector()); err != nil {
 		return err
 	}
-	if err := in.Timing.Validate(); err != nil && in.target.name != "measure" { // a script may set other intervals
-		like := "FAIL"
-		if !in.Given(like) {
-			like = "GOSSIP"
-		}
-		return Wrongf(in.spell(like, "HEARTBEAT, GOSSIP and FAIL do not go together: %w"), err)
+	in.followScript()
+	in.Use(in.Choice)
+	// A script may set other intervals.
+	if err := in.Choice.Timing.Validate(); err != nil && in.cluster == nil && !in.target.replaces {
+		typed := []string{in.Typed("HEARTBEAT"), in.Typed("GOSSIP"), in.Typed("FAIL")}
+		return Wrongf("%s: the intervals do not go together: %w", strings.TrimSpace(strings.Join(typed, " ")), err)
 	}
 	if in.target.hasFlag("BACKEND") && in.target.detectors != byArguments {
 		return in.ChooseBackend(in.Choice)
@@ -81,10 +84,10 @@ func (in *allFields) chooseIntervals() error {
 
 func (in *allFields) chooseSeeds() error {
 	from, to, _ := strings.Cut(in.Seeds, "-")
-	first, okFirst := seed(from)
-	last, okLast := seed(to)
+	first, errFirst := strconv.ParseUint(from, 10, 63)
+	last, errLast := strconv.ParseUint(to, 10, 63)
 	switch {
-	case !okFirst || !okLast:
+	case errFirst != nil || errLast != nil || first == 0:
 		return in.refuse("SEEDS", "")
 	case first > last:
 		return in.refuse("SEEDS", fmt.Sprintf("FROM %d is greater than TO %d,", first, last))

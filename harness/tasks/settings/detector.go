@@ -37,8 +37,9 @@ func (v *Values) Use(d choice.Detector) {
 // chooseDetector turns PROTOCOL, and the settings that are other spellings of its parts, into one detector.
 func (in *allFields) chooseDetector() error {
 	if in.target.detectors == byArguments {
-		in.Protocol, _ = protocol.ByName(in.Name)
-		in.Timing, in.Alone = in.Intervals.Or(protocol.DefaultTiming()), in.Given("MONITOR") && !in.Monitor
+		in.Choice = choice.Detector{Agree: in.Agree, Alone: in.Given("MONITOR") && !in.Monitor}
+		in.Choice.Protocol, _ = protocol.ByName(in.Name)
+		in.Choice.Timing = in.TimingOf(protocol.Spec{})
 		return nil
 	}
 	d, err := choice.Parse(in.Name)
@@ -53,14 +54,15 @@ func (in *allFields) chooseDetector() error {
 	if d, err = in.withNode(d); err != nil {
 		return err
 	}
-	if d, err = in.withRules(d); err != nil {
+	if d, err = in.withRules(in.withScript(d)); err != nil {
 		return err
 	}
-	if d.Validate() != nil && !in.Given("PROTOCOL") && d.Detector.Rule == detector.Phi {
+	_, _, named := in.scripted() // then the line may have other rules too, and the run checks them
+	if d.Validate() != nil && !named && !in.Given("PROTOCOL") && d.Detector.Rule == detector.Phi {
 		d.Protocol, _ = protocol.ByName("brr")
 		in.GaveWay = "the default protocol " + in.Name + " has no phi, so brr takes its place"
 	}
-	if err := d.Validate(); err != nil {
+	if err := d.Validate(); err != nil && (!named || d.Runs != choice.Ours) {
 		return in.Errorf("PROTOCOL", "%w"+in.rulesTyped(), err)
 	}
 	if d.Runs == choice.Folder { // see [Values.Unused]
@@ -69,7 +71,7 @@ func (in *allFields) chooseDetector() error {
 	if in.Speed *= d.Speed; !within(reflect.ValueOf(in.Speed), settingNamed("SPEED").Tag.Get("range")) {
 		return in.refuse("SPEED", fmt.Sprintf("with the speed in the name it is %g,", in.Speed))
 	}
-	d.Timing = in.Intervals.Or(d.Timing)
+	d.Timing = in.TimingOf(d.Protocol)
 	in.Use(d)
 	return cmp.Or(in.checkTarget(), in.checkNodes())
 }
@@ -113,10 +115,10 @@ func (in *allFields) withRules(d choice.Detector) (_ choice.Detector, err error)
 		return d, in.refuse("DETECTOR", "")
 	}
 	d.Detector = cmp.Or(d.Detector, rule)
-	if in.PhiThreshold != nil {
-		phi, err := detector.Choose(detector.Phi, in.PhiThreshold)
+	if in.Given("PHI_THRESHOLD") {
+		phi, err := detector.Choose(detector.Phi, &in.PhiThreshold)
 		hasPhi := d.Detector.Rule == detector.Phi
-		if err != nil || !hasPhi && in.target.name != "measure" { // there the script or another row may have phi
+		if err != nil || !hasPhi && !in.target.hasFlag("BACKEND") { // other results do not name their rules
 			return d, in.refuse("PHI_THRESHOLD", "")
 		}
 		if in.Threshold = phi.Threshold; hasPhi {

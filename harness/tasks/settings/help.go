@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"os"
 	"reflect"
 	"slices"
 	"strings"
@@ -11,7 +12,7 @@ import (
 	"gossiprpc/harness/tasks/terminal"
 )
 
-// Flags returns a kong struct with the flags of a target. They keep their values as text, for [Given].
+// Flags returns a kong struct with the flags of a target. They keep their values as text, for [Input.WithFlags].
 func Flags(target string) any {
 	var fields []reflect.StructField
 	t := targetNamed(target)
@@ -23,44 +24,43 @@ func Flags(target string) any {
 		}
 		help := fmt.Sprintf("%s; default %s ($%s)", s.help(), cmp.Or(t.ownDefault(name), usual), name)
 		kind := reflect.TypeFor[*string]()
-		if s.IsSlice() { // the flag may be repeated
+		if s.Type.Kind() == reflect.Slice { // the flag may be repeated
 			kind = reflect.TypeFor[[]string]()
 		}
 		fields = append(fields, reflect.StructField{
 			Name: name, Type: kind,
-			Tag: reflect.StructTag(fmt.Sprintf(`name:%q help:%q sep:"none"`, s.Name, help)),
+			Tag: reflect.StructTag(fmt.Sprintf(`name:%q help:%q sep:"none"`, s.flag, help)),
 		})
 	}
 	return reflect.New(reflect.StructOf(fields)).Interface()
 }
 
-// Given returns the flags that the user has set, in the form that [Read] accepts.
-func Given(flags any) []string {
-	var given []string
+// WithFlags returns the input with the flags that the user has set in a struct of [Flags].
+func (in Input) WithFlags(flags any) Input {
 	for field, value := range reflect.ValueOf(flags).Elem().Fields() {
-		flag := "--" + field.Tag.Get("name") + "="
+		flag := "--" + field.Tag.Get("name")
 		switch list, isList := value.Interface().([]string); {
 		case value.IsNil():
 		case isList:
-			given = append(given, flag+strings.Join(list, "\n,")) // the line's end also ends a comment
+			in = in.With(flag, strings.Join(list, "\n,")) // the line's end also ends a comment
 		default:
-			given = append(given, flag+value.Elem().String())
+			in = in.With(flag, value.Elem().String())
 		}
 	}
-	return given
+	return in
 }
 
 // help returns the help with the range in its first part: "a number, 0.01 to 100; divides all intervals".
 func (s setting) help() string {
-	parts := strings.Split(s.Help, ";")
-	if s.Tag.Has("range") {
+	parts := strings.Split(os.Expand(s.Tag.Get("help"), func(name string) string { return helpTexts()[name] }), ";")
+	if s.Tag.Get("range") != "" {
 		parts[0] += ", " + s.Tag.Get("range")
 	}
 	return strings.Join(parts, ";")
 }
 
 // usual describes the default of targets that have none of their own.
-func (s setting) usual() string { return cmp.Or(s.Default, s.Tag.Get("unset")) }
+func (s setting) usual() string { return cmp.Or(s.Tag.Get("default"), s.Tag.Get("unset")) }
 
 // Table returns a table that describes all settings.
 func Table() terminal.Table {
@@ -68,7 +68,7 @@ func Table() terminal.Table {
 		{Title: "SETTING"}, {Title: "DEFAULT"}, {Title: "VALUES", Wrap: 20},
 	}}
 	for _, s := range allSettings() {
-		parts := slices.Concat([]string{s.help()}, s.Tag.GetAll("note"), ownDefaults(s.variable()))
+		parts := append([]string{strings.TrimSuffix(s.help()+"; "+s.Tag.Get("note"), "; ")}, ownDefaults(s.variable())...)
 		t.Row(s.variable(), s.usual(), strings.Join(parts, "; "))
 	}
 	return t

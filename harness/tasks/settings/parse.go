@@ -1,7 +1,7 @@
 package settings
 
 import (
-	"errors"
+	"cmp"
 	"math"
 	"reflect"
 	"regexp"
@@ -11,56 +11,79 @@ import (
 	"sync"
 	"time"
 
-	"github.com/alecthomas/kong"
-
+	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/plaintext"
 )
 
-// setting is a field of [allFields], as kong has understood its tags.
-type setting struct{ *kong.Flag }
-
-// settingsOf returns the settings that fill the fields of in.
-func settingsOf(in *allFields) []setting {
-	parser := kong.Must(in, kong.NoDefaultHelp(), helpTexts(),
-		kong.TypeMapper(reflect.TypeFor[int](), mapper(whole)), // kong would read 010 as an octal number
-		kong.TypeMapper(reflect.TypeFor[uint64](), mapper(seed)),
-		kong.TypeMapper(reflect.TypeFor[[]int](), mapper(ascending)),
-		kong.TypeMapper(reflect.TypeFor[bool](), mapper(onOrOff)),
-		kong.TypeMapper(reflect.TypeFor[sim.Delay](), mapper(delay)),
-		kong.NamedMapper("loss", mapper(loss)),
-		kong.NamedMapper("hosts", mapper(hosts)),
-	)
-	var all []setting
-	for _, flag := range parser.Model.Flags {
-		all = append(all, setting{flag})
-	}
-	return all
+// setting is a field of [allFields] that has a help text.
+type setting struct {
+	reflect.StructField
+	flag string // without the dashes in front
 }
 
-// allSettings returns the settings for their names, defaults and help.
-var allSettings = sync.OnceValue(func() []setting { return settingsOf(new(allFields)) })
+var allSettings = sync.OnceValue(func() (all []setting) {
+	word := regexp.MustCompile(`\B[A-Z]`)
+	for _, f := range reflect.VisibleFields(reflect.TypeFor[allFields]()) {
+		if f.Tag.Get("help") != "" {
+			all = append(all, setting{f, cmp.Or(f.Tag.Get("name"), strings.ToLower(word.ReplaceAllString(f.Name, "-$0")))})
+		}
+	}
+	return all
+})
 
 // settingNamed returns the setting with the name of a variable. It panics if there is none.
 func settingNamed(name string) setting {
 	all := allSettings()
-	i := slices.IndexFunc(all, func(s setting) bool { return s.variable() == name })
-	if i < 0 {
-		panic("no setting " + name)
-	}
-	return all[i]
+	return all[slices.IndexFunc(all, func(s setting) bool { return s.variable() == name })]
 }
 
-func (s setting) variable() string { return variableOf(s.Name) }
+func (s setting) variable() string { return variableOf("--" + s.flag) }
 
-// variableOf returns the variable of a flag: SMALL_SIZES for small-sizes.
-func variableOf(flag string) string { return strings.ToUpper(strings.ReplaceAll(flag, "-", "_")) }
+// variableOf returns the variable of a flag: SMALL_SIZES for --small-sizes. It returns a variable unchanged.
+func variableOf(as string) string {
+	if flag, ok := strings.CutPrefix(as, "--"); ok {
+		return strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))
+	}
+	return as
+}
 
 // read fills the setting's field, and reports whether the text is valid.
-func (s setting) read(text string) bool {
-	err := s.Parse(kong.ScanFromTokens(kong.Token{Type: kong.FlagValueToken, Value: text}), s.Target)
-	return text != "" && err == nil && (!s.Tag.Has("range") || within(s.Target, s.Tag.Get("range")))
+func (s setting) read(in *allFields, text string) bool {
+	field := reflect.ValueOf(in).Elem().FieldByIndex(s.Index)
+	var err error
+	switch to := field.Addr().Interface().(type) {
+	case *string:
+		*to = text
+	case *bool:
+		*to = text == "on"
+		return *to || text == "off"
+	case *int:
+		*to, err = strconv.Atoi(strings.TrimSpace(text))
+	case *uint64:
+		*to, err = strconv.ParseUint(text, 10, 63)
+	case *float64:
+		if *to, err = strconv.ParseFloat(text, 64); s.Tag.Get("type") == "loss" {
+			*to, err = harness.ParseLoss(text)
+			return err == nil && *to <= harness.MostLoss
+		}
+	case *time.Duration:
+		*to, err = time.ParseDuration(text)
+	case *[]int:
+		*to, err = ascending(text)
+	case *[]string:
+		*to = hosts(text)
+	case *sim.Delay:
+		*to, err = sim.ParseDelay(text)
+	case *protocol.Freshness:
+		*to, err = protocol.ParseFreshness(text)
+	case **regexp.Regexp:
+		*to, err = regexp.Compile(text)
+	default:
+		panic("no reader for the setting " + s.Name)
+	}
+	return text != "" && err == nil && (s.Tag.Get("range") == "" || within(field, s.Tag.Get("range")))
 }
 
 // within reports whether a number, or each in a list, is in a range such as "0.01 to 100" or "1s or more".
@@ -88,58 +111,20 @@ func limit(text string) float64 {
 	return n
 }
 
-// mapper lets kong read a type with parse, which reports whether a text is valid.
-func mapper[T any](parse func(text string) (T, bool)) kong.MapperFunc {
-	return func(ctx *kong.DecodeContext, field reflect.Value) error {
-		value, ok := parse(ctx.Scan.Pop().String())
-		if !ok {
-			return errors.New("invalid value")
-		}
-		field.Set(reflect.ValueOf(value))
-		return nil
-	}
-}
-
-func whole(text string) (int, bool) {
-	n, err := strconv.Atoi(strings.TrimSpace(text))
-	return n, err == nil
-}
-
 // ascending parses whole numbers separated by commas, and sorts them.
-func ascending(text string) ([]int, bool) {
-	var all []int
+func ascending(text string) (all []int, err error) {
 	for part := range strings.SplitSeq(text, ",") {
-		n, ok := whole(part)
-		if !ok {
-			return nil, false
-		}
-		all = append(all, n)
+		n, wrong := strconv.Atoi(strings.TrimSpace(part))
+		all, err = append(all, n), cmp.Or(err, wrong)
 	}
 	slices.Sort(all)
-	return slices.Compact(all), true
-}
-
-func seed(text string) (uint64, bool) {
-	n, err := strconv.ParseUint(text, 10, 63)
-	return n, err == nil && n > 0
-}
-
-func onOrOff(text string) (on, ok bool) { return text == "on", text == "on" || text == "off" }
-
-func loss(text string) (float64, bool) {
-	share, err := harness.ParseLoss(text)
-	return share, err == nil && share <= harness.MostLoss
-}
-
-func delay(text string) (sim.Delay, bool) {
-	d, err := sim.ParseDelay(text)
-	return d, err == nil
+	return slices.Compact(all), err
 }
 
 var comment = regexp.MustCompile(`#.*`)
 
 // hosts accepts the text of a file with a computer on each line, too. It ignores comments.
-func hosts(text string) ([]string, bool) {
+func hosts(text string) []string {
 	bare := comment.ReplaceAllString(string(plaintext.Decode([]byte(text))), "")
-	return strings.Fields(strings.NewReplacer(",", " ", "\ufeff", "").Replace(bare)), true
+	return strings.Fields(strings.NewReplacer(",", " ", "\ufeff", "").Replace(bare))
 }

@@ -1,9 +1,11 @@
 package settings
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 
 	"gossiprpc/harness/choice"
@@ -14,17 +16,45 @@ import (
 // WriteRecipe writes BASE-how.txt, which says how to make the tables beside it again. It has the command line of
 // this process, the program's version, and further lines.
 func WriteRecipe(base string, lines ...string) error {
-	command := filepath.Base(os.Args[0])
-	for _, arg := range os.Args[1:] {
-		command += " " + hint.Path(arg)
-	}
+	command := filepath.Base(os.Args[0]) + quoted(os.Args[1:])
 	text := fmt.Sprintf("command: %s\nversion: %s\n%s\n", command, config.Version(), strings.Join(lines, "\n"))
 	return os.WriteFile(base+"-how.txt", []byte(text), 0o644)
 }
 
+func quoted(words []string) (text string) {
+	for _, word := range words {
+		text += " " + hint.Path(word)
+	}
+	return text
+}
+
 // Recipe returns the line of a recipe with all settings, also those from variables and defaults.
-func (v Values) Recipe() string {
-	return "settings, with defaults: " + strings.Join(v.Effective(), " ")
+func (v Values) Recipe() string { return "settings, with defaults:" + quoted(v.Effective()) }
+
+// Effective returns the flags that give this plan again, together with the script.
+func (v Values) Effective() (flags []string) {
+	// The default of a rule would replace that of the script, or of the detector's name.
+	planned := map[string]string{
+		"PROTOCOL": v.Choice.Base(), "NODES": strconv.Itoa(v.Nodes), "BACKEND": v.Backend,
+		"FRESHNESS": "", "DETECTOR": "", "AGREE": v.target.ownDefault("AGREE"),
+	}
+	if v.script != nil && v.cluster == nil {
+		planned["PROTOCOL"], planned["NODES"] = "", ""
+	} else if v.target.detectors == byArguments && v.Backend != "sim" { // real time has other defaults
+		planned["REPEAT"], planned["CALM"] = "", ""
+	}
+	unused := v.Unused()
+	for name := range strings.FieldsSeq(v.target.flags) {
+		s, e := settingNamed(name), v.typed[name]
+		value, ok := planned[name]
+		if !ok || e.as != "" {
+			value = cmp.Or(e.text, v.target.defaultOf(s))
+		}
+		if partOfOther := v.Given(name) && variableOf(e.as) != name; value != "" && !partOfOther && unused[name] == "" {
+			flags = append(flags, "--"+s.flag+"="+value)
+		}
+	}
+	return flags
 }
 
 // Tuning returns the line of a recipe with all parameters of a detector, also those that have their defaults.

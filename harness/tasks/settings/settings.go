@@ -1,14 +1,18 @@
-// Package settings reads the settings of the commands of gossiprpc and of the mage targets. They
-// come from environment variables, from flags, and from the arguments that some targets take
-// instead. A setting has the same meaning and range everywhere. Wrong values and misspelt names
-// are refused with exit code 2.
+// Package settings turns what the user has set into the plan of a command of gossiprpc, or of a mage target:
 //
-// A setting is a field of [Values]. The flags and defaults of each target are in targets.go.
+//	flags > variables > config_files > defaults ──┐
+//	                                              ├─ [Input.Plan] ─▶ [Values]
+//	the script's cluster line ────────────────────┘
+//
+// A setting is a field of [Values], and has the same meaning and range everywhere. Wrong values and misspelt names
+// are refused with exit code 2. The flags and defaults of each target are in targets.go.
 package settings
 
 import (
-	"cmp"
+	"context"
 	"fmt"
+	"io"
+	"maps"
 	"slices"
 	"strings"
 
@@ -29,57 +33,72 @@ func (WrongUse) ExitStatus() int { return 2 }
 // Wrongf returns a [WrongUse] with a formatted message.
 func Wrongf(format string, args ...any) error { return WrongUse{fmt.Errorf(format, args...)} }
 
-// Read returns the settings of a target. environ has the form of os.Environ: "NAME=value". An empty
-// variable counts as not set. environ may also have flags such as "--speed=5", from [Given], which take
-// precedence over variables. arguments have either form, and take precedence over both.
-//
-// Kong's own reading of variables is not used, because it knows only the environment of the process.
-func Read(target string, environ []string, arguments ...string) (Values, error) {
-	typed, err := collect(environ, arguments)
-	if err != nil {
-		return Values{}, err
-	}
-	t := targetNamed(target)
-	in := allFields{Values: Values{typed: map[string]string{}, target: t}}
-	for _, s := range settingsOf(&in) {
-		name := s.variable()
-		if !t.reads(name) || t.ofOtherProgram(typed[name]) {
-			continue
-		}
-		in.typed[name] = typed[name]
-		_, text, given := strings.Cut(typed[name], "=")
-		if !given {
-			text = cmp.Or(t.ownDefault(name), s.Default)
-		}
-		if (given || text != "") && !s.read(text) {
-			return Values{}, in.refuse(name, "")
-		}
-	}
-	if err := in.complete(); err != nil {
-		return Values{}, err
-	}
-	return in.Values, nil
+// Input is what the user has given to a command.
+type Input struct {
+	Script    []byte            // that the command plays; optional
+	Variables map[string]string // of the script, beside those that all scripts have
+
+	typed map[string]entry // by the names of the variables
 }
 
-// collect returns the variable, flag or argument that counts for each name, as typed.
-func collect(environ, arguments []string) (map[string]string, error) {
-	typed := map[string]string{}
-	var flags []string
+// From returns the variables of an environment in the form of os.Environ. An empty variable counts as not set.
+// Pairs such as "--speed=5" count as flags.
+func From(environ []string) Input {
+	in := Input{typed: map[string]entry{}}
 	for _, pair := range environ {
-		name, value, _ := strings.Cut(pair, "=")
-		if strings.HasPrefix(name, "--") {
-			flags = append(flags, pair)
-		} else if value != "" {
-			if known := meant(name); known != "" {
-				return nil, Wrongf("%s is not a setting, did you mean %s? (%s lists them all)", pair, known,
-					hint.Command("demo --help", "settings"))
-			}
-			typed[name] = pair
+		as, text, _ := strings.Cut(pair, "=")
+		if e := (entry{as: as, text: text}); e.isFlag() || text != "" && !in.typed[as].isFlag() {
+			in.typed[variableOf(as)] = e
 		}
 	}
-	for _, pair := range slices.Concat(flags, arguments) {
-		name, _, _ := strings.Cut(pair, "=")
-		typed[variableOf(strings.TrimPrefix(name, "--"))] = pair
+	return in
+}
+
+// With returns the input with another value of a setting. as is its flag or its variable: "--nodes" or "NODES".
+func (in Input) With(as, text string) Input {
+	typed := map[string]entry{}
+	maps.Copy(typed, in.typed)
+	typed[variableOf(as)], in.typed = entry{as: as, text: text}, typed
+	return in
+}
+
+// Plan resolves the settings of a target.
+func (in Input) Plan(target string) (Values, error) {
+	for _, name := range slices.Sorted(maps.Keys(in.typed)) {
+		if known := meant(name); known != "" {
+			return Values{}, Wrongf("%s is not a setting, did you mean %s? (%s lists them all)", in.typed[name], known,
+				hint.Command("demo --help", "settings"))
+		}
 	}
-	return typed, nil
+	t := targetNamed(target)
+	if in.Script == nil {
+		in.Script = t.script
+	}
+	all := allFields{Values: Values{typed: map[string]entry{}, target: t, script: in.Script, variables: in.Variables}}
+	for _, s := range allSettings() {
+		name, e := s.variable(), in.typed[s.variable()]
+		if !e.isFlag() && (!t.reads(name) || t.ofOtherProgram(e)) {
+			continue
+		}
+		if all.typed[name] = e; e.as == "" {
+			e.text = t.defaultOf(s)
+		}
+		if e != (entry{}) && !s.read(&all, e.text) {
+			return Values{}, all.refuse(name, "")
+		}
+	}
+	err := all.complete()
+	return all.Values, err
+}
+
+// Command does the work of a target by its plan.
+type Command func(ctx context.Context, out io.Writer, v Values) error
+
+// Run runs a command with the plan of a target.
+func (in Input) Run(ctx context.Context, out io.Writer, target string, do Command) error {
+	v, err := in.Plan(target)
+	if err != nil {
+		return err
+	}
+	return do(ctx, out, v)
 }

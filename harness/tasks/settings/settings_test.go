@@ -83,9 +83,9 @@ func TestNames(t *testing.T) {
 
 // TestLimits gives each setting with a range its lowest and its highest value.
 func TestLimits(t *testing.T) {
-	for _, s := range settingsOf(new(allFields)) {
+	for _, s := range allSettings() {
 		for _, text := range strings.Fields(s.Tag.Get("range")) {
-			if !slices.Contains([]string{"to", "or", "more"}, text) && !s.read(text) {
+			if !slices.Contains([]string{"to", "or", "more"}, text) && !s.read(new(allFields), text) {
 				t.Errorf("%s=%s is refused", s.variable(), text)
 			}
 		}
@@ -135,11 +135,11 @@ func TestWrong(t *testing.T) {
 		"SPEED=0":    "0.01 to 100", "SPEED=NaN": "SPEED=NaN", "SPEED=101": "SPEED=101", "SEED=0": "1 or more",
 		"SEED=-1":   "SEED=-1",
 		"SEEDS=9-3": "FROM 9 is greater than TO 3, want FROM-TO", "SEEDS=3": "SEEDS=3: want FROM-TO",
-		"BACKEND=moon":    "docker, kubernetes, local, sim, ssh or swarm",
-		"FRESHNESS=x":     "arrival or emission",
-		"DETECTOR=phy":    "timeout or phi",
-		"PHI_THRESHOLD=3": "0.5 to 16, with DETECTOR=phi",
-		"REPEAT=0":        "1 to 1000", "SIZES=8,2": "SIZES=8,2", "CASES=4": "test cases, 1 to 3",
+		"BACKEND=moon":     "docker, kubernetes, local, sim, ssh or swarm",
+		"FRESHNESS=x":      "arrival or emission",
+		"DETECTOR=phy":     "timeout or phi",
+		"PHI_THRESHOLD=30": "0.5 to 16, with DETECTOR=phi",
+		"REPEAT=0":         "1 to 1000", "SIZES=8,2": "SIZES=8,2", "CASES=4": "test cases, 1 to 3",
 		"LOSS=10": "0 to 0.9", "LOSS=NaN": "LOSS=NaN", "CALM=999ms": "a duration, 1s or more", "BEGIN=now": "want joined or settled",
 		"LIVE_PAGE=true": "want on or off", "NODES=0x10": "NODES=0x10",
 		"MUTANTS=(": "a regular expression",

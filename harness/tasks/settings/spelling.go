@@ -3,6 +3,7 @@ package settings
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"os"
 	"regexp"
 	"slices"
@@ -11,39 +12,42 @@ import (
 	"gossiprpc/harness/tasks/start"
 )
 
-// Given reports whether the user has set the setting name.
-func (v Values) Given(name string) bool { return v.typed[name] != "" }
-
-// Typed returns a setting as the user has typed it, such as "--nodes=8" or "NODES=8". It is empty if it is not set.
-func (v Values) Typed(name string) string { return v.typed[name] }
-
-// Effective returns the target's settings as flags, with the user's values or else the defaults. It leaves out
-// settings that have neither, and those that are only part of another one's value.
-func (v Values) Effective() (flags []string) {
-	for name := range strings.FieldsSeq(v.target.flags) {
-		s := settingNamed(name)
-		as, value, given := strings.Cut(v.typed[name], "=")
-		value = cmp.Or(value, v.target.ownDefault(name), s.Default)
-		if value != "" && (!given || variableOf(strings.TrimPrefix(as, "--")) == name) {
-			flags = append(flags, "--"+s.Name+"="+value)
-		}
-	}
-	return flags
+// entry is a value as the user has written it.
+type entry struct {
+	as   string // the flag, the variable, or the name in the file
+	text string
+	file string // "" for flags and variables
 }
 
-func (v Values) isFlag(name string) bool { return strings.HasPrefix(v.typed[name], "--") }
+func (e entry) isFlag() bool { return strings.HasPrefix(e.as, "--") }
+
+func (e entry) String() string {
+	if e.as == "" {
+		return ""
+	}
+	return strings.TrimSuffix(e.as+"="+cmp.Or(e.text, `""`)+" in "+e.file, " in ")
+}
+
+// Given reports whether the user has set the flag or the variable of the setting name.
+func (v Values) Given(name string) bool { return v.typed[name].as != "" && v.typed[name].file == "" }
+
+// Typed returns a setting as the user has typed it, such as "--nodes=8" or "NODES=8". It is empty if it is not set.
+func (v Values) Typed(name string) string { return v.typed[name].String() }
+
+// Typed returns the flags and variables as the user has typed them, in order of their names.
+func (in Input) Typed() (all []string) {
+	for _, name := range slices.Sorted(maps.Keys(in.typed)) {
+		all = append(all, in.typed[name].as+"="+in.typed[name].text)
+	}
+	return all
+}
 
 // Errorf returns a [WrongUse] that begins with a setting as the user has typed it. The format writes other
 // settings as variables, and the error has them in the user's spelling.
 func (v Values) Errorf(name, format string, args ...any) error {
-	typed := v.typed[name]
-	switch as, value, _ := strings.Cut(typed, "="); {
-	case typed == "":
-		typed = v.spell(name, name)
-	case name == "KEY":
-		typed = as // the value may be the key itself
-	case value == "":
-		typed += `""`
+	typed := cmp.Or(v.Typed(name), v.spell(name, name))
+	if name == "KEY" {
+		typed, _, _ = strings.Cut(typed, "=") // the value may be the key itself
 	}
 	return Wrongf("%s: %w", typed, fmt.Errorf(v.spell(name, format), args...))
 }
@@ -56,17 +60,14 @@ var variable = regexp.MustCompile(`\$?\b[A-Z][A-Z_]+\b=?`)
 // spell writes each setting in a text as the user has typed it. Settings that the user has not typed follow the
 // spelling of the setting like. Mage takes no flags.
 func (v Values) spell(like, text string) string {
-	flags := (v.isFlag(like) || !v.Given(like)) && os.Getenv(start.Mage) == ""
+	flags := (v.typed[like].isFlag() || !v.Given(like)) && os.Getenv(start.Mage) == ""
 	return variable.ReplaceAllStringFunc(text, func(word string) string {
-		name, hasValue := strings.CutSuffix(word, "=")
+		name := strings.TrimSuffix(word, "=")
 		i := slices.IndexFunc(allSettings(), func(s setting) bool { return s.variable() == name })
-		if i < 0 || !v.isFlag(name) && (v.Given(name) || !flags) {
+		if i < 0 || !v.typed[name].isFlag() && (v.Given(name) || !flags) {
 			return word
 		}
-		if hasValue {
-			return "--" + allSettings()[i].Name + " "
-		}
-		return "--" + allSettings()[i].Name
+		return "--" + allSettings()[i].flag + strings.ReplaceAll(word[len(name):], "=", " ")
 	})
 }
 

@@ -1,6 +1,7 @@
 package settings
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 )
@@ -11,6 +12,8 @@ type target struct {
 	flags     string // the settings that are also flags, in the order of the help
 	defaults  string // NAME=value, where the default differs from that in Values
 	detectors detectors
+	script    []byte // has the cluster line of all scripts that the target plays
+	replaces  bool   // the settings that the user gives replace those of the script's cluster line
 }
 
 // detectors says which detectors a target runs.
@@ -37,11 +40,12 @@ const (
 )
 
 var targets = map[string]target{
-	"demo":    {flags: scenarioFlags, defaults: "BEGIN=joined LOSS=0"},
-	scenarios: {flags: scenarioFlags, defaults: "LOSS=0"},
-	"lab":     {flags: clusterFlags + " RUNS", defaults: "PROTOCOL=brr BACKEND=local LOSS=0"},
-	"measure": {flags: "REPEAT FIGURES " + clusterFlags + " BEGIN", defaults: "SEED=1 LOSS=0 BACKEND=sim"},
-	"check":   {flags: "PROTOCOL SEED RUNS", defaults: "PROTOCOL=random", detectors: gossipOnly},
+	"demo":         {flags: scenarioFlags, defaults: "BEGIN=joined LOSS=0"},
+	scenarios:      {flags: scenarioFlags, defaults: "LOSS=0"},
+	"scenario:all": {flags: scenarioFlags, defaults: "LOSS=0", script: []byte("cluster $NODES $PROTOCOL\nawait $BEGIN")},
+	"lab":          {flags: clusterFlags + " RUNS", defaults: "PROTOCOL=brr BACKEND=local LOSS=0"},
+	"measure":      {flags: "REPEAT FIGURES " + clusterFlags + " BEGIN", defaults: "SEED=1 LOSS=0 BACKEND=sim", replaces: true},
+	"check":        {flags: "PROTOCOL SEED RUNS", defaults: "PROTOCOL=random", detectors: gossipOnly},
 	"compare": {
 		flags: "NODES CONDITIONS DEATH LOSS SLOW DELAY AGREE REPEAT SEED CALM" + timingFlags + " FIGURES " +
 			"BACKEND TOGETHER RUNS" + backendFlags,
@@ -55,7 +59,7 @@ var targets = map[string]target{
 	"chaos:small":   {flags: "SMALL_SIZES STEPS SEED" + searchFlags, defaults: "SEED=1", detectors: simulated},
 	"interop:mixed": {flags: "DEATH"},
 	"swarm:up":      {flags: "KEY"},
-	"advise":        {defaults: "SEED=1 LOSS=0.01", detectors: gossipOnly}, // with a protocol
+	"advise":        {flags: "DEATH DELAY", defaults: "SEED=1 LOSS=0.01", detectors: gossipOnly}, // with a protocol
 	"scale":         {flags: "FRESHNESS SPEED", detectors: gossipOnly},
 	"against":       {flags: "FRESHNESS", defaults: "PROTOCOL=brr REPEAT=1", detectors: gossipOnly},
 	"figures":       {defaults: "SEED=1 SIZES=4,8,16,32,64,128,256,512", detectors: gossipOnly},
@@ -70,8 +74,8 @@ var restricted = strings.Fields("AGREE MONITOR KEY DEATH SLOW DELAY WITHIN FALSE
 	"CONDITIONS TOGETHER PROFILE")
 
 func targetNamed(name string) target {
-	t := targets[name]
-	if strings.HasPrefix(name, scenarios) {
+	t, own := targets[name]
+	if !own && strings.HasPrefix(name, scenarios) {
 		t = targets[scenarios]
 	}
 	t.name = name
@@ -81,6 +85,10 @@ func targetNamed(name string) target {
 func (t target) hasFlag(name string) bool { return slices.Contains(strings.Fields(t.flags), name) }
 
 func (t target) reads(name string) bool { return !slices.Contains(restricted, name) || t.hasFlag(name) }
+
+func (t target) defaultOf(s setting) string {
+	return cmp.Or(t.ownDefault(s.variable()), s.Tag.Get("default"))
+}
 
 // ownDefault returns the target's own default for a setting, or "".
 func (t target) ownDefault(name string) string {

@@ -5,8 +5,6 @@ import (
 	"regexp"
 	"time"
 
-	"github.com/alecthomas/kong"
-
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
@@ -15,10 +13,10 @@ import (
 	"gossiprpc/harness/sim"
 )
 
-// Values holds all settings. Each target uses those that it needs.
+// Values is the plan of a command. It has all settings, of which each target uses those that it needs.
 //
-// Kong names a setting after its field: FirstPort is the variable FIRST_PORT and the flag --first-port. The help
-// begins with the valid values, which errors repeat up to the first semicolon. Three tags are not kong's:
+// A setting has the name of its field: FirstPort is the variable FIRST_PORT and the flag --first-port. The help
+// begins with the valid values, which errors repeat up to the first semicolon. Of the other tags:
 //
 //   - range has the limits of a number, a duration, or each number in a list;
 //   - unset says what happens without a value, if there is no default;
@@ -64,7 +62,7 @@ type Values struct {
 	Together   int    `unset:"as many as fit" range:"1 to 32" help:"a number of real clusters that compare runs at once"`
 
 	Delays sim.Delay     `name:"delay" default:"1ms" help:"${delay}; the journey of a message"`
-	Delay  time.Duration `kong:"-"` // the mean of Delays
+	Delay  time.Duration // the mean of Delays
 	Within time.Duration `default:"30s" range:"1s to 1h" help:"a duration; from a death to the verdict"`
 	Calm   time.Duration `default:"20s" range:"1s or more" help:"a duration; quiet time before the first death"`
 
@@ -83,23 +81,32 @@ type Values struct {
 	Hosts     []string `type:"hosts" unset:"none" help:"computers such as lab1,user@lab2; for BACKEND=ssh"`
 	FirstPort int      `unset:"random" range:"1024 to 55000" help:"a port; for the processes of BACKEND=ssh"`
 
-	// Choice is the detector that PROTOCOL, NODE, FRESHNESS, DETECTOR, PHI_THRESHOLD, AGREE and MONITOR choose.
-	Choice    choice.Detector `kong:"-"`
-	GaveWay   string          `kong:"-"` // says why Choice lacks the default protocol; "" if it does not
-	Threshold float64         `kong:"-"` // of phi, even if Choice has another rule
-	Intervals protocol.Timing `kong:"-"` // those that PROFILE, HEARTBEAT, GOSSIP and FAIL set; the others are 0
+	// Choice is the detector that PROTOCOL, NODE, FRESHNESS, DETECTOR, PHI_THRESHOLD, AGREE and MONITOR choose,
+	// or else the script. It has the intervals and the judge.
+	Choice    choice.Detector
+	GaveWay   string          // says why Choice lacks the default protocol; "" if it does not
+	Threshold float64         // of phi, even if Choice has another rule
+	Intervals protocol.Timing // those that PROFILE, HEARTBEAT, GOSSIP and FAIL set; the others are 0
 
-	// These repeat parts of Choice: see [Values.Use].
-	Protocol   protocol.Spec          `kong:"-"`
-	Detector   detector.Settings      `kong:"-"`
-	Timing     protocol.Timing        `kong:"-"`
-	Contestant *contestant.Contestant `kong:"-"`
-	Alone      bool                   `kong:"-"`
+	// Deprecated: Use Choice.Protocol.
+	Protocol protocol.Spec
+	// Deprecated: Use Choice.Detector.
+	Detector detector.Settings
+	// Deprecated: Use Choice.Timing.
+	Timing protocol.Timing
+	// Deprecated: Use Choice.Folder.
+	Contestant *contestant.Contestant
+	// Deprecated: Use Choice.Alone.
+	Alone bool
 
-	FirstSeed, LastSeed uint64 `kong:"-"` // SEEDS, or SEED
+	FirstSeed, LastSeed uint64 // SEEDS, or SEED
 
-	target target
-	typed  map[string]string // the settings that the user has set, as typed
+	target    target
+	typed     map[string]entry // where each value is from, unless it is a default
+	script    []byte
+	variables map[string]string    // of the script
+	cluster   *harness.ClusterSpec // that the script starts; nil if only a run can tell
+	overruled Reasons              // the settings that the script replaces
 }
 
 // allFields adds the settings from which [allFields.complete] derives the last fields of Values.
@@ -110,7 +117,7 @@ type allFields struct {
 
 	Rule string `name:"detector" default:"timeout" help:"timeout or phi; rule by which silence becomes a suspicion"`
 
-	PhiThreshold *float64 `unset:"2" help:"a number, ${threshold}, with DETECTOR=phi; ${phi}"`
+	PhiThreshold float64 `unset:"2" help:"a number, ${threshold}, with DETECTOR=phi; ${phi}"`
 
 	Profile string `unset:"the protocol's own" help:"original or lan; all three intervals; lan is 200ms, 200ms and 2s"`
 
@@ -123,8 +130,8 @@ type allFields struct {
 }
 
 // helpTexts returns the parts of help that are calculated, or too long for a tag.
-func helpTexts() kong.Vars {
-	return kong.Vars{
+func helpTexts() map[string]string {
+	return map[string]string{
 		"protocols": choice.Allowed(),
 		"node": "a command that starts a node, such as python3 node.py {port}; " +
 			"other words: {name} {seed} {monitor} {provider} {heartbeat} {gossip} {fail}; or the name of another system",

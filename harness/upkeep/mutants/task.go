@@ -25,12 +25,8 @@ func (unsure) ExitStatus() int { return 2 }
 
 func (u unsure) Unwrap() error { return u.error }
 
-// Task tries the listed mutants whose names match MUTANTS.
-func Task(ctx context.Context, out io.Writer, environ []string) error {
-	v, err := settings.Read("mutants", environ)
-	if err != nil {
-		return err
-	}
+// TryListed tries the listed mutants whose names match MUTANTS.
+func TryListed(ctx context.Context, out io.Writer, v settings.Values) error {
 	all, err := Read(List, "list")
 	if err != nil {
 		return unsure{err}
@@ -71,9 +67,9 @@ func sample(all []Mutant, commit string) []Mutant {
 	return slices.Concat(all[first:], all[:first])[:min(sampled, len(all))]
 }
 
-// RandomTask tries random mutants of a package; see [Trial.Random].
-func RandomTask(ctx context.Context, out io.Writer, environ []string, room, count, seed string) error {
-	if _, err := settings.Read("mutants:random", environ); err != nil {
+// TryRandom tries random mutants of a package; see [Trial.Random].
+func TryRandom(ctx context.Context, out io.Writer, in settings.Input, room, count, seed string) error {
+	if _, err := in.Plan("mutants:random"); err != nil {
 		return err
 	}
 	n, err := strconv.Atoi(count)

@@ -12,13 +12,14 @@ import (
 	"gossiprpc/harness/backend/local"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks"
+	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/upkeep/mutants"
 	"gossiprpc/internal/needs"
 )
 
 // testAll runs every check of the project. Its last line counts the tests and scenarios.
-func testAll(ctx context.Context, out io.Writer, environ []string) error {
-	c, err := newCheck(ctx, out, environ, "-p", "2")
+func testAll(ctx context.Context, out io.Writer, v settings.Values) error {
+	c, err := newCheck(ctx, out, v, "-p", "2")
 	if err != nil {
 		return err
 	}
@@ -37,7 +38,9 @@ func testAll(ctx context.Context, out io.Writer, environ []string) error {
 		s.test("tests in virtual time", func() (results, error) { return c.virtual.run(ctx, s.out) })
 		s.test("other modules", func() (results, error) { return otherModules(ctx, s.out) })
 		c.chaos(ctx, s, 1+rand.Uint64N(1e9), 2000)
-		s.run("mutants", func() error { return mutants.Task(ctx, s.out, []string{"SEEDS=1-200"}) })
+		s.run("mutants", func() error {
+			return settings.Input{}.With("SEEDS", "1-200").Run(ctx, s.out, "mutants", mutants.TryListed)
+		})
 	}, func(s *stages) {
 		s.test("browser", func() (results, error) { return c.browser.run(ctx, s.out) })
 		s.test("programs and lab", func() (results, error) { return c.programs.with(c.lab).raced(ctx, s.out).run(ctx, s.out) })
@@ -62,13 +65,13 @@ func finishedNodes(ctx context.Context, out io.Writer, runs string) error {
 			fmt.Fprintf(out, "\n%s is not checked: %s: %v\n", node, program, err)
 			return nil
 		}
-		environ, o := []string{"RUNS=" + runs, "PROTOCOL=" + protocol}, tasks.CheckOptions{Command: node}
-		first := tasks.Check(ctx, out, environ, o)
+		in, o := settings.Input{}.With("RUNS", runs).With("PROTOCOL", protocol), tasks.CheckOptions{Command: node}
+		first := in.Run(ctx, out, "check", o.Run)
 		if first == nil || ctx.Err() != nil {
 			return first
 		}
 		fmt.Fprintf(out, "\n%s has failed, and gets a second try: %v\n", node, first)
-		return tasks.Check(ctx, out, environ, o)
+		return in.Run(ctx, out, "check", o.Run)
 	}
 	return errors.Join(
 		check("nodes/python", "scrr", "python3", "-c", ""),

@@ -23,8 +23,8 @@ import (
 
 // testCI goes on where test has ended: it runs the tests that the quick set has left to CI, lint, fixed seeds of
 // chaos, some mutants, and the three cases of all protocols in containers. Its last line counts the tests of both.
-func testCI(ctx context.Context, out io.Writer, environ []string) error {
-	c, err := newCheck(ctx, out, environ)
+func testCI(ctx context.Context, out io.Writer, v settings.Values) error {
+	c, err := newCheck(ctx, out, v)
 	if err != nil {
 		return err
 	}
@@ -63,12 +63,8 @@ type check struct {
 	outcomes []scenario.Outcome
 }
 
-func newCheck(ctx context.Context, out io.Writer, environ []string, flags ...string) (*check, error) {
-	v, err := settings.Read("test", environ)
-	if err != nil {
-		return nil, err
-	}
-	o, err := tasks.ReadOptions(v, out)
+func newCheck(ctx context.Context, out io.Writer, v settings.Values, flags ...string) (*check, error) {
+	o, err := tasks.Prepare(ctx, out, v)
 	if err != nil {
 		return nil, err
 	}

@@ -26,8 +26,8 @@ var virtualOnly = []string{"early-deaths", "forgotten", "long-pause", "monitor-r
 // scenariosInContainers runs the scenarios that test:all runs in containers. It runs the three cases for all
 // protocols: at normal speed for the protocol in PROTOCOL, and five times as fast for the
 // others. For that protocol it also runs the other scripts, except those that take long.
-func scenariosInContainers(ctx context.Context, out io.Writer, environ []string) error {
-	o, err := tasks.Read("docker:scenarios", out, environ, "BACKEND=docker")
+func scenariosInContainers(ctx context.Context, out io.Writer, v settings.Values) error {
+	o, err := tasks.Prepare(ctx, out, v)
 	if err != nil {
 		return err
 	}

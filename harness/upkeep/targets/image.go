@@ -10,11 +10,7 @@ import (
 )
 
 // buildImage builds the container image.
-func buildImage(ctx context.Context, out io.Writer, environ []string) error {
-	v, err := settings.Read("image", environ)
-	if err != nil {
-		return err
-	}
+func buildImage(ctx context.Context, out io.Writer, v settings.Values) error {
 	return image.Build(ctx, image.Recipe{Dir: ".", Tag: v.Image, BuildBase: v.BuildBase, RunBase: v.RunBase, Out: out})
 }
 

@@ -5,12 +5,13 @@ import (
 	"io"
 
 	"gossiprpc/harness/tasks"
+	"gossiprpc/harness/tasks/settings"
 )
 
 // kubernetesTest runs the demo and the scenarios of scenariosInContainers on the Kubernetes cluster of the
 // current context. CI has no such cluster.
-func kubernetesTest(ctx context.Context, out io.Writer, environ []string) error {
-	o, err := tasks.Read("kubernetes:test", out, environ, "BACKEND=kubernetes")
+func kubernetesTest(ctx context.Context, out io.Writer, v settings.Values) error {
+	o, err := tasks.Prepare(ctx, out, v)
 	if err != nil {
 		return err
 	}

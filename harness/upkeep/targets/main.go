@@ -15,6 +15,7 @@ import (
 	"gossiprpc/harness/peers/interop"
 	"gossiprpc/harness/tasks"
 	"gossiprpc/harness/tasks/containers"
+	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/upkeep/mutants"
 	"gossiprpc/harness/upkeep/pictures"
 	"gossiprpc/harness/upkeep/publish"
@@ -24,42 +25,50 @@ import (
 // call is a call of a target. Mage has checked the number of arguments.
 type call struct {
 	context.Context
-	out     io.Writer
-	environ []string
-	args    []string
+	out  io.Writer
+	in   settings.Input
+	args []string
 }
 
+func (c call) run(target string, do settings.Command) error { return c.in.Run(c, c.out, target, do) }
+
 var targets = map[string]func(c call) error{
-	"test":                   func(c call) error { return test(c, c.out) },
-	"test:ci":                func(c call) error { return testCI(c, c.out, c.environ) },
-	"test:all":               func(c call) error { return testAll(c, c.out, c.environ) },
-	"build":                  func(c call) error { return build(c, c.out) },
-	"lint":                   func(c call) error { return lint(c, c.out) },
-	"chaos":                  func(c call) error { return tasks.Chaos(c, c.out, c.environ) }, // a stage of test:ci and test:all
-	"soak":                   func(c call) error { return runSoak(c, c.out, c.environ, c.args[0]) },
-	"mutants":                func(c call) error { return mutants.Task(c, c.out, c.environ) },
-	"mutants:random":         func(c call) error { return mutants.RandomTask(c, c.out, c.environ, c.args[0], c.args[1], c.args[2]) },
-	"image":                  func(c call) error { return buildImage(c, c.out, c.environ) },
-	"docker:clean":           func(c call) error { return clean(c, c.out) },
-	"docker:scenarios":       func(c call) error { return scenariosInContainers(c, c.out, c.environ) },
-	"swarm:up":               func(c call) error { return swarmUp(c, c.out, c.environ, c.args[0]) },
-	"swarm:scenario":         func(c call) error { return swarmScenario(c, c.out, c.environ, c.args[0], c.args[1], c.args[2]) },
-	"swarm:down":             func(c call) error { return swarmDown(c, c.out) },
-	"kubernetes:test":        func(c call) error { return kubernetesTest(c, c.out, c.environ) },
+	"test":           func(c call) error { return test(c, c.out) },
+	"test:ci":        func(c call) error { return c.run("test", testCI) },
+	"test:all":       func(c call) error { return c.run("test", testAll) },
+	"build":          func(c call) error { return build(c, c.out) },
+	"lint":           func(c call) error { return lint(c, c.out) },
+	"chaos":          func(c call) error { return c.run("chaos", tasks.PlaySeeds) }, // a stage of test:ci and test:all
+	"soak":           func(c call) error { return runSoak(c, c.out, c.in, c.args[0]) },
+	"mutants":        func(c call) error { return c.run("mutants", mutants.TryListed) },
+	"mutants:random": func(c call) error { return mutants.TryRandom(c, c.out, c.in, c.args[0], c.args[1], c.args[2]) },
+	"image":          func(c call) error { return c.run("image", buildImage) },
+	"docker:clean":   func(c call) error { return clean(c, c.out) },
+	"docker:scenarios": func(c call) error {
+		return c.in.With("BACKEND", "docker").Run(c, c.out, "docker:scenarios", scenariosInContainers)
+	},
+	"swarm:up": func(c call) error {
+		return c.in.With("NODES", c.args[0]).Run(c, c.out, "swarm:up", swarmUp)
+	},
+	"swarm:scenario": func(c call) error { return swarmScenario(c, c.out, c.in, c.args[0], c.args[1], c.args[2]) },
+	"swarm:down":     func(c call) error { return swarmDown(c, c.out) },
+	"kubernetes:test": func(c call) error {
+		return c.in.With("BACKEND", "kubernetes").Run(c, c.out, "kubernetes:test", kubernetesTest)
+	},
 	"supply:licences":        func(c call) error { return licences(c, c.out) },
 	"supply:bill":            func(c call) error { return bill(c, c.out, c.args[0]) },
 	"supply:reproducible":    func(c call) error { return reproducible(c, c.out) },
 	"supply:vulnerabilities": func(c call) error { return vulnerabilities(c, c.out) },
 	"release":                func(c call) error { return release.Task(c, c.out) },
 	"publish:module":         func(c call) error { return publish.Module(c, c.out, ".", c.args[0]) },
-	"figures":                func(c call) error { return figures.Task(c, c.out, c.environ) },
-	"figures:report":         func(c call) error { return figures.ReportTask(c, c.out, c.environ) },
-	"figures:real":           func(c call) error { return figures.RealTask(c, c.out, c.environ) },
-	"figures:large":          func(c call) error { return figures.LargeTask(c, c.out, c.environ) },
-	"bench":                  func(c call) error { return bench.Task(c, c.out, c.environ) },
-	"scale":                  func(c call) error { return scale.Task(c, c.out, c.environ, c.args[0], c.args[1]) },
-	"against":                func(c call) error { return scale.Against(c, c.out, c.environ, c.args[0]) },
-	"interop:mixed":          func(c call) error { return interop.Mixed(c, c.out, c.environ, c.args[0]) },
+	"figures":                func(c call) error { return c.run("figures", figures.MakeAll) },
+	"figures:report":         func(c call) error { return c.run("figures", figures.MakeReport) },
+	"figures:real":           func(c call) error { return c.run("figures:real", figures.MakeReal) },
+	"figures:large":          func(c call) error { return c.run("figures:large", figures.MakeLarge) },
+	"bench":                  func(c call) error { return c.run("bench", bench.Run) },
+	"scale":                  func(c call) error { return scale.Grow(c, c.out, c.in, c.args[0], c.args[1]) },
+	"against":                func(c call) error { return scale.Race(c, c.out, c.in, c.args[0]) },
+	"interop:mixed":          func(c call) error { return c.run("interop:mixed", interop.Peers(c.args[0]).Run) },
 	"lab:pictures":           func(c call) error { return pictures.Task(c, c.out, "docs/pictures") },
 }
 
@@ -73,7 +82,7 @@ func run(args []string) int {
 	}
 	ctx, stop := tasks.Interruptible()
 	defer stop()
-	err := tasks.Ended(ctx, targets[args[0]](call{ctx, os.Stdout, os.Environ(), args[1:]}))
+	err := tasks.Ended(ctx, targets[args[0]](call{ctx, os.Stdout, settings.From(os.Environ()), args[1:]}))
 	if err == nil {
 		return 0
 	}

@@ -21,8 +21,8 @@ import (
 const soakInTests = 75 * time.Second
 
 // runSoak runs a cluster of real processes with random faults and a liar.
-func runSoak(ctx context.Context, out io.Writer, environ []string, duration string) error {
-	v, err := settings.Read("soak", environ)
+func runSoak(ctx context.Context, out io.Writer, in settings.Input, duration string) error {
+	v, err := in.Plan("soak")
 	if err != nil {
 		return err
 	}
@@ -57,7 +57,7 @@ func shortSoak(ctx context.Context, out io.Writer, v settings.Values) error {
 func soaked(ctx context.Context, out io.Writer, v settings.Values, d time.Duration) error {
 	screen := terminal.On(out)
 	o := soak.Config{
-		Duration: d, Protocol: v.Protocol, Freshness: v.Freshness, Nodes: v.Nodes, Speed: v.Speed, Seed: v.Seed,
+		Duration: d, Protocol: v.Choice.Protocol, Freshness: v.Freshness, Nodes: v.Nodes, Speed: v.Speed, Seed: v.Seed,
 		Runs: v.Runs,
 	}
 	outcome, err := soak.Run(ctx, o, scenario.NewPrinter(out).Event)

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"slices"
 	"strings"
 
 	"gossiprpc/harness"
@@ -21,11 +20,7 @@ import (
 const stack = "gossip"
 
 // swarmUp deploys a stack with the given number of nodes, and leaves it running.
-func swarmUp(ctx context.Context, out io.Writer, environ []string, nodes string) (err error) {
-	v, err := settings.Read("swarm:up", environ, "NODES="+nodes)
-	if err != nil {
-		return err
-	}
+func swarmUp(ctx context.Context, out io.Writer, v settings.Values) (err error) {
 	dir, err := os.MkdirTemp("", "gossip-swarm-")
 	if err != nil {
 		return err
@@ -34,7 +29,7 @@ func swarmUp(ctx context.Context, out io.Writer, environ []string, nodes string)
 	p := v.Choice.Parameters
 	p.Timing = p.Timing.Scaled(v.Speed)
 	b := &swarm.Backend{Image: v.Image, Stack: stack}
-	fmt.Fprintf(out, "deploying stack %s: %d nodes, %s\n", stack, v.Nodes, v.Protocol.Title)
+	fmt.Fprintf(out, "deploying stack %s: %d nodes, %s\n", stack, v.Nodes, v.Choice.Protocol.Title)
 	spec := harness.ClusterSpec{Parameters: p, Nodes: v.Nodes, Speed: v.Speed, Key: v.Key, Dir: dir}
 	spec.Agree, spec.Alone = v.Choice.Agree, v.Choice.Alone
 	if err := b.Up(ctx, spec); err != nil {
@@ -56,13 +51,11 @@ func swarmUp(ctx context.Context, out io.Writer, environ []string, nodes string)
 
 // swarmScenario runs one of the project's scripts on a stack of its own, which it then
 // removes.
-func swarmScenario(ctx context.Context, out io.Writer, environ []string, name, protocolName, nodes string) error {
+func swarmScenario(ctx context.Context, out io.Writer, in settings.Input, name, protocolName, nodes string) error {
 	if _, err := scenario.Scenarios.ReadFile("scenarios/" + name + ".txt"); err != nil {
 		return settings.Wrongf("no scenario %q, want one of harness/scenario/scenarios", name)
 	}
-	// These are variables, so a script may have other values in its cluster line.
-	given := []string{"BACKEND=swarm", "PROTOCOL=" + protocolName, "NODES=" + nodes}
-	return tasks.Script(ctx, out, slices.Concat(environ, given), name)
+	return tasks.PlayScript(ctx, out, in.With("BACKEND", "swarm").With("PROTOCOL", protocolName).With("NODES", nodes), name)
 }
 
 // swarmDown removes the stack that swarmUp has deployed, with its results.

@@ -1,0 +1,19 @@
+//nolint:revive // these functions only keep released names
+package sweep
+
+import (
+	"context"
+	"io"
+
+	"gossiprpc/harness/tasks/settings"
+)
+
+// Deprecated: Use [Run].
+func Task(ctx context.Context, out io.Writer, environ []string, name string, vary []string) error {
+	return Run(ctx, out, settings.From(environ), name, vary)
+}
+
+// Deprecated: Use [Run].
+func New(environ []string, file string, script []byte, vary []string) (*Sweep, error) {
+	return plan(context.Background(), settings.From(environ), file, script, vary)
+}

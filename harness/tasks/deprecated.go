@@ -1,0 +1,114 @@
+//nolint:revive,staticcheck // these functions only keep released names
+package tasks
+
+import (
+	"context"
+	"io"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/choice"
+	"gossiprpc/harness/grade"
+	"gossiprpc/harness/scenario"
+	"gossiprpc/harness/tasks/settings"
+)
+
+// Deprecated: Use [PlayDemo].
+func Demo(ctx context.Context, out io.Writer, environ []string) error {
+	return settings.From(environ).Run(ctx, out, "demo", PlayDemo)
+}
+
+// Deprecated: Use [PlayScript].
+func Script(ctx context.Context, out io.Writer, environ []string, name string) error {
+	return PlayScript(ctx, out, settings.From(environ), name)
+}
+
+// Deprecated: Use [PlayAll].
+func All(ctx context.Context, out io.Writer, environ []string) error {
+	return settings.From(environ).Run(ctx, out, "scenario:all", PlayAll)
+}
+
+// Deprecated: Use [PlayExtra].
+func Extra(ctx context.Context, out io.Writer, environ []string) error {
+	return settings.From(environ).Run(ctx, out, "scenario:extra", PlayExtra)
+}
+
+// Deprecated: Use [PlaySeeds].
+func Chaos(ctx context.Context, out io.Writer, environ []string) error {
+	return settings.From(environ).Run(ctx, out, "chaos", PlaySeeds)
+}
+
+// Deprecated: Use [PlaySmall].
+func ChaosSmall(ctx context.Context, out io.Writer, environ []string) error {
+	return settings.From(environ).Run(ctx, out, "chaos:small", PlaySmall)
+}
+
+// Deprecated: Use [ServeLab].
+func Lab(ctx context.Context, out io.Writer, environ []string) error {
+	return settings.From(environ).Run(ctx, out, "lab", ServeLab)
+}
+
+// Deprecated: Use [CheckOptions.Run].
+func Check(ctx context.Context, out io.Writer, environ []string, o CheckOptions) error {
+	return settings.From(environ).Run(ctx, out, "check", o.Run)
+}
+
+// Deprecated: Use [Class.Run].
+func Grade(ctx context.Context, out io.Writer, environ []string, o grade.Options) error {
+	return settings.From(environ).Run(ctx, out, "check", Class(o).Run)
+}
+
+// Deprecated: Use [Prepare].
+func Read(target string, out io.Writer, environ []string, arguments ...string) (scenario.Options, error) {
+	v, err := settings.Read(target, environ, arguments...)
+	if err != nil {
+		return scenario.Options{}, err
+	}
+	return ReadOptions(v, out)
+}
+
+// Deprecated: Use [Prepare].
+func ReadOptions(v settings.Values, out io.Writer) (scenario.Options, error) {
+	return byFields(Prepare, v, out)
+}
+
+// Deprecated: Use [OnBackend].
+func ClusterOptions(v settings.Values, out io.Writer) (scenario.Options, error) {
+	return byFields(OnBackend, v, out)
+}
+
+// Deprecated: Use [BackendOf].
+func PickBackend(v settings.Values, out io.Writer) (harness.Backend, error) {
+	return byFields(BackendOf, v, out)
+}
+
+// byFields calls do with the detector of the fields that repeat Choice, because callers may have set them.
+func byFields[T any](
+	do func(context.Context, io.Writer, settings.Values) (T, error), v settings.Values, out io.Writer,
+) (none T, err error) {
+	d := v.Choice
+	d.Freshness, d.Detector, d.Agree, d.Alone, d.Folder = v.Freshness, v.Detector, v.Agree, v.Alone, v.Contestant
+	if v.Node != d.Source {
+		d, err = choice.ParseNode(v.Node, choice.Detector{Parameters: d.Parameters})
+	}
+	if v.Use(d); err == nil && v.Given("BACKEND") {
+		err = v.ChooseBackend(d)
+	}
+	if err != nil {
+		return none, settings.WrongUse{Err: err}
+	}
+	return do(context.Background(), out, v)
+}
+
+// Deprecated: Set [settings.Input.Script], and the plan has the judge.
+func JudgesItself(v settings.Values, o scenario.Options, script []byte) bool {
+	_, cluster, ok := o.Planned(script)
+	return ok && v.NodesJudge(cluster, script)
+}
+
+// Deprecated: Set [settings.Input.Script].
+func ForScript(environ []string, script []byte) []string {
+	if v, err := (settings.Input{Script: script}).Plan(""); err == nil && v.Foreign() {
+		return append([]string{"PROTOCOL=" + v.Choice.Base()}, environ...)
+	}
+	return environ
+}

@@ -1,0 +1,136 @@
+package settings
+
+import (
+	"bytes"
+	"maps"
+	"strconv"
+
+	"gossiprpc/gossipnode/detector"
+	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness"
+	"gossiprpc/harness/choice"
+	"gossiprpc/harness/exam"
+	"gossiprpc/harness/scenario"
+)
+
+// Options returns the plan as the options of a scenario, without backend and progress.
+func (v Values) Options() scenario.Options {
+	o, d, named := scenario.DefaultOptions(), v.Choice, withoutRules(v.Choice)
+	o.Protocol, o.Chosen, o.Nodes, o.Speed, o.Timing = d.Base(), &named, v.Nodes, v.Speed, v.Intervals
+	o.Freshness, o.Detector, o.Agree, o.Alone = d.Freshness, d.Detector, d.Agree, d.Alone
+	o.Seed, o.Begin, o.Power, o.Key, o.Variables = v.Seed, scenario.Begin(v.Begin), v.Power(), v.Key, v.variables
+	if v.Given("LOSS") {
+		o.Loss = v.Loss
+	}
+	if v.target.replaces {
+		o.Adjust = v.impose
+	}
+	return o
+}
+
+// withoutRules returns the detector that [choice.Detector.Base] names.
+func withoutRules(d choice.Detector) choice.Detector {
+	d.Parameters, d.Speed, d.Agree, d.Alone = protocol.DefaultParameters(d.Protocol), 1, false, d.Foreign()
+	return d
+}
+
+const ownValue = "the script's cluster line has its own value"
+
+// scripted returns the nodes and the detector of the script's cluster line, as far as they follow no setting.
+func (v Values) scripted() (nodes int, d choice.Detector, named bool) {
+	args, sure := scenario.Options{Speed: 1, Variables: v.variables}.ClusterLine(v.script)
+	if args == nil {
+		return 0, d, false
+	}
+	if sure {
+		nodes, _ = strconv.Atoi(args[0]) // the run reports mistakes, with their lines
+	}
+	d, err := choice.Parse(args[1])
+	return nodes, d, err == nil && (sure || d.Foreign()) // another system needs its backend before the run
+}
+
+// withScript returns the detector that runs if the settings choose d. The run adds the rules in the script's name.
+func (in *allFields) withScript(d choice.Detector) choice.Detector {
+	_, own, named := in.scripted()
+	if named && own.Speed == d.Speed {
+		d.Speed = 1 // the name is repeated, and its speed counts once
+	}
+	// Another system takes the place of this project's nodes in any script.
+	if !named || in.Given("PROTOCOL") && (own.Base() == d.Base() || in.target.replaces || d.Foreign() && !own.Foreign()) {
+		return d
+	}
+	if in.overruled.Add(in.Given("PROTOCOL"), "PROTOCOL", ownValue+"; want $PROTOCOL there"); !in.Given("PROTOCOL") {
+		in.typed["PROTOCOL"] = entry{"protocol", own.Base(), "the script"}
+	}
+	if d.Runs == choice.Command {
+		own.Runs, own.Source = d.Runs, d.Source
+	}
+	return withoutRules(own)
+}
+
+// followScript adds the cluster that the script starts, and chooses its judge.
+func (in *allFields) followScript() {
+	d, cluster, ok := in.Options().Planned(in.script)
+	if !ok {
+		return
+	}
+	if in.cluster = &cluster; !in.target.replaces {
+		maps.Copy(in.overruled, in.Replaced(d, cluster))
+	}
+	if nodes, _, _ := in.scripted(); nodes > 0 {
+		in.Nodes = cluster.Nodes
+	}
+	watched := in.Given("LIVE_PAGE") && in.Page && in.target.hasFlag("LIVE_PAGE")
+	if !watched && !cluster.Alone && in.NodesJudge(cluster, in.script) { // a live page needs a monitor
+		in.Choice.Alone = true
+	}
+}
+
+// NodesJudge reports whether a script runs without a monitor, because its detector gives verdicts of its own. The
+// monitor stays if MONITOR is set, if the script needs it, or if the script has lines for it and names our detector.
+func (v Values) NodesJudge(s harness.ClusterSpec, script []byte) bool {
+	_, _, named := v.scripted()
+	wanted := named && !exam.Applies(s.Protocol) && bytes.Contains(script, []byte("[monitor]"))
+	return s.Protocol.Decides() && s.Nodes <= MostAlone && !v.Given("MONITOR") && !wanted &&
+		scenario.Options{Alone: true}.CheckMonitor("", script) == nil
+}
+
+// impose puts the settings that the user has given in place of those in the script. All others stay.
+func (v Values) impose(s *harness.ClusterSpec) {
+	d := v.Choice
+	if v.Given("NODES") {
+		s.Nodes = v.Nodes
+	}
+	if v.Given("PROTOCOL") {
+		if s.Timing == v.TimingOf(s.Protocol).Scaled(s.Speed) {
+			s.Timing = d.Timing.Scaled(s.Speed)
+		}
+		s.Protocol = d.Protocol
+	}
+	if v.Given("FRESHNESS") {
+		s.Freshness = d.Freshness
+	}
+	if v.Given("DETECTOR") && s.Detector.Rule != d.Detector.Rule {
+		s.Detector = d.Detector
+	}
+	if v.Given("PHI_THRESHOLD") && s.Detector.Rule == detector.Phi {
+		s.Detector.Threshold = v.Threshold
+	}
+	s.Timing = v.Intervals.Scaled(s.Speed).Or(s.Timing)
+}
+
+// Replaced returns the settings that a script's cluster line replaces. It describes this detector and cluster.
+func (v Values) Replaced(d choice.Detector, s harness.ClusterSpec) Reasons {
+	r, t := Reasons{}, v.Intervals.Scaled(s.Speed).Or(s.Timing)
+	r.Add(s.Nodes != v.Nodes, "NODES", ownValue+"; want $NODES there")
+	r.Add(d.Base() != v.Choice.Base(), "PROTOCOL", ownValue+"; want $PROTOCOL there")
+	for name, differs := range map[string]bool{
+		"HEARTBEAT": s.Timing.Heartbeat != t.Heartbeat, "GOSSIP": s.Timing.Gossip != t.Gossip,
+		"FAIL": s.Timing.Fail != t.Fail, "FRESHNESS": s.Freshness != v.Freshness, "AGREE": s.Agree && !v.Agree,
+		"DETECTOR": s.Detector.Rule != v.Choice.Detector.Rule, "PHI_THRESHOLD": s.Detector.Threshold != v.Threshold,
+		"MONITOR": s.Alone && !v.Choice.Alone, "SEED": s.Seed != v.Seed, "KEY": s.Key != v.Key,
+	} {
+		r.Add(differs, name, ownValue)
+	}
+	return r
+}
