@@ -170,7 +170,7 @@ func (r *run) machine(name string) (m harness.Machine, ok bool, err error) {
 // a machine is left to kill.
 func (r *run) lost(args []string) ([]string, error) {
 	var nodes []string
-	for _, arg := range canonical(args) {
+	for _, arg := range splitNames(args) {
 		m, ok, err := r.machine(arg)
 		if err != nil {
 			return nil, err
@@ -190,7 +190,7 @@ func without(names []string, drop func(string) bool) []string {
 // describe returns the names of processes for people. Machines that the script has named come first.
 func describe(args, names []string) string {
 	text := strings.Join(names, " ")
-	if slices.ContainsFunc(canonical(args), func(name string) bool { return strings.HasPrefix(name, machineWord) }) {
+	if slices.ContainsFunc(splitNames(args), func(name string) bool { return strings.HasPrefix(name, machineWord) }) {
 		return strings.Join(args, " ") + ": " + text
 	}
 	return text

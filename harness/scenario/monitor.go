@@ -63,9 +63,7 @@ func needsMonitor(name string, args []string) error {
 	}
 	result := name == "expect" && !slices.Contains([]string{"dead", "alive"}, args[0]) && !strings.HasPrefix(args[0], "$") ||
 		name == "await" && slices.Contains([]string{"results", "menu"}, args[0])
-	named := slices.ContainsFunc(strings.Split(strings.Join(args, ","), ","), func(arg string) bool {
-		return slices.Contains([]string{harness.Monitor, harness.Provider}, strings.ToLower(arg))
-	})
+	named := slices.Contains(splitNames(args), harness.Monitor) || slices.Contains(splitNames(args), harness.Provider)
 	if name == "menu" || result || named {
 		return fmt.Errorf("%s: this cluster has no monitor and no provider, only its nodes; want words such as "+
 			"await dead NODE and expect alive NODE", strings.Join(append([]string{name}, args...), " "))

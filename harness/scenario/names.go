@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -14,7 +15,7 @@ import (
 // does not matter.
 func (r *run) processes(args []string) ([]string, error) {
 	var names []string
-	for _, arg := range canonical(args) {
+	for _, arg := range splitNames(args) {
 		m, isMachine, err := r.machine(arg)
 		if err != nil {
 			return nil, err
@@ -47,6 +48,27 @@ func (r *run) processes(args []string) ([]string, error) {
 	}
 	slices.SortFunc(names, harness.CompareNames)
 	return slices.Compact(names), nil
+}
+
+// splitNames returns the names in a list. Spaces or commas separate them.
+func splitNames(args []string) []string {
+	var names []string
+	for _, arg := range args {
+		names = append(names, strings.Split(strings.TrimSuffix(arg, ","), ",")...)
+	}
+	return canonical(names)
+}
+
+// ends reads the lists FROM and TO. Beside names, others leaves those out.
+func (r *run) ends(from, to string) (senders, receivers []string, err error) {
+	senders, errFrom := r.processes([]string{from})
+	receivers, errTo := r.processes([]string{to})
+	if strings.EqualFold(from, "others") && !strings.EqualFold(to, from) {
+		senders = without(senders, func(n string) bool { return slices.Contains(receivers, n) })
+	} else if strings.EqualFold(to, "others") && !strings.EqualFold(to, from) {
+		receivers = without(receivers, func(n string) bool { return slices.Contains(senders, n) })
+	}
+	return senders, receivers, cmp.Or(errFrom, errTo)
 }
 
 func (r *run) between(first, last string) ([]string, error) {

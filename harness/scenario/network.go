@@ -20,7 +20,7 @@ func (r *run) partition(args []string) error {
 	var groups [][]string
 	var named []string
 	for _, arg := range canonical(args) {
-		group, err := r.processes(strings.Split(arg, ","))
+		group, err := r.processes([]string{arg})
 		if err != nil {
 			return err
 		}
@@ -155,24 +155,14 @@ func (r *run) announce(format string, args ...any) {
 	r.folder.event(r.elapsed(), "mark", fmt.Sprintf(format, args...))
 }
 
-// links returns the links from one list of processes to another. Commas separate the names of a list.
+// links returns the links from one list of processes to another.
 func (r *run) links(from, to string) ([]harness.Link, error) {
 	if r.cluster == nil {
 		return nil, errNoCluster
 	}
-	senders, err := r.processes(strings.Split(from, ","))
+	senders, receivers, err := r.ends(from, to)
 	if err != nil {
 		return nil, err
-	}
-	receivers, err := r.processes(strings.Split(to, ","))
-	if err != nil {
-		return nil, err
-	}
-	// Beside names, others leaves those out.
-	if strings.EqualFold(from, "others") && !strings.EqualFold(to, from) {
-		senders = without(senders, func(n string) bool { return slices.Contains(receivers, n) })
-	} else if strings.EqualFold(to, "others") && !strings.EqualFold(to, from) {
-		receivers = without(receivers, func(n string) bool { return slices.Contains(senders, n) })
 	}
 	links := harness.Links(senders, receivers)
 	if len(links) == 0 {
@@ -191,7 +181,7 @@ func (r *run) around(direction string, args []string) ([]harness.Link, error) {
 	if !isDirection(direction) || len(args) == 0 {
 		return nil, fmt.Errorf("%q: want from or to, and then names", strings.Join(append([]string{direction}, args...), " "))
 	}
-	from, err := r.processes(strings.Split(strings.Join(args, ","), ","))
+	from, err := r.processes(args)
 	to := r.cluster.Nodes()
 	if !r.spec.Alone {
 		to = append(to, harness.Monitor, harness.Provider)

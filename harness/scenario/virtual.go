@@ -45,15 +45,36 @@ func (r *run) simulate(word string, args []string) error {
 		return fmt.Errorf("%s: %w: it needs virtual time", word, harness.ErrUnsupported)
 	}
 	r.say("%s", strings.TrimSpace(word+" "+strings.Join(args, " ")))
-	if err := simulate(virtual.World(), r.spans(), word, canonical(args)); err != nil {
+	args, err := r.spellOut(word, canonical(args))
+	if err == nil {
+		err = simulate(virtual.World(), r.spans(), word, args)
+	}
+	if err != nil {
 		return fmt.Errorf("%s: %w", word, err)
 	}
 	if word == "leave" {
-		for _, name := range canonical(args) {
+		for _, name := range args {
 			r.nodes[name].up, r.nodes[name].ended, r.nodes[name].since = false, true, r.cluster.Now()
 		}
 	}
 	return nil
+}
+
+// spellOut returns the arguments of a word with each node by its own name, as the plans of searches have them.
+func (r *run) spellOut(word string, args []string) ([]string, error) {
+	switch {
+	case word == "leave":
+		return r.processes(args)
+	case word == "ghosts" || word == "network":
+		return args, nil
+	case checkWord(word, args) != nil: // "machine 2" has counted as two arguments
+		return nil, checkWord(word, args)
+	case word == "clock" || word == "slow":
+		names, err := r.processes(args[:1])
+		return []string{strings.Join(names, ","), args[1]}, err
+	}
+	from, to, err := r.ends(args[0], args[1])
+	return append([]string{strings.Join(from, ","), strings.Join(to, ",")}, args[2:]...), err
 }
 
 // Simulate applies calls, clock, distance, ghosts, leave, mend, network, redirect or slow to a world. Word and
@@ -70,32 +91,29 @@ func simulate(w *sim.World, s spans, word string, args []string) error {
 	case "clock", "slow":
 		text, back := strings.CutPrefix(args[1], "-")
 		d, err := s.parse(text)
-		switch {
-		case w.Address(args[0]) == "":
-			return fmt.Errorf("%q is not a node, want node1 to node%d", args[0], len(w.Nodes()))
-		case err != nil || d > time.Hour || back && word == "slow":
+		if err != nil || d > time.Hour || back && word == "slow" {
 			return fmt.Errorf("%q is not a duration of up to 1h: %s", args[1], spanHelp)
-		case word == "slow":
-			w.SetWork(args[0], d)
-		case back:
-			w.SetClock(args[0], -d)
-		default:
-			w.SetClock(args[0], d)
 		}
+		names, set := splitNames(args[:1]), w.SetClock
+		if word == "slow" {
+			set = w.SetWork
+		} else if back {
+			d = -d
+		}
+		return eachPair(w, names, names[:1], func(name, _ string) { set(name, d) })
 	case "calls":
-		return breakCalls(w, strings.Split(args[0], ","), strings.Split(args[1], ","), args[2])
+		return breakCalls(w, splitNames(args[:1]), splitNames(args[1:2]), args[2])
 	case "distance":
 		d, err := s.parse(args[2])
 		if err != nil || d > time.Hour {
 			return fmt.Errorf("%q is not a duration of up to 1h: %s", args[2], spanHelp)
 		}
-		return eachPair(w, strings.Split(args[0], ","), strings.Split(args[1], ","),
-			func(a, b string) { w.SetDistance(a, b, d) })
+		return eachPair(w, splitNames(args[:1]), splitNames(args[1:2]), func(a, b string) { w.SetDistance(a, b, d) })
 	case "leave":
 		if c := w.Config(); !c.Agree && !c.Protocol.Leaves() && c.Protocol.Style() != protocol.Library {
 			return fmt.Errorf("nodes of %s cannot leave: want library, swim or --agree", c.Protocol.Name)
 		}
-		return eachPair(w, args, args[:1], func(name, _ string) { w.Leave(name) })
+		return eachPair(w, args, args[:min(1, len(args))], func(name, _ string) { w.Leave(name) })
 	case "redirect":
 		if w.Address(args[0]) == "" || w.Running(args[0]) || w.Address(args[1]) == "" {
 			return fmt.Errorf("%q: want a dead node and another node", strings.Join(args, " "))

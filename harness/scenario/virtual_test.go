@@ -47,8 +47,8 @@ func TestWordsOfPlans(t *testing.T) {
 		"slow monitor 1s":           `"monitor" is not a node`,
 		"slow node1 -1s":            "not a duration",
 		"clock node1 2h":            "not a duration of up to 1h",
-		"leave node9":               `"node9" is not a node`,
-		"distance node1 node9 1s":   `"node9" is not a node`,
+		"leave node9":               `"node9" is not a process`,
+		"distance node1 node9 1s":   `"node9" is not a process`,
 		"distance node1 node2 2h":   "not a duration of up to 1h",
 		"ghosts 1001":               "from 1 to 1000",
 		"mend node1 node9":          `"node9" is not a process`,
@@ -70,5 +70,24 @@ func TestNetwork(t *testing.T) {
 	peers.Duplicate, servers.Reorder, servers.Late, servers.Loss = 0.2, 0.3, 3*time.Second, 0.1
 	if w.Peers() != peers || w.Servers() != servers {
 		t.Errorf("%+v and %+v, want %+v and %+v", w.Peers(), w.Servers(), peers, servers)
+	}
+}
+
+// TestListsOfNames requires the same run from each way to write a list, for each word that takes one.
+func TestListsOfNames(t *testing.T) {
+	for _, line := range []string{
+		"calls node1 LIST drop", "calls LIST others hang", "distance LIST node1 2s", "cut LIST node1", "leave LIST",
+		"slow LIST 2s", "clock LIST 2s", "kill LIST", "pause LIST", "partition LIST", "loss 50% from LIST",
+	} {
+		play := func(list string) string {
+			out, _ := simulated(t, "allow dead others; "+strings.Replace(line, "LIST", list, 1)+"; sleep 20s")
+			if out.Verdict != harness.Ran {
+				t.Errorf("%s with %s: %s, %q", line, list, out.Verdict, out.Reasons)
+			}
+			return fmt.Sprint(out.Measures)
+		}
+		if want := play("node3,node4"); play("node3..node4") != want || play("NODE3,newest") != want {
+			t.Errorf("%s: the runs differ", line)
+		}
 	}
 }
