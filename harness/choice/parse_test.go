@@ -84,8 +84,8 @@ func TestNoNewDetectorTakesAName(t *testing.T) {
 	}
 }
 
-// TestNoCodeAsksASwitch looks for code outside package protocol that reads the fields behind Spec.Style.
-func TestNoCodeAsksASwitch(t *testing.T) {
+// TestOnlyStyleReadsSlotsPingsAndLibrary looks for code outside package protocol that reads these fields of Spec.
+func TestOnlyStyleReadsSlotsPingsAndLibrary(t *testing.T) {
 	asks := regexp.MustCompile(`(Protocol|spec)\.(Slots|Pings|Library)\b`)
 	source := os.DirFS("../..")
 	for _, top := range []string{"gossipnode", "monitor", "provider", "harness"} {

@@ -16,7 +16,7 @@ import (
 	"gossiprpc/internal/needs"
 )
 
-// others has values for each flag, separated by "|". One of them must change a run, or be refused.
+// others has values for each flag, separated by "|". One of them must change a run, or be named.
 var others = map[string]string{
 	"protocol": "brr+phi|rr", "node": "library|memberlist", "freshness": "emission", "detector": "phi",
 	"phi-threshold": "8", "agree": "on|off", "monitor": "off|on", "mix": "half", "node-image": "mine",
@@ -77,6 +77,7 @@ var lines = []line{
 	{"chaos hunt", "--seeds=1-40", needs.Minutes},
 	{"chaos small", "--small-sizes=1 --steps=1", needs.Seconds},
 	{"advise", "--effort=0.1" + small, needs.Minutes},
+	{"advise", "random" + small, needs.Minutes},
 }
 
 // flagsByCommand returns the flags of all commands that have some. The processes of a cluster parse their own.
@@ -100,7 +101,7 @@ func isUnseen(command, flag string) bool {
 }
 
 // TestEveryFlag adds each flag of each command to some command lines. The flag must change the clusters or the
-// results, or be refused with an error that names it as it was typed.
+// results, or get a note or an error that names it as it was typed. After a note, nothing may change.
 func TestEveryFlag(t *testing.T) {
 	all := flagsByCommand()
 	for command, flags := range all {
@@ -143,11 +144,15 @@ func tryFlag(t *testing.T, args []string, flag string, base result) {
 			}
 			return
 		}
-		if effect(r, flag) != effect(base, flag) {
+		noted, changed := strings.Contains(r.out, "note: --"+flag+"="), effect(r, flag) != effect(base, flag)
+		if noted && changed {
+			t.Errorf("--%s=%s has an effect, although:\n%s", flag, value, r.out)
+		}
+		if noted || changed {
 			return
 		}
 	}
-	t.Errorf("--%s=%s is taken, and has no effect", flag, others[flag])
+	t.Errorf("--%s=%s is taken, and has neither an effect nor a note", flag, others[flag])
 }
 
 // variables matches settings in the spelling of the environment.
@@ -158,9 +163,11 @@ func wrongUse(err error) bool { return errors.As(err, new(settings.WrongUse)) }
 // realTime matches what commands print of the time that they take.
 var realTime = regexp.MustCompile(`(?m), in \S+$|^.* to go\n`)
 
+var notes = regexp.MustCompile(`(?m)^note: .*\n`)
+
 // effect returns what a command has done. The output counts only if there is nothing else.
 func effect(r result, flag string) string {
-	switch {
+	switch r.out = notes.ReplaceAllString(r.out, ""); {
 	case shownOnly[flag] != "":
 		return fmt.Sprint(strings.Contains(r.out, shownOnly[flag]), strings.Count(r.out, "\n"))
 	case len(r.clusters)+len(r.files) == 0:

@@ -117,31 +117,42 @@ func TestThresholdOfTheRowWithPhi(t *testing.T) {
 }
 
 func TestRefusedWithTheRemedy(t *testing.T) {
-	own := "scenario " + script(t, "4 random fail=5s") + " --backend=sim "
 	for line, want := range map[string]string{
-		"demo --node=swim":                           "a protocol and no command, want --protocol swim",
-		"demo --node=x_{port} --backend=sim":         "does not run there, want --backend local or docker",
-		"demo --monitor=off --agree=off":             "--agree=off: nodes without a monitor always agree",
-		"demo --backend=docker --delay=5ms":          "no effect, because only --backend sim uses it",
-		"compare brr --backend=docker --delay=5ms":   "--delay=5ms: it has no effect",
-		"compare redis --backend=sim":                "--backend=sim: redis does not run there, want --backend docker",
-		"compare memberlist --backend=sim":           "--backend=sim: memberlist does not run there",
-		"demo --protocol=scrr --detector=phi":        "want one of random, rr, brr; or leave out --detector",
-		"demo --protocol=brr+phi --detector=timeout": "--detector=timeout: --protocol=brr+phi says otherwise",
-		"demo --protocol=swin":                       "--protocol=swin: did you mean swim?",
-		"demo --protocol=redis --fail=5s":            "own intervals; want its parameters [node-timeout]",
-		"chaos --protocol=brr+emission":              "chaos does not take the --freshness in this name, want brr",
-		"measure single --fail=5s --vary=fail=6s,7s": "--fail=5s: --vary fail replaces it",
-		"demo --protocol=brr:speed=10 --speed=50":    "--speed=50: with the speed in the name it is 500",
-		own + "--freshness=emission":                 "random counts no relayed news",
-		own + "--nodes=5":                            "--nodes=5: it has no effect, because the script's cluster line",
-		own + "--protocol=brr":                       "want $PROTOCOL there",
-		own + "--fail=7s":                            "--fail=7s: it has no effect",
-		own + "--begin=joined":                       "the script has no $BEGIN",
+		"demo --node=swim":                              "a protocol and no command, want --protocol swim",
+		"demo --node=x_{port} --backend=sim":            "does not run there, want --backend local or docker",
+		"demo --monitor=off --agree=off":                "--agree=off: nodes without a monitor always agree",
+		"demo --backend=docker --delay=5ms":             "no effect, because only --backend sim uses it",
+		"compare brr --backend=docker --delay=5ms":      "--delay=5ms: it has no effect",
+		"compare redis --backend=sim":                   "--backend=sim: redis does not run there, want --backend docker",
+		"compare memberlist --backend=sim":              "--backend=sim: memberlist does not run there",
+		"demo --protocol=scrr --detector=phi":           "want one of random, rr, brr; or leave out --detector",
+		"demo --protocol=brr+phi --detector=timeout":    "--detector=timeout: --protocol=brr+phi says otherwise",
+		"measure single --node=redis --vary=fail=6s,7s": "--vary fail: it has no effect",
+		"demo --protocol=swin":                          "--protocol=swin: did you mean swim?",
+		"chaos --protocol=brr+emission":                 "chaos does not take the --freshness in this name, want brr",
+		"demo --protocol=brr:speed=10 --speed=50":       "--speed=50: with the speed in the name it is 500",
 	} {
 		r := try(t, strings.Fields(line)...)
 		if !wrongUse(r.err) || !strings.Contains(r.err.Error(), want) || len(r.clusters) > 0 {
 			t.Errorf("%s: %v after %d clusters, want %q before any", line, r.err, len(r.clusters), want)
+		}
+	}
+}
+
+func TestNotedWithTheRemedy(t *testing.T) {
+	own := "scenario " + script(t, "4 random fail=5s") + " --backend=sim "
+	for line, want := range map[string]string{
+		"demo --protocol=redis --fail=5s":                       "own intervals; want its parameters [node-timeout]",
+		"measure single --repeat=1 --fail=5s --vary=fail=6s,7s": "--fail=5s: --vary fail replaces it",
+		own + "--freshness=emission":                            "random counts no relayed news",
+		own + "--nodes=5":                                       "--nodes=5: it has no effect, because the script's cluster line",
+		own + "--protocol=brr":                                  "want $PROTOCOL there",
+		own + "--fail=7s":                                       "--fail=7s: it has no effect",
+		own + "--begin=joined":                                  "the script has no $BEGIN",
+	} {
+		r := try(t, strings.Fields(line)...)
+		if said := notes.FindAllString(r.out, -1); r.err != nil || len(said) != 1 || !strings.Contains(said[0], want) {
+			t.Errorf("%s: %v, notes %q; want a run, and %q", line, r.err, said, want)
 		}
 	}
 }

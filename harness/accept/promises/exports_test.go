@@ -9,6 +9,7 @@ import (
 	"go/token"
 	"go/types"
 	"io"
+	"io/fs"
 	"maps"
 	"os"
 	"os/exec"
@@ -29,10 +30,10 @@ type exports map[string]string
 // TestExports checks that programs of other modules can still use each released name as they did. New names of the
 // library are promised at once, and those of other packages at a release.
 func TestExports(t *testing.T) {
-	today, promised := load(t, "../../.."), exports{}
+	today, promised, public := load(t, "../../.."), exports{}, map[string]bool{}
 	for line := range strings.Lines(read(t, exportsFile)) {
 		name, kind, _ := strings.Cut(strings.TrimSpace(line), " ")
-		promised[name] = kind
+		promised[name], public[strings.Split(name, ".")[0]] = kind, true
 	}
 	for _, broken := range today.breaks(promised) {
 		t.Error(broken)
@@ -40,6 +41,8 @@ func TestExports(t *testing.T) {
 	for _, name := range slices.Sorted(maps.Keys(today)) {
 		switch {
 		case promised[name] != "" || strings.HasPrefix(name, "=") || strings.Contains("/"+name, "/internal/"):
+		case !public[strings.Split(name, ".")[0]]:
+			t.Errorf("%s is in a new public package, want it below a folder named internal", name)
 		case *addExports != "" && strings.HasPrefix("./"+name, *addExports):
 			promised[name] = today[name]
 		case strings.HasPrefix(name, "gossipnode/member"):
@@ -221,5 +224,24 @@ func TestBreaks(t *testing.T) {
 		if strings.Join(got, "; ") != c.want {
 			t.Errorf("%s becomes %s: %q, want %q", c.old, c.changed, got, c.want)
 		}
+	}
+}
+
+// TestOnlyForwardersTakeAnEnvironment checks that our own commands get a plan. The linter finds calls of forwarders.
+func TestOnlyForwardersTakeAnEnvironment(t *testing.T) {
+	reads, source := regexp.MustCompile(`settings\.(From|Read)\(`), os.DirFS("../..")
+	var found []string
+	err := fs.WalkDir(source, ".", func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
+			return err
+		}
+		text, err := fs.ReadFile(source, path)
+		if reads.Match(text) && entry.Name() != "deprecated.go" {
+			found = append(found, path)
+		}
+		return err
+	})
+	if want := []string{"program/run.go", "upkeep/targets/main.go"}; err != nil || !slices.Equal(found, want) {
+		t.Errorf("%q read settings from an environment, want only %q: %v", found, want, err)
 	}
 }

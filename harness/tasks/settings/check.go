@@ -56,6 +56,7 @@ func (in *allFields) complete() error {
 		return err
 	}
 	in.followScript()
+	in.dropUnused()
 	in.Use(in.Choice)
 	// A script may set other intervals.
 	if err := in.Choice.Timing.Validate(); err != nil && in.cluster == nil && !in.target.replaces {

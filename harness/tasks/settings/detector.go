@@ -67,6 +67,8 @@ func (in *allFields) chooseDetector() error {
 	}
 	if d.Runs == choice.Folder { // see [Values.Unused]
 		in.Speed, in.Intervals = 1, protocol.Timing{}
+	} else if d.Runs == choice.Memberlist && in.Intervals.Heartbeat < d.Timing.Fail {
+		in.Intervals.Gossip, in.Intervals.Fail = 0, 0
 	}
 	if in.Speed *= d.Speed; !within(reflect.ValueOf(in.Speed), settingNamed("SPEED").Tag.Get("range")) {
 		return in.refuse("SPEED", fmt.Sprintf("with the speed in the name it is %g,", in.Speed))

@@ -68,3 +68,17 @@ func (v Values) Unused() Reasons {
 		fmt.Sprintf("%s has its own intervals; want its parameters %v", d.Label(), d.Tunable()))
 	return r
 }
+
+// dropUnused takes settings without effect out of the plan, so that no heading names them.
+func (v *Values) dropUnused() {
+	unused := v.Unused()
+	for name, drop := range map[string]func(){
+		"FRESHNESS": func() { v.Choice.Freshness = protocol.Arrival }, "AGREE": func() { v.Choice.Agree = false },
+		"NODE_IMAGE": func() { v.NodeImage = "" },
+	} {
+		if unused[name] != "" && v.target.hasFlag(name) && (v.script == nil || v.cluster != nil) {
+			v.overruled[name] = unused[name]
+			drop()
+		}
+	}
+}

@@ -106,7 +106,7 @@ type Values struct {
 	script    []byte
 	variables map[string]string    // of the script
 	cluster   *harness.ClusterSpec // that the script starts; nil if only a run can tell
-	overruled Reasons              // the settings that the script replaces
+	overruled Reasons              // the settings that the plan has left out
 }
 
 // allFields adds the settings from which [allFields.complete] derives the last fields of Values.

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"gossiprpc/harness/tasks"
+	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/internal/needs"
 )
 
@@ -21,14 +22,14 @@ func TestWrongUse(t *testing.T) {
 		want string
 	}{
 		"soak": {
-			runSoak(t.Context(), io.Discard, []string{"BACKEND=local"}, "5s"),
+			runSoak(t.Context(), io.Discard, settings.From([]string{"BACKEND=local"}), "5s"),
 			"soak 5s: want a duration of 30s or more, such as 20m",
 		},
 		"soak in containers": {
-			runSoak(t.Context(), io.Discard, []string{"BACKEND=docker"}, "1m"),
+			runSoak(t.Context(), io.Discard, settings.From([]string{"BACKEND=docker"}), "1m"),
 			"BACKEND=docker: the soak test needs BACKEND=local",
 		},
-		"soak of many": {runSoak(t.Context(), io.Discard, []string{"NODES=64"}, "1m"), "NODES=64: the soak test needs 6 to 32"},
+		"soak of many": {runSoak(t.Context(), io.Discard, settings.From([]string{"NODES=64"}), "1m"), "NODES=64: the soak test needs 6 to 32"},
 	} {
 		if c.err == nil || !strings.Contains(c.err.Error(), c.want) || tasks.ExitStatus(c.err) != 2 {
 			t.Errorf("%s: %v, want %q and exit code 2", name, c.err, c.want)
