@@ -33,37 +33,14 @@ const (
 		"Messages and reports are its own; the monitor's verdicts were not kept."
 )
 
-// unchanged reports whether today's machines still produce the recorded effects.
-func (r *Run) unchanged(ctx context.Context) (bool, error) {
-	for _, l := range r.lives {
-		if same, err := l.unchanged(ctx); err != nil || !same {
-			return false, err
-		}
-	}
-	return true, nil
-}
-
-// unchanged reports whether today's machine still produces the recorded effects of this life. If
-// the record is damaged, only the events before the damage count.
-func (l *life) unchanged(ctx context.Context) (bool, error) {
-	m, err := l.rebuild()
-	if err != nil {
-		return false, nil // today's machine does not accept the recorded settings
-	}
-	r, err := l.open()
-	if err != nil {
-		return false, err
-	}
-	defer r.close()
-	for _, err := range recording.Play(r.Reader, m) {
-		if differs := (*recording.Difference)(nil); errors.As(err, &differs) {
-			return false, nil
-		}
-		if err := ctx.Err(); err != nil {
-			return false, err
-		}
-	}
-	return true, nil
+// unchanged reports whether today's machines accept the recorded settings, and still produce the recorded effects. If a
+// record is damaged, only the events before the damage count: the stream reports the damage when it gets there.
+func (r *Run) unchanged(ctx context.Context) bool {
+	return !slices.ContainsFunc(r.lives, func(l *life) bool {
+		_, refusal := l.rebuild()
+		played, _ := l.check(ctx)
+		return refusal != nil || played.differs != nil
+	})
 }
 
 // retell streams a run that was recorded under other rules than today's. Replaying the machines

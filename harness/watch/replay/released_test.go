@@ -28,6 +28,9 @@ func TestReplayBlamesTheRulesOfAnEarlierRelease(t *testing.T) {
 			t.Errorf("%s: %v; want an earlier release named: %t", run, err, want)
 		}
 	}
+	if _, err := replay.Folder(t.Context(), t.Output(), oldLibrary); err != nil && !earlier.MatchString(err.Error()) {
+		t.Errorf("%s: %v; want equal effects, or an earlier release named", oldLibrary, err)
+	}
 }
 
 func TestOldRunsGiveTheirOwnAnswers(t *testing.T) {

@@ -116,6 +116,7 @@ func (l *life) check(ctx context.Context) (outcome, error) {
 	}
 	defer r.close()
 	sent := traffic{self: l.header.Self, open: map[uint64]int{}}
+	var miscounted error // reported last, because other rules may count other bytes
 	for s, err := range recording.Play(r.Reader, m) {
 		if errors.As(err, &o.differs) {
 			return o, nil
@@ -123,15 +124,15 @@ func (l *life) check(ctx context.Context) (outcome, error) {
 		if err != nil {
 			return o, fmt.Errorf("%s: %w", l.file, err)
 		}
-		if err := sent.check(s); err != nil {
-			return o, fmt.Errorf("%s, %w", l.file, err)
+		if err := sent.check(s); err != nil && miscounted == nil {
+			miscounted = fmt.Errorf("%s, %w", l.file, err)
 		}
 		if o.events++; o.events%1024 == 0 && ctx.Err() != nil {
 			return o, ctx.Err()
 		}
 	}
 	o.end = r.End()
-	return o, nil
+	return o, miscounted
 }
 
 // ending describes why a record ends early. It returns "" for normal ends, which include killed

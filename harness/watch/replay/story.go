@@ -111,11 +111,7 @@ func (s *Story) tell(ctx context.Context, out *lineWriter) error {
 	if s.file != "" {
 		return copyStory(out, s.file)
 	}
-	same, err := s.run.unchanged(ctx)
-	if err != nil {
-		return err
-	}
-	if same {
+	if s.run.unchanged(ctx) {
 		return s.run.Stream(ctx, out.put)
 	}
 	return s.run.retell(ctx, out.put)
