@@ -65,6 +65,7 @@ func climber(t *testing.T, name, command string) *climb {
 // TestOurNode checks this project's node in steps 1 to 6. Steps that depend on the protocol run for each. All
 // run at once, because they mostly wait.
 func TestOurNode(t *testing.T) {
+	needs.Unix(t, "sh")
 	needs.Seconds(t)
 	needs.Processes(t)
 	var all sync.WaitGroup
@@ -89,6 +90,7 @@ func TestOurNode(t *testing.T) {
 
 // TestFirstStepFails checks what is reported of programs that do not come far.
 func TestFirstStepFails(t *testing.T) {
+	needs.Unix(t, "sh")
 	for command, want := range map[string]string{
 		"echo '\x1b[2Jno luck {port}'; exit 3":                                        "exit status 3",
 		"read answer || exit 4 # {port}":                                              "exit status 4",
@@ -170,6 +172,7 @@ func leaveStray(t *testing.T, check func(Options) error) {
 // TestMarksDiffer checks that two stages of the same step and seed mark their programs differently. A stage kills all
 // programs that have its mark.
 func TestMarksDiffer(t *testing.T) {
+	needs.Unix(t, "sh")
 	var marks [2]string
 	for i := range marks {
 		s, err := climber(t, "rr", ourNode(t)).newStage(t.Context(), 1, 1)
@@ -219,6 +222,7 @@ func TestTakenPort(t *testing.T) {
 
 // TestHangingUpIsNoMisuse checks that a program is not blamed for a correct call whose answer it has not waited for.
 func TestHangingUpIsNoMisuse(t *testing.T) {
+	needs.Unix(t, "sh")
 	s, err := climber(t, "rr", ourNode(t)).newStage(t.Context(), 1, 1)
 	if err != nil {
 		t.Fatal(err)

@@ -13,6 +13,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"time"
 
@@ -62,6 +63,9 @@ func (r Result) Failed() *check.Step { return check.Report{Steps: r.Steps}.Faile
 // Run grades all submissions, and writes the tables anew after each. It calls began with each submission's number
 // and name, and ended with its result.
 func Run(ctx context.Context, o Options, began func(name string), ended func(Result)) error {
+	if runtime.GOOS == "windows" { // every submission would fail
+		return errors.New("grade needs a Unix shell. On Windows, run gossiprpc for Linux in WSL (wsl --install)")
+	}
 	all, err := find(o.Paths)
 	if err != nil {
 		return err

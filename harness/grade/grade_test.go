@@ -13,6 +13,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"gossiprpc/internal/needs"
 )
 
 // The test program plays gossiprpc when this variable is set.
@@ -168,6 +170,7 @@ func TestFilesLimit(t *testing.T) {
 
 // TestTextsStayText checks that names and output of submissions are text in all tables.
 func TestTextsStayText(t *testing.T) {
+	needs.Unix(t, "sh")
 	results, folder := grade(t, usualLimits, submit(t, t.TempDir(), "=1+1<b>", `printf '<script>\033[31m\n'; exit 1`))
 	web, err := os.ReadFile(filepath.Join(folder, HTMLFile))
 	if err != nil {

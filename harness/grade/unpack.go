@@ -80,7 +80,7 @@ func holders(files []string, command string) (folders []string) {
 			names = names[1:] // the shell looks for it in PATH
 		}
 		for i, word := range names {
-			names[i], _, _ = strings.Cut(filepath.Clean(strings.Trim(word, `"';`)), "/")
+			names[i], _, _ = strings.Cut(filepath.Clean(strings.Trim(word, `"';`)), string(filepath.Separator))
 		}
 	}
 	depth := -1
@@ -137,7 +137,7 @@ func unzip(folder, name string, limit int64) error {
 			return fmt.Errorf("%q: %w", f.Name, err)
 		}
 	}
-	return root.Remove(name)
+	return errors.Join(archive.Close(), root.Remove(name)) // Windows removes no open file
 }
 
 func extract(root *os.Root, f *zip.File) error {

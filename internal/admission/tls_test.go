@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -209,7 +210,7 @@ func TestCertificatesAreReadAnew(t *testing.T) {
 			return l.IssueFor("monitor", now.Add(-2*time.Hour), now.Add(-time.Hour), "monitor-node")
 		},
 		"failed to find any PEM data": func() error { return os.WriteFile(settings.Cert, []byte("broken"), 0o600) },
-		"no such file":                func() error { return os.Remove(settings.Cert) },
+		syscall.ENOENT.Error():        func() error { return os.Remove(settings.Cert) },
 	} {
 		change(want, func() error { return l.Issue("monitor", "monitor-node") })
 		good := k.get()

@@ -13,6 +13,7 @@ import (
 	"gossiprpc/internal/command"
 	"gossiprpc/internal/config"
 	"gossiprpc/internal/machine"
+	"gossiprpc/internal/needs"
 	"gossiprpc/internal/recording"
 )
 
@@ -100,7 +101,7 @@ func TestNoRecordingUnlessAsked(t *testing.T) {
 func TestRecordingRefusesWhatItCannotDo(t *testing.T) {
 	for want, args := range map[string][]string{
 		"no regular file":                  {"--record", t.TempDir()},
-		"no such file":                     {"--record", filepath.Join(t.TempDir(), "none", "x.rec")},
+		needs.NoFolder():                   {"--record", filepath.Join(t.TempDir(), "none", "x.rec")},
 		"--record-limit -1: want 0 (none)": {"--record", "x.rec", "--record-limit=-1"},
 	} {
 		if _, err := parse(t, args...).OpenRecording(recording.Node, "node1:5000", nil); err == nil || !strings.Contains(err.Error(), want) {

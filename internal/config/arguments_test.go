@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"reflect"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 )
@@ -86,7 +87,7 @@ func TestMistakesAreNamed(t *testing.T) {
 		"--Port=5001":        "unknown flag --Port, did you mean --port?",
 		"--log_level warn":   "unknown flag --log_level, did you mean --log-level?",
 		"-q --no-alin":       "unknown flag --no-alin, did you mean --no-align?",
-		"--config port":      "port: no such file",
+		"--config port":      "port: " + syscall.ENOENT.Error(),
 		"--port -5":          "--port: -5 is no port, want 1 to 65535",
 		"--port 5,000":       `"5,000", want a whole number: write 5000`,
 		"--port 5.000":       "write 5000",

@@ -10,6 +10,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"golang.org/x/text/encoding/unicode"
+
+	"gossiprpc/internal/needs"
 )
 
 type nodeFlags struct {
@@ -112,7 +114,7 @@ func TestWrongUse(t *testing.T) {
 		{file: "-", args: []string{"--port", "abc"}, want: []string{"--port", "abc"}},
 		{file: "-", env: "65536", want: []string{"GOSSIP_PORT: 65536 is no port"}},
 		{file: "-", env: "x", want: []string{"GOSSIP_PORT"}},
-		{file: "-", args: []string{"--config", "/nowhere/at/all.json"}, want: []string{"config file", "all.json"}},
+		{file: "-", args: []string{"--config", "/nowhere/at/all.json"}, want: []string{"all.json", needs.NoFolder()}},
 		{file: `{"port":70000}`, want: []string{`FILE: field "port": 70000 is no port, want 1 to 65535`}},
 		{file: `{"seed_port":-1}`, want: []string{`FILE: field "seed_port": -1 is no port`}},
 		{file: ``, want: []string{"FILE is empty"}},

@@ -9,6 +9,7 @@
 package needs
 
 import (
+	"errors"
 	"os"
 	"os/exec"
 	"runtime"
@@ -88,4 +89,10 @@ func Unix(tb testing.TB, what string) {
 	if runtime.GOOS == "windows" {
 		tb.Skipf("needs %s, which Windows lacks", what)
 	}
+}
+
+// NoFolder returns this system's error text for a file in a missing folder. On Windows it is not that of ENOENT.
+func NoFolder() string {
+	_, err := os.Stat("no such folder/file")
+	return errors.Unwrap(err).Error()
 }

@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strconv"
 	"strings"
 	"syscall"
@@ -87,7 +88,7 @@ func TestAKilledProcessLeavesWholeRecords(t *testing.T) {
 		t.Fatal(err)
 	}
 	var exit *exec.ExitError
-	if err := cmd.Wait(); !errors.As(err, &exit) || exit.ExitCode() != -1 {
+	if err := cmd.Wait(); !errors.As(err, &exit) || exit.Exited() && runtime.GOOS != "windows" { // no signals there
 		t.Fatalf("the process was not killed: %v", err)
 	}
 	if n := countRecords(t, path); n < 20_000 || n > 21_000 {
@@ -125,7 +126,7 @@ func waitFor(t *testing.T, what string, is func() bool) {
 func TestCreateTakesRegularFilesOnly(t *testing.T) {
 	dir := t.TempDir()
 	for path, want := range map[string]string{
-		dir: "no regular file", os.DevNull: "no regular file", filepath.Join(dir, "none", "x"): "no such file",
+		dir: "no regular file", os.DevNull: "no regular file", filepath.Join(dir, "none", "x"): needs.NoFolder(),
 	} {
 		if _, err := recording.Create(path); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: error %v, want %q", path, err, want)

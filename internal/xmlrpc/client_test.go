@@ -576,7 +576,7 @@ func TestBadCalls(t *testing.T) {
 		{"u@node1:1", "m", "bad address"},
 		{"node1/x:1", "m", "bad address"},
 		{"node1:1/x", "m", "bad address"},
-		{"127.0.0.1:1", "m", "connection refused"},
+		{"127.0.0.1:1", "m", "dial tcp 127.0.0.1:1: connect"},
 	} {
 		_, err := c.Call(t.Context(), b.hostport, b.method)
 		if err == nil || !strings.Contains(err.Error(), b.want) ||

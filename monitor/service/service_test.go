@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"sync"
 	"testing"
@@ -20,6 +21,7 @@ import (
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/host"
 	"gossiprpc/internal/machine"
+	"gossiprpc/internal/needs"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
 	"gossiprpc/monitor/core"
@@ -210,7 +212,7 @@ func TestResultsThatCannotBeWrittenAreKept(t *testing.T) {
 			report(t, r.Service, vector(n3))
 		}
 		got := r.await(t, "this result is not written yet, trying again: ")
-		for _, want := range []string{"results.txt: no such file", "results.jsonl: no such file"} {
+		for _, want := range []string{"results.txt: " + needs.NoFolder(), "results.jsonl: " + needs.NoFolder()} {
 			if !strings.Contains(got, want) {
 				t.Errorf("screen %q lacks %q", got, want)
 			}
@@ -252,6 +254,9 @@ func TestOnlyTheEndOfLongResultsIsSent(t *testing.T) {
 			t.Errorf("%d bytes of results, which begin %q", len(rest), first)
 		}
 		must(t, os.Remove(path))
+		if runtime.GOOS == "windows" {
+			return // it has no endless file
+		}
 		must(t, os.Symlink("/dev/zero", path))
 		var fault *xmlrpc.Fault
 		if _, err := r.Results(t.Context()); !errors.As(err, &fault) ||
@@ -385,7 +390,7 @@ func TestCollect(t *testing.T) {
 	}
 	must(t, os.RemoveAll(r.folder))
 	r.lines <- "collect"
-	r.await(t, "ip_mapping.json: no such file or directory\n")
+	r.await(t, "ip_mapping.json: "+needs.NoFolder()+"\n")
 }
 
 // TestOverSockets has eight nodes call a real server at the same time.

@@ -5,6 +5,7 @@ import (
 	"crypto/x509"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -42,7 +43,7 @@ func TestAnAuthorityGoesOn(t *testing.T) {
 		if _, err := pair.Leaf.Verify(x509.VerifyOptions{Roots: roots, DNSName: "node9"}); err == nil {
 			t.Errorf("%s is for node9 too", file)
 		}
-		if info, err := os.Stat(flags[3]); err != nil || info.Mode().Perm() != 0o600 {
+		if info, err := os.Stat(flags[3]); err != nil || info.Mode().Perm() != 0o600 && runtime.GOOS != "windows" {
 			t.Errorf("the key %s may be read by others: %v, %v", flags[3], info.Mode(), err)
 		}
 	}

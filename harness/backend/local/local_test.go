@@ -183,6 +183,7 @@ func TestCloseEndsAll(t *testing.T) {
 // TestCloseLeavesWholeRecords checks that the flight records are complete for all processes that
 // run until the end, paused or not.
 func TestCloseLeavesWholeRecords(t *testing.T) {
+	needs.Unix(t, "signals")
 	c, dir := startFour(t)
 	if err := c.Kill(t.Context(), "node2"); err != nil {
 		t.Fatal(err)
@@ -385,5 +386,20 @@ func TestConfigFiles(t *testing.T) {
 	out, err = scenario.Run(t.Context(), options(t, b), "files.txt", script)
 	if said := fmt.Sprint(out.Reasons, err); out.Verdict == harness.Pass || !strings.Contains(said, "provider.json") {
 		t.Errorf("with a broken file: %s, %s", out.Verdict, said)
+	}
+}
+
+// The lab's buttons and the check of scripts rely on what the backend says that it can do.
+func TestSignalsAsAnnounced(t *testing.T) {
+	c, _ := startFour(t)
+	for word, err := range map[string]error{
+		"pause": c.Pause(t.Context(), "node1"), "resume": c.Resume(t.Context(), "node1"),
+		"interrupt": c.Interrupt(t.Context(), "node2"),
+	} {
+		for _, b := range []harness.Backend{&Backend{}, Memberlist{}} {
+			if can := harness.Can(b, word); can != (err == nil) {
+				t.Errorf("%T can %s: %t, but the result is %v", b, word, can, err)
+			}
+		}
 	}
 }

@@ -4,9 +4,12 @@ import (
 	"errors"
 	"os/exec"
 	"testing"
+
+	"gossiprpc/internal/needs"
 )
 
 func TestOutputIn(t *testing.T) {
+	needs.Unix(t, "sh")
 	t.Setenv("OUTER", "a")
 	text, err := OutputIn(t.Context(), "..", []string{"INNER=b"}, "sh", "-c", "echo $OUTER $INNER tools/*_test.go")
 	if want := "a b tools/tools_test.go"; text != want || err != nil {
@@ -15,6 +18,7 @@ func TestOutputIn(t *testing.T) {
 }
 
 func TestOutput(t *testing.T) {
+	needs.Unix(t, "sh")
 	for script, want := range map[string]struct{ text, err string }{
 		"echo ' hi '; echo oh >&2": {text: "hi"},
 		"echo hi; echo oh >&2; false": {

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -308,7 +309,8 @@ func TestWhatCannotBePlayed(t *testing.T) {
 	}
 	for path, want := range map[string]string{
 		run: "node1-1.rec: damaged recording: ", one: "node1-1.rec: damaged recording: ",
-		strange: "x.rec: damaged recording: ", t.TempDir(): "no records in this folder", filepath.Join(run, "none"): "no such file",
+		strange: "x.rec: damaged recording: ", t.TempDir(): "no records in this folder",
+		filepath.Join(run, "none"): syscall.ENOENT.Error(),
 	} {
 		_, err := replay.Folder(t.Context(), io.Discard, path)
 		if err == nil || !strings.Contains(err.Error(), want) || errors.Is(err, replay.ErrDiffers) {
