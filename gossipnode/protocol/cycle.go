@@ -1,6 +1,10 @@
 package protocol
 
-import "time"
+import (
+	"time"
+
+	"gossiprpc/gossipnode/detector"
+)
 
 // Cycle returns the time after which the calls of a cluster at rest repeat. The time to a verdict depends on where in
 // the cycle a node dies, so measurements draw that instant from a whole cycle.
@@ -16,4 +20,15 @@ func (p Parameters) Cycle(nodes int) time.Duration {
 		return time.Duration(p.Protocol.Period(nodes)) * t.Gossip
 	}
 	return t.Gossip
+}
+
+// Memory returns for how long the messages of joining bear on suspicions, because estimates rest on them.
+func (p Parameters) Memory() (d time.Duration) {
+	if p.Freshness == Emission {
+		d = 2 * emissionWindow * p.Timing.Fail
+	}
+	if p.Detector.Rule == detector.Phi {
+		d += detector.WindowSize * p.Timing.Gossip
+	}
+	return d
 }

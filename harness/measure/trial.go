@@ -15,7 +15,6 @@ import (
 	"slices"
 	"time"
 
-	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
@@ -53,16 +52,13 @@ func (t Trial) SlowNodes() int { return int(math.Round(t.Slow * float64(t.Nodes)
 func (t Trial) ByNodes() bool { return t.Agree || t.Alone }
 
 // WarmUp returns Warm, or else the time after which the start of a cluster has no influence any more. By then
-// news has reached all nodes, older news has timed out, and phi has learnt.
+// news has reached all nodes, older news has timed out, and phi and emission have learnt.
 func (t Trial) WarmUp() time.Duration {
 	if t.Warm > 0 || t.Protocol.Decides() {
 		return cmp.Or(t.Warm, 6*t.Timing.Fail)
 	}
 	rounds := t.Protocol.SpreadRounds(t.Nodes) + 2
-	if t.Detector.Rule == detector.Phi {
-		rounds += detector.WindowSize
-	}
-	return time.Duration(rounds)*t.Timing.Gossip + 3*t.Timing.Fail
+	return time.Duration(rounds)*t.Timing.Gossip + 3*t.Timing.Fail + t.Memory()
 }
 
 // phases returns the time from which the instant of a fault is drawn. The rounds of gossip follow the wall clock, so

@@ -56,7 +56,10 @@ func (r *run) awaitSettled(limit time.Duration) error {
 	if err := r.until(atRest, limit-r.cluster.Now().Sub(began), s.look); err != nil {
 		return err
 	}
-	if err := r.passPhase(); err != nil {
+	if err := r.restFor(r.spec.Memory(), "the nodes learn how news arrives at rest"); err != nil {
+		return err
+	}
+	if err := r.restFor(r.phase(), "a random part of the protocol's cycle passes"); err != nil {
 		return err
 	}
 	r.settled = true
@@ -81,11 +84,11 @@ func (r *run) phase() time.Duration {
 	return time.Duration(rand.New(rand.NewPCG(r.spec.Seed, 0)).Int64N(int64(r.spec.Cycle(r.spec.Nodes))))
 }
 
-// passPhase lets the phase pass. It does not count towards a script's time limit.
-func (r *run) passPhase() error {
-	end := r.cluster.Now().Add(r.phase())
-	return r.until(atRest, r.phase(), func() (bool, string, error) {
-		return !r.cluster.Now().Before(end), "a random part of the protocol's cycle passes", nil
+// restFor lets time pass that does not count towards a script's time limit.
+func (r *run) restFor(d time.Duration, why string) error {
+	end := r.cluster.Now().Add(d)
+	return r.until(atRest, d, func() (bool, string, error) {
+		return !r.cluster.Now().Before(end), why + ", for " + seconds(d), nil
 	})
 }
 
