@@ -3,18 +3,21 @@
 package exam
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
 	"gossiprpc/gossipnode/door/textbook"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
-	"gossiprpc/harness/history"
 	"gossiprpc/harness/sim"
+	"gossiprpc/internal/machine"
 )
 
 // Applies reports whether a protocol is a user's detector. Those of package textbook may be set up to fail.
@@ -47,25 +50,38 @@ func Admit(ctx context.Context, p protocol.Parameters, byNodes bool) error {
 
 // The cluster of an examination.
 const (
-	nodes  = 6
-	victim = "node6"
+	nodes   = 6       // at most
+	witness = "node1" // never dies, so that its counters grow
 )
 
-// Examine checks that a detector repeats, shares nothing, ticks, finds a death within its bound, and clears a return.
-// The error has a sentence with the likely cause of each failure. If byNodes is false a monitor gives the verdicts,
-// so the detector need only suspect.
+// Examine checks that a detector repeats and shares nothing. In a few seeded runs, all nodes must find each death
+// within the bound, keep that verdict, and clear each return. The error has a sentence with the likely cause. If
+// byNodes is false a monitor gives the verdicts, so the detector need only suspect.
 func Examine(ctx context.Context, p protocol.Parameters, byNodes bool) error {
-	e := examination{ctx: ctx, byNodes: byNodes, limit: p.DetectionBound(nodes, 1)}
-	e.patience = 5*e.limit + time.Minute
+	run := func(seed uint64, size int, wrap func(sim.Life, machine.Machine) machine.Machine, play func(*examination)) error {
+		e := &examination{
+			ctx: ctx, byNodes: byNodes, limit: p.DetectionBound(nodes, 1), random: rand.New(rand.NewPCG(seed, 0)),
+			changed: map[string]time.Duration{}, cleared: map[pair]time.Duration{},
+		}
+		e.cluster, e.err = sim.Backend{World: func(c sim.Config) (_ *sim.World, err error) {
+			c.Wrap = wrap
+			e.world, err = sim.New(c)
+			return e.world, err
+		}}.Start(ctx, harness.ClusterSpec{Parameters: p, Nodes: size, Seed: seed, Alone: true, Unrecorded: true})
+		if e.err != nil {
+			return e.err
+		}
+		e.world.Observe(sim.Hooks{Step: e.noteCleared})
+		e.checkAfter(e.limit)
+		play(e)
+		return errors.Join(e.err, e.cluster.Close())
+	}
 	var taped tapes
-	c, err := sim.Backend{World: func(c sim.Config) (_ *sim.World, err error) {
-		c.Wrap = taped.wrap
-		e.world, err = sim.New(c)
-		return e.world, err
-	}}.Start(ctx, harness.ClusterSpec{Parameters: p, Nodes: nodes, Seed: 1, Alone: true, Unrecorded: true})
-	if err == nil {
-		e.cluster = c
-		err = errors.Join(e.play(), taped.check(), c.Close())
+	err := errors.Join(run(1, nodes, taped.wrap, (*examination).oneDeath), taped.check())
+	for i, play := range []func(*examination){(*examination).churn, (*examination).longCalm} {
+		if err == nil {
+			err = run(uint64(i+2), nodes-1-i, nil, play)
+		}
 	}
 	if err != nil {
 		return fmt.Errorf("%s fails the examination that comes before a table: %w", p.Protocol.Name, err)
@@ -73,107 +89,77 @@ func Examine(ctx context.Context, p protocol.Parameters, byNodes bool) error {
 	return nil
 }
 
-// examination is a cluster that rests, loses a link, and loses a node that then returns.
+// examination is one run. After the first error its methods do nothing.
 type examination struct {
-	ctx      context.Context
-	byNodes  bool
-	limit    time.Duration // for which a test case waits for a verdict
-	patience time.Duration // after which nothing more is expected
-	cluster  harness.Cluster
-	world    *sim.World
-	watcher  *history.Watcher
+	ctx     context.Context
+	byNodes bool
+	limit   time.Duration // for which a test case waits for a verdict
+	random  *rand.Rand
+	cluster harness.Cluster
+	world   *sim.World
+	acts    []string                 // so far, in the words of scripts
+	changed map[string]time.Duration // when each node last died or started; 0 for the first start of the cluster
+	cleared map[pair]time.Duration
+	err     error
 }
 
-func (e *examination) play() error {
-	if err := e.cluster.Wait(e.ctx, e.limit); err != nil {
-		return err
-	}
-	e.watcher = history.Watch(e.cluster, true)
-	for _, step := range []func() error{e.rest, e.death, e.comeback, e.deadLink} {
-		if err := step(); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// await lets time pass until done returns true, but at most limit. It returns the history.
-func (e *examination) await(limit time.Duration, done func(history.History) bool) (history.History, error) {
-	for end := e.world.Elapsed() + limit; ; {
-		err := e.cluster.Wait(e.ctx, e.limit/20)
-		if h := e.watcher.Recorder.History(); err != nil || done(h) || e.world.Elapsed() >= end {
-			return h, err
-		}
-	}
-}
-
-// rest allows false verdicts, because tables show them. It does not allow one that stands throughout.
-func (e *examination) rest() error {
-	stands := func(m history.Mistake) bool { return m.Began < 2*e.limit && m.Ended == history.None }
-	if err := e.cluster.Wait(e.ctx, 2*e.limit); err != nil {
-		return err
-	}
-	h, err := e.await(e.patience, func(h history.History) bool { return !slices.ContainsFunc(h.Mistakes, stands) })
-	if i := slices.IndexFunc(h.Mistakes, stands); err == nil && i >= 0 {
-		return fmt.Errorf("%s holds %s failed for good, although both run and no message is lost; the detector "+
-			"probably does not hear of every peer, or returns no door.Clear when it does",
-			h.Mistakes[i].Judge.Name(), h.Mistakes[i].Node.Name())
-	}
-	return err
-}
-
-func (e *examination) death() error {
-	found := func(h history.History) time.Duration {
-		if e.byNodes {
-			return h.Deaths[0].Verdicts.Last()
-		}
-		return h.Deaths[0].Suspicions.Earliest()
-	}
-	ticks := e.world.Node("node1").Ticks()
-	e.watcher.Runs(e.world.Address(victim), false)
-	e.world.Kill(victim)
-	h, err := e.await(e.patience, func(h history.History) bool { return found(h) != history.None })
-	switch took := found(h); {
-	case err != nil || took != history.None && took <= e.limit:
-		return err
-	case took != history.None:
-		return fmt.Errorf("%d nodes find a death after %.1f s, but a test case waits %.1f s; the kind's Bound is too "+
-			"short", nodes, took.Seconds(), e.limit.Seconds())
-	case e.world.Node("node1").Ticks() == ticks:
-		return errors.New("it gets no door.Tick, and finds no death; Deadline must return when the next one is due")
-	case !e.byNodes:
-		return fmt.Errorf("no node suspects a dead one after %.0f s; the detector probably never returns door.Suspect",
-			e.patience.Seconds())
-	case h.Deaths[0].Verdicts.First == history.None:
-		return fmt.Errorf("no node has declared a dead one failed after %.0f s; the detector probably never returns "+
-			"door.Declare, and a suspicion is a verdict only with --monitor on", e.patience.Seconds())
-	}
-	return fmt.Errorf("only some nodes hold a dead one failed after %.0f s; each must return door.Declare, and no "+
-		"door.Clear for old news", e.patience.Seconds())
-}
-
-func (e *examination) comeback() error {
-	address := e.world.Address(victim)
-	e.watcher.Runs(address, true)
-	e.world.Restart(victim)
-	suspicious := slices.DeleteFunc(e.world.Nodes(), func(name string) bool { return name == victim })
-	_, err := e.await(e.patience, func(history.History) bool {
-		suspicious = slices.DeleteFunc(suspicious, func(name string) bool {
-			n := e.world.Node(name)
-			return n == nil || !n.Suspects(address)
-		})
-		return len(suspicious) == 0
-	})
-	if err == nil && len(suspicious) > 0 {
-		return fmt.Errorf("%s has not cleared a node %.0f s after its restart; the detector probably returns no "+
-			"door.Clear, or ignores a peer whose counters begin anew", suspicious[0], e.patience.Seconds())
-	}
-	return err
-}
-
-// deadLink gives two nodes less to know than the others, so that a shared table changes what they do.
-func (e *examination) deadLink() error {
+// oneDeath ends with a dead link. Two nodes then know less than the others, so that a shared table changes what they do.
+func (e *examination) oneDeath() {
+	e.toggle("node6", "node6")
 	e.world.Cut("node1", "node2")
 	e.world.Cut("node2", "node1")
-	return e.cluster.Wait(e.ctx, 2*e.limit)
+	e.pass(2 * e.limit)
+}
+
+// churn lets a node die twice. Meanwhile another one joins, dies and returns, and then a third one dies and returns.
+func (e *examination) churn() {
+	e.toggle("node2", "node2", "node2", "node6", "node6", "node6", "node3", "node2", "node3")
+}
+
+// longCalm leaves a node dead for longer than a counter of one byte lasts.
+func (e *examination) longCalm() {
+	e.toggle("node3")
+	calm := max(300*e.world.Config().Timing.Heartbeat, 10*e.limit)
+	e.acts = append(e.acts, fmt.Sprint("sleep ", calm))
+	e.checkAfter(calm)
+	e.toggle("node3", "node4")
+}
+
+// toggle ends each node if it runs, and otherwise starts it. Each act comes at a random instant, and is checked.
+func (e *examination) toggle(names ...string) {
+	for _, name := range names {
+		if e.pass(time.Duration(e.random.Int64N(int64(e.world.Config().Timing.Gossip)))); e.err != nil {
+			return
+		}
+		word, act := "kill", e.world.Kill
+		switch {
+		case e.world.Address(name) == "":
+			word, act = "add", func(...string) { e.world.Join() }
+		case !e.world.Running(name):
+			word, act = "restart", e.world.Restart
+		case len(e.acts) > 2:
+			word, act = "unplug", e.world.Unplug
+		}
+		act(name)
+		e.acts, e.changed[name] = append(e.acts, word+" "+name), e.world.Elapsed()
+		e.checkAfter(e.limit)
+	}
+}
+
+// checkAfter lets time pass, and checks the definition.
+func (e *examination) checkAfter(d time.Duration) {
+	if e.pass(d); e.err != nil {
+		return
+	}
+	err := cmp.Or(e.deathsAreFound(), e.mistakesEnd())
+	if err != nil && len(e.acts) > 0 {
+		err = fmt.Errorf("%w (%d nodes: %s)", err, e.world.Config().Nodes, strings.Join(e.acts, ", "))
+	}
+	e.err = cmp.Or(e.err, err)
+}
+
+func (e *examination) pass(d time.Duration) {
+	if e.err == nil {
+		e.err = e.cluster.Wait(e.ctx, d)
+	}
 }
