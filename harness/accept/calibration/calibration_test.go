@@ -1,5 +1,6 @@
 // Package calibration tests the lab with detectors that are known to be broken. Each command must fail, or show the
-// defect in its first table. testdata/main.go has the detectors.
+// defect in its first table. testdata/main.go has the detectors. theory_test.go holds the commands' files against
+// closed forms, and against each other.
 package calibration
 
 import (
@@ -96,6 +97,10 @@ func TestCalibration(t *testing.T) {
 		"files have a recipe":     l.filesHaveARecipe,
 		"why has notes":           l.whyHasNotesAndNoMonitor,
 		"delays vary":             l.delaysVary,
+		"formulas hold":           l.formulasHold,
+		"commands agree":          l.commandsAgree,
+		"calm does not matter":    l.calmDoesNotMatter,
+		"definition is examined":  l.definitionIsExamined,
 	} {
 		t.Run(name, test)
 	}

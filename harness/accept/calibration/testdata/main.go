@@ -98,5 +98,6 @@ func main() {
 		variant("sharing", sharing),
 		variant("tickless", tickless),
 		variant("talkative", talkative),
+		chen("nfd"), chen("once"), chen("unheard"), chen("forget"), chen("bystander"), chen("stuck"), chen("wrap"),
 	))
 }
