@@ -28,16 +28,31 @@ func (q question) recommend(ctx context.Context, screen *terminal.Screen) ([]pre
 	if err != nil {
 		return append(finals, tried...), err
 	}
-	shorter := q.finalists(finals)
-	if q.excess(finals[0]).time <= 1 || shorter[0].Timing.Fail >= finals[0].Timing.Fail {
-		return finals, nil
+	return q.shorten(ctx, screen, finals)
+}
+
+// shorten tests each finalist that was too slow again with shorter intervals, at most twice. It may then be the best.
+func (q question) shorten(ctx context.Context, screen *terminal.Screen, finals []prediction) ([]prediction, error) {
+	for range 2 {
+		var shorter []Candidate
+		kept := slices.DeleteFunc(slices.Clone(finals), func(p prediction) bool {
+			slow, fail := q.excess(p).time > 1, p.Timing.Fail
+			if q.adjust(&p); !slow || p.Timing.Fail >= fail {
+				return false
+			}
+			shorter = append(shorter, p.Candidate)
+			return true
+		})
+		if len(shorter) == 0 {
+			break
+		}
+		again, err := q.test(ctx, screen, "again, with shorter intervals", shorter)
+		if err != nil {
+			return append(again, finals...), err
+		}
+		finals = slices.SortedStableFunc(slices.Values(append(kept, again...)), q.compare)
 	}
-	// More deaths have shown that the intervals are too long.
-	again, err := q.test(ctx, screen, "again, with shorter intervals", shorter)
-	if err != nil {
-		return append(again, finals...), err
-	}
-	return again, nil
+	return finals, nil
 }
 
 // test simulates the candidates for long, and returns the best first.
