@@ -15,7 +15,7 @@ compare() {
 for name in "$@"; do
 	out=figures/$name csv=docs/figures/$name.csv
 	case $name in
-	# Virtual time gives the same numbers on each machine. These three take about a minute together.
+	# Virtual time gives the same numbers on each machine. These four take about two minutes together.
 	detectors)
 		compare compare-32 random rr brr scrr swim swim+2002 library --nodes 32 --conditions crash,loss,slow \
 			--calm 1m --repeat 5
@@ -24,6 +24,11 @@ for name in "$@"; do
 	rules)
 		compare compare-32 rr+emission brr+emission random+phi rr+emission+phi brr+emission+phi:1 --nodes 32 \
 			--conditions crash --agree off --calm 1m --repeat 5
+		;;
+	gossip)
+		go run ./harness/gossiprpc measure docs/figures/gossip.txt --vary protocol=random,rr,brr,scrr --vary lost=0,1 \
+			--vary cut=node2,node2..node5 --repeat 20 --figures "$out"
+		cp "$out/measure-gossip.csv" "$csv"
 		;;
 	hard)
 		compare compare-8 random brr swim library --nodes 8 --agree off --calm 1m --repeat 10

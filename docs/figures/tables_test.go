@@ -80,6 +80,18 @@ var tables = map[string]table{
 			under("under `loss` or `slow`", sent, "loss", "slow"),
 		},
 	},
+	"gossip": {
+		corner: "8 nodes, {runs} seeds", file: "gossip",
+		rows: []side{
+			gossiping("random", "1").as("all gossip lost"),
+			gossiping("random", "0"), gossiping("rr", "0"), gossiping("brr", "0"), gossiping("scrr", "0"),
+		},
+		columns: []side{
+			{title: "crash found, s", column: verdict, where: filter{"cut": {"node2"}}, interval: true},
+			{title: "false verdicts, one node cut", column: faultyFailed, where: filter{"cut": {"node2"}}},
+			{title: "four cut", column: faultyFailed, where: filter{"cut": {"node2..node5"}}},
+		},
+	},
 	"rules": {
 		corner: "32 nodes with a monitor, {runs} seeds", file: "rules",
 		rows: contestants("rr+emission", "brr+emission", "random+phi", "rr+emission+phi", "brr+emission+phi:1"),
@@ -159,6 +171,10 @@ func contestants(names ...string) (all []side) {
 
 func judged(name, judge string) side {
 	return side{title: "`" + name + "`, " + judge, where: filter{"contestant": {name}, "verdict_by": {judge}}}
+}
+
+func gossiping(protocol, lost string) side {
+	return side{title: "`" + protocol + "`", where: filter{"protocol": {protocol}, "lost": {lost}}}
 }
 
 func work(title, what, peer string) side {
