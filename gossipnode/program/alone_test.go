@@ -78,7 +78,7 @@ func TestSwimLeaves(t *testing.T) {
 	}
 	command, lineEnd := `echo "$VERDICT $VERDICT_NODE" >>verdicts`, "\n"
 	if runtime.GOOS == "windows" {
-		command, lineEnd = `(echo %VERDICT% %VERDICT_NODE%)>>verdicts`, "\r\n"
+		command, lineEnd = `>>verdicts echo %VERDICT% %VERDICT_NODE%`, "\r\n"
 	}
 	stays := start(first, "--on-verdict", command)
 	leaves := start(second)
