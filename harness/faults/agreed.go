@@ -9,6 +9,7 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
+	"gossiprpc/internal/gossip"
 )
 
 // MayErr excuses the false verdicts of detectors without agreement that have no other excuse.
@@ -22,7 +23,10 @@ func (t *truth) nodeVerdict(s sim.Step, d protocol.Decided) {
 		return
 	}
 	t.declared[pair(s.Name, about)] = t.world.Elapsed()
-	why := t.excuseAmongNodes(s, about)
+	why := t.excuseAmongNodes(s, about, counted(s, nil))
+	if why == "" {
+		why = t.excuseAmongNodes(s, about, counted(s, d.Others))
+	}
 	if why == "" && !t.agrees() {
 		why = MayErr
 	}
@@ -32,18 +36,25 @@ func (t *truth) nodeVerdict(s sim.Step, d protocol.Decided) {
 // agrees reports whether the nodes' verdicts rest on agreement. Other detectors may give false verdicts.
 func (t *truth) agrees() bool { return t.parameters.Votes(t.world.Config().Agree) }
 
-// excuseAmongNodes returns the reason for which a node may declare a running one failed, or "" if there is none.
-// It does not depend on the monitor, but on what the nodes hear of each other.
-func (t *truth) excuseAmongNodes(s sim.Step, about string) scenario.Excuse {
-	// A node cannot count members that it does not know or has declared failed before.
-	var members []string
+// counted returns the members of which a verdict needs half. A node cannot count members that it does not know. It
+// counts those that it has declared failed before only if one of them is among the voters, and then all of them.
+func counted(s sim.Step, voters []gossip.Address) (members []string) {
 	verdicts, _ := s.Node.Verdicts()
+	failed := func(m agreement.Member) bool { return m.Status == agreement.Dead && m.Since.Before(s.Now) }
+	all := slices.ContainsFunc(verdicts.Members, func(m agreement.Member) bool {
+		return failed(m) && slices.Contains(voters, m.Node)
+	})
 	for _, m := range verdicts.Members {
-		if m.Status != agreement.Unknown && m.Status != agreement.Gone &&
-			(m.Status != agreement.Dead || !m.Since.Before(s.Now)) {
+		if m.Status != agreement.Unknown && m.Status != agreement.Gone && (all || !failed(m)) {
 			members = append(members, m.Node.Name())
 		}
 	}
+	return members
+}
+
+// excuseAmongNodes returns the reason for which a node may declare a running one failed, or "" if there is none.
+// It does not depend on the monitor, but on what the nodes hear of each other.
+func (t *truth) excuseAmongNodes(s sim.Step, about string, members []string) scenario.Excuse {
 	share := func(chosen func(string) bool) int {
 		return t.count(func(n string) bool { return slices.Contains(members, n) && chosen(n) })
 	}
