@@ -107,7 +107,7 @@ func (a *Agent) Run(ctx context.Context, l net.Listener) error {
 	defer a.peers.Close()
 	defer a.servers.Close()
 	options := a.config.Gate.Server(a.config.Server)
-	options.BodyLimit = wire.BodyLimit
+	options.BodyLimit, options.Short = wire.BodyLimit, wire.Short
 	server, err := xmlrpc.NewServer(a.methods, options)
 	if err != nil {
 		return fmt.Errorf("node server: %w", err)

@@ -18,6 +18,9 @@ import (
 // MARK is hexadecimal. The answer is true for [machine.Answer.Gap], and otherwise nil, as earlier versions always
 // answer. Other nodes answer that the method is not supported.
 
+// Short is the method for [xmlrpc.ServerOptions.Short].
+const Short = summary
+
 // OfferSummary adds the extension to the methods of a quiet node.
 func OfferSummary(methods xmlrpc.Methods, h Handler) {
 	read := func(r reader) machine.Request { return argument(r, "summary", reader.summary) }
@@ -35,7 +38,7 @@ func tellSummary(ctx context.Context, c *xmlrpc.Client, to, from gossip.Address,
 	if s.Listener != "" {
 		text += fmt.Sprintf(" %s %d", s.Listener, s.Generation)
 	}
-	answer, err := c.Call(ctx, string(to), summary, xmlrpc.StringValue(text))
+	answer, err := c.CallShort(ctx, string(to), summary, text)
 	return answer.Kind != xmlrpc.Nil, err
 }
 

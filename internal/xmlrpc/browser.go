@@ -15,7 +15,7 @@ func fromBrowser(r *http.Request) *refusal {
 		return &refusal{http.StatusForbidden, fmt.Sprintf("calls from web pages are refused (Origin %.100q)", origin)}
 	}
 	sent := r.Header.Get("Content-Type")
-	if sent == "text/xml" { // nearly always
+	if sent == "text/xml" || r.Method == shortVerb { // nearly always
 		return nil
 	}
 	if kind, _, err := mime.ParseMediaType(sent); err != nil || kind != "text/xml" {

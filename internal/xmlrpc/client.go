@@ -30,7 +30,7 @@ type ClientOptions struct {
 	Logger    *slog.Logger // logs slow name servers; nil: no log
 	Memory    *Memory      // budget for all connections; nil: a new one of DefaultMemory
 	Cluster   string       // value of ClusterHeader; empty: the header is not sent
-	// Brief leaves out the headers User-Agent and Accept-Encoding. They are 7 % of what a calm member sends.
+	// Brief leaves out the headers User-Agent and Accept-Encoding, and allows [Client.CallShort] its short form.
 	Brief bool
 	// Secure returns the connection to use in place of a new one to host, such as TLS on top of it.
 	// Optional.
@@ -78,6 +78,7 @@ type Client struct {
 	dialer    dialer
 	sent      atomic.Int64
 	lacks     lacks
+	offers    lacks // hosts that have lately offered the short form
 }
 
 // NewClient returns an error only if the options are invalid.
@@ -117,7 +118,8 @@ const maxHeader = 64 << 10
 // *Fault if the other side answered with a fault, ErrLimit if the answer exceeds the limits, and the
 // context's error if it ended. The package comment says when a call is sent twice.
 func (c *Client) Ask(ctx context.Context, hostport, method string, read func(*Reader), args ...Value) error {
-	return c.post(ctx, hostport, method, AppendCall(nil, method, args...), c.options.MaxBody, read)
+	out := outgoing{to: hostport, method: method, document: AppendCall(nil, method, args...)}
+	return c.post(ctx, out, c.options.MaxBody, read)
 }
 
 // Call is like Ask, but returns the answer as a Value.
@@ -142,11 +144,12 @@ const maxNil = 64 << 10
 // Tell makes a call to a method whose answer is nil or does not matter. write appends the whole
 // document, like AppendCall. Tell reads at most 64 KiB of the answer.
 func (c *Client) Tell(ctx context.Context, hostport, method string, write func([]byte) []byte) error {
-	return c.post(ctx, hostport, method, write(nil), min(maxNil, c.options.MaxBody), func(r *Reader) { r.answer() })
+	out := outgoing{to: hostport, method: method, document: write(nil)}
+	return c.post(ctx, out, min(maxNil, c.options.MaxBody), func(r *Reader) { r.answer() })
 }
 
 // BytesSent returns the total size of the bodies of all calls that got a connection. A call that is
-// sent twice counts once.
+// sent twice counts once, and a short one counts as its document.
 func (c *Client) BytesSent() int64 { return c.sent.Load() }
 
 // Close closes the idle connections. It does not end calls that are in progress, and later calls

@@ -161,6 +161,9 @@ func (s *Server) reply(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	if c.method == s.options.Short {
+		w.Header().Set("Allow", shortVerb)
+	}
 	document := v.Bytes
 	switch v.Kind {
 	case prepared:

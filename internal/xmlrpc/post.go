@@ -9,26 +9,35 @@ import (
 	"net/http"
 	"net/http/httptrace"
 	"net/url"
+	"time"
 )
 
+// outgoing is a call that a client makes.
+type outgoing struct {
+	to, method string
+	document   []byte
+	path       string // of the short form, which is sent in place of the document; empty: none
+	counted    bool   // BytesSent has the call already
+}
+
 // post makes a call and reads its answer, which may have at most that many bytes.
-func (c *Client) post(ctx context.Context, to, method string, doc []byte, most int64, read func(*Reader)) (err error) {
+func (c *Client) post(ctx context.Context, out outgoing, most int64, read func(*Reader)) (err error) {
 	defer func() {
 		if err != nil {
 			if c.options.Failed != nil {
-				c.options.Failed(to, err)
+				c.options.Failed(out.to, err)
 			}
-			err = fmt.Errorf("call %s on %s: %w", method, to, err)
+			err = fmt.Errorf("call %s on %s: %w", out.method, out.to, err)
 		}
 	}()
-	if err := checkHostPort(to); err != nil {
+	if err := checkHostPort(out.to); err != nil {
 		return err
 	}
 	timeout, cancel := context.WithTimeout(ctx, c.options.Timeout)
 	defer cancel()
 	b := bodies.Get().(*body)
 	defer b.free()
-	held, err := c.send(timeout, to, doc, b, most)
+	held, err := c.send(timeout, out, b, most)
 	defer held.keep(0)
 	if err != nil {
 		if ctx.Err() == nil && timeout.Err() != nil {
@@ -40,15 +49,22 @@ func (c *Client) post(ctx context.Context, to, method string, doc []byte, most i
 }
 
 // send sends a call and reads the answer's document into b.
-func (c *Client) send(ctx context.Context, to string, document []byte, b *body, limit int64) (held room, err error) {
-	response, err := c.transport.RoundTrip(c.request(ctx, to, document))
+func (c *Client) send(ctx context.Context, out outgoing, b *body, limit int64) (held room, err error) {
+	response, err := c.transport.RoundTrip(c.request(ctx, out))
 	if err != nil {
 		return held, err
 	}
 	defer response.Body.Close()
+	if response.Header.Get("Allow") == shortVerb {
+		c.offers.add(lack{out.to, shortVerb}, time.Now())
+	}
+	if out.path != "" && response.StatusCode == http.StatusNoContent {
+		_, err = b.Write(nilAnswer)
+		return held, err
+	}
 	if response.StatusCode != http.StatusOK {
 		_, _ = io.CopyN(io.Discard, response.Body, 4<<10) // allows the connection to be reused
-		return held, fmt.Errorf("HTTP status %s", response.Status)
+		return held, fmt.Errorf("%w %s", errStatus, response.Status)
 	}
 	held, err = c.read(ctx, response, b, limit)
 	switch {
@@ -62,7 +78,7 @@ func (c *Client) send(ctx context.Context, to string, document []byte, b *body, 
 
 // request returns the HTTP request for a call. The Transport may send it a second time if a server
 // closes a reused connection without an answer.
-func (c *Client) request(ctx context.Context, to string, document []byte) *http.Request {
+func (c *Client) request(ctx context.Context, out outgoing) *http.Request {
 	header := http.Header{
 		"User-Agent":      {"gossiprpc"},
 		"Accept-Encoding": {"gzip"}, // leaves decompression to read, which limits it
@@ -72,7 +88,7 @@ func (c *Client) request(ctx context.Context, to string, document []byte) *http.
 		header["User-Agent"], header["Accept-Encoding"] = nil, nil
 	}
 	c.addHeaders(header)
-	counted, again := false, true
+	to, document, counted, again := out.to, out.document, out.counted, true
 	ctx = httptrace.WithClientTrace(context.WithValue(ctx, callKey{}, ctx), &httptrace.ClientTrace{
 		GotConn: func(httptrace.GotConnInfo) {
 			if !counted {
@@ -94,6 +110,10 @@ func (c *Client) request(ctx context.Context, to string, document []byte) *http.
 			again = false
 			return io.NopCloser(bytes.NewReader(document)), nil
 		},
+	}
+	if out.path != "" {
+		delete(header, "Content-Type")
+		request = &http.Request{Method: shortVerb, URL: &url.URL{Scheme: "http", Host: to, Opaque: out.path}, Header: header}
 	}
 	return request.WithContext(ctx)
 }

@@ -67,6 +67,8 @@ type ServerOptions struct {
 	// Admit is called before a call is read. Its error is sent as a fault, and the connection is
 	// closed. If Admit is nil, all callers are admitted.
 	Admit func(context.Context, Caller) error
+	// Short names the method that also has the short form of short.go, if the server has that method.
+	Short string
 }
 
 // DefaultServerOptions returns limits for a cluster of a few hundred nodes.
@@ -151,11 +153,12 @@ func NewServer(m Methods, o ServerOptions) (*Server, error) {
 // get 403 or 415 here.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	conns.Serving(r.Context())
-	if r.Method != http.MethodPost {
+	short := r.Method == shortVerb && s.methods[s.options.Short] != nil
+	if r.Method != http.MethodPost && !short {
 		refuse(w, &refusal{http.StatusNotImplemented, fmt.Sprintf("Unsupported method (%.40q)", r.Method)})
 		return
 	}
-	if path := r.URL.EscapedPath(); path != "/" && path != "/RPC2" || r.URL.RawQuery != "" {
+	if path := r.URL.EscapedPath(); !short && path != "/" && path != "/RPC2" || r.URL.RawQuery != "" {
 		refuse(w, &refusal{http.StatusNotFound, "No such page"})
 		return
 	}
@@ -164,6 +167,10 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if !s.admits(w, r) {
+		return
+	}
+	if short {
+		s.serveShort(w, r)
 		return
 	}
 	s.exchange(w, r)

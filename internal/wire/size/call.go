@@ -10,6 +10,8 @@ const (
 	// Answer is the size of a node's answer to a message, with its HTTP header.
 	Answer = 215
 
+	tell      = 40  // a summary in the short form, without its text
+	noContent = 27  // the answer to it
 	header    = 137 // of HTTP, in a call
 	empty     = 195 // a call with a name and perhaps a number
 	vector    = 280 // a fault vector without opinions
@@ -22,6 +24,9 @@ const (
 func OfCall(r machine.Request) int {
 	switch r := r.(type) {
 	case machine.Message:
+		if s, ok := r.Message.(gossip.Summary); ok {
+			return tell + len(r.From) + summarySize(s)
+		}
 		return header + OfMessage(r.From, r.Message)
 	case machine.States:
 		return header + OfMessage(r.Node, gossip.Ack2{States: r.Map})
@@ -38,4 +43,13 @@ func OfCall(r machine.Request) int {
 		return bytes
 	}
 	return header + empty
+}
+
+// OfAnswer is like OfCall, for the usual answer.
+func OfAnswer(r machine.Request) int {
+	m, _ := r.(machine.Message)
+	if _, short := m.Message.(gossip.Summary); short {
+		return noContent
+	}
+	return Answer
 }

@@ -47,7 +47,9 @@ func TestOfCall(t *testing.T) {
 	methods := wire.MonitorMethods(monitor{})
 	maps.Copy(methods, wire.NodeMethods(sink{}))
 	wire.OfferSummary(methods, sink{})
-	server, err := xmlrpc.NewServer(methods, xmlrpc.DefaultServerOptions())
+	serving := xmlrpc.DefaultServerOptions()
+	serving.Short = wire.Short
+	server, err := xmlrpc.NewServer(methods, serving)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -66,6 +68,16 @@ func TestOfCall(t *testing.T) {
 	defer client.Close()
 	to := gossip.Address(strings.TrimPrefix(h.URL, "http://"))
 	const from = "node17:5000"
+	options.Brief = true
+	brief, err := xmlrpc.NewClient(options)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer brief.Close()
+	summary := machine.Message{From: from, Message: gossip.Summary{Mark: 0xfedcba98}}
+	if _, err := wire.Do(t.Context(), brief, to, summary); err != nil { // the answer offers the short form
+		t.Fatal(err)
+	}
 	for _, n := range []int{8, 32} {
 		var states gossip.StateMap
 		var vector gossip.FaultVector
@@ -83,7 +95,7 @@ func TestOfCall(t *testing.T) {
 		var told wire.Told
 		for _, r := range []machine.Request{
 			machine.Message{From: from, Message: gossip.Gossip{Digest: digest}},
-			machine.Message{From: from, Message: gossip.Summary{Mark: 0xfedcba98}},
+			summary,
 			machine.Heartbeat{Node: from},
 			machine.Traffic{Node: from, Bytes: 100_000},
 			all,
@@ -95,13 +107,15 @@ func TestOfCall(t *testing.T) {
 			read.Store(0)
 			if report, ok := r.(machine.Report); ok {
 				err = told.Report(t.Context(), wire.Monitor{Client: client, HostPort: string(to)}, report)
+			} else if m, _ := r.(machine.Message); m == summary {
+				_, err = wire.Do(t.Context(), brief, to, r)
 			} else {
 				_, err = wire.Do(t.Context(), client, to, r)
 			}
 			if err != nil {
 				t.Fatal(err)
 			}
-			for got, want := range map[int]int64{size.OfCall(r): written.Load(), size.Answer: read.Load()} {
+			for got, want := range map[int]int64{size.OfCall(r): written.Load(), size.OfAnswer(r): read.Load()} {
 				if int64(got) < want*9/10 || int64(got) > want*11/10 {
 					t.Errorf("%T of %d nodes: %d bytes, want about %d", r, n, got, want)
 				}

@@ -70,12 +70,17 @@ func OfMessage(from gossip.Address, m gossip.Message) int {
 			size += textFrame + len(a)
 		}
 	case gossip.Summary:
-		size += len("summary") + len(" ") + len(strconv.FormatUint(uint64(m.Mark), 16))
-		if m.Listener != "" {
-			size += len("  ") + len(m.Listener) + digits(m.Generation)
-		}
+		size += len("summary") + summarySize(m)
 	case gossip.Gossip:
 		size += len("receiveGossip") + paramFrame + digestSize(m.Digest)
+	}
+	return size
+}
+
+func summarySize(s gossip.Summary) int {
+	size := len(" ") + len(strconv.FormatUint(uint64(s.Mark), 16))
+	if s.Listener != "" {
+		size += len("  ") + len(s.Listener) + digits(s.Generation)
 	}
 	return size
 }
