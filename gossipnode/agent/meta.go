@@ -50,3 +50,8 @@ func (a *Agent) metaChanged(ctx context.Context, c wire.MetaChange) error {
 
 // Leave makes the node tell its peers that it leaves, and then end.
 func (a *Agent) Leave(ctx context.Context) { a.host.Type(ctx, "leave") }
+
+// Forget makes a quiet node tell its peers that a member has left.
+func (a *Agent) Forget(ctx context.Context, member gossip.Address) {
+	a.host.Type(ctx, "forget "+string(member))
+}

@@ -13,7 +13,6 @@ package agreement
 
 import (
 	"cmp"
-	"slices"
 	"time"
 
 	"gossiprpc/internal/gossip"
@@ -38,6 +37,8 @@ type Config struct {
 	Second bool
 	// Witness makes a verdict wait until the node has opened a connection to some member: see [State.Witnesses].
 	Witness bool
+	// Quiet adds the rules for nodes that are cut off in cutoff.go.
+	Quiet bool
 }
 
 // State is what one node knows of the members, and its verdicts. It is not safe for concurrent use.
@@ -45,13 +46,16 @@ type State struct {
 	config   Config
 	members  map[gossip.Address]*member
 	sorted   []*member // the same, by address
+	buried   []*member // those of them that are buried, in the order of their burials
 	cutOff   bool
+	uncalled bool // see [Uncalled]
 	full     bool
 	now      time.Time
 	slept    time.Time // when the node last began to stand still
 	woke     time.Time // when the node last went on after it had stood still
 	dialed   time.Time // start of the latest knock that was accepted
 	stirred  time.Time // see CalmSince
+	troubled time.Time // see SoundSince
 	stale    *member   // the member with the oldest news, if this heartbeat is to call it
 	checked  time.Time // when stale was last set
 	events   []Event
@@ -69,7 +73,7 @@ func New(c Config) *State {
 }
 
 // Input is an input of [State.Step]: one of [Beat], [Heard], [Answered], [Unanswered], [Accepted],
-// [Forget], [Leave] and [Tick].
+// [Uncalled], [Forget], [Leave] and [Tick].
 type Input interface{ input() }
 
 // Beat is a heartbeat of the node itself.
@@ -103,7 +107,13 @@ type Accepted struct {
 }
 
 // Forget drops a member that the node no longer knows.
-type Forget struct{ Node gossip.Address }
+type Forget struct {
+	Node gossip.Address
+	Bury bool // a member that has failed or is unknown only leaves the matrix: see buried.go
+}
+
+// Uncalled says whether members answer the node's calls, but none calls it. Such a node is cut off.
+type Uncalled bool
 
 // Leave says that the node itself leaves the cluster. Its later rows tell the others.
 type Leave struct{}
@@ -116,6 +126,7 @@ func (Heard) input()      {}
 func (Answered) input()   {}
 func (Unanswered) input() {}
 func (Accepted) input()   {}
+func (Uncalled) input()   {}
 func (Forget) input()     {}
 func (Leave) input()      {}
 func (Tick) input()       {}
@@ -140,11 +151,9 @@ func (s *State) Step(now time.Time, in Input) []Event {
 			m.acceptedAt = now
 		}
 	case Forget:
-		if in.Node != s.config.Self {
-			delete(s.members, in.Node)
-			s.sorted = slices.DeleteFunc(s.sorted, func(m *member) bool { return m.address == in.Node })
-			s.listed = nil
-		}
+		s.forget(in)
+	case Uncalled:
+		s.uncalled = bool(in)
 	case Leave:
 		s.leave(s.members[s.config.Self])
 	case Tick:
@@ -190,6 +199,8 @@ func (s *State) beat(in Beat) {
 	}
 	m.generation, m.heartbeat, m.beatAt, m.aliveAt = in.Generation, in.Heartbeat, s.now, s.now
 	m.row, m.rowAt, m.opinions = in.Heartbeat, s.now, s.own()
+	s.inherit(m)
+	s.forgetBuried()
 	s.stale = nil
 	if s.now.Sub(s.checked) >= s.config.Fail {
 		s.stale, s.checked = s.oldest(), s.now
@@ -219,7 +230,7 @@ func (s *State) ToProbe() (all []gossip.Address, urgent bool) {
 		if m.silent() {
 			call = s.silentFor(m) < s.config.Stall+s.config.Fail || m.silence.agreedAt.After(m.silence.lastCall)
 		}
-		if call && (!m.ended() || m.recovering()) {
+		if call && !m.buried && (!m.ended() || m.recovering()) {
 			all = append(all, m.address)
 			urgent = urgent || m.silence.repeated
 		}

@@ -10,6 +10,7 @@ import (
 //
 //	from             to         event      when
 //	Unknown          Running    Joined     it gives a sign of life
+//	Unknown          Suspicion  Suspected  peers that are cut off still count it: see inherit
 //	Running          Suspicion  Suspected  it has been silent for T_fail/2: see suspect
 //	Suspicion        Running    Cleared    it gives a sign of life
 //	Running, Susp.   Running    Restarted  a new process gives a sign of life
@@ -24,14 +25,14 @@ func (s *State) conclude() {
 	var silent []*member
 	for _, m := range s.sorted {
 		switch {
-		case m.life == named:
+		case m.life == named || m.buried:
 		case m.silent():
 			silent = append(silent, m)
 		case m.status != Running || m.life == restarted:
 			s.decide(m, false)
 		}
-		if m.active() && (m.silent() || m.accused()) || m.recovering() {
-			s.stirred = s.now
+		if m.active() && (m.silent() || m.accused()) && !s.lost(m) || m.recovering() {
+			s.troubled = s.now
 		}
 	}
 	open := len(silent) > 0 && s.mayAgree()
@@ -161,13 +162,16 @@ func (s *State) quorum() (hears, of int) {
 			}
 		}
 	}
+	if s.uncalled {
+		hears = 1
+	}
 	return hears, of
 }
 
 // updateQuorum reports when the node begins or ceases to be cut off.
 func (s *State) updateQuorum() {
 	hears, of := s.quorum()
-	if cutOff := 2*hears < of; cutOff != s.cutOff {
+	if cutOff := 2*hears < of || s.uncalled; cutOff != s.cutOff {
 		s.cutOff = cutOff
 		e := Event{Kind: Connected, Hears: hears, Of: of}
 		if s.cutOff {

@@ -90,6 +90,9 @@ func (e Event) String() string {
 	case Forgotten:
 		return fmt.Sprintf("%s is forgotten: it failed long ago, and would join as a new member", e.Node)
 	case CutOff:
+		if len(e.Others) == 0 {
+			return "cut off: members answer this one, but none calls it: check its name, and the firewall"
+		}
 		return fmt.Sprintf("cut off: hears %d of %d members, and declares nobody failed; unreachable: %s",
 			e.Hears, e.Of, join(e.Others))
 	case Connected:
@@ -105,6 +108,9 @@ func join(all []gossip.Address) string { return gossip.Few(all, mostNamed) }
 
 func (s *State) emit(e Event) {
 	e.At, s.stirred = s.now, s.now
+	if e.Kind != Joined && e.Kind != Left {
+		s.troubled = s.now
+	}
 	s.events = append(s.events, e)
 }
 

@@ -35,15 +35,15 @@ func (s *State) write(now time.Time, d gossip.Digest) gossip.Matrix {
 	return m
 }
 
-// columns returns all members that have not left, sorted. Without those that the node has only learnt of,
-// it would pass rows on incompletely.
+// columns returns all members that have not left and are not buried, sorted. Without those that the node has only
+// learnt of, it would pass rows on incompletely.
 func (s *State) columns() []gossip.Address {
 	if s.listed != nil {
 		return s.listed
 	}
 	all := make([]gossip.Address, 0, len(s.members))
 	for _, m := range s.sorted {
-		if m.status != Gone {
+		if m.hasColumn() {
 			all = append(all, m.address)
 		}
 	}

@@ -33,6 +33,7 @@ type member struct {
 	status      Status
 	statusSince time.Time
 	failure     failure
+	buried      bool // see buried.go
 }
 
 // life is what the node knows of a member's process.
@@ -83,7 +84,7 @@ func (s *State) hear(in Heard) {
 			row, aged = in.Rows[i], true
 		}
 		m := s.members[e.Address]
-		if m == nil && len(s.members) >= MaxMembers {
+		if (m == nil || m.buried) && len(s.members)-len(s.buried) >= MaxMembers {
 			s.sayFull()
 			continue
 		}
@@ -91,6 +92,7 @@ func (s *State) hear(in Heard) {
 		if learnt {
 			m = s.admit(e.Address)
 		}
+		s.exhume(m)
 		s.readEntry(m, e, row, aged, !learnt || e.Address == in.From)
 		if row.Said != nil {
 			s.readRow(m, e, row, in.Columns)
@@ -151,7 +153,7 @@ func (s *State) readRow(m *member, e gossip.DigestEntry, row gossip.Row, columns
 			accused.firstAccusedAt = m.rowAt
 		}
 		if was.vouches(accused.address) { // the accuser needs new rows for its verdict, even if all others have theirs
-			s.stirred = s.now
+			s.troubled = s.now
 		}
 	}
 }
@@ -171,7 +173,7 @@ func (m *member) alive(at time.Time) {
 // answered records that a member is up. It leaves a verdict as it is: news of the member will show whether
 // it has restarted.
 func (s *State) answered(a gossip.Address) {
-	if m := s.members[a]; m != nil && (!m.ended() || m.recovering()) {
+	if m := s.members[a]; m != nil && !m.buried && (!m.ended() || m.recovering()) {
 		m.alive(s.now)
 		m.life, m.answeredAt, m.outOfReach = max(m.life, proven), s.now, false
 	}

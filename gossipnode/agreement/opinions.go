@@ -19,10 +19,10 @@ func (s *State) own() opinions {
 	o.said, o.suspected = gossip.NewBits(len(o.columns)), gossip.NewBits(len(o.columns))
 	i := 0
 	for _, m := range s.sorted {
-		if m.status == Gone { // it has no column
+		if !m.hasColumn() {
 			continue
 		}
-		if m.life != named {
+		if m.life != named && !s.omits(m) {
 			o.said.Add(i)
 			if m.silence.repeated {
 				o.suspected.Add(i)

@@ -46,7 +46,7 @@ func (s *State) silentFor(m *member) time.Duration {
 }
 
 // unanswered records that a member is silent. A single lost call is no reason to accuse it, unless
-// another member does. Otherwise all nodes would call each other all the time when messages are lost.
+// another member does or it hangs. Otherwise all nodes would call each other all the time when messages are lost.
 // A call from before the node stood still may have failed for that reason.
 func (s *State) unanswered(in Unanswered) {
 	m := s.members[in.Node]
@@ -58,7 +58,7 @@ func (s *State) unanswered(in Unanswered) {
 		return
 	}
 	t := &m.silence
-	t.repeated = t.repeated || m.silent() && in.Called.After(t.since) || m.accused()
+	t.repeated = t.repeated || m.silent() && in.Called.After(t.since) || m.accused() || m.hangs(in)
 	if !m.silent() {
 		t.since = in.Called
 	}
@@ -66,6 +66,9 @@ func (s *State) unanswered(in Unanswered) {
 		t.cause = in.Cause
 	}
 	t.lastCall = latest(t.lastCall, in.Called)
+	if self := s.members[s.config.Self]; m.hangs(in) && self != nil && self.rowAt.Equal(s.now) {
+		self.opinions = s.own() // late calls are found at a heartbeat, and need not wait for the next row
+	}
 }
 
 // excusedFor limits, in T_fail, how long a bad link excuses a member without news. Members of earlier versions do
@@ -98,7 +101,7 @@ func (s *State) Woke() time.Time { return s.woke }
 func (s *State) WantsKnock(late Unanswered) bool {
 	m := s.members[late.Node]
 	return s.config.Outage < s.config.Stall && m != nil && (m.active() || m.recovering()) && !m.accepts() &&
-		late.Called.After(m.aliveAt) && (!late.Routine || !s.excused(m))
+		!s.lost(m) && late.Called.After(m.aliveAt) && (!late.Routine || !s.excused(m))
 }
 
 // Witnesses returns the responsive members if a verdict needs a knock at one of them, and otherwise nil.
@@ -132,6 +135,11 @@ func (s *State) witnessed(m *member) bool {
 // accepts reports whether the member's machine has accepted a knock since the member's last sign of life.
 func (m *member) accepts() bool { return m.acceptedAt.After(m.aliveAt) }
 
+// hangs reports whether a call is late although the member's machine has since accepted a knock.
+func (m *member) hangs(in Unanswered) bool {
+	return in.Cause == Unexplained && m.acceptedAt.After(in.Called)
+}
+
 // wait returns how long a member may be silent.
 func (s *State) wait(m *member) time.Duration {
 	switch {
@@ -143,13 +151,17 @@ func (s *State) wait(m *member) time.Duration {
 	return s.config.Stall
 }
 
-// waitEnds returns when the wait for a silent member ends. It counts from the first call in vain. Unless the member
-// may only stand still, that can be the call of its first accuser. It counts from T_fail before the agreement at the
-// earliest, because the node's earlier calls may have failed by its own fault.
+// waitEnds returns when the wait for a silent member ends. It counts from the first call in vain, or from the first
+// accusation if the cause is known. The accuser may be wrong, so it shortens the wait only a little. The wait counts from
+// T_fail before the agreement at the earliest, because the node's earlier calls may have failed by its own fault.
 func (s *State) waitEnds(m *member) time.Time {
 	since, wait := m.silence.since, s.wait(m)
-	if first := m.firstAccusedAt; wait < s.config.Stall && first.After(m.aliveAt) && first.Before(since) {
-		since = latest(first, since.Add(-s.config.Fail/2))
+	if first := m.firstAccusedAt; first.After(m.aliveAt) && first.Before(since) {
+		if wait < s.config.Stall {
+			since = latest(first, since.Add(-s.config.Fail/2))
+		} else if m.accepts() {
+			since = latest(first, since.Add(-s.config.Fail/4))
+		}
 	}
 	return latest(since, m.silence.agreedAt.Add(-s.config.Fail)).Add(wait)
 }

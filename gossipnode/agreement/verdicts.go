@@ -48,4 +48,7 @@ func (s *State) Status(a gossip.Address) (Status, time.Time) {
 func (s *State) CutOff() bool { return s.cutOff }
 
 // CalmSince returns the time since which no member has joined, changed its status, or been silent or accused.
-func (s *State) CalmSince() time.Time { return s.stirred }
+func (s *State) CalmSince() time.Time { return latest(s.stirred, s.troubled) }
+
+// SoundSince is like [State.CalmSince], but ignores members that join or leave.
+func (s *State) SoundSince() time.Time { return s.troubled }

@@ -15,7 +15,7 @@ const (
 	Suspected                  // it does not answer. Returned, Failed or Left follows
 	Failed                     // the members agree that it has failed
 	Returned                   // it runs again, or runs in a new process
-	Left                       // it has left on purpose
+	Left                       // it has left on purpose, or a member has called Forget for it
 	Updated                    // it runs, and has new metadata
 )
 

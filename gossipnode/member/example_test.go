@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log"
 	"sync"
+	"time"
 
 	"gossiprpc/gossipnode/member"
 )
@@ -95,4 +96,23 @@ func ExampleCluster_Events() {
 	// Output:
 	// there is a worker
 	// no worker is left
+}
+
+// A program gives up on members that it has missed for ten minutes while it is cut off. The risk: if only the network
+// is broken, both sides go on as clusters of their own. Where that would do harm, ask the orchestrator first.
+func ExampleCluster_Forget() {
+	cluster, err := member.Join(context.Background(), member.Config{Name: "127.0.0.1:0"})
+	if err != nil {
+		log.Fatal(err)
+	}
+	defer cluster.Close()
+	for range time.Tick(time.Minute) {
+		for _, m := range cluster.Members() {
+			if m.State == member.Suspected && time.Since(m.Since) > 10*time.Minute && cluster.Health().CutOff {
+				if err := cluster.Forget(m.Name); err != nil {
+					log.Print(err)
+				}
+			}
+		}
+	}
 }

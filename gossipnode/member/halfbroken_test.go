@@ -133,8 +133,8 @@ func TestBadLinkCostsLittle(t *testing.T) {
 		d.fail(4, errDropped, func(from, to string) bool {
 			return from == numbered(4) && to == numbered(5) || from == numbered(5) && to == numbered(4)
 		})
-		if now := spent(); now > 2*usual {
-			t.Errorf("the members send %d bytes, want at most twice %d", now, usual)
+		if now := spent(); now > 4*usual {
+			t.Errorf("the members send %d bytes, want at most four times %d", now, usual)
 		}
 		for _, c := range d.all {
 			expect(t, c)

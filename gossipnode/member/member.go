@@ -19,6 +19,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -93,7 +94,7 @@ func (c *Cluster) serve(l net.Listener) {
 // heard takes a verdict of the node, which waits for it.
 func (c *Cluster) heard(e agreement.Event) {
 	switch e.Kind {
-	case agreement.Full, agreement.Forgotten:
+	case agreement.Full, agreement.CutOff:
 		c.log.Warn(e.String(), "member", c.name)
 	case agreement.Joined, agreement.Returned, agreement.Restarted:
 		select {
@@ -165,8 +166,8 @@ func (c *Cluster) Members() []Member { return c.members.all() }
 
 // Health says how well a member is connected. Programs can export it as a metric.
 type Health struct {
-	CutOff bool // the member hears fewer than half of the members, and declares nobody failed
-	Hears  int  // members that it has not called in vain for Fail, itself included
+	CutOff bool // the member hears fewer than half of the members, or none can call it. It declares nobody failed
+	Hears  int  // members that it has not called in vain for Fail, itself included; 1 if none can call it
 	Of     int  // members that have not failed or left, itself included
 }
 
@@ -196,6 +197,27 @@ func (c *Cluster) Leave(ctx context.Context) error {
 	c.agent.Leave(ctx)
 	c.wait(ctx, nil)
 	return errors.Join(ctx.Err(), c.Close())
+}
+
+// Forget says that another member is gone for good. All members that this one reaches get [Left] for it, and no longer
+// count it. That is the way out if most members have ended without Leave, so that the rest are cut off. A member that
+// still runs comes back as [Returned] when it reaches the others.
+//
+// A minority that forgets members behind a broken network becomes a second cluster. Ask a source that knows, such as
+// the orchestrator. Forget does not wait for other members.
+func (c *Cluster) Forget(name string) error {
+	gone := gossip.Address(name).Canonical()
+	if string(gone) == c.name {
+		return fmt.Errorf("forget %q: it is this member: call Leave", name)
+	}
+	if !slices.ContainsFunc(c.Members(), func(m Member) bool { return m.Name == string(gone) }) {
+		return fmt.Errorf("forget %q: no such member: want a name from Members", name)
+	}
+	c.agent.Forget(c.running, gone)
+	if _, err := c.agent.Vitals(c.running); err != nil { // it also waits until the node has done so
+		return fmt.Errorf("forget %q: this member has ended: %w", name, err)
+	}
+	return nil
 }
 
 // wait waits for a signal, or until ctx or the membership ends.

@@ -6,6 +6,7 @@ import (
 	"net"
 	"slices"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -42,10 +43,11 @@ func TestModelBriefly(t *testing.T) {
 
 // plan is one case of the model.
 type plan struct {
-	Members, Seeds int
-	Links          string // which links are long
-	RoundTrip      int    // of the long links, in milliseconds
-	Steps          []step
+	Members   int
+	Seeds     []int
+	Links     string // which links are long
+	RoundTrip int    // of the long links, in milliseconds
+	Steps     []step
 }
 
 // step is one act. The field Who chooses its members, and Many their number. A pause of Then milliseconds follows.
@@ -63,7 +65,8 @@ var plans = rapid.Custom(func(t *rapid.T) plan {
 		}
 	})
 	return plan{
-		Members: rapid.IntRange(3, 12).Draw(t, "members"), Seeds: rapid.IntRange(1, 2).Draw(t, "seeds"),
+		Members:   rapid.IntRange(3, 12).Draw(t, "members"),
+		Seeds:     rapid.SampledFrom([][]int{{0}, {0, 1}, {service}}).Draw(t, "seeds"),
 		Links:     rapid.SampledFrom([]string{"none", "one member", "a third", "any", "all"}).Draw(t, "links"),
 		RoundTrip: 400 - rapid.IntRange(0, 399).Draw(t, "less than 400 ms"),
 		Steps:     rapid.SliceOfN(steps, 1, 6).Draw(t, "steps"),
@@ -83,20 +86,27 @@ func (p plan) roundTrip(a, b int) time.Duration {
 }
 
 func (p plan) play(t *testing.T) []string {
-	return inWorld(t, p.Members, []int{0, 1}[:p.Seeds], p.roundTrip, func(w *world) {
+	return inWorld(t, p.Members, p.Seeds, p.roundTrip, func(w *world) {
 		for _, s := range p.Steps {
 			s.do(w)
 			pass(time.Duration(s.Then) * time.Millisecond)
 		}
 		w.agree()
 		w.rest()
+		if cost := w.joinCost(); cost > mostForAJoin {
+			w.errorf("a join costs each member %d bytes, want at most %d", cost, mostForAJoin)
+		}
 		w.agree()
 	})
 }
 
+// mostForAJoin has room for long links, over which a newcomer repeats its handshake until the first one has ended.
+const mostForAJoin = 60_000
+
 var actNames = []string{
 	"join", "set meta", "leave", "leave and return", "drain", "restart", "start again", "crash", "lose power", "hang",
 	"pause", "cut", "leave during a cut", "cut one way", "no new connections",
+	"roll", "roll by force", "forget", "lose most", "restart while cut off", "nobody can call",
 }
 
 // some returns up to most of the members.
@@ -111,8 +121,7 @@ func (s step) do(w *world) {
 	running := w.running()
 	who := s.some(running, len(running)-1)
 	ends := slices.Contains([]string{"leave", "leave and return", "drain", "restart"}, s.Act)
-	if ends && slices.ContainsFunc(running, func(i int) bool { return w.slots[i].seed }) &&
-		slices.ContainsFunc(who, func(i int) bool { return w.slots[i].seed }) {
+	if ends && slices.ContainsFunc(who, func(i int) bool { return w.slots[i].seed || w.seeds[0] == service }) {
 		w.agree()
 	}
 	switch s.Act {
@@ -139,6 +148,20 @@ func (s step) do(w *world) {
 			w.crash(i)
 			w.start(i)
 		}
+	case "roll":
+		w.roll(w.leave, who[:min(len(who), 4)]...)
+	case "roll by force":
+		w.roll(w.crash, who[:min(len(who), 4)]...)
+	case "forget":
+		w.agree()
+		w.forget(running[len(who)], who...)
+		pass(2 * fail)
+		w.agree()
+	case "lose most":
+		w.agree()
+		if stay := s.some(running, (len(running)-1)/2); len(stay) > 0 {
+			w.loseMost(stay, running[len(stay):], s.Who%2 == 0)
+		}
 	case "start again":
 		for i, slot := range w.slots {
 			if slot.state != member.Joined && (slot.seed || i%2 == s.Who%2) {
@@ -162,6 +185,72 @@ func (w *world) drain(all ...int) {
 		}
 		return ""
 	})
+}
+
+// roll replaces members by others with new names, one at a time.
+func (w *world) roll(end func(...int), all ...int) {
+	for _, i := range all {
+		w.add()
+		w.agree()
+		end(i)
+	}
+	w.agree()
+}
+
+// loseMost ends most members without Leave. The others must say so, call them seldom, and go on after Forget.
+func (w *world) loseMost(stay, lost []int, power bool) {
+	if power {
+		each(w.Cut, lost...)
+	}
+	var ending sync.WaitGroup
+	for _, i := range lost {
+		ending.Go(func() { w.crash(i) })
+	}
+	ending.Wait()
+	w.health(member.Health{CutOff: true, Hears: len(stay), Of: len(stay) + len(lost)}, stay...)
+	pass(15 * fail)
+	before := w.dials.Load()
+	pass(10 * time.Second)
+	if dials := int(w.dials.Load()-before) / len(stay); dials > 20 {
+		w.errorf("a member that is cut off dials %d times in 10 s, want at most 20", dials)
+	}
+	w.forget(stay[0], lost...)
+	w.healthy()
+	w.Heal()
+}
+
+// restartCutOff cuts a minority off, and restarts its members in turn if there are several. All must know that they
+// are cut off.
+func (w *world) restartCutOff(few []int, after time.Duration) {
+	want := member.Health{CutOff: true, Hears: len(few), Of: len(w.running())}
+	var names []string
+	for _, i := range few {
+		names = append(names, numbered(i))
+	}
+	w.excuse(time.Hour, few...)
+	w.Cut(names...)
+	w.health(want, few...)
+	pass(after)
+	for _, i := range few {
+		if len(few) > 1 {
+			w.crash(i)
+			w.start(i)
+			w.excuse(time.Hour, i)
+			w.health(want, few...)
+		}
+	}
+	w.excuse(0, few...)
+}
+
+// shun drops all calls to a member, whose own calls are answered. It must say that it is cut off.
+func (w *world) shun(i int, length time.Duration) {
+	running := w.running()
+	w.excuse(length+2*bound(len(running)), i)
+	for _, peer := range running {
+		w.CutOneWay(numbered(peer), numbered(i))
+	}
+	pass(length)
+	w.health(member.Health{CutOff: true, Hears: 1, Of: len(running)}, i)
 }
 
 // fault lets something go wrong with fewer than half of the members.
@@ -210,6 +299,10 @@ func (s step) fault(w *world) {
 			w.CutOneWay(ends[s.Many%2], ends[1-s.Many%2])
 		}
 		pass(length)
+	case "restart while cut off":
+		w.restartCutOff(who, length)
+	case "nobody can call":
+		w.shun(who[0], length)
 	case "no new connections":
 		w.failDials(dialErrors[s.Who%len(dialErrors)])
 		w.crash(who[0])

@@ -80,8 +80,8 @@ func calmCluster(t *testing.T, count int) (*wires, []*member.Cluster) {
 	return w, all
 }
 
-// calmRate is the most bytes a second that a calm member causes: five times those of memberlist.
-const calmRate = 425
+// calmRate is the most bytes a second that a calm member causes, without the headers of TCP.
+const calmRate = 150
 
 // rate returns the bytes for each second and member.
 func (w *wires) rate(members int) int {

@@ -157,3 +157,31 @@ func TestMetadataAfterTheClockWasSetBack(t *testing.T) {
 		}
 	})
 }
+
+// The others have buried a process, and the next one has a lower generation.
+func TestLateRestartAfterTheClockWasSetBack(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := membertest.NewNetwork()
+		a, c := joinAll(t, n, 2)[0], n.Config("c:5000")
+		node, err := agent.New(agent.Config{
+			Config: process.Config{
+				Self: "c:5000", Seed: "a:5000", Protocol: "library", Timing: protocol.LANTiming(), Connect: true,
+			},
+			Server: xmlrpc.DefaultServerOptions(), Dial: c.Dial, Logger: slog.New(slog.DiscardHandler),
+			Wrap: func(m machine.Machine) machine.Machine { return ahead{m} },
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), 2*fail)
+		defer cancel()
+		if err := node.Run(ctx, c.Listener); err != nil {
+			t.Fatal(err)
+		}
+		pass(time.Minute)
+		expect(t, a, "b:5000 joined", "c:5000 failed")
+		join(t, n.Config("c:5000", "a:5000"))
+		pass(fail)
+		expect(t, a, "c:5000 returned")
+	})
+}

@@ -1,10 +1,12 @@
 package member_test
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"log/slog"
 	"math/bits"
+	"math/rand/v2"
 	"net"
 	"slices"
 	"strings"
@@ -25,12 +27,14 @@ type world struct {
 	seeds     []int
 	roundTrip func(a, b int) time.Duration
 	began     time.Time
-	bytes     atomic.Int64
+	bytes     atomic.Int64 // of calls and answers
+	dials     atomic.Int64
 	readers   sync.WaitGroup
 
 	mu       sync.Mutex
 	slots    []*slot
-	dialErr  error // ends all new connections, if set
+	dialErr  error    // ends all new connections, if set
+	unspoken []string // names that no call may contain
 	problems []string
 }
 
@@ -44,7 +48,11 @@ type slot struct {
 	excused time.Time // until when verdicts about it, or by it, may be wrong
 	seed    bool      // some process has had it as a seed
 	dials   int       // attempts to connect to it
+	lives   int       // its processes, and how often the others were told to forget it
 }
+
+// service is a seed that is no member. Its name leads to any running member, also to the caller.
+const service = 9999
 
 // logs gets the lines of all members. Replace it to see why a case fails.
 var logs = slog.DiscardHandler
@@ -131,7 +139,9 @@ func (w *world) start(i int) {
 	for _, seed := range w.seeds {
 		c.Seeds = append(c.Seeds, numbered(seed))
 	}
-	if !slices.ContainsFunc(w.seeds, func(seed int) bool { return seed == i || slices.Contains(running, seed) }) {
+	w.locked(func() { w.slots[i].lives++ })
+	runs := func(seed int) bool { return seed == i || seed == service || slices.Contains(running, seed) }
+	if !slices.ContainsFunc(w.seeds, runs) {
 		c.Seeds = append(c.Seeds, numbered(running[0]))
 		w.locked(func() { w.slots[running[0]].seed = true })
 	}
@@ -149,8 +159,10 @@ func (w *world) start(i int) {
 		s.cluster, s.state = cluster, member.Joined
 	})
 	w.readers.Go(func() {
+		known := map[string]bool{}
 		for e := range cluster.Events() {
-			w.judge(i, e)
+			w.judge(i, e, known[e.Name])
+			known[e.Name] = true
 		}
 	})
 }
@@ -165,7 +177,11 @@ func numberOf(name string) (i int) {
 func (w *world) dialer(dial func(context.Context, string, string) (net.Conn, error),
 ) func(context.Context, string, string) (net.Conn, error) {
 	return func(ctx context.Context, network, to string) (conn net.Conn, err error) {
+		w.dials.Add(1)
 		w.locked(func() {
+			if running := w.running(); numberOf(to) == service && len(running) > 0 {
+				to = numbered(running[rand.N(len(running))])
+			}
 			if err = w.dialErr; numberOf(to) < len(w.slots) {
 				w.slots[numberOf(to)].dials++
 			}
@@ -180,12 +196,38 @@ func (w *world) dialer(dial func(context.Context, string, string) (net.Conn, err
 		if err != nil {
 			return nil, err
 		}
-		return tallied{conn, &w.bytes}, nil
+		return tapped{conn, w}, nil
 	}
 }
 
-// judge checks an event that member i has got.
-func (w *world) judge(i int, e member.Event) {
+// tapped is the caller's end of a connection.
+type tapped struct {
+	net.Conn
+	w *world
+}
+
+func (c tapped) Read(p []byte) (int, error) {
+	n, err := c.Conn.Read(p)
+	c.w.bytes.Add(int64(n))
+	return n, err
+}
+
+func (c tapped) Write(p []byte) (int, error) {
+	c.w.bytes.Add(int64(len(p)))
+	var spoken string
+	c.w.locked(func() {
+		if i := slices.IndexFunc(c.w.unspoken, func(name string) bool { return bytes.Contains(p, []byte(name)) }); i >= 0 {
+			spoken, c.w.unspoken = c.w.unspoken[i], nil
+		}
+	})
+	if spoken != "" {
+		c.w.errorf("%s still gossips about %s", c.LocalAddr(), spoken)
+	}
+	return c.Conn.Write(p)
+}
+
+// judge checks an event that member i has got. known says that it has had others about that name.
+func (w *world) judge(i int, e member.Event, known bool) {
 	var by, of slot
 	w.locked(func() { by, of = *w.slots[i], *w.slots[numberOf(e.Name)] })
 	if now := time.Now(); now.Before(by.excused) || now.Before(of.excused) {
@@ -193,6 +235,9 @@ func (w *world) judge(i int, e member.Event) {
 	}
 	if e.State == member.Failed && of.state != member.Failed {
 		w.errorf("%s declares %s failed, which has %v", numbered(i), e.Name, of.state)
+	}
+	if e.State == member.Returned && !known && e.Missed == 0 && of.lives == 1 {
+		w.errorf("%s is told that the newcomer %s has returned", numbered(i), e.Name)
 	}
 	if e.Alive() && slices.Contains(of.former, e.Meta) && time.Since(of.metaAt) > 5*fail {
 		w.errorf("%s is told the old metadata %q of %s", numbered(i), e.Meta, e.Name)
@@ -318,7 +363,8 @@ func (w *world) agree() {
 // rest checks that a settled cluster costs no more than one in which nobody has come and gone.
 func (w *world) rest() {
 	const seconds = 9
-	pass(5 * fail)
+	pass(15 * fail)
+	w.healthy()
 	w.locked(func() {
 		for _, s := range w.slots {
 			s.dials = 0
@@ -334,6 +380,57 @@ func (w *world) rest() {
 		w.locked(func() { dials = s.dials })
 		if s.state == member.Left && dials > 0 && !s.seed {
 			w.errorf("%s has left, and is called %d times", numbered(i), dials)
+		}
+	}
+}
+
+// health checks that members come to report a health within the bound.
+func (w *world) health(want member.Health, all ...int) {
+	end := time.Now().Add(bound(want.Of))
+	for _, i := range all {
+		for w.slots[i].cluster.Health() != want && time.Now().Before(end) {
+			pass(fail / 10)
+		}
+		if got := w.slots[i].cluster.Health(); got != want {
+			w.errorf("%s has %+v, want %+v", numbered(i), got, want)
+		}
+	}
+}
+
+// healthy checks that the running members hear each other, and miss nobody.
+func (w *world) healthy() {
+	running := w.running()
+	w.health(member.Health{Hears: len(running), Of: len(running)}, running...)
+}
+
+// cost returns the bytes for each running member that a change causes within 15 s.
+func (w *world) cost(change func()) int {
+	before, end := w.bytes.Load(), time.Now().Add(15*time.Second)
+	change()
+	pass(time.Until(end))
+	return int(w.bytes.Load()-before) / len(w.running())
+}
+
+// joinCost adds a member to a cluster at rest, and returns the cost. No call may name a member that has ended, unless
+// a single member is left, which keeps its last peers.
+func (w *world) joinCost() int {
+	w.locked(func() {
+		for i, s := range w.slots {
+			if s.state != member.Joined && len(w.running()) > 1 {
+				w.unspoken = append(w.unspoken, numbered(i))
+			}
+		}
+	})
+	defer w.locked(func() { w.unspoken = nil })
+	return w.cost(func() { w.add() })
+}
+
+// forget lets one member say that others are gone.
+func (w *world) forget(by int, all ...int) {
+	for _, i := range all {
+		w.locked(func() { w.slots[i].lives++ })
+		if err := w.slots[by].cluster.Forget(numbered(i)); err != nil {
+			w.errorf("%s: %v", numbered(by), err)
 		}
 	}
 }

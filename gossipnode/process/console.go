@@ -3,6 +3,7 @@ package process
 import (
 	"encoding/json"
 	"fmt"
+	"strings"
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/gossip"
@@ -25,6 +26,10 @@ func (p *Machine) prompt() {
 // typed handles a typed line: one of the original's commands, or its number.
 func (p *Machine) typed(line string) {
 	p.said.atPrompt = false // the typed line has ended with a newline
+	if name, ok := strings.CutPrefix(line, "forget "); ok && p.config.Quiet && p.node != nil {
+		p.feed(protocol.Forget{Node: gossip.Address(name)})
+		line = ""
+	}
 	switch line {
 	case "":
 	case "1", "connect", "1.connect":

@@ -69,6 +69,9 @@ func (n *quiet) lateAfter(peer gossip.Address) time.Duration {
 
 // nextLag counts only the time by which an answer has exceeded its peer's answer time.
 func (n *quiet) nextLag(c call, lag time.Duration) time.Duration {
+	if c.searches { // an alias has no answer time, because it leads to near and far members
+		return lag
+	}
 	n.lastAnswered = max(n.lastAnswered, c.at)
 	// If later calls were answered first, only this peer was slow. If the node stood still, no peer was.
 	if n.lastAnswered > c.at+n.timing.Heartbeat || n.instant(c.at).Before(n.state.Woke()) {

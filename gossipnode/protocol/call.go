@@ -15,6 +15,7 @@ type call struct {
 
 	// Only a voter uses the following fields.
 	counts    bool          // its failure counts although the peer is behind a bad link: see watch.go
+	searches  bool          // see absent.go
 	gap       bool          // see [Delivered]
 	knockFor  time.Duration // start of the late call, if this one is a knock; else 0
 	knockedAt time.Duration // start of the last knock for this call

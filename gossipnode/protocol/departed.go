@@ -22,8 +22,8 @@ type departure struct {
 // toldFor is how long, in Stall, a departure is gossiped. A peer that is away for longer has been declared failed.
 const toldFor = 3
 
-// ignores reports whether an entry is of a process that has left, or of an earlier one.
-func (n *quiet) ignores(e gossip.DigestEntry) bool {
+// hasLeft reports whether an entry is of a process that has left, or of an earlier one.
+func (n *quiet) hasLeft(e gossip.DigestEntry) bool {
 	d, left := n.departed[e.Address]
 	return left && e.Generation <= d.entry.Generation
 }
@@ -34,12 +34,12 @@ func (n *quiet) readDepartures(m gossip.Matrix) {
 	for i, row := range m.Rows {
 		e := m.Digest[i]
 		was := n.find(e.Address)
-		if !row.Left || e.Address == n.self || n.ignores(e) || n.ahead(e.Generation) ||
-			was != nil && was.generation > e.Generation {
+		if !row.Left || e.Address == n.self || n.hasLeft(e) || n.ahead(e.Generation) ||
+			n.generationOf(e.Address) > e.Generation {
 			continue
 		}
 		n.departed[e.Address] = departure{e, n.clock - row.Age}
-		if was != nil {
+		if was != nil || n.remembers(e.Address) {
 			e.Heartbeat = math.MaxInt32 // no news of that process is later
 			known.Digest, known.Rows = append(known.Digest, e), append(known.Rows, row)
 		}
@@ -47,6 +47,9 @@ func (n *quiet) readDepartures(m gossip.Matrix) {
 	if len(known.Digest) > 0 {
 		n.decide(known)
 		n.forget(func(a gossip.Address, _ *endpoint) bool { _, left := known.Digest.Get(a); return left })
+		for _, e := range known.Digest {
+			n.forgot(e.Address) // a buried member has no endpoint
+		}
 	}
 	if len(n.departed) > maxFailed {
 		all := n.departures(func(departure) bool { return true })
@@ -56,6 +59,24 @@ func (n *quiet) readDepartures(m gossip.Matrix) {
 		for _, oldest := range all[:len(all)-maxFailed] {
 			delete(n.departed, oldest.Address)
 		}
+	}
+}
+
+// generationOf returns the generation of a member, also of a failed one that is buried, or else 0.
+func (n *quiet) generationOf(a gossip.Address) int32 {
+	if e := n.find(a); e != nil {
+		return max(e.generation, n.failed[a].generation)
+	}
+	return n.failed[a].generation
+}
+
+// dismiss says in a member's name that it has left. A process that still runs takes a new generation: see correct.
+func (n *quiet) dismiss(a gossip.Address) {
+	if n.remembers(a) {
+		last := gossip.DigestEntry{
+			Address: a, AppVersion: gossip.AppVersionDeciding, Generation: n.generationOf(a), Heartbeat: math.MaxInt32,
+		}
+		n.readDepartures(gossip.Matrix{Digest: gossip.Digest{last}, Rows: []gossip.Row{{Left: true}}})
 	}
 }
 
@@ -86,7 +107,7 @@ func (n *quiet) gossipFor(to gossip.Address) gossip.Message {
 func (n *quiet) markLeft(m gossip.Matrix) gossip.Matrix {
 	m.Rows = slices.Clone(m.Rows)
 	for i, e := range m.Digest {
-		if n.ignores(e) {
+		if n.hasLeft(e) {
 			m.Rows[i] = gossip.Row{Left: true, Age: (n.clock - n.departed[e.Address].at).Truncate(gossip.AgeUnit)}
 		}
 	}
@@ -94,11 +115,15 @@ func (n *quiet) markLeft(m gossip.Matrix) gossip.Matrix {
 }
 
 // correct tells a peer of old departures that its message has missed. The peer also learns if its own name has left
-// in a generation that is not below its own, and then takes a higher one.
+// or is buried in a generation that is not below its own, and then takes a higher one.
 func (n *quiet) correct(peer gossip.Address, m gossip.Matrix) {
+	own, _ := m.Digest.Get(peer)
+	if last, outdated := n.state.Buried(own); outdated {
+		n.send(peer, gossip.Gossip{Digest: gossip.Digest{last}})
+	}
 	var missed gossip.Digest
 	for i, e := range m.Digest {
-		if !n.ignores(e) || n.find(e.Address) != nil || m.Rows != nil && m.Rows[i].Left {
+		if !n.hasLeft(e) || n.find(e.Address) != nil || m.Rows != nil && m.Rows[i].Left {
 			continue
 		}
 		if d := n.departed[e.Address]; e.Address == peer || m.Rows != nil && n.clock-d.at >= toldFor*n.stall {
@@ -118,6 +143,7 @@ func (n *quiet) outliveEarlierProcess(m gossip.Matrix) {
 			(e.NewerThan(n.generation, n.heartbeat) || m.Rows != nil && m.Rows[i].Left) {
 			e.Heartbeat = math.MaxInt32
 			n.stepOver(e)
+			n.differedAt = n.clock
 		}
 	}
 }

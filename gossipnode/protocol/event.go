@@ -3,7 +3,7 @@ package protocol
 import "gossiprpc/internal/gossip"
 
 // Event is an input of a node: one of [Tick], [Connect], [Receive], [Delivered], [Failed],
-// [Members] and [Leave].
+// [Members], [Forget] and [Leave].
 type Event interface{ event() }
 
 // Tick says only that time has passed. It is due at [Node.Deadline].
@@ -45,6 +45,10 @@ type Members struct{ List []gossip.Address }
 // event but for the outcomes of the calls that follow.
 type Leave struct{}
 
+// Forget says that a member is gone. A node with [Config.Quiet] tells its peers that the member has left.
+type Forget struct{ Node gossip.Address }
+
+func (Forget) event()    {}
 func (Leave) event()     {}
 func (Tick) event()      {}
 func (Connect) event()   {}

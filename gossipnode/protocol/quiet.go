@@ -21,10 +21,16 @@ type quiet struct {
 	departed     map[gossip.Address]departure
 	farewell     farewell
 	walk         walk
-	covered      bool // the node has more than one running peer
+	search       search
+	peers        int // running members that the node watches
 	nextSummary  time.Duration
 	differedAt   time.Duration // when a peer's summary last differed
 	lastAnswered time.Duration // start of the latest call that was answered
+
+	// See noteUncalled.
+	calledAt              time.Duration // when the last message came
+	firstGapAt, lastGapAt time.Duration // answers with a gap since then
+	uncalled              bool
 
 	// A member that does not understand summaries would forget its silent peers. So the cluster is never calm while
 	// that member runs.
@@ -40,15 +46,26 @@ func newQuiet(n *core, c Config) *quiet {
 		n.spec.Ring = KnownRing // the list has only the seeds
 	}
 	q := &quiet{voter: newVoter(n, c), stall: max(c.Stall, c.Timing.Fail), departed: map[gossip.Address]departure{}}
-	q.policy, q.waits = q, q
+	q.policy, q.waits, q.search.aliases = q, q, map[gossip.Address]bool{}
 	return q
 }
 
-// calm reports whether the last change has had time to reach all members.
+// calm reports whether the last change has had time to reach all members. A join or a departure needs no votes, so
+// one cycle of rounds is enough. A member that has missed it has another summary.
 func (n *quiet) calm() bool {
-	spread := n.timing.Fail + time.Duration(2*n.spec.SpreadRounds(len(n.addresses)))*n.timing.Gossip
-	return n.Known() > 0 && !n.runs(n.listener) &&
-		n.now.Sub(n.state.CalmSince()) >= spread && n.clock-n.differedAt >= spread
+	cycle := time.Duration(n.spec.SpreadRounds(len(n.addresses))) * n.timing.Gossip
+	brief, long := cycle+n.timing.Gossip, n.timing.Fail+2*cycle
+	changed, differed := n.now.Sub(n.state.CalmSince()), n.clock-n.differedAt
+	explained := changed-differed < long                                       // the summary differed because of that change
+	joined := n.Known() > 0 || len(n.search.aliases) > 0 && n.clock >= n.stall // its seed may lead to itself
+	return joined && !n.runs(n.listener) && n.now.Sub(n.state.SoundSince()) >= long &&
+		min(changed, differed) >= brief && (explained || differed >= long)
+}
+
+// watches reports whether a member is active and not lost. The summary stands for these members.
+func (n *quiet) watches(a gossip.Address) bool {
+	status, _ := n.state.Status(a)
+	return active(status) && !n.state.Lost(a)
 }
 
 // runs reports whether a member is active, in the entry's generation.
@@ -81,12 +98,13 @@ func (n *quiet) afterBeat() {
 		return
 	}
 	n.noteBeat()
+	n.noteUncalled()
 	if a, ok := pick(n.rand, n.state.Witnesses()); ok {
 		n.knockAt(a, n.clock, n.lateAfter(a))
 	}
 	if n.calm() {
 		for a, e := range n.others() {
-			if status, _ := n.state.Status(a); active(status) {
+			if n.watches(a) {
 				n.heardOf(a, e, n.clock) // otherwise its predecessor would have said so
 			}
 		}
@@ -106,8 +124,12 @@ func (n *quiet) afterBeat() {
 func (n *quiet) sendSummaries() {
 	var running, missing []gossip.Address
 	overdue := false
-	for a := range n.others() {
-		if status, since := n.state.Status(a); active(status) {
+	for a, e := range n.others() {
+		status, since := n.state.Status(a)
+		if active(status) && e.suspected() && n.state.CutOff() {
+			e.lived, e.heard = true, max(e.heard, n.clock-forgetAfter/4) // new processes must learn of it: see relays
+		}
+		if n.watches(a) {
 			running = append(running, a)
 			overdue = overdue || status == agreement.Suspicion && n.now.Sub(since) > n.timing.Fail
 		} else {
@@ -115,12 +137,13 @@ func (n *quiet) sendSummaries() {
 		}
 	}
 	n.beginWalk(running)
-	if a, ok := pick(n.rand, missing); ok && !n.congested() && !n.waitsFor(a, n.moment(a)) {
+	if a, ok := pick(n.rand, missing); ok && !n.congested() && (n.state.Lost(a) || !n.waitsFor(a, n.moment(a))) {
 		n.sendSummary(a)
 	}
+	n.searchOn()
 	n.reconnect() // also if answers were late: without peers, no later answer would end that
 	if n.calm() {
-		n.tendMembers() // as a round would
+		n.forgetSilent() // as a round would
 	} else if a, ok := pick(n.rand, running); ok && (overdue || n.runs(n.listener)) {
 		n.sendSummary(a)
 	}
@@ -157,7 +180,7 @@ func (n *quiet) ownMark() uint32 {
 		generation := n.endpoints[i].generation
 		if i == n.place {
 			generation = n.generation
-		} else if status, _ := n.state.Status(a); !active(status) {
+		} else if !n.watches(a) {
 			continue
 		}
 		text = binary.BigEndian.AppendUint32(append(text, a...), uint32(generation))
@@ -168,6 +191,7 @@ func (n *quiet) ownMark() uint32 {
 // receive handles a message. A node that leaves only notes who else has left.
 func (n *quiet) receive(from gossip.Address, m gossip.Message) {
 	all := asMatrix(m)
+	n.calledAt = n.clock
 	if n.readDepartures(all); n.left {
 		return
 	}
@@ -175,12 +199,16 @@ func (n *quiet) receive(from gossip.Address, m gossip.Message) {
 	n.correct(from, all)
 	sender, _ := all.Digest.Get(from)
 	sender.Address = from
-	if n.find(from) == nil && n.ignores(sender) { // a farewell may name members that only its sender knew
+	s, summary := m.(gossip.Summary)
+	switch left := n.find(from) == nil && n.hasLeft(sender); {
+	case left && summary: // the name runs after all, and its answer tells in which generation
+		n.send(from, gossip.Syn{ClusterID: n.clusterID, Digest: gossip.Digest{n.ownEntry()}})
+	case left: // a farewell may name members that only its sender knew
 		n.merge(from, all.Digest)
 		n.merged(from, all)
-	} else if s, ok := m.(gossip.Summary); ok {
+	case summary:
 		n.readSummary(from, s)
-	} else {
+	default:
 		n.voter.receive(from, m)
 	}
 }
@@ -192,7 +220,10 @@ func (n *quiet) readSummary(from gossip.Address, s gossip.Summary) {
 	}
 	if s.Mark != n.ownMark() && n.admit(from) {
 		n.differedAt = n.clock
-		n.find(from).greeted = false
+		e := n.find(from)
+		if e.greeted = false; e.generation == 0 { // a stranger, which answers the first gossip
+			n.sendOwnEntry(from)
+		}
 		n.greetBack(from)
 	}
 }
@@ -209,7 +240,12 @@ func (n *quiet) callEnded(c call, o outcome) {
 	}
 	n.walk.ended(c, o)
 	n.wakeBehindGap(c, o)
-	if e := n.find(c.to); e != nil && o == unsupported {
+	if c.gap {
+		n.lastGapAt = n.clock
+	}
+	if e := n.find(c.to); e == nil {
+		n.absentEnded(c, o)
+	} else if o == unsupported {
 		o = answered
 		if listener := (gossip.DigestEntry{Address: c.to, Generation: e.generation}); n.runs(listener) {
 			n.listener = listener

@@ -52,7 +52,7 @@ func newVoter(n *core, c Config) *voter {
 		gossiper: newGossiper(n, c), lastProbed: c.Self, quickest: map[gossip.Address]quickest{},
 		state: agreement.New(agreement.Config{
 			Self: c.Self, Heartbeat: c.Timing.Heartbeat, Fail: c.Timing.Fail, Stall: c.Stall, Outage: c.Outage,
-			Recover: c.Recover, Second: c.Quiet, Witness: c.Quiet,
+			Recover: c.Recover, Second: c.Quiet, Witness: c.Quiet, Quiet: c.Quiet,
 		}),
 	}
 	v.policy, v.waits, n.appVersion = v, v, gossip.AppVersionDeciding
@@ -254,7 +254,7 @@ func (n *voter) merged(from gossip.Address, m gossip.Matrix) {
 		if at, known = n.seek(at, entry.Address); !known || at == n.place {
 			continue
 		}
-		if e := &n.endpoints[at]; entry.NewerThan(e.generation, e.heartbeat) {
+		if e := &n.endpoints[at]; entry.NewerThan(e.generation, e.heartbeat) || n.policy.ignores(entry) {
 			continue
 		}
 		heard.Digest = append(heard.Digest, entry)

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/internal/gossip"
 )
 
@@ -26,7 +27,7 @@ type walk struct {
 
 // beginWalk begins a walk through the running members, which are sorted, unless the last walk is under way.
 func (n *quiet) beginWalk(running []gossip.Address) {
-	n.covered = len(running) > 1
+	n.peers = len(running)
 	if len(n.walk.ahead) == 0 {
 		next, _ := slices.BinarySearch(running, n.self)
 		n.walk = walk{ahead: slices.Concat(running[next:], running[:next]), lastGap: n.walk.gap}
@@ -34,13 +35,13 @@ func (n *quiet) beginWalk(running []gossip.Address) {
 }
 
 // routine reports whether other members watch the peer of a call if the node cannot reach it.
-func (n *quiet) routine(c call) bool { return n.covered && !c.counts }
+func (n *quiet) routine(c call) bool { return n.peers > 1 && !c.counts }
 
 // walkOn takes the next step of a walk, unless the last call may still be answered in a moment.
 func (n *quiet) walkOn() {
 	w := &n.walk
 	if _, waiting := n.calls[w.call]; waiting {
-		if n.clock-w.at < n.moment(w.peer) {
+		if n.clock-w.at <= n.moment(w.peer) {
 			return
 		}
 		w.gap = true
@@ -84,5 +85,23 @@ func (n *Node) Gap(m gossip.Message) bool {
 	return quiet && summary && (q.walk.gap || q.walk.lastGap || s.Mark != q.ownMark())
 }
 
-// Knows reports whether a is the name of another node that the node knows.
-func (n *Node) Knows(a gossip.Address) bool { return n.find(a) != nil }
+// Knows reports whether a is the name of another node that the node knows, or has buried.
+func (n *Node) Knows(a gossip.Address) bool {
+	q, quiet := n.way.(*quiet)
+	return n.find(a) != nil || quiet && q.remembers(a)
+}
+
+// noteUncalled tells the agreement whether nobody can call the node. Some member watches each other one, and a member
+// that holds the node failed answers its summary with a gap.
+func (n *quiet) noteUncalled() {
+	since := max(n.calledAt, n.clock-n.now.Sub(n.state.Woke()))
+	uncalled := n.peers > 0 && n.firstGapAt > since && n.lastGapAt-n.firstGapAt >= 2*n.timing.Fail &&
+		n.clock-n.lastGapAt < n.stall+n.timing.Fail
+	if n.firstGapAt <= since {
+		n.firstGapAt = n.lastGapAt
+	}
+	if uncalled != n.uncalled {
+		n.uncalled = uncalled
+		n.decide(agreement.Uncalled(uncalled))
+	}
+}

@@ -1,0 +1,57 @@
+package agreement
+
+import (
+	"slices"
+	"time"
+
+	"gossiprpc/internal/gossip"
+)
+
+// A buried member has failed, or has never given a sign of life. It has no column and takes no room in the matrix.
+// All other rules still apply to it, and any news of it ends the burial.
+
+// A burial ends with [Forget] after buriedFor, and the oldest one also if there are more than maxBuried.
+const (
+	buriedFor = 24 * time.Hour
+	maxBuried = 2 * MaxMembers
+)
+
+// hasColumn reports whether the matrix has a column for the member.
+func (m *member) hasColumn() bool { return m.status != Gone && !m.buried }
+
+func (s *State) forget(in Forget) {
+	m := s.members[in.Node]
+	if m == nil || in.Node == s.config.Self {
+		return
+	}
+	if s.exhume(m); in.Bury && (m.status == Dead || m.status == Unknown) {
+		m.buried, m.opinions, m.row, s.buried = true, opinions{}, noRow, append(s.buried, m)
+	} else {
+		delete(s.members, in.Node)
+		s.sorted = slices.DeleteFunc(s.sorted, func(other *member) bool { return other == m })
+	}
+	s.listed = nil
+}
+
+func (s *State) exhume(m *member) {
+	if m.buried {
+		m.buried, s.listed = false, nil
+		s.buried = slices.DeleteFunc(s.buried, func(other *member) bool { return other == m })
+	}
+}
+
+func (s *State) forgetBuried() {
+	for len(s.buried) > maxBuried || len(s.buried) > 0 && !s.cutOff && s.now.Sub(s.buried[0].statusSince) > buriedFor {
+		s.forget(Forget{Node: s.buried[0].address})
+	}
+}
+
+// Buried reports whether an entry is of a buried member, and has no news of it. It then returns the last entry.
+func (s *State) Buried(e gossip.DigestEntry) (last gossip.DigestEntry, outdated bool) {
+	m := s.members[e.Address]
+	if m == nil || !m.buried || e.NewerThan(m.generation, m.heartbeat) {
+		return last, false
+	}
+	e.Generation, e.Heartbeat = m.generation, m.heartbeat
+	return e, true
+}
