@@ -26,25 +26,26 @@ func (e *examination) noteCleared(s sim.Step) {
 	}
 }
 
-// find returns the first pair for which wrong returns true.
-func (e *examination) find(wrong func(pair) bool) (pair, bool) {
+// pairs returns all pairs for which chosen returns true.
+func (e *examination) pairs(chosen func(pair) bool) (all []pair) {
 	for _, judge := range e.world.Nodes() {
 		for _, node := range e.world.Nodes() {
-			if p := (pair{judge, node}); judge != node && e.world.Node(judge) != nil && wrong(p) {
-				return p, true
+			if p := (pair{judge, node}); judge != node && e.world.Node(judge) != nil && chosen(p) {
+				all = append(all, p)
 			}
 		}
 	}
-	return pair{}, false
+	return all
 }
 
 // outlasts lets time pass until no pair is wrong. It returns a pair that is still wrong when nothing more is expected.
 func (e *examination) outlasts(wrong func(pair) bool) (pair, bool) {
-	for end := e.world.Elapsed() + 5*e.limit + time.Minute; ; e.pass(e.limit / 20) {
-		if p, found := e.find(wrong); !found || e.err != nil || e.world.Elapsed() >= end {
-			return p, found
+	for end := e.world.Elapsed() + 5*e.limit + time.Minute; len(e.pairs(wrong)) > 0; e.pass(e.limit / 20) {
+		if e.err != nil || e.world.Elapsed() >= end {
+			return e.pairs(wrong)[0], true
 		}
 	}
+	return pair{}, false
 }
 
 func (e *examination) status(p pair) agreement.Status {
@@ -75,10 +76,10 @@ func (e *examination) revives(p pair) bool {
 
 // deathsAreFound checks the dead nodes, at least a bound after the last act.
 func (e *examination) deathsAreFound() error {
-	late, isLate := e.find(e.misses)
-	ticks := e.world.Node(witness).Ticks()
+	late, ticks := e.pairs(e.misses), e.world.Node(witness).Ticks()
 	p, missed := e.outlasts(e.misses)
-	if back, found := e.find(e.revives); found {
+	if all := e.pairs(e.revives); len(all) > 0 {
+		back := all[0]
 		return fmt.Errorf("%s clears %s %.0f s after its death, although it is still dead; the detector probably "+
 			"returns door.Clear for old news, or when it forgets a peer", back.judge, back.node,
 			(e.cleared[back] - e.changed[back.node]).Seconds())
@@ -88,17 +89,17 @@ func (e *examination) deathsAreFound() error {
 		effect = "door.Declare"
 	}
 	cause := "each node must return " + effect + " for each death, also for a second one of the same peer"
-	switch _, some := e.find(e.accuses); {
-	case !isLate || e.err != nil:
+	switch {
+	case len(late) == 0 || e.err != nil:
 		return e.err
 	case !missed:
 		return fmt.Errorf("%s has not found the death of %s within the %.1f s that a test case waits, but later; the "+
-			"kind's Bound is too short", late.judge, late.node, e.limit.Seconds())
+			"kind's Bound is too short", late[0].judge, late[0].node, e.limit.Seconds())
 	case e.world.Node(witness).Ticks() == ticks && len(e.acts) == 1:
 		return errors.New("it gets no door.Tick, and finds no death; Deadline must return when the next one is due")
 	case e.changed[p.judge] > e.changed[p.node]:
 		cause = "a node must also return " + effect + " for a peer that it has never heard"
-	case !some && len(e.acts) == 1:
+	case len(e.pairs(e.accuses)) == 0 && len(e.acts) == 1:
 		cause = "the detector probably never returns " + effect + "; a suspicion counts only with --monitor on"
 	}
 	return fmt.Errorf("%s has not found the death of %s after %.0f s; %s", p.judge, p.node,
@@ -107,12 +108,9 @@ func (e *examination) deathsAreFound() error {
 
 // mistakesEnd allows false verdicts, because tables show them. It does not allow one that stands throughout.
 func (e *examination) mistakesEnd() error {
-	now, right := e.world.Elapsed(), map[pair]bool{}
-	e.find(func(p pair) bool {
-		right[p] = !e.world.Running(p.node) || !e.accuses(p)
-		return false
-	})
-	switch p, stands := e.outlasts(func(p pair) bool { return !right[p] && e.cleared[p] <= now }); {
+	now := e.world.Elapsed()
+	accused := e.pairs(func(p pair) bool { return e.world.Running(p.node) && e.accuses(p) })
+	switch p, stands := e.outlasts(func(p pair) bool { return slices.Contains(accused, p) && e.cleared[p] <= now }); {
 	case !stands:
 		return nil
 	case e.cleared[p] < e.changed[p.node]:

@@ -17,7 +17,6 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/sim"
-	"gossiprpc/internal/machine"
 )
 
 // Applies reports whether a protocol is a user's detector. Those of package textbook may be set up to fail.
@@ -58,13 +57,15 @@ const (
 // within the bound, keep that verdict, and clear each return. The error has a sentence with the likely cause. If
 // byNodes is false a monitor gives the verdicts, so the detector need only suspect.
 func Examine(ctx context.Context, p protocol.Parameters, byNodes bool) error {
-	run := func(seed uint64, size int, wrap func(sim.Life, machine.Machine) machine.Machine, play func(*examination)) error {
+	run := func(seed uint64, size int, taped *tapes, play func(*examination)) error {
 		e := &examination{
 			ctx: ctx, byNodes: byNodes, limit: p.DetectionBound(nodes, 1), random: rand.New(rand.NewPCG(seed, 0)),
 			changed: map[string]time.Duration{}, cleared: map[pair]time.Duration{},
 		}
 		e.cluster, e.err = sim.Backend{World: func(c sim.Config) (_ *sim.World, err error) {
-			c.Wrap = wrap
+			if taped != nil {
+				c.Wrap = taped.wrap
+			}
 			e.world, err = sim.New(c)
 			return e.world, err
 		}}.Start(ctx, harness.ClusterSpec{Parameters: p, Nodes: size, Seed: seed, Alone: true, Unrecorded: true})
@@ -77,11 +78,9 @@ func Examine(ctx context.Context, p protocol.Parameters, byNodes bool) error {
 		return errors.Join(e.err, e.cluster.Close())
 	}
 	var taped tapes
-	err := errors.Join(run(1, nodes, taped.wrap, (*examination).oneDeath), taped.check())
-	for i, play := range []func(*examination){(*examination).churn, (*examination).longCalm} {
-		if err == nil {
-			err = run(uint64(i+2), nodes-1-i, nil, play)
-		}
+	err := errors.Join(run(1, nodes, &taped, (*examination).oneDeath), taped.check())
+	if err == nil {
+		err = cmp.Or(run(2, 5, nil, (*examination).churn), run(3, 4, nil, (*examination).longCalm))
 	}
 	if err != nil {
 		return fmt.Errorf("%s fails the examination that comes before a table: %w", p.Protocol.Name, err)
@@ -97,13 +96,13 @@ type examination struct {
 	random  *rand.Rand
 	cluster harness.Cluster
 	world   *sim.World
-	acts    []string                 // so far, in the words of scripts
+	acts    []string                 // so far, for errors
 	changed map[string]time.Duration // when each node last died or started; 0 for the first start of the cluster
 	cleared map[pair]time.Duration
 	err     error
 }
 
-// oneDeath ends with a dead link. Two nodes then know less than the others, so that a shared table changes what they do.
+// oneDeath ends with a dead link. Two nodes then know less than the others, so a shared table changes what they do.
 func (e *examination) oneDeath() {
 	e.toggle("node6", "node6")
 	e.world.Cut("node1", "node2")

@@ -23,7 +23,7 @@ const (
 	PeersLossy scenario.Excuse = "messages between nodes were lost or late"
 	LinksLossy scenario.Excuse = "all heartbeats of the node were lost or late for T_fail"
 
-	reportsLost scenario.Excuse = "the node was cut off from the monitor, and reports of its observers were lost or late"
+	reportsLost scenario.Excuse = "the node was cut off from the monitor, and its observers' reports were lost or late"
 )
 
 // trouble is a way in which faults affect a node.

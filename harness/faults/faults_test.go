@@ -72,7 +72,7 @@ func TestWhoIsExcused(t *testing.T) {
 		"slow node1 100ms":                                WasSlow,
 		"slow node2 100ms":                                "",
 		"network servers delay 0.5 2s; sleep 3s":          "",
-		"network servers delay 1 15s; sleep 10s":          LinksLossy,
+		"network servers delay 1 3s; sleep 20s":           LinksLossy,
 		"network servers lose 0.3; sleep 30s":             "",
 		"network servers lose 1; sleep 6s":                "",
 		"network servers lose 1; sleep 10s":               LinksLossy,

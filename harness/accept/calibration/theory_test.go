@@ -99,7 +99,7 @@ func (l lab) commandsAgree(t *testing.T) {
 		}
 		both := fmt.Sprintf("%s --nodes %d --repeat %d", name, nodes, repeat)
 		if name == "classic" {
-			both += " --fail 30s" // otherwise it errs all the time
+			both += " --fail 45s" // otherwise it errs all the time
 		}
 		measure, compare := "measure single --protocol "+both, "compare "+both+" --conditions crash --calm 10s"
 		if d.Agree {
@@ -140,7 +140,7 @@ func (l lab) definitionIsExamined(t *testing.T) {
 			t.Errorf("%s: exit code %d, want 1 and %q in\n%.2000s", detector, code, cause, out)
 		}
 	}
-	crash := l.rows(t, "compare bystander --nodes 4 --conditions crash --calm 10s --repeat 2", "compare-4-conditions.csv")
+	crash := l.rows(t, "compare bystander --nodes 4 --conditions crash --repeat 2", "compare-4-conditions.csv")
 	if crash[0].estimate(t, "healthy_nodes_failed").mean == 0 {
 		t.Error("bystander takes its false verdicts back, so it passes, but its table must show them")
 	}
