@@ -45,6 +45,6 @@ func (w *World) transmitConnection(c *call) {
 
 // transmitAnswer counts an answer and its acknowledgement.
 func (w *World) transmitAnswer(c *call) {
-	w.transmit(c.to, packet+size.Answer)
+	w.transmit(c.to, packet+size.OfAnswer(c.request))
 	w.transmit(c.from, packet)
 }
