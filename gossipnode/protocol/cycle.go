@@ -1,6 +1,7 @@
 package protocol
 
 import (
+	"math/bits"
 	"time"
 
 	"gossiprpc/gossipnode/detector"
@@ -23,12 +24,12 @@ func (p Parameters) Cycle(nodes int) time.Duration {
 }
 
 // Memory returns for how long the messages of joining bear on suspicions, because estimates rest on them.
-func (p Parameters) Memory() (d time.Duration) {
+func (p Parameters) Memory(nodes int) (d time.Duration) {
 	if p.Freshness == Emission {
 		d = 2 * emissionWindow * p.Timing.Fail
 	}
-	if p.Detector.Rule == detector.Phi {
-		d += detector.WindowSize * p.Timing.Gossip
+	if p.Detector.Rule == detector.Phi { // news of a far peer comes about once in log2 n rounds
+		d += time.Duration(detector.WindowSize*bits.Len(uint(nodes-1))) * p.Timing.Gossip
 	}
 	return d
 }

@@ -58,7 +58,7 @@ func (t Trial) WarmUp() time.Duration {
 		return cmp.Or(t.Warm, 6*t.Timing.Fail)
 	}
 	rounds := t.Protocol.SpreadRounds(t.Nodes) + 2
-	return time.Duration(rounds)*t.Timing.Gossip + 3*t.Timing.Fail + t.Memory()
+	return time.Duration(rounds)*t.Timing.Gossip + 3*t.Timing.Fail + t.Memory(t.Nodes)
 }
 
 // phases returns the time from which the instant of a fault is drawn. The rounds of gossip follow the wall clock, so

@@ -10,6 +10,7 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/history"
 	"gossiprpc/internal/gossip"
 )
 
@@ -56,7 +57,7 @@ func (r *run) awaitSettled(limit time.Duration) error {
 	if err := r.until(atRest, limit-r.cluster.Now().Sub(began), s.look); err != nil {
 		return err
 	}
-	if err := r.restFor(r.spec.Memory(), "the nodes learn how news arrives at rest"); err != nil {
+	if err := r.learn(); err != nil {
 		return err
 	}
 	if err := r.restFor(r.phase(), "a random part of the protocol's cycle passes"); err != nil {
@@ -82,6 +83,17 @@ func (r *run) restPeriod() time.Duration {
 // would come at about the same point of the cycle in all runs.
 func (r *run) phase() time.Duration {
 	return time.Duration(rand.New(rand.NewPCG(r.spec.Seed, 0)).Int64N(int64(r.spec.Cycle(r.spec.Nodes))))
+}
+
+// learn waits until phi and emission have forgotten the joining. That takes minutes, so a real cluster only says so.
+func (r *run) learn() error {
+	d := r.spec.Memory(r.spec.Nodes)
+	if _, virtual := r.cluster.(history.Telling); virtual || d == 0 {
+		return r.restFor(d, "the nodes learn how news arrives at rest")
+	}
+	r.caveat = "await settled: the nodes' estimates need another " + seconds(d) + " to settle; only sim waits for that"
+	r.say("%s", r.caveat)
+	return nil
 }
 
 // restFor lets time pass that does not count towards a script's time limit.

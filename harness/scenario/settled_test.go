@@ -164,3 +164,10 @@ func TestFolderIsNamedByWhatTheScriptAsksFor(t *testing.T) {
 		}
 	}
 }
+
+func TestARealClusterDoesNotWaitForPhi(t *testing.T) {
+	out, said := runSettled(t, goodBackend(), "cluster 8 rr detector=phi\nawait settled\n", nil)
+	if !strings.Contains(out.Caveat, "another 576") || !strings.Contains(said, out.Caveat) || out.Took > time.Minute {
+		t.Errorf("took %v with the caveat %q, want a short run that names the time to learn", out.Took, out.Caveat)
+	}
+}

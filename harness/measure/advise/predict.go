@@ -32,6 +32,8 @@ func (q question) series(c Candidate, loss float64, runs int, calm time.Duration
 	t := measure.Trial{Loss: loss, ServersLoss: loss, Delay: q.Delay, Calm: calm, Deaths: q.deaths(), Power: q.power}
 	t.Parameters, t.Nodes, t.Seed, t.Alone = c.Parameters, q.Nodes, q.seed, c.Alone
 	t.Agree = c.Alone && !c.Protocol.Decides()
+	// Phi gets quicker as it learns, and the advice must also hold for a young cluster.
+	t.Warm = t.WarmUp() - t.Memory(q.Nodes) + t.Memory(2)
 	return &measure.Series{Trial: t, Runs: runs}
 }
 
