@@ -45,6 +45,7 @@ func TestDetectors(t *testing.T) {
 			for _, rule := range rules {
 				s := setting(t, name, n)
 				s.Freshness, s.Detector = protocol.Emission, rule
+				s.Warm = needs.BySize(min(s.WarmUp(), 4*time.Minute), s.WarmUp()) // a young phi must be right too
 				calm := time.Minute
 				if n > 32 { // a minute would be a small part of the cycle of rr
 					calm = time.Duration(n) * s.Timing.Gossip
