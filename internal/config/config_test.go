@@ -2,6 +2,7 @@ package config
 
 import (
 	"bytes"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
@@ -211,5 +212,21 @@ func TestFilesThatTheOriginalReads(t *testing.T) {
 		if done || got.SeedPort != 5001 || got.Port != 5000 || said != warning {
 			t.Errorf("%s: %+v and %q, want the seed's port 5001 and %q", fields, got, said, warning)
 		}
+	}
+}
+
+// A field is written as its flag is, whatever Go type has the value.
+func TestWordsAndOptionalNumbers(t *testing.T) {
+	var got struct {
+		Config    string
+		LogLevel  slog.Level
+		Seed      *uint64
+		Threshold *float64
+	}
+	var said strings.Builder
+	args := []string{"--config", writeFile(t, `{"log_level":"debug","seed":7,"threshold":2.5}`)}
+	_, done := Parse(&got, "x", "", args, &said, &said)
+	if done || got.LogLevel != slog.LevelDebug || *got.Seed != 7 || *got.Threshold != 2.5 {
+		t.Errorf("%+v: %s", got, &said)
 	}
 }

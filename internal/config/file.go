@@ -3,6 +3,7 @@ package config
 import (
 	"bytes"
 	"cmp"
+	"encoding"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -224,16 +225,16 @@ func describe(value any) string {
 }
 
 func kindOf(t reflect.Type) Kind {
-	if t == reflect.TypeFor[time.Duration]() {
+	switch v := reflect.Zero(t); {
+	case t == reflect.TypeFor[time.Duration]():
 		return Duration
-	}
-	switch t.Kind() {
-	case reflect.Bool:
+	case reflect.PointerTo(t).Implements(reflect.TypeFor[encoding.TextUnmarshaler]()):
+		return String // a word, such as a log level
+	case t.Kind() == reflect.Bool:
 		return Bool
-	case reflect.Int, reflect.Int8, reflect.Int16, reflect.Int32, reflect.Int64,
-		reflect.Uint, reflect.Uint8, reflect.Uint16, reflect.Uint32, reflect.Uint64:
+	case v.CanInt(), v.CanUint():
 		return Whole
-	case reflect.Float32, reflect.Float64:
+	case v.CanFloat(), t.Kind() == reflect.Pointer && slices.Contains([]Kind{Whole, Number}, kindOf(t.Elem())):
 		return Number
 	}
 	return String
