@@ -142,7 +142,7 @@ func TestRefusedWithTheRemedy(t *testing.T) {
 func TestNotedWithTheRemedy(t *testing.T) {
 	own := "scenario " + script(t, "4 random fail=5s") + " --backend=sim "
 	for line, want := range map[string]string{
-		"demo --protocol=redis --fail=5s":                       "own intervals; want its parameters [node-timeout]",
+		"demo --seed=1 --protocol=redis --fail=5s":              "own intervals; want its parameters [node-timeout]",
 		"measure single --repeat=1 --fail=5s --vary=fail=6s,7s": "--fail=5s: --vary fail replaces it",
 		own + "--freshness=emission":                            "random counts no relayed news",
 		own + "--nodes=5":                                       "--nodes=5: it has no effect, because the script's cluster line",

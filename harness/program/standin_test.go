@@ -70,9 +70,9 @@ func describe(b harness.Backend) string {
 	case docker.Contestant:
 		return b.Folder.String() + " " + describe(b.On)
 	case *local.Backend:
-		return fmt.Sprintf("local %+v %v", b, b.Own)
+		return fmt.Sprintf("local %+v %v %s", b, b.Own, b.Configs)
 	case *docker.Backend:
-		return fmt.Sprintf("docker %+v %v", b, b.Own)
+		return fmt.Sprintf("docker %+v %v %s", b, b.Own, b.Configs)
 	}
 	return fmt.Sprintf("%s %+v", b.Name(), b)
 }
@@ -86,9 +86,14 @@ type result struct {
 }
 
 // try runs a command line in an empty folder. Simulated clusters stand in for all real ones.
-func try(t *testing.T, args ...string) (r result) {
+func try(t *testing.T, args ...string) result {
 	t.Helper()
 	t.Chdir(t.TempDir())
+	return tryHere(t, args...)
+}
+
+func tryHere(t *testing.T, args ...string) (r result) {
+	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	engine, usual := tasks.Containers, tasks.StandIn

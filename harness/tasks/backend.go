@@ -12,6 +12,7 @@ import (
 	"gossiprpc/harness/backend/own"
 	"gossiprpc/harness/choice"
 	"gossiprpc/harness/sim"
+	"gossiprpc/harness/tasks/image"
 	"gossiprpc/harness/tasks/settings"
 )
 
@@ -36,6 +37,9 @@ func BackendOf(ctx context.Context, out io.Writer, v settings.Values) (harness.B
 	b, err := pickForNodes(ctx, v, out)
 	if err != nil {
 		return nil, err
+	}
+	if processes, ok := b.(*local.Backend); ok {
+		processes.Configs, _ = v.Configs()
 	}
 	return StandIn(b), nil
 }
@@ -85,10 +89,15 @@ func pick(ctx context.Context, v settings.Values, out io.Writer) (harness.Backen
 	}
 	b, err := pickElsewhere(ctx, v, out)
 	switch {
+	case errors.Is(err, image.ErrBuild) || ctx.Err() != nil:
+		return nil, cmp.Or(err, ctx.Err())
 	case v.Given("BACKEND") && err != nil:
 		return nil, v.Errorf("BACKEND", "%w", err)
 	case v.Backend != "" && err != nil:
 		return nil, settings.Wrongf(v.Spell("the other settings need BACKEND=%s: %w"), v.Backend, err)
+	case errors.Is(err, image.ErrForeign):
+		fmt.Fprintln(out, err)
+		fallthrough
 	case err != nil:
 		fmt.Fprintln(out, v.Spell("using processes on this machine; BACKEND=docker says why not containers"))
 		return &local.Backend{Relays: true}, nil //nolint:nilerr // processes take the place of containers

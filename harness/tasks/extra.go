@@ -38,6 +38,8 @@ func OtherScripts(out io.Writer, o scenario.Options) (names []string, err error)
 			fmt.Fprintf(out, "\n%s: skipped, as the script says for this cluster on %s\n", name, o.Backend.Name())
 		case o.CheckMonitor(name, []byte(texts[i])) != nil:
 			fmt.Fprintf(out, "\n%s: skipped, as it needs a monitor\n", name)
+		case o.CheckSignals(name, []byte(texts[i])) != nil:
+			fmt.Fprintf(out, "\n%s: skipped, as it needs signals\n", name)
 		default:
 			names = append(names, name)
 		}

@@ -16,6 +16,7 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/scenario"
+	"gossiprpc/harness/tasks/hint"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/tasks/start"
 	"gossiprpc/harness/tasks/terminal"
@@ -68,7 +69,8 @@ func Interruptible() (ctx context.Context, stop func()) {
 	context.AfterFunc(interrupted, release)
 	ctx, releaseTerm := signal.NotifyContext(interrupted, syscall.SIGTERM)
 	start.EndWithMage(releaseTerm)
-	return ctx, func() { releaseTerm(); release() }
+	ctx, flush := hint.KeepLast(ctx, os.Stderr)
+	return ctx, func() { flush(); releaseTerm(); release() }
 }
 
 // Failed returns an error with exit code 1.

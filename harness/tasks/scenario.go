@@ -162,9 +162,11 @@ func run(ctx context.Context, out io.Writer, v settings.Values, o scenario.Optio
 	if v.Page && follow(o) {
 		return besidePage(ctx, out, one)
 	}
-	unused := settings.Reasons{}
-	unused.Add(v.Page, "LIVE_PAGE", fmt.Sprintf("a page needs real time, a monitor and up to %d nodes", lab.MostNodes))
-	return errors.Join(v.Note(out, unused), one(nil))
+	if v.Page && v.Given("LIVE_PAGE") {
+		fmt.Fprintf(out, "note: %s: a page needs real time, a monitor and up to %d nodes\n", v.Typed("LIVE_PAGE"),
+			lab.MostNodes)
+	}
+	return one(nil)
 }
 
 // besidePage calls run, and meanwhile serves a live page and prints its address. On a terminal, the

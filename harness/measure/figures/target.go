@@ -1,6 +1,7 @@
 package figures
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -11,6 +12,7 @@ import (
 	"gossiprpc/harness/backend/docker"
 	"gossiprpc/harness/backend/local"
 	"gossiprpc/harness/scenario"
+	"gossiprpc/harness/tasks/image"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/tasks/terminal"
 )
@@ -29,6 +31,9 @@ func MakeReport(ctx context.Context, out io.Writer, v settings.Values) error {
 // them with simulated ones.
 func MakeReal(ctx context.Context, out io.Writer, v settings.Values) error {
 	o, err := readReal(v)
+	if b, ok := o.Backend.(*docker.Backend); ok {
+		err = cmp.Or(b.Available(ctx), image.Current(ctx, image.Recipe{Dir: ".", Tag: v.Image, Out: out}))
+	}
 	if err != nil {
 		return err
 	}

@@ -14,6 +14,7 @@ import (
 	"gossiprpc/harness/backend/kubernetes"
 	"gossiprpc/harness/backend/local"
 	"gossiprpc/harness/measure/usage"
+	"gossiprpc/harness/tasks/image"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/tasks/terminal"
 )
@@ -72,7 +73,9 @@ func Grow(ctx context.Context, out io.Writer, in settings.Input, name, nodes str
 		if err != nil {
 			return err
 		}
-		all = append(all, o)
+		if all = append(all, o); o.Kubernetes != nil {
+			image.WarnUnmatched(ctx, image.Recipe{Dir: ".", Tag: v.Image, Out: out})
+		}
 	}
 	grown, err := each(ctx, screen, all)
 	if len(grown) > 1 {

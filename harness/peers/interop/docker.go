@@ -15,6 +15,7 @@ type Docker struct {
 	Mix    Mix
 	Image  string
 	Prefix string // see docker.Backend
+	Ours   string // the image with this project's programs; "": the default
 }
 
 // Name returns "docker".
@@ -39,7 +40,7 @@ func (b Docker) Start(ctx context.Context, s harness.ClusterSpec) (harness.Clust
 	for i := 1; i < s.Nodes; i++ {
 		add("node"+strconv.Itoa(i+1), "", "gossip_server.py")
 	}
-	inner, err := (&docker.Backend{Prefix: b.Prefix, Instead: others}).Start(ctx, s)
+	inner, err := (&docker.Backend{Image: b.Ours, Prefix: b.Prefix, Instead: others}).Start(ctx, s)
 	if err != nil {
 		return nil, err
 	}

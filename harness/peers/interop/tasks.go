@@ -2,13 +2,17 @@ package interop
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/backend/docker"
 	"gossiprpc/harness/scenario"
+	"gossiprpc/harness/tasks/image"
 	"gossiprpc/harness/tasks/settings"
 )
 
@@ -30,7 +34,10 @@ func (peers Peers) Run(ctx context.Context, out io.Writer, v settings.Values) er
 		if v.Speed != 1 {
 			return settings.Wrongf("SPEED=%g: the original's intervals cannot be set, want 1", v.Speed)
 		}
-		o.Start = func(m Mix) harness.Backend { return Docker{Mix: m, Image: string(peers), Prefix: v.Prefix} }
+		if err := peers.check(ctx, out, v); err != nil {
+			return settings.Wrongf("interop:mixed %s: %w", peers, err)
+		}
+		o.Start = func(m Mix) harness.Backend { return Docker{m, string(peers), v.Prefix, v.Image} }
 	}
 	reports, err := runAll(ctx, out, o)
 	if len(reports) > 0 {
@@ -42,6 +49,27 @@ func (peers Peers) Run(ctx context.Context, out io.Writer, v settings.Values) er
 		return fmt.Errorf("%d required runs did not pass", len(bad))
 	}
 	return err
+}
+
+// imageName matches what may be the name of an image. The engine checks the rest.
+var imageName = regexp.MustCompile(`^[a-z0-9][\w./:@-]*$`)
+
+// check returns an error unless the original's image and ours can run.
+func (peers Peers) check(ctx context.Context, out io.Writer, v settings.Values) error {
+	const want = "want local, or the image that the original's README builds, with a tag such as gossip-original"
+	if !imageName.MatchString(string(peers)) {
+		return errors.New("this is not the name of an image, " + want)
+	}
+	if err := (&docker.Backend{Image: v.Image, Prefix: v.Prefix}).Available(ctx); err != nil {
+		return err
+	}
+	if (&docker.Backend{Image: string(peers)}).Available(ctx) != nil {
+		return errors.New("the engine has no such image, " + want)
+	}
+	if _, err := image.Ask(ctx, string(peers), "ls Monitoring_Node.py"); err != nil {
+		return fmt.Errorf("it lacks the original's programs, %s: %w", want, err)
+	}
+	return image.Current(ctx, image.Recipe{Dir: ".", Tag: v.Image, Out: out})
 }
 
 // runAll runs every mix with every protocol.

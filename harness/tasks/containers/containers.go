@@ -70,7 +70,7 @@ func Describe(v settings.Values) (_ Backend, err error) {
 		return &swarm.Backend{Image: v.Image}, nil
 	}
 	b := &docker.Backend{Image: v.Image, Prefix: v.Prefix, OwnImage: v.NodeImage}
-	if v.Node != "" && v.Choice.Folder == nil {
+	if b.Configs, _ = v.Configs(); v.Node != "" && v.Choice.Folder == nil {
 		b.Own, err = own.New(v.Node, v.Mix)
 	}
 	return b, err

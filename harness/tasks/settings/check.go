@@ -80,6 +80,9 @@ func (in *allFields) chooseIntervals() error {
 		return in.refuse("PROFILE", "")
 	}
 	in.Intervals = protocol.Timing{Heartbeat: in.Heartbeat, Gossip: in.Gossip, Fail: in.Fail}.Or(profile)
+	if in.target.hasFlag("BACKEND") {
+		return in.readConfigFiles()
+	}
 	return nil
 }
 

@@ -66,9 +66,9 @@ func (in *allFields) chooseDetector() error {
 		return in.Errorf("PROTOCOL", "%w"+in.rulesTyped(), err)
 	}
 	if d.Runs == choice.Folder { // see [Values.Unused]
-		in.Speed, in.Intervals = 1, protocol.Timing{}
-	} else if d.Runs == choice.Memberlist && in.Intervals.Heartbeat < d.Timing.Fail {
-		in.Intervals.Gossip, in.Intervals.Fail = 0, 0
+		in.Speed, in.Intervals, in.configured = 1, protocol.Timing{}, protocol.Timing{}
+	} else if d.Runs == choice.Memberlist && in.intervals().Heartbeat < d.Timing.Fail {
+		in.Intervals.Gossip, in.Intervals.Fail, in.configured.Gossip, in.configured.Fail = 0, 0, 0, 0
 	}
 	if in.Speed *= d.Speed; !within(reflect.ValueOf(in.Speed), settingNamed("SPEED").Tag.Get("range")) {
 		return in.refuse("SPEED", fmt.Sprintf("with the speed in the name it is %g,", in.Speed))
@@ -213,4 +213,4 @@ func (v Values) checkNodes() error {
 }
 
 // TimingOf returns the intervals that the user has set, and the protocol's own for the others.
-func (v Values) TimingOf(s protocol.Spec) protocol.Timing { return v.Intervals.Or(s.DefaultTiming()) }
+func (v Values) TimingOf(s protocol.Spec) protocol.Timing { return v.intervals().Or(s.DefaultTiming()) }

@@ -16,7 +16,7 @@ import (
 // Options returns the plan as the options of a scenario, without backend and progress.
 func (v Values) Options() scenario.Options {
 	o, d, named := scenario.DefaultOptions(), v.Choice, withoutRules(v.Choice)
-	o.Protocol, o.Chosen, o.Nodes, o.Speed, o.Timing = d.Base(), &named, v.Nodes, v.Speed, v.Intervals
+	o.Protocol, o.Chosen, o.Nodes, o.Speed, o.Timing = d.Base(), &named, v.Nodes, v.Speed, v.intervals()
 	o.Freshness, o.Detector, o.Agree, o.Alone = d.Freshness, d.Detector, d.Agree, d.Alone
 	o.Seed, o.Begin, o.Power, o.Key, o.Variables = v.Seed, scenario.Begin(v.Begin), v.Power(), v.Key, v.variables
 	if v.Given("LOSS") {
@@ -74,9 +74,8 @@ func (in *allFields) followScript() {
 	if !ok {
 		return
 	}
-	if in.cluster = &cluster; !in.target.replaces {
-		maps.Copy(in.overruled, in.Replaced(d, cluster))
-	}
+	in.cluster = &cluster
+	maps.Copy(in.overruled, in.Replaced(d, cluster))
 	if nodes, _, _ := in.scripted(); nodes > 0 {
 		in.Nodes = cluster.Nodes
 	}
@@ -116,14 +115,14 @@ func (v Values) impose(s *harness.ClusterSpec) {
 	if v.Given("PHI_THRESHOLD") && s.Detector.Rule == detector.Phi {
 		s.Detector.Threshold = v.Threshold
 	}
-	s.Timing = v.Intervals.Scaled(s.Speed).Or(s.Timing)
+	s.Timing, s.Seed = v.Intervals.Scaled(s.Speed).Or(s.Timing), v.Seed
 }
 
 // Replaced returns the settings that a script's cluster line replaces. It describes this detector and cluster.
 func (v Values) Replaced(d choice.Detector, s harness.ClusterSpec) Reasons {
-	r, t := Reasons{}, v.Intervals.Scaled(s.Speed).Or(s.Timing)
+	r, t := Reasons{}, v.intervals().Scaled(s.Speed).Or(s.Timing)
 	r.Add(s.Nodes != v.Nodes, "NODES", ownValue+"; want $NODES there")
-	r.Add(d.Base() != v.Choice.Base(), "PROTOCOL", ownValue+"; want $PROTOCOL there")
+	r.Add(d.Base() != v.Choice.Base() && !v.target.replaces, "PROTOCOL", ownValue+"; want $PROTOCOL there")
 	for name, differs := range map[string]bool{
 		"HEARTBEAT": s.Timing.Heartbeat != t.Heartbeat, "GOSSIP": s.Timing.Gossip != t.Gossip,
 		"FAIL": s.Timing.Fail != t.Fail, "FRESHNESS": s.Freshness != v.Freshness, "AGREE": s.Agree && !v.Agree,

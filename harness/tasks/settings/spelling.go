@@ -22,8 +22,8 @@ type entry struct {
 func (e entry) isFlag() bool { return strings.HasPrefix(e.as, "--") }
 
 func (e entry) String() string {
-	if e.as == "" {
-		return ""
+	if e.as == "" || e.text == "" && e.file != "" {
+		return strings.TrimSuffix(e.as+" in "+e.file, " in ")
 	}
 	return strings.TrimSuffix(e.as+"="+cmp.Or(e.text, `""`)+" in "+e.file, " in ")
 }

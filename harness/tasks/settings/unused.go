@@ -30,6 +30,14 @@ const misleading = "DELAY"
 
 // Note prints why settings that the user has set have no effect. It returns an error if the result would mislead.
 func (v Values) Note(out io.Writer, unused Reasons) error {
+	for _, warning := range v.warnings {
+		fmt.Fprintln(out, "note:", warning)
+	}
+	for name := range strings.FieldsSeq(timingFlags) {
+		if v.typed[name].file != "" && unused[name] == "" {
+			fmt.Fprintln(out, v.typed[name], "holds for the whole cluster")
+		}
+	}
 	for _, name := range slices.Sorted(maps.Keys(unused)) {
 		err := v.Errorf(name, "it has no effect, because %s", v.spell(name, unused[name]))
 		if name == misleading && v.Given(name) {
@@ -43,7 +51,8 @@ func (v Values) Note(out io.Writer, unused Reasons) error {
 
 // Unused returns the settings that have no effect with this backend, these nodes and this script.
 func (v Values) Unused() Reasons {
-	r, d := Reasons{}, v.Choice
+	_, r := v.Configs()
+	maps.Copy(r, v.overruled)
 	for _, only := range onlyOn {
 		on := strings.Fields(only.backends)
 		r.Add(!slices.Contains(on, v.Backend) && (v.Backend != "" || on[0] != "docker"), only.setting,
@@ -52,7 +61,8 @@ func (v Values) Unused() Reasons {
 	if v.target.detectors == byArguments {
 		return r
 	}
-	if maps.Copy(r, v.overruled); v.cluster != nil {
+	d := v.Choice
+	if v.cluster != nil {
 		d.Parameters = v.cluster.Parameters
 	}
 	r.Add(v.Page && v.target.script != nil, "LIVE_PAGE", "a page follows only one script")

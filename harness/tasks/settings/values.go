@@ -107,6 +107,10 @@ type Values struct {
 	variables map[string]string    // of the script
 	cluster   *harness.ClusterSpec // that the script starts; nil if only a run can tell
 	overruled Reasons              // the settings that the plan has left out
+
+	configured protocol.Timing // by config_files
+	edits      []edit
+	warnings   []string // about config_files
 }
 
 // allFields adds the settings from which [allFields.complete] derives the last fields of Values.

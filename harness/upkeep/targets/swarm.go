@@ -13,6 +13,7 @@ import (
 	"gossiprpc/harness/backend/swarm"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks"
+	"gossiprpc/harness/tasks/image"
 	"gossiprpc/harness/tasks/settings"
 )
 
@@ -21,6 +22,10 @@ const stack = "gossip"
 
 // swarmUp deploys a stack with the given number of nodes, and leaves it running.
 func swarmUp(ctx context.Context, out io.Writer, v settings.Values) (err error) {
+	b, recipe := &swarm.Backend{Image: v.Image, Stack: stack}, image.Recipe{Dir: ".", Tag: v.Image, Out: out}
+	if err := cmp.Or(b.Available(ctx), image.Current(ctx, recipe)); err != nil {
+		return err
+	}
 	dir, err := os.MkdirTemp("", "gossip-swarm-")
 	if err != nil {
 		return err
@@ -28,7 +33,6 @@ func swarmUp(ctx context.Context, out io.Writer, v settings.Values) (err error) 
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	p := v.Choice.Parameters
 	p.Timing = p.Timing.Scaled(v.Speed)
-	b := &swarm.Backend{Image: v.Image, Stack: stack}
 	fmt.Fprintf(out, "deploying stack %s: %d nodes, %s\n", stack, v.Nodes, v.Choice.Protocol.Title)
 	spec := harness.ClusterSpec{Parameters: p, Nodes: v.Nodes, Speed: v.Speed, Key: v.Key, Dir: dir}
 	spec.Agree, spec.Alone = v.Choice.Agree, v.Choice.Alone

@@ -1,0 +1,119 @@
+package settings
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/choice"
+	"gossiprpc/internal/config"
+)
+
+// shippedFiles has the fields of the files in config_files, as the project ships them.
+var shippedFiles = map[string]map[string]any{
+	"config1.json":  {"port": 5000, "seed_host": "node2", "seed_port": 5000},
+	"config2.json":  {"port": 5000, "seed_host": "node1", "seed_port": 5000},
+	"monitor.json":  {"host": "localhost", "port": 8000},
+	"provider.json": {"host": "localhost", "port": 9000},
+}
+
+// The fields that a run obeys. Any other would split the cluster, or make its heading untrue.
+var (
+	ofCluster = strings.Fields("heartbeat gossip fail profile")
+	ofProcess = strings.Fields("log_level quiet max_body memory connections record_limit")
+	ofLocal   = strings.Fields("web web_host metrics")
+)
+
+// edit is a field in config_files that differs from the shipped one.
+type edit struct {
+	file, field string
+	value       any
+}
+
+// readConfigFiles reads config_files in the working directory. The shipped files serve for those that are missing.
+func (in *allFields) readConfigFiles() error {
+	for _, file := range slices.Sorted(maps.Keys(shippedFiles)) {
+		path := "config_files/" + file
+		fields, warnings, err := config.Read(path)
+		if in.warnings = append(in.warnings, warnings...); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return WrongUse{err}
+		}
+		for _, field := range slices.Sorted(maps.Keys(fields)) {
+			if text := fmt.Sprint(fields[field]); slices.Contains(ofCluster, field) {
+				if err := in.configure(entry{field, text, path}); err != nil {
+					return err
+				}
+			} else if text != fmt.Sprint(shippedFiles[file][field]) {
+				in.edits = append(in.edits, edit{file, field, fields[field]})
+				in.typed[file+field] = entry{as: field, file: path} // the value may be a secret
+			}
+		}
+	}
+	return nil
+}
+
+// configure gives the whole cluster an interval from a file, unless the user or an earlier file has set it.
+func (in *allFields) configure(e entry) error {
+	if t, ok := protocol.ProfileTiming(e.text); ok && e.as == "profile" {
+		part := func(as string, d time.Duration) error {
+			return in.configure(entry{as, d.String(), "the profile of " + e.file})
+		}
+		return cmp.Or(part("heartbeat", t.Heartbeat), part("gossip", t.Gossip), part("fail", t.Fail))
+	}
+	name, read := strings.ToUpper(e.as), allFields{Values: Values{typed: map[string]entry{}}}
+	if read.typed[name] = e; name == "PROFILE" || !settingNamed(name).read(&read, e.text) {
+		return read.refuse(name, "")
+	}
+	t, set := protocol.Timing{Heartbeat: read.Heartbeat, Gossip: read.Gossip, Fail: read.Fail}, in.intervals()
+	if first := cmp.Or(in.Typed(name), in.Typed("PROFILE")); first == "" {
+		in.typed[name], in.configured = e, in.configured.Or(t)
+	} else if t.Or(set) != set {
+		in.typed[e.String()], in.overruled[e.String()] = e, first+" comes first"
+	}
+	return nil
+}
+
+// intervals returns those of flags, variables and config_files. The others are 0.
+func (v Values) intervals() protocol.Timing { return v.Intervals.Or(v.configured) }
+
+// Configs returns the texts of the files with which the processes start, and the edits that are left out.
+func (v Values) Configs() (texts map[string][]byte, leftOut Reasons) {
+	texts, leftOut = map[string][]byte{}, Reasons{}
+	for file, shipped := range shippedFiles {
+		fields := maps.Clone(shipped)
+		for _, e := range v.edits {
+			if why := v.disobeys(e); why != "" {
+				leftOut[e.file+e.field] = why
+			} else if e.file == file {
+				fields[e.field] = e.value
+			}
+		}
+		texts[file], _ = json.Marshal(fields) // the values come from JSON
+	}
+	return texts, leftOut
+}
+
+// disobeys returns why a run cannot obey an edit, or "".
+func (v Values) disobeys(e edit) string {
+	known, ofNode := slices.Concat(ofCluster, ofProcess, ofLocal), strings.HasPrefix(e.file, "config")
+	switch near := config.Nearest(e.field, known); {
+	case shippedFiles[e.file][e.field] != nil:
+		return "a run chooses its own addresses"
+	case near != e.field:
+		return strings.TrimSuffix("a run does not take it from a file; did you mean "+near+"?", "; did you mean ?")
+	case v.Backend != "local" && slices.Contains(ofLocal, e.field):
+		return "only BACKEND=local uses it"
+	case !slices.Contains([]string{"", "local", "docker"}, v.Backend):
+		return "only BACKEND=local or docker uses it"
+	case ofNode && v.Choice.Runs != choice.Ours, !ofNode && (v.Choice.Alone || v.cluster != nil && v.cluster.Alone):
+		return "this cluster lacks that process"
+	}
+	return ""
+}
