@@ -99,7 +99,7 @@ func TestHalfBroken(t *testing.T) {
 			t.Errorf("%s: %d false verdicts; want 2 if, and only if, the ends of a dead link give them", under, wrong)
 		}
 	}
-	if e := simulate(t, "swim+2002", "lossy,deaf", 3); e[0].Sum(history.Changes) == 0 ||
+	if e := simulate(t, "swim+2002", "lossy,deaf", 12); e[0].Sum(history.Changes) == 0 ||
 		e[0].Sum(history.HealthyFailed)+e[1].Sum(history.HealthyFailed) == 0 {
 		t.Error("SWIM without Lifeguard neither changes its verdicts about a lossy node, nor fails a healthy one")
 	}

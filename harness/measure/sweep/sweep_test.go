@@ -158,3 +158,12 @@ func TestWrongUse(t *testing.T) {
 		t.Errorf("a wrong script: %v, want exit code 2", err)
 	}
 }
+
+func TestAFixedPhaseIsNamed(t *testing.T) {
+	for begin, want := range map[string]bool{"joined": true, "settled": false} {
+		out, err := run(t, strings.Replace(oneDeath, "settled", begin, 1), "--repeat=1")
+		if err != nil || strings.Contains(out, "The script fixes the instant") != want {
+			t.Errorf("await %s: %v, want a remark: %v\n%s", begin, err, want, out)
+		}
+	}
+}

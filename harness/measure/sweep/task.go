@@ -78,7 +78,7 @@ func (s *Sweep) remarks(all measure.Histories, shown []history.Measure) string {
 	if slices.ContainsFunc(shown, func(m history.Measure) bool { return all.Mean(m.Of).Late > 0 }) {
 		text += "more than: runs ended, or nodes came back, before the event. A script that waits longer gives a mean.\n"
 	}
-	return text
+	return text + s.phaseRemark()
 }
 
 // judge returns who gives the verdicts of a point.
