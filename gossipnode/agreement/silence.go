@@ -152,8 +152,8 @@ func (s *State) wait(m *member) time.Duration {
 }
 
 // waitEnds returns when the wait for a silent member ends. It counts from the first call in vain, or from the first
-// accusation if the cause is known. The accuser may be wrong, so it shortens the wait only a little. The wait counts from
-// T_fail before the agreement at the earliest, because the node's earlier calls may have failed by its own fault.
+// accusation if the cause is known. The accuser may be wrong, so it shortens the wait only a little. The wait counts
+// from T_fail before the agreement at the earliest, because the node's earlier calls may have failed by its own fault.
 func (s *State) waitEnds(m *member) time.Time {
 	since, wait := m.silence.since, s.wait(m)
 	if first := m.firstAccusedAt; first.After(m.aliveAt) && first.Before(since) {

@@ -56,7 +56,8 @@ func (n *quiet) calm() bool {
 	cycle := time.Duration(n.spec.SpreadRounds(len(n.addresses))) * n.timing.Gossip
 	brief, long := cycle+n.timing.Gossip, n.timing.Fail+2*cycle
 	changed, differed := n.now.Sub(n.state.CalmSince()), n.clock-n.differedAt
-	explained := changed-differed < long                                       // the summary differed because of that change
+	// A summary that differs without a recent change may come from a member that waits for votes.
+	explained := changed-differed < long
 	joined := n.Known() > 0 || len(n.search.aliases) > 0 && n.clock >= n.stall // its seed may lead to itself
 	return joined && !n.runs(n.listener) && n.now.Sub(n.state.SoundSince()) >= long &&
 		min(changed, differed) >= brief && (explained || differed >= long)

@@ -1,0 +1,72 @@
+package protocol
+
+import (
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+
+	"gossiprpc/gossipnode/agreement"
+	"gossiprpc/internal/gossip"
+)
+
+// deciding returns a node that decides by itself, and has heard from the peers.
+func deciding(t *testing.T, p Parameters, peers ...gossip.Address) *Node {
+	t.Helper()
+	n, err := New(Config{Parameters: p, Self: "a:1", Agree: true, Random: rand.New(rand.NewPCG(1, 2))}.Resolved(), began)
+	if err != nil {
+		t.Fatal(err)
+	}
+	n.Step(began, Connect{})
+	for _, a := range peers {
+		own := gossip.DigestEntry{Address: a, AppVersion: gossip.AppVersionDeciding, Generation: 1_000_000}
+		n.Step(began, Receive{From: a, Message: gossip.Gossip{Digest: gossip.Digest{own}}})
+	}
+	return n
+}
+
+// A summary tells no generation. The sender's first one would then look like a restart.
+func TestNameWithoutAGenerationIsNoMember(t *testing.T) {
+	n := deciding(t, DefaultParameters(library), "b:1")
+	n.Step(began, Receive{From: "c:1", Message: gossip.Summary{}})
+	n.Step(began, Receive{From: "b:1", Message: gossip.Gossip{Digest: n.Digest()}})
+	for id := range n.calls {
+		n.Step(began, Delivered{ID: id})
+	}
+	if status, _ := n.way.(*quiet).state.Status("c:1"); status != agreement.Unknown {
+		t.Errorf("the sender is %v, want unknown", status)
+	}
+}
+
+func TestSummaryOfAForgottenMemberGetsAHandshake(t *testing.T) {
+	n := deciding(t, DefaultParameters(library), "b:1")
+	n.Step(began, Forget{Node: "b:1"})
+	effects := n.Step(began, Receive{From: "b:1", Message: gossip.Summary{}})
+	if !slices.ContainsFunc(effects, func(e Effect) bool {
+		send, _ := e.(Send)
+		_, syn := send.Message.(gossip.Syn)
+		return syn && send.To == "b:1"
+	}) {
+		t.Errorf("got %+v, want a SYN", effects)
+	}
+}
+
+// A voter forgets a failed member after a day, and nobody while it is cut off. It calls them in both cases.
+func TestVoterAfterDaysOfSilence(t *testing.T) {
+	p := DefaultParameters(binaryRoundRobin)
+	p.Timing = Timing{Heartbeat: 2 * time.Minute, Gossip: 2 * time.Minute, Fail: 20 * time.Minute}
+	for known, peers := range map[int][]gossip.Address{0: {"b:1"}, 2: {"b:1", "c:1"}} {
+		n := deciding(t, p, peers...)
+		var lastCall time.Duration
+		for now := began; now.Sub(began) < 50*time.Hour; now = n.Deadline() {
+			n.Step(now, Tick{})
+			for id := range n.calls {
+				lastCall = n.clock
+				n.Step(now, Failed{ID: id, Refused: true})
+			}
+		}
+		if n.Known() != known || lastCall < 49*time.Hour {
+			t.Errorf("of %v the node knows %d, want %d; its last call was at %v", peers, n.Known(), known, lastCall)
+		}
+	}
+}
