@@ -41,7 +41,7 @@ func TestStateMapsKeepTheirRate(t *testing.T) {
 		1: 3 * time.Second, 239: 3 * time.Second, 480: 6005859375, 4096: 51250 * time.Millisecond,
 	} {
 		n := ours(t, endpoints-1)
-		if got := n.stateInterval(); got != want {
+		if got := n.timing.stateInterval(len(n.endpoints)); got != want {
 			t.Errorf("%d endpoints: %v, want %v", endpoints, got, want)
 		}
 	}
