@@ -1,13 +1,17 @@
 // Package program has the commands of gossiprpc. Other modules call [Main] to get the whole lab with their own
 // failure detectors.
 //
-// Each command has a file of its own. commands.go lists them.
+// commands.go lists them, and related commands share a file.
 package program
 
 import (
+	"context"
+	"io"
+
 	"github.com/alecthomas/kong"
 
 	"gossiprpc/harness/measure/advise"
+	"gossiprpc/harness/tasks"
 	"gossiprpc/harness/tasks/settings"
 )
 
@@ -46,18 +50,31 @@ type commands struct {
 	AsFlag     kong.VersionFlag `name:"version" help:"Print the version."`
 }
 
+// planned is a command that has only settings.
+type planned struct {
+	Settings any `embed:""`
+	target   string
+	do       settings.Command
+}
+
+// Run runs the command with its plan.
+func (p planned) Run(ctx context.Context, out io.Writer) error {
+	return given(p.Settings).Run(ctx, out, p.target, p.do)
+}
+
 // newCommands returns the commands. Each has the settings of a mage target as flags.
 func newCommands() *commands {
 	of := settings.Flags
+	plan := func(target string, do settings.Command) planned { return planned{of(target), target, do} }
 	return &commands{
 		Demo:     demo{Settings: of("demo")},
-		Lab:      labPage{of("lab")},
+		Lab:      labPage{plan("lab", tasks.ServeLab)},
 		Scenario: play{Settings: of("scenario:run")},
 		Check:    checkNode{Settings: of("check")},
 		Compare:  compare{Settings: of("compare")},
 		Measure:  measureScript{Settings: of("measure")},
 		Advise:   giveAdvice{Settings: of(advise.Target)},
 		Grade:    gradeAll{Settings: of("check")},
-		Chaos:    chaos{Hunt: hunt{of("chaos")}, Small: smallPlans{of("chaos:small")}},
+		Chaos:    chaos{Hunt: plan("chaos", tasks.PlaySeeds), Small: plan("chaos:small", tasks.PlaySmall)},
 	}
 }

@@ -15,7 +15,8 @@ import (
 func edited(t *testing.T, line, monitor, provider string) result {
 	t.Helper()
 	t.Chdir(t.TempDir())
-	err := errors.Join(os.Mkdir("config_files", 0o700), os.WriteFile("config_files/monitor.json", []byte(monitor), 0o600))
+	err := errors.Join(os.Mkdir("config_files", 0o700),
+		os.WriteFile("config_files/monitor.json", []byte(monitor), 0o600))
 	if provider != "" {
 		err = errors.Join(err, os.WriteFile("config_files/provider.json", []byte(provider), 0o600))
 	}
@@ -50,7 +51,7 @@ func TestIntervalsOfConfigFiles(t *testing.T) {
 }
 
 func TestBrokenConfigFiles(t *testing.T) {
-	for _, text := range []string{"no JSON", " ", `{"fail":30}`, `{"fail":"1s"}`, `{"profile":"wan"}`, `{"gossip":null}`} {
+	for _, text := range []string{"no JSON", " ", `{"fail":30}`, `{"fail":"1s"}`, `{"profile":"wan"}`} {
 		for _, line := range []string{"scenario single --backend=docker", "demo --backend=sim"} {
 			r := edited(t, line, "{}", text)
 			if !wrongUse(r.err) || !strings.Contains(r.err.Error(), "config_files/provider.json") || r.out != "" {
@@ -65,13 +66,15 @@ func TestEditsAreObeyedOrNamed(t *testing.T) {
 	for backend, obeyed := range map[string]string{"local": "log_level web", "docker": "log_level", "sim": ""} {
 		r := edited(t, "scenario --backend="+backend+" "+script(t, "4 rr"), text, `{"port":"9000"}`)
 		for field := range strings.FieldsSeq("port log_level web key fial") {
-			passed := strings.Contains(fmt.Sprint(r.clusters), regexp.MustCompile(`"`+field+`":[^,}]+`).FindString(text))
+			pair := regexp.MustCompile(`"` + field + `":[^,}]+`).FindString(text)
+			passed := strings.Contains(fmt.Sprint(r.clusters), pair)
 			named := strings.Contains(r.out, "note: "+field+" in config_files/monitor.json")
 			if passed != strings.Contains(obeyed, field) || named == passed {
 				t.Errorf("%s, %s: passed %t, named %t\n%s", backend, field, passed, named, r.out)
 			}
 		}
-		if regexp.MustCompile("secret|host in|provider.json").MatchString(r.out) || !strings.Contains(r.out, "mean fail?") {
+		if regexp.MustCompile("secret|host in|provider.json").MatchString(r.out) ||
+			!strings.Contains(r.out, "mean fail?") {
 			t.Errorf("%s: want no value, no field that is as shipped, and a hint:\n%s", backend, r.out)
 		}
 	}

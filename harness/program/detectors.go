@@ -9,6 +9,7 @@ import (
 	"gossiprpc/gossipnode/door"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/choice"
+	"gossiprpc/harness/tasks/settings"
 )
 
 // extended is true if the program has detectors that the usual image lacks.
@@ -20,8 +21,7 @@ func Main(detectors ...door.Kind) int {
 	stuck := func(err error) { os.Exit(exitCode(err, "gossiprpc", os.Stderr)) } // nothing else stops a goroutine
 	for _, k := range detectors {
 		if err := add(watched(k, stuck)); err != nil {
-			fmt.Fprintf(os.Stderr, "gossiprpc: %v\n", err)
-			return exitWrongUse
+			return exitCode(settings.WrongUse{Err: err}, "gossiprpc", os.Stderr)
 		}
 		extended = true
 	}

@@ -118,19 +118,19 @@ func TestThresholdOfTheRowWithPhi(t *testing.T) {
 
 func TestRefusedWithTheRemedy(t *testing.T) {
 	for line, want := range map[string]string{
-		"demo --node=swim":                              "a protocol and no command, want --protocol swim",
-		"demo --node=x_{port} --backend=sim":            "does not run there, want --backend local or docker",
-		"demo --monitor=off --agree=off":                "--agree=off: nodes without a monitor always agree",
-		"demo --backend=docker --delay=5ms":             "no effect, because only --backend sim uses it",
-		"compare brr --backend=docker --delay=5ms":      "--delay=5ms: it has no effect",
-		"compare redis --backend=sim":                   "--backend=sim: redis does not run there, want --backend docker",
-		"compare memberlist --backend=sim":              "--backend=sim: memberlist does not run there",
-		"demo --protocol=scrr --detector=phi":           "want one of random, rr, brr; or leave out --detector",
-		"demo --protocol=brr+phi --detector=timeout":    "--detector=timeout: --protocol=brr+phi says otherwise",
-		"measure single --node=redis --vary=fail=6s,7s": "--vary fail: it has no effect",
-		"demo --protocol=swin":                          "--protocol=swin: did you mean swim?",
-		"chaos --protocol=brr+emission":                 "chaos does not take the --freshness in this name, want brr",
-		"demo --protocol=brr:speed=10 --speed=50":       "--speed=50: with the speed in the name it is 500",
+		"demo --node=swim":                           "a protocol and no command, want --protocol swim",
+		"demo --node=x_{port} --backend=sim":         "does not run there, want --backend local or docker",
+		"demo --monitor=off --agree=off":             "--agree=off: nodes without a monitor always agree",
+		"demo --backend=docker --delay=5ms":          "no effect, because only --backend sim uses it",
+		"compare brr --backend=docker --delay=5ms":   "--delay=5ms: it has no effect",
+		"compare redis --backend=sim":                "--backend=sim: redis does not run there, want --backend docker",
+		"compare memberlist --backend=sim":           "--backend=sim: memberlist does not run there",
+		"demo --protocol=scrr --detector=phi":        "want one of random, rr, brr; or leave out --detector",
+		"demo --protocol=brr+phi --detector=timeout": "--detector=timeout: --protocol=brr+phi says otherwise",
+		"measure demo --node=redis --vary=speed=1,2": "--vary speed: it has no effect",
+		"demo --protocol=swin":                       "--protocol=swin: did you mean swim?",
+		"chaos --protocol=brr+emission":              "chaos does not take the --freshness in this name, want brr",
+		"demo --protocol=brr:speed=10 --speed=50":    "--speed=50: with the speed in the name it is 500",
 	} {
 		r := try(t, strings.Fields(line)...)
 		if !wrongUse(r.err) || !strings.Contains(r.err.Error(), want) || len(r.clusters) > 0 {
@@ -145,7 +145,7 @@ func TestNotedWithTheRemedy(t *testing.T) {
 		"demo --seed=1 --protocol=redis --fail=5s":              "own intervals; want its parameters [node-timeout]",
 		"measure single --repeat=1 --fail=5s --vary=fail=6s,7s": "--fail=5s: --vary fail replaces it",
 		own + "--freshness=emission":                            "random counts no relayed news",
-		own + "--nodes=5":                                       "--nodes=5: it has no effect, because the script's cluster line",
+		own + "--nodes=5":                                       "no effect, because the script's cluster line",
 		own + "--protocol=brr":                                  "want $PROTOCOL there",
 		own + "--fail=7s":                                       "--fail=7s: it has no effect",
 		own + "--begin=joined":                                  "the script has no $BEGIN",

@@ -1,6 +1,7 @@
 package program
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"os"
@@ -47,10 +48,7 @@ func (b begin) detector(out io.Writer) error {
 		return err
 	}
 	name := strings.ToLower(filepath.Base(folder))
-	if err := door.CheckName(name); err != nil {
-		return settings.Wrongf("a detector has the name of its folder: %w", err)
-	}
-	if err := choice.CheckFree(name); err != nil {
+	if err := cmp.Or(door.CheckName(name), choice.CheckFree(name)); err != nil {
 		return settings.Wrongf("a detector has the name of its folder: %w", err)
 	}
 	paths, err := nodes.BeginDetector(name, b.Folder, b.Source)

@@ -42,14 +42,14 @@ func same(t *testing.T, line string, want result) {
 func TestRepeatingTheScriptChangesNothing(t *testing.T) {
 	needs.Seconds(t)
 	for cluster, flags := range map[string]string{
-		"4 swim":                                   "--nodes=4 --protocol=swim",
-		"4 classic:cleanup=3":                      "--protocol=classic:cleanup=3",
-		"4 library:speed=2":                        "--protocol=library:speed=2 --node=library --monitor=off",
-		"4 redis":                                  "--protocol=redis --node=redis",
-		"4 rr+agree+phi:8":                         "--protocol=rr+agree+phi:8 --agree=on --detector=phi --phi-threshold=8",
-		"4 brr:speed=2 gossip=500ms fail=2s":       "--gossip=500ms --fail=2s",
-		"5 brr monitor=off key=new":                "--monitor=off --key=new",
-		"4 random freshness=emission detector=phi": "--protocol=random --freshness=emission --detector=phi",
+		"4 swim":                             "--nodes=4 --protocol=swim",
+		"4 classic:cleanup=3":                "--protocol=classic:cleanup=3",
+		"4 library:speed=2":                  "--protocol=library:speed=2 --node=library --monitor=off",
+		"4 redis":                            "--protocol=redis --node=redis",
+		"4 rr+agree+phi:8":                   "--protocol=rr+agree+phi:8 --agree=on --detector=phi --phi-threshold=8",
+		"4 brr:speed=2 gossip=500ms fail=2s": "--gossip=500ms --fail=2s",
+		"5 brr monitor=off key=new":          "--monitor=off --key=new",
+		"4 random+phi freshness=emission":    "--protocol=random --freshness=emission --detector=phi",
 	} {
 		for _, command := range []string{"scenario --live-page=off", "measure --repeat=1"} {
 			line := command + " --backend=docker --seed=1 " + deathIn(t, cluster)
@@ -144,7 +144,8 @@ func TestTheScriptChoosesItsJudge(t *testing.T) {
 	for cluster, want := range map[string]string{
 		"4 swim": "nodes", "4 rr": "monitor", "4 swim\nmenu 1": "monitor", "4 swim\n[monitor] menu 1": "monitor",
 	} {
-		if r := ran(t, "scenario --backend=sim --seed=1 "+script(t, cluster)); !strings.Contains(r.out, "judged by the "+want) {
+		r := ran(t, "scenario --backend=sim --seed=1 "+script(t, cluster))
+		if !strings.Contains(r.out, "judged by the "+want) {
 			t.Errorf("%q: want the %s:\n%s", cluster, want, r.out)
 		}
 	}

@@ -16,12 +16,8 @@ type (
 	runNode struct {
 		Args []string `arg:"" optional:""`
 	}
-	runMonitor struct {
-		Args []string `arg:"" optional:""`
-	}
-	runProvider struct {
-		Args []string `arg:"" optional:""`
-	}
+	runMonitor  runNode
+	runProvider runNode
 )
 
 // commandLine returns the arguments of the program. A copy of it, or a link to it, with the name of a

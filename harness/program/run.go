@@ -17,22 +17,15 @@ import (
 
 const description = "A lab for failure detection by gossip. Begin with: gossiprpc demo"
 
-// Exit codes, besides 0.
-const (
-	exitFailed   = 1
-	exitWrongUse = 2 // also for unknown results
-)
+const exitWrongUse = 2 // also for unknown results
 
 // run runs a command line and returns the exit code.
 func run(args []string, stdout, stderr io.Writer) int {
 	const name = "gossiprpc"
 	helped := false
-	parser, err := kong.New(newCommands(), append(config.Help(flagGroups), kong.Name(name), kong.Description(description),
+	parser := kong.Must(newCommands(), append(config.Help(flagGroups), kong.Name(name), kong.Description(description),
 		kong.Writers(stdout, stderr), kong.Exit(func(int) { helped = true }), kong.ExplicitGroups(commandGroups),
 		kong.Vars{"version": versionLine()}, kong.WithHyphenPrefixedParameters(true))...)
-	if err != nil {
-		panic(err) // the commands are wrong, whatever the arguments
-	}
 	if len(args) == 0 {
 		args = []string{"--help"}
 	}
@@ -49,15 +42,13 @@ func run(args []string, stdout, stderr io.Writer) int {
 	}
 	config.WarnRepeated(parsed, stderr)
 	if local.Self, err = os.Executable(); err != nil {
-		fmt.Fprintf(stderr, "%s: find this program: %v\n", name, err)
-		return exitFailed
+		return exitCode(fmt.Errorf("find this program: %w", err), name, stderr)
 	}
 	ctx, stop := tasks.Interruptible()
 	defer stop()
 	parsed.BindTo(ctx, (*context.Context)(nil))
 	parsed.BindTo(stdout, (*io.Writer)(nil))
-	err = tasks.Ended(ctx, parsed.Run())
-	return exitCode(err, name, stderr)
+	return exitCode(tasks.Ended(ctx, parsed.Run()), name, stderr)
 }
 
 // exitCode prints an error and returns the exit code for it.

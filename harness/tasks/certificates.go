@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"strings"
 
 	"gossiprpc/harness/backend/authority"
 	"gossiprpc/harness/tasks/settings"
@@ -28,9 +29,6 @@ func LabCA(out io.Writer, dir, names string) error {
 	}
 	fmt.Fprintf(out, "%s is the CA certificate, valid for %d days. Flags for %s:\n", filepath.Join(dir, authority.CAFile),
 		int(authority.Life.Hours()/24), hosts[0])
-	for i, word := range authority.Flags(dir, hosts[0]) {
-		fmt.Fprint(out, map[bool]string{true: "  ", false: " "}[i == 0], word)
-	}
-	fmt.Fprintln(out)
-	return nil
+	_, err = fmt.Fprintln(out, " ", strings.Join(authority.Flags(dir, hosts[0]), " "))
+	return err
 }

@@ -18,20 +18,20 @@ import (
 // cluster breaks an invariant. A failing plan is shrunk and stored in the folder chaos of
 // RUNS.
 func PlaySeeds(ctx context.Context, out io.Writer, v settings.Values) error {
-	if err := exam.Admit(ctx, protocol.DefaultParameters(v.Choice.Protocol), true); err != nil {
+	d, err := searchedDetector(ctx, v)
+	if err != nil {
 		return err
 	}
-	d := searchedDetector(v)
 	return searched(chaos.Run(ctx, out, v.FirstSeed, v.LastSeed, d, filepath.Join(v.Runs, "chaos")))
 }
 
-// searchedDetector returns the detector that the settings choose for a search.
-func searchedDetector(v settings.Values) faults.Detector {
+// searchedDetector returns the detector that the settings choose for a search, if it passes its exam.
+func searchedDetector(ctx context.Context, v settings.Values) (faults.Detector, error) {
 	d := faults.Detector{Agree: v.Choice.Agree, Suspicion: v.Choice.Detector}
 	if v.Given("PROTOCOL") {
 		d.Protocol = v.Choice.Base()
 	}
-	return d
+	return d, exam.Admit(ctx, protocol.DefaultParameters(v.Choice.Protocol), true)
 }
 
 // ChaosReplay plays a plan that chaos has stored.
@@ -62,13 +62,13 @@ func searched(err error) error {
 // PlaySmall plays every short plan on every small cluster (PROTOCOL, SMALL_SIZES, STEPS,
 // SEED).
 func PlaySmall(ctx context.Context, out io.Writer, v settings.Values) error {
-	if err := exam.Admit(ctx, protocol.DefaultParameters(v.Choice.Protocol), true); err != nil {
+	d, err := searchedDetector(ctx, v)
+	if err != nil {
 		return err
 	}
 	if v.Given("NODES") {
 		return settings.Wrongf("NODES=%d: chaos:small takes SMALL_SIZES instead, such as SMALL_SIZES=1,2,3,4", v.Nodes)
 	}
-	d := searchedDetector(v)
 	o := small.Scope{Nodes: v.SmallSizes, Steps: v.Steps, Seed: v.Seed, Detector: d, Folder: filepath.Join(v.Runs, "chaos")}
 	return searched(small.Run(ctx, out, o))
 }

@@ -106,16 +106,10 @@ func printExplanation(screen *terminal.Screen, e check.Explanation) {
 		}
 	}
 	if len(e.Messages) > 0 {
-		fmt.Fprint(screen, "\nThe last messages about it:\n")
-		for _, m := range e.Messages {
-			fmt.Fprintln(screen, screen.Fill(m, indent))
-		}
+		fmt.Fprintf(screen, "\nThe last messages about it:\n%s\n", screen.Fill(strings.Join(e.Messages, "\n"), indent))
 	}
 	if e.Output != "" {
-		fmt.Fprint(screen, "\nThe program's last output:\n")
-		for l := range strings.SplitSeq(e.Output, "\n") {
-			fmt.Fprintln(screen, "  "+l)
-		}
+		fmt.Fprintf(screen, "\nThe program's last output:\n  %s\n", strings.ReplaceAll(e.Output, "\n", "\n  "))
 	}
 	if e.Run != "" {
 		folder := hint.Path(e.Run)

@@ -12,39 +12,25 @@ import (
 	"gossiprpc/harness/tasks/settings"
 )
 
-// Deprecated: Use [PlayDemo].
-func Demo(ctx context.Context, out io.Writer, environ []string) error {
-	return settings.From(environ).Run(ctx, out, "demo", PlayDemo)
+// Deprecated: Use [settings.Input.Run] with the same target and command.
+var (
+	Demo       = forward("demo", PlayDemo)
+	All        = forward("scenario:all", PlayAll)
+	Extra      = forward("scenario:extra", PlayExtra)
+	Chaos      = forward("chaos", PlaySeeds)
+	ChaosSmall = forward("chaos:small", PlaySmall)
+	Lab        = forward("lab", ServeLab)
+)
+
+func forward(target string, do settings.Command) func(context.Context, io.Writer, []string) error {
+	return func(ctx context.Context, out io.Writer, environ []string) error {
+		return settings.From(environ).Run(ctx, out, target, do)
+	}
 }
 
 // Deprecated: Use [PlayScript].
 func Script(ctx context.Context, out io.Writer, environ []string, name string) error {
 	return PlayScript(ctx, out, settings.From(environ), name)
-}
-
-// Deprecated: Use [PlayAll].
-func All(ctx context.Context, out io.Writer, environ []string) error {
-	return settings.From(environ).Run(ctx, out, "scenario:all", PlayAll)
-}
-
-// Deprecated: Use [PlayExtra].
-func Extra(ctx context.Context, out io.Writer, environ []string) error {
-	return settings.From(environ).Run(ctx, out, "scenario:extra", PlayExtra)
-}
-
-// Deprecated: Use [PlaySeeds].
-func Chaos(ctx context.Context, out io.Writer, environ []string) error {
-	return settings.From(environ).Run(ctx, out, "chaos", PlaySeeds)
-}
-
-// Deprecated: Use [PlaySmall].
-func ChaosSmall(ctx context.Context, out io.Writer, environ []string) error {
-	return settings.From(environ).Run(ctx, out, "chaos:small", PlaySmall)
-}
-
-// Deprecated: Use [ServeLab].
-func Lab(ctx context.Context, out io.Writer, environ []string) error {
-	return settings.From(environ).Run(ctx, out, "lab", ServeLab)
 }
 
 // Deprecated: Use [CheckOptions.Run].

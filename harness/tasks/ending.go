@@ -18,19 +18,15 @@ import (
 // Conclude prints the results of runs that the error err may have cut short. It returns an error unless all runs
 // have passed.
 func Conclude(out io.Writer, outcomes []scenario.Outcome, err error) error {
-	return concludeAfter(out, outcomes, false, err)
-}
-
-func concludeAfter(out io.Writer, outcomes []scenario.Outcome, details bool, err error) error {
-	if len(outcomes) == 0 {
-		return err
-	}
-	return errors.Join(conclude(out, outcomes, details), err)
+	return errors.Join(conclude(out, outcomes, false), err)
 }
 
 // conclude prints the results, and returns an error unless all runs have passed. A single
 // script that expects nothing is not an error.
 func conclude(out io.Writer, outcomes []scenario.Outcome, details bool) error {
+	if len(outcomes) == 0 {
+		return nil
+	}
 	screen := terminal.On(out)
 	if details {
 		printCases(screen, outcomes)

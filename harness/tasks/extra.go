@@ -3,12 +3,12 @@ package tasks
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
 	"strings"
 
-	"gossiprpc/harness"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/tasks/terminal"
@@ -25,7 +25,7 @@ func PlayExtra(ctx context.Context, out io.Writer, v settings.Values) error {
 		return err
 	}
 	outcomes, err := playEach(ctx, out, o, []string{o.Protocol}, names)
-	return concludeAfter(out, outcomes, v.Details, err)
+	return errors.Join(conclude(out, outcomes, v.Details), err)
 }
 
 // OtherScripts returns the names of the scripts that [PlayExtra] runs. It prints those that the backend cannot run.
@@ -49,20 +49,16 @@ func OtherScripts(out io.Writer, o scenario.Options) (names []string, err error)
 
 // skips reports whether a script skips a backend, by its name or for what it cannot do.
 func skips(script string, o scenario.Options) bool {
-	conditions := []string{o.Backend.Name()}
-	for _, word := range []string{"partition", "cut", "loss", "unplug", harness.Monitor} {
-		if !o.Holds(word) {
-			conditions = append(conditions, "!"+word)
-		}
-	}
-	return slices.ContainsFunc(conditions, func(c string) bool { return strings.Contains(script, "\n["+c+"] skip ") })
+	has := func(condition string) bool { return strings.Contains(script, "\n["+condition+"] skip ") }
+	lacks := func(word string) bool { return has("!"+word) && !o.Holds(word) }
+	return has(o.Backend.Name()) || slices.ContainsFunc(strings.Fields("partition cut loss unplug monitor"), lacks)
 }
 
 // Announced runs a script that comes with the project. It prints the script's name before and the
 // verdict after it.
 func Announced(ctx context.Context, out io.Writer, o scenario.Options, name string) (scenario.Outcome, error) {
-	s := shipped(name)
-	if err := cmp.Or(ctx.Err(), s.missing(name)); err != nil {
+	s, err := shipped(name)
+	if err := cmp.Or(ctx.Err(), err); err != nil {
 		return scenario.Outcome{}, err
 	}
 	_, cluster, _ := o.Planned(s.text)

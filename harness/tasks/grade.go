@@ -25,7 +25,7 @@ type Class grade.Options
 func (c Class) Run(ctx context.Context, out io.Writer, v settings.Values) error {
 	o := grade.Options(c)
 	if err := validate(o, v.Choice.Protocol); err != nil {
-		return err
+		return settings.WrongUse{Err: err}
 	}
 	runs, err := folderForRuns(v, out)
 	if err != nil {
@@ -51,25 +51,22 @@ func (c Class) Run(ctx context.Context, out io.Writer, v settings.Values) error 
 func validate(o grade.Options, p protocol.Spec) error {
 	switch {
 	case o.Until < 0 || o.Until > check.Steps():
-		return settings.Wrongf("--until=%d: want 1 to %d", o.Until, check.Steps())
+		return fmt.Errorf("--until=%d: want 1 to %d", o.Until, check.Steps())
 	case o.Limits.Time <= 0 || o.Limits.Memory <= 0 || o.Limits.Files <= 0 || o.Limits.Processes <= 0:
-		return settings.Wrongf("--time=%v --memory=%d --files=%d --processes=%d: want limits above 0",
+		return fmt.Errorf("--time=%v --memory=%d --files=%d --processes=%d: want limits above 0",
 			o.Limits.Time, o.Limits.Memory>>20, o.Limits.Files>>20, o.Limits.Processes)
 	}
 	for _, path := range o.Paths {
 		if _, err := os.Stat(path); err != nil {
-			return settings.WrongUse{Err: err}
+			return err
 		}
 	}
 	if o.Command == "" {
 		return nil // each submission has its own
 	}
 	nodes, err := own.New(o.Command, own.All)
-	if err == nil {
-		err = nodes.Check(protocol.DefaultParameters(p), false)
-	}
 	if err != nil {
-		return settings.WrongUse{Err: err}
+		return err
 	}
-	return nil
+	return nodes.Check(protocol.DefaultParameters(p), false)
 }

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"path/filepath"
+	"slices"
 
 	"gossiprpc/harness/sim"
 	"gossiprpc/harness/tasks/settings"
@@ -25,10 +26,8 @@ func LabExport(ctx context.Context, out io.Writer, run string) error {
 
 // LabOpen shows runs in a browser, on a common time axis, until it is interrupted.
 func LabOpen(ctx context.Context, out io.Writer, runs ...string) error {
-	for _, run := range runs {
-		if run == "" {
-			return settings.WrongUse{Err: errors.New("no run given: want its folder, such as runs/20261124-215526-single-rr-8")}
-		}
+	if slices.Contains(runs, "") {
+		return settings.Wrongf("no run given: want its folder, such as runs/20261124-215526-single-rr-8")
 	}
 	return replayError(lab.Open(ctx, runs, func(address string) {
 		fmt.Fprintf(out, "%s/\n(Ctrl-C ends it)\n", address)

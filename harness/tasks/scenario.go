@@ -1,7 +1,6 @@
 package tasks
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -27,20 +26,19 @@ var Cases = []string{"single", "simultaneous", "revive"}
 
 // PlayDemo runs the three test cases one after the other in one cluster.
 func PlayDemo(ctx context.Context, out io.Writer, v settings.Values) error {
-	o, err := Prepare(ctx, out, v)
-	if err != nil {
-		return err
+	name, plot := "demo", "Three cases in one cluster: one node dies, two die at once, one of them comes\nback.\n\n"
+	if v.Choice.Alone && v.Nodes < leastForThreeDeaths {
+		name, plot = "revive", "One node dies, and comes back.\n\n"
 	}
 	if d := v.Choice; !d.Foreign() {
-		fmt.Fprintf(out, v.Spell("%d nodes, %s (PROTOCOL=%s).\nAll protocols: %s.\n"), o.Nodes, d.Protocol.Title,
-			d.Base(), strings.Join(protocol.Choices(), ", "))
+		plot = fmt.Sprintf(v.Spell("%d nodes, %s (PROTOCOL=%s).\nAll protocols: %s.\n%s"), v.Nodes, d.Protocol.Title,
+			d.Base(), strings.Join(protocol.Choices(), ", "), plot)
 	}
-	if o.Alone && o.Nodes < leastForThreeDeaths {
-		fmt.Fprint(out, "One node dies, and comes back.\n\n")
-		return run(ctx, out, v, o, shipped("revive"))
+	s, err := shipped(name)
+	if s.intro = plot; err != nil {
+		return err
 	}
-	fmt.Fprint(out, "Three cases in one cluster: one node dies, two die at once, one of them comes\nback.\n\n")
-	return run(ctx, out, v, o, shipped("demo"))
+	return s.run(ctx, out, v)
 }
 
 // leastForThreeDeaths is the size of the smallest demo without a monitor that has all three cases. More than half
@@ -52,15 +50,7 @@ func PlayScript(ctx context.Context, out io.Writer, in settings.Input, name stri
 	if name, in.Script, err = ReadScript(name); err != nil {
 		return err
 	}
-	v, err := in.Plan("scenario:run")
-	if err != nil {
-		return err
-	}
-	o, err := Prepare(ctx, out, v)
-	if err != nil {
-		return err
-	}
-	return run(ctx, out, v, o, script{name, in.Script})
+	return in.Run(ctx, out, "scenario:run", script{file: name, text: in.Script}.run)
 }
 
 // ReadScript returns the file name and the text of a user's own file, or else of a script that comes with the project.
@@ -72,8 +62,8 @@ func ReadScript(name string) (file string, text []byte, err error) {
 		}
 		return name, plaintext.Decode(text), err
 	}
-	s := shipped(name)
-	return s.file, s.text, s.missing(name)
+	s, err := shipped(name)
+	return s.file, s.text, err
 }
 
 // PlayAll runs the three cases for the chosen protocol, or else for each gossip protocol, each in a new cluster.
@@ -95,7 +85,7 @@ func PlayAll(ctx context.Context, out io.Writer, v settings.Values) error {
 		})
 	}
 	outcomes, err := playEach(ctx, out, o, names, Cases)
-	return concludeAfter(out, outcomes, v.Details, err)
+	return errors.Join(conclude(out, outcomes, v.Details), err)
 }
 
 // Words prints an explanation of the script language.
@@ -114,9 +104,9 @@ func ThreeCases(ctx context.Context, out io.Writer, o scenario.Options) ([]scena
 }
 
 // playEach runs some scripts that come with the project, with each of some protocols.
-func playEach(ctx context.Context, out io.Writer, o scenario.Options, with, names []string) ([]scenario.Outcome, error) {
+func playEach(ctx context.Context, out io.Writer, o scenario.Options, of, names []string) ([]scenario.Outcome, error) {
 	var outcomes []scenario.Outcome
-	for _, o.Protocol = range with {
+	for _, o.Protocol = range of {
 		for _, name := range names {
 			outcome, err := Announced(ctx, out, o, name)
 			if err != nil {
@@ -129,28 +119,29 @@ func playEach(ctx context.Context, out io.Writer, o scenario.Options, with, name
 }
 
 type script struct {
-	file string
-	text []byte
+	file  string
+	text  []byte
+	intro string // printed before the run
 }
 
-// shipped returns a script that comes with the project. See [script.missing].
-func shipped(name string) script {
-	file := path.Join("scenarios", name+".txt")
-	text, _ := scenario.Scenarios.ReadFile(file)
-	return script{file, text}
-}
-
-// missing returns an error if the project has no script with this name.
-func (s script) missing(name string) error {
-	if names, _, err := scenario.Shipped(); s.text == nil {
-		return cmp.Or(err, settings.Wrongf("%q is neither a file nor a script that comes with the program: %s", name,
-			strings.Join(names, ", ")))
+// shipped returns a script that comes with the project.
+func shipped(name string) (s script, err error) {
+	s.file = path.Join("scenarios", name+".txt")
+	if s.text, err = scenario.Scenarios.ReadFile(s.file); err != nil {
+		names, _, _ := scenario.Shipped()
+		err = settings.Wrongf("%q is neither a file nor a script that comes with the program: %s", name,
+			strings.Join(names, ", "))
 	}
-	return nil
+	return s, err
 }
 
 // run runs one script, with a live page if the plan has one and a page can follow the cluster.
-func run(ctx context.Context, out io.Writer, v settings.Values, o scenario.Options, s script) error {
+func (s script) run(ctx context.Context, out io.Writer, v settings.Values) error {
+	o, err := Prepare(ctx, out, v)
+	if err != nil {
+		return err
+	}
+	fmt.Fprint(out, s.intro)
 	one := func(opened func(string)) error {
 		o.Opened = opened
 		outcome, err := runOne(ctx, o, s)
@@ -197,17 +188,14 @@ func runOne(ctx context.Context, o scenario.Options, s script) (scenario.Outcome
 	if errors.Is(err, scenario.ErrScript) {
 		return outcome, settings.WrongUse{Err: err}
 	}
-	if err == nil && outcome.Verdict != harness.Pass {
+	if err == nil && outcome.Verdict != harness.Pass && hasRecords(outcome) {
 		leavePage(ctx, o.Progress, outcome)
 	}
 	return outcome, err
 }
 
-// leavePage writes a page that shows a run into the run's folder, if the run was recorded.
+// leavePage writes a page that shows a run into the run's folder.
 func leavePage(ctx context.Context, p scenario.Progress, o scenario.Outcome) {
-	if !hasRecords(o) {
-		return
-	}
 	page, err := lab.Export(context.WithoutCancel(ctx), o.Folder)
 	if err != nil {
 		p.Event(o.Took, fmt.Sprintf("page of this run: %v", err))

@@ -81,7 +81,8 @@ func drawLines() (all []string) {
 				if name, values, _ := strings.Cut(flags[i], "="); random.IntN(5) > 0 {
 					words = append(words, "--"+name+"="+pick(values))
 				} else {
-					words = slices.Insert(words, 0, strings.ToUpper(strings.ReplaceAll(name, "-", "_"))+"="+pick(values))
+					variable := strings.ToUpper(strings.ReplaceAll(name, "-", "_"))
+					words = slices.Insert(words, 0, variable+"="+pick(values))
 				}
 			}
 			all = append(all, strings.Join(words, " "))

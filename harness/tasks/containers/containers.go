@@ -78,7 +78,8 @@ func Describe(v settings.Values) (_ Backend, err error) {
 
 // pickContestant provides the image of a contestant, and adds the system's version to its title.
 func pickContestant(ctx context.Context, out io.Writer, v settings.Values) (harness.Backend, error) {
-	c, on := *v.Choice.Folder, &docker.Backend{Image: cmp.Or(v.Image, "gossip"), Prefix: v.Prefix, OwnImage: v.NodeImage}
+	c := *v.Choice.Folder
+	on := &docker.Backend{Image: cmp.Or(v.Image, "gossip"), Prefix: v.Prefix, OwnImage: v.NodeImage}
 	err := on.Available(ctx)
 	if err == nil && on.OwnImage == "" {
 		on.OwnImage, err = image.Provide(ctx, out, c.Image, on.Image, c.Packages)

@@ -1,6 +1,7 @@
 package settings
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -33,10 +34,13 @@ func (v *Values) ChooseBackend(of ...choice.Detector) error {
 		return true
 	}
 	for _, d := range of {
-		own := d.Runs == choice.Command
-		switch {
+		switch own := d.Runs == choice.Command; {
 		case !narrow(d.Backends()...):
-			return v.Errorf("BACKEND", "%s does not run there, want BACKEND=%s", v.nodesTyped(d), oneOf(d.Backends()))
+			nodes := d.Label()
+			if v.Choice.Source == d.Source {
+				nodes = cmp.Or(v.Typed(v.ofNodes()), nodes)
+			}
+			return v.Errorf("BACKEND", "%s does not run there, want BACKEND=%s", nodes, oneOf(d.Backends()))
 		case own && v.NodeImage == "" && !narrow("local"):
 			return v.Errorf("BACKEND", "NODE runs in an image of its own there, want NODE_IMAGE too")
 		case own && v.NodeImage != "" && !narrow("docker"):
@@ -60,14 +64,6 @@ func (v *Values) ChooseBackend(of ...choice.Detector) error {
 		v.Backend = able[0]
 	}
 	return nil
-}
-
-// nodesTyped returns the flag or variable that has chosen the nodes, or else their name.
-func (v Values) nodesTyped(d choice.Detector) string {
-	if v.Choice.Source == d.Source && v.Given(v.ofNodes()) {
-		return v.Typed(v.ofNodes())
-	}
-	return d.Label()
 }
 
 // oneOf returns a text such as "local, docker or ssh".

@@ -68,8 +68,8 @@ func Table() terminal.Table {
 		{Title: "SETTING"}, {Title: "DEFAULT"}, {Title: "VALUES", Wrap: 20},
 	}}
 	for _, s := range allSettings() {
-		parts := append([]string{strings.TrimSuffix(s.help()+"; "+s.Tag.Get("note"), "; ")}, ownDefaults(s.variable())...)
-		t.Row(s.variable(), s.usual(), strings.Join(parts, "; "))
+		help := []string{strings.TrimSuffix(s.help()+"; "+s.Tag.Get("note"), "; ")}
+		t.Row(s.variable(), s.usual(), strings.Join(append(help, ownDefaults(s.variable())...), "; "))
 	}
 	return t
 }

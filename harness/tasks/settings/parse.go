@@ -27,7 +27,8 @@ var allSettings = sync.OnceValue(func() (all []setting) {
 	word := regexp.MustCompile(`\B[A-Z]`)
 	for _, f := range reflect.VisibleFields(reflect.TypeFor[allFields]()) {
 		if f.Tag.Get("help") != "" {
-			all = append(all, setting{f, cmp.Or(f.Tag.Get("name"), strings.ToLower(word.ReplaceAllString(f.Name, "-$0")))})
+			flag := strings.ToLower(word.ReplaceAllString(f.Name, "-$0"))
+			all = append(all, setting{f, cmp.Or(f.Tag.Get("name"), flag)})
 		}
 	}
 	return all
@@ -99,16 +100,11 @@ func within(value reflect.Value, limits string) bool {
 	return limit(least) <= n && n <= limit(most)
 }
 
-// limit returns a number, or a duration in nanoseconds. It panics if a tag has anything else.
+// limit returns a number, or a duration in nanoseconds. TestLimits checks that the tags have nothing else.
 func limit(text string) float64 {
-	if d, err := time.ParseDuration(text); err == nil {
-		return float64(d)
-	}
-	n, err := strconv.ParseFloat(text, 64)
-	if err != nil {
-		panic(err)
-	}
-	return n
+	d, _ := time.ParseDuration(text)
+	n, _ := strconv.ParseFloat(text, 64)
+	return cmp.Or(n, float64(d))
 }
 
 // ascending parses whole numbers separated by commas, and sorts them.

@@ -56,7 +56,8 @@ func (in *allFields) withScript(d choice.Detector) choice.Detector {
 		d.Speed = 1 // the name is repeated, and its speed counts once
 	}
 	// Another system takes the place of this project's nodes in any script.
-	if !named || in.Given("PROTOCOL") && (own.Base() == d.Base() || in.target.replaces || d.Foreign() && !own.Foreign()) {
+	stays := own.Base() == d.Base() || in.target.replaces || d.Foreign() && !own.Foreign()
+	if !named || in.Given("PROTOCOL") && stays {
 		return d
 	}
 	if in.overruled.Add(in.Given("PROTOCOL"), "PROTOCOL", ownValue+"; want $PROTOCOL there"); !in.Given("PROTOCOL") {

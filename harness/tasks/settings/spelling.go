@@ -22,10 +22,10 @@ type entry struct {
 func (e entry) isFlag() bool { return strings.HasPrefix(e.as, "--") }
 
 func (e entry) String() string {
-	if e.as == "" || e.text == "" && e.file != "" {
-		return strings.TrimSuffix(e.as+" in "+e.file, " in ")
+	if e.text != "" || e.as != "" && e.file == "" {
+		e.as += "=" + cmp.Or(e.text, `""`)
 	}
-	return strings.TrimSuffix(e.as+"="+cmp.Or(e.text, `""`)+" in "+e.file, " in ")
+	return strings.TrimSuffix(e.as+" in "+e.file, " in ")
 }
 
 // Given reports whether the user has set the flag or the variable of the setting name.

@@ -12,8 +12,7 @@ type target struct {
 	flags     string // the settings that are also flags, in the order of the help
 	defaults  string // NAME=value, where the default differs from that in Values
 	detectors detectors
-	script    []byte // has the cluster line of all scripts that the target plays
-	replaces  bool   // the settings that the user gives replace those of the script's cluster line
+	replaces  bool // the settings that the user gives replace those of the script's cluster line
 }
 
 // detectors says which detectors a target runs.
@@ -36,16 +35,16 @@ const (
 	timingFlags   = " PROFILE HEARTBEAT GOSSIP FAIL"
 	backendFlags  = " IMAGE PREFIX CONTEXT PER_POD HOSTS FIRST_PORT"
 	scenarioFlags = clusterFlags + " BEGIN RUNS LIVE_PAGE"
+	measureFlags  = "REPEAT FIGURES " + clusterFlags + " BEGIN"
 	searchFlags   = " PROTOCOL NODE DETECTOR PHI_THRESHOLD AGREE RUNS"
 )
 
 var targets = map[string]target{
-	"demo":         {flags: scenarioFlags, defaults: "BEGIN=joined LOSS=0"},
-	scenarios:      {flags: scenarioFlags, defaults: "LOSS=0"},
-	"scenario:all": {flags: scenarioFlags, defaults: "LOSS=0", script: []byte("cluster $NODES $PROTOCOL\nawait $BEGIN")},
-	"lab":          {flags: clusterFlags + " RUNS", defaults: "PROTOCOL=brr BACKEND=local LOSS=0"},
-	"measure":      {flags: "REPEAT FIGURES " + clusterFlags + " BEGIN", defaults: "SEED=1 LOSS=0 BACKEND=sim", replaces: true},
-	"check":        {flags: "PROTOCOL SEED RUNS", defaults: "PROTOCOL=random", detectors: gossipOnly},
+	"demo":    {flags: scenarioFlags, defaults: "BEGIN=joined LOSS=0"},
+	scenarios: {flags: scenarioFlags, defaults: "LOSS=0"},
+	"lab":     {flags: clusterFlags + " RUNS", defaults: "PROTOCOL=brr BACKEND=local LOSS=0"},
+	"measure": {flags: measureFlags, defaults: "SEED=1 LOSS=0 BACKEND=sim", replaces: true},
+	"check":   {flags: "PROTOCOL SEED RUNS", defaults: "PROTOCOL=random", detectors: gossipOnly},
 	"compare": {
 		flags: "NODES CONDITIONS DEATH LOSS SLOW DELAY AGREE REPEAT SEED CALM" + timingFlags + " FIGURES " +
 			"BACKEND TOGETHER RUNS" + backendFlags,
@@ -74,8 +73,8 @@ var restricted = strings.Fields("AGREE MONITOR KEY DEATH SLOW DELAY WITHIN FALSE
 	"CONDITIONS TOGETHER PROFILE")
 
 func targetNamed(name string) target {
-	t, own := targets[name]
-	if !own && strings.HasPrefix(name, scenarios) {
+	t := targets[name]
+	if strings.HasPrefix(name, scenarios) {
 		t = targets[scenarios]
 	}
 	t.name = name

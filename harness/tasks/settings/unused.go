@@ -65,7 +65,7 @@ func (v Values) Unused() Reasons {
 	if v.cluster != nil {
 		d.Parameters = v.cluster.Parameters
 	}
-	r.Add(v.Page && v.target.script != nil, "LIVE_PAGE", "a page follows only one script")
+	r.Add(v.Page && v.target.name == "scenario:all", "LIVE_PAGE", "a page follows only one script")
 	r.Add(v.script != nil && !bytes.Contains(v.script, []byte("BEGIN")), "BEGIN", "the script has no $BEGIN")
 	r.Add(d.Detector.Rule != detector.Phi && (v.script == nil || v.cluster != nil), "PHI_THRESHOLD",
 		"only the detector phi has a threshold; want DETECTOR=phi")

@@ -55,11 +55,8 @@ func On(out io.Writer) *Screen {
 
 // columnsOf parses COLUMNS. It returns 0 if there is no valid number.
 func columnsOf(text string) int {
-	n, err := strconv.Atoi(text)
-	if err != nil || n < 1 {
-		return 0
-	}
-	return n
+	n, _ := strconv.Atoi(text)
+	return max(n, 0)
 }
 
 // Bounded returns a Screen for the same output. If s has no limit, as in a pipe, the new Screen has the usual width.
@@ -134,13 +131,10 @@ func (s *Screen) clear() {
 // shorten cuts a line to a width. A line that wraps could not be updated in place.
 func shorten(line string, most int) string {
 	line = strings.ReplaceAll(line, "\n", " ")
-	switch {
-	case text.StringWidthWithoutEscSequences(line) <= most:
-		return line
-	case most <= 3:
+	if most <= 3 {
 		return text.Trim(line, max(most, 0))
 	}
-	return text.Trim(line, most-3) + "..."
+	return text.Snip(line, most, "...")
 }
 
 // Fill breaks lines at spaces so that they fit the window. The continuation of a broken line

@@ -143,13 +143,7 @@ func (t Table) measure(place int) column {
 	return c
 }
 
-func longestWord(s string) int {
-	longest := 0
-	for _, word := range strings.Fields(s) {
-		longest = max(longest, text.StringWidthWithoutEscSequences(word))
-	}
-	return longest
-}
+func longestWord(s string) int { return text.LongestLineLen(strings.Join(strings.Fields(s), "\n")) }
 
 // total returns the widths of some columns side by side.
 func total(shown []column) (least, width int) {

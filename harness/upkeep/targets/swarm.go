@@ -59,7 +59,8 @@ func swarmScenario(ctx context.Context, out io.Writer, in settings.Input, name, 
 	if _, err := scenario.Scenarios.ReadFile("scenarios/" + name + ".txt"); err != nil {
 		return settings.Wrongf("no scenario %q, want one of harness/scenario/scenarios", name)
 	}
-	return tasks.PlayScript(ctx, out, in.With("BACKEND", "swarm").With("PROTOCOL", protocolName).With("NODES", nodes), name)
+	in = in.With("BACKEND", "swarm").With("PROTOCOL", protocolName).With("NODES", nodes)
+	return tasks.PlayScript(ctx, out, in, name)
 }
 
 // swarmDown removes the stack that swarmUp has deployed, with its results.

@@ -8,14 +8,16 @@ import (
 	"slices"
 
 	"gossiprpc/harness"
+	detectors "gossiprpc/harness/measure/compare"
+	"gossiprpc/harness/measure/sweep"
 	"gossiprpc/harness/tasks"
 	"gossiprpc/harness/tasks/containers"
 	"gossiprpc/harness/tasks/image"
 	"gossiprpc/harness/tasks/settings"
 )
 
-// The tag light leaves containers out, which shortens the first build by some seconds.
-func init() { tasks.Containers = engine{} }
+// The tag light leaves out containers and measurements, whose large packages would delay the first build.
+func init() { tasks.Containers, contest, sweepTask = engine{}, detectors.Run, sweep.Run }
 
 // engine gives a program with detectors of its own an image that has them.
 type engine struct{ containers.Engine }
