@@ -1,6 +1,7 @@
 package program
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -16,14 +17,10 @@ const defaultMonitor = "monitor-node:8000"
 
 // monitor returns the monitor's address. It is empty if the node has none.
 func (s settings) monitor() (gossip.Address, error) {
-	text := s.Monitor
-	if text == "" {
-		if s.Protocol != "" {
-			return "", nil
-		}
-		text = defaultMonitor
+	if s.Monitor == "" && s.Protocol != "" {
+		return "", nil
 	}
-	monitor, err := command.ServerAddress(text)
+	monitor, err := command.ServerAddress(cmp.Or(s.Monitor, defaultMonitor))
 	if err != nil {
 		return "", fmt.Errorf("--monitor: %w", err)
 	}

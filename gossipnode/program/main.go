@@ -3,6 +3,7 @@
 package program
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -143,11 +144,12 @@ func (s settings) run(ctx context.Context, stdin io.Reader, stdout, stderr io.Wr
 	if len(seeds) > 0 {
 		seed = firstOther(seeds, p.Self)
 	}
+	random := cmp.Or(s.Seed, new(rand.Uint64()))
 	node := process.Config{
 		Agree: s.Agree, Protocol: strings.ToLower(s.Protocol), Seeds: seeds, Set: s.Set,
 		Self: p.Self, Seed: seed, Monitor: monitor, Provider: provider, ClusterID: p.Gate.ClusterID(),
 		Timing: timing, Aligned: s.Align, Freshness: s.Freshness, Detector: suspicion,
-		Connect: s.Connect || !console, Console: console, Talk: !s.Quiet, SeedNews: true, Random: s.randomSeed(),
+		Connect: s.Connect || !console, Console: console, Talk: !s.Quiet, SeedNews: true, Random: *random,
 		Process: command.ProcessName(), Stall: s.Stall, Outage: s.Outage, Recover: s.Recover,
 	}
 	if p.Record, err = s.OpenRecording(recording.Node, p.Self, node); err != nil {
@@ -208,11 +210,4 @@ func checkOwnName(
 		log.Warn("this node's name cannot be looked up, so its peers may not reach it; set another with --advertise",
 			"node", self, "err", err)
 	}
-}
-
-func (s settings) randomSeed() uint64 {
-	if s.Seed != nil {
-		return *s.Seed
-	}
-	return rand.Uint64()
 }

@@ -1,6 +1,7 @@
 package swim
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -107,7 +108,7 @@ func (m *Member) answered(from gossip.Address, number int32) {
 // tellUnanswered tells other members which of their targets have not answered yet. A member that asked, and
 // does not hear even this, has reason to doubt itself.
 func (m *Member) tellUnanswered() {
-	for _, number := range m.pendingFavours() {
+	for _, number := range slices.Sorted(maps.Keys(m.favours)) {
 		f := m.favours[number]
 		if !f.told && !m.now.Before(f.tell) {
 			f.told = true
@@ -118,15 +119,6 @@ func (m *Member) tellUnanswered() {
 			delete(m.favours, number)
 		}
 	}
-}
-
-func (m *Member) pendingFavours() []int32 {
-	numbers := make([]int32, 0, len(m.favours))
-	for number := range m.favours {
-		numbers = append(numbers, number)
-	}
-	slices.Sort(numbers)
-	return numbers
 }
 
 // judge suspects the target of the period that ends now, if it has not answered.

@@ -11,7 +11,6 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/internal/gossip"
-	"gossiprpc/internal/machine"
 	"gossiprpc/monitor/core"
 )
 
@@ -46,7 +45,7 @@ func (b Backend) Start(ctx context.Context, s harness.ClusterSpec) (harness.Clus
 	var record *records
 	if s.RecordFile(harness.Monitor, 1) != "" {
 		record = &records{spec: s, files: map[string]*bytes.Buffer{}}
-		c.Wrap = func(l Life, m machine.Machine) machine.Machine { return record.wrap(l, m) }
+		c.Wrap = record.wrap
 	}
 	newWorld := New
 	if b.World != nil {
@@ -318,12 +317,7 @@ func (c *worldCluster) SuspectMatrix(context.Context) ([][]int, error) {
 	rows := m.Matrix()
 	matrix := make([][]int, len(rows))
 	for i, row := range rows {
-		matrix[i] = make([]int, len(rows))
-		for j := range matrix[i] {
-			if row.Has(j) {
-				matrix[i][j] = 1
-			}
-		}
+		matrix[i] = row.Cells(len(rows))
 	}
 	return matrix, nil
 }
@@ -363,7 +357,8 @@ func (c *worldCluster) Joined(context.Context) (map[string][]string, error) {
 		}
 		digest := node.Digest()
 		for _, other := range running {
-			if e, ok := digest.Get(c.world.Address(other)); !ok || !newer(e, c.since[other]) {
+			since := c.since[other]
+			if e, ok := digest.Get(c.Address(other)); !ok || !e.NewerThan(since.Generation, since.Heartbeat) {
 				missing[name] = append(missing[name], other)
 			}
 		}
@@ -388,10 +383,6 @@ func (c *worldCluster) Unsettled(context.Context) (harness.Unrest, error) {
 		}
 	}
 	return unrest, nil
-}
-
-func newer(a, b gossip.DigestEntry) bool {
-	return cmp.Or(cmp.Compare(a.Generation, b.Generation), cmp.Compare(a.Heartbeat, b.Heartbeat)) > 0
 }
 
 func without(all []string, name string) []string {

@@ -114,7 +114,14 @@ type Quality struct {
 
 // Quality returns the quality of the monitor's verdicts.
 func (r Result) Quality() Quality {
-	q := Quality{Recurrence: None, Duration: None, Accuracy: 1}
+	var wrong time.Duration
+	for _, m := range r.Mistakes {
+		if m.Ended == None {
+			m.Ended = r.To
+		}
+		wrong += m.Ended - m.Began
+	}
+	q := qualityOf(len(r.Mistakes), wrong, r.NodeTime)
 	for _, d := range r.Deaths {
 		if d.Verdict == None {
 			q.Missed++
@@ -122,32 +129,21 @@ func (r Result) Quality() Quality {
 			q.Detection = append(q.Detection, d.Verdict)
 		}
 	}
-	var wrong time.Duration
-	for _, m := range r.Mistakes {
-		ended := m.Ended
-		if ended == None {
-			ended = r.To
-		}
-		wrong += ended - m.Began
-	}
-	q.sum(len(r.Mistakes), wrong, r.NodeTime)
 	return q
 }
 
 // Observers returns the quality of single nodes' opinions about running nodes. It ignores deaths.
-func (r Result) Observers() Quality {
-	q := Quality{Recurrence: None, Duration: None, Accuracy: 1}
-	q.sum(r.Suspicions, r.SuspicionTime, r.PairTime)
-	return q
-}
+func (r Result) Observers() Quality { return qualityOf(r.Suspicions, r.SuspicionTime, r.PairTime) }
 
-func (q *Quality) sum(mistakes int, wrong, whole time.Duration) {
+func qualityOf(mistakes int, wrong, whole time.Duration) Quality {
+	q := Quality{Recurrence: None, Duration: None, Accuracy: 1}
 	if mistakes > 0 {
 		q.Recurrence, q.Duration = whole/time.Duration(mistakes), wrong/time.Duration(mistakes)
 	}
 	if whole > 0 {
 		q.Accuracy = 1 - float64(wrong)/float64(whole)
 	}
+	return q
 }
 
 // Measure creates a world, lets its nodes join, and runs it for the duration warm. Then

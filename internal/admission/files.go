@@ -1,6 +1,7 @@
 package admission
 
 import (
+	"cmp"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -20,15 +21,10 @@ type files struct{ cert, key, ca string }
 // signed by the CA, and issued for host. If nobody calls this process, host is empty, and the
 // certificate may have any name.
 func (f files) load(host string, now time.Time) (*identity, error) {
-	ca, err := f.read("--tls-ca", f.ca)
-	if err != nil {
-		return nil, err
-	}
-	cert, err := f.read("--tls-cert", f.cert)
-	if err != nil {
-		return nil, err
-	}
-	key, err := f.read("--tls-key", f.key)
+	ca, errCA := f.read("--tls-ca", f.ca)
+	cert, errCert := f.read("--tls-cert", f.cert)
+	key, errKey := f.read("--tls-key", f.key)
+	err := cmp.Or(errCA, errCert, errKey)
 	if err != nil {
 		return nil, err
 	}

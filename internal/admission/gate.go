@@ -12,7 +12,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"hash/fnv"
 	"log/slog"
+	"math"
 	"net"
 	"net/netip"
 	"slices"
@@ -261,4 +263,28 @@ func (g *Gate) owns(ctx context.Context, c xmlrpc.Caller, host string) error {
 		return g.resolves(ctx, c.Addr, host)
 	}
 	return nil
+}
+
+const maxCluster = 64 // characters
+
+func checkCluster(name string) error {
+	if name == "" {
+		return nil
+	}
+	if len(name) > maxCluster || gossip.CheckName(name) != nil {
+		return fmt.Errorf("--cluster %.80q: want 1 to %d letters, digits, dots, underscores and hyphens", name, maxCluster)
+	}
+	return nil
+}
+
+// clusterID returns the number of the cluster called name, as sent in SYNs. The unnamed cluster has
+// the original's number, which no named cluster can have.
+func clusterID(name string) int32 {
+	if name == "" {
+		return gossip.ClusterID
+	}
+	h := fnv.New32a()
+	_, _ = h.Write([]byte(name)) // never fails
+	const first = gossip.ClusterID + 1
+	return int32(h.Sum32()%(math.MaxInt32-uint32(first)+1)) + first
 }

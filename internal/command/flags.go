@@ -5,11 +5,15 @@ import (
 	"io"
 	"log/slog"
 	"os"
+	"runtime/debug"
 	"strings"
 	"time"
 
 	"gossiprpc/internal/admission"
 	"gossiprpc/internal/config"
+	"gossiprpc/internal/conns"
+	"gossiprpc/internal/gossip"
+	"gossiprpc/internal/xmlrpc"
 )
 
 // Flags are the settings that all three commands take; each embeds them in its
@@ -26,7 +30,7 @@ type Flags struct {
 	Record      string     `help:"Record every event in this file. To replay it: gossiprpc replay FILE." type:"path" placeholder:"FILE"`
 	RecordLimit int64      `help:"Size limit of the --record file, in bytes; 0: no limit." default:"268435456" placeholder:"BYTES"`
 	LogLevel    slog.Level `help:"Minimum level of log lines: debug, info, warn or error." default:"warn"`
-	Watched
+	Metrics     string     `help:"HOST:PORT to serve /metrics (for Prometheus) and /healthz on; none when empty." placeholder:"HOST:PORT"`
 }
 
 // Intervals are the settings that a node and its monitor must have in common.
@@ -93,4 +97,46 @@ func RefuseKey(name string, args []string, stderr io.Writer) bool {
 		}
 	}
 	return false
+}
+
+// apartFromCalls is the memory that a process may use in addition to its connections, before the
+// garbage collector works harder.
+const apartFromCalls = 128 << 20
+
+// serverOptions returns server options with the limits of --max-body, --memory and --connections.
+// The process's clients share the memory budget in them.
+func (f Flags) serverOptions(log *slog.Logger) (xmlrpc.ServerOptions, error) {
+	o := xmlrpc.DefaultServerOptions()
+	if f.Memory < xmlrpc.MinMemory {
+		return o, fmt.Errorf("--memory %d: want %d or more bytes", f.Memory, xmlrpc.MinMemory)
+	}
+	if f.Connections < 0 {
+		return o, fmt.Errorf("--connections %d: want 1 or more, or 0 for as many as the process's descriptors allow",
+			f.Connections)
+	}
+	if f.Connections > 0 {
+		o.Connections = conns.For(f.Connections)
+	}
+	o.MaxBody, o.Memory, o.Logger = f.MaxBody, xmlrpc.NewMemory(f.Memory), log
+	if os.Getenv("GOMEMLIMIT") == "" {
+		debug.SetMemoryLimit(f.Memory + apartFromCalls)
+	}
+	if err := o.Validate(); err != nil {
+		return o, fmt.Errorf("--max-body: %w", err)
+	}
+	return o, nil
+}
+
+// ServerAddress reads the address of a monitor or a provider as people write it. It accepts a URL
+// such as http://monitor-node:8000/RPC2, because the processes speak HTTP.
+func ServerAddress(text string) (gossip.Address, error) {
+	address := strings.TrimSuffix(strings.TrimSpace(text), "/")
+	address = strings.TrimSuffix(address, "/RPC2")
+	if scheme, rest, ok := strings.Cut(address, "://"); ok {
+		if !strings.EqualFold(scheme, "http") {
+			return "", fmt.Errorf("%q: want NAME:PORT without %s://; a key or --tls-cert switches TLS on", text, scheme)
+		}
+		address = rest
+	}
+	return gossip.ParseAddress(address)
 }

@@ -12,11 +12,6 @@ import (
 	"gossiprpc/internal/gossip"
 )
 
-// Watched has the setting for the address of a process's metrics.
-type Watched struct {
-	Metrics string `help:"HOST:PORT to serve /metrics (for Prometheus) and /healthz on; none when empty." placeholder:"HOST:PORT"`
-}
-
 // CheckListen returns an error if at is not HOST:PORT or :PORT.
 func CheckListen(at string) error {
 	err := checkListen(at)

@@ -39,13 +39,12 @@ func tidyVariables(flags []*kong.Flag) error {
 // the -1s in "--heartbeat -1s" for a flag.
 func joinNegative(args []string, flags []*kong.Flag) []string {
 	var joined []string
-	for i := 0; i < len(args); i++ {
-		if takesNext(args[i], flags) && i+1 < len(args) && negative(args[i+1]) {
-			joined = append(joined, args[i]+"="+args[i+1])
-			i++
-			continue
+	for i, arg := range args {
+		if i > 0 && takesNext(args[i-1], flags) && negative(arg) {
+			joined[len(joined)-1] += "=" + arg
+		} else {
+			joined = append(joined, arg)
 		}
-		joined = append(joined, args[i])
 	}
 	return joined
 }

@@ -1,7 +1,9 @@
 package config
 
 import (
+	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -52,10 +54,7 @@ func (helpAll) BeforeReset(ctx *kong.Context, h *help) error {
 func (h *help) printMain(_ kong.HelpOptions, ctx *kong.Context) error { return h.print(ctx, false) }
 
 func (h *help) print(ctx *kong.Context, all bool) error {
-	command := ctx.Selected()
-	if command == nil {
-		command = ctx.Model.Node
-	}
+	command := cmp.Or(ctx.Selected(), ctx.Model.Node)
 	for _, f := range ctx.Model.Flags { // a command's help does not repeat the program's flags
 		f.Hidden = f.Hidden || command != ctx.Model.Node || strings.HasPrefix(f.Name, "help")
 	}
@@ -100,4 +99,25 @@ func (h *help) arrange(flags []*kong.Flag, all bool) (hidden int) {
 	}
 	copy(flags, sorted)
 	return hidden
+}
+
+// Names has the command lines of programs that are commands of another program, such as "gossiprpc
+// node" for gossipnode. The other program sets it before it runs them.
+var Names map[string]string
+
+// Called returns how users call a command, such as "gossiprpc monitor dashboard" for "monitor
+// dashboard".
+func Called(name string) string {
+	program, rest, _ := strings.Cut(name, " ")
+	if as := Names[program]; as != "" {
+		return strings.TrimSpace(as + " " + rest)
+	}
+	return name
+}
+
+// calledIn replaces a program's name in the examples of its description, and after quotation marks.
+func calledIn(description, name string) string {
+	program, _, _ := strings.Cut(name, " ")
+	start := regexp.MustCompile(`(?m)(^  |")` + regexp.QuoteMeta(program) + `\b`)
+	return start.ReplaceAllString(description, "${1}"+Called(program))
 }

@@ -50,7 +50,7 @@ func (o ownName) find(ctx context.Context, advertise string) (string, error) {
 		}
 		return advertise, nil
 	}
-	if name, ok := o.byPTR(ctx); ok {
+	if name := o.byPTR(ctx); name != "" {
 		return name, nil
 	}
 	name, err := o.hostname()
@@ -75,20 +75,15 @@ func checkAdvertised(name string) error {
 
 // byPTR returns the first name of an own address that is valid for a node. It queries IPv4 and IPv6
 // addresses at the same time, because a DNS server may fail for one family only.
-func (o ownName) byPTR(ctx context.Context) (string, bool) {
+func (o ownName) byPTR(ctx context.Context) string {
 	ctx, cancel := context.WithTimeout(ctx, o.patience)
 	defer cancel()
-	var families [2][]netip.Addr
-	for _, ip := range o.addresses() {
-		family := 0
-		if ip.Is6() {
-			family = 1
-		}
-		families[family] = append(families[family], ip)
-	}
+	own := o.addresses()
+	ipv4 := slices.DeleteFunc(slices.Clone(own), netip.Addr.Is6)
+	ipv6 := slices.DeleteFunc(slices.Clone(own), netip.Addr.Is4)
 	var names [2]string
 	var both sync.WaitGroup
-	for i, addresses := range families {
+	for i, addresses := range [][]netip.Addr{ipv4, ipv6} {
 		both.Go(func() {
 			if names[i] = o.insist(ctx, addresses); names[i] != "" {
 				cancel() // one name is enough
@@ -96,8 +91,7 @@ func (o ownName) byPTR(ctx context.Context) (string, bool) {
 		})
 	}
 	both.Wait()
-	name := cmp.Or(names[:]...)
-	return name, name != ""
+	return cmp.Or(names[:]...)
 }
 
 // insist repeats ask until there is a name, if one of the servers is Docker's. Docker's server may not
@@ -173,4 +167,36 @@ func serversIn(file string) (servers []string) {
 		servers = append(servers, net.JoinHostPort(host, c.Port))
 	}
 	return servers
+}
+
+// queryPTR asks one DNS server for the names of an address, and returns them without their final
+// dots. It returns no error if the address has no name. An answer that is too long for UDP is
+// requested again over TCP.
+func queryPTR(ctx context.Context, server string, ip netip.Addr, patience time.Duration) ([]string, error) {
+	reverse, err := dns.ReverseAddr(ip.String())
+	if err != nil {
+		return nil, fmt.Errorf("reverse name of %s: %w", ip, err)
+	}
+	question := new(dns.Msg).SetQuestion(reverse, dns.TypePTR)
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	client := dns.Client{Timeout: patience}
+	answer, _, err := client.ExchangeContext(ctx, question, server)
+	if err == nil && answer.Truncated {
+		client.Net = "tcp"
+		answer, _, err = client.ExchangeContext(ctx, question, server)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("ask %s for %s: %w", server, ip, err)
+	}
+	if answer.Rcode != dns.RcodeSuccess && answer.Rcode != dns.RcodeNameError {
+		return nil, fmt.Errorf("ask %s for %s: it answers %s", server, ip, dns.RcodeToString[answer.Rcode])
+	}
+	var names []string
+	for _, r := range answer.Answer {
+		if ptr, ok := r.(*dns.PTR); ok {
+			names = append(names, strings.TrimSuffix(ptr.Ptr, "."))
+		}
+	}
+	return names, nil
 }

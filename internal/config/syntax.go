@@ -13,8 +13,10 @@ import (
 // checkSyntax returns an error if a text is not JSON in UTF-8. The error says at which line and
 // column, and what to do about common mistakes.
 func checkSyntax(text []byte) error {
-	if at := firstInvalid(text); at >= 0 {
-		return placed(text, at, fmt.Errorf("the byte 0x%X is not UTF-8: save the file in this encoding", text[at]))
+	for at, r := range string(text) {
+		if r == utf8.RuneError && !bytes.HasPrefix(text[at:], []byte("\uFFFD")) {
+			return placed(text, at, fmt.Errorf("the byte 0x%X is not UTF-8: save the file in this encoding", text[at]))
+		}
 	}
 	var syntax *json.SyntaxError
 	if err := json.Unmarshal(text, new(json.RawMessage)); !errors.As(err, &syntax) {
@@ -42,18 +44,6 @@ func checkSyntax(text []byte) error {
 		return placed(text, at, errors.New("more text after the JSON object"))
 	}
 	return placed(text, at, fmt.Errorf("not JSON: %w", syntax))
-}
-
-// firstInvalid returns the position of the first byte that is not UTF-8, or -1.
-func firstInvalid(text []byte) int {
-	for at := 0; at < len(text); {
-		r, size := utf8.DecodeRune(text[at:])
-		if r == utf8.RuneError && size == 1 {
-			return at
-		}
-		at += size
-	}
-	return -1
 }
 
 // placed adds the line and column to an error. Both count from 1, and columns count characters.

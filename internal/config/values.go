@@ -16,11 +16,11 @@ import (
 // surrounding spaces, and their errors say what to write.
 var mappers = []kong.Option{
 	kong.KindMapper(reflect.String, kong.MapperFunc(trimmed)),
-	kong.KindMapper(reflect.Int, value(wholeNumber, func(v reflect.Value, n int64) { v.SetInt(n) })),
-	kong.KindMapper(reflect.Int64, value(wholeNumber, func(v reflect.Value, n int64) { v.SetInt(n) })),
-	kong.KindMapper(reflect.Uint64, value(naturalNumber, func(v reflect.Value, n uint64) { v.SetUint(n) })),
-	kong.TypeMapper(reflect.TypeFor[time.Duration](), value(duration, func(v reflect.Value, d time.Duration) { v.SetInt(int64(d)) })),
-	kong.TypeMapper(reflect.TypeFor[slog.Level](), value(level, func(v reflect.Value, l slog.Level) { v.SetInt(int64(l)) })),
+	kong.KindMapper(reflect.Int, value(wholeNumber)),
+	kong.KindMapper(reflect.Int64, value(wholeNumber)),
+	kong.KindMapper(reflect.Uint64, value(naturalNumber)),
+	kong.TypeMapper(reflect.TypeFor[time.Duration](), value(duration)),
+	kong.TypeMapper(reflect.TypeFor[slog.Level](), value(level)),
 }
 
 // trimmed reads a text without surrounding spaces. If the flag has a list of valid texts, letter
@@ -41,8 +41,8 @@ func trimmed(ctx *kong.DecodeContext, target reflect.Value) error {
 	return nil
 }
 
-// value returns a mapper that reads a flag's text with read and stores the result with set.
-func value[T any](read func(string) (T, error), set func(reflect.Value, T)) kong.MapperFunc {
+// value returns a mapper that reads a flag's text with read.
+func value[T any](read func(string) (T, error)) kong.MapperFunc {
 	return func(ctx *kong.DecodeContext, target reflect.Value) error {
 		token, err := ctx.Scan.PopValue("a")
 		if err != nil {
@@ -50,7 +50,7 @@ func value[T any](read func(string) (T, error), set func(reflect.Value, T)) kong
 		}
 		v, err := read(strings.TrimSpace(fmt.Sprint(token.Value)))
 		if err == nil {
-			set(target, v)
+			target.Set(reflect.ValueOf(v).Convert(target.Type()))
 		}
 		return err
 	}

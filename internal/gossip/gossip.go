@@ -166,3 +166,38 @@ func (Syn) Kind() string    { return "syn" }
 func (Ack) Kind() string    { return "ack" }
 func (Ack2) Kind() string   { return "ack2" }
 func (Gossip) Kind() string { return "gossip" }
+
+// Summary stands for gossip while nothing happens in a cluster of quiet nodes. Its size does not depend on the
+// number of members.
+type Summary struct {
+	// Mark is a hash of the names and generations of all members that the sender considers running.
+	Mark uint32
+	// Listener is one of them that needs ordinary gossip, and Generation its generation. Listener is empty if the
+	// sender knows none.
+	Listener   Address
+	Generation int32
+}
+
+// Kind returns "summary".
+func (Summary) Kind() string { return "summary" }
+
+// Opaque is a message between nodes that run a detector of gossipnode/door. It has either a body, which only the
+// detector reads, or the sender's list of members.
+type Opaque struct {
+	Protocol              ProtocolNumber
+	Generation, Heartbeat int32 // the sender's version
+	Mark                  int32 // hash of the sender's list of members
+	Members               []Address
+	Body                  string
+}
+
+// MaxBody limits the body of an [Opaque] message, in bytes.
+const MaxBody = 256 << 10
+
+// Kind returns "members" or "message".
+func (o Opaque) Kind() string {
+	if len(o.Members) > 0 {
+		return "members"
+	}
+	return "message"
+}

@@ -34,11 +34,7 @@ func (b *backlog[T]) close() {
 
 // serve calls do with each value, until the queue is closed and empty.
 func (b *backlog[T]) serve(do func(T)) {
-	for {
-		v, ok := b.take()
-		if !ok {
-			return
-		}
+	for v, ok := b.take(); ok; v, ok = b.take() {
 		do(v)
 	}
 }

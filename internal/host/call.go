@@ -30,7 +30,10 @@ func (h *Host) call(ctx context.Context, c machine.Call) machine.Ended {
 	default:
 		answer, err = wire.Do(bounded, client, c.To, r)
 	}
-	ended := machine.Ended{ID: c.ID, Answer: answer, Sent: h.sent()}
+	ended := machine.Ended{ID: c.ID, Answer: answer}
+	if h.options.Peers != nil {
+		ended.Sent = h.options.Peers.BytesSent()
+	}
 	if err == nil {
 		return ended
 	}
@@ -47,12 +50,4 @@ func (h *Host) call(ctx context.Context, c machine.Call) machine.Ended {
 		ended.Error.Text = fmt.Sprintf("call %s: no answer within %v", c.To, c.Timeout)
 	}
 	return ended
-}
-
-// sent returns the number of bytes sent to peers.
-func (h *Host) sent() int64 {
-	if h.options.Peers == nil {
-		return 0
-	}
-	return h.options.Peers.BytesSent()
 }

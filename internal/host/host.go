@@ -90,16 +90,13 @@ func (h *Host) Run(ctx context.Context) error {
 func (h *Host) loop(ctx context.Context) error {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
-	if exit := h.step(ctx, work{event: machine.Start{}}); exit != nil {
-		return exit.err
-	}
-	for {
+	exit := h.step(ctx, work{event: machine.Start{}})
+	for exit == nil {
 		if next, due := h.machine.Deadline(); due {
 			timer.Reset(time.Until(next))
 		} else {
 			timer.Stop()
 		}
-		var exit *exit
 		select {
 		case <-ctx.Done():
 			return nil
@@ -108,25 +105,23 @@ func (h *Host) loop(ctx context.Context) error {
 		case <-timer.C:
 			exit = h.step(ctx, work{event: machine.Tick{}})
 		}
-		if exit != nil {
-			return exit.err
-		}
 	}
+	if exit.Error != "" {
+		return errors.New(exit.Error)
+	}
+	return nil
 }
-
-// exit says that the machine has exited. err is its error, or nil.
-type exit struct{ err error }
 
 // step passes one event to the machine and carries out the effects. It returns nil unless the
 // machine exits.
-func (h *Host) step(ctx context.Context, w work) *exit {
+func (h *Host) step(ctx context.Context, w work) *machine.Exit {
 	now := time.Now()
 	if w.look != nil {
 		w.look(now)
 		w.done <- machine.Reply{}
 		return nil
 	}
-	var out *exit
+	var out *machine.Exit
 	for _, effect := range h.machine.Step(now, w.event) {
 		switch e := effect.(type) {
 		case machine.Call:
@@ -146,10 +141,7 @@ func (h *Host) step(ctx context.Context, w work) *exit {
 		case machine.Write:
 			h.files.put(e)
 		case machine.Exit:
-			out = &exit{}
-			if e.Error != "" {
-				out.err = errors.New(e.Error)
-			}
+			out = &e
 		}
 	}
 	return out

@@ -20,6 +20,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"gossiprpc/internal/config"
+	"gossiprpc/internal/xmlrpc"
 )
 
 // Metrics holds the metrics of a process. It is safe for concurrent use.
@@ -138,16 +139,40 @@ func (m *Metrics) Serve(ctx context.Context, l net.Listener, log *slog.Logger) e
 		Handler: m, ReadTimeout: 10 * time.Second, WriteTimeout: 30 * time.Second, IdleTimeout: 2 * time.Minute,
 		ErrorLog: slog.NewLogLogger(log.Handler(), slog.LevelDebug),
 	}
-	served := make(chan error, 1)
-	go func() { served <- server.Serve(l) }()
-	select {
-	case err := <-served:
-		return fmt.Errorf("metrics: %w", err)
-	case <-ctx.Done():
-	}
-	_ = server.Close() // does not wait for a running scrape
-	if err := <-served; !errors.Is(err, http.ErrServerClosed) {
+	defer server.Close()
+	defer context.AfterFunc(ctx, func() { _ = server.Close() })() // does not wait for a running scrape
+	if err := server.Serve(l); !errors.Is(err, http.ErrServerClosed) {
 		return fmt.Errorf("metrics: %w", err)
 	}
 	return nil
+}
+
+// Measure returns methods that count the faults and measure the duration of their calls. It may be
+// called only once. If m is nil, it returns the methods unchanged.
+func (m *Metrics) Measure(methods xmlrpc.Methods) xmlrpc.Methods {
+	if m == nil {
+		return methods
+	}
+	seconds := prometheus.NewHistogramVec(prometheus.HistogramOpts{
+		Name: "gossip_rpc_duration_seconds", Help: "Duration of calls to the server's methods, in seconds.",
+		Buckets: []float64{.0005, .001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5},
+	}, []string{"method"})
+	faults := prometheus.NewCounterVec(prometheus.CounterOpts{
+		Name: "gossip_rpc_faults_total", Help: "Calls to the server's methods that were answered with a fault.",
+	}, []string{"method"})
+	m.registry.MustRegister(seconds, faults)
+	measured := xmlrpc.Methods{}
+	for name, method := range methods {
+		took, failed := seconds.WithLabelValues(name), faults.WithLabelValues(name)
+		measured[name] = method.Around(func(ctx context.Context, next xmlrpc.Do) (xmlrpc.Value, error) {
+			began := time.Now()
+			v, err := next(ctx)
+			took.Observe(time.Since(began).Seconds())
+			if err != nil {
+				failed.Inc()
+			}
+			return v, err
+		})
+	}
+	return measured
 }

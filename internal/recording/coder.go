@@ -62,36 +62,22 @@ func (c *coder) byte(v *byte) {
 	}
 }
 
-func (c *coder) bool(v *bool) {
+// bools codes booleans as the bits of one byte. A boolean that was added later is false in old records.
+func (c *coder) bools(all ...*bool) {
 	b := byte(0)
-	if *v {
-		b = 1
+	for i, v := range all {
+		if *v {
+			b |= 1 << i
+		}
 	}
 	c.byte(&b)
-	if b > 1 {
+	if b>>len(all) != 0 {
 		c.fail(errors.New("neither true nor false"))
 	}
 	if c.reading {
-		*v = b == 1
-	}
-}
-
-// bools codes two booleans in a byte. Where the second one was added later, old records have it as
-// false.
-func (c *coder) bools(v, later *bool) {
-	b := byte(0)
-	if *v {
-		b = 1
-	}
-	if *later {
-		b |= 2
-	}
-	c.byte(&b)
-	if b > 3 {
-		c.fail(errors.New("neither true nor false"))
-	}
-	if c.reading {
-		*v, *later = b&1 != 0, b&2 != 0
+		for i, v := range all {
+			*v = b>>i&1 == 1
+		}
 	}
 }
 

@@ -90,7 +90,7 @@ func (c *coder) answer(a *machine.Answer) {
 
 func (c *coder) callError(err **machine.CallError) {
 	failed := *err != nil
-	c.bool(&failed)
+	c.bools(&failed)
 	if !failed {
 		return
 	}
@@ -148,7 +148,7 @@ func (c *coder) effect(effect machine.Effect) {
 		data := string(v.Data)
 		c.uint(&v.ID)
 		c.text(&v.File)
-		c.bool(&v.Append)
+		c.bools(&v.Append)
 		c.text(&data)
 	case machine.Exit:
 		c.text(&v.Error)

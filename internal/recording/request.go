@@ -72,7 +72,7 @@ func (c *coder) request(r *machine.Request) {
 		number(c, &v.Heartbeat)
 		number(c, &v.Gossip)
 		number(c, &v.Fail)
-		c.bool(&v.Connected)
+		c.bools(&v.Connected)
 		phi := v.Phi != 0
 		c.bools(&v.Answered, &phi)
 		c.name(&v.Process)
@@ -197,12 +197,8 @@ func (c *coder) probe(p *gossip.Probe) {
 func (c *coder) update(update *gossip.Update) {
 	u := update.Encoded()
 	c.listed(&u.Member)
-	status := byte(u.Status)
-	c.byte(&status)
-	if c.reading {
-		u.Status = gossip.MemberStatus(status)
-	}
-	if status > byte(gossip.Dead) {
+	c.byte((*byte)(&u.Status))
+	if u.Status > gossip.Dead {
 		c.fail(errors.New("the status of a member is unknown"))
 	}
 	c.uint(&u.Incarnation)

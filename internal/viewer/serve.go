@@ -125,28 +125,19 @@ func (v *eventWriter) flush() {
 // wait waits for more lines, and then a little longer to collect several. It returns false if the
 // viewer has disconnected.
 func (v *eventWriter) wait(ctx context.Context, more <-chan struct{}) bool {
-	ping := time.NewTimer(v.every)
-	defer ping.Stop()
-	for waiting := true; waiting; {
+	var gathered <-chan time.Time
+	for v.err == nil {
 		select {
 		case <-ctx.Done():
 			return false
 		case <-more:
-			waiting = false
-		case <-ping.C:
+			more, gathered = nil, time.After(gather)
+		case <-gathered:
+			return true
+		case <-time.After(v.every):
 			v.comment(v.ping)
 			v.flush()
-			if v.err != nil {
-				return false
-			}
-			ping.Reset(v.every)
 		}
 	}
-	ping.Reset(gather)
-	select {
-	case <-ctx.Done():
-		return false
-	case <-ping.C:
-		return true
-	}
+	return false
 }

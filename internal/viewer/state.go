@@ -182,54 +182,38 @@ func (s *State) Restate(put func(at time.Duration, e Event)) {
 	}
 	s.restateNodes(tell)
 	s.restateMonitor(tell)
-	for _, id := range slices.Sorted(maps.Keys(s.Calls)) {
-		tell(s.Calls[id])
-	}
+	tellAll(tell, s.Calls, cmp.Compare)
 	if s.End != nil {
 		tell(*s.End)
 	}
 }
 
 func (s *State) restateNodes(tell func(Event)) {
-	byMessage := map[Pair]*Heard{}
-	for _, p := range sortedPairs(s.News) {
+	byMessage := map[Pair]Heard{}
+	for _, p := range slices.SortedFunc(maps.Keys(s.News), Pair.compare) {
 		n := s.News[p]
 		h := byMessage[Pair{p.By, n.Via}]
-		if h == nil {
-			h = &Heard{Node: p.By, Via: n.Via}
-			byMessage[Pair{p.By, n.Via}] = h
-		}
+		h.Node, h.Via = p.By, n.Via
 		h.Of, h.Beat = append(h.Of, p.Of), append(h.Beat, n.Beat)
 		h.Age = append(h.Age, Seconds(s.At-n.Heard))
+		byMessage[Pair{p.By, n.Via}] = h
 	}
-	for _, p := range sortedPairs(byMessage) {
-		tell(*byMessage[p])
-	}
-	for _, p := range sortedPairs(s.Opinions) {
-		tell(s.Opinions[p])
-	}
-	for _, p := range sortedPairs(s.Decided) {
-		tell(s.Decided[p])
-	}
+	tellAll(tell, byMessage, Pair.compare)
+	tellAll(tell, s.Opinions, Pair.compare)
+	tellAll(tell, s.Decided, Pair.compare)
 }
 
 func (s *State) restateMonitor(tell func(Event)) {
-	rows := map[int][]int{}
-	for _, p := range sortedPairs(s.Cells) {
-		rows[p.By] = append(rows[p.By], p.Of)
+	rows := map[int]Row{}
+	for _, p := range slices.SortedFunc(maps.Keys(s.Cells), Pair.compare) {
+		rows[p.By] = Row{By: p.By, Suspect: append(rows[p.By].Suspect, p.Of)}
 	}
-	for _, by := range slices.Sorted(maps.Keys(rows)) {
-		tell(Row{By: by, Suspect: rows[by]})
-	}
+	tellAll(tell, rows, cmp.Compare)
 	for _, node := range slices.Sorted(maps.Keys(s.Eligible)) {
 		tell(Voice{Node: node, Eligible: true})
 	}
-	for _, node := range slices.Sorted(maps.Keys(s.Failed)) {
-		tell(s.Failed[node])
-	}
-	for _, node := range slices.Sorted(maps.Keys(s.Troubles)) {
-		tell(s.Troubles[node])
-	}
+	tellAll(tell, s.Failed, cmp.Compare)
+	tellAll(tell, s.Troubles, cmp.Compare)
 	if s.Deaf != "" {
 		tell(Deaf{Text: s.Deaf})
 	}
@@ -241,8 +225,11 @@ func (s *State) restateMonitor(tell func(Event)) {
 	}
 }
 
-func sortedPairs[V any](m map[Pair]V) []Pair {
-	return slices.SortedFunc(maps.Keys(m), func(a, b Pair) int {
-		return cmp.Or(cmp.Compare(a.By, b.By), cmp.Compare(a.Of, b.Of))
-	})
+// tellAll tells events in the order of their keys.
+func tellAll[K comparable, E Event](tell func(Event), events map[K]E, compare func(a, b K) int) {
+	for _, key := range slices.SortedFunc(maps.Keys(events), compare) {
+		tell(events[key])
+	}
 }
+
+func (p Pair) compare(q Pair) int { return cmp.Or(cmp.Compare(p.By, q.By), cmp.Compare(p.Of, q.Of)) }

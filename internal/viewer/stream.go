@@ -1,6 +1,7 @@
 package viewer
 
 import (
+	"maps"
 	"net/netip"
 	"slices"
 	"time"
@@ -64,14 +65,7 @@ func (s *Stream) Nodes(at time.Duration, as []gossip.Address) []int {
 }
 
 // Known returns the addresses that have an index, sorted.
-func (s *Stream) Known() []gossip.Address {
-	all := make([]gossip.Address, 0, len(s.nodes))
-	for _, n := range s.nodes {
-		all = append(all, gossip.Address(n.Address))
-	}
-	slices.Sort(all)
-	return all
-}
+func (s *Stream) Known() []gossip.Address { return slices.Sorted(maps.Keys(s.index)) }
 
 // Ring reports the order of the nodes in the ring, if it has changed.
 func (s *Stream) Ring(at time.Duration, order []gossip.Address) {

@@ -26,9 +26,9 @@ const (
 	receiveGossip = "receiveGossip"
 	receiveMatrix = "receiveMatrix" // extension between nodes that decide by themselves: see matrix.go
 	summary       = "summary"       // extension between quiet nodes: see summary.go
-	getMetas      = "getMetas"      // extension between members of the library: see metas.go
-	getMetaValues = "getMetaValues" // extension between members of the library: see metavalues.go
-	changeMeta    = "changeMeta"    // extension between members of the library: see metachange.go
+	getMetas      = "getMetas"      // extension between members of the library: see meta.go
+	getMetaValues = "getMetaValues" // extension between members of the library: see meta.go
+	changeMeta    = "changeMeta"    // extension between members of the library: see meta.go
 	receiveProbe  = "receiveProbe"  // extension between nodes that run SWIM: see probe.go
 	receiveOpaque = "receiveOpaque" // extension between nodes that run a detector of package door: see opaque.go
 
@@ -49,7 +49,7 @@ const (
 	getStatus      = "getStatus"      // extension: () -> struct, see status.go
 	reportAll      = "report"         // extension, terse form only: see report.go
 	reportMarked   = "reportMarked"   // extension, terse form only: see report.go
-	getVerdicts    = "getVerdicts"    // extension of nodes: () -> struct, see verdicts.go
+	getVerdicts    = "getVerdicts"    // extension of nodes: () -> struct, see node.go
 	getMeta        = "getMeta"        // extension of nodes: () -> base64, see meta.go
 	getAwaits      = "getAwaits"      // extension of nodes: () -> why the node is not settled, or ""
 )

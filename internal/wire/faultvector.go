@@ -10,11 +10,9 @@ func appendVector(dst []byte, v gossip.FaultVector) []byte {
 	start := len(dst)
 	for i := range v {
 		dst = appendName(dst, string(v[i].Address))
-		if v[i].Suspected {
-			dst = append(dst, xmlrpc.IntStart+"1"+xmlrpc.IntEnd+xmlrpc.MemberEnd...)
-		} else {
-			dst = append(dst, xmlrpc.IntStart+"0"+xmlrpc.IntEnd+xmlrpc.MemberEnd...)
-		}
+		dst = append(dst, xmlrpc.IntStart...)
+		dst = append(dst, cellDigit(v[i].Suspected))
+		dst = append(dst, xmlrpc.IntEnd+xmlrpc.MemberEnd...)
 		dst = makeRoom(dst, start, i, len(v))
 	}
 	return append(dst, xmlrpc.StructEnd...)

@@ -6,7 +6,7 @@ import (
 	"hash/maphash"
 	"strconv"
 	"strings"
-	"sync"
+	"sync/atomic"
 
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/xmlrpc"
@@ -23,8 +23,9 @@ import (
 //
 // While the cached list has at most [gossip.MaxPlain] members, the original's method is used. The
 // zero value is an empty cache. Lists is safe for concurrent use.
-type Lists struct {
-	mu   sync.Mutex
+type Lists struct{ cached atomic.Pointer[memberList] }
+
+type memberList struct {
 	of   string // the provider
 	mark string
 	list []gossip.Address
@@ -40,7 +41,7 @@ func (l *Lists) Members(ctx context.Context, p Provider) ([]gossip.Address, erro
 			if mark, last, err = parseList(text, mark, last); err != nil {
 				return nil, fmt.Errorf("call %s on %s: answer: %w", method, p.HostPort, err)
 			}
-			l.keep(p.HostPort, mark, last)
+			l.cached.Store(&memberList{p.HostPort, mark, last})
 			return last, nil
 		}
 		if !p.Client.NoteLack(p.HostPort, method, err) {
@@ -49,24 +50,16 @@ func (l *Lists) Members(ctx context.Context, p Provider) ([]gossip.Address, erro
 	}
 	list, err := p.Members(ctx)
 	if err == nil {
-		l.keep(p.HostPort, "", list)
+		l.cached.Store(&memberList{p.HostPort, "", list})
 	}
 	return list, err
 }
 
 func (l *Lists) last(of string) (mark string, list []gossip.Address) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.of != of {
-		return "", nil
+	if c := l.cached.Load(); c != nil && c.of == of {
+		return c.mark, c.list
 	}
-	return l.mark, l.list
-}
-
-func (l *Lists) keep(of, mark string, list []gossip.Address) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.of, l.mark, l.list = of, mark, list
+	return "", nil
 }
 
 var markSeed = maphash.MakeSeed()

@@ -6,9 +6,11 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
@@ -50,8 +52,9 @@ var errUnknownList = errors.New("no list with this mark has been told lately: te
 
 // Told remembers the node list that a process last sent to the monitor. The zero value has no list.
 // Told is safe for concurrent use.
-type Told struct {
-	mu   sync.Mutex
+type Told struct{ last atomic.Pointer[toldList] }
+
+type toldList struct {
 	to   string // the monitor
 	list gossip.FaultVector
 	mark string
@@ -73,7 +76,7 @@ func (t *Told) Report(ctx context.Context, m Monitor, r machine.Report) error {
 	err := m.Client.Tell(ctx, m.HostPort, whole, wholeCall(r))
 	m.Client.NoteLack(m.HostPort, whole, err)
 	if err == nil && r.Suspects != nil {
-		t.keep(m.HostPort, r.Suspects.Vector, markOfList(r.Suspects.Vector))
+		t.last.Store(&toldList{m.HostPort, r.Suspects.Vector, markOfList(r.Suspects.Vector)})
 	}
 	return err
 }
@@ -81,23 +84,15 @@ func (t *Told) Report(ctx context.Context, m Monitor, r machine.Report) error {
 // markOf returns the mark of the report's node list if that was the last list sent to the monitor.
 // It returns "" if not, or if the report has states, which need the first form.
 func (t *Told) markOf(to string, r machine.Report) string {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if r.Suspects == nil || r.States != nil || t.to != to || len(t.list) == 0 || len(t.list) != len(r.Suspects.Vector) {
+	last := t.last.Load()
+	if r.Suspects == nil || r.States != nil || last == nil || last.to != to || len(last.list) == 0 {
 		return ""
 	}
-	for i := range t.list {
-		if t.list[i].Address != r.Suspects.Vector[i].Address {
-			return ""
-		}
+	sameNode := func(a, b gossip.Suspicion) bool { return a.Address == b.Address }
+	if !slices.EqualFunc(last.list, r.Suspects.Vector, sameNode) {
+		return ""
 	}
-	return t.mark
-}
-
-func (t *Told) keep(to string, list gossip.FaultVector, mark string) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.to, t.list, t.mark = to, list, mark
+	return last.mark
 }
 
 // appendCounts writes the last argument of a report.

@@ -192,7 +192,7 @@ func TestWhoKnowsNoReports(t *testing.T) {
 	var all Told
 	r := reportOf(100)
 	r.States = nil
-	all.keep(string(to), r.Suspects.Vector, markOfList(r.Suspects.Vector)) // from an earlier monitor
+	all.last.Store(&toldList{string(to), r.Suspects.Vector, markOfList(r.Suspects.Vector)}) // from an earlier monitor
 	for range 3 {
 		err := all.Report(t.Context(), Monitor{c, string(to)}, r)
 		var fault *xmlrpc.Fault

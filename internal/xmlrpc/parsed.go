@@ -165,27 +165,19 @@ func (r *Reader) findMember(name string) {
 }
 
 func (r *Reader) intValue() int32 {
-	v := r.next()
-	if v == nil {
-		return 0
+	if v := r.next(); v != nil && v.Kind == Int && v.Int == int64(int32(v.Int)) {
+		return int32(v.Int)
 	}
-	if v.Kind != Int || v.Int != int64(int32(v.Int)) {
-		r.Wrong("an int of 32 bits")
-		return 0
-	}
-	return int32(v.Int)
+	r.Wrong("an int of 32 bits")
+	return 0
 }
 
 func (r *Reader) textValue() []byte {
-	v := r.next()
-	if v == nil {
-		return nil
+	if v := r.next(); v != nil && v.Kind == String {
+		return []byte(v.Str)
 	}
-	if v.Kind != String {
-		r.Wrong("a string")
-		return nil
-	}
-	return []byte(v.Str)
+	r.Wrong("a string")
+	return nil
 }
 
 func (r *Reader) nilValue() bool {

@@ -3,6 +3,7 @@ package xmlrpc
 import (
 	"encoding/base64"
 	"math"
+	"slices"
 	"strconv"
 	"unicode/utf8"
 )
@@ -134,11 +135,9 @@ func appendFloat(dst []byte, f float64) []byte {
 
 // appendBase64 breaks lines after 57 bytes of input, like Python's encodebytes.
 func appendBase64(dst, b []byte) []byte {
-	for len(b) > 0 {
-		n := min(57, len(b))
-		dst = base64.StdEncoding.AppendEncode(dst, b[:n])
+	for line := range slices.Chunk(b, 57) {
+		dst = base64.StdEncoding.AppendEncode(dst, line)
 		dst = append(dst, '\n')
-		b = b[n:]
 	}
 	return dst
 }
@@ -158,36 +157,23 @@ func AppendText(dst []byte, s string) []byte {
 }
 
 func appendEscaped(dst []byte, s string) []byte {
-	done := 0
-	for i := 0; i < len(s); {
-		c := s[i]
-		size, with := 1, ""
+	for _, r := range s { // a byte that is not UTF-8 becomes U+FFFD
 		switch {
-		case c == '&':
-			with = "&amp;"
-		case c == '<':
-			with = "&lt;"
-		case c == '>':
-			with = "&gt;"
-		case c == '\r':
-			with = "&#13;"
-		case c < 0x20 && c != '\t' && c != '\n':
-			with = "\uFFFD"
-		case c >= utf8.RuneSelf:
-			var r rune
-			r, size = utf8.DecodeRuneInString(s[i:])
-			if r == utf8.RuneError && size == 1 || !isChar(r) {
-				with = "\uFFFD"
-			}
+		case r == '&':
+			dst = append(dst, "&amp;"...)
+		case r == '<':
+			dst = append(dst, "&lt;"...)
+		case r == '>':
+			dst = append(dst, "&gt;"...)
+		case r == '\r':
+			dst = append(dst, "&#13;"...)
+		case isChar(r):
+			dst = utf8.AppendRune(dst, r)
+		default:
+			dst = utf8.AppendRune(dst, utf8.RuneError)
 		}
-		if with != "" {
-			dst = append(dst, s[done:i]...)
-			dst = append(dst, with...)
-			done = i + size
-		}
-		i += size
 	}
-	return append(dst, s[done:]...)
+	return dst
 }
 
 // isChar reports whether r is a character that XML 1.0 allows.

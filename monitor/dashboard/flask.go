@@ -2,10 +2,10 @@ package dashboard
 
 import (
 	"errors"
+	"fmt"
 	"html"
 	"io"
 	"net/http"
-	"strconv"
 	"strings"
 
 	"gossiprpc/internal/gossip"
@@ -16,27 +16,15 @@ import (
 
 func (d *Dashboard) suspectMatrix(w http.ResponseWriter, r *http.Request) {
 	matrix, err := d.monitor.SuspectMatrix(r.Context())
-	if err != nil {
-		d.refuse(w, err)
-		return
-	}
 	if len(matrix) == 0 {
 		matrix = [][]int{{}}
 	}
-	rows := make([]string, len(matrix))
-	for i, row := range matrix {
-		rows[i] = pythonList(row)
-	}
-	sendHTML(w, "["+strings.Join(rows, ", ")+"]")
+	d.sendHTML(w, pythonList(matrix), err)
 }
 
 func (d *Dashboard) faultVector(w http.ResponseWriter, r *http.Request) {
 	vector, err := d.monitor.FaultVector(r.Context())
-	if err != nil {
-		d.refuse(w, err)
-		return
-	}
-	sendHTML(w, pythonList(vector))
+	d.sendHTML(w, pythonList(vector), err)
 }
 
 // status answers like Flask's jsonify: sorted keys, no spaces, a newline at the end.
@@ -55,26 +43,20 @@ func (d *Dashboard) status(w http.ResponseWriter, r *http.Request) {
 // else in it is escaped.
 func (d *Dashboard) results(w http.ResponseWriter, r *http.Request) {
 	text, err := d.monitor.Results(r.Context())
+	d.sendHTML(w, strings.ReplaceAll(html.EscapeString(text), "&lt;br&gt;", "<br>"), err)
+}
+
+// pythonList formats a list as Python's str does.
+func pythonList[T int | []int](list []T) string {
+	return strings.ReplaceAll(fmt.Sprint(list), " ", ", ")
+}
+
+// sendHTML answers with text, unless the question to the monitor has failed with err.
+func (d *Dashboard) sendHTML(w http.ResponseWriter, text string, err error) {
 	if err != nil {
 		d.refuse(w, err)
 		return
 	}
-	lines := strings.Split(text, "<br>")
-	for i, line := range lines {
-		lines[i] = html.EscapeString(line)
-	}
-	sendHTML(w, strings.Join(lines, "<br>"))
-}
-
-func pythonList(cells []int) string {
-	texts := make([]string, len(cells))
-	for i, c := range cells {
-		texts[i] = strconv.Itoa(c)
-	}
-	return "[" + strings.Join(texts, ", ") + "]"
-}
-
-func sendHTML(w http.ResponseWriter, text string) {
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	_, _ = io.WriteString(w, text) // an error means that the viewer has gone
 }

@@ -165,16 +165,14 @@ func (p *poller) compareNode(n wire.NodeStatus, s wire.Status) {
 
 // dropped puts an event into the stream for each node that the monitor no longer lists.
 func (p *poller) dropped(s wire.Status) {
-	listed := map[gossip.Address]bool{}
+	gone := maps.Clone(p.nodes)
 	for _, n := range s.Nodes {
-		listed[n.Address] = true
+		delete(gone, n.Address)
 	}
-	for _, a := range p.stream.Known() {
-		if _, known := p.nodes[a]; known && !listed[a] {
-			p.put(viewer.Gone{Node: p.node(a)})
-			delete(p.nodes, a)
-			maps.DeleteFunc(p.cells, func(pair [2]gossip.Address, _ bool) bool { return slices.Contains(pair[:], a) })
-		}
+	for _, a := range slices.Sorted(maps.Keys(gone)) {
+		p.put(viewer.Gone{Node: p.node(a)})
+		delete(p.nodes, a)
+		maps.DeleteFunc(p.cells, func(pair [2]gossip.Address, _ bool) bool { return slices.Contains(pair[:], a) })
 	}
 }
 

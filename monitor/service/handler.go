@@ -2,18 +2,26 @@ package service
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io"
+	"io/fs"
+	"path/filepath"
+	"strings"
 	"time"
 
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/host"
 	"gossiprpc/internal/machine"
+	"gossiprpc/internal/regular"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
+	"gossiprpc/monitor/core"
 )
 
 var (
 	_ wire.MonitorHandler = (*Service)(nil)
+	_ wire.StatusHandler  = (*Service)(nil)
 	_ wire.Revised        = (*Service)(nil)
 )
 
@@ -92,4 +100,84 @@ func bits(flags []bool) []int {
 		}
 	}
 	return out
+}
+
+// Vitals returns the monitor's key figures, read between two of its steps.
+func (s *Service) Vitals(ctx context.Context) (core.Vitals, error) {
+	return host.Look(ctx, s.host, s.core.Vitals)
+}
+
+// Status returns the monitor's present state for the web page.
+func (s *Service) Status(ctx context.Context) (wire.Status, error) {
+	type seen struct {
+		core.Snapshot
+		matrix []gossip.Bits
+		bytes  int64
+	}
+	snapshot, err := host.Look(ctx, s.host, func(now time.Time) seen {
+		return seen{s.core.Snapshot(now), s.core.Matrix(), s.core.State().Totals().Bytes}
+	})
+	if err != nil {
+		return wire.Status{}, err
+	}
+	out := wire.Status{
+		Matrix: snapshot.matrix, Deaf: snapshot.Deaf, Unwritten: snapshot.Unwritten,
+		Protocol: snapshot.Protocol, Heartbeat: snapshot.Timing.Heartbeat, Gossip: snapshot.Timing.Gossip,
+		Fail: snapshot.Timing.Fail, Bound: snapshot.Bound, Bytes: snapshot.bytes,
+	}
+	for _, n := range snapshot.Nodes {
+		age := time.Duration(-1)
+		if !n.HeartbeatAt.IsZero() {
+			age = n.HeartbeatAge
+		}
+		out.Nodes = append(out.Nodes, wire.NodeStatus{
+			Address: n.Address, Failed: n.Failed, Eligible: n.Eligible, HeartbeatAge: age,
+			Incarnation: int(n.Incarnation), Suspecting: n.Suspecting, Observers: n.Observers,
+			Missing: n.Missing, Trouble: n.Trouble,
+		})
+	}
+	for _, e := range snapshot.Events {
+		out.Events = append(out.Events, e.At.Format("15:04:05.000  ")+e.Text)
+	}
+	if c := snapshot.Case; c != nil {
+		out.Running, out.For, out.Waiting = c.Case.Title(), snapshot.Now.Sub(c.Began), c.Waiting
+	}
+	return out, nil
+}
+
+// maxResults is how much of results.txt is sent at most, in bytes.
+const maxResults = 1 << 20
+
+// Results returns the content of results.txt, or only its last lines if it is very long. While
+// there is no file, it returns the fault that a Python server answers. Other errors are faults too.
+func (s *Service) Results(context.Context) (string, error) {
+	text, err := s.readResults()
+	if errors.Is(err, fs.ErrNotExist) {
+		return "", &xmlrpc.Fault{Code: 1, Text: fmt.Sprintf(
+			"<class 'FileNotFoundError'>:[Errno 2] No such file or directory: '%s'", filepath.Base(s.results))}
+	}
+	if err != nil {
+		return "", xmlrpc.AsFault(fmt.Errorf("read results: %w", err))
+	}
+	return text, nil
+}
+
+func (s *Service) readResults() (string, error) {
+	f, err := regular.Open(s.results)
+	if err != nil {
+		return "", err
+	}
+	defer f.Close()
+	info, err := f.Stat()
+	if err != nil {
+		return "", err
+	}
+	from := max(0, info.Size()-maxResults)
+	text, err := io.ReadAll(io.NewSectionReader(f, from, maxResults))
+	if err != nil || from == 0 {
+		return string(text), err
+	}
+	_, lines, _ := strings.Cut(string(text), "\n")
+	left := info.Size() - int64(len(lines))
+	return fmt.Sprintf("(the first %d bytes of the file are left out)\n%s", left, lines), nil
 }

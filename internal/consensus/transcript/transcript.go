@@ -18,6 +18,7 @@ package transcript
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -67,7 +68,7 @@ func (r *Reader) Parse(text string) ([]Step, error) {
 type changes struct {
 	consensus.Tick
 	node  gossip.Address
-	says  []gossip.Suspicion
+	says  map[gossip.Address]bool
 	leave []gossip.Address
 }
 
@@ -90,9 +91,7 @@ func (r *Reader) complete(in consensus.Input) consensus.Input {
 			said = map[gossip.Address]bool{}
 			r.said[in.node] = said
 		}
-		for _, c := range in.says {
-			said[c.Address] = c.Suspected
-		}
+		maps.Copy(said, in.says)
 		for _, a := range in.leave {
 			delete(said, a)
 		}
@@ -107,15 +106,13 @@ func (r *Reader) complete(in consensus.Input) consensus.Input {
 
 func parseLine(fields []string) ([]Step, error) {
 	first, last, repeated := strings.Cut(fields[0], "..")
-	from, err := time.ParseDuration(first)
-	if err != nil {
-		return nil, err
+	if !repeated {
+		last = first
 	}
-	to := from
-	if repeated {
-		if to, err = time.ParseDuration(last); err != nil {
-			return nil, err
-		}
+	from, errFrom := time.ParseDuration(first)
+	to, errTo := time.ParseDuration(last)
+	if err := cmp.Or(errFrom, errTo); err != nil {
+		return nil, err
 	}
 	if len(fields) < 2 {
 		return nil, fmt.Errorf("no word after the time")
@@ -153,7 +150,7 @@ func parseInputs(word string, args []string) ([]consensus.Input, error) {
 		}
 		return inputs, nil
 	case "report":
-		c := changes{node: first}
+		c := changes{node: first, says: map[gossip.Address]bool{}}
 		for _, arg := range args[1:] {
 			if name, ok := strings.CutSuffix(arg, "=-"); ok {
 				c.leave = append(c.leave, Address(name))
@@ -163,7 +160,7 @@ func parseInputs(word string, args []string) ([]consensus.Input, error) {
 			if err != nil {
 				return nil, err
 			}
-			c.says = append(c.says, gossip.Suspicion{Address: Address(name), Suspected: value == 1})
+			c.says[Address(name)] = value == 1
 		}
 		return append(inputs, c), nil
 	case "states":

@@ -4,8 +4,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"math"
 	"strconv"
+	"strings"
 	"testing"
 
 	"gossiprpc/internal/xmlrpc"
@@ -43,21 +43,13 @@ func (a refereeAnswer) err() error {
 	return nil
 }
 
-func (a refereeAnswer) values() []xmlrpc.Value {
-	values := make([]xmlrpc.Value, len(a.Values))
-	for i := range a.Values {
-		values[i] = a.Values[i].Value
-	}
-	return values
-}
-
 // Load parses a document with xmlrpc.client.loads. It returns a call's method and arguments, or an
 // answer's value. A fault is returned as a *xmlrpc.Fault error.
 func (r *Referee) Load(tb testing.TB, doc []byte) (method string, values []xmlrpc.Value, err error) {
 	tb.Helper()
 	var a refereeAnswer
 	r.peer.ask(tb, map[string]any{"do": "load", "doc": doc}, &a)
-	return a.Method, a.values(), a.err()
+	return a.Method, untag(a.Values), a.err()
 }
 
 // Dump writes a document with xmlrpc.client.dumps. If method is "", it is an answer.
@@ -91,6 +83,13 @@ func tag(values []xmlrpc.Value) []tagged {
 	return out
 }
 
+func untag(all []tagged) (values []xmlrpc.Value) {
+	for _, t := range all {
+		values = append(values, t.Value)
+	}
+	return values
+}
+
 func (t tagged) MarshalJSON() ([]byte, error) {
 	switch t.Kind {
 	case xmlrpc.Int:
@@ -117,83 +116,52 @@ func (t tagged) MarshalJSON() ([]byte, error) {
 }
 
 func (t *tagged) UnmarshalJSON(b []byte) error {
-	var parts []json.RawMessage
-	if err := json.Unmarshal(b, &parts); err != nil {
+	var kind string
+	var held json.RawMessage
+	if err := json.Unmarshal(b, &[]any{&kind, &held}); err != nil {
 		return err
-	}
-	if len(parts) == 0 {
-		return errors.New("no kind")
-	}
-	var kind, text string
-	if err := json.Unmarshal(parts[0], &kind); err != nil {
-		return err
-	}
-	if kind == "nil" {
-		t.Value = xmlrpc.NilValue()
-		return nil
-	}
-	held := parts[1]
-	switch kind {
-	case "int", "double", "string", "dateTime":
-		if err := json.Unmarshal(held, &text); err != nil {
-			return err
-		}
 	}
 	var err error
 	switch kind {
+	case "nil":
 	case "int":
-		var n int64
-		n, err = strconv.ParseInt(text, 10, 64)
-		t.Value = xmlrpc.Value{Kind: xmlrpc.Int, Int: n}
+		t.Kind = xmlrpc.Int
+		t.Int, err = strconv.ParseInt(strings.Trim(string(held), `"`), 10, 64)
 	case "double":
-		var f float64
-		if f, err = strconv.ParseFloat(text, 64); math.IsInf(f, 0) {
-			err = nil
-		}
-		t.Value = xmlrpc.DoubleValue(f)
+		t.Kind = xmlrpc.Double
+		t.Float, err = strconv.ParseFloat(strings.Trim(string(held), `"`), 64)
 	case "string":
-		t.Value = xmlrpc.StringValue(text)
+		t.Kind, err = xmlrpc.String, json.Unmarshal(held, &t.Str)
 	case "dateTime":
-		t.Value = xmlrpc.DateTimeValue(text)
+		t.Kind, err = xmlrpc.DateTime, json.Unmarshal(held, &t.Str)
+	case "base64":
+		t.Kind, err = xmlrpc.Base64, json.Unmarshal(held, &t.Bytes)
 	case "boolean":
 		var v bool
 		err = json.Unmarshal(held, &v)
 		t.Value = xmlrpc.BoolValue(v)
-	case "base64":
-		var v []byte
-		err = json.Unmarshal(held, &v)
-		t.Value = xmlrpc.Base64Value(v)
 	case "array":
 		var items []tagged
 		err = json.Unmarshal(held, &items)
-		t.Value = xmlrpc.ArrayValue()
-		for _, item := range items {
-			t.Items = append(t.Items, item.Value)
-		}
+		t.Value = xmlrpc.ArrayValue(untag(items)...)
 	case "struct":
-		return t.unmarshalStruct(held)
+		var members []taggedMember
+		t.Kind, err = xmlrpc.Struct, json.Unmarshal(held, &members)
+		for _, m := range members {
+			t.Members = append(t.Members, xmlrpc.Member(m))
+		}
 	default:
-		return fmt.Errorf("kind %q", kind)
+		err = fmt.Errorf("kind %q", kind)
 	}
 	return err
 }
 
-func (t *tagged) unmarshalStruct(b []byte) error {
-	var members [][2]json.RawMessage
-	if err := json.Unmarshal(b, &members); err != nil {
-		return err
-	}
-	t.Value = xmlrpc.StructValue()
-	for _, m := range members {
-		var name string
-		var v tagged
-		if err := json.Unmarshal(m[0], &name); err != nil {
-			return err
-		}
-		if err := json.Unmarshal(m[1], &v); err != nil {
-			return err
-		}
-		t.Members = append(t.Members, xmlrpc.Member{Name: name, Value: v.Value})
-	}
-	return nil
+// taggedMember is encoded as its name and its tagged value.
+type taggedMember xmlrpc.Member
+
+func (m *taggedMember) UnmarshalJSON(b []byte) error {
+	var v tagged
+	err := json.Unmarshal(b, &[]any{&m.Name, &v})
+	m.Value = v.Value
+	return err
 }

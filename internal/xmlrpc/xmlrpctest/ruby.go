@@ -2,9 +2,7 @@ package xmlrpctest
 
 import (
 	_ "embed" // the Ruby script
-	"net"
 	"os/exec"
-	"strings"
 	"testing"
 
 	"gossiprpc/internal/xmlrpc"
@@ -24,25 +22,20 @@ func needRuby(tb testing.TB) {
 
 // Ruby is a client process with Ruby's library that calls one server. It is safe for concurrent
 // use, but handles one call at a time.
-type Ruby struct{ peer *peer }
+type Ruby struct{ referee Referee }
 
 // NewRuby starts a Ruby client for the server at hostport.
 func NewRuby(tb testing.TB, hostport string) *Ruby {
 	tb.Helper()
 	needRuby(tb)
 	in, out := start(tb, "ruby", "-e", rubyScript, "--", "call", "http://"+hostport+"/RPC2")
-	return &Ruby{&peer{in: in, out: out}}
+	return &Ruby{Referee{&peer{in: in, out: out}}}
 }
 
 // Call calls XMLRPC::Client#call.
 func (r *Ruby) Call(tb testing.TB, method string, args ...xmlrpc.Value) (xmlrpc.Value, error) {
 	tb.Helper()
-	var a refereeAnswer
-	r.peer.ask(tb, map[string]any{"method": method, "values": tag(args)}, &a)
-	if err := a.err(); err != nil {
-		return xmlrpc.Value{}, err
-	}
-	return a.Values[0].Value, nil
+	return r.referee.Call(tb, "", method, args...) // the process has its URL already
 }
 
 // StartRubyServer starts a server with Ruby's library and returns its host:port. It has the methods
@@ -51,9 +44,5 @@ func StartRubyServer(tb testing.TB) string {
 	tb.Helper()
 	needRuby(tb)
 	_, out := start(tb, "ruby", "-e", rubyScript, "--", "serve")
-	port, err := out.ReadString('\n')
-	if err != nil {
-		tb.Fatal("ruby server: ", err)
-	}
-	return net.JoinHostPort("127.0.0.1", strings.TrimSpace(port))
+	return listening(tb, out)
 }
