@@ -232,7 +232,7 @@ var rooms = []room{
 	{
 		"harness/faults",
 		"gossipnode/agreement gossipnode/detector gossipnode/protocol harness harness/scenario harness/sim " +
-			"internal/consensus internal/gossip monitor/testcase",
+			"internal/consensus internal/gossip internal/machine monitor/testcase",
 		"", false,
 	},
 	{
@@ -261,29 +261,29 @@ var rooms = []room{
 	{"harness/tasks/hint", "harness/tasks/start", "", false},
 	{
 		"harness/tasks/settings",
-		"gossipnode/detector gossipnode/protocol harness harness/backend/own harness/contestant harness/tasks/hint " +
-			"harness/choice harness/sim harness/tasks/start harness/tasks/terminal internal/config internal/plaintext",
-		"github.com/alecthomas/kong", false,
+		"gossipnode/detector gossipnode/protocol harness harness/backend/own harness/choice " +
+			"harness/contestant harness/exam harness/scenario harness/sim harness/tasks/hint harness/tasks/start " +
+			"harness/tasks/terminal internal/config internal/plaintext",
+		"", false,
 	},
 	{"harness/choice", "gossipnode/detector gossipnode/protocol harness/contestant", "", false},
 	{"harness/history", "harness internal/gossip", "", false},
 	{
 		"harness/exam",
-		"gossipnode/door/textbook gossipnode/process gossipnode/protocol harness harness/history harness/sim " +
-			"internal/machine",
+		"gossipnode/agreement gossipnode/door/textbook gossipnode/process gossipnode/protocol harness " +
+			"harness/sim internal/machine",
 		"", false,
 	},
 	{
 		"harness/measure",
-		"gossipnode/detector gossipnode/protocol harness harness/history harness/sim harness/tasks/terminal " +
-			"internal/gossip",
+		"gossipnode/protocol harness harness/history harness/sim harness/tasks/terminal internal/gossip",
 		"golang.org/x/sync", false,
 	},
 	{
 		"harness/measure/figures",
 		"gossipnode/protocol harness harness/backend/docker harness/backend/local harness/history " +
-			"harness/measure harness/scenario harness/sim harness/tasks/settings harness/tasks/terminal " +
-			"harness/watch/authors",
+			"harness/measure harness/scenario harness/sim harness/tasks/image harness/tasks/settings " +
+			"harness/tasks/terminal harness/watch/authors",
 		"gonum.org/v1/plot", false,
 	},
 	{
@@ -301,14 +301,15 @@ var rooms = []room{
 	},
 	{
 		"harness/measure/sweep",
-		"gossipnode/detector harness harness/history harness/measure harness/measure/figures harness/scenario " +
-			"harness/exam harness/choice harness/tasks harness/tasks/settings harness/tasks/terminal internal/config internal/plaintext",
+		"harness harness/choice harness/exam harness/history harness/measure harness/measure/figures " +
+			"harness/scenario harness/tasks harness/tasks/settings harness/tasks/terminal internal/config " +
+			"internal/plaintext",
 		"", false,
 	},
 	{
 		"harness/peers/interop",
 		"gossipnode/protocol harness harness/backend/docker harness/backend/local harness/scenario " +
-			"harness/tasks/settings harness/tasks/terminal internal/gossip",
+			"harness/tasks/image harness/tasks/settings harness/tasks/terminal internal/gossip",
 		"", false,
 	},
 	{"harness/peers/ourmembers", "gossipnode/member", "golang.org/x/sync", false},
@@ -334,7 +335,7 @@ var rooms = []room{
 		"harness/measure/scale",
 		"gossipnode/agent gossipnode/process gossipnode/protocol harness harness/backend/child " +
 			"harness/backend/kubernetes harness/backend/live harness/backend/local harness/history " +
-			"harness/measure harness/measure/figures harness/measure/usage harness/scenario " +
+			"harness/measure harness/measure/figures harness/measure/usage harness/scenario harness/tasks/image " +
 			"harness/tasks/settings harness/tasks/terminal internal/gossip internal/xmlrpc",
 		"github.com/alecthomas/kong golang.org/x/sync/errgroup", false,
 	},
@@ -362,10 +363,10 @@ var rooms = []room{
 	{
 		"harness/tasks",
 		"gossipnode/protocol harness harness/backend/authority harness/backend/local harness/backend/own " +
-			"harness/check harness/choice harness/exam harness/faults harness/faults/chaos harness/faults/small harness/grade harness/history " +
-			"harness/measure harness/scenario harness/sim harness/tasks/hint harness/tasks/settings " +
-			"harness/tasks/start harness/tasks/terminal harness/watch/authors harness/watch/lab " +
-			"harness/watch/replay internal/plaintext",
+			"harness/check harness/choice harness/exam harness/faults harness/faults/chaos harness/faults/small " +
+			"harness/grade harness/history harness/measure harness/scenario harness/sim harness/tasks/hint " +
+			"harness/tasks/image harness/tasks/settings harness/tasks/start harness/tasks/terminal " +
+			"harness/watch/authors harness/watch/lab harness/watch/replay internal/plaintext",
 		"", false,
 	},
 	{

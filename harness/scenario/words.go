@@ -139,8 +139,8 @@ A line may begin with conditions: a backend, as in [sim] or [!ssh]; [partition]
 [cut] [loss] [unplug] are true where these words work, and [monitor] if the
 cluster has one. If not, a node is dead if all others say so.
 
-$PROTOCOL, $NODES and $SPEED come from the environment. $BEGIN is settled, or
-joined in clusters of more than 32 nodes; BEGIN sets it.
+$PROTOCOL, $NODES and $SPEED come from the settings or the cluster line.
+$BEGIN is settled, or joined in clusters of more than 32 nodes; BEGIN sets it.
 
 A node is alive if the monitor knows it, has not declared it dead, and has a
 sign of its life. An expectation fails if the monitor does not know enough about
