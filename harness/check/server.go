@@ -45,11 +45,7 @@ func (s *stage) newServer() (*http.Server, error) {
 		judge.Provider: wire.ProviderMethods(handler{stage: s}),
 		"":             wire.NodeMethods(handler{stage: s}),
 	} {
-		for name := range methods {
-			if _, original := judge.Methods(kind)[name]; !original {
-				delete(methods, name)
-			}
-		}
+		maps.DeleteFunc(methods, func(name string, _ xmlrpc.Method) bool { return judge.Methods(kind)[name] == "" })
 		server, err := xmlrpc.NewServer(methods, options)
 		if err != nil {
 			return nil, err
@@ -58,11 +54,7 @@ func (s *stage) newServer() (*http.Server, error) {
 	}
 	handle := func(w http.ResponseWriter, r *http.Request) {
 		to := s.nameOf(r.Context().Value(http.LocalAddrContextKey).(net.Addr))
-		next, ok := calls[to]
-		if !ok {
-			next = calls[""]
-		}
-		s.receive(w, r, to, next)
+		s.receive(w, r, to, cmp.Or(calls[to], calls[""]))
 	}
 	return &http.Server{
 		Handler: http.HandlerFunc(handle), BaseContext: func(net.Listener) context.Context { return s.ctx },

@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -106,11 +107,7 @@ func (s *stage) transcript() judge.Transcript {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, a := range s.ring {
-		name := judge.Node
-		if a != s.address {
-			name = s.servers[a]
-		}
-		t.Ring = append(t.Ring, name)
+		t.Ring = append(t.Ring, cmp.Or(s.servers[a], judge.Node))
 	}
 	t.Messages = slices.Clone(s.messages)
 	return t

@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -40,10 +41,7 @@ func show(v xmlrpc.Value, names map[string]string) string {
 	case xmlrpc.Double:
 		return strconv.FormatFloat(v.Float, 'g', -1, 64)
 	case xmlrpc.String, xmlrpc.DateTime:
-		if name, ok := names[v.Str]; ok {
-			return name
-		}
-		return strconv.QuoteToGraphic(cut(v.Str, 80))
+		return cmp.Or(names[v.Str], strconv.QuoteToGraphic(cut(v.Str, 80)))
 	case xmlrpc.Array:
 		items := make([]string, len(v.Items))
 		for i, item := range v.Items {
@@ -53,11 +51,7 @@ func show(v xmlrpc.Value, names map[string]string) string {
 	case xmlrpc.Struct:
 		members := make([]string, len(v.Members))
 		for i, m := range v.Members {
-			name, ok := names[m.Name]
-			if !ok {
-				name = printable(m.Name)
-			}
-			members[i] = name + ": " + show(m.Value, names)
+			members[i] = cmp.Or(names[m.Name], printable(m.Name)) + ": " + show(m.Value, names)
 		}
 		return "{" + strings.Join(members, ", ") + "}"
 	}

@@ -50,20 +50,19 @@ var opinionLine = regexp.MustCompile(`(?im)^(up|suspect|down)[ \t]+([^\s:]+)(?::
 
 var opinions = map[string]harness.Opinion{"up": harness.Alive, "suspect": harness.Suspected, "down": harness.Failed}
 
-// readOpinions passes on the opinions in a contestant's output, in order. It skips those about strangers.
-func (c *Cluster) readOpinions(output string, take func(gossip.Address, harness.Opinion)) {
+// readOpinions passes on the opinions in a node's output, in order. It skips those of a contestant about strangers.
+func (c *Cluster) readOpinions(of Kind, output string, take func(gossip.Address, harness.Opinion)) {
+	if of != Contestant {
+		for _, v := range live.Verdicts(output) {
+			take(v.About, map[bool]harness.Opinion{false: harness.Alive, true: harness.Failed}[v.Failed])
+		}
+		return
+	}
 	for _, line := range opinionLine.FindAllStringSubmatch(output, -1) {
 		if i := slices.IndexFunc(c.nodes, func(p *process) bool { return p.Host == line[2] }); i >= 0 {
 			take(c.nodes[i].address(), opinions[strings.ToLower(line[1])])
 		}
 	}
-}
-
-func (c *Cluster) contestantView(ctx context.Context, p *process) (harness.View, error) {
-	output, err := c.opinions(ctx, p)
-	view := harness.View{}
-	c.readOpinions(p.lastLife(output), func(about gossip.Address, o harness.Opinion) { view[about] = o })
-	return view, err
 }
 
 // joinLimit is how long the members of a contestant may take to find each other, unless the cluster's specification
@@ -80,7 +79,7 @@ func (c *Cluster) awaitContestants(ctx context.Context, limit time.Duration) err
 		missing := only(c.nodes, func(other *process) bool { return other != p })
 		err := live.PollFor(waiting, p.Name+" to join", limit, every, func() (bool, error) {
 			output, err := c.opinions(ctx, p)
-			c.readOpinions(string(output), func(about gossip.Address, o harness.Opinion) {
+			c.readOpinions(p.Kind, string(output), func(about gossip.Address, o harness.Opinion) {
 				missing = only(missing, func(other *process) bool { return other.address() != about || !o.Lives() })
 			})
 			return len(missing) == 0, errors.Join(err, c.Ended())

@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"os"
 
-	"gossiprpc/harness"
-	"gossiprpc/harness/backend/live"
 	"gossiprpc/harness/backend/place"
 	"gossiprpc/internal/gossip"
 )
@@ -73,19 +71,4 @@ func (c *Cluster) installMember(ctx context.Context, p *process) error {
 	}
 	c.installed[p.Place] = err == nil
 	return err
-}
-
-// memberView reads from a member's log what it thinks of the others.
-func (c *Cluster) memberView(ctx context.Context, p *process) (harness.View, error) {
-	log, err := c.opinions(ctx, p)
-	if err != nil {
-		return nil, err
-	}
-	view := harness.View{}
-	for _, v := range live.Verdicts(p.lastLife(log)) {
-		if view[v.About] = harness.Alive; v.Failed {
-			view[v.About] = harness.Failed
-		}
-	}
-	return view, nil
 }

@@ -93,10 +93,11 @@ func (c *Cluster) Awaits(ctx context.Context, name string) (string, error) {
 // View implements [live.Processes].
 func (c *Cluster) View(ctx context.Context, name string) (harness.View, error) {
 	switch p := c.named[name]; {
-	case p.Kind == Member:
-		return c.memberView(ctx, p)
-	case p.Kind == Contestant:
-		return c.contestantView(ctx, p)
+	case p.Kind == Member || p.Kind == Contestant:
+		output, err := c.opinions(ctx, p)
+		view := harness.View{}
+		c.readOpinions(p.Kind, p.lastLife(output), func(about gossip.Address, o harness.Opinion) { view[about] = o })
+		return view, err
 	case !awake(p):
 		return harness.View{}, nil
 	case c.logsView(p):
@@ -139,18 +140,10 @@ func (c *Cluster) Declared(ctx context.Context, node string) (failed []gossip.Ad
 	unread := text[min(p.recalled, len(text)):]
 	unread = unread[:bytes.LastIndexByte(unread, '\n')+1]
 	p.recalled += len(unread)
-	if p.Kind == Contestant {
-		c.readOpinions(string(unread), func(about gossip.Address, o harness.Opinion) {
-			if o == harness.Failed {
-				failed = append(failed, about)
-			}
-		})
-		return failed, nil
-	}
-	for _, v := range live.Verdicts(string(unread)) {
-		if v.Failed {
-			failed = append(failed, v.About)
+	c.readOpinions(p.Kind, string(unread), func(about gossip.Address, o harness.Opinion) {
+		if o == harness.Failed {
+			failed = append(failed, about)
 		}
-	}
+	})
 	return failed, nil
 }

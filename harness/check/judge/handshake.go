@@ -22,7 +22,7 @@ func Greets(t Transcript) *Complaint {
 	if _, ok := syns[0].what.Digest.Get(own); !ok {
 		return &Complaint{
 			Expected: fmt.Sprintf("a SYN whose digest has the node itself: {%q: [1, generation, heartbeat]}", own),
-			Came:     "a digest of " + t.list(addresses(syns[0].what.Digest)), Final: true, About: []string{"acceptSyn"},
+			Came:     "a digest of " + t.list(addresses(syns[0].what)), Final: true, About: []string{"acceptSyn"},
 			Hint: "A node tells its own generation and heartbeat in each digest, under its own address.",
 		}
 	}
@@ -43,7 +43,7 @@ func AnswersAck(t Transcript) *Complaint {
 	if _, ok := acks2[0].what.States.Get(t.Addresses[Node]); !ok {
 		return &Complaint{
 			Expected: "an ACK2 with the state that the seed asked for: the node's own",
-			Came:     "states of " + t.list(known(acks2[0].what.States)), Final: true, About: []string{"acceptAck", "acceptAck2"},
+			Came:     "states of " + t.list(addresses(acks2[0].what)), Final: true, About: []string{"acceptAck", "acceptAck2"},
 			Hint: "The first argument of acceptAck lists the addresses whose states the peer wants. ACK2 has those states.",
 		}
 	}
@@ -75,7 +75,7 @@ func AnswersSyn(stranger string) Judge {
 		if _, ok := ack.States.Get(t.Addresses[Node]); !ok {
 			return &Complaint{
 				Expected: "an ACK with the node's own state",
-				Came:     "states of " + t.list(known(ack.States)), Final: true, About: about,
+				Came:     "states of " + t.list(addresses(ack)), Final: true, About: about,
 				Hint: "The second argument of acceptAck has the states that the digest of the SYN lacks, or has older.",
 			}
 		}
@@ -140,16 +140,10 @@ func hintFor(fault string) string {
 	return "The method has raised an error, whose text is above."
 }
 
-func addresses(d gossip.Digest) (all []gossip.Address) {
-	for _, e := range d {
+// addresses returns the nodes that a message has news of.
+func addresses(m gossip.Message) (all []gossip.Address) {
+	for _, e := range newsIn(m) {
 		all = append(all, e.Address)
-	}
-	return all
-}
-
-func known(states gossip.StateMap) (all []gossip.Address) {
-	for _, s := range states {
-		all = append(all, s.Address)
 	}
 	return all
 }

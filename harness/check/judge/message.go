@@ -65,10 +65,10 @@ func (c *Complaint) Matters(m Message) bool {
 	return slices.Contains(c.About, m.Method) || len(c.About) == 0 && m.Method != "setheartbeatTime"
 }
 
-// sent returns the requests of type R that the program has sent to a process, with their times.
-func sent[R machine.Request](t Transcript, to string) (all []at[R]) {
+// sent returns the requests of type R that the program has sent to a process after a time, with their times.
+func sent[R machine.Request](t Transcript, to string, after time.Duration) (all []at[R]) {
 	for _, m := range t.Messages {
-		if r, ok := m.Request.(R); ok && m.From == Node && m.To == to {
+		if r, ok := m.Request.(R); ok && m.From == Node && m.To == to && m.At >= after {
 			all = append(all, at[R]{m.At, r})
 		}
 	}
@@ -83,8 +83,8 @@ type at[T any] struct {
 
 // told returns the messages of type M that the program has sent to a peer after a time.
 func told[M gossip.Message](t Transcript, to string, after time.Duration) (all []at[M]) {
-	for _, r := range sent[machine.Message](t, to) {
-		if m, ok := r.what.Message.(M); ok && r.time >= after {
+	for _, r := range sent[machine.Message](t, to, after) {
+		if m, ok := r.what.Message.(M); ok {
 			all = append(all, at[M]{r.time, m})
 		}
 	}

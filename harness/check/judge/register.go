@@ -10,7 +10,7 @@ import (
 // Registers judges whether the program has registered with the monitor and the provider.
 func Registers(t Transcript) *Complaint {
 	for _, server := range []string{Monitor, Provider} {
-		if len(sent[machine.Register](t, server))+len(sent[machine.Join](t, server)) > 0 {
+		if len(sent[machine.Register](t, server, 0))+len(sent[machine.Join](t, server, 0)) > 0 {
 			continue
 		}
 		return &Complaint{
@@ -62,7 +62,7 @@ const beats = 5
 // Beats judges whether the program sends heartbeats at the right pace. The pace may vary, since the
 // machine may be busy.
 func Beats(t Transcript) *Complaint {
-	all := sent[machine.Heartbeat](t, Monitor)
+	all := sent[machine.Heartbeat](t, Monitor, 0)
 	c := &Complaint{
 		Expected: fmt.Sprintf("setheartbeatTime(%q) at the monitor every %v", t.Addresses[Node], t.Timing.Heartbeat),
 		About:    []string{"setheartbeatTime"},
@@ -83,22 +83,15 @@ func Beats(t Transcript) *Complaint {
 }
 
 // CountBeats returns the number of heartbeats that the program has sent after a time.
-func CountBeats(t Transcript, after time.Duration) (n int) {
-	for _, b := range sent[machine.Heartbeat](t, Monitor) {
-		if b.time >= after {
-			n++
-		}
-	}
-	return n
+func CountBeats(t Transcript, after time.Duration) int {
+	return len(sent[machine.Heartbeat](t, Monitor, after))
 }
 
 // LongestPause returns the longest time between two heartbeats that the program has sent after a time.
 func LongestPause(t Transcript, after time.Duration) (pause time.Duration) {
-	all := sent[machine.Heartbeat](t, Monitor)
+	all := sent[machine.Heartbeat](t, Monitor, after)
 	for i := 1; i < len(all); i++ {
-		if all[i-1].time >= after {
-			pause = max(pause, all[i].time-all[i-1].time)
-		}
+		pause = max(pause, all[i].time-all[i-1].time)
 	}
 	return pause
 }

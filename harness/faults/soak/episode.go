@@ -90,17 +90,11 @@ func (d *drawer) next() Episode {
 }
 
 func (d *drawer) kind() Kind {
-	total := 0
+	var lots []Kind
 	for _, w := range weights {
-		total += w.often
+		lots = append(lots, slices.Repeat([]Kind{w.kind}, w.often)...)
 	}
-	at := d.random.IntN(total)
-	for _, w := range weights {
-		if at -= w.often; at < 0 {
-			return w.kind
-		}
-	}
-	panic("unreachable: the weights have been summed up")
+	return lots[d.random.IntN(len(lots))]
 }
 
 // few returns 1 in most cases, and sometimes as many nodes as may be down at once.

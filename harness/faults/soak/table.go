@@ -30,13 +30,7 @@ func (out Outcome) Print(screen *terminal.Screen) {
 }
 
 func (out Outcome) printFaults(screen *terminal.Screen) {
-	t := terminal.Table{Columns: []terminal.Column{
-		{Title: "FAULT"},
-		{Title: "EPISODES", Right: true},
-		{Title: "MISSED", Right: true},
-		{Title: "LONGEST", Right: true},
-		{Title: "OF ITS BOUND", Right: true},
-	}}
+	t := tableOfNumbers(terminal.Column{Title: "FAULT"}, "EPISODES", "MISSED", "LONGEST", "OF ITS BOUND")
 	for _, w := range weights {
 		if f := out.Found[w.kind]; f != nil {
 			longest, part := "", ""
@@ -50,13 +44,7 @@ func (out Outcome) printFaults(screen *terminal.Screen) {
 }
 
 func (out Outcome) printLies(screen *terminal.Screen) {
-	t := terminal.Table{Columns: []terminal.Column{
-		{Title: "LIE", Wrap: 30},
-		{Title: "TOLD", Right: true},
-		{Title: "REFUSED", Right: true},
-		{Title: "NO ANSWER", Right: true},
-		{Title: "BELIEVED", Right: true},
-	}}
+	t := tableOfNumbers(terminal.Column{Title: "LIE", Wrap: 30}, "TOLD", "REFUSED", "NO ANSWER", "BELIEVED")
 	for _, l := range out.Told {
 		believed := "" // answers to other lies are no error
 		if l.forged {
@@ -68,14 +56,8 @@ func (out Outcome) printLies(screen *terminal.Screen) {
 }
 
 func (out Outcome) printGrowth(screen *terminal.Screen) {
-	t := terminal.Table{Columns: []terminal.Column{
-		{Title: "PROCESS"},
-		{Title: "GOROUTINES", Right: true},
-		{Title: "OPEN FILES", Right: true},
-		{Title: "CONNECTIONS", Right: true},
-		{Title: "LIVE MEMORY", Right: true},
-		{Title: "PEAK", Right: true},
-	}}
+	t := tableOfNumbers(terminal.Column{Title: "PROCESS"},
+		"GOROUTINES", "OPEN FILES", "CONNECTIONS", "LIVE MEMORY", "PEAK")
 	change := func(before, after int) string { return fmt.Sprintf("%d to %d", before, after) }
 	for _, name := range slices.SortedFunc(maps.Keys(out.After), harness.CompareNames) {
 		b, a := out.Before[name], out.After[name]
@@ -91,4 +73,13 @@ func (out Outcome) printGrowth(screen *terminal.Screen) {
 	fmt.Fprint(screen, screen.Fill(fmt.Sprintf(bounds,
 		moreGoroutines(len(out.After)), moreConnections(len(out.After)), moreConnections(len(out.After)),
 		moreMemory/mb, mostPeak/mb), 2))
+}
+
+// tableOfNumbers returns a table whose columns after the first are aligned to the right.
+func tableOfNumbers(first terminal.Column, titles ...string) terminal.Table {
+	columns := []terminal.Column{first}
+	for _, title := range titles {
+		columns = append(columns, terminal.Column{Title: title, Right: true})
+	}
+	return terminal.Table{Columns: columns}
 }

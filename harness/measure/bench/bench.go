@@ -15,7 +15,6 @@ import (
 	"time"
 
 	"gossiprpc/harness"
-	"gossiprpc/internal/xmlrpc"
 )
 
 // callers is how many goroutines call a server at the same time.
@@ -81,9 +80,10 @@ func (m measurement) enough(w work) (int, error) {
 
 // side is one of the programs that are compared.
 type side struct {
-	name  string
-	work  work
-	times int
+	name   string
+	work   work
+	wanted float64 // of a peer: how many times as fast ours should be
+	times  int
 }
 
 // cost runs one turn, and returns the processor time of one repetition in seconds.
@@ -93,11 +93,11 @@ func (s side) cost() (float64, error) {
 }
 
 // compare lets ours and its peers take turns, and returns a figure for each peer.
-func (m measurement) compare(ctx context.Context, what string, ours side, peers ...peer) ([]figure, error) {
+func (m measurement) compare(ctx context.Context, what string, ours side, peers ...side) ([]figure, error) {
 	sides := []*side{&ours}
 	figures := make([]figure, len(peers))
 	for i := range peers {
-		sides = append(sides, &peers[i].side)
+		sides = append(sides, &peers[i])
 		figures[i] = figure{what: what, peer: peers[i].name, wanted: peers[i].wanted}
 	}
 	for _, s := range sides {
@@ -126,12 +126,6 @@ func (m measurement) compare(ctx context.Context, what string, ours side, peers 
 	return figures, nil
 }
 
-// peer is a side that ours is compared with. wanted is how many times as fast ours should be.
-type peer struct {
-	side
-	wanted float64
-}
-
 // codecs compares reading and writing of a call.
 func (m measurement) codecs(ctx context.Context) (figures []figure, err error) {
 	python, err := startPython(ctx)
@@ -149,8 +143,8 @@ func (m measurement) codecs(ctx context.Context) (figures []figure, err error) {
 		{"write receiveGossip(32)", s.encoding(), s.koloEncoding, "encode"},
 	} {
 		more, err := m.compare(ctx, direction.what, side{name: "ours", work: here(direction.ours)},
-			peer{side{name: "Python's xmlrpc", work: python.work(direction.python, s.document)}, 25},
-			peer{side{name: "kolo", work: here(direction.theirs)}, 0})
+			side{name: "Python's xmlrpc", work: python.work(direction.python, s.document), wanted: 25},
+			side{name: "kolo", work: here(direction.theirs)})
 		if err != nil {
 			return nil, err
 		}
@@ -163,47 +157,22 @@ func (m measurement) codecs(ctx context.Context) (figures []figure, err error) {
 func (m measurement) served(ctx context.Context, folder string) (figures []figure, err error) {
 	program := filepath.Join(folder, "server")
 	document := newSample().document
+	write := func(dst []byte) []byte { return append(dst, document...) }
 	var works []work
-	var ends []func() error
-	defer func() {
-		for _, end := range ends {
-			err = errors.Join(err, end())
-		}
-	}()
 	for _, command := range [][]string{
 		{program}, {"python3", "-u", "-c", script, "serve"},
 	} {
-		w, end, err := serverWork(ctx, document, command[0], command[1:]...)
-		if err != nil {
-			return nil, err
+		server, port, errStart := startServer(ctx, command[0], command[1:]...)
+		if errStart != nil {
+			return nil, errStart
 		}
-		works, ends = append(works, w), append(ends, end)
+		defer func() { err = errors.Join(err, server.end()) }()
+		target := "127.0.0.1:" + port
+		call := func() error { return server.client.Tell(ctx, target, "receiveGossip", write) }
+		works = append(works, server.answering(ctx, call))
 	}
 	return m.compare(ctx, "serve receiveGossip(32)", side{name: "ours", work: works[0]},
-		peer{side{name: "Python's server", work: works[1]}, 10})
-}
-
-// serverWork starts a server. The work that it returns has the server answer calls.
-func serverWork(ctx context.Context, document []byte, name string, args ...string) (work, func() error, error) {
-	child, err := start(ctx, name, args...)
-	if err != nil {
-		return nil, nil, err
-	}
-	port, err := child.port()
-	if err != nil {
-		return nil, nil, err
-	}
-	client, err := xmlrpc.NewClient(xmlrpc.DefaultClientOptions())
-	if err != nil {
-		return nil, nil, errors.Join(err, child.end())
-	}
-	end := func() error {
-		client.Close()
-		return child.end()
-	}
-	target := fmt.Sprintf("127.0.0.1:%d", port)
-	write := func(dst []byte) []byte { return append(dst, document...) }
-	return child.answering(ctx, func() error { return client.Tell(ctx, target, "receiveGossip", write) }), end, nil
+		side{name: "Python's server", work: works[1], wanted: 10})
 }
 
 // calls makes the given number of calls, several at a time.

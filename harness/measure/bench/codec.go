@@ -12,7 +12,6 @@ import (
 
 	kolo "github.com/kolo/xmlrpc"
 
-	"gossiprpc/harness/measure/usage"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/wire"
@@ -54,19 +53,12 @@ type work func(times int) (time.Duration, error)
 
 // here returns the work of calling once in this process. It includes garbage collection.
 func here(once func() error) work {
-	return func(times int) (time.Duration, error) {
-		began, err := usage.Of(os.Getpid())
-		if err != nil {
-			return 0, err
+	return workOf(os.Getpid(), func(times int) (err error) {
+		for i := 0; i < times && err == nil; i++ {
+			err = once()
 		}
-		for range times {
-			if err := once(); err != nil {
-				return 0, err
-			}
-		}
-		ended, err := usage.Of(os.Getpid())
-		return ended.CPU - began.CPU, err
-	}
+		return err
+	})
 }
 
 // decoding returns a function that reads a call as a node does, up to the message and its sender.
@@ -117,10 +109,7 @@ type python struct{ *process }
 
 func startPython(ctx context.Context) (python, error) {
 	child, err := start(ctx, "python3", "-u", "-c", script)
-	if err != nil {
-		return python{}, err
-	}
-	return python{child}, nil
+	return python{child}, err
 }
 
 func (p python) work(what string, document []byte) work {

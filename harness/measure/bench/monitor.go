@@ -13,7 +13,6 @@ import (
 	"gossiprpc/harness/backend/local"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/wire"
-	"gossiprpc/internal/xmlrpc"
 )
 
 // The original does not run here, so its cost is estimated. On one machine it took 75
@@ -34,11 +33,18 @@ func (m measurement) monitor(ctx context.Context, folder string) (f figure, err 
 		return f, err
 	}
 	defer func() { err = errors.Join(err, python.end()) }()
-	reports, stop, err := reports(ctx, folder)
+	child, address, err := startMonitor(ctx, folder)
 	if err != nil {
 		return f, err
 	}
-	defer func() { err = errors.Join(err, stop()) }()
+	defer func() {
+		_, errStop := fmt.Fprintln(child.In, "stop")
+		err = errors.Join(err, errStop, child.end())
+	}()
+	reports, err := reporting(ctx, child, wire.Monitor{Client: child.client, HostPort: address})
+	if err != nil {
+		return f, err
+	}
 	read := python.work("decode", newSample().document)
 	original := func(times int) (time.Duration, error) {
 		const readings = 40 // about one call, so that both sides' turns are equally long
@@ -46,7 +52,7 @@ func (m measurement) monitor(ctx context.Context, folder string) (f figure, err 
 		return time.Duration(float64(took) * originalReadings / readings), err
 	}
 	figures, err := m.compare(ctx, "updateSuspectMatrix(32)", side{name: "ours", work: reports},
-		peer{side{name: "the original, reckoned", work: original}, wantedMonitor})
+		side{name: "the original, reckoned", work: original, wanted: wantedMonitor})
 	if err != nil {
 		return f, err
 	}
@@ -57,39 +63,20 @@ func (m measurement) monitor(ctx context.Context, folder string) (f figure, err 
 	return f, nil
 }
 
-// reports starts a monitor of 32 nodes. The work that it returns has the monitor take their
-// reports. Each report adds or clears the suspicion of one node.
-func reports(ctx context.Context, folder string) (work, func() error, error) {
+// startMonitor starts the monitor in folder, and returns its address.
+func startMonitor(ctx context.Context, folder string) (*process, string, error) {
 	ports, err := local.FreePorts(ctx, 1)
 	if err != nil {
-		return nil, nil, err
+		return nil, "", err
 	}
-	address := "127.0.0.1:" + strconv.Itoa(ports[0])
+	port := strconv.Itoa(ports[0])
 	child, err := start(ctx, filepath.Join(folder, "monitor"), "--bind", "127.0.0.1", "--advertise", "127.0.0.1",
-		"--port", strconv.Itoa(ports[0]), "--protocol", "random", "--fail", "1h", "--results", filepath.Join(folder, "results.txt"))
-	if err != nil {
-		return nil, nil, err
-	}
-	stop := func() error {
-		_, err := fmt.Fprintln(child.In, "stop")
-		return errors.Join(err, child.end())
-	}
-	client, err := xmlrpc.NewClient(xmlrpc.DefaultClientOptions())
-	if err != nil {
-		return nil, nil, errors.Join(err, stop())
-	}
-	end := func() error {
-		client.Close()
-		return stop()
-	}
-	w, err := reporting(ctx, child, wire.Monitor{Client: client, HostPort: address})
-	if err != nil {
-		return nil, nil, errors.Join(err, end())
-	}
-	return w, end, nil
+		"--port", port, "--protocol", "random", "--fail", "1h", "--results", filepath.Join(folder, "results.txt"))
+	return child, "127.0.0.1:" + port, err
 }
 
-// reporting makes 32 nodes known to a monitor, and checks that it takes their reports.
+// reporting makes 32 nodes known to a monitor, and checks that it takes their reports. In the work that it returns,
+// each report adds or clears the suspicion of one node.
 func reporting(ctx context.Context, child *process, monitor wire.Monitor) (work, error) {
 	var cells []gossip.Suspicion
 	for _, e := range newSample().message.Digest {

@@ -60,15 +60,11 @@ func startBare(ctx context.Context, program string, heartbeat time.Duration) (*r
 	var all []*process
 	var ports []string
 	for range 1 + clusterNodes {
-		p, err := start(ctx, program, heartbeat.String())
+		p, port, err := startServer(ctx, program, heartbeat.String())
 		if err != nil {
 			return nil, err
 		}
-		port, err := p.port()
-		if err != nil {
-			return nil, err
-		}
-		all, ports = append(all, p), append(ports, strconv.Itoa(port))
+		all, ports = append(all, p), append(ports, port)
 	}
 	_, err := fmt.Fprintln(all[0].In)
 	nodes := &running{}
@@ -96,20 +92,16 @@ func (m measurement) nodes(ctx context.Context, folder string) (figures []figure
 	defer end()
 	var clusters []harness.Cluster
 	var groups []*running
-	defer func() {
-		for _, c := range clusters {
-			err = errors.Join(err, c.Close())
-		}
-	}()
 	for i, backend := range []*local.Backend{{}, {Instead: python.Instead(clusterNodes, all)}} {
 		spec.Dir = filepath.Join(folder, "cluster"+strconv.Itoa(i+1))
 		if err := os.Mkdir(spec.Dir, 0o755); err != nil {
 			return nil, err
 		}
-		c, err := backend.Start(ctx, spec)
-		if err != nil {
-			return nil, err
+		c, errStart := backend.Start(ctx, spec)
+		if errStart != nil {
+			return nil, errStart
 		}
+		defer func() { err = errors.Join(err, c.Close()) }()
 		clusters, groups = append(clusters, c), append(groups, &running{})
 		for _, name := range c.Nodes() {
 			groups[i].pids = append(groups[i].pids, c.(local.Processes).PID(name))

@@ -249,6 +249,9 @@ func (p panel) add(d *plot.Plot, s series) error {
 	if len(points) == 0 {
 		return nil
 	}
+	if _, err := plotter.CopyXYs(points); err != nil { // it refuses infinite values
+		return err
+	}
 	if s.band {
 		var edge plotter.XYs
 		for _, v := range dots {
@@ -267,20 +270,10 @@ func (p panel) add(d *plot.Plot, s series) error {
 		d.Add(bars{draw.LineStyle{Color: s.colour, Width: vg.Points(0.8)}, dots})
 	}
 	if s.line {
-		line, err := plotter.NewLine(points)
-		if err != nil {
-			return err
-		}
-		line.LineStyle = s.lineStyle()
-		d.Add(line)
+		d.Add(&plotter.Line{XYs: points, LineStyle: s.lineStyle()})
 	}
 	if s.glyph != nil {
-		scatter, err := plotter.NewScatter(points)
-		if err != nil {
-			return err
-		}
-		scatter.GlyphStyle = s.glyphStyle()
-		d.Add(scatter)
+		d.Add(&plotter.Scatter{XYs: points, GlyphStyle: s.glyphStyle()})
 	}
 	style := textStyle(6.5, s.colour)
 	if s.wordsLeft {

@@ -31,11 +31,7 @@ func sizes(nodes string) []string {
 // growth returns the part of a report that is drawn.
 func (r Report) growth(nodes int) figures.Growth {
 	g := figures.Growth{Nodes: nodes, Sent: r.Sent, Death: r.death().Took, Bound: r.death().Bound}
-	for _, s := range r.Steps {
-		if s.Name == joined {
-			g.Joined = s.Took
-		}
-	}
+	g.Joined = r.first(func(s Step) bool { return s.Name == joined }).Took
 	for _, c := range r.Costs {
 		spent := figures.Spent{Cores: c.Cores, Memory: c.Memory}
 		switch c.Name {

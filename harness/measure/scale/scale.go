@@ -117,13 +117,14 @@ expect alive others
 `
 
 // death returns the step in which one node is killed, or the zero Step.
-func (r Report) death() (death Step) {
-	for _, s := range r.Steps {
-		if s.Name == oneKilled {
-			death = s
-		}
+func (r Report) death() Step { return r.first(func(s Step) bool { return s.Name == oneKilled }) }
+
+// first returns the first step that matches, or the zero Step.
+func (r Report) first(matches func(Step) bool) Step {
+	if i := slices.IndexFunc(r.Steps, matches); i >= 0 {
+		return r.Steps[i]
 	}
-	return death
+	return Step{}
 }
 
 // Passed reports whether every step passed.

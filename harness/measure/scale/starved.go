@@ -31,13 +31,7 @@ func (c *crowdCluster) noteStarving() {
 
 // excuse turns a failure into a doubt if the first step that has failed lacked the machine.
 func (r *Report) excuse() {
-	for _, s := range r.Steps {
-		if s.Wrong == "" {
-			continue
-		}
-		if s.busy > mostBusy {
-			r.Doubts = fmt.Sprintf("the machine was %.0f %% busy in the step %q", 100*s.busy, s.Name)
-		}
-		return
+	if s := r.first(func(s Step) bool { return s.Wrong != "" }); s.busy > mostBusy {
+		r.Doubts = fmt.Sprintf("the machine was %.0f %% busy in the step %q", 100*s.busy, s.Name)
 	}
 }

@@ -31,8 +31,8 @@ func (b *bench) play(ctx context.Context, overlay string, first, last uint64) (s
 	if found == "" || err != nil {
 		return "", err
 	}
-	seed, ok := seedOf(found)
-	if !ok {
+	var seed uint64
+	if n, _ := fmt.Sscanf(found, "seed %d:", &seed); n == 0 { // a panic, or a run that hangs
 		return "chaos: " + found, nil
 	}
 	without, err := b.seeds(ctx, "", seed, seed)
@@ -67,11 +67,4 @@ func (b *bench) seeds(ctx context.Context, overlay string, first, last uint64) (
 		return failedTest(text), nil
 	}
 	return "", fmt.Errorf("play seeds: %w: %s", err, text)
-}
-
-func seedOf(found string) (uint64, bool) {
-	text, isSeed := strings.CutPrefix(found, "seed ")
-	number, _, _ := strings.Cut(text, ":")
-	n, err := strconv.ParseUint(number, 10, 64)
-	return n, isSeed && err == nil
 }

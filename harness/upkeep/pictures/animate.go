@@ -16,9 +16,6 @@ const (
 	hold  = 250 // the same after the last frame
 )
 
-// unchanged is the palette index of pixels that do not change.
-const unchanged = 0
-
 // animate returns an animated GIF. All frames must have the same size.
 func animate(frames []image.Image) ([]byte, error) {
 	if len(frames) == 0 {
@@ -92,18 +89,13 @@ func difference(before, now *image.Paletted) *image.Paletted {
 		return now
 	}
 	changed := image.Rectangle{}
-	diff := image.NewPaletted(now.Bounds(), now.Palette)
-	for y := now.Rect.Min.Y; y < now.Rect.Max.Y; y++ {
-		for x := now.Rect.Min.X; x < now.Rect.Max.X; x++ {
-			i := now.ColorIndexAt(x, y)
-			if i == before.ColorIndexAt(x, y) {
-				i = unchanged
-			} else {
-				changed = changed.Union(image.Rect(x, y, x+1, y+1))
-			}
-			diff.SetColorIndex(x, y, i)
+	diff := image.NewPaletted(now.Bounds(), now.Palette) // index 0 is transparent
+	each(now, func(at image.Point, _ color.RGBA) {
+		if i := now.ColorIndexAt(at.X, at.Y); i != before.ColorIndexAt(at.X, at.Y) {
+			changed = changed.Union(image.Rect(at.X, at.Y, at.X+1, at.Y+1))
+			diff.SetColorIndex(at.X, at.Y, i)
 		}
-	}
+	})
 	if changed.Empty() {
 		changed = image.Rect(0, 0, 1, 1) // a frame must have a pixel
 	}

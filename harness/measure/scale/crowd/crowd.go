@@ -9,7 +9,9 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"maps"
 	"net"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -66,13 +68,7 @@ var errOrder = errors.New("want start PORT SEED, kill PORT..., or look")
 // The nodes listen on the IP address host. node has their settings, except for Self and Seed.
 func Serve(ctx context.Context, host string, node process.Config, in io.Reader, out io.Writer) (err error) {
 	c := crowd{host: host, node: node, lives: map[int]*life{}}
-	defer func() {
-		var all []int
-		for port := range c.lives {
-			all = append(all, port)
-		}
-		err = errors.Join(err, c.kill(all))
-	}()
+	defer func() { err = errors.Join(err, c.kill(slices.Collect(maps.Keys(c.lives)))) }()
 	answers := json.NewEncoder(out)
 	lines := bufio.NewScanner(in)
 	for lines.Scan() {
