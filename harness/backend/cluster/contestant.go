@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -49,21 +48,6 @@ func (c *Cluster) contestantCommand(p *process) place.Command {
 var opinionLine = regexp.MustCompile(`(?im)^(up|suspect|down)[ \t]+([^\s:]+)(?::\d+)?[ \t\r]*\n`)
 
 var opinions = map[string]harness.Opinion{"up": harness.Alive, "suspect": harness.Suspected, "down": harness.Failed}
-
-// readOpinions passes on the opinions in a node's output, in order. It skips those of a contestant about strangers.
-func (c *Cluster) readOpinions(of Kind, output string, take func(gossip.Address, harness.Opinion)) {
-	if of != Contestant {
-		for _, v := range live.Verdicts(output) {
-			take(v.About, map[bool]harness.Opinion{false: harness.Alive, true: harness.Failed}[v.Failed])
-		}
-		return
-	}
-	for _, line := range opinionLine.FindAllStringSubmatch(output, -1) {
-		if i := slices.IndexFunc(c.nodes, func(p *process) bool { return p.Host == line[2] }); i >= 0 {
-			take(c.nodes[i].address(), opinions[strings.ToLower(line[1])])
-		}
-	}
-}
 
 // joinLimit is how long the members of a contestant may take to find each other, unless the cluster's specification
 // gives them longer. Tests shorten it.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"slices"
+	"strings"
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/live"
@@ -146,4 +147,28 @@ func (c *Cluster) Declared(ctx context.Context, node string) (failed []gossip.Ad
 		}
 	})
 	return failed, nil
+}
+
+// Joined implements [harness.Cluster]. The monitor's states do not tell whom a detector with opaque messages has
+// heard of, so the nodes are asked.
+func (c *Cluster) Joined(ctx context.Context) (map[string][]string, error) {
+	if c.spec.Protocol.Opaque() {
+		return c.Strangers(ctx)
+	}
+	return c.Servers.Joined(ctx)
+}
+
+// readOpinions passes on the opinions in a node's output, in order. It skips those of a contestant about strangers.
+func (c *Cluster) readOpinions(of Kind, output string, take func(gossip.Address, harness.Opinion)) {
+	if of != Contestant {
+		for _, v := range live.Verdicts(output) {
+			take(v.About, map[bool]harness.Opinion{false: harness.Alive, true: harness.Failed}[v.Failed])
+		}
+		return
+	}
+	for _, line := range opinionLine.FindAllStringSubmatch(output, -1) {
+		if i := slices.IndexFunc(c.nodes, func(p *process) bool { return p.Host == line[2] }); i >= 0 {
+			take(c.nodes[i].address(), opinions[strings.ToLower(line[1])])
+		}
+	}
 }

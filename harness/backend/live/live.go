@@ -7,11 +7,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
+	"os"
 	"slices"
+	"sync"
 	"time"
 
 	"gossiprpc/harness"
+	"gossiprpc/internal/admission"
 	"gossiprpc/internal/gossip"
+	"gossiprpc/internal/plaintext"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
 )
@@ -149,4 +154,61 @@ func PollFor(ctx context.Context, what string, limit, every time.Duration, done 
 			return fmt.Errorf("waiting for %s: %w", what, ctx.Err())
 		}
 	}
+}
+
+// askLimit is how long a node may take to answer whether it has settled. A paused node never
+// answers.
+const askLimit = 2 * time.Second
+
+// Unsettled asks all running nodes at once. Nodes that do not answer count as not settled.
+func (s *Servers) Unsettled(ctx context.Context) (harness.Unrest, error) {
+	asked, cancel := context.WithTimeout(ctx, askLimit)
+	defer cancel()
+	unrest := harness.Unrest{Awaits: map[string]string{}}
+	var mu sync.Mutex
+	var asking sync.WaitGroup
+	for _, n := range s.Processes.Running() {
+		asking.Go(func() {
+			what, err := s.Processes.Awaits(asked, n.Name)
+			mu.Lock()
+			defer mu.Unlock()
+			switch {
+			case errors.Is(err, wire.ErrCannotTell):
+				unrest.CannotTell = append(unrest.CannotTell, n.Name)
+			case err != nil:
+				unrest.Awaits[n.Name] = "it cannot be asked whether it has settled: " + err.Error()
+			case what != "":
+				unrest.Awaits[n.Name] = what
+			}
+		})
+	}
+	asking.Wait()
+	slices.Sort(unrest.CannotTell)
+	return unrest, ctx.Err()
+}
+
+// NewClient returns a client for calls to a cluster's processes. If dial is nil, it connects over TCP.
+func NewClient(s admission.Settings, dial xmlrpc.Dial) (*xmlrpc.Client, error) {
+	gate, err := admission.New(s, slog.New(slog.DiscardHandler))
+	if err != nil {
+		return nil, fmt.Errorf("the harness's certificate: %w", err)
+	}
+	o := gate.Client(xmlrpc.DefaultClientOptions())
+	o.Dial = dial
+	return xmlrpc.NewClient(o)
+}
+
+// ReadKey returns the text of the key that [harness.ClusterSpec.Key] names, or "" if it names none.
+func ReadKey(key string) (string, error) {
+	switch key {
+	case "":
+		return "", nil
+	case harness.NewKey:
+		return admission.NewKey(), nil
+	}
+	if _, err := admission.New(admission.Settings{KeyFile: key}, slog.Default()); err != nil {
+		return "", err
+	}
+	text, err := os.ReadFile(key)
+	return string(plaintext.Decode(text)), err
 }

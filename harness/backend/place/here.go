@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/child"
@@ -105,3 +106,6 @@ func (*Here) Follow(context.Context, string, string) error { return nil }
 
 // Lost implements [Place].
 func (*Here) Lost() error { return nil }
+
+// Ahead implements [Place].
+func (*Here) Ahead() time.Duration { return 0 }

@@ -43,8 +43,9 @@ func AnswersAck(t Transcript) *Complaint {
 	if _, ok := acks2[0].what.States.Get(t.Addresses[Node]); !ok {
 		return &Complaint{
 			Expected: "an ACK2 with the state that the seed asked for: the node's own",
-			Came:     "states of " + t.list(addresses(acks2[0].what)), Final: true, About: []string{"acceptAck", "acceptAck2"},
-			Hint: "The first argument of acceptAck lists the addresses whose states the peer wants. ACK2 has those states.",
+			Came:     "states of " + t.list(addresses(acks2[0].what)), Final: true,
+			About: []string{"acceptAck", "acceptAck2"},
+			Hint:  "The first argument of acceptAck lists the addresses whose states the peer wants. ACK2 has those states.",
 		}
 	}
 	return t.faulty(ack)

@@ -282,3 +282,24 @@ func (c *crowdCluster) Close() error {
 	}
 	return c.site.Close()
 }
+
+// Cost implements [harness.Metered].
+func (c *crowdCluster) Cost(ctx context.Context) (cost harness.Cost, err error) {
+	if cost.Provider, err = c.used(ctx, harness.Provider); err != nil {
+		return cost, err
+	}
+	if cost.Monitor, err = c.used(ctx, harness.Monitor); err != nil {
+		return cost, err
+	}
+	for i := range c.crowds {
+		u, err := c.usedBy(ctx, i)
+		if err != nil {
+			return cost, err
+		}
+		cost.Nodes.CPU += u.CPU
+		cost.Nodes.Memory += u.Memory
+	}
+	all, err := c.look()
+	cost.Bytes = all.Sent
+	return cost, err
+}

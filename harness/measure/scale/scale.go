@@ -19,6 +19,7 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/kubernetes"
+	"gossiprpc/harness/history"
 	"gossiprpc/harness/scenario"
 )
 
@@ -208,4 +209,16 @@ func (c *crowdCluster) hear(line []byte) {
 		err = json.Unmarshal(e.Detail, &c.step().Wrong)
 	}
 	c.err = errors.Join(c.err, err)
+}
+
+// addCalm adds what a cluster of so many nodes has used while nothing happened.
+func (r *Report) addCalm(h history.History, nodes int) {
+	cost := func(name string, u harness.Usage, of int) Cost {
+		return Cost{name, u.CPU.Seconds() / h.Calm.Length.Seconds(), u.Memory, of}
+	}
+	r.Costs = []Cost{
+		cost(harness.Provider, h.Cost.Provider, 0), cost(harness.Monitor, h.Cost.Monitor, 0),
+		cost(allNodes, h.Cost.Nodes, nodes),
+	}
+	r.Steps[calmStep].Took, r.Calm, r.Sent = h.Calm.Length, h.Calm.Length.Round(time.Second), history.Bytes(h)
 }
