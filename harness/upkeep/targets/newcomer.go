@@ -47,7 +47,7 @@ func asLaptop(ctx context.Context, out io.Writer) error {
 	const script = `clone=$(mktemp -d); trap 'rm -rf "$clone"' EXIT
 git clone --quiet --config core.autocrlf=true . "$clone"; cd "$clone"
 ip link set lo up; ip address del 127.0.0.1/8 dev lo
-for a in 127.0.0.1/32 127.1.0.1/16 127.2.0.1/16; do ip address add $a dev lo; done
+for a in 127.0.0.1/32 127.0.1.1/24 127.0.2.1/24 127.1.0.1/16 127.2.0.1/16; do ip address add $a dev lo; done
 go tool mage test`
 	return command(ctx, out, []string{"CI=", "GOPROXY=off"}, "unshare", "--net", "sh", "-ec", script)
 }
