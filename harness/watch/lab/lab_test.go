@@ -279,3 +279,16 @@ func TestOnlyHere(t *testing.T) {
 		}
 	}
 }
+
+func TestOpenSaysWhatItTakes(t *testing.T) {
+	for name, want := range map[string]string{"results.txt": "want a run's folder", "x.rec": "damaged recording"} {
+		file := filepath.Join(t.TempDir(), name)
+		if err := os.WriteFile(file, []byte("------------- Consensus Achieved --------------\n"), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		err := Open(t.Context(), []string{file}, func(string) { t.Fatalf("%s is shown", name) })
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v, want %q", name, err, want)
+		}
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"os"
 	"path/filepath"
 	"strings"
 
@@ -30,6 +31,10 @@ func runsHandler(runs []string) (http.Handler, error) {
 	for i, folder := range runs {
 		story, err := replay.OpenStory(folder)
 		if err != nil {
+			if info, e := os.Stat(folder); e == nil && !info.IsDir() && filepath.Ext(folder) != ".rec" {
+				err = fmt.Errorf("%s is no run: want a run's folder, such as runs/20261124-215526-single-rr-8, "+
+					"or a flight record (*.rec)", folder)
+			}
 			return nil, err
 		}
 		address := fmt.Sprintf("runs/%d.ndjson", i+1)
