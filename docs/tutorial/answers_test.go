@@ -108,10 +108,19 @@ func measure(t *testing.T, l tutorial.Lesson, v tutorial.Variant, repeat int) (r
 		if want := replay.End(string(harness.Pass), nil, out.Measures); !reflect.DeepEqual(r.end, want) {
 			t.Fatalf("%s, seed %d: the page ends with %+v, want %+v", v.Name(), i+1, r.end, want)
 		}
-		for name, of := range fromHistory {
-			if value := of(out.History); !math.IsNaN(value) && !math.IsInf(value, 0) {
+		if got := out.Measures[columns[mended]]; slices.Contains(l.Measures, mended) &&
+			math.Abs(got-r.got[mended]) > 0.01 {
+			t.Errorf("%s, seed %d: %s: measured %g, but the page shows %g", v.Name(), i+1, mended, got, r.got[mended])
+		}
+		for name, column := range columns {
+			if value, ok := out.Measures[column]; ok && column == messages {
+				r.got[name] = value * 3 * float64(len(r.state.Nodes))
+			} else if ok {
 				r.got[name] = value
 			}
+		}
+		if deaths := out.History.Deaths; slices.Contains(l.Measures, unanimous) {
+			r.got[unanimous] = deaths[len(deaths)-1].Suspicions.Last().Seconds()
 		}
 		checkClaims(t, l, v, i+1, r.got)
 		runs = append(runs, r)

@@ -16,6 +16,7 @@ func checkManual(t *testing.T, lessons []tutorial.Lesson) {
 	const file = "../TUTORIAL.md"
 	page, err := template.New("manual.tmpl").Funcs(template.FuncMap{
 		"number": func(i int) int { return i + 1 }, "seeds": func() int { return seeds }, "span": span,
+		"source": source,
 	}).ParseFiles("testdata/manual.tmpl")
 	must(t, err)
 	var want strings.Builder

@@ -1,12 +1,11 @@
 package tutorial_test
 
 import (
-	"maps"
+	"fmt"
 	"math"
 	"slices"
 	"time"
 
-	"gossiprpc/harness/history"
 	"gossiprpc/internal/viewer"
 )
 
@@ -14,25 +13,43 @@ import (
 // An event that has not happened has no entry.
 type measures map[string]float64
 
-// fromHistory has the measures that gossiprpc measure finds.
-var fromHistory = map[string]func(history.History) float64{
-	"time to the first suspicion, s": history.FirstSuspicion,
-	"time until all suspect, s": func(h history.History) float64 { // of the last death, after any short pause
-		h.Deaths = h.Deaths[max(0, len(h.Deaths)-1):]
-		return history.LastSuspicion(h)
-	},
-	"time to the verdict, s":         history.Verdict,
-	"time until declared alive, s":   history.Return,
-	"observers wrong, %":             history.ObserversWrong,
-	"traffic, messages in 3 s":       traffic,
-	"between nodes, messages in 3 s": traffic,
-	"wrong verdicts":                 func(h history.History) float64 { return float64(len(h.Mistakes)) },
+// columns has the answers that gossiprpc measure gives, with their columns in its CSV files.
+var columns = map[string]string{
+	"time to the verdict, s":         "verdict_s",
+	"time until declared alive, s":   "return_s",
+	mended:                           "suspicions_end_s",
+	"observers wrong, %":             "wrong_suspicion_percent",
+	"traffic, messages in 3 s":       messages,
+	"between nodes, messages in 3 s": messages,
+	"wrong verdicts":                 "false_verdicts",
 }
 
-// traffic returns the messages of the whole cluster in a round of the calm.
-func traffic(h history.History) float64 {
-	return 3 * float64(h.Cost.Messages) / h.Calm.Length.Seconds()
+// messages counts for one node and one second. The lessons count for all nodes and a round.
+const messages = "messages_per_node_s"
+
+// onPage says where the page shows each of the other answers.
+var onPage = map[string]string{
+	spread: watched, partners: watched, beats: watched, declared: watched, forlorn: watched, unanimous: watched,
+	bound: "the lab's heading",
 }
+
+const watched = "*Watch this run*"
+
+// source tells a student where to find an answer.
+func source(measure string) (string, error) {
+	switch column := columns[measure]; {
+	case column == messages:
+		return "`" + column + "` × 3 × nodes", nil
+	case column != "":
+		return "`" + column + "`", nil
+	case onPage[measure] != "":
+		return onPage[measure], nil
+	}
+	return "", fmt.Errorf("a student cannot measure %q: want it in columns or onPage", measure)
+}
+
+// unanimous counts from the last death. The column last_suspicion_s also waits for each short pause before it.
+const unanimous = "time until all suspect, s"
 
 // These measures follow what the page shows. Only single lessons ask for them.
 const (
@@ -126,7 +143,11 @@ func (r *reader) act(at time.Duration, e viewer.Act) {
 			r.back[n] = true
 		}
 		r.away = nil
-		maps.Copy(r.torn, r.state.Cells)
+		for p := range r.state.Opinions {
+			if r.back[p.By] || r.back[p.Of] {
+				r.torn[p] = true
+			}
+		}
 	}
 }
 
@@ -185,7 +206,7 @@ func (r *reader) mend(at time.Duration) {
 		}
 	}
 	for p := range r.torn {
-		if !r.state.Cells[p] {
+		if _, stands := r.state.Opinions[p]; !stands {
 			delete(r.torn, p)
 			r.got[mended] = (at - r.ended).Seconds()
 		}

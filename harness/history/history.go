@@ -58,6 +58,7 @@ func (h History) AtBest() History {
 	h.Deaths = slices.Clone(h.Deaths)
 	for i := range h.Deaths {
 		d := &h.Deaths[i]
+		d.Lingers = false
 		for _, detection := range []*Detection{&d.Suspicions, &d.Verdicts} {
 			detection.By = maps.Clone(detection.By)
 			for by, since := range detection.By {
@@ -86,6 +87,9 @@ type Death struct {
 
 	Cleared  time.Duration // from the node's return until no judge considered it failed; None: not seen
 	Standing int           // suspicions among running nodes at the time of the death
+
+	Lingered time.Duration // for which suspicions of the node, or its own, outlasted its return
+	Lingers  bool          // some still stood when the node died again, or the history ended
 }
 
 // Detection says when the observers, or the judges, noticed a death.

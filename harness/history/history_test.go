@@ -109,7 +109,7 @@ func TestNodesJudge(t *testing.T) {
 	at(23, map[string]harness.View{"b": {"c": harness.Alive}})
 	checkFigures(t, w, map[string]float64{
 		"first_suspicion_s": 2, "last_suspicion_s": 3, "verdict_s": 6, "deaths_missed": 0, "return_s": 3,
-		"first_verdict_s":         3,
+		"first_verdict_s": 3, "suspicions_end_s": 3, "false_verdicts": 1,
 		"false_verdicts_per_hour": 120, "wrong_suspicion_percent": 5, "messages_per_node_s": 2,
 		"bytes_per_node_s": 100, "processor_ms_per_node_s": 3, "memory_mb_per_node": 2,
 	})
@@ -133,6 +133,7 @@ func TestMonitorJudges(t *testing.T) {
 	}
 	checkFigures(t, w, map[string]float64{
 		"first_suspicion_s": 0, "deaths_missed": 1, "false_verdicts_per_hour": 360,
+		"false_verdicts":          1,
 		"wrong_suspicion_percent": 100. * 5 / 60,
 	})
 }
@@ -145,7 +146,7 @@ func TestUnknownIsNotZero(t *testing.T) {
 	s.second = 10
 	w.Runs("c", false)
 	must(t, w.Look(t.Context()))
-	checkFigures(t, w, map[string]float64{"deaths_missed": 1, "false_verdicts_per_hour": 0})
+	checkFigures(t, w, map[string]float64{"deaths_missed": 1, "false_verdicts_per_hour": 0, "false_verdicts": 0})
 }
 
 // TestSlowestCounts checks that a death or a return that is never noticed is not hidden by one that is.
@@ -298,5 +299,37 @@ func TestVerdictsFromTheWarmUp(t *testing.T) {
 	s.second = 15
 	if w.Declare("b", "c", true); Verdict(w.Recorder.History()) != 5 {
 		t.Errorf("verdict after %v s, want the 5 s of b", Verdict(w.Recorder.History()))
+	}
+}
+
+// TestSuspicionsEnd lets c return at 10 s, while a suspects c, and c suspects b.
+func TestSuspicionsEnd(t *testing.T) {
+	for name, c := range map[string]struct {
+		then         func(*Watcher) // at 15 s
+		want, atBest float64
+	}{
+		"its own ends last":  {func(w *Watcher) { w.Suspect("c", "b", false) }, 5, 5},
+		"the suspected dies": {func(w *Watcher) { w.Runs("b", false) }, 5, 5},
+		"it dies again":      {func(w *Watcher) { w.Runs("c", false) }, math.Inf(1), 5},
+		"one stays":          {func(*Watcher) {}, math.Inf(1), 10},
+	} {
+		s := &stage{}
+		w := Watch(s, false)
+		w.Runs("c", false)
+		w.Suspect("a", "c", true)
+		w.Suspect("c", "b", true)
+		w.Suspect("a", "b", true) // the death has not caused it
+		s.second = 10
+		w.Runs("c", true)
+		s.second = 12
+		w.Suspect("a", "c", false)
+		w.Suspect("a", "c", true) // a new suspicion
+		s.second = 15
+		c.then(w)
+		s.second = 20
+		h := w.Recorder.History()
+		if got, best := suspicionsEnd(h), suspicionsEnd(h.AtBest()); got != c.want || best != c.atBest {
+			t.Errorf("%s: %v s, at best %v s; want %v and %v", name, got, best, c.want, c.atBest)
+		}
 	}
 }

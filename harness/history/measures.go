@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"strconv"
@@ -36,6 +37,8 @@ var Measures = []Measure{
 	{"faulty_node_verdicts", "faulty node failed, times", FaultyFailed, 2},
 	{"verdict_changes", "changes of verdict", Changes, 0},
 	{"first_verdict_s", "first verdict, s", FirstVerdict, 3},
+	{"suspicions_end_s", "suspicions end, s", suspicionsEnd, 1},
+	{"false_verdicts", "false verdicts", mistakes, 6},
 }
 
 // Named returns some of the measures, in their usual order.
@@ -104,6 +107,24 @@ func Forgiven(h History) float64 {
 // Return returns the seconds from a node's return until no judge considers it failed.
 func Return(h History) float64 {
 	return slowest(h, func(d Death) (time.Duration, bool) { return d.Cleared, d.Uncleared > 0 })
+}
+
+// suspicionsEnd returns the seconds from a node's return until the suspicions of it, and its own, have ended.
+func suspicionsEnd(h History) float64 {
+	return slowest(h, func(d Death) (time.Duration, bool) {
+		if d.Lingers {
+			return None, true
+		}
+		return cmp.Or(d.Lingered, None), false
+	})
+}
+
+// mistakes returns the number of false verdicts of all judges in the whole run.
+func mistakes(h History) float64 {
+	if h.Whole.Length == 0 {
+		return math.NaN()
+	}
+	return float64(len(h.Mistakes))
 }
 
 // slowest returns the longest time of all deaths in seconds. It is infinite if an event was awaited and has not come.

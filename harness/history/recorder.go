@@ -43,6 +43,9 @@ type member struct {
 	changed    time.Duration // when the last opinion about its death changed
 	returning  *Death        // the death whose verdict still stands, although the node runs again
 	returned   time.Duration
+
+	last      *Death              // from which it has returned
+	lingering map[[2]*member]bool // observer and node of each suspicion that has stood since that return
 }
 
 const noMistake = -1
@@ -84,7 +87,29 @@ func (r *Recorder) up(n *member) {
 	if r.condemned(n) {
 		n.returning = n.death
 	}
-	n.death = nil
+	n.last, n.death = n.death, nil
+	if n.last == nil {
+		return
+	}
+	n.lingering = map[[2]*member]bool{}
+	for _, other := range r.nodes {
+		for _, pair := range [][2]*member{{other, n}, {n, other}} {
+			if other.runs && pair[0].suspects.Bit(pair[1].place) == 1 {
+				n.lingering[pair] = true
+			}
+		}
+	}
+}
+
+// lift records that an observer's suspicion of a node no longer counts against the return of either.
+func (r *Recorder) lift(observer, node *member) {
+	pair := [2]*member{observer, node}
+	for _, n := range pair {
+		if n.lingering[pair] {
+			delete(n.lingering, pair)
+			n.last.Lingered, n.last.Lingers = r.now()-n.returned, len(n.lingering) > 0
+		}
+	}
 }
 
 // clock records for how long a node has been dead, or has been back without being cleared.
@@ -95,13 +120,16 @@ func (r *Recorder) clock(n *member) {
 	if n.returning != nil && r.condemned(n) {
 		n.returning.Uncleared = r.now() - n.returned
 	}
+	if len(n.lingering) > 0 {
+		n.last.Lingered, n.last.Lingers = r.now()-n.returned, true
+	}
 }
 
 func (r *Recorder) down(n *member) {
 	r.clock(n)
 	d := &Death{Node: n.address, At: r.now(), Cleared: None, Standing: r.suspicions}
 	r.deaths = append(r.deaths, d)
-	n.runs, n.death, n.changed, n.returning = false, d, d.At, nil
+	n.runs, n.death, n.changed, n.returning, n.lingering = false, d, d.At, nil, nil
 	r.running--
 	r.suspicions -= r.involving(n)
 	for _, detection := range []*Detection{&d.Suspicions, &d.Verdicts} {
@@ -118,6 +146,8 @@ func (r *Recorder) down(n *member) {
 	for a, other := range r.nodes {
 		r.endMistake(n, a)
 		r.endMistake(other, n.address)
+		r.lift(n, other)
+		r.lift(other, n)
 		if other.death != nil {
 			delete(other.death.Suspicions.By, n.address)
 			delete(other.death.Verdicts.By, n.address)
@@ -172,6 +202,7 @@ func (r *Recorder) Suspect(observer, node gossip.Address, suspected bool) {
 	}
 	bit := 1 - o.suspects.Bit(n.place)
 	o.suspects.SetBit(&o.suspects, n.place, bit)
+	r.lift(o, n)
 	switch {
 	case !o.runs:
 	case n.runs:

@@ -154,7 +154,8 @@ const moments = {
   deaf: (p) => p.events.find((e) => e.k === 'deaf'),
   'alive again': (p) => p.verdicts(false).at(-1),
   'all cleared': (p) => {
-    const torn = p.history.at(p.repair.t), ends = p.cells(false, p.repair).filter((e) => torn.suspects(e.by, e.of));
-    return ends.findLast((e) => e === ends.find(({ by, of }) => by === e.by && of === e.of));
+    const torn = p.history.at(p.repair.t), ends = p.events.filter((e) => e.k === 'opinion' && !e.suspect &&
+      e.t >= p.repair.t && torn.ownOpinion(e.node, e.of) && p.fault.nodes.some((i) => i === e.node || i === e.of));
+    return ends.findLast((e) => e === ends.find(({ node, of }) => node === e.node && of === e.of));
   },
 };
