@@ -12,7 +12,8 @@ import (
 // The parser must accept each address. If the result is formatted and parsed again, it must stay
 // the same and cause no complaint.
 func anyAddress(ctx context.Context, t *testing.T, run *simulated) {
-	keys := strings.Fields("lesson protocol nodes seed t node speed theme type constructor __proto__ toString")
+	keys := strings.Fields("lesson protocol nodes seed t node speed theme type acts play step" +
+		" constructor __proto__ toString")
 	texts := append(strings.Fields("= & # % %E0%A4%A %00 %26 %3D rr scrr random dark large 8 16384 1e9 -1 0x10 0.1"+
 		" 50 NaN Infinity 21.4 18446744073709551615 <b> ' \" \\"), "", " ", "\u2028", "\U0001F4A5")
 	random := rand.New(rand.NewPCG(1, 0xadd))

@@ -81,3 +81,61 @@ func ownFaults(ctx context.Context, t *testing.T, address string) {
 	playUntil(ctx, t, failed(""))
 	await(ctx, t, "the loss goes on", `gossip.course.theatre.episode.history.head.loss === '20%'`)
 }
+
+// beginsWithTheLesson checks that phi has learnt as much in the student's own cluster as in the lesson's run.
+func beginsWithTheLesson(t *testing.T, ctx context.Context, address string) {
+	for _, lesson := range []int{10, 11} {
+		load(ctx, t, fmt.Sprint(address, "#lesson=", lesson), staged)
+		evaluate[bool](ctx, t, `(gossip.course.go('change'), true)`)
+		tap(ctx, t, `[name^="control"][value$="phi"]`)
+		var pasts []string
+		for _, step := range []string{"watch", "play"} {
+			tap(ctx, t, `.onward [data-go="`+step+`"]`)
+			await(ctx, t, step, staged)
+			pasts = append(pasts, evaluate[string](ctx, t, `(({ from, history }) => from + ' s and ' +
+				history.events.filter((e) => e.k === 'heard' && e.t < from).length)(gossip.course.theatre.episode)`))
+			evaluate[bool](ctx, t, `(gossip.course.go('change'), true)`)
+		}
+		if pasts[0] != pasts[1] {
+			t.Errorf("lesson %d begins after %s messages, but Try it after %s", lesson, pasts[0], pasts[1])
+		}
+	}
+}
+
+// covered lists the remarks of the picture that cover a node, the monitor or each other, or that leave the picture.
+const covered = `(() => {
+	const all = (selector) => [...document.querySelectorAll(selector)], box = (e) => e.getBoundingClientRect();
+	const remarks = all('[data-tag] .remarks rect, .note:not(:empty):not([data-tag] rect + *)');
+	const frame = box(document.querySelector('.picture'));
+	const meet = (a, b) => a.left < b.right - 1 && b.left < a.right - 1 && a.top < b.bottom - 1 && b.top < a.bottom - 1;
+	const onDisc = (a, { x, y, width }, r = width / 2) =>
+		Math.hypot(Math.max(0, a.left - x - r, x + r - a.right), Math.max(0, a.top - y - r, y + r - a.bottom)) < r - 1;
+	return remarks.filter((e) => box(e).width && (box(e).left < frame.left - 1 || box(e).right > frame.right + 1 ||
+		all('.node .body').some((disc) => onDisc(box(e), box(disc))) ||
+		[...remarks, ...all('.monitor rect')].some((other) => other !== e && meet(box(e), box(other)))))
+		.map((e) => e.closest('.node').ariaLabel);
+})()`
+
+// nothingCovered looks at a partition of 16 nodes, in which each node has a tag.
+func nothingCovered(t *testing.T, ctx context.Context, address string) {
+	load(ctx, t, address+"#lesson=24", staged)
+	evaluate[bool](ctx, t, `(gossip.course.go('play'), true)`)
+	await(ctx, t, "it plays", staged)
+	for _, look := range []string{"normal", "large"} {
+		atAllSizes(ctx, t, "tags-"+look, func() {
+			for _, at := range []int{12, 48, 36, 24} {
+				if got := evaluate[[]string](ctx, t, fmt.Sprintf(
+					`(({ theatre }) => (theatre.seek(theatre.episode.from + %d), %s))(gossip.course)`,
+					at, covered)); len(got) > 0 {
+					t.Errorf("%s type, at %d s: these cover something: %q", look, at, got)
+				}
+			}
+			await(ctx, t, "the table is whole", `((e) => e.scrollWidth <= e.clientWidth)(`+part("aside")+`)`)
+			const tags = `document.querySelectorAll('[data-tag] rect + .note:not(:empty)').length`
+			if n := evaluate[int](ctx, t, tags); n != 16 {
+				t.Errorf("%s type: %d tags, want 16", look, n)
+			}
+		})
+		press(ctx, t, "b")
+	}
+}

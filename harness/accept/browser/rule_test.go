@@ -74,6 +74,15 @@ func ownRule(ctx context.Context, t *testing.T, address string) {
 			t.Errorf("rule %.40q: the page says %q, want %q", rule, got, want)
 		}
 	}
+	if got := writeRule(ctx, t, "silence > min(gaps)"); !strings.Contains(got, "Nobody could use") {
+		t.Errorf("a rule that errs at most heartbeats: the page says %q", got)
+	}
+	atAllSizes(ctx, t, "rule-off", func() {
+		if got := evaluate[string](ctx, t, `document.querySelector('.trade .value').textContent`); !regexp.MustCompile(
+			`off the chart: \d{3} mistakes`).MatchString(got) {
+			t.Errorf("its point is called %q", got)
+		}
+	})
 	for tenths := 1; tenths < 100; tenths += 3 {
 		if got := writeRule(ctx, t, fmt.Sprintf("silence >= %d / 10", tenths)); !strings.HasPrefix(got, "Not yet") {
 			t.Errorf("a timeout of %d tenths of a second: the page says %q", tenths, got)

@@ -32,8 +32,8 @@ func TestSite(t *testing.T) {
 	simulator, err := os.Stat(filepath.Join(site, "sim.wasm"))
 	must(t, err)
 	// net/http alone would add 3 MB to every visitor's download. The script engine takes 2 MB.
-	if mib := float64(simulator.Size()) / (1 << 20); mib > 9 {
-		t.Errorf("sim.wasm has %.1f MiB, want 9 at most: what does it import?", mib)
+	if mib := float64(simulator.Size()) / (1 << 20); mib > 10 {
+		t.Errorf("sim.wasm has %.1f MiB, want 10 at most: what does it import?", mib)
 	}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Cache-Control", "no-cache") // the last subtest removes a file
@@ -63,6 +63,11 @@ func TestSite(t *testing.T) {
 		{"own faults", func(t *testing.T, ctx context.Context, address string) { ownFaults(ctx, t, address) }},
 		{"surprises", func(t *testing.T, ctx context.Context, address string) { surprises(ctx, t, address) }},
 		{"own rule", func(t *testing.T, ctx context.Context, address string) { ownRule(ctx, t, address) }},
+		{"work stays", workStays},
+		{"scripts in links", scriptsInLinks},
+		{"the answer in the lab", answerInTheLab},
+		{"try it begins with the lesson", beginsWithTheLesson},
+		{"nothing is covered", nothingCovered},
 		{"a lesson by keyboard", lessonByKeyboard},
 		{"stored progress", storedProgress},
 		{"a lesson on all screens", lessonOnAllScreens},

@@ -128,3 +128,28 @@ func nothingToKill(ctx context.Context, t *testing.T) {
 	await(ctx, t, "a node is selected, and no button acts on the cluster", `gossip.views[0].chosen.length === 1 &&
 		['kill', 'heal', 'add'].every((act) => !document.querySelector('[data-do=' + act + ']').checkVisibility())`)
 }
+
+// unknownTimes gives verdicts for which the page knows no time to count from.
+func unknownTimes(ctx context.Context, t *testing.T, _ *simulated) {
+	stream := append(recordRun(t, func(*shown.World) {}), `{"t":21,"k":"start","who":"monitor","life":2}
+		{"t":22,"k":"verdict","node":7,"failed":true}
+		{"t":23,"k":"verdict","node":7,"failed":false}
+		{"t":24,"k":"verdict","node":6,"failed":true}
+		{"t":25,"k":"act","what":"kill","nodes":[6]}`...)
+	visit(ctx, t, serveStream(t, stream))
+	for at, want := range map[float64]string{
+		22: "node8 was declared failed. The time of its last heartbeat is not known.",
+		23: "node8 is back.",
+		25: "node7 was declared failed before the death.",
+	} {
+		if got := seeks(ctx, t, at); got != want {
+			t.Errorf("at %v s the headline says %q, want %q", at, got, want)
+		}
+	}
+	seeks(ctx, t, 22)
+	atAllSizes(ctx, t, "unknown-time", func() {
+		if got := evaluate[string](ctx, t, shows("node-parts")); strings.Contains(got, " s after") {
+			t.Errorf("the panel says %q", got)
+		}
+	})
+}

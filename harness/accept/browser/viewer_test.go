@@ -126,6 +126,7 @@ func TestViewer(t *testing.T) {
 		{"two runs have one time axis", oneAxis},
 		{"one of two comes back", oneOfTwoReturns},
 		{"a dead node is declared alive", wronglyAlive},
+		{"no time where none is known", unknownTimes},
 		{"observers of many nodes", observersOfMany},
 		{"killed, and not yet declared", notYetDeclared},
 		{"a finger on the matrix", fingerOnTheMatrix},
@@ -511,14 +512,16 @@ func monitorAway(ctx context.Context, t *testing.T, run *simulated) {
 	l.setGone(true)
 	await(ctx, t, "the header says so, and the last state stays, dimmed",
 		`/^monitor away since/.test(`+source+`) && `+dimmed+` && gossip.views[0].state.n === 8`)
+	old := shows("headline") + `.startsWith('No news from the monitor since ')`
+	atAllSizes(ctx, t, "away", func() { await(ctx, t, "the headline says that the news is old", old) })
 	l.setGone(false)
 	l.feed(run, 15*time.Second, 20*time.Second, "")
 	await(ctx, t, "it comes back, with what has happened",
 		`!`+dimmed+` && `+source+` === 'live' && gossip.views[0].history.head.t > 19`)
 	l.hub.Put(21*time.Second, viewer.Away{Text: "connection refused"})
-	await(ctx, t, "the server is there, and the monitor behind it is away", dimmed)
+	await(ctx, t, "the server is there, and the monitor behind it is away", dimmed+` && `+old)
 	l.hub.Put(22*time.Second, viewer.Away{})
-	await(ctx, t, "and comes back", `!`+dimmed)
+	await(ctx, t, "and comes back", `!`+dimmed+` && !`+old)
 	if n := evaluate[int](ctx, t, `gossip.views[0].history.events.filter((e) => e.k === 'run').length`); n != 1 {
 		t.Errorf("%d runs: the stream was not taken up where it broke off", n)
 	}

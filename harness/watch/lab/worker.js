@@ -1,5 +1,6 @@
-// Runs a simulation for the page: {id, act} in, {id, wrong} and {events} out. Its
+// Runs a simulation for the page: {id, act} in, {id, wrong, at} and {events} out. Its
 // time is kept to the wall clock's, times the pace, but a script runs as fast as it can.
+// So does the act {do: 'replay', steps}, which repeats a run: see journal.js.
 // The offline page puts everything into one script, with the simulator as a data URL.
 if (!self.simulator) importScripts('wasm_exec.js', 'files.js');
 
@@ -8,6 +9,8 @@ const share = 40;   // ms of them that the simulation may take
 const longest = 2;  // s of time that are caught up with after a halt; more is left out
 
 let pace = 1;
+let clock = 0;     // ms that the cluster has run
+let replay = null; // {id, steps} while steps are left
 const ready = begin();
 ready.catch((e) => postMessage({ broken: `the simulation cannot be loaded: ${e.message}` }));
 
@@ -23,14 +26,48 @@ async function begin() {
   setInterval(() => {
     const now = performance.now(), passed = (now - last) / 1000;
     last = now;
+    if (replay) { catchUp(now); return; }
     let text = '';
     const playing = simulationPlays();
     let due = playing ? Infinity : Math.min(passed, longest) * pace;
     for (; due > 0 && simulationPlays() === playing && performance.now() - now < share; due--) {
-      text += simulationAdvance(Math.min(due, 1));
+      text += advance(Math.round(1000 * Math.min(due, 1)));
     }
     if (text) postMessage({ events: parse(text), late: !playing && (passed > longest || due > 0) });
   }, every);
+}
+
+function advance(ms) {
+  clock += ms;
+  return simulationAdvance(ms / 1000);
+}
+
+// perform does an act. It returns the reason if the simulation refuses it.
+function perform(act) {
+  const wrong = simulationAct(JSON.stringify(act));
+  if (wrong) return JSON.parse(wrong);
+  if (act.do === 'pace') pace = act.rate;
+  if (act.do === 'new' || act.do === 'script') clock = 0;
+  return null;
+}
+
+// catchUp does the steps of the replay that fit into one batch.
+function catchUp(began) {
+  const { steps } = replay;
+  let text = '', wrong = null;
+  while (steps.length && !wrong && performance.now() - began < share) {
+    const { at, ...act } = steps[0];
+    if (clock < at) text += advance(Math.min(at - clock, 1000));
+    else if (steps.shift().do) wrong = perform(act);
+  }
+  text += advance(0);
+  if (text) postMessage({ events: parse(text), late: true });
+  if (wrong || !steps.length) endReplay(wrong);
+}
+
+function endReplay(wrong) {
+  postMessage({ id: replay.id, wrong });
+  replay = null;
 }
 
 function parse(lines) { return JSON.parse(`[${lines.trimEnd().replaceAll('\n', ',')}]`); }
@@ -41,7 +78,7 @@ onmessage = async ({ data: { id, act } }) => {
   } catch {
     return; // the page has been told
   }
-  const wrong = simulationAct(JSON.stringify(act));
-  if (!wrong && act.do === 'pace') pace = act.rate;
-  postMessage({ id, wrong: wrong && JSON.parse(wrong) });
+  if (replay && act.do !== 'pace') endReplay({ error: 'another act has interrupted it' });
+  if (act.do === 'replay') replay = { id, steps: act.steps };
+  else postMessage({ id, wrong: perform(act), at: clock });
 };

@@ -1,6 +1,10 @@
 // This module reads and writes the fragment of the page's address (after #), which links to a
 // moment: #protocol=rr&nodes=8&seed=7&t=21.4&node=6&speed=2. The page reports invalid parts and
 // ignores them.
+import { readActs } from './journal.js';
+import { readPlay } from './sandbox.js';
+
+export const longest = 20_000; // characters of a value
 
 const number = (low, high, whole) => (text) => {
   const n = Number(text);
@@ -12,19 +16,36 @@ const number = (low, high, whole) => (text) => {
 const oneOf = (...words) => (text) =>
   words.includes(text) ? { value: text } : { wrong: `want ${words.slice(0, -1).join(', ')} or ${words.at(-1)}` };
 
+const anyText = (text) => ({ value: text });
+const protocol = (text) => /^[\w+:=,.-]{1,100}$/.test(text) ? { value: text } : { wrong: 'want a name such as brr' };
+
 const fields = {
   lesson: number(0, 999, true),
-  rule: (text) => ({ value: text }),
+  step: oneOf('predict', 'run', 'compare', 'change', 'watch', 'play'),
+  guess: anyText,
+  tool: oneOf('kill', 'pause', 'partition'),
+  rule: anyText,
   variant: number(1, 999, true),
-  protocol: (text) => /^[\w+:=,.-]{1,100}$/.test(text) ? { value: text } : { wrong: 'want a name such as brr' },
+  protocol,
   nodes: number(1, 16384, true),
   seed: (text) => /^\d{1,20}$/.test(text) ? { value: text } : { wrong: 'want a whole number' },
+  other: protocol,
+  scale: number(0.1, 50, false),
+  fail: number(0.1, 3600, false),
+  delay: number(0, 10_000, false),
+  drift: number(0, 100_000, true),
   t: number(-1e9, 1e9, false),
   node: number(1, 16384, true),
   speed: number(0.1, 50, false),
   theme: oneOf('light', 'dark'),
   type: oneOf('normal', 'large'),
   script: (text) => /^[\w-]{1,60}$/.test(text) ? { value: text } : { wrong: 'want the name of a script of the lab’s list' },
+  panel: oneOf('node', 'cases', 'log', 'table', 'lab'),
+  play: readPlay,
+  acts: readActs,
+  form: anyText,  // fields of the lab that are not applied yet
+  text: anyText,  // the script of the run
+  draft: anyText, // the script in the editor, if it is another one
 };
 
 // read parses the fragment and returns {values, complaints}.
@@ -37,8 +58,9 @@ export function read(hash) {
       complaints.push(`unknown setting “${key}”: want one of ${Object.keys(fields).join(', ')}`);
       continue;
     }
-    const got = fields[key](text);
-    if (got.wrong) complaints.push(`${key} is “${text}”: ${got.wrong}`);
+    const got = text.length > longest ? { wrong: `want ${longest.toLocaleString('en')} characters at most` } :
+      fields[key](text);
+    if (got.wrong) complaints.push(`${key} is “${text.length > 60 ? `${text.slice(0, 59)}…` : text}”: ${got.wrong}`);
     else values[key] = got.value;
   }
   return { values, complaints };

@@ -1,8 +1,10 @@
 import { send } from './acts.js';
 import * as address from './address.js';
 import * as colours from './colours.js';
+import { usualSettings } from './controls.js';
 import { Course } from './course.js';
 import { setAttribute, setHidden, setText, make, patchList } from './dom.js';
+import { Journal, longestReplay } from './journal.js';
 import { Player, rates } from './player.js';
 import { open } from './source.js';
 import { View } from './view.js';
@@ -19,6 +21,8 @@ const span = { from: 0, to: null, whole: () => [start(), end()] };
 let wanted = {};         // values from the address that have not been applied yet
 let complaints = [];
 let views = [];          // of the lab; empty until it is first shown
+let simulations = [];    // sources of the views that run in this browser
+let replay = null;       // the steps of a link, while the simulations repeat them
 let course = null;       // null until it is first shown
 let beforeAct = false;   // a script has begun to play, and its first act is not known yet
 let beforeDeath = Boolean(config.fromDeath); // the first death must be shown, and is not known yet
@@ -37,12 +41,13 @@ function readConfig() {
 const inCourse = () => document.body.dataset.tabShown === 'course';
 
 // show shows the course or the lab, and starts it the first time.
-function show(tab, lesson) {
+function show(tab, lesson, link = {}) {
   document.body.dataset.tabShown = tab;
   for (const button of get('parts').children) setAttribute(button, 'aria-pressed', button.value === tab);
   if (tab === 'course') {
     course ??= new Course(config.course, config.streams[0].worker, writeLesson);
-    if (!course.lesson || (lesson !== undefined && lesson !== course.number)) course.open(lesson);
+    const there = course.lesson && address.write({ ...course.address, t: link.t }) === address.write(link);
+    if (!course.lesson || (lesson !== undefined && !there)) course.open(lesson, link);
   } else if (!views.length) begin();
 }
 
@@ -53,11 +58,11 @@ function route() {
   chooseVariant();
   if (lesson > count) complaints.push(`there is no lesson ${lesson}: this page has ${count || 'none'}`);
   const tab = count && (lesson !== undefined || !Object.keys(ofLab).length) ? 'course' : 'lab';
-  show(tab, lesson <= count ? lesson : undefined);
+  if (tab === 'course') wanted = {}; else if (views.length) follow();
+  show(tab, lesson <= count ? lesson : undefined, { ...ofLab, lesson, rule });
   if (rule === undefined || !count) return;
   course.workshop.text = rule;
   course.go('rule');
-  writeLesson();
 }
 
 // chooseVariant gives the lab the variant of a lesson's script that the address names.
@@ -65,20 +70,34 @@ function chooseVariant() {
   const lesson = config.course?.find((l) => l.name === wanted.script);
   if (!lesson) return;
   const variant = lesson.variants[(wanted.variant ?? lesson.played + 1) - 1];
-  if (variant) config.lab.scripts.find((s) => s.name === lesson.name).text = `# ${lesson.title}\n${variant.script}`;
-  else complaints.push(`there is no variant ${wanted.variant}: ${lesson.name} has ${lesson.variants.length}`);
+  if (variant) {
+    Object.assign(config.lab.scripts.find((s) => s.name === lesson.name), {
+      text: `# ${lesson.title}\n${variant.script}`,
+      variant: variant === lesson.variants[lesson.played] ? undefined : wanted.variant,
+    });
+  } else complaints.push(`there is no variant ${wanted.variant}: ${lesson.name} has ${lesson.variants.length}`);
 }
 
 setHidden(get('parts'), !config.course);
-for (const button of get('parts').children) button.onclick = () => { show(button.value); write(); };
+for (const button of get('parts').children) {
+  button.onclick = () => {
+    if (button.value === document.body.dataset.tabShown) return;
+    writeNow();
+    history.pushState(null, '', location.href); // Back leads to what is shown now
+    show(button.value);
+    writeNow();
+  };
+}
 
 // Views
 
 function begin() {
-  const streams = (config.streams?.length ? config.streams : [{ sse: 'api/v1/events' }]).map(beginning);
-  if (config.lab) Object.assign(config.lab, { start: streams.map((s) => s.start).filter(Boolean), script: wanted.script });
+  const streams = config.streams?.length ? config.streams : [{ sse: 'api/v1/events' }];
+  if (streams[0].worker) {
+    const usual = { ...usualSettings(), ...streams[0].start, other: streams[1]?.start.protocol };
+    Object.assign(config.lab, { simulate, journal: new Journal(usual, wanted) });
+  }
   document.body.dataset.runs = streams.length;
-  const simulations = [];
   views = streams.map((stream, i) => {
     const lab = i === 0 ? config.lab : null;
     const view = new View(get('runs'), {
@@ -86,25 +105,52 @@ function begin() {
       authors: config.authors ?? [],
     });
     const aligned = streams.length > 1;
-    const source = open({ ...stream, aligned }, (events) => take(view, events), (c) => view.tell(c));
+    const start = stream.worker && forView(config.lab.journal.settings, i);
+    const source = open({ ...stream, start, aligned }, (events) => take(view, events), (c) => view.tell(c));
     if (source?.act) simulations.push(source);
     return view;
   });
-  // An act applies to all simulations, but each keeps its own protocol.
-  if (config.lab && simulations.length) {
-    config.lab.simulate = ({ other, ...act }) => Promise.all(simulations.map(({ act: ask }, i) =>
-      ask(i > 0 && act.protocol ? { ...act, protocol: other } : act)));
-  }
+  fillPanels();
+  if (simulations.length && (wanted.text || wanted.acts || wanted.t !== undefined)) repeat();
 }
 
-// beginning returns the stream with the start values from the address applied to its simulation.
-function beginning(stream, i) {
-  if (!stream.worker) return stream;
-  const start = { ...stream.start };
-  if (wanted.protocol && i === 0) start.protocol = wanted.protocol;
-  if (wanted.nodes) start.nodes = wanted.nodes;
-  if (wanted.seed && Number.isSafeInteger(Number(wanted.seed))) start.seed = Number(wanted.seed);
-  return { ...stream, start };
+// forView returns an act for one simulation. An act applies to all of them, but each keeps its own protocol.
+const forView = ({ other, ...act }, i) => i > 0 && act.protocol ? { ...act, protocol: other } : act;
+
+async function simulate(act) {
+  const [at] = await Promise.all(simulations.map((s, i) => s.act(forView(act, i))));
+  config.lab.journal.note(act, at);
+  writeNow();
+}
+
+function fillPanels() {
+  const { panels } = current();
+  panels.controls?.restore(wanted);
+  panels.show(wanted.panel ?? (wanted.script || wanted.text || wanted.draft ? 'lab' : panels.shown));
+}
+
+// follow takes a lab that has begun to what a new address names.
+function follow() {
+  const old = config.lab?.journal, named = Journal.namedBy(wanted);
+  if (old && named) config.lab.journal = new Journal(old.usual, wanted);
+  if (named || wanted.draft) fillPanels();
+  const differs = old && address.write(old.link) !== address.write(config.lab.journal.link);
+  if (differs || replay || (old && wanted.t > end())) repeat();
+  else if (current().history.length) settle(current());
+}
+
+// repeat lets the simulations repeat the journal, and then goes to the moment in the address.
+async function repeat() {
+  const steps = replay = config.lab.journal.steps(wanted.t ?? 0);
+  if (wanted.t > longestReplay) complaints.push(`t is ${wanted.t}: a link repeats only the first ${longestReplay} s`);
+  try {
+    await Promise.all(simulations.map((s, i) => s.act({ do: 'replay', steps: steps.map((act) => forView(act, i)) })));
+  } catch (e) {
+    if (replay === steps) complaints.push(`this link cannot run: ${e.line ? `line ${e.line}: ` : ''}${e.message}`);
+  }
+  if (replay !== steps) return;
+  replay = null;
+  views.toReversed().forEach(settle); // the first view clears what is wanted
 }
 
 function take(view, events) {
@@ -120,6 +166,8 @@ function take(view, events) {
     player.playing = beforeAct;
     player.following = !beforeAct;
   }
+  if (replay) return;
+  if (anew && simulations.length) write();
   if (first || (anew && !beforeAct)) settle(view);
   if (beforeAct && view === views[0]) skipCalm(view);
   if (beforeDeath) rewind(view);
@@ -138,7 +186,7 @@ function rewind({ history }) {
 // keepPace lets simulations run at the chosen speed while the page follows them.
 function keepPace() {
   const rate = player.following ? player.rate : 1;
-  if (!paced || rate === current().pace || !current().steerable) return;
+  if (!paced || replay || rate === current().pace || !current().steerable) return;
   for (const v of views) v.setPace(rate);
   send(config.lab, { do: 'pace', rate }).catch((e) => complaints.push(`speed: ${e.message}`));
 }
@@ -154,16 +202,19 @@ function skipCalm({ history }) {
 
 // settle goes to the time and the node in the address. Without them it picks a useful starting point.
 function settle(view) {
-  complaints = complaints.concat(address.disagreements(wanted, view.history.head));
+  // A script or an act can change the cluster that a link names.
+  const claimed = simulations.length ? { node: wanted.node, seed: wanted.text ? '' : wanted.seed } : wanted;
+  complaints = complaints.concat(address.disagreements(claimed, view.history.head));
   if (wanted.node && wanted.node <= view.history.head.n) view.chosen = [wanted.node - 1];
   if (view !== views[0]) return;
-  if (wanted.t !== undefined && view.connection.state !== 'simulating') {
+  if (wanted.t !== undefined) {
     if (wanted.t > view.end && view.present === null) {
       complaints.push(`t is ${wanted.t}: this run ends at ${instant(view.end)}`);
     }
     seek(Math.min(wanted.t, view.end));
-    beforeDeath = false;
-  } else if (view.present !== null) player.following = true;
+    beforeDeath = beforeAct = player.playing = false;
+  } else if (beforeAct) skipCalm(view);
+  else if (view.present !== null) player.following = true;
   else {
     const death = view.history.chronicle.deaths[0];
     seek(death ? Math.max(view.history.start, death.at - 0.5) : view.history.start);
@@ -259,29 +310,40 @@ function write() {
   if (!writing) writing = setTimeout(writeNow, 300);
 }
 
-function writeNow() {
+// writeNow writes the address. It names no time while the page follows a run, unless pinned is true.
+function writeNow(pinned = false) {
+  clearTimeout(writing);
   writing = 0;
   if (inCourse()) { writeLesson(); return; }
   const view = current(), run = view.history.head.run;
-  if (!run) return;
-  const node = view.chosen.at(-1);
+  if (!run || replay) return;
+  const node = view.chosen.at(-1), { controls, shown } = view.panels;
   const text = address.write({
     protocol: run.protocol, nodes: view.history.head.n, seed: run.seed ? String(run.seed) : '',
-    t: player.following ? '' : String(Math.round(player.t * 1000) / 1000),
+    t: player.following && !pinned ? '' : String(Math.ceil(player.t * 1000 - 1e-6) / 1000),
     node: node === undefined ? '' : node + 1,
     speed: player.rate === 1 ? '' : player.rate,
-    script: view.panels.controls?.picked, ...looks(),
+    panel: shown === 'node' && !controls ? '' : shown,
+    ...config.lab?.journal?.link, ...controls?.address, ...looks(),
   });
   if (text !== location.hash) history.replaceState(null, '', text);
 }
+
+// Typing is written at once, and again later, because browsers drop changes of the address that come too fast.
+for (const type of ['input', 'change']) {
+  get('runs').addEventListener(type, () => { try { writeNow(); } finally { write(); } });
+}
+if (config.lab) get('runs').addEventListener('click', write);
+// The page loses the focus when the user goes to copy its address.
+addEventListener('blur', () => { if (simulations.length || !player.following) writeNow(true); });
 
 // writeLesson gives each lesson an entry in the browser's history.
 function writeLesson() {
   const { lesson } = address.read(location.hash).values;
   const moved = lesson <= config.course.length && lesson !== course.number;
   if (moved) complaints = [];
-  const rule = course.step === 'rule' ? course.workshop.text : '';
-  history[moved ? 'pushState' : 'replaceState'](null, '', address.write({ lesson: course.number, rule, ...looks() }));
+  const text = address.write({ ...course.address, ...looks() });
+  if (text !== location.hash) history[moved ? 'pushState' : 'replaceState'](null, '', text);
   document.title = `${course.lesson.title}: gossiprpc`;
 }
 
@@ -297,12 +359,10 @@ function readAddress() {
   if (values.type) setType(values.type === 'large');
 }
 
-addEventListener('hashchange', () => {
+addEventListener('hashchange', ({ newURL }) => {
+  history.replaceState(null, '', newURL); // a delayed write may have come before this event
   readAddress();
   route();
-  if (inCourse()) return;
-  if (wanted.script && current().panels.controls?.pick(wanted.script)) current().panels.show('lab');
-  if (current().history.length) settle(current());
 });
 
 // Appearance
@@ -384,7 +444,9 @@ const keys = {
   d: () => get('theme').click(),
   '?': () => get('help').showModal(),
 };
-['node', 'cases', 'log', 'table', 'lab'].forEach((tab, i) => { keys[i + 1] = () => current().panels.show(tab); });
+['node', 'cases', 'log', 'table', 'lab'].forEach((tab, i) => {
+  keys[i + 1] = () => { current().panels.show(tab); write(); };
+});
 
 addEventListener('keydown', (e) => {
   if (e.ctrlKey || e.altKey || e.metaKey || get('help').open) return;
@@ -435,6 +497,7 @@ function frame(now) {
   const running = player.playing || player.following;
   keepPace();
   player.pass(elapsed, end(), present());
+  if (running && !player.playing && !player.following) write();
   if (motion.matches && running && now - lastStill < stillEvery && !views.some((v) => v.dirty)) return;
   lastStill = now;
   for (const v of views) v.frame(now, player.t, player.step, running);

@@ -69,9 +69,10 @@ export function ballot(root) {
       setText(row.lastChild, `“${subject + 1} ${vote}”`);
       setAttribute(row, 'data-vote', vote);
     });
-    const count = observers.filter(against).length, silence = Math.floor(t - state.beatAt?.[subject]);
+    const count = observers.filter(against).length, beat = state.beatAt?.[subject];
+    const last = beat === null ? 'none' : `${Math.floor(t - beat)}\u00a0s ago`;
     setText(sum, !monitored ? 'Each node decides alone.' :
-      `${count} against, ${observers.length - count} for.\nLast heartbeat: ${silence}\u00a0s ago`);
+      `${count} against, ${observers.length - count} for.\nLast heartbeat: ${last}`);
   };
 }
 

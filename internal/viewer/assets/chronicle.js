@@ -166,7 +166,9 @@ export class Chronicle {
     if (e.failed) {
       if (!this.open.has(e.node)) {
         this.die(e.node, state.beatAt[e.node] ?? e.t, 'last heartbeat');
-        this.count(this.open.get(e.node), number, state);
+        const death = this.open.get(e.node);
+        death.untimed = state.beatAt[e.node] === null; // no time may be counted from its `at`
+        if (!death.untimed) this.count(death, number, state);
       }
       this.open.get(e.node).verdict = e.t;
       lane.verdicts.push({ from: e.t, to: null });

@@ -1,8 +1,14 @@
 import { send } from './acts.js';
+import { longest } from './address.js';
 import { setAttribute, setHidden, setText } from './dom.js';
+import { Progress } from './prediction.js';
 
 const limits = { fail: [0.1, 3600], delay: [0, 10_000], drift: [0, 100_000] };
 const drawSeed = () => Math.floor(Math.random() * 2 ** 32);
+
+// usualSettings returns the settings of a cluster with which the form begins.
+export const usualSettings = () => Object.fromEntries(['speed', ...Object.keys(limits)].map((key) =>
+  [key, Number(document.getElementById('controls').content.querySelector(`[data-at="${key}"]`).value)]));
 
 // Controls is the panel with the actions of a lab on the whole cluster. Each button sends a request
 // to the lab. Its effect arrives as events in the stream.
@@ -10,6 +16,7 @@ export class Controls {
   constructor(view, lab) {
     this.view = view;
     this.lab = lab;
+    this.drafts = new Progress('gossiprpc course drafts');
     const panel = view.at('lab');
     panel.append(document.getElementById('controls').content.cloneNode(true));
     this.at = (key) => panel.querySelector(`[data-at="${key}"]`);
@@ -27,7 +34,11 @@ export class Controls {
     for (const s of [{ name: '', text: '' }, ...scripts]) this.at('scripts').append(new Option(s.name));
     this.at('scripts').onchange = (e) => this.pick(e.target.value);
     this.at('script-part').ontoggle = ({ target }) => { if (target.open) target.scrollIntoView({ block: 'nearest' }); };
-    if (lab.script && !this.pick(lab.script)) this.say(`the lab has no script “${lab.script}”`, true);
+    this.at('script').oninput = () => this.keep();
+    this.at('original').onclick = () => {
+      this.at('script').value = this.original.text;
+      this.keep();
+    };
     for (const p of lab.protocols ?? []) {
       this.at('protocol').append(new Option(p));
       this.at('other').append(new Option(p));
@@ -35,10 +46,9 @@ export class Controls {
     for (const more of panel.querySelectorAll('[data-setting]')) {
       setHidden(more, !lab.settings?.includes(more.dataset.setting));
     }
-    const [first, second] = lab.start ?? [];
-    setHidden(this.at('other-part'), !second);
-    if (second) this.at('other').value = second.protocol;
-    if (first) for (const key of ['protocol', 'nodes', 'seed']) this.at(key).value = first[key];
+    setHidden(this.at('other-part'), !lab.journal?.usual.other);
+    const fields = [...this.form.querySelectorAll('input, [data-at="new-part"] select')];
+    this.blank = Object.fromEntries(fields.map((field) => [field.dataset.at, field.value]));
     setHidden(this.at('beside'), !lab.beside);
     if (lab.beside) this.at('beside').firstElementChild.href = lab.beside;
   }
@@ -51,14 +61,51 @@ export class Controls {
 
   get picked() { return this.at('scripts').value; }
 
-  // pick selects a script by name. It returns false if there is no such script.
-  pick(name) {
-    const script = this.lab.scripts?.find((s) => s.name === name);
-    if (!script) return false;
+  // original returns the picked script as the list has it.
+  get original() { return this.lab.scripts?.find((s) => s.name === this.picked) ?? { name: '', text: '' }; }
+
+  get draftName() { return ['script', this.picked, this.original.variant].filter(Boolean).join(' '); }
+
+  // applied returns the name of each field, with the value that it has if nothing was typed since the cluster began.
+  get applied() {
+    return Object.entries(this.blank).map(([key, value]) => [key, String(this.lab.journal?.settings[key] ?? value)]);
+  }
+
+  // pick selects a script by name. The editor gets the given text, or else the user's last version of the script.
+  pick(name, text) {
     this.at('scripts').value = name;
-    this.at('script').value = script.text;
-    this.at('script-part').open = true;
-    return true;
+    this.drafts.change(() => {}); // reads them again
+    this.at('script').value = text ?? this.drafts.guesses[this.draftName] ?? this.original.text;
+    if (this.at('script').value) this.at('script-part').open = true;
+    this.offerOriginal();
+  }
+
+  keep() {
+    const { value } = this.at('script');
+    this.drafts.keep({ name: this.draftName }, value === this.original.text ? undefined : value);
+    this.say(value.length > longest ?
+      `This script is too long for a link, which holds ${longest.toLocaleString('en')} characters.` : '', true);
+    this.offerOriginal();
+  }
+
+  offerOriginal() { setHidden(this.at('original'), !this.picked || this.at('script').value === this.original.text); }
+
+  // address returns what has been typed and chosen, as values of an address.
+  get address() {
+    const { name, variant, text } = this.original, { value } = this.at('script');
+    const typed = this.applied.flatMap(([key, old]) => this.at(key).value === old ? [] : [[key, this.at(key).value]]);
+    return {
+      script: name, variant, form: String(new URLSearchParams(typed)),
+      draft: value === (this.lab.journal?.text ?? text) ? '' : value || '\n', // an address has no empty values
+    };
+  }
+
+  // restore fills the form from the values of an address.
+  restore({ script = '', text, draft, form }) {
+    const typed = new URLSearchParams(form);
+    for (const [key, value] of this.applied) this.at(key).value = typed.get(key) ?? value;
+    this.pick(script, draft ?? text);
+    if (this.picked !== script) this.say(`the lab has no script “${script}”`, true);
   }
 
   act(button) {
@@ -77,7 +124,8 @@ export class Controls {
         act.nodes = this.number('nodes', 2, 1000);
         act.speed = this.number('speed', 0.1, 50);
         if (this.at('seed').value.trim()) act.seed = this.number('seed', 0, 2 ** 53);
-        if (this.lab.simulate) { act.other = this.at('other').value; act.seed ??= drawSeed(); } // for both
+        if (this.lab.simulate) act.seed ??= drawSeed(); // for both
+        if (!this.at('other-part').hidden) act.other = this.at('other').value;
         for (const s of this.lab.settings ?? []) act[s] = this.number(s, ...limits[s]);
         break;
     }

@@ -3,7 +3,7 @@ import { make, setAttribute, setHidden, setText } from './dom.js';
 import { Episode } from './episode.js';
 import { lenses } from './lenses.js';
 import { plots, strip, unitOf } from './plots.js';
-import { judge, kindOf, namesOf, Progress, readNumber, valid } from './prediction.js';
+import { judge, kindOf, namesOf, Progress, readGuess, readNumber, valid, writeGuess } from './prediction.js';
 import { setProse } from './prose.js';
 import { remarks } from './remarks.js';
 import { Sandbox, tools } from './sandbox.js';
@@ -18,7 +18,8 @@ const outcomes = {
 
 // opening stands before the lessons, with the number 0. It has only the step open.
 const opening = {
-  title: 'Click a node to kill it.', further: false, variants: [{ script: 'cluster 8 brr', values: [] }], played: 0,
+  title: 'Click a node to kill it.', further: false, played: 0,
+  variants: [{ script: 'cluster 8 brr\nsleep 30s', values: [] }],
 };
 
 // ownRule is the name of the student's rule among the drafts.
@@ -28,7 +29,7 @@ const ownRule = { name: 'rule of suspicion' };
 // the step watch plays a variant. The last lesson of the path also has the step rule. The attribute data-in
 // lists the steps in which an element is shown.
 export class Course {
-  // worker is the address of the simulator. moved is called when another lesson opens.
+  // worker is the address of the simulator. moved is called when the values of the address may have changed.
   constructor(lessons, worker, moved) {
     this.lessons = lessons;
     this.moved = moved;
@@ -66,20 +67,36 @@ export class Course {
   }
 
   // open begins a lesson. Without a number it is the first one that is not finished, or the opening if none is.
-  open(number = this.resumed()) {
+  // link has the values of an address, which say where in the lesson to go on.
+  open(number = this.resumed(), link = {}) {
     const { at } = this, lesson = this.lessons[number - 1] ?? opening;
-    const guess = number ? this.drafts.of(lesson) ?? this.progress.of(lesson) : null;
-    Object.assign(this, { number, lesson, variant: lesson.variants[lesson.played], guess });
+    const kept = number ? this.drafts.of(lesson) ?? this.progress.of(lesson) : null;
+    const named = number && link.guess ? readGuess(lesson, link.guess) : null;
+    const guess = number && valid(lesson, named) ? named : kept;
+    const variant = lesson.variants[link.variant - 1] ?? lesson.variants[lesson.played];
+    Object.assign(this, { number, lesson, variant, guess, sandbox: null });
     at('contents').close();
     setText(at('place'), number ? `${lesson.further ? 'Further · ' : ''}Lesson ${number}` : '');
     setText(at('title'), lesson.title);
     setText(at('onward'), number ? 'Next lesson' : 'Begin the lessons');
     this.steps = [...at('steps').children].map((button) => button.dataset.go)
       .filter((step) => step !== 'rule' || lesson === this.lessons.findLast((l) => !l.further));
-    this.tool = Object.values(tools).find((word) => this.variant.play?.startsWith(word)) ?? 'kill';
+    this.tool = link.tool ?? Object.values(tools).find((word) => this.variant.play?.startsWith(word)) ?? 'kill';
     if (number) this.fill();
-    this.go(number ? 'predict' : 'open');
-    this.moved();
+    this.go(!number ? 'open' : guess === null ? 'predict' : link.step ?? 'predict', link);
+  }
+
+  // address returns the values of an address that leads to the present state.
+  get address() {
+    const { number, lesson, step, guess, sandbox, theatre } = this, variant = lesson.variants.indexOf(this.variant);
+    return {
+      lesson: number, step: ['open', 'predict', 'rule'].includes(step) ? '' : step,
+      guess: number && valid(lesson, guess) ? writeGuess(guess) : '', rule: step === 'rule' ? this.workshop.text : '',
+      variant: variant === lesson.played ? '' : variant + 1, tool: step === 'play' ? this.tool : '',
+      ...sandbox?.changed && {
+        play: sandbox.play, t: (theatre.episode ? theatre.t - theatre.episode.from : this.begins).toFixed(1),
+      },
+    };
   }
 
   resumed() {
@@ -97,6 +114,7 @@ export class Course {
     at('tools').replaceChildren(choice({ label: 'a click on a node', values }, 'tool', chosen, (value) => {
       this.tool = tools[value];
       this.offerTool();
+      this.moved();
     }));
   }
 
@@ -123,6 +141,7 @@ export class Course {
     this.acting = this.acting.then(() => {
       if (!sandbox || sandbox !== this.sandbox || !theatre.episode) return;
       add(theatre.t - theatre.episode.from);
+      this.moved();
       return this.playOn();
     });
   }
@@ -135,11 +154,16 @@ export class Course {
     setHidden(this.at('mend'), !sandbox || !/partition|cut/.test(tool + this.variant.play));
   }
 
-  // predict notes a prediction, and offers the steps that it opens.
   predict(guess) {
-    const { at, lesson, theatre } = this, kind = kindOf(lesson), ready = valid(lesson, guess);
     this.guess = guess;
-    if (ready) this.drafts.keep(lesson, guess);
+    if (valid(this.lesson, guess)) this.drafts.keep(this.lesson, guess);
+    this.offerSteps();
+    this.moved();
+  }
+
+  // offerSteps shows the prediction, and offers the steps that it opens.
+  offerSteps() {
+    const { at, lesson, theatre, guess } = this, kind = kindOf(lesson), ready = valid(lesson, guess);
     theatre.picked = kind === 'nodes' && this.step === 'predict' ? guess ?? [] : null;
     theatre.draw();
     setText(at('hint'), {
@@ -148,7 +172,8 @@ export class Course {
       highest: ready ? '' : 'Choose one.',
     }[kind]);
     at('start').disabled = !ready;
-    const finished = ready && String(this.progress.of(lesson)) === String(guess);
+    const finished = ready &&
+      (['change', 'watch', 'play'].includes(this.step) || String(this.progress.of(lesson)) === String(guess));
     for (const button of at('steps').children) {
       button.disabled = !({ predict: true, run: ready, rule: true }[button.dataset.go] ?? finished);
       setHidden(button, !this.steps.includes(button.dataset.go));
@@ -156,7 +181,7 @@ export class Course {
     }
   }
 
-  go(step) {
+  go(step, link = {}) {
     const { at, lesson, guess } = this;
     this.step = this.root.dataset.step = step;
     for (const el of this.root.querySelectorAll('[data-in]')) setHidden(el, !el.dataset.in.split(' ').includes(step));
@@ -165,21 +190,24 @@ export class Course {
     if (step === 'compare') this.progress.keep(lesson, guess);
     if (['run', 'compare'].includes(step)) this.compare();
     if (step === 'change') this.drawPlots();
-    if (this.number) this.predict(guess); else this.theatre.picked = null;
+    if (this.number) this.offerSteps(); else this.theatre.picked = null;
     this.link();
     this.list();
-    this.stage();
+    this.stage(link);
+    this.moved();
     at(step === 'compare' ? 'outcome' : 'title').focus({ preventScroll: true });
     scrollTo(0, 0);
   }
 
   // stage simulates the run of the current step, and hands it to the theatre.
-  async stage() {
+  async stage({ play, t = 0 } = {}) {
     const { lesson, step, theatre } = this, turn = this.turn = {};
     const predicted = lesson.variants.find((v) => step !== 'predict' && v.values[0] === this.guess);
     const own = predicted ?? lesson.variants[lesson.played], variant = step === 'watch' ? this.variant : own;
     theatre.wait('The cluster is being simulated …');
-    this.sandbox = ['open', 'play'].includes(step) ? new Sandbox(this.variant) : null;
+    this.sandbox = ['open', 'play'].includes(step) ? new Sandbox({ ...this.variant, ...play && { play } }) : null;
+    if (this.sandbox) this.sandbox.changed = Boolean(play);
+    this.begins = this.sandbox?.reach(t);
     theatre.brief = ['predict', 'compare'].includes(step);
     this.offerTool();
     if (this.sandbox) return this.playOn();
@@ -210,7 +238,7 @@ export class Course {
       if (events.at(-1).verdict === 'fail') throw new Error(events.at(-1).text);
       const episode = new Episode({ show: 'free', cues: [] }, script, events, false);
       episode.cues = remarks(episode, (state) => lenses.free.observer({ state }));
-      theatre.load(episode, theatre.episode ? theatre.t : episode.from);
+      theatre.load(episode, theatre.episode ? theatre.t : episode.from + this.begins);
       theatre.toggle();
     } catch (e) {
       if (turn === this.turn) theatre.wait(`This cluster cannot run: ${e.message}`);
@@ -249,6 +277,7 @@ export class Course {
     this.variant = this.lesson.variants.find((v) => String(v.values) === wanted);
     this.link();
     if (this.step === 'change') this.drawPlots(); else this.stage();
+    this.moved();
   }
 
   drawPlots() {

@@ -91,7 +91,9 @@ function fall(history, state, { at, from }, t) {
         `${failed.length} of them` : nodes.length === 1 ? 'it' : 'them'} failed.`;
     }
     if (!found.length) return `${names} ${was} ${rose[from]}, before the ${judge} declared a failure.`;
-    const back = Math.max(since, ...found.map((d) => state.verdictAt[d.node]));
+    const back = Math.max(...found.map((d) => state.verdictAt[d.node] ?? -Infinity));
+    // A silent node's return is known only from its verdict, and a restarted monitor has no verdict to take back.
+    if (from === 'last heartbeat' || back < since) return `${names} ${is} back.`;
     return `${names} ${is} back: declared alive ${seconds(back - since)} after ${nodes.length === 1 ? 'it' : 'they'} ` +
       `${was} ${rose[from]}.`;
   }
@@ -103,6 +105,11 @@ function fall(history, state, { at, from }, t) {
   const found = deaths.filter((d) => state.failed[d.node]);
   if (found.length < deaths.length) return missed(state, nodes, from);
   const last = Math.max(...nodes.map((i) => state.verdictAt[i]));
+  if (deaths.some((d) => d.untimed)) {
+    const its = nodes.length === 1 ? 'its' : 'their';
+    return `${names} ${was} declared failed. The time of ${its} last heartbeat is not known.`;
+  }
+  if (last < at) return `${names} ${was} declared failed before ${fell[from][2]}.`;
   const which = nodes.length > 1 ? ', the last' : '';
   return `${names} ${was} declared failed${which} ${seconds(last - at)} after ${fell[from][2]}.`;
 }

@@ -29,7 +29,8 @@ function opinion({ episode, state, t }, by, of) {
     return { tag: { kind: 'declares', text: `“${of + 1} failed”` } };
   }
   if (state.ownOpinion(by, of)) return { tag: suspecting(of + 1) };
-  const silence = Math.max(0, t - (state.heardAt(by, of) ?? t));
+  if (state.heardAt(by, of) === null) return {};
+  const silence = Math.max(0, t - state.heardAt(by, of));
   if (episode.timers) return { arc: Math.max(0, 1 - silence / episode.run.fail) };
   return episode.own ? {} : { note: `${Math.floor(silence)} s` };
 }

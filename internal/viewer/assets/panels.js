@@ -50,7 +50,7 @@ export class Panels {
     view.at('addresses').onchange = (e) => {
       setAttribute(root.querySelector('table.nodes'), 'data-addresses', e.target.checked ? '' : null);
     };
-    this.show(this.controls?.picked ? 'lab' : 'node');
+    this.show('node');
   }
 
   results() { return this.past.all; }
@@ -139,7 +139,7 @@ export class Panels {
     const now = state.results.map(({ result }, key) => ({ key, result: this.past.beside(state.run, result) }));
     list('results', now.reverse());
     this.patchMeasures();
-    const earlier = this.past.before(this.view.history.head.run);
+    const { earlier } = this.past;
     setHidden(at('earlier-part'), earlier.length === 0);
     list('earlier', earlier);
     const none = this.results().length === 0;

@@ -1,5 +1,6 @@
 import { drawn, patchList, setAttribute, setAttributes, setText } from './dom.js';
 import { legible } from './legible.js';
+import { Room } from './room.js';
 import { seats } from './seats.js';
 import { signs } from './signs.js';
 import { Dead, Paused } from './state.js';
@@ -44,6 +45,7 @@ export class Picture {
     drawn(this.monitor, 'rect', { x: '-2.4em', y: '-1em', width: '4.8em', height: '2em', rx: 7 });
     drawn(this.monitor, 'text', {}, 'monitor');
     this.listen(this.monitor, 'monitor');
+    this.ruler = document.createElement('canvas').getContext('2d');
   }
 
   // shows reports whether the picture has a sign now.
@@ -84,13 +86,15 @@ export class Picture {
     setAttribute(this.spokes, 'd', heard.map((i) => `M${this.spots.get(i)}L${monitorAt}`).join(''));
     this.drawBeats(monitored && begun && !still ? episode.beats : [], t);
     this.drawCalls(scene, begun ? calls : [], still);
+    const remarks = [];
     patchList(this.nodes, order, (i) => i, (i) => this.makeNode(state.name(i)), (g, i) => {
-      this.drawNode(g, scene, i, lens.node(scene, i));
+      remarks.push(this.drawNode(g, scene, i, lens.node(scene, i)));
       setAttributes(g, {
         'data-pointed': pointed.includes(i) ? '' : null, role: picked ? 'checkbox' : tool ? 'button' : 'img',
         tabindex: picked || tool ? 0 : null, 'aria-checked': picked ? picked.includes(state.name(i)) : null,
       });
     });
+    this.drawRemarks(remarks);
   }
 
   // drawWalls shows partitions, a monitor that is cut off alone, and cut links.
@@ -114,12 +118,13 @@ export class Picture {
     drawn(g, 'path', { class: 'level' });
     drawn(g, 'text', { class: 'number' }, name.replace('node', ''));
     const remarks = drawn(g, 'g', { class: 'remarks' });
-    drawn(remarks, 'rect', { y: '-.7em', height: '1.4em', rx: '.7em' });
+    drawn(remarks, 'rect', { height: '1.4em', rx: '.7em' });
     for (let k = 0; k < 3; k++) drawn(remarks, 'text', { class: 'note' });
     this.listen(g, name);
     return g;
   }
 
+  // drawNode draws a node, and returns its remarks.
   drawNode(g, { episode, state }, i, { is = '', arc = 0, share = 0, tag = null, note = '' }) {
     const [halo, ring, body, filled, number, remarks] = g.children, [x, y] = this.spots.get(i), r = this.size;
     const fate = fates[state.fate[i]], failed = episode.failed(state, i), look = failed ? 'failed' : is;
@@ -135,16 +140,34 @@ export class Picture {
     setAttribute(body, 'r', r);
     setAttribute(filled, 'd', level(r - 1, failed ? 0 : share));
     setAttribute(number, 'font-size', r * 0.9);
-    // Long remarks have no room beside a small ring.
-    const beside = texts.every((text) => text.length <= 6) || state.n > 12, up = y < -1 ? -1 : 1;
-    const out = (r * 1.35 + 14) / Math.hypot(x, y), [pill, ...lines] = remarks.children;
-    setAttribute(remarks, 'transform', `translate(${beside ? [x * out * 1.3, y * out] : [0, up * (r + 22)]})`);
-    const width = 0.58 * (tag?.text.length ?? 0) + 1;
-    setAttributes(pill, { x: `${-width / 2}em`, width: `${width}em` });
-    lines.forEach((line, k) => {
-      setAttribute(line, 'y', `${up * 1.3 * k}em`);
-      setText(line, texts[k] ?? '');
-    });
+    return { root: remarks, spot: [x, y], texts, tag: fate ? null : tag };
+  }
+
+  // drawRemarks places the first remark of every node before any second one. A tag without room shrinks to a sign, and
+  // other remarks without room are left out. The node's label has them all.
+  drawRemarks(all) {
+    const zoom = this.svg.getScreenCTM()?.a, { width, height } = this.svg.getBoundingClientRect();
+    if (!zoom || !all.length) return;
+    const { fontSize, fontFamily } = getComputedStyle(all[0].root), em = parseFloat(fontSize);
+    this.ruler.font = `650 ${fontSize} ${fontFamily}`;
+    const monitor = { x: monitorAt[0], y: monitorAt[1], width: 5.2 * em, height: 2.3 * em };
+    const frame = { width: width / zoom, height: height / zoom };
+    const room = new Room(frame, [...this.spots.values()], 1.3 * this.size, [monitor]);
+    const place = (spot, text, margin) => {
+      const wide = text && this.ruler.measureText(text).width + margin * em;
+      const at = text && room.take(spot, wide + 2, 1.4 * em + 1);
+      return at && { ...at, wide, text };
+    };
+    for (let k = 0; k < 3; k++) {
+      for (const { root, spot, texts, tag } of all) {
+        const tagged = tag && k === 0, line = root.children[k + 1];
+        const { x = 0, y = 0, wide = 0, text = '' } = place(spot, texts[k], tagged ? 0.8 : 0.2) ||
+          tagged && place(spot, tag.kind === 'suspects' ? '?' : '✕', 0.8) || {};
+        if (k === 0) setAttributes(root.firstChild, { x: x - wide / 2, y: y - 0.7 * em, width: wide });
+        setAttributes(line, { x, y });
+        setText(line, text);
+      }
+    }
   }
 
   // drawBeats lets each heartbeat travel in the time before the monitor gets it.

@@ -8,6 +8,11 @@ export const kindOf = (lesson) => Number(lesson.predict) ? 'number' : lesson.pre
 export const readNumber = (text) =>
   /^\s*(\d+[.,]?\d*|[.,]\d+)\s*$/.test(text) ? Number(text.replace(',', '.')) : NaN;
 
+// writeGuess and readGuess convert between a prediction and its text in an address.
+export const writeGuess = (guess) => String(guess) || 'none';
+export const readGuess = (lesson, text) =>
+  ({ number: readNumber(text), nodes: text.match(/node\d+/g)?.sort() ?? [], highest: text })[kindOf(lesson)];
+
 export const namesOf = (nodes) => nodes.length ? listed(nodes, Infinity) : 'none';
 
 // valid reports whether a value is a prediction for the lesson.

@@ -18,7 +18,9 @@ export function toCSV(results) {
     if (typeof v === 'string' && /^[=+\-@\t\r]/.test(text)) text = `'${text}`;
     return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
   };
-  return [columns.map(([name]) => name), ...results.map((r) => columns.map(([, value]) => value(r)))]
+  const titles = new Set(results.flatMap((r) => Object.keys(r.measures ?? {})));
+  const all = [...columns, ...[...titles].map((title) => [title, (r) => r.measures?.[title]])];
+  return [all.map(([name]) => name), ...results.map((r) => all.map(([, value]) => value(r)))]
     .map((row) => row.map(cell).join(',')).join('\r\n') + '\r\n';
 }
 
@@ -43,21 +45,30 @@ export function resultText(r) {
 export class Past {
   constructor(authors) {
     this.authors = authors;
-    this.entries = []; // {key, run, result}, in order
+    this.runs = new Map(); // {results, whole} by the key of the run, in order
   }
 
-  get all() { return this.entries.map((e) => e.result); }
-
-  // note adds the new results in a state.
-  note({ run, results }) {
-    const known = this.entries.filter((e) => e.run === run?.start).length;
-    results.slice(known).forEach(({ result }, i) => {
-      this.entries.push({ key: `${run.start} ${known + i}`, run: run.start, result: this.beside(run, result) });
-    });
+  // all returns the results, each with the measures of its whole run. A run that has only measures gives one result.
+  get all() {
+    return [...this.runs.values()].flatMap(({ results, whole }) =>
+      whole && !results.length ? [whole] : results.map((result) => ({ ...whole, ...result })));
   }
 
-  // before returns the results of all clusters except the current one, latest first.
-  before(run) { return this.entries.filter((e) => e.run !== run?.start).reverse(); }
+  // note adds the new results in the state of the current run, which has this key.
+  note(key, { run, results, end, n }) {
+    if (!this.runs.has(key)) this.runs.set(key, { results: [], whole: null });
+    const known = this.current = this.runs.get(key);
+    known.results.push(...results.slice(known.results.length).map(({ result }) => this.beside(run, result)));
+    if (!end?.measures.length) return;
+    const measures = Object.fromEntries(end.measures.map((m) => [m.title, Number(m.value)]));
+    known.whole = { protocol: run.protocol, nodes: n, seed: run.seed, measures };
+  }
+
+  // earlier returns the results of all clusters except the current one, latest first.
+  get earlier() {
+    return [...this.runs.values()].flatMap((run) => run === this.current ? [] : run.results)
+      .map((result, key) => ({ key, result })).reverse();
+  }
 
   // beside adds the time that the authors recorded, scaled to the speed of the run.
   beside(run, result) {

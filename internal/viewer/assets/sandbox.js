@@ -19,12 +19,12 @@ export const tools = { 'kills it': 'kill', 'freezes it': 'pause', 'cuts it off':
 // the longer script has the same past. Times count from the script's calm.
 export class Sandbox {
   /**
-   * @param {{script: string, play?: string}} variant The sandbox has the cluster of the script, and begins with the
-   *   lines of play.
+   * @param {{script: string, play?: string}} variant The sandbox has the cluster and the warm-up of the script, and
+   *   begins with the lines of play.
    */
   constructor({ script, play = '' }) {
-    const [cluster, count] = /^cluster (\d+).*/m.exec(script) || ['', ''];
-    this.head = [cluster, 'sleep 30s', `allow dead node1..node${count}`, `calm ${calm}s`];
+    const [cluster, count] = /^cluster (\d+).*(\n+(await|sleep) .*)*/m.exec(script) || ['', ''];
+    this.head = [cluster, `allow dead node1..node${count}`, `calm ${calm}s`];
     /** @type {{t: number, line: string}[]} */
     this.acts = [];
     let t = calm;
@@ -33,19 +33,16 @@ export class Sandbox {
       if (seconds) t += Number(seconds); else this.acts.push({ t, line });
     }
     this.end = t + ahead;
+    this.changed = false; // by the student
+    const lines = this.acts.map(({ line }) => line);
     /** Lines that break links, and must be repeated after each heal. */
-    this.lasting = this.acts.map(({ line }) => line).filter((line) => /\b(loss|cut) /.test(line));
+    this.lasting = lines.slice(lines.lastIndexOf('heal') + 1).filter((line) => /\b(loss|cut) /.test(line));
   }
 
-  get script() {
-    let now = calm;
-    const lines = [...this.acts, { t: this.end, line: '' }].flatMap(({ t, line }) => {
-      const wait = (t - now).toFixed(1);
-      now = t;
-      return Number(wait) > 0 ? [`sleep ${wait}s`, line] : [line];
-    });
-    return [...this.head, ...lines].join('\n');
-  }
+  get script() { return [...this.head, written([...this.acts, { t: this.end, line: '' }])].join('\n'); }
+
+  // play returns the lines with which another sandbox repeats the acts.
+  get play() { return written(this.acts); }
 
   /**
    * click uses a tool on a node or on the monitor. A dead or frozen node runs again, whatever the tool is.
@@ -86,9 +83,20 @@ export class Sandbox {
    */
   act(t, lines, word) {
     const at = after(t);
+    this.changed = true;
     this.acts = this.acts.filter((a) => a.t <= at || !a.line.split(' ').includes(word))
       .concat(lines.map((line) => ({ t: at, line }))).sort((a, b) => a.t - b.t);
     this.end = this.acts[this.acts.length - 1].t + ahead;
+  }
+
+  /**
+   * reach makes the script last until a time, and returns the nearest time that it can have.
+   * @param {number} t
+   */
+  reach(t) {
+    const nearest = Math.max(0, Math.min(t, longest));
+    this.end = Math.max(this.end, nearest + 1);
+    return nearest;
   }
 
   // extend makes the script longer. It returns false if it is long enough to slow the page down.
@@ -96,4 +104,26 @@ export class Sandbox {
     this.end += ahead;
     return this.end <= longest;
   }
+}
+
+/**
+ * written returns the lines of acts, with the sleeps between them.
+ * @param {{t: number, line: string}[]} acts
+ */
+function written(acts) {
+  return acts.flatMap(({ t, line }, i) => {
+    const wait = (t - (i ? acts[i - 1].t : calm)).toFixed(1);
+    return Number(wait) > 0 ? [`sleep ${wait}s`, line] : [line];
+  }).join('\n');
+}
+
+/**
+ * readPlay checks the lines of play in an address.
+ * @param {string} play
+ */
+export function readPlay(play) {
+  const { acts, end } = new Sandbox({ script: '', play });
+  const known = /^(\[monitor\] )?(kill|restart|pause|resume|partition|cut|loss|heal)\b/;
+  return acts.length && end <= longest + ahead && acts.every(({ line }) => known.test(line)) ? { value: play } :
+    { wrong: `want faults and repairs within ${longest} s` };
 }

@@ -12,6 +12,7 @@ import { mean, remembered } from './phi.js';
  */
 
 export const inTime = 10; // s within which a death must be found
+export const usable = 24; // mistakes at most, which is two for each death
 const step = 0.05;        // s between two questions to a rule
 const learning = 20;      // number of first gaps, which are not judged
 const alike = 0.1;        // s by which a time must be shorter to count as quicker
@@ -30,19 +31,19 @@ const script = (...lives) => [
 const stutter = (...halts) =>
   `${halts.map((halt) => `sleep 5s\npause node2\nsleep ${halt}s\nresume node2`).join('\n')}\nsleep 2s`;
 
-const calm = 'network peers delay 30% 200ms\nsleep 40s';
+const steady = 'network peers delay 30% 200ms\nsleep 40s';
 const lossy = 'loss 25%\nsleep 40s';
 
 // networks has the scripts that record how node1 hears node2.
 export const networks = [
-  { name: 'Calm', about: 'some heartbeats are a little late', script: script(calm, calm, calm) },
+  { name: 'Steady', about: 'some heartbeats are a little late', script: script(steady, steady, steady) },
   { name: 'Lossy', about: 'one message in four is lost', script: script(lossy, lossy, lossy) },
   {
     name: 'Stuttering', about: 'the sender often halts for 2 to 4 s',
     script: script(stutter(3.9, 2.2, 3.3, 2.7, 3.6), stutter(3.1, 4.1, 2.4, 3.7, 2.9), stutter(3.4, 2.1, 4, 2.6, 3.8)),
   },
   {
-    name: 'Changing', about: 'calm, then ever longer halts, then calm again',
+    name: 'Changing', about: 'steady, then ever longer halts, then steady again',
     script: script('sleep 25s', stutter(1, 1.8, 2.5, 3.1, 3.6, 4, 4.4, 4.7, 5, 5.2, 4.8, 5.1), 'sleep 75s'),
   },
 ];
@@ -106,7 +107,7 @@ export const limits = Array.from({ length: Math.round((inTime + 1) / step) }, (_
 
 /**
  * rivalOf returns the index of the timeout that a rule has to beat: the one with the fewest mistakes among those
- * that are as quick as the rule. The rule wins if it makes fewer mistakes, and finds each death in time.
+ * that are as quick as the rule. The rule wins if it makes fewer mistakes, is usable, and finds each death in time.
  * @param {Total} own
  * @param {Total[]} timeouts from the shortest to the longest
  */

@@ -93,7 +93,7 @@ function fromWorker(stream, take, tell) {
     if (data.id !== undefined) {
       const { resolve, reject } = asked.get(data.id);
       asked.delete(data.id);
-      if (data.wrong) reject(Object.assign(new Error(data.wrong.error), data.wrong)); else resolve();
+      if (data.wrong) reject(Object.assign(new Error(data.wrong.error), data.wrong)); else resolve(data.at);
       return;
     }
     if (data.late) { // the simulation fell behind real time, so the clocks are aligned again

@@ -22,6 +22,7 @@ export class Theatre {
     this.at = at;
     this.ended = ended;
     this.picture = new Picture(at('picture'), pick);
+    new ResizeObserver(() => requestAnimationFrame(() => this.draw())).observe(at('picture'));
     this.holds = false; // the run stops at the next cue, and waits for the presenter
     this.picked = null; // names of the predicted nodes, while they can be picked
     this.tool = null;   // the script's word for a click on a node, while the student plays with the cluster

@@ -222,6 +222,7 @@ export class Timeline {
   }
 
   drawBracket(c, k, l, death, y, high, finish) {
+    if (death.untimed) return;
     const stops = [[death.at, death.from], [death.first, 'first suspicion'],
       [death.last, 'last suspicion'], [death.verdict, 'verdict']].filter(([t]) => t !== null);
     const line = y + 3.5;

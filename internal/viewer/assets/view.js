@@ -64,7 +64,9 @@ export class View {
     if (generation !== this.history.generation || this.arrival === null) this.arrival = Infinity;
     this.arrival = Math.min(this.arrival, this.clock(0) - this.history.finish);
     this.grown = true;
-    this.panels.past.note(this.history.head);
+    // All simulations start at the same virtual time. A server may send the same run again.
+    const { head } = this.history;
+    this.panels.past.note(this.connection.state === 'simulating' ? this.history.generation : head.run?.start, head);
     this.noteAway();
   }
 
@@ -189,7 +191,10 @@ export class View {
     setAttribute(this.root, 'data-messages', run?.messages === false ? 'no' : 'yes');
     setAttribute(this.root, 'data-alone', run?.alone ? 'yes' : 'no');
     setAttribute(this.root, 'data-pings', run?.rules?.own ? 'yes' : 'no');
-    setText(this.at('headline'), run ? headline(this.history, state, t, Boolean(this.menu) && this.steerable) : '');
+    const old = this.away && t >= this.history.finish;
+    const news = run ? headline(this.history, state, t, Boolean(this.menu) && this.steerable && !old) : '';
+    setText(this.at('headline'), old && news ?
+      `No news from the monitor since ${this.awaySince.toLocaleTimeString()}. Until then: ${news}` : news);
     setText(this.at('pattern'), run?.messages === false ? 'This source does not see messages' : pattern(state, t));
     const nearest = state.nearest();
     setText(this.at('column'), nearest < 0 ? '' :

@@ -90,7 +90,7 @@ export function explain(history, state, i, t) {
     const text = listed(views.map((o) => state.name(o)), 12);
     parts.push({ title: `${name} itself suspects`, lines: [{ key: 'views', text }] });
   }
-  return { head, parts };
+  return { head, parts: parts.filter((p) => p.lines.length) };
 }
 
 /**
@@ -117,14 +117,17 @@ function disagreement(state, i, nodes, t) {
 }
 
 function headline(state, i, t, of) {
+  // A stream that begins late has all earlier verdicts at its first instant.
+  const when = () =>
+    state.verdictAt[i] > state.run.t ? `at ${instant(state.verdictAt[i])}` : 'before this view began';
   if (state.run?.alone) {
-    return state.failed[i] ? `Declared failed at ${instant(state.verdictAt[i])}.` :
+    return state.failed[i] ? `Declared failed ${when()}.` :
       `Suspected by ${state.count[i]} of ${counted(of, 'node')}.`;
   }
   const beat = state.beatAt[i];
-  const last = beat === null ? 'no heartbeat has reached the monitor' :
+  const last = beat === null ? 'no heartbeat at the monitor is known' :
     `last heartbeat at the monitor ${seconds(Math.max(0, t - beat))} ago`;
-  if (state.failed[i]) return `Declared failed at ${instant(state.verdictAt[i])}; ${last}.`;
+  if (state.failed[i]) return `Declared failed ${when()}; ${last}.`;
   const suspected = of === 0 ? 'no other observer counts now' :
     `suspected by ${state.count[i]} of ${counted(of, 'observer')}`;
   const down = capital(undeclared(state, i, t));
@@ -166,7 +169,7 @@ function verdictPart(history, state, i) {
   const at = state.verdictAt[i];
   const lines = [];
   const death = history.chronicle.deaths.findLast((d) => d.node === i && d.verdict === at);
-  if (death) {
+  if (death && !death.untimed) {
     const from = `the ${death.from}`;
     const steps = [];
     if (death.first !== null) steps.push(`first suspicion ${seconds(death.first - death.at)} after ${from}`);
@@ -178,7 +181,7 @@ function verdictPart(history, state, i) {
   const observers = state.order.filter((o) => o !== i && state.suspects(o, i) && state.suspectsSince(o, i) <= at);
   const last = observers.reduce((best, o) =>
     best < 0 || state.suspectsSince(o, i) > state.suspectsSince(best, i) ? o : best, -1);
-  if (last >= 0) {
+  if (last >= 0 && state.suspectsSince(last, i) > state.run.t) {
     const heard = state.heardAt(last, i);
     const news = heard === null ? '' :
       `; it had last heard of it at ${instant(heard)}, ${through(history, state, last, i)}`;

@@ -3,7 +3,7 @@ import { drawn, make, setAttribute, setText } from './dom.js';
 import { legible } from './legible.js';
 import { phiOf } from './phi.js';
 import { readRule } from './rule.js';
-import { inTime, limits, networks, rivalOf, score, silences, total } from './score.js';
+import { inTime, limits, networks, rivalOf, score, silences, total, usable } from './score.js';
 import { legendEntry } from './signs.js';
 import { counted, setting } from './words.js';
 
@@ -18,7 +18,7 @@ const thresholds = [0.5, 1, 2, 3, 4, 5, 6, 8, 10]; // of phi, with a point on it
 const phiFail = 3.5;                               // s of T_fail, with which phi begins to learn
 const mostMistakes = 60;                           // that the chart has room for
 
-const aboutPhi = 'Phi learns too, and yet stays near the timeouts. It gains time on the calm network, and loses ' +
+const aboutPhi = 'Phi learns too, and yet stays near the timeouts. It gains time on the steady network, and loses ' +
   'it on the others: it expects a bell curve, but their gaps are mostly 1 s, and a few are very long.';
 
 /** @param {unknown} e */
@@ -97,7 +97,9 @@ export class Workshop {
       const both = `${counted(own.mistakes, 'mistake')}, and ${own.time.toFixed(1)} s to find a death. ` +
         `The best timeout that is as quick is ${setting(limits[best])}, with ${counted(rival.mistakes, 'mistake')}.`;
       if (own.missed) this.say(`Not yet: ${counted(own.missed, 'death')} not found within ${inTime} s.`, '');
-      else if (own.mistakes < rival.mistakes) this.say(`✓ You win: ${both}`, 'won');
+      else if (own.mistakes > usable) {
+        this.say(`Not yet: ${both} Nobody could use a rule with more than ${usable}.`, '');
+      } else if (own.mistakes < rival.mistakes) this.say(`✓ You win: ${both}`, 'won');
       else this.say(`Not yet: ${both}`, '');
     } catch (e) {
       this.say(`${messageOf(e)}.`, 'error');
@@ -167,17 +169,26 @@ function tradeOff(timeouts, phis, own) {
   const x = (/** @type {number} */ time) => 36 + 430 * Math.min(1, time / inTime);
   const y = (/** @type {number} */ mistakes) => 152 - 140 * Math.min(1, mistakes / mostMistakes);
   const spots = (/** @type {Total[]} */ all) => all.map((t) => [x(t.time), y(t.mistakes)]);
-  const steps = spots(timeouts).map(([left, top]) => `H${left}V${top}`).join('');
-  drawn(svg, 'path', { class: 'winning', d: `M${x(0)},${y(0)}V${y(mostMistakes)}${steps}V${y(0)}z` });
+  const within = (/** @type {Total} */ t) => t.mistakes <= mostMistakes && t.time <= inTime;
+  const steps = (/** @type {Total[]} */ all) => spots(all).map(([left, top]) => `H${left}V${top}`).join('');
+  const shown = timeouts.filter(within), border = steps(shown.filter((t) => t.mistakes <= usable));
+  drawn(svg, 'path', { class: 'winning', d: `M${x(0)},${y(0)}V${y(usable)}${border}V${y(0)}z` });
   drawn(svg, 'text', { x: x(1.5), y: y(9) }, 'rules win here');
   drawn(svg, 'path', { class: 'grid', d: `M${x(0)},${y(mostMistakes)}V${y(0)}H${x(inTime)}` });
   for (let time = 0; time <= inTime; time += 2) drawn(svg, 'text', { x: x(time), y: 167 }, String(time));
   for (let n = 0; n <= mostMistakes; n += 20) drawn(svg, 'text', { x: 16, y: y(n) }, String(n));
   drawn(svg, 'text', { x: x(inTime / 2), y: 188 }, 'mean time to find a death, s');
-  drawn(svg, 'path', { class: 'line line0', d: `M${x(0)},${y(mostMistakes)}${steps}` });
-  drawn(svg, 'path', { class: 'line line2', d: `M${spots(phis).join('L')}` });
+  drawn(svg, 'path', { class: 'line line0', d: `M${x(shown[0].time)},${y(mostMistakes)}${steps(shown)}` });
+  drawn(svg, 'path', { class: 'line line2', d: `M${spots(phis.filter(within)).join('L')}` });
   const [[cx, cy]] = spots([own]);
-  drawn(svg, 'circle', { class: 'yours', cx, cy, r: 5 });
-  drawn(svg, 'text', { class: 'value', x: Math.max(60, cx - 26), y: Math.max(24, cy - 8) }, 'you');
+  if (within(own)) {
+    drawn(svg, 'circle', { class: 'yours', cx, cy, r: 5 });
+    drawn(svg, 'text', { class: 'value', x: Math.max(60, cx - 26), y: Math.max(24, cy - 8) }, 'you');
+    return root;
+  }
+  const above = own.mistakes > mostMistakes, right = cx > x(inTime / 2);
+  drawn(svg, 'path', { class: 'yours', d: `M${cx},${cy}${above ? 'h7l-7,-12l-7,12' : 'v7l12,-7l-12,-7'}z` });
+  drawn(svg, 'text', { class: `value ${right ? 'before' : 'after'}`, x: cx + (right ? -12 : 12), y: cy - 8 },
+    `you, off the chart: ${above ? counted(own.mistakes, 'mistake') : 'too late'}`);
   return root;
 }

@@ -41,7 +41,7 @@ func main() {
 	}))
 	js.Global().Set("simulationPlays", js.FuncOf(func(js.Value, []js.Value) any { return cluster.Playing() }))
 	js.Global().Set("simulationAdvance", js.FuncOf(func(_ js.Value, args []js.Value) any {
-		cluster.Advance(time.Duration(args[0].Float() * float64(time.Second)))
+		cluster.Advance(time.Duration(args[0].Float() * float64(time.Second)).Round(time.Microsecond))
 		if damaged != nil {
 			panic(damaged) // the worker tells the page that the simulation has ended
 		}
