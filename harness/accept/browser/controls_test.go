@@ -130,7 +130,9 @@ func nothingCovered(t *testing.T, ctx context.Context, address string) {
 					t.Errorf("%s type, at %d s: these cover something: %q", look, at, got)
 				}
 			}
-			await(ctx, t, "the table is whole", `((e) => e.scrollWidth <= e.clientWidth)(`+part("aside")+`)`)
+			if cut := evaluate[int](ctx, t, part("aside")+`.scrollWidth - `+part("aside")+`.clientWidth`); cut > 0 {
+				t.Errorf("%s type: %d points of the table are cut off", look, cut)
+			}
 			const tags = `document.querySelectorAll('[data-tag] rect + .note:not(:empty)').length`
 			if n := evaluate[int](ctx, t, tags); n != 16 {
 				t.Errorf("%s type: %d tags, want 16", look, n)

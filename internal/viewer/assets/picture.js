@@ -150,7 +150,8 @@ export class Picture {
     if (!zoom || !all.length) return;
     const { fontSize, fontFamily } = getComputedStyle(all[0].root), em = parseFloat(fontSize);
     this.ruler.font = `650 ${fontSize} ${fontFamily}`;
-    const monitor = { x: monitorAt[0], y: monitorAt[1], width: 5.2 * em, height: 2.3 * em };
+    // A tag just below the monitor would seem to be its own.
+    const monitor = { x: monitorAt[0], y: monitorAt[1], width: 5.2 * em, height: 5 * em };
     const frame = { width: width / zoom, height: height / zoom };
     const room = new Room(frame, [...this.spots.values()], 1.3 * this.size, [monitor]);
     const place = (spot, text, margin) => {
