@@ -1,4 +1,4 @@
-//nolint:revive,staticcheck // these functions only keep released names
+//nolint:revive // these functions only keep released names
 package tasks
 
 import (
