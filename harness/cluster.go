@@ -9,9 +9,12 @@ package harness
 
 import (
 	"context"
+	"fmt"
 	"maps"
+	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
@@ -238,4 +241,28 @@ type Unrest struct {
 	Awaits map[string]string
 	// CannotTell lists the nodes that do not support the query, because they run the original.
 	CannotTell []string
+}
+
+// CompareNames compares two process names. It puts node10 after node9.
+func CompareNames(a, b string) int {
+	if len(a) != len(b) && strings.HasPrefix(a, "node") && strings.HasPrefix(b, "node") {
+		return len(a) - len(b)
+	}
+	return strings.Compare(a, b)
+}
+
+// mostRecorded is the largest number of nodes for which a cluster is recorded.
+const mostRecorded = 64
+
+// RecordFolder is the name of the folder for flight records in a run's folder.
+const RecordFolder = "records"
+
+// RecordFile returns the path for the flight record of a process's life. Lives are counted from 1.
+// It returns "" if the cluster is not recorded: because it is too large, has no folder, or has
+// recording turned off.
+func (s ClusterSpec) RecordFile(name string, life int) string {
+	if s.Dir == "" || s.Unrecorded || s.Nodes > mostRecorded {
+		return ""
+	}
+	return filepath.Join(s.Dir, RecordFolder, fmt.Sprintf("%s-%d.rec", name, life))
 }

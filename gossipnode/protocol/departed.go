@@ -149,20 +149,10 @@ func (n *quiet) outliveEarlierProcess(m gossip.Matrix) {
 }
 
 // asMatrix returns the entries of any gossip message, and their rows if it has some.
-func asMatrix(m gossip.Message) (all gossip.Matrix) {
-	switch m := m.(type) {
-	case gossip.Matrix:
-		if all = m; len(m.Rows) != len(m.Digest) {
-			all.Rows = nil
-		}
-	case gossip.Gossip:
-		all.Digest = m.Digest
-	case gossip.Syn:
-		all.Digest = m.Digest
-	case gossip.Ack:
-		all.Digest = digestOf(m.States)
-	case gossip.Ack2:
-		all.Digest = digestOf(m.States)
+func asMatrix(m gossip.Message) gossip.Matrix {
+	all, _ := m.(gossip.Matrix)
+	if all.Digest = gossip.DigestIn(m); len(all.Rows) != len(all.Digest) {
+		all.Rows = nil
 	}
 	return all
 }

@@ -1,8 +1,6 @@
 package protocol
 
-import (
-	"gossiprpc/internal/gossip"
-)
+import "gossiprpc/internal/gossip"
 
 // opinion is what a node thinks of an endpoint.
 type opinion uint8

@@ -18,10 +18,10 @@ var extended bool
 // Main runs gossiprpc with the arguments of this process, and returns the exit code. The detectors become protocols
 // of all its commands.
 func Main(detectors ...door.Kind) int {
-	stuck := func(err error) { os.Exit(exitCode(err, "gossiprpc", os.Stderr)) } // nothing else stops a goroutine
+	stuck := func(err error) { os.Exit(exitCode(err, os.Stderr)) } // nothing else stops a goroutine
 	for _, k := range detectors {
 		if err := add(watched(k, stuck)); err != nil {
-			return exitCode(settings.WrongUse{Err: err}, "gossiprpc", os.Stderr)
+			return exitCode(settings.WrongUse{Err: err}, os.Stderr)
 		}
 		extended = true
 	}

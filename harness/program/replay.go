@@ -45,3 +45,10 @@ type export struct {
 func (e export) Run(ctx context.Context, out io.Writer) error {
 	return tasks.LabExport(ctx, out, e.Folder)
 }
+
+type open struct {
+	Folder string `arg:"" name:"run" help:"Folder of the run."`
+}
+
+// Run shows the run until Ctrl-C.
+func (o open) Run(ctx context.Context, out io.Writer) error { return tasks.LabOpen(ctx, out, o.Folder) }

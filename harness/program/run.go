@@ -42,24 +42,24 @@ func run(args []string, stdout, stderr io.Writer) int {
 	}
 	config.WarnRepeated(parsed, stderr)
 	if local.Self, err = os.Executable(); err != nil {
-		return exitCode(fmt.Errorf("find this program: %w", err), name, stderr)
+		return exitCode(fmt.Errorf("find this program: %w", err), stderr)
 	}
 	ctx, stop := tasks.Interruptible()
 	defer stop()
 	parsed.BindTo(ctx, (*context.Context)(nil))
 	parsed.BindTo(stdout, (*io.Writer)(nil))
-	return exitCode(tasks.Ended(ctx, parsed.Run()), name, stderr)
+	return exitCode(tasks.Ended(ctx, parsed.Run()), stderr)
 }
 
 // exitCode prints an error and returns the exit code for it.
-func exitCode(err error, name string, stderr io.Writer) int {
+func exitCode(err error, stderr io.Writer) int {
 	if err == nil {
 		return 0
 	}
 	if ended := processEnded(0); errors.As(err, &ended) {
 		return int(ended) // the process has printed its error
 	}
-	fmt.Fprintf(stderr, "%s: %v\n", name, err)
+	fmt.Fprintf(stderr, "gossiprpc: %v\n", err)
 	return tasks.ExitStatus(err)
 }
 

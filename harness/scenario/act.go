@@ -172,17 +172,17 @@ func (r *run) setUp(names []string, up bool) {
 	}
 }
 
+// down returns the number of nodes that are ended, paused or cut off.
+func (r *run) down() int {
+	return len(without(r.cluster.Nodes(), func(name string) bool { return r.nodes[name].up }))
+}
+
 func (r *run) remember(at time.Time, verb string, names []string, alive bool) {
 	nodes := slices.DeleteFunc(slices.Clone(names), func(n string) bool { return r.nodes[n] == nil })
 	if len(nodes) == 0 {
 		return
 	}
-	down := 0
-	for _, n := range r.nodes {
-		if !n.up {
-			down++
-		}
-	}
+	down := r.down()
 	bound := r.detectionBound(max(down, 1))
 	if ran := r.spec.Nodes - down + len(nodes); !alive && 2*len(nodes) > ran {
 		// The monitor now hears fewer than half of the nodes. It waits for the bound, which begins when

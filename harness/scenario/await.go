@@ -138,12 +138,7 @@ func (r *run) awaitMenu(limit time.Duration, args []string) error {
 	})
 }
 
-func orNone(names []string) string {
-	if len(names) == 0 {
-		return "none"
-	}
-	return strings.Join(names, " ")
-}
+func orNone(names []string) string { return cmp.Or(strings.Join(names, " "), "none") }
 
 func lastLine(text string) string {
 	lines := strings.Split(strings.TrimSpace(text), "\n")

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -44,13 +45,11 @@ func MakeFolder(root, name string, now time.Time) (string, error) {
 		return "", fmt.Errorf("folder for runs: %w", err)
 	}
 	others, err := os.ReadDir(root)
+	if err == nil && len(others) == 0 { // else Git would also ignore the user's own files
+		err = os.WriteFile(filepath.Join(root, ".gitignore"), []byte("*\n"), 0o644)
+	}
 	if err != nil {
 		return "", fmt.Errorf("folder for runs: %w", err)
-	}
-	if len(others) == 0 { // else Git would also ignore the user's own files
-		if err := os.WriteFile(filepath.Join(root, ".gitignore"), []byte("*\n"), 0o644); err != nil {
-			return "", fmt.Errorf("folder for runs: %w", err)
-		}
 	}
 	base := filepath.Join(root, now.Format("20060102-150405")+"-"+name)
 	path := base
@@ -107,11 +106,7 @@ func (f *folder) keep(name string, text []byte) error {
 	return os.WriteFile(path, text, 0o644)
 }
 
-func (f *folder) note(err error) {
-	if f.err == nil {
-		f.err = err
-	}
-}
+func (f *folder) note(err error) { f.err = cmp.Or(f.err, err) }
 
 // finish writes the run's verdict, which tells followers that the run has ended. Then it
 // writes the run's story. If that fails, finish reports it, and the verdict stands.

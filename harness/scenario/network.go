@@ -157,9 +157,6 @@ func (r *run) announce(format string, args ...any) {
 
 // links returns the links from one list of processes to another.
 func (r *run) links(from, to string) ([]harness.Link, error) {
-	if r.cluster == nil {
-		return nil, errNoCluster
-	}
 	senders, receivers, err := r.ends(from, to)
 	if err != nil {
 		return nil, err

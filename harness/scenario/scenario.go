@@ -144,9 +144,7 @@ func Run(ctx context.Context, o Options, file string, text []byte) (Outcome, err
 	if err != nil {
 		return Outcome{}, err
 	}
-	if o.Seed == 0 {
-		o.Seed = 1 + rand.N(uint64(1<<31))
-	}
+	o.Seed = cmp.Or(o.Seed, 1+rand.N(uint64(1<<31)))
 	name := strings.TrimSuffix(filepath.Base(file), filepath.Ext(file))
 	f, err := newFolder(o.Runs, name+"-"+o.asked(text), time.Now())
 	if err != nil {

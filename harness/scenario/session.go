@@ -32,9 +32,7 @@ func Open(ctx context.Context, o Options) (*Session, error) {
 	if err := o.Validate(); err != nil {
 		return nil, err
 	}
-	if o.Seed == 0 {
-		o.Seed = 1 + rand.N(uint64(1<<31))
-	}
+	o.Seed = cmp.Or(o.Seed, 1+rand.N(uint64(1<<31)))
 	o.Name = cmp.Or(o.Name, "lab")
 	f, err := newFolder(o.Runs, fmt.Sprintf("%s-%s-%d", o.Name, o.Protocol, o.Nodes), time.Now())
 	if err != nil {

@@ -40,11 +40,7 @@ func (r *run) differs(names []string, alive bool) (string, error) {
 		if err != nil {
 			return r.cannotAsk(err)
 		}
-		for _, n := range names {
-			if !signs[n] {
-				silent = append(silent, n)
-			}
-		}
+		silent = without(names, func(n string) bool { return signs[n] })
 	}
 	var parts []string
 	switch {

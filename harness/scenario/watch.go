@@ -34,9 +34,7 @@ func (r *run) until(what string, limit time.Duration, done func() (bool, string,
 		if err != nil {
 			return err
 		}
-		if d != "" {
-			detail = d
-		}
+		detail = cmp.Or(d, detail)
 		if ok {
 			return nil
 		}

@@ -149,8 +149,7 @@ func (r *run) reportInterval() time.Duration { return r.spec.Timing.StateInterva
 
 // returnBound returns the time within which all nodes must have reported a return.
 func (r *run) returnBound() time.Duration {
-	down := without(r.cluster.Nodes(), func(name string) bool { return r.nodes[name].up })
-	return max(r.bound(), r.spec.ReturnBound(r.spec.Nodes, len(down)))
+	return max(r.bound(), r.spec.ReturnBound(r.spec.Nodes, r.down()))
 }
 
 // expectFigures checks the number of blocks in results.txt, and the time and the messages of the last one.

@@ -51,7 +51,7 @@ func words() map[string]word {
 		},
 		"cut": {
 			"FROM TO", "drop everything that FROM sends to TO, including its responses; each may be a list such as " +
-				"node1,node4..node6, or others", 2, 2, (*run).cut,
+				"node1,node4..node6, or others", 2, 2, onCluster((*run).cut),
 		},
 		"loss": {
 			"SHARE [from|to NAME...]", "drop this share of the messages between nodes, such as 0.1 or 10%; or of all " +

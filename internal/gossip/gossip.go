@@ -201,3 +201,29 @@ func (o Opaque) Kind() string {
 	}
 	return "message"
 }
+
+// Digest returns the versions of the states.
+func (m StateMap) Digest() Digest {
+	d := make(Digest, len(m))
+	for i, s := range m {
+		d[i] = DigestEntry{Address: s.Address, AppVersion: s.AppVersion, Generation: s.Generation, Heartbeat: s.Heartbeat}
+	}
+	return d
+}
+
+// DigestIn returns the versions in a message, whether it has a digest or states. Other messages have none.
+func DigestIn(m Message) Digest {
+	switch m := m.(type) {
+	case Gossip:
+		return m.Digest
+	case Matrix:
+		return m.Digest
+	case Syn:
+		return m.Digest
+	case Ack:
+		return m.States.Digest()
+	case Ack2:
+		return m.States.Digest()
+	}
+	return nil
+}

@@ -70,7 +70,7 @@ func agree(t *testing.T, what string, a, b estimate) {
 func (l lab) formulasHold(t *testing.T) {
 	const nfd = "nfd:delta=2500ms --nodes 4"
 	for _, loss := range []float64{0.2, 0.4} {
-		want := estimate{mean: 3 * 3600 * (1 - loss) * math.Pow(loss, 3)}
+		want := estimate{mean: 3 * 3600 * (1 - loss) * loss * loss * loss}
 		for file, line := range map[string]string{
 			"compare-4-conditions.csv": fmt.Sprintf("compare %s --conditions loss --loss %g --calm 10m", nfd, loss),
 			"measure-formula.csv":      fmt.Sprintf("measure formula.txt --protocol %s --vary share=%g", nfd, loss),

@@ -143,7 +143,7 @@ func hintFor(fault string) string {
 
 // addresses returns the nodes that a message has news of.
 func addresses(m gossip.Message) (all []gossip.Address) {
-	for _, e := range newsIn(m) {
+	for _, e := range gossip.DigestIn(m) {
 		all = append(all, e.Address)
 	}
 	return all

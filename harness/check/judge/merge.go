@@ -3,8 +3,6 @@ package judge
 import (
 	"fmt"
 	"time"
-
-	"gossiprpc/internal/gossip"
 )
 
 // Version is what a digest says of a node.
@@ -24,17 +22,6 @@ func (t Transcript) versions(of string, after time.Duration) (all []at[Version])
 		}
 	}
 	return all
-}
-
-// digestOf returns the digest of a message, if it has one.
-func digestOf(m gossip.Message) gossip.Digest {
-	switch m := m.(type) {
-	case gossip.Syn:
-		return m.Digest
-	case gossip.Gossip:
-		return m.Digest
-	}
-	return nil
 }
 
 // Rises judges whether the program's heartbeat has risen in its own digests.

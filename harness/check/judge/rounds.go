@@ -26,7 +26,7 @@ func (t Transcript) rounds(after time.Duration) (all []round) {
 		}
 		switch r.Message.(type) {
 		case gossip.Syn, gossip.Gossip:
-			all = append(all, round{m.At, m.To, digestOf(r.Message)})
+			all = append(all, round{m.At, m.To, gossip.DigestIn(r.Message)})
 		}
 	}
 	return all

@@ -36,7 +36,7 @@ func (t Transcript) heard(of string, before time.Duration) (last time.Duration) 
 		if !ok || m.To != Node || m.Open || m.At >= before {
 			continue
 		}
-		e, told := newsIn(r.Message).Get(t.Addresses[of])
+		e, told := gossip.DigestIn(r.Message).Get(t.Addresses[of])
 		risen := told && newest.older(Version{e.Generation, e.Heartbeat})
 		if risen {
 			newest = Version{e.Generation, e.Heartbeat}
@@ -46,24 +46,6 @@ func (t Transcript) heard(of string, before time.Duration) (last time.Duration) 
 		}
 	}
 	return last
-}
-
-// newsIn returns the versions in a message, whether they are in a digest or in states.
-func newsIn(m gossip.Message) gossip.Digest {
-	var states gossip.StateMap
-	switch m := m.(type) {
-	case gossip.Ack:
-		states = m.States
-	case gossip.Ack2:
-		states = m.States
-	default:
-		return digestOf(m)
-	}
-	var d gossip.Digest
-	for _, s := range states {
-		d = append(d, gossip.DigestEntry{Address: s.Address, Generation: s.Generation, Heartbeat: s.Heartbeat})
-	}
-	return d
 }
 
 // whole is the hint for a fault vector that lacks a node.

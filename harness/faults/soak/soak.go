@@ -21,6 +21,7 @@
 package soak
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -80,9 +81,7 @@ func Run(ctx context.Context, o Config, tell scenario.Events) (out Outcome, err 
 	if o.Duration < Least {
 		return Outcome{}, fmt.Errorf("a soak of %v: want %v at least", o.Duration, Least)
 	}
-	if o.Seed == 0 {
-		o.Seed = 1 + rand.N(uint64(1<<31))
-	}
+	o.Seed = cmp.Or(o.Seed, 1+rand.N(uint64(1<<31)))
 	tell(0, fmt.Sprintf("seed %d, for %v", o.Seed, o.Duration))
 	session, err := scenario.Open(ctx, scenario.Options{
 		Backend:  &local.Backend{Metrics: true, Flags: []string{"--verify-sender"}},

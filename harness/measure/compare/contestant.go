@@ -4,6 +4,7 @@
 package compare
 
 import (
+	"cmp"
 	"errors"
 	"io"
 	"slices"
@@ -77,9 +78,7 @@ func (c contest) settle(out io.Writer) (settings.Values, error) {
 	if err := v.ChooseBackend(all...); err != nil {
 		return v, err
 	}
-	if v.Backend == "" {
-		v.Backend = "local"
-	}
+	v.Backend = cmp.Or(v.Backend, "local")
 	none := func(is func(Contestant) bool) bool { return !slices.ContainsFunc(c.contestants, is) }
 	never := func(is func(condition) bool) bool { return !slices.ContainsFunc(c.conditions, is) }
 	lossy, slow := func(u condition) bool { return u.Loss > 0 }, func(u condition) bool { return u.Slow > 0 }

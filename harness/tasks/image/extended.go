@@ -1,6 +1,7 @@
 package image
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -54,9 +55,7 @@ func Extended(ctx context.Context, out io.Writer, base string) (tag string, err 
 			base = candidate
 		}
 	}
-	if base == "" {
-		base = "debian:" + suite + "-slim"
-	}
+	base = cmp.Or(base, "debian:"+suite+"-slim")
 	sum := sha256.Sum256(append(text, base...))
 	if tag = fmt.Sprintf("gossip-detector:%x", sum[:6]); exists(ctx, tag) {
 		return tag, nil

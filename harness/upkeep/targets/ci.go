@@ -19,6 +19,7 @@ import (
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/tasks/terminal"
 	"gossiprpc/harness/upkeep/mutants"
+	"gossiprpc/harness/watch/replay"
 )
 
 // testCI goes on where test has ended: it runs the tests that the quick set has left to CI, lint, fixed seeds of
@@ -155,4 +156,27 @@ func (c *check) conclude(ctx context.Context, s *stages) error {
 		s.tests = append(s.tests, r)
 	}
 	return s.conclude()
+}
+
+// replayAll replays the records of all runs. It returns an error if the effects of a machine
+// differ from the recorded ones, or if nothing was recorded.
+func replayAll(ctx context.Context, out io.Writer, outcomes []scenario.Outcome) error {
+	var total replay.Summary
+	var errs []error
+	runs := 0
+	for _, o := range outcomes {
+		s, err := replay.Folder(ctx, io.Discard, o.Folder)
+		if err != nil {
+			errs = append(errs, fmt.Errorf("replay %s: %w", o.Folder, err))
+			continue
+		}
+		runs++
+		total.Processes += s.Processes
+		total.Events += s.Events
+	}
+	fmt.Fprintf(out, "\n%d of %d runs replayed: %v, all effects equal\n", runs, len(outcomes), total)
+	if runs == 0 {
+		errs = append(errs, errors.New("none of the runs has records"))
+	}
+	return errors.Join(errs...)
 }

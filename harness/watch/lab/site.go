@@ -1,11 +1,15 @@
 package lab
 
 import (
+	"bytes"
 	"context"
+	"crypto/sha256"
 	_ "embed"
+	"encoding/base64"
 	"errors"
 	"fmt"
 	"io/fs"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -179,4 +183,54 @@ func goCommand(ctx context.Context, args ...string) (string, error) {
 		return "", fmt.Errorf("go %s: %w", args[0], err)
 	}
 	return string(out), nil
+}
+
+// CourseAddress is where the course is usually served. Browsers keep a student's progress by address, so
+// it should be the same each time.
+const CourseAddress = "127.0.0.1:8642"
+
+// Course serves the [Site], which opens with the course, until ctx ends. If the loopback address wanted is
+// taken, it uses a free port. ready receives the page's address.
+func Course(ctx context.Context, wanted string, ready func(address string)) (err error) {
+	dir, err := os.MkdirTemp("", "course")
+	if err != nil {
+		return fmt.Errorf("course: %w", err)
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+	if err := Site(ctx, dir); err != nil {
+		return err
+	}
+	return serveAt(ctx, wanted, http.FileServer(http.Dir(dir)), ready)
+}
+
+// OfflinePage is the page of a site that works without a web server.
+const OfflinePage = "offline.html"
+
+//go:embed offline.js
+var offline []byte
+
+// offlinePage returns a page that contains its scripts and the simulator.
+func offlinePage(support, simulator []byte) ([]byte, error) {
+	page, err := sitePage("", []string{"brr"})
+	if err != nil {
+		return nil, err
+	}
+	// worker.js loads nothing if it finds the simulator here.
+	script := bytes.NewBufferString("self.simulator = 'data:application/wasm;base64," +
+		base64.StdEncoding.EncodeToString(simulator) + "';\n")
+	for _, part := range [][]byte{support, memory, worker} {
+		script.Write(part)
+		script.WriteByte('\n')
+	}
+	elements := bytes.NewBufferString(`<script type="text/plain" id="simulator">`)
+	if err := pack(elements, script.Bytes()); err != nil {
+		return nil, err
+	}
+	elements.WriteString("</script>\n")
+	return inlined(viewer.Assets(), page, elements.Bytes(), inlining{
+		// The page contains nothing from users, so its policy needs no secret number.
+		nonce: fmt.Sprintf("%x", sha256.Sum256(elements.Bytes())),
+		begin: string(offline),
+		more:  " 'wasm-unsafe-eval'; worker-src blob:; connect-src data:",
+	})
 }

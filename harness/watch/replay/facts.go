@@ -268,28 +268,13 @@ func (w *standIn) heard(at time.Duration, to, from int, m machine.Message) viewe
 
 // versionsIn returns the versions of all endpoints in a message.
 func versionsIn(call machine.Message) gossip.Digest {
-	var states gossip.StateMap
 	switch m := call.Message.(type) {
 	case gossip.Opaque:
 		return gossip.Digest{{Address: call.From, Generation: m.Generation, Heartbeat: m.Heartbeat}}
 	case gossip.Probe:
 		return gossip.Digest{{Address: call.From, Generation: m.Generation, Heartbeat: m.Heartbeat}}
-	case gossip.Gossip:
-		return m.Digest
-	case gossip.Matrix:
-		return m.Digest
-	case gossip.Syn:
-		return m.Digest
-	case gossip.Ack:
-		states = m.States
-	case gossip.Ack2:
-		states = m.States
 	}
-	versions := make(gossip.Digest, len(states))
-	for i, s := range states {
-		versions[i] = gossip.DigestEntry{Address: s.Address, Generation: s.Generation, Heartbeat: s.Heartbeat}
-	}
-	return versions
+	return gossip.DigestIn(call.Message)
 }
 
 // vector reports the changes in an observer's opinions, for the observer itself and for the

@@ -42,11 +42,7 @@ func Encode(nodes []Node, zone *time.Location) (states, mapping []byte, err erro
 // node's last report. It returns an error for an incomplete file, which a reader can see while the
 // monitor is writing.
 func Generations(states []byte) (map[gossip.Address]map[gossip.Address]int64, error) {
-	var all map[gossip.Address]map[gossip.Address]struct {
-		HeartBeat struct {
-			Generation int64 `json:"generation"`
-		} `json:"heartBeat"`
-	}
+	var all map[gossip.Address]map[gossip.Address]endpoint
 	if err := json.Unmarshal(states, &all); err != nil {
 		return nil, fmt.Errorf("states.json: %w", err)
 	}
@@ -54,7 +50,7 @@ func Generations(states []byte) (map[gossip.Address]map[gossip.Address]int64, er
 	for node, endpoints := range all {
 		out[node] = make(map[gossip.Address]int64, len(endpoints))
 		for a, e := range endpoints {
-			out[node][a] = e.HeartBeat.Generation
+			out[node][a] = int64(e.HeartBeat.Generation)
 		}
 	}
 	return out, nil
