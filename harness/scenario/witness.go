@@ -205,7 +205,7 @@ func (r *run) messageRange(c CaseResult, d time.Duration) (least, most int, know
 	case r.spec.Protocol.Decides() || len(r.entry.own) > 0:
 		return 0, 0, false
 	case r.spec.Agree:
-		each = nodes // a node may ask or tell all others
+		fastest, each = min(t.Heartbeat, t.Gossip/2), nodes // a node may ask or tell all others, also between rounds
 	case !c.AtRest || c.Case == int(testcase.Revival):
 		each = 2 // a first digest is answered
 	}
