@@ -94,8 +94,13 @@ func beginsWithTheLesson(t *testing.T, ctx context.Context, address string) {
 			await(ctx, t, step, staged)
 			pasts = append(pasts, evaluate[string](ctx, t, `(({ from, history }) => from + ' s and ' +
 				history.events.filter((e) => e.k === 'heard' && e.t < from).length)(gossip.course.theatre.episode)`))
+			atAllSizes(ctx, t, fmt.Sprint("phi-", lesson, "-", step), func() {
+				evaluate[bool](ctx, t, `(({ theatre }) => (theatre.seek(theatre.episode.from + 40), true))(gossip.course)`)
+			})
 			evaluate[bool](ctx, t, `(gossip.course.go('change'), true)`)
 		}
+		await(ctx, t, "phi's table has no mark of T_fail",
+			`getComputedStyle(document.querySelector('.carried .age')).borderRightWidth === '0px'`)
 		if pasts[0] != pasts[1] {
 			t.Errorf("lesson %d begins after %s messages, but Try it after %s", lesson, pasts[0], pasts[1])
 		}

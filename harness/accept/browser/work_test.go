@@ -17,14 +17,14 @@ import (
 // shownWork is an expression for the values of all fields, and for the run that the page shows.
 const shownWork = `(() => {
 	const fields = (root) => [...document.querySelectorAll(root + ' :is(input:not([type=range]), select, textarea)')]
-		.filter((e) => e.type !== 'radio' || e.checked).map((e) => e.value);
+		.filter((e) => e.type !== 'radio' || e.checked).map((e) => e.type === 'checkbox' ? e.checked : e.value);
 	if (document.body.dataset.tabShown === 'course') {
 		const { number, step, guess, theatre } = gossip.course;
 		return JSON.stringify([number, step, guess, fields('#course'), theatre.episode?.acts]);
 	}
-	const [{ history, panels, chosen }] = gossip.views, { t } = gossip.player;
-	return JSON.stringify([fields('.lab'), panels.shown, chosen, t, history.head.run?.seed, history.count(t),
-		history.at(t).verdictAt, history.at(t).beatAt]);
+	const [{ history, panels, chosen, timeline: { span, everyone } }] = gossip.views, { t } = gossip.player;
+	return JSON.stringify([fields('#runs'), panels.shown, chosen, t, history.head.run?.seed, history.count(t),
+		history.at(t).verdictAt, history.at(t).beatAt, everyone, span.to && [span.from, span.to].map((s) => s.toFixed(3))]);
 })()`
 
 // enter gives a field a value, as typing does.
@@ -110,6 +110,10 @@ func workStays(t *testing.T, ctx context.Context, address string) {
 	enter(ctx, t, `.lab [data-at="share"]`, "35")
 	stays(ctx, t)
 	atAllSizes(ctx, t, "link", func() {})
+	for _, choice := range []string{"zoom-in", "everyone", "addresses"} {
+		evaluate[bool](ctx, t, `(gossip.views[0].at('`+choice+`').click(), true)`)
+	}
+	stays(ctx, t)
 	click(ctx, t, `[data-at="original"]`)
 	await(ctx, t, "the lesson's script is back", `document.querySelector('`+editor+`').value.includes('node7..node8')`)
 	forgetAll(ctx, t)
@@ -124,6 +128,7 @@ func scriptsInLinks(t *testing.T, ctx context.Context, address string) {
 		{"text", "cluster 4 rr\nmkdir x", "a word of testscript's own"},
 		{"text", strings.Repeat("x", 20_001), "want 20,000 characters at most"},
 		{"acts", `[{"at":1e9,"do":"heal"}]`, "first hour"},
+		{"zoom", "9_3", "want two times"},
 		{"lesson=0&play", "sleep 9999s\nkill node1", "600 s"},
 	} {
 		evaluate[string](ctx, t, fmt.Sprintf(`location.hash = %q`, c[0]+"="+url.PathEscape(c[1])))
@@ -147,7 +152,11 @@ func answerInTheLab(t *testing.T, ctx context.Context, address string) {
 	}
 	tap(ctx, t, `[data-tab="cases"]`)
 	const title = "suspicions end, s"
-	atAllSizes(ctx, t, "measures", func() { await(ctx, t, title, shows("measures")+`.includes('`+title+`')`) })
+	atAllSizes(ctx, t, "measures", func() {
+		await(ctx, t, title, shows("measures")+`.includes('`+title+`')`)
+		await(ctx, t, "no remark about test cases, since there are none", `gossip.views[0].at('about-cases').hidden`)
+		evaluate[bool](ctx, t, `(gossip.views[0].at('measures').scrollIntoView({ block: 'center' }), true)`)
+	})
 	rows, err := csv.NewReader(strings.NewReader(evaluate[string](ctx, t, `new Promise((done) => {
 		URL.createObjectURL = (file) => done(file.text());
 		HTMLAnchorElement.prototype.click = () => {};

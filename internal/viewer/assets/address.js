@@ -19,6 +19,13 @@ const oneOf = (...words) => (text) =>
 const anyText = (text) => ({ value: text });
 const protocol = (text) => /^[\w+:=,.-]{1,100}$/.test(text) ? { value: text } : { wrong: 'want a name such as brr' };
 
+/** @param {string} text the first and the last second of the timeline, such as 3_9.5 */
+function zoom(text) {
+  const times = text.split('_').map((part) => number(-1e9, 1e9, false)(part).value ?? NaN), [from, to] = times;
+  if (times.length === 2 && to - from >= 0.04) return { value: { from, to } };
+  return { wrong: 'want two times in rising order, such as 3_9.5' };
+}
+
 const fields = {
   lesson: number(0, 999, true),
   step: oneOf('predict', 'run', 'compare', 'change', 'watch', 'play'),
@@ -41,6 +48,9 @@ const fields = {
   type: oneOf('normal', 'large'),
   script: (text) => /^[\w-]{1,60}$/.test(text) ? { value: text } : { wrong: 'want the name of a script of the lab’s list' },
   panel: oneOf('node', 'cases', 'log', 'table', 'lab'),
+  zoom,
+  lanes: oneOf('all', 'few'),
+  addresses: oneOf('on', 'off'),
   play: readPlay,
   acts: readActs,
   form: anyText,  // fields of the lab that are not applied yet

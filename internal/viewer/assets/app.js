@@ -206,7 +206,11 @@ function settle(view) {
   const claimed = simulations.length ? { node: wanted.node, seed: wanted.text ? '' : wanted.seed } : wanted;
   complaints = complaints.concat(address.disagreements(claimed, view.history.head));
   if (wanted.node && wanted.node <= view.history.head.n) view.chosen = [wanted.node - 1];
+  if (wanted.lanes) view.timeline.everyone = wanted.lanes === 'all';
+  if (wanted.addresses) view.panels.showAddresses(wanted.addresses === 'on');
+  view.dirty = true;
   if (view !== views[0]) return;
+  Object.assign(span, wanted.zoom);
   if (wanted.t !== undefined) {
     if (wanted.t > view.end && view.present === null) {
       complaints.push(`t is ${wanted.t}: this run ends at ${instant(view.end)}`);
@@ -242,6 +246,12 @@ const current = () => views[0];
 
 function seek(t) {
   player.seek(Math.max(start(), t));
+  write();
+}
+
+/** @param {number} factor by which the timeline's span grows */
+function zoom(factor) {
+  for (const v of views) v.zoom(factor, player.t);
   write();
 }
 
@@ -324,6 +334,9 @@ function writeNow(pinned = false) {
     node: node === undefined ? '' : node + 1,
     speed: player.rate === 1 ? '' : player.rate,
     panel: shown === 'node' && !controls ? '' : shown,
+    zoom: span.to === null ? '' : `${span.from.toFixed(3)}_${span.to.toFixed(3)}`,
+    lanes: view.timeline.everyone ? 'all' : '',
+    addresses: view.at('addresses').checked ? 'on' : '',
     ...config.lab?.journal?.link, ...controls?.address, ...looks(),
   });
   if (text !== location.hash) history.replaceState(null, '', text);
@@ -333,7 +346,7 @@ function writeNow(pinned = false) {
 for (const type of ['input', 'change']) {
   get('runs').addEventListener(type, () => { try { writeNow(); } finally { write(); } });
 }
-if (config.lab) get('runs').addEventListener('click', write);
+for (const type of ['click', 'wheel']) get('runs').addEventListener(type, write, { passive: true });
 // The page loses the focus when the user goes to copy its address.
 addEventListener('blur', () => { if (simulations.length || !player.following) writeNow(true); });
 
@@ -427,9 +440,9 @@ const keys = {
   '+': () => { player.faster(1); write(); },
   '=': () => { player.faster(1); write(); },
   l: () => { if (present() !== null) get('live').click(); },
-  z: () => views.forEach((v) => v.zoom(0.5, player.t)),
-  x: () => views.forEach((v) => v.zoom(2, player.t)),
-  w: () => views.forEach((v) => v.zoom(Infinity, 0)),
+  z: () => zoom(0.5),
+  x: () => zoom(2),
+  w: () => zoom(Infinity),
   n: () => stepNode(1),
   p: () => stepNode(-1),
   v: () => {

@@ -30,6 +30,7 @@ export function table(root) {
     const { fail } = episode.run;
     setText(caption, `The table of ${state.name(observer)}`);
     setText(heads[3], episode.timers ? `T_fail: ${fail} s` : '');
+    setAttribute(all, 'data-timers', episode.timers ? '' : null);
     const others = state.order.filter((/** @type {number} */ i) => i !== observer);
     patchList(rows, others, Number, create, (/** @type {any} */ row, /** @type {number} */ of) => {
       const news = episode.history.event(state.heardBy(observer, of)), age = news ? t - news.t : 0;

@@ -47,10 +47,14 @@ export class Panels {
     view.at('csv').onclick = () => download('results.csv', 'text/csv', toCSV(this.results()));
     view.at('json').onclick = () =>
       download('results.json', 'application/json', JSON.stringify(this.results(), null, 2));
-    view.at('addresses').onchange = (e) => {
-      setAttribute(root.querySelector('table.nodes'), 'data-addresses', e.target.checked ? '' : null);
-    };
+    view.at('addresses').onchange = (e) => this.showAddresses(e.target.checked);
     this.show('node');
+  }
+
+  /** @param {boolean} on */
+  showAddresses(on) {
+    this.view.at('addresses').checked = on;
+    setAttribute(this.view.root.querySelector('table.nodes'), 'data-addresses', on ? '' : null);
   }
 
   results() { return this.past.all; }
@@ -142,6 +146,7 @@ export class Panels {
     const { earlier } = this.past;
     setHidden(at('earlier-part'), earlier.length === 0);
     list('earlier', earlier);
+    setHidden(at('about-cases'), now.length + earlier.length === 0);
     const none = this.results().length === 0;
     at('csv').disabled = at('json').disabled = none;
   }
