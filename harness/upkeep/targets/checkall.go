@@ -23,7 +23,7 @@ func testAll(ctx context.Context, out io.Writer, v settings.Values) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintln(out, "test:all runs every check, which takes about an hour on two cores")
+	fmt.Fprintln(out, "test:all runs every check, which takes over an hour on two cores")
 	if _, err := local.Build(ctx); err != nil { // otherwise tests would write the programs at the same time
 		return err
 	}

@@ -24,8 +24,8 @@ const lessGC = "GOGC=400"
 // simulating are packages that import context or sync, but only calculate in virtual time. They would take ten times
 // as long with the race detector. The tests of harness/measure run simulations side by side with it.
 var simulating = strings.Fields(`docs/tutorial gossipnode/protocol harness harness/accept/calibration harness/exam
-	harness/faults harness/faults/chaos harness/faults/small harness/measure/advise harness/measure/figures harness/sim
-	harness/sim/claims harness/sim/truth harness/upkeep/mutants`)
+	harness/accept/cases harness/faults harness/faults/chaos harness/faults/small harness/measure/advise
+	harness/measure/figures harness/sim harness/sim/claims harness/sim/truth harness/upkeep/mutants`)
 
 // suites has each package of the module in one part.
 type suites struct {
