@@ -46,7 +46,7 @@ for name in "$@"; do
 		cp "$out/compare-8-real-patience.png" docs/figures/patience.png
 		;;
 	library)
-		compare compare-8-real library memberlist --backend docker --conditions crash,rack,pause,blip,lossy --repeat 10
+		compare compare-8-real library memberlist --backend docker --conditions crash,rack,pause,blip,lossy --repeat 5
 		;;
 	scale)
 		RUNS=$out go tool mage scale brr 8,1000
