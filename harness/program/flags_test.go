@@ -77,7 +77,7 @@ var lines = []line{
 	{"chaos hunt", "--seeds=1-40", needs.Minutes},
 	{"chaos small", "--small-sizes=1 --steps=1", needs.Seconds},
 	{"advise", "--effort=0.1" + small, needs.Minutes},
-	{"advise", "random" + small, needs.Minutes},
+	{"advise", "random --effort=0.1" + small, needs.Minutes},
 }
 
 // flagsByCommand returns the flags of all commands that have some. The processes of a cluster parse their own.

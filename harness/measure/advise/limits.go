@@ -39,12 +39,12 @@ func (a *attempt) right() float64 { return 100 - a.Mean(history.ObserversWrong).
 func (a *attempt) safeForObservers() bool { return a.safe() && a.right() >= leastRight }
 
 // budget returns the number and length of runs with which an attempt costs about the same at any cluster size.
-func budget(nodes int, t protocol.Timing) (runs int, calm time.Duration) {
+func budget(nodes int, t protocol.Timing, effort float64) (runs int, calm time.Duration) {
 	const merges = 1e6 // digest entries
 	rounds := max(60, merges/float64(nodes*nodes))
 	runs = 4
-	calm = time.Duration(min(rounds/float64(runs), 1200) * float64(t.Gossip))
-	return runs, calm.Round(time.Second)
+	calm = time.Duration(effort * min(rounds/float64(runs), 1200) * float64(t.Gossip))
+	return runs, max(calm.Round(time.Second), time.Second)
 }
 
 // try measures some intervals, unless it has done so before.

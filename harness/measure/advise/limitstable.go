@@ -39,9 +39,9 @@ func readSearch(screen *terminal.Screen, v settings.Values) (search, error) {
 	s.Parameters = protocol.DefaultParameters(v.Choice.Protocol)
 	s.Nodes, s.Seed, s.Timing, s.Power = v.Nodes, v.Seed, v.Choice.Timing, v.Power()
 	s.Loss, s.ServersLoss, s.Delay, s.Delays = v.Loss, v.ServersLoss, cmp.Or(v.Delay, sim.DefaultDelay().Low), v.Delays
-	s.Runs, s.Calm = budget(s.Nodes, s.Timing)
+	s.Runs, s.Calm = budget(s.Nodes, s.Timing, v.Effort)
 	unused := settings.Reasons{}
-	unused.Add(true, "WITHIN FALSE_ALARMS BYTES MONITOR EFFORT", "it counts only without a protocol")
+	unused.Add(true, "WITHIN FALSE_ALARMS BYTES MONITOR", "it counts only without a protocol")
 	return s, v.Note(screen, unused)
 }
 

@@ -58,7 +58,7 @@ var targets = map[string]target{
 	"chaos:small":   {flags: "SMALL_SIZES STEPS SEED" + searchFlags, defaults: "SEED=1", detectors: simulated},
 	"interop:mixed": {flags: "DEATH"},
 	"swarm:up":      {flags: "KEY"},
-	"advise":        {flags: "DEATH DELAY", defaults: "SEED=1 LOSS=0.01", detectors: gossipOnly}, // with a protocol
+	"advise":        {flags: "DEATH DELAY EFFORT", defaults: "SEED=1 LOSS=0.01", detectors: gossipOnly}, // of a protocol
 	"scale":         {flags: "FRESHNESS SPEED", detectors: gossipOnly},
 	"against":       {flags: "FRESHNESS", defaults: "PROTOCOL=brr REPEAT=1", detectors: gossipOnly},
 	"figures":       {defaults: "SEED=1 SIZES=4,8,16,32,64,128,256,512", detectors: gossipOnly},
