@@ -147,6 +147,7 @@ func TestNamesAreAway(t *testing.T) {
 cluster $NODES $PROTOCOL
 await joined
 `+each(`cp /etc/resolv.conf /tmp/names; ip=\$(hostname -i); echo nameserver \${ip%.*}.250 > /etc/resolv.conf`)+`
+await alive node1  # the harness sees no verdicts during an exec, so it looks between the two
 ! exec docker exec PREFIXnode1 timeout 2 getent hosts PREFIXnode2
 kill node5
 await dead node5
