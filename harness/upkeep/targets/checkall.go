@@ -17,8 +17,8 @@ import (
 	"gossiprpc/internal/needs"
 )
 
-// crowded matches the library's tests with hundreds of members. The race detector makes them far too slow.
-const crowded = "TestCostOfChanges|TestRoomAfterKills"
+// unraced matches long simulations in concurrent packages. The race detector makes them far too slow.
+const unraced = "^TestCostOfChanges$|^TestRoomAfterKills$|^TestEveryFlag$/^advise"
 
 // testAll runs every check of the project. Its last line counts the tests and scenarios.
 func testAll(ctx context.Context, out io.Writer, v settings.Values) error {
@@ -33,14 +33,16 @@ func testAll(ctx context.Context, out io.Writer, v settings.Values) error {
 	if err := os.Setenv(needs.All, "on"); err != nil {
 		return err
 	}
-	c.programs.flags = append([]string{"-skip", "^(" + crowded + ")$"}, c.programs.flags...)
-	s, crowds := stages{out: out}, c.virtual.only("./gossipnode/member", crowded)
+	c.programs.flags = append([]string{"-skip", unraced}, c.programs.flags...)
+	long := suite{env: c.virtual.env, flags: append([]string{"-run", unraced}, c.virtual.flags...)}
+	long.packages = []string{"./gossipnode/member", "./harness/program"}
+	s := stages{out: out}
 	s.errs = append(s.errs, s.beside(func(s *stages) {
 		s.run("build and vet", func() error { return errors.Join(build(ctx, s.out), vet(ctx, s.out)) })
 		s.run("lint", func() error { return errors.Join(tidy(ctx, s.out), lint(ctx, s.out), licences(ctx, s.out)) })
 		s.run("the same bytes twice", func() error { return reproducible(ctx, s.out) })
 		s.test("tests in virtual time", func() (results, error) { return c.virtual.run(ctx, s.out) })
-		s.test("large clusters of the library", func() (results, error) { return crowds.run(ctx, s.out) })
+		s.test("long simulations", func() (results, error) { return long.run(ctx, s.out) })
 		s.test("other modules", func() (results, error) { return otherModules(ctx, s.out) })
 		c.chaos(ctx, s, 1+rand.Uint64N(1e9), 2000)
 		s.run("mutants", func() error {
