@@ -192,12 +192,19 @@ func TestOneStalledPeerDelaysNoSuspicion(t *testing.T) {
 
 // Answers that have waited while the node stood still do not make later calls seem in time.
 func TestOwnPauseDelaysNoSuspicion(t *testing.T) {
+	for rounds := range 10 { // a node at rest has no open call in most rounds
+		pauseAfter(t, rounds)
+	}
+}
+
+func pauseAfter(t *testing.T, rounds int) {
+	t.Helper()
 	c := newLone(t, "brr", 3, nil, func(c *protocol.Config) {
 		c.Agree, c.Quiet, c.Timing, c.Stall = true, true, protocol.LANTiming(), 6*time.Second
 	})
 	c.gossips(2, entry(2, 1))
 	c.gossips(3, entry(3, 1))
-	for _, took := range []time.Duration{0, 0, 0, 3 * time.Second} {
+	for _, took := range append(make([]time.Duration, rounds), 3*time.Second) {
 		c.pass(c.rounds)
 		c.now = c.now.Add(took)
 		for _, call := range c.calls {
