@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/csv"
+	"errors"
 	"fmt"
 	"net"
 	"os"
@@ -11,6 +12,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -104,17 +106,29 @@ func TestHangingSubmission(t *testing.T) {
 	}
 }
 
+// outsidePort listens at a port of 127.0.0.1 below those that a new network hands out. Any other port could be that of
+// one of the check's own servers in the submission's network, and a connection to it would prove nothing.
+func outsidePort(t *testing.T) int {
+	t.Helper()
+	const firstHandedOut = 32768 // the default of ip_local_port_range
+	for port := firstHandedOut - 1; ; port-- {
+		l, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: port})
+		if err == nil {
+			t.Cleanup(func() { _ = l.Close() })
+			return port
+		}
+		if !errors.Is(err, syscall.EADDRINUSE) {
+			t.Fatal(err)
+		}
+	}
+}
+
 // TestConfinement runs submissions that try what they must not. They print the result.
 func TestConfinement(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("only Linux can confine programs")
 	}
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer listener.Close()
-	port := listener.Addr().(*net.TCPAddr).Port
+	port := outsidePort(t)
 	secret := filepath.Join(t.TempDir(), "secret")
 	if err := os.WriteFile(secret, []byte("secret\n"), 0o600); err != nil {
 		t.Fatal(err)
