@@ -83,8 +83,9 @@ func inContainers(ctx context.Context, out io.Writer, o scenario.Options, all bo
 		next <- i
 	}
 	close(next)
-	outcomes := make([]*scenario.Outcome, len(jobs))
+	outcomes := make([]scenario.Outcome, len(jobs))
 	var printing sync.Mutex
+	var engine sync.RWMutex
 	workers, ctx := errgroup.WithContext(ctx)
 	for _, backend := range backends {
 		workers.Go(func() error {
@@ -92,26 +93,26 @@ func inContainers(ctx context.Context, out io.Writer, o scenario.Options, all bo
 				var text bytes.Buffer
 				o := jobs[i].Options
 				o.Backend, o.Progress = backend, scenario.NewPrinter(&text)
+				turn := engine.RLocker()
+				if jobs[i].script == "newcomer" { // it sees no verdict while the engine makes a container, so it runs alone
+					turn = &engine
+				}
+				turn.Lock()
 				outcome, err := tasks.Announced(ctx, &text, o, jobs[i].script)
+				turn.Unlock()
 				printing.Lock()
 				_, errOut := text.WriteTo(out)
 				printing.Unlock()
 				if err := errors.Join(err, errOut); err != nil {
 					return err
 				}
-				outcomes[i] = &outcome
+				outcomes[i] = outcome
 			}
 			return nil
 		})
 	}
 	err = workers.Wait()
-	var ended []scenario.Outcome
-	for _, outcome := range outcomes {
-		if outcome != nil {
-			ended = append(ended, *outcome)
-		}
-	}
-	return ended, err
+	return slices.DeleteFunc(outcomes, func(o scenario.Outcome) bool { return o.Name == "" }), err // those that have ended
 }
 
 // ciContainers runs [inContainers] as a part of test:ci or test:all. Without an engine or an image it is
