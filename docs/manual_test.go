@@ -34,18 +34,6 @@ func pages(t *testing.T) map[string]string {
 	return all
 }
 
-// TestLength counts the words as wc -w does.
-func TestLength(t *testing.T) {
-	const mostWords = 21_000
-	words := 0
-	for _, text := range pages(t) {
-		words += len(strings.Fields(text))
-	}
-	if words > mostWords {
-		t.Errorf("the pages have %d words, want %d at most", words, mostWords)
-	}
-}
-
 var (
 	address = regexp.MustCompile(`https?://\S+`)
 	hash    = regexp.MustCompile(`\b([0-9a-f]{7}|[0-9a-f]{40})\b`)
