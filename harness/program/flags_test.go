@@ -26,7 +26,7 @@ var others = map[string]string{
 	"loss": "0.2", "servers-loss": "0.3", "delay": "40ms", "slow": "0.5", "seed": "2", "runs": "other",
 	"figures": "other", "live-page": "off|on", "details": "true", "repeat": "2", "vary": "fail=6s,9s", "calm": "40s",
 	"conditions": "pause", "together": "2", "within": "4s", "false-alarms": "1000|0.01", "bytes": "100",
-	"effort": "0.2", "seeds": "3-4", "small-sizes": "2", "steps": "2",
+	"effort": "0.2", "seeds": "3-4", "small-sizes": "2", "steps": "2", "keep-cluster": "on",
 }
 
 // shownOnly are the flags that change only what a command prints, with a text that one of their values prints.
@@ -39,6 +39,8 @@ var unseen = map[string]string{
 	"chaos small: detector":                "the same",
 	"lab: death loss delay runs":           "the lab ends before its cluster runs; the options are those of scenario",
 	"compare: together":                    "it changes only how long the real runs take",
+	"scenario: together":                   "the same",
+	"scenario: keep-cluster":               "it waits for Ctrl-C: see harness/tasks",
 	"compare: runs":                        "only real runs have logs: see harness/measure/compare",
 	"check: json until protocol seed runs": "needs a real node: see harness/check",
 	"grade: command until time memory files processes protocol seed runs": "needs real nodes: see harness/grade",

@@ -23,7 +23,7 @@ var commandGroups = []kong.Group{
 
 // flagGroups are the groups in the help of all commands that have many flags.
 var flagGroups = []config.FlagGroup{
-	{Title: "What to measure:", Main: "vary conditions=LIST repeat=N", More: "calm=D slow=SHARE together=N"},
+	{Title: "What to measure:", Main: "vary conditions=LIST repeat=N", More: "calm=D slow=SHARE"},
 	{Title: "Your wishes:", Main: "within=D false-alarms=N bytes=N", More: "effort=X"},
 	{
 		Title: "Detector:", Main: "protocol=NAME monitor=on|off node=COMMAND",
@@ -31,7 +31,7 @@ var flagGroups = []config.FlagGroup{
 	},
 	{
 		Title: "Cluster:", Main: "nodes=N backend=NAME speed=X profile=NAME seed=N",
-		More: "heartbeat=D gossip=D fail=D key=KEY begin=WHEN",
+		More: "heartbeat=D gossip=D fail=D key=KEY begin=WHEN together=N keep-cluster",
 	},
 	{Title: "Faults:", Main: "loss=SHARE", More: "delay=D death=KIND servers-loss=SHARE"},
 	{Title: "Output:", Main: "details", More: "runs=DIR figures=DIR live-page=on|off"},

@@ -70,7 +70,8 @@ func TestAFlagMeansTheSameAsItsVariable(t *testing.T) {
 		"compare":  "brr --backend=sim --conditions=pause --repeat=1 --calm=1s" + small,
 	} {
 		for _, flag := range all[command] {
-			if flag == "details" || flag == "vary" || command == "compare" && needs.BySize(true, false) {
+			if slices.Contains([]string{"details", "vary", "keep-cluster"}, flag) ||
+				command == "compare" && needs.BySize(true, false) {
 				continue
 			}
 			t.Run(command+" "+flag, func(t *testing.T) {

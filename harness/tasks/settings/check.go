@@ -64,7 +64,12 @@ func (in *allFields) complete() error {
 		return Wrongf("%s: the intervals do not go together: %w", strings.TrimSpace(strings.Join(typed, " ")), err)
 	}
 	if in.target.hasFlag("BACKEND") && in.target.detectors != byArguments {
-		return in.ChooseBackend(in.Choice)
+		if err := in.ChooseBackend(in.Choice); err != nil {
+			return err
+		}
+	}
+	if why := in.Unused()["KEEP_CLUSTER"]; why != "" { // this depends on the backend
+		in.overruled["KEEP_CLUSTER"], in.KeepCluster = why, false
 	}
 	return nil
 }

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/alecthomas/kong"
+
 	"gossiprpc/harness/tasks/terminal"
 )
 
@@ -26,6 +28,8 @@ func Flags(target string) any {
 		kind := reflect.TypeFor[*string]()
 		if s.Type.Kind() == reflect.Slice { // the flag may be repeated
 			kind = reflect.TypeFor[[]string]()
+		} else if s.Tag.Get("type") == "switch" {
+			kind = reflect.TypeFor[*switchFlag]()
 		}
 		fields = append(fields, reflect.StructField{
 			Name: name, Type: kind,
@@ -33,6 +37,21 @@ func Flags(target string) any {
 		})
 	}
 	return reflect.New(reflect.StructOf(fields)).Interface()
+}
+
+// switchFlag is a flag that needs no value: --keep-cluster means --keep-cluster=on.
+type switchFlag string
+
+// IsBool implements [kong.BoolMapperValue].
+func (*switchFlag) IsBool() bool { return true }
+
+// Decode implements [kong.BoolMapperValue].
+func (f *switchFlag) Decode(ctx *kong.DecodeContext) error {
+	*f = "on"
+	if next := ctx.Scan.Peek(); next.Type == kong.FlagValueToken || next.Value == "on" || next.Value == "off" {
+		*f = switchFlag(ctx.Scan.Pop().String())
+	}
+	return nil
 }
 
 // WithFlags returns the input with the flags that the user has set in a struct of [Flags].
@@ -57,6 +76,12 @@ func (s setting) help() string {
 		parts[0] += ", " + s.Tag.Get("range")
 	}
 	return strings.Join(parts, ";")
+}
+
+// allowed describes the valid values.
+func (s setting) allowed() string {
+	values, _, _ := strings.Cut(s.help(), ";")
+	return values
 }
 
 // usual describes the default of targets that have none of their own.

@@ -80,7 +80,12 @@ func (in Input) Plan(target string) (Values, error) {
 		if !e.isFlag() && (!t.reads(name) || t.ofOtherProgram(e)) {
 			continue
 		}
-		if all.typed[name] = e; e.as == "" {
+		if t.isLenient(e.as) && !s.read(new(allFields), e.text) {
+			all.warnings = append(all.warnings, fmt.Sprintf("%s is ignored: want %s", e, s.allowed()))
+			e = entry{}
+		}
+		all.typed[name] = e
+		if e.as == "" {
 			e.text = t.defaultOf(s)
 		}
 		if e != (entry{}) && !s.read(&all, e.text) {

@@ -74,7 +74,7 @@ func (v Values) spell(like, text string) string {
 
 // refuse returns the error for a setting's value. A reason is optional, and ends with its own punctuation.
 func (v Values) refuse(name, reason string) error {
-	want, _, _ := strings.Cut(settingNamed(name).help(), ";")
+	want := settingNamed(name).allowed()
 	return v.Errorf(name, "%s", v.spell(name, strings.TrimSpace(reason+" want "+want)))
 }
 
@@ -84,7 +84,7 @@ var elsewhere = []string{"LESS", "LOGS", "MAIL"}
 
 // common are settings that other programs use as variables too. Similar names are not taken for misspellings.
 var common = strings.Fields("NODE MIX DETECTOR AGREE MONITOR KEY SLOW DELAY WITHIN BYTES EFFORT CONTEXT HOSTS " +
-	"FIRST_PORT PROFILE")
+	"FIRST_PORT PROFILE KEEP_CLUSTER")
 
 // meant returns the setting that name is probably a misspelling of. One letter may be
 // missing, extra, wrong, or swapped with its neighbour. In settings of five letters or more

@@ -13,6 +13,10 @@ type target struct {
 	defaults  string // NAME=value, where the default differs from that in Values
 	detectors detectors
 	replaces  bool // the settings that the user gives replace those of the script's cluster line
+
+	// lenient lists variables that earlier releases of the target ignored. Another program may own them, so an
+	// invalid value gets a note instead of an error.
+	lenient string
 }
 
 // detectors says which detectors a target runs.
@@ -41,7 +45,7 @@ const (
 
 var targets = map[string]target{
 	"demo":    {flags: scenarioFlags, defaults: "BEGIN=joined LOSS=0"},
-	scenarios: {flags: scenarioFlags, defaults: "LOSS=0"},
+	scenarios: {flags: scenarioFlags + " TOGETHER KEEP_CLUSTER", defaults: "LOSS=0", lenient: "TOGETHER KEEP_CLUSTER"},
 	"lab":     {flags: clusterFlags + " RUNS", defaults: "PROTOCOL=brr BACKEND=local LOSS=0"},
 	"measure": {flags: measureFlags, defaults: "SEED=1 LOSS=0 BACKEND=sim", replaces: true},
 	"check":   {flags: "PROTOCOL SEED RUNS", defaults: "PROTOCOL=random", detectors: gossipOnly},
@@ -56,7 +60,7 @@ var targets = map[string]target{
 	},
 	"chaos":         {flags: "SEED SEEDS" + searchFlags, detectors: simulated},
 	"chaos:small":   {flags: "SMALL_SIZES STEPS SEED" + searchFlags, defaults: "SEED=1", detectors: simulated},
-	"interop:mixed": {flags: "DEATH"},
+	"interop:mixed": {flags: "PROTOCOL DETAILS TOGETHER DEATH", lenient: "TOGETHER"},
 	"swarm:up":      {flags: "KEY"},
 	"advise":        {flags: "DEATH DELAY EFFORT", defaults: "SEED=1 LOSS=0.01", detectors: gossipOnly}, // of a protocol
 	"scale":         {flags: "FRESHNESS SPEED", detectors: gossipOnly},
@@ -70,7 +74,7 @@ var targets = map[string]target{
 
 // restricted are the settings that a target reads only if they are among its flags. All targets read the others.
 var restricted = strings.Fields("AGREE MONITOR KEY DEATH SLOW DELAY WITHIN FALSE_ALARMS BYTES EFFORT " +
-	"CONDITIONS TOGETHER PROFILE")
+	"CONDITIONS TOGETHER PROFILE KEEP_CLUSTER")
 
 func targetNamed(name string) target {
 	t := targets[name]
@@ -82,6 +86,8 @@ func targetNamed(name string) target {
 }
 
 func (t target) hasFlag(name string) bool { return slices.Contains(strings.Fields(t.flags), name) }
+
+func (t target) isLenient(name string) bool { return slices.Contains(strings.Fields(t.lenient), name) }
 
 func (t target) reads(name string) bool { return !slices.Contains(restricted, name) || t.hasFlag(name) }
 

@@ -66,6 +66,10 @@ func (v Values) Unused() Reasons {
 		d.Parameters = v.cluster.Parameters
 	}
 	r.Add(v.Page && v.target.name == "scenario:all", "LIVE_PAGE", "a page follows only one script")
+	several := v.target.name == "scenario:all" || v.target.name == "scenario:extra"
+	r.Add(v.KeepCluster && several, "KEEP_CLUSTER", "only a single scenario can keep its cluster")
+	r.Add(v.KeepCluster && v.Backend == "sim", "KEEP_CLUSTER", "a simulated cluster has no processes to keep")
+	r.Add(strings.HasPrefix(v.target.name, scenarios) && !several, "TOGETHER", "a single scenario has only one cluster")
 	r.Add(v.script != nil && !bytes.Contains(v.script, []byte("BEGIN")), "BEGIN", "the script has no $BEGIN")
 	r.Add(d.Detector.Rule != detector.Phi && (v.script == nil || v.cluster != nil), "PHI_THRESHOLD",
 		"only the detector phi has a threshold; want DETECTOR=phi")

@@ -38,6 +38,8 @@ type Values struct {
 	Page  bool   `name:"live-page" default:"on" help:"on or off; a page of the demo or a scenario while it runs"`
 	Agree bool   `default:"off" help:"on or off; on: the nodes also decide by themselves who has failed"`
 
+	KeepCluster bool `type:"switch" default:"off" help:"on or off; on: the cluster keeps running until Ctrl-C"`
+
 	Death string `unset:"crash; compare shows both" help:"crash or power; power: the machine falls silent too"`
 
 	// Key is harness.NewKey, a file, or "" for off.
@@ -59,7 +61,7 @@ type Values struct {
 
 	Conditions string `unset:"all but hang" help:"some of crash, power, rack, hang, loss, slow, pause, blip, lossy, deaf, link"`
 	Details    bool   `default:"off" help:"on or off; on: compare also prints a table for each condition"`
-	Together   int    `unset:"as many as fit" range:"1 to 32" help:"a number of real clusters that compare runs at once"`
+	Together   int    `unset:"as many as fit" range:"1 to 32" help:"a number of real clusters that run at once"`
 
 	Delays sim.Delay     `name:"delay" default:"1ms" help:"${delay}; the journey of a message"`
 	Delay  time.Duration // the mean of Delays
