@@ -14,7 +14,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
@@ -241,14 +240,6 @@ type Unrest struct {
 	Awaits map[string]string
 	// CannotTell lists the nodes that do not support the query, because they run the original.
 	CannotTell []string
-}
-
-// CompareNames compares two process names. It puts node10 after node9.
-func CompareNames(a, b string) int {
-	if len(a) != len(b) && strings.HasPrefix(a, "node") && strings.HasPrefix(b, "node") {
-		return len(a) - len(b)
-	}
-	return strings.Compare(a, b)
 }
 
 // mostRecorded is the largest number of nodes for which a cluster is recorded.

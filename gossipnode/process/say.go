@@ -4,7 +4,6 @@ import (
 	"strings"
 	"time"
 
-	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/gossip"
@@ -84,23 +83,5 @@ func (p *Machine) sayOpinion(e protocol.OpinionChanged) {
 		p.say("suspects %s: %s", e.Peer, why)
 	default:
 		p.say("clears %s: %s", e.Peer, why)
-	}
-}
-
-// Verdicts returns the node's view of all members. It returns false if the node does not
-// decide by itself, or has not joined yet.
-func (p *Machine) Verdicts() (agreement.Verdicts, bool) {
-	if p.node == nil {
-		return agreement.Verdicts{}, false
-	}
-	return p.node.Verdicts()
-}
-
-// decided tells people about a verdict. Joins and open suspicions only go to the log, because the
-// node already prints whom it knows and suspects.
-func (p *Machine) decided(e agreement.Event) {
-	p.log(machine.Info, "verdict", field("node", p.config.Self), field("kind", e.Kind.String()), field("text", e.String()))
-	if e.IsVerdict() {
-		p.say("verdict: %s", e)
 	}
 }

@@ -3,11 +3,7 @@ package program
 import (
 	"context"
 	"io"
-	"os"
-	"time"
 
-	"gossiprpc/harness/backend/local"
-	"gossiprpc/harness/grade"
 	"gossiprpc/harness/tasks"
 )
 
@@ -35,46 +31,3 @@ func (c checkNode) Run(ctx context.Context, out io.Writer) error {
 	o := tasks.CheckOptions{Command: c.Command, Until: c.Until, JSON: c.JSON}
 	return given(c.Settings).Run(ctx, out, "check", o.Run)
 }
-
-type gradeAll struct {
-	Paths     []string      `arg:"" name:"submission" help:"Folder of a submission, its ZIP file, or its only file."`
-	Command   string        `help:"Starts each program, in its folder. The default is in the folder's file command, or starts node.py or node.rb."`
-	Until     int           `help:"The last step to check; default all." placeholder:"STEP"`
-	Time      time.Duration `help:"Limit of time for a submission." default:"20m"`
-	Memory    int64         `help:"Limit of memory for a submission, in MB." default:"2048"`
-	Files     int64         `help:"Limit of all files of a submission together, in MB." default:"1024"`
-	Processes int           `help:"Limit of processes and threads for a submission." default:"1000"`
-	Settings  any           `embed:""`
-}
-
-// Help returns the text that --help adds.
-func (gradeAll) Help() string {
-	return `Examples:
-  gossiprpc grade submissions/*/
-  gossiprpc grade submissions/*.zip
-  gossiprpc grade --until 5 --command './node {port} ...' submissions/*/`
-}
-
-// Run grades all submissions.
-func (g gradeAll) Run(ctx context.Context, out io.Writer) error {
-	return given(g.Settings).Run(ctx, out, "check", tasks.Class{
-		Paths: g.Paths, Command: g.Command, Until: g.Until, Self: local.Self,
-		Limits: grade.Limits{Time: g.Time, Memory: g.Memory << 20, Files: g.Files << 20, Processes: g.Processes},
-	}.Run)
-}
-
-// examine and confine are processes that grade starts.
-type (
-	examine struct{}
-	confine struct {
-		Args []string `arg:""`
-	}
-)
-
-// Run examines one submission.
-func (examine) Run(ctx context.Context, out io.Writer) error {
-	return grade.Examine(ctx, os.Stdin, out, local.Self)
-}
-
-// Run runs a submission in place of this process.
-func (c confine) Run() error { return grade.Confine(c.Args) }

@@ -1,7 +1,7 @@
 // Package program has the commands of gossiprpc. Other modules call [Main] to get the whole lab with their own
 // failure detectors.
 //
-// commands.go lists them, and related commands share a file.
+// Each command has a file of its own, and commands.go lists them.
 package program
 
 import (

@@ -23,10 +23,3 @@ Examples:
 
 // Run serves the course until Ctrl-C.
 func (c course) Run(ctx context.Context, out io.Writer) error { return tasks.Course(ctx, out, c.Port) }
-
-type site struct {
-	Folder string `arg:"" name:"dir" help:"Folder to write the site to."`
-}
-
-// Run writes the site.
-func (s site) Run(ctx context.Context, out io.Writer) error { return tasks.LabSite(ctx, out, s.Folder) }

@@ -1,13 +1,8 @@
 package program
 
 import (
-	"fmt"
-	"io"
-
 	"github.com/alecthomas/kong"
 
-	"gossiprpc/harness/tasks"
-	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/internal/config"
 )
 
@@ -37,41 +32,3 @@ var flagGroups = []config.FlagGroup{
 	{Title: "Output:", Main: "details", More: "runs=DIR figures=DIR live-page=on|off"},
 	{Title: "Containers and other computers:", More: "image prefix context per-pod=N hosts=LIST first-port=PORT"},
 }
-
-type completion struct {
-	Shell string `arg:"" help:"bash, zsh or fish."`
-}
-
-// Help returns the text that --help adds.
-func (completion) Help() string {
-	return `Examples:
-  source <(gossiprpc completion bash)                   # in this shell
-  gossiprpc completion bash \
-    > ~/.local/share/bash-completion/completions/gossiprpc    # always`
-}
-
-// Run prints the script.
-func (c completion) Run(program *kong.Kong, out io.Writer) error {
-	script, err := config.Completion(program.Model.Node, []string{c.Shell})
-	if err != nil {
-		return settings.WrongUse{Err: err}
-	}
-	_, err = io.WriteString(out, script)
-	return err
-}
-
-type version struct{}
-
-// Run prints the version.
-func (version) Run(out io.Writer) error {
-	_, err := fmt.Fprintln(out, versionLine())
-	return err
-}
-
-func versionLine() string { return "gossiprpc " + config.Version() }
-
-// settingsTable is for mage settings. The commands of gossiprpc list their own settings.
-type settingsTable struct{}
-
-// Run prints the settings of all mage targets.
-func (settingsTable) Run(out io.Writer) error { return tasks.Settings(out) }

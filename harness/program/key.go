@@ -6,9 +6,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"strings"
 
-	"gossiprpc/harness/tasks"
 	"gossiprpc/harness/tasks/hint"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/internal/admission"
@@ -59,17 +57,3 @@ func lineBreak(out io.Writer) string {
 	}
 	return ""
 }
-
-type ca struct {
-	Folder string   `arg:"" name:"dir" help:"Folder of the CA, which is created if there is none."`
-	Names  []string `arg:"" name:"name" help:"Host names and IP addresses, each of which gets a certificate."`
-}
-
-// Help returns the text that --help adds.
-func (ca) Help() string {
-	return `Example:
-  gossiprpc ca certificates node1 node2 monitor-node provider-node`
-}
-
-// Run issues the certificates.
-func (c ca) Run(out io.Writer) error { return tasks.LabCA(out, c.Folder, strings.Join(c.Names, " ")) }

@@ -36,19 +36,3 @@ func (r replay) Run(ctx context.Context, out io.Writer) error {
 	}
 	return settings.Wrongf("replay %s: want why NODE, or at TIME NODE, such as at 21.4s node3", strings.Join(r.Question, " "))
 }
-
-type export struct {
-	Folder string `arg:"" name:"run" help:"Folder of the run. The page is written there."`
-}
-
-// Run writes the page.
-func (e export) Run(ctx context.Context, out io.Writer) error {
-	return tasks.LabExport(ctx, out, e.Folder)
-}
-
-type open struct {
-	Folder string `arg:"" name:"run" help:"Folder of the run."`
-}
-
-// Run shows the run until Ctrl-C.
-func (o open) Run(ctx context.Context, out io.Writer) error { return tasks.LabOpen(ctx, out, o.Folder) }

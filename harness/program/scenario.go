@@ -47,32 +47,3 @@ func withDetails(in settings.Input, details bool) settings.Input {
 	}
 	return in
 }
-
-type demo struct {
-	Details  bool `help:"Also print each step, the times of the original, and all measures."`
-	Settings any  `embed:""`
-}
-
-// Help returns the text that --help adds.
-func (demo) Help() string {
-	return `Examples:
-  gossiprpc demo
-  gossiprpc demo --speed 5 --protocol rr
-  gossiprpc demo --key new --backend ssh --hosts lab1,lab2,user@lab3
-  SPEED=5 gossiprpc demo`
-}
-
-// Run plays the demo.
-func (d demo) Run(ctx context.Context, out io.Writer) error {
-	return withDetails(given(d.Settings), d.Details).Run(ctx, out, "demo", tasks.PlayDemo)
-}
-
-type labPage struct{ planned }
-
-// Help returns the text that --help adds.
-func (labPage) Help() string {
-	return `Examples:
-  gossiprpc lab
-  gossiprpc lab --protocol rr --nodes 16
-  gossiprpc lab --backend sim     without processes, in virtual time`
-}

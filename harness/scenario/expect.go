@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 )
 
@@ -125,26 +124,4 @@ func (r *run) expectResults(args []string) error {
 		return err
 	}
 	return expectCount("results", args, len(cases))
-}
-
-// count reads a number or a range such as 0..3.
-func count(text string) (least, most int, err error) {
-	first, last, isRange := strings.Cut(text, "..")
-	if !isRange {
-		last = first
-	}
-	if least, err = strconv.Atoi(first); err == nil {
-		most, err = strconv.Atoi(last)
-	}
-	if err != nil || least < 0 || most < least {
-		return 0, 0, fmt.Errorf("%q is not a number or a range such as 0..3", text)
-	}
-	return least, most, nil
-}
-
-func plural(n int, one string) string {
-	if n == 1 {
-		return "1 " + one
-	}
-	return strconv.Itoa(n) + " " + one + "s"
 }

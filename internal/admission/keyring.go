@@ -3,12 +3,10 @@ package admission
 import (
 	"crypto/tls"
 	"crypto/x509"
-	"encoding/hex"
 	"errors"
 	"log/slog"
 	"net"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 )
@@ -141,41 +139,4 @@ func (c revocable) Write(b []byte) (int, error) {
 		return 0, errRevoked
 	}
 	return c.Conn.Write(b)
-}
-
-// Lock describes how a process is locked. It has no secret.
-type Lock struct {
-	Locked bool     // callers need a key or a certificate
-	Keys   []string // fingerprints of the keys; the first key signs
-	Except []string // hosts that need neither
-}
-
-// Lock returns the present state. It reads a changed key file.
-func (g *Gate) Lock() Lock {
-	if g == nil || g.keys == nil {
-		return Lock{}
-	}
-	return Lock{Locked: true, Keys: g.keys.get().fingerprints(), Except: g.plain}
-}
-
-func (id *identity) fingerprints() (all []string) {
-	for _, k := range id.keys {
-		all = append(all, hex.EncodeToString(k.derive("fingerprint")[:4]))
-	}
-	return all
-}
-
-// String returns a line for people.
-func (l Lock) String() string {
-	if !l.Locked {
-		return "not locked: no key in --key-file or " + KeyVariable
-	}
-	text := "locked with certificates"
-	if len(l.Keys) > 0 {
-		text = "locked with key " + strings.Join(l.Keys, ", and also trusts key ")
-	}
-	if len(l.Except) > 0 {
-		text += "; open to " + strings.Join(l.Except, ", ")
-	}
-	return text
 }

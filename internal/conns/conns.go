@@ -7,7 +7,6 @@ import (
 	"net"
 	"net/http"
 	"sync"
-	"time"
 )
 
 // defaultTotal is the connection limit of a server, unless the process may have only few file
@@ -170,31 +169,4 @@ func Address(hostport string) string {
 		return hostport
 	}
 	return host
-}
-
-// maxAddresses is how many addresses a window counts separately. All others share one count.
-const maxAddresses = 4096
-
-// Window counts events by address. All counts start again at zero after each Span. It is safe for
-// concurrent use.
-type Window struct {
-	Span time.Duration
-
-	mu     sync.Mutex
-	began  time.Time
-	counts map[string]int
-}
-
-// Add counts one event for address, and returns its count so far.
-func (w *Window) Add(address string) int {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if now := time.Now(); now.Sub(w.began) >= w.Span {
-		w.began, w.counts = now, map[string]int{}
-	}
-	if _, known := w.counts[address]; !known && len(w.counts) >= maxAddresses {
-		address = ""
-	}
-	w.counts[address]++
-	return w.counts[address]
 }

@@ -8,7 +8,6 @@ import (
 	"io"
 	"os"
 	"strings"
-	"time"
 
 	"github.com/alecthomas/kong"
 
@@ -92,19 +91,4 @@ func (f flags) run(ctx context.Context, stdout, stderr io.Writer) error {
 		numbers = newMetrics(h, m, c.Protocol)
 	}
 	return p.Run(ctx, numbers, p.Serve(numbers.Measure(wire.ProviderMethods(h)), h.Run))
-}
-
-var (
-	infoKind    = metrics.Gauge("gossip_provider_info", "Always 1. The label has the cluster's protocol.", "protocol")
-	membersKind = metrics.Gauge("gossip_provider_members", "Number of nodes that have joined.")
-)
-
-func newMetrics(h *host.Host, p *registry.Provider, protocol string) *metrics.Metrics {
-	look := func(ctx context.Context) (int, error) {
-		return host.Look(ctx, h, func(time.Time) int { return p.Len() })
-	}
-	return metrics.New("provider", look, func(members int, yield func(metrics.Sample)) {
-		yield(infoKind.Of(1, protocol))
-		yield(membersKind.Of(float64(members)))
-	})
 }

@@ -141,20 +141,3 @@ func buildImage(ctx context.Context, out io.Writer, v settings.Values) error {
 
 // clean removes all containers and networks that the harness has left behind.
 func clean(ctx context.Context, out io.Writer) error { return docker.Clean(ctx, "", "", out) }
-
-// kubernetesTest runs the demo and the scenarios of scenariosInContainers on the Kubernetes cluster of the
-// current context. CI has no such cluster.
-func kubernetesTest(ctx context.Context, out io.Writer, v settings.Values) error {
-	o, err := tasks.Prepare(ctx, out, v)
-	if err != nil {
-		return err
-	}
-	outcomes, err := inContainers(ctx, out, o, true, o.Backend)
-	if err == nil {
-		demo, errDemo := tasks.Announced(ctx, out, o, "demo")
-		if err = errDemo; err == nil {
-			outcomes = append(outcomes, demo)
-		}
-	}
-	return tasks.Conclude(out, outcomes, err)
-}

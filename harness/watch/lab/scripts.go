@@ -5,7 +5,6 @@ import (
 
 	"gossiprpc/docs/tutorial"
 	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/watch/authors"
 	"gossiprpc/internal/viewer"
 )
 
@@ -22,13 +21,4 @@ func scripts() ([]viewer.Script, error) {
 		all = append(all, viewer.Script{Name: name, Text: texts[i]})
 	}
 	return all, errors.Join(err, e)
-}
-
-// withAuthors adds the times that the original's authors recorded to a page's configuration.
-func withAuthors(c viewer.PageConfig) (viewer.PageConfig, error) {
-	all, err := authors.Recorded()
-	for _, r := range all {
-		c.Authors = append(c.Authors, viewer.Reading{Protocol: r.Protocol, Case: r.Case, Nodes: r.Nodes, Seconds: r.Seconds})
-	}
-	return c, err
 }

@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -183,24 +182,6 @@ func goCommand(ctx context.Context, args ...string) (string, error) {
 		return "", fmt.Errorf("go %s: %w", args[0], err)
 	}
 	return string(out), nil
-}
-
-// CourseAddress is where the course is usually served. Browsers keep a student's progress by address, so
-// it should be the same each time.
-const CourseAddress = "127.0.0.1:8642"
-
-// Course serves the [Site], which opens with the course, until ctx ends. If the loopback address wanted is
-// taken, it uses a free port. ready receives the page's address.
-func Course(ctx context.Context, wanted string, ready func(address string)) (err error) {
-	dir, err := os.MkdirTemp("", "course")
-	if err != nil {
-		return fmt.Errorf("course: %w", err)
-	}
-	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	if err := Site(ctx, dir); err != nil {
-		return err
-	}
-	return serveAt(ctx, wanted, http.FileServer(http.Dir(dir)), ready)
 }
 
 // OfflinePage is the page of a site that works without a web server.

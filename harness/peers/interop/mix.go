@@ -1,0 +1,64 @@
+package interop
+
+import (
+	"strconv"
+	"strings"
+
+	"gossiprpc/harness"
+)
+
+// Mix says which processes of a cluster are Python processes. The others are Go processes.
+type Mix struct {
+	Name  string
+	Title string
+	// python reports whether a process is a Python process. node is the node's number from 1, or 0
+	// for the monitor and the provider.
+	python func(process string, node int) bool
+}
+
+// Mixes returns the mixed clusters to test. They occur when users replace the original's processes
+// one after the other.
+func Mixes() []Mix {
+	return []Mix{
+		{
+			"half", "Go monitor and provider, every second node Python's",
+			func(_ string, n int) bool { return n > 0 && n%2 == 0 },
+		},
+		{"nodes", "Python monitor and provider, Go nodes", func(_ string, n int) bool { return n == 0 }},
+		{"monitor", "a Go monitor among Python", func(p string, _ int) bool { return p != harness.Monitor }},
+		{"provider", "a Go provider among Python", func(p string, _ int) bool { return p != harness.Provider }},
+		{"node", "one Go node among Python", func(_ string, n int) bool { return n != 1 }},
+	}
+}
+
+// Python reports whether a process ("monitor", "provider", "node1") is a Python process.
+func (m Mix) Python(process string) bool {
+	n, _ := strconv.Atoi(strings.TrimPrefix(process, "node")) // 0 for the monitor and the provider
+	return m.python(process, n)
+}
+
+// golang returns the number of Go nodes.
+func (m Mix) golang(nodes int) int {
+	count := 0
+	for i := range nodes {
+		if !m.Python("node" + strconv.Itoa(i+1)) {
+			count++
+		}
+	}
+	return count
+}
+
+// Required reports whether a run must pass.
+//
+// With a Go monitor and at least as many Go nodes as Python nodes, the verdicts in all three cases
+// must be correct. With a Python monitor, the Go nodes must report the truth to it.
+//
+// Other mixes need not pass, because of two weaknesses of the original. It never suspects an
+// endpoint that it knows only from digests, and a node whose scheduler has stopped is silent
+// although it runs.
+func (m Mix) Required(nodes int) bool {
+	if m.Python(harness.Monitor) {
+		return m.golang(nodes) > 0
+	}
+	return 2*m.golang(nodes) >= nodes
+}

@@ -1,0 +1,22 @@
+package program
+
+import (
+	"io"
+	"strings"
+
+	"gossiprpc/harness/tasks"
+)
+
+type ca struct {
+	Folder string   `arg:"" name:"dir" help:"Folder of the CA, which is created if there is none."`
+	Names  []string `arg:"" name:"name" help:"Host names and IP addresses, each of which gets a certificate."`
+}
+
+// Help returns the text that --help adds.
+func (ca) Help() string {
+	return `Example:
+  gossiprpc ca certificates node1 node2 monitor-node provider-node`
+}
+
+// Run issues the certificates.
+func (c ca) Run(out io.Writer) error { return tasks.LabCA(out, c.Folder, strings.Join(c.Names, " ")) }

@@ -1,0 +1,11 @@
+package program
+
+type labPage struct{ planned }
+
+// Help returns the text that --help adds.
+func (labPage) Help() string {
+	return `Examples:
+  gossiprpc lab
+  gossiprpc lab --protocol rr --nodes 16
+  gossiprpc lab --backend sim     without processes, in virtual time`
+}

@@ -1,0 +1,13 @@
+package program
+
+import (
+	"io"
+
+	"gossiprpc/harness/tasks"
+)
+
+// settingsTable is for mage settings. The commands of gossiprpc list their own settings.
+type settingsTable struct{}
+
+// Run prints the settings of all mage targets.
+func (settingsTable) Run(out io.Writer) error { return tasks.Settings(out) }

@@ -1,0 +1,15 @@
+package program
+
+import (
+	"context"
+	"io"
+
+	"gossiprpc/harness/tasks"
+)
+
+type site struct {
+	Folder string `arg:"" name:"dir" help:"Folder to write the site to."`
+}
+
+// Run writes the site.
+func (s site) Run(ctx context.Context, out io.Writer) error { return tasks.LabSite(ctx, out, s.Folder) }

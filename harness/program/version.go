@@ -1,0 +1,18 @@
+package program
+
+import (
+	"fmt"
+	"io"
+
+	"gossiprpc/internal/config"
+)
+
+type version struct{}
+
+// Run prints the version.
+func (version) Run(out io.Writer) error {
+	_, err := fmt.Fprintln(out, versionLine())
+	return err
+}
+
+func versionLine() string { return "gossiprpc " + config.Version() }

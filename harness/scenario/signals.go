@@ -1,0 +1,24 @@
+package scenario
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"gossiprpc/harness"
+)
+
+// CheckSignals returns an error if a script would pause or interrupt a process, and the backend cannot do that.
+func (o Options) CheckSignals(file string, text []byte) error {
+	if harness.Can(o.Backend, "pause") {
+		return nil
+	}
+	played, _ := Rehearse(context.Background(), o, file, text) // the run itself reports other mistakes
+	for _, line := range played.Lines {
+		if word, _, _ := strings.Cut(line, " "); word == "pause" || word == "resume" || word == "interrupt" {
+			return fmt.Errorf("%s: %s: %w: Windows has no signals, want the backend docker or sim",
+				file, line, harness.ErrUnsupported)
+		}
+	}
+	return nil
+}
