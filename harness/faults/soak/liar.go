@@ -43,6 +43,7 @@ type liar struct {
 
 	hugeStatus, manyValues, hugeMethod document
 
+	mu    sync.Mutex
 	tally map[string]*told
 }
 
@@ -106,6 +107,8 @@ func (l *liar) whom(to string) string {
 
 // count records the outcome of a lie. A forgery was believed if the answer is not a fault.
 func (l *liar) count(what lie, err error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
 	t := l.tally[what.name]
 	t.tries++
 	switch {
@@ -118,8 +121,10 @@ func (l *liar) count(what lie, err error) {
 	}
 }
 
-// counts returns the outcomes of all lies. It must not be called while the liar runs.
+// counts returns the outcomes of all lies so far.
 func (l *liar) counts() []told {
+	l.mu.Lock()
+	defer l.mu.Unlock()
 	var all []told
 	for _, what := range lies {
 		all = append(all, *l.tally[what.name])
