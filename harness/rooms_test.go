@@ -137,6 +137,7 @@ var rooms = []room{
 	{"docs/tutorial", "internal/plaintext", "github.com/rogpeppe/go-internal", false},
 	{"harness", "gossipnode/protocol internal/gossip", "", false},
 	{"harness/tasks/tools", "", "", false},
+	{"harness/internal/junit", "", "", false},
 	{"harness/tasks/terminal", "", "github.com/jedib0t/go-pretty/v6 golang.org/x/term", false},
 	{
 		"harness/scenario",

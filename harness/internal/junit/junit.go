@@ -1,0 +1,115 @@
+// Package junit writes the results of runs as a JUnit XML report, for CI servers.
+//
+// The format has no standard. The report uses only what both GitLab's "Unit test reports" and the schema
+// junit-10.xsd of Jenkins's xUnit plugin describe.
+package junit
+
+import (
+	"encoding/xml"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+)
+
+// Outcome says how a run ended.
+type Outcome int
+
+// The outcomes. Unknown is reported as an error, so that a run that proves nothing does not count as passed.
+const (
+	Unknown Outcome = iota
+	Pass
+	Fail
+	Skipped
+)
+
+// Case is one run.
+type Case struct {
+	Class   string // groups cases; GitLab shows it as the suite
+	Name    string
+	Outcome Outcome
+	Reason  string // why the run did not pass
+	Folder  string // where its logs are
+	Took    time.Duration
+}
+
+type report struct {
+	XMLName xml.Name  `xml:"testsuites"`
+	Suite   testSuite `xml:"testsuite"`
+}
+
+type testSuite struct {
+	Name     string     `xml:"name,attr"`
+	Tests    int        `xml:"tests,attr"`
+	Failures int        `xml:"failures,attr"`
+	Errors   int        `xml:"errors,attr"`
+	Skipped  int        `xml:"skipped,attr"`
+	Time     string     `xml:"time,attr"`
+	Cases    []testCase `xml:"testcase"`
+}
+
+type testCase struct {
+	Class   string   `xml:"classname,attr"`
+	Name    string   `xml:"name,attr"`
+	Time    string   `xml:"time,attr"`
+	Failure *problem `xml:"failure"`
+	Error   *problem `xml:"error"`
+	Skipped *problem `xml:"skipped"`
+	Output  string   `xml:"system-out,omitempty"`
+}
+
+// problem repeats its message in its text, because GitLab shows only the text.
+type problem struct {
+	Message string `xml:"message,attr"`
+	Text    string `xml:",chardata"`
+}
+
+// Write writes a report with one suite. It numbers repeated names, because GitLab drops all but the first of them.
+func Write(w io.Writer, suite string, cases []Case) error {
+	all := testSuite{Name: suite, Tests: len(cases)}
+	var total time.Duration
+	seen := map[[2]string]int{}
+	for _, c := range cases {
+		key := [2]string{c.Class, c.Name}
+		seen[key]++
+		if seen[key] > 1 {
+			c.Name = fmt.Sprintf("%s (%d)", c.Name, seen[key])
+		}
+		all.add(c)
+		total += c.Took
+	}
+	all.Time = seconds(total)
+	text, err := xml.MarshalIndent(report{Suite: all}, "", "  ")
+	if err != nil {
+		return fmt.Errorf("encode the JUnit report: %w", err)
+	}
+	if _, err := fmt.Fprintf(w, "%s%s\n", xml.Header, text); err != nil {
+		return fmt.Errorf("write the JUnit report: %w", err)
+	}
+	return nil
+}
+
+func (s *testSuite) add(c Case) {
+	entry := testCase{Class: c.Class, Name: c.Name, Time: seconds(c.Took)}
+	if c.Folder != "" {
+		// GitLab attaches the file that the output names as [[ATTACHMENT|path]]. A folder's name must not do that.
+		entry.Output = "logs: " + strings.ReplaceAll(c.Folder, "[[ATTACHMENT|", "[ [ATTACHMENT|")
+	}
+	firstLine, _, _ := strings.Cut(c.Reason, "\n")
+	why := &problem{Message: firstLine, Text: strings.TrimSpace(c.Reason + "\n" + entry.Output)}
+	switch c.Outcome {
+	case Pass:
+	case Fail:
+		entry.Failure = why
+		s.Failures++
+	case Skipped:
+		entry.Skipped = why
+		s.Skipped++
+	case Unknown:
+		entry.Error = why
+		s.Errors++
+	}
+	s.Cases = append(s.Cases, entry)
+}
+
+func seconds(d time.Duration) string { return fmt.Sprintf("%.3f", d.Seconds()) }
