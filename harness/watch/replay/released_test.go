@@ -20,6 +20,12 @@ const (
 	oldLibrary = "testdata/8d4defb/single-library-4"
 )
 
+// Version c49b6ac7 has made these runs, and has printed their answers.txt.
+const (
+	laterRevival = "testdata/c49b6ac7/revive-scrr-4"
+	laterLibrary = "testdata/c49b6ac7/single-library-4"
+)
+
 func TestReplayBlamesTheRulesOfAnEarlierRelease(t *testing.T) {
 	earlier := regexp.MustCompile(`an earlier release .* from event \d+ of \S+\.rec on`)
 	for run, want := range map[string]bool{oldRevival: true, otherRules(t, simulated(t)): false} {
@@ -28,13 +34,15 @@ func TestReplayBlamesTheRulesOfAnEarlierRelease(t *testing.T) {
 			t.Errorf("%s: %v; want an earlier release named: %t", run, err, want)
 		}
 	}
-	if _, err := replay.Folder(t.Context(), t.Output(), oldLibrary); err != nil && !earlier.MatchString(err.Error()) {
-		t.Errorf("%s: %v; want equal effects, or an earlier release named", oldLibrary, err)
+	for _, run := range []string{oldLibrary, laterRevival, laterLibrary} {
+		if _, err := replay.Folder(t.Context(), t.Output(), run); err != nil && !earlier.MatchString(err.Error()) {
+			t.Errorf("%s: %v; want equal effects, or an earlier release named", run, err)
+		}
 	}
 }
 
 func TestOldRunsGiveTheirOwnAnswers(t *testing.T) {
-	for _, run := range []string{oldRevival, oldLibrary} {
+	for _, run := range []string{oldRevival, oldLibrary, laterRevival, laterLibrary} {
 		want, err := os.ReadFile(filepath.Join(run, "answers.txt"))
 		if err != nil {
 			t.Fatal(err)
