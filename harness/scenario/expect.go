@@ -9,13 +9,17 @@ import (
 
 var expectWords = []string{
 	"case", "nodes", "victims", "within", "false-failures", "false-suspicions", "disputed",
-	"results", "dead", "alive", "observers-wrong", "gossip", "figures",
+	"results", "dead", "alive", "observers-wrong", "gossip", "figures", "rules",
 }
 
 // expect compares one fact with the last result, or with the monitor's current verdicts.
 func (r *run) expect(args []string) error {
-	r.expectations++
 	what, rest := args[0], args[1:]
+	if what == "rules" { // checkRules counts the rules that apply, when the run has ended
+		r.expectsRules = true
+		return nil
+	}
+	r.expectations++
 	switch what {
 	case "dead", "alive":
 		return r.expectVerdict(what == "alive", rest)

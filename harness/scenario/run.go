@@ -58,6 +58,7 @@ type run struct {
 	awaited      []Awaited
 	waited       time.Duration // the limit of the last wait for a test case
 	expectations int
+	expectsRules bool     // the script has the line "expect rules"
 	wrongs       []string // each makes the run fail
 	doubts       []string // each keeps the run from passing
 	caveat       string   // see [Outcome.Caveat]
