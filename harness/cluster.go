@@ -38,6 +38,9 @@ type ClusterSpec struct {
 	Seed     uint64  // for the random sources of the nodes and the backend; 0: a random seed
 	// Unrecorded turns off flight records, which grow for as long as the cluster runs.
 	Unrecorded bool
+	// NoNetworkFaults is a hint that no partition, loss or power cut is planned. A backend may then put off
+	// preparing for such faults, which makes the first of them slow.
+	NoNetworkFaults bool
 
 	// Agree makes the nodes decide by themselves who has failed, beside the monitor.
 	Agree bool

@@ -121,12 +121,6 @@ func (g *ground) makeContainer(ctx context.Context, b *box) error {
 		return fmt.Errorf("start container %s: %w", b.host, err)
 	}
 	b.network = g.home
-	if g.filtered {
-		b.filter.name = b.host + "-filter"
-		if err := b.filter.start(ctx, g.engine, g.backend, "container:"+b.container); err != nil {
-			return fmt.Errorf("start the packet filter of %s: %w", b.host, err)
-		}
-	}
 	return g.locate(ctx, b)
 }
 

@@ -117,9 +117,12 @@ func (g *ground) Disturb(ctx context.Context, f cluster.Faults) error {
 	if !g.filtered {
 		return g.part(ctx, f)
 	}
-	g.faults = f
-	var setting errgroup.Group
+	g.faults, g.lazy = f, false
 	boxes := g.running()
+	if err := each(boxes, func(b *box) error { return g.startFilter(ctx, b) }); err != nil {
+		return err
+	}
+	var setting errgroup.Group
 	for _, to := range boxes {
 		r := rules{Drop: map[string]float64{}, Unplugged: f.Unplugged[to.role.Name]}
 		for _, from := range boxes {
@@ -135,6 +138,21 @@ func (g *ground) Disturb(ctx context.Context, f cluster.Faults) error {
 		})
 	}
 	return setting.Wait()
+}
+
+// startFilter starts a container's filter, unless it runs already.
+func (g *ground) startFilter(ctx context.Context, b *box) error {
+	if b.filter.answers != nil {
+		return nil
+	}
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	b.filter.name = b.host + "-filter"
+	if err := b.filter.start(ctx, g.engine, g.backend, "container:"+b.container); err != nil {
+		return fmt.Errorf("start the packet filter of %s: %w", b.host, err)
+	}
+	return nil
 }
 
 // running returns the containers that the harness is connected to.

@@ -22,7 +22,11 @@ type probed struct {
 
 func probe(t *testing.T, b *Backend) probed {
 	t.Helper()
-	s := specOf(3, t.TempDir())
+	return probeSpec(t, b, specOf(3, t.TempDir()))
+}
+
+func probeSpec(t *testing.T, b *Backend, s harness.ClusterSpec) probed {
+	t.Helper()
 	s.Alone, s.Agree, s.Key = true, true, harness.NewKey
 	c, err := b.Start(t.Context(), s)
 	if err != nil {
@@ -74,6 +78,18 @@ func TestEachFaultLooksDifferentToACaller(t *testing.T) {
 	p.want("a partition of another node", p.Partition(ctx, []string{"node3"}), accepted)
 	p.want("partition, and add", errors.Join(p.Partition(ctx, []string{"node2"}), p.Add(ctx)), silent)
 	p.want("heal", p.Heal(ctx), accepted)
+}
+
+func TestFiltersWaitForAnUnplannedFault(t *testing.T) {
+	b, s := backend(t), specOf(2, t.TempDir())
+	s.NoNetworkFaults = true
+	p, ctx := probeSpec(t, b, s), t.Context()
+	p.want("kill and restart", errors.Join(p.Kill(ctx, "node2"), p.Restart(ctx, "node2")), accepted)
+	names, err := tools.Output(ctx, "docker", "ps", "--format", "{{.Names}}", "--filter", "label="+Label+"="+b.prefix())
+	if err != nil || len(strings.Fields(names)) != 2 {
+		t.Errorf("containers %q, %v; want only those of the two nodes", names, err)
+	}
+	p.want("partition", p.Partition(ctx, []string{"node2"}), silent)
 }
 
 // TestLossAndBytes sends datagrams to a closed port, where the receiver's kernel counts those that arrive.

@@ -33,7 +33,8 @@ type ground struct {
 
 	contestant *contestant.Contestant // runs in place of all nodes; nil: none
 
-	filtered bool           // each container has a filter
+	filtered bool           // filters make the faults of the network
+	lazy     bool           // the filters have not started, and wait for the first fault
 	faults   cluster.Faults // that the filters make
 
 	boxes []*box
@@ -82,6 +83,7 @@ func (b *Backend) start(ctx context.Context, s harness.ClusterSpec, of *contesta
 		instead[name] = cluster.Program{Kind: cluster.Original, Command: p.Command, Typed: p.Typed}
 	}
 	g := &ground{backend: b, engine: engine, run: s.Dir, contestant: of, filtered: b.Missing() == nil}
+	g.lazy = s.NoNetworkFaults
 	g.prefix, g.free = b.reserve()
 	c, err := cluster.Start(ctx, s, cluster.Options{
 		Backend: b, Ground: g, Own: b.Own, Contestant: of, Instead: instead, Follow: b.Follow, Configs: b.Configs,
@@ -116,6 +118,9 @@ func (g *ground) Seat(ctx context.Context, roles ...cluster.Role) (seats []clust
 	}
 	for _, b := range boxes {
 		seats = append(seats, g.seat(b))
+	}
+	if g.lazy {
+		return seats, nil
 	}
 	return seats, g.Disturb(ctx, g.faults) // the present faults apply to the new containers too
 }
