@@ -227,7 +227,7 @@ func checkWord(name string, args []string) error {
 		}
 		return fmt.Errorf("unknown word %q, want one of %s", name, knownWords())
 	}
-	if name == "expect" && len(args) > 0 && (args[0] == "gossip" || args[0] == "figures") {
+	if name == "expect" && len(args) > 0 && (args[0] == "gossip" || args[0] == "figures" || args[0] == "rules") {
 		w.least, w.most = 1, 1
 	}
 	if len(args) < w.least {

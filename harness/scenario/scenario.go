@@ -124,6 +124,8 @@ type Outcome struct {
 	Judge string `json:"judge,omitempty"`
 	// Caveat names a fault that the backend has played in a weaker form, if there is one.
 	Caveat string `json:"caveat,omitempty"`
+	// Checks has the result of each rule of the protocol and the consensus, if the script has "expect rules".
+	Checks []RuleCheck `json:"checks,omitempty"`
 	// Measures has the figures of the history, by the names in [history.Measures].
 	Measures map[string]float64 `json:"measures,omitempty"`
 	History  history.History    `json:"-"`
@@ -177,6 +179,7 @@ func Run(ctx context.Context, o Options, file string, text []byte) (Outcome, err
 		out.Protocol, out.Nodes, out.Seed = r.protocolName(), r.spec.Nodes, r.spec.Seed
 		out.Freshness, out.Speed, out.Unusual = r.spec.Freshness.String(), r.options.Speed, r.unusual()
 	}
+	out.Checks = r.checkRules()
 	out.Verdict, out.Reasons = judge(scriptErr, r.wrongs, r.doubts, r.expectations)
 	out.Awaited, out.Judge, out.Rules = r.judgeAwaited(scriptErr), r.judgeName(), r.rules()
 	for _, reason := range out.Reasons {
