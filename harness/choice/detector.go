@@ -58,7 +58,8 @@ func (d Detector) Relays() bool {
 	return d.Gossips() && (d.Protocol.Hearsay(false) || d.Detector.Rule == detector.Phi)
 }
 
-// OwnTiming reports whether the detector keeps its own intervals when it is compared with others.
+// OwnTiming reports whether the detector has other default intervals than the gossip protocols, or uses them
+// differently.
 func (d Detector) OwnTiming() bool { return !d.Gossips() && d.Protocol.Style() != protocol.Guest }
 
 // Backends returns the backends that can run the nodes.

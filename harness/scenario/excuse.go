@@ -50,7 +50,8 @@ func (r *run) wait(d time.Duration) error {
 	err := r.cluster.Wait(r.ctx, d)
 	now := r.cluster.Now()
 	late := now.Sub(began) - d
-	if r.entry.stalled = max(r.entry.stalled, late); late > r.spec.Timing.Fail/4 {
+	r.entry.stalled = max(r.entry.stalled, late)
+	if late > r.spec.Timing.Fail/4 {
 		// A monitor that received nothing in the meantime waits for the bound before it judges.
 		r.late = now.Add(2 * r.spec.DetectionBound(r.spec.Nodes, r.spec.Nodes/2))
 		r.say("the machine stood still for %s", seconds(late))

@@ -17,8 +17,8 @@ import (
 
 // Rehearsal is what a script would do with some options.
 type Rehearsal struct {
-	Cluster harness.ClusterSpec
-	Lines   []string // all others that would run, and the script's files, with their variables expanded
+	Cluster harness.ClusterSpec // as it starts, before the script adds nodes
+	Lines   []string            // all others that would run, and the script's files, with their variables expanded
 }
 
 // Rehearse returns the first error in a script's arguments, such as a duration without a unit or a node that the
@@ -40,7 +40,7 @@ func Rehearse(ctx context.Context, o Options, file string, text []byte) (_ Rehea
 	o.Backend, o.Progress = u, Silent{}
 	u.run = &run{ctx: ctx, options: o, folder: f, script: text, cases: []CaseResult{{}}}
 	err = errors.Join(u.play(file, text), u.run.close(), f.close())
-	if u.Cluster = u.run.spec; err == nil && u.run.cluster == nil {
+	if err == nil && u.run.cluster == nil {
 		err = fmt.Errorf("%s: the script starts no cluster on %s, want a line such as: cluster 8 rr", file, u.Name())
 	}
 	return u.Rehearsal, err
@@ -129,6 +129,7 @@ func (u *understudy) word(name string, neg bool, args []string) error {
 	u.starting = name == "cluster" || name == "restart" || name == "add"
 	err := u.run.word(name, neg, args)
 	if err == nil && name == "cluster" {
+		u.Cluster = u.run.spec
 		u.world.Run(time.Millisecond) // rates need some time
 	}
 	realOnly := errors.Is(err, harness.ErrUnsupported) || u.run.machineList == nil && strings.Contains(line, machineWord)

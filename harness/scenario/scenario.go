@@ -72,6 +72,8 @@ type Options struct {
 	Opened func(folder string)
 	// Diary receives each line of the run's events.jsonl. Optional.
 	Diary func(line []byte)
+	// Hold is called with the verdict when the script has ended. The cluster runs until Hold returns. Optional.
+	Hold func(c harness.Cluster, v harness.Verdict, reasons []string)
 }
 
 // DefaultOptions returns options for 8 nodes of scrr with the original's timing. The
@@ -126,6 +128,8 @@ type Outcome struct {
 	Caveat string `json:"caveat,omitempty"`
 	// Checks has the result of each rule of the protocol and the consensus, if the script has "expect rules".
 	Checks []RuleCheck `json:"checks,omitempty"`
+	// Defect describes a bug that the checks found in a user's detector, if the detector could run in spite of it.
+	Defect string `json:"defect,omitempty"`
 	// Measures has the figures of the history, by the names in [history.Measures].
 	Measures map[string]float64 `json:"measures,omitempty"`
 	History  history.History    `json:"-"`
@@ -165,6 +169,10 @@ func Run(ctx context.Context, o Options, file string, text []byte) (Outcome, err
 		scriptErr = ctx.Err()
 	}
 	took, past := r.elapsed(), r.history()
+	if o.Hold != nil && r.cluster != nil && ctx.Err() == nil {
+		verdict, reasons := judge(scriptErr, r.wrongs, r.doubts, r.expectations)
+		o.Hold(r.cluster, verdict, reasons)
+	}
 	if err := r.close(); err != nil {
 		r.doubts = append(r.doubts, err.Error())
 	}

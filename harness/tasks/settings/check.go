@@ -39,7 +39,8 @@ func (in *allFields) complete() error {
 	if in.Key == "off" {
 		in.Key = ""
 	}
-	switch in.Delay = in.Delays.Mean(); {
+	in.Delay = in.Delays.Mean()
+	switch {
 	case in.Backend != "" && !slices.Contains(choice.Detector{}.Backends(), in.Backend):
 		return in.refuse("BACKEND", "")
 	case !slices.Contains([]string{"", "joined", "settled"}, in.Begin):
@@ -58,8 +59,9 @@ func (in *allFields) complete() error {
 	in.followScript()
 	in.dropUnused()
 	in.Use(in.Choice)
-	// A script may set other intervals.
-	if err := in.Choice.Timing.Validate(); err != nil && in.cluster == nil && !in.target.replaces {
+	// A script may set other intervals, and each detector among the arguments has its own.
+	final := in.cluster == nil && !in.target.replaces && in.target.detectors != byArguments
+	if err := in.Choice.Timing.Validate(); err != nil && final {
 		typed := []string{in.Typed("HEARTBEAT"), in.Typed("GOSSIP"), in.Typed("FAIL")}
 		return Wrongf("%s: the intervals do not go together: %w", strings.TrimSpace(strings.Join(typed, " ")), err)
 	}
@@ -85,7 +87,7 @@ func (in *allFields) chooseIntervals() error {
 		return in.refuse("PROFILE", "")
 	}
 	in.Intervals = protocol.Timing{Heartbeat: in.Heartbeat, Gossip: in.Gossip, Fail: in.Fail}.Or(profile)
-	if in.target.hasFlag("BACKEND") {
+	if in.target.hasFlag("BACKEND") || strings.HasSuffix(in.target.name, "advise") {
 		return in.readConfigFiles()
 	}
 	return nil

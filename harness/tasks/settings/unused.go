@@ -69,6 +69,8 @@ func (v Values) Unused() Reasons {
 	several := v.target.name == "scenario:all" || v.target.name == "scenario:extra"
 	r.Add(v.KeepCluster && several, "KEEP_CLUSTER", "only a single scenario can keep its cluster")
 	r.Add(v.KeepCluster && v.Backend == "sim", "KEEP_CLUSTER", "a simulated cluster has no processes to keep")
+	r.Add(several && v.Together > 1 && slices.Contains([]string{"ssh", "swarm", "kubernetes"}, v.Backend), "TOGETHER",
+		"this backend runs one cluster at a time")
 	r.Add(strings.HasPrefix(v.target.name, scenarios) && !several, "TOGETHER", "a single scenario has only one cluster")
 	r.Add(v.script != nil && !bytes.Contains(v.script, []byte("BEGIN")), "BEGIN", "the script has no $BEGIN")
 	r.Add(d.Detector.Rule != detector.Phi && (v.script == nil || v.cluster != nil), "PHI_THRESHOLD",
