@@ -34,7 +34,9 @@ func (r *run) pause(args []string) error {
 }
 
 func (r *run) restart(args []string) error {
-	return r.change("restart", args, true, func(names []string) error { return r.cluster.Restart(r.ctx, names...) })
+	return r.change("restart", args, true, func(names []string) error {
+		return r.watchStart("restart", names, func(ctx context.Context) error { return r.cluster.Restart(ctx, names...) })
+	})
 }
 
 func (r *run) resume(args []string) error {
@@ -53,7 +55,9 @@ func (r *run) add([]string) error {
 	at, name := r.cluster.Now(), fmt.Sprintf("node%d", r.spec.Nodes+1)
 	r.say("add %s", name)
 	r.folder.event(r.elapsed(), "add", []string{name})
-	err := growing.Add(r.ctx)
+	r.nodes[name] = &nodeTruth{} // the cluster lists the node while it starts
+	err := r.watchStart("add", []string{name}, growing.Add)
+	delete(r.nodes, name)
 	if all := r.cluster.Nodes(); len(all) > r.spec.Nodes { // a node that did not start can be restarted
 		r.spec.Nodes++
 		r.nodes[name] = &nodeTruth{up: err == nil}

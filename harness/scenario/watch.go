@@ -77,7 +77,7 @@ func (r *run) sample() error {
 	now := r.cluster.Now()
 	if gap := now.Sub(r.lastSample); gap > r.blindness() {
 		r.doubts = append(r.doubts, fmt.Sprintf("%s's verdicts could not be seen for %s before %s: %v",
-			r.judge(), seconds(gap), seconds(r.elapsed()), cmp.Or(err, errors.New("an act or an answer took that long"))))
+			r.judge(), seconds(gap), seconds(r.elapsed()), cmp.Or(err, errors.New("an action or a query took that long"))))
 		r.lastSample = now
 	}
 	if err != nil {
@@ -109,9 +109,9 @@ func (r *run) set(lists ...[]gossip.Address) map[string]bool {
 	return all
 }
 
-// blindness returns the longest time for which a wrong verdict may go unseen. There are
-// no samples while a process starts, and that time depends on the machine, not on the
-// cluster's intervals. The result is therefore at least 5 s.
+// blindness returns the longest time for which a wrong verdict may go unseen. The time
+// that a sample takes depends on the machine, not on the cluster's intervals. The result
+// is therefore at least 5 s.
 func (r *run) blindness() time.Duration { return max(5*time.Second, r.spec.Timing.Fail/2) }
 
 // noteChange reports the nodes whose verdict has changed since the previous sample.

@@ -60,7 +60,7 @@ func (c *Cluster) Restart(ctx context.Context, names ...string) error {
 				return err
 			}
 		}
-		return c.tell(true, ps)
+		return errors.Join(c.typeLines(), c.tell(true, ps))
 	})
 }
 

@@ -16,6 +16,7 @@ import (
 	"gossiprpc/harness/backend/own"
 	"gossiprpc/harness/backend/place"
 	"gossiprpc/harness/contestant"
+	"gossiprpc/harness/internal/meanwhile"
 	"gossiprpc/internal/xmlrpc"
 )
 
@@ -36,7 +37,7 @@ type Options struct {
 type Program struct {
 	Kind    Kind // Alike or Original
 	Command []string
-	Typed   string // line to type once the program listens; "": none
+	Typed   string // line to type once the program and its seed listen; "": none
 }
 
 // Cluster implements [harness.Cluster].
@@ -50,6 +51,8 @@ type Cluster struct {
 	named  map[string]*process
 	seats  sync.Map // by HOST:PORT, for the goroutines of the client
 	faults Faults
+
+	threadsChecked time.Time // when Wait last read the logs of the Python nodes
 
 	client    *xmlrpc.Client
 	keys      string               // content of the key file; "": the cluster has no key
@@ -117,7 +120,7 @@ func (c *Cluster) role(name string, node int) Role {
 // admit starts new processes. Each node registers before the next one starts, so that the ring has the order
 // of the names.
 func (c *Cluster) admit(ctx context.Context, roles ...Role) error {
-	seats, err := c.options.Ground.Seat(ctx, roles...)
+	seats, err := c.newSeats(ctx, roles...)
 	if err != nil {
 		return err
 	}
@@ -135,11 +138,23 @@ func (c *Cluster) admit(ctx context.Context, roles ...Role) error {
 		if err := c.launch(ctx, p); err != nil {
 			return err
 		}
-		if err := c.register(ctx, p); err != nil {
+		if err := meanwhile.Do(ctx, func() error { return c.register(ctx, p) }); err != nil {
+			return err
+		}
+		if err := c.typeLines(); err != nil {
 			return err
 		}
 	}
 	return c.tell(true, added)
+}
+
+// newSeats asks the ground for seats, which may take as long as creating containers.
+func (c *Cluster) newSeats(ctx context.Context, roles ...Role) (seats []Seat, err error) {
+	err = meanwhile.Do(ctx, func() (err error) {
+		seats, err = c.options.Ground.Seat(ctx, roles...)
+		return err
+	})
+	return seats, err
 }
 
 func (c *Cluster) seat(p *process, s Seat) {

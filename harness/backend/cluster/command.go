@@ -73,7 +73,9 @@ func (c *Cluster) roleFlags(p *process) []string {
 		if p.Kind == Ours { // only our monitor writes results.jsonl
 			flags = append(flags, s.MonitorFlags(c.options.Backend)...)
 		}
-		if len(s.Protocol.Changed()) > 0 { // they change the detection bound
+		// The detection bound depends on the protocol and its parameters. A Python provider tells neither.
+		pythonProvider := c.options.Instead[harness.Provider].Kind != Ours
+		if len(s.Protocol.Changed()) > 0 || p.Kind == Ours && pythonProvider {
 			flags = append(flags, "--protocol", s.Protocol.Name)
 		}
 		return flags

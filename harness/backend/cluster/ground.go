@@ -82,3 +82,16 @@ func (s Seat) hostport() string { return net.JoinHostPort(s.Host, strconv.Itoa(s
 func (s Seat) dial(ctx context.Context) (net.Conn, error) {
 	return s.Place.Dial(ctx, net.JoinHostPort(s.Near, strconv.Itoa(s.Port)))
 }
+
+// forwarding is a place whose Dial goes through a proxy, which accepts connections before the process listens.
+type forwarding interface {
+	DialDirectly(ctx context.Context, hostport string) (net.Conn, error)
+}
+
+// probe is like dial, but succeeds only if the process itself listens.
+func (s Seat) probe(ctx context.Context) (net.Conn, error) {
+	if f, ok := s.Place.(forwarding); ok {
+		return f.DialDirectly(ctx, net.JoinHostPort(s.Near, strconv.Itoa(s.Port)))
+	}
+	return s.dial(ctx)
+}

@@ -14,6 +14,7 @@ import (
 	"gossiprpc/harness/backend/live"
 	"gossiprpc/harness/backend/own"
 	"gossiprpc/harness/backend/place"
+	"gossiprpc/harness/internal/meanwhile"
 	"gossiprpc/internal/gossip"
 )
 
@@ -31,6 +32,7 @@ type process struct {
 	changes  int            // number of starts and logged changes before that answer
 	down     bool           // not started yet, or ended by the harness
 	paused   bool
+	toType   string        // the line that typeLines has yet to type in this life
 	spent    time.Duration // processor time of the lives that have ended
 }
 
@@ -64,14 +66,16 @@ func Retry(start func() (*Cluster, error)) (harness.Cluster, error) {
 	}
 }
 
-// launch starts processes, and waits until they listen. They start up side by side, because a script sees no verdict
-// meanwhile.
+// launch starts processes side by side, and waits until they listen.
 func (c *Cluster) launch(ctx context.Context, ps ...*process) error {
-	for _, step := range []func(context.Context, *process) error{c.spawn, c.awaitListening} {
-		for _, p := range ps {
-			if err := step(ctx, p); err != nil {
-				return err
-			}
+	for _, p := range ps {
+		if err := c.spawn(ctx, p); err != nil {
+			return err
+		}
+	}
+	for _, p := range ps {
+		if err := meanwhile.Do(ctx, func() error { return c.awaitListening(ctx, p) }); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -83,11 +87,16 @@ func (c *Cluster) spawn(ctx context.Context, p *process) error {
 	}
 	p.lives++
 	p.started = time.Now()
-	started, err := p.Place.Start(ctx, c.command(p))
+	var started *place.Process
+	err := meanwhile.Do(ctx, func() (err error) {
+		started, err = p.Place.Start(ctx, c.command(p))
+		return err
+	})
 	if err != nil {
 		return fmt.Errorf("start %s: %w", p.Name, err)
 	}
 	p.last, p.down, p.paused = started, false, false
+	p.toType = c.options.Instead[p.Name].Typed
 	c.follow(p)
 	if c.spec.Alone { // the first look at a file is slow, and a script's looks have a time limit
 		_, err = c.opinions(ctx, p)
@@ -104,16 +113,13 @@ func (c *Cluster) awaitListening(ctx context.Context, p *process) error {
 		}
 		return up, err
 	})
-	if typed := c.options.Instead[p.Name].Typed; err == nil && typed != "" {
-		_, err = fmt.Fprintln(p.last.In, typed)
-	}
 	return c.blame(ctx, p, err)
 }
 
 // prepare gives a process a place with all the files that it needs.
 func (c *Cluster) prepare(ctx context.Context, p *process) error {
 	if p.Place.Lost() != nil {
-		seats, err := c.options.Ground.Seat(ctx, p.Role)
+		seats, err := c.newSeats(ctx, p.Role)
 		if err != nil {
 			return err
 		}
@@ -144,7 +150,7 @@ func (c *Cluster) listens(ctx context.Context, p *process) (bool, error) {
 		return true, nil
 	}
 	if p.Kind == Own || p.Kind == Original {
-		conn, err := p.dial(ctx)
+		conn, err := p.probe(ctx)
 		if err != nil {
 			return false, p.Place.Lost()
 		}

@@ -53,6 +53,19 @@ func (c *Cluster) PID(name string) int {
 	return 0
 }
 
+// Locate returns the name of a process's Docker container, or "" if it has none, and the path of its log where it
+// runs. Both are empty if there is no such process.
+func (c *Cluster) Locate(name string) (container, log string) {
+	p := c.named[name]
+	if p == nil {
+		return "", ""
+	}
+	if box, ok := p.Place.(interface{ Container() string }); ok {
+		container = box.Container()
+	}
+	return container, p.Place.Path(p.log())
+}
+
 // Machines implements [harness.Placed].
 func (c *Cluster) Machines(context.Context) (machines []harness.Machine, _ error) {
 	for _, p := range only(c.nodes, func(p *process) bool { return p.Machine != "" }) {
@@ -162,7 +175,11 @@ func (c *Cluster) Joined(ctx context.Context) (map[string][]string, error) {
 func (c *Cluster) readOpinions(of Kind, output string, take func(gossip.Address, harness.Opinion)) {
 	if of != Contestant {
 		for _, v := range live.Verdicts(output) {
-			take(v.About, map[bool]harness.Opinion{false: harness.Alive, true: harness.Failed}[v.Failed])
+			if v.Failed {
+				take(v.About, harness.Failed)
+			} else {
+				take(v.About, harness.Alive)
+			}
 		}
 		return
 	}

@@ -73,7 +73,7 @@ type Backend struct {
 type Program struct {
 	Image   string   // image, which must contain bash
 	Command []string // command, run in the image's working directory
-	Typed   string   // line to type once the program listens, such as "connect"; "": none
+	Typed   string   // line to type once the program and its seed listen, such as "connect"; "": none
 }
 
 // Name returns "docker".

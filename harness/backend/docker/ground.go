@@ -61,8 +61,17 @@ func (b *box) Dial(ctx context.Context, hostport string) (net.Conn, error) {
 	if b.published != "" {
 		return new(net.Dialer).DialContext(ctx, "tcp", b.published)
 	}
+	return b.DialDirectly(ctx, hostport)
+}
+
+// DialDirectly connects from inside the container. Docker accepts connections to a published port even if the process
+// does not listen.
+func (b *box) DialDirectly(ctx context.Context, hostport string) (net.Conn, error) {
 	return b.Shell.Dial(ctx, hostport)
 }
+
+// Container returns the container's name.
+func (b *box) Container() string { return b.host }
 
 // Start implements [harness.Backend].
 func (b *Backend) Start(ctx context.Context, s harness.ClusterSpec) (harness.Cluster, error) {

@@ -41,7 +41,8 @@ type Backend struct {
 	Metrics bool
 	// Instead maps names of processes to the program, with its first arguments, that runs in their
 	// place. The program gets the usual flags after these arguments. It must log the same line as
-	// our processes when it listens.
+	// our processes when it listens. If a node has the argument --console, "connect" is typed at it
+	// once its seed listens.
 	Instead map[string][]string
 	// Own are nodes that the user wrote. They run in place of ours, without relays.
 	Own *own.Nodes
@@ -104,7 +105,11 @@ func (b *Backend) Start(ctx context.Context, s harness.ClusterSpec) (harness.Clu
 	}
 	instead := map[string]cluster.Program{}
 	for name, command := range b.Instead {
-		instead[name] = cluster.Program{Kind: cluster.Alike, Command: command}
+		program := cluster.Program{Kind: cluster.Alike, Command: command}
+		if slices.Contains(command, "--console") {
+			program.Typed = "connect"
+		}
+		instead[name] = program
 	}
 	on := b
 	if s.Member != "" { // members send UDP, which relays do not carry

@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"net"
 	"strconv"
+	"sync/atomic"
 )
 
 // Ports are chosen from below the range for outgoing connections, which begins at 32768 on Linux
@@ -16,17 +17,22 @@ const (
 	lastPort  = 32000
 )
 
+// Ports are tried in turn, from a random start. A cluster therefore does not take the port of a killed node of
+// another cluster in this program, whose peers still call it.
+var (
+	portOffset = rand.Int64N(lastPort - firstPort)
+	portsTried atomic.Int64
+)
+
 // FreePorts returns n ports of 127.0.0.1 that are currently free.
 func FreePorts(ctx context.Context, n int) ([]int, error) {
 	var ports []int
 	var listen net.ListenConfig
-	for port, tried := firstPort+rand.IntN(lastPort-firstPort), 0; len(ports) < n; port, tried = port+1, tried+1 {
+	for tried := 0; len(ports) < n; tried++ {
 		if tried > lastPort-firstPort {
 			return nil, fmt.Errorf("no %d free ports between %d and %d", n, firstPort, lastPort)
 		}
-		if port > lastPort {
-			port = firstPort
-		}
+		port := firstPort + int((portOffset+portsTried.Add(1))%(lastPort-firstPort))
 		l, err := listen.Listen(ctx, "tcp", hostport(port))
 		if ctx.Err() != nil {
 			return nil, ctx.Err()

@@ -2,6 +2,7 @@ package interop
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"gossiprpc/harness"
@@ -49,6 +50,9 @@ func (c *mixedCluster) Unplug(ctx context.Context, names ...string) error {
 	return c.Cluster.(harness.Unplugging).Unplug(ctx, names...)
 }
 
+// Add implements [harness.Growing].
+func (c *mixedCluster) Add(ctx context.Context) error { return c.Cluster.(harness.Growing).Add(ctx) }
+
 // Drop implements [harness.Cutting].
 func (c *mixedCluster) Drop(ctx context.Context, share float64, links ...harness.Link) error {
 	return c.Cluster.(harness.Cutting).Drop(ctx, share, links...)
@@ -66,9 +70,18 @@ func (c *mixedCluster) Joined(ctx context.Context) (map[string][]string, error) 
 		c.told = c.Now()
 	}
 	if wait := time.Duration(c.spec.Nodes+1) * c.spec.Timing.Gossip; c.Now().Sub(c.told) < wait {
-		return map[string][]string{"all": {"a cycle of rounds"}}, nil
+		return map[string][]string{"perhaps a Python node": {"all others yet"}}, nil
 	}
 	return nil, nil
+}
+
+// JoinChecked says what Joined has checked. Scenarios print it, and so do not claim that all nodes know each other.
+func (c *mixedCluster) JoinChecked() string {
+	const waited = ", and a gossip cycle has passed"
+	if goNodes := c.mix.golang(len(c.Nodes())); goNodes > 1 && !c.mix.Python(harness.Monitor) {
+		return fmt.Sprintf("the %d Go nodes know each other%s", goNodes, waited)
+	}
+	return fmt.Sprintf("all %d nodes have registered%s", len(c.Nodes()), waited)
 }
 
 func (c *mixedCluster) lacking(ctx context.Context) (map[string][]string, error) {

@@ -66,5 +66,8 @@ func (p Python) Instead(nodes int, python func(process string) bool) map[string]
 			instead[name] = p.Command("node")
 		}
 	}
+	if command, ok := instead["node1"]; ok { // like the original's node1, it waits until "connect" is typed
+		instead["node1"] = append(command, "--console")
+	}
 	return instead
 }

@@ -1,15 +1,18 @@
 """A node as the original's behaves on the wire, faults included where a peer
 could notice them; each such fault is marked FAULT."""
-import datetime, json, math, os, random, sched, socket, sys, threading, time
+import datetime, json, math, os, random, sched, sys, threading, time
 import rpc
 
 p = rpc.flags(5000)
 p.add_argument("--connect", action="store_true")
+p.add_argument("--console", action="store_true", help="wait for a typed connect, as with --config; overrides --connect")
+p.add_argument("--start-delay", type=rpc.duration, default=0, help="start this much later, as on a busy machine")
 p.add_argument("--seed-host", default="node1")
 p.add_argument("--seed-port", type=int, default=5000)
 p.add_argument("--seed", type=int, help="of the random draws")
 p.add_argument("--generation", type=int, help="instead of the hour of the day in seconds")
 args = p.parse_args()
+time.sleep(args.start_delay)
 if args.config:
     with open(args.config) as f:
         config = json.load(f)
@@ -341,25 +344,13 @@ except (OSError, rpc.xmlrpc.client.Error) as e:
     print("the monitor or the provider cannot be reached: %s" % e, file=sys.stderr)
     os._exit(1)
 schedule.enter(args.heartbeat, 1, beat)
-if args.config:
+if args.config or args.console:
     threading.Thread(target=console, args=(server,), daemon=True).start()
 
 
-def connect_when_seed_listens():
-    """As somebody does who types connect: a node that begins its rounds alone
-    never gossips (see FAULT above)."""
-    for _ in range(50):
-        try:
-            socket.create_connection((args.seed_host, args.seed_port), 1).close()
-            break
-        except OSError:
-            time.sleep(args.heartbeat / 10)
-    connect()
-
-
 def run_schedule():
-    if args.connect or not args.config:
-        connect_when_seed_listens()
+    if not args.console and (args.connect or not args.config):
+        connect()
     while True:
         schedule.run()
         time.sleep(args.heartbeat / 10)  # nothing is scheduled

@@ -1,0 +1,27 @@
+package scenario
+
+import (
+	"context"
+	"slices"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/internal/meanwhile"
+)
+
+// watchStart calls start, which starts the named processes, and keeps sampling the verdicts until it returns. On a
+// busy machine a start can take longer than T_fail, so the nodes count as down in these samples.
+func (r *run) watchStart(verb string, names []string, start func(context.Context) error) error {
+	if slices.Contains(names, harness.Monitor) { // it cannot be asked while it starts
+		return start(r.ctx)
+	}
+	if slices.ContainsFunc(names, func(name string) bool { return r.nodes[name] != nil }) {
+		// Messages about verdicts refer to this action. The caller records it for good once it has succeeded.
+		previous := r.mark
+		defer func() { r.mark = previous }()
+		r.mark = act{at: r.cluster.Now(), verb: verb, names: names, alive: true, exists: true}
+	}
+	return start(meanwhile.Every(r.ctx, r.step(), func() {
+		r.setUp(names, false)
+		_ = r.sample() // it fails only if the run's context has ended, which start reports too
+	}))
+}
