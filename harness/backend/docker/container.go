@@ -92,8 +92,7 @@ func (g *ground) makeContainer(ctx context.Context, b *box) error {
 	if b.role.Kind != cluster.Own { // their output has no limit that memory could hold
 		host.Tmpfs = map[string]string{scratch: "exec,mode=1777"}
 	}
-	// Docker accepts connections to a published port before the process listens, and only our monitor logs that.
-	if b.role.Name == harness.Monitor && b.role.Kind == cluster.Ours {
+	if b.role.Name == harness.Monitor { // see box.Dial
 		port := b.port()
 		config.ExposedPorts = network.PortSet{port: {}}
 		host.PortBindings = network.PortMap{port: {{HostIP: loopback}}}
