@@ -2,6 +2,7 @@ package replay_test
 
 import (
 	"errors"
+	"io"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -38,6 +39,15 @@ func TestReplayBlamesTheRulesOfAnEarlierRelease(t *testing.T) {
 		if _, err := replay.Folder(t.Context(), t.Output(), run); err != nil && !earlier.MatchString(err.Error()) {
 			t.Errorf("%s: %v; want equal effects, or an earlier release named", run, err)
 		}
+	}
+}
+
+func TestReplayReportsThatItCannotPrintADifference(t *testing.T) {
+	reader, out := io.Pipe()
+	full := errors.New("disk full")
+	reader.CloseWithError(full)
+	if _, err := replay.Folder(t.Context(), out, oldRevival); !errors.Is(err, full) {
+		t.Errorf("got %v, want the write error", err)
 	}
 }
 

@@ -11,6 +11,7 @@
 package replay
 
 import (
+	"bufio"
 	"context"
 	"encoding/json"
 	"errors"
@@ -147,7 +148,8 @@ func ending(e recording.End) string {
 }
 
 // differs prints the first event whose effects differ, and returns the error.
-func (r *Run) differs(w io.Writer, l *life, d *recording.Difference) error {
+func (r *Run) differs(out io.Writer, l *life, d *recording.Difference) error {
+	w := bufio.NewWriter(out)
 	fmt.Fprintf(w, "%s: event %s, at %s, has other effects now than when it was recorded\n  event: %s\n",
 		l.file, thousands(d.Number), seconds(r.at(d.Time)-l.ahead), oneLine(d.Event))
 	if len(d.Now) == 0 {
@@ -155,6 +157,9 @@ func (r *Run) differs(w io.Writer, l *life, d *recording.Difference) error {
 	}
 	for _, e := range d.Now {
 		fmt.Fprintf(w, "  now:   %s\n", oneLine(e))
+	}
+	if err := w.Flush(); err != nil {
+		return fmt.Errorf("print the difference in %s: %w", l.file, err)
 	}
 	if l.header.Edition < recording.Edition {
 		return otherRules(fmt.Sprintf("an earlier release has made this run, and today's rules act otherwise from "+
