@@ -74,7 +74,11 @@ func (r *run) awaitJoined(limit time.Duration) error {
 	})
 	if err == nil {
 		running, _ := r.processes([]string{"others"})
-		r.say("all %d nodes have heard of each other", len(running))
+		checked := fmt.Sprintf("all %d nodes have heard of each other", len(running))
+		if partial, ok := r.cluster.(interface{ JoinChecked() string }); ok { // Python nodes cannot be asked
+			checked = partial.JoinChecked()
+		}
+		r.say("%s", checked)
 		r.folder.event(r.elapsed(), "joined", nil)
 	}
 	return err
