@@ -41,7 +41,7 @@ type CaseResult struct {
 // block matches a test case in results.txt, in the original's format: two blank lines,
 // and a colon that cases 2 and 3 lack.
 var block = regexp.MustCompile(`\n\n------------- Consensus Achieved --------------
-(Test Case for [^\n]+)
+([^\n]+)
 Run time for detection: ((?:0|[1-9]\d*)\.(?:0|\d*[1-9])|[1-9](?:\.\d*[1-9])?e-\d\d)
 Total Messages exchanged for consensus(?:: )*(0|[1-9]\d*)
 False Failure Detection Count: (0|[1-9]\d*)
@@ -50,7 +50,7 @@ Total number of nodes in cluster: (0|[1-9]\d*)
 
 // originals has the original's title of each case, and the text before its number of messages. They are not taken
 // from the monitor's code, which they check.
-var originals = []struct{ title, label string }{
+var originals = map[int]struct{ title, label string }{
 	1: {"Test Case for Single Node failure", "consensus: "},
 	2: {"Test Case for Simultaneous Failure", "consensus"},
 	3: {"Test Case for Dead Node becomes Alive", "consensus"},
@@ -104,6 +104,10 @@ func (r *run) readCase(fields [][]byte, line []byte) (CaseResult, error) {
 		if want := o.label + string(fields[3]); !bytes.Contains(fields[0], []byte(want)) {
 			return CaseResult{}, unmetf("results.txt lacks %q, which the original writes in case %d", want, k)
 		}
+	}
+	if c.Case == 0 {
+		return CaseResult{}, unmetf("results.txt has the unknown title %q for case %d; the expected titles are in "+
+			"harness/scenario/results.go", fields[1], record.Case)
 	}
 	for _, d := range record.Disputed {
 		c.Disputed = append(c.Disputed, r.nameOf(d.Node))

@@ -11,30 +11,38 @@ import (
 	"gossiprpc/monitor/testcase"
 )
 
-// menuText is the original's menu, with one more line before the prompt. Its first three
-// lines end in 29 spaces, and no newline follows the prompt.
-var menuText = `1. "Test Case for Single Node failure"` + indent + "\n" +
-	`2. "Test Case for Simultaneous Failure"` + indent + "\n" +
-	`3. "Test Case for Dead Node becomes Alive"` + indent + "\n" +
-	`4. "stop"` + "\nor: status, cancel, forget NAME, collect, help\n" + promptText
+// menuText is the original's menu, with one more line before the prompt. The lines of the test
+// cases end in 29 spaces, and no newline follows the prompt.
+var menuText = forEachCase(func(c testcase.Case) string {
+	return fmt.Sprintf("%d. %q%s\n", c, c.Title(), strings.Repeat(" ", 29))
+}) + `4. "stop"` + "\nor: status, cancel, forget NAME, collect, help\n" + promptText
 
 const promptText = "Enter your input:"
 
-var indent = strings.Repeat(" ", 29)
-
-const allowed = "1, 2, 3, 4, stop, status, cancel, forget NAME, collect or help"
+var allowed = forEachCase(func(c testcase.Case) string { return fmt.Sprintf("%d, ", c) }) +
+	"4, stop, status, cancel, forget NAME, collect or help"
 
 // helpText explains the menu's commands.
-const helpText = `1            begin the test case: one node dies
-2            begin the test case: two nodes die at once
-3            begin the test case: a dead node comes back
-status       which nodes are alive, why others are not, what the case waits for
+var helpText = forEachCase(func(c testcase.Case) string {
+	return fmt.Sprintf("%-12d begin the test case: %s\n", c, c.Summary())
+}) + commandsHelp
+
+const commandsHelp = `status       which nodes are alive, why others are not, what the case waits for
 cancel       end the running test case without a result
 forget NAME  drop a node that will not return, by its address or its name
 collect      write states.json and ip_mapping.json
 stop, 4      end the monitor
 help         show this text
 `
+
+// forEachCase concatenates a text for each test case.
+func forEachCase(text func(testcase.Case) string) string {
+	var all strings.Builder
+	for _, c := range testcase.All() {
+		all.WriteString(text(c))
+	}
+	return all.String()
+}
 
 // prompt shows the menu, unless a test case is running or its result is not printed yet. The
 // original does the same.
@@ -55,8 +63,6 @@ func (c *Core) typed(now time.Time, line string) {
 	var err error
 	switch word = strings.ToLower(word); word {
 	case "":
-	case "1", "2", "3":
-		err = c.begin(now, testcase.Case(word[0]-'0'))
 	case "4", "stop":
 		c.stop(now)
 		return
@@ -74,7 +80,11 @@ func (c *Core) typed(now time.Time, line string) {
 		c.conclude(now, consensus.Tick{})
 		c.status(now)
 	default:
-		err = fmt.Errorf("unknown input %q, want %s", line, allowed)
+		if kind, ok := testcase.Lookup(word); ok {
+			err = c.begin(now, kind)
+		} else {
+			err = fmt.Errorf("unknown input %q, want %s", line, allowed)
+		}
 	}
 	if err != nil {
 		c.printf("%v\n", err)

@@ -5,12 +5,12 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/viewer"
 	"gossiprpc/internal/wire"
+	"gossiprpc/monitor/testcase"
 )
 
 // pollEvery is the polling interval for a monitor in another process.
@@ -194,13 +194,10 @@ func (p *poller) compareCase(s wire.Status) {
 	}
 }
 
-// caseTitles has a word from the title of each case that no other title has, in the order of the
-// menu.
-var caseTitles = []string{"Single", "Simultaneous", "becomes Alive"}
-
 // caseNumber returns the number in the menu of the case with this title, or 0 if there is none.
 func caseNumber(title string) int {
-	return 1 + slices.IndexFunc(caseTitles, func(word string) bool { return strings.Contains(title, word) })
+	c, _ := testcase.Lookup(title)
+	return int(c)
 }
 
 // pollWhileWatched polls while there are viewers, until ctx ends.

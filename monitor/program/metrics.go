@@ -50,7 +50,7 @@ func samples(v core.Vitals, yield func(metrics.Sample)) {
 	yield(nodesKind.Of(float64(len(v.Nodes)-failed), "alive"))
 	yield(nodesKind.Of(float64(failed), "failed"))
 	yield(deafKind.Of(metrics.Bit(v.Deaf)))
-	for _, c := range []testcase.Case{testcase.Single, testcase.Simultaneous, testcase.Revival} {
+	for _, c := range testcase.All() {
 		yield(runningKind.Of(metrics.Bit(v.Case == c), strconv.Itoa(int(c))))
 	}
 	age := 0.0

@@ -20,35 +20,6 @@ import (
 	"gossiprpc/internal/gossip"
 )
 
-// Case is a test case by its number in the menu.
-type Case int
-
-const (
-	Single       Case = 1 // at least one victim
-	Simultaneous Case = 2 // at least two victims
-	Revival      Case = 3 // at least one failed node is alive again in a new incarnation, and the nodes know it
-)
-
-// Title returns the original's name for the case.
-func (c Case) Title() string {
-	switch c {
-	case Single:
-		return "Test Case for Single Node failure"
-	case Simultaneous:
-		return "Test Case for Simultaneous Failure"
-	case Revival:
-		return "Test Case for Dead Node becomes Alive"
-	}
-	return "unknown test case"
-}
-
-func (c Case) needs() int {
-	if c == Simultaneous {
-		return 2
-	}
-	return 1
-}
-
 // Setup describes the cluster that a case runs on. Most of it is repeated in the result.
 type Setup struct {
 	Protocol                string // the protocol's name; empty: unknown

@@ -21,6 +21,7 @@ import (
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/recording"
 	"gossiprpc/internal/viewer"
+	"gossiprpc/monitor/testcase"
 )
 
 // Notes for streams that come from [Run.retell].
@@ -334,8 +335,8 @@ func (f *facts) saw(at time.Duration, h happening, index func(name string) (int,
 		if err := json.Unmarshal(h.Detail, &line); err != nil {
 			return err
 		}
-		if number := slices.Index([]string{"1", "2", "3"}, line) + 1; number > 0 {
-			f.stream.Put(at, viewer.Case{Number: number, What: viewer.CaseBegins})
+		if kind, ok := testcase.Lookup(line); ok {
+			f.stream.Put(at, viewer.Case{Number: int(kind), What: viewer.CaseBegins})
 		} else if f.state.Case.Number != 0 && line == "cancel" {
 			f.stream.Put(at, viewer.Case{Number: f.state.Case.Number, What: viewer.CaseCancelled})
 		}
