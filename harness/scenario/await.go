@@ -28,7 +28,7 @@ func (r *run) await(args []string) error {
 	limit := time.Duration(0)
 	if i := slices.Index(rest, "within"); i >= 0 {
 		if len(rest) != i+2 {
-			return errors.New(`want one length of time after "within", at the end`)
+			return errors.New(`"within" must be followed by one duration at the end of the line, such as: within 30s`)
 		}
 		d, err := r.spans().parse(rest[i+1])
 		if err != nil {
@@ -111,7 +111,7 @@ func (r *run) awaitVerdict(limit time.Duration, alive bool, args []string) error
 		return err
 	}
 	if len(names) == 0 {
-		return errors.New("which nodes?")
+		return fmt.Errorf("await %[1]s names no node; write for example: await %[1]s node3", state(alive))
 	}
 	r.expectations++
 	what := listed(names) + " to be declared " + state(alive)
@@ -126,7 +126,7 @@ func (r *run) awaitVerdict(limit time.Duration, alive bool, args []string) error
 
 func (r *run) awaitMenu(limit time.Duration, args []string) error {
 	if len(args) == 0 {
-		return errors.New("await menu: which text?")
+		return errors.New("await menu needs the text to wait for, such as: await menu '1 failed'")
 	}
 	pattern, err := regexp.Compile(strings.Join(args, " "))
 	if err != nil {

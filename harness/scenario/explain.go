@@ -22,13 +22,16 @@ func (r *run) explain(what, detail string) {
 	if r.options.Explain {
 		detail = ""
 	}
-	nodes := r.cluster.Nodes()
-	down := without(nodes, func(n string) bool { return r.nodes[n].up || r.dead[n] })
-	if _, unheard := r.options.Progress.(Events); !unheard && r.monitorUp && len(down) > 0 {
+	_, unheard := r.options.Progress.(Events)
+	if what == returnWait && !unheard && r.explainReturn() {
+		return
+	}
+	down := without(r.cluster.Nodes(), func(n string) bool { return r.nodes[n].up || r.dead[n] })
+	if !unheard && r.monitorUp && len(down) > 0 {
 		opinions := r.opinions()
 		switch by, not := opinions(down[0]); {
 		case len(by)+len(not) == 0: // the opinions cannot be read
-		case r.options.Explain && r.again == nil && len(nodes) <= mostToFollow && len(down) <= mostDownToFollow:
+		case r.follows() && len(down) <= mostDownToFollow:
 			for _, node := range down {
 				by, not = opinions(node)
 				r.sayChange(node, explanation(node, by, not))
@@ -39,6 +42,11 @@ func (r *run) explain(what, detail string) {
 		}
 	}
 	r.options.Progress.Waiting(r.elapsed(), what, strings.TrimPrefix(detail, "; "))
+}
+
+// follows reports whether the run prints a line for each change of what the nodes believe.
+func (r *run) follows() bool {
+	return r.options.Explain && r.again == nil && len(r.cluster.Nodes()) <= mostToFollow
 }
 
 // sayChange says who suspects a node, unless that has not changed. The first time, it also gives the reason.
@@ -68,7 +76,7 @@ func reason(p harness.ClusterSpec) string {
 	case p.Protocol.Style() == protocol.SequenceCheck:
 		return "after a missed message, or no news for T_fail"
 	}
-	return "after no news of it for T_fail"
+	return "after T_fail without a sign of life"
 }
 
 func explanation(node string, by, not []string) string {

@@ -129,7 +129,7 @@ func (r *run) awaitResults(limit time.Duration) error {
 	patience := cmp.Or(limit, 2*r.bound()+30*time.Second-r.sinceAct())
 	what := "the monitor's result"
 	if r.mark.alive && r.entry.kind == testcase.Revival {
-		what = "the nodes to learn of the return"
+		what = returnWait
 	}
 	err := r.awaitFor(awaited, what, patience, func() (bool, string, error) {
 		asked := r.cluster.Now()
@@ -152,10 +152,7 @@ func (r *run) awaitResults(limit time.Duration) error {
 		row.Within = r.bound()
 	}
 	if err != nil {
-		if text, menuErr := r.cluster.MenuOutput(r.ctx); menuErr == nil {
-			err = fmt.Errorf("%w (the menu's last line: %q)", err, lastLine(text))
-		}
-		return err
+		return r.withMenu(err, what)
 	}
 	got.Measured, got.Bound = r.sinceAct(), r.bound()
 	if r.mark.exists {
@@ -172,14 +169,29 @@ func (r *run) awaitResults(limit time.Duration) error {
 	r.remark(resultWord+"case %d, victims %s, %s after the action, %.1f s in results.txt, %d messages, "+
 		"%d false failures",
 		got.Case, orNone(got.Victims), seconds(got.Measured), got.Printed, got.Messages, got.FalseFailures)
-	if got.RestsOn != "" && len(got.Disputed) == 0 {
+	if len(got.Disputed) > 0 {
+		r.say("the monitor has stopped waiting%s", got.heldUp())
+	} else if got.RestsOn != "" {
 		r.say("%s is back: %s", listed(got.Victims), got.RestsOn)
 	}
 	// The menu entry may come before the act (in case 3).
 	passed := max(got.Measured, r.cluster.Now().Sub(r.typed))
 	if got.Printed > (passed + r.step()).Seconds() {
-		r.wrong("the monitor printed %.3f s, but only %.3f s had passed since the act and the menu entry", got.Printed,
-			passed.Seconds())
+		r.wrong("the monitor printed %.3f s, but only %.3f s had passed since the action and the start of the test case",
+			got.Printed, passed.Seconds())
 	}
 	return nil
+}
+
+// withMenu adds what the monitor is still waiting for to the error of a wait.
+func (r *run) withMenu(err error, what string) error {
+	if what == returnWait {
+		if count, missing := r.returnProgress(); count != "" {
+			return fmt.Errorf("%w (%s%s)", err, count, missing)
+		}
+	}
+	if text, menuErr := r.cluster.MenuOutput(r.ctx); menuErr == nil {
+		return fmt.Errorf("%w (the menu's last line: %q)", err, lastLine(text))
+	}
+	return err
 }

@@ -181,7 +181,8 @@ type (
 		Number  int             `json:"n"`
 		What    CaseStep        `json:"what"`
 		Waiting string          `json:"waiting,omitempty"`
-		Result  json.RawMessage `json:"result,omitempty"` // as in results.jsonl
+		Returns []Return        `json:"returns,omitempty"` // while case 3 waits
+		Result  json.RawMessage `json:"result,omitempty"`  // as in results.jsonl
 	}
 	// Log is a message for the page's log.
 	Log struct {
@@ -195,6 +196,13 @@ type (
 		Measures []Figure `json:"measures,omitempty"`
 	}
 )
+
+// Return says which nodes know that a failed node is back.
+type Return struct {
+	Node    int   `json:"node"`
+	Aware   []int `json:"aware"`
+	Unaware []int `json:"unaware"`
+}
 
 // Figure is a measure of a whole run, as a text for people.
 type Figure struct {

@@ -64,6 +64,15 @@ func (s *Stream) Nodes(at time.Duration, as []gossip.Address) []int {
 	return indices
 }
 
+// Returns replaces the addresses in returns by their indices.
+func (s *Stream) Returns(at time.Duration, returns []gossip.Return) []Return {
+	var out []Return
+	for _, r := range returns {
+		out = append(out, Return{Node: s.Node(at, r.Node), Aware: s.Nodes(at, r.Aware), Unaware: s.Nodes(at, r.Unaware)})
+	}
+	return out
+}
+
 // Known returns the addresses that have an index, sorted.
 func (s *Stream) Known() []gossip.Address { return slices.Sorted(maps.Keys(s.index)) }
 

@@ -109,6 +109,7 @@ func TestStatusArrivesAsItWas(t *testing.T) {
 		},
 		Matrix: []gossip.Bits{{0b10}, {0}}, Running: "one", For: 1500 * time.Millisecond, Waiting: "w",
 		Events: []string{"e", "f"}, Deaf: "deaf", Unwritten: "full",
+		Returns: []gossip.Return{{Node: "a:1", Aware: []gossip.Address{"b:1"}, Unaware: []gossip.Address{"c:1"}}},
 	}
 	got, err := askStatus(t, want)
 	if err != nil || same(want, got) != "" {

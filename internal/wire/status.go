@@ -27,6 +27,8 @@ type Status struct {
 	// there are none.
 	Unwritten string
 	Bytes     int64 // that the nodes have reported to have sent to each other
+	// Returns says which nodes know of the returns that a running case 3 follows.
+	Returns []gossip.Return
 }
 
 // NodeStatus is a node's part of a Status.
@@ -90,7 +92,27 @@ func encodeStatus(s Status) xmlrpc.Value {
 		xmlrpc.Member{Name: "bound", Value: xmlrpc.DoubleValue(s.Bound.Seconds())},
 		xmlrpc.Member{Name: "unwritten", Value: xmlrpc.StringValue(s.Unwritten)},
 		xmlrpc.Member{Name: "bytes", Value: xmlrpc.DoubleValue(float64(s.Bytes))},
+		xmlrpc.Member{Name: "returns", Value: encodeReturns(s.Returns)},
 	)
+}
+
+func encodeReturns(returns []gossip.Return) xmlrpc.Value {
+	list := func(nodes []gossip.Address) xmlrpc.Value {
+		values := make([]xmlrpc.Value, len(nodes))
+		for i, a := range nodes {
+			values[i] = xmlrpc.StringValue(string(a))
+		}
+		return xmlrpc.ArrayValue(values...)
+	}
+	values := make([]xmlrpc.Value, len(returns))
+	for i, r := range returns {
+		values[i] = xmlrpc.StructValue(
+			xmlrpc.Member{Name: "node", Value: xmlrpc.StringValue(string(r.Node))},
+			xmlrpc.Member{Name: "aware", Value: list(r.Aware)},
+			xmlrpc.Member{Name: "unaware", Value: list(r.Unaware)},
+		)
+	}
+	return xmlrpc.ArrayValue(values...)
 }
 
 // status reads the answer to getStatus. Monitors of earlier versions send fewer members.
@@ -110,8 +132,18 @@ func (r reader) status() (s Status) {
 	s.Bound = optional(r, "bound", reader.seconds)
 	s.Unwritten = optional(r, "unwritten", reader.text)
 	s.Bytes = int64(optional(r, "bytes", reader.double))
+	s.Returns = optional(r, "returns", listOf(reader.nodeReturn))
 	r.EndStruct()
 	return s
+}
+
+func (r reader) nodeReturn() (back gossip.Return) {
+	r.Struct()
+	back.Node = member(r, "node", reader.address)
+	back.Aware = member(r, "aware", reader.addresses)
+	back.Unaware = member(r, "unaware", reader.addresses)
+	r.EndStruct()
+	return back
 }
 
 func (r reader) nodeStatus() (n NodeStatus) {

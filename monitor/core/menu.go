@@ -27,10 +27,10 @@ var helpText = forEachCase(func(c testcase.Case) string {
 	return fmt.Sprintf("%-12d begin the test case: %s\n", c, c.Summary())
 }) + commandsHelp
 
-const commandsHelp = `status       which nodes are alive, why others are not, what the case waits for
+const commandsHelp = `status       show each node's state, and what the running test case waits for
 cancel       end the running test case without a result
 forget NAME  drop a node that will not return, by its address or its name
-collect      write states.json and ip_mapping.json
+collect      write the nodes' states to states.json, their order to ip_mapping.json
 stop, 4      end the monitor
 help         show this text
 `

@@ -91,7 +91,7 @@ func (c *Core) tell(r testcase.Result, failures []string) {
 	}
 	for _, v := range r.Verdicts {
 		if v.At <= 0 {
-			c.printf("%s was declared %s %.1f s before the entry; the run time counts from the entry\n",
+			c.printf("%s was declared %s %.1f s before the entry at the menu; the run time counts from that entry\n",
 				v.Node, verdict, math.Abs(v.At))
 		}
 	}

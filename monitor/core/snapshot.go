@@ -74,6 +74,14 @@ func (c *Core) Running() *CaseStatus {
 	return &CaseStatus{Case: c.running.Case(), Began: c.running.Began(), Waiting: waiting}
 }
 
+// Returns says which nodes know of each return that a running case 3 follows.
+func (c *Core) Returns() []gossip.Return {
+	if c.running == nil {
+		return nil
+	}
+	return c.running.Returns(c.state)
+}
+
 // maxWaiting limits the text about a running test case, in bytes. The text contains node
 // names, which can be long.
 const maxWaiting = 4 << 10

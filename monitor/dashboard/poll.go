@@ -190,7 +190,8 @@ func (p *poller) compareCase(s wire.Status) {
 	}
 	if s.Running != "" && s.Waiting != p.waits {
 		p.waits = s.Waiting
-		p.put(viewer.Case{Number: caseNumber(s.Running), What: viewer.CaseWaits, Waiting: s.Waiting})
+		returns := p.stream.Returns(p.now, s.Returns)
+		p.put(viewer.Case{Number: caseNumber(s.Running), What: viewer.CaseWaits, Waiting: s.Waiting, Returns: returns})
 	}
 }
 

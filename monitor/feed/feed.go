@@ -163,9 +163,13 @@ func (m *Monitor) begin(c testcase.Case) {
 
 func (m *Monitor) look(now time.Time) {
 	m.lookAt = now.Add(lookEvery)
+	if m.running == testcase.Revival { // the web UI's count of nodes must keep up with the gossip that it shows
+		m.lookAt = now.Add(min(lookEvery, m.core.Cluster().Timing.Heartbeat/4))
+	}
 	if c := m.core.Running(); c != nil && c.Waiting != m.waiting {
 		m.waiting = c.Waiting
-		m.put(viewer.Case{Number: int(c.Case), What: viewer.CaseWaits, Waiting: c.Waiting})
+		returns := m.stream.Returns(m.now, m.core.Returns())
+		m.put(viewer.Case{Number: int(c.Case), What: viewer.CaseWaits, Waiting: c.Waiting, Returns: returns})
 	}
 }
 

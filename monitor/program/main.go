@@ -40,9 +40,13 @@ func Main(args []string) int { return run(context.Background(), args, os.Stdin, 
 
 const description = `Finds the failed nodes of a cluster by consensus, and runs the test cases.
 
-Unless --quiet is set, it prints which nodes fail and return. In its menu, 1, 2 and
-3 begin a test case. Further commands are status, cancel, forget NAME, collect, help
-and stop. "monitor dashboard" shows any monitor as a web page.
+Each node sends the monitor its heartbeats and the peers that it suspects. The monitor
+declares a node failed when its heartbeats have stopped and the other nodes suspect it.
+Unless --quiet is set, it prints which nodes fail and return.
+
+Type the number of a test case at the menu to measure a failure or a restart. The result
+is appended to results.txt. Further commands are status, cancel, forget NAME, collect,
+help and stop. "monitor dashboard" serves the web UI for a monitor that runs elsewhere.
 
 Examples:
   monitor --config config_files/monitor.json
@@ -59,11 +63,11 @@ type flags struct {
 	Provider string `help:"Address of the provider, which knows the cluster's protocol." default:"provider-node:9000" placeholder:"NAME:PORT"`
 	Protocol string `help:"The cluster's protocol: one of ${protocols}, in any case. By default the provider is asked." placeholder:"NAME"`
 	command.Intervals
-	Align   bool              `help:"The nodes align their rounds with the wall clock." default:"true" negatable:""`
+	Align   bool              `help:"Assume that all nodes start their gossip rounds at the same time. Use --no-align if the nodes run with it." default:"true" negatable:""`
 	Results string            `help:"File to append results to. A .jsonl file with the same name is written beside it." default:"results.txt" placeholder:"FILE"`
-	Seed    *int64            `help:"Seed of the nodes' random sources, for results.jsonl." placeholder:"N"`
-	Label   map[string]string `help:"Fact about the run for results.jsonl, such as backend=local; may be given several times." placeholder:"NAME=VALUE"`
-	Web     string            `help:"HOST:PORT to serve the web page on, as monitor dashboard does; none when empty." placeholder:"HOST:PORT"`
+	Seed    *int64            `help:"Record the nodes' random seed in results.jsonl. It has no other effect." placeholder:"N"`
+	Label   map[string]string `help:"Add a label to each result in results.jsonl, such as backend=local. May be repeated." placeholder:"NAME=VALUE"`
+	Web     string            `help:"Serve the web UI on this address, such as :8080. Off by default." placeholder:"HOST:PORT"`
 	WebHost string            `help:"${webhost}" placeholder:"NAME,..."`
 	Quiet   bool              `help:"Do not print on standard output which nodes fail and return." short:"q"`
 }

@@ -174,7 +174,7 @@ func TestMenuWords(t *testing.T) {
 		"a test case is running: Test Case for Dead Node becomes Alive; wait for its end, or cancel it\n",
 	)
 	p.typed(t, "status")
-	p.stdout.await(t, "0 of 1 alive again; no node has failed yet\n")
+	p.stdout.await(t, "0 of 1 alive again; no node has failed yet; kill a node")
 	p.typed(t, "cancel")
 	p.stdout.await(t, "Test Case for Dead Node becomes Alive: cancelled\n"+wantMenu)
 	p.typed(t, "4")

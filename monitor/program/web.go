@@ -27,14 +27,14 @@ type dashboardFlags struct {
 	command.Calling
 	Config   string     `help:"JSON file with these settings." type:"path" placeholder:"FILE"`
 	Monitor  string     `help:"Address of the monitor." default:"monitor-node:8000" placeholder:"NAME:PORT"`
-	Listen   string     `help:"HOST:PORT to serve the page on; no host means all." default:":5000"`
+	Listen   string     `help:"Serve the web UI on this HOST:PORT. Without a host, it listens on all interfaces." default:":5000"`
 	WebHost  string     `help:"${webhost}" placeholder:"NAME,..."`
 	LogLevel slog.Level `help:"Lowest level logged: debug, info, warn or error." default:"warn"`
 }
 
 // webHost is the help text of a flag that both commands have.
 var webHost = kong.Vars{
-	"webhost": "Host names that the web page accepts, besides localhost, this machine's name and its IP addresses.",
+	"webhost": "Host names that the web UI accepts, besides localhost, this machine's name and its IP addresses.",
 }
 
 // runDashboard runs the command "monitor dashboard".

@@ -111,11 +111,12 @@ func (s *Service) Vitals(ctx context.Context) (core.Vitals, error) {
 func (s *Service) Status(ctx context.Context) (wire.Status, error) {
 	type seen struct {
 		core.Snapshot
-		matrix []gossip.Bits
-		bytes  int64
+		matrix  []gossip.Bits
+		bytes   int64
+		returns []gossip.Return
 	}
 	snapshot, err := host.Look(ctx, s.host, func(now time.Time) seen {
-		return seen{s.core.Snapshot(now), s.core.Matrix(), s.core.State().Totals().Bytes}
+		return seen{s.core.Snapshot(now), s.core.Matrix(), s.core.State().Totals().Bytes, s.core.Returns()}
 	})
 	if err != nil {
 		return wire.Status{}, err
@@ -123,7 +124,7 @@ func (s *Service) Status(ctx context.Context) (wire.Status, error) {
 	out := wire.Status{
 		Matrix: snapshot.matrix, Deaf: snapshot.Deaf, Unwritten: snapshot.Unwritten,
 		Protocol: snapshot.Protocol, Heartbeat: snapshot.Timing.Heartbeat, Gossip: snapshot.Timing.Gossip,
-		Fail: snapshot.Timing.Fail, Bound: snapshot.Bound, Bytes: snapshot.bytes,
+		Fail: snapshot.Timing.Fail, Bound: snapshot.Bound, Bytes: snapshot.bytes, Returns: snapshot.returns,
 	}
 	for _, n := range snapshot.Nodes {
 		age := time.Duration(-1)

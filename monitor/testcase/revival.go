@@ -16,6 +16,7 @@ const (
 	generations evidence = iota + 1
 	opinions
 	oneOpinion
+	noStateMap
 	heartbeat
 )
 
@@ -24,6 +25,7 @@ var evidences = [...]string{
 	generations: "the nodes report its new generation",
 	opinions:    "the nodes report its new generation, or that it is alive",
 	oneOpinion:  "it has no new generation, but another node reports that it is alive",
+	noStateMap:  "it has not reported its generation, but another node reports that it is alive",
 	heartbeat:   "only its own heartbeats show the return",
 }
 
@@ -33,12 +35,25 @@ type news struct {
 	incarnation  uint32
 }
 
-// follow adds to f the nodes that do not know yet that n has returned.
+// stated reports whether n has sent a state map, and so its generation, since its restart.
+func stated(n consensus.Node) bool { return !n.StatedAt.Before(n.Since) }
+
+// stateDue reports whether the case waits for the first state map of a restarted node that is not a Go node. Such a
+// node may send the map only after a gossip round, or never. It gets T_fail, if it sent state maps before.
+func stateDue(n consensus.Node, fail time.Duration) bool {
+	return !n.TrafficReported && !stated(n) && !n.StatedAt.IsZero() && n.HeartbeatAt.Sub(n.Since) < fail
+}
+
+// follow adds to f which nodes know that n has returned.
 func (r *Run) follow(s *consensus.State, n consensus.Node, f *findings) {
+	due := stateDue(n, s.Fail())
+	if due {
+		f.unstated = append(f.unstated, n.Address)
+	}
 	// An original keeps its generation within the hour, so its peers take relayed news of it for outdated.
-	kept := n.Generation <= n.FormerGeneration && (!n.TrafficReported || !n.StatedAt.Before(n.Since))
+	kept := !due && n.Generation <= n.FormerGeneration && (!n.TrafficReported || stated(n))
 	reason, _ := s.Reason(n.Address)
-	var unaware []gossip.Address
+	var aware, unaware []gossip.Address
 	var weakest evidence
 	for i := range s.Len() {
 		o := s.At(i)
@@ -58,11 +73,17 @@ func (r *Run) follow(s *consensus.State, n consensus.Node, f *findings) {
 		case states || kept:
 			unaware = append(unaware, o.Address)
 		}
+		if r.learnt[key] != 0 {
+			aware = append(aware, o.Address)
+		}
 		weakest = max(weakest, r.learnt[key])
 	}
+	f.returns = append(f.returns, gossip.Return{Node: n.Address, Aware: aware, Unaware: unaware})
 	switch {
 	case weakest == 0:
 		weakest = heartbeat
+	case kept && !stated(n):
+		weakest, unaware = noStateMap, nil
 	case kept:
 		weakest, unaware = oneOpinion, nil
 	}
@@ -70,6 +91,16 @@ func (r *Run) follow(s *consensus.State, n consensus.Node, f *findings) {
 	for _, a := range unaware {
 		f.unaware = append(f.unaware, Dispute{Node: a, Verdict: "alive", Missing: []gossip.Address{}, UnawareOf: n.Address})
 	}
+}
+
+// Returns says which other nodes know that a node has come back in case 3. Like [Run.Waiting], it describes only the
+// few returns that the most nodes are unaware of.
+func (r *Run) Returns(s *consensus.State) []gossip.Return {
+	if r.kind != Revival {
+		return nil
+	}
+	returns := r.assess(s).returns
+	return returns[:min(len(returns), maxNodesNamed)]
 }
 
 // returnBound returns how long the nodes may take to report a return.

@@ -152,13 +152,17 @@ type findings struct {
 	disputed []consensus.Node // silent nodes that are not declared failed
 	unheard  []gossip.Address // other nodes without a heartbeat since the entry
 	unaware  []Dispute        // nodes that do not know of a return
+	unstated []gossip.Address // revived nodes whose first state map is due
+	returns  []gossip.Return  // one for each revived node, the least known first
 	restsOn  evidence
 	dead     int
 	bound    time.Duration
 }
 
 // open reports whether a node delays the end.
-func (f findings) open() bool { return len(f.disputed)+len(f.unheard)+len(f.unaware) > 0 }
+func (f findings) open() bool {
+	return len(f.disputed)+len(f.unheard)+len(f.unaware)+len(f.unstated) > 0
+}
 
 func (r *Run) assess(s *consensus.State) findings {
 	var f findings
@@ -184,6 +188,7 @@ func (r *Run) assess(s *consensus.State) findings {
 		for _, n := range f.counted {
 			r.follow(s, n, &f)
 		}
+		slices.SortStableFunc(f.returns, func(a, b gossip.Return) int { return len(b.Unaware) - len(a.Unaware) })
 	}
 	return f
 }

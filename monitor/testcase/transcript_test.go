@@ -18,13 +18,7 @@ import (
 // cases make of them. The bound is T_fail (10 s) plus 1 s for each dead node.
 func TestTranscripts(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
-		p := &player{
-			start:  time.Date(2026, 11, 22, 12, 0, 0, 0, time.UTC),
-			state:  consensus.New(10 * time.Second),
-			memory: &testcase.Memory{},
-		}
-		p.now = p.start
-		p.state.SetBound(setup().Bound)
+		p := newPlayer()
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			p.out.Reset()
 			p.command(t, d)
@@ -42,6 +36,13 @@ type player struct {
 	run        *testcase.Run
 	last       testcase.Result
 	out        strings.Builder
+}
+
+func newPlayer() *player {
+	start := time.Date(2026, 11, 22, 12, 0, 0, 0, time.UTC)
+	p := &player{start: start, now: start, state: consensus.New(10 * time.Second), memory: &testcase.Memory{}}
+	p.state.SetBound(setup().Bound)
+	return p
 }
 
 func (p *player) command(t *testing.T, d *datadriven.TestData) {

@@ -30,18 +30,17 @@ func (r *Run) Waiting(s *consensus.State, ahead time.Duration) string {
 	if len(f.counted) < r.kind.needs() {
 		about = r.missing(s, ahead)
 	} else {
+		for _, back := range f.returns {
+			about.add(func() string { return awareness(back) })
+		}
 		for _, n := range f.disputed {
 			about.add(func() string { return suspicion(s, n, ahead) })
 		}
 		if len(f.unheard) > 0 {
-			parts = append(parts, "no heartbeat since the entry from "+gossip.Few(f.unheard, maxObserversNamed))
+			parts = append(parts, "no heartbeat since the case began from "+gossip.Few(f.unheard, maxObserversNamed))
 		}
-		var unaware []gossip.Address
-		for _, d := range f.unaware {
-			unaware = append(unaware, d.Node)
-		}
-		if slices.Sort(unaware); len(unaware) > 0 {
-			parts = append(parts, "the news has not reached "+gossip.Few(slices.Compact(unaware), maxObserversNamed))
+		if len(f.unstated) > 0 {
+			parts = append(parts, "no state map since the restart from "+gossip.Few(f.unstated, maxObserversNamed))
 		}
 	}
 	parts = append(parts, about.first...)
@@ -52,7 +51,7 @@ func (r *Run) Waiting(s *consensus.State, ahead time.Duration) string {
 		parts = append(parts, h.String())
 	}
 	if r.enough {
-		parts = append(parts, "ends as disputed at "+r.deadline.Add(ahead).Format(time.TimeOnly))
+		parts = append(parts, "stops waiting at "+r.deadline.Add(ahead).Format(time.TimeOnly))
 	}
 	return strings.Join(parts, "; ")
 }
@@ -74,18 +73,10 @@ func (t *texts) add(text func() string) {
 
 // missing returns a text for each node that may count soon.
 func (r *Run) missing(s *consensus.State, ahead time.Duration) texts {
-	var out texts
 	if r.kind == Revival {
-		for _, n := range s.Nodes() {
-			if text := r.notRevived(n); text != "" {
-				out.add(func() string { return text })
-			}
-		}
-		if len(out.first) == 0 {
-			out.add(func() string { return "no node has failed yet" })
-		}
-		return out
+		return r.missingReturn(s, ahead)
 	}
+	var out texts
 	var suspected []consensus.Node
 	silent := false
 	for _, n := range s.Nodes() {
@@ -106,6 +97,41 @@ func (r *Run) missing(s *consensus.State, ahead time.Duration) texts {
 		out.add(func() string { return suspicion(s, n, ahead) })
 	}
 	return out
+}
+
+// missingReturn says why case 3 has no revived node yet, and what the user can do.
+func (r *Run) missingReturn(s *consensus.State, ahead time.Duration) texts {
+	var out texts
+	var last consensus.Node // the node that came back last
+	for _, n := range s.Nodes() {
+		if text := r.notRevived(n); text != "" {
+			out.add(func() string { return text })
+		} else if n.ClearedAt.After(last.ClearedAt) {
+			last = n
+		}
+	}
+	nothingToRestart := len(out.first) == 0
+	if !last.ClearedAt.IsZero() {
+		at := last.ClearedAt.Add(ahead).Format(time.TimeOnly)
+		out.first = slices.Insert(out.first, 0, fmt.Sprintf("%s came back at %s, %s", last.Address, at, r.uncounted(s, last)))
+	} else if nothingToRestart {
+		out.first = append(out.first, "no node has failed yet")
+	}
+	if nothingToRestart {
+		out.first = append(out.first, "kill a node and restart it once it is declared failed, or type cancel")
+	}
+	return out
+}
+
+// uncounted says why the last return of n does not count for this case.
+func (r *Run) uncounted(s *consensus.State, n consensus.Node) string {
+	switch {
+	case r.memory.revived[n.Address].Equal(n.ClearedAt):
+		return "and an earlier test case has measured that"
+	case n.Incarnation == n.FailedIncarnation:
+		return "but without a restart"
+	}
+	return fmt.Sprintf("more than %.4g s before this test case began", r.setup.Bound(s.Len(), 1).Seconds())
 }
 
 func (r *Run) notRevived(n consensus.Node) string {
@@ -129,13 +155,25 @@ func suspicion(s *consensus.State, n consensus.Node, ahead time.Duration) string
 	} else if none := n.Observers - n.Opinions; none > 0 && n.Suspecting > 0 {
 		text += fmt.Sprintf(" (%d without an opinion)", none)
 	}
-	switch latest, missing := s.Latest(n.Address); {
-	case missing:
+	if latest, missing := s.Latest(n.Address); missing {
 		return fmt.Sprintf("%s, failed at %s at the latest", text, latest.Add(ahead).Format(time.TimeOnly))
-	case len(reason.Missing) == 1:
-		return fmt.Sprintf("%s, %s does not yet", text, reason.Missing[0])
-	case len(reason.Missing) > 1:
-		return fmt.Sprintf("%s, %s do not yet", text, gossip.Few(reason.Missing, maxObserversNamed))
 	}
-	return text
+	return text + notYet(reason.Missing)
+}
+
+// awareness says how many nodes know of a return.
+func awareness(r gossip.Return) string {
+	const text = "%d of %d nodes know that %s is back%s"
+	return fmt.Sprintf(text, len(r.Aware), len(r.Aware)+len(r.Unaware), r.Node, notYet(r.Unaware))
+}
+
+// notYet names the nodes that are missing from a count, as in ", node2:5000 does not yet".
+func notYet(nodes []gossip.Address) string {
+	switch len(nodes) {
+	case 0:
+		return ""
+	case 1:
+		return fmt.Sprintf(", %s does not yet", nodes[0])
+	}
+	return fmt.Sprintf(", %s do not yet", gossip.Few(nodes, maxObserversNamed))
 }
