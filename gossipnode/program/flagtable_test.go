@@ -1,0 +1,38 @@
+package program
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"gossiprpc/internal/config"
+	"gossiprpc/internal/flagtable"
+)
+
+func TestFlagTable(t *testing.T) {
+	flagtable.Check(t, &settings{}, "gossipnode")
+}
+
+// TestConfigFileOfTheManual checks that a node reads the example in CONFIGURATION.md without a warning.
+func TestConfigFileOfTheManual(t *testing.T) {
+	page, err := os.ReadFile("../../docs/CONFIGURATION.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	example := regexp.MustCompile("(?s)```json\n(.*?)```").FindSubmatch(page)
+	if example == nil {
+		t.Fatal("the page has no JSON example")
+	}
+	file := filepath.Join(t.TempDir(), "node.json")
+	if err := os.WriteFile(file, example[1], 0o600); err != nil {
+		t.Fatal(err)
+	}
+	var s settings
+	var printed strings.Builder
+	_, done := config.Parse(&s, "gossipnode", description, []string{"--config", file}, &printed, &printed)
+	if done || printed.Len() > 0 || !s.Connect || len(s.Allow) == 0 {
+		t.Errorf("the node reads the example as %+v, and prints %q", s, &printed)
+	}
+}
