@@ -1,2 +1,3 @@
-// Package readme tests the commands in README.md and docs/SCENARIOS.md, and the output that these pages show.
+// Package readme tests the commands in README.md, docs/HOW-IT-WORKS.md and docs/SCENARIOS.md, and the output that
+// these pages show.
 package readme

@@ -20,6 +20,9 @@ import (
 
 const root = "../../.."
 
+// columns has the pages whose commands are run, each with the width that its blocks may have.
+var columns = map[string]int{"README.md": 80, "docs/SCENARIOS.md": 80, "docs/HOW-IT-WORKS.md": 90}
+
 // command is a command in a block of a page, with the lines of output that the page shows.
 type command struct {
 	line   string
@@ -47,8 +50,8 @@ func read(t *testing.T, page string) (commands []command, files map[string]strin
 		}
 		for line := range strings.SplitSeq(strings.TrimSuffix(b[2], "\n"), "\n") {
 			switch typed, prompt := strings.CutPrefix(line, "$ "); {
-			case len(line) > 80:
-				t.Errorf("%s: %d columns, want at most 80: %s", page, len(line), line)
+			case len(line) > columns[page]:
+				t.Errorf("%s: %d columns, want at most %d: %s", page, len(line), columns[page], line)
 			case b[1] == "sh" || b[1] == "console" && prompt:
 				commands = append(commands, command{line: comment.ReplaceAllString(typed, "")})
 			case b[1] != "console" || len(commands) == 0:
@@ -73,6 +76,15 @@ func shape(line string) string {
 		}
 		return "N"
 	})
+}
+
+// matches reports whether a line that the command has printed is the one that the page shows. A run with a seed always
+// prints the same, and so does a command that reads its folder. For other commands only the shape must be the same.
+func (c command) matches(printed, shown string) bool {
+	if strings.Contains(c.line, " --seed ") || strings.Contains(c.line, " runs/") {
+		return strings.TrimSpace(printed) == strings.TrimSpace(shown)
+	}
+	return shape(printed) == shape(shown)
 }
 
 // inCI has the commands that CI itself runs, before all tests or as their beginning.
@@ -123,7 +135,7 @@ func TestProgram(t *testing.T) {
 	bin := t.TempDir()
 	path := "PATH=" + bin + ":" + os.Getenv("PATH")
 	run(t, command{line: "go install ./harness/gossiprpc"}, root, "GOBIN="+bin)
-	for _, page := range []string{"README.md", "docs/SCENARIOS.md"} {
+	for page := range columns {
 		commands, files := read(t, page)
 		folder := t.TempDir()
 		for name, text := range files {
@@ -134,7 +146,7 @@ func TestProgram(t *testing.T) {
 		for _, c := range commands {
 			switch {
 			case byHand(c) || strings.Contains(c.line, "go tool mage "):
-			case !strings.HasPrefix(c.line, "gossiprpc "):
+			case !strings.HasPrefix(c.line, "gossiprpc ") && !strings.HasPrefix(c.line, "cat runs/"):
 				t.Errorf("%s: no test runs %s", page, c.line)
 			case c.line == "gossiprpc course": // it compiles the simulator
 				run(t, c, root, path)
@@ -173,7 +185,7 @@ func run(t *testing.T, c command, folder string, settings ...string) {
 	missing, stopped := c.output, false
 	for lines := bufio.NewScanner(out); lines.Scan(); {
 		printed.WriteString(lines.Text() + "\n")
-		if len(missing) > 0 && shape(lines.Text()) == shape(missing[0]) {
+		if len(missing) > 0 && c.matches(lines.Text(), missing[0]) {
 			missing = missing[1:]
 		}
 		for name, last := range endless {
@@ -198,6 +210,18 @@ func TestShape(t *testing.T) {
 	} {
 		if got := shape(line) == shape(page); got != want {
 			t.Errorf("%q has the shape of the page's line: %t, want %t", line, got, want)
+		}
+	}
+}
+
+func TestSeededOutputMustBeExact(t *testing.T) {
+	for line, want := range map[string]bool{
+		"gossiprpc scenario pause.txt":                  true,
+		"gossiprpc scenario pause.txt --seed 7":         false,
+		"gossiprpc replay runs/*-pause-brr-8 why node3": false,
+	} {
+		if got := (command{line: line}).matches("17.6 s  pass", "16.0 s  pass"); got != want {
+			t.Errorf("%s may print another time than the page shows: %t, want %t", line, got, want)
 		}
 	}
 }
