@@ -29,7 +29,8 @@ const notJoined = "not in the cluster yet: waiting for the provider"
 // otherProtocol ends the fault that peers get for a message of another protocol.
 const otherProtocol = "all nodes need the same protocol"
 
-// otherNode is in the fault that peers get for a message to another node.
+// otherNode is in the fault that peers get for a message to another node. Such messages arrive because
+// IP addresses are reused.
 const otherNode = "is not here: its name leads to"
 
 // isLeaving ends the fault that peers get from a quiet node that leaves.
