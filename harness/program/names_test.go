@@ -4,7 +4,6 @@ package program
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -17,11 +16,7 @@ import (
 // script writes a script that starts a cluster and ends, and returns its path.
 func script(t *testing.T, cluster string) string {
 	t.Helper()
-	path := filepath.Join(t.TempDir(), "mine.txt")
-	if err := os.WriteFile(path, []byte("cluster "+cluster+"\nawait joined\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	return path
+	return scriptFile(t, "cluster "+cluster+"\nawait joined\n")
 }
 
 // oneCluster runs a command line, and returns the one real cluster that it has asked for.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -14,41 +13,36 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/choice"
+	"gossiprpc/harness/internal/syntax"
 )
 
-// ClusterLine returns the arguments of a script's first cluster line with their variables expanded, or nil if there
-// is no such line. sure is false if conditions or the script's own variables may lead to another cluster.
+// ClusterLine returns the arguments of a script's cluster line with their variables expanded, or nil if there is no
+// such line. sure is false if a condition that only the run can evaluate may lead to another cluster.
 func (o Options) ClusterLine(text []byte) (args []string, sure bool) {
-	variables, sure := o.variables(), true
-	for line := range strings.Lines(string(text)) {
-		word, at, args, err := firstWord(strings.TrimSuffix(line, "\n"))
-		sure = sure && word != "env"
-		if err != nil || word != "cluster" || len(args) < 2 {
-			continue
-		}
-		for i, arg := range args {
-			args[i] = os.Expand(arg, func(name string) string { return variables[name] })
-		}
-		return args, sure && strings.TrimSpace(line[:at]) == ""
-	}
-	return nil, false
+	return o.clusterLine(syntax.Parse(text))
+}
+
+func (o Options) clusterLine(script syntax.Script) (args []string, sure bool) {
+	line, sure := script.Assume(o.facts()).Cluster(o.variables())
+	return line.Args, sure
 }
 
 // Planned returns the detector and the cluster that a script will start. It returns false if only a run can tell.
 func (o Options) Planned(text []byte) (choice.Detector, harness.ClusterSpec, bool) {
-	args, sure := o.ClusterLine(text)
+	script := syntax.Parse(text)
+	args, sure := o.clusterLine(script)
 	if !sure {
 		return choice.Detector{}, harness.ClusterSpec{}, false
 	}
-	r := &run{options: o, folder: &folder{}, script: text}
+	r := &run{options: o, folder: &folder{}, script: script}
 	spec, err := r.readSpec(args)
 	return r.chosen, spec, err == nil
 }
 
 // asked returns the detector and the number of nodes from the script's cluster line, for the name of the run. If
 // that line cannot be read, it returns those of the options.
-func (o Options) asked(text []byte) string {
-	if args, _ := o.ClusterLine(text); args != nil {
+func (o Options) asked(script syntax.Script) string {
+	if args, _ := o.clusterLine(script); args != nil {
 		nodes, errNodes := strconv.Atoi(args[0])
 		if d, err := o.detector(args[1]); err == nil && errNodes == nil {
 			return fmt.Sprintf("%s-%d", d.Label(), nodes)

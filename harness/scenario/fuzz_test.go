@@ -26,7 +26,7 @@ func FuzzScript(f *testing.F) {
 		f.Add([]byte(text))
 	}
 	f.Fuzz(func(t *testing.T, text []byte) {
-		translated, err := translate("script.txt", text)
+		script, err := parse("script.txt", text)
 		guest := CheckGuest("script.txt", text)
 		if err != nil {
 			if !errors.Is(err, ErrScript) || guest == nil {
@@ -37,7 +37,8 @@ func FuzzScript(f *testing.F) {
 		if guest != nil && !errors.Is(guest, ErrScript) {
 			t.Fatalf("an error of another kind: %v", guest)
 		}
-		if again, err := translate("script.txt", text); err != nil || !bytes.Equal(translated, again) {
+		again, err := parse("script.txt", text)
+		if err != nil || !bytes.Equal(script.Format(forEngine), again.Format(forEngine)) {
 			t.Fatalf("translated otherwise the second time: %v", err)
 		}
 	})

@@ -2,9 +2,7 @@ package scenario
 
 import (
 	"fmt"
-	"os"
 	"slices"
-	"strings"
 	"time"
 
 	"gossiprpc/harness"
@@ -14,10 +12,9 @@ import (
 // joining returns the limit of the script's first line that awaits the nodes' joining, or 0 if it names none. The
 // start of a contestant's cluster waits for the same thing, and must not give up sooner.
 func (r *run) joining() time.Duration {
-	variables := r.options.variables()
-	for line := range strings.Lines(string(r.script)) {
-		word, _, args, _ := firstWord(os.Expand(line, func(name string) string { return variables[name] }))
-		if word != "await" || len(args) == 0 || args[0] != "joined" && args[0] != "settled" {
+	for _, l := range r.lines() {
+		args := l.Args
+		if l.Command != "await" || len(args) == 0 || args[0] != "joined" && args[0] != "settled" {
 			continue
 		}
 		limit, _ := r.spans().parse(args[len(args)-1]) // the line itself reports a bad limit

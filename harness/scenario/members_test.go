@@ -9,6 +9,8 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
+	"gossiprpc/harness/internal/syntax"
+	"gossiprpc/harness/sim"
 	"gossiprpc/internal/gossip"
 )
 
@@ -19,13 +21,13 @@ func (foreign) System() (string, time.Duration) { return "System", 0 }
 
 func TestStartWaitsAsLongAsTheScriptAwaitsJoining(t *testing.T) {
 	for script, want := range map[string]time.Duration{
-		"await joined within 2m # slow":                   2 * time.Minute,
-		"sleep 1s\n[docker] await $BEGIN within 1m+30s\n": 90 * time.Second,
-		"await joined\nawait joined within 5m":            0,
-		"await dead node1 within 5m":                      0,
+		"await joined within 2m # slow":                2 * time.Minute,
+		"sleep 1s\n[sim] await $BEGIN within 1m+30s\n": 90 * time.Second,
+		"await joined\nawait joined within 5m":         0,
+		"await dead node1 within 5m":                   0,
 	} {
-		r := &run{options: DefaultOptions(), script: []byte(script), folder: &folder{}}
-		r.options.Backend = foreign{}
+		r := &run{options: DefaultOptions(), script: syntax.Parse([]byte(script)), folder: &folder{}}
+		r.options.Backend = foreign{sim.Backend{}}
 		if spec, err := r.readSpec([]string{"4", "swim"}); spec.Joining != want || err != nil {
 			t.Errorf("%q: %v, %v, want %v", script, spec.Joining, err, want)
 		}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/syntax"
 )
 
 // judge names who declares nodes dead: the monitor, or the nodes themselves if there is none.
@@ -23,27 +24,26 @@ func (o Options) CheckMonitor(file string, text []byte) error {
 	if o.Holds(harness.Monitor) {
 		return nil
 	}
-	archive, err := parse(file, text)
+	script, err := parse(file, text)
 	if err != nil {
 		return err
 	}
-	for i, line := range strings.Split(string(archive.Comment), "\n") {
-		name, at, args, err := firstWord(line)
-		if err == nil && name != "" {
-			err = checkWord(name, args)
-		}
-		if err != nil {
-			return err
-		}
-		conditions := line[:at]
+	return o.checkMonitor(file, script)
+}
+
+func (o Options) checkMonitor(file string, script syntax.Script) error {
+	if o.Holds(harness.Monitor) {
+		return nil
+	}
+	for _, l := range script.Lines {
 		switch {
-		case strings.Contains(conditions, "[monitor]"):
+		case l.Has(syntax.Monitor):
 			continue
-		case strings.Contains(conditions, "[!monitor]") && slices.Contains(harmless, name):
+		case l.Has("!"+syntax.Monitor) && slices.Contains(harmless, l.Command):
 			return nil
 		}
-		if err := needsMonitor(name, args); err != nil {
-			return placed(file, line, i+1, at, err)
+		if err := needsMonitor(l.Command, l.Args); err != nil {
+			return placed(file, l, err)
 		}
 	}
 	return nil

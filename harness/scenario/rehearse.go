@@ -9,9 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/rogpeppe/go-internal/txtar"
-
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/syntax"
 	"gossiprpc/harness/sim"
 )
 
@@ -24,7 +23,8 @@ type Rehearsal struct {
 // Rehearse returns the first error in a script's arguments, such as a duration without a unit or a node that the
 // cluster lacks. It plays the words on a simulated cluster and skips all waits, so it is quick. It runs no programs.
 func Rehearse(ctx context.Context, o Options, file string, text []byte) (_ Rehearsal, err error) {
-	if text, err = translate(file, text); err != nil {
+	script, err := parse(file, text)
+	if err != nil {
 		return Rehearsal{}, err
 	}
 	root, err := os.MkdirTemp("", "gossiprpc-rehearsal-")
@@ -38,8 +38,8 @@ func Rehearse(ctx context.Context, o Options, file string, text []byte) (_ Rehea
 	}
 	u := &understudy{Backend: o.Backend}
 	o.Backend, o.Progress = u, Silent{}
-	u.run = &run{ctx: ctx, options: o, folder: f, script: text, cases: []CaseResult{{}}}
-	err = errors.Join(u.play(file, text), u.run.close(), f.close())
+	u.run = &run{ctx: ctx, options: o, folder: f, script: script, cases: []CaseResult{{}}}
+	err = errors.Join(u.play(file, script), u.run.close(), f.close())
 	if err == nil && u.run.cluster == nil {
 		err = fmt.Errorf("%s: the script starts no cluster on %s, want a line such as: cluster 8 rr", file, u.Name())
 	}
@@ -59,7 +59,7 @@ var errNoWait = errors.New("a rehearsal does not wait")
 
 // Cannot implements [harness.Limited].
 func (u *understudy) Cannot() []string {
-	return slices.DeleteFunc(slices.Clone(conditions), func(c string) bool { return harness.Can(u.Backend, c) })
+	return slices.DeleteFunc(syntax.Conditions(), func(c string) bool { return harness.Can(u.Backend, c) })
 }
 
 // Start starts a simulated cluster.
@@ -83,25 +83,21 @@ func (u *understudy) Start(ctx context.Context, s harness.ClusterSpec) (harness.
 }
 
 // play runs the script's lines. Testscript's own words get a prefix, and are only noted.
-func (u *understudy) play(file string, text []byte) error {
-	commands := map[string]command{}
-	archive := txtar.Parse(text)
-	lines := strings.Split(string(archive.Comment), "\n")
-	for i, line := range lines {
-		name, at, _, _ := firstWord(line) // translate has checked the line
-		if name == "" || name == "env" || slices.Contains(harmless, name) {
-			continue
-		}
-		lines[i] = line[:at] + "rehearse-" + line[at:]
-		commands["rehearse-"+name] = func(neg bool, args []string) error {
-			return u.word(strings.Replace(name, engineKill, "kill", 1), neg, args)
-		}
-	}
+func (u *understudy) play(file string, script syntax.Script) error {
 	variables := u.run.options.variables()
-	for _, f := range archive.Files {
+	for _, f := range script.Files {
 		u.Lines = append(u.Lines, os.Expand(string(f.Data), func(name string) string { return variables[name] }))
 	}
-	t, err := u.run.interpret(u.run.folder.path, "script", file, []byte(strings.Join(lines, "\n")), commands)
+	script.Files = nil // a rehearsal writes no files
+	commands := map[string]command{}
+	text := script.Format(func(name string) string {
+		if name == "env" || slices.Contains(harmless, name) {
+			return name
+		}
+		commands["rehearse-"+name] = func(neg bool, args []string) error { return u.word(name, neg, args) }
+		return "rehearse-" + name
+	})
+	t, err := u.run.interpret(u.run.folder.path, "script", file, text, commands)
 	if t.skipped && u.run.cluster != nil {
 		return nil
 	}

@@ -13,6 +13,7 @@ import (
 	"gossiprpc/harness/choice"
 	"gossiprpc/harness/exam"
 	"gossiprpc/harness/history"
+	"gossiprpc/harness/internal/syntax"
 	"gossiprpc/internal/gossip"
 )
 
@@ -22,7 +23,7 @@ type run struct {
 	ctx     context.Context
 	options Options
 	folder  *folder
-	script  []byte          // nil if the lines come one by one
+	script  syntax.Script   // empty if the lines come one by one
 	cluster harness.Cluster // nil until the script's cluster line
 	court   court
 	spec    harness.ClusterSpec

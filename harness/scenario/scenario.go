@@ -143,16 +143,16 @@ func Run(ctx context.Context, o Options, file string, text []byte) (Outcome, err
 		return Outcome{}, err
 	}
 	text = plaintext.Decode(text)
-	engineText, err := translate(file, text)
+	script, err := parse(file, text)
 	if err == nil {
-		err = errors.Join(o.CheckMonitor(file, text), o.CheckSignals(file, text))
+		err = errors.Join(o.checkMonitor(file, script), o.CheckSignals(file, text))
 	}
 	if err != nil {
 		return Outcome{}, err
 	}
 	o.Seed = cmp.Or(o.Seed, 1+rand.N(uint64(1<<31)))
 	name := strings.TrimSuffix(filepath.Base(file), filepath.Ext(file))
-	f, err := newFolder(o.Runs, name+"-"+o.asked(text), time.Now())
+	f, err := newFolder(o.Runs, name+"-"+o.asked(script), time.Now())
 	if err != nil {
 		return Outcome{}, err
 	}
@@ -160,10 +160,10 @@ func Run(ctx context.Context, o Options, file string, text []byte) (Outcome, err
 	if o.Opened != nil {
 		o.Opened(f.path)
 	}
-	r := &run{ctx: ctx, options: o, folder: f, script: text}
+	r := &run{ctx: ctx, options: o, folder: f, script: script}
 	scriptErr := f.keep("script.txt", text)
 	if scriptErr == nil {
-		scriptErr = r.play(file, name, engineText)
+		scriptErr = r.play(file, name, script.Format(forEngine))
 	}
 	if scriptErr == nil {
 		scriptErr = ctx.Err()

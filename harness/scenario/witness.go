@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"time"
 
@@ -35,13 +34,10 @@ type entry struct {
 	own     []string
 }
 
-// witnessed matches the scripts that need the nodes' digests. Real clusters type collect at the menu to get them.
-var witnessed = regexp.MustCompile(`(?i)expect\W+(gossip|figures)`)
-
 // enter notes that a test case has begun.
 func (r *run) enter(kind testcase.Case) (err error) {
 	r.entry = entry{kind: kind, at: r.cluster.Now()}
-	if r.monitorUp && witnessed.Match(r.script) {
+	if r.monitorUp && r.mayExpect("gossip", "figures") { // real clusters type collect to get the digests
 		r.entry.digests, r.entry.own, err = r.digests()
 	}
 	return err

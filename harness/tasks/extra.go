@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 
+	"gossiprpc/harness/internal/syntax"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/tasks/terminal"
@@ -49,9 +49,7 @@ func OtherScripts(out io.Writer, o scenario.Options) (names []string, err error)
 
 // skips reports whether a script skips a backend, by its name or for what it cannot do.
 func skips(script string, o scenario.Options) bool {
-	has := func(condition string) bool { return strings.Contains(script, "\n["+condition+"] skip ") }
-	lacks := func(word string) bool { return has("!"+word) && !o.Holds(word) }
-	return has(o.Backend.Name()) || slices.ContainsFunc(strings.Fields("partition cut loss unplug monitor"), lacks)
+	return syntax.Parse([]byte(script)).Assume(syntax.FactsOf(o.Holds)).Skips()
 }
 
 // Announced runs a script that comes with the project. It prints the script's name before and the

@@ -4,12 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"gossiprpc/harness/internal/syntax"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/internal/config"
 )
@@ -51,15 +51,14 @@ func withExample(err error) error {
 // builtIn are the variables that every script has. They follow the settings.
 var builtIn = strings.Fields("PROTOCOL NODES SPEED BEGIN LAST LAST2 LAST3 WORK")
 
-var variables = regexp.MustCompile(`\$\{?([A-Za-z_]\w*)`)
-
 // readAxes reads arguments such as "fail=5s,10s". A name is that of a variable in the script, of a setting,
 // or one of a contestant's parameters.
-func readAxes(arguments []string, script []byte, parameters []string) (axes []axis, err error) {
+func readAxes(arguments []string, text []byte, parameters []string) (axes []axis, err error) {
+	script := syntax.Parse(text)
 	own := map[string]string{}
 	allowed := append(varied(), parameters...)
-	for _, found := range variables.FindAllSubmatch(script, -1) {
-		if variable := string(found[1]); !slices.Contains(builtIn, variable) && own[plain(variable)] == "" {
+	for _, variable := range script.Mentions() {
+		if !slices.Contains(builtIn, variable) && own[plain(variable)] == "" {
 			own[plain(variable)], allowed = variable, append(allowed, plain(variable))
 		}
 	}
@@ -72,7 +71,7 @@ func readAxes(arguments []string, script []byte, parameters []string) (axes []ax
 			return nil, settings.Wrongf("--vary %s: %w", argument, err)
 		}
 		a.variable = own[a.name]
-		a.place(string(script))
+		a.place(script)
 		if a.parameter = slices.Contains(parameters, a.name); a.parameter {
 			a.setting = false
 		}
@@ -81,19 +80,18 @@ func readAxes(arguments []string, script []byte, parameters []string) (axes []ax
 	return axes, nil
 }
 
-var comments = regexp.MustCompile(`#.*`)
-
 // place decides whether the axis is a setting. A setting stays one if the script has a variable of its name. There
 // are two exceptions: the script passes it on itself, as in fail=$FAIL, or it decides when loss or delay apply.
-func (a *axis) place(script string) {
-	script = comments.ReplaceAllString(script, "")
-	has := func(before, after string) bool {
-		return a.variable != "" && regexp.MustCompile(before+`\$\{?`+a.variable+`\b\}?`+after).MatchString(script)
+func (a *axis) place(script syntax.Script) {
+	passes := func(arg string) bool { return arg == a.name+"=$"+a.variable || arg == a.name+"=${"+a.variable+"}" }
+	passed := false
+	for _, l := range script.Lines {
+		if l.Command == "cluster" && slices.Contains(l.Variables(), a.variable) {
+			a.inCluster = true
+			passed = passed || slices.ContainsFunc(l.Args, passes)
+		}
 	}
-	const cluster = `(?i:\bcluster)\s.*`
-	a.inCluster = has(cluster, "")
-	passed := has(cluster+`\b`+regexp.QuoteMeta(a.name)+"=", `(\s|$)`)
-	timed := (a.name == "loss" || a.name == "delay") && has("", "")
+	timed := (a.name == "loss" || a.name == "delay") && slices.Contains(script.Variables(), a.variable)
 	a.setting = slices.Contains(varied(), a.name) && !passed && !timed
 }
 

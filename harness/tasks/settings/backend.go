@@ -69,5 +69,8 @@ func (v *Values) ChooseBackend(of ...choice.Detector) error {
 // oneOf returns a text such as "local, docker or ssh".
 func oneOf(words []string) string {
 	last := len(words) - 1
-	return strings.TrimPrefix(strings.Join(words[:last], ", ")+" or ", " or ") + words[last]
+	if last == 0 {
+		return words[0]
+	}
+	return strings.Join(words[:last], ", ") + " or " + words[last]
 }

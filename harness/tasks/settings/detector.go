@@ -123,7 +123,8 @@ func (in *allFields) withRules(d choice.Detector) (_ choice.Detector, err error)
 		if err != nil || !hasPhi && !in.target.hasFlag("BACKEND") { // other results do not name their rules
 			return d, in.refuse("PHI_THRESHOLD", "")
 		}
-		if in.Threshold = phi.Threshold; hasPhi {
+		in.Threshold = phi.Threshold
+		if hasPhi {
 			d.Detector = phi
 		}
 	}

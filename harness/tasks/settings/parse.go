@@ -65,10 +65,11 @@ func (s setting) read(in *allFields, text string) bool {
 	case *uint64:
 		*to, err = strconv.ParseUint(text, 10, 63)
 	case *float64:
-		if *to, err = strconv.ParseFloat(text, 64); s.Tag.Get("type") == "loss" {
+		if s.Tag.Get("type") == "loss" {
 			*to, err = harness.ParseLoss(text)
 			return err == nil && *to <= harness.MostLoss
 		}
+		*to, err = strconv.ParseFloat(text, 64)
 	case *time.Duration:
 		*to, err = time.ParseDuration(text)
 	case *[]int:
@@ -100,11 +101,16 @@ func within(value reflect.Value, limits string) bool {
 	return limit(least) <= n && n <= limit(most)
 }
 
-// limit returns a number, or a duration in nanoseconds. TestLimits checks that the tags have nothing else.
+// limit returns a number, or a duration in nanoseconds. It panics if a range tag has anything else.
 func limit(text string) float64 {
-	d, _ := time.ParseDuration(text)
-	n, _ := strconv.ParseFloat(text, 64)
-	return cmp.Or(n, float64(d))
+	if d, err := time.ParseDuration(text); err == nil {
+		return float64(d)
+	}
+	n, err := strconv.ParseFloat(text, 64)
+	if err != nil {
+		panic("the limit " + text + " is neither a number nor a duration")
+	}
+	return n
 }
 
 // ascending parses whole numbers separated by commas, and sorts them.

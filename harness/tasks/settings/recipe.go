@@ -38,7 +38,7 @@ func (v Values) Effective() (flags []string) {
 		"PROTOCOL": v.Choice.Base(), "NODES": strconv.Itoa(v.Nodes), "BACKEND": v.Backend,
 		"FRESHNESS": "", "DETECTOR": "", "AGREE": v.target.ownDefault("AGREE"),
 	}
-	if v.script != nil && v.cluster == nil {
+	if v.script.text != nil && v.cluster == nil {
 		planned["PROTOCOL"], planned["NODES"] = "", ""
 	} else if v.target.detectors == byArguments && v.Backend != "sim" { // real time has other defaults
 		planned["REPEAT"], planned["CALM"] = "", ""

@@ -1,8 +1,9 @@
 package settings
 
 import (
-	"bytes"
+	"fmt"
 	"maps"
+	"slices"
 	"strconv"
 
 	"gossiprpc/gossipnode/detector"
@@ -10,6 +11,7 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/choice"
 	"gossiprpc/harness/exam"
+	"gossiprpc/harness/internal/syntax"
 	"gossiprpc/harness/scenario"
 )
 
@@ -18,7 +20,8 @@ func (v Values) Options() scenario.Options {
 	o, d, named := scenario.DefaultOptions(), v.Choice, withoutRules(v.Choice)
 	o.Protocol, o.Chosen, o.Nodes, o.Speed, o.Timing = d.Base(), &named, v.Nodes, v.Speed, v.intervals()
 	o.Freshness, o.Detector, o.Agree, o.Alone = d.Freshness, d.Detector, d.Agree, d.Alone
-	o.Seed, o.Begin, o.Power, o.Key, o.Variables = v.Seed, scenario.Begin(v.Begin), v.Power(), v.Key, v.variables
+	o.Seed, o.Begin, o.Power, o.Key = v.Seed, scenario.Begin(v.Begin), v.Power(), v.Key
+	o.Variables = v.script.variables
 	if v.Given("LOSS") {
 		o.Loss = v.Loss
 	}
@@ -36,16 +39,31 @@ func withoutRules(d choice.Detector) choice.Detector {
 
 const ownValue = "the script's cluster line has its own value"
 
+// script is the script of a plan.
+type script struct {
+	syntax.Script
+	text      []byte            // nil if the command has no script
+	variables map[string]string // in addition to those that all scripts have
+	facts     syntax.Facts      // what is known about its conditions
+}
+
+// clusterLine returns the script's cluster line for some values of $NODES, $PROTOCOL and $SPEED.
+func (s script) clusterLine(nodes int, protocol string, speed float64) (_ syntax.Line, sure bool) {
+	variables := map[string]string{"NODES": fmt.Sprint(nodes), "PROTOCOL": protocol, "SPEED": fmt.Sprint(speed)}
+	maps.Copy(variables, s.variables)
+	return s.Assume(s.facts).Cluster(variables)
+}
+
 // scripted returns the nodes and the detector of the script's cluster line, as far as they follow no setting.
 func (v Values) scripted() (nodes int, d choice.Detector, named bool) {
-	args, sure := scenario.Options{Speed: 1, Variables: v.variables}.ClusterLine(v.script)
-	if args == nil {
+	line, sure := v.script.clusterLine(0, "", 1)
+	if line.Args == nil {
 		return 0, d, false
 	}
 	if sure {
-		nodes, _ = strconv.Atoi(args[0]) // the run reports mistakes, with their lines
+		nodes, _ = strconv.Atoi(line.Args[0]) // the run reports mistakes, with their lines
 	}
-	d, err := choice.Parse(args[1])
+	d, err := choice.Parse(line.Args[1])
 	return nodes, d, err == nil && (sure || d.Foreign()) // another system needs its backend before the run
 }
 
@@ -60,7 +78,9 @@ func (in *allFields) withScript(d choice.Detector) choice.Detector {
 	if !named || in.Given("PROTOCOL") && stays {
 		return d
 	}
-	if in.overruled.Add(in.Given("PROTOCOL"), "PROTOCOL", ownValue+"; want $PROTOCOL there"); !in.Given("PROTOCOL") {
+	if in.Given("PROTOCOL") {
+		in.overruled["PROTOCOL"] = ownValue + "; want $PROTOCOL there"
+	} else {
 		in.typed["PROTOCOL"] = entry{"protocol", own.Base(), "the script"}
 	}
 	if d.Runs == choice.Command {
@@ -71,7 +91,15 @@ func (in *allFields) withScript(d choice.Detector) choice.Detector {
 
 // followScript adds the cluster that the script starts, and chooses its judge.
 func (in *allFields) followScript() {
-	d, cluster, ok := in.Options().Planned(in.script)
+	line, sure := in.script.clusterLine(in.Nodes, in.Choice.Base(), in.Speed)
+	if !sure {
+		if line.Args != nil && !in.Given("MONITOR") && !in.Choice.Alone {
+			in.warnings = append(in.warnings, in.Spell("the script's cluster line depends on a condition that is "+
+				"not known before the run, so a monitor decides by default; MONITOR=off lets the nodes decide"))
+		}
+		return
+	}
+	d, cluster, ok := in.Options().Planned([]byte(line.Quoted()))
 	if !ok {
 		return
 	}
@@ -81,18 +109,23 @@ func (in *allFields) followScript() {
 		in.Nodes = cluster.Nodes
 	}
 	watched := in.Given("LIVE_PAGE") && in.Page && in.target.hasFlag("LIVE_PAGE")
-	if !watched && !cluster.Alone && in.NodesJudge(cluster, in.script) { // a live page needs a monitor
+	if !watched && !cluster.Alone && in.nodesJudge(cluster, in.script) { // a live page needs a monitor
 		in.Choice.Alone = true
 	}
 }
 
 // NodesJudge reports whether a script runs without a monitor, because its detector gives verdicts of its own. The
 // monitor stays if MONITOR is set, if the script needs it, or if the script has lines for it and names our detector.
-func (v Values) NodesJudge(s harness.ClusterSpec, script []byte) bool {
+func (v Values) NodesJudge(s harness.ClusterSpec, text []byte) bool {
+	return v.nodesJudge(s, script{Script: syntax.Parse(text), text: text})
+}
+
+func (v Values) nodesJudge(s harness.ClusterSpec, script script) bool {
+	forMonitor := func(l syntax.Line) bool { return l.Has(syntax.Monitor) }
 	_, _, named := v.scripted()
-	wanted := named && !exam.Applies(s.Protocol) && bytes.Contains(script, []byte("[monitor]"))
+	wanted := named && !exam.Applies(s.Protocol) && slices.ContainsFunc(script.Lines, forMonitor)
 	return s.Protocol.Decides() && s.Nodes <= MostAlone && !v.Given("MONITOR") && !wanted &&
-		scenario.Options{Alone: true}.CheckMonitor("", script) == nil
+		scenario.Options{Alone: true}.CheckMonitor("", script.text) == nil
 }
 
 // impose puts the settings that the user has given in place of those in the script. All others stay.

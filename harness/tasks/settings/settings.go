@@ -16,6 +16,8 @@ import (
 	"slices"
 	"strings"
 
+	"gossiprpc/harness/internal/syntax"
+	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks/hint"
 )
 
@@ -71,10 +73,29 @@ func (in Input) Plan(target string) (Values, error) {
 		}
 	}
 	t := targetNamed(target)
-	if target == "scenario:all" { // its three scripts begin like this, and also run without a monitor
-		in.Script = []byte("cluster $NODES $PROTOCOL\nawait $BEGIN")
+	if t.script != "" {
+		var err error
+		if in.Script, err = scenario.Scenarios.ReadFile("scenarios/" + t.script + ".txt"); err != nil {
+			return Values{}, err
+		}
 	}
-	all := allFields{Values: Values{typed: map[string]entry{}, target: t, script: in.Script, variables: in.Variables}}
+	s := script{Script: syntax.Parse(in.Script), text: in.Script, variables: in.Variables}
+	s.facts = syntax.FactsOn(strings.Fields(in.typed["BACKEND"].text)...)
+	v, err := in.resolve(t, s)
+	if err != nil || in.Script == nil || v.cluster != nil {
+		return v, err
+	}
+	// The default backend depends on the cluster line, and this script's cluster line may depend on the backend.
+	s.facts = syntax.FactsOn(v.Backend)
+	if v.Backend == "" {
+		s.facts = syntax.FactsOn("docker", "local")
+	}
+	return in.resolve(t, s)
+}
+
+// resolve reads each setting of a target, and combines the settings with the script.
+func (in Input) resolve(t target, script script) (Values, error) {
+	all := allFields{Values: Values{typed: map[string]entry{}, target: t, script: script}}
 	for _, s := range allSettings() {
 		name, e := s.variable(), in.typed[s.variable()]
 		if !e.isFlag() && (!t.reads(name) || t.ofOtherProgram(e)) {

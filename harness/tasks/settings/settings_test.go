@@ -122,6 +122,7 @@ func TestEmpty(t *testing.T) {
 	}
 	for _, s := range allSettings() {
 		got, err := Read("demo", []string{s.variable() + "="})
+		got.cluster = want.cluster // a pointer to values that follow from the others
 		if err != nil || fmt.Sprint(got) != fmt.Sprint(want) {
 			t.Errorf("%s=: %v, or other values than the defaults", s.variable(), err)
 		}

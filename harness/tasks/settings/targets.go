@@ -11,6 +11,7 @@ type target struct {
 	name      string
 	flags     string // the settings that are also flags, in the order of the help
 	defaults  string // NAME=value, where the default differs from that in Values
+	script    string // the shipped script that the target always runs, if any
 	detectors detectors
 	replaces  bool // the settings that the user gives replace those of the script's cluster line
 
@@ -39,13 +40,18 @@ const (
 	timingFlags   = " PROFILE HEARTBEAT GOSSIP FAIL"
 	backendFlags  = " IMAGE PREFIX CONTEXT PER_POD HOSTS FIRST_PORT"
 	scenarioFlags = clusterFlags + " BEGIN RUNS LIVE_PAGE"
+	runFlags      = " TOGETHER KEEP_CLUSTER"
 	measureFlags  = "REPEAT FIGURES " + clusterFlags + " BEGIN"
 	searchFlags   = " PROTOCOL NODE DETECTOR PHI_THRESHOLD AGREE RUNS"
 )
 
 var targets = map[string]target{
-	"demo":    {flags: scenarioFlags, defaults: "BEGIN=joined LOSS=0"},
-	scenarios: {flags: scenarioFlags + " TOGETHER KEEP_CLUSTER", defaults: "LOSS=0", lenient: "TOGETHER KEEP_CLUSTER"},
+	"demo":    {flags: scenarioFlags, defaults: "BEGIN=joined LOSS=0", script: "demo"},
+	scenarios: {flags: scenarioFlags + runFlags, defaults: "LOSS=0", lenient: runFlags},
+	"scenario:all": {
+		flags: scenarioFlags + runFlags, defaults: "LOSS=0", lenient: runFlags,
+		script: "single", // the three cases start the same cluster
+	},
 	"lab":     {flags: clusterFlags + " RUNS", defaults: "PROTOCOL=brr BACKEND=local LOSS=0"},
 	"measure": {flags: measureFlags, defaults: "SEED=1 LOSS=0 BACKEND=sim", replaces: true},
 	"check":   {flags: "PROTOCOL SEED RUNS", defaults: "PROTOCOL=random", detectors: gossipOnly},
@@ -77,8 +83,8 @@ var restricted = strings.Fields("AGREE MONITOR KEY DEATH SLOW DELAY WITHIN FALSE
 	"CONDITIONS TOGETHER PROFILE KEEP_CLUSTER")
 
 func targetNamed(name string) target {
-	t := targets[name]
-	if strings.HasPrefix(name, scenarios) {
+	t, listed := targets[name]
+	if !listed && strings.HasPrefix(name, scenarios) {
 		t = targets[scenarios]
 	}
 	t.name = name

@@ -1,7 +1,6 @@
 package settings
 
 import (
-	"bytes"
 	"fmt"
 	"io"
 	"maps"
@@ -72,8 +71,9 @@ func (v Values) Unused() Reasons {
 	r.Add(several && v.Together > 1 && slices.Contains([]string{"ssh", "swarm", "kubernetes"}, v.Backend), "TOGETHER",
 		"this backend runs one cluster at a time")
 	r.Add(strings.HasPrefix(v.target.name, scenarios) && !several, "TOGETHER", "a single scenario has only one cluster")
-	r.Add(v.script != nil && !bytes.Contains(v.script, []byte("BEGIN")), "BEGIN", "the script has no $BEGIN")
-	r.Add(d.Detector.Rule != detector.Phi && (v.script == nil || v.cluster != nil), "PHI_THRESHOLD",
+	r.Add(v.script.text != nil && !slices.Contains(v.script.Variables(), "BEGIN"), "BEGIN",
+		"the script has no $BEGIN")
+	r.Add(d.Detector.Rule != detector.Phi && (v.script.text == nil || v.cluster != nil), "PHI_THRESHOLD",
 		"only the detector phi has a threshold; want DETECTOR=phi")
 	r.Add(d.Runs != choice.Command, "MIX", "only nodes that a command in NODE starts mix with others")
 	r.Add(d.Runs != choice.Command && d.Runs != choice.Folder, "NODE_IMAGE", "these nodes need no image of their own")
@@ -92,7 +92,7 @@ func (v *Values) dropUnused() {
 		"FRESHNESS": func() { v.Choice.Freshness = protocol.Arrival }, "AGREE": func() { v.Choice.Agree = false },
 		"NODE_IMAGE": func() { v.NodeImage = "" },
 	} {
-		if unused[name] != "" && v.target.hasFlag(name) && (v.script == nil || v.cluster != nil) {
+		if unused[name] != "" && v.target.hasFlag(name) && (v.script.text == nil || v.cluster != nil) {
 			v.overruled[name] = unused[name]
 			drop()
 		}

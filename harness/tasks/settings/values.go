@@ -105,8 +105,7 @@ type Values struct {
 
 	target    target
 	typed     map[string]entry // where each value is from, unless it is a default
-	script    []byte
-	variables map[string]string    // of the script
+	script    script
 	cluster   *harness.ClusterSpec // that the script starts; nil if only a run can tell
 	overruled Reasons              // the settings that the plan has left out
 
