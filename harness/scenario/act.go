@@ -269,8 +269,8 @@ func (r *run) menu(args []string) error {
 	if err := r.cluster.Menu(r.ctx, strings.Join(words, " ")); err != nil {
 		return fmt.Errorf("menu %s: %w", line, err)
 	}
-	if kind := slices.Index([]string{"1", "2", "3"}, line) + 1; kind > 0 {
-		return r.enter(testcase.Case(kind))
+	if kind, ok := testcase.Lookup(line); ok {
+		return r.enter(kind)
 	}
 	return nil
 }

@@ -50,7 +50,10 @@ func (r *run) expect(args []string) error {
 	case "false-suspicions":
 		return expectCount("false suspicions", rest, c.FalseSuspicions)
 	case "disputed":
-		return expectCount("disputed verdicts", rest, len(c.Disputed))
+		if err := expectCount("disputed verdicts", rest, len(c.Disputed)); err != nil {
+			return fmt.Errorf("%w%s", err, c.heldUp())
+		}
+		return nil
 	case "victims":
 		return r.expectVictims(c, rest)
 	case "within":
@@ -94,7 +97,7 @@ func (r *run) expectWithin(c CaseResult, args []string) error {
 	}
 	r.tighten(limit)
 	if c.Measured > limit {
-		return unmetf("%s after %s: expected within %s", seconds(c.Measured), c.Act, seconds(limit))
+		return unmetf("%s after %s: expected within %s%s", seconds(c.Measured), c.Act, seconds(limit), c.heldUp())
 	}
 	return nil
 }

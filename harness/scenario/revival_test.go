@@ -51,6 +51,8 @@ func TestLateRevivalNamesTheNodeThatHoldsItUp(t *testing.T) {
 	named := regexp.MustCompile(`node3 (does not yet|never reported)`)
 	for _, rest := range []string{
 		"await results within 20s\n",
+		"await results\nexpect within bound\n",
+		"await results\nexpect disputed 0\n",
 	} {
 		if out, _ := runRevival(t, rest, false); out.Verdict != harness.Fail || !named.MatchString(out.Reasons[0]) {
 			t.Errorf("%q: %s %q, want a failure that names node3", rest, out.Verdict, out.Reasons)

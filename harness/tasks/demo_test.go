@@ -34,7 +34,7 @@ func simulatedDemo(t *testing.T, settings ...string) (printed string, outcome sc
 func TestDemosFirstMinute(t *testing.T) {
 	timed := regexp.MustCompile(`(?m)^ *([\d.]+) s +(.*)`)
 	plain := regexp.MustCompile(`^(starting|kill|restart|the monitor declares) |heard of each other|suspect|` +
-		`learn of the return|is back: |heartbeats to spread`)
+		`learn of the return|is back|heartbeats to spread`)
 	for seed := range 10 {
 		printed, outcome := simulatedDemo(t, fmt.Sprint("SEED=", seed+1))
 		for _, line := range timed.FindAllStringSubmatch(printed, -1) {
