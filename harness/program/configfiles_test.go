@@ -9,6 +9,10 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/internal/command"
+	"gossiprpc/internal/config"
 )
 
 // edited runs a command line beside config_files with one or two files.
@@ -85,6 +89,29 @@ func TestShippedFilesServeOutsideACheckout(t *testing.T) {
 	for _, backend := range []string{"local", "docker"} {
 		if got := oneCluster(t, "lab --backend="+backend); !strings.Contains(got, want) {
 			t.Errorf("%s, want %s", got, want)
+		}
+	}
+}
+
+// A run must accept the intervals that a program accepts, and give the same reason for a value of the wrong type.
+func TestHarnessReadsFilesLikeThePrograms(t *testing.T) {
+	for _, field := range []string{
+		`"profile":"LAN"`, `"profile":" lan "`, `"profile":1`, `"fail":"30 s"`, `"fail":30`, `"fail":"30"`,
+		`"gossip":null`, `"heartbeat":["1s"]`,
+	} {
+		r := edited(t, "scenario --backend=local "+script(t, "4 rr"), "{"+field+"}", "")
+		var flags struct {
+			Config string
+			command.Intervals
+		}
+		var said strings.Builder
+		_, refused := config.Parse(&flags, "monitor", "", []string{"--config=config_files/monitor.json"}, &said, &said)
+		timing, _ := protocol.ProfileTiming(flags.Profile)
+		want := fmt.Sprintf("%+v", timing.With(flags.Heartbeat, flags.Gossip, flags.Fail))
+		if refused && !strings.Contains(said.String(), fmt.Sprint(r.err)) {
+			t.Errorf("%s: %v, want the reason of %s", field, r.err, &said)
+		} else if !refused && !strings.Contains(fmt.Sprint(r.clusters), want) {
+			t.Errorf("%s: %v, %s; want %s", field, r.err, r.clusters, want)
 		}
 	}
 }

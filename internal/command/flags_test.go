@@ -40,6 +40,15 @@ func TestMisspeltAdmission(t *testing.T) {
 	for _, name := range strings.Fields("key GOSSIP_KEY keyFile tls ssl_cert allowed_networks cluster_name bnid") {
 		try(true, name)
 	}
+	for words, refused := range map[string]bool{
+		"secret Key": true, "cluster Key": true, "bind Address": true, "allowed Hosts": true, "tls Cert File": true,
+		"TLS Cert File": true, "Verify Peer": true, "gossip Key": true, "cluster Key File": true,
+		"cluster Size": false, "seed Name": false, "keyboard Layout": false,
+	} {
+		for _, separator := range []string{"", "_", "-"} {
+			try(refused, strings.ReplaceAll(words, " ", separator))
+		}
+	}
 	for _, name := range strings.Fields("comment id kind name keywords cluster_size log_lvel") {
 		try(false, name)
 	}

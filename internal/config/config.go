@@ -122,7 +122,7 @@ func (f *configFile) load(ctx *kong.Context) error {
 		case "config":
 			f.path, _ = ctx.FlagValue(flag).(string)
 		default:
-			fields = append(fields, Field{Name: flag.Name, Kind: kindOf(flag.Target.Type())})
+			fields = append(fields, Field{Name: flag.Name, Kind: kindOfFlag(flag)})
 		}
 	}
 	if f.path == "" {

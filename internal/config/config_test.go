@@ -142,7 +142,7 @@ func TestWrongUse(t *testing.T) {
 		{file: `{"port":null}`, want: []string{`field "port": null, want a whole number`}},
 		{file: `{"port":[5000]}`, want: []string{`field "port": an array, want a whole number`}},
 		{file: `{"seed_host":5}`, want: []string{`field "seed_host": the number 5, want a text`}},
-		{file: `{"heartbeat":3}`, want: []string{`field "heartbeat": the number 3, want a duration text such as "3s"`}},
+		{file: `{"heartbeat":3}`, want: []string{`field "heartbeat": the number 3 has no unit: write "3s"`}},
 		{file: `{"heartbeat":"soon"}`, want: []string{`field "heartbeat": the text "soon", want a duration text`}},
 		{file: `{"align":"no"}`, want: []string{`field "align": the text "no", want true or false`}},
 	} {

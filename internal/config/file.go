@@ -18,6 +18,8 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/alecthomas/kong"
+
 	"gossiprpc/internal/plaintext"
 	"gossiprpc/internal/regular"
 )
@@ -32,10 +34,17 @@ const (
 	Number
 	Bool
 	Duration // a JSON string as Go writes durations, "1.5s"
+	Choice   // one of a few lower-case words, written in any letter case
+	List     // an array of strings, or one string with commas
+	Pairs    // an array of "name=value" strings, or one string with semicolons
 )
 
 func (k Kind) String() string {
-	return [...]string{"a text", "a whole number", "a number", "true or false", `a duration text such as "3s"`}[k]
+	return [...]string{
+		String: "a text", Whole: "a whole number", Number: "a number", Bool: "true or false",
+		Duration: `a duration text such as "3s"`, Choice: "a text",
+		List: `an array such as ["a", "b"]`, Pairs: `an array such as ["name=value"]`,
+	}[k]
 }
 
 // Field is one setting that a config file may hold. Its key in the file is
@@ -43,6 +52,18 @@ func (k Kind) String() string {
 type Field struct {
 	Name string
 	Kind Kind
+}
+
+// Text returns the field's value in the file path as the text of a flag. Errors name the file and the field.
+func (f Field) Text(path string, value any) (string, error) {
+	text, err := Text(value, f.Kind)
+	if array, ok := value.([]any); ok && len(array) == 0 && f.Name == "allow" {
+		err = errors.New("an empty array would let everybody connect: list some networks, or remove the field")
+	}
+	if err != nil {
+		return "", fmt.Errorf("config file %s: field %q: %w", path, fieldName(f.Name), err)
+	}
+	return text, nil
 }
 
 // maxFile is far above the size of any config file. It protects against a wrong path.
@@ -89,8 +110,8 @@ func Load(path string, fields []Field) (values map[string]string, warnings []str
 	values = map[string]string{}
 	for _, name := range slices.Sorted(maps.Keys(object)) {
 		if i := slices.Index(names, name); i >= 0 {
-			if values[fields[i].Name], err = Text(object[name], fields[i].Kind); err != nil {
-				return nil, nil, fmt.Errorf("config file %s: field %q: %w", path, name, err)
+			if values[fields[i].Name], err = fields[i].Text(path, object[name]); err != nil {
+				return nil, nil, err
 			}
 			continue
 		}
@@ -109,11 +130,22 @@ func Load(path string, fields []Field) (values map[string]string, warnings []str
 // guards are the fields that say who may call a process, and guardLike matches other names for them.
 var (
 	guards    = strings.Fields("allow bind call_from cluster key_file tls_ca tls_cert tls_key tls_plain verify_sender")
-	guardLike = regexp.MustCompile(`^(key|secret|tls|ssl|allow(ed|list)?|verify|bind|cluster_?name)(_|$)`)
+	guardLike = regexp.MustCompile(`^(key|secret|tls|ssl|allow(ed|list)?|verify|bind|cluster_?(name|key))(_|$)`)
 )
 
 // guardsAccess reports whether a field is likely meant to keep callers out.
 func guardsAccess(name string) bool {
+	snake := camelHump.ReplaceAllString(acronymEnd.ReplaceAllString(name, "${1}_$2"), "${1}_$2")
+	return resemblesGuard(name) || resemblesGuard(snake)
+}
+
+// These patterns match the boundaries between the words of a name in camelCase.
+var (
+	camelHump  = regexp.MustCompile(`([a-z0-9])([A-Z])`)   // certFile
+	acronymEnd = regexp.MustCompile(`([A-Z])([A-Z][a-z])`) // TLSCert
+)
+
+func resemblesGuard(name string) bool {
 	name = strings.TrimPrefix(strings.Trim(fieldName(strings.ToLower(name)), "_ "), "gossip_")
 	near := func(guard string) bool { return Edits(name, guard) <= len(guard)/3 }
 	return guardLike.MatchString(name) || slices.ContainsFunc(guards, near) && name != "kind" // a word of its own
@@ -155,11 +187,12 @@ func decode(text []byte) (object map[string]any, repeated []string, err error) {
 
 // Text returns a value of [Read] as the text of a flag, or an error if it is of another kind. A number may have quotes.
 func Text(value any, kind Kind) (string, error) {
-	wrong := fmt.Errorf("%s, want %s", describe(value), kind)
 	switch v := value.(type) {
 	case string:
 		switch kind {
-		case String:
+		case Choice:
+			return Text(strings.ToLower(strings.TrimSpace(v)), String)
+		case String, List, Pairs:
 			if strings.ContainsFunc(v, unicode.IsControl) {
 				return "", fmt.Errorf(`%s holds a control character, write \\ for each backslash of a path`, describe(value))
 			}
@@ -170,9 +203,18 @@ func Text(value any, kind Kind) (string, error) {
 				return Text(n, kind)
 			}
 		case Duration:
-			if _, err := time.ParseDuration(v); err == nil {
-				return v, nil
+			if _, err := duration(strings.TrimSpace(v)); err == nil {
+				return strings.Join(strings.Fields(v), ""), nil
 			}
+		}
+	case []any:
+		switch kind {
+		case List:
+			texts, err := elements(v)
+			return strings.Join(texts, ","), err
+		case Pairs:
+			texts, err := elements(v)
+			return kong.JoinEscaped(texts, ';'), err
 		}
 	case bool:
 		if kind == Bool {
@@ -186,7 +228,26 @@ func Text(value any, kind Kind) (string, error) {
 			return whole(v)
 		}
 	}
-	return "", wrong
+	if n, err := strconv.ParseFloat(fmt.Sprint(value), 64); err == nil && kind == Duration {
+		const form = `%s has no unit: write "%gs" for seconds or "%[2]gms" for milliseconds`
+		return "", fmt.Errorf(form, describe(value), n)
+	}
+	return "", fmt.Errorf("%s, want %s", describe(value), kind)
+}
+
+// elements returns the strings of a JSON array.
+func elements(array []any) (texts []string, err error) {
+	for i, element := range array {
+		text, err := Text(element, String)
+		if err != nil {
+			return nil, fmt.Errorf("element %d: %w", i+1, err)
+		}
+		if text = strings.TrimSpace(text); text == "" {
+			return nil, fmt.Errorf("element %d is empty", i+1)
+		}
+		texts = append(texts, text)
+	}
+	return texts, nil
 }
 
 // whole accepts 5000, 5e3 and 5000.0, because JSON has only one kind of number.
@@ -224,9 +285,21 @@ func describe(value any) string {
 	return "an object"
 }
 
+func kindOfFlag(flag *kong.Flag) Kind {
+	switch {
+	case flag.IsMap():
+		return Pairs
+	case flag.IsSlice(), takesList(flag.Value):
+		return List
+	case flag.Enum != "":
+		return Choice
+	}
+	return kindOf(flag.Target.Type())
+}
+
 func kindOf(t reflect.Type) Kind {
 	switch v := reflect.Zero(t); {
-	case t == reflect.TypeFor[time.Duration]():
+	case t == reflect.TypeFor[time.Duration](), t == reflect.TypeFor[*time.Duration]():
 		return Duration
 	case reflect.PointerTo(t).Implements(reflect.TypeFor[encoding.TextUnmarshaler]()):
 		return String // a word, such as a log level

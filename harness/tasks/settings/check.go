@@ -82,7 +82,7 @@ func isFile(name string) bool {
 }
 
 func (in *allFields) chooseIntervals() error {
-	profile, ok := protocol.ProfileTiming(in.Profile)
+	profile, ok := protocol.ProfileTiming(strings.ToLower(in.Profile))
 	if !ok && in.Given("PROFILE") {
 		return in.refuse("PROFILE", "")
 	}

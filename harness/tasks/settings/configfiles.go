@@ -42,21 +42,35 @@ func (in *allFields) readConfigFiles() error {
 	for _, file := range slices.Sorted(maps.Keys(shippedFiles)) {
 		path := "config_files/" + file
 		fields, warnings, err := config.Read(path)
-		if in.warnings = append(in.warnings, warnings...); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		in.warnings = append(in.warnings, warnings...)
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return WrongUse{err}
 		}
 		for _, field := range slices.Sorted(maps.Keys(fields)) {
-			if text := fmt.Sprint(fields[field]); slices.Contains(ofCluster, field) {
-				if err := in.configure(entry{field, text, path}); err != nil {
+			if slices.Contains(ofCluster, field) {
+				if err := in.readInterval(path, field, fields[field]); err != nil {
 					return err
 				}
-			} else if text != fmt.Sprint(shippedFiles[file][field]) {
+			} else if fmt.Sprint(fields[field]) != fmt.Sprint(shippedFiles[file][field]) {
 				in.edits = append(in.edits, edit{file, field, fields[field]})
 				in.typed[file+field] = entry{as: field, file: path} // the value may be a secret
 			}
 		}
 	}
 	return nil
+}
+
+// readInterval reads an interval or a profile with the code that the programs use.
+func (in *allFields) readInterval(path, name string, value any) error {
+	field := config.Field{Name: name, Kind: config.Duration}
+	if name == "profile" {
+		field.Kind = config.Choice
+	}
+	text, err := field.Text(path, value)
+	if err != nil {
+		return WrongUse{err}
+	}
+	return in.configure(entry{name, text, path})
 }
 
 // configure gives the whole cluster an interval from a file, unless the user or an earlier file has set it.
@@ -67,8 +81,9 @@ func (in *allFields) configure(e entry) error {
 		}
 		return cmp.Or(part("heartbeat", t.Heartbeat), part("gossip", t.Gossip), part("fail", t.Fail))
 	}
-	name, read := strings.ToUpper(e.as), allFields{Values: Values{typed: map[string]entry{}}}
-	if read.typed[name] = e; name == "PROFILE" || !settingNamed(name).read(&read, e.text) {
+	name := strings.ToUpper(e.as)
+	read := allFields{Values: Values{typed: map[string]entry{name: e}}}
+	if name == "PROFILE" || !settingNamed(name).read(&read, e.text) {
 		return read.refuse(name, "")
 	}
 	t, set := protocol.Timing{Heartbeat: read.Heartbeat, Gossip: read.Gossip, Fail: read.Fail}, in.intervals()
@@ -106,8 +121,10 @@ func (v Values) disobeys(e edit) string {
 	switch near := config.Nearest(e.field, known); {
 	case shippedFiles[e.file][e.field] != nil:
 		return "a run chooses its own addresses"
+	case near == "":
+		return "test runs do not read this field"
 	case near != e.field:
-		return strings.TrimSuffix("a run does not take it from a file; did you mean "+near+"?", "; did you mean ?")
+		return "test runs do not read this field; did you mean " + near + "?"
 	case v.Backend != "local" && slices.Contains(ofLocal, e.field):
 		return "only BACKEND=local uses it"
 	case !slices.Contains([]string{"", "local", "docker"}, v.Backend):
