@@ -85,8 +85,7 @@ func (w *World) start(h *host) {
 	w.equip(h)
 	w.act(h, machine.Start{})
 	if h.kind == aNode && w.known != nil && h.life == 1 {
-		life := h.life
-		w.At(time.Duration(h.begins), func() { w.deliver(h, life, machine.Line{Text: "connect"}) })
+		w.connectLater(h)
 	}
 }
 

@@ -142,6 +142,9 @@ func New(c Config) (*World, error) {
 		h := w.addNode(i + 1)
 		share := (float64(i) + w.draws.Float64()) / float64(c.Nodes)
 		h.begins = int64(share * float64(c.Spread))
+		if c.Joined && c.Protocol.Pings {
+			h.begins %= int64(c.Timing.Heartbeat) // the same phase, but soon enough to answer the first pings
+		}
 		at := h.begins
 		switch {
 		case c.Joined && c.Lean:
