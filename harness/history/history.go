@@ -42,6 +42,10 @@ type History struct {
 	Calm  Tally        // of the time for which rates are given
 	Cost  harness.Cost // of that time
 	Blind bool         // suspicions could not be seen
+
+	// Reported is the time that the monitor wrote to results.txt for the run's last test case. It is nil if the run
+	// had no test case.
+	Reported *time.Duration
 }
 
 // Judge returns who gives the verdicts: "monitor" or "nodes".
@@ -62,7 +66,7 @@ func (h History) AtBest() History {
 		for _, detection := range []*Detection{&d.Suspicions, &d.Verdicts} {
 			detection.By = maps.Clone(detection.By)
 			for by, since := range detection.By {
-				if since == None {
+				if since == None && !d.Tolerated {
 					detection.By[by] = d.Lasted
 				}
 			}
@@ -90,6 +94,9 @@ type Death struct {
 
 	Lingered time.Duration // for which suspicions of the node, or its own, outlasted its return
 	Lingers  bool          // some still stood when the node died again, or the history ended
+
+	// Tolerated is true for a pause or cut that ended before a verdict was due: see [Recorder.Tolerate].
+	Tolerated bool
 }
 
 // Detection says when the observers, or the judges, noticed a death.

@@ -82,12 +82,12 @@ func suspected(h History, when func(Detection) time.Duration) float64 {
 	if h.Blind {
 		return math.NaN()
 	}
-	return slowest(h, func(d Death) (time.Duration, bool) { return when(d.Suspicions), len(d.Suspicions.By) > 0 })
+	return slowest(h, func(d Death) (time.Duration, bool) { return when(d.Suspicions), d.awaits(d.Suspicions) })
 }
 
 // Verdict returns the seconds from a death until all judges consider the node failed for good: T_D.
 func Verdict(h History) float64 {
-	return slowest(h, func(d Death) (time.Duration, bool) { return d.Verdicts.Last(), len(d.Verdicts.By) > 0 })
+	return slowest(h, func(d Death) (time.Duration, bool) { return d.Verdicts.Last(), d.awaits(d.Verdicts) })
 }
 
 // FirstVerdict is [Forgiven] in a cluster with several judges. With one judge it would repeat [Verdict].
@@ -101,7 +101,7 @@ func FirstVerdict(h History) float64 {
 // Forgiven returns the seconds from a death until any judge considers the node failed for good. For a paused node,
 // that is the longest pause that the cluster would have forgiven.
 func Forgiven(h History) float64 {
-	return slowest(h, func(d Death) (time.Duration, bool) { return d.Verdicts.Earliest(), len(d.Verdicts.By) > 0 })
+	return slowest(h, func(d Death) (time.Duration, bool) { return d.Verdicts.Earliest(), d.awaits(d.Verdicts) })
 }
 
 // Return returns the seconds from a node's return until no judge considers it failed.
@@ -127,6 +127,9 @@ func mistakes(h History) float64 {
 	return float64(len(h.Mistakes))
 }
 
+// awaits reports whether any observer or judge of a detection had to notice the death.
+func (d Death) awaits(of Detection) bool { return len(of.By) > 0 && !d.Tolerated }
+
 // slowest returns the longest time of all deaths in seconds. It is infinite if an event was awaited and has not come.
 func slowest(h History, of func(Death) (took time.Duration, awaited bool)) float64 {
 	longest := None
@@ -149,14 +152,14 @@ func Seconds(d time.Duration) float64 {
 }
 
 // Missed returns the number of deaths without a verdict of all judges. A death that all judges had declared before
-// it happened counts too.
+// it happened counts too. A tolerated pause or cut does not count.
 func Missed(h History) float64 {
 	if len(h.Deaths) == 0 {
 		return math.NaN()
 	}
 	missed := 0.0
 	for _, d := range h.Deaths {
-		if d.Verdicts.Last() == None {
+		if d.Verdicts.Last() == None && !d.Tolerated {
 			missed++
 		}
 	}

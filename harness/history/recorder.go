@@ -74,6 +74,14 @@ func (r *Recorder) Runs(node gossip.Address, runs bool) {
 	}
 }
 
+// Tolerate records that a pause or a network cut of a node ends now. Call it before [Recorder.Runs]. If the node was
+// away for no longer than bound, a missing verdict does not count as a missed death.
+func (r *Recorder) Tolerate(node gossip.Address, bound time.Duration) {
+	if n := r.nodes[node]; n != nil && n.death != nil {
+		n.death.Tolerated = r.now()-n.death.At <= bound && n.death.Verdicts.Last() == None
+	}
+}
+
 // Slow records that a node stops again and again. It counts as running, but no detection waits for it.
 func (r *Recorder) Slow(node gossip.Address) { r.nodes[node].slow = true }
 

@@ -65,12 +65,19 @@ func (j *jury) any(node string, has func(harness.Opinion) bool) bool {
 	return false
 }
 
+// staysDead reports whether the verdict about a killed node stands, although some jurors only suspect the node. A
+// restarted juror does that when it finds a dead node among its seeds. Its suspicion is no sign of life.
+func (j *jury) staysDead(node string) bool {
+	alive := func(o harness.Opinion) bool { return o == harness.Alive }
+	return j.run.dead[node] && j.run.nodes[node].ended && j.any(node, harness.Opinion.Gone) && !j.any(node, alive)
+}
+
 // AliveDead leaves out the nodes of which no juror has ever had news.
 func (j *jury) AliveDead(ctx context.Context) (live, dead []gossip.Address, err error) {
 	err = j.ask(ctx)
 	for _, node := range j.Nodes() {
 		switch {
-		case j.any(node, harness.Opinion.Lives) || len(j.owing(node)) > 0:
+		case j.any(node, harness.Opinion.Lives) && !j.staysDead(node) || len(j.owing(node)) > 0:
 			live = append(live, j.Address(node))
 		case j.any(node, harness.Opinion.Gone):
 			dead = append(dead, j.Address(node))

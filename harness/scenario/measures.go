@@ -7,6 +7,7 @@ import (
 	"math"
 	"strconv"
 	"strings"
+	"time"
 
 	"gossiprpc/harness/history"
 	"gossiprpc/internal/gossip"
@@ -15,9 +16,14 @@ import (
 // recordRunning tells the history which nodes run from now on. It skips the other processes.
 func (r *run) recordRunning(names []string, running bool) {
 	for _, name := range names {
-		if r.nodes[name] != nil {
-			r.watcher.Runs(r.cluster.Address(name), running)
+		n := r.nodes[name]
+		if n == nil {
+			continue
 		}
+		if running && !n.ended {
+			r.watcher.Tolerate(r.cluster.Address(name), r.detectionBound(len(names)))
+		}
+		r.watcher.Runs(r.cluster.Address(name), running)
 	}
 }
 
@@ -62,6 +68,10 @@ func (r *run) history() history.History {
 	}
 	h, err := r.watcher.History(context.WithoutCancel(r.ctx))
 	r.noteUnmeasured(err)
+	if len(r.cases) > 0 {
+		reported := time.Duration(r.cases[len(r.cases)-1].Printed * float64(time.Second))
+		h.Reported = &reported
+	}
 	return h
 }
 
