@@ -36,15 +36,19 @@ func Admit(ctx context.Context, p protocol.Parameters, byNodes bool) error {
 	}
 	mu.Lock()
 	defer mu.Unlock()
-	key := fmt.Sprint(p.Protocol.Name, p.Timing, byNodes)
-	err, known := results[key]
+	err, known := results[key(p, byNodes)]
 	if !known {
 		if err = Silently(func() error { return Examine(ctx, p, byNodes) }); ctx.Err() != nil {
 			return ctx.Err()
 		}
-		results[key] = err
+		results[key(p, byNodes)] = err
 	}
 	return err
+}
+
+// key identifies the settings that an examination depends on.
+func key(p protocol.Parameters, byNodes bool) string {
+	return fmt.Sprint(p.Protocol.Name, p.Timing, byNodes)
 }
 
 // The cluster of an examination.
@@ -57,35 +61,44 @@ const (
 // within the bound, keep that verdict, and clear each return. The error has a sentence with the likely cause. If
 // byNodes is false a monitor gives the verdicts, so the detector need only suspect.
 func Examine(ctx context.Context, p protocol.Parameters, byNodes bool) error {
-	run := func(seed uint64, size int, taped *tapes, play func(*examination)) error {
-		e := &examination{
-			ctx: ctx, byNodes: byNodes, limit: p.DetectionBound(nodes, 1), random: rand.New(rand.NewPCG(seed, 0)),
-			changed: map[string]time.Duration{}, cleared: map[pair]time.Duration{},
-		}
-		e.cluster, e.err = sim.Backend{World: func(c sim.Config) (_ *sim.World, err error) {
-			if taped != nil {
-				c.Wrap = taped.wrap
-			}
-			e.world, err = sim.New(c)
-			return e.world, err
-		}}.Start(ctx, harness.ClusterSpec{Parameters: p, Nodes: size, Seed: seed, Alone: true, Unrecorded: true})
-		if e.err != nil {
-			return e.err
-		}
-		e.world.Observe(sim.Hooks{Step: e.noteCleared})
-		e.checkAfter(e.limit)
-		play(e)
-		return errors.Join(e.err, e.cluster.Close())
-	}
+	c := candidate{p, byNodes}
 	var taped tapes
-	err := errors.Join(run(1, nodes, &taped, (*examination).oneDeath), taped.check())
+	err := errors.Join(c.run(ctx, 1, nodes, &taped, (*examination).oneDeath), taped.check())
 	if err == nil {
-		err = cmp.Or(run(2, 5, nil, (*examination).churn), run(3, 4, nil, (*examination).longCalm))
+		err = cmp.Or(c.run(ctx, 2, 5, nil, (*examination).churn), c.run(ctx, 3, 4, nil, (*examination).longCalm))
 	}
 	if err != nil {
 		return fmt.Errorf("%s fails the examination that comes before a table: %w", p.Protocol.Name, err)
 	}
 	return nil
+}
+
+// candidate is the detector that is examined.
+type candidate struct {
+	protocol.Parameters
+	byNodes bool
+}
+
+// run starts a cluster, and lets play act on it. taped is optional.
+func (c candidate) run(ctx context.Context, seed uint64, size int, taped *tapes, play func(*examination)) error {
+	e := &examination{
+		ctx: ctx, byNodes: c.byNodes, limit: c.DetectionBound(nodes, 1), random: rand.New(rand.NewPCG(seed, 0)),
+		changed: map[string]time.Duration{}, cleared: map[pair]time.Duration{},
+	}
+	e.cluster, e.err = sim.Backend{World: func(config sim.Config) (_ *sim.World, err error) {
+		if taped != nil {
+			config.Wrap = taped.wrap
+		}
+		e.world, err = sim.New(config)
+		return e.world, err
+	}}.Start(ctx, harness.ClusterSpec{Parameters: c.Parameters, Nodes: size, Seed: seed, Alone: true, Unrecorded: true})
+	if e.err != nil {
+		return e.err
+	}
+	e.world.Observe(sim.Hooks{Step: e.noteCleared})
+	e.checkAfter(e.limit)
+	play(e)
+	return errors.Join(e.err, e.cluster.Close())
 }
 
 // examination is one run. After the first error its methods do nothing.

@@ -16,5 +16,8 @@ func TestShippedDetectorsPass(t *testing.T) {
 		if err := Examine(t.Context(), protocol.DefaultParameters(spec), true); err != nil || Applies(spec) {
 			t.Errorf("%s: %v; counts as a user's detector: %v", name, err, Applies(spec))
 		}
+		if d := diagnose(t.Context(), protocol.DefaultParameters(spec), true); d != (Defect{}) {
+			t.Error(d.Explanation)
+		}
 	}
 }

@@ -272,7 +272,7 @@ func (q question) commands(all []prediction) string {
 	}
 	for i, p := range all {
 		if p.Protocol.Style() == protocol.Library {
-			return text + "\n" + p.member(i == 0)
+			return text + "\n" + p.member(i == 0) + p.comparison(q.Conditions)
 		}
 	}
 	return text

@@ -103,6 +103,14 @@ func (p prediction) member(best bool) string {
 `, inGo(t.Heartbeat), inGo(t.Gossip), inGo(t.Fail), inGo(t.LibraryOutage()), inGo(t.LibraryStall()))
 }
 
+// comparison returns the command that measures the candidate under other faults.
+func (c Candidate) comparison(of Conditions) string {
+	t := c.Timing
+	return fmt.Sprintf("\nTo see how these settings cope with pauses, slow nodes and broken links:\n\n"+
+		"%s compare %s --nodes %d --loss %g --delay %v --heartbeat %v --gossip %v --fail %v\n",
+		program(), c.Protocol.Name, of.Nodes, of.Loss, of.Delay, t.Heartbeat, t.Gossip, t.Fail)
+}
+
 // inGo returns a duration as Go code.
 func inGo(d time.Duration) string {
 	if d%time.Second == 0 {

@@ -13,6 +13,7 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/choice"
 	"gossiprpc/harness/contestant"
+	"gossiprpc/harness/exam"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/internal/config"
 )
@@ -24,11 +25,12 @@ const Memberlist = choice.MemberlistName
 type Contestant struct {
 	Name                string // as the user names it, such as "brr+emission"
 	harness.ClusterSpec        // without nodes and seed
-	OwnTiming           bool   // HEARTBEAT, GOSSIP and FAIL do not apply
+	OwnTiming           bool   // see [choice.Detector.OwnTiming]
 	Foreign             bool   // another system; it runs in real time only
 
 	chosen choice.Detector
 	speed  float64 // divides all intervals
+	defect exam.Defect
 }
 
 // Contestants returns all contestants that need no containers.
@@ -55,7 +57,9 @@ func Choose(names []string) (all []Contestant, _ error) {
 			return nil, settings.Wrongf("%s is named twice", name)
 		}
 		cluster := harness.ClusterSpec{Parameters: d.Parameters, Agree: d.Agree, Alone: d.Agree || !d.Gossips()}
-		all = append(all, Contestant{name, cluster, d.OwnTiming(), d.Foreign(), d, d.Speed})
+		all = append(all, Contestant{
+			Name: name, ClusterSpec: cluster, OwnTiming: d.OwnTiming(), Foreign: d.Foreign(), chosen: d, speed: d.Speed,
+		})
 	}
 	return all, nil
 }
@@ -83,13 +87,16 @@ func (c contest) settle(out io.Writer) (settings.Values, error) {
 	never := func(is func(condition) bool) bool { return !slices.ContainsFunc(c.conditions, is) }
 	lossy, slow := func(u condition) bool { return u.Loss > 0 }, func(u condition) bool { return u.Slow > 0 }
 	unused := v.Unused()
-	unused.Add(none(func(of Contestant) bool { return !of.OwnTiming }), "PROFILE HEARTBEAT GOSSIP FAIL",
-		"these detectors keep their own intervals; want a name such as swim:speed=2")
+	unused.Add(none(func(of Contestant) bool { return !of.Foreign }), "PROFILE HEARTBEAT GOSSIP FAIL",
+		"other systems keep their own intervals; want a name such as memberlist:speed=2")
 	unused.Add(none(func(of Contestant) bool { return !of.Alone }), "AGREE", "these nodes always judge by themselves")
 	unused.Add(v.Loss > 0 && never(lossy), "LOSS", "CONDITIONS lacks loss")
 	unused.Add(v.Slow > 0 && never(slow), "SLOW", "CONDITIONS lacks slow")
 	unused.Add(v.Given("CONDITIONS") && never(lossy) && never(slow) && never(func(u condition) bool { return u.Rack }),
 		"DEATH", "CONDITIONS says how the nodes die")
 	unused.Add(v.Backend == "sim", "TOGETHER RUNS", "no real cluster runs")
+	if err := c.checkIntervals(out); err != nil {
+		return v, err
+	}
 	return v, v.Note(out, unused)
 }

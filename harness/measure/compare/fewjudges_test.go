@@ -27,7 +27,7 @@ func TestTableSaysIfOnlySomeMembersSayDown(t *testing.T) {
 		{measure.Histories{leader, run(1, 1)}, "miss", ""},
 	} {
 		var out strings.Builder
-		e := entry{condition{name: "crash"}, &measure.Series{Name: "mine", Histories: c.runs}}
+		e := entry{under: condition{name: "crash"}, Series: &measure.Series{Name: "mine", Histories: c.runs}}
 		contest{}.print(terminal.On(&out), "", []entry{e})
 		if text := out.String(); !strings.Contains(text, " "+c.cell) || !strings.Contains(text, c.note) ||
 			strings.Contains(text, "Some:") != (c.note != "") {

@@ -16,6 +16,23 @@ import (
 type entry struct {
 	under condition
 	*measure.Series
+	defect string // of a user's detector; optional
+}
+
+// label returns the contestant's name for tables and plots, with its defect if it has one.
+func (e entry) label() string {
+	if e.defect == "" {
+		return e.Name
+	}
+	return e.Name + " (defect: " + e.defect + ")"
+}
+
+// labels returns the first column of a table. Only labels with a defect are broken into lines.
+func labels(all []entry) terminal.Column {
+	if slices.ContainsFunc(all, func(e entry) bool { return e.defect != "" }) {
+		return terminal.Column{Wrap: 14}
+	}
+	return terminal.Column{}
 }
 
 func jobsOf(all []entry) (jobs []measure.Job) {
@@ -61,6 +78,11 @@ func (c contest) print(screen *terminal.Screen, how string, all []entry) {
 				e.Name, e.under.name, found, of, e.Mean(history.Forgiven))
 		}
 	}
+	for _, of := range c.contestants {
+		if of.defect.Name != "" {
+			fmt.Fprint(screen, screen.Fill(of.defect.Explanation+"\n", 2))
+		}
+	}
 	for _, why := range unknowns(all) {
 		*c.unknown = true
 		fmt.Fprint(screen, screen.Fill("Unknown: "+why+".\n", 2))
@@ -90,7 +112,7 @@ func unknowns(all []entry) (sentences []string) {
 
 // overview returns a table with a row for each contestant and judge, and a column for each question.
 func overview(all []entry) terminal.Table {
-	t := terminal.Table{Columns: []terminal.Column{{Title: ""}, {Title: "judge"}}, More: " (bytes)"}
+	t := terminal.Table{Columns: []terminal.Column{labels(all), {Title: "judge"}}, More: " (bytes)"}
 	var answers []func(row []entry) string
 	ask := func(group, title string, of func(history.History) float64, in func(entry) bool) {
 		if !slices.ContainsFunc(all, in) {
@@ -101,7 +123,7 @@ func overview(all []entry) terminal.Table {
 	}
 	for _, entries := range byCondition(all) {
 		u := entries[0].under
-		group, of := "death found in, s", history.Verdict
+		group, of := "detection time, s", history.Verdict
 		if u.Fault != nil {
 			group, of = "changes of verdict", history.Changes
 		}
@@ -114,7 +136,7 @@ func overview(all []entry) terminal.Table {
 		last.Spare = 1 // a narrow window keeps speed and accuracy
 	}
 	for _, row := range rows(all) {
-		cells := []any{row[0].Name, row[0].judge()}
+		cells := []any{row[0].label(), row[0].judge()}
 		for _, answer := range answers {
 			cells = append(cells, answer(row))
 		}
@@ -156,23 +178,27 @@ func (c contest) legend() string {
 	for _, u := range c.conditions {
 		fmt.Fprintf(&b, "%-6s %s\n", u.name, u.title)
 	}
-	b.WriteString("A death is found when the monitor, or the last healthy node, says so; miss: not in every run.\n" +
-		"A verdict that stood before the death is no detection, and counts as false.\n" +
-		"Changes: a healthy judge, or the other end of the link, declares the faulty node failed or takes that back.\n" +
-		"False per h: verdicts of one judge about running nodes, in the worst of rest, loss and slow.\n" +
-		"Healthy failed: other nodes that healthy judges declare failed, in the worst of all conditions.\n" +
-		"Bytes: all that a node sends at rest, with all headers; containers count them, local does not.\n")
+	b.WriteString(overviewLegend + c.describeIntervals())
 	if !c.Details {
-		return b.String() + "--details adds intervals, more measures, and differences.\n"
+		return b.String() + "--details adds confidence intervals, more metrics, and the differences between rows.\n"
 	}
-	t := c.Choice.Timing
-	fmt.Fprintf(&b, "Intervals are 95 %%. Protocols: heartbeat %v, gossip %v, T_fail %v; others have their own.\n"+
-		"A first suspicion at 0 s was there before. False verdicts: of one judge, about all nodes.\n"+
-		"Observers wrong: share of the time for which a node suspects another one that runs.\n"+
-		"A mistake is a false verdict of one judge about one node. It lasts T_M, and recurs after T_MR.\n",
-		t.Heartbeat, t.Gossip, t.Fail)
-	return b.String()
+	return b.String() + detailsLegend
 }
+
+const overviewLegend = `
+Judge: who declares a node failed (gives the verdict), either the monitor or each node by itself.
+Detection time: from a death until the monitor, or the last healthy node, declares it. "miss": not in every run.
+Changes of verdict: how often a judge declares the faulty node failed or takes that back. The node keeps running.
+False per h: how often an hour one judge declares a running node failed; the worst of steady state, loss and slow.
+Healthy failed: nodes without any fault that a healthy judge declares failed; the worst of all conditions.
+Bytes per s: all that one node sends in steady state, with headers. The backend local cannot count them.
+`
+
+const detailsLegend = `± gives the 95 % confidence interval.
+First suspicion: 0 s means that the node was already suspected when it died. An early verdict counts as false.
+Observers wrong: the fraction of the time for which a node suspects a running peer.
+Mistake lasts, recurs: the duration of a judge's false verdict about one node (T_M), and the time between two (T_MR).
+`
 
 // measures returns the measures that the entry's runs have.
 func (e entry) measures() []history.Measure {
@@ -188,21 +214,21 @@ func (e entry) measures() []history.Measure {
 	})
 }
 
-func columns(measures []history.Measure) []terminal.Column {
-	return append([]terminal.Column{{Title: ""}, {Title: "verdict by", Wrap: 7}}, measure.Columns(measures)...)
+func columns(all []entry, measures []history.Measure) []terminal.Column {
+	return append([]terminal.Column{labels(all), {Title: "verdict by", Wrap: 7}}, measure.Columns(measures)...)
 }
 
 // means returns a table of means.
 func means(all []entry) terminal.Table {
 	compared := all[0].measures()
-	t := terminal.Table{Columns: columns(compared), More: "; a wider window and the CSV files show more"}
+	t := terminal.Table{Columns: columns(all, compared), More: "; a wider window and the CSV files show more"}
 	calm := all[0].Calm > 0
 	if calm {
 		t.Columns = append(t.Columns, terminal.Column{Title: "mistake lasts, s", Right: true, Spare: 1},
 			terminal.Column{Title: "mistake recurs, s", Right: true, Spare: 1})
 	}
 	for _, e := range all {
-		row := append([]any{e.Name, e.judge()}, e.Means(compared)...)
+		row := append([]any{e.label(), e.judge()}, e.Means(compared)...)
 		if duration, recurrence := e.Mistakes(); calm {
 			row = append(row, measure.Mean([]float64{duration}), measure.Mean([]float64{recurrence})) // or "none"
 		}
@@ -215,7 +241,7 @@ func means(all []entry) terminal.Table {
 // the same kind of verdict, if the first contestant has it.
 func differences(all []entry) terminal.Table {
 	compared := all[0].measures()
-	t := terminal.Table{Columns: columns(compared), More: "; a wider window shows more"}
+	t := terminal.Table{Columns: columns(all, compared), More: "; a wider window shows more"}
 	for _, e := range all {
 		base := all[0]
 		for _, b := range all {
@@ -226,7 +252,7 @@ func differences(all []entry) terminal.Table {
 		if e.Name == base.Name {
 			continue
 		}
-		row := []any{e.Name, e.judge()}
+		row := []any{e.label(), e.judge()}
 		if e.judge() != base.judge() {
 			row[1] = e.judge() + ", not " + base.judge()
 		}

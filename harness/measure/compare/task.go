@@ -53,6 +53,9 @@ func Run(ctx context.Context, out io.Writer, in settings.Input, names []string) 
 	if err := measure.Prepare(c.Figures); err != nil {
 		return err
 	}
+	if err := c.examine(ctx); err != nil {
+		return err
+	}
 	screen := terminal.On(out)
 	c.setAside = sync.OnceValue(func() error {
 		err := measure.SetAside(screen, c.Figures, c.name(), c.name()+"-conditions", c.name()+"-real-conditions",
@@ -77,6 +80,20 @@ func Run(ctx context.Context, out io.Writer, in settings.Input, names []string) 
 	return nil
 }
 
+// examine checks the user's own detectors, and notes their defects.
+func (c contest) examine(ctx context.Context) (err error) {
+	for i, of := range c.contestants {
+		of.Timing = c.timing(of)
+		if err := exam.Admit(ctx, of.Parameters, true); err != nil {
+			return err
+		}
+		if c.contestants[i].defect, err = exam.Diagnose(ctx, of.Parameters, true); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // entries returns a contestant's series under all conditions. A protocol is played once for the monitor, and with
 // AGREE once more for the nodes, without a monitor.
 func (c contest) entries(of Contestant, under []condition) (all []entry) {
@@ -88,14 +105,11 @@ func (c contest) entries(of Contestant, under []condition) (all []entry) {
 		if i == rest || t.Loss > 0 || t.Slow > 0 { // the other conditions would only measure the same calm again
 			t.Calm = c.Calm
 		}
-		if !of.OwnTiming {
-			t.Timing = c.Choice.Timing
-		}
-		t.Timing = t.Timing.Scaled(of.speed)
-		all = append(all, entry{u, &measure.Series{Trial: t, Name: of.Name, Runs: c.Repeat}})
+		t.Timing = c.timing(of)
+		all = append(all, entry{u, &measure.Series{Trial: t, Name: of.Name, Runs: c.Repeat}, of.defect.Name})
 		if c.Agree && !t.ByNodes() && t.CheckAgree(true) == nil {
 			t.Agree, t.Alone = true, true
-			all = append(all, entry{u, &measure.Series{Trial: t, Name: of.Name, Runs: c.Repeat}})
+			all = append(all, entry{u, &measure.Series{Trial: t, Name: of.Name, Runs: c.Repeat}, of.defect.Name})
 		}
 	}
 	return all
@@ -106,11 +120,6 @@ func (c contest) inVirtualTime(ctx context.Context, screen *terminal.Screen) err
 	for _, contestant := range c.contestants {
 		if !contestant.Foreign {
 			all = append(all, c.entries(contestant, c.conditions)...)
-		}
-	}
-	for _, e := range all {
-		if err := exam.Admit(ctx, e.Parameters, true); err != nil {
-			return err
 		}
 	}
 	if len(all) == 0 {

@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -38,6 +39,10 @@ func writePoints(base string, all []entry, measures []history.Measure, column st
 		Name:    "unknown",
 		OfPoint: func(p int) string { return points[p].Unknown() },
 		OfRun:   func(p, run int) string { return points[p].Histories[run : run+1].Unknown() },
+	}, measure.Extra{
+		Name:    "defect",
+		OfPoint: func(p int) string { return all[p].defect },
+		OfRun:   func(p, _ int) string { return all[p].defect },
 	})
 }
 
@@ -61,8 +66,8 @@ func (c contest) writeRecipe(inRealTime bool) error {
 		lines = append(lines, fmt.Sprintf("defaults in real time: --repeat=%d --calm=%v", realRuns, realCalm))
 	}
 	for _, of := range c.contestants {
-		if lines = append(lines, settings.Tuning(of.chosen)); !of.Foreign && len(c.conditions) > 0 {
-			lines = append(lines, fmt.Sprintf("intervals of %s: %+v", of.Name, c.entries(of, c.conditions)[0].Timing))
+		if lines = append(lines, settings.Tuning(of.chosen)); !of.Foreign {
+			lines = append(lines, fmt.Sprintf("intervals of %s: %+v", of.Name, c.timing(of)))
 		}
 	}
 	return settings.WriteRecipe(filepath.Join(c.Figures, c.name()), lines...)
@@ -85,14 +90,14 @@ func (c contest) write(out *terminal.Screen, all []entry) error {
 	for _, entries := range byCondition(plain(all)) {
 		drawn := figures.Contest{Title: entries[0].under.title}
 		for _, e := range entries {
-			drawn.Rivals = append(drawn.Rivals, figures.Rival{Name: e.Name + ", " + e.judge(), Histories: e.Histories})
+			rival := figures.Rival{Name: e.label() + ", " + e.judge(), Histories: e.Histories}
+			drawn.Rivals = append(drawn.Rivals, rival)
 		}
 		contests = append(contests, drawn)
 	}
 	title := fmt.Sprintf("%d nodes: verdicts by the monitor or by the nodes themselves, the fastest first", c.Nodes)
-	note := fmt.Sprintf("%d simulated runs a point from seed %d, 95 %% intervals; heartbeat %v, gossip %v, T_fail %v; "+
-		"SWIM: a ping a second", c.Repeat, c.Seed, c.Choice.Timing.Heartbeat, c.Choice.Timing.Gossip,
-		c.Choice.Timing.Fail)
+	note := fmt.Sprintf("%d simulated runs a point from seed %d, with 95 %% confidence intervals; %s", c.Repeat, c.Seed,
+		cmp.Or(c.typed(intervalSettings...), "default timing"))
 	if err := figures.DrawContests(c.Figures, name, title, note, contests); err != nil {
 		return err
 	}

@@ -97,7 +97,12 @@ func (s *Sweep) rehearse(ctx context.Context, p *Point) (err error) {
 			return settings.Wrongf("--vary loss: the script's line %q would replace it, want: loss $LOSS", line)
 		}
 	}
-	return cmp.Or(s.checkLabel(p, p.plan.Cluster), exam.Admit(ctx, p.plan.Cluster.Parameters, p.plan.Cluster.Alone))
+	c := p.plan.Cluster
+	if err := cmp.Or(s.checkLabel(p, c), exam.Admit(ctx, c.Parameters, c.Alone)); err != nil {
+		return err
+	}
+	p.defect, err = exam.Diagnose(ctx, c.Parameters, c.Alone)
+	return err
 }
 
 // checkEffects returns an error if a variable of the script varies, but all its values give the same runs.

@@ -15,6 +15,7 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/choice"
+	"gossiprpc/harness/exam"
 	"gossiprpc/harness/measure"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks"
@@ -48,6 +49,7 @@ type Point struct {
 	values  settings.Values
 	options scenario.Options
 	plan    scenario.Rehearsal
+	defect  exam.Defect
 }
 
 // plan checks the settings of all combinations. vary has arguments such as "fail=5s,10s".

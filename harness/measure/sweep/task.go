@@ -51,6 +51,9 @@ func (s *Sweep) task(ctx context.Context, screen *terminal.Screen) error {
 		return errors.Join(stopped, os.RemoveAll(logs))
 	}
 	shown := history.Shown(all...)
+	if slices.ContainsFunc(all, hasResult) {
+		shown = append(shown, reported)
+	}
 	screen.Table(s.table(shown))
 	fmt.Fprint(screen, "\n", screen.Fill(s.note()+". Messages, bytes, processor and memory: of one node.\n", 0))
 	fmt.Fprint(screen, screen.Fill(s.remarks(all, shown), 0))
@@ -68,7 +71,14 @@ func (s *Sweep) remarks(all measure.Histories, shown []history.Measure) string {
 			text += fmt.Sprintf("%s is the script's $%s, not the setting.\n", a.name, a.variable)
 		}
 	}
+	if slices.ContainsFunc(all, hasResult) {
+		text += "results.txt: the time that the monitor reported for the script's last test case. In case 3 it lasts " +
+			"until the nodes know of the return, while \"alive again\" ends when the monitor does.\n"
+	}
 	for _, p := range s.Points {
+		if !strings.Contains(text, p.defect.Explanation) {
+			text += p.defect.Explanation + "\n"
+		}
 		for _, o := range p.Outcomes {
 			if o.Caveat != "" && !strings.Contains(text, o.Caveat) {
 				text += o.Caveat + "\n"
@@ -112,12 +122,20 @@ func (s *Sweep) table(shown []history.Measure) terminal.Table {
 		Columns: slices.Concat(terminal.Titled(labels...), measure.Columns(shown), terminal.Titled("passed")),
 		More:    "; a wider window and the CSV files show more",
 	}
+	if slices.ContainsFunc(s.Points, func(p *Point) bool { return p.defect.Name != "" }) {
+		t.Columns = append(t.Columns, terminal.Column{Title: "defect", Wrap: 11})
+	}
 	for _, p := range s.Points {
 		var row []any
 		for _, value := range append(slices.Clone(p.Settings), p.judge())[:len(labels)] {
 			row = append(row, value)
 		}
-		t.Row(append(append(row, p.Means(shown)...), fmt.Sprintf("%d of %d", p.passes(), len(p.Outcomes)))...)
+		row = append(row, p.Means(shown)...)
+		row = append(row, fmt.Sprintf("%d of %d", p.passes(), len(p.Outcomes)))
+		if p.defect.Name != "" {
+			row = append(row, p.defect.Name)
+		}
+		t.Row(row...)
 	}
 	return t
 }
@@ -141,12 +159,14 @@ func (s *Sweep) note() string {
 func (s *Sweep) extras() []measure.Extra {
 	cluster := func(p int) string { return s.Points[p].describeCluster() }
 	judge := func(p int) string { return s.Points[p].judge() }
+	defect := func(p int) string { return s.Points[p].defect.Name }
 	return []measure.Extra{
 		{Name: "passed", OfPoint: func(p int) string { return fmt.Sprint(s.Points[p].passes()) }},
 		{Name: "outcome", OfRun: func(p, run int) string { return string(s.Points[p].Outcomes[run].Verdict) }},
 		{Name: "reason", OfRun: func(p, run int) string { return strings.Join(s.Points[p].Outcomes[run].Reasons, "; ") }},
 		{Name: "cluster", OfPoint: cluster, OfRun: func(p, _ int) string { return cluster(p) }},
 		{Name: "verdict_by", OfPoint: judge, OfRun: func(p, _ int) string { return judge(p) }},
+		{Name: "defect", OfPoint: defect, OfRun: func(p, _ int) string { return defect(p) }},
 	}
 }
 
@@ -165,7 +185,8 @@ func (s *Sweep) write(out io.Writer, shown []history.Measure) error {
 	if err := measure.SetAside(out, s.settings.Figures, name); err != nil {
 		return err
 	}
-	if err := measure.WritePoints(base, s.names(), history.Measures, points, s.extras()...); err != nil {
+	measures := append(slices.Clone(history.Measures), reported)
+	if err := measure.WritePoints(base, s.names(), measures, points, s.extras()...); err != nil {
 		return err
 	}
 	recipe := []string{s.settings.Recipe() + " (first row)"}

@@ -1,0 +1,87 @@
+package compare
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/tasks/settings"
+)
+
+var intervalSettings = []string{"PROFILE", "HEARTBEAT", "GOSSIP", "FAIL"}
+
+// timing returns a contestant's intervals: those that the user has set, and its defaults for the others.
+func (c contest) timing(of Contestant) protocol.Timing {
+	if c.skips(of) != nil {
+		return of.Timing.Scaled(of.speed)
+	}
+	return c.TimingOf(of.Protocol).Scaled(of.speed)
+}
+
+// skips returns why a contestant cannot take the user's intervals, or nil if it can.
+func (c contest) skips(of Contestant) error {
+	if of.Foreign {
+		return errors.New("other systems take their settings after the name, as in memberlist:speed=2")
+	}
+	if err := c.TimingOf(of.Protocol).Validate(); err != nil {
+		return fmt.Errorf("the intervals do not go together: %w", err)
+	}
+	return nil
+}
+
+// typed returns those of some settings that the user has given, as the user wrote them.
+func (c contest) typed(names ...string) string {
+	var all []string
+	for _, name := range names {
+		if text := c.Typed(name); text != "" {
+			all = append(all, text)
+		}
+	}
+	return strings.Join(all, ", ")
+}
+
+// checkIntervals prints a note for each contestant that the user's intervals do not affect. Intervals that are invalid
+// for a contestant are an error, unless they suit the gossip protocols and only clash with its different defaults.
+func (c contest) checkIntervals(out io.Writer) error {
+	given := c.typed(intervalSettings...)
+	if given == "" || !slices.ContainsFunc(c.contestants, func(of Contestant) bool { return !of.Foreign }) {
+		return nil
+	}
+	for _, of := range c.contestants {
+		switch skipped := c.skips(of); {
+		case skipped != nil && !of.Foreign && c.Choice.Timing.Validate() != nil:
+			return settings.Wrongf("%s: %s: %w", given, of.Name, skipped)
+		case skipped != nil:
+			fmt.Fprintf(out, "note: %s: %s keeps its own intervals, because %v\n", given, of.Name, skipped)
+		case of.Protocol.Style() == protocol.SWIM && c.typed("GOSSIP", "FAIL") != "":
+			fmt.Fprintf(out, "note: %s: the detection time of %s depends only on the heartbeat interval\n",
+				c.typed("GOSSIP", "FAIL"), of.Name)
+		}
+	}
+	return nil
+}
+
+// describeIntervals returns the intervals of this project's contestants. It groups those that have the same ones.
+func (c contest) describeIntervals() string {
+	var order []protocol.Timing
+	names := map[protocol.Timing][]string{}
+	for _, of := range c.contestants {
+		if of.Foreign {
+			continue
+		}
+		t := c.timing(of)
+		if names[t] == nil {
+			order = append(order, t)
+		}
+		names[t] = append(names[t], of.Name)
+	}
+	var b strings.Builder
+	for _, t := range order {
+		fmt.Fprintf(&b, "Intervals of %s: heartbeat %v, gossip %v, T_fail %v.\n", strings.Join(names[t], ", "),
+			t.Heartbeat, t.Gossip, t.Fail)
+	}
+	return b.String()
+}

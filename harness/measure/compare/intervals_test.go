@@ -1,0 +1,30 @@
+package compare
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"gossiprpc/harness/tasks/settings"
+)
+
+// TestIntervalsApplyOrAreNamed checks that no contestant ignores an interval silently.
+func TestIntervalsApplyOrAreNamed(t *testing.T) {
+	for _, c := range []struct{ names, flag, want string }{
+		{"brr library", "--fail=30s", "of library: heartbeat 200ms, gossip 200ms, T_fail 30s"},
+		{"library:speed=2", "--fail=30s", "T_fail 15s"},
+		{"brr swim", "--profile=lan", "of brr, swim: heartbeat 200ms"},
+		{"brr swim", "--fail=30s", "note: --fail=30s: the detection time of swim depends only"},
+		{"brr memberlist", "--fail=30s", "note: --fail=30s: memberlist keeps its own intervals"},
+		{"brr library", "--gossip=5s", "note: --gossip=5s: library keeps its own intervals"},
+	} {
+		v, errPlan := settings.From([]string{c.flag}).Plan("compare")
+		chosen, errNames := Choose(strings.Fields(c.names))
+		var out strings.Builder
+		asked := contest{contestants: chosen, Values: v}
+		err := errors.Join(errPlan, errNames, asked.checkIntervals(&out))
+		if got := out.String() + asked.describeIntervals(); err != nil || !strings.Contains(got, c.want) {
+			t.Errorf("%s %s: %v, want %q in\n%s", c.names, c.flag, err, c.want, got)
+		}
+	}
+}
