@@ -101,6 +101,14 @@ func TestCalibration(t *testing.T) {
 		"commands agree":          l.commandsAgree,
 		"calm does not matter":    l.calmDoesNotMatter,
 		"definition is examined":  l.definitionIsExamined,
+		"template follows theory": l.templateFollowsTheory,
+		"intervals apply":         l.intervalsApply,
+		"advice reads files":      l.adviceReadsConfigFiles,
+		"advice can be compared":  l.adviceCanBeCompared,
+		"summary and measures":    l.summaryAgreesWithMeasures,
+		"growing cluster":         l.growingClusterIsMeasured,
+		"results are measured":    l.resultsAreMeasured,
+		"defects are named":       l.defectsAreNamed,
 	} {
 		t.Run(name, test)
 	}

@@ -99,5 +99,6 @@ func main() {
 		variant("tickless", tickless),
 		variant("talkative", talkative),
 		chen("nfd"), chen("once"), chen("unheard"), chen("forget"), chen("bystander"), chen("stuck"), chen("wrap"),
+		chen("grudge"), chen("single-minded"),
 	))
 }

@@ -17,6 +17,9 @@ import (
 //	bystander  declares the next peer on its list too, until that one's next heartbeat
 //	stuck      the same, as long as the dead peer is dead
 //	wrap       has a counter of 8 bits, so it holds all for dead after 256 heartbeats
+//	grudge     clears a peer only after that peer's restart
+//
+// "single-minded" drops a verdict that is due within two heartbeat intervals of its last one.
 func chen(name string) door.Kind {
 	return door.Kind{
 		Name:       name,
@@ -43,6 +46,7 @@ type nfd struct {
 	peers []door.Address
 	of    map[door.Address]*peer
 	next  time.Time
+	last  time.Time // of the last verdict
 	count byte
 }
 
@@ -87,7 +91,10 @@ func (d *nfd) Step(now time.Time, event door.Event) (out []door.Effect) {
 			if d.bug == "once" && p.told || d.bug == "unheard" && !p.heard {
 				continue
 			}
-			p.told = true
+			if d.bug == "single-minded" && p.heard && now.Sub(d.last) < 2*d.Heartbeat {
+				continue
+			}
+			p.told, d.last = true, now
 			out = append(out, door.Note{Peer: a, Text: "its freshness point has passed"}, door.Declare{Peer: a})
 			if d.bug == "bystander" || d.bug == "stuck" {
 				out = append(out, door.Declare{Peer: d.peers[(i+1)%len(d.peers)]})
@@ -97,6 +104,9 @@ func (d *nfd) Step(now time.Time, event door.Event) (out []door.Effect) {
 		p := d.of[e.From]
 		life, count := binary.BigEndian.Uint64(e.Body[8:]), e.Body[16]
 		if d.bug == "wrap" && life == p.life && count <= p.count {
+			return nil
+		}
+		if d.bug == "grudge" && life == p.life && p.down {
 			return nil
 		}
 		p.life, p.count = life, count
