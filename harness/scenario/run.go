@@ -29,6 +29,7 @@ type run struct {
 	spec    harness.ClusterSpec
 	chosen  choice.Detector // that the cluster line names
 	watcher *history.Watcher
+	defect  exam.Defect
 
 	began     time.Time // on the cluster's clock
 	nodes     map[string]*nodeTruth
@@ -108,6 +109,12 @@ func (r *run) startCluster(args []string) error {
 	}
 	if err := exam.Admit(r.ctx, spec.Parameters, spec.Alone); err != nil && r.ctx.Err() == nil {
 		r.wrong("%v", err) // the run goes on, so that its records show the fault
+	}
+	if r.defect, err = exam.Diagnose(r.ctx, spec.Parameters, spec.Alone); err != nil {
+		return err
+	}
+	if r.defect.Name != "" {
+		r.say("%s", r.defect.Explanation)
 	}
 	title := spec.Protocol.Title
 	if r.chosen.Foreign() {

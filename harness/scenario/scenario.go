@@ -181,7 +181,7 @@ func Run(ctx context.Context, o Options, file string, text []byte) (Outcome, err
 		Freshness: o.Freshness.String(),
 		Backend:   o.Backend.Name(), Cases: r.cases, Took: took, Folder: f.path,
 		History: past, Measures: past.Figures(),
-		Caveat: r.caveat,
+		Caveat: r.caveat, Defect: r.defect.Name,
 	}
 	if r.cluster != nil {
 		out.Protocol, out.Nodes, out.Seed = r.protocolName(), r.spec.Nodes, r.spec.Seed

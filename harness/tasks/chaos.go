@@ -3,6 +3,7 @@ package tasks
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"path/filepath"
 
@@ -18,7 +19,7 @@ import (
 // cluster breaks an invariant. A failing plan is shrunk and stored in the folder chaos of
 // RUNS.
 func PlaySeeds(ctx context.Context, out io.Writer, v settings.Values) error {
-	d, err := searchedDetector(ctx, v)
+	d, err := searchedDetector(ctx, out, v)
 	if err != nil {
 		return err
 	}
@@ -26,12 +27,20 @@ func PlaySeeds(ctx context.Context, out io.Writer, v settings.Values) error {
 }
 
 // searchedDetector returns the detector that the settings choose for a search, if it passes its exam.
-func searchedDetector(ctx context.Context, v settings.Values) (faults.Detector, error) {
+func searchedDetector(ctx context.Context, out io.Writer, v settings.Values) (faults.Detector, error) {
 	d := faults.Detector{Agree: v.Choice.Agree, Suspicion: v.Choice.Detector}
 	if v.Given("PROTOCOL") {
 		d.Protocol = v.Choice.Base()
 	}
-	return d, exam.Admit(ctx, protocol.DefaultParameters(v.Choice.Protocol), true)
+	p := protocol.DefaultParameters(v.Choice.Protocol)
+	if err := exam.Admit(ctx, p, true); err != nil {
+		return d, err
+	}
+	defect, err := exam.Diagnose(ctx, p, true)
+	if defect.Name != "" {
+		fmt.Fprintln(out, defect.Explanation)
+	}
+	return d, err
 }
 
 // ChaosReplay plays a plan that chaos has stored.
@@ -62,7 +71,7 @@ func searched(err error) error {
 // PlaySmall plays every short plan on every small cluster (PROTOCOL, SMALL_SIZES, STEPS,
 // SEED).
 func PlaySmall(ctx context.Context, out io.Writer, v settings.Values) error {
-	d, err := searchedDetector(ctx, v)
+	d, err := searchedDetector(ctx, out, v)
 	if err != nil {
 		return err
 	}

@@ -85,12 +85,18 @@ func printSummary(out *terminal.Screen, outcomes []scenario.Outcome) {
 	}
 	t.Columns = slices.Concat(t.Columns, []terminal.Column{{Title: "case"}, {Title: "expected", Wrap: 14}}, seen,
 		terminal.Titled("result"))
+	if slices.ContainsFunc(outcomes, func(o scenario.Outcome) bool { return o.Defect != "" }) {
+		t.Columns = append(t.Columns, terminal.Column{Title: "defect"})
+	}
 	for _, o := range outcomes {
 		var first []any
 		for _, f := range differing {
 			first = append(first, f.of(o))
 		}
 		for _, row := range summaryRows(o, cases) {
+			if o.Defect != "" {
+				row = append(row, o.Defect)
+			}
 			t.Row(slices.Concat(first, row[:2+len(seen)], row[5:])...)
 		}
 	}
