@@ -35,3 +35,19 @@ func (r *run) mayExpect(subjects ...string) bool {
 	}
 	return false
 }
+
+// leavesNetworkAlone has the commands that never cause a network fault.
+var leavesNetworkAlone = []string{
+	"add", "allow", "await", "calm", "cluster", "env", "expect", "interrupt", "kill", "menu", "pause", "restart",
+	"resume", "skip", "sleep", "stop",
+}
+
+// mayDisturbNetwork reports whether the run may cause a network fault. A session has no script, so it always may.
+func (r *run) mayDisturbNetwork() bool {
+	if len(r.script.Lines) == 0 || r.options.Power || r.options.Loss > 0 {
+		return true
+	}
+	return slices.ContainsFunc(r.script.Lines, func(l syntax.Line) bool {
+		return !slices.Contains(leavesNetworkAlone, l.Command)
+	})
+}

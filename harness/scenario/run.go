@@ -124,6 +124,7 @@ func (r *run) startCluster(args []string) error {
 		title, _ = foreign.System()
 	}
 	r.say("starting %s, %s, on %s", plural(spec.Nodes, "node"), title, r.options.Backend.Name())
+	spec.NoNetworkFaults = !r.mayDisturbNetwork()
 	c, err := r.options.Backend.Start(r.ctx, spec)
 	if err != nil {
 		return fmt.Errorf("start cluster: %w", err)
