@@ -320,6 +320,11 @@ func (r *run) close() error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.ctx), 10*time.Second)
 	defer cancel()
 	text, records, err := r.cluster.Results(ctx)
-	return errors.Join(err, r.folder.keep("results.txt", text), r.folder.keep("results.jsonl", records),
+	err = errors.Join(err, r.folder.keep("results.txt", text), r.folder.keep("results.jsonl", records),
 		r.cluster.Close())
+	if err != nil && r.options.Hold != nil { // the user may have removed containers, which must not change the verdict
+		r.say("while removing the cluster: %v", err)
+		return nil
+	}
+	return err
 }

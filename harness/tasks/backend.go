@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strings"
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/local"
@@ -14,6 +15,7 @@ import (
 	"gossiprpc/harness/sim"
 	"gossiprpc/harness/tasks/image"
 	"gossiprpc/harness/tasks/settings"
+	"gossiprpc/harness/tasks/terminal"
 )
 
 // Engine runs clusters in containers and on other computers.
@@ -39,12 +41,12 @@ func BackendOf(ctx context.Context, out io.Writer, v settings.Values) (b harness
 		if _, err := local.MemberlistModule(ctx); err != nil {
 			return nil, settings.WrongUse{Err: err}
 		}
-		fmt.Fprintln(out, "members of hashicorp/memberlist, without a monitor")
+		fmt.Fprintln(out, "The nodes run hashicorp/memberlist, without a monitor.")
 		v.Node, v.Backend = "", cmp.Or(v.Backend, "local")
 	case choice.Folder:
 		v.Backend = "docker"
 	case choice.Command:
-		fmt.Fprintf(out, v.Spell("nodes of yours (MIX=%s): %s\n"), v.Mix, d.Source)
+		fmt.Fprintf(out, v.Spell("Your command starts the nodes (MIX=%s): %s\n"), v.Mix, d.Source)
 	}
 	if b, err = pick(ctx, v, out); err != nil {
 		return nil, err
@@ -55,43 +57,66 @@ func BackendOf(ctx context.Context, out io.Writer, v settings.Values) (b harness
 	return StandIn(b), nil
 }
 
-func pick(ctx context.Context, v settings.Values, out io.Writer) (b harness.Backend, err error) {
+// pick returns the backend that the settings ask for.
+func pick(ctx context.Context, v settings.Values, out io.Writer) (harness.Backend, error) {
 	configs, _ := v.Configs()
-	d, processes := v.Choice, &local.Backend{Relays: true, Configs: configs}
+	processes := &local.Backend{Relays: true, Configs: configs}
 	switch {
-	case d.Runs == choice.Command && v.NodeImage == "":
-		nodes, err := own.New(d.Source, v.Mix)
+	case v.Choice.Runs == choice.Command && v.NodeImage == "":
+		nodes, err := own.New(v.Choice.Source, v.Mix)
 		return &local.Backend{Own: nodes, Configs: configs}, err
-	case v.Backend == "sim" && v.Given("DELAY"):
-		return sim.Backend{Configure: func(c *sim.Config) { c.Peers.Delay, c.Servers.Delay = v.Delays, v.Delays }}, nil
 	case v.Backend == "sim":
-		return sim.Backend{}, nil
+		return simulator(v), nil
 	case v.Backend == "local":
 		return processes, nil
-	case Containers == nil:
-		err = errors.New("this program was built without containers")
-	default:
-		b, err = Containers.Pick(ctx, out, v)
 	}
-	switch {
-	case errors.Is(err, image.ErrBuild) || ctx.Err() != nil:
+	b, err := pickContainers(ctx, v, out)
+	if errors.Is(err, image.ErrBuild) || ctx.Err() != nil {
 		return nil, cmp.Or(err, ctx.Err())
-	case d.Runs == choice.Folder && err != nil:
-		return nil, settings.Wrongf("%s runs in containers: %w", d.Source, err)
-	case d.Runs == choice.Command && err != nil:
-		return nil, v.Errorf("NODE_IMAGE", "%w", err)
-	case v.Given("BACKEND") && err != nil:
-		return nil, v.Errorf("BACKEND", "%w", err)
-	case v.Backend != "" && err != nil:
-		return nil, settings.Wrongf(v.Spell("the other settings need BACKEND=%s: %w"), v.Backend, err)
-	case errors.Is(err, image.ErrForeign):
-		fmt.Fprintln(out, err)
-		fallthrough
-	case err != nil:
-		fmt.Fprintln(out, v.Spell("using processes on this machine; BACKEND=docker says why not containers"))
-		return processes, nil //nolint:nilerr // processes take the place of containers
-	case v.Backend == "":
-		fmt.Fprintln(out, v.Spell("using containers; BACKEND=local uses processes on this machine"))
 	}
-	return b, nil
+	if err == nil {
+		return b, nil
+	}
+	if refusal := refuseFallback(v, err); refusal != nil {
+		return nil, refusal
+	}
+	screen := terminal.On(out).Bounded()
+	fmt.Fprintln(screen, "Containers are not available, so the nodes run as local processes:")
+	fmt.Fprintln(screen, screen.Fill("  "+strings.ReplaceAll(err.Error(), "\n", "\n  "), 2))
+	return processes, nil
+}
+
+func simulator(v settings.Values) sim.Backend {
+	if !v.Given("DELAY") {
+		return sim.Backend{}
+	}
+	return sim.Backend{Configure: func(c *sim.Config) { c.Peers.Delay, c.Servers.Delay = v.Delays, v.Delays }}
+}
+
+// pickContainers returns a backend of [Containers]. It prints the choice if the user has not made it.
+func pickContainers(ctx context.Context, v settings.Values, out io.Writer) (harness.Backend, error) {
+	if Containers == nil {
+		return nil, errors.New("this program was built without containers")
+	}
+	b, err := Containers.Pick(ctx, out, v)
+	if err == nil && v.Backend == "" {
+		fmt.Fprintln(out, v.Spell("The nodes run in containers (BACKEND=local runs them as local processes)."))
+	}
+	return b, err
+}
+
+// refuseFallback returns an error that names the setting which needs an unavailable backend. It returns nil if local
+// processes can take that backend's place.
+func refuseFallback(v settings.Values, unavailable error) error {
+	switch {
+	case v.Choice.Runs == choice.Folder:
+		return settings.Wrongf("%s runs in containers: %w", v.Choice.Source, unavailable)
+	case v.Choice.Runs == choice.Command:
+		return v.Errorf("NODE_IMAGE", "%w", unavailable)
+	case v.Given("BACKEND"):
+		return v.Errorf("BACKEND", "%w", unavailable)
+	case v.Backend != "":
+		return settings.Wrongf(v.Spell("the other settings need BACKEND=%s: %w"), v.Backend, unavailable)
+	}
+	return nil
 }

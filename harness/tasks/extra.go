@@ -3,7 +3,6 @@ package tasks
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -24,8 +23,7 @@ func PlayExtra(ctx context.Context, out io.Writer, v settings.Values) error {
 	if err != nil {
 		return err
 	}
-	outcomes, err := playEach(ctx, out, o, []string{o.Protocol}, names)
-	return errors.Join(conclude(out, outcomes, v.Details), err)
+	return playEach(ctx, out, v, o, []string{o.Protocol}, names)
 }
 
 // OtherScripts returns the names of the scripts that [PlayExtra] runs. It prints those that the backend cannot run.
@@ -35,11 +33,11 @@ func OtherScripts(out io.Writer, o scenario.Options) (names []string, err error)
 		switch {
 		case name == "demo" || slices.Contains(Cases, name):
 		case skips(texts[i], o):
-			fmt.Fprintf(out, "\n%s: skipped, as the script says for this cluster on %s\n", name, o.Backend.Name())
+			fmt.Fprintf(out, "%s: skipped, because it needs features that this cluster lacks on %s\n", name, o.Backend.Name())
 		case o.CheckMonitor(name, []byte(texts[i])) != nil:
-			fmt.Fprintf(out, "\n%s: skipped, as it needs a monitor\n", name)
+			fmt.Fprintf(out, "%s: skipped, because it needs a monitor\n", name)
 		case o.CheckSignals(name, []byte(texts[i])) != nil:
-			fmt.Fprintf(out, "\n%s: skipped, as it needs signals\n", name)
+			fmt.Fprintf(out, "%s: skipped, because it needs Unix signals\n", name)
 		default:
 			names = append(names, name)
 		}

@@ -44,6 +44,14 @@ func (e exitError) Unwrap() error { return e.error }
 // code.
 type concluded struct{ exitError }
 
+// keepExitCode marks a target's error as [concluded].
+func keepExitCode(err error) error {
+	if err == nil {
+		return nil
+	}
+	return concluded{exitError{ExitStatus(err), err}}
+}
+
 // Ended returns a target's error. If Ctrl-C has interrupted the target, the error gets exit
 // code 2, whatever the target has found.
 func Ended(ctx context.Context, err error) error {
@@ -107,15 +115,15 @@ func OnBackend(ctx context.Context, out io.Writer, v settings.Values) (o scenari
 	case err != nil:
 		return o, err
 	case o.Loss > 0 && !o.Holds("loss"):
-		return o, v.Errorf("LOSS", "this cluster loses no messages, want BACKEND=sim or local, and no KEY or NODE")
+		return o, v.Errorf("LOSS", "this cluster cannot drop messages; use BACKEND=sim, or local without KEY and NODE")
 	case !o.Alone || v.Foreign():
 	case v.Given("MONITOR") || v.Choice.Protocol.Style() == protocol.Library:
-		fmt.Fprintln(out, "no monitor and no provider: the nodes decide by themselves")
+		fmt.Fprintln(out, "There is no monitor or provider: the nodes decide who has failed.")
 	default:
-		fmt.Fprintln(out, v.Spell("the detector's own verdicts count; MONITOR=on lets a monitor judge"))
+		fmt.Fprintln(out, v.Spell("The nodes decide who has failed (with MONITOR=on, a monitor does)."))
 	}
 	if v.Key != "" {
-		fmt.Fprintln(out, "all processes share one key, and encrypt their calls")
+		fmt.Fprintln(out, "All processes authenticate and encrypt their calls with a shared key.")
 	}
 	return o, nil
 }
@@ -138,7 +146,7 @@ func folderForRuns(v settings.Values, out io.Writer) (string, error) {
 	if errTemp != nil {
 		return "", errors.Join(err, errTemp)
 	}
-	fmt.Fprintf(out, "nothing can be written here, so the run is kept in %s\n", folder)
+	fmt.Fprintf(out, "Logs go to %s, because the usual folder is not writable: %v\n", folder, err)
 	return folder, nil
 }
 
@@ -154,6 +162,6 @@ func Settings(out io.Writer) error {
 	screen := terminal.On(out)
 	fmt.Fprint(screen, "Set in the environment, as in SPEED=5 go tool mage demo:\n\n")
 	screen.Table(settings.Table())
-	_, err := fmt.Fprint(screen, "\nShares of messages may be written as 0.1 or 10%.\n")
+	_, err := fmt.Fprint(screen, "\nFractions may be written as 0.1 or 10%.\n")
 	return err
 }

@@ -25,7 +25,7 @@ func TestCtrlCClosesThePageOnly(t *testing.T) {
 		}
 		ctx, interrupt := context.WithTimeout(t.Context(), 30*time.Second)
 		lines := bufio.NewScanner(master)
-		err = besidePage(ctx, slave, func(func(string)) error {
+		err = besidePage(ctx, slave, func(string, func(string)) error {
 			address := regexp.MustCompile(`http://\S+/`).FindString(next(t, lines, "to watch it"))
 			answer, err := http.Get(address + "events") // a browser opens the page
 			if err != nil {

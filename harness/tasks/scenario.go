@@ -14,6 +14,7 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/rerun"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/tasks/terminal"
@@ -35,9 +36,10 @@ func PlayDemo(ctx context.Context, out io.Writer, v settings.Values) error {
 			d.Base(), strings.Join(protocol.Choices(), ", "), plot)
 	}
 	s, err := shipped(name)
-	if s.intro = plot; err != nil {
+	if err != nil {
 		return err
 	}
+	s.intro, s.command, s.target = plot, "demo", "demo"
 	return s.run(ctx, out, v)
 }
 
@@ -46,11 +48,15 @@ func PlayDemo(ctx context.Context, out io.Writer, v settings.Values) error {
 const leastForThreeDeaths = 6
 
 // PlayScript runs the script that [ReadScript] finds.
-func PlayScript(ctx context.Context, out io.Writer, in settings.Input, name string) (err error) {
-	if name, in.Script, err = ReadScript(name); err != nil {
+func PlayScript(ctx context.Context, out io.Writer, in settings.Input, name string) error {
+	file, text, err := ReadScript(name)
+	if err != nil {
 		return err
 	}
-	return in.Run(ctx, out, "scenario:run", script{file: name, text: in.Script}.run)
+	in.Script = text
+	s := script{file: file, text: text}
+	s.command, s.target = "scenario "+rerun.Word(name), "scenario:run "+rerun.Word(name)
+	return in.Run(ctx, out, "scenario:run", s.run)
 }
 
 // ReadScript returns the file name and the text of a user's own file, or else of a script that comes with the project.
@@ -79,35 +85,29 @@ func PlayAll(ctx context.Context, out io.Writer, v settings.Values) error {
 			d.Protocol, _ = protocol.ByName(name)
 			err := d.Validate()
 			if err != nil {
-				fmt.Fprintf(out, "%s is left out: %v\n", name, err)
+				fmt.Fprintf(out, "%s is skipped: %v\n", name, err)
 			}
 			return err != nil
 		})
 	}
-	outcomes, err := playEach(ctx, out, o, names, Cases)
-	return errors.Join(conclude(out, outcomes, v.Details), err)
+	return playEach(ctx, out, v, o, names, Cases)
 }
 
 // Words prints an explanation of the script language.
 func Words(out io.Writer) error {
 	names, _, err := scenario.Shipped()
 	screen := terminal.On(out).Bounded()
-	fmt.Fprintf(screen, "The words of scenario scripts:\n\n%s\n", screen.Fill(scenario.Words(), 6))
-	const examples = "Examples: the folder of each run has its script. These come with the program: %s.\n"
+	fmt.Fprintf(screen, "The commands of scenario scripts:\n\n%s\n", screen.Fill(scenario.Words(), 6))
+	const examples = "Built-in scripts: %s. A run copies its script to script.txt in its log folder.\n"
 	fmt.Fprint(screen, screen.Fill(fmt.Sprintf(examples, strings.Join(names, ", ")), 0))
 	return err
 }
 
-// ThreeCases runs the three cases for each protocol.
+// ThreeCases runs the three cases for each protocol, one at a time.
 func ThreeCases(ctx context.Context, out io.Writer, o scenario.Options) ([]scenario.Outcome, error) {
-	return playEach(ctx, out, o, protocol.Names(), Cases)
-}
-
-// playEach runs some scripts that come with the project, with each of some protocols.
-func playEach(ctx context.Context, out io.Writer, o scenario.Options, of, names []string) ([]scenario.Outcome, error) {
 	var outcomes []scenario.Outcome
-	for _, o.Protocol = range of {
-		for _, name := range names {
+	for _, o.Protocol = range protocol.Names() {
+		for _, name := range Cases {
 			outcome, err := Announced(ctx, out, o, name)
 			if err != nil {
 				return outcomes, err
@@ -122,6 +122,8 @@ type script struct {
 	file  string
 	text  []byte
 	intro string // printed before the run
+
+	command, target string // of gossiprpc and of mage, to run the script again
 }
 
 // shipped returns a script that comes with the project.
@@ -137,48 +139,65 @@ func shipped(name string) (s script, err error) {
 
 // run runs one script, with a live page if the plan has one and a page can follow the cluster.
 func (s script) run(ctx context.Context, out io.Writer, v settings.Values) error {
-	o, err := Prepare(ctx, out, v)
+	screen := terminal.On(out) // shared with the progress, so that other output erases its live line
+	o, err := Prepare(ctx, screen, v)
 	if err != nil {
 		return err
 	}
-	fmt.Fprint(out, s.intro)
-	one := func(opened func(string)) error {
-		o.Opened = opened
-		outcome, err := runOne(ctx, o, s)
-		if err != nil {
-			return err
-		}
-		return conclude(out, []scenario.Outcome{outcome}, v.Details)
-	}
+	fmt.Fprint(screen, s.intro)
 	if v.Page && follow(o) {
-		return besidePage(ctx, out, one)
+		return besidePage(ctx, screen, func(address string, opened func(string)) error {
+			o.Opened = opened
+			return s.play(ctx, screen, v, o, address)
+		})
 	}
 	if v.Page && v.Given("LIVE_PAGE") {
-		fmt.Fprintf(out, "note: %s: a page needs real time, a monitor and up to %d nodes\n", v.Typed("LIVE_PAGE"),
-			lab.MostNodes)
+		fmt.Fprintf(screen, "note: %s: the live web UI needs real processes, a monitor and at most %d nodes\n",
+			v.Typed("LIVE_PAGE"), lab.MostNodes)
 	}
-	return one(nil)
+	return s.play(ctx, screen, v, o, "")
+}
+
+// play runs the script and reports its result. page is the address of the web UI, or "".
+func (s script) play(ctx context.Context, out io.Writer, v settings.Values, o scenario.Options, page string) error {
+	kept := false
+	if v.KeepCluster && o.Backend.Name() != "sim" {
+		o.Hold = func(c harness.Cluster, verdict harness.Verdict, reasons []string) {
+			kept = true
+			keptCluster{c, verdict, reasons, page}.hold(ctx, terminal.On(out))
+		}
+	}
+	outcome, err := runOne(ctx, o, s)
+	if err != nil {
+		return err
+	}
+	err = report(out, v, []finished{{outcome, repeatSettings(v, outcome).Command(s.command, s.target)}}, nil)
+	if kept {
+		return keepExitCode(err)
+	}
+	return err
 }
 
 // besidePage calls run, and meanwhile serves a live page and prints its address. On a terminal, the
 // page stays after the run until Ctrl-C, if a browser shows it.
-func besidePage(ctx context.Context, out io.Writer, run func(opened func(string)) error) error {
-	stayed := false
+func besidePage(ctx context.Context, out io.Writer, run func(address string, opened func(string)) error) error {
+	stayed, url := false, ""
 	page := lab.Beside{
 		Ready: func(address string) {
-			fmt.Fprintf(out, settings.Values{}.Spell("to watch it: %s/ (LIVE_PAGE=off: no page)\n\n"), address)
+			url = address + "/"
+			fmt.Fprintf(out, settings.Values{}.Spell("Open %s to watch it (LIVE_PAGE=off disables this).\n\n"), url)
 		},
-		Trouble: func(err error) { fmt.Fprintf(out, "the page: %v\n", err) },
+		Trouble: func(err error) { fmt.Fprintf(out, "the web UI has failed: %v\n", err) },
 	}
 	if terminal.On(out).Terminal() {
 		page.Stay = func() {
 			stayed = true
-			fmt.Fprintln(out, "\nThe page stays open until you press Ctrl-C.")
+			fmt.Fprintln(out, "\nThe web UI stays open until you press Ctrl-C.")
 		}
 	}
-	err := page.Serve(ctx, run)
-	if exit := (exitError{}); stayed && errors.As(err, &exit) {
-		return concluded{exit}
+	err := page.Serve(ctx, func(opened func(string)) error { return run(url, opened) })
+	if stayed {
+		return keepExitCode(err)
 	}
 	return err
 }
@@ -198,10 +217,10 @@ func runOne(ctx context.Context, o scenario.Options, s script) (scenario.Outcome
 func leavePage(ctx context.Context, p scenario.Progress, o scenario.Outcome) {
 	page, err := lab.Export(context.WithoutCancel(ctx), o.Folder)
 	if err != nil {
-		p.Event(o.Took, fmt.Sprintf("page of this run: %v", err))
+		p.Event(o.Took, fmt.Sprintf("cannot export this run as a web page: %v", err))
 	}
 	if page != "" {
-		p.Event(o.Took, "see "+nearby(page))
+		p.Event(o.Took, "replay for a browser: "+nearby(page))
 	}
 }
 

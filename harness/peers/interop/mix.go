@@ -11,6 +11,7 @@ import (
 type Mix struct {
 	Name  string
 	Title string
+	ours  string // the Go processes in a cluster of eight nodes, for the summary
 	// python reports whether a process is a Python process. node is the node's number from 1, or 0
 	// for the monitor and the provider.
 	python func(process string, node int) bool
@@ -21,13 +22,26 @@ type Mix struct {
 func Mixes() []Mix {
 	return []Mix{
 		{
-			"half", "Go monitor and provider, every second node Python's",
-			func(_ string, n int) bool { return n > 0 && n%2 == 0 },
+			Name: "half", Title: "Go monitor and provider, every second node is a Python node",
+			ours:   "monitor, provider, 4 nodes",
+			python: func(_ string, n int) bool { return n > 0 && n%2 == 0 },
 		},
-		{"nodes", "Python monitor and provider, Go nodes", func(_ string, n int) bool { return n == 0 }},
-		{"monitor", "a Go monitor among Python", func(p string, _ int) bool { return p != harness.Monitor }},
-		{"provider", "a Go provider among Python", func(p string, _ int) bool { return p != harness.Provider }},
-		{"node", "one Go node among Python", func(_ string, n int) bool { return n != 1 }},
+		{
+			Name: "nodes", Title: "Python monitor and provider, Go nodes", ours: "all 8 nodes",
+			python: func(_ string, n int) bool { return n == 0 },
+		},
+		{
+			Name: "monitor", Title: "Go monitor, Python provider and nodes", ours: "monitor",
+			python: func(p string, _ int) bool { return p != harness.Monitor },
+		},
+		{
+			Name: "provider", Title: "Go provider, Python monitor and nodes", ours: "provider",
+			python: func(p string, _ int) bool { return p != harness.Provider },
+		},
+		{
+			Name: "node", Title: "one Go node, all other processes are Python", ours: "node1",
+			python: func(_ string, n int) bool { return n != 1 },
+		},
 	}
 }
 

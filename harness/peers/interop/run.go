@@ -4,14 +4,12 @@ import (
 	"context"
 	_ "embed"
 	"fmt"
-	"io"
 	"strings"
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 // Options are the settings for running mixes.
@@ -27,6 +25,8 @@ type Options struct {
 	Explain   bool // see [scenario.Options.Explain]
 	// Start creates the backend for a mix; nil: processes on loopback.
 	Start func(Mix) harness.Backend
+
+	seed uint64 // 0: the run chooses
 }
 
 // DefaultOptions returns options for 8 nodes at five times the original's speed.
@@ -52,6 +52,9 @@ type Report struct {
 	Reasons  []string
 	Cases    []Case
 	Folder   string
+
+	seed uint64
+	took time.Duration
 }
 
 // Run runs a mix. With a Go monitor it runs the script mixed.txt. With a Python monitor it runs the
@@ -61,11 +64,14 @@ func Run(ctx context.Context, o Options, m Mix, spec protocol.Spec) (Report, err
 	if o.Start != nil {
 		backend = o.Start(m)
 	}
-	report := Report{Mix: m, Protocol: spec.Name, Required: m.Required(o.Nodes)}
+	run := script
 	if m.Python(harness.Monitor) {
-		return watch(ctx, o, backend, spec, report)
+		run = watch
 	}
-	return script(ctx, o, backend, spec, report)
+	began := time.Now()
+	report, err := run(ctx, o, backend, spec, Report{Mix: m, Protocol: spec.Name, Required: m.Required(o.Nodes)})
+	report.took = time.Since(began)
+	return report, err
 }
 
 //go:embed scenarios/mixed.txt
@@ -75,7 +81,7 @@ var mixed []byte
 func (o Options) scenario(b harness.Backend, spec protocol.Spec) scenario.Options {
 	return scenario.Options{
 		Backend: b, Protocol: spec.Name, Nodes: o.Nodes, Freshness: o.Freshness, Speed: o.Speed, Runs: o.Runs,
-		Progress: o.Progress, Power: o.Power, Explain: o.Explain,
+		Progress: o.Progress, Power: o.Power, Explain: o.Explain, Seed: o.seed,
 	}
 }
 
@@ -84,7 +90,7 @@ func script(ctx context.Context, o Options, b harness.Backend, spec protocol.Spe
 	if err != nil {
 		return report, err
 	}
-	report.Verdict, report.Reasons, report.Folder = out.Verdict, out.Reasons, out.Folder
+	report.Verdict, report.Reasons, report.Folder, report.seed = out.Verdict, out.Reasons, out.Folder, out.Seed
 	for _, c := range out.Cases {
 		note := "victims " + strings.Join(c.Victims, " ")
 		if c.FalseFailures > 0 {
@@ -99,47 +105,4 @@ func script(ctx context.Context, o Options, b harness.Backend, spec protocol.Spe
 		report.Cases[len(report.Cases)-1].Verdict = out.Verdict
 	}
 	return report, nil
-}
-
-// printTable prints the reports as a table with a row for each case.
-func printTable(out io.Writer, reports []Report) {
-	screen := terminal.On(out)
-	t := terminal.Table{
-		Columns: []terminal.Column{
-			{Title: "mix", Wrap: 8},
-			{Title: "protocol"},
-			{Title: "run"},
-			{Title: "case", Wrap: 10},
-			{Title: "result"},
-			{Title: "took, s", Right: true},
-			{Title: "note", Wrap: 16},
-		},
-		Colour: func(_ int, cell string) terminal.Colour {
-			switch harness.Verdict(strings.Trim(cell, "()")) {
-			case harness.Pass:
-				return terminal.Good
-			case harness.Fail:
-				return terminal.Bad
-			}
-			return terminal.Plain
-		},
-	}
-	for _, r := range reports {
-		run := string(r.Verdict)
-		if !r.Required {
-			run = "(" + run + ")"
-		}
-		for _, c := range r.Cases {
-			verdict := string(c.Verdict)
-			if c.Seen || !r.Required {
-				verdict = "(" + verdict + ")"
-			}
-			t.Row(r.Mix.Name, r.Protocol, run, c.Name, verdict, fmt.Sprintf("%.1f", c.Took.Seconds()), c.Note)
-		}
-		if len(r.Cases) == 0 {
-			t.Row(r.Mix.Name, r.Protocol, run, "", "", "", fmt.Sprint(r.Reasons))
-		}
-	}
-	screen.Bounded().Table(t)
-	fmt.Fprintln(screen, "\nResults in brackets are for information: these runs and cases need not pass.")
 }

@@ -1,19 +1,22 @@
 package interop
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"regexp"
-	"slices"
+	"runtime"
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/docker"
+	"gossiprpc/harness/internal/batch"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks/image"
 	"gossiprpc/harness/tasks/settings"
+	"gossiprpc/harness/tasks/terminal"
 )
 
 // Peers is an image that contains the original's programs. With "local", the Python programs of this repository run
@@ -28,27 +31,43 @@ func (peers Peers) Run(ctx context.Context, out io.Writer, v settings.Values) er
 		return settings.Wrongf("NODES=%d: interop:mixed needs %d nodes, because its scenario names the victims",
 			v.Nodes, o.Nodes)
 	}
-	o.Watch, o.Progress, o.Explain = true, scenario.NewPrinter(out), !v.Details
+	o.Watch, o.Explain, o.seed = true, !v.Details, v.Seed
 	o.Speed, o.Freshness, o.Runs, o.Power = v.Speed, v.Freshness, v.Runs, v.Power()
+	backend := "local"
 	if peers != "local" {
+		backend = "docker"
 		if v.Speed != 1 {
-			return settings.Wrongf("SPEED=%g: the original's intervals cannot be set, want 1", v.Speed)
+			return settings.Wrongf("SPEED=%g: the original's intervals are fixed, so an image needs SPEED=1", v.Speed)
 		}
 		if err := peers.check(ctx, out, v); err != nil {
 			return settings.Wrongf("interop:mixed %s: %w", peers, err)
 		}
 		o.Start = func(m Mix) harness.Backend { return Docker{m, string(peers), v.Prefix, v.Image} }
 	}
-	reports, err := runAll(ctx, out, o)
-	if len(reports) > 0 {
-		fmt.Fprintln(out)
-		printTable(out, reports)
+	unused := settings.Reasons{}
+	unused.Add(!v.Choice.Gossips(), "PROTOCOL", "Python nodes run only random, rr, brr and scrr")
+	if err := v.Note(out, unused); err != nil {
+		return err
 	}
-	bad := slices.DeleteFunc(reports, func(r Report) bool { return !r.Required || r.Verdict == harness.Pass })
-	if err == nil && len(bad) > 0 {
-		return fmt.Errorf("%d required runs did not pass", len(bad))
+	reports, err := batch.Batch[Report]{
+		Jobs: jobs(o, protocols(v)), Together: cmp.Or(v.Together, fit(backend, o)), Details: v.Details,
+		Verdict: func(r Report) string { return r.verdictText(terminal.On(out)) },
+	}.Run(ctx, out)
+	return peers.conclude(out, v, reports, err)
+}
+
+// fit returns how many mixed clusters run at a time by default. They count as half as large again, because Python
+// processes need more processor time than ours.
+func fit(backend string, o Options) int {
+	return batch.Fit(runtime.GOMAXPROCS(0), backend, o.Nodes*3/2, protocol.DefaultTiming().Scaled(o.Speed))
+}
+
+// protocols returns the protocol that the user has chosen, or else all of the original's.
+func protocols(v settings.Values) []protocol.Spec {
+	if v.Given("PROTOCOL") && v.Choice.Gossips() {
+		return []protocol.Spec{v.Choice.Protocol}
 	}
-	return err
+	return protocol.All()
 }
 
 // imageName matches what may be the name of an image. The engine checks the rest.
@@ -72,24 +91,29 @@ func (peers Peers) check(ctx context.Context, out io.Writer, v settings.Values) 
 	return image.Current(ctx, image.Recipe{Dir: ".", Tag: v.Image, Out: out})
 }
 
-// runAll runs every mix with every protocol.
-func runAll(ctx context.Context, out io.Writer, o Options) (reports []Report, err error) {
+// jobs returns a job for each mixture with each protocol.
+func jobs(o Options, specs []protocol.Spec) (all []batch.Job[Report]) {
 	for _, mix := range Mixes() {
-		for _, spec := range protocol.All() {
-			if ctx.Err() != nil {
-				return reports, ctx.Err()
-			}
-			fmt.Fprintf(out, "\n%s: %s\n%s, %d nodes, SPEED=%g\n", mix.Name, mix.Title, spec.Name, o.Nodes, o.Speed)
-			r, err := Run(ctx, o, mix, spec)
-			if err != nil {
-				return reports, fmt.Errorf("mix %s, %s: %w", mix.Name, spec.Name, err)
-			}
-			fmt.Fprintf(out, "%s; logs in %s\n", r.Verdict, r.Folder)
-			for _, reason := range r.Reasons {
-				fmt.Fprintln(out, " ", reason)
-			}
-			reports = append(reports, r)
+		for _, spec := range specs {
+			all = append(all, job(o, mix, spec))
 		}
 	}
-	return reports, nil
+	return all
+}
+
+func job(o Options, mix Mix, spec protocol.Spec) batch.Job[Report] {
+	run := func(ctx context.Context, out io.Writer, p scenario.Progress) (Report, error) {
+		fmt.Fprintf(out, "\n%s: %s\n%s, %d nodes, SPEED=%g\n", mix.Name, mix.Title, spec.Name, o.Nodes, o.Speed)
+		o.Progress = p
+		r, err := Run(ctx, o, mix, spec)
+		if err != nil {
+			return r, fmt.Errorf("mixture %s, %s: %w", mix.Name, spec.Name, err)
+		}
+		fmt.Fprintf(out, "%s; logs in %s\n", r.verdictText(terminal.On(out)), r.Folder)
+		for _, reason := range r.Reasons {
+			fmt.Fprintln(out, " ", reason)
+		}
+		return r, nil
+	}
+	return batch.Job[Report]{Name: mix.Name + " " + spec.Name, Do: run}
 }

@@ -20,7 +20,8 @@ import (
 // ends case 1.
 func watch(ctx context.Context, o Options, b harness.Backend, spec protocol.Spec, report Report) (Report, error) {
 	options := o.scenario(b, spec)
-	options.Name, options.Seed = report.Mix.Name, 1
+	report.seed = cmp.Or(o.seed, 1)
+	options.Name, options.Seed = report.Mix.Name, report.seed
 	s, err := scenario.Open(ctx, options)
 	if err != nil {
 		return report, err
@@ -58,8 +59,10 @@ func (w *watcher) judge(err error) (harness.Verdict, []string) {
 	}
 	if err != nil {
 		reasons = append(reasons, err.Error())
-		if verdict = harness.Unknown; inVain(err) {
+		if harness.Blames(err) {
 			verdict = harness.Fail
+		} else if verdict != harness.Fail {
+			verdict = harness.Unknown
 		}
 	}
 	return verdict, reasons
@@ -108,7 +111,7 @@ func (w *watcher) play(ctx context.Context, menu string, dead []string, names ..
 		}
 		otherwise, seen = harness.Fail, 2*w.mix.golang(w.options.Nodes) < w.options.Nodes
 	}
-	c, err := w.menuEnds(ctx, "case "+menu+" ends, "+what, at, otherwise)
+	c, err := w.menuEnds(ctx, "case "+menu+" ("+what+")", at, otherwise)
 	if err != nil {
 		return err
 	}
@@ -132,9 +135,9 @@ func (w *watcher) suspected(ctx context.Context, victim string, at time.Time) er
 	if w.mix.golang(w.options.Nodes) == 0 {
 		return nil
 	}
-	rows := Case{Name: "Go nodes' rows show " + victim, Verdict: harness.Pass}
+	rows := Case{Name: "Go nodes suspect " + victim, Verdict: harness.Pass}
 	detail := ""
-	err := w.session.Until("the Go nodes' rows", w.bound, func() (ok bool, _ string, err error) {
+	err := w.session.Until("the Go nodes to suspect "+victim, w.bound, func() (ok bool, _ string, err error) {
 		detail, err = w.rows(ctx, victim)
 		return err == nil && detail == "", detail, ctx.Err()
 	})
@@ -200,7 +203,7 @@ func (w *watcher) names(addresses []gossip.Address) string {
 // gets the verdict in otherwise.
 func (w *watcher) menuEnds(ctx context.Context, what string, at time.Time, otherwise harness.Verdict) (Case, error) {
 	c := Case{Name: what, Verdict: harness.Pass}
-	err := w.session.Until(what, 2*w.bound, func() (bool, string, error) {
+	err := w.session.Until("the end of "+what, 2*w.bound, func() (bool, string, error) {
 		text, err := w.cluster.MenuOutput(ctx)
 		return err == nil && strings.Count(text, "Consensus Achieved") > w.blocks, "", ctx.Err()
 	})

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -24,12 +25,15 @@ type Screen struct {
 	terminal bool                 // out is a terminal
 	live     bool                 // the last line can be updated in place
 	colours  bool
-	bottom   bool      // the last line was written by Bottom
+	bottom   int       // number of lines that BottomLines has left on the screen
 	told     time.Time // when NowAndThen last printed a line
 }
 
-// usual is the assumed width of a terminal that does not report its own.
-const usual = 80
+// The assumed width and height of a terminal that does not report its own.
+const (
+	usual     = 80
+	usualRows = 24
+)
 
 // On returns a Screen that prints to out, or out itself if it is a Screen. On a terminal, the
 // variables NO_COLOR and TERM decide whether there are colours. Elsewhere there are none, and
@@ -80,16 +84,40 @@ func (s *Screen) Write(p []byte) (int, error) {
 
 // Bottom updates the last line of a terminal. If that is not possible, it prints nothing and
 // returns false.
-func (s *Screen) Bottom(line string) bool {
+func (s *Screen) Bottom(line string) bool { return s.BottomLines([]string{line}) }
+
+// BottomLines is like [Screen.Bottom] for several lines. It leaves out those that do not fit the window, because
+// lines that have scrolled away cannot be updated.
+func (s *Screen) BottomLines(lines []string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !s.live {
 		return false
 	}
-	s.clear()
-	fmt.Fprint(s.out, shorten(line, s.size()-1))
-	s.bottom = true
+	width := s.size() - 1
+	if len(lines) > 1 {
+		width -= len("^C") // the terminal's echo must not wrap the last line
+	}
+	if rows := s.rows(); len(lines) > rows {
+		lines = append(slices.Clone(lines[:rows-1]), fmt.Sprintf("and %d more", len(lines)-rows+1))
+	}
+	var shown []string
+	for _, line := range lines {
+		shown = append(shown, shorten(line, width))
+	}
+	fmt.Fprint(s.out, s.eraser()+strings.Join(shown, "\n")) // one write does not flicker
+	s.bottom = len(shown)
 	return true
+}
+
+// rows returns the height of the window.
+func (s *Screen) rows() int {
+	if f, ok := s.out.(*os.File); ok {
+		if _, high, err := term.GetSize(int(f.Fd())); err == nil && high > 0 {
+			return high
+		}
+	}
+	return usualRows
 }
 
 // apart is the time between two lines of NowAndThen if the last line cannot be updated.
@@ -122,10 +150,18 @@ func (s *Screen) Clear() {
 }
 
 func (s *Screen) clear() {
-	if s.bottom {
-		fmt.Fprint(s.out, "\r\x1b[K")
-		s.bottom = false
+	if s.bottom > 0 {
+		fmt.Fprint(s.out, s.eraser())
+		s.bottom = 0
 	}
+}
+
+// eraser returns the escape codes that erase the lines of BottomLines, from the last one up.
+func (s *Screen) eraser() string {
+	if s.bottom == 0 {
+		return ""
+	}
+	return "\r\x1b[K" + strings.Repeat("\x1b[A\x1b[K", s.bottom-1)
 }
 
 // shorten cuts a line to a width. A line that wraps could not be updated in place.

@@ -1,23 +1,19 @@
 package main
 
 import (
-	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"slices"
-	"sync"
-
-	"golang.org/x/sync/errgroup"
 
 	"gossiprpc/gossipnode/protocol"
-	"gossiprpc/harness"
 	"gossiprpc/harness/backend/docker"
+	"gossiprpc/harness/internal/batch"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks"
 	"gossiprpc/harness/tasks/image"
 	"gossiprpc/harness/tasks/settings"
+	"gossiprpc/harness/tasks/terminal"
 )
 
 // virtualOnly are scripts that test:all runs only in virtual time, because they take long.
@@ -31,88 +27,57 @@ func scenariosInContainers(ctx context.Context, out io.Writer, v settings.Values
 	if err != nil {
 		return err
 	}
-	containers := o.Backend.(*docker.Backend)
-	outcomes, err := inContainers(ctx, out, o, true, containers, containers.Beside())
+	outcomes, err := inContainers(ctx, out, o, true, 2)
 	return tasks.Conclude(out, outcomes, err)
 }
 
-// scriptRun is a script that comes with the project, and how to run it.
-type scriptRun struct {
-	scenario.Options
-	script string
+// scriptJob returns the job that runs a script that comes with the project.
+func scriptJob(o scenario.Options, script string) batch.Job[scenario.Outcome] {
+	return batch.Job[scenario.Outcome]{
+		Name: o.Protocol + " " + script,
+		Do: func(ctx context.Context, out io.Writer, p scenario.Progress) (scenario.Outcome, error) {
+			o.Progress = p
+			return tasks.Announced(ctx, out, o, script)
+		},
+	}
 }
 
 // containerJobs returns the three cases of all protocols at five times the normal speed. With all, it returns what
 // [scenariosInContainers] runs.
-func containerJobs(out io.Writer, o scenario.Options, backend harness.Backend, all bool) ([]scriptRun, error) {
+func containerJobs(out io.Writer, o scenario.Options, all bool) ([]batch.Job[scenario.Outcome], error) {
 	full := o.Protocol
-	var jobs []scriptRun
+	var jobs []batch.Job[scenario.Outcome]
 	for _, name := range protocol.Names() {
 		o.Protocol, o.Speed = name, 5
 		if all && name == full {
 			o.Speed = 1
 		}
 		for _, script := range tasks.Cases {
-			jobs = append(jobs, scriptRun{o, script})
+			jobs = append(jobs, scriptJob(o, script))
 		}
 	}
 	if !all {
 		return jobs, nil
 	}
-	o.Protocol, o.Speed, o.Backend = full, 5, backend
+	o.Protocol, o.Speed = full, 5
 	others, err := tasks.OtherScripts(out, o)
 	for _, script := range others {
 		if !slices.Contains(virtualOnly, script) {
-			jobs = append(jobs, scriptRun{o, script})
+			jobs = append(jobs, scriptJob(o, script))
 		}
 	}
 	return jobs, err
 }
 
-// inContainers runs as many scripts at a time as there are backends, because scripts spend most of
-// their time waiting. It prints the output of each when it has ended.
-func inContainers(ctx context.Context, out io.Writer, o scenario.Options, all bool, backends ...harness.Backend,
+// inContainers runs the scripts of [containerJobs], several at a time.
+func inContainers(ctx context.Context, out io.Writer, o scenario.Options, all bool, together int,
 ) ([]scenario.Outcome, error) {
-	jobs, err := containerJobs(out, o, backends[0], all)
+	jobs, err := containerJobs(out, o, all)
 	if err != nil {
 		return nil, err
 	}
-	fmt.Fprintf(out, "\n%d scripts, %d at a time\n", len(jobs), len(backends))
-	next := make(chan int, len(jobs))
-	for i := range jobs {
-		next <- i
-	}
-	close(next)
-	outcomes := make([]scenario.Outcome, len(jobs))
-	var printing sync.Mutex
-	var engine sync.RWMutex
-	workers, ctx := errgroup.WithContext(ctx)
-	for _, backend := range backends {
-		workers.Go(func() error {
-			for i := range next {
-				var text bytes.Buffer
-				o := jobs[i].Options
-				o.Backend, o.Progress = backend, scenario.NewPrinter(&text)
-				turn := engine.RLocker()
-				if jobs[i].script == "newcomer" { // it sees no verdict while the engine makes a container, so it runs alone
-					turn = &engine
-				}
-				turn.Lock()
-				outcome, err := tasks.Announced(ctx, &text, o, jobs[i].script)
-				turn.Unlock()
-				printing.Lock()
-				_, errOut := text.WriteTo(out)
-				printing.Unlock()
-				if err := errors.Join(err, errOut); err != nil {
-					return err
-				}
-				outcomes[i] = outcome
-			}
-			return nil
-		})
-	}
-	err = workers.Wait()
-	return slices.DeleteFunc(outcomes, func(o scenario.Outcome) bool { return o.Name == "" }), err // those that have ended
+	verdict := func(o scenario.Outcome) string { return tasks.PaintVerdict(terminal.On(out), o.Verdict) }
+	return batch.Batch[scenario.Outcome]{Jobs: jobs, Together: together, Verdict: verdict}.Run(ctx, out)
 }
 
 // ciContainers runs [inContainers] as a part of test:ci or test:all. Without an engine or an image it is
@@ -130,8 +95,8 @@ func ciContainers(ctx context.Context, out io.Writer, v settings.Values, o scena
 	if err := image.Current(ctx, image.Recipe{Dir: ".", Tag: v.Image, Out: out}); err != nil {
 		return nil, fmt.Errorf("scenarios in containers: %w", err)
 	}
-	second := containers.Beside()
-	return inContainers(ctx, out, o, all, containers, second, second.Beside())
+	o.Backend = containers
+	return inContainers(ctx, out, o, all, 3)
 }
 
 // buildImage builds the container image.

@@ -15,7 +15,7 @@ func kubernetesTest(ctx context.Context, out io.Writer, v settings.Values) error
 	if err != nil {
 		return err
 	}
-	outcomes, err := inContainers(ctx, out, o, true, o.Backend)
+	outcomes, err := inContainers(ctx, out, o, true, 1)
 	if err == nil {
 		demo, errDemo := tasks.Announced(ctx, out, o, "demo")
 		if err = errDemo; err == nil {

@@ -1,0 +1,73 @@
+// Package rerun writes the command line that repeats a run.
+package rerun
+
+import (
+	"maps"
+	"os"
+	"regexp"
+	"runtime"
+	"slices"
+	"strings"
+
+	"gossiprpc/harness/backend/own"
+	"gossiprpc/harness/tasks/hint"
+	"gossiprpc/harness/tasks/settings"
+	"gossiprpc/harness/tasks/start"
+)
+
+// Settings has the values of settings by the names of their variables.
+type Settings map[string]string
+
+// Given returns the settings that the user has set and that matter to a single run: those among the target's flags,
+// and the named ones.
+func Given(v settings.Values, more ...string) Settings {
+	s := Settings{}
+	for _, flag := range v.Effective() {
+		name, value, _ := strings.Cut(strings.TrimPrefix(flag, "--"), "=")
+		name = strings.ToUpper(strings.ReplaceAll(name, "-", "_"))
+		if v.Given(name) && name != "TOGETHER" {
+			s[name] = value
+		}
+	}
+	for _, name := range more {
+		if v.Given(name) {
+			_, s[name], _ = strings.Cut(v.Typed(name), "=")
+		}
+	}
+	return s
+}
+
+// Mage returns the command line of a mage target, with the settings as variables.
+func (s Settings) Mage(target string) string {
+	var words []string
+	for _, name := range slices.Sorted(maps.Keys(s)) {
+		words = append(words, name+"="+Word(s[name]))
+	}
+	return strings.Join(append(words, "go tool mage", target), " ")
+}
+
+// Command returns the command line of this program, with the settings as flags. If mage has started the program, it
+// returns that of the target.
+func (s Settings) Command(arguments, target string) string {
+	if os.Getenv(start.Mage) != "" {
+		return s.Mage(target)
+	}
+	words := []string{Word(os.Args[0]), arguments}
+	for _, name := range slices.Sorted(maps.Keys(s)) {
+		words = append(words, "--"+strings.ToLower(strings.ReplaceAll(name, "_", "-"))+"="+Word(s[name]))
+	}
+	return strings.Join(words, " ")
+}
+
+var plain = regexp.MustCompile(`^[\w./:,+=@%-]+$`)
+
+// Word quotes a text if a shell would split or expand it.
+func Word(text string) string {
+	switch {
+	case plain.MatchString(text):
+		return text
+	case runtime.GOOS == "windows":
+		return hint.Path(text)
+	}
+	return own.Quote(text)
+}

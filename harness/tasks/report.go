@@ -1,0 +1,58 @@
+package tasks
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/internal/batch"
+	"gossiprpc/harness/internal/junit"
+	"gossiprpc/harness/internal/rerun"
+	"gossiprpc/harness/scenario"
+	"gossiprpc/harness/tasks/settings"
+)
+
+// finished is a run that has ended, with the command line that repeats it.
+type finished struct {
+	scenario.Outcome
+	repeat string
+}
+
+// repeatSettings returns the settings that repeat a run: the user's own, and those that the harness has chosen.
+func repeatSettings(v settings.Values, o scenario.Outcome) rerun.Settings {
+	s := rerun.Given(v)
+	s["SEED"], s["BACKEND"] = strconv.FormatUint(o.Seed, 10), o.Backend
+	return s
+}
+
+// report prints the results of runs, and how to repeat those that did not pass. It also writes junit.xml. stopped is
+// the error that has cut the runs short, or nil. The returned error has the command's exit code.
+func report(out io.Writer, v settings.Values, runs []finished, stopped error) error {
+	if len(runs) == 0 {
+		return stopped
+	}
+	var outcomes []scenario.Outcome
+	var cases []junit.Case
+	var repeats []string
+	for _, r := range runs {
+		reason := strings.Join(r.Reasons, "\n")
+		if r.Verdict == harness.Fail || r.Verdict == harness.Unknown {
+			repeats = append(repeats, r.repeat)
+			reason += "\nrepeat it: " + r.repeat
+		}
+		outcomes = append(outcomes, r.Outcome)
+		cases = append(cases, junit.Case{
+			Class: "scenario." + r.Protocol + r.Rules, Name: fmt.Sprintf("%s, %d nodes, %s", r.Name, r.Nodes, r.Backend),
+			Outcome: batch.JUnitOutcome(r.Verdict), Reason: reason, Folder: nearby(r.Folder), Took: r.Took,
+		})
+	}
+	result := conclude(out, outcomes, v.Details)
+	for _, command := range repeats {
+		fmt.Fprintln(out, "repeat it:", command)
+	}
+	return errors.Join(result, stopped, batch.WriteJUnit(filepath.Dir(runs[0].Folder), "scenario", cases, stopped))
+}

@@ -1,0 +1,61 @@
+package tasks
+
+import (
+	"cmp"
+	"context"
+	"io"
+	"math"
+	"runtime"
+	"slices"
+
+	"gossiprpc/harness/exam"
+	"gossiprpc/harness/internal/batch"
+	"gossiprpc/harness/scenario"
+	"gossiprpc/harness/tasks/settings"
+	"gossiprpc/harness/tasks/terminal"
+)
+
+// playEach runs each of some shipped scripts with each of some protocols, several at a time, and reports the results.
+func playEach(ctx context.Context, out io.Writer, v settings.Values, o scenario.Options, of, names []string) error {
+	runs := batch.Batch[finished]{
+		Together: together(v, o, names), Details: v.Details,
+		Verdict: func(f finished) string { return PaintVerdict(terminal.On(out), f.Verdict) },
+	}
+	for _, protocol := range of {
+		for _, name := range names {
+			play := func(ctx context.Context, out io.Writer, p scenario.Progress) (finished, error) {
+				options := o
+				options.Protocol, options.Progress = protocol, p
+				outcome, err := Announced(ctx, out, options, name)
+				again := repeatSettings(v, outcome)
+				if len(of) > 1 {
+					again["PROTOCOL"] = protocol
+				}
+				return finished{outcome, again.Command("scenario "+name, "scenario:run "+name)}, err
+			}
+			runs.Jobs = append(runs.Jobs, batch.Job[finished]{Name: protocol + " " + name, Do: play})
+		}
+	}
+	results, err := runs.Run(ctx, out)
+	return report(out, v, results, err)
+}
+
+// together returns how many of some shipped scripts run at a time.
+func together(v settings.Values, o scenario.Options, names []string) int {
+	backend := o.Backend.Name()
+	switch {
+	case !slices.Contains([]string{"docker", "local", "sim"}, backend): // their clusters share names or ports
+		return 1
+	case v.Together > 0:
+		return v.Together
+	case v.Node != "" || v.Choice.Foreign() || exam.Applies(v.Choice.Protocol):
+		return 1 // other people's nodes may be heavy, or share files or global variables
+	}
+	fit := math.MaxInt
+	for _, name := range names {
+		s, _ := shipped(name) // its run reports the error
+		_, cluster, _ := o.Planned(s.text)
+		fit = min(fit, batch.Fit(runtime.GOMAXPROCS(0), backend, cmp.Or(cluster.Nodes, o.Nodes), cluster.Timing))
+	}
+	return fit
+}
