@@ -1,5 +1,9 @@
 // Package door is the interface for failure detectors of your own. A detector that implements it runs in the
-// simulator, as processes and in containers, and appears in tables and on the page like the other protocols.
+// simulator, as processes and in containers, and appears in tables and in the web UI like the built-in protocols.
+//
+// Each node runs one [Detector]. The node passes it each [Event], such as a message or an expired timer, and carries
+// out each [Effect] that it returns, such as sending a message or declaring a peer failed. A [Kind] gives the detector
+// a name and parameters. Pass the Kind to Main of package harness/program to get gossiprpc with your detector added.
 //
 // "gossiprpc new detector NAME" writes a module with such a detector. Package textbook has two more.
 // docs/ADD-A-PROTOCOL.md has the limits.
@@ -14,12 +18,12 @@ import (
 
 // A Detector is one node's failure detector. It has no clock, network or goroutine.
 //
-// Equal events must give equal effects, or runs cannot be repeated. So draw from [Node.Random], and do not let
-// the order of a map decide the order of effects.
+// Equal events must give equal effects, or runs cannot be repeated. Take random numbers from [Node.Random], and do
+// not let the order of a map decide the order of effects.
 type Detector interface {
 	// Step handles an event at the node's time now, which never goes back.
 	Step(now time.Time, e Event) []Effect
-	// Deadline returns when the next [Tick] is due. The zero time asks for none.
+	// Deadline returns when the next [Tick] is due. The zero time means that no timer is set.
 	Deadline() time.Time
 }
 
@@ -32,7 +36,7 @@ type Node struct {
 	Self    Address
 	Started time.Time
 	Random  *rand.Rand
-	Seed    uint64 // repeats the run; for error messages
+	Seed    uint64 // the run's random seed; put it in error messages, so that the run can be repeated
 }
 
 // Event is one of [Tick], [Members], [Received] and [CallFailed].
@@ -63,12 +67,12 @@ type (
 	}
 )
 
-// Effect is one of [Send], [Suspect], [Declare], [Clear] and [Note]. Each must name a peer from [Members]. Saying the
-// same about a peer again is harmless.
+// Effect is one of [Send], [Suspect], [Declare], [Clear] and [Note]. Each must name a peer from [Members]. Repeating a
+// Suspect, Declare or Clear is harmless.
 type Effect interface{ effect() }
 
 type (
-	// Send sends a message, which only the peer's detector reads. Messages can be lost, doubled or reordered.
+	// Send sends a message, which only the peer's detector reads. Messages can be lost, duplicated or reordered.
 	Send struct {
 		To Address
 		// Body has at most MaxBody bytes. The node copies it after Step has returned. So the next step may use
@@ -79,9 +83,9 @@ type (
 	Suspect struct{ Peer Address }
 	// Declare is the node's own verdict that the peer has failed. It includes a suspicion.
 	Declare struct{ Peer Address }
-	// Clear says that there is news of the peer's life. It ends a suspicion and a verdict.
+	// Clear says that the peer is alive. It ends a suspicion and a verdict.
 	Clear struct{ Peer Address }
-	// Note explains the detector's opinion of a peer, as in "phi is 8.2". It changes nothing. The page and
+	// Note explains the detector's opinion of a peer, as in "phi is 8.2". It changes nothing. The web UI and
 	// "replay RUN why NODE" show each node's last note.
 	Note struct {
 		Peer Address

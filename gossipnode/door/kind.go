@@ -10,12 +10,12 @@ import (
 	"time"
 )
 
-// Kind says what a detector is. Commands, tables and the page learn it from here. Name and New are required.
+// Kind describes a detector to the commands, the tables and the web UI. Name and New are required.
 type Kind struct {
 	Name  string // value of --protocol: lower-case letters, digits and hyphens
 	Title string // display name
 
-	// Sends completes the page's sentence "Each node ...", and Suspects "An observer suspects a node ...".
+	// Sends completes the web UI's sentence "Each node ...", and Suspects "An observer suspects a node ...".
 	// {heartbeat}, {gossip}, {fail} and the name of a parameter in braces stand for their values.
 	Sends, Suspects string
 
@@ -24,10 +24,11 @@ type Kind struct {
 	Parameters map[string]any
 	// Check returns an error for settings with which the detector cannot run.
 	Check func(Settings) error
-	// Bound returns the longest time from a death until all others of so many nodes have declared it. Test cases
-	// and chaos wait that long, and a little more. By default it is T_fail.
+	// Bound returns the worst-case detection time in a cluster of this size: from a death until every other node
+	// has declared it. Test cases and chaos wait that long, and a little more. The default is Settings.Fail.
 	Bound func(s Settings, nodes int) time.Duration
 
+	// New returns the detector for one node. It is called each time a node starts.
 	New func(Node) Detector
 }
 

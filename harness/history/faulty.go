@@ -8,15 +8,15 @@ import (
 	"gossiprpc/internal/gossip"
 )
 
-// Faulty names the nodes that run, but are half broken. The other nodes and the monitor are healthy. Several faulty
-// nodes may be the ends of a bad link, so their verdicts about each other count.
+// Faulty names the nodes that keep running with a fault, such as heavy packet loss. The other nodes and the monitor
+// are healthy. Several faulty nodes may be the ends of a bad link, so their verdicts about each other count.
 type Faulty struct {
 	Nodes  []gossip.Address
 	Since  time.Duration
-	Judges int // that were healthy at that time
+	Judges int // number of judges that were healthy at that time
 }
 
-// MarkFaulty records that running nodes are half broken from now on. It replaces the earlier ones.
+// MarkFaulty records that running nodes have a fault from now on. It replaces the earlier ones.
 func (w *Watcher) MarkFaulty(nodes ...gossip.Address) {
 	w.faulty = Faulty{Nodes: nodes, Since: w.now(), Judges: 1}
 	if w.byNodes {

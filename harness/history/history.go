@@ -1,11 +1,17 @@
-// Package history records how well a cluster detects failures, and calculates all figures from that.
+// Package history records how well a cluster detects failures, and calculates all metrics from that record.
 //
-// A [Recorder] hears which nodes really run, who suspects whom, and who declares whom failed. A [Watcher]
+// A [Recorder] is told which nodes really run, who suspects whom, and who declares whom failed. A [Watcher]
 // connects it to a cluster of any backend. The result is a [History], and each of the [Measures] is a
 // function of it. The terms are those of Chen, Toueg and Aguilera (On the quality of service of failure
 // detectors, 2002).
 //
-// An observer is a node that suspects others. A judge gives verdicts: either the monitor, or each node.
+// The package uses these words:
+//
+//   - A suspicion is one node's opinion that a peer may have failed. That node is the observer.
+//   - A verdict is the decision that a node has failed. It stands until it is taken back.
+//   - A judge gives verdicts. It is the monitor or, in a cluster without one, each node.
+//   - A mistake is a verdict about a node that is running.
+//   - The calm is the measurement window for rates, such as bytes a second.
 package history
 
 import (
@@ -39,9 +45,9 @@ type History struct {
 	Absent []string
 
 	Whole Tally        // of the whole run
-	Calm  Tally        // of the time for which rates are given
-	Cost  harness.Cost // of that time
-	Blind bool         // suspicions could not be seen
+	Calm  Tally        // of the measurement window
+	Cost  harness.Cost // traffic, processor time and memory in that window
+	Blind bool         // the backend could not observe suspicions
 
 	// Reported is the time that the monitor wrote to results.txt for the run's last test case. It is nil if the run
 	// had no test case.
@@ -56,8 +62,8 @@ func (h History) Judge() string {
 	return string(Monitor)
 }
 
-// AtBest returns the history as if all that it still waits for had happened at the last instant. Its times are lower
-// bounds of those that are infinite in h.
+// AtBest returns the history as if each missing suspicion and verdict had come just as the run or the death ended.
+// Where a metric of h is infinite, the same metric of the result is a lower bound for it.
 func (h History) AtBest() History {
 	h.Deaths = slices.Clone(h.Deaths)
 	for i := range h.Deaths {
@@ -87,12 +93,12 @@ type Death struct {
 	Suspicions, Verdicts Detection
 
 	Lasted    time.Duration // until the node returned, or the history ended
-	Uncleared time.Duration // for which a verdict that was never taken back stood after the node's return
+	Uncleared time.Duration // how long a verdict stood after the node's return, if it was never taken back
 
 	Cleared  time.Duration // from the node's return until no judge considered it failed; None: not seen
 	Standing int           // suspicions among running nodes at the time of the death
 
-	Lingered time.Duration // for which suspicions of the node, or its own, outlasted its return
+	Lingered time.Duration // how long after its return the node was still suspected, or still suspected others
 	Lingers  bool          // some still stood when the node died again, or the history ended
 
 	// Tolerated is true for a pause or cut that ended before a verdict was due: see [Recorder.Tolerate].
@@ -107,7 +113,7 @@ type Detection struct {
 	By map[gossip.Address]time.Duration
 }
 
-// Earliest returns the time since which any one considers the node dead without a break, or None.
+// Earliest returns when the first observer or judge noticed the death and kept that opinion, or None.
 func (d Detection) Earliest() time.Duration {
 	earliest := None
 	for _, since := range d.By {
@@ -118,7 +124,7 @@ func (d Detection) Earliest() time.Duration {
 	return earliest
 }
 
-// Last returns the time since which all consider the node dead, or None.
+// Last returns when the last observer or judge noticed the death, or None if one of them has not.
 func (d Detection) Last() time.Duration {
 	last := None
 	for _, since := range d.By {
@@ -164,12 +170,12 @@ func (t Tally) FalseVerdicts() float64 {
 
 // Errors sums up the wrong opinions of the observers, or of the judges.
 type Errors struct {
-	Count   int           // that have begun
-	Time    time.Duration // for which they stood
+	Count   int           // number of wrong opinions
+	Time    time.Duration // their total duration
 	Watched time.Duration // summed over all pairs of an observer or judge, and a running node
 }
 
-// Share returns the share of the time for which an opinion about a running node is wrong: 1 - P_A.
+// Share returns the fraction of the time for which an opinion about a running node is wrong: 1 - P_A.
 func (e Errors) Share() float64 { return float64(e.Time) / float64(e.Watched) }
 
 func (e Errors) since(earlier Errors) Errors {

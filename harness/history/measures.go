@@ -8,18 +8,18 @@ import (
 	"time"
 )
 
-// Measure is a figure that is calculated from a history.
+// Measure is a metric that is calculated from a history.
 type Measure struct {
 	Name  string // in CSV and JSON files
 	Title string // for people
-	// Of returns the figure. It returns NaN if the history does not show it. A time is infinite if the
+	// Of returns the value. It returns NaN if the history does not show it. A time is infinite if the
 	// run, or the death, ended before the event: see [History.AtBest].
 	Of func(History) float64
 	// Spare orders the measures that a narrow table leaves out: the largest goes first, and 0 stays.
 	Spare int
 }
 
-// Measures are the figures that every run reports. A new one needs a function below, and a line here.
+// Measures are the metrics that every run reports.
 var Measures = []Measure{
 	{"first_suspicion_s", "first suspicion, s", FirstSuspicion, 2},
 	{"last_suspicion_s", "all suspect, s", LastSuspicion, 4},
@@ -46,14 +46,14 @@ func Named(names ...string) []Measure {
 	return slices.DeleteFunc(slices.Clone(Measures), func(m Measure) bool { return !slices.Contains(names, m.Name) })
 }
 
-// Shown returns the measures that any of these histories shows.
+// Shown returns the measures that have a value in any of these histories.
 func Shown(all ...History) []Measure {
 	return slices.DeleteFunc(slices.Clone(Measures), func(m Measure) bool {
 		return !slices.ContainsFunc(all, func(h History) bool { return !math.IsNaN(m.Of(h)) })
 	})
 }
 
-// Figures returns the measures that a history shows, by their names. It leaves out infinite times.
+// Figures returns the values of the measures, by their names. It leaves out infinite times.
 func (h History) Figures() map[string]float64 {
 	all := map[string]float64{}
 	for _, m := range Measures {
@@ -64,7 +64,7 @@ func (h History) Figures() map[string]float64 {
 	return all
 }
 
-// Format returns a figure for people: with three digits, or as a whole number if it is larger.
+// Format returns a value for display: with three digits, or as a whole number if it is larger.
 func Format(v float64) string {
 	if math.Abs(v) >= 100 {
 		return strconv.FormatFloat(v, 'f', 0, 64)
@@ -99,7 +99,7 @@ func FirstVerdict(h History) float64 {
 }
 
 // Forgiven returns the seconds from a death until any judge considers the node failed for good. For a paused node,
-// that is the longest pause that the cluster would have forgiven.
+// that is the longest pause that the cluster would have tolerated.
 func Forgiven(h History) float64 {
 	return slowest(h, func(d Death) (time.Duration, bool) { return d.Verdicts.Earliest(), d.awaits(d.Verdicts) })
 }

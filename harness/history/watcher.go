@@ -171,7 +171,7 @@ func (w *Watcher) LookAtMatrix(ctx context.Context) error {
 }
 
 // Final reports whether all observers and judges consider a dead node dead, and none has changed its mind for
-// the time hold. Late news can still take back a younger verdict.
+// the time hold. A late heartbeat can still undo a more recent verdict.
 func (w *Watcher) Final(node gossip.Address, hold time.Duration) bool {
 	n := w.nodes[node]
 	found := n.death.Verdicts.Last() != None || len(n.death.Verdicts.By) == 0 && len(n.prejudged) > 0
@@ -179,13 +179,13 @@ func (w *Watcher) Final(node gossip.Address, hold time.Duration) bool {
 	return all && w.now()-n.changed >= hold
 }
 
-// BeginCalm begins the time for which rates are given. It lasts until [Watcher.EndCalm], or else to the end.
+// BeginCalm begins the measurement window for rates. It lasts until [Watcher.EndCalm], or else to the end.
 func (w *Watcher) BeginCalm(ctx context.Context) {
 	w.from, w.to = w.read(ctx), nil
 	w.markAbsent()
 }
 
-// EndCalm ends the time for which rates are given.
+// EndCalm ends the measurement window for rates.
 func (w *Watcher) EndCalm(ctx context.Context) { w.to = w.read(ctx) }
 
 // costLimit is the time limit for reading a cluster's cost.

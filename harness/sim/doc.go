@@ -4,9 +4,11 @@
 //
 // A [Config] describes a cluster. While the cluster runs, a caller can kill and pause
 // processes, cut links and set clocks. [Hooks] report each event and a [Meter] measures
-// how well failures are detected. [Backend] runs scenario scripts. The package carries
-// out effects as internal/host does and holds no rule of a node, the monitor or the
-// provider; a test checks this.
+// how well failures are detected. [Backend] runs scenario scripts.
+//
+// To begin, pass [DefaultConfig] to [New], call [World.Run] to let time pass, and
+// [World.Kill] to crash a node. Virtual time jumps from one event to the next, so a run
+// never waits. The package contains no protocol logic of its own.
 //
 // A [World] belongs to one goroutine, reads no wall clock and takes all random numbers from
 // its seed. The same Config and the same calls therefore give the same run, byte for byte.

@@ -39,11 +39,11 @@ func (w *World) acquaint() {
 // connectLater lets a node of a world that begins joined start its protocol at h.begins. SWIM and the detectors of
 // package door would start their timers at the first message, and so run in lockstep. They are stalled until then.
 func (w *World) connectLater(h *host) {
-	life, begins, spec := h.life, time.Duration(h.begins), w.config.Protocol
-	if spec.Opaque() { // answering a backlog could count as a flood, so the messages are lost
+	life, begins, style := h.life, time.Duration(h.begins), w.config.Protocol.Style()
+	if style == protocol.Guest { // answering a backlog could count as a flood, so the messages are lost
 		w.At(begins, func() { h.inbox = slices.DeleteFunc(h.inbox, func(i item) bool { return i.call != nil }) })
 	}
-	if spec.Opaque() || spec.Pings {
+	if style == protocol.Guest || style == protocol.SWIM {
 		w.Stall(h.name, begins-w.Elapsed())
 	}
 	w.At(begins, func() { w.deliver(h, life, machine.Line{Text: "connect"}) })

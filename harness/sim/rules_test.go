@@ -14,7 +14,8 @@ import (
 // constructors of machines, and the arguments of hooks and meters. If the simulator needs
 // a function that makes a decision, that decision belongs in a machine.
 var vocabulary = map[string]string{
-	"protocol":  "Acquaintance NewAcquaintance ByName DefaultParameters Parameters Spec Node Event Effect OpinionChanged Decided Library",
+	"protocol": "Acquaintance NewAcquaintance ByName DefaultParameters Parameters Spec Node Event Effect " +
+		"OpinionChanged Decided Library Guest SWIM",
 	"process":   "New Config Machine Observer Unheard",
 	"core":      "New DefaultConfig Config Core Observer",
 	"registry":  "NewProvider Config",

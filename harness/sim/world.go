@@ -92,7 +92,7 @@ func (c Config) Validate() error {
 }
 
 // World is a cluster in virtual time. It belongs to one goroutine. Processes are
-// named as package harness names them; an unknown name panics.
+// named "monitor", "provider", "node1", "node2" and so on; an unknown name panics.
 type World struct {
 	config  Config
 	epoch   int64
@@ -142,7 +142,7 @@ func New(c Config) (*World, error) {
 		h := w.addNode(i + 1)
 		share := (float64(i) + w.draws.Float64()) / float64(c.Nodes)
 		h.begins = int64(share * float64(c.Spread))
-		if c.Joined && c.Protocol.Pings {
+		if c.Joined && c.Protocol.Style() == protocol.SWIM {
 			h.begins %= int64(c.Timing.Heartbeat) // the same phase, but soon enough to answer the first pings
 		}
 		at := h.begins

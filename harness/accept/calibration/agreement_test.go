@@ -99,14 +99,14 @@ func (l lab) intervalsApply(t *testing.T) {
 	}
 }
 
-const quickAdvice = "advise --nodes 4 --effort 0.1 --monitor off --within 3s"
+const quickAdvice = "advise --nodes 4 --effort 0.1 --within 12s"
 
 // adviceReadsConfigFiles checks that advise uses an interval from a file, or says that it does not.
 func (l lab) adviceReadsConfigFiles(t *testing.T) {
 	l.configure(t, `{"fail": "17s"}`)
 	for line, want := range map[string]string{
 		"advise random --nodes 4 --effort 0.1": `as given +3s +17s`,
-		quickAdvice:                             `note: .*17s.*no effect`,
+		quickAdvice + " --monitor on":          `note: .*17s.*no effect`,
 	} {
 		if out, _ := l.run(t, line); !regexp.MustCompile(want).MatchString(out) {
 			t.Errorf("%s: want %q in\n%s", line, want, out)
@@ -114,19 +114,20 @@ func (l lab) adviceReadsConfigFiles(t *testing.T) {
 	}
 }
 
-// adviceCanBeCompared runs the command that advise prints for the library. Its defaults would be too slow.
+// adviceCanBeCompared runs the command that advise prints for the library. Both must report a similar detection
+// time, which is more than twice that of the library's defaults.
 func (l lab) adviceCanBeCompared(t *testing.T) {
-	out, _ := l.run(t, quickAdvice)
-	line := regexp.MustCompile(`compare library .*`).FindString(out)
-	if line == "" {
-		t.Fatalf("no compare command in\n%s", out)
+	out, _ := l.run(t, quickAdvice+" --monitor off")
+	found := regexp.MustCompile(`(?s).* ([\d.]+) s on average.* (compare library [^\n]*)`).FindStringSubmatch(out)
+	if found == nil {
+		t.Fatalf("no detection time and compare command in\n%s", out)
 	}
-	r := l.rows(t, line+" --conditions crash --calm 1s", "compare-4-conditions.csv")[0]
-	fail := regexp.MustCompile(`--fail (\S+)`).FindStringSubmatch(line)[1]
-	recipe, err := os.ReadFile(filepath.Join(string(l), "theory", "compare-4-how.txt"))
-	if got := r.estimate(t, "verdict_s").mean; err != nil || got > 3 || !strings.Contains(string(recipe), "Fail:"+fail) {
-		t.Errorf("%s: %.1f s, %v; want 3 s at most, and these intervals in\n%s", line, got, err, recipe)
+	advised, err := strconv.ParseFloat(found[1], 64)
+	if err != nil {
+		t.Fatal(err)
 	}
+	r := l.rows(t, found[2]+" --conditions loss --calm 1s --repeat 16", "compare-4-conditions.csv")[0]
+	agree(t, found[2], r.estimate(t, "verdict_s"), estimate{advised, advised / 10})
 }
 
 // summaryAgreesWithMeasures compares the two tables of a run. The script has two short faults, and then a long one.

@@ -33,8 +33,8 @@ func Answer(ctx context.Context, out io.Writer, v settings.Values) error {
 	if len(unmet) == 0 {
 		fmt.Fprintf(screen, "%s: %s\n", screen.Paint(terminal.Good, "Recommended"), best.Candidate)
 	} else {
-		fmt.Fprintf(screen, "%s. The closest is: %s\n", screen.Paint(terminal.Bad, "Nothing that was tried fulfils all wishes"),
-			best.Candidate)
+		fmt.Fprintf(screen, "%s. The closest is: %s\n",
+			screen.Paint(terminal.Bad, "No candidate meets all requirements"), best.Candidate)
 	}
 	fmt.Fprintln(screen, "  "+best.intervals())
 	fmt.Fprintln(screen)
@@ -48,7 +48,8 @@ func Answer(ctx context.Context, out io.Writer, v settings.Values) error {
 	if len(unmet) == 0 {
 		return nil
 	}
-	return fmt.Errorf("no way was found to fulfil all wishes. With the closest %s%s", strings.Join(unmet, ", and "), q.compromise(best))
+	return fmt.Errorf("no candidate meets all requirements. With the closest one, %s%s",
+		strings.Join(unmet, ", and "), q.compromise(best))
 }
 
 // printPartial prints the candidates that had finished when the work ended.
@@ -60,7 +61,7 @@ func printPartial(screen *terminal.Screen, all []prediction) {
 	t := terminal.Table{Columns: []terminal.Column{
 		{Title: "candidate", Wrap: 16},
 		{Title: "intervals", Wrap: 16},
-		{Title: "from a death to the verdict", Wrap: 16},
+		{Title: "detection time", Wrap: 16},
 		{Title: "false alarms", Wrap: 10},
 		{Title: "bytes a second", Right: true},
 	}}
@@ -77,7 +78,8 @@ func (q question) compromise(p prediction) string {
 	if e.bytes <= 1 || p.missed > 0 {
 		return ""
 	}
-	text := fmt.Sprintf(". For %.0f bytes allow about %s for a verdict", q.Bytes, brief(round(time.Duration(e.bytes*float64(p.slowest())))))
+	text := fmt.Sprintf(". To stay within %.0f bytes a second, try --within %s", q.Bytes,
+		brief(round(time.Duration(e.bytes*float64(p.slowest())))))
 	if !slices.Contains(q.alone, true) && q.Nodes <= mostAlone {
 		text += ", or try --monitor off, since nodes without a monitor send less"
 	}
@@ -107,7 +109,7 @@ func (q question) table(p prediction) terminal.Table {
 		Colour:  terminal.BadIf(tooMuch),
 	}
 	e := q.excess(p)
-	t.Row("from a death to the verdict", brief(q.Within)+" at most", mark(e.time)+p.times())
+	t.Row("detection time", brief(q.Within)+" at most", mark(e.time)+p.times())
 	t.Row("false alarms a week", fmt.Sprintf("%g at most", q.FalseAlarms), mark(e.alarms)+p.alarmsSeen())
 	limit := "no limit"
 	if q.Bytes > 0 {
@@ -129,7 +131,7 @@ func mark(excess float64) string {
 
 func (p prediction) times() string {
 	if p.missed > 0 {
-		return fmt.Sprintf("%d of %d deaths were not found", p.missed, p.missed+len(p.found))
+		return fmt.Sprintf("%d of %d deaths were not detected", p.missed, p.missed+len(p.found))
 	}
 	var sum time.Duration
 	for _, d := range p.found {
@@ -150,6 +152,8 @@ func (p prediction) alarmsSeen() string {
 // sureness says what the simulation shows, and what not.
 func (q question) sureness(p prediction) string {
 	var b strings.Builder
+	b.WriteString("T_fail is the silence after which a node is suspected. " +
+		"In a false alarm, a running node is declared failed.\n")
 	if p.alarms == 0 {
 		fmt.Fprintf(&b, "How sure is that? No false alarm in %s proves only that there are fewer than %s a week (95 %% confidence). ",
 			span(p.watched), number(p.mostAlarms()))
@@ -158,19 +162,21 @@ func (q question) sureness(p prediction) string {
 				span(time.Duration(3*float64(week)/q.FalseAlarms)))
 		}
 	}
-	seen := "there was none"
+	seen := "there was no false alarm"
 	if p.hard.alarms > 0 {
-		seen = fmt.Sprintf("there were %d", p.hard.alarms)
+		seen = fmt.Sprintf("the number of false alarms was %d", p.hard.alarms)
 	}
-	fmt.Fprintf(&b, "With %.4g %% of the messages lost %s in %s.\n", 100*q.hardLoss(), seen, span(p.hard.watched))
+	fmt.Fprintf(&b, "In a stress test with %.4g %% message loss, %s in %s.\n",
+		100*q.hardLoss(), seen, span(p.hard.watched))
 	name, stall := "T_fail", p.Timing.Fail
 	if p.Protocol.Style() == protocol.Library {
 		name, stall = "Stall", p.Timing.LibraryStall()
 	}
-	fmt.Fprintf(&b, "Slow machines were not simulated: a node that stands still for longer than %s, %v, "+
+	fmt.Fprintf(&b, "Slow machines were not simulated: a node that stalls for longer than %s, %v, "+
 		"may be declared failed.\n", name, stall)
 	if p.wrong > 0.05 {
-		fmt.Fprintf(&b, "Do not act on suspicions of single nodes: they are wrong for %.0f %% of the time.\n", 100*p.wrong)
+		fmt.Fprintf(&b, "Wait until a node is declared failed before you act: each node suspects a healthy peer "+
+			"for %.0f %% of the time.\n", 100*p.wrong)
 	}
 	return b.String()
 }
@@ -187,7 +193,7 @@ func (q question) unmet(p prediction) []string {
 		if p.missed > 0 {
 			all = append(all, p.times())
 		} else {
-			all = append(all, fmt.Sprintf("a verdict takes up to %s, not %s", seconds(p.slowest()), brief(q.Within)))
+			all = append(all, fmt.Sprintf("detection takes up to %s, not %s", seconds(p.slowest()), brief(q.Within)))
 		}
 	}
 	if e.alarms > 1 {
@@ -202,7 +208,7 @@ func (q question) unmet(p prediction) []string {
 // behind says why p is not the best.
 func (q question) behind(p, best prediction) string {
 	unmet := q.unmet(p)
-	figures := fmt.Sprintf("a verdict after %s at most, %s bytes a second", seconds(p.slowest()), number(p.bytes))
+	figures := fmt.Sprintf("detection within %s, %s bytes a second", seconds(p.slowest()), number(p.bytes))
 	switch {
 	case len(unmet) > 0:
 		return strings.Join(unmet, ", and ")
@@ -211,13 +217,13 @@ func (q question) behind(p, best prediction) string {
 	case p.reserve() > best.reserve():
 		return fmt.Sprintf("%s, but more false alarms if %.4g %% of the messages are lost: %s", figures, 100*q.hardLoss(), p.hard.alarmsSeen())
 	case p.bytes > 1.1*best.bytes:
-		return fmt.Sprintf("%s, which is %.1f times as many", figures, p.bytes/best.bytes)
+		return fmt.Sprintf("%s, which is %.1f times the traffic", figures, p.bytes/best.bytes)
 	case p.Detector.Rule != "" && p.Alone:
 		return figures + ", but the Go library does not have phi"
 	case p.Detector.Rule != "":
 		return figures + ", but phi is one more thing to set"
 	}
-	return figures + ", about as many"
+	return figures + ", which is about the same traffic"
 }
 
 // number returns a number with three digits.

@@ -31,8 +31,8 @@ func (c Candidate) processes() string {
 	line := func(format string, args ...any) {
 		fmt.Fprintf(&b, "  %s %s\n", program(), fmt.Sprintf(format, args...)) // the program's path may have a %
 	}
-	b.WriteString("To run it, here with two nodes on one machine. Start each line in a terminal of its own. On other machines\n" +
-		"put their addresses in place of 127.0.0.1:\n\n")
+	b.WriteString("To try it with two nodes on this machine, run each line in a terminal of its own.\n" +
+		"For several machines, replace 127.0.0.1 with their addresses:\n\n")
 	if c.Alone {
 		agree := "--agree "
 		if c.Protocol.Decides() {
@@ -91,7 +91,7 @@ func (p prediction) member(best bool) string {
 	head := "In a Go program, with the package gossipnode/member:\n"
 	if !best {
 		head = fmt.Sprintf("In a Go program, with the package gossipnode/member, which needs no monitor.\n"+
-			"From a death to the verdict: %s. A member sends %s bytes a second:\n", p.times(), number(p.bytes))
+			"Detection time: %s. A member sends %s bytes a second:\n", p.times(), number(p.bytes))
 	}
 	t := p.Timing
 	return head + fmt.Sprintf(`

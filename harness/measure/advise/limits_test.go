@@ -71,7 +71,7 @@ func TestUnsafe(t *testing.T) {
 	wrong := history.Tally{Length: time.Hour, JudgeTime: time.Hour, Verdicts: history.Errors{Count: 2}}
 	a := &attempt{protocol.DefaultTiming(), measure.Histories{{Whole: wrong, Deaths: []history.Death{{}}}}}
 	w := strings.Join(warnings(a, nil, nil), "\n")
-	for _, want := range []string{"1 of 1 deaths were not found", "not safe: 2 verdicts"} {
+	for _, want := range []string{"1 of 1 deaths were not detected", "not safe: 2 verdicts"} {
 		if !strings.Contains(w, want) || a.safe() {
 			t.Errorf("safe: %v; warned of %q, want %q too", a.safe(), w, want)
 		}
@@ -103,7 +103,7 @@ func TestLimitsTable(t *testing.T) {
 	}
 	for _, want := range []string{
 		"--freshness arrival", "as given", "smallest T_fail at gossip 3s",
-		"longest gossip at T_fail 10s", "found in, s",
+		"longest gossip at T_fail 10s", "detection time, s",
 	} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("no %q in\n%s", want, out.String())

@@ -41,7 +41,7 @@ func readSearch(screen *terminal.Screen, v settings.Values) (search, error) {
 	s.Loss, s.ServersLoss, s.Delay, s.Delays = v.Loss, v.ServersLoss, cmp.Or(v.Delay, sim.DefaultDelay().Low), v.Delays
 	s.Runs, s.Calm = budget(s.Nodes, s.Timing, v.Effort)
 	unused := settings.Reasons{}
-	unused.Add(true, "WITHIN FALSE_ALARMS BYTES MONITOR", "it counts only without a protocol")
+	unused.Add(true, "WITHIN FALSE_ALARMS BYTES MONITOR", "advise uses it only without a protocol")
 	return s, v.Note(screen, unused)
 }
 
@@ -53,14 +53,16 @@ func (s search) introduce() {
 	text += fmt.Sprintf("Each setting is tested in %d simulated runs of %v, from seed %d, with aligned rounds and "+
 		"delays of %v. At the end of each run a node %s.\n", s.Runs, s.Calm, s.Seed, s.Delay,
 		map[bool]string{false: "is killed", true: "loses power"}[s.Power])
-	text += fmt.Sprintf("Safe: no verdict about a running node was wrong, and each death was found. "+
-		"\"Observers too\": in addition, single observers are right at least %d %% of the time. "+
-		"Wrong verdicts are given with the hours watched. If there were none, their true rate is below the one in "+
-		"brackets (95 %% confidence). B/s and calls/s: from one node to its peers.\n", leastRight)
-	text += fmt.Sprintf("T_fail is found by binary search in steps of a tenth, from %g to %g gossip intervals. "+
+	text += fmt.Sprintf("A setting is safe if the monitor detected every death, and declared no running node "+
+		"failed (a wrong verdict). \"Observers right\" is the fraction of the time for which a node does not suspect "+
+		"a running peer. The rows \"observers too\" also require at least %d %% there. Wrong verdicts are shown with "+
+		"the simulated hours. If there were none, their true rate is below the one in brackets (95 %% confidence). "+
+		"B/s and calls/s are what one node sends to its peers.\n", leastRight)
+	text += fmt.Sprintf("T_fail is the silence after which a node is suspected. "+
+		"A binary search tries values about 10 %% apart, from %g to %g gossip intervals. "+
 		"The search assumes that every T_fail above a safe one is safe.\n\n", ladder[0], ladder[len(ladder)-1])
 	if !s.Protocol.Hearsay(false) {
-		text += s.Protocol.Title + " hears of a node only from itself: --freshness has no effect on it.\n\n"
+		text += s.Protocol.Title + " resets no timeout for a relayed heartbeat, so --freshness has no effect on it.\n\n"
 	}
 	fmt.Fprint(s.screen, s.screen.Fill(text, 0))
 }
@@ -108,7 +110,7 @@ func limitsTable(rule protocol.Freshness) terminal.Table {
 			{Title: fmt.Sprintf("--freshness %v", rule), Wrap: 14},
 			{Title: "gossip", Right: true},
 			{Title: "T_fail", Right: true},
-			{Title: "found in, s", Wrap: 7, Right: true},
+			{Title: "detection time, s", Wrap: 7, Right: true},
 			{Title: "B/s", Right: true, Spare: 1},
 			{Title: "calls/s", Right: true},
 			{Title: "observers right", Right: true},
@@ -145,10 +147,10 @@ func warnings(given, safe, forObservers *attempt) (all []string) {
 		warn("the settings given are not safe: %d verdicts about running nodes were wrong", wrong)
 	}
 	if missed := given.Sum(history.Missed); missed > 0 {
-		warn("%.0f of %d deaths were not found", missed, len(given.Histories))
+		warn("%.0f of %d deaths were not detected", missed, len(given.Histories))
 	}
 	if safe != nil && given.Fail < safe.Fail*5/4 && wrong == 0 {
-		warn("T_fail %v is within a quarter of the smallest that was safe (%v): leave room for slow machines",
+		warn("T_fail %v is less than 25 %% above the smallest that was safe (%v): leave room for slow machines",
 			given.Fail, safe.Fail)
 	}
 	switch right := given.right(); {

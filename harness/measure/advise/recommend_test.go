@@ -21,7 +21,7 @@ func TestRead(t *testing.T) {
 		"--nodes=200 --monitor=off":   "without a monitor advise takes 128 at most",
 		"--loss=1.2":                  "--loss=1.2: want a share of messages, 0 to 0.9",
 		"--within=10ms":               "--within=10ms: want a duration, 1s to 1h",
-		"--within=2s --delay=100ms":   "a verdict within 2s is too soon if each message takes 100ms: want 10s or more",
+		"--within=2s --delay=100ms":   "detection within 2s is too soon if each message takes 100ms: want 10s or more",
 		"--false-alarms=0":            "--false-alarms=0: want a number, 0.01 to 1000",
 		"--bytes=-5":                  "--bytes=-5: want a number, 10 or more",
 		"--monitor=maybe":             "--monitor=maybe: want on or off",
@@ -124,8 +124,8 @@ func TestTexts(t *testing.T) {
 	for _, want := range []string{
 		"No false alarm in 3 hours proves only that there are fewer than 168 a week",
 		"takes 3 weeks of simulated time", "With 10 % of the messages lost there were 2 in 60 minutes",
-		"wrong for 50 % of the time", "a verdict takes up to 80 s, not 1m; a node sends 300 bytes a second, not 100",
-		"For 100 bytes allow about 4m for a verdict, or try --monitor off",
+		"peer for 50 % of the time", "detection takes up to 80 s, not 1m; a node sends 300 bytes a second, not 100",
+		"To stay within 100 bytes a second, try --within 4m, or try --monitor off",
 	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("no %q in\n%s", want, text)
@@ -139,7 +139,7 @@ func TestTexts(t *testing.T) {
 		t.Errorf("clusters without a monitor were tried, but it says %q", text)
 	}
 	p.missed = 1
-	if text := p.member(false); !strings.Contains(text, "1 of 2 deaths were not found") {
+	if text := p.member(false); !strings.Contains(text, "1 of 2 deaths were not detected") {
 		t.Errorf("it does not say that a death was not found:\n%s", text)
 	}
 }

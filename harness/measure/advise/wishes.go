@@ -65,14 +65,14 @@ func read(out io.Writer, v settings.Values) (question, error) {
 		return q, settings.Wrongf("%d nodes: without a monitor advise takes %d at most, because larger clusters take too long to simulate",
 			v.Nodes, mostAlone)
 	case v.Within < least:
-		return q, settings.Wrongf("a verdict within %v is too soon if each message takes %v: want %v or more", v.Within,
+		return q, settings.Wrongf("detection within %v is too soon if each message takes %v: want %v or more", v.Within,
 			v.Delay, least)
 	}
 	if v.Nodes > mostAlone/2 && !v.Given("MONITOR") {
 		q.alone = []bool{false}
 	}
 	unused := settings.Reasons{}
-	unused.Add(true, "HEARTBEAT GOSSIP FAIL SERVERS_LOSS", "it counts only with a protocol, as in advise rr")
+	unused.Add(true, "HEARTBEAT GOSSIP FAIL SERVERS_LOSS", "advise uses it only with a protocol, as in advise rr")
 	return q, v.Note(out, unused)
 }
 

@@ -188,7 +188,10 @@ func TestTask(t *testing.T) {
 	if err := Task(t.Context(), &out, flags, []string{"brr", "swim", "swim+2002"}); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"4 nodes, a process crashes", "4 nodes, 5 % of all messages lost", "difference to brr", "no difference seen"} {
+	for _, want := range []string{
+		"4 nodes, a process crashes", "4 nodes, a death with 5 % of all messages lost", "difference to brr",
+		"no difference seen",
+	} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("no %q in\n%s", want, &out)
 		}

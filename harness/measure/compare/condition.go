@@ -30,14 +30,14 @@ func conditions(v settings.Values) ([]condition, error) {
 			"rack", fmt.Sprintf("%d neighbours die at once", quarter),
 			measure.Trial{Power: v.Death != "crash", Rack: true, Deaths: quarter},
 		},
-		{"hang", "a process stands still for good", measure.Trial{Hang: true}},
-		{"loss", fmt.Sprintf("%.4g %% of all messages lost", 100*v.Loss), lossy},
-		{"slow", fmt.Sprintf("%d of %d nodes slow", slow.SlowNodes(), v.Nodes), slow},
-		{"pause", "a process stands still for 5 s", measure.Trial{Fault: measure.Pause}},
-		{"blip", "a cable is out for 2 s", measure.Trial{Fault: measure.Blip}},
+		{"hang", "a process hangs for good", measure.Trial{Hang: true}},
+		{"loss", fmt.Sprintf("a death with %.4g %% of all messages lost", 100*v.Loss), lossy},
+		{"slow", fmt.Sprintf("a death with %d of %d nodes slow", slow.SlowNodes(), v.Nodes), slow},
+		{"pause", "a process stalls for 5 s", measure.Trial{Fault: measure.Pause}},
+		{"blip", "a node's network is down for 2 s", measure.Trial{Fault: measure.Blip}},
 		{"lossy", "a node loses 80 % of what it sends for a minute", measure.Trial{Fault: measure.Lossy}},
-		{"deaf", "a node receives nothing for 20 s of 40 s, twice", measure.Trial{Fault: measure.Deaf}},
-		{"link", "a link is dead for a minute", measure.Trial{Fault: measure.DeadLink}},
+		{"deaf", "a node receives nothing for 20 s, twice", measure.Trial{Fault: measure.Deaf}},
+		{"link", "the link between two nodes is down for a minute", measure.Trial{Fault: measure.DeadLink}},
 	}
 	var names []string
 	for _, c := range all {

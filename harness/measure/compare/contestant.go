@@ -90,11 +90,11 @@ func (c contest) settle(out io.Writer) (settings.Values, error) {
 	unused.Add(none(func(of Contestant) bool { return !of.Foreign }), "PROFILE HEARTBEAT GOSSIP FAIL",
 		"other systems keep their own intervals; want a name such as memberlist:speed=2")
 	unused.Add(none(func(of Contestant) bool { return !of.Alone }), "AGREE", "these nodes always judge by themselves")
-	unused.Add(v.Loss > 0 && never(lossy), "LOSS", "CONDITIONS lacks loss")
-	unused.Add(v.Slow > 0 && never(slow), "SLOW", "CONDITIONS lacks slow")
+	unused.Add(v.Loss > 0 && never(lossy), "LOSS", "CONDITIONS does not include loss")
+	unused.Add(v.Slow > 0 && never(slow), "SLOW", "CONDITIONS does not include slow")
 	unused.Add(v.Given("CONDITIONS") && never(lossy) && never(slow) && never(func(u condition) bool { return u.Rack }),
 		"DEATH", "CONDITIONS says how the nodes die")
-	unused.Add(v.Backend == "sim", "TOGETHER RUNS", "no real cluster runs")
+	unused.Add(v.Backend == "sim", "TOGETHER RUNS", "all clusters are simulated")
 	if err := c.checkIntervals(out); err != nil {
 		return v, err
 	}

@@ -21,7 +21,10 @@ func TestTableSaysIfOnlySomeMembersSayDown(t *testing.T) {
 		runs       measure.Histories
 		cell, note string
 	}{
-		{measure.Histories{leader}, "some", "Some: mine, crash: at most 1 of 2 members said down; first verdict, s: 2"},
+		{
+			measure.Histories{leader}, "some",
+			"Some: mine, crash: at most 1 of 2 members reported the death, the first after 2 s",
+		},
 		{measure.Histories{none, leader}, "some", "at most 1 of 2"},
 		{measure.Histories{none}, "miss", ""},
 		{measure.Histories{leader, run(1, 1)}, "miss", ""},

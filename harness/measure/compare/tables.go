@@ -74,7 +74,7 @@ func (c contest) print(screen *terminal.Screen, how string, all []entry) {
 	}
 	for _, e := range all {
 		if found, of := e.fewJudges(); found > 0 && e.Fault == nil {
-			fmt.Fprintf(screen, "Some: %s, %s: at most %d of %d members said down; first verdict, s: %v.\n",
+			fmt.Fprintf(screen, "Some: %s, %s: at most %d of %d members reported the death, the first after %v s.\n",
 				e.Name, e.under.name, found, of, e.Mean(history.Forgiven))
 		}
 	}

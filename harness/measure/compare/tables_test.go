@@ -40,7 +40,7 @@ func TestAMemberThatNeverTookPart(t *testing.T) {
 	}
 	c.print(terminal.On(&out), "", all)
 	text := strings.Join(strings.Fields(out.String()), " ")
-	const want = "all-to-all nodes ? ? ? ? ? Unknown: all-to-all, crash: all judges have held node2 for"
+	const want = "all-to-all nodes ? ? ? ? ? Unknown: all-to-all, crash: node2 may never have joined"
 	if !*c.unknown || !strings.Contains(text, want) {
 		t.Errorf("want an unknown row that names node2 in\n%s", &out)
 	}

@@ -51,7 +51,7 @@ func writeConditions(out *terminal.Screen, base string, all []entry) error {
 	base += "-conditions"
 	err := writePoints(base, all, history.Measures, "condition", func(e entry) string { return e.under.name })
 	if err == nil {
-		fmt.Fprintf(out, "\nall measures: %s.csv and -runs.csv\n", base)
+		fmt.Fprintf(out, "\nall metrics: %s.csv and -runs.csv\n", base)
 	}
 	return err
 }
@@ -101,7 +101,7 @@ func (c contest) write(out *terminal.Screen, all []entry) error {
 	if err := figures.DrawContests(c.Figures, name, title, note, contests); err != nil {
 		return err
 	}
-	fmt.Fprintf(out, "figure and tables: %s.png, .svg, .csv and -runs.csv\n", base)
+	fmt.Fprintf(out, "plot and its data: %s.png, .svg, .csv and -runs.csv\n", base)
 	return nil
 }
 
@@ -138,6 +138,7 @@ func (c contest) drawPatience(out *terminal.Screen, name, how string, all []entr
 	if err := figures.DrawPatience(c.Figures, name, fmt.Sprintf("%d nodes %s", c.Nodes, how), points); err != nil {
 		return err
 	}
-	fmt.Fprintf(out, "dead machines against forgiven pauses: %s.png and .svg\n", filepath.Join(c.Figures, name))
+	fmt.Fprintf(out, "plot of detection time against tolerated pauses: %s.png and .svg\n",
+		filepath.Join(c.Figures, name))
 	return nil
 }

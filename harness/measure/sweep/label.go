@@ -68,11 +68,11 @@ func (s *Sweep) checkLabel(p *Point, cluster harness.ClusterSpec) error {
 	p.options.Adjust(&wanted)
 	switch v := p.values; {
 	case describeCluster(wanted) != describeCluster(cluster):
-		why = "the cluster has " + describeCluster(cluster)
+		why = "the script overrides these values, and starts the cluster " + describeCluster(cluster)
 	case s.sets("agree") && cluster.Agree != v.Agree:
 		why = "nodes without a monitor always agree; want --vary agree with --monitor on, or only --vary monitor=on,off"
 	case s.sets("monitor") && cluster.Alone != v.Choice.Alone:
-		why = "these nodes have no monitor; want no --vary monitor"
+		why = "these nodes have no monitor; leave out --vary monitor"
 	default:
 		return nil
 	}
@@ -122,8 +122,8 @@ func (s *Sweep) checkEffects() error {
 		}
 		switch {
 		case !matters && a.inCluster:
-			return settings.Wrongf("--vary %s: all values give the cluster %s; want no setting that replaces $%s", a.name,
-				describeCluster(s.Points[0].plan.Cluster), a.variable)
+			return settings.Wrongf("--vary %s: all values give the cluster %s; remove the setting that replaces $%s",
+				a.name, describeCluster(s.Points[0].plan.Cluster), a.variable)
 		case !matters:
 			return settings.Wrongf("--vary %s: all values give the same runs, want $%s in a line of the script that runs",
 				a.name, a.asVariable())

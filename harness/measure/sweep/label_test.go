@@ -77,7 +77,7 @@ func TestRefusedBeforeTheFirstRun(t *testing.T) {
 		{begin + "loss 5%", "", "loss=0,10%", "want: loss $LOSS"},
 		{begin, "", "phi-threshold=1,8", "only the detector phi has a threshold"},
 		{begin, "--monitor=off", "agree=on,off", "agree=off: nodes without a monitor always agree"},
-		{"cluster $N rr", "--nodes=8", "n=4,6", "want no setting that replaces $N"},
+		{"cluster $N rr", "--nodes=8", "n=4,6", "remove the setting that replaces $N"},
 	} {
 		out, err := run(t, c.script+"\n", c.flags, c.vary)
 		if err == nil || !strings.Contains(err.Error(), c.want) || tasks.ExitStatus(err) != 2 ||

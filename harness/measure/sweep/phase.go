@@ -10,8 +10,8 @@ func (s *Sweep) phaseRemark() string {
 	if !slices.ContainsFunc(s.Points, func(p *Point) bool { return fixesPhase(p.plan.Lines) }) {
 		return ""
 	}
-	return "The script fixes the instant of the first death, so its times may hold for only one phase of the " +
-		"protocol's cycle. After \"await settled\", each seed has another phase.\n"
+	return "The first node dies at about the same point of the protocol's schedule in every run, which can bias " +
+		"the times. Put \"await settled\" before it: that waits until a random point.\n"
 }
 
 // fixesPhase reports whether a node dies, and the last await before that is not the one that draws a phase.

@@ -162,7 +162,7 @@ func TestWrongUse(t *testing.T) {
 func TestAFixedPhaseIsNamed(t *testing.T) {
 	for begin, want := range map[string]bool{"joined": true, "settled": false} {
 		out, err := run(t, strings.Replace(oneDeath, "settled", begin, 1), "--repeat=1")
-		if err != nil || strings.Contains(out, "The script fixes the instant") != want {
+		if err != nil || strings.Contains(out, "The first node dies at about") != want {
 			t.Errorf("await %s: %v, want a remark: %v\n%s", begin, err, want, out)
 		}
 	}

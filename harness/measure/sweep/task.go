@@ -55,10 +55,16 @@ func (s *Sweep) task(ctx context.Context, screen *terminal.Screen) error {
 		shown = append(shown, reported)
 	}
 	screen.Table(s.table(shown))
-	fmt.Fprint(screen, "\n", screen.Fill(s.note()+". Messages, bytes, processor and memory: of one node.\n", 0))
+	fmt.Fprint(screen, "\n", screen.Fill(s.note()+".\n"+legend, 0))
 	fmt.Fprint(screen, screen.Fill(s.remarks(all, shown), 0))
 	return errors.Join(stopped, s.write(screen, shown), s.conclude(screen, logs))
 }
+
+const legend = `Verdict: the detection time, from a death until the judge (the monitor, or every node) declares it.
+False verdicts: running nodes that were declared failed.
+Observers wrong: the fraction of the time for which a node suspects a running peer.
+Messages, bytes, processor time and memory are per node.
+`
 
 // remarks returns what else the reader of the table must know.
 func (s *Sweep) remarks(all measure.Histories, shown []history.Measure) string {
@@ -86,7 +92,8 @@ func (s *Sweep) remarks(all measure.Histories, shown []history.Measure) string {
 		}
 	}
 	if slices.ContainsFunc(shown, func(m history.Measure) bool { return all.Mean(m.Of).Late > 0 }) {
-		text += "more than: runs ended, or nodes came back, before the event. A script that waits longer gives a mean.\n"
+		text += "more than: only a lower bound, because a run ended or the node came back before this happened. " +
+			"Let the script wait longer to get a mean.\n"
 	}
 	return text + s.phaseRemark()
 }
@@ -152,7 +159,7 @@ func (s *Sweep) note() string {
 	if planned := len(s.Points) * v.Repeat; s.runs() < planned {
 		runs = fmt.Sprintf("Partial: %d of %d runs have finished. Means over the seeds from %d", s.runs(), planned, v.Seed)
 	}
-	return runs + " with 95 % intervals, on " + strings.Join(slices.Compact(backends), " and ")
+	return runs + " with 95 % confidence intervals, on " + strings.Join(slices.Compact(backends), " and ")
 }
 
 // extras returns the columns that say how the runs have ended, and what their clusters were.
@@ -199,7 +206,7 @@ func (s *Sweep) write(out io.Writer, shown []history.Measure) error {
 	}
 	fmt.Fprintf(out, "tables: %s.csv and -runs.csv\n", base)
 	if len(s.axes) == 0 || len(s.Points) > mostLines*len(s.axes[0].values) {
-		fmt.Fprintf(out, "no figure: it needs a --vary, and %d combinations of further ones at most\n", mostLines)
+		fmt.Fprintf(out, "no plot: it needs a --vary for its x axis, and can show at most %d lines\n", mostLines)
 		return nil
 	}
 	x := s.axes[0]
@@ -216,7 +223,7 @@ func (s *Sweep) write(out io.Writer, shown []history.Measure) error {
 	if err := c.Draw(s.settings.Figures, name); err != nil {
 		return err
 	}
-	fmt.Fprintf(out, "figure: %s.png and .svg\n", base)
+	fmt.Fprintf(out, "plot: %s.png and .svg\n", base)
 	return nil
 }
 
