@@ -29,13 +29,13 @@ func (r *run) expect(args []string) error {
 		return r.expectObserversWrong(rest)
 	}
 	if len(r.cases) == 0 {
-		return errors.New("no result yet: await results first")
+		return errors.New(`no result yet: put "await results" before this line`)
 	}
 	c := r.cases[len(r.cases)-1]
 	switch what {
 	case "gossip", "figures":
 		if r.entry.digests == nil {
-			return fmt.Errorf("expect %s: want a script that has begun a test case, as by menu 1", what)
+			return fmt.Errorf(`expect %s: no test case has been started, want a line such as "menu 1" first`, what)
 		}
 		if what == "gossip" {
 			return r.expectGossip(c)
@@ -64,7 +64,7 @@ func (r *run) expect(args []string) error {
 
 func expectCount(what string, args []string, got int) error {
 	if len(args) != 1 {
-		return fmt.Errorf("%s: want one number or range", what)
+		return fmt.Errorf("%s: want one number, or a range such as 0..3", what)
 	}
 	least, most, err := count(args[0])
 	if err != nil {
@@ -89,7 +89,7 @@ func (r *run) expectVictims(c CaseResult, args []string) error {
 
 func (r *run) expectWithin(c CaseResult, args []string) error {
 	if len(args) != 1 {
-		return errors.New("within: want one length of time")
+		return errors.New("within: want one duration, such as 20s or bound")
 	}
 	limit, err := r.spans().parse(args[0])
 	if err != nil {

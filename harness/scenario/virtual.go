@@ -18,21 +18,22 @@ import (
 func withPlanWords(all map[string]word) map[string]word {
 	virtual := func(name, usage, help string, least, most int) {
 		run := func(r *run, args []string) error { return r.simulate(name, args) }
-		all[name] = word{usage, "sim only: " + help, least, most, onCluster(run)}
+		all[name] = word{usage, help, least, most, onCluster(run)}
 	}
 	virtual("calls", "FROM TO drop|refuse|hang|pass",
-		"break the calls of these nodes to those, but not the calls back; FROM and TO are lists", 3, 3)
-	virtual("distance", "FROM TO D", "add D to the round trips between the lists of nodes FROM and TO", 3, 3)
-	virtual("leave", "NODE...", "let nodes that give verdicts leave on purpose", 1, -1)
-	virtual("redirect", "NODE OTHER", "make a dead node's name lead to another node, until it restarts", 2, 2)
-	virtual("clock", "NODE [-]D", "move a node's wall clock forward or back", 2, 2)
-	virtual("ghosts", "N", "make the provider list N names whose hosts never answer", 1, 1)
+		"Break the calls from the nodes FROM to the nodes TO, but not the calls back. pass repairs them.", 3, 3)
+	virtual("distance", "FROM TO D", "Add D to the round-trip time between the nodes FROM and the nodes TO.", 3, 3)
+	virtual("leave", "NODE...", "Make nodes leave the cluster gracefully. They must decide by themselves.", 1, -1)
+	virtual("redirect", "NODE OTHER", "Make a dead node's name resolve to another node, until it restarts.", 2, 2)
+	virtual("clock", "NODE [-]D", "Move a node's wall clock forward or back.", 2, 2)
+	virtual("ghosts", "N", "Make the provider list N names whose hosts never answer.", 1, 1)
 	virtual("network", "peers|servers lose SHARE | duplicate SHARE | delay SHARE D",
-		"disturb this share of the messages between nodes, or of those with monitor and provider", 3, 4)
-	virtual("slow", "NODE D", "make a node need D for each event; 0s makes it fast again", 2, 2)
+		"Disturb this fraction of the messages between nodes (peers), or with monitor and provider (servers).", 3, 4)
+	virtual("slow", "NODE D", "Make a node take the time D for each event. 0s makes it fast again.", 2, 2)
 	all["converge"] = word{
 		"monitor|nodes D [HOLD]",
-		"fail unless all their verdicts are true within D of the last act, and stay so for HOLD",
+		"Fail unless all verdicts of the monitor, or of the nodes, are correct within D of the last action, " +
+			"and stay correct for the time HOLD.",
 		2, 3, onCluster((*run).converge),
 	}
 	return all
