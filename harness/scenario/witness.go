@@ -10,6 +10,7 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/gossipnode/swim"
 	"gossiprpc/harness"
+	"gossiprpc/harness/sim"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/monitor/testcase"
 )
@@ -78,7 +79,7 @@ func (r *run) expectGossip(c CaseResult) error {
 		late := took >= r.returnBound()
 		switch unaware := r.unaware(c, nodes, now); {
 		case none && (late || first && !r.spec.Protocol.Decides() && took > r.spec.Timing.Gossip+r.reportInterval()):
-			return unmetf("gossip has not run: no node has had a new heartbeat of a peer in %s", seconds(took))
+			return unmetf("gossip has not run: no node has received a new heartbeat of a peer in %s", seconds(took))
 		case late && lack != "":
 			return unmetf("gossip does not spread: %s in %s", lack, seconds(took))
 		case first && unaware != "":
@@ -113,10 +114,10 @@ func (r *run) lackOfGossip(nodes []string, now digests) (lack string, none bool)
 	for _, name := range nodes {
 		switch {
 		case has[name] == 0 || has[name] < len(nodes)/2 && !r.spec.Protocol.Decides():
-			const text = "%s has had new heartbeats of %d of its %d running peers"
+			const text = "%s has received new heartbeats of only %d of its %d running peers"
 			return fmt.Sprintf(text, name, has[name], len(nodes)-1), len(has) == 0
 		case !spread[name] && !slices.Contains(r.entry.own, name): // an own node may restart in its old generation
-			lack = "no node has had a new heartbeat of " + name
+			lack = "no node has received a new heartbeat of " + name
 		}
 	}
 	return lack, false
@@ -143,6 +144,17 @@ func (r *run) unaware(c CaseResult, nodes []string, now digests) string {
 
 func (r *run) reportInterval() time.Duration { return r.spec.Timing.StateInterval(r.spec.Nodes) }
 
+// reportDelay returns how long a simulated network holds up a state map. A node sends its reports one call at a time,
+// so the map may wait for the five calls of the previous report, and is the third call of its own.
+func (r *run) reportDelay() time.Duration {
+	virtual, ok := r.cluster.(interface{ World() *sim.World })
+	if !ok {
+		return 0
+	}
+	roundTrip := 2 * virtual.World().Servers().Delay.Mean()
+	return (5 + 3) * roundTrip
+}
+
 // returnBound returns the time within which all nodes must have reported a return.
 func (r *run) returnBound() time.Duration {
 	return max(r.bound(), r.spec.ReturnBound(r.spec.Nodes, r.down()))
@@ -166,14 +178,15 @@ func (r *run) expectFigures(c CaseResult) error {
 	}
 	if r.entry.lasted-printed > slack {
 		return r.unlessStalled(r.entry.lasted-printed-slack, fmt.Errorf(
-			"results.txt has the time %s, but the case was still running %s after the entry",
+			"results.txt has the time %s, but the case was still running %s after it was started",
 			seconds(printed), seconds(r.entry.lasted)))
 	}
 	least, most, known := r.messageRange(c, printed)
 	if !known {
-		r.remark("the messages are not checked: the harness has no formula for these nodes")
+		r.remark("the message count is not checked: the harness does not know how many messages these nodes send")
 	} else if c.Messages < least || c.Messages > most {
-		return r.unlessStalled(r.spec.Timing.Gossip/2, fmt.Errorf("results.txt has %d messages, but %s send %d to %d in %s",
+		return r.unlessStalled(r.spec.Timing.Gossip/2, fmt.Errorf(
+			"results.txt has %d messages, but %s should send %d to %d in %s",
 			c.Messages, plural(len(r.witnesses()), "node"), least, most, seconds(printed)))
 	}
 	return nil
@@ -188,11 +201,12 @@ func (r *run) unlessStalled(d time.Duration, err error) error {
 }
 
 // messageRange returns how many messages the nodes count in the time d. The monitor reads their counters from their
-// state maps, so the time that it covers differs from d by up to the interval of those.
+// state maps, so the time that it covers differs from d by up to the age of those.
 func (r *run) messageRange(c CaseResult, d time.Duration) (least, most int, known bool) {
 	t, nodes := r.spec.Timing, float64(r.spec.Nodes)
 	steady := float64(len(without(r.witnesses(), func(name string) bool { return slices.Contains(c.Victims, name) })))
-	shortest, longest := float64(d-r.reportInterval()), float64(d+r.reportInterval())
+	age := r.reportInterval() + r.reportDelay()
+	shortest, longest := float64(d-age), float64(d+age)
 	slowest, fastest, each := t.Gossip, t.Gossip, 1.0 // a round counts once, however many calls it needs
 	switch {
 	case r.spec.Protocol.Style() == protocol.SWIM:
