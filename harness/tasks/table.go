@@ -13,10 +13,11 @@ import (
 	"gossiprpc/harness/watch/authors"
 )
 
-// PrintResults prints all that is known about runs: details of their test cases, their measures, and the summary.
+// PrintResults prints all that is known about runs: details of their test cases, rules, metrics, and the summary.
 func PrintResults(out *terminal.Screen, outcomes []scenario.Outcome) {
 	if len(outcomes) > 0 {
 		printCases(out, outcomes)
+		printRules(out, outcomes)
 		printMeasures(out, outcomes)
 		printSummary(out.Bounded(), outcomes)
 	}

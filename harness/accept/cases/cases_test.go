@@ -154,13 +154,23 @@ func TestFailedCaseShowsItsBound(t *testing.T) {
 	}
 }
 
+// TestSoundProgramsPass also checks that no rule is skipped with the default number of nodes. Each seed runs one of the
+// twelve pairs of protocol and test case, in turn.
 func TestSoundProgramsPass(t *testing.T) {
-	for nodes, seeds := range needs.BySize(map[int]uint64{4: 5, 8: 5}, map[int]uint64{4: 200, 8: 200, 32: 200, 100: 1}) {
-		for _, name := range protocol.Names() {
-			t.Run(fmt.Sprint(nodes, " ", name), func(t *testing.T) {
+	const pairs = 12
+	usual, long := map[int]uint64{4: 2, 8: 2}, map[int]uint64{4: 200, 8: 200, 32: 17, 100: 1}
+	for nodes, turns := range needs.BySize(usual, long) {
+		for pair := range uint64(pairs) {
+			name, script := protocol.Names()[pair/3], strings.Fields(all)[pair%3]
+			t.Run(fmt.Sprint(nodes, " ", name, " ", script), func(t *testing.T) {
 				t.Parallel()
-				for o := options(t, name, nodes, 1); o.Seed <= seeds; o.Seed++ {
-					wantPasses(t, o, all)
+				o := options(t, name, nodes, 1+pair)
+				for o.Unrecorded = false; o.Seed <= turns*pairs; o.Seed += pairs {
+					out := play(t, o, script)
+					skipped := slices.ContainsFunc(out.Checks, func(c scenario.RuleCheck) bool { return c.Result != "pass" })
+					if out.Verdict != harness.Pass || len(out.Checks) == 0 || nodes == 8 && skipped {
+						t.Errorf("seed %d: %s %q %q", o.Seed, out.Verdict, out.Reasons, out.Checks)
+					}
 				}
 			})
 		}

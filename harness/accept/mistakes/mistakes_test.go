@@ -1,0 +1,125 @@
+// Package mistakes_test puts realistic bugs into the programs' source, and checks that "scenario all" notices each.
+package mistakes_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"gossiprpc/internal/needs"
+)
+
+const top = "../../.."
+
+// switches is a file for each edited package. All mistakes go into one build, and a variable switches one of them on.
+const switches = `package %s
+
+import "os"
+
+var switchedOn = os.Getenv("PLANTED_BUG")
+
+func either[T any](on bool, wrong, right T) T {
+	if on {
+		return wrong
+	}
+	return right
+}
+`
+
+// editedSources returns the texts of the files with mistakes, by their paths from the top of the project.
+func editedSources(t *testing.T) map[string]string {
+	t.Helper()
+	sources := map[string]string{}
+	for _, m := range mistakes {
+		if sources[m.file] == "" {
+			text, err := os.ReadFile(filepath.Join(top, m.file))
+			if err != nil {
+				t.Fatal(err)
+			}
+			folder := filepath.Dir(m.file)
+			sources[m.file] = string(text)
+			sources[filepath.Join(folder, "switches.go")] = fmt.Sprintf(switches, filepath.Base(folder))
+		}
+		for _, e := range m.edits {
+			if n := strings.Count(sources[m.file], e.right); n != 1 {
+				t.Fatalf("%s: %s has %q %d times, want once", m.name, m.file, e.right, n)
+			}
+			fill := strings.NewReplacer("ON", fmt.Sprintf("(switchedOn == %q)", m.name), "RIGHT", e.right)
+			sources[m.file] = strings.Replace(sources[m.file], e.right, fill.Replace(e.wrong), 1)
+		}
+	}
+	return sources
+}
+
+// build returns the path of a program gossiprpc that has all mistakes.
+func build(t *testing.T) string {
+	t.Helper()
+	dir := t.TempDir()
+	write := func(name string, text []byte) string {
+		path := filepath.Join(dir, name)
+		if err := os.WriteFile(path, text, 0o644); err != nil {
+			t.Fatal(err)
+		}
+		return path
+	}
+	replaced := map[string]string{}
+	for file, text := range editedSources(t) {
+		replaced[file] = write(fmt.Sprint(len(replaced), ".go"), []byte(text))
+	}
+	overlay, err := json.Marshal(map[string]any{"Replace": replaced})
+	if err != nil {
+		t.Fatal(err)
+	}
+	program := filepath.Join(dir, "gossiprpc.exe")
+	cmd := exec.CommandContext(t.Context(), "go", "build", "-C", top, "-tags", "light",
+		"-overlay", write("overlay.json", overlay), "-o", program, "./harness/gossiprpc")
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("build with the mistakes: %v\n%s", err, out)
+	}
+	return program
+}
+
+// scenarioAll runs the twelve cases with one mistake. It returns the exit code, and the output as one line.
+func scenarioAll(t *testing.T, program, mistake, seed string) (int, string) {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), program, "scenario", "all", "--backend", "sim", "--seed", seed)
+	cmd.Dir, cmd.Env = t.TempDir(), append(os.Environ(), "PLANTED_BUG="+mistake)
+	out, err := cmd.CombinedOutput()
+	if cmd.ProcessState == nil {
+		t.Fatal(err)
+	}
+	return cmd.ProcessState.ExitCode(), strings.Join(strings.Fields(string(out)), " ")
+}
+
+// TestMistakesFitTheSource fails at once if a change of the source has made an edit stale.
+func TestMistakesFitTheSource(t *testing.T) {
+	sources := editedSources(t)
+	for _, m := range mistakes {
+		if !strings.Contains(sources[m.file], fmt.Sprintf("switchedOn == %q", m.name)) {
+			t.Errorf("%s: no edit uses ON", m.name)
+		}
+	}
+}
+
+func TestEachMistakeFails(t *testing.T) {
+	needs.Minutes(t)
+	program := build(t)
+	for _, seed := range []string{"1", "2", "3"} {
+		if code, out := scenarioAll(t, program, "", seed); code != 0 {
+			t.Fatalf("without a mistake, seed %s: exit code %d\n%s", seed, code, out)
+		}
+		for _, m := range mistakes {
+			t.Run(m.name+" "+seed, func(t *testing.T) {
+				code, out := scenarioAll(t, program, m.name, seed)
+				if code != 1 || !regexp.MustCompile(m.message).MatchString(out) {
+					t.Errorf("exit code %d, want 1 and the message %q\n%s", code, m.message, out)
+				}
+			})
+		}
+	}
+}

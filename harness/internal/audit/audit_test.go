@@ -1,0 +1,181 @@
+package audit_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/scenario"
+	"gossiprpc/harness/sim"
+	"gossiprpc/internal/machine"
+	"gossiprpc/internal/needs"
+)
+
+const deathAndReturn = "\nexpect rules\nsleep 60s\nkill node8\nawait dead node8\nrestart node8\nsleep 10s\n"
+
+func options(t *testing.T) scenario.Options {
+	t.Helper()
+	o := scenario.DefaultOptions()
+	o.Backend, o.Seed, o.Runs = sim.Backend{}, 1, t.TempDir()
+	return o
+}
+
+func run(t *testing.T, o scenario.Options, script string) scenario.Outcome {
+	t.Helper()
+	out, err := scenario.Run(t.Context(), o, "script", []byte(script))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return out
+}
+
+// having lists the rules with the given result.
+func having(out scenario.Outcome, result string) string {
+	var names []string
+	for _, c := range out.Checks {
+		if c.Result == result {
+			names = append(names, c.Rule)
+		}
+	}
+	return strings.Join(names, ", ")
+}
+
+func TestRulesApplyWhereTheirAssumptionsHold(t *testing.T) {
+	const common = "clearing, reports, consensus, restart"
+	for _, c := range []struct{ cluster, passed, skipped string }{
+		{"random", "targets, randomness, timeout, " + common, ""},
+		{"rr", "targets, timeout, " + common, ""},
+		{"brr", "targets, timeout, " + common, ""},
+		{"scrr", "targets, timeout, sequence check, " + common, ""},
+		{"brr align=false", "targets, timeout, " + common, ""},
+		{"random fail=30s", "targets, timeout, " + common, "randomness"},
+		{"brr+phi", "targets, " + common, "timeout"},
+		{"brr+emission", "targets, reports, consensus, restart", "timeout, clearing"},
+		{"brr+agree", "consensus, restart", "targets, timeout, clearing, reports"},
+		{"brr monitor=off", "restart", "targets, timeout, clearing, reports, consensus"},
+		{"swim", "consensus", "targets, timeout, clearing, reports, restart"},
+	} {
+		out := run(t, options(t), "cluster 8 "+c.cluster+deathAndReturn)
+		if out.Verdict != harness.Pass || having(out, "pass") != c.passed || having(out, "skipped") != c.skipped {
+			t.Errorf("%s: %s %q, want %q passed and %q skipped", c.cluster, out.Verdict, out.Checks, c.passed, c.skipped)
+		}
+		for _, check := range out.Checks {
+			if strings.HasPrefix(check.Detail, "0 ") {
+				t.Errorf("%s: the rule %s has examined %s", c.cluster, check.Rule, check.Detail)
+			}
+		}
+	}
+}
+
+func TestScriptsOptIn(t *testing.T) {
+	for line, want := range map[string]bool{"expect rules": true, "# expect rules": false} {
+		out := run(t, options(t), "cluster 4 rr\nsleep 20s\n"+line+"\n")
+		text, err := os.ReadFile(filepath.Join(out.Folder, "verdict.json"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if strings.Contains(string(text), `"rule": "targets"`) != want || (out.Verdict == harness.Pass) != want {
+			t.Errorf("with %q, verdict.json is:\n%s", line, text)
+		}
+	}
+}
+
+func TestSkippedRulesAreNoPass(t *testing.T) {
+	o := options(t)
+	o.Unrecorded = true
+	out := run(t, o, "cluster 4 rr\nexpect rules\nsleep 20s\n")
+	if out.Verdict != harness.Ran || having(out, "pass") != "" || out.Checks[0].Detail != "the run has no flight records" {
+		t.Errorf("%s %q, want no verdict, and rules that are skipped for lack of records", out.Verdict, out.Checks)
+	}
+}
+
+type wrapper = func(sim.Life, machine.Machine) machine.Machine
+
+// withNode3 returns a simulator in which start makes the process of node3. It may record the process or not.
+func withNode3(start func(sim.Life, machine.Machine, wrapper) machine.Machine) sim.Backend {
+	return sim.Backend{World: func(c sim.Config) (*sim.World, error) {
+		record := c.Wrap
+		c.Wrap = func(l sim.Life, m machine.Machine) machine.Machine {
+			if l.Name == "node3" {
+				return start(l, m, record)
+			}
+			return record(l, m)
+		}
+		return sim.New(c)
+	}}
+}
+
+// talkative is another version of a program: it prints more.
+type talkative struct{ machine.Machine }
+
+func (m talkative) Step(now time.Time, ev machine.Event) []machine.Effect {
+	return append(m.Machine.Step(now, ev), machine.Print{Text: "."})
+}
+
+func TestAnotherVersionIsNotJudged(t *testing.T) {
+	o := options(t)
+	o.Backend = withNode3(func(l sim.Life, m machine.Machine, record wrapper) machine.Machine {
+		return record(l, talkative{m})
+	})
+	out := run(t, o, "cluster 8 rr"+deathAndReturn+"expect alive others\n")
+	if out.Verdict != harness.Pass || having(out, "pass") != "" ||
+		!strings.Contains(out.Checks[0].Detail, "node3-1.rec: the cluster ran another version") {
+		t.Errorf("%s %q, want a pass with all rules skipped", out.Verdict, out.Checks)
+	}
+}
+
+func TestNodesWithoutRecordsAreNamed(t *testing.T) {
+	o := options(t)
+	o.Backend = withNode3(func(_ sim.Life, m machine.Machine, _ wrapper) machine.Machine { return m })
+	out := run(t, o, "cluster 8 scrr"+deathAndReturn)
+	if out.Verdict != harness.Pass || having(out, "skipped") != "" ||
+		!strings.HasSuffix(out.Checks[0].Detail, "no record of node3") {
+		t.Errorf("%s %q, want all rules checked without node3", out.Verdict, out.Checks)
+	}
+}
+
+// TestFaultsBreakNoRule searches for false failures: correct programs keep the rules under any faults.
+func TestFaultsBreakNoRule(t *testing.T) {
+	for seed := range needs.BySize[uint64](20, 1000) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			t.Parallel()
+			o, script := options(t), faultyScript(rand.New(rand.NewPCG(seed, 0)))
+			o.Seed += seed
+			out := run(t, o, script)
+			// A slow restart may make the verdict unknown, but the script must reach its end.
+			stopped := strings.Contains(strings.Join(out.Reasons, " "), "script:")
+			if stopped || out.Verdict == harness.Fail || !strings.Contains(having(out, "pass"), "reports, consensus") {
+				t.Errorf("%s %q %q\n%s", out.Verdict, out.Reasons, out.Checks, script)
+			}
+		})
+	}
+}
+
+// faultyScript returns a script with random settings and faults. It allows any verdict, and expects only the rules.
+func faultyScript(r *rand.Rand) string {
+	oneOf := func(texts ...string) string { return texts[r.IntN(len(texts))] }
+	nodes := 3 + r.IntN(7)
+	script := fmt.Sprintf("cluster %d %s %s\nexpect rules\nallow dead node1..node%[1]d\n", nodes,
+		oneOf("random", "rr", "brr", "scrr", "scrr", "random+phi", "brr+phi", "rr+emission", "scrr+emission"),
+		oneOf("", "", "align=false", "gossip=1s fail=4s"))
+	for range 8 {
+		fault := oneOf(
+			"kill NODE; WAIT; WAIT; restart NODE", "unplug NODE; WAIT; WAIT; restart NODE", "restart NODE",
+			"kill SERVER; WAIT; restart SERVER", "pause NODE; WAIT; resume NODE", "pause SERVER; WAIT; resume SERVER",
+			"partition NODE; WAIT; WAIT; heal", "cut NODE monitor; WAIT; WAIT; heal", "loss 40%",
+			"network peers delay 30% 4s", "network peers duplicate 20%", "network servers delay 20% 2s",
+			"network servers lose 10%", "slow NODE 150ms; WAIT; slow NODE 0s", "clock NODE 7s", "clock NODE -4s",
+			"add; allow dead newest", "menu forget NODE",
+		)
+		script += strings.NewReplacer(
+			"NODE", fmt.Sprint("node", 1+r.IntN(nodes)), "SERVER", oneOf("monitor", "provider"),
+			"WAIT", fmt.Sprintf("sleep %dms", 1+r.IntN(16_000)), "; ", "\n",
+		).Replace("WAIT; " + fault + "; ")
+	}
+	return script + "sleep 20s\n"
+}

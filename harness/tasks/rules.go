@@ -1,0 +1,33 @@
+package tasks
+
+import (
+	"fmt"
+	"slices"
+
+	"gossiprpc/harness/scenario"
+	"gossiprpc/harness/tasks/terminal"
+)
+
+// printRules prints which rules of the protocol and the consensus each run has kept, broken or skipped.
+func printRules(out *terminal.Screen, outcomes []scenario.Outcome) {
+	if !slices.ContainsFunc(outcomes, func(o scenario.Outcome) bool { return len(o.Checks) > 0 }) {
+		return
+	}
+	t := terminal.Table{
+		Columns: []terminal.Column{
+			{Title: "protocol", Same: true},
+			{Title: "script", Same: true},
+			{Title: "rule"},
+			{Title: "result"},
+			{Title: "details", Wrap: 20},
+		},
+		Colour: colourVerdicts,
+	}
+	for _, o := range outcomes {
+		for _, c := range o.Checks {
+			t.Row(o.Protocol, o.Name, c.Rule, c.Result, c.Detail)
+		}
+	}
+	fmt.Fprintln(out)
+	out.Table(t)
+}
