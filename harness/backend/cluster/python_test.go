@@ -27,3 +27,16 @@ func TestFatalException(t *testing.T) {
 		}
 	}
 }
+
+func TestConnectIsTypedOnceTheSeedHasStarted(t *testing.T) {
+	c, _ := members(t, 2)
+	c.all, c.spec.Nodes = c.nodes, 2
+	var typed strings.Builder
+	c.nodes[0].toType, c.nodes[0].last.In = "connect", &typed
+	for starts, want := range []string{"", "connect\n", "connect\n"} {
+		c.nodes[1].lives = starts
+		if err := c.typeLines(); err != nil || typed.String() != want {
+			t.Errorf("after %d starts of the seed: %q, %v, want %q", starts, typed.String(), err, want)
+		}
+	}
+}

@@ -3,6 +3,7 @@ package interop
 import (
 	"context"
 	"fmt"
+	"sync"
 	"time"
 
 	"gossiprpc/harness"
@@ -25,11 +26,37 @@ func (b Backend) Start(ctx context.Context, s harness.ClusterSpec) (harness.Clus
 	if err != nil {
 		return nil, err
 	}
-	inner, err := (&local.Backend{Instead: python.Instead(s.Nodes, b.Mix.Python)}).Start(ctx, s)
+	return b.start(ctx, s, python.Instead(s.Nodes, b.Mix.Python))
+}
+
+// start starts a cluster with these commands for its Python processes.
+func (b Backend) start(ctx context.Context, s harness.ClusterSpec, python map[string][]string,
+) (harness.Cluster, error) {
+	folder, err := goPrograms(ctx)
+	if err != nil {
+		return nil, err
+	}
+	inner, err := (&local.Backend{Programs: folder, Instead: python}).Start(ctx, s)
 	if err != nil {
 		return nil, err
 	}
 	return &mixedCluster{Cluster: inner, mix: b.Mix, spec: s}, nil
+}
+
+var built struct {
+	sync.Mutex
+	folder string
+}
+
+// goPrograms returns the value for [local.Backend.Programs]. It builds the programs only once, because a build would
+// take the processor from the clusters that already run.
+func goPrograms(ctx context.Context) (folder string, err error) {
+	built.Lock()
+	defer built.Unlock()
+	if built.folder == "" && local.Self == "" {
+		built.folder, err = local.Build(ctx)
+	}
+	return built.folder, err
 }
 
 // mixedCluster is a mixed cluster. It differs from other clusters only in Joined.

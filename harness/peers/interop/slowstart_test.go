@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/backend/local"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/internal/needs"
 )
@@ -21,11 +20,7 @@ type altered struct {
 }
 
 func (b altered) Start(ctx context.Context, s harness.ClusterSpec) (harness.Cluster, error) {
-	inner, err := (&local.Backend{Instead: b.commands}).Start(ctx, s)
-	if err != nil {
-		return nil, err
-	}
-	return &mixedCluster{Cluster: inner, mix: b.Mix, spec: s}, nil
+	return b.start(ctx, s, b.commands)
 }
 
 // withSlowNode returns the backend of a mixture of up to four nodes, one of which starts with a delay.

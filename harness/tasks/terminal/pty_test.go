@@ -78,3 +78,16 @@ func TestTheWindowIsAsWideAsItIs(t *testing.T) {
 		}
 	}
 }
+
+func TestBottomLinesFitTheWindow(t *testing.T) {
+	t.Setenv("TERM", "xterm")
+	s, slave, read := onTerminal(t, 15)
+	if err := pty.Setsize(slave, &pty.Winsize{Rows: 2, Cols: 15}); err != nil {
+		t.Fatal(err)
+	}
+	s.BottomLines([]string{"a line that is too long", "second", "third"})
+	s.Clear()
+	if got, want := read(), "a line th...\r\nand 2 more\r\x1b[K\x1b[A\x1b[K"; got != want {
+		t.Errorf("%q, want %q", got, want)
+	}
+}

@@ -1,0 +1,18 @@
+package rerun
+
+import (
+	"os/exec"
+	"testing"
+
+	"gossiprpc/internal/needs"
+)
+
+func TestAShellReadsAWordBack(t *testing.T) {
+	needs.Unix(t, "sh")
+	for _, text := range []string{"brr+phi:2", "", "python3 node.py {port}", `it's "$HOME"`, "*", "a|b", "~"} {
+		got, err := exec.Command("sh", "-c", "printf '<%s>' "+Word(text)).Output()
+		if err != nil || string(got) != "<"+text+">" {
+			t.Errorf("%s: the shell reads %s, %v", Word(text), got, err)
+		}
+	}
+}

@@ -1,0 +1,98 @@
+package tasks
+
+import (
+	"context"
+	"io"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/tasks/settings"
+	"gossiprpc/harness/tasks/start"
+)
+
+// summaryOf returns the table and the reasons at the end of an output, without the paths of the logs.
+func summaryOf(t *testing.T, out string) string {
+	t.Helper()
+	_, summary, found := strings.Cut(out, "on sim, speed")
+	if !found {
+		t.Fatalf("no summary in\n%s", out)
+	}
+	return regexp.MustCompile(`runs[/\\]\S+`).ReplaceAllString(summary, "FOLDER")
+}
+
+func TestThePrintedCommandRepeatsAFailure(t *testing.T) {
+	inNewFolder(t)
+	const script = "cluster $NODES $PROTOCOL\nawait joined\nkill $LAST\nmenu 1\nawait results\nexpect within 1s\n"
+	if err := os.WriteFile("mine.txt", []byte(script), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for mage, pattern := range map[string]string{
+		"":  `repeat it: gossiprpc scenario mine.txt (.*--seed=\d+.*)\n`,
+		"1": `repeat it: (.*SEED=\d+.*) go tool mage scenario:run mine.txt\n`,
+	} {
+		t.Setenv(start.Mage, mage)
+		var first, second strings.Builder
+		given := []string{"BACKEND=sim", "--nodes=5", "PROTOCOL=rr+phi", "PHI_THRESHOLD=3", "SPEED=2"}
+		err := Script(t.Context(), &first, given, "mine.txt")
+		command := regexp.MustCompile(pattern).FindStringSubmatch(first.String())
+		if command == nil {
+			t.Fatalf("%v, want %s in\n%s", err, pattern, &first)
+		}
+		err = Script(t.Context(), &second, strings.Fields(command[1]), "mine.txt")
+		if summaryOf(t, first.String()) != summaryOf(t, second.String()) {
+			t.Errorf("%v: the runs differ:\n%s\n%s", err, &first, &second)
+		}
+	}
+}
+
+func TestEachFailureOfAllHasItsCommand(t *testing.T) {
+	inNewFolder(t)
+	t.Setenv(start.Mage, "")
+	out, err := simulated(t, "all", "NODES=4", "LOSS=0.9", "TOGETHER=2")
+	const want = "repeat it: gossiprpc scenario single --backend=sim --loss=0.9 --nodes=4 --protocol=rr --seed=1\n"
+	if !strings.Contains(out, want) {
+		t.Errorf("%v, want %s in\n%s", err, want, out)
+	}
+}
+
+func TestTogetherKeepsTheTable(t *testing.T) {
+	inNewFolder(t)
+	inTurn, errInTurn := simulated(t, "all", "NODES=4", "TOGETHER=1")
+	parallel, err := simulated(t, "all", "NODES=4", "TOGETHER=5")
+	if err != nil || errInTurn != nil || summaryOf(t, inTurn) != summaryOf(t, parallel) {
+		t.Errorf("%v, %v: the tables differ:\n%s\n%s", errInTurn, err, inTurn, parallel)
+	}
+	if !strings.Contains(parallel, "12 runs, 5 at a time") || strings.Contains(inTurn, "at a time") {
+		t.Errorf("want only the second to run in parallel:\n%s\n%s", inTurn, parallel)
+	}
+	wantInJUnit(t, "runs", `tests="12" failures="0" errors="0" skipped="0"`)
+}
+
+func wantInJUnit(t *testing.T, folder string, parts ...string) {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join(folder, "junit.xml"))
+	for _, want := range parts {
+		if !strings.Contains(string(text), want) {
+			t.Errorf("%v, want %s in\n%s", err, want, text)
+		}
+	}
+}
+
+func TestJUnitHasEachRun(t *testing.T) {
+	folder := t.TempDir()
+	var runs []finished
+	for _, verdict := range []harness.Verdict{harness.Pass, harness.Fail, harness.Unknown, harness.Ran} {
+		o := outcome(verdict)
+		o.Folder, o.Reasons = filepath.Join(folder, string(verdict)), []string{"it <rained>"}
+		runs = append(runs, finished{o, "this command"})
+	}
+	if err := report(io.Discard, settings.Values{}, runs, context.Canceled); err == nil {
+		t.Error("no error")
+	}
+	wantInJUnit(t, folder, `tests="5" failures="1" errors="2" skipped="1"`, `<error message="it &lt;rained&gt;"`,
+		"repeat it: this command", runs[1].Folder, "the remaining runs")
+}
