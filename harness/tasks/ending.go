@@ -30,6 +30,7 @@ func conclude(out io.Writer, outcomes []scenario.Outcome, details bool) error {
 	screen := terminal.On(out)
 	if details {
 		printCases(screen, outcomes)
+		printRules(screen, outcomes)
 	}
 	// People write scripts of their own for the measures.
 	if details || len(outcomes) == 1 && outcomes[0].Name != "demo" && !slices.Contains(Cases, outcomes[0].Name) {

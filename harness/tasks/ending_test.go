@@ -76,7 +76,9 @@ func TestActOnAnotherNode(t *testing.T) {
 func TestDetails(t *testing.T) {
 	inNewFolder(t)
 	out, err := simulated(t, "single", "--details=on")
-	for _, want := range []string{"is due", "menu: 1", "in the original", "at rest", "observers wrong, %", fromFile} {
+	for _, want := range []string{
+		"is due", "menu: 1", "in the original", "at rest", "observers wrong, %", "1 verdict", fromFile,
+	} {
 		if err != nil || !strings.Contains(out, want) {
 			t.Errorf("%v, want %q in\n%s", err, want, out)
 		}
