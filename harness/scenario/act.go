@@ -68,6 +68,7 @@ func (r *run) add([]string) error {
 	if err != nil {
 		return fmt.Errorf("add %s: %w", name, err)
 	}
+	at = r.afterSlowStart(at, []string{name})
 	r.remember(at, "add", []string{name}, true)
 	return nil
 }
@@ -137,6 +138,9 @@ func (r *run) change(what string, args []string, up bool, do func([]string) erro
 	}
 	if toMonitor {
 		r.lastSample = r.cluster.Now() // no sample was possible in the meantime
+	}
+	if what == "restart" {
+		at = r.afterSlowStart(at, names)
 	}
 	r.remember(at, what, names, up)
 	return nil

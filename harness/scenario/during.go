@@ -3,6 +3,7 @@ package scenario
 import (
 	"context"
 	"slices"
+	"time"
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/meanwhile"
@@ -24,4 +25,15 @@ func (r *run) watchStart(verb string, names []string, start func(context.Context
 		r.setUp(names, false)
 		_ = r.sample() // it fails only if the run's context has ended, which start reports too
 	}))
+}
+
+// afterSlowStart returns the time from which a script's limits count after a start of processes. Usually that is when
+// the start began. A slow start is due to the machine, so it does not use up the detector's time.
+func (r *run) afterSlowStart(began time.Time, names []string) time.Time {
+	now := r.cluster.Now()
+	if now.Sub(began) <= r.spec.Timing.Fail/2 {
+		return began
+	}
+	r.say("%s needed %s to start, which does not count as detection time", listed(names), seconds(now.Sub(began)))
+	return now
 }

@@ -78,3 +78,16 @@ func TestVerdictsAreWatchedDuringAStart(t *testing.T) {
 		}
 	}
 }
+
+func TestASlowStartIsNotDetectionTime(t *testing.T) {
+	const script = begin + "kill node8\nawait dead node8\nrestart node8\nawait alive node8 within 5s\n"
+	for revive, want := range map[time.Duration]harness.Verdict{time.Second: harness.Pass, 6 * time.Second: harness.Fail} {
+		synctest.Test(t, func(t *testing.T) {
+			b, o := goodBackend(), DefaultOptions()
+			b.revive, o.Backend, o.Runs = revive, slowStarts{b}, t.TempDir()
+			if got, err := Run(t.Context(), o, "slow.txt", []byte(script)); err != nil || got.Verdict != want {
+				t.Errorf("alive after %v: %v, %s %q, want %s", revive, err, got.Verdict, got.Reasons, want)
+			}
+		})
+	}
+}

@@ -31,14 +31,14 @@ type Python struct{ interpreter, folder string }
 
 // NewPython copies the Python programs into a new folder in dir.
 func NewPython(dir string) (Python, error) {
-	interpreter, err := exec.LookPath("python3")
-	if err == nil { // Windows and macOS have one that only says how to install it
-		err = exec.Command(interpreter, "-V").Run() //nolint:noctx // it ends at once
-	}
+	// The python3 in the path may only say how to install Python, as on Windows and macOS. It may also be a wrapper
+	// such as pyenv's, which would slow down each start.
+	const ownPath = "import os, sys; sys.stdout.buffer.write(os.fsencode(sys.executable))"
+	interpreter, err := exec.Command("python3", "-c", ownPath).Output() //nolint:noctx // it ends at once
 	if err != nil {
 		return Python{}, fmt.Errorf("%w: %w", ErrNoPython, err)
 	}
-	p := Python{interpreter, filepath.Join(dir, "python")}
+	p := Python{string(interpreter), filepath.Join(dir, "python")}
 	files, err := fs.Sub(programs, "testdata/python")
 	if err != nil {
 		return Python{}, err

@@ -50,7 +50,7 @@ func (b altered) run(t *testing.T, script string) (scenario.Outcome, string) {
 
 func TestSlowStartLeavesNoGap(t *testing.T) {
 	b := withSlowNode(t, "half", "node4", "5500ms") // a gap of over 5 s would make the run unknown
-	got, output := b.run(t, "cluster 3 rr\nadd\nawait alive node4\nrestart node4\nawait alive node4 within 3*bound\n")
+	got, output := b.run(t, "cluster 3 rr\nadd\nawait alive node4\nrestart node4\nawait alive node4\n")
 	if got.Verdict != harness.Pass {
 		t.Errorf("%s: %q\n%s", got.Verdict, got.Reasons, output)
 	}
