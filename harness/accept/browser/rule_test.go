@@ -97,6 +97,7 @@ func ownRule(ctx context.Context, t *testing.T, address string) {
 	await(ctx, t, "the rule outlasts a reload in another lesson", part("rule")+`.value === 'silence > 7'`)
 	tap(ctx, t, `[data-part="all"]`)
 	tap(ctx, t, `[data-part="forget"]`)
+	reply(ctx, t, "delete")
 	load(ctx, t, address+"#lesson=3", staged)
 	await(ctx, t, "the rule is forgotten with the progress", part("rule")+`.value === 'silence > 3'`)
 }

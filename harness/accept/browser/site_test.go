@@ -64,6 +64,8 @@ func TestSite(t *testing.T) {
 		{"surprises", func(t *testing.T, ctx context.Context, address string) { surprises(ctx, t, address) }},
 		{"own rule", func(t *testing.T, ctx context.Context, address string) { ownRule(ctx, t, address) }},
 		{"work stays", workStays},
+		{"links keep saved work", linksKeepSavedWork},
+		{"deleting asks", deletingAsks},
 		{"scripts in links", scriptsInLinks},
 		{"the answer in the lab", answerInTheLab},
 		{"try it begins with the lesson", beginsWithTheLesson},

@@ -1,7 +1,9 @@
 import { send } from './acts.js';
 import { longest } from './address.js';
-import { setAttribute, setHidden, setText } from './dom.js';
-import { Progress } from './prediction.js';
+import { ask } from './ask.js';
+import { cases } from './cases.js';
+import { make, setAttribute, setAttributes, setHidden, setText } from './dom.js';
+import { Draft } from './draft.js';
 
 const limits = { fail: [0.1, 3600], delay: [0, 10_000], drift: [0, 100_000] };
 const drawSeed = () => Math.floor(Math.random() * 2 ** 32);
@@ -10,18 +12,26 @@ const drawSeed = () => Math.floor(Math.random() * 2 ** 32);
 export const usualSettings = () => Object.fromEntries(['speed', ...Object.keys(limits)].map((key) =>
   [key, Number(document.getElementById('controls').content.querySelector(`[data-at="${key}"]`).value)]));
 
+/** @returns {HTMLButtonElement[]} a button for each test case */
+const caseButtons = () => Object.entries(cases).map(([n, c]) => {
+  const button = make('button', '', c.button);
+  const about = `Start test case ${n}: the monitor measures how long it takes ${c.measures}.`;
+  setAttributes(button, { type: 'button', 'data-do': 'menu', 'data-line': n, 'aria-description': about });
+  return button;
+});
+
 // Controls is the panel with the actions of a lab on the whole cluster. Each button sends a request
 // to the lab. Its effect arrives as events in the stream.
 export class Controls {
   constructor(view, lab) {
     this.view = view;
     this.lab = lab;
-    this.drafts = new Progress('gossiprpc course drafts');
     const panel = view.at('lab');
     panel.append(document.getElementById('controls').content.cloneNode(true));
     this.at = (key) => panel.querySelector(`[data-at="${key}"]`);
     this.form = panel.querySelector('form');
     this.form.addEventListener('submit', (e) => e.preventDefault());
+    this.at('cases').prepend(...caseButtons());
     for (const button of this.form.querySelectorAll('[data-do]')) {
       if (lab.acts && !lab.acts.includes(button.dataset.do)) button.hidden = true;
       button.onclick = () => this.press(button);
@@ -34,11 +44,9 @@ export class Controls {
     for (const s of [{ name: '', text: '' }, ...scripts]) this.at('scripts').append(new Option(s.name));
     this.at('scripts').onchange = (e) => this.pick(e.target.value);
     this.at('script-part').ontoggle = ({ target }) => { if (target.open) target.scrollIntoView({ block: 'nearest' }); };
-    this.at('script').oninput = () => this.keep();
-    this.at('original').onclick = () => {
-      this.at('script').value = this.original.text;
-      this.keep();
-    };
+    this.draft = new Draft(this.at('script'), 'script');
+    this.at('script').oninput = () => this.edited();
+    this.at('original').onclick = () => this.discard();
     for (const p of lab.protocols ?? []) {
       this.at('protocol').append(new Option(p));
       this.at('other').append(new Option(p));
@@ -74,15 +82,20 @@ export class Controls {
   // pick selects a script by name. The editor gets the given text, or else the user's last version of the script.
   pick(name, text) {
     this.at('scripts').value = name;
-    this.drafts.change(() => {}); // reads them again
-    this.at('script').value = text ?? this.drafts.guesses[this.draftName] ?? this.original.text;
+    this.draft.open(this.draftName, this.original.text, text);
     if (this.at('script').value) this.at('script-part').open = true;
     this.offerOriginal();
   }
 
-  keep() {
+  // discard puts the list's script into the editor. It asks first if that deletes the saved script.
+  async discard() {
+    const { draft } = this, deletes = draft.saved !== draft.original && !draft.conflicts;
+    if (deletes && !await ask(`Delete your saved version of “${this.picked}”?`, { delete: 'Delete it' })) return;
+    draft.enter(draft.original);
+  }
+
+  edited() {
     const { value } = this.at('script');
-    this.drafts.keep({ name: this.draftName }, value === this.original.text ? undefined : value);
     this.say(value.length > longest ?
       `This script is too long for a link, which holds ${longest.toLocaleString('en')} characters.` : '', true);
     this.offerOriginal();

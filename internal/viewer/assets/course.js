@@ -1,5 +1,7 @@
+import { ask } from './ask.js';
 import { colours } from './colours.js';
 import { make, setAttribute, setHidden, setText } from './dom.js';
+import { draftsKey, isWriting, ruleName } from './draft.js';
 import { Episode } from './episode.js';
 import { lenses } from './lenses.js';
 import { plots, strip, unitOf } from './plots.js';
@@ -9,7 +11,7 @@ import { remarks } from './remarks.js';
 import { Sandbox, tools } from './sandbox.js';
 import { scriptRunner } from './source.js';
 import { Theatre } from './theatre.js';
-import { capital } from './words.js';
+import { capital, counted, listed } from './words.js';
 import { Workshop } from './workshop.js';
 
 const outcomes = {
@@ -22,9 +24,6 @@ const opening = {
   variants: [{ script: 'cluster 8 brr\nsleep 30s', values: [] }],
 };
 
-// ownRule is the name of the student's rule among the drafts.
-const ownRule = { name: 'rule of suspicion' };
-
 // Course leads through the lessons. Each has the steps predict, run, compare, change and play. From change,
 // the step watch plays a variant. The last lesson of the path also has the step rule. The attribute data-in
 // lists the steps in which an element is shown.
@@ -36,14 +35,11 @@ export class Course {
     this.simulate = scriptRunner(worker);
     this.acting = Promise.resolve(); // ends when the run has all of the student's acts
     this.progress = new Progress('gossiprpc course'); // of finished lessons
-    this.drafts = new Progress('gossiprpc course drafts');
+    this.drafts = new Progress(draftsKey);
     this.root = document.getElementById('course');
     const at = this.at = (key) => this.root.querySelector(`[data-part="${key}"]`);
     this.theatre = new Theatre(at, { pick: (name) => this.pick(name), ended: () => this.ended() });
-    this.workshop = new Workshop(at, this.simulate, this.drafts.guesses[ownRule.name], () => {
-      this.drafts.keep(ownRule, this.workshop.text);
-      moved();
-    });
+    this.workshop = new Workshop(at, this.simulate, moved);
     for (const button of this.root.querySelectorAll('[data-go]')) button.onclick = () => this.go(button.dataset.go);
     at('form').onsubmit = (e) => { e.preventDefault(); this.go('run'); };
     const number = at('number'), slider = at('slider');
@@ -57,13 +53,22 @@ export class Course {
     at('onward').onclick = () => this.open(this.number + 1);
     at('all').onclick = () => at('contents').showModal();
     at('close').onclick = () => at('contents').close();
-    at('forget').onclick = () => {
-      this.progress.forget();
-      this.drafts.forget();
-      this.workshop.text = undefined;
-      this.open(1);
-    };
+    at('forget').onclick = () => this.forget();
     addEventListener('resize', () => { if (this.step === 'change') this.drawPlots(); });
+  }
+
+  // forget forgets all predictions. If the student has saved scripts or a rule, it asks what to do with them.
+  async forget() {
+    const saved = Object.keys(this.drafts.read()).filter(isWriting);
+    const scripts = saved.filter((name) => name !== ruleName).length;
+    const work = listed([scripts && counted(scripts, 'script'), saved.includes(ruleName) && 'a rule'].filter(Boolean));
+    const answer = !saved.length ? 'keep' : await ask(`You have also saved ${work}. Do you want to keep that work?`,
+      { keep: 'Forget only my progress', delete: 'Delete everything' });
+    if (!answer) return;
+    this.progress.forget();
+    this.drafts.forget((name) => answer === 'keep' && isWriting(name));
+    this.workshop.text = undefined;
+    this.open(1);
   }
 
   // open begins a lesson. Without a number it is the first one that is not finished, or the opening if none is.

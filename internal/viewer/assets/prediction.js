@@ -51,11 +51,20 @@ export class Progress {
     this.change(() => {});
   }
 
-  // change applies an edit to what is stored now, because another tab may have added to it.
-  change(edit) {
+  /**
+   * read returns what is stored now, because another tab may have added to it.
+   * @returns {Record<string, unknown>}
+   */
+  read() {
     try {
       this.guesses = { ...JSON.parse(localStorage.getItem(this.key)) };
     } catch { /* unreadable progress is replaced */ }
+    return this.guesses;
+  }
+
+  // change applies an edit to what is stored now.
+  change(edit) {
+    this.read();
     edit();
     try {
       localStorage.setItem(this.key, JSON.stringify(this.guesses));
@@ -70,5 +79,10 @@ export class Progress {
 
   keep(lesson, guess) { this.change(() => { this.guesses[lesson.name] = guess; }); }
 
-  forget() { this.change(() => { this.guesses = {}; }); }
+  /** @param {(name: string) => boolean} spare says which entries stay */
+  forget(spare = () => false) {
+    this.change(() => {
+      this.guesses = Object.fromEntries(Object.entries(this.guesses).filter(([name]) => spare(name)));
+    });
+  }
 }

@@ -1,5 +1,6 @@
 // @ts-check
 import { drawn, make, setAttribute, setText } from './dom.js';
+import { Draft, ruleName } from './draft.js';
 import { legible } from './legible.js';
 import { phiOf } from './phi.js';
 import { readRule } from './rule.js';
@@ -41,10 +42,9 @@ export class Workshop {
   /**
    * @param {(part: string) => any} at returns a part of the course's page
    * @param {(script: string) => Promise<import('./flights.js').Event[]>} simulate
-   * @param {unknown} text the rule that the browser has kept, if any
    * @param {() => void} changed is called when the student has changed the rule
    */
-  constructor(at, simulate, text, changed) {
+  constructor(at, simulate, changed) {
     this.at = at;
     this.simulate = simulate;
     /** @type {Silence[][]} for each network */
@@ -54,14 +54,16 @@ export class Workshop {
     /** @type {Total[]} */
     this.phis = [];
     this.turn = 0;
-    this.text = text;
+    this.draft = new Draft(at('rule'), 'rule');
+    this.draft.open(ruleName, firstRule);
     at('rule').oninput = () => { this.judge(); changed(); };
   }
 
   /** @returns {any} */
   get text() { return this.at('rule').value; }
 
-  set text(text) { this.at('rule').value = typeof text === 'string' ? text : firstRule; }
+  // Without a text, the editor gets the saved rule.
+  set text(text) { this.draft.open(ruleName, firstRule, text); }
 
   /** @param {import('./score.js').Rule} rule */
   play(rule) { return this.recorded.map((network) => score(rule, network)); }
