@@ -77,6 +77,10 @@ func draw(r *rand.Rand, s wire.Status) wire.Status {
 	}
 	if r.IntN(2) == 0 {
 		next.Running, next.Waiting = "Test Case for Dead Node becomes Alive", fmt.Sprint(r.IntN(3), " of 1")
+		if len(next.Nodes) > 1 {
+			back := gossip.Return{Node: next.Nodes[0].Address, Unaware: []gossip.Address{next.Nodes[1].Address}}
+			next.Returns, next.Waiting = []gossip.Return{back}, fmt.Sprint(back)
+		}
 	}
 	return next
 }
@@ -105,6 +109,13 @@ func compareStatus(t *testing.T, seed uint64, state *viewer.State, said wire.Sta
 	if cells != len(state.Cells) || eligible != len(state.Eligible) || failed != len(state.Failed) {
 		t.Fatalf("seed %d: %d cells, %d eligible, %d failed: want %d, %d, %d", seed, len(state.Cells), len(state.Eligible),
 			len(state.Failed), cells, eligible, failed)
+	}
+	var returns []viewer.Return
+	for _, back := range said.Returns {
+		returns = append(returns, viewer.Return{Node: index[back.Node], Unaware: []int{index[back.Unaware[0]]}})
+	}
+	if fmt.Sprint(state.Case.Returns) != fmt.Sprint(returns) {
+		t.Fatalf("seed %d: returns %v, want %v", seed, state.Case.Returns, returns)
 	}
 	want := 0
 	if said.Running != "" {

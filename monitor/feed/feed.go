@@ -83,7 +83,7 @@ func Rules(name string) viewer.Rules {
 	fill := strings.NewReplacer(values...).Replace
 	return viewer.Rules{
 		Title: strings.Join(append([]string{s.Title}, s.Changed()...), ", "), Own: s.Decides(), Sends: fill(s.Sends),
-		Suspects: fill(cmp.Or(s.Suspects, "after {fail} without news of it")),
+		Suspects: fill(cmp.Or(s.Suspects, "after {fail} without a sign of life")),
 	}
 }
 

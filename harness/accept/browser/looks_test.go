@@ -35,7 +35,7 @@ func resultsStay(ctx context.Context, t *testing.T, _ *simulated) {
 	begin("second")
 	l.hub.Put(10*time.Second, viewer.Case{Number: 2, What: viewer.CaseBegins})
 	l.hub.Put(10*time.Second, viewer.Case{Number: 2, What: viewer.CaseWaits, Waiting: "127.0.0.1:5001: 1 of 6"})
-	await(ctx, t, "names in place of addresses", shows("case-now")+`.includes('It waits: node2: 1 of 6')`)
+	await(ctx, t, "names in place of addresses", shows("case-now")+`.includes('Status: node2: 1 of 6')`)
 	await(ctx, t, "both, the first among the earlier ones", `gossip.views[0].panels.results().length === 2 &&
 		document.querySelectorAll('[data-at="earlier"] li').length === 1 &&
 		document.querySelectorAll('[data-at="results"] li').length === 1`)

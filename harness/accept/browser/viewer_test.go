@@ -125,6 +125,7 @@ func TestViewer(t *testing.T) {
 		{"all lanes", allLanes},
 		{"two runs have one time axis", oneAxis},
 		{"one of two comes back", oneOfTwoReturns},
+		{"case 3", revivalIsShown},
 		{"a dead node is declared alive", wronglyAlive},
 		{"no time where none is known", unknownTimes},
 		{"observers of many nodes", observersOfMany},
@@ -511,7 +512,7 @@ func monitorAway(ctx context.Context, t *testing.T, run *simulated) {
 	await(ctx, t, "it is live", source+` === 'live'`)
 	l.setGone(true)
 	await(ctx, t, "the header says so, and the last state stays, dimmed",
-		`/^monitor away since/.test(`+source+`) && `+dimmed+` && gossip.views[0].state.n === 8`)
+		`/^monitor unreachable since/.test(`+source+`) && `+dimmed+` && gossip.views[0].state.n === 8`)
 	old := shows("headline") + `.startsWith('No news from the monitor since ')`
 	atAllSizes(ctx, t, "away", func() { await(ctx, t, "the headline says that the news is old", old) })
 	l.setGone(false)

@@ -165,7 +165,7 @@ export function pattern(state, t) {
   const power = Math.log2(best);
   const how = state.run?.protocol === 'brr' && Number.isInteger(power) && best > 1 ? ` (2${superscript(power)})` : '';
   const asShown = state.order.every((i, p) => places.get(i) === (places.get(state.order[0]) + p) % n);
-  return `Now each node calls the ${best === 1 ? 'next one' : `one ${best} places on`}${how}` +
+  return `Now each node calls the ${best === 1 ? 'next one' : `one ${best} positions ahead`}${how}` +
     (asShown ? '' : ', in the alphabetical order of addresses');
 }
 

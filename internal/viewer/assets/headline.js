@@ -1,3 +1,5 @@
+import { cases } from './cases.js';
+import { measured, spreading } from './revival.js';
 import { counted, instant, listed, range, seconds } from './words.js';
 
 const longestReason = 160; // characters of the reason for a run's verdict
@@ -27,12 +29,18 @@ export function headline(history, state, t, steered) {
 function told(history, state, t, steered) {
   if (!state.order.length) return 'No node has joined yet.';
   if (state.deaf) return deafness(state, t);
+  const spread = spreading(state);
+  if (spread) return spread;
   const begun = history.chronicle.deaths.filter((d) => d.at <= t && !(d.from === 'last heartbeat' && d.verdict > t));
   const last = begun.at(-1);
   // Without an event of its death a node is only silent. Heartbeats that are a little late do not count.
   const silent = state.order.find((i) => state.fate[i] === 0 && !state.failed[i] && !state.unheard(i) &&
     state.beatAt[i] !== null && state.silent(i, t + state.run.fail / 4));
   if (silent !== undefined && !(last?.at > state.beatAt[silent])) return missed(state, [silent], 'last heartbeat');
+  // The result of a return stays until the next death, return or test case.
+  const latest = Math.max(...begun.map((d) => d.end !== null && d.end <= t ? d.end : d.at));
+  const result = state.testcase ? '' : measured(state, latest);
+  if (result) return result;
   const over = !last || (last.end !== null && last.end < (state.testcase?.since ?? 0));
   const current = over ? begun.findLast((d) => (d.end === null || d.end > t) && !state.nodes[d.node].gone) : last;
   return current ? fall(history, state, current, t) : calm(state, steered);
@@ -55,21 +63,16 @@ export function deafness(state, t) {
   return `The monitor hears none of ${counted(of, 'node')}. ${why}, so it declares no node failed.`;
 }
 
-const wanted = {
-  1: 'The monitor measures how long it takes to find one death. Kill a node now.',
-  2: 'The monitor measures how long it takes to find two deaths. Kill two nodes now.',
-  3: 'The monitor measures how long it takes to notice a return. Start a failed node again.',
-};
-
 function calm(state, steered) {
   const n = state.order.length;
-  if (n > 1 && state.voices < n && state.run?.messages) return `${counted(n, 'node')} are getting to know each other.`;
+  if (n > 1 && state.voices < n && state.run?.messages) return `${counted(n, 'node')} are joining the cluster.`;
   const lost = state.oneWay.map(({ from, to }) => `everything that ${from} sends to ${to}`);
   if (state.loss && state.loss !== '0%') lost.push(`${state.loss} of the messages between nodes`);
   const all = n === 1 ? 'The only node is alive' : n === 2 ? 'Both nodes are alive' : `All ${n} nodes are alive`;
   if (lost.length) return `${all}, though ${listed(lost)} ${lost.length > 1 ? 'are' : 'is'} lost.`;
-  const hint = steered ? wanted[state.testcase?.n] ?? 'Select one to kill it.' : '';
-  return `${all}. ${hint}`.trim();
+  if (!steered) return `${all}.`;
+  const running = cases[state.testcase?.n];
+  return `${all}. ${running ? `The monitor is measuring ${running.title}. ${running.act}` : 'Select one to kill it.'}`;
 }
 
 // fall tells of the nodes that fell together with a death. If some of them have risen again, it tells
@@ -128,10 +131,10 @@ function missed(state, nodes, from) {
   const [i] = nodes, of = state.voters(i), count = state.count[i];
   const own = state.run?.rules?.own;
   if (!count) {
-    return `${what} ${own ? 'No detector has missed it so far' : 'Its neighbours still have news of it'}, so none suspects it yet.`;
+    return `${what} ${own ? 'No detector has missed it so far' : 'The other nodes heard of it recently'}, so none suspects it yet.`;
   }
   if (count < of) {
-    return `${what} ${count} of ${of} observers suspect it. The others ${own ? 'do not know yet' : 'still have news of it'}.`;
+    return `${what} ${count} of ${of} observers suspect it. The others ${own ? 'do not know yet' : 'heard of it recently'}.`;
   }
   return `${what} ${of === 1 ? 'The only observer suspects' : `All ${of} observers suspect`} it.`;
 }

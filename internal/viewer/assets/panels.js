@@ -2,15 +2,18 @@ import { Controls } from './controls.js';
 import { make, patchList, setAttribute, setHidden, setText } from './dom.js';
 import { caseTitle, condition, describe, instant, question, rule, seconds, trouble, truth, undeclared } from './words.js';
 import { download, Past, resultText, toCSV } from './results.js';
+import { returns } from './revival.js';
 import { Up } from './state.js';
 import { explain } from './why.js';
 
 const logLines = 150;
 
-// interesting returns the node to show by default, or -1 if there is none. The first choice is the
-// last node that died and is not declared failed yet. The next choices are a node that is cut off, the
-// last node that was declared failed, and the node that is closest to a verdict.
+// interesting returns the node to show by default, or -1 if there is none. In case 3 it is the node that is back.
+// Otherwise the first choice is the last node that died and is not declared failed yet. The next choices are a node
+// that is cut off, the last node that was declared failed, and the node that is closest to a verdict.
 function interesting(state) {
+  const [back] = returns(state);
+  if (back) return back.node;
   const latest = (nodes, at) => nodes.reduce((best, i) => best < 0 || at[i] > at[best] ? i : best, -1);
   const fallen = latest(state.order.filter((i) => state.fate[i] !== Up && !state.failed[i]), state.fateAt);
   const cut = state.order.filter((i) => state.unheard(i) && !state.failed[i]);
@@ -85,7 +88,7 @@ export class Panels {
     const chosen = this.view.chosen.at(-1);
     const node = chosen ?? interesting(state);
     if (node < 0 || !state.nodes[node]) {
-      setText(at('node-name'), 'No verdict is near');
+      setText(at('node-name'), 'No node is about to be declared failed');
       setText(at('node-facts'), '');
       setText(at('node-head'),
         `${rule(state.run)} Select a node in the ring, the matrix or the timeline to read what is known of it.`);
@@ -93,9 +96,10 @@ export class Panels {
       return;
     }
     const { head, parts } = explain(this.view.history, state, node, t);
-    setText(at('node-name'), question(state, node));
+    const isBack = returns(state).some((back) => back.node === node);
+    setText(at('node-name'), isBack ? `Who knows that ${state.name(node)} is back?` : question(state, node));
     setText(at('node-facts'), [
-      state.nodes[node].address, state.nodes[node].life > 1 ? `life no. ${state.nodes[node].life}` : '',
+      state.nodes[node].address, state.nodes[node].life > 1 ? `incarnation ${state.nodes[node].life}` : '',
       state.machines.filter((m) => m.nodes.includes(node)).map((m) => `on ${m.name}`).join(),
       trouble(state, node), truth(state, node),
       chosen === undefined ? 'shown because no node is selected' : '',
@@ -128,10 +132,10 @@ export class Panels {
     const at = this.view.at;
     const test = state.testcase;
     setText(at('case-now'), test ? `The monitor has been measuring ${caseTitle(test.n)} for ` +
-      `${seconds(Math.max(0, t - test.since))}. ` + (test.waiting ? `It waits: ${this.view.shorten(test.waiting)}` : '') :
+      `${seconds(Math.max(0, t - test.since))}. ` + (test.waiting ? `Status: ${this.view.shorten(test.waiting)}` : '') :
       state.results.length || this.view.history.head.end?.measures.length ? '' :
         state.run?.messages === false ? 'Nothing is being measured. The results are in the monitor’s results.txt.' :
-        'Nothing has been measured yet. To begin, type 1, 2 or 3 at the monitor’s menu.');
+        'Nothing has been measured yet. To begin, type a test case’s number at the monitor’s menu.');
     const list = (key, items) => patchList(at(key), items, (e) => e.key, () => {
       const li = make('li');
       li.append(make('b'), make('span'), make('span', 'detail'));

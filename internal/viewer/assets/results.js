@@ -34,7 +34,8 @@ export function resultText(r) {
     rest: [
       ...time(r.expected_s ?? r.settings?.bound_s, (t) => `at most ${t} expected`),
       ...time(r.authors_s, (t) => `the original took ${t}`),
-      ...time(r.first_suspicion_s, (t) => `first suspicion after ${t}`),
+      ...time(r.first_suspicion_s, (t) =>
+        t.startsWith('−') ? `first suspicion ${t.slice(1)} before the start` : `first suspicion after ${t}`),
       ...number(r.messages, 'message'), ...number(r.false_failures, 'wrong verdict'),
     ].join(' · '),
   };

@@ -1,5 +1,6 @@
 import { cross, drawLines, drawSigns, trace } from './calls.js';
 import { colours } from './colours.js';
+import { returns } from './revival.js';
 import { seats } from './seats.js';
 import { Surface } from './surface.js';
 
@@ -92,6 +93,24 @@ export class Ring {
     for (const i of new Set([...chosen, pointed])) {
       if (l.place.has(i)) this.drawChosen(c, k, l, l.place.get(i), chosen.includes(i));
     }
+    for (const i of returns(state)[0]?.aware ?? []) if (l.place.has(i)) this.drawAware(c, k, l, l.place.get(i));
+  }
+
+  // drawAware marks a node that knows of a return: a circle gets a tick, and a bar a blue tip.
+  drawAware(c, k, l, p) {
+    const [x, y] = this.point(p, l.radius + (l.bars ? l.bar + 3 : 0));
+    const r = l.bars ? Math.max(1.5, Math.min(4, l.gap / 2)) : l.dot * 0.62;
+    c.fillStyle = k.gossip;
+    c.beginPath();
+    c.arc(x, y, r, 0, turn);
+    c.fill();
+    if (l.bars) return;
+    c.strokeStyle = k.panel;
+    c.lineWidth = Math.max(1.5, r / 5);
+    c.moveTo(x - r * 0.5, y);
+    c.lineTo(x - r * 0.12, y + r * 0.38);
+    c.lineTo(x + r * 0.5, y - r * 0.35);
+    c.stroke();
   }
 
   // drawWalls draws a line where a partition separates nodes.

@@ -4,7 +4,7 @@ const backends = {
   sim: 'a simulation', local: 'this machine', docker: 'containers', swarm: 'a Docker Swarm', kubernetes: 'Kubernetes',
 };
 
-export const within = 'finds a death within';
+export const within = 'worst-case detection';
 
 // settings returns a run's settings as [name, value, explanation].
 export function settings(run) {
@@ -15,16 +15,16 @@ export function settings(run) {
       (own ? ` It also ${filled(run.rules.sends, run)}.` : '')],
     ['gossip', run.gossip, own ? 'Each node tells the monitor this often whom it suspects.' :
       'Each node tells one other node this often what it knows.'],
-    ['T_fail', run.fail, own ? 'The monitor misses a node after this long without a heartbeat.' :
-      'An observer suspects a node when it has had no news of it for this long.'],
+    ['T_fail', run.fail, own ? 'The monitor considers a node silent after this long without a heartbeat.' :
+      'An observer suspects a node after this long without a sign of life.'],
     [within, run.bound, 'The longest time from the death of one node to the verdict, with these settings. ' +
-      'It includes a reserve for late rounds and slow machines.'],
+      'It includes a margin for late rounds and slow machines.'],
   ].filter(([, value]) => value).map(([name, value, about]) => [name, setting(value), about]);
   if (run.freshness === 'emission') {
-    list.push(['news counts from', 'when it was sent', 'News that was long on its way is old when it arrives.']);
+    list.push(['timeout from', 'sending', 'T_fail counts from when a heartbeat was sent, however long it was relayed.']);
   }
   if (run.freshness === 'arrival' && !own) {
-    list.push(['news counts from', 'its arrival', 'Even news that was long on its way counts as new when it arrives.']);
+    list.push(['timeout from', 'arrival', 'T_fail counts from when a heartbeat arrives, however long it was relayed.']);
   }
   if (run.aligned === false && run.messages && !own) {
     list.push(['rounds begin', 'at any time', 'Each node has a clock of its own for its gossip rounds.']);

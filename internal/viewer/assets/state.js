@@ -36,7 +36,7 @@ export class State {
     this.loss = '';
     this.deaf = '';
     this.away = '';        // why the monitor does not answer
-    this.testcase = null;  // {n, since, waiting}
+    this.testcase = null;  // {n, since, waiting, returns}
     this.results = [];     // {t, result}
     this.end = null;
     this.rank = null;
@@ -434,6 +434,7 @@ const steps = {
       case 'waiting':
         if (!s.testcase) s.testcase = { n: e.n, since: e.t, waiting: '' };
         s.testcase.waiting = e.waiting ?? '';
+        s.testcase.returns = e.returns;
         break;
       case 'cancel': s.testcase = null; break;
       case 'end':

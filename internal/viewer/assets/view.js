@@ -4,6 +4,7 @@ import { headline } from './headline.js';
 import { History } from './history.js';
 import { Matrix } from './matrix.js';
 import { Panels } from './panels.js';
+import { returns } from './revival.js';
 import { Ring } from './ring.js';
 import { Timeline } from './timeline.js';
 import { make, patchList, setAttribute, setHidden, setText } from './dom.js';
@@ -168,7 +169,7 @@ export class View {
     if (spacer.style.height !== spare) spacer.style.height = spare;
     const { n } = scene.state;
     setText(this.at('lanes'), this.timeline.shown < n ?
-      `${this.timeline.shown} of ${n} nodes: those that fell, and those most suspected` : '');
+      `${this.timeline.shown} of ${n} nodes: those that went down, and the most suspected` : '');
     setHidden(this.at('everyone'), this.timeline.shown === n && !this.timeline.everyone);
     setText(this.at('everyone'), this.timeline.everyone ? 'Fewer lanes' : 'All lanes');
   }
@@ -203,6 +204,9 @@ export class View {
     this.panels.controls?.offer(this.steerable);
     setAttribute(this.root, 'data-bars', this.ring.layout?.bars ? '' : null);
     setHidden(this.at('machines'), state.machines.length === 0);
+    const [back] = returns(state);
+    setHidden(this.at('aware'), !back);
+    if (back) setText(this.at('aware').lastChild, `knows that ${state.name(back.node)} is back`);
     setHidden(this.at('differs'), !state.decides.includes(true));
     this.describeCanvases(state);
     this.panels.patch(state, t);
@@ -222,7 +226,7 @@ export class View {
     const { text } = this.connection;
     const over = this.live && this.history.head.end;
     const state = this.away ? 'away' : over ? over.verdict || 'ended' : this.connection.state;
-    const label = state === 'away' ? `monitor away since ${this.awaySince.toLocaleTimeString()}` :
+    const label = state === 'away' ? `monitor unreachable since ${this.awaySince.toLocaleTimeString()}` :
       over ? ending(over) : this.flowing ? this.flowLabel(run) : sources[state] ?? state;
     setText(this.at('source'), text ? `${label}: ${text}` : label);
     setAttribute(this.at('source'), 'data-state', state);

@@ -1,4 +1,5 @@
 import { deafness } from './headline.js';
+import { whoKnows } from './revival.js';
 import { capital, counted, dueAt, instant, listed, seconds, through, undeclared } from './words.js';
 
 const longestChain = 12;
@@ -56,7 +57,7 @@ export function told(state, of, { links, whole }) {
 // detail, node}]}]}.
 export function explain(history, state, i, t) {
   const name = state.name(i);
-  const parts = [];
+  const parts = whoKnows(state, i);
   const missing = state.missing(i);
   const of = state.voters(i);
   const head = headline(state, i, t, of);
@@ -78,7 +79,7 @@ export function explain(history, state, i, t) {
   if (suspecting.length && !state.failed[i]) {
     const muted = suspecting.filter((o) => !state.voice[o]);
     parts.push({
-      title: `Suspect ${name}`, lines: [{
+      title: 'Observers that suspect it', lines: [{
         key: 'suspecting', text: listed(suspecting.map((o) => state.name(o)), 12) +
           (muted.length ? ` (of these ${listed(muted.map((o) => state.name(o)), 4)} ` +
           `${muted.length === 1 ? 'does' : 'do'} not count now)` : ''),

@@ -1,4 +1,5 @@
 // The functions here return the page's texts. They only use their arguments.
+import { cases } from './cases.js';
 
 export function protocolTitle(run) {
   if (run?.protocol === 'mixed') return 'Mixed protocols';
@@ -13,7 +14,7 @@ export function filled(text, run) {
 
 // rule explains in a sentence when a node is declared failed.
 export function rule(run) {
-  const how = filled(run?.rules?.suspects ?? 'after {fail} without news of it', run);
+  const how = filled(run?.rules?.suspects ?? 'after {fail} without a sign of life', run);
   if (run?.alone) {
     return 'There is no monitor. A node counts as failed here when half of the others have declared it so. ' +
       `A node suspects another one ${how}.`;
@@ -140,7 +141,7 @@ export function pair(history, state, by, of, t) {
 export function through(history, state, by, of) {
   const e = history.event(state.heardBy(by, of));
   if (!e) return 'before the recording began';
-  if (e.via === of) return 'from itself';
+  if (e.via === of) return 'directly';
   if (e.via === by) return 'when it joined';
   return `through ${state.name(e.via)}`;
 }
@@ -150,7 +151,7 @@ const kinds = {
   ping: 'ping', 'ping-req': 'request to ping another node', 'ping-ack': 'answer to a ping', 'ping-nack': 'no answer yet',
 };
 const outcomes = {
-  ok: 'arrived', refused: 'was refused', timeout: 'was not answered', fault: 'was answered by a fault',
+  ok: 'arrived', refused: 'was refused', timeout: 'was not answered', fault: 'was answered with an error',
 };
 
 const endings = { pass: 'passed', fail: 'failed', unknown: 'ended without a clear result' };
@@ -167,7 +168,7 @@ export function describe(e, state) {
     case 'run': return 'the run begins';
     case 'node': return `${e.name} becomes known`;
     case 'gone': return `${name(e.node)} is forgotten`;
-    case 'start': return `${e.who} starts${e.life > 1 ? `, its life no. ${e.life}` : ''}`;
+    case 'start': return `${e.who} starts${e.life > 1 ? ` again (incarnation ${e.life})` : ''}`;
     case 'act': return describeAct(e, state);
     case 'send': return `${name(e.from)} → ${name(e.to)}: ${kinds[e.m] ?? e.m}`;
     case 'end': {
@@ -194,7 +195,7 @@ export function describe(e, state) {
     case 'voice': return `the opinion of ${name(e.node)} ${e.eligible ? 'counts' : 'no longer counts'}`;
     case 'settings': return `the nodes run ${e.protocol || 'an unknown protocol'}, with T_fail ${setting(e.fail)}`;
     case 'machines': return `the nodes run on ${listed(e.machines.map((m) => m.name))}`;
-    case 'groups': return `the network is about to part into ${counted(e.groups.length, 'group')}`;
+    case 'groups': return `the network is about to split into ${counted(e.groups.length, 'group')}`;
     case 'trouble': return e.text ? `${name(e.node)} ${e.text}` : `${name(e.node)} takes part`;
     case 'verdict':
       if (e.failed && !e.by?.length) return `verdict: ${name(e.node)} failed, because no observer reports it alive`;
@@ -203,7 +204,7 @@ export function describe(e, state) {
       return `verdict: ${name(e.node)} is alive` + (e.false ? ' (the earlier verdict was wrong)' : '');
     case 'deaf':
       return e.text ? `the monitor is ${e.text}` : 'the monitor hears enough nodes again';
-    case 'away': return e.text ? `the monitor is away: ${e.text}` : 'the monitor answers again';
+    case 'away': return e.text ? `the monitor is unreachable: ${e.text}` : 'the monitor answers again';
     case 'case': return describeCase(e);
     case 'log': return `${e.who}: ${e.text}`;
     case 'end-of-run': return `the run ${ending(e)}`;
@@ -240,10 +241,8 @@ function describeAct(e, state) {
   }
 }
 
-const cases = ['', 'one death', 'deaths at once', 'a return'];
-
 // caseTitle says what a test case measures.
-export function caseTitle(n) { return cases[n] ?? `test case ${n}`; }
+export function caseTitle(n) { return cases[n]?.title ?? `test case ${n}`; }
 
 function describeCase(e) {
   const result = e.result;
