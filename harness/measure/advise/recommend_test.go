@@ -123,7 +123,7 @@ func TestTexts(t *testing.T) {
 	text := q.sureness(p) + strings.Join(q.unmet(p), "; ") + q.compromise(p)
 	for _, want := range []string{
 		"No false alarm in 3 hours proves only that there are fewer than 168 a week",
-		"takes 3 weeks of simulated time", "With 10 % of the messages lost there were 2 in 60 minutes",
+		"takes 3 weeks of simulated time", "10 % message loss, the number of false alarms was 2 in 60 minutes",
 		"peer for 50 % of the time", "detection takes up to 80 s, not 1m; a node sends 300 bytes a second, not 100",
 		"To stay within 100 bytes a second, try --within 4m, or try --monitor off",
 	} {
@@ -132,7 +132,7 @@ func TestTexts(t *testing.T) {
 		}
 	}
 	q.Loss, q.alone = 0.07, []bool{false, true}
-	if text := q.sureness(p); !strings.Contains(text, "With 14 % of") {
+	if text := q.sureness(p); !strings.Contains(text, "with 14 % message loss") {
 		t.Errorf("14 %% is not rounded in\n%s", text)
 	}
 	if text := q.compromise(p); strings.Contains(text, "--monitor off") {
