@@ -1,6 +1,16 @@
 //go:build mage
 
-// Targets take settings from the environment, as in SPEED=5 go tool mage demo; mage settings lists them
+//mage:multiline
+
+// Start with one of these:
+//
+//	go tool mage demo                    watch a cluster detect failures
+//	go tool mage scenario:single scrr 8  run a test case: protocol scrr, 8 nodes
+//	go tool mage interop:mixed local     mix Go and Python nodes
+//	go tool mage test                    build, and run the quick tests
+//
+// Settings are environment variables, as in: SPEED=5 go tool mage demo
+// To list them: go tool mage settings
 package main
 
 import (
@@ -26,10 +36,10 @@ type Test mg.Namespace
 // Default runs the quick checks: build, vet, and all tests that need no containers, browser or minutes
 func (Test) Default(ctx context.Context) error { return start.Upkeep(ctx, "test") }
 
-// CI runs what the quick checks leave to CI: go tool mage test test:ci
+// CI runs the slower checks of CI: lint, browser, chaos and containers; run the target test first
 func (Test) CI(ctx context.Context) error { return start.Upkeep(ctx, "test:ci") }
 
-// All runs every check: also long tests, fresh seeds of chaos, all mutants, soak, and all scripts in containers
+// All runs every check: long tests, chaos, mutants, soak and containers; takes over an hour
 func (Test) All(ctx context.Context) error { return start.Upkeep(ctx, "test:all") }
 
 // Build builds everything for Linux, macOS and Windows
@@ -60,10 +70,10 @@ func (Scenario) Revive(ctx context.Context, protocol, nodes string) error {
 	return scenario(ctx, "revive", protocol, nodes)
 }
 
-// All runs the three cases for each protocol
+// All runs the three test cases with each of the four gossip protocols
 func (Scenario) All(ctx context.Context) error { return start.Gossiprpc(ctx, "scenario", "all") }
 
-// Extra runs the other scripts, with one protocol
+// Extra runs the other built-in scripts, such as partitions and pauses, with one protocol
 func (Scenario) Extra(ctx context.Context) error { return start.Gossiprpc(ctx, "scenario", "extra") }
 
 // Run runs a script of your own: scenario:run FILE
@@ -71,33 +81,33 @@ func (Scenario) Run(ctx context.Context, file string) error {
 	return start.Gossiprpc(ctx, "scenario", "--", file)
 }
 
-// Words explains the words of scenario scripts
+// Words lists the commands of scenario scripts
 func (Scenario) Words(ctx context.Context) error { return start.Gossiprpc(ctx, "scenario", "words") }
 
 // Chaos has the targets that look for runs that break an invariant.
 type Chaos mg.Namespace
 
-// Default plays random faults and looks for a run that breaks an invariant
+// Default simulates random faults, to find bugs in a detector
 func (Chaos) Default(ctx context.Context) error { return start.Gossiprpc(ctx, "chaos") }
 
-// Small plays every short plan on every cluster of one to four nodes
+// Small simulates every short sequence of faults on one to four nodes
 func (Chaos) Small(ctx context.Context) error { return start.Gossiprpc(ctx, "chaos", "small") }
 
-// Replay plays a plan that chaos has stored: chaos:replay FILE
+// Replay repeats a failure that chaos has saved: chaos:replay FILE
 func (Chaos) Replay(ctx context.Context, file string) error {
 	return start.Gossiprpc(ctx, "chaos", "replay", "--", file)
 }
 
-// Soak runs real processes under random faults and lies for a given time: soak 20m
+// Soak runs real processes under random faults and forged calls for a given time: soak 20m
 func Soak(ctx context.Context, duration string) error { return start.Upkeep(ctx, "soak", duration) }
 
 // Mutants has the targets for mutation tests.
 type Mutants mg.Namespace
 
-// Default breaks each rule of the list and reports the breaks that no test notices
+// Default puts deliberate bugs into the code, and reports those that no test catches
 func (Mutants) Default(ctx context.Context) error { return start.Upkeep(ctx, "mutants") }
 
-// Random tries random changes to a package with its own tests: mutants:random ROOM N SEED
+// Random checks that a package's tests catch N random bugs: mutants:random PACKAGE N SEED
 func (Mutants) Random(ctx context.Context, room, n, seed string) error {
 	return start.Upkeep(ctx, "mutants:random", room, n, seed)
 }
@@ -111,16 +121,16 @@ type Docker mg.Namespace
 // Clean removes all containers and networks that the harness has left behind
 func (Docker) Clean(ctx context.Context) error { return start.Upkeep(ctx, "docker:clean") }
 
-// Scenarios runs what test:all runs in containers: the cases of all protocols, and most other scripts
+// Scenarios runs the test cases of all protocols, and most other scripts, in containers
 func (Docker) Scenarios(ctx context.Context) error { return start.Upkeep(ctx, "docker:scenarios") }
 
 // Swarm has the targets for clusters on Docker Swarm.
 type Swarm mg.Namespace
 
-// Up deploys a stack and leaves it running: swarm:up NODES
+// Up deploys a cluster on Docker Swarm and leaves it running: swarm:up NODES
 func (Swarm) Up(ctx context.Context, nodes string) error { return start.Upkeep(ctx, "swarm:up", nodes) }
 
-// Scenario runs a script on a stack of its own: swarm:scenario SCRIPT PROTOCOL NODES
+// Scenario runs a script on a temporary Swarm stack: swarm:scenario SCRIPT PROTOCOL NODES
 func (Swarm) Scenario(ctx context.Context, script, protocol, nodes string) error {
 	return start.Upkeep(ctx, "swarm:scenario", script, protocol, nodes)
 }
@@ -177,10 +187,10 @@ var Aliases = map[string]any{
 	"lab": Lab.Default, "test": Test.Default,
 }
 
-// Default measures all protocols in virtual time and writes CSV, PNG and SVG files
+// Default measures all protocols in the simulator and writes CSV, PNG and SVG files
 func (Figures) Default(ctx context.Context) error { return start.Upkeep(ctx, "figures") }
 
-// Report draws only the figures of the original's report, beside its authors' readings
+// Report redraws the plots of the Python original's report, with its results and ours
 func (Figures) Report(ctx context.Context) error { return start.Upkeep(ctx, "figures:report") }
 
 // Real runs the cases with real processes too, and reports how far the simulation is off
@@ -189,26 +199,26 @@ func (Figures) Real(ctx context.Context) error { return start.Upkeep(ctx, "figur
 // Large measures detection once in very large clusters: about an hour
 func (Figures) Large(ctx context.Context) error { return start.Upkeep(ctx, "figures:large") }
 
-// Advise calculates the smallest safe T_fail: advise PROTOCOL NODES LOSS
+// Advise calculates the shortest safe failure timeout (T_fail): advise PROTOCOL NODES LOSS
 func Advise(ctx context.Context, protocol, nodes, loss string) error {
 	return start.Gossiprpc(ctx, "advise", "--nodes="+nodes, "--loss="+loss, "--", protocol)
 }
 
-// Bench measures wire, nodes and monitor beside Python and kolo/xmlrpc: three minutes
+// Bench benchmarks XML-RPC, nodes and monitor against Python and kolo/xmlrpc: three minutes
 func Bench(ctx context.Context) error { return start.Upkeep(ctx, "bench") }
 
-// Scale kills nodes in a large cluster and measures: scale PROTOCOL NODES; several sizes (8,32) are plotted
+// Scale measures detection and cost in large real clusters: scale PROTOCOL NODES (a list such as 8,32 is plotted)
 func Scale(ctx context.Context, protocol, nodes string) error {
 	return start.Upkeep(ctx, "scale", protocol, nodes)
 }
 
-// Against kills a node of the lan profile and one of hashicorp/memberlist, and compares: against NODES
+// Against compares detection time and cost with hashicorp/memberlist: against NODES
 func Against(ctx context.Context, nodes string) error { return start.Upkeep(ctx, "against", nodes) }
 
 // Interop has the targets for clusters with Python nodes.
 type Interop mg.Namespace
 
-// Mixed runs clusters of Go and Python nodes: interop:mixed local, or an image of the original
+// Mixed runs clusters of Go and Python nodes: interop:mixed local (stand-ins), or interop:mixed IMAGE (the original)
 func (Interop) Mixed(ctx context.Context, peers string) error {
 	return start.Upkeep(ctx, "interop:mixed", peers)
 }
@@ -217,7 +227,7 @@ func (Interop) Mixed(ctx context.Context, peers string) error {
 // line in order, so Replay sets it first.
 var replayed string
 
-// Replay replays a run's records and requires the same effects: replay RUN (a folder or one record)
+// Replay checks that the current code behaves as it did in a recorded run: replay RUN (the run's folder)
 func Replay(ctx context.Context, run string) error {
 	replayed = run
 	if asks(os.Args, run) {
@@ -263,7 +273,7 @@ func (Lab) Compare(ctx context.Context, run, other string) error {
 	return start.Gossiprpc(ctx, "compare", "--", run, other)
 }
 
-// Export writes a page that shows a run without a server: lab:export RUN
+// Export saves a run as one HTML file that needs no server: lab:export RUN
 func (Lab) Export(ctx context.Context, run string) error {
 	return start.Gossiprpc(ctx, "export", "--", run)
 }

@@ -60,18 +60,18 @@ type settings struct {
 
 	Agree            bool     `help:"Decide with the other nodes who has failed, and print the verdicts."`
 	OnVerdict        string   `help:"Shell command to run for each verdict, which is in the variables VERDICT, VERDICT_NODE and VERDICT_TEXT. Needs --agree or --protocol swim." placeholder:"COMMAND"`
-	LeaveOnTerminate bool     `help:"On SIGTERM a node that gives verdicts says that it leaves, so that no peer declares it failed." default:"true" negatable:""`
+	LeaveOnTerminate bool     `help:"On SIGTERM, tell the peers that this node is leaving, so that they do not declare it failed. Applies if the nodes decide by themselves." default:"true" negatable:""`
 	Protocol         string   `help:"Protocol of the cluster: random, rr, brr, scrr, swim, library, all-to-all, classic, or a detector of your own. The node then calls no provider." placeholder:"NAME" env:"GOSSIP_NODE_PROTOCOL"`
 	Seeds            []string `help:"Nodes to join through, such as a:5000,b:5000. Needs --protocol." placeholder:"HOST:PORT,..."`
-	Set              []string `help:"A parameter of the detector that the provider names, such as cleanup=3 for classic." placeholder:"NAME=VALUE"`
+	Set              []string `help:"Set a parameter of the cluster's detector, such as cleanup=3 for classic. May be repeated." placeholder:"NAME=VALUE"`
 	command.Intervals
 	Stall        time.Duration      `help:"With --agree: how long a member may be silent although its machine accepts connections. By default --fail; for the protocol library three times that." placeholder:"6s"`
-	Outage       time.Duration      `help:"With --agree: how long a member's machine may accept no connection, from --fail to --stall. By default --stall; for the protocol library 1.25 times --fail." placeholder:"2.5s"`
-	Recover      time.Duration      `help:"With --agree: how long a process that was declared failed must be sound before it returns. By default 0s; for the protocol library --fail." placeholder:"2s"`
+	Outage       time.Duration      `help:"With --agree: how long a member's machine may be unreachable, from --fail to --stall. By default --stall; for the protocol library 1.25 times --fail." placeholder:"2.5s"`
+	Recover      time.Duration      `help:"With --agree: how long a process that was declared failed must keep answering before it counts as alive again. By default 0s; for the protocol library --fail." placeholder:"2s"`
 	Align        bool               `help:"Align rounds with the wall clock. With --no-align they start at connect, as in the original." default:"true" negatable:""`
-	Freshness    protocol.Freshness `help:"Time from which relayed news counts: its arrival, as in the original, or the emission of the heartbeat." default:"arrival" placeholder:"RULE"`
-	Detector     string             `help:"Rule by which the silence of a node becomes a suspicion: timeout, after T_fail as in the original, or phi, after a time learnt from earlier news." default:"timeout" placeholder:"RULE"`
-	PhiThreshold *float64           `help:"How sure phi must be, 0.5 to 16: at 2, the default, news is later than that once in 100 times, at 3 once in 1000." placeholder:"X"`
+	Freshness    protocol.Freshness `help:"When the timeout restarts for a relayed heartbeat: arrival (when it is received, as in the original) or emission (when it was first sent)." default:"arrival" placeholder:"RULE"`
+	Detector     string             `help:"When to suspect a silent node: timeout waits for --fail, as in the original, and phi learns a timeout from the gaps between earlier heartbeats." default:"timeout" placeholder:"RULE"`
+	PhiThreshold *float64           `help:"How patient --detector phi is, from 0.5 to 16. At 2, the default, about 1 in 100 normal gaps between heartbeats causes a false suspicion; at 3, 1 in 1000." placeholder:"X"`
 	Quiet        bool               `help:"Do not print joins, known nodes and suspicions on standard output." short:"q"`
 	Seed         *uint64            `help:"Seed for random choices, such as targets. By default each run has a new one." placeholder:"N"`
 }

@@ -98,7 +98,7 @@ func (d Detector) Label() string { return filepath.Base(d.Base()) }
 func (d Detector) Validate() error {
 	switch {
 	case d.Foreign() && (d.Agree || d.Freshness == protocol.Emission || d.Detector.Rule == detector.Phi):
-		return fmt.Errorf("members of %s have rules and verdicts of their own, want no emission, phi or agree",
+		return fmt.Errorf("members of %s reach verdicts of their own, so emission, phi and agree do not apply",
 			d.Label())
 	case d.Runs == Command && !d.Gossips():
 		return fmt.Errorf("nodes of your own cannot run it, want one of %s", list(protocol.Names()))

@@ -45,7 +45,7 @@ func Variants() (all []string) {
 
 // Allowed says which names [Parse] accepts, for help texts and errors.
 func Allowed() string {
-	return list(Names()) + ", one with rules such as brr+phi, or a contestant's folder"
+	return list(Names()) + ", a variant such as brr+phi, or a folder that describes another system"
 }
 
 func list(names []string) string { return strings.Join(names, ", ") }
@@ -96,7 +96,8 @@ func Parse(name string) (Detector, error) {
 		}
 	}
 	if d.Freshness == protocol.Emission && d.Gossips() && !d.Relays() {
-		return d, fmt.Errorf("%s counts no relayed news, so emission changes nothing; want rr, scrr or brr", base)
+		return d, fmt.Errorf("%s resets no timeout for relayed heartbeats, so +emission has no effect; "+
+			"want rr, scrr or brr", base)
 	}
 	return d, d.Validate()
 }

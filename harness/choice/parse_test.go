@@ -55,17 +55,17 @@ func TestParse(t *testing.T) {
 		"pigeons":         `unknown protocol "pigeons", want one of random, rr, `,
 		"brr+fi":          "want +phi, +emission or +agree after brr",
 		"scrr+phi":        "scrr suspects nodes by their slots",
-		"random+emission": "random counts no relayed news",
+		"random+emission": "random resets no timeout for relayed heartbeats",
 		"swim+agree":      "verdicts of their own",
 		"swim+2002+phi":   "want +phi, +emission or +agree after swim",
-		"memberlist+phi":  "members of memberlist have rules and verdicts of their own",
+		"memberlist+phi":  "members of memberlist reach verdicts of their own",
 		"memberlist:x=1":  "no parameter but speed",
 		"brr:1":           "only the detector phi has one",
 		"brr+phi:":        "want a threshold after the colon",
 		"brr:speed=NaN":   "want a speed from 0.01 to 10",
 		"classic:cleanup": "cleanup",
 		"./Mine:pause=1s": `unknown parameter "pause"`,
-		"./missing":       "or a contestant's folder",
+		"./missing":       "or a folder that describes another system",
 	} {
 		if _, err := Parse(name); !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%s: %v, want %s", name, err, want)

@@ -3,23 +3,28 @@ package program
 import (
 	"context"
 	"io"
+	"strings"
 
+	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/measure/advise"
 )
 
 type giveAdvice struct {
-	Protocol string `arg:"" optional:"" help:"Find the limits of this protocol's intervals."`
+	Protocol string `arg:"" optional:"" help:"Find safe intervals for this protocol, instead of choosing one."`
 	Settings any    `embed:""`
 }
 
 // Help returns the text that --help adds.
 func (giveAdvice) Help() string {
-	return `Without a protocol it says how to run a cluster: protocol, detector, intervals, and with or without a
-monitor. It simulates the best candidates before it answers. All wishes are optional. Above 64 nodes it tries
-clusters without a monitor only with --monitor off.
+	return `Describe your cluster and your requirements with the flags, which are all optional. Advise simulates the
+best candidates, and recommends a protocol, its intervals, and whether to run a monitor. Above 64 nodes, it
+considers clusters without a monitor only if you pass --monitor off.
 
-With a protocol it finds the smallest safe T_fail and the longest safe gossip interval. It begins at --heartbeat,
---gossip and --fail. --loss is then between nodes only, and --servers-loss is that to the monitor.
+If you name a protocol, advise finds its shortest safe failure timeout (T_fail) and its longest safe gossip interval.
+The search starts from --heartbeat, --gossip and --fail. --loss then applies between nodes, and --servers-loss
+between the nodes and the monitor.
+
+Protocols: ` + strings.Join(protocol.Names(), ", ") + `.
 
 Examples:
   gossiprpc advise --nodes 32

@@ -8,7 +8,7 @@ import (
 )
 
 type ca struct {
-	Folder string   `arg:"" name:"dir" help:"Folder of the CA, which is created if there is none."`
+	Folder string   `arg:"" name:"dir" help:"Folder of the certificate authority (CA). It is created if needed."`
 	Names  []string `arg:"" name:"name" help:"Host names and IP addresses, each of which gets a certificate."`
 }
 

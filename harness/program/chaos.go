@@ -7,13 +7,19 @@ import (
 )
 
 type chaos struct {
-	Hunt   planned   `cmd:"" default:"withargs" help:"Play random faults, drawn from seeds. The default."`
-	Small  planned   `cmd:"" help:"Play every short plan on every cluster of one to four nodes."`
-	Replay chaosPlan `cmd:"" help:"Play a plan that chaos has stored."`
+	Hunt   planned   `cmd:"" default:"withargs" help:"Simulate random faults, to find bugs in a detector."`
+	Small  planned   `cmd:"" help:"Simulate every short sequence of faults on 1 to 4 nodes."`
+	Replay chaosPlan `cmd:"" help:"Repeat a failure that chaos has saved."`
+}
+
+// Help returns the text that --help adds.
+func (chaos) Help() string {
+	return `Chaos checks that every dead node is detected, and that no healthy node is declared failed without cause.
+It saves each failing sequence of faults in runs/chaos. Without a subcommand, it runs hunt.`
 }
 
 type chaosPlan struct {
-	File string `arg:"" help:"The plan, such as runs/chaos/7.json."`
+	File string `arg:"" help:"The saved sequence of faults, such as runs/chaos/7.json."`
 }
 
 // Run plays the plan.

@@ -10,13 +10,15 @@ import (
 type checkNode struct {
 	Command  string `arg:"" optional:"" help:"Your program, its folder, or its command. The default is $NODE."`
 	JSON     bool   `name:"json" help:"Print the result as JSON."`
-	Until    int    `help:"The last step to check; default all." placeholder:"STEP"`
+	Until    int    `help:"Stop after this step of the check. Default: all steps." placeholder:"STEP"`
 	Settings any    `embed:""`
 }
 
 // Help returns the text that --help adds.
 func (checkNode) Help() string {
-	return `Examples:
+	return `Check starts your node and tests it in steps. docs/OWN-NODE.md describes the steps and the placeholders.
+
+Examples:
   gossiprpc check my-node/node.py
   gossiprpc check --protocol rr --until 3 my-node
   gossiprpc check './node {port} {seed} {monitor} {provider}'

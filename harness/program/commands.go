@@ -1,7 +1,10 @@
-// Package program has the commands of gossiprpc. Other modules call [Main] to get the whole lab with their own
-// failure detectors.
+// Package program is the command line of gossiprpc, as a library. Use it to build a gossiprpc that also has your own
+// failure detector, which is a [gossiprpc/gossipnode/door.Kind]:
 //
-// Each command has a file of its own, and commands.go lists them.
+//	func main() { os.Exit(program.Main(mine)) }
+//
+// The commands then accept the detector's name as a protocol, as in "go run . compare mine swim".
+// "gossiprpc new detector mine" creates such a program.
 package program
 
 import (
@@ -15,31 +18,32 @@ import (
 	"gossiprpc/harness/tasks/settings"
 )
 
+// commands lists all commands. Each has its own file.
 type commands struct {
-	Demo     demo    `cmd:"" group:"test" help:"Play the three test cases in one cluster: about a minute."`
+	Demo     demo    `cmd:"" group:"test" help:"Kill and restart nodes, and watch the cluster notice."`
 	Scenario play    `cmd:"" group:"test" help:"Run a test case, or a script of your own."`
-	Lab      labPage `cmd:"" group:"test" help:"Kill and restart nodes in a browser."`
+	Lab      labPage `cmd:"" group:"test" help:"Start a cluster, and kill and restart nodes in a browser."`
 
-	Open   open   `cmd:"" group:"see" help:"Show a run in a browser."`
-	Replay replay `cmd:"" group:"see" help:"Ask why a node was declared failed, or check a run's records."`
-	Export export `cmd:"" group:"see" help:"Write a page that shows a run without a server."`
+	Open   open   `cmd:"" group:"see" help:"Show a finished run in a browser."`
+	Replay replay `cmd:"" group:"see" help:"Explain why a node was declared failed, or replay a run."`
+	Export export `cmd:"" group:"see" help:"Save a run as one HTML file that needs no server."`
 
 	Course course    `cmd:"" group:"learn" help:"Learn in a browser how gossip finds failures."`
-	New    begin     `cmd:"" group:"learn" help:"Begin a detector in Go, or a node in Python or Ruby."`
+	New    begin     `cmd:"" group:"learn" help:"Create starter code for a detector or a node of your own."`
 	Check  checkNode `cmd:"" group:"learn" help:"Check a node that you wrote, and explain its first mistake."`
-	Grade  gradeAll  `cmd:"" group:"learn" help:"Check the nodes of a whole class, and make a table."`
-	Site   site      `cmd:"" group:"learn" help:"Write a web site that simulates clusters in the browser."`
+	Grade  gradeAll  `cmd:"" group:"learn" help:"Check the nodes of a whole class, and list the results."`
+	Site   site      `cmd:"" group:"learn" help:"Write the course and the simulator as a static web site."`
 
-	Compare compare       `cmd:"" group:"measure" help:"Measure detectors under the same faults, or show two runs."`
-	Measure measureScript `cmd:"" group:"measure" help:"Play a script with several settings, and plot the means."`
-	Advise  giveAdvice    `cmd:"" group:"measure" help:"Say which protocol and intervals suit your cluster."`
-	Chaos   chaos         `cmd:"" group:"measure" help:"Play random faults in virtual time, and look for a wrong verdict."`
+	Compare compare       `cmd:"" group:"measure" help:"Compare detectors under the same faults, or show two runs."`
+	Measure measureScript `cmd:"" group:"measure" help:"Run a script with several settings, and plot the results."`
+	Advise  giveAdvice    `cmd:"" group:"measure" help:"Recommend a protocol and intervals for your cluster."`
+	Chaos   chaos         `cmd:"" group:"measure" help:"Simulate many faults, to find bugs in a detector."`
 
 	Node     runNode     `cmd:"" group:"run" passthrough:"" help:"Run one node of a cluster."`
-	Monitor  runMonitor  `cmd:"" group:"run" passthrough:"" help:"Run the monitor of a cluster."`
-	Provider runProvider `cmd:"" group:"run" passthrough:"" help:"Run the provider, which has the member list."`
-	Key      newKey      `cmd:"" group:"run" help:"Make a key that locks a cluster."`
-	CA       ca          `cmd:"" group:"run" name:"ca" help:"Make certificates for the processes of a cluster."`
+	Monitor  runMonitor  `cmd:"" group:"run" passthrough:"" help:"Run the monitor, which declares nodes failed."`
+	Provider runProvider `cmd:"" group:"run" passthrough:"" help:"Run the provider, which keeps the member list."`
+	Key      newKey      `cmd:"" group:"run" help:"Create a key that authenticates and encrypts a cluster."`
+	CA       ca          `cmd:"" group:"run" name:"ca" help:"Create TLS certificates for a cluster."`
 
 	Settings settingsTable `cmd:"" hidden:""`
 	Examine  examine       `cmd:"" hidden:""`

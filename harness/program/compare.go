@@ -6,27 +6,35 @@ import (
 	"os"
 	"strings"
 
+	"gossiprpc/harness/choice"
 	"gossiprpc/harness/tasks"
 	"gossiprpc/harness/tasks/settings"
 )
 
 type compare struct {
-	What     []string `arg:"" name:"contestant or run" help:"Failure detectors to measure, such as rr, brr+emission and swim. Or two folders of runs to show."`
-	Details  bool     `help:"Also print a table for each condition, with intervals and differences."`
+	What     []string `arg:"" name:"detector or run" help:"Failure detectors to measure, or the folders of two runs."`
+	Details  bool     `help:"Also print a table for each fault, with confidence intervals."`
 	Settings any      `embed:""`
 }
 
 // Help implements kong's HelpProvider.
 func (compare) Help() string {
-	return `Examples:
-  gossiprpc compare random brr swim --nodes 32       # time, mistakes, bytes
-  gossiprpc compare brr swim --conditions power,link # only two columns
+	return `Compare prints each detector's detection time, false alarms and network traffic.
+
+Protocols: ` + choice.Allowed() + `.
+
+A variant adds options to a name: +phi learns the timeout from earlier heartbeats, +emission dates a relayed
+heartbeat from when it was sent, and :NAME=VALUE sets a parameter.
+
+Examples:
+  gossiprpc compare random brr swim --nodes 32       # three detectors
+  gossiprpc compare brr swim --conditions power,link # only two faults
   gossiprpc compare brr brr+phi:1 brr+emission       # variants of brr
-  gossiprpc compare rr scrr --nodes 128 --agree off  # by the monitor: fast
+  gossiprpc compare rr scrr --nodes 128 --agree off  # a monitor decides
   gossiprpc compare brr memberlist                   # real time; needs Go
   gossiprpc compare brr memberlist --backend docker  # in containers
   gossiprpc compare redis:node-timeout=5s ./mine     # other systems
-  gossiprpc compare library library:speed=2          # what patience costs
+  gossiprpc compare library library:speed=2          # halved intervals
   gossiprpc compare runs/ONE runs/OTHER              # two runs in a browser`
 }
 

@@ -32,7 +32,7 @@ func edited(t *testing.T, line, monitor, provider string) result {
 
 func TestIntervalsOfConfigFiles(t *testing.T) {
 	open, own := script(t, "4 rr"), script(t, "4 rr fail=7s")
-	const holds = "fail=30s in config_files/monitor.json holds for the whole cluster"
+	const holds = "fail=30s in config_files/monitor.json applies to the whole cluster"
 	for _, c := range []struct{ line, variable, provider, want, said string }{
 		{"scenario " + open, "", "", "Fail:30s", holds},
 		{"lab --speed=2", "", `{"fail":"30s"}`, "Fail:15s", holds},
@@ -40,9 +40,9 @@ func TestIntervalsOfConfigFiles(t *testing.T) {
 		{"compare brr --nodes=4 --repeat=1 --conditions=pause", "", "", "Fail:30s", holds},
 		{"scenario " + open, "", `{"profile":"lan"}`, "Gossip:200ms Fail:30s", holds},
 		{"scenario " + open, "", `{"fail":"20s"}`, "Fail:30s", "fail=20s in config_files/provider.json: it has no"},
-		{"scenario " + open, "9s", "", "Fail:9s", "FAIL=9s comes first"},
-		{"scenario --fail=8s " + open, "9s", "", "Fail:8s", "--fail=8s comes first"},
-		{"scenario --profile=lan " + open, "", "", "Fail:2s", "--profile=lan comes first"},
+		{"scenario " + open, "9s", "", "Fail:9s", "FAIL=9s overrides it"},
+		{"scenario --fail=8s " + open, "9s", "", "Fail:8s", "--fail=8s overrides it"},
+		{"scenario --profile=lan " + open, "", "", "Fail:2s", "--profile=lan overrides it"},
 		{"scenario " + own, "", "", "Fail:7s", "monitor.json: it has no effect, because the script's"},
 		{"measure --repeat=1 " + own, "", "", "Fail:7s", "monitor.json: it has no effect, because the script's"},
 	} {

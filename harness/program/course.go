@@ -8,12 +8,12 @@ import (
 )
 
 type course struct {
-	Port int `placeholder:"N" help:"A port on this machine. Without it: 8642, or any if that is taken."`
+	Port int `placeholder:"N" help:"Serve the course on this port. Default: 8642, or a free one if that is taken."`
 }
 
 // Help returns the text that --help adds.
 func (course) Help() string {
-	return `It prints an address on this machine. Add #lesson=3 for a lesson, and &type=large for a projector.
+	return `Open the printed address in a browser. Append #lesson=3 to jump to a lesson, and &type=large for a projector.
 
 Examples:
   gossiprpc course

@@ -8,13 +8,16 @@ import (
 )
 
 type demo struct {
-	Details  bool `help:"Also print each step, the times of the original, and all measures."`
+	Details  bool `help:"Also print each step, all metrics, and the Python original's published times."`
 	Settings any  `embed:""`
 }
 
 // Help returns the text that --help adds.
 func (demo) Help() string {
-	return `Examples:
+	return `The demo runs three test cases in one cluster: one node dies, two die at once, and one comes back.
+It takes about a minute.
+
+Examples:
   gossiprpc demo
   gossiprpc demo --speed 5 --protocol rr
   gossiprpc demo --key new --backend ssh --hosts lab1,lab2,user@lab3

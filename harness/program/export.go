@@ -8,7 +8,7 @@ import (
 )
 
 type export struct {
-	Folder string `arg:"" name:"run" help:"Folder of the run. The page is written there."`
+	Folder string `arg:"" name:"run" help:"Folder of the run. The HTML file is written there."`
 }
 
 // Run writes the page.

@@ -67,7 +67,7 @@ func TestWrongUse(t *testing.T) {
 		"scenario missing.txt":   "missing.txt: ",
 		"open nowhere":           "nowhere",
 		"open " + t.TempDir():    "no records",
-		"compare":                `expected "<contestant or run> ..."`,
+		"compare":                `expected "<detector or run> ..."`,
 		"compare rr swin":        `unknown contestant "swin", did you mean "swim"?`,
 		"compare a/run b/run":    "a/run",
 		"compare a/ b/ --seed 7": "--seed=7: only for measurements",

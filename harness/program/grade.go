@@ -13,12 +13,12 @@ import (
 
 type gradeAll struct {
 	Paths     []string      `arg:"" name:"submission" help:"Folder of a submission, its ZIP file, or its only file."`
-	Command   string        `help:"Starts each program, in its folder. The default is in the folder's file command, or starts node.py or node.rb."`
-	Until     int           `help:"The last step to check; default all." placeholder:"STEP"`
-	Time      time.Duration `help:"Limit of time for a submission." default:"20m"`
-	Memory    int64         `help:"Limit of memory for a submission, in MB." default:"2048"`
-	Files     int64         `help:"Limit of all files of a submission together, in MB." default:"1024"`
-	Processes int           `help:"Limit of processes and threads for a submission." default:"1000"`
+	Command   string        `help:"Command that starts a submission in its folder. Default: the line in its file named 'command', or else node.py or node.rb."`
+	Until     int           `help:"Stop after this step of the check. Default: all steps." placeholder:"STEP"`
+	Time      time.Duration `help:"Time limit for each submission." default:"20m"`
+	Memory    int64         `help:"Memory limit for each submission, in MB." default:"2048"`
+	Files     int64         `help:"Disk space limit for each submission, in MB." default:"1024"`
+	Processes int           `help:"Most processes and threads that a submission may run." default:"1000"`
 	Settings  any           `embed:""`
 }
 

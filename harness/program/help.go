@@ -18,17 +18,17 @@ var commandGroups = []kong.Group{
 
 // flagGroups are the groups in the help of all commands that have many flags.
 var flagGroups = []config.FlagGroup{
-	{Title: "What to measure:", Main: "vary conditions=LIST repeat=N", More: "calm=D slow=SHARE"},
-	{Title: "Your wishes:", Main: "within=D false-alarms=N bytes=N", More: "effort=X"},
+	{Title: "What to measure:", Main: "vary conditions=LIST repeat=N", More: "calm=TIME slow=FRACTION"},
+	{Title: "Your requirements:", Main: "within=TIME false-alarms=N bytes=N", More: "effort=X"},
 	{
 		Title: "Detector:", Main: "protocol=NAME monitor=on|off node=COMMAND",
 		More: "agree=on|off detector=RULE phi-threshold=X freshness=RULE mix=N node-image=IMAGE",
 	},
 	{
 		Title: "Cluster:", Main: "nodes=N backend=NAME speed=X profile=NAME seed=N",
-		More: "heartbeat=D gossip=D fail=D key=KEY begin=WHEN together=N keep-cluster",
+		More: "heartbeat=TIME gossip=TIME fail=TIME key=KEY begin=WHEN together=N keep-cluster",
 	},
-	{Title: "Faults:", Main: "loss=SHARE", More: "delay=D death=KIND servers-loss=SHARE"},
+	{Title: "Faults:", Main: "loss=FRACTION", More: "delay=TIME death=KIND servers-loss=X"},
 	{Title: "Output:", Main: "details", More: "runs=DIR figures=DIR live-page=on|off"},
 	{Title: "Containers and other computers:", More: "image prefix context per-pod=N hosts=LIST first-port=PORT"},
 }

@@ -7,5 +7,5 @@ func (labPage) Help() string {
 	return `Examples:
   gossiprpc lab
   gossiprpc lab --protocol rr --nodes 16
-  gossiprpc lab --backend sim     without processes, in virtual time`
+  gossiprpc lab --backend sim     a simulated cluster, without processes`
 }

@@ -8,21 +8,21 @@ import (
 )
 
 type measureScript struct {
-	Script   string   `arg:"" help:"A file, or a script that comes with the program."`
-	Vary     []string `sep:"none" placeholder:"NAME=A,B" help:"A setting or a script's variable, with its values."`
+	Script   string   `arg:"" help:"A script file, or the name of a built-in script such as single."`
+	Vary     []string `sep:"none" placeholder:"NAME=A,B" help:"Try each value of a setting or script variable. May be repeated."`
 	Settings any      `embed:""`
 }
 
 // Help returns the text that --help adds.
 func (measureScript) Help() string {
-	return `Plays a script with every combination of the values, and with several seeds. Settings that you give
-replace those in the script's cluster line. It prints means with 95 % intervals, and writes CSV files and a plot
-over the first --vary. Earlier results move to figures/earlier. After Ctrl-C it writes the runs that have finished.
+	return `Measure runs the script several times for every combination of the --vary values. Your flags override the
+script's cluster line. It prints means with 95 % confidence intervals, and writes CSV files and a plot whose x axis
+is the first --vary. Earlier results move to figures/earlier. After Ctrl-C, it saves the runs that have finished.
 
 Examples:
   gossiprpc measure single --vary fail=5s,10s,20s --vary nodes=8,32
   gossiprpc measure mine.txt --vary protocol=random,swim --vary loss=0,10%
-  gossiprpc measure mine.txt --vary pause=2s,20s    # for: sleep $PAUSE
+  gossiprpc measure mine.txt --vary pause=2s,20s    # sets the script's $PAUSE
   gossiprpc measure single --node memberlist --backend docker --repeat 3
   gossiprpc measure single --monitor off --backend kubernetes --repeat 3`
 }

@@ -67,7 +67,7 @@ func TestRunsHaveTheContestantsName(t *testing.T) {
 
 func TestDefaultsGiveWay(t *testing.T) {
 	r := try(t, "scenario", "single", "--detector=phi", "--backend=sim", "--nodes=4")
-	if r.err != nil || !strings.Contains(r.out, "the default protocol scrr has no phi, so brr takes its place") {
+	if r.err != nil || !strings.Contains(r.out, "the default protocol scrr does not support phi, so this run uses brr") {
 		t.Errorf("%v\n%s", r.err, r.out)
 	}
 	backends := map[string]string{"--hosts=lab1": "ssh", "--context=c": "kubernetes", "--prefix=p": "docker"}
@@ -113,7 +113,7 @@ func TestThresholdOfTheRowWithPhi(t *testing.T) {
 
 func TestRefusedWithTheRemedy(t *testing.T) {
 	for line, want := range map[string]string{
-		"demo --node=swim":                           "a protocol and no command, want --protocol swim",
+		"demo --node=swim":                           "a protocol, not a command, want --protocol swim",
 		"demo --node=x_{port} --backend=sim":         "does not run there, want --backend local or docker",
 		"demo --monitor=off --agree=off":             "--agree=off: nodes without a monitor always agree",
 		"demo --backend=docker --delay=5ms":          "no effect, because only --backend sim uses it",
@@ -121,11 +121,11 @@ func TestRefusedWithTheRemedy(t *testing.T) {
 		"compare redis --backend=sim":                "--backend=sim: redis does not run there, want --backend docker",
 		"compare memberlist --backend=sim":           "--backend=sim: memberlist does not run there",
 		"demo --protocol=scrr --detector=phi":        "want one of random, rr, brr; or leave out --detector",
-		"demo --protocol=brr+phi --detector=timeout": "--detector=timeout: --protocol=brr+phi says otherwise",
+		"demo --protocol=brr+phi --detector=timeout": "--detector=timeout: --protocol=brr+phi contradicts it",
 		"measure demo --node=redis --vary=speed=1,2": "--vary speed: it has no effect",
 		"demo --protocol=swin":                       "--protocol=swin: did you mean swim?",
-		"chaos --protocol=brr+emission":              "chaos does not take the --freshness in this name, want brr",
-		"demo --protocol=brr:speed=10 --speed=50":    "--speed=50: with the speed in the name it is 500",
+		"chaos --protocol=brr+emission":              "chaos cannot change --freshness, which this variant does, want brr",
+		"demo --protocol=brr:speed=10 --speed=50":    "--speed=50: multiplied by the protocol's :speed it is 500",
 	} {
 		r := try(t, strings.Fields(line)...)
 		if !wrongUse(r.err) || !strings.Contains(r.err.Error(), want) || len(r.clusters) > 0 {
@@ -137,11 +137,11 @@ func TestRefusedWithTheRemedy(t *testing.T) {
 func TestNotedWithTheRemedy(t *testing.T) {
 	own := "scenario " + script(t, "4 random fail=5s") + " --backend=sim "
 	for line, want := range map[string]string{
-		"demo --seed=1 --protocol=redis --fail=5s":              "own intervals; want its parameters [node-timeout]",
+		"demo --seed=1 --protocol=redis --fail=5s":              "own intervals; set them with its parameters [node-timeout]",
 		"measure single --repeat=1 --fail=5s --vary=fail=6s,7s": "--fail=5s: --vary fail replaces it",
-		own + "--freshness=emission":                            "random counts no relayed news",
+		own + "--freshness=emission":                            "random resets no timeout for relayed heartbeats",
 		own + "--nodes=5":                                       "no effect, because the script's cluster line",
-		own + "--protocol=brr":                                  "want $PROTOCOL there",
+		own + "--protocol=brr":                                  "write $PROTOCOL in that line",
 		own + "--fail=7s":                                       "--fail=7s: it has no effect",
 		own + "--begin=joined":                                  "the script has no $BEGIN",
 	} {

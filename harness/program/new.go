@@ -17,8 +17,8 @@ import (
 
 type begin struct {
 	Language string `arg:"" name:"what" help:"detector, for a failure detector in Go; or python or ruby, for a node."`
-	Folder   string `arg:"" name:"dir" help:"Folder for the files; it is created. A detector has its name."`
-	Source   string `placeholder:"DIR" help:"Source code of gossiprpc for a detector; by default its own."`
+	Folder   string `arg:"" name:"dir" help:"Folder to create. A detector is named after its folder."`
+	Source   string `placeholder:"DIR" help:"Build the detector against this copy of gossiprpc's source code."`
 }
 
 // Help returns the text that --help adds.

@@ -8,7 +8,7 @@ import (
 )
 
 type open struct {
-	Folder string `arg:"" name:"run" help:"Folder of the run."`
+	Folder string `arg:"" name:"run" help:"Folder of the run, which a scenario creates under runs."`
 }
 
 // Run shows the run until Ctrl-C.

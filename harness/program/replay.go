@@ -10,13 +10,14 @@ import (
 )
 
 type replay struct {
-	Folder   string   `arg:"" name:"run" help:"Folder of the run, or a single record."`
+	Folder   string   `arg:"" name:"run" help:"Folder of the run, or one .rec file from --record."`
 	Question []string `arg:"" optional:"" help:"why NODE, or at TIME NODE."`
 }
 
 // Help returns the text that --help adds.
 func (replay) Help() string {
-	return `Without a question, the run's records are replayed and must have the same effects.
+	return `Each process of a run records the events that it receives. Without a question, replay feeds these events
+to the current code, and checks that it behaves as it did in the run.
 
 Examples:
   gossiprpc replay RUN why node8         why node8 was declared failed

@@ -15,7 +15,7 @@ import (
 	"gossiprpc/internal/config"
 )
 
-const description = "A lab for failure detection by gossip. Begin with: gossiprpc demo"
+const description = "A lab for failure detection by gossip. Start with: gossiprpc demo"
 
 const exitWrongUse = 2 // also for unknown results
 

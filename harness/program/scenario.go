@@ -9,19 +9,26 @@ import (
 )
 
 type play struct {
-	Script   string `arg:"" help:"A file, a script that comes with the program, all, extra, or words."`
-	Details  bool   `help:"Also print each step, the times of the original, and all measures."`
+	Script   string `arg:"" help:"A script file, the name of a built-in script, or one of all, extra and words."`
+	Details  bool   `help:"Also print each step, all metrics, and the Python original's published times."`
 	Settings any    `embed:""`
 }
 
 // Help returns the text that --help adds.
 func (play) Help() string {
-	return `Examples:
+	return `A scenario is a script that starts a cluster, injects faults, and checks which nodes are declared failed.
+
+The four gossip protocols differ in which peer a node calls in each round: random, rr (round robin),
+brr (binary round robin) and scrr (round robin with a sequence check).
+
+Exit codes: 0 pass, 1 fail, 2 unknown (the run could not be judged) or wrong use.
+
+Examples:
   gossiprpc scenario single --protocol rr    one node dies
   gossiprpc scenario simultaneous            two die at once
   gossiprpc scenario revive                  a dead node comes back
   gossiprpc scenario all --backend sim       all three for each protocol
-  gossiprpc scenario extra                   the other scripts
+  gossiprpc scenario extra                   partitions, pauses and more
   gossiprpc scenario my-script.txt           a script of your own
   gossiprpc scenario words                   the script language`
 }

@@ -92,9 +92,14 @@ func try(t *testing.T, args ...string) result {
 	return tryHere(t, args...)
 }
 
-func tryHere(t *testing.T, args ...string) (r result) {
+func tryHere(t *testing.T, args ...string) result {
 	t.Helper()
-	ctx, cancel := context.WithCancel(t.Context())
+	return tryUntil(t.Context(), t, args...)
+}
+
+func tryUntil(ctx context.Context, t *testing.T, args ...string) (r result) {
+	t.Helper()
+	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	engine, usual := tasks.Containers, tasks.StandIn
 	defer func() { tasks.Containers, tasks.StandIn = engine, usual }()

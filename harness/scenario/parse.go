@@ -70,7 +70,7 @@ func checkLine(l syntax.Line) error {
 // the error wraps [ErrScript].
 //
 // A guest's script may act on the cluster and skip what a backend cannot do. Testscript's
-// other words are not allowed, because they run programs and write files.
+// other commands are not allowed, because they run programs and write files.
 func CheckGuest(file string, text []byte) error {
 	script, err := parse(file, text)
 	if err != nil {
@@ -94,8 +94,8 @@ var harmless = []string{"skip", "stop"}
 // ownWords lists the words that act on a cluster or observe it.
 func ownWords() string { return strings.Join(slices.Sorted(maps.Keys(words())), ", ") }
 
-// ReadLine returns the word of a line and its arguments. Its error wraps [ErrScript] if the language lacks the
-// word, or if the number of arguments is wrong.
+// ReadLine returns the command of a line and its arguments. Its error wraps [ErrScript] if the language lacks the
+// command, or if the number of arguments is wrong.
 func ReadLine(line string) (word string, args []string, err error) {
 	l := syntax.ParseLine(line)
 	if err := checkLine(l); err != nil {

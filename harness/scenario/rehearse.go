@@ -17,11 +17,11 @@ import (
 // Rehearsal is what a script would do with some options.
 type Rehearsal struct {
 	Cluster harness.ClusterSpec // as it starts, before the script adds nodes
-	Lines   []string            // all others that would run, and the script's files, with their variables expanded
+	Lines   []string            // the other lines that would run, and the script's files, with their variables expanded
 }
 
 // Rehearse returns the first error in a script's arguments, such as a duration without a unit or a node that the
-// cluster lacks. It plays the words on a simulated cluster and skips all waits, so it is quick. It runs no programs.
+// cluster lacks. It runs the commands on a simulated cluster and skips all waits, so it is quick. It runs no programs.
 func Rehearse(ctx context.Context, o Options, file string, text []byte) (_ Rehearsal, err error) {
 	script, err := parse(file, text)
 	if err != nil {

@@ -1,8 +1,17 @@
-// Package scenario runs scripts. It starts a cluster on a backend, performs the script's
-// actions, and judges whether the monitor has reached the right conclusions.
+// Package scenario tests a failure detector with a script. A script starts a cluster, injects faults, and states
+// which nodes must be declared failed:
 //
-// [Run] takes a script and a [harness.Backend]. It returns an [Outcome] and leaves a
-// folder with the script, logs, events and results. [Words] describes the script language.
+//	cluster 8 rr
+//	await joined
+//	kill node8
+//	await dead node8
+//	expect alive others
+//
+// To run one, start from [DefaultOptions], choose a backend such as [gossiprpc/harness/sim.Backend], and call [Run].
+// The [Outcome] says pass, fail or unknown, and names a folder with the logs, events and results.
+//
+// [Words] describes the script's commands. A [Session] runs them one at a time, and [Rehearse] checks a script
+// without starting real processes.
 package scenario
 
 import (
@@ -39,26 +48,26 @@ var Scenarios embed.FS
 // Options say how to run a script.
 type Options struct {
 	Backend  harness.Backend
-	Protocol string  // $PROTOCOL: a name of package choice
+	Protocol string  // $PROTOCOL: a detector such as "rr", "swim" or "brr+phi"
 	Nodes    int     // $NODES; $LAST is the last node's name, $LAST2 the one before it, $LAST3 the next
 	Speed    float64 // divides all intervals; 1 is the original's pace
 	// Chosen is the detector that Protocol names, if the caller has it. The cluster line then need not look for it.
 	Chosen *choice.Detector
-	// Timing replaces the intervals of the protocol, before Speed divides them. Intervals that are 0 replace none.
+	// Timing replaces the intervals of the protocol, before Speed divides them. Zero fields keep the default.
 	Timing protocol.Timing
 	// Freshness decides whether a relayed heartbeat counts from its arrival or from its emission.
 	Freshness protocol.Freshness
 	Detector  detector.Settings
-	Agree     bool   // the nodes decide by themselves who has failed, beside the monitor
+	Agree     bool   // the nodes also vote on who has failed, in addition to the monitor
 	Alone     bool   // there is no monitor and no provider, and the nodes' own verdicts count
-	Key       string // locks the cluster: see [harness.ClusterSpec.Key]
+	Key       string // authenticates and encrypts all calls: see [harness.ClusterSpec.Key]
 	Power     bool   // kill ends nodes together with their machines, as unplug does
-	Explain   bool   // Progress hears plain words and who suspects a dead node, in place of the script's details
+	Explain   bool   // report progress as a summary of who suspects whom, instead of each step
 	Begin     Begin  // $BEGIN; if empty, AtRest up to 32 nodes and JustJoined above
 	Seed      uint64 // for the nodes' random sources; if 0, a random one (see Outcome.Seed)
 	Runs      string // parent folder of the run's folder
 	Progress  Progress
-	Loss      float64 // share of the messages between nodes that are lost from the start
+	Loss      float64 // fraction of the messages between nodes that are lost from the start
 	// Variables are more variables for the script, by their names. Optional.
 	Variables map[string]string
 	// Adjust changes the cluster that the script's cluster line describes. Optional.
@@ -118,19 +127,19 @@ type Outcome struct {
 	Folder    string        `json:"folder"`
 	// Awaited has the test cases and verdicts that the script has waited for.
 	Awaited []Awaited `json:"awaited,omitempty"`
-	// Rules has the rules beside the protocol's own, in the form of a detector's name: "+emission+phi:2".
+	// Rules has the options added to the protocol, as they appear in a detector's name: "+emission+phi:2".
 	Rules string `json:"rules,omitempty"`
 	// Unusual has the intervals and faults that differ from the defaults, such as "fail 30s, loss 0.1".
 	Unusual string `json:"unusual,omitempty"`
 	// Judge says whose verdicts count: "monitor" or "nodes".
 	Judge string `json:"judge,omitempty"`
-	// Caveat names a fault that the backend has played in a weaker form, if there is one.
+	// Caveat names a fault that the backend could inject only in a weaker form, if there is one.
 	Caveat string `json:"caveat,omitempty"`
 	// Checks has the result of each rule of the protocol and the consensus, if the script has "expect rules".
 	Checks []RuleCheck `json:"checks,omitempty"`
 	// Defect describes a bug that the checks found in a user's detector, if the detector could run in spite of it.
 	Defect string `json:"defect,omitempty"`
-	// Measures has the figures of the history, by the names in [history.Measures].
+	// Measures has the metrics of the run, by the names in [history.Measures].
 	Measures map[string]float64 `json:"measures,omitempty"`
 	History  history.History    `json:"-"`
 }

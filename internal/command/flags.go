@@ -25,7 +25,7 @@ type Flags struct {
 	Admission
 	MaxBody     int64      `help:"Largest request or answer accepted, in bytes." default:"16777216"`
 	Memory      int64      `help:"Memory limit for all connections together, in bytes. Callers wait for free memory, then get status 503." default:"134217728" placeholder:"BYTES"`
-	Connections int        `help:"Limit on open connections; one address may have three quarters of them. 0: 4096, or half of the process's file descriptors if that is less." default:"0" placeholder:"N"`
+	Connections int        `help:"Limit on open connections, of which one IP address may use three quarters. 0 means 4096, or half of the file descriptor limit if that is less." default:"0" placeholder:"N"`
 	Record      string     `help:"Record every event in this file. To replay it: gossiprpc replay FILE." type:"path" placeholder:"FILE"`
 	RecordLimit int64      `help:"Size limit of the --record file, in bytes; 0: no limit." default:"268435456" placeholder:"BYTES"`
 	LogLevel    slog.Level `help:"Minimum level of log lines: debug, info, warn or error." default:"warn"`
@@ -37,13 +37,13 @@ type Intervals struct {
 	Profile   string         `help:"Defaults for --heartbeat, --gossip and --fail: original (1s, 3s, 10s) or lan (200ms, 200ms, 2s)." enum:"original,lan" default:"original"`
 	Heartbeat *time.Duration `help:"Time between two heartbeats of a node." placeholder:"1s"`
 	Gossip    *time.Duration `help:"Time between two gossip rounds." placeholder:"3s"`
-	Fail      *time.Duration `help:"Silence after which a node is suspected." placeholder:"10s"`
+	Fail      *time.Duration `help:"Suspect a node after this long without a sign of life (T_fail)." placeholder:"10s"`
 }
 
 // Admission has the settings that say who may call a process.
 type Admission struct {
 	Calling
-	VerifySender bool `help:"Accept a call in a node's name only from an address that this name resolves to."`
+	VerifySender bool `help:"Accept a node's calls only from an IP address that its name resolves to."`
 }
 
 // Calling has the part of Admission that also applies to a process without RPC methods, such as the
@@ -52,11 +52,11 @@ type Calling struct {
 	KeyFile  string `help:"File with the cluster's key, from gossiprpc key; or set GOSSIP_KEY. With a key, all calls are encrypted, and only its holders may call." type:"path" placeholder:"FILE"`
 	Allow    string `help:"Networks that may connect, such as 10.0.0.0/8,127.0.0.1; all when empty." placeholder:"CIDR,..."`
 	CallFrom string `help:"Source IP address of outgoing calls, such as the one that this process's name resolves to; the system's choice when empty." placeholder:"IP"`
-	Cluster  string `help:"Name of the cluster. With a name, calls from other clusters and from original nodes are refused." placeholder:"NAME"`
+	Cluster  string `help:"Name of the cluster. With a name, calls from other clusters and from Python nodes are refused." placeholder:"NAME"`
 	TLSCert  string `name:"tls-cert" help:"Certificate of this process, in PEM. With it, all calls use TLS 1.3 and both sides need a certificate." type:"path" placeholder:"FILE"`
 	TLSKey   string `name:"tls-key" help:"Private key of the --tls-cert certificate." type:"path" placeholder:"FILE"`
 	TLSCA    string `name:"tls-ca" help:"CA certificate of the cluster, in PEM." type:"path" placeholder:"FILE"`
-	TLSPlain string `name:"tls-plain" help:"Hosts that may use plain HTTP even if TLS is on, such as original nodes." placeholder:"HOST,..."`
+	TLSPlain string `name:"tls-plain" help:"Hosts that may use plain HTTP even if TLS is on, such as Python nodes." placeholder:"HOST,..."`
 }
 
 // Gate returns the gate of this process. host is the name by which others call the process. Errors

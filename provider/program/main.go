@@ -35,7 +35,7 @@ default, in that order.`
 
 type flags struct {
 	command.Flags
-	Version string `help:"Protocol of the cluster: one of ${protocols}, in any case. An unknown one means random." placeholder:"PROTOCOL"`
+	Version string `help:"Protocol of the cluster (required): one of ${protocols}, in any letter case. An unknown one means random." placeholder:"PROTOCOL"`
 	Port    int    `help:"Port to listen on." default:"9000"`
 }
 

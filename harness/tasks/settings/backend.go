@@ -42,13 +42,13 @@ func (v *Values) ChooseBackend(of ...choice.Detector) error {
 			}
 			return v.Errorf("BACKEND", "%s does not run there, want BACKEND=%s", nodes, oneOf(d.Backends()))
 		case own && v.NodeImage == "" && !narrow("local"):
-			return v.Errorf("BACKEND", "NODE runs in an image of its own there, want NODE_IMAGE too")
+			return v.Errorf("BACKEND", "to run NODE in containers, name their image with NODE_IMAGE")
 		case own && v.NodeImage != "" && !narrow("docker"):
 			return v.Errorf("NODE_IMAGE", "%s runs no containers, want BACKEND=docker", v.Typed("BACKEND"))
 		}
 	}
 	if v.Key != "" && !narrow("local", "docker", "kubernetes", "ssh", "swarm") {
-		return v.Errorf("BACKEND", "virtual time has no connections to encrypt, want no KEY")
+		return v.Errorf("BACKEND", "the simulator has no connections to encrypt; leave out KEY")
 	}
 	for _, only := range onlyOn {
 		// Variables such as HOSTS stay set from other commands, and must not move a run to other computers.

@@ -103,7 +103,7 @@ func (in *allFields) chooseSeeds() error {
 	case first > last:
 		return in.refuse("SEEDS", fmt.Sprintf("FROM %d is greater than TO %d,", first, last))
 	case in.Given("SEED") && in.Given("SEEDS"):
-		return Wrongf("%s and %s: want one of them", in.typed["SEED"], in.typed["SEEDS"])
+		return Wrongf("%s and %s: set only one of them", in.typed["SEED"], in.typed["SEEDS"])
 	case in.Given("SEED"):
 		first, last = in.Seed, in.Seed
 	}

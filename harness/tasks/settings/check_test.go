@@ -16,7 +16,7 @@ func TestMonitorKeyAndHosts(t *testing.T) {
 		"MONITOR=off NODES=129":   "NODES=129: without a monitor a cluster has at most 128",
 		"MONITOR=off NODE={port}": "NODE={port}: your nodes need a monitor",
 		"KEY=new NODE=memberlist": "NODE=memberlist: only this project's nodes take a key",
-		"KEY=new BACKEND=sim":     "BACKEND=sim: virtual time has no connections",
+		"KEY=new BACKEND=sim":     "BACKEND=sim: the simulator has no connections",
 		"--key=gossipkey-secret":  "--key: want new, off, or a file",
 		"KEY=.":                   "KEY: want new, off, or a file",
 	} {

@@ -90,7 +90,7 @@ func (in *allFields) configure(e entry) error {
 	if first := cmp.Or(in.Typed(name), in.Typed("PROFILE")); first == "" {
 		in.typed[name], in.configured = e, in.configured.Or(t)
 	} else if t.Or(set) != set {
-		in.typed[e.String()], in.overruled[e.String()] = e, first+" comes first"
+		in.typed[e.String()], in.overruled[e.String()] = e, first+" overrides it"
 	}
 	return nil
 }
@@ -130,7 +130,7 @@ func (v Values) disobeys(e edit) string {
 	case !slices.Contains([]string{"", "local", "docker"}, v.Backend):
 		return "only BACKEND=local or docker uses it"
 	case ofNode && v.Choice.Runs != choice.Ours, !ofNode && (v.Choice.Alone || v.cluster != nil && v.cluster.Alone):
-		return "this cluster lacks that process"
+		return "no process of this cluster reads that file"
 	}
 	return ""
 }

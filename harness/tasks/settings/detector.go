@@ -60,7 +60,7 @@ func (in *allFields) chooseDetector() error {
 	_, _, named := in.scripted() // then the line may have other rules too, and the run checks them
 	if d.Validate() != nil && !named && !in.Given("PROTOCOL") && d.Detector.Rule == detector.Phi {
 		d.Protocol, _ = protocol.ByName("brr")
-		in.GaveWay = "the default protocol " + in.Name + " has no phi, so brr takes its place"
+		in.GaveWay = "the default protocol " + in.Name + " does not support phi, so this run uses brr"
 	}
 	if err := d.Validate(); err != nil && (!named || d.Runs != choice.Ours) {
 		return in.Errorf("PROTOCOL", "%w"+in.rulesTyped(), err)
@@ -71,7 +71,7 @@ func (in *allFields) chooseDetector() error {
 		in.Intervals.Gossip, in.Intervals.Fail, in.configured.Gossip, in.configured.Fail = 0, 0, 0, 0
 	}
 	if in.Speed *= d.Speed; !within(reflect.ValueOf(in.Speed), settingNamed("SPEED").Tag.Get("range")) {
-		return in.refuse("SPEED", fmt.Sprintf("with the speed in the name it is %g,", in.Speed))
+		return in.refuse("SPEED", fmt.Sprintf("multiplied by the protocol's :speed it is %g,", in.Speed))
 	}
 	d.Timing = in.TimingOf(d.Protocol)
 	in.Use(d)
@@ -93,17 +93,17 @@ func (in *allFields) withNode(named choice.Detector) (choice.Detector, error) {
 		return d, in.Errorf("NODE", "%w", err)
 	case d.Runs == choice.Command:
 		if other, err := choice.Parse(in.Node); err == nil && other.Runs == choice.Ours && in.NodeImage == "" {
-			return d, in.Errorf("NODE", "this is a protocol and no command, want PROTOCOL=%s", in.Node)
+			return d, in.Errorf("NODE", "this is a protocol, not a command, want PROTOCOL=%s", in.Node)
 		}
 		if _, err := own.New(in.Node, own.All); err != nil {
 			return d, in.refuse("NODE", err.Error()+",")
 		}
 		if named.Foreign() {
-			return d, in.Errorf("NODE", "%s names the nodes already, want no NODE", in.Typed("PROTOCOL"))
+			return d, in.Errorf("NODE", "%s brings its own nodes; leave out NODE", in.Typed("PROTOCOL"))
 		}
 		return d, nil
 	case in.Given("PROTOCOL") && named.Base() != d.Base() && (d.Runs != choice.Memberlist || named.Base() != "swim"):
-		return d, in.Errorf("NODE", "%s has its own protocol, want no PROTOCOL", d.Label())
+		return d, in.Errorf("NODE", "%s has its own protocol; leave out PROTOCOL", d.Label())
 	}
 	in.typed["PROTOCOL"] = in.typed["NODE"]
 	return d, nil
@@ -142,12 +142,12 @@ func (in *allFields) withRules(d choice.Detector) (_ choice.Detector, err error)
 		switch {
 		case !part.inName:
 		case in.target.detectors != anyDetector && !in.target.hasFlag(part.setting):
-			return d, in.Errorf("PROTOCOL", "%s does not take the "+part.setting+" in this name, want %s",
+			return d, in.Errorf("PROTOCOL", "%s cannot change "+part.setting+", which this variant does, want %s",
 				in.target.name, d.Base())
 		case !in.Given(part.setting):
 			in.typed[part.setting] = in.typed["PROTOCOL"]
 		case !part.agrees:
-			return d, in.Errorf(part.setting, "%s says otherwise, want one of them", in.Typed("PROTOCOL"))
+			return d, in.Errorf(part.setting, "%s contradicts it; set only one of them", in.Typed("PROTOCOL"))
 		}
 	}
 	d.Freshness, d.Agree = max(d.Freshness, in.Freshness), d.Agree || in.Agree
@@ -179,8 +179,8 @@ func (v Values) checkTarget() error {
 		return v.Errorf("PROTOCOL", "%s knows only the gossip protocols, want one of %s", t.name,
 			strings.Join(protocol.Names(), ", "))
 	case t.detectors == simulated && d.Runs != choice.Ours:
-		return v.Errorf(v.ofNodes(), "it does not run in virtual time, want a PROTOCOL such as brr, swim or library")
-	case d.Foreign() && (t.name == "lab" || t.name == "scenario:extra" || t.name == "swarm:up"):
+		return v.Errorf(v.ofNodes(), "it cannot be simulated, want a PROTOCOL such as brr, swim or library")
+	case d.Foreign() && t.needsMonitor():
 		return v.Errorf("PROTOCOL", "members of %s have no monitor, which %s needs; want one scenario, such as single",
 			d.Label(), t.name)
 	}
@@ -206,9 +206,10 @@ func (v Values) checkNodes() error {
 	case d.Alone && !d.Foreign() && v.Nodes > MostAlone:
 		return v.Errorf("NODES", "without a monitor a cluster has at most %d", MostAlone)
 	case d.Alone && d.Gossips() && v.Given("AGREE") && !d.Agree:
-		return v.Errorf("AGREE", "nodes without a monitor always agree, want no AGREE, or MONITOR=on")
+		return v.Errorf("AGREE",
+			"nodes without a monitor always agree by vote; leave out AGREE, or set MONITOR=on")
 	case d.Runs != choice.Ours && v.Key != "":
-		return v.Errorf(v.ofNodes(), "only this project's nodes take a key, want no KEY")
+		return v.Errorf(v.ofNodes(), "only this project's nodes take a key; leave out KEY")
 	}
 	return nil
 }

@@ -11,6 +11,12 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"gossiprpc/gossipnode/detector"
+	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness"
+	"gossiprpc/harness/choice"
+	"gossiprpc/harness/contestant"
+	"gossiprpc/harness/sim"
 	"gossiprpc/harness/tasks/terminal"
 )
 
@@ -20,11 +26,9 @@ func Flags(target string) any {
 	t := targetNamed(target)
 	for name := range strings.FieldsSeq(t.flags) {
 		s := settingNamed(name)
-		usual := s.usual()
-		if all, one, ok := strings.Cut(usual, "; "); ok && !strings.HasSuffix(target, strings.Fields(one)[0]) {
-			usual = all // the rest is about another command, as in "on; advise tries both"
-		}
-		help := fmt.Sprintf("%s; default %s ($%s)", s.help(), cmp.Or(t.ownDefault(name), usual), name)
+		own := ownHelp[target][name]
+		byDefault := cmp.Or(own.byDefault, t.ownDefault(name), s.usual())
+		help := Values{}.Spell(fmt.Sprintf("%s Default: %s ($%s).", t.describe(s), byDefault, name))
 		kind := reflect.TypeFor[*string]()
 		if s.Type.Kind() == reflect.Slice { // the flag may be repeated
 			kind = reflect.TypeFor[[]string]()
@@ -69,32 +73,73 @@ func (in Input) WithFlags(flags any) Input {
 	return in
 }
 
-// help returns the help with the range in its first part: "a number, 0.01 to 100; divides all intervals".
-func (s setting) help() string {
-	parts := strings.Split(os.Expand(s.Tag.Get("help"), func(name string) string { return helpTexts()[name] }), ";")
-	if s.Tag.Get("range") != "" {
-		parts[0] += ", " + s.Tag.Get("range")
+// describe says what a setting does, and which range it has.
+func (t target) describe(s setting) string {
+	text := t.fill(cmp.Or(ownHelp[t.name][s.variable()].description, descriptions[s.variable()]))
+	if limits := s.Tag.Get("range"); limits != "" {
+		text += " Range: " + limits + "."
 	}
-	return strings.Join(parts, ";")
+	return text
 }
 
-// allowed describes the valid values.
-func (s setting) allowed() string {
-	values, _, _ := strings.Cut(s.help(), ";")
-	return values
+// allowed describes the valid values of a setting, for error messages.
+func (t target) allowed(s setting) string {
+	text := t.fill(s.Tag.Get("want"))
+	if limits := s.Tag.Get("range"); limits != "" {
+		text += ", " + limits
+	}
+	return text
+}
+
+// fill inserts the parts of a text that other packages define.
+func (t target) fill(text string) string {
+	return os.Expand(text, func(name string) string {
+		switch name {
+		case "protocols":
+			return t.protocols()
+		case "loss":
+			return fmt.Sprintf("0 to %g", harness.MostLoss)
+		case "threshold":
+			return fmt.Sprintf("%g to %g", detector.LeastThreshold, detector.MostThreshold)
+		case "delay":
+			return sim.DelayForms
+		}
+		panic("no text for ${" + name + "}")
+	})
+}
+
+// protocols lists the values of PROTOCOL that the target accepts.
+func (t target) protocols() string {
+	switch {
+	case t.detectors == gossipOnly || t.name == "interop:mixed":
+		return oneOf(protocol.Names())
+	case t.detectors == simulated || t.needsMonitor():
+		foreign := append(contestant.Shipped(), Memberlist)
+		ours := slices.DeleteFunc(choice.Names(), func(name string) bool { return slices.Contains(foreign, name) })
+		return strings.Join(ours, ", ") + ", or a variant such as brr+phi"
+	}
+	return choice.Allowed()
 }
 
 // usual describes the default of targets that have none of their own.
-func (s setting) usual() string { return cmp.Or(s.Tag.Get("default"), s.Tag.Get("unset")) }
+func (s setting) usual() string { return cmp.Or(s.Tag.Get("unset"), s.Tag.Get("default")) }
 
 // Table returns a table that describes all settings.
 func Table() terminal.Table {
-	t := terminal.Table{Columns: []terminal.Column{
-		{Title: "SETTING"}, {Title: "DEFAULT"}, {Title: "VALUES", Wrap: 20},
-	}}
+	t := terminal.Table{Columns: []terminal.Column{{Title: "SETTING"}, {Title: "MEANING", Wrap: 20}}}
+	names := strings.Fields(targets[scenarios].flags) // the most used ones come first
 	for _, s := range allSettings() {
-		help := []string{strings.TrimSuffix(s.help()+"; "+s.Tag.Get("note"), "; ")}
-		t.Row(s.variable(), s.usual(), strings.Join(append(help, ownDefaults(s.variable())...), "; "))
+		if !slices.Contains(names, s.variable()) {
+			names = append(names, s.variable())
+		}
+	}
+	for _, name := range names {
+		s := settingNamed(name)
+		defaults := append([]string{s.usual()}, ownDefaults(name)...)
+		if name == "PROTOCOL" {
+			defaults = append(defaults, allGossip.byDefault+" for scenario:all, interop:mixed, chaos, figures:real")
+		}
+		t.Row(name, fmt.Sprintf("%s Default: %s.", target{}.describe(s), strings.Join(defaults, "; ")))
 	}
 	return t
 }
@@ -105,7 +150,13 @@ func ownDefaults(name string) []string {
 	having := map[string][]string{}
 	for _, target := range slices.Sorted(maps.Keys(targets)) {
 		if value := targets[target].ownDefault(name); value != "" && !strings.Contains(value, ",") {
-			having[value] = append(having[value], target)
+			command := strings.TrimPrefix(target, "gossiprpc ")
+			if strings.HasPrefix(target, scenarios) {
+				command = "scenario"
+			}
+			if !slices.Contains(having[value], command) {
+				having[value] = append(having[value], command)
+			}
 		}
 	}
 	var all []string

@@ -19,7 +19,7 @@ func TestMemberlist(t *testing.T) {
 		refused(t, with, err, want)
 	}
 	for target, want := range map[string]string{
-		"lab": "have no monitor, which lab needs", "scale": "knows only the gossip protocols", "chaos": "virtual time",
+		"lab": "have no monitor, which lab needs", "scale": "knows only the gossip protocols", "chaos": "cannot be simulated",
 	} {
 		_, err := Read(target, []string{"NODE=memberlist"})
 		refused(t, target, err, want)

@@ -17,7 +17,7 @@ import (
 	"gossiprpc/internal/plaintext"
 )
 
-// setting is a field of [allFields] that has a help text.
+// setting is a field of [allFields] that has the tag want.
 type setting struct {
 	reflect.StructField
 	flag string // without the dashes in front
@@ -26,7 +26,7 @@ type setting struct {
 var allSettings = sync.OnceValue(func() (all []setting) {
 	word := regexp.MustCompile(`\B[A-Z]`)
 	for _, f := range reflect.VisibleFields(reflect.TypeFor[allFields]()) {
-		if f.Tag.Get("help") != "" {
+		if f.Tag.Get("want") != "" {
 			flag := strings.ToLower(word.ReplaceAllString(f.Name, "-$0"))
 			all = append(all, setting{f, cmp.Or(f.Tag.Get("name"), flag)})
 		}
@@ -67,9 +67,12 @@ func (s setting) read(in *allFields, text string) bool {
 	case *float64:
 		if s.Tag.Get("type") == "loss" {
 			*to, err = harness.ParseLoss(text)
-			return err == nil && *to <= harness.MostLoss
+			if *to > harness.MostLoss {
+				return false
+			}
+		} else {
+			*to, err = strconv.ParseFloat(text, 64)
 		}
-		*to, err = strconv.ParseFloat(text, 64)
 	case *time.Duration:
 		*to, err = time.ParseDuration(text)
 	case *[]int:

@@ -37,7 +37,7 @@ func withoutRules(d choice.Detector) choice.Detector {
 	return d
 }
 
-const ownValue = "the script's cluster line has its own value"
+const ownValue = "the script's cluster line overrides it"
 
 // script is the script of a plan.
 type script struct {
@@ -79,7 +79,7 @@ func (in *allFields) withScript(d choice.Detector) choice.Detector {
 		return d
 	}
 	if in.Given("PROTOCOL") {
-		in.overruled["PROTOCOL"] = ownValue + "; want $PROTOCOL there"
+		in.overruled["PROTOCOL"] = ownValue + "; write $PROTOCOL in that line"
 	} else {
 		in.typed["PROTOCOL"] = entry{"protocol", own.Base(), "the script"}
 	}
@@ -155,8 +155,8 @@ func (v Values) impose(s *harness.ClusterSpec) {
 // Replaced returns the settings that a script's cluster line replaces. It describes this detector and cluster.
 func (v Values) Replaced(d choice.Detector, s harness.ClusterSpec) Reasons {
 	r, t := Reasons{}, v.intervals().Scaled(s.Speed).Or(s.Timing)
-	r.Add(s.Nodes != v.Nodes, "NODES", ownValue+"; want $NODES there")
-	r.Add(d.Base() != v.Choice.Base() && !v.target.replaces, "PROTOCOL", ownValue+"; want $PROTOCOL there")
+	r.Add(s.Nodes != v.Nodes, "NODES", ownValue+"; write $NODES in that line")
+	r.Add(d.Base() != v.Choice.Base() && !v.target.replaces, "PROTOCOL", ownValue+"; write $PROTOCOL in that line")
 	for name, differs := range map[string]bool{
 		"HEARTBEAT": s.Timing.Heartbeat != t.Heartbeat, "GOSSIP": s.Timing.Gossip != t.Gossip,
 		"FAIL": s.Timing.Fail != t.Fail, "FRESHNESS": s.Freshness != v.Freshness, "AGREE": s.Agree && !v.Agree,

@@ -102,7 +102,7 @@ func (in Input) resolve(t target, script script) (Values, error) {
 			continue
 		}
 		if t.isLenient(e.as) && !s.read(new(allFields), e.text) {
-			all.warnings = append(all.warnings, fmt.Sprintf("%s is ignored: want %s", e, s.allowed()))
+			all.warnings = append(all.warnings, fmt.Sprintf("%s is ignored: want %s", e, t.allowed(s)))
 			e = entry{}
 		}
 		all.typed[name] = e

@@ -3,7 +3,9 @@ package settings
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -11,6 +13,7 @@ import (
 
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/tasks/start"
 	"gossiprpc/harness/tasks/terminal"
 )
 
@@ -56,6 +59,19 @@ func TestSet(t *testing.T) {
 	}
 }
 
+func TestFractionsAsPercentages(t *testing.T) {
+	if v, _ := planWithNotes(t, "compare", "SLOW=10% LOSS=20%"); v.Slow != 0.1 || v.Loss != 0.2 {
+		t.Errorf("slow %g and loss %g, want 0.1 and 0.2", v.Slow, v.Loss)
+	}
+}
+
+func TestSpell(t *testing.T) {
+	t.Setenv(start.Mage, "")
+	if got := (Values{}).Spell("NODE=x, $NODE, OWN-NODE.md"); got != "--node x, $NODE, OWN-NODE.md" {
+		t.Error(got)
+	}
+}
+
 // An argument replaces a flag, and a flag a variable. A value that is replaced need not be valid.
 func TestPrecedence(t *testing.T) {
 	v, err := Read("compare", []string{"--nodes=16", "NODES=x", "--fail=8s,9s", "FAIL=7s"}, "FAIL=9s")
@@ -72,6 +88,14 @@ func TestNames(t *testing.T) {
 			t.Errorf("the defaults of %s: %v", name, err)
 		}
 		names = append(names, strings.Fields(target.flags+" "+target.defaults)...)
+	}
+	names = slices.AppendSeq(names, maps.Keys(descriptions))
+	for target, flags := range ownHelp {
+		for name := range flags {
+			if !targets[target].hasFlag(name) {
+				t.Errorf("%s has no flag for %s", target, name)
+			}
+		}
 	}
 	for _, pair := range names {
 		name, _, _ := strings.Cut(pair, "=")
@@ -210,6 +234,9 @@ func TestTable(t *testing.T) {
 		}
 	}
 	for _, s := range allSettings() {
+		if !regexp.MustCompile(`^[A-Z].*\.$`).MatchString(descriptions[s.variable()]) {
+			t.Errorf("%s: want a sentence in descriptions.go", s.variable())
+		}
 		if s.usual() == "" {
 			t.Errorf("%s: nothing is said about its default", s.variable())
 		}

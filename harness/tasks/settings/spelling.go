@@ -56,7 +56,8 @@ func (v Values) Errorf(name, format string, args ...any) error {
 // Spell returns a text that writes settings as variables, with flags in their place if the user can type flags.
 func (v Values) Spell(text string) string { return v.spell("", text) }
 
-var variable = regexp.MustCompile(`\$?\b[A-Z][A-Z_]+\b=?`)
+// variable matches a word in capitals. It includes a leading $ or -, so that $NODES and OWN-NODE.md are no settings.
+var variable = regexp.MustCompile(`[$-]?\b[A-Z][A-Z_]+\b=?`)
 
 // spell writes each setting in a text as the user has typed it. Settings that the user has not typed follow the
 // spelling of the setting like. Mage takes no flags.
@@ -74,7 +75,7 @@ func (v Values) spell(like, text string) string {
 
 // refuse returns the error for a setting's value. A reason is optional, and ends with its own punctuation.
 func (v Values) refuse(name, reason string) error {
-	want := settingNamed(name).allowed()
+	want := v.target.allowed(settingNamed(name))
 	return v.Errorf(name, "%s", v.spell(name, strings.TrimSpace(reason+" want "+want)))
 }
 

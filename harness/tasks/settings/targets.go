@@ -93,6 +93,11 @@ func targetNamed(name string) target {
 
 func (t target) hasFlag(name string) bool { return slices.Contains(strings.Fields(t.flags), name) }
 
+// needsMonitor reports whether the target cannot run other systems, whose members report to no monitor.
+func (t target) needsMonitor() bool {
+	return t.name == "lab" || t.name == "scenario:extra" || t.name == "swarm:up"
+}
+
 func (t target) isLenient(name string) bool { return slices.Contains(strings.Fields(t.lenient), name) }
 
 func (t target) reads(name string) bool { return !slices.Contains(restricted, name) || t.hasFlag(name) }

@@ -34,7 +34,7 @@ func (v Values) Note(out io.Writer, unused Reasons) error {
 	}
 	for name := range strings.FieldsSeq(timingFlags) {
 		if v.typed[name].file != "" && unused[name] == "" {
-			fmt.Fprintln(out, v.typed[name], "holds for the whole cluster")
+			fmt.Fprintln(out, v.typed[name], "applies to the whole cluster")
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(unused)) {
@@ -64,7 +64,7 @@ func (v Values) Unused() Reasons {
 	if v.cluster != nil {
 		d.Parameters = v.cluster.Parameters
 	}
-	r.Add(v.Page && v.target.name == "scenario:all", "LIVE_PAGE", "a page follows only one script")
+	r.Add(v.Page && v.target.name == "scenario:all", "LIVE_PAGE", "the web UI shows only a single scenario")
 	several := v.target.name == "scenario:all" || v.target.name == "scenario:extra"
 	r.Add(v.KeepCluster && several, "KEEP_CLUSTER", "only a single scenario can keep its cluster")
 	r.Add(v.KeepCluster && v.Backend == "sim", "KEEP_CLUSTER", "a simulated cluster has no processes to keep")
@@ -74,14 +74,15 @@ func (v Values) Unused() Reasons {
 	r.Add(v.script.text != nil && !slices.Contains(v.script.Variables(), "BEGIN"), "BEGIN",
 		"the script has no $BEGIN")
 	r.Add(d.Detector.Rule != detector.Phi && (v.script.text == nil || v.cluster != nil), "PHI_THRESHOLD",
-		"only the detector phi has a threshold; want DETECTOR=phi")
-	r.Add(d.Runs != choice.Command, "MIX", "only nodes that a command in NODE starts mix with others")
+		"only the detector phi has a threshold; add DETECTOR=phi")
+	r.Add(d.Runs != choice.Command, "MIX", "it applies only to nodes of your own; see NODE")
 	r.Add(d.Runs != choice.Command && d.Runs != choice.Folder, "NODE_IMAGE", "these nodes need no image of their own")
-	r.Add(d.Runs == choice.Command && v.Mix == "all" && d.Agree, "AGREE", "your nodes do not get it; want MIX=half")
-	r.Add(d.Freshness == protocol.Emission && !d.Relays(), "FRESHNESS", d.Base()+" counts no relayed news")
+	r.Add(d.Runs == choice.Command && v.Mix == "all" && d.Agree, "AGREE", "only built-in nodes vote; try MIX=half")
+	r.Add(d.Freshness == protocol.Emission && !d.Relays(), "FRESHNESS",
+		d.Base()+" resets no timeout for relayed heartbeats")
 	r.Add(d.Runs == choice.Memberlist, "GOSSIP FAIL", "memberlist takes all its intervals from HEARTBEAT")
 	r.Add(d.Runs == choice.Folder, "SPEED PROFILE HEARTBEAT GOSSIP FAIL",
-		fmt.Sprintf("%s has its own intervals; want its parameters %v", d.Label(), d.Tunable()))
+		fmt.Sprintf("%s has its own intervals; set them with its parameters %v", d.Label(), d.Tunable()))
 	return r
 }
 

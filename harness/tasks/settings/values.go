@@ -1,7 +1,6 @@
 package settings
 
 import (
-	"fmt"
 	"regexp"
 	"time"
 
@@ -15,73 +14,73 @@ import (
 
 // Values is the plan of a command. It has all settings, of which each target uses those that it needs.
 //
-// A setting has the name of its field: FirstPort is the variable FIRST_PORT and the flag --first-port. The help
-// begins with the valid values, which errors repeat up to the first semicolon. Of the other tags:
+// A setting has the name of its field: FirstPort is the variable FIRST_PORT and the flag --first-port. Its help is in
+// descriptions.go. The tags mean:
 //
+//   - want describes the valid values, for error messages;
 //   - range has the limits of a number, a duration, or each number in a list;
-//   - unset says what happens without a value, if there is no default;
-//   - note continues the help in the table of all settings.
+//   - unset says what happens without a value, if no default says it.
 type Values struct {
-	Nodes   int     `default:"8" range:"4 to 10000" help:"a number of nodes"` // two can die, and two agree
-	Speed   float64 `default:"1" range:"0.01 to 100" help:"a number; divides all intervals"`
-	Backend string  `unset:"docker, else local" help:"docker, kubernetes, local, sim, ssh or swarm"`
+	Nodes   int     `default:"8" range:"4 to 10000" want:"a number of nodes"` // two can die, and two agree
+	Speed   float64 `default:"1" range:"0.01 to 100" want:"a number"`
+	Backend string  `unset:"docker if available, else local" want:"docker, kubernetes, local, sim, ssh or swarm"`
 
-	Node      string `unset:"this project's nodes" help:"${node}" note:"see docs/OWN-NODE.md"`
-	Mix       string `default:"all" help:"all, half or a number; nodes that NODE starts"`
-	NodeImage string `unset:"no container" help:"an image with bash to run NODE in containers"`
+	Node      string `unset:"the built-in nodes" want:"a command that starts a node, such as python3 node.py {port}"`
+	Mix       string `default:"all" want:"all, half or a number"`
+	NodeImage string `unset:"no container" want:"an image with bash to run NODE in containers"`
 
-	Freshness protocol.Freshness `default:"arrival" help:"arrival or emission; time from which relayed news counts"`
+	Freshness protocol.Freshness `default:"arrival" want:"arrival or emission"`
 
-	Begin string `unset:"settled" help:"joined or settled; when test cases begin; above 32 nodes: joined"`
-	Seed  uint64 `unset:"random" range:"1 or more" help:"a whole number"`
-	Runs  string `default:"runs" help:"a folder of the scenarios' runs"`
-	Page  bool   `name:"live-page" default:"on" help:"on or off; a page of the demo or a scenario while it runs"`
-	Agree bool   `default:"off" help:"on or off; on: the nodes also decide by themselves who has failed"`
+	Begin string `unset:"settled, or joined above 32 nodes" want:"joined or settled"`
+	Seed  uint64 `unset:"random" range:"1 or more" want:"a whole number"`
+	Runs  string `default:"runs" want:"a folder of the scenarios' runs"`
+	Page  bool   `name:"live-page" default:"on" want:"on or off"`
+	Agree bool   `default:"off" want:"on or off"`
 
-	KeepCluster bool `type:"switch" default:"off" help:"on or off; on: the cluster keeps running until Ctrl-C"`
+	KeepCluster bool `type:"switch" default:"off" want:"on or off"`
 
-	Death string `unset:"crash; compare shows both" help:"crash or power; power: the machine falls silent too"`
+	Death string `unset:"crash" want:"crash or power"`
 
 	// Key is harness.NewKey, a file, or "" for off.
-	Key string `default:"off" help:"new, off, or a file with the output of gossiprpc key; locks the cluster"`
+	Key string `default:"off" want:"new, off, or a file with the output of gossiprpc key"`
 
-	SmallSizes []int `default:"1,2,3,4" range:"1 to 8" help:"numbers of nodes; for chaos:small"`
-	Steps      int   `default:"3" range:"1 to 3" help:"a number of steps; of the longest plans, for chaos:small"`
+	SmallSizes []int `default:"1,2,3,4" range:"1 to 8" want:"numbers of nodes"`
+	Steps      int   `default:"3" range:"1 to 3" want:"a number of steps"`
 
-	Mutants *regexp.Regexp `default:"." help:"a regular expression for the names of the mutants to test"`
+	Mutants *regexp.Regexp `default:"." unset:"all" want:"a regular expression for the names of the mutants to test"`
 
-	Figures string `default:"figures" help:"a folder of tables and plots"`
-	Repeat  int    `default:"10" range:"1 to 1000" help:"runs of each point in a figure"`
-	Sizes   []int  `unset:"the figure's own" range:"4 to 10000" help:"numbers of nodes"`
-	Cases   []int  `default:"1" range:"1 to 3" help:"numbers of test cases; for figures:real"`
+	Figures string `default:"figures" want:"a folder of tables and plots"`
+	Repeat  int    `default:"10" range:"1 to 1000" want:"a number of runs"`
+	Sizes   []int  `unset:"depends on the plot" range:"4 to 10000" want:"numbers of nodes"`
+	Cases   []int  `default:"1" range:"1 to 3" want:"numbers of test cases"`
 
-	Loss        float64 `type:"loss" default:"0.05" help:"${loss}; lost on the way"`
-	ServersLoss float64 `type:"loss" default:"0" help:"${loss}; lost to and from the monitor, for advise"`
-	Slow        float64 `default:"0.25" range:"0 to 0.5" help:"a share of the nodes; these often stop for 5 s"`
+	Loss        float64 `type:"loss" default:"0.05" want:"a fraction of messages, ${loss}"`
+	ServersLoss float64 `type:"loss" default:"0" want:"a fraction of messages, ${loss}"`
+	Slow        float64 `type:"loss" default:"0.25" range:"0 to 0.5" want:"a fraction of the nodes"`
 
-	Conditions string `unset:"all but hang" help:"some of crash, power, rack, hang, loss, slow, pause, blip, lossy, deaf, link"`
-	Details    bool   `default:"off" help:"on or off; on: compare also prints a table for each condition"`
-	Together   int    `unset:"as many as fit" range:"1 to 32" help:"a number of real clusters that run at once"`
+	Conditions string `unset:"all but hang" want:"some of crash, power, rack, hang, loss, slow, pause, blip, lossy, deaf, link"`
+	Details    bool   `default:"off" want:"on or off"`
+	Together   int    `unset:"chosen to suit the machine" range:"1 to 32" want:"a number of clusters"`
 
-	Delays sim.Delay     `name:"delay" default:"1ms" help:"${delay}; the journey of a message"`
+	Delays sim.Delay     `name:"delay" default:"1ms" want:"${delay}"`
 	Delay  time.Duration // the mean of Delays
-	Within time.Duration `default:"30s" range:"1s to 1h" help:"a duration; from a death to the verdict"`
-	Calm   time.Duration `default:"20s" range:"1s or more" help:"a duration; quiet time before the first death"`
+	Within time.Duration `default:"30s" range:"1s to 1h" want:"a duration"`
+	Calm   time.Duration `default:"20s" range:"1s or more" want:"a duration"`
 
-	FalseAlarms float64 `default:"1" range:"0.01 to 1000" help:"a number; wrong verdicts that you can bear in a week"`
-	Bytes       float64 `unset:"no limit" range:"10 or more" help:"a number; bytes that a node may send in a second"`
-	Effort      float64 `default:"1" range:"0.1 to 1000" help:"a number; ${effort}"`
+	FalseAlarms float64 `default:"1" range:"0.01 to 1000" want:"a number"`
+	Bytes       float64 `unset:"no limit" range:"10 or more" want:"a number"`
+	Effort      float64 `default:"1" range:"0.1 to 1000" want:"a number"`
 
-	Image     string `unset:"gossip" help:"an image that containers run"`
-	Prefix    string `unset:"gossip-run-" help:"a prefix of the containers' names"`
-	BuildBase string `unset:"the Dockerfile's" help:"an image with Go to build the image with"`
-	RunBase   string `unset:"the Dockerfile's" help:"an image with bash and useradd that the image is built upon"`
+	Image     string `unset:"gossip" want:"an image that containers run"`
+	Prefix    string `unset:"gossip-run-" want:"a prefix of the containers' names"`
+	BuildBase string `unset:"the Dockerfile's" want:"an image with Go to build the image with"`
+	RunBase   string `unset:"the Dockerfile's" want:"an image with bash and useradd that the image is built upon"`
 
-	Context string `unset:"kubectl's current one" help:"a context of kubectl for BACKEND=kubernetes"`
-	PerPod  int    `unset:"1 up to 32 nodes" range:"1 to 250" help:"nodes in one pod; for BACKEND=kubernetes"`
+	Context string `unset:"kubectl's current one" want:"a context of kubectl for BACKEND=kubernetes"`
+	PerPod  int    `unset:"1, or more above 32 nodes" range:"1 to 250" want:"nodes in one pod"`
 
-	Hosts     []string `type:"hosts" unset:"none" help:"computers such as lab1,user@lab2; for BACKEND=ssh"`
-	FirstPort int      `unset:"random" range:"1024 to 55000" help:"a port; for the processes of BACKEND=ssh"`
+	Hosts     []string `type:"hosts" unset:"none" want:"computers such as lab1,user@lab2"`
+	FirstPort int      `unset:"random" range:"1024 to 55000" want:"a port"`
 
 	// Choice is the detector that PROTOCOL, NODE, FRESHNESS, DETECTOR, PHI_THRESHOLD, AGREE and MONITOR choose,
 	// or else the script. It has the intervals and the judge.
@@ -116,36 +115,22 @@ type Values struct {
 
 // allFields adds the settings from which [allFields.complete] derives the last fields of Values.
 type allFields struct {
-	Name string `name:"protocol" default:"scrr" help:"a protocol: ${protocols}" note:"figures:real runs all unless set"`
+	Name string `name:"protocol" default:"scrr" want:"a protocol: ${protocols}"`
 
 	Values
 
-	Rule string `name:"detector" default:"timeout" help:"timeout or phi; rule by which silence becomes a suspicion"`
+	Rule string `name:"detector" default:"timeout" want:"timeout or phi"`
 
-	PhiThreshold float64 `unset:"2" help:"a number, ${threshold}, with DETECTOR=phi; ${phi}"`
+	PhiThreshold float64 `unset:"2" want:"a number, ${threshold}, with DETECTOR=phi"`
 
-	Profile string `unset:"the protocol's own" help:"original or lan; all three intervals; lan is 200ms, 200ms and 2s"`
+	Profile string `unset:"the protocol's own" want:"original or lan"`
 
-	Heartbeat time.Duration `unset:"1s" range:"10ms to 24h" help:"a duration; between two heartbeats"`
-	Gossip    time.Duration `unset:"3s" range:"10ms to 24h" help:"a duration; between two gossip rounds"`
-	Fail      time.Duration `unset:"10s" range:"10ms to 24h" help:"a duration; T_fail"`
+	Heartbeat time.Duration `unset:"1s" range:"10ms to 24h" want:"a duration"`
+	Gossip    time.Duration `unset:"3s" range:"10ms to 24h" want:"a duration"`
+	Fail      time.Duration `unset:"10s" range:"10ms to 24h" want:"a duration"`
 
-	Seeds   string `default:"1-10000" help:"FROM-TO, two whole numbers, 1 or more; chaos plays them all"`
-	Monitor bool   `unset:"on; advise tries both" help:"on or off; off: the nodes decide by themselves"`
-}
-
-// helpTexts returns the parts of help that are calculated, or too long for a tag.
-func helpTexts() map[string]string {
-	return map[string]string{
-		"protocols": choice.Allowed(),
-		"node": "a command that starts a node, such as python3 node.py {port}; " +
-			"other words: {name} {seed} {monitor} {provider} {heartbeat} {gossip} {fail}; or the name of another system",
-		"loss":      fmt.Sprintf("a share of messages, 0 to %g", harness.MostLoss),
-		"delay":     sim.DelayForms,
-		"phi":       "news is later than phi waits once in 10^this times",
-		"effort":    "multiplies the simulated time; 1 takes about a minute for 32 nodes",
-		"threshold": fmt.Sprintf("%g to %g", detector.LeastThreshold, detector.MostThreshold),
-	}
+	Seeds   string `default:"1-10000" want:"FROM-TO, two whole numbers, 1 or more"`
+	Monitor bool   `unset:"on, but off if the protocol needs none, like swim" want:"on or off"`
 }
 
 // Power reports whether nodes die together with their machines.

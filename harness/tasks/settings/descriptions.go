@@ -1,0 +1,107 @@
+package settings
+
+// descriptions says what each setting does. The help adds the range and the default from the tags in [Values], so
+// a description names the valid values only if there is no range. Other settings are written as variables, which
+// the help of a flag turns into flags.
+var descriptions = map[string]string{
+	"PROTOCOL": "Failure detector to run: ${protocols}.",
+	"NODES":    "Number of nodes in the cluster.",
+	"SPEED":    "Run this many times as fast, by dividing all intervals and timeouts.",
+	"BACKEND": "Where the cluster runs: docker (containers), local (processes), sim (a fast, repeatable " +
+		"simulation), kubernetes, swarm or ssh.",
+	"MONITOR": "Who declares nodes failed: a central monitor (on), or the nodes themselves (off).",
+	"AGREE":   "Let gossip nodes also vote among themselves on who has failed: on or off.",
+
+	"NODE": "Start the nodes with your own command, such as 'python3 node.py {port}'. Other placeholders are " +
+		"{name} {seed} {monitor} {provider} {heartbeat} {gossip} {fail}; see docs/OWN-NODE.md.",
+	"MIX":        "How many nodes run the command in NODE: all, half or a number. The rest are built-in nodes.",
+	"NODE_IMAGE": "Run the command in NODE in containers of this image, which must have bash.",
+
+	"PROFILE": "Set the heartbeat interval, gossip interval and failure timeout at once: original (1s, 3s, 10s) or " +
+		"lan (200ms, 200ms, 2s).",
+	"HEARTBEAT": "Time between two heartbeats of a node.",
+	"GOSSIP":    "Time between two gossip rounds.",
+	"FAIL":      "Suspect a node after this long without a sign of life (T_fail).",
+	"DETECTOR": "When to suspect a silent node: timeout waits for the time in FAIL, and phi learns a timeout " +
+		"from the gaps between earlier heartbeats.",
+	"PHI_THRESHOLD": "How patient DETECTOR=phi is. At 2, about 1 in 100 normal gaps between heartbeats causes a " +
+		"false suspicion; at 3, 1 in 1000. Range: ${threshold}.",
+	"FRESHNESS": "When the timeout restarts for a heartbeat that another node has relayed: arrival (when it is " +
+		"received) or emission (when it was first sent).",
+
+	"BEGIN": "When a test case starts: joined (as soon as all nodes know each other) or settled (after the extra " +
+		"traffic of joining has ended, which gives comparable times).",
+	"SEED":         "Seed for random choices. The same seed repeats a simulated run exactly.",
+	"KEY":          "Authenticate and encrypt all calls: new (a fresh key), a file from 'gossiprpc key', or off.",
+	"TOGETHER":     "Number of clusters to run in parallel.",
+	"KEEP_CLUSTER": "After a single scenario, keep its cluster running until Ctrl-C, so that you can inspect it.",
+
+	"RUNS":      "Folder for logs and results. Each run gets a subfolder.",
+	"FIGURES":   "Folder for CSV files and plots.",
+	"LIVE_PAGE": "Serve a web UI that shows the cluster during the run: on or off.",
+	"DETAILS":   "Print more steps and tables in demo, scenario, compare and interop:mixed: on or off.",
+
+	"DEATH": "How a killed node dies: crash (calls to it are refused) or power (its machine is gone too, so calls " +
+		"time out).",
+	"LOSS":         "Fraction of messages that the network drops, such as 0.1 or 10%. Range: ${loss}.",
+	"SERVERS_LOSS": "Fraction of messages dropped to and from the monitor, for advice on one protocol. Range: ${loss}.",
+	"SLOW":         "Fraction of the nodes that often stall for 5 s, in compare's condition 'slow'.",
+	"DELAY":        "One-way delay of simulated messages: ${delay}.",
+
+	"CONDITIONS": "Faults to measure, separated by commas: crash, power (power loss), rack (several nodes die), " +
+		"hang, loss (of messages), slow (nodes), pause (for 5 s), blip (network down for 2 s), lossy (one node " +
+		"drops messages), deaf (one node receives nothing), link (one dead link).",
+	"REPEAT": "Number of runs to average for each result.",
+	"CALM":   "How long to measure the running cluster before the first node is killed.",
+	"SIZES":  "Cluster sizes that the figures targets measure, such as 8,32.",
+	"CASES":  "Test cases that figures:real runs, such as 1,3.",
+
+	"WITHIN":       "Longest acceptable time from a node's death until it is declared failed.",
+	"FALSE_ALARMS": "How many times a week a healthy node may be declared failed.",
+	"BYTES":        "Most bytes per second that a node may send.",
+	"EFFORT":       "Simulate this many times as long, for more reliable advice. 1 takes about a minute for 32 nodes.",
+
+	"SEEDS":       "Seeds that chaos tries, as FROM-TO. Each seed gives one random sequence of faults.",
+	"SMALL_SIZES": "Cluster sizes for the exhaustive search of chaos, separated by commas.",
+	"STEPS":       "Longest sequence of faults in the exhaustive search of chaos.",
+	"MUTANTS":     "Test only the mutants (deliberate bugs) whose names match this regular expression.",
+
+	"IMAGE":      "Container image of the nodes, the monitor and the provider.",
+	"PREFIX":     "Prefix of the containers' names.",
+	"BUILD_BASE": "Base image in which the programs are compiled. It must have Go.",
+	"RUN_BASE":   "Base image in which the programs run. It must have bash and useradd.",
+	"CONTEXT":    "The kubectl context for BACKEND=kubernetes.",
+	"PER_POD":    "Number of nodes in each pod, for BACKEND=kubernetes.",
+	"HOSTS":      "Computers for BACKEND=ssh, such as lab1,user@lab2.",
+	"FIRST_PORT": "Lowest port that the processes use, for BACKEND=ssh.",
+}
+
+// flagHelp replaces parts of a flag's help. Empty fields replace nothing.
+type flagHelp struct{ description, byDefault string }
+
+// ownHelp has the flags that a command uses in its own way, by target and setting.
+var ownHelp = map[string]map[string]flagHelp{
+	"check": {
+		"PROTOCOL": {description: "Protocol that the node must speak: ${protocols}."},
+		"SEED":     {description: "Seed for the random choices of the check."},
+	},
+	"compare": {
+		"DEATH":  {byDefault: "a column for each"},
+		"REPEAT": {byDefault: "10, or 3 with real processes"},
+		"CALM":   {byDefault: "3m, or 20s with real processes"},
+		"AGREE":  {description: "Who declares gossip nodes failed: the nodes by vote (on), or a monitor (off)."},
+		"LOSS":   {description: "Fraction of messages dropped in the condition 'loss', such as 10%. Range: ${loss}."},
+	},
+	"gossiprpc advise": {"MONITOR": {byDefault: "try both"}},
+	"lab":              {"MONITOR": {byDefault: "on"}},
+	"chaos": {
+		"PROTOCOL": allGossip, "NODE": onlyLibrary,
+		"SEED": {description: "Try only this seed.", byDefault: "all of SEEDS"},
+	},
+	"chaos:small": {"PROTOCOL": allGossip, "NODE": onlyLibrary},
+}
+
+var (
+	allGossip   = flagHelp{byDefault: "the four gossip protocols"}
+	onlyLibrary = flagHelp{description: "NODE=library is another way to write PROTOCOL=library."}
+)
