@@ -13,6 +13,9 @@ import (
 	"gossiprpc/harness/watch/authors"
 )
 
+// moreColumns ends the note about columns that do not fit.
+const moreColumns = "; use a wider window, or see verdict.json"
+
 // PrintResults prints all that is known about runs: details of their test cases, rules, metrics, and the summary.
 func PrintResults(out *terminal.Screen, outcomes []scenario.Outcome) {
 	if len(outcomes) > 0 {
@@ -42,7 +45,7 @@ func printCases(out *terminal.Screen, outcomes []scenario.Outcome) {
 			{Title: "messages", Right: true, Spare: 1},
 			{Title: "false suspicions", Right: true},
 		},
-		More: "; a wider window shows more, verdict.json all",
+		More: moreColumns,
 	}
 	for _, o := range outcomes {
 		for _, c := range o.Cases {
@@ -52,7 +55,8 @@ func printCases(out *terminal.Screen, outcomes []scenario.Outcome) {
 	}
 	fmt.Fprintln(out)
 	out.Table(t)
-	const legend = "In the original: the time that its authors recorded, divided by the speed."
+	const legend = "From the menu: since the case was started at the monitor's menu, as in results.txt. " +
+		"In the original: the time that the authors of the Python version recorded, divided by the speed."
 	fmt.Fprintln(out, out.Paint(terminal.Faint, out.Fill(legend, 0)))
 }
 
@@ -66,9 +70,9 @@ func printMeasures(out *terminal.Screen, outcomes []scenario.Outcome) {
 	if len(shown) == 0 {
 		return
 	}
-	t := terminal.Table{More: "; a wider window shows more, verdict.json all"}
+	t := terminal.Table{More: moreColumns}
 	if len(outcomes) == 1 {
-		t.Columns = []terminal.Column{{Title: "measure"}, {Title: "value", Right: true}}
+		t.Columns = []terminal.Column{{Title: "metric"}, {Title: "value", Right: true}}
 		for _, m := range shown {
 			t.Row(m.Title, figure(outcomes[0], m))
 		}
