@@ -15,8 +15,7 @@ var defects = []struct {
 }{
 	{
 		"no recovery after a cut",
-		"After a network cut has healed, it still considers a running peer failed. It must keep contacting failed " +
-			"peers, and return door.Clear when it hears from one, even without a restart.",
+		"When a network cut heals, it must clear the peers that it has declared failed, even without their restart.",
 		(*examination).healedCuts,
 	},
 	{

@@ -81,7 +81,7 @@ func (e *examination) deathsAreFound() error {
 	if all := e.pairs(e.revives); len(all) > 0 {
 		back := all[0]
 		return fmt.Errorf("%s clears %s %.0f s after its death, although it is still dead; the detector probably "+
-			"returns door.Clear for old news, or when it forgets a peer", back.judge, back.node,
+			"returns door.Clear for an old message, or when it forgets a peer", back.judge, back.node,
 			(e.cleared[back] - e.changed[back.node]).Seconds())
 	}
 	effect := "door.Suspect"
@@ -115,10 +115,10 @@ func (e *examination) mistakesEnd() error {
 		return nil
 	case e.cleared[p] < e.changed[p.node]:
 		return fmt.Errorf("%s has not cleared %s %.0f s after its start; the detector probably returns no door.Clear, "+
-			"or ignores a peer whose counters begin anew", p.judge, p.node,
+			"or ignores a peer whose counters start again", p.judge, p.node,
 			(e.world.Elapsed() - e.changed[p.node]).Seconds())
 	default:
-		return fmt.Errorf("%s holds %s failed for good, although both run and no message is lost; the detector "+
+		return fmt.Errorf("%s still considers %s failed, although both run and no message is lost; the detector "+
 			"probably does not hear of every peer, or returns no door.Clear when it does", p.judge, p.node)
 	}
 }

@@ -68,7 +68,7 @@ func Examine(ctx context.Context, p protocol.Parameters, byNodes bool) error {
 		err = cmp.Or(c.run(ctx, 2, 5, nil, (*examination).churn), c.run(ctx, 3, 4, nil, (*examination).longCalm))
 	}
 	if err != nil {
-		return fmt.Errorf("%s fails the examination that comes before a table: %w", p.Protocol.Name, err)
+		return fmt.Errorf("%s fails the examination, which tests each new detector: %w", p.Protocol.Name, err)
 	}
 	return nil
 }

@@ -78,8 +78,8 @@ func (all *tapes) check() error {
 			return errors.New("a node does something else with the same events if it runs alone; the nodes probably " +
 				"share a global variable, which processes cannot")
 		}
-		return errors.New("equal events give other effects, so seeds do not repeat; the cause is probably the order " +
-			"of a map, random numbers that are not from Node.Random, the clock, or a global counter")
+		return errors.New("the same events give different effects, so runs cannot be repeated; the cause is " +
+			"probably the order of a map, random numbers that are not from Node.Random, the clock, or a global counter")
 	}
 	return nil
 }
