@@ -162,7 +162,7 @@ func (s *Server) reply(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if c.method == s.options.Short {
-		w.Header().Set("Allow", shortVerb)
+		offerShort(w.Header())
 	}
 	document := v.Bytes
 	switch v.Kind {

@@ -55,7 +55,7 @@ func (c *Client) send(ctx context.Context, out outgoing, b *body, limit int64) (
 		return held, err
 	}
 	defer response.Body.Close()
-	if response.Header.Get("Allow") == shortVerb {
+	if offersShort(response.Header) {
 		c.offers.add(lack{out.to, shortVerb}, time.Now())
 	}
 	if out.path != "" && response.StatusCode == http.StatusNoContent {
@@ -64,7 +64,7 @@ func (c *Client) send(ctx context.Context, out outgoing, b *body, limit int64) (
 	}
 	if response.StatusCode != http.StatusOK {
 		_, _ = io.CopyN(io.Discard, response.Body, 4<<10) // allows the connection to be reused
-		return held, fmt.Errorf("%w %s", errStatus, response.Status)
+		return held, fmt.Errorf("HTTP status %s", response.Status)
 	}
 	held, err = c.read(ctx, response, b, limit)
 	switch {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"net/http/httptrace"
 	"net/url"
 	"strings"
 	"time"
@@ -20,10 +21,25 @@ const shortVerb = "TELL"
 // maxShort limits the path of a short call in bytes.
 const maxShort = 1 << 10
 
+// offerShort adds the offer to an answer. It takes two lines, because an earlier release compares the whole first
+// line with the verb.
+func offerShort(h http.Header) { h["Allow"] = []string{shortVerb, http.MethodPost} }
+
+// offersShort reports whether an answer has the offer. A proxy may have joined the lines.
+func offersShort(h http.Header) bool {
+	for verb := range strings.SplitSeq(strings.Join(h.Values("Allow"), ","), ",") {
+		if strings.TrimSpace(verb) == shortVerb {
+			return true
+		}
+	}
+	return false
+}
+
 // serveShort answers a short call of an admitted caller.
 func (s *Server) serveShort(w http.ResponseWriter, r *http.Request) {
-	text, err := url.QueryUnescape(strings.TrimPrefix(r.RequestURI, "/"))
-	if err != nil || r.ContentLength != 0 || int64(len(r.RequestURI)) > min(maxShort, s.options.MaxBody) {
+	path := r.URL.EscapedPath() // the request target may also have a scheme and a host
+	text, err := url.QueryUnescape(strings.TrimPrefix(path, "/"))
+	if err != nil || r.ContentLength != 0 || int64(len(path)) > min(maxShort, s.options.MaxBody) {
 		refuse(w, &refusal{http.StatusBadRequest, "want an escaped text of at most 1 KiB as the path, and no body"})
 		return
 	}
@@ -35,13 +51,9 @@ func (s *Server) serveShort(w http.ResponseWriter, r *http.Request) {
 	case v.Kind != Nil:
 		send(w, AppendAnswer(nil, v), false)
 	default:
-		w.Header()["Date"] = nil
 		w.WriteHeader(http.StatusNoContent)
 	}
 }
-
-// errStatus is wrapped by errors about the HTTP status of an answer.
-var errStatus = errors.New("HTTP status")
 
 // CallShort is like Call. A client with [ClientOptions.Brief] uses the short form if the server has offered it. It
 // repeats the call in XML if the form is refused, because an earlier version or a proxy may have taken the address.
@@ -49,14 +61,31 @@ func (c *Client) CallShort(ctx context.Context, hostport, method, text string) (
 	form, now := lack{hostport, shortVerb}, time.Now()
 	out := outgoing{to: hostport, method: method, document: AppendCall(nil, method, StringValue(text))}
 	read := func(r *Reader) { answer = r.answer() }
-	if c.options.Brief && c.offers.has(form, now) && !c.lacks.has(form, now) {
-		out.path = "/" + strings.ReplaceAll(url.QueryEscape(text), "%3A", ":")
-		if err = c.post(ctx, out, min(maxNil, c.options.MaxBody), read); !errors.Is(err, errStatus) {
-			return answer, err
-		}
-		c.lacks.add(form, now)
-		out.path, out.counted = "", true
+	most := min(maxNil, c.options.MaxBody)
+	if !c.options.Brief || !c.offers.has(form, now) || c.lacks.has(form, now) {
+		err = c.post(ctx, out, most, read)
+		return answer, err
 	}
-	err = c.post(ctx, out, min(maxNil, c.options.MaxBody), read)
+	connected := false
+	traced := httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
+		GetConn: func(string) { connected = false },
+		GotConn: func(httptrace.GotConnInfo) { connected = true },
+	})
+	out.path = "/" + strings.ReplaceAll(url.QueryEscape(text), "%3A", ":")
+	if err = c.post(traced, out, most, read); !connected || !mayRejectForm(err) {
+		return answer, err
+	}
+	out.path, out.counted = "", true
+	// If the XML call fails in the same way, the server has crashed and the form was not the reason.
+	if err = c.post(ctx, out, most, read); err == nil || errors.As(err, new(*Fault)) {
+		c.lacks.add(form, now)
+	}
 	return answer, err
+}
+
+// mayRejectForm reports whether the error of a short call that had a connection may be due to its form. A proxy can
+// answer an unknown verb with a status, or close or reset the connection.
+func mayRejectForm(err error) bool {
+	return err != nil && !errors.As(err, new(*Fault)) &&
+		!errors.Is(err, context.DeadlineExceeded) && !errors.Is(err, context.Canceled)
 }

@@ -3,8 +3,10 @@ package xmlrpc
 import (
 	"context"
 	"errors"
+	"net"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -87,6 +89,8 @@ func TestShortFormIsGuarded(t *testing.T) {
 		answer             string
 	}{
 		{"/nil", "", "Accept", http.StatusNoContent, ""},
+		{"http://a:1/nil", "", "Accept", http.StatusNoContent, ""},
+		{"http://a:1/b:1+%2B", "", "Accept", http.StatusOK, ">b:1 +<"},
 		{"/nil", "", "Origin", http.StatusForbidden, "web pages"},
 		{"/nil", "", ClusterHeader, http.StatusOK, "a stranger"},
 		{"/nil", "x", "Accept", http.StatusBadRequest, "no body"},
@@ -99,5 +103,73 @@ func TestShortFormIsGuarded(t *testing.T) {
 		if shortServer(t, "echo").ServeHTTP(w, r); w.Code != c.status || !strings.Contains(w.Body.String(), c.answer) {
 			t.Errorf("%+v: got %d %s", c, w.Code, w.Body)
 		}
+	}
+}
+
+func TestShortFormHeaders(t *testing.T) {
+	h := httptest.NewServer(shortServer(t, "echo"))
+	defer h.Close()
+	header := func(verb, path, body string) http.Header {
+		r, err := http.NewRequest(verb, h.URL+path, strings.NewReader(body))
+		if err != nil {
+			t.Fatal(err)
+		}
+		r.Header.Set(ClusterHeader, "ours")
+		r.Header.Set("Content-Type", "text/xml")
+		response, err := h.Client().Do(r)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer response.Body.Close()
+		return response.Header
+	}
+	allow := header(http.MethodPost, "/RPC2", string(AppendCall(nil, "echo", StringValue("nil")))).Values("Allow")
+	if want := []string{"TELL", "POST"}; !slices.Equal(allow, want) {
+		t.Errorf("the Allow lines are %q, want %q", allow, want)
+	}
+	if _, err := http.ParseTime(header(shortVerb, "/nil", "").Get("Date")); err != nil {
+		t.Errorf("Date of the status 204: %v", err)
+	}
+}
+
+// The proxy joins the Allow lines, as HTTP permits, and ends the connection when it sees the short form.
+func TestShortFormBehindAProxy(t *testing.T) {
+	for name, end := range map[string]func(*net.TCPConn) error{
+		"close":   func(*net.TCPConn) error { return nil },
+		"reset":   func(c *net.TCPConn) error { return c.SetLinger(0) },
+		"no HTTP": func(c *net.TCPConn) error { _, err := c.Write([]byte("what?\n")); return err },
+	} {
+		t.Run(name, func(t *testing.T) {
+			var shortCalls atomic.Int32
+			h := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				if r.Method == http.MethodPost {
+					w.Header().Set("Allow", "POST, TELL")
+					send(w, nilAnswer, false)
+					return
+				}
+				shortCalls.Add(1)
+				conn, _, err := http.NewResponseController(w).Hijack()
+				if err == nil {
+					err = errors.Join(end(conn.(*net.TCPConn)), conn.Close())
+				}
+				if err != nil {
+					t.Error(err)
+				}
+			}))
+			defer h.Close()
+			o := DefaultClientOptions()
+			o.Brief = true
+			client, err := NewClient(o)
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer client.Close()
+			for i := range 4 {
+				_, err := client.CallShort(t.Context(), h.Listener.Addr().String(), "echo", "nil")
+				if short := shortCalls.Swap(0) > 0; err != nil || short != (i == 1) {
+					t.Errorf("call %d: %v; it tries the short form: %v, but only call 1 should", i, err, short)
+				}
+			}
+		})
 	}
 }
