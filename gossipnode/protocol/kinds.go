@@ -21,7 +21,7 @@ var added = struct {
 	specs []Spec
 }{specs: []Spec{specOf(&textbook.AllToAll), specOf(&textbook.Classic)}}
 
-// Add makes a detector a protocol of this program. Call it before the first node starts.
+// Add registers a failure detector, so that [ByName] finds it. Call it before the first node starts.
 func Add(k door.Kind) error {
 	if err := k.Validate(); err != nil {
 		return fmt.Errorf("detector: %w", err)
@@ -30,9 +30,12 @@ func Add(k door.Kind) error {
 	defer added.Unlock()
 	s := specOf(&k)
 	for _, other := range slices.Concat(table, []Spec{pinging, barePinging(), library}, added.specs) {
-		if other.Name == s.Name || other.Number == s.Number {
-			return fmt.Errorf("detector %s: the protocol %s has this name, or its hash; want another name",
-				s.Name, other.Name)
+		if other.Name == s.Name {
+			return fmt.Errorf("detector %s: the protocol %s has this name; want another name", s.Name, other.Name)
+		}
+		if other.Number == s.Number {
+			return fmt.Errorf("detector %s: the protocol %s has the same wire number %d, which is a hash of the name; "+
+				"want another name", s.Name, other.Name, s.Number)
 		}
 	}
 	added.specs = append(added.specs, s)

@@ -11,9 +11,18 @@
 // The four gossip protocols differ in the targets of their rounds and in what counts as having heard of a
 // node. Each protocol is a [Spec] in a file of its own: random.go, roundrobin.go, binary.go,
 // sequencecheck.go. A fifth needs one more file and a line in table. Any other failure detector
-// comes through package door and [Add]. The rules and their
-// reasons are in docs/DECISIONS.md, decisions 1 to 6. docs/GLOSSARY.md explains the terms. "Original"
-// means a node of the Python implementation, which may be in the same cluster.
+// implements the interface of package door, and is registered with [Add].
+//
+// docs/HOW-IT-WORKS.md follows one failure through the system, and docs/DECISIONS.md gives the reasons for the rules.
+// The comments use these terms:
+//
+//   - An endpoint is another node, as far as this node knows it.
+//   - A generation identifies one process of a node: it is the start time. The heartbeat is a counter within it.
+//   - A digest lists the generation and heartbeat of each known node. News of a node is a higher heartbeat.
+//   - A node suspects a peer after T_fail ([Timing.Fail]) without a sign of life.
+//   - A verdict declares a node failed. It comes from the monitor, or with [Config.Agree] from the nodes.
+//   - The provider is the server that hands out the member list.
+//   - The original is the Python implementation, whose nodes may be in the same cluster.
 package protocol
 
 import (
@@ -27,7 +36,7 @@ import (
 
 // Spec describes one protocol. Specs are read-only and may be shared between goroutines.
 type Spec struct {
-	Number gossip.ProtocolNumber // as the provider answers it
+	Number gossip.ProtocolNumber // identifies the protocol on the wire; must be unique
 	Name   string                // value of the provider's --version
 	Title  string                // display name
 
@@ -38,14 +47,14 @@ type Spec struct {
 	Offset func(round int64, n int) int
 	// Period returns the number of rounds after which the offsets in a ring of n nodes repeat.
 	Period func(n int) int
-	// Spread returns R* of a ring of n nodes: see [Spec.SpreadRounds]. If Spread is nil, R* is
-	// computed from the offsets, which takes seconds for rings of thousands.
+	// Spread is an optional formula for [Spec.SpreadRounds]. If it is nil, the result is computed from the offsets,
+	// which takes seconds for rings of thousands.
 	Spread func(n int) int
 
-	// Hearsay reports whether an endpoint counts as heard of when another node relays news of it.
-	// The argument says whether the endpoint is suspected.
+	// Hearsay reports whether a heartbeat that another node relays resets the endpoint's timeout. The argument says
+	// whether the endpoint is suspected.
 	Hearsay func(suspected bool) bool
-	// Slots enables the sequence check.
+	// Slots enables the sequence check: a node suspects a peer that misses its turn to call.
 	Slots bool
 	// Pings replaces gossip rounds by SWIM: see swim.go.
 	Pings bool
@@ -87,8 +96,8 @@ func (s Spec) Style() Style {
 	return Gossip
 }
 
-// Decides reports whether the protocol is a detector with messages and verdicts of its own. It then has no gossip
-// rounds, and takes no rule of freshness, suspicion or agreement.
+// Decides reports whether the protocol has its own messages and declares nodes failed by itself, as SWIM does.
+// [Parameters.Freshness], [Parameters.Detector] and [Config.Agree] do not apply to it.
 func (s Spec) Decides() bool { return s.Style() >= SWIM }
 
 // Leaves reports whether nodes can say that they leave, also without [Config.Agree].
@@ -120,6 +129,17 @@ func (s Spec) Listed() error {
 	if err != nil {
 		return fmt.Errorf("%w; docs/ADD-A-PROTOCOL.md says how to add one", err)
 	}
+	return s.checkNumber()
+}
+
+// checkNumber returns an error if two protocols have the number of s. Nodes learn only the number from the provider,
+// so they would run the wrong protocol.
+func (s Spec) checkNumber() error {
+	same := slices.DeleteFunc(append(known(), barePinging(), library), func(o Spec) bool { return o.Number != s.Number })
+	if len(same) > 1 {
+		return fmt.Errorf("the protocols %s have the same wire number %d: give each Spec its own Number",
+			strings.Join(names(same), " and "), s.Number)
+	}
 	return nil
 }
 
@@ -144,7 +164,7 @@ const (
 // table holds the gossip protocols in the order of their numbers.
 var table = []Spec{random, roundRobin, sequenceCheck, binaryRoundRobin}
 
-// All returns the gossip protocols in the order of their numbers. Those that [Spec.Decides] are not among them.
+// All returns the gossip protocols in the order of their numbers. It omits SWIM, the library and added detectors.
 func All() []Spec { return append([]Spec(nil), table...) }
 
 // known returns all protocols that a node can run.
@@ -191,7 +211,7 @@ func Parse(name string) (Spec, error) {
 func ByNumber(n gossip.ProtocolNumber) (Spec, error) {
 	for _, s := range append(known(), barePinging()) {
 		if s.Number == n {
-			return s, nil
+			return s, s.checkNumber()
 		}
 	}
 	return Spec{}, fmt.Errorf("protocol number %d is unknown, want 1 to %d, or the program that has this detector",
