@@ -20,6 +20,7 @@ import (
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/host"
 	"gossiprpc/internal/machine"
+	"gossiprpc/internal/names"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
 )
@@ -33,6 +34,9 @@ type Config struct {
 	Out    io.Writer    // the terminal; nil: none
 	Dial   xmlrpc.Dial  // opens connections; nil: over TCP
 	Logger *slog.Logger // required
+	// Rooted lists the hosts that the user wrote with a trailing dot, in lower case and without that dot. The resolver
+	// or Dial gets them with the dot, so the DNS search list does not apply.
+	Rooted []string
 	// Wrap returns the machine to run in place of the node's, such as one that records it.
 	// Optional.
 	Wrap func(machine.Machine) machine.Machine
@@ -76,7 +80,8 @@ func New(c Config) (*Agent, error) {
 	}
 	options := xmlrpc.DefaultClientOptions()
 	options.Timeout = max(2*c.Timing.Gossip, time.Second) // the machine gives each call its own timeout
-	options.Dial, options.Logger = c.Dial, c.Logger
+	rooted := rootedHosts(c.Rooted)
+	options.Dial, options.Lookup, options.Logger = rooted.dial(c.Dial), rooted.lookup(names.System), c.Logger
 	options.MaxBody, options.Memory = c.Server.MaxBody, c.Server.Memory
 	if c.Quiet {
 		wire.OfferSummary(a.methods, a)

@@ -29,11 +29,12 @@ type Config struct {
 	// member may have the same. With port 0 the system chooses a free port. If Name is empty, it is
 	// the address of Listener.
 	Name string
-	// Seeds are the names of members to join through. One that answers is enough, and this member
-	// itself does not count. Without Seeds the member waits for others to join through it.
+	// Seeds are the addresses of members to join through. One that answers is enough, and this member itself does not
+	// count. Without Seeds the member waits for others to join through it. A trailing dot, as in
+	// "peers.example.com.:5000", is passed on to the resolver or to Dial, so the DNS search list does not apply.
 	Seeds []string
-	// MayBeginAlone lets Join return without an error if no seed has answered within Fail. The member keeps
-	// calling its seeds. Set it if members with the same seeds start one after the other, as in a StatefulSet.
+	// MayBeginAlone lets Join return without an error if no seed has answered within Fail. The member keeps calling
+	// its seeds. Set it if the first member may find no seed running, as in a Kubernetes StatefulSet.
 	MayBeginAlone bool
 
 	// Meta is what this member tells the others about itself, such as the port of a service. They get
@@ -46,17 +47,21 @@ type Config struct {
 	// Gossip is the time between two rounds while a change spreads. Zero means 200 ms. A larger value sends less,
 	// and delays each event by about log2(members) times the difference.
 	Gossip time.Duration
-	// Fail is how long a member may refuse calls, as a crashed process does, before it is declared failed. Zero means
-	// 2 s. A larger value sends less while all is well. A crash shows after one to three times Fail.
+	// Fail is how long a member may refuse connections, as after a crash, before it is declared failed. Zero means 2
+	// s. A crash is reported after one to three times Fail. A larger value also reduces the steady-state traffic.
+	//
+	// If you set Fail, set Stall too. Otherwise Stall becomes equal to Fail: a Fail of 3 s lowers it from 6 s to 3 s,
+	// and Join logs a warning.
 	Fail time.Duration
-	// Outage is how long a member's machine may accept no connection before the member is declared failed. It has lost
-	// power, is cut off, or is a frozen virtual machine. Zero means Stall or Fail if one is set, and otherwise 2.5 s.
+	// Outage is how long connection attempts to a member may time out before it is declared failed, as after a power
+	// loss, in a partition, or while a virtual machine is frozen. Zero means Stall if that is set, else Fail if that
+	// is set, else 2.5 s.
 	Outage time.Duration
-	// Stall is how long a member may be silent in any other way before it is declared failed. Its process may stand
-	// still, or a proxy may accept its calls. Zero means Fail if that is set, and otherwise 6 s; but at least Outage.
+	// Stall is how long a member may fail to answer in any other way before it is declared failed, as when its process
+	// hangs or a proxy accepts its connections. Zero means Fail if that is set, else 6 s, but at least Outage.
 	Stall time.Duration
 
-	// Access says who may speak in the cluster. By default that is everyone who reaches the port.
+	// Access restricts who may join. By default anyone who can reach the port may.
 	Access Access
 
 	// Listener accepts calls of other members. Join takes it over and closes it in the end, also if
@@ -226,6 +231,16 @@ func (c Config) others(self string) []string {
 	return all
 }
 
+// rooted returns the hosts of the seeds that have a trailing dot.
+func (c Config) rooted() (hosts []string) {
+	for _, seed := range c.Seeds {
+		if strings.HasSuffix(hostOf(seed), ".") {
+			hosts = append(hosts, gossip.Address(seed).Canonical().Name())
+		}
+	}
+	return hosts
+}
+
 // cluster returns a member that has not started.
 func (c Config) cluster(l net.Listener) (*Cluster, error) {
 	self, err := c.self(l)
@@ -238,6 +253,10 @@ func (c Config) cluster(l net.Listener) (*Cluster, error) {
 		return nil, err
 	}
 	node := c.node()
+	if usual := (Config{}).node().Stall; c.Stall == 0 && node.Stall < usual {
+		log.Warn("setting Fail without Stall has shortened Stall, so a shorter pause counts as a failure; set Stall too",
+			"member", self, "stall", node.Stall, "default", usual)
+	}
 	node.Self, node.ClusterID, node.Random = self, gate.ClusterID(), rand.Uint64()
 	for _, seed := range c.others(string(self)) {
 		node.Seeds = append(node.Seeds, gossip.Address(seed))
@@ -249,11 +268,11 @@ func (c Config) cluster(l net.Listener) (*Cluster, error) {
 	server.Logger, server.Memory = log, xmlrpc.NewMemory(xmlrpc.DefaultMemory)
 	members := newTable(Member{Name: string(self), State: Joined, Since: time.Now(), Meta: c.Meta})
 	cluster := &Cluster{
-		config: c, name: string(self), events: make(chan Event), log: log, members: members,
+		config: c, name: string(self), events: make(chan Event), log: log, members: members, gate: gate,
 		started: make(chan gossip.Address, agreement.MaxMembers),
 	}
 	cluster.agent, err = agent.New(agent.Config{
-		Config: node, Server: server, Dial: c.Dial, Logger: log, Gate: gate,
+		Config: node, Server: server, Dial: c.Dial, Logger: log, Gate: gate, Rooted: c.rooted(),
 		Meta: c.Meta, KnownMeta: members.firstValue, MetaValue: members.value, MetaChanged: cluster.metaChanged,
 	})
 	if err != nil {

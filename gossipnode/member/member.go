@@ -2,6 +2,7 @@
 // suspected, have failed, have returned or have left.
 //
 // The members gossip with each other, and decide together who has failed. No server is needed.
+// docs/LIBRARY.md is the guide, and package membertest runs clusters in memory for tests.
 //
 //	cluster, err := member.Join(ctx, member.Config{Name: "a:5000", Seeds: []string{"b:5000"}})
 //	if err != nil {
@@ -26,6 +27,7 @@ import (
 
 	"gossiprpc/gossipnode/agent"
 	"gossiprpc/gossipnode/agreement"
+	"gossiprpc/internal/admission"
 	"gossiprpc/internal/gossip"
 )
 
@@ -35,6 +37,7 @@ type Cluster struct {
 	config  Config
 	name    string
 	agent   *agent.Agent
+	gate    *admission.Gate
 	members *table
 	events  chan Event
 	started chan gossip.Address // members whose host is still to be looked up
@@ -46,9 +49,10 @@ type Cluster struct {
 	err     error // set before the agent's goroutine ends
 }
 
-// Join makes this program a member of a cluster. It returns when another member has answered, or at
-// once if there are no other seeds. It keeps trying until ctx ends, and then returns an error: but see
-// [Config.MayBeginAlone]. After Join has returned, ctx no longer matters.
+// Join makes this program a member of a cluster. It returns as soon as another member has answered, or at once if
+// there are no seeds other than this member. Otherwise it retries until ctx ends, and returns an error that gives the
+// reason, such as a wrong key. [Config.MayBeginAlone] limits that wait. Cancelling ctx after Join has returned has no
+// effect.
 func Join(ctx context.Context, c Config) (*Cluster, error) {
 	cluster, err := start(ctx, c)
 	if err != nil {
@@ -149,6 +153,9 @@ func (c *Cluster) meet(ctx context.Context) error {
 
 // unmet says why no other member is known yet.
 func (c *Cluster) unmet(seeds []string) string {
+	if err := c.gate.KeyMismatch(); err != nil {
+		return accessError{err}.Error()
+	}
 	of := strings.Join(seeds, ", ")
 	if v, err := c.agent.Vitals(c.running); err == nil && v.Answered {
 		return fmt.Sprintf("%s answered, but did not call back: can it reach this member as %s, "+
@@ -166,8 +173,8 @@ func (c *Cluster) Members() []Member { return c.members.all() }
 
 // Health says how well a member is connected. Programs can export it as a metric.
 type Health struct {
-	CutOff bool // the member hears fewer than half of the members, or none can call it. It declares nobody failed
-	Hears  int  // members that it has not called in vain for Fail, itself included; 1 if none can call it
+	CutOff bool // it reaches fewer than half of the members, or none can call it. It then declares nobody failed
+	Hears  int  // members that have not been unresponsive for Fail, itself included; 1 if none can call it
 	Of     int  // members that have not failed or left, itself included
 }
 
@@ -181,17 +188,16 @@ func (c *Cluster) Health() Health {
 	return Health{CutOff: v.Verdicts.CutOff, Hears: max(v.Verdicts.Hears, 1), Of: max(v.Verdicts.Of, 1)}
 }
 
-// Events returns the channel that tells of changes of other members, beginning with those that this
-// member met when it joined. All calls return the same channel. It is closed when the membership
-// ends.
+// Events returns the channel on which changes of other members arrive. It starts with [Joined] for each member that is
+// already running. All calls return the same channel, which is closed when the membership ends.
 //
-// A slow reader holds nothing up. It gets the latest state of each member, and [Event.Missed] says
-// how many changes before that one it did not get.
+// A slow reader never blocks failure detection. It gets the latest state of each member, and [Event.Missed] counts the
+// changes that were skipped.
 func (c *Cluster) Events() <-chan Event { return c.events }
 
-// Leave tells the other members that this one leaves, so that nobody takes it for a failure, and ends
-// the membership. It returns nil when a member that stays has the news, or when no other member runs. It returns
-// an error if ctx ends first, or if no member answers within Stall. The membership has ended then, too.
+// Leave shuts this member down gracefully: the others get [Left] instead of [Failed]. It returns nil once a remaining
+// member has acknowledged that, or if no other member is running. It returns an error if ctx ends first, or if no
+// member answers within [Config.Stall]. The membership ends in either case.
 func (c *Cluster) Leave(ctx context.Context) error {
 	c.flushMeta(ctx)
 	c.agent.Leave(ctx)
@@ -199,19 +205,25 @@ func (c *Cluster) Leave(ctx context.Context) error {
 	return errors.Join(ctx.Err(), c.Close())
 }
 
-// Forget says that another member is gone for good. All members that this one reaches get [Left] for it, and no longer
-// count it. That is the way out if most members have ended without Leave, so that the rest are cut off. A member that
-// still runs comes back as [Returned] when it reaches the others.
+// ErrUnknownMember is wrapped by the error of [Cluster.Forget] for a name that [Cluster.Members] does not list.
+var ErrUnknownMember = errors.New("no such member")
+
+// Forget removes another member that is gone for good. All members get [Left] for it, and it no longer counts towards
+// the quorum. Use Forget when most members have crashed, so that the rest are too few to declare them failed. A
+// forgotten member that is still running comes back as [Returned].
 //
-// A minority that forgets members behind a broken network becomes a second cluster. Ask a source that knows, such as
-// the orchestrator. Forget does not wait for other members.
+// If this member is cut off, Forget has no effect on members that still see the forgotten one running. But a minority
+// that forgets the majority acts as a second cluster until the network heals. If that would do harm, first ask a
+// source that knows, such as the orchestrator.
+//
+// Forget does not wait for other members. For an unknown name its error wraps [ErrUnknownMember].
 func (c *Cluster) Forget(name string) error {
 	gone := gossip.Address(name).Canonical()
 	if string(gone) == c.name {
 		return fmt.Errorf("forget %q: it is this member: call Leave", name)
 	}
 	if !slices.ContainsFunc(c.Members(), func(m Member) bool { return m.Name == string(gone) }) {
-		return fmt.Errorf("forget %q: no such member: want a name from Members", name)
+		return fmt.Errorf("forget %q: %w: want a name from Members", name, ErrUnknownMember)
 	}
 	c.agent.Forget(c.running, gone)
 	if _, err := c.agent.Vitals(c.running); err != nil { // it also waits until the node has done so
@@ -229,10 +241,9 @@ func (c *Cluster) wait(ctx context.Context, signal <-chan time.Time) {
 	}
 }
 
-// Close ends the membership without a word, so that the others find out that this member has
-// failed. It returns after the last goroutine has ended, except for look-ups of host names, which
-// may take some seconds more. The error says why the membership had ended before, if it had. Close
-// may be called again, and after Leave.
+// Close stops this member without telling the others, so they declare it failed. Use [Cluster.Leave] for a graceful
+// shutdown. Close waits for all goroutines, except for DNS lookups, which may take some seconds more. If an error had
+// already ended the membership, Close returns it. Close may be called again, and after Leave.
 func (c *Cluster) Close() error {
 	c.stop()
 	c.work.Wait()

@@ -19,6 +19,7 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"gossiprpc/internal/conns"
@@ -57,6 +58,8 @@ type Gate struct {
 	keys     *keyring     // nil: no TLS
 	plain    []string
 	log      *slog.Logger
+
+	lastMismatch atomic.Pointer[error] // see KeyMismatch
 }
 
 // New returns a gate for s. Its error names the flag that is wrong.

@@ -4,6 +4,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
+	"fmt"
 	"strings"
 )
 
@@ -39,7 +40,20 @@ func (g *Gate) mismatch(failure error) error {
 
 // callFailed logs that the keys differ, if they do, at most once a minute for each peer.
 func (g *Gate) callFailed(peer string, failure error) {
-	if why := g.mismatch(failure); why != nil && g.refused.Add(peer) == 1 {
+	why := g.mismatch(failure)
+	if why == nil {
+		return
+	}
+	g.lastMismatch.Store(new(fmt.Errorf("cannot call %s: %w", peer, why)))
+	if g.refused.Add(peer) == 1 {
 		g.log.Warn("cannot call", "peer", peer, "why", why)
 	}
+}
+
+// KeyMismatch describes the latest outgoing call that failed because the keys differ. It returns nil if none has.
+func (g *Gate) KeyMismatch() error {
+	if err := g.lastMismatch.Load(); err != nil {
+		return *err
+	}
+	return nil
 }

@@ -4,6 +4,7 @@
 package membertest
 
 import (
+	"bufio"
 	"context"
 	"errors"
 	"fmt"
@@ -142,6 +143,7 @@ func (l *link) close() {
 var errRefused = errors.New("connection refused")
 
 func (n *Network) dial(ctx context.Context, from, to string) (net.Conn, error) {
+	to = strings.Replace(to, ".:", ":", 1) // a seed may have a trailing dot
 	near, far := net.Pipe()
 	l := &link{route: route{from, to}, ends: [2]net.Conn{near, far}}
 	n.mu.Lock()
@@ -206,6 +208,8 @@ func (a address) String() string { return string(a) }
 // conn is an end of a connection.
 type conn struct {
 	net.Conn
+	// A pipe has no buffer. Without one, a TLS client that rejects a certificate and its server both block in Write.
+	in            *bufio.Reader
 	local, remote address
 	network       *Network
 	link          *link
@@ -215,7 +219,7 @@ type conn struct {
 
 func (n *Network) conn(l *link, end net.Conn, local, remote address, release func()) *conn {
 	closed := make(chan struct{})
-	return &conn{end, local, remote, n, l, closed, sync.OnceFunc(func() { close(closed); release() })}
+	return &conn{end, bufio.NewReader(end), local, remote, n, l, closed, sync.OnceFunc(func() { close(closed); release() })}
 }
 
 // await waits until the member at this end is not paused, or the end is closed.
@@ -232,7 +236,7 @@ func (c *conn) await() {
 }
 
 func (c *conn) Read(p []byte) (int, error) {
-	n, err := c.Conn.Read(p)
+	n, err := c.in.Read(p)
 	if n > 0 {
 		c.network.mu.Lock()
 		arrival := c.link.arrival
