@@ -37,7 +37,8 @@ type Config struct {
 	Second bool
 	// Witness makes a verdict wait until the node has opened a connection to some member: see [State.Witnesses].
 	Witness bool
-	// Quiet adds the rules for nodes that are cut off in cutoff.go.
+	// Quiet adds the rules for nodes that are cut off in cutoff.go, and takes only a recent heartbeat as a first
+	// sign of life.
 	Quiet bool
 }
 
@@ -51,6 +52,7 @@ type State struct {
 	uncalled bool // see [Uncalled]
 	full     bool
 	now      time.Time
+	began    time.Time // of the first step
 	slept    time.Time // when the node last began to stand still
 	woke     time.Time // when the node last went on after it had stood still
 	dialed   time.Time // start of the latest knock that was accepted
@@ -135,7 +137,7 @@ func (Tick) input()       {}
 func (s *State) Step(now time.Time, in Input) []Event {
 	s.cached = gossip.Matrix{}
 	s.wake(now)
-	s.now = now
+	s.now, s.began = now, cmp.Or(s.began, now)
 	switch in := in.(type) {
 	case Beat:
 		s.beat(in)

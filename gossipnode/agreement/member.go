@@ -93,11 +93,19 @@ func (s *State) hear(in Heard) {
 			m = s.admit(e.Address)
 		}
 		s.exhume(m)
-		s.readEntry(m, e, row, aged, !learnt || e.Address == in.From)
+		proof := e.Address == in.From || !learnt && (!s.config.Quiet || aged && s.recent(m, row.Age))
+		s.readEntry(m, e, row, aged, proof)
 		if row.Said != nil {
 			s.readRow(m, e, row, in.Columns)
 		}
 	}
+}
+
+// recent reports whether a relayed heartbeat of this age shows that a named member runs. Peers that were cut off keep
+// different old heartbeats of a dead member, so a higher one is not enough. The heartbeat must be from well after the
+// node's start, because its age leaves out the time that it has travelled.
+func (s *State) recent(m *member, age time.Duration) bool {
+	return s.arrival().Add(-age).After(latest(s.began.Add(s.config.Fail/2), m.statusSince.Add(-s.config.Fail)))
 }
 
 // readEntry takes over what an entry tells of a member. aged says that the age of the news is known.

@@ -98,8 +98,9 @@ func ExampleCluster_Events() {
 	// no worker is left
 }
 
-// A program gives up on members that it has missed for ten minutes while it is cut off. The risk: if only the network
-// is broken, both sides go on as clusters of their own. Where that would do harm, ask the orchestrator first.
+// A member that is cut off gives up on peers that have been unreachable for ten minutes. If only the network is
+// broken, both sides then act as separate clusters until it heals. Where that would do harm, ask the orchestrator
+// first.
 func ExampleCluster_Forget() {
 	cluster, err := member.Join(context.Background(), member.Config{Name: "127.0.0.1:0"})
 	if err != nil {

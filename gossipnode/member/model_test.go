@@ -107,6 +107,7 @@ var actNames = []string{
 	"join", "set meta", "leave", "leave and return", "drain", "restart", "start again", "crash", "lose power", "hang",
 	"pause", "cut", "leave during a cut", "cut one way", "no new connections",
 	"roll", "roll by force", "forget", "lose most", "restart while cut off", "nobody can call",
+	"forget while cut off", "forget the dead", "forget the dead during a cut", "replace during a cut",
 }
 
 // some returns up to most of the members.
@@ -223,12 +224,7 @@ func (w *world) loseMost(stay, lost []int, power bool) {
 // are cut off.
 func (w *world) restartCutOff(few []int, after time.Duration) {
 	want := member.Health{CutOff: true, Hears: len(few), Of: len(w.running())}
-	var names []string
-	for _, i := range few {
-		names = append(names, numbered(i))
-	}
-	w.excuse(time.Hour, few...)
-	w.Cut(names...)
+	w.cutOff(few...)
 	w.health(want, few...)
 	pass(after)
 	for _, i := range few {
@@ -239,7 +235,7 @@ func (w *world) restartCutOff(few []int, after time.Duration) {
 			w.health(want, few...)
 		}
 	}
-	w.excuse(0, few...)
+	w.reunite(few...)
 }
 
 // shun drops all calls to a member, whose own calls are answered. It must say that it is cut off.
@@ -301,6 +297,22 @@ func (s step) fault(w *world) {
 		pass(length)
 	case "restart while cut off":
 		w.restartCutOff(who, length)
+	case "forget while cut off":
+		w.cutOff(who...)
+		pass(time.Duration(s.Then) * time.Millisecond)
+		w.forget(who[0], others[s.Many%2*s.Who%len(others):]...)
+		pass([]time.Duration{fail / 4, fail, length}[s.Who%3]) // a cut shorter than a round trip may lose no call
+		w.reunite(who...)
+	case "forget the dead":
+		w.forgetAmongNewcomers(others[0], who[0], min(s.Many, 4), length)
+	case "forget the dead during a cut":
+		if len(others) > len(who)+1 {
+			w.forgetDuringCut([]int{who[0], others[1]}[s.Many%2], others[0], who, length)
+		}
+	case "replace during a cut":
+		if len(running) >= 7 {
+			w.replaceDuringCut(running[0], running[1], running[2], length)
+		}
 	case "nobody can call":
 		w.shun(who[0], length)
 	case "no new connections":

@@ -1,6 +1,7 @@
 package member_test
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -22,13 +23,11 @@ func TestServiceAsSeed(t *testing.T) {
 // Two parts that have forgotten each other have only the seed in common.
 func TestPartsMeetThroughTheService(t *testing.T) {
 	for _, problem := range inWorld(t, 8, []int{service}, near, func(w *world) {
-		w.excuse(time.Hour, w.running()...)
-		w.Cut(numbered(0), numbered(1), numbered(2))
+		w.cutOff(0, 1, 2)
 		w.forget(0, 3, 4, 5, 6, 7)
 		w.forget(3, 0, 1, 2)
 		pass(15 * fail)
-		w.Heal()
-		w.agree()
+		w.reunite(0, 1, 2)
 	}) {
 		t.Error(problem)
 	}
@@ -116,7 +115,6 @@ func TestRestartWhileCutOff(t *testing.T) {
 		w.crash(5) // it counts for nobody
 		w.found(5)
 		w.restartCutOff([]int{6, 7, 8}, 15*fail)
-		w.Heal()
 		w.healthy()
 	})
 }
@@ -148,6 +146,9 @@ func TestForget(t *testing.T) {
 		refuses(0, "M00:5000", "call Leave")
 		refuses(0, "m01", "want a name from Members")
 		refuses(3, numbered(1), "has ended")
+		if err := w.slots[0].cluster.Forget("stranger:5000"); !errors.Is(err, member.ErrUnknownMember) {
+			w.errorf("Forget of a stranger returns %v, want ErrUnknownMember", err)
+		}
 	})
 }
 

@@ -35,6 +35,7 @@ type world struct {
 	slots    []*slot
 	dialErr  error    // ends all new connections, if set
 	unspoken []string // names that no call may contain
+	majority []int    // members that must not get Left or Failed about each other, whatever is excused
 	problems []string
 }
 
@@ -46,9 +47,12 @@ type slot struct {
 	former  []string  // the values that it had before, each until metaAt at the latest
 	metaAt  time.Time // when meta was set
 	excused time.Time // until when verdicts about it, or by it, may be wrong
+	ended   time.Time // when its last process ended; zero while one runs
 	seed    bool      // some process has had it as a seed
 	dials   int       // attempts to connect to it
 	lives   int       // its processes, and how often the others were told to forget it
+
+	events []member.Event // that its processes have got
 }
 
 // service is a seed that is no member. Its name leads to any running member, also to the caller.
@@ -139,7 +143,14 @@ func (w *world) start(i int) {
 	for _, seed := range w.seeds {
 		c.Seeds = append(c.Seeds, numbered(seed))
 	}
-	w.locked(func() { w.slots[i].lives++ })
+	endedBefore := map[string]time.Time{}
+	w.locked(func() {
+		w.slots[i].lives++
+		w.slots[i].ended = time.Time{}
+		for k, s := range w.slots {
+			endedBefore[numbered(k)] = s.ended
+		}
+	})
 	runs := func(seed int) bool { return seed == i || seed == service || slices.Contains(running, seed) }
 	if !slices.ContainsFunc(w.seeds, runs) {
 		c.Seeds = append(c.Seeds, numbered(running[0]))
@@ -161,7 +172,7 @@ func (w *world) start(i int) {
 	w.readers.Go(func() {
 		known := map[string]bool{}
 		for e := range cluster.Events() {
-			w.judge(i, e, known[e.Name])
+			w.judge(i, e, known[e.Name], endedBefore[e.Name])
 			known[e.Name] = true
 		}
 	})
@@ -226,10 +237,22 @@ func (c tapped) Write(p []byte) (int, error) {
 	return c.Conn.Write(p)
 }
 
-// judge checks an event that member i has got. known says that it has had others about that name.
-func (w *world) judge(i int, e member.Event, known bool) {
+// judge checks an event that member i has got. known says that it has had others about that name. ended is
+// the name's slot.ended at the start of member i.
+func (w *world) judge(i int, e member.Event, known bool, ended time.Time) {
 	var by, of slot
-	w.locked(func() { by, of = *w.slots[i], *w.slots[numberOf(e.Name)] })
+	var inMajority bool
+	w.locked(func() {
+		by, of = *w.slots[i], *w.slots[numberOf(e.Name)]
+		inMajority = slices.Contains(w.majority, i) && slices.Contains(w.majority, numberOf(e.Name))
+		w.slots[i].events = append(by.events, e)
+	})
+	if inMajority && of.state == member.Joined && (e.State == member.Left || e.State == member.Failed) {
+		w.errorf("%s is told that %s has %v, but both are healthy members of the majority", numbered(i), e.Name, e.State)
+	}
+	if e.Alive() && !ended.IsZero() && of.ended.Equal(ended) {
+		w.errorf("%s is told that %s has %v, which ended before it started", numbered(i), e.Name, e.State)
+	}
 	if now := time.Now(); now.Before(by.excused) || now.Before(of.excused) {
 		return
 	}
@@ -273,6 +296,7 @@ func (w *world) leave(all ...int) {
 			if err := w.slots[i].cluster.Leave(context.Background()); err != nil {
 				w.errorf("%s: %v", numbered(i), err)
 			}
+			w.locked(func() { w.slots[i].ended = time.Now() })
 		})
 	}
 	leaving.Wait()
@@ -291,6 +315,7 @@ func (w *world) crash(all ...int) {
 		if err := w.slots[i].cluster.Close(); err != nil {
 			w.errorf("%s: %v", numbered(i), err)
 		}
+		w.locked(func() { w.slots[i].ended = time.Now() })
 	}
 }
 
@@ -299,6 +324,28 @@ func (w *world) excuse(d time.Duration, all ...int) {
 	for _, i := range all {
 		w.locked(func() { w.slots[i].excused = time.Now().Add(d + settle) })
 	}
+}
+
+// cutOff separates a minority from the other running members, until reunite. Only the minority is excused.
+func (w *world) cutOff(few ...int) {
+	var names []string
+	for _, i := range few {
+		names = append(names, numbered(i))
+	}
+	w.locked(func() {
+		w.majority = slices.DeleteFunc(w.running(), func(i int) bool { return slices.Contains(few, i) })
+	})
+	w.excuse(time.Hour, few...)
+	w.Cut(names...)
+}
+
+// reunite heals the network after cutOff, and checks that all members agree.
+func (w *world) reunite(few ...int) {
+	w.excuse(0, few...)
+	w.Heal()
+	w.agree()
+	pass(2 * fail)
+	w.locked(func() { w.majority = nil })
 }
 
 // each calls act with the name of each member.
@@ -344,8 +391,8 @@ func (w *world) found(victims ...int) {
 	})
 }
 
-// agree checks that all running members come to the truth. A newcomer need not know members that have ended, and
-// a member that was away may have missed the last life of a name.
+// agree checks that all running members come to the truth. A newcomer need not know members that have ended.
+// A crashed member may have been forgotten, but then all members that list it must have it as left.
 func (w *world) agree() {
 	w.await(settle, func(of int, m member.Member) string {
 		switch s := w.slots[of]; {
@@ -355,6 +402,18 @@ func (w *world) agree() {
 			return "failed"
 		case s.state == member.Left && m.State != 0 && m.State != member.Left:
 			return "left"
+		}
+		return ""
+	})
+	left := map[string]bool{}
+	for _, by := range w.running() {
+		for _, m := range w.slots[by].cluster.Members() {
+			left[m.Name] = left[m.Name] || m.State == member.Left
+		}
+	}
+	w.await(settle, func(_ int, m member.Member) string {
+		if left[m.Name] && m.State == member.Failed {
+			return "left, as other members have it"
 		}
 		return ""
 	})

@@ -57,7 +57,13 @@ func (n *quiet) absent() []gossip.Address {
 	})
 }
 
-// searchOn calls an alias and a buried name, if that is due. In the end the whole cluster does so once in 2 T_fail.
+// maxSampled limits the buried names that a search draws regardless of their age.
+const maxSampled = 4
+
+// searchOn calls an alias and some buried names, if that is due. In the end the whole cluster does so once in 2 T_fail.
+//
+// One name is drawn with a bias towards the latest deaths, which finds a recent cut among many old names. A quarter of
+// the others, up to maxSampled, are drawn evenly, because many members may have died since the cut.
 func (n *quiet) searchOn() {
 	s := &n.search
 	if n.clock-s.at < max(n.timing.Fail, min(n.now.Sub(n.state.CalmSince())/2, s.pause)) {
@@ -68,7 +74,9 @@ func (n *quiet) searchOn() {
 	alias, _ := pick(n.rand, slices.Sorted(maps.Keys(s.aliases)))
 	buried := n.buried()
 	recent, _ := pick(n.rand, buried[:min(len(buried), 1<<n.rand.IntN(bits.Len(uint(len(buried)))+1))])
-	for _, a := range []gossip.Address{alias, recent} {
+	others := slices.DeleteFunc(buried, func(a gossip.Address) bool { return a == recent })
+	n.rand.Shuffle(len(others), func(i, k int) { others[i], others[k] = others[k], others[i] })
+	for _, a := range append([]gossip.Address{alias, recent}, others[:min(len(others)/4, maxSampled)]...) {
 		if a != "" {
 			n.calls[n.sendSummary(a)] = call{to: a, at: n.clock, round: never, searches: true}
 		}

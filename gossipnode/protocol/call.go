@@ -17,6 +17,7 @@ type call struct {
 	counts    bool          // its failure counts although the peer is behind a bad link: see watch.go
 	searches  bool          // see absent.go
 	gap       bool          // see [Delivered]
+	roll      uint32        // number of its roll call, or 0: see dismissal.go
 	knockFor  time.Duration // start of the late call, if this one is a knock; else 0
 	knockedAt time.Duration // start of the last knock for this call
 }

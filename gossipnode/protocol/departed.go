@@ -17,6 +17,10 @@ import (
 type departure struct {
 	entry gossip.DigestEntry
 	at    time.Duration // when the process left
+
+	// Only dismissals use the following fields: see dismissal.go.
+	wasActive bool          // the node had not declared the member failed
+	askedAt   time.Duration // when the node last asked whether the member runs
 }
 
 // toldFor is how long, in Stall, a departure is gossiped. A peer that is away for longer has been declared failed.
@@ -34,11 +38,12 @@ func (n *quiet) readDepartures(m gossip.Matrix) {
 	for i, row := range m.Rows {
 		e := m.Digest[i]
 		was := n.find(e.Address)
-		if !row.Left || e.Address == n.self || n.hasLeft(e) || n.ahead(e.Generation) ||
+		confirms := n.mayWithdraw(e) && e.AppVersion != tentative
+		if !row.Left || e.Address == n.self || n.hasLeft(e) && !confirms || n.ahead(e.Generation) ||
 			n.generationOf(e.Address) > e.Generation {
 			continue
 		}
-		n.departed[e.Address] = departure{e, n.clock - row.Age}
+		n.noteDeparture(e, row.Age)
 		if was != nil || n.remembers(e.Address) {
 			e.Heartbeat = math.MaxInt32 // no news of that process is later
 			known.Digest, known.Rows = append(known.Digest, e), append(known.Rows, row)
@@ -70,14 +75,17 @@ func (n *quiet) generationOf(a gossip.Address) int32 {
 	return n.failed[a].generation
 }
 
-// dismiss says in a member's name that it has left. A process that still runs takes a new generation: see correct.
-func (n *quiet) dismiss(a gossip.Address) {
-	if n.remembers(a) {
-		last := gossip.DigestEntry{
-			Address: a, AppVersion: gossip.AppVersionDeciding, Generation: n.generationOf(a), Heartbeat: math.MaxInt32,
-		}
-		n.readDepartures(gossip.Matrix{Digest: gossip.Digest{last}, Rows: []gossip.Row{{Left: true}}})
+// noteDeparture records a departure that is new to the node.
+func (n *quiet) noteDeparture(e gossip.DigestEntry, age time.Duration) {
+	status, _ := n.state.Status(e.Address)
+	if e.AppVersion == tentative && status == agreement.Dead && age > n.stall {
+		age = 0 // it has crossed a healed cut, and is news on this side
 	}
+	n.departed[e.Address] = departure{entry: e, at: n.clock - age, wasActive: active(status)}
+	if isDismissal(e) && age < toldFor*n.stall {
+		n.differedAt = n.clock // summaries omit failed members, so the node must pass it on even if the name is unknown
+	}
+	n.noteAway(e.Address)
 }
 
 // departures returns the entries of the chosen departures, unless a new process has the name.
@@ -123,13 +131,19 @@ func (n *quiet) correct(peer gossip.Address, m gossip.Matrix) {
 	}
 	var missed gossip.Digest
 	for i, e := range m.Digest {
-		if !n.hasLeft(e) || n.find(e.Address) != nil || m.Rows != nil && m.Rows[i].Left {
+		if !n.hasLeft(e) || n.find(e.Address) != nil || m.Rows != nil && m.Rows[i].Left ||
+			e.Address == peer && n.mayWithdraw(e) {
 			continue
 		}
 		if d := n.departed[e.Address]; e.Address == peer || m.Rows != nil && n.clock-d.at >= toldFor*n.stall {
 			missed = append(missed, d.entry)
 		}
 	}
+	n.sendDepartures(peer, missed)
+}
+
+// sendDepartures sends a correction: a message that has only departures.
+func (n *quiet) sendDepartures(peer gossip.Address, missed gossip.Digest) {
 	if len(missed) > 0 {
 		n.send(peer, n.markLeft(gossip.Matrix{Digest: missed, Rows: make([]gossip.Row, len(missed))}))
 	}

@@ -19,6 +19,8 @@ type quiet struct {
 	*voter
 	stall        time.Duration
 	departed     map[gossip.Address]departure
+	away         map[gossip.Address]time.Duration // see tellReturned
+	roll         rollCall
 	farewell     farewell
 	walk         walk
 	search       search
@@ -47,6 +49,7 @@ func newQuiet(n *core, c Config) *quiet {
 	}
 	q := &quiet{voter: newVoter(n, c), stall: max(c.Stall, c.Timing.Fail), departed: map[gossip.Address]departure{}}
 	q.policy, q.waits, q.search.aliases = q, q, map[gossip.Address]bool{}
+	q.away = map[gossip.Address]time.Duration{}
 	return q
 }
 
@@ -114,6 +117,7 @@ func (n *quiet) afterBeat() {
 	}
 	if n.started && n.clock >= n.nextSummary {
 		n.nextSummary = n.clock + n.timing.Fail*3/4
+		n.tellReturned()
 		n.sendSummaries()
 	}
 	n.walkOn()
@@ -191,19 +195,21 @@ func (n *quiet) ownMark() uint32 {
 
 // receive handles a message. A node that leaves only notes who else has left.
 func (n *quiet) receive(from gossip.Address, m gossip.Message) {
+	m = n.screen(from, m)
 	all := asMatrix(m)
 	n.calledAt = n.clock
 	if n.readDepartures(all); n.left {
 		return
 	}
 	n.outliveEarlierProcess(all)
+	n.withdraw(from, all)
 	n.correct(from, all)
 	sender, _ := all.Digest.Get(from)
 	sender.Address = from
 	s, summary := m.(gossip.Summary)
 	switch left := n.find(from) == nil && n.hasLeft(sender); {
 	case left && summary: // the name runs after all, and its answer tells in which generation
-		n.send(from, gossip.Syn{ClusterID: n.clusterID, Digest: gossip.Digest{n.ownEntry()}})
+		n.askForEntry(from)
 	case left: // a farewell may name members that only its sender knew
 		n.merge(from, all.Digest)
 		n.merged(from, all)
@@ -211,6 +217,7 @@ func (n *quiet) receive(from gossip.Address, m gossip.Message) {
 		n.readSummary(from, s)
 	default:
 		n.voter.receive(from, m)
+		n.checkUnproven()
 	}
 }
 
@@ -239,6 +246,7 @@ func (n *quiet) callEnded(c call, o outcome) {
 		n.knockEnded(c, o)
 		return
 	}
+	n.countRoll(c, o)
 	n.walk.ended(c, o)
 	n.wakeBehindGap(c, o)
 	if c.gap {
@@ -253,4 +261,5 @@ func (n *quiet) callEnded(c call, o outcome) {
 		}
 	}
 	n.voter.callEnded(c, o)
+	n.checkUnproven()
 }

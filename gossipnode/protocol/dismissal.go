@@ -1,0 +1,203 @@
+package protocol
+
+import (
+	"maps"
+	"math"
+	"slices"
+	"time"
+
+	"gossiprpc/gossipnode/agreement"
+	"gossiprpc/internal/gossip"
+)
+
+// A dismissal is a departure that comes from [Forget], not from the member itself. The dismissing node may be in a
+// minority that is cut off, and may not know that yet. So there are two kinds:
+//
+//   - Each dismissal starts as tentative. Nodes that see the member running ignore it. Nodes that have accepted it
+//     withdraw it when the member gives a sign of life.
+//   - The dismissal of a running member becomes binding if more than half of the members answer a roll call. All nodes
+//     then accept it, and a process that still runs comes back in a new generation.
+//
+// The entry of a dismissal has the highest heartbeat, and its app version tells the kind. Earlier releases send only
+// binding dismissals, and treat both kinds alike.
+const (
+	binding   = gossip.AppVersionDeciding
+	tentative = binding + 1
+)
+
+// isDismissal reports whether the entry of a departure comes from [Forget].
+func isDismissal(e gossip.DigestEntry) bool { return e.Heartbeat == math.MaxInt32 }
+
+// rollCall checks whether the node reaches a majority.
+type rollCall struct {
+	number    uint32 // counts from 1
+	began     time.Duration
+	dismissed []gossip.Address // their dismissals wait for the result
+	uncalled  []gossip.Address
+	missing   int // answers that are still needed
+}
+
+// maxRollCalls limits the calls of a roll call that are under way at once.
+const maxRollCalls = 64
+
+// dismiss says in a member's name that it has left.
+func (n *quiet) dismiss(a gossip.Address) {
+	if !n.remembers(a) {
+		return
+	}
+	if status, _ := n.state.Status(a); status == agreement.Running && !n.state.CutOff() {
+		if !n.rollIsOpen() {
+			n.beginRoll()
+		}
+		n.roll.dismissed = append(n.roll.dismissed, a)
+	}
+	last := gossip.DigestEntry{Address: a, AppVersion: tentative, Generation: n.generationOf(a), Heartbeat: math.MaxInt32}
+	n.readDepartures(gossip.Matrix{Digest: gossip.Digest{last}, Rows: []gossip.Row{{Left: true}}})
+}
+
+// rollIsOpen reports whether answers still count. A later answer may only show that a cut has healed.
+func (n *quiet) rollIsOpen() bool {
+	return n.roll.missing > 0 && n.clock-n.roll.began < n.timing.Fail/2
+}
+
+// beginRoll begins a roll call. Members with a recent tentative dismissal still count. Otherwise a minority could
+// become a majority by dismissing the others one by one.
+func (n *quiet) beginRoll() {
+	n.roll = rollCall{number: n.roll.number + 1, began: n.clock}
+	members := 1 + len(n.departures(func(d departure) bool {
+		return d.entry.AppVersion == tentative && d.wasActive && n.clock-d.at < toldFor*n.stall
+	}))
+	for a := range n.others() {
+		if status, _ := n.state.Status(a); active(status) {
+			members++
+		}
+		if !n.state.Doubtful(a) {
+			n.roll.uncalled = append(n.roll.uncalled, a)
+		}
+	}
+	n.roll.missing = members / 2
+	n.callRoll(maxRollCalls)
+}
+
+// callRoll calls up to count more members.
+func (n *quiet) callRoll(count int) {
+	count = min(count, len(n.roll.uncalled))
+	for _, a := range n.roll.uncalled[:count] {
+		n.count()
+		n.calls[n.sendOwnEntry(a)] = call{to: a, at: n.clock, round: never, roll: n.roll.number}
+	}
+	n.roll.uncalled = n.roll.uncalled[count:]
+}
+
+// countRoll handles the end of any call. The answer that completes a majority makes the waiting dismissals binding.
+func (n *quiet) countRoll(c call, o outcome) {
+	r := &n.roll
+	if c.roll != r.number || o != answered || !n.rollIsOpen() {
+		return
+	}
+	if r.missing--; r.missing > 0 {
+		n.callRoll(1)
+		return
+	}
+	for _, a := range r.dismissed {
+		if d := n.departed[a]; d.entry.AppVersion == tentative {
+			d.entry.AppVersion = binding
+			n.departed[a], n.differedAt = d, n.clock
+		}
+	}
+}
+
+// screen returns a message without the dismissals that the node ignores.
+func (n *quiet) screen(from gossip.Address, m gossip.Message) gossip.Message {
+	all := asMatrix(m)
+	if !slices.ContainsFunc(all.Rows, func(row gossip.Row) bool { return row.Left }) {
+		return m
+	}
+	_, isGossip := all.Digest.Get(from)
+	kept := gossip.Matrix{Columns: all.Columns}
+	for i, e := range all.Digest {
+		row, ignored := all.Rows[i], false
+		switch {
+		case !row.Left:
+		case e.Address == n.self:
+			// Only an earlier release sends this as a correction. It cannot withdraw, so it needs a new generation.
+			ignored = e.AppVersion == tentative && isGossip
+		case e.AppVersion == tentative, isDismissal(e) && row.Age > n.stall:
+			// A binding dismissal spreads within seconds, so an old one has waited behind a cut.
+			e.AppVersion, ignored = tentative, n.seesRunning(e.Address, row.Age)
+		}
+		if !ignored {
+			kept.Digest, kept.Rows = append(kept.Digest, e), append(kept.Rows, row)
+		}
+	}
+	return kept
+}
+
+// seesRunning reports whether the node's own view of a member beats a tentative dismissal of this age. An old
+// dismissal does not explain a suspicion, so the node waits for its verdict if it can reach one.
+func (n *quiet) seesRunning(a gossip.Address, age time.Duration) bool {
+	status, _ := n.state.Status(a)
+	return status == agreement.Running || status == agreement.Suspicion && age > n.stall && !n.state.CutOff()
+}
+
+// mayWithdraw reports whether an entry is of a process whose dismissal is tentative.
+func (n *quiet) mayWithdraw(e gossip.DigestEntry) bool {
+	d := n.departed[e.Address].entry
+	return d.AppVersion == tentative && d.Generation == e.Generation
+}
+
+// withdraw drops the tentative dismissals of members that a peer's message shows to be running. If the peer only
+// lists such a member, the node asks the member itself. A heartbeat must be T_fail younger than the dismissal,
+// because ages leave out the time that messages have travelled.
+func (n *quiet) withdraw(from gossip.Address, m gossip.Matrix) {
+	for i, e := range m.Digest {
+		var row gossip.Row
+		if m.Rows != nil {
+			row = m.Rows[i]
+		}
+		if row.Left || !n.mayWithdraw(e) {
+			continue
+		}
+		d := n.departed[e.Address]
+		fresh := e.Address == from || row.Said != nil && row.Age < n.timing.Fail
+		switch {
+		case fresh && n.clock-row.Age-d.at >= n.timing.Fail:
+			delete(n.departed, e.Address)
+		case n.clock-max(d.at, d.askedAt) >= n.timing.Fail:
+			d.askedAt = n.clock
+			n.departed[e.Address] = d
+			n.askForEntry(e.Address)
+		}
+	}
+}
+
+// askForEntry sends a SYN to a name that has left. If a process runs there, its ACK tells the generation.
+func (n *quiet) askForEntry(a gossip.Address) {
+	n.send(a, gossip.Syn{ClusterID: n.clusterID, Digest: gossip.Digest{n.ownEntry()}})
+}
+
+// tellReturned sends each peer that is back the dismissals that were gossiped only while it was away. Nothing else
+// would tell a peer that has buried the dismissed member.
+func (n *quiet) tellReturned() {
+	for a, e := range n.others() {
+		since, wasAway := n.away[a]
+		if status, _ := n.state.Status(a); status != agreement.Running {
+			n.noteAway(a)
+		} else if wasAway {
+			delete(n.away, a)
+			n.sendDepartures(a, n.departures(func(d departure) bool {
+				return e.votes() && isDismissal(d.entry) && since-d.at < toldFor*n.stall
+			}))
+		}
+	}
+	maps.DeleteFunc(n.away, func(a gossip.Address, _ time.Duration) bool {
+		return !n.remembers(a) && n.departed[a].entry.AppVersion != tentative
+	})
+}
+
+// noteAway records since when a member may have missed the node's gossip.
+func (n *quiet) noteAway(a gossip.Address) {
+	if _, noted := n.away[a]; !noted {
+		n.away[a] = n.clock
+	}
+}

@@ -1,0 +1,43 @@
+package protocol
+
+import (
+	"math"
+	"testing"
+	"time"
+
+	"gossiprpc/internal/gossip"
+)
+
+// leftNote returns a correction that dismisses a process.
+func leftNote(a gossip.Address, generation, kind int32, age time.Duration) gossip.Matrix {
+	e := gossip.DigestEntry{Address: a, AppVersion: kind, Generation: generation, Heartbeat: math.MaxInt32}
+	return gossip.Matrix{Digest: gossip.Digest{e}, Rows: []gossip.Row{{Left: true, Age: age}}}
+}
+
+func TestWhichDismissalsRemoveARunningMember(t *testing.T) {
+	for name, c := range map[string]struct {
+		kind  int32
+		age   time.Duration
+		stays bool
+	}{
+		"tentative":                          {tentative, 0, true},
+		"binding":                            {binding, time.Second, false},
+		"of an earlier release behind a cut": {binding, time.Minute, true},
+	} {
+		n := deciding(t, DefaultParameters(library), "b:1", "c:1")
+		n.Step(began, Receive{From: "b:1", Message: leftNote("c:1", 1_000_000, c.kind, c.age)})
+		if n.Knows("c:1") != c.stays {
+			t.Errorf("%s: the member stays: %v, want %v", name, n.Knows("c:1"), c.stays)
+		}
+	}
+}
+
+// An earlier release cannot withdraw a tentative dismissal, and readmits only a new generation.
+func TestCorrectionByAnEarlierReleaseRaisesTheGeneration(t *testing.T) {
+	n := deciding(t, DefaultParameters(library), "b:1")
+	before := n.generation
+	n.Step(began, Receive{From: "b:1", Message: leftNote(n.self, before, tentative, time.Minute)})
+	if n.generation <= before {
+		t.Errorf("the generation is %d, want more than %d", n.generation, before)
+	}
+}
