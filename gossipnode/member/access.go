@@ -8,27 +8,28 @@ import (
 	"gossiprpc/internal/admission"
 )
 
-// Access says who may speak in a cluster. The zero Access admits every caller, in any member's name.
+// Access configures authentication and encryption. With the zero Access, anyone who can reach the port can join the
+// cluster and impersonate any member.
 type Access struct {
 	// Cluster is the name of the cluster. Calls from other clusters are refused. It keeps clusters
 	// apart that share a network, and is no secret.
 	Cluster string
 	// Networks are the networks whose members may connect. None means all.
 	Networks []netip.Prefix
-	// VerifyNames refuses a caller whose address does not belong to the host in whose name it speaks.
+	// VerifyNames refuses a caller unless the member name that it claims resolves to its IP address.
 	VerifyNames bool
 
-	// Cert is a PEM file with the member's certificate. With it all calls use TLS, and a member may speak only for
-	// the hosts in its certificate. Empty means none. Changed files are read again.
+	// Cert is a PEM file with the member's certificate. With it all calls use mutual TLS, and a member can claim only
+	// the host names in its certificate. Empty means none. The files are reloaded when they change.
 	Cert string
 	// Key is the PEM file with the private key of Cert.
 	Key string
-	// CA is the PEM file with the certificate of the authority that has signed those of all members.
+	// CA is the PEM file with the CA certificate of the cluster.
 	CA string
 
-	// Secret is the cluster's key, from "gossiprpc key" or [NewSecret], in place of Cert, Key and CA. With
-	// it all calls use TLS, and only holders of the key may speak, in any member's name. While the key is
-	// being changed, Secret has two keys with a comma between them: the first signs, both are trusted.
+	// Secret is a shared key from "gossiprpc key" or [NewSecret], an alternative to Cert, Key and CA. With it all
+	// calls use TLS and only holders of the key can connect, but they can impersonate each other. To rotate the key,
+	// give two keys separated by a comma: the first signs, and both are trusted.
 	Secret string
 	// SecretFile names a file that is used in place of Secret. It is read again when it changes, so the
 	// key can be changed without a restart.

@@ -44,7 +44,7 @@ type Member struct {
 	Meta  string    // its [Config.Meta], or what it has set since
 }
 
-// Alive reports whether the member runs, as far as anybody knows: its State is Joined, Returned or Updated.
+// Alive reports whether the member is considered running: its State is Joined, Returned or Updated.
 func (m Member) Alive() bool { return m.State == Joined || m.State == Returned || m.State == Updated }
 
 // Event is a change of a member.

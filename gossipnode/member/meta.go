@@ -14,9 +14,9 @@ import (
 // peer's value if it lacks that, and tells its own value if that has changed. If the call fails, it tries through
 // another member. incarnation.go has the rules, and this file makes the calls.
 
-// SetMeta changes what this member tells the others about itself, such as "draining". It does not wait for them, and
-// costs one call to each. Each gets the event [Updated], but may skip a value that is soon replaced. Members of
-// versions without SetMeta keep [Config.Meta].
+// SetMeta changes this member's metadata, for example to "draining". It returns at once, and costs one call to each
+// other member. They get the event [Updated], but may skip a value that is soon replaced. Members of releases without
+// SetMeta keep seeing [Config.Meta].
 func (c *Cluster) SetMeta(meta string) error {
 	if len(meta) > MaxMeta {
 		return fmt.Errorf("set metadata of %d bytes: want at most %d", len(meta), MaxMeta)

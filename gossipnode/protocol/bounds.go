@@ -30,15 +30,16 @@ func (p Parameters) bounds(nodes int) bounds.Parameters {
 	return b
 }
 
-// SpreadRounds returns R*(n): the most rounds that news of one node needs to reach all n nodes.
+// SpreadRounds returns the number of rounds that a heartbeat needs to reach all n nodes, in the worst case.
 func (s Spec) SpreadRounds(n int) int { return s.schedule().SpreadRounds(n) }
 
-// SpreadRoundsFrom returns R(n) for news that starts in the given round. The protocol must have offsets.
+// SpreadRoundsFrom is like [Spec.SpreadRounds] for a heartbeat that is first sent in the given round. [Spec.Offset]
+// must be set.
 func (s Spec) SpreadRoundsFrom(n int, round int64) int {
 	return s.schedule().SpreadRoundsFrom(n, round)
 }
 
-// NewsSpread returns how long news that counts needs to reach every node.
+// NewsSpread returns how long a heartbeat can keep resetting timeouts while it is relayed through the cluster.
 func (p Parameters) NewsSpread(nodes int) time.Duration { return p.bounds(nodes).NewsSpread(nodes) }
 
 // DetectionBound returns the longest time from the simultaneous death of some nodes to the monitor's verdicts.
@@ -62,7 +63,7 @@ func (p Parameters) AgreementBound(nodes int) time.Duration {
 	return p.bounds(nodes).AgreementBound(nodes)
 }
 
-// RestPeriod returns how long a cluster must stay settled before it is at rest.
+// RestPeriod returns how long all nodes must have been [Node.Settled] before the cluster is in its steady state.
 func (p Parameters) RestPeriod(nodes int) time.Duration { return p.bounds(nodes).RestPeriod(nodes) }
 
 // SettleTime returns how long a cluster usually takes to settle after joining.

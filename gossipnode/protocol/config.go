@@ -37,7 +37,7 @@ type Config struct {
 	Stall time.Duration
 	// Outage is how long such a node waits for a member whose machine accepts no connection. Zero means Stall.
 	Outage time.Duration
-	// Recover is how long a process that such a node has declared failed must be sound before it returns.
+	// Recover is how long a process that was declared failed must keep answering before it counts as alive again.
 	Recover time.Duration
 	// Known holds nodes that the node knows and has shaken hands with from the start. It is for
 	// simulations of clusters that have already joined; processes leave it nil.

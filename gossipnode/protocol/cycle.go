@@ -23,7 +23,8 @@ func (p Parameters) Cycle(nodes int) time.Duration {
 	return t.Gossip
 }
 
-// Memory returns for how long the messages of joining bear on suspicions, because estimates rest on them.
+// Memory returns how long the extra messages of joining still influence suspicions, through the estimates of phi or
+// [Emission].
 func (p Parameters) Memory(nodes int) (d time.Duration) {
 	if p.Freshness == Emission {
 		d = 2 * emissionWindow * p.Timing.Fail

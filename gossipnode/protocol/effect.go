@@ -19,8 +19,9 @@ type Send struct {
 	Message gossip.Message
 }
 
-// Knock opens a fresh connection to a peer and closes it. The caller must answer it with [Delivered] or [Failed].
-// A node knocks only with [Config.Quiet], or if its [Config.Outage] is below its [Config.Stall].
+// Knock is a TCP probe: open a new connection to a peer, and close it. It tells a stalled process, whose kernel still
+// accepts connections, from a dead machine. The caller must answer it with [Delivered] or [Failed]. A node probes only
+// with [Config.Quiet], or if its [Config.Outage] is below its [Config.Stall].
 type Knock struct {
 	ID     uint64
 	To     gossip.Address
@@ -68,8 +69,8 @@ type OpinionChanged struct {
 	Reason    Reason
 }
 
-// SteppedOver says that the node met its own entry with a version higher than its own, and moved
-// past it. An earlier incarnation of the node had left that entry.
+// SteppedOver says that the node has raised its generation or heartbeat, because peers remember a higher one from an
+// earlier process with the same name.
 type SteppedOver struct {
 	Generation, Heartbeat int32 // the node's version from now on
 }

@@ -41,8 +41,8 @@ type Failed struct {
 // Members is the provider's list in join order, the answer to [FetchMembers].
 type Members struct{ List []gossip.Address }
 
-// Leave makes the node tell its peers that it leaves, if it decides by itself or runs SWIM. It must be the last
-// event but for the outcomes of the calls that follow.
+// Leave makes the node announce a graceful shutdown, if it has [Config.Agree] or runs SWIM. Only the results of its
+// remaining calls may follow.
 type Leave struct{}
 
 // Forget says that a member is gone. A node with [Config.Quiet] tells its peers that the member has left.

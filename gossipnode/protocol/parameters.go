@@ -68,8 +68,7 @@ func (p Parameters) checkDetector() error {
 	return fmt.Errorf("detector phi: %s suspects nodes %s, want one of %s", p.Protocol.Name, own, strings.Join(names(able), ", "))
 }
 
-// CheckAgree returns an error if the nodes shall decide by themselves who has failed, but the protocol does
-// not allow it.
+// CheckAgree returns an error if agree is true, but the protocol does not support [Config.Agree].
 func (p Parameters) CheckAgree(agree bool) error {
 	if agree && p.Protocol.Decides() {
 		return fmt.Errorf("agree: nodes that run %s have verdicts of their own, want one of %s",
@@ -78,7 +77,7 @@ func (p Parameters) CheckAgree(agree bool) error {
 	return nil
 }
 
-// Votes reports whether the nodes decide by package agreement, given their [Config.Agree].
+// Votes reports whether the nodes vote on failures (package agreement), given the value of [Config.Agree].
 func (p Parameters) Votes(agree bool) bool { return agree || p.Protocol.Style() == Library }
 
 // rules returns the protocol as the node runs it. With phi any news of a node counts under random

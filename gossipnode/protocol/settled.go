@@ -11,7 +11,7 @@ import (
 // another peer, or a peer restarts.
 func (n *Node) Settled() bool { return n.Awaits() == "" }
 
-// Awaits returns why the node is not settled, or "" if it is.
+// Awaits returns what the node still needs to finish joining, or "" if it is [Node.Settled].
 func (n *Node) Awaits() string {
 	switch {
 	case !n.started:

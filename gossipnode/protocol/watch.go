@@ -77,15 +77,17 @@ func (n *quiet) wakeBehindGap(c call, o outcome) {
 	}
 }
 
-// Gap returns the node's answer to a message. It is true for a summary if the sender cannot rely on the node to watch
-// the members after it. The node has called one of them in vain, or it has other members in mind than the sender.
+// Gap returns the answer to a message, which its sender gets in [Delivered]. It matters only with [Config.Quiet],
+// where each node monitors its successor by sending it a summary of the member list. True asks the sender to call the
+// next member too, because this node cannot reach its own successor or has a different member list.
 func (n *Node) Gap(m gossip.Message) bool {
 	q, quiet := n.way.(*quiet)
 	s, summary := m.(gossip.Summary)
 	return quiet && summary && (q.walk.gap || q.walk.lastGap || s.Mark != q.ownMark())
 }
 
-// Knows reports whether a is the name of another node that the node knows, or has buried.
+// Knows reports whether the node knows another node called a. That includes failed members that it no longer gossips
+// about.
 func (n *Node) Knows(a gossip.Address) bool {
 	q, quiet := n.way.(*quiet)
 	return n.find(a) != nil || quiet && q.remembers(a)
