@@ -68,7 +68,7 @@ func TestBrokenConfigFiles(t *testing.T) {
 func TestEditsAreObeyedOrNamed(t *testing.T) {
 	const text = `{"host":"localhost","port":8001,"log_level":"debug","web":":8080","key":"secret","fial":"30s"}`
 	for backend, obeyed := range map[string]string{"local": "log_level web", "docker": "log_level", "sim": ""} {
-		r := edited(t, "scenario --backend="+backend+" "+script(t, "4 rr"), text, `{"port":"9000"}`)
+		r := edited(t, "scenario --backend="+backend+" "+script(t, "4 rr"), text, `{"port":"9000.0"}`)
 		for field := range strings.FieldsSeq("port log_level web key fial") {
 			pair := regexp.MustCompile(`"` + field + `":[^,}]+`).FindString(text)
 			passed := strings.Contains(fmt.Sprint(r.clusters), pair)

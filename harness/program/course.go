@@ -13,7 +13,8 @@ type course struct {
 
 // Help returns the text that --help adds.
 func (course) Help() string {
-	return `Open the printed address in a browser. Append #lesson=3 to jump to a lesson, and &type=large for a projector.
+	return `Open the printed address in a browser.
+Append #lesson=3 to jump to a lesson, and &type=large for a projector.
 
 Examples:
   gossiprpc course

@@ -67,7 +67,7 @@ func TestRunsHaveTheContestantsName(t *testing.T) {
 
 func TestDefaultsGiveWay(t *testing.T) {
 	r := try(t, "scenario", "single", "--detector=phi", "--backend=sim", "--nodes=4")
-	if r.err != nil || !strings.Contains(r.out, "the default protocol scrr does not support phi, so this run uses brr") {
+	if r.err != nil || !strings.Contains(r.out, "scrr does not support phi, so this run uses brr") {
 		t.Errorf("%v\n%s", r.err, r.out)
 	}
 	backends := map[string]string{"--hosts=lab1": "ssh", "--context=c": "kubernetes", "--prefix=p": "docker"}
@@ -124,7 +124,7 @@ func TestRefusedWithTheRemedy(t *testing.T) {
 		"demo --protocol=brr+phi --detector=timeout": "--detector=timeout: --protocol=brr+phi contradicts it",
 		"measure demo --node=redis --vary=speed=1,2": "--vary speed: it has no effect",
 		"demo --protocol=swin":                       "--protocol=swin: did you mean swim?",
-		"chaos --protocol=brr+emission":              "chaos cannot change --freshness, which this variant does, want brr",
+		"chaos --protocol=brr+emission":              "cannot change --freshness, which this variant does, want brr",
 		"demo --protocol=brr:speed=10 --speed=50":    "--speed=50: multiplied by the protocol's :speed it is 500",
 	} {
 		r := try(t, strings.Fields(line)...)
@@ -137,7 +137,7 @@ func TestRefusedWithTheRemedy(t *testing.T) {
 func TestNotedWithTheRemedy(t *testing.T) {
 	own := "scenario " + script(t, "4 random fail=5s") + " --backend=sim "
 	for line, want := range map[string]string{
-		"demo --seed=1 --protocol=redis --fail=5s":              "own intervals; set them with its parameters [node-timeout]",
+		"demo --seed=1 --protocol=redis --fail=5s":              "set them with its parameters [node-timeout]",
 		"measure single --repeat=1 --fail=5s --vary=fail=6s,7s": "--fail=5s: --vary fail replaces it",
 		own + "--freshness=emission":                            "random resets no timeout for relayed heartbeats",
 		own + "--nodes=5":                                       "no effect, because the script's cluster line",

@@ -51,13 +51,21 @@ func (in *allFields) readConfigFiles() error {
 				if err := in.readInterval(path, field, fields[field]); err != nil {
 					return err
 				}
-			} else if fmt.Sprint(fields[field]) != fmt.Sprint(shippedFiles[file][field]) {
+			} else if !sameValue(fields[field], shippedFiles[file][field]) {
 				in.edits = append(in.edits, edit{file, field, fields[field]})
 				in.typed[file+field] = entry{as: field, file: path} // the value may be a secret
 			}
 		}
 	}
 	return nil
+}
+
+// sameValue reports whether a program reads a file's value as the shipped one. For example, 8000.0 is 8000.
+func sameValue(value, shipped any) bool {
+	if number, err := config.Text(value, config.Whole); err == nil {
+		value = number
+	}
+	return fmt.Sprint(value) == fmt.Sprint(shipped)
 }
 
 // readInterval reads an interval or a profile with the code that the programs use.

@@ -19,7 +19,8 @@ func TestMemberlist(t *testing.T) {
 		refused(t, with, err, want)
 	}
 	for target, want := range map[string]string{
-		"lab": "have no monitor, which lab needs", "scale": "knows only the gossip protocols", "chaos": "cannot be simulated",
+		"lab": "have no monitor, which lab needs", "scale": "knows only the gossip protocols",
+		"chaos": "cannot be simulated",
 	} {
 		_, err := Read(target, []string{"NODE=memberlist"})
 		refused(t, target, err, want)

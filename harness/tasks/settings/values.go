@@ -58,7 +58,7 @@ type Values struct {
 	ServersLoss float64 `type:"loss" default:"0" want:"a fraction of messages, ${loss}"`
 	Slow        float64 `type:"loss" default:"0.25" range:"0 to 0.5" want:"a fraction of the nodes"`
 
-	Conditions string `unset:"all but hang" want:"some of crash, power, rack, hang, loss, slow, pause, blip, lossy, deaf, link"`
+	Conditions string `unset:"all but hang" want:"a list of faults such as crash,loss"`
 	Details    bool   `default:"off" want:"on or off"`
 	Together   int    `unset:"chosen to suit the machine" range:"1 to 32" want:"a number of clusters"`
 
