@@ -19,7 +19,7 @@ func TestRead(t *testing.T) {
 		"--nodes=0":                   "--nodes=0: want a number of nodes",
 		"--nodes=600":                 "advise takes 512 at most",
 		"--nodes=200 --monitor=off":   "without a monitor advise takes 128 at most",
-		"--loss=1.2":                  "--loss=1.2: want a share of messages, 0 to 0.9",
+		"--loss=1.2":                  "--loss=1.2: want a fraction of messages, 0 to 0.9",
 		"--within=10ms":               "--within=10ms: want a duration, 1s to 1h",
 		"--within=2s --delay=100ms":   "detection within 2s is too soon if each message takes 100ms: want 10s or more",
 		"--false-alarms=0":            "--false-alarms=0: want a number, 0.01 to 1000",

@@ -208,7 +208,7 @@ func TestTask(t *testing.T) {
 	}
 	for setting, want := range map[string]string{
 		"--nodes=1000":       "compare takes 512 at most",
-		"--slow=0.6":         "want a share of the nodes, 0 to 0.5",
+		"--slow=0.6":         "want a fraction of the nodes, 0 to 0.5",
 		"--conditions=flood": `unknown condition "flood", want some of crash, power`,
 		"--death=fire":       "want crash or power",
 		"--delay=2s":         "want a duration, 0s to 1s",

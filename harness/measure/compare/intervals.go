@@ -11,8 +11,6 @@ import (
 	"gossiprpc/harness/tasks/settings"
 )
 
-var intervalSettings = []string{"PROFILE", "HEARTBEAT", "GOSSIP", "FAIL"}
-
 // timing returns a contestant's intervals: those that the user has set, and its defaults for the others.
 func (c contest) timing(of Contestant) protocol.Timing {
 	if c.skips(of) != nil {
@@ -32,10 +30,10 @@ func (c contest) skips(of Contestant) error {
 	return nil
 }
 
-// typed returns those of some settings that the user has given, as the user wrote them.
-func (c contest) typed(names ...string) string {
+// typedIntervals returns the intervals that the user has given, as the user wrote them.
+func (c contest) typedIntervals() string {
 	var all []string
-	for _, name := range names {
+	for _, name := range []string{"PROFILE", "HEARTBEAT", "GOSSIP", "FAIL"} {
 		if text := c.Typed(name); text != "" {
 			all = append(all, text)
 		}
@@ -46,7 +44,7 @@ func (c contest) typed(names ...string) string {
 // checkIntervals prints a note for each contestant that the user's intervals do not affect. Intervals that are invalid
 // for a contestant are an error, unless they suit the gossip protocols and only clash with its different defaults.
 func (c contest) checkIntervals(out io.Writer) error {
-	given := c.typed(intervalSettings...)
+	given := c.typedIntervals()
 	if given == "" || !slices.ContainsFunc(c.contestants, func(of Contestant) bool { return !of.Foreign }) {
 		return nil
 	}
@@ -56,9 +54,6 @@ func (c contest) checkIntervals(out io.Writer) error {
 			return settings.Wrongf("%s: %s: %w", given, of.Name, skipped)
 		case skipped != nil:
 			fmt.Fprintf(out, "note: %s: %s keeps its own intervals, because %v\n", given, of.Name, skipped)
-		case of.Protocol.Style() == protocol.SWIM && c.typed("GOSSIP", "FAIL") != "":
-			fmt.Fprintf(out, "note: %s: the detection time of %s depends only on the heartbeat interval\n",
-				c.typed("GOSSIP", "FAIL"), of.Name)
 		}
 	}
 	return nil
@@ -82,6 +77,10 @@ func (c contest) describeIntervals() string {
 	for _, t := range order {
 		fmt.Fprintf(&b, "Intervals of %s: heartbeat %v, gossip %v, T_fail %v.\n", strings.Join(names[t], ", "),
 			t.Heartbeat, t.Gossip, t.Fail)
+	}
+	swim := func(of Contestant) bool { return !of.Foreign && of.Protocol.Style() == protocol.SWIM }
+	if slices.ContainsFunc(c.contestants, swim) {
+		b.WriteString("SWIM derives its timeouts from the heartbeat interval, not from T_fail.\n")
 	}
 	return b.String()
 }

@@ -14,7 +14,7 @@ func TestIntervalsApplyOrAreNamed(t *testing.T) {
 		{"brr library", "--fail=30s", "of library: heartbeat 200ms, gossip 200ms, T_fail 30s"},
 		{"library:speed=2", "--fail=30s", "T_fail 15s"},
 		{"brr swim", "--profile=lan", "of brr, swim: heartbeat 200ms"},
-		{"brr swim", "--fail=30s", "note: --fail=30s: the detection time of swim depends only"},
+		{"brr swim", "--fail=30s", "SWIM derives its timeouts from the heartbeat interval"},
 		{"brr memberlist", "--fail=30s", "note: --fail=30s: memberlist keeps its own intervals"},
 		{"brr library", "--gossip=5s", "note: --gossip=5s: library keeps its own intervals"},
 	} {

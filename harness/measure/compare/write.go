@@ -97,7 +97,7 @@ func (c contest) write(out *terminal.Screen, all []entry) error {
 	}
 	title := fmt.Sprintf("%d nodes: verdicts by the monitor or by the nodes themselves, the fastest first", c.Nodes)
 	note := fmt.Sprintf("%d simulated runs a point from seed %d, with 95 %% confidence intervals; %s", c.Repeat, c.Seed,
-		cmp.Or(c.typed(intervalSettings...), "default timing"))
+		cmp.Or(c.typedIntervals(), "default timing"))
 	if err := figures.DrawContests(c.Figures, name, title, note, contests); err != nil {
 		return err
 	}
