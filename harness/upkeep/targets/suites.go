@@ -20,7 +20,8 @@ const lessGC = "GOGC=400"
 // as long with the race detector. The tests of harness/measure run simulations side by side with it.
 var simulating = strings.Fields(`docs/tutorial gossipnode/protocol harness harness/accept/calibration harness/exam
 	harness/accept/cases harness/faults harness/faults/chaos harness/faults/small harness/measure/advise
-	harness/measure/figures harness/sim harness/sim/claims harness/sim/truth harness/upkeep/mutants`)
+	harness/measure/figures harness/sim harness/sim/claims harness/sim/truth harness/upkeep/mutants
+	harness/accept/mistakes harness/internal/audit`)
 
 // suites has each package of the module in one part.
 type suites struct {
