@@ -124,7 +124,7 @@ func TestMageTargets(t *testing.T) {
 	commands, _ := read(t, "README.md")
 	for _, c := range commands {
 		if strings.Contains(c.line, "go tool mage ") && !slices.Contains(inCI, c.line) {
-			run(t, c, root, "SPEED=5", "BEGIN=joined", "RUNS="+t.TempDir())
+			run(t, c, root, "SPEED=5", "BEGIN=joined", "TOGETHER=4", "RUNS="+t.TempDir())
 		}
 	}
 }
@@ -162,7 +162,7 @@ var shorter = map[string]string{"scenario": "BACKEND=sim", "compare": "REPEAT=1"
 
 // endless has the commands that get a Ctrl-C, each with the text that it must print before. The mixtures with Python
 // take minutes, and package interop tests them all.
-var endless = map[string]string{" course": "http://", " open ": "http://", " interop:mixed ": "pass; logs in "}
+var endless = map[string]string{" course": "http://", " open ": "http://", " interop:mixed ": " pass after "}
 
 // run runs a command in a folder. The command must print the page's lines in their order, and succeed.
 func run(t *testing.T, c command, folder string, settings ...string) {
@@ -189,7 +189,7 @@ func run(t *testing.T, c command, folder string, settings ...string) {
 			missing = missing[1:]
 		}
 		for name, last := range endless {
-			if strings.Contains(c.line, name) && strings.Contains(lines.Text(), last) {
+			if strings.Contains(c.line, name) && strings.Contains(lines.Text(), last) && len(missing) == 0 {
 				stopped = true
 				cancel()
 			}
