@@ -56,8 +56,8 @@ func TestForgetByAMinority(t *testing.T) {
 		few                    int
 		before, between, after time.Duration // the calls of Forget
 	}{
-		{1, 0, 0, moment},
-		{3, 0, 0, moment},
+		{1, 0, 0, fail / 4}, // a shorter cut looks like a slow answer
+		{3, 0, 0, fail / 4},
 		{3, 0, fail / 5, moment},
 		{1, 10 * fail, 0, moment},
 		{3, 10 * fail, fail, moment},

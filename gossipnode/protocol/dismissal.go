@@ -55,7 +55,7 @@ func (n *quiet) dismiss(a gossip.Address) {
 	n.readDepartures(gossip.Matrix{Digest: gossip.Digest{last}, Rows: []gossip.Row{{Left: true}}})
 }
 
-// rollIsOpen reports whether answers still count. A later answer may only show that a cut has healed.
+// rollIsOpen reports whether answers still count.
 func (n *quiet) rollIsOpen() bool {
 	return n.roll.missing > 0 && n.clock-n.roll.began < n.timing.Fail/2
 }
@@ -92,7 +92,7 @@ func (n *quiet) callRoll(count int) {
 // countRoll handles the end of any call. The answer that completes a majority makes the waiting dismissals binding.
 func (n *quiet) countRoll(c call, o outcome) {
 	r := &n.roll
-	if c.roll != r.number || o != answered || !n.rollIsOpen() {
+	if c.roll != r.number || o != answered || !n.rollIsOpen() || !n.prompt(c) {
 		return
 	}
 	if r.missing--; r.missing > 0 {
@@ -105,6 +105,16 @@ func (n *quiet) countRoll(c call, o outcome) {
 			n.departed[a], n.differedAt = d, n.clock
 		}
 	}
+}
+
+// prompt reports whether a call has taken no longer than its peer usually needs on a new connection. A later answer
+// may only show that a cut has healed since the call began.
+func (n *quiet) prompt(c call) bool {
+	limit := n.timing.Fail / 4
+	if usual, known := n.quickest[c.to]; known {
+		limit = n.timing.Fail/12 + 2*usual.took
+	}
+	return n.clock-c.at < limit
 }
 
 // screen returns a message without the dismissals that the node ignores.

@@ -41,3 +41,17 @@ func TestCorrectionByAnEarlierReleaseRaisesTheGeneration(t *testing.T) {
 		t.Errorf("the generation is %d, want more than %d", n.generation, before)
 	}
 }
+
+func TestOnlyPromptAnswersMakeADismissalBinding(t *testing.T) {
+	for after, want := range map[time.Duration]int32{time.Millisecond: binding, 600 * time.Millisecond: tentative} {
+		n := deciding(t, DefaultParameters(library), "b:1", "c:1")
+		for _, e := range n.Step(began, Forget{Node: "c:1"}) {
+			if send, ok := e.(Send); ok {
+				n.Step(began.Add(after), Delivered{ID: send.ID})
+			}
+		}
+		if got := n.way.(*quiet).departed["c:1"].entry.AppVersion; got != want {
+			t.Errorf("answers after %v give the kind %d, want %d", after, got, want)
+		}
+	}
+}
