@@ -11,7 +11,7 @@ const (
 	Answer = 215
 
 	tell      = 40  // a summary in the short form, without its text
-	noContent = 27  // the answer to it
+	noContent = 64  // the answer to it
 	header    = 137 // of HTTP, in a call
 	empty     = 195 // a call with a name and perhaps a number
 	vector    = 280 // a fault vector without opinions
