@@ -79,8 +79,8 @@ var rooms = []room{
 	{"gossipnode/process", "gossipnode/agreement gossipnode/detector gossipnode/protocol internal/gossip internal/machine", "", true},
 	{
 		"gossipnode/agent",
-		"gossipnode/agreement gossipnode/process gossipnode/protocol internal/admission internal/gossip internal/host " +
-			"internal/machine internal/wire internal/xmlrpc",
+		"gossipnode/agreement gossipnode/process gossipnode/protocol internal/admission internal/gossip " +
+			"internal/host internal/machine internal/names internal/wire internal/xmlrpc",
 		"*", false,
 	},
 	{
@@ -116,7 +116,11 @@ var rooms = []room{
 		"monitor/core internal/gossip internal/host internal/machine internal/regular internal/wire internal/xmlrpc",
 		"", false,
 	},
-	{"monitor/dashboard", "internal/gossip internal/guard internal/viewer internal/wire internal/xmlrpc", "*", false},
+	{
+		"monitor/dashboard",
+		"internal/gossip internal/guard internal/viewer internal/wire internal/xmlrpc monitor/testcase",
+		"*", false,
+	},
 	{"monitor", "monitor/program", "", false},
 	{
 		"monitor/program",
@@ -137,13 +141,34 @@ var rooms = []room{
 	{"docs/tutorial", "internal/plaintext", "github.com/rogpeppe/go-internal", false},
 	{"harness", "gossipnode/protocol internal/gossip", "", false},
 	{"harness/tasks/tools", "", "", false},
+	{"harness/internal/rules", "internal/gossip", "", true},
+	{
+		"harness/internal/audit",
+		"gossipnode/detector gossipnode/process gossipnode/protocol harness harness/internal/rules " +
+			"internal/consensus internal/gossip internal/machine internal/recording monitor/core",
+		"", false,
+	},
+	{
+		"harness/internal/batch",
+		"gossipnode/protocol harness harness/internal/junit harness/measure harness/scenario " +
+			"harness/tasks/terminal",
+		"", false,
+	},
+	{
+		"harness/internal/rerun",
+		"harness/backend/own harness/tasks/hint harness/tasks/settings harness/tasks/start",
+		"", false,
+	},
+	{"harness/internal/syntax", "internal/plaintext", "github.com/rogpeppe/go-internal", false},
+	{"internal/flagtable", "internal/command internal/config", "*", false},
 	{"harness/internal/junit", "", "", false},
 	{"harness/tasks/terminal", "", "github.com/jedib0t/go-pretty/v6 golang.org/x/term", false},
 	{
 		"harness/scenario",
-		"gossipnode/detector gossipnode/protocol harness harness/choice harness/history harness/sim harness/tasks/terminal " +
-			"gossipnode/door/textbook gossipnode/swim " +
-			"harness/exam harness/watch/replay internal/gossip internal/machine internal/plaintext monitor/testcase",
+		"gossipnode/detector gossipnode/door/textbook gossipnode/protocol gossipnode/swim harness " +
+			"harness/choice harness/exam harness/history harness/internal/audit harness/internal/rules " +
+			"harness/internal/syntax harness/sim harness/tasks/terminal harness/watch/replay internal/gossip " +
+			"internal/machine internal/plaintext monitor/testcase",
 		"github.com/rogpeppe/go-internal", false,
 	},
 	{"harness/backend/authority", "internal/gossip", "", false},
@@ -217,7 +242,7 @@ var rooms = []room{
 		"harness/watch/replay",
 		"gossipnode/process gossipnode/protocol harness/history harness/tasks/terminal harness/watch " +
 			"internal/gossip internal/machine internal/recording internal/viewer internal/wire/size monitor/core " +
-			"monitor/feed provider/registry",
+			"monitor/feed monitor/testcase provider/registry",
 		"golang.org/x/sync", false,
 	},
 	{
@@ -262,10 +287,10 @@ var rooms = []room{
 	{"harness/tasks/hint", "harness/tasks/start", "", false},
 	{
 		"harness/tasks/settings",
-		"gossipnode/detector gossipnode/protocol harness harness/backend/own harness/choice " +
-			"harness/contestant harness/exam harness/scenario harness/sim harness/tasks/hint harness/tasks/start " +
-			"harness/tasks/terminal internal/config internal/plaintext",
-		"", false,
+		"gossipnode/detector gossipnode/protocol harness harness/backend/own harness/choice harness/contestant " +
+			"harness/exam harness/internal/syntax harness/scenario harness/sim harness/tasks/hint " +
+			"harness/tasks/start harness/tasks/terminal internal/config internal/plaintext",
+		"github.com/alecthomas/kong", false,
 	},
 	{"harness/choice", "gossipnode/detector gossipnode/protocol harness/contestant", "", false},
 	{"harness/history", "harness internal/gossip", "", false},
@@ -289,9 +314,9 @@ var rooms = []room{
 	},
 	{
 		"harness/measure/compare",
-		"harness harness/choice harness/contestant harness/exam " +
-			"harness/history harness/measure harness/measure/figures harness/scenario harness/tasks " +
-			"harness/tasks/settings harness/tasks/terminal internal/config",
+		"gossipnode/protocol harness harness/choice harness/contestant harness/exam harness/history " +
+			"harness/measure harness/measure/figures harness/scenario harness/tasks harness/tasks/settings " +
+			"harness/tasks/terminal internal/config",
 		"", false,
 	},
 	{
@@ -302,15 +327,16 @@ var rooms = []room{
 	},
 	{
 		"harness/measure/sweep",
-		"harness harness/choice harness/exam harness/history harness/measure harness/measure/figures " +
-			"harness/scenario harness/tasks harness/tasks/settings harness/tasks/terminal internal/config " +
-			"internal/plaintext",
+		"harness harness/choice harness/exam harness/history harness/internal/syntax harness/measure " +
+			"harness/measure/figures harness/scenario harness/tasks harness/tasks/settings harness/tasks/terminal " +
+			"internal/config internal/plaintext",
 		"", false,
 	},
 	{
 		"harness/peers/interop",
-		"gossipnode/protocol harness harness/backend/docker harness/backend/local harness/scenario " +
-			"harness/tasks/image harness/tasks/settings harness/tasks/terminal internal/gossip",
+		"gossipnode/protocol harness harness/backend/docker harness/backend/local harness/internal/batch " +
+			"harness/internal/junit harness/internal/rerun harness/scenario harness/tasks harness/tasks/image " +
+			"harness/tasks/settings harness/tasks/terminal internal/gossip",
 		"", false,
 	},
 	{"harness/peers/ourmembers", "gossipnode/member", "golang.org/x/sync", false},
@@ -365,7 +391,8 @@ var rooms = []room{
 		"harness/tasks",
 		"gossipnode/protocol harness harness/backend/authority harness/backend/local harness/backend/own " +
 			"harness/check harness/choice harness/exam harness/faults harness/faults/chaos harness/faults/small " +
-			"harness/grade harness/history harness/measure harness/scenario harness/sim harness/tasks/hint " +
+			"harness/grade harness/history harness/internal/batch harness/internal/junit harness/internal/rerun " +
+			"harness/internal/syntax harness/measure harness/scenario harness/sim harness/tasks/hint " +
 			"harness/tasks/image harness/tasks/settings harness/tasks/start harness/tasks/terminal " +
 			"harness/watch/authors harness/watch/lab harness/watch/replay internal/plaintext",
 		"", false,
@@ -379,11 +406,11 @@ var rooms = []room{
 	{
 		"harness/upkeep/targets",
 		"gossipnode/protocol harness harness/backend/docker harness/backend/local harness/backend/swarm " +
-			"harness/faults/soak harness/measure/bench harness/measure/figures harness/measure/scale " +
-			"harness/peers/interop harness/scenario harness/tasks harness/tasks/containers harness/tasks/image " +
-			"harness/tasks/settings harness/tasks/terminal harness/tasks/tools harness/upkeep/mutants " +
-			"harness/upkeep/pictures harness/upkeep/publish harness/upkeep/release harness/upkeep/supply " +
-			"harness/tasks/start harness/watch/replay internal/needs",
+			"harness/faults/soak harness/internal/batch harness/measure/bench harness/measure/figures " +
+			"harness/measure/scale harness/peers/interop harness/scenario harness/tasks harness/tasks/containers " +
+			"harness/tasks/image harness/tasks/settings harness/tasks/start harness/tasks/terminal " +
+			"harness/tasks/tools harness/upkeep/mutants harness/upkeep/pictures harness/upkeep/publish " +
+			"harness/upkeep/release harness/upkeep/supply harness/watch/replay internal/needs",
 		"golang.org/x/sync", false,
 	},
 	{"nodes", "", "golang.org/x/mod", false},
