@@ -33,7 +33,7 @@ func Settings(ctx context.Context) error { return start.Gossiprpc(ctx, "settings
 // Test has the targets that check the project.
 type Test mg.Namespace
 
-// Default runs the quick checks: build, vet, and all tests that need no containers, browser or minutes
+// Default runs the quick checks: build, vet, and the fast tests that need only Go
 func (Test) Default(ctx context.Context) error { return start.Upkeep(ctx, "test") }
 
 // CI runs the slower checks of CI: lint, browser, chaos and containers; run the target test first
@@ -199,7 +199,7 @@ func (Figures) Real(ctx context.Context) error { return start.Upkeep(ctx, "figur
 // Large measures detection once in very large clusters: about an hour
 func (Figures) Large(ctx context.Context) error { return start.Upkeep(ctx, "figures:large") }
 
-// Advise calculates the shortest safe failure timeout (T_fail): advise PROTOCOL NODES LOSS
+// Advise calculates the shortest failure timeout without false alarms: advise PROTOCOL NODES LOSS
 func Advise(ctx context.Context, protocol, nodes, loss string) error {
 	return start.Gossiprpc(ctx, "advise", "--nodes="+nodes, "--loss="+loss, "--", protocol)
 }
@@ -242,12 +242,12 @@ func asks(args []string, run string) bool {
 	return next > 0 && next < len(args) && slices.Contains([]string{"at", "why"}, strings.ToLower(args[next]))
 }
 
-// At prints what a process knew at a given time, after replay: replay RUN at 21.4s node3
+// At prints what a process knew at a given time; combine it with replay: replay RUN at 21.4s node3
 func At(ctx context.Context, when, name string) error {
 	return start.Gossiprpc(ctx, "replay", "--", replayed, "at", when, name)
 }
 
-// Why prints why a node was declared failed, after replay: replay RUN why node6
+// Why prints why a node was declared failed; combine it with replay: replay RUN why node6
 func Why(ctx context.Context, name string) error {
 	return start.Gossiprpc(ctx, "replay", "--", replayed, "why", name)
 }

@@ -30,13 +30,14 @@ import (
 const description = `One node of a gossip cluster.
 
 With --config the node shows a console (connect, stop, collect) and waits for
-commands. Without --config it writes config_PORT and connects to its seed. Unless
+commands. Without --config it connects to its seed at once, and notes both addresses
+in the file ./config_PORT, as the Python original does. Unless
 --quiet is set, it prints when it has joined, how many other nodes it knows, and
 which nodes it suspects or clears.
 
 With --agree the nodes decide by themselves who has failed. They then need no monitor,
-and with --protocol and --seeds no provider either. Nodes that run swim need no --agree.
-Such a node leaves the cluster when you type leave, or on SIGTERM.
+and with --protocol and --seeds no provider either. The protocols swim and library need no --agree.
+A node that decides by itself leaves the cluster when you type leave, or on SIGTERM.
 
 Examples:
   gossipnode --config config_files/config1.json
@@ -46,7 +47,7 @@ Examples:
   gossipnode --agree --protocol brr --seeds a:5000,b:5000 \
     --on-verdict 'logger "$VERDICT_TEXT"'
 
-Settings come from the flag, the variable GOSSIP_<FLAG>, the config file or the
+Settings come from a flag, the variable named beside it, the config file or the
 default, in that order.`
 
 type settings struct {
@@ -59,7 +60,7 @@ type settings struct {
 	Provider string `help:"Address of the provider." default:"provider-node:9000"`
 
 	Agree            bool     `help:"Decide with the other nodes who has failed, and print the verdicts."`
-	OnVerdict        string   `help:"Shell command to run for each verdict, which is in the variables VERDICT, VERDICT_NODE and VERDICT_TEXT. Needs --agree or --protocol swim." placeholder:"COMMAND"`
+	OnVerdict        string   `help:"Shell command to run for each verdict, which is in the variables VERDICT, VERDICT_NODE and VERDICT_TEXT. Needs --agree, or a protocol such as swim or library." placeholder:"COMMAND"`
 	LeaveOnTerminate bool     `help:"On SIGTERM, tell the peers that this node is leaving, so that they do not declare it failed. Applies if the nodes decide by themselves." default:"true" negatable:""`
 	Protocol         string   `help:"Protocol of the cluster: random, rr, brr, scrr, swim, library, all-to-all, classic, or a detector of your own. The node then calls no provider." placeholder:"NAME" env:"GOSSIP_NODE_PROTOCOL"`
 	Seeds            []string `help:"Nodes to join through, such as a:5000,b:5000. Needs --protocol." placeholder:"HOST:PORT,..."`

@@ -31,7 +31,7 @@ func (n *gossiper) awaits() string {
 			continue
 		}
 		if met := e.greeted || e.original() && e.reached; !met || e.withheld {
-			return fmt.Sprintf("a first digest for %s is due", a)
+			return fmt.Sprintf("its first message to %s is due", a)
 		}
 	}
 	return ""

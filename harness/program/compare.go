@@ -31,7 +31,7 @@ Examples:
   gossiprpc compare brr swim --conditions power,link # only two faults
   gossiprpc compare brr brr+phi:1 brr+emission       # variants of brr
   gossiprpc compare rr scrr --nodes 128 --agree off  # a monitor decides
-  gossiprpc compare brr memberlist                   # real time; needs Go
+  gossiprpc compare brr memberlist                   # both as processes
   gossiprpc compare brr memberlist --backend docker  # in containers
   gossiprpc compare redis:node-timeout=5s ./mine     # other systems
   gossiprpc compare library library:speed=2          # halved intervals

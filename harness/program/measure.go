@@ -23,7 +23,7 @@ Examples:
   gossiprpc measure single --vary fail=5s,10s,20s --vary nodes=8,32
   gossiprpc measure mine.txt --vary protocol=random,swim --vary loss=0,10%
   gossiprpc measure mine.txt --vary pause=2s,20s    # sets the script's $PAUSE
-  gossiprpc measure single --node memberlist --backend docker --repeat 3
+  gossiprpc measure single --protocol memberlist --backend docker --repeat 3
   gossiprpc measure single --monitor off --backend kubernetes --repeat 3`
 }
 

@@ -70,13 +70,13 @@ func reason(p harness.ClusterSpec) string {
 	case p.Protocol.Decides():
 		return "by the rule of " + p.Protocol.Family()
 	case p.Alone:
-		return "that has not answered for half of T_fail"
+		return "that has not answered for " + seconds(p.Timing.Fail/2)
 	case p.Detector.Rule == detector.Phi:
 		return "that is silent for longer than usual"
 	case p.Protocol.Style() == protocol.SequenceCheck:
-		return "after a missed message, or no news for T_fail"
+		return "that misses its turn or is silent for " + seconds(p.Timing.Fail)
 	}
-	return "after T_fail without a sign of life"
+	return "after " + seconds(p.Timing.Fail) + " without a sign of life"
 }
 
 func explanation(node string, by, not []string) string {

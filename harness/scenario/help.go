@@ -76,7 +76,7 @@ A machine is a group of nodes, or a real computer on Kubernetes and over SSH.
 Machine 1 runs node1. The monitor and the provider do not die with a machine.
 
 Durations (D) are terms joined by +, such as fail+2*gossip:
-    20s                    a fixed time, divided by the speed
+    20s                    a fixed time; --speed divides it, on any line
     heartbeat, gossip      the cluster's intervals
     fail                   T_fail: the silence after which a node is suspected
     bound                  the worst-case time for the monitor to notice the
@@ -100,9 +100,9 @@ How a run is judged:
   - A node is alive if the monitor has a sign of life from it and has not
     declared it dead. Without a monitor, a node is dead if all others say so.
   - An expectation fails if the monitor knows too little about the node.
-  - A run fails if a running node is declared dead, unless the node was down or
-    paused for at least half of T_fail and came back less than T_fail ago. If
-    the computer stalled just before, the result is unknown instead.
+  - A run fails if a running node is declared dead, unless the node is cut off,
+    or was down or paused for at least half of T_fail and came back less than
+    T_fail ago. If the computer stalled just before, the result is unknown.
 
 What a run measures:
   - Detection times count from a kill, pause or partition. If there are several,

@@ -44,7 +44,7 @@ func (r *run) settleLimit() time.Duration {
 	return 3*r.spec.SettleTime(r.spec.Nodes) + r.restPeriod() + r.joinLimit()
 }
 
-const atRest = "the cluster to be at rest"
+const atRest = "the cluster to settle"
 
 // awaitSettled waits until no running node has a handshake under way or due, and then for a rest
 // period. Nodes that cannot tell are given the time that a cluster usually takes to settle.
@@ -60,12 +60,12 @@ func (r *run) awaitSettled(limit time.Duration) error {
 	if err := r.learn(); err != nil {
 		return err
 	}
-	if err := r.restFor(r.phase(), "a random part of the protocol's cycle passes"); err != nil {
+	if err := r.restFor(r.phase(), "a random pause varies the round of the next action"); err != nil {
 		return err
 	}
 	r.settled = true
-	r.remark("no handshake is due, and none has been for %s", seconds(s.rest))
-	r.say("the cluster is at rest: the extra messages of joining have ended")
+	r.remark("no first contact between nodes for %s", seconds(s.rest))
+	r.say("the cluster has settled: the extra messages of joining have ended")
 	r.folder.event(r.elapsed(), "settled", map[string]any{"rest_s": s.rest.Seconds(), "cannot_tell": s.mute})
 	return nil
 }
@@ -89,7 +89,7 @@ func (r *run) phase() time.Duration {
 func (r *run) learn() error {
 	d := r.spec.Memory(r.spec.Nodes)
 	if _, virtual := r.cluster.(history.Telling); virtual || d == 0 {
-		return r.restFor(d, "the nodes learn how news arrives at rest")
+		return r.restFor(d, "the nodes learn the usual gaps between heartbeats")
 	}
 	r.caveat = "await settled: the nodes' estimates need another " + seconds(d) + " to settle; only sim waits for that"
 	r.say("%s", r.caveat)
@@ -128,7 +128,7 @@ func (s *settling) look() (done bool, detail string, err error) {
 		return false, s.detail, nil
 	}
 	quiet := now.Sub(s.since)
-	detail = fmt.Sprintf("no handshake has been due for %s of %s", seconds(min(quiet, s.rest)), seconds(s.rest))
+	detail = fmt.Sprintf("no first contact between nodes for %s of %s", seconds(min(quiet, s.rest)), seconds(s.rest))
 	return quiet >= s.rest, detail, nil
 }
 

@@ -51,8 +51,8 @@ func TestAwaitSettledWaitsForAPeriodOfTheRing(t *testing.T) {
 		t.Errorf("%s after %v, want pass just after %v: %v", out.Verdict, out.Took, least, out.Reasons)
 	}
 	for _, want := range []string{
-		"all 8 nodes have heard of each other", "the cluster to be at rest: node3: a handshake with node7 is due",
-		"no handshake has been due for 3.0 s of 21.0 s", "no handshake is due, and none has been for 21.0 s",
+		"all 8 nodes have heard of each other", "the cluster to settle: node3: a handshake with node7 is due",
+		"no first contact between nodes for 3.0 s of 21.0 s", "no first contact between nodes for 21.0 s",
 	} {
 		if !strings.Contains(said, want) {
 			t.Errorf("progress lacks %q:\n%s", want, said)
@@ -90,7 +90,7 @@ func TestAwaitSettledSaysWhyNot(t *testing.T) {
 		out, _ := runSettled(t, b, script, nil)
 		reasons := strings.Join(out.Reasons, "\n")
 		if out.Verdict != harness.Fail || !strings.Contains(reasons, limit) ||
-			!strings.Contains(reasons, "for the cluster to be at rest: node3: a handshake with node7 is due") {
+			!strings.Contains(reasons, "for the cluster to settle: node3: a handshake with node7 is due") {
 			t.Errorf("%q: %s: %s", script, out.Verdict, reasons)
 		}
 	}

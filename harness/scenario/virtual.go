@@ -23,7 +23,7 @@ func withPlanWords(all map[string]word) map[string]word {
 	virtual("calls", "FROM TO drop|refuse|hang|pass",
 		"Break the calls from the nodes FROM to the nodes TO, but not the calls back. pass repairs them.", 3, 3)
 	virtual("distance", "FROM TO D", "Add D to the round-trip time between the nodes FROM and the nodes TO.", 3, 3)
-	virtual("leave", "NODE...", "Make nodes leave the cluster gracefully. They must decide by themselves.", 1, -1)
+	virtual("leave", "NODE...", "Make nodes leave the cluster gracefully. Needs monitor=off or +agree.", 1, -1)
 	virtual("redirect", "NODE OTHER", "Make a dead node's name resolve to another node, until it restarts.", 2, 2)
 	virtual("clock", "NODE [-]D", "Move a node's wall clock forward or back.", 2, 2)
 	virtual("ghosts", "N", "Make the provider list N names whose hosts never answer.", 1, 1)

@@ -254,7 +254,7 @@ expect alive others
 		t.Fatal(err)
 	}
 	if reasons := strings.Join(out.Reasons, "\n"); out.Verdict != harness.Fail ||
-		!strings.Contains(reasons, "for the cluster to be at rest: node3: it is paused") {
+		!strings.Contains(reasons, "for the cluster to settle: node3: it is paused") {
 		t.Errorf("%s: %s", out.Verdict, reasons)
 	}
 }

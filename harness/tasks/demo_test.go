@@ -43,7 +43,7 @@ func TestDemosFirstMinute(t *testing.T) {
 				t.Errorf("seed %d: %s", outcome.Seed, line[0])
 			}
 		}
-		if got := strings.Count(printed, "no news for T_fail"); got != 1 {
+		if got := strings.Count(printed, "misses its turn or is silent for"); got != 1 {
 			t.Errorf("seed %d: the reason for suspicions stands %d times, want once", outcome.Seed, got)
 		}
 		for _, want := range []string{"s  kill node7\n", "node7 is suspected by ", "not yet by "} {

@@ -162,6 +162,7 @@ func Settings(out io.Writer) error {
 	screen := terminal.On(out)
 	fmt.Fprint(screen, "Set in the environment, as in SPEED=5 go tool mage demo:\n\n")
 	screen.Table(settings.Table())
-	_, err := fmt.Fprint(screen, "\nFractions may be written as 0.1 or 10%.\n")
+	_, err := fmt.Fprint(screen, "\nFractions may be written as 0.1 or 10%.\n"+
+		"A default such as \"1; 5 for soak\" means 5 for the target soak, and 1 for all others.\n")
 	return err
 }

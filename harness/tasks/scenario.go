@@ -32,7 +32,7 @@ func PlayDemo(ctx context.Context, out io.Writer, v settings.Values) error {
 		name, plot = "revive", "One node dies, and comes back.\n\n"
 	}
 	if d := v.Choice; !d.Foreign() {
-		plot = fmt.Sprintf(v.Spell("%d nodes, %s (PROTOCOL=%s).\nAll protocols: %s.\n%s"), v.Nodes, d.Protocol.Title,
+		plot = fmt.Sprintf(v.Spell("%d nodes, %s (PROTOCOL=%s).\nMain protocols: %s.\n%s"), v.Nodes, d.Protocol.Title,
 			d.Base(), strings.Join(protocol.Choices(), ", "), plot)
 	}
 	s, err := shipped(name)
@@ -98,7 +98,8 @@ func Words(out io.Writer) error {
 	names, _, err := scenario.Shipped()
 	screen := terminal.On(out).Bounded()
 	fmt.Fprintf(screen, "The commands of scenario scripts:\n\n%s\n", screen.Fill(scenario.Words(), 6))
-	const examples = "Built-in scripts: %s. A run copies its script to script.txt in its log folder.\n"
+	const examples = "Built-in scripts: %s. To read one, run it with --backend sim, and open script.txt in its log " +
+		"folder. The comment at its top says what it tests.\n"
 	fmt.Fprint(screen, screen.Fill(fmt.Sprintf(examples, strings.Join(names, ", ")), 0))
 	return err
 }

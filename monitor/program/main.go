@@ -54,14 +54,14 @@ Examples:
   monitor --advertise 127.0.0.1 --provider 127.0.0.1:9000 \
     --results /tmp/results.txt
 
-Settings come from the flag, the variable GOSSIP_<FLAG>, the config file or the
+Settings come from a flag, the variable named beside it, the config file or the
 default, in that order.`
 
 type flags struct {
 	command.Flags
 	Port     int    `help:"Port to listen on." default:"8000"`
 	Provider string `help:"Address of the provider, which knows the cluster's protocol." default:"provider-node:9000" placeholder:"NAME:PORT"`
-	Protocol string `help:"The cluster's protocol: one of ${protocols}, in any case. By default the provider is asked." placeholder:"NAME"`
+	Protocol string `help:"The cluster's protocol: one of ${protocols}. By default the provider is asked." placeholder:"NAME"`
 	command.Intervals
 	Align   bool              `help:"Assume that all nodes start their gossip rounds at the same time. Use --no-align if the nodes run with it." default:"true" negatable:""`
 	Results string            `help:"File to append results to. A .jsonl file with the same name is written beside it." default:"results.txt" placeholder:"FILE"`

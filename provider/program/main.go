@@ -30,7 +30,7 @@ Examples:
   provider --config config_files/provider.json --version scrr
   provider --version random --port 9001 --advertise 127.0.0.1
 
-Settings come from the flag, the variable GOSSIP_<FLAG>, the config file or the
+Settings come from a flag, the variable named beside it, the config file or the
 default, in that order.`
 
 type flags struct {

@@ -12,8 +12,8 @@ var descriptions = map[string]string{
 	"MONITOR": "Who declares nodes failed: a central monitor (on), or the nodes themselves (off).",
 	"AGREE":   "Let gossip nodes also vote among themselves on who has failed: on or off.",
 
-	"NODE": "Start the nodes with your own command, such as 'python3 node.py {port}'. Other placeholders are " +
-		"{name} {seed} {monitor} {provider} {heartbeat} {gossip} {fail}; see docs/OWN-NODE.md.",
+	"NODE": "Start the nodes with your own command, such as 'python3 node.py {port}'. More placeholders, such as " +
+		"{name}, {seed}, {monitor} and {provider}, are in docs/OWN-NODE.md.",
 	"MIX":        "How many nodes run the command in NODE: all, half or a number. The rest are built-in nodes.",
 	"NODE_IMAGE": "Run the command in NODE in containers of this image, which must have bash.",
 
@@ -22,7 +22,7 @@ var descriptions = map[string]string{
 	"HEARTBEAT": "Time between two heartbeats of a node.",
 	"GOSSIP":    "Time between two gossip rounds.",
 	"FAIL":      "Suspect a node after this long without a sign of life (T_fail).",
-	"DETECTOR": "When to suspect a silent node: timeout waits for the time in FAIL, and phi learns a timeout " +
+	"DETECTOR": "When to suspect a silent node: timeout waits for a fixed time (T_fail), and phi learns a timeout " +
 		"from the gaps between earlier heartbeats.",
 	"PHI_THRESHOLD": "How patient DETECTOR=phi is. At 2, about 1 in 100 normal gaps between heartbeats causes a " +
 		"false suspicion; at 3, 1 in 1000. Range: ${threshold}.",
@@ -89,7 +89,7 @@ var ownHelp = map[string]map[string]flagHelp{
 		"DEATH":  {byDefault: "a column for each"},
 		"REPEAT": {byDefault: "10, or 3 with real processes"},
 		"CALM":   {byDefault: "3m, or 20s with real processes"},
-		"AGREE":  {description: "Who declares gossip nodes failed: the nodes by vote (on), or a monitor (off)."},
+		"AGREE":  {description: "Add a row in which gossip nodes decide by vote, without a monitor."},
 		"LOSS":   {description: "Fraction of messages dropped in the condition 'loss', such as 10%. Range: ${loss}."},
 	},
 	"gossiprpc advise": {"MONITOR": {byDefault: "try both"}},

@@ -123,7 +123,7 @@ type allFields struct {
 
 	PhiThreshold float64 `unset:"2" want:"a number, ${threshold}, with DETECTOR=phi"`
 
-	Profile string `unset:"the protocol's own" want:"original or lan"`
+	Profile string `unset:"original, but lan with the Go library" want:"original or lan"`
 
 	Heartbeat time.Duration `unset:"1s" range:"10ms to 24h" want:"a duration"`
 	Gossip    time.Duration `unset:"3s" range:"10ms to 24h" want:"a duration"`
