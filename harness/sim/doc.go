@@ -21,6 +21,6 @@
 //   - Calls to a paused process wait in the socket.
 //   - Files and terminals take no time.
 //
-// The model leaves out the time for encoding, the limit of four connections per host, and
-// TCP retransmission: a call with a lost message times out.
+// The model leaves out the time for encoding, the wait for a free connection when many calls go
+// to one peer, and TCP retransmission: a call with a lost message times out.
 package sim

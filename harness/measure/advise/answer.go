@@ -170,7 +170,7 @@ func (q question) sureness(p prediction) string {
 		100*q.hardLoss(), seen, span(p.hard.watched))
 	name, stall := "T_fail", p.Timing.Fail
 	if p.Protocol.Style() == protocol.Library {
-		name, stall = "Stall", p.Timing.LibraryStall()
+		name, stall = "the library's limit for pauses (Config.Stall)", p.Timing.LibraryStall()
 	}
 	fmt.Fprintf(&b, "Slow machines were not simulated: a node that stalls for longer than %s, %v, "+
 		"may be declared failed.\n", name, stall)

@@ -27,7 +27,7 @@ func conditions(v settings.Values) ([]condition, error) {
 		{"crash", "a process crashes", measure.Trial{}},
 		{"power", "a machine loses power", measure.Trial{Power: true}},
 		{
-			"rack", fmt.Sprintf("%d neighbours die at once", quarter),
+			"rack", fmt.Sprintf("%d nodes with consecutive numbers die at once", quarter),
 			measure.Trial{Power: v.Death != "crash", Rack: true, Deaths: quarter},
 		},
 		{"hang", "a process hangs for good", measure.Trial{Hang: true}},

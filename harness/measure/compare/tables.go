@@ -187,7 +187,8 @@ func (c contest) legend() string {
 
 const overviewLegend = `
 Judge: who declares a node failed (gives the verdict), either the monitor or each node by itself.
-Detection time: from a death until the monitor, or the last healthy node, declares it. "miss": not in every run.
+Detection time: from a death until the monitor, or the last healthy node, declares it.
+"miss" in place of a time: in at least one run, the death was not detected.
 Changes of verdict: how often a judge declares the faulty node failed or takes that back. The node keeps running.
 False per h: how often an hour one judge declares a running node failed; the worst of steady state, loss and slow.
 Healthy failed: nodes without any fault that a healthy judge declares failed; the worst of all conditions.

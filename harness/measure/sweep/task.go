@@ -12,6 +12,7 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
+	"gossiprpc/harness/internal/legend"
 	"gossiprpc/harness/measure"
 	"gossiprpc/harness/measure/figures"
 	"gossiprpc/harness/tasks"
@@ -55,16 +56,10 @@ func (s *Sweep) task(ctx context.Context, screen *terminal.Screen) error {
 		shown = append(shown, reported)
 	}
 	screen.Table(s.table(shown))
-	fmt.Fprint(screen, "\n", screen.Fill(s.note()+".\n"+legend, 0))
+	fmt.Fprint(screen, "\n", screen.Fill(legend.Of(shown), 2), "\n", screen.Fill(s.note()+".\n", 0))
 	fmt.Fprint(screen, screen.Fill(s.remarks(all, shown), 0))
 	return errors.Join(stopped, s.write(screen, shown), s.conclude(screen, logs))
 }
-
-const legend = `Verdict: the detection time, from a death until the judge (the monitor, or every node) declares it.
-False verdicts: running nodes that were declared failed.
-Observers wrong: the fraction of the time for which a node suspects a running peer.
-Messages, bytes, processor time and memory are per node.
-`
 
 // remarks returns what else the reader of the table must know.
 func (s *Sweep) remarks(all measure.Histories, shown []history.Measure) string {
