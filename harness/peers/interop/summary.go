@@ -124,7 +124,7 @@ func printOptional(screen *terminal.Screen, reports []Report) {
 	if len(names) > 0 {
 		text := "In " + strings.Join(names, " and ") + " all nodes are Python nodes, so the results depend on the " +
 			"original's own bugs: its nodes can overlook a dead peer, and suspect live ones. These runs do not " +
-			"affect the exit code."
+			"affect the exit code. With a Python monitor only case 1 counts, and in \"node\" only the Go node's report."
 		fmt.Fprintf(screen, "\n%s\n", screen.Fill(text, 0))
 	}
 }

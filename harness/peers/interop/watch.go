@@ -109,7 +109,9 @@ func (w *watcher) play(ctx context.Context, menu string, dead []string, names ..
 		if err := w.suspected(ctx, names[0], at); err != nil {
 			return err
 		}
-		otherwise, seen = harness.Fail, 2*w.mix.golang(w.options.Nodes) < w.options.Nodes
+		// Without Go nodes this case is all that can be checked, so it counts. Such a run is not required.
+		goNodes := w.mix.golang(w.options.Nodes)
+		otherwise, seen = harness.Fail, goNodes > 0 && 2*goNodes < w.options.Nodes
 	}
 	c, err := w.menuEnds(ctx, "case "+menu+" ("+what+")", at, otherwise)
 	if err != nil {
@@ -213,7 +215,7 @@ func (w *watcher) menuEnds(ctx context.Context, what string, at time.Time, other
 		w.blocks++
 	case inVain(err):
 		w.busy = true
-		c.Verdict, c.Note, err = otherwise, fmt.Sprintf("not ended after %.1f s", c.Took.Seconds()), nil
+		c.Verdict, c.Note, err = otherwise, fmt.Sprintf("not ended after %.1f s;", c.Took.Seconds()), nil
 	}
 	return c, err
 }
