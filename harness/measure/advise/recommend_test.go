@@ -155,7 +155,7 @@ func TestLargeScenariosAreSimulated(t *testing.T) {
 
 // TestStall checks that the answer names the interval that limits a stall.
 func TestStall(t *testing.T) {
-	for name, want := range map[string]string{"brr": "longer than T_fail, 4s,", "library": "longer than Stall, 12s,"} {
+	for name, want := range map[string]string{"brr": "longer than T_fail, 4s,", "library": "(Config.Stall), 12s,"} {
 		spec, _ := protocol.ByName(name)
 		p := prediction{Candidate: Candidate{protocol.DefaultParameters(spec), true}, alarms: 1, hard: &prediction{}}
 		p.Timing.Fail = 4 * time.Second
