@@ -7,6 +7,7 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
+	"gossiprpc/harness/internal/legend"
 	"gossiprpc/harness/measure"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks/terminal"
@@ -55,9 +56,9 @@ func printCases(out *terminal.Screen, outcomes []scenario.Outcome) {
 	}
 	fmt.Fprintln(out)
 	out.Table(t)
-	const legend = "From the menu: since the case was started at the monitor's menu, as in results.txt. " +
+	const note = "From the menu: since the case was started at the monitor's menu, as in results.txt. " +
 		"In the original: the time that the authors of the Python version recorded, divided by the speed."
-	fmt.Fprintln(out, out.Paint(terminal.Faint, out.Fill(legend, 0)))
+	fmt.Fprintln(out, out.Paint(terminal.Faint, out.Fill(note, 0)))
 }
 
 // printMeasures prints the measures that any of the runs has: as a list for one run, and else with a row for each.
@@ -89,6 +90,7 @@ func printMeasures(out *terminal.Screen, outcomes []scenario.Outcome) {
 	}
 	fmt.Fprintln(out)
 	out.Table(t)
+	fmt.Fprint(out, "\n", out.Paint(terminal.Faint, out.Fill(legend.Of(shown), 2)))
 }
 
 // figure returns a measure of a run as a text, or "" if the run does not have it.
