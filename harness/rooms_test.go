@@ -161,6 +161,7 @@ var rooms = []room{
 	},
 	{"harness/internal/syntax", "internal/plaintext", "github.com/rogpeppe/go-internal", false},
 	{"internal/flagtable", "internal/command internal/config", "*", false},
+	{"harness/internal/legend", "harness/history", "", false},
 	{"harness/internal/junit", "", "", false},
 	{"harness/tasks/terminal", "", "github.com/jedib0t/go-pretty/v6 golang.org/x/term", false},
 	{
@@ -327,9 +328,9 @@ var rooms = []room{
 	},
 	{
 		"harness/measure/sweep",
-		"harness harness/choice harness/exam harness/history harness/internal/syntax harness/measure " +
-			"harness/measure/figures harness/scenario harness/tasks harness/tasks/settings harness/tasks/terminal " +
-			"internal/config internal/plaintext",
+		"harness harness/choice harness/exam harness/history harness/internal/legend harness/internal/syntax " +
+			"harness/measure harness/measure/figures harness/scenario harness/tasks harness/tasks/settings " +
+			"harness/tasks/terminal internal/config internal/plaintext",
 		"", false,
 	},
 	{
@@ -391,10 +392,10 @@ var rooms = []room{
 		"harness/tasks",
 		"gossipnode/protocol harness harness/backend/authority harness/backend/local harness/backend/own " +
 			"harness/check harness/choice harness/exam harness/faults harness/faults/chaos harness/faults/small " +
-			"harness/grade harness/history harness/internal/batch harness/internal/junit harness/internal/rerun " +
-			"harness/internal/syntax harness/measure harness/scenario harness/sim harness/tasks/hint " +
-			"harness/tasks/image harness/tasks/settings harness/tasks/start harness/tasks/terminal " +
-			"harness/watch/authors harness/watch/lab harness/watch/replay internal/plaintext",
+			"harness/grade harness/history harness/internal/batch harness/internal/junit harness/internal/legend " +
+			"harness/internal/rerun harness/internal/syntax harness/measure harness/scenario harness/sim " +
+			"harness/tasks/hint harness/tasks/image harness/tasks/settings harness/tasks/start " +
+			"harness/tasks/terminal harness/watch/authors harness/watch/lab harness/watch/replay internal/plaintext",
 		"", false,
 	},
 	{
