@@ -111,7 +111,7 @@ func headlineFollows(ctx context.Context, t *testing.T, run *simulated) {
 	})()`)
 	for i, want := range []string{
 		"All 8 nodes are alive.",
-		"node8 was killed. The other nodes heard of it recently",
+		"node8 was killed. No observer has timed out so far",
 		"node8 was killed. 1 of 7 observers suspect it.",
 		"node8 was declared failed 17.7 s after the death.",
 		"node8 was started again. The monitor still considers it failed.",

@@ -8,7 +8,7 @@ export const cases = {
     measures: 'to find one death', act: 'Kill a node now.',
   },
   2: {
-    title: 'simultaneous deaths', button: 'until two deaths are found',
+    title: 'deaths at once', button: 'until two deaths are found',
     measures: 'to find two deaths', act: 'Kill two nodes now.',
   },
   3: {

@@ -131,10 +131,11 @@ function missed(state, nodes, from) {
   const [i] = nodes, of = state.voters(i), count = state.count[i];
   const own = state.run?.rules?.own;
   if (!count) {
-    return `${what} ${own ? 'No detector has missed it so far' : 'The other nodes heard of it recently'}, so none suspects it yet.`;
+    return `${what} No ${own ? 'detector has missed it' : 'observer has timed out'} so far, so none suspects it yet.`;
   }
   if (count < of) {
-    return `${what} ${count} of ${of} observers suspect it. The others ${own ? 'do not know yet' : 'heard of it recently'}.`;
+    return `${what} ${count} of ${of} observers suspect it. ` +
+      `The others ${own ? 'do not know' : 'have not timed out'} yet.`;
   }
   return `${what} ${of === 1 ? 'The only observer suspects' : `All ${of} observers suspect`} it.`;
 }

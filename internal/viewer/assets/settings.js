@@ -21,7 +21,7 @@ export function settings(run) {
       'It includes a margin for late rounds and slow machines.'],
   ].filter(([, value]) => value).map(([name, value, about]) => [name, setting(value), about]);
   if (run.freshness === 'emission') {
-    list.push(['timeout from', 'sending', 'T_fail counts from when a heartbeat was sent, however long it was relayed.']);
+    list.push(['timeout from', 'sending', 'T_fail counts from when a heartbeat is sent, however long it was relayed.']);
   }
   if (run.freshness === 'arrival' && !own) {
     list.push(['timeout from', 'arrival', 'T_fail counts from when a heartbeat arrives, however long it was relayed.']);

@@ -67,11 +67,8 @@ export function explain(history, state, i, t) {
   if (state.failed[i]) parts.push(verdictPart(history, state, i));
   else if (state.run?.messages && missing.length) parts.push(missingPart(history, state, i, missing, t));
   else if (missing.length && state.count[i]) {
-    parts.push({
-      title: 'What is missing', lines: [{
-        key: 'missing', text: `${listed(missing.map((o) => state.name(o)), 10)} do not suspect it yet`,
-      }],
-    });
+    const text = listed(missing.map((o) => state.name(o)), 10);
+    parts.push({ title: 'Observers that do not suspect it', lines: [{ key: 'missing', text }] });
   }
   const notes = lastNotes(history, state, i, t);
   if (notes.length) parts.push({ title: 'What the detectors note', lines: notes });

@@ -247,8 +247,8 @@ export function caseTitle(n) { return cases[n]?.title ?? `test case ${n}`; }
 function describeCase(e) {
   const result = e.result;
   switch (e.what) {
-    case 'begin': return `the measurement of ${caseTitle(e.n)} begins`;
-    case 'cancel': return `the measurement of ${caseTitle(e.n)} is cancelled`;
+    case 'begin': return `test case ${e.n} begins`;
+    case 'cancel': return `test case ${e.n} is cancelled`;
     case 'end': return `measured: ${caseTitle(e.n)}, ${seconds(result?.seconds)}`;
     default: return `${caseTitle(e.n)}: ${e.waiting ?? e.what}`;
   }
