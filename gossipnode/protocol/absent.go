@@ -60,7 +60,7 @@ func (n *quiet) absent() []gossip.Address {
 // maxSampled limits the buried names that a search draws regardless of their age.
 const maxSampled = 4
 
-// searchOn calls an alias and some buried names, if that is due. In the end the whole cluster does so once in 2 T_fail.
+// searchOn calls an alias and some buried names when due. A calm cluster as a whole does so once in 2 T_fail.
 //
 // One name is drawn with a bias towards the latest deaths, which finds a recent cut among many old names. A quarter of
 // the others, up to maxSampled, are drawn evenly, because many members may have died since the cut.

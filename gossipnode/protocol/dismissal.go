@@ -117,22 +117,17 @@ func (n *quiet) prompt(c call) bool {
 	return n.clock-c.at < limit
 }
 
-// screen returns a message without the dismissals that the node ignores.
-func (n *quiet) screen(from gossip.Address, m gossip.Message) gossip.Message {
+// screen returns a message without the dismissals that the node ignores. It keeps a dismissal of the node itself:
+// only earlier releases send a tentative one, and they readmit the node only in a new generation.
+func (n *quiet) screen(m gossip.Message) gossip.Message {
 	all := asMatrix(m)
 	if !slices.ContainsFunc(all.Rows, func(row gossip.Row) bool { return row.Left }) {
 		return m
 	}
-	_, isGossip := all.Digest.Get(from)
 	kept := gossip.Matrix{Columns: all.Columns}
 	for i, e := range all.Digest {
 		row, ignored := all.Rows[i], false
-		switch {
-		case !row.Left:
-		case e.Address == n.self:
-			// Only an earlier release sends this as a correction. It cannot withdraw, so it needs a new generation.
-			ignored = e.AppVersion == tentative && isGossip
-		case e.AppVersion == tentative, isDismissal(e) && row.Age > n.stall:
+		if row.Left && e.Address != n.self && (e.AppVersion == tentative || isDismissal(e) && row.Age > n.stall) {
 			// A binding dismissal spreads within seconds, so an old one has waited behind a cut.
 			e.AppVersion, ignored = tentative, n.seesRunning(e.Address, row.Age)
 		}

@@ -55,3 +55,22 @@ func TestOnlyPromptAnswersMakeADismissalBinding(t *testing.T) {
 		}
 	}
 }
+
+// The node reaches one of four peers, and dismisses the others one by one.
+func TestDismissalsMakeNoMajority(t *testing.T) {
+	n := deciding(t, DefaultParameters(library), "b:1", "c:1", "d:1", "e:1")
+	for i, a := range []gossip.Address{"c:1", "d:1", "e:1"} {
+		now := began.Add(time.Duration(i) * time.Second)
+		n.Step(now, Forget{Node: a})
+		for id, c := range n.calls {
+			if c.to == "b:1" {
+				n.Step(now, Delivered{ID: id})
+			} else {
+				n.Step(now, Failed{ID: id, Dropped: true})
+			}
+		}
+		if n.way.(*quiet).departed[a].entry.AppVersion != tentative {
+			t.Errorf("the dismissal of %s is binding", a)
+		}
+	}
+}

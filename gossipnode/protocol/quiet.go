@@ -195,7 +195,7 @@ func (n *quiet) ownMark() uint32 {
 
 // receive handles a message. A node that leaves only notes who else has left.
 func (n *quiet) receive(from gossip.Address, m gossip.Message) {
-	m = n.screen(from, m)
+	m = n.screen(m)
 	all := asMatrix(m)
 	n.calledAt = n.clock
 	if n.readDepartures(all); n.left {

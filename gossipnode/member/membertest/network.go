@@ -219,7 +219,8 @@ type conn struct {
 
 func (n *Network) conn(l *link, end net.Conn, local, remote address, release func()) *conn {
 	closed := make(chan struct{})
-	return &conn{end, bufio.NewReader(end), local, remote, n, l, closed, sync.OnceFunc(func() { close(closed); release() })}
+	once := sync.OnceFunc(func() { close(closed); release() })
+	return &conn{end, bufio.NewReader(end), local, remote, n, l, closed, once}
 }
 
 // await waits until the member at this end is not paused, or the end is closed.
