@@ -212,7 +212,7 @@ func Scale(ctx context.Context, protocol, nodes string) error {
 	return start.Upkeep(ctx, "scale", protocol, nodes)
 }
 
-// Against compares detection time and cost with hashicorp/memberlist: against NODES
+// Against compares detection time and cost with hashicorp/memberlist: against NODES, or against library
 func Against(ctx context.Context, nodes string) error { return start.Upkeep(ctx, "against", nodes) }
 
 // Interop has the targets for clusters with Python nodes.

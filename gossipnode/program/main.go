@@ -30,7 +30,8 @@ import (
 const description = `One node of a gossip cluster.
 
 With --config the node shows a console (connect, stop, collect) and waits for
-commands. Without --config it connects to its seed at once, and notes both addresses
+commands; collect saves the heartbeats that it knows. Without --config it connects
+to its seed at once, and notes its own address and the seed's
 in the file ./config_PORT, as the Python original does. Unless
 --quiet is set, it prints when it has joined, how many other nodes it knows, and
 which nodes it suspects or clears.
@@ -55,7 +56,7 @@ type settings struct {
 	Port     int    `help:"Port to listen on, and the port in the node's address." default:"5000"`
 	SeedHost string `help:"Name of the node to join through." default:"node1"`
 	SeedPort int    `help:"Port of the node to join through." default:"5000"`
-	Connect  bool   `help:"Start to gossip without waiting for connect at the console."`
+	Connect  bool   `help:"Start to gossip without waiting for connect at the console. Without --config a node always does."`
 	Monitor  string `help:"Address of the monitor; monitor-node:8000 when empty. With --protocol a node has none by default." placeholder:"HOST:PORT"`
 	Provider string `help:"Address of the provider." default:"provider-node:9000"`
 

@@ -68,6 +68,6 @@ func (p *progress) done(weight float64) {
 	p.finished++
 	p.ready += weight
 	left := time.Duration(float64(time.Since(p.began)) / p.ready * (p.weight - p.ready))
-	p.screen.NowAndThen(fmt.Sprintf("%s: %d of %d runs, %.0f %%, about %v to go", p.what, p.finished, p.jobs,
+	p.screen.NowAndThen(fmt.Sprintf("%s: %d of %d runs, %.0f %% of the work, about %v to go", p.what, p.finished, p.jobs,
 		100*p.ready/p.weight, left.Round(time.Second)))
 }

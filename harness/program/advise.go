@@ -17,7 +17,8 @@ type giveAdvice struct {
 // Help returns the text that --help adds.
 func (giveAdvice) Help() string {
 	return `Describe your cluster and your requirements with the flags, which are all optional. Advise simulates the
-best candidates, and recommends a protocol, its intervals, and whether to run a monitor. Above 64 nodes, it
+best candidates among the gossip protocols and the Go library,
+and recommends a protocol, its intervals, and whether to run a monitor. Above 64 nodes, it
 considers clusters without a monitor only if you pass --monitor off.
 
 If you name a protocol, advise finds its shortest safe failure timeout (T_fail) and its longest safe gossip interval.

@@ -98,8 +98,9 @@ A line that begins with a condition runs only if the condition is true:
 
 How a run is judged:
   - A node is alive if the monitor has a sign of life from it and has not
-    declared it dead. Without a monitor, a node is dead if all others say so.
-  - An expectation fails if the monitor knows too little about the node.
+    declared it dead. Without a monitor, a node is dead if all others say so,
+    and alive if one of them disagrees.
+  - An expectation fails if the node is neither, such as one never heard of.
   - A run fails if a running node is declared dead, unless the node is cut off,
     or was down or paused for at least half of T_fail and came back less than
     T_fail ago. If the computer stalled just before, the result is unknown.

@@ -60,11 +60,11 @@ func (r *run) awaitSettled(limit time.Duration) error {
 	if err := r.learn(); err != nil {
 		return err
 	}
-	if err := r.restFor(r.phase(), "a random pause varies the round of the next action"); err != nil {
+	if err := r.restFor(r.phase(), "a random wait, so that runs begin in different rounds"); err != nil {
 		return err
 	}
 	r.settled = true
-	r.remark("no first contact between nodes for %s", seconds(s.rest))
+	r.remark("no extra messages of joining for %s", seconds(s.rest))
 	r.say("the cluster has settled: the extra messages of joining have ended")
 	r.folder.event(r.elapsed(), "settled", map[string]any{"rest_s": s.rest.Seconds(), "cannot_tell": s.mute})
 	return nil
@@ -128,7 +128,7 @@ func (s *settling) look() (done bool, detail string, err error) {
 		return false, s.detail, nil
 	}
 	quiet := now.Sub(s.since)
-	detail = fmt.Sprintf("no first contact between nodes for %s of %s", seconds(min(quiet, s.rest)), seconds(s.rest))
+	detail = fmt.Sprintf("no extra messages of joining for %s of %s", seconds(min(quiet, s.rest)), seconds(s.rest))
 	return quiet >= s.rest, detail, nil
 }
 

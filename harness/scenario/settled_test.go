@@ -52,7 +52,7 @@ func TestAwaitSettledWaitsForAPeriodOfTheRing(t *testing.T) {
 	}
 	for _, want := range []string{
 		"all 8 nodes have heard of each other", "the cluster to settle: node3: a handshake with node7 is due",
-		"no first contact between nodes for 3.0 s of 21.0 s", "no first contact between nodes for 21.0 s",
+		"no extra messages of joining for 3.0 s of 21.0 s", "no extra messages of joining for 21.0 s",
 	} {
 		if !strings.Contains(said, want) {
 			t.Errorf("progress lacks %q:\n%s", want, said)

@@ -21,7 +21,8 @@ func withPlanWords(all map[string]word) map[string]word {
 		all[name] = word{usage, help, least, most, onCluster(run)}
 	}
 	virtual("calls", "FROM TO drop|refuse|hang|pass",
-		"Break the calls from the nodes FROM to the nodes TO, but not the calls back. pass repairs them.", 3, 3)
+		"Break the calls from the nodes FROM to the nodes TO, but not the calls back. With drop, connecting times out. "+
+			"With hang, calls connect but get no answer. pass repairs them.", 3, 3)
 	virtual("distance", "FROM TO D", "Add D to the round-trip time between the nodes FROM and the nodes TO.", 3, 3)
 	virtual("leave", "NODE...", "Make nodes leave the cluster gracefully. Needs monitor=off or +agree.", 1, -1)
 	virtual("redirect", "NODE OTHER", "Make a dead node's name resolve to another node, until it restarts.", 2, 2)

@@ -19,7 +19,8 @@ func words() map[string]word {
 			"N PROTOCOL [heartbeat=D] [gossip=D] [fail=D] [align=BOOL] [freshness=arrival|emission] " +
 				"[detector=timeout|phi|phi:THRESHOLD] [seed=N] [tls=on|off] [key=new] [monitor=off]",
 			"Start a monitor, a provider and N nodes. tls=on gives them certificates, and key=new one shared key. " +
-				"With monitor=off the nodes decide by themselves who has failed.",
+				"With monitor=off the nodes decide by themselves who has failed. With align=false each node times " +
+				"its rounds from its own start, not by the clock.",
 			2, 12, (*run).startCluster,
 		},
 		"await": {

@@ -163,6 +163,7 @@ func Settings(out io.Writer) error {
 	fmt.Fprint(screen, "Set in the environment, as in SPEED=5 go tool mage demo:\n\n")
 	screen.Table(settings.Table())
 	_, err := fmt.Fprint(screen, "\nFractions may be written as 0.1 or 10%.\n"+
-		"A default such as \"1; 5 for soak\" means 5 for the target soak, and 1 for all others.\n")
+		"A default such as \"1; 5 for soak\" means 5 for the target soak, and 1 for the others.\n"+
+		"compare, advise and lab have further defaults of their own: see their --help-all.\n")
 	return err
 }

@@ -57,7 +57,9 @@ func printCases(out *terminal.Screen, outcomes []scenario.Outcome) {
 	fmt.Fprintln(out)
 	out.Table(t)
 	const note = "From the menu: since the case was started at the monitor's menu, as in results.txt. " +
-		"In the original: the time that the authors of the Python version recorded, divided by the speed."
+		"In the original: the time that the authors of the Python version recorded, divided by the speed. " +
+		"From the action: as the harness saw it, which polls and so is a little late. At rest: the cluster had settled. " +
+		"Freshness: whether a relayed heartbeat counts from its arrival or from its emission."
 	fmt.Fprintln(out, out.Paint(terminal.Faint, out.Fill(note, 0)))
 }
 

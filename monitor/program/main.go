@@ -46,7 +46,8 @@ Unless --quiet is set, it prints which nodes fail and return.
 
 Type the number of a test case at the menu to measure a failure or a restart. The result
 is appended to results.txt. Further commands are status, cancel, forget NAME, collect,
-help and stop. "monitor dashboard" serves the web UI for a monitor that runs elsewhere.
+help and stop. collect writes what each node knows to states.json.
+"monitor dashboard" serves the web UI for a monitor that runs elsewhere.
 
 Examples:
   monitor --config config_files/monitor.json

@@ -86,14 +86,19 @@ var ownHelp = map[string]map[string]flagHelp{
 		"SEED":     {description: "Seed for the random choices of the check."},
 	},
 	"compare": {
-		"DEATH":  {byDefault: "a column for each"},
+		"DEATH": {byDefault: "both; power in rack, and crash in loss and slow"},
+		"BACKEND": {
+			description: "Run the detectors in real time, in addition to the simulation: docker (containers) or local " +
+				"(processes).",
+			byDefault: "sim, unless a system such as memberlist cannot be simulated",
+		},
 		"REPEAT": {byDefault: "10, or 3 with real processes"},
 		"CALM":   {byDefault: "3m, or 20s with real processes"},
 		"AGREE":  {description: "Add a row in which gossip nodes decide by vote, without a monitor."},
 		"LOSS":   {description: "Fraction of messages dropped in the condition 'loss', such as 10%. Range: ${loss}."},
 	},
 	"gossiprpc advise": {"MONITOR": {byDefault: "try both"}},
-	"lab":              {"MONITOR": {byDefault: "on"}},
+	"lab":              {"MONITOR": {byDefault: "on"}, "NODES": {description: "Number of nodes. Range: 4 to 64."}},
 	"chaos": {
 		"PROTOCOL": allGossip, "NODE": onlyLibrary,
 		"SEED": {description: "Try only this seed.", byDefault: "all of SEEDS"},

@@ -76,7 +76,7 @@ func (in Input) WithFlags(flags any) Input {
 // describe says what a setting does, and which range it has.
 func (t target) describe(s setting) string {
 	text := t.fill(cmp.Or(ownHelp[t.name][s.variable()].description, descriptions[s.variable()]))
-	if limits := s.Tag.Get("range"); limits != "" {
+	if limits := s.Tag.Get("range"); limits != "" && !strings.Contains(text, "Range:") {
 		text += " Range: " + limits + "."
 	}
 	return text
