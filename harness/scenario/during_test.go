@@ -81,7 +81,8 @@ func TestVerdictsAreWatchedDuringAStart(t *testing.T) {
 
 func TestASlowStartIsNotDetectionTime(t *testing.T) {
 	const script = begin + "kill node8\nawait dead node8\nrestart node8\nawait alive node8 within 5s\n"
-	for revive, want := range map[time.Duration]harness.Verdict{time.Second: harness.Pass, 6 * time.Second: harness.Fail} {
+	verdicts := map[time.Duration]harness.Verdict{time.Second: harness.Pass, 6 * time.Second: harness.Fail}
+	for revive, want := range verdicts {
 		synctest.Test(t, func(t *testing.T) {
 			b, o := goodBackend(), DefaultOptions()
 			b.revive, o.Backend, o.Runs = revive, slowStarts{b}, t.TempDir()

@@ -11,7 +11,8 @@ import (
 	"gossiprpc/harness/tasks/terminal"
 )
 
-// keptCluster is the cluster of a script that has ended, with the script's verdict.
+// keptCluster is the cluster of a script that has ended, with the script's verdict. The protocol's rules are
+// checked only later, because that needs the complete records.
 type keptCluster struct {
 	harness.Cluster
 	verdict harness.Verdict
@@ -27,7 +28,8 @@ type located interface {
 
 // hold implements --keep-cluster. It says how to look into the cluster, and returns after Ctrl-C.
 func (k keptCluster) hold(ctx context.Context, screen *terminal.Screen) {
-	fmt.Fprintf(screen, "\nThe script has ended: %s\n", PaintVerdict(screen, k.verdict))
+	fmt.Fprintf(screen, "\nThe script has ended: %s so far. The final result follows after Ctrl-C.\n",
+		PaintVerdict(screen, k.verdict))
 	for _, reason := range k.reasons {
 		fmt.Fprintln(screen, screen.Fill("  "+reason, 4))
 	}

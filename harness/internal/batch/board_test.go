@@ -32,7 +32,8 @@ func TestATerminalHasALiveLineForEachRunningJob(t *testing.T) {
 		}).Run(ctx, slave) // it ends with the error of ctx
 	}()
 	// The three lines are drawn, and then erased.
-	want := regexp.MustCompile(`0 of 3 runs done --\s+job0 +\d+ s  kill node8\s+job1 +\d+ s  kill node8\r.\[K(.\[A.\[K){2}`)
+	want := regexp.MustCompile(`0 of 3 runs done --\s+job0 +\d+ s  kill node8\s+` +
+		`job1 +\d+ s  kill node8\r.\[K(.\[A.\[K){2}`)
 	shown := ""
 	for lines := bufio.NewScanner(master); lines.Scan(); {
 		shown += lines.Text() + "\n"

@@ -56,10 +56,14 @@ func (peers Peers) Run(ctx context.Context, out io.Writer, v settings.Values) er
 	return peers.conclude(out, v, reports, err)
 }
 
-// fit returns how many mixed clusters run at a time by default. They count as half as large again, because Python
-// processes need more processor time than ours.
+// fit returns how many mixed clusters run at a time by default. Python processes need more processor time than ours,
+// above all the original's provider, so a cluster counts as a few nodes larger.
 func fit(backend string, o Options) int {
-	return batch.Fit(runtime.GOMAXPROCS(0), backend, o.Nodes*3/2, protocol.DefaultTiming().Scaled(o.Speed))
+	extra := 1
+	if backend == "docker" {
+		extra = 4
+	}
+	return batch.Fit(runtime.GOMAXPROCS(0), backend, o.Nodes+extra, protocol.DefaultTiming().Scaled(o.Speed))
 }
 
 // protocols returns the protocol that the user has chosen, or else all of the original's.

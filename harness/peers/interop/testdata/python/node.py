@@ -5,7 +5,7 @@ import rpc
 
 p = rpc.flags(5000)
 p.add_argument("--connect", action="store_true")
-p.add_argument("--console", action="store_true", help="wait for a typed connect, as with --config; overrides --connect")
+p.add_argument("--console", action="store_true", help="wait for a typed connect; overrides --connect")
 p.add_argument("--start-delay", type=rpc.duration, default=0, help="start this much later, as on a busy machine")
 p.add_argument("--seed-host", default="node1")
 p.add_argument("--seed-port", type=int, default=5000)
