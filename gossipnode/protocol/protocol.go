@@ -3,15 +3,16 @@
 //
 // [Node.Step] takes an event and the time at which it happened. It returns effects, such as
 // messages to send and reports for the monitor. There is no clock, no network and no goroutine
-// here, and the caller supplies the random source. So the same code runs in a real process, in a
-// transcript and in virtual time.
+// here, and the caller supplies the random source. So the same code runs in a real process, in
+// tests and in the simulator.
 //
 // Begin with random.go, which is one protocol, and round.go, which is one round from top to bottom.
 //
 // The four gossip protocols differ in the targets of their rounds and in what counts as having heard of a
 // node. Each protocol is a [Spec] in a file of its own: random.go, roundrobin.go, binary.go,
-// sequencecheck.go. A fifth needs one more file and a line in table. Any other failure detector
-// implements the interface of package door, and is registered with [Add].
+// sequencecheck.go. A fifth needs one more file and an entry in the variable table in protocol.go.
+// Any other failure detector implements the interface of package door. Pass it to Main of package
+// harness/program, which registers it by calling [Add].
 //
 // docs/HOW-IT-WORKS.md follows one failure through the system, and docs/DECISIONS.md gives the reasons for the rules.
 // The comments use these terms:
