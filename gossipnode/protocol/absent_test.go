@@ -70,3 +70,15 @@ func TestVoterAfterDaysOfSilence(t *testing.T) {
 		}
 	}
 }
+
+// A congested node skips its rounds and probes, and would notice late that it is cut off.
+func TestSearchesDoNotCongest(t *testing.T) {
+	for _, searches := range []bool{false, true} {
+		q := deciding(t, DefaultParameters(library), "b:1").way.(*quiet)
+		q.lag = time.Second
+		q.calls = map[uint64]call{1: {to: "c:1", searches: searches}, 2: {to: "d:1", searches: searches}}
+		if q.congested() == searches {
+			t.Errorf("the calls are searches: %v; congested: %v", searches, q.congested())
+		}
+	}
+}

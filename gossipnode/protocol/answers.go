@@ -89,6 +89,9 @@ func (n *quiet) nextLag(c call, lag time.Duration) time.Duration {
 func (n *quiet) congested() bool {
 	waiting := 0
 	for _, c := range n.calls {
+		if c.searches {
+			continue // most buried names never answer, and must not hold up calls to members
+		}
 		due := n.clock-c.at+n.timing.Heartbeat/2 >= n.answerTime(c.to)
 		if c.knockFor == 0 && due && !n.late(c) && (!n.state.Doubtful(c.to) || n.lag > n.timing.Heartbeat) {
 			waiting++
