@@ -144,15 +144,13 @@ func (r *run) unaware(c CaseResult, nodes []string, now digests) string {
 
 func (r *run) reportInterval() time.Duration { return r.spec.Timing.StateInterval(r.spec.Nodes) }
 
-// reportDelay returns how long a simulated network holds up a state map. A node sends its reports one call at a time,
-// so the map may wait for the five calls of the previous report, and is the third call of its own.
-func (r *run) reportDelay() time.Duration {
+// roundTrip returns the mean round-trip time of a simulated network, and 0 for a real one.
+func (r *run) roundTrip() time.Duration {
 	virtual, ok := r.cluster.(interface{ World() *sim.World })
 	if !ok {
 		return 0
 	}
-	roundTrip := 2 * virtual.World().Servers().Delay.Mean()
-	return (5 + 3) * roundTrip
+	return 2 * max(virtual.World().Servers().Delay.Mean(), virtual.World().Peers().Delay.Mean())
 }
 
 // returnBound returns the time within which all nodes must have reported a return.
@@ -205,7 +203,8 @@ func (r *run) unlessStalled(d time.Duration, err error) error {
 func (r *run) messageRange(c CaseResult, d time.Duration) (least, most int, known bool) {
 	t, nodes := r.spec.Timing, float64(r.spec.Nodes)
 	steady := float64(len(without(r.witnesses(), func(name string) bool { return slices.Contains(c.Victims, name) })))
-	age := r.reportInterval() + r.reportDelay()
+	// A node reports one call at a time. A map may wait for five calls of the previous report, and is the third call.
+	age := r.reportInterval() + (5+3)*r.roundTrip()
 	shortest, longest := float64(d-age), float64(d+age)
 	slowest, fastest, each := t.Gossip, t.Gossip, 1.0 // a round counts once, however many calls it needs
 	switch {
@@ -221,7 +220,11 @@ func (r *run) messageRange(c CaseResult, d time.Duration) (least, most int, know
 	}
 	most = int(nodes * (each*longest/float64(fastest) + 1))
 	if each > 1 {
-		most += 4 * r.spec.Nodes // a handshake for each node
+		handshakes := r.spec.Nodes
+		if r.roundTrip() >= t.Gossip/4 { // late answers make a round call further peers, so all pairs may meet at once
+			handshakes *= r.spec.Nodes
+		}
+		most += 4 * handshakes
 	}
 	return max(0, int(steady*shortest/float64(slowest))-1), most, true
 }

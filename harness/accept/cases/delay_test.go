@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/needs"
 )
@@ -22,6 +23,9 @@ func TestFiguresAllowForDelay(t *testing.T) {
 				o.Backend = sim.Backend{Configure: func(c *sim.Config) { c.Peers.Delay, c.Servers.Delay = delay, delay }}
 				for o.Timing = protocol.LANTiming(); o.Seed <= needs.BySize[uint64](1, 10); o.Seed++ {
 					wantPasses(t, o, all)
+					early := o
+					early.Begin = scenario.JustJoined
+					wantPasses(t, early, "single")
 				}
 			}
 		})
