@@ -23,7 +23,8 @@ func TestHelpListsTheAcceptedProtocols(t *testing.T) {
 	arguments := map[string]string{"scenario": " single", "measure": " single", "grade": " nobody"}
 	commands := 0
 	for _, command := range kong.Must(newCommands(), kong.Vars{"version": ""}).Model.Leaves(true) {
-		line, help := command.Path()+arguments[command.Path()]+" ", ""
+		line := command.Path() + arguments[command.Path()] + " "
+		var help string
 		if i := slices.IndexFunc(command.Flags, func(f *kong.Flag) bool { return f.Name == "protocol" }); i >= 0 {
 			line, help = line+"--protocol=", command.Flags[i].Help
 		} else if command.Name == "compare" || command.Name == "advise" {

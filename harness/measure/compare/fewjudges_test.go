@@ -22,7 +22,8 @@ func TestTableSaysIfOnlySomeMembersSayDown(t *testing.T) {
 		cell, note string
 	}{
 		{
-			measure.Histories{leader}, "some",
+			measure.Histories{leader},
+			"some",
 			"Some: mine, crash: at most 1 of 2 members reported the death, the first after 2 s",
 		},
 		{measure.Histories{none, leader}, "some", "at most 1 of 2"},
