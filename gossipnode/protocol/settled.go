@@ -37,6 +37,14 @@ func (n *gossiper) awaits() string {
 	return ""
 }
 
+// awaits returns nothing for a calm node. It has no rounds, so it will not call the targets that it has skipped.
+func (n *quiet) awaits() string {
+	if n.calm() {
+		return ""
+	}
+	return n.voter.awaits()
+}
+
 // roundTargets returns the targets of one cycle of rounds. Under brr these are a few places of the
 // ring, otherwise all nodes.
 func (n *gossiper) roundTargets() []gossip.Address {
