@@ -37,8 +37,9 @@ type rollCall struct {
 	missing   int // answers that are still needed
 }
 
-// maxRollCalls limits the calls of a roll call that are under way at once.
-const maxRollCalls = 64
+// rollWindow is how many calls of a roll call are under way at once. A large cluster makes more, so that two waves of
+// prompt answers give a majority.
+const rollWindow = 64
 
 // dismiss says in a member's name that it has left.
 func (n *quiet) dismiss(a gossip.Address) {
@@ -76,7 +77,7 @@ func (n *quiet) beginRoll() {
 		}
 	}
 	n.roll.missing = members / 2
-	n.callRoll(maxRollCalls)
+	n.callRoll(max(rollWindow, n.roll.missing/2+1))
 }
 
 // callRoll calls up to count more members.
@@ -92,10 +93,13 @@ func (n *quiet) callRoll(count int) {
 // countRoll handles the end of any call. The answer that completes a majority makes the waiting dismissals binding.
 func (n *quiet) countRoll(c call, o outcome) {
 	r := &n.roll
-	if c.roll != r.number || o != answered || !n.rollIsOpen() || !n.prompt(c) {
+	if c.roll != r.number || !n.rollIsOpen() {
 		return
 	}
-	if r.missing--; r.missing > 0 {
+	if o == answered && n.prompt(c) {
+		r.missing--
+	}
+	if r.missing > 0 {
 		n.callRoll(1)
 		return
 	}

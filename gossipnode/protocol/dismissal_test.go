@@ -1,7 +1,9 @@
 package protocol
 
 import (
+	"fmt"
 	"math"
+	"slices"
 	"testing"
 	"time"
 
@@ -71,6 +73,35 @@ func TestDismissalsMakeNoMajority(t *testing.T) {
 		}
 		if n.way.(*quiet).departed[a].entry.AppVersion != tentative {
 			t.Errorf("the dismissal of %s is binding", a)
+		}
+	}
+}
+
+// Each call takes 300 ms, and every fourth one fails.
+func TestRollCallSucceedsAtAnySize(t *testing.T) {
+	for _, size := range []int{8, 100, 900} {
+		var peers []gossip.Address
+		for i := range size {
+			peers = append(peers, gossip.Address(fmt.Sprintf("m%03d:1", i)))
+		}
+		n := deciding(t, DefaultParameters(library), peers...)
+		effects, now := n.Step(began, Forget{Node: peers[0]}), began
+		for range 3 {
+			now = now.Add(300 * time.Millisecond)
+			var next []Effect
+			for _, e := range slices.Clone(effects) {
+				switch send, ok := e.(Send); {
+				case !ok:
+				case send.ID%4 == 0:
+					next = append(next, n.Step(now, Failed{ID: send.ID, Dropped: true})...)
+				default:
+					next = append(next, n.Step(now, Delivered{ID: send.ID})...)
+				}
+			}
+			effects = next
+		}
+		if n.way.(*quiet).departed[peers[0]].entry.AppVersion != binding {
+			t.Errorf("among %d peers, the dismissal stays tentative", size)
 		}
 	}
 }
