@@ -66,13 +66,14 @@ func (h History) Judge() string {
 // Where a metric of h is infinite, the same metric of the result is a lower bound for it.
 func (h History) AtBest() History {
 	h.Deaths = slices.Clone(h.Deaths)
+	allCount := h.onlyTolerated()
 	for i := range h.Deaths {
 		d := &h.Deaths[i]
 		d.Lingers = false
 		for _, detection := range []*Detection{&d.Suspicions, &d.Verdicts} {
 			detection.By = maps.Clone(detection.By)
 			for by, since := range detection.By {
-				if since == None && !d.Tolerated {
+				if since == None && (allCount || !d.Tolerated) {
 					detection.By[by] = d.Lasted
 				}
 			}

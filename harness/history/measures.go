@@ -82,12 +82,12 @@ func suspected(h History, when func(Detection) time.Duration) float64 {
 	if h.Blind {
 		return math.NaN()
 	}
-	return slowest(h, func(d Death) (time.Duration, bool) { return when(d.Suspicions), d.awaits(d.Suspicions) })
+	return detected(h, func(d Death) Detection { return d.Suspicions }, when)
 }
 
 // Verdict returns the seconds from a death until all judges consider the node failed for good: T_D.
 func Verdict(h History) float64 {
-	return slowest(h, func(d Death) (time.Duration, bool) { return d.Verdicts.Last(), d.awaits(d.Verdicts) })
+	return detected(h, func(d Death) Detection { return d.Verdicts }, Detection.Last)
 }
 
 // FirstVerdict is [Forgiven] in a cluster with several judges. With one judge it would repeat [Verdict].
@@ -101,7 +101,7 @@ func FirstVerdict(h History) float64 {
 // Forgiven returns the seconds from a death until any judge considers the node failed for good. For a paused node,
 // that is the longest pause that the cluster would have tolerated.
 func Forgiven(h History) float64 {
-	return slowest(h, func(d Death) (time.Duration, bool) { return d.Verdicts.Earliest(), d.awaits(d.Verdicts) })
+	return detected(h, func(d Death) Detection { return d.Verdicts }, Detection.Earliest)
 }
 
 // Return returns the seconds from a node's return until no judge considers it failed.
@@ -127,8 +127,19 @@ func mistakes(h History) float64 {
 	return float64(len(h.Mistakes))
 }
 
-// awaits reports whether any observer or judge of a detection had to notice the death.
-func (d Death) awaits(of Detection) bool { return len(of.By) > 0 && !d.Tolerated }
+// onlyTolerated reports whether all deaths were tolerated. They then give a lower bound for the detection time, because
+// a mean over runs must not leave out the slow ones. Beside other deaths they do not count.
+func (h History) onlyTolerated() bool {
+	return !slices.ContainsFunc(h.Deaths, func(d Death) bool { return !d.Tolerated })
+}
+
+// detected is [slowest] for the suspicions or verdicts of each death.
+func detected(h History, of func(Death) Detection, when func(Detection) time.Duration) float64 {
+	allCount := h.onlyTolerated()
+	return slowest(h, func(d Death) (time.Duration, bool) {
+		return when(of(d)), len(of(d).By) > 0 && (allCount || !d.Tolerated)
+	})
+}
 
 // slowest returns the longest time of all deaths in seconds. It is infinite if an event was awaited and has not come.
 func slowest(h History, of func(Death) (took time.Duration, awaited bool)) float64 {

@@ -28,3 +28,17 @@ func TestTolerate(t *testing.T) {
 		}
 	}
 }
+
+// If such a run had no time at all, a mean over seeds would leave out exactly the slowest runs.
+func TestToleratedPauseAloneGivesALowerBound(t *testing.T) {
+	var now time.Duration
+	r := NewRecorder(func() time.Duration { return now }, false)
+	r.Runs("a", true)
+	r.Runs("a", false)
+	now += 4 * time.Second
+	r.Tolerate("a", time.Minute)
+	r.Runs("a", true)
+	if h := r.History(); Missed(h) != 0 || !math.IsInf(Verdict(h), 1) || Verdict(h.AtBest()) != 4 {
+		t.Errorf("%v missed, verdict %v, at best %v; want 0, +Inf and 4", Missed(h), Verdict(h), Verdict(h.AtBest()))
+	}
+}
