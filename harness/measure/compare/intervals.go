@@ -41,6 +41,20 @@ func (c contest) typedIntervals() string {
 	return strings.Join(all, ", ")
 }
 
+// caption returns the intervals for a plot, with the simulated contestants that do not take them.
+func (c contest) caption() string {
+	text := c.typedIntervals()
+	if text == "" {
+		return "default timing"
+	}
+	for _, of := range c.contestants {
+		if !of.Foreign && c.skips(of) != nil {
+			text += ", not for " + of.Name
+		}
+	}
+	return text
+}
+
 // checkIntervals prints a note for each contestant that the user's intervals do not affect. Intervals that are invalid
 // for a contestant are an error, unless they suit the gossip protocols and only clash with its different defaults.
 func (c contest) checkIntervals(out io.Writer) error {
@@ -54,6 +68,8 @@ func (c contest) checkIntervals(out io.Writer) error {
 			return settings.Wrongf("%s: %s: %w", given, of.Name, skipped)
 		case skipped != nil:
 			fmt.Fprintf(out, "note: %s: %s keeps its own intervals, because %v\n", given, of.Name, skipped)
+		case of.speed != 1:
+			fmt.Fprintf(out, "note: %s: %s divides these intervals by its speed\n", given, of.Name)
 		}
 	}
 	return nil

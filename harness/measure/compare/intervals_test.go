@@ -17,13 +17,16 @@ func TestIntervalsApplyOrAreNamed(t *testing.T) {
 		{"brr swim", "--fail=30s", "SWIM derives its timeouts from the heartbeat interval"},
 		{"brr memberlist", "--fail=30s", "note: --fail=30s: memberlist keeps its own intervals"},
 		{"brr library", "--gossip=5s", "note: --gossip=5s: library keeps its own intervals"},
+		{"brr library", "--gossip=5s", "--gossip=5s, not for library"},
+		{"brr swim:speed=5", "--profile=lan", "swim:speed=5 divides these intervals"},
 	} {
 		v, errPlan := settings.From([]string{c.flag}).Plan("compare")
 		chosen, errNames := Choose(strings.Fields(c.names))
 		var out strings.Builder
 		asked := contest{contestants: chosen, Values: v}
 		err := errors.Join(errPlan, errNames, asked.checkIntervals(&out))
-		if got := out.String() + asked.describeIntervals(); err != nil || !strings.Contains(got, c.want) {
+		got := out.String() + asked.describeIntervals() + asked.caption()
+		if err != nil || !strings.Contains(got, c.want) {
 			t.Errorf("%s %s: %v, want %q in\n%s", c.names, c.flag, err, c.want, got)
 		}
 	}

@@ -1,7 +1,6 @@
 package compare
 
 import (
-	"cmp"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -97,7 +96,7 @@ func (c contest) write(out *terminal.Screen, all []entry) error {
 	}
 	title := fmt.Sprintf("%d nodes: verdicts by the monitor or by the nodes themselves, the fastest first", c.Nodes)
 	note := fmt.Sprintf("%d simulated runs a point from seed %d, with 95 %% confidence intervals; %s", c.Repeat, c.Seed,
-		cmp.Or(c.typedIntervals(), "default timing"))
+		c.caption())
 	if err := figures.DrawContests(c.Figures, name, title, note, contests); err != nil {
 		return err
 	}
@@ -110,6 +109,7 @@ func (c contest) write(out *terminal.Screen, all []entry) error {
 func (c contest) drawPatience(out *terminal.Screen, name, how string, all []entry) error {
 	system := func(e entry) string {
 		base, _, _ := strings.Cut(e.Name, ":")
+		base += strings.TrimPrefix(e.label(), e.Name) // its defect
 		if !e.ByNodes() {
 			return base + " with a monitor"
 		}
