@@ -39,6 +39,10 @@ type Monitor struct {
 // lookEvery is the polling interval for what a running case waits for.
 const lookEvery = time.Second
 
+// mostFollowed is the number of nodes up to which case 3 is polled more often. Each poll checks all pairs of a
+// restarted node and an observer.
+const mostFollowed = 64
+
 // Watch returns a Monitor that puts the events of c into s. c must not have been stepped yet. at
 // converts the core's time to the stream's.
 func Watch(s *viewer.Stream, c *core.Core, at func(time.Time) time.Duration) *Monitor {
@@ -163,7 +167,8 @@ func (m *Monitor) begin(c testcase.Case) {
 
 func (m *Monitor) look(now time.Time) {
 	m.lookAt = now.Add(lookEvery)
-	if m.running == testcase.Revival { // the web UI's count of nodes must keep up with the gossip that it shows
+	// The web UI's count of nodes must keep up with the gossip that it shows.
+	if m.running == testcase.Revival && m.core.State().Len() <= mostFollowed {
 		m.lookAt = now.Add(min(lookEvery, m.core.Cluster().Timing.Heartbeat/4))
 	}
 	if c := m.core.Running(); c != nil && c.Waiting != m.waiting {
