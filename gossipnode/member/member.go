@@ -153,13 +153,13 @@ func (c *Cluster) meet(ctx context.Context) error {
 
 // unmet says why no other member is known yet.
 func (c *Cluster) unmet(seeds []string) string {
-	if err := c.gate.KeyMismatch(); err != nil {
-		return accessError{err}.Error()
-	}
 	of := strings.Join(seeds, ", ")
 	if v, err := c.agent.Vitals(c.running); err == nil && v.Answered {
 		return fmt.Sprintf("%s answered, but did not call back: can it reach this member as %s, "+
 			"does Access admit both, and is no other member called so", of, c.name)
+	}
+	if err := c.gate.KeyMismatch(); err != nil {
+		return accessError{err}.Error()
 	}
 	return "no answer from " + of
 }
