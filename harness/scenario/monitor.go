@@ -35,7 +35,9 @@ func (o Options) checkMonitor(file string, script syntax.Script) error {
 	if o.Holds(harness.Monitor) {
 		return nil
 	}
-	for _, l := range script.Lines {
+	facts := o.facts()
+	delete(facts, syntax.Monitor) // the loop reads this condition itself
+	for _, l := range script.Assume(facts).Lines {
 		switch {
 		case l.Has(syntax.Monitor):
 			continue

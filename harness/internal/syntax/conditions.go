@@ -72,6 +72,7 @@ func FactsOn(possible ...string) Facts {
 // Assume returns the script without the lines that cannot run. The other lines keep only their unknown conditions.
 func (s Script) Assume(facts Facts) Script {
 	var lines []Line
+	s.source = slices.Clone(s.source)
 	for _, l := range s.Lines {
 		var unknown []string
 		possible := true
@@ -86,6 +87,8 @@ func (s Script) Assume(facts Facts) Script {
 		if possible {
 			l.Conditions = unknown
 			lines = append(lines, l)
+		} else {
+			s.source[l.Number-1] = ""
 		}
 	}
 	s.Lines = lines

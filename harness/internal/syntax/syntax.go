@@ -115,10 +115,13 @@ func (l Line) Quoted() string {
 	return text
 }
 
-// Format returns the text of a script without errors, with each command renamed. Line numbers and comments stay.
+// Format returns the text of the script with each command renamed. Line numbers and comments stay.
 func (s Script) Format(rename func(command string) string) []byte {
 	source := slices.Clone(s.source)
 	for _, l := range s.Lines {
+		if l.Err != nil {
+			continue
+		}
 		rest := source[l.Number-1][len(l.prefix)+len(l.written):]
 		source[l.Number-1] = l.prefix + rename(l.Command) + rest
 	}

@@ -98,6 +98,7 @@ var ownHelp = map[string]map[string]flagHelp{
 		"LOSS":   {description: "Fraction of messages dropped in the condition 'loss', such as 10%. Range: ${loss}."},
 	},
 	"gossiprpc advise": {"MONITOR": {byDefault: "try both"}},
+	"demo":             {"MONITOR": {byDefault: "on"}},
 	"lab":              {"MONITOR": {byDefault: "on"}, "NODES": {description: "Number of nodes. Range: 4 to 64."}},
 	"chaos": {
 		"PROTOCOL": allGossip, "NODE": onlyLibrary,

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
@@ -108,7 +109,7 @@ func (in *allFields) followScript() {
 	if nodes, _, _ := in.scripted(); nodes > 0 {
 		in.Nodes = cluster.Nodes
 	}
-	watched := in.Given("LIVE_PAGE") && in.Page && in.target.hasFlag("LIVE_PAGE")
+	watched := in.target.monitored || in.Given("LIVE_PAGE") && in.Page && in.target.hasFlag("LIVE_PAGE")
 	if !watched && !cluster.Alone && in.nodesJudge(cluster, in.script) { // a live page needs a monitor
 		in.Choice.Alone = true
 	}
@@ -121,11 +122,12 @@ func (v Values) NodesJudge(s harness.ClusterSpec, text []byte) bool {
 }
 
 func (v Values) nodesJudge(s harness.ClusterSpec, script script) bool {
+	possible := script.Assume(script.facts)
 	forMonitor := func(l syntax.Line) bool { return l.Has(syntax.Monitor) }
 	_, _, named := v.scripted()
-	wanted := named && !exam.Applies(s.Protocol) && slices.ContainsFunc(script.Lines, forMonitor)
+	wanted := named && !exam.Applies(s.Protocol) && slices.ContainsFunc(possible.Lines, forMonitor)
 	return s.Protocol.Decides() && s.Nodes <= MostAlone && !v.Given("MONITOR") && !wanted &&
-		scenario.Options{Alone: true}.CheckMonitor("", script.text) == nil
+		scenario.Options{Alone: true}.CheckMonitor("", possible.Format(strings.ToLower)) == nil
 }
 
 // impose puts the settings that the user has given in place of those in the script. All others stay.

@@ -12,6 +12,7 @@ type target struct {
 	flags     string // the settings that are also flags, in the order of the help
 	defaults  string // NAME=value, where the default differs from that in Values
 	script    string // the shipped script that the target always runs, if any
+	monitored bool   // by default the monitor decides, even if the detector needs none
 	detectors detectors
 	replaces  bool // the settings that the user gives replace those of the script's cluster line
 
@@ -46,8 +47,9 @@ const (
 )
 
 var targets = map[string]target{
-	"demo":    {flags: scenarioFlags, defaults: "BEGIN=joined LOSS=0", script: "demo"},
-	scenarios: {flags: scenarioFlags + runFlags, defaults: "LOSS=0", lenient: runFlags},
+	"demo":          {flags: scenarioFlags, defaults: "BEGIN=joined LOSS=0", script: "demo", monitored: true},
+	scenarios:       {flags: scenarioFlags + runFlags, defaults: "LOSS=0", lenient: runFlags},
+	"scenario:demo": {flags: scenarioFlags + runFlags, defaults: "LOSS=0", lenient: runFlags, monitored: true},
 	"scenario:all": {
 		flags: scenarioFlags + runFlags, defaults: "LOSS=0", lenient: runFlags,
 		script: "single", // the three cases start the same cluster
