@@ -25,6 +25,8 @@ var neutralEdits = []string{
 	"[sim] %s",
 	"[!docker] [partition] %s",
 	"[docker] cluster 5 random\n%s",
+	"%s\n[docker] menu 1",
+	"%s\n[!sim] [monitor] sleep 1s",
 }
 
 var judgedBy = regexp.MustCompile(`judged\s+by\s+the\s+\w+`)
@@ -84,9 +86,13 @@ func scriptFile(t *testing.T, text string) string {
 }
 
 func TestDemoRunsLikeItsScript(t *testing.T) {
-	for _, protocol := range []string{"swim", "rr"} {
+	for _, protocol := range []string{"swim", "classic", "rr"} {
 		flags := " --backend=sim --seed=1 --nodes=6 --begin=joined --protocol=" + protocol
-		if got, want := observed(t, "demo"+flags), observed(t, "scenario demo"+flags); got != want {
+		got, want := observed(t, "demo"+flags), observed(t, "scenario demo"+flags)
+		if !strings.HasSuffix(judgedBy.FindString(got), "monitor") {
+			t.Errorf("%s: the demo has no monitor, and so no web UI: %s", protocol, got)
+		}
+		if got != want {
 			t.Errorf("%s: demo gives\n%s, and scenario demo\n%s", protocol, got, want)
 		}
 	}

@@ -26,7 +26,12 @@ func (r *run) checkRules() []RuleCheck {
 	results, unrecorded, err := audit.Run{Spec: r.spec, Names: r.byAddress, Began: r.began}.Check()
 	if err != nil {
 		results = rules.Skipped(r.spec.Protocol.Name, err.Error())
-		if !errors.Is(err, audit.ErrUnrecorded) {
+		switch {
+		case r.options.Unrecorded:
+		case errors.Is(err, audit.ErrOtherVersion) && r.options.Backend.Name() == "sim": // it runs this very code
+			r.doubts = append(r.doubts, "the rules are not checked, because a replay of the run gives other results: "+
+				"does the protocol read the clock, a global random source or the order of a map?")
+		default:
 			r.say("the rules are not checked: %v", err)
 		}
 	}
@@ -42,7 +47,9 @@ func (r *run) checkRules() []RuleCheck {
 			r.wrong("the rule %q is broken: %s", result.Rule, result.Broken)
 		default:
 			r.expectations++
-			held = append(held, result.Rule)
+			if result.Count > 0 {
+				held = append(held, result.Rule)
+			}
 			if len(unrecorded) > 0 {
 				check.Detail += fmt.Sprintf("; no record of %s", listed(unrecorded))
 			}

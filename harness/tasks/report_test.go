@@ -96,3 +96,29 @@ func TestJUnitHasEachRun(t *testing.T) {
 	wantInJUnit(t, folder, `tests="5" failures="1" errors="2" skipped="1"`, `<error message="it &lt;rained&gt;"`,
 		"repeat it: this command", runs[1].Folder, "the remaining runs")
 }
+
+func TestNoOldReportOutlivesAnError(t *testing.T) {
+	inNewFolder(t)
+	if _, err := simulated(t, "single", "NODES=4"); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile("bad.txt", []byte("cluster 4 rr\nkil node1\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	err := Script(t.Context(), io.Discard, []string{"BACKEND=sim"}, "bad.txt")
+	if _, errReport := os.Stat(filepath.Join("runs", "junit.xml")); err == nil || !os.IsNotExist(errReport) {
+		t.Errorf("the script gives %v and the report %v, want an error and no report", err, errReport)
+	}
+}
+
+func TestUncheckedRulesAreNamed(t *testing.T) {
+	inNewFolder(t)
+	if err := os.WriteFile("large.txt", []byte("cluster 65 rr\nexpect rules\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	var out strings.Builder
+	err := Script(t.Context(), &out, []string{"BACKEND=sim"}, "large.txt")
+	if !strings.Contains(out.String(), "the rules are not checked") {
+		t.Errorf("%v, want a line about the rules in\n%s", err, &out)
+	}
+}

@@ -56,6 +56,9 @@ func PlayScript(ctx context.Context, out io.Writer, in settings.Input, name stri
 	in.Script = text
 	s := script{file: file, text: text}
 	s.command, s.target = "scenario "+rerun.Word(name), "scenario:run "+rerun.Word(name)
+	if name == "demo" {
+		return in.Run(ctx, out, "scenario:demo", s.run)
+	}
 	return in.Run(ctx, out, "scenario:run", s.run)
 }
 
@@ -75,7 +78,7 @@ func ReadScript(name string) (file string, text []byte, err error) {
 // PlayAll runs the three cases for the chosen protocol, or else for each gossip protocol, each in a new cluster.
 func PlayAll(ctx context.Context, out io.Writer, v settings.Values) error {
 	v.GaveWay = "" // the default protocol plays no part
-	o, err := Prepare(ctx, out, v)
+	o, err := prepareReported(ctx, out, v)
 	if err != nil {
 		return err
 	}
@@ -141,7 +144,7 @@ func shipped(name string) (s script, err error) {
 // run runs one script, with a live page if the plan has one and a page can follow the cluster.
 func (s script) run(ctx context.Context, out io.Writer, v settings.Values) error {
 	screen := terminal.On(out) // shared with the progress, so that other output erases its live line
-	o, err := Prepare(ctx, screen, v)
+	o, err := prepareReported(ctx, screen, v)
 	if err != nil {
 		return err
 	}

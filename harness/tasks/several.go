@@ -46,10 +46,12 @@ func together(v settings.Values, o scenario.Options, names []string) int {
 	switch {
 	case !slices.Contains([]string{"docker", "local", "sim"}, backend): // their clusters share names or ports
 		return 1
+	case exam.Applies(v.Choice.Protocol): // a user's detector runs in this process, and may have global variables
+		return 1
 	case v.Together > 0:
 		return v.Together
-	case v.Node != "" || v.Choice.Foreign() || exam.Applies(v.Choice.Protocol):
-		return 1 // other people's nodes may be heavy, or share files or global variables
+	case v.Node != "" || v.Choice.Foreign():
+		return 1 // other people's nodes may be heavy, or share files
 	}
 	fit := math.MaxInt
 	for _, name := range names {

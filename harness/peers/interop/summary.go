@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -41,7 +40,7 @@ func (peers Peers) conclude(out io.Writer, v settings.Values, reports []Report, 
 	if !v.Details {
 		fmt.Fprintln(screen, "\nDETAILS=on shows each test case, and the reasons for all results.")
 	}
-	result, runs := judgeRequired(reports), filepath.Dir(reports[0].Folder)
+	result, runs := judgeRequired(reports), v.Runs
 	if result == nil && stopped == nil {
 		fmt.Fprintf(screen, "\n%s; logs in %s\n", screen.Paint(terminal.Good, "all required runs passed"), runs)
 	}
@@ -124,7 +123,8 @@ func printOptional(screen *terminal.Screen, reports []Report) {
 	if len(names) > 0 {
 		text := "In " + strings.Join(names, " and ") + " all nodes are Python nodes, so the results depend on the " +
 			"original's own bugs: its nodes can overlook a dead peer, and suspect live ones. These runs do not " +
-			"affect the exit code. With a Python monitor only case 1 counts, and in \"node\" only the Go node's report."
+			"affect the exit code. With a Python monitor only case 1 counts, and in \"node\" only the Go node's report. " +
+			"A process or Python thread that crashes fails any run."
 		fmt.Fprintf(screen, "\n%s\n", screen.Fill(text, 0))
 	}
 }

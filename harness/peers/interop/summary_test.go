@@ -45,7 +45,9 @@ func (others verdicts) conclude(t *testing.T, environ ...string) (summary, xml s
 		}
 	}
 	var out strings.Builder
-	if err := Peers("local").conclude(&out, plan(t, environ...), reports, nil); err != nil {
+	v := plan(t, environ...)
+	v.Runs = runs
+	if err := Peers("local").conclude(&out, v, reports, nil); err != nil {
 		code = tasks.ExitStatus(err)
 	}
 	text, err := os.ReadFile(filepath.Join(runs, "junit.xml"))

@@ -33,6 +33,9 @@ func (peers Peers) Run(ctx context.Context, out io.Writer, v settings.Values) er
 	}
 	o.Watch, o.Explain, o.seed = true, !v.Details, v.Seed
 	o.Speed, o.Freshness, o.Runs, o.Power = v.Speed, v.Freshness, v.Runs, v.Power()
+	if err := batch.RemoveJUnit(v.Runs); err != nil {
+		return settings.WrongUse{Err: err}
+	}
 	backend := "local"
 	if peers != "local" {
 		backend = "docker"

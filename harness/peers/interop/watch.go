@@ -22,9 +22,14 @@ func watch(ctx context.Context, o Options, b harness.Backend, spec protocol.Spec
 	options := o.scenario(b, spec)
 	report.seed = cmp.Or(o.seed, 1)
 	options.Name, options.Seed = report.Mix.Name, report.seed
-	s, err := scenario.Open(ctx, options)
-	if err != nil {
+	if err := options.Validate(); err != nil {
 		return report, err
+	}
+	s, err := scenario.Open(ctx, options)
+	if err != nil { // as for a script, a cluster that does not start is a result of this run alone
+		report.Verdict, report.Reasons = new(watcher).judge(err)
+		report.Folder = o.Runs
+		return report, nil
 	}
 	p := protocol.Parameters{Protocol: spec, Timing: protocol.DefaultTiming().Scaled(o.Speed), Freshness: o.Freshness}
 	// The bound is that of rounds which are not aligned, as those of the Python nodes are not.
