@@ -9,13 +9,17 @@ import (
 	"gossiprpc/harness/sim"
 )
 
+type inContainers struct{ sim.Backend }
+
+func (inContainers) Name() string { return "docker" }
+
 // Records that do not replay may come from an older image. The simulator has no such excuse.
 func TestASimulationMustReplay(t *testing.T) {
 	brr, _ := protocol.ByName("brr")
 	spec := harness.ClusterSpec{
 		Parameters: protocol.DefaultParameters(brr), Nodes: 4, Dir: "../watch/replay/testdata/8d4defb/revive-brr-4",
 	}
-	for doubts, backend := range []harness.Backend{goodBackend(), sim.Backend{}} {
+	for doubts, backend := range []harness.Backend{inContainers{}, sim.Backend{}} {
 		f, err := newFolder(t.TempDir(), "run", time.Now())
 		if err != nil {
 			t.Fatal(err)
