@@ -115,10 +115,19 @@ type settling struct {
 	mute   []string // nodes that cannot tell whether they have settled
 }
 
-// look asks the nodes once per heartbeat interval.
+// due reports whether to ask the nodes again, which happens once per heartbeat interval. Calls into containers and to
+// other machines are costly, so a settled cluster there is asked only at the end of its rest.
+func (s *settling) due(now time.Time) bool {
+	if backend := s.options.Backend.Name(); !s.since.IsZero() && backend != "sim" && backend != "local" {
+		return now.Sub(s.since) >= s.rest
+	}
+	return s.asked.IsZero() || now.Sub(s.asked) >= s.spec.Timing.Heartbeat
+}
+
+// look reports whether the cluster has been settled for its rest period.
 func (s *settling) look() (done bool, detail string, err error) {
 	now := s.cluster.Now()
-	if s.asked.IsZero() || now.Sub(s.asked) >= s.spec.Timing.Heartbeat {
+	if s.due(now) {
 		s.asked = now
 		if err := s.ask(now); err != nil {
 			return false, "", err

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"gossiprpc/harness"
@@ -31,7 +30,8 @@ type Servers struct {
 	Provider  wire.Provider
 	Processes Processes
 
-	renewal *renewal // nil until the first link is cut
+	renewal *renewal        // nil until the first link is cut
+	unrest  *harness.Unrest // the last result of Unsettled
 }
 
 // Processes are the queries and actions that depend on the kind of cluster.
@@ -150,35 +150,4 @@ func PollFor(ctx context.Context, what string, limit, every time.Duration, done 
 			return fmt.Errorf("waiting for %s: %w", what, ctx.Err())
 		}
 	}
-}
-
-// askLimit is how long a node may take to answer whether it has settled. A paused node never
-// answers.
-const askLimit = 2 * time.Second
-
-// Unsettled asks all running nodes at once. Nodes that do not answer count as not settled.
-func (s *Servers) Unsettled(ctx context.Context) (harness.Unrest, error) {
-	asked, cancel := context.WithTimeout(ctx, askLimit)
-	defer cancel()
-	unrest := harness.Unrest{Awaits: map[string]string{}}
-	var mu sync.Mutex
-	var asking sync.WaitGroup
-	for _, n := range s.Processes.Running() {
-		asking.Go(func() {
-			what, err := s.Processes.Awaits(asked, n.Name)
-			mu.Lock()
-			defer mu.Unlock()
-			switch {
-			case errors.Is(err, wire.ErrCannotTell):
-				unrest.CannotTell = append(unrest.CannotTell, n.Name)
-			case err != nil:
-				unrest.Awaits[n.Name] = "it cannot be asked whether it has settled: " + err.Error()
-			case what != "":
-				unrest.Awaits[n.Name] = what
-			}
-		})
-	}
-	asking.Wait()
-	slices.Sort(unrest.CannotTell)
-	return unrest, ctx.Err()
 }

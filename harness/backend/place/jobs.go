@@ -75,7 +75,19 @@ func (s *Shell) begin(ctx context.Context, data net.Conn, function ...string) (*
 	case <-s.ended:
 		return nil, s.Lost()
 	case <-ctx.Done():
+		go j.abandon()
 		return nil, fmt.Errorf("no answer on %s: %w", s.Name, ctx.Err())
+	}
+}
+
+// abandon kills a job whose caller has given up, as soon as it begins. It returns at the latest when the shell ends.
+func (j *job) abandon() {
+	select {
+	case pid, began := <-j.began:
+		if began {
+			_ = j.shell.Signal(Kill, &Process{PID: pid, Ended: j.ended}) // after an error the shell has ended
+		}
+	case <-j.shell.ended:
 	}
 }
 

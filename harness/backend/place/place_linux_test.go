@@ -244,3 +244,19 @@ func TestTheClockIsRead(t *testing.T) {
 		}
 	}
 }
+
+// On a busy machine callers give up before their tunnel is open. Such tunnels must not pile up.
+func TestAnAbandonedDialLeavesNoJob(t *testing.T) {
+	s, server := open(t), httptest.NewServer(http.NotFoundHandler())
+	defer server.Close()
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	if conn, err := s.Dial(ctx, server.Listener.Addr().String()); err == nil {
+		must(t, conn.Close())
+	}
+	await(t, "the tunnel to end", func() bool {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		return len(s.jobs) == 0
+	})
+}
