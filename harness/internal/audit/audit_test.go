@@ -117,15 +117,25 @@ func (m talkative) Step(now time.Time, ev machine.Event) []machine.Effect {
 	return append(m.Machine.Step(now, ev), machine.Print{Text: "."})
 }
 
+// inContainers is a simulator that stands for a backend with an image.
+type inContainers struct{ sim.Backend }
+
+func (inContainers) Name() string { return "docker" }
+
+// Records that do not replay may come from an older image. The simulator has no such excuse.
 func TestAnotherVersionIsNotJudged(t *testing.T) {
-	o := options(t)
-	o.Backend = withNode3(func(l sim.Life, m machine.Machine, record wrapper) machine.Machine {
+	other := withNode3(func(l sim.Life, m machine.Machine, record wrapper) machine.Machine {
 		return record(l, talkative{m})
 	})
-	out := run(t, o, "cluster 8 rr"+deathAndReturn+"expect alive others\n")
-	if out.Verdict != harness.Pass || having(out, "pass") != "" ||
-		!strings.Contains(out.Checks[0].Detail, "node3-1.rec: the cluster ran another version") {
-		t.Errorf("%s %q, want a pass with all rules skipped", out.Verdict, out.Checks)
+	backends := map[harness.Verdict]harness.Backend{harness.Pass: inContainers{other}, harness.Unknown: other}
+	for want, backend := range backends {
+		o := options(t)
+		o.Backend = backend
+		out := run(t, o, "cluster 8 rr"+deathAndReturn+"expect alive others\n")
+		if out.Verdict != want || having(out, "pass") != "" ||
+			!strings.Contains(out.Checks[0].Detail, "node3-1.rec: the cluster ran another version") {
+			t.Errorf("%s %q, want %s with all rules skipped", out.Verdict, out.Checks, want)
+		}
 	}
 }
 
