@@ -82,13 +82,17 @@ func (in Input) Plan(target string) (Values, error) {
 	s := script{Script: syntax.Parse(in.Script), text: in.Script, variables: in.Variables}
 	s.facts = syntax.FactsOn(strings.Fields(in.typed["BACKEND"].text)...)
 	v, err := in.resolve(t, s)
-	if err != nil || in.Script == nil || v.cluster != nil {
+	if err != nil || in.Script == nil {
 		return v, err
 	}
-	// The default backend depends on the cluster line, and this script's cluster line may depend on the backend.
+	// The default backend depends on the cluster line, and which lines run may depend on the backend.
+	possible := len(s.Assume(s.facts).Lines)
 	s.facts = syntax.FactsOn(v.Backend)
 	if v.Backend == "" {
 		s.facts = syntax.FactsOn("docker", "local")
+	}
+	if v.cluster != nil && len(s.Assume(s.facts).Lines) == possible {
+		return v, nil
 	}
 	return in.resolve(t, s)
 }
