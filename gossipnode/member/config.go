@@ -58,7 +58,8 @@ type Config struct {
 	// is set, else 2.5 s.
 	Outage time.Duration
 	// Stall is how long a member may fail to answer in any other way before it is declared failed, as when its process
-	// hangs or a proxy accepts its connections. Zero means Fail if that is set, else 6 s, but at least Outage.
+	// hangs or a proxy accepts its connections. Zero means Fail if that is set, else 6 s. Either default is
+	// raised to Outage if you set a longer one.
 	Stall time.Duration
 
 	// Access restricts who may join. By default anyone who can reach the port may.

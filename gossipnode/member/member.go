@@ -8,7 +8,7 @@
 //	if err != nil {
 //		return err
 //	}
-//	defer cluster.Close()
+//	defer cluster.Close() // call Leave first, or the others see a crash
 //	for e := range cluster.Events() {
 //		fmt.Println(e.Name, e.State)
 //	}
@@ -174,7 +174,7 @@ func (c *Cluster) Members() []Member { return c.members.all() }
 // Health says how well a member is connected. Programs can export it as a metric.
 type Health struct {
 	CutOff bool // it reaches fewer than half of the members, or none can call it. It then declares nobody failed
-	Hears  int  // members that have not been unresponsive for Fail, itself included; 1 if none can call it
+	Hears  int  // members that it reaches, itself included; a peer drops out after Fail. 1 if none can call it
 	Of     int  // members that have not failed or left, itself included
 }
 

@@ -57,7 +57,7 @@ type settings struct {
 	SeedHost string `help:"Name of the node to join through." default:"node1"`
 	SeedPort int    `help:"Port of the node to join through." default:"5000"`
 	Connect  bool   `help:"Start to gossip without waiting for connect at the console. Without --config a node always does."`
-	Monitor  string `help:"Address of the monitor; monitor-node:8000 when empty. With --protocol a node has none by default." placeholder:"HOST:PORT"`
+	Monitor  string `help:"Address of the monitor; monitor-node:8000 when empty. With --protocol the default is no monitor, so add --agree to get verdicts from a gossip protocol." placeholder:"HOST:PORT"`
 	Provider string `help:"Address of the provider." default:"provider-node:9000"`
 
 	Agree            bool     `help:"Decide with the other nodes who has failed, and print the verdicts."`
@@ -68,7 +68,7 @@ type settings struct {
 	Set              []string `help:"Set a parameter of the cluster's detector, such as cleanup=3 for classic. May be repeated." placeholder:"NAME=VALUE"`
 	command.Intervals
 	Stall        time.Duration      `help:"With --agree: how long a member may be silent although its machine accepts connections. By default --fail; for the protocol library three times that." placeholder:"6s"`
-	Outage       time.Duration      `help:"With --agree: how long a member's machine may be unreachable, from --fail to --stall. By default --stall; for the protocol library 1.25 times --fail." placeholder:"2.5s"`
+	Outage       time.Duration      `help:"With --agree: how long a member's machine may be unreachable. The value must lie between --fail and --stall. By default --stall; for the protocol library 1.25 times --fail." placeholder:"2.5s"`
 	Recover      time.Duration      `help:"With --agree: how long a process that was declared failed must keep answering before it counts as alive again. By default 0s; for the protocol library --fail." placeholder:"2s"`
 	Align        bool               `help:"Align rounds with the wall clock. With --no-align they start at connect, as in the original." default:"true" negatable:""`
 	Freshness    protocol.Freshness `help:"When the timeout restarts for a relayed heartbeat: arrival (when it is received, as in the original) or emission (when it was first sent)." default:"arrival" placeholder:"RULE"`

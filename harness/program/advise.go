@@ -23,7 +23,8 @@ considers clusters without a monitor only if you pass --monitor off.
 
 If you name a protocol, advise finds its shortest safe failure timeout (T_fail) and its longest safe gossip interval.
 Safe means that the simulations detected every death, and declared no running node failed.
-The search starts from --heartbeat, --gossip and --fail. --loss then applies between nodes, and --servers-loss
+The search starts from your current intervals (--heartbeat, --gossip and --fail), and ignores the requirements below.
+--loss then applies between nodes, and --servers-loss
 between the nodes and the monitor. This search works only for the four gossip protocols.
 
 Protocols: ` + strings.Join(protocol.Names(), ", ") + `.

@@ -19,19 +19,25 @@ type compare struct {
 
 // Help implements kong's HelpProvider.
 func (compare) Help() string {
-	return `Compare prints each detector's detection time, false alarms and network traffic.
+	return `Compare prints each detector's detection time, false verdicts and network traffic.
 
-Protocols: ` + choice.Allowed() + `.
+Protocols: ` + choice.Allowed() + `. docs/SCENARIOS.md explains each, and docs/ADD-A-PROTOCOL.md such folders.
 
-A variant adds options to a name: +phi learns the timeout from earlier heartbeats, +emission dates a relayed
-heartbeat from when it was sent, and :NAME=VALUE sets a parameter.
+A variant adds options to a name: +phi learns the timeout from earlier heartbeats, and +phi:1 does so with the
+threshold 1. +emission dates a relayed heartbeat from when it was sent. :speed=2 halves the intervals of one detector.
+Some detectors have parameters of their own, as in redis:node-timeout=5s; a wrong name gets a list of the valid ones.
+
+--heartbeat, --gossip and --fail set the time between heartbeats, the time between gossip rounds and the failure timeout
+for all detectors that can use them.
+
+Each gossip protocol gets two rows: one in which a monitor declares failures, and one in which the nodes vote.
 
 Examples:
   gossiprpc compare random brr swim --nodes 32       # three detectors
   gossiprpc compare brr swim --conditions power,link # only two faults
   gossiprpc compare brr brr+phi:1 brr+emission       # variants of brr
-  gossiprpc compare rr scrr --nodes 128 --agree off  # a monitor decides
-  gossiprpc compare brr memberlist                   # both as processes
+  gossiprpc compare rr scrr --nodes 128 --agree off  # only with a monitor
+  gossiprpc compare brr memberlist                   # runs real processes
   gossiprpc compare brr memberlist --backend docker  # in containers
   gossiprpc compare redis:node-timeout=5s ./mine     # other systems
   gossiprpc compare library library:speed=2          # halved intervals

@@ -40,9 +40,11 @@ const exampleHelp = `A script has one command on each line, and # begins a comme
     expect alive others
 `
 
-const awaitHelp = `Wait until a condition is true, and fail if that takes too long.
+const awaitHelp = `Wait until a condition is true, and fail if that takes longer than D after the last action.
+For dead and alive, the default is "bound" (see Durations).
   joined            all nodes have heard of each other
-  settled           they have joined, and reached the steady state
+  settled           they have joined, and reached the steady state; ends
+                    at a random point of the protocol's schedule
   results           the test case has written its result
   dead, alive       the monitor has this verdict about the nodes
   menu              the monitor has printed a matching text`
@@ -60,7 +62,7 @@ These conditions are about the result of the last test case:
   within            it came at most D after the kill or restart
   false-failures    how often a running node was declared failed
   false-suspicions  how often a node suspected a running peer
-  disputed          how many nodes were still undecided at its end
+  disputed          how many nodes the case gave up waiting for
   gossip            new heartbeats spread among the nodes meanwhile
   figures           its time and its message count are plausible`
 
@@ -89,6 +91,8 @@ Variables:
     $LAST, $LAST2, $LAST3        the last node, and the two before it
     $BEGIN                       settled, or joined above 32 nodes; the
                                  setting BEGIN overrides it
+    $PAUSE, or any other name    from a line such as "env PAUSE=5s", or from
+                                 "gossiprpc measure --vary"
 
 A line that begins with a condition runs only if the condition is true:
     [sim], [!ssh]          the run uses this backend, or does not
@@ -101,9 +105,11 @@ How a run is judged:
     declared it dead. Without a monitor, a node is dead if all others say so,
     and alive if one of them disagrees.
   - An expectation fails if the node is neither, such as one never heard of.
-  - A run fails if a running node is declared dead, unless the node is cut off,
-    or was down or paused for at least half of T_fail and came back less than
-    T_fail ago. If the computer stalled just before, the result is unknown.
+  - A run fails if a running node is declared dead. If the computer stalled
+    just before, the result is unknown instead.
+  - A node that is paused or cut off may be declared dead. If a node was down
+    or paused for at least half of T_fail, a verdict is also allowed for T_fail
+    after its return.
 
 What a run measures:
   - Detection times count from a kill, pause or partition. If there are several,

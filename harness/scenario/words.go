@@ -62,8 +62,9 @@ func words() map[string]word {
 		},
 		"heal": {"", "End the partition, all cuts and all loss.", 0, 0, onCluster((*run).heal)},
 		"menu": {
-			"TEXT...", `Type a line at the monitor's menu: "menu 1" starts test case 1. Names of nodes are replaced ` +
-				"by their addresses.", 1, -1, onCluster((*run).menu),
+			"TEXT...", `Type a line at the monitor's menu: "menu 1" starts test case 1 (one node dies), 2 is for ` +
+				"two deaths and 3 for a return. Names of nodes are replaced by their addresses.",
+			1, -1, onCluster((*run).menu),
 		},
 		"rekey": {"", "Replace the cluster's shared key while it runs.", 0, 0, onCluster((*run).rekey)},
 		"sleep": {"D", "Let the time D pass.", 1, 1, onCluster((*run).sleep)},

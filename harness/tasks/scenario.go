@@ -32,8 +32,9 @@ func PlayDemo(ctx context.Context, out io.Writer, v settings.Values) error {
 		name, plot = "revive", "One node dies, and comes back.\n\n"
 	}
 	if d := v.Choice; !d.Foreign() {
-		plot = fmt.Sprintf(v.Spell("%d nodes, %s (PROTOCOL=%s).\nMain protocols: %s.\n%s"), v.Nodes, d.Protocol.Title,
-			d.Base(), strings.Join(protocol.Choices(), ", "), plot)
+		others := slices.DeleteFunc(protocol.Choices(), func(name string) bool { return name == d.Base() })
+		plot = fmt.Sprintf(v.Spell("%d nodes, %s (PROTOCOL=%s).\nYou can also try: %s.\n%s"), v.Nodes, d.Protocol.Title,
+			d.Base(), strings.Join(others, ", "), plot)
 	}
 	s, err := shipped(name)
 	if err != nil {

@@ -64,7 +64,7 @@ type flags struct {
 	Provider string `help:"Address of the provider, which knows the cluster's protocol." default:"provider-node:9000" placeholder:"NAME:PORT"`
 	Protocol string `help:"The cluster's protocol: one of ${protocols}. By default the provider is asked." placeholder:"NAME"`
 	command.Intervals
-	Align   bool              `help:"Assume that all nodes start their gossip rounds at the same time. Use --no-align if the nodes run with it." default:"true" negatable:""`
+	Align   bool              `help:"Assume that all nodes start their gossip rounds at the same time. If the nodes run with --no-align, pass that here too." default:"true" negatable:""`
 	Results string            `help:"File to append results to. A .jsonl file with the same name is written beside it." default:"results.txt" placeholder:"FILE"`
 	Seed    *int64            `help:"Record the nodes' random seed in results.jsonl. It has no other effect." placeholder:"N"`
 	Label   map[string]string `help:"Add a label to each result in results.jsonl, such as backend=local. May be repeated." placeholder:"NAME=VALUE"`

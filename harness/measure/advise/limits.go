@@ -52,8 +52,8 @@ func (s search) try(ctx context.Context, t protocol.Timing) (*attempt, error) {
 	if s.tried[t] == nil {
 		s.Timing = t
 		most := 1 + 4*bits.Len(uint(len(ladder))) // the given intervals, and those of four binary searches
-		what := fmt.Sprintf("by %v, setting %d of %d at most (gossip %v, T_fail %v)", s.Freshness, len(s.tried)+1, most,
-			t.Gossip, t.Fail)
+		what := fmt.Sprintf("freshness %v, setting %d of at most %d (gossip %v, T_fail %v)", s.Freshness,
+			len(s.tried)+1, most, t.Gossip, t.Fail)
 		if err := measure.Work(ctx, s.screen, what, measure.Jobs(&s.Series)); err != nil {
 			return nil, err
 		}

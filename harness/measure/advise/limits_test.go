@@ -78,6 +78,35 @@ func TestUnsafe(t *testing.T) {
 	}
 }
 
+// TestConclusion checks that the advice names the smallest T_fail that draws no warning.
+func TestConclusion(t *testing.T) {
+	const s = time.Second
+	at := func(heartbeat, fail time.Duration) *attempt {
+		return &attempt{Timing: protocol.Timing{Heartbeat: heartbeat, Gossip: 3 * s, Fail: fail}}
+	}
+	for _, c := range []struct {
+		safe, forObservers *attempt
+		least              time.Duration
+		ending             string
+	}{
+		{at(s, 4*s), at(s, 9*s), 6 * s, "suspicions, use at least 9s."},
+		{at(s, 8*s), at(s, 9*s), 10 * s, "includes a margin."},
+		{at(3*s, 4*s), nil, 9 * s, "not on a single node's suspicions."},
+	} {
+		got := conclusion(c.safe, c.forObservers)
+		if !strings.Contains(got, "T_fail of at least "+c.least.String()) || !strings.HasSuffix(got, c.ending) {
+			t.Errorf("%+v: %q, want %v and %q", c.safe.Timing, got, c.least, c.ending)
+		}
+		warned := func(fail time.Duration) []string { return warnings(at(c.safe.Heartbeat, fail), c.safe, nil) }
+		if len(warned(c.least)) > 0 || len(warned(c.least-1)) == 0 {
+			t.Errorf("warnings at %v: %q; just below: %q", c.least, warned(c.least), warned(c.least-1))
+		}
+	}
+	if got := conclusion(nil, nil); !strings.Contains(got, "no tested T_fail is safe") {
+		t.Errorf("nothing is safe: %q", got)
+	}
+}
+
 // TestInterrupted checks that an interrupted search prints what it has found so far, and does not
 // wait.
 func TestInterrupted(t *testing.T) {
@@ -103,7 +132,7 @@ func TestLimitsTable(t *testing.T) {
 	}
 	for _, want := range []string{
 		"--freshness arrival", "as given", "smallest T_fail at gossip 3s",
-		"longest gossip at T_fail 10s", "detection time, s",
+		"longest gossip at T_fail 10s", "detection time, s", "advice: at gossip 3s, use a T_fail of at least",
 	} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("no %q in\n%s", want, out.String())

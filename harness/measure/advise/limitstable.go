@@ -50,24 +50,31 @@ func (s search) introduce() {
 	text := fmt.Sprintf("%s, %d nodes, %.4g %% of messages between nodes lost and %.4g %% of those to the monitor "+
 		"(SERVERS_LOSS); heartbeat %v, gossip %v, T_fail %v (HEARTBEAT, GOSSIP, FAIL).\n\n",
 		s.Protocol.Title, s.Nodes, 100*s.Loss, 100*s.ServersLoss, s.Timing.Heartbeat, s.Timing.Gossip, s.Timing.Fail)
-	text += fmt.Sprintf("Each setting is tested in %d simulated runs of %v, from seed %d, with aligned rounds and "+
-		"delays of %v. At the end of each run a node %s.\n", s.Runs, s.Calm, s.Seed, s.Delay,
-		map[bool]string{false: "is killed", true: "loses power"}[s.Power])
-	text += fmt.Sprintf("A setting is safe if the monitor detected every death, and declared no running node "+
-		"failed (a wrong verdict). \"Observers right\" is the fraction of the time for which a node does not suspect "+
-		"a running peer. The rows \"observers too\" also require at least %d %% there. Wrong verdicts are shown with "+
-		"the simulated hours. If there were none, their true rate is below the one in brackets (95 %% confidence). "+
-		"B/s and calls/s are what one node sends to its peers.\n", leastRight)
 	text += fmt.Sprintf("T_fail is the silence after which a node is suspected. "+
-		"A binary search tries values about 10 %% apart, from %g to %g gossip intervals. "+
-		"The search assumes that every T_fail above a safe one is safe.\n\n", ladder[0], ladder[len(ladder)-1])
-	if !s.Protocol.Hearsay(false) {
+		"A binary search tries values about 10 %% apart, from %g to %g gossip intervals, "+
+		"and assumes that every T_fail above a safe one is safe. ", ladder[0], ladder[len(ladder)-1])
+	text += fmt.Sprintf("Each setting is tested in %d simulated runs of %v, from seed %d, with synchronised clocks and "+
+		"delays of %v. At the end of each run a node %s.\n\n", s.Runs, s.Calm, s.Seed, s.Delay,
+		map[bool]string{false: "is killed", true: "loses power"}[s.Power])
+	text += fmt.Sprintf(limitsLegend, leastRight)
+	if s.Protocol.Hearsay(false) {
+		text += "There are two tables. With --freshness arrival, the default, the timeout runs from when a relayed " +
+			"heartbeat arrives. With emission, it runs from when that heartbeat was first sent.\n\n"
+	} else {
 		text += s.Protocol.Title + " resets no timeout for a relayed heartbeat, so --freshness has no effect on it.\n\n"
 	}
 	fmt.Fprint(s.screen, s.screen.Fill(text, 0))
 }
 
-// print prints the table and the warnings for one rule of freshness.
+const limitsLegend = `Safe: the monitor detected every death, and gave no false verdict.
+False verdicts: how often a running node was declared failed. Brackets give the highest likely rate (95 %% confidence).
+Observers right: the fraction of the time for which a node does not suspect a running peer.
+Observers too: the search of the row above, if observers must also be right %d %% of the time.
+B/s, calls/s: what one node sends to its peers, without headers.
+
+`
+
+// print prints the table, the warnings and the advice for one rule of freshness.
 func (s search) print(ctx context.Context) error {
 	out, table := s.screen, limitsTable(s.Freshness)
 	given, err := s.try(ctx, s.Timing)
@@ -100,8 +107,25 @@ func (s search) print(ctx context.Context) error {
 		fmt.Fprintln(out, out.Fill(fmt.Sprintf("note: %v is the smallest T_fail tested; it must be above the gossip "+
 			"interval", a.Fail), 4))
 	}
-	fmt.Fprintln(out)
+	fmt.Fprint(out, out.Fill("advice: "+conclusion(found[0], found[1]), 4), "\n\n")
 	return nil
+}
+
+// conclusion says which T_fail to choose at the given gossip interval. Its arguments are those of [warnings], and it
+// keeps the margins that they ask for.
+func conclusion(safe, forObservers *attempt) string {
+	if safe == nil {
+		return "no tested T_fail is safe. Try a shorter heartbeat or gossip interval."
+	}
+	least := max(safe.Fail*5/4, 3*safe.Heartbeat, 2*safe.Gossip)
+	text := fmt.Sprintf("at gossip %v, use a T_fail of at least %v, which includes a margin.", safe.Gossip, least)
+	switch {
+	case forObservers == nil:
+		text += " Act only on the monitor's verdicts, not on a single node's suspicions."
+	case forObservers.Fail > least:
+		text += fmt.Sprintf(" If your programs act on a single node's suspicions, use at least %v.", forObservers.Fail)
+	}
+	return text
 }
 
 func limitsTable(rule protocol.Freshness) terminal.Table {
@@ -114,7 +138,7 @@ func limitsTable(rule protocol.Freshness) terminal.Table {
 			{Title: "B/s", Right: true, Spare: 1},
 			{Title: "calls/s", Right: true},
 			{Title: "observers right", Right: true},
-			{Title: "wrong verdicts", Wrap: 21},
+			{Title: "false verdicts", Wrap: 21},
 		},
 		Colour: terminal.BadIf(wrongWord),
 		More:   "; a wider window shows more",
@@ -155,10 +179,11 @@ func warnings(given, safe, forObservers *attempt) (all []string) {
 	}
 	switch right := given.right(); {
 	case right < leastRight && forObservers != nil:
-		warn("single observers are wrong %.0f %% of the time. The suspect matrix shows these errors, but a verdict "+
-			"needs more than one observer. T_fail %v would avoid them", 100-right, forObservers.Fail)
+		warn("with the settings given, a node suspects a running peer %.1f %% of the time. That alone causes no "+
+			"verdict. T_fail %v would bring it down to %d %% or less", 100-right, forObservers.Fail, 100-leastRight)
 	case right < leastRight:
-		warn("single observers are wrong %.0f %% of the time, and no tested T_fail avoids that", 100-right)
+		warn("with the settings given, a node suspects a running peer %.1f %% of the time. No tested T_fail brings "+
+			"that down to %d %%", 100-right, 100-leastRight)
 	}
 	if given.Fail < 3*given.Heartbeat {
 		warn("T_fail %v is less than three heartbeats of %v: the monitor may take one or two lost heartbeats "+

@@ -187,12 +187,13 @@ func (c contest) legend() string {
 
 const overviewLegend = `
 Judge: who declares a node failed (gives the verdict), either the monitor or each node by itself.
-Detection time: from a death until the monitor, or the last healthy node, declares it.
+Detection time, where a node dies: from the death until the monitor, or the last healthy node, declares it.
 "miss" in place of a time: in at least one run, the death was not detected.
-Changes of verdict: how often a judge declares the faulty node failed or takes that back. The node keeps running.
+Changes of verdict, where a faulty node keeps running: how often a judge declares it failed or takes that back.
 False per h: how often an hour one judge declares a running node failed; the worst of steady state, loss and slow.
-Healthy failed: nodes without any fault that a healthy judge declares failed; the worst of all conditions.
+Healthy failed: nodes that are neither slow nor faulty, yet a healthy judge declares failed; the worst of all conditions.
 Bytes per s: all that one node sends in steady state, with headers. The backend local cannot count them.
+Gossip nodes send far less without a monitor, because they make no reports and use a compact encoding.
 `
 
 const detailsLegend = `± gives the 95 % confidence interval.

@@ -35,8 +35,8 @@ func look(name string) (color.Color, draw.GlyphDrawer) {
 }
 
 var ruleTitles = map[protocol.Freshness]string{
-	protocol.Arrival:  "news counts as of its arrival (the original's rule)",
-	protocol.Emission: "news counts as of its emission",
+	protocol.Arrival:  "timeout from a heartbeat's arrival (default)",
+	protocol.Emission: "timeout from its sending (+emission)",
 }
 
 // bothRules has the rules for the two panels of most charts. Random gossip takes no hearsay, and is
@@ -80,12 +80,12 @@ func byFormula(p protocol.Spec, t protocol.Timing, n int) float64 {
 // detectionSheet shows the detection time against n.
 func detectionSheet(all []*measure.Series, large []largeRun, timing protocol.Timing, note string) sheet {
 	s := sheet{
-		name: "detection", title: "From the death of one node to the monitor's verdict for good, no loss", columns: 2,
+		name: "detection", title: "Time until the monitor detects one death, without message loss", columns: 2,
 		width: 4.2 * vg.Inch, height: 3.6 * vg.Inch, note: note,
 	}
 	for _, rule := range bothRules {
 		d := panel{
-			title: ruleTitles[rule], x: "nodes", y: "seconds", logX: true, logY: true,
+			title: ruleTitles[rule], x: "nodes", y: "detection time (s)", logX: true, logY: true,
 			ticksX: []float64{4, 8, 16, 32, 64, 128, 256, 512, 1024, 2048, 4096},
 		}
 		for _, p := range protocol.All() {
@@ -101,7 +101,7 @@ func detectionSheet(all []*measure.Series, large []largeRun, timing protocol.Tim
 			}
 			d.series = append(d.series, single)
 			if rule == protocol.Arrival && p.Offset != nil && p.Hearsay(true) {
-				f := series{name: p.Name + ", by formula", colour: colour, line: true, dashes: dotted}
+				f := series{name: p.Name + ", predicted", colour: colour, line: true, dashes: dotted}
 				for n := 4; n <= 4096; n *= 2 {
 					f.points = append(f.points, dot{x: float64(n), y: byFormula(p, timing, n)})
 				}
@@ -117,7 +117,7 @@ func detectionSheet(all []*measure.Series, large []largeRun, timing protocol.Tim
 // trafficSheet shows bytes and messages per node and second against n.
 func trafficSheet(all []*measure.Series, note string) sheet {
 	s := sheet{
-		name: "traffic", title: "Traffic of a node, no loss", columns: 2,
+		name: "traffic", title: "Traffic per node, without message loss", columns: 2,
 		width: 4.2 * vg.Inch, height: 3.4 * vg.Inch, note: note,
 	}
 	for i, of := range []figure{history.Wire, history.Messages} {
@@ -148,8 +148,8 @@ func trafficSheet(all []*measure.Series, note string) sheet {
 func frontierSheet(all []*measure.Series, note string) sheet {
 	s := sheet{
 		name: "frontier", columns: len(protocol.All()), width: 2.5 * vg.Inch, height: 3 * vg.Inch, note: note,
-		title: fmt.Sprintf("The frontier over T_fail: %d nodes, %g %% of messages between nodes lost", all[0].Nodes,
-			100*all[0].Loss),
+		title: fmt.Sprintf("Mistakes against detection time as T_fail grows: %d nodes, %g %% loss between nodes",
+			all[0].Nodes, 100*all[0].Loss),
 	}
 	for _, view := range []struct {
 		of    opinions
@@ -157,12 +157,12 @@ func frontierSheet(all []*measure.Series, note string) sheet {
 		floor float64
 		named bool
 	}{
-		{observers, "share of time an observer is wrong", 1e-5, true},
-		{verdicts, "share of time the verdict is wrong", 1e-6, false},
+		{observers, "false suspicions (fraction of time)", 1e-5, true},
+		{verdicts, "false verdicts (fraction of time)", 1e-6, false},
 	} {
 		for _, p := range protocol.All() {
 			d := panel{
-				title: p.Title, x: "detection, s", y: view.axis, logX: true, logY: true, floorY: view.floor,
+				title: p.Title, x: "detection time (s)", y: view.axis, logX: true, logY: true, floorY: view.floor,
 				minY: view.floor / 1.6, maxY: 1.6, ticksX: []float64{5, 10, 20, 50, 100},
 			}
 			for _, rule := range bothRules {
@@ -191,14 +191,14 @@ func frontierSheet(all []*measure.Series, note string) sheet {
 // qualitySheet shows how much of the time single observers are wrong, against the loss.
 func qualitySheet(all []*measure.Series, note string) sheet {
 	s := sheet{
-		name: "quality", title: "Share of time in which opinions are wrong, over loss between nodes", columns: 3,
+		name: "quality", title: "How much of the time a node suspects a running peer", columns: 3,
 		width: 3.1 * vg.Inch, height: 2.9 * vg.Inch, note: note,
 	}
 	for _, rule := range bothRules {
 		for _, n := range []int{8, 32, 128} {
 			d := panel{
-				title: fmt.Sprintf("single observers, by %v, %d nodes", rule, n), x: "loss, %", y: "share wrong",
-				minY: -0.02, maxY: 1,
+				title: fmt.Sprintf("%d nodes, timeout from %v", n, rule), x: "message loss between nodes (%)",
+				y: "fraction of time", minY: -0.02, maxY: 1,
 			}
 			for _, p := range protocol.All() {
 				d.series = append(d.series, line(p, all, func(q *measure.Series) (dot, bool) {

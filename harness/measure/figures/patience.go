@@ -18,7 +18,7 @@ type Patience struct {
 
 // DrawPatience draws a curve for each system, as NAME.png and NAME.svg in folder.
 func DrawPatience(folder, name, note string, all []Patience) error {
-	p := panel{x: "longest pause without a verdict, s", y: "dead machine found in, s", logX: true, logY: true}
+	p := panel{x: "longest pause tolerated (s)", y: "time to detect a power loss (s)", logX: true, logY: true}
 	shortest, longest := all[0].Forgives.Mean, all[0].Forgives.Mean
 	for _, at := range all {
 		i := slices.IndexFunc(p.series, func(s series) bool { return s.name == at.System })
@@ -36,14 +36,15 @@ func DrawPatience(folder, name, note string, all []Patience) error {
 		shortest, longest = min(shortest, d.x), max(longest, d.x)
 	}
 	equal := []dot{{x: shortest / 1.3, y: shortest / 1.3}, {x: longest * 1.5, y: longest * 1.5}}
-	p.series = append(p.series, series{name: "both equal", colour: grey, dashes: dotted, line: true, points: equal})
+	p.series = append(p.series, series{name: "equal times", colour: grey, dashes: dotted, line: true, points: equal})
 	for _, tick := range p.logTicks(equal[0].x, equal[1].x) {
 		if tick.Label != "" {
 			p.ticksX = append(p.ticksX, tick.Value)
 		}
 	}
 	s := sheet{
-		name: name, title: "What patience costs: right and low is good", note: note + "; 95 % intervals",
+		name: name, title: "Detection time against tolerated pauses (lower right is better)",
+		note:    note + "; bars: 95 % confidence; points without a label: default settings",
 		columns: 1, width: 6.4 * vg.Inch, height: 4.4 * vg.Inch, panels: []panel{p},
 	}
 	return s.save(folder)

@@ -113,17 +113,17 @@ func (s Options) writeTables(out *terminal.Screen, grid, frontier, sizes []*meas
 func (s Options) draw(large []largeRun, grid, frontier, sizes []*measure.Series) error {
 	intervals := fmt.Sprintf("heartbeat %v, gossip %v", s.Timing.Heartbeat, s.Timing.Gossip)
 	fail := fmt.Sprintf(", T_fail %v", s.Timing.Fail)
-	runs := fmt.Sprintf("at rest; %s%s; up to %d runs a point from seed %d, 95 %% intervals", intervals, fail, s.Runs, s.Seed)
+	runs := fmt.Sprintf("%s%s; up to %d runs per point from seed %d; bars: 95 %% confidence", intervals, fail, s.Runs, s.Seed)
 	if len(large) > 0 {
 		runs += "; points without a line: one run each, from large.csv"
 	}
 	return s.save([]sheet{
 		detectionSheet(sizes, large, s.Timing, runs),
-		trafficSheet(sizes, fmt.Sprintf("at rest; %s; points of one n are set apart", intervals)),
-		frontierSheet(frontier, fmt.Sprintf("at rest; %s; %d runs a point from seed %d, %v without a death in each; words: T_fail",
+		trafficSheet(sizes, fmt.Sprintf("steady state; %s; points are shifted sideways to be visible", intervals)),
+		frontierSheet(frontier, fmt.Sprintf("%s; %d runs per point from seed %d, each measured for %v; labels: T_fail",
 			intervals, frontier[0].Runs, s.Seed, frontier[0].Calm)),
-		qualitySheet(grid, fmt.Sprintf("at rest; %s%s; %d runs a point from seed %d (2 at 128 nodes), 95 %% intervals", intervals,
-			fail, min(s.Runs, 5), s.Seed)),
+		qualitySheet(grid, fmt.Sprintf("%s%s; %d runs per point from seed %d (2 at 128 nodes); bars: 95 %% confidence",
+			intervals, fail, min(s.Runs, 5), s.Seed)),
 	})
 }
 

@@ -73,8 +73,8 @@ func (s *Sweep) remarks(all measure.Histories, shown []history.Measure) string {
 		}
 	}
 	if slices.ContainsFunc(all, hasResult) {
-		text += "results.txt: the time that the monitor reported for the script's last test case. In case 3 it lasts " +
-			"until the nodes know of the return, while \"alive again\" ends when the monitor does.\n"
+		text += "results.txt: the time that the monitor reported for the script's last test case. If that case is a " +
+			"node's return, it lasts until all nodes know of it, not only the monitor.\n"
 	}
 	for _, p := range s.Points {
 		if !strings.Contains(text, p.defect.Explanation) {

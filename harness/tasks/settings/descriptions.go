@@ -4,7 +4,7 @@ package settings
 // a description names the valid values only if there is no range. Other settings are written as variables, which
 // the help of a flag turns into flags.
 var descriptions = map[string]string{
-	"PROTOCOL": "Failure detector to run: ${protocols}.",
+	"PROTOCOL": "Failure detector to run: ${protocols}. docs/SCENARIOS.md explains each.",
 	"NODES":    "Number of nodes in the cluster.",
 	"SPEED":    "Run this many times as fast, by dividing all intervals and timeouts.",
 	"BACKEND": "Where the cluster runs: docker (containers), local (processes), sim (a fast, repeatable " +
@@ -13,7 +13,7 @@ var descriptions = map[string]string{
 	"AGREE":   "Let gossip nodes also vote among themselves on who has failed: on or off.",
 
 	"NODE": "Start the nodes with your own command, such as 'python3 node.py {port}'. More placeholders, such as " +
-		"{name}, {seed}, {monitor} and {provider}, are in docs/OWN-NODE.md.",
+		"{name}, {monitor} and {provider}, are in docs/OWN-NODE.md.",
 	"MIX":        "How many nodes run the command in NODE: all, half or a number. The rest are built-in nodes.",
 	"NODE_IMAGE": "Run the command in NODE in containers of this image, which must have bash.",
 
@@ -57,7 +57,7 @@ var descriptions = map[string]string{
 	"CASES":  "Test cases that figures:real runs, such as 1,3.",
 
 	"WITHIN":       "Longest acceptable time from a node's death until it is declared failed.",
-	"FALSE_ALARMS": "How many times a week a healthy node may be declared failed.",
+	"FALSE_ALARMS": "How many false verdicts (a running node is declared failed) the cluster may have in a week.",
 	"BYTES":        "Most bytes per second that a node may send.",
 	"EFFORT":       "Simulate this many times as long, for more reliable advice. 1 takes about a minute for 32 nodes.",
 
@@ -83,19 +83,20 @@ type flagHelp struct{ description, byDefault string }
 var ownHelp = map[string]map[string]flagHelp{
 	"check": {
 		"PROTOCOL": {description: "Protocol that the node must speak: ${protocols}."},
-		"SEED":     {description: "Seed for the random choices of the check."},
+		"SEED":     {description: "Seed for the random choices of the check.", byDefault: "a new one each time"},
 	},
 	"compare": {
 		"DEATH": {byDefault: "both; power in rack, and crash in loss and slow"},
 		"BACKEND": {
-			description: "Run the detectors in real time, in addition to the simulation: docker (containers) or local " +
+			description: "Simulate the detectors, and then run them again in real time: docker (containers) or local " +
 				"(processes).",
 			byDefault: "sim, unless a system such as memberlist cannot be simulated",
 		},
-		"REPEAT": {byDefault: "10, or 3 with real processes"},
-		"CALM":   {byDefault: "3m, or 20s with real processes"},
-		"AGREE":  {description: "Add a row in which gossip nodes decide by vote, without a monitor."},
-		"LOSS":   {description: "Fraction of messages dropped in the condition 'loss', such as 10%. Range: ${loss}."},
+		"PROFILE": {byDefault: "lan for the Go library, and original for the other detectors"},
+		"REPEAT":  {byDefault: "10, or 3 with real processes"},
+		"CALM":    {byDefault: "3m, or 20s with real processes"},
+		"AGREE":   {description: "Add a row in which gossip nodes decide by vote, without a monitor."},
+		"LOSS":    {description: "Fraction of messages dropped in the condition 'loss', such as 10%. Range: ${loss}."},
 	},
 	"gossiprpc advise": {"MONITOR": {byDefault: "try both"}},
 	"demo":             {"MONITOR": {byDefault: "on"}},
