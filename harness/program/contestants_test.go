@@ -32,13 +32,13 @@ func TestBrokenContestants(t *testing.T) {
 	}{
 		{"scenario @/calm.txt --node @/early-end", 1, "node2 is running, but .* declared it dead"},
 		{"measure @/calm.txt --node @/early-end --repeat 1", 1, "node2 is running, but .* declared it dead"},
-		{"compare @/early-end" + compare, 2, "Unknown: .* held node2 for dead since the warm-up"},
+		{"compare @/early-end" + compare, 2, "Unknown: .* node2 may never have joined: considered dead by all"},
 		{"scenario @/restart.txt --node @/mute", 1, "node2 said nothing about node4"},
 		{"measure @/restart.txt --node @/mute --repeat 1", 1, "node2 said nothing about node4"},
 		{"scenario revive --node @/mute", 1, "node4 has said nothing since its start"},
 		{"scenario @/restart.txt --node @/leader", 1, "only node1 said down"},
 		// Seed 1 would kill the leader.
-		{"compare @/leader --seed 2" + compare, 0, `(?s)nodes +some .*at most 1 of 3 members said down`},
+		{"compare @/leader --seed 2" + compare, 0, `(?s)nodes +some .*at most 1 of 3 members reported the death`},
 	} {
 		t.Run(strings.ReplaceAll(c.line, "@/", ""), func(t *testing.T) {
 			t.Parallel()
