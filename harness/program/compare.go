@@ -21,7 +21,8 @@ type compare struct {
 func (compare) Help() string {
 	return `Compare prints each detector's detection time, false verdicts and network traffic.
 
-Protocols: ` + choice.Allowed() + `. docs/SCENARIOS.md explains each, and docs/ADD-A-PROTOCOL.md such folders.
+Protocols: ` + choice.Allowed() + `. docs/SCENARIOS.md explains each, and docs/ADD-A-PROTOCOL.md has the format of
+such a folder.
 
 A variant adds options to a name: +phi learns the timeout from earlier heartbeats, and +phi:1 does so with the
 threshold 1. +emission dates a relayed heartbeat from when it was sent. :speed=2 halves the intervals of one detector.

@@ -65,7 +65,10 @@ func reportSheets(ours []caseSummary, setting string) ([]sheet, error) {
 		return nil, err
 	}
 	sheets := []sheet{
-		{name: "report-times", title: "The report's figures 5 to 7: duration of each test case", note: setting + "; bars: 95 % intervals"},
+		{
+			name: "report-times", title: "The report's figures 5 to 7: duration of each test case",
+			note: setting + "; bars: 95 % intervals",
+		},
 		{
 			name: "report-counts", title: "The report's figures 8 to 10: messages in a case; and 11: false failures",
 			note: setting + "; bars: 95 % intervals; figure 11 has a point for each case",
@@ -117,7 +120,10 @@ func (f reportFigure) panel(p protocol.Spec, ours []caseSummary, recorded, measu
 	}
 	lines := len(f.cases) == 1
 	return panel{logX: true, logY: true, floorY: f.floor, ticksX: []float64{8, 16, 32}, series: []series{
-		{name: "Go port, in steady state", colour: blue, glyph: draw.CircleGlyph{}, line: lines, points: of(scenario.AtRest)},
+		{
+			name: "Go port, in steady state", colour: blue, glyph: draw.CircleGlyph{}, line: lines,
+			points: of(scenario.AtRest),
+		},
 		{
 			name: "Go port, just after joining", colour: purple, glyph: draw.RingGlyph{}, line: lines, dashes: dashed,
 			points: of(scenario.JustJoined),

@@ -113,7 +113,8 @@ func (s Options) writeTables(out *terminal.Screen, grid, frontier, sizes []*meas
 func (s Options) draw(large []largeRun, grid, frontier, sizes []*measure.Series) error {
 	intervals := fmt.Sprintf("heartbeat %v, gossip %v", s.Timing.Heartbeat, s.Timing.Gossip)
 	fail := fmt.Sprintf(", T_fail %v", s.Timing.Fail)
-	runs := fmt.Sprintf("%s%s; up to %d runs per point from seed %d; bars: 95 %% confidence", intervals, fail, s.Runs, s.Seed)
+	runs := fmt.Sprintf("%s%s; up to %d runs per point from seed %d; bars: 95 %% confidence",
+		intervals, fail, s.Runs, s.Seed)
 	if len(large) > 0 {
 		runs += "; points without a line: one run each, from large.csv"
 	}
