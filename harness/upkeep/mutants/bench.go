@@ -31,6 +31,7 @@ type bench struct {
 	scratch string
 	limit   time.Duration // timeout for the tests of one package
 	flags   map[string][]string
+	sound   map[string]bool // the selections of tests that have passed without a mutant
 	built   int
 }
 
@@ -45,7 +46,7 @@ func newBench(root string, limit time.Duration) (*bench, func() error, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	b := &bench{root: root, scratch: scratch, limit: limit, flags: map[string][]string{}}
+	b := &bench{root: root, scratch: scratch, limit: limit, flags: map[string][]string{}, sound: map[string]bool{}}
 	return b, func() error { return os.RemoveAll(scratch) }, nil
 }
 

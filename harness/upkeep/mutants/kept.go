@@ -40,9 +40,6 @@ func (t Trial) Kept(ctx context.Context, out io.Writer, all []Mutant) (outcomes 
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, clear()) }()
-	if err := b.control(ctx, out, all); err != nil {
-		return nil, err
-	}
 	survivors := 0
 	for i, m := range all {
 		began := time.Now()
@@ -54,6 +51,7 @@ func (t Trial) Kept(ctx context.Context, out io.Writer, all []Mutant) (outcomes 
 			return outcomes, fmt.Errorf("stopped after %d of %d mutants: %w", len(outcomes), len(all), ctx.Err())
 		}
 		if err != nil {
+			fmt.Fprintln(out)
 			return outcomes, fmt.Errorf("mutant %q: %w", m.Name, err)
 		}
 		o := MutantResult{m, noticed}
@@ -81,27 +79,32 @@ func (t Trial) texts(all []Mutant) ([]string, error) {
 	return texts, errors.Join(errs...)
 }
 
-// control runs the tests of all packages without a mutant. A test that always fails would
-// seem to notice every mutant.
-func (b *bench) control(ctx context.Context, out io.Writer, all []Mutant) error {
-	tested := map[string]bool{}
-	for _, m := range all {
-		for _, room := range m.Rooms() {
-			if tested[room] {
-				continue
-			}
-			tested[room] = true
-			fmt.Fprintf(out, "without a mutant, %s\n", room)
-			failed, err := b.test(ctx, "", room)
-			if err != nil {
-				return err
-			}
-			if failed != "" {
-				return fmt.Errorf("a test fails without any mutant: %s", failed)
-			}
-		}
+// control runs tests without a mutant, once for each package and selection. A test that always fails would seem to
+// notice every mutant.
+func (b *bench) control(ctx context.Context, room string, selection ...string) error {
+	key := fmt.Sprint(room, selection)
+	if b.sound[key] {
+		return nil
 	}
+	failed, err := b.test(ctx, "", room, selection...)
+	if err != nil {
+		return err
+	}
+	if failed != "" {
+		return fmt.Errorf("a test fails without any mutant: %s", failed)
+	}
+	b.sound[key] = true
 	return nil
+}
+
+// catch returns the test that fails with the mutant in overlay, or "" if none does. Only a failure gets a control
+// run, because all tests of a slow package can exceed the timeout on a busy machine.
+func (b *bench) catch(ctx context.Context, overlay, room string, selection ...string) (string, error) {
+	failed, err := b.test(ctx, overlay, room, selection...)
+	if failed == "" || err != nil {
+		return "", err
+	}
+	return failed, b.control(ctx, room, selection...)
 }
 
 // try tries a mutant: with the tests of its packages, with the seed that is known to notice
@@ -113,12 +116,13 @@ func (t Trial) try(ctx context.Context, b *bench, m Mutant, text string) (string
 	}
 	rooms := m.Rooms()
 	if m.Test != "" {
-		if noticed, err := b.test(ctx, overlay, rooms[len(rooms)-1], "-test.run=^"+m.Test+"$"); noticed != "" || err != nil {
+		noticed, err := b.catch(ctx, overlay, rooms[len(rooms)-1], "-test.run=^"+m.Test+"$")
+		if noticed != "" || err != nil {
 			return noticed, err
 		}
 	}
 	for _, room := range rooms {
-		if noticed, err := b.test(ctx, overlay, room); noticed != "" || err != nil {
+		if noticed, err := b.catch(ctx, overlay, room); noticed != "" || err != nil {
 			return noticed, err
 		}
 	}

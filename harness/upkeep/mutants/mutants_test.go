@@ -106,8 +106,9 @@ func TestNothingCanBeTold(t *testing.T) {
 	}
 }
 
-// TestWhatFailsAnyway checks that a test that fails without a mutant is an error.
+// TestWhatFailsAnyway checks that a test that fails without a mutant is an error, if the result rests on it.
 func TestWhatFailsAnyway(t *testing.T) {
+	needs.Seconds(t)
 	broken := tiny()
 	broken.Root = t.TempDir()
 	if err := os.CopyFS(broken.Root, os.DirFS("testdata/tiny")); err != nil {
@@ -117,9 +118,15 @@ func TestWhatFailsAnyway(t *testing.T) {
 	if err := os.WriteFile(broken.Root+"/largest/bad_test.go", []byte(test), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	all := parsed(t, "mutant: m\nrule: x\nfile: largest/largest.go\n-	return n + n\n+	return n\n")
-	if _, err := broken.Kept(t.Context(), io.Discard, all); err == nil || !strings.Contains(err.Error(), "TestBad") {
-		t.Errorf("error %v does not name the test that fails anyway", err)
+	const rest = "rule: x\nfile: largest/largest.go\n-		if n > most {\n+		if n < most {\n"
+	for _, named := range []string{"", "test: TestBad\n", "test: TestThatIsGone\n"} {
+		_, err := broken.Kept(t.Context(), io.Discard, parsed(t, "mutant: m\n"+named+rest))
+		if err == nil || !strings.Contains(err.Error(), "without any mutant: largest: TestBad") {
+			t.Errorf("%q: error %v does not name the test that fails anyway", named, err)
+		}
+	}
+	if _, err := broken.Kept(t.Context(), io.Discard, parsed(t, "mutant: m\ntest: TestOf\n"+rest)); err != nil {
+		t.Errorf("the named test notices the mutant, so no other test should run: %v", err)
 	}
 }
 

@@ -35,7 +35,8 @@ func (t Trial) Random(
 		return tally, err
 	}
 	defer func() { err = errors.Join(err, clear()) }()
-	if err := b.control(ctx, out, []Mutant{{File: room + "/*.go"}}); err != nil {
+	fmt.Fprintf(out, "without a mutant, %s\n", room)
+	if err := b.control(ctx, room); err != nil {
 		return tally, err
 	}
 	r := rand.New(rand.NewPCG(seed, 0))
