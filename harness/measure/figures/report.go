@@ -66,7 +66,7 @@ func reportSheets(ours []caseSummary, setting string) ([]sheet, error) {
 	}
 	sheets := []sheet{
 		{
-			name: "report-times", title: "The report's figures 5 to 7: duration of each test case",
+			name: "report-times", title: "The report's figures 5 to 7: duration of each test case (s)",
 			note: setting + "; bars: 95 % intervals",
 		},
 		{
