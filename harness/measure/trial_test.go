@@ -60,8 +60,9 @@ func TestAskedLikeTold(t *testing.T) {
 			t.Errorf("agree %v: asked %v, told %v; want two verdicts, as late as the next question", agree,
 				asked.Figures(), told.Figures())
 		}
-		if a, b := history.ObserversWrong(asked), history.ObserversWrong(told); !agree && !(math.Abs(a-b) < 0.5 && b > 1) {
-			t.Errorf("observers wrong: %v %% asked, %v %% told", a, b)
+		// Only the suspicions that go to a monitor are ever wrong on a healthy network.
+		if a, b := history.ObserversWrong(asked), history.ObserversWrong(told); !(math.Abs(a-b) < 0.5) || b > 1 == agree {
+			t.Errorf("agree %v, observers wrong: %v %% asked, %v %% told", agree, a, b)
 		}
 	}
 }

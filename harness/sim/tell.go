@@ -17,9 +17,22 @@ func (c *worldCluster) Tell(r *history.Recorder) { c.world.tell(r) }
 // Cost implements [harness.Metered]. Virtual time takes no processor time and no memory.
 func (c *worldCluster) Cost(context.Context) (harness.Cost, error) { return c.world.cost, nil }
 
+// votes reports whether the nodes give verdicts by package agreement.
+func (w *World) votes() bool { return w.config.Agree || w.config.Protocol.Style() == protocol.Library }
+
+// suspectedAfter says for each event that changes a member's status whether the member then counts as suspected.
+var suspectedAfter = map[agreement.Kind]bool{
+	agreement.Suspected: true, agreement.Failed: true, agreement.Left: true,
+	agreement.Joined: false, agreement.Cleared: false, agreement.Returned: false, agreement.Restarted: false,
+}
+
 // tell passes the present suspicions and verdicts to a recorder, and all later ones.
+//
+// A node that votes has two kinds of suspicion: the gossip protocol's, which a monitor would get, and the one about
+// unanswered calls, which leads to its own verdicts. If the nodes judge, the second counts, as on the real backends.
 func (w *World) tell(r *history.Recorder) {
-	w.tellPresent(r)
+	byVotes := w.votes() && r.History().ByNodes
+	w.tellPresent(r, byVotes)
 	w.Observe(Hooks{
 		Process: func(_ time.Duration, name string, c Change) {
 			if c == Started && name == harness.Monitor {
@@ -32,8 +45,13 @@ func (w *World) tell(r *history.Recorder) {
 			for _, effect := range s.Effects {
 				switch e := effect.(type) {
 				case protocol.OpinionChanged:
-					r.Suspect(s.Node.Self(), e.Peer, e.Suspected)
+					if !byVotes {
+						r.Suspect(s.Node.Self(), e.Peer, e.Suspected)
+					}
 				case protocol.Decided:
+					if suspected, changes := suspectedAfter[e.Kind]; byVotes && changes {
+						r.Suspect(s.Node.Self(), e.Node, suspected)
+					}
 					if e.Kind == agreement.Failed || e.Kind == agreement.Returned {
 						r.Declare(s.Node.Self(), e.Node, e.Kind == agreement.Failed)
 					}
@@ -50,17 +68,22 @@ func (w *World) tell(r *history.Recorder) {
 	})
 }
 
-func (w *World) tellPresent(r *history.Recorder) {
+func (w *World) tellPresent(r *history.Recorder, byVotes bool) {
 	for _, name := range w.Nodes() {
 		node := w.Node(name)
 		if node == nil {
 			continue
 		}
-		for e := range node.Endpoints() {
-			r.Suspect(node.Self(), e.Address, e.Suspected)
+		if !byVotes {
+			for e := range node.Endpoints() {
+				r.Suspect(node.Self(), e.Address, e.Suspected)
+			}
 		}
 		verdicts, _ := node.Verdicts()
 		for _, m := range verdicts.Members {
+			if byVotes {
+				r.Suspect(node.Self(), m.Node, m.Status != agreement.Unknown && m.Status != agreement.Running)
+			}
 			r.Declare(node.Self(), m.Node, m.Status == agreement.Dead)
 		}
 	}
