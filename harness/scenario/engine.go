@@ -102,7 +102,14 @@ func (t *engineT) result(wordErr error) error {
 	if wordErr != nil {
 		return fmt.Errorf("%s%w", place, wordErr)
 	}
-	// The failed command is one of testscript's own, such as grep or cmp, so it counts as
-	// an unmet expectation.
+	// The failed command is one of testscript's own, such as grep or cmp. Unless it was
+	// misused, it counts as an unmet expectation.
+	switch {
+	case strings.HasPrefix(text, "unknown background process"), strings.HasPrefix(text, "usage: wait"):
+		return fmt.Errorf(`%swait is for programs that exec has started (%s); write "sleep 10s" to let time pass, `+
+			`or a line such as "await joined" to wait for the cluster`, place, text)
+	case strings.HasPrefix(text, "usage: "), strings.HasPrefix(text, "unsupported: "):
+		return errors.New(place + text)
+	}
 	return unmetf("%s%s", place, text)
 }

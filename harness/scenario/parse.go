@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -109,7 +110,13 @@ func isWord(name string) bool {
 	return ours || slices.Contains(engineWords, name)
 }
 
+// processName matches the first name in an argument of a command such as kill.
+var processName = regexp.MustCompile(`(?i)^(node\d+|machine\d*|\$LAST\d?|monitor|provider|others|newest)($|,|\.\.)`)
+
 func checkWord(name string, args []string) error {
+	if name == "stop" && len(args) > 0 && processName.MatchString(args[0]) { // the run would pass without its other lines
+		return fmt.Errorf("stop %s: stop ends the script, not a process; want kill, pause or interrupt", args[0])
+	}
 	w, ok := words()[name]
 	if !ok {
 		if slices.Contains(engineWords, name) {

@@ -1,0 +1,42 @@
+package scenario_test
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/scenario"
+)
+
+// A mistake in a script says nothing about the cluster, also if the command is one of testscript's.
+func TestMisusedEngineCommandIsNoFailure(t *testing.T) {
+	for line, want := range map[string]string{
+		"wait 1m":         `write "sleep 10s"`,
+		"wait joined":     `"await joined"`,
+		"wait dead node3": `"await joined"`,
+		"grep":            "usage: grep",
+		"cmp one":         "usage: cmp",
+		"! cd away":       "unsupported: ! cd",
+	} {
+		out := simulate(t, "cluster 4 brr\n"+line)
+		text := strings.Join(out.Reasons, "\n")
+		if out.Verdict != harness.Unknown || !strings.Contains(text, "script.txt:2: ") || !strings.Contains(text, want) {
+			t.Errorf("%s: %s %q, want unknown with the line's number and %q", line, out.Verdict, text, want)
+		}
+	}
+}
+
+// Testscript's stop ends the script, so "stop node3" would pass without running the lines below it.
+func TestStopTakesNoProcess(t *testing.T) {
+	for line, refused := range map[string]bool{
+		"stop node3": true, "STOP Node2..node4": true, "[sim] stop node1,node2": true, "stop node1 node2": true,
+		"stop $LAST": true, "stop monitor": true, "stop others": true, "stop machine 2": true,
+		"stop": false, "[!monitor] stop": false, "stop enough": false, "stop 'node3 is enough'": false,
+	} {
+		_, _, err := scenario.ReadLine(line)
+		if errors.Is(err, scenario.ErrScript) != refused || refused && !strings.Contains(err.Error(), "kill") {
+			t.Errorf("%s: %v, want a refusal that names kill: %t", line, err, refused)
+		}
+	}
+}
