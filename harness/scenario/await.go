@@ -115,13 +115,18 @@ func (r *run) awaitVerdict(limit time.Duration, alive bool, args []string) error
 	}
 	r.expectations++
 	what := listed(names) + " to be declared " + state(alive)
-	return r.awaitFor(Awaited{Nodes: names, Alive: alive}, what, limit, func() (bool, string, error) {
+	began := r.cluster.Now()
+	err = r.awaitFor(Awaited{Nodes: names, Alive: alive}, what, limit, func() (bool, string, error) {
 		differs, _ := r.differs(names, alive) // differs includes the text of the error
 		if alive && differs == "" {
 			differs = r.mute(names)
 		}
 		return differs == "", differs, r.ctx.Err()
 	})
+	if err == nil && alive && r.spec.Alone && r.cluster.Now().Sub(began) >= r.step() { // else it happened earlier
+		r.say("%s declares alive: %s%s", r.judge(), listed(names), r.sinceMark(names))
+	}
+	return err
 }
 
 func (r *run) awaitMenu(limit time.Duration, args []string) error {

@@ -28,8 +28,14 @@ func Words() string {
 			fmt.Fprintf(&b, "  %s\n      %s\n", strings.TrimSpace(name+" "+w.usage), help)
 		}
 	}
-	return b.String() + argumentsHelp + "\nCommands of Go's testscript also work: " + strings.Join(engineWords, " ") + ".\n"
+	return b.String() + argumentsHelp + fmt.Sprintf(engineHelp, strings.Join(engineWords, " "))
 }
+
+const engineHelp = `
+Commands of Go's testscript also work: %s.
+They do not act on the cluster: stop ends the script, and wait waits for a
+program that exec has started.
+`
 
 const exampleHelp = `A script has one command on each line, and # begins a comment. For example:
 
@@ -102,18 +108,19 @@ A line that begins with a condition runs only if the condition is true:
 
 How a run is judged:
   - A node is alive if the monitor has a sign of life from it and has not
-    declared it dead. Without a monitor, a node is dead if all others say so,
-    and alive if one of them disagrees.
+    declared it dead. Without a monitor, a node is dead if all others have
+    declared it dead, and alive if none of them has.
   - An expectation fails if the node is neither, such as one never heard of.
   - A run fails if a running node is declared dead. If the computer stalled
     just before, the result is unknown instead.
-  - A node that is paused or cut off may be declared dead. If a node was down
-    or paused for at least half of T_fail, a verdict is also allowed for T_fail
-    after its return.
+  - A node that is paused or cut off may be declared dead. If a node was down,
+    paused or cut off for at least half of T_fail, a verdict is also allowed for
+    T_fail after its return.
 
 What a run measures:
   - Detection times count from a kill, pause or partition. If there are several,
-    the longest time is reported.
+    the longest time is reported. "more than 3" means that the event had not
+    come after 3 s, when the fault or the run ended.
   - Rates cover the time from "await joined" or "await settled" to the end, or
     the last "calm" if the script has one.
 `

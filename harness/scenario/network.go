@@ -34,8 +34,21 @@ func (r *run) partition(args []string) error {
 	if err == nil {
 		r.cutOff, r.firstSide = named, groups[0]
 		r.part(groups)
+		r.sayGroups(groups)
 	}
 	return err
+}
+
+// sayGroups shows the groups of a partition if there are several, because "node1 node2" is easily meant as one.
+func (r *run) sayGroups(groups [][]string) {
+	if len(groups) < 2 {
+		return
+	}
+	var texts []string
+	for _, group := range groups {
+		texts = append(texts, strings.Join(few(group), " "))
+	}
+	r.say("these groups are also cut off from each other: %s", strings.Join(texts, " | "))
 }
 
 // part records which nodes the monitor cannot reach. The monitor may declare them dead if it still

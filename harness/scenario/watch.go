@@ -136,7 +136,11 @@ func (r *run) noteChange(known, dead map[string]bool) {
 		if names := changes[c[0]]; len(names) > 0 {
 			slices.SortFunc(names, harness.CompareNames)
 			r.folder.event(r.elapsed(), c[0], names)
-			r.say("%s %s: %s%s", r.judge(), c[1], strings.Join(names, " "), r.sinceMark(names))
+			judge := r.judge()
+			if r.spec.Alone && c[0] == "declared alive" { // awaitVerdict says when the other nodes have followed
+				judge = "a first node"
+			}
+			r.say("%s %s: %s%s", judge, c[1], strings.Join(names, " "), r.sinceMark(names))
 		}
 	}
 }

@@ -41,7 +41,9 @@ func words() map[string]word {
 		},
 		"resume": {"NAME...", "Let paused processes continue.", 1, -1, (*run).resume},
 		"partition": {
-			"NAME[,NAME...]...", "Cut these groups off from each other and from all other processes.",
+			"NAME[,NAME...]...", "Cut these groups off from each other and from all other processes. Each argument " +
+				"is one group: \"partition node1..node4\" splits eight nodes in half, and \"partition node1,node2 " +
+				"node3\" cuts off a pair and a single node.",
 			1, -1, onCluster((*run).partition),
 		},
 		"unplug": {

@@ -1,0 +1,61 @@
+package scenario_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/scenario"
+	"gossiprpc/harness/sim"
+)
+
+// toldLines keeps the progress lines of a run.
+type toldLines struct {
+	scenario.Silent
+	lines []string
+}
+
+func (p *toldLines) Event(_ time.Duration, text string) { p.lines = append(p.lines, text) }
+
+func runTold(t *testing.T, script string) (scenario.Outcome, []string) {
+	t.Helper()
+	o, told := scenario.DefaultOptions(), &toldLines{}
+	o.Backend, o.Runs, o.Seed, o.Unrecorded, o.Progress = sim.Backend{}, t.TempDir(), 70, true, told
+	out, err := scenario.Run(t.Context(), o, "script.txt", []byte(script))
+	if err != nil || out.Verdict != harness.Pass {
+		t.Fatalf("%s %q, %v", out.Verdict, out.Reasons, err)
+	}
+	return out, told.lines
+}
+
+// The table of a run and its progress lines must give the same time for the cluster's verdict.
+func TestProgressHasTheTimesOfTheTable(t *testing.T) {
+	for _, detector := range []string{"swim", "library", "brr", "all-to-all"} {
+		out, lines := runTold(t, "cluster 8 "+detector+" monitor=off\nawait joined\n"+
+			"kill node8\nawait dead node8\nrestart node8\nawait alive node8\n")
+		for i, format := range []string{"dead: node8 (%.1f s after the kill)", "alive: node8 (%.1f s after the restart)"} {
+			want := "the cluster declares " + fmt.Sprintf(format, out.Awaited[i].Took.Seconds())
+			others := func(line string) bool { return !strings.HasPrefix(line, want[:strings.Index(want, "(")]) }
+			if got := slices.DeleteFunc(slices.Clone(lines), others); !slices.Equal(got, []string{want}) {
+				t.Errorf("%s: got %q, want %q", detector, got, want)
+			}
+		}
+	}
+}
+
+func TestProgressNamesTheGroupsOfAPartition(t *testing.T) {
+	for groups, want := range map[string]string{
+		"node1 node2":        "these groups are also cut off from each other: node1 | node2",
+		"node1..node2 node3": "these groups are also cut off from each other: node1 node2 | node3",
+		"node1,node2":        "",
+	} {
+		_, lines := runTold(t, "cluster 8 brr\nawait joined\npartition "+groups+"\nexpect alive others\n")
+		got := slices.DeleteFunc(lines, func(line string) bool { return !strings.Contains(line, "groups") })
+		if strings.Join(got, "\n") != want {
+			t.Errorf("partition %s: got %q, want %q", groups, got, want)
+		}
+	}
+}
