@@ -90,8 +90,9 @@ END
 func (p prediction) member(best bool) string {
 	head := "In a Go program, with the package gossipnode/member:\n"
 	if !best {
-		head = fmt.Sprintf("In a Go program, with the package gossipnode/member, which needs no monitor.\n"+
-			"Detection time: %s. A member sends %s bytes a second:\n", p.times(), number(p.bytes))
+		head = fmt.Sprintf("The rest is about an alternative to the recommendation: the Go library\n"+
+			"(package gossipnode/member), which you can embed in a program. It needs no monitor.\n"+
+			"Detection time: %s.\nAt this message loss, a member sends %s bytes a second:\n", p.times(), number(p.bytes))
 	}
 	t := p.Timing
 	return head + fmt.Sprintf(`
@@ -100,13 +101,16 @@ func (p prediction) member(best bool) string {
       Heartbeat: %s, Gossip: %s, Fail: %s,
       Outage: %s, Stall: %s,
   }
+
+Outage is how long a member's machine may be unreachable, and Stall how long its process may pause.
+On the command line, both are derived from --fail and get these same values.
 `, inGo(t.Heartbeat), inGo(t.Gossip), inGo(t.Fail), inGo(t.LibraryOutage()), inGo(t.LibraryStall()))
 }
 
 // comparison returns the command that measures the candidate under other faults.
 func (c Candidate) comparison(of Conditions) string {
 	t := c.Timing
-	return fmt.Sprintf("\nTo see how these settings cope with pauses, slow nodes and broken links:\n\n"+
+	return fmt.Sprintf("\nTo see how the library with these settings copes with pauses, slow nodes and broken links:\n\n"+
 		"%s compare %s --nodes %d --loss %g --delay %v --heartbeat %v --gossip %v --fail %v\n",
 		program(), c.Protocol.Name, of.Nodes, of.Loss, of.Delay, t.Heartbeat, t.Gossip, t.Fail)
 }

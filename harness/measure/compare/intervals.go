@@ -94,9 +94,21 @@ func (c contest) describeIntervals() string {
 		fmt.Fprintf(&b, "Intervals of %s: heartbeat %v, gossip %v, T_fail %v.\n", strings.Join(names[t], ", "),
 			t.Heartbeat, t.Gossip, t.Fail)
 	}
-	swim := func(of Contestant) bool { return !of.Foreign && of.Protocol.Style() == protocol.SWIM }
-	if slices.ContainsFunc(c.contestants, swim) {
-		b.WriteString("SWIM derives its timeouts from the heartbeat interval, not from T_fail.\n")
+	for _, note := range intervalNotes {
+		applies := func(of Contestant) bool { return !of.Foreign && of.Protocol.Style() == note.style }
+		if slices.ContainsFunc(c.contestants, applies) {
+			b.WriteString(note.text + "\n")
+		}
 	}
 	return b.String()
+}
+
+// intervalNotes has the kinds of detectors that use the intervals differently from the gossip protocols.
+var intervalNotes = []struct {
+	style protocol.Style
+	text  string
+}{
+	{protocol.SWIM, "SWIM derives its timeouts from the heartbeat interval, not from T_fail."},
+	{protocol.Library, "The library gossips only while something changes. Otherwise it makes one call every 0.75 T_fail."},
+	{protocol.Guest, "A plug-in detector may ignore some intervals: the template of 'new detector' ignores T_fail."},
 }

@@ -15,6 +15,8 @@ func TestIntervalsApplyOrAreNamed(t *testing.T) {
 		{"library:speed=2", "--fail=30s", "T_fail 15s"},
 		{"brr swim", "--profile=lan", "of brr, swim: heartbeat 200ms"},
 		{"brr swim", "--fail=30s", "SWIM derives its timeouts from the heartbeat interval"},
+		{"brr library", "--fail=30s", "The library gossips only while something changes"},
+		{"brr all-to-all", "--fail=30s", "A plug-in detector may ignore some intervals"},
 		{"brr memberlist", "--fail=30s", "note: --fail=30s: memberlist keeps its own intervals"},
 		{"brr library", "--gossip=5s", "note: --gossip=5s: library keeps its own intervals"},
 		{"brr library", "--gossip=5s", "--gossip=5s, not for library"},

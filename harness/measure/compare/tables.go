@@ -190,7 +190,7 @@ Judge: who declares a node failed (gives the verdict), either the monitor or eac
 Detection time, where a node dies: from the death until the monitor, or the last healthy node, declares it.
 "miss" in place of a time: in at least one run, the death was not detected.
 Changes of verdict, where a faulty node keeps running: how often a judge declares it failed or takes that back.
-False per h: how often an hour one judge declares a running node failed; the worst of steady state, loss and slow.
+False per h: how often an hour one judge declares a running node failed, before the death; the worst condition.
 Healthy failed: nodes that a healthy judge declares failed, not counting slow or faulty ones; the worst condition.
 Bytes per s: all that one node sends in steady state, with headers. The backend local cannot count them.
 Gossip nodes send far less without a monitor, because they make no reports and use a compact encoding.

@@ -10,7 +10,8 @@ var descriptions = map[string]string{
 	"BACKEND": "Where the cluster runs: docker (containers), local (processes), sim (a fast, repeatable " +
 		"simulation), kubernetes, swarm or ssh.",
 	"MONITOR": "Who declares nodes failed: a central monitor (on), or the nodes themselves (off).",
-	"AGREE":   "Let gossip nodes also vote among themselves on who has failed: on or off.",
+	"AGREE": "Let gossip nodes also vote among themselves on who has failed, as in PROTOCOL=brr+agree: on or off. " +
+		"The monitor still judges the run, unless MONITOR=off, which implies voting.",
 
 	"NODE": "Start the nodes with your own command, such as 'python3 node.py {port}'. More placeholders, such as " +
 		"{name}, {monitor} and {provider}, are in docs/OWN-NODE.md.",
@@ -86,10 +87,14 @@ var ownHelp = map[string]map[string]flagHelp{
 		"SEED":     {description: "Seed for the random choices of the check.", byDefault: "a new one each time"},
 	},
 	"compare": {
-		"DEATH": {byDefault: "both; power in rack, and crash in loss and slow"},
+		"DEATH": {
+			description: "How nodes die in the conditions rack, loss and slow: crash (calls are refused) or power (calls " +
+				"time out). It also drops the other of the conditions crash and power, unless CONDITIONS names it.",
+			byDefault: "power in rack, and crash in loss and slow",
+		},
 		"BACKEND": {
-			description: "Simulate the detectors, and then run them again in real time: docker (containers) or local " +
-				"(processes).",
+			description: "With sim, the detectors are only simulated. With any other backend, such as docker (containers) " +
+				"or local (processes), all of them then run in real time too, for a second table.",
 			byDefault: "sim, unless a system such as memberlist cannot be simulated",
 		},
 		"PROFILE": {byDefault: "lan for the Go library, and original for the other detectors"},

@@ -28,6 +28,9 @@ func Flags(target string) any {
 		s := settingNamed(name)
 		own := ownHelp[target][name]
 		byDefault := cmp.Or(own.byDefault, t.ownDefault(name), s.usual())
+		if name != "PROFILE" && strings.Contains(t.flags, timingFlags) && slices.Contains(strings.Fields(timingFlags), name) {
+			byDefault += ", or that of PROFILE"
+		}
 		help := Values{}.Spell(fmt.Sprintf("%s Default: %s ($%s).", t.describe(s), byDefault, name))
 		kind := reflect.TypeFor[*string]()
 		if s.Type.Kind() == reflect.Slice { // the flag may be repeated
