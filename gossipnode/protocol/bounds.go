@@ -47,7 +47,14 @@ func (p Parameters) DetectionBound(nodes, deaths int) time.Duration {
 	if p.Protocol.Style() == Library {
 		return p.libraryBound(nodes)
 	}
-	return p.bounds(nodes).DetectionBound(nodes, deaths)
+	bound := p.bounds(nodes).DetectionBound(nodes, deaths)
+	if p.Protocol.Style() == SWIM {
+		// SWIM counts only heartbeat intervals, so it needs as many of them as with the default timing.
+		usual := DefaultParameters(p.Protocol)
+		factor := float64(p.Timing.Heartbeat) / float64(usual.Timing.Heartbeat)
+		bound = max(bound, time.Duration(factor*float64(usual.bounds(nodes).DetectionBound(nodes, deaths))))
+	}
+	return bound
 }
 
 // ReturnBound returns the longest time from a node's return until all nodes have reported it to the monitor.
@@ -60,7 +67,14 @@ func (p Parameters) AgreementBound(nodes int) time.Duration {
 	if p.Protocol.Style() == Library {
 		return p.libraryBound(nodes)
 	}
-	return p.bounds(nodes).AgreementBound(nodes)
+	bound := p.bounds(nodes).AgreementBound(nodes)
+	if !p.Protocol.Decides() {
+		// Nodes that vote call a silent peer once a heartbeat. The formula allows for heartbeat intervals of up to
+		// T_fail/10. The factor for longer ones was found by simulation, with 8 and 24 nodes and up to 0.9 T_fail.
+		steps := 2 * (bounds.CeilLog2(max(nodes, 2)) + 2)
+		bound += time.Duration(steps) * max(0, p.Timing.Heartbeat-p.Timing.Fail/10)
+	}
+	return bound
 }
 
 // RestPeriod returns how long all nodes must have been [Node.Settled] before the cluster is in its steady state.

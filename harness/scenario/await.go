@@ -17,8 +17,10 @@ import (
 var awaitWords = []string{"joined", "settled", "results", "dead", "alive", "menu"}
 
 // joinLimit returns the default time limit for joining. It is generous, because scenarios
-// need a joined cluster but do not test how fast it joins.
-func (r *run) joinLimit() time.Duration { return 10*r.spec.Timing.Fail + 60*time.Second }
+// need a joined cluster but do not test how fast it joins. SWIM counts heartbeat intervals, not T_fail.
+func (r *run) joinLimit() time.Duration {
+	return 10*max(r.spec.Timing.Fail, 10*r.spec.Timing.Heartbeat) + 60*time.Second
+}
 
 func (r *run) await(args []string) error {
 	what, rest := args[0], args[1:]

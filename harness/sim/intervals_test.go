@@ -1,0 +1,36 @@
+package sim_test
+
+import (
+	"strings"
+	"testing"
+
+	"gossiprpc/gossipnode/protocol"
+)
+
+// TestBoundsFollowTheIntervals changes one interval at a time. A correct detector must still meet its time limits.
+func TestBoundsFollowTheIntervals(t *testing.T) {
+	const deaths = "\nawait joined\nkill node8\nawait dead node8\nkill node2 node5\nawait dead node2 node5\n" +
+		"restart node8\nawait alive node8\n"
+	clusters := []string{
+		"library heartbeat=1s", "library gossip=1s", "library fail=10s", "swim gossip=1s fail=1500ms monitor=off",
+	}
+	for _, name := range protocol.Choices() {
+		for _, interval := range []string{"heartbeat=4s", "heartbeat=200ms", "gossip=1s", "fail=1m"} {
+			clusters = append(clusters, name+" "+interval+" monitor=off", name+" "+interval)
+		}
+	}
+	for _, cluster := range clusters {
+		t.Run(cluster, func(t *testing.T) {
+			name, _, _ := strings.Cut(cluster, " ")
+			o := options(t, name, 8)
+			o.Unrecorded = true
+			runScript(t, o, "intervals.txt", []byte("cluster 8 "+cluster+deaths))
+		})
+	}
+}
+
+// SWIM pings one peer in each heartbeat interval, so joining takes as many of them as there are nodes.
+func TestJoinLimitFollowsTheHeartbeat(t *testing.T) {
+	runScript(t, options(t, "swim", 24), "join.txt",
+		[]byte("cluster 24 swim heartbeat=9s monitor=off\nawait joined\nexpect alive others\n"))
+}
