@@ -56,7 +56,7 @@ func (r *run) sayChange(node, text string) {
 	}
 	_, foreign := r.options.Backend.(harness.Foreign)
 	if !foreign && !slices.ContainsFunc(r.cluster.Nodes(), func(n string) bool { return r.nodes[n].explained != "" }) {
-		r.say("nodes suspect a peer %s", reason(r.spec))
+		r.say("the rule: nodes suspect a peer %s", reason(r.spec))
 	}
 	r.nodes[node].explained = text
 	r.say("%s", text)

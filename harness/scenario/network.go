@@ -48,7 +48,7 @@ func (r *run) sayGroups(groups [][]string) {
 	for _, group := range groups {
 		texts = append(texts, strings.Join(few(group), " "))
 	}
-	r.say("these groups are also cut off from each other: %s", strings.Join(texts, " | "))
+	r.say("its groups are also cut off from each other: %s", strings.Join(texts, " | "))
 }
 
 // part records which nodes the monitor cannot reach. The monitor may declare them dead if it still

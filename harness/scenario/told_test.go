@@ -48,8 +48,8 @@ func TestProgressHasTheTimesOfTheTable(t *testing.T) {
 
 func TestProgressNamesTheGroupsOfAPartition(t *testing.T) {
 	for groups, want := range map[string]string{
-		"node1 node2":        "these groups are also cut off from each other: node1 | node2",
-		"node1..node2 node3": "these groups are also cut off from each other: node1 node2 | node3",
+		"node1 node2":        "its groups are also cut off from each other: node1 | node2",
+		"node1..node2 node3": "its groups are also cut off from each other: node1 node2 | node3",
 		"node1,node2":        "",
 	} {
 		_, lines := runTold(t, "cluster 8 brr\nawait joined\npartition "+groups+"\nexpect alive others\n")

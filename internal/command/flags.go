@@ -34,7 +34,7 @@ type Flags struct {
 
 // Intervals are the settings that a node and its monitor must have in common.
 type Intervals struct {
-	Profile   string         `help:"Defaults for --heartbeat, --gossip and --fail: original (1s, 3s, 10s) or lan (200ms, 200ms, 2s). The protocol library always uses lan." enum:"original,lan" default:"original"`
+	Profile   string         `help:"Defaults for --heartbeat, --gossip and --fail: original (1s, 3s, 10s) or lan (200ms, 200ms, 2s). A node with --protocol library ignores this flag, and uses lan." enum:"original,lan" default:"original"`
 	Heartbeat *time.Duration `help:"Time between two heartbeats of a node." placeholder:"1s"`
 	Gossip    *time.Duration `help:"Time between two gossip rounds." placeholder:"3s"`
 	Fail      *time.Duration `help:"Suspect a node after this long without a sign of life (T_fail)." placeholder:"10s"`

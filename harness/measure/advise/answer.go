@@ -208,7 +208,7 @@ func (q question) unmet(p prediction) []string {
 // behind says why p is not the best.
 func (q question) behind(p, best prediction) string {
 	unmet := q.unmet(p)
-	figures := fmt.Sprintf("detection within %s, %s bytes a second", seconds(p.slowest()), number(p.bytes))
+	figures := fmt.Sprintf("slowest simulated detection %s, %s bytes a second", seconds(p.slowest()), number(p.bytes))
 	switch {
 	case len(unmet) > 0:
 		return strings.Join(unmet, ", and ")
