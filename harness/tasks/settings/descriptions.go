@@ -93,8 +93,8 @@ var ownHelp = map[string]map[string]flagHelp{
 			byDefault: "power in rack, and crash in loss and slow",
 		},
 		"BACKEND": {
-			description: "With sim, the detectors are only simulated. With any other backend, such as docker (containers) " +
-				"or local (processes), all of them then run in real time too, for a second table.",
+			description: "With sim, the detectors are only simulated. With any other backend, such as docker " +
+				"(containers) or local (processes), all of them then run in real time too, for a second table.",
 			byDefault: "sim, unless a system such as memberlist cannot be simulated",
 		},
 		"PROFILE": {byDefault: "lan for the Go library, and original for the other detectors"},

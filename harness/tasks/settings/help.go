@@ -28,7 +28,7 @@ func Flags(target string) any {
 		s := settingNamed(name)
 		own := ownHelp[target][name]
 		byDefault := cmp.Or(own.byDefault, t.ownDefault(name), s.usual())
-		if name != "PROFILE" && strings.Contains(t.flags, timingFlags) && slices.Contains(strings.Fields(timingFlags), name) {
+		if strings.Contains(t.flags, "PROFILE") && (name == "HEARTBEAT" || name == "GOSSIP" || name == "FAIL") {
 			byDefault += ", or that of PROFILE"
 		}
 		help := Values{}.Spell(fmt.Sprintf("%s Default: %s ($%s).", t.describe(s), byDefault, name))
