@@ -27,6 +27,12 @@ const (
 	laterLibrary = "testdata/c49b6ac7/single-library-4"
 )
 
+// Version 34d6956f has made these runs under edition 2 of the rules, and has printed their answers.txt.
+const (
+	secondRevival = "testdata/34d6956f/revive-rr-4"
+	secondLibrary = "testdata/34d6956f/single-library-4"
+)
+
 func TestReplayBlamesTheRulesOfAnEarlierRelease(t *testing.T) {
 	earlier := regexp.MustCompile(`an earlier release .* from event \d+ of \S+\.rec on`)
 	for run, want := range map[string]bool{oldRevival: true, otherRules(t, simulated(t)): false} {
@@ -35,7 +41,7 @@ func TestReplayBlamesTheRulesOfAnEarlierRelease(t *testing.T) {
 			t.Errorf("%s: %v; want an earlier release named: %t", run, err, want)
 		}
 	}
-	for _, run := range []string{oldLibrary, laterRevival, laterLibrary} {
+	for _, run := range []string{oldLibrary, laterRevival, laterLibrary, secondRevival, secondLibrary} {
 		if _, err := replay.Folder(t.Context(), t.Output(), run); err != nil && !earlier.MatchString(err.Error()) {
 			t.Errorf("%s: %v; want equal effects, or an earlier release named", run, err)
 		}
@@ -52,7 +58,7 @@ func TestReplayReportsThatItCannotPrintADifference(t *testing.T) {
 }
 
 func TestOldRunsGiveTheirOwnAnswers(t *testing.T) {
-	for _, run := range []string{oldRevival, oldLibrary, laterRevival, laterLibrary} {
+	for _, run := range []string{oldRevival, oldLibrary, laterRevival, laterLibrary, secondRevival, secondLibrary} {
 		want, err := os.ReadFile(filepath.Join(run, "answers.txt"))
 		if err != nil {
 			t.Fatal(err)
