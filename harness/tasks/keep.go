@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 
 	"gossiprpc/harness"
@@ -18,13 +19,18 @@ type keptCluster struct {
 	verdict harness.Verdict
 	reasons []string
 	page    string // address of the web UI; "": there is none
+	backend string
+	script  []byte
 }
 
 // located is a cluster that knows where its processes run.
 type located interface {
 	HostPort(name string) string
 	Locate(name string) (container, log string)
+	MenuFiles() (results, output, input string)
 }
+
+var expectsRules = regexp.MustCompile(`(?m)^[^#\n]*\bexpect\s+rules\b`)
 
 // hold implements --keep-cluster. It says how to look into the cluster, and returns after Ctrl-C.
 func (k keptCluster) hold(ctx context.Context, screen *terminal.Screen) {
@@ -33,11 +39,15 @@ func (k keptCluster) hold(ctx context.Context, screen *terminal.Screen) {
 	for _, reason := range k.reasons {
 		fmt.Fprintln(screen, screen.Fill("  "+reason, 4))
 	}
+	if expectsRules.Match(k.script) {
+		fmt.Fprintln(screen, "The rules are not checked yet: their records are complete only after Ctrl-C.")
+	}
 	if k.page != "" {
 		fmt.Fprintf(screen, "\nWeb UI: %s\n", k.page)
 	}
 	if c, ok := k.Cluster.(located); ok {
 		printProcesses(screen, c, slices.Concat([]string{harness.Monitor, harness.Provider}, k.Nodes()))
+		printMenu(screen, c, k.backend)
 	}
 	fmt.Fprintln(screen, "\nThe cluster keeps running until you press Ctrl-C.")
 	<-ctx.Done()
@@ -58,4 +68,27 @@ func printProcesses(out io.Writer, c located, names []string) {
 			fmt.Fprintf(out, "  %-8s  %s  %s\n", name, c.HostPort(name), nearby(log))
 		}
 	}
+}
+
+// printMenu prints the commands that show results.txt and reach the monitor's menu.
+func printMenu(out io.Writer, c located, backend string) {
+	results, output, input := c.MenuFiles()
+	if results == "" {
+		return
+	}
+	word := func(path string) string { return rerun.Word(nearby(path)) }
+	inside, enter := "", "echo 1 > "
+	if container, _ := c.Locate(harness.Monitor); container != "" {
+		word, inside, enter = rerun.Word, "docker exec "+container+" ", "echo 1 | docker exec -i "+container+" tee "
+	} else if backend != "local" {
+		word = rerun.Word
+		fmt.Fprintf(out, "\nType the following commands where the monitor runs, at %s.\n", c.HostPort(harness.Monitor))
+	}
+	fmt.Fprintf(out, "\nShow results.txt, which exists once a test case has ended:\n  %scat %s\n", inside, word(results))
+	fmt.Fprintf(out, "Show the monitor's menu and its last answers:\n  %stail -n 20 %s\n", inside, word(output))
+	if input == "" {
+		fmt.Fprintln(out, "To type at the menu, you need a running monitor, on Linux or in a container.")
+		return
+	}
+	fmt.Fprintf(out, "Type a line at the menu, here 1:\n  %s%s\n", enter, word(input))
 }

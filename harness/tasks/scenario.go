@@ -169,7 +169,7 @@ func (s script) play(ctx context.Context, out io.Writer, v settings.Values, o sc
 	if v.KeepCluster && o.Backend.Name() != "sim" {
 		o.Hold = func(c harness.Cluster, verdict harness.Verdict, reasons []string) {
 			kept = true
-			keptCluster{c, verdict, reasons, page}.hold(ctx, terminal.On(out))
+			keptCluster{c, verdict, reasons, page, o.Backend.Name(), s.text}.hold(ctx, terminal.On(out))
 		}
 	}
 	outcome, err := runOne(ctx, o, s)

@@ -66,6 +66,20 @@ func (c *Cluster) Locate(name string) (container, log string) {
 	return container, p.Place.Path(p.log())
 }
 
+// MenuFiles returns three paths in the monitor's place: results.txt, the menu's output, and the file that takes its
+// input. The last is empty if the monitor does not run, or if its system has no such file. All are empty if the
+// cluster has no monitor.
+func (c *Cluster) MenuFiles() (results, output, input string) {
+	p := c.named[harness.Monitor]
+	if p == nil {
+		return "", "", ""
+	}
+	if !p.down {
+		input = p.last.InPath
+	}
+	return p.Place.Path("results.txt"), p.Place.Path("monitor.out"), input
+}
+
 // Machines implements [harness.Placed].
 func (c *Cluster) Machines(context.Context) (machines []harness.Machine, _ error) {
 	for _, p := range only(c.nodes, func(p *process) bool { return p.Machine != "" }) {

@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"time"
 
@@ -51,7 +52,11 @@ func (h *Here) Start(_ context.Context, c Command) (*Process, error) {
 		return nil, err
 	}
 	status := func() string { return p.ProcessState.String() }
-	return &Process{PID: p.Process.Pid, In: p.In, Ended: p.Ended, Status: status, signal: p.Signal}, nil
+	started := &Process{PID: p.Process.Pid, In: p.In, Ended: p.Ended, Status: status, signal: p.Signal}
+	if runtime.GOOS == "linux" {
+		started.InPath = fmt.Sprintf("/proc/%d/fd/0", started.PID)
+	}
+	return started, nil
 }
 
 var signals = map[Signal]os.Signal{Kill: os.Kill, Interrupt: os.Interrupt, Stop: child.Stop, Continue: child.Continue}

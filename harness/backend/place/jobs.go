@@ -71,7 +71,8 @@ func (s *Shell) begin(ctx context.Context, data net.Conn, function ...string) (*
 		if !ok {
 			return nil, cmp.Or(s.Lost(), fmt.Errorf("refused on %s", s.Name))
 		}
-		return &Process{PID: pid, In: j, Ended: j.ended, Status: func() string { return j.status }}, nil
+		pipe := s.Path("inputs/" + strconv.Itoa(j.id))
+		return &Process{PID: pid, In: j, InPath: pipe, Ended: j.ended, Status: func() string { return j.status }}, nil
 	case <-s.ended:
 		return nil, s.Lost()
 	case <-ctx.Done():

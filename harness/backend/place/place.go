@@ -53,6 +53,7 @@ type Command struct {
 type Process struct {
 	PID    int
 	In     io.Writer       // standard input
+	InPath string          // file through which other programs in the place can write to In; "": there is none
 	Ended  <-chan struct{} // closed when the process has ended, or when its place is lost
 	Status func() string   // says how it has ended, such as "exit status 1"
 
