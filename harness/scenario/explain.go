@@ -19,6 +19,9 @@ const (
 // explain tells what the run waits for, and who suspects the nodes that are down and have no verdict. With
 // [Options.Explain] it leaves out detail, and a small cluster gets a line for each change of the suspicions.
 func (r *run) explain(what, detail string) {
+	if what == briefWait {
+		return
+	}
 	if r.options.Explain {
 		detail = ""
 	}

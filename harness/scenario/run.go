@@ -55,6 +55,7 @@ type run struct {
 	again     map[string]bool // messages that the current repeat has already shown; nil outside repeat
 	// settled is true if the script has awaited it and no node has joined or come back since.
 	settled bool
+	phases  phases
 
 	cases        []CaseResult
 	awaited      []Awaited

@@ -235,6 +235,7 @@ func (r *run) word(name string, neg bool, args []string) error {
 		return err
 	}
 	err := words()[name].run(r, args)
+	r.phases.drawn = name == "await" && args[0] == string(AtRest)
 	if err != nil && r.ctx.Err() != nil {
 		return r.ctx.Err()
 	}

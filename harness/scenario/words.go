@@ -69,7 +69,12 @@ func words() map[string]word {
 			1, -1, onCluster((*run).menu),
 		},
 		"rekey": {"", "Replace the cluster's shared key while it runs.", 0, 0, onCluster((*run).rekey)},
-		"sleep": {"D", "Let the time D pass.", 1, 1, onCluster((*run).sleep)},
+		"sleep": {
+			"D | random", `Let the time D pass. "sleep random" waits for a random point of the protocol's schedule, so ` +
+				`that the next action is not in step with the rounds. It takes up to one cycle in a cluster that has ` +
+				`settled, and otherwise up to one round. Directly after "await settled" it does not wait again.`,
+			1, 1, onCluster((*run).sleepAsTold),
+		},
 		"calm": {
 			"D", `Let the time D pass, and use it as the measurement window for rates such as "observers wrong".`,
 			1, 1, onCluster((*run).calm),
