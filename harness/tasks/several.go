@@ -8,6 +8,7 @@ import (
 	"runtime"
 	"slices"
 
+	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/exam"
 	"gossiprpc/harness/internal/batch"
 	"gossiprpc/harness/scenario"
@@ -33,11 +34,27 @@ func playEach(ctx context.Context, out io.Writer, v settings.Values, o scenario.
 				}
 				return finished{outcome, again.Command("scenario "+name, "scenario:run "+name)}, err
 			}
-			runs.Jobs = append(runs.Jobs, batch.Job[finished]{Name: protocol + " " + name, Do: play})
+			runs.Jobs = append(runs.Jobs, batch.Job[finished]{
+				Name: protocol + " " + name, Length: length(protocol, name, o.Nodes), Do: play,
+			})
 		}
 	}
 	results, err := runs.Run(ctx, out)
 	return report(out, v, results, err)
+}
+
+// length ranks the runs of the test cases by their duration. Most of it is spent waiting for the protocol's cycles,
+// and revive waits for more of them. It returns 0 for detectors other than the built-in protocols.
+func length(name, script string, nodes int) float64 {
+	p, builtIn := protocol.ByName(name)
+	if !builtIn {
+		return 0
+	}
+	cycle := protocol.DefaultParameters(p).Cycle(nodes).Seconds()
+	if script == "revive" {
+		return 2 * cycle
+	}
+	return cycle
 }
 
 // together returns how many of some shipped scripts run at a time.

@@ -16,6 +16,8 @@ import (
 // Job is the run of one cluster, with a result of type T.
 type Job[T any] struct {
 	Name string // labels the job's lines
+	// Length estimates the job's duration, in any unit. Of jobs that run in parallel, the longer ones start first.
+	Length float64
 	// Do runs the cluster and removes it. It may print a heading and its verdict to out, which is discarded if jobs
 	// run in parallel.
 	Do func(ctx context.Context, out io.Writer, p scenario.Progress) (T, error)
@@ -43,7 +45,7 @@ func (b Batch[T]) Run(ctx context.Context, out io.Writer) ([]T, error) {
 	var work []measure.Job
 	for i, job := range b.Jobs {
 		line := display.add(job.Name)
-		work = append(work, measure.Job{Weight: 1, Do: func(ctx context.Context) error {
+		work = append(work, measure.Job{Weight: 1 + job.Length, Do: func(ctx context.Context) error {
 			line.begin()
 			result, err := job.Do(ctx, io.Discard, line)
 			if err != nil {
