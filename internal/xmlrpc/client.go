@@ -104,7 +104,7 @@ func NewClient(o ClientOptions) (*Client, error) {
 		MaxResponseHeaderBytes: maxHeader,
 		DisableCompression:     o.Brief,
 	}
-	d := dialer{o, names.New(o.Lookup, o.Logger), transport.CloseIdleConnections}
+	d := dialer{o, names.New(o.Lookup, o.Logger), new(racer), transport.CloseIdleConnections}
 	d.names.Keep = max(d.names.Keep, o.KeepNames)
 	transport.DialContext = d.dial
 	return &Client{options: o, transport: transport, dialer: d}, nil

@@ -28,6 +28,7 @@ const redial = 50 * time.Millisecond
 type dialer struct {
 	options ClientOptions
 	names   *names.Resolver
+	racer   *racer
 	free    func() // closes idle connections
 }
 
@@ -100,24 +101,19 @@ func (d dialer) overTCP(ctx context.Context, network, addr string) (net.Conn, er
 	return d.connect(ctx, network, addrs, port)
 }
 
-// connect tries the addresses of a host in turn. Each gets an equal share of the remaining time.
+// connect opens a TCP connection to one of a host's addresses: see race.go.
 func (d dialer) connect(ctx context.Context, network string, addrs []netip.Addr, port string) (net.Conn, error) {
 	tcp := net.Dialer{KeepAlive: keepAlive}
 	if d.options.From.IsValid() {
 		tcp.LocalAddr = net.TCPAddrFromAddrPort(netip.AddrPortFrom(d.options.From, 0))
 	}
-	var failed error
+	targets := make([]string, len(addrs))
 	for i, a := range addrs {
-		if end, bounded := ctx.Deadline(); bounded {
-			tcp.Timeout = time.Until(end) / time.Duration(len(addrs)-i)
-		}
-		conn, err := tcp.DialContext(ctx, network, net.JoinHostPort(a.Unmap().String(), port))
-		if err == nil {
-			return conn, nil
-		}
-		failed = errors.Join(failed, err)
+		targets[i] = net.JoinHostPort(a.Unmap().String(), port)
 	}
-	return nil, failed
+	return d.racer.race(ctx, targets, func(ctx context.Context, target string) (net.Conn, error) {
+		return tcp.DialContext(ctx, network, target)
+	})
 }
 
 // ErrUnreachable is wrapped by the error of a knock that was neither accepted nor refused in time.

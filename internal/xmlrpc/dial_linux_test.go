@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/netip"
 	"os"
 	"runtime"
 	"strconv"
@@ -12,13 +13,16 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"gossiprpc/internal/needs"
+	"gossiprpc/internal/xmlrpc"
 )
 
 // TestDialsEndWithTheirCalls checks that calls to an unresponsive host free its connections when
 // they time out.
 func TestDialsEndWithTheirCalls(t *testing.T) {
 	// A listener with a full backlog drops SYNs, so dials hang.
-	hostport, open := hangingListener(t)
+	hostport, open := hangingListener(t, netip.MustParseAddrPort("127.0.0.1:0"))
 	c := client(t, nil)
 	var calls sync.WaitGroup
 	for range 4 {
@@ -39,6 +43,31 @@ func TestDialsEndWithTheirCalls(t *testing.T) {
 	open()
 	if _, err := c.Call(t.Context(), hostport, "m"); err != nil {
 		t.Errorf("after the host is back: %v", err)
+	}
+}
+
+// TestSilentFirstAddress calls a host whose first address drops SYNs. With an equal share of the timeout for each
+// address, the call would take an hour.
+func TestSilentFirstAddress(t *testing.T) {
+	needs.Loopbacks(t)
+	hostport, open := hangingListener(t, netip.MustParseAddrPort("127.0.0.1:0"))
+	open()
+	good := netip.MustParseAddrPort(hostport)
+	silent := netip.AddrPortFrom(netip.MustParseAddr("127.0.0.2"), good.Port())
+	hangingListener(t, silent)
+	c := client(t, func(o *xmlrpc.ClientOptions) {
+		o.Timeout = 2 * time.Hour
+		o.Lookup = func(context.Context, string) ([]netip.Addr, error) {
+			return []netip.Addr{silent.Addr(), good.Addr()}, nil
+		}
+	})
+	ctx, cancel := context.WithCancel(t.Context())
+	defer time.AfterFunc(10*time.Second, cancel).Stop()
+	if _, err := c.Call(ctx, fmt.Sprint("peer:", good.Port()), "m"); err != nil {
+		t.Error(err)
+	}
+	if dialing(t, hostport) {
+		t.Error("still dialing the silent address after the call has ended")
 	}
 }
 

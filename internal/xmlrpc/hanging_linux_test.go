@@ -3,22 +3,22 @@ package xmlrpc_test
 import (
 	"bufio"
 	"net"
+	"net/netip"
 	"os"
-	"strconv"
 	"sync"
 	"syscall"
 	"testing"
 )
 
-// hangingListener returns a port where dials hang until open is called. Its backlog is full of
-// connections that nobody accepts.
-func hangingListener(t *testing.T) (hostport string, open func()) {
+// hangingListener returns an address where dials hang until open is called. Its backlog is full of
+// connections that nobody accepts. With port 0 the system chooses a free port.
+func hangingListener(t *testing.T, at netip.AddrPort) (hostport string, open func()) {
 	t.Helper()
 	fd, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := syscall.Bind(fd, &syscall.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}}); err != nil {
+	if err := syscall.Bind(fd, &syscall.SockaddrInet4{Addr: at.Addr().As4(), Port: int(at.Port())}); err != nil {
 		t.Fatal(err)
 	}
 	if err := syscall.Listen(fd, 0); err != nil {
@@ -30,7 +30,7 @@ func hangingListener(t *testing.T) (hostport string, open func()) {
 		t.Fatal(err)
 	}
 	_ = file.Close()
-	hostport = net.JoinHostPort("127.0.0.1", strconv.Itoa(l.Addr().(*net.TCPAddr).Port))
+	hostport = l.Addr().String()
 	filler, err := net.Dial("tcp", hostport)
 	if err != nil {
 		t.Fatal(err)

@@ -43,11 +43,14 @@ func (l *lacks) has(what lack, now time.Time) bool {
 	return now.Before(l.until[what])
 }
 
-func (l *lacks) add(what lack, now time.Time) {
+func (l *lacks) add(what lack, now time.Time) { l.set(what, now.Add(lacksFor)) }
+
+// set remembers a lack until the given time.
+func (l *lacks) set(what lack, until time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.until == nil || len(l.until) >= maxLacks {
 		l.until = map[lack]time.Time{}
 	}
-	l.until[what] = now.Add(lacksFor)
+	l.until[what] = until
 }

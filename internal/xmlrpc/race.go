@@ -1,0 +1,108 @@
+package xmlrpc
+
+import (
+	"context"
+	"errors"
+	"net"
+	"slices"
+	"time"
+)
+
+// A host name may have several addresses, and some may drop all packets. Connection attempts to them therefore
+// overlap, as in RFC 8305 (Happy Eyeballs).
+
+const (
+	// attemptDelay is the head start of an attempt before the next one begins. It is the shortest delay that RFC 8305
+	// recommends, because a member of the library already counts a call as slow after 170 ms.
+	attemptDelay = 100 * time.Millisecond
+	// minAttemptDelay is the lower limit of that delay when the deadline is near.
+	minAttemptDelay = 10 * time.Millisecond
+	// silentFor is how long a silent address is tried last.
+	silentFor = time.Minute
+)
+
+// racer connects to hosts with several addresses. It is safe for concurrent use.
+//
+// It remembers the silent addresses instead of the good one. The addresses of a seed may belong to different members,
+// and a caller that kept to one of them might only ever reach itself.
+type racer struct{ silent lacks }
+
+// attempt is the result of connecting to one address.
+type attempt struct {
+	target string
+	conn   net.Conn
+	err    error
+}
+
+// race returns the first connection that open makes to any target, or else all errors. The next attempt begins when
+// one fails, or after attemptDelay. All attempts have ended when race returns.
+func (r *racer) race(ctx context.Context, targets []string, open func(context.Context, string) (net.Conn, error),
+) (net.Conn, error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	delay := attemptDelay
+	if end, bounded := ctx.Deadline(); bounded && len(targets) > 1 {
+		delay = max(min(delay, time.Until(end)/time.Duration(len(targets))), minAttemptDelay)
+	}
+	results := make(chan attempt)
+	var pending []string // in the order of their start
+	var failed error
+	for untried := r.order(targets); len(untried)+len(pending) > 0; {
+		var next <-chan time.Time
+		if len(untried) > 0 {
+			target := untried[0]
+			untried, pending, next = untried[1:], append(pending, target), time.After(delay)
+			go func() {
+				conn, err := open(ctx, target)
+				results <- attempt{target, conn, err}
+			}()
+		}
+		select {
+		case <-next:
+		case a := <-results:
+			i := slices.Index(pending, a.target)
+			if a.err == nil {
+				r.note(a.target, pending[:i])
+				cancel()
+				discard(results, len(pending)-1)
+				return a.conn, nil
+			}
+			pending, failed = slices.Delete(pending, i, i+1), errors.Join(failed, a.err)
+		}
+	}
+	return nil, failed
+}
+
+// discard waits for count attempts, and closes their connections.
+func discard(results <-chan attempt, count int) {
+	for range count {
+		if a := <-results; a.err == nil {
+			_ = a.conn.Close() // the connection has not been used
+		}
+	}
+}
+
+// order returns the targets in the resolver's order, but with the silent ones last.
+func (r *racer) order(targets []string) []string {
+	var first, last []string
+	for _, target := range targets {
+		if r.isSilent(target) {
+			last = append(last, target)
+		} else {
+			first = append(first, target)
+		}
+	}
+	return append(first, last...)
+}
+
+func (r *racer) isSilent(target string) bool { return r.silent.has(lack{hostport: target}, time.Now()) }
+
+// note records the outcome of a race. The overtaken attempts began before the winner, and have got no answer.
+func (r *racer) note(winner string, overtaken []string) {
+	if r.isSilent(winner) {
+		r.silent.set(lack{hostport: winner}, time.Time{})
+	}
+	for _, target := range overtaken {
+		r.silent.set(lack{hostport: target}, time.Now().Add(silentFor))
+	}
+}
