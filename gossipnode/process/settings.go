@@ -25,10 +25,20 @@ func (p *Machine) settings() machine.Settings {
 	return machine.Settings{
 		Node: p.config.Self, Protocol: gossip.ProtocolNumber(p.provider.number),
 		Heartbeat: t.Heartbeat, Gossip: t.Gossip, Fail: t.Fail,
-		Connected: p.connect && p.node != nil, Answered: p.answered,
+		Connected: p.connected(), Answered: p.answered,
 		Process: p.config.Process, Rival: p.reports.settings.rival,
 		Phi: p.config.Detector.Threshold,
 	}
+}
+
+// connected reports whether the node takes part in the cluster. A peer's handshake starts the rounds of a node that
+// nobody has told to connect.
+func (p *Machine) connected() bool {
+	if p.node == nil || p.connect {
+		return p.node != nil
+	}
+	_, gossips := p.node.NextRound()
+	return gossips
 }
 
 // settingsDue reports whether the flush under way has to send the settings.

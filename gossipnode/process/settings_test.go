@@ -8,6 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"gossiprpc/gossipnode/process"
+	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
 )
 
@@ -128,5 +129,31 @@ func TestAConflictIsSaidOnce(t *testing.T) {
 	want := []machine.Field{{Key: "node", Value: string(self)}, {Key: "this", Value: "process 7 on a"}, {Key: "other", Value: other}}
 	if !cmp.Equal(fields, want) {
 		t.Errorf("warned with %v, want %v once", fields, want)
+	}
+}
+
+// The original's README never types connect: a peer's handshake starts the rounds of a node with a config file.
+func TestANodeReportsItselfConnectedExactlyIfItGossips(t *testing.T) {
+	from := func(m gossip.Message) machine.Event {
+		return machine.Called{Request: machine.Message{From: peer, Message: m}}
+	}
+	for name, c := range map[string]struct {
+		event   machine.Event
+		gossips bool
+	}{
+		"nothing":       {machine.Tick{}, false},
+		"connect":       {machine.Line{Text: "connect"}, true},
+		"a peer's ACK":  {from(gossip.Ack{}), true},
+		"a peer's ACK2": {from(gossip.Ack2{}), true},
+	} {
+		r := newRig(t, named)
+		r.step(machine.Start{})
+		r.settingsWithin(2*time.Second, alone)
+		r.step(c.event)
+		told := r.settingsWithin(15*time.Second, alone)
+		_, gossips := r.node.Node().NextRound()
+		if len(told) == 0 || told[len(told)-1].Connected != c.gossips || gossips != c.gossips {
+			t.Errorf("after %s: gossips: %t, told %+v; want %t for both", name, gossips, told, c.gossips)
+		}
 	}
 }
