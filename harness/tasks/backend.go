@@ -6,7 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os/exec"
 	"strings"
+	"time"
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/local"
@@ -16,6 +18,7 @@ import (
 	"gossiprpc/harness/tasks/image"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/tasks/terminal"
+	"gossiprpc/harness/tasks/tools"
 )
 
 // Engine runs clusters in containers and on other computers.
@@ -81,7 +84,7 @@ func pick(ctx context.Context, v settings.Values, out io.Writer) (harness.Backen
 		return nil, refusal
 	}
 	screen := terminal.On(out).Bounded()
-	fmt.Fprintln(screen, "Containers are not available, so the nodes run as local processes:")
+	fmt.Fprintln(screen, "The nodes run as local processes instead of in containers, because:")
 	fmt.Fprintln(screen, screen.Fill("  "+strings.ReplaceAll(err.Error(), "\n", "\n  "), 2))
 	return processes, nil
 }
@@ -96,13 +99,29 @@ func simulator(v settings.Values) sim.Backend {
 // pickContainers returns a backend of [Containers]. It prints the choice if the user has not made it.
 func pickContainers(ctx context.Context, v settings.Values, out io.Writer) (harness.Backend, error) {
 	if Containers == nil {
-		return nil, errors.New("this program was built without containers")
+		return nil, whyNoContainers(ctx, cmp.Or(v.Image, "gossip"))
 	}
 	b, err := Containers.Pick(ctx, out, v)
 	if err == nil && v.Backend == "" {
 		fmt.Fprintln(out, v.Spell("The nodes run in containers (BACKEND=local runs them as local processes)."))
 	}
 	return b, err
+}
+
+// whyNoContainers explains why this program was built without containers. Mage does that if Docker or the image is
+// missing, so the user needs to hear which.
+func whyNoContainers(ctx context.Context, tag string) error {
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+	defer cancel()
+	if _, err := tools.Output(ctx, "docker", "version"); errors.Is(err, exec.ErrNotFound) {
+		return errors.New("Docker is not installed") //nolint:staticcheck // a name
+	} else if err != nil {
+		return fmt.Errorf("no Docker engine answers: %w", err)
+	}
+	if _, err := tools.Output(ctx, "docker", "image", "inspect", tag); err != nil {
+		return fmt.Errorf("the image %s is missing; `go tool mage image` builds it", tag)
+	}
+	return errors.New("this program was built without containers")
 }
 
 // refuseFallback returns an error that names the setting which needs an unavailable backend. It returns nil if local
