@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"sync/atomic"
 	"time"
 
 	"github.com/moby/moby/client"
@@ -52,16 +53,36 @@ type box struct {
 	container string // ID; "" until it is created
 	network   string // ID of the current network; "" while the process is cut off from all others
 	ip        string
-	published string // address of the process's port on this machine; "": none
+	published string // address of the process's port on the engine's machine; "": none
+	route     atomic.Int32
 }
+
+// The routes by which the harness reaches a process with a published port.
+const (
+	undecided = iota
+	byPort
+	byShell
+)
 
 // Dial uses the published port if there is one. The monitor is asked up to 50 times a second, and each call
 // through the shell starts three programs.
+//
+// The port is on the loopback address of the engine's machine. A harness in a container, or with a remote engine, cannot
+// reach it, and uses the shell. The first connection that succeeds decides the route for the whole run.
 func (b *box) Dial(ctx context.Context, hostport string) (net.Conn, error) {
-	if b.published != "" {
-		return new(net.Dialer).DialContext(ctx, "tcp", b.published)
+	route := b.route.Load()
+	if b.published == "" || route == byShell {
+		return b.DialDirectly(ctx, hostport)
 	}
-	return b.DialDirectly(ctx, hostport)
+	conn, err := new(net.Dialer).DialContext(ctx, "tcp", b.published)
+	if err == nil || route == byPort {
+		b.route.Store(byPort)
+		return conn, err
+	}
+	if conn, err = b.DialDirectly(ctx, hostport); err == nil {
+		b.route.Store(byShell)
+	}
+	return conn, err
 }
 
 // DialDirectly connects from inside the container. Docker accepts connections to a published port even if the process
