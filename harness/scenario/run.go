@@ -151,6 +151,9 @@ func (r *run) startCluster(args []string) error {
 		"freshness": spec.Freshness.String(), "seed": spec.Seed, "backend": r.options.Backend.Name(),
 		"began": r.began, "addresses": addresses,
 	})
+	if err := r.reach(); err != nil {
+		return err
+	}
 	if r.options.Loss > 0 {
 		if err := r.loss([]string{strconv.FormatFloat(r.options.Loss, 'g', -1, 64)}); err != nil {
 			return err

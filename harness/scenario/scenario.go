@@ -154,7 +154,7 @@ func Run(ctx context.Context, o Options, file string, text []byte) (Outcome, err
 	text = plaintext.Decode(text)
 	script, err := parse(file, text)
 	if err == nil {
-		err = errors.Join(o.checkMonitor(file, script), o.CheckSignals(file, text))
+		err = errors.Join(o.checkMonitor(file, script), o.CheckSignals(file, text), o.checkFaults(ctx, file, script, text))
 	}
 	if err != nil {
 		return Outcome{}, err

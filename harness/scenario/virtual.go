@@ -3,6 +3,7 @@ package scenario
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,8 +15,9 @@ import (
 	"gossiprpc/internal/machine"
 )
 
-// withPlanWords adds the words that the searches in harness/faults need for their plans.
-func withPlanWords(all map[string]word) map[string]word {
+// virtualWords returns the commands that only the simulator has.
+func virtualWords() map[string]word {
+	all := map[string]word{}
 	virtual := func(name, usage, help string, least, most int) {
 		run := func(r *run, args []string) error { return r.simulate(name, args) }
 		all[name] = word{usage, help, least, most, onCluster(run)}
@@ -31,6 +33,12 @@ func withPlanWords(all map[string]word) map[string]word {
 	virtual("network", "peers|servers lose SHARE | duplicate SHARE | delay SHARE D",
 		"Disturb this fraction of the messages between nodes (peers), or with monitor and provider (servers).", 3, 4)
 	virtual("slow", "NODE D", "Make a node take the time D for each event. 0s makes it fast again.", 2, 2)
+	return all
+}
+
+// withPlanWords adds the words that the searches in harness/faults need for their plans.
+func withPlanWords(all map[string]word) map[string]word {
+	maps.Copy(all, virtualWords())
 	all["converge"] = word{
 		"monitor|nodes D [HOLD]",
 		"Fail unless all verdicts of the monitor, or of the nodes, are correct within D of the last action, " +

@@ -1,0 +1,71 @@
+package scenario
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/internal/syntax"
+	"gossiprpc/harness/sim"
+)
+
+// checkFaults returns an error if a script would inject a fault that the backend does not have. Such a run would end
+// at that line, perhaps minutes after its start.
+func (o Options) checkFaults(ctx context.Context, file string, script syntax.Script, text []byte) error {
+	if _, limited := o.Backend.(harness.Limited); !limited || o.Holds("sim") {
+		return nil
+	}
+	virtual := slices.Collect(maps.Keys(virtualWords()))
+	lacks := func(name string) bool {
+		return slices.Contains(virtual, name) ||
+			slices.Contains([]string{"partition", "cut", "loss"}, name) && !harness.Can(o.Backend, name)
+	}
+	if !slices.ContainsFunc(script.Lines, func(l syntax.Line) bool { return l.Command == "repeat" || lacks(l.Command) }) {
+		return nil
+	}
+	played, _ := Rehearse(ctx, o, file, text) // the run itself reports other mistakes
+	for _, line := range played.Lines {
+		name, _, _ := strings.Cut(line, " ")
+		if !lacks(name) {
+			continue
+		}
+		able := "sim and docker can do it, and so can local on Linux with this project's nodes"
+		if slices.Contains(virtual, name) {
+			able = "only sim can do it"
+		} else if b, ok := o.Backend.(interface{ Missing() error }); ok {
+			able = fmt.Sprint(b.Missing())
+		}
+		return scriptError{fmt.Errorf("%s: %s: %w, %s: %s", file, line, harness.ErrUnsupported, o.Backend.Name(), able)}
+	}
+	return nil
+}
+
+// scriptError is an [ErrScript] with a text of its own.
+type scriptError struct{ error }
+
+func (e scriptError) Unwrap() []error { return []error{e.error, ErrScript} }
+
+// reach waits for the first answer of a real monitor. Without it, every expectation would fail, although the harness
+// has seen nothing of the cluster. The error therefore makes the result unknown.
+func (r *run) reach() error {
+	if _, virtual := r.cluster.(interface{ World() *sim.World }); virtual || r.spec.Alone {
+		return nil
+	}
+	for deadline := r.cluster.Now().Add(r.blindness()); ; {
+		ctx, cancel := context.WithTimeout(r.ctx, r.blindness())
+		_, _, err := r.cluster.AliveDead(ctx)
+		cancel()
+		if err == nil {
+			return nil
+		}
+		if !r.cluster.Now().Before(deadline) {
+			return fmt.Errorf("the harness cannot reach the monitor: %w", err)
+		}
+		if err := r.cluster.Wait(r.ctx, r.step()); err != nil {
+			return err
+		}
+	}
+}
