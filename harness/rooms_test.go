@@ -210,7 +210,14 @@ var rooms = []room{
 	{
 		"harness/backend/docker",
 		"harness harness/backend/cluster harness/backend/live harness/backend/own harness/backend/place " +
-			"harness/contestant harness/tasks/tools",
+			"harness/contestant harness/internal/dockerio harness/tasks/tools",
+		"github.com/containerd/errdefs github.com/moby/moby golang.org/x/sync", false,
+	},
+	{"harness/internal/dockerio", "harness/backend/place", "github.com/moby/moby", false},
+	{
+		"harness/internal/compose",
+		"harness harness/backend/cluster harness/backend/docker harness/backend/live harness/backend/place " +
+			"harness/internal/dockerio harness/tasks/hint harness/tasks/image internal/plaintext",
 		"github.com/containerd/errdefs github.com/moby/moby golang.org/x/sync", false,
 	},
 	{
@@ -395,13 +402,14 @@ var rooms = []room{
 			"harness/grade harness/history harness/internal/batch harness/internal/junit harness/internal/legend " +
 			"harness/internal/rerun harness/internal/syntax harness/measure harness/scenario harness/sim " +
 			"harness/tasks/hint harness/tasks/image harness/tasks/settings harness/tasks/start " +
-			"harness/tasks/terminal harness/watch/authors harness/watch/lab harness/watch/replay internal/plaintext",
+			"harness/tasks/terminal harness/tasks/tools harness/watch/authors harness/watch/lab harness/watch/replay " +
+			"internal/plaintext",
 		"", false,
 	},
 	{
 		"harness/tasks/containers",
 		"harness harness/backend/docker harness/backend/kubernetes harness/backend/local harness/backend/own " +
-			"harness/backend/ssh harness/backend/swarm harness/tasks/settings harness/tasks/image",
+			"harness/backend/ssh harness/backend/swarm harness/internal/compose harness/tasks/settings harness/tasks/image",
 		"", false,
 	},
 	{

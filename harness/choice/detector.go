@@ -72,7 +72,7 @@ func (d Detector) Backends() []string {
 	case Folder:
 		return []string{"docker"}
 	}
-	return []string{"sim", "local", "docker", "kubernetes", "ssh", "swarm"}
+	return []string{"sim", "local", "docker", "kubernetes", "ssh", "swarm", "compose"}
 }
 
 // Tunable returns the names of the parameters that may follow the detector's name.

@@ -6,6 +6,7 @@ import (
 	"io"
 	"regexp"
 	"slices"
+	"strings"
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/rerun"
@@ -28,6 +29,7 @@ type located interface {
 	HostPort(name string) string
 	Locate(name string) (container, log string)
 	MenuFiles() (results, output, input string)
+	ByHand(node string) (pid int, start []string)
 }
 
 var expectsRules = regexp.MustCompile(`(?m)^[^#\n]*\bexpect\s+rules\b`)
@@ -48,9 +50,14 @@ func (k keptCluster) hold(ctx context.Context, screen *terminal.Screen) {
 	if c, ok := k.Cluster.(located); ok {
 		printProcesses(screen, c, slices.Concat([]string{harness.Monitor, harness.Provider}, k.Nodes()))
 		printMenu(screen, c, k.backend)
+		printActions(screen, c, k.Nodes())
 	}
 	fmt.Fprintln(screen, "\nThe cluster keeps running until you press Ctrl-C.")
 	<-ctx.Done()
+	if k.backend == "compose" {
+		fmt.Fprintln(screen, "\nending the programs that the harness has started; the containers stay")
+		return
+	}
 	fmt.Fprintln(screen, "\nremoving the cluster")
 }
 
@@ -63,7 +70,7 @@ func printProcesses(out io.Writer, c located, names []string) {
 	fmt.Fprintln(out, "\nLogs (standard output is in the .out file next to each):")
 	for _, name := range names {
 		if container, log := c.Locate(name); container != "" {
-			fmt.Fprintf(out, "  docker exec %s cat %s\n", container, rerun.Word(log))
+			fmt.Fprintf(out, "  docker exec -u root %s cat %s\n", container, rerun.Word(log))
 		} else {
 			fmt.Fprintf(out, "  %-8s  %s  %s\n", name, c.HostPort(name), nearby(log))
 		}
@@ -79,7 +86,8 @@ func printMenu(out io.Writer, c located, backend string) {
 	word := func(path string) string { return rerun.Word(nearby(path)) }
 	inside, enter := "", "echo 1 > "
 	if container, _ := c.Locate(harness.Monitor); container != "" {
-		word, inside, enter = rerun.Word, "docker exec "+container+" ", "echo 1 | docker exec -i "+container+" tee "
+		word, inside = rerun.Word, "docker exec -u root "+container+" "
+		enter = "echo 1 | docker exec -u root -i " + container + " tee "
 	} else if backend != "local" {
 		word = rerun.Word
 		fmt.Fprintf(out, "\nType the following commands where the monitor runs, at %s.\n", c.HostPort(harness.Monitor))
@@ -91,4 +99,38 @@ func printMenu(out io.Writer, c located, backend string) {
 		return
 	}
 	fmt.Fprintf(out, "Type a line at the menu, here 1:\n  %s%s\n", enter, word(input))
+}
+
+// printActions prints the commands that end the last running node, and that start the nodes that are down. If all are
+// running, it shows how to start that last one again. It prints nothing unless the nodes are in containers.
+func printActions(out io.Writer, c located, nodes []string) {
+	var down []string
+	victim := ""
+	for _, name := range nodes {
+		container, _ := c.Locate(name)
+		switch pid, start := c.ByHand(name); {
+		case container == "" || start == nil:
+		case pid == 0:
+			down = append(down, name)
+		default:
+			victim = name
+		}
+	}
+	if victim != "" {
+		container, _ := c.Locate(victim)
+		pid, _ := c.ByHand(victim)
+		fmt.Fprintf(out, "\nKill %s:\n  docker exec -u root %s bash -c 'kill -KILL %d'\n", victim, container, pid)
+		if down == nil {
+			down = []string{victim}
+		}
+	}
+	for _, name := range down {
+		container, _ := c.Locate(name)
+		_, start := c.ByHand(name)
+		for i := range start {
+			start[i] = rerun.Word(start[i])
+		}
+		fmt.Fprintf(out, "Start %s again, in a terminal of its own. Ctrl-C ends it:\n  docker exec -u root -it %s %s\n", name,
+			container, strings.Join(start, " "))
+	}
 }

@@ -19,6 +19,9 @@ func (c *Cluster) command(p *process) place.Command {
 	switch other := c.options.Instead[p.Name]; p.Kind {
 	case Ours:
 		command.Args = slices.Concat(p.Command, c.flags(p))
+		if record := c.record(p, p.lives); record != "" {
+			command.Args = append(command.Args, "--record", p.Place.Path(record))
+		}
 	case Alike:
 		command.Args = slices.Concat(other.Command, c.flags(p))
 	case Original:
@@ -43,9 +46,6 @@ func (c *Cluster) flags(p *process) []string {
 	}
 	if p.Metrics != "" {
 		flags = append(flags, "--metrics", p.Metrics)
-	}
-	if record := c.record(p, p.lives); record != "" {
-		flags = append(flags, "--record", p.Place.Path(record))
 	}
 	return flags
 }

@@ -66,6 +66,19 @@ func (c *Cluster) Locate(name string) (container, log string) {
 	return container, p.Place.Path(p.log())
 }
 
+// ByHand returns what a user needs to end or start a node in its place: the ID of its process, or 0 if it does not run,
+// and a command that starts it without a flight record. The command is nil unless the node is one of this project's.
+func (c *Cluster) ByHand(node string) (pid int, start []string) {
+	p := c.named[node]
+	if p == nil || p.Kind != Ours {
+		return 0, nil
+	}
+	if p.last != nil && !p.last.HasEnded() {
+		pid = p.last.PID
+	}
+	return pid, slices.Concat(p.Command, c.flags(p))
+}
+
 // MenuFiles returns three paths in the monitor's place: results.txt, the menu's output, and the file that takes its
 // input. The last is empty if the monitor does not run, or if its system has no such file. All are empty if the
 // cluster has no monitor.

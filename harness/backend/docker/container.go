@@ -20,6 +20,7 @@ import (
 	"gossiprpc/harness/backend/cluster"
 	"gossiprpc/harness/backend/live"
 	"gossiprpc/harness/backend/place"
+	"gossiprpc/harness/internal/dockerio"
 )
 
 // makeNetwork creates a network and returns its ID. It replaces an empty network of the same name
@@ -143,7 +144,7 @@ func attach(ctx context.Context, engine *client.Client, id string) (place.Link, 
 		attached.Close()
 		return place.Link{}, err
 	}
-	return link(attached.HijackedResponse), nil
+	return dockerio.Link(attached.HijackedResponse), nil
 }
 
 // open starts a container, and connects to its shell.

@@ -1,12 +1,14 @@
 package place
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"io/fs"
 	"path"
 	"path/filepath"
+	"strconv"
 	"time"
 )
 
@@ -38,6 +40,22 @@ func (s *Shell) Fetch(ctx context.Context, file string) error {
 		s.fetched[file] += n
 		return errors.Join(err, f.Close())
 	})
+}
+
+// Adopt makes a file at any path readable as a file of the shell's folder, by a link. The file need not exist yet.
+// Fetch copies only what is appended to it from now on.
+func (s *Shell) Adopt(ctx context.Context, file, from string) error {
+	size, err := s.Ask(ctx, fmt.Sprintf("ln -s %[1]s %[2]s && if [[ -e %[1]s ]]; then wc -c <%[1]s; else echo 0; fi",
+		quote(from), quote(s.Path(file))))
+	if err != nil {
+		return fmt.Errorf("link to %s: %w", from, err)
+	}
+	s.fetching.Lock()
+	defer s.fetching.Unlock()
+	if s.fetched[file], err = strconv.Atoi(string(bytes.TrimSpace(size))); err != nil {
+		return fmt.Errorf("size of %s in %s: %w", from, s.Name, err)
+	}
+	return nil
 }
 
 // Follow implements [Place]. A job of the shell reports the lines that match, so a quiet file costs no question.

@@ -9,7 +9,7 @@ import (
 )
 
 var (
-	backends  = strings.Fields("docker local sim kubernetes ssh swarm")
+	backends  = strings.Fields("docker compose local sim kubernetes ssh swarm")
 	faults    = strings.Fields("partition cut loss unplug")
 	platforms = strings.Fields("linux darwin windows amd64 arm64")
 	ofEngine  = regexp.MustCompile(`^(short|net|link|symlink|unix|gc|exec:.+|go1\.\d+)$`)

@@ -5,8 +5,11 @@ package containers
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
+	"os"
+	"os/exec"
 	"strings"
 	"time"
 
@@ -17,6 +20,7 @@ import (
 	"gossiprpc/harness/backend/own"
 	"gossiprpc/harness/backend/ssh"
 	"gossiprpc/harness/backend/swarm"
+	"gossiprpc/harness/internal/compose"
 	"gossiprpc/harness/tasks/image"
 	"gossiprpc/harness/tasks/settings"
 )
@@ -33,12 +37,16 @@ func (Engine) Pick(ctx context.Context, out io.Writer, v settings.Values) (harne
 	if v.Choice.Folder != nil {
 		return pickContestant(ctx, out, v)
 	}
-	limited, cancel := context.WithTimeout(ctx, engineLimit)
-	defer cancel()
 	b, err := Describe(v)
 	if err != nil {
 		return nil, err
 	}
+	if composed, ok := b.(*compose.Backend); ok {
+		shipped, _ := v.Configs()
+		return b, composed.Introduce(ctx, out, ".", shipped)
+	}
+	limited, cancel := context.WithTimeout(ctx, engineLimit)
+	defer cancel()
 	if err := b.Available(limited); err != nil {
 		return nil, err
 	}
@@ -48,7 +56,11 @@ func (Engine) Pick(ctx context.Context, out io.Writer, v settings.Values) (harne
 	case v.Backend == "kubernetes": // its machines have images of their own
 		image.WarnUnmatched(ctx, recipe)
 	default:
-		err = image.Current(ctx, recipe)
+		if err = image.Current(ctx, recipe); errors.Is(err, exec.ErrNotFound) {
+			// A CI container may have the engine's socket, but no docker command to check or rebuild the image.
+			image.WarnUnmatched(ctx, recipe)
+			return b, nil
+		}
 	}
 	return b, err
 }
@@ -62,6 +74,8 @@ type Backend interface {
 // Describe returns the backend that the settings describe. It asks no engine and no computer.
 func Describe(v settings.Values) (_ Backend, err error) {
 	switch v.Backend {
+	case "compose":
+		return &compose.Backend{Project: os.Getenv("COMPOSE_PROJECT_NAME"), Nodes: v.Nodes}, nil
 	case "kubernetes":
 		return &kubernetes.Backend{Image: v.Image, Context: v.Context, PerPod: v.PerPod}, nil
 	case "ssh":
@@ -108,6 +122,8 @@ func pickContestant(ctx context.Context, out io.Writer, v settings.Values) (harn
 func (Engine) Follow(b harness.Backend) bool {
 	switch b := b.(type) {
 	case *docker.Backend:
+		b.Follow = true
+	case *compose.Backend:
 		b.Follow = true
 	case *kubernetes.Backend:
 		b.Follow = true

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"gossiprpc/harness/tasks/tools"
 	"gossiprpc/internal/needs"
@@ -173,4 +174,31 @@ func TestSource(t *testing.T) {
 	write(t, dir+"/monitor/testdata/b", "y")
 	write(t, dir+"/harness/a.go", "y")
 	sum("what stays outside", false)
+}
+
+func TestOlder(t *testing.T) {
+	dir := t.TempDir()
+	for _, part := range Sources {
+		write(t, dir+"/"+part+"/a", "x")
+	}
+	sum, err := Source(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	before, after := time.Now().Add(-time.Hour), time.Now().Add(time.Hour)
+	for name, c := range map[string]struct {
+		dir, sum string
+		built    time.Time
+		want     bool
+	}{
+		"the same source, checked out later": {dir, sum, before, false},
+		"another source":                     {dir, "other", after, true},
+		"no checksum, built before an edit":  {dir, "", before, true},
+		"no checksum, built after all edits": {dir, "", after, false},
+		"no checkout":                        {t.TempDir(), "other", before, false},
+	} {
+		if got, err := Older(c.dir, map[string]string{sourceLabel: c.sum}, c.built); got != c.want || err != nil {
+			t.Errorf("%s: %t, %v, want %t", name, got, err, c.want)
+		}
+	}
 }

@@ -4,10 +4,12 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"strings"
+	"time"
 
 	"gossiprpc/harness/tasks/tools"
 )
@@ -26,6 +28,12 @@ var Sources = []string{
 
 // Source returns a checksum of all files that the image is built from.
 func Source(dir string) (string, error) {
+	checksum, _, err := scan(dir)
+	return checksum, err
+}
+
+// scan returns the result of [Source], and when the newest of the files was changed.
+func scan(dir string) (checksum string, edited time.Time, _ error) {
 	sum, root := sha256.New(), os.DirFS(dir)
 	for _, part := range Sources {
 		err := fs.WalkDir(root, part, func(name string, entry fs.DirEntry, err error) error {
@@ -37,15 +45,37 @@ func Source(dir string) (string, error) {
 			case !entry.Type().IsRegular() || strings.HasSuffix(name, "_test.go"):
 				return nil
 			}
+			info, err := entry.Info()
+			if err != nil {
+				return err
+			}
+			if info.ModTime().After(edited) {
+				edited = info.ModTime()
+			}
 			text, err := fs.ReadFile(root, name)
 			fmt.Fprintf(sum, "\x00%s\x00%s", name, text)
 			return err
 		})
 		if err != nil {
-			return "", fmt.Errorf("sum of the source: %w", err)
+			return "", edited, fmt.Errorf("sum of the source: %w", err)
 		}
 	}
-	return fmt.Sprintf("%x", sum.Sum(nil)), nil
+	return fmt.Sprintf("%x", sum.Sum(nil)), edited, nil
+}
+
+// Older reports whether an image with these labels lacks edits of the checkout in dir. An image from docker build or
+// Compose has no checksum, so the time at which it was built decides. Older returns false if dir is no checkout.
+func Older(dir string, labels map[string]string, built time.Time) (bool, error) {
+	switch checksum, edited, err := scan(dir); {
+	case errors.Is(err, fs.ErrNotExist):
+		return false, nil
+	case err != nil:
+		return false, err
+	case labels[sourceLabel] != "":
+		return labels[sourceLabel] != checksum, nil
+	default:
+		return built.Before(edited), nil
+	}
 }
 
 // Stale reports whether an image was built from other source code than the repository

@@ -47,7 +47,7 @@ func (v *Values) ChooseBackend(of ...choice.Detector) error {
 			return v.Errorf("NODE_IMAGE", "%s runs no containers, want BACKEND=docker", v.Typed("BACKEND"))
 		}
 	}
-	if v.Key != "" && !narrow("local", "docker", "kubernetes", "ssh", "swarm") {
+	if v.Key != "" && !narrow("local", "docker", "kubernetes", "ssh", "swarm", "compose") {
 		return v.Errorf("BACKEND", "the simulator has no connections to encrypt; leave out KEY")
 	}
 	for _, only := range onlyOn {

@@ -133,6 +133,8 @@ func (v Values) disobeys(e edit) string {
 		return "test runs do not read this field"
 	case near != e.field:
 		return "test runs do not read this field; did you mean " + near + "?"
+	case v.Backend == "compose": // the programs read the files in their containers, and the backend compares the two
+		return ""
 	case v.Backend != "local" && slices.Contains(ofLocal, e.field):
 		return "only BACKEND=local uses it"
 	case !slices.Contains([]string{"", "local", "docker"}, v.Backend):

@@ -160,7 +160,7 @@ func TestWrong(t *testing.T) {
 		"SPEED=0":    "0.01 to 100", "SPEED=NaN": "SPEED=NaN", "SPEED=101": "SPEED=101", "SEED=0": "1 or more",
 		"SEED=-1":   "SEED=-1",
 		"SEEDS=9-3": "FROM 9 is greater than TO 3, want FROM-TO", "SEEDS=3": "SEEDS=3: want FROM-TO",
-		"BACKEND=moon":     "docker, kubernetes, local, sim, ssh or swarm",
+		"BACKEND=moon":     "compose, docker, kubernetes, local, sim, ssh or swarm",
 		"FRESHNESS=x":      "arrival or emission",
 		"DETECTOR=phy":     "timeout or phi",
 		"PHI_THRESHOLD=30": "0.5 to 16, with DETECTOR=phi",

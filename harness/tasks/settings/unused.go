@@ -48,6 +48,9 @@ func (v Values) Note(out io.Writer, unused Reasons) error {
 	return nil
 }
 
+// oneAtATime has the backends whose clusters share names or ports.
+var oneAtATime = []string{"compose", "ssh", "swarm", "kubernetes"}
+
 // Unused returns the settings that have no effect with this backend, these nodes and this script.
 func (v Values) Unused() Reasons {
 	_, r := v.Configs()
@@ -68,7 +71,7 @@ func (v Values) Unused() Reasons {
 	several := v.target.name == "scenario:all" || v.target.name == "scenario:extra"
 	r.Add(v.KeepCluster && several, "KEEP_CLUSTER", "only a single scenario can keep its cluster")
 	r.Add(v.KeepCluster && v.Backend == "sim", "KEEP_CLUSTER", "a simulated cluster has no processes to keep")
-	r.Add(several && v.Together > 1 && slices.Contains([]string{"ssh", "swarm", "kubernetes"}, v.Backend), "TOGETHER",
+	r.Add(several && v.Together > 1 && slices.Contains(oneAtATime, v.Backend), "TOGETHER",
 		"this backend runs one cluster at a time")
 	r.Add(strings.HasPrefix(v.target.name, scenarios) && !several, "TOGETHER", "a single scenario has only one cluster")
 	r.Add(v.script.text != nil && !slices.Contains(v.script.Variables(), "BEGIN"), "BEGIN",

@@ -23,7 +23,7 @@ import (
 type Values struct {
 	Nodes   int     `default:"8" range:"4 to 10000" want:"a number of nodes"` // two can die, and two agree
 	Speed   float64 `default:"1" range:"0.01 to 100" want:"a number"`
-	Backend string  `unset:"docker if available, else local" want:"docker, kubernetes, local, sim, ssh or swarm"`
+	Backend string  `unset:"docker if available, else local" want:"compose, docker, kubernetes, local, sim, ssh or swarm"`
 
 	Node      string `unset:"the built-in nodes" want:"a command that starts a node, such as python3 node.py {port}"`
 	Mix       string `default:"all" want:"all, half or a number"`

@@ -1,0 +1,111 @@
+package compose
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path"
+	"slices"
+	"sync"
+
+	"github.com/moby/moby/client"
+	"golang.org/x/sync/errgroup"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/backend/cluster"
+	"gossiprpc/harness/backend/place"
+	"gossiprpc/harness/internal/dockerio"
+)
+
+// ground gives each process a shell in its container.
+type ground struct {
+	engine  *client.Client
+	project *project
+	run     string // the run's folder
+	boxes   []*box
+}
+
+// box is the place in a container. Logs and records go to a temporary folder, which the shell removes.
+type box struct {
+	*place.Shell
+	of *container
+}
+
+// resultFiles are the files that the monitor appends to in its container's working directory, as in a run by hand.
+var resultFiles = []string{"results.txt", "results.jsonl"}
+
+// Path implements [place.Place].
+func (b *box) Path(file string) string {
+	if slices.Contains(resultFiles, file) {
+		return path.Join(b.of.home, file)
+	}
+	return b.Shell.Path(file)
+}
+
+// Container returns the container's name.
+func (b *box) Container() string { return b.of.name }
+
+// Seat implements [cluster.Ground].
+func (g *ground) Seat(ctx context.Context, roles ...cluster.Role) ([]cluster.Seat, error) {
+	boxes := make([]*box, len(roles))
+	var entering errgroup.Group
+	entering.SetLimit(atOnce)
+	for i, r := range roles {
+		entering.Go(func() (err error) {
+			boxes[i], err = g.enter(ctx, r)
+			return err
+		})
+	}
+	err := entering.Wait()
+	g.boxes = append(g.boxes, slices.DeleteFunc(slices.Clone(boxes), func(b *box) bool { return b == nil })...)
+	if err != nil {
+		return nil, err
+	}
+	seats := make([]cluster.Seat, len(roles))
+	for i, r := range roles {
+		c := boxes[i].of
+		seats[i] = cluster.Seat{
+			Place: boxes[i], Host: c.name, Port: r.UsualPort(), Near: "127.0.0.1", Command: []string{r.Program()},
+		}
+		if c.configFile != "" {
+			seats[i].Flags = []string{"--config", path.Join(c.home, c.configFile)}
+		}
+	}
+	return seats, nil
+}
+
+// enter opens a shell in the container of a process.
+func (g *ground) enter(ctx context.Context, r cluster.Role) (*box, error) {
+	c, err := g.project.containerOf(r)
+	if err != nil {
+		return nil, err
+	}
+	_, conn, err := dockerio.Exec(ctx, g.engine, c.id, user, "bash")
+	if err != nil {
+		return nil, fmt.Errorf("exec in container %s: %w", c.name, err)
+	}
+	b := &box{Shell: &place.Shell{Name: "container " + c.name, Run: g.run, Temp: "/tmp"}, of: c}
+	if err := b.Connect(ctx, dockerio.Link(conn)); err != nil {
+		return nil, err
+	}
+	if r.Name == harness.Monitor { // the run judges only the results that its own monitor appends
+		for _, file := range resultFiles {
+			err = errors.Join(err, b.Adopt(ctx, file, b.Path(file)))
+		}
+	}
+	if err != nil {
+		b.Close()
+		return nil, err
+	}
+	return b, nil
+}
+
+// Close implements [cluster.Ground]. It ends the shells, and leaves the containers running.
+func (g *ground) Close() error {
+	var closing sync.WaitGroup
+	for _, b := range g.boxes {
+		closing.Go(b.Close)
+	}
+	closing.Wait()
+	return g.engine.Close()
+}

@@ -1,0 +1,85 @@
+package compose
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	engineapi "github.com/moby/moby/api/types/container"
+)
+
+// listed returns the containers of a project as the engine lists them. Compose v1 joins names by "_", and v2 by "-".
+func listed(project, joint string, scaled ...int) (all []engineapi.Summary) {
+	add := func(name, service string, number int) {
+		all = append(all, engineapi.Summary{Names: []string{"/linker/alias", "/" + name}, Labels: map[string]string{
+			projectLabel: project, serviceLabel: service, numberLabel: fmt.Sprint(number),
+		}})
+	}
+	for _, number := range scaled {
+		add(fmt.Sprint(project, joint, "node", joint, number), "node", number)
+	}
+	for _, service := range []string{"node2", "node1", providerService, monitorService} {
+		add(service, service, 1)
+	}
+	return all
+}
+
+func TestChoose(t *testing.T) {
+	usual, lab := listed("gossiprpc", "_", 1, 2, 3, 4, 5, 6), listed("lab", "-", 2, 1)
+	stranger := listed("shop", "-", 1, 2)[:4] // it has services named node, node1 and node2 too
+	for name, c := range map[string]struct {
+		running []engineapi.Summary
+		project string
+		nodes   int
+		want    string
+	}{
+		"README": {
+			usual, "", 8,
+			"node3 to node6 gossiprpc_node_3 to gossiprpc_node_6 node7 to node8 gossiprpc_node_1 to gossiprpc_node_2",
+		},
+		"the original's README": {
+			listed("gossiprpc", "_", 8, 7, 6, 5, 4, 3, 2, 1), "", 8,
+			"node1, node2 node3 to node8 gossiprpc_node_3 to gossiprpc_node_8",
+		},
+		"a gap":                {listed("lab", "-", 3, 9), "", 4, "node3 lab-node-3 node4 lab-node-9"},
+		"v2 and another name":  {slices.Concat(lab, stranger), "", 4, "node3 to node4 lab-node-1 to lab-node-2"},
+		"the usual name first": {slices.Concat(lab, usual), "", 3, "node3 gossiprpc_node_3"},
+		"a name is given":      {slices.Concat(lab, usual), "lab", 3, "node3 lab-node-1"},
+		"two other names":      {slices.Concat(lab, listed("b", "-")), "", 2, "b, lab; set COMPOSE_PROJECT_NAME to one of them"},
+		"nothing runs":         {nil, "", 8, "compose up -d --scale node=6"},
+		"only a stranger":      {stranger, "", 4, "compose up -d --scale node=2"},
+		"the name is not up":   {usual, "lab", 4, "compose -p lab up -d --scale node=2"},
+		"too few":              {usual, "", 9, "compose up -d --scale node=7"},
+		// The command must not remove containers that this run does not need.
+		"the monitor is down": {usual[:len(usual)-1], "", 4, "compose up -d --scale node=6"},
+	} {
+		p, err := choose(c.running, c.project, c.nodes)
+		got := fmt.Sprint(err)
+		if err == nil {
+			got = p.describe(c.nodes)
+		}
+		if !strings.HasSuffix(strings.Join(strings.Fields(got), " "), c.want) {
+			t.Errorf("%s: got\n%s\nwant it to end with %q", name, got, c.want)
+		}
+	}
+}
+
+// For each set of up to eight numbers, every container gets one node, and its own number if a node has that number.
+func TestArrange(t *testing.T) {
+	for set := range 1 << 8 {
+		var scaled []*container
+		for number := 8; number > 0; number-- {
+			if set>>(number-1)&1 == 1 {
+				scaled = append(scaled, &container{number: number})
+			}
+		}
+		arranged := arrange(slices.Clone(scaled))
+		for _, c := range scaled {
+			node := slices.Index(arranged, c) + 3
+			if node < 3 || c.number >= 3 && c.number <= len(scaled)+2 && node != c.number {
+				t.Errorf("set %08b: container %d is node %d", set, c.number, node)
+			}
+		}
+	}
+}
