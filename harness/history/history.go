@@ -52,6 +52,8 @@ type History struct {
 	// Reported is the time that the monitor wrote to results.txt for the run's last test case. It is nil if the run
 	// had no test case.
 	Reported *time.Duration
+	// ReportedMessages and ReportedFalseFailures are the counts of the same result.
+	ReportedMessages, ReportedFalseFailures int
 }
 
 // Judge returns who gives the verdicts: "monitor" or "nodes".

@@ -69,8 +69,9 @@ func (r *run) history() history.History {
 	h, err := r.watcher.History(context.WithoutCancel(r.ctx))
 	r.noteUnmeasured(err)
 	if len(r.cases) > 0 {
-		reported := time.Duration(r.cases[len(r.cases)-1].Printed * float64(time.Second))
-		h.Reported = &reported
+		last := r.cases[len(r.cases)-1]
+		reported := time.Duration(last.Printed * float64(time.Second))
+		h.Reported, h.ReportedMessages, h.ReportedFalseFailures = &reported, last.Messages, last.FalseFailures
 	}
 	return h
 }
