@@ -21,7 +21,6 @@ import (
 	"gossiprpc/gossipnode/process"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/command"
-	"gossiprpc/internal/config"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/metrics"
 	"gossiprpc/internal/recording"
@@ -89,16 +88,11 @@ func Main(args []string) int {
 }
 
 func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
-	if command.RefuseKey("gossipnode", args, stderr) {
-		return config.ExitWrongUse
-	}
 	var s settings
-	if code, done := config.Parse(&s, "gossipnode", description, args, stdout, stderr); done {
-		return code
-	}
-	return command.Main(ctx, "gossipnode", stderr, func(ctx context.Context) error {
-		return s.run(ctx, stdin, stdout, stderr)
-	})
+	return command.Program{
+		Name: "gossipnode", Description: description, Flags: &s,
+		Run: func(ctx context.Context, stdout, stderr io.Writer) error { return s.run(ctx, stdin, stdout, stderr) },
+	}.Main(ctx, args, stdout, stderr)
 }
 
 // run runs the node until ctx ends, or "stop" is typed.
@@ -154,7 +148,7 @@ func (s settings) run(ctx context.Context, stdin io.Reader, stdout, stderr io.Wr
 		Connect: s.Connect || !console, Console: console, Talk: !s.Quiet, SeedNews: true, Random: *random,
 		Process: command.ProcessName(), Stall: s.Stall, Outage: s.Outage, Recover: s.Recover,
 	}
-	if p.Record, err = s.OpenRecording(recording.Node, p.Self, node); err != nil {
+	if p.Record, err = s.NewRecording(recording.Node, p.Self, node); err != nil {
 		return err
 	}
 	a, err := agent.New(agent.Config{

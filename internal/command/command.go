@@ -46,14 +46,12 @@ func WithSignals(ctx context.Context) (context.Context, func() int) {
 	}
 }
 
-// Listen opens the port of the process self on host bind (empty: all addresses). When it listens,
-// it prints one line to stderr.
-func Listen(ctx context.Context, bind string, self gossip.Address, stderr io.Writer) (net.Listener, error) {
+// Listen opens the port of the process self on host bind (empty: all addresses).
+func Listen(ctx context.Context, bind string, self gossip.Address) (net.Listener, error) {
 	l, err := new(net.ListenConfig).Listen(ctx, "tcp", net.JoinHostPort(bind, strconv.Itoa(self.Port())))
 	if err != nil {
 		return nil, fmt.Errorf("listen for %s: %w", self, err)
 	}
-	fmt.Fprintf(stderr, "listening on %s as %s\n", l.Addr(), self)
 	return l, nil
 }
 

@@ -1,7 +1,6 @@
 package command_test
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"io"
@@ -62,19 +61,14 @@ func TestSignalsEndTheContext(t *testing.T) {
 	}
 }
 
-func TestListenSaysItIsReadyOrWhyNot(t *testing.T) {
-	var said bytes.Buffer
-	first, err := command.Listen(t.Context(), "127.0.0.1", gossip.Address(needs.Address(t)), &said)
+func TestListenNamesATakenPort(t *testing.T) {
+	taken := gossip.Address(needs.Address(t))
+	first, err := command.Listen(t.Context(), "127.0.0.1", taken)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = first.Close() }()
-	taken := gossip.Address(first.Addr().String())
-	want := "listening on " + string(taken) + " as " + string(taken) + "\n"
-	if said.String() != want {
-		t.Errorf("said %q, want %q", said.String(), want)
-	}
-	if _, err := command.Listen(t.Context(), "127.0.0.1", taken, io.Discard); err == nil || !strings.Contains(err.Error(), string(taken)) {
+	if _, err := command.Listen(t.Context(), "127.0.0.1", taken); err == nil || !strings.Contains(err.Error(), string(taken)) {
 		t.Errorf("a taken port: error %v does not name %s", err, taken)
 	}
 }

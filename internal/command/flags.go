@@ -26,7 +26,7 @@ type Flags struct {
 	MaxBody     int64      `help:"Largest request or answer accepted, in bytes." default:"16777216"`
 	Memory      int64      `help:"Memory limit for all connections together, in bytes. Callers wait for free memory, then get status 503." default:"134217728" placeholder:"BYTES"`
 	Connections int        `help:"Limit on open connections, of which one IP address may use three quarters. 0 means 4096, or half of the file descriptor limit if that is less." default:"0" placeholder:"N"`
-	Record      string     `help:"Record every event in this file. To replay it: gossiprpc replay FILE." type:"path" placeholder:"FILE"`
+	Record      string     `help:"Record every event in this file. The last 5 records are kept as FILE.1 to FILE.5. To replay it: gossiprpc replay FILE." type:"path" placeholder:"FILE"`
 	RecordLimit int64      `help:"Size limit of the --record file, in bytes; 0: no limit." default:"268435456" placeholder:"BYTES"`
 	LogLevel    slog.Level `help:"Minimum level of log lines: debug, info, warn or error." default:"warn"`
 	Metrics     string     `help:"HOST:PORT to serve /metrics (for Prometheus) and /healthz on; none when empty." placeholder:"HOST:PORT"`
@@ -80,14 +80,9 @@ func (c Calling) settings(host string) admission.Settings {
 	}
 }
 
-// Logger returns a logger that writes text lines of at least this level.
-func Logger(stderr io.Writer, level slog.Level) *slog.Logger {
-	return slog.New(slog.NewTextHandler(stderr, &slog.HandlerOptions{Level: level}))
-}
-
-// RefuseKey reports whether a key is among the arguments of the command name, and says so on stderr. It
+// refuseKey reports whether a key is among the arguments of the command name, and says so on stderr. It
 // must be called before the arguments are parsed, because the parser's errors would print the key.
-func RefuseKey(name string, args []string, stderr io.Writer) bool {
+func refuseKey(name string, args []string, stderr io.Writer) bool {
 	for _, arg := range args {
 		if flag, _, _ := strings.Cut(arg, "="); flag == "--key" || admission.ContainsKey(arg) {
 			fmt.Fprintf(stderr, "%s: every user of this machine can read a key on the command line: "+

@@ -45,33 +45,31 @@ func checkListen(at string) error {
 	return nil
 }
 
-// ListenPage opens HOST:PORT for the web page, behind gate. It prints the page's link, so that people can
-// click on it in a terminal.
-func ListenPage(ctx context.Context, at string, gate *admission.Gate, stderr io.Writer) (net.Listener, error) {
+// ListenPage opens HOST:PORT for the web page, behind gate.
+func ListenPage(ctx context.Context, at string, gate *admission.Gate, stderr io.Writer) (*PageListener, error) {
 	l, err := new(net.ListenConfig).Listen(ctx, "tcp", at)
 	if err != nil {
 		return nil, fmt.Errorf("web page: %w", err)
 	}
-	page := &announced{Listener: gate.ListenPage(l), gate: gate, stderr: stderr}
-	page.announce()
-	return page, nil
+	return &PageListener{Listener: gate.ListenPage(l), gate: gate, stderr: stderr}, nil
 }
 
-// announced is the listener of a web page. After a change of the key it prints the page's new link, as soon
+// PageListener is the listener of a web page. After a change of the key it prints the page's new link, as soon
 // as a browser connects.
-type announced struct {
+type PageListener struct {
 	net.Listener
 	gate   *admission.Gate
 	stderr io.Writer
 	link   string // printed last
 }
 
-func (a *announced) Accept() (net.Conn, error) {
-	defer a.announce()
+func (a *PageListener) Accept() (net.Conn, error) {
+	defer a.Announce()
 	return a.Listener.Accept()
 }
 
-func (a *announced) announce() {
+// Announce prints the page's link if it is new, so that people can click on it in a terminal.
+func (a *PageListener) Announce() {
 	link := a.gate.PageLink(reachable(a))
 	if link == a.link {
 		return

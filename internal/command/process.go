@@ -2,7 +2,6 @@ package command
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -14,33 +13,10 @@ import (
 	"gossiprpc/internal/config"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/metrics"
+	"gossiprpc/internal/spool"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
 )
-
-// Failure is an error that is not a usage error, such as a port that is taken.
-type Failure struct{ Err error }
-
-func (f Failure) Error() string { return f.Err.Error() }
-
-// Unwrap returns the error itself.
-func (f Failure) Unwrap() error { return f.Err }
-
-// Main runs a command until it returns, or until the first signal ends its context, and returns the
-// exit code. It prints the command's error. Any error except a [Failure] is a usage error.
-func Main(ctx context.Context, name string, stderr io.Writer, run func(context.Context) error) int {
-	ctx, ended := WithSignals(ctx)
-	err := run(ctx)
-	code := ended()
-	if err == nil {
-		return code
-	}
-	fmt.Fprintf(stderr, "%s: %v\n", config.Called(name), err)
-	if errors.As(err, new(Failure)) {
-		return config.ExitFailed
-	}
-	return config.ExitWrongUse
-}
 
 // Process has the parts that a node, a monitor and a provider have in common.
 type Process struct {
@@ -63,7 +39,7 @@ type Page struct {
 
 // Prepare checks the settings that all three commands take, and finds out the process's own name.
 func (f Flags) Prepare(ctx context.Context, port int, stderr io.Writer) (*Process, error) {
-	p := &Process{Log: Logger(stderr, f.LogLevel), flags: f, stderr: stderr}
+	p := &Process{Log: spool.TextLogger(stderr, f.LogLevel), flags: f, stderr: stderr}
 	if f.Metrics != "" {
 		if err := CheckListen(f.Metrics); err != nil {
 			return nil, fmt.Errorf("--metrics %w", err)
@@ -96,34 +72,41 @@ func (p *Process) Serve(methods xmlrpc.Methods, machine part) func(context.Conte
 	}
 }
 
-// Run opens the ports of the process and its page, and then calls serve with the process's port. At
-// the same time it serves the page and the metrics, unless m is nil, and runs the parts in beside.
+// Run opens the ports of the process and its page, then its record, and then calls serve with the
+// process's port. At the same time it serves the page and the metrics, unless m is nil, and runs the parts in beside.
 // When serve has ended, Run stops the others and waits for them. Its error is a [Failure].
 func (p *Process) Run(
 	ctx context.Context, m *metrics.Metrics, serve func(context.Context, net.Listener) error, beside ...part,
 ) error {
-	l, err := Listen(ctx, p.flags.Bind, p.Self, p.stderr)
+	l, err := Listen(ctx, p.flags.Bind, p.Self)
 	if err != nil {
 		return Failure{err}
 	}
 	defer l.Close()
+	var page *PageListener
 	if p.Page != nil {
-		l, err := ListenPage(ctx, p.Page.At, p.Gate, p.stderr)
-		if err != nil {
+		if page, err = ListenPage(ctx, p.Page.At, p.Gate, p.stderr); err != nil {
 			return Failure{err}
 		}
-		defer l.Close()
-		beside = append(beside, func(ctx context.Context) error { return p.Page.Serve(ctx, l) })
+		defer page.Close()
+		beside = append(beside, func(ctx context.Context) error { return p.Page.Serve(ctx, page) })
 	}
+	var scrapes net.Listener
 	if m != nil {
-		l, err := new(net.ListenConfig).Listen(ctx, "tcp", p.flags.Metrics)
-		if err != nil {
+		if scrapes, err = new(net.ListenConfig).Listen(ctx, "tcp", p.flags.Metrics); err != nil {
 			return Failure{fmt.Errorf("metrics: %w", err)}
 		}
-		defer l.Close()
+		defer scrapes.Close()
 		measureLock(m, p.Gate)
-		fmt.Fprintf(p.stderr, "metrics on http://%s/metrics\n", reachable(l))
-		beside = append(beside, func(ctx context.Context) error { return m.Serve(ctx, p.Gate.ListenPlain(l), p.Log) })
+		beside = append(beside, func(ctx context.Context) error { return m.Serve(ctx, p.Gate.ListenPlain(scrapes), p.Log) })
+	}
+	p.Record.Open(p.Log)
+	fmt.Fprintf(p.stderr, "listening on %s as %s\n", l.Addr(), p.Self)
+	if page != nil {
+		page.Announce()
+	}
+	if scrapes != nil {
+		fmt.Fprintf(p.stderr, "metrics on http://%s/metrics\n", reachable(scrapes))
 	}
 	recorded := func(ctx context.Context) error { return p.Record.While(p.Log, func() error { return serve(ctx, l) }) }
 	err = ShowLock(ctx, p.Gate, p.stderr, func(ctx context.Context) error { return together(ctx, recorded, beside...) })

@@ -20,9 +20,9 @@ type Recording struct {
 	recorder *recording.Recorder
 }
 
-// OpenRecording creates the file given by --record. It returns nil if the flag is not set. settings
+// NewRecording checks --record, and touches no file. It returns nil if the flag is not set. settings
 // is the Config of the process's machine. Errors are usage errors.
-func (f Flags) OpenRecording(k recording.Kind, self gossip.Address, settings any) (*Recording, error) {
+func (f Flags) NewRecording(k recording.Kind, self gossip.Address, settings any) (*Recording, error) {
 	if f.Record == "" {
 		return nil, nil
 	}
@@ -33,7 +33,7 @@ func (f Flags) OpenRecording(k recording.Kind, self gossip.Address, settings any
 	if err != nil {
 		return nil, fmt.Errorf("--record: %w", err)
 	}
-	file, err := recording.Create(f.Record)
+	file, err := recording.NewFile(f.Record)
 	if err != nil {
 		return nil, fmt.Errorf("--record: %w", err)
 	}
@@ -49,18 +49,39 @@ func (r *Recording) Wrap(m machine.Machine) machine.Machine {
 	return r.recorder
 }
 
+// openTimeout is how long the start of a process waits for its record's file.
+const openTimeout = time.Second
+
+// Open creates the file. If that fails or hangs, it logs a warning, and the process goes on.
+func (r *Recording) Open(log *slog.Logger) {
+	if r == nil {
+		return
+	}
+	select {
+	case <-r.file.Open():
+		if err := r.file.Err(); err != nil {
+			log.Warn("cannot record, the process continues", "err", err)
+			r.recorder.End(err.Error()) // or the first step would warn again
+		}
+	case <-time.After(openTimeout):
+		log.Warn("the record's file is not open yet, the process continues", "after", openTimeout)
+	}
+}
+
 // While runs process, which must step the wrapped machine, and returns its error. Records reach the
 // disk only during While.
 func (r *Recording) While(log *slog.Logger, process func() error) error {
 	if r == nil {
 		return process()
 	}
+	warned := false
 	err := r.file.While(func() error {
 		err := process()
+		warned = r.recorder.Err() != nil
 		r.recorder.End("")
 		return err
 	})
-	if lost := r.file.Err(); lost != nil && r.recorder.Err() == nil {
+	if lost := r.file.Err(); lost != nil && !warned {
 		log.Warn("the recording is incomplete", "err", lost)
 	}
 	return err

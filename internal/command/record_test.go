@@ -42,7 +42,7 @@ func parse(t *testing.T, args ...string) command.Flags {
 
 func TestRecordingOfAProcess(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "x.rec")
-	r, err := parse(t, "--record", path).OpenRecording(recording.Node, "node1:5000", map[string]int{"random": 7})
+	r, err := parse(t, "--record", path).NewRecording(recording.Node, "node1:5000", map[string]int{"random": 7})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -85,7 +85,7 @@ func TestRecordingOfAProcess(t *testing.T) {
 }
 
 func TestNoRecordingUnlessAsked(t *testing.T) {
-	r, err := parse(t).OpenRecording(recording.Node, "node1:5000", nil)
+	r, err := parse(t).NewRecording(recording.Node, "node1:5000", nil)
 	if r != nil || err != nil {
 		t.Fatalf("%v, error %v", r, err)
 	}
@@ -104,7 +104,7 @@ func TestRecordingRefusesWhatItCannotDo(t *testing.T) {
 		needs.NoFolder():                   {"--record", filepath.Join(t.TempDir(), "none", "x.rec")},
 		"--record-limit -1: want 0 (none)": {"--record", "x.rec", "--record-limit=-1"},
 	} {
-		if _, err := parse(t, args...).OpenRecording(recording.Node, "node1:5000", nil); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := parse(t, args...).NewRecording(recording.Node, "node1:5000", nil); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v: error %v, want %q", args, err, want)
 		}
 	}

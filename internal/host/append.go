@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"time"
 
 	"gossiprpc/internal/regular"
 )
@@ -21,8 +22,10 @@ func appendTo(path string, data []byte) (err error) {
 	}
 	defer func() { err = errors.Join(err, f.Close()) }()
 	mark := markFile(path)
-	if err := cutTorn(f, mark); err != nil {
-		return fmt.Errorf("append: %w", err)
+	if awaitLock(f) { // without the lock, a mark may be that of a running process
+		if err := cutTorn(f, mark); err != nil {
+			return fmt.Errorf("append: %w", err)
+		}
 	}
 	end, err := f.Seek(0, io.SeekEnd)
 	if err != nil {
@@ -30,7 +33,7 @@ func appendTo(path string, data []byte) (err error) {
 	}
 	// If the mark cannot be written, for instance in a read-only folder, a kill can leave a torn
 	// end.
-	marked := replace(mark, fmt.Appendf(nil, "%d %d .\n", end, end+int64(len(data)))) == nil
+	marked := writeMark(mark, end, end+int64(len(data))) == nil
 	if err = writeSynced(f, data); err != nil {
 		err = fmt.Errorf("append: %w", err)
 		// Windows denies f.Truncate for a file that is open for appending.
@@ -44,10 +47,34 @@ func appendTo(path string, data []byte) (err error) {
 	return err
 }
 
+// lockTimeout limits the wait for a file's lock. Another monitor holds it for one append, but other programs may hold
+// it for ever.
+const lockTimeout = time.Second
+
+// awaitLock waits until no other process appends to the file, and reports whether it has got the lock.
+func awaitLock(f *os.File) bool {
+	for limit, retry := time.After(lockTimeout), time.Tick(lockTimeout/100); !regular.Lock(f); {
+		select {
+		case <-retry:
+		case <-limit:
+			return false
+		}
+	}
+	return true
+}
+
 // markFile returns the path of the mark for a file.
 func markFile(path string) string {
 	dir, base := filepath.Split(path)
 	return filepath.Join(dir, "."+base+".appending")
+}
+
+func writeMark(mark string, from, to int64) error {
+	f, err := regular.OpenFile(mark, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o644)
+	if err != nil {
+		return err
+	}
+	return errors.Join(writeSynced(f, fmt.Appendf(nil, "%d %d .\n", from, to)), f.Close())
 }
 
 // cutTorn removes the mark that a killed process has left. It also cuts off that process's data if

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"gossiprpc/internal/needs"
@@ -150,6 +151,29 @@ func TestTornEnds(t *testing.T) {
 		if _, err := os.Stat(markFile(path)); !errors.Is(err, os.ErrNotExist) {
 			t.Errorf("%s: a mark is left", c.name)
 		}
+	}
+}
+
+// TestAnotherMonitorsAppendIsNotCut appends while another process is in the middle of an append.
+func TestAnotherMonitorsAppendIsNotCut(t *testing.T) {
+	for pause, want := range map[time.Duration]string{lockTimeout / 2: "abcd+", 2 * lockTimeout: "ab+cd"} {
+		synctest.Test(t, func(t *testing.T) {
+			path := filepath.Join(t.TempDir(), "results.txt")
+			other, err := os.OpenFile(path, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
+			if err != nil || !regular.Lock(other) {
+				t.Fatalf("not locked: %v", err)
+			}
+			err = errors.Join(writeMark(markFile(path), 0, 4), writeSynced(other, []byte("ab")))
+			appended := make(chan error, 1)
+			go func() { appended <- appendTo(path, []byte("+")) }()
+			<-time.After(pause)
+			if err = errors.Join(err, writeSynced(other, []byte("cd")), other.Close(), <-appended); err != nil {
+				t.Fatal(err)
+			}
+			if text, err := os.ReadFile(path); err != nil || string(text) != want {
+				t.Errorf("after a pause of %v: %q, %v, want %q", pause, text, err, want)
+			}
+		})
 	}
 }
 

@@ -3,8 +3,8 @@
 //
 // Its input is incoming calls ([Host.Call]), typed lines ([Host.Type]) and the outcomes of the
 // machine's effects. Its output is these effects. One loop owns the machine, and waits only for the
-// next event. Other goroutines make the calls, and one goroutine each writes the files and the
-// terminal. All of them end before [Host.Run] returns.
+// next event. Other goroutines make the calls, and one goroutine each writes the files, the terminal
+// and the log. All of them end before [Host.Run] returns, unless the terminal or the log hangs.
 package host
 
 import (
@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"gossiprpc/internal/machine"
+	"gossiprpc/internal/spool"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
 )
@@ -46,9 +47,9 @@ type Host struct {
 	next    chan machine.Call // to a goroutine that waits for a call to make
 	waiting atomic.Int32      // number of these goroutines
 	files   *backlog[machine.Write]
-	texts   *backlog[string]
-	lists   wire.Lists // cached member lists; only nodes use them
-	told    wire.Told  // what the monitor has been told; only nodes use it
+	flushes []spool.Flush // of the terminal and the log
+	lists   wire.Lists    // cached member lists; only nodes use them
+	told    wire.Told     // what the monitor has been told; only nodes use it
 }
 
 // work is an event for the machine, or a function that looks at the machine's state.
@@ -63,26 +64,31 @@ const workSize = 1024
 
 // New returns a process that has not started. Run may be called only once.
 func New(m machine.Machine, o Options) *Host {
+	var flushOut, flushLog spool.Flush
+	o.Logger, flushLog = spool.Logger(o.Logger)
+	o.Out, flushOut = spool.Output(o.Out, o.Logger)
 	return &Host{
 		machine: m, options: o, work: make(chan work, workSize), ended: make(chan struct{}), next: make(chan machine.Call),
-		files: newBacklog[machine.Write](), texts: newBacklog[string](),
+		files: newBacklog[machine.Write](), flushes: []spool.Flush{flushOut, flushLog},
 	}
 }
 
-// Run runs the process until ctx ends or the machine exits. It finishes all pending writes, and
-// returns the machine's error, if any.
+// Run runs the process until ctx ends or the machine exits. It finishes all pending writes to
+// files, and returns the machine's error, if any.
 func (h *Host) Run(ctx context.Context) error {
 	ctx, stop := context.WithCancel(ctx)
-	var scribes sync.WaitGroup
-	scribes.Go(func() { h.files.serve(func(w machine.Write) { h.write(ctx, w) }) })
-	scribes.Go(func() { h.texts.serve(h.print) })
+	var writing sync.WaitGroup
+	writing.Go(func() { h.files.serve(func(w machine.Write) { h.write(ctx, w) }) })
 	err := h.loop(ctx)
 	stop()
 	close(h.ended)
 	h.calls.Wait()
 	h.files.close()
-	h.texts.close()
-	scribes.Wait()
+	writing.Wait()
+	deadline := time.Now().Add(spool.Patience)
+	for _, flush := range h.flushes {
+		flush(deadline)
+	}
 	return err
 }
 
@@ -135,7 +141,7 @@ func (h *Host) step(ctx context.Context, w work) *machine.Exit {
 				w.done <- e
 			}
 		case machine.Print:
-			h.texts.put(e.Text)
+			_, _ = io.WriteString(h.options.Out, e.Text) // the queue logs errors
 		case machine.Log:
 			h.log(ctx, e)
 		case machine.Write:
@@ -257,10 +263,4 @@ func (h *Host) log(ctx context.Context, e machine.Log) {
 		args = append(args, f.Key, f.Value)
 	}
 	h.options.Logger.Log(ctx, level, e.Text, args...)
-}
-
-func (h *Host) print(text string) {
-	if _, err := io.WriteString(h.options.Out, text); err != nil {
-		h.options.Logger.Warn("cannot write to the terminal", "err", err)
-	}
 }

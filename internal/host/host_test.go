@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"io"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -11,6 +12,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"go.uber.org/goleak"
@@ -18,6 +20,7 @@ import (
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/host"
 	"gossiprpc/internal/machine"
+	"gossiprpc/internal/spool"
 	"gossiprpc/internal/xmlrpc"
 )
 
@@ -305,4 +308,38 @@ func TestTheEndOfTheConsoleIsNotTheProcess(t *testing.T) {
 	if _, err := host.Look(t.Context(), r.Host, func(time.Time) bool { return true }); err != nil {
 		t.Errorf("the process is gone: %v", err)
 	}
+}
+
+func TestAnOutputThatHangsStallsNothing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r, hangs := io.Pipe()
+		defer r.Close()
+		s := &script{events: make(chan machine.Event, 10), step: func(machine.Event) []machine.Effect {
+			return []machine.Effect{machine.Print{Text: "a"}, machine.Log{Level: machine.Warn, Text: "b"}, machine.Reply{}}
+		}}
+		h := host.New(s, host.Options{Out: hangs, Logger: slog.New(hangingLog{slog.DiscardHandler, t.Context().Done()})})
+		ctx, stop := context.WithCancel(t.Context())
+		done := make(chan error)
+		go func() { done <- h.Run(ctx) }()
+		if _, err := h.Call(ctx, machine.Members{}); err != nil {
+			t.Error(err)
+		}
+		stop()
+		if began, err := time.Now(), <-done; err != nil || time.Since(began) != spool.Patience {
+			t.Errorf("Run: %v after %v, want it to wait %v for its output", err, time.Since(began), spool.Patience)
+		}
+	})
+}
+
+// hangingLog is a log whose reader hangs until a channel is closed.
+type hangingLog struct {
+	slog.Handler
+	until <-chan struct{}
+}
+
+func (hangingLog) Enabled(context.Context, slog.Level) bool { return true }
+
+func (l hangingLog) Handle(context.Context, slog.Record) error {
+	<-l.until
+	return nil
 }

@@ -2,7 +2,6 @@ package host
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 
@@ -24,12 +23,8 @@ func (h *Host) write(ctx context.Context, w machine.Write) {
 	h.post(ctx, written)
 }
 
-func replace(path string, data []byte) (err error) {
-	f, err := regular.OpenFile(path, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o644)
-	if err != nil {
-		return fmt.Errorf("write: %w", err)
-	}
-	if err = errors.Join(writeSynced(f, data), f.Close()); err != nil {
+func replace(path string, data []byte) error {
+	if err := regular.Replace(path, data); err != nil {
 		return fmt.Errorf("write: %w", err)
 	}
 	return nil

@@ -6,8 +6,8 @@ import (
 	"io"
 )
 
-// NewFile creates a File on any Disk.
-var NewFile = newFile
+// FileOn creates a File on any Disk.
+func FileOn(d Disk) *File { return newFile(func() (disk, error) { return d, nil }) }
 
 // Disk is the file that a File writes to.
 type Disk = disk

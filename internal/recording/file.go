@@ -8,6 +8,7 @@ import (
 	"hash/crc32"
 	"io"
 	"os"
+	"path/filepath"
 	"sync"
 	"time"
 )
@@ -27,7 +28,11 @@ var ErrBehind = errors.New("the disk does not keep up")
 // full, the recording ends early. Its last record then gives the reason, if there is room for it.
 // The methods may be called from any goroutine.
 type File struct {
-	disk disk
+	open    func() (disk, error)
+	opening sync.Once
+	opened  chan struct{}
+	disk    disk // set before opened is closed; nil if open has failed
+
 	due  *time.Timer   // fires when the oldest buffered frame must be written
 	soon chan struct{} // signals that the buffer is to be written now
 
@@ -46,26 +51,38 @@ type disk interface {
 	Close() error
 }
 
-// Create creates a recording file. It replaces an existing file only if that is a regular one.
-func Create(path string) (*File, error) {
-	switch info, err := os.Stat(path); {
-	case errors.Is(err, os.ErrNotExist):
-	case err != nil:
-		return nil, fmt.Errorf("recording: %w", err)
-	case !info.Mode().IsRegular():
+// NewFile returns the recording at path, which must be a regular file, or a new one in an existing folder. It touches
+// nothing: see [File.Open].
+func NewFile(path string) (*File, error) {
+	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
 		return nil, fmt.Errorf("recording: %s is no regular file", path)
 	}
-	f, err := os.Create(path)
-	if err != nil {
+	if _, err := os.Stat(filepath.Dir(path)); errors.Is(err, os.ErrNotExist) {
 		return nil, fmt.Errorf("recording: %w", err)
 	}
-	return newFile(f), nil
+	return newFile(func() (disk, error) { return create(path) }), nil
 }
 
-func newFile(d disk) *File {
-	f := &File{disk: d, due: time.NewTimer(flushEvery), soon: make(chan struct{}, 1)}
+func newFile(open func() (disk, error)) *File {
+	f := &File{open: open, opened: make(chan struct{}), due: time.NewTimer(flushEvery), soon: make(chan struct{}, 1)}
 	f.due.Stop()
 	return f
+}
+
+// Open starts to create the file, and returns a channel that is closed when that is done or has failed. An earlier
+// record is renamed to FILE.1, and one that is in use is left alone. Further calls only return the channel.
+func (f *File) Open() <-chan struct{} {
+	f.opening.Do(func() {
+		go func() {
+			defer close(f.opened)
+			d, err := f.open()
+			if err == nil {
+				f.disk = d
+			}
+			f.fail(err)
+		}()
+	})
+	return f.opened
 }
 
 // Write buffers whole frames. It never waits for the disk.
@@ -98,8 +115,8 @@ func (f *File) Write(frames []byte) (int, error) {
 	return len(frames), nil
 }
 
-// While runs body, and writes buffered frames to the disk in the meantime. Then it writes the rest
-// and closes the file. It returns the error of body; for errors of the recording see [File.Err].
+// While runs body. In the meantime it opens the file, and writes buffered frames to it. Then it writes
+// the rest and closes the file. It returns the error of body; for errors of the recording see [File.Err].
 func (f *File) While(body func() error) error {
 	ctx, stop := context.WithCancel(context.Background())
 	var flushing sync.WaitGroup
@@ -118,6 +135,9 @@ func (f *File) Err() error {
 
 func (f *File) keepFlushing(ctx context.Context) {
 	defer f.due.Stop()
+	if <-f.Open(); f.disk == nil {
+		return
+	}
 	var b batch
 	for more := true; more; {
 		select {

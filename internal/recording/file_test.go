@@ -38,7 +38,7 @@ func TestMain(m *testing.M) {
 
 // recordUntilKilled makes 1,000 steps for each line of input, and then prints a line.
 func recordUntilKilled(path string) error {
-	f, err := recording.Create(path)
+	f, err := recording.NewFile(path)
 	if err != nil {
 		return err
 	}
@@ -123,18 +123,18 @@ func waitFor(t *testing.T, what string, is func() bool) {
 	}
 }
 
-func TestCreateTakesRegularFilesOnly(t *testing.T) {
+func TestAFileTakesRegularFilesOnly(t *testing.T) {
 	dir := t.TempDir()
 	for path, want := range map[string]string{
 		dir: "no regular file", os.DevNull: "no regular file", filepath.Join(dir, "none", "x"): needs.NoFolder(),
 	} {
-		if _, err := recording.Create(path); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := recording.NewFile(path); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: error %v, want %q", path, err, want)
 		}
 	}
 	path := filepath.Join(dir, "x.rec")
-	for range 2 { // the second takes the place of the first
-		f, err := recording.Create(path)
+	for range 2 { // the second finds the first
+		f, err := recording.NewFile(path)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -216,7 +216,7 @@ func flood(f *recording.File, steps int, between func()) (logged []string) {
 func TestAFullDiskEndsTheRecording(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := &memoryDisk{room: 100_500}
-		f := recording.NewFile(d)
+		f := recording.FileOn(d)
 		var logged []string
 		if err := f.While(func() error {
 			logged = flood(f, 500, func() { <-time.After(time.Millisecond) })
@@ -240,7 +240,7 @@ func TestAFullDiskEndsTheRecording(t *testing.T) {
 func TestASlowDiskHoldsNothingUp(t *testing.T) {
 	wait := make(chan struct{})
 	d := &memoryDisk{room: 1 << 30, wait: wait}
-	f := recording.NewFile(d)
+	f := recording.FileOn(d)
 	var logged []string
 	if err := f.While(func() error {
 		logged = flood(f, 2*recording.MaxWaiting/1000, func() {}) // returns although all writes to the disk block

@@ -21,11 +21,11 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/command"
-	"gossiprpc/internal/config"
 	"gossiprpc/internal/guard"
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/metrics"
 	"gossiprpc/internal/recording"
+	"gossiprpc/internal/regular"
 	"gossiprpc/internal/viewer"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
@@ -78,19 +78,14 @@ var protocols = kong.Vars{"protocols": strings.Join(protocol.Choices(), ", ")}
 
 // run runs the command until ctx, a signal or the menu ends it.
 func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
-	if command.RefuseKey("monitor", args, stderr) {
-		return config.ExitWrongUse
-	}
 	if len(args) > 0 && args[0] == "dashboard" {
 		return runDashboard(ctx, args[1:], stdout, stderr)
 	}
 	var f flags
-	if code, done := config.Parse(&f, "monitor", description, args, stdout, stderr, protocols, webHost); done {
-		return code
-	}
-	return command.Main(ctx, "monitor", stderr, func(ctx context.Context) error {
-		return f.run(ctx, stdin, stdout, stderr)
-	})
+	return command.Program{
+		Name: "monitor", Description: description, Flags: &f, Options: []kong.Option{protocols, webHost},
+		Run: func(ctx context.Context, stdout, stderr io.Writer) error { return f.run(ctx, stdin, stdout, stderr) },
+	}.Main(ctx, args, stdout, stderr)
 }
 
 // run runs the monitor until ctx ends, or the menu says stop.
@@ -107,7 +102,8 @@ func (f flags) run(ctx context.Context, stdin io.Reader, stdout, stderr io.Write
 	if err != nil {
 		return err
 	}
-	if p.Record, err = f.OpenRecording(recording.Monitor, p.Self, c); err != nil {
+	warnUnwritable(p.Log, c.Results, core.Records(c.Results))
+	if p.Record, err = f.NewRecording(recording.Monitor, p.Self, c); err != nil {
 		return err
 	}
 	calls := xmlrpc.DefaultClientOptions()
@@ -149,6 +145,16 @@ func (f flags) run(ctx context.Context, stdin io.Reader, stdout, stderr io.Write
 		p.Page = &command.Page{At: f.Web, Serve: page.Serve}
 	}
 	return p.Run(ctx, numbers, p.Serve(numbers.Measure(wire.MonitorMethods(s)), s.Run), beside...)
+}
+
+// warnUnwritable warns of each file for results that the monitor may not write.
+func warnUnwritable(log *slog.Logger, files ...string) {
+	for _, file := range files {
+		if err := regular.CheckWritable(file); err != nil {
+			log.Warn("results cannot be saved; make the file writable, or choose another with --results",
+				"file", file, "err", err)
+		}
+	}
 }
 
 // settings converts the flags to the settings of the monitor's core. It checks the settings

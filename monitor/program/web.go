@@ -10,8 +10,8 @@ import (
 	"github.com/alecthomas/kong"
 
 	"gossiprpc/internal/command"
-	"gossiprpc/internal/config"
 	"gossiprpc/internal/guard"
+	"gossiprpc/internal/spool"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
 	"gossiprpc/monitor/dashboard"
@@ -40,10 +40,10 @@ var webHost = kong.Vars{
 // runDashboard runs the command "monitor dashboard".
 func runDashboard(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	var f dashboardFlags
-	if code, done := config.Parse(&f, "monitor dashboard", dashboardDescription, args, stdout, stderr, webHost); done {
-		return code
-	}
-	return command.Main(ctx, "monitor dashboard", stderr, func(ctx context.Context) error { return f.run(ctx, stderr) })
+	return command.Program{
+		Name: "monitor dashboard", Description: dashboardDescription, Flags: &f, Options: []kong.Option{webHost},
+		Run: func(ctx context.Context, _, stderr io.Writer) error { return f.run(ctx, stderr) },
+	}.Main(ctx, args, stdout, stderr)
 }
 
 // run serves the page until ctx ends.
@@ -59,7 +59,7 @@ func (f dashboardFlags) run(ctx context.Context, stderr io.Writer) error {
 	if err != nil {
 		return fmt.Errorf("--web-host %w", err)
 	}
-	log := command.Logger(stderr, f.LogLevel)
+	log := spool.TextLogger(stderr, f.LogLevel)
 	gate, err := f.Gate("", log)
 	if err != nil {
 		return err
@@ -73,6 +73,7 @@ func (f dashboardFlags) run(ctx context.Context, stderr io.Writer) error {
 	defer client.Close()
 	l, err := command.ListenPage(ctx, f.Listen, gate, stderr)
 	if err == nil {
+		l.Announce()
 		page := dashboard.New(dashboard.Options{
 			Monitor: wire.Monitor{Client: client, HostPort: string(monitor)}, Name: string(monitor), Logger: log,
 			Hosts: hosts, Login: gate.Login,

@@ -44,14 +44,11 @@ var protocols = kong.Vars{"protocols": strings.Join(protocol.Choices(), ", ")}
 
 // run runs the command until ctx or a signal ends it, and returns the exit code.
 func run(ctx context.Context, args []string, _ io.Reader, stdout, stderr io.Writer) int {
-	if command.RefuseKey("provider", args, stderr) {
-		return config.ExitWrongUse
-	}
 	var f flags
-	if code, done := config.Parse(&f, "provider", description, args, stdout, stderr, protocols); done {
-		return code
-	}
-	return command.Main(ctx, "provider", stderr, func(ctx context.Context) error { return f.run(ctx, stdout, stderr) })
+	return command.Program{
+		Name: "provider", Description: description, Flags: &f, Options: []kong.Option{protocols},
+		Run: func(ctx context.Context, stdout, stderr io.Writer) error { return f.run(ctx, stdout, stderr) },
+	}.Main(ctx, args, stdout, stderr)
 }
 
 // run serves until ctx ends.
@@ -82,7 +79,7 @@ func (f flags) run(ctx context.Context, stdout, stderr io.Writer) error {
 	if err != nil {
 		return err
 	}
-	if p.Record, err = f.OpenRecording(recording.Provider, p.Self, c); err != nil {
+	if p.Record, err = f.NewRecording(recording.Provider, p.Self, c); err != nil {
 		return err
 	}
 	h := host.New(p.Record.Wrap(m), host.Options{Out: stdout, Logger: p.Log, Admit: p.Gate.Admit})

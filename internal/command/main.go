@@ -1,0 +1,95 @@
+package command
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"os"
+	"os/signal"
+	"syscall"
+	"time"
+
+	"github.com/alecthomas/kong"
+
+	"gossiprpc/internal/config"
+	"gossiprpc/internal/spool"
+)
+
+// stopTimeout is how long a command may run on after a signal. With [spool.Patience] it stays below the 10 s after
+// which Docker kills a process.
+const stopTimeout = 5 * time.Second
+
+// Failure is an error that is not a usage error, such as a port that is taken.
+type Failure struct{ Err error }
+
+func (f Failure) Error() string { return f.Err.Error() }
+
+// Unwrap returns the error itself.
+func (f Failure) Unwrap() error { return f.Err }
+
+// Program is a command that runs as a service.
+type Program struct {
+	Name, Description string
+	Flags             any // points to the kong struct that gets the settings
+	Options           []kong.Option
+	// Run runs until ctx ends. Its writers never wait and never fail. Any error except a [Failure] is a usage error.
+	Run func(ctx context.Context, stdout, stderr io.Writer) error
+}
+
+// Main reads the settings, and runs the program until it returns or the first signal ends it. Main prints the
+// program's error, and returns the exit code.
+func (p Program) Main(ctx context.Context, args []string, stdout, stderr io.Writer) int {
+	if refuseKey(p.Name, args, stderr) {
+		return config.ExitWrongUse
+	}
+	var warnings bytes.Buffer // stderr may hang or be closed, so they wait for its queue
+	if code, done := config.Parse(p.Flags, p.Name, p.Description, args, stdout, &warnings, p.Options...); done {
+		fmt.Fprint(stderr, &warnings)
+		return code
+	}
+	// From here on a write to a closed pipe fails, and does not end the process. With signal.Ignore, hooks would
+	// ignore SIGPIPE too.
+	broken := make(chan os.Signal, 1)
+	signal.Notify(broken, syscall.SIGPIPE)
+	defer signal.Stop(broken)
+	stdout, stderr, flush := spool.Streams(stdout, stderr)
+	defer func() { flush(time.Now().Add(spool.Patience)) }()
+	if warnings.Len() > 0 {
+		fmt.Fprint(stderr, &warnings)
+	}
+
+	ctx, ended := WithSignals(ctx)
+	err := p.runBounded(ctx, stdout, stderr)
+	code := ended()
+	if err == nil {
+		return code
+	}
+	fmt.Fprintf(stderr, "%s: %v\n", config.Called(p.Name), err)
+	if errors.As(err, new(Failure)) {
+		return config.ExitFailed
+	}
+	return config.ExitWrongUse
+}
+
+// runBounded calls Run, and waits for it at most stopTimeout after ctx has ended. A write to a disk that hangs cannot be
+// interrupted.
+func (p Program) runBounded(ctx context.Context, stdout, stderr io.Writer) error {
+	done := make(chan error, 1)
+	go func() { done <- p.Run(ctx, stdout, stderr) }()
+	select {
+	case err := <-done:
+		return err
+	case <-ctx.Done():
+	}
+	select {
+	case err := <-done:
+		return err
+	case <-time.After(stopTimeout):
+		spool.TextLogger(stderr, slog.LevelWarn).Warn(
+			"ending without further waiting: a disk may hang, so the last results or records may be missing", "after", stopTimeout)
+		return nil
+	}
+}

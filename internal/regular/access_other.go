@@ -1,0 +1,28 @@
+//go:build !unix || aix || solaris
+
+package regular
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+)
+
+// Lock returns true: this system has no flock. Windows refuses to rename a file that is in use.
+func Lock(*os.File) bool { return true }
+
+// CheckWritable returns an error if this process may not write the file, or may not create it. It leaves no change.
+func CheckWritable(path string) error {
+	f, err := OpenFile(path, os.O_WRONLY, 0)
+	if err == nil {
+		return f.Close()
+	}
+	if !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	if f, err = os.CreateTemp(filepath.Dir(path), ".probe"); err != nil {
+		return err
+	}
+	return errors.Join(f.Close(), os.Remove(f.Name()))
+}

@@ -1,0 +1,27 @@
+//go:build unix && !aix && !solaris
+
+package regular
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"syscall"
+)
+
+// Lock tries to take a file's advisory lock, which lasts until the file is closed. It returns false if the lock is
+// taken. On a file system without locks it returns true.
+func Lock(f *os.File) bool {
+	return !errors.Is(syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB), syscall.EWOULDBLOCK)
+}
+
+// CheckWritable returns an error if this process may not write the file, or may not create it. It changes nothing.
+func CheckWritable(path string) error {
+	const write = 2 // W_OK
+	err := syscall.Access(path, write)
+	if errors.Is(err, fs.ErrNotExist) {
+		return syscall.Access(filepath.Dir(Target(path)), write)
+	}
+	return err
+}

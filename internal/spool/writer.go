@@ -1,0 +1,63 @@
+package spool
+
+import (
+	"bytes"
+	"io"
+	"log/slog"
+	"os"
+	"reflect"
+	"time"
+)
+
+// writer queues the writes to another writer.
+type writer struct {
+	to    io.Writer
+	queue *queue
+}
+
+// Write never waits and never fails.
+func (w writer) Write(p []byte) (int, error) {
+	text := bytes.Clone(p)
+	w.queue.put(entry{size: len(p), lines: max(1, bytes.Count(p, []byte("\n"))), deliver: func() error {
+		_, err := w.to.Write(text)
+		return err
+	}})
+	return len(p), nil
+}
+
+// Output returns a queued writer for standard output, which reports its losses to log. If w is queued already, Output
+// returns w, and leaves flushing to its owner.
+func Output(w io.Writer, log *slog.Logger) (io.Writer, Flush) {
+	if _, queued := w.(writer); queued {
+		return w, noFlush
+	}
+	q := &queue{name: "standard output", log: log}
+	return writer{w, q}, q.flush
+}
+
+// Streams returns queued writers for the two streams of a process, which report their losses on stderr. If both are the
+// same file, such as a terminal, they share a queue, so that their lines stay in order.
+func Streams(stdout, stderr io.Writer) (out, errs io.Writer, flush Flush) {
+	q := &queue{name: "log"}
+	errs = writer{stderr, q}
+	q.log = TextLogger(errs, slog.LevelWarn)
+	if sameFile(stdout, stderr) {
+		return writer{stdout, q}, errs, q.flush
+	}
+	out, flushOut := Output(stdout, q.log)
+	return out, errs, func(deadline time.Time) {
+		flushOut(deadline) // first, because it may log
+		q.flush(deadline)
+	}
+}
+
+func sameFile(a, b io.Writer) bool {
+	fileA, okA := a.(*os.File)
+	fileB, okB := b.(*os.File)
+	if !okA || !okB {
+		return reflect.ValueOf(a).Comparable() && a == b
+	}
+	infoA, errA := fileA.Stat()
+	infoB, errB := fileB.Stat()
+	return errA == nil && errB == nil && os.SameFile(infoA, infoB)
+}
