@@ -2,10 +2,8 @@ package program
 
 import (
 	"context"
-	"errors"
 	"log/slog"
 	"os"
-	"os/exec"
 	"strings"
 	"time"
 
@@ -62,16 +60,13 @@ func (c *hook) run(ctx context.Context, e agreement.Event) {
 	defer cancel()
 	process := shell(limited, c.text)
 	process.Env = append(os.Environ(), c.environment(e)...)
-	process.WaitDelay = time.Second // what the shell has left in the background may keep the output open
-	out := &head{}
-	process.Stdout, process.Stderr = out, out
-	err := process.Run()
-	fields := []any{"verdict", e.String(), "output", strings.ToValidUTF8(string(*out), "?")}
+	output, err := capture(process)
+	fields := []any{"verdict", e.String(), "output", strings.ToValidUTF8(output, "?")}
 	switch {
 	case ctx.Err() != nil:
 	case limited.Err() != nil:
 		c.log.Warn("--on-verdict was killed", append(fields, "after", c.limit)...)
-	case err != nil && !errors.Is(err, exec.ErrWaitDelay):
+	case err != nil:
 		c.log.Warn("--on-verdict failed", append(fields, "err", err)...)
 	default:
 		c.log.Info("--on-verdict", fields...)
@@ -92,12 +87,4 @@ func (c *hook) environment(e agreement.Event) []string {
 		"VERDICT_TIME=" + e.At.Format(time.RFC3339),
 		"VERDICT_TEXT=" + e.String(),
 	}
-}
-
-// head keeps the first bytes that are written to it.
-type head []byte
-
-func (h *head) Write(p []byte) (int, error) {
-	*h = append(*h, p[:min(len(p), commandOutput-len(*h))]...)
-	return len(p), nil
 }

@@ -2,6 +2,8 @@ package program
 
 import (
 	"context"
+	"errors"
+	"os"
 	"os/exec"
 	"strconv"
 	"syscall"
@@ -19,3 +21,6 @@ func shell(ctx context.Context, text string) *exec.Cmd {
 	}
 	return cmd
 }
+
+// handOver fails, because Windows has no cat. The node reads the pipe of a background job itself.
+func handOver(*os.File, <-chan struct{}) error { return errors.ErrUnsupported }
