@@ -19,6 +19,7 @@ import (
 	"gossiprpc/gossipnode/process"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/gossip"
+	"gossiprpc/internal/spool"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
 )
@@ -72,7 +73,8 @@ type Config struct {
 	// Dial opens connections to other members. If it is nil, they use TCP.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 	// Logger gets a line for each change and each problem. If it is nil, [slog.Default] gets the
-	// problems.
+	// problems. Lines wait in a queue, so a slow logger never blocks failure detection. A full queue
+	// drops lines, and later logs how many.
 	Logger *slog.Logger
 }
 
@@ -248,7 +250,7 @@ func (c Config) cluster(l net.Listener) (*Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	log := c.logger()
+	log, flushLog := spool.Logger(c.logger())
 	gate, err := c.Access.gate(self.Name(), log)
 	if err != nil {
 		return nil, err
@@ -270,7 +272,7 @@ func (c Config) cluster(l net.Listener) (*Cluster, error) {
 	members := newTable(Member{Name: string(self), State: Joined, Since: time.Now(), Meta: c.Meta})
 	cluster := &Cluster{
 		config: c, name: string(self), events: make(chan Event), log: log, members: members, gate: gate,
-		started: make(chan gossip.Address, agreement.MaxMembers),
+		started: make(chan gossip.Address, agreement.MaxMembers), flushLog: flushLog,
 	}
 	cluster.agent, err = agent.New(agent.Config{
 		Config: node, Server: server, Dial: c.Dial, Logger: log, Gate: gate, Rooted: c.rooted(),

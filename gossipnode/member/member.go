@@ -29,6 +29,7 @@ import (
 	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/internal/admission"
 	"gossiprpc/internal/gossip"
+	"gossiprpc/internal/spool"
 )
 
 // Cluster is a cluster as seen by this program, which is one of its members. Its methods may be
@@ -41,7 +42,9 @@ type Cluster struct {
 	members *table
 	events  chan Event
 	started chan gossip.Address // members whose host is still to be looked up
-	log     *slog.Logger
+
+	log      *slog.Logger // queued
+	flushLog spool.Flush
 
 	running context.Context // ends with the membership
 	stop    context.CancelFunc
@@ -242,11 +245,13 @@ func (c *Cluster) wait(ctx context.Context, signal <-chan time.Time) {
 }
 
 // Close stops this member without telling the others, so they declare it failed. Use [Cluster.Leave] for a graceful
-// shutdown. Close waits for all goroutines, except for DNS lookups, which may take some seconds more. If an error had
-// already ended the membership, Close returns it. Close may be called again, and after Leave.
+// shutdown. Close waits for all goroutines, except for DNS lookups, which may take some seconds more. It waits at
+// most 2 s for [Config.Logger]. If an error had already ended the membership, Close returns it. Close may be called
+// again, and after Leave.
 func (c *Cluster) Close() error {
 	c.stop()
 	c.work.Wait()
+	c.flushLog(time.Now().Add(spool.Patience))
 	return c.err
 }
 
