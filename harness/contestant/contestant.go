@@ -103,7 +103,11 @@ func (c *Contestant) describe() error {
 	if !found {
 		return nil
 	}
-	d := json.NewDecoder(bytes.NewReader(plaintext.Decode(text)))
+	text = bytes.ToValidUTF8(plaintext.Decode(text), []byte("\uFFFD")) // a title in another encoding does no harm
+	if err := plaintext.CheckJSON(text, `{"title": "My detector"}`); err != nil {
+		return fmt.Errorf("%s: %w", Description, err)
+	}
+	d := json.NewDecoder(bytes.NewReader(text))
 	d.DisallowUnknownFields()
 	if err := d.Decode(c); err != nil {
 		return fmt.Errorf("%s: %w; want texts for title, image, version, timeout and user, lists of packages and "+

@@ -72,6 +72,12 @@ func (c Calling) Gate(host string, log *slog.Logger) (*admission.Gate, error) {
 	return admission.New(c.settings(host), log)
 }
 
+// Locked implements [config.Lockable].
+func (c Calling) Locked() bool {
+	s := c.settings("")
+	return s.Secret != "" || s.KeyFile != "" || s.Cert != ""
+}
+
 func (c Calling) settings(host string) admission.Settings {
 	return admission.Settings{
 		Host: host, Allow: c.Allow, From: c.CallFrom, Cluster: c.Cluster,

@@ -53,3 +53,84 @@ func TestMisspeltAdmission(t *testing.T) {
 		try(false, name)
 	}
 }
+
+// parseFile reads a config file with these fields, and returns what the parser says.
+func parseFile(t *testing.T, fields string, args ...string) (f Flags, said string, refused bool) {
+	t.Helper()
+	file := filepath.Join(t.TempDir(), "config.json")
+	if err := os.WriteFile(file, []byte("{"+fields+"}"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	var out strings.Builder
+	_, refused = config.Parse(&f, "test", "", append(args, "--config", file), &out, &out)
+	return f, strings.ReplaceAll(out.String(), file, "FILE"), refused
+}
+
+// Keys as Serf, Consul and others have them must not leave a process open. With a key it starts, as it always did.
+func TestSecurityKeysOfOtherPrograms(t *testing.T) {
+	fields := map[string]string{
+		`"security": {"key_file": "hidden"}`:                `"security"`,
+		`"network": {"port": 1, "key_file": "hidden"}`:      `"network.key_file"`,
+		`"a": {"b": [1, {"c": {"caFile": "hidden"}}]}`:      `"a.b.c.caFile"`,
+		`"listeners": [{"port": 1}, {"use_tls": "hidden"}]`: `"listeners.use_tls"`,
+	}
+	for _, name := range strings.Fields(`encrypt encrypt_key cert_file ca_file certFile CAFile caCert ENCRYPT_KEY certfile
+		cacert encryptkey encryption encrypt_verify_incoming auto_encrypt keyring_file rpc_auth ca_path acl_token
+		shared-secret my.password serverCertificate enableTLS useSSL mTLS tls13 private_keys psk ip_allowlist`) {
+		fields[fmt.Sprintf(`%q: "hidden"`, name)] = fmt.Sprintf("%q", name)
+	}
+	for field, name := range fields {
+		for _, open := range []string{"", `, "allow": "10.0.0.0/8"`, `, "tls_cert": "", "tls_key": "", "tls_ca": ""`} {
+			_, said, refused := parseFile(t, field+open)
+			if !refused || !strings.Contains(said, name) || !strings.Contains(said, "key_file") ||
+				strings.Contains(said, "hidden") || strings.Count(said, "\n") != 1 {
+				t.Errorf("%s: refused: %t, %q; want one line with %s and the remedy, without the value", field+open, refused, said, name)
+			}
+		}
+		starts := func(more string, args ...string) {
+			t.Helper()
+			if _, said, refused := parseFile(t, field+more, args...); refused || !strings.Contains(said, "is ignored") {
+				t.Errorf("%s %s: refused: %t, %q; want a warning", field+more, args, refused, said)
+			}
+		}
+		starts(`, "key_file": "k"`)
+		starts(`, "tls_cert": "c", "tls_key": "k", "tls_ca": "a"`)
+		starts("", "--key-file", "k")
+		for _, variable := range []string{"GOSSIP_KEY", "GOSSIP_KEY_FILE", "GOSSIP_TLS_CERT"} {
+			t.Setenv(variable, "k")
+			starts("")
+			t.Setenv(variable, "")
+		}
+	}
+	if _, said, refused := parseFile(t, `"keyFile": "a", "key_file": "k"`); !refused {
+		t.Errorf("a misspelt key of this program only gets %q", said)
+	}
+}
+
+func TestHarmlessKeysKeepTheirWarning(t *testing.T) {
+	fields := []string{`"notes": {"find": "key", "author": {"location": "ca"}}`, `"tags": ["tls", "secret"]`}
+	for _, name := range strings.Fields(`author authors location monkey keyboard cache case cast concert certain
+		secretary datacenter node_name data_dir scale capacity hotkey tokenizer`) {
+		fields = append(fields, fmt.Sprintf(`%q: "x"`, name))
+	}
+	for _, field := range fields {
+		if _, said, refused := parseFile(t, field); refused || !strings.Contains(said, "is ignored") {
+			t.Errorf("%s: refused: %t, %q; want a warning", field, refused, said)
+		}
+	}
+}
+
+func TestEmptyPaths(t *testing.T) {
+	f, said, refused := parseFile(t, `"record": "", "tls_cert": "", "tls_key": " ", "tls_ca": ""`)
+	if refused || said != "" || f.Record+f.TLSCert+f.TLSKey+f.TLSCA != "" {
+		t.Errorf("%+v, %q, want the paths unset", f, said)
+	}
+	for _, empty := range []string{`""`, `" "`} {
+		if _, said, refused := parseFile(t, `"key_file": `+empty); !refused || !strings.Contains(said, `"key_file" is empty`) {
+			t.Errorf("key_file %s: refused: %t, %q", empty, refused, said)
+		}
+	}
+	if f, said, refused := parseFile(t, `"key_file": ""`, "--key-file", "k"); refused || filepath.Base(f.KeyFile) != "k" {
+		t.Errorf("a flag does not replace the empty key_file: %q, %s", f.KeyFile, said)
+	}
+}

@@ -64,7 +64,7 @@ func Parse(cli any, name, description string, args []string, stdout, stderr io.W
 		if err = tidyVariables(parser.Model.Flags); err == nil {
 			warnMisspelt(name, parser.Model.Flags, stderr)
 			passOverServiceLinks(parser.Model.Flags)
-			err = fill(parser, joinNegative(args, parser.Model.Flags), file)
+			err = fill(cli, parser, joinNegative(args, parser.Model.Flags), file)
 		}
 		if helped.Load() {
 			return ExitOK, true
@@ -77,9 +77,15 @@ func Parse(cli any, name, description string, args []string, stdout, stderr io.W
 	return ExitOK, false
 }
 
-// fill fills the parser's struct from the arguments and all other sources.
-func fill(parser *kong.Kong, args []string, file *configFile) error {
+// fill fills cli, the parser's struct, from the arguments and all other sources.
+func fill(cli any, parser *kong.Kong, args []string, file *configFile) error {
 	parsed, err := parser.Parse(args)
+	if l, ok := cli.(Lockable); ok && err == nil && file.unlocked != nil && !l.Locked() {
+		return file.unlocked
+	}
+	for _, warning := range file.warnings {
+		fmt.Fprintf(parser.Stderr, "%s: warning: %s\n", parser.Model.Name, warning)
+	}
 	if err == nil {
 		WarnRepeated(parsed, parser.Stderr)
 		return checkPorts(parsed, file)
@@ -96,16 +102,22 @@ func fill(parser *kong.Kong, args []string, file *configFile) error {
 type configFile struct {
 	path   string
 	loaded bool
-	values map[string]string
+	contents
 }
 
 func (f *configFile) Validate(*kong.Application) error { return nil }
 
 func (f *configFile) Resolve(_ *kong.Context, _ *kong.Path, flag *kong.Flag) (any, error) {
-	if v, ok := f.values[flag.Name]; ok && envName(flag) == "" {
+	v, ok := f.values[flag.Name]
+	switch {
+	case !ok || envName(flag) != "":
+		return nil, nil
+	case flag.Tag.Type != "path" || strings.TrimSpace(v) != "":
 		return v, nil
+	case flag.Name == "key-file": // a template has lost the key, and the process must not start without it
+		return nil, fmt.Errorf(`config file %s: field "key_file" is empty: name a file, or remove the field`, f.path)
 	}
-	return nil, nil
+	return nil, nil // templates write an unset path as "", which kong would expand to the working folder
 }
 
 // load reads the config file. Kong calls it when flags and environment are known, before it
@@ -128,11 +140,8 @@ func (f *configFile) load(ctx *kong.Context) error {
 	if f.path == "" {
 		return nil
 	}
-	values, warnings, err := Load(f.path, fields)
-	for _, warning := range warnings {
-		fmt.Fprintf(ctx.Stderr, "%s: warning: %s\n", ctx.Model.Name, warning)
-	}
-	f.values = values
+	var err error
+	f.contents, err = load(f.path, fields)
 	return err
 }
 

@@ -10,7 +10,6 @@ import (
 	"maps"
 	"math"
 	"reflect"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -69,7 +68,10 @@ func (f Field) Text(path string, value any) (string, error) {
 // maxFile is far above the size of any config file. It protects against a wrong path.
 const maxFile = 1 << 20
 
-const wantObject = `want a JSON object such as {"port": 5000}`
+const (
+	example    = `{"port": 5000}`
+	wantObject = "want a JSON object such as " + example
+)
 
 // Read returns the fields of a config file. Numbers have the type json.Number. Errors and warnings name the file,
 // and the line or the field if possible.
@@ -95,23 +97,32 @@ func Read(path string) (object map[string]any, warnings []string, err error) {
 	return object, warnings, nil
 }
 
-// Load returns the values of a config file as texts, by the names of the fields. The original ignores unknown
-// fields, so they get only a warning, unless they seem to guard access.
-func Load(path string, fields []Field) (values map[string]string, warnings []string, err error) {
+// contents is what a config file has for a command.
+type contents struct {
+	values   map[string]string // texts, by the names of the fields
+	warnings []string
+	// unlocked is the error for a process without a key or a certificate. It is nil unless an unknown field seems to
+	// ask for one.
+	unlocked error
+}
+
+// load reads a config file. The original ignores unknown fields, so they get only a warning, unless they seem to
+// guard access.
+func load(path string, fields []Field) (contents, error) {
 	object, warnings, err := Read(path)
 	if err != nil {
-		return nil, nil, err
+		return contents{}, err
 	}
 	delete(object, "host") // the original's files have it, but no program reads it
 	names := make([]string, len(fields))
 	for i, f := range fields {
 		names[i] = fieldName(f.Name)
 	}
-	values = map[string]string{}
+	c := contents{values: map[string]string{}, warnings: warnings}
 	for _, name := range slices.Sorted(maps.Keys(object)) {
 		if i := slices.Index(names, name); i >= 0 {
-			if values[fields[i].Name], err = fields[i].Text(path, object[name]); err != nil {
-				return nil, nil, err
+			if c.values[fields[i].Name], err = fields[i].Text(path, object[name]); err != nil {
+				return contents{}, err
 			}
 			continue
 		}
@@ -120,41 +131,22 @@ func Load(path string, fields []Field) (values map[string]string, warnings []str
 			hint = fmt.Sprintf(", did you mean %q?", near)
 		}
 		if guardsAccess(name) {
-			return nil, nil, errors.New(unknown + cmp.Or(hint, ", known are "+strings.Join(names, ", ")))
+			return contents{}, errors.New(unknown + cmp.Or(hint, ", known are "+strings.Join(names, ", ")))
 		}
-		warnings = append(warnings, unknown+" is ignored"+hint)
+		if found := securityField(name, object[name]); found != nil && c.unlocked == nil {
+			c.unlocked = fmt.Errorf("config file %s: unknown field %q looks like a security setting, but the process "+
+				`would run unprotected: set "key_file" to a file from "gossiprpc key", or set "tls_cert", "tls_key" and `+
+				`"tls_ca", or remove the field`, path, strings.Join(found, "."))
+		}
+		c.warnings = append(c.warnings, unknown+" is ignored"+hint)
 	}
-	return values, warnings, nil
-}
-
-// guards are the fields that say who may call a process, and guardLike matches other names for them.
-var (
-	guards    = strings.Fields("allow bind call_from cluster key_file tls_ca tls_cert tls_key tls_plain verify_sender")
-	guardLike = regexp.MustCompile(`^(key|secret|tls|ssl|allow(ed|list)?|verify|bind|cluster_?(name|key))(_|$)`)
-)
-
-// guardsAccess reports whether a field is likely meant to keep callers out.
-func guardsAccess(name string) bool {
-	snake := camelHump.ReplaceAllString(acronymEnd.ReplaceAllString(name, "${1}_$2"), "${1}_$2")
-	return resemblesGuard(name) || resemblesGuard(snake)
-}
-
-// These patterns match the boundaries between the words of a name in camelCase.
-var (
-	camelHump  = regexp.MustCompile(`([a-z0-9])([A-Z])`)   // certFile
-	acronymEnd = regexp.MustCompile(`([A-Z])([A-Z][a-z])`) // TLSCert
-)
-
-func resemblesGuard(name string) bool {
-	name = strings.TrimPrefix(strings.Trim(fieldName(strings.ToLower(name)), "_ "), "gossip_")
-	near := func(guard string) bool { return Edits(name, guard) <= len(guard)/3 }
-	return guardLike.MatchString(name) || slices.ContainsFunc(guards, near) && name != "kind" // a word of its own
+	return c, nil
 }
 
 // decode returns the fields of a JSON object, and the names that occur again.
 func decode(text []byte) (object map[string]any, repeated []string, err error) {
 	text = plaintext.Decode(text)
-	if err := checkSyntax(text); err != nil {
+	if err := plaintext.CheckJSON(text, example); err != nil {
 		return nil, nil, err
 	}
 	d := json.NewDecoder(bytes.NewReader(text))

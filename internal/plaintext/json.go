@@ -1,4 +1,4 @@
-package config
+package plaintext
 
 import (
 	"bytes"
@@ -10,9 +10,9 @@ import (
 	"unicode/utf8"
 )
 
-// checkSyntax returns an error if a text is not JSON in UTF-8. The error says at which line and
-// column, and what to do about common mistakes.
-func checkSyntax(text []byte) error {
+// CheckJSON returns an error if a text is not JSON in UTF-8. The error says at which line and
+// column, and what to do about common mistakes. example is an object such as the file should hold.
+func CheckJSON(text []byte, example string) error {
 	for at, r := range string(text) {
 		if r == utf8.RuneError && !bytes.HasPrefix(text[at:], []byte("\uFFFD")) {
 			return placed(text, at, fmt.Errorf("the byte 0x%X is not UTF-8: save the file in this encoding", text[at]))
@@ -39,9 +39,9 @@ func checkSyntax(text []byte) error {
 	case found == '\u00a0':
 		return placed(text, at, errors.New("write a plain space instead of this non-breaking one"))
 	case len(before) == 0:
-		return placed(text, at, errors.New(wantObject))
+		return placed(text, at, errors.New("want a JSON object such as "+example))
 	case strings.Contains(syntax.Error(), "after top-level value"):
-		return placed(text, at, errors.New("more text after the JSON object"))
+		return placed(text, at, errors.New("more text after the JSON object; is there a } too many?"))
 	}
 	return placed(text, at, fmt.Errorf("not JSON: %w", syntax))
 }
