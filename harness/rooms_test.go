@@ -33,10 +33,10 @@ var rooms = []room{
 	{"internal/machine", "internal/gossip", "", true},
 	{"internal/consensus", "internal/gossip internal/machine", "", true},
 	{"internal/consensus/transcript", "internal/consensus internal/gossip internal/machine", "*", false},
-	{"internal/host", "internal/machine internal/regular internal/wire internal/xmlrpc", "", false},
+	{"internal/host", "internal/machine internal/regular internal/spool internal/wire internal/xmlrpc", "", false},
 	{"internal/property", "internal/needs", "pgregory.net/rapid", false},
 	{"internal/needs", "", "", false},
-	{"internal/recording", "internal/gossip internal/machine", "", false},
+	{"internal/recording", "internal/gossip internal/machine internal/regular", "", false},
 	{"internal/viewer", "internal/gossip", "", false},
 	{"internal/wire", "internal/gossip internal/machine internal/xmlrpc", "", false},
 	{"internal/wire/size", "internal/gossip internal/machine", "", true},
@@ -53,14 +53,15 @@ var rooms = []room{
 		"internal/conns internal/gossip internal/machine internal/names internal/plaintext internal/regular internal/xmlrpc", "", false,
 	},
 	{"internal/regular", "", "", false},
+	{"internal/spool", "", "", false},
 	{"internal/plaintext", "", "golang.org/x/text", true},
 	{"internal/guard", "internal/conns internal/gossip", "", false},
 	{"internal/config", "internal/gossip internal/plaintext internal/regular", "github.com/alecthomas/kong github.com/miekg/dns", false},
 	{
 		"internal/command",
 		"internal/admission internal/config internal/conns internal/gossip internal/machine internal/metrics " +
-			"internal/recording internal/wire internal/xmlrpc",
-		"golang.org/x/sync golang.org/x/sys golang.org/x/term", false,
+			"internal/recording internal/spool internal/wire internal/xmlrpc",
+		"github.com/alecthomas/kong golang.org/x/sync golang.org/x/sys golang.org/x/term", false,
 	},
 	{"internal/metrics", "internal/config internal/xmlrpc", "github.com/prometheus/client_golang", false},
 	{"gossipnode/agreement", "internal/gossip", "", true},
@@ -86,14 +87,14 @@ var rooms = []room{
 	{
 		"gossipnode/member",
 		"gossipnode/agent gossipnode/agreement gossipnode/process gossipnode/protocol internal/admission internal/gossip " +
-			"internal/wire internal/xmlrpc",
+			"internal/spool internal/wire internal/xmlrpc",
 		"", false,
 	},
 	{"gossipnode/member/membertest", "gossipnode/member", "", false},
 	{"gossipnode", "gossipnode/program", "", false},
 	{
 		"gossipnode/program",
-		"gossipnode/agent gossipnode/agreement gossipnode/process gossipnode/detector gossipnode/protocol internal/command internal/config " +
+		"gossipnode/agent gossipnode/agreement gossipnode/process gossipnode/detector gossipnode/protocol internal/command " +
 			"internal/gossip internal/metrics internal/recording internal/regular",
 		"*", false,
 	},
@@ -125,8 +126,8 @@ var rooms = []room{
 	{
 		"monitor/program",
 		"monitor/core monitor/feed monitor/service monitor/dashboard monitor/testcase gossipnode/protocol " +
-			"internal/command internal/config internal/guard internal/machine internal/metrics internal/recording " +
-			"internal/viewer internal/wire internal/xmlrpc",
+			"internal/command internal/guard internal/machine internal/metrics internal/recording internal/regular " +
+			"internal/spool internal/viewer internal/wire internal/xmlrpc",
 		"*", false,
 	},
 	{"provider/registry", "gossipnode/protocol internal/gossip internal/machine", "", true},
@@ -382,6 +383,7 @@ var rooms = []room{
 	{"harness/accept/addprotocol", "", "", false},
 	{"harness/accept/archive", "", "", false},
 	{"harness/accept/byhand", "", "", false},
+	{"harness/accept/outputs", "", "", false},
 	{"harness/accept/scrape", "", "", false},
 	{"harness/accept/browser", "", "", false},
 	{
