@@ -1,0 +1,49 @@
+# Alert rules for Prometheus. Name this file in rule_files, and delete the group that your cluster does not need.
+groups:
+  - name: gossiprpc-with-monitor
+    rules:
+      # A verdict has already waited for the other nodes to agree, so the alert does not wait again.
+      - alert: GossipNodeFailed
+        expr: gossip_monitor_node_failed == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.node }} is declared failed."
+
+      # Only the first 1,024 nodes have series of their own.
+      - alert: GossipUnlistedNodesFailed
+        expr: >-
+          sum without (verdict) (gossip_monitor_nodes{verdict="failed"})
+          - sum without (node) (gossip_monitor_node_failed) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} nodes beyond the first 1,024 are declared failed."
+
+      # The metric can return to 0 after half a minute, when the monitor declares the silent nodes failed. So the alert
+      # fires at the first sample, and lasts five minutes.
+      - alert: GossipMonitorLostQuorum
+        expr: max_over_time(gossip_monitor_deaf[5m]) == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "The monitor {{ $labels.instance }} has heard fewer than half of the nodes. Check its network."
+
+      - alert: GossipMonitorMissing
+        expr: absent(gossip_monitor_deaf)
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "No monitor answers Prometheus, so failed nodes raise no alert."
+
+  - name: gossiprpc-without-monitor
+    rules:
+      - alert: GossipMembersFailed
+        expr: max by (job) (gossip_node_members{verdict="failed"}) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "Members declared failed: {{ $value }}. The nodes' output names them."
+
+      - alert: GossipNodeCutOff
+        expr: gossip_node_cut_off == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} hears fewer than half of the members, so it declares nobody failed."
