@@ -20,6 +20,8 @@ const (
 	// patience is how long expected output may take. A test case takes up to its detection bound,
 	// which is about 20 s.
 	patience = 60 * time.Second
+	// commandLimit is how long a command on the host may take. A mage target first builds the harness.
+	commandLimit = 5 * time.Minute
 	// atOnce is how long it may take after a Ctrl-C until the shell's prompt is back. The process
 	// itself takes milliseconds; the rest allows for a busy machine.
 	atOnce = 3 * time.Second
@@ -39,6 +41,10 @@ func TestByHand(t *testing.T) {
 	}
 	// Use any free port of this machine for the web page.
 	t.Setenv("WEB_PORT", "0")
+	// Only the page's mage targets read these variables. The programs in the containers keep their normal pace.
+	t.Setenv("SPEED", "5")
+	t.Setenv("BEGIN", "joined")
+	t.Setenv("RUNS", t.TempDir())
 	terminals := map[string]*terminal{}
 	t.Cleanup(func() {
 		sweep(t)
@@ -66,7 +72,7 @@ func TestByHand(t *testing.T) {
 			err = term.typeAtPrompt(compose(s.text), limit)
 			if err == nil && s.terminal == "host" {
 				// The next steps in other terminals need this command to have ended.
-				err = term.awaitPrompt(patience)
+				err = term.awaitPrompt(commandLimit)
 			}
 		case program:
 			err = term.typeLine(s.text)

@@ -52,6 +52,7 @@ func read(t *testing.T, page string) (commands []command, files map[string]strin
 			switch typed, prompt := strings.CutPrefix(line, "$ "); {
 			case len(line) > columns[page]:
 				t.Errorf("%s: %d columns, want at most %d: %s", page, len(line), columns[page], line)
+			case b[1] == "yaml": // a job for a CI service
 			case b[1] == "sh" || b[1] == "console" && prompt:
 				commands = append(commands, command{line: comment.ReplaceAllString(typed, "")})
 			case b[1] != "console" || len(commands) == 0:
@@ -92,7 +93,8 @@ var inCI = []string{"go tool mage image", "go tool mage test"}
 
 // byHand reports whether a command is one of docs/BY-HAND.md, which package byhand types.
 func byHand(c command) bool {
-	return strings.HasPrefix(c.line, "docker") || strings.HasPrefix(c.line, "monitor ")
+	return strings.HasPrefix(c.line, "docker") || strings.HasPrefix(c.line, "monitor ") ||
+		strings.HasPrefix(c.line, "BACKEND=compose ")
 }
 
 // TestOthersRunTheRest checks that other tests still run the commands that this package leaves out, and expect
@@ -123,7 +125,7 @@ func TestMageTargets(t *testing.T) {
 	needs.Present(t, "the image gossip", exec.CommandContext(t.Context(), "docker", "image", "inspect", "gossip").Run())
 	commands, _ := read(t, "README.md")
 	for _, c := range commands {
-		if strings.Contains(c.line, "go tool mage ") && !slices.Contains(inCI, c.line) {
+		if strings.Contains(c.line, "go tool mage ") && !slices.Contains(inCI, c.line) && !byHand(c) {
 			run(t, c, root, "SPEED=5", "BEGIN=joined", "TOGETHER=4", "RUNS="+t.TempDir())
 		}
 	}
