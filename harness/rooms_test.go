@@ -146,7 +146,8 @@ var rooms = []room{
 	{
 		"harness/internal/audit",
 		"gossipnode/detector gossipnode/process gossipnode/protocol harness harness/internal/rules " +
-			"internal/consensus internal/gossip internal/machine internal/recording monitor/core",
+			"internal/consensus internal/gossip internal/machine internal/recording monitor/core monitor/testcase " +
+			"provider/registry",
 		"", false,
 	},
 	{

@@ -110,4 +110,94 @@ var mistakes = []mistake{
 		[]edit{{"j.Suspecting == j.Opinions", "(ON && 2*j.Suspecting > j.Opinions || RIGHT)"}},
 		broken("consensus", "the monitor declared N failed, but N did not suspect it"),
 	},
+	{
+		"an answer does not end the round", protocol + "round.go",
+		[]edit{{"n.attempt.open, n.attempt.answered = false, true", "n.attempt.open, n.attempt.answered = ON, true"}},
+		broken("retries", "N called N although N had answered in the same round"),
+	},
+	{
+		"the heartbeat has the gossip interval", protocol + "node.go",
+		[]edit{{"n.nextBeat, n.timing.Heartbeat,", "n.nextBeat, either(ON, n.timing.Gossip, n.timing.Heartbeat),"}},
+		broken("heartbeat", `N was going to send no heartbeat for at least [\d.]+ s, but the interval is 1 s`),
+	},
+	{
+		"the monitor waits for twice T_fail", "internal/consensus/observe.go",
+		[]edit{{"return !s.within(n.HeartbeatAt, s.fail) ", "return !s.within(n.HeartbeatAt, either(ON, 2*s.fail, s.fail)) "}},
+		broken("prompt verdict", "the monitor had not declared N failed"),
+	},
+	{
+		"the provider keeps its first list", "provider/registry/provider.go",
+		[]edit{{"\t\tp.list = nil\n", "if !ON { p.list = nil }\n"}},
+		broken("member list", "the provider left N out of its list"),
+	},
+	{
+		"the provider lists newcomers first", "provider/registry/registry.go",
+		[]edit{{"return slices.Clone(r.order)", "if ON { l := slices.Clone(r.order); slices.Reverse(l); return l }; RIGHT"}},
+		broken("member list", "the provider listed N in place 1, but N had registered before it"),
+	},
+	{
+		"nodes beat twice in an interval", protocol + "node.go",
+		[]edit{{"n.way.afterBeat()", "RIGHT; if ON { n.nextBeat = n.clock + n.timing.Heartbeat/2 }"}},
+		broken("heartbeat", "N sent more than one heartbeat in each interval"),
+	},
+	{
+		"a heartbeat adds two", protocol + "core.go",
+		[]edit{{"n.heartbeat++", "n.heartbeat += either[int32](ON, 2, 1)"}},
+		broken("heartbeat", "N changed its counter from 0 to 2"),
+	},
+	{
+		"a suspicion waits for the next report", protocol + "opinion.go",
+		[]edit{{"n.vectorDirty = suspected, true", "n.vectorDirty = suspected, n.vectorDirty || !ON"}},
+		broken("reports", "N changed its opinion of N, and did not report that at once"),
+	},
+	{
+		"nodes report twice in an interval", protocol + "report.go",
+		[]edit{{"n.nextReport, n.timing.Gossip,", "n.nextReport, either(ON, n.timing.Gossip/2, n.timing.Gossip),"}},
+		broken("reports", "N sent more than one unchanged report in each interval"),
+	},
+	{
+		"a report waits for the next heartbeat", "gossipnode/process/outbox.go",
+		[]edit{{"o.queue.empty() && o.registered", "(o.queue.empty() || ON && !o.queue.heartbeat) && o.registered"}},
+		broken("reports", "N held back its report, although no call to the monitor was under way"),
+	},
+	{
+		"a refusal ends the round", protocol + "round.go",
+		[]edit{{"n.attempt.unanswered--", "if ON { n.attempt.open = false; return }; RIGHT"}},
+		broken("retries", "N called no other peer after its call to N had failed"),
+	},
+	{
+		"each round calls two peers", protocol + "round.go",
+		[]edit{{"e != nil && e.timedOut() && !n.busy()", "ON || RIGHT"}},
+		broken("retries", "N began a round with 2 calls"),
+	},
+	{
+		"digests are one heartbeat behind", protocol + "digest.go",
+		[]edit{{"Heartbeat: e.heartbeat,\n\t\t\t})\n\t\t}\n\t}\n\treturn d", "Heartbeat: e.heartbeat - either[int32](ON, 1, 0)})}}; return d"}},
+		broken("digest", `N sent N heartbeat -?\d+ of N, but the newest that it knew was \d+`),
+	},
+	{
+		"the handshake has no ACK2", protocol + "handshake.go",
+		[]edit{{"n.send(from, gossip.Ack2{States: n.statesFor(from)})", "if !ON { RIGHT }"}},
+		broken("joining", "N did not answer the ACK of N"),
+	},
+	{
+		"a verdict waits for half of T_fail", verdict,
+		[]edit{{"case j.Missing && stable &&", "case ON && j.Missing && s.within(j.SilentSince, s.fail/2):\nRIGHT"}},
+		broken("prompt verdict", "the monitor had not declared N failed"),
+	},
+	{
+		"only a peer can withdraw a verdict", verdict,
+		[]edit{{"case j.Failed && !missing:", "case ON && j.Failed && j.Suspecting >= j.Opinions:\nRIGHT"}},
+		broken("withdrawal", "the monitor kept its verdict on N after"),
+	},
+	{
+		"a restart counts as a false failure", verdict,
+		[]edit{{"if e.False {", "if e.False || ON {"}},
+		broken("false failures", "the monitor had counted 1, but had withdrawn 0 verdicts without a restart"),
+	},
+	{
+		"a case ends two seconds late", "monitor/testcase/testcase.go",
+		[]edit{{"if !enough ||", "if ON && now.Sub(r.since) < 2*time.Second || !enough ||"}},
+		broken("end of case", `test case \d ended only [\d.]+ s after its last verdict`),
+	},
 }

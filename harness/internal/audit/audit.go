@@ -39,7 +39,7 @@ var ErrOtherVersion = errors.New("the cluster ran another version of the program
 // why the run cannot be checked.
 func (r Run) Check() (results []rules.Result, unrecorded []string, err error) {
 	checker := rules.New(r.Spec.Protocol.Name, r.Names)
-	paths := r.records(harness.Monitor)
+	paths := slices.Concat(r.records(harness.Monitor), r.records(harness.Provider))
 	for _, name := range slices.SortedFunc(maps.Values(r.Names), harness.CompareNames) {
 		own := r.records(name)
 		if len(own) == 0 {
@@ -97,6 +97,8 @@ func (r Run) checkRecord(checker *rules.Checker, path string) error {
 	switch began := r.Began.Add(ahead); {
 	case reader.Header.Kind == recording.Monitor:
 		m, err = watchMonitor(checker, reader.Header.Settings, began)
+	case reader.Header.Kind == recording.Provider:
+		m, err = watchProvider(checker, reader.Header.Settings, began)
 	case rules.Defines(r.Spec.Protocol.Name):
 		m, err = watchNode(checker, reader.Header.Settings, began)
 	default:

@@ -46,27 +46,27 @@ func having(out scenario.Outcome, result string) string {
 }
 
 func TestRulesApplyWhereTheirAssumptionsHold(t *testing.T) {
-	const common = "clearing, reports, consensus, restart"
-	for _, c := range []struct{ cluster, passed, skipped string }{
-		{"random", "targets, randomness, timeout, " + common, ""},
-		{"rr", "targets, timeout, " + common, ""},
-		{"brr", "targets, timeout, " + common, ""},
-		{"scrr", "targets, timeout, sequence check, " + common, ""},
-		{"brr align=false", "targets, timeout, " + common, ""},
-		{"random fail=30s", "targets, timeout, " + common, "randomness"},
-		{"brr+phi", "targets, " + common, "timeout"},
-		{"brr+emission", "targets, reports, consensus, restart", "timeout, clearing"},
-		{"brr+agree", "consensus, restart", "targets, timeout, clearing, reports"},
-		{"brr monitor=off", "restart", "targets, timeout, clearing, reports, consensus"},
-		{"swim", "consensus", "targets, timeout, clearing, reports, restart"},
+	const (
+		ofNodes   = "targets, retries, digest, joining, heartbeat, timeout, clearing, reports"
+		ofServers = "member list, consensus, prompt verdict, withdrawal, false failures, end of case"
+	)
+	for cluster, skipped := range map[string]string{
+		"random": "", "rr": "", "brr": "", "scrr": "", "brr align=false": "",
+		"random fail=30s": "randomness",
+		"brr+phi":         "timeout",
+		"brr+emission":    "timeout, clearing",
+		"brr+agree":       ofNodes,
+		"brr monitor=off": ofNodes + ", " + ofServers,
+		"swim":            ofNodes + ", restart",
 	} {
-		out := run(t, options(t), "cluster 8 "+c.cluster+deathAndReturn)
-		if out.Verdict != harness.Pass || having(out, "pass") != c.passed || having(out, "skipped") != c.skipped {
-			t.Errorf("%s: %s %q, want %q passed and %q skipped", c.cluster, out.Verdict, out.Checks, c.passed, c.skipped)
+		script := strings.Replace(deathAndReturn, "kill node8\n", "kill node8\n[monitor] menu 1\n", 1)
+		out := run(t, options(t), "cluster 8 "+cluster+script)
+		if out.Verdict != harness.Pass || having(out, "skipped") != skipped || len(out.Checks) < 15 {
+			t.Errorf("%s: %s %q, want only %q skipped", cluster, out.Verdict, out.Checks, skipped)
 		}
 		for _, check := range out.Checks {
 			if strings.HasPrefix(check.Detail, "0 ") {
-				t.Errorf("%s: the rule %s has examined %s", c.cluster, check.Rule, check.Detail)
+				t.Errorf("%s: the rule %s has examined %s", cluster, check.Rule, check.Detail)
 			}
 		}
 	}
@@ -96,12 +96,12 @@ func TestSkippedRulesAreNoPass(t *testing.T) {
 
 type wrapper = func(sim.Life, machine.Machine) machine.Machine
 
-// withNode3 returns a simulator in which start makes the process of node3. It may record the process or not.
-func withNode3(start func(sim.Life, machine.Machine, wrapper) machine.Machine) sim.Backend {
+// with returns a simulator in which start makes one of the processes. It may record the process or not.
+func with(name string, start func(sim.Life, machine.Machine, wrapper) machine.Machine) sim.Backend {
 	return sim.Backend{World: func(c sim.Config) (*sim.World, error) {
 		record := c.Wrap
 		c.Wrap = func(l sim.Life, m machine.Machine) machine.Machine {
-			if l.Name == "node3" {
+			if l.Name == name {
 				return start(l, m, record)
 			}
 			return record(l, m)
@@ -124,7 +124,7 @@ func (inContainers) Name() string { return "docker" }
 
 // Records that do not replay may come from an older image. The simulator has no such excuse.
 func TestAnotherVersionIsNotJudged(t *testing.T) {
-	other := withNode3(func(l sim.Life, m machine.Machine, record wrapper) machine.Machine {
+	other := with("node3", func(l sim.Life, m machine.Machine, record wrapper) machine.Machine {
 		return record(l, talkative{m})
 	})
 	backends := map[harness.Verdict]harness.Backend{harness.Pass: inContainers{other}, harness.Unknown: other}
@@ -141,7 +141,7 @@ func TestAnotherVersionIsNotJudged(t *testing.T) {
 
 func TestNodesWithoutRecordsAreNamed(t *testing.T) {
 	o := options(t)
-	o.Backend = withNode3(func(_ sim.Life, m machine.Machine, _ wrapper) machine.Machine { return m })
+	o.Backend = with("node3", func(_ sim.Life, m machine.Machine, _ wrapper) machine.Machine { return m })
 	out := run(t, o, "cluster 8 scrr"+deathAndReturn)
 	if out.Verdict != harness.Pass || having(out, "skipped") != "" ||
 		!strings.HasSuffix(out.Checks[0].Detail, "no record of node3") {
@@ -159,7 +159,7 @@ func TestFaultsBreakNoRule(t *testing.T) {
 			out := run(t, o, script)
 			// A slow restart may make the verdict unknown, but the script must reach its end.
 			stopped := strings.Contains(strings.Join(out.Reasons, " "), "script:")
-			if stopped || out.Verdict == harness.Fail || !strings.Contains(having(out, "pass"), "reports, consensus") {
+			if stopped || out.Verdict == harness.Fail || !strings.Contains(having(out, "pass"), "reports, restart, member list") {
 				t.Errorf("%s %q %q\n%s", out.Verdict, out.Reasons, out.Checks, script)
 			}
 		})
@@ -180,7 +180,9 @@ func faultyScript(r *rand.Rand) string {
 			"partition NODE; WAIT; WAIT; heal", "cut NODE monitor; WAIT; WAIT; heal", "loss 40%",
 			"network peers delay 30% 4s", "network peers duplicate 20%", "network servers delay 20% 2s",
 			"network servers lose 10%", "slow NODE 150ms; WAIT; slow NODE 0s", "clock NODE 7s", "clock NODE -4s",
-			"add; allow dead newest", "menu forget NODE",
+			"add; allow dead newest", "menu forget NODE", "menu 1; kill NODE; WAIT; WAIT; restart NODE", "menu 2",
+			"kill NODE; WAIT; WAIT; menu 1; WAIT; restart NODE; menu 3", "ghosts 3", "calls NODE others hang; WAIT; heal",
+			"network servers duplicate 20%", "distance NODE others 500ms",
 		)
 		script += strings.NewReplacer(
 			"NODE", fmt.Sprint("node", 1+r.IntN(nodes)), "SERVER", oneOf("monitor", "provider"),

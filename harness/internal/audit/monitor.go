@@ -6,8 +6,10 @@ import (
 
 	"gossiprpc/harness/internal/rules"
 	"gossiprpc/internal/consensus"
+	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
 	"gossiprpc/monitor/core"
+	"gossiprpc/monitor/testcase"
 )
 
 // watchMonitor returns a monitor's state machine that passes each step of its consensus to the rules.
@@ -21,25 +23,43 @@ func watchMonitor(checker *rules.Checker, settings json.RawMessage, began time.T
 		return nil, err
 	}
 	monitor := checker.Monitor(c.Timing.Fail)
-	m.Observe(core.Observer{Input: func(now time.Time, in consensus.Input, events []consensus.Event) {
-		s := rules.MonitorStep{At: now.Sub(began)}
-		switch in := in.(type) {
-		case machine.Register:
-			s.Reset = append(s.Reset, in.Node)
-		case machine.Heartbeat:
-			s.Heartbeat = in.Node
-		case machine.Suspects:
-			s.Reporter, s.Vector = in.Node, in.Vector
-		}
-		for _, e := range events {
-			switch e.Kind {
-			case consensus.Restarted, consensus.Forgotten:
-				s.Reset = append(s.Reset, e.Node)
-			case consensus.Failed:
-				s.Verdicts = append(s.Verdicts, rules.Verdict{At: e.At.Sub(began), Node: e.Node})
-			}
-		}
-		monitor.Step(s)
-	}})
+	m.Observe(core.Observer{
+		Input: func(now time.Time, in consensus.Input, events []consensus.Event) {
+			s := monitorStep(began, now, in, events)
+			s.FalseFailures = int(m.State().Totals().FalseFailures)
+			monitor.Step(s)
+		},
+		Result: func(r testcase.Result) {
+			monitor.Case(rules.Case{
+				Number: int(r.Case), Took: time.Duration(r.Seconds * float64(time.Second)), Victims: r.Victims,
+				FalseFailures: int(r.FalseFailures),
+			})
+		},
+	})
 	return m, nil
+}
+
+var changes = map[consensus.Kind]rules.ChangeKind{
+	consensus.Failed: rules.Declared, consensus.Alive: rules.Withdrawn,
+	consensus.Restarted: rules.Restarted, consensus.Forgotten: rules.Forgotten,
+}
+
+func monitorStep(began, now time.Time, in consensus.Input, events []consensus.Event) rules.MonitorStep {
+	s := rules.MonitorStep{At: now.Sub(began), From: in.Sender()}
+	switch in := in.(type) {
+	case machine.Register:
+		s.Registers = true
+	case machine.Heartbeat:
+		s.Beats = true
+	case machine.Suspects:
+		if s.Vector = in.Vector; s.Vector == nil { // an empty vector is a report too
+			s.Vector = gossip.FaultVector{}
+		}
+	}
+	for _, e := range events {
+		if kind, ok := changes[e.Kind]; ok {
+			s.Changes = append(s.Changes, rules.Change{At: e.At.Sub(began), Kind: kind, Node: e.Node})
+		}
+	}
+	return s
 }

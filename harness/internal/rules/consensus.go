@@ -12,19 +12,32 @@ import (
 // MonitorStep is one input of the monitor, and what the monitor has concluded up to that time.
 type MonitorStep struct {
 	At        time.Duration      // since the start of the run, on the monitor's clock
-	Heartbeat gossip.Address     // the sender, if the input is a heartbeat
-	Reporter  gossip.Address     // the sender, if the input is a fault vector
-	Vector    gossip.FaultVector // that vector
+	From      gossip.Address     // the sender; empty if only time has passed
+	Registers bool               // the input is a registration
+	Beats     bool               // the input is a heartbeat
+	Vector    gossip.FaultVector // not nil if the input is a fault vector
 
-	Reset    []gossip.Address // nodes that have registered, restarted or been forgotten
-	Verdicts []Verdict
+	Changes       []Change // in their order
+	FalseFailures int      // the monitor's count since its start
 }
 
-// Verdict says that the monitor has declared a node failed.
-type Verdict struct {
+// Change is a conclusion of the monitor about a node.
+type Change struct {
 	At   time.Duration // before the step's time if the monitor has woken late
+	Kind ChangeKind
 	Node gossip.Address
 }
+
+// ChangeKind says what the monitor has concluded.
+type ChangeKind int
+
+// The kinds of changes.
+const (
+	Declared  ChangeKind = iota + 1 // the node has failed
+	Withdrawn                       // the verdict no longer stands
+	Restarted
+	Forgotten
+)
 
 // Monitor checks one process of the monitor, from its start to its end.
 type Monitor struct {
@@ -32,6 +45,7 @@ type Monitor struct {
 	fail    time.Duration
 	members map[gossip.Address]*member
 	accused map[gossip.Address]bool // the nodes that any report or verdict has been against
+	ledger  ledger
 }
 
 // member is what the monitor has received from a node, from its first heartbeat on.
@@ -43,39 +57,55 @@ type member struct {
 
 // Monitor begins the check of a monitor's process with the given T_fail.
 func (c *Checker) Monitor(fail time.Duration) *Monitor {
-	c.tallies[consensus].applied = true
-	return &Monitor{run: c, fail: fail, members: map[gossip.Address]*member{}, accused: map[gossip.Address]bool{}}
+	for r, t := range c.tallies {
+		t.applied = t.applied || r.process == "monitor"
+	}
+	m := &Monitor{run: c, fail: fail, members: map[gossip.Address]*member{}, accused: map[gossip.Address]bool{}}
+	m.ledger = ledger{run: c, fail: fail, byAddress: map[gossip.Address]*entry{}, wokeAt: longAgo}
+	return m
 }
 
 // Step checks the monitor's next step. A verdict may precede or follow the step's input, so the input can only speak
 // in its favour.
 func (m *Monitor) Step(s MonitorStep) {
-	for _, a := range s.Reset {
-		delete(m.members, a)
+	m.ledger.step(s)
+	if s.Registers {
+		delete(m.members, s.From)
+	}
+	for _, c := range s.Changes {
+		if c.Kind == Restarted || c.Kind == Forgotten {
+			delete(m.members, c.Node)
+		}
 	}
 	for _, cell := range s.Vector {
 		if cell.Suspected {
 			m.accused[cell.Address] = true
 		}
 	}
-	for _, v := range s.Verdicts {
-		m.run.tallies[consensus].note(v.At, 1, m.checkConsensus(v, s.Reporter))
-		m.accused[v.Node] = true
+	var reporter gossip.Address
+	if s.Vector != nil {
+		reporter = s.From
 	}
-	if reporter := m.members[s.Reporter]; reporter != nil {
-		reporter.vector, reporter.reported = s.Vector, s.At
-	}
-	if s.Heartbeat != "" {
-		if m.members[s.Heartbeat] == nil {
-			m.members[s.Heartbeat] = &member{firstBeat: s.At}
+	for _, c := range s.Changes {
+		if c.Kind == Declared {
+			m.run.tallies[consensus].note(c.At, 1, m.checkConsensus(c, reporter))
+			m.accused[c.Node] = true
 		}
-		m.members[s.Heartbeat].lastBeat = s.At
+	}
+	if observer := m.members[reporter]; observer != nil {
+		observer.vector, observer.reported = s.Vector, s.At
+	}
+	if s.Beats {
+		if m.members[s.From] == nil {
+			m.members[s.From] = &member{firstBeat: s.At}
+		}
+		m.members[s.From].lastBeat = s.At
 	}
 }
 
 // checkConsensus checks that a failed node has been silent for T_fail, and that no running node reports it as alive
 // (docs/DECISIONS.md, decision 7). reporter is the node whose report the same step replaces.
-func (m *Monitor) checkConsensus(v Verdict, reporter gossip.Address) error {
+func (m *Monitor) checkConsensus(v Change, reporter gossip.Address) error {
 	victim, name := m.members[v.Node], m.run.name(v.Node)
 	if victim == nil {
 		return nil

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"slices"
 	"time"
 
 	"gossiprpc/internal/gossip"
@@ -8,12 +9,12 @@ import (
 
 // Settings are the settings with which a node's process has run.
 type Settings struct {
-	Self         gossip.Address
-	Gossip, Fail time.Duration
-	Aligned      bool
-	Phi          bool // the phi detector replaces the timeout
-	Emission     bool // relayed heartbeats count from their estimated emission
-	Agree        bool // the node gives verdicts of its own
+	Self, Seed              gossip.Address
+	Heartbeat, Gossip, Fail time.Duration
+	Aligned                 bool
+	Phi                     bool // the phi detector replaces the timeout
+	Emission                bool // relayed heartbeats count from their estimated emission
+	Agree                   bool // the node gives verdicts of its own
 }
 
 // Step is one event that a node has handled, and what the node did in response.
@@ -21,16 +22,32 @@ type Step struct {
 	At   time.Duration // since the start of the run, on the node's monotonic clock
 	Wall time.Time     // on the node's wall clock, which numbers the rounds
 
-	Connects bool             // the event is the command connect or a handshake, which start the rounds
-	From     gossip.Address   // the sender, if the event is a message
-	Digest   gossip.Digest    // the heartbeats in that message
+	Connects bool           // the event is the command connect or a handshake, which start the rounds
+	From     gossip.Address // the sender, if the event is a message
+	Message  gossip.Message
+	Ended    uint64           // the ID of a call, if the event is its end
+	Answered bool             // that call has had an answer
 	List     []gossip.Address // not nil if the event is a list from the provider
 
-	Calls      []gossip.Address
-	Opinions   []Opinion
-	Vector     gossip.FaultVector // not nil if the node has reported to the monitor
-	Generation int32              // the node's own
-	Wakes      time.Duration      // when the node's next timer is due
+	Calls       []Call
+	Beats       int // heartbeats for the monitor
+	Opinions    []Opinion
+	Vector      gossip.FaultVector // not nil if the node has reported to the monitor
+	Generation  int32              // the node's own
+	Counter     int32              // the node's own heartbeat
+	SteppedOver bool               // the node has raised both above those of its earlier process
+	Wakes       time.Duration      // when the node's next timer is due
+}
+
+// Call is a message that a node sends to a peer.
+type Call struct {
+	ID      uint64 // not 0
+	To      gossip.Address
+	Message gossip.Message
+}
+
+func (s Step) calls(a gossip.Address) bool {
+	return slices.ContainsFunc(s.Calls, func(c Call) bool { return c.To == a })
 }
 
 // Opinion says that a node has begun or ceased to suspect a peer.
@@ -53,8 +70,19 @@ type Node struct {
 	restarted bool             // the node has had an earlier process
 	steps     int
 	began     time.Duration // time of the first step
+	crowded   bool          // the node has known more than mostUncrowded nodes
+
+	underWay map[uint64]call
+	ended    call                    // the call that this step has ended
+	lagged   bool                    // an answer has been slow
+	slow     map[gossip.Address]bool // the peers to which a call has been slow
+
+	counter        int32 // the node's heartbeat after the previous step
+	beats, reports pace
+	outbox         outbox
 
 	rounds   rounds
+	attempt  attempt
 	previous *peer // the last round's target, for checkRandomness; nil if it is not known
 }
 
@@ -68,6 +96,8 @@ type peer struct {
 
 	sentIn   int64 // the round in which its last message arrived; 0: none has
 	keptTurn bool  // see checkSequence
+
+	uninformed bool // see checkIntroduction
 
 	calledUntil time.Duration // T_fail after the node's last call to it
 	drawnUntil  time.Duration // T_fail after the last round that had it as its only target
@@ -87,13 +117,22 @@ type check struct {
 // the protocol must be one that the package [Defines].
 func (c *Checker) Node(s Settings) *Node {
 	n := &Node{Settings: s, run: c, byAddress: map[gossip.Address]*peer{}}
+	n.underWay, n.slow = map[uint64]call{}, map[gossip.Address]bool{}
 	_, n.restarted = c.starts[s.Self]
+	c.fewChoices = len(c.names)-1 < int(s.Fail/s.Gossip)+3
 	n.apply(targets, n.checkTargets)
 	n.apply(randomness, n.checkRandomness)
+	n.apply(retries, n.checkRetries)
+	n.apply(digest, n.checkDigests)
+	n.apply(joining, n.checkHandshake)
+	n.apply(joining, n.checkIntroduction)
+	n.apply(heartbeat, n.checkHeartbeat)
+	n.apply(heartbeat, n.checkCounter)
 	n.apply(timeout, n.checkTimeout)
 	n.apply(sequence, n.checkSequence)
 	n.apply(clearing, n.checkClearing)
 	n.apply(reports, n.checkReports)
+	n.apply(reports, n.checkReportTimes)
 	n.apply(restart, n.checkRestart)
 	return n
 }
@@ -117,10 +156,13 @@ func (n *Node) apply(r rule, run func(Step) (int, error)) {
 // forgetAfter is when a node may first forget a silent peer. The check of a process ends then.
 const forgetAfter = 24 * time.Hour
 
+// mostUncrowded is the number of nodes above which a node saves on reports and retries.
+const mostUncrowded = 64
+
 // Step checks the node's next step.
 func (n *Node) Step(s Step) {
 	if n.steps++; n.steps == 1 {
-		n.began = s.At
+		n.began, n.beats.last, n.reports.last = s.At, s.At, s.At
 	}
 	if s.At-n.began >= forgetAfter {
 		return
@@ -132,6 +174,8 @@ func (n *Node) Step(s Step) {
 	if s.From != "" {
 		n.receive(s)
 	}
+	n.crowded = n.crowded || max(len(n.peers)+1, len(n.list)) > mostUncrowded
+	n.endCall(s)
 	n.followRounds(s)
 	for _, o := range s.Opinions {
 		n.learn(o.Peer, s.At).suspected = o.Suspected
@@ -141,6 +185,10 @@ func (n *Node) Step(s Step) {
 		c.tally.note(s.At, count, err)
 	}
 	n.noteCalls(s)
+	n.outbox.heartbeat = n.outbox.heartbeat || s.Beats > 0
+	if s.Vector != nil {
+		n.outbox.vector = s.Vector
+	}
 }
 
 // receive works out the signs of life in a message (docs/DECISIONS.md, decisions 2 and 4).
@@ -149,7 +197,7 @@ func (n *Node) receive(s Step) {
 	sender.sentIn = n.roundAt(s.Wall)
 	n.signOfLife(sender, s.At)
 	tomorrow := s.Wall.Add(24 * time.Hour).Unix()
-	for _, e := range s.Digest {
+	for _, e := range gossip.DigestIn(s.Message) {
 		if e.Address == n.Self || int64(e.Generation) > tomorrow {
 			continue
 		}

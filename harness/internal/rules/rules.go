@@ -1,8 +1,9 @@
 // Package rules checks a run against the definitions of the gossip protocols and of the monitor's consensus.
 //
-// Each rule is one function. It compares what a process did with what the same process had received until then, on
-// that process's own clock. Lost and delayed messages, stalls and a record that ends early therefore cannot break a
-// rule. They only change what the process had to do.
+// A rule has a function for each statement of docs/HOW-IT-WORKS.md that it covers, and gives it both bounds: too early
+// or too much, and too late or never. It compares what a process did with what the same process had received until
+// then, on that process's own clock. Lost and delayed messages, stalls and a record that ends early therefore cannot
+// break a rule. They only change what the process had to do.
 //
 // The package states the definitions of docs/DECISIONS.md a second time, and must not import the code that it
 // checks. Package audit feeds it from the flight records of a run.
@@ -22,7 +23,8 @@ type rule struct {
 	name     string
 	unit     string // what the rule counts
 	protocol string // the only protocol that has the rule; empty: all have it
-	needs    string // why the rule is skipped if its count is 0; empty: that count is fine
+	needs    string // why the rule has had nothing to examine if its count is 0; empty: that count is fine
+	process  string // the server that the rule is about; empty: it is about nodes
 }
 
 var (
@@ -34,11 +36,24 @@ var (
 	timeout   = rule{name: "timeout", unit: "suspicion"}
 	sequence  = rule{name: "sequence check", unit: "turn", protocol: "scrr", needs: "the ring was never stable"}
 	clearing  = rule{name: "clearing", unit: "cleared suspicion"}
-	reports   = rule{name: "reports", unit: "report"}
-	consensus = rule{name: "consensus", unit: "verdict"}
+	reports   = rule{name: "reports", unit: "report", needs: "no node sent a report"}
 	restart   = rule{name: "restart", unit: "restart"}
+	joining   = rule{name: "joining", unit: "handshake message", needs: "no node took part in a handshake"}
+	heartbeat = rule{name: "heartbeat", unit: "heartbeat", needs: "no node sent a heartbeat"}
+	digest    = rule{name: "digest", unit: "digest", needs: "no node sent a digest"}
+	retries   = rule{name: "retries", unit: "round", needs: "no node had a round with a complete ring and only gossip"}
 
-	all = []rule{targets, randomness, timeout, sequence, clearing, reports, consensus, restart}
+	memberList    = rule{name: "member list", unit: "list", process: "provider", needs: "nobody asked for the list"}
+	consensus     = rule{name: "consensus", unit: "verdict", process: "monitor"}
+	promptVerdict = rule{name: "prompt verdict", unit: "verdict", process: "monitor"}
+	withdrawal    = rule{name: "withdrawal", unit: "withdrawn verdict", process: "monitor"}
+	falseFailures = rule{name: "false failures", unit: "withdrawn verdict", process: "monitor"}
+	endOfCase     = rule{name: "end of case", unit: "test case", process: "monitor"}
+
+	all = []rule{
+		targets, randomness, retries, digest, joining, heartbeat, timeout, sequence, clearing, reports, restart,
+		memberList, consensus, promptVerdict, withdrawal, falseFailures, endOfCase,
+	}
 )
 
 // tolerance lets a process treat the very instant of a deadline either way.
@@ -49,7 +64,8 @@ type Result struct {
 	Rule    string
 	Count   int    // how many rounds, suspicions and so on the rule has examined
 	Unit    string // what Count counts, in the singular
-	Skipped string // why the rule does not apply to the run
+	Skipped string // why the rule has judged nothing
+	Idle    bool   // the rule applies to the run, and is skipped only because it has had nothing to examine
 	Broken  string // the earliest violation, with its time and nodes
 }
 
@@ -67,6 +83,8 @@ type Checker struct {
 	tallies  map[rule]*tally
 	starts   map[gossip.Address]Step // the first step of each node's latest process
 	odds     float64                 // see checkRandomness
+	// fewChoices is true if a node of random calls nearly all its peers within T_fail. Its draws are then rarely free.
+	fewChoices bool
 }
 
 // New returns a Checker for a run of the protocol. Its messages call the nodes by the given names.
@@ -78,7 +96,7 @@ func New(protocol string, names map[gossip.Address]string) *Checker {
 	return c
 }
 
-// Defines reports whether the package has the definition of a protocol. For other protocols it checks only the monitor.
+// Defines reports whether the package has the definition of a protocol. For others it checks only the servers.
 func Defines(protocol string) bool {
 	return slices.Contains([]string{"random", "rr", "brr", "scrr"}, protocol)
 }
@@ -90,6 +108,7 @@ func (c *Checker) Results() []Result {
 		if c.has(r) {
 			result := c.tallies[r].Result
 			result.Skipped = c.whySkipped(r)
+			result.Idle = result.Skipped != "" && c.tallies[r].applied && (r != randomness || !c.fewChoices)
 			results = append(results, result)
 		}
 	}
@@ -115,8 +134,8 @@ func (c *Checker) whySkipped(r rule) string {
 		return r.needs
 	case t.applied:
 		return ""
-	case r == consensus:
-		return "the run has no record of a Go monitor"
+	case r.process != "":
+		return "the run has no record of a Go " + r.process
 	case !Defines(c.protocol):
 		return "the rule is defined only for random, rr, brr and scrr"
 	default:

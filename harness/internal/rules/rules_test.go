@@ -18,14 +18,24 @@ func at(s float64) time.Duration { return time.Duration(s * float64(time.Second)
 
 // message returns a step in which a message brings new heartbeats of its sender and of further nodes.
 func message(s float64, nodes ...gossip.Address) Step {
-	step := Step{At: at(s), From: nodes[0]}
+	return Step{At: at(s), From: nodes[0], Message: gossip.Gossip{Digest: digestOf(int32(10*s), nodes...)}}
+}
+
+func digestOf(heartbeat int32, nodes ...gossip.Address) (d gossip.Digest) {
 	for _, a := range nodes {
-		step.Digest = append(step.Digest, gossip.DigestEntry{Address: a, Generation: epoch, Heartbeat: int32(10 * s)})
+		d = append(d, gossip.DigestEntry{Address: a, Generation: epoch, Heartbeat: heartbeat})
+	}
+	return d
+}
+
+// tick returns a step that sends gossip. The ID of each call is the letter of its target.
+func tick(s float64, targets ...gossip.Address) Step {
+	step := Step{At: at(s)}
+	for _, a := range targets {
+		step.Calls = append(step.Calls, Call{ID: uint64(a[0]), To: a, Message: gossip.Gossip{}})
 	}
 	return step
 }
-
-func tick(s float64, calls ...gossip.Address) Step { return Step{At: at(s), Calls: calls} }
 
 func (s Step) and(opinions ...Opinion) Step {
 	s.Opinions = opinions
@@ -37,12 +47,13 @@ func misses(a gossip.Address) Opinion   { return Opinion{Peer: a, Suspected: tru
 func clears(a gossip.Address) Opinion   { return Opinion{Peer: a} }
 
 // live checks one process of the node a.
-func live(c *Checker, steps ...Step) {
-	n := c.Node(Settings{Self: "a", Gossip: time.Second, Fail: 10 * time.Second, Aligned: true})
+func live(c *Checker, steps ...Step) *Node {
+	n := c.Node(Settings{Self: "a", Seed: "b", Heartbeat: time.Second, Gossip: time.Second, Fail: 10 * time.Second, Aligned: true})
 	for _, s := range steps {
 		s.Wall = time.Unix(epoch, 0).Add(s.At)
 		n.Step(s)
 	}
+	return n
 }
 
 // joined checks the steps of the node a after it has met the peers at the time 0. The provider lists them after a.
@@ -153,22 +164,19 @@ func TestConsensus(t *testing.T) {
 	declared := func(s float64, steps ...MonitorStep) *Checker {
 		c := New("rr", nil)
 		m := c.Monitor(10 * time.Second)
-		m.Step(MonitorStep{Heartbeat: "c"})
+		m.Step(MonitorStep{From: "c", Beats: true})
 		for _, step := range steps {
-			m.Step(MonitorStep{At: step.At, Heartbeat: step.Reporter})
+			m.Step(MonitorStep{At: step.At, From: step.From, Beats: true})
 			m.Step(step)
 		}
-		m.Step(MonitorStep{At: at(s), Verdicts: []Verdict{{at(s), "c"}}})
+		m.Step(MonitorStep{At: at(s)}.changes(Declared))
 		return c
-	}
-	says := func(s float64, by gossip.Address, suspected bool) MonitorStep {
-		return MonitorStep{At: at(s), Reporter: by, Vector: gossip.FaultVector{{Address: "c", Suspected: suspected}}}
 	}
 	want(t, consensus, "", declared(10, says(7, "b", false), says(8, "a", true), says(9, "b", true)))
 	want(t, consensus, "only 9 s after its last heartbeat", declared(9, says(8, "a", true)))
 	want(t, consensus, "but b did not suspect it", declared(10, says(7, "b", false), says(8, "a", true)))
 	want(t, consensus, "", declared(17, says(7, "b", false), says(16, "a", true))) // b has died too
-	want(t, consensus, "", declared(10, says(7, "b", false), says(8, "a", true), MonitorStep{At: at(9), Reset: list{"b"}}))
+	want(t, consensus, "", declared(10, says(7, "b", false), says(8, "a", true), registers(9, "b")))
 	want(t, consensus, "no node had reported a suspicion", declared(10))
 	want(t, consensus, "", declared(43))
 }

@@ -23,9 +23,9 @@ func (n *Node) checkTargets(s Step) (int, error) {
 		return 1, nil
 	}
 	places := n.distance(n.rounds.number)
-	if want := n.neighbour(places).address; !slices.Contains(s.Calls, want) {
+	if want := n.neighbour(places).address; !s.calls(want) {
 		return 1, fmt.Errorf("%s called %s, but in this round %s prescribes %s, at distance %d in the ring",
-			n.name(), n.run.name(s.Calls[len(s.Calls)-1]), n.run.protocol, n.run.name(want), places)
+			n.name(), n.run.name(s.Calls[len(s.Calls)-1].To), n.run.protocol, n.run.name(want), places)
 	}
 	return 1, nil
 }
@@ -81,7 +81,7 @@ func (n *Node) drawn(s Step) *peer {
 	if !n.rounds.begins || n.rounds.ring == nil || len(s.Calls) != 1 || slices.ContainsFunc(n.peers, (*peer).python) {
 		return nil
 	}
-	return n.byAddress[s.Calls[0]]
+	return n.byAddress[s.Calls[0].To]
 }
 
 // choices returns how many peers the node has not called within T_fail. A draw has at least that many to choose from.
@@ -95,10 +95,11 @@ func (n *Node) choices(at time.Duration) int {
 	return count
 }
 
-// noteCalls remembers the calls of a step for later draws.
+// noteCalls remembers the calls of a step for later draws and retries.
 func (n *Node) noteCalls(s Step) {
-	for _, a := range s.Calls {
-		if p := n.byAddress[a]; p != nil {
+	for _, c := range s.Calls {
+		n.underWay[c.ID] = call{c.To, s.At}
+		if p := n.byAddress[c.To]; p != nil {
 			p.calledUntil = s.At + n.Fail
 		}
 	}

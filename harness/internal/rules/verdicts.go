@@ -1,0 +1,198 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"gossiprpc/internal/gossip"
+)
+
+// ledger has what a monitor has received from all nodes, and which verdicts stand. The rules in this file use it to
+// check that verdicts are given and withdrawn in time. Unlike a [member], an entry outlasts a restart of its node.
+type ledger struct {
+	run       *Checker
+	fail      time.Duration
+	entries   []*entry
+	byAddress map[gossip.Address]*entry
+
+	now       time.Duration
+	joinedAt  time.Duration   // when a node last joined, restarted or was forgotten
+	wokeAt    time.Duration   // end of the last gap in the monitor's inputs
+	deaf      bool            // the monitor may have lost its quorum at some time
+	eventful  bool            // the step has changed a verdict or the members
+	lastBeat  time.Duration   // the heartbeat before this step's, of the same node; now if the step has none
+	declared  time.Duration   // time of the last verdict
+	mistakes  []time.Duration // when verdicts were withdrawn without a restart
+	overgrown bool            // the monitor has had more than mostAtOnce nodes
+}
+
+// entry is what the ledger knows about one node.
+type entry struct {
+	address                gossip.Address
+	called, beat, reported time.Duration // its last input, heartbeat and fault vector; longAgo if there was none
+	added                  time.Duration // its first input, which counts as a sign of life
+	vector                 gossip.FaultVector
+	failed                 bool
+	restarted              bool // since its last verdict
+}
+
+const longAgo = -100 * 365 * 24 * time.Hour
+
+// mostAtOnce is the number of nodes up to which the monitor decides after each input.
+const mostAtOnce = 256
+
+// surely reports whether a time is less than d ago, and maybe whether it may be. They differ only at the very deadline.
+func (l *ledger) surely(at, d time.Duration) bool { return l.now-at < d-tolerance }
+func (l *ledger) maybe(at, d time.Duration) bool  { return l.now-at < d+tolerance }
+
+func (l *ledger) step(s MonitorStep) {
+	if l.overgrown = l.overgrown || len(l.entries) >= mostAtOnce; l.overgrown {
+		return
+	}
+	if len(l.entries) > 0 && s.At-l.now > l.fail/5-tolerance { // the monitor may first catch up with its inputs
+		l.wokeAt = s.At
+	}
+	l.now, l.lastBeat, l.eventful = s.At, s.At, len(s.Changes) > 0
+	l.deaf = l.deaf || !l.hasQuorum()
+	l.receive(s)
+	for _, c := range s.Changes {
+		l.change(c, s)
+	}
+	l.run.tallies[promptVerdict].note(s.At, 0, l.checkPromptness())
+	l.run.tallies[withdrawal].note(s.At, 0, l.checkKept(s))
+	if s.FalseFailures != len(l.mistakes) {
+		l.run.tallies[falseFailures].note(s.At, 0, fmt.Errorf(
+			"the monitor had counted %d, but had withdrawn %d verdicts without a restart", s.FalseFailures, len(l.mistakes)))
+	}
+}
+
+// hasQuorum reports whether the monitor hears at least half of the nodes that it has not declared failed.
+func (l *ledger) hasQuorum() bool {
+	heard, expected := 0, 0
+	for _, e := range l.entries {
+		if l.surely(max(e.beat, e.added), l.fail) {
+			heard++
+		}
+		if !e.failed {
+			expected++
+		}
+	}
+	return 2*heard >= expected
+}
+
+func (l *ledger) entryOf(a gossip.Address) *entry {
+	e := l.byAddress[a]
+	if e == nil {
+		e = &entry{address: a, called: longAgo, beat: longAgo, reported: longAgo, added: longAgo}
+		l.byAddress[a], l.entries = e, append(l.entries, e)
+	}
+	return e
+}
+
+func (l *ledger) receive(s MonitorStep) {
+	if s.From == "" {
+		return
+	}
+	e := l.entryOf(s.From)
+	if e.called == longAgo {
+		e.added = s.At
+	}
+	if e.called == longAgo || s.Registers {
+		l.joinedAt, l.eventful = s.At, true
+	}
+	e.called = s.At
+	if s.Beats {
+		l.lastBeat, e.beat = e.beat, s.At
+	}
+	if s.Vector != nil {
+		e.vector, e.reported = s.Vector, s.At
+	}
+}
+
+func (l *ledger) change(c Change, s MonitorStep) {
+	switch e := l.entryOf(c.Node); c.Kind {
+	case Declared:
+		e.failed, e.restarted, l.declared = true, false, c.At
+		if !l.deaf {
+			l.run.tallies[promptVerdict].Count++
+		}
+	case Withdrawn:
+		e.failed = false
+		l.run.tallies[withdrawal].note(c.At, 1, l.checkWithdrawn(e))
+		l.run.tallies[falseFailures].Count++
+		if !e.restarted && !(s.Registers && s.From == c.Node) { // docs/DECISIONS.md, decision 9
+			l.mistakes = append(l.mistakes, s.At)
+		}
+	case Restarted:
+		e.restarted, l.joinedAt = true, s.At
+	case Forgotten:
+		delete(l.byAddress, c.Node)
+		l.entries, l.joinedAt = slices.DeleteFunc(l.entries, func(other *entry) bool { return other == e }), s.At
+	}
+}
+
+// checkPromptness checks that a node is declared failed as soon as it has been silent for T_fail, and all observers
+// suspect it. That is due only in a healthy cluster (docs/DECISIONS.md, decision 7).
+func (l *ledger) checkPromptness() error {
+	if l.deaf || l.maybe(l.joinedAt, l.fail) || l.maybe(l.wokeAt, l.fail/5) {
+		return nil
+	}
+	for _, e := range l.entries {
+		if !e.failed && e.called != longAgo && !l.maybe(e.called, l.fail) && l.unanimous(e) {
+			return fmt.Errorf("the monitor had not declared %s failed, although it had been silent for %s, and all "+
+				"observers suspected it; T_fail is %s", l.run.name(e.address), seconds(l.now-e.called), seconds(l.fail))
+		}
+	}
+	return nil
+}
+
+// unanimous reports whether all observers suspect a node, and half of the running nodes have said so recently.
+func (l *ledger) unanimous(victim *entry) bool {
+	running, recent := 0, 0
+	for _, e := range l.entries {
+		if !l.maybe(e.called, l.fail) {
+			continue
+		}
+		running++
+		if suspected, _ := opinionIn(e.vector, victim.address); !suspected && l.maybe(e.reported, l.fail) {
+			return false
+		}
+		if l.surely(e.reported, l.fail/2) && l.surely(e.beat, l.fail) {
+			recent++
+		}
+	}
+	return recent > 0 && 2*recent >= running
+}
+
+// checkKept checks that no verdict outlasts a heartbeat of its node, or a running peer's report that it is alive.
+func (l *ledger) checkKept(s MonitorStep) error {
+	sender := l.byAddress[s.From]
+	if s.Beats && sender.failed {
+		return fmt.Errorf("the monitor kept its verdict on %s after a heartbeat of that node", l.run.name(s.From))
+	}
+	if s.Registers && sender.failed {
+		return fmt.Errorf("the monitor kept its verdict on %s after that node had registered again", l.run.name(s.From))
+	}
+	for _, cell := range s.Vector {
+		e := l.byAddress[cell.Address]
+		if e != nil && e != sender && e.failed && !cell.Suspected && l.surely(sender.beat, l.fail) {
+			return fmt.Errorf("the monitor kept its verdict on %s after %s had reported it as alive",
+				l.run.name(e.address), l.run.name(s.From))
+		}
+	}
+	return nil
+}
+
+// checkWithdrawn checks that a withdrawn verdict has a reason. A node that has never called the monitor may also be
+// alive by the heartbeats in other nodes' state maps.
+func (l *ledger) checkWithdrawn(e *entry) error {
+	vouches := func(observer *entry) bool {
+		suspected, listed := opinionIn(observer.vector, e.address)
+		return listed && !suspected && l.maybe(observer.reported, l.fail)
+	}
+	if e.called == longAgo || l.maybe(e.called, l.fail) || slices.ContainsFunc(l.entries, vouches) {
+		return nil
+	}
+	return fmt.Errorf("the monitor withdrew its verdict on %s without a sign of life", l.run.name(e.address))
+}
