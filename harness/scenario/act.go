@@ -204,6 +204,7 @@ func (r *run) remember(at time.Time, verb string, names []string, alive bool) {
 	r.mark = act{
 		at: at, verb: verb, names: nodes, alive: alive, exists: true, atRest: r.settled, bound: bound,
 	}
+	r.countFrom(at)
 	if alive {
 		r.settled = false // returning nodes shake hands again
 	}
@@ -274,6 +275,9 @@ func (r *run) menu(args []string) error {
 		return fmt.Errorf("menu %s: %w", line, err)
 	}
 	if kind, ok := testcase.Lookup(line); ok {
+		if r.sightings.caseBegan.IsZero() {
+			r.sightings.caseBegan = r.typed
+		}
 		return r.enter(kind)
 	}
 	return nil

@@ -2,7 +2,6 @@ package scenario
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"regexp"
@@ -27,7 +26,7 @@ func (r *run) await(args []string) error {
 	if what == "results" && r.mark.alive && r.entry.kind == testcase.Revival {
 		r.mark.bound = r.returnBound()
 	}
-	limit := time.Duration(0)
+	var l limit
 	if i := slices.Index(rest, "within"); i >= 0 {
 		if len(rest) != i+2 {
 			return errors.New(`"within" must be followed by one duration at the end of the line, such as: within 30s`)
@@ -36,23 +35,23 @@ func (r *run) await(args []string) error {
 		if err != nil {
 			return err
 		}
-		// Limits count from the last act, not from this line.
-		limit, rest = d-r.sinceAct(), rest[:i]
+		l, rest = limit{d: d, given: true}, rest[:i]
 	}
 	if len(rest) > 0 && (what == "joined" || what == "settled" || what == "results") {
 		return fmt.Errorf("%q: await %s takes no argument but within", rest[0], what)
 	}
+	defer r.awaiting(what, l)()
 	switch what {
 	case "joined":
-		return r.thenBeginRates(r.awaitJoined(cmp.Or(limit, r.joinLimit())))
+		return r.thenBeginRates(r.awaitJoined(l))
 	case "settled":
-		return r.thenBeginRates(r.awaitSettled(cmp.Or(limit, r.settleLimit())))
+		return r.thenBeginRates(r.awaitSettled(l))
 	case "results":
-		return r.awaitResults(limit)
+		return r.awaitResults(l)
 	case "dead", "alive":
-		return r.awaitVerdict(cmp.Or(limit, r.bound()-r.sinceAct()), what == "alive", rest)
+		return r.awaitVerdict(l.or(r.bound()), what == "alive", rest)
 	case "menu":
-		return r.awaitMenu(cmp.Or(limit, r.bound()), rest)
+		return r.awaitMenu(l, rest)
 	}
 	return fmt.Errorf("unknown word %q after await, want one of %s", what, strings.Join(awaitWords, ", "))
 }
@@ -64,16 +63,9 @@ func (r *run) sinceAct() time.Duration {
 	return r.cluster.Now().Sub(r.mark.at)
 }
 
-func (r *run) awaitJoined(limit time.Duration) error {
-	err := r.until("all nodes to have heard of each other", limit, func() (bool, string, error) {
-		ctx, cancel := context.WithTimeout(r.ctx, 5*time.Second)
-		defer cancel()
-		missing, err := r.cluster.Joined(ctx)
-		if err != nil {
-			return false, err.Error(), r.ctx.Err()
-		}
-		return len(missing) == 0, describeMissing(missing), nil
-	})
+func (r *run) awaitJoined(l limit) error {
+	sighted := func() sighting { return r.sightings.joined }
+	err := r.awaitCondition(event{"all nodes to have heard of each other", r.lookAtJoining, sighted}, l, r.joinLimit())
 	if err == nil {
 		running, _ := r.processes([]string{"others"})
 		checked := fmt.Sprintf("all %d nodes have heard of each other", len(running))
@@ -118,20 +110,22 @@ func (r *run) awaitVerdict(limit time.Duration, alive bool, args []string) error
 	r.expectations++
 	what := listed(names) + " to be declared " + state(alive)
 	began := r.cluster.Now()
-	err = r.awaitFor(Awaited{Nodes: names, Alive: alive}, what, limit, func() (bool, string, error) {
+	holds := func() (bool, string, error) {
 		differs, _ := r.differs(names, alive) // differs includes the text of the error
 		if alive && differs == "" {
 			differs = r.mute(names)
 		}
 		return differs == "", differs, r.ctx.Err()
-	})
+	}
+	sighted := func() sighting { return r.verdictsOn(names, alive) }
+	_, err = r.awaitFor(Awaited{Nodes: names, Alive: alive, Within: limit}, event{what, holds, sighted})
 	if err == nil && alive && r.spec.Alone && r.cluster.Now().Sub(began) >= r.step() { // else it happened earlier
 		r.say("%s declares alive: %s%s", r.judge(), listed(names), r.sinceMark(names))
 	}
 	return err
 }
 
-func (r *run) awaitMenu(limit time.Duration, args []string) error {
+func (r *run) awaitMenu(l limit, args []string) error {
 	if len(args) == 0 {
 		return errors.New("await menu needs the text to wait for, such as: await menu '1 failed'")
 	}
@@ -140,13 +134,15 @@ func (r *run) awaitMenu(limit time.Duration, args []string) error {
 		return fmt.Errorf("await menu: %w", err)
 	}
 	r.expectations++
-	return r.until("the menu to print "+pattern.String(), limit, func() (bool, string, error) {
-		text, err := r.cluster.MenuOutput(r.ctx)
-		if err != nil {
+	text := ""
+	holds := func() (bool, string, error) {
+		if text, err = r.lookAtMenu(); err != nil {
 			return false, err.Error(), r.ctx.Err()
 		}
 		return pattern.MatchString(text), lastLine(text), nil
-	})
+	}
+	sighted := func() sighting { return r.printedAt(text, pattern) }
+	return r.awaitCondition(event{"the menu to print " + pattern.String(), holds, sighted}, l, r.bound())
 }
 
 func orNone(names []string) string { return cmp.Or(strings.Join(names, " "), "none") }

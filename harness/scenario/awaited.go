@@ -15,8 +15,8 @@ type Awaited struct {
 	Alive  bool          `json:"alive"`     // the nodes had to be declared alive, not dead
 	Within time.Duration `json:"within_ns"` // the script's limit, from the last act
 	IsCase bool          `json:"is_case"`   // the script waited for a result in results.txt
-	Came   bool          `json:"came"`
-	Took   time.Duration `json:"took_ns"` // from the last act, if it came
+	Came   bool          `json:"came"`      // it came within the limit
+	Took   time.Duration `json:"took_ns"`   // from the last act, if it came
 	// Verdict is the verdict on the run up to the next Awaited, or up to its end.
 	Verdict harness.Verdict `json:"verdict"`
 }
@@ -29,16 +29,15 @@ func (a Awaited) Expected() string {
 	return listed(a.Nodes) + " " + state(a.Alive) + " within " + seconds(a.Within)
 }
 
-// awaitFor is like until, and keeps the wait for the run's outcome.
-func (r *run) awaitFor(a Awaited, what string, limit time.Duration, done func() (bool, string, error)) error {
+// awaitFor is like awaitEvent, and keeps the wait for the run's outcome.
+func (r *run) awaitFor(a Awaited, e event) (arrival, error) {
 	r.judgeAwaited(nil)
-	a.Within = limit + r.sinceAct()
-	err := r.until(what, limit, done)
+	came, err := r.awaitEvent(e, a.Within)
 	if a.Came = err == nil; a.Came {
-		a.Took = r.sinceAct()
+		a.Took, _ = came.within(a.Within)
 	}
 	r.awaited = append(r.awaited, a)
-	return err
+	return came, err
 }
 
 // judgeAwaited gives the latest wait its verdict, and returns all waits. err is the error that has ended the run.
@@ -49,12 +48,16 @@ func (r *run) judgeAwaited(err error) []Awaited {
 	return r.awaited
 }
 
-// tighten lowers the limit of the latest test case, because the script expects its result sooner than it waited.
-func (r *run) tighten(limit time.Duration) {
+// tighten lowers the limit of the latest test case, because the script expects its result sooner than it waited. took
+// and err are the outcome under that limit.
+func (r *run) tighten(limit, took time.Duration, err error) {
 	for i := len(r.awaited) - 1; i >= 0; i-- {
 		if a := &r.awaited[i]; a.IsCase {
 			r.waited = min(r.waited, limit)
-			a.Within = r.waited
+			a.Within, a.Took = r.waited, min(a.Took, took)
+			if err != nil {
+				a.Verdict, _ = judge(r.doubt(err), r.wrongs, r.doubts, r.expectations)
+			}
 			return
 		}
 	}

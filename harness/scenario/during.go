@@ -20,6 +20,7 @@ func (r *run) watchStart(verb string, names []string, start func(context.Context
 		previous := r.mark
 		defer func() { r.mark = previous }()
 		r.mark = act{at: r.cluster.Now(), verb: verb, names: names, alive: true, exists: true}
+		r.countFrom(r.mark.at)
 	}
 	return start(meanwhile.Every(r.ctx, r.step(), func() {
 		r.setUp(names, false)
@@ -28,8 +29,12 @@ func (r *run) watchStart(verb string, names []string, start func(context.Context
 }
 
 // afterSlowStart returns the time from which a script's limits count after a start of processes. Usually that is when
-// the start began. A slow start is due to the machine, so it does not use up the detector's time.
+// the start began. A slow start is due to the machine, so it does not use up the detector's time. In virtual time
+// only the simulated network slows a start down, and that counts.
 func (r *run) afterSlowStart(began time.Time, names []string) time.Time {
+	if r.virtual() {
+		return began
+	}
 	now := r.cluster.Now()
 	if now.Sub(began) <= r.spec.Timing.Fail/2 {
 		return began

@@ -47,7 +47,7 @@ func (r *run) returned(name string, n *nodeTruth) {
 // and wait records it.
 func (r *run) wait(d time.Duration) error {
 	began := r.cluster.Now()
-	err := r.cluster.Wait(r.ctx, d)
+	err := r.pass(d)
 	now := r.cluster.Now()
 	late := now.Sub(began) - d
 	r.entry.stalled = max(r.entry.stalled, late)

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -95,11 +96,14 @@ func (r *run) expectWithin(c CaseResult, args []string) error {
 	if err != nil {
 		return err
 	}
-	r.tighten(limit)
-	if c.Measured > limit {
-		return unmetf("%s after %s: expected within %s%s", seconds(c.Measured), c.Act, seconds(limit), c.heldUp())
+	took, kept := r.lastCase.within(limit)
+	if !kept {
+		err = r.lastCase.blame("%s after %s: expected within %s%s", seconds(took), cmp.Or(c.Act, "the last command"),
+			seconds(limit), c.heldUp())
 	}
-	return nil
+	r.cases[len(r.cases)-1].Measured = min(c.Measured, took)
+	r.tighten(limit, took, err)
+	return err
 }
 
 func (r *run) expectVerdict(alive bool, args []string) error {

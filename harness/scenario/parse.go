@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -64,7 +65,7 @@ func checkLine(l syntax.Line) error {
 	case !isWord(l.Command):
 		return checkWord(l.Written(), l.Args)
 	}
-	return checkWord(l.Command, l.Args)
+	return cmp.Or(l.CheckQuotes(), checkWord(l.Command, l.Args))
 }
 
 // CheckGuest checks a script that came over the network. If the script is not allowed,

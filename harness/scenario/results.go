@@ -2,7 +2,6 @@ package scenario
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -122,39 +121,22 @@ func (r *run) readCase(fields [][]byte, line []byte) (CaseResult, error) {
 
 // awaitResults waits for the next result that the script has not awaited yet. Without a limit it waits well
 // beyond the bound, so that a late result can be seen.
-func (r *run) awaitResults(limit time.Duration) error {
-	next := len(r.cases)
+func (r *run) awaitResults(l limit) error {
 	var got CaseResult
-	awaited := Awaited{Nodes: r.mark.names, Alive: r.mark.alive, IsCase: true}
-	patience := cmp.Or(limit, 2*r.bound()+30*time.Second-r.sinceAct())
-	what := "the monitor's result"
-	if r.mark.alive && r.entry.kind == testcase.Revival {
-		what = returnWait
-	}
-	err := r.awaitFor(awaited, what, patience, func() (bool, string, error) {
-		asked := r.cluster.Now()
-		cases, err := r.readResults()
-		if harness.Blames(err) {
-			return false, "", err
-		}
-		if err != nil {
-			return false, err.Error(), r.ctx.Err()
-		}
-		if len(cases) <= next {
-			r.entry.lasted = asked.Sub(r.entry.at)
-			return false, "", nil
-		}
-		got = cases[next]
-		return true, "", nil
-	})
+	e := r.nextResult(&got)
+	patience := l.or(2*r.bound() + 30*time.Second)
+	came, err := r.awaitFor(Awaited{Nodes: r.mark.names, Alive: r.mark.alive, IsCase: true, Within: patience}, e)
 	row := &r.awaited[len(r.awaited)-1]
-	if r.waited = row.Within; limit == 0 && row.Took <= r.bound() {
+	if r.waited = row.Within; !l.given && row.Took <= r.bound() {
 		row.Within = r.bound()
 	}
-	if err != nil {
-		return r.withMenu(err, what)
+	if err != nil && came.happened() {
+		return err
 	}
-	got.Measured, got.Bound = r.sinceAct(), r.bound()
+	if err != nil {
+		return r.withMenu(err, e.what)
+	}
+	r.lastCase, got.Measured, got.Bound = came, row.Took, r.bound()
 	if r.mark.exists {
 		got.Act, got.Acted, got.AtRest = r.mark.String(), r.mark.names, r.mark.atRest
 		if r.mark.noted {
@@ -175,12 +157,39 @@ func (r *run) awaitResults(limit time.Duration) error {
 		r.say("%s is back: %s", listed(got.Victims), got.RestsOn)
 	}
 	// The menu entry may come before the act (in case 3).
-	passed := max(got.Measured, r.cluster.Now().Sub(r.typed))
+	passed := max(r.sinceAct(), r.cluster.Now().Sub(r.typed))
 	if got.Printed > (passed + r.step()).Seconds() {
 		r.wrong("the monitor printed %.3f s, but only %.3f s had passed since the action and the start of the test case",
 			got.Printed, passed.Seconds())
 	}
 	return nil
+}
+
+// nextResult returns the event of the next result that the script has not awaited yet. The event stores it in got.
+func (r *run) nextResult(got *CaseResult) event {
+	next, e := len(r.cases), event{what: "the monitor's result"}
+	if r.mark.alive && r.entry.kind == testcase.Revival {
+		e.what = returnWait
+	}
+	e.holds = func() (bool, string, error) {
+		switch cases, err := r.lookAtResults(); {
+		case harness.Blames(err):
+			return false, "", err
+		case err != nil:
+			return false, err.Error(), r.ctx.Err()
+		case len(cases) > next:
+			*got = cases[next]
+			return true, "", nil
+		}
+		return false, "", nil
+	}
+	e.sighted = func() sighting {
+		if results := r.sightings.results; next < len(results) {
+			return results[next]
+		}
+		return sighting{}
+	}
+	return e
 }
 
 // withMenu adds what the monitor is still waiting for to the error of a wait.

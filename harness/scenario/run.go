@@ -57,6 +57,9 @@ type run struct {
 	settled bool
 	phases  phases
 
+	sightings sightings
+	lastCase  arrival // of the last result that the script has awaited
+
 	cases        []CaseResult
 	awaited      []Awaited
 	waited       time.Duration // the limit of the last wait for a test case
@@ -137,6 +140,7 @@ func (r *run) startCluster(args []string) error {
 	r.began, r.lastSample, r.monitorUp = c.Now(), c.Now(), true
 	r.nodes, r.byAddress, r.excused = map[string]*nodeTruth{}, map[gossip.Address]string{}, map[Excuse]int{}
 	r.cuts = map[harness.Link]bool{}
+	r.readAhead()
 	addresses := map[string]gossip.Address{}
 	for _, name := range c.Nodes() {
 		addresses[name] = c.Address(name)

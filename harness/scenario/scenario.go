@@ -234,7 +234,7 @@ func (r *run) word(name string, neg bool, args []string) error {
 	if err := checkWord(name, args); err != nil {
 		return err
 	}
-	err := words()[name].run(r, args)
+	err := r.timed(name, func() error { return words()[name].run(r, args) })
 	r.phases.drawn = name == "await" && args[0] == string(AtRest)
 	if err != nil && r.ctx.Err() != nil {
 		return r.ctx.Err()

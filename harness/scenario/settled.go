@@ -10,7 +10,6 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
-	"gossiprpc/harness/history"
 	"gossiprpc/internal/gossip"
 )
 
@@ -48,15 +47,18 @@ const atRest = "the cluster to settle"
 
 // awaitSettled waits until no running node has a handshake under way or due, and then for a rest
 // period. Nodes that cannot tell are given the time that a cluster usually takes to settle.
-func (r *run) awaitSettled(limit time.Duration) error {
-	began := r.cluster.Now()
-	if err := r.awaitJoined(min(limit, r.joinLimit())); err != nil {
+func (r *run) awaitSettled(l limit) error {
+	deadline := r.sightings.from.Add(l.d)
+	if !l.given {
+		deadline, r.sightings.settling = r.cluster.Now().Add(r.settleLimit()), nil
+	}
+	if err := r.awaitJoined(l); err != nil {
 		return err
 	}
-	s := settling{run: r, joined: r.cluster.Now(), rest: r.restPeriod()}
-	if err := r.until(atRest, limit-r.cluster.Now().Sub(began), s.look); err != nil {
+	if err := r.awaitRest(deadline, l); err != nil {
 		return err
 	}
+	s := r.sightings.settling
 	if err := r.learn(); err != nil {
 		return err
 	}
@@ -68,6 +70,15 @@ func (r *run) awaitSettled(limit time.Duration) error {
 	r.say("the cluster has settled: the extra messages of joining have ended")
 	r.folder.event(r.elapsed(), "settled", map[string]any{"rest_s": s.rest.Seconds(), "cannot_tell": s.mute})
 	return nil
+}
+
+// awaitRest waits for the end of the rest period. If the deadline has passed, it must have ended before.
+func (r *run) awaitRest(deadline time.Time, l limit) error {
+	if left := deadline.Sub(r.cluster.Now()); left > 0 {
+		return r.until(atRest, left, r.lookAtSettling)
+	}
+	_, err := r.awaitEvent(event{atRest, r.lookAtSettling, func() sighting { return r.sightings.settled }}, l.d)
+	return err
 }
 
 // restPeriod returns for how long the cluster must stay settled. Members of the library go on with their rounds for
@@ -88,7 +99,7 @@ func (r *run) phase() time.Duration {
 // learn waits until phi and emission have forgotten the joining. That takes minutes, so a real cluster only says so.
 func (r *run) learn() error {
 	d := r.spec.Memory(r.spec.Nodes)
-	if _, virtual := r.cluster.(history.Telling); virtual || d == 0 {
+	if r.virtual() || d == 0 {
 		return r.restFor(d, "the nodes learn the usual gaps between heartbeats")
 	}
 	r.caveat = "await settled: the nodes' estimates need another " + seconds(d) + " to settle; only sim waits for that"

@@ -42,7 +42,7 @@ func withPlanWords(all map[string]word) map[string]word {
 	all["converge"] = word{
 		"monitor|nodes D [HOLD]",
 		"Fail unless all verdicts of the monitor, or of the nodes, are correct within D of the last action, " +
-			"and stay correct for the time HOLD.",
+			"and stay correct for the time HOLD. If D has passed already, they must be correct now.",
 		2, 3, onCluster((*run).converge),
 	}
 	return all

@@ -17,14 +17,19 @@ import (
 // until, so that the monitor's verdicts are sampled during the whole run. what, and the
 // detail that done returns, are texts for people.
 func (r *run) until(what string, limit time.Duration, done func() (bool, string, error)) error {
-	deadline := r.cluster.Now().Add(limit)
+	return r.untilFrom(r.cluster.Now(), what, limit, done)
+}
+
+// untilFrom is like until, for a limit that counts from an earlier time.
+func (r *run) untilFrom(from time.Time, what string, limit time.Duration, done func() (bool, string, error)) error {
+	deadline := from.Add(limit)
 	shown := time.Time{}
 	if r.options.Explain && r.mark.alive { // a node's return is noticed at once, which needs no line
 		shown = r.cluster.Now()
 	}
 	detail := ""
-	if j, ok := r.court.(*jury); ok {
-		j.asked = time.Time{} // each line of a script sees new views
+	if !r.sightings.keepsPace {
+		r.askAnew() // each line of a script sees new views
 	}
 	for {
 		if err := r.sample(); err != nil {
@@ -52,6 +57,13 @@ func (r *run) until(what string, limit time.Duration, done func() (bool, string,
 	}
 }
 
+// askAnew makes the next sample of a cluster without a monitor ask the nodes, however recent their last answers are.
+func (r *run) askAnew() {
+	if j, ok := r.court.(*jury); ok {
+		j.asked = time.Time{}
+	}
+}
+
 // step returns the time between two samples.
 func (r *run) step() time.Duration {
 	return min(max(r.spec.Timing.Heartbeat/5, 20*time.Millisecond), 200*time.Millisecond)
@@ -62,10 +74,20 @@ func (r *run) every(d time.Duration) time.Duration {
 	return max(time.Duration(float64(d)/r.options.Speed), 200*time.Millisecond)
 }
 
-// sample asks the monitor which nodes are dead and compares the answer with what the
+// sample polls the verdicts, and the other events that the script will await.
+func (r *run) sample() error {
+	asked := r.cluster.Now()
+	err := r.sampleVerdicts()
+	if err == nil {
+		r.lookAround(asked)
+	}
+	return err
+}
+
+// sampleVerdicts asks the monitor which nodes are dead and compares the answer with what the
 // harness knows. The run fails if a live node is declared dead without an excuse,
 // whatever the monitor's own counters say later.
-func (r *run) sample() error {
+func (r *run) sampleVerdicts() error {
 	if !r.monitorUp {
 		r.lastSample, r.unseen = r.cluster.Now(), errMonitorDown
 		return nil

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/meanwhile"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/monitor/core"
 )
@@ -104,6 +105,7 @@ func (c *worldCluster) settle(ctx context.Context, names []string) bool {
 		if err := c.pass(ctx, 10*time.Millisecond); err != nil {
 			return false
 		}
+		meanwhile.Passed(ctx, 10*time.Millisecond)
 	}
 	return false
 }

@@ -15,17 +15,20 @@ type key struct{}
 type watcher struct {
 	ticks <-chan time.Time
 	look  func()
+
+	interval time.Duration
+	passed   time.Duration // virtual time since the last look
 }
 
-// Every returns a context with which [Do] calls look at an interval.
+// Every returns a context with which [Do] and [Passed] call look at an interval.
 func Every(ctx context.Context, interval time.Duration, look func()) context.Context {
-	return context.WithValue(ctx, key{}, watcher{time.Tick(interval), look})
+	return context.WithValue(ctx, key{}, &watcher{ticks: time.Tick(interval), look: look, interval: interval})
 }
 
 // Do runs a slow step and returns its error. Meanwhile it runs the context's callback, if there is one, on the
 // caller's goroutine. The step must not change anything that the cluster's queries read, and must not call Do.
 func Do(ctx context.Context, step func() error) error {
-	w, watched := ctx.Value(key{}).(watcher)
+	w, watched := ctx.Value(key{}).(*watcher)
 	if !watched {
 		return step()
 	}
@@ -38,5 +41,17 @@ func Do(ctx context.Context, step func() error) error {
 		case <-w.ticks:
 			w.look()
 		}
+	}
+}
+
+// Passed tells the context that a slow step has let the virtual time d pass. It runs the callback if that is due.
+func Passed(ctx context.Context, d time.Duration) {
+	w, watched := ctx.Value(key{}).(*watcher)
+	if !watched {
+		return
+	}
+	if w.passed += d; w.passed >= w.interval {
+		w.passed = 0
+		w.look()
 	}
 }

@@ -80,13 +80,19 @@ var token = regexp.MustCompile(`(?:'[^']*'|[^\s#])+|#`)
 func ParseLine(text string) Line {
 	text = plain(text)
 	var l Line
+	first := -1 // where the first word begins
 	for _, at := range token.FindAllStringIndex(text, -1) {
-		switch word := text[at[0]:at[1]]; {
-		case word == "#":
-			return l
+		word := text[at[0]:at[1]]
+		if word == "#" {
+			break
+		}
+		if first < 0 {
+			first = at[0]
+		}
+		switch {
 		case l.Command != "":
 			l.Args = append(l.Args, word)
-		case word == "!" && at[1] < len(text): // the engine tells the command that it is negated
+		case word == "!": // the engine tells the command that it is negated
 		case word[0] == '[':
 			condition, err := parseCondition(word)
 			if err != nil {
@@ -97,7 +103,22 @@ func ParseLine(text string) Line {
 			l.Command, l.written, l.prefix = strings.ToLower(word), word, text[:at[0]]
 		}
 	}
+	if first >= 0 && l.Command == "" {
+		err := fmt.Errorf("%q has no command, want a form such as: [sim] kill node1", strings.TrimSpace(text))
+		return Line{Err: err, prefix: text[:first]}
+	}
 	return l
+}
+
+// CheckQuotes returns an error if an argument opens a quote and does not close it.
+func (l Line) CheckQuotes() error {
+	for _, arg := range l.Args {
+		if strings.Count(arg, "'")%2 == 1 {
+			return fmt.Errorf("the quote in %q is not closed, want a form such as '1 failed', or 'it''s' for an "+
+				"apostrophe", arg)
+		}
+	}
+	return nil
 }
 
 // Column returns the position of the command or of the error. It counts characters from 1.
