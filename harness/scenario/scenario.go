@@ -137,6 +137,8 @@ type Outcome struct {
 	Caveat string `json:"caveat,omitempty"`
 	// Checks has the result of each rule of the protocol and the consensus, if the script has "expect rules".
 	Checks []RuleCheck `json:"checks,omitempty"`
+	// Notes names the rules that apply to the run but have examined nothing, unless Reasons does.
+	Notes []string `json:"notes,omitempty"`
 	// Defect describes a bug that the checks found in a user's detector, if the detector could run in spite of it.
 	Defect string `json:"defect,omitempty"`
 	// Measures has the metrics of the run, by the names in [history.Measures].
@@ -196,7 +198,7 @@ func Run(ctx context.Context, o Options, file string, text []byte) (Outcome, err
 		out.Protocol, out.Nodes, out.Seed = r.protocolName(), r.spec.Nodes, r.spec.Seed
 		out.Freshness, out.Speed, out.Unusual = r.spec.Freshness.String(), r.options.Speed, r.unusual()
 	}
-	out.Checks = r.checkRules()
+	out.Checks, out.Notes = r.checkRules(text, scriptErr == nil)
 	out.Verdict, out.Reasons = judge(scriptErr, r.wrongs, r.doubts, r.expectations)
 	out.Awaited, out.Judge, out.Rules = r.judgeAwaited(scriptErr), r.judgeName(), r.rules()
 	for _, reason := range out.Reasons {

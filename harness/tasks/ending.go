@@ -106,7 +106,51 @@ func printSummary(out *terminal.Screen, outcomes []scenario.Outcome) {
 		fmt.Fprintln(out)
 		out.Table(t)
 	}
-	fmt.Fprint(out, reasons(out, outcomes))
+	fmt.Fprint(out, notes(out, outcomes), reasons(out, outcomes))
+}
+
+// notes returns the remarks on the table, each once, with the runs that it is about.
+func notes(out *terminal.Screen, outcomes []scenario.Outcome) string {
+	var texts []string
+	runs := map[string][]string{}
+	for _, o := range outcomes {
+		for _, text := range slices.Concat(earlyEntries(o), o.Notes) {
+			if runs[text] == nil {
+				texts = append(texts, text)
+			}
+			runs[text] = append(runs[text], o.Protocol+" "+o.Name)
+		}
+	}
+	var b strings.Builder
+	for _, text := range texts {
+		if len(runs[text]) < len(outcomes) {
+			text += " (" + strings.Join(runs[text], ", ") + ")"
+		}
+		b.WriteString("\n" + out.Fill("note: "+text+"\n", 2))
+	}
+	return b.String()
+}
+
+// beganEarly reports whether the time in results.txt is above a limit that the case has kept. That happens if the case
+// was started before the action, from which the limit counts.
+func beganEarly(a scenario.Awaited, c scenario.CaseResult) bool {
+	return len(a.Nodes) > 0 && a.Took <= a.Within && c.Printed > a.Within.Seconds()
+}
+
+// earlyEntries explains the rows that do not have the time of results.txt.
+func earlyEntries(o scenario.Outcome) (texts []string) {
+	results := o.Cases
+	for _, a := range o.Awaited {
+		if !a.IsCase || !a.Came {
+			continue
+		}
+		c := results[0]
+		if results = results[1:]; beganEarly(a, c) {
+			texts = append(texts, fmt.Sprintf("the time %s counts from %q, as its limit does; results.txt says %.1f s, "+
+				"because the case was started earlier", seconds(a.Took), c.Act, c.Printed))
+		}
+	}
+	return texts
 }
 
 const fromFile = "results.txt says"
@@ -123,6 +167,9 @@ func summaryRows(o scenario.Outcome, cases bool) (rows [][]any) {
 		case a.Came && cases:
 			c := results[0]
 			row[2], row[3], row[4], results = fmt.Sprintf("%.1f s", c.Printed), c.FalseFailures, c.Messages, results[1:]
+			if beganEarly(a, c) {
+				row[2] = seconds(a.Took)
+			}
 		case a.Came:
 			row[2] = seconds(a.Took)
 		}

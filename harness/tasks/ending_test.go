@@ -5,6 +5,9 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/scenario"
 )
 
 // simulated plays a script, or "demo" or "all", in virtual time and returns its output, as a pipe gets it.
@@ -115,5 +118,28 @@ func TestEachCaseHasItsResult(t *testing.T) {
 		if ExitStatus(err) != exitFailed || err == nil || !regexp.MustCompile(want).MatchString(out) {
 			t.Errorf("%q: %v, want a failure and %s in\n%s", script, err, want, out)
 		}
+	}
+}
+
+// A limit counts from the action, and the time in results.txt from the menu.
+func TestACaseThatBeganEarlyShowsTheTimeOfItsLimit(t *testing.T) {
+	inNewFolder(t)
+	const script = "cluster 8 rr\nawait joined\nmenu 1\nsleep 42s\nkill node8\nawait results\nexpect within 30s\n"
+	if err := os.WriteFile("mine.txt", []byte(script), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	want := regexp.MustCompile(`within 30.0 s +[12]\d.\d s .* pass\n\nnote: the time [12]\d.\d s counts from "kill node8"`)
+	if out, err := simulated(t, "mine.txt"); err != nil || !want.MatchString(out) {
+		t.Errorf("%v, want %s in\n%s", err, want, out)
+	}
+}
+
+func TestNotesNameTheirRuns(t *testing.T) {
+	a, b := outcome(harness.Pass), outcome(harness.Pass)
+	a.Protocol, a.Notes, b.Notes = "random", []string{"of both", "of one"}, []string{"of both"}
+	var out strings.Builder
+	err := Conclude(&out, []scenario.Outcome{a, b}, nil)
+	if want := "\nnote: of both\n\nnote: of one (random " + a.Name + ")\n"; err != nil || !strings.Contains(out.String(), want) {
+		t.Errorf("%v, want %q in\n%s", err, want, &out)
 	}
 }

@@ -149,6 +149,44 @@ func TestNodesWithoutRecordsAreNamed(t *testing.T) {
 	}
 }
 
+// forgetful is a provider whose list lacks its first node.
+type forgetful struct{ machine.Machine }
+
+func (m forgetful) Step(now time.Time, ev machine.Event) []machine.Effect {
+	effects := m.Machine.Step(now, ev)
+	for i, e := range effects {
+		if reply, ok := e.(machine.Reply); ok && len(reply.Answer.Addresses) > 0 {
+			reply.Answer.Addresses = reply.Answer.Addresses[1:]
+			effects[i] = reply
+		}
+	}
+	return effects
+}
+
+// A provider without a record breaks no rule itself, but its list leaves the rules about the ring nothing to examine.
+func TestARuleThatHasExaminedNothingIsNamed(t *testing.T) {
+	single, err := scenario.Scenarios.ReadFile("scenarios/single.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	const idle = `the rule "targets" has examined nothing`
+	for _, c := range []struct {
+		script string
+		nodes  int
+		want   harness.Verdict
+	}{{string(single), 8, harness.Unknown}, {string(single), 4, harness.Pass}, {"# mine\n" + string(single), 8, harness.Pass}} {
+		o := options(t)
+		o.Protocol, o.Nodes = "rr", c.nodes
+		o.Backend = with(harness.Provider, func(_ sim.Life, m machine.Machine, _ wrapper) machine.Machine {
+			return forgetful{m}
+		})
+		out := run(t, o, c.script)
+		if said := strings.Join(append(out.Reasons, out.Notes...), "\n"); out.Verdict != c.want || !strings.Contains(said, idle) {
+			t.Errorf("%d nodes: %s %q, want %s and %s", c.nodes, out.Verdict, said, c.want, idle)
+		}
+	}
+}
+
 // TestFaultsBreakNoRule searches for false failures: correct programs keep the rules under any faults.
 func TestFaultsBreakNoRule(t *testing.T) {
 	for seed := range needs.BySize[uint64](20, 1000) {
