@@ -32,13 +32,13 @@ func (o Options) checkFaults(ctx context.Context, file string, script syntax.Scr
 		if !lacks(name) {
 			continue
 		}
-		able := "sim and docker can do it, and so can local on Linux with this project's nodes"
+		able := "the backends sim and docker can do it, and so can local on Linux with this project's nodes"
 		if slices.Contains(virtual, name) {
-			able = "only sim can do it"
+			able = "only the backend sim can do it"
 		} else if b, ok := o.Backend.(interface{ Missing() error }); ok {
 			able = fmt.Sprint(b.Missing())
 		}
-		return scriptError{fmt.Errorf("%s: %s: %w, %s: %s", file, line, harness.ErrUnsupported, o.Backend.Name(), able)}
+		return scriptError{fmt.Errorf("%s: %s: %w (%s); %s", file, line, harness.ErrUnsupported, o.Backend.Name(), able)}
 	}
 	return nil
 }

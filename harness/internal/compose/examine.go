@@ -65,11 +65,16 @@ func (p *project) examine(ctx context.Context, engine *client.Client) error {
 	if err := asking.Wait(); err != nil {
 		return err
 	}
-	if list := strings.Join(running, ""); list != "" {
-		return fmt.Errorf("the harness needs idle containers, and does not end programs that it has not started. "+
-			"End these first:%s", list)
+	list := strings.Join(running, "")
+	if list == "" {
+		return nil
 	}
-	return nil
+	if strings.Contains(list, "(process 1)") {
+		list += "\nContainers whose first process is a program come from docker-compose.auto.yml. This replaces them:\n  " +
+			p.up(len(p.nodes))
+	}
+	return fmt.Errorf("the harness needs idle containers, and does not end programs that it has not started. "+
+		"These are running:%s", list)
 }
 
 // output runs a bash script in a container, and returns what it prints.
