@@ -4,12 +4,23 @@ import (
 	"context"
 	"io"
 
+	"github.com/alecthomas/kong"
+
 	"gossiprpc/harness/tasks"
 )
 
 type open struct {
-	Folder string `arg:"" name:"run" help:"Folder of the run, which a scenario creates under runs."`
+	Folders []string `arg:"" name:"run" help:"Folder of the run, which a scenario creates under runs."`
 }
 
+// Help returns the text that --help adds.
+func (open) Help() string { return severalRuns }
+
 // Run shows the run until Ctrl-C.
-func (o open) Run(ctx context.Context, out io.Writer) error { return tasks.LabOpen(ctx, out, o.Folder) }
+func (o open) Run(ctx context.Context, out io.Writer, line *kong.Context) error {
+	run, err := newestRun(line.Stderr, o.Folders)
+	if err != nil {
+		return err
+	}
+	return tasks.LabOpen(ctx, out, run)
+}

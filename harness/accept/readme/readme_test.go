@@ -5,6 +5,7 @@ package readme
 import (
 	"bufio"
 	"context"
+	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -132,6 +133,7 @@ func TestMageTargets(t *testing.T) {
 }
 
 // TestProgram installs gossiprpc as README says, and runs its commands in an empty folder, in virtual time.
+// It then runs them again in the same folder, as a reader does who starts over.
 func TestProgram(t *testing.T) {
 	needs.Seconds(t)
 	bin := t.TempDir()
@@ -145,16 +147,37 @@ func TestProgram(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		for _, c := range commands {
-			switch {
-			case byHand(c) || strings.Contains(c.line, "go tool mage "):
-			case !strings.HasPrefix(c.line, "gossiprpc ") && !strings.HasPrefix(c.line, "cat runs/"):
-				t.Errorf("%s: no test runs %s", page, c.line)
-			case c.line == "gossiprpc course": // it compiles the simulator
-				run(t, c, root, path)
-			default:
-				run(t, c, folder, path, shorter[strings.Fields(c.line)[1]])
+		for _, again := range []bool{false, true} {
+			for _, c := range commands {
+				switch name := strings.Fields(c.line)[1]; {
+				case byHand(c) || strings.Contains(c.line, "go tool mage "):
+				case !strings.HasPrefix(c.line, "gossiprpc ") && !strings.HasPrefix(c.line, "cat runs/"):
+					t.Errorf("%s: no test runs %s", page, c.line)
+				case again && name == "new": // it must not overwrite the reader's work
+				case again && slices.Contains(slow, name) && !needs.BySize(false, true):
+				case name == "course": // it compiles the simulator
+					run(t, c, root, path)
+				default:
+					run(t, c, folder, path, shorter[name])
+				}
 			}
+			backdate(t, folder)
+		}
+	}
+}
+
+// slow has the commands that only test:all runs twice.
+var slow = []string{"advise", "compare", "course", "measure"}
+
+// backdate renames the runs in a folder as if they were from last century. A run within the same second as the first
+// would get a number after its name, and the pages' patterns would not match it.
+func backdate(t *testing.T, folder string) {
+	t.Helper()
+	runs, _ := filepath.Glob(filepath.Join(folder, "runs", "20*")) // the pattern is valid
+	for _, run := range runs {
+		earlier := filepath.Join(filepath.Dir(run), "19"+filepath.Base(run)[2:])
+		if err := errors.Join(os.RemoveAll(earlier), os.Rename(run, earlier)); err != nil {
+			t.Fatal(err)
 		}
 	}
 }
