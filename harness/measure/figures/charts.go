@@ -5,6 +5,7 @@ import (
 	"image/color"
 	"math"
 	"slices"
+	"strings"
 
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
@@ -20,11 +21,11 @@ var (
 	colours = []color.Color{blue, orange, green, purple, black}
 	glyphs  = []draw.GlyphDrawer{
 		draw.CircleGlyph{},
-		draw.SquareGlyph{},
-		draw.TriangleGlyph{},
-		draw.PyramidGlyph{},
-		draw.CrossGlyph{},
-		draw.RingGlyph{},
+		mark{corners: 4, turn: math.Pi / 4, size: 1.25, hollow: true},
+		mark{corners: 3, turn: math.Pi / 2, size: 1.35},
+		mark{corners: 4, size: 1.3, hollow: true},
+		mark{corners: 3, turn: -math.Pi / 2, size: 1.35},
+		mark{corners: 24, size: 1, hollow: true},
 	}
 )
 
@@ -90,7 +91,7 @@ func detectionSheet(all []*measure.Series, large []largeRun, timing protocol.Tim
 		}
 		for _, p := range protocol.All() {
 			d.series = append(d.series, line(p, all, func(q *measure.Series) (dot, bool) {
-				return around(float64(q.Nodes), q.Mean(history.Verdict)), under(q, rule)
+				return aroundOrRange(float64(q.Nodes), q.Mean(history.Verdict)), under(q, rule)
 			}))
 			colour, glyph := look(p.Name)
 			single := series{colour: colour, glyph: glyph}
@@ -114,78 +115,82 @@ func detectionSheet(all []*measure.Series, large []largeRun, timing protocol.Tim
 	return s
 }
 
-// trafficSheet shows bytes and messages per node and second against n.
+// trafficSheet shows the bytes per node and second against n. The number of calls hardly varies, and stands in the
+// note.
 func trafficSheet(all []*measure.Series, note string) sheet {
-	s := sheet{
-		name: "traffic", title: "Traffic per node, without message loss", columns: 2,
-		width: 4.2 * vg.Inch, height: 3.4 * vg.Inch, note: note,
+	d := panel{x: "nodes", y: "bytes per node and second, with headers", logX: true, logY: true}
+	var calls []float64
+	for k, p := range protocol.All() {
+		// The lines coincide. Shift the points of each protocol, so that all can be seen.
+		apart := math.Pow(1.06, float64(k)-1.5)
+		d.series = append(d.series, line(p, all, func(q *measure.Series) (dot, bool) {
+			at := aroundOrRange(float64(q.Nodes)*apart, q.Mean(history.Wire))
+			return at, under(q, protocol.Arrival) && q.Calm > 0
+		}))
 	}
-	for i, of := range []figure{history.Wire, history.Messages} {
-		d := panel{title: "all that a node sends, with headers", x: "nodes", y: "bytes per node and second", logX: true, logY: true}
-		if i == 1 {
-			d = panel{title: "calls to other nodes", x: "nodes", y: "calls per node and second", logX: true}
+	for _, q := range all {
+		if q.Calm > 0 && q.Protocol.Number == protocol.All()[0].Number {
+			d.ticksX = append(d.ticksX, float64(q.Nodes))
 		}
-		for k, p := range protocol.All() {
-			// The lines coincide. Shift the points of each protocol, so that all can be seen.
-			apart := math.Pow(1.09, float64(k)-1.5)
-			l := line(p, all, func(q *measure.Series) (dot, bool) {
-				at := around(float64(q.Nodes)*apart, q.Mean(of))
-				return at, under(q, protocol.Arrival) && q.Calm > 0
-			})
-			d.series = append(d.series, l)
+		if q.Calm > 0 && under(q, protocol.Arrival) {
+			calls = append(calls, q.Mean(history.Messages).Mean)
 		}
-		for _, q := range all {
-			if q.Protocol.Number == protocol.All()[0].Number && q.Calm > 0 {
-				d.ticksX = append(d.ticksX, float64(q.Nodes))
-			}
-		}
-		s.panels = append(s.panels, d)
 	}
-	return s
+	if e := measure.Mean(calls); e.Runs > 0 {
+		rates := slices.Compact([]string{fmt.Sprintf("%.2f", e.Low), fmt.Sprintf("%.2f", e.High)})
+		note += "; at all sizes, a node calls its peers " + strings.Join(rates, " to ") + " times a second"
+	}
+	return sheet{
+		name: "traffic", title: "Traffic per node, without message loss", columns: 1,
+		width: pageWidth, height: 3.2 * vg.Inch, note: note, panels: []panel{d},
+	}
 }
 
-// frontierSheet shows the detection time against wrong suspicions, for several values of T_fail.
+// frontierSheet shows the detection time against wrong suspicions, for several values of T_fail. It has a second row
+// for false verdicts if there were any.
 func frontierSheet(all []*measure.Series, note string) sheet {
 	s := sheet{
 		name: "frontier", columns: len(protocol.All()), width: 2.5 * vg.Inch, height: 3 * vg.Inch, note: note,
 		title: fmt.Sprintf("Mistakes against detection time as T_fail grows: %d nodes, %g %% loss between nodes",
 			all[0].Nodes, 100*all[0].Loss),
 	}
-	for _, view := range []struct {
-		of    opinions
-		axis  string
-		floor float64
-		named bool
-	}{
-		{observers, "false suspicions (fraction of time)", 1e-5, true},
-		{verdicts, "false verdicts (fraction of time)", 1e-6, false},
-	} {
-		for _, p := range protocol.All() {
-			d := panel{
-				title: p.Title, x: "detection time (s)", y: view.axis, logX: true, logY: true, floorY: view.floor,
-				minY: view.floor / 1.6, maxY: 1.6, ticksX: []float64{5, 10, 20, 50, 100},
-			}
-			for _, rule := range bothRules {
-				l := series{name: ruleTitles[rule], colour: blue, glyph: draw.CircleGlyph{}, line: true}
-				if rule == protocol.Emission {
-					l.colour, l.glyph, l.dashes, l.wordsBelow = orange, draw.TriangleGlyph{}, dashed, true
-				}
-				for _, q := range all {
-					if q.Protocol.Name != p.Name || q.Freshness != rule {
-						continue
-					}
-					v := dot{x: q.Mean(history.Verdict).Mean, y: q.Mean(view.of.wrong).Mean}
-					if fail := q.Timing.Fail.Seconds(); view.named && (fail == 10 || fail == 24 || fail == 42) {
-						v.word = fmt.Sprintf("%g s", fail)
-					}
-					l.points = append(l.points, v)
-				}
-				d.series = append(d.series, l)
-			}
-			s.panels = append(s.panels, d)
-		}
+	for _, p := range protocol.All() {
+		s.panels = append(s.panels, frontierPanel(p, all, observers, "false suspicions (fraction of time)", 1e-5))
+	}
+	if !slices.ContainsFunc(all, func(q *measure.Series) bool { return q.Sum(verdicts.wrong) > 0 }) {
+		s.note += "; no false verdict in any run"
+		return s
+	}
+	for _, p := range protocol.All() {
+		s.panels = append(s.panels, frontierPanel(p, all, verdicts, "false verdicts (fraction of time)", 1e-6))
 	}
 	return s
+}
+
+// frontierPanel shows for one protocol how much of the time some opinions are wrong. It draws less than floor as 0.
+func frontierPanel(p protocol.Spec, all []*measure.Series, of opinions, axis string, floor float64) panel {
+	d := panel{
+		title: p.Title, x: "detection time (s)", y: axis, logX: true, logY: true, floorY: floor,
+		minY: floor / 1.6, maxY: 1.6, ticksX: []float64{5, 10, 20, 50, 100},
+	}
+	for _, rule := range bothRules {
+		l := series{name: ruleTitles[rule], colour: blue, glyph: draw.CircleGlyph{}, line: true}
+		if rule == protocol.Emission {
+			l.colour, l.glyph, l.dashes, l.wordsBelow = orange, draw.TriangleGlyph{}, dashed, true
+		}
+		for _, q := range all {
+			if q.Protocol.Name != p.Name || q.Freshness != rule {
+				continue
+			}
+			v := dot{x: q.Mean(history.Verdict).Mean, y: q.Mean(of.wrong).Mean}
+			if fail := q.Timing.Fail.Seconds(); fail == 10 || fail == 24 || fail == 42 {
+				v.word = fmt.Sprintf("%g s", fail)
+			}
+			l.points = append(l.points, v)
+		}
+		d.series = append(d.series, l)
+	}
+	return d
 }
 
 // qualitySheet shows how much of the time single observers are wrong, against the loss.
@@ -202,7 +207,7 @@ func qualitySheet(all []*measure.Series, note string) sheet {
 			}
 			for _, p := range protocol.All() {
 				d.series = append(d.series, line(p, all, func(q *measure.Series) (dot, bool) {
-					return around(100*q.Loss, q.Mean(observers.wrong)), q.Nodes == n && under(q, rule)
+					return aroundOrRange(100*q.Loss, q.Mean(observers.wrong)), q.Nodes == n && under(q, rule)
 				}))
 			}
 			s.panels = append(s.panels, d)

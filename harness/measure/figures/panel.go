@@ -25,6 +25,8 @@ type panel struct {
 	floorY      float64
 	ticksX      []float64 // empty: the axis's own ticks
 	wordsX      []string  // labels of these ticks; empty: their numbers
+	slanted     bool      // these labels are too wide to stand side by side
+	marginX     float64   // beside the outer ones of these ticks; 0: in proportion to their range
 	minY, maxY  float64   // both 0: taken from the values
 	maxX        float64   // end of an axis that begins at 0; 0: taken from the values
 	rows        []string  // names on the vertical axis at 0, 1 and so on, in place of numbers
@@ -62,6 +64,17 @@ func around(x float64, e measure.Estimate) dot {
 	return d
 }
 
+// fewRuns is the number of runs below which a confidence interval is too wide to say anything.
+const fewRuns = 5
+
+// aroundOrRange is like around, but for few runs the interval is the range of their values.
+func aroundOrRange(x float64, e measure.Estimate) dot {
+	if e.Runs >= fewRuns || math.IsNaN(e.Mean) {
+		return around(x, e)
+	}
+	return dot{x: x, y: e.Mean, low: e.Low, high: e.High}
+}
+
 // Colours by Okabe and Ito, which people with any colour vision tell apart.
 var (
 	blue   = color.RGBA{0x00, 0x72, 0xB2, 0xFF}
@@ -77,12 +90,16 @@ var (
 	dotted = []vg.Length{vg.Points(1.5), vg.Points(2.5)}
 )
 
+// marginShare is the room beside the outer ticks of an axis with words, as a fraction of their range.
+const marginShare = 0.08
+
 func (p panel) plot() (*plot.Plot, error) {
 	d := plot.New()
 	d.Title.Text, d.X.Label.Text, d.Y.Label.Text = p.title, p.x, p.y
 	d.Title.TextStyle.Font.Size, d.Title.Padding = 9, 4
 	for _, a := range []*plot.Axis{&d.X, &d.Y} {
-		a.Label.TextStyle.Font.Size, a.Tick.Label.Font.Size = 8, 7
+		a.Label.TextStyle.Font.Size, a.Tick.Label.Font.Size = 9, 8
+		a.Tick.Length, a.Padding, a.Label.Padding = 3, 0, 2
 	}
 	grid := plotter.NewGrid()
 	grid.Horizontal.Color, grid.Vertical.Color = color.Gray{0xE4}, color.Gray{0xE4}
@@ -115,11 +132,15 @@ func (p panel) plot() (*plot.Plot, error) {
 		}
 		d.X.Tick.Marker = plot.ConstantTicks(ticks)
 	}
+	if p.slanted {
+		style := &d.X.Tick.Label
+		style.Rotation, style.XAlign, style.YAlign = math.Pi/5, draw.XRight, draw.YTop
+	}
 	if len(p.wordsX) > 0 {
 		low, high := slices.Min(p.ticksX), slices.Max(p.ticksX)
-		margin := cmp.Or(0.08*(high-low), 1)
-		if d.X.Min, d.X.Max = low-margin, high+margin; p.logX {
-			d.X.Min, d.X.Max = low/1.2, high*1.2
+		room := cmp.Or(p.marginX, marginShare*(high-low), 1)
+		if d.X.Min, d.X.Max = low-room, high+room; p.logX {
+			d.X.Min, d.X.Max = low/math.Pow(high/low, marginShare), high*math.Pow(high/low, marginShare)
 		}
 	}
 	switch {
@@ -129,6 +150,9 @@ func (p panel) plot() (*plot.Plot, error) {
 		d.Y.Tick.Marker = plot.TickerFunc(p.logTicks)
 	case !p.logY && p.maxY == 0 && !math.IsInf(low, 0):
 		d.Y.Min, d.Y.Max = min(0, low), cmp.Or(high*1.08, 1)
+	}
+	if !p.logY {
+		d.Y.Tick.Marker = plot.TickerFunc(roundTicks)
 	}
 	if p.minY != 0 || p.maxY != 0 {
 		d.Y.Min, d.Y.Max = p.minY, p.maxY
@@ -212,6 +236,22 @@ func (p panel) logTicks(low, high float64) (ticks []plot.Tick) {
 	}
 	if p.floorY > 0 && low <= p.floorY {
 		ticks = append(ticks, plot.Tick{Value: p.floorY, Label: "0"})
+	}
+	return ticks
+}
+
+// roundTicks returns three to seven ticks of a linear axis, at multiples of 1, 2 or 5 times a power of ten.
+func roundTicks(low, high float64) (ticks []plot.Tick) {
+	unit := math.Pow(10, math.Floor(math.Log10((high-low)/7)))
+	step := unit
+	for _, factor := range []float64{2, 5, 10} {
+		if (high-low)/step >= 7 {
+			step = factor * unit
+		}
+	}
+	for i := int(math.Ceil(low / step)); float64(i)*step <= high; i++ {
+		v, digits := float64(i)*step, max(0, -int(math.Floor(math.Log10(step))))
+		ticks = append(ticks, plot.Tick{Value: v, Label: strconv.FormatFloat(v, 'f', digits, 64)})
 	}
 	return ticks
 }

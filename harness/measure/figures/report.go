@@ -13,12 +13,11 @@ import (
 	"gossiprpc/harness/watch/authors"
 )
 
-// reportFigure is a figure of the original's report, and a row of a sheet. The report has figures 5 to
-// 11, and tables 3 to 6 of the same runs: run time, messages and false failures of three cases, by
-// protocol and n. The order of the figures is not recorded. Here 5 to 7 show the times and 8 to 10 the
-// messages, by case, and 11 shows the false failures.
+// reportFigure is a row of a sheet: one number of some test cases, with a panel for each protocol.
+//
+// The original's authors recorded times, messages and false failures, but their report plots only the times. Its
+// figures 5 to 7 have one case each, and its figures 8 to 11 one protocol each.
 type reportFigure struct {
-	number int
 	name   string
 	cases  []int
 	floor  float64
@@ -26,29 +25,33 @@ type reportFigure struct {
 	theirs func(authors.Reading) float64
 }
 
-// byCase returns a figure of the same measure for each case, numbered from f's own number on.
-func (f reportFigure) byCase() (all []reportFigure) {
+// The numbers of the report's figures.
+var (
+	figureOfCase     = []int{1: 5, 2: 6, 3: 7}
+	figureOfProtocol = map[string]int{"random": 8, "rr": 9, "brr": 10, "scrr": 11}
+)
+
+// byCase returns a row of the same measure for each case. name returns its name.
+func (f reportFigure) byCase(name func(c int) string) (all []reportFigure) {
 	for c := 1; c <= 3; c++ {
-		of := f
-		of.number, of.name, of.cases = f.number+c-1, caseTitles[c], []int{c}
-		all = append(all, of)
+		f.name, f.cases = name(c), []int{c}
+		all = append(all, f)
 	}
 	return all
 }
 
 var (
 	reportTimes = reportFigure{
-		number: 5,
 		ours:   func(s caseSummary) measure.Estimate { return s.Seconds },
 		theirs: func(r authors.Reading) float64 { return r.Seconds },
 	}
 	reportMessages = reportFigure{
-		number: 8, floor: 0.5,
+		floor:  0.5,
 		ours:   func(s caseSummary) measure.Estimate { return s.Messages },
 		theirs: func(r authors.Reading) float64 { return r.Messages },
 	}
 	reportFalses = reportFigure{
-		number: 11, name: "false failures", cases: []int{1, 2, 3}, floor: 0.5,
+		name: "all three cases\nfalse failures", cases: []int{1, 2, 3}, floor: 0.5,
 		ours:   func(s caseSummary) measure.Estimate { return s.Falses },
 		theirs: func(r authors.Reading) float64 { return r.FalseFailures },
 	}
@@ -66,26 +69,33 @@ func reportSheets(ours []caseSummary, setting string) ([]sheet, error) {
 	}
 	sheets := []sheet{
 		{
-			name: "report-times", title: "The report's figures 5 to 7: duration of each test case (s)",
+			name: "report-times", title: "The times of the report's figures 5 to 7 (rows) and 8 to 11 (columns)",
 			note: setting + "; bars: 95 % intervals",
 		},
 		{
-			name: "report-counts", title: "The report's figures 8 to 10: messages in a case; and 11: false failures",
-			note: setting + "; bars: 95 % intervals; figure 11 has a point for each case",
+			name: "report-counts", title: "Messages and false failures, which the report does not plot",
+			note: setting + "; bars: 95 % intervals; the last row has a point for each case",
 		},
 	}
-	for i, figures := range [][]reportFigure{reportTimes.byCase(), append(reportMessages.byCase(), reportFalses)} {
+	times := reportTimes.byCase(func(c int) string {
+		return fmt.Sprintf("%s\ntime (s), figure %d", caseTitles[c], figureOfCase[c])
+	})
+	messages := reportMessages.byCase(func(c int) string { return caseTitles[c] + "\nmessages" })
+	for i, figures := range [][]reportFigure{times, append(messages, reportFalses)} {
 		s := &sheets[i]
-		s.columns, s.width, s.height = len(protocol.All()), 2.5*vg.Inch, 1.8*vg.Inch
+		s.columns, s.width, s.height = len(protocol.All()), 2.5*vg.Inch, 1.9*vg.Inch
 		for row, f := range figures {
 			var panels []panel
 			for column, p := range protocol.All() {
 				d := f.panel(p, ours, recorded, measured)
 				if column == 0 {
-					d.y = fmt.Sprintf("%d: %s", f.number, f.name)
+					d.y = f.name
 				}
 				if row == 0 {
 					d.title = p.Name
+				}
+				if number, ok := figureOfProtocol[p.Name]; ok && row == 0 && s.name == "report-times" {
+					d.title += fmt.Sprint(", figure ", number)
 				}
 				if row == len(figures)-1 {
 					d.x = "nodes"

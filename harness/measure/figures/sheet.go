@@ -1,12 +1,14 @@
 package figures
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"image/color"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/text"
@@ -20,26 +22,29 @@ import (
 type sheet struct {
 	name    string // of its files
 	title   string
-	note    string // line below the panels, about the data
+	note    string // caption below the panels; it is broken into lines
 	columns int
 	width   vg.Length // of a panel
 	height  vg.Length
 	panels  []panel
+	dpi     int // of the PNG file; 0: screenDPI
 }
 
 const (
 	titleHeight  = 24 * vg.Length(1)
-	legendHeight = 20 * vg.Length(1) // for each line of the legend
-	noteHeight   = 16 * vg.Length(1)
-	resolution   = 144
+	legendHeight = 14 * vg.Length(1) // for each line of the legend
+	noteLine     = 10 * vg.Length(1) // for each line of the note
+	margin       = 8 * vg.Length(1)
+
+	screenDPI, printDPI = 144, 300
 )
 
 // save writes the sheet as PNG and SVG.
 func (s sheet) save(folder string) error {
 	rows := (len(s.panels) + s.columns - 1) / s.columns
 	w := s.width * vg.Length(s.columns)
-	h := s.height*vg.Length(rows) + titleHeight + legendHeight*vg.Length(len(s.legend(w))) + noteHeight
-	image := vgimg.PngCanvas{Canvas: vgimg.NewWith(vgimg.UseWH(w, h), vgimg.UseDPI(resolution),
+	h := s.height*vg.Length(rows) + titleHeight + legendHeight*vg.Length(len(s.legend(w))) + s.noteHeight(w)
+	image := vgimg.PngCanvas{Canvas: vgimg.NewWith(vgimg.UseWH(w, h), vgimg.UseDPI(cmp.Or(s.dpi, screenDPI)),
 		vgimg.UseBackgroundColor(color.White))}
 	vector := vgsvg.New(w, h)
 	for ending, c := range map[string]vg.CanvasWriterTo{".png": image, ".svg": vector} {
@@ -68,11 +73,9 @@ func (s sheet) draw(c draw.Canvas) error {
 	style := textStyle(11, black)
 	style.XAlign, style.YAlign = draw.XCenter, draw.YTop
 	c.FillText(style, vg.Point{X: c.Center().X, Y: c.Max.Y - 6}, s.title)
-	style = textStyle(7, grey)
-	style.XAlign, style.YAlign = draw.XCenter, draw.YBottom
-	c.FillText(style, vg.Point{X: c.Center().X, Y: c.Min.Y + 4}, s.note)
+	s.drawNote(c)
 
-	middle := draw.Crop(c, 0, 0, noteHeight, -titleHeight)
+	middle := draw.Crop(c, 0, 0, s.noteHeight(c.Size().X), -titleHeight)
 	legend := s.legend(c.Size().X)
 	legendTop := legendHeight * vg.Length(len(legend))
 	for i, line := range legend {
@@ -81,8 +84,8 @@ func (s sheet) draw(c draw.Canvas) error {
 	}
 	rows := (len(s.panels) + s.columns - 1) / s.columns
 	tiles := draw.Tiles{
-		Rows: rows, Cols: s.columns, PadX: 10, PadY: 10, PadLeft: 8, PadRight: 14,
-		PadBottom: legendTop + 2, PadTop: 4,
+		Rows: rows, Cols: s.columns, PadX: 10, PadY: 10, PadLeft: margin, PadRight: margin + 2,
+		PadBottom: legendTop + 5, PadTop: 4,
 	}
 	plots := make([]*plot.Plot, rows*s.columns) // nil at the end of the last row
 	for i, p := range s.panels {
@@ -93,9 +96,52 @@ func (s sheet) draw(c draw.Canvas) error {
 	}
 	areas := plot.Align(slices.Collect(slices.Chunk(plots, s.columns)), tiles, middle)
 	for i := range s.panels {
-		plots[i].Draw(areas[i/s.columns][i%s.columns])
+		drawPlot(plots[i], areas[i/s.columns][i%s.columns])
 	}
 	return nil
+}
+
+// drawPlot draws a plot with its title centred over the data. Gonum would centre it over the data and the axis.
+func drawPlot(p *plot.Plot, c draw.Canvas) {
+	title, data := p.Title.Text, p.DataCanvas(c)
+	if title == "" {
+		p.Draw(c)
+		return
+	}
+	at := vg.Point{X: data.Center().X, Y: c.Max.Y + p.Title.TextStyle.FontExtents().Descent}
+	c.FillText(p.Title.TextStyle, at, title)
+	p.Title.Text = ""
+	p.Draw(draw.Crop(c, 0, 0, 0, -p.Title.TextStyle.Rectangle(title).Size().Y-p.Title.Padding))
+}
+
+func noteStyle() text.Style { return textStyle(8, black) }
+
+// noteLines breaks the note at spaces, so that it fits a sheet of some width.
+func (s sheet) noteLines(width vg.Length) (lines []string) {
+	style := noteStyle()
+	for word := range strings.SplitSeq(s.note, " ") {
+		if last := len(lines) - 1; last >= 0 && style.Width(lines[last]+" "+word) <= width-2*margin {
+			lines[last] += " " + word
+		} else {
+			lines = append(lines, word)
+		}
+	}
+	return lines
+}
+
+func (s sheet) noteHeight(width vg.Length) vg.Length {
+	return noteLine*vg.Length(len(s.noteLines(width))) + margin
+}
+
+// drawNote draws the note at the bottom. A single line is centred.
+func (s sheet) drawNote(c draw.Canvas) {
+	lines, style, x := s.noteLines(c.Size().X), noteStyle(), c.Min.X+margin
+	if len(lines) == 1 {
+		style.XAlign, x = draw.XCenter, c.Center().X
+	}
+	for i, line := range lines {
+		c.FillText(style, vg.Point{X: x, Y: c.Min.Y + margin/2 + noteLine*vg.Length(len(lines)-1-i)}, line)
+	}
 }
 
 // legendLine is one line of the legend: some names side by side, and their total width.
@@ -104,7 +150,7 @@ type legendLine struct {
 	width   vg.Length
 }
 
-const thumb, thumbGap, legendSpace = vg.Length(26), vg.Length(5), vg.Length(16)
+const thumb, thumbGap, legendSpace = vg.Length(26), vg.Length(4), vg.Length(11)
 
 func legendStyle() text.Style {
 	style := textStyle(8, black)
@@ -115,7 +161,7 @@ func legendStyle() text.Style {
 // legend returns the lines of the legend. Each name occurs once.
 func (s sheet) legend(width vg.Length) []legendLine {
 	style := legendStyle()
-	lines := []legendLine{{}}
+	var lines []legendLine
 	seen := map[string]bool{}
 	for _, p := range s.panels {
 		for _, e := range p.series {
@@ -124,11 +170,10 @@ func (s sheet) legend(width vg.Length) []legendLine {
 			}
 			seen[e.name] = true
 			wide := thumb + thumbGap + style.Width(e.name)
-			last := &lines[len(lines)-1]
-			if len(last.entries) > 0 && last.width+legendSpace+wide > width-2*legendSpace {
+			if len(lines) == 0 || lines[len(lines)-1].width+legendSpace+wide > width-2*margin {
 				lines = append(lines, legendLine{})
-				last = &lines[len(lines)-1]
 			}
+			last := &lines[len(lines)-1]
 			if len(last.entries) > 0 {
 				last.width += legendSpace
 			}
@@ -169,11 +214,11 @@ func textStyle(size vg.Length, c color.Color) text.Style {
 }
 
 func (s series) lineStyle() draw.LineStyle {
-	return draw.LineStyle{Color: s.colour, Width: vg.Points(1.3), Dashes: s.dashes}
+	return draw.LineStyle{Color: s.colour, Width: vg.Points(1.1), Dashes: s.dashes}
 }
 
 func (s series) glyphStyle() draw.GlyphStyle {
-	return draw.GlyphStyle{Color: s.colour, Radius: vg.Points(3), Shape: s.glyph}
+	return draw.GlyphStyle{Color: s.colour, Radius: vg.Points(2.3), Shape: s.glyph}
 }
 
 func faint(c color.Color) color.Color {

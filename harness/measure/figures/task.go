@@ -113,18 +113,18 @@ func (s Options) writeTables(out *terminal.Screen, grid, frontier, sizes []*meas
 func (s Options) draw(large []largeRun, grid, frontier, sizes []*measure.Series) error {
 	intervals := fmt.Sprintf("heartbeat %v, gossip %v", s.Timing.Heartbeat, s.Timing.Gossip)
 	fail := fmt.Sprintf(", T_fail %v", s.Timing.Fail)
-	runs := fmt.Sprintf("%s%s; up to %d runs per point from seed %d; bars: 95 %% confidence",
-		intervals, fail, s.Runs, s.Seed)
+	bars := fmt.Sprintf("bars: 95 %% confidence, or the range of the runs if there are fewer than %d", fewRuns)
+	runs := fmt.Sprintf("%s%s; up to %d runs per point from seed %d; %s", intervals, fail, s.Runs, s.Seed, bars)
 	if len(large) > 0 {
 		runs += "; points without a line: one run each, from large.csv"
 	}
 	return s.save([]sheet{
 		detectionSheet(sizes, large, s.Timing, runs),
-		trafficSheet(sizes, fmt.Sprintf("steady state; %s; points are shifted sideways to be visible", intervals)),
+		trafficSheet(sizes, fmt.Sprintf("steady state; %s; points are shifted sideways to be visible; %s", intervals, bars)),
 		frontierSheet(frontier, fmt.Sprintf("%s; %d runs per point from seed %d, each measured for %v; labels: T_fail",
 			intervals, frontier[0].Runs, s.Seed, frontier[0].Calm)),
-		qualitySheet(grid, fmt.Sprintf("%s%s; %d runs per point from seed %d (2 at 128 nodes); bars: 95 %% confidence",
-			intervals, fail, min(s.Runs, 5), s.Seed)),
+		qualitySheet(grid, fmt.Sprintf("%s%s; %d runs per point from seed %d (2 at 128 nodes); %s",
+			intervals, fail, min(s.Runs, 5), s.Seed, bars)),
 	})
 }
 
