@@ -69,6 +69,8 @@ type Extra struct {
 	Name    string
 	OfPoint func(point int) string
 	OfRun   func(point, run int) string
+	// Last puts the column after all others, so that those of earlier releases keep their places.
+	Last bool
 }
 
 // WritePoints writes two CSV files: BASE.csv has the means of each point, and BASE-runs.csv has each run. head
@@ -110,7 +112,9 @@ func WritePoints(base string, head []string, measures []history.Measure, points 
 	columns = append(columns,
 		ofRuns("mistake_duration_s", func(h Histories) string { d, _ := h.Mistakes(); return Number(d) }),
 		ofRuns("mistake_recurrence_s", func(h Histories) string { _, r := h.Mistakes(); return Number(r) }))
-	return writeColumns(base, columns, points)
+	isLast := func(e Extra) bool { return e.Last }
+	last := slices.DeleteFunc(slices.Clone(extras), func(e Extra) bool { return !e.Last })
+	return writeColumns(base, append(slices.DeleteFunc(columns, isLast), last...), points)
 }
 
 func writeColumns(base string, columns []Extra, points []Point) error {

@@ -17,7 +17,7 @@ import (
 )
 
 // The tag light leaves out containers and measurements, whose large packages would delay the first build.
-func init() { tasks.Containers, contest, sweepTask = engine{}, detectors.Run, sweep.Run }
+func init() { tasks.Containers, contest, sweepTask = engine{}, detectors.Run, sweep.RunAndPlot }
 
 // engine gives a program with detectors of its own an image that has them.
 type engine struct{ containers.Engine }

@@ -8,19 +8,25 @@ import (
 )
 
 type measureScript struct {
-	Script   string   `arg:"" help:"A script file, or the name of a built-in script such as single."`
+	Script   string   `arg:"" help:"A script file, a built-in script such as single, or all for the three test cases."`
 	Vary     []string `sep:"none" placeholder:"NAME=A,B" help:"Try each value of a setting or script variable. May be repeated."`
+	Plot     []string `placeholder:"NAME" help:"Metrics to plot, by their names in the CSV files, or all. Default: those that answer the script's question."`
 	Settings any      `embed:""`
 }
 
 // Help returns the text that --help adds.
 func (measureScript) Help() string {
 	return `Measure runs the script several times for every combination of the --vary values. Your flags override the
-script's cluster line. It prints means with 95 % confidence intervals, and writes CSV files and a plot whose x axis
-is the first --vary. Earlier results move to figures/earlier. After Ctrl-C, it saves the runs that have finished.
+script's cluster line. It prints means with 95 % confidence intervals, and writes CSV files and a figure. The first
+--vary is the figure's x axis, the second gives its lines, and further ones its panels. Earlier results move to
+figures/earlier. After Ctrl-C, it saves the runs that have finished.
+
+"measure all" runs the three test cases, for each gossip protocol unless you choose some.
 
 Examples:
+  gossiprpc measure all --vary nodes=8,16,32        # the original's study
   gossiprpc measure single --vary fail=5s,10s,20s --vary nodes=8,32
+  gossiprpc measure revive --vary nodes=8,16 --plot results_txt_s,verdict_s
   gossiprpc measure mine.txt --vary protocol=random,swim --vary loss=0,10%
   gossiprpc measure mine.txt --vary pause=2s,20s    # sets the script's $PAUSE
   gossiprpc measure single --protocol memberlist --backend docker --repeat 3
@@ -28,11 +34,11 @@ Examples:
 }
 
 // sweepTask measures a script. Programs that are built with the tag light do not have it.
-var sweepTask = func(context.Context, io.Writer, settings.Input, string, []string) error {
+var sweepTask = func(context.Context, io.Writer, settings.Input, string, []string, []string) error {
 	return settings.Wrongf("this build cannot draw plots; `go run ./harness/gossiprpc measure` can")
 }
 
 // Run measures the script.
 func (m measureScript) Run(ctx context.Context, out io.Writer) error {
-	return sweepTask(ctx, out, given(m.Settings), m.Script, m.Vary)
+	return sweepTask(ctx, out, given(m.Settings), m.Script, m.Vary, m.Plot)
 }

@@ -86,7 +86,7 @@ func (s *Sweep) sets(name string) bool {
 
 // rehearse checks the script with the values of a point.
 func (s *Sweep) rehearse(ctx context.Context, p *Point) (err error) {
-	if p.plan, err = scenario.Rehearse(ctx, p.options, s.file, s.script); ctx.Err() != nil {
+	if p.plan, err = scenario.Rehearse(ctx, p.options, p.script.file, p.script.text); ctx.Err() != nil {
 		return ctx.Err()
 	} else if err != nil {
 		return settings.Wrongf("%s%w", s.prefix(p), err)

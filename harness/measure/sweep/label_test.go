@@ -172,8 +172,8 @@ func TestEarlierResultsStay(t *testing.T) {
 	}
 	latest, _ := filepath.Glob("figures/measure-*")
 	earlier, _ := filepath.Glob("figures/earlier/*/*")
-	if len(latest) != 3 || len(earlier) != 5+3 {
-		t.Fatalf("latest %q, earlier %q; want the plot of the first sweep only among the earlier files", latest, earlier)
+	if len(latest) != 5 || len(earlier) != 5+5 {
+		t.Fatalf("latest %q, earlier %q; want five files of each sweep", latest, earlier)
 	}
 	if kept, err := os.ReadFile(earlier[slices.IndexFunc(earlier, func(f string) bool {
 		return strings.HasSuffix(f, ".png")

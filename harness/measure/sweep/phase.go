@@ -1,31 +1,46 @@
 package sweep
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 )
 
-// phaseRemark warns if the first node dies at about the same point of the protocol's cycle in all runs.
+// phaseRemark warns if the script acts on a node at about the same point of the protocol's cycle in all runs.
 func (s *Sweep) phaseRemark() string {
-	if !slices.ContainsFunc(s.Points, func(p *Point) bool { return fixesPhase(p.plan.Lines) }) {
-		return ""
-	}
-	return "The first node dies at about the same point of the protocol's schedule in every run, which can bias " +
-		"the times. Put \"await settled\" before it: that waits until a random point.\n"
-}
-
-// fixesPhase reports whether a node dies, and the last await before that is not the one that draws a phase.
-func fixesPhase(lines []string) bool {
-	drawn := false
-	for _, line := range lines {
-		switch word, args, _ := strings.Cut(line, " "); word {
-		case "await":
-			drawn = strings.HasPrefix(args, "settled")
-		case "kill", "unplug", "pause":
-			if args != "monitor" && args != "provider" {
-				return !drawn
-			}
+	const bias = " at about the same point of the protocol's schedule in every run, which can bias the times. "
+	for _, p := range s.Points {
+		switch i := inStep(p.plan.Lines); {
+		case i < 0:
+		case i == slices.IndexFunc(p.plan.Lines, actsOnNodes):
+			return "The first node dies" + bias + "Put \"await settled\" or \"sleep random\" before it.\n"
+		default:
+			return fmt.Sprintf("The line %q runs%sPut \"sleep random\" before it.\n", p.plan.Lines[i], bias)
 		}
 	}
-	return false
+	return ""
+}
+
+// inStep returns the index of the first action on a node that is in step with the rounds, or -1. A script is in step
+// from its start, and after each await, until it waits for a random point.
+func inStep(lines []string) int {
+	drawn := false
+	for i, line := range lines {
+		switch {
+		case line == "sleep random" || strings.HasPrefix(line, "await settled"):
+			drawn = true
+		case strings.HasPrefix(line, "await "):
+			drawn = false
+		case !drawn && actsOnNodes(line):
+			return i
+		}
+	}
+	return -1
+}
+
+// actsOnNodes reports whether a line takes a node away or brings it back. Detection times count from such lines.
+func actsOnNodes(line string) bool {
+	word, args, _ := strings.Cut(line, " ")
+	return slices.Contains([]string{"kill", "unplug", "interrupt", "pause", "partition", "restart", "resume"}, word) &&
+		args != "monitor" && args != "provider"
 }

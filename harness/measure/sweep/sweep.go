@@ -32,11 +32,11 @@ const mostContainers = 24
 
 // Sweep is a script with the combinations of settings at which it is measured.
 type Sweep struct {
-	Points []*Point // the first axis changes fastest
+	Points []*Point // the first axis changes fastest, and the script slowest
 
-	file     string
-	script   []byte
+	scripts  []script // one, or the three test cases
 	axes     []axis
+	wish     wish
 	given    settings.Values // without the values that vary
 	settings settings.Values // of the first point
 }
@@ -46,21 +46,26 @@ type Point struct {
 	measure.Point
 	Outcomes []scenario.Outcome // by seed
 
+	script  script
 	values  settings.Values
 	options scenario.Options
 	plan    scenario.Rehearsal
 	defect  exam.Defect
 }
 
-// plan checks the settings of all combinations. vary has arguments such as "fail=5s,10s".
-func plan(ctx context.Context, in settings.Input, file string, script []byte, vary []string) (*Sweep, error) {
-	in.Script = plaintext.Decode(script)
+// plan checks the settings of all combinations. vary has arguments such as "fail=5s,10s". If there are several
+// scripts, they must have the same variables.
+func plan(ctx context.Context, in settings.Input, vary []string, scripts ...script) (*Sweep, error) {
+	for i := range scripts {
+		scripts[i].text = plaintext.Decode(scripts[i].text)
+	}
+	in.Script = scripts[0].text
 	given, _ := in.Plan("measure") // the points report wrong settings, which may be right with the values that vary
 	axes, err := readAxes(vary, in.Script, given.Choice.Tunable())
 	if err != nil {
 		return nil, err
 	}
-	s, runs := &Sweep{file: file, script: in.Script, axes: axes, given: given}, 1.0
+	s, runs := &Sweep{scripts: scripts, axes: axes, given: given}, float64(len(scripts))
 	for _, a := range axes {
 		if a.name == "protocol" && slices.ContainsFunc(axes, func(b axis) bool { return b.parameter }) {
 			return nil, settings.Wrongf("--vary protocol: want parameters in its values, as in protocol=brr,classic:cleanup=3")
@@ -70,17 +75,20 @@ func plan(ctx context.Context, in settings.Input, file string, script []byte, va
 	if runs > mostRuns {
 		return nil, tooMany(runs)
 	}
-	for i, values := range combinations(axes) {
-		p, err := s.point(ctx, in, values)
-		if err != nil {
-			return nil, err
-		}
-		if i == 0 {
-			if s.settings, runs = p.values, runs*float64(p.values.Repeat); runs > mostRuns {
-				return nil, tooMany(runs)
+	for _, script := range scripts {
+		in.Script = script.text
+		for _, values := range combinations(axes) {
+			p, err := s.point(ctx, in, values)
+			if err != nil {
+				return nil, err
 			}
+			if len(s.Points) == 0 {
+				if s.settings, runs = p.values, runs*float64(p.values.Repeat); runs > mostRuns {
+					return nil, tooMany(runs)
+				}
+			}
+			p.script, s.Points = script, append(s.Points, p)
 		}
-		s.Points = append(s.Points, p)
 	}
 	return s, nil
 }
@@ -127,16 +135,7 @@ func (s *Sweep) point(ctx context.Context, in settings.Input, values []string) (
 // Those that do not pass leave their logs in folder. If Play ends
 // early, each point has the runs of its first seeds.
 func (s *Sweep) Play(ctx context.Context, screen *terminal.Screen, folder string) error {
-	s.giveWay(screen)
-	for i, p := range s.Points {
-		screen.NowAndThen(fmt.Sprintf("measure: checking row %d of %d", i+1, len(s.Points)))
-		if err := s.rehearse(ctx, p); err != nil {
-			screen.Clear()
-			return err
-		}
-	}
-	screen.Clear()
-	if err := cmp.Or(s.checkEffects(), s.checkUse(screen)); err != nil {
+	if err := s.check(ctx, screen); err != nil {
 		return err
 	}
 	together := runtime.GOMAXPROCS(0)
@@ -167,6 +166,21 @@ func (s *Sweep) Play(ctx context.Context, screen *terminal.Screen, folder string
 	return err
 }
 
+// check gives all rows the same defaults, and rehearses them.
+func (s *Sweep) check(ctx context.Context, screen *terminal.Screen) error {
+	s.giveWay(screen)
+	s.beginAlike(screen)
+	for i, p := range s.Points {
+		screen.NowAndThen(fmt.Sprintf("measure: checking row %d of %d", i+1, len(s.Points)))
+		if err := s.rehearse(ctx, p); err != nil {
+			screen.Clear()
+			return err
+		}
+	}
+	screen.Clear()
+	return cmp.Or(s.checkEffects(), s.checkUse(screen))
+}
+
 func (p *Point) simulated() bool { return p.options.Backend.Name() == "sim" }
 
 // run plays the i-th run of a point.
@@ -177,7 +191,7 @@ func (s *Sweep) run(ctx context.Context, p *Point, i int) error {
 		p.options.Adjust(spec)
 		spec.Seed, cluster = seed, spec // a seed in the script would make all runs equal
 	}
-	out, err := scenario.Run(ctx, o, s.file, s.script)
+	out, err := scenario.Run(ctx, o, p.script.file, p.script.text)
 	switch {
 	case errors.Is(err, scenario.ErrScript):
 		return settings.WrongUse{Err: err}
@@ -209,16 +223,34 @@ func (s *Sweep) describe(p *Point, seed uint64) string {
 
 // prefix names a point at the beginning of an error.
 func (s *Sweep) prefix(p *Point) string {
-	if len(s.axes) == 0 {
-		return ""
-	}
-	return strings.Join(s.pairs(p), ", ") + ": "
+	pairs := s.pairs(p)
+	return when(len(pairs) > 0, strings.Join(pairs, ", ")+": ")
 }
 
-// pairs returns a text such as "fail=5s" for each axis.
+// pairs returns a text such as "fail=5s" for each cell of a point's key.
 func (s *Sweep) pairs(p *Point) (all []string) {
-	for i, a := range s.axes {
-		all = append(all, a.name+"="+p.Settings[i])
+	key := s.key(p)
+	for i, name := range s.names() {
+		all = append(all, name+"="+key[i])
 	}
 	return all
+}
+
+// names returns the names of the columns that tell the rows apart.
+func (s *Sweep) names() (all []string) {
+	if len(s.scripts) > 1 {
+		all = append(all, "case")
+	}
+	for _, a := range s.axes {
+		all = append(all, a.name)
+	}
+	return all
+}
+
+// key returns a point's cells in these columns.
+func (s *Sweep) key(p *Point) (cells []string) {
+	if len(s.scripts) > 1 {
+		cells = append(cells, p.script.name())
+	}
+	return append(cells, p.Settings...)
 }

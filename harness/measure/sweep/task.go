@@ -14,24 +14,30 @@ import (
 	"gossiprpc/harness/history"
 	"gossiprpc/harness/internal/legend"
 	"gossiprpc/harness/measure"
-	"gossiprpc/harness/measure/figures"
 	"gossiprpc/harness/tasks"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/tasks/terminal"
 )
 
-// Run measures a script, which is a file or comes with the program. It prints a table, and writes CSV files and a
-// plot. Runs that do not pass are measured too, and make it return an error afterwards. If it ends early, table and
-// files have the runs that have finished.
+// Run measures a script, which is a file or comes with the program. The name "all" stands for the three test cases.
+// Run prints a table, and writes CSV files and a plot. Runs that do not pass are measured too, and make it return an
+// error afterwards. If it ends early, table and files have the runs that have finished.
 func Run(ctx context.Context, out io.Writer, in settings.Input, name string, vary []string) error {
-	file, script, err := tasks.ReadScript(name)
+	return RunAndPlot(ctx, out, in, name, vary, nil)
+}
+
+// RunAndPlot is like [Run], but plots the metrics with these names in the CSV files, or "all". Without names it plots
+// those that answer the script's question.
+func RunAndPlot(ctx context.Context, out io.Writer, in settings.Input, name string, vary, plot []string) error {
+	w, err := readWish(plot)
 	if err != nil {
 		return err
 	}
-	s, err := plan(ctx, in, file, script, vary)
+	s, err := planNamed(ctx, out, in, name, vary)
 	if err != nil {
 		return err
 	}
+	s.wish = w
 	return s.task(ctx, terminal.On(out))
 }
 
@@ -44,21 +50,33 @@ func (s *Sweep) task(ctx context.Context, screen *terminal.Screen) error {
 		return err
 	}
 	stopped := s.Play(ctx, screen, logs)
-	var all []history.History
-	for _, p := range s.Points {
-		all = append(all, p.Histories...)
-	}
+	all := s.histories()
 	if len(all) == 0 {
 		return errors.Join(stopped, os.RemoveAll(logs))
 	}
-	shown := history.Shown(all...)
-	if slices.ContainsFunc(all, hasResult) {
-		shown = append(shown, reported)
-	}
+	shown := s.shown(all)
 	screen.Table(s.table(shown))
-	fmt.Fprint(screen, "\n", screen.Fill(legend.Of(shown), 2), "\n", screen.Fill(s.note()+".\n", 0))
+	if meanings := legend.Of(shown); meanings != "" {
+		fmt.Fprint(screen, "\n", screen.Fill(meanings, 2))
+	}
+	fmt.Fprint(screen, "\n", screen.Fill(s.note()+".\n", 0))
 	fmt.Fprint(screen, screen.Fill(s.remarks(all, shown), 0))
-	return errors.Join(stopped, s.write(screen, shown), s.conclude(screen, logs))
+	return errors.Join(stopped, s.write(screen), s.conclude(screen, logs))
+}
+
+// shown returns the metrics of the table. For the three cases together, these are the numbers of the original's
+// study, and those that the user has named.
+func (s *Sweep) shown(all measure.Histories) []history.Measure {
+	wanted := metrics()
+	if len(s.scripts) > 1 && !s.wish.all {
+		wanted = results
+		if slices.ContainsFunc(all, func(h history.History) bool { return !hasResult(h) }) {
+			wanted = union(wanted, history.Named("verdict_s", "return_s", "false_verdicts"))
+		}
+		wanted = union(wanted, s.wish.named)
+	}
+	shown, _ := measured(wanted, all)
+	return shown
 }
 
 // remarks returns what else the reader of the table must know.
@@ -67,14 +85,17 @@ func (s *Sweep) remarks(all measure.Histories, shown []history.Measure) string {
 	if !s.judgesDiffer() {
 		text += "Judge: " + s.Points[0].judge() + "\n"
 	}
+	for _, sentence := range []string{s.aboutBegin(), s.aboutSizes()} {
+		text += when(sentence != "", sentence+"\n")
+	}
 	for _, a := range s.axes {
 		if !a.setting && !a.parameter && !a.inCluster && slices.Contains(varied(), a.name) {
 			text += fmt.Sprintf("%s is the script's $%s, not the setting.\n", a.name, a.variable)
 		}
 	}
 	if slices.ContainsFunc(all, hasResult) {
-		text += "results.txt: the time that the monitor reported for the script's last test case. If that case is a " +
-			"node's return, it lasts until all nodes know of it, not only the monitor.\n"
+		text += "results.txt: the time, messages and false failures that the monitor reported for the script's last " +
+			"test case. If that case is a node's return, it lasts until all nodes know of it, not only the monitor.\n"
 	}
 	for _, p := range s.Points {
 		if !strings.Contains(text, p.defect.Explanation) {
@@ -108,17 +129,11 @@ func (s *Sweep) runs() (count int) {
 	return count
 }
 
-func (s *Sweep) names() (all []string) {
-	for _, a := range s.axes {
-		all = append(all, a.name)
-	}
-	return all
-}
-
 func (s *Sweep) table(shown []history.Measure) terminal.Table {
 	labels := s.names()
-	if s.judgesDiffer() {
-		labels = append(labels, "judge")
+	_, different := s.sortTraits()
+	for _, t := range different {
+		labels = append(labels, t.name)
 	}
 	t := terminal.Table{
 		Columns: slices.Concat(terminal.Titled(labels...), measure.Columns(shown), terminal.Titled("passed")),
@@ -129,8 +144,11 @@ func (s *Sweep) table(shown []history.Measure) terminal.Table {
 	}
 	for _, p := range s.Points {
 		var row []any
-		for _, value := range append(slices.Clone(p.Settings), p.judge())[:len(labels)] {
+		for _, value := range s.key(p) {
 			row = append(row, value)
+		}
+		for _, t := range different {
+			row = append(row, t.of(p))
 		}
 		row = append(row, p.Means(shown)...)
 		row = append(row, fmt.Sprintf("%d of %d", p.passes(), len(p.Outcomes)))
@@ -162,64 +180,59 @@ func (s *Sweep) extras() []measure.Extra {
 	cluster := func(p int) string { return s.Points[p].describeCluster() }
 	judge := func(p int) string { return s.Points[p].judge() }
 	defect := func(p int) string { return s.Points[p].defect.Name }
-	return []measure.Extra{
+	begun := func(p int) string { return string(s.Points[p].begun()) }
+	backend := func(p int) string { return s.Points[p].options.Backend.Name() }
+	return slices.Concat([]measure.Extra{
 		{Name: "passed", OfPoint: func(p int) string { return fmt.Sprint(s.Points[p].passes()) }},
 		{Name: "outcome", OfRun: func(p, run int) string { return string(s.Points[p].Outcomes[run].Verdict) }},
 		{Name: "reason", OfRun: func(p, run int) string { return strings.Join(s.Points[p].Outcomes[run].Reasons, "; ") }},
 		{Name: "cluster", OfPoint: cluster, OfRun: func(p, _ int) string { return cluster(p) }},
 		{Name: "verdict_by", OfPoint: judge, OfRun: func(p, _ int) string { return judge(p) }},
 		{Name: "defect", OfPoint: defect, OfRun: func(p, _ int) string { return defect(p) }},
-	}
+	}, s.lastColumns(reportedMessages, reportedFalse), []measure.Extra{
+		{Name: "begun", OfPoint: begun, OfRun: func(p, _ int) string { return begun(p) }, Last: true},
+		{Name: "ran_on", OfPoint: backend, OfRun: func(p, _ int) string { return backend(p) }, Last: true},
+	})
 }
 
-// mostLines is the number of lines that a plot can tell apart by colour and mark.
-const mostLines = 30
-
-// write writes the CSV files. If something varies, it also draws each measure against the first axis.
-func (s *Sweep) write(out io.Writer, shown []history.Measure) error {
-	script := strings.TrimSuffix(filepath.Base(s.file), filepath.Ext(s.file))
-	name := "measure-" + script
+// write writes the CSV files, the recipe and the figure.
+func (s *Sweep) write(out io.Writer) error {
+	name := "measure-" + s.name()
 	base := filepath.Join(s.settings.Figures, name)
 	points := make([]measure.Point, len(s.Points))
 	for i, p := range s.Points {
 		points[i] = p.Point
+		points[i].Settings = s.key(p)
 	}
 	if err := measure.SetAside(out, s.settings.Figures, name); err != nil {
 		return err
 	}
-	measures := append(slices.Clone(history.Measures), reported)
+	measures := append(slices.Clone(history.Measures), reportedTime)
 	if err := measure.WritePoints(base, s.names(), measures, points, s.extras()...); err != nil {
 		return err
 	}
-	recipe := []string{s.settings.Recipe() + " (first row)"}
-	for _, p := range s.Points {
-		recipe = append(recipe, fmt.Sprintf("%scluster %s; %s", s.prefix(p), p.describeCluster(),
-			settings.Tuning(p.values.Choice)))
-	}
-	if err := settings.WriteRecipe(base, append(recipe, "script:", string(s.script))...); err != nil {
+	if err := settings.WriteRecipe(base, s.recipe()...); err != nil {
 		return err
 	}
 	fmt.Fprintf(out, "tables: %s.csv and -runs.csv\n", base)
-	if len(s.axes) == 0 || len(s.Points) > mostLines*len(s.axes[0].values) {
-		fmt.Fprintf(out, "no plot: it needs a --vary for its x axis, and can show at most %d lines\n", mostLines)
-		return nil
+	return s.draw(out, name)
+}
+
+// recipe returns the lines that say how to repeat the sweep.
+func (s *Sweep) recipe() []string {
+	first := s.settings.Recipe()
+	if begin := s.Points[0].options.Begin; s.settings.Begin == "" && begin != "" {
+		first += " --begin=" + string(begin)
 	}
-	x := s.axes[0]
-	c := figures.Curves{
-		Title: script, Note: s.note(), Setting: x.name, Values: x.values, Places: x.places(), Measures: shown,
+	lines := []string{first + " (first row)"}
+	for _, p := range s.Points {
+		lines = append(lines, fmt.Sprintf("%scluster %s; %s", s.prefix(p), p.describeCluster(),
+			settings.Tuning(p.values.Choice)))
 	}
-	for along := range slices.Chunk(s.Points, len(x.values)) {
-		line := figures.Line{Name: strings.Join(s.pairs(along[0])[1:], ", ")}
-		for _, p := range along {
-			line.Runs = append(line.Runs, p.Histories)
-		}
-		c.Lines = append(c.Lines, line)
+	for _, script := range s.scripts {
+		lines = append(lines, "script:", string(script.text))
 	}
-	if err := c.Draw(s.settings.Figures, name); err != nil {
-		return err
-	}
-	fmt.Fprintf(out, "plot: %s.png and .svg\n", base)
-	return nil
+	return lines
 }
 
 // conclude prints for each point why its first run that did not pass has not, and returns an error if there is such

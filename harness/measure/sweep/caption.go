@@ -1,0 +1,195 @@
+package sweep
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"gossiprpc/harness/history"
+	"gossiprpc/harness/measure"
+	"gossiprpc/harness/measure/figures"
+	"gossiprpc/harness/scenario"
+)
+
+// caption returns the text below the figure. With it, a reader who has only the figure can repeat the experiment.
+func (s *Sweep) caption(c figures.Curves, drawn, constant []history.Measure) string {
+	shifted := c.Places != nil && slices.ContainsFunc(c.Lines, func(l figures.Line) bool { return l.Name != c.Lines[0].Name })
+	runs := s.histories()
+	sentences := []string{
+		s.aboutTimes(drawn), s.aboutPoints(), when(shifted, "Points are shifted sideways to keep the bars apart."),
+		s.aboutSettings(), s.aboutBegin(), s.aboutSizes(), aboutConstants(constant, runs),
+	}
+	passed := 0
+	for _, p := range s.Points {
+		passed += p.passes()
+	}
+	if passed < len(runs) {
+		sentences = append(sentences, fmt.Sprintf("%d of %d runs did not pass, and are included.", len(runs)-passed, len(runs)))
+	}
+	return strings.Join(slices.DeleteFunc(sentences, func(text string) bool { return text == "" }), " ")
+}
+
+// aboutConstants names some metrics with their only value, as in "False verdicts per hour: 0 in all runs."
+func aboutConstants(constant []history.Measure, runs measure.Histories) string {
+	var order []string
+	names := map[string][]string{}
+	for _, m := range constant {
+		l := labelOf(m)
+		value := strings.TrimSpace(history.Format(values(m, runs)[0]) + "\u00a0" + l.unit)
+		if names[value] == nil {
+			order = append(order, value)
+		}
+		names[value] = append(names[value], l.words)
+	}
+	var sentences []string
+	for _, value := range order {
+		sentences = append(sentences, capital(strings.Join(names[value], ", ")+": "+value+" in all runs."))
+	}
+	return strings.Join(sentences, " ")
+}
+
+// capital returns a text with its first letter in upper case.
+func capital(text string) string {
+	first, size := utf8.DecodeRuneInString(text)
+	return string(unicode.ToUpper(first)) + text[size:]
+}
+
+// aboutPoints says what the points and bars are.
+func (s *Sweep) aboutPoints() string {
+	const bar = ", and its bar is the 95\u00a0% confidence interval."
+	first, count := s.settings.Seed, s.settings.Repeat
+	text := fmt.Sprintf("Each point is the mean of %d runs (seeds %d to %d)%s", count, first, first+uint64(count)-1, bar)
+	switch {
+	case count == 1:
+		text = fmt.Sprintf("Each point is one run (seed %d).", first)
+	case len(s.axes) == 0:
+		text = fmt.Sprintf("Each point is one of %d runs.", count)
+	}
+	if planned := len(s.Points) * count; s.runs() < planned {
+		text += fmt.Sprintf(" Partial: only %d of all %d runs have finished.", s.runs(), planned)
+	}
+	return text
+}
+
+// aboutTimes says what the time of a test case is, if the figure has it.
+func (s *Sweep) aboutTimes(drawn []history.Measure) string {
+	switch {
+	case hasMetric(drawn, caseTime):
+		return "A case lasts until the monitor writes its result or, without a monitor, until the last node has given " +
+			"its verdict."
+	case !hasMetric(drawn, reportedTime):
+		return ""
+	case !s.scripts[0].isCase():
+		return "The numbers of results.txt are those of the script's last test case."
+	case len(s.scripts) > 1:
+		return "The time lasts from a death until the monitor's verdict, and in case\u00a03 from the restart until all " +
+			"nodes know of it."
+	case s.name() == "revive":
+		return "The time lasts from the restart until all nodes know of it."
+	}
+	return "The time lasts from the kill until the monitor's verdict."
+}
+
+// aboutSettings names the settings that were not varied. If they differ between rows, it names those of the first
+// row, and then the exceptions.
+func (s *Sweep) aboutSettings() string {
+	same, different := s.sortTraits()
+	var all []string
+	for _, t := range traits {
+		if !slices.ContainsFunc(slices.Concat(same, different), func(u trait) bool { return u.name == t.name }) {
+			continue
+		}
+		if value := t.values(s.Points)[0]; value != t.usual && (t.name != "begin" || s.aboutBegin() == "") {
+			all = append(all, traitPhrase(t.name, value))
+		}
+	}
+	return "Settings: " + strings.Join(all, ", ") + "." + s.aboutExceptions(different)
+}
+
+// aboutExceptions says which values of an axis bring other settings with them.
+func (s *Sweep) aboutExceptions(different []trait) (text string) {
+	var order []string
+	with := map[string][]string{} // the values of axes, by their exceptions
+	for i, a := range s.axes {
+		decided := slices.DeleteFunc(slices.Clone(different), func(t trait) bool { return s.deciding(t) != i })
+		for _, value := range a.values {
+			p := s.Points[slices.IndexFunc(s.Points, func(p *Point) bool { return p.Settings[i] == value })]
+			exceptions := s.exceptions(p, decided)
+			if exceptions != "" && with[exceptions] == nil {
+				order = append(order, exceptions)
+			}
+			with[exceptions] = append(with[exceptions], a.phrase(value))
+		}
+	}
+	for _, exceptions := range order {
+		text += " With " + strings.Join(with[exceptions], " or ") + ": " + exceptions + "."
+	}
+	for _, t := range different {
+		text += when(s.deciding(t) < 0, fmt.Sprintf(" The setting %s differs between points, as the table shows.", t.name))
+	}
+	return text
+}
+
+// exceptions names the traits in which a point differs from the first row.
+func (s *Sweep) exceptions(p *Point, among []trait) string {
+	var all []string
+	for _, t := range among {
+		if value := t.of(p); value != "" && value != t.values(s.Points)[0] {
+			all = append(all, traitPhrase(t.name, value))
+		}
+	}
+	return strings.Join(all, ", ")
+}
+
+func traitPhrase(name, value string) string {
+	switch {
+	case name == "judge":
+		return "verdicts by the " + value
+	case name == "backend" && value == "sim":
+		return "simulated"
+	case name == "backend":
+		return "in real time on the backend " + value
+	}
+	return phrase(name, value)
+}
+
+// deciding returns the index of an axis on which alone a trait depends, or -1.
+func (s *Sweep) deciding(t trait) int {
+	for i := range s.axes {
+		seen := map[string]string{}
+		conflicts := func(p *Point) bool {
+			before, ok := seen[p.Settings[i]]
+			seen[p.Settings[i]] = t.of(p)
+			return ok && before != t.of(p)
+		}
+		if !slices.ContainsFunc(s.Points, conflicts) {
+			return i
+		}
+	}
+	return -1
+}
+
+// aboutBegin says how the runs begin, if all do so alike.
+func (s *Sweep) aboutBegin() string {
+	begin := s.Points[0].begun()
+	switch {
+	case begin == "" || slices.ContainsFunc(s.Points, func(p *Point) bool { return p.begun() != begin }):
+		return ""
+	case begin == scenario.AtRest:
+		return "All runs begin in the steady state."
+	}
+	return "All runs begin just after joining, not in the steady state."
+}
+
+// mostFullReports is the size of the largest cluster whose nodes report as the original's do.
+const mostFullReports = 64
+
+// aboutSizes explains the step that a line may have where the nodes change their way of reporting.
+func (s *Sweep) aboutSizes() string {
+	large := func(p *Point) bool { return p.plan.Cluster.Nodes > mostFullReports && !p.plan.Cluster.Alone }
+	small := func(p *Point) bool { return p.plan.Cluster.Nodes <= mostFullReports }
+	return when(slices.ContainsFunc(s.Points, large) && slices.ContainsFunc(s.Points, small),
+		fmt.Sprintf("Above %d nodes, the nodes send fewer and shorter reports.", mostFullReports))
+}

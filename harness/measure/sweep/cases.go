@@ -1,0 +1,95 @@
+package sweep
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/scenario"
+	"gossiprpc/harness/tasks"
+	"gossiprpc/harness/tasks/settings"
+)
+
+// allCases is the name of the three test cases together.
+const allCases = "all"
+
+// caseTitles has the title of each of [tasks.Cases].
+var caseTitles = map[string]string{
+	"single": "Case 1: one node dies", "simultaneous": "Case 2: two die at once", "revive": "Case 3: a node comes back",
+}
+
+// script is a script with its file's name.
+type script struct {
+	file string
+	text []byte
+}
+
+func (s script) name() string { return strings.TrimSuffix(filepath.Base(s.file), filepath.Ext(s.file)) }
+
+// isCase reports whether the script is a built-in test case.
+func (s script) isCase() bool { return caseTitles[s.name()] != "" && s.file == shippedFile(s.name()) }
+
+func (s script) title() string {
+	if s.isCase() {
+		return caseTitles[s.name()]
+	}
+	return "Script " + filepath.Base(s.file)
+}
+
+func shippedFile(name string) string { return path.Join("scenarios", name+".txt") }
+
+// name returns the name of the sweep's script, or of its scripts together.
+func (s *Sweep) name() string {
+	if len(s.scripts) > 1 {
+		return allCases
+	}
+	return s.scripts[0].name()
+}
+
+// planNamed plans the sweep of a file, of a built-in script, or of all test cases.
+func planNamed(ctx context.Context, out io.Writer, in settings.Input, name string, vary []string) (*Sweep, error) {
+	if info, err := os.Stat(name); name == allCases && (err != nil || info.IsDir()) {
+		return planCases(ctx, out, in, vary)
+	}
+	file, text, err := tasks.ReadScript(name)
+	if err != nil {
+		return nil, err
+	}
+	return plan(ctx, in, vary, script{file, text})
+}
+
+// planCases plans the three test cases for the chosen protocols, or else for each gossip protocol.
+func planCases(ctx context.Context, out io.Writer, in settings.Input, vary []string) (*Sweep, error) {
+	var scripts []script
+	for _, name := range tasks.Cases {
+		text, err := scenario.Scenarios.ReadFile(shippedFile(name))
+		if err != nil {
+			return nil, err
+		}
+		scripts = append(scripts, script{shippedFile(name), text})
+	}
+	s, err := plan(ctx, in, vary, scripts...)
+	if err != nil || s.settings.Given("PROTOCOL") {
+		return s, err
+	}
+	names := slices.DeleteFunc(protocol.Names(), func(name string) bool {
+		for _, p := range s.Points {
+			d := p.values.Choice
+			d.Protocol, _ = protocol.ByName(name)
+			if err := d.Validate(); err != nil && p.values.Choice.Validate() == nil {
+				fmt.Fprintf(out, "%s is skipped: %v\n", name, err)
+				return true
+			}
+		}
+		return false
+	})
+	// As the second axis, the protocols are the lines of the figure.
+	vary = slices.Insert(slices.Clone(vary), min(1, len(vary)), "protocol="+strings.Join(names, ","))
+	return plan(ctx, in, vary, scripts...)
+}

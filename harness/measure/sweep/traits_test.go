@@ -1,0 +1,95 @@
+package sweep
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"testing"
+
+	"gossiprpc/harness/scenario"
+	"gossiprpc/harness/tasks/settings"
+	"gossiprpc/harness/tasks/terminal"
+)
+
+func input(flags string) settings.Input { return settings.From(strings.Fields(flags)) }
+
+// actual returns all that decides a row's runs, by the names of the settings. It does not use the traits.
+func actual(p *Point) map[string]string {
+	c, o := p.plan.Cluster, p.options
+	t := c.Timing.Scaled(1 / c.Speed)
+	all := map[string]string{}
+	for name, value := range map[string]any{
+		"nodes": c.Nodes, "protocol": c.Protocol.Name, "heartbeat": t.Heartbeat, "gossip": t.Gossip, "fail": t.Fail,
+		"speed": c.Speed, "align": c.Aligned, "freshness": c.Freshness, "detector": c.Detector, "judge": c.Alone,
+		"agree": c.Agree && !c.Alone, "key": c.Key, "tls": c.TLS, "seed": o.Seed, "loss": o.Loss, "death": o.Power,
+		"backend": o.Backend.Name(), "delay": p.values.Delays, "repeat": p.values.Repeat, "begin": p.plan.Lines,
+	} {
+		all[name] = fmt.Sprint(value)
+	}
+	return all
+}
+
+// TestRowsDifferOnlyInWhatTheTableNames varies each pair of settings.
+func TestRowsDifferOnlyInWhatTheTableNames(t *testing.T) {
+	const text = "cluster $NODES $PROTOCOL\nawait $BEGIN within 1ms\n"
+	axes := strings.Fields("nodes=4,33 nodes=4,129 protocol=random,brr protocol=brr,swim,library heartbeat=100ms,1s " +
+		"gossip=1s,3s fail=5s,20s loss=0,10% delay=1ms,50ms freshness=arrival,emission detector=timeout,phi " +
+		"agree=off,on monitor=on,off speed=1,5 death=crash,power begin=joined,settled")
+	tried := 0
+	for i, first := range axes {
+		for _, second := range axes[i+1:] {
+			s, err := New([]string{"--repeat=1"}, "x.txt", []byte(text), []string{first, second})
+			if err != nil || s.check(t.Context(), terminal.On(io.Discard)) != nil {
+				continue // these values do not go together
+			}
+			tried++
+			var named []string
+			for _, c := range s.table(nil).Columns {
+				named = append(named, c.Title)
+			}
+			for _, p := range s.Points[1:] {
+				for name, value := range actual(p) {
+					if other := actual(s.Points[0])[name]; value != other && !slices.Contains(named, name) {
+						t.Errorf("%s %s: %s is %s and %s, but the table has only %q", first, second, name, other, value, named)
+					}
+				}
+			}
+		}
+	}
+	if tried < 90 {
+		t.Errorf("only %d sweeps were accepted", tried)
+	}
+}
+
+func TestAllRowsBeginAlike(t *testing.T) {
+	for _, c := range []struct {
+		cluster, flags, vary string
+		want                 scenario.Begin
+	}{
+		{"$NODES random", "", "nodes=8,64,128", scenario.AtRest},
+		{"$NODES random", "", "nodes=8,256", scenario.JustJoined},
+		{"$NODES brr", "", "nodes=8,256", scenario.AtRest},
+		{"256 $PROTOCOL", "", "protocol=brr,rr", scenario.JustJoined},
+		{"$N rr", "", "n=8,256", scenario.JustJoined},
+		{"$NODES rr", "--backend=local", "nodes=8,32", scenario.AtRest},
+		{"$NODES rr", "--backend=local", "nodes=8,33", scenario.JustJoined},
+		{"$NODES rr", "--nodes=64", "backend=sim,local", scenario.JustJoined},
+		{"$NODES rr", "--begin=settled", "nodes=8,256", scenario.AtRest},
+		{"$NODES rr", "--begin=joined", "nodes=8,16", scenario.JustJoined},
+	} {
+		s, err := New(strings.Fields(c.flags), "x.txt", []byte("cluster "+c.cluster+"\nawait $BEGIN\n"), []string{c.vary})
+		if err != nil {
+			t.Fatal(err)
+		}
+		var out strings.Builder
+		s.beginAlike(&out)
+		if slices.ContainsFunc(s.Points, func(p *Point) bool { return p.options.Begin != c.want }) {
+			t.Errorf("%+v: a row begins otherwise", c)
+		}
+		unasked := c.want == scenario.JustJoined && !strings.Contains(c.flags, "--begin")
+		if strings.Contains(out.String(), "--begin settled waits") != unasked {
+			t.Errorf("%+v: printed %q", c, &out)
+		}
+	}
+}
