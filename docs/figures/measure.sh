@@ -34,6 +34,19 @@ for name in "$@"; do
 		compare compare-8 random brr swim library --nodes 8 --agree off --calm 1m --repeat 10
 		;;
 
+	# These two have only a picture.
+	study)
+		go run ./harness/gossiprpc measure all --vary nodes=8,16,32 --vary protocol=random,rr,brr,scrr --figures "$out"
+		cp "$out/measure-all.png" docs/figures
+		;;
+	calm) # the script is the one in EXPERIMENTS.md
+		mkdir -p "$out"
+		sed -n "/^cat > calm.txt/,/^END/p" docs/EXPERIMENTS.md | sed '1d;$d' >"$out/calm.txt"
+		go run ./harness/gossiprpc measure "$out/calm.txt" --vary fail=5s,10s,20s --vary nodes=8,32 --repeat 20 \
+			--figures "$out"
+		cp "$out/measure-calm.png" docs/figures
+		;;
+
 	# Real time needs a quiet machine. Containers need the image of `go tool mage image`.
 	containers)
 		compare compare-8-real brr --backend docker --conditions crash,power,loss --agree off --repeat 3
@@ -59,7 +72,7 @@ for name in "$@"; do
 			$1 != "" && $3 ~ /^[0-9.e+]+$/ { printf "\"%s\",\"%s\",%s\n", $1, $2, $3 }' "$out/bench.txt" >"$csv"
 		;;
 	*)
-		echo "measure.sh: unknown name $name, want that of a CSV file in docs/figures" >&2
+		echo "measure.sh: unknown name $name, want study, calm, or that of a CSV file in docs/figures" >&2
 		exit 2
 		;;
 	esac

@@ -96,7 +96,8 @@ Variables:
     $PROTOCOL, $NODES, $SPEED    from the settings or the cluster line
     $LAST, $LAST2, $LAST3        the last node, and the two before it
     $BEGIN                       settled, or joined above 32 nodes; the
-                                 setting BEGIN overrides it
+                                 setting BEGIN overrides it, and measure
+                                 gives all its rows the same value
     $PAUSE, or any other name    from a line such as "env PAUSE=5s", or from
                                  "gossiprpc measure --vary"
 

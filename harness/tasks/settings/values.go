@@ -31,7 +31,7 @@ type Values struct {
 
 	Freshness protocol.Freshness `default:"arrival" want:"arrival or emission"`
 
-	Begin string `unset:"settled, or joined above 32 nodes" want:"joined or settled"`
+	Begin string `unset:"settled, or joined if that is slow" want:"joined or settled"`
 	Seed  uint64 `unset:"random" range:"1 or more" want:"a whole number"`
 	Runs  string `default:"runs" want:"a folder of the scenarios' runs"`
 	Page  bool   `name:"live-page" default:"on" want:"on or off"`
