@@ -34,6 +34,8 @@ func (r *run) checkRules(text []byte, complete bool) (checks []RuleCheck, notes 
 		results = rules.Skipped(r.spec.Protocol.Name, err.Error())
 		switch {
 		case r.options.Unrecorded || !complete && errors.Is(err, audit.ErrUnrecorded):
+		case r.chosen.Foreign():
+			r.say("the rules are not checked: they do not apply to other systems")
 		case errors.Is(err, audit.ErrOtherVersion) && r.options.Backend.Name() == "sim": // it runs this very code
 			r.doubts = append(r.doubts, "the rules are not checked, because a replay of the run gives other results: "+
 				"does the protocol read the clock, a global random source or the order of a map?")
