@@ -4,12 +4,9 @@ package rerun
 import (
 	"maps"
 	"os"
-	"regexp"
-	"runtime"
 	"slices"
 	"strings"
 
-	"gossiprpc/harness/backend/own"
 	"gossiprpc/harness/tasks/hint"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/tasks/start"
@@ -59,15 +56,5 @@ func (s Settings) Command(arguments, target string) string {
 	return strings.Join(words, " ")
 }
 
-var plain = regexp.MustCompile(`^[\w./:,+=@%-]+$`)
-
-// Word quotes a text if a shell would split or expand it.
-func Word(text string) string {
-	switch {
-	case plain.MatchString(text):
-		return text
-	case runtime.GOOS == "windows":
-		return hint.Path(text)
-	}
-	return own.Quote(text)
-}
+// Word quotes a text if a shell would split or expand it, as in all printed commands.
+func Word(text string) string { return hint.Path(text) }

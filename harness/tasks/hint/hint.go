@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"regexp"
 	"runtime"
 	"strings"
 	"sync"
@@ -23,17 +24,18 @@ func Command(arguments, target string) string {
 	return Path(os.Args[0]) + " " + arguments // as it was typed, which may be a relative path
 }
 
-// Path returns a path as the user must type it in a command: in quotes if a shell would not read it as
-// one word.
+var plain = regexp.MustCompile(`^[\w./:,+=@%-]+$`)
+
+// Path returns a path, or any other argument, as the user must type it in a command: in quotes if a shell would split
+// or expand it.
 func Path(path string) string {
-	special := ` '"()&;`
-	if runtime.GOOS != "windows" {
-		special += `\`
-	}
-	if strings.ContainsAny(path, special) {
+	switch windows := runtime.GOOS == "windows"; {
+	case plain.MatchString(path), windows && plain.MatchString(strings.NewReplacer(`\`, "/", "~", "_").Replace(path)):
+		return path
+	case windows:
 		return `"` + path + `"`
 	}
-	return path
+	return "'" + strings.ReplaceAll(path, "'", `'\''`) + "'"
 }
 
 type lastKey struct{}

@@ -13,6 +13,7 @@ import (
 	"gossiprpc/harness/faults/soak"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks"
+	"gossiprpc/harness/tasks/hint"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/tasks/terminal"
 )
@@ -68,7 +69,7 @@ func soaked(ctx context.Context, out io.Writer, v settings.Values, d time.Durati
 	fmt.Fprintf(screen, "\n%s after %v; logs in %s; again with SEED=%d\n", tasks.PaintVerdict(screen, outcome.Verdict),
 		outcome.Took.Round(time.Second), outcome.Folder, outcome.Seed)
 	if _, err := os.Stat(filepath.Join(outcome.Folder, harness.RecordFolder)); err == nil {
-		fmt.Fprintf(screen, "see it: go tool mage lab:open %s\n", outcome.Folder)
+		fmt.Fprintf(screen, "see it: go tool mage lab:open %s\n", hint.Path(outcome.Folder))
 	}
 	switch outcome.Verdict {
 	case harness.Pass:
