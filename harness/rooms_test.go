@@ -158,7 +158,7 @@ var rooms = []room{
 	},
 	{
 		"harness/internal/rerun",
-		"harness/backend/own harness/tasks/hint harness/tasks/settings harness/tasks/start",
+		"harness/tasks/hint harness/tasks/settings harness/tasks/start",
 		"", false,
 	},
 	{"harness/internal/syntax", "internal/plaintext", "github.com/rogpeppe/go-internal", false},
@@ -298,8 +298,8 @@ var rooms = []room{
 	{
 		"harness/tasks/settings",
 		"gossipnode/detector gossipnode/protocol harness harness/backend/own harness/choice harness/contestant " +
-			"harness/exam harness/internal/syntax harness/scenario harness/sim harness/tasks/hint " +
-			"harness/tasks/start harness/tasks/terminal internal/config internal/plaintext",
+			"harness/exam harness/internal/junit harness/internal/syntax harness/scenario harness/sim " +
+			"harness/tasks/hint harness/tasks/start harness/tasks/terminal internal/config internal/plaintext",
 		"github.com/alecthomas/kong", false,
 	},
 	{"harness/choice", "gossipnode/detector gossipnode/protocol harness/contestant", "", false},
@@ -418,7 +418,7 @@ var rooms = []room{
 	{
 		"harness/upkeep/targets",
 		"gossipnode/protocol harness harness/backend/docker harness/backend/local harness/backend/swarm " +
-			"harness/faults/soak harness/internal/batch harness/measure/bench harness/measure/figures " +
+			"harness/faults/soak harness/internal/batch harness/tasks/hint harness/measure/bench harness/measure/figures " +
 			"harness/measure/scale harness/peers/interop harness/scenario harness/tasks harness/tasks/containers " +
 			"harness/tasks/image harness/tasks/settings harness/tasks/start harness/tasks/terminal " +
 			"harness/tasks/tools harness/upkeep/mutants harness/upkeep/pictures harness/upkeep/publish " +
@@ -429,7 +429,7 @@ var rooms = []room{
 	{"harness/gossiprpc", "harness/program", "", false},
 	{
 		"harness/program",
-		"gossipnode/door gossipnode/protocol harness harness/choice harness/tasks/image " +
+		"gossipnode/door gossipnode/protocol harness harness/choice harness/internal/junit harness/tasks/image " +
 			"gossipnode/program harness/backend/local harness/grade harness/measure/advise " +
 			"harness/measure/compare harness/measure/sweep harness/tasks harness/tasks/containers " +
 			"harness/tasks/hint harness/tasks/settings internal/admission internal/config monitor/program nodes " +

@@ -1,15 +1,19 @@
 package program
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
+	"regexp"
+	"strings"
 
 	"github.com/alecthomas/kong"
 
 	"gossiprpc/harness/backend/local"
+	"gossiprpc/harness/internal/junit"
 	"gossiprpc/harness/tasks"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/internal/config"
@@ -38,6 +42,9 @@ func run(args []string, stdout, stderr io.Writer) int {
 			err = config.Explain(err, args, wrong.Context.Flags())
 		}
 		fmt.Fprintf(stderr, "%s: %v (see %[1]s --help)\n", name, err)
+		if err := forgetReport(args, err); err != nil {
+			fmt.Fprintf(stderr, "%s: %v\n", name, err)
+		}
 		return exitWrongUse
 	}
 	config.WarnRepeated(parsed, stderr)
@@ -49,6 +56,25 @@ func run(args []string, stdout, stderr io.Writer) int {
 	parsed.BindTo(ctx, (*context.Context)(nil))
 	parsed.BindTo(stdout, (*io.Writer)(nil))
 	return exitCode(tasks.Ended(ctx, parsed.Run()), stderr)
+}
+
+// reporting matches the commands that write a report for CI, also as the suggestion for a misspelt one.
+var reporting = regexp.MustCompile(`^(scenario|demo) |did you mean "(scenario|demo)"`)
+
+// forgetReport removes the previous report for CI if a command line that was refused would have replaced it.
+func forgetReport(args []string, refusal error) error {
+	if !reporting.MatchString(args[0] + " " + refusal.Error()) {
+		return nil
+	}
+	runs := os.Getenv("RUNS")
+	for i, arg := range args {
+		if folder, ok := strings.CutPrefix(arg, "--runs="); ok {
+			runs = folder
+		} else if arg == "--runs" && i+1 < len(args) {
+			runs = args[i+1]
+		}
+	}
+	return junit.Remove(cmp.Or(runs, "runs"))
 }
 
 // exitCode prints an error and returns the exit code for it.

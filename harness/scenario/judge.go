@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"gossiprpc/harness"
 )
@@ -18,14 +19,13 @@ func judge(err error, wrongs, doubts []string, expectations int) (harness.Verdic
 	if len(wrongs) > 0 {
 		verdict = harness.Fail
 	}
-	if err != nil {
+	switch {
+	case harness.Blames(err):
+		verdict, reasons = harness.Fail, append(reasons, err.Error())
+	case errors.Is(err, context.Canceled):
+		reasons = append(reasons, strings.Replace(err.Error(), context.Canceled.Error(), "it was stopped before its end", 1))
+	case err != nil:
 		reasons = append(reasons, err.Error())
-		if harness.Blames(err) {
-			verdict = harness.Fail
-		}
-		if errors.Is(err, context.Canceled) {
-			doubts = append(doubts, "it was stopped before its end")
-		}
 	}
 	reasons = append(reasons, doubts...)
 	switch {

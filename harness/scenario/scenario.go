@@ -125,6 +125,9 @@ type Outcome struct {
 	Cases     []CaseResult  `json:"cases"`
 	Took      time.Duration `json:"took_ns"` // on the cluster's clock
 	Folder    string        `json:"folder"`
+	// Began and Ended are the times of the run on the wall clock, with the start and the removal of its cluster.
+	Began time.Time `json:"-"`
+	Ended time.Time `json:"-"`
 	// Awaited has the test cases and verdicts that the script has waited for.
 	Awaited []Awaited `json:"awaited,omitempty"`
 	// Rules has the options added to the protocol, as they appear in a detector's name: "+emission+phi:2".
@@ -163,7 +166,8 @@ func Run(ctx context.Context, o Options, file string, text []byte) (Outcome, err
 	}
 	o.Seed = cmp.Or(o.Seed, 1+rand.N(uint64(1<<31)))
 	name := strings.TrimSuffix(filepath.Base(file), filepath.Ext(file))
-	f, err := newFolder(o.Runs, name+"-"+o.asked(script), time.Now())
+	began := time.Now()
+	f, err := newFolder(o.Runs, name+"-"+o.asked(script), began)
 	if err != nil {
 		return Outcome{}, err
 	}
@@ -201,6 +205,7 @@ func Run(ctx context.Context, o Options, file string, text []byte) (Outcome, err
 	out.Checks, out.Notes = r.checkRules(text, scriptErr == nil)
 	out.Verdict, out.Reasons = judge(scriptErr, r.wrongs, r.doubts, r.expectations)
 	out.Awaited, out.Judge, out.Rules = r.judgeAwaited(scriptErr), r.judgeName(), r.rules()
+	out.Began, out.Ended = began, time.Now()
 	for _, reason := range out.Reasons {
 		f.log(took, string(out.Verdict)+": "+reason)
 	}

@@ -18,15 +18,24 @@ import (
 // Conclude prints the results of runs that the error err may have cut short. It returns an error unless all runs
 // have passed.
 func Conclude(out io.Writer, outcomes []scenario.Outcome, err error) error {
-	return errors.Join(conclude(out, outcomes, false), err)
+	return concludeAfter(out, outcomes, false, err)
 }
 
-// conclude prints the results, and returns an error unless all runs have passed. A single
-// script that expects nothing is not an error.
-func conclude(out io.Writer, outcomes []scenario.Outcome, details bool) error {
-	if len(outcomes) == 0 {
-		return nil
+// concludeAfter is like conclude for runs that the error stopped may have cut short. It then claims no pass.
+func concludeAfter(out io.Writer, outcomes []scenario.Outcome, details bool, stopped error) error {
+	if stopped == nil || len(outcomes) == 0 {
+		return errors.Join(conclude(out, outcomes, details), stopped)
 	}
+	printEnding(out, outcomes, details)
+	failed := slices.DeleteFunc(slices.Clone(outcomes), func(o scenario.Outcome) bool { return o.Verdict != harness.Fail })
+	if len(failed) > 0 {
+		return Failed("%w; of the finished ones, %d failed", stopped, len(failed))
+	}
+	return stopped
+}
+
+// printEnding prints the tables, the reasons, and the command that shows a run.
+func printEnding(out io.Writer, outcomes []scenario.Outcome, details bool) {
 	screen := terminal.On(out)
 	if details {
 		printCases(screen, outcomes)
@@ -39,6 +48,16 @@ func conclude(out io.Writer, outcomes []scenario.Outcome, details bool) error {
 	printSummary(screen.Bounded(), outcomes)
 	fmt.Fprintln(out)
 	showHow(out, outcomes)
+}
+
+// conclude prints the results, and returns an error unless all runs have passed. A single
+// script that expects nothing is not an error.
+func conclude(out io.Writer, outcomes []scenario.Outcome, details bool) error {
+	if len(outcomes) == 0 {
+		return nil
+	}
+	printEnding(out, outcomes, details)
+	screen := terminal.On(out)
 	count := map[harness.Verdict]int{}
 	for _, o := range outcomes {
 		count[o.Verdict]++

@@ -61,6 +61,9 @@ func Announced(ctx context.Context, out io.Writer, o scenario.Options, name stri
 	o.Nodes = cmp.Or(cluster.Nodes, o.Nodes)
 	fmt.Fprintf(out, "\n%s, %s, %d nodes, speed %g, %s\n", name, o.Protocol, o.Nodes, o.Speed, o.Backend.Name())
 	outcome, err := runOne(ctx, o, s)
+	if err == nil && interrupted(ctx, outcome) {
+		return outcome, ctx.Err()
+	}
 	if err == nil {
 		fmt.Fprintln(out, PaintVerdict(terminal.On(out), outcome.Verdict))
 	}

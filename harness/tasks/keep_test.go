@@ -66,7 +66,7 @@ func printedCommand(t *testing.T, out, end string) string {
 // awaitOutput runs a shell command until it succeeds and prints a text.
 func awaitOutput(t *testing.T, command, want string) {
 	t.Helper()
-	for deadline := time.Now().Add(30 * time.Second); !t.Failed(); time.Sleep(50 * time.Millisecond) {
+	for deadline := time.Now().Add(30 * time.Second); !t.Failed(); <-time.After(50 * time.Millisecond) {
 		got, err := exec.CommandContext(t.Context(), "sh", "-c", command).CombinedOutput()
 		if err == nil && strings.Contains(string(got), want) {
 			return

@@ -37,7 +37,7 @@ func prepareReported(ctx context.Context, out io.Writer, v settings.Values) (sce
 	if errPrepare != nil {
 		folder = v.Runs
 	}
-	if err := batch.RemoveJUnit(folder); err != nil {
+	if err := junit.Remove(folder); err != nil {
 		return o, errors.Join(errPrepare, settings.WrongUse{Err: err})
 	}
 	return o, errPrepare
@@ -61,12 +61,13 @@ func report(out io.Writer, v settings.Values, runs []finished, stopped error) er
 		outcomes = append(outcomes, r.Outcome)
 		cases = append(cases, junit.Case{
 			Class: "scenario." + r.Protocol + r.Rules, Name: fmt.Sprintf("%s, %d nodes, %s", r.Name, r.Nodes, r.Backend),
-			Outcome: batch.JUnitOutcome(r.Verdict), Reason: reason, Folder: nearby(r.Folder), Took: r.Took,
+			Outcome: batch.JUnitOutcome(r.Verdict), Reason: reason, Folder: nearby(r.Folder),
+			Began: r.Began, Took: r.Ended.Sub(r.Began),
 		})
 	}
-	result := conclude(out, outcomes, v.Details)
+	result := concludeAfter(out, outcomes, v.Details, stopped)
 	for _, command := range repeats {
 		fmt.Fprintln(out, "repeat it:", command)
 	}
-	return errors.Join(result, stopped, batch.WriteJUnit(filepath.Dir(runs[0].Folder), "scenario", cases, stopped))
+	return errors.Join(result, batch.WriteJUnit(filepath.Dir(runs[0].Folder), "scenario", cases, stopped))
 }

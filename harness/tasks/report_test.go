@@ -2,16 +2,21 @@ package tasks
 
 import (
 	"context"
+	"fmt"
 	"io"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/tasks/start"
+	"gossiprpc/internal/needs"
 )
 
 // summaryOf returns the table and the reasons at the end of an output, without the paths of the logs.
@@ -120,5 +125,64 @@ func TestUncheckedRulesAreNamed(t *testing.T) {
 	err := Script(t.Context(), &out, []string{"BACKEND=sim"}, "large.txt")
 	if !strings.Contains(out.String(), "the rules are not checked") {
 		t.Errorf("%v, want a line about the rules in\n%s", err, &out)
+	}
+}
+
+func TestJUnitHasWallClockTimes(t *testing.T) {
+	inNewFolder(t)
+	began := time.Now()
+	if _, err := simulated(t, "all", "NODES=4", "TOGETHER=6"); err != nil {
+		t.Fatal(err)
+	}
+	took := time.Since(began).Seconds() + 0.001 // the report rounds
+	text, err := os.ReadFile(filepath.Join("runs", "junit.xml"))
+	times := regexp.MustCompile(`time="([\d.]+)"`).FindAllStringSubmatch(string(text), -1)
+	if err != nil || len(times) != 13 {
+		t.Fatalf("%v, want 13 times in\n%s", err, text)
+	}
+	for _, found := range times {
+		if s, err := strconv.ParseFloat(found[1], 64); err != nil || s > took {
+			t.Errorf("%s, but the whole command took %.3f s", found[0], took)
+		}
+	}
+}
+
+func TestAnInterruptedBatchPrintsItsFinishedRows(t *testing.T) {
+	for together, after := range map[string]string{"1": "kill node3 node4", "3": "(1 of 12)"} {
+		inNewFolder(t)
+		ctx, interrupt := context.WithCancel(t.Context())
+		out := &stopping{after: after, stop: interrupt}
+		err := Ended(ctx, All(ctx, out, []string{"BACKEND=sim", "NODES=4", "SEED=1", "TOGETHER=" + together}))
+		interrupt()
+		passed := len(regexp.MustCompile(`(?m)^(pass$|.* pass after )`).FindAllString(out.String(), -1))
+		want := fmt.Sprintf("interrupted, so any results above are partial: %d of 12 runs did not finish", 12-passed)
+		if err == nil || err.Error() != want || ExitStatus(err) != exitUnknown {
+			t.Errorf("%s at a time: %v, want %s", together, err, want)
+		}
+		summary := summaryOf(t, out.String())
+		if strings.Count(summary, " pass\n") != passed || regexp.MustCompile("cancel|unknown|passed").MatchString(out.String()) {
+			t.Errorf("%s at a time: want only the rows of %d finished runs in\n%s", together, passed, out)
+		}
+		wantInJUnit(t, "runs", fmt.Sprintf(`tests="%d" failures="0" errors="1"`, passed+1))
+	}
+}
+
+func TestAShellReadsThePrintedCommands(t *testing.T) {
+	needs.Unix(t, "sh")
+	inNewFolder(t)
+	t.Setenv(start.Mage, "")
+	for _, name := range []string{"loss>5%", "it's $HOME", "a*`b`"} {
+		if err := os.WriteFile(name+".txt", []byte("cluster 2 rr\nexpect dead node1\n"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		out, _ := simulated(t, name+".txt") // it fails, so that both commands are printed
+		for _, label := range []string{"see it", "repeat it"} {
+			_, rest, _ := strings.Cut(out, "\n"+label+": ")
+			command, _, _ := strings.Cut(rest, "\n")
+			read, err := exec.CommandContext(t.Context(), "sh", "-c", "set -- "+command+`; printf %s "$3"`).Output()
+			if _, errFile := os.Stat(string(read)); err != nil || errFile != nil {
+				t.Errorf("%s: %s: a shell reads %q: %v, %v", label, command, read, err, errFile)
+			}
+		}
 	}
 }

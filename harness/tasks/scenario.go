@@ -14,6 +14,7 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/junit"
 	"gossiprpc/harness/internal/rerun"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks/settings"
@@ -52,7 +53,8 @@ const leastForThreeDeaths = 6
 func PlayScript(ctx context.Context, out io.Writer, in settings.Input, name string) error {
 	file, text, err := ReadScript(name)
 	if err != nil {
-		return err
+		forget := func(_ context.Context, _ io.Writer, v settings.Values) error { return junit.Remove(v.Runs) }
+		return errors.Join(err, in.Run(ctx, out, "scenario:run", forget))
 	}
 	in.Script = text
 	s := script{file: file, text: text}
@@ -212,10 +214,15 @@ func runOne(ctx context.Context, o scenario.Options, s script) (scenario.Outcome
 	if errors.Is(err, scenario.ErrScript) {
 		return outcome, settings.WrongUse{Err: err}
 	}
-	if err == nil && outcome.Verdict != harness.Pass && hasRecords(outcome) {
+	if err == nil && outcome.Verdict != harness.Pass && !interrupted(ctx, outcome) && hasRecords(outcome) {
 		leavePage(ctx, o.Progress, outcome)
 	}
 	return outcome, err
+}
+
+// interrupted reports whether a run has no result because it was stopped. A run that had failed before has one.
+func interrupted(ctx context.Context, o scenario.Outcome) bool {
+	return ctx.Err() != nil && o.Verdict == harness.Unknown
 }
 
 // leavePage writes a page that shows a run into the run's folder.

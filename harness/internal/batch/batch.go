@@ -5,6 +5,7 @@ package batch
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 
@@ -33,12 +34,26 @@ type Batch[T any] struct {
 
 // Run returns the results of the jobs that have ended without an error, in the order of the jobs. The first error, or
 // the end of ctx, stops the other jobs. Run returns only when all of them have cleaned up.
-func (b Batch[T]) Run(ctx context.Context, out io.Writer) ([]T, error) {
-	screen := terminal.On(out)
-	together := min(b.Together, len(b.Jobs))
-	if together <= 1 {
-		return b.inTurn(ctx, screen)
+func (b Batch[T]) Run(ctx context.Context, out io.Writer) (results []T, err error) {
+	if together := min(b.Together, len(b.Jobs)); together > 1 {
+		results, err = b.inParallel(ctx, terminal.On(out), together)
+	} else {
+		results, err = b.inTurn(ctx, terminal.On(out))
 	}
+	if errors.Is(err, context.Canceled) {
+		err = unfinished{len(b.Jobs) - len(results), len(b.Jobs)}
+	}
+	return results, err
+}
+
+// unfinished is the error of a batch that was interrupted.
+type unfinished struct{ left, all int }
+
+func (u unfinished) Error() string { return fmt.Sprintf("%d of %d runs did not finish", u.left, u.all) }
+
+func (unfinished) Unwrap() error { return context.Canceled }
+
+func (b Batch[T]) inParallel(ctx context.Context, screen *terminal.Screen, together int) ([]T, error) {
 	fmt.Fprintf(screen, "\n%d runs, %d at a time\n\n", len(b.Jobs), together)
 	display := newBoard(screen, b.Details)
 	ended := make([]*T, len(b.Jobs))
@@ -49,7 +64,7 @@ func (b Batch[T]) Run(ctx context.Context, out io.Writer) ([]T, error) {
 			line.begin()
 			result, err := job.Do(ctx, io.Discard, line)
 			if err != nil {
-				line.end("stopped")
+				line.stop()
 				return err
 			}
 			line.end(b.Verdict(result))

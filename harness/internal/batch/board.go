@@ -104,6 +104,13 @@ func (l *line) end(verdict string) {
 	l.print(fmt.Sprintf("%s after %.0f s (%d of %d)", verdict, time.Since(l.began).Seconds(), l.ended, len(l.lines)))
 }
 
+// stop ends a job that has no result. The batch's error accounts for it.
+func (l *line) stop() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.running = false
+}
+
 func (l *line) Event(at time.Duration, text string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

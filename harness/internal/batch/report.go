@@ -2,12 +2,9 @@ package batch
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
-	"syscall"
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/junit"
@@ -26,31 +23,19 @@ func JUnitOutcome(v harness.Verdict) junit.Outcome {
 	return junit.Unknown
 }
 
-const junitFile = "junit.xml"
-
-// RemoveJUnit removes the report of an earlier command. CI would otherwise publish it if this command ends before its
-// first run. A missing folder is no error.
-func RemoveJUnit(runs string) error {
-	err := os.Remove(filepath.Join(runs, junitFile))
-	if err == nil || errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) {
-		return nil
-	}
-	return fmt.Errorf("replace the report for CI: %w", err)
-}
-
 // WriteJUnit replaces junit.xml in the folder of the runs. stopped is the error that has cut the batch short, or nil.
 // It becomes a case of its own, so that a partial report does not look like a pass.
 func WriteJUnit(runs, suite string, cases []junit.Case, stopped error) error {
 	if stopped != nil {
 		cases = append(cases, junit.Case{
-			Class: suite, Name: "the remaining runs", Outcome: junit.Unknown, Reason: "not run: " + stopped.Error(),
+			Class: suite, Name: "the remaining runs", Outcome: junit.Unknown, Reason: stopped.Error(),
 		})
 	}
 	var text bytes.Buffer
 	if err := junit.Write(&text, suite, cases); err != nil {
 		return err
 	}
-	if err := os.WriteFile(filepath.Join(runs, junitFile), text.Bytes(), 0o644); err != nil {
+	if err := os.WriteFile(filepath.Join(runs, junit.File), text.Bytes(), 0o644); err != nil {
 		return fmt.Errorf("write the report for CI: %w", err)
 	}
 	return nil

@@ -6,9 +6,14 @@ package junit
 
 import (
 	"encoding/xml"
+	"errors"
 	"fmt"
 	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
 	"strings"
+	"syscall"
 	"time"
 )
 
@@ -28,9 +33,23 @@ type Case struct {
 	Class   string // groups cases; GitLab shows it as the suite
 	Name    string
 	Outcome Outcome
-	Reason  string // why the run did not pass
-	Folder  string // where its logs are
-	Took    time.Duration
+	Reason  string        // why the run did not pass
+	Folder  string        // where its logs are
+	Began   time.Time     // by the wall clock; zero: unknown
+	Took    time.Duration // by the wall clock
+}
+
+// File is the name of the report in the folder of the runs.
+const File = "junit.xml"
+
+// Remove removes the report of an earlier command. CI would otherwise publish it if this command ends before its first
+// run. A missing folder is no error.
+func Remove(runs string) error {
+	err := os.Remove(filepath.Join(runs, File))
+	if err == nil || errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) {
+		return nil
+	}
+	return fmt.Errorf("replace the report for CI: %w", err)
 }
 
 type report struct {
@@ -67,7 +86,6 @@ type problem struct {
 // Write writes a report with one suite. It numbers repeated names, because GitLab drops all but the first of them.
 func Write(w io.Writer, suite string, cases []Case) error {
 	all := testSuite{Name: suite, Tests: len(cases)}
-	var total time.Duration
 	seen := map[[2]string]int{}
 	for _, c := range cases {
 		key := [2]string{c.Class, c.Name}
@@ -76,9 +94,8 @@ func Write(w io.Writer, suite string, cases []Case) error {
 			c.Name = fmt.Sprintf("%s (%d)", c.Name, seen[key])
 		}
 		all.add(c)
-		total += c.Took
 	}
-	all.Time = seconds(total)
+	all.Time = seconds(span(cases))
 	text, err := xml.MarshalIndent(report{Suite: all}, "", "  ")
 	if err != nil {
 		return fmt.Errorf("encode the JUnit report: %w", err)
@@ -87,6 +104,25 @@ func Write(w io.Writer, suite string, cases []Case) error {
 		return fmt.Errorf("write the JUnit report: %w", err)
 	}
 	return nil
+}
+
+// span returns how long the cases took together. Runs may overlap, so it is the time from the first start to the last
+// end. Cases without a start are added to that.
+func span(cases []Case) (total time.Duration) {
+	var first, last time.Time
+	for _, c := range cases {
+		if c.Began.IsZero() {
+			total += c.Took
+			continue
+		}
+		if first.IsZero() || c.Began.Before(first) {
+			first = c.Began
+		}
+		if end := c.Began.Add(c.Took); end.After(last) {
+			last = end
+		}
+	}
+	return total + last.Sub(first)
 }
 
 func (s *testSuite) add(c Case) {

@@ -53,8 +53,9 @@ type Report struct {
 	Cases    []Case
 	Folder   string
 
-	seed uint64
-	took time.Duration
+	seed  uint64
+	began time.Time
+	took  time.Duration
 }
 
 // Run runs a mix. With a Go monitor it runs the script mixed.txt. With a Python monitor it runs the
@@ -70,7 +71,7 @@ func Run(ctx context.Context, o Options, m Mix, spec protocol.Spec) (Report, err
 	}
 	began := time.Now()
 	report, err := run(ctx, o, backend, spec, Report{Mix: m, Protocol: spec.Name, Required: m.Required(o.Nodes)})
-	report.took = time.Since(began)
+	report.began, report.took = began, time.Since(began)
 	return report, err
 }
 

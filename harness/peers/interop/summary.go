@@ -77,7 +77,8 @@ func (peers Peers) repeat(v settings.Values, r Report) string {
 func (r Report) testCase(repeat string) junit.Case {
 	c := junit.Case{
 		Class: "interop." + r.Mix.Name, Name: r.Protocol, Outcome: batch.JUnitOutcome(r.Verdict),
-		Reason: strings.Join(r.Reasons, "\n") + "\nrepeat it: " + repeat, Folder: r.Folder, Took: r.took,
+		Reason: strings.Join(r.Reasons, "\n") + "\nrepeat it: " + repeat, Folder: r.Folder, Began: r.began,
+		Took: r.took,
 	}
 	if !r.Required && r.Verdict != harness.Pass {
 		c.Outcome, c.Reason = junit.Skipped, fmt.Sprintf("%s, but not required: %s", r.Verdict, c.Reason)

@@ -13,6 +13,7 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/docker"
 	"gossiprpc/harness/internal/batch"
+	"gossiprpc/harness/internal/junit"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks/image"
 	"gossiprpc/harness/tasks/settings"
@@ -33,7 +34,7 @@ func (peers Peers) Run(ctx context.Context, out io.Writer, v settings.Values) er
 	}
 	o.Watch, o.Explain, o.seed = true, !v.Details, v.Seed
 	o.Speed, o.Freshness, o.Runs, o.Power = v.Speed, v.Freshness, v.Runs, v.Power()
-	if err := batch.RemoveJUnit(v.Runs); err != nil {
+	if err := junit.Remove(v.Runs); err != nil {
 		return settings.WrongUse{Err: err}
 	}
 	backend := "local"
@@ -113,6 +114,9 @@ func job(o Options, mix Mix, spec protocol.Spec) batch.Job[Report] {
 		fmt.Fprintf(out, "\n%s: %s\n%s, %d nodes, SPEED=%g\n", mix.Name, mix.Title, spec.Name, o.Nodes, o.Speed)
 		o.Progress = p
 		r, err := Run(ctx, o, mix, spec)
+		if err == nil && r.Verdict == harness.Unknown {
+			err = ctx.Err() // an interrupted run has no result
+		}
 		if err != nil {
 			return r, fmt.Errorf("mixture %s, %s: %w", mix.Name, spec.Name, err)
 		}

@@ -9,13 +9,16 @@
 package settings
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
 	"slices"
 	"strings"
 
+	"gossiprpc/harness/internal/junit"
 	"gossiprpc/harness/internal/syntax"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks/hint"
@@ -124,9 +127,13 @@ func (in Input) resolve(t target, script script) (Values, error) {
 // Command does the work of a target by its plan.
 type Command func(ctx context.Context, out io.Writer, v Values) error
 
-// Run runs a command with the plan of a target.
+// Run runs a command with the plan of a target. If the target writes a report for CI, a plan that is refused removes
+// the previous report.
 func (in Input) Run(ctx context.Context, out io.Writer, target string, do Command) error {
 	v, err := in.Plan(target)
+	if t := targetNamed(target); err != nil && t.writesJUnit() {
+		return errors.Join(err, junit.Remove(cmp.Or(in.typed["RUNS"].text, t.defaultOf(settingNamed("RUNS")))))
+	}
 	if err != nil {
 		return err
 	}

@@ -100,6 +100,11 @@ func (t target) needsMonitor() bool {
 	return t.name == "lab" || t.name == "scenario:extra" || t.name == "swarm:up"
 }
 
+// writesJUnit reports whether the target leaves a report for CI in the folder of the runs.
+func (t target) writesJUnit() bool {
+	return t.name == "demo" || t.name == "interop:mixed" || strings.HasPrefix(t.name, scenarios)
+}
+
 func (t target) isLenient(name string) bool { return slices.Contains(strings.Fields(t.lenient), name) }
 
 func (t target) reads(name string) bool { return !slices.Contains(restricted, name) || t.hasFlag(name) }
