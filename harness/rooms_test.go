@@ -337,7 +337,8 @@ var rooms = []room{
 	},
 	{
 		"harness/measure/sweep",
-		"harness harness/choice harness/exam harness/history harness/internal/legend harness/internal/syntax " +
+		"gossipnode/detector gossipnode/protocol " +
+			"harness harness/choice harness/exam harness/history harness/internal/legend harness/internal/syntax " +
 			"harness/measure harness/measure/figures harness/scenario harness/tasks harness/tasks/settings " +
 			"harness/tasks/terminal internal/config internal/plaintext",
 		"", false,
