@@ -56,19 +56,20 @@ func (p Program) Main(ctx context.Context, args []string, stdout, stderr io.Writ
 	signal.Notify(broken, syscall.SIGPIPE)
 	defer signal.Stop(broken)
 	stdout, stderr, flush := spool.Streams(stdout, stderr)
-	defer func() { flush(time.Now().Add(spool.Patience)) }()
 	if warnings.Len() > 0 {
 		fmt.Fprint(stderr, &warnings)
 	}
 
 	ctx, ended := WithSignals(ctx)
 	err := p.runBounded(ctx, stdout, stderr)
-	code := ended()
-	if err == nil {
-		return code
+	if err != nil {
+		fmt.Fprintf(stderr, "%s: %v\n", config.Called(p.Name), err)
 	}
-	fmt.Fprintf(stderr, "%s: %v\n", config.Called(p.Name), err)
-	if errors.As(err, new(Failure)) {
+	flush(time.Now().Add(spool.Patience)) // while a second signal is still caught
+	switch code := ended(); {
+	case err == nil:
+		return code
+	case errors.As(err, new(Failure)):
 		return config.ExitFailed
 	}
 	return config.ExitWrongUse

@@ -11,8 +11,10 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"gossiprpc/internal/recording"
+	"gossiprpc/internal/spool"
 )
 
 func TestTheReaderEndsBeforeADeath(t *testing.T) {
@@ -79,6 +81,24 @@ func TestDroppedLinesAreCounted(t *testing.T) {
 		}
 		p.terminate()
 	}, monitor)
+}
+
+// The command "timeout" sends its signal twice.
+func TestASecondSignalDoesNotCutTheLogShort(t *testing.T) {
+	forEach(t, func(t *testing.T, program string) {
+		p := prepare(t, program)
+		_, p.stderr = filledPipe(t)
+		p.start()
+		for tick, limit := time.Tick(10*time.Millisecond), time.After(spool.Patience/4); ; {
+			check(t, p.cmd.Process.Signal(syscall.SIGTERM))
+			select {
+			case <-tick:
+			case <-limit:
+				p.exits(0)
+				return
+			}
+		}
+	}, provider)
 }
 
 func TestASecondStartTouchesNothing(t *testing.T) {
