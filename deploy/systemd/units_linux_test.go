@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -55,8 +56,8 @@ func TestSystemdAcceptsTheUnits(t *testing.T) {
 			t.Errorf("verify %s: %v\n%s", command, err, said)
 		}
 		// The threshold is an exposure of 2.0 out of 10.
-		said, err = exec.Command("systemd-analyze", "security", "--offline=true", "--threshold=20", unit).CombinedOutput()
-		if err != nil {
+		security := exec.Command("systemd-analyze", "security", "--offline=true", "--threshold=20", unit)
+		if said, err := security.CombinedOutput(); err != nil {
 			t.Errorf("security %s: %v\n%s", command, err, said)
 		}
 	}
@@ -76,7 +77,7 @@ func TestTheUnitsFormACluster(t *testing.T) {
 		"provider.example:9000", fmt.Sprint("127.0.0.1:", ports["provider"]),
 		"node1.example", "127.0.0.1",
 	).Replace(read(t, "cluster.env"))
-	shared := slices.DeleteFunc(strings.Split(settings, "\n"), func(line string) bool { return line == "" || line[0] == '#' })
+	shared := regexp.MustCompile(`(?m)^[^#\n].*`).FindAllString(settings, -1)
 	credentials := filepath.Dir(write(t, "key", admission.NewKey()))
 	metrics := map[string]string{}
 	for _, command := range []string{"provider", "monitor", "node"} {

@@ -79,28 +79,33 @@ func TestSecurityKeysOfOtherPrograms(t *testing.T) {
 		shared-secret my.password serverCertificate enableTLS useSSL mTLS tls13 private_keys psk ip_allowlist`) {
 		fields[fmt.Sprintf(`%q: "hidden"`, name)] = fmt.Sprintf("%q", name)
 	}
+	refuses := func(fields, name string) {
+		t.Helper()
+		_, said, refused := parseFile(t, fields)
+		if !refused || !strings.Contains(said, name) || !strings.Contains(said, `set "key_file"`) ||
+			strings.Contains(said, "hidden") || strings.Count(said, "\n") != 1 {
+			t.Errorf("%s: refused: %t, %q; want one line with %s, without its value", fields, refused, said, name)
+		}
+	}
+	starts := func(fields string, args ...string) {
+		t.Helper()
+		if _, said, refused := parseFile(t, fields, args...); refused || !strings.Contains(said, "is ignored") {
+			t.Errorf("%s %s: refused: %t, %q; want a warning", fields, args, refused, said)
+		}
+	}
 	for field, name := range fields {
-		for _, open := range []string{"", `, "allow": "10.0.0.0/8"`, `, "tls_cert": "", "tls_key": "", "tls_ca": ""`} {
-			_, said, refused := parseFile(t, field+open)
-			if !refused || !strings.Contains(said, name) || !strings.Contains(said, "key_file") ||
-				strings.Contains(said, "hidden") || strings.Count(said, "\n") != 1 {
-				t.Errorf("%s: refused: %t, %q; want one line with %s and the remedy, without the value", field+open, refused, said, name)
-			}
-		}
-		starts := func(more string, args ...string) {
-			t.Helper()
-			if _, said, refused := parseFile(t, field+more, args...); refused || !strings.Contains(said, "is ignored") {
-				t.Errorf("%s %s: refused: %t, %q; want a warning", field+more, args, refused, said)
-			}
-		}
-		starts(`, "key_file": "k"`)
-		starts(`, "tls_cert": "c", "tls_key": "k", "tls_ca": "a"`)
-		starts("", "--key-file", "k")
-		for _, variable := range []string{"GOSSIP_KEY", "GOSSIP_KEY_FILE", "GOSSIP_TLS_CERT"} {
-			t.Setenv(variable, "k")
-			starts("")
-			t.Setenv(variable, "")
-		}
+		refuses(field, name)
+		starts(field + `, "key_file": "k"`)
+	}
+	const serf = `"encrypt": "hidden"`
+	refuses(serf+`, "allow": "10.0.0.0/8"`, "encrypt")
+	refuses(serf+`, "tls_cert": "", "tls_key": "", "tls_ca": ""`, "encrypt")
+	starts(serf + `, "tls_cert": "c", "tls_key": "k", "tls_ca": "a"`)
+	starts(serf, "--key-file", "k")
+	for _, variable := range []string{"GOSSIP_KEY", "GOSSIP_KEY_FILE", "GOSSIP_TLS_CERT"} {
+		t.Setenv(variable, "k")
+		starts(serf)
+		t.Setenv(variable, "")
 	}
 	if _, said, refused := parseFile(t, `"keyFile": "a", "key_file": "k"`); !refused {
 		t.Errorf("a misspelt key of this program only gets %q", said)

@@ -75,8 +75,8 @@ func (p Program) Main(ctx context.Context, args []string, stdout, stderr io.Writ
 	return config.ExitWrongUse
 }
 
-// runBounded calls Run, and waits for it at most stopTimeout after ctx has ended. A write to a disk that hangs cannot be
-// interrupted.
+// runBounded calls Run, and waits for it at most stopTimeout after ctx has ended. A write to a disk that hangs
+// cannot be interrupted.
 func (p Program) runBounded(ctx context.Context, stdout, stderr io.Writer) error {
 	done := make(chan error, 1)
 	go func() { done <- p.Run(ctx, stdout, stderr) }()
@@ -90,7 +90,7 @@ func (p Program) runBounded(ctx context.Context, stdout, stderr io.Writer) error
 		return err
 	case <-time.After(stopTimeout):
 		spool.TextLogger(stderr, slog.LevelWarn).Warn(
-			"ending without further waiting: a disk may hang, so the last results or records may be missing", "after", stopTimeout)
+			"a disk may hang: the process ends, and its last results or records may be missing", "after", stopTimeout)
 		return nil
 	}
 }

@@ -98,7 +98,9 @@ func (p *Process) Run(
 		}
 		defer scrapes.Close()
 		measureLock(m, p.Gate)
-		beside = append(beside, func(ctx context.Context) error { return m.Serve(ctx, p.Gate.ListenPlain(scrapes), p.Log) })
+		beside = append(beside, func(ctx context.Context) error {
+			return m.Serve(ctx, p.Gate.ListenPlain(scrapes), p.Log)
+		})
 	}
 	p.Record.Open(p.Log)
 	fmt.Fprintf(p.stderr, "listening on %s as %s\n", l.Addr(), p.Self)

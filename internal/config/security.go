@@ -40,8 +40,8 @@ func snakeCase(name string) string {
 // securityWord matches a word that other programs use in their security settings, also in a compound such as cacert.
 var securityWord = regexp.MustCompile(`^(api|client|cluster|gossip|private|public|root|server|shared|enable|use)?(` +
 	`acl|allow(ed|list)?|whitelist|auth(entication|orization)?|bind|ca|cert(ificate)?|cipher|credential|crt|` +
-	`encrypt(ed|ion)?|key(ring|store)?|m?tls|pass(phrase|wd|word)|pem|psk|secret|secur(e|ity)|ssl|token|truststore|verify` +
-	`)+s?(dir|file|path)?$`)
+	`encrypt(ed|ion)?|key(ring|store)?|m?tls|pass(phrase|wd|word)|pem|psk|secret|secur(e|ity)|ssl|token|` +
+	`truststore|verify)+s?(dir|file|path)?$`)
 
 // hasSecurityWord reports whether a name has a securityWord as one of its words.
 func hasSecurityWord(name string) bool {

@@ -68,8 +68,8 @@ func New(m machine.Machine, o Options) *Host {
 	o.Logger, flushLog = spool.Logger(o.Logger)
 	o.Out, flushOut = spool.Output(o.Out, o.Logger)
 	return &Host{
-		machine: m, options: o, work: make(chan work, workSize), ended: make(chan struct{}), next: make(chan machine.Call),
-		files: newBacklog[machine.Write](), flushes: []spool.Flush{flushOut, flushLog},
+		machine: m, options: o, work: make(chan work, workSize), ended: make(chan struct{}),
+		next: make(chan machine.Call), files: newBacklog[machine.Write](), flushes: []spool.Flush{flushOut, flushLog},
 	}
 }
 

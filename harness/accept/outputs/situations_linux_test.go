@@ -1,6 +1,7 @@
 package outputs
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -158,7 +159,7 @@ func (p *process) hasRecord(file, self string, proper bool) {
 	for err == nil {
 		_, err = r.Next()
 	}
-	if err != io.EOF || string(r.Header.Self) != self || r.End().Proper != proper { //nolint:errorlint // as for any reader
+	if !errors.Is(err, io.EOF) || string(r.Header.Self) != self || r.End().Proper != proper {
 		p.Errorf("%s is of %s, and ends with %+v, %v; want a whole record of %s", file, r.Header.Self, r.End(), err, self)
 	}
 }
