@@ -205,3 +205,25 @@ func TestLinesThatTheEngineCannotReadAreRefused(t *testing.T) {
 		}
 	}
 }
+
+// A session has no script to read ahead in. A new monitor must not make its nodes late all the same.
+func TestASessionJudgesTheFirstVerdictToo(t *testing.T) {
+	o := DefaultOptions()
+	o.Backend, o.Seed, o.Runs, o.Nodes = sim.Backend{}, 1, t.TempDir(), 4
+	s, err := Open(t.Context(), o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	const lines = "await joined; kill node4; sleep 2m; restart monitor; sleep 20s; await alive others within 30s"
+	for line := range strings.SplitSeq(lines, "; ") {
+		if met, err := s.Try(line); !met || err != nil {
+			t.Errorf("%s: %v, %v", line, met, err)
+		}
+	}
+	if met, err := s.Try("await dead node4 within 5s"); met || err != nil {
+		t.Errorf("a late verdict: %v, %v", met, err)
+	}
+	if err := s.Close(); err != nil {
+		t.Error(err)
+	}
+}

@@ -219,13 +219,15 @@ func (r *run) lookAtVerdicts(asked time.Time) {
 			candidates = append(candidates, name)
 		}
 	}
-	if len(candidates) == 0 || r.sightings.ahead["alive"] == 0 {
-		return
-	}
-	if signs, err := r.signs(); err == nil {
-		for _, name := range candidates {
-			r.sight(r.verdictOn(name, true), asked, signs[name] && r.mute([]string{name}) == "")
+	signs := r.known // enough for a session, which cannot tell whether it will await them
+	if len(candidates) > 0 && r.sightings.ahead["alive"] > 0 {
+		var err error
+		if signs, err = r.signs(); err != nil {
+			return
 		}
+	}
+	for _, name := range candidates {
+		r.sight(r.verdictOn(name, true), asked, signs[name] && r.mute([]string{name}) == "")
 	}
 }
 
