@@ -121,8 +121,8 @@ func (n *quiet) prompt(c call) bool {
 	return n.clock-c.at < limit
 }
 
-// screen returns a message without the dismissals that the node ignores. It keeps a dismissal of the node itself:
-// only earlier releases send a tentative one, and they readmit the node only in a new generation.
+// screen returns a message without the dismissals that the node ignores. It keeps a dismissal of the node itself. A
+// tentative one stems from an earlier release, which readmits the node only in a new generation.
 func (n *quiet) screen(m gossip.Message) gossip.Message {
 	all := asMatrix(m)
 	if !slices.ContainsFunc(all.Rows, func(row gossip.Row) bool { return row.Left }) {
@@ -135,11 +135,37 @@ func (n *quiet) screen(m gossip.Message) gossip.Message {
 			// A binding dismissal spreads within seconds, so an old one has waited behind a cut.
 			e.AppVersion, ignored = tentative, n.seesRunning(e.Address, row.Age)
 		}
-		if !ignored {
+		if ignored {
+			n.forwardLasting(e, row)
+		} else {
 			kept.Digest, kept.Rows = append(kept.Digest, e), append(kept.Rows, row)
 		}
 	}
 	return kept
+}
+
+// dispute is a period in which peers keep sending the dismissal of a member that the node sees running.
+type dispute struct{ first, last time.Duration }
+
+// forwardLasting sends an ignored dismissal to its member if peers keep repeating it. The member then takes a new
+// generation, without which members of earlier releases would consider it gone for good.
+//
+// Only old dismissals count, because peers send these in reply to gossip that lists the member. A peer of the current
+// release withdraws the dismissal within seconds of such gossip.
+func (n *quiet) forwardLasting(e gossip.DigestEntry, row gossip.Row) {
+	if row.Age < toldFor*n.stall || !n.runs(e) {
+		return
+	}
+	patience := n.stall + n.timing.Fail
+	d, open := n.disputes[e.Address]
+	if !open || n.clock-d.last > patience {
+		d.first = n.clock
+	}
+	if n.clock-d.first >= patience {
+		n.send(e.Address, gossip.Matrix{Digest: gossip.Digest{e}, Rows: []gossip.Row{row}})
+		d.first = n.clock
+	}
+	n.disputes[e.Address] = dispute{d.first, n.clock}
 }
 
 // seesRunning reports whether the node's own view of a member beats a tentative dismissal of this age. An old

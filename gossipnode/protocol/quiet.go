@@ -20,6 +20,7 @@ type quiet struct {
 	stall        time.Duration
 	departed     map[gossip.Address]departure
 	away         map[gossip.Address]time.Duration // see tellReturned
+	disputes     map[gossip.Address]dispute       // see forwardLasting
 	roll         rollCall
 	farewell     farewell
 	walk         walk
@@ -50,6 +51,7 @@ func newQuiet(n *core, c Config) *quiet {
 	q := &quiet{voter: newVoter(n, c), stall: max(c.Stall, c.Timing.Fail), departed: map[gossip.Address]departure{}}
 	q.policy, q.waits, q.search.aliases = q, q, map[gossip.Address]bool{}
 	q.away = map[gossip.Address]time.Duration{}
+	q.disputes = map[gossip.Address]dispute{}
 	return q
 }
 
