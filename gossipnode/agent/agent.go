@@ -57,6 +57,7 @@ type Agent struct {
 	methods        xmlrpc.Methods
 	host           *host.Host
 	peers, servers *xmlrpc.Client
+	joined         chan struct{}
 }
 
 // New returns an agent that has not started. It returns an error if the configuration is invalid.
@@ -70,7 +71,7 @@ func New(c Config) (*Agent, error) {
 	if c.Wrap != nil {
 		whole = c.Wrap(whole)
 	}
-	a := &Agent{config: c, node: node}
+	a := &Agent{config: c, node: node, joined: make(chan struct{})}
 	a.methods = wire.NodeMethods(a)
 	if c.MetaChanged != nil {
 		wire.OfferMetaChange(a.methods, a.metaChanged)
@@ -85,6 +86,7 @@ func New(c Config) (*Agent, error) {
 	options.MaxBody, options.Memory = c.Server.MaxBody, c.Server.Memory
 	if c.Quiet {
 		wire.OfferSummary(a.methods, a)
+		a.watchJoining()
 		options.Brief, options.KeepNames = true, math.MaxInt64 // a calm node looks up no name for days
 		options.Timeout = max(options.Timeout, 2*c.Timing.Fail, c.Stall)
 		options.IdleTimeout = min(options.IdleTimeout, c.Timing.Fail) // only the successor's connection stays open

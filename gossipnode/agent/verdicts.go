@@ -2,6 +2,7 @@ package agent
 
 import (
 	"context"
+	"sync"
 	"time"
 
 	"gossiprpc/gossipnode/agreement"
@@ -40,6 +41,19 @@ func (a *Agent) OnVerdict(f func(agreement.Event)) {
 			if d, ok := e.(protocol.Decided); ok {
 				f(d.Event)
 			}
+		}
+	})
+}
+
+// Joined returns a channel that is closed when a quiet node first has peers and a complete member list.
+func (a *Agent) Joined() <-chan struct{} { return a.joined }
+
+// watchJoining arranges for the channel of [Agent.Joined] to be closed.
+func (a *Agent) watchJoining() {
+	closeOnce := sync.OnceFunc(func() { close(a.joined) })
+	a.node.Observe(func(time.Time, protocol.Event, []protocol.Effect) {
+		if _, joined := a.node.Node().JoinedAt(); joined {
+			closeOnce()
 		}
 	})
 }

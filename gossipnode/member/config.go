@@ -35,7 +35,8 @@ type Config struct {
 	// "peers.example.com.:5000", is passed on to the resolver or to Dial, so the DNS search list does not apply.
 	Seeds []string
 	// MayBeginAlone lets Join return without an error if no seed has answered within Fail. The member keeps calling
-	// its seeds. Set it if the first member may find no seed running, as in a Kubernetes StatefulSet.
+	// its seeds. Set it if the first member may find no seed running, as in a Kubernetes StatefulSet. If a seed runs
+	// but does not take the member in, the member logs a warning with the reason, and [Health.Ready] is false.
 	MayBeginAlone bool
 
 	// Meta is what this member tells the others about itself, such as the port of a service. They get

@@ -21,7 +21,6 @@ import (
 	"log/slog"
 	"net"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -52,10 +51,12 @@ type Cluster struct {
 	err     error // set before the agent's goroutine ends
 }
 
-// Join makes this program a member of a cluster. It returns as soon as another member has answered, or at once if
-// there are no seeds other than this member. Otherwise it retries until ctx ends, and returns an error that gives the
-// reason, such as a wrong key. [Config.MayBeginAlone] limits that wait. Cancelling ctx after Join has returned has no
-// effect.
+// Join makes this program a member of a cluster. If there are no seeds other than this member, it returns at once.
+// Otherwise it calls all seeds until another member has answered. It then waits until [Cluster.Members] lists the
+// running members which that member knew, but at most for [Config.Fail] or until ctx ends.
+//
+// If ctx ends before any member has answered, Join returns an error that gives the reason, such as a wrong key.
+// [Config.MayBeginAlone] limits that wait. Cancelling ctx after Join has returned has no effect.
 func Join(ctx context.Context, c Config) (*Cluster, error) {
 	cluster, err := start(ctx, c)
 	if err != nil {
@@ -63,6 +64,9 @@ func Join(ctx context.Context, c Config) (*Cluster, error) {
 	}
 	if err := cluster.meet(ctx); err != nil {
 		return nil, fmt.Errorf("join: %w", errors.Join(err, cluster.Close()))
+	}
+	if len(c.others(cluster.name)) > 0 {
+		cluster.work.Go(cluster.warnIfLockedOut)
 	}
 	return cluster, nil
 }
@@ -130,43 +134,6 @@ func (c *Cluster) lookUp() {
 	}
 }
 
-// meet waits until another member is known. It returns an error if ctx or the membership ends first.
-func (c *Cluster) meet(ctx context.Context) error {
-	seeds := c.config.others(c.name)
-	if len(seeds) == 0 {
-		return ctx.Err()
-	}
-	late := time.After(c.config.timing().Fail)
-	for {
-		select {
-		case <-c.members.met:
-			return nil
-		case <-late:
-			if c.config.MayBeginAlone {
-				return nil
-			}
-			c.log.Warn("no seed has answered yet, trying again", "member", c.name, "seeds", strings.Join(seeds, ","))
-		case <-c.running.Done():
-			return errors.New("the member has ended")
-		case <-ctx.Done():
-			return fmt.Errorf("%s: %w", c.unmet(seeds), ctx.Err())
-		}
-	}
-}
-
-// unmet says why no other member is known yet.
-func (c *Cluster) unmet(seeds []string) string {
-	of := strings.Join(seeds, ", ")
-	if v, err := c.agent.Vitals(c.running); err == nil && v.Answered {
-		return fmt.Sprintf("%s answered, but did not call back: can it reach this member as %s, "+
-			"does Access admit both, and is no other member called so", of, c.name)
-	}
-	if err := c.gate.KeyMismatch(); err != nil {
-		return accessError{err}.Error()
-	}
-	return "no answer from " + of
-}
-
 // Name returns this member's own name.
 func (c *Cluster) Name() string { return c.name }
 
@@ -179,6 +146,10 @@ type Health struct {
 	CutOff bool // it reaches fewer than half of the members, or none can call it. It then declares nobody failed
 	Hears  int  // members that it reaches, itself included; a peer drops out after Fail. 1 if none can call it
 	Of     int  // members that have not failed or left, itself included
+	// Ready reports that this member's list is complete, and that the others consider it alive as far as it knows. It
+	// is meant for a readiness probe. A member that is alone is ready, unless a seed runs that does not take it in. A
+	// member is not ready while it is cut off, for Fail afterwards, and while the others hold it back for flapping.
+	Ready bool
 }
 
 // Health returns the member's health. A member that has ended is cut off, and hears nobody.
@@ -188,7 +159,10 @@ func (c *Cluster) Health() Health {
 		return Health{CutOff: true}
 	}
 	// Before its first heartbeat the node does not count itself.
-	return Health{CutOff: v.Verdicts.CutOff, Hears: max(v.Verdicts.Hears, 1), Of: max(v.Verdicts.Of, 1)}
+	return Health{
+		CutOff: v.Verdicts.CutOff, Hears: max(v.Verdicts.Hears, 1), Of: max(v.Verdicts.Of, 1),
+		Ready: v.Ready && !c.lockedOut(v) && c.members.lists(v.JoinedAt),
+	}
 }
 
 // Events returns the channel on which changes of other members arrive. It starts with [Joined] for each member that is

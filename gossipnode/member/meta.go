@@ -108,7 +108,12 @@ func (c *Cluster) metaChanged(_ context.Context, change wire.MetaChange) error {
 func (c *Cluster) flushMeta(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, c.config.timing().Fail)
 	defer cancel()
-	for ctx.Err() == nil && c.running.Err() == nil && !c.members.allTold() {
+	c.awaitExchanges(ctx, c.members.allTold)
+}
+
+// awaitExchanges waits until done returns true, or ctx or the membership ends. It asks again after each exchange.
+func (c *Cluster) awaitExchanges(ctx context.Context, done func() bool) {
+	for ctx.Err() == nil && c.running.Err() == nil && !done() {
 		select {
 		case <-c.members.exchanged:
 		case <-c.running.Done():

@@ -87,6 +87,7 @@ func (p plan) roundTrip(a, b int) time.Duration {
 
 func (p plan) play(t *testing.T) []string {
 	return inWorld(t, p.Members, p.Seeds, p.roundTrip, func(w *world) {
+		defer w.watchReadiness(fail/4, bound(p.Members))()
 		for _, s := range p.Steps {
 			s.do(w)
 			pass(time.Duration(s.Then) * time.Millisecond)
@@ -108,6 +109,7 @@ var actNames = []string{
 	"pause", "cut", "leave during a cut", "cut one way", "no new connections",
 	"roll", "roll by force", "forget", "lose most", "restart while cut off", "nobody can call",
 	"forget while cut off", "forget the dead", "forget the dead during a cut", "replace during a cut",
+	"join through silent seeds", "join while nobody can call", "flap",
 }
 
 // some returns up to most of the members.
@@ -130,6 +132,9 @@ func (s step) do(w *world) {
 		for range min(s.Many, 4) {
 			w.add()
 		}
+	case "join through silent seeds":
+		w.agree()
+		w.joinThrough(running[len(who)], 5*s.Many, s.Who)
 	case "set meta":
 		w.setMeta(who...)
 	case "leave":
@@ -155,6 +160,7 @@ func (s step) do(w *world) {
 		w.roll(w.crash, who[:min(len(who), 4)]...)
 	case "forget":
 		w.agree()
+		w.impair(2*fail, running[:len(who)+1]...) // they may be alone for a moment, and then join anew
 		w.forget(running[len(who)], who...)
 		pass(2 * fail)
 		w.agree()
@@ -249,6 +255,38 @@ func (w *world) shun(i int, length time.Duration) {
 	w.health(member.Health{CutOff: true, Hears: 1, Of: len(running)}, i)
 }
 
+// joinThrough adds a member that has one running seed among many silent ones. Unless Join takes Fail, it must list all
+// members.
+func (w *world) joinThrough(seed, silent, position int) {
+	usual := w.seeds
+	w.seeds = nil
+	for i := range silent {
+		w.seeds = append(w.seeds, service+1+i)
+		w.Cut(numbered(service + 1 + i))
+	}
+	w.seeds = slices.Insert(w.seeds, position%(silent+1), seed)
+	w.locked(func() { w.slots[seed].seed = true })
+	began := time.Now()
+	if i := w.add(); alive(w.slots[i].cluster) < len(w.running()) && time.Since(began) < fail {
+		w.errorf("after Join, %s lists only %v", numbered(i), w.slots[i].cluster.Members())
+	}
+	w.seeds = usual
+	w.agree()
+}
+
+// joinShunned adds a member that nobody can call. It must not be ready.
+func (w *world) joinShunned(length time.Duration) {
+	i := len(w.slots)
+	for _, peer := range w.running() {
+		w.CutOneWay(numbered(peer), numbered(i))
+	}
+	w.excuse(length+bound(i), w.add())
+	pass(length)
+	if h := w.slots[i].cluster.Health(); h.Ready {
+		w.errorf("nobody can call %s, which has %+v", numbered(i), h)
+	}
+}
+
 // fault lets something go wrong with fewer than half of the members.
 func (s step) fault(w *world) {
 	running := w.running()
@@ -272,6 +310,7 @@ func (s step) fault(w *world) {
 		w.crash(who...)
 		each(w.Resume, who...)
 	case "pause":
+		w.impair(4500*time.Millisecond, who[0])
 		each(w.Pause, who[0])
 		pass(4500 * time.Millisecond)
 		each(w.Resume, who[0])
@@ -315,7 +354,12 @@ func (s step) fault(w *world) {
 		}
 	case "nobody can call":
 		w.shun(who[0], length)
+	case "join while nobody can call":
+		w.joinShunned(length)
+	case "flap":
+		w.flap(who...)
 	case "no new connections":
+		w.impair(length, running...)
 		w.failDials(dialErrors[s.Who%len(dialErrors)])
 		w.crash(who[0])
 		pass(length)

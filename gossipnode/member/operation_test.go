@@ -252,11 +252,11 @@ func TestHealth(t *testing.T) {
 				w.errorf("%s has %+v, want %+v", numbered(i), got, want)
 			}
 		}
-		has(0, member.Health{Hears: 4, Of: 4})
+		has(0, member.Health{Hears: 4, Of: 4, Ready: true})
 		w.Cut(numbered(3))
 		w.dead(3)
 		pass(5 * fail)
-		has(0, member.Health{Hears: 3, Of: 3})
+		has(0, member.Health{Hears: 3, Of: 3, Ready: true})
 		has(3, member.Health{CutOff: true, Hears: 1, Of: 4})
 		w.crash(3)
 		has(3, member.Health{CutOff: true})

@@ -14,7 +14,7 @@ type table struct {
 	// The signals have a buffer of one.
 	changed   chan struct{} // the program has a change to read
 	outOfStep chan struct{} // an exchange of metadata may be due
-	exchanged chan struct{} // the result of allTold may have changed
+	exchanged chan struct{} // the result of allTold or lists may have changed
 	met       chan struct{} // closed when another member is known to run
 
 	mu                   sync.Mutex
@@ -71,6 +71,19 @@ func (t *table) alive(name string) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.members[name] != nil && t.members[name].Alive()
+}
+
+// lists reports whether the table lists all members that the node knew at the given time. A new member is missing
+// while its metadata is being fetched.
+func (t *table) lists(at time.Time) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, e := range t.members {
+		if e.State == 0 && !e.waiting.Since.After(at) {
+			return false
+		}
+	}
+	return true
 }
 
 // signal wakes a reader of c, and never waits.

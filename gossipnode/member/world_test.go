@@ -52,7 +52,8 @@ type slot struct {
 	dials   int       // attempts to connect to it
 	lives   int       // its processes, and how often the others were told to forget it
 
-	events []member.Event // that its processes have got
+	impaired time.Time      // until when it need not be ready
+	events   []member.Event // that its processes have got
 }
 
 // service is a seed that is no member. Its name leads to any running member, also to the caller.
@@ -288,6 +289,9 @@ func (w *world) setMeta(all ...int) {
 
 // leave lets members leave within a few milliseconds.
 func (w *world) leave(all ...int) {
+	if running := w.running(); len(running) == len(all)+1 {
+		w.impair(0, running...) // the last member joins anew as soon as one of its seeds returns
+	}
 	var leaving sync.WaitGroup
 	for k, i := range all {
 		w.locked(func() { w.slots[i].state = member.Left })
@@ -459,7 +463,7 @@ func (w *world) health(want member.Health, all ...int) {
 // healthy checks that the running members hear each other, and miss nobody.
 func (w *world) healthy() {
 	running := w.running()
-	w.health(member.Health{Hears: len(running), Of: len(running)}, running...)
+	w.health(member.Health{Hears: len(running), Of: len(running), Ready: true}, running...)
 }
 
 // cost returns the bytes for each running member that a change causes within 15 s.

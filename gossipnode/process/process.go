@@ -103,10 +103,11 @@ type Machine struct {
 	unreached map[gossip.Address]bool   // peers with a warning in the log: see logFailure
 	warnsAt   time.Time                 // no such warning is logged before
 
-	provider provider
-	reports  outbox
-	said     said
-	observe  []Observer
+	callBacks callBacks
+	provider  provider
+	reports   outbox
+	said      said
+	observe   []Observer
 }
 
 // Observer is called after each step of the protocol. Simulations use it to measure and check. It

@@ -1,6 +1,10 @@
 package process
 
-import "gossiprpc/gossipnode/agreement"
+import (
+	"time"
+
+	"gossiprpc/gossipnode/agreement"
+)
 
 // Vitals holds the figures of a node.
 type Vitals struct {
@@ -13,6 +17,12 @@ type Vitals struct {
 	Sent       int64 // bytes to peers, up to the last finished call
 	Calls      int   // calls to peers under way
 	Answered   bool  // a peer has answered a call
+	// Ignored reports that the node is alone, although another node has lately answered its call.
+	Ignored bool
+	// Ready is the result of [protocol.Node.Ready].
+	Ready bool
+	// JoinedAt is the time from [protocol.Node.JoinedAt].
+	JoinedAt time.Time
 	// MonitorAway and ProviderAway report that the last call had no answer.
 	MonitorAway, ProviderAway bool
 	// Verdicts is nil if the node does not decide by itself.
@@ -27,6 +37,8 @@ func (p *Machine) Vitals() Vitals {
 	}
 	v.Protocol, v.Known, v.Messages = p.node.Protocol().Name, p.node.Known(), p.node.Messages()
 	v.Generation, v.Heartbeat = p.node.Version()
+	v.Ignored, v.Ready = p.ignored(), p.node.Ready()
+	v.JoinedAt, _ = p.node.JoinedAt()
 	if verdicts, ok := p.node.Verdicts(); ok {
 		v.Verdicts = &verdicts
 	}

@@ -25,6 +25,7 @@ type quiet struct {
 	farewell     farewell
 	walk         walk
 	search       search
+	seedPass     seedPass
 	peers        int // running members that the node watches
 	nextSummary  time.Duration
 	differedAt   time.Duration // when a peer's summary last differed
@@ -34,6 +35,14 @@ type quiet struct {
 	calledAt              time.Duration // when the last message came
 	firstGapAt, lastGapAt time.Duration // answers with a gap since then
 	uncalled              bool
+
+	// joining is nil unless the member list is incomplete. joinedAt is when it last became complete.
+	joining  *joining
+	joinedAt time.Time
+	// holds has the signs that peers still consider the node failed: see ready.go.
+	holds map[gossip.Address]holdSigns
+	// readyFrom is the earliest time at which the node is ready after it was cut off.
+	readyFrom time.Duration
 
 	// A member that does not understand summaries would forget its silent peers. So the cluster is never calm while
 	// that member runs.
@@ -50,7 +59,7 @@ func newQuiet(n *core, c Config) *quiet {
 	}
 	q := &quiet{voter: newVoter(n, c), stall: max(c.Stall, c.Timing.Fail), departed: map[gossip.Address]departure{}}
 	q.policy, q.waits, q.search.aliases = q, q, map[gossip.Address]bool{}
-	q.away = map[gossip.Address]time.Duration{}
+	q.away, q.holds = map[gossip.Address]time.Duration{}, map[gossip.Address]holdSigns{}
 	q.disputes = map[gossip.Address]dispute{}
 	return q
 }
@@ -85,7 +94,7 @@ func (n *quiet) work() {
 	if n.left || n.calm() {
 		return
 	}
-	if n.congested() {
+	if n.congested() || n.waitsForSeeds() {
 		n.skipRound()
 	}
 	n.voter.work()
@@ -105,6 +114,9 @@ func (n *quiet) afterBeat() {
 	}
 	n.noteBeat()
 	n.noteUncalled()
+	n.noteCutOff()
+	n.callSeeds()
+	n.finishJoining()
 	if a, ok := pick(n.rand, n.state.Witnesses()); ok {
 		n.knockAt(a, n.clock, n.lateAfter(a))
 	}
@@ -182,15 +194,20 @@ func (n *quiet) sendSummary(to gossip.Address) uint64 {
 
 // ownMark returns [gossip.Summary.Mark].
 func (n *quiet) ownMark() uint32 {
+	return n.markOf(func(a gossip.Address) bool { return a == n.self || n.watches(a) })
+}
+
+// markOf returns the mark of a list that has the chosen members.
+func (n *quiet) markOf(chosen func(gossip.Address) bool) uint32 {
 	var text []byte
 	for i, a := range n.addresses {
 		generation := n.endpoints[i].generation
 		if i == n.place {
 			generation = n.generation
-		} else if !n.watches(a) {
-			continue
 		}
-		text = binary.BigEndian.AppendUint32(append(text, a...), uint32(generation))
+		if chosen(a) {
+			text = binary.BigEndian.AppendUint32(append(text, a...), uint32(generation))
+		}
 	}
 	return crc32.ChecksumIEEE(text)
 }
@@ -202,6 +219,9 @@ func (n *quiet) receive(from gossip.Address, m gossip.Message) {
 	n.calledAt = n.clock
 	if n.readDepartures(all); n.left {
 		return
+	}
+	if n.Known() == 0 {
+		n.beginJoining(m)
 	}
 	n.outliveEarlierProcess(all)
 	n.withdraw(from, all)
@@ -219,8 +239,12 @@ func (n *quiet) receive(from gossip.Address, m gossip.Message) {
 		n.readSummary(from, s)
 	default:
 		n.voter.receive(from, m)
+		n.offerList(from, m)
+		n.noteProbe(from, m)
+		n.noteJoining(from, m)
 		n.checkUnproven()
 	}
+	n.finishJoining()
 }
 
 // readSummary answers a summary that differs from the node's own with gossip.
@@ -228,8 +252,11 @@ func (n *quiet) readSummary(from gossip.Address, s gossip.Summary) {
 	if listener := (gossip.DigestEntry{Address: s.Listener, Generation: s.Generation}); n.runs(listener) {
 		n.listener = listener
 	}
-	if s.Mark != n.ownMark() && n.admit(from) {
+	if s.Mark == n.ownMark() {
+		n.noteEqualSummary(from)
+	} else if n.admit(from) {
 		n.differedAt = n.clock
+		n.noteDifferentSummary(from, s.Mark)
 		e := n.find(from)
 		if e.greeted = false; e.generation == 0 { // a stranger, which answers the first gossip
 			n.sendOwnEntry(from)
@@ -262,6 +289,10 @@ func (n *quiet) callEnded(c call, o outcome) {
 			n.listener = listener
 		}
 	}
+	if n.joining != nil && o == refused {
+		n.joining.down[c.to] = true
+	}
 	n.voter.callEnded(c, o)
 	n.checkUnproven()
+	n.finishJoining()
 }

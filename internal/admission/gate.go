@@ -59,7 +59,7 @@ type Gate struct {
 	plain    []string
 	log      *slog.Logger
 
-	lastMismatch atomic.Pointer[error] // see KeyMismatch
+	lastMismatch atomic.Pointer[failedCall] // see KeyMismatch
 }
 
 // New returns a gate for s. Its error names the flag that is wrong.

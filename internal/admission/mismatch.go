@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 )
 
 // The ways in which the keys of two processes differ. Both processes log it.
@@ -38,22 +39,29 @@ func (g *Gate) mismatch(failure error) error {
 	return nil
 }
 
+// failedCall is the error of an outgoing call, and its time.
+type failedCall struct {
+	err error
+	at  time.Time
+}
+
 // callFailed logs that the keys differ, if they do, at most once a minute for each peer.
 func (g *Gate) callFailed(peer string, failure error) {
 	why := g.mismatch(failure)
 	if why == nil {
 		return
 	}
-	g.lastMismatch.Store(new(fmt.Errorf("cannot call %s: %w", peer, why)))
+	g.lastMismatch.Store(&failedCall{fmt.Errorf("cannot call %s: %w", peer, why), time.Now()})
 	if g.refused.Add(peer) == 1 {
 		g.log.Warn("cannot call", "peer", peer, "why", why)
 	}
 }
 
-// KeyMismatch describes the latest outgoing call that failed because the keys differ. It returns nil if none has.
-func (g *Gate) KeyMismatch() error {
-	if err := g.lastMismatch.Load(); err != nil {
-		return *err
+// KeyMismatch describes the latest outgoing call that failed because the keys differ. It returns nil if none has
+// within the given time.
+func (g *Gate) KeyMismatch(within time.Duration) error {
+	if last := g.lastMismatch.Load(); last != nil && time.Since(last.at) < within {
+		return last.err
 	}
 	return nil
 }

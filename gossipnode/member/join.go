@@ -1,0 +1,99 @@
+package member
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"gossiprpc/gossipnode/process"
+)
+
+// meet waits until another member is known, and then for the member list. It returns an error if ctx or the membership
+// ends before the first.
+func (c *Cluster) meet(ctx context.Context) error {
+	seeds := c.config.others(c.name)
+	if len(seeds) == 0 {
+		return ctx.Err()
+	}
+	late := time.After(c.config.timing().Fail)
+	for {
+		select {
+		case <-c.members.met:
+			c.awaitList(ctx)
+			return nil
+		case <-late:
+			if c.config.MayBeginAlone {
+				c.awaitList(ctx) // a distant seed may have answered without being listed yet
+				return nil
+			}
+			c.log.Warn("no seed has answered yet, trying again", "member", c.name, "seeds", strings.Join(seeds, ","))
+		case <-c.running.Done():
+			return errors.New("the member has ended")
+		case <-ctx.Done():
+			v, _ := c.agent.Vitals(c.running) // a member that has ended has had no answer
+			return fmt.Errorf("%s: %w", c.whyAlone(v), ctx.Err())
+		}
+	}
+}
+
+// awaitList waits until the node's member list is complete, and the table has all of it. It waits for Fail at most, and
+// not at all if the node is alone.
+func (c *Cluster) awaitList(ctx context.Context) {
+	if v, err := c.agent.Vitals(ctx); err != nil || v.Known == 0 {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, c.config.timing().Fail)
+	defer cancel()
+	select {
+	case <-c.agent.Joined():
+	case <-c.running.Done():
+	case <-ctx.Done():
+	}
+	if v, err := c.agent.Vitals(ctx); err == nil {
+		c.awaitExchanges(ctx, func() bool { return c.members.lists(v.JoinedAt) })
+	}
+}
+
+// mismatchFor is how long, in Fail, a call with the wrong key counts. The seed may have stopped since.
+const mismatchFor = 15
+
+// keyMismatch returns the error of a recent call that failed because the keys differ, or nil.
+func (c *Cluster) keyMismatch() error {
+	return c.gate.KeyMismatch(mismatchFor * c.config.timing().Fail)
+}
+
+// whyAlone says why no other member is known.
+func (c *Cluster) whyAlone(v process.Vitals) string {
+	seeds := strings.Join(c.config.others(c.name), ", ")
+	if err := c.keyMismatch(); err != nil {
+		return accessError{err}.Error()
+	}
+	if v.Answered {
+		return fmt.Sprintf("%s answered, but did not call back: can it reach this member as %s, "+
+			"does Access admit both, and is no other member called so", seeds, c.name)
+	}
+	return "no answer from " + seeds
+}
+
+// lockedOut reports whether the member is alone, although another one runs at a seed's address.
+func (c *Cluster) lockedOut(v process.Vitals) bool {
+	return v.Ignored || v.Known == 0 && c.keyMismatch() != nil
+}
+
+// warnIfLockedOut logs a warning each time that the member comes to be locked out. It runs from the end of Join until
+// the membership ends. A later lockout must last for two checks, because a seed's call may just be on its way.
+func (c *Cluster) warnIfLockedOut() {
+	for checks := 1; ; c.wait(c.running, time.After(c.config.timing().Fail)) {
+		v, err := c.agent.Vitals(c.running)
+		if err != nil {
+			return // the membership has ended
+		}
+		if checks++; !c.lockedOut(v) {
+			checks = 0
+		} else if checks == 2 {
+			c.log.Warn("alone and not ready", "member", c.name, "why", c.whyAlone(v))
+		}
+	}
+}

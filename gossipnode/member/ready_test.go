@@ -1,0 +1,271 @@
+package member_test
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"maps"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"gossiprpc/gossipnode/member"
+	"gossiprpc/gossipnode/member/membertest"
+)
+
+// view is what a running member says at one instant.
+type view struct {
+	slot
+	health  member.Health
+	members map[int]member.Member
+}
+
+// views returns the view of each running member.
+func (w *world) views() map[int]view {
+	all := map[int]view{}
+	w.locked(func() {
+		for _, i := range w.running() {
+			all[i] = view{slot: *w.slots[i], members: map[int]member.Member{}}
+		}
+	})
+	for i, v := range all {
+		v.health = v.cluster.Health()
+		for _, m := range v.cluster.Members() {
+			v.members[numberOf(m.Name)] = m
+		}
+		all[i] = v
+	}
+	w.locked(func() { // a member may have begun to leave meanwhile
+		maps.DeleteFunc(all, func(i int, _ view) bool { return w.slots[i].state != member.Joined })
+	})
+	return all
+}
+
+// aliveForMost reports whether most peers of member i consider it alive, or it has no peers. Its peers are the running
+// members that it lists as neither failed nor left.
+func aliveForMost(i int, views map[int]view) bool {
+	var peers, votes int
+	for k, peer := range views {
+		if m := views[i].members[k]; k != i && (m.Alive() || m.State == member.Suspected) {
+			if peers++; peer.members[i].Alive() {
+				votes++
+			}
+		}
+	}
+	return peers == 0 || 2*votes > peers
+}
+
+// watchReadiness checks Health.Ready from both sides, until stop is called. A ready member is alive for most of its
+// peers, or finds out within the given time. A member that was ready stays so, unless it has a fault or was cut off.
+func (w *world) watchReadiness(every, findsOut time.Duration) (stop func()) {
+	type history struct {
+		wasReady          bool
+		rightAt, cutOffAt time.Time
+	}
+	histories := map[*member.Cluster]history{}
+	look := func(now time.Time) {
+		views := w.views()
+		for i, v := range views {
+			h := histories[v.cluster]
+			if v.health.CutOff {
+				h.cutOffAt = now
+			}
+			if h.rightAt.IsZero() || !v.health.Ready || aliveForMost(i, views) {
+				h.rightAt = now
+			} else if now.Sub(h.rightAt) > findsOut {
+				h.rightAt = now
+				w.errorf("%s is ready, but has not been alive for most of its peers for %v", numbered(i), findsOut)
+			}
+			healthy := now.After(v.excused) && now.After(v.impaired) && now.Sub(h.cutOffAt) > 2*fail
+			if healthy && h.wasReady && !v.health.Ready {
+				w.errorf("%s is healthy, but no longer ready: %+v", numbered(i), v.health)
+			}
+			h.wasReady = v.health.Ready && v.health.Of > 1
+			histories[v.cluster] = h
+		}
+	}
+	done := make(chan struct{})
+	var watching sync.WaitGroup
+	watching.Go(func() {
+		for {
+			select {
+			case now := <-time.After(every):
+				look(now)
+			case <-done:
+				return
+			}
+		}
+	})
+	return func() { close(done); watching.Wait() }
+}
+
+// impair notes a fault of the given length that allows no verdict, but may cost members their readiness.
+func (w *world) impair(d time.Duration, all ...int) {
+	for _, i := range all {
+		w.locked(func() { w.slots[i].impaired = time.Now().Add(d + 2*fail) })
+	}
+}
+
+// flap cuts a minority off three times, so that the others hold it back ever longer. Its members must not be ready
+// meanwhile, and must be ready soon after the others have let them return.
+func (w *world) flap(few ...int) {
+	var longest time.Duration
+	for _, i := range w.running() {
+		for k := range i {
+			longest = max(longest, w.roundTrip(k, i))
+		}
+	}
+	for range 3 {
+		w.cutOff(few...)
+		pass(bound(len(w.running())))
+		w.excuse(0, few...)
+		w.Heal()
+		stop := w.watchReadiness(fail/10, fail+10*longest)
+		w.agree()
+		stop()
+		pass(2 * fail)
+		for _, i := range few {
+			if h := w.slots[i].cluster.Health(); !h.Ready {
+				w.errorf("%s has returned, and has %+v", numbered(i), h)
+			}
+		}
+	}
+	w.locked(func() { w.majority = nil })
+}
+
+func TestNotReadyWhileHeldBack(t *testing.T) {
+	check(t, 5, near, func(w *world) { w.flap(1, 2) })
+}
+
+func TestNotReadyWhileHeldBackFarAway(t *testing.T) {
+	check(t, 5, farFrom(400*time.Millisecond, 0, 1, 2, 3), func(w *world) { w.flap(1, 4) })
+}
+
+// The first hold is too short to be noticed in time, so a member must expect it.
+func TestNotReadyRightAfterACut(t *testing.T) {
+	check(t, 4, near, func(w *world) {
+		w.cutOff(3)
+		pass(5 * fail)
+		defer w.watchReadiness(fail/100, fail/10)()
+		w.reunite(3)
+	})
+}
+
+// A probe that failed on all pods at once would take the whole service down.
+func TestReadyWhileOthersComeAndGo(t *testing.T) {
+	check(t, 5, farFrom(100*time.Millisecond, 5, 6), func(w *world) {
+		defer w.watchReadiness(fail/50, fail)()
+		w.roll(w.leave, 1)
+		w.roll(w.crash, 2)
+		w.start(2)
+		w.Cut(numbered(3))
+		w.crash(3)
+		w.CutOneWay(numbered(0), numbered(4))
+		pass(10 * fail)
+		w.healthy()
+	})
+}
+
+// A new process on the small side of a partition needs some seconds to find that it is cut off.
+func TestNotReadyAfterARestartInAMinority(t *testing.T) {
+	check(t, 5, near, func(w *world) {
+		w.cutOff(0, 1)
+		pass(10 * fail)
+		w.crash(1)
+		w.start(1)
+		for range 100 {
+			if h := w.slots[1].cluster.Health(); h.Ready {
+				w.errorf("the new process has %+v", h)
+				return
+			}
+			pass(fail / 10)
+		}
+	})
+}
+
+func TestReadyOnlyWithTheWholeList(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := membertest.NewNetwork()
+		joinAll(t, n, 3)
+		n.Cut("c:5000")
+		c := n.Config("d:5000", "a:5000")
+		ctx, cancel := context.WithTimeout(t.Context(), fail/20)
+		defer cancel()
+		d, err := member.Join(ctx, c)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer crash(t, d)
+		early := d.Health()
+		n.Heal()
+		pass(fail)
+		if late := d.Health(); early.Ready || !late.Ready || alive(d) != 4 {
+			t.Errorf("the member has %+v without c, and %+v with %v", early, late, d.Members())
+		}
+	})
+}
+
+// The first member is ready at once, and stays so when a second one joins it.
+func TestFirstMemberIsReady(t *testing.T) {
+	for name, seeds := range map[string]func(*membertest.Network, *member.Config){
+		"no seeds":            func(*membertest.Network, *member.Config) {},
+		"a seed that refuses": func(_ *membertest.Network, c *member.Config) { c.Seeds = []string{"z:5000"} },
+		"silent seeds":        func(n *membertest.Network, c *member.Config) { c.Seeds = darkSeeds(n, 3, -1) },
+		"a service":           func(_ *membertest.Network, c *member.Config) { viaService(c, c.Name) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				n := membertest.NewNetwork()
+				n.Delay("a:5000", "b:5000", fail/20)
+				c := n.Config("a:5000")
+				c.MayBeginAlone = true
+				seeds(n, &c)
+				warnings := warningsOf(&c)
+				a := join(t, c)
+				go func() {
+					pass(10 * fail)
+					if err := join(t, n.Config("b:5000", "a:5000")).Leave(t.Context()); err != nil {
+						t.Error(err)
+					}
+				}()
+				for i := range 1500 {
+					if h := a.Health(); !h.Ready || strings.Contains(warnings(), "not ready") {
+						t.Fatalf("after %v: %+v, and the log:\n%s", time.Duration(i)*fail/100, h, warnings())
+					}
+					pass(fail / 100)
+				}
+				expect(t, a, "b:5000 left")
+			})
+		})
+	}
+}
+
+// A member that was locked out gets ready when the cluster takes it in, or when the cluster is gone.
+func TestLockoutEnds(t *testing.T) {
+	for _, c := range []struct {
+		secret string
+		heal   bool
+		want   int
+	}{{"", true, 2}, {"", false, 1}, {member.NewSecret(), false, 1}} {
+		t.Run(fmt.Sprint(c.secret != "", c.heal), func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				n := membertest.NewNetwork()
+				seed, config := n.Config("a:5000"), n.Config("b:5000", "a:5000")
+				seed.Logger, config.Logger = slog.New(logs), slog.New(logs)
+				config.MayBeginAlone, config.Access.Secret = true, c.secret
+				n.CutOneWay("a:5000", "b:5000")
+				a, b := join(t, seed), join(t, config)
+				pass(5 * fail)
+				if n.Heal(); !c.heal {
+					crash(t, a)
+				}
+				pass(16 * fail)
+				if got := b.Health(); got != (member.Health{Hears: c.want, Of: c.want, Ready: true}) {
+					t.Errorf("%+v, want a ready member among %d", got, c.want)
+				}
+			})
+		})
+	}
+}
