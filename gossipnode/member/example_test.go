@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"log"
+	"net/http"
+	"net/http/httptest"
 	"sync"
 	"time"
 
@@ -116,4 +118,63 @@ func ExampleCluster_Forget() {
 			}
 		}
 	}
+}
+
+// hasMajority reports whether more than half of the replicas are alive. replicas comes from the program's own
+// configuration, and is the largest number of members that can run at once. The length of Members cannot replace it,
+// because a new process does not list the members that failed before its start.
+func hasMajority(cluster *member.Cluster, replicas int) bool {
+	alive := 0
+	for _, m := range cluster.Members() {
+		if m.Alive() {
+			alive++
+		}
+	}
+	return alive > replicas/2
+}
+
+// A service with three replicas avoids split brain: it accepts writes only on the side of a partition that has two.
+func Example_splitBrain() {
+	const replicas = 3
+	ctx := context.Background()
+	a, err := member.Join(ctx, member.Config{Name: "127.0.0.1:0"})
+	if err != nil {
+		log.Fatal(err)
+	}
+	defer a.Close()
+	fmt.Println("one replica may write:", hasMajority(a, replicas))
+	b, err := member.Join(ctx, member.Config{Name: "127.0.0.1:0", Seeds: []string{a.Name()}})
+	if err != nil {
+		log.Fatal(err)
+	}
+	defer b.Close()
+	fmt.Println("two replicas may write:", hasMajority(b, replicas))
+	// Output:
+	// one replica may write: false
+	// two replicas may write: true
+}
+
+// A readiness probe answers 503 unless the member is ready.
+func ExampleCluster_Health() {
+	cluster, err := member.Join(context.Background(), member.Config{Name: "127.0.0.1:0"})
+	if err != nil {
+		log.Fatal(err)
+	}
+	mux := http.NewServeMux()
+	mux.HandleFunc("GET /ready", func(w http.ResponseWriter, _ *http.Request) {
+		if !cluster.Health().Ready {
+			http.Error(w, "not in the cluster", http.StatusServiceUnavailable)
+		}
+	})
+	probe := func() int {
+		w := httptest.NewRecorder()
+		mux.ServeHTTP(w, httptest.NewRequestWithContext(context.Background(), http.MethodGet, "/ready", nil))
+		return w.Code
+	}
+	fmt.Println("running:", probe())
+	cluster.Close()
+	fmt.Println("closed:", probe())
+	// Output:
+	// running: 200
+	// closed: 503
 }

@@ -2,6 +2,7 @@ package member_test
 
 import (
 	"errors"
+	"flag"
 	"slices"
 	"strings"
 	"testing"
@@ -164,6 +165,30 @@ func TestCostOfChanges(t *testing.T) {
 				w.errorf("a join among %d costs each member %d bytes, want at most 25,000", count, join)
 			}
 		})
+	}
+}
+
+var rollout = flag.Int("rollout", 8, "number of members in TestCostOfARollout")
+
+// TestCostOfARollout logs a figure of docs/LIBRARY.md. Each second, a new member joins and an old one leaves.
+func TestCostOfARollout(t *testing.T) {
+	for _, problem := range inWorld(t, *rollout, []int{service}, near, func(w *world) {
+		pass(10 * fail)
+		before := w.bytes.Load()
+		for _, old := range w.running() {
+			w.add()
+			pass(time.Second / 2)
+			w.leave(old)
+			pass(time.Second / 2)
+		}
+		w.agree()
+		cost := int(w.bytes.Load()-before) / *rollout
+		t.Logf("%d members: a rollout costs each %d bytes", *rollout, cost)
+		if *rollout == 8 && cost > 250_000 {
+			w.errorf("a rollout costs each member %d bytes, want at most 250,000", cost)
+		}
+	}) {
+		t.Error(problem)
 	}
 }
 
