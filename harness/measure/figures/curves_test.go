@@ -82,9 +82,9 @@ func TestLinesDifferInGreyscale(t *testing.T) {
 func TestRoundTicks(t *testing.T) {
 	for high := 1e-4; high < 1e8; high *= 1.17 {
 		ticks := roundTicks(-0.04*high, high)
-		if len(ticks) < 3 || len(ticks) > 7 || ticks[0].Value != 0 || math.Signbit(ticks[0].Value) ||
+		if len(ticks) < 3 || len(ticks) > 8 || ticks[0].Value != 0 || math.Signbit(ticks[0].Value) ||
 			ticks[0].Label == ticks[1].Label {
-			t.Errorf("up to %g: %v, want 3 to 7 different ticks from 0", high, ticks)
+			t.Errorf("up to %g: %v, want 3 to 8 different ticks from 0", high, ticks)
 		}
 	}
 }

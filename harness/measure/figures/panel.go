@@ -91,7 +91,7 @@ var (
 )
 
 // marginShare is the room beside the outer ticks of an axis with words, as a fraction of their range.
-const marginShare = 0.08
+const marginShare = 0.1
 
 func (p panel) plot() (*plot.Plot, error) {
 	d := plot.New()
@@ -240,12 +240,12 @@ func (p panel) logTicks(low, high float64) (ticks []plot.Tick) {
 	return ticks
 }
 
-// roundTicks returns three to seven ticks of a linear axis, at multiples of 1, 2 or 5 times a power of ten.
+// roundTicks returns three to eight ticks of a linear axis, at multiples of 1, 2 or 5 times a power of ten.
 func roundTicks(low, high float64) (ticks []plot.Tick) {
-	unit := math.Pow(10, math.Floor(math.Log10((high-low)/7)))
+	unit := math.Pow(10, math.Floor(math.Log10((high-low)/8)))
 	step := unit
 	for _, factor := range []float64{2, 5, 10} {
-		if (high-low)/step >= 7 {
+		if (high-low)/step >= 8 {
 			step = factor * unit
 		}
 	}

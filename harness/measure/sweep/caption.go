@@ -60,14 +60,16 @@ func capital(text string) string {
 func (s *Sweep) aboutPoints() string {
 	const bar = ", and its bar is the 95\u00a0% confidence interval."
 	first, count := s.settings.Seed, s.settings.Repeat
-	text := fmt.Sprintf("Each point is the mean of %d runs (seeds %d to %d)%s", count, first, first+uint64(count)-1, bar)
+	planned := len(s.Points) * count
+	text := fmt.Sprintf("Each point is the mean of %s%d runs (seeds %d to %d)%s", when(s.runs() < planned, "up to "),
+		count, first, first+uint64(count)-1, bar)
 	switch {
 	case count == 1:
 		text = fmt.Sprintf("Each point is one run (seed %d).", first)
 	case len(s.axes) == 0:
 		text = fmt.Sprintf("Each point is one of %d runs.", count)
 	}
-	if planned := len(s.Points) * count; s.runs() < planned {
+	if s.runs() < planned {
 		text += fmt.Sprintf(" Partial: only %d of all %d runs have finished.", s.runs(), planned)
 	}
 	return text
@@ -97,6 +99,9 @@ func (s *Sweep) aboutTimes(drawn []history.Measure) string {
 func (s *Sweep) aboutSettings() string {
 	same, different := s.sortTraits()
 	var all []string
+	if slices.ContainsFunc(s.axes, func(a axis) bool { return a.parameter }) {
+		all = append(all, phrase("protocol", s.given.Choice.Base()))
+	}
 	for _, t := range traits {
 		if !slices.ContainsFunc(slices.Concat(same, different), func(u trait) bool { return u.name == t.name }) {
 			continue

@@ -64,6 +64,8 @@ func TestFigures(t *testing.T) {
 		},
 		{"revive", "", "all", "nodes=4,5", nodes, 15, "deaths not detected|time in results.txt (s)"},
 		{"single", "", "DEATHS_MISSED verdict_s_mean verdict_s", "nodes=4,5", nodes, 2, "detection time (s)"},
+		{"half", "", "", "protocol=rr,brr", " protocol ", 3, "Script half.txt|detection time (s)|last test case"},
+		{"single", "--protocol=classic --fail=30s", "verdict_s", "cleanup=2,3", "cleanup", 1, "protocol classic, 8 nodes"},
 		{"single", "--nodes=4", "", "", "random seed", 2, "one of 2 runs"},
 		{death, "", "", "fail=5s,1m", "timeout T_fail (s), log scale", 1, " 60 |detection time (s)|0 in all runs"},
 		{

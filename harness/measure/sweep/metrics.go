@@ -171,6 +171,9 @@ func (s *Sweep) questions(runs measure.Histories) (asked []history.Measure) {
 		asked = slices.Concat([]history.Measure{caseTime}, history.Named("false_verdicts"))
 	case slices.ContainsFunc(runs, hasResult) && !byNodes:
 		asked = results
+		if !s.scripts[0].isCase() { // its test case may begin long after the death
+			asked = union(asked, history.Named("verdict_s"))
+		}
 	default:
 		asked = history.Named("verdict_s", "deaths_missed", "false_verdicts_per_hour", "healthy_nodes_failed",
 			"verdict_changes")
