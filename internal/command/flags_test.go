@@ -22,7 +22,11 @@ func TestMisspeltAdmission(t *testing.T) {
 			t.Fatal(err)
 		}
 		var said strings.Builder
-		_, refused := config.Parse(new(Flags), "test", "", []string{"--config", file}, &said, &said)
+		args := []string{"--config", file}
+		if wantRefused { // even with a key, which lets the security keys of other programs pass
+			args = append(args, "--key-file", "k")
+		}
+		_, refused := config.Parse(new(Flags), "test", "", args, &said, &said)
 		if s := said.String(); refused != wantRefused || !strings.Contains(s, names[0]) || strings.Contains(s, "hidden") {
 			t.Errorf("%s: refused: %t, %q; want %t, and the field's name without its value", text, refused, s, wantRefused)
 		}
