@@ -43,18 +43,22 @@ func (w *world) views() map[int]view {
 	return all
 }
 
-// aliveForMost reports whether most peers of member i consider it alive, or it has no peers. Its peers are the running
-// members that it lists as neither failed nor left.
+// aliveForMost reports whether most peers of member i consider it alive. Its peers are the running members that it
+// lists as neither failed nor left. Half are enough if the rest only suspect it: among three members, one with a bad
+// network must not cost the other two their readiness.
 func aliveForMost(i int, views map[int]view) bool {
-	var peers, votes int
+	var peers, alive, suspected int
 	for k, peer := range views {
-		if m := views[i].members[k]; k != i && (m.Alive() || m.State == member.Suspected) {
-			if peers++; peer.members[i].Alive() {
-				votes++
-			}
+		if m := views[i].members[k]; k == i || !m.Alive() && m.State != member.Suspected {
+			continue
+		}
+		if peers++; peer.members[i].Alive() {
+			alive++
+		} else if peer.members[i].State == member.Suspected {
+			suspected++
 		}
 	}
-	return peers == 0 || 2*votes > peers
+	return 2*alive > peers || 2*alive == peers && alive == suspected
 }
 
 // watchReadiness checks Health.Ready from both sides, until stop is called. A ready member is alive for most of its
@@ -145,10 +149,10 @@ func TestNotReadyWhileHeldBackFarAway(t *testing.T) {
 
 // The first hold is too short to be noticed in time, so a member must expect it.
 func TestNotReadyRightAfterACut(t *testing.T) {
-	check(t, 4, near, func(w *world) {
+	check(t, 4, farFrom(100*time.Millisecond, 3), func(w *world) {
 		w.cutOff(3)
 		pass(5 * fail)
-		defer w.watchReadiness(fail/100, fail/10)()
+		defer w.watchReadiness(fail/100, fail/20)()
 		w.reunite(3)
 	})
 }
@@ -224,12 +228,14 @@ func TestFirstMemberIsReady(t *testing.T) {
 				seeds(n, &c)
 				warnings := warningsOf(&c)
 				a := join(t, c)
-				go func() {
+				var second sync.WaitGroup
+				defer second.Wait()
+				second.Go(func() {
 					pass(10 * fail)
 					if err := join(t, n.Config("b:5000", "a:5000")).Leave(t.Context()); err != nil {
 						t.Error(err)
 					}
-				}()
+				})
 				for i := range 1500 {
 					if h := a.Health(); !h.Ready || strings.Contains(warnings(), "not ready") {
 						t.Fatalf("after %v: %+v, and the log:\n%s", time.Duration(i)*fail/100, h, warnings())
