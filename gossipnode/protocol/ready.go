@@ -11,7 +11,7 @@ import (
 //
 //   - The peer keeps probing the node. It probes a healthy member only now and then. This sign comes early, but may be
 //     missing over slow links, because a peer sends no probe while another call is under way.
-//   - The peer's summary matches the node's own list without the node. This sign is certain, but comes seldom.
+//   - The peer's summary matches the node's own list without the node. This sign comes seldom, but over any link.
 
 // holdSigns holds the signs that one peer holds the node back.
 type holdSigns struct {
@@ -81,6 +81,9 @@ func (n *quiet) stillProbes(a gossip.Address) bool {
 // noteDifferentSummary records whether a peer's summary leaves the node out. After a partition it may also leave out
 // the node's whole side. The other side is the members that returned at about the time when the node was reconnected.
 func (n *quiet) noteDifferentSummary(from gossip.Address, mark uint32) {
+	if n.joining != nil || n.now.Sub(n.joinedAt) < n.stall {
+		return // the peer may not have heard from the node yet
+	}
 	reconnected := n.instant(n.readyFrom - n.timing.Fail)
 	otherSide := func(a gossip.Address) bool {
 		_, since := n.state.Status(a)

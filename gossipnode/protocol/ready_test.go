@@ -55,3 +55,16 @@ func TestJoiningEndsWithoutASilentName(t *testing.T) {
 		t.Errorf("the node is ready after %v, want 10 s", waited)
 	}
 }
+
+// Peers also leave a newcomer out of their summaries until they have heard from it.
+func TestSummaryWithoutTheNodeShowsAHoldOnlyLater(t *testing.T) {
+	n := deciding(t, DefaultParameters(library), "b:1", "c:1")
+	n.Step(began, listOf("b:1", 1, false))
+	others := gossip.Summary{Mark: n.way.(*quiet).markOf(func(a gossip.Address) bool { return a != n.self })}
+	for _, after := range []time.Duration{time.Second, 7 * time.Second} {
+		n.Step(began.Add(after), Receive{From: "b:1", Message: others})
+		if want := after == time.Second; n.Ready() != want {
+			t.Errorf("after %v: ready is %v, want %v", after, n.Ready(), want)
+		}
+	}
+}
