@@ -13,9 +13,10 @@ import (
 	"net/http"
 )
 
-// The page starts in app.js, and state.js follows the events. Its sentences are in headline.js, why.js and words.js,
-// and its figures in ring.js, matrix.js and timeline.js. The course has course.js (steps), theatre.js (the run),
-// sandbox.js (free play), and rule.js, score.js and workshop.js (the student's rule).
+// The page starts in app.js, and state.js follows the events. Its sentences are in headline.js, verdict.js, why.js and
+// words.js, and its figures in cluster.js, matrix.js and timeline.js. The course has course.js (steps), theatre.js (the
+// run), sandbox.js (free play), and rule.js, score.js and workshop.js (the student's rule). Both draw a cluster with
+// picture.js; looks.js and lenses.js decide what it shows of each node.
 //
 //go:embed assets
 var embedded embed.FS

@@ -58,15 +58,14 @@ func TestKillByClickIsExplained(t *testing.T) {
 	await(ctx, t, "all opinions count", `gossip.views[0].state.voice.filter(Boolean).length === 5`)
 
 	place := evaluate[[2]float64](ctx, t, `(() => {
-		const { ring, state } = gossip.views[0], box = document.querySelector('[data-at="ring"]').getBoundingClientRect();
-		const { x, y } = ring.spot(4, state);
+		const { ring } = gossip.views[0], box = document.querySelector('[data-at="ring"]').getBoundingClientRect();
+		const { x, y } = ring.spot(4);
 		return [box.left + x, box.top + y];
 	})()`)
 	must(t, chromedp.Do(ctx, chromedp.MouseClickXY(place[0], place[1])))
 	must(t, chromedp.Do(ctx, chromedp.Click(`.acts [data-do="kill"]`)))
 	await(ctx, t, "the headline says so", shows("headline")+`.startsWith('node5 was killed. ')`)
 	await(ctx, t, "the verdict shows", `gossip.views[0].state.failed[4]`)
-	must(t, chromedp.Do(ctx, chromedp.Click(`[data-tab="node"]`)))
 	await(ctx, t, "the headline says when",
 		`/^node5 was declared failed [\d.]+ s after the death/.test(`+shows("headline")+`)`)
 	await(ctx, t, "and the reason", `/Why is node5 failed/.test(`+shows("node-name")+`) &&

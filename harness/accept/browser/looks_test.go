@@ -121,15 +121,18 @@ func printed(ctx context.Context, t *testing.T, run *simulated) {
 	defer media("")
 	await(ctx, t, "all panels and no controls", `['node', 'cases', 'log', 'table'].every((name) =>
 		document.querySelector('[data-panel="' + name + '"]').checkVisibility()) &&
-		!document.getElementById('transport').checkVisibility() && !document.querySelector('.tabs').checkVisibility()`)
+		!['play', 'slider', 'speed'].some((id) => document.getElementById(id).checkVisibility()) &&
+		!document.querySelector('.tabs').checkVisibility()`)
 	ground := evaluate[string](ctx, t, `getComputedStyle(document.body).backgroundColor`)
 	if ground != "rgb(255, 255, 255)" {
 		t.Errorf("the ground is %s, want white", ground)
 	}
-	await(ctx, t, "a node that lives is light inside", `(() => {
-		const { ring, state } = gossip.views[0], { x, y } = ring.spot(0, state), canvas = document.querySelector('[data-at="ring"]');
-		const scale = canvas.width / canvas.getBoundingClientRect().width;
-		return [...canvas.getContext('2d').getImageData(x * scale, y * scale, 1, 1).data.slice(0, 3)].every((c) => c > 200);
-	})()`)
+	await(ctx, t, "a node that lives is light inside", `((canvas) => {
+		canvas.fillStyle = getComputedStyle(document.querySelector('#runs .node .body')).fill;
+		canvas.fillRect(0, 0, 1, 1);
+		return [...canvas.getImageData(0, 0, 1, 1).data].every((c) => c > 200);
+	})(new OffscreenCanvas(1, 1).getContext('2d'))`)
+	await(ctx, t, "the settings and the timeline are on the paper",
+		`['settings', 'timeline'].every((part) => gossip.views[0].at(part).checkVisibility())`)
 	snapshot(ctx, t, "print.png")
 }

@@ -23,7 +23,7 @@ func atAllSizes(ctx context.Context, t *testing.T, name string, check func()) {
 }
 
 // apart is true if no two figures or panels overlap.
-const apart = `[...document.querySelectorAll('.about, .stage > *, .timeline')].map((e) => e.getBoundingClientRect())
+const apart = `[...document.querySelectorAll('.heading, .about, .stage > *, .timeline')].map((e) => e.getBoundingClientRect())
 	.every((a, i, all) => all.slice(0, i).every((b) =>
 		a.top >= b.bottom - 1 || b.top >= a.bottom - 1 || a.left >= b.right - 1 || b.left >= a.right - 1))`
 
@@ -40,8 +40,11 @@ func projector(ctx context.Context, t *testing.T, run *simulated) {
 		must(t, chromedp.Do(ctx, chromedp.EmulateViewport(size[0], size[1])))
 		visit(ctx, t, serveStream(t, run.lines)+"#t=25&type=large")
 		snapshot(ctx, t, fmt.Sprintf("projector-%d.png", size[0]))
-		await(ctx, t, "ring, matrix and timeline are in view",
-			inView(".ring", 280)+" && "+inView(".matrix", 280)+" && "+inView(".timeline", 150))
+		await(ctx, t, "picture, matrix and strip are in view",
+			inView(".ring", 360)+" && "+inView(".matrix", 280)+" && "+inView(".timeline", 60))
+		press(ctx, t, "t")
+		await(ctx, t, "and so are the lanes",
+			inView(".ring", 280)+" && "+inView(".matrix", 150)+" && "+inView(".timeline", 150))
 	}
 }
 

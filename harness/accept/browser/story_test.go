@@ -58,15 +58,16 @@ func partedRing(ctx context.Context, t *testing.T, _ *simulated) {
 	if got := seeks(ctx, t, 24.5); !strings.HasPrefix(got, "node2, node4, node6 and node8 were cut off from the monitor.") {
 		t.Errorf("the headline says %q", got)
 	}
+	// A call is drawn for a second until it is lost.
+	seeks(ctx, t, evaluate[float64](ctx, t, `[...gossip.views[0].state.calls.values()].find((c) => c.cut).at + 1`))
 	got := evaluate[struct{ Mixed, Lost, Across int }](ctx, t, `(() => {
-		const { ring, state } = gossip.views[0], [wall] = ring.layout.walls;
-		const beyond = (x, y) => x * wall.to[0] + y * wall.to[1] > wall.at;
-		const of = (i) => beyond(ring.spot(i).x, ring.spot(i).y);
-		const lost = [...state.calls.values()].filter((c) => c.cut && c.at < 24);
+		const { ring: { picture }, state } = gossip.views[0], [wall] = picture.walls;
+		const beyond = (e, { e: x, f: y } = e.transform.baseVal[0].matrix) => x * wall.to[0] + y * wall.to[1] - wall.at;
+		const of = (i) => beyond(picture.svg.querySelector('[data-name="' + state.name(i) + '"]')) > 0;
+		const lost = [...picture.svg.querySelectorAll('.call [data-sign="unanswered"]')];
 		return {
 			Mixed: state.order.filter((i) => of(i) !== (i % 2 === 1)).length, Lost: lost.length,
-			Across: ring.traces.signs.lost.filter(([x, y]) =>
-				Math.abs(x * wall.to[0] + y * wall.to[1] - wall.at) > 3).length,
+			Across: lost.filter((sign) => Math.abs(beyond(sign)) > 3).length,
 		};
 	})()`)
 	if got.Mixed > 0 || got.Lost == 0 || got.Across > 0 {
@@ -175,7 +176,7 @@ func lastRow(ctx context.Context, t *testing.T, run *simulated) {
 				Wide  bool
 			}](ctx, t, `(gossip.views[0].panels.show('`+tab+`'), `+afterFrames(`(() => {
 				const panel = document.querySelector('[data-panel="`+tab+`"]');
-				const size = (e) => parseFloat(getComputedStyle(e).fontSize);
+				const size = (e) => parseFloat(getComputedStyle(e).fontSize) * (e.getScreenCTM?.().a ?? 1);
 				const texts = [...document.querySelectorAll('body *')].filter((e) => e.checkVisibility() &&
 					!e.matches('.sign, .unseen') && [...e.childNodes].some((n) => n.nodeType === 3 && n.textContent.trim()));
 				return { Small: texts.filter((e) => size(e) < 24).map((e) => e.className + ' ' + e.textContent.slice(0, 20)),
@@ -201,7 +202,10 @@ func lastRow(ctx context.Context, t *testing.T, run *simulated) {
 	}
 	focused(true)
 	defer focused(false)
-	must(t, chromedp.Do(ctx, chromedp.Focus(`.settings .term:nth-child(4)`)))
-	await(ctx, t, "the focus explains a setting", `((tip) =>
-		/longest time from the death/.test(tip.textContent) && !tip.hidden)(document.getElementById('tip'))`)
+	must(t, chromedp.Do(ctx, chromedp.Focus(`[data-at="timeout"]`)))
+	await(ctx, t, "the focus explains T_fail", `((tip) =>
+		/this long without a sign of life/.test(tip.textContent) && !tip.hidden)(document.getElementById('tip'))`)
+	press(ctx, t, "s")
+	await(ctx, t, "the other settings are explained", `gossip.views[0].at('settings').checkVisibility() &&
+		/longest time from the death.*timeout starts\s*when a heartbeat arrives/s.test(`+shows("settings")+`)`)
 }

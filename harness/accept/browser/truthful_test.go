@@ -58,7 +58,7 @@ func observersOfMany(ctx context.Context, t *testing.T, _ *simulated) {
 // notYetDeclared checks what the page says around a death under random, where live nodes are suspected too.
 func notYetDeclared(ctx context.Context, t *testing.T, _ *simulated) {
 	run := simulate(t, 8, func(c *sim.Config) { c.Protocol, _ = protocol.ByName("random") })
-	visit(ctx, t, serveStream(t, run.lines))
+	visit(ctx, t, serveStream(t, run.lines)+"#panel=node")
 	seeks(ctx, t, 18)
 	for _, part := range []string{`gossip.views[0].nodeText(7)`, shows("node-head")} {
 		got := evaluate[string](ctx, t, part)
@@ -77,22 +77,27 @@ func ringOfBars(ctx context.Context, t *testing.T, _ *simulated) {
 	run := simulate(t, 64, func(c *sim.Config) { c.Joined, c.Lean = true, true })
 	visit(ctx, t, serveStream(t, run.lines)+"#t=30")
 	atAllSizes(ctx, t, "bars", func() {
-		await(ctx, t, "the legend has bars too", `gossip.views[0].ring.layout.bars &&
-			((sign) => sign.offsetHeight > 2 * sign.offsetWidth)(document.querySelector('.sign.alive'))`)
+		await(ctx, t, "the legend has a bar, and the dead node a disc", `gossip.views[0].ring.bars &&
+			document.querySelector('.explained [data-sign="bar"]') !== null &&
+			String([...document.querySelectorAll('#runs .node[data-fate] .number')].map((e) => e.textContent)) === '64'`)
+		await(ctx, t, "a click finds each node", `(({ ring, state }) =>
+			state.order.every((i) => ring.at(ring.spot(i).x, ring.spot(i).y) === i))(gossip.views[0])`)
 	})
 	await(ctx, t, "the nodes stand by their numbers", `(({ ring, state }) =>
-		ring.layout.order.every((i, place) => state.name(i) === 'node' + (place + 1)))(gossip.views[0])`)
+		[...ring.picture.spots.keys()].every((i, place) => state.name(i) === 'node' + (place + 1)))(gossip.views[0])`)
 	await(ctx, t, "the caption names the order of calls", shows("pattern")+`.endsWith('order of addresses')`)
 }
 
 // legendOfTheMonitor checks that the legend explains the monitor's signs only in a cluster that has a monitor.
 func legendOfTheMonitor(ctx context.Context, t *testing.T, run *simulated) {
-	const explained = `[...document.querySelectorAll('.legend .monitored')].some((e) => getComputedStyle(e).display !== 'none')`
+	const explained = `[...document.querySelectorAll('#runs :is(.legend .monitored, [data-sign="beat"], .monitor)')]
+		.some((e) => getComputedStyle(e).display !== 'none')`
 	visit(ctx, t, serveStream(t, run.lines)+"#t=30")
 	await(ctx, t, "the legend has the monitor's signs", explained)
 	alone := bytes.Replace(run.lines, []byte(`"k":"run",`), []byte(`"k":"run","alone":true,`), 1)
 	visit(ctx, t, serveStream(t, alone)+"#t=30")
 	await(ctx, t, "the legend leaves them out", `gossip.views[0].state.run?.alone && !`+explained)
+	await(ctx, t, "the nodes give the verdict", shows("verdict")+`.startsWith('No monitor. The nodes say “node8 failed”')`)
 }
 
 // openedLate opens the page of a scenario long after the first death.
@@ -136,7 +141,7 @@ func unknownTimes(ctx context.Context, t *testing.T, _ *simulated) {
 		{"t":23,"k":"verdict","node":7,"failed":false}
 		{"t":24,"k":"verdict","node":6,"failed":true}
 		{"t":25,"k":"act","what":"kill","nodes":[6]}`...)
-	visit(ctx, t, serveStream(t, stream))
+	visit(ctx, t, serveStream(t, stream)+"#panel=node")
 	for at, want := range map[float64]string{
 		22: "node8 was declared failed. The time of its last heartbeat is not known.",
 		23: "node8 is back.",

@@ -126,6 +126,13 @@ func TestViewer(t *testing.T) {
 		{"two runs have one time axis", oneAxis},
 		{"one of two comes back", oneOfTwoReturns},
 		{"case 3", revivalIsShown},
+		{"case 3 does not time the user", timeSinceTheRestart},
+		{"next change follows the news", nextChangeFollowsTheNews},
+		{"header and picture on all screens", firstScreen},
+		{"the picture answers", pictureAnswers},
+		{"panels open when asked for", panelsWhenAsked},
+		{"the monitor is killed", monitorKilled},
+		{"nodes without numbers", nodesWithoutNumbers},
 		{"a dead node is declared alive", wronglyAlive},
 		{"no time where none is known", unknownTimes},
 		{"observers of many nodes", observersOfMany},
@@ -486,7 +493,7 @@ func readerKeepsThePlace(ctx context.Context, t *testing.T, run *simulated) {
 		panel.scrollTop = 40;
 		const button = document.querySelectorAll('.nodes tbody button')[5];
 		button.focus({ preventScroll: true });
-		getSelection().selectAllChildren(document.querySelector('[data-at="rule"]'));
+		getSelection().selectAllChildren(document.querySelector('.matrix .legend'));
 		window.before = { button, scroll: panel.scrollTop, selected: getSelection().toString() };
 	})()`)))
 	last := l.feed(run, 15*time.Second, time.Minute, "")
@@ -557,7 +564,7 @@ func nodesDisagree(ctx context.Context, t *testing.T, _ *simulated) {
 	if verdict < 0 {
 		t.Fatal("the monitor has found no death")
 	}
-	visit(ctx, t, serveStream(t, run.lines))
+	visit(ctx, t, serveStream(t, run.lines)+"#panel=node")
 	at := (run.at[verdict] - time.Second).Seconds() // the nodes find this death sooner than the monitor
 	evaluate[bool](ctx, t, fmt.Sprintf(`(gossip.views[0].seek(%f), true)`, at))
 	await(ctx, t, "the panel lists the nodes", `/node1, .* consider it failed, for \d+\.\d s now/.test(`+shows("node-parts")+`)`)
@@ -624,6 +631,7 @@ func beginAndEndOfALab(ctx context.Context, t *testing.T, run *simulated) {
 func allLanes(ctx context.Context, t *testing.T, _ *simulated) {
 	run := simulate(t, 48, func(c *sim.Config) { c.Joined, c.Lean = true, true })
 	visit(ctx, t, serveStream(t, run.lines))
+	must(t, chromedp.Do(ctx, chromedp.Click(`[data-at="unfold"]`)))
 	await(ctx, t, "some lanes are shown",
 		`/^\d+ of 48 nodes/.test(`+shows("lanes")+`) && gossip.views[0].timeline.shown < 48`)
 	must(t, chromedp.Do(ctx, chromedp.Click(`[data-at="everyone"]`)))
@@ -754,9 +762,11 @@ func pageOfAFile(ctx context.Context, t *testing.T, _ *simulated) {
 	if info, err := os.Stat(path); err != nil || info.Size() > 3<<20 {
 		t.Errorf("%s: %v, %v", path, info, err)
 	}
-	visit(ctx, t, "file://"+filepath.ToSlash(path)+"#t=1000")
+	visit(ctx, t, "file://"+filepath.ToSlash(path)+"#t=1000&panel=node")
 	await(ctx, t, "the end of the run shows", `gossip.views[0].state.failed[3] && /recorded/.test(`+shows("source")+`)`)
 	await(ctx, t, "and why", `/last to suspect it/.test(`+shows("node-parts")+`)`)
+	await(ctx, t, "the picture has its styles",
+		`getComputedStyle(document.querySelector('#runs .wall')).fill === 'none'`)
 	await(ctx, t, "and that the link is of no moment of it",
 		`document.getElementById('complaints').textContent.includes('t is 1000')`)
 }

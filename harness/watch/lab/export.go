@@ -57,11 +57,12 @@ func Export(ctx context.Context, run string) (string, error) {
 }
 
 var (
-	stylePlace  = regexp.MustCompile(`<link rel="stylesheet" href="(style\.css)">`)
-	coursePlace = regexp.MustCompile(`<link rel="stylesheet" href="(course\.css)">`)
-	scriptPlace = regexp.MustCompile(`<script type="module" src="([^"]+)"></script>`)
-	headPlace   = regexp.MustCompile(`(<head>)`)
-	bodyEnd     = regexp.MustCompile(`(</body>)`)
+	stylePlace   = regexp.MustCompile(`<link rel="stylesheet" href="(style\.css)">`)
+	picturePlace = regexp.MustCompile(`<link rel="stylesheet" href="(picture\.css)">`)
+	coursePlace  = regexp.MustCompile(`<link rel="stylesheet" href="(course\.css)">`)
+	scriptPlace  = regexp.MustCompile(`<script type="module" src="([^"]+)"></script>`)
+	headPlace    = regexp.MustCompile(`(<head>)`)
+	bodyEnd      = regexp.MustCompile(`(</body>)`)
 )
 
 // selfContained returns a page that contains its styles, its scripts and the given streams.
@@ -114,6 +115,7 @@ func inlined(assets fs.FS, page, elements []byte, how inlining) ([]byte, error) 
 		text  func(file string) (string, error)
 	}{
 		{stylePlace, style},
+		{picturePlace, style},
 		{coursePlace, style},
 		{scriptPlace, func(string) (string, error) {
 			return `<script type="importmap" nonce="` + nonce + `">` + modules + "</script>\n" +

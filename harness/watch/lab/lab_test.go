@@ -126,14 +126,16 @@ func TestSelfContainedPage(t *testing.T) {
 	assets := fstest.MapFS{
 		"index.html": {Data: []byte(`<html><head>
 <link rel="stylesheet" href="style.css">
+<link rel="stylesheet" href="picture.css">
 <link rel="stylesheet" href="course.css">
 <script type="application/json" id="config">{}</script>
 <script type="module" src="app.js"></script>
 </head><body></body></html>`)},
-		"app.js":     {Data: []byte("import { text } from './b.js';\ndocument.title = text + '$1';\n")},
-		"b.js":       {Data: []byte("export const text = '</script><b>';\n")},
-		"course.css": {},
-		"style.css":  {Data: []byte(`p { color: var(--c) }`)},
+		"app.js":      {Data: []byte("import { text } from './b.js';\ndocument.title = text + '$1';\n")},
+		"b.js":        {Data: []byte("export const text = '</script><b>';\n")},
+		"course.css":  {},
+		"picture.css": {},
+		"style.css":   {Data: []byte(`p { color: var(--c) }`)},
 	}
 	page, err := selfContained(assets, [][]byte{[]byte("one\n"), []byte("two\n")}, []string{"<a>", "b"})
 	if err != nil {
@@ -146,7 +148,7 @@ func TestSelfContainedPage(t *testing.T) {
 		}
 	}
 	nonce := regexp.MustCompile(`script-src 'nonce-(\w{20,})'`).FindStringSubmatch(text)
-	if nonce == nil || strings.Count(text, `nonce="`+nonce[1]+`"`) != 4 {
+	if nonce == nil || strings.Count(text, `nonce="`+nonce[1]+`"`) != 5 {
 		t.Error("want the policy's number at the styles, the import map and the script")
 	}
 	var modules struct{ Imports map[string]string }

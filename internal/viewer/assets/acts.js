@@ -49,7 +49,7 @@ export class NodeMenu {
     view.at('ring').parentElement.append(this.root);
     this.root.addEventListener('keydown', (e) => this.key(e));
     addEventListener('pointerdown', (e) => {
-      if (!this.root.contains(e.target) && e.target !== view.at('ring')) this.close();
+      if (!this.root.contains(e.target) && !view.at('ring').contains(e.target)) this.close();
     });
   }
 
@@ -59,14 +59,21 @@ export class NodeMenu {
   show(focus) {
     const { chosen, state, ring } = this.view;
     const last = chosen.at(-1);
-    if (!this.view.steerable || !ring.layout?.place.has(last)) { this.close(); return; }
+    if (!this.view.steerable || !ring.spot(last)) { this.close(); return; }
     setText(this.title, range(state, chosen));
     setText(this.wrong, '');
     for (const { button, fits } of this.buttons) setHidden(button, !chosen.some((i) => fits(state, i)));
     setHidden(this.root, false);
-    // The menu stands beside the node, outside of the ring if the window has room there.
-    const { x, y } = ring.spot(last), box = this.root.parentElement.getBoundingClientRect();
-    const beside = ring.layout.dot + 14, { offsetWidth: width, offsetHeight: height } = this.root;
+    this.place();
+    if (focus) this.shown[0]?.focus();
+  }
+
+  // place puts the menu beside the node, outside of the ring if the window has room there.
+  place() {
+    const spot = this.open && this.view.ring.spot(this.view.chosen.at(-1));
+    if (!spot) return;
+    const { x, y, r } = spot, box = this.root.parentElement.getBoundingClientRect();
+    const beside = r + 14, { offsetWidth: width, offsetHeight: height } = this.root;
     const left = x >= box.width / 2 ? x + beside : x - beside - width;
     const least = 4 - box.left, most = document.documentElement.clientWidth - width - 4 - box.left;
     const fits = left >= least && left <= most;
@@ -74,7 +81,6 @@ export class NodeMenu {
     const top = fits ? Math.min(y - 20, box.height - height + 30) : below;
     this.root.style.left = `${Math.max(least, Math.min(most, left))}px`;
     this.root.style.top = `${top}px`;
-    if (focus) this.shown[0]?.focus();
   }
 
   get shown() { return this.buttons.map((b) => b.button).filter((b) => !b.hidden); }

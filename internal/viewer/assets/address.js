@@ -47,7 +47,7 @@ const fields = {
   theme: oneOf('light', 'dark'),
   type: oneOf('normal', 'large'),
   script: (text) => /^[\w-]{1,60}$/.test(text) ? { value: text } : { wrong: 'want the name of a script of the lab’s list' },
-  panel: oneOf('node', 'cases', 'log', 'table', 'lab'),
+  panel: oneOf('node', 'cases', 'log', 'table', 'lab', 'none'),
   zoom,
   lanes: oneOf('all', 'few'),
   addresses: oneOf('on', 'off'),

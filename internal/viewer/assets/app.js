@@ -17,7 +17,7 @@ const stillEvery = 500; // ms between frames if the user prefers reduced motion
 const config = readConfig();
 const paced = config.lab?.acts?.includes('pace'); // the cluster has virtual time
 const player = new Player();
-const span = { from: 0, to: null, whole: () => [start(), end()] };
+const span = { from: 0, to: null, open: false, whole: () => [start(), end()] };
 let wanted = {};         // values from the address that have not been applied yet
 let complaints = [];
 let views = [];          // of the lab; empty until it is first shown
@@ -43,6 +43,7 @@ const inCourse = () => document.body.dataset.tabShown === 'course';
 // show shows the course or the lab, and starts it the first time.
 function show(tab, lesson, link = {}) {
   document.body.dataset.tabShown = tab;
+  colours.changed(); // the lab has its own size of type
   for (const button of get('parts').children) setAttribute(button, 'aria-pressed', button.value === tab);
   if (tab === 'course') {
     course ??= new Course(config.course, config.streams[0].worker, writeLesson);
@@ -101,8 +102,8 @@ function begin() {
   views = streams.map((stream, i) => {
     const lab = i === 0 ? config.lab : null;
     const view = new View(get('runs'), {
-      name: stream.name ?? '', span, still: () => motion.matches, select, seek, say, lab, acts: config.lab,
-      authors: config.authors ?? [],
+      name: stream.name ?? '', span, still: () => motion.matches, select, seek, say, unfold, lab, acts: config.lab,
+      authors: config.authors ?? [], compared: streams.length > 1,
     });
     const aligned = streams.length > 1;
     const start = stream.worker && forView(config.lab.journal.settings, i);
@@ -110,6 +111,11 @@ function begin() {
     if (source?.act) simulations.push(source);
     return view;
   });
+  if (views.length === 1) { // a single run shares the page's header and footer, which leaves more room for the picture
+    get('parts').before(current().at('heading'));
+    get('slider').after(current().at('timeline-box'));
+    get('transport').dataset.strip = '';
+  }
   fillPanels();
   if (simulations.length && (wanted.text || wanted.acts || wanted.t !== undefined)) repeat();
 }
@@ -205,8 +211,12 @@ function settle(view) {
   // A script or an act can change the cluster that a link names.
   const claimed = simulations.length ? { node: wanted.node, seed: wanted.text ? '' : wanted.seed } : wanted;
   complaints = complaints.concat(address.disagreements(claimed, view.history.head));
-  if (wanted.node && wanted.node <= view.history.head.n) view.chosen = [wanted.node - 1];
+  if (wanted.node && wanted.node <= view.history.head.n) {
+    view.chosen = [wanted.node - 1];
+    if (view === views[0] && view.panels.shown === 'none' && !wanted.panel) view.panels.show('node');
+  }
   if (wanted.lanes) view.timeline.everyone = wanted.lanes === 'all';
+  if (wanted.lanes || wanted.zoom) unfold(true);
   if (wanted.addresses) view.panels.showAddresses(wanted.addresses === 'on');
   view.dirty = true;
   if (view !== views[0]) return;
@@ -231,7 +241,9 @@ function select(view, node, more) {
   else if (more && view.chosen.includes(node)) view.chosen = view.chosen.filter((i) => i !== node);
   else if (more) view.chosen = [...view.chosen, node];
   else view.chosen = view.chosen.length === 1 && view.chosen[0] === node ? [] : [node];
-  if (node >= 0 && view.panels.shown !== 'lab' && view.panels.shown !== 'table') view.panels.show('node');
+  const { panels } = view;
+  if (!view.chosen.length && panels.shown === 'node') panels.show('none');
+  else if (node >= 0 && view.chosen.length && !['lab', 'table'].includes(panels.shown)) panels.show('node');
   for (const v of views) {
     if (v !== view) v.chosen = view.chosen.filter((i) => i < v.history.head.n);
     v.dirty = true;
@@ -252,6 +264,15 @@ function seek(t) {
 /** @param {number} factor by which the timeline's span grows */
 function zoom(factor) {
   for (const v of views) v.zoom(factor, player.t);
+  write();
+}
+
+// unfold opens the timelines into their lanes, or closes them. A closed timeline shows the whole run.
+function unfold(open) {
+  span.open = open;
+  if (!open) span.to = null;
+  get('transport').toggleAttribute('data-strip', !open && views.length === 1);
+  for (const v of views) v.dirty = true;
   write();
 }
 
@@ -333,9 +354,9 @@ function writeNow(pinned = false) {
     t: player.following && !pinned ? '' : String(Math.ceil(player.t * 1000 - 1e-6) / 1000),
     node: node === undefined ? '' : node + 1,
     speed: player.rate === 1 ? '' : player.rate,
-    panel: shown === 'node' && !controls ? '' : shown,
+    panel: shown === (node === undefined ? 'none' : 'node') && !controls ? '' : shown,
     zoom: span.to === null ? '' : `${span.from.toFixed(3)}_${span.to.toFixed(3)}`,
-    lanes: view.timeline.everyone ? 'all' : '',
+    lanes: !span.open ? '' : view.timeline.everyone ? 'all' : 'few',
     addresses: view.at('addresses').checked ? 'on' : '',
     ...config.lab?.journal?.link, ...controls?.address, ...looks(),
   });
@@ -346,7 +367,9 @@ function writeNow(pinned = false) {
 for (const type of ['input', 'change']) {
   get('runs').addEventListener(type, () => { try { writeNow(); } finally { write(); } });
 }
-for (const type of ['click', 'wheel']) get('runs').addEventListener(type, write, { passive: true });
+for (const type of ['click', 'wheel']) {
+  for (const id of ['runs', 'transport']) get(id).addEventListener(type, write, { passive: true });
+}
 // The page loses the focus when the user goes to copy its address.
 addEventListener('blur', () => { if (simulations.length || !player.following) writeNow(true); });
 
@@ -440,6 +463,8 @@ const keys = {
   '+': () => { player.faster(1); write(); },
   '=': () => { player.faster(1); write(); },
   l: () => { if (present() !== null) get('live').click(); },
+  t: () => unfold(!span.open),
+  s: () => current().at('settings-button').click(),
   z: () => zoom(0.5),
   x: () => zoom(2),
   w: () => zoom(Infinity),
@@ -452,17 +477,20 @@ const keys = {
     select(current(), nearest, false);
   },
   a: () => current().menu?.show(true),
-  Escape: () => select(current(), -1, false),
+  Escape: () => {
+    select(current(), -1, false);
+    for (const v of views) v.panels.show('none');
+  },
   b: () => get('type').click(),
   d: () => get('theme').click(),
   '?': () => get('help').showModal(),
 };
 ['node', 'cases', 'log', 'table', 'lab'].forEach((tab, i) => {
-  keys[i + 1] = () => { current().panels.show(tab); write(); };
+  keys[i + 1] = () => { current().panels.toggle(tab); write(); };
 });
 
 addEventListener('keydown', (e) => {
-  if (e.ctrlKey || e.altKey || e.metaKey || get('help').open) return;
+  if (e.ctrlKey || e.altKey || e.metaKey || document.querySelector('#help[open], .settings[open]')) return;
   const at = e.target;
   const remote = inCourse() && e.key.startsWith('Page'); // a presenter's remote control works wherever the focus is
   if (!remote && at.matches('input:not([type="range"]):not([type="checkbox"]), textarea, select')) return;

@@ -14,6 +14,8 @@ export class Chronicle {
     this.deafness = []; // {from, to}
     this.cases = [];    // {n, from, to}
     this.open = new Map();
+    this.counts = [];   // {t, node, aware, unaware}: who knows of a return, as test case 3 counts it
+    this.doubters = new Map(); // by node that is back: the observers that have suspected it since before
   }
 
   lane(i) {
@@ -48,7 +50,10 @@ export class Chronicle {
   noted(e, number, state) {
     const entry = (kind, node = null, event = e) => this.entries.push({ t: e.t, number, kind, node, event });
     switch (e.k) {
-      case 'cell': this.suspicion(e.of, e, number, state); break;
+      case 'cell':
+        this.suspicion(e.of, e, number, state);
+        if (!e.suspect && this.doubters.get(e.of)?.delete(e.by)) this.cleared(e, number, state);
+        break;
       case 'row': for (let i = 0; i < state.n; i++) this.suspicion(i, e, number, state); break;
       case 'voice':
         for (let i = 0; i < state.n; i++) if (state.count[i] || this.open.has(i)) this.suspicion(i, e, number, state);
@@ -61,7 +66,7 @@ export class Chronicle {
         entry('deaf');
         break;
       case 'case':
-        if (e.what === 'waiting') break;
+        if (e.what === 'waiting') { this.spread(e, entry); break; }
         if (e.what === 'begin') this.cases.push({ n: e.n, from: e.t, to: null });
         entry('case');
         break;
@@ -104,16 +109,37 @@ export class Chronicle {
     if (first) this.entries.splice(this.entries.findLastIndex((x) => x.t <= first.at) + 1, 0, death.told);
   }
 
+  // spread adds an entry if more nodes know of a return than at the last count of test case 3.
+  spread({ t, returns }, entry) {
+    for (const back of returns ?? []) {
+      const last = this.counts.findLast((c) => c.node === back.node && c.t >= (this.cases.at(-1)?.from ?? -Infinity));
+      const knew = new Set(last?.aware), learnt = back.aware.filter((i) => !knew.has(i));
+      if (learnt.length || !last) this.counts.push({ t, ...back });
+      if (learnt.length) entry('spread', back.node, { t, k: 'aware', learnt, ...back });
+    }
+  }
+
+  // cleared adds an entry for an observer that no longer suspects a node that is back, unless test case 3 counts the
+  // observers. Observers of the same moment share an entry, so that a large cluster has few.
+  cleared(e, number, state) {
+    if (state.testcase?.returns?.some((back) => back.node === e.of)) return;
+    const last = this.entries.at(-1), moment = (state.run?.heartbeat || 1) / 4;
+    const same = last?.event.k === 'cleared' && last.node === e.of && e.t - last.event.t < moment;
+    if (same) this.entries.pop();
+    const event = { t: same ? last.event.t : e.t, k: 'cleared', of: e.of, by: [...same ? last.event.by : [], e.by] };
+    this.entries.push({ t: e.t, number, kind: 'spread', node: e.of, event });
+  }
+
   act(e, state, entry) {
     const [fate, from] = {
       kill: [Dead, 'death'], interrupt: [Dead, 'death'], pause: [Paused, 'pause'],
     }[e.what] ?? [Up, ''];
     for (const i of e.nodes ?? []) {
       if (fate !== Up) this.fall(i, e.t, fate, from);
-      if (e.what === 'resume' || e.what === 'restart') this.rise(i, e.t);
+      if (e.what === 'resume' || e.what === 'restart') this.rise(i, e.t, state);
     }
     if (e.what === 'partition' || e.what === 'heal') {
-      for (const [i, death] of [...this.open]) if (death.from === 'cut') this.rise(i, e.t);
+      for (const [i, death] of [...this.open]) if (death.from === 'cut') this.rise(i, e.t, state);
     }
     // If the monitor hears no node at all, the monitor is cut off and not the nodes.
     const apart = state.order.filter((i) => state.unheard(i));
@@ -135,7 +161,7 @@ export class Chronicle {
     }
     this.lane(e.node);
     if (e.life > 1) {
-      this.rise(e.node, e.t);
+      this.rise(e.node, e.t, state);
       entry('start', e.node);
     }
   }
@@ -145,12 +171,14 @@ export class Chronicle {
   // node alive although it had not come back.
   die(i, at, from) {
     this.settle(i, at);
+    this.doubters.delete(i);
     const death = { node: i, at, from, first: null, last: null, verdict: null, revoked: [], end: null, told: null };
     this.deaths.push(death);
     this.open.set(i, death);
   }
 
-  rise(i, at) {
+  rise(i, at, state) {
+    this.doubters.set(i, new Set(state.order.filter((o) => state.voice[o] && state.suspects(o, i))));
     const fate = this.lane(i).fates.at(-1);
     if (fate && fate.to === null) fate.to = at;
     this.settle(i, at);
@@ -188,6 +216,7 @@ export class Chronicle {
   drop(t, number) {
     for (const heard of this.heard) heard.splice(0, heard.findIndex((x) => x >= number) >>> 0);
     for (const lane of this.lanes) lane.beats = lane.beats.filter((x) => x >= t);
+    this.counts = this.counts.filter((x) => x.t >= t);
     this.entries = this.entries.filter((x) => x.number >= number);
   }
 }

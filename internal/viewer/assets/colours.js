@@ -1,6 +1,7 @@
 // The canvases use the colours of the style sheet.
 const names = [
-  'ground', 'panel', 'ink', 'soft', 'line', 'faint', 'alive', 'suspect', 'failed', 'gossip', 'watch', 'select', 'hold',
+  'ground', 'panel', 'ink', 'soft', 'line', 'faint', 'alive', 'suspect', 'failed', 'back', 'gossip', 'watch', 'select',
+  'hold',
 ];
 let known = null;
 const watchers = new Set();

@@ -43,7 +43,7 @@ export class Controls {
     setHidden(this.at('scripts').parentElement, scripts.length === 0);
     for (const s of [{ name: '', text: '' }, ...scripts]) this.at('scripts').append(new Option(s.name));
     this.at('scripts').onchange = (e) => this.pick(e.target.value);
-    this.at('script-part').ontoggle = ({ target }) => { if (target.open) target.scrollIntoView({ block: 'nearest' }); };
+    this.at('script-part').ontoggle = ({ target }) => { if (target.open) target.scrollIntoView({ block: 'start' }); };
     this.draft = new Draft(this.at('script'), 'script');
     this.at('script').oninput = () => this.edited();
     this.at('original').onclick = () => this.discard();

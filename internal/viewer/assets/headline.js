@@ -1,5 +1,6 @@
 import { cases } from './cases.js';
 import { measured, spreading } from './revival.js';
+import { Dead, Up } from './state.js';
 import { counted, instant, listed, range, seconds } from './words.js';
 
 const longestReason = 160; // characters of the reason for a run's verdict
@@ -28,6 +29,9 @@ export function headline(history, state, t, steered) {
 
 function told(history, state, t, steered) {
   if (!state.order.length) return 'No node has joined yet.';
+  if (state.monitorFate !== Up) {
+    return `The monitor was ${state.monitorFate === Dead ? 'killed' : 'paused'}. No node can be declared failed now.`;
+  }
   if (state.deaf) return deafness(state, t);
   const spread = spreading(state);
   if (spread) return spread;

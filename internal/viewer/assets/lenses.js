@@ -9,17 +9,15 @@
 //   aside             makes what stands beside the ring; observer(scene) says whose knowledge it shows
 import { accrual, ballot, table } from './asides.js';
 import { declares } from './episode.js';
+import { suspecting } from './signs.js';
 import { Up } from './state.js';
-import { range } from './words.js';
+import { saying } from './verdict.js';
 
 // share returns the share of the running observers that suspect a node.
 function share(state, of) {
   const observers = state.order.filter((by) => by !== of && state.fate[by] === Up);
   return observers.filter((by) => state.ownOpinion(by, of)).length / Math.max(1, observers.length);
 }
-
-// suspecting returns the tag of an observer that suspects some nodes, such as "2, 5–8".
-const suspecting = (names) => ({ kind: 'suspects', text: `${names}?`, said: `suspects ${names}` });
 
 // opinion returns the look of an observer's opinion of a node, with the time left until it suspects it. Under a
 // monitor, the own verdict of a node is only its vote. SWIM's nodes tell a verdict from a suspicion.
@@ -28,7 +26,7 @@ function opinion({ episode, state, t }, by, of) {
   if (declares(state, by, of) && (episode.pings || !episode.monitored)) {
     return { tag: { kind: 'declares', text: `“${of + 1} failed”` } };
   }
-  if (state.ownOpinion(by, of)) return { tag: suspecting(of + 1) };
+  if (state.ownOpinion(by, of)) return { tag: suspecting([of + 1]) };
   if (state.heardAt(by, of) === null) return {};
   const silence = Math.max(0, t - state.heardAt(by, of));
   if (episode.timers) return { arc: Math.max(0, 1 - silence / episode.run.fail) };
@@ -37,20 +35,11 @@ function opinion({ episode, state, t }, by, of) {
 
 // suspicions returns the look of a node with its observers' suspicions and with its own.
 function suspicions({ state }, by) {
-  const has = (i) => i >= 0 && i < state.n && state.ownOpinion(by, i);
-  const all = state.nodes.map((_, i) => i).filter(has), ends = all.filter((i) => !has(i + 1));
-  const runs = all.filter((i) => !has(i - 1)).map((i, k) => i === ends[k] ? i + 1 : `${i + 1}–${ends[k] + 1}`);
-  const names = runs.length > 2 ? `${all.length} nodes` : runs.join(', ');
-  return { share: share(state, by), tag: all.length ? suspecting(names) : null };
+  const all = state.nodes.flatMap((_, i) => state.ownOpinion(by, i) ? [i + 1] : []);
+  return { share: share(state, by), tag: all.length ? suspecting(all) : null };
 }
 
-function declared({ episode, state }) {
-  if (!episode.monitored) return 'No monitor';
-  const failed = state.order.filter((i) => state.failed[i]).sort((a, b) => a - b);
-  if (failed.length > 2) return `Monitor: “${failed.length} nodes failed”`;
-  if (failed.length) return `Monitor: “${range(state, failed)} failed”`;
-  return state.deaf ? 'Monitor: “I hear too little”' : 'Monitor: “All are alive”';
-}
+const declared = ({ episode, state }) => episode.monitored ? `Monitor: “${saying(state)}”` : 'No monitor';
 
 const subjectOf = (episode) => episode.history.head.name(episode.subject);
 

@@ -1,5 +1,6 @@
 import { colours, rgb } from './colours.js';
 import { Surface } from './surface.js';
+import { tick } from './timeline.js';
 
 // Matrix draws the monitor's suspect matrix: a row for each observer and a column for each observed
 // node, in ring order. Cells without a suspicion are shaded by the age of the observer's last news.
@@ -17,9 +18,10 @@ export class Matrix {
     const { width, height } = this.surface;
     const k = colours();
     const letter = k.letter;
-    const longest = state.order.reduce((m, i) => Math.max(m, state.name(i).length), 0);
-    const label = Math.min(width * 0.25, 9 + Math.min(longest, 14) * letter * 0.58);
-    let side = Math.max(20, Math.min(width - label - 4, height - label - 4));
+    const digits = state.order.reduce((m, i) => Math.max(m, String(state.number(i)).length), 0);
+    const label = letter * (1.9 + 0.62 * digits), above = letter * 2.9;
+    // The cells of a small cluster do not grow huge.
+    let side = Math.max(20, Math.min(width - label - letter, height - above - 4, Math.max(n, 8) * letter * 3.3));
     // Whole pixels make all cells the same size. They are used if the matrix shrinks only a little.
     const whole = Math.floor(side * this.surface.scale / n) * n / this.surface.scale;
     if (whole > side * 0.92) side = whole;
@@ -27,8 +29,7 @@ export class Matrix {
     const seen = n / this.zoom;
     this.left = Math.max(0, Math.min(n - seen, this.left));
     this.top = Math.max(0, Math.min(n - seen, this.top));
-    const x = Math.round(label + Math.max(0, (width - label - 4 - side) / 2 - label / 3));
-    this.layout = { x, y: Math.round(label), side, cell, n, seen, letter, label };
+    this.layout = { x: Math.round(label), y: Math.round(above), side, cell, n, seen, letter, digits };
     return this.layout;
   }
 
@@ -103,7 +104,7 @@ export class Matrix {
     this.image.getContext('2d').putImageData(this.pixels, 0, 0);
   }
 
-  draw({ state, t, chosen, pointedCell, nearest }) {
+  draw({ state, t, chosen, pointedCell, nearest }, notable) {
     const c = this.surface.begin();
     const order = state.order, n = order.length;
     if (!n) return;
@@ -140,18 +141,19 @@ export class Matrix {
     c.strokeStyle = k.line;
     c.lineWidth = 1;
     c.strokeRect(l.x, l.y, l.side, l.side);
-    this.drawNames(c, k, l, state, order, from, to, x, y, target, chosen);
+    this.drawNames(c, k, l, state, order, from, to, x, y, new Set([...chosen, ...notable]));
   }
 
-  // drawSigns marks cells for readers who cannot tell the colours apart: a bar means suspected, a
-  // stroke the node itself.
+  // drawSigns marks cells for readers who cannot tell the colours apart: a question mark means suspected,
+  // a stroke the node itself.
   drawSigns(c, k, l, state, order, from, to, x, y) {
-    const size = l.cell * 0.46, high = Math.max(2, l.cell * 0.14);
-    c.fillStyle = k.panel;
+    c.font = `650 ${Math.round(Math.min(l.cell * 0.58, 1.7 * l.letter))}px ${k.font}`;
+    Object.assign(c, { textAlign: 'center', textBaseline: 'middle' });
     for (let r = from.r; r < to.r; r++) {
       for (let q = from.c; q < to.c; q++) {
         if (r === q || !state.suspects(order[r], order[q])) continue;
-        c.fillRect(x(q) + (l.cell - size) / 2, y(r) + (l.cell - high) / 2, size, high);
+        c.fillStyle = !state.voice[order[r]] ? k.soft : state.failed[order[q]] ? k.panel : '#000';
+        c.fillText('?', x(q + 0.5), y(r + 0.54));
       }
     }
     // A corner marks a node that does not share the monitor's verdict.
@@ -220,37 +222,37 @@ export class Matrix {
     c.strokeRect(left, l.y + 1, wide, l.side - 2);
   }
 
-  drawNames(c, k, l, state, order, from, to, x, y, target, chosen) {
-    const step = Math.max(1, Math.ceil((l.letter + 2) / l.cell));
-    const marked = (place) => place === target || chosen.includes(order[place]);
-    const marks = [];
-    for (let p = 0; p < l.n; p++) if (marked(p)) marks.push(p);
-    const shown = (p) => marked(p) || (p % step === 0 && !marks.some((m) => Math.abs(m - p) < step));
-    const style = (i, p) => {
-      c.fillStyle = state.failed[i] ? k.failed : p === target ? k.ink : k.soft;
-      c.font = `${marked(p) || state.failed[i] ? '600 ' : ''}${l.letter}px ${k.font}`;
+  // drawNames numbers the rows and the columns as the picture numbers the nodes. Nodes that matter come first.
+  drawNames(c, k, l, state, order, from, to, x, y, notable) {
+    const marked = (p) => notable.has(order[p]);
+    const axis = (first, last, room, write) => {
+      const least = room / l.cell, step = least > 1 ? tick(1.3 * least) : 1, taken = [];
+      const all = Array.from({ length: last - first }, (_, p) => first + p);
+      for (const p of [...all.filter(marked), ...all.filter((p) => state.number(order[p]) % step === 0)]) {
+        if (taken.some((other) => Math.abs(other - p) < Math.max(1, least))) continue;
+        taken.push(p);
+        c.fillStyle = state.failed[order[p]] ? k.failed : marked(p) ? k.ink : k.soft;
+        c.font = `${marked(p) ? '700 ' : ''}${l.letter}px ${k.font}`;
+        write(state.number(order[p]), p + 0.5);
+      }
     };
     c.textBaseline = 'middle';
     c.textAlign = 'right';
-    for (let r = from.r; r < to.r; r++) {
-      if (!shown(r)) continue;
-      const at = y(r) + l.cell / 2;
-      if (at < l.y || at > l.y + l.side) continue;
-      style(order[r], r);
-      c.fillText(state.name(order[r]), l.x - 5, at, l.label - 6);
-    }
-    c.textAlign = 'left';
-    for (let q = from.c; q < to.c; q++) {
-      if (!shown(q)) continue;
-      const at = x(q) + l.cell / 2;
-      if (at < l.x || at > l.x + l.side) continue;
-      style(order[q], q);
-      c.save();
-      c.translate(at, l.y - 5);
-      c.rotate(-Math.PI / 2);
-      c.fillText(state.name(order[q]), 0, 0, l.label - 6);
-      c.restore();
-    }
+    axis(from.r, to.r, l.letter + 1, (text, r) => {
+      if (y(r) >= l.y && y(r) <= l.y + l.side) c.fillText(text, l.x - 5, y(r));
+    });
+    c.textAlign = 'center';
+    axis(from.c, to.c, l.letter * (0.62 * l.digits + 0.45), (text, q) => {
+      if (x(q) >= l.x && x(q) <= l.x + l.side) c.fillText(text, x(q), l.y - 0.75 * l.letter);
+    });
+    c.fillStyle = k.soft;
+    c.font = `${l.letter}px ${k.font}`;
+    c.fillText('suspects node', l.x + l.side / 2, 0.7 * l.letter);
+    c.save();
+    c.translate(0.7 * l.letter, l.y + l.side / 2);
+    c.rotate(-Math.PI / 2);
+    c.fillText('observer', 0, 0);
+    c.restore();
   }
 }
 
@@ -261,7 +263,7 @@ function shades(k) {
   const [panel, alive, suspect, failed, line] = [k.panel, k.alive, k.suspect, k.failed, k.line].map(rgb);
   const steps = 24;
   return {
-    fresh: Array.from({ length: steps }, (_, i) => word(mix(panel, alive, 0.07 + 0.5 * (i / (steps - 1)) ** 1.6))),
+    fresh: Array.from({ length: steps }, (_, i) => word(mix(panel, alive, 0.05 + 0.3 * (i / (steps - 1)) ** 1.6))),
     mute: word(mix(panel, line, 0.55)),
     unheard: word(mix(panel, line, 0.3)),
     suspect: word(suspect),

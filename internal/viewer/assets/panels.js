@@ -23,7 +23,7 @@ function interesting(state) {
   return found >= 0 ? found : state.nearest();
 }
 
-// Panels are the tabs beside the figures: why, cases, log, table and lab.
+// Panels are why, cases, log, table and lab. At most one of them is open, beside the figures.
 export class Panels {
   constructor(view, lab, authors) {
     this.view = view;
@@ -35,7 +35,7 @@ export class Panels {
     const bar = view.at('tabs');
     for (const tab of this.tabs) {
       if (tab.dataset.tab === 'lab') tab.hidden = !lab;
-      tab.onclick = () => this.show(tab.dataset.tab);
+      tab.onclick = () => this.toggle(tab.dataset.tab);
     }
     bar.addEventListener('keydown', (e) => {
       const step = { ArrowRight: 1, ArrowLeft: -1 }[e.key];
@@ -51,7 +51,8 @@ export class Panels {
     view.at('json').onclick = () =>
       download('results.json', 'application/json', JSON.stringify(this.results(), null, 2));
     view.at('addresses').onchange = (e) => this.showAddresses(e.target.checked);
-    this.show('node');
+    view.at('close').onclick = () => this.show('none');
+    this.show('none');
   }
 
   /** @param {boolean} on */
@@ -62,16 +63,23 @@ export class Panels {
 
   results() { return this.past.all; }
 
+  // show opens a panel, or closes the open one if the name is none.
   show(name) {
-    if (!this.pages.has(name) || this.tabs.find((t) => t.dataset.tab === name).hidden) return;
+    const wanted = this.tabs.find((t) => t.dataset.tab === name && !t.hidden), side = this.view.at('side');
+    if (!wanted && name !== 'none') return;
+    if (!wanted && side.contains(document.activeElement)) this.tabs.find((t) => t.dataset.tab === this.shown).focus();
     this.shown = name;
-    for (const tab of this.tabs) {
-      const on = tab.dataset.tab === name;
-      setAttribute(tab, 'aria-selected', on);
-      tab.tabIndex = on ? 0 : -1;
-    }
+    for (const tab of this.tabs) setAttribute(tab, 'aria-expanded', tab === wanted);
     for (const [key, page] of this.pages) setHidden(page, key !== name);
+    setHidden(side, !wanted);
+    setText(this.view.at('panel-name'), wanted?.textContent ?? '');
     this.view.dirty = true;
+  }
+
+  // toggle opens a panel and scrolls to it, or closes it if it is open.
+  toggle(name) {
+    this.show(this.shown === name ? 'none' : name);
+    if (this.shown === name) this.view.at('side').scrollIntoView({ block: 'nearest' });
   }
 
   patch(state, t) {
@@ -91,7 +99,7 @@ export class Panels {
       setText(at('node-name'), 'No node is about to be declared failed');
       setText(at('node-facts'), '');
       setText(at('node-head'),
-        `${rule(state.run)} Select a node in the ring, the matrix or the timeline to read what is known of it.`);
+        `${rule(state.run)} Select a node in the picture, the matrix or the timeline to read what is known of it.`);
       patchList(at('node-parts'), [], (x) => x, () => null);
       return;
     }

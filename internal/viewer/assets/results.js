@@ -1,4 +1,4 @@
-import { caseTitle, counted, tenths } from './words.js';
+import { caseTitle, counted, sinceRestart, tenths } from './words.js';
 
 const columns = [
   ['case', (r) => r.case], ['title', (r) => r.title], ['began', (r) => r.began], ['protocol', (r) => r.protocol],
@@ -28,15 +28,19 @@ export function toCSV(results) {
 export function resultText(r) {
   const time = (v, text) => Number.isFinite(v) ? [text(`${tenths(v)} s`)] : [];
   const number = (v, one) => Number.isFinite(v) ? [counted(v, one)] : [];
+  const back = sinceRestart(r);
   return {
-    took: Number.isFinite(r.seconds) ? `${tenths(r.seconds)} s` : '–',
+    took: back ? back.text : Number.isFinite(r.seconds) ? `${tenths(r.seconds)} s` : '–',
     what: [caseTitle(r.case), ...number(r.nodes, 'node'), r.protocol].filter(Boolean).join(', '),
     rest: [
+      ...back ? ['since the restart'] : [],
       ...time(r.expected_s ?? r.settings?.bound_s, (t) => `at most ${t} expected`),
+      ...back?.late ? ['the news had spread before the test case began'] : [],
+      ...back && Math.abs(r.verdict_s) >= 0.1 ? time(r.seconds, (t) => `the test case ran for ${t}`) : [],
       ...time(r.authors_s, (t) => `the original took ${t}`),
       ...time(r.first_suspicion_s, (t) =>
         t.startsWith('−') ? `first suspicion ${t.slice(1)} before the start` : `first suspicion after ${t}`),
-      ...number(r.messages, 'message'), ...number(r.false_failures, 'wrong verdict'),
+      ...number(r.messages, 'message'), ...number(r.false_failures, 'false failure'),
     ].join(' · '),
   };
 }

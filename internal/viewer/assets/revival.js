@@ -1,11 +1,12 @@
 // @ts-check
 // This module has the texts about test case 3, in which the nodes learn that a failed node is back.
-import { listed, seconds } from './words.js';
+import { listed, seconds, sinceRestart } from './words.js';
 
 /**
  * @typedef {{node: number, aware: number[], unaware: number[]}} Return
  * @typedef {{node: string, unaware_of?: string}} Dispute
- * @typedef {{seconds: number, victims: string[], disputed: Dispute[], rests_on?: string}} Result
+ * @typedef {{case: number, seconds: number, verdict_s: number}} Times
+ * @typedef {Times & {victims: string[], disputed: Dispute[], rests_on?: string}} Result
  * @typedef {object} State the part of the page's state that these texts need
  * @property {{waiting: string, returns?: Return[]} | null} testcase
  * @property {{t: number, result: Result}[]} results
@@ -40,21 +41,22 @@ export function spreading(state) {
 }
 
 /**
- * measured tells the latest result, if it is about a return and is later than since. Otherwise it returns ''.
+ * measured tells the latest result, if it is about a return and is later than from. Otherwise it returns ''.
  * @param {State} state
- * @param {number} since
+ * @param {number} from
  */
-export function measured(state, since) {
+export function measured(state, from) {
   const [last] = state.results.slice(-1);
-  if (!last || last.t <= since || !last.result.rests_on) return '';
-  const { victims, disputed, rests_on: evidence } = last.result, took = seconds(last.result.seconds);
+  if (!last || last.t <= from || !last.result.rests_on) return '';
+  const { victims, disputed, rests_on: evidence } = last.result, since = sinceRestart(last.result);
+  const took = since ? `${since.text} after the restart` : `after ${seconds(last.result.seconds)}`;
   const named = (/** @type {string[]} */ addresses) =>
     names(state, state.order.filter((i) => addresses.includes(state.nodes[i].address)), 4);
   const back = `${named(victims)} ${victims.length === 1 ? 'is' : 'are'} back`;
   const unaware = disputed.filter((d) => d.unaware_of).map((d) => d.node);
-  if (unaware.length) return `${back}, but ${named(unaware)} did not learn of it within ${took}.`;
-  if (disputed.length || !evidence.startsWith('the nodes report')) return `${back}: the measurement took ${took}.`;
-  return `${back}: the other nodes knew it ${took} after the measurement began.`;
+  if (unaware.length) return `${back}, but ${named(unaware)} had not learnt of it ${took}.`;
+  if (disputed.length || !evidence.startsWith('the nodes report')) return `${back}: the test case ended ${took}.`;
+  return `${back}: the other nodes knew it ${took}.`;
 }
 
 /**

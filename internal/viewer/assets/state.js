@@ -26,6 +26,7 @@ export class State {
     this.fateAt = [];
     this.side = [];        // number of its group in the partition; 0: in no named group
     this.monitorSide = 0;
+    this.monitorFate = Up;
     this.cutAt = null;     // when the partition began; null: there is none
     this.groups = null;    // names of the processes in each group of the next partition, if there are several
     this.machines = [];    // {name, nodes}
@@ -57,16 +58,22 @@ export class State {
       const { ring } = this, address = (i) => this.nodes[i].address;
       const asText = ring.every((i, place) => place === 0 || address(ring[place - 1]) < address(i));
       this.rank = asText ? ring.sort((a, b) => byValue.compare(address(a), address(b))) : ring;
+      this.numbers = null;
     }
     return this.rank;
   }
 
   name(i) { return this.nodes[i] ? this.nodes[i].name : `node #${i}`; }
 
-  // label returns a node's name, and the number of its machine if machines are known.
-  label(i) {
-    const machine = this.machines.findIndex((m) => m.nodes.includes(i));
-    return machine < 0 ? this.name(i) : `${this.name(i)} (${machine + 1})`;
+  // number returns the number that stands for a node in figures. It is the end of the node's name, if all names end in
+  // different numbers. Otherwise the nodes are counted in the order in which they became known.
+  number(i) {
+    if (!this.rank || !this.numbers) {
+      const { order } = this, ends = this.nodes.map(({ name }) => Number(/^[^:]*?(\d{1,4})$/.exec(name)?.[1]));
+      const own = new Set(order.map((o) => ends[o]));
+      this.numbers = own.size === order.length && !own.has(NaN) ? ends : ends.map((_, o) => o + 1);
+    }
+    return this.numbers[i];
   }
 
   // voters returns the number of opinions that count for node i. Its own never does.
@@ -175,7 +182,7 @@ export class State {
     const rows = (a) => this.nodes.map((_, i) => Array.from(a.subarray(i * this.cap, i * this.cap + this.n)));
     const out = {};
     for (const k of ['t', 'run', 'nodes', 'voices', 'loss', 'deaf', 'away', 'testcase', 'results', 'end',
-      'monitorSide', 'cutAt', 'oneWay', 'groups', 'machines', ...perNode]) {
+      'monitorSide', 'monitorFate', 'cutAt', 'oneWay', 'groups', 'machines', ...perNode]) {
       out[k] = this[k];
     }
     out.calls = [...this.calls.values()];
@@ -243,6 +250,12 @@ export class State {
       this.fate[i] = fate;
       this.fateAt[i] = this.t;
     }
+  }
+
+  // befall applies an act to its nodes, and to the monitor if the act names it.
+  befall({ nodes, text }, fate) {
+    this.setFate(nodes, fate);
+    if ((text ?? '').split(' ').includes('monitor')) this.monitorFate = fate;
   }
 
   // part begins a partition. It replaces an earlier one.
@@ -326,6 +339,7 @@ const steps = {
       return;
     }
     if (e.who !== 'monitor') return;
+    s.monitorFate = Up;
     for (let i = 0; i < s.n; i++) {
       s.setVoice(i, false);
       s.failed[i] = false;
@@ -344,9 +358,9 @@ const steps = {
 
   act(s, e) {
     switch (e.what) {
-      case 'kill': case 'interrupt': s.setFate(e.nodes, Dead); break;
-      case 'pause': s.setFate(e.nodes, Paused); break;
-      case 'resume': case 'restart': case 'start': s.setFate(e.nodes, Up); break;
+      case 'kill': case 'interrupt': s.befall(e, Dead); break;
+      case 'pause': s.befall(e, Paused); break;
+      case 'resume': case 'restart': case 'start': s.befall(e, Up); break;
       case 'partition': s.part(e); break;
       case 'cut': {
         const [from, to] = (e.text ?? '').split(' ');

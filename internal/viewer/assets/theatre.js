@@ -1,19 +1,30 @@
 import { make, setAttribute, setHidden, setText } from './dom.js';
 import { advance } from './flights.js';
 import { lenses } from './lenses.js';
-import { Picture, signOf } from './picture.js';
+import { Picture } from './picture.js';
 import { setProse } from './prose.js';
 import { legendEntry } from './signs.js';
+import { Dead, Paused } from './state.js';
 import { tenths } from './words.js';
 
 const motion = matchMedia('(prefers-reduced-motion: reduce)');
 const longestStretch = 8; // s of the viewer's time from one cue to the next
 const fastest = 8;        // above this speed timers only flicker
 const readingTime = ({ text, rest }) => rest ?? 1.5 + text.length / 20;
+const beatTravel = 0.5;   // s for which a heartbeat is shown on its way to the monitor
+const fates = { [Dead]: 'dead', [Paused]: 'frozen' };
 const since = {
   kill: 'the death', pause: 'the freeze', partition: 'the cut', restart: 'the restart', resume: 'waking up',
   heal: 'the repair', cut: 'the cut',
 };
+
+// signOf returns the name of a message's sign, and of its call's outcome once it has arrived.
+function signOf(episode, call, arrived) {
+  if (arrived && call.lost) return call.lost;
+  if (!episode.pings) return 'message';
+  const turn = episode.turn(call);
+  return turn ? (turn.suspect ? 'suspicion' : 'refutation') : call.m;
+}
 
 // Theatre plays an episode. It stops at each cue for as long as reading it takes.
 export class Theatre {
@@ -151,12 +162,46 @@ export class Theatre {
     return [`${tenths(passed)} s`, act ? `after ${since[act.what]}` : 'all nodes run'];
   }
 
+  // look returns what the lens shows of a node, with its fate and its verdict.
+  look(scene, i) {
+    const { note, ...look } = this.lens.node(scene, i), fate = fates[scene.state.fate[i]];
+    const failed = scene.episode.failed(scene.state, i);
+    return {
+      ...look, fate, is: failed ? 'failed' : look.is, tag: fate ? null : look.tag,
+      notes: fate ? [fate] : [failed && 'alive!', note],
+    };
+  }
+
+  // flying returns the calls that are on their way, or whose trace still fades.
+  flying() {
+    const { episode, t } = this, fades = episode.pings ? 0.45 : 1.5;
+    return this.calls.filter((c) => t > episode.from && c.leaves <= t && t < c.arrives + fades).map((c) => {
+      const share = motion.matches ? 1 : Math.min(1, (t - c.leaves) / (c.arrives - c.leaves));
+      const opacity = Math.min(1, 2 - 2 * (t - c.arrives) / fades);
+      return { ...c, share, opacity, sign: signOf(episode, c, share === 1) };
+    });
+  }
+
+  // monitor returns what the picture shows of the monitor. Each heartbeat travels in the time before it arrives.
+  monitor({ episode, state, t }) {
+    if (!episode.monitored || this.lens.nodesOnly) return null;
+    const beats = t > episode.from && !motion.matches ? episode.beats : [];
+    return {
+      heard: state.order.filter((i) => t - state.beatAt[i] < 1.1 * episode.run.heartbeat),
+      beats: beats.filter((e) => e.t > t && e.t < t + beatTravel)
+        .map((e) => ({ key: e, node: e.node, share: 1 - (e.t - t) / beatTravel })),
+    };
+  }
+
   draw() {
     if (!this.episode) return;
     const { episode, t, at, cue, lens, picked, tool } = this;
     const scene = { episode, t, state: episode.history.at(t) }, now = cue && t - cue.t < 0.5;
     const pointed = now && t > episode.from ? cue.nodes : [];
-    this.picture.draw(scene, lens, { calls: this.calls, pointed, picked, tool, still: motion.matches });
+    this.picture.draw(scene.state, {
+      look: (i) => this.look(scene, i), calls: this.flying(), monitor: this.monitor(scene),
+      mesh: lens.mesh && t <= episode.from, pointed, picked, tool,
+    });
     for (const entry of at('signs').children) {
       setHidden(entry, this.brief && !this.picture.shows(entry.querySelector('path').dataset.sign));
     }

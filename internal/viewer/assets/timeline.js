@@ -1,15 +1,19 @@
 import { colours } from './colours.js';
 import { Surface } from './surface.js';
-import { describe, ending, instant, seconds } from './words.js';
+import { describe, ending, instant, range, seconds } from './words.js';
 
 const marksHeight = 34; // height of the marks at the top, at normal font size
 const axisHeight = 20;
+const mostLabels = 60;  // marks that look for room for a label
+const mostDeaths = 64;  // whose suspicions the strip shows
+const stripHeight = 14; // of the one lane of a closed timeline
 
 // Timeline draws the whole run. Each node has a lane with its heartbeats, silences and verdicts,
 // and the share of observers that suspect it. Marks at the top show actions. Brackets under a node
-// that died measure the time from its death to the verdict.
+// that died measure the time from its death to the verdict. A closed timeline is a strip with the
+// main marks, and one lane for all nodes that went down.
 export class Timeline {
-  // span is the visible range of time, which the timelines of two runs share: {from, to, whole}. whole
+  // span is the visible range of time, which the timelines of two runs share: {from, to, open, whole}. whole
   // returns the start and the end of the longest possible range, which is visible if to is null.
   constructor(canvas, overlay, span, dirty) {
     this.surface = new Surface(canvas, dirty);
@@ -17,6 +21,8 @@ export class Timeline {
     this.span = span;
     this.scroll = 0;
     this.everyone = false;
+    this.passes = () => false; // reports whether a mark of the strip lies between its time and another one
+    this.label = ''; // tells the timelines of two runs apart
   }
 
   // rows returns the lanes with their positions. With more than 40 nodes, it returns only those that
@@ -70,18 +76,20 @@ export class Timeline {
     this.large = document.documentElement.dataset.type === 'large';
     // The lanes of two runs begin at the same place.
     this.span.longest = state.order.reduce((m, i) => Math.max(m, state.name(i).length), this.span.longest ?? 5);
-    const x = Math.min(this.surface.width * 0.25, 12 + Math.min(this.span.longest, 14) * this.letter * 0.6);
-    const right = 12;
+    if (this.label) this.span.longest = Math.max(this.span.longest, this.label.length);
+    const names = this.span.open || this.label ? Math.min(this.span.longest, 14) : 0;
+    const x = Math.min(this.surface.width * 0.25, this.letter * (1.4 + names * 0.6));
+    const right = Math.round(1.3 * this.letter);
     const { from, to } = this.window();
-    const top = Math.round(marksHeight * this.letter / 11);
-    const bottom = Math.round(axisHeight * this.letter / 11);
+    const top = Math.round((this.span.open ? marksHeight : marksHeight - 4) * this.letter / 11);
+    const bottom = Math.round((this.span.open ? axisHeight : axisHeight - 3) * this.letter / 11);
     const { width, height } = this.surface;
     this.layout = { x, width: Math.max(10, width - x - right), from, to, top, bottom, height };
     return this.layout;
   }
 
   // need returns the height that the canvas needs.
-  need() { return (this.layout?.top ?? marksHeight) + (this.layout?.bottom ?? axisHeight) + (this.total ?? 0) + 4; }
+  need() { return (this.layout?.top ?? marksHeight) + (this.layout?.bottom ?? axisHeight) + (this.total ?? 0) + (this.span.open ? 4 : 0); }
 
   xOf(t) {
     const l = this.layout;
@@ -130,12 +138,13 @@ export class Timeline {
     return true;
   }
 
-  draw({ history, state, chosen, finish }) {
+  draw({ history, state, t, chosen, finish }) {
     const c = this.surface.begin();
     const k = colours();
     if (!state.n) return;
     const l = this.lay(state);
-    this.lanes = this.rows(history, state, chosen);
+    this.lanes = this.span.open ? this.rows(history, state, chosen) : [];
+    if (!this.span.open) this.total = stripHeight;
     const room = l.height - l.top - l.bottom;
     this.scroll = Math.max(0, Math.min(this.scroll, this.total - room));
     c.font = `${this.letter}px ${k.font}`;
@@ -149,9 +158,34 @@ export class Timeline {
       if (y + row.high < l.top || y > l.top + room) continue;
       this.drawLane(c, k, l, history, state, row, y, chosen, finish);
     }
+    if (!this.span.open) this.drawStrip(c, k, l, history.chronicle, finish);
     c.restore();
-    this.drawMarks(c, k, l, history, room);
+    Object.assign(c, { fillStyle: k.ink, textAlign: 'right', font: `600 ${this.letter}px ${k.font}` });
+    c.fillText(this.label, l.x - 7, this.span.open ? l.top / 2 : l.top + room / 2, l.x - 8);
+    this.drawMarks(c, k, l, history, room, t);
     this.drawAxis(c, k, l);
+  }
+
+  // drawStrip shows when a node was down, how far its observers were, and when it was declared failed.
+  drawStrip(c, k, l, chronicle, finish) {
+    const fill = (colour, from, to) => {
+      const a = this.xOf(Math.max(from, l.from));
+      c.fillStyle = colour;
+      c.fillRect(a, l.top, Math.max(2, this.xOf(to ?? finish) - a), stripHeight);
+    };
+    fill(k.faint, l.from, finish);
+    const deaths = chronicle.deaths.slice(-mostDeaths);
+    for (const { at, end } of deaths) fill(k.line, at, end);
+    for (const { node, at, verdict, end } of deaths) {
+      const during = { from: at, to: verdict ?? end ?? finish };
+      c.save();
+      c.beginPath();
+      c.rect(this.xOf(during.from), l.top, this.xOf(during.to) - this.xOf(during.from), stripHeight);
+      c.clip();
+      this.drawShare(c, k, during, chronicle.lanes[node], l.top + stripHeight, stripHeight, finish);
+      c.restore();
+    }
+    for (const lane of chronicle.lanes) for (const v of lane.verdicts) fill(k.failed, v.from, v.to);
   }
 
   drawLane(c, k, l, history, state, row, y, chosen, finish) {
@@ -264,48 +298,45 @@ export class Timeline {
     c.restore();
   }
 
-  drawMarks(c, k, l, history, room) {
+  drawMarks(c, k, l, history, room, t) {
     c.save();
     c.beginPath();
     c.rect(l.x, 0, l.width + 12, l.top + room);
     c.clip();
     for (const d of history.chronicle.deafness) {
-      c.fillStyle = k.suspect;
+      c.fillStyle = k.soft;
       c.globalAlpha = 0.14;
       c.fillRect(this.xOf(d.from), l.top, this.xOf(d.to ?? l.to) - this.xOf(d.from), room);
       c.globalAlpha = 1;
     }
-    for (const d of history.chronicle.cases) {
+    for (const d of this.span.open ? history.chronicle.cases : []) {
       const a = this.xOf(d.from), b = this.xOf(d.to ?? l.to);
       c.fillStyle = k.select;
       c.fillRect(a, l.top - 4, Math.max(2, b - a), 3);
     }
-    let free = [-Infinity, -Infinity];
-    const half = (l.top - 5) / 2;
-    for (const e of history.chronicle.entries) {
-      if (!['act', 'case', 'verdict', 'deaf', 'end'].includes(e.kind)) continue;
-      if (e.t < l.from || e.t > l.to) continue;
-      const x = this.xOf(e.t);
-      const colour = e.kind === 'verdict' && e.event.failed ? k.failed : e.kind === 'case' ? k.select : k.ink;
-      c.strokeStyle = c.fillStyle = colour;
-      c.globalAlpha = 0.45;
-      c.lineWidth = 1;
-      c.beginPath();
-      c.moveTo(Math.round(x) + 0.5, l.top - 4);
-      c.lineTo(Math.round(x) + 0.5, l.top + room);
-      c.stroke();
-      c.globalAlpha = 1;
-      const text = brief(e, history.head);
-      c.textAlign = 'left';
-      c.font = `${this.letter}px ${k.font}`;
-      const wide = c.measureText(text).width;
-      const flip = x + wide + 4 > l.x + l.width + 10;
-      const begin = flip ? x - wide - 3 : x + 3;
-      const row = free.findIndex((f) => f < begin);
-      if (row < 0) continue;
-      free[row] = begin + wide + 10;
-      c.fillText(text, begin, half * (row + 0.5));
-      c.fillRect(Math.round(x), half * row, 1, l.top - 4 - half * row);
+    // The most important marks get their labels first. Of several verdicts in a row, the first one matters most.
+    const marks = history.chronicle.entries.filter((e) => weight(e) > (this.span.open ? 0 : 1))
+      .map((e, i, all) => ({ ...e, weight: e.kind === 'verdict' && all[i - 1]?.kind === e.kind ? 2 : weight(e) }))
+      .filter((e) => e.t >= l.from && e.t <= l.to).sort((a, b) => b.weight - a.weight);
+    const half = (l.top - 3) / 2, labels = [];
+    this.passes = (to) => !this.span.open && marks.some((e) => (e.t > t) !== (e.t > to));
+    const places = marks.slice(0, 24).map((e) => Math.round(this.xOf(e.t)));
+    c.textAlign = 'left';
+    c.font = `${this.letter}px ${k.font}`;
+    for (const [rank, e] of marks.entries()) {
+      const x = Math.round(this.xOf(e.t));
+      const caseColour = this.span.open ? k.select : k.ink;
+      c.fillStyle = e.kind === 'verdict' && e.event.failed ? k.failed : e.kind === 'case' ? caseColour : k.ink;
+      const strength = e.t > t && !this.span.open ? 0.5 : 1;
+      c.globalAlpha = this.span.open ? 0.45 : strength;
+      c.fillRect(x, l.top - 4, 1, room + 4);
+      c.globalAlpha = strength;
+      if (rank >= mostLabels) continue;
+      const text = brief(e, history.head), label = placeLabel(labels, places, x, c.measureText(text).width, l);
+      if (!label) continue;
+      labels.push(label);
+      c.fillText(text, label.left, half * (label.row + 0.5) + 1);
+      c.fillRect(x, half * label.row + 1, 1, l.top - half * label.row - 1);
     }
     c.restore();
   }
@@ -318,13 +349,16 @@ export class Timeline {
     c.font = `${this.letter}px ${k.font}`;
     c.textAlign = 'center';
     c.lineWidth = 1;
+    this.ticks = []; // [left, right] of each label
     c.beginPath();
     for (let t = Math.ceil(l.from / step) * step; t <= l.to + 1e-9; t += step) {
       const x = this.xOf(t);
       c.moveTo(x, y);
       c.lineTo(x, y + 4);
       const text = step < 1 ? t.toFixed(step < 0.1 ? 2 : 1) : String(Math.round(t));
-      c.fillText(`${text.replace('-', '−')} s`, x, y + l.bottom / 2 + 3);
+      const label = `${text.replace('-', '−')} s`, half = c.measureText(label).width / 2 + 1;
+      c.fillText(label, x, y + l.bottom / 2 + 3);
+      this.ticks.push([x - half, x + half]);
     }
     c.moveTo(l.x, y);
     c.lineTo(l.x + l.width, y);
@@ -341,13 +375,19 @@ export class Timeline {
       if (x < l.x - 1 || x > l.x + l.width + 1) return;
       c.globalAlpha = alpha;
       c.fillStyle = colour;
-      c.fillRect(Math.round(x) - wide / 2, 0, wide, l.height - l.bottom);
+      const top = this.span.open ? 0 : l.top - 4;
+      c.fillRect(Math.round(x) - wide / 2, top, wide, l.height - l.bottom - top + 2);
       c.globalAlpha = 1;
       if (alpha < 1) return;
       const text = instant(at);
       c.font = `600 ${this.letter}px ${k.font}`;
       const half = c.measureText(text).width / 2 + 5;
       const middle = Math.min(Math.max(x, l.x + half - 8), l.x + l.width + 10 - half);
+      c.fillStyle = k.panel; // no half of a label peeps out
+      for (const [left, right] of this.ticks.filter(([a, b]) => a < middle + half && b > middle - half)) {
+        c.fillRect(left, l.height - l.bottom + 4, right - left, l.bottom);
+      }
+      c.fillStyle = colour;
       c.beginPath();
       c.roundRect(middle - half, l.height - l.bottom + 1, 2 * half, l.bottom - 2, 4);
       c.fill();
@@ -356,18 +396,48 @@ export class Timeline {
       c.textBaseline = 'middle';
       c.fillText(text, middle, l.height - l.bottom / 2 + 0.5);
     };
+    if (!this.span.open) { // what has not happened yet is pale
+      c.globalAlpha = 0.55;
+      c.fillStyle = k.panel;
+      c.fillRect(this.xOf(t), l.top, this.overlay.width, stripHeight);
+      c.globalAlpha = 1;
+    }
     if (hover !== null) line(hover, k.soft, 0.5, 1);
     line(t, k.select, 1, 2);
   }
 }
 
+// weight returns how important the mark of an entry is. 0: it has none; 1: only the lanes show it.
+function weight({ kind, event: e }) {
+  if (kind === 'verdict') return e.failed || e.dead ? 4 : e.false ? 2 : 1;
+  if (kind === 'act') return ['mark', 'menu'].includes(e.what) ? 1 : 3;
+  if (kind === 'case') return e.what === 'end' && e.result?.rests_on ? 2 : 1;
+  return { deaf: 2, end: 1 }[kind] ?? 0;
+}
+
+// placeLabel returns room for the label of a mark at x, in one of two rows and on either side. A label meets neither
+// another label nor the line of one above it. It stays clear of the places of other marks if it can. placeLabel returns
+// undefined if there is no room.
+function placeLabel(labels, places, x, wide, l) {
+  const covers = (label, at) => at > label.left - 3 && at < label.right + 3;
+  const crosses = (line, label) => line.row < label.row && covers(label, line.x);
+  const meet = (a, b) => a.row === b.row && a.left < b.right + 10 && b.left < a.right + 10;
+  const free = [[1, x - wide - 4], [1, x + 4], [0, x - wide - 4], [0, x + 4]]
+    .map(([row, left]) => ({ x, row, left, right: left + wide }))
+    .filter((a) => a.left >= l.x && a.right <= l.x + l.width + 11 &&
+      !labels.some((b) => meet(a, b) || crosses(a, b) || crosses(b, a)));
+  return free.find((a) => !places.some((at) => covers(a, at))) ?? free.find((a) => a.row === 0) ?? free[0];
+}
+
 function brief(entry, state) {
   const e = entry.event;
   if (e.dead && !e.failed) return `${state.name(e.node)} wrongly alive`;
-  if (entry.kind === 'verdict') return e.failed ? `${state.name(e.node)} failed` : `${state.name(e.node)} is alive`;
-  if (entry.kind === 'deaf') return e.text ? 'deaf' : 'hears again';
+  if (entry.kind === 'verdict') return `${state.name(e.node)} ${e.failed ? 'declared failed' : 'is alive'}`;
+  if (entry.kind === 'case' && e.result?.rests_on && !e.result.disputed?.length) return 'all know of the return';
+  if (entry.kind === 'deaf') return e.text ? 'the monitor hears too little' : 'it hears again';
   if (entry.kind === 'end') return ending({ verdict: e.verdict });
-  const text = describe(e, state);
+  let text = describe(e, state);
+  if (e.nodes?.length > 2 && !state.machines.length) text = text.replace(range(state, e.nodes), `${e.nodes.length} nodes`);
   return text.length > 34 ? `${text.slice(0, 33)}…` : text;
 }
 

@@ -1,15 +1,17 @@
 import { NodeMenu } from './acts.js';
 import { pattern } from './calls.js';
+import { Cluster } from './cluster.js';
 import { headline } from './headline.js';
 import { History } from './history.js';
 import { Matrix } from './matrix.js';
 import { Panels } from './panels.js';
-import { returns } from './revival.js';
-import { Ring } from './ring.js';
 import { Timeline } from './timeline.js';
 import { make, patchList, setAttribute, setHidden, setText } from './dom.js';
-import { settings, within as withinKey } from './settings.js';
-import { condition, counted, ending, pair, protocolTitle, rule, seconds, trouble, truth, undeclared } from './words.js';
+import { failMeans, settings } from './settings.js';
+import { verdict } from './verdict.js';
+import {
+  condition, counted, ending, pair, protocolTitle, rule, seconds, setting, trouble, truth, undeclared,
+} from './words.js';
 
 const sources = {
   opening: 'opening', recorded: 'recorded', simulated: 'simulated', simulating: 'simulation, running',
@@ -21,9 +23,11 @@ const matrixEvery = 90;   // ms between redraws of a large matrix
 
 // View shows a run: it has the run's history and all parts of the page that show it.
 export class View {
-  constructor(parent, { name, span, still, select, seek, say, lab, acts, authors }) {
+  constructor(parent, { name, compared, span, still, select, seek, say, unfold, lab, acts, authors }) {
     this.history = new History();
     this.name = name;
+    this.compared = compared; // the page shows another run too
+    this.unfold = unfold;
     this.still = still;
     this.say = say;
     this.choose = select;
@@ -38,13 +42,15 @@ export class View {
     this.dirty = true;
     this.root = document.getElementById('view').content.firstElementChild.cloneNode(true);
     parent.append(this.root);
-    this.at = (key) => this.root.querySelector(`[data-at="${key}"]`);
+    // The page may move parts of the view out of its root.
+    const parts = new Map([...this.root.querySelectorAll('[data-at]')].map((part) => [part.dataset.at, part]));
+    this.at = (key) => parts.get(key);
     // Resizing clears a canvas, so it is redrawn at once.
     const dirty = () => {
       this.dirty = true;
       if (this.shownT !== null) this.frame(performance.now(), this.shownT, this.shownStep, false);
     };
-    this.ring = new Ring(this.at('ring'), dirty);
+    this.ring = new Cluster(this.at('ring'), this.at('signs'), () => { dirty(); this.menu?.place(); });
     this.matrix = new Matrix(this.at('matrix'), dirty);
     this.timeline = new Timeline(this.at('timeline'), this.at('playhead'), span, dirty);
     this.panels = new Panels(this, lab, authors);
@@ -53,6 +59,8 @@ export class View {
     this.late = { matrix: false, text: false }; // updates postponed to a later frame
     this.shownT = null;
     this.hoverT = null;
+    this.at('settings-button').onclick = () => this.at('settings-box').showModal();
+    this.at('settings-close').onclick = () => this.at('settings-box').close();
     this.bindPointer();
     this.bindKeys();
   }
@@ -63,6 +71,7 @@ export class View {
     this.history.endless = this.live;
     this.history.append(events);
     if (generation !== this.history.generation || this.arrival === null) this.arrival = Infinity;
+    if (generation !== this.history.generation) this.ring.seen.clear();
     this.arrival = Math.min(this.arrival, this.clock(0) - this.history.finish);
     this.grown = true;
     // All simulations start at the same virtual time. A server may send the same run again.
@@ -138,11 +147,12 @@ export class View {
     const all = this.dirty;
     this.ring.draw(scene);
     if (all || !running || state.n <= 64 || now - this.lastMatrix >= matrixEvery) {
-      this.matrix.draw(scene);
+      this.matrix.draw(scene, this.ring.looks.notable);
       this.lastMatrix = now;
       this.late.matrix = false;
     }
-    if (all || (this.grown && now - this.lastLanes >= lanesEvery) || this.timeline.follow(t)) {
+    const longer = this.grown && now - this.lastLanes >= lanesEvery;
+    if (all || longer || this.timeline.follow(t) || this.timeline.passes(t)) {
       this.drawLanes(scene);
       this.lastLanes = now;
       this.grown = false;
@@ -157,62 +167,86 @@ export class View {
   }
 
   drawLanes(scene) {
-    const box = this.at('lanes-box');
+    const box = this.at('lanes-box'), { open } = this.timeline.span;
+    setAttribute(this.at('timeline-box'), 'data-open', open ? '' : null);
+    setAttribute(this.at('unfold'), 'aria-expanded', open);
+    this.timeline.label = this.compared ? scene.state.run?.protocol || '' : '';
     this.timeline.scroll = box.scrollTop;
     this.timeline.draw(scene);
     const roomy = scene.state.n <= 12 && innerHeight >= 800 && !this.timeline.large;
-    const most = Math.max(150, innerHeight * (roomy ? 0.34 : 0.25));
+    const most = Math.max(150, innerHeight * (roomy ? 0.3 : 0.22));
     const want = `${Math.round(Math.min(this.timeline.need(), most))}px`;
     if (box.style.height !== want) box.style.height = want;
     const spare = `${Math.max(0, this.timeline.need() - box.clientHeight)}px`;
     const spacer = this.at('spacer');
     if (spacer.style.height !== spare) spacer.style.height = spare;
     const { n } = scene.state;
-    setText(this.at('lanes'), this.timeline.shown < n ?
+    setText(this.at('lanes'), open && this.timeline.shown < n ?
       `${this.timeline.shown} of ${n} nodes: those that went down, and the most suspected` : '');
     setHidden(this.at('everyone'), this.timeline.shown === n && !this.timeline.everyone);
     setText(this.at('everyone'), this.timeline.everyone ? 'Fewer lanes' : 'All lanes');
   }
 
-  patch({ state, t }) {
-    const run = state.run;
+  patch(scene) {
+    const { state, t, nearest } = scene, run = state.run;
     const title = run ? `${protocolTitle(run)}, ${counted(state.order.length, 'node')}` : 'No cluster yet';
-    setText(this.at('title'), this.name ? `${title} · ${this.name}` : title);
+    setText(this.at('title'), title);
+    setText(this.at('compared'), this.compared ? this.name : '');
+    setAttribute(this.root, 'data-empty', state.order.length ? null : '');
     this.patchSource(run);
-    patchList(this.at('settings'), settings(run), ([key]) => key, ([key]) => {
-      const div = make('div', key === 'T_fail' || key === withinKey ? 'term main' : 'term');
-      div.tabIndex = 0;
-      div.append(make('dt', '', key), make('dd'));
-      return div;
-    }, (div, [, value, about]) => {
-      setText(div.lastChild, value);
-      setAttribute(div, 'aria-description', about);
-    });
-    setText(this.at('rule'), run ? [rule(run), run.note].filter(Boolean).join(' ') : '');
+    this.patchSettings(run);
     setAttribute(this.root, 'data-messages', run?.messages === false ? 'no' : 'yes');
     setAttribute(this.root, 'data-alone', run?.alone ? 'yes' : 'no');
     setAttribute(this.root, 'data-pings', run?.rules?.own ? 'yes' : 'no');
     const old = this.away && t >= this.history.finish;
     const news = run ? headline(this.history, state, t, Boolean(this.menu) && this.steerable && !old) : '';
-    setText(this.at('headline'), old && news ?
-      `No news from the monitor since ${this.awaySince.toLocaleTimeString()}. Until then: ${news}` : news);
+    const told = old && news ?
+      `No news from the monitor since ${this.awaySince.toLocaleTimeString()}. Until then: ${news}` : news;
+    const [first] = told.split(/(?<=\.) /); // the first sentence stands out
+    setText(this.at('headline').firstChild, first);
+    setText(this.at('headline').lastChild, told.slice(first.length));
     setText(this.at('pattern'), run?.messages === false ? 'This source does not see messages' : pattern(state, t));
-    const nearest = state.nearest();
     setText(this.at('column'), nearest < 0 ? '' :
       `${state.name(nearest)} is closest to a verdict`);
     if (!this.chosen.length || !this.steerable) this.menu?.close();
     this.panels.controls?.offer(this.steerable);
-    setAttribute(this.root, 'data-bars', this.ring.layout?.bars ? '' : null);
-    setHidden(this.at('machines'), state.machines.length === 0);
-    const [back] = returns(state);
-    setHidden(this.at('aware'), !back);
-    if (back) setText(this.at('aware').lastChild, `knows that ${state.name(back.node)} is back`);
+    this.patchVerdict(scene, old);
+    this.ring.explain();
+    setHidden(this.at('condemned'), !state.failed.includes(true));
+    setHidden(this.at('holds'), nearest < 0);
+    setHidden(this.at('ignored'), state.voices === state.order.length);
     setHidden(this.at('differs'), !state.decides.includes(true));
     this.describeCanvases(state);
     this.panels.patch(state, t);
     setAttribute(this.at('lanes-box'), 'aria-valuemax', this.end.toFixed(1));
     setAttribute(this.at('lanes-box'), 'aria-valuenow', t.toFixed(1));
     setAttribute(this.at('lanes-box'), 'aria-valuetext', `${t.toFixed(1)} seconds`);
+  }
+
+  patchSettings(run) {
+    setHidden(this.at('settings-button'), !run);
+    setHidden(this.at('timeout'), !run?.fail);
+    setText(this.at('timeout'), `T_fail ${setting(run?.fail)}`);
+    setAttribute(this.at('timeout'), 'aria-description', failMeans(run));
+    setText(this.at('name'), this.name || run?.name || '');
+    setText(this.at('rule'), run ? rule(run) : '');
+    setText(this.at('origin'), run?.note ?? '');
+    patchList(this.at('settings'), settings(run), ([key]) => key, ([key]) => {
+      const div = make('div');
+      div.append(make('dt', '', key), make('dd'), make('dd', 'detail'));
+      return div;
+    }, (div, [, value, about]) => [value, about].forEach((text, k) => setText(div.children[k + 1], text)));
+  }
+
+  patchVerdict(scene, old) {
+    const begun = scene.state.run && scene.state.order.length > 0;
+    setHidden(this.at('verdict'), !begun);
+    if (!begun) return;
+    const { who, says, why, is } = verdict(scene, old);
+    setText(this.at('judge'), who);
+    setText(this.at('says'), says);
+    setText(this.at('grounds'), why);
+    setAttribute(this.at('verdict'), 'data-is', is);
   }
 
   // shorten replaces addresses by names.
@@ -243,7 +277,7 @@ export class View {
     const failed = state.order.filter((i) => state.failed[i]).length;
     const suspected = state.order.filter((i) => condition(state, i) === 'suspected').length;
     const text = `${counted(state.order.length, 'node')}: ${failed} declared failed, ${suspected} suspected by some. ` +
-      'The Table tab has the details.';
+      'The Table panel has the details.';
     setAttribute(this.at('ring'), 'aria-label', `The ring. ${text} Arrow keys go from node to node, Enter selects.`);
     setAttribute(this.at('matrix'), 'aria-label',
       `The suspect matrix. ${text} Arrow keys go from cell to cell, Enter selects.`);
@@ -358,8 +392,9 @@ export class View {
     }, { passive: false });
     this.at('everyone').onclick = () => {
       this.timeline.everyone = !this.timeline.everyone;
-      this.dirty = true;
+      this.unfold(true);
     };
+    this.at('unfold').onclick = () => this.unfold(!this.timeline.span.open);
     this.at('zoom-in').onclick = () => this.zoom(0.5, this.shownT);
     this.at('zoom-out').onclick = () => this.zoom(2, this.shownT);
     this.at('zoom-all').onclick = () => this.zoom(Infinity, 0);
@@ -373,6 +408,7 @@ export class View {
   }
 
   zoom(factor, t) {
+    if (factor < 1) this.unfold(true);
     this.timeline.zoom(factor, t);
     this.dirty = true;
   }

@@ -191,6 +191,11 @@ export function describe(e, state) {
     case 'beat': return `heartbeat of ${name(e.node)} reaches the monitor`;
     case 'cell':
       return `the monitor learns: ${name(e.by)} ${e.suspect ? 'suspects' : 'no longer suspects'} ${name(e.of)}`;
+    case 'cleared':
+      return `${listed(e.by.map(name))} no longer ${e.by.length === 1 ? 'suspects' : 'suspect'} ${name(e.of)}`;
+    case 'aware':
+      return `${listed(e.learnt.map(name))} now ${e.learnt.length === 1 ? 'knows' : 'know'} ` +
+        `that ${name(e.node)} is back (${e.aware.length} of ${e.aware.length + e.unaware.length})`;
     case 'row': return `the monitor resets its row of ${name(e.by)}`;
     case 'voice': return `the opinion of ${name(e.node)} ${e.eligible ? 'counts' : 'no longer counts'}`;
     case 'settings': return `the nodes run ${e.protocol || 'an unknown protocol'}, with T_fail ${setting(e.fail)}`;
@@ -244,12 +249,25 @@ function describeAct(e, state) {
 // caseTitle says what a test case measures.
 export function caseTitle(n) { return cases[n]?.title ?? `test case ${n}`; }
 
+// sinceRestart returns how long after a restart test case 3 ended, as {text, late}. It returns null for other results.
+// The result's own time counts from the start of the case, which may include a kill and any wait for the user. The
+// monitor withdraws its verdict when it first hears the restarted node. late is true if the case began when the news
+// had spread already, so that the time is only an upper limit.
+export function sinceRestart({ case: n, seconds: took, verdict_s: heard }) {
+  if (n !== 3 || !Number.isFinite(took) || !Number.isFinite(heard)) return null;
+  const late = heard < 0 && took < 0.01;
+  return { text: `${late ? 'at most ' : ''}${seconds(took - heard)}`, late };
+}
+
 function describeCase(e) {
   const result = e.result;
   switch (e.what) {
     case 'begin': return `test case ${e.n} begins`;
     case 'cancel': return `test case ${e.n} is cancelled`;
-    case 'end': return `measured: ${caseTitle(e.n)}, ${seconds(result?.seconds)}`;
+    case 'end': {
+      const back = result && sinceRestart(result);
+      return `measured: ${caseTitle(e.n)}, ${back ? `${back.text} after the restart` : seconds(result?.seconds)}`;
+    }
     default: return `${caseTitle(e.n)}: ${e.waiting ?? e.what}`;
   }
 }

@@ -1,0 +1,73 @@
+// @ts-check
+// This module writes what the monitor says. It uses only what the monitor can know.
+import { silent } from './looks.js';
+import { Dead, Up } from './state.js';
+import { counted, listed, range } from './words.js';
+
+/** @typedef {import('./looks.js').State} State */
+
+/** @param {State} state */
+const failedNodes = (state) => state.order.filter((i) => state.failed[i]).sort((a, b) => a - b);
+
+/**
+ * saying returns the monitor's verdict in a few words.
+ * @param {State} state
+ */
+export function saying(state) {
+  const failed = failedNodes(state);
+  if (failed.length > 2) return `${failed.length} nodes failed`;
+  if (failed.length) return `${range(state, failed)} failed`;
+  return state.deaf ? 'I hear too little' : 'All are alive';
+}
+
+/**
+ * verdict returns who decides, what the decision is, and a sentence about its evidence.
+ * @param {import('./looks.js').Scene} scene
+ * @param {boolean} away the monitor does not answer, so the state is old
+ * @returns {{who: string, says: string, why: string, is: string}}
+ */
+export function verdict(scene, away) {
+  const { state, nearest } = scene, { alone } = state.run, failed = failedNodes(state);
+  if (state.monitorFate !== Up) {
+    return { who: 'The monitor is', says: state.monitorFate === Dead ? 'dead' : 'paused', why: '', is: '' };
+  }
+  const who = alone ? 'No monitor. The nodes say' : away ? 'The monitor last said' : 'The monitor says';
+  if (!state.voices && !failed.length && state.beatAt.every((at) => at === null) && !alone && state.run.messages) {
+    return { who, says: '“No node has reported yet”', why: '', is: '' };
+  }
+  const pending = nearest >= 0 || alone || state.deaf ? nearest :
+    state.order.find((i) => !state.failed[i] && silent(scene, i));
+  const open = pending !== undefined && pending >= 0;
+  const says = open && !failed.length ? `No verdict on ${state.name(pending)} yet` : saying(state);
+  const why = open ? evidence(state, pending) : settled(state);
+  return { who, says: `“${says}”`, why, is: failed.length ? 'failed' : '' };
+}
+
+/**
+ * evidence says how far the observers are with a node that is not declared failed yet.
+ * @param {State} state
+ * @param {number} i
+ */
+function evidence(state, i) {
+  const missing = state.missing(i).map((o) => state.name(o));
+  if (state.run.alone) return `${state.count[i]} of ${counted(state.voters(i), 'node')} suspect ${state.name(i)}.`;
+  const stopped = `No heartbeat from ${state.name(i)}.`;
+  if (!missing.length) return `${stopped} The verdict waits until that has lasted for T_fail.`;
+  if (!state.count[i]) return `${stopped} No observer suspects it yet.`;
+  const who = missing.length > 3 ? counted(missing.length, 'more observer') : listed(missing);
+  return `${stopped} Waiting for ${who} to suspect it.`;
+}
+
+/**
+ * settled gives the reason for what the monitor says while no new verdict is near.
+ * @param {State} state
+ */
+function settled(state) {
+  const failed = failedNodes(state), them = failed.length === 1 ? 'it' : 'them';
+  if (state.run.alone) return failed.length ? `At least half of the others have declared ${them} failed.` : '';
+  if (state.deaf) return 'It hears fewer than half of the nodes.';
+  if (failed.length) return `No heartbeat from ${them}, and no observer reports ${them} alive.`;
+  if (state.order.some((i) => state.beatAt[i] === null)) return '';
+  const suspected = state.order.some((i) => state.count[i] > 0);
+  return `${suspected ? 'Some are suspected, but it' : 'It'} has had a recent heartbeat from each node.`;
+}
