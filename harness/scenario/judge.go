@@ -23,7 +23,8 @@ func judge(err error, wrongs, doubts []string, expectations int) (harness.Verdic
 	case harness.Blames(err):
 		verdict, reasons = harness.Fail, append(reasons, err.Error())
 	case errors.Is(err, context.Canceled):
-		reasons = append(reasons, strings.Replace(err.Error(), context.Canceled.Error(), "it was stopped before its end", 1))
+		const stopped = "it was stopped before its end"
+		reasons = append(reasons, strings.Replace(err.Error(), context.Canceled.Error(), stopped, 1))
 	case err != nil:
 		reasons = append(reasons, err.Error())
 	}

@@ -196,7 +196,9 @@ func TestASlowStartInVirtualTimeIsJudged(t *testing.T) {
 }
 
 func TestLinesThatTheEngineCannotReadAreRefused(t *testing.T) {
-	for _, line := range []string{"await menu '1 failed", "menu it's", "[sim]", "[sim] [!monitor] # why", "!", "[sim] ! ", "exec echo 'a'' # b"} {
+	for _, line := range []string{
+		"await menu '1 failed", "menu it's", "exec echo 'a'' # b", "[sim]", "[sim] [!monitor] # why", "!", "[sim] ! ",
+	} {
 		b, o := goodBackend(), DefaultOptions()
 		o.Backend, o.Runs = b, t.TempDir()
 		_, err := Run(t.Context(), o, "mine.txt", []byte(begin+line+"\n"))

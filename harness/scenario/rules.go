@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"gossiprpc/harness"
@@ -87,7 +86,7 @@ func (r *run) isStandardCase(text []byte) bool {
 		shipped, err := Scenarios.ReadFile("scenarios/" + name + ".txt")
 		return err == nil && bytes.Equal(text, plaintext.Decode(shipped))
 	}
-	long := is("demo") || r.options.begin() == AtRest && slices.ContainsFunc([]string{"single", "simultaneous", "revive"}, is)
+	long := is("demo") || r.options.begin() == AtRest && (is("single") || is("simultaneous") || is("revive"))
 	calm := r.unusual() == "" && r.roundTrip() < r.spec.Timing.Gossip/8 && (r.options.Speed <= 1 || r.virtual())
 	return long && calm && r.spec.Nodes >= DefaultOptions().Nodes && r.spec.Nodes <= mostAtRest
 }

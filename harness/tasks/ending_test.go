@@ -139,7 +139,8 @@ func TestNotesNameTheirRuns(t *testing.T) {
 	a.Protocol, a.Notes, b.Notes = "random", []string{"of both", "of one"}, []string{"of both"}
 	var out strings.Builder
 	err := Conclude(&out, []scenario.Outcome{a, b}, nil)
-	if want := "\nnote: of both\n\nnote: of one (random " + a.Name + ")\n"; err != nil || !strings.Contains(out.String(), want) {
+	want := "\nnote: of both\n\nnote: of one (random " + a.Name + ")\n"
+	if err != nil || !strings.Contains(out.String(), want) {
 		t.Errorf("%v, want %q in\n%s", err, want, &out)
 	}
 }

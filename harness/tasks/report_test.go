@@ -160,7 +160,8 @@ func TestAnInterruptedBatchPrintsItsFinishedRows(t *testing.T) {
 			t.Errorf("%s at a time: %v, want %s", together, err, want)
 		}
 		summary := summaryOf(t, out.String())
-		if strings.Count(summary, " pass\n") != passed || regexp.MustCompile("cancel|unknown|passed").MatchString(out.String()) {
+		noise := regexp.MustCompile("cancel|unknown|passed")
+		if strings.Count(summary, " pass\n") != passed || noise.MatchString(out.String()) {
 			t.Errorf("%s at a time: want only the rows of %d finished runs in\n%s", together, passed, out)
 		}
 		wantInJUnit(t, "runs", fmt.Sprintf(`tests="%d" failures="0" errors="1"`, passed+1))

@@ -172,7 +172,7 @@ var mistakes = []mistake{
 	},
 	{
 		"digests are one heartbeat behind", protocol + "digest.go",
-		[]edit{{"Heartbeat: e.heartbeat,\n\t\t\t})\n\t\t}\n\t}\n\treturn d", "Heartbeat: e.heartbeat - either[int32](ON, 1, 0)})}}; return d"}},
+		[]edit{{"e.heartbeat,\n\t\t\t})", "e.heartbeat - either[int32](ON, 1, 0)})"}},
 		broken("digest", `N sent N heartbeat -?\d+ of N, but the newest that it knew was \d+`),
 	},
 	{

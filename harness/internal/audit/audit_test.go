@@ -174,14 +174,19 @@ func TestARuleThatHasExaminedNothingIsNamed(t *testing.T) {
 		script string
 		nodes  int
 		want   harness.Verdict
-	}{{string(single), 8, harness.Unknown}, {string(single), 4, harness.Pass}, {"# mine\n" + string(single), 8, harness.Pass}} {
+	}{
+		{string(single), 8, harness.Unknown},
+		{string(single), 4, harness.Pass},
+		{"# mine\n" + string(single), 8, harness.Pass},
+	} {
 		o := options(t)
 		o.Protocol, o.Nodes = "rr", c.nodes
 		o.Backend = with(harness.Provider, func(_ sim.Life, m machine.Machine, _ wrapper) machine.Machine {
 			return forgetful{m}
 		})
 		out := run(t, o, c.script)
-		if said := strings.Join(append(out.Reasons, out.Notes...), "\n"); out.Verdict != c.want || !strings.Contains(said, idle) {
+		said := strings.Join(append(out.Reasons, out.Notes...), "\n")
+		if out.Verdict != c.want || !strings.Contains(said, idle) {
 			t.Errorf("%d nodes: %s %q, want %s and %s", c.nodes, out.Verdict, said, c.want, idle)
 		}
 	}

@@ -38,8 +38,9 @@ func watchNode(checker *rules.Checker, settings json.RawMessage, began time.Time
 	}
 	n := &watchedNode{Machine: m, began: began, monitor: c.Monitor, toMonitor: map[uint64]bool{}}
 	n.rules = checker.Node(rules.Settings{
-		Self: c.Self, Seed: c.Seed, Heartbeat: c.Timing.Heartbeat, Gossip: c.Timing.Gossip, Fail: c.Timing.Fail, Aligned: c.Aligned,
-		Phi: c.Detector.Rule == detector.Phi, Emission: c.Freshness == protocol.Emission, Agree: c.Agree || c.Quiet,
+		Self: c.Self, Seed: c.Seed, Heartbeat: c.Timing.Heartbeat, Gossip: c.Timing.Gossip, Fail: c.Timing.Fail,
+		Aligned: c.Aligned, Phi: c.Detector.Rule == detector.Phi, Emission: c.Freshness == protocol.Emission,
+		Agree: c.Agree || c.Quiet,
 	})
 	m.Observe(n.observe)
 	return n, nil

@@ -37,7 +37,8 @@ func (p *pace) overdue(s Step, interval time.Duration) (time.Duration, bool) {
 func (n *Node) checkHeartbeat(s Step) (count int, _ error) {
 	for range s.Beats {
 		if count++; n.beats.tooSoon(s.At, n.Heartbeat) {
-			return count, fmt.Errorf("%s sent more than one heartbeat in each interval of %s", n.name(), seconds(n.Heartbeat))
+			return count, fmt.Errorf("%s sent more than one heartbeat in each interval of %s",
+				n.name(), seconds(n.Heartbeat))
 		}
 	}
 	if gap, late := n.beats.overdue(s, n.Heartbeat); late {

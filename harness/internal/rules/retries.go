@@ -31,7 +31,8 @@ func (n *Node) checkRetries(s Step) (int, error) {
 	a := &n.attempt
 	calls := slices.DeleteFunc(slices.Clone(s.Calls), func(c Call) bool { return answers(c.Message) })
 	ambiguous := slices.ContainsFunc(calls, func(c Call) bool {
-		return n.byAddress[c.To] == nil || !is[gossip.Gossip](c.Message) || c.To == s.From || s.Answered && c.To == n.ended.to
+		mayReply := c.To == s.From || s.Answered && c.To == n.ended.to
+		return mayReply || n.byAddress[c.To] == nil || !is[gossip.Gossip](c.Message)
 	})
 	switch {
 	case ambiguous || n.crowded || n.rounds.ring == nil:

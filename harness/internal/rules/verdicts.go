@@ -63,7 +63,8 @@ func (l *ledger) step(s MonitorStep) {
 	l.run.tallies[withdrawal].note(s.At, 0, l.checkKept(s))
 	if s.FalseFailures != len(l.mistakes) {
 		l.run.tallies[falseFailures].note(s.At, 0, fmt.Errorf(
-			"the monitor had counted %d, but had withdrawn %d verdicts without a restart", s.FalseFailures, len(l.mistakes)))
+			"the monitor had counted %d, but had withdrawn %d verdicts without a restart",
+			s.FalseFailures, len(l.mistakes)))
 	}
 }
 
@@ -121,7 +122,7 @@ func (l *ledger) change(c Change, s MonitorStep) {
 		e.failed = false
 		l.run.tallies[withdrawal].note(c.At, 1, l.checkWithdrawn(e))
 		l.run.tallies[falseFailures].Count++
-		if !e.restarted && !(s.Registers && s.From == c.Node) { // docs/DECISIONS.md, decision 9
+		if !e.restarted && (!s.Registers || s.From != c.Node) { // docs/DECISIONS.md, decision 9
 			l.mistakes = append(l.mistakes, s.At)
 		}
 	case Restarted:
