@@ -48,7 +48,8 @@ func TestCrowdedLabels(t *testing.T) {
 		numbers.Values, numbers.Places = append(numbers.Values, fmt.Sprint(100+i)), append(numbers.Places, float64(100+i))
 	}
 	p := numbers.frame(100)
-	if left := slices.DeleteFunc(p.wordsX, func(w string) bool { return w == "" }); len(left) < 4 || len(left) > 7 || p.slanted {
+	left := slices.DeleteFunc(p.wordsX, func(w string) bool { return w == "" })
+	if len(left) < 4 || len(left) > 7 || p.slanted {
 		t.Errorf("labels %q, slanted %v; want a few upright ones", left, p.slanted)
 	}
 	words := Curves{Values: []string{"brr+emission", "brr+emission+phi", "swim+2002"}}

@@ -15,7 +15,8 @@ import (
 
 // caption returns the text below the figure. With it, a reader who has only the figure can repeat the experiment.
 func (s *Sweep) caption(c figures.Curves, drawn, constant []history.Measure) string {
-	shifted := c.Places != nil && slices.ContainsFunc(c.Lines, func(l figures.Line) bool { return l.Name != c.Lines[0].Name })
+	isOther := func(l figures.Line) bool { return l.Name != c.Lines[0].Name }
+	shifted := c.Places != nil && slices.ContainsFunc(c.Lines, isOther)
 	runs := s.histories()
 	sentences := []string{
 		s.aboutTimes(drawn), s.aboutPoints(), when(shifted, "Points are shifted sideways to keep the bars apart."),
@@ -25,8 +26,8 @@ func (s *Sweep) caption(c figures.Curves, drawn, constant []history.Measure) str
 	for _, p := range s.Points {
 		passed += p.passes()
 	}
-	if passed < len(runs) {
-		sentences = append(sentences, fmt.Sprintf("%d of %d runs did not pass, and are included.", len(runs)-passed, len(runs)))
+	if others := len(runs) - passed; others > 0 {
+		sentences = append(sentences, fmt.Sprintf("%d of %d runs did not pass, and are included.", others, len(runs)))
 	}
 	return strings.Join(slices.DeleteFunc(sentences, func(text string) bool { return text == "" }), " ")
 }

@@ -78,7 +78,10 @@ func TestColumnsHaveTheCountsOfResultsTxt(t *testing.T) {
 
 func TestAllCases(t *testing.T) {
 	out := runShipped(t, "all", "--repeat=1", "nodes=4,5", "protocol=rr,brr")
-	want := strings.Fields(strings.Repeat("single ", 4) + strings.Repeat("simultaneous ", 4) + strings.Repeat("revive ", 4))
+	var want []string
+	for _, name := range []string{"single", "simultaneous", "revive"} {
+		want = append(want, name, name, name, name)
+	}
 	for _, file := range []string{"measure-all.csv", "measure-all-runs.csv"} {
 		if got := column(t, file, "case"); !slices.Equal(got, want) {
 			t.Errorf("%s has the cases %q, want %q", file, got, want)
