@@ -171,7 +171,7 @@ func frontierSheet(all []*measure.Series, note string) sheet {
 func frontierPanel(p protocol.Spec, all []*measure.Series, of opinions, axis string, floor float64) panel {
 	d := panel{
 		title: p.Title, x: "detection time (s)", y: axis, logX: true, logY: true, floorY: floor,
-		minY: floor / 1.6, maxY: 1.6, ticksX: []float64{5, 10, 20, 50, 100},
+		minY: floor / 3, maxY: 1.6, ticksX: []float64{5, 10, 20, 50, 100},
 	}
 	for _, rule := range bothRules {
 		l := series{name: ruleTitles[rule], colour: blue, glyph: draw.CircleGlyph{}, line: true}
