@@ -27,7 +27,6 @@ var others = map[string]string{
 	"figures": "other", "live-page": "off|on", "details": "true", "repeat": "2", "vary": "fail=6s,9s", "calm": "40s",
 	"conditions": "pause", "together": "2", "within": "4s", "false-alarms": "1000|0.01", "bytes": "100",
 	"effort": "0.2", "seeds": "3-4", "small-sizes": "2", "steps": "2", "keep-cluster": "on",
-	"plot": "verdict_s",
 }
 
 // shownOnly are the flags that change only what a command prints, with a text that one of their values prints.
@@ -39,6 +38,7 @@ var unseen = map[string]string{
 	"chaos small: runs seed agree":         "they change the plans, but not the line that says that all have passed",
 	"chaos small: detector":                "the same",
 	"lab: death loss delay runs":           "the lab ends before its cluster runs; the options are those of scenario",
+	"measure: plot":                        "it changes only the figure: see measure_test.go",
 	"compare: together":                    "it changes only how long the real runs take",
 	"scenario: together":                   "the same",
 	"scenario: keep-cluster":               "it waits for Ctrl-C: see harness/tasks",
