@@ -257,6 +257,8 @@ func courseAddresses(t *testing.T, ctx context.Context, _ string) {
 	tap(ctx, t, `[data-part="in-lab"]`)
 	await(ctx, t, "the lab has the chosen variant", `((e) => e?.checkVisibility() && e.value.includes('cluster 24 brr'))(
 		document.querySelector('.lab textarea'))`)
+	// The browser complains if the server ends while the simulator is being loaded.
+	await(ctx, t, "the lab runs", `gossip.views[0].history.length > 0`)
 	evaluate[bool](ctx, t, `(history.back(), true)`)
 	await(ctx, t, "the lesson is where it was", part("plots")+`.checkVisibility()`)
 }
