@@ -72,6 +72,25 @@ func pictureAnswers(ctx context.Context, t *testing.T, run *simulated) {
 	}
 }
 
+// tagsFollowTheLatest kills two nodes one after the other. The tags name the one that has no verdict yet, and then both.
+func tagsFollowTheLatest(ctx context.Context, t *testing.T, _ *simulated) {
+	visit(ctx, t, serveStream(t, recordRun(t, func(w *shown.World) {
+		for _, name := range []string{"node7", "node8"} {
+			w.Act("kill", []string{name}, "")
+			w.Kill(name)
+			w.Run(30 * time.Second)
+		}
+	})))
+	verdict := evaluate[float64](ctx, t, `gossip.views[0].history.chronicle.deaths[1].verdict`)
+	for at, want := range map[float64]string{verdict - 0.1: "8?", verdict + 0.1: "7–8?"} {
+		seeks(ctx, t, at)
+		if got := evaluate[string](ctx, t, `String([...new Set([...document.querySelectorAll('#runs [data-tag] rect + *')]
+			.map((e) => e.textContent))])`); got != want {
+			t.Errorf("at %.1f s the tags are %q, want %q", at, got, want)
+		}
+	}
+}
+
 // overlaps lists the texts and buttons above the figures that cover each other, or that leave the window.
 const overlaps = `(() => {
 	const parts = [...document.querySelectorAll(':is(#top, .about) :is(h1, h2, p, dt, dd, button)')]
@@ -132,15 +151,27 @@ func panelsWhenAsked(ctx context.Context, t *testing.T, run *simulated) {
 		}
 	}
 	for _, link := range [][2]string{
-		{"node=8", "node"}, {"node=8&panel=none", ""}, {"panel=log&lanes=all", "log lanes"}, {"zoom=20_30", "lanes"},
+		{"node=8", "node"},
+		{"node=8&panel=none", ""},
+		{"panel=log&lanes=all", "log lanes"},
+		{"zoom=20_30", "lanes"},
 		{"t=25", ""},
 	} {
 		visit(ctx, t, address+"#"+link[0])
 		expect(link[0], link[1])
 	}
 	for _, step := range [][2]string{
-		{"2", "cases"}, {"4", "table"}, {"4", ""}, {"n", "node"}, {kb.Escape, ""}, {"3", "log"}, {kb.Escape, ""},
-		{"t", "lanes"}, {"t", ""}, {"z", "lanes"}, {"tn", "node"},
+		{"2", "cases"},
+		{"4", "table"},
+		{"4", ""},
+		{"n", "node"},
+		{kb.Escape, ""},
+		{"3", "log"},
+		{kb.Escape, ""},
+		{"t", "lanes"},
+		{"t", ""},
+		{"z", "lanes"},
+		{"tn", "node"},
 	} {
 		press(ctx, t, step[0])
 		expect(step[0], step[1])

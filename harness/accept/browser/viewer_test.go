@@ -130,6 +130,7 @@ func TestViewer(t *testing.T) {
 		{"next change follows the news", nextChangeFollowsTheNews},
 		{"header and picture on all screens", firstScreen},
 		{"the picture answers", pictureAnswers},
+		{"tags follow the latest death", tagsFollowTheLatest},
 		{"panels open when asked for", panelsWhenAsked},
 		{"the monitor is killed", monitorKilled},
 		{"nodes without numbers", nodesWithoutNumbers},

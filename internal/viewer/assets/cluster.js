@@ -81,7 +81,7 @@ export class Cluster {
     const { zoom, ring: { surface } } = this;
     if (!zoom) return;
     this.picture.svg.style.setProperty('--zoom', String(zoom)); // legible.js does not notice a new viewBox
-    this.picture.frame(Number(surface.width) / zoom, Number(surface.height) / zoom);
+    this.picture.frame(Number(surface.width) / zoom, Number(surface.height) / zoom, zoom);
     const wanted = new Set([pointed, ...chosen.slice().reverse(), ...looks.notable]);
     const callouts = [...wanted].filter((i) => state.order.includes(i)).slice(0, mostCallouts);
     this.picture.draw(state, {

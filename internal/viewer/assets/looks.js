@@ -82,9 +82,9 @@ export class Looks {
       state.failed[i] || state.fate[i] !== Up || this.cutOff(i) || i === nearest || this.silent(i);
     /** The nodes that something has happened to. */
     this.notable = state.order.filter((i) => troubled(i) || this.back.has(i));
-    const selected = state.order.filter((i) => chosen.includes(i));
-    const subjects = selected.length ? selected :
-      this.notable.length || state.order.length > few ? this.notable : state.order;
+    const open = this.notable.filter((i) => !state.failed[i]), news = new Set(open.length ? open : this.notable);
+    const named = state.order.filter((i) => news.has(i) || chosen.includes(i));
+    const subjects = named.length || state.order.length > few ? named : state.order;
     /** The nodes that tags name. Tags for all suspicions would hide those that matter, and the matrix has them all. */
     this.subjects = subjects.slice().sort((a, b) => state.number(a) - state.number(b));
   }
@@ -110,7 +110,7 @@ export class Looks {
    * candidates returns the nodes that an observer's tag may name. Beyond a cut, the other side is what matters.
    * @param {number} by
    */
-  candidates(by) { return this.cutOff(by) && !this.scene.chosen.length ? this.scene.state.order : this.subjects; }
+  candidates(by) { return this.cutOff(by) ? this.scene.state.order : this.subjects; }
 
   /**
    * suspects agrees with the matrix, except for observers whose reports the monitor does not get.
@@ -156,7 +156,7 @@ export class Looks {
     const cause = fate || this.cutOff(i) && 'cut off' || is === 'back' && 'back' ||
       is !== 'failed' && (this.silent(i) && 'silent' || state.trouble[i] && 'takes no part');
     const note = cause || is === 'failed' && (small ? 'declared failed' : 'failed');
-    const facts = small ? [name !== `node${state.number(i)}` && name, machine && machine.name] : [];
+    const facts = small || note ? [name !== `node${state.number(i)}` && name, machine && machine.name] : [];
     return {
       is, fate, share: state.share(i), tag: this.tag(i), notes: note ? [note] : [], facts: facts.filter(Boolean),
       chosen: chosen.includes(i),

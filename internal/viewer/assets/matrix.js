@@ -21,7 +21,7 @@ export class Matrix {
     const digits = state.order.reduce((m, i) => Math.max(m, String(state.number(i)).length), 0);
     const label = letter * (1.9 + 0.62 * digits), above = letter * 2.9;
     // The cells of a small cluster do not grow huge.
-    let side = Math.max(20, Math.min(width - label - letter, height - above - 4, Math.max(n, 8) * letter * 3.3));
+    let side = Math.max(20, Math.min(width - label - letter, height - above - 4, Math.max(n, 7) * letter * 3.3));
     // Whole pixels make all cells the same size. They are used if the matrix shrinks only a little.
     const whole = Math.floor(side * this.surface.scale / n) * n / this.surface.scale;
     if (whole > side * 0.92) side = whole;

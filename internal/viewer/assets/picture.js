@@ -43,10 +43,11 @@ export class Picture {
     this.frame(590, 530);
   }
 
-  // frame puts the clock and the monitor into the upper corners of a box around the ring.
-  frame(width, height) {
-    this.clockAt = [4 - width / 2, 19 - height / 2];
-    this.monitorAt = [width / 2 - 61, 29 - height / 2];
+  // frame puts the clock and the monitor into the upper corners of a box around the ring. Their letters do not shrink
+  // with the picture, so they need more room at a small zoom.
+  frame(width, height, zoom = 1) {
+    this.clockAt = [4 - width / 2, Math.max(19, 13 / zoom) - height / 2];
+    this.monitorAt = [width / 2 - Math.max(61, 40 / zoom), Math.max(29, 17 / zoom) - height / 2];
     setAttribute(this.clock, 'transform', `translate(${this.clockAt})`);
     setAttribute(this.monitor, 'transform', `translate(${this.monitorAt})`);
   }

@@ -370,8 +370,8 @@ export class Timeline {
     const l = this.layout;
     if (!l) return;
     const k = colours();
-    const line = (at, colour, alpha, wide) => {
-      const x = this.xOf(at);
+    const line = (at, colour, alpha, wide, stays) => {
+      const x = this.xOf(stays ? Math.min(at, l.to) : at);
       if (x < l.x - 1 || x > l.x + l.width + 1) return;
       c.globalAlpha = alpha;
       c.fillStyle = colour;
@@ -403,14 +403,14 @@ export class Timeline {
       c.globalAlpha = 1;
     }
     if (hover !== null) line(hover, k.soft, 0.5, 1);
-    line(t, k.select, 1, 2);
+    line(t, k.select, 1, 2, this.span.to === null); // a live run's present may be later than the last drawing
   }
 }
 
 // weight returns how important the mark of an entry is. 0: it has none; 1: only the lanes show it.
 function weight({ kind, event: e }) {
-  if (kind === 'verdict') return e.failed || e.dead ? 4 : e.false ? 2 : 1;
-  if (kind === 'act') return ['mark', 'menu'].includes(e.what) ? 1 : 3;
+  if (kind === 'verdict') return e.failed || e.dead ? 3 : e.false ? 2 : 1;
+  if (kind === 'act') return ['mark', 'menu'].includes(e.what) ? 1 : 4;
   if (kind === 'case') return e.what === 'end' && e.result?.rests_on ? 2 : 1;
   return { deaf: 2, end: 1 }[kind] ?? 0;
 }

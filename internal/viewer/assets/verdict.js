@@ -2,7 +2,7 @@
 // This module writes what the monitor says. It uses only what the monitor can know.
 import { silent } from './looks.js';
 import { Dead, Up } from './state.js';
-import { counted, listed, range } from './words.js';
+import { counted, listed, range, setting } from './words.js';
 
 /** @typedef {import('./looks.js').State} State */
 
@@ -69,5 +69,6 @@ function settled(state) {
   if (failed.length) return `No heartbeat from ${them}, and no observer reports ${them} alive.`;
   if (state.order.some((i) => state.beatAt[i] === null)) return '';
   const suspected = state.order.some((i) => state.count[i] > 0);
-  return `${suspected ? 'Some are suspected, but it' : 'It'} has had a recent heartbeat from each node.`;
+  const heard = `has heard each node in the last ${setting(state.run.fail)}.`;
+  return suspected ? `Some are suspected, but it ${heard}` : `It ${heard}`;
 }
