@@ -53,11 +53,26 @@ func newColours(frames []image.Image) *colours {
 		return cmp.Or(cmp.Compare(counts[b], counts[a]), cmp.Compare(a.R, b.R), cmp.Compare(a.G, b.G), cmp.Compare(a.B, b.B))
 	})
 	k := &colours{color.Palette{color.RGBA{}}, map[color.RGBA]uint8{}}
-	for _, c := range often[:min(255, len(often))] {
-		k.index[c] = uint8(len(k.palette))
-		k.palette = append(k.palette, c)
+	// Distinct colours come first. Otherwise shades of the background would leave no room for a small sign's colour.
+	for _, apart := range []int{distinct, 1} {
+		for _, c := range often {
+			near := func(p color.Color) bool { return distance(p.(color.RGBA), c) < apart }
+			if len(k.palette) < 256 && !slices.ContainsFunc(k.palette[1:], near) {
+				k.index[c] = uint8(len(k.palette)) //nolint:gosec // it is below 256
+				k.palette = append(k.palette, c)
+			}
+		}
 	}
 	return k
+}
+
+// distinct is the distance from which two colours look different.
+const distinct = 8
+
+// distance returns the largest difference in red, green or blue.
+func distance(a, b color.RGBA) int {
+	apart := func(x, y uint8) int { return int(max(x, y) - min(x, y)) }
+	return max(apart(a.R, b.R), apart(a.G, b.G), apart(a.B, b.B))
 }
 
 func (k *colours) paint(frame image.Image) *image.Paletted {

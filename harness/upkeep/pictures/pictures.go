@@ -47,9 +47,9 @@ func Task(ctx context.Context, out io.Writer, dir string) error {
 		file string
 		make func() ([]byte, error)
 	}{
-		{"ring.png", func() ([]byte, error) { return few.show(ctx, program, "light", still) }},
-		{"dark.png", func() ([]byte, error) { return many.show(ctx, program, "dark", still) }},
-		{"death.gif", func() ([]byte, error) { return few.show(ctx, program, "light", moving) }},
+		{"ring.png", func() ([]byte, error) { return few.show(ctx, program, "theme=light&node=8", still) }},
+		{"dark.png", func() ([]byte, error) { return many.show(ctx, program, "theme=dark&lanes=few", still) }},
+		{"death.gif", func() ([]byte, error) { return few.show(ctx, program, "theme=light", moving) }},
 		{"course.png", func() ([]byte, error) { return opening(ctx, program) }},
 	} {
 		picture, err := p.make()
@@ -74,9 +74,9 @@ func chromium() (string, error) {
 	return "", errors.New("the pictures need Chromium, which is not installed")
 }
 
-// show opens the run's page in a browser, selects the node that dies, and calls picture.
+// show opens the run's page with the settings in link, and calls picture.
 func (r *deathRun) show(
-	ctx context.Context, program, theme string, picture func(context.Context, *deathRun) ([]byte, error),
+	ctx context.Context, program, link string, picture func(context.Context, *deathRun) ([]byte, error),
 ) ([]byte, error) {
 	mux := http.NewServeMux()
 	viewer.Serve(mux, func() viewer.PageConfig {
@@ -87,8 +87,8 @@ func (r *deathRun) show(
 	})
 	server := httptest.NewServer(viewer.Secure(mux))
 	defer server.Close()
-	address := fmt.Sprintf("%s/#t=%f&node=%d&theme=%s", server.URL, r.killed.Seconds(), r.victim, theme)
-	ready := fmt.Sprintf(`window.gossip?.views[0].state?.n > 0 && gossip.views[0].chosen[0] === %d`, r.victim-1)
+	address := fmt.Sprintf("%s/#t=%f&%s", server.URL, r.killed.Seconds(), link)
+	const ready = `window.gossip?.views[0].state?.n > 0`
 	return browse(ctx, program, address, ready, func(ctx context.Context) ([]byte, error) { return picture(ctx, r) })
 }
 
@@ -167,12 +167,12 @@ func still(ctx context.Context, r *deathRun) ([]byte, error) {
 const (
 	frames = 40
 	// lead is the time that is shown before the kill and after the verdict.
-	lead = 1500 * time.Millisecond
+	lead = 2600 * time.Millisecond
 )
 
 // moving returns an animation from before the kill until after the verdict.
 func moving(ctx context.Context, r *deathRun) ([]byte, error) {
-	if err := chromedp.Do(ctx, chromedp.EmulateViewport(960, 720)); err != nil {
+	if err := chromedp.Do(ctx, chromedp.EmulateViewport(1024, 640)); err != nil {
 		return nil, err
 	}
 	from, to := r.killed-lead, r.found+lead
@@ -194,16 +194,15 @@ func moving(ctx context.Context, r *deathRun) ([]byte, error) {
 // deathRun is a simulated run in which the last node dies.
 type deathRun struct {
 	lines  []byte // the events for the viewer
-	victim int    // number of the node that dies, from 1
 	killed time.Duration
 	found  time.Duration // when the monitor declared it failed
 }
 
 func simulate(nodes int) (*deathRun, error) {
-	spec, _ := protocol.ByName("rr")
+	spec, _ := protocol.ByName("brr")
 	c := sim.DefaultConfig(spec)
 	c.Nodes, c.Seed = nodes, 7
-	r := &deathRun{victim: nodes}
+	r := &deathRun{}
 	var failed error
 	w, err := shown.New(c, func(at time.Duration, e viewer.Event) {
 		lines, err := viewer.AppendLine(r.lines, at, e)

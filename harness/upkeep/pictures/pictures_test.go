@@ -57,7 +57,15 @@ func TestRareColours(t *testing.T) {
 	for x := range 20 {
 		f.Set(x, 0, color.RGBA{100, 100, uint8(101 + x), 255})
 	}
+	blue := color.RGBA{40, 100, 200, 255}
+	for x := range 20 {
+		f.Set(100+x, 0, color.RGBA{10, 10, uint8(11 + x), 255})
+	}
+	f.Set(299, 2, blue)
 	painted := newColours([]image.Image{f}).paint(f)
+	if got := painted.At(299, 2); got != blue {
+		t.Errorf("%v, which is like no other colour, became %v", blue, got)
+	}
 	if len(painted.Palette) != 256 {
 		t.Errorf("%d colours", len(painted.Palette))
 	}
@@ -77,7 +85,7 @@ func TestStill(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	shot, err := r.show(t.Context(), program, "dark", still)
+	shot, err := r.show(t.Context(), program, "theme=dark", still)
 	if err != nil {
 		t.Fatal(err)
 	}
