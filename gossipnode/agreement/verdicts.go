@@ -47,10 +47,10 @@ func (s *State) Status(a gossip.Address) (Status, time.Time) {
 // CutOff reports whether the node hears fewer than half of the members.
 func (s *State) CutOff() bool { return s.cutOff }
 
-// SuspectedBy reports whether a member's row suspects the node itself. A row counts for [Config.Stall].
-func (s *State) SuspectedBy(a gossip.Address) bool {
+// SuspectedBy reports whether a member's row suspects the node itself, and is newer than since.
+func (s *State) SuspectedBy(a gossip.Address, since time.Time) bool {
 	m := s.members[a]
-	return m != nil && s.now.Sub(m.rowAt) < s.config.Stall && m.opinions.suspects(s.config.Self)
+	return m != nil && m.rowAt.After(since) && m.opinions.suspects(s.config.Self)
 }
 
 // CalmSince returns the time since which no member has joined, changed its status, or been silent or accused.

@@ -43,26 +43,22 @@ func (w *world) views() map[int]view {
 	return all
 }
 
-// aliveForMost reports whether most peers of member i consider it alive. Its peers are the running members that it
-// lists as neither failed nor left. Half are enough if the rest only suspect it: among three members, one with a bad
-// network must not cost the other two their readiness.
+// aliveForMost reports whether most members consider member i alive. They are member i itself, and the running members
+// that it lists as neither failed nor left. So among three members, one with a bad network cannot outvote the other two.
 func aliveForMost(i int, views map[int]view) bool {
-	var peers, alive, suspected int
+	var members, alive int
 	for k, peer := range views {
-		if m := views[i].members[k]; k == i || !m.Alive() && m.State != member.Suspected {
-			continue
-		}
-		if peers++; peer.members[i].Alive() {
-			alive++
-		} else if peer.members[i].State == member.Suspected {
-			suspected++
+		if m := views[i].members[k]; m.Alive() || m.State == member.Suspected {
+			if members++; peer.members[i].Alive() {
+				alive++
+			}
 		}
 	}
-	return 2*alive > peers || 2*alive == peers && alive == suspected
+	return 2*alive > members
 }
 
 // watchReadiness checks Health.Ready from both sides, until stop is called. A ready member is alive for most of its
-// peers, or finds out within the given time. A member that was ready stays so, unless it has a fault or was cut off.
+// peers, or finds out within the given time. A member that was ready stays so, unless it has a fault or was lately cut off.
 func (w *world) watchReadiness(every, findsOut time.Duration) (stop func()) {
 	type history struct {
 		wasReady          bool
@@ -82,7 +78,7 @@ func (w *world) watchReadiness(every, findsOut time.Duration) (stop func()) {
 				h.rightAt = now
 				w.errorf("%s is ready, but has not been alive for most of its peers for %v", numbered(i), findsOut)
 			}
-			healthy := now.After(v.excused) && now.After(v.impaired) && now.Sub(h.cutOffAt) > 2*fail
+			healthy := now.After(v.excused) && now.After(v.impaired) && now.Sub(h.cutOffAt) > settle
 			if healthy && h.wasReady && !v.health.Ready {
 				w.errorf("%s is healthy, but no longer ready: %+v", numbered(i), v.health)
 			}
@@ -129,7 +125,7 @@ func (w *world) flap(few ...int) {
 		stop := w.watchReadiness(fail/10, fail+10*longest)
 		w.agree()
 		stop()
-		pass(2 * fail)
+		pass(3 * fail)
 		for _, i := range few {
 			if h := w.slots[i].cluster.Health(); !h.Ready {
 				w.errorf("%s has returned, and has %+v", numbered(i), h)

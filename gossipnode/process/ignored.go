@@ -1,6 +1,10 @@
 package process
 
-import "time"
+import (
+	"time"
+
+	"gossiprpc/internal/gossip"
+)
 
 // A peer answers a SYN at once, and then calls back with its ACK. A node whose calls are answered, but which stays
 // alone, therefore knows that the cluster cannot or will not call it.
@@ -11,31 +15,31 @@ const ignoredFor = 15
 
 // callBacks tracks whether the nodes that answer this one also call it.
 type callBacks struct {
-	// lastWithPeers is the ID of the last call that the node made while it knew a peer.
-	lastWithPeers uint64
 	// ownCalls counts the calls that the node has got from itself, and whose answers it has yet to read.
 	ownCalls int
-	// answeredAt is the time of the latest answer from another node to a later call. A peer's message resets it.
+	// calledAt is the time of the latest call from another node.
+	calledAt time.Time
+	// answeredAt is the time of the latest answer from another node that no call has followed.
 	answeredAt time.Time
 }
 
-// received records a message from a peer, or from the node itself.
-func (b *callBacks) received(own bool) {
-	if own {
-		b.ownCalls++
+// noteCall records a message from a peer, or from the node itself.
+func (p *Machine) noteCall(from gossip.Address) {
+	if from == p.config.Self {
+		p.callBacks.ownCalls++
 	} else {
-		b.ownCalls, b.answeredAt = 0, time.Time{}
+		p.callBacks = callBacks{calledAt: p.now}
 	}
 }
 
-// answered records the answer to a call.
-func (b *callBacks) answered(id uint64, now time.Time) {
-	switch {
-	case id <= b.lastWithPeers:
+// noteAnswer records an answer to a lone node. It does not count for T_fail after a peer's call, because the last peer
+// may still answer while it leaves.
+func (p *Machine) noteAnswer() {
+	switch b := &p.callBacks; {
 	case b.ownCalls > 0:
 		b.ownCalls--
-	default:
-		b.answeredAt = now
+	case p.node.Known() == 0 && p.now.Sub(b.calledAt) >= p.config.Timing.Fail:
+		b.answeredAt = p.now
 	}
 }
 

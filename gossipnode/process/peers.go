@@ -111,7 +111,7 @@ func (p *Machine) called(r machine.Request) {
 		p.emit(machine.Reply{Fault: fmt.Sprintf("%s %s", p.config.Self, isLeaving)})
 		p.feed(protocol.Receive{From: m.From, Message: m.Message})
 	default:
-		p.callBacks.received(m.From == p.config.Self)
+		p.noteCall(m.From)
 		p.emit(machine.Reply{Answer: machine.Answer{Gap: p.node.Gap(m.Message)}})
 		p.feed(protocol.Receive{From: m.From, Message: m.Message})
 	}
@@ -188,9 +188,6 @@ func (p *Machine) send(e protocol.Send) {
 	}
 	p.sending++
 	p.peers[e.ID] = e.To
-	if p.node.Known() > 0 {
-		p.callBacks.lastWithPeers = e.ID
-	}
 	if answer {
 		p.answering[e.ID] = true
 	}
@@ -287,7 +284,7 @@ func (p *Machine) delivered(e machine.Ended) {
 	delete(p.peers, id)
 	p.goodbye(id)
 	if e.Error == nil {
-		p.callBacks.answered(id, p.now)
+		p.noteAnswer()
 		p.feed(protocol.Delivered{ID: id, Gap: e.Answer.Gap})
 		return
 	}
@@ -303,7 +300,7 @@ func (p *Machine) delivered(e machine.Ended) {
 	refused := e.Error.Cause == machine.Refused ||
 		e.Error.Fault && (strings.Contains(e.Error.Text, otherNode) || strings.Contains(e.Error.Text, isLeaving))
 	if e.Error.Fault && !refused {
-		p.callBacks.answered(id, p.now)
+		p.noteAnswer()
 	}
 	p.feed(protocol.Failed{ID: id, Unsupported: differs || lacks, Refused: refused})
 }

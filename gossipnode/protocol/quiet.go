@@ -240,7 +240,7 @@ func (n *quiet) receive(from gossip.Address, m gossip.Message) {
 	default:
 		n.voter.receive(from, m)
 		n.offerList(from, m)
-		n.noteProbe(from, m)
+		n.noteGossip(from, m)
 		n.noteJoining(from, m)
 		n.checkUnproven()
 	}

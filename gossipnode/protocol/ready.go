@@ -3,6 +3,7 @@ package protocol
 import (
 	"time"
 
+	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/internal/gossip"
 )
 
@@ -13,17 +14,23 @@ import (
 //     missing over slow links, because a peer sends no probe while another call is under way.
 //   - The peer's summary matches the node's own list without the node. This sign comes seldom, but over any link.
 
-// holdSigns holds the signs that one peer holds the node back.
+// holdSigns has the signs that one peer holds the node back.
 type holdSigns struct {
 	// probes is the length of the latest series of probes, and probedAt the time of its last one.
 	probes   int
 	probedAt time.Duration
 	// omitsUntil is when the latest summary that left the node out ceases to count.
 	omitsUntil time.Duration
+	// calledAt is when the latest gossip came from the peer.
+	calledAt time.Duration
 }
 
-// holdingProbes is the length from which a series of probes is a sign of a hold.
-const holdingProbes = 3
+const (
+	// holdingProbes is the length from which a series of probes is a sign of a hold.
+	holdingProbes = 3
+	// longestHold is how long, in T_fail, members of the library hold a flapping member back at most.
+	longestHold = 16
+)
 
 // Ready reports whether a node with [Config.Quiet] has a complete member list, and knows of no reason why its peers
 // would not consider it alive. A node that is alone is ready.
@@ -40,35 +47,57 @@ func (n *quiet) noteCutOff() {
 	}
 }
 
-// distrusted reports whether half of the running peers hold the node back, or most of them hold it back or suspect it.
-// Suspicions by half of the peers are not enough, because these may be a minority that is just back from a partition.
+// distrusted reports whether most peers hold the node back or suspect it. Half of the peers are not enough, because
+// they may be a minority that is just back from a partition. A verdict needs more.
+//
+// After the node was cut off, one summary without it is enough. Several held members share the peers' summaries, so
+// each gets too few to hear from most peers in time.
 func (n *quiet) distrusted() bool {
-	var peers, holding, suspecting int
+	wasCutOff := n.readyFrom > 0 && n.clock-n.readyFrom < longestHold*n.timing.Fail
+	var against, others int
 	for a := range n.others() {
-		switch s := n.holds[a]; {
-		case n.clock < s.omitsUntil, s.probes >= holdingProbes && n.stillProbes(a):
-			holding++
-		case !n.watches(a):
-			continue
-		case n.state.SuspectedBy(a):
-			suspecting++
+		s := n.holds[a]
+		omits := n.clock < s.omitsUntil
+		if omits && wasCutOff {
+			return true
 		}
-		peers++
+		held := omits || s.probes >= holdingProbes && n.stillProbes(a)
+		if held || n.suspectedBy(a) {
+			against++
+		} else if status, _ := n.state.Status(a); status == agreement.Running {
+			others++
+		}
 	}
-	return holding > 0 && 2*holding >= peers || 2*(holding+suspecting) > peers
+	return against > others
 }
 
-// noteProbe records a message if it is a probe, which is gossip with only the sender's entry.
-func (n *quiet) noteProbe(from gossip.Address, m gossip.Message) {
-	g, ok := m.(gossip.Gossip)
-	if !ok || len(g.Digest) != 1 || g.Digest[0].Address != from || n.find(from) == nil {
+// suspectedBy reports whether a peer has lately said that it suspects the node. A call from the peer outdates its row,
+// because the node's answer ends the suspicion.
+func (n *quiet) suspectedBy(a gossip.Address) bool {
+	return n.watches(a) && n.state.SuspectedBy(a, n.instant(max(n.clock-n.stall, n.holds[a].calledAt)))
+}
+
+// acquainted reports whether the node and a peer have both been members for Stall. Until then the peer may probe the
+// node, or leave it out, only because it has not heard from it yet.
+func (n *quiet) acquainted(a gossip.Address) bool {
+	e := n.find(a)
+	return e != nil && n.joining == nil &&
+		min(n.now.Sub(n.joinedAt), time.Duration(e.heartbeat)*n.timing.Heartbeat) >= n.stall
+}
+
+// noteGossip records a peer's gossip. A probe is gossip with only the sender's entry.
+func (n *quiet) noteGossip(from gossip.Address, m gossip.Message) {
+	if n.find(from) == nil {
 		return
 	}
 	s := n.holds[from]
-	if !n.stillProbes(from) {
-		s.probes = 0
+	s.calledAt = n.clock
+	if g, ok := m.(gossip.Gossip); ok && len(g.Digest) == 1 && g.Digest[0].Address == from && n.acquainted(from) {
+		if !n.stillProbes(from) {
+			s.probes = 0
+		}
+		s.probes, s.probedAt = s.probes+1, n.clock
 	}
-	s.probes, s.probedAt = s.probes+1, n.clock
 	n.holds[from] = s
 }
 
@@ -81,8 +110,8 @@ func (n *quiet) stillProbes(a gossip.Address) bool {
 // noteDifferentSummary records whether a peer's summary leaves the node out. After a partition it may also leave out
 // the node's whole side. The other side is the members that returned at about the time when the node was reconnected.
 func (n *quiet) noteDifferentSummary(from gossip.Address, mark uint32) {
-	if n.joining != nil || n.now.Sub(n.joinedAt) < n.stall {
-		return // the peer may not have heard from the node yet
+	if !n.acquainted(from) {
+		return
 	}
 	reconnected := n.instant(n.readyFrom - n.timing.Fail)
 	otherSide := func(a gossip.Address) bool {
@@ -101,6 +130,8 @@ func (n *quiet) noteDifferentSummary(from gossip.Address, mark uint32) {
 // peers send no summary to a running member.
 func (n *quiet) noteEqualSummary(from gossip.Address) {
 	if n.clock < n.holds[from].omitsUntil {
-		clear(n.holds)
+		for a, s := range n.holds {
+			n.holds[a] = holdSigns{calledAt: s.calledAt}
+		}
 	}
 }

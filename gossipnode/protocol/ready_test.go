@@ -24,15 +24,49 @@ func listOf(peer gossip.Address, heartbeat int32, suspects bool) Receive {
 	return Receive{From: peer, Message: m}
 }
 
+// Each step brings the row of one peer, which another node may relay.
 func TestSuspectedNodeIsNotReady(t *testing.T) {
 	n := deciding(t, DefaultParameters(library), "b:1", "c:1")
 	for i, c := range []struct {
-		peer            gossip.Address
+		of, from        gossip.Address
 		suspects, ready bool
-	}{{"b:1", false, true}, {"b:1", true, true}, {"c:1", true, false}, {"b:1", false, true}} {
-		n.Step(began.Add(time.Duration(i)*time.Millisecond), listOf(c.peer, int32(i+1), c.suspects))
-		if n.Ready() != c.ready {
+	}{
+		{"b:1", "b:1", false, true},
+		{"b:1", "c:1", true, true},
+		{"c:1", "d:1", true, false},
+		{"b:1", "b:1", true, true}, // the peer gets an answer
+	} {
+		list := listOf(c.of, int32(i+1), c.suspects)
+		list.From = c.from
+		if n.Step(began.Add(time.Duration(i)*time.Millisecond), list); n.Ready() != c.ready {
 			t.Errorf("step %d: ready is %v, want %v", i, n.Ready(), c.ready)
+		}
+	}
+}
+
+func TestWhichProbesShowAHold(t *testing.T) {
+	for name, c := range map[string]struct {
+		from  []gossip.Address
+		every time.Duration
+		ready bool
+	}{
+		"frequent ones from all peers":    {[]gossip.Address{"b:1", "c:1"}, 200 * time.Millisecond, false},
+		"frequent ones from half of them": {[]gossip.Address{"b:1"}, 200 * time.Millisecond, true},
+		"rare ones":                       {[]gossip.Address{"b:1", "c:1"}, 2 * time.Second, true},
+	} {
+		n := deciding(t, DefaultParameters(library), "b:1", "c:1")
+		n.Step(began, listOf("b:1", 100, false))
+		for i := range holdingProbes {
+			for _, a := range c.from {
+				own := gossip.DigestEntry{
+					Address: a, AppVersion: gossip.AppVersionDeciding, Generation: 1_000_000, Heartbeat: int32(200 + i),
+				}
+				at := began.Add(10*time.Second + time.Duration(i)*c.every)
+				n.Step(at, Receive{From: a, Message: gossip.Gossip{Digest: gossip.Digest{own}}})
+			}
+		}
+		if n.Ready() != c.ready {
+			t.Errorf("%s: ready is %v, want %v", name, n.Ready(), c.ready)
 		}
 	}
 }
@@ -56,15 +90,24 @@ func TestJoiningEndsWithoutASilentName(t *testing.T) {
 	}
 }
 
-// Peers also leave a newcomer out of their summaries until they have heard from it.
-func TestSummaryWithoutTheNodeShowsAHoldOnlyLater(t *testing.T) {
-	n := deciding(t, DefaultParameters(library), "b:1", "c:1")
-	n.Step(began, listOf("b:1", 1, false))
-	others := gossip.Summary{Mark: n.way.(*quiet).markOf(func(a gossip.Address) bool { return a != n.self })}
-	for _, after := range []time.Duration{time.Second, 7 * time.Second} {
-		n.Step(began.Add(after), Receive{From: "b:1", Message: others})
-		if want := after == time.Second; n.Ready() != want {
-			t.Errorf("after %v: ready is %v, want %v", after, n.Ready(), want)
+// A summary also leaves the node out while either of the two is new, and the peer has not heard from the node yet.
+func TestWhichSummariesShowAHold(t *testing.T) {
+	for name, c := range map[string]struct {
+		after     time.Duration
+		heartbeat int32
+		ready     bool
+	}{
+		"both are old":      {7 * time.Second, 100, false},
+		"the node is new":   {time.Second, 100, true},
+		"the peers are new": {7 * time.Second, 5, true},
+	} {
+		n := deciding(t, DefaultParameters(library), "b:1", "c:1")
+		n.Step(began, listOf("b:1", c.heartbeat, false))
+		n.Step(began, listOf("c:1", c.heartbeat, false))
+		others := gossip.Summary{Mark: n.way.(*quiet).markOf(func(a gossip.Address) bool { return a != n.self })}
+		n.Step(began.Add(c.after), Receive{From: "b:1", Message: others})
+		if n.Step(began.Add(c.after), Receive{From: "c:1", Message: others}); n.Ready() != c.ready {
+			t.Errorf("%s: ready is %v, want %v", name, n.Ready(), c.ready)
 		}
 	}
 }
