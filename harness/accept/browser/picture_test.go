@@ -70,6 +70,8 @@ func pictureAnswers(ctx context.Context, t *testing.T, run *simulated) {
 	if said = slices.Compact(said); !slices.Equal(said, want) {
 		t.Errorf("the monitor says %q, want %q", said, want)
 	}
+	seeks(ctx, t, evaluate[float64](ctx, t, `gossip.views[0].history.chronicle.deaths[0].end`)+2)
+	await(ctx, t, "the monitor explains the return", shows("grounds")+`.startsWith('It has withdrawn its verdict on node8,')`)
 }
 
 // tagsFollowTheLatest kills two nodes one after the other. The tags name the one that has no verdict yet, and then both.

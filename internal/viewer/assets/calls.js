@@ -48,13 +48,7 @@ export function pattern(state, t) {
     return `${all === 1 ? 'One call' : `${all} calls`} in this round, to nodes drawn at random`;
   }
   if ((counts.get(best) ?? 0) < all / 2) return 'The order of the nodes is not settled yet';
-  const power = Math.log2(best);
-  const how = state.run?.protocol === 'brr' && Number.isInteger(power) && best > 1 ? ` (2${superscript(power)})` : '';
   const asShown = state.order.every((i, p) => places.get(i) === (places.get(state.order[0]) + p) % n);
-  return `Now each node calls the ${best === 1 ? 'next one' : `one ${best} positions ahead`}${how}` +
+  return `Now each node calls the ${best === 1 ? 'next one' : `one ${best} positions ahead`}` +
     (asShown ? '' : ', in the alphabetical order of addresses');
-}
-
-function superscript(n) {
-  return String(n).split('').map((d) => '⁰¹²³⁴⁵⁶⁷⁸⁹'[d]).join('');
 }

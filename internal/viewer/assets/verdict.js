@@ -39,7 +39,7 @@ export function verdict(scene, away) {
     state.order.find((i) => !state.failed[i] && silent(scene, i));
   const open = pending !== undefined && pending >= 0;
   const says = open && !failed.length ? `No verdict on ${state.name(pending)} yet` : saying(state);
-  const why = open ? evidence(state, pending) : settled(state);
+  const why = open ? evidence(state, pending) : settled(scene);
   return { who, says: `“${says}”`, why, is: failed.length ? 'failed' : '' };
 }
 
@@ -60,15 +60,22 @@ function evidence(state, i) {
 
 /**
  * settled gives the reason for what the monitor says while no new verdict is near.
- * @param {State} state
+ * @param {import('./looks.js').Scene} scene
  */
-function settled(state) {
+function settled({ state, t }) {
   const failed = failedNodes(state), them = failed.length === 1 ? 'it' : 'them';
   if (state.run.alone) return failed.length ? `At least half of the others have declared ${them} failed.` : '';
   if (state.deaf) return 'It hears fewer than half of the nodes.';
-  if (failed.length) return `No heartbeat from ${them}, and no observer reports ${them} alive.`;
+  const others = state.order.filter((i) => !state.failed[i]), suspected = others.some((i) => state.count[i] > 0);
+  if (failed.length) {
+    return suspected && others.every((i) => state.beatAt[i] !== null) ?
+      `No heartbeat from ${them}. The other suspected nodes still send theirs.` :
+      `No heartbeat from ${them}, and no observer reports ${them} alive.`;
+  }
   if (state.order.some((i) => state.beatAt[i] === null)) return '';
-  const suspected = state.order.some((i) => state.count[i] > 0);
   const heard = `has heard each node in the last ${setting(state.run.fail)}.`;
+  const back = others.filter((i) => state.verdictAt[i] !== null && t - state.verdictAt[i] < state.run.fail);
+  back.sort((a, b) => a - b);
+  if (back.length) return `It has withdrawn its verdict on ${range(state, back)}, which it hears again.`;
   return suspected ? `Some are suspected, but it ${heard}` : `It ${heard}`;
 }
