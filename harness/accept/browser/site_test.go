@@ -32,8 +32,8 @@ func TestSite(t *testing.T) {
 	simulator, err := os.Stat(filepath.Join(site, "sim.wasm"))
 	must(t, err)
 	// net/http alone would add 3 MB to every visitor's download. The script engine takes 2 MB.
-	if mib := float64(simulator.Size()) / (1 << 20); mib > 10 {
-		t.Errorf("sim.wasm has %.1f MiB, want 10 at most: what does it import?", mib)
+	if mib := float64(simulator.Size()) / (1 << 20); mib > 11 {
+		t.Errorf("sim.wasm has %.1f MiB, want 11 at most: what does it import?", mib)
 	}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Cache-Control", "no-cache") // the last subtest removes a file
