@@ -242,7 +242,7 @@ func TestPages(t *testing.T) {
 	}
 }
 
-// TestEachFigureOnce checks that no value stands in two tables, except for README's.
+// TestEachFigureOnce checks that no value stands in two tables.
 func TestEachFigureOnce(t *testing.T) {
 	m, shown := published(t), map[string][]string{}
 	for name, table := range tables {
@@ -255,7 +255,7 @@ func TestEachFigureOnce(t *testing.T) {
 		}
 	}
 	for source, names := range shown {
-		if len(names) > 1 && !slices.Contains(names, headline) {
+		if len(names) > 1 {
 			t.Errorf("%s stands in the tables %v", source, names)
 		}
 	}

@@ -18,23 +18,8 @@ const (
 	healthyFailed = "healthy_nodes_failed_mean"
 )
 
-// headline is README's table. Only its figures may also stand in other tables.
-const headline = "headline"
-
 // tables has all published tables by their names.
 var tables = map[string]table{
-	headline: {
-		corner: "8 members, default settings, means of {runs} runs", file: "systems",
-		rows: []side{
-			under("time to detect a machine that lost power (s)", verdict, "power"),
-			under("time to detect a process that hangs (s)", verdict, "hang"),
-			under("traffic per member in steady state (bytes/s)", sent, "power"),
-		},
-		columns: []side{
-			contestant("library").as("our Go library"), contestant("memberlist").as("memberlist 0.7"),
-			contestant("redis").as("Redis Cluster 7.0"), contestant("erlang").as("Erlang 25"),
-		},
-	},
 	"library": {
 		corner: "8 members in containers, means of {runs} runs", file: "library",
 		rows: []side{

@@ -132,7 +132,7 @@ func everyCommand(t *testing.T, gossiprpc string) {
 	for _, command := range slices.Compact(commands) {
 		t.Run(command, func(t *testing.T) {
 			if strings.HasPrefix(command, "advise") && !strings.HasSuffix(command, "--help") {
-				needs.Minutes(t) // accept/readme runs one such command in CI
+				needs.Minutes(t) // harness/program tests advise in CI
 			}
 			output(t, gossiprpc, strings.Fields(command)...)
 		})

@@ -53,7 +53,7 @@ func read(t *testing.T, page string) (commands []command, files map[string]strin
 			switch typed, prompt := strings.CutPrefix(line, "$ "); {
 			case len(line) > columns[page]:
 				t.Errorf("%s: %d columns, want at most %d: %s", page, len(line), columns[page], line)
-			case b[1] == "yaml": // a job for a CI service
+			case b[1] == "yaml" || b[1] == "go": // a job for a CI service, or what TestSnippet compiles
 			case b[1] == "sh" || b[1] == "console" && prompt:
 				commands = append(commands, command{line: comment.ReplaceAllString(typed, "")})
 			case b[1] != "console" || len(commands) == 0:
@@ -153,7 +153,6 @@ func TestProgram(t *testing.T) {
 				case byHand(c) || strings.Contains(c.line, "go tool mage "):
 				case !strings.HasPrefix(c.line, "gossiprpc ") && !strings.HasPrefix(c.line, "cat runs/"):
 					t.Errorf("%s: no test runs %s", page, c.line)
-				case again && name == "new": // it must not overwrite the reader's work
 				case again && slices.Contains(slow, name) && !needs.BySize(false, true):
 				case name == "course": // it compiles the simulator
 					run(t, c, root, path)
@@ -167,7 +166,7 @@ func TestProgram(t *testing.T) {
 }
 
 // slow has the commands that only test:all runs twice.
-var slow = []string{"advise", "compare", "course", "measure"}
+var slow = []string{"course", "measure"}
 
 // backdate renames the runs in a folder as if they were from last century. A run within the same second as the first
 // would get a number after its name, and the pages' patterns would not match it.
@@ -183,7 +182,7 @@ func backdate(t *testing.T, folder string) {
 }
 
 // shorter has a setting for each command that would take long.
-var shorter = map[string]string{"scenario": "BACKEND=sim", "compare": "REPEAT=1", "advise": "EFFORT=0.1"}
+var shorter = map[string]string{"scenario": "BACKEND=sim", "measure": "REPEAT=1"}
 
 // endless has the commands that get a Ctrl-C, each with the text that it must print before. The mixtures with Python
 // take minutes, and package interop tests them all.
@@ -222,6 +221,25 @@ func run(t *testing.T, c command, folder string, settings ...string) {
 	}
 	if err := cmd.Wait(); err != nil && !stopped || len(missing) > 0 {
 		t.Errorf("%s: %v; lacks the lines %q:\n%s", c.line, err, missing, &printed)
+	}
+}
+
+// TestSnippet compiles README's Go code as the body of a function.
+func TestSnippet(t *testing.T) {
+	needs.Seconds(t)
+	page, err := os.ReadFile(filepath.Join(root, "README.md"))
+	_, rest, found := strings.Cut(string(page), "```go\n")
+	if err != nil || !found {
+		t.Fatalf("README.md has no Go code: %v", err)
+	}
+	body, _, _ := strings.Cut(rest, "```")
+	file := filepath.Join(t.TempDir(), "snippet.go")
+	const head = `package snippet; import ("context"; "fmt"; "gossiprpc/gossipnode/member"); func _(ctx context.Context) error {`
+	if err := os.WriteFile(file, []byte(head+body+"return nil }"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if out, err := exec.CommandContext(t.Context(), "go", "build", file).CombinedOutput(); err != nil {
+		t.Errorf("%v\n%s", err, out)
 	}
 }
 

@@ -23,7 +23,7 @@ type renaming struct {
 }
 
 // cloned is how README tells people to install the program from a repository without an address.
-const cloned = "git clone URL && cd gossiprpc && go install ./harness/gossiprpc"
+const cloned = "go install ./harness/gossiprpc"
 
 // newRenaming prepares to rename a module. folders are the top-level folders that contain packages.
 // They distinguish import paths such as gossiprpc/harness from other uses of the module's name.
