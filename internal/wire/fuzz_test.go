@@ -12,7 +12,7 @@ import (
 	"gossiprpc/internal/xmlrpc"
 )
 
-// FuzzServer posts arbitrary documents. It checks that the status is one of those in SECURITY.md,
+// FuzzServer posts arbitrary documents. It checks that the status is one that the server sends on purpose,
 // and that an answer with status 200 can be parsed.
 func FuzzServer(f *testing.F) {
 	files, err := filepath.Glob("testdata/*.call.xml")

@@ -1,4 +1,4 @@
 // Package attacks tests real processes with the calls that a stranger could send. The processes
-// must stay within the limits that SECURITY.md states, keep running, and still answer other
+// must stay within their limits (see SECURITY.md), keep running, and still answer other
 // callers.
 package attacks

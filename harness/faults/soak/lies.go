@@ -38,7 +38,7 @@ type lie struct {
 const anyNode = "node"
 
 // lies are the kinds of lies that are drawn. Each is one call, or a few calls at once.
-// Their sizes exceed the limits in SECURITY.md where it has one.
+// Their sizes exceed the receiver's limit where there is one.
 var lies = []lie{
 	{
 		"a row in an observer's name, all suspected", true, harness.Monitor,
