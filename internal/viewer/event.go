@@ -1,5 +1,6 @@
 // Package viewer has the web page that shows a cluster: its assets, and the stream of events that
-// the page reads. The stream is documented in docs/API.md.
+// the page reads. docs/API.md introduces the stream, and testdata/kinds.jsonl has a
+// line of each kind.
 //
 // This package turns events and their times into lines of JSON. The events come from monitor/feed
 // and harness/watch, which read a monitor, a flight record or a simulation. Simulations also run in
@@ -79,7 +80,8 @@ type (
 		Node *int   `json:"node,omitempty"`
 		Life int    `json:"life"` // number of the process's starts, from 1
 	}
-	// Act is an action of the harness or of a person.
+	// Act is an action of the harness or of a person. What is kill, interrupt, restart, pause, resume, partition,
+	// cut, heal, loss, add, menu, or mark for a note on the timeline.
 	Act struct {
 		What  string `json:"what"`
 		Nodes []int  `json:"nodes,omitempty"`

@@ -2,8 +2,10 @@ package viewer_test
 
 import (
 	"encoding/json"
+	"errors"
 	"math"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -15,7 +17,7 @@ import (
 
 func at(seconds float64) time.Duration { return time.Duration(math.Round(seconds*1e7)) * 100 }
 
-// examples returns the examples in docs/API.md, one of each kind.
+// examples returns the examples in testdata/kinds.jsonl, one of each kind.
 func examples() (times []time.Duration, events []viewer.Event) {
 	first := 0
 	add := func(seconds float64, e viewer.Event) { times, events = append(times, at(seconds)), append(events, e) }
@@ -54,36 +56,30 @@ func examples() (times []time.Duration, events []viewer.Event) {
 	return times, events
 }
 
-// TestLinesAreAsDocumented compares the encoding of each kind of event with the example in docs/API.md.
+// TestLinesAreAsDocumented compares the encoding of each kind of event with its example. docs/API.md links to the
+// examples, and quotes some.
 func TestLinesAreAsDocumented(t *testing.T) {
-	page, err := os.ReadFile("../../docs/API.md")
-	if err != nil {
+	documented, errExamples := os.ReadFile("testdata/kinds.jsonl")
+	page, errPage := os.ReadFile("../../docs/API.md")
+	if err := errors.Join(errExamples, errPage); err != nil {
 		t.Fatal(err)
-	}
-	var documented []string
-	for line := range strings.Lines(string(page)) {
-		if strings.HasPrefix(line, `{"t":`) {
-			documented = append(documented, line)
-		}
 	}
 	var got []string
 	times, events := examples()
 	for i, e := range events {
 		line, err := viewer.AppendLine(nil, times[i], e)
-		if err != nil {
-			t.Fatal(err)
+		if err != nil || !json.Valid(line) {
+			t.Fatalf("%s: %v, want valid JSON", line, err)
 		}
 		got = append(got, string(line))
-		var fields struct{ K string }
-		if err := json.Unmarshal(line, &fields); err != nil {
-			t.Errorf("%s: %v", line, err)
-		}
-		if !strings.Contains(string(page), "`"+fields.K+"`") {
-			t.Errorf("docs/API.md does not explain %s", fields.K)
-		}
 	}
-	if diff := cmp.Diff(documented, got); diff != "" {
-		t.Errorf("docs/API.md -, encoded +:\n%s", diff)
+	if diff := cmp.Diff(slices.Collect(strings.Lines(string(documented))), got); diff != "" {
+		t.Errorf("testdata/kinds.jsonl -, encoded +:\n%s", diff)
+	}
+	for line := range strings.Lines(string(page)) {
+		if strings.HasPrefix(line, `{"t":`) && !slices.Contains(got, line) {
+			t.Errorf("docs/API.md quotes a line that is no example: %s", line)
+		}
 	}
 }
 

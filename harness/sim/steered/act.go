@@ -20,7 +20,22 @@ func Acts() []string {
 	}
 }
 
-// Act is a page's request for an action, with the arguments of that action.
+// Act is the web UI's request for an action, with the arguments of that action:
+//
+//	{"do":"kill","nodes":["node4"]}       also interrupt, restart, pause and resume
+//	{"do":"partition","nodes":["node4"]}  cuts these nodes off from all others
+//	{"do":"loss","share":0.1}             drops this fraction of the messages between nodes
+//	{"do":"heal"}                         ends loss and partition
+//	{"do":"add"}                          starts one more node, up to 64
+//	{"do":"pace","rate":20}               lets virtual time run 0.1 to 50 times as fast as real time
+//	{"do":"menu","line":"1"}              types a line at the monitor's menu
+//	{"do":"script","text":"..."}          runs a scenario script in place of the cluster
+//	{"do":"new","protocol":"rr","nodes":8,"speed":5,"seed":7}
+//
+// The last action starts another cluster. Omitted values stay as they are, except that the seed is then random.
+//
+// Over HTTP, the lab answers {} on success. Otherwise it answers {"error":"...","line":3}, with status 400 (invalid),
+// 403 (wrong token) or 409 (not possible now). The line is that of an error in a script.
 type Act struct {
 	Do    string   `json:"do"`
 	Nodes []string `json:"nodes"` // for kill to partition: names of processes
