@@ -1,6 +1,6 @@
 # Locks the stack with the key in the file $KEY, which becomes a secret:
 #
-#   KEY=$PWD/gossip.key docker stack deploy -c deploy/swarm/stack.yml -c deploy/swarm/key.yml gossip
+#   KEY=$PWD/cluster.key docker stack deploy -c deploy/swarm/stack.yml -c deploy/swarm/key.yml gossip
 version: "3.8"
 
 x-locked: &locked

@@ -2,6 +2,10 @@
 //
 // The harness holds one connection to each computer. It carries the program, the commands, the queries and the
 // logs. When it ends, the shell at its other end kills the processes and removes their folder.
+//
+// The run ends if a connection is lost while the computer's nodes should be running. To test a real power cut, let the
+// script sleep before its "kill machine" line, and pull the plug a moment before the sleep ends. Times then count from
+// that line.
 package ssh
 
 import (
