@@ -11,7 +11,7 @@ func (s *State) observe() {
 			s.heard++
 		}
 	}
-	eligible, fresh := set{}.room(len(s.nodes)), set{}.room(len(s.nodes))
+	eligible, fresh := set{}.grow(len(s.nodes)), set{}.grow(len(s.nodes))
 	for i, n := range s.nodes {
 		change(s, &n.Fresh, s.within(n.HeartbeatAt, s.fail))
 		change(s, &n.Beating, s.beats(n))
@@ -32,15 +32,15 @@ func (s *State) observe() {
 		fresh.put(i, n.Fresh)
 		eligible.put(i, n.Eligible)
 	}
-	observers := eligible.in(eligible)
+	observers := eligible.countIn(eligible)
 	for _, j := range s.nodes {
 		others := observers
 		if j.Eligible {
 			others--
 		}
 		change(s, &j.Observers, others)
-		change(s, &j.Opinions, eligible.in(j.said, j.suspected))
-		change(s, &j.Suspecting, eligible.in(j.suspected))
+		change(s, &j.Opinions, eligible.countIn(j.said, j.suspected))
+		change(s, &j.Suspecting, eligible.countIn(j.suspected))
 		j.SuspectedAt = time.Time{}
 		if len(j.standing) > 0 {
 			j.SuspectedAt = j.standing[0].at
@@ -53,9 +53,9 @@ func (s *State) observe() {
 
 // sameViews reports whether all nodes with fresh heartbeats hold identical views.
 func (s *State) sameViews(fresh set) bool {
-	live, first := fresh.in(fresh), (*node)(nil)
+	live, first := fresh.countIn(fresh), (*node)(nil)
 	for _, j := range s.nodes {
-		if by := fresh.in(j.suspected); by != 0 && by != live {
+		if by := fresh.countIn(j.suspected); by != 0 && by != live {
 			return false
 		}
 		if j.Fresh && first == nil {

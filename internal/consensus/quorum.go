@@ -32,8 +32,8 @@ type quorum struct {
 	noQuorum, nobody bool          // it hears fewer than half of the nodes, or none
 	changed          time.Time     // when noQuorum last changed
 	since            time.Time     // since when the monitor hears at least half of the nodes; zero while it does not
-	broken           bool          // the monitor heard half of the nodes for T_fail, and then stopped
-	total            time.Duration // for how long it has heard any node
+	wasLost          bool          // the monitor heard half of the nodes for T_fail, and then stopped
+	hearingTime      time.Duration // for how long it has heard any node
 	resumed          time.Time     // when it last heard a node after it had heard nobody
 }
 
@@ -79,7 +79,7 @@ func (s *State) updateQuorum() {
 	}
 	switch hears := s.heard > 0 && !noQuorum; {
 	case !hears:
-		h.broken = h.broken || !h.since.IsZero() && !h.since.Add(s.fail).After(s.now)
+		h.wasLost = h.wasLost || !h.since.IsZero() && !h.since.Add(s.fail).After(s.now)
 		h.since = time.Time{}
 	case h.since.IsZero():
 		h.since = s.now
@@ -92,7 +92,7 @@ func (s *State) updateQuorum() {
 // detection bound, because the nodes first have to find out what happened meanwhile.
 func (s *State) quorumIsStable(bound time.Duration) bool {
 	wait := s.fail
-	if s.quorum.broken {
+	if s.quorum.wasLost {
 		wait = bound
 	}
 	return !s.quorum.since.IsZero() && s.past(s.quorum.since.Add(wait))

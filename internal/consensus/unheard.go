@@ -13,16 +13,16 @@ import (
 
 // takeIn adds the unknown nodes in the vector v of the observer i.
 func (s *State) takeIn(i *node, v gossip.FaultVector) {
-	if s.introduced || s.now.Before(s.began.Add(s.fail)) {
+	if s.discoveryOver || s.now.Before(s.began.Add(s.fail)) {
 		return
 	}
 	if !s.now.Before(s.began.Add(s.detectionBound())) {
-		s.introduced = true
+		s.discoveryOver = true
 		maps.DeleteFunc(s.relayed, func(a gossip.Address, _ *relay) bool { return s.index[a] == nil || s.hasCalled(a) })
 		return
 	}
 	for _, c := range v {
-		if s.index[c.Address] == nil && s.forgotten[c.Address] == 0 && len(s.nodes) < s.most {
+		if s.index[c.Address] == nil && s.forgotten[c.Address] == 0 && len(s.nodes) < s.maxNodes {
 			s.add(c.Address, Event{Kind: TakenIn, Why: "named by " + string(i.Address)}).Unheard = true
 		}
 	}
@@ -40,7 +40,7 @@ type relay struct {
 // noteRelayed follows the heartbeats of nodes that have never called. A higher one in the first state map of an
 // observer may be old news, so it does not count as a rise.
 func (s *State) noteRelayed(states gossip.StateMap, first bool) {
-	if s.introduced && len(s.relayed) == 0 {
+	if s.discoveryOver && len(s.relayed) == 0 {
 		return
 	}
 	for _, e := range states {
@@ -52,7 +52,7 @@ func (s *State) noteRelayed(states gossip.StateMap, first bool) {
 			if !first {
 				last.roseAt = s.now
 			}
-		case !followed && !s.introduced && !s.hasCalled(e.Address) && len(s.relayed) < s.most:
+		case !followed && !s.discoveryOver && !s.hasCalled(e.Address) && len(s.relayed) < s.maxNodes:
 			s.relayed[e.Address] = &relay{generation: e.Generation, heartbeat: e.Heartbeat}
 		}
 	}

@@ -44,7 +44,7 @@ func (c *Core) announce(now time.Time, e consensus.Event) {
 // line that is half typed stays in the terminal's buffer.
 func (c *Core) resumePrompt() {
 	a := &c.announced
-	if a.interrupted && !a.atPrompt && c.atRest() {
+	if a.interrupted && !a.atPrompt && c.idle() {
 		c.printf("%s", promptText)
 		a.atPrompt = true
 	}

@@ -12,10 +12,10 @@ import (
 // running is the running test case.
 type running struct {
 	*testcase.Run
-	began   time.Time // by the wall clock
-	asked   uint64    // ID of the call that asks for the protocol; 0: none is under way
-	tellAt  time.Time // when to check again what the case waits for
-	waiting string    // the last text about that
+	began        time.Time // by the wall clock
+	lookupID     uint64    // ID of the call that asks for the protocol; 0: none is under way
+	nextProgress time.Time // when to check again what the case waits for
+	waiting      string    // the last text about that
 }
 
 // progressInterval is how often the monitor checks what a running case waits for. It prints
@@ -31,13 +31,13 @@ func (c *Core) begin(now time.Time, kind testcase.Case) error {
 	c.survey()
 	c.noticeDetectors(now)
 	c.running = &running{
-		Run:    testcase.Begin(now, kind, c.state, &c.memory, c.setup),
-		began:  c.wall(now),
-		tellAt: now.Add(progressInterval),
+		Run:          testcase.Begin(now, kind, c.state, &c.memory, c.setup),
+		began:        c.wall(now),
+		nextProgress: now.Add(progressInterval),
 	}
 	c.note(now, said(fmt.Sprintf("test case %d began: %s", kind, kind.Title())))
 	c.printf("%s: running (status, cancel)\n", kind.Title())
-	c.running.asked = c.ask()
+	c.running.lookupID = c.lookUpProtocol()
 	c.check(now)
 	return nil
 }
@@ -72,7 +72,7 @@ func (c *Core) check(now time.Time) {
 			o.Result(result)
 		}
 	}
-	asked := c.running.asked
+	asked := c.running.lookupID
 	c.running = nil
 	c.finish(now, queued{result, asked})
 }
@@ -80,10 +80,10 @@ func (c *Core) check(now time.Time) {
 // progress prints what the running case waits for, if that has changed.
 func (c *Core) progress(now time.Time) {
 	r := c.running
-	if r == nil || now.Before(r.tellAt) {
+	if r == nil || now.Before(r.nextProgress) {
 		return
 	}
-	r.tellAt = now.Add(progressInterval)
+	r.nextProgress = now.Add(progressInterval)
 	if text := short(r.Waiting(c.state, c.ahead)); text != r.waiting {
 		r.waiting = text
 		c.printf("waiting: %s\n", text)

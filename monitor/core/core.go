@@ -46,7 +46,7 @@ type Core struct {
 
 	running    *running // nil while no test case is running
 	queue      []queued // results that are not printed or not written to both files yet
-	told       int      // number of results in queue that were printed
+	printed    int      // number of results in queue that were printed
 	collecting collection
 
 	roomAt  time.Time // earliest time to drop another node for lack of room
@@ -72,7 +72,7 @@ func New(c Config) (*Core, error) {
 	core := &Core{
 		config: c, setup: c.setup(), zone: c.zone(),
 		state: consensus.New(c.Timing.Fail), log: eventLog{size: c.MaxEvents},
-		states:    keptStates{most: maxStates, sizes: map[gossip.Address]int{}},
+		states:    keptStates{limit: maxStates, sizes: map[gossip.Address]int{}},
 		settings:  nodeSettings{nodes: map[gossip.Address]*toldSettings{}},
 		strangers: strangers{callers: map[gossip.Address]bool{}, seen: map[gossip.Address]time.Time{}},
 		outlets:   newOutlets(c.Results),
@@ -129,7 +129,7 @@ func (c *Core) Deadline() (time.Time, bool) {
 		sooner(o.next, !o.next.IsZero())
 	}
 	if c.running != nil {
-		sooner(c.running.tellAt, true)
+		sooner(c.running.nextProgress, true)
 		sooner(c.running.Next())
 	}
 	return next, ok

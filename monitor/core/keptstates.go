@@ -16,7 +16,7 @@ const stateSize = 72
 // keptStates tracks the memory that the state maps in the consensus take. There is one map
 // for each node.
 type keptStates struct {
-	most  int
+	limit int
 	sizes map[gossip.Address]int
 	sum   int
 }
@@ -41,7 +41,7 @@ func (k *keptStates) keep(a gossip.Address, m gossip.StateMap, known func(gossip
 		}
 	}
 	k.drop(a)
-	if k.sum+size > k.most {
+	if k.sum+size > k.limit {
 		own, ok := m.Get(a)
 		if !ok {
 			return nil

@@ -11,10 +11,10 @@ import (
 // meanwhile, and only the writing of its result waits.
 const lookupTimeout = time.Second
 
-// ask asks the provider for the cluster's protocol, which determines the detection bound. It
+// lookUpProtocol asks the provider for the cluster's protocol, which determines the detection bound. It
 // returns the call's ID, or 0 if the protocol is known (see settings.go) or there is no
 // provider.
-func (c *Core) ask() uint64 {
+func (c *Core) lookUpProtocol() uint64 {
 	if c.setup.Protocol != "" || c.config.Provider == "" {
 		return 0
 	}
@@ -38,15 +38,15 @@ func (c *Core) identify(ev machine.Ended) {
 			{Key: "provider", Value: string(c.config.Provider)}, {Key: "err", Value: err.Error()},
 		}})
 	}
-	if r := c.running; r != nil && r.asked == ev.ID {
-		r.asked = 0
+	if r := c.running; r != nil && r.lookupID == ev.ID {
+		r.lookupID = 0
 		if known {
 			r.Identify(spec.Name, c.config.bound(spec))
 		}
 	}
 	for i := range c.queue {
-		if q := &c.queue[i]; q.asked == ev.ID {
-			q.asked = 0
+		if q := &c.queue[i]; q.lookupID == ev.ID {
+			q.lookupID = 0
 			if known && q.result.Protocol == nil {
 				q.result.Protocol = &spec.Name
 			}

@@ -47,14 +47,14 @@ func forEachCase(text func(testcase.Case) string) string {
 // prompt shows the menu, unless a test case is running or its result is not printed yet. The
 // original does the same.
 func (c *Core) prompt() {
-	if c.atRest() {
+	if c.idle() {
 		c.printf("%s", menuText)
 		c.announced.atPrompt = true
 	}
 }
 
-// atRest reports whether no test case is running and all results are printed.
-func (c *Core) atRest() bool { return c.running == nil && c.told == len(c.queue) }
+// idle reports whether no test case is running and all results are printed.
+func (c *Core) idle() bool { return c.running == nil && c.printed == len(c.queue) }
 
 // typed carries out a typed line.
 func (c *Core) typed(now time.Time, line string) {

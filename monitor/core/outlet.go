@@ -15,17 +15,17 @@ type outlet struct {
 	file  string
 	block func(testcase.Result) ([]byte, error)
 
-	done int           // number of queued results that the file has
-	busy uint64        // ID of the write under way; 0: none
-	why  string        // why results are delayed, for people; empty: none are
-	wait time.Duration // delay between the last two attempts
-	next time.Time     // when to retry, or to report a slow write; zero: neither
+	written     int           // number of queued results that the file has
+	writeID     uint64        // ID of the write under way; 0: none
+	delayReason string        // why results are delayed, for people; empty: none are
+	backoff     time.Duration // delay between the last two attempts
+	next        time.Time     // when to retry, or to report a slow write; zero: neither
 }
 
 const (
 	slowWrite  = 5 * time.Second // a write that takes longer is reported
 	firstRetry = 5 * time.Second
-	lastRetry  = time.Minute // the delay between attempts doubles up to this
+	maxRetry   = time.Minute // the delay between attempts doubles up to this
 )
 
 // newOutlets returns the files of a monitor's results: results.txt and results.jsonl.
@@ -38,15 +38,15 @@ func newOutlets(results string) [2]*outlet {
 func (c *Core) advance(now time.Time, o *outlet) {
 	switch {
 	case now.Before(o.next):
-	case o.busy != 0 && !o.next.IsZero():
+	case o.writeID != 0 && !o.next.IsZero():
 		o.next = time.Time{}
-		c.waits(now, o, fmt.Sprintf("the write has not finished after %v", slowWrite))
-	case o.busy == 0 && o.done < len(c.queue) && c.queue[o.done].asked == 0:
+		c.noteDelay(now, o, fmt.Sprintf("the write has not finished after %v", slowWrite))
+	case o.writeID == 0 && o.written < len(c.queue) && c.queue[o.written].lookupID == 0:
 		o.next = time.Time{}
-		if o.why == "" {
+		if o.delayReason == "" {
 			o.next = now.Add(slowWrite)
 		}
-		o.busy = c.write(now, o, c.queue[o.done].result)
+		o.writeID = c.write(now, o, c.queue[o.written].result)
 	}
 }
 
@@ -65,20 +65,20 @@ func (c *Core) write(now time.Time, o *outlet, r testcase.Result) uint64 {
 // a write.
 func (c *Core) appended(now time.Time, ev machine.Written) bool {
 	for _, o := range c.outlets {
-		if o.busy == 0 || o.busy != ev.ID {
+		if o.writeID == 0 || o.writeID != ev.ID {
 			continue
 		}
-		o.busy, o.next = 0, time.Time{}
+		o.writeID, o.next = 0, time.Time{}
 		if ev.Error != "" {
-			o.wait = min(max(firstRetry, 2*o.wait), lastRetry)
-			o.next = now.Add(o.wait)
-			c.waits(now, o, "trying again: "+ev.Error)
+			o.backoff = min(max(firstRetry, 2*o.backoff), maxRetry)
+			o.next = now.Add(o.backoff)
+			c.noteDelay(now, o, "trying again: "+ev.Error)
 			return true
 		}
-		o.done++
-		o.wait = 0
-		if o.why != "" && o.done == len(c.queue) {
-			o.why = ""
+		o.written++
+		o.backoff = 0
+		if o.delayReason != "" && o.written == len(c.queue) {
+			o.delayReason = ""
 			c.say(now, o.file+": all results are written")
 		}
 		return true
@@ -86,12 +86,12 @@ func (c *Core) appended(now time.Time, ev machine.Written) bool {
 	return false
 }
 
-// waits records why results are not written to a file yet.
-func (c *Core) waits(now time.Time, o *outlet, why string) {
-	if o.why == "" {
+// noteDelay records why results are not written to a file yet.
+func (c *Core) noteDelay(now time.Time, o *outlet, why string) {
+	if o.delayReason == "" {
 		c.note(now, said(fmt.Sprintf("%s: not written, %s", o.file, short(why))))
 	}
-	o.why = why
+	o.delayReason = why
 }
 
 // say prints a line and notes it in the event log.
@@ -104,8 +104,9 @@ func (c *Core) say(now time.Time, text string) {
 func (c *Core) unwritten() string {
 	var texts []string
 	for _, o := range c.outlets {
-		if o.why != "" {
-			texts = append(texts, fmt.Sprintf("%s: %d not written yet, %s", o.file, len(c.queue)-o.done, short(o.why)))
+		if o.delayReason != "" {
+			texts = append(texts,
+				fmt.Sprintf("%s: %d not written yet, %s", o.file, len(c.queue)-o.written, short(o.delayReason)))
 		}
 	}
 	return strings.Join(texts, "; ")

@@ -49,8 +49,8 @@ func TestResultsAreWrittenOnceInOrder(t *testing.T) {
 			case action == 0 && finished < results:
 				q := queued{result: testcase.Result{Case: testcase.Single, Messages: int64(finished)}}
 				if rapid.Bool().Draw(r, "asks") {
-					q.asked = c.nextID()
-					asked = append(asked, q.asked)
+					q.lookupID = c.nextID()
+					asked = append(asked, q.lookupID)
 				}
 				for _, o := range c.outlets {
 					block, err := o.block(q.result)
@@ -136,7 +136,7 @@ func TestEachOutletWaitsForItself(t *testing.T) {
 		began := time.Unix(1000, 0)
 		c.finish(began, queued{})
 		for i, n := range order {
-			ended := machine.Written{ID: c.outlets[n].busy, Error: "disk full"}
+			ended := machine.Written{ID: c.outlets[n].writeID, Error: "disk full"}
 			c.Step(began.Add(time.Duration(i)*time.Second), ended)
 		}
 		if at, due := c.Deadline(); !due || !at.Equal(began.Add(firstRetry)) {
@@ -149,9 +149,9 @@ func TestEachOutletWaitsForItself(t *testing.T) {
 		// The first file takes the result. The second takes neither this result nor the next.
 		first, second := c.outlets[order[0]], c.outlets[order[1]]
 		c.Step(began.Add(firstRetry), machine.Tick{})
-		c.Step(began.Add(firstRetry), machine.Written{ID: first.busy})
+		c.Step(began.Add(firstRetry), machine.Written{ID: first.writeID})
 		c.finish(began.Add(firstRetry), queued{})
-		if first.busy == 0 || second.busy != 0 || first.done != 1 || second.done != 0 {
+		if first.writeID == 0 || second.writeID != 0 || first.written != 1 || second.written != 0 {
 			t.Errorf("%v: the files are at %+v and %+v", order, first, second)
 		}
 	}
@@ -178,14 +178,14 @@ func TestPeopleAreToldOfASlowDisk(t *testing.T) {
 		return n
 	}
 	c.finish(began, queued{})
-	step(0, machine.Written{ID: c.outlets[1].busy})
+	step(0, machine.Written{ID: c.outlets[1].writeID})
 	step(slowWrite-1, machine.Tick{})
 	if at, due := c.Deadline(); !due || !at.Equal(began.Add(slowWrite)) || told() > 0 || c.unwritten() != "" {
 		t.Fatalf("due at %v (%v), told %d times, %q before it is slow", at, due, told(), c.unwritten())
 	}
 	step(slowWrite, machine.Tick{})
 	c.finish(began.Add(slowWrite+1), queued{})
-	step(slowWrite+1, machine.Written{ID: c.outlets[1].busy})
+	step(slowWrite+1, machine.Written{ID: c.outlets[1].writeID})
 	if told() != 2 || c.unwritten() != o.file+": 2 not written yet, "+why {
 		t.Errorf("told %d times; %q", told(), c.unwritten())
 	}
@@ -196,7 +196,7 @@ func TestPeopleAreToldOfASlowDisk(t *testing.T) {
 		t.Errorf("%d writes, want one", n)
 	}
 	for range 2 {
-		step(time.Minute, machine.Written{ID: o.busy})
+		step(time.Minute, machine.Written{ID: o.writeID})
 	}
 	if n := writes(); n != 2 || told() != 2 || c.unwritten() != "" {
 		t.Errorf("%d writes, told %d times, %q in the end", n, told(), c.unwritten())
@@ -240,7 +240,7 @@ func TestStateMapsThatDoNotFit(t *testing.T) {
 	both := func(status string) gossip.StateMap {
 		return gossip.NewStateMap([]gossip.EndpointState{{Address: "a:1", Status: status}, {Address: "b:1", Status: status}})
 	}
-	k := keptStates{most: 2*stateSize + 10, sizes: map[gossip.Address]int{}}
+	k := keptStates{limit: 2*stateSize + 10, sizes: map[gossip.Address]int{}}
 	for _, c := range []struct {
 		of     gossip.Address
 		status string
@@ -269,7 +269,7 @@ func TestStateMapsThatDoNotFit(t *testing.T) {
 		}
 	}
 	// The usual status is a constant and takes no memory. Other texts count.
-	k = keptStates{most: 10 * stateSize, sizes: map[gossip.Address]int{}}
+	k = keptStates{limit: 10 * stateSize, sizes: map[gossip.Address]int{}}
 	for status, want := range map[string]int{gossip.StatusNormal: 2 * stateSize, "odd": 2*stateSize + 2*len("odd")} {
 		k.keep("a:1", both(status), known)
 		if k.sum != want {

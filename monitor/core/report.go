@@ -23,7 +23,7 @@ func (c *Core) answer(now time.Time, r machine.Request) machine.Reply {
 		}
 		return machine.Reply{}
 	}
-	if err := wrong(r); err != nil {
+	if err := validateReport(r); err != nil {
 		return machine.Reply{Fault: err.Error()}
 	}
 	node := r.Sender()
@@ -41,15 +41,15 @@ func (c *Core) answer(now time.Time, r machine.Request) machine.Reply {
 	c.conclude(now, r)
 	c.called(node)
 	if s, ok := r.(machine.Suspects); ok {
-		c.meet(now, node, s.Vector)
+		c.checkStrangers(now, node, s.Vector)
 	}
 	return machine.Reply{}
 }
 
-// wrong returns an error if a report has an unexpected type or a negative count. The
+// validateReport returns an error if a report has an unexpected type or a negative count. The
 // generation that comes with a fault vector is ignored, because it does not say which node it
 // belongs to.
-func wrong(r machine.Request) error {
+func validateReport(r machine.Request) error {
 	switch r := r.(type) {
 	case machine.Register, machine.Heartbeat, machine.Suspects:
 		return nil

@@ -12,8 +12,8 @@ import (
 
 // queued is a result that is not printed or not written to both files yet.
 type queued struct {
-	result testcase.Result
-	asked  uint64 // ID of the call that asks for the protocol, which the result waits for; 0: none
+	result   testcase.Result
+	lookupID uint64 // ID of the call that asks for the protocol, which the result waits for; 0: none
 }
 
 // maxQueued limits the number of results that wait to be written.
@@ -26,7 +26,7 @@ func (c *Core) finish(now time.Time, q queued) {
 		c.emit(machine.Log{Level: machine.Warn, Text: "result not written to the files: too many results are waiting", Fields: []machine.Field{
 			{Key: "block", Value: q.result.File()},
 		}})
-		c.tell(q.result, nil)
+		c.printResult(q.result, nil)
 		return
 	}
 	c.queue = append(c.queue, q)
@@ -38,19 +38,19 @@ func (c *Core) deliver(now time.Time) {
 	for _, o := range c.outlets {
 		c.advance(now, o)
 	}
-	for c.told < len(c.queue) && c.queue[c.told].asked == 0 {
-		failures, known := c.outcome(c.told)
+	for c.printed < len(c.queue) && c.queue[c.printed].lookupID == 0 {
+		failures, known := c.outcome(c.printed)
 		if !known {
 			break
 		}
-		c.told++
-		c.tell(c.queue[c.told-1].result, failures)
+		c.printed++
+		c.printResult(c.queue[c.printed-1].result, failures)
 	}
-	everywhere := min(c.outlets[0].done, c.outlets[1].done)
+	everywhere := min(c.outlets[0].written, c.outlets[1].written)
 	c.queue = c.queue[everywhere:]
-	c.told -= everywhere
+	c.printed -= everywhere
 	for _, o := range c.outlets {
-		o.done -= everywhere
+		o.written -= everywhere
 	}
 }
 
@@ -59,11 +59,11 @@ func (c *Core) deliver(now time.Time) {
 func (c *Core) outcome(i int) (failures []string, known bool) {
 	for _, o := range c.outlets {
 		switch {
-		case o.done > i:
-		case o.why == "":
+		case o.written > i:
+		case o.delayReason == "":
 			return nil, false
 		default:
-			failures = append(failures, o.why)
+			failures = append(failures, o.delayReason)
 		}
 	}
 	return failures, true
@@ -72,17 +72,17 @@ func (c *Core) outcome(i int) (failures []string, known bool) {
 // writeAll writes all queued results without further delay, because the process ends.
 func (c *Core) writeAll(now time.Time) {
 	for _, o := range c.outlets {
-		for i, q := range c.queue[o.done:] {
-			if i > 0 || o.busy == 0 {
+		for i, q := range c.queue[o.written:] {
+			if i > 0 || o.writeID == 0 {
 				c.write(now, o, q.result)
 			}
 		}
 	}
-	c.queue, c.told, c.outlets = nil, 0, newOutlets(c.config.Results)
+	c.queue, c.printed, c.outlets = nil, 0, newOutlets(c.config.Results)
 }
 
-// tell prints a result, and why it is not written yet.
-func (c *Core) tell(r testcase.Result, failures []string) {
+// printResult prints a result, and why it is not written yet.
+func (c *Core) printResult(r testcase.Result, failures []string) {
 	c.printf("%s", r.Terminal())
 	verdict := "failed"
 	if r.Case == testcase.Revival {

@@ -31,9 +31,9 @@ const (
 	strangersAgain = time.Hour
 )
 
-// meet looks for strangers in an observer's fault vector, up to four times per T_fail, and
+// checkStrangers looks for strangers in an observer's fault vector, up to four times per T_fail, and
 // warns about them.
-func (c *Core) meet(now time.Time, observer gossip.Address, v gossip.FaultVector) {
+func (c *Core) checkStrangers(now time.Time, observer gossip.Address, v gossip.FaultVector) {
 	s, fail := &c.strangers, c.config.Timing.Fail
 	if now.Before(s.lookAt) || s.refused {
 		return
