@@ -11,21 +11,36 @@ import (
 type Kind uint8
 
 const (
-	Joined     Kind = iota + 1 // Node registered for the first time
-	TakenIn                    // Node was added without registering
-	Restarted                  // a new incarnation of Node began; Why says what showed it
-	Beating                    // Node sent a heartbeat or registered after silence
-	Silent                     // no heartbeat and no registration of Node within T_fail
-	Eligible                   // Node's opinions count from now on
-	Ineligible                 // Node's opinions no longer count
-	Suspected                  // Observer suspects Node
-	Cleared                    // Observer no longer suspects Node
-	Withdrawn                  // Observer no longer has an opinion about Node
-	Failed                     // Node was declared failed
-	Alive                      // Node is no longer declared failed
-	Forgotten                  // Node was dropped
-	Deaf                       // the monitor hears too few nodes; Why says how few
-	Hears                      // the monitor hears enough nodes again; Why says how many
+	// Joined means that the node has registered for the first time.
+	Joined Kind = iota + 1
+	// TakenIn means that the node was added without a registration.
+	TakenIn
+	// Restarted means that a new incarnation of the node has begun. Event.Why names the evidence.
+	Restarted
+	// Beating means that a silent node has sent a heartbeat or has registered.
+	Beating
+	// Silent means that the node has sent no heartbeat and no registration for T_fail.
+	Silent
+	// Eligible means that the node's opinions of other nodes count from now on.
+	Eligible
+	// Ineligible means that the node's opinions of other nodes no longer count.
+	Ineligible
+	// Suspected means that Event.Observer has begun to suspect the node.
+	Suspected
+	// Cleared means that Event.Observer considers the node alive again.
+	Cleared
+	// Withdrawn means that Event.Observer no longer has an opinion about the node.
+	Withdrawn
+	// Failed means that the node was declared failed.
+	Failed
+	// Alive means that the node is no longer declared failed.
+	Alive
+	// Forgotten means that the node was removed.
+	Forgotten
+	// Deaf means that the monitor hears fewer than half of the nodes. Event.Why has the numbers.
+	Deaf
+	// Hears means that the monitor hears at least half of the nodes again. Event.Why has the numbers.
+	Hears
 )
 
 var kindNames = [...]string{
@@ -45,14 +60,20 @@ func (k Kind) String() string {
 
 // Event is a change in a State. It is read-only and may be shared.
 type Event struct {
-	At          time.Time
-	Kind        Kind
-	Node        gossip.Address   // the node that the event is about
-	Incarnation uint32           // of Node
-	Observer    gossip.Address   // Suspected, Cleared, Withdrawn: the observer whose opinion changed
-	Observers   []gossip.Address // Failed: those that suspect Node; Alive: those that say it is alive
-	False       bool             // Cleared, Alive: the suspicion or verdict was wrong
-	Why         string           // Restarted, TakenIn, Deaf, Hears: details
+	At   time.Time
+	Kind Kind
+	// Node and Incarnation identify the node that the event is about.
+	Node        gossip.Address
+	Incarnation uint32
+	// Observer is the node whose opinion has changed. It is set for Suspected, Cleared and Withdrawn.
+	Observer gossip.Address
+	// Observers lists the nodes that suspect Node in a Failed event, and those that consider it alive in an Alive
+	// event.
+	Observers []gossip.Address
+	// False is set in a Cleared or Alive event if Node has not restarted, so that the suspicion or verdict was wrong.
+	False bool
+	// Why gives details for people. It is set for Restarted, TakenIn, Deaf and Hears.
+	Why string
 }
 
 // String returns the event as one line, without its time.

@@ -2,8 +2,8 @@ package consensus
 
 import "time"
 
-// observe finds out which nodes are silent and which are observers, and counts the observers'
-// opinions about each node.
+// observe works out which nodes are silent and which are eligible observers. It then counts the observers' opinions
+// about each node.
 func (s *State) observe() {
 	s.heard = 0
 	for _, n := range s.nodes {
@@ -68,7 +68,7 @@ func (s *State) sameViews(fresh set) bool {
 	return live > 0
 }
 
-// change stores a conclusion, and reports whether it is another one than before.
+// change sets *at to the value to, and reports whether that was a change. A change raises the revision.
 func change[T comparable](s *State, at *T, to T) bool {
 	if *at == to {
 		return false
@@ -78,7 +78,7 @@ func change[T comparable](s *State, at *T, to T) bool {
 	return true
 }
 
-// past reports whether t has come. If not, the State must decide again at t.
+// past reports whether the time t has been reached. If not, it makes sure that decide runs again at t.
 func (s *State) past(t time.Time) bool {
 	if !t.After(s.now) {
 		return true
@@ -92,22 +92,25 @@ func (s *State) past(t time.Time) bool {
 // within reports whether t is less than d ago. It returns false for the zero time.
 func (s *State) within(t time.Time, d time.Duration) bool { return !t.IsZero() && !s.past(t.Add(d)) }
 
-// silent reports whether n has sent no heartbeat and no registration within T_fail, and is not blocked.
+// silent reports whether n has sent no heartbeat and no registration for T_fail. A blocked Python node is not silent.
 func (s *State) silent(n *node) bool { return s.stopped(n) && !s.blocked(n) }
 
 func (s *State) stopped(n *node) bool {
 	return !s.within(n.HeartbeatAt, s.fail) && !s.within(n.registeredAt, s.fail)
 }
 
-// blocked reports whether n is a node of the original that runs without its timers. A call to a silent machine blocks
-// its one thread for heartbeats and suspicions for two minutes. Its other threads keep reporting that all nodes are
-// alive, which proves only its own life. Nodes that report their traffic are no originals.
+// blocked reports whether n is a Python node that is running but stuck in a call.
+//
+// A Python node has one thread for heartbeats and suspicions, and a call to a dead machine blocks that thread for two
+// minutes. Its other threads keep reporting all nodes as alive. These reports prove that n runs, but say nothing
+// about the other nodes. A node that reports its traffic is never a Python node.
 func (s *State) blocked(n *node) bool {
-	late := n.reportedAt.Sub(n.HeartbeatAt) > s.fail/2 // later than the last report of a node that has died
+	// The last report of a node that has died is never this much later than its last heartbeat.
+	late := n.reportedAt.Sub(n.HeartbeatAt) > s.fail/2
 	return !n.TrafficReported && late && s.stopped(n) && s.within(n.reportedAt, s.fail)
 }
 
-// beats reports whether n has fresh heartbeats of its present incarnation.
+// beats reports whether n has sent a heartbeat within T_fail, and in its current incarnation.
 func (s *State) beats(n *node) bool {
 	return s.within(n.HeartbeatAt, s.fail) && !n.HeartbeatAt.Before(n.Since)
 }

@@ -7,10 +7,14 @@ import (
 
 // Hearing says how many nodes the monitor hears.
 type Hearing struct {
-	Hears int       // nodes heard within T_fail
-	Of    int       // nodes that the monitor should hear: those not declared failed
-	Deaf  bool      // the monitor hears fewer than half of them
-	Since time.Time // when Deaf last changed; zero if never
+	// Hears is the number of nodes that the monitor has heard from within T_fail.
+	Hears int
+	// Of is the number of nodes that the monitor should hear. It leaves out those that are declared failed.
+	Of int
+	// Deaf is set if Hears is less than half of Of.
+	Deaf bool
+	// Since is when Deaf last changed, or zero if it never did.
+	Since time.Time
 }
 
 // String describes the state for people, with its consequences.
@@ -27,14 +31,20 @@ func (h Hearing) String() string {
 // Nobody reports whether the monitor knows nodes and hears none of them.
 func (h Hearing) Nobody() bool { return h.Hears == 0 && h.Of > 0 }
 
-// quorum is the State's record of how well the monitor hears.
+// quorum tracks whether the monitor hears enough nodes to trust their reports.
 type quorum struct {
-	noQuorum, nobody bool          // it hears fewer than half of the nodes, or none
-	changed          time.Time     // when noQuorum last changed
-	since            time.Time     // since when the monitor hears at least half of the nodes; zero while it does not
-	wasLost          bool          // the monitor heard half of the nodes for T_fail, and then stopped
-	hearingTime      time.Duration // for how long it has heard any node
-	resumed          time.Time     // when it last heard a node after it had heard nobody
+	// noQuorum is set while the monitor hears fewer than half of the nodes, and nobody while it hears none.
+	noQuorum, nobody bool
+	changed          time.Time // when noQuorum last changed
+	// since is when the monitor began to hear at least half of the nodes. It is zero while it hears fewer.
+	since time.Time
+	// wasLost is set once the monitor has lost a quorum that had lasted for T_fail.
+	wasLost bool
+	// hearingTime is the total time during which the monitor has heard at least one node. The wait for a missing node
+	// is measured with it, so that the wait pauses while the monitor may be cut off.
+	hearingTime time.Duration
+	// resumed is when the monitor last began to hear a node after it had heard none.
+	resumed time.Time
 }
 
 // Hearing returns how many nodes the monitor hears now.

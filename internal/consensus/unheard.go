@@ -7,11 +7,14 @@ import (
 	"gossiprpc/internal/gossip"
 )
 
-// A monitor that has just started does not know which nodes died before. So it adds the unknown nodes
-// that fault vectors name. This phase begins T_fail after the first node called, when all running
-// nodes have registered. It ends when the detection bound is over, so that Forget is final.
+// A monitor that has just started does not know which nodes died before its start. It discovers them by adding the
+// unknown nodes that fault vectors mention.
+//
+// Discovery begins T_fail after the first call from any node, when all running nodes have registered. It ends one
+// detection bound after that first call, so that later vectors cannot bring back a node that was removed.
 
-// takeIn adds the unknown nodes in the vector v of the observer i.
+// takeIn adds the unknown nodes that the observer i mentions in its vector v. It does nothing outside the discovery
+// period after the monitor's start.
 func (s *State) takeIn(i *node, v gossip.FaultVector) {
 	if s.discoveryOver || s.now.Before(s.began.Add(s.fail)) {
 		return
@@ -28,17 +31,19 @@ func (s *State) takeIn(i *node, v gossip.FaultVector) {
 	}
 }
 
-// A node that never calls the monitor may run all the same, for example in another cluster that shares a seed.
-// Observers often suspect such a node, but its heartbeat rises in their state maps.
+// A node that never calls the monitor may still be running, for example in another cluster that shares a seed.
+// Observers often suspect such a node. The monitor can tell that it runs because its heartbeat keeps rising in their
+// state maps.
 
-// relay is the highest version of such a node in any state map.
+// relay is the highest generation and heartbeat that any observer has reported for a node that never calls the
+// monitor.
 type relay struct {
 	generation, heartbeat int32
-	roseAt                time.Time // zero: it has not risen
+	roseAt                time.Time // zero: never
 }
 
-// noteRelayed follows the heartbeats of nodes that have never called. A higher one in the first state map of an
-// observer may be old news, so it does not count as a rise.
+// noteRelayed reads an observer's state map, and tracks the heartbeats of nodes that have never called the monitor.
+// If this is the observer's first state map, a higher heartbeat may be old, and does not count as a rise.
 func (s *State) noteRelayed(states gossip.StateMap, first bool) {
 	if s.discoveryOver && len(s.relayed) == 0 {
 		return
@@ -60,7 +65,8 @@ func (s *State) noteRelayed(states gossip.StateMap, first bool) {
 
 func (s *State) hasCalled(a gossip.Address) bool { return s.index[a] != nil && !s.index[a].Unheard }
 
-// relayedAlive reports whether j has never called, and its heartbeat has risen within the bound.
+// relayedAlive reports whether j has never called the monitor, but observers have reported a rise of its heartbeat
+// within the bound.
 func (s *State) relayedAlive(j *node, bound time.Duration) bool {
 	return j.Unheard && s.relayed[j.Address] != nil && s.within(s.relayed[j.Address].roseAt, bound)
 }

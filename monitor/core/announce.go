@@ -10,12 +10,15 @@ import (
 // apart does not flood the terminal.
 const maxAnnounced = 32
 
-// announcements tracks what has been printed about nodes.
+// announcements is the state of the terminal messages about nodes that fail or return.
 type announcements struct {
-	atPrompt    bool      // the cursor is behind the menu's prompt
-	interrupted bool      // the current step has ended the prompt's line
-	until       time.Time // end of the period that count is about
-	count       int
+	// atPrompt is set while the cursor is at the end of the menu's prompt.
+	atPrompt bool
+	// interrupted is set if the current step has printed a message after the prompt.
+	interrupted bool
+	// until is the end of the current rate-limit period, and count is the number of messages in that period.
+	until time.Time
+	count int
 }
 
 // announce prints that a node has failed or returned, if Talk is set.
@@ -40,8 +43,8 @@ func (c *Core) announce(now time.Time, e consensus.Event) {
 	}
 }
 
-// resumePrompt shows the last line of the menu again after an announcement has interrupted it. A
-// line that is half typed stays in the terminal's buffer.
+// resumePrompt prints the prompt again after an announcement has interrupted it. Text that the user has typed so far
+// stays in the terminal's buffer.
 func (c *Core) resumePrompt() {
 	a := &c.announced
 	if a.interrupted && !a.atPrompt && c.idle() {

@@ -12,22 +12,27 @@ import (
 // running is the running test case.
 type running struct {
 	*testcase.Run
-	began        time.Time // by the wall clock
-	lookupID     uint64    // ID of the call that asks for the protocol; 0: none is under way
-	nextProgress time.Time // when to check again what the case waits for
-	waiting      string    // the last text about that
+	began time.Time // by the wall clock
+	// lookupID is the ID of the pending call that asks the provider for the protocol, or 0 if there is none.
+	lookupID uint64
+	// nextProgress is when to check again what the case is waiting for.
+	nextProgress time.Time
+	// waiting is the progress message that was printed last.
+	waiting string
 }
 
-// progressInterval is how often the monitor checks what a running case waits for. It prints
-// the text if it has changed.
+// progressInterval is the polling interval for the progress message of a running test case. The message is printed
+// only if it has changed.
 const progressInterval = time.Second
 
-// begin starts a test case. It does not wait for the provider to name the protocol.
+// begin starts a test case. If the protocol is unknown, begin asks the provider for it, but does not wait for the
+// answer.
 func (c *Core) begin(now time.Time, kind testcase.Case) error {
 	if c.running != nil {
 		return fmt.Errorf("a test case is running: %s; wait for its end, or cancel it", c.running.Case().Title())
 	}
-	c.conclude(now, consensus.Tick{}) // deadlines that passed before the beginning are not part of the case
+	// Handle overdue deadlines first, so that their verdicts do not count as part of the case.
+	c.conclude(now, consensus.Tick{})
 	c.survey()
 	c.noticeDetectors(now)
 	c.running = &running{

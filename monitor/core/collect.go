@@ -35,14 +35,16 @@ func (c *Core) collect() error {
 
 // collection tracks the writes of collect that are under way.
 type collection struct {
-	left     int      // number of writes that have not ended
-	failures []string // errors of the failed writes
+	// left is the number of writes that have not finished.
+	left int
+	// failures holds the errors of the writes that have failed.
+	failures []string
 }
 
-// collected handles the end of one of these writes. After the last one it prints the outcome.
+// collected handles the end of a write that collect has started. After the last one it prints the outcome.
 func (c *Core) collected(ev machine.Written) {
 	if c.collecting.left == 0 {
-		return // a result that writeAll has written
+		return // the write came from writeAll, not from collect
 	}
 	if ev.Error != "" {
 		c.collecting.failures = append(c.collecting.failures, ev.Error)

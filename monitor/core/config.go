@@ -13,21 +13,33 @@ import (
 
 // Config holds the settings of a monitor. It can be stored as JSON. Start from [DefaultConfig].
 type Config struct {
-	Protocol string          `json:"protocol,omitempty"` // the cluster's protocol; empty: ask the provider
-	Provider gossip.Address  `json:"provider,omitempty"` // empty: there is no provider
-	Timing   protocol.Timing `json:"timing"`             // the nodes' intervals, in nanoseconds
-	Aligned  bool            `json:"aligned"`            // the nodes' rounds follow the wall clock
-	Seed     *int64          `json:"seed,omitempty"`     // of the cluster's random sources; nil: unknown
-	// Labels are facts about the run that the monitor cannot know, for results.jsonl.
+	// Protocol is the name of the cluster's protocol. If it is empty, the monitor asks the provider.
+	Protocol string `json:"protocol,omitempty"`
+	// Provider is the provider's address, or empty if there is no provider.
+	Provider gossip.Address `json:"provider,omitempty"`
+	// Timing holds the nodes' intervals. JSON has them in nanoseconds.
+	Timing protocol.Timing `json:"timing"`
+	// Aligned is set if the nodes' rounds follow the wall clock.
+	Aligned bool `json:"aligned"`
+	// Seed is the seed of the cluster's random sources, or nil if it is unknown.
+	Seed *int64 `json:"seed,omitempty"`
+	// Labels are copied to results.jsonl. They hold facts about the run that the monitor cannot know.
 	Labels map[string]string `json:"labels,omitempty"`
 
-	Results   string `json:"results"`         // path of results.txt; results.jsonl lies beside it
-	Directory string `json:"directory"`       // for states.json and ip_mapping.json
-	MaxNodes  int    `json:"max_nodes"`       // further nodes are refused
-	MaxEvents int    `json:"max_events"`      // number of events that the event log keeps
-	Debug     bool   `json:"debug,omitempty"` // also log each change of an opinion
-	Talk      bool   `json:"talk,omitempty"`  // print which nodes fail and return, outside test cases too
-	UTCOffset int    `json:"utc_offset"`      // seconds east of UTC, for times in texts and files
+	// Results is the path of results.txt. The file results.jsonl is written next to it.
+	Results string `json:"results"`
+	// Directory is where the command collect writes states.json and ip_mapping.json.
+	Directory string `json:"directory"`
+	// MaxNodes limits the number of nodes. The monitor refuses any further ones.
+	MaxNodes int `json:"max_nodes"`
+	// MaxEvents is the number of events that the event log keeps.
+	MaxEvents int `json:"max_events"`
+	// Debug makes the monitor also log each change of an observer's opinion.
+	Debug bool `json:"debug,omitempty"`
+	// Talk makes the monitor print which nodes fail and return, even when no test case is running.
+	Talk bool `json:"talk,omitempty"`
+	// UTCOffset is the time zone for times in texts and files, in seconds east of UTC.
+	UTCOffset int `json:"utc_offset"`
 }
 
 // DefaultConfig returns a Config with the original's intervals and files.
@@ -71,7 +83,7 @@ func (c Config) zone() *time.Location {
 	return time.FixedZone("", c.UTCOffset)
 }
 
-// setup returns the setup of every test case.
+// setup returns the settings that all test cases share.
 func (c Config) setup() testcase.Setup {
 	s := testcase.Setup{
 		Heartbeat: c.Timing.Heartbeat, Gossip: c.Timing.Gossip, Fail: c.Timing.Fail,
@@ -94,7 +106,7 @@ func (c Config) slowest(nodes, deaths int) time.Duration {
 	return slowest(protocol.Parameters{Timing: c.Timing, Aligned: c.Aligned}, nodes, deaths)
 }
 
-// slowest returns the longest detection bound of any protocol with the other parameters in p.
+// slowest returns the longest detection bound of any protocol. It uses the parameters in p, except for p.Protocol.
 func slowest(p protocol.Parameters, nodes, deaths int) time.Duration {
 	var most time.Duration
 	for _, p.Protocol = range protocol.All() {

@@ -26,9 +26,10 @@ import (
 
 // Core is a monitor. It is not safe for concurrent use.
 type Core struct {
-	config   Config
-	setup    testcase.Setup
-	named    string // the protocol that the provider has last named
+	config Config
+	setup  testcase.Setup
+	// named is the protocol from the provider's last answer.
+	named    string
 	zone     *time.Location
 	watchers []Observer
 
@@ -44,17 +45,22 @@ type Core struct {
 
 	outlets [2]*outlet // results.txt and results.jsonl
 
-	running    *running // nil while no test case is running
-	queue      []queued // results that are not printed or not written to both files yet
-	printed    int      // number of results in queue that were printed
+	running *running // nil while no test case is running
+	// queue holds the results that still have to be printed, or written to one of the two files.
+	queue []queued
+	// printed is the number of results at the front of queue that have been printed.
+	printed    int
 	collecting collection
 
-	roomAt  time.Time // earliest time to drop another node for lack of room
-	sweepAt time.Time // when to look again for nodes that failed long ago
+	// roomAt is the earliest time at which makeRoom may evict another node.
+	roomAt time.Time
+	// sweepAt is when sweep next looks for nodes that failed long ago.
+	sweepAt time.Time
 
 	lastID  uint64
 	effects []machine.Effect // effects of the current step
-	ahead   time.Duration    // how far the wall clock is ahead: see machine.WallClock
+	// ahead is the offset of the wall clock from the time that Step gets. See machine.WallClock.
+	ahead time.Duration
 }
 
 // Observer watches the inputs of the consensus and the results of test cases. Simulations use
@@ -169,7 +175,7 @@ func level(k consensus.Kind) machine.Level {
 	return machine.Debug
 }
 
-// wall returns what the wall clock shows at an instant. It is used for output only.
+// wall converts a time of the state machine to wall-clock time. It is used for output only.
 func (c *Core) wall(at time.Time) time.Time { return at.Add(c.ahead) }
 
 // note adds a line to the event log.
@@ -197,8 +203,7 @@ func (c *Core) nextID() uint64 {
 // State returns the consensus, which the caller must not change.
 func (c *Core) State() *consensus.State { return c.state }
 
-// find returns the nodes with an address, or with a name before the port. Case does not
-// matter.
+// find returns the nodes whose address or host name equals name, ignoring case.
 func (c *Core) find(name string) []gossip.Address {
 	var found []gossip.Address
 	for i := range c.state.Len() {

@@ -19,8 +19,9 @@ type Entry struct {
 // eventLog keeps the latest events. They are formatted only when they are read, because most
 // of them never are.
 type eventLog struct {
-	size   int        // maximum number of entries
-	ring   []happened // when full, the entry at oldest is replaced next
+	size int // maximum number of entries
+	// ring is a circular buffer. When it is full, the next event replaces the one at index oldest.
+	ring   []happened
 	oldest int
 }
 
@@ -29,16 +30,16 @@ type happened struct {
 	what fmt.Stringer
 }
 
-// said is an event that is already a text.
+// said is an entry of the event log that needs no formatting.
 type said string
 
 func (s said) String() string { return string(s) }
 
-// maxNamed is how many nodes a text names. Names have up to 253 characters, and strangers can
-// invent thousands of them.
+// maxNamed limits the node names in one message. A name has up to 253 characters, and any caller can invent thousands
+// of nodes.
 const maxNamed = 8
 
-// few returns the first few names, and the number of the others.
+// few formats the first maxNamed addresses, followed by the number of the remaining ones.
 func few(as []gossip.Address) string { return gossip.Few(as, maxNamed) }
 
 func more(n int) string {
@@ -48,7 +49,7 @@ func more(n int) string {
 	return fmt.Sprintf(" and %d more", n)
 }
 
-// brief is an event that keeps only its first observers.
+// brief is an event whose list of observers is cut to maxNamed. more is the number of omitted observers.
 type brief struct {
 	event consensus.Event
 	more  int
@@ -85,8 +86,7 @@ func (l *eventLog) latest(n int) []Entry {
 	return out
 }
 
-// maxWarnings limits the warnings about nodes' reports per minute, because strangers can
-// cause them.
+// maxWarnings limits the warnings about nodes' reports per minute, because any caller can trigger them.
 const maxWarnings = 16
 
 // warnings counts the warnings in the minute that ends at until.

@@ -21,9 +21,8 @@ type keptStates struct {
 	sum   int
 }
 
-// keep returns the part of a node's state map that the monitor keeps: all of it or, if there
-// is no room for that, only the node's own state. Addresses of known nodes take no extra
-// memory.
+// keep returns the part of a node's state map that the monitor stores. That is the whole map, or only the node's own
+// state if the memory limit is reached. Addresses of known nodes are shared, so they take no extra memory.
 func (k *keptStates) keep(a gossip.Address, m gossip.StateMap, known func(gossip.Address) (gossip.Address, bool)) gossip.StateMap {
 	m = slices.Clone(m)
 	size := 0
@@ -35,7 +34,8 @@ func (k *keptStates) keep(a gossip.Address, m gossip.StateMap, known func(gossip
 			size += len(m[i].Address)
 		}
 		if m[i].Status == gossip.StatusNormal {
-			m[i].Status = gossip.StatusNormal // use the constant's memory, not the call's
+			// Use the constant, so that the string does not keep the request's buffer alive.
+			m[i].Status = gossip.StatusNormal
 		} else {
 			size += len(m[i].Status)
 		}

@@ -7,8 +7,8 @@ import (
 	"gossiprpc/internal/machine"
 )
 
-// lookupTimeout is how long the provider may take to name the protocol. A test case runs on
-// meanwhile, and only the writing of its result waits.
+// lookupTimeout is the timeout for asking the provider which protocol the cluster runs. The test case does not wait
+// for the answer. Only the writing of its result does.
 const lookupTimeout = time.Second
 
 // lookUpProtocol asks the provider for the cluster's protocol, which determines the detection bound. It
@@ -27,7 +27,7 @@ func (c *Core) lookUpProtocol() uint64 {
 // case is over, its queued result.
 func (c *Core) identify(ev machine.Ended) {
 	spec, err := answered(ev)
-	known := err == nil && c.settings.cluster.Protocol == "" // what the nodes report takes precedence
+	known := err == nil && c.settings.cluster.Protocol == "" // the nodes' own reports take precedence
 	switch {
 	case known:
 		c.named = spec.Name

@@ -11,8 +11,8 @@ import (
 	"gossiprpc/monitor/testcase"
 )
 
-// menuText is the original's menu, with one more line before the prompt. The lines of the test
-// cases end in 29 spaces, and no newline follows the prompt.
+// menuText is the Python original's menu, plus one line before the prompt. As in the original, each test case's line
+// ends in 29 spaces, and no newline follows the prompt.
 var menuText = forEachCase(func(c testcase.Case) string {
 	return fmt.Sprintf("%d. %q%s\n", c, c.Title(), strings.Repeat(" ", 29))
 }) + `4. "stop"` + "\nor: status, cancel, forget NAME, collect, help\n" + promptText

@@ -15,20 +15,28 @@ type outlet struct {
 	file  string
 	block func(testcase.Result) ([]byte, error)
 
-	written     int           // number of queued results that the file has
-	writeID     uint64        // ID of the write under way; 0: none
-	delayReason string        // why results are delayed, for people; empty: none are
-	backoff     time.Duration // delay between the last two attempts
-	next        time.Time     // when to retry, or to report a slow write; zero: neither
+	// written is the number of results at the front of Core.queue that are already in the file.
+	written int
+	// writeID is the ID of the pending write, or 0 if there is none.
+	writeID uint64
+	// delayReason tells people why results are not written yet. It is empty if nothing is delayed.
+	delayReason string
+	// backoff is the current delay between retries.
+	backoff time.Duration
+	// next is when to retry a failed write, or to report a slow one. It is zero if neither is due.
+	next time.Time
 }
 
 const (
-	slowWrite  = 5 * time.Second // a write that takes longer is reported
+	// slowWrite is the time after which an unfinished write is reported.
+	slowWrite  = 5 * time.Second
 	firstRetry = 5 * time.Second
-	maxRetry   = time.Minute // the delay between attempts doubles up to this
+	// maxRetry is the limit up to which the retry delay doubles.
+	maxRetry = time.Minute
 )
 
-// newOutlets returns the files of a monitor's results: results.txt and results.jsonl.
+// newOutlets returns the two result files. results.txt has exactly the Python original's format, so that scripts
+// which read it keep working. All additional data goes to results.jsonl.
 func newOutlets(results string) [2]*outlet {
 	text := func(r testcase.Result) ([]byte, error) { return []byte(r.File()), nil }
 	return [2]*outlet{{file: results, block: text}, {file: Records(results), block: testcase.Result.Line}}
@@ -61,8 +69,7 @@ func (c *Core) write(now time.Time, o *outlet, r testcase.Result) uint64 {
 	return id
 }
 
-// appended handles the end of a write to an outlet. It returns false if ev is not about such
-// a write.
+// appended handles the end of a write to a result file. It returns false if ev belongs to another write.
 func (c *Core) appended(now time.Time, ev machine.Written) bool {
 	for _, o := range c.outlets {
 		if o.writeID == 0 || o.writeID != ev.ID {

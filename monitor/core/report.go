@@ -46,9 +46,8 @@ func (c *Core) answer(now time.Time, r machine.Request) machine.Reply {
 	return machine.Reply{}
 }
 
-// validateReport returns an error if a report has an unexpected type or a negative count. The
-// generation that comes with a fault vector is ignored, because it does not say which node it
-// belongs to.
+// validateReport returns an error if a report has an unexpected type or a negative count. It does not check the
+// generation in a fault vector. The monitor ignores that field, because it is unclear which node it refers to.
 func validateReport(r machine.Request) error {
 	switch r := r.(type) {
 	case machine.Register, machine.Heartbeat, machine.Suspects:

@@ -10,10 +10,11 @@ import (
 	"gossiprpc/monitor/testcase"
 )
 
-// queued is a result that is not printed or not written to both files yet.
+// queued is a result that still has to be printed, or written to one of the two files.
 type queued struct {
-	result   testcase.Result
-	lookupID uint64 // ID of the call that asks for the protocol, which the result waits for; 0: none
+	result testcase.Result
+	// lookupID is the ID of the protocol lookup that the result waits for, or 0 if it waits for none.
+	lookupID uint64
 }
 
 // maxQueued limits the number of results that wait to be written.
@@ -54,8 +55,8 @@ func (c *Core) deliver(now time.Time) {
 	}
 }
 
-// outcome says why files lack a queued result. It returns false until each file has the
-// result or is known to be delayed.
+// outcome returns the reasons why the i-th queued result is not in the files yet. known is false until each file
+// either has the result or has a reason for the delay.
 func (c *Core) outcome(i int) (failures []string, known bool) {
 	for _, o := range c.outlets {
 		switch {
@@ -69,7 +70,7 @@ func (c *Core) outcome(i int) (failures []string, known bool) {
 	return failures, true
 }
 
-// writeAll writes all queued results without further delay, because the process ends.
+// writeAll starts the writes of all queued results at once. It is called when the process ends.
 func (c *Core) writeAll(now time.Time) {
 	for _, o := range c.outlets {
 		for i, q := range c.queue[o.written:] {
@@ -81,7 +82,7 @@ func (c *Core) writeAll(now time.Time) {
 	c.queue, c.printed, c.outlets = nil, 0, newOutlets(c.config.Results)
 }
 
-// printResult prints a result, and why it is not written yet.
+// printResult prints a result. If it could not be written to the files yet, failures has the reasons.
 func (c *Core) printResult(r testcase.Result, failures []string) {
 	c.printf("%s", r.Terminal())
 	verdict := "failed"

@@ -9,17 +9,17 @@ import (
 )
 
 const (
-	// forgetAfter is how long the monitor keeps a node that is declared failed.
+	// forgetAfter is how long the monitor keeps a node that is declared failed. Without a limit, its lists would grow
+	// for ever.
 	forgetAfter = 24 * time.Hour
-	// sweepInterval is how often the monitor looks for such nodes.
+	// sweepInterval is how often the monitor looks for failed nodes that it can drop.
 	sweepInterval = time.Minute
-	// roomInterval is the minimum time between two attempts to make room. Dropping one of
-	// thousands of nodes takes milliseconds, and strangers can call as often as they like.
+	// roomInterval is the minimum time between two attempts to evict a node. Evicting one of thousands of nodes takes
+	// milliseconds, and any caller can trigger an attempt.
 	roomInterval = 50 * time.Millisecond
 )
 
-// makeRoom drops the first node that has never sent a heartbeat and is silent. It reports
-// whether there was one.
+// makeRoom evicts the first silent node that has never sent a heartbeat. It reports whether it found one.
 func (c *Core) makeRoom(now time.Time) bool {
 	if now.Before(c.roomAt) {
 		return false

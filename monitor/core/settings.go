@@ -16,11 +16,14 @@ import (
 // mixed replaces the protocol's name if the nodes run different protocols.
 const mixed = "mixed"
 
-// Reported describes the settings that the nodes have reported. Original nodes report none.
+// Reported describes the settings that the nodes have reported. Python nodes report none.
 type Reported struct {
-	Protocol string          // a protocol's name, or mixed; empty: no node has reported one
-	Timing   protocol.Timing // each interval is the longest of any node
-	Phi      float64         // highest threshold of the detector phi; 0: all nodes use the timeout
+	// Protocol is the protocol's name, or "mixed" if the nodes differ. It is empty if no node has reported one.
+	Protocol string
+	// Timing holds the longest value that any node has reported for each interval.
+	Timing protocol.Timing
+	// Phi is the highest phi threshold of any node, or 0 if all nodes use a fixed timeout.
+	Phi float64
 }
 
 // nodeSettings holds what nodes have reported with [machine.Settings]. Only nodes that the
@@ -28,18 +31,24 @@ type Reported struct {
 type nodeSettings struct {
 	nodes   map[gossip.Address]*toldSettings
 	cluster Reported
-	changed bool            // cluster may be out of date: see survey
-	nextAt  time.Time       // earliest time of the next survey
-	warned  protocol.Timing // the intervals that the last warning was about
-	differ  bool            // the nodes use different detectors, which the monitor has said
+	// changed is set if a node's settings have changed since survey last computed cluster.
+	changed bool
+	// nextAt is the earliest time at which a report may trigger the next survey.
+	nextAt time.Time
+	// warned holds the intervals that the last warning was about, so that it is not repeated.
+	warned protocol.Timing
+	// differ is set once the monitor has warned that the nodes use different detectors.
+	differ bool
 }
 
-// toldSettings holds the settings of one node. After a restart, or if two processes use the
-// same name, it holds those of two processes.
+// toldSettings holds the settings that were reported under one node name. They come from up to two processes, because
+// the node may have restarted, or two processes may use the same name.
 type toldSettings struct {
-	latest, other claim // other has an empty Process if there is only one process
+	// latest is from the process that reported last. other is from a second process, and is zero if there is none.
+	latest, other claim
 	connectedAt   time.Time
-	conflict      bool // both processes are running
+	// conflict is set while both processes are running.
+	conflict bool
 }
 
 type claim struct {
@@ -47,12 +56,12 @@ type claim struct {
 	at time.Time // when the settings arrived
 }
 
-// settingsKept is how long a process counts as running after it has reported its settings, in
-// T_fail. Running processes report them once per T_fail.
+// settingsKept is how long a process counts as running after its last report of settings, as a multiple of T_fail.
+// Running processes report once per T_fail.
 const settingsKept = 3
 
-// surveyInterval is the minimum time between two surveys that calls cause. A survey looks at
-// all nodes, and strangers can change their settings with each call.
+// surveyInterval limits how often reports can trigger a survey of all nodes' settings. A survey visits every node,
+// and a caller could report new settings with each call.
 const surveyInterval = 50 * time.Millisecond
 
 // take stores the settings that a process has reported.
@@ -66,17 +75,17 @@ func (t *toldSettings) take(now time.Time, s machine.Settings) {
 	t.latest = claim{s, now}
 }
 
-// bothRun reports whether two processes run with the same name. A restart looks similar,
-// because the last call of the old process may arrive late. But each process must have named
-// the other one as its rival, which a process that ended before the other one started cannot
-// do.
+// bothRun reports whether two processes are running under the same name.
+//
+// A restart can look the same, because the old process's last call may arrive late. To tell the two apart, the
+// monitor's reply gives each process the ID of the other, and the process repeats it as Rival. A process that ended
+// before the other one started cannot have done so.
 func (t *toldSettings) bothRun(now time.Time) bool {
 	a, b := t.latest, t.other
 	return b.Process != "" && a.Rival == b.Process && b.Rival == a.Process && now.Sub(b.at) < settingsKept*b.Fail
 }
 
-// learn stores a node's settings. The reply names the other process that uses the node's
-// name.
+// learn stores a node's settings. If a second process has reported under the same name, the reply identifies it.
 func (c *Core) learn(now time.Time, s machine.Settings) machine.Reply {
 	name, known := c.state.Known(s.Node)
 	if !known {
@@ -88,7 +97,7 @@ func (c *Core) learn(now time.Time, s machine.Settings) machine.Reply {
 		c.settings.nodes[name] = t
 	}
 	before := t.latest.Settings
-	// Clones do not keep the memory of the whole call in use.
+	// Clone the strings, so that they do not keep the request's buffer alive.
 	s.Node, s.Process, s.Rival = name, strings.Clone(s.Process), strings.Clone(s.Rival)
 	t.take(now, s)
 	c.noticeConflict(now, t)
@@ -123,7 +132,8 @@ func (c *Core) noticeConflict(now time.Time, t *toldSettings) {
 	}
 }
 
-// noticeTiming warns once if a node's intervals differ from the monitor's.
+// noticeTiming warns once if a node's intervals differ from the monitor's. They must be equal, because each side's
+// timeouts assume that the other side sends at the same pace.
 func (c *Core) noticeTiming(now time.Time, s machine.Settings) {
 	its, own := timing(s), c.config.Timing
 	if its == own || its == c.settings.warned {
@@ -136,7 +146,7 @@ func (c *Core) noticeTiming(now time.Time, s machine.Settings) {
 		machine.Field{Key: "its", Value: intervals(its)}, machine.Field{Key: "monitor", Value: intervals(own)})
 }
 
-// noticeDetectors warns once when running nodes suspect others by different rules.
+// noticeDetectors warns once if running nodes use different detectors or phi thresholds.
 func (c *Core) noticeDetectors(now time.Time) {
 	var first *toldSettings
 	was := c.settings.differ
@@ -197,7 +207,8 @@ func (c *Core) survey() {
 			continue
 		}
 		spec, err := protocol.ByNumber(t.latest.Protocol)
-		if own.Number == spec.Number { // a number does not tell the parameters
+		// The wire number does not include a protocol's parameters, so take them from the monitor's own settings.
+		if own.Number == spec.Number {
 			spec = own
 		}
 		switch {
@@ -248,7 +259,7 @@ func (c *Core) Cluster() Reported {
 // Bound returns the detection bound for one death in the current cluster.
 func (c *Core) Bound() time.Duration { return c.setup.Bound(c.state.Len(), 1) }
 
-// correct replaces the settings in a result by those that the nodes have reported.
+// correct returns r with the protocol and intervals that the nodes have reported, in place of the monitor's own.
 func (s *nodeSettings) correct(r testcase.Result) testcase.Result {
 	if of := s.cluster; of.Protocol != "" {
 		r.Protocol = &of.Protocol
@@ -265,7 +276,7 @@ func (s *nodeSettings) contested(a gossip.Address) bool {
 	return t != nil && t.conflict
 }
 
-// Trouble says what keeps a node from taking part. It returns "" if no problem is known.
+// Trouble describes a problem that keeps a node from taking part in the cluster. It returns "" if none is known.
 func (c *Core) Trouble(now time.Time, a gossip.Address) string {
 	t := c.settings.nodes[a]
 	if t == nil {

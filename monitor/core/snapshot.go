@@ -17,24 +17,29 @@ type Snapshot struct {
 	Case   *CaseStatus  // nil if no test case is running
 	Events []Entry      // the latest events, oldest first
 	Reported
-	Bound time.Duration // the detection bound for one death
-	// Unwritten says which results are not written yet, and why. Empty: all are.
+	// Bound is the worst-case detection time for one death.
+	Bound time.Duration
+	// Unwritten says which results are not written yet, and why. It is empty if all are written.
 	Unwritten string
-	Deaf      string // how few nodes the monitor hears, such as "deaf: hears 1 of 8"; empty: enough
+	// Deaf is a text such as "deaf: hears 1 of 8" while the monitor hears too few nodes. Otherwise it is empty.
+	Deaf string
 }
 
 // NodeStatus describes one node.
 type NodeStatus struct {
 	consensus.Node
-	HeartbeatAge time.Duration // time since the last heartbeat; 0 if there was none
-	Trouble      string        // see [Core.Trouble]
+	// HeartbeatAge is the time since the last heartbeat, or 0 if there was none.
+	HeartbeatAge time.Duration
+	// Trouble is the result of [Core.Trouble].
+	Trouble string
 }
 
 // CaseStatus describes a running test case.
 type CaseStatus struct {
-	Case    testcase.Case
-	Began   time.Time
-	Waiting string // what the case still needs
+	Case  testcase.Case
+	Began time.Time
+	// Waiting says what the case is still waiting for.
+	Waiting string
 }
 
 // snapshotEvents is the maximum number of events in a Snapshot.
@@ -49,7 +54,7 @@ func (c *Core) Snapshot(now time.Time) Snapshot {
 		Reported: c.Cluster(), Bound: c.Bound(),
 	}
 	for i := range s.Events {
-		s.Events[i].At = s.Events[i].At.In(c.zone) // for people only, never for calculations
+		s.Events[i].At = s.Events[i].At.In(c.zone) // for display only
 	}
 	if h := c.state.Hearing(); h.Deaf {
 		s.Deaf = h.String()
@@ -74,7 +79,8 @@ func (c *Core) Running() *CaseStatus {
 	return &CaseStatus{Case: c.running.Case(), Began: c.running.Began(), Waiting: waiting}
 }
 
-// Returns says which nodes know of each return that a running case 3 follows.
+// Returns lists the restarted nodes that a running test case 3 is waiting on. For each one, it says which other nodes
+// know of the restart.
 func (c *Core) Returns() []gossip.Return {
 	if c.running == nil {
 		return nil
@@ -125,17 +131,19 @@ func (c *Core) AliveDead() (live, dead []gossip.Address) {
 	return live, dead
 }
 
-// Vitals holds the monitor's numbers. It takes less time to make than a [Snapshot].
+// Vitals holds the monitor's metrics. It is cheaper to build than a [Snapshot].
 type Vitals struct {
-	Now    time.Time
-	Nodes  []consensus.Node // in join order
-	Deaf   bool             // the monitor hears fewer than half of the nodes
+	Now   time.Time
+	Nodes []consensus.Node // in join order
+	// Deaf is set while the monitor hears fewer than half of the nodes.
+	Deaf   bool
 	Totals consensus.Totals
-	Case   testcase.Case // the running test case; 0: none
-	Began  time.Time     // when the running test case began
+	// Case is the running test case, or 0 if there is none. Began is when it began.
+	Case  testcase.Case
+	Began time.Time
 }
 
-// Vitals returns the numbers after the last step.
+// Vitals returns the metrics as of the last step.
 func (c *Core) Vitals(now time.Time) Vitals {
 	v := Vitals{Now: now, Nodes: c.state.Nodes(), Deaf: c.state.Hearing().Deaf, Totals: c.state.Totals()}
 	if c.running != nil {

@@ -50,8 +50,9 @@ func (c *Core) status(now time.Time) {
 	c.printf("%s: running for %.1f s; %s\n", s.Case.Case.Title(), s.Now.Sub(s.Case.Began).Seconds(), s.Case.Waiting)
 }
 
-// hearsNobody reports whether a node's last state map has no news of a peer from the last 2 T_fail. Its times are
-// all by the node's own clock. Detectors that give their own verdicts may rest for longer.
+// hearsNobody reports whether a node has heard of no peer for 2*T_fail, according to its last state map. All times in
+// that map come from the node's own clock. Detectors that give their own verdicts are exempt, because they may be
+// idle for longer.
 func (c *Core) hearsNobody(a gossip.Address) bool {
 	cluster, states := c.Cluster(), c.state.States(a)
 	spec, _ := protocol.ByName(cluster.Protocol)
@@ -76,7 +77,7 @@ func (c *Core) table(nodes []NodeStatus) string {
 	return text.String()
 }
 
-// verdict returns "missing" for a silent node that is not declared failed yet.
+// verdict returns "failed", "missing" or "alive". A missing node is silent, but not declared failed yet.
 func verdict(n NodeStatus) string {
 	switch {
 	case n.Failed:

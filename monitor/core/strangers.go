@@ -14,25 +14,29 @@ import (
 // nodes cannot reach the monitor, or they belong to another cluster that shares a seed with
 // this one.
 type strangers struct {
-	began   time.Time                    // when the monitor started
-	lookAt  time.Time                    // when to look at the next fault vector
-	callers map[gossip.Address]bool      // nodes that have called the monitor
-	refused bool                         // a node has called and was refused for lack of room
-	seen    map[gossip.Address]time.Time // when an observer first said that the stranger is alive
+	began time.Time // when the monitor started
+	// lookAt is the earliest time at which the next fault vector is checked.
+	lookAt time.Time
+	// callers holds the nodes that have called the monitor.
+	callers map[gossip.Address]bool
+	// refused is set once the monitor has refused a node for lack of room. It then stops warning about strangers.
+	refused bool
+	// seen holds, for each stranger, when an observer first reported it as alive.
+	seen map[gossip.Address]time.Time
 }
 
 const (
-	// maxStrangers limits the names that are kept, because any node can invent some.
+	// maxStrangers limits the names in strangers.seen, because any node can invent names.
 	maxStrangers = 64
-	// strangerAfter is after how many T_fail the monitor warns about a node that never
-	// calls. New nodes, and nodes whose monitor was restarted, call much earlier.
+	// strangerAfter is how long the monitor waits before it warns about a node that never calls, as a multiple of
+	// T_fail. New nodes, and nodes whose monitor was restarted, call much earlier.
 	strangerAfter = 3
 	// strangersAgain is the minimum time between two warnings.
 	strangersAgain = time.Hour
 )
 
-// checkStrangers looks for strangers in an observer's fault vector, up to four times per T_fail, and
-// warns about them.
+// checkStrangers warns about nodes that an observer reports as alive, but that never call the monitor. It checks at
+// most four fault vectors per T_fail.
 func (c *Core) checkStrangers(now time.Time, observer gossip.Address, v gossip.FaultVector) {
 	s, fail := &c.strangers, c.config.Timing.Fail
 	if now.Before(s.lookAt) || s.refused {
@@ -44,7 +48,8 @@ func (c *Core) checkStrangers(now time.Time, observer gossip.Address, v gossip.F
 	}
 	for _, of := range v {
 		if _, met := s.seen[of.Address]; !met && !of.Suspected && !s.callers[of.Address] && len(s.seen) < maxStrangers {
-			s.seen[gossip.Address(strings.Clone(string(of.Address)))] = now // do not keep the call's memory
+			// Clone the address, so that it does not keep the request's buffer alive.
+			s.seen[gossip.Address(strings.Clone(string(of.Address)))] = now
 		}
 	}
 	var lasting []gossip.Address
@@ -64,17 +69,16 @@ func (c *Core) checkStrangers(now time.Time, observer gossip.Address, v gossip.F
 	s.lookAt = now.Add(strangersAgain)
 }
 
-// mayKnowTheDead reports whether an observer may still consider nodes alive that died before
-// the monitor started. This is possible in the monitor's first two T_fail, if the observer is
-// older than the monitor.
+// mayKnowTheDead reports whether an observer may still list nodes as alive that died before the monitor started. That
+// is possible for 2*T_fail after the monitor's start, if the observer started earlier.
 func (c *Core) mayKnowTheDead(now time.Time, observer gossip.Address) bool {
 	began := c.strangers.began
 	n, _ := c.state.Node(observer)
 	return now.Sub(began) < 2*c.config.Timing.Fail && int64(n.Generation) < began.Unix()
 }
 
-// called records that a known node has called the monitor. A forgotten node stays recorded
-// while there is room, because other nodes may still say that it is alive.
+// called records that a known node has called the monitor. The record outlives the node's removal while there is
+// room, because other nodes may still report the node as alive.
 func (c *Core) called(a gossip.Address) {
 	s := &c.strangers
 	if s.callers[a] {
@@ -87,6 +91,7 @@ func (c *Core) called(a gossip.Address) {
 		})
 	}
 	delete(s.seen, a)
-	name, _ := c.state.Known(a) // do not keep the call's memory
+	// Use the stored copy of the address, so that the key does not keep the request's buffer alive.
+	name, _ := c.state.Known(a)
 	s.callers[name] = true
 }
