@@ -148,7 +148,7 @@ func format(v float64, column string) string {
 	case v >= 999.5:
 		whole := int(v + 0.5)
 		return fmt.Sprintf("%d,%03d", whole/1000, whole%1000)
-	case v >= 99.95 || v >= 10 && (column == sent || column == "ratio"):
+	case v >= 99.95 || v >= 10 && column == sent:
 		return strconv.FormatFloat(v, 'f', 0, 64)
 	case v >= 1:
 		return strconv.FormatFloat(v, 'f', 1, 64)

@@ -65,12 +65,6 @@ for name in "$@"; do
 		RUNS=$out go tool mage scale brr 8,1000
 		cp "$out/scale-brr.csv" "$csv"
 		;;
-	bench)
-		mkdir -p "$out"
-		go tool mage bench | tee "$out/bench.txt"
-		awk -F '  +' 'BEGIN { print "what,peer,ratio" }
-			$1 != "" && $3 ~ /^[0-9.e+]+$/ { printf "\"%s\",\"%s\",%s\n", $1, $2, $3 }' "$out/bench.txt" >"$csv"
-		;;
 	*)
 		echo "measure.sh: unknown name $name, want study, calm, or that of a CSV file in docs/figures" >&2
 		exit 2

@@ -21,19 +21,17 @@ const (
 // tables has all published tables by their names.
 var tables = map[string]table{
 	"library": {
-		corner: "8 members in containers, means of {runs} runs", file: "library",
+		corner: "8 members in containers, {runs} runs", file: "library",
 		rows: []side{
-			under("time to detect a crashed process (s)", verdict, "crash"),
-			under("time to detect a machine that lost power (s)", verdict, "power").from("systems"),
-			under("time to detect that a quarter of the machines lost power (s)", verdict, "rack"),
-			under("time to detect a process that hangs (s)", verdict, "hang").from("systems"),
-			under("times a member is declared failed when it pauses for 5 s", faultyFailed, "pause"),
-			under("... when its network is down for 2 s", faultyFailed, "blip"),
-			under("... when it loses 80 % of its packets for a minute", faultyFailed, "lossy"),
-			under("healthy members declared failed during that packet loss", healthyFailed, "lossy"),
-			under("traffic per member in steady state (bytes/s)", sent, "power").from("systems"),
+			under("time to detect a crashed process (s)", verdict, "crash").withInterval(),
+			under("time to detect that a quarter of the machines lost power (s)", verdict, "rack").withInterval(),
+			under("verdicts about a member that pauses for 5 s", faultyFailed, "pause"),
+			under("verdicts about a member whose network is down for 2 s", faultyFailed, "blip"),
+			under("verdicts about a member that loses 80 % of its packets for a minute", faultyFailed, "lossy").
+				withInterval(),
+			under("healthy members declared failed during that packet loss", healthyFailed, "lossy").withInterval(),
 		},
-		columns: []side{contestant("library").as("this library"), contestant("memberlist").as("memberlist 0.7")},
+		columns: contestants("library", "memberlist"),
 	},
 	"systems": {
 		corner: "8 members, {runs} runs", file: "systems",
@@ -59,7 +57,7 @@ var tables = map[string]table{
 			under("detection time (s)", verdict, "crash").withInterval(),
 			under("with loss (s)", verdict, "loss"),
 			under("with slow nodes (s)", verdict, "slow"),
-			under("false verdicts per hour, worst of `crash`, `loss`, `slow`", falseVerdicts, "crash", "loss", "slow"),
+			under("false failures per hour, worst of `crash`, `loss`, `slow`", falseVerdicts, "crash", "loss", "slow"),
 			under("observers wrong (%)", wrong, "crash"),
 			under("traffic per node in steady state (bytes/s)", sent, "crash"),
 			under("with loss or slow nodes, the higher (bytes/s)", sent, "loss", "slow"),
@@ -73,8 +71,8 @@ var tables = map[string]table{
 		},
 		columns: []side{
 			{title: "detection time (s)", column: verdict, where: filter{"cut": {"node2"}}, interval: true},
-			{title: "false verdicts, 1 link cut", column: faultyFailed, where: filter{"cut": {"node2"}}},
-			{title: "false verdicts, 4 links cut", column: faultyFailed, where: filter{"cut": {"node2..node5"}}},
+			{title: "false failures, 1 link cut", column: faultyFailed, where: filter{"cut": {"node2"}}},
+			{title: "false failures, 4 links cut", column: faultyFailed, where: filter{"cut": {"node2..node5"}}},
 		},
 	},
 	"rules": {
@@ -97,7 +95,7 @@ var tables = map[string]table{
 			under("`lossy`: a node loses 80 % of what it sends, for a minute (changes)", changes, "lossy"),
 			under("`deaf`: a node receives nothing for 20 s, twice (changes)", changes, "deaf"),
 			under("`link`: the link between two nodes is down for a minute (changes)", changes, "link"),
-			under("false verdicts per hour, worst of `crash`, `loss`, `slow`", falseVerdicts, "crash", "loss", "slow"),
+			under("false failures per hour, worst of `crash`, `loss`, `slow`", falseVerdicts, "crash", "loss", "slow"),
 			under("healthy nodes declared failed, worst condition", healthyFailed,
 				"crash", "power", "rack", "loss", "slow", "pause", "blip", "lossy", "deaf", "link"),
 			under("traffic per node in steady state (bytes/s)", sent, "crash"),
@@ -107,23 +105,6 @@ var tables = map[string]table{
 			contestant("brr").as("`brr` in containers").from("containers").withGaps(), judged("swim", "nodes"),
 			judged("library", "nodes"),
 		},
-	},
-	"bench": {
-		corner: "task, and what we compare with", file: "bench",
-		rows: []side{
-			work("decode a gossip message about 32 nodes: Python's `xmlrpc`",
-				"read receiveGossip(32)", "Python's xmlrpc"),
-			work("decode that message: kolo/xmlrpc", "read receiveGossip(32)", "kolo"),
-			work("encode that message: Python's `xmlrpc`", "write receiveGossip(32)", "Python's xmlrpc"),
-			work("encode that message: kolo/xmlrpc", "write receiveGossip(32)", "kolo"),
-			work("serve a call with that message: Python's threaded server",
-				"serve receiveGossip(32)", "Python's server"),
-			work("handle a node's report of its suspicions: the original's monitor (estimated)",
-				"updateSuspectMatrix(32)", "the original, reckoned"),
-			work("CPU time of one node among 8: a Python node", "a node of 8 at rest, processor time", "Python's node"),
-			work("memory of one node among 8: a Python node", "a node of 8 at rest, memory", "Python's node"),
-		},
-		columns: []side{{title: "their cost ÷ ours", column: "ratio"}},
 	},
 	"scale": {
 		corner: "`brr`, one run", file: "scale",
@@ -162,8 +143,4 @@ func judged(name, judge string) side {
 
 func gossiping(protocol, lost string) side {
 	return side{title: "`" + protocol + "`", where: filter{"protocol": {protocol}, "lost": {lost}}}
-}
-
-func work(title, what, peer string) side {
-	return side{title: title, where: filter{"what": {what}, "peer": {peer}}}
 }

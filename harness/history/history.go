@@ -12,6 +12,22 @@
 //   - A judge gives verdicts. It is the monitor or, in a cluster without one, each node.
 //   - A mistake is a verdict about a node that is running.
 //   - The calm is the measurement window for rates, such as bytes a second.
+//
+// # Special cases
+//
+//   - With several deaths, the slowest detection counts.
+//   - A node that a script pauses or partitions counts as dead, and one that only loses a link counts as running. A
+//     missing verdict about the former is a missed death only if the fault outlasts the worst-case detection time, or
+//     the run ends before the fault does.
+//   - A judge whose false failure still stands when the node dies is left out of the detection time. If that leaves no
+//     judge, the run has no detection time, and the death counts as missed.
+//   - If all judges have considered a running node dead since the warm-up, it may never have joined. The result of the
+//     run is then unknown.
+//   - A node that votes suspects a peer when its own calls have gone unanswered for half of T_fail, or when it has
+//     declared the peer failed. The metrics count these suspicions, because they lead to verdicts, and not the timeouts
+//     of the gossip protocol.
+//   - A run leaves out the metrics that its backend cannot observe.
+//   - The monitor's results.jsonl has a first_suspicion_s of its own, which counts from the start of a test case.
 package history
 
 import (
