@@ -58,6 +58,9 @@ type Config struct {
 	// Outage is how long connection attempts to a member may time out before it is declared failed, as after a power
 	// loss, in a partition, or while a virtual machine is frozen. Zero means Stall if that is set, else Fail if that
 	// is set, else 2.5 s.
+	//
+	// A stalled process also looks like an outage once calls have filled its listen backlog, which holds only 128
+	// connections on macOS. Raise Outage if that happens.
 	Outage time.Duration
 	// Stall is how long a member may fail to answer in any other way before it is declared failed, as when its process
 	// hangs or a proxy accepts its connections. Zero means Fail if that is set, else 6 s. Either default is

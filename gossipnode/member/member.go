@@ -189,9 +189,13 @@ var ErrUnknownMember = errors.New("no such member")
 // the quorum. Use Forget when most members have crashed, so that the rest are too few to declare them failed. A
 // forgotten member that is still running comes back as [Returned].
 //
-// If this member is cut off, Forget has no effect on members that still see the forgotten one running. But a minority
+// Members that still see the forgotten one running accept a Forget only if more than half of the members answer the
+// caller within half of [Config.Fail]. So a minority that is cut off cannot evict healthy members. But a minority
 // that forgets the majority acts as a second cluster until the network heals. If that would do harm, first ask a
 // source that knows, such as the orchestrator.
+//
+// Members of earlier releases accept every Forget. After the partition they may report running peers as [Left] for some
+// seconds, and other members may get [Returned] for these peers.
 //
 // Forget does not wait for other members. For an unknown name its error wraps [ErrUnknownMember].
 func (c *Cluster) Forget(name string) error {
