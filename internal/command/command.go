@@ -27,7 +27,7 @@ const exitInterrupted = 130
 var ErrTerminated = errors.New("terminated")
 
 // WithSignals returns a context that ends at the first SIGINT or SIGTERM. One Ctrl-C is enough, and
-// the process does not say goodbye to others (docs/DECISIONS.md, decision 13). The returned
+// the process does not tell its peers, because the test cases use Ctrl-C to cause a failure. The returned
 // function releases the signals and returns the exit code: 130 after SIGINT, else 0.
 func WithSignals(ctx context.Context) (context.Context, func() int) {
 	interrupted, release := signal.NotifyContext(ctx, os.Interrupt)

@@ -149,7 +149,8 @@ func (r Result) colon() string {
 	return ": "
 }
 
-// File returns the block that the original appends to results.txt, byte for byte.
+// File returns the block that the original appends to results.txt, byte for byte, so that scripts which read it
+// keep working. All further data goes to results.jsonl.
 func (r Result) File() string {
 	const block = "\n\n" + heading + `%s
 Run time for detection: %s

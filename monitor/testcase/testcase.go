@@ -2,13 +2,15 @@
 //
 // A [Run] looks at the monitor's [consensus.State] after each step. The package also makes
 // the texts that the original writes, and a text about what a running case still needs. It is
-// pure: no clock, no files and no goroutines. The rules are decisions 8, 9, 10 and 14 of
-// docs/DECISIONS.md.
+// pure: no clock, no files and no goroutines. Decision 8 of docs/DECISIONS.md gives the reasons
+// for its rules.
 //
 // A case ends when there are enough victims (or a revived node), and no node is disputed:
 // silent but not declared failed, or unaware of the return. Disputed nodes delay the end by at
 // most the bound. After that the case ends, and its result lists them. The monitor must also have
 // heard all other nodes since the entry, because the user may just have ended one of them.
+//
+// A result's messages, bytes and false failures are the growth of the monitor's totals while the case ran.
 package testcase
 
 import (

@@ -55,7 +55,7 @@ func (n *Node) checkCounter(s Step) (int, error) {
 	switch start := s.Wall.Unix(); {
 	case n.steps == 1 && int64(s.Generation) != min(max(start, 0), math.MaxInt32):
 		return 0, fmt.Errorf("%s began with generation %d, but the Unix time was %d", n.name(), s.Generation, start)
-	case s.SteppedOver || before == math.MaxInt32: // docs/DECISIONS.md, decision 4
+	case s.SteppedOver || before == math.MaxInt32: // the counter may jump then
 	case int(s.Counter-before) != s.Beats:
 		return 0, fmt.Errorf("%s changed its counter from %d to %d, but each heartbeat adds 1, and nothing else does",
 			n.name(), before, s.Counter)

@@ -40,7 +40,7 @@ func (n *Node) checkHandshake(s Step) (int, error) {
 }
 
 // checkIntroduction checks that a peer whose handshake lacked the other nodes is told of them as soon as it has
-// answered a call (docs/DECISIONS.md, decision 5).
+// answered a call. Until then the node withholds them, because the SYN may be forged.
 func (n *Node) checkIntroduction(s Step) (int, error) {
 	if p := n.byAddress[n.ended.to]; p != nil && s.Answered && p.uninformed && !s.calls(p.address) {
 		return 0, fmt.Errorf("%s did not send %s the other nodes' heartbeats after their handshake",

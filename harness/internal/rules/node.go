@@ -191,7 +191,7 @@ func (n *Node) Step(s Step) {
 	}
 }
 
-// receive works out the signs of life in a message (docs/DECISIONS.md, decisions 2 and 4).
+// receive works out the signs of life in a message. A message from the peer itself is one, whatever its generation.
 func (n *Node) receive(s Step) {
 	sender := n.learn(s.From, s.At)
 	sender.sentIn = n.roundAt(s.Wall)

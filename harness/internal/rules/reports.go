@@ -9,7 +9,7 @@ import (
 )
 
 // checkReportTimes checks that a node reports a changed opinion at once, and otherwise once in each gossip interval.
-// In a crowded cluster, reports wait for a heartbeat (docs/DECISIONS.md, decision 11).
+// In a crowded cluster, reports wait for a heartbeat.
 func (n *Node) checkReportTimes(s Step) (int, error) {
 	switch {
 	case n.crowded:

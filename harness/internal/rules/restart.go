@@ -3,7 +3,7 @@ package rules
 import "fmt"
 
 // checkRestart checks that a restarted node has a higher generation. Generations count seconds, so that is not due
-// within the same second, or after the clock was set back (docs/DECISIONS.md, decision 4).
+// within the same second, or after the clock was set back.
 func (n *Node) checkRestart(s Step) (int, error) {
 	if n.steps > 1 {
 		return 0, nil

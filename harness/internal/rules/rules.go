@@ -5,7 +5,7 @@
 // then, on that process's own clock. Lost and delayed messages, stalls and a record that ends early therefore cannot
 // break a rule. They only change what the process had to do.
 //
-// The package states the definitions of docs/DECISIONS.md a second time, and must not import the code that it
+// The package states the rules of the nodes and the monitor a second time, and must not import the code that it
 // checks. Package audit feeds it from the flight records of a run.
 package rules
 

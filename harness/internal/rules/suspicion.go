@@ -51,7 +51,7 @@ func (n *Node) checkClearing(s Step) (int, error) {
 
 // checkSequence checks that a node of scrr suspects a peer that has missed its turn to call, and no other. A message
 // may come one round early or late, so each round judges the turn of two rounds ago. The suspicion is due only if the
-// peer kept its previous turn in the same ring (docs/DECISIONS.md, decision 3).
+// peer kept its previous turn in the same ring, because the two may otherwise disagree about the schedule.
 func (n *Node) checkSequence(s Step) (int, error) {
 	if !n.rounds.begins {
 		return 0, nil

@@ -122,7 +122,7 @@ func (l *ledger) change(c Change, s MonitorStep) {
 		e.failed = false
 		l.run.tallies[withdrawal].note(c.At, 1, l.checkWithdrawn(e))
 		l.run.tallies[falseFailures].Count++
-		if !e.restarted && (!s.Registers || s.From != c.Node) { // docs/DECISIONS.md, decision 9
+		if !e.restarted && (!s.Registers || s.From != c.Node) { // a registration proves a restart
 			l.mistakes = append(l.mistakes, s.At)
 		}
 	case Restarted:
