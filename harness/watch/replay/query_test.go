@@ -186,7 +186,10 @@ func TestWhyTellsWhatHappened(t *testing.T) {
 	}
 }
 
-var hopLine = regexp.MustCompile(`(?m)^  ([\d.]+) s  (\S+) to (\S+), \w+$`)
+var (
+	hopLine = regexp.MustCompile(`(?m)^  ([\d.]+) s  (\S+) to (\S+), \w+$`)
+	lastRow = regexp.MustCompile(`(?m)^(\S+) +([\d.]+) s .*, the last$`)
+)
 
 // checkChain checks the path of the last news in the output of Why. It must begin at the dead node
 // and end at the last observer, and each sender must have received the news before.
@@ -201,6 +204,10 @@ func checkChain(t *testing.T, printed string) {
 	}
 	if !strings.Contains(printed, "the last observer to hear of it was "+holder+", ") || holder == "node6" {
 		t.Errorf("the chain ends at %s", holder)
+	}
+	// Of several observers that heard the news at the same time, the chain must lead to the one that the table marks.
+	if row := lastRow.FindStringSubmatch(printed); row != nil && row[2] == at && row[1] != holder {
+		t.Errorf("the chain ends at %s, but the table marks %s as the last", holder, row[1])
 	}
 }
 

@@ -266,7 +266,12 @@ func (c *chain) print(out io.Writer, v *verdict) error {
 
 // printPath prints how the last news of the node spread to the observer that heard it last.
 func (c *chain) printPath(out io.Writer, v *verdict) {
-	latest := slices.MaxFunc(v.doubts, func(a, b doubt) int { return cmp.Compare(a.last.at, b.last.at) })
+	latest := v.doubts[0]
+	for _, d := range v.doubts {
+		if d.last.at >= latest.last.at { // a tie goes to the observer that the table marks as the last
+			latest = d
+		}
+	}
 	if latest.last.message == "" {
 		return // no observer has a flight record
 	}
