@@ -15,7 +15,11 @@ type chaos struct {
 // Help returns the text that --help adds.
 func (chaos) Help() string {
 	return `Chaos checks that every dead node is detected, and that no healthy node is declared failed without cause.
-It saves each failing sequence of faults in runs/chaos. Without a subcommand, it runs hunt.`
+It saves each failing sequence of faults in runs/chaos. Without a subcommand, it runs hunt, with the flags below.
+
+Examples:
+  gossiprpc chaos --protocol swim --seeds 1-200    200 random sequences
+  gossiprpc chaos replay runs/chaos/7.json         repeat a saved failure`
 }
 
 type chaosPlan struct {

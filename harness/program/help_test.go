@@ -59,6 +59,24 @@ func TestHelpAtAGlance(t *testing.T) {
 	}
 }
 
+// A command that runs one of its subcommands by default takes that subcommand's flags, so its help must list them.
+func TestHelpHasTheFlagsOfTheDefaultCommand(t *testing.T) {
+	for _, command := range kong.Must(newCommands(), kong.Vars{"version": ""}).Model.Children {
+		if command.DefaultCmd == nil {
+			continue
+		}
+		out := helpOf(t, command.Name+" --help-all")
+		for _, f := range command.DefaultCmd.Flags {
+			if !f.Hidden && !strings.Contains(out, "  --"+f.Name) {
+				t.Errorf("%s: want --%s in the help:\n%s", command.Name, f.Name, out)
+			}
+		}
+	}
+	if out := helpOf(t, "chaos --help"); !strings.Contains(out, "\nCommands:\n") || !strings.Contains(out, "--seeds=") {
+		t.Errorf("want the subcommands under a heading of their own, and --seeds:\n%s", out)
+	}
+}
+
 func TestHelpBeginsWithTheTestCases(t *testing.T) {
 	beginning := regexp.MustCompile(`^Usage: .*\n\n(.+\n)+\nTest cases:\n  demo .*\n  scenario `)
 	if out := helpOf(t, ""); !beginning.MatchString(out) {

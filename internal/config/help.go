@@ -58,6 +58,12 @@ func (h *help) print(ctx *kong.Context, all bool) error {
 	for _, f := range ctx.Model.Flags { // a command's help does not repeat the program's flags
 		f.Hidden = f.Hidden || command != ctx.Model.Node || strings.HasPrefix(f.Name, "help")
 	}
+	if command != ctx.Model.Node && len(command.Children) > 0 {
+		command.Group = nil // its subcommands would be listed under the heading of its group
+	}
+	if command.DefaultCmd != nil { // its flags work without its name
+		command.Flags = slices.Concat(command.Flags, command.DefaultCmd.Flags)
+	}
 	hidden := 0
 	if flags := command.AllFlags(true); len(slices.Concat(flags...)) > fewFlags {
 		hidden = h.arrange(command.Flags, all)
