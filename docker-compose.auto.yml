@@ -1,4 +1,4 @@
-# A cluster that starts by itself: monitor, provider, web page, and connected
+# A cluster that starts by itself: monitor, provider, web UI, and connected
 # nodes. It uses the names of docker-compose.yml, so only one of the two can be up.
 #
 #   PROTOCOL=scrr docker-compose -f docker-compose.auto.yml up -d --scale node=6

@@ -1,7 +1,7 @@
-# The cluster of deploy/kubernetes, locked by the Secret "key". The pods wait until it exists:
+# The cluster of deploy/kubernetes, with its key in the Secret "key". The pods wait until it exists:
 #
 #   kubectl apply -k deploy/kubernetes-key
-#   kubectl -n gossip create secret generic key --from-file=key=gossip.key
+#   kubectl -n gossip create secret generic key --from-file=key=cluster.key
 #
 # The key is a file and not a variable, so the processes take a changed Secret without a restart.
 apiVersion: kustomize.config.k8s.io/v1beta1

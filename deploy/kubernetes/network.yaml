@@ -1,5 +1,5 @@
 # Calls between the processes are not authenticated, so only the cluster's own pods may reach
-# their ports. The web page is reached by kubectl port-forward.
+# their ports. The web UI is reached by kubectl port-forward.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -6,7 +6,7 @@
 #
 # `go tool mage swarm:up 32` does the same and waits until all nodes have heard of each other.
 # All engines need the image, so with several machines it must come from a registry (IMAGE).
-# The web page is on port 5000 of the machine that runs the monitor.
+# The web UI is on port 5000 of the machine that runs the monitor.
 version: "3.8"
 
 x-process: &process

@@ -58,7 +58,7 @@ func (c *climb) cluster(ctx context.Context, mix, name string) error {
 		case outcome.Verdict == harness.Fail:
 			return failure{Explanation{
 				Expected: fmt.Sprintf("the test case %q passes with %d nodes, %s", name, clusterSize, which), Came: reasons,
-				Hint: "Open the run: the page shows who suspected whom, and why the monitor decided so.", Run: outcome.Folder,
+				Hint: "Open the run: the web UI shows who suspected whom, and why the monitor decided so.", Run: outcome.Folder,
 			}}
 		case try == 3 || ctx.Err() != nil:
 			return errors.Join(ctx.Err(), fmt.Errorf("the test case %q has no clear result: %s", name, reasons))

@@ -153,7 +153,7 @@ func TestWrongMonitor(t *testing.T) {
 func TestLimits(t *testing.T) {
 	for lines, want := range map[string]string{
 		"kill node1; converge monitor 1m 30s":               "",
-		"kill node1; converge monitor 1s":                   "node1 is dead but not declared dead",
+		"kill node1; converge monitor 1s":                   "node1 is dead but not declared failed",
 		"kill node1; sleep 2s; converge monitor 1s":         Settles,
 		"sleep 1m; kill node1; converge monitor 1s":         Detects,
 		"restart monitor; converge monitor 0s":              "node1 is unknown",

@@ -25,8 +25,8 @@ const (
 	Results   = "cases end only with true verdicts"
 	Settles   = "after the last fault every verdict becomes right"
 	Detects   = "a victim is declared within its bound"
-	Accurate  = "no running node is declared dead without an excuse"
-	Deaf      = "a monitor that hears no node declares none dead"
+	Accurate  = "no running node is declared failed without an excuse"
+	Deaf      = "a monitor that hears no node declares none failed"
 	Sound     = "no node declares a running one failed without an excuse"
 	Agree     = "after healing all nodes agree on the truth"
 	Complete  = "while more than half of the nodes are healthy, each of them finds each death within the bound"
@@ -276,9 +276,9 @@ func (t *truth) monitorErrors() string {
 			all = append(all, name+" is unknown")
 		case !known:
 		case dead && !seen.Failed:
-			all = append(all, name+" is dead but not declared dead")
+			all = append(all, name+" is dead but not declared failed")
 		case !dead && seen.Failed:
-			all = append(all, name+" is running but was declared dead")
+			all = append(all, name+" is running but was declared failed")
 		case t.reports(name) && !seen.Fresh:
 			all = append(all, name+" is running but not heard")
 		}

@@ -286,7 +286,7 @@ func TestVerdictsFromTheWarmUp(t *testing.T) {
 	must(t, err)
 	found := !math.IsNaN(Verdict(h)) || Missed(h) != 1
 	if found || math.Round(FalseVerdicts(h)) != 360 || fmt.Sprint(h.Absent) != "[c]" {
-		t.Errorf("%v, absent: %v; want no detection, one false verdict of a judge in 10 s, and c", h.Figures(), h.Absent)
+		t.Errorf("%v, absent: %v; want no detection, one false failure of a judge in 10 s, and c", h.Figures(), h.Absent)
 	}
 	if !w.Final("c", 0) {
 		t.Error("the trial waits for verdicts that stand already")

@@ -26,7 +26,7 @@ var Measures = []Measure{
 	{"verdict_s", "verdict, s", Verdict, 0},
 	{"deaths_missed", "deaths missed", Missed, 5},
 	{"return_s", "alive again, s", Return, 2},
-	{"false_verdicts_per_hour", "false verdicts an hour", FalseVerdicts, 0},
+	{"false_verdicts_per_hour", "false failures an hour", FalseVerdicts, 0},
 	{"wrong_suspicion_percent", "observers wrong, %", ObserversWrong, 0},
 	{"messages_per_node_s", "messages/s", Messages, 3},
 	{"bytes_per_node_s", "call bodies, B/s", Bytes, 1},
@@ -38,7 +38,7 @@ var Measures = []Measure{
 	{"verdict_changes", "changes of verdict", Changes, 0},
 	{"first_verdict_s", "first verdict, s", FirstVerdict, 3},
 	{"suspicions_end_s", "suspicions end, s", suspicionsEnd, 1},
-	{"false_verdicts", "false verdicts", mistakes, 6},
+	{"false_verdicts", "false failures", mistakes, 6},
 }
 
 // Named returns some of the measures, in their usual order.

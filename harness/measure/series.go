@@ -129,7 +129,7 @@ func (all Histories) Mistakes() (duration, recurrence float64) {
 func (all Histories) Unknown() string {
 	for _, h := range all {
 		if len(h.Absent) > 0 {
-			return strings.Join(h.Absent, " ") + " may never have joined: considered dead by all since the warm-up"
+			return strings.Join(h.Absent, " ") + " may never have joined: considered failed by all since the warm-up"
 		}
 	}
 	return ""

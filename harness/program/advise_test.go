@@ -124,7 +124,7 @@ func watchDeath(t *testing.T, advice string) {
 	command, _, _ := strings.Cut(rest, "\n")
 	cmd := exec.CommandContext(t.Context(), "sh", "-c", "cat > "+script+"\nEND\n"+command)
 	cmd.Dir, cmd.Env = t.TempDir(), append(os.Environ(), asProgram+"=1", "BACKEND=sim")
-	if out, err := cmd.CombinedOutput(); err != nil || !strings.Contains(string(out), " declares dead: node4") {
+	if out, err := cmd.CombinedOutput(); err != nil || !strings.Contains(string(out), " declares node4 failed") {
 		t.Errorf("%s: %v\n%s", command, err, out)
 	}
 }

@@ -19,7 +19,7 @@ type compare struct {
 
 // Help implements kong's HelpProvider.
 func (compare) Help() string {
-	return `Compare prints each detector's detection time, false verdicts and network traffic.
+	return `Compare prints each detector's detection time, false failures and network traffic.
 
 Protocols: ` + choice.Allowed() + `. docs/SCENARIOS.md explains each, and docs/ADD-A-PROTOCOL.md has the format of
 such a folder.

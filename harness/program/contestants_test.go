@@ -30,9 +30,9 @@ func TestBrokenContestants(t *testing.T) {
 		status int
 		want   string
 	}{
-		{"scenario @/calm.txt --node @/early-end", 1, "node2 is running, but .* declared it dead"},
-		{"measure @/calm.txt --node @/early-end --repeat 1", 1, "node2 is running, but .* declared it dead"},
-		{"compare @/early-end" + compare, 2, "Unknown: .* node2 may never have joined: considered dead by all"},
+		{"scenario @/calm.txt --node @/early-end", 1, "node2 is running, but .* declared it failed"},
+		{"measure @/calm.txt --node @/early-end --repeat 1", 1, "node2 is running, but .* declared it failed"},
+		{"compare @/early-end" + compare, 2, "Unknown: .* node2 may never have joined: considered failed by all"},
 		{"scenario @/restart.txt --node @/mute", 1, "node2 said nothing about node4"},
 		{"measure @/restart.txt --node @/mute --repeat 1", 1, "node2 said nothing about node4"},
 		{"scenario revive --node @/mute", 1, "node4 has said nothing since its start"},

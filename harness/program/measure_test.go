@@ -15,7 +15,7 @@ func TestPlotChoosesTheMetrics(t *testing.T) {
 		t.Fatal(r.err, err, r.out)
 	}
 	for title, want := range map[string]bool{
-		"detection time (s)": true, "deaths not detected": true, "false verdicts in the run": true,
+		"detection time (s)": true, "deaths not detected": true, "false failures in the run": true,
 		"time in results.txt (s)": false,
 	} {
 		if strings.Contains(string(svg), title) != want {

@@ -105,7 +105,7 @@ func (r *run) awaitVerdict(limit time.Duration, alive bool, args []string) error
 		return err
 	}
 	if len(names) == 0 {
-		return fmt.Errorf("await %[1]s names no node; write for example: await %[1]s node3", state(alive))
+		return fmt.Errorf("await %[1]s names no node; write for example: await %[1]s node3", stateWord(alive))
 	}
 	r.expectations++
 	what := listed(names) + " to be declared " + state(alive)
@@ -120,7 +120,7 @@ func (r *run) awaitVerdict(limit time.Duration, alive bool, args []string) error
 	sighted := func() sighting { return r.verdictsOn(names, alive) }
 	_, err = r.awaitFor(Awaited{Nodes: names, Alive: alive, Within: limit}, event{what, holds, sighted})
 	if err == nil && alive && r.spec.Alone && r.cluster.Now().Sub(began) >= r.step() { // else it happened earlier
-		r.say("%s declares alive: %s%s", r.judge(), listed(names), r.sinceMark(names))
+		r.say("%s declares %s alive%s", r.judge(), listed(names), r.sinceMark(names))
 	}
 	return err
 }

@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"gossiprpc/gossipnode/detector"
@@ -21,12 +22,13 @@ type Awaited struct {
 	Verdict harness.Verdict `json:"verdict"`
 }
 
-// Expected describes what the script has waited for, as in "node7 node8 dead within 33.0 s".
+// Expected describes what the script has waited for, as in "node7 node8 failed within 33 s".
 func (a Awaited) Expected() string {
 	if len(a.Nodes) == 0 {
 		return "a result"
 	}
-	return listed(a.Nodes) + " " + state(a.Alive) + " within " + seconds(a.Within)
+	limit := strings.Replace(seconds(a.Within), ".0 s", " s", 1) // so that the table of all cases fits 80 columns
+	return listed(a.Nodes) + " " + state(a.Alive) + " within " + limit
 }
 
 // awaitFor is like awaitEvent, and keeps the wait for the run's outcome.

@@ -21,7 +21,7 @@ func TestExcuses(t *testing.T) {
 			more(b)
 		}
 	}
-	const wrong, end = "node3 is running, but the monitor declared it dead", "\nexpect alive others\n"
+	const wrong, end = "node3 is running, but the monitor declared it failed", "\nexpect alive others\n"
 	for _, c := range []struct {
 		name    string
 		spoil   func(*fakeBackend)
@@ -30,11 +30,11 @@ func TestExcuses(t *testing.T) {
 		reason  string
 	}{
 		{
-			"declared dead within T_fail of its return", heldDead(16 * time.Second),
+			"declared failed within T_fail of its return", heldDead(16 * time.Second),
 			"pause node3\nsleep 6s\nresume node3\nsleep 30s", harness.Pass, "",
 		},
 		{
-			"declared dead later than T_fail after its return", heldDead(24 * time.Second),
+			"declared failed later than T_fail after its return", heldDead(24 * time.Second),
 			"pause node3\nsleep 6s\nresume node3\nsleep 30s", harness.Fail, wrong,
 		},
 		{
@@ -42,15 +42,15 @@ func TestExcuses(t *testing.T) {
 			"pause node3\nsleep 4s\nresume node3\nsleep 30s", harness.Fail, wrong,
 		},
 		{
-			"declared dead once more after the verdict was taken back", heldDead(24 * time.Second),
+			"declared failed once more after the verdict was taken back", heldDead(24 * time.Second),
 			"pause node3\nsleep 15s\nresume node3\nsleep 30s", harness.Fail, wrong,
 		},
 		{
-			"declared dead just after the machine stood still", still(10*time.Second, heldDead(20*time.Second)),
-			"sleep 60s", harness.Unknown, "declared dead just as the machine stood still",
+			"declared failed just after the machine stood still", still(10*time.Second, heldDead(20*time.Second)),
+			"sleep 60s", harness.Unknown, "declared failed just as the machine stood still",
 		},
 		{
-			"declared dead long after the machine stood still", still(10*time.Second, heldDead(200*time.Second)),
+			"declared failed long after the machine stood still", still(10*time.Second, heldDead(200*time.Second)),
 			"sleep 240s", harness.Fail, wrong,
 		},
 		{

@@ -124,7 +124,7 @@ func (r *run) expectVerdict(alive bool, args []string) error {
 		return false, differs, r.ctx.Err()
 	})
 	if err == nil && differs != "" {
-		return unmetf("expected %s, but %s", state(alive), differs)
+		return unmetf("expected %s, but %s", stateWord(alive), differs)
 	}
 	return err
 }

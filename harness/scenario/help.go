@@ -10,7 +10,7 @@ var wordGroups = []struct{ title, names string }{
 	{"Run a test", "cluster await kill restart menu expect sleep"},
 	{"Stop and add processes", "pause resume interrupt unplug add machines"},
 	{"Break and repair the network", "partition cut loss heal mend"},
-	{"Measure, and allow wrong verdicts", "calm allow faulty converge"},
+	{"Measure, and allow false failures", "calm allow faulty converge"},
 	{"Other commands", "repeat rekey"},
 	{"Only in the simulator (backend sim)", "network slow clock distance calls leave redirect ghosts"},
 }
@@ -52,11 +52,11 @@ even if the line runs much later. For dead and alive, the default is "bound" (se
   settled           they have joined, and reached the steady state; ends
                     at a random point of the protocol's schedule
   results           the test case has written its result
-  dead, alive       the monitor has this verdict about the nodes
+  dead, alive       the monitor has declared the nodes failed, or alive
   menu              the monitor has printed a matching text`
 
 const expectHelp = `Fail unless a condition is true.
-  dead, alive       the monitor has this verdict about the nodes now
+  dead, alive       the monitor now considers the nodes failed, or alive
   rules             nodes and monitor follow the protocol's definition;
                     checked at the end, for the whole run
   results           N test cases have ended
@@ -108,15 +108,15 @@ A line that begins with a condition runs only if the condition is true:
     [monitor]              the cluster has a monitor
 
 How a run is judged:
-  - A node is alive if the monitor has a sign of life from it and has not
-    declared it dead. Without a monitor, a node is dead if all others have
-    declared it dead, and alive if none of them has.
+  - "alive" is true if the monitor has a sign of life from the node and has not
+    declared it failed. Without a monitor, "dead" is true if all other nodes
+    have declared it failed, and "alive" if none of them has.
   - An expectation fails if the node is neither, such as one never heard of.
-  - A run fails if a running node is declared dead. If the computer stalled
+  - A run fails if a running node is declared failed. If the computer stalled
     just before, the result is unknown instead.
-  - A node that is paused or cut off may be declared dead. If a node was down,
-    paused or cut off for at least half of T_fail, a verdict is also allowed for
-    T_fail after its return.
+  - A node that is paused or cut off may be declared failed. If a node was
+    down, paused or cut off for at least half of T_fail, a verdict is also
+    allowed for T_fail after its return.
 
 What a run measures:
   - Detection times count from a kill, pause or partition. If there are several,

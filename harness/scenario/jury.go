@@ -100,7 +100,7 @@ func (j *jury) accusers(nodes []string) string {
 		by := without(j.jurors, func(juror string) bool {
 			return !j.views[slices.Index(j.jurors, juror)][j.Address(node)].Gone()
 		})
-		parts = append(parts, node+" is declared dead by "+strings.Join(few(by), " "))
+		parts = append(parts, node+" is declared failed by "+strings.Join(few(by), " "))
 	}
 	text, spec := strings.Join(few(parts), ", "), j.run.spec
 	if spec.Protocol.Family() != textbook.Classic.Name {

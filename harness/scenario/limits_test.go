@@ -106,7 +106,7 @@ func TestLimitsJudgeTheTimeOfTheEvent(t *testing.T) {
 		reason string // empty: the run passes
 		took   time.Duration
 	}{
-		{"kill node7 node8; await dead node7; await dead node8 within 5s", late + "16.0 s for node8 to be declared dead", 0},
+		{"kill node7 node8; await dead node7; await dead node8 within 5s", late + "16.0 s for node8 to be declared failed", 0},
 		{kill + "sleep 30s; await dead node8 within 40s", "", 16 * time.Second},
 		{kill + "sleep 60s; await dead node8", "", 16 * time.Second},
 		{kill + "menu 1; sleep 60s; await results; expect within 40s", "", 16 * time.Second},

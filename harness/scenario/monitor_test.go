@@ -49,7 +49,7 @@ func TestClusterGivesVerdict(t *testing.T) {
 	o := DefaultOptions()
 	o.Backend, o.Runs = aloneBackend{goodBackend()}, t.TempDir()
 	out, err := Run(t.Context(), o, "alone.txt", []byte("cluster 4 rr\nexpect dead node4\n"))
-	if err != nil || !strings.Contains(strings.Join(out.Reasons, ""), "the cluster has not declared dead: node4") {
+	if err != nil || !strings.Contains(strings.Join(out.Reasons, ""), "the cluster has not declared node4 failed") {
 		t.Errorf("%v, %v", out.Reasons, err)
 	}
 }

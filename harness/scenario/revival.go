@@ -67,5 +67,5 @@ func (c CaseResult) heldUp() string {
 	if c.Case == int(testcase.Revival) {
 		return fmt.Sprintf("; %s never reported the return of %s", nodes, listed(c.Victims))
 	}
-	return fmt.Sprintf("; %s fell silent without being declared dead", nodes)
+	return fmt.Sprintf("; %s fell silent without being declared failed", nodes)
 }

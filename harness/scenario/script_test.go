@@ -138,7 +138,7 @@ func TestVerdicts(t *testing.T) {
 			harness.Pass, "",
 		},
 		{
-			"paused, declared dead, alive again", nil,
+			"paused, declared failed, alive again", nil,
 			begin + "pause node3\nsleep 2*fail\nexpect dead node3\n" +
 				"resume node3\nawait alive node3\nexpect alive node1..node8\n", harness.Pass, "",
 		},
@@ -149,7 +149,7 @@ func TestVerdicts(t *testing.T) {
 		},
 		{
 			"dead too late", func(b *fakeBackend) { b.detect = time.Minute }, begin + "kill node3\nawait dead node3\n",
-			harness.Fail, "waiting for node3 to be declared dead",
+			harness.Fail, "waiting for node3 to be declared failed",
 		},
 		{
 			"dead, not alive", nil, begin + "kill node3\nawait dead node3\nexpect alive node3\n", harness.Fail,
@@ -163,7 +163,7 @@ func TestVerdicts(t *testing.T) {
 		{"seen dead by nobody but the sampling", func(b *fakeBackend) {
 			b.wrongly, b.wronglyFrom, b.wronglyFor = "node3",
 				9*time.Second, time.Second
-		}, begin + "sleep 20s\nexpect alive others\n", harness.Fail, "node3 is running, but the monitor declared it dead"},
+		}, begin + "sleep 20s\nexpect alive others\n", harness.Fail, "node3 is running, but the monitor declared it failed"},
 		{"interrupt", nil, begin + "interrupt node8\nawait dead node8 within bound\n", harness.Pass, ""},
 		{"menu", nil, begin + "menu status now\nawait menu status.now\n", harness.Pass, ""},
 		{
@@ -260,7 +260,7 @@ func TestFolder(t *testing.T) {
 	script := begin + "kill node8\nmenu 1\nawait results\nexpect case 1\n"
 	out := runScript(t, goodBackend(), script)
 	for name, want := range map[string]string{
-		"script.txt": script, "log.txt": "declares dead: node8", "engine.txt": "> kill node8\n",
+		"script.txt": script, "log.txt": "declares node8 failed", "engine.txt": "> kill node8\n",
 		"results.txt": "Consensus Achieved", "results.jsonl": `"case":1`, "events.jsonl": `"event":"kill"`,
 	} {
 		text, err := os.ReadFile(filepath.Join(out.Folder, name))

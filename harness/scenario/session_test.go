@@ -57,7 +57,7 @@ func TestTry(t *testing.T) {
 	}
 	s.Wrong("it rained")
 	verdict, reasons := s.Judge(nil)
-	want := "expect alive node3: expected alive, but the monitor has declared dead: node3; it rained"
+	want := "expect alive node3: expected alive, but the monitor has declared node3 failed; it rained"
 	if text := strings.Join(reasons, "; "); verdict != harness.Fail || text != want {
 		t.Errorf("%s because of %q, want %q", verdict, text, want)
 	}
@@ -115,7 +115,7 @@ func TestWaitReportsVerdicts(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if want := "the monitor declares dead: node3 (12.0 s after the kill)"; last != want {
+	if want := "the monitor declares node3 failed (12.0 s after the kill)"; last != want {
 		t.Errorf("the last message is %q, want %q", last, want)
 	}
 	if err := s.Close(); err != nil {

@@ -36,7 +36,7 @@ func TestProgressHasTheTimesOfTheTable(t *testing.T) {
 	for _, detector := range []string{"swim", "library", "brr", "all-to-all"} {
 		out, lines := runTold(t, "cluster 8 "+detector+" monitor=off\nawait joined\n"+
 			"kill node8\nawait dead node8\nrestart node8\nawait alive node8\n")
-		for i, format := range []string{"dead: node8 (%.1f s after the kill)", "alive: node8 (%.1f s after the restart)"} {
+		for i, format := range []string{"node8 failed (%.1f s after the kill)", "node8 alive (%.1f s after the restart)"} {
 			want := "the cluster declares " + fmt.Sprintf(format, out.Awaited[i].Took.Seconds())
 			others := func(line string) bool { return !strings.HasPrefix(line, want[:strings.Index(want, "(")]) }
 			if got := slices.DeleteFunc(slices.Clone(lines), others); !slices.Equal(got, []string{want}) {

@@ -11,7 +11,16 @@ import (
 	"gossiprpc/harness"
 )
 
+// state returns the name of a verdict in messages.
 func state(alive bool) string {
+	if alive {
+		return "alive"
+	}
+	return "failed"
+}
+
+// stateWord returns the name of a verdict in scripts.
+func stateWord(alive bool) string {
 	if alive {
 		return "alive"
 	}
@@ -45,9 +54,9 @@ func (r *run) differs(names []string, alive bool) (string, error) {
 	var parts []string
 	switch {
 	case len(wrong) > 0 && alive:
-		parts = append(parts, r.judge()+" has declared dead: "+strings.Join(wrong, " "))
+		parts = append(parts, r.judge()+" has declared "+strings.Join(wrong, " ")+" failed")
 	case len(wrong) > 0:
-		parts = append(parts, r.judge()+" has not declared dead: "+strings.Join(wrong, " "))
+		parts = append(parts, r.judge()+" has not declared "+strings.Join(wrong, " ")+" failed")
 		parts = append(parts, r.unsaid(wrong)...)
 	}
 	if len(unknown) > 0 {

@@ -32,8 +32,8 @@ func simulated(t *testing.T, lines string) (scenario.Outcome, *sim.World) {
 func TestWordsOfPlans(t *testing.T) {
 	for lines, want := range map[string]string{ // a part of the reasons, or "" for a pass
 		"unplug node4; converge monitor bound 20s; converge nodes 1m":                  "",
-		"unplug node4; converge monitor 1s":                                            "has not declared dead: node4",
-		"kill node4; converge nodes 1s":                                                "does not consider node4 dead",
+		"unplug node4; converge monitor 1s":                                            "has not declared node4 failed",
+		"kill node4; converge nodes 1s":                                                "does not consider node4 failed",
 		"partition node4; await dead node4; mend; await alive node4; partition node3":  "",
 		"cut node1 monitor; cut node2 monitor; kill node3 node4; converge monitor 30s": "",
 		"cut node1 monitor; mend node1 monitor; kill node2..node4; await dead node2":   "",

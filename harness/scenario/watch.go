@@ -152,8 +152,8 @@ func (r *run) noteChange(known, dead map[string]bool) {
 			changes["declared alive"] = append(changes["declared alive"], n)
 		}
 	}
-	for _, c := range [][2]string{
-		{"declared dead", "declares dead"}, {"declared alive", "declares alive"}, {"forgotten", "no longer knows"},
+	for _, c := range [][2]string{ // the name in events.jsonl, and the text for people
+		{"declared dead", "declares %s failed"}, {"declared alive", "declares %s alive"}, {"forgotten", "no longer knows %s"},
 	} {
 		if names := changes[c[0]]; len(names) > 0 {
 			slices.SortFunc(names, harness.CompareNames)
@@ -162,7 +162,7 @@ func (r *run) noteChange(known, dead map[string]bool) {
 			if r.spec.Alone && c[0] == "declared alive" { // awaitVerdict says when the other nodes have followed
 				judge = "a first node"
 			}
-			r.say("%s %s: %s%s", judge, c[1], strings.Join(names, " "), r.sinceMark(names))
+			r.say("%s %s%s", judge, fmt.Sprintf(c[1], strings.Join(names, " ")), r.sinceMark(names))
 		}
 	}
 }
@@ -206,13 +206,13 @@ func (r *run) judgeSample(before map[string]bool) {
 // judgeVerdict records a failure verdict about a running node, as wrong or as excused.
 func (r *run) judgeVerdict(name string, why Excuse) {
 	if why == "" {
-		r.wrong("%s is running, but %s declared it dead", name, r.judge())
+		r.wrong("%s is running, but %s declared it failed", name, r.judge())
 		return
 	}
 	r.excused[why]++
-	r.say("%s is running and was declared dead. Excuse: %s", name, why)
+	r.say("%s is running and was declared failed. Excuse: %s", name, why)
 	if why == WasLate {
-		r.doubts = append(r.doubts, name+" is running and was declared dead just as the machine stood still")
+		r.doubts = append(r.doubts, name+" is running and was declared failed just as the machine stood still")
 	}
 }
 

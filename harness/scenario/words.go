@@ -89,7 +89,7 @@ func words() map[string]word {
 			1, -1, onCluster((*run).faulty),
 		},
 		"allow": {
-			"dead NAME...", "Do not fail the run if the monitor declares these running nodes dead.",
+			"dead NAME...", "Do not fail the run if the monitor declares these running nodes failed.",
 			2, -1, onCluster((*run).allow),
 		},
 		"expect": {

@@ -75,7 +75,7 @@ func TestNodesAgree(t *testing.T) {
 				}
 				for pair := range d.failed {
 					if pair[len(pair)-6:] != " node2" || d.failed[pair] < died {
-						t.Errorf("%s, %d nodes, seed %d: false verdict %s", spec.Name, n, seed+1, pair)
+						t.Errorf("%s, %d nodes, seed %d: false failure %s", spec.Name, n, seed+1, pair)
 					}
 				}
 			}

@@ -205,6 +205,6 @@ func TestStall(t *testing.T) {
 	}
 	w.Run(time.Minute)
 	if r := m.Result(); len(r.Mistakes) != 1 || r.Mistakes[0].Ended == None {
-		t.Errorf("false verdicts %+v, want one that has ended", r.Mistakes)
+		t.Errorf("false failures %+v, want one that has ended", r.Mistakes)
 	}
 }

@@ -42,14 +42,14 @@ func TestReadAtAGlance(t *testing.T) {
 	inNewFolder(t)
 	jargon := regexp.MustCompile(`digest|handshake|as printed|arrival|begun|verdict|menu:|B/s`)
 	for _, c := range [][2]string{
-		{"single", `judged by the monitor\n(?s:.*)\nsingle +node8 dead within 33.0 s +[\d.]+ s +0 +\d+ +pass\n`},
+		{"single", `judged by the monitor\n(?s:.*)\nsingle +node8 failed within 33 s +[\d.]+ s +0 +\d+ +pass\n`},
 		{"revive NODES=17", `\nrevive +node17 alive within [\d.]+ s +[\d.]+ s +0 +\d+ +pass\n`},
-		{"all NODES=4", `\nrandom +simultaneous +node3 node4 dead within [\d.]+ s +[\d.]+ s +0 +pass\n`},
+		{"all NODES=4", `\nrandom +simultaneous +node3 node4 failed within [\d.]+ s +[\d.]+ s +0 +pass\n`},
 		{"single PROTOCOL=brr+emission+agree+phi", `\nbrr\+emission\+agree\+phi:2, 8 nodes, on sim, speed 1, `},
 		{"single PROTOCOL=library", `judged by the nodes\n`},
 		{"demo", `\nsingle .* pass\nsimultaneous .* pass\nrevive .* pass\n`},
 		{"demo PROTOCOL=swim", `\nsingle .* pass\nsimultaneous .* pass\nrevive .* pass\n`},
-		{"demo MONITOR=off", `judged by the nodes\n(?s:.*)\nsimultaneous +node2 node8 dead .* [\d.]+ s +pass\n`},
+		{"demo MONITOR=off", `judged by the nodes\n(?s:.*)\nsimultaneous +node2 node8 failed .* [\d.]+ s +pass\n`},
 		{"simultaneous NODES=20", `waiting for the monitor's result: \d+ of 18 suspect node19\n`},
 	} {
 		line, end := c[0], c[1]
@@ -70,7 +70,7 @@ func TestReadAtAGlance(t *testing.T) {
 func TestActOnAnotherNode(t *testing.T) {
 	inNewFolder(t)
 	out, err := simulated(t, "slow")
-	if want := `node8 \([\d.]+ s after \w+ node3\)(?s:.*)\nslow +a result +[\d.]+ s `; err != nil ||
+	if want := `node8 failed \([\d.]+ s after \w+ node3\)(?s:.*)\nslow +a result +[\d.]+ s `; err != nil ||
 		!regexp.MustCompile(want).MatchString(out) {
 		t.Errorf("%v, want %s in\n%s", err, want, out)
 	}
@@ -103,12 +103,12 @@ func TestEachCaseHasItsResult(t *testing.T) {
 	inNewFolder(t)
 	const first = "cluster 8 rr\nawait joined\nkill node8\nmenu 1\nawait results\nexpect within 30s\n"
 	const small = "cluster 4 rr\nawait joined\n"
-	const passed = `\nmine +node8 dead within 30.0 s .* pass\n`
+	const passed = `\nmine +node8 failed within 30 s .* pass\n`
 	for script, want := range map[string]string{
-		first + "kill node7\nmenu 2\nawait results within 40s": passed + `mine +node7 dead .* 40.0 s +none +fail\n`,
+		first + "kill node7\nmenu 2\nawait results within 40s": passed + `mine +node7 failed .* 40 s +none +fail\n`,
 		first + "kill node7\nmenu 1\nawait results\nexpect within 2s": passed +
-			`mine +node7 dead within 2.0 s +[\d.]+ s +0 +\d+ +fail\n`,
-		small + "kill node4\nawait dead node4 within 1s": `\nmine +node4 dead within 1.0 s +none +fail\n`,
+			`mine +node7 failed within 2 s +[\d.]+ s +0 +\d+ +fail\n`,
+		small + "kill node4\nawait dead node4 within 1s": `\nmine +node4 failed within 1 s +none +fail\n`,
 		small + "expect dead node4":                      `monitor\n\nmine rr at 4 nodes: fail\n`,
 	} {
 		if err := os.WriteFile("mine.txt", []byte(script), 0o600); err != nil {
@@ -128,7 +128,7 @@ func TestACaseThatBeganEarlyShowsTheTimeOfItsLimit(t *testing.T) {
 	if err := os.WriteFile("mine.txt", []byte(script), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	want := regexp.MustCompile(`within 30.0 s +[12]\d.\d s .* pass\n\nnote: the time [12]\d.\d s counts from "kill node8"`)
+	want := regexp.MustCompile(`within 30 s +[12]\d.\d s .* pass\n\nnote: the time [12]\d.\d s counts from "kill node8"`)
 	if out, err := simulated(t, "mine.txt"); err != nil || !want.MatchString(out) {
 		t.Errorf("%v, want %s in\n%s", err, want, out)
 	}

@@ -229,7 +229,7 @@ func interrupted(ctx context.Context, o scenario.Outcome) bool {
 func leavePage(ctx context.Context, p scenario.Progress, o scenario.Outcome) {
 	page, err := lab.Export(context.WithoutCancel(ctx), o.Folder)
 	if err != nil {
-		p.Event(o.Took, fmt.Sprintf("cannot export this run as a web page: %v", err))
+		p.Event(o.Took, fmt.Sprintf("cannot export this run as an HTML file: %v", err))
 	}
 	if page != "" {
 		p.Event(o.Took, "replay for a browser: "+nearby(page))

@@ -101,7 +101,7 @@ func TestConclude(t *testing.T) {
 		t.Error(err)
 	}
 	for _, want := range []string{
-		"node8 dead within 33.0 s", "16.2 s", "16.1 s", "9.9 s", "77", "pass",
+		"node8 failed within 33 s", "16.2 s", "16.1 s", "9.9 s", "77", "pass",
 		"logs in /runs/x",
 	} {
 		if !strings.Contains(out.String(), want) {
@@ -168,7 +168,7 @@ func TestResults(t *testing.T) {
 	demo.Name = "demo"
 	demo.Awaited = append(demo.Awaited, awaited(false, 39, "node6", "node7"), awaited(true, 33, "node7"))
 	fails := outcome(harness.Fail)
-	fails.Protocol, fails.Reasons = "scrr", []string{"node1 runs, and the monitor declared it dead: a false failure, " +
+	fails.Protocol, fails.Reasons = "scrr", []string{"node1 runs, and the monitor declared it failed: a false failure, " +
 		"seen 12.4 s after kill node8"}
 	quiet := outcome(harness.Ran)
 	quiet.Name, quiet.Cases, quiet.Awaited = "look", nil, nil

@@ -30,11 +30,11 @@ func (id *identity) fingerprints() (all []string) {
 // String returns a line for people.
 func (l Lock) String() string {
 	if !l.Locked {
-		return "not locked: no key in --key-file or " + KeyVariable
+		return "no key in --key-file or " + KeyVariable
 	}
-	text := "locked with certificates"
+	text := "using certificates"
 	if len(l.Keys) > 0 {
-		text = "locked with key " + strings.Join(l.Keys, ", and also trusts key ")
+		text = "using key " + strings.Join(l.Keys, ", and also trusting key ")
 	}
 	if len(l.Except) > 0 {
 		text += "; open to " + strings.Join(l.Except, ", ")

@@ -99,7 +99,7 @@ func derive(keys []key, host string) (*identity, error) {
 		return nil, fmt.Errorf("sign a certificate: %w", err)
 	}
 	if id.page, err = keys[0].pageCertificate(); err != nil {
-		return nil, fmt.Errorf("derive the web page's certificate: %w", err)
+		return nil, fmt.Errorf("derive the web UI's certificate: %w", err)
 	}
 	return id, nil
 }

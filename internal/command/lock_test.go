@@ -49,12 +49,12 @@ func TestTheLockShows(t *testing.T) {
 	}
 	t.Setenv(admission.KeyVariable, "")
 	for c, wanted := range map[Calling][]string{
-		{}: {"not locked: no key in --key-file or GOSSIP_KEY\n#", "\ngossip_locked 0\n"},
+		{}: {"no key in --key-file or GOSSIP_KEY\n#", "\ngossip_locked 0\n"},
 		{KeyFile: file}: {
-			"locked with key " + fingerprint + "\nlocked with key ", ", and also trusts key " + fingerprint + "\n#",
+			"using key " + fingerprint + "\nusing key ", ", and also trusting key " + fingerprint + "\n#",
 			"\ngossip_locked 1\n", `gossip_key_signs{fingerprint="` + fingerprint + `"} 0`,
 		},
-		{KeyFile: file, TLSPlain: "old"}: {"locked with key " + fingerprint + "; open to old\n"},
+		{KeyFile: file, TLSPlain: "old"}: {"using key " + fingerprint + "; open to old\n"},
 	} {
 		said := show(c)
 		for _, want := range wanted {

@@ -49,7 +49,7 @@ func checkListen(at string) error {
 func ListenPage(ctx context.Context, at string, gate *admission.Gate, stderr io.Writer) (*PageListener, error) {
 	l, err := new(net.ListenConfig).Listen(ctx, "tcp", at)
 	if err != nil {
-		return nil, fmt.Errorf("web page: %w", err)
+		return nil, fmt.Errorf("web UI: %w", err)
 	}
 	return &PageListener{Listener: gate.ListenPage(l), gate: gate, stderr: stderr}, nil
 }
@@ -75,7 +75,7 @@ func (a *PageListener) Announce() {
 		return
 	}
 	a.link = link
-	fmt.Fprintf(a.stderr, "web page on %s\n", link)
+	fmt.Fprintf(a.stderr, "web UI on %s\n", link)
 	if sum := a.gate.PageFingerprint(); sum != "" {
 		fmt.Fprintf(a.stderr, "browsers warn of its certificate: accept it if its SHA-256 fingerprint is %s\n", sum)
 	}

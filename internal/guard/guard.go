@@ -178,7 +178,7 @@ func Until(ctx context.Context, l net.Listener, server *http.Server) error {
 	go func() { served <- server.Serve(l) }()
 	select {
 	case err := <-served:
-		return fmt.Errorf("web page: %w", err)
+		return fmt.Errorf("web UI: %w", err)
 	case <-ctx.Done():
 	}
 	grace, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
@@ -187,7 +187,7 @@ func Until(ctx context.Context, l net.Listener, server *http.Server) error {
 		_ = server.Close() // cut off requests that did not end in time
 	}
 	if err := <-served; !errors.Is(err, http.ErrServerClosed) {
-		return fmt.Errorf("web page: %w", err)
+		return fmt.Errorf("web UI: %w", err)
 	}
 	return nil
 }

@@ -100,14 +100,14 @@ const plainPlace = "<!-- plain page -->"
 func Page(assets fs.FS, c PageConfig) ([]byte, error) {
 	index, err := fs.ReadFile(assets, "index.html")
 	if err != nil {
-		return nil, fmt.Errorf("page: %w", err)
+		return nil, fmt.Errorf("web UI: %w", err)
 	}
 	if bytes.Count(index, configPlace) != 1 {
-		return nil, errors.New("page: index.html has no place for its configuration")
+		return nil, errors.New("web UI: index.html has no place for its configuration")
 	}
 	config, err := json.Marshal(c) // escapes <, > and &
 	if err != nil {
-		return nil, fmt.Errorf("page: %w", err)
+		return nil, fmt.Errorf("web UI: %w", err)
 	}
 	if c.Plain != "" {
 		link := fmt.Sprintf(`<a href="%s">Plain tables</a> need none.`, html.EscapeString(c.Plain))

@@ -41,7 +41,7 @@ func TestOnlyAllowedNetworksReachMonitorAndPage(t *testing.T) {
 	needs.Loopbacks(t)
 	web := needs.Address(t)
 	p := startMonitor(t, "--allow", "127.0.0.2", "--web", web, "--protocol", "rr")
-	p.stderr.await(t, "web page on http://"+web+"\n")
+	p.stderr.await(t, "web UI on http://"+web+"\n")
 	if text, err := get(t, "127.0.0.2", "http://"+web+"/fault_vector"); err != nil || text != "[]" {
 		t.Errorf("the page says %q, %v", text, err)
 	}

@@ -58,7 +58,7 @@ func TestAKeyLocksThePage(t *testing.T) {
 	}
 	own, fingerprint := needs.Address(t), gate.PageFingerprint()
 	p := startMonitor(t, "--protocol", "rr", "--web", own)
-	p.stderr.await(t, "web page on "+gate.PageLink(own)+"\n")
+	p.stderr.await(t, "web UI on "+gate.PageLink(own)+"\n")
 	p.stderr.await(t, fingerprint)
 	apart := needs.Address(t)
 	startPage(t, apart, "--monitor", p.monitor.HostPort)
@@ -76,7 +76,7 @@ func TestAKeyLocksThePage(t *testing.T) {
 		}
 		b := browser(t, fingerprint)
 		for _, path := range strings.Fields("/ /?pass= /plain /suspect_matrix /api/v1/events /api/v1/snapshot") {
-			want(401, path, "is locked", shown(b.Get("http://"+at+path)))
+			want(401, path, "needs a key", shown(b.Get("http://"+at+path)))
 		}
 		want(401, "/", "does not open", shown(b.PostForm(page+"/", url.Values{"pass": {admission.NewKey()}})))
 		want(200, "/plain", "", shown(b.PostForm(page+"/plain", url.Values{"pass": {key + " "}})))

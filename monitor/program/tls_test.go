@@ -26,7 +26,7 @@ func TestThePageAsksAMonitorThatSpeaksTLS(t *testing.T) {
 	own := needs.Address(t)
 	secure := append(authority.Flags(dir, "monitor-node"), "--cluster", "lab", "--protocol", "rr")
 	p := startMonitor(t, append(secure, "--web", own)...)
-	p.stderr.await(t, "web page on http://"+own+"\n")
+	p.stderr.await(t, "web UI on http://"+own+"\n")
 	if text, err := get(t, "127.0.0.1", "http://"+own+"/fault_vector"); err != nil || text != "[]" {
 		t.Errorf("its own page says %q, %v", text, err)
 	}

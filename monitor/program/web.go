@@ -18,7 +18,7 @@ import (
 	"gossiprpc/monitor/service"
 )
 
-const dashboardDescription = `Shows a monitor, ours or an original, as a web page.
+const dashboardDescription = `Serves the web UI for a Go or Python monitor that is already running.
 
 Example:
   monitor dashboard --monitor monitor-node:8000 --listen :5000`

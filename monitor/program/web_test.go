@@ -32,7 +32,7 @@ func TestATakenPageEndsTheMonitorBeforeItBegins(t *testing.T) {
 	code := run(t.Context(), []string{
 		"--bind", "127.0.0.1", "--advertise", "127.0.0.1", "--port", strconv.Itoa(needs.Port(t)), "--web", taken.Addr().String(),
 	}, strings.NewReader(""), &stdout, &stderr)
-	if code != 1 || stdout.Len() > 0 || !strings.Contains(stderr.String(), "monitor: web page: listen") {
+	if code != 1 || stdout.Len() > 0 || !strings.Contains(stderr.String(), "monitor: web UI: listen") {
 		t.Errorf("exit code %d, output %q, errors %q", code, stdout.String(), stderr.String())
 	}
 }

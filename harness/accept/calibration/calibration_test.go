@@ -136,7 +136,7 @@ func (l lab) brokenDetectorsFail(t *testing.T) {
 
 // weakDetectorsShow has detectors that follow all rules, and err. The template has no indirect probes.
 func (l lab) weakDetectorsShow(t *testing.T) {
-	const rate, changes, allowed = "false verdicts an hour", "changes of verdict", "wrong verdicts in all:"
+	const rate, changes, allowed = "false failures an hour", "changes of verdict", "false failures in all:"
 	for _, c := range []struct{ detector, script, inScripts, inCompare string }{
 		{"mine:misses=1", "loss.txt", rate, "per h"},
 		{"mine", "dead-link", changes, "link"},
@@ -210,7 +210,7 @@ func (l lab) whyHasNotesAndNoMonitor(t *testing.T) {
 // some messages take far longer than the median.
 func (l lab) delaysVary(t *testing.T) {
 	for line, title := range map[string]string{
-		"measure loss.txt --protocol mine:misses=1": "false verdicts an hour",
+		"measure loss.txt --protocol mine:misses=1": "false failures an hour",
 		"compare mine:misses=1 --conditions crash":  "per h",
 	} {
 		steady, _ := l.run(t, line+" --repeat 1 --delay 100ms")

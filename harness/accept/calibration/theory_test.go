@@ -142,6 +142,6 @@ func (l lab) definitionIsExamined(t *testing.T) {
 	}
 	crash := l.rows(t, "compare bystander --nodes 4 --conditions crash --repeat 2", "compare-4-conditions.csv")
 	if crash[0].estimate(t, "healthy_nodes_failed").mean == 0 {
-		t.Error("bystander takes its false verdicts back, so it passes, but its table must show them")
+		t.Error("bystander takes its false failures back, so it passes, but its table must show them")
 	}
 }

@@ -14,6 +14,7 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/place"
+	"gossiprpc/internal/admission"
 	"gossiprpc/internal/needs"
 )
 
@@ -51,6 +52,19 @@ func TestLaunch(t *testing.T) {
 		}
 		if !strings.Contains(fmt.Sprint(err), want) || !g.closed {
 			t.Errorf("%s: %v, want %s; ground closed: %t", script, err, want, g.closed)
+		}
+	}
+}
+
+// The lines that a process logs at its start do not explain its end, whichever release has logged them.
+func TestGreetings(t *testing.T) {
+	for _, line := range []string{
+		admission.Lock{}.String(), admission.Lock{Locked: true}.String(),
+		admission.Lock{Locked: true, Keys: []string{"3f9a1c07"}}.String(),
+		"not locked: no key in --key-file or GOSSIP_KEY", "locked with certificates", "locked with key 3f9a1c07",
+	} {
+		if !greeting.MatchString(line) {
+			t.Errorf("%q is taken for the reason of an end", line)
 		}
 	}
 }

@@ -55,7 +55,7 @@ func TestObserversLoseReports(t *testing.T) {
 			"converge monitor 1m 30s", 10+r.IntN(50))
 	})
 	if len(tally.Excused) == 0 {
-		t.Error("no run has a false verdict, so the search misses the limit")
+		t.Error("no run has a false failure, so the search misses the limit")
 	}
 }
 

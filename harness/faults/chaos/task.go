@@ -132,7 +132,7 @@ func printLines(out io.Writer, lines []string) {
 }
 
 func printExcused(screen *terminal.Screen, excused map[scenario.Excuse]int) {
-	text, sum := "wrong verdicts excused:\n", 0
+	text, sum := "false failures excused:\n", 0
 	for _, why := range slices.Sorted(maps.Keys(excused)) {
 		text += fmt.Sprintf("  %d: %s\n", excused[why], why)
 		sum += excused[why]
@@ -140,7 +140,7 @@ func printExcused(screen *terminal.Screen, excused map[scenario.Excuse]int) {
 	if len(excused) == 0 {
 		text += "  none\n"
 	} else {
-		text += fmt.Sprintf("wrong verdicts in all: %d\n", sum)
+		text += fmt.Sprintf("false failures in all: %d\n", sum)
 	}
 	fmt.Fprint(screen, screen.Fill(text, 4))
 }

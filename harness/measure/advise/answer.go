@@ -62,7 +62,7 @@ func printPartial(screen *terminal.Screen, all []prediction) {
 		{Title: "candidate", Wrap: 16},
 		{Title: "intervals", Wrap: 16},
 		{Title: "detection time", Wrap: 16},
-		{Title: "false alarms", Wrap: 10},
+		{Title: "false failures", Wrap: 10},
 		{Title: "bytes a second", Right: true},
 	}}
 	for _, p := range all {
@@ -110,7 +110,7 @@ func (q question) table(p prediction) terminal.Table {
 	}
 	e := q.excess(p)
 	t.Row("detection time", brief(q.Within)+" at most", mark(e.time)+p.times())
-	t.Row("false alarms a week", fmt.Sprintf("%g at most", q.FalseAlarms), mark(e.alarms)+p.alarmsSeen())
+	t.Row("false failures a week", fmt.Sprintf("%g at most", q.FalseAlarms), mark(e.alarms)+p.alarmsSeen())
 	limit := "no limit"
 	if q.Bytes > 0 {
 		limit = fmt.Sprintf("%.0f at most", q.Bytes)
@@ -153,18 +153,18 @@ func (p prediction) alarmsSeen() string {
 func (q question) sureness(p prediction) string {
 	var b strings.Builder
 	b.WriteString("T_fail is the silence after which a node is suspected. " +
-		"In a false alarm, a running node is declared failed.\n")
+		"In a false failure, a running node is declared failed.\n")
 	if p.alarms == 0 {
-		fmt.Fprintf(&b, "How sure is that? No false alarm in %s proves only that there are fewer than %s a week (95 %% confidence). ",
+		fmt.Fprintf(&b, "How sure is that? No false failure in %s proves only that there are fewer than %s a week (95 %% confidence). ",
 			span(p.watched), number(p.mostAlarms()))
 		if p.mostAlarms() > q.FalseAlarms {
 			fmt.Fprintf(&b, "A proof of fewer than %g takes %s of simulated time. A higher --effort simulates more. ", q.FalseAlarms,
 				span(time.Duration(3*float64(week)/q.FalseAlarms)))
 		}
 	}
-	seen := "there was no false alarm"
+	seen := "there was no false failure"
 	if p.hard.alarms > 0 {
-		seen = fmt.Sprintf("the number of false alarms was %d", p.hard.alarms)
+		seen = fmt.Sprintf("the number of false failures was %d", p.hard.alarms)
 	}
 	fmt.Fprintf(&b, "In a stress test with %.4g %% message loss, %s in %s.\n",
 		100*q.hardLoss(), seen, span(p.hard.watched))
@@ -197,7 +197,7 @@ func (q question) unmet(p prediction) []string {
 		}
 	}
 	if e.alarms > 1 {
-		all = append(all, fmt.Sprintf("there are %s false alarms a week, not %g", number(p.alarmRate()), q.FalseAlarms))
+		all = append(all, fmt.Sprintf("there are %s false failures a week, not %g", number(p.alarmRate()), q.FalseAlarms))
 	}
 	if e.bytes > 1 {
 		all = append(all, fmt.Sprintf("a node sends %s bytes a second, not %.0f", number(p.bytes), q.Bytes))
@@ -213,9 +213,9 @@ func (q question) behind(p, best prediction) string {
 	case len(unmet) > 0:
 		return strings.Join(unmet, ", and ")
 	case p.alarmRate() > best.alarmRate():
-		return fmt.Sprintf("%s, but false alarms: %s", figures, p.alarmsSeen())
+		return fmt.Sprintf("%s, but false failures: %s", figures, p.alarmsSeen())
 	case p.reserve() > best.reserve():
-		return fmt.Sprintf("%s, but more false alarms if %.4g %% of the messages are lost: %s", figures, 100*q.hardLoss(), p.hard.alarmsSeen())
+		return fmt.Sprintf("%s, but more false failures if %.4g %% of the messages are lost: %s", figures, 100*q.hardLoss(), p.hard.alarmsSeen())
 	case p.bytes > 1.1*best.bytes:
 		return fmt.Sprintf("%s, which is %.1f times the traffic", figures, p.bytes/best.bytes)
 	case p.Detector.Rule != "" && p.Alone:

@@ -66,8 +66,8 @@ func (s search) introduce() {
 	fmt.Fprint(s.screen, s.screen.Fill(text, 0))
 }
 
-const limitsLegend = `Safe: the monitor detected every death, and gave no false verdict.
-False verdicts: how often a running node was declared failed. Brackets give the highest likely rate (95 %% confidence).
+const limitsLegend = `Safe: the monitor detected every death, and gave no false failure.
+False failures: how often a running node was declared failed. Brackets give the highest likely rate (95 %% confidence).
 Observers right: the fraction of the time for which a node does not suspect a running peer.
 Observers too: the search of the row above, if observers must also be right %d %% of the time.
 B/s, calls/s: what one node sends to its peers, without headers.
@@ -138,7 +138,7 @@ func limitsTable(rule protocol.Freshness) terminal.Table {
 			{Title: "B/s", Right: true, Spare: 1},
 			{Title: "calls/s", Right: true},
 			{Title: "observers right", Right: true},
-			{Title: "false verdicts", Wrap: 21},
+			{Title: "false failures", Wrap: 21},
 		},
 		Colour: terminal.BadIf(wrongWord),
 		More:   "; a wider window shows more",

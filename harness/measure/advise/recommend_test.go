@@ -122,8 +122,8 @@ func TestTexts(t *testing.T) {
 	}
 	text := q.sureness(p) + strings.Join(q.unmet(p), "; ") + q.compromise(p)
 	for _, want := range []string{
-		"No false alarm in 3 hours proves only that there are fewer than 168 a week",
-		"takes 3 weeks of simulated time", "10 % message loss, the number of false alarms was 2 in 60 minutes",
+		"No false failure in 3 hours proves only that there are fewer than 168 a week",
+		"takes 3 weeks of simulated time", "10 % message loss, the number of false failures was 2 in 60 minutes",
 		"peer for 50 % of the time", "detection takes up to 80 s, not 1m; a node sends 300 bytes a second, not 100",
 		"To stay within 100 bytes a second, try --within 4m, or try --monitor off",
 	} {

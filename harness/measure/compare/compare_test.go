@@ -96,7 +96,7 @@ func TestHalfBroken(t *testing.T) {
 			t.Errorf("%s: %v, want %v changes, and no healthy node failed", under, h.Figures(), changes)
 		}
 		if wrong := len(h.Mistakes); (under == "link") != (wrong == 2) {
-			t.Errorf("%s: %d false verdicts; want 2 if, and only if, the ends of a dead link give them", under, wrong)
+			t.Errorf("%s: %d false failures; want 2 if, and only if, the ends of a dead link give them", under, wrong)
 		}
 	}
 	if e := simulate(t, "swim+2002", "lossy,deaf", 12); e[0].Sum(history.Changes) == 0 ||

@@ -199,7 +199,7 @@ Gossip nodes send far less without a monitor, because they make no reports and u
 const detailsLegend = `± gives the 95 % confidence interval.
 First suspicion: 0 s means that the node was already suspected when it died. An early verdict counts as false.
 Observers wrong: the fraction of the time for which a node suspects a running peer.
-Mistake lasts, recurs: the duration of a judge's false verdict about one node (T_M), and the time between two (T_MR).
+Mistake lasts, recurs: how long one judge wrongly considers one node failed (T_M), and the time between two such mistakes (T_MR).
 `
 
 // measures returns the measures that the entry's runs have.

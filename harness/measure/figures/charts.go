@@ -158,11 +158,11 @@ func frontierSheet(all []*measure.Series, note string) sheet {
 		s.panels = append(s.panels, frontierPanel(p, all, observers, "false suspicions (fraction of time)", 1e-5))
 	}
 	if !slices.ContainsFunc(all, func(q *measure.Series) bool { return q.Sum(verdicts.wrong) > 0 }) {
-		s.note += "; no false verdict in any run"
+		s.note += "; no false failure in any run"
 		return s
 	}
 	for _, p := range protocol.All() {
-		s.panels = append(s.panels, frontierPanel(p, all, verdicts, "false verdicts (fraction of time)", 1e-6))
+		s.panels = append(s.panels, frontierPanel(p, all, verdicts, "false failures (fraction of time)", 1e-6))
 	}
 	return s
 }

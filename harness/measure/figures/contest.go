@@ -42,7 +42,7 @@ func DrawContests(folder, name, title, note string, all []Contest) error {
 		of    figure
 	}{
 		{"death to verdict, s", history.Verdict},
-		{"false verdicts an hour", history.FalseVerdicts},
+		{"false failures an hour", history.FalseVerdicts},
 		{"observers wrong, %", history.ObserversWrong},
 		{"bytes/s from a node", history.Wire},
 	} {

@@ -51,7 +51,7 @@ func TestDetectors(t *testing.T) {
 					calm = time.Duration(n) * s.Timing.Gossip
 				}
 				q := repeat(t, s, 3, calm)
-				t.Logf("%-6s %3d nodes, %-7v: suspected after %v s, declared dead after %v s, observers wrong for %.1f %%, "+
+				t.Logf("%-6s %3d nodes, %-7v: suspected after %v s, declared failed after %v s, observers wrong for %.1f %%, "+
 					"%.0f times an hour", name, n, rule, q.Mean(observerDetection), q.Mean(history.Verdict), 100*(1-q.Mean(observers.accuracy).Mean),
 					q.Mean(observers.rate).Mean)
 				if q.Count(mistakes) > 0 || q.Sum(history.Missed) > 0 {

@@ -52,7 +52,7 @@ func TestFrontierDrawsFalseVerdictsOnlyIfThereAreAny(t *testing.T) {
 		h.Calm.Verdicts.Time, h.Calm.Verdicts.Watched = wrong, time.Minute
 		q := &measure.Series{Trial: DefaultOptions().trials(8, 0)[0], Histories: measure.Histories{h}}
 		s := frontierSheet([]*measure.Series{q}, "")
-		if len(s.panels) != panels*s.columns/4 || strings.Contains(s.note, "no false verdict") != (wrong == 0) {
+		if len(s.panels) != panels*s.columns/4 || strings.Contains(s.note, "no false failure") != (wrong == 0) {
 			t.Errorf("wrong for %v: %d panels, note %q", wrong, len(s.panels), s.note)
 		}
 	}

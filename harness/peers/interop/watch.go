@@ -127,7 +127,7 @@ func (w *watcher) play(ctx context.Context, menu string, dead []string, names ..
 		return err
 	}
 	c.Seen = seen
-	c.Note = strings.TrimSpace(c.Note + " declared dead: " + w.names(held))
+	c.Note = strings.TrimSpace(c.Note + " declared failed: " + w.names(held))
 	if c.Verdict == harness.Pass && w.names(held) != strings.Join(dead, " ") {
 		c.Verdict = harness.Fail
 		c.Note += ", actually dead: " + strings.Join(dead, " ")

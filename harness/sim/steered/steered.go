@@ -161,7 +161,7 @@ func (c *Simulator) do(a Act) error {
 		return nil
 	case "add":
 		if n := len(w.Nodes()); n >= MostNodes {
-			return fmt.Errorf("add: the cluster has %d nodes, and the page can show at most %d", n, MostNodes)
+			return fmt.Errorf("add: the cluster has %d nodes, and the web UI can show at most %d", n, MostNodes)
 		}
 		w.Act(a.Do, nil, "")
 		w.Join()

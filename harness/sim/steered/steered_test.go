@@ -125,7 +125,7 @@ func TestSeedDecides(t *testing.T) {
 func TestScripts(t *testing.T) {
 	for _, c := range []struct{ script, verdict, text string }{
 		{"cluster 5 brr\nawait joined\nmenu 1\nkill node3\nawait results\nexpect victims node3\n", "pass", ""},
-		{"cluster 5 brr\nawait joined\nexpect dead node2\n", "fail", "script.txt:3: expected dead, but the monitor has not declared dead"},
+		{"cluster 5 brr\nawait joined\nexpect dead node2\n", "fail", "script.txt:3: expected dead, but the monitor has not declared node2 failed"},
 		{"cluster $NODES $PROTOCOL\nawait joined\nadd\nawait joined\n", "ran", "expects nothing"},
 		{"cluster 4 rr\nawait joined\n[sim] skip 'of no use here'\n", "unknown", "of no use here"},
 	} {

@@ -59,7 +59,7 @@ var descriptions = map[string]string{
 	"CASES":  "Test cases that figures:real runs, such as 1,3.",
 
 	"WITHIN":       "Longest acceptable time from a node's death until it is declared failed.",
-	"FALSE_ALARMS": "How many false verdicts (a running node is declared failed) the cluster may have in a week.",
+	"FALSE_ALARMS": "How many false failures (a running node is declared failed) the cluster may have in a week.",
 	"BYTES":        "Most bytes per second that a node may send.",
 	"EFFORT":       "Simulate this many times as long, for more reliable advice. 1 takes about a minute for 32 nodes.",
 

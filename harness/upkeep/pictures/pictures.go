@@ -141,7 +141,7 @@ func browse(
 		return nil, err
 	}
 	if _, err := chromedp.Run(ctx, chromedp.Poll[bool]("Boolean("+ready+")")); err != nil {
-		return nil, fmt.Errorf("the page has not loaded: %w", err)
+		return nil, fmt.Errorf("the web UI has not loaded: %w", err)
 	}
 	return picture(ctx)
 }
@@ -231,7 +231,7 @@ func simulate(nodes int) (*deathRun, error) {
 	w.Run(c.DetectionBound(nodes, 1))
 	w.Tell(viewer.EndOfRun{})
 	if failed == nil && r.found == 0 {
-		failed = fmt.Errorf("%s was not found dead", victim)
+		failed = fmt.Errorf("%s was not declared failed", victim)
 	}
 	return r, failed
 }

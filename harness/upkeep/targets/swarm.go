@@ -45,7 +45,7 @@ func swarmUp(ctx context.Context, out io.Writer, v settings.Values) (err error) 
 			"\n  its key       docker exec $(docker ps -qf name=" + stack + "_monitor-node) cat /run/secrets/key"
 	}
 	fmt.Fprintf(out, "all %d nodes have heard of each other\n\n"+
-		"  web page      %s\n"+
+		"  web UI        %s\n"+
 		"  menu          docker attach $(docker ps -qf name=%s_monitor-node)\n"+
 		"  kill a node   docker kill $(docker ps -qf name=%s_node.%d) (Swarm restarts it after a while)\n"+
 		"  remove all    go tool mage swarm:down\n",

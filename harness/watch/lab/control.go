@@ -87,7 +87,7 @@ func control(c *liveCluster, token string) (http.Handler, error) {
 	mux.HandleFunc("GET /"+steered.ScriptName, func(w http.ResponseWriter, r *http.Request) { sendScript(w, r, c) })
 	mux.HandleFunc("POST /act", func(w http.ResponseWriter, r *http.Request) {
 		if subtle.ConstantTimeCompare([]byte(r.Header.Get(tokenHeader)), []byte(token)) != 1 {
-			refuse(w, http.StatusForbidden, errors.New(tokenHeader+" does not match the token in the page's address"))
+			refuse(w, http.StatusForbidden, errors.New(tokenHeader+" does not match the token in the web UI's address"))
 			return
 		}
 		takeAct(w, r, c)
@@ -155,7 +155,7 @@ const MostNodes = 64
 // add starts one more node.
 func (c *liveCluster) add(ctx context.Context) error {
 	if c.session != nil && c.session.Nodes() >= MostNodes {
-		return fmt.Errorf("add: the cluster has %d nodes, and the page can show at most %d", c.session.Nodes(), MostNodes)
+		return fmt.Errorf("add: the cluster has %d nodes, and the web UI can show at most %d", c.session.Nodes(), MostNodes)
 	}
 	return c.word("add")(ctx)
 }

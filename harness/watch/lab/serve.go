@@ -25,7 +25,7 @@ func serveAt(ctx context.Context, wanted string, handler http.Handler, ready fun
 		l, err = new(net.ListenConfig).Listen(ctx, "tcp", anyPort)
 	}
 	if err != nil {
-		return fmt.Errorf("page: %w", err)
+		return fmt.Errorf("web UI: %w", err)
 	}
 	server := &http.Server{
 		Handler: onlyHere(l.Addr().String(), handler), ReadHeaderTimeout: 10 * time.Second, IdleTimeout: time.Minute,
@@ -42,7 +42,7 @@ func onlyHere(address string, h http.Handler) http.Handler {
 	here := map[string]bool{address: true, net.JoinHostPort("localhost", port): true}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !here[r.Host] {
-			text := fmt.Sprintf("host %q: this page is at %s only", r.Host, address)
+			text := fmt.Sprintf("host %q: the web UI is at %s only", r.Host, address)
 			http.Error(w, text, http.StatusMisdirectedRequest)
 			return
 		}
