@@ -244,12 +244,12 @@ func TestSnippet(t *testing.T) {
 }
 
 func TestShape(t *testing.T) {
-	const page = "single  node8 dead within 33.0 s  15.6 s         0        38  pass"
+	const page = "single  node8 failed within 33 s  15.6 s         0        38  pass"
 	for line, want := range map[string]bool{
-		"single  node8 dead within 6.6 s  3.1 s   0   7  pass": true,
-		"single  node7 dead within 6.6 s  3.1 s   0   7  pass": false,
-		"single  node8 dead within 6.6 s  3.1 s   1   7  pass": false,
-		"single  node8 dead within 6.6 s  3.1 s   0   7  fail": false,
+		"single  node8 failed within 6.6 s  3.1 s   0   7  pass": true,
+		"single  node7 failed within 6.6 s  3.1 s   0   7  pass": false,
+		"single  node8 failed within 6.6 s  3.1 s   1   7  pass": false,
+		"single  node8 failed within 6.6 s  3.1 s   0   7  fail": false,
 	} {
 		if got := shape(line) == shape(page); got != want {
 			t.Errorf("%q has the shape of the page's line: %t, want %t", line, got, want)
