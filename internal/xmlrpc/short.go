@@ -78,9 +78,24 @@ func (c *Client) CallShort(ctx context.Context, hostport, method, text string) (
 	out.path, out.counted = "", true
 	// If the XML call fails in the same way, the server has crashed and the form was not the reason.
 	if err = c.post(ctx, out, most, read); err == nil || errors.As(err, new(*Fault)) {
-		c.lacks.add(form, now)
+		c.noteRejection(form, now)
 	}
 	return answer, err
+}
+
+// firstRejectionFor is how long a host gets no short calls after it has rejected the first one.
+const firstRejectionFor = 10 * time.Second
+
+// noteRejection stops the short calls to a host. It does so only briefly at first, because a server behind a load
+// balancer may just have crashed during the call.
+func (c *Client) noteRejection(form lack, now time.Time) {
+	rejected := lack{form.hostport, "rejected " + shortVerb}
+	if c.lacks.has(rejected, now) {
+		c.lacks.add(form, now)
+	} else {
+		c.lacks.set(form, now.Add(firstRejectionFor))
+	}
+	c.lacks.add(rejected, now)
 }
 
 // mayRejectForm reports whether the error of a short call that had a connection may be due to its form. A proxy can

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 )
 
 // shortServer admits the cluster "ours". Its method echo answers with its text, or with nil for the text "nil".
@@ -171,5 +172,34 @@ func TestShortFormBehindAProxy(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// A server behind a load balancer may crash during a short call, and another one then answers the call in XML.
+func TestOneFailedShortCallIsSoonForgiven(t *testing.T) {
+	h := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method != http.MethodPost {
+			panic(http.ErrAbortHandler)
+		}
+		offerShort(w.Header())
+		send(w, nilAnswer, false)
+	}))
+	defer h.Close()
+	o := DefaultClientOptions()
+	o.Brief = true
+	client, err := NewClient(o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer client.Close()
+	form := lack{h.Listener.Addr().String(), shortVerb}
+	for failures := range 3 { // the first call only gets the offer
+		if _, err := client.CallShort(t.Context(), form.hostport, "echo", "nil"); err != nil {
+			t.Fatal(err)
+		}
+		if got, want := client.lacks.has(form, time.Now().Add(time.Minute)), failures == 2; got != want {
+			t.Errorf("after %d failures the form is given up for long: %v, want %v", failures, got, want)
+		}
+		client.lacks.set(form, time.Time{}) // as if the time had passed
 	}
 }
