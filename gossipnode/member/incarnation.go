@@ -16,8 +16,10 @@ type incarnation struct {
 	value      wire.MetaValue
 	certainty  certainty
 	told       int64     // version of this member's own value that the process has taken
-	calling    bool      // an exchange with it is under way
 	retry      time.Time // no exchange begins earlier
+	// asking and telling are set while an exchange of that kind is under way. A question that hangs must not hold up
+	// this member's last value before it leaves.
+	asking, telling bool
 }
 
 // certainty says how well the value of a process is known.
@@ -82,19 +84,23 @@ func (t *table) dueExchanges() (due []exchange, open bool) {
 		asks := t.questions < maxQuestions && (p.certainty == missing || p.certainty == tentative && p.settled(now))
 		tells := p.told != t.self.value.Version
 		open = open || tells || p.certainty != confirmed
-		if !asks && !tells || p.calling || now.Before(p.retry) || t.exchanges == maxExchanges {
+		if now.Before(p.retry) {
 			continue
 		}
 		x := exchange{peer: gossip.Address(name), with: p, began: now, held: p.value, own: t.self.value}
 		if len(running) > 1 {
 			x.helper = gossip.Address(running[(i+1)%len(running)])
 		}
-		if asks {
+		if tells && !p.telling && t.exchanges < maxExchanges {
+			due, p.telling = append(due, x), true
+			t.exchanges++
+		}
+		if asks && !p.asking && t.exchanges < maxExchanges {
 			x.wanted = wanted
+			due, p.asking = append(due, x), true
+			t.exchanges++
 			t.questions++
 		}
-		due, p.calling = append(due, x), true
-		t.exchanges++
 	}
 	return due, open
 }
@@ -109,9 +115,10 @@ func (t *table) ended(x exchange, ok bool, timing protocol.Timing) {
 	defer t.mu.Unlock()
 	p := x.with
 	t.exchanges--
-	if p.calling = false; x.wanted != nil {
+	if x.wanted != nil {
+		p.asking = false
 		t.questions--
-	} else if ok {
+	} else if p.telling = false; ok {
 		p.told = x.own.Version
 	}
 	if !ok {

@@ -190,6 +190,19 @@ func TestSetMetaBeforeLeave(t *testing.T) {
 	})
 }
 
+// A member asks a newcomer for its metadata again after a second. That call hangs, and must not hold up the member's
+// own last value.
+func TestSetMetaBesideAHangingQuestion(t *testing.T) {
+	check(t, 1, near, func(w *world) {
+		newcomer := w.add()
+		pass(900 * time.Millisecond)
+		w.CutOneWay(numbered(0), numbered(newcomer))
+		pass(200 * time.Millisecond)
+		w.Heal()
+		w.drain(0)
+	})
+}
+
 func TestSetMetaBeforeARestartWithinTheSecond(t *testing.T) {
 	check(t, 3, near, func(w *world) {
 		pass(time.Until(time.Now().Truncate(time.Second).Add(time.Second)))
