@@ -147,8 +147,8 @@ type Health struct {
 	Hears  int  // members that it reaches, itself included; a peer drops out after Fail. 1 if none can call it
 	Of     int  // members that have not failed or left, itself included
 	// Ready reports that this member's list is complete, and that the others consider it alive as far as it knows. It
-	// is meant for a readiness probe. A member that is alone is ready, unless a seed runs that does not take it in. A
-	// member is not ready while it is cut off, for Fail afterwards, and while the others hold it back for flapping.
+	// is meant for a readiness probe. A member that is alone is ready, unless a running seed does not take it in. A
+	// member is not ready while it is cut off, or while most others suspect it or hold it back for flapping.
 	Ready bool
 }
 

@@ -72,7 +72,8 @@ func (w *world) watchReadiness(every, findsOut time.Duration) (stop func()) {
 			if v.health.CutOff {
 				h.cutOffAt = now
 			}
-			if h.rightAt.IsZero() || !v.health.Ready || aliveForMost(i, views) {
+			// Without new connections, the opinions of most peers may not reach a member.
+			if h.rightAt.IsZero() || !v.health.Ready || now.Before(v.impaired) || aliveForMost(i, views) {
 				h.rightAt = now
 			} else if now.Sub(h.rightAt) > findsOut {
 				h.rightAt = now

@@ -52,7 +52,7 @@ type slot struct {
 	dials   int       // attempts to connect to it
 	lives   int       // its processes, and how often the others were told to forget it
 
-	impaired time.Time      // until when it need not be ready
+	impaired time.Time      // until when its readiness is not checked
 	events   []member.Event // that its processes have got
 }
 

@@ -8,7 +8,7 @@ import (
 	"gossiprpc/internal/gossip"
 )
 
-// A quiet node is joining from its first contact with a cluster until its member list is complete. That takes two steps:
+// A quiet node is joining from its first contact with a cluster until its member list is complete:
 //
 //  1. A peer sends its whole member list.
 //  2. Each member on that list gives a sign of life, or turns out not to run. checkUnproven calls these members.
