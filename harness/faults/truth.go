@@ -16,7 +16,7 @@ import (
 	"gossiprpc/monitor/testcase"
 )
 
-// The names of the invariants.
+// The names of the invariants. Saved plans have them, so they keep their wording.
 const (
 	Joins     = "a cluster joins"
 	Observers = "observers report what they heard, and no version goes back"
@@ -25,8 +25,8 @@ const (
 	Results   = "cases end only with true verdicts"
 	Settles   = "after the last fault every verdict becomes right"
 	Detects   = "a victim is declared within its bound"
-	Accurate  = "no running node is declared failed without an excuse"
-	Deaf      = "a monitor that hears no node declares none failed"
+	Accurate  = "no running node is declared dead without an excuse"
+	Deaf      = "a monitor that hears no node declares none dead"
 	Sound     = "no node declares a running one failed without an excuse"
 	Agree     = "after healing all nodes agree on the truth"
 	Complete  = "while more than half of the nodes are healthy, each of them finds each death within the bound"
