@@ -4,7 +4,7 @@
 #   PROTOCOL=scrr docker-compose -f docker-compose.auto.yml up -d --scale node=6
 #   docker attach monitor-node     the menu; leave it by Ctrl-P Ctrl-Q
 #
-# If GOSSIP_KEY has the output of gossiprpc key, it locks the cluster and its page.
+# If GOSSIP_KEY has the output of gossiprpc key, all calls and the web UI need that key.
 #
 # Processes may start in any order: each waits for those that it needs. None needs a
 # shell, root, a capability, or a place to write but its working directory.

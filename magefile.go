@@ -212,7 +212,7 @@ func (Figures) Real(ctx context.Context) error { return start.Upkeep(ctx, "figur
 // Large measures detection once in very large clusters: about an hour
 func (Figures) Large(ctx context.Context) error { return start.Upkeep(ctx, "figures:large") }
 
-// Advise calculates the shortest failure timeout without false alarms: advise PROTOCOL NODES LOSS
+// Advise calculates the shortest failure timeout without false failures: advise PROTOCOL NODES LOSS
 func Advise(ctx context.Context, protocol, nodes, loss string) error {
 	return start.Gossiprpc(ctx, "advise", "--nodes="+nodes, "--loss="+loss, "--", protocol)
 }

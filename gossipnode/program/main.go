@@ -56,7 +56,7 @@ type settings struct {
 	SeedHost string `help:"Name of the node to join through." default:"node1"`
 	SeedPort int    `help:"Port of the node to join through." default:"5000"`
 	Connect  bool   `help:"Start to gossip without waiting for connect at the console. Without --config a node always does."`
-	Monitor  string `help:"Address of the monitor; monitor-node:8000 when empty. With --protocol the default is no monitor, so add --agree to get verdicts from a gossip protocol." placeholder:"HOST:PORT"`
+	Monitor  string `help:"Address of the monitor. By default monitor-node:8000, or no monitor if --protocol is set. Without a monitor, a gossip protocol gives verdicts only with --agree." placeholder:"HOST:PORT"`
 	Provider string `help:"Address of the provider." default:"provider-node:9000"`
 
 	Agree            bool     `help:"Decide with the other nodes who has failed, and print the verdicts."`

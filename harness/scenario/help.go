@@ -46,8 +46,8 @@ const exampleHelp = `A script has one command on each line, and # begins a comme
     expect alive others
 `
 
-const awaitHelp = `Wait until a condition is true, and fail if it became true later than D after the last action,
-even if the line runs much later. For dead and alive, the default is "bound" (see Durations).
+const awaitHelp = `Wait until a condition is true, and fail if it became true later than D after the last action, ` +
+	`even if the line runs much later. For dead and alive, the default is "bound" (see Durations).
   joined            all nodes have heard of each other
   settled           they have joined, and reached the steady state; ends
                     at a random point of the protocol's schedule
