@@ -36,42 +36,44 @@ func pages(t *testing.T) map[string]string {
 
 var (
 	address = regexp.MustCompile(`https?://\S+`)
-	hash    = regexp.MustCompile(`\b([0-9a-f]{7}|[0-9a-f]{40})\b`)
+	hash    = regexp.MustCompile(`(?:key )?\b([0-9a-f]{7,12}|[0-9a-f]{40})\b`)
+	letter  = regexp.MustCompile(`\b[Rr]eleases?\s+[A-Z]\b|\d \([A-Z]\)`)
 )
 
-// hashes returns the commit hashes in a text. Addresses may have them.
+// hashes returns the commit hashes in a text. Addresses may have them, and the fingerprint of a key is none.
 func hashes(text string) []string {
 	return slices.DeleteFunc(hash.FindAllString(address.ReplaceAllString(text, ""), -1), func(word string) bool {
-		return !strings.ContainsAny(word, "abcdef") || !strings.ContainsAny(word, "0123456789")
+		return strings.HasPrefix(word, "key ") || !strings.ContainsAny(word, "abcdef") ||
+			!strings.ContainsAny(word, "0123456789")
 	})
 }
 
 func TestHashes(t *testing.T) {
-	got := hashes("since 461abfa, key 3f9a1c07 defaced seed 5000569 (https://example.org/blob/8aa3477/a)")
-	if !slices.Equal(got, []string{"461abfa"}) {
-		t.Errorf("hashes: %q, want only 461abfa", got)
+	got := hashes("since 461abfa and c49b6ac7, key 3f9a1c07 defaced seed 5000569 (https://example.org/blob/8aa3477/a)")
+	if !slices.Equal(got, []string{"461abfa", "c49b6ac7"}) {
+		t.Errorf("hashes: %q, want only 461abfa and c49b6ac7", got)
 	}
 }
 
-// TestNoCommits checks that only the list of stored formats names commits.
+// TestNoCommits checks that no page names a release, by its commit or by a letter. Package harness/accept/promises
+// has the commits.
 func TestNoCommits(t *testing.T) {
 	for name, text := range pages(t) {
-		for section := range strings.SplitSeq(text, "\n## ") {
-			allowed := name == "ARCHITECTURE.md" && strings.HasPrefix(section, "Stored formats\n")
-			if found := hashes(section); len(found) > 0 && !allowed {
-				t.Errorf("%s names the commits %v; only ARCHITECTURE.md's stored formats may", name, found)
-			}
+		if found := append(hashes(text), letter.FindAllString(text, -1)...); len(found) > 0 {
+			t.Errorf("%s names the releases %q, want only what holds today", name, found)
 		}
 	}
 }
 
 var source = regexp.MustCompile(`(?:[\s\x60]|\s\./)((?:harness|internal|gossipnode|monitor|docs|deploy)/[\w./-]*\w)`)
 
+// recipe matches the section that names files which its reader creates. Package addprotocol follows it.
+var recipe = regexp.MustCompile(`(?s)\n## Add a gossip schedule\n.*?\n## `)
+
 // TestPaths checks that each file or folder of the source exists that a page names in its text or its commands.
 func TestPaths(t *testing.T) {
-	all := pages(t)
-	delete(all, "docs/ADD-A-PROTOCOL.md") // it names files that its reader creates, and has a test that does so
-	for name, text := range all {
+	for name, text := range pages(t) {
+		text = recipe.ReplaceAllString(text, "")
 		for _, path := range source.FindAllStringSubmatch(text, -1) {
 			if _, err := os.Stat(filepath.Join("..", path[1])); err != nil {
 				t.Errorf("%s: %v", name, err)

@@ -24,8 +24,12 @@ var synonyms = map[string]*regexp.Regexp{
 
 // stored has the strings of the source that must keep an old word, because earlier releases wrote them.
 var stored = []string{
-	"declared dead", // an event in events.jsonl
-	`^(listening on|using key|using certificates|no key in|locked with|not locked:)`, // the log of an older image
+	// an event in events.jsonl
+	"declared dead",
+	// invariants in the files that chaos saves
+	"no running node is declared dead without an excuse", "a monitor that hears no node declares none dead",
+	// the log of an older image
+	`^(listening on|using key|using certificates|no key in|locked with|not locked:)`,
 }
 
 func checkWords(t *testing.T, name, text string) {
@@ -83,4 +87,16 @@ func TestWordsOfTheOutput(t *testing.T) {
 	if checked < 1000 {
 		t.Errorf("checked %d strings, want thousands", checked)
 	}
+}
+
+// TestWordsOfThePages also checks magefile.go, whose comments are the help of the mage targets.
+func TestWordsOfThePages(t *testing.T) {
+	for name, text := range pages(t) {
+		checkWords(t, name, text)
+	}
+	targets, err := os.ReadFile("../magefile.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	checkWords(t, "magefile.go", string(targets))
 }

@@ -56,11 +56,4 @@ func TestMessagesInDocs(t *testing.T) {
 			t.Errorf("no such message was recorded: %s\n%s", m, recorded)
 		}
 	}
-	heartbeat, err := os.ReadFile("../internal/wire/testdata/monitor.setheartbeatTime.call.xml")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if !strings.Contains(string(page), "```xml\n"+strings.TrimSpace(string(heartbeat))+"\n```") {
-		t.Error("the page lacks the heartbeat that was captured from the original")
-	}
 }

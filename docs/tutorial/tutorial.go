@@ -1,6 +1,33 @@
 // Package tutorial has the lessons of the course. The page and docs/TUTORIAL.md are made from them.
 //
-// A lesson is one file: a scenario script, followed by the sections that docs/TEACHING.md describes.
+// Lessons are numbered in the order of their file names. Those in the folder path, the main course, come first.
+//
+// A lesson is one file, such as path/04-how-long.txt. It begins with a scenario script. Students see the run from the
+// script's calm line, or else from its first fault. Sections such as "-- intro --" follow:
+//
+//	lesson    the settings below
+//	intro     the introduction
+//	question  the question that students answer before they watch
+//	cues      captions for moments of the run, as in "kill: node6 dies."
+//	reason    the explanation of the answer
+//	play      optional script lines for the fault that students cause in the step "Try it"
+//	change    one or two values of the cluster line or of play that students can change;
+//	          "T_fail, s: fail={5|10}s" offers 5 s and 10 s
+//	more      further notes
+//	claims    ranges of results that the text relies on; a test checks them
+//	answers   the measured results
+//
+// The section lesson has these settings:
+//
+//	title     the lesson's title
+//	show      the visualisation, as in "silence node6"
+//	predict   the kind of guess: "40" asks for a number up to 40, "nodes" for a set of nodes, and "highest" for the
+//	          value in change that gives the highest result
+//	measure   a metric, such as "time to the verdict, s"; repeat the line for more. Students predict the first.
+//
+// In internal/viewer/assets, episode.js defines the moments and lenses.js the visualisations. The metrics are in
+// measure_test.go.
+//
 // The tests measure the answers. After a change of a lesson or of the protocols, this command writes
 // the answers and docs/TUTORIAL.md anew:
 //

@@ -7,6 +7,9 @@ import (
 )
 
 // State says what has last happened to a member.
+//
+// Members can disagree about Left and Failed. If a peer leaves, restarts and crashes while one member is cut off, that
+// member keeps it as Left, and all others have it as Failed. Treat both as gone.
 type State uint8
 
 // The states.

@@ -1,12 +1,15 @@
 package program
 
 import (
+	"flag"
+	"os"
 	"regexp"
 	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/alecthomas/kong"
+	"github.com/google/go-cmp/cmp"
 )
 
 // helpOf returns the output of a command line. The processes of a cluster print by themselves, so it starts them.
@@ -74,6 +77,28 @@ func TestHelpHasTheFlagsOfTheDefaultCommand(t *testing.T) {
 	}
 	if out := helpOf(t, "chaos --help"); !strings.Contains(out, "\nCommands:\n") || !strings.Contains(out, "--seeds=") {
 		t.Errorf("want the subcommands under a heading of their own, and --seeds:\n%s", out)
+	}
+}
+
+var rewrite = flag.Bool("rewrite", false, "write docs/script-commands.txt")
+
+// TestScriptCommands checks that the manual has the reference that "scenario words" prints. The manual leaves out the
+// list of built-in scripts, so that a new script does not outdate it.
+func TestScriptCommands(t *testing.T) {
+	t.Setenv("COLUMNS", "80")
+	const file = "../../docs/script-commands.txt"
+	want, _, _ := strings.Cut(helpOf(t, "scenario words"), "\nBuilt-in scripts:")
+	if *rewrite {
+		if err := os.WriteFile(file, []byte(want), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	got, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(strings.ReplaceAll(string(got), "\r\n", "\n"), want); diff != "" {
+		t.Errorf("%s is out of date (-file +program); run this test with -rewrite:\n%s", file, diff)
 	}
 }
 

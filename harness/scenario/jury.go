@@ -106,7 +106,7 @@ func (j *jury) accusers(nodes []string) string {
 	if spec.Protocol.Family() != textbook.Classic.Name {
 		return text
 	}
-	// docs/ADD-A-PROTOCOL.md has this rule of thumb.
+	// The comment of textbook.Classic has this rule of thumb.
 	if need := time.Duration(3.5 * math.Log2(float64(spec.Nodes)) * float64(spec.Timing.Gossip)); need > spec.Timing.Fail {
 		text += fmt.Sprintf("; classic needs a T_fail of about %s at %d nodes, and has %s",
 			seconds(need), spec.Nodes, seconds(spec.Timing.Fail))

@@ -130,7 +130,7 @@ func TestTurnOfTheHourAndDay(t *testing.T) {
 
 // TestClockStepsOfAnHour moves all clocks by an hour at once, as if a whole site had the
 // wrong time. Then it moves one node's clock alone, back and forth. Under scrr, which
-// judges by rounds, only the first is harmless: see the known limits in ARCHITECTURE.md.
+// judges by rounds, only the first is harmless: see docs/TROUBLESHOOTING.md.
 func TestClockStepsOfAnHour(t *testing.T) {
 	for _, p := range protocol.All() {
 		for _, by := range []time.Duration{time.Hour, -time.Hour} {

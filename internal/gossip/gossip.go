@@ -14,7 +14,7 @@ import (
 	"time"
 )
 
-// Constants of the original (docs/INTEROP.md, "The original").
+// These constants have the values of the Python original.
 const (
 	ClusterID     int32 = 1
 	AppVersion    int32 = 1

@@ -16,7 +16,11 @@ import (
 // forgotten after T_cleanup, which is cleanup times T_fail.
 //
 // Without cleanup that is the paper's 2 T_fail, or more if T_fail is too short for the cluster's size. Otherwise the
-// last counter of a dead node would return to nodes that have forgotten it, for ever.
+// last counter of a dead node would return to nodes that have forgotten it, for ever. The detector
+// classic:cleanup=1 shows this mistake. The harness does not examine the built-in detectors, so it runs that too.
+//
+// Among n nodes, false failures are frequent unless T_fail is about 3.5 log2(n) gossip intervals. That is 32 s for
+// eight nodes with the default intervals.
 var Classic = door.Kind{
 	Name:       "classic",
 	Title:      "Classic gossip",

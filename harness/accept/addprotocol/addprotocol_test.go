@@ -20,7 +20,7 @@ func TestPage(t *testing.T) {
 		t.Skip("needs a Unix shell and signals")
 	}
 	needs.Minutes(t)
-	page, err := os.ReadFile("../../../docs/ADD-A-PROTOCOL.md")
+	page, err := os.ReadFile("../../../docs/CONTRIBUTING.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -34,7 +34,7 @@ func TestPage(t *testing.T) {
 	}
 	for _, b := range blocks {
 		if err := b.follow(t, root); err != nil {
-			t.Fatalf("docs/ADD-A-PROTOCOL.md:%d: %v", b.line, err)
+			t.Fatalf("docs/CONTRIBUTING.md:%d: %v", b.line, err)
 		}
 	}
 }

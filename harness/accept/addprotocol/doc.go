@@ -1,3 +1,3 @@
-// Package addprotocol tests the instructions in docs/ADD-A-PROTOCOL.md. The test follows them in a
-// copy of the repository.
+// Package addprotocol tests the instructions in docs/CONTRIBUTING.md, "Add a gossip schedule". The test follows them in
+// a copy of the repository.
 package addprotocol

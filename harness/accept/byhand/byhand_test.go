@@ -4,8 +4,8 @@ package byhand
 
 import (
 	"context"
-	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -27,19 +27,12 @@ const (
 	atOnce = 3 * time.Second
 )
 
-// TestByHand types the commands of docs/BY-HAND.md into real terminals.
+// TestByHand types the commands of docs/BY-HAND.md into real terminals, and then the sessions in testdata.
 func TestByHand(t *testing.T) {
 	needs.Containers(t)
 	needsDocker(t)
-	text, err := os.ReadFile("../../../docs/BY-HAND.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	steps, err := readPage(string(text))
-	if err != nil {
-		t.Fatal(err)
-	}
-	// Use any free port of this machine for the web page.
+	steps := slices.Concat(stepsOf(t, pageFile), stepsOf(t, sessionsFile))
+	// Use any free port of this machine for the web UI.
 	t.Setenv("WEB_PORT", "0")
 	// Only the page's mage targets read these variables. The programs in the containers keep their normal pace.
 	t.Setenv("SPEED", "5")
@@ -63,6 +56,7 @@ func TestByHand(t *testing.T) {
 			term = openTerminal(t, s.terminal)
 			terminals[s.terminal] = term
 		}
+		var err error
 		limit := patience
 		switch s.kind {
 		case shell:
@@ -82,7 +76,7 @@ func TestByHand(t *testing.T) {
 			err = term.await(s.text, limit)
 		}
 		if err != nil {
-			t.Fatalf("BY-HAND.md:%d: %s: %v", s.line, s.terminal, err)
+			t.Fatalf("line %d, %q in the terminal %s: %v", s.line, s.text, s.terminal, err)
 		}
 	}
 }

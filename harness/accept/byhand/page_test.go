@@ -3,6 +3,7 @@ package byhand
 import (
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -122,13 +123,49 @@ func TestReadPage(t *testing.T) {
 	}
 }
 
-// TestPageIsWhole checks that the page has every command of the original's README, under its new
-// name.
-func TestPageIsWhole(t *testing.T) {
-	text, err := os.ReadFile("../../../docs/BY-HAND.md")
+const (
+	pageFile = "../../../docs/BY-HAND.md"
+	// sessionsFile has the whole sessions of which the page shows only the main commands.
+	sessionsFile = "testdata/sessions.txt"
+)
+
+func read(t *testing.T, file string) string {
+	t.Helper()
+	text, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
+	return strings.ReplaceAll(string(text), "\r\n", "\n")
+}
+
+func stepsOf(t *testing.T, file string) []step {
+	t.Helper()
+	steps, err := readPage(read(t, file))
+	if err != nil {
+		t.Fatalf("%s: %v", file, err)
+	}
+	return steps
+}
+
+// TestSessionsHaveThePagesCommands checks that the commands which the page shows without a terminal are typed too.
+func TestSessionsHaveThePagesCommands(t *testing.T) {
+	steps := stepsOf(t, sessionsFile)
+	blocks := regexp.MustCompile("(?s)```sh\n(.*?)\n```").FindAllStringSubmatch(read(t, pageFile), -1)
+	if len(blocks) == 0 {
+		t.Fatal("the page has no block of the kind sh")
+	}
+	for _, block := range blocks {
+		for line := range strings.SplitSeq(block[1], "\n") {
+			if !slices.ContainsFunc(steps, func(s step) bool { return s.kind == shell && s.text == line }) {
+				t.Errorf("%s lacks %q", sessionsFile, line)
+			}
+		}
+	}
+}
+
+// TestPageIsWhole checks that every command of the original's README is typed, under its new name.
+func TestPageIsWhole(t *testing.T) {
+	text := read(t, pageFile) + read(t, sessionsFile)
 	for _, want := range []string{
 		"docker build -t gossip .", "docker-compose up -d --scale node=8", "docker-compose down",
 		"docker exec -u root -it monitor-node /bin/bash", "monitor --config config_files/monitor.json",
@@ -136,7 +173,7 @@ func TestPageIsWhole(t *testing.T) {
 		"docker exec -u root -it gossiprpc_node_3 /bin/bash", "docker network create --driver bridge gossip-network",
 		"--name monitor-node --network gossip-network gossip", "monitor --config ./config/monitor.json",
 	} {
-		if !strings.Contains(string(text), want) {
+		if !strings.Contains(text, want) {
 			t.Errorf("BY-HAND.md lacks %q", want)
 		}
 	}
