@@ -14,10 +14,10 @@ type call struct {
 	answerBy time.Duration // when the call times out for its round; 0: no round waits for it
 
 	// Only a voter uses the following fields.
-	counts    bool          // its failure counts although the peer is behind a bad link: see watch.go
-	searches  bool          // see absent.go
+	counts    bool          // its failure counts although the peer is behind a bad link: see library_watch.go
+	searches  bool          // see library_absent.go
 	gap       bool          // see [Delivered]
-	roll      uint32        // number of its roll call, or 0: see dismissal.go
+	roll      uint32        // number of its roll call, or 0: see library_dismissal.go
 	knockFor  time.Duration // start of the late call, if this one is a knock; else 0
 	knockedAt time.Duration // start of the last knock for this call
 }

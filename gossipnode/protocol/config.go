@@ -27,9 +27,9 @@ type Config struct {
 	Random *rand.Rand
 	// RunSeed is the seed that repeats the run. Errors name it.
 	RunSeed uint64
-	// Agree makes the node decide with its peers which members have failed: see voter.go.
+	// Agree makes the node decide with its peers which members have failed: see vote_voter.go.
 	Agree bool
-	// Quiet makes a node with Agree pause its rounds while nothing happens: see quiet.go. The node makes no
+	// Quiet makes a node with Agree pause its rounds while nothing happens: see library_quiet.go. The node makes no
 	// periodic reports and asks for the list only once, so it is for clusters without monitor and provider.
 	Quiet bool
 	// Stall is how long a node with Agree waits for a member that neither answers nor refuses calls. It is at least

@@ -56,10 +56,10 @@ const (
 	Silent     Reason = "silent"      // not heard of for as long as the detector allows
 	MissedSlot Reason = "missed slot" // sequence check (sequencecheck.go)
 	Heard      Reason = "heard"       // heard of again
-	Unanswered Reason = "unanswered"  // it has not answered pings (swim.go)
-	Refuted    Reason = "refuted"     // it has answered the suspicion (swim.go)
-	Departed   Reason = "left"        // it has said that it leaves (swim.go)
-	Detected   Reason = "detector"    // a detector of package door says so (guest.go)
+	Unanswered Reason = "unanswered"  // it has not answered pings (swim_pinger.go)
+	Refuted    Reason = "refuted"     // it has answered the suspicion (swim_pinger.go)
+	Departed   Reason = "left"        // it has said that it leaves (swim_pinger.go)
+	Detected   Reason = "detector"    // a detector of package door says so (plugin_guest.go)
 )
 
 // OpinionChanged says that the node has begun or ceased to suspect Peer.

@@ -22,7 +22,7 @@ type endpoint struct {
 	lastCall    outcome // of a round: answered, refused, or failed if it timed out
 	lived       bool    // the node has heard of it since it learnt the name
 	reached     bool    // it has answered a call
-	checked     bool    // a quiet node has called it for a first sign of life (unproven.go)
+	checked     bool    // a quiet node has called it for a first sign of life (library_unproven.go)
 	withheld    bool    // it gets the other nodes' entries as soon as it answers a call: see statesFor
 	greeted     bool    // it got a message in its present life; for an original: the last one was a SYN
 }

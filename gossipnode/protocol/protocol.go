@@ -57,16 +57,16 @@ type Spec struct {
 	Hearsay func(suspected bool) bool
 	// Slots enables the sequence check: a node suspects a peer that misses its turn to call.
 	Slots bool
-	// Pings replaces gossip rounds by SWIM: see swim.go.
+	// Pings replaces gossip rounds by SWIM: see swim_pinger.go.
 	Pings bool
-	// Library stands for the rules of gossipnode/member, which need a cluster without a monitor: see library.go.
+	// Library stands for the rules of gossipnode/member, which need a cluster without a monitor: see library_spec.go.
 	Library bool
 
 	// Sends and Suspects describe the protocol to people, as in [door.Kind]. Gossip protocols may leave them empty.
 	Sends, Suspects string
 
 	bare   bool           // SWIM without Lifeguard
-	kind   *door.Kind     // set if a detector of package door replaces gossip rounds: see guest.go
+	kind   *door.Kind     // set if a detector of package door replaces gossip rounds: see plugin_guest.go
 	values map[string]any // of its parameters
 }
 
@@ -77,9 +77,9 @@ type Style uint8
 const (
 	Gossip        Style = iota // rounds of gossip, and a rule for silence
 	SequenceCheck              // rounds in which each node knows whose message is due: see sequencecheck.go
-	SWIM                       // pings: see swim.go
-	Library                    // the rules of gossipnode/member, in a cluster without a monitor: see library.go
-	Guest                      // a detector of package door: see guest.go
+	SWIM                       // pings: see swim_pinger.go
+	Library                    // the rules of gossipnode/member, in a cluster without a monitor: see library_spec.go
+	Guest                      // a detector of package door: see plugin_guest.go
 )
 
 // Style returns the protocol's style. Other packages ask it in place of the fields Slots, Pings and Library.

@@ -18,7 +18,7 @@ type departure struct {
 	entry gossip.DigestEntry
 	at    time.Duration // when the process left
 
-	// Only dismissals use the following fields: see dismissal.go.
+	// Only dismissals use the following fields: see library_dismissal.go.
 	wasActive bool          // the node had not declared the member failed
 	askedAt   time.Duration // when the node last asked whether the member runs
 }

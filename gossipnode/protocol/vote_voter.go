@@ -18,7 +18,7 @@ type voter struct {
 	waits       waits
 	state       *agreement.State
 	lastProbed  gossip.Address              // the node itself before the first probe
-	quickest    map[gossip.Address]quickest // see answers.go
+	quickest    map[gossip.Address]quickest // see vote_answers.go
 	behindUntil time.Duration               // see noteBacklog
 }
 

@@ -12,7 +12,7 @@ import (
 
 // quiet is the [way] of a node with [Config.Quiet]: a [voter] that has no rounds while the cluster is calm.
 //
-// Verdicts rest on unanswered calls, so it is enough that some healthy node calls each member: see watch.go. A calm
+// Verdicts rest on unanswered calls, so it is enough that some healthy node calls each member: see library_watch.go. A calm
 // node takes up its rounds again if such a call is not answered, if a peer's summary differs from its own, or if
 // gossip brings a change. Its rounds then wake the others.
 type quiet struct {
@@ -39,7 +39,7 @@ type quiet struct {
 	// joining is nil unless the member list is incomplete. joinedAt is when it last became complete.
 	joining  *joining
 	joinedAt time.Time
-	// holds has the signs that peers still consider the node failed: see ready.go.
+	// holds has the signs that peers still consider the node failed: see library_ready.go.
 	holds map[gossip.Address]holdSigns
 	// readyFrom is the earliest time at which the node is ready after it was cut off.
 	readyFrom time.Duration
