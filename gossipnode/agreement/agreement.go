@@ -44,27 +44,27 @@ type Config struct {
 
 // State is what one node knows of the members, and its verdicts. It is not safe for concurrent use.
 type State struct {
-	config   Config
-	members  map[gossip.Address]*member
-	sorted   []*member // the same, by address
-	buried   []*member // those of them that are buried, in the order of their burials
-	cutOff   bool
-	uncalled bool // see [Uncalled]
-	full     bool
-	now      time.Time
-	began    time.Time // of the first step
-	slept    time.Time // when the node last began to stand still
-	woke     time.Time // when the node last went on after it had stood still
-	dialed   time.Time // start of the latest knock that was accepted
-	stirred  time.Time // see CalmSince
-	troubled time.Time // see SoundSince
-	stale    *member   // the member with the oldest news, if this heartbeat is to call it
-	checked  time.Time // when stale was last set
-	events   []Event
-	listed   []gossip.Address // result of columns; nil: must be computed again
-	due      time.Time        // when the next Tick is due; zero: never
-	cached   gossip.Matrix    // the last result of Matrix; empty after each step
-	cachedAt time.Time
+	config        Config
+	members       map[gossip.Address]*member
+	sorted        []*member // the same, by address
+	buried        []*member // those of them that are buried, in the order of their burials
+	cutOff        bool
+	uncalled      bool // see [Uncalled]
+	full          bool
+	now           time.Time
+	began         time.Time // of the first step
+	stallBeganAt  time.Time // when the node last began to stand still
+	stallEndedAt  time.Time // when the node last went on after it had stood still
+	dialedAt      time.Time // start of the latest knock that was accepted
+	changedAt     time.Time // see CalmSince
+	troubledAt    time.Time // see SoundSince
+	stale         *member   // the member with the oldest news, if this heartbeat is to call it
+	checked       time.Time // when stale was last set
+	events        []Event
+	cachedColumns []gossip.Address // result of columns; nil: must be computed again
+	due           time.Time        // when the next Tick is due; zero: never
+	cached        gossip.Matrix    // the last result of Matrix; empty after each step
+	cachedAt      time.Time
 }
 
 // New returns the State of a node that knows nobody else.
@@ -136,7 +136,7 @@ func (Tick) input()       {}
 // Step applies an input at the given time and returns the events that follow, in order.
 func (s *State) Step(now time.Time, in Input) []Event {
 	s.cached = gossip.Matrix{}
-	s.wake(now)
+	s.noteStall(now)
 	s.now, s.began = now, cmp.Or(s.began, now)
 	switch in := in.(type) {
 	case Beat:
@@ -148,7 +148,7 @@ func (s *State) Step(now time.Time, in Input) []Event {
 	case Unanswered:
 		s.unanswered(in)
 	case Accepted:
-		s.dialed = latest(s.dialed, in.Called)
+		s.dialedAt = latest(s.dialedAt, in.Called)
 		if m := s.members[in.Node]; m != nil {
 			m.acceptedAt = now
 		}
@@ -167,12 +167,12 @@ func (s *State) Step(now time.Time, in Input) []Event {
 	return events
 }
 
-// wake forgets all suspicions if the node itself has stood still: others may have answered meanwhile.
-func (s *State) wake(now time.Time) {
+// noteStall forgets all suspicions if the node itself has stood still: others may have answered meanwhile.
+func (s *State) noteStall(now time.Time) {
 	if now.Sub(s.now) <= max(s.config.Fail/2, 2*s.config.Heartbeat) {
 		return
 	}
-	s.slept, s.woke = s.now, now
+	s.stallBeganAt, s.stallEndedAt = s.now, now
 	for _, m := range s.sorted {
 		if m.status != Dead {
 			m.silence = silence{}
@@ -183,10 +183,10 @@ func (s *State) wake(now time.Time) {
 // arrival returns since when a message may have waited to be read. It is earlier than now after the node has stood
 // still.
 func (s *State) arrival() time.Time {
-	if s.slept.IsZero() || s.now.Sub(s.woke) >= s.config.Heartbeat {
+	if s.stallBeganAt.IsZero() || s.now.Sub(s.stallEndedAt) >= s.config.Heartbeat {
 		return s.now
 	}
-	return s.slept
+	return s.stallBeganAt
 }
 
 func (s *State) beat(in Beat) {
@@ -234,7 +234,7 @@ func (s *State) ToProbe() (all []gossip.Address, urgent bool) {
 		}
 		if call && !m.buried && (!m.ended() || m.recovering()) {
 			all = append(all, m.address)
-			urgent = urgent || m.silence.repeated
+			urgent = urgent || m.silence.accusing
 		}
 	}
 	return all, urgent

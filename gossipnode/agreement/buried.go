@@ -24,18 +24,18 @@ func (s *State) forget(in Forget) {
 	if m == nil || in.Node == s.config.Self {
 		return
 	}
-	if s.exhume(m); in.Bury && (m.status == Dead || m.status == Unknown) {
+	if s.unbury(m); in.Bury && (m.status == Dead || m.status == Unknown) {
 		m.buried, m.opinions, m.row, s.buried = true, opinions{}, noRow, append(s.buried, m)
 	} else {
 		delete(s.members, in.Node)
 		s.sorted = slices.DeleteFunc(s.sorted, func(other *member) bool { return other == m })
 	}
-	s.listed = nil
+	s.cachedColumns = nil
 }
 
-func (s *State) exhume(m *member) {
+func (s *State) unbury(m *member) {
 	if m.buried {
-		m.buried, s.listed = false, nil
+		m.buried, s.cachedColumns = false, nil
 		s.buried = slices.DeleteFunc(s.buried, func(other *member) bool { return other == m })
 	}
 }

@@ -14,7 +14,7 @@ const newFor = 8
 
 // omits reports whether the node's row leaves a member out to say that the node is cut off.
 func (s *State) omits(m *member) bool {
-	return s.config.Quiet && s.cutOff && (m.address == s.config.Self || m.status == Dead && m.silence.repeated)
+	return s.config.Quiet && s.cutOff && (m.address == s.config.Self || m.status == Dead && m.silence.accusing)
 }
 
 // inherit makes a new process count the members that its peers miss, if all its older peers are cut off. Otherwise
@@ -36,9 +36,9 @@ func (s *State) inherit(self *member) {
 	}
 	for _, by := range cutOff {
 		for _, m := range s.sorted {
-			missed := m.life == named && m.hasColumn() && by.opinions.suspects(m.address)
+			missed := m.life == nameOnly && m.hasColumn() && by.opinions.suspects(m.address)
 			if missed && s.now.Sub(m.statusSince) >= s.config.Fail {
-				m.life, m.silence = proven, silence{since: s.now, repeated: true}
+				m.life, m.silence = proven, silence{since: s.now, accusing: true}
 				s.change(m, Suspicion, Event{Kind: Suspected})
 			}
 		}

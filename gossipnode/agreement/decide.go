@@ -25,14 +25,14 @@ func (s *State) conclude() {
 	var silent []*member
 	for _, m := range s.sorted {
 		switch {
-		case m.life == named || m.buried:
+		case m.life == nameOnly || m.buried:
 		case m.silent():
 			silent = append(silent, m)
 		case m.status != Running || m.life == restarted:
 			s.decide(m, false)
 		}
 		if m.active() && (m.silent() || m.accused()) && !s.lost(m) || m.recovering() {
-			s.troubled = s.now
+			s.troubledAt = s.now
 		}
 	}
 	open := len(silent) > 0 && s.mayAgree()
@@ -115,7 +115,7 @@ func (s *State) accuses(by, m *member, since time.Time) bool {
 }
 
 // counted reports whether the opinions of a member can count.
-func (m *member) counted() bool { return m.votes() && m.row != noRow && !m.silence.repeated }
+func (m *member) counted() bool { return m.votes() && m.row != noRow && !m.silence.accusing }
 
 // mayAgree reports whether the opinions of enough members can count for a verdict. It spares a node that is cut
 // off from a large cluster the work of agreed for each silent member.
@@ -135,7 +135,7 @@ func (s *State) agreed(m *member, since time.Time) bool {
 func (s *State) half(chosen func(*member) bool) bool {
 	var active, failed int // each is the number of chosen members minus that of the others
 	for _, m := range s.sorted {
-		if !m.decides || m.life == named || m.status == Gone {
+		if !m.decides || m.life == nameOnly || m.status == Gone {
 			continue
 		}
 		count := &active
@@ -213,7 +213,7 @@ func (s *State) deadline() (due time.Time) {
 
 // change gives a member a new status and reports it.
 func (s *State) change(m *member, to Status, e Event) {
-	m.status, m.statusSince, s.listed = to, s.now, nil
+	m.status, m.statusSince, s.cachedColumns = to, s.now, nil
 	if to == Running {
 		m.life = proven
 	}

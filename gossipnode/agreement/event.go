@@ -101,15 +101,15 @@ func (e Event) String() string {
 	return fmt.Sprintf("more than %d members: no verdicts about the others", MaxMembers)
 }
 
-// mostNamed limits the members that a sentence names.
-const mostNamed = 8
+// maxNamed limits the members that a sentence names.
+const maxNamed = 8
 
-func join(all []gossip.Address) string { return gossip.Few(all, mostNamed) }
+func join(all []gossip.Address) string { return gossip.Few(all, maxNamed) }
 
 func (s *State) emit(e Event) {
-	e.At, s.stirred = s.now, s.now
+	e.At, s.changedAt = s.now, s.now
 	if e.Kind != Joined && e.Kind != Left {
-		s.troubled = s.now
+		s.troubledAt = s.now
 	}
 	s.events = append(s.events, e)
 }

@@ -29,7 +29,7 @@ func (s *State) write(now time.Time, d gossip.Digest) gossip.Matrix {
 		if known.row == noRow || e.Heartbeat < known.row {
 			continue
 		}
-		said := known.opinions.over(columns)
+		said := known.opinions.withColumns(columns)
 		row.Behind, row.Said, row.Suspected = e.Heartbeat-known.row, said.said, said.suspected
 	}
 	return m
@@ -38,8 +38,8 @@ func (s *State) write(now time.Time, d gossip.Digest) gossip.Matrix {
 // columns returns all members that have not left and are not buried, sorted. Without those that the node has only
 // learnt of, it would pass rows on incompletely.
 func (s *State) columns() []gossip.Address {
-	if s.listed != nil {
-		return s.listed
+	if s.cachedColumns != nil {
+		return s.cachedColumns
 	}
 	all := make([]gossip.Address, 0, len(s.members))
 	for _, m := range s.sorted {
@@ -47,6 +47,6 @@ func (s *State) columns() []gossip.Address {
 			all = append(all, m.address)
 		}
 	}
-	s.listed = all
+	s.cachedColumns = all
 	return all
 }

@@ -21,7 +21,7 @@ type member struct {
 	answeredAt time.Time // when it last answered a call
 	acceptedAt time.Time // when its machine last accepted a knock
 	silence    silence   // since aliveAt
-	outOfReach bool      // it did not answer the node's last calls, but news has shown that it ran
+	badLink    bool      // it did not answer the node's last calls, but news has shown that it ran
 
 	accusedAt      time.Time // when the node last heard of a new accusation against it
 	firstAccusedAt time.Time // when the first accusation since aliveAt was made
@@ -40,7 +40,7 @@ type member struct {
 type life uint8
 
 const (
-	named     life = iota // the node has only learnt the name: see readEntry
+	nameOnly  life = iota // the node has only learnt the name: see readEntry
 	proven                // the member has been up since then
 	restarted             // it runs in a new process, and no event has said so yet
 )
@@ -55,7 +55,7 @@ func (m *member) accused() bool { return m.accusedAt.After(m.aliveAt) }
 func (m *member) ended() bool { return m.status == Dead || m.status == Gone }
 
 // active reports whether the member has given a sign of life, and has not ended since.
-func (m *member) active() bool { return m.life != named && !m.ended() }
+func (m *member) active() bool { return m.life != nameOnly && !m.ended() }
 
 // votes reports whether the member decides by itself, and is active or recovering. See [State.half].
 func (m *member) votes() bool { return m.decides && (m.active() || m.recovering()) }
@@ -66,7 +66,7 @@ func (s *State) admit(a gossip.Address) *member {
 		return cmp.Compare(m.address, a)
 	})
 	s.sorted = slices.Insert(s.sorted, at, m)
-	s.members[a], s.listed, s.stirred = m, nil, s.now
+	s.members[a], s.cachedColumns, s.changedAt = m, nil, s.now
 	return m
 }
 
@@ -92,7 +92,7 @@ func (s *State) hear(in Heard) {
 		if learnt {
 			m = s.admit(e.Address)
 		}
-		s.exhume(m)
+		s.unbury(m)
 		proof := e.Address == in.From || !learnt && (!s.config.Quiet || aged && s.recent(m, row.Age))
 		s.readEntry(m, e, row, aged, proof)
 		if row.Said != nil {
@@ -125,7 +125,7 @@ func (s *State) readEntry(m *member, e gossip.DigestEntry, row gossip.Row, aged,
 	}
 	if e.Generation > m.generation {
 		m.row, m.startedAt = noRow, s.now
-		if m.life != named || m.status == Gone {
+		if m.life != nameOnly || m.status == Gone {
 			m.life = restarted
 		}
 	}
@@ -137,13 +137,13 @@ func (s *State) readEntry(m *member, e gossip.DigestEntry, row gossip.Row, aged,
 		m.beatAt = s.arrival().Add(-row.Age)
 		m.alive(m.beatAt)
 	}
-	m.outOfReach = m.outOfReach && m.life != restarted
+	m.badLink = m.badLink && m.life != restarted
 }
 
 // readRow takes over the row of a member, if it is new.
 func (s *State) readRow(m *member, e gossip.DigestEntry, row gossip.Row, columns []gossip.Address) {
 	reported := e.Heartbeat - row.Behind
-	if row.Behind > e.Heartbeat || m.life == named || m.status == Gone || e.Generation != m.generation ||
+	if row.Behind > e.Heartbeat || m.life == nameOnly || m.status == Gone || e.Generation != m.generation ||
 		reported <= m.row {
 		return
 	}
@@ -161,7 +161,7 @@ func (s *State) readRow(m *member, e gossip.DigestEntry, row gossip.Row, columns
 			accused.firstAccusedAt = m.rowAt
 		}
 		if was.vouches(accused.address) { // the accuser needs new rows for its verdict, even if all others have theirs
-			s.troubled = s.now
+			s.troubledAt = s.now
 		}
 	}
 }
@@ -172,10 +172,10 @@ func (m *member) alive(at time.Time) {
 	if !m.silent() || !m.aliveAt.After(m.silence.since) {
 		return
 	}
-	if m.silence.repeated {
+	if m.silence.accusing {
 		m.rowAt = time.Time{} // its opinions are from before its silence
 	}
-	m.silence, m.outOfReach = silence{}, true
+	m.silence, m.badLink = silence{}, true
 }
 
 // answered records that a member is up. It leaves a verdict as it is: news of the member will show whether
@@ -183,7 +183,7 @@ func (m *member) alive(at time.Time) {
 func (s *State) answered(a gossip.Address) {
 	if m := s.members[a]; m != nil && !m.buried && (!m.ended() || m.recovering()) {
 		m.alive(s.now)
-		m.life, m.answeredAt, m.outOfReach = max(m.life, proven), s.now, false
+		m.life, m.answeredAt, m.badLink = max(m.life, proven), s.now, false
 	}
 }
 

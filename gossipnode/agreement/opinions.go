@@ -22,9 +22,9 @@ func (s *State) own() opinions {
 		if !m.hasColumn() {
 			continue
 		}
-		if m.life != named && !s.omits(m) {
+		if m.life != nameOnly && !s.omits(m) {
 			o.said.Add(i)
-			if m.silence.repeated {
+			if m.silence.accusing {
 				o.suspected.Add(i)
 			}
 		}
@@ -45,8 +45,8 @@ func (o opinions) vouches(a gossip.Address) bool {
 	return listed && o.said.Has(i) && !o.suspected.Has(i)
 }
 
-// over returns the opinions about other columns, which are sorted too.
-func (o opinions) over(columns []gossip.Address) opinions {
+// withColumns returns the opinions about other columns, which are sorted too.
+func (o opinions) withColumns(columns []gossip.Address) opinions {
 	if len(columns) > 0 && len(o.columns) == len(columns) && &o.columns[0] == &columns[0] || slices.Equal(o.columns, columns) {
 		return o
 	}

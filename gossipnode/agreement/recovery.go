@@ -14,19 +14,19 @@ type failure struct {
 }
 
 const (
-	holdGrowth = 4  // factor for each further verdict about a process
-	mostHold   = 16 // in Config.Recover
-	forgiven   = 64 // in Config.Recover; a verdict that much later counts as a first one
+	holdGrowth      = 4  // factor for each further verdict about a process
+	maxHoldFactor   = 16 // in Config.Recover
+	holdResetFactor = 64 // in Config.Recover; a verdict that much later counts as a first one
 )
 
 // noteFailure records a verdict. Only a later sign of life can take it back.
 func (s *State) noteFailure(m *member) {
 	last, hold := m.failure, s.config.Recover
-	if last.generation == m.generation && s.now.Sub(last.at) < forgiven*hold {
-		hold = min(holdGrowth*last.hold, mostHold*hold)
+	if last.generation == m.generation && s.now.Sub(last.at) < holdResetFactor*hold {
+		hold = min(holdGrowth*last.hold, maxHoldFactor*hold)
 	}
 	m.failure = failure{generation: m.generation, at: s.now, hold: hold}
-	m.silence = silence{since: s.now, repeated: true}
+	m.silence = silence{since: s.now, accusing: true}
 }
 
 // recovering reports whether a failed member has given a sign of life, and is being tried.

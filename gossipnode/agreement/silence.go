@@ -31,7 +31,7 @@ type silence struct {
 	since    time.Time // start of the first call in vain
 	lastCall time.Time // start of the latest one
 	agreedAt time.Time // since when half of the members accuse the member; zero: they do not
-	repeated bool      // more than a single call was lost, so the node accuses the member
+	accusing bool      // more than a single call was lost, so the node accuses the member
 	cause    Cause
 }
 
@@ -50,15 +50,15 @@ func (s *State) silentFor(m *member) time.Duration {
 // A call from before the node stood still may have failed for that reason.
 func (s *State) unanswered(in Unanswered) {
 	m := s.members[in.Node]
-	if m == nil || m.status == Gone || in.Called.Before(s.woke) || in.Routine && s.excused(m) {
+	if m == nil || m.status == Gone || in.Called.Before(s.stallEndedAt) || in.Routine && s.excused(m) {
 		return
 	}
 	if in.Called.Before(m.aliveAt) {
-		m.outOfReach = m.outOfReach || in.Called.After(m.answeredAt)
+		m.badLink = m.badLink || in.Called.After(m.answeredAt)
 		return
 	}
 	t := &m.silence
-	t.repeated = t.repeated || m.silent() && in.Called.After(t.since) || m.accused() || m.hangs(in)
+	t.accusing = t.accusing || m.silent() && in.Called.After(t.since) || m.accused() || m.hangs(in)
 	if !m.silent() {
 		t.since = in.Called
 	}
@@ -80,21 +80,21 @@ const excusedFor = 150
 func (s *State) excused(m *member) bool {
 	accused := m.accused() || !m.silence.agreedAt.IsZero() // a newcomer agrees without an accusation
 	watches := func(by *member) bool {
-		reached := by.address != s.config.Self && !by.silent() && !by.outOfReach
+		reached := by.address != s.config.Self && !by.silent() && !by.badLink
 		return reached && by.counted() && by.opinions.vouches(m.address)
 	}
-	return m.outOfReach && !accused && s.now.Sub(m.aliveAt) < excusedFor*s.config.Fail &&
+	return m.badLink && !accused && s.now.Sub(m.aliveAt) < excusedFor*s.config.Fail &&
 		slices.ContainsFunc(s.sorted, watches)
 }
 
 // Doubtful reports whether the node expects no answer from a member: it is silent, or behind a bad link.
 func (s *State) Doubtful(a gossip.Address) bool {
 	m := s.members[a]
-	return m == nil || m.silent() || m.outOfReach || !m.active()
+	return m == nil || m.silent() || m.badLink || !m.active()
 }
 
 // Woke returns when the node last went on after it had stood still.
-func (s *State) Woke() time.Time { return s.woke }
+func (s *State) Woke() time.Time { return s.stallEndedAt }
 
 // WantsKnock reports whether a knock can tell more about a call that is late. One accepted knock is enough for a
 // silence. Further ones would fill the backlog of a stalled process, which then looks like a dead machine.
@@ -125,7 +125,7 @@ func (s *State) Witnesses() (all []gossip.Address) {
 // witnessed reports whether the node has opened a connection since m fell silent, or needs no witness. One of two
 // members has none.
 func (s *State) witnessed(m *member) bool {
-	if !s.config.Witness || !s.dialed.Before(m.silence.since) {
+	if !s.config.Witness || !s.dialedAt.Before(m.silence.since) {
 		return true
 	}
 	_, of := s.quorum()

@@ -54,7 +54,7 @@ func (s *State) SuspectedBy(a gossip.Address, since time.Time) bool {
 }
 
 // CalmSince returns the time since which no member has joined, changed its status, or been silent or accused.
-func (s *State) CalmSince() time.Time { return latest(s.stirred, s.troubled) }
+func (s *State) CalmSince() time.Time { return latest(s.changedAt, s.troubledAt) }
 
 // SoundSince is like [State.CalmSince], but ignores members that join or leave.
-func (s *State) SoundSince() time.Time { return s.troubled }
+func (s *State) SoundSince() time.Time { return s.troubledAt }

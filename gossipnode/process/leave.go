@@ -23,13 +23,13 @@ func (p *Machine) leave() {
 	if p.node != nil && p.config.Quiet {
 		return
 	}
-	p.goodbyes = map[uint64]bool{}
+	p.leaveCalls = map[uint64]bool{}
 	for id := range p.peers {
 		if earlier[id] == "" {
-			p.goodbyes[id] = true
+			p.leaveCalls[id] = true
 		}
 	}
-	p.goodbye(0)
+	p.leaveCallEnded(0)
 }
 
 // Unheard is the error with which a quiet node ends if it has left in vain.
@@ -44,13 +44,13 @@ func (p *Machine) gone(e protocol.Gone) {
 	p.emit(exit)
 }
 
-// goodbye notes that the call with this ID has ended. It ends the process if the node leaves, and
+// leaveCallEnded notes that the call with this ID has ended. It ends the process if the node leaves, and
 // that was the last call.
-func (p *Machine) goodbye(id uint64) {
-	if p.goodbyes == nil {
+func (p *Machine) leaveCallEnded(id uint64) {
+	if p.leaveCalls == nil {
 		return
 	}
-	if delete(p.goodbyes, id); len(p.goodbyes) == 0 {
+	if delete(p.leaveCalls, id); len(p.leaveCalls) == 0 {
 		p.emit(machine.Exit{})
 	}
 }

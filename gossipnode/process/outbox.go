@@ -14,27 +14,27 @@ import (
 // replace older ones. If the monitor has forgotten the node, the node registers again.
 // Heartbeats go in each interval, whatever becomes of the other reports: see heartbeat.
 type outbox struct {
-	queue   reports // for the next flush
-	sending reports // in the flush under way
-	step    step
-	began   time.Time // when the current call of the flush began
-	beside  int       // heartbeats under way beside the flush
-	beatBy  time.Time // when a waiting heartbeat goes beside the flush; zero: none waits
-	retryAt time.Time // when to retry after a failure; zero: not due
-	waits   machine.Waits
+	queue       reports // for the next flush
+	sending     reports // in the flush under way
+	step        step
+	began       time.Time // when the current call of the flush began
+	extraBeats  int       // heartbeats under way beside the flush
+	extraBeatAt time.Time // when a waiting heartbeat goes beside the flush; zero: none waits
+	retryAt     time.Time // when to retry after a failure; zero: not due
+	waits       machine.Waits
 
-	introduced bool // the node has registered, and has not been forgotten
-	registered bool // the monitor knows the node, as far as can be told
-	traffic    bool // the flush still has to report the bytes sent
-	noTraffic  bool // the monitor refuses that report
-	settings   settings
-	apart      bool // the monitor has refused the call with all reports: make a call for each
-	away       bool
+	introduced     bool // the node has registered, and has not been forgotten
+	registered     bool // the monitor knows the node, as far as can be told
+	trafficDue     bool // the flush still has to report the bytes sent
+	trafficRefused bool // the monitor refuses that report
+	settings       settings
+	sendSeparately bool // the monitor has refused the call with all reports: make a call for each
+	away           bool
 
-	// choosy is set after the monitor has refused a vector. The node then sends only names that the
+	// knownNamesOnly is set after the monitor has refused a vector. The node then sends only names that the
 	// monitor knows, because an original refuses a vector with any other name.
-	choosy bool
-	known  []gossip.Address // names that the monitor knows, by its last answer
+	knownNamesOnly bool
+	known          []gossip.Address // names that the monitor knows, by its last answer
 }
 
 // reports holds the latest unsent report of each kind.
@@ -53,12 +53,12 @@ const (
 	idle step = iota
 	asking
 	registering
-	beating
-	reporting // all reports in one call
-	suspecting
-	stating
-	counting
-	describing
+	sendingHeartbeat
+	sendingAll // all reports in one call
+	sendingVector
+	sendingStates
+	sendingTraffic
+	sendingSettings
 )
 
 // large reports whether all reports go in one call. Nodes of small clusters make a call for each
@@ -95,42 +95,43 @@ func (p *Machine) flush() {
 		return
 	}
 	o.sending, o.queue = o.queue, reports{}
-	p.flushOn()
+	p.continueFlush()
 }
 
-// flushOn makes the next call of a flush.
-func (p *Machine) flushOn() {
+// continueFlush makes the next call of a flush.
+func (p *Machine) continueFlush() {
 	o, self := &p.reports, p.config.Self
 	switch {
 	case !o.registered && o.introduced:
 		// Registering again would begin a new incarnation, so ask first.
-		p.tell(asking, machine.Mapping{})
+		p.callMonitor(asking, machine.Mapping{})
 	case !o.registered:
-		p.tell(registering, machine.Register{Node: self})
-	case (o.sending.heartbeat || o.sending.vector != nil) && o.sending.large() && !o.apart:
-		p.tell(reporting, p.together())
+		p.callMonitor(registering, machine.Register{Node: self})
+	case (o.sending.heartbeat || o.sending.vector != nil) && o.sending.large() && !o.sendSeparately:
+		p.callMonitor(sendingAll, p.combinedReport())
 	case o.sending.heartbeat:
-		p.tell(beating, machine.Heartbeat{Node: self})
+		p.callMonitor(sendingHeartbeat, machine.Heartbeat{Node: self})
 	case o.sending.vector != nil:
 		v := o.sending.vector
-		p.tell(suspecting, machine.Suspects{Node: self, Vector: o.allowed(v.Vector), Generation: v.Generation})
+		p.callMonitor(sendingVector,
+			machine.Suspects{Node: self, Vector: o.allowed(v.Vector), Generation: v.Generation})
 	case o.sending.states != nil:
 		s := o.sending.states
-		p.tell(stating, machine.States{Node: self, Map: s.States, Messages: s.Count})
-	case o.traffic && !o.noTraffic:
-		p.tell(counting, machine.Traffic{Node: self, Bytes: p.sent})
+		p.callMonitor(sendingStates, machine.States{Node: self, Map: s.States, Messages: s.Count})
+	case o.trafficDue && !o.trafficRefused:
+		p.callMonitor(sendingTraffic, machine.Traffic{Node: self, Bytes: p.bytesSent})
 	case p.settingsDue():
 		p.sendSettings()
 	default:
-		o.step, o.traffic, o.apart, o.settings.sent = idle, false, false, false
+		o.step, o.trafficDue, o.sendSeparately, o.settings.sent = idle, false, false, false
 		o.waits.Reset()
 		p.noticeMonitor(nil)
 		p.flush()
 	}
 }
 
-// together returns the reports of the flush as a single one.
-func (p *Machine) together() machine.Report {
+// combinedReport returns the reports of the flush as a single one.
+func (p *Machine) combinedReport() machine.Report {
 	self := p.config.Self
 	r := machine.Report{Node: self}
 	if v := p.reports.sending.vector; v != nil {
@@ -138,7 +139,7 @@ func (p *Machine) together() machine.Report {
 	}
 	if s := p.reports.sending.states; s != nil {
 		r.States = &machine.States{Node: self, Map: s.States, Messages: s.Count}
-		r.Traffic = &machine.Traffic{Node: self, Bytes: p.sent}
+		r.Traffic = &machine.Traffic{Node: self, Bytes: p.bytesSent}
 	}
 	return r
 }
@@ -150,38 +151,38 @@ func (p *Machine) heartbeat() {
 	o.queue.heartbeat = true
 	switch {
 	case o.step != idle:
-		o.beatBy = o.began.Add(p.config.Timing.Heartbeat / 2)
+		o.extraBeatAt = o.began.Add(p.config.Timing.Heartbeat / 2)
 	case !o.retryAt.IsZero():
-		o.beatBy = p.now
+		o.extraBeatAt = p.now
 	}
-	p.beatBeside()
+	p.sendExtraBeat()
 }
 
-// maxBeside limits the heartbeats under way beside a flush to those that begin within one timeout: 4 with the
+// maxExtraBeats limits the heartbeats under way beside a flush to those that begin within one timeout: 4 with the
 // original's intervals, and never more than 8.
-func maxBeside(t protocol.Timing) int { return int(min(monitorLimit(t)/t.Heartbeat+1, 8)) }
+func maxExtraBeats(t protocol.Timing) int { return int(min(monitorTimeout(t)/t.Heartbeat+1, 8)) }
 
-// beatBeside sends the waiting heartbeat if it is due.
-func (p *Machine) beatBeside() {
+// sendExtraBeat sends the waiting heartbeat if it is due.
+func (p *Machine) sendExtraBeat() {
 	o := &p.reports
-	if !due(o.beatBy, p.now) {
+	if !due(o.extraBeatAt, p.now) {
 		return
 	}
-	o.beatBy = time.Time{}
+	o.extraBeatAt = time.Time{}
 	switch {
 	case o.step == idle && !o.introduced: // a registration after a heartbeat would look like a restart
 		o.retryAt = p.now
-	case o.beside < maxBeside(p.config.Timing):
-		o.beside++
+	case o.extraBeats < maxExtraBeats(p.config.Timing):
+		o.extraBeats++
 		o.queue.heartbeat = false
-		p.call(toMonitorBeside, p.config.Monitor, machine.Heartbeat{Node: p.config.Self})
+		p.call(toMonitorExtra, p.config.Monitor, machine.Heartbeat{Node: p.config.Self})
 	}
 }
 
-func (p *Machine) tell(s step, r machine.Request) {
+func (p *Machine) callMonitor(s step, r machine.Request) {
 	p.reports.step, p.reports.began = s, p.now
-	if s == beating || s == reporting {
-		p.reports.beatBy = time.Time{}
+	if s == sendingHeartbeat || s == sendingAll {
+		p.reports.extraBeatAt = time.Time{}
 	}
 	p.call(toMonitor, p.config.Monitor, r)
 }
@@ -194,23 +195,23 @@ func (p *Machine) reported(e machine.Ended) {
 		p.join()
 	}
 	switch {
-	case e.Error == nil && done == describing:
-		p.meet(e.Answer.Rival)
+	case e.Error == nil && done == sendingSettings:
+		p.noteRival(e.Answer.Rival)
 	case e.Error == nil:
 		o.answered(done, p.config.Self, e.Answer)
-	case e.Error.Fault && done >= beating:
+	case e.Error.Fault && done >= sendingHeartbeat:
 		p.faulted(done, e.Error.Text)
 	default:
 		o.putBack()
-		o.step, o.choosy, o.apart = idle, false, false
+		o.step, o.knownNamesOnly, o.sendSeparately = idle, false, false
 		o.registered = false // it may have been restarted: ask before the next report
 		// Another monitor may take the node in by a heartbeat, without a registration.
-		o.noTraffic, o.settings.refused = false, false
+		o.trafficRefused, o.settings.refused = false, false
 		o.retryAt = p.now.Add(o.waits.Next(p.jitter))
 		p.noticeMonitor(e.Error)
 		return
 	}
-	p.flushOn()
+	p.continueFlush()
 }
 
 func (o *outbox) answered(done step, self gossip.Address, a machine.Answer) {
@@ -220,27 +221,27 @@ func (o *outbox) answered(done step, self gossip.Address, a machine.Answer) {
 		o.registered = slices.Contains(a.Addresses, self)
 		o.introduced = o.registered // else register
 	case registering:
-		o.introduced, o.registered, o.noTraffic = true, true, false
+		o.introduced, o.registered, o.trafficRefused = true, true, false
 		o.settings.refused = false
 		o.known = append(o.known, self)
 	default:
-		o.through(done)
+		o.clearSent(done)
 	}
 }
 
-// through removes what a successful call has reported.
-func (o *outbox) through(done step) {
+// clearSent removes what a successful call has reported.
+func (o *outbox) clearSent(done step) {
 	switch done {
-	case beating:
+	case sendingHeartbeat:
 		o.sending.heartbeat = false
-	case reporting:
-		o.sending, o.choosy, o.known = reports{}, false, nil
-	case suspecting:
-		o.sending.vector, o.choosy, o.known = nil, false, nil
-	case stating:
-		o.sending.states, o.traffic = nil, true
-	case counting:
-		o.traffic = false
+	case sendingAll:
+		o.sending, o.knownNamesOnly, o.known = reports{}, false, nil
+	case sendingVector:
+		o.sending.vector, o.knownNamesOnly, o.known = nil, false, nil
+	case sendingStates:
+		o.sending.states, o.trafficDue = nil, true
+	case sendingTraffic:
+		o.trafficDue = false
 	}
 }
 
@@ -250,33 +251,33 @@ func (o *outbox) through(done step) {
 func (p *Machine) faulted(done step, text string) {
 	o, self := &p.reports, p.config.Self
 	switch {
-	case done == reporting: // an original, or it refuses a part: send the parts alone
-		o.apart = true
+	case done == sendingAll: // an original, or it refuses a part: send the parts alone
+		o.sendSeparately = true
 		return
-	case done == counting: // an original: ask again after the next registration
-		o.noTraffic = true
-		o.through(done)
+	case done == sendingTraffic: // an original: ask again after the next registration
+		o.trafficRefused = true
+		o.clearSent(done)
 		return
-	case done == describing: // an original
+	case done == sendingSettings: // an original
 		o.settings.refused = true
 		return
-	case o.choosy: // the part of a vector, too
+	case o.knownNamesOnly: // the part of a vector, too
 		p.log(machine.Warn, "the monitor refuses the vector", field("node", self), field("fault", text))
-		o.through(done)
+		o.clearSent(done)
 		return
-	case done == suspecting:
+	case done == sendingVector:
 		p.log(machine.Info, "the monitor refused a vector", field("node", self), field("fault", text))
-		o.choosy = true
+		o.knownNamesOnly = true
 	default:
 		p.log(machine.Info, "the monitor refused a report", field("node", self), field("fault", text))
-		o.through(done)
+		o.clearSent(done)
 	}
 	o.registered = false
 }
 
 // allowed returns the part of a vector that the monitor accepts.
 func (o *outbox) allowed(v gossip.FaultVector) gossip.FaultVector {
-	if !o.choosy {
+	if !o.knownNamesOnly {
 		return v
 	}
 	known := make(map[gossip.Address]bool, len(o.known))
@@ -295,7 +296,7 @@ func (o *outbox) putBack() {
 	if o.queue.vector == nil {
 		o.queue.vector = o.sending.vector
 	}
-	o.sending, o.traffic = reports{}, false
+	o.sending, o.trafficDue = reports{}, false
 	o.settings.told, o.settings.sent = machine.Settings{}, false
 }
 

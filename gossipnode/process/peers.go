@@ -129,10 +129,10 @@ func (p *Machine) feed(ev protocol.Event) {
 			p.apply(e)
 		}
 		p.flush()
-		if len(p.next) == 0 {
+		if len(p.pending) == 0 {
 			return
 		}
-		ev, p.next = p.next[0], p.next[1:]
+		ev, p.pending = p.pending[0], p.pending[1:]
 	}
 }
 
@@ -181,29 +181,29 @@ func (p *Machine) send(e protocol.Send) {
 	if _, opaque := e.Message.(gossip.Opaque); opaque { // a detector may call all its peers at once
 		most += 8 * p.node.Known()
 	}
-	if p.sending >= most || answer && len(p.answering) >= maxAnswers {
+	if p.peerCalls >= most || answer && len(p.answering) >= maxAnswers {
 		p.logPeer(machine.Warn, "too many calls to peers under way, dropping one", field("node", p.config.Self), field("peer", e.To))
-		p.next = append(p.next, protocol.Failed{ID: e.ID, Dropped: true})
+		p.pending = append(p.pending, protocol.Failed{ID: e.ID, Dropped: true})
 		return
 	}
-	p.sending++
+	p.peerCalls++
 	p.peers[e.ID] = e.To
 	if answer {
 		p.answering[e.ID] = true
 	}
 	p.emit(machine.Call{
-		ID: e.ID<<kindBits | uint64(toPeer), To: e.To, Timeout: p.answerBy(),
+		ID: e.ID<<kindBits | uint64(toPeer), To: e.To, Timeout: p.peerTimeout(),
 		Request: machine.Message{From: p.config.Self, Message: e.Message},
 	})
 }
 
-// answerBy returns the timeout of a call to a peer: a round, or two in a crowded cluster. Busy
+// peerTimeout returns the timeout of a call to a peer: a round, or two in a crowded cluster. Busy
 // peers may take longer than a round to answer. If the node gave up these calls, it would also
 // close their connections, and so make the peers busier.
 //
 // A node that decides by itself takes any answer for a sign of life. So it waits longer if its rounds
 // are short: on an overloaded machine, no answer comes within the 200 ms of the profile lan.
-func (p *Machine) answerBy() time.Duration {
+func (p *Machine) peerTimeout() time.Duration {
 	timeout := p.config.Timing.Gossip
 	if p.node.Crowded() {
 		timeout *= 2
@@ -276,13 +276,13 @@ func (p *Machine) logFailure(peer gossip.Address, err *machine.CallError) {
 
 // delivered handles the outcome of a call to a peer.
 func (p *Machine) delivered(e machine.Ended) {
-	p.sending--
+	p.peerCalls--
 	id := e.ID >> kindBits
 	delete(p.answering, id)
 	p.answered = p.answered || e.Error == nil || e.Error.Fault
 	peer := p.peers[id]
 	delete(p.peers, id)
-	p.goodbye(id)
+	p.leaveCallEnded(id)
 	if e.Error == nil {
 		p.noteAnswer()
 		p.feed(protocol.Delivered{ID: id, Gap: e.Answer.Gap})

@@ -87,16 +87,16 @@ type Machine struct {
 	jitter  *rand.Rand // for retry delays
 	effects []machine.Effect
 
-	node     *protocol.Node   // nil until the provider has admitted the node
-	connect  bool             // start the rounds as soon as node is set
-	beatAt   time.Time        // next heartbeat to the monitor while node is nil; zero: not due
-	sending  int              // calls to peers under way
-	sent     int64            // bytes sent to peers so far
-	answered bool             // a peer has answered a call
-	next     []protocol.Event // for the protocol, after the current one
-	lines    peerLines
-	leaving  bool
-	goodbyes map[uint64]bool // calls to await before the node leaves; nil: it stays
+	node       *protocol.Node   // nil until the provider has admitted the node
+	connect    bool             // start the rounds as soon as node is set
+	beatAt     time.Time        // next heartbeat to the monitor while node is nil; zero: not due
+	peerCalls  int              // calls to peers under way
+	bytesSent  int64            // bytes sent to peers so far
+	answered   bool             // a peer has answered a call
+	pending    []protocol.Event // for the protocol, after the current one
+	lines      peerLines
+	leaving    bool
+	leaveCalls map[uint64]bool // calls to await before the node leaves; nil: it stays
 
 	answering map[uint64]bool           // calls under way that answer a handshake, by the protocol's ID
 	peers     map[uint64]gossip.Address // targets of the calls under way
@@ -125,7 +125,7 @@ func New(c Config) (*Machine, error) {
 		answering: map[uint64]bool{}, peers: map[uint64]gossip.Address{}, unreached: map[gossip.Address]bool{},
 		jitter:   rand.New(rand.NewPCG(^c.Random, nameHash(c.Self))),
 		provider: provider{waits: machine.Waits{First: c.Timing.Heartbeat}},
-		reports:  outbox{waits: machine.Waits{First: c.Timing.Heartbeat, Limit: monitorLimit(c.Timing)}},
+		reports:  outbox{waits: machine.Waits{First: c.Timing.Heartbeat, Limit: monitorTimeout(c.Timing)}},
 	}, nil
 }
 
@@ -177,7 +177,7 @@ func (p *Machine) wall() time.Time { return p.now.Add(p.ahead) }
 // Deadline implements [machine.Machine].
 func (p *Machine) Deadline() (time.Time, bool) {
 	var next time.Time
-	for _, at := range []time.Time{p.provider.retryAt, p.reports.retryAt, p.reports.beatBy, p.beatAt} {
+	for _, at := range []time.Time{p.provider.retryAt, p.reports.retryAt, p.reports.extraBeatAt, p.beatAt} {
 		if !at.IsZero() && (next.IsZero() || at.Before(next)) {
 			next = at
 		}
@@ -225,7 +225,7 @@ func (p *Machine) timers() {
 	if p.node != nil && due(p.node.Deadline(), p.now) {
 		p.feed(protocol.Tick{})
 	}
-	p.beatBeside()
+	p.sendExtraBeat()
 	if due(p.reports.retryAt, p.now) {
 		p.reports.retryAt = time.Time{}
 		p.flush()
@@ -245,13 +245,13 @@ const (
 	toJoin
 	toRejoin
 	toList
-	toMonitorBeside // a heartbeat beside the flush: see heartbeat
+	toMonitorExtra // a heartbeat beside the flush: see heartbeat
 	toKnock
 	kindBits = 3
 )
 
 func (p *Machine) ended(e machine.Ended) {
-	p.sent = max(p.sent, e.Sent)
+	p.bytesSent = max(p.bytesSent, e.Sent)
 	switch kind := callKind(e.ID & (1<<kindBits - 1)); kind {
 	case toPeer:
 		p.delivered(e)
@@ -259,23 +259,23 @@ func (p *Machine) ended(e machine.Ended) {
 		p.knocked(e)
 	case toMonitor:
 		p.reported(p.identify(kind, e))
-	case toMonitorBeside:
-		p.reports.beside-- // the next heartbeat makes up for a lost one
+	case toMonitorExtra:
+		p.reports.extraBeats-- // the next heartbeat makes up for a lost one
 	default:
 		p.provided(kind, p.identify(kind, e))
 	}
 }
 
-// monitorLimit returns the timeout of a call to the monitor, which is also the longest retry delay.
+// monitorTimeout returns the timeout of a call to the monitor, which is also the longest retry delay.
 // A single lost answer must not hold up the node's reports for T_fail.
-func monitorLimit(t protocol.Timing) time.Duration { return max(t.Fail/3, 500*time.Millisecond) }
+func monitorTimeout(t protocol.Timing) time.Duration { return max(t.Fail/3, 500*time.Millisecond) }
 
 // call starts a call to the monitor or the provider. An original provider may take seconds to
 // answer.
 func (p *Machine) call(kind callKind, to gossip.Address, r machine.Request) {
 	timeout := max(p.config.Timing.Fail, 5*time.Second)
-	if kind == toMonitor || kind == toMonitorBeside {
-		timeout = monitorLimit(p.config.Timing)
+	if kind == toMonitor || kind == toMonitorExtra {
+		timeout = monitorTimeout(p.config.Timing)
 	}
 	p.lastID++
 	p.emit(machine.Call{ID: p.lastID<<kindBits | uint64(kind), To: to, Request: r, Timeout: timeout})

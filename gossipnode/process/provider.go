@@ -32,7 +32,7 @@ func (p *Machine) join() {
 // list fetches the provider's list, unless a fetch is already under way.
 func (p *Machine) list() {
 	if p.config.Protocol != "" {
-		p.next = append(p.next, protocol.Members{List: p.ownList()})
+		p.pending = append(p.pending, protocol.Members{List: p.ownList()})
 		return
 	}
 	if !p.provider.listing {
@@ -46,9 +46,9 @@ func (p *Machine) provided(kind callKind, e machine.Ended) {
 	p.noticeProvider(e.Error)
 	switch kind {
 	case toJoin:
-		p.letIn(e)
+		p.joinEnded(e)
 	case toRejoin:
-		p.letInAgain(e)
+		p.rejoinEnded(e)
 	case toList:
 		p.provider.listing = false
 		if e.Error == nil {
@@ -57,9 +57,9 @@ func (p *Machine) provided(kind callKind, e machine.Ended) {
 	}
 }
 
-// letIn handles the provider's answer to join. A failed call is retried. An unknown protocol ends
+// joinEnded handles the provider's answer to join. A failed call is retried. An unknown protocol ends
 // the process.
-func (p *Machine) letIn(e machine.Ended) {
+func (p *Machine) joinEnded(e machine.Ended) {
 	if e.Error != nil {
 		p.provider.retryAt = p.now.Add(p.provider.waits.Next(p.jitter))
 		return
@@ -73,9 +73,9 @@ func (p *Machine) letIn(e machine.Ended) {
 	p.joined(spec)
 }
 
-// letInAgain handles the answer of a provider that had forgotten the node. The node keeps its
+// rejoinEnded handles the answer of a provider that had forgotten the node. The node keeps its
 // protocol, even if the provider has another one now.
-func (p *Machine) letInAgain(e machine.Ended) {
+func (p *Machine) rejoinEnded(e machine.Ended) {
 	switch {
 	case e.Error != nil:
 	case int32(e.Answer.Protocol) != p.provider.number:

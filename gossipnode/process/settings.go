@@ -53,7 +53,7 @@ func (p *Machine) settingsDue() bool {
 func (p *Machine) sendSettings() {
 	s := &p.reports.settings
 	s.told, s.againAt, s.sent = p.settings(), p.now.Add(p.config.Timing.Fail), true
-	p.tell(describing, s.told)
+	p.callMonitor(sendingSettings, s.told)
 }
 
 // suspectRival makes the node report its settings soon, because another process may be using the
@@ -65,9 +65,9 @@ func (s *settings) suspectRival() {
 	}
 }
 
-// meet handles the monitor's answer to the settings. The answer says whether another process runs
+// noteRival handles the monitor's answer to the settings. The answer says whether another process runs
 // with the node's name.
-func (p *Machine) meet(r machine.Rival) {
+func (p *Machine) noteRival(r machine.Rival) {
 	s := &p.reports.settings
 	s.rival = r.Process
 	if !r.Runs || r.Process == s.warned {

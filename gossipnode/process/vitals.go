@@ -31,7 +31,10 @@ type Vitals struct {
 
 // Vitals returns the figures as of the last step.
 func (p *Machine) Vitals() Vitals {
-	v := Vitals{Sent: p.sent, Calls: p.sending, Answered: p.answered, MonitorAway: p.reports.away, ProviderAway: p.provider.away}
+	v := Vitals{
+		Sent: p.bytesSent, Calls: p.peerCalls, Answered: p.answered,
+		MonitorAway: p.reports.away, ProviderAway: p.provider.away,
+	}
 	if p.node == nil {
 		return v
 	}

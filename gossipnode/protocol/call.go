@@ -8,18 +8,18 @@ import (
 
 // call is a message under way.
 type call struct {
-	to       gossip.Address
-	at       time.Duration
-	round    int64         // the round that made the call, or never
-	answerBy time.Duration // when the call times out for its round; 0: no round waits for it
+	to            gossip.Address
+	at            time.Duration
+	round         int64         // the round that made the call, or never
+	roundDeadline time.Duration // when the call times out for its round; 0: no round waits for it
 
 	// Only a voter uses the following fields.
-	counts    bool          // its failure counts although the peer is behind a bad link: see library_watch.go
-	searches  bool          // see library_absent.go
-	gap       bool          // see [Delivered]
-	roll      uint32        // number of its roll call, or 0: see library_dismissal.go
-	knockFor  time.Duration // start of the late call, if this one is a knock; else 0
-	knockedAt time.Duration // start of the last knock for this call
+	alwaysCounts bool          // its failure counts although the peer is behind a bad link: see library_watch.go
+	isSearch     bool          // see library_absent.go
+	gap          bool          // see [Delivered]
+	roll         uint32        // number of its roll call, or 0: see library_dismissal.go
+	knockFor     time.Duration // start of the late call, if this one is a knock; else 0
+	knockedAt    time.Duration // start of the last knock for this call
 }
 
 // never is the round of a call that belongs to none, and of a node before its first one.
@@ -52,7 +52,7 @@ func (n *Node) ended(id uint64, o outcome, gap bool) {
 		e.reached = true
 	}
 	if underWay {
-		n.way.callEnded(c, o)
+		n.strategy.callEnded(c, o)
 	}
 }
 

@@ -20,7 +20,7 @@ type endpoint struct {
 	keptSlot    bool  // it kept its last slot (sequencecheck.go)
 	opinion     opinion
 	lastCall    outcome // of a round: answered, refused, or failed if it timed out
-	lived       bool    // the node has heard of it since it learnt the name
+	seenAlive   bool    // the node has heard of it since it learnt the name
 	reached     bool    // it has answered a call
 	checked     bool    // a quiet node has called it for a first sign of life (library_unproven.go)
 	withheld    bool    // it gets the other nodes' entries as soon as it answers a call: see statesFor
@@ -37,7 +37,7 @@ const maxKnown = 1 << 14
 func (n *core) others() iter.Seq2[gossip.Address, *endpoint] {
 	return func(yield func(gossip.Address, *endpoint) bool) {
 		for i, a := range n.addresses {
-			if i != n.place && !yield(a, &n.endpoints[i]) {
+			if i != n.ownIndex && !yield(a, &n.endpoints[i]) {
 				return
 			}
 		}
@@ -47,7 +47,7 @@ func (n *core) others() iter.Seq2[gossip.Address, *endpoint] {
 // find returns nil for an unknown address and for the node itself. The pointer is valid until the
 // next endpoint is learnt or dropped.
 func (n *core) find(a gossip.Address) *endpoint {
-	if i, ok := slices.BinarySearch(n.addresses, a); ok && i != n.place {
+	if i, ok := slices.BinarySearch(n.addresses, a); ok && i != n.ownIndex {
 		return &n.endpoints[i]
 	}
 	return nil
@@ -78,11 +78,11 @@ func (n *core) acquaint(known *Acquaintance) {
 	n.addresses, n.endpoints = []gossip.Address{n.self}, make([]endpoint, 1)
 	if known != nil {
 		n.addresses, n.endpoints = known.addresses, make([]endpoint, len(known.addresses))
-		n.place, _ = slices.BinarySearch(n.addresses, n.self)
+		n.ownIndex, _ = slices.BinarySearch(n.addresses, n.self)
 		for i, e := range known.digest {
-			if i != n.place {
+			if i != n.ownIndex {
 				n.endpoints[i] = n.newcomer(e)
-				n.endpoints[i].lived, n.endpoints[i].reached = true, true
+				n.endpoints[i].seenAlive, n.endpoints[i].reached = true, true
 			}
 		}
 	}
@@ -91,8 +91,8 @@ func (n *core) acquaint(known *Acquaintance) {
 	}
 }
 
-// fits returns as many of the new names as there is room for. One place is for a sender.
-func (n *core) fits(fresh gossip.Digest) gossip.Digest {
+// limitToRoom returns as many of the new names as there is room for. One place is for a sender.
+func (n *core) limitToRoom(fresh gossip.Digest) gossip.Digest {
 	if most := max(maxKnown-1-n.Known(), 0); len(fresh) > most {
 		n.sayFull()
 		return fresh[:most]
@@ -129,7 +129,7 @@ func (n *core) insert(fresh gossip.Digest) {
 	}
 	n.addresses, n.endpoints = addresses, endpoints
 	n.shape++
-	n.place, _ = slices.BinarySearch(addresses, n.self)
+	n.ownIndex, _ = slices.BinarySearch(addresses, n.self)
 }
 
 // Known returns how many other nodes the node knows.

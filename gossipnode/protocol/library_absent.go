@@ -24,12 +24,12 @@ type search struct {
 // expired reports whether a member is to be buried. Without a running peer nobody pays for its name.
 func (n *quiet) expired(a gossip.Address, e *endpoint) bool {
 	status, since := n.state.Status(a)
-	keep := toldFor * n.stall
+	keep := departureFactor * n.stall
 	if len(n.addresses) >= agreement.MaxMembers {
 		keep = n.timing.Fail
 	}
 	silent := min(n.now.Sub(since), n.clock-e.heard)
-	return !active(status) && !n.state.CutOff() && n.peers > 0 && silent >= keep || n.voter.expired(a, e)
+	return !active(status) && !n.state.CutOff() && n.watched > 0 && silent >= keep || n.voter.expired(a, e)
 }
 
 func (n *quiet) forgot(a gossip.Address) {
@@ -62,11 +62,11 @@ func (n *quiet) absent() []gossip.Address {
 // maxSampled limits the buried names that a search draws regardless of their age.
 const maxSampled = 4
 
-// searchOn calls an alias and some buried names when due. A calm cluster as a whole does so once in 2 T_fail.
+// searchAbsent calls an alias and some buried names when due. A calm cluster as a whole does so once in 2 T_fail.
 //
 // One name is drawn with a bias towards the latest deaths, which finds a recent cut among many old names. A quarter of
 // the others, up to maxSampled, are drawn evenly, because many members may have died since the cut.
-func (n *quiet) searchOn() {
+func (n *quiet) searchAbsent() {
 	s := &n.search
 	if n.clock-s.at < max(n.timing.Fail, min(n.now.Sub(n.state.CalmSince())/2, s.pause)) {
 		return
@@ -80,7 +80,7 @@ func (n *quiet) searchOn() {
 	n.rand.Shuffle(len(others), func(i, k int) { others[i], others[k] = others[k], others[i] })
 	for _, a := range append([]gossip.Address{alias, recent}, others[:min(len(others)/4, maxSampled)]...) {
 		if a != "" {
-			n.calls[n.sendSummary(a)] = call{to: a, at: n.clock, round: never, searches: true}
+			n.calls[n.sendSummary(a)] = call{to: a, at: n.clock, round: never, isSearch: true}
 		}
 	}
 }
@@ -99,7 +99,7 @@ func (n *quiet) buried() (all []gossip.Address) {
 // absentEnded handles the end of a call to a name without an endpoint. A member with another view calls back by
 // itself, unless it does not understand summaries.
 func (n *quiet) absentEnded(c call, o outcome) {
-	if c.searches && o == unsupported {
+	if c.isSearch && o == unsupported {
 		n.greet(c.to)
 	}
 	if delete(n.search.aliases, c.to); o == answered && slices.Contains(n.list, c.to) {

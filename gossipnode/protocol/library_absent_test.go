@@ -33,7 +33,7 @@ func TestNameWithoutAGenerationIsNoMember(t *testing.T) {
 	for id := range n.calls {
 		n.Step(began, Delivered{ID: id})
 	}
-	if status, _ := n.way.(*quiet).state.Status("c:1"); status != agreement.Unknown {
+	if status, _ := n.strategy.(*quiet).state.Status("c:1"); status != agreement.Unknown {
 		t.Errorf("the sender is %v, want unknown", status)
 	}
 }
@@ -74,9 +74,9 @@ func TestVoterAfterDaysOfSilence(t *testing.T) {
 // A congested node skips its rounds and probes, and would notice late that it is cut off.
 func TestSearchesDoNotCongest(t *testing.T) {
 	for _, searches := range []bool{false, true} {
-		q := deciding(t, DefaultParameters(library), "b:1").way.(*quiet)
+		q := deciding(t, DefaultParameters(library), "b:1").strategy.(*quiet)
 		q.lag = time.Second
-		q.calls = map[uint64]call{1: {to: "c:1", searches: searches}, 2: {to: "d:1", searches: searches}}
+		q.calls = map[uint64]call{1: {to: "c:1", isSearch: searches}, 2: {to: "d:1", isSearch: searches}}
 		if q.congested() == searches {
 			t.Errorf("the calls are searches: %v; congested: %v", searches, q.congested())
 		}

@@ -23,8 +23,8 @@ type departure struct {
 	askedAt   time.Duration // when the node last asked whether the member runs
 }
 
-// toldFor is how long, in Stall, a departure is gossiped. A peer that is away for longer has been declared failed.
-const toldFor = 3
+// departureFactor is how long, in Stall, a departure is gossiped. A peer that is away for longer has been declared failed.
+const departureFactor = 3
 
 // hasLeft reports whether an entry is of a process that has left, or of an earlier one.
 func (n *quiet) hasLeft(e gossip.DigestEntry) bool {
@@ -39,7 +39,7 @@ func (n *quiet) readDepartures(m gossip.Matrix) {
 		e := m.Digest[i]
 		was := n.find(e.Address)
 		confirms := n.mayWithdraw(e) && e.AppVersion != tentative
-		if !row.Left || e.Address == n.self || n.hasLeft(e) && !confirms || n.ahead(e.Generation) ||
+		if !row.Left || e.Address == n.self || n.hasLeft(e) && !confirms || n.tooFarAhead(e.Generation) ||
 			n.generationOf(e.Address) > e.Generation {
 			continue
 		}
@@ -82,7 +82,7 @@ func (n *quiet) noteDeparture(e gossip.DigestEntry, age time.Duration) {
 		age = 0 // it has crossed a healed cut, and is news on this side
 	}
 	n.departed[e.Address] = departure{entry: e, at: n.clock - age, wasActive: active(status)}
-	if isDismissal(e) && age < toldFor*n.stall {
+	if isDismissal(e) && age < departureFactor*n.stall {
 		n.differedAt = n.clock // summaries omit failed members, so the node must pass it on even if the name is unknown
 	}
 	n.noteAway(e.Address)
@@ -104,7 +104,7 @@ func (n *quiet) gossipFor(to gossip.Address) gossip.Message {
 	if status, at := n.state.Status(to); status == agreement.Dead {
 		since -= n.now.Sub(at)
 	}
-	left := n.departures(func(d departure) bool { return since-d.at < toldFor*n.stall })
+	left := n.departures(func(d departure) bool { return since-d.at < departureFactor*n.stall })
 	if len(left) == 0 || !n.find(to).votes() {
 		return n.voter.gossipFor(to)
 	}
@@ -122,9 +122,9 @@ func (n *quiet) markLeft(m gossip.Matrix) gossip.Matrix {
 	return m
 }
 
-// correct tells a peer of old departures that its message has missed. The peer also learns if its own name has left
+// sendCorrections tells a peer of old departures that its message has missed. The peer also learns if its own name has left
 // or is buried in a generation that is not below its own, and then takes a higher one.
-func (n *quiet) correct(peer gossip.Address, m gossip.Matrix) {
+func (n *quiet) sendCorrections(peer gossip.Address, m gossip.Matrix) {
 	own, _ := m.Digest.Get(peer)
 	if last, outdated := n.state.Buried(own); outdated {
 		n.send(peer, gossip.Gossip{Digest: gossip.Digest{last}})
@@ -135,7 +135,7 @@ func (n *quiet) correct(peer gossip.Address, m gossip.Matrix) {
 			e.Address == peer && n.mayWithdraw(e) {
 			continue
 		}
-		if d := n.departed[e.Address]; e.Address == peer || m.Rows != nil && n.clock-d.at >= toldFor*n.stall {
+		if d := n.departed[e.Address]; e.Address == peer || m.Rows != nil && n.clock-d.at >= departureFactor*n.stall {
 			missed = append(missed, d.entry)
 		}
 	}
@@ -153,7 +153,7 @@ func (n *quiet) sendDepartures(peer gossip.Address, missed gossip.Digest) {
 // peers would not notice the restart.
 func (n *quiet) outliveEarlierProcess(m gossip.Matrix) {
 	for i, e := range m.Digest {
-		if e.Address == n.self && !n.ahead(e.Generation) &&
+		if e.Address == n.self && !n.tooFarAhead(e.Generation) &&
 			(e.NewerThan(n.generation, n.heartbeat) || m.Rows != nil && m.Rows[i].Left) {
 			e.Heartbeat = math.MaxInt32
 			n.stepOver(e)

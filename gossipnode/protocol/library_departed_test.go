@@ -20,7 +20,7 @@ func TestWhoIsToldOfADeparture(t *testing.T) {
 			return gossip.DigestEntry{Address: a, AppVersion: gossip.AppVersionDeciding, Generation: 1}
 		}
 		tells := func() bool {
-			_, named := asMatrix(n.way.(*quiet).gossipFor("b:1")).Digest.Get("c:1")
+			_, named := asMatrix(n.strategy.(*quiet).gossipFor("b:1")).Digest.Get("c:1")
 			return named
 		}
 		n.Step(now, Connect{})

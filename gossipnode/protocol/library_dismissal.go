@@ -66,7 +66,7 @@ func (n *quiet) rollIsOpen() bool {
 func (n *quiet) beginRoll() {
 	n.roll = rollCall{number: n.roll.number + 1, began: n.clock}
 	members := 1 + len(n.departures(func(d departure) bool {
-		return d.entry.AppVersion == tentative && d.wasActive && n.clock-d.at < toldFor*n.stall
+		return d.entry.AppVersion == tentative && d.wasActive && n.clock-d.at < departureFactor*n.stall
 	}))
 	for a := range n.others() {
 		if status, _ := n.state.Status(a); active(status) {
@@ -96,7 +96,7 @@ func (n *quiet) countRoll(c call, o outcome) {
 	if c.roll != r.number || !n.rollIsOpen() {
 		return
 	}
-	if o == answered && n.prompt(c) {
+	if o == answered && n.answeredPromptly(c) {
 		r.missing--
 	}
 	if r.missing > 0 {
@@ -111,9 +111,9 @@ func (n *quiet) countRoll(c call, o outcome) {
 	}
 }
 
-// prompt reports whether a call has taken no longer than its peer usually needs on a new connection. A later answer
+// answeredPromptly reports whether a call has taken no longer than its peer usually needs on a new connection. A later answer
 // may only show that a cut has healed since the call began.
-func (n *quiet) prompt(c call) bool {
+func (n *quiet) answeredPromptly(c call) bool {
 	limit := n.timing.Fail / 4
 	if usual, known := n.quickest[c.to]; known {
 		limit = n.timing.Fail/12 + 2*usual.took
@@ -121,9 +121,9 @@ func (n *quiet) prompt(c call) bool {
 	return n.clock-c.at < limit
 }
 
-// screen returns a message without the dismissals that the node ignores. It keeps a dismissal of the node itself. A
+// filterDismissals returns a message without the dismissals that the node ignores. It keeps a dismissal of the node itself. A
 // tentative one stems from an earlier release, which readmits the node only in a new generation.
-func (n *quiet) screen(m gossip.Message) gossip.Message {
+func (n *quiet) filterDismissals(m gossip.Message) gossip.Message {
 	all := asMatrix(m)
 	if !slices.ContainsFunc(all.Rows, func(row gossip.Row) bool { return row.Left }) {
 		return m
@@ -153,7 +153,7 @@ type dispute struct{ first, last time.Duration }
 // Only old dismissals count, because peers send these in reply to gossip that lists the member. A peer of the current
 // release withdraws the dismissal within seconds of such gossip.
 func (n *quiet) forwardLasting(e gossip.DigestEntry, row gossip.Row) {
-	if row.Age < toldFor*n.stall || !n.runs(e) {
+	if row.Age < departureFactor*n.stall || !n.runs(e) {
 		return
 	}
 	patience := n.stall + n.timing.Fail
@@ -221,7 +221,7 @@ func (n *quiet) tellReturned() {
 		} else if wasAway {
 			delete(n.away, a)
 			n.sendDepartures(a, n.departures(func(d departure) bool {
-				return e.votes() && isDismissal(d.entry) && since-d.at < toldFor*n.stall
+				return e.votes() && isDismissal(d.entry) && since-d.at < departureFactor*n.stall
 			}))
 		}
 	}

@@ -53,7 +53,7 @@ func TestOnlyPromptAnswersMakeADismissalBinding(t *testing.T) {
 				n.Step(began.Add(after), Delivered{ID: send.ID})
 			}
 		}
-		if got := n.way.(*quiet).departed["c:1"].entry.AppVersion; got != want {
+		if got := n.strategy.(*quiet).departed["c:1"].entry.AppVersion; got != want {
 			t.Errorf("answers after %v give the kind %d, want %d", after, got, want)
 		}
 	}
@@ -72,7 +72,7 @@ func TestDismissalsMakeNoMajority(t *testing.T) {
 				n.Step(now, Failed{ID: id, Dropped: true})
 			}
 		}
-		if n.way.(*quiet).departed[a].entry.AppVersion != tentative {
+		if n.strategy.(*quiet).departed[a].entry.AppVersion != tentative {
 			t.Errorf("the dismissal of %s is binding", a)
 		}
 	}
@@ -101,7 +101,7 @@ func TestRollCallSucceedsAtAnySize(t *testing.T) {
 			}
 			effects = next
 		}
-		if n.way.(*quiet).departed[peers[0]].entry.AppVersion != binding {
+		if n.strategy.(*quiet).departed[peers[0]].entry.AppVersion != binding {
 			t.Errorf("among %d peers, the dismissal stays tentative", size)
 		}
 	}

@@ -35,7 +35,7 @@ func (n *quiet) leave() {
 	}
 	untold := n.farewell.untold // in random order, because neighbours often fail together
 	n.rand.Shuffle(len(untold), func(i, k int) { untold[i], untold[k] = untold[k], untold[i] })
-	n.sayFarewell(farewells)
+	n.sayFarewell(farewellFanout)
 }
 
 // sayFarewell calls up to count more peers unless one has the news, and emits [Gone] when the node may end.

@@ -29,7 +29,7 @@ type joining struct {
 // JoinedAt returns when a node with [Config.Quiet] completed its member list. The time is zero if the others have
 // joined this node. JoinedAt returns false while the node is alone or still joining.
 func (n *Node) JoinedAt() (time.Time, bool) {
-	if q, ok := n.way.(*quiet); ok && q.joining == nil && n.Known() > 0 {
+	if q, ok := n.strategy.(*quiet); ok && q.joining == nil && n.Known() > 0 {
 		return q.joinedAt, true
 	}
 	return time.Time{}, false

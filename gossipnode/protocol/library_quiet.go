@@ -26,7 +26,7 @@ type quiet struct {
 	walk         walk
 	search       search
 	seedPass     seedPass
-	peers        int // running members that the node watches
+	watched      int // running members that the node watches
 	nextSummary  time.Duration
 	differedAt   time.Duration // when a peer's summary last differed
 	lastAnswered time.Duration // start of the latest call that was answered
@@ -58,7 +58,7 @@ func newQuiet(n *core, c Config) *quiet {
 		n.spec.Ring = KnownRing // the list has only the seeds
 	}
 	q := &quiet{voter: newVoter(n, c), stall: max(c.Stall, c.Timing.Fail), departed: map[gossip.Address]departure{}}
-	q.policy, q.waits, q.search.aliases = q, q, map[gossip.Address]bool{}
+	q.policy, q.callPolicy, q.search.aliases = q, q, map[gossip.Address]bool{}
 	q.away, q.holds = map[gossip.Address]time.Duration{}, map[gossip.Address]holdSigns{}
 	q.disputes = map[gossip.Address]dispute{}
 	return q
@@ -109,7 +109,7 @@ func (n *quiet) due() time.Duration {
 
 func (n *quiet) afterBeat() {
 	if n.left {
-		n.sayFarewell(farewells)
+		n.sayFarewell(farewellFanout)
 		return
 	}
 	n.noteBeat()
@@ -134,7 +134,7 @@ func (n *quiet) afterBeat() {
 		n.tellReturned()
 		n.sendSummaries()
 	}
-	n.walkOn()
+	n.continueWalk()
 }
 
 // sendSummaries begins a walk, and calls one member that may have returned. While a verdict is overdue it
@@ -146,7 +146,7 @@ func (n *quiet) sendSummaries() {
 	for a, e := range n.others() {
 		status, since := n.state.Status(a)
 		if active(status) && e.suspected() && n.state.CutOff() {
-			e.lived, e.heard = true, max(e.heard, n.clock-forgetAfter/4) // new processes must learn of it: see relays
+			e.seenAlive, e.heard = true, max(e.heard, n.clock-forgetAfter/4) // new processes must learn of it: see relays
 		}
 		if n.watches(a) {
 			running = append(running, a)
@@ -156,10 +156,10 @@ func (n *quiet) sendSummaries() {
 		}
 	}
 	n.beginWalk(running)
-	if a, ok := pick(n.rand, missing); ok && !n.congested() && (n.state.Lost(a) || !n.waitsFor(a, n.moment(a))) {
+	if a, ok := pick(n.rand, missing); ok && !n.congested() && (n.state.Lost(a) || !n.waitsFor(a, n.answerWindow(a))) {
 		n.sendSummary(a)
 	}
-	n.searchOn()
+	n.searchAbsent()
 	n.reconnect() // also if answers were late: without peers, no later answer would end that
 	if n.calm() {
 		n.forgetSilent() // as a round would
@@ -202,7 +202,7 @@ func (n *quiet) markOf(chosen func(gossip.Address) bool) uint32 {
 	var text []byte
 	for i, a := range n.addresses {
 		generation := n.endpoints[i].generation
-		if i == n.place {
+		if i == n.ownIndex {
 			generation = n.generation
 		}
 		if chosen(a) {
@@ -214,7 +214,7 @@ func (n *quiet) markOf(chosen func(gossip.Address) bool) uint32 {
 
 // receive handles a message. A node that leaves only notes who else has left.
 func (n *quiet) receive(from gossip.Address, m gossip.Message) {
-	m = n.screen(m)
+	m = n.filterDismissals(m)
 	all := asMatrix(m)
 	n.calledAt = n.clock
 	if n.readDepartures(all); n.left {
@@ -225,7 +225,7 @@ func (n *quiet) receive(from gossip.Address, m gossip.Message) {
 	}
 	n.outliveEarlierProcess(all)
 	n.withdraw(from, all)
-	n.correct(from, all)
+	n.sendCorrections(from, all)
 	sender, _ := all.Digest.Get(from)
 	sender.Address = from
 	s, summary := m.(gossip.Summary)

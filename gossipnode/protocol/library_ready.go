@@ -28,14 +28,14 @@ type holdSigns struct {
 const (
 	// holdingProbes is the length from which a series of probes is a sign of a hold.
 	holdingProbes = 3
-	// longestHold is how long, in T_fail, members of the library hold a flapping member back at most.
-	longestHold = 16
+	// maxHoldFactor is how long, in T_fail, members of the library hold a flapping member back at most.
+	maxHoldFactor = 16
 )
 
 // Ready reports whether a node with [Config.Quiet] has a complete member list, and knows of no reason why its peers
 // would not consider it alive. A node that is alone is ready.
 func (n *Node) Ready() bool {
-	q, ok := n.way.(*quiet)
+	q, ok := n.strategy.(*quiet)
 	return ok && !q.left && q.joining == nil && !q.state.CutOff() && q.clock >= q.readyFrom && !q.distrusted()
 }
 
@@ -53,7 +53,7 @@ func (n *quiet) noteCutOff() {
 // After the node was cut off, one summary without it is enough. Several held members share the peers' summaries, so
 // each gets too few to hear from most peers in time.
 func (n *quiet) distrusted() bool {
-	wasCutOff := n.readyFrom > 0 && n.clock-n.readyFrom < longestHold*n.timing.Fail
+	wasCutOff := n.readyFrom > 0 && n.clock-n.readyFrom < maxHoldFactor*n.timing.Fail
 	var against, others int
 	for a := range n.others() {
 		s := n.holds[a]

@@ -104,7 +104,7 @@ func TestWhichSummariesShowAHold(t *testing.T) {
 		n := deciding(t, DefaultParameters(library), "b:1", "c:1")
 		n.Step(began, listOf("b:1", c.heartbeat, false))
 		n.Step(began, listOf("c:1", c.heartbeat, false))
-		others := gossip.Summary{Mark: n.way.(*quiet).markOf(func(a gossip.Address) bool { return a != n.self })}
+		others := gossip.Summary{Mark: n.strategy.(*quiet).markOf(func(a gossip.Address) bool { return a != n.self })}
 		n.Step(began.Add(c.after), Receive{From: "b:1", Message: others})
 		if n.Step(began.Add(c.after), Receive{From: "c:1", Message: others}); n.Ready() != c.ready {
 			t.Errorf("%s: ready is %v, want %v", name, n.Ready(), c.ready)

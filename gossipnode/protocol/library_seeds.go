@@ -39,19 +39,19 @@ func (n *quiet) callSeeds() {
 		return
 	}
 	p.uncalled = slices.DeleteFunc(p.uncalled, func(a gossip.Address) bool { return n.find(a) != nil || n.waitsFor(a, 0) })
-	room := maxSeedCalls - n.countCalls(func(c call) bool { return c.searches })
+	room := maxSeedCalls - n.countCalls(func(c call) bool { return c.isSearch })
 	count := max(min(len(p.uncalled), seedsPerBeat, room), 0)
 	for _, a := range p.uncalled[:count] {
 		n.count()
 		id := n.send(a, gossip.Syn{ClusterID: n.clusterID, Digest: n.Digest()})
-		n.calls[id] = call{to: a, at: n.clock, round: never, searches: true}
+		n.calls[id] = call{to: a, at: n.clock, round: never, isSearch: true}
 	}
 	p.uncalled = p.uncalled[count:]
 }
 
 // waitsForSeeds reports whether the node is alone, and its rounds have too many calls under way.
 func (n *quiet) waitsForSeeds() bool {
-	return n.Known() == 0 && n.countCalls(func(c call) bool { return !c.searches }) >= maxSeedCalls
+	return n.Known() == 0 && n.countCalls(func(c call) bool { return !c.isSearch }) >= maxSeedCalls
 }
 
 // countCalls returns how many of the calls under way are chosen.

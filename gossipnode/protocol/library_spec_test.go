@@ -14,8 +14,8 @@ func TestNewRunsTheLibrary(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, ok := n.way.(*quiet); !ok || n.Protocol().Name != "brr" {
-		t.Errorf("%T of %s, want a quiet voter of brr", n.way, n.Protocol().Name)
+	if _, ok := n.strategy.(*quiet); !ok || n.Protocol().Name != "brr" {
+		t.Errorf("%T of %s, want a quiet voter of brr", n.strategy, n.Protocol().Name)
 	}
 }
 

@@ -10,7 +10,7 @@ const maxChecks = 8
 // would otherwise need seconds to list the members.
 func (n *quiet) checkUnproven() {
 	for a, e := range n.others() {
-		if e.checked || !e.lived && !n.joinAwaits(a) {
+		if e.checked || !e.seenAlive && !n.joinAwaits(a) {
 			continue
 		}
 		if status, _ := n.state.Status(a); status == agreement.Unknown {

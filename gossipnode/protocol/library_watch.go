@@ -27,7 +27,7 @@ type walk struct {
 
 // beginWalk begins a walk through the running members, which are sorted, unless the last walk is under way.
 func (n *quiet) beginWalk(running []gossip.Address) {
-	n.peers = len(running)
+	n.watched = len(running)
 	if len(n.walk.ahead) == 0 {
 		next, _ := slices.BinarySearch(running, n.self)
 		n.walk = walk{ahead: slices.Concat(running[next:], running[:next]), lastGap: n.walk.gap}
@@ -35,13 +35,13 @@ func (n *quiet) beginWalk(running []gossip.Address) {
 }
 
 // routine reports whether other members watch the peer of a call if the node cannot reach it.
-func (n *quiet) routine(c call) bool { return n.peers > 1 && !c.counts }
+func (n *quiet) routine(c call) bool { return n.watched > 1 && !c.alwaysCounts }
 
-// walkOn takes the next step of a walk, unless the last call may still be answered in a moment.
-func (n *quiet) walkOn() {
+// continueWalk takes the next step of a walk, unless the last call may still be answered in a moment.
+func (n *quiet) continueWalk() {
 	w := &n.walk
 	if _, waiting := n.calls[w.call]; waiting {
-		if n.clock-w.at <= n.moment(w.peer) {
+		if n.clock-w.at <= n.answerWindow(w.peer) {
 			return
 		}
 		w.gap = true
@@ -52,7 +52,7 @@ func (n *quiet) walkOn() {
 	covers := w.peer != ""
 	w.peer, w.at, w.ahead = w.ahead[0], n.clock, w.ahead[1:]
 	if w.call = n.sendSummary(w.peer); w.call != 0 {
-		n.calls[w.call] = call{to: w.peer, at: n.clock, round: never, counts: covers}
+		n.calls[w.call] = call{to: w.peer, at: n.clock, round: never, alwaysCounts: covers}
 	}
 }
 
@@ -70,7 +70,7 @@ func (w *walk) ended(c call, o outcome) {
 // wakeBehindGap gossips with a member that a walk has reached past others, unless the node is calm. All members whose
 // rounds lead to that member may be silent, and it would stay calm until the first verdict.
 func (n *quiet) wakeBehindGap(c call, o outcome) {
-	if o == answered && c.counts && c.to == n.walk.peer && c.at == n.walk.at && n.find(c.to) != nil && !n.calm() {
+	if o == answered && c.alwaysCounts && c.to == n.walk.peer && c.at == n.walk.at && n.find(c.to) != nil && !n.calm() {
 		n.count()
 		id := n.send(c.to, n.gossipFor(c.to))
 		n.calls[id] = call{to: c.to, at: max(n.clock, c.at+1), round: never} // not the walk's own call, even at the same instant
@@ -81,7 +81,7 @@ func (n *quiet) wakeBehindGap(c call, o outcome) {
 // where each node monitors its successor by sending it a summary of the member list. True asks the sender to call the
 // next member too, because this node cannot reach its own successor or has a different member list.
 func (n *Node) Gap(m gossip.Message) bool {
-	q, quiet := n.way.(*quiet)
+	q, quiet := n.strategy.(*quiet)
 	s, summary := m.(gossip.Summary)
 	return quiet && summary && (q.walk.gap || q.walk.lastGap || s.Mark != q.ownMark())
 }
@@ -89,7 +89,7 @@ func (n *Node) Gap(m gossip.Message) bool {
 // Knows reports whether the node knows another node called a. That includes failed members that it no longer gossips
 // about.
 func (n *Node) Knows(a gossip.Address) bool {
-	q, quiet := n.way.(*quiet)
+	q, quiet := n.strategy.(*quiet)
 	return n.find(a) != nil || quiet && q.remembers(a)
 }
 
@@ -97,7 +97,7 @@ func (n *Node) Knows(a gossip.Address) bool {
 // that holds the node failed answers its summary with a gap.
 func (n *quiet) noteUncalled() {
 	since := max(n.calledAt, n.clock-n.now.Sub(n.state.Woke()))
-	uncalled := n.peers > 0 && n.firstGapAt > since && n.lastGapAt-n.firstGapAt >= 2*n.timing.Fail &&
+	uncalled := n.watched > 0 && n.firstGapAt > since && n.lastGapAt-n.firstGapAt >= 2*n.timing.Fail &&
 		n.clock-n.lastGapAt < n.stall+n.timing.Fail
 	if n.firstGapAt <= since {
 		n.firstGapAt = n.lastGapAt

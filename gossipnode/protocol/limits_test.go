@@ -50,7 +50,7 @@ func TestStateMapsKeepTheirRate(t *testing.T) {
 // A forgotten name leaves no state that another node of the same name would inherit.
 func TestNothingIsKeptOfAForgottenName(t *testing.T) {
 	n := ours(t, 2)
-	g := n.way.(*gossiper)
+	g := n.strategy.(*gossiper)
 	const gone, stays = "node2:5000", "node3:5000"
 	for _, a := range []gossip.Address{gone, stays} {
 		n.status[a], g.targeted[a] = "DOWN", 1

@@ -17,15 +17,15 @@ import (
 // would make it send more. A digest entry takes about entryBytes in the original's form. The terse
 // form takes a fifth of the bytes, but hardly less CPU time.
 const (
-	maxUnanswered   = 40
-	leastUnanswered = 3
-	roundBytes      = 1 << 20
-	entryBytes      = 170
+	maxUnanswered = 40
+	minUnanswered = 3
+	roundBytes    = 1 << 20
+	entryBytes    = 170
 )
 
-// mostUnanswered returns the limit for the current number of known endpoints.
-func (n *gossiper) mostUnanswered() int {
-	return min(max(roundBytes/(entryBytes*len(n.addresses)), leastUnanswered), n.maxCalls)
+// unansweredLimit returns the limit for the current number of known endpoints.
+func (n *gossiper) unansweredLimit() int {
+	return min(max(roundBytes/(entryBytes*len(n.addresses)), minUnanswered), n.maxCalls)
 }
 
 // busy reports whether recent answers were late. Work that can wait is then postponed.
@@ -35,10 +35,10 @@ func (n *gossiper) busy() bool { return n.lag > n.refusalTimeout() }
 // quicker one lowers it by a quarter, so that a few quick answers shorten the timeout again.
 func raiseLag(lag, took time.Duration) time.Duration { return max(took, lag-lag/4) }
 
-// tell sends a peer the message of this round, which is normally the greeting. In a crowded cluster
+// sendRoundMessage sends a peer the message of this round, which is normally the greeting. In a crowded cluster
 // whose peers are busy, the later waves carry only the node's own entry. Their purpose is to show
 // that the node is alive, and whole digests would keep the peers busy.
-func (n *gossiper) tell(to gossip.Address) uint64 {
+func (n *gossiper) sendRoundMessage(to gossip.Address) uint64 {
 	e := n.find(to)
 	if e == nil || e.original() || !n.Crowded() || !n.busy() || n.attempt.wave == 0 {
 		return n.send(to, n.greeting(to))

@@ -19,7 +19,7 @@ func (n *Node) Awaits() string {
 	case n.Known() == 0:
 		return "it has not found another node"
 	}
-	return n.way.awaits()
+	return n.strategy.awaits()
 }
 
 // awaits names a target of the rounds that has had no digest yet. A first digest is answered, so until then

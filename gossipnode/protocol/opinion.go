@@ -38,7 +38,7 @@ func (n *core) trust(a gossip.Address, e *endpoint, why Reason) {
 func (n *core) FaultVector() gossip.FaultVector {
 	cells := make(gossip.FaultVector, 0, len(n.addresses))
 	for i, a := range n.addresses {
-		if e := &n.endpoints[i]; e.opinion != learntOf || i == n.place {
+		if e := &n.endpoints[i]; e.opinion != learntOf || i == n.ownIndex {
 			cells = append(cells, gossip.Suspicion{Address: a, Suspected: e.suspected()})
 		}
 	}

@@ -24,16 +24,16 @@ import (
 // without a provider come to know each other, whatever the detector sends.
 type guest struct {
 	judge
-	kind     *door.Kind
-	node     door.Node
-	bound    func(nodes int) time.Duration
-	detector door.Detector // nil before the start, and after it has broken a rule
-	deadline time.Time     // the detector's, as of its last step
-	mark     int32         // hash of the members
+	kind        *door.Kind
+	node        door.Node
+	bound       func(nodes int) time.Duration
+	detector    door.Detector // nil before the start, and after it has broken a rule
+	deadline    time.Time     // the detector's, as of its last step
+	membersHash int32         // hash of the members
 
-	countedFrom  time.Duration // start of the period for which the allowances hold
-	sends, ticks int           // what remains of them
-	ticked       int           // ticks so far
+	budgetFrom           time.Duration // start of the period for which the allowances hold
+	sendsLeft, ticksLeft int           // what remains of them
+	ticked               int           // ticks so far
 }
 
 // Noted says that a detector of package door has explained its opinion of Peer.
@@ -46,7 +46,7 @@ func (Noted) effect() {}
 
 // Ticks returns how many ticks the node's detector of package door has had, or 0 if there is none.
 func (n *Node) Ticks() int {
-	if g, ok := n.way.(*guest); ok {
+	if g, ok := n.strategy.(*guest); ok {
 		return g.ticked
 	}
 	return 0
@@ -74,7 +74,7 @@ func (n *guest) connect() {
 		return
 	}
 	n.started, n.node.Started = true, n.now
-	n.allow(1)
+	n.renewBudget(1)
 	if err := panics.Catch(func() { n.detector = n.kind.New(n.node) }); n.detector == nil {
 		n.stop(fmt.Errorf("in New: %w", cmp.Or(err, errors.New("it returns nil"))))
 		return
@@ -83,16 +83,16 @@ func (n *guest) connect() {
 }
 
 func (n *guest) peers() []gossip.Address {
-	return slices.Delete(slices.Clone(n.addresses), n.place, n.place+1)
+	return slices.Delete(slices.Clone(n.addresses), n.ownIndex, n.ownIndex+1)
 }
 
 func (n *guest) introduce(fresh []gossip.Address) {
-	n.mark = int32(crc32.ChecksumIEEE(fmt.Append(nil, n.addresses)) >> 1)
+	n.membersHash = int32(crc32.ChecksumIEEE(fmt.Append(nil, n.addresses)) >> 1)
 	n.step(door.Members{Peers: n.peers(), New: fresh})
 }
 
 func (n *guest) readList(list []gossip.Address) {
-	if fresh := n.enlist(list); len(fresh) > 0 {
+	if fresh := n.addMembers(list); len(fresh) > 0 {
 		n.introduce(fresh)
 	}
 }
@@ -108,9 +108,9 @@ func (n *guest) receive(from gossip.Address, msg gossip.Message) {
 	n.noteVersion(from, m.Generation, m.Heartbeat)
 	n.checkPace(from, e)
 	n.checkClock(from, m.Generation)
-	e.heard, e.lived = n.clock, true
+	e.heard, e.seenAlive = n.clock, true
 	n.formOpinion(e)
-	if m.Mark != n.mark && !e.greeted {
+	if m.Mark != n.membersHash && !e.greeted {
 		e.greeted = true
 		n.post(from, gossip.Opaque{Members: n.addresses})
 	}
@@ -120,7 +120,7 @@ func (n *guest) receive(from gossip.Address, msg gossip.Message) {
 }
 
 func (n *guest) post(to gossip.Address, m gossip.Opaque) {
-	m.Protocol, m.Generation, m.Heartbeat, m.Mark = n.spec.Number, n.generation, n.heartbeat, n.mark
+	m.Protocol, m.Generation, m.Heartbeat, m.Mark = n.spec.Number, n.generation, n.heartbeat, n.membersHash
 	n.count()
 	n.send(to, m)
 }
@@ -159,12 +159,13 @@ func (n *guest) due() time.Duration {
 	return n.clock + min(max(n.deadline.Sub(n.now), 0), forgetAfter)
 }
 
-// allow renews the allowances. A node that was paused gets those of the whole pause, for the messages that wait.
+// renewBudget renews the allowances. A node that was paused gets those of the whole pause, for the messages that wait.
 // A node that was slow has such a backlog too, and answers it with the messages that it has saved.
-func (n *guest) allow(intervals int) {
+func (n *guest) renewBudget(intervals int) {
 	members := len(n.addresses) + 10
-	saved := min(n.sends, savedIntervals*sendsPerMember*members)
-	n.countedFrom, n.sends, n.ticks = n.clock, saved+intervals*sendsPerMember*members, intervals*ticksPerMember*members
+	saved := min(n.sendsLeft, savedIntervals*sendsPerMember*members)
+	n.budgetFrom = n.clock
+	n.sendsLeft, n.ticksLeft = saved+intervals*sendsPerMember*members, intervals*ticksPerMember*members
 }
 
 // step steps the detector and applies its effects.
@@ -172,22 +173,22 @@ func (n *guest) step(ev door.Event) {
 	if n.detector == nil {
 		return
 	}
-	if passed := int((n.clock - n.countedFrom) / n.timing.Heartbeat); passed > 0 {
-		n.allow(passed)
+	if passed := int((n.clock - n.budgetFrom) / n.timing.Heartbeat); passed > 0 {
+		n.renewBudget(passed)
 	}
 	switch ev := ev.(type) {
 	case door.Tick:
-		n.ticks--
+		n.ticksLeft--
 		n.ticked++
 	case door.Members:
-		n.sends += sendsPerMember * len(ev.New)
+		n.sendsLeft += sendsPerMember * len(ev.New)
 	}
 	var effects []door.Effect
 	err := panics.Catch(func() { effects, n.deadline = n.detector.Step(n.now, ev), n.detector.Deadline() })
 	for i := 0; err == nil && i < len(effects); i++ {
 		err = n.apply(effects[i])
 	}
-	if err == nil && n.ticks < 0 {
+	if err == nil && n.ticksLeft < 0 {
 		err = fmt.Errorf("it floods: more than %d ticks in a heartbeat interval; want a Deadline that moves on",
 			ticksPerMember*(len(n.addresses)+10))
 	}
@@ -202,7 +203,7 @@ func (n *guest) apply(effect door.Effect) error {
 		if len(e.Body) > door.MaxBody {
 			return fmt.Errorf("it sends a message of %d bytes, want at most %d", len(e.Body), door.MaxBody)
 		}
-		if n.sends--; n.sends < 0 {
+		if n.sendsLeft--; n.sendsLeft < 0 {
 			return fmt.Errorf("it floods: more than %d messages in a heartbeat interval",
 				sendsPerMember*(len(n.addresses)+10))
 		}
@@ -212,11 +213,11 @@ func (n *guest) apply(effect door.Effect) error {
 		n.post(e.To, gossip.Opaque{Body: string(e.Body)})
 		return nil
 	case door.Suspect:
-		return n.rule(effect, e.Peer, agreement.Suspicion)
+		return n.applyStatus(effect, e.Peer, agreement.Suspicion)
 	case door.Declare:
-		return n.rule(effect, e.Peer, agreement.Dead)
+		return n.applyStatus(effect, e.Peer, agreement.Dead)
 	case door.Clear:
-		return n.rule(effect, e.Peer, agreement.Running)
+		return n.applyStatus(effect, e.Peer, agreement.Running)
 	case door.Note:
 		if n.find(e.Peer) == nil {
 			return stranger(effect, e.Peer)
@@ -227,20 +228,20 @@ func (n *guest) apply(effect door.Effect) error {
 	return fmt.Errorf("it returns %T, want door.Send, door.Suspect, door.Declare, door.Clear or door.Note", effect)
 }
 
-// rule takes over what the detector says about a peer. A suspicion does not end a verdict.
-func (n *guest) rule(effect door.Effect, peer gossip.Address, status agreement.Status) error {
+// applyStatus takes over what the detector says about a peer. A suspicion does not end a verdict.
+func (n *guest) applyStatus(effect door.Effect, peer gossip.Address, status agreement.Status) error {
 	e := n.find(peer)
 	switch {
 	case e == nil:
 		return stranger(effect, peer)
 	case status == agreement.Running:
-		e.heard, e.lived = n.clock, true
+		e.heard, e.seenAlive = n.clock, true
 		n.formOpinion(e)
 		if e.suspected() {
-			n.stand(peer, status, Heard)
+			n.setStatus(peer, status, Heard)
 		}
 	case n.standings[peer].status < status:
-		n.stand(peer, status, Detected)
+		n.setStatus(peer, status, Detected)
 	}
 	return nil
 }

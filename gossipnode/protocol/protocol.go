@@ -65,9 +65,9 @@ type Spec struct {
 	// Sends and Suspects describe the protocol to people, as in [door.Kind]. Gossip protocols may leave them empty.
 	Sends, Suspects string
 
-	bare   bool           // SWIM without Lifeguard
-	kind   *door.Kind     // set if a detector of package door replaces gossip rounds: see plugin_guest.go
-	values map[string]any // of its parameters
+	noLifeguard bool           // SWIM without Lifeguard
+	kind        *door.Kind     // set if a detector of package door replaces gossip rounds: see plugin_guest.go
+	values      map[string]any // of its parameters
 }
 
 // Style is the way in which the nodes of a protocol find out who has failed.

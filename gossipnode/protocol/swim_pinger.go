@@ -27,7 +27,7 @@ var pinging = Spec{
 // barePinging returns SWIM as the paper of 2002 has it, without Lifeguard. It is only for comparisons.
 func barePinging() Spec {
 	s := pinging
-	s.Number, s.Name, s.Title, s.bare = 502, "swim+2002", "SWIM without Lifeguard", true
+	s.Number, s.Name, s.Title, s.noLifeguard = 502, "swim+2002", "SWIM without Lifeguard", true
 	return s
 }
 
@@ -43,7 +43,7 @@ func newPinger(n *core, c Config) (*pinger, error) {
 	s := swim.DefaultConfig(c.Self, nil)
 	s.Period, s.Timeout = c.Timing.Heartbeat, c.Timing.Heartbeat/2
 	s.Random, s.Incarnation, s.Forget = c.Random.Uint64(), firstIncarnation(c.Generation), forgetAfter
-	s.Lifeguard = !c.Protocol.bare
+	s.Lifeguard = !c.Protocol.noLifeguard
 	if c.Known != nil {
 		s.Members = c.Known.addresses
 	}
@@ -61,8 +61,8 @@ func firstIncarnation(generation int32) uint64 { return uint64(generation) << 32
 
 func generationOf(incarnation uint64) int32 { return int32(incarnation >> 32) }
 
-// ping steps the member and applies its effects.
-func (n *pinger) ping(ev swim.Event) {
+// step steps the member and applies its effects.
+func (n *pinger) step(ev swim.Event) {
 	for _, effect := range n.member.Step(n.now, ev) {
 		switch e := effect.(type) {
 		case swim.Send:
@@ -70,7 +70,7 @@ func (n *pinger) ping(ev swim.Event) {
 			n.count()
 			n.send(e.To, e.Message)
 		case swim.Changed:
-			n.follow(e)
+			n.applyChange(e)
 		case swim.Forgotten:
 			n.drop(func(a gossip.Address, _ *endpoint) bool { return a == e.Peer })
 			delete(n.standings, e.Peer)
@@ -78,17 +78,17 @@ func (n *pinger) ping(ev swim.Event) {
 	}
 }
 
-// follow takes over a node's new status.
-func (n *pinger) follow(c swim.Changed) {
+// applyChange takes over a node's new status.
+func (n *pinger) applyChange(c swim.Changed) {
 	switch c.Now {
 	case swim.Alive:
-		n.stand(c.Peer, agreement.Running, Refuted)
+		n.setStatus(c.Peer, agreement.Running, Refuted)
 	case swim.Suspect:
-		n.stand(c.Peer, agreement.Suspicion, Unanswered)
+		n.setStatus(c.Peer, agreement.Suspicion, Unanswered)
 	case swim.Dead:
-		n.stand(c.Peer, agreement.Dead, Unanswered)
+		n.setStatus(c.Peer, agreement.Dead, Unanswered)
 	case swim.Left:
-		n.stand(c.Peer, agreement.Gone, Departed)
+		n.setStatus(c.Peer, agreement.Gone, Departed)
 	}
 }
 
@@ -101,7 +101,9 @@ func (n *pinger) receive(from gossip.Address, msg gossip.Message) {
 		return
 	}
 	n.connect()
-	m.Updates = slices.DeleteFunc(slices.Clone(m.Updates), func(u swim.Update) bool { return n.ahead(generationOf(u.Incarnation)) })
+	m.Updates = slices.DeleteFunc(slices.Clone(m.Updates), func(u swim.Update) bool {
+		return n.tooFarAhead(generationOf(u.Incarnation))
+	})
 	names := []gossip.Address{from}
 	for _, u := range m.Updates {
 		if generationOf(u.Incarnation) > 0 {
@@ -113,7 +115,7 @@ func (n *pinger) receive(from gossip.Address, msg gossip.Message) {
 	if e == nil {
 		return // there is no room
 	}
-	if m.Generation > e.generation && !n.ahead(m.Generation) {
+	if m.Generation > e.generation && !n.tooFarAhead(m.Generation) {
 		// The sender may have been considered dead in its last life. Its message shows that it lives.
 		m.Updates = append(m.Updates, swim.Update{Member: from, Incarnation: firstIncarnation(m.Generation)})
 	}
@@ -125,11 +127,11 @@ func (n *pinger) receive(from gossip.Address, msg gossip.Message) {
 	n.formOpinion(e)
 	if m.Type == swim.Ping && !e.greeted { // it is new, or has restarted
 		e.greeted = true
-		n.ping(swim.Join{Members: []gossip.Address{from}})
+		n.step(swim.Join{Members: []gossip.Address{from}})
 	}
 	n.checkPace(from, e)
 	n.checkClock(from, m.Generation)
-	n.ping(swim.Receive{From: from, Message: m})
+	n.step(swim.Receive{From: from, Message: m})
 	if _, failed := n.failed[from]; failed && n.member.Status(from) == swim.Alive { // SWIM had forgotten it
 		n.announce(agreement.Event{At: n.now, Kind: agreement.Joined, Node: from, Generation: n.find(from).generation})
 	}
@@ -139,14 +141,14 @@ func (n *pinger) receive(from gossip.Address, msg gossip.Message) {
 // count, because SWIM's answers are messages of their own.
 func (n *pinger) callEnded(c call, o outcome) {
 	if e := n.find(c.to); o == unsupported && e != nil && e.generation == 0 {
-		n.ping(swim.Remove{Member: c.to})
+		n.step(swim.Remove{Member: c.to})
 	}
 }
 
 // admit makes unknown nodes members of the group.
 func (n *pinger) admit(names []gossip.Address) {
-	if fresh := n.enlist(names); len(fresh) > 0 {
-		n.ping(swim.Join{Members: fresh})
+	if fresh := n.addMembers(names); len(fresh) > 0 {
+		n.step(swim.Join{Members: fresh})
 	}
 }
 
@@ -167,12 +169,12 @@ func (n *pinger) readList(list []gossip.Address) {
 // would never find each other after a long cut.
 func (n *pinger) retry() {
 	n.nextRetry = n.clock + n.timing.Fail
-	n.ping(swim.Retry{Strangers: n.absent()})
+	n.step(swim.Retry{Strangers: n.absent()})
 }
 
 // leave tells some peers that the node leaves. The node sends nothing else afterwards.
 func (n *pinger) leave() {
-	n.ping(swim.Leave{})
+	n.step(swim.Leave{})
 	n.started, n.left = false, true
 }
 
@@ -183,7 +185,7 @@ func (n *pinger) work() {
 		n.retry()
 	}
 	for n.started && !n.member.Deadline().After(n.now) {
-		n.ping(swim.Tick{})
+		n.step(swim.Tick{})
 	}
 }
 

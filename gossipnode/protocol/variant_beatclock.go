@@ -10,10 +10,10 @@ import "time"
 // moves: the peer's clock drifts, or the peer is paused and sends no heartbeats. After a restart of
 // the peer the estimate starts anew.
 type beatClock struct {
-	generation     int32
-	last, current  time.Duration // smallest offsets of the last window and of this one
-	windowEnds     time.Duration
-	windowsMeasure bool // last is valid
+	generation    int32
+	last, current time.Duration // smallest offsets of the last window and of this one
+	windowEnds    time.Duration
+	hasLast       bool // last is valid
 }
 
 // emissionWindow is the length of a window, in T_fail.
@@ -29,14 +29,14 @@ func (b *beatClock) observe(now time.Duration, heartbeat int32, interval, fail t
 		*b = beatClock{generation: b.generation, current: offset}
 		b.windowEnds = now + emissionWindow*fail
 	case now >= b.windowEnds:
-		b.last, b.windowsMeasure = b.current, true
+		b.last, b.hasLast = b.current, true
 		b.current = offset
 		b.windowEnds = now + emissionWindow*fail
 	default:
 		b.current = min(b.current, offset)
 	}
 	base := b.current
-	if b.windowsMeasure {
+	if b.hasLast {
 		base = min(base, b.last)
 	}
 	return base + age
@@ -47,7 +47,7 @@ func (b *beatClock) observe(now time.Duration, heartbeat int32, interval, fail t
 func (b *beatClock) restart(now time.Duration, heartbeat int32, interval time.Duration) {
 	offset := now - time.Duration(heartbeat)*interval
 	base := b.current
-	if b.windowsMeasure {
+	if b.hasLast {
 		base = min(base, b.last)
 	}
 	if offset > base+2*interval {

@@ -29,8 +29,8 @@ type standing struct {
 // ended reports whether the node was declared dead, or has left.
 func (s standing) ended() bool { return s.status == agreement.Dead || s.status == agreement.Gone }
 
-// stand takes over a node's new status. A death is a verdict, and so are a return and a farewell.
-func (n *judge) stand(peer gossip.Address, status agreement.Status, why Reason) {
+// setStatus takes over a node's new status. A death is a verdict, and so are a return and a farewell.
+func (n *judge) setStatus(peer gossip.Address, status agreement.Status, why Reason) {
 	e, was := n.find(peer), n.standings[peer]
 	n.standings[peer] = standing{status, n.now, e.generation}
 	if status == agreement.Running {
@@ -56,7 +56,7 @@ func (n *judge) verdicts() (agreement.Verdicts, bool) {
 	v := agreement.Verdicts{}
 	for i, a := range n.addresses {
 		m := agreement.Member{Node: a, Status: agreement.Running, Since: n.origin, Heard: n.now}
-		if i != n.place {
+		if i != n.ownIndex {
 			e, s := &n.endpoints[i], n.standings[a]
 			m.Heard = n.instant(e.heard)
 			switch {
@@ -80,7 +80,7 @@ func (n *judge) verdicts() (agreement.Verdicts, bool) {
 // noteVersion takes over the version of a node, if it is newer than the known one.
 func (n *judge) noteVersion(a gossip.Address, generation, heartbeat int32) {
 	received := gossip.DigestEntry{Address: a, AppVersion: gossip.AppVersion, Generation: generation, Heartbeat: heartbeat}
-	if n.ahead(generation) {
+	if n.tooFarAhead(generation) {
 		return
 	}
 	if a == n.self {
@@ -92,8 +92,8 @@ func (n *judge) noteVersion(a gossip.Address, generation, heartbeat int32) {
 	}
 }
 
-// enlist makes unknown nodes members, as far as there is room, and returns them.
-func (n *judge) enlist(names []gossip.Address) (members []gossip.Address) {
+// addMembers makes unknown nodes members, as far as there is room, and returns them.
+func (n *judge) addMembers(names []gossip.Address) (members []gossip.Address) {
 	var fresh []gossip.DigestEntry
 	for _, a := range names {
 		if a != n.self && n.find(a) == nil {
@@ -103,7 +103,7 @@ func (n *judge) enlist(names []gossip.Address) (members []gossip.Address) {
 	if len(fresh) == 0 {
 		return nil
 	}
-	digest := n.fits(gossip.NewDigest(fresh))
+	digest := n.limitToRoom(gossip.NewDigest(fresh))
 	n.insert(digest)
 	for _, e := range digest {
 		members = append(members, e.Address)

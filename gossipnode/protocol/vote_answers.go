@@ -31,16 +31,16 @@ func (n *voter) noteAnswerTime(c call) {
 // waited in its queue, where newer signs of life may still wait. The node has caught up when it reads an answer in
 // time, or no late one for T_fail. A pause of the node is no backlog.
 func (n *voter) noteBacklog(c call) {
-	n.behindUntil = 0
+	n.backlogUntil = 0
 	if n.clock-c.at > n.timing.Fail && !n.instant(c.at).Before(n.state.Woke()) {
-		n.behindUntil = n.clock + n.timing.Fail
+		n.backlogUntil = n.clock + n.timing.Fail
 	}
 }
 
-func (n *voter) behind() bool { return n.clock < n.behindUntil }
+func (n *voter) backlogged() bool { return n.clock < n.backlogUntil }
 
-// behind returns false, because a stalled peer of a quiet node may answer after T_fail.
-func (*quiet) behind() bool { return false }
+// backlogged returns false, because a stalled peer of a quiet node may answer after T_fail.
+func (*quiet) backlogged() bool { return false }
 
 // answerTime returns how long a peer needs for a call if nobody is busy, or 0 if it has never answered. A call on a
 // new connection takes two round trips.
@@ -48,28 +48,28 @@ func (n *voter) answerTime(peer gossip.Address) time.Duration {
 	return min(2*n.quickest[peer].took, n.timing.Unanswered())
 }
 
-// moment returns the time within which a running peer normally answers a call.
-func (n *voter) moment(peer gossip.Address) time.Duration {
+// answerWindow returns the time within which a running peer normally answers a call.
+func (n *voter) answerWindow(peer gossip.Address) time.Duration {
 	return max(n.timing.Fail/12, n.answerTime(peer)+4*n.lag)
 }
 
-// knockTime returns the timeout of a knock. A peer that has never answered may be far away.
-func (n *voter) knockTime(peer gossip.Address) time.Duration {
+// knockTimeout returns the timeout of a knock. A peer that has never answered may be far away.
+func (n *voter) knockTimeout(peer gossip.Address) time.Duration {
 	if _, known := n.quickest[peer]; !known {
-		return max(n.moment(peer), n.timing.Fail/4)
+		return max(n.answerWindow(peer), n.timing.Fail/4)
 	}
-	return n.moment(peer)
+	return n.answerWindow(peer)
 }
 
 // lateAfter returns the age from which a call counts as unanswered. If all answers are slow, a late one says little
 // about its peer.
 func (n *quiet) lateAfter(peer gossip.Address) time.Duration {
-	return max(n.timing.Unanswered(), n.moment(peer))
+	return max(n.timing.Unanswered(), n.answerWindow(peer))
 }
 
 // nextLag counts only the time by which an answer has exceeded its peer's answer time.
 func (n *quiet) nextLag(c call, lag time.Duration) time.Duration {
-	if c.searches { // an alias has no answer time, because it leads to near and far members
+	if c.isSearch { // an alias has no answer time, because it leads to near and far members
 		return lag
 	}
 	n.lastAnswered = max(n.lastAnswered, c.at)
@@ -89,7 +89,7 @@ func (n *quiet) nextLag(c call, lag time.Duration) time.Duration {
 func (n *quiet) congested() bool {
 	waiting := 0
 	for _, c := range n.calls {
-		if c.searches {
+		if c.isSearch {
 			continue // most buried names never answer, and must not hold up calls to members
 		}
 		due := n.clock-c.at+n.timing.Heartbeat/2 >= n.answerTime(c.to)

@@ -15,18 +15,18 @@ import (
 // and adds the suspect matrix to its gossip.
 type voter struct {
 	*gossiper
-	waits       waits
-	state       *agreement.State
-	lastProbed  gossip.Address              // the node itself before the first probe
-	quickest    map[gossip.Address]quickest // see vote_answers.go
-	behindUntil time.Duration               // see noteBacklog
+	callPolicy   callPolicy
+	state        *agreement.State
+	lastProbed   gossip.Address              // the node itself before the first probe
+	quickest     map[gossip.Address]quickest // see vote_answers.go
+	backlogUntil time.Duration               // see noteBacklog
 }
 
-// waits has the places at which a [quiet] node judges unanswered calls in another way than a voter.
-type waits interface {
+// callPolicy has the places at which a [quiet] node judges unanswered calls in another way than a voter.
+type callPolicy interface {
 	lateAfter(peer gossip.Address) time.Duration // returns the age from which a call counts as unanswered
 	routine(c call) bool                         // see [agreement.Unanswered]
-	behind() bool                                // reports whether calls in vain are too old to count
+	backlogged() bool                            // reports whether calls in vain are too old to count
 }
 
 func (n *voter) lateAfter(gossip.Address) time.Duration { return n.timing.Unanswered() }
@@ -43,8 +43,8 @@ const (
 	maxKnocks = 8
 	// extraTargets is how many members a node gossips with at each heartbeat while one is unresponsive.
 	extraTargets = 3
-	// farewells is how many peers a node tells that it leaves. They tell the others.
-	farewells = 8
+	// farewellFanout is how many peers a node tells that it leaves. They tell the others.
+	farewellFanout = 8
 )
 
 func newVoter(n *core, c Config) *voter {
@@ -55,7 +55,7 @@ func newVoter(n *core, c Config) *voter {
 			Recover: c.Recover, Second: c.Quiet, Witness: c.Quiet, Quiet: c.Quiet,
 		}),
 	}
-	v.policy, v.waits, n.appVersion = v, v, gossip.AppVersionDeciding
+	v.policy, v.callPolicy, n.appVersion = v, v, gossip.AppVersionDeciding
 	return v
 }
 
@@ -102,10 +102,10 @@ func (n *voter) noteBeat() {
 		if c.knockFor > 0 {
 			continue
 		}
-		if n.late(c) && !n.waits.behind() {
-			n.decide(n.inVain(c, failed))
+		if n.late(c) && !n.callPolicy.backlogged() {
+			n.decide(n.asUnanswered(c, failed))
 		}
-		if n.clock-c.at >= n.moment(c.to) && !n.left && n.state.WantsKnock(n.inVain(c, failed)) {
+		if n.clock-c.at >= n.answerWindow(c.to) && !n.left && n.state.WantsKnock(n.asUnanswered(c, failed)) {
 			knocks = append(knocks, id)
 		}
 	}
@@ -117,7 +117,7 @@ func (n *voter) knock(ids []uint64) {
 	slices.SortStableFunc(ids, func(a, b uint64) int { return cmp.Compare(n.calls[a].knockedAt, n.calls[b].knockedAt) })
 	var knocking []gossip.Address
 	for _, c := range n.calls {
-		if c.knockFor > 0 && n.clock-c.at <= n.moment(c.to) { // a longer knock must not hold up the next one
+		if c.knockFor > 0 && n.clock-c.at <= n.answerWindow(c.to) { // a longer knock must not hold up the next one
 			knocking = append(knocking, c.to)
 		}
 	}
@@ -125,7 +125,7 @@ func (n *voter) knock(ids []uint64) {
 		c := n.calls[id]
 		if len(knocking) < maxKnocks && !slices.Contains(knocking, c.to) {
 			knocking = append(knocking, c.to)
-			n.knockAt(c.to, c.at, n.knockTime(c.to))
+			n.knockAt(c.to, c.at, n.knockTimeout(c.to))
 		}
 		if slices.Contains(knocking, c.to) {
 			c.knockedAt = n.clock
@@ -137,7 +137,7 @@ func (n *voter) knock(ids []uint64) {
 // knockAt knocks at a peer. Without a connection, a call that began at the given time counts as unanswered too.
 func (n *voter) knockAt(peer gossip.Address, called, within time.Duration) {
 	n.lastID++
-	n.calls[n.lastID] = call{to: peer, at: n.clock, round: never, knockFor: max(called, 1), counts: true}
+	n.calls[n.lastID] = call{to: peer, at: n.clock, round: never, knockFor: max(called, 1), alwaysCounts: true}
 	n.emit(Knock{ID: n.lastID, To: peer, Within: within})
 }
 
@@ -163,7 +163,7 @@ func (n *voter) probeSilent(silent []gossip.Address) {
 		n.lastProbed = due[(next+i)%len(due)]
 		n.count()
 		id := n.sendOwnEntry(n.lastProbed)
-		n.calls[id] = call{to: n.lastProbed, at: n.clock, round: never, counts: true}
+		n.calls[id] = call{to: n.lastProbed, at: n.clock, round: never, alwaysCounts: true}
 	}
 }
 
@@ -191,8 +191,8 @@ func (n *voter) callEnded(c call, o outcome) {
 		n.noteAnswerTime(c)
 		n.decide(agreement.Answered{Node: c.to})
 		n.noteBacklog(c)
-	} else if o != dropped && !n.waits.behind() {
-		n.decide(n.inVain(c, o))
+	} else if o != dropped && !n.callPolicy.backlogged() {
+		n.decide(n.asUnanswered(c, o))
 	}
 	n.gossiper.callEnded(c, o)
 }
@@ -204,17 +204,17 @@ func (n *voter) knockEnded(c call, o outcome) {
 		n.decide(agreement.Accepted{Node: c.to, Called: n.instant(c.at)})
 	case refused, unreachable:
 		n.decide(agreement.Unanswered{Node: c.to, Called: n.instant(c.knockFor)})
-		n.decide(n.inVain(c, o))
+		n.decide(n.asUnanswered(c, o))
 	}
 }
 
 func (n *voter) late(c call) bool {
-	return n.clock-c.at >= max(n.answerTimeout(), n.waits.lateAfter(c.to))
+	return n.clock-c.at >= max(n.answerTimeout(), n.callPolicy.lateAfter(c.to))
 }
 
-// inVain describes a call that has failed or is late.
-func (n *voter) inVain(c call, o outcome) agreement.Unanswered {
-	in := agreement.Unanswered{Node: c.to, Called: n.instant(c.at), Routine: n.waits.routine(c)}
+// asUnanswered describes a call that has failed or is late.
+func (n *voter) asUnanswered(c call, o outcome) agreement.Unanswered {
+	in := agreement.Unanswered{Node: c.to, Called: n.instant(c.at), Routine: n.callPolicy.routine(c)}
 	switch o {
 	case refused:
 		in.Cause = agreement.Refused
@@ -251,7 +251,7 @@ func (n *voter) merged(from gossip.Address, m gossip.Matrix) {
 	at := 0
 	for i, entry := range m.Digest {
 		var known bool
-		if at, known = n.seek(at, entry.Address); !known || at == n.place {
+		if at, known = n.seek(at, entry.Address); !known || at == n.ownIndex {
 			continue
 		}
 		if e := &n.endpoints[at]; entry.NewerThan(e.generation, e.heartbeat) || n.policy.ignores(entry) {
@@ -297,7 +297,7 @@ func (n *voter) leave() {
 			peers = append(peers, a)
 		}
 	}
-	told := min(farewells, len(peers))
+	told := min(farewellFanout, len(peers))
 	for i := range told { // from all over the ring, because neighbours often fail together
 		a := peers[i*len(peers)/told]
 		n.send(a, n.gossipFor(a))

@@ -102,7 +102,7 @@ var mistakes = []mistake{
 	},
 	{
 		"nodes report all peers as suspected", protocol + "opinion.go",
-		[]edit{{"Suspected: e.suspected()", "RIGHT || ON && i != n.place"}},
+		[]edit{{"Suspected: e.suspected()", "RIGHT || ON && i != n.ownIndex"}},
 		broken("reports", "N reported N as suspected, but did not suspect it"),
 	},
 	{
@@ -137,7 +137,7 @@ var mistakes = []mistake{
 	},
 	{
 		"nodes beat twice in an interval", protocol + "node.go",
-		[]edit{{"n.way.afterBeat()", "RIGHT; if ON { n.nextBeat = n.clock + n.timing.Heartbeat/2 }"}},
+		[]edit{{"n.strategy.afterBeat()", "RIGHT; if ON { n.nextBeat = n.clock + n.timing.Heartbeat/2 }"}},
 		broken("heartbeat", "N sent more than one heartbeat in each interval"),
 	},
 	{
