@@ -1,14 +1,30 @@
-// Package agreement lets a node decide by itself which nodes of its cluster have failed.
+// Package agreement lets a node decide which members of its cluster have failed, without a monitor.
 //
-// A node suspects a member that does not answer its calls. It gossips whom it suspects, and so hears whom
-// the others suspect. A member that a node has called in vain for T_fail has failed, if at least half of
-// the members suspect it too. So a node that is cut off with fewer than half of the members declares
-// nobody failed. It says so, and which members are unreachable. The wait can depend on how the
-// calls fail: see silence.go. decide.go begins with a table of all changes.
+// A node suspects a member that does not answer its calls. It gossips its suspicions, and so learns those of the
+// others. Together they form the suspect matrix, in which each member has a row. The node declares a member failed
+// when its own calls have gone unanswered for at least T_fail, and at least half of the members agree. How long it
+// waits depends on how the calls fail: see silence.go. decide.go begins with a table of all changes of status.
 //
-// [State.Step] takes an [Input] and the time, and returns the [Event]s that follow. The package is
-// pure: it has no clock, no network and no goroutines. gossipnode/protocol feeds it, calls the members
-// in [State.ToProbe], and sends the suspicions along with the digests.
+// A node that reaches fewer than half of the members is cut off. It declares nobody failed, and reports which members
+// are unreachable. Members that have already failed or left are not counted, and Python nodes have no vote.
+//
+// Two choices allow both sides of a partition to give verdicts:
+//
+//   - Exactly half of the members are enough. Otherwise the survivor of two members could never give a verdict. The
+//     price is that two equal halves declare each other failed.
+//   - New members vote. Otherwise a cluster that has lost most of its members could never recover. The price is that
+//     the small side of a partition reaches half if enough members join it.
+//
+// [State.Step] takes an [Input] and the time, and returns the [Event]s that follow. The package is pure: it has no
+// clock, no network and no goroutines. gossipnode/protocol feeds it, calls the members in [State.ToProbe], and sends
+// the suspicions along with the digests.
+//
+// The comments use these terms:
+//
+//   - "The node" owns the State. A member is any node of the cluster.
+//   - A member is silent while the node's calls to it go unanswered.
+//   - A member accuses another one by marking it as suspected in its row.
+//   - A knock is a TCP probe: it opens a new connection and closes it.
 package agreement
 
 import (
@@ -18,53 +34,72 @@ import (
 	"gossiprpc/internal/gossip"
 )
 
-// MaxMembers limits the size of the matrix, which grows with the square of this number. A node
-// gives no verdicts about further members.
+// MaxMembers limits the number of members, because the size of the suspect matrix grows with its square. A node gives
+// no verdicts about further members.
 const MaxMembers = gossip.MaxColumns
 
-// Config holds the settings of a [State]. All nodes of a cluster need the same.
+// Config holds the settings of a [State]. Apart from Self, they must be the same on all nodes of a cluster.
 type Config struct {
-	Self      gossip.Address
-	Heartbeat time.Duration // between two heartbeats of a node
-	Fail      time.Duration // T_fail
-	// Stall is how long a member may be silent, unless its calls are refused or get no connection. It is at least Fail.
+	Self gossip.Address
+	// Heartbeat is the time between two heartbeats of a node.
+	Heartbeat time.Duration
+	// Fail is T_fail, the shortest wait before a verdict. It applies to a member that refuses calls.
+	Fail time.Duration
+	// Stall is the wait before a verdict about a member that may only be stalled: its calls neither are refused nor
+	// fail to connect. It is at least Fail.
 	Stall time.Duration
-	// Outage is how long calls to a member may get no connection. It is from Fail to Stall; zero means Stall.
+	// Outage is the wait before a verdict about a member whose machine accepts no connections. It lies between Fail
+	// and Stall. Zero means Stall.
 	Outage time.Duration
-	// Recover is how long a failed process must be sound before it returns: see recovery.go.
+	// Recover is how long a process that was declared failed must keep answering before it counts as alive again.
 	Recover time.Duration
-	// Second makes a suspicion wait for a second member's accusation.
+	// Second delays the event Suspected until a second member also accuses the silent one, for up to 2*T_fail.
 	Second bool
-	// Witness makes a verdict wait until the node has opened a connection to some member: see [State.Witnesses].
+	// Witness delays a verdict until the node has shown that it can still open new connections. See
+	// [State.Witnesses].
 	Witness bool
-	// Quiet adds the rules for nodes that are cut off in cutoff.go, and takes only a recent heartbeat as a first
-	// sign of life.
+	// Quiet enables two further rules for the library. A node that is cut off says so in its row (cutoff.go). And a
+	// relayed heartbeat counts as a member's first sign of life only if it is recent.
 	Quiet bool
 }
 
 // State is what one node knows of the members, and its verdicts. It is not safe for concurrent use.
 type State struct {
-	config        Config
-	members       map[gossip.Address]*member
-	sorted        []*member // the same, by address
-	buried        []*member // those of them that are buried, in the order of their burials
-	cutOff        bool
-	uncalled      bool // see [Uncalled]
-	full          bool
-	now           time.Time
-	began         time.Time // of the first step
-	stallBeganAt  time.Time // when the node last began to stand still
-	stallEndedAt  time.Time // when the node last went on after it had stood still
-	dialedAt      time.Time // start of the latest knock that was accepted
-	changedAt     time.Time // see CalmSince
-	troubledAt    time.Time // see SoundSince
-	stale         *member   // the member with the oldest news, if this heartbeat is to call it
-	checked       time.Time // when stale was last set
-	events        []Event
-	cachedColumns []gossip.Address // result of columns; nil: must be computed again
-	due           time.Time        // when the next Tick is due; zero: never
-	cached        gossip.Matrix    // the last result of Matrix; empty after each step
-	cachedAt      time.Time
+	config  Config
+	members map[gossip.Address]*member
+	// sorted holds all members, sorted by address.
+	sorted []*member
+	// buried holds the members that were taken out of the matrix, oldest burial first. See buried.go.
+	buried []*member
+	cutOff bool
+	// uncalled is the value of the last [Uncalled] input.
+	uncalled bool
+	full     bool
+	now      time.Time
+	// began is the time of the first step.
+	began time.Time
+	// stallBeganAt and stallEndedAt delimit the last stall of the node's own process.
+	stallBeganAt time.Time
+	stallEndedAt time.Time
+	// dialedAt is the start of the latest TCP probe that any member accepted.
+	dialedAt time.Time
+	// changedAt is when the node last emitted an event, or learnt of a new member.
+	changedAt time.Time
+	// troubledAt is when a member was last silent, accused or recovering, or the node last emitted an event other
+	// than Joined or Left.
+	troubledAt time.Time
+	// stale is the member to probe at this heartbeat because its last sign of life is the oldest. It is usually nil.
+	stale *member
+	// checked is when the node last looked for a stale member.
+	checked time.Time
+	events  []Event
+	// cachedColumns is the last result of columns, or nil if that is out of date.
+	cachedColumns []gossip.Address
+	// due is when the next Tick is due, or zero if none is.
+	due time.Time
+	// cached is the last result of Matrix, built at cachedAt. Each step clears it.
+	cached   gossip.Matrix
+	cachedAt time.Time
 }
 
 // New returns the State of a node that knows nobody else.
@@ -86,7 +121,8 @@ type Heard struct {
 	From    gossip.Address
 	Digest  gossip.Digest
 	Columns []gossip.Address
-	Rows    []gossip.Row // see [gossip.Matrix]; nil if the peer does not decide by itself
+	// Rows holds one row for each entry of Digest. It is nil if the peer does not vote.
+	Rows []gossip.Row
 }
 
 // Answered says that a member has answered a call.
@@ -97,24 +133,25 @@ type Unanswered struct {
 	Node   gossip.Address
 	Called time.Time // when the call began
 	Cause  Cause
-	// Routine says that another member watches Node if this one cannot. The call then does not count while Node is
-	// known to be behind a bad link.
+	// Routine marks a call that another member makes too if this node cannot reach Node. Its failure is ignored while
+	// the link to Node is known to be bad.
 	Routine bool
 }
 
-// Accepted says that a member's machine has accepted a knock: see [State.WantsKnock].
+// Accepted says that a member's machine has accepted a TCP probe. See [State.WantsKnock].
 type Accepted struct {
 	Node   gossip.Address
-	Called time.Time // when the knock began
+	Called time.Time // when the probe began
 }
 
 // Forget drops a member that the node no longer knows.
 type Forget struct {
 	Node gossip.Address
-	Bury bool // a member that has failed or is unknown only leaves the matrix: see buried.go
+	// Bury keeps the record of a member whose status is Dead or Unknown, and only takes it out of the matrix.
+	Bury bool
 }
 
-// Uncalled says whether members answer the node's calls, but none calls it. Such a node is cut off.
+// Uncalled is true if members answer the node's calls, but no member calls the node. The node then counts as cut off.
 type Uncalled bool
 
 // Leave says that the node itself leaves the cluster. Its later rows tell the others.
@@ -167,7 +204,8 @@ func (s *State) Step(now time.Time, in Input) []Event {
 	return events
 }
 
-// noteStall forgets all suspicions if the node itself has stood still: others may have answered meanwhile.
+// noteStall detects a stall of the node's own process by the gap between two steps. It then discards the unanswered
+// calls to all members that are not declared failed, because these may have answered in the meantime.
 func (s *State) noteStall(now time.Time) {
 	if now.Sub(s.now) <= max(s.config.Fail/2, 2*s.config.Heartbeat) {
 		return
@@ -180,8 +218,8 @@ func (s *State) noteStall(now time.Time) {
 	}
 }
 
-// arrival returns since when a message may have waited to be read. It is earlier than now after the node has stood
-// still.
+// arrival returns the earliest time at which the current message may have arrived. The result is now, except just
+// after a stall of the node, when the message may have been waiting since the stall began.
 func (s *State) arrival() time.Time {
 	if s.stallBeganAt.IsZero() || s.now.Sub(s.stallEndedAt) >= s.config.Heartbeat {
 		return s.now
@@ -209,8 +247,10 @@ func (s *State) beat(in Beat) {
 	}
 }
 
-// oldest returns the member with the oldest news, or nil if no news is older than T_fail. It leaves out silent
-// members, which are called anyway. Perhaps no round leads to a member that died just after it had joined.
+// oldest returns the member whose last sign of life is the oldest, or nil if none is older than T_fail. It skips
+// silent members, which are probed anyway.
+//
+// The node probes that member, because no round may ever lead to a member that died just after it joined.
 func (s *State) oldest() (oldest *member) {
 	up := s.now.Add(-s.config.Fail)
 	for _, m := range s.sorted {
@@ -221,11 +261,15 @@ func (s *State) oldest() (oldest *member) {
 	return oldest
 }
 
-// ToProbe returns the members that the node should call at this heartbeat, sorted: the silent and the
-// recovering ones, and those that another member has begun to suspect. T_fail after [Config.Stall] only the rounds
-// call a silent member, until the members agree on it.
-// Once in T_fail the member with the oldest news is among them. ToProbe returns true if the node itself
-// suspects any of them, so that the others should hear of it.
+// ToProbe returns the members that the node should call at this heartbeat, sorted. These are:
+//
+//   - Silent members, for up to [Config.Stall] plus T_fail. After that only the rounds call them, except for one more
+//     call when the members agree on the failure.
+//   - Members that another member has begun to accuse.
+//   - Failed members that are answering again.
+//   - Once per T_fail, the member with the oldest sign of life.
+//
+// urgent is true if the node itself accuses any of them, so that the other members should hear of it soon.
 func (s *State) ToProbe() (all []gossip.Address, urgent bool) {
 	for _, m := range s.sorted {
 		call := m.accused() || m == s.stale || m.recovering()

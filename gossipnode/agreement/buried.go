@@ -7,10 +7,12 @@ import (
 	"gossiprpc/internal/gossip"
 )
 
-// A buried member has failed, or has never given a sign of life. It has no column and takes no room in the matrix.
-// All other rules still apply to it, and any news of it ends the burial.
+// Burying a member takes it out of the suspect matrix, but keeps its record. Only a member that has failed, or has
+// never given a sign of life, can be buried. All other rules still apply to it, and any gossip about it puts it back
+// in the matrix.
 
-// A burial ends with [Forget] after buriedFor, and the oldest one also if there are more than maxBuried.
+// A buried member is forgotten for good when its status has not changed for buriedFor. If more than maxBuried members
+// are buried, the oldest one is forgotten earlier.
 const (
 	buriedFor = 24 * time.Hour
 	maxBuried = 2 * MaxMembers
@@ -46,7 +48,8 @@ func (s *State) forgetBuried() {
 	}
 }
 
-// Buried reports whether an entry is of a buried member, and has no news of it. It then returns the last entry.
+// Buried reports whether e is an outdated entry of a buried member, that is, a member taken out of the matrix. If so,
+// it also returns the member's last known entry.
 func (s *State) Buried(e gossip.DigestEntry) (last gossip.DigestEntry, outdated bool) {
 	m := s.members[e.Address]
 	if m == nil || !m.buried || e.NewerThan(m.generation, m.heartbeat) {

@@ -6,19 +6,23 @@ import (
 	"gossiprpc/internal/gossip"
 )
 
-// With [Config.Quiet] a node that is cut off says so in its row: it has no opinion of itself, and none of the failed.
-// The members that such a row suspects therefore still count.
+// With [Config.Quiet], a node that is cut off signals that in its row of the matrix. It leaves out its opinion of
+// itself, and of the members that it has declared failed. The members that such a row suspects have therefore not
+// been declared failed, and a new process must count them.
 
-// newFor is how long, in T_fail, a process may not know yet that it is cut off.
+// newFor is how long a process counts as new, as a multiple of T_fail. A new process may not know yet that it is cut
+// off.
 const newFor = 8
 
-// omits reports whether the node's row leaves a member out to say that the node is cut off.
+// omits reports whether the node leaves m out of its own row. While it is cut off, it leaves out itself and the
+// failed members, so that its peers can tell.
 func (s *State) omits(m *member) bool {
 	return s.config.Quiet && s.cutOff && (m.address == s.config.Self || m.status == Dead && m.silence.accusing)
 }
 
-// inherit makes a new process count the members that its peers miss, if all its older peers are cut off. Otherwise
-// restarts would turn a minority into a whole cluster.
+// inherit handles a new process whose older peers are all cut off. The process starts to count the members that those
+// peers suspect, although it has never heard from them. Otherwise restarts would make the small side of a partition
+// believe that it is the whole cluster.
 func (s *State) inherit(self *member) {
 	isNew := func(m *member) bool { return time.Duration(m.row)*s.config.Heartbeat < newFor*s.config.Fail }
 	if !s.config.Quiet || !isNew(self) {
@@ -45,8 +49,8 @@ func (s *State) inherit(self *member) {
 	}
 }
 
-// Lost reports whether the node is cut off, and has called a member in vain for longer than any verdict waits.
-// The member still counts, but no longer keeps the node from being calm.
+// Lost reports whether the node is cut off, and a member has not answered for longer than any verdict would take. The
+// member still counts towards the size of the cluster, but no longer keeps the node from pausing its gossip.
 func (s *State) Lost(a gossip.Address) bool {
 	return s.cutOff && s.members[a] != nil && s.lost(s.members[a])
 }

@@ -8,19 +8,19 @@ import (
 
 // The status of a member changes in these ways:
 //
-//	from             to         event      when
-//	Unknown          Running    Joined     it gives a sign of life
-//	Unknown          Suspicion  Suspected  peers that are cut off still count it: see inherit
-//	Running          Suspicion  Suspected  it has been silent for T_fail/2: see suspect
-//	Suspicion        Running    Cleared    it gives a sign of life
-//	Running, Susp.   Running    Restarted  a new process gives a sign of life
-//	Running, Susp.   Dead       Failed     half of the members agree, and the wait is over: see failed
-//	Dead             Running    Returned   a new process runs, or the old one is sound again: see recovery.go
-//	any              Gone       Left       it says that it leaves
-//	Gone             Running    Returned   a new process runs
+//	from            to         event      when
+//	Unknown         Running    Joined     it gives a sign of life
+//	Unknown         Suspicion  Suspected  peers that are cut off still count it: see inherit
+//	Running         Suspicion  Suspected  it has been silent for T_fail/2: see suspect
+//	Suspicion       Running    Cleared    it gives a sign of life
+//	Running, Susp.  Running    Restarted  a new process gives a sign of life
+//	Running, Susp.  Dead       Failed     half of the members agree, and the wait is over: see failed
+//	Dead            Running    Returned   a new process runs, or the old one keeps answering: see recovery.go
+//	any             Gone       Left       it says that it leaves
+//	Gone            Running    Returned   a new process runs
 
-// conclude decides about all members at the current instant. Responsive members come first, because one that has
-// just returned counts in the verdicts about the others.
+// conclude updates the status of all members. It handles the responsive ones first, because a member that has just
+// returned counts in the verdicts about the silent ones.
 func (s *State) conclude() {
 	var silent []*member
 	for _, m := range s.sorted {
@@ -42,7 +42,8 @@ func (s *State) conclude() {
 	s.updateQuorum()
 }
 
-// decide updates the status of a member. open says that it may be declared failed: see mayAgree.
+// decide updates the status of a member. The member can be declared failed only if open is true, which means that
+// enough members are able to vote.
 func (s *State) decide(m *member, open bool) {
 	switch {
 	case m.status == Gone && m.life != restarted, m.status == Dead && !s.recovered(m):
@@ -62,21 +63,26 @@ func (s *State) decide(m *member, open bool) {
 	}
 }
 
-// suspect reports whether a member is to be suspected. With [Config.Second] a silence that no other member shares
-// counts only after twice T_fail, because a bad link is more likely than a failure.
+// suspect reports whether a member has been silent for long enough to be suspected, normally T_fail/2. With
+// [Config.Second] the wait is 2*T_fail if no other member accuses it, because a bad link is then more likely than a
+// failure.
 func (s *State) suspect(m *member) bool {
 	silent := s.silentFor(m)
 	return silent >= s.config.Fail/2 && (!s.config.Second || s.cutOff || silent >= 2*s.config.Fail || s.seconded(m))
 }
 
-// seconded reports whether another member accuses a silent one too, or the node needs no other for a verdict.
+// seconded reports whether another member also accuses the silent member m. It is also true if the node's own vote is
+// enough for a verdict.
 func (s *State) seconded(m *member) bool {
 	return !m.silence.agreedAt.IsZero() || len(s.accusers(m, m.silence.since)) > 1
 }
 
-// failed reports whether a silent member has failed. Half of the members must accuse it, and the node must have
-// called it in vain since then: the members may have been cut off from each other, and have only just met again.
-// A wait longer than T_fail ends with new votes, because the node may have been cut off meanwhile.
+// failed reports whether a silent member is to be declared failed. Three conditions must hold:
+//
+//   - At least half of the members accuse it, and the wait is over.
+//   - A call that began after this agreement has failed too. A partition may have healed just as the votes arrived.
+//   - If the wait was longer than T_fail, the votes are recent. The node itself may have been cut off during the
+//     wait.
 func (s *State) failed(m *member, open bool) bool {
 	t := &m.silence
 	if !open || !s.witnessed(m) || !s.agreed(m, t.since) {
@@ -102,10 +108,11 @@ func (s *State) accusers(m *member, since time.Time) []gossip.Address {
 	return all
 }
 
-// accuses reports whether by is the node itself, or does not consider the silent member m alive and has said so after
-// since. An older row may be from before the node was cut off, and so may the row of a member that the node suspects
-// too. A member that does not know m agrees, but only T_fail after it has started: until then it may not have heard
-// of m yet.
+// accuses reports whether the member by votes that the silent member m has failed. The node itself always does.
+//
+// Another member's vote needs a row newer than since, because an older one may date from before the node was cut off.
+// For the same reason, the row of a member that the node itself accuses does not count. A row with no opinion of m
+// counts as a vote, but only once its owner has run for T_fail, and so has had time to hear of m.
 func (s *State) accuses(by, m *member, since time.Time) bool {
 	if by.address == s.config.Self {
 		return true
@@ -114,11 +121,12 @@ func (s *State) accuses(by, m *member, since time.Time) bool {
 		(by.opinions.suspects(m.address) || !by.opinions.vouches(m.address) && s.now.Sub(by.startedAt) >= s.config.Fail)
 }
 
-// counted reports whether the opinions of a member can count.
+// counted reports whether the member's row counts in votes: the member has a vote and a row, and the node does not
+// accuse it.
 func (m *member) counted() bool { return m.votes() && m.row != noRow && !m.silence.accusing }
 
-// mayAgree reports whether the opinions of enough members can count for a verdict. It spares a node that is cut
-// off from a large cluster the work of agreed for each silent member.
+// mayAgree reports whether enough members are able to vote for any verdict to be possible. It is a shortcut: a node
+// that is cut off from a large cluster need not count the votes for each silent member.
 func (s *State) mayAgree() bool {
 	return s.half(func(by *member) bool { return by.address == s.config.Self || by.counted() })
 }
@@ -128,12 +136,18 @@ func (s *State) agreed(m *member, since time.Time) bool {
 	return s.half(func(by *member) bool { return s.accuses(by, m, since) })
 }
 
-// half reports whether at least half of the active members are chosen, or half of the active and the failed ones.
+// half reports whether chosen is true for at least half of the members. It counts in two ways, and either is enough:
+// among the active members, or among the active and the failed ones together.
 //
-// The second count has the votes of recovering members, without which a healthy majority might be too few. A
-// recovering member shows that a verdict was wrong, so the other failed members may run too.
+// The second count lets recovering members vote, which are declared failed but answer again. Without them, a healthy
+// majority might have too few votes. The count must include all failed members, because one wrong verdict suggests
+// that the others may be running too.
+//
+// For example, with 4 active members and 6 failed ones, of which 3 are recovering, a verdict needs 2 votes from the
+// 4, or 5 votes from the 7.
 func (s *State) half(chosen func(*member) bool) bool {
-	var active, failed int // each is the number of chosen members minus that of the others
+	// Each count is the number of chosen members minus the number of the others.
+	var active, failed int
 	for _, m := range s.sorted {
 		if !m.decides || m.life == nameOnly || m.status == Gone {
 			continue
@@ -151,8 +165,8 @@ func (s *State) half(chosen func(*member) bool) bool {
 	return active >= 0 || active+failed >= 0
 }
 
-// quorum returns how many members vote, and how many of them the node has not called in vain for
-// T_fail.
+// quorum returns how many voting members the node hears, and how many there are. A member counts as heard unless it
+// has been silent for T_fail.
 func (s *State) quorum() (hears, of int) {
 	for _, m := range s.sorted {
 		if m.votes() {
@@ -168,7 +182,7 @@ func (s *State) quorum() (hears, of int) {
 	return hears, of
 }
 
-// updateQuorum reports when the node begins or ceases to be cut off.
+// updateQuorum emits an event when the node becomes cut off, or is connected again.
 func (s *State) updateQuorum() {
 	hears, of := s.quorum()
 	if cutOff := 2*hears < of || s.uncalled; cutOff != s.cutOff {
@@ -181,7 +195,8 @@ func (s *State) updateQuorum() {
 	}
 }
 
-// unreachable lists the members that the node has called in vain and that are not declared failed.
+// unreachable lists the members that have been silent for T_fail while the node is cut off, and are not declared
+// failed.
 func (s *State) unreachable() []gossip.Address {
 	var all []gossip.Address
 	for _, v := range s.Verdicts().Members {
@@ -211,7 +226,7 @@ func (s *State) deadline() (due time.Time) {
 	return due
 }
 
-// change gives a member a new status and reports it.
+// change sets a member's status. It emits e, unless the member is the node itself.
 func (s *State) change(m *member, to Status, e Event) {
 	m.status, m.statusSince, s.cachedColumns = to, s.now, nil
 	if to == Running {

@@ -11,11 +11,16 @@ import (
 type Status uint8
 
 const (
-	Unknown   Status = iota // known by name only, because it was silent when the node learnt of it
-	Running                 // it answers the node's calls, or has not been silent for long
-	Suspicion               // it has not answered for half of T_fail, and the verdict is still open
-	Dead                    // declared failed
-	Gone                    // it has left, and said so
+	// Unknown means that the node has learnt the member's name, but has had no sign of life from it.
+	Unknown Status = iota
+	// Running means that the member answers the node's calls, or has been silent only briefly.
+	Running
+	// Suspicion means that the member has not answered for at least T_fail/2, and there is no verdict yet.
+	Suspicion
+	// Dead means that the member is declared failed.
+	Dead
+	// Gone means that the member has announced that it leaves.
+	Gone
 )
 
 var statusNames = [...]string{
@@ -28,17 +33,29 @@ func (s Status) String() string { return statusNames[s] }
 type Kind uint8
 
 const (
-	Joined    Kind = iota + 1 // Node runs, and was not known before
-	Suspected                 // Node does not answer
-	Cleared                   // Node is up after all, before any verdict
-	Failed                    // the members agree that Node has failed
-	Returned                  // Node runs again after it had failed or left
-	Restarted                 // Node runs in a new process, and nobody had declared the last one failed
-	Left                      // Node has left the cluster on purpose
-	CutOff                    // the node hears fewer than half of the members, so it declares nobody failed
-	Connected                 // the node hears at least half of them again
-	Full                      // there are more than MaxMembers members; no verdicts about the others
-	Forgotten                 // Node had failed, and the node has no room for its name any more: no Returned will follow
+	// Joined means that a new member has given its first sign of life.
+	Joined Kind = iota + 1
+	// Suspected means that the member does not answer, but there is no verdict yet.
+	Suspected
+	// Cleared means that a suspected member has turned out to be alive before any verdict.
+	Cleared
+	// Failed means that at least half of the members agree that the member has failed.
+	Failed
+	// Returned means that the member is running again after it had failed or left.
+	Returned
+	// Restarted means that the member runs in a new process, and the old one was not declared failed.
+	Restarted
+	// Left means that the member has left the cluster on purpose.
+	Left
+	// CutOff means that the node hears fewer than half of the members, so it declares nobody failed.
+	CutOff
+	// Connected means that the node hears at least half of the members again.
+	Connected
+	// Full means that there are more than MaxMembers members. The node gives no verdicts about the rest.
+	Full
+	// Forgotten means that the node has dropped the name of a failed member for lack of room. No Returned will
+	// follow.
+	Forgotten
 )
 
 var kindNames = [...]string{
@@ -53,14 +70,17 @@ func (k Kind) String() string { return kindNames[k] }
 type Event struct {
 	At   time.Time
 	Kind Kind
-	Node gossip.Address // the member; empty for CutOff, Connected and Full
-	// Generation is that of Node.
+	// Node is the member that the event is about. It is empty for CutOff, Connected and Full.
+	Node gossip.Address
+	// Generation identifies the process of Node that the event is about.
 	Generation int32
-	// Others are the members that suspect Node (Failed), or that are unreachable (CutOff), sorted.
+	// Others lists the members that suspect Node in a Failed event, and the unreachable members in a CutOff event. It
+	// is sorted.
 	Others []gossip.Address
-	False  bool // Returned: the same process still runs, so the verdict was wrong
-	// Hears and Of say how many members the node hears, itself included, and how many there are
-	// (CutOff and Connected).
+	// False is set in a Returned event if the same process is still running, so that the verdict was wrong.
+	False bool
+	// Hears is the number of members that the node hears, itself included, and Of is the number of all voting
+	// members. Both are set for CutOff and Connected.
 	Hears, Of int
 }
 
@@ -101,7 +121,7 @@ func (e Event) String() string {
 	return fmt.Sprintf("more than %d members: no verdicts about the others", MaxMembers)
 }
 
-// maxNamed limits the members that a sentence names.
+// maxNamed limits the member names in the text of an event.
 const maxNamed = 8
 
 func join(all []gossip.Address) string { return gossip.Few(all, maxNamed) }

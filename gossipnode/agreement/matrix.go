@@ -7,8 +7,8 @@ import (
 	"gossiprpc/internal/gossip"
 )
 
-// Matrix returns the message that tells a peer the digest d and the rows of its endpoints. The caller
-// must not change the message, because all peers get the same one at an instant.
+// Matrix returns a gossip message with the digest d, and the known row of the suspect matrix for each entry of d. The
+// caller must not change the message, because it is cached and shared between peers.
 func (s *State) Matrix(now time.Time, d gossip.Digest) gossip.Matrix {
 	if s.cached.Columns == nil || !now.Equal(s.cachedAt) || !slices.Equal(d, s.cached.Digest) {
 		s.cached, s.cachedAt = s.write(now, d), now
@@ -35,8 +35,9 @@ func (s *State) write(now time.Time, d gossip.Digest) gossip.Matrix {
 	return m
 }
 
-// columns returns all members that have not left and are not buried, sorted. Without those that the node has only
-// learnt of, it would pass rows on incompletely.
+// columns returns the addresses that the suspect matrix has columns for, sorted: all members that have not left and
+// are not buried. Members known only by name are included, because the rows that the node relays may have opinions
+// about them.
 func (s *State) columns() []gossip.Address {
 	if s.cachedColumns != nil {
 		return s.cachedColumns

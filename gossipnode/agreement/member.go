@@ -12,52 +12,69 @@ import (
 type member struct {
 	address               gossip.Address
 	generation, heartbeat int32
-	beatAt                time.Time // when it sent that heartbeat
-	startedAt             time.Time // when the node first heard of the member's current process
-	life                  life      // of that process
-	decides               bool      // it has a vote, as its app version shows
+	// beatAt is when the member sent its latest known heartbeat.
+	beatAt time.Time
+	// startedAt is when the node first heard of the member's current process.
+	startedAt time.Time
+	life      life
+	// decides is set if the member takes part in votes, as its app version shows. Python nodes do not.
+	decides bool
 
-	aliveAt    time.Time // when it was last up, by a heartbeat or an answer
-	answeredAt time.Time // when it last answered a call
-	acceptedAt time.Time // when its machine last accepted a knock
-	silence    silence   // since aliveAt
-	badLink    bool      // it did not answer the node's last calls, but news has shown that it ran
+	// aliveAt is the time of the member's last sign of life: a heartbeat, or an answer to a call.
+	aliveAt time.Time
+	// answeredAt is when the member last answered one of the node's calls.
+	answeredAt time.Time
+	// acceptedAt is when the member's machine last accepted a TCP probe.
+	acceptedAt time.Time
+	// silence describes the calls that have gone unanswered since aliveAt.
+	silence silence
+	// badLink is set if the member did not answer the node's last calls, although gossip shows that it was running.
+	badLink bool
 
-	accusedAt      time.Time // when the node last heard of a new accusation against it
-	firstAccusedAt time.Time // when the first accusation since aliveAt was made
+	// accusedAt is when the node last learnt that another member accuses this one.
+	accusedAt time.Time
+	// firstAccusedAt is when another member first accused this one after its last sign of life.
+	firstAccusedAt time.Time
 
-	opinions opinions  // of other members
-	row      int32     // heartbeat at which it had these opinions, or noRow
-	rowAt    time.Time // when it sent that heartbeat
+	// opinions is the member's own row of the suspect matrix.
+	opinions opinions
+	// row is the value of the member's heartbeat counter when it wrote that row, or noRow.
+	row int32
+	// rowAt is when the member wrote its row.
+	rowAt time.Time
 
 	status      Status
 	statusSince time.Time
 	failure     failure
-	buried      bool // see buried.go
+	// buried is set if the member was taken out of the matrix. See buried.go.
+	buried bool
 }
 
 // life is what the node knows of a member's process.
 type life uint8
 
 const (
-	nameOnly  life = iota // the node has only learnt the name: see readEntry
-	proven                // the member has been up since then
-	restarted             // it runs in a new process, and no event has said so yet
+	// nameOnly means that the node knows the member's name, but has had no sign of life from it.
+	nameOnly life = iota
+	// proven means that the member has given a sign of life.
+	proven
+	// restarted means that the member runs in a new process, and no event has reported that yet.
+	restarted
 )
 
-// noRow is the row of a member whose current process has told no opinions.
+// noRow is the value of member.row until the node has received a row from the member's current process.
 const noRow = -1
 
 // accused reports whether another member has begun to suspect the member since its last sign of life.
 func (m *member) accused() bool { return m.accusedAt.After(m.aliveAt) }
 
-// ended reports whether the member was declared failed, or has left.
+// ended reports whether the member is declared failed, or has left.
 func (m *member) ended() bool { return m.status == Dead || m.status == Gone }
 
-// active reports whether the member has given a sign of life, and has not ended since.
+// active reports whether the member has given a sign of life, and has neither failed nor left.
 func (m *member) active() bool { return m.life != nameOnly && !m.ended() }
 
-// votes reports whether the member decides by itself, and is active or recovering. See [State.half].
+// votes reports whether the member has a vote. It must take part in votes at all, and be active or recovering.
 func (m *member) votes() bool { return m.decides && (m.active() || m.recovering()) }
 
 func (s *State) admit(a gossip.Address) *member {
@@ -70,14 +87,15 @@ func (s *State) admit(a gossip.Address) *member {
 	return m
 }
 
-// hear takes over what is new in a peer's gossip: risen heartbeats, and the rows of their senders.
+// hear merges a peer's gossip: newer heartbeats, and newer rows of the suspect matrix.
 func (s *State) hear(in Heard) {
 	if all := s.columns(); slices.Equal(in.Columns, all) {
-		in.Columns = all // so that over need not compare the names for each row
+		// Share the slice, so that withColumns can compare pointers instead of names for each row.
+		in.Columns = all
 	}
 	for i, e := range in.Digest {
 		if e.Address == s.config.Self {
-			continue // nobody else can tell what this node thinks
+			continue // the node knows its own state best
 		}
 		row, aged := gossip.Row{}, e.Address == in.From
 		if i < len(in.Rows) {
@@ -101,18 +119,20 @@ func (s *State) hear(in Heard) {
 	}
 }
 
-// recent reports whether a relayed heartbeat of this age shows that a named member runs. Peers that were cut off keep
-// different old heartbeats of a dead member, so a higher one is not enough. The heartbeat must be from well after the
-// node's start, because its age leaves out the time that it has travelled.
+// recent reports whether a relayed heartbeat of this age proves that m is running, when m is known only by name.
+//
+// A higher heartbeat alone is no proof, because peers that were cut off keep different old heartbeats of a dead
+// member. The heartbeat must also date from well after the node's own start, because its age does not include the
+// time in transit.
 func (s *State) recent(m *member, age time.Duration) bool {
 	return s.arrival().Add(-age).After(latest(s.began.Add(s.config.Fail/2), m.statusSince.Add(-s.config.Fail)))
 }
 
-// readEntry takes over what an entry tells of a member. aged says that the age of the news is known.
+// readEntry merges the digest entry e into m. aged says that the heartbeat's age is known, and proof that the entry
+// shows m to be running.
 //
-// A member that may have died before the node learnt of it does not count until it speaks, answers,
-// or has a higher heartbeat (proof). Otherwise a newcomer would count the dead among the members that
-// it should reach, and consider itself cut off.
+// A member counts only after such proof, because it may have died before the node learnt its name. Otherwise a new
+// node would count dead members among those that it should reach, and consider itself cut off.
 func (s *State) readEntry(m *member, e gossip.DigestEntry, row gossip.Row, aged, proof bool) {
 	newer := e.NewerThan(m.generation, m.heartbeat)
 	if row.Left && (newer || e.Generation == m.generation && e.Heartbeat == m.heartbeat) {
@@ -140,7 +160,8 @@ func (s *State) readEntry(m *member, e gossip.DigestEntry, row gossip.Row, aged,
 	m.badLink = m.badLink && m.life != restarted
 }
 
-// readRow takes over the row of a member, if it is new.
+// readRow stores a member's row of the suspect matrix, if it is newer than the known one. It also notes new
+// accusations in the row.
 func (s *State) readRow(m *member, e gossip.DigestEntry, row gossip.Row, columns []gossip.Address) {
 	reported := e.Heartbeat - row.Behind
 	if row.Behind > e.Heartbeat || m.life == nameOnly || m.status == Gone || e.Generation != m.generation ||
@@ -152,7 +173,8 @@ func (s *State) readRow(m *member, e gossip.DigestEntry, row gossip.Row, columns
 	m.rowAt = s.arrival().Add(-row.Age).Add(-time.Duration(row.Behind) * s.config.Heartbeat)
 	for i := range row.Suspected.Below(len(columns)) {
 		accused := s.members[columns[i]]
-		// An accusation that lasts counts again, because the node may have missed that it ended and began anew.
+		// A repeated accusation counts as new once it is T_fail later than the accused member's last sign of life.
+		// The node may have missed that it ended and began again.
 		lasts := accused != nil && accused.active() && m.rowAt.Sub(accused.aliveAt) > s.config.Fail
 		if accused == nil || was.suspects(accused.address) && !lasts {
 			continue
@@ -160,7 +182,9 @@ func (s *State) readRow(m *member, e gossip.DigestEntry, row gossip.Row, columns
 		if accused.accusedAt = s.now; !accused.firstAccusedAt.After(accused.aliveAt) {
 			accused.firstAccusedAt = m.rowAt
 		}
-		if was.vouches(accused.address) { // the accuser needs new rows for its verdict, even if all others have theirs
+		// The accuser has changed its mind, and needs fresh rows for its verdict. So keep gossiping, even if all
+		// other members have reached theirs.
+		if was.vouches(accused.address) {
 			s.troubledAt = s.now
 		}
 	}
@@ -173,13 +197,13 @@ func (m *member) alive(at time.Time) {
 		return
 	}
 	if m.silence.accusing {
-		m.rowAt = time.Time{} // its opinions are from before its silence
+		m.rowAt = time.Time{} // its row dates from before its silence, so it must not count as a vote
 	}
 	m.silence, m.badLink = silence{}, true
 }
 
-// answered records that a member is up. It leaves a verdict as it is: news of the member will show whether
-// it has restarted.
+// answered records that a member has answered a call. An answer alone does not undo a verdict, because only the
+// member's next heartbeat shows whether it has restarted.
 func (s *State) answered(a gossip.Address) {
 	if m := s.members[a]; m != nil && !m.buried && (!m.ended() || m.recovering()) {
 		m.alive(s.now)
@@ -187,7 +211,7 @@ func (s *State) answered(a gossip.Address) {
 	}
 }
 
-// leave marks a member that has left. It has no row and gets no verdict any more.
+// leave marks a member as having left. Its row is dropped, and it can no longer be declared failed.
 func (s *State) leave(m *member) {
 	if m == nil || m.status == Gone {
 		return

@@ -6,10 +6,10 @@ import (
 	"gossiprpc/internal/gossip"
 )
 
-// opinions are a row of the matrix: what a member thinks of the others. It shares the memory of the
-// message that it came with.
+// opinions is one row of the suspect matrix: what a member thinks of the others. It shares memory with the message
+// that it came in.
 type opinions struct {
-	columns         []gossip.Address // sorted; bit i is about columns[i]
+	columns         []gossip.Address // sorted; bit i of said and suspected is about columns[i]
 	said, suspected gossip.Bits
 }
 
@@ -45,7 +45,7 @@ func (o opinions) vouches(a gossip.Address) bool {
 	return listed && o.said.Has(i) && !o.suspected.Has(i)
 }
 
-// withColumns returns the opinions about other columns, which are sorted too.
+// withColumns returns the same opinions, rearranged for another sorted list of columns.
 func (o opinions) withColumns(columns []gossip.Address) opinions {
 	if len(columns) > 0 && len(o.columns) == len(columns) && &o.columns[0] == &columns[0] || slices.Equal(o.columns, columns) {
 		return o

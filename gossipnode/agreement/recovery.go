@@ -2,24 +2,33 @@ package agreement
 
 import "time"
 
-// A member that loses most of its packets fails and returns again and again, and programs would fail over each time.
-// So a failed process returns only when it has been sound for [Config.Recover]. A new process returns at once.
+// A member that loses most of its packets would fail and return again and again, and programs would fail over each
+// time. So a process that was declared failed is held back: it returns only after it has kept answering for
+// [Config.Recover]. The hold grows if it fails again. A restarted process returns at once.
 
-// failure is what the node remembers of its verdicts about a member.
+// failure is the node's last failure verdict about a member.
 type failure struct {
-	generation int32         // of the process that was last declared failed
-	at         time.Time     // of that verdict
-	hold       time.Duration // how long that process must be sound
-	soundSince time.Time     // zero: it has given no sign of life, or has been silent again
+	// generation identifies the process that was declared failed.
+	generation int32
+	at         time.Time // time of the verdict
+	// hold is how long that process must keep answering before it counts as alive again.
+	hold time.Duration
+	// soundSince is when the process began to answer again. It is zero while the process is silent.
+	soundSince time.Time
 }
 
 const (
-	holdGrowth      = 4  // factor for each further verdict about a process
-	maxHoldFactor   = 16 // in Config.Recover
-	holdResetFactor = 64 // in Config.Recover; a verdict that much later counts as a first one
+	// holdGrowth multiplies the hold each time the same process is declared failed again.
+	holdGrowth = 4
+	// maxHoldFactor limits how long a flapping member is held back, as a multiple of Config.Recover.
+	maxHoldFactor = 16
+	// holdResetFactor is the time between two verdicts after which the hold starts again at its shortest, as a
+	// multiple of Config.Recover.
+	holdResetFactor = 64
 )
 
-// noteFailure records a verdict. Only a later sign of life can take it back.
+// noteFailure records a failure verdict, and sets how long the member is held back if it answers again. It restarts
+// the member's silence, so that only a sign of life from after the verdict counts.
 func (s *State) noteFailure(m *member) {
 	last, hold := m.failure, s.config.Recover
 	if last.generation == m.generation && s.now.Sub(last.at) < holdResetFactor*hold {
@@ -29,11 +38,12 @@ func (s *State) noteFailure(m *member) {
 	m.silence = silence{since: s.now, accusing: true}
 }
 
-// recovering reports whether a failed member has given a sign of life, and is being tried.
+// recovering reports whether a member is declared failed, but has given a sign of life and is waiting out its hold.
 func (m *member) recovering() bool { return m.status == Dead && !m.failure.soundSince.IsZero() }
 
-// recovered reports whether a failed member may return. A silence that only this node sees is a bad link, and does
-// not count against the member.
+// recovered reports whether a failed member counts as alive again: it has restarted, or has kept answering for its
+// whole hold. A new silence restarts the hold if another member confirms it, or if it lasts for T_fail. A shorter
+// silence that only this node sees is taken for a bad link.
 func (s *State) recovered(m *member) bool {
 	f := &m.failure
 	if m.silent() {

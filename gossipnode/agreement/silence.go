@@ -7,37 +7,45 @@ import (
 	"gossiprpc/internal/gossip"
 )
 
-// The way in which calls fail decides how long a verdict waits:
+// The wait before a verdict depends on how the calls to the member fail:
 //
 //	the calls                          the member                     the wait
 //	are refused                        has crashed                    Config.Fail
 //	get no connection                  has no power, or is cut off    Config.Outage
-//	fail otherwise, or go unanswered   may only stand still           Config.Stall
+//	fail otherwise, or go unanswered   may only be stalled            Config.Stall
 //
-// The kernel of a running machine accepts connections also while the process stands still. So the node knocks if a
-// call is late: it opens a fresh connection and closes it.
+// If a call is late, the node tells the last two cases apart with a TCP probe, called a knock. It opens a new
+// connection and closes it. The kernel of a running machine accepts the connection even while the process is stalled.
 
-// Cause is what the transport has found out about a call in vain.
+// Cause is what the transport knows about why a call failed.
 type Cause uint8
 
 const (
-	Unexplained Cause = iota // no answer has come, or the error says nothing about the member
-	Refused                  // no process listens, or another member has answered
-	Unreachable              // a knock has got no connection
+	// Unexplained means that no answer has come, or that the error says nothing about the member.
+	Unexplained Cause = iota
+	// Refused means that no process listens at the address, or that another member has answered there.
+	Refused
+	// Unreachable means that a TCP probe got no connection.
+	Unreachable
 )
 
-// silence is a time in which the node calls a member in vain. Its zero value means that there is none.
+// silence is a period in which a member answers none of the node's calls. The zero value means that the member is not
+// silent.
 type silence struct {
-	since    time.Time // start of the first call in vain
-	lastCall time.Time // start of the latest one
-	agreedAt time.Time // since when half of the members accuse the member; zero: they do not
-	accusing bool      // more than a single call was lost, so the node accuses the member
+	// since and lastCall are the start times of the first and the latest unanswered call.
+	since    time.Time
+	lastCall time.Time
+	// agreedAt is when half of the members came to accuse the member. It is zero while fewer do.
+	agreedAt time.Time
+	// accusing is set once the silence is more than a single lost call. The node then accuses the member in its own
+	// row.
+	accusing bool
 	cause    Cause
 }
 
 func (m *member) silent() bool { return !m.silence.since.IsZero() }
 
-// silentFor returns for how long the node has called a member in vain.
+// silentFor returns how long a member has left the node's calls unanswered, or 0 if it is not silent.
 func (s *State) silentFor(m *member) time.Duration {
 	if !m.silent() {
 		return 0
@@ -45,9 +53,12 @@ func (s *State) silentFor(m *member) time.Duration {
 	return s.now.Sub(m.silence.since)
 }
 
-// unanswered records that a member is silent. A single lost call is no reason to accuse it, unless
-// another member does or it hangs. Otherwise all nodes would call each other all the time when messages are lost.
-// A call from before the node stood still may have failed for that reason.
+// unanswered records a failed call to a member. It ignores calls from before a stall of the node itself, which may be
+// why they failed.
+//
+// The node normally accuses the member only after a second failed call. Otherwise, on a lossy network, all nodes
+// would probe each other all the time. One call is enough if another member already accuses it, or if its process
+// hangs.
 func (s *State) unanswered(in Unanswered) {
 	m := s.members[in.Node]
 	if m == nil || m.status == Gone || in.Called.Before(s.stallEndedAt) || in.Routine && s.excused(m) {
@@ -67,18 +78,21 @@ func (s *State) unanswered(in Unanswered) {
 	}
 	t.lastCall = latest(t.lastCall, in.Called)
 	if self := s.members[s.config.Self]; m.hangs(in) && self != nil && self.rowAt.Equal(s.now) {
-		self.opinions = s.own() // late calls are found at a heartbeat, and need not wait for the next row
+		// Late calls are found just after a heartbeat has written the node's row. Rewrite the row, so that the
+		// accusation need not wait for the next heartbeat.
+		self.opinions = s.own()
 	}
 }
 
-// excusedFor limits, in T_fail, how long a bad link excuses a member without news. Members of earlier versions do
-// not watch it in the node's place.
+// excusedFor limits how long a bad link can excuse a member that gives no sign of life, as a multiple of T_fail. The
+// limit is needed because members of earlier releases do not take over watching it.
 const excusedFor = 150
 
-// excused reports whether a bad link explains why a member does not answer. The node then relies on others to watch
-// the member, so it must reach one that knows the member.
+// excused reports whether the node may ignore a member's silence because the link to it is known to be bad. The node
+// then relies on others to watch the member. So it must reach at least one member that considers m alive.
 func (s *State) excused(m *member) bool {
-	accused := m.accused() || !m.silence.agreedAt.IsZero() // a newcomer agrees without an accusation
+	// Agreement counts too, because a new member that does not know m votes against it without an accusation.
+	accused := m.accused() || !m.silence.agreedAt.IsZero()
 	watches := func(by *member) bool {
 		reached := by.address != s.config.Self && !by.silent() && !by.badLink
 		return reached && by.counted() && by.opinions.vouches(m.address)
@@ -87,27 +101,30 @@ func (s *State) excused(m *member) bool {
 		slices.ContainsFunc(s.sorted, watches)
 }
 
-// Doubtful reports whether the node expects no answer from a member: it is silent, or behind a bad link.
+// Doubtful reports whether the node expects no answer from a member, because the member is silent, behind a bad link,
+// or not known to be running.
 func (s *State) Doubtful(a gossip.Address) bool {
 	m := s.members[a]
 	return m == nil || m.silent() || m.badLink || !m.active()
 }
 
-// Woke returns when the node last went on after it had stood still.
+// Woke returns when the node's own process last resumed after a stall.
 func (s *State) Woke() time.Time { return s.stallEndedAt }
 
-// WantsKnock reports whether a knock can tell more about a call that is late. One accepted knock is enough for a
-// silence. Further ones would fill the backlog of a stalled process, which then looks like a dead machine.
+// WantsKnock reports whether the node should send a TCP probe to find out why a call is late. One accepted probe is
+// enough for each silence. Further ones would fill the listen backlog of a stalled process, which would then look
+// like a dead machine.
 func (s *State) WantsKnock(late Unanswered) bool {
 	m := s.members[late.Node]
 	return s.config.Outage < s.config.Stall && m != nil && (m.active() || m.recovering()) && !m.accepts() &&
 		!s.lost(m) && late.Called.After(m.aliveAt) && (!late.Routine || !s.excused(m))
 }
 
-// Witnesses returns the responsive members if a verdict needs a knock at one of them, and otherwise nil.
+// Witnesses returns the responsive members if a verdict is waiting for proof that the node can open new connections.
+// The caller should send a TCP probe to one of them. Otherwise Witnesses returns nil.
 //
-// A full conntrack table or a failed name server lets no new connection through, while open ones still carry
-// accusations. Calls in vain then say nothing about a member.
+// With a full conntrack table or a failed name server, new connections fail while open ones still carry gossip.
+// Failed calls then say nothing about the member.
 func (s *State) Witnesses() (all []gossip.Address) {
 	if !slices.ContainsFunc(s.sorted, func(m *member) bool {
 		return m.active() && m.silent() && !s.witnessed(m) && s.seconded(m)
@@ -122,8 +139,9 @@ func (s *State) Witnesses() (all []gossip.Address) {
 	return all
 }
 
-// witnessed reports whether the node has opened a connection since m fell silent, or needs no witness. One of two
-// members has none.
+// witnessed reports whether the node has opened a new connection to any member since m fell silent. A new connection
+// shows that the node's own network works. No such proof is needed without [Config.Witness], or with only two
+// members, where there is no third one to connect to.
 func (s *State) witnessed(m *member) bool {
 	if !s.config.Witness || !s.dialedAt.Before(m.silence.since) {
 		return true
@@ -132,15 +150,16 @@ func (s *State) witnessed(m *member) bool {
 	return of <= 2
 }
 
-// accepts reports whether the member's machine has accepted a knock since the member's last sign of life.
+// accepts reports whether the member's machine has accepted a TCP probe since the member's last sign of life.
 func (m *member) accepts() bool { return m.acceptedAt.After(m.aliveAt) }
 
-// hangs reports whether a call is late although the member's machine has since accepted a knock.
+// hangs reports whether the member's process seems to hang: a call is late, although its machine has accepted a TCP
+// probe since the call began.
 func (m *member) hangs(in Unanswered) bool {
 	return in.Cause == Unexplained && m.acceptedAt.After(in.Called)
 }
 
-// wait returns how long a member may be silent.
+// wait returns how long a member may be silent before a verdict. The wait depends on how its calls fail.
 func (s *State) wait(m *member) time.Duration {
 	switch {
 	case m.silence.cause == Refused:
@@ -151,9 +170,13 @@ func (s *State) wait(m *member) time.Duration {
 	return s.config.Stall
 }
 
-// waitEnds returns when the wait for a silent member ends. It counts from the first call in vain, or from the first
-// accusation if the cause is known. The accuser may be wrong, so it shortens the wait only a little. The wait counts
-// from T_fail before the agreement at the earliest, because the node's earlier calls may have failed by its own fault.
+// waitEnds returns when the wait before a verdict about a silent member is over. The wait normally starts with the
+// node's first unanswered call. There are two adjustments:
+//
+//   - If the node knows why its calls fail, an earlier accusation by another member moves the start back. It does so
+//     by at most T_fail/2, because the accuser may be wrong.
+//   - The wait starts at most T_fail before half of the members agreed. The node's earlier calls may have failed
+//     because of its own network.
 func (s *State) waitEnds(m *member) time.Time {
 	since, wait := m.silence.since, s.wait(m)
 	if first := m.firstAccusedAt; first.After(m.aliveAt) && first.Before(since) {

@@ -8,19 +8,26 @@ import (
 
 // Verdicts is a node's view of the whole cluster.
 type Verdicts struct {
-	CutOff  bool     // the node hears fewer than half of the members, and declares nobody failed
-	Hears   int      // members that it hears, itself included
-	Of      int      // members that it should hear: those that have not failed
-	Members []Member // sorted by address, with the node itself
+	// CutOff is set if the node hears fewer than half of the members. It then declares nobody failed.
+	CutOff bool
+	// Hears is the number of voting members that the node hears, itself included.
+	Hears int
+	// Of is the number of voting members. Failed members count only if they are answering again.
+	Of int
+	// Members lists all members, including the node itself, sorted by address.
+	Members []Member
 }
 
 // Member is the verdict about one member.
 type Member struct {
-	Node        gossip.Address
-	Status      Status
-	Since       time.Time // when Status last changed
-	Heard       time.Time // when the member last sent a heartbeat that the node knows of
-	Unreachable bool      // it does not answer, and the node is cut off
+	Node   gossip.Address
+	Status Status
+	// Since is when Status last changed.
+	Since time.Time
+	// Heard is when the member sent the latest heartbeat that the node knows of.
+	Heard time.Time
+	// Unreachable is set if the member does not answer, but gets no verdict because the node is cut off.
+	Unreachable bool
 }
 
 // Verdicts returns the verdicts as of the last step.
@@ -36,7 +43,8 @@ func (s *State) Verdicts() Verdicts {
 	return v
 }
 
-// Status returns the status of a member, and since when it has had it. Other names are Unknown.
+// Status returns the status of a member, and when it last changed. It returns Unknown for an address that is no
+// member.
 func (s *State) Status(a gossip.Address) (Status, time.Time) {
 	if m := s.members[a]; m != nil {
 		return m.status, m.statusSince
@@ -47,13 +55,14 @@ func (s *State) Status(a gossip.Address) (Status, time.Time) {
 // CutOff reports whether the node hears fewer than half of the members.
 func (s *State) CutOff() bool { return s.cutOff }
 
-// SuspectedBy reports whether a member's row suspects the node itself, and is newer than since.
+// SuspectedBy reports whether the member a suspects this node, according to a row that it wrote after since.
 func (s *State) SuspectedBy(a gossip.Address, since time.Time) bool {
 	m := s.members[a]
 	return m != nil && m.rowAt.After(since) && m.opinions.suspects(s.config.Self)
 }
 
-// CalmSince returns the time since which no member has joined, changed its status, or been silent or accused.
+// CalmSince returns when the cluster was last unsettled: a member joined or changed its status, or was silent or
+// accused.
 func (s *State) CalmSince() time.Time { return latest(s.changedAt, s.troubledAt) }
 
 // SoundSince is like [State.CalmSince], but ignores members that join or leave.

@@ -9,17 +9,16 @@ import (
 	"gossiprpc/internal/gossip"
 )
 
-// A node needs no provider if its settings name the protocol and some seeds, and then it needs no
-// monitor either.
+// A node whose settings name a protocol and some seeds runs without a provider. The monitor is then optional too.
 
-// admitItself starts the protocol that the settings name.
+// admitItself starts the protocol named in the settings, without asking a provider.
 func (p *Machine) admitItself() {
 	spec, _ := protocol.ByName(p.config.Protocol) // Validate has checked it
 	p.provider.asked, p.provider.number = true, int32(spec.Number)
 	p.joined(spec)
 }
 
-// ownList returns what stands for the provider's list: the seeds and all nodes that the node knows,
+// ownList returns the member list of a node that has no provider: its seeds and all nodes that it knows. The list is
 // sorted, so that nodes that know the same members have the same ring.
 func (p *Machine) ownList() []gossip.Address {
 	list := append([]gossip.Address{p.config.Self}, p.config.Seeds...)
@@ -30,7 +29,8 @@ func (p *Machine) ownList() []gossip.Address {
 	return slices.Compact(list)
 }
 
-// validateServers checks the addresses of the monitor and the provider, or what takes their place.
+// validateServers checks the addresses of the monitor and the provider. Without a provider, it checks the protocol
+// and the seeds instead.
 func (c Config) validateServers() error {
 	if c.Quiet && (c.Protocol == "" || c.Monitor != "") {
 		return errors.New("quiet: want a protocol and no monitor")

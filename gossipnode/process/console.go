@@ -10,7 +10,7 @@ import (
 	"gossiprpc/internal/machine"
 )
 
-// prompt is the original's. It begins with a newline and has none at the end.
+// prompt is the Python original's prompt. It begins with a newline and has none at the end.
 const prompt = "\n1.connect\n2.stop\n3.collect"
 
 // digestFile is the file that collect writes.

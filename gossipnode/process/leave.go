@@ -7,8 +7,8 @@ import (
 	"gossiprpc/internal/machine"
 )
 
-// leave tells some peers that the node leaves the cluster, so that nobody takes that for a failure.
-// The process ends when these calls have ended. A quiet node says itself when it is gone.
+// leave starts a graceful shutdown. The node tells some peers that it leaves, so that they do not declare it failed.
+// The process exits when these calls have ended. With Config.Quiet, it exits when the protocol emits Gone instead.
 func (p *Machine) leave() {
 	if !p.config.Agree && (p.node == nil || !p.node.Protocol().Leaves()) {
 		p.print("leave needs --agree or the protocol swim: otherwise the other nodes cannot tell a node that leaves from one that fails\n")
@@ -32,10 +32,10 @@ func (p *Machine) leave() {
 	p.leaveCallEnded(0)
 }
 
-// Unheard is the error with which a quiet node ends if it has left in vain.
+// Unheard is the exit error of a node with Config.Quiet if no peer has acknowledged that it leaves.
 const Unheard = "leave: no member has answered, so the others may declare this one failed"
 
-// gone ends the process of a quiet node that has left.
+// gone ends the process of a node with Config.Quiet that has finished leaving.
 func (p *Machine) gone(e protocol.Gone) {
 	var exit machine.Exit
 	if e.Unheard {
@@ -44,8 +44,8 @@ func (p *Machine) gone(e protocol.Gone) {
 	p.emit(exit)
 }
 
-// leaveCallEnded notes that the call with this ID has ended. It ends the process if the node leaves, and
-// that was the last call.
+// leaveCallEnded notes that the call with this ID has ended. If the node is leaving and waits for no other call, the
+// process exits.
 func (p *Machine) leaveCallEnded(id uint64) {
 	if p.leaveCalls == nil {
 		return

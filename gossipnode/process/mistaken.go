@@ -7,10 +7,9 @@ import (
 	"gossiprpc/internal/machine"
 )
 
-// identify detects settings that name a provider as the monitor, or the reverse. A node registers
-// and joins by the same method, setMapping. A provider answers with the number of its protocol, a
-// monitor with nil, and originals do the same. identify turns a wrong answer into an error, so that
-// the call is retried.
+// identify detects that the configured monitor is really a provider, or the reverse. Both servers have the method
+// setMapping, but a provider answers with its protocol number and a monitor with nil. The Python servers do the same.
+// identify turns the wrong kind of answer into an error, so that the call is retried.
 func (p *Machine) identify(kind callKind, e machine.Ended) machine.Ended {
 	switch number := e.Answer.Protocol; {
 	case e.Error != nil:
@@ -24,8 +23,7 @@ func (p *Machine) identify(kind callKind, e machine.Ended) machine.Ended {
 	return e
 }
 
-// mistaken prints and logs once that a setting names the wrong process. It returns the error of the
-// call.
+// mistaken warns once that the address a belongs to the wrong kind of server. It returns the error for the call.
 func (p *Machine) mistaken(said *bool, a gossip.Address, what string) *machine.CallError {
 	text := fmt.Sprintf("%s %s", a, what)
 	if !*said {

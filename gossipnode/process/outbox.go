@@ -9,32 +9,49 @@ import (
 	"gossiprpc/internal/machine"
 )
 
-// outbox sends the node's reports to the monitor without delaying gossip. It keeps the latest
-// report of each kind and makes one call at a time. While the monitor is away, newer reports
-// replace older ones. If the monitor has forgotten the node, the node registers again.
-// Heartbeats go in each interval, whatever becomes of the other reports: see heartbeat.
+// outbox sends the node's reports to the monitor. A slow monitor must never hold up gossip, so reports wait in a
+// queue, where a newer one replaces an older one of the same kind.
+//
+// A flush sends the queued reports, one call at a time. Only a heartbeat may overtake a slow call, because a late
+// heartbeat makes the node look dead. If the monitor has restarted or has forgotten the node, the node registers
+// again.
 type outbox struct {
-	queue       reports // for the next flush
-	sending     reports // in the flush under way
-	step        step
-	began       time.Time // when the current call of the flush began
-	extraBeats  int       // heartbeats under way beside the flush
-	extraBeatAt time.Time // when a waiting heartbeat goes beside the flush; zero: none waits
-	retryAt     time.Time // when to retry after a failure; zero: not due
-	waits       machine.Waits
+	// queue holds the reports for the next flush.
+	queue reports
+	// sending holds the reports that the current flush has yet to deliver.
+	sending reports
+	step    step
+	// began is when the current call of the flush began.
+	began time.Time
+	// extraBeats is the number of pending heartbeat calls that were made outside the flush.
+	extraBeats int
+	// extraBeatAt is when a queued heartbeat stops waiting for the flush and is sent on its own. It is zero if no
+	// heartbeat is waiting.
+	extraBeatAt time.Time
+	// retryAt is when to retry after a failed call, or zero if no retry is due.
+	retryAt time.Time
+	waits   machine.Waits
 
-	introduced     bool // the node has registered, and has not been forgotten
-	registered     bool // the monitor knows the node, as far as can be told
-	trafficDue     bool // the flush still has to report the bytes sent
-	trafficRefused bool // the monitor refuses that report
+	// introduced is set once the node has registered. It is cleared when the monitor turns out not to list the node.
+	introduced bool
+	// registered is set while the node assumes that the monitor lists it. A failed call clears it, so that the node
+	// checks before its next report.
+	registered bool
+	// trafficDue is set if the current flush still has to report the bytes sent.
+	trafficDue bool
+	// trafficRefused is set if the monitor does not accept traffic reports.
+	trafficRefused bool
 	settings       settings
-	sendSeparately bool // the monitor has refused the call with all reports: make a call for each
+	// sendSeparately is set if the monitor has refused the combined report. The current flush then makes one call per
+	// report.
+	sendSeparately bool
 	away           bool
 
-	// knownNamesOnly is set after the monitor has refused a vector. The node then sends only names that the
-	// monitor knows, because an original refuses a vector with any other name.
+	// knownNamesOnly is set after the monitor has refused a fault vector. The node then sends the vector again with
+	// only the names that the monitor knows, because a Python monitor refuses any other name.
 	knownNamesOnly bool
-	known          []gossip.Address // names that the monitor knows, by its last answer
+	// known holds the names that the monitor listed in its last answer.
+	known []gossip.Address
 }
 
 // reports holds the latest unsent report of each kind.
@@ -46,7 +63,7 @@ type reports struct {
 
 func (r reports) empty() bool { return !r.heartbeat && r.states == nil && r.vector == nil }
 
-// step is the current call of a flush.
+// step identifies the call of a flush that is pending.
 type step uint8
 
 const (
@@ -61,8 +78,8 @@ const (
 	sendingSettings
 )
 
-// large reports whether all reports go in one call. Nodes of small clusters make a call for each
-// report, as originals do.
+// large reports whether the reports are big enough to be combined into one call. Nodes of small clusters make one
+// call per report, as Python nodes do.
 func (r reports) large() bool {
 	return r.vector != nil && len(r.vector.Vector) > gossip.MaxPlain || r.states != nil && len(r.states.States) > gossip.MaxPlain
 }
@@ -78,7 +95,8 @@ func (p *Machine) report(e protocol.Effect) {
 	case protocol.ReportVector:
 		q.vector = &e
 	}
-	if !p.node.Crowded() { // otherwise feed flushes all reports of an event together
+	// In a large cluster, feed flushes once after all effects of the event, so that the reports go out together.
+	if !p.node.Crowded() {
 		p.flush()
 	}
 }
@@ -103,7 +121,7 @@ func (p *Machine) continueFlush() {
 	o, self := &p.reports, p.config.Self
 	switch {
 	case !o.registered && o.introduced:
-		// Registering again would begin a new incarnation, so ask first.
+		// Ask whether the monitor still lists the node. Registering again would look like a restart.
 		p.callMonitor(asking, machine.Mapping{})
 	case !o.registered:
 		p.callMonitor(registering, machine.Register{Node: self})
@@ -130,7 +148,7 @@ func (p *Machine) continueFlush() {
 	}
 }
 
-// combinedReport returns the reports of the flush as a single one.
+// combinedReport returns the reports of the current flush as a single request.
 func (p *Machine) combinedReport() machine.Report {
 	self := p.config.Self
 	r := machine.Report{Node: self}
@@ -144,8 +162,9 @@ func (p *Machine) combinedReport() machine.Report {
 	return r
 }
 
-// heartbeat queues a heartbeat, or sends it beside the flush if that waits for a retry or a late answer. A call is late
-// after half a heartbeat interval. Until then the heartbeat waits, because an original monitor has a backlog of 5.
+// heartbeat queues a heartbeat for the monitor. If the flush is waiting for a retry, or for an answer that is half a
+// heartbeat interval late, the heartbeat is sent in a call of its own. It does not overtake earlier, because a Python
+// monitor queues only five connections.
 func (p *Machine) heartbeat() {
 	o := &p.reports
 	o.queue.heartbeat = true
@@ -158,11 +177,11 @@ func (p *Machine) heartbeat() {
 	p.sendExtraBeat()
 }
 
-// maxExtraBeats limits the heartbeats under way beside a flush to those that begin within one timeout: 4 with the
-// original's intervals, and never more than 8.
+// maxExtraBeats limits the pending heartbeat calls outside a flush. It allows as many as begin within one call
+// timeout: 4 with the default intervals, and never more than 8.
 func maxExtraBeats(t protocol.Timing) int { return int(min(monitorTimeout(t)/t.Heartbeat+1, 8)) }
 
-// sendExtraBeat sends the waiting heartbeat if it is due.
+// sendExtraBeat sends the queued heartbeat in a call of its own, if it has waited long enough for the flush.
 func (p *Machine) sendExtraBeat() {
 	o := &p.reports
 	if !due(o.extraBeatAt, p.now) {
@@ -170,7 +189,9 @@ func (p *Machine) sendExtraBeat() {
 	}
 	o.extraBeatAt = time.Time{}
 	switch {
-	case o.step == idle && !o.introduced: // a registration after a heartbeat would look like a restart
+	// The node has not registered yet, so retry that instead. A registration after a heartbeat would look like a
+	// restart.
+	case o.step == idle && !o.introduced:
 		o.retryAt = p.now
 	case o.extraBeats < maxExtraBeats(p.config.Timing):
 		o.extraBeats++
@@ -191,7 +212,8 @@ func (p *Machine) callMonitor(s step, r machine.Request) {
 func (p *Machine) reported(e machine.Ended) {
 	o := &p.reports
 	done := o.step
-	if !p.provider.asked { // registering has ended, successfully or not: see start
+	// The first registration has ended, successfully or not, so the node may now join. See start.
+	if !p.provider.asked {
 		p.join()
 	}
 	switch {
@@ -204,8 +226,9 @@ func (p *Machine) reported(e machine.Ended) {
 	default:
 		o.putBack()
 		o.step, o.knownNamesOnly, o.sendSeparately = idle, false, false
-		o.registered = false // it may have been restarted: ask before the next report
-		// Another monitor may take the node in by a heartbeat, without a registration.
+		o.registered = false // the monitor may have restarted, so check before the next report
+		// The next monitor may accept more kinds of report. It may also add the node without a registration, so reset
+		// these flags here.
 		o.trafficRefused, o.settings.refused = false, false
 		o.retryAt = p.now.Add(o.waits.Next(p.jitter))
 		p.noticeMonitor(e.Error)
@@ -219,7 +242,7 @@ func (o *outbox) answered(done step, self gossip.Address, a machine.Answer) {
 	case asking:
 		o.known = a.Addresses
 		o.registered = slices.Contains(a.Addresses, self)
-		o.introduced = o.registered // else register
+		o.introduced = o.registered // if the monitor does not list the node, register again
 	case registering:
 		o.introduced, o.registered, o.trafficRefused = true, true, false
 		o.settings.refused = false
@@ -229,7 +252,7 @@ func (o *outbox) answered(done step, self gossip.Address, a machine.Answer) {
 	}
 }
 
-// clearSent removes what a successful call has reported.
+// clearSent removes the reports that the finished call has delivered.
 func (o *outbox) clearSent(done step) {
 	switch done {
 	case sendingHeartbeat:
@@ -245,23 +268,24 @@ func (o *outbox) clearSent(done step) {
 	}
 }
 
-// faulted handles a fault, by which the monitor refuses a report. The monitor may have forgotten
-// the node, so the node asks for the known names before it sends anything else. It then sends a
-// refused vector once more, with only these names.
+// faulted handles an XML-RPC fault, with which the monitor refuses a report. The monitor may have forgotten the node,
+// so the node asks for the monitor's list of names before it sends anything else. A refused vector is then sent once
+// more, with only those names.
 func (p *Machine) faulted(done step, text string) {
 	o, self := &p.reports, p.config.Self
 	switch {
-	case done == sendingAll: // an original, or it refuses a part: send the parts alone
+	case done == sendingAll: // a Python monitor, or one part was refused
 		o.sendSeparately = true
 		return
-	case done == sendingTraffic: // an original: ask again after the next registration
+	// A Python monitor has no traffic report. Try again after the next registration.
+	case done == sendingTraffic:
 		o.trafficRefused = true
 		o.clearSent(done)
 		return
-	case done == sendingSettings: // an original
+	case done == sendingSettings: // a Python monitor
 		o.settings.refused = true
 		return
-	case o.knownNamesOnly: // the part of a vector, too
+	case o.knownNamesOnly: // even the reduced vector was refused
 		p.log(machine.Warn, "the monitor refuses the vector", field("node", self), field("fault", text))
 		o.clearSent(done)
 		return
@@ -300,7 +324,7 @@ func (o *outbox) putBack() {
 	o.settings.told, o.settings.sent = machine.Settings{}, false
 }
 
-// noticeMonitor logs once that the monitor is away, and once that it is back.
+// noticeMonitor logs once when the monitor stops answering, and once when it answers again.
 func (p *Machine) noticeMonitor(err *machine.CallError) {
 	switch was := p.reports.away; {
 	case err != nil && !was:

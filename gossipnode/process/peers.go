@@ -13,10 +13,9 @@ import (
 	"gossiprpc/internal/machine"
 )
 
-// maxSends limits the calls to peers under way. maxAnswers limits those among them that answer
-// handshakes. The other calls are for the node's own rounds: two rounds can have 80 calls under
-// way. So handshakes from unreachable addresses, whose answers time out slowly, cannot block the
-// rounds.
+// maxSends limits the pending calls to peers. maxAnswers limits how many of them may be replies in a handshake (ACK
+// or ACK2). The rest is for the node's own rounds, two of which can have 80 calls pending. Replies to unreachable
+// addresses time out slowly, and must not block the rounds.
 const (
 	maxSends   = 160
 	maxAnswers = 64
@@ -26,14 +25,14 @@ const (
 // protocol yet, so the peers must gossip to another node.
 const notJoined = "not in the cluster yet: waiting for the provider"
 
-// otherProtocol ends the fault that peers get for a message of another protocol.
+// otherProtocol is the end of the fault text for a message that belongs to another protocol.
 const otherProtocol = "all nodes need the same protocol"
 
-// otherNode is in the fault that peers get for a message to another node. Such messages arrive because
-// IP addresses are reused.
+// otherNode is part of the fault text for a message that was meant for another node. These messages arrive because IP
+// addresses are reused.
 const otherNode = "is not here: its name leads to"
 
-// isLeaving ends the fault that peers get from a quiet node that leaves.
+// isLeaving is the end of the fault text with which a node with Config.Quiet refuses calls while it leaves.
 const isLeaving = "is leaving the cluster"
 
 // joined creates the protocol's state after the provider has answered which protocol it is.
@@ -80,8 +79,8 @@ func (p *Machine) joined(s protocol.Spec) {
 	}
 }
 
-// generation returns the start time in Unix seconds, within the range of XML-RPC's int, which ends
-// in 2038.
+// generation returns the generation of a process: its start time in Unix seconds. A restarted node thus outranks its
+// old entries without keeping a file on disk. The value must fit XML-RPC's int, which it does until 2038.
 func generation(start time.Time) int32 {
 	return int32(min(max(start.Unix(), 0), gossip.MaxGeneration))
 }
@@ -99,7 +98,8 @@ func (p *Machine) called(r machine.Request) {
 	case p.node == nil:
 		p.emit(machine.Reply{Fault: notJoined})
 	case misdirected && p.node.Knows(other.To) && (p.config.Agree || p.node.Protocol().Decides()):
-		// An answer would be a sign of life of that node. Names that no node has are aliases of this one.
+		// The message was meant for another known node, and an answer would count as that node's sign of life. If the
+		// name is unknown, it is taken for an alias of this node.
 		p.emit(machine.Reply{Fault: fmt.Sprintf("%s %s %s", other.To, otherNode, p.config.Self)})
 	case !p.node.Understands(m.Message):
 		fault := fmt.Sprintf("%s runs %s, which has no message %s: %s",
@@ -107,7 +107,8 @@ func (p *Machine) called(r machine.Request) {
 		p.emit(machine.Reply{Fault: fault})
 		p.logPeer(machine.Warn, "a peer runs another protocol", field("node", p.config.Self), field("peer", m.From),
 			field("message", m.Message.Kind()))
-	case p.leaving && p.config.Quiet: // a peer that leaves too must find a node that stays
+	// Refuse the call, so that a peer that is also leaving goes on to tell a node that stays.
+	case p.leaving && p.config.Quiet:
 		p.emit(machine.Reply{Fault: fmt.Sprintf("%s %s", p.config.Self, isLeaving)})
 		p.feed(protocol.Receive{From: m.From, Message: m.Message})
 	default:
@@ -117,8 +118,8 @@ func (p *Machine) called(r machine.Request) {
 	}
 }
 
-// feed steps the protocol and applies the effects. Some have an outcome at once, which is the next
-// event: a send that cannot even start, or a list that needs no provider.
+// feed passes an event to the protocol and applies the effects. Some effects complete at once, such as a send that is
+// dropped, or a member list that needs no provider. Their results are fed in as further events.
 func (p *Machine) feed(ev protocol.Event) {
 	for {
 		effects := p.node.StepWithWall(p.now, p.wall(), ev)
@@ -178,7 +179,7 @@ func (p *Machine) apply(e protocol.Effect) {
 func (p *Machine) send(e protocol.Send) {
 	answer := answers(e.Message)
 	most := maxSends
-	if _, opaque := e.Message.(gossip.Opaque); opaque { // a detector may call all its peers at once
+	if _, opaque := e.Message.(gossip.Opaque); opaque { // a plug-in detector may call all its peers at once
 		most += 8 * p.node.Known()
 	}
 	if p.peerCalls >= most || answer && len(p.answering) >= maxAnswers {
@@ -197,12 +198,12 @@ func (p *Machine) send(e protocol.Send) {
 	})
 }
 
-// peerTimeout returns the timeout of a call to a peer: a round, or two in a crowded cluster. Busy
-// peers may take longer than a round to answer. If the node gave up these calls, it would also
-// close their connections, and so make the peers busier.
+// peerTimeout returns the timeout of a call to a peer: one gossip interval, or two in a cluster of more than 64
+// nodes. Busy peers may take longer than an interval to answer. Giving up on such a call would close its connection,
+// and make the peer busier still.
 //
-// A node that decides by itself takes any answer for a sign of life. So it waits longer if its rounds
-// are short: on an overloaded machine, no answer comes within the 200 ms of the profile lan.
+// A node with Config.Agree counts any answer as a sign of life, so it waits longer if its rounds are short. On an
+// overloaded machine, no answer comes within the 200 ms of the profile lan.
 func (p *Machine) peerTimeout() time.Duration {
 	timeout := p.config.Timing.Gossip
 	if p.node.Crowded() {
@@ -211,7 +212,9 @@ func (p *Machine) peerTimeout() time.Duration {
 	if p.config.Agree {
 		timeout = max(timeout, p.config.Timing.Unanswered())
 	}
-	if p.config.Quiet { // it limits its calls itself, and a stalled peer answers them when it goes on
+	// With Quiet, the protocol limits its pending calls itself. A long timeout lets a stalled peer answer when it
+	// resumes.
+	if p.config.Quiet {
 		timeout = max(timeout, 2*p.config.Timing.Fail, p.config.Stall)
 	}
 	return timeout
@@ -236,8 +239,7 @@ type peerLines struct {
 	held   int
 }
 
-// logPeer logs a line about a call to a peer. It holds lines beyond the limit back, and logs their
-// number later.
+// logPeer logs a line about a call to a peer. It drops lines beyond maxPeerLines, and later logs how many it dropped.
 func (p *Machine) logPeer(level machine.Level, text string, fields ...machine.Field) {
 	l := &p.lines
 	if !p.now.Before(l.until) {
@@ -258,10 +260,11 @@ func (p *Machine) logPeer(level machine.Level, text string, fields ...machine.Fi
 // cannot fill the log.
 const maxUnreached = 16
 
-// logFailure logs why a peer was not reached. The first failure is a warning if the peer has never
-// answered a call: a firewall may be in the way, or the peer's name cannot be looked up. Other
-// failures are as common as crashes, and a fault is an answer. For T_fail after joining there are
-// no warnings, because peers that are started together may not listen yet.
+// logFailure logs why a call to a peer failed. The first failure is a warning if the peer has never answered, because
+// that points to a firewall or a DNS problem. Other failures are only informational: crashes are expected, and an
+// XML-RPC fault shows that the peer is reachable.
+//
+// There are no warnings for T_fail after joining, because peers that start together may not be listening yet.
 func (p *Machine) logFailure(peer gossip.Address, err *machine.CallError) {
 	const text = "peer not reached"
 	fields := []machine.Field{field("node", p.config.Self), field("peer", peer), field("err", err.Text)}
@@ -295,7 +298,7 @@ func (p *Machine) delivered(e machine.Ended) {
 	} else {
 		p.logFailure(peer, e.Error)
 	}
-	lacks := e.Error.Fault && strings.Contains(e.Error.Text, "is not supported") // Python's words for an unknown method
+	lacks := e.Error.Fault && strings.Contains(e.Error.Text, "is not supported") // Python's text for an unknown method
 	p.saySeed(peer, e.Error)
 	refused := e.Error.Cause == machine.Refused ||
 		e.Error.Fault && (strings.Contains(e.Error.Text, otherNode) || strings.Contains(e.Error.Text, isLeaving))
@@ -305,7 +308,7 @@ func (p *Machine) delivered(e machine.Ended) {
 	p.feed(protocol.Failed{ID: id, Unsupported: differs || lacks, Refused: refused})
 }
 
-// knocked handles the outcome of a knock.
+// knocked handles the outcome of a TCP probe.
 func (p *Machine) knocked(e machine.Ended) {
 	id := e.ID >> kindBits
 	if e.Error == nil {

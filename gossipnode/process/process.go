@@ -22,32 +22,48 @@ import (
 
 // Config holds the settings of a node. It can be stored as JSON.
 type Config struct {
-	Self      gossip.Address     `json:"self"`
-	Seed      gossip.Address     `json:"seed,omitempty"` // the node to shake hands with; empty: none
-	Monitor   gossip.Address     `json:"monitor"`        // empty: none; only with Protocol
-	Provider  gossip.Address     `json:"provider"`
-	ClusterID int32              `json:"cluster_id,omitempty"` // for its SYNs; 0: the original's
+	Self gossip.Address `json:"self"`
+	// Seed is the node that gets the first SYN. It may be empty.
+	Seed gossip.Address `json:"seed,omitempty"`
+	// Monitor is the monitor's address. It may be empty only if Protocol is set.
+	Monitor  gossip.Address `json:"monitor"`
+	Provider gossip.Address `json:"provider"`
+	// ClusterID is sent in each SYN. Zero means the Python original's value.
+	ClusterID int32              `json:"cluster_id,omitempty"`
 	Timing    protocol.Timing    `json:"timing"`
 	Aligned   bool               `json:"aligned"`
 	Freshness protocol.Freshness `json:"freshness"`
 	Detector  detector.Settings  `json:"detector,omitzero"`
-	Agree     bool               `json:"agree,omitempty"`    // decide with the other nodes who has failed; see protocol.Spec.Decides
-	Quiet     bool               `json:"quiet,omitempty"`    // see protocol.Config; only with Protocol and without Monitor
-	Stall     time.Duration      `json:"stall,omitempty"`    // see protocol.Config
-	Outage    time.Duration      `json:"outage,omitempty"`   // see protocol.Config
-	Recover   time.Duration      `json:"recover,omitempty"`  // see protocol.Config
-	Protocol  string             `json:"protocol,omitempty"` // its name; with it the node needs no provider
-	Seeds     []gossip.Address   `json:"seeds,omitempty"`    // more nodes to join through, in place of the provider's list
-	Connect   bool               `json:"connect"`            // gossip without waiting for connect at the console
-	Console   bool               `json:"console"`            // show the original's console
-	Talk      bool               `json:"talk"`               // print what happens, for people at the terminal
-	// SeedNews makes a node that talks say that it has joined once it knows a peer, and say if its
-	// seed cannot be reached. Older records lack it: their nodes said it when the provider answered.
-	SeedNews bool   `json:"seed_news,omitempty"`
-	Random   uint64 `json:"random"` // seed for target draws and retry delays
-	// RunSeed is the seed of the whole run, if it is not Random. Errors name it.
+	// Agree makes the node vote with its peers on which nodes have failed. Protocols that give their own verdicts,
+	// such as SWIM, do not use it.
+	Agree bool `json:"agree,omitempty"`
+	// Quiet makes the node pause its gossip while nothing changes. It requires Protocol, and an empty Monitor.
+	Quiet bool `json:"quiet,omitempty"`
+	// Stall, Outage and Recover are the timeouts of the same names in [protocol.Config].
+	Stall   time.Duration `json:"stall,omitempty"`
+	Outage  time.Duration `json:"outage,omitempty"`
+	Recover time.Duration `json:"recover,omitempty"`
+	// Protocol is the name of the protocol. If it is set, the node needs no provider.
+	Protocol string `json:"protocol,omitempty"`
+	// Seeds lists further nodes to join through. Without a provider, they replace the provider's list.
+	Seeds []gossip.Address `json:"seeds,omitempty"`
+	// Connect makes the node start to gossip at once, instead of waiting for the console command connect.
+	Connect bool `json:"connect"`
+	// Console makes the node show the Python original's console prompt.
+	Console bool `json:"console"`
+	// Talk makes the node print what happens, for people at the terminal.
+	Talk bool `json:"talk"`
+	// SeedNews changes two messages of Talk. The node prints "joined" when it knows its first peer, rather than when
+	// the provider answers. It also says if its seed cannot be reached. The field exists so that older flight
+	// records, which lack it, replay unchanged.
+	SeedNews bool `json:"seed_news,omitempty"`
+	// Random seeds the random choice of targets and of retry delays.
+	Random uint64 `json:"random"`
+	// RunSeed is the random seed of the whole run, if that differs from Random. Error messages quote it, so that the
+	// run can be repeated.
 	RunSeed uint64 `json:"run_seed,omitempty"`
-	// Set has the protocol's parameters, each as NAME=VALUE. A provider tells only the protocol.
+	// Set holds the protocol's parameters, each as NAME=VALUE. The provider names only the protocol, not its
+	// parameters.
 	Set []string `json:"set,omitempty"`
 	// Process identifies this process among those of all machines. If it is empty, the node does
 	// not report its settings to the monitor.
@@ -80,28 +96,43 @@ func (c Config) Validate() error {
 // Machine is one node from the start of its process to its end. It must not be
 // shared between goroutines.
 type Machine struct {
-	config  Config
-	now     time.Time     // of the event being handled
-	ahead   time.Duration // offset of the wall clock: see machine.WallClock
-	lastID  uint64
-	jitter  *rand.Rand // for retry delays
+	config Config
+	// now is the time of the event that is being handled.
+	now time.Time
+	// ahead is the offset of the wall clock from now. See machine.WallClock.
+	ahead  time.Duration
+	lastID uint64
+	// jitter randomises the retry delays.
+	jitter  *rand.Rand
 	effects []machine.Effect
 
-	node       *protocol.Node   // nil until the provider has admitted the node
-	connect    bool             // start the rounds as soon as node is set
-	beatAt     time.Time        // next heartbeat to the monitor while node is nil; zero: not due
-	peerCalls  int              // calls to peers under way
-	bytesSent  int64            // bytes sent to peers so far
-	answered   bool             // a peer has answered a call
-	pending    []protocol.Event // for the protocol, after the current one
-	lines      peerLines
-	leaving    bool
-	leaveCalls map[uint64]bool // calls to await before the node leaves; nil: it stays
+	node *protocol.Node // nil until the provider has admitted the node
+	// connect is set if the rounds are to start as soon as the provider has admitted the node.
+	connect bool
+	// beatAt is when to send the next heartbeat while the node waits for the provider. It is zero at other times.
+	beatAt time.Time
+	// peerCalls is the number of pending calls to peers.
+	peerCalls int
+	// bytesSent counts the bodies of the calls to peers, without headers.
+	bytesSent int64
+	// answered is set once any peer has answered a call.
+	answered bool
+	// pending holds the events that feed passes to the protocol after the current one.
+	pending []protocol.Event
+	lines   peerLines
+	leaving bool
+	// leaveCalls holds the IDs of the calls that must end before a leaving node exits. It is nil until the node
+	// leaves.
+	leaveCalls map[uint64]bool
 
-	answering map[uint64]bool           // calls under way that answer a handshake, by the protocol's ID
-	peers     map[uint64]gossip.Address // targets of the calls under way
-	unreached map[gossip.Address]bool   // peers with a warning in the log: see logFailure
-	warnsAt   time.Time                 // no such warning is logged before
+	// answering holds the protocol's IDs of the pending calls that carry an ACK or ACK2.
+	answering map[uint64]bool
+	// peers maps the protocol's ID of each pending call to its target.
+	peers map[uint64]gossip.Address
+	// unreached holds the peers that logFailure has already warned about.
+	unreached map[gossip.Address]bool
+	// warnsAt is the earliest time at which logFailure warns about a peer.
+	warnsAt time.Time
 
 	callBacks callBacks
 	provider  provider
@@ -136,7 +167,7 @@ func (p *Machine) Observe(o Observer) { p.observe = append(p.observe, o) }
 // caller must not step it.
 func (p *Machine) Node() *protocol.Node { return p.node }
 
-// Awaits returns why the node is not settled, or "" if it is.
+// Awaits returns what the node still needs to finish joining, or "" if it has finished.
 func (p *Machine) Awaits() string {
 	if p.node == nil {
 		return "it has not joined the provider yet"
@@ -190,10 +221,11 @@ func (p *Machine) Deadline() (time.Time, bool) {
 	return next, !next.IsZero()
 }
 
-// start registers the node at the monitor. The node calls the provider and its peers only after
-// that call has ended, as the original does. Otherwise a peer might hear from a restarted node and
-// tell the monitor before the node does. The monitor would then conclude that the node had never
-// died, and count the correct verdict as a mistake.
+// start registers the node with the monitor. Like a Python node, it calls the provider and its peers only after that
+// call has ended or timed out.
+//
+// Otherwise a peer might report a restarted node as alive before the monitor knows of the restart. The monitor would
+// conclude that the node had never died, and count its correct verdict as a false failure.
 func (p *Machine) start() {
 	p.prompt()
 	if p.config.Monitor == "" {
@@ -204,8 +236,8 @@ func (p *Machine) start() {
 	p.beatAt = p.now.Add(p.config.Timing.Heartbeat)
 }
 
-// beat tells the monitor that the process is alive while it waits for the provider, which may be
-// away for long. After joining, the protocol sends the heartbeats.
+// beat sends the monitor a heartbeat while the node waits for the provider, which may be down for a long time. After
+// joining, the protocol sends the heartbeats.
 func (p *Machine) beat() {
 	p.beatAt = p.now.Add(p.config.Timing.Heartbeat)
 	if p.provider.asked { // otherwise the first registration is under way
@@ -245,7 +277,7 @@ const (
 	toJoin
 	toRejoin
 	toList
-	toMonitorExtra // a heartbeat beside the flush: see heartbeat
+	toMonitorExtra // a heartbeat outside the flush
 	toKnock
 	kindBits = 3
 )
@@ -260,18 +292,18 @@ func (p *Machine) ended(e machine.Ended) {
 	case toMonitor:
 		p.reported(p.identify(kind, e))
 	case toMonitorExtra:
-		p.reports.extraBeats-- // the next heartbeat makes up for a lost one
+		p.reports.extraBeats-- // no retry: the next heartbeat replaces a lost one
 	default:
 		p.provided(kind, p.identify(kind, e))
 	}
 }
 
-// monitorTimeout returns the timeout of a call to the monitor, which is also the longest retry delay.
-// A single lost answer must not hold up the node's reports for T_fail.
+// monitorTimeout returns the timeout of a call to the monitor, which is also the longest retry delay. It is well
+// below T_fail, so that a single lost answer does not make the node look silent.
 func monitorTimeout(t protocol.Timing) time.Duration { return max(t.Fail/3, 500*time.Millisecond) }
 
-// call starts a call to the monitor or the provider. An original provider may take seconds to
-// answer.
+// call starts a call to the monitor or the provider. Calls to the provider get at least 5 s, because a Python
+// provider may take seconds to answer.
 func (p *Machine) call(kind callKind, to gossip.Address, r machine.Request) {
 	timeout := max(p.config.Timing.Fail, 5*time.Second)
 	if kind == toMonitor || kind == toMonitorExtra {

@@ -11,12 +11,16 @@ import (
 // provider is the state of the node's calls to the provider. The node retries joining with growing
 // delays, and fetches the list with one call at a time.
 type provider struct {
-	waits   machine.Waits
-	retryAt time.Time // when to retry joining; zero: not due
-	asked   bool      // the node has tried to join at least once
-	listing bool      // a fetch of the list is under way
+	waits machine.Waits
+	// retryAt is when to retry joining, or zero if no retry is due.
+	retryAt time.Time
+	// asked is set once the node has tried to join.
+	asked bool
+	// listing is set while a request for the member list is pending.
+	listing bool
 	away    bool
-	number  int32 // number of the node's protocol
+	// number is the wire number of the node's protocol.
+	number int32
 }
 
 // join asks the provider to admit the node.
@@ -86,7 +90,7 @@ func (p *Machine) rejoinEnded(e machine.Ended) {
 	}
 }
 
-// noticeProvider logs once that the provider is away, and once that it is back.
+// noticeProvider logs once when the provider stops answering, and once when it answers again.
 func (p *Machine) noticeProvider(err *machine.CallError) {
 	switch was := p.provider.away; {
 	case err != nil && !was:

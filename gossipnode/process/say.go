@@ -12,12 +12,17 @@ import (
 
 // said holds what the node has printed at its terminal.
 type said struct {
-	atPrompt bool      // the cursor is behind the prompt
-	known    int       // number of other nodes last printed
-	knownAt  time.Time // when that was printed
+	// atPrompt is set while the cursor is at the end of the prompt.
+	atPrompt bool
+	// known is the number of peers that was printed last, and knownAt is when.
+	known   int
+	knownAt time.Time
 
-	noSeed                bool // printed that the seed cannot be reached
-	noMonitor, noProvider bool // printed that a setting names the wrong process
+	// noSeed is set once the node has printed that its seed cannot be reached.
+	noSeed bool
+	// noMonitor and noProvider are set once the node has printed that this address belongs to the wrong kind of
+	// server.
+	noMonitor, noProvider bool
 }
 
 // say prints a line for people, if Talk is set.
@@ -78,7 +83,7 @@ func (p *Machine) sayOpinion(e protocol.OpinionChanged) {
 		protocol.Unanswered: "it does not answer pings",
 		protocol.Refuted:    "it has answered the suspicion",
 	}[e.Reason]; {
-	case e.Reason == protocol.Departed: // the verdict says so
+	case e.Reason == protocol.Departed: // printed as a verdict instead
 	case e.Suspected:
 		p.say("suspects %s: %s", e.Peer, why)
 	default:

@@ -11,12 +11,18 @@ import (
 // settings after registering, when they change, and once in T_fail, because the monitor may have
 // been restarted without the node noticing.
 type settings struct {
-	told    machine.Settings // the settings last sent
-	againAt time.Time        // when to send them again even if they have not changed
-	sent    bool             // in the current flush
-	refused bool             // the monitor is an original and does not accept them
-	rival   string           // the other process with the node's name, as the monitor names it
-	warned  string           // the rival in the last logged warning
+	// told holds the settings that were sent last.
+	told machine.Settings
+	// againAt is when to send the settings again, even if they have not changed.
+	againAt time.Time
+	// sent is set if the current flush has already sent the settings.
+	sent bool
+	// refused is set if the monitor does not accept settings. A Python monitor does not.
+	refused bool
+	// rival is the ID of another process with this node's name, from the monitor's last answer.
+	rival string
+	// warned is the rival that the last logged warning was about.
+	warned string
 }
 
 // settings returns the settings to report now.
@@ -31,8 +37,8 @@ func (p *Machine) settings() machine.Settings {
 	}
 }
 
-// connected reports whether the node takes part in the cluster. A peer's handshake starts the rounds of a node that
-// nobody has told to connect.
+// connected reports whether the node has started to gossip. It may have done so without the command connect, because
+// a peer's handshake also starts the rounds.
 func (p *Machine) connected() bool {
 	if p.node == nil || p.connect {
 		return p.node != nil
@@ -56,9 +62,11 @@ func (p *Machine) sendSettings() {
 	p.callMonitor(sendingSettings, s.told)
 }
 
-// suspectRival makes the node report its settings soon, because another process may be using the
-// node's name, and the monitor can tell. It does nothing after a warning. Two such processes keep
-// receiving each other's versions, and would otherwise report all the time.
+// suspectRival makes the node report its settings soon. Another process may be using the node's name, and the
+// monitor's answer will tell.
+//
+// It does nothing once the node has warned about a rival. Two such processes keep receiving each other's versions,
+// and would otherwise report all the time.
 func (s *settings) suspectRival() {
 	if s.warned == "" {
 		s.againAt = time.Time{}

@@ -14,8 +14,8 @@ func (p *Machine) Verdicts() (agreement.Verdicts, bool) {
 	return p.node.Verdicts()
 }
 
-// decided tells people about a verdict. Joins and open suspicions only go to the log, because the
-// node already prints whom it knows and suspects.
+// decided logs a change in a member's status, and prints it if it is a verdict. Joins and suspicions are not printed
+// here, because sayKnown and sayOpinion already do that.
 func (p *Machine) decided(e agreement.Event) {
 	p.log(machine.Info, "verdict", field("node", p.config.Self), field("kind", e.Kind.String()), field("text", e.String()))
 	if e.IsVerdict() {

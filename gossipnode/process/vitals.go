@@ -6,30 +6,35 @@ import (
 	"gossiprpc/gossipnode/agreement"
 )
 
-// Vitals holds the figures of a node.
+// Vitals holds the metrics of a node.
 type Vitals struct {
-	Protocol   string // empty until the provider has admitted the node
-	Known      int    // number of other nodes that it knows
-	Suspected  int    // number of those that it suspects
+	Protocol string // empty until the provider has admitted the node
+	// Known is the number of peers that the node knows, and Suspected is how many of them it suspects.
+	Known      int
+	Suspected  int
 	Generation int32
 	Heartbeat  int32
-	Messages   int32 // the original's count
-	Sent       int64 // bytes to peers, up to the last finished call
-	Calls      int   // calls to peers under way
-	Answered   bool  // a peer has answered a call
-	// Ignored reports that the node is alone, although another node has lately answered its call.
+	// Messages is the node's message count, as the Python original counts it.
+	Messages int32
+	// Sent is the number of bytes sent to peers, up to the last finished call.
+	Sent int64
+	// Calls is the number of pending calls to peers.
+	Calls int
+	// Answered is set once any peer has answered a call.
+	Answered bool
+	// Ignored is set if the node knows no peers, although another node has recently answered its call.
 	Ignored bool
 	// Ready is the result of [protocol.Node.Ready].
 	Ready bool
 	// JoinedAt is the time from [protocol.Node.JoinedAt].
 	JoinedAt time.Time
-	// MonitorAway and ProviderAway report that the last call had no answer.
+	// MonitorAway and ProviderAway are set if the last call to that server failed.
 	MonitorAway, ProviderAway bool
 	// Verdicts is nil if the node does not decide by itself.
 	Verdicts *agreement.Verdicts
 }
 
-// Vitals returns the figures as of the last step.
+// Vitals returns the metrics as of the last step.
 func (p *Machine) Vitals() Vitals {
 	v := Vitals{
 		Sent: p.bytesSent, Calls: p.peerCalls, Answered: p.answered,

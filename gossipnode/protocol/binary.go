@@ -2,12 +2,12 @@ package protocol
 
 import "gossiprpc/gossipnode/bounds"
 
-// binaryRoundRobin sends round r to the node 2^r places further on (report, "Binary Round Robin
-// Gossip"). When 2^r reaches the size of the ring, it starts again at one place. News reaches all n
-// nodes in ceil(log2 n) rounds, whichever round it starts in.
+// binaryRoundRobin is the protocol "Binary Round Robin Gossip" of the original's report. In round r, a node calls the
+// node 2^r places ahead in the ring. When 2^r reaches the size of the ring, it starts again at one place. A heartbeat
+// reaches all n nodes in ceil(log2 n) rounds, whichever round it starts in.
 //
-// The original's cycle has floor(log2 n) + 2 rounds. In some of these a node gossips to itself;
-// they are left out here.
+// The Python original's cycle has floor(log2 n) + 2 rounds. In some of these a node gossips to itself, and they are
+// left out here.
 var binaryRoundRobin = Spec{
 	Number:  4,
 	Name:    "brr",

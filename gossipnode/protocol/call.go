@@ -6,23 +6,32 @@ import (
 	"gossiprpc/internal/gossip"
 )
 
-// call is a message under way.
+// call is an outgoing message or TCP probe whose outcome has not arrived yet.
 type call struct {
-	to            gossip.Address
-	at            time.Duration
-	round         int64         // the round that made the call, or never
-	roundDeadline time.Duration // when the call times out for its round; 0: no round waits for it
+	to gossip.Address
+	at time.Duration
+	// round is the number of the round that made the call, or never if no round did.
+	round int64
+	// roundDeadline is when the round stops waiting for the answer. It is 0 if no round is waiting.
+	roundDeadline time.Duration
 
-	// Only a voter uses the following fields.
-	alwaysCounts bool          // its failure counts although the peer is behind a bad link: see library_watch.go
-	isSearch     bool          // see library_absent.go
-	gap          bool          // see [Delivered]
-	roll         uint32        // number of its roll call, or 0: see library_dismissal.go
-	knockFor     time.Duration // start of the late call, if this one is a knock; else 0
-	knockedAt    time.Duration // start of the last knock for this call
+	// alwaysCounts is set if a failure counts against the peer even when the link to it is known to be bad. This and
+	// the following fields are used only by nodes that vote.
+	alwaysCounts bool
+	// isSearch is set if the call looks for members at a seed, or at a member that failed some time ago.
+	isSearch bool
+	// gap is the peer's answer to a summary. See [Node.Gap].
+	gap bool
+	// roll is the number of the roll call that this call belongs to, or 0. See library_dismissal.go.
+	roll uint32
+	// knockFor is nonzero if this call is a TCP probe. It is the start time of the late call that the probe checks.
+	knockFor time.Duration
+	// knockedAt is when the node last sent a TCP probe because this call was late.
+	knockedAt time.Duration
 }
 
-// never is the round of a call that belongs to none, and of a node before its first one.
+// never is the round number for "no round". It marks calls outside the rounds, and a node that has not begun its
+// rounds.
 const never = -1
 
 func (n *core) send(to gossip.Address, m gossip.Message) uint64 {
@@ -38,10 +47,10 @@ type outcome uint8
 const (
 	answered outcome = iota
 	failed
-	dropped     // it was not made
-	unsupported // the peer does not know the kind of message
+	dropped     // the call was not made, because too many were pending
+	unsupported // the peer does not know this kind of message
 	refused     // no process listens, or another node has answered
-	unreachable // a knock has got no connection
+	unreachable // a TCP probe got no connection
 )
 
 func (n *Node) ended(id uint64, o outcome, gap bool) {

@@ -21,34 +21,36 @@ type Config struct {
 	Seed gossip.Address
 	// Generation is the time of the node's start in Unix seconds.
 	Generation int32
-	// ClusterID is sent in each SYN. Zero means the original's.
+	// ClusterID is sent in each SYN. Zero means the Python original's value.
 	ClusterID int32
-	// Random draws the targets. It is required, and must not be shared with other nodes.
+	// Random is the source for all random choices. It is required, and must not be shared with other nodes.
 	Random *rand.Rand
-	// RunSeed is the seed that repeats the run. Errors name it.
+	// RunSeed is the random seed of the whole run. Error messages quote it, so that the run can be repeated.
 	RunSeed uint64
-	// Agree makes the node decide with its peers which members have failed: see vote_voter.go.
+	// Agree makes the node vote with its peers on which members have failed. See vote_voter.go.
 	Agree bool
-	// Quiet makes a node with Agree pause its rounds while nothing happens: see library_quiet.go. The node makes no
-	// periodic reports and asks for the list only once, so it is for clusters without monitor and provider.
+	// Quiet makes the node pause its rounds while nothing changes, and requires Agree. See library_quiet.go. The node
+	// then makes no periodic reports and asks for the member list only once. So Quiet is for clusters without a
+	// monitor and a provider.
 	Quiet bool
-	// Stall is how long a node with Agree waits for a member that neither answers nor refuses calls. It is at least
-	// T_fail.
+	// Stall is the wait before a verdict about a member that neither answers nor refuses calls. It applies only with
+	// Agree, and is at least T_fail.
 	Stall time.Duration
-	// Outage is how long such a node waits for a member whose machine accepts no connection. Zero means Stall.
+	// Outage is the wait before a verdict about a member whose machine accepts no connections. It applies only with
+	// Agree. Zero means Stall.
 	Outage time.Duration
 	// Recover is how long a process that was declared failed must keep answering before it counts as alive again.
 	Recover time.Duration
-	// Known holds nodes that the node knows and has shaken hands with from the start. It is for
-	// simulations of clusters that have already joined; processes leave it nil.
+	// Known lists the peers that the node knows from the start, without a handshake. It is for simulations of
+	// clusters that have already joined. Real processes leave it nil.
 	Known *Acquaintance
 }
 
-// Resolved returns the settings with which the node runs. The library is brr with Agree and Quiet, and has defaults
-// for the waits that are zero.
+// Resolved returns the settings that the node really runs with. It expands the protocol "library" to brr with Agree
+// and Quiet, and with defaults for Stall, Outage and Recover. Other protocols are returned unchanged.
 func (c Config) Resolved() Config {
 	if c.Protocol.Style() == Library {
-		c.Protocol, c.Agree, c.Quiet = binaryRoundRobin, true, true // brr spreads news in the fewest rounds
+		c.Protocol, c.Agree, c.Quiet = binaryRoundRobin, true, true // brr spreads a change in the fewest rounds
 		c.Outage = cmp.Or(c.Outage, c.Stall, c.Timing.LibraryOutage())
 		c.Stall = cmp.Or(c.Stall, max(c.Outage, c.Timing.LibraryStall()))
 		c.Recover = cmp.Or(c.Recover, c.Timing.Fail)
@@ -88,7 +90,8 @@ type Acquaintance struct {
 	addresses []gossip.Address
 }
 
-// NewAcquaintance returns the cluster of the nodes in d, which holds their first versions.
+// NewAcquaintance returns a cluster of the nodes in d, which gives each node's initial generation and heartbeat. Like
+// any digest, d must be sorted by address.
 func NewAcquaintance(d gossip.Digest) *Acquaintance {
 	a := &Acquaintance{digest: d}
 	for _, e := range d {
@@ -97,7 +100,7 @@ func NewAcquaintance(d gossip.Digest) *Acquaintance {
 	return a
 }
 
-// MarshalJSON writes the nodes' first versions, for flight records.
+// MarshalJSON writes the cluster's initial digest, for flight records.
 func (a *Acquaintance) MarshalJSON() ([]byte, error) { return json.Marshal(a.digest) }
 
 // UnmarshalJSON reads the output of MarshalJSON.

@@ -40,7 +40,7 @@ type ReportStates struct {
 // ReportVector tells the monitor which endpoints the node suspects.
 type ReportVector struct {
 	Vector     gossip.FaultVector
-	Generation int32 // the node's own
+	Generation int32 // the node's own generation
 }
 
 // FetchMembers asks the provider for its list.
@@ -53,13 +53,20 @@ type Rejoin struct{}
 type Reason string
 
 const (
-	Silent     Reason = "silent"      // not heard of for as long as the detector allows
-	MissedSlot Reason = "missed slot" // sequence check (sequencecheck.go)
-	Heard      Reason = "heard"       // heard of again
-	Unanswered Reason = "unanswered"  // it has not answered pings (swim_pinger.go)
-	Refuted    Reason = "refuted"     // it has answered the suspicion (swim_pinger.go)
-	Departed   Reason = "left"        // it has said that it leaves (swim_pinger.go)
-	Detected   Reason = "detector"    // a detector of package door says so (plugin_guest.go)
+	// Silent means that the peer has given no sign of life for as long as the detector allows.
+	Silent Reason = "silent"
+	// MissedSlot means that the peer did not call in its round under the sequence check.
+	MissedSlot Reason = "missed slot"
+	// Heard means that the peer has given a new sign of life.
+	Heard Reason = "heard"
+	// Unanswered means that the peer has not answered SWIM's pings.
+	Unanswered Reason = "unanswered"
+	// Refuted means that the peer has refuted a suspicion under SWIM.
+	Refuted Reason = "refuted"
+	// Departed means that the peer has announced under SWIM that it leaves.
+	Departed Reason = "left"
+	// Detected means that a plug-in detector (package door) suspects the peer or has declared it failed.
+	Detected Reason = "detector"
 )
 
 // OpinionChanged says that the node has begun or ceased to suspect Peer.
@@ -72,21 +79,21 @@ type OpinionChanged struct {
 // SteppedOver says that the node has raised its generation or heartbeat, because peers remember a higher one from an
 // earlier process with the same name.
 type SteppedOver struct {
-	Generation, Heartbeat int32 // the node's version from now on
+	Generation, Heartbeat int32 // the node's new values
 }
 
 // PaceMismatch says that the heartbeat interval of Peer differs from the node's own setting. It is
 // emitted once for each peer.
 type PaceMismatch struct {
 	Peer     gossip.Address
-	Observed time.Duration // between two heartbeats
+	Observed time.Duration // the peer's measured heartbeat interval
 }
 
 // ClockMismatch says that the clock of Peer is more than a day ahead of the node's own. The node ignores the
 // peer's heartbeats.
 type ClockMismatch struct {
 	Peer  gossip.Address
-	Ahead time.Duration // at least
+	Ahead time.Duration // a lower bound
 }
 
 // Full says that the node has reached the limit of known nodes and learns of no more. It is emitted
@@ -97,12 +104,14 @@ type Full struct{ Known int }
 // protocol [Spec.Decides], emit it.
 type Decided struct{ agreement.Event }
 
-// Broken says that a detector of package door has panicked, flooded or broken another rule. The node has stopped it.
+// Broken says that a plug-in detector (package door) has panicked, sent too many messages or broken another rule. The
+// node has stopped the detector.
 type Broken struct{ Err error }
 
 // Gone says that a node with [Config.Quiet] has finished its [Leave].
 type Gone struct {
-	Unheard bool // no peer has answered, and some may still run
+	// Unheard is set if no peer has acknowledged the departure, although some may still be running.
+	Unheard bool
 }
 
 func (Gone) effect()            {}

@@ -12,19 +12,31 @@ import (
 // core.addresses. An endpoint has no pointers, so the garbage collector need not scan it: a
 // simulation of n nodes holds n² endpoints.
 type endpoint struct {
-	heard       time.Duration // when the node last heard of it, or learnt of it
-	appVersion  int32
-	generation  int32
-	heartbeat   int32
-	directRound int32 // round of its last direct message (sequencecheck.go)
-	keptSlot    bool  // it kept its last slot (sequencecheck.go)
-	opinion     opinion
-	lastCall    outcome // of a round: answered, refused, or failed if it timed out
-	seenAlive   bool    // the node has heard of it since it learnt the name
-	reached     bool    // it has answered a call
-	checked     bool    // a quiet node has called it for a first sign of life (library_unproven.go)
-	withheld    bool    // it gets the other nodes' entries as soon as it answers a call: see statesFor
-	greeted     bool    // it got a message in its present life; for an original: the last one was a SYN
+	// heard is the time of the peer's last sign of life. Before the first one, it is when the node learnt the name.
+	heard      time.Duration
+	appVersion int32
+	generation int32
+	heartbeat  int32
+	// directRound is the round in which the peer last called this node. The sequence check uses it.
+	directRound int32
+	// keptSlot is set if the peer called in its last slot under the sequence check.
+	keptSlot bool
+	opinion  opinion
+	// lastCall is how a round's last call to the peer ended: answered, refused, or failed if it timed out. A message
+	// from the peer resets it to answered.
+	lastCall outcome
+	// seenAlive is set once the peer has given a sign of life since the node learnt its name.
+	seenAlive bool
+	// reached is set once the peer has answered a call.
+	reached bool
+	// checked is set once checkUnproven has dealt with the peer, so that it calls the peer at most once.
+	checked bool
+	// withheld is set if the node owes the peer the other nodes' entries. It sends them as soon as the peer answers a
+	// call. See statesFor.
+	withheld bool
+	// greeted is set once the node has sent a message to the peer's current process. For a Python node it is set if
+	// the last message was a SYN, because those get SYNs and digests in turn.
+	greeted bool
 }
 
 func (e *endpoint) timedOut() bool { return e.lastCall == failed }
@@ -44,8 +56,8 @@ func (n *core) others() iter.Seq2[gossip.Address, *endpoint] {
 	}
 }
 
-// find returns nil for an unknown address and for the node itself. The pointer is valid until the
-// next endpoint is learnt or dropped.
+// find returns the endpoint with the address a, or nil if a is unknown or the node itself. The pointer is valid until
+// an endpoint is added or dropped.
 func (n *core) find(a gossip.Address) *endpoint {
 	if i, ok := slices.BinarySearch(n.addresses, a); ok && i != n.ownIndex {
 		return &n.endpoints[i]
@@ -53,8 +65,8 @@ func (n *core) find(a gossip.Address) *endpoint {
 	return nil
 }
 
-// seek searches for address a from index i on. It returns the index, and false if a is unknown.
-// With it, another sorted list can be merged with the node's own in one pass.
+// seek searches n.addresses for a, from index i on. It returns the index at which a is or would be, and whether a is
+// known. Repeated calls merge another sorted list with the node's own in one pass.
 func (n *core) seek(i int, a gossip.Address) (int, bool) {
 	for i < len(n.addresses) && n.addresses[i] != a {
 		if n.addresses[i] > a {
@@ -65,7 +77,7 @@ func (n *core) seek(i int, a gossip.Address) (int, bool) {
 	return i, i < len(n.addresses)
 }
 
-// newcomer returns the endpoint for an entry of an unknown node.
+// newcomer returns a new endpoint for the digest entry of a node that was unknown.
 func (n *core) newcomer(e gossip.DigestEntry) endpoint {
 	return endpoint{
 		appVersion: e.AppVersion, generation: e.Generation, heartbeat: e.Heartbeat,
@@ -73,7 +85,7 @@ func (n *core) newcomer(e gossip.DigestEntry) endpoint {
 	}
 }
 
-// acquaint fills the lists with the node itself and the nodes that it knows from the start.
+// acquaint initialises n.addresses and n.endpoints with the node itself, and any peers that it knows from the start.
 func (n *core) acquaint(known *Acquaintance) {
 	n.addresses, n.endpoints = []gossip.Address{n.self}, make([]endpoint, 1)
 	if known != nil {
@@ -91,7 +103,8 @@ func (n *core) acquaint(known *Acquaintance) {
 	}
 }
 
-// limitToRoom returns as many of the new names as there is room for. One place is for a sender.
+// limitToRoom cuts a list of new entries down to what fits under maxKnown. It keeps one place free for a peer that
+// calls the node.
 func (n *core) limitToRoom(fresh gossip.Digest) gossip.Digest {
 	if most := max(maxKnown-1-n.Known(), 0); len(fresh) > most {
 		n.sayFull()
@@ -107,7 +120,8 @@ func (n *core) sayFull() {
 	}
 }
 
-// insert adds entries to the lists. It copies both, because other nodes may share the addresses.
+// insert adds an endpoint for each entry of fresh, which must be sorted. It builds new slices, because other nodes
+// may share n.addresses.
 func (n *core) insert(fresh gossip.Digest) {
 	if len(fresh) == 0 {
 		return

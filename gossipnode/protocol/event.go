@@ -20,8 +20,9 @@ type Receive struct {
 
 // Delivered reports the success of the [Send] or [Knock] with this ID.
 type Delivered struct {
-	ID  uint64
-	Gap bool // the peer's answer: see [Node.Gap]
+	ID uint64
+	// Gap is the value that [Node.Gap] returned at the peer for this message.
+	Gap bool
 }
 
 // Failed reports the failure of the [Send] or [Knock] with this ID.
@@ -34,18 +35,19 @@ type Failed struct {
 	Unsupported bool
 	// Refused says that no process listens at the peer's address, or that another node has answered there.
 	Refused bool
-	// Unreachable says that a knock has got no connection in time.
+	// Unreachable says that a [Knock] got no connection in time.
 	Unreachable bool
 }
 
 // Members is the provider's list in join order, the answer to [FetchMembers].
 type Members struct{ List []gossip.Address }
 
-// Leave makes the node announce a graceful shutdown, if it has [Config.Agree] or runs SWIM. Only the results of its
-// remaining calls may follow.
+// Leave makes the node announce a graceful shutdown, if it has [Config.Agree] or runs SWIM. After Leave, the caller
+// should pass in only the outcomes of the remaining calls.
 type Leave struct{}
 
-// Forget says that a member is gone. A node with [Config.Quiet] tells its peers that the member has left.
+// Forget says that a member is gone for good. A node with [Config.Quiet] then tells its peers that the member has
+// left. Other nodes ignore the event.
 type Forget struct{ Node gossip.Address }
 
 func (Forget) event()    {}

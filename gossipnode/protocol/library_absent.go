@@ -10,18 +10,24 @@ import (
 	"gossiprpc/internal/gossip"
 )
 
-// Names come and go, so a quiet node soon buries failed members: they leave its gossip and its ring. A buried name
-// may still lead to another part of the cluster. So may an alias: a seed that answers and is no member, such as the
-// name of a load balancer. The node sends such names a summary, less often the longer it is calm.
+// A quiet node soon buries a failed member: it drops the member from its gossip and its ring, and keeps only a
+// record. Otherwise rolling updates would fill the suspect matrix with old names.
+//
+// A buried member may still be running on the other side of a partition. An alias may lead there too: a seed that
+// answers but is no member, such as a load balancer. So the node sends buried members and aliases an occasional
+// summary, less often the longer the cluster has been calm.
 
-// search is the state of these calls.
+// search is the state of the node's occasional calls to buried members and aliases.
 type search struct {
 	aliases map[gossip.Address]bool
-	at      time.Duration // of the last calls
-	pause   time.Duration // longest time until the next ones
+	// at is when the node last made these calls.
+	at time.Duration
+	// pause is the longest time until the next calls. It is drawn at random.
+	pause time.Duration
 }
 
-// expired reports whether a member is to be buried. Without a running peer nobody pays for its name.
+// expired reports whether a member that is not running should now be dropped from the gossip. A node without running
+// peers keeps such members longer, because it sends no gossip that they would enlarge.
 func (n *quiet) expired(a gossip.Address, e *endpoint) bool {
 	status, since := n.state.Status(a)
 	keep := departureFactor * n.stall
@@ -40,32 +46,35 @@ func (n *quiet) forgot(a gossip.Address) {
 	n.decide(agreement.Forget{Node: a, Bury: true})
 }
 
-// remembers reports whether a is a member, which may be buried.
+// remembers reports whether a is another member that the node has a record of, even if it no longer gossips about it.
 func (n *quiet) remembers(a gossip.Address) bool {
 	_, since := n.state.Status(a)
 	return a != n.self && !since.IsZero()
 }
 
-// ignores reports whether an entry is outdated, or stands for a sender that has not told its generation yet.
+// ignores reports whether a digest entry must not add a member. The node ignores outdated entries of members that
+// have failed or left, and placeholders without a generation.
 func (n *quiet) ignores(e gossip.DigestEntry) bool {
 	_, buried := n.state.Buried(e)
 	return buried || n.hasLeft(e) || e.Generation == 0 && e.Heartbeat == 0
 }
 
-// absent returns the seeds that are neither members nor aliases.
+// absent returns the seeds that are not members, except those that are known to be aliases of members.
 func (n *quiet) absent() []gossip.Address {
 	return slices.DeleteFunc(slices.Clone(n.list), func(a gossip.Address) bool {
 		return a == n.self || n.find(a) != nil || n.search.aliases[a]
 	})
 }
 
-// maxSampled limits the buried names that a search draws regardless of their age.
+// maxSampled limits how many buried members one search picks uniformly at random.
 const maxSampled = 4
 
-// searchAbsent calls an alias and some buried names when due. A calm cluster as a whole does so once in 2 T_fail.
+// searchAbsent looks for members on the other side of a partition, if a search is due. It sends a summary to one
+// alias and to some buried members. In a calm cluster, all nodes together search about once in 2*T_fail.
 //
-// One name is drawn with a bias towards the latest deaths, which finds a recent cut among many old names. A quarter of
-// the others, up to maxSampled, are drawn evenly, because many members may have died since the cut.
+// One buried member is picked with a bias towards recent failures, which finds a recent partition among many old
+// names. A quarter of the others, up to maxSampled, are picked uniformly, because many members may have died since
+// the partition began.
 func (n *quiet) searchAbsent() {
 	s := &n.search
 	if n.clock-s.at < max(n.timing.Fail, min(n.now.Sub(n.state.CalmSince())/2, s.pause)) {
@@ -85,7 +94,8 @@ func (n *quiet) searchAbsent() {
 	}
 }
 
-// buried returns the buried names, the latest first, and then the failed ones that the agreement has forgotten.
+// buried returns the failed or unproven members that the node no longer gossips about, most recent first. Those that
+// package agreement has already forgotten come last.
 func (n *quiet) buried() (all []gossip.Address) {
 	members := n.state.Verdicts().Members
 	slices.SortStableFunc(members, func(a, b agreement.Member) int { return b.Since.Compare(a.Since) })
@@ -96,8 +106,9 @@ func (n *quiet) buried() (all []gossip.Address) {
 	return slices.DeleteFunc(all, func(a gossip.Address) bool { return a == n.self || n.find(a) != nil })
 }
 
-// absentEnded handles the end of a call to a name without an endpoint. A member with another view calls back by
-// itself, unless it does not understand summaries.
+// absentEnded handles the end of a call to an address that is not a current member. A peer whose member list differs
+// calls back by itself, unless it does not support summaries. In that case the node sends it a SYN. A seed that
+// answers is noted as an alias.
 func (n *quiet) absentEnded(c call, o outcome) {
 	if c.isSearch && o == unsupported {
 		n.greet(c.to)

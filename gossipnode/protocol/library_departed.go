@@ -10,29 +10,33 @@ import (
 	"gossiprpc/internal/gossip"
 )
 
-// A quiet node forgets a member as soon as that member has left, so it calls the name only if it is a seed. The node
-// keeps a note of the departure. It gossips the note for a short while, and later only to peers that have missed it.
+// When a member leaves, a quiet node drops it at once, and calls its address again only if it is a seed. The node
+// keeps a record of the departure. It gossips the record for a short while, and later sends it only to peers that
+// have missed it.
 
-// departure is the last entry of a process that has left.
+// departure records that a process has left the cluster, with its last digest entry.
 type departure struct {
 	entry gossip.DigestEntry
 	at    time.Duration // when the process left
 
-	// Only dismissals use the following fields: see library_dismissal.go.
-	wasActive bool          // the node had not declared the member failed
-	askedAt   time.Duration // when the node last asked whether the member runs
+	// wasActive is set if the member was alive or suspected, rather than failed, when it departed. This field and
+	// askedAt are used only for dismissals: see library_dismissal.go.
+	wasActive bool
+	// askedAt is when the node last called the dismissed member to see whether it is running.
+	askedAt time.Duration
 }
 
-// departureFactor is how long, in Stall, a departure is gossiped. A peer that is away for longer has been declared failed.
+// departureFactor is how long a departure is gossiped, as a multiple of Config.Stall. A peer that is unreachable for
+// longer has been declared failed, and is told separately.
 const departureFactor = 3
 
-// hasLeft reports whether an entry is of a process that has left, or of an earlier one.
+// hasLeft reports whether e belongs to a process that has left, or to an earlier process with the same name.
 func (n *quiet) hasLeft(e gossip.DigestEntry) bool {
 	d, left := n.departed[e.Address]
 	return left && e.Generation <= d.entry.Generation
 }
 
-// readDepartures forgets the members that a peer's gossip names as left.
+// readDepartures records the departures in a peer's gossip, and drops those members.
 func (n *quiet) readDepartures(m gossip.Matrix) {
 	var known agreement.Heard
 	for i, row := range m.Rows {
@@ -45,7 +49,7 @@ func (n *quiet) readDepartures(m gossip.Matrix) {
 		}
 		n.noteDeparture(e, row.Age)
 		if was != nil || n.remembers(e.Address) {
-			e.Heartbeat = math.MaxInt32 // no news of that process is later
+			e.Heartbeat = math.MaxInt32 // outranks any other entry of that process
 			known.Digest, known.Rows = append(known.Digest, e), append(known.Rows, row)
 		}
 	}
@@ -53,7 +57,7 @@ func (n *quiet) readDepartures(m gossip.Matrix) {
 		n.decide(known)
 		n.forget(func(a gossip.Address, _ *endpoint) bool { _, left := known.Digest.Get(a); return left })
 		for _, e := range known.Digest {
-			n.forgot(e.Address) // a buried member has no endpoint
+			n.forgot(e.Address) // forget skips buried members, which have no endpoint
 		}
 	}
 	if len(n.departed) > maxFailed {
@@ -67,7 +71,8 @@ func (n *quiet) readDepartures(m gossip.Matrix) {
 	}
 }
 
-// generationOf returns the generation of a member, also of a failed one that is buried, or else 0.
+// generationOf returns the last known generation of a member, even if it has failed and was dropped. It returns 0 for
+// an unknown address.
 func (n *quiet) generationOf(a gossip.Address) int32 {
 	if e := n.find(a); e != nil {
 		return max(e.generation, n.failed[a].generation)
@@ -79,16 +84,21 @@ func (n *quiet) generationOf(a gossip.Address) int32 {
 func (n *quiet) noteDeparture(e gossip.DigestEntry, age time.Duration) {
 	status, _ := n.state.Status(e.Address)
 	if e.AppVersion == tentative && status == agreement.Dead && age > n.stall {
-		age = 0 // it has crossed a healed cut, and is news on this side
+		// The dismissal comes from the other side of a healed partition. It is new on this side, so gossip it for the
+		// full time.
+		age = 0
 	}
 	n.departed[e.Address] = departure{entry: e, at: n.clock - age, wasActive: active(status)}
 	if isDismissal(e) && age < departureFactor*n.stall {
-		n.differedAt = n.clock // summaries omit failed members, so the node must pass it on even if the name is unknown
+		// Resume gossip to pass the dismissal on, even if the node did not know the member. Summaries would not
+		// reveal it, because they leave out failed members.
+		n.differedAt = n.clock
 	}
 	n.noteAway(e.Address)
 }
 
-// departures returns the entries of the chosen departures, unless a new process has the name.
+// departures returns the entries of the departures for which chosen is true. It skips names that a new process has
+// taken.
 func (n *quiet) departures(chosen func(departure) bool) (all gossip.Digest) {
 	for a, d := range n.departed {
 		if chosen(d) && n.find(a) == nil {
@@ -98,7 +108,8 @@ func (n *quiet) departures(chosen func(departure) bool) (all gossip.Digest) {
 	return gossip.NewDigest(all)
 }
 
-// gossipFor adds the recent departures to the node's gossip. A failed peer gets all since it was last heard of.
+// gossipFor returns the node's gossip for a peer, including the recent departures. A peer that is declared failed
+// also gets the older departures that it may have missed since it was last heard of.
 func (n *quiet) gossipFor(to gossip.Address) gossip.Message {
 	since := n.clock
 	if status, at := n.state.Status(to); status == agreement.Dead {
@@ -111,7 +122,7 @@ func (n *quiet) gossipFor(to gossip.Address) gossip.Message {
 	return n.markLeft(n.state.Matrix(n.now, gossip.NewDigest(append(left, n.Digest()...))))
 }
 
-// markLeft returns a copy of m in which the entries of departures have their rows.
+// markLeft returns a copy of m in which the row of each departed process says that it has left, and how long ago.
 func (n *quiet) markLeft(m gossip.Matrix) gossip.Matrix {
 	m.Rows = slices.Clone(m.Rows)
 	for i, e := range m.Digest {
@@ -122,8 +133,10 @@ func (n *quiet) markLeft(m gossip.Matrix) gossip.Matrix {
 	return m
 }
 
-// sendCorrections tells a peer of old departures that its message has missed. The peer also learns if its own name has left
-// or is buried in a generation that is not below its own, and then takes a higher one.
+// sendCorrections answers a message that still lists members which left long ago, by sending their departures.
+//
+// It also tells the peer if the peer's own name is recorded as left or buried, in the peer's generation or a later
+// one. The peer then takes a higher generation, so that it can rejoin.
 func (n *quiet) sendCorrections(peer gossip.Address, m gossip.Matrix) {
 	own, _ := m.Digest.Get(peer)
 	if last, outdated := n.state.Buried(own); outdated {
@@ -142,15 +155,16 @@ func (n *quiet) sendCorrections(peer gossip.Address, m gossip.Matrix) {
 	n.sendDepartures(peer, missed)
 }
 
-// sendDepartures sends a correction: a message that has only departures.
+// sendDepartures sends a peer a message that contains only the given departures.
 func (n *quiet) sendDepartures(peer gossip.Address, missed gossip.Digest) {
 	if len(missed) > 0 {
 		n.send(peer, n.markLeft(gossip.Matrix{Digest: missed, Rows: make([]gossip.Row, len(missed))}))
 	}
 }
 
-// outliveEarlierProcess takes a new generation if a message shows an earlier process in the node's own. Otherwise
-// peers would not notice the restart.
+// outliveEarlierProcess takes a new generation if a message shows that an earlier process has used the node's name
+// and generation. Two processes get the same generation if the node restarts within one second, and peers would not
+// notice that restart.
 func (n *quiet) outliveEarlierProcess(m gossip.Matrix) {
 	for i, e := range m.Digest {
 		if e.Address == n.self && !n.tooFarAhead(e.Generation) &&
@@ -162,7 +176,8 @@ func (n *quiet) outliveEarlierProcess(m gossip.Matrix) {
 	}
 }
 
-// asMatrix returns the entries of any gossip message, and their rows if it has some.
+// asMatrix converts any message to a Matrix with the same digest entries. Rows is nil unless the message has a row
+// for each entry.
 func asMatrix(m gossip.Message) gossip.Matrix {
 	all, _ := m.(gossip.Matrix)
 	if all.Digest = gossip.DigestIn(m); len(all.Rows) != len(all.Digest) {

@@ -10,16 +10,17 @@ import (
 	"gossiprpc/internal/gossip"
 )
 
-// A dismissal is a departure that comes from [Forget], not from the member itself. The dismissing node may be in a
-// minority that is cut off, and may not know that yet. So there are two kinds:
+// A dismissal is a departure that another node announces on a member's behalf, after a call of [Forget]. The
+// dismissing node may be on the small side of a partition without knowing it, and must not evict healthy members. So
+// there are two kinds of dismissal:
 //
 //   - Each dismissal starts as tentative. Nodes that see the member running ignore it. Nodes that have accepted it
 //     withdraw it when the member gives a sign of life.
-//   - The dismissal of a running member becomes binding if more than half of the members answer a roll call. All nodes
-//     then accept it, and a process that still runs comes back in a new generation.
+//   - The dismissal of a running member becomes binding if more than half of the members answer a roll call within
+//     T_fail/2. All nodes then accept it, and a process that is still running rejoins in a new generation.
 //
-// The entry of a dismissal has the highest heartbeat, and its app version tells the kind. Earlier releases send only
-// binding dismissals, and treat both kinds alike.
+// On the wire, a dismissal is an entry with the highest possible heartbeat, and its app version gives the kind.
+// Earlier releases send only binding dismissals, and treat both kinds as binding.
 const (
 	binding   = gossip.AppVersionDeciding
 	tentative = binding + 1
@@ -28,20 +29,23 @@ const (
 // isDismissal reports whether the entry of a departure comes from [Forget].
 func isDismissal(e gossip.DigestEntry) bool { return e.Heartbeat == math.MaxInt32 }
 
-// rollCall checks whether the node reaches a majority.
+// rollCall is a series of calls with which the node checks that it reaches a majority of the members.
 type rollCall struct {
-	number    uint32 // counts from 1
-	began     time.Duration
-	dismissed []gossip.Address // their dismissals wait for the result
+	number uint32 // counts from 1
+	began  time.Duration
+	// dismissed lists the members whose dismissals become binding if the roll call succeeds.
+	dismissed []gossip.Address
 	uncalled  []gossip.Address
-	missing   int // answers that are still needed
+	// missing is the number of answers that are still needed for a majority.
+	missing int
 }
 
-// rollWindow is how many calls of a roll call are under way at once. A large cluster makes more, so that two waves of
-// prompt answers give a majority.
+// rollWindow is the number of calls that a roll call keeps pending at once. In a large cluster it uses more, so that
+// two batches of prompt answers are enough for a majority.
 const rollWindow = 64
 
-// dismiss says in a member's name that it has left.
+// dismiss handles [Forget]: it records a tentative departure on the member's behalf. If the member seems to be
+// running, dismiss also starts a roll call to make the departure binding.
 func (n *quiet) dismiss(a gossip.Address) {
 	if !n.remembers(a) {
 		return
@@ -56,13 +60,14 @@ func (n *quiet) dismiss(a gossip.Address) {
 	n.readDepartures(gossip.Matrix{Digest: gossip.Digest{last}, Rows: []gossip.Row{{Left: true}}})
 }
 
-// rollIsOpen reports whether answers still count.
+// rollIsOpen reports whether a roll call is still waiting for answers. It gives up after T_fail/2.
 func (n *quiet) rollIsOpen() bool {
 	return n.roll.missing > 0 && n.clock-n.roll.began < n.timing.Fail/2
 }
 
-// beginRoll begins a roll call. Members with a recent tentative dismissal still count. Otherwise a minority could
-// become a majority by dismissing the others one by one.
+// beginRoll starts a roll call, which succeeds if the node reaches more than half of the members. Members with a
+// recent tentative dismissal still count towards the total. Otherwise a minority could become a majority by
+// dismissing the others one by one.
 func (n *quiet) beginRoll() {
 	n.roll = rollCall{number: n.roll.number + 1, began: n.clock}
 	members := 1 + len(n.departures(func(d departure) bool {
@@ -80,7 +85,7 @@ func (n *quiet) beginRoll() {
 	n.callRoll(max(rollWindow, n.roll.missing/2+1))
 }
 
-// callRoll calls up to count more members.
+// callRoll makes up to count further calls of the roll call.
 func (n *quiet) callRoll(count int) {
 	count = min(count, len(n.roll.uncalled))
 	for _, a := range n.roll.uncalled[:count] {
@@ -90,7 +95,8 @@ func (n *quiet) callRoll(count int) {
 	n.roll.uncalled = n.roll.uncalled[count:]
 }
 
-// countRoll handles the end of any call. The answer that completes a majority makes the waiting dismissals binding.
+// countRoll counts the outcome of a call if it belongs to the open roll call. Once a majority has answered, the
+// waiting dismissals become binding.
 func (n *quiet) countRoll(c call, o outcome) {
 	r := &n.roll
 	if c.roll != r.number || !n.rollIsOpen() {
@@ -111,8 +117,8 @@ func (n *quiet) countRoll(c call, o outcome) {
 	}
 }
 
-// answeredPromptly reports whether a call has taken no longer than its peer usually needs on a new connection. A later answer
-// may only show that a cut has healed since the call began.
+// answeredPromptly reports whether a call took no longer than its peer usually needs on a new connection. A slower
+// answer does not prove that the peer was reachable when the call began, because a partition may have healed since.
 func (n *quiet) answeredPromptly(c call) bool {
 	limit := n.timing.Fail / 4
 	if usual, known := n.quickest[c.to]; known {
@@ -121,8 +127,10 @@ func (n *quiet) answeredPromptly(c call) bool {
 	return n.clock-c.at < limit
 }
 
-// filterDismissals returns a message without the dismissals that the node ignores. It keeps a dismissal of the node itself. A
-// tentative one stems from an earlier release, which readmits the node only in a new generation.
+// filterDismissals returns m without the tentative dismissals of members that the node sees running.
+//
+// A dismissal of the node itself is always kept. If it is tentative, it comes from a peer of an earlier release,
+// which readmits the node only in a new generation.
 func (n *quiet) filterDismissals(m gossip.Message) gossip.Message {
 	all := asMatrix(m)
 	if !slices.ContainsFunc(all.Rows, func(row gossip.Row) bool { return row.Left }) {
@@ -132,7 +140,8 @@ func (n *quiet) filterDismissals(m gossip.Message) gossip.Message {
 	for i, e := range all.Digest {
 		row, ignored := all.Rows[i], false
 		if row.Left && e.Address != n.self && (e.AppVersion == tentative || isDismissal(e) && row.Age > n.stall) {
-			// A binding dismissal spreads within seconds, so an old one has waited behind a cut.
+			// Treat an old binding dismissal as tentative. It would have spread within seconds, so it must have been
+			// held up by a partition.
 			e.AppVersion, ignored = tentative, n.seesRunning(e.Address, row.Age)
 		}
 		if ignored {
@@ -147,11 +156,11 @@ func (n *quiet) filterDismissals(m gossip.Message) gossip.Message {
 // dispute is a period in which peers keep sending the dismissal of a member that the node sees running.
 type dispute struct{ first, last time.Duration }
 
-// forwardLasting sends an ignored dismissal to its member if peers keep repeating it. The member then takes a new
-// generation, without which members of earlier releases would consider it gone for good.
+// forwardLasting forwards an ignored dismissal to the dismissed member, if peers keep repeating it. The member then
+// takes a new generation. Without that, peers of earlier releases would consider it gone for good.
 //
-// Only old dismissals count, because peers send these in reply to gossip that lists the member. A peer of the current
-// release withdraws the dismissal within seconds of such gossip.
+// Only old dismissals count, because peers send those in reply to gossip that lists the member. A peer of the current
+// release would withdraw the dismissal within seconds of such gossip.
 func (n *quiet) forwardLasting(e gossip.DigestEntry, row gossip.Row) {
 	if row.Age < departureFactor*n.stall || !n.runs(e) {
 		return
@@ -168,22 +177,27 @@ func (n *quiet) forwardLasting(e gossip.DigestEntry, row gossip.Row) {
 	n.disputes[e.Address] = dispute{d.first, n.clock}
 }
 
-// seesRunning reports whether the node's own view of a member beats a tentative dismissal of this age. An old
-// dismissal does not explain a suspicion, so the node waits for its verdict if it can reach one.
+// seesRunning reports whether the node trusts its own view of a member more than a tentative dismissal of this age.
+// It does if the member is running.
+//
+// If the member is suspected, the node accepts a recent dismissal. An old one cannot explain the suspicion, so the
+// node waits for its own verdict instead, unless it is cut off.
 func (n *quiet) seesRunning(a gossip.Address, age time.Duration) bool {
 	status, _ := n.state.Status(a)
 	return status == agreement.Running || status == agreement.Suspicion && age > n.stall && !n.state.CutOff()
 }
 
-// mayWithdraw reports whether an entry is of a process whose dismissal is tentative.
+// mayWithdraw reports whether e belongs to a process that the node has dismissed only tentatively.
 func (n *quiet) mayWithdraw(e gossip.DigestEntry) bool {
 	d := n.departed[e.Address].entry
 	return d.AppVersion == tentative && d.Generation == e.Generation
 }
 
-// withdraw drops the tentative dismissals of members that a peer's message shows to be running. If the peer only
-// lists such a member, the node asks the member itself. A heartbeat must be T_fail younger than the dismissal,
-// because ages leave out the time that messages have travelled.
+// withdraw cancels the tentative dismissal of each member that a peer's message shows to be running. The proof is a
+// heartbeat from at least T_fail after the dismissal. The margin is needed because ages do not include the time in
+// transit.
+//
+// If the message lists the member without such proof, the node calls the member to find out.
 func (n *quiet) withdraw(from gossip.Address, m gossip.Matrix) {
 	for i, e := range m.Digest {
 		var row gossip.Row
@@ -206,13 +220,14 @@ func (n *quiet) withdraw(from gossip.Address, m gossip.Matrix) {
 	}
 }
 
-// askForEntry sends a SYN to a name that has left. If a process runs there, its ACK tells the generation.
+// askForEntry sends a SYN to the address of a member that has left. If a process is running there, its ACK gives its
+// generation.
 func (n *quiet) askForEntry(a gossip.Address) {
 	n.send(a, gossip.Syn{ClusterID: n.clusterID, Digest: gossip.Digest{n.ownEntry()}})
 }
 
-// tellReturned sends each peer that is back the dismissals that were gossiped only while it was away. Nothing else
-// would tell a peer that has buried the dismissed member.
+// tellReturned sends each peer that is reachable again the dismissals that were gossiped while it was away. A peer
+// that has already dropped the dismissed member from its gossip would learn of them in no other way.
 func (n *quiet) tellReturned() {
 	for a, e := range n.others() {
 		since, wasAway := n.away[a]
@@ -230,7 +245,7 @@ func (n *quiet) tellReturned() {
 	})
 }
 
-// noteAway records since when a member may have missed the node's gossip.
+// noteAway records the time from which a member may have missed the node's gossip, unless one is already recorded.
 func (n *quiet) noteAway(a gossip.Address) {
 	if _, noted := n.away[a]; !noted {
 		n.away[a] = n.clock

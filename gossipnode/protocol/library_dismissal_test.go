@@ -107,7 +107,7 @@ func TestRollCallSucceedsAtAnySize(t *testing.T) {
 	}
 }
 
-// Release F accepts every dismissal and never withdraws one. It corrects each gossip that lists the member.
+// An earlier release accepts every dismissal and never withdraws one. It corrects each gossip that lists the member.
 func TestLastingDismissalIsForwarded(t *testing.T) {
 	const generation = 1_000_000
 	for name, c := range map[string]struct {

@@ -8,14 +8,16 @@ import (
 	"gossiprpc/internal/gossip"
 )
 
-// A quiet node that leaves tells its peers until one has answered, or all have refused. Peers that are leaving too
-// refuse. A peer that answers and leaves later passes the news on in its own farewell.
+// A quiet node that leaves keeps calling peers until one has acknowledged its farewell, or all have refused it. Peers
+// that are leaving too refuse it. A peer that acknowledges it and leaves later passes it on with its own farewell.
 
 // farewell is the state of a node that leaves.
 type farewell struct {
-	began  time.Duration
-	untold []gossip.Address // peers to call, in this order
-	heard  bool             // a peer that stays has the news
+	began time.Duration
+	// untold lists the peers that are still to be called, in order.
+	untold []gossip.Address
+	// heard is set once a peer that stays has acknowledged the farewell.
+	heard bool
 }
 
 // Leaving reports whether the node has begun to tell its peers that it leaves.
@@ -33,12 +35,14 @@ func (n *quiet) leave() {
 			n.farewell.untold = append(n.farewell.untold, a)
 		}
 	}
-	untold := n.farewell.untold // in random order, because neighbours often fail together
+	// Call the peers in random order, because neighbours often fail together.
+	untold := n.farewell.untold
 	n.rand.Shuffle(len(untold), func(i, k int) { untold[i], untold[k] = untold[k], untold[i] })
 	n.sayFarewell(farewellFanout)
 }
 
-// sayFarewell calls up to count more peers unless one has the news, and emits [Gone] when the node may end.
+// sayFarewell tells up to count more peers that the node leaves, unless one has already acknowledged that. It emits
+// [Gone] when the process may exit.
 func (n *quiet) sayFarewell(count int) {
 	f := &n.farewell
 	f.untold = slices.DeleteFunc(f.untold, func(a gossip.Address) bool { return f.heard || n.find(a) == nil })
@@ -55,7 +59,8 @@ func (n *quiet) sayFarewell(count int) {
 	}
 }
 
-// missesFarewell reports whether a member that has not refused the farewell may declare the node failed.
+// missesFarewell reports whether a member that may be running has neither acknowledged nor refused the farewell. Such
+// a member may declare the node failed.
 func (n *quiet) missesFarewell() bool {
 	for a := range n.others() {
 		status, _ := n.state.Status(a)
@@ -66,7 +71,7 @@ func (n *quiet) missesFarewell() bool {
 	return false
 }
 
-// farewellEnded handles the end of a call of the farewell.
+// farewellEnded handles the end of a call while the node is leaving.
 func (n *quiet) farewellEnded(c call, o outcome) {
 	switch o {
 	case answered:

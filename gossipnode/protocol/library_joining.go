@@ -18,16 +18,17 @@ type joining struct {
 	since time.Duration
 	// contact is the first peer that has answered the node's SYN. Its name may differ from that of the seed.
 	contact gossip.Address
-	// listed is set when a member list has arrived from a peer that is not cut off.
+	// listed is set once a peer that is not cut off has sent its whole member list.
 	listed bool
-	// seeded is set if such a list has named a seed or the contact. Other lists may be from a fellow newcomer.
+	// seeded is set once a received member list has included a seed or the contact. A list without them may come from
+	// another new node, and lack most of the cluster.
 	seeded bool
 	// down holds the members that have refused a call, or that a peer suspects.
 	down map[gossip.Address]bool
 }
 
-// JoinedAt returns when a node with [Config.Quiet] completed its member list. The time is zero if the others have
-// joined this node. JoinedAt returns false while the node is alone or still joining.
+// JoinedAt returns when a node with [Config.Quiet] completed its member list. The time is zero if the node founded
+// the cluster, and the others joined it. JoinedAt returns false while the node is alone or still joining.
 func (n *Node) JoinedAt() (time.Time, bool) {
 	if q, ok := n.strategy.(*quiet); ok && q.joining == nil && n.Known() > 0 {
 		return q.joinedAt, true
@@ -35,7 +36,8 @@ func (n *Node) JoinedAt() (time.Time, bool) {
 	return time.Time{}, false
 }
 
-// beginJoining handles a message to a node that is alone. A newcomer's SYN brings no cluster that the node could join.
+// beginJoining starts the joining phase when a node without peers gets a message. The exception is a SYN from another
+// lone node, which has no cluster to join, unless this node is still waiting for its seeds.
 func (n *quiet) beginJoining(m gossip.Message) {
 	if syn, ok := m.(gossip.Syn); !ok || len(syn.Digest) > 1 || n.expectsSeed() {
 		n.joining = &joining{since: n.clock, down: map[gossip.Address]bool{}}
@@ -47,8 +49,8 @@ func (n *quiet) expectsSeed() bool {
 	return n.clock < n.timing.Fail && slices.ContainsFunc(n.list, func(a gossip.Address) bool { return a != n.self })
 }
 
-// offerList makes the node send its member list as soon as a peer that has sent a SYN answers the ACK. The ACK does not
-// say whether it has all members, or which of them are suspected.
+// offerList handles a SYN by arranging to send the peer the node's member list, as soon as the peer has answered the
+// ACK. The ACK alone is not enough: it does not say whether it lists all members, or which of them are suspected.
 func (n *quiet) offerList(to gossip.Address, m gossip.Message) {
 	_, syn := m.(gossip.Syn)
 	if e := n.find(to); syn && e != nil && e.votes() {
@@ -56,7 +58,7 @@ func (n *quiet) offerList(to gossip.Address, m gossip.Message) {
 	}
 }
 
-// noteJoining handles a message if the node is joining.
+// noteJoining records what a message tells a joining node: its first contact, or a member list.
 func (n *quiet) noteJoining(from gossip.Address, m gossip.Message) {
 	j := n.joining
 	if j == nil {
@@ -72,7 +74,8 @@ func (n *quiet) noteJoining(from gossip.Address, m gossip.Message) {
 	}
 }
 
-// readMemberList handles gossip, if it is a whole list. Other gossip lacks the sender or the receiver.
+// readMemberList uses a peer's gossip as the member list for joining. It ignores partial gossip, which it recognises
+// by the lack of an entry for the sender or for this node.
 func (n *quiet) readMemberList(from gossip.Address, m gossip.Matrix) {
 	sender := slices.IndexFunc(m.Digest, func(e gossip.DigestEntry) bool { return e.Address == from })
 	if _, named := m.Digest.Get(n.self); sender < 0 || !named {
@@ -90,7 +93,8 @@ func (n *quiet) readMemberList(from gossip.Address, m gossip.Matrix) {
 	for i, e := range m.Digest {
 		j.seeded = j.seeded || e.Address == j.contact || e.Address != n.self && slices.Contains(n.list, e.Address)
 		column, found := slices.BinarySearch(m.Columns, e.Address)
-		// A row changes only at a heartbeat, so it may still suspect a member that has just returned.
+		// Trust the suspicion only if the member's heartbeat is old. A row is rewritten only at each heartbeat, so it
+		// may still suspect a member that has just returned.
 		if found && row.Suspected.Has(column) && m.Rows[i].Age > 2*n.timing.Heartbeat {
 			j.down[e.Address] = true
 		}
@@ -106,8 +110,8 @@ func (n *quiet) joinAwaits(a gossip.Address) bool {
 	return status == agreement.Unknown || status == agreement.Suspicion
 }
 
-// finishJoining ends the joining if the member list is complete. It also does so after the longest wait for a
-// verdict, because a list may have a silent name that no peer counts or suspects.
+// finishJoining ends the joining phase once the member list is complete. It gives up waiting after Stall plus
+// 2*T_fail, the longest time that a verdict takes. The list may include a silent name that no peer will ever suspect.
 func (n *quiet) finishJoining() {
 	j := n.joining
 	if j == nil {

@@ -10,52 +10,63 @@ import (
 	"gossiprpc/internal/gossip"
 )
 
-// quiet is the [way] of a node with [Config.Quiet]: a [voter] that has no rounds while the cluster is calm.
+// quiet is the [strategy] of a node with [Config.Quiet], as the Go library uses it. It is a [voter] that saves
+// traffic by pausing its gossip rounds while the cluster is calm, that is, while nothing changes.
 //
-// Verdicts rest on unanswered calls, so it is enough that some healthy node calls each member: see library_watch.go. A calm
-// node takes up its rounds again if such a call is not answered, if a peer's summary differs from its own, or if
-// gossip brings a change. Its rounds then wake the others.
+// Verdicts depend on unanswered calls, so it is enough that some healthy node calls each member. Every 0.75*T_fail,
+// each node sends its successor a summary: a hash of its list of running members (see library_watch.go). A node
+// resumes its rounds if a summary goes unanswered, if a peer's summary differs from its own, or if gossip brings a
+// change. Its rounds then wake the other nodes.
 type quiet struct {
 	*voter
-	stall        time.Duration
-	departed     map[gossip.Address]departure
-	away         map[gossip.Address]time.Duration // see tellReturned
-	disputes     map[gossip.Address]dispute       // see forwardLasting
-	roll         rollCall
-	farewell     farewell
-	walk         walk
-	search       search
-	seedPass     seedPass
-	watched      int // running members that the node watches
-	nextSummary  time.Duration
-	differedAt   time.Duration // when a peer's summary last differed
-	lastAnswered time.Duration // start of the latest call that was answered
+	stall    time.Duration
+	departed map[gossip.Address]departure
+	// away holds, for each peer that is not running, the time from which it may have missed gossip. See tellReturned.
+	away map[gossip.Address]time.Duration
+	// disputes tracks the running members that peers keep reporting as dismissed. See forwardLasting.
+	disputes map[gossip.Address]dispute
+	roll     rollCall
+	farewell farewell
+	walk     walk
+	search   search
+	seedPass seedPass
+	// watched is the number of running peers at the time of the last summary.
+	watched     int
+	nextSummary time.Duration
+	// differedAt is when the node last saw that a peer's member list differs from its own, or had another reason to
+	// resume its gossip.
+	differedAt time.Duration
+	// lastAnswered is the start time of the most recent call that was answered.
+	lastAnswered time.Duration
 
-	// See noteUncalled.
-	calledAt              time.Duration // when the last message came
-	firstGapAt, lastGapAt time.Duration // answers with a gap since then
+	// calledAt is when the node last received a message. With the next three fields, it lets noteUncalled detect that
+	// no peer can call the node.
+	calledAt time.Duration
+	// firstGapAt and lastGapAt are the first and the latest time since calledAt at which a peer answered a summary
+	// with a gap. See [Node.Gap].
+	firstGapAt, lastGapAt time.Duration
 	uncalled              bool
 
 	// joining is nil unless the member list is incomplete. joinedAt is when it last became complete.
 	joining  *joining
 	joinedAt time.Time
-	// holds has the signs that peers still consider the node failed: see library_ready.go.
+	// holds has, for each peer, the signs that it still considers this node failed. See library_ready.go.
 	holds map[gossip.Address]holdSigns
 	// readyFrom is the earliest time at which the node is ready after it was cut off.
 	readyFrom time.Duration
 
-	// A member that does not understand summaries would forget its silent peers. So the cluster is never calm while
-	// that member runs.
+	// listener is a member that does not support summaries, if the node knows one. It depends on ordinary gossip, and
+	// would forget peers that pause. So the cluster is never calm while the listener is running.
 	listener gossip.DigestEntry
 }
 
-// maxWaiting is how many calls a node waits for before it skips rounds. Its rounds are short, so on a busy machine
-// further calls would pile up until none is answered in time.
+// maxWaiting is the number of pending calls at which a quiet node starts to skip rounds. Its rounds are short, so on
+// a busy machine further calls would pile up until none is answered in time.
 const maxWaiting = 2
 
 func newQuiet(n *core, c Config) *quiet {
 	if n.spec.Ring == ListRing {
-		n.spec.Ring = KnownRing // the list has only the seeds
+		n.spec.Ring = KnownRing // there is no provider, and n.list has only the seeds
 	}
 	q := &quiet{voter: newVoter(n, c), stall: max(c.Stall, c.Timing.Fail), departed: map[gossip.Address]departure{}}
 	q.policy, q.callPolicy, q.search.aliases = q, q, map[gossip.Address]bool{}
@@ -64,26 +75,31 @@ func newQuiet(n *core, c Config) *quiet {
 	return q
 }
 
-// calm reports whether the last change has had time to reach all members. A join or a departure needs no votes, so
-// one cycle of rounds is enough. A member that has missed it has another summary.
+// calm reports whether the node may pause its gossip, because the last change has had time to reach all members. A
+// join or a departure needs no votes, so one cycle of rounds is enough for it. A member that has missed the change is
+// found later, because its summary differs.
 func (n *quiet) calm() bool {
 	cycle := time.Duration(n.spec.SpreadRounds(len(n.addresses))) * n.timing.Gossip
 	brief, long := cycle+n.timing.Gossip, n.timing.Fail+2*cycle
 	changed, differed := n.now.Sub(n.state.CalmSince()), n.clock-n.differedAt
-	// A summary that differs without a recent change may come from a member that waits for votes.
+	// If a summary differs although nothing has changed recently, its sender may be waiting for votes. The node then
+	// gossips for the long period.
 	explained := changed-differed < long
-	joined := n.Known() > 0 || len(n.search.aliases) > 0 && n.clock >= n.stall // its seed may lead to itself
+	// A node without peers may pause too once a seed has answered, because that seed may be an alias of the node
+	// itself.
+	joined := n.Known() > 0 || len(n.search.aliases) > 0 && n.clock >= n.stall
 	return joined && !n.runs(n.listener) && n.now.Sub(n.state.SoundSince()) >= long &&
 		min(changed, differed) >= brief && (explained || differed >= long)
 }
 
-// watches reports whether a member is active and not lost. The summary stands for these members.
+// watches reports whether a member is alive or suspected, and the node has not given it up as lost in a partition. A
+// summary is the hash of these members.
 func (n *quiet) watches(a gossip.Address) bool {
 	status, _ := n.state.Status(a)
 	return active(status) && !n.state.Lost(a)
 }
 
-// runs reports whether a member is active, in the entry's generation.
+// runs reports whether the process with the address and generation in m is a member that is alive or suspected.
 func (n *quiet) runs(m gossip.DigestEntry) bool {
 	status, _ := n.state.Status(m.Address)
 	e := n.find(m.Address)
@@ -123,7 +139,8 @@ func (n *quiet) afterBeat() {
 	if n.calm() {
 		for a, e := range n.others() {
 			if n.watches(a) {
-				n.heardOf(a, e, n.clock) // otherwise its predecessor would have said so
+				// Count the member as heard. If it were silent, its predecessor would have woken the cluster.
+				n.heardOf(a, e, n.clock)
 			}
 		}
 	} else if !n.congested() {
@@ -137,16 +154,21 @@ func (n *quiet) afterBeat() {
 	n.continueWalk()
 }
 
-// sendSummaries begins a walk, and calls one member that may have returned. While a verdict is overdue it
-// also calls a random member. The others may have given that verdict long ago, and answer with their votes.
-// It does the same while a listener runs, because the listener passes no summary on.
+// sendSummaries sends the periodic summaries. It starts a walk at the node's successor, and calls one member that is
+// not running, in case it has returned.
+//
+// In two cases it also calls a random running member. One is an overdue verdict: the others may have reached it long
+// ago and paused, and the summary makes them send their votes. The other is a member that does not support summaries,
+// and so sends none to its own successor.
 func (n *quiet) sendSummaries() {
 	var running, missing []gossip.Address
 	overdue := false
 	for a, e := range n.others() {
 		status, since := n.state.Status(a)
 		if active(status) && e.suspected() && n.state.CutOff() {
-			e.seenAlive, e.heard = true, max(e.heard, n.clock-forgetAfter/4) // new processes must learn of it: see relays
+			// Keep gossiping about the member while the node is cut off, so that new processes learn of it. See
+			// relays.
+			e.seenAlive, e.heard = true, max(e.heard, n.clock-forgetAfter/4)
 		}
 		if n.watches(a) {
 			running = append(running, a)
@@ -160,16 +182,19 @@ func (n *quiet) sendSummaries() {
 		n.sendSummary(a)
 	}
 	n.searchAbsent()
-	n.reconnect() // also if answers were late: without peers, no later answer would end that
+	// Unlike a round, reconnect even while answers are slow. A node without peers gets no answers that would lower
+	// its lag.
+	n.reconnect()
 	if n.calm() {
-		n.forgetSilent() // as a round would
+		n.forgetSilent() // the paused rounds would otherwise do this
 	} else if a, ok := pick(n.rand, running); ok && (overdue || n.runs(n.listener)) {
 		n.sendSummary(a)
 	}
 }
 
-// waitsFor reports whether a call to a peer has been under way for at least this long. Further calls would only fill
-// the backlog of a stalled process. Younger calls say nothing: with a far peer, one may always be under way.
+// waitsFor reports whether a call to a peer has been pending for at least the given time. Further calls would then
+// only fill the listen backlog of a stalled process. Younger calls do not count, because one to a distant peer may
+// always be pending.
 func (n *quiet) waitsFor(peer gossip.Address, age time.Duration) bool {
 	for _, c := range n.calls {
 		if c.to == peer && n.clock-c.at >= age {
@@ -179,7 +204,8 @@ func (n *quiet) waitsFor(peer gossip.Address, age time.Duration) bool {
 	return false
 }
 
-// sendSummary returns the ID of its call, or 0 if the peer does not understand summaries.
+// sendSummary sends a peer the hash of the node's member list, and returns the call's ID. It sends nothing and
+// returns 0 if the peer does not support summaries.
 func (n *quiet) sendSummary(to gossip.Address) uint64 {
 	s := gossip.Summary{Mark: n.ownMark()}
 	if n.runs(n.listener) {
@@ -192,12 +218,12 @@ func (n *quiet) sendSummary(to gossip.Address) uint64 {
 	return n.send(to, s)
 }
 
-// ownMark returns [gossip.Summary.Mark].
+// ownMark returns the hash for the node's summaries. It covers the node itself and the members that it watches.
 func (n *quiet) ownMark() uint32 {
 	return n.markOf(func(a gossip.Address) bool { return a == n.self || n.watches(a) })
 }
 
-// markOf returns the mark of a list that has the chosen members.
+// markOf returns a hash of the addresses and generations of the members for which chosen is true.
 func (n *quiet) markOf(chosen func(gossip.Address) bool) uint32 {
 	var text []byte
 	for i, a := range n.addresses {
@@ -212,7 +238,7 @@ func (n *quiet) markOf(chosen func(gossip.Address) bool) uint32 {
 	return crc32.ChecksumIEEE(text)
 }
 
-// receive handles a message. A node that leaves only notes who else has left.
+// receive handles a peer's message. While the node is leaving, it only records the departures in the message.
 func (n *quiet) receive(from gossip.Address, m gossip.Message) {
 	m = n.filterDismissals(m)
 	all := asMatrix(m)
@@ -230,9 +256,11 @@ func (n *quiet) receive(from gossip.Address, m gossip.Message) {
 	sender.Address = from
 	s, summary := m.(gossip.Summary)
 	switch left := n.find(from) == nil && n.hasLeft(sender); {
-	case left && summary: // the name runs after all, and its answer tells in which generation
+	// The sender is recorded as having left, but is running. Ask for its generation.
+	case left && summary:
 		n.askForEntry(from)
-	case left: // a farewell may name members that only its sender knew
+	// This is a farewell. Merge it anyway, because it may name members that only its sender knew.
+	case left:
 		n.merge(from, all.Digest)
 		n.merged(from, all)
 	case summary:
@@ -247,7 +275,8 @@ func (n *quiet) receive(from gossip.Address, m gossip.Message) {
 	n.finishJoining()
 }
 
-// readSummary answers a summary that differs from the node's own with gossip.
+// readSummary compares a peer's summary with the node's own. If they differ, the node resumes its rounds and sends
+// the peer its gossip.
 func (n *quiet) readSummary(from gossip.Address, s gossip.Summary) {
 	if listener := (gossip.DigestEntry{Address: s.Listener, Generation: s.Generation}); n.runs(listener) {
 		n.listener = listener
@@ -258,14 +287,17 @@ func (n *quiet) readSummary(from gossip.Address, s gossip.Summary) {
 		n.differedAt = n.clock
 		n.noteDifferentSummary(from, s.Mark)
 		e := n.find(from)
-		if e.greeted = false; e.generation == 0 { // a stranger, which answers the first gossip
+		// If the sender's generation is unknown, send it the node's own entry. It replies to first gossip with its
+		// own.
+		if e.greeted = false; e.generation == 0 {
 			n.sendOwnEntry(from)
 		}
 		n.greetBack(from)
 	}
 }
 
-// callEnded notes a peer that does not understand summaries. Its fault shows that it runs.
+// callEnded handles the outcome of a call. A peer that rejects a summary as unsupported counts as having answered,
+// and becomes the listener.
 func (n *quiet) callEnded(c call, o outcome) {
 	if n.left {
 		n.farewellEnded(c, o)

@@ -7,28 +7,31 @@ import (
 	"gossiprpc/internal/gossip"
 )
 
-// The rows of the matrix tell a node which peers suspect it. No message says that a peer still considers the node
-// failed while it answers again (see agreement/recovery.go). The node infers such a hold from two signs:
+// A node is not ready while its peers suspect it or hold it back. A peer holds a node back if it still considers the
+// node failed although the node answers again (see agreement/recovery.go). Suspicions show in the matrix, but no
+// message announces a hold. The node infers a hold from two signs:
 //
-//   - The peer keeps probing the node. It probes a healthy member only now and then. This sign comes early, but may be
-//     missing over slow links, because a peer sends no probe while another call is under way.
-//   - The peer's summary matches the node's own list without the node. This sign comes seldom, but over any link.
+//   - The peer keeps probing the node, whereas it probes a healthy member only now and then. This sign comes early.
+//     It may be missing over slow links, because a peer sends no probe while another call is pending.
+//   - The peer's summary matches the node's own member list with the node left out. This sign comes seldom, but over
+//     any link.
 
-// holdSigns has the signs that one peer holds the node back.
+// holdSigns is the evidence that one peer still considers this node failed.
 type holdSigns struct {
 	// probes is the length of the latest series of probes, and probedAt the time of its last one.
 	probes   int
 	probedAt time.Duration
-	// omitsUntil is when the latest summary that left the node out ceases to count.
+	// omitsUntil is when the peer's last summary that left this node out expires as evidence.
 	omitsUntil time.Duration
 	// calledAt is when the latest gossip came from the peer.
 	calledAt time.Duration
 }
 
 const (
-	// holdingProbes is the length from which a series of probes is a sign of a hold.
+	// holdingProbes is how many probes in a row from a peer show that it still considers this node failed.
 	holdingProbes = 3
-	// maxHoldFactor is how long, in T_fail, members of the library hold a flapping member back at most.
+	// maxHoldFactor is the longest time for which library members keep a flapping member failed, as a multiple of
+	// T_fail.
 	maxHoldFactor = 16
 )
 
@@ -39,19 +42,19 @@ func (n *Node) Ready() bool {
 	return ok && !q.left && q.joining == nil && !q.state.CutOff() && q.clock >= q.readyFrom && !q.distrusted()
 }
 
-// noteCutOff keeps a node from being ready for T_fail after it was cut off. Its peers have probably declared it failed,
-// and hold it back for at least that long.
+// noteCutOff keeps the node from being ready for T_fail after it was cut off. Its peers have probably declared it
+// failed, and will take at least that long to count it as alive again.
 func (n *quiet) noteCutOff() {
 	if n.state.CutOff() {
 		n.readyFrom = n.clock + n.timing.Fail
 	}
 }
 
-// distrusted reports whether most peers hold the node back or suspect it. Half of the peers are not enough, because
-// they may be a minority that is just back from a partition. A verdict needs more.
+// distrusted reports whether most peers suspect this node, or still consider it failed. Exactly half of the peers are
+// not enough, because they may be a minority that is just back from a partition, too few for a verdict.
 //
-// After the node was cut off, one summary without it is enough. Several held members share the peers' summaries, so
-// each gets too few to hear from most peers in time.
+// If the node was recently cut off, a single summary that leaves it out is enough. The peers spread their summaries
+// over all members that they consider failed, so each one gets too few to hear from most peers in time.
 func (n *quiet) distrusted() bool {
 	wasCutOff := n.readyFrom > 0 && n.clock-n.readyFrom < maxHoldFactor*n.timing.Fail
 	var against, others int
@@ -71,14 +74,14 @@ func (n *quiet) distrusted() bool {
 	return against > others
 }
 
-// suspectedBy reports whether a peer has lately said that it suspects the node. A call from the peer outdates its row,
-// because the node's answer ends the suspicion.
+// suspectedBy reports whether a peer's recent row of the matrix suspects this node. A row from before the peer's last
+// call does not count, because the node's answer to that call has ended the suspicion.
 func (n *quiet) suspectedBy(a gossip.Address) bool {
 	return n.watches(a) && n.state.SuspectedBy(a, n.instant(max(n.clock-n.stall, n.holds[a].calledAt)))
 }
 
-// acquainted reports whether the node and a peer have both been members for Stall. Until then the peer may probe the
-// node, or leave it out, only because it has not heard from it yet.
+// acquainted reports whether the node and a peer have both been members for Config.Stall. Before that, the peer's
+// probes and summaries are no sign that it considers the node failed. It may just not have heard from the node yet.
 func (n *quiet) acquainted(a gossip.Address) bool {
 	e := n.find(a)
 	return e != nil && n.joining == nil &&
@@ -101,14 +104,17 @@ func (n *quiet) noteGossip(from gossip.Address, m gossip.Message) {
 	n.holds[from] = s
 }
 
-// stillProbes reports whether the next probe of a peer's series may still come. A peer skips heartbeats, because it
-// probes only a few members at each.
+// stillProbes reports whether a peer's last probe is recent enough for its series of probes to continue. There may be
+// gaps of several heartbeats, because a peer probes only a few members at each one.
 func (n *quiet) stillProbes(a gossip.Address) bool {
 	return n.clock-n.holds[a].probedAt <= max(n.timing.Fail/2, 2*n.timing.Heartbeat)+2*n.answerTime(a)
 }
 
-// noteDifferentSummary records whether a peer's summary leaves the node out. After a partition it may also leave out
-// the node's whole side. The other side is the members that returned at about the time when the node was reconnected.
+// noteDifferentSummary checks whether a peer's differing summary is explained by the peer leaving this node out. If
+// so, the peer still considers the node failed.
+//
+// After a partition, the summary may leave out the node's whole side. It then covers only the other side: the members
+// that returned at about the time when the node was reconnected.
 func (n *quiet) noteDifferentSummary(from gossip.Address, mark uint32) {
 	if !n.acquainted(from) {
 		return
@@ -126,8 +132,9 @@ func (n *quiet) noteDifferentSummary(from gossip.Address, mark uint32) {
 	n.holds[from] = s
 }
 
-// noteEqualSummary ends all holds if the sender had held the node back. Holds end at about the same time, and most
-// peers send no summary to a running member.
+// noteEqualSummary handles a summary that matches the node's own. If its sender had considered the node failed, the
+// node assumes that all peers now count it as alive. They change their minds at about the same time, and most of them
+// will send no summary to say so.
 func (n *quiet) noteEqualSummary(from gossip.Address) {
 	if n.clock < n.holds[from].omitsUntil {
 		for a, s := range n.holds {

@@ -7,15 +7,15 @@ import (
 	"gossiprpc/internal/gossip"
 )
 
-// Rounds reach only a few places of the ring, so they may never call the one seed that runs. A quiet node therefore
-// also makes passes through its seeds. The first pass continues after the node has met a peer, because that peer may be
-// new as well. Further passes follow only while the node is alone.
+// Rounds call only a few places of the ring, so they may never reach the one seed that is running. A quiet node
+// therefore also calls all its seeds in turn, which is a pass. The first pass continues even after the node has met a
+// peer, because that peer may be new as well. Further passes follow only while the node has no peers.
 
 const (
 	// seedsPerBeat is how many seeds a pass calls at each heartbeat. By default, 64 seeds then take one second.
 	seedsPerBeat = 16
-	// maxSeedCalls limits the calls under way to silent seeds, once for the passes and once for the rounds. Together
-	// they stay below the number of calls that the process allows.
+	// maxSeedCalls limits the pending calls to seeds. It applies separately to the passes and to the rounds, and
+	// twice its value is still below the process's limit on pending calls.
 	maxSeedCalls = 64
 )
 
@@ -27,8 +27,9 @@ type seedPass struct {
 	beganAt time.Duration
 }
 
-// callSeeds continues the current pass, or begins one if it is due. The first pass leaves the first seed a heartbeat
-// interval to answer, which usually makes the other seeds known members.
+// callSeeds calls the next seeds of the current pass, or begins a new pass if one is due. The first pass waits for
+// one heartbeat interval. By then the first seed has usually answered and introduced the other seeds, which then need
+// no call.
 func (n *quiet) callSeeds() {
 	p := &n.seedPass
 	again := n.Known() == 0 && len(p.uncalled) == 0 && n.clock-p.beganAt >= n.timing.Fail
@@ -49,12 +50,12 @@ func (n *quiet) callSeeds() {
 	p.uncalled = p.uncalled[count:]
 }
 
-// waitsForSeeds reports whether the node is alone, and its rounds have too many calls under way.
+// waitsForSeeds reports whether the node has no peers yet, and its rounds have too many calls pending.
 func (n *quiet) waitsForSeeds() bool {
 	return n.Known() == 0 && n.countCalls(func(c call) bool { return !c.isSearch }) >= maxSeedCalls
 }
 
-// countCalls returns how many of the calls under way are chosen.
+// countCalls returns the number of pending calls for which chosen is true.
 func (n *core) countCalls(chosen func(call) bool) (count int) {
 	for _, c := range n.calls {
 		if chosen(c) {

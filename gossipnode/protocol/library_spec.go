@@ -2,8 +2,8 @@ package protocol
 
 import "time"
 
-// library stands for the rules and defaults of gossipnode/member. Package process turns it into the settings of a
-// node, so that programs, simulations and searches for faults all run the same.
+// library is the Spec that selects the rules and defaults of the Go library, gossipnode/member. [Config.Resolved]
+// expands it, so that programs, simulations and fault searches all run with the same settings.
 var library = Spec{
 	Number:   503,
 	Name:     "library",
@@ -17,7 +17,8 @@ var library = Spec{
 	Suspects: "that answers neither its calls nor those of another member",
 }
 
-// DefaultTiming returns the protocol's own intervals. Only the library does not have the original's.
+// DefaultTiming returns the protocol's default intervals: [LANTiming] for the library, and the Python original's for
+// all others.
 func (s Spec) DefaultTiming() Timing {
 	if s.Library {
 		return LANTiming()
@@ -25,16 +26,17 @@ func (s Spec) DefaultTiming() Timing {
 	return DefaultTiming()
 }
 
-// LibraryStall returns the library's default of [Config.Stall]. With T_fail at 2 s a member may stand still for 5 s,
-// and has a second left to answer.
+// LibraryStall returns the library's default for [Config.Stall]. With T_fail at 2 s it is 6 s, so a member can stall
+// for 5 s and still has a second to answer.
 func (t Timing) LibraryStall() time.Duration { return 3 * t.Fail }
 
-// LibraryOutage returns the library's default of [Config.Outage]. With T_fail at 2 s a cable may be out for 2 s.
+// LibraryOutage returns the library's default for [Config.Outage]. With T_fail at 2 s it is 2.5 s, so a member
+// survives a network outage of 2 s.
 func (t Timing) LibraryOutage() time.Duration { return t.Fail * 5 / 4 }
 
-// libraryBound returns the longest time from the death of members of the library to the verdicts of all healthy ones.
-// A silent member may seem to be stalled. The rest is for a walk past the members that are not healthy, for calls to
-// each of them, and for the rounds.
+// libraryBound returns the library's worst-case detection time: from a death until all healthy members have their
+// verdict. It includes the full Stall, because a dead member may look stalled. The rest is the time to find that
+// member behind other unhealthy ones, to probe each of them, and to spread the votes.
 func (p Parameters) libraryBound(nodes int) time.Duration {
 	t := p.Timing
 	rounds := time.Duration(binaryRoundRobin.SpreadRounds(max(nodes, 2)))

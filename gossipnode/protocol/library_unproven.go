@@ -2,12 +2,12 @@ package protocol
 
 import "gossiprpc/gossipnode/agreement"
 
-// maxChecks is the number of calls to members under way from which checkUnproven adds no more.
+// maxChecks is the number of pending calls to members at which checkUnproven stops making more.
 const maxChecks = 8
 
-// checkUnproven calls, once, each member that may be running but has not proved it. These are the members for which a
-// joining node waits, and those whose heartbeat has risen. A new node cannot trust relayed heartbeats at first, and
-// would otherwise need seconds to list the members.
+// checkUnproven calls each member that may be running but has not proved it yet, once. These are the members that a
+// joining node waits for, and those whose relayed heartbeat has risen. A new node cannot trust relayed heartbeats at
+// first, so without these calls it would need seconds to list the members.
 func (n *quiet) checkUnproven() {
 	for a, e := range n.others() {
 		if e.checked || !e.seenAlive && !n.joinAwaits(a) {
@@ -17,7 +17,7 @@ func (n *quiet) checkUnproven() {
 			if n.countCalls(func(c call) bool { return n.find(c.to) != nil }) >= maxChecks {
 				return
 			}
-			e.greeted = true // the member's reply needs no further one
+			e.greeted = true // do not reply to the member's reply
 			n.count()
 			n.sendOwnEntry(a)
 		}

@@ -8,24 +8,30 @@ import (
 	"gossiprpc/internal/gossip"
 )
 
-// A quiet node watches the running members that follow it in the order of their names. It calls one after the
-// other with its summary, until one answers that it reaches all members that it watches itself. These calls are a
-// walk, which has one step in a healthy cluster.
+// Each quiet node watches its successors in the ring of running members, sorted by address. It sends them its summary
+// one after the other, until one answers that it reaches its own successors. This series of calls is a walk. In a
+// healthy cluster it has one step.
 //
-// So the nearest healthy predecessor of a member watches it, whatever is wrong with the members between them. For the
-// same reason a node need not mind a bad link to its successor: its predecessor then calls both.
+// Each member is thus watched by its nearest healthy predecessor, whatever is wrong with the members between them. A
+// node can also ignore a bad link to its successor, because its own predecessor then calls both of them.
 
-// walk is the state of a node's walks.
+// walk is the state of the node's current series of summaries to its successors.
 type walk struct {
-	ahead   []gossip.Address // members that this walk may still call
-	call    uint64           // its latest call; 0: it has none yet
-	peer    gossip.Address   // the target of that call
-	at      time.Duration    // and its start
-	gap     bool             // a call of this walk was in vain
-	lastGap bool             // a call of the walk before was
+	// ahead lists the members that the walk may still call, in order.
+	ahead []gossip.Address
+	// call is the ID of the walk's latest call, or 0 if it has made none.
+	call uint64
+	// peer and at are the target and the start time of the walk's latest call.
+	peer gossip.Address
+	at   time.Duration
+	// gap is set if a call of this walk has failed or is late.
+	gap bool
+	// lastGap is the previous walk's gap. It is cleared when this walk ends successfully.
+	lastGap bool
 }
 
-// beginWalk begins a walk through the running members, which are sorted, unless the last walk is under way.
+// beginWalk starts a new walk at the node's successor among the running members, which must be sorted. It does
+// nothing if the last walk has not finished.
 func (n *quiet) beginWalk(running []gossip.Address) {
 	n.watched = len(running)
 	if len(n.walk.ahead) == 0 {
@@ -34,10 +40,12 @@ func (n *quiet) beginWalk(running []gossip.Address) {
 	}
 }
 
-// routine reports whether other members watch the peer of a call if the node cannot reach it.
+// routine reports whether the failure of a call may be excused by a bad link, because other members then watch its
+// target. The node must have at least one other running peer.
 func (n *quiet) routine(c call) bool { return n.watched > 1 && !c.alwaysCounts }
 
-// continueWalk takes the next step of a walk, unless the last call may still be answered in a moment.
+// continueWalk sends the summary to the next member of the walk, unless the previous call is pending and not overdue
+// yet.
 func (n *quiet) continueWalk() {
 	w := &n.walk
 	if _, waiting := n.calls[w.call]; waiting {
@@ -56,7 +64,8 @@ func (n *quiet) continueWalk() {
 	}
 }
 
-// ended notes the end of any call.
+// ended handles the outcome of the walk's latest call, and ignores other calls. The walk is finished when a member
+// answers without a gap.
 func (w *walk) ended(c call, o outcome) {
 	switch {
 	case c.to != w.peer || c.at != w.at:
@@ -67,34 +76,38 @@ func (w *walk) ended(c call, o outcome) {
 	}
 }
 
-// wakeBehindGap gossips with a member that a walk has reached past others, unless the node is calm. All members whose
-// rounds lead to that member may be silent, and it would stay calm until the first verdict.
+// wakeBehindGap sends gossip to a member that the walk has reached after skipping others, unless the node is calm.
+// All nodes whose rounds lead to that member may be down. It would then stay paused, and not vote, until the first
+// verdict.
 func (n *quiet) wakeBehindGap(c call, o outcome) {
 	if o == answered && c.alwaysCounts && c.to == n.walk.peer && c.at == n.walk.at && n.find(c.to) != nil && !n.calm() {
 		n.count()
 		id := n.send(c.to, n.gossipFor(c.to))
-		n.calls[id] = call{to: c.to, at: max(n.clock, c.at+1), round: never} // not the walk's own call, even at the same instant
+		// The start time must differ from that of the walk's own call, by which walk.ended recognises it.
+		n.calls[id] = call{to: c.to, at: max(n.clock, c.at+1), round: never}
 	}
 }
 
-// Gap returns the answer to a message, which its sender gets in [Delivered]. It matters only with [Config.Quiet],
-// where each node monitors its successor by sending it a summary of the member list. True asks the sender to call the
-// next member too, because this node cannot reach its own successor or has a different member list.
+// Gap returns the flag with which the node answers the message m. The sender gets it in [Delivered]. It matters only
+// with [Config.Quiet], where each node watches its successor by sending it a summary of the member list. True asks
+// the sender to call the next member too, because this node cannot reach its own successor or has a different member
+// list.
 func (n *Node) Gap(m gossip.Message) bool {
 	q, quiet := n.strategy.(*quiet)
 	s, summary := m.(gossip.Summary)
 	return quiet && summary && (q.walk.gap || q.walk.lastGap || s.Mark != q.ownMark())
 }
 
-// Knows reports whether the node knows another node called a. That includes failed members that it no longer gossips
-// about.
+// Knows reports whether the node knows another node called a. Failed members count too, even if the node no longer
+// gossips about them.
 func (n *Node) Knows(a gossip.Address) bool {
 	q, quiet := n.strategy.(*quiet)
 	return n.find(a) != nil || quiet && q.remembers(a)
 }
 
-// noteUncalled tells the agreement whether nobody can call the node. Some member watches each other one, and a member
-// that holds the node failed answers its summary with a gap.
+// noteUncalled tells the agreement whether the node can call its peers, but no peer can call it. Normally its
+// predecessor calls it regularly. Peers that cannot reach it declare it failed, and then answer its summaries with a
+// gap. So the node counts as uncalled after 2*T_fail of such answers without any incoming call.
 func (n *quiet) noteUncalled() {
 	since := max(n.calledAt, n.clock-n.now.Sub(n.state.Woke()))
 	uncalled := n.watched > 0 && n.firstGapAt > since && n.lastGapAt-n.firstGapAt >= 2*n.timing.Fail &&

@@ -8,14 +8,14 @@ import (
 
 // The rules in this file keep a node from adding to the load of a cluster that is already busy.
 
-// maxUnanswered limits the calls of a round that were not refused. A call may take a whole interval
-// to fail, so the calls of two rounds can be under way. A process makes at most 160 calls at once;
-// the rest is for handshakes.
+// maxUnanswered limits the calls of one round. Refused calls do not count. A call may take a whole interval to fail,
+// so the calls of two rounds can be pending together. A process allows 160 pending calls, which leaves half for
+// handshakes.
 //
-// In large clusters the limit is lower, down to leastUnanswered, so that a round sends at most
-// about roundBytes. Otherwise a node that is overloaded for a moment would stay so: its slow calls
-// would make it send more. A digest entry takes about entryBytes in the original's form. The terse
-// form takes a fifth of the bytes, but hardly less CPU time.
+// In large clusters the limit is lower, down to minUnanswered, so that a round sends at most about roundBytes.
+// Otherwise a brief overload would persist, because slow calls make the node send more. entryBytes is the approximate
+// size of a digest entry in the original's encoding. The terse encoding needs a fifth of the bytes, but hardly less
+// CPU time.
 const (
 	maxUnanswered = 40
 	minUnanswered = 3
@@ -23,7 +23,7 @@ const (
 	entryBytes    = 170
 )
 
-// unansweredLimit returns the limit for the current number of known endpoints.
+// unansweredLimit returns how many calls a round may make, apart from refused ones, at the current cluster size.
 func (n *gossiper) unansweredLimit() int {
 	return min(max(roundBytes/(entryBytes*len(n.addresses)), minUnanswered), n.maxCalls)
 }
@@ -31,13 +31,13 @@ func (n *gossiper) unansweredLimit() int {
 // busy reports whether recent answers were late. Work that can wait is then postponed.
 func (n *gossiper) busy() bool { return n.lag > n.refusalTimeout() }
 
-// raiseLag returns the lag after an answer that took this long. A slow answer raises the lag at once. Each
-// quicker one lowers it by a quarter, so that a few quick answers shorten the timeout again.
+// raiseLag returns the new lag estimate after an answer that took this long. A slow answer raises the estimate at
+// once. A quicker one lowers it by up to a quarter, so that a few quick answers shorten the timeouts again.
 func raiseLag(lag, took time.Duration) time.Duration { return max(took, lag-lag/4) }
 
-// sendRoundMessage sends a peer the message of this round, which is normally the greeting. In a crowded cluster
-// whose peers are busy, the later waves carry only the node's own entry. Their purpose is to show
-// that the node is alive, and whole digests would keep the peers busy.
+// sendRoundMessage sends a peer the message of the current round, and returns the call's ID. In a large cluster with
+// busy peers, the round's later waves carry only the node's own entry. They only need to show that the node is alive,
+// and whole digests would add to the load.
 func (n *gossiper) sendRoundMessage(to gossip.Address) uint64 {
 	e := n.find(to)
 	if e == nil || e.original() || !n.Crowded() || !n.busy() || n.attempt.wave == 0 {

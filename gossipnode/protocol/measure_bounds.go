@@ -8,7 +8,7 @@ import (
 	"gossiprpc/gossipnode/swim"
 )
 
-// Package bounds has the formulas behind these methods, and their reasons.
+// The methods in this file compute time bounds for a cluster. Package bounds has the formulas, and their reasons.
 
 func (s Spec) schedule() bounds.Schedule {
 	return bounds.Schedule{Name: s.Name, Offset: s.Offset, Period: s.Period, Spread: s.Spread}
@@ -49,7 +49,8 @@ func (p Parameters) DetectionBound(nodes, deaths int) time.Duration {
 	}
 	bound := p.bounds(nodes).DetectionBound(nodes, deaths)
 	if p.Protocol.Style() == SWIM {
-		// SWIM counts only heartbeat intervals, so it needs as many of them as with the default timing.
+		// SWIM measures all its timeouts in heartbeat intervals. So its bound is at least the default bound, scaled
+		// by the heartbeat interval.
 		usual := DefaultParameters(p.Protocol)
 		factor := float64(p.Timing.Heartbeat) / float64(usual.Timing.Heartbeat)
 		bound = max(bound, time.Duration(factor*float64(usual.bounds(nodes).DetectionBound(nodes, deaths))))
@@ -69,8 +70,9 @@ func (p Parameters) AgreementBound(nodes int) time.Duration {
 	}
 	bound := p.bounds(nodes).AgreementBound(nodes)
 	if !p.Protocol.Decides() {
-		// Nodes that vote call a silent peer once a heartbeat. The formula allows for heartbeat intervals of up to
-		// T_fail/10. The factor for longer ones was found by simulation, with 8 and 24 nodes and up to 0.9 T_fail.
+		// Voting nodes call a silent peer once per heartbeat. The formula above assumes a heartbeat interval of at
+		// most T_fail/10. The extra time for longer intervals was found by simulation, with 8 and 24 nodes and
+		// intervals up to 0.9*T_fail.
 		steps := 2 * (bounds.CeilLog2(max(nodes, 2)) + 2)
 		bound += time.Duration(steps) * max(0, p.Timing.Heartbeat-p.Timing.Fail/10)
 	}

@@ -7,15 +7,15 @@ import (
 	"gossiprpc/gossipnode/detector"
 )
 
-// Cycle returns the time after which the calls of a cluster at rest repeat. The time to a verdict depends on where in
-// the cycle a node dies, so measurements draw that instant from a whole cycle.
+// Cycle returns the period with which the calls of a cluster repeat in the steady state. The detection time depends
+// on where in the cycle a node dies, so measurements pick the time of a death from a whole cycle.
 func (p Parameters) Cycle(nodes int) time.Duration {
 	t := p.Timing
 	roundUp := func(d, unit time.Duration) time.Duration { return (d + unit - 1).Truncate(unit) }
 	switch {
-	case p.Protocol.Style() == Library: // summaries go with a heartbeat
+	case p.Protocol.Style() == Library: // summaries are sent only at heartbeats
 		return roundUp(t.Fail*3/4, t.Heartbeat)
-	case p.Protocol.Opaque(): // the schedule is unknown, but hardly longer than T_fail
+	case p.Protocol.Opaque(): // a plug-in's schedule is unknown, but hardly longer than T_fail
 		return roundUp(t.Fail, t.Gossip)
 	case p.Protocol.Offset != nil && nodes > 1:
 		return time.Duration(p.Protocol.Period(nodes)) * t.Gossip
@@ -23,13 +23,14 @@ func (p Parameters) Cycle(nodes int) time.Duration {
 	return t.Gossip
 }
 
-// Memory returns how long the extra messages of joining still influence suspicions, through the estimates of phi or
-// [Emission].
+// Memory returns how long the extra messages of joining keep influencing suspicions. It is nonzero only with phi or
+// [Emission], which learn from past arrival times.
 func (p Parameters) Memory(nodes int) (d time.Duration) {
 	if p.Freshness == Emission {
 		d = 2 * emissionWindow * p.Timing.Fail
 	}
-	if p.Detector.Rule == detector.Phi { // news of a far peer comes about once in log2 n rounds
+	// A distant peer's heartbeat arrives about once in log2 n rounds, so phi needs that long for each sample.
+	if p.Detector.Rule == detector.Phi {
 		d += time.Duration(detector.WindowSize*bits.Len(uint(nodes-1))) * p.Timing.Gossip
 	}
 	return d

@@ -22,8 +22,9 @@ func (n *Node) Awaits() string {
 	return n.strategy.awaits()
 }
 
-// awaits names a target of the rounds that has had no digest yet. A first digest is answered, so until then
-// news spreads faster than the protocol allows. Peers that are suspected and do not answer are ignored.
+// awaits names a target of the rounds that has not had its first digest yet, or returns "". Peers reply to a first
+// digest, so until all have had one, heartbeats spread faster than in the steady state. Suspected peers that do not
+// answer are ignored.
 func (n *gossiper) awaits() string {
 	for _, a := range n.roundTargets() {
 		e := n.find(a)
@@ -37,7 +38,7 @@ func (n *gossiper) awaits() string {
 	return ""
 }
 
-// awaits returns nothing for a calm node. It has no rounds, so it will not call the targets that it has skipped.
+// awaits returns "" once the node has paused its rounds, because it will then not call the remaining targets.
 func (n *quiet) awaits() string {
 	if n.calm() {
 		return ""
@@ -48,7 +49,7 @@ func (n *quiet) awaits() string {
 // roundTargets returns the targets of one cycle of rounds. Under brr these are a few places of the
 // ring, otherwise all nodes.
 func (n *gossiper) roundTargets() []gossip.Address {
-	order := n.inOrder() // not n.ring: a question must not fill its cache
+	order := n.inOrder() // not n.ring, because a query must not change the cached ring
 	ring := ring{order, slices.Index(order, n.self)}
 	if n.spec.Offset == nil {
 		return ring.order

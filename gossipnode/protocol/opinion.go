@@ -6,14 +6,14 @@ import "gossiprpc/internal/gossip"
 type opinion uint8
 
 const (
-	learntOf opinion = iota // neither heard of nor suspected yet
+	learntOf opinion = iota // known by name, but neither heard of nor suspected yet
 	trusted
 	suspected
 )
 
 func (e *endpoint) suspected() bool { return e.opinion == suspected }
 
-// formOpinion records that the node has an opinion of an endpoint.
+// formOpinion marks an endpoint as trusted if the node had no opinion of it yet.
 func (n *core) formOpinion(e *endpoint) {
 	if e.opinion == learntOf {
 		e.opinion = trusted
@@ -33,8 +33,8 @@ func (n *core) trust(a gossip.Address, e *endpoint, why Reason) {
 	n.emit(OpinionChanged{Peer: a, Reason: why})
 }
 
-// FaultVector returns the node's opinions. It has the node itself as alive, and leaves out
-// endpoints that the node has only learnt of.
+// FaultVector returns the node's opinions, with the node itself as alive. It leaves out peers that the node has no
+// opinion of yet, because the monitor would take such an entry to mean "alive".
 func (n *core) FaultVector() gossip.FaultVector {
 	cells := make(gossip.FaultVector, 0, len(n.addresses))
 	for i, a := range n.addresses {

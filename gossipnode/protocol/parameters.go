@@ -16,16 +16,17 @@ type Parameters struct {
 	Protocol Spec
 	// Timing is required: see [DefaultTiming].
 	Timing Timing
-	// Aligned makes rounds follow the wall clock. If it is false, each node has a phase of its own, and news may
-	// take twice as long.
+	// Aligned makes rounds follow the wall clock, so that all nodes are in the same round. If it is false, each node
+	// counts rounds from its own start, and a heartbeat may take twice as long to spread.
 	Aligned bool
-	// Freshness is the time from which relayed news counts. Zero means [Arrival].
+	// Freshness selects whether a relayed heartbeat counts from its arrival or from when it was sent. Zero means
+	// [Arrival].
 	Freshness Freshness
-	// Detector turns silence into a suspicion. Zero means the timeout T_fail.
+	// Detector decides how long a peer may be silent before it is suspected. Zero means the fixed timeout T_fail.
 	Detector detector.Settings
 }
 
-// DefaultParameters returns the protocol's own intervals, with aligned rounds and freshness by arrival.
+// DefaultParameters returns the protocol's default intervals, with aligned rounds and the freshness [Arrival].
 func DefaultParameters(s Spec) Parameters {
 	return Parameters{Protocol: s, Timing: s.DefaultTiming(), Aligned: true}
 }
@@ -50,8 +51,8 @@ func (p Parameters) Validate() error {
 	return p.checkKind()
 }
 
-// checkDetector returns an error if the protocol cannot use the detector. The sequence check is a
-// detector of its own.
+// checkDetector returns an error if the protocol cannot be combined with p.Detector. Phi does not work with protocols
+// that have their own rule for suspicions, such as the sequence check.
 func (p Parameters) checkDetector() error {
 	own := ""
 	switch {
@@ -80,8 +81,8 @@ func (p Parameters) CheckAgree(agree bool) error {
 // Votes reports whether the nodes vote on failures (package agreement), given the value of [Config.Agree].
 func (p Parameters) Votes(agree bool) bool { return agree || p.Protocol.Style() == Library }
 
-// rules returns the protocol as the node runs it. With phi any news of a node counts under random
-// gossip too, as in Cassandra. The node's own messages would come too seldom to learn from.
+// rules returns the Spec that the node really runs. With phi, relayed heartbeats count as signs of life even under
+// random gossip, as in Cassandra. A peer's direct messages are too rare for phi to learn from.
 func (p Parameters) rules() Spec {
 	s := p.Protocol
 	if p.Detector.Rule == detector.Phi {

@@ -17,26 +17,32 @@ import (
 	"gossiprpc/internal/panics"
 )
 
-// guest is the [way] of a detector of package door. It finds the members for the detector, carries its messages,
-// and stops it if it breaks a rule.
+// guest is the [strategy] that runs a plug-in detector, written against package door. It tells the detector who the
+// members are, carries its messages, and stops it if it breaks a rule.
 //
-// Each message has a hash of the sender's members. A node with another hash answers with its own list. So nodes
-// without a provider come to know each other, whatever the detector sends.
+// Each message includes a hash of the sender's member list. A receiver with a different hash replies with its own
+// list. Nodes thus find each other without a provider, whatever the detector sends.
 type guest struct {
 	judge
-	kind        *door.Kind
-	node        door.Node
-	bound       func(nodes int) time.Duration
-	detector    door.Detector // nil before the start, and after it has broken a rule
-	deadline    time.Time     // the detector's, as of its last step
-	membersHash int32         // hash of the members
+	kind  *door.Kind
+	node  door.Node
+	bound func(nodes int) time.Duration
+	// detector is nil before the node starts, and after it has left or stopped the detector.
+	detector door.Detector
+	// deadline is when the detector wants its next tick.
+	deadline time.Time
+	// membersHash is the hash of the member list that goes with each message.
+	membersHash int32
 
-	budgetFrom           time.Duration // start of the period for which the allowances hold
-	sendsLeft, ticksLeft int           // what remains of them
-	ticked               int           // ticks so far
+	// budgetFrom is when the detector's budget of messages and ticks was last renewed.
+	budgetFrom time.Duration
+	// sendsLeft and ticksLeft are what remains of that budget.
+	sendsLeft, ticksLeft int
+	// ticked counts all ticks that the detector has had.
+	ticked int
 }
 
-// Noted says that a detector of package door has explained its opinion of Peer.
+// Noted says that a plug-in detector (package door) has given a text that explains its opinion of Peer.
 type Noted struct {
 	Peer gossip.Address
 	Text string
@@ -44,7 +50,7 @@ type Noted struct {
 
 func (Noted) effect() {}
 
-// Ticks returns how many ticks the node's detector of package door has had, or 0 if there is none.
+// Ticks returns how many ticks the node's plug-in detector has had, or 0 if the node runs none.
 func (n *Node) Ticks() int {
 	if g, ok := n.strategy.(*guest); ok {
 		return g.ticked
@@ -52,11 +58,13 @@ func (n *Node) Ticks() int {
 	return 0
 }
 
-// A detector floods if it needs more than this in a heartbeat interval, for each member and for ten more.
+// These constants set a plug-in detector's budget for one heartbeat interval. The first two are multiplied by the
+// number of members plus ten. A detector that exceeds its budget is stopped.
 const (
 	sendsPerMember = 20
 	ticksPerMember = 100
-	savedIntervals = 60 // unused messages of so many intervals remain allowed
+	// savedIntervals is how many intervals' worth of unused messages a detector can save up.
+	savedIntervals = 60
 )
 
 func newGuest(n *core, c Config) *guest {
@@ -103,7 +111,7 @@ func (n *guest) receive(from gossip.Address, msg gossip.Message) {
 	n.readList(append(slices.Clip(m.Members), from))
 	e := n.find(from)
 	if e == nil || n.left {
-		return // there is no room, or the node has stopped
+		return // the member list is full, or the node has stopped
 	}
 	n.noteVersion(from, m.Generation, m.Heartbeat)
 	n.checkPace(from, e)
@@ -131,8 +139,9 @@ func (n *guest) callEnded(c call, o outcome) {
 	}
 }
 
-// afterBeat lets each peer get the list of members again. A detector need not hear of every peer, so a peer
-// that it has not suspected within its bound counts as alive.
+// afterBeat allows the member list to be sent to each peer once more. It also marks as alive each peer that the
+// detector has not suspected within its detection bound. Some detectors never hear from most peers, so the node would
+// otherwise have no opinion of them.
 func (n *guest) afterBeat() {
 	if !n.started {
 		return
@@ -159,8 +168,9 @@ func (n *guest) due() time.Duration {
 	return n.clock + min(max(n.deadline.Sub(n.now), 0), forgetAfter)
 }
 
-// renewBudget renews the allowances. A node that was paused gets those of the whole pause, for the messages that wait.
-// A node that was slow has such a backlog too, and answers it with the messages that it has saved.
+// renewBudget grants the detector its messages and ticks for this many heartbeat intervals. After a pause, that
+// covers the whole pause, so that the detector can answer the messages that have queued up. A node that was only slow
+// answers its backlog with the unused messages that it has saved.
 func (n *guest) renewBudget(intervals int) {
 	members := len(n.addresses) + 10
 	saved := min(n.sendsLeft, savedIntervals*sendsPerMember*members)
@@ -168,7 +178,7 @@ func (n *guest) renewBudget(intervals int) {
 	n.sendsLeft, n.ticksLeft = saved+intervals*sendsPerMember*members, intervals*ticksPerMember*members
 }
 
-// step steps the detector and applies its effects.
+// step passes an event to the detector and applies its effects. It stops a detector that panics or breaks a rule.
 func (n *guest) step(ev door.Event) {
 	if n.detector == nil {
 		return
@@ -228,7 +238,8 @@ func (n *guest) apply(effect door.Effect) error {
 	return fmt.Errorf("it returns %T, want door.Send, door.Suspect, door.Declare, door.Clear or door.Note", effect)
 }
 
-// applyStatus takes over what the detector says about a peer. A suspicion does not end a verdict.
+// applyStatus applies the status that the detector has given a peer. A suspicion has no effect on a peer that is
+// already declared failed.
 func (n *guest) applyStatus(effect door.Effect, peer gossip.Address, status agreement.Status) error {
 	e := n.find(peer)
 	switch {

@@ -15,7 +15,7 @@ import (
 	"gossiprpc/internal/panics"
 )
 
-// added holds the protocols that come through package door.
+// added holds the plug-in detectors: two built-in ones, and those registered with [Add].
 var added = struct {
 	sync.RWMutex
 	specs []Spec
@@ -42,8 +42,8 @@ func Add(k door.Kind) error {
 	return nil
 }
 
-// specOf returns the protocol of a detector. Its number is a hash of the name, so that programs with different
-// detectors do not mistake one for another.
+// specOf returns the Spec for a plug-in detector. Its wire number is a hash of its name, so that programs with
+// different plug-ins do not mistake one for another.
 func specOf(k *door.Kind) Spec {
 	return Spec{
 		Number: gossip.ProtocolNumber(1000 + crc32.ChecksumIEEE([]byte(k.Name))%999_000), Name: k.Name,
@@ -61,7 +61,7 @@ func (s Spec) Family() string {
 // Changed returns the parameters that differ from their defaults, as [Spec.With] takes them.
 func (s Spec) Changed() []string { return strings.Split(s.Name, ":")[1:] }
 
-// Parameters returns the value of each parameter. Only detectors of package door have any.
+// Parameters returns the value of each parameter. Only plug-in detectors have any.
 func (s Spec) Parameters() map[string]any { return maps.Clone(s.values) }
 
 // With returns the protocol with other parameters, each given as NAME=VALUE. They become part of its name.
@@ -91,13 +91,14 @@ func (s Spec) With(changes ...string) (Spec, error) {
 	return s, nil
 }
 
-// settings returns the parameters as a detector of package door gets them.
+// settings returns the intervals and parameters in the form that a plug-in detector receives.
 func (p Parameters) settings() door.Settings {
 	t := p.Timing
 	return door.Settings{Heartbeat: t.Heartbeat, Gossip: t.Gossip, Fail: t.Fail, Parameters: p.Protocol.values}
 }
 
-// checkKind lets a detector check its settings. It also calls Bound, so that a panic there becomes an error.
+// checkKind lets a plug-in detector validate its settings. It also calls the detector's Bound once, so that a panic
+// there becomes an error now.
 func (p Parameters) checkKind() error {
 	k := p.Protocol.kind
 	if k == nil {

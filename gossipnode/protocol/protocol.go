@@ -1,29 +1,3 @@
-// Package protocol implements the gossip protocol as a pure state machine: handshake, digest merge,
-// target order, suspicion.
-//
-// [Node.Step] takes an event and the time at which it happened. It returns effects, such as
-// messages to send and reports for the monitor. There is no clock, no network and no goroutine
-// here, and the caller supplies the random source. So the same code runs in a real process, in
-// tests and in the simulator.
-//
-// Begin with random.go, which is one protocol, and round.go, which is one round from top to bottom.
-//
-// The four gossip protocols differ in the targets of their rounds and in what counts as having heard of a
-// node. Each protocol is a [Spec] in a file of its own: random.go, roundrobin.go, binary.go,
-// sequencecheck.go. A fifth needs one more file and an entry in the variable table in protocol.go.
-// Any other failure detector implements the interface of package door. Pass it to Main of package
-// harness/program, which registers it by calling [Add].
-//
-// docs/HOW-IT-WORKS.md follows one failure through the system, and docs/DECISIONS.md gives the reasons for the rules.
-// The comments use these terms:
-//
-//   - An endpoint is another node, as far as this node knows it.
-//   - A generation identifies one process of a node: it is the start time. The heartbeat is a counter within it.
-//   - A digest lists the generation and heartbeat of each known node. News of a node is a higher heartbeat.
-//   - A node suspects a peer after T_fail ([Timing.Fail]) without a sign of life.
-//   - A verdict declares a node failed. It comes from the monitor, or with [Config.Agree] from the nodes.
-//   - The provider is the server that hands out the member list.
-//   - The original is the Python implementation, whose nodes may be in the same cluster.
 package protocol
 
 import (
@@ -37,14 +11,17 @@ import (
 
 // Spec describes one protocol. Specs are read-only and may be shared between goroutines.
 type Spec struct {
-	Number gossip.ProtocolNumber // identifies the protocol on the wire; must be unique
-	Name   string                // value of the provider's --version
-	Title  string                // display name
+	// Number identifies the protocol on the wire. It must be unique.
+	Number gossip.ProtocolNumber
+	// Name selects the protocol, for example in the provider's flag --version.
+	Name string
+	// Title is the name that is shown to people.
+	Title string
 
 	// Ring is the order from which targets are taken.
 	Ring Ring
-	// Offset returns the distance from a node to its target in a ring of n >= 2 nodes, 1 to n-1. It
-	// is nil if targets are drawn at random.
+	// Offset returns how many places ahead a node's target is in the given round, in a ring of n >= 2 nodes. The
+	// result is 1 to n-1. Offset is nil if targets are drawn at random.
 	Offset func(round int64, n int) int
 	// Period returns the number of rounds after which the offsets in a ring of n nodes repeat.
 	Period func(n int) int
@@ -57,32 +34,41 @@ type Spec struct {
 	Hearsay func(suspected bool) bool
 	// Slots enables the sequence check: a node suspects a peer that misses its turn to call.
 	Slots bool
-	// Pings replaces gossip rounds by SWIM: see swim_pinger.go.
+	// Pings replaces the gossip rounds with SWIM. See swim_pinger.go.
 	Pings bool
-	// Library stands for the rules of gossipnode/member, which need a cluster without a monitor: see library_spec.go.
+	// Library selects the rules of the Go library, gossipnode/member, which runs without a monitor. See
+	// library_spec.go.
 	Library bool
 
 	// Sends and Suspects describe the protocol to people, as in [door.Kind]. Gossip protocols may leave them empty.
 	Sends, Suspects string
 
-	noLifeguard bool           // SWIM without Lifeguard
-	kind        *door.Kind     // set if a detector of package door replaces gossip rounds: see plugin_guest.go
-	values      map[string]any // of its parameters
+	// noLifeguard turns off SWIM's Lifeguard extensions.
+	noLifeguard bool
+	// kind is the plug-in detector that replaces the gossip rounds, or nil. See plugin_guest.go.
+	kind *door.Kind
+	// values holds the plug-in detector's parameters.
+	values map[string]any
 }
 
-// Style is the way in which the nodes of a protocol find out who has failed.
+// Style is the method by which the nodes of a protocol detect failures.
 type Style uint8
 
 // The styles of the protocols.
 const (
-	Gossip        Style = iota // rounds of gossip, and a rule for silence
-	SequenceCheck              // rounds in which each node knows whose message is due: see sequencecheck.go
-	SWIM                       // pings: see swim_pinger.go
-	Library                    // the rules of gossipnode/member, in a cluster without a monitor: see library_spec.go
-	Guest                      // a detector of package door: see plugin_guest.go
+	// Gossip means rounds of gossip, with a timeout for each peer.
+	Gossip Style = iota
+	// SequenceCheck means gossip in which a node also knows which peer must call it in each round.
+	SequenceCheck
+	// SWIM means direct and indirect pings instead of gossip rounds.
+	SWIM
+	// Library means the rules of the Go library, gossipnode/member, in a cluster without a monitor.
+	Library
+	// Guest means a plug-in detector, written against package door.
+	Guest
 )
 
-// Style returns the protocol's style. Other packages ask it in place of the fields Slots, Pings and Library.
+// Style returns the protocol's style. Other packages should use it instead of the fields Slots, Pings and Library.
 func (s Spec) Style() Style {
 	switch {
 	case s.kind != nil:
@@ -101,10 +87,10 @@ func (s Spec) Style() Style {
 // [Parameters.Freshness], [Parameters.Detector] and [Config.Agree] do not apply to it.
 func (s Spec) Decides() bool { return s.Style() >= SWIM }
 
-// Leaves reports whether nodes can say that they leave, also without [Config.Agree].
+// Leaves reports whether the protocol's nodes can announce a graceful shutdown even without [Config.Agree].
 func (s Spec) Leaves() bool { return s.Style() == SWIM || s.Style() == Library }
 
-// Reason returns why a node usually suspects a peer.
+// Reason returns the usual reason for a suspicion under this protocol.
 func (s Spec) Reason() Reason {
 	switch s.Style() {
 	case Guest:
@@ -116,12 +102,12 @@ func (s Spec) Reason() Reason {
 	}
 }
 
-// Opaque reports whether only the detector reads the protocol's messages. A node then knows the versions only of
-// the peers that send to it.
+// Opaque reports whether the protocol is a plug-in detector, whose message bodies the node cannot read. The node then
+// knows the generation and heartbeat only of the peers that call it.
 func (s Spec) Opaque() bool { return s.Style() == Guest }
 
-// Listed returns an error unless the protocol is the one that [ByName] finds. The processes of a cluster pass on
-// only its name or number, so they can run no other.
+// Listed returns an error unless s is the same protocol that [ByName] returns for its name. Processes tell each other
+// only a protocol's name or number, so a cluster cannot run an unregistered or modified Spec.
 func (s Spec) Listed() error {
 	listed, err := Parse(s.Name)
 	if err == nil && listed.identity() != s.identity() {
@@ -219,8 +205,8 @@ func ByNumber(n gossip.ProtocolNumber) (Spec, error) {
 		n, len(table)+1)
 }
 
-// always is the Hearsay rule of protocols in which any news counts.
+// always is the Hearsay rule of protocols in which a relayed heartbeat is always a sign of life.
 func always(bool) bool { return true }
 
-// noHearsay is the Hearsay rule of protocols in which relayed digests do not count.
+// noHearsay is the Hearsay rule of protocols in which a relayed heartbeat is never a sign of life.
 func noHearsay(bool) bool { return false }

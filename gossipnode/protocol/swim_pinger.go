@@ -10,9 +10,9 @@ import (
 	"gossiprpc/internal/gossip"
 )
 
-// pinging is SWIM. The node has no gossip rounds. It runs a member of package swim, and suspects the
-// nodes that this member suspects or considers dead. Heartbeats and reports are those of the other
-// protocols, so the monitor and the page need not know the difference.
+// pinging is the protocol SWIM. The node has no gossip rounds. It runs a swim.Member, and suspects the peers that
+// this member considers suspect or dead. It sends the monitor the same heartbeats and reports as under any other
+// protocol, so the monitor and the web UI need not know the difference.
 var pinging = Spec{
 	Number:   5,
 	Name:     "swim",
@@ -24,21 +24,23 @@ var pinging = Spec{
 	Suspects: "that answers neither its ping nor those of others",
 }
 
-// barePinging returns SWIM as the paper of 2002 has it, without Lifeguard. It is only for comparisons.
+// barePinging returns SWIM as described in the paper of 2002, without the Lifeguard extensions. It is only for
+// comparisons.
 func barePinging() Spec {
 	s := pinging
 	s.Number, s.Name, s.Title, s.noLifeguard = 502, "swim+2002", "SWIM without Lifeguard", true
 	return s
 }
 
-// pinger is the [way] of SWIM. It steps a member of package swim.
+// pinger is the [strategy] that runs SWIM. Package swim has the algorithm, and pinger connects it to the node.
 type pinger struct {
 	judge
 	member    *swim.Member
 	nextRetry time.Duration
 }
 
-// newPinger returns a pinger. A heartbeat interval is SWIM's period, and half of it the timeout of a ping.
+// newPinger returns a pinger. SWIM's protocol period is one heartbeat interval, and a ping times out after half of
+// it.
 func newPinger(n *core, c Config) (*pinger, error) {
 	s := swim.DefaultConfig(c.Self, nil)
 	s.Period, s.Timeout = c.Timing.Heartbeat, c.Timing.Heartbeat/2
@@ -54,14 +56,14 @@ func newPinger(n *core, c Config) (*pinger, error) {
 func (n *pinger) connect()   { n.started = !n.left }
 func (n *pinger) afterBeat() {}
 
-// firstIncarnation returns the first incarnation of a node that started at the given generation. The
-// node adds one for each suspicion that it refutes. So the incarnation also tells the generation, and a
-// restarted node has a higher one than before.
+// firstIncarnation returns the first SWIM incarnation number of a process. The generation goes in the high 32 bits,
+// and the process adds one for each suspicion that it refutes. A restarted node thus always has a higher number than
+// before.
 func firstIncarnation(generation int32) uint64 { return uint64(generation) << 32 }
 
 func generationOf(incarnation uint64) int32 { return int32(incarnation >> 32) }
 
-// step steps the member and applies its effects.
+// step passes an event to the SWIM member and applies its effects.
 func (n *pinger) step(ev swim.Event) {
 	for _, effect := range n.member.Step(n.now, ev) {
 		switch e := effect.(type) {
@@ -78,7 +80,7 @@ func (n *pinger) step(ev swim.Event) {
 	}
 }
 
-// applyChange takes over a node's new status.
+// applyChange translates a change of status in SWIM to the node's own status for that peer.
 func (n *pinger) applyChange(c swim.Changed) {
 	switch c.Now {
 	case swim.Alive:
@@ -92,9 +94,9 @@ func (n *pinger) applyChange(c swim.Changed) {
 	}
 }
 
-// receive handles a message of SWIM. Its sender, and the nodes that it has news of, may be new. News without a
-// generation is about a name that nobody has heard from, such as one that only the provider remembers. It
-// introduces nobody.
+// receive handles a SWIM message. It first adds the sender, and the nodes in the message's updates, if they are
+// unknown. Updates without a generation add no node. They are about nodes that nobody has heard from, such as dead
+// ones that the provider still lists.
 func (n *pinger) receive(from gossip.Address, msg gossip.Message) {
 	m := msg.(gossip.Probe)
 	if n.left {
@@ -113,10 +115,10 @@ func (n *pinger) receive(from gossip.Address, msg gossip.Message) {
 	n.admit(names)
 	e := n.find(from)
 	if e == nil {
-		return // there is no room
+		return // the member list is full
 	}
 	if m.Generation > e.generation && !n.tooFarAhead(m.Generation) {
-		// The sender may have been considered dead in its last life. Its message shows that it lives.
+		// The sender has restarted, and its old process may be considered dead. Add an update that says it is alive.
 		m.Updates = append(m.Updates, swim.Update{Member: from, Incarnation: firstIncarnation(m.Generation)})
 	}
 	n.noteVersion(from, m.Generation, m.Heartbeat)
@@ -125,35 +127,37 @@ func (n *pinger) receive(from gossip.Address, msg gossip.Message) {
 	}
 	e.heard = n.clock
 	n.formOpinion(e)
-	if m.Type == swim.Ping && !e.greeted { // it is new, or has restarted
+	if m.Type == swim.Ping && !e.greeted { // the sender is new, or has restarted
 		e.greeted = true
 		n.step(swim.Join{Members: []gossip.Address{from}})
 	}
 	n.checkPace(from, e)
 	n.checkClock(from, m.Generation)
 	n.step(swim.Receive{From: from, Message: m})
-	if _, failed := n.failed[from]; failed && n.member.Status(from) == swim.Alive { // SWIM had forgotten it
+	// The sender was declared failed so long ago that SWIM has forgotten it. SWIM reports no change, so announce its
+	// return here.
+	if _, failed := n.failed[from]; failed && n.member.Status(from) == swim.Alive {
 		n.announce(agreement.Event{At: n.now, Kind: agreement.Joined, Node: from, Generation: n.find(from).generation})
 	}
 }
 
-// callEnded removes a listed node that runs another protocol, so that it gets no verdict. Other outcomes do not
-// count, because SWIM's answers are messages of their own.
+// callEnded removes a peer from the provider's list that turns out to run another protocol, so that it is not
+// declared failed. All other outcomes are ignored, because SWIM's acks arrive as separate messages.
 func (n *pinger) callEnded(c call, o outcome) {
 	if e := n.find(c.to); o == unsupported && e != nil && e.generation == 0 {
 		n.step(swim.Remove{Member: c.to})
 	}
 }
 
-// admit makes unknown nodes members of the group.
+// admit adds the unknown nodes among names to the node's endpoints and to the SWIM group.
 func (n *pinger) admit(names []gossip.Address) {
 	if fresh := n.addMembers(names); len(fresh) > 0 {
 		n.step(swim.Join{Members: fresh})
 	}
 }
 
-// readList makes the nodes members that are new on the provider's list. The list may have names for ever that the
-// node has forgotten.
+// readList adds the nodes that are new on the provider's list. It skips those that were on the previous list, because
+// the provider may keep listing a dead node that SWIM has already forgotten.
 func (n *pinger) readList(list []gossip.Address) {
 	if slices.Equal(list, n.list) {
 		return
@@ -165,8 +169,8 @@ func (n *pinger) readList(list []gossip.Address) {
 	n.admit(slices.DeleteFunc(slices.Clone(list), func(a gossip.Address) bool { return listed[a] }))
 }
 
-// retry pings a node that is considered dead, or that is listed but forgotten. Otherwise two parts of a cluster
-// would never find each other after a long cut.
+// retry pings one node that is considered dead, or that is listed but forgotten. Otherwise two parts of a cluster
+// would never find each other after a long partition.
 func (n *pinger) retry() {
 	n.nextRetry = n.clock + n.timing.Fail
 	n.step(swim.Retry{Strangers: n.absent()})
@@ -178,8 +182,8 @@ func (n *pinger) leave() {
 	n.started, n.left = false, true
 }
 
-// work steps the member while it has something to do. A tick can confirm a suspicion, which then ends
-// at once.
+// work ticks the SWIM member until its deadline is in the future. One tick may not be enough, because it can confirm
+// a suspicion whose timeout then expires at once.
 func (n *pinger) work() {
 	if n.started && n.clock >= n.nextRetry {
 		n.retry()

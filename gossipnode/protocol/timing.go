@@ -9,25 +9,26 @@ import (
 // Timing holds the intervals that all nodes and the monitor of a cluster share. Zero is invalid for each of them:
 // start from [DefaultTiming].
 type Timing struct {
-	// Heartbeat is the time between two heartbeats of a node. With a larger value the monitor gets fewer calls, and
-	// fewer lost ones make a node silent.
+	// Heartbeat is the time between two heartbeats of a node. A larger value means fewer calls to the monitor, but it
+	// then takes fewer lost calls for a node to look silent.
 	Heartbeat time.Duration
-	// Gossip is the time between two rounds. With a larger value nodes send less, but news takes longer, so they
-	// suspect running nodes more often.
+	// Gossip is the time between two rounds. A larger value means less traffic, but heartbeats spread more slowly, so
+	// running nodes are suspected more often.
 	Gossip time.Duration
-	// Fail is T_fail: a node without news for this long is suspected. A larger value gives fewer false suspicions,
-	// and delays each verdict.
+	// Fail is T_fail: a peer is suspected after this long without a sign of life. A larger value gives fewer false
+	// suspicions, and delays each verdict.
 	Fail time.Duration
 }
 
-// DefaultTiming returns the original's intervals: 1 s, 3 s and 10 s.
+// DefaultTiming returns the Python original's intervals: heartbeat 1 s, gossip 3 s and T_fail 10 s.
 func DefaultTiming() Timing {
 	return Timing{Heartbeat: time.Second, Gossip: 3 * time.Second, Fail: 10 * time.Second}
 }
 
-// LANTiming returns intervals for fast detection on a quiet network: 200 ms, 200 ms and 2 s. Its
-// T_fail is twice the shortest value at which a single observer, too, is right 99 % of the time.
-// "go tool mage advise" found that value for brr, 32 nodes and 1 % loss.
+// LANTiming returns intervals for fast detection on a good network: heartbeat 200 ms, gossip 200 ms and T_fail 2 s.
+//
+// That T_fail is twice the shortest timeout at which even a single observer is right 99 % of the time. "go tool mage
+// advise" found that timeout for brr, 32 nodes and 1 % loss.
 func LANTiming() Timing {
 	return Timing{Heartbeat: 200 * time.Millisecond, Gossip: 200 * time.Millisecond, Fail: 2 * time.Second}
 }
@@ -89,6 +90,6 @@ func (t Timing) Validate() error {
 	return nil
 }
 
-// Unanswered returns how long a node that decides by itself waits for an answer before it considers the peer
-// silent. On an overloaded machine, no answer comes within the 200 ms of a short round.
+// Unanswered returns how long a voting node waits for an answer before it considers the peer silent. The time does
+// not depend on the gossip interval, because an overloaded machine cannot answer within a round of 200 ms.
 func (t Timing) Unanswered() time.Duration { return min(t.Fail/2, time.Second) }

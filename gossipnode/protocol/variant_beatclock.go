@@ -2,21 +2,23 @@ package protocol
 
 import "time"
 
-// beatClock estimates when a peer sent its heartbeats. Heartbeat number h is sent h intervals after
-// some base on the peer's clock. So the arrival time less h intervals, the offset, is the base plus
-// the delay of the news. The smallest recent offset is the best estimate of the base.
+// beatClock estimates when a peer sent each of its heartbeats, on this node's clock.
 //
-// An offset is recent in its own window and the next one. Older offsets expire because the base
-// moves: the peer's clock drifts, or the peer is paused and sends no heartbeats. After a restart of
-// the peer the estimate starts anew.
+// The peer sends heartbeat number h at some base time plus h intervals. Subtracting h intervals from the arrival time
+// therefore gives an offset: the base plus the delay in transit. The smallest recent offset is the best estimate of
+// the base.
+//
+// Only offsets from the current and the previous time window count, because the base moves when the peer's clock
+// drifts or the peer is paused. When the peer restarts, the estimate starts afresh.
 type beatClock struct {
-	generation    int32
-	last, current time.Duration // smallest offsets of the last window and of this one
+	generation int32
+	// last and current are the smallest offsets in the previous window and in the current one.
+	last, current time.Duration
 	windowEnds    time.Duration
-	hasLast       bool // last is valid
+	hasLast       bool
 }
 
-// emissionWindow is the length of a window, in T_fail.
+// emissionWindow is the length of a beatClock's time window, as a multiple of T_fail.
 const emissionWindow = 3
 
 // observe records the arrival of a heartbeat and returns the estimated time when it was sent, which
@@ -42,8 +44,9 @@ func (b *beatClock) observe(now time.Duration, heartbeat int32, interval, fail t
 	return base + age
 }
 
-// restart resets the estimate if the peer was paused. The heartbeat must come from a message of the
-// peer itself. After a pause it implies a base more than two heartbeats later than the estimate.
+// restart resets the estimate if the peer seems to have been paused. The sign of a pause is a heartbeat that arrives
+// more than two intervals later than estimated. The heartbeat must come from the peer itself, because a relayed one
+// may be that late anyway.
 func (b *beatClock) restart(now time.Duration, heartbeat int32, interval time.Duration) {
 	offset := now - time.Duration(heartbeat)*interval
 	base := b.current

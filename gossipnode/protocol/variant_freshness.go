@@ -13,8 +13,8 @@ import (
 type Freshness uint8
 
 const (
-	// Arrival counts news from its arrival, as the original does. Each hop of old news delays
-	// detection by a round.
+	// Arrival restarts the timeout when a relayed heartbeat arrives, as the Python original does. Each hop of a dead
+	// node's last heartbeat then delays detection by a round.
 	Arrival Freshness = iota
 	// Emission counts a relayed heartbeat from the estimated time when its node sent it.
 	Emission
@@ -35,7 +35,7 @@ func ParseFreshness(s string) (Freshness, error) {
 	return 0, fmt.Errorf("freshness %q: want %s", s, strings.Join(freshnessNames, " or "))
 }
 
-// MarshalText and UnmarshalText let flags and config files hold a Freshness.
+// MarshalText returns the name of f, so that flags and config files can hold a Freshness.
 func (f Freshness) MarshalText() ([]byte, error) { return []byte(f.String()), nil }
 
 // UnmarshalText accepts the same text as [ParseFreshness].
@@ -45,8 +45,8 @@ func (f *Freshness) UnmarshalText(text []byte) error {
 	return err
 }
 
-// sentAt returns the time from which the entry e counts: now, or under Emission the estimated time
-// when its heartbeat was sent.
+// sentAt returns the time from which the heartbeat in e restarts its node's timeout. The result is now, or under
+// Emission the estimated time when the heartbeat was sent.
 func (n *gossiper) sentAt(from gossip.Address, e gossip.DigestEntry) time.Duration {
 	if n.freshness == Arrival {
 		return n.clock

@@ -10,19 +10,22 @@ import (
 	"gossiprpc/internal/gossip"
 )
 
-// A node remembers each member that it has declared failed, also after it has forgotten the member's endpoint.
-// So it can call the member now and then, and each verdict "failed" is followed by another one.
+// A node remembers each member that it has declared failed, even after it has dropped the member's endpoint. It can
+// then keep calling the member now and then, so that a split cluster reunites even after a very long partition. It
+// can also follow each Failed event with Returned, Left or Forgotten.
 
-// maxFailed limits these names. It is twice the size of a matrix, so a whole cluster fits.
+// maxFailed limits how many failed members a node remembers. It is twice the largest cluster that can vote, so the
+// names of a whole cluster fit.
 const maxFailed = 2 * agreement.MaxMembers
 
-// failure is a verdict "failed" that still stands.
+// failure records when a member was declared failed, and in which generation.
 type failure struct {
 	at         time.Duration
 	generation int32
 }
 
-// announce emits an event about a member. A failed member that joins again has returned.
+// announce emits a change in a member's status, and keeps n.failed up to date. If a member joins that was declared
+// failed earlier, the event becomes Returned.
 func (n *core) announce(e agreement.Event) {
 	if f, failed := n.failed[e.Node]; failed && e.Kind == agreement.Joined {
 		e.Kind, e.False = agreement.Returned, e.Generation == f.generation
@@ -42,7 +45,8 @@ func (n *core) announce(e agreement.Event) {
 	}
 }
 
-// absent returns the listed and the failed names that have no endpoint.
+// absent returns the addresses that the node should try although it has no endpoint for them: those on the provider's
+// list, and members that it has declared failed.
 func (n *core) absent() []gossip.Address {
 	names := slices.Concat(n.list, slices.Sorted(maps.Keys(n.failed)))
 	return slices.DeleteFunc(names, func(a gossip.Address) bool { return a == n.self || n.find(a) != nil })

@@ -7,11 +7,12 @@ import (
 	"gossiprpc/internal/gossip"
 )
 
-// judge is what the ways without gossip rounds share. It turns the status that their detector gives a member into
-// opinions and verdicts.
+// judge is the part that [pinger] and [guest] share. Their detectors give each member a status, and judge turns that
+// into the node's suspicions and verdicts.
 type judge struct {
 	*core
-	standings map[gossip.Address]standing // the last status of each other node
+	// standings holds the last status that the detector gave each peer.
+	standings map[gossip.Address]standing
 }
 
 func newJudge(n *core) judge { return judge{n, map[gossip.Address]standing{}} }
@@ -19,17 +20,18 @@ func newJudge(n *core) judge { return judge{n, map[gossip.Address]standing{}} }
 func (n *judge) silenceLimit(gossip.Address) time.Duration { return 0 }
 func (n *judge) nextRound() (Round, bool)                  { return Round{}, false }
 
-// standing is the status of a node, and since when it has had it.
+// standing is a peer's status, with the time of the last change and the peer's generation at that time.
 type standing struct {
 	status     agreement.Status
 	since      time.Time
-	generation int32 // of the node at that time
+	generation int32
 }
 
-// ended reports whether the node was declared dead, or has left.
+// ended reports whether the peer is declared failed, or has left.
 func (s standing) ended() bool { return s.status == agreement.Dead || s.status == agreement.Gone }
 
-// setStatus takes over a node's new status. A death is a verdict, and so are a return and a farewell.
+// setStatus records a peer's new status, and updates the node's opinion of it. It emits a verdict if the peer has
+// failed, left or returned.
 func (n *judge) setStatus(peer gossip.Address, status agreement.Status, why Reason) {
 	e, was := n.find(peer), n.standings[peer]
 	n.standings[peer] = standing{status, n.now, e.generation}
@@ -77,7 +79,7 @@ func (n *judge) verdicts() (agreement.Verdicts, bool) {
 	return v, true
 }
 
-// noteVersion takes over the version of a node, if it is newer than the known one.
+// noteVersion records a node's generation and heartbeat, if they are newer than the known ones.
 func (n *judge) noteVersion(a gossip.Address, generation, heartbeat int32) {
 	received := gossip.DigestEntry{Address: a, AppVersion: gossip.AppVersion, Generation: generation, Heartbeat: heartbeat}
 	if n.tooFarAhead(generation) {
@@ -92,7 +94,7 @@ func (n *judge) noteVersion(a gossip.Address, generation, heartbeat int32) {
 	}
 }
 
-// addMembers makes unknown nodes members, as far as there is room, and returns them.
+// addMembers adds the unknown nodes among names, as far as there is room, and returns those that it added.
 func (n *judge) addMembers(names []gossip.Address) (members []gossip.Address) {
 	var fresh []gossip.DigestEntry
 	for _, a := range names {

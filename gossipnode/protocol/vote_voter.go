@@ -10,23 +10,29 @@ import (
 	"gossiprpc/internal/gossip"
 )
 
-// voter is the [way] of a node with [Config.Agree]. It gossips as any other node, and decides with its peers
-// which members have failed. Package agreement has the rule. The voter makes the calls that the rule needs,
-// and adds the suspect matrix to its gossip.
+// voter is the [strategy] of a node with [Config.Agree]. It is a [gossiper] that also votes with its peers on which
+// members have failed. Package agreement has the rules. The voter makes the calls that these rules need, and adds the
+// suspect matrix to its gossip.
 type voter struct {
 	*gossiper
-	callPolicy   callPolicy
-	state        *agreement.State
-	lastProbed   gossip.Address              // the node itself before the first probe
-	quickest     map[gossip.Address]quickest // see vote_answers.go
-	backlogUntil time.Duration               // see noteBacklog
+	callPolicy callPolicy
+	state      *agreement.State
+	// lastProbed is the member that probeSilent called last. Before the first probe it is the node's own address.
+	lastProbed gossip.Address
+	// quickest holds each peer's shortest recent round-trip time.
+	quickest map[gossip.Address]quickest
+	// backlogUntil is the time until which the node assumes that it is behind with its events. See noteBacklog.
+	backlogUntil time.Duration
 }
 
-// callPolicy has the places at which a [quiet] node judges unanswered calls in another way than a voter.
+// callPolicy holds the hooks through which a [quiet] node judges unanswered calls differently from a plain [voter].
 type callPolicy interface {
-	lateAfter(peer gossip.Address) time.Duration // returns the age from which a call counts as unanswered
-	routine(c call) bool                         // see [agreement.Unanswered]
-	backlogged() bool                            // reports whether calls in vain are too old to count
+	// lateAfter returns how long a call to the peer may be pending before it counts as unanswered.
+	lateAfter(peer gossip.Address) time.Duration
+	// routine returns the value of [agreement.Unanswered.Routine] for a call.
+	routine(c call) bool
+	// backlogged reports whether the node is so far behind with its events that failed calls must not count.
+	backlogged() bool
 }
 
 func (n *voter) lateAfter(gossip.Address) time.Duration { return n.timing.Unanswered() }
@@ -36,12 +42,12 @@ func (*voter) ignores(gossip.DigestEntry) bool          { return false }
 func (n *voter) nextLag(c call, lag time.Duration) time.Duration { return raiseLag(lag, n.clock-c.at) }
 
 const (
-	// maxProbes limits the silent members that a node calls at a heartbeat. On an overloaded machine many
-	// are silent, and calls to all of them would keep it overloaded.
+	// maxProbes limits how many silent members a node calls at each heartbeat. On an overloaded machine many are
+	// silent, and calls to all of them would keep it overloaded.
 	maxProbes = 3
-	// maxKnocks limits the knocks that a node begins within a moment.
+	// maxKnocks limits the TCP probes that are pending at once. Overdue probes do not count.
 	maxKnocks = 8
-	// extraTargets is how many members a node gossips with at each heartbeat while one is unresponsive.
+	// extraTargets is how many extra peers a node gossips with at each heartbeat while it suspects a member.
 	extraTargets = 3
 	// farewellFanout is how many peers a node tells that it leaves. They tell the others.
 	farewellFanout = 8
@@ -59,7 +65,7 @@ func newVoter(n *core, c Config) *voter {
 	return v
 }
 
-// votes reports whether the peer is a voter too.
+// votes reports whether the peer takes part in votes, as its app version shows.
 func (e *endpoint) votes() bool { return e.appVersion == gossip.AppVersionDeciding }
 
 // decide passes an input to the agreement, and emits its events.
@@ -93,7 +99,8 @@ func (n *voter) afterBeat() {
 	}
 }
 
-// noteBeat tells the agreement of a heartbeat. Late calls count as unanswered, because they may take long to fail.
+// noteBeat passes the node's own heartbeat to the agreement, and checks the pending calls. A late call already counts
+// as unanswered, because it may take long to fail. It may also trigger a TCP probe.
 func (n *voter) noteBeat() {
 	n.decide(agreement.Beat{Generation: n.generation, Heartbeat: n.heartbeat})
 	var knocks []uint64
@@ -112,12 +119,13 @@ func (n *voter) noteBeat() {
 	n.knock(knocks)
 }
 
-// knock knocks at the peers of some of these calls, in turn.
+// knock sends TCP probes to the targets of these late calls, up to maxKnocks at once. Calls that have waited longest
+// for a probe come first.
 func (n *voter) knock(ids []uint64) {
 	slices.SortStableFunc(ids, func(a, b uint64) int { return cmp.Compare(n.calls[a].knockedAt, n.calls[b].knockedAt) })
 	var knocking []gossip.Address
 	for _, c := range n.calls {
-		if c.knockFor > 0 && n.clock-c.at <= n.answerWindow(c.to) { // a longer knock must not hold up the next one
+		if c.knockFor > 0 && n.clock-c.at <= n.answerWindow(c.to) { // overdue probes do not count
 			knocking = append(knocking, c.to)
 		}
 	}
@@ -134,25 +142,28 @@ func (n *voter) knock(ids []uint64) {
 	}
 }
 
-// knockAt knocks at a peer. Without a connection, a call that began at the given time counts as unanswered too.
+// knockAt sends a TCP probe to a peer, with the timeout within. called is the start of the late call that the probe
+// checks. If the probe gets no connection, that call counts as unanswered too.
 func (n *voter) knockAt(peer gossip.Address, called, within time.Duration) {
 	n.lastID++
 	n.calls[n.lastID] = call{to: peer, at: n.clock, round: never, knockFor: max(called, 1), alwaysCounts: true}
 	n.emit(Knock{ID: n.lastID, To: peer, Within: within})
 }
 
-// pursueSilent calls the members that may have failed, and tells others of them.
+// pursueSilent probes the members that may have failed. If the node suspects any of them, it may also send extra
+// gossip to spread its vote.
 func (n *voter) pursueSilent() {
 	silent, urgent := n.state.ToProbe()
 	n.probeSilent(silent)
-	// Extra gossip adds only load if there is a round at each heartbeat. Among 128 members on one machine it
-	// made further members unresponsive.
+	// Skip the extra gossip if there is a round at every heartbeat anyway. It would only add load: with 128 members
+	// on one machine, it made further members unresponsive.
 	if urgent && n.timing.Gossip > n.timing.Heartbeat {
 		n.gossipExtra(silent)
 	}
 }
 
-// probeSilent calls some of the silent members, in turn.
+// probeSilent calls up to maxProbes of the silent members. It continues after the one that it called last, so that
+// all get their turn.
 func (n *voter) probeSilent(silent []gossip.Address) {
 	due := slices.DeleteFunc(slices.Clone(silent), n.calling)
 	next, called := slices.BinarySearch(due, n.lastProbed)
@@ -197,7 +208,8 @@ func (n *voter) callEnded(c call, o outcome) {
 	n.gossiper.callEnded(c, o)
 }
 
-// knockEnded handles the end of a knock. Without a connection the late call is in vain too.
+// knockEnded handles the outcome of a TCP probe. If the probe got no connection, the late call that it checks counts
+// as unanswered too.
 func (n *voter) knockEnded(c call, o outcome) {
 	switch o {
 	case answered:
@@ -212,7 +224,7 @@ func (n *voter) late(c call) bool {
 	return n.clock-c.at >= max(n.answerTimeout(), n.callPolicy.lateAfter(c.to))
 }
 
-// asUnanswered describes a call that has failed or is late.
+// asUnanswered converts a failed or late call to an input for the agreement.
 func (n *voter) asUnanswered(c call, o outcome) agreement.Unanswered {
 	in := agreement.Unanswered{Node: c.to, Called: n.instant(c.at), Routine: n.callPolicy.routine(c)}
 	switch o {
@@ -224,7 +236,7 @@ func (n *voter) asUnanswered(c call, o outcome) agreement.Unanswered {
 	return in
 }
 
-// calling reports whether a call to a peer is under way that may still be answered in time.
+// calling reports whether a call to the peer is pending and not late yet.
 func (n *voter) calling(peer gossip.Address) bool {
 	for _, c := range n.calls {
 		if c.to == peer && c.knockFor == 0 && !n.late(c) {
@@ -265,8 +277,8 @@ func (n *voter) merged(from gossip.Address, m gossip.Matrix) {
 	n.decide(heard)
 }
 
-// expired reports whether a verdict about a member has stood for a day. A node that is cut off forgets nobody:
-// it would soon be half of the members that it still knows.
+// expired reports whether a member has been failed, gone or unknown for a day, so that the node may drop it. A node
+// that is cut off drops no member. Otherwise its side of the partition would soon count as half of the cluster.
 func (n *voter) expired(a gossip.Address, e *endpoint) bool {
 	status, since := n.state.Status(a)
 	return !active(status) && !n.state.CutOff() && n.now.Sub(since) >= forgetAfter && n.clock-e.heard >= forgetAfter
@@ -282,7 +294,9 @@ func (n *voter) forgot(a gossip.Address) {
 
 // markOwnDeparture ends the node's rounds. Its gossip from now on says that it has left.
 func (n *voter) markOwnDeparture() {
-	n.beat() // a node may leave before its first heartbeat, and peers would not know its row
+	// Send one more heartbeat. If the node leaves before its first one, it has no row in which to say that it has
+	// left.
+	n.beat()
 	n.decide(agreement.Beat{Generation: n.generation, Heartbeat: n.heartbeat})
 	n.decide(agreement.Leave{})
 	n.started, n.left = false, true
@@ -298,7 +312,8 @@ func (n *voter) leave() {
 		}
 	}
 	told := min(farewellFanout, len(peers))
-	for i := range told { // from all over the ring, because neighbours often fail together
+	// Pick peers from all over the ring, because neighbours often fail together.
+	for i := range told {
 		a := peers[i*len(peers)/told]
 		n.send(a, n.gossipFor(a))
 	}

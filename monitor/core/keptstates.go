@@ -21,8 +21,8 @@ type keptStates struct {
 	sum   int
 }
 
-// keep returns the part of a node's state map that the monitor stores. That is the whole map, or only the node's own
-// state if the memory limit is reached. Addresses of known nodes are shared, so they take no extra memory.
+// keep returns the part of a node's state map that the monitor stores: the whole map, or only the node's own state if
+// the memory limit is reached. Addresses of known nodes are shared, so they take no extra memory.
 func (k *keptStates) keep(a gossip.Address, m gossip.StateMap, known func(gossip.Address) (gossip.Address, bool)) gossip.StateMap {
 	m = slices.Clone(m)
 	size := 0

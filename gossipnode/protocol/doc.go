@@ -1,0 +1,89 @@
+// Package protocol implements a node's failure detection as a pure state machine: the four gossip protocols of the
+// Python original, and the other detectors that share their code.
+//
+// [Node.Step] takes an event and the time at which it happened. It returns effects, such as messages to send and
+// reports for the monitor. There is no clock, no network and no goroutine here, and the caller supplies the random
+// source. So the same code runs in a real process, in tests and in the simulator.
+//
+// docs/HOW-IT-WORKS.md follows one failure through the whole system.
+//
+// # Terms
+//
+//   - The original is the Python program that this project ports. Its nodes may be in the same cluster.
+//   - The provider is the server that hands out the member list. The monitor is the server that collects the nodes'
+//     reports.
+//   - A generation identifies one process of a node: it is the start time. The heartbeat is a counter within it.
+//   - A digest lists the generation and heartbeat of each known node. A state map is a longer form of it.
+//   - An endpoint is a node's record of one peer.
+//   - Hearsay is a heartbeat that another node has relayed. A knock is a TCP probe.
+//   - A node suspects a peer after T_fail ([Timing.Fail]) without a sign of life. Its fault vector tells the monitor
+//     which peers it suspects.
+//   - A verdict declares a node failed. It comes from the monitor, or with [Config.Agree] from the nodes.
+//
+// # Reading the port
+//
+// The files without a prefix are the port of the original. Read these first, in this order:
+//
+//  1. random.go is one of the four protocols. Each is a [Spec], and the others are in roundrobin.go, binary.go and
+//     sequencecheck.go. They differ only in the targets of their rounds, and in what counts as a sign of life.
+//  2. round.go is one gossip round from top to bottom. ring.go has the order of its targets.
+//  3. handshake.go and join.go show how a node enters the cluster.
+//  4. node.go has Step, and report.go the reports to the monitor.
+//
+// Look up the rest as you need it:
+//
+//	core.go, gossiper.go                 the node's state
+//	endpoint.go, opinion.go, digest.go   what it knows about its peers, and tells them
+//	event.go, effect.go, call.go         inputs, outputs and pending calls
+//	protocol.go                          Spec, and the table of protocols
+//	config.go, parameters.go, timing.go  settings
+//	forget.go, load.go, pace.go          dropping old peers, backing off under load, warning of wrong intervals
+//	inspect.go                           read-only queries
+//
+// A reader of the port can skip every file with a prefix:
+//
+//	variant_  freshness by emission, an option of the gossip protocols
+//	vote_     verdicts without a monitor; begin with vote_voter.go
+//	library_  the further rules of the Go library, gossipnode/member; begin with library_quiet.go
+//	swim_     SWIM
+//	plugin_   plug-in detectors, written against package door
+//	verdict_  code that the last four share
+//	measure_  time bounds and the steady state, for the monitor and the harness
+//
+// # How the types build on each other
+//
+// A [Node] sends heartbeats and reports under every protocol. It leaves the detection of failures to one strategy.
+// In this tree, each type embeds its parent. All but core and judge are strategies.
+//
+//	core              the time, the node's own heartbeat, its endpoints and its pending calls
+//	├─ gossiper       gossips in rounds, and suspects silent peers; this is all that the port needs
+//	│  └─ voter       also probes silent peers, and votes on verdicts (package agreement)
+//	│     └─ quiet    also pauses its rounds while nothing changes; this is the library
+//	└─ judge          turns the statuses from another detector into suspicions and verdicts
+//	   ├─ pinger      runs SWIM (package swim)
+//	   └─ guest       runs a plug-in detector (package door)
+//
+// An embedded type cannot call the methods of the type around it. So a gossiper calls the overrides of voter and
+// quiet through the interface policy, and a voter calls those of quiet through callPolicy.
+//
+// # Invariants
+//
+//   - The same Config, random seed, events and times give the same effects in the same order. The order of a map
+//     iteration must never influence an effect.
+//   - A step handles its event first, then the heartbeat, the strategy's timers and the reports.
+//   - Timeouts use core.clock, which never goes back. The wall clock only numbers and aligns the rounds, staggers
+//     heartbeats and reports, fills in timestamps, and identifies generations from the far future.
+//   - core.addresses is sorted, has no duplicates, and includes the node itself. core.endpoints has the same length
+//     and order. The addresses are replaced and never changed in place, because simulated nodes share them.
+//   - The pair of generation and heartbeat never goes back, neither the node's own nor that of an endpoint.
+//   - An endpoint becomes or ceases to be suspected only in core.suspect and core.trust, which emit [OpinionChanged].
+//     A node never suspects itself.
+//   - Each [Send] and [Knock] has a new ID. It stays in core.calls until the caller passes in [Delivered] or [Failed],
+//     except that a quiet node discards its pending calls when it begins to leave.
+//
+// # Adding a detector
+//
+// A fifth gossip protocol needs one more file with a Spec, and an entry in the variable table in protocol.go. Any
+// other failure detector implements the interface of package door. Pass it to Main of package harness/program, which
+// registers it by calling [Add].
+package protocol
