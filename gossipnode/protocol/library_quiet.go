@@ -328,3 +328,11 @@ func (n *quiet) callEnded(c call, o outcome) {
 	n.checkUnproven()
 	n.finishJoining()
 }
+
+// awaits returns "" once the node has paused its rounds, because it will then not call the remaining targets.
+func (n *quiet) awaits() string {
+	if n.calm() {
+		return ""
+	}
+	return n.voter.awaits()
+}

@@ -38,14 +38,6 @@ func (n *gossiper) awaits() string {
 	return ""
 }
 
-// awaits returns "" once the node has paused its rounds, because it will then not call the remaining targets.
-func (n *quiet) awaits() string {
-	if n.calm() {
-		return ""
-	}
-	return n.voter.awaits()
-}
-
 // roundTargets returns the targets of one cycle of rounds. Under brr these are a few places of the
 // ring, otherwise all nodes.
 func (n *gossiper) roundTargets() []gossip.Address {

@@ -44,10 +44,3 @@ func (n *core) announce(e agreement.Event) {
 		n.announce(agreement.Event{At: n.now, Kind: agreement.Forgotten, Node: oldest})
 	}
 }
-
-// absent returns the addresses that the node should try although it has no endpoint for them: those on the provider's
-// list, and members that it has declared failed.
-func (n *core) absent() []gossip.Address {
-	names := slices.Concat(n.list, slices.Sorted(maps.Keys(n.failed)))
-	return slices.DeleteFunc(names, func(a gossip.Address) bool { return a == n.self || n.find(a) != nil })
-}

@@ -44,10 +44,6 @@ func (n *voter) noteBacklog(c call) {
 
 func (n *voter) backlogged() bool { return n.clock < n.backlogUntil }
 
-// backlogged always returns false for a quiet node. Its calls have a long timeout, so an answer after T_fail may come
-// from a stalled peer, and does not show a backlog.
-func (*quiet) backlogged() bool { return false }
-
 // answerTime returns how long a call to a peer takes when nobody is busy, or 0 if the peer has never answered. It
 // allows two round trips, because the call may need a new connection.
 func (n *voter) answerTime(peer gossip.Address) time.Duration {
@@ -66,47 +62,4 @@ func (n *voter) knockTimeout(peer gossip.Address) time.Duration {
 		return max(n.answerWindow(peer), n.timing.Fail/4)
 	}
 	return n.answerWindow(peer)
-}
-
-// lateAfter returns how long a call may be pending before it counts as unanswered. The time grows when all answers
-// are slow, because a late answer then says little about its peer.
-func (n *quiet) lateAfter(peer gossip.Address) time.Duration {
-	return max(n.timing.Unanswered(), n.answerWindow(peer))
-}
-
-// nextLag updates the node's estimate of how much load delays all answers. It counts only the time by which this
-// answer exceeded the peer's usual answer time.
-func (n *quiet) nextLag(c call, lag time.Duration) time.Duration {
-	// Searches do not count. An alias has no usual answer time, because it leads to near and far members.
-	if c.isSearch {
-		return lag
-	}
-	n.lastAnswered = max(n.lastAnswered, c.at)
-	// Ignore the delay if later calls were answered first, because then only this peer was slow. Also ignore it if
-	// the node itself was stalled.
-	if n.lastAnswered > c.at+n.timing.Heartbeat || n.instant(c.at).Before(n.state.Woke()) {
-		return lag
-	}
-	// A calm node makes so few calls that an old slow answer would count for many seconds. So start afresh.
-	if n.calm() {
-		lag = 0
-	}
-	// The increase is capped. Otherwise, after one network stall, no call would count as late for many seconds.
-	return raiseLag(lag, min(n.clock-c.at-n.answerTime(c.to), n.timing.Fail/2))
-}
-
-// congested reports whether too many of the node's calls are pending. A call to a distant peer counts only once its
-// answer is due. A call to a peer that is not expected to answer counts only while other answers are slow too.
-func (n *quiet) congested() bool {
-	waiting := 0
-	for _, c := range n.calls {
-		if c.isSearch {
-			continue // most searches are never answered, and must not hold up calls to members
-		}
-		due := n.clock-c.at+n.timing.Heartbeat/2 >= n.answerTime(c.to)
-		if c.knockFor == 0 && due && !n.late(c) && (!n.state.Doubtful(c.to) || n.lag > n.timing.Heartbeat) {
-			waiting++
-		}
-	}
-	return waiting >= maxWaiting
 }
