@@ -31,7 +31,7 @@ func newLone(t testing.TB, name string, n int, generations map[int]int32, change
 	}
 	c := protocol.Config{
 		Self: numbered(1), Parameters: protocol.DefaultParameters(spec), Generation: int32(began.Unix()),
-		Random: rand.New(rand.NewPCG(1, 1)), Known: protocol.NewAcquaintance(known),
+		Random: rand.New(rand.NewPCG(1, 1)), Known: protocol.NewAcquaintance(gossip.NewDigest(known)),
 	}
 	if change != nil {
 		change(&c)
