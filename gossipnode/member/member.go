@@ -194,9 +194,6 @@ var ErrUnknownMember = errors.New("no such member")
 // that forgets the majority acts as a second cluster until the network heals. If that would do harm, first ask a
 // source that knows, such as the orchestrator.
 //
-// Members of earlier releases accept every Forget. After the partition they may report running peers as [Left] for some
-// seconds, and other members may get [Returned] for these peers.
-//
 // Forget does not wait for other members. For an unknown name its error wraps [ErrUnknownMember].
 func (c *Cluster) Forget(name string) error {
 	gone := gossip.Address(name).Canonical()
