@@ -203,7 +203,8 @@ func (r *Run) awaits(n consensus.Node) bool {
 	return n.Fresh && !n.HeartbeatAt.After(r.began)
 }
 
-// counts reports whether n is a victim or, in case 3, was revived since the given time.
+// counts reports whether n is a victim or, in case 3, was revived since the given time. A node that has never called
+// this monitor is no victim, because it may have died before the monitor started.
 func (r *Run) counts(n consensus.Node, since time.Time) bool {
 	if r.kind == Revival {
 		return !n.Failed && n.Beating && n.Incarnation > n.FailedIncarnation &&
