@@ -25,7 +25,7 @@
 // The files without a prefix are the port of the original. Read these first, in this order:
 //
 //  1. random.go is one of the four protocols. Each is a [Spec], and the others are in roundrobin.go, binary.go and
-//     sequencecheck.go. They differ only in the targets of their rounds, and in what counts as a sign of life.
+//     sequencecheck.go. They differ in the targets of their rounds, and in when they suspect a peer.
 //  2. round.go is one gossip round from top to bottom. ring.go has the order of its targets.
 //  3. handshake.go and join.go show how a node enters the cluster.
 //  4. node.go has Step, and report.go the reports to the monitor.
