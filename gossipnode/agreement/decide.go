@@ -140,11 +140,11 @@ func (s *State) agreed(m *member, since time.Time) bool {
 // among the active members, or among the active and the failed ones together.
 //
 // The second count lets recovering members vote, which are declared failed but answer again. Without them, a healthy
-// majority might have too few votes. The count must include all failed members, because one wrong verdict suggests
-// that the others may be running too.
+// majority might have too few votes. It then takes half of all members, also of the failed ones that are silent,
+// because the verdicts about those may be wrong too.
 //
-// For example, with 4 active members and 6 failed ones, of which 3 are recovering, a verdict needs 2 votes from the
-// 4, or 5 votes from the 7.
+// For example, a cluster of 10 has 4 active members and 6 failed ones, of which 3 are recovering. A verdict needs 2
+// votes from the 4 active members, or 5 votes (half of 10) from the 4 active and the 3 recovering ones.
 func (s *State) half(chosen func(*member) bool) bool {
 	// Each count is the number of chosen members minus the number of the others.
 	var active, failed int

@@ -56,8 +56,9 @@ func (n *quiet) readDepartures(m gossip.Matrix) {
 	if len(known.Digest) > 0 {
 		n.decide(known)
 		n.forget(func(a gossip.Address, _ *endpoint) bool { _, left := known.Digest.Get(a); return left })
+		// forget visits only members that have an endpoint. Long-failed members have none, but need the same clean-up.
 		for _, e := range known.Digest {
-			n.forgot(e.Address) // forget skips buried members, which have no endpoint
+			n.forgot(e.Address)
 		}
 	}
 	if len(n.departed) > maxFailed {

@@ -177,11 +177,12 @@ func (n *quiet) forwardLasting(e gossip.DigestEntry, row gossip.Row) {
 	n.disputes[e.Address] = dispute{d.first, n.clock}
 }
 
-// seesRunning reports whether the node trusts its own view of a member more than a tentative dismissal of this age.
-// It does if the member is running.
+// seesRunning reports whether the node should ignore a tentative dismissal of the member a. age is the time since a
+// peer dismissed that member.
 //
-// If the member is suspected, the node accepts a recent dismissal. An old one cannot explain the suspicion, so the
-// node waits for its own verdict instead, unless it is cut off.
+// The result is true if the node considers the member running. It is also true if the node suspects the member, and the
+// dismissal is older than Config.Stall. The member has then most likely fallen silent long after its dismissal, so the
+// node waits for its own verdict. This does not apply to a node that is cut off, because it cannot reach a verdict.
 func (n *quiet) seesRunning(a gossip.Address, age time.Duration) bool {
 	status, _ := n.state.Status(a)
 	return status == agreement.Running || status == agreement.Suspicion && age > n.stall && !n.state.CutOff()

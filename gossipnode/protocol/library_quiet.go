@@ -85,8 +85,8 @@ func (n *quiet) calm() bool {
 	// If a summary differs although nothing has changed recently, its sender may be waiting for votes. The node then
 	// gossips for the long period.
 	explained := changed-differed < long
-	// A node without peers may pause too once a seed has answered, because that seed may be an alias of the node
-	// itself.
+	// A node without peers keeps looking for its seeds. It may pause only if a seed has answered, and the node is still
+	// alone. That seed may be the node itself under another name, and then there is nobody to join.
 	joined := n.Known() > 0 || len(n.search.aliases) > 0 && n.clock >= n.stall
 	return joined && !n.runs(n.listener) && n.now.Sub(n.state.SoundSince()) >= long &&
 		min(changed, differed) >= brief && (explained || differed >= long)

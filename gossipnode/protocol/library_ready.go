@@ -80,8 +80,10 @@ func (n *quiet) suspectedBy(a gossip.Address) bool {
 	return n.watches(a) && n.state.SuspectedBy(a, n.instant(max(n.clock-n.stall, n.holds[a].calledAt)))
 }
 
-// acquainted reports whether the node and a peer have both been members for Config.Stall. Before that, the peer's
-// probes and summaries are no sign that it considers the node failed. It may just not have heard from the node yet.
+// acquainted reports whether the node and a peer have both been members for at least the duration Config.Stall.
+//
+// A peer that keeps probing the node, or leaves it out of its summary, normally considers it failed. Before the two are
+// acquainted, such a peer may just not have heard from the node yet.
 func (n *quiet) acquainted(a gossip.Address) bool {
 	e := n.find(a)
 	return e != nil && n.joining == nil &&

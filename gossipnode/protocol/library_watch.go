@@ -76,9 +76,11 @@ func (w *walk) ended(c call, o outcome) {
 	}
 }
 
-// wakeBehindGap sends gossip to a member that the walk has reached after skipping others, unless the node is calm.
-// All nodes whose rounds lead to that member may be down. It would then stay paused, and not vote, until the first
-// verdict.
+// wakeBehindGap sends gossip to the successor that has just answered, if nearer successors have not. It does so only
+// while this node is gossiping about a change.
+//
+// A member that has paused its gossip learns of a change when gossip arrives. The silent nodes before it in the ring may
+// be the only ones that would send it any. Without this message, it would miss the vote on their failure.
 func (n *quiet) wakeBehindGap(c call, o outcome) {
 	if o == answered && c.alwaysCounts && c.to == n.walk.peer && c.at == n.walk.at && n.find(c.to) != nil && !n.calm() {
 		n.count()
@@ -106,8 +108,11 @@ func (n *Node) Knows(a gossip.Address) bool {
 }
 
 // noteUncalled tells the agreement whether the node can call its peers, but no peer can call it. Normally its
-// predecessor calls it regularly. Peers that cannot reach it declare it failed, and then answer its summaries with a
-// gap. So the node counts as uncalled after 2*T_fail of such answers without any incoming call.
+// predecessor calls it regularly.
+//
+// Peers that cannot reach the node declare it failed. Their member lists then differ from the node's, which they say
+// when they answer its summaries: see [Node.Gap]. The node counts as uncalled after 2*T_fail of such answers without any
+// incoming call.
 func (n *quiet) noteUncalled() {
 	since := max(n.calledAt, n.clock-n.now.Sub(n.state.Woke()))
 	uncalled := n.watched > 0 && n.firstGapAt > since && n.lastGapAt-n.firstGapAt >= 2*n.timing.Fail &&

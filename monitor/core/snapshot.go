@@ -79,8 +79,8 @@ func (c *Core) Running() *CaseStatus {
 	return &CaseStatus{Case: c.running.Case(), Began: c.running.Began(), Waiting: waiting}
 }
 
-// Returns lists the restarted nodes that a running test case 3 is waiting on. For each one, it says which other nodes
-// know of the restart.
+// Returns reports the progress of the test case "Dead Node becomes Alive", if that is running. For each restarted node,
+// it says which other nodes know of the restart.
 func (c *Core) Returns() []gossip.Return {
 	if c.running == nil {
 		return nil
