@@ -9,7 +9,6 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/syntax"
-	"gossiprpc/harness/sim"
 )
 
 // checkFaults returns an error if a script would inject a fault that the backend does not have. Such a run would end
@@ -51,7 +50,7 @@ func (e scriptError) Unwrap() []error { return []error{e.error, ErrScript} }
 // reach waits for the first answer of a real monitor. Without it, every expectation would fail, although the harness
 // has seen nothing of the cluster. The error therefore makes the result unknown.
 func (r *run) reach() error {
-	if _, virtual := r.cluster.(interface{ World() *sim.World }); virtual || r.spec.Alone {
+	if r.virtual() || r.spec.Alone {
 		return nil
 	}
 	for deadline := r.cluster.Now().Add(r.blindness()); ; {
