@@ -67,10 +67,10 @@ type settings struct {
 	Set              []string `help:"Set a parameter of the cluster's detector, such as cleanup=3 for classic. May be repeated." placeholder:"NAME=VALUE"`
 	command.Intervals
 	Stall        time.Duration      `help:"With --agree: how long a member may be silent although its machine accepts connections. By default --fail; for the protocol library three times that." placeholder:"6s"`
-	Outage       time.Duration      `help:"With --agree: how long a member's machine may be unreachable. The value must lie between --fail and --stall. By default --stall; for the protocol library 1.25 times --fail." placeholder:"2.5s"`
+	Outage       time.Duration      `help:"With --agree: how long a member's machine may be unreachable. The value must lie between --fail and --stall. By default --stall; for the protocol library without --stall, 1.25 times --fail." placeholder:"2.5s"`
 	Recover      time.Duration      `help:"With --agree: how long a process that was declared failed must keep answering before it counts as alive again. By default 0s; for the protocol library --fail." placeholder:"2s"`
 	Align        bool               `help:"Align rounds with the wall clock. With --no-align they start at connect, as in the original." default:"true" negatable:""`
-	Freshness    protocol.Freshness `help:"When the timeout restarts for a relayed heartbeat: arrival (when it is received, as in the original) or emission (when it was first sent)." default:"arrival" placeholder:"RULE"`
+	Freshness    protocol.Freshness `help:"When the timeout restarts for a relayed heartbeat: arrival (when it is received, as in the original) or emission (an estimate of when it was first sent)." default:"arrival" placeholder:"RULE"`
 	Detector     string             `help:"When to suspect a silent node: timeout waits for --fail, as in the original, and phi learns a timeout from the gaps between earlier heartbeats." default:"timeout" placeholder:"RULE"`
 	PhiThreshold *float64           `help:"How patient --detector phi is, from 0.5 to 16. At 2, the default, about 1 in 100 normal gaps between heartbeats causes a false suspicion; at 3, 1 in 1000." placeholder:"X"`
 	Quiet        bool               `help:"Do not print joins, known nodes and suspicions on standard output." short:"q"`

@@ -28,7 +28,7 @@ var descriptions = map[string]string{
 	"PHI_THRESHOLD": "How patient DETECTOR=phi is. At 2, about 1 in 100 normal gaps between heartbeats causes a " +
 		"false suspicion; at 3, 1 in 1000. Range: ${threshold}.",
 	"FRESHNESS": "When the timeout restarts for a heartbeat that another node has relayed: arrival (when it is " +
-		"received) or emission (when it was first sent).",
+		"received) or emission (an estimate of when it was first sent).",
 
 	"BEGIN": "When a test case starts: joined (as soon as all nodes know each other) or settled (after the extra " +
 		"traffic of joining has ended, which gives comparable times). Settling counts as slow above 32 nodes, but " +
