@@ -60,7 +60,7 @@ var tables = map[string]table{
 			under("false failures per hour, worst of `crash`, `loss`, `slow`", falseVerdicts, "crash", "loss", "slow"),
 			under("observers wrong (%)", wrong, "crash"),
 			under("traffic per node in steady state (bytes/s)", sent, "crash"),
-			under("with loss or slow nodes, the higher (bytes/s)", sent, "loss", "slow"),
+			under("traffic per node, worst of `loss`, `slow` (bytes/s)", sent, "loss", "slow"),
 		},
 	},
 	"gossip": {

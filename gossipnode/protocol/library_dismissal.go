@@ -20,7 +20,9 @@ import (
 //     T_fail/2. All nodes then accept it, and a process that is still running rejoins in a new generation.
 //
 // On the wire, a dismissal is an entry with the highest possible heartbeat, and its app version gives the kind.
-// Earlier releases send only binding dismissals, and treat both kinds as binding.
+// Earlier releases send only binding dismissals, and treat both kinds as binding. After a partition, their members
+// may therefore report running peers as Left, and other members may get Returned for these peers. That ends within
+// half a minute if the cluster has a member with tentative dismissals, and can last otherwise.
 const (
 	binding   = gossip.AppVersionDeciding
 	tentative = binding + 1
