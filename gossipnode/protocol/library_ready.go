@@ -112,26 +112,41 @@ func (n *quiet) stillProbes(a gossip.Address) bool {
 	return n.clock-n.holds[a].probedAt <= max(n.timing.Fail/2, 2*n.timing.Heartbeat)+2*n.answerTime(a)
 }
 
-// noteDifferentSummary checks whether a peer's differing summary is explained by the peer leaving this node out. If
-// so, the peer still considers the node failed.
-//
-// After a partition, the summary may leave out the node's whole side. It then covers only the other side: the members
-// that returned at about the time when the node was reconnected.
+// noteDifferentSummary records whether a peer's summary leaves the node out. If so, the peer still considers the node
+// failed. After a partition, the summary may leave out the node's whole side.
 func (n *quiet) noteDifferentSummary(from gossip.Address, mark uint32) {
 	if !n.acquainted(from) {
 		return
 	}
-	reconnected := n.instant(n.readyFrom - n.timing.Fail)
-	otherSide := func(a gossip.Address) bool {
-		_, since := n.state.Status(a)
-		return a != n.self && n.watches(a) && since.After(reconnected.Add(-n.timing.Fail))
-	}
 	peers := func(a gossip.Address) bool { return a != n.self && n.watches(a) }
 	s := n.holds[from]
-	if s.omitsUntil = 0; mark == n.markOf(peers) || n.readyFrom > 0 && mark == n.markOf(otherSide) {
+	if s.omitsUntil = 0; mark == n.markOf(peers) || n.listsOtherSide(mark) {
 		s.omitsUntil = n.clock + 2*n.timing.Fail
 	}
 	n.holds[from] = s
+}
+
+// listsOtherSide reports whether a mark stands for the other side of a partition that had cut the node off. That side
+// is the members whose status has changed since about the end of the partition. It needs at least half of the members
+// to have given a verdict.
+func (n *quiet) listsOtherSide(mark uint32) bool {
+	if n.readyFrom == 0 {
+		return false
+	}
+	ended := n.instant(n.readyFrom - n.timing.Fail)
+	otherSide := func(a gossip.Address) bool {
+		_, since := n.state.Status(a)
+		return a != n.self && n.watches(a) && since.After(ended.Add(-n.timing.Fail))
+	}
+	own, other := 1, 0
+	for a := range n.others() {
+		if otherSide(a) {
+			other++
+		} else if n.watches(a) {
+			own++
+		}
+	}
+	return other >= own && mark == n.markOf(otherSide)
 }
 
 // noteEqualSummary handles a summary that matches the node's own. If its sender had considered the node failed, the

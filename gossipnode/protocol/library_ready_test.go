@@ -111,3 +111,16 @@ func TestWhichSummariesShowAHold(t *testing.T) {
 		}
 	}
 }
+
+// A peer that is back from a partition may list only itself. It was in a minority, so it has given no verdict.
+func TestSummaryOfAMinorityShowsNoHold(t *testing.T) {
+	n := deciding(t, DefaultParameters(library), "c:1")
+	n.Step(began, listOf("c:1", 100, false))
+	n.Step(began.Add(10*time.Second), listOf("b:1", 100, false))
+	q := n.strategy.(*quiet)
+	q.readyFrom = q.clock // the node itself was cut off shortly before
+	alone := gossip.Summary{Mark: q.markOf(func(a gossip.Address) bool { return a == "b:1" })}
+	if n.Step(began.Add(20*time.Second), Receive{From: "b:1", Message: alone}); !n.Ready() {
+		t.Error("the node is not ready")
+	}
+}
