@@ -1,7 +1,6 @@
 package member_test
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"log/slog"
@@ -39,24 +38,9 @@ func alive(c *member.Cluster) (count int) {
 
 // warningsOf makes a member log its warnings, and returns a function that reads them.
 func warningsOf(c *member.Config) func() string {
-	var log lockedBuffer
+	var log needs.Buffer
 	c.Logger = slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelWarn}))
-	return func() string {
-		log.mu.Lock()
-		defer log.mu.Unlock()
-		return log.text.String()
-	}
-}
-
-type lockedBuffer struct {
-	mu   sync.Mutex
-	text bytes.Buffer
-}
-
-func (b *lockedBuffer) Write(p []byte) (int, error) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.text.Write(p)
+	return log.String
 }
 
 // The only running seed is found before a member with MayBeginAlone would give up.

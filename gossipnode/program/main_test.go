@@ -12,7 +12,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -29,24 +28,6 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 const patience = 30 * time.Second
 
-// screen is a terminal's output. It can be read while the command writes.
-type screen struct {
-	mu   sync.Mutex
-	text bytes.Buffer
-}
-
-func (s *screen) Write(p []byte) (int, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.text.Write(p)
-}
-
-func (s *screen) String() string {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.text.String()
-}
-
 func eventually(t *testing.T, what string, condition func() bool) {
 	t.Helper()
 	deadline := time.Now().Add(patience)
@@ -60,8 +41,8 @@ func eventually(t *testing.T, what string, condition func() bool) {
 // session is a running command with its terminal.
 type session struct {
 	keys   io.WriteCloser
-	out    *screen
-	errors *screen
+	out    *needs.Buffer
+	errors *needs.Buffer
 	cancel context.CancelFunc
 	end    context.CancelCauseFunc
 	code   chan int
@@ -72,7 +53,9 @@ func begin(t *testing.T, args ...string) *session {
 	ctx, end := context.WithCancelCause(context.Background())
 	cancel := func() { end(nil) }
 	in, keys := io.Pipe()
-	s := &session{keys: keys, out: &screen{}, errors: &screen{}, cancel: cancel, end: end, code: make(chan int, 1)}
+	s := &session{
+		keys: keys, out: &needs.Buffer{}, errors: &needs.Buffer{}, cancel: cancel, end: end, code: make(chan int, 1),
+	}
 	go func() { s.code <- run(ctx, args, in, s.out, s.errors) }()
 	t.Cleanup(func() {
 		cancel()

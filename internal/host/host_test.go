@@ -1,7 +1,6 @@
 package host_test
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"io"
@@ -20,6 +19,7 @@ import (
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/host"
 	"gossiprpc/internal/machine"
+	"gossiprpc/internal/needs"
 	"gossiprpc/internal/spool"
 	"gossiprpc/internal/xmlrpc"
 )
@@ -48,22 +48,10 @@ func (s *script) Deadline() (time.Time, bool) {
 	return s.deadline()
 }
 
-// terminal is a buffer that tests and the host's goroutine share.
-type terminal struct {
-	mu   sync.Mutex
-	text bytes.Buffer
-}
-
-func (t *terminal) Write(p []byte) (int, error) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return t.text.Write(p)
-}
-
 type rig struct {
 	*host.Host
 	script *script
-	out    *terminal
+	out    *needs.Buffer
 	stop   func() error // waits for the end of Run
 }
 
@@ -76,7 +64,7 @@ func run(t *testing.T, s *script) rig {
 		t.Fatal(err)
 	}
 	t.Cleanup(client.Close)
-	out := &terminal{}
+	out := &needs.Buffer{}
 	h := host.New(s, host.Options{Peers: client, Servers: client, Out: out, Logger: slog.New(slog.DiscardHandler)})
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error, 1)
@@ -257,7 +245,7 @@ func TestExitEndsTheProcessWithItsReason(t *testing.T) {
 	if err := r.waitEnd(t); err == nil || err.Error() != "no such protocol" {
 		t.Errorf("Run: %v, want the machine's reason", err)
 	}
-	if got := r.out.text.String(); got != "bye" {
+	if got := r.out.String(); got != "bye" {
 		t.Errorf("printed %q", got)
 	}
 }

@@ -1,5 +1,5 @@
-// Package needs lets a test say what it needs: time, processes, containers, a browser or a [Port]. The test calls these
-// functions first, also through a helper.
+// Package needs lets a test say what it needs: time, processes, containers, a browser, a [Port] or a [Buffer]. The test
+// calls these functions first, also through a helper.
 //
 // The tests have three sizes. A test is in the quick set (go test -short) unless it calls [Seconds], [Containers] or
 // [Browser], which leave it to CI, or [Minutes], which leaves it to go tool mage test:all.

@@ -44,29 +44,11 @@ type process struct {
 	dir              string   // the working folder
 	address, metrics string
 	stdout, stderr   *os.File // nil: a pipe that is read into out or log
-	out, log         text
+	out, log         needs.Buffer
 
 	cmd   *exec.Cmd
 	stdin io.Writer
 	ended chan struct{}
-}
-
-// text collects the output of a process.
-type text struct {
-	mu sync.Mutex
-	b  strings.Builder
-}
-
-func (t *text) Write(p []byte) (int, error) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return t.b.Write(p)
-}
-
-func (t *text) String() string {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return t.b.String()
 }
 
 // prepare returns a process that writes to standard output and to its log as soon as it starts. Its first warning is
@@ -167,7 +149,7 @@ func (p *process) await(what string, holds func() bool) {
 }
 
 // says waits until an output of the process contains want.
-func (p *process) says(output *text, want string) {
+func (p *process) says(output *needs.Buffer, want string) {
 	p.Helper()
 	p.await("the output has "+want, func() bool { return strings.Contains(output.String(), want) })
 }
