@@ -64,8 +64,8 @@ func TestByHand(t *testing.T) {
 				limit = atOnce
 			}
 			err = term.typeAtPrompt(compose(s.text), limit)
-			if err == nil && s.terminal == "host" {
-				// The next steps in other terminals need this command to have ended.
+			if err == nil && (s.terminal == "host" || s.text == "exit") {
+				// The next steps in other terminals need this command to have ended, or the container to be gone.
 				err = term.awaitPrompt(commandLimit)
 			}
 		case program:
