@@ -22,9 +22,15 @@ func TestBoundsFollowTheIntervals(t *testing.T) {
 	for _, cluster := range clusters {
 		t.Run(cluster, func(t *testing.T) {
 			name, _, _ := strings.Cut(cluster, " ")
-			o := options(t, name, 8)
+			o, runs := options(t, name, 8), 1
 			o.Unrecorded = true
-			runScript(t, o, "intervals.txt", []byte("cluster 8 "+cluster+deaths))
+			if strings.HasSuffix(cluster, "heartbeat=4s monitor=off") {
+				runs = 6 // the time of a vote then depends much on the phases of the heartbeats
+			}
+			for range runs {
+				runScript(t, o, "intervals.txt", []byte("cluster 8 "+cluster+deaths))
+				o.Seed--
+			}
 		})
 	}
 }
