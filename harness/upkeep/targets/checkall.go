@@ -43,7 +43,9 @@ func testAll(ctx context.Context, out io.Writer, v settings.Values) error {
 		s.run("the same bytes twice", func() error { return reproducible(ctx, s.out) })
 		s.test("tests in virtual time", func() (results, error) { return c.virtual.run(ctx, s.out) })
 		s.test("long simulations", func() (results, error) { return long.run(ctx, s.out) })
-		s.test("other modules", func() (results, error) { return otherModules(ctx, s.out) })
+		s.test("other modules", func() (results, error) {
+			return otherModules(ctx, s.out, memberlistModule, kubernetesModule)
+		})
 		c.chaos(ctx, s, 1+rand.Uint64N(1e9), 2000)
 		s.run("mutants", func() error {
 			return settings.Input{}.With("SEEDS", "1-200").Run(ctx, s.out, "mutants", mutants.TryListed)

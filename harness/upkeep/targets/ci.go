@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"slices"
+	"strings"
 	"sync"
 
 	"golang.org/x/sync/errgroup"
@@ -38,16 +39,21 @@ func testCI(ctx context.Context, out io.Writer, v settings.Values) error {
 		return fmt.Errorf("%s: %w", quickResults, err)
 	}
 	left := quick.where(func(r result) bool { return r.LeftTo == "CI" })
+	// The library's longer tests are simulations that take minutes with the race detector. Its quick tests have already
+	// run with it, and test:all runs these with it too.
+	ofLibrary := func(r result) bool { return strings.HasSuffix(r.Package, "/gossipnode/member") }
+	library, others := left.where(ofLibrary), left.where(func(r result) bool { return !ofLibrary(r) })
 	s := stages{out: out, larger: []string{"test:all"}, tests: quick}
 	s.errs = append(s.errs, s.beside(func(s *stages) {
 		s.run("lint", func() error { return errors.Join(tidy(ctx, s.out), lint(ctx, s.out), licences(ctx, s.out)) })
 		s.test("longer tests", func() (results, error) { return c.virtual.each(ctx, s.out, left, 1) })
-		s.test("other modules", func() (results, error) { return otherModules(ctx, s.out) })
+		s.test("other modules", func() (results, error) { return otherModules(ctx, s.out, memberlistModule) })
 		c.chaos(ctx, s, 1, 500)
 		s.run("some mutants", func() error { return mutants.Sample(ctx, s.out) })
 	}, func(s *stages) {
 		s.test("browser", func() (results, error) { return c.browser.each(ctx, s.out, left, 1) })
-		s.test("programs", func() (results, error) { return c.programs.raced(ctx, s.out).each(ctx, s.out, left, 2) })
+		s.test("library", func() (results, error) { return c.programs.each(ctx, s.out, library, 1) })
+		s.test("programs", func() (results, error) { return c.programs.raced(ctx, s.out).each(ctx, s.out, others, 2) })
 		s.test("lab", func() (results, error) { return c.lab.each(ctx, s.out, left, 3) })
 		c.play(s, "test cases in containers", func() ([]scenario.Outcome, error) {
 			return ciContainers(ctx, s.out, c.values, c.options, false)
@@ -102,9 +108,15 @@ func (s suite) each(ctx context.Context, out io.Writer, wanted results, together
 	return all, errors.Join(err, errOut)
 }
 
-// otherModules tests the modules that keep large dependencies out of go.mod.
-func otherModules(ctx context.Context, out io.Writer) (all results, err error) {
-	for _, module := range []string{"deploy/kubernetes/check", "harness/peers/memberlist"} {
+// The modules that keep large dependencies out of go.mod.
+const (
+	memberlistModule = "harness/peers/memberlist"
+	kubernetesModule = "deploy/kubernetes/check" // only test:all tests it, because its dependencies compile for minutes
+)
+
+// otherModules runs the tests of some of these modules.
+func otherModules(ctx context.Context, out io.Writer, modules ...string) (all results, err error) {
+	for _, module := range modules {
 		more, errMore := suite{dir: module, packages: []string{"./..."}}.run(ctx, out)
 		all, err = all.update(more), errors.Join(err, errMore)
 	}
