@@ -121,10 +121,11 @@ func (n *quiet) countRoll(c call, o outcome) {
 
 // answeredPromptly reports whether a call took no longer than its peer usually needs on a new connection. A slower
 // answer does not prove that the peer was reachable when the call began, because a partition may have healed since.
+// Even a distant peer gets at most T_fail/4 more than its usual time, so that a cut of that length is noticed.
 func (n *quiet) answeredPromptly(c call) bool {
 	limit := n.timing.Fail / 4
 	if usual, known := n.quickest[c.to]; known {
-		limit = n.timing.Fail/12 + 2*usual.took
+		limit = usual.took + min(limit, usual.took+n.timing.Fail/12)
 	}
 	return n.clock-c.at < limit
 }

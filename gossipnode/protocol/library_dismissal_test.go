@@ -59,6 +59,19 @@ func TestOnlyPromptAnswersMakeADismissalBinding(t *testing.T) {
 	}
 }
 
+// At any supported round-trip time, a new connection is prompt, and an answer after a cut of T_fail/4 is not.
+func TestPromptAnswersAtAnyDistance(t *testing.T) {
+	n := deciding(t, DefaultParameters(library), "b:1").strategy.(*quiet)
+	for trip := time.Millisecond; trip <= n.timing.Fail/5; trip += time.Millisecond {
+		n.quickest["b:1"] = quickest{took: trip}
+		for took, want := range map[time.Duration]bool{2 * trip: true, n.timing.Fail/4 + trip: false} {
+			if got := n.answeredPromptly(call{to: "b:1", at: n.clock - took}); got != want {
+				t.Fatalf("round trip %v: an answer after %v is prompt: %v, want %v", trip, took, got, want)
+			}
+		}
+	}
+}
+
 // The node reaches one of four peers, and dismisses the others one by one.
 func TestDismissalsMakeNoMajority(t *testing.T) {
 	n := deciding(t, DefaultParameters(library), "b:1", "c:1", "d:1", "e:1")
