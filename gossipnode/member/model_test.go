@@ -109,7 +109,7 @@ var actNames = []string{
 	"pause", "cut", "leave during a cut", "cut one way", "no new connections",
 	"roll", "roll by force", "forget", "lose most", "restart while cut off", "nobody can call",
 	"forget while cut off", "forget the dead", "forget the dead during a cut", "replace during a cut",
-	"join through silent seeds", "join while nobody can call", "flap",
+	"join through silent seeds", "join while nobody can call", "flap", "return in turn",
 }
 
 // some returns up to most of the members.
@@ -358,6 +358,8 @@ func (s step) fault(w *world) {
 		w.joinShunned(length)
 	case "flap":
 		w.flap(who...)
+	case "return in turn":
+		w.returnInTurn(who, length, time.Duration(s.Many)*fail/20)
 	case "no new connections":
 		w.impair(length, running...)
 		w.failDials(dialErrors[s.Who%len(dialErrors)])

@@ -13,6 +13,7 @@ import (
 
 	"gossiprpc/gossipnode/member"
 	"gossiprpc/gossipnode/member/membertest"
+	"gossiprpc/internal/needs"
 )
 
 // view is what a running member says at one instant.
@@ -167,6 +168,33 @@ func TestReadyWhileOthersComeAndGo(t *testing.T) {
 		pass(10 * fail)
 		w.healthy()
 	})
+}
+
+// returnInTurn cuts each of a few members off, and then lets them return one after the other.
+func (w *world) returnInTurn(few []int, length, apart time.Duration) {
+	w.excuse(length+time.Duration(len(few))*apart, few...)
+	each(w.Cut, few...)
+	pass(length)
+	defer w.watchReadiness(fail/40, bound(len(w.running())))()
+	for k := range few {
+		w.Heal()
+		each(w.Cut, few[k+1:]...)
+		pass(apart)
+	}
+	pass(2 * fail)
+}
+
+// Each member that returns from a cut still suspects the healthy ones, which then probe each other. They must not take
+// these probes for a hold.
+func TestReadyWhileOthersReturn(t *testing.T) {
+	needs.Seconds(t)
+	for _, roundTrip := range []func(a, b int) time.Duration{near, farFrom(329*time.Millisecond, 1, 4, 7, 10)} {
+		for _, apart := range []time.Duration{0, fail / 10, fail / 4} {
+			for _, length := range []time.Duration{3 * fail, 5 * fail} {
+				check(t, 13, roundTrip, func(w *world) { w.returnInTurn([]int{0, 1, 4, 7, 9, 12}, length, apart) })
+			}
+		}
+	}
 }
 
 // A new process on the small side of a partition needs some seconds to find that it is cut off.

@@ -12,7 +12,8 @@ import (
 // message announces a hold. The node infers a hold from two signs:
 //
 //   - The peer keeps probing the node, whereas it probes a healthy member only now and then. This sign comes early.
-//     It may be missing over slow links, because a peer sends no probe while another call is pending.
+//     It may be missing over slow links, because a peer sends no probe while another call is pending. Probes that
+//     a suspicion explains do not count: see noteSuspicions.
 //   - The peer's summary matches the node's own member list with the node left out. This sign comes seldom, but over
 //     any link.
 
@@ -50,18 +51,22 @@ func (n *quiet) noteCutOff() {
 	}
 }
 
+// wasCutOff reports whether the node was cut off so recently that its peers may still hold it back.
+func (n *quiet) wasCutOff() bool {
+	return n.readyFrom > 0 && n.clock-n.readyFrom < maxHoldFactor*n.timing.Fail
+}
+
 // distrusted reports whether most peers suspect this node, or still consider it failed. Exactly half of the peers are
 // not enough, because they may be a minority that is just back from a partition, too few for a verdict.
 //
 // If the node was recently cut off, a single summary that leaves it out is enough. The peers spread their summaries
 // over all members that they consider failed, so each one gets too few to hear from most peers in time.
 func (n *quiet) distrusted() bool {
-	wasCutOff := n.readyFrom > 0 && n.clock-n.readyFrom < maxHoldFactor*n.timing.Fail
 	var against, others int
 	for a := range n.others() {
 		s := n.holds[a]
 		omits := n.clock < s.omitsUntil
-		if omits && wasCutOff {
+		if omits && n.wasCutOff() {
 			return true
 		}
 		held := omits || s.probes >= holdingProbes && n.stillProbes(a)
@@ -95,15 +100,35 @@ func (n *quiet) noteGossip(from gossip.Address, m gossip.Message) {
 	if n.find(from) == nil {
 		return
 	}
+	if _, hasRows := m.(gossip.Matrix); hasRows {
+		n.noteSuspicions()
+	}
 	s := n.holds[from]
 	s.calledAt = n.clock
 	if g, ok := m.(gossip.Gossip); ok && len(g.Digest) == 1 && g.Digest[0].Address == from && n.acquainted(from) {
-		if !n.stillProbes(from) {
+		if !n.stillProbes(from) || s.probedAt <= n.suspectedAt {
 			s.probes = 0
 		}
 		s.probes, s.probedAt = s.probes+1, n.clock
 	}
 	n.holds[from] = s
+}
+
+// noteSuspicions makes all series of probes start again if a recent row of the matrix suspects the node.
+//
+// Whenever a member begins to suspect the node, each peer probes the node once to check. Members that return from a
+// partition still suspect everyone, so several of them cause a series of probes although the node is healthy. A node
+// that was cut off itself counts all probes, because it probably is held back.
+func (n *quiet) noteSuspicions() {
+	if n.wasCutOff() {
+		return
+	}
+	for a := range n.others() {
+		if n.state.SuspectedBy(a, n.now.Add(-n.timing.Fail)) {
+			n.suspectedAt = n.clock
+			return
+		}
+	}
 }
 
 // stillProbes reports whether a peer's last probe is recent enough for its series of probes to continue. There may be

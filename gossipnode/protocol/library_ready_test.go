@@ -44,6 +44,12 @@ func TestSuspectedNodeIsNotReady(t *testing.T) {
 	}
 }
 
+// probeOf returns a peer's probe: gossip with only its own entry.
+func probeOf(peer gossip.Address, heartbeat int32) Receive {
+	own := gossip.DigestEntry{Address: peer, AppVersion: gossip.AppVersionDeciding, Generation: 1_000_000, Heartbeat: heartbeat}
+	return Receive{From: peer, Message: gossip.Gossip{Digest: gossip.Digest{own}}}
+}
+
 func TestWhichProbesShowAHold(t *testing.T) {
 	for name, c := range map[string]struct {
 		from  []gossip.Address
@@ -58,15 +64,51 @@ func TestWhichProbesShowAHold(t *testing.T) {
 		n.Step(began, listOf("b:1", 100, false))
 		for i := range holdingProbes {
 			for _, a := range c.from {
-				own := gossip.DigestEntry{
-					Address: a, AppVersion: gossip.AppVersionDeciding, Generation: 1_000_000, Heartbeat: int32(200 + i),
-				}
-				at := began.Add(10*time.Second + time.Duration(i)*c.every)
-				n.Step(at, Receive{From: a, Message: gossip.Gossip{Digest: gossip.Digest{own}}})
+				n.Step(began.Add(10*time.Second+time.Duration(i)*c.every), probeOf(a, int32(200+i)))
 			}
 		}
 		if n.Ready() != c.ready {
 			t.Errorf("%s: ready is %v, want %v", name, n.Ready(), c.ready)
+		}
+	}
+}
+
+// Each character of a story is one heartbeat interval. It brings a probe from each peer (p), a row in which c:1 suspects
+// the node (s) or vouches for it (v), or only gossip from b:1 (a dot).
+func TestProbesAfterASuspicion(t *testing.T) {
+	for _, c := range []struct {
+		story            string
+		wasCutOff, ready bool
+	}{
+		{"pvpvp", false, false},
+		{"spsvpp", false, true},
+		{"ppsvp", false, true},
+		{"svppp", false, false},
+		{"sp.p.p", false, true},            // the row is still recent
+		{"s..........p.p.p", false, false}, // the row is old, and its owner has sent no other
+		{"ppsvp", true, false},
+	} {
+		n := deciding(t, DefaultParameters(library), "b:1", "c:1")
+		n.Step(began, listOf("b:1", 100, false))
+		if q := n.strategy.(*quiet); c.wasCutOff {
+			q.readyFrom = time.Second
+		}
+		now, heartbeat := began.Add(10*time.Second), int32(200)
+		n.Step(now, listOf("b:1", heartbeat, false)) // the node takes the jump in time for a stall, which ends here
+		for _, event := range c.story {
+			now, heartbeat = now.Add(200*time.Millisecond), heartbeat+1
+			switch event {
+			case 'p':
+				n.Step(now, probeOf("b:1", heartbeat))
+				n.Step(now, probeOf("c:1", heartbeat))
+			case '.':
+				n.Step(now, listOf("b:1", heartbeat, false))
+			default:
+				n.Step(now, listOf("c:1", heartbeat, event == 's'))
+			}
+		}
+		if n.Ready() != c.ready {
+			t.Errorf("%q, cut off before: %v: ready is %v, want %v", c.story, c.wasCutOff, n.Ready(), c.ready)
 		}
 	}
 }
