@@ -52,7 +52,7 @@ type quiet struct {
 	joinedAt time.Time
 	// holds has, for each peer, the signs that it still considers this node failed. See library_ready.go.
 	holds map[gossip.Address]holdSigns
-	// suspectedAt is when the node last saw a suspicion of itself that explains its peers' probes. See noteSuspicions.
+	// suspectedAt is when the node last saw a row of the matrix that suspects it. See noteSuspicions.
 	suspectedAt time.Duration
 	// readyFrom is the earliest time at which the node is ready after it was cut off.
 	readyFrom time.Duration

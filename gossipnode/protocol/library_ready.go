@@ -8,14 +8,14 @@ import (
 )
 
 // A node is not ready while its peers suspect it or hold it back. A peer holds a node back if it still considers the
-// node failed although the node answers again (see agreement/recovery.go). Suspicions show in the matrix, but no
-// message announces a hold. The node infers a hold from two signs:
+// node failed although the node answers again (see agreement/recovery.go). Suspicions show in the suspect matrix,
+// but no message announces a hold. The node infers a hold from two signs:
 //
 //   - The peer keeps probing the node, whereas it probes a healthy member only now and then. This sign comes early.
-//     It may be missing over slow links, because a peer sends no probe while another call is pending. Probes that
-//     a suspicion explains do not count: see noteSuspicions.
-//   - The peer's summary matches the node's own member list with the node left out. This sign comes seldom, but over
-//     any link.
+//     It may be missing over slow links, because a peer sends no probe while another call is pending. A suspicion
+//     also causes probes: see noteSuspicions.
+//   - The peer's summary, a hash of its member list, matches the node's own list with the node left out. This sign
+//     comes seldom, but over any link.
 
 // holdSigns is the evidence that one peer still considers this node failed.
 type holdSigns struct {
@@ -37,7 +37,7 @@ const (
 )
 
 // Ready reports whether a node with [Config.Quiet] has a complete member list, and knows of no reason why its peers
-// would not consider it alive. A node that is alone is ready.
+// would not consider it alive. That includes a node without peers, even if a seed refuses to take it in.
 func (n *Node) Ready() bool {
 	q, ok := n.strategy.(*quiet)
 	return ok && !q.left && q.joining == nil && !q.state.CutOff() && q.clock >= q.readyFrom && !q.distrusted()
@@ -51,7 +51,7 @@ func (n *quiet) noteCutOff() {
 	}
 }
 
-// wasCutOff reports whether the node was cut off so recently that its peers may still hold it back.
+// wasCutOff reports whether the node is cut off, or was so recently that its peers may still hold it back.
 func (n *quiet) wasCutOff() bool {
 	return n.readyFrom > 0 && n.clock-n.readyFrom < maxHoldFactor*n.timing.Fail
 }
@@ -60,7 +60,7 @@ func (n *quiet) wasCutOff() bool {
 // not enough, because they may be a minority that is just back from a partition, too few for a verdict.
 //
 // If the node was recently cut off, a single summary that leaves it out is enough. The peers spread their summaries
-// over all members that they consider failed, so each one gets too few to hear from most peers in time.
+// over all members that they consider failed, so each such member gets too few to hear from most peers in time.
 func (n *quiet) distrusted() bool {
 	var against, others int
 	for a := range n.others() {
@@ -95,7 +95,8 @@ func (n *quiet) acquainted(a gossip.Address) bool {
 		min(n.now.Sub(n.joinedAt), time.Duration(e.heartbeat)*n.timing.Heartbeat) >= n.stall
 }
 
-// noteGossip records a peer's gossip. A probe is gossip with only the sender's entry.
+// noteGossip records a peer's gossip, and counts its probes. A probe is gossip with only the sender's entry. It begins
+// a new series if the peer's previous probe is long ago, or if the node has seen a suspicion of itself since.
 func (n *quiet) noteGossip(from gossip.Address, m gossip.Message) {
 	if n.find(from) == nil {
 		return
@@ -114,11 +115,12 @@ func (n *quiet) noteGossip(from gossip.Address, m gossip.Message) {
 	n.holds[from] = s
 }
 
-// noteSuspicions makes all series of probes start again if a recent row of the matrix suspects the node.
+// noteSuspicions sets suspectedAt if a recent row of the matrix suspects the node. Each peer's next probe then begins
+// a new series.
 //
-// Whenever a member begins to suspect the node, each peer probes the node once to check. Members that return from a
-// partition still suspect everyone, so several of them cause a series of probes although the node is healthy. A node
-// that was cut off itself counts all probes, because it probably is held back.
+// A peer probes the node once for each suspicion of it that is new to that peer. Members that return from a partition
+// still suspect everyone, and their rows arrive one by one. So they cause a series of probes although the node is
+// healthy. If the node was recently cut off, it probably is held back, and suspicions do not end a series.
 func (n *quiet) noteSuspicions() {
 	if n.wasCutOff() {
 		return

@@ -46,7 +46,9 @@ func TestSuspectedNodeIsNotReady(t *testing.T) {
 
 // probeOf returns a peer's probe: gossip with only its own entry.
 func probeOf(peer gossip.Address, heartbeat int32) Receive {
-	own := gossip.DigestEntry{Address: peer, AppVersion: gossip.AppVersionDeciding, Generation: 1_000_000, Heartbeat: heartbeat}
+	own := gossip.DigestEntry{
+		Address: peer, AppVersion: gossip.AppVersionDeciding, Generation: 1_000_000, Heartbeat: heartbeat,
+	}
 	return Receive{From: peer, Message: gossip.Gossip{Digest: gossip.Digest{own}}}
 }
 
@@ -73,8 +75,8 @@ func TestWhichProbesShowAHold(t *testing.T) {
 	}
 }
 
-// Each character of a story is one heartbeat interval. It brings a probe from each peer (p), a row in which c:1 suspects
-// the node (s) or vouches for it (v), or only gossip from b:1 (a dot).
+// Each character of a story is one heartbeat interval. It brings a probe from each peer (p), a row in which c:1
+// suspects the node (s) or vouches for it (v), or only gossip from b:1 (a dot).
 func TestProbesAfterASuspicion(t *testing.T) {
 	for _, c := range []struct {
 		story            string
