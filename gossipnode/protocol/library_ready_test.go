@@ -96,17 +96,24 @@ func TestProbesAfterASuspicion(t *testing.T) {
 			q.readyFrom = time.Second
 		}
 		now, heartbeat := began.Add(10*time.Second), int32(200)
-		n.Step(now, listOf("b:1", heartbeat, false)) // the node takes the jump in time for a stall, which ends here
+		receive := func(in Receive) {
+			for _, e := range n.Step(now, in) {
+				if send, ok := e.(Send); ok { // answer, so that the node does not become cut off
+					n.Step(now, Delivered{ID: send.ID})
+				}
+			}
+		}
+		receive(listOf("b:1", heartbeat, false)) // the node takes the jump in time for a stall, which ends here
 		for _, event := range c.story {
 			now, heartbeat = now.Add(200*time.Millisecond), heartbeat+1
 			switch event {
 			case 'p':
-				n.Step(now, probeOf("b:1", heartbeat))
-				n.Step(now, probeOf("c:1", heartbeat))
+				receive(probeOf("b:1", heartbeat))
+				receive(probeOf("c:1", heartbeat))
 			case '.':
-				n.Step(now, listOf("b:1", heartbeat, false))
+				receive(listOf("b:1", heartbeat, false))
 			default:
-				n.Step(now, listOf("c:1", heartbeat, event == 's'))
+				receive(listOf("c:1", heartbeat, event == 's'))
 			}
 		}
 		if n.Ready() != c.ready {
