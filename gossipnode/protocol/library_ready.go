@@ -37,7 +37,7 @@ const (
 )
 
 // Ready reports whether a node with [Config.Quiet] has a complete member list, and knows of no reason why its peers
-// would not consider it alive. That includes a node without peers, even if a seed refuses to take it in.
+// would not consider it alive. A node without peers is ready, even if a seed refuses to take it in.
 func (n *Node) Ready() bool {
 	q, ok := n.strategy.(*quiet)
 	return ok && !q.left && q.joining == nil && !q.state.CutOff() && q.clock >= q.readyFrom && !q.distrusted()
