@@ -8,6 +8,7 @@ import (
 	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/sim"
+	"gossiprpc/internal/needs"
 )
 
 // deciding is a cluster whose nodes decide by themselves. It records their verdicts.
@@ -60,7 +61,7 @@ func nodeNames(from, to int) []string {
 // TestNodesAgree kills a node. Every other one must declare it failed within the bound.
 func TestNodesAgree(t *testing.T) {
 	sizes := []int{3, 8, 32}
-	if testing.Short() {
+	if needs.Quick() {
 		sizes = sizes[:2]
 	}
 	for _, spec := range protocol.All() {

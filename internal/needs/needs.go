@@ -1,7 +1,7 @@
 // Package needs lets a test say what it needs: time, processes, containers, a browser, a [Port] or a [Buffer]. The test
 // calls these functions first, also through a helper.
 //
-// The tests have three sizes. A test is in the quick set (go test -short) unless it calls [Seconds], [Containers] or
+// The tests have three sizes. A test is in the quick set (go test ./...) unless it calls [Seconds], [Containers] or
 // [Browser], which leave it to CI, or [Minutes], which leaves it to go tool mage test:all.
 //
 // A failed test gets a second try only if it has called [Processes], [Containers] or [Browser], because a busy machine
@@ -10,14 +10,21 @@ package needs
 
 import (
 	"errors"
+	"flag"
 	"os"
 	"os/exec"
 	"runtime"
+	"slices"
 	"testing"
 )
 
-// All is the environment variable that go tool mage test:all sets. Any value lets the tests of [Minutes] run.
-const All = "TEST_ALL"
+// The environment variables that add tests to the quick set. Any value turns them on, and -short overrides both.
+const (
+	// Long adds the tests of [Seconds]. CI sets it.
+	Long = "TEST_LONG"
+	// All adds the tests of [Seconds] and [Minutes]. go tool mage test:all sets it.
+	All = "TEST_ALL"
+)
 
 // The keys of the attributes by which the test runner learns of a test's needs.
 const (
@@ -25,13 +32,24 @@ const (
 	RealTime = "real-time" // the test gets a second try; the value says what runs in real time
 )
 
+// Quick reports whether only the quick set runs. A command that names its tests, or rewrites their files, gets the
+// longer ones without [Long]. It would otherwise print "ok" and do nothing.
+func Quick() bool {
+	asked := os.Getenv(Long) != "" || os.Getenv(All) != ""
+	flag.Visit(func(f *flag.Flag) {
+		asked = asked || slices.Contains([]string{"test.run", "test.bench", "rewrite"}, f.Name)
+	})
+	return testing.Short() || !asked
+}
+
 // Seconds skips the test in the quick set. It is for tests that take more than about two seconds.
 func Seconds(tb testing.TB) {
 	tb.Helper()
-	if testing.Short() {
+	if Quick() {
 		tb.Attr(LeftTo, "CI")
-		tb.Skip("takes seconds: runs without -short")
+		tb.Skip("takes seconds: runs with " + Long + "=on and without -short")
 	}
+	Source(tb)
 }
 
 // Minutes skips the test except in test:all. It is for tests that take more than about half a minute.
@@ -41,6 +59,7 @@ func Minutes(tb testing.TB) {
 		tb.Attr(LeftTo, "test:all")
 		tb.Skip("takes long: runs with " + All + "=on and without -short")
 	}
+	Source(tb)
 }
 
 // BySize returns the first value, or in test:all the second. A value is a size of the test, such as a number of seeds.
@@ -52,7 +71,11 @@ func BySize[T any](usual, all T) T {
 }
 
 // Processes says that the test depends on the timing of real processes. It does not change the test's size.
-func Processes(tb testing.TB) { tb.Attr(RealTime, "processes") }
+func Processes(tb testing.TB) {
+	tb.Helper()
+	Source(tb)
+	tb.Attr(RealTime, "processes")
+}
 
 // Containers says that the test runs containers, and skips it in the quick set.
 func Containers(tb testing.TB) {
@@ -80,6 +103,7 @@ func Present(tb testing.TB, what string, err error) {
 // python3 that only says how to install it.
 func Program(tb testing.TB, name string, args ...string) {
 	tb.Helper()
+	Source(tb)
 	Present(tb, name, exec.CommandContext(tb.Context(), name, args...).Run())
 }
 

@@ -120,7 +120,8 @@ func (b *bench) run(ctx context.Context, limit time.Duration, dir, program strin
 	}
 	cmd := exec.CommandContext(ctx, program, args...)
 	cmd.Dir, cmd.WaitDelay = dir, grace
-	cmd.Env = append(cmd.Environ(), needs.All+"=", start.Mage+"=") // a mutant meets the same tests under each target
+	// A mutant meets the same tests under each target.
+	cmd.Env = append(cmd.Environ(), needs.Long+"=on", needs.All+"=", start.Mage+"=")
 	text, err := cmd.CombinedOutput()
 	return string(text), err
 }

@@ -21,6 +21,7 @@ import (
 	"gossiprpc/harness/tasks/terminal"
 	"gossiprpc/harness/upkeep/mutants"
 	"gossiprpc/harness/watch/replay"
+	"gossiprpc/internal/needs"
 )
 
 // testCI goes on where test has ended: it runs the tests that the quick set has left to CI, lint, fixed seeds of
@@ -73,6 +74,9 @@ type check struct {
 func newCheck(ctx context.Context, out io.Writer, v settings.Values, flags ...string) (*check, error) {
 	o, err := tasks.Prepare(ctx, out, v)
 	if err != nil {
+		return nil, err
+	}
+	if err := os.Setenv(needs.Long, "on"); err != nil {
 		return nil, err
 	}
 	parts, err := newSuites(ctx, flags...)
