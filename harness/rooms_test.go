@@ -165,6 +165,8 @@ var rooms = []room{
 	{"internal/flagtable", "internal/command internal/config", "*", false},
 	{"harness/internal/legend", "harness/history", "", false},
 	{"harness/internal/junit", "", "", false},
+	{"harness/internal/timeline", "harness", "", true},
+	{"harness/internal/scripttest", "", "", true},
 	{"harness/tasks/terminal", "", "github.com/jedib0t/go-pretty/v6 golang.org/x/term", false},
 	{
 		"harness/scenario",
