@@ -33,6 +33,18 @@ const (
 	secondLibrary = "testdata/34d6956f/single-library-4"
 )
 
+// Version 7d4e8de9 has made these runs under edition 3 of the rules, and has printed their answers.txt.
+const (
+	thirdRevival = "testdata/7d4e8de9/revive-random-4"
+	thirdLibrary = "testdata/7d4e8de9/single-library-4"
+	thirdFaults  = "testdata/7d4e8de9/faults-brr-4"
+)
+
+var releasedRuns = []string{
+	oldRevival, oldLibrary, laterRevival, laterLibrary, secondRevival, secondLibrary,
+	thirdRevival, thirdLibrary, thirdFaults,
+}
+
 func TestReplayBlamesTheRulesOfAnEarlierRelease(t *testing.T) {
 	earlier := regexp.MustCompile(`an earlier release .* from event \d+ of \S+\.rec on`)
 	for run, want := range map[string]bool{oldRevival: true, otherRules(t, simulated(t)): false} {
@@ -41,7 +53,7 @@ func TestReplayBlamesTheRulesOfAnEarlierRelease(t *testing.T) {
 			t.Errorf("%s: %v; want an earlier release named: %t", run, err, want)
 		}
 	}
-	for _, run := range []string{oldLibrary, laterRevival, laterLibrary, secondRevival, secondLibrary} {
+	for _, run := range releasedRuns {
 		if _, err := replay.Folder(t.Context(), t.Output(), run); err != nil && !earlier.MatchString(err.Error()) {
 			t.Errorf("%s: %v; want equal effects, or an earlier release named", run, err)
 		}
@@ -58,7 +70,7 @@ func TestReplayReportsThatItCannotPrintADifference(t *testing.T) {
 }
 
 func TestOldRunsGiveTheirOwnAnswers(t *testing.T) {
-	for _, run := range []string{oldRevival, oldLibrary, laterRevival, laterLibrary, secondRevival, secondLibrary} {
+	for _, run := range releasedRuns {
 		want, err := os.ReadFile(filepath.Join(run, "answers.txt"))
 		if err != nil {
 			t.Fatal(err)
