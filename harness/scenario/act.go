@@ -123,7 +123,11 @@ func (r *run) change(what string, args []string, up bool, do func([]string) erro
 		event = "kill"
 	}
 	r.folder.event(r.elapsed(), event, names)
-	r.recordRunning(names, up) // before a restart, which may last until the verdict is taken back
+	changed := without(names, func(name string) bool { // a node with a second fault stays down
+		n := r.nodes[name]
+		return up && n != nil && (slices.Contains(r.cutOff, name) || what == "resume" && n.ended)
+	})
+	r.recordRunning(changed, up) // before a restart, which may last until the verdict is taken back
 	if err := do(names); err != nil {
 		return fmt.Errorf("%s %s: %w", what, strings.Join(names, " "), err)
 	}
@@ -131,9 +135,12 @@ func (r *run) change(what string, args []string, up bool, do func([]string) erro
 		if n := r.nodes[name]; n != nil && (event == "kill" || what == "interrupt" || what == "restart") {
 			n.ended = !up
 		}
+		if n := r.nodes[name]; n != nil && what != "partition" {
+			n.paused = what == "pause"
+		}
 	}
 	if up {
-		r.setUp(names, true)
+		r.setUp(changed, true)
 		r.monitorUp = r.monitorUp || endsOrStarts
 	}
 	if toMonitor {
@@ -203,8 +210,10 @@ func (r *run) remember(at time.Time, verb string, names []string, alive bool) {
 	}
 	r.mark = act{
 		at: at, verb: verb, names: nodes, alive: alive, exists: true, atRest: r.settled, bound: bound,
+		line: r.sightings.line,
 	}
-	r.countFrom(at)
+	r.marks++
+	r.countFrom(r.mark.origin())
 	if alive {
 		r.settled = false // returning nodes shake hands again
 	}
@@ -276,7 +285,7 @@ func (r *run) menu(args []string) error {
 	}
 	if kind, ok := testcase.Lookup(line); ok {
 		if r.sightings.caseBegan.IsZero() {
-			r.sightings.caseBegan = r.typed
+			r.sightings.caseBegan, r.sightings.caseLine = r.typed, r.sightings.line
 		}
 		return r.enter(kind)
 	}

@@ -65,7 +65,8 @@ func (r *run) sinceAct() time.Duration {
 
 func (r *run) awaitJoined(l limit) error {
 	sighted := func() sighting { return r.sightings.joined }
-	err := r.awaitCondition(event{"all nodes to have heard of each other", r.lookAtJoining, sighted}, l, r.joinLimit())
+	e := event{what: "all nodes to have heard of each other", holds: r.lookAtJoining, sighted: sighted}
+	err := r.awaitCondition(e, l, r.joinLimit())
 	if err == nil {
 		running, _ := r.processes([]string{"others"})
 		checked := fmt.Sprintf("all %d nodes have heard of each other", len(running))
@@ -118,7 +119,8 @@ func (r *run) awaitVerdict(limit time.Duration, alive bool, args []string) error
 		return differs == "", differs, r.ctx.Err()
 	}
 	sighted := func() sighting { return r.verdictsOn(names, alive) }
-	_, err = r.awaitFor(Awaited{Nodes: names, Alive: alive, Within: limit}, event{what, holds, sighted})
+	down := slices.ContainsFunc(names, func(n string) bool { return !r.nodes[n].up })
+	_, err = r.awaitFor(Awaited{Nodes: names, Alive: alive, Within: limit}, event{what, holds, sighted, false, down})
 	if err == nil && alive && r.spec.Alone && r.cluster.Now().Sub(began) >= r.step() { // else it happened earlier
 		r.say("%s declares %s alive%s", r.judge(), listed(names), r.sinceMark(names))
 	}
@@ -142,7 +144,7 @@ func (r *run) awaitMenu(l limit, args []string) error {
 		return pattern.MatchString(text), lastLine(text), nil
 	}
 	sighted := func() sighting { return r.printedAt(text, pattern) }
-	return r.awaitCondition(event{"the menu to print " + pattern.String(), holds, sighted}, l, r.bound())
+	return r.awaitCondition(event{"the menu to print " + pattern.String(), holds, sighted, true, true}, l, r.bound())
 }
 
 func orNone(names []string) string { return cmp.Or(strings.Join(names, " "), "none") }

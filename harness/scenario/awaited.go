@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -18,6 +19,10 @@ type Awaited struct {
 	IsCase bool          `json:"is_case"`   // the script waited for a result in results.txt
 	Came   bool          `json:"came"`      // it came within the limit
 	Took   time.Duration `json:"took_ns"`   // from the last act, if it came
+	// From names the command from which Within and Took count. It is empty if that is the nodes' own fault or return.
+	From string `json:"from,omitempty"`
+	// Already is true if the verdict was given before that command.
+	Already bool `json:"already,omitempty"`
 	// Verdict is the verdict on the run up to the next Awaited, or up to its end.
 	Verdict harness.Verdict `json:"verdict"`
 }
@@ -28,6 +33,9 @@ func (a Awaited) Expected() string {
 		return "a result"
 	}
 	limit := strings.Replace(seconds(a.Within), ".0 s", " s", 1) // so that the table of all cases fits 80 columns
+	if a.From != "" {
+		limit += " of " + a.From
+	}
 	return listed(a.Nodes) + " " + state(a.Alive) + " within " + limit
 }
 
@@ -37,6 +45,11 @@ func (r *run) awaitFor(a Awaited, e event) (arrival, error) {
 	came, err := r.awaitEvent(e, a.Within)
 	if a.Came = err == nil; a.Came {
 		a.Took, _ = came.within(a.Within)
+	}
+	a.Already = a.Came && came.already
+	if came.from.name != r.mark.origin().name || !came.from.at.Equal(r.mark.at) ||
+		slices.ContainsFunc(a.Nodes, func(n string) bool { return !slices.Contains(r.mark.names, n) }) {
+		a.From = came.from.name
 	}
 	r.awaited = append(r.awaited, a)
 	return came, err
@@ -55,6 +68,9 @@ func (r *run) judgeAwaited(err error) []Awaited {
 func (r *run) tighten(limit, took time.Duration, err error) {
 	for i := len(r.awaited) - 1; i >= 0; i-- {
 		if a := &r.awaited[i]; a.IsCase {
+			if a.From != "" {
+				a.From, a.Took, r.waited = "", took, limit
+			}
 			r.waited = min(r.waited, limit)
 			a.Within, a.Took = r.waited, min(a.Took, took)
 			if err != nil {

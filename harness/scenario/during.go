@@ -19,8 +19,8 @@ func (r *run) watchStart(verb string, names []string, start func(context.Context
 		// Messages about verdicts refer to this action. The caller records it for good once it has succeeded.
 		previous := r.mark
 		defer func() { r.mark = previous }()
-		r.mark = act{at: r.cluster.Now(), verb: verb, names: names, alive: true, exists: true}
-		r.countFrom(r.mark.at)
+		r.mark = act{at: r.cluster.Now(), verb: verb, names: names, alive: true, exists: true, line: r.sightings.line}
+		r.countFrom(r.mark.origin())
 	}
 	return start(meanwhile.Every(r.ctx, r.step(), func() {
 		r.setUp(names, false)

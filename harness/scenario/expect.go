@@ -1,7 +1,6 @@
 package scenario
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -98,7 +97,7 @@ func (r *run) expectWithin(c CaseResult, args []string) error {
 	}
 	took, kept := r.lastCase.within(limit)
 	if !kept {
-		err = r.lastCase.blame("%s after %s: expected within %s%s", seconds(took), cmp.Or(c.Act, "the last command"),
+		err = r.lastCase.blame("%s after %s: expected within %s%s", seconds(took), c.Act,
 			seconds(limit), c.heldUp())
 	}
 	r.cases[len(r.cases)-1].Measured = min(c.Measured, took)

@@ -118,14 +118,14 @@ func TestLimitsJudgeTheTimeOfTheEvent(t *testing.T) {
 		{kill + "menu 1; sleep 30s; await menu Consensus within 15s", late + "16.0 s for the menu", 0},
 		{kill + "menu 1; sleep 30s; await menu Consensus within 16s", "", 0},
 		{kill + "sleep 30s; kill node7; await dead node8 within 0s", "", 0},
-		{kill + "sleep 60s; restart monitor; sleep 20s; await alive others", "", 0},
+		{kill + "sleep 60s; restart monitor; sleep 20s; await alive others", "", time.Second},
 		{kill + "menu 1; sleep 30s; repeat 2 await menu Consensus within 5s", late, 0},
 		{"add; sleep 60s; await joined within 1s", late, 0},
 		{"add; sleep 60s; await joined within 30s", "", 0},
 		{"add; sleep 10m; await settled within 5s", late, 0},
 		{"add; sleep 10m; await settled within 5m", "", 0},
 		{"add; sleep 10m; await settled", "", 0},
-		// Before the first action, a verdict that was right in time and is wrong now gets the whole limit again.
+		// A verdict that was right in time and is wrong now gets the whole limit again.
 		{"allow dead node8; slow node8 30s; sleep 55s; await alive node8 within 50s", "", -1},
 	} {
 		out := inSim(t, 1, "cluster 8 rr; await joined; "+c.script+"; expect results 0..1")

@@ -86,7 +86,10 @@ func (r *run) heal([]string) error {
 
 // reunite records that the partition has ended. Nodes that were killed stay down.
 func (r *run) reunite(at time.Time, verb string) {
-	cut := without(r.cutOff, func(name string) bool { return r.nodes[name] != nil && r.nodes[name].ended })
+	cut := without(r.cutOff, func(name string) bool {
+		n := r.nodes[name]
+		return n != nil && (n.ended || n.paused)
+	})
 	r.cutOff, r.firstSide = nil, nil
 	r.setUp(cut, true)
 	r.recordRunning(cut, true)

@@ -127,6 +127,22 @@ func (r *run) awaitResults(l limit) error {
 	patience := l.or(2*r.bound() + 30*time.Second)
 	came, err := r.awaitFor(Awaited{Nodes: r.mark.names, Alive: r.mark.alive, IsCase: true, Within: patience}, e)
 	row := &r.awaited[len(r.awaited)-1]
+	ofNodes := r.mark.exists && (r.sightings.from == r.mark.origin() ||
+		!slices.ContainsFunc(got.Victims, func(n string) bool { return r.nodes[n] != nil && r.nodes[n].accused }))
+	if err == nil {
+		switch began := r.sightings.began[len(r.cases)]; {
+		case ofNodes:
+			came.from = r.mark.origin()
+		case began.at.Before(r.sightings.from.at):
+			came.from = r.sightings.from
+		default:
+			came.from = began
+		}
+		var kept bool
+		if got.Measured, kept = came.within(patience); kept {
+			row.Took, row.From = got.Measured, ""
+		}
+	}
 	if r.waited = row.Within; !l.given && row.Took <= r.bound() {
 		row.Within = r.bound()
 	}
@@ -136,8 +152,8 @@ func (r *run) awaitResults(l limit) error {
 	if err != nil {
 		return r.withMenu(err, e.what)
 	}
-	r.lastCase, got.Measured, got.Bound = came, row.Took, r.bound()
-	if r.mark.exists {
+	r.lastCase, got.Bound, got.Act = came, r.bound(), strings.Trim(came.from.name, `"`)
+	if ofNodes {
 		got.Act, got.Acted, got.AtRest = r.mark.String(), r.mark.names, r.mark.atRest
 		if r.mark.noted {
 			got.Found = r.mark.took
@@ -157,7 +173,7 @@ func (r *run) awaitResults(l limit) error {
 		r.say("%s is back: %s", listed(got.Victims), got.RestsOn)
 	}
 	// The menu entry may come before the act (in case 3).
-	passed := max(r.sinceAct(), r.cluster.Now().Sub(r.typed))
+	passed := max(r.sinceAct(), r.cluster.Now().Sub(r.sightings.began[len(r.cases)-1].at))
 	if got.Printed > (passed + r.step()).Seconds() {
 		r.wrong("the monitor printed %.3f s, but only %.3f s had passed since the action and the start of the test case",
 			got.Printed, passed.Seconds())
@@ -167,7 +183,7 @@ func (r *run) awaitResults(l limit) error {
 
 // nextResult returns the event of the next result that the script has not awaited yet. The event stores it in got.
 func (r *run) nextResult(got *CaseResult) event {
-	next, e := len(r.cases), event{what: "the monitor's result"}
+	next, e := len(r.cases), event{what: "the monitor's result", ofMenu: true, lasting: true}
 	if r.mark.alive && r.entry.kind == testcase.Revival {
 		e.what = returnWait
 	}

@@ -50,6 +50,7 @@ type run struct {
 	firstSide []string              // the first of these groups
 	cuts      map[harness.Link]bool // links that the word cut has cut
 	mark      act                   // last change to nodes; times are measured from it
+	marks     int                   // number of such changes
 	typed     time.Time             // time of the last menu entry
 	entry     entry
 	again     map[string]bool // messages that the current repeat has already shown; nil outside repeat
@@ -76,8 +77,10 @@ type run struct {
 
 // nodeTruth is the true state of a node as the harness knows it, whatever the monitor concludes.
 type nodeTruth struct {
-	up      bool      // running, not paused, not cut off
-	ended   bool      // killed or interrupted, and not started again
+	up      bool // running, not paused, not cut off
+	ended   bool // killed or interrupted, and not started again
+	paused  bool
+	accused bool      // it was up when it was last declared failed
 	since   time.Time // when it last went down
 	grace   time.Time // until then it may be declared failed because it was down
 	excused bool      // an existing failure verdict may stand until the monitor takes it back
@@ -97,6 +100,7 @@ type act struct {
 	bound  time.Duration // time limit for these verdicts
 	noted  bool          // all these verdicts have been seen
 	took   time.Duration // time until the last of them
+	line   string
 	exists bool
 	atRest bool // the cluster was at rest before the act
 }
@@ -198,6 +202,8 @@ func (r *run) detectionBound(deaths int) time.Duration {
 	}
 	return bound
 }
+
+func (a act) origin() origin { return origin{a.at, strconv.Quote(a.line)} }
 
 func (a act) String() string { return a.verb + " " + strings.Join(a.names, " ") }
 

@@ -241,8 +241,8 @@ func (r *run) word(name string, neg bool, args []string) error {
 	if err := checkWord(name, args); err != nil {
 		return err
 	}
-	err := r.timed(name, func() error { return words()[name].run(r, args) })
-	r.phases.drawn = name == "await" && args[0] == string(AtRest)
+	err := r.timed(name, args, func() error { return words()[name].run(r, args) })
+	r.phases.drawn = name == "await" && args[0] == string(AtRest) || name == "menu" && r.phases.drawn
 	if err != nil && r.ctx.Err() != nil {
 		return r.ctx.Err()
 	}

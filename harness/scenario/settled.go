@@ -48,9 +48,9 @@ const atRest = "the cluster to settle"
 // awaitSettled waits until no running node has a handshake under way or due, and then for a rest
 // period. Nodes that cannot tell are given the time that a cluster usually takes to settle.
 func (r *run) awaitSettled(l limit) error {
-	deadline := r.sightings.from.Add(l.d)
+	deadline := r.cluster.Now().Add(r.settleLimit())
 	if !l.given {
-		deadline, r.sightings.settling = r.cluster.Now().Add(r.settleLimit()), nil
+		r.sightings.settling = nil
 	}
 	if err := r.awaitJoined(l); err != nil {
 		return err
@@ -72,13 +72,10 @@ func (r *run) awaitSettled(l limit) error {
 	return nil
 }
 
-// awaitRest waits for the end of the rest period. If the deadline has passed, it must have ended before.
+// awaitRest waits for the end of the rest period.
 func (r *run) awaitRest(deadline time.Time, l limit) error {
-	if left := deadline.Sub(r.cluster.Now()); left > 0 {
-		return r.until(atRest, left, r.lookAtSettling)
-	}
-	_, err := r.awaitEvent(event{atRest, r.lookAtSettling, func() sighting { return r.sightings.settled }}, l.d)
-	return err
+	e := event{what: atRest, holds: r.lookAtSettling, sighted: func() sighting { return r.sightings.settled }}
+	return r.awaitCondition(e, l, deadline.Sub(r.cluster.Now()))
 }
 
 // restPeriod returns for how long the cluster must stay settled. Members of the library go on with their rounds for

@@ -84,7 +84,7 @@ func TestAwaitSettledSaysWhyNot(t *testing.T) {
 	b := goodBackend()
 	b.settlesAt = time.Hour
 	for script, limit := range map[string]string{
-		"cluster 8 rr\nawait settled within 90s\nexpect alive others\n": "timed out after 8",
+		"cluster 8 rr\nawait settled within 90s\nexpect alive others\n": "timed out after 90.0 s",
 		rest + "expect alive others\n":                                  "timed out after 25",
 	} {
 		out, _ := runSettled(t, b, script, nil)

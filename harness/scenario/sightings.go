@@ -1,10 +1,13 @@
 package scenario
 
 import (
+	"cmp"
 	"context"
 	"regexp"
 	"slices"
 	"sort"
+	"strconv"
+	"strings"
 	"time"
 
 	"gossiprpc/harness/history"
@@ -13,9 +16,17 @@ import (
 // sightings records when the events happen that later lines may await. Verdicts come with each sample. Other events
 // cost a query, so the run polls them only while the script has such a line ahead.
 type sightings struct {
-	// from is the time of the last action on nodes. Before the first one, it is the end of the last command that has
-	// done something. Limits count from it.
-	from time.Time
+	// from is the last command that has changed the cluster. Limits count from it.
+	from origin
+	// last is that command, or a later line at the menu.
+	last origin
+	// line is the running command.
+	line string
+	// held has the verdicts of the last poll.
+	held map[verdictOn]bool
+	// began has the start of the case of each block in results.txt.
+	began    []origin
+	caseLine string
 
 	verdicts        map[verdictOn]*sighting // the first since from
 	joined, settled sighting
@@ -30,12 +41,17 @@ type sightings struct {
 	limits []string       // the durations that the script has after "within"
 	// deadlines are the coming times at which a limit ends, in order. The simulator polls at each, so that it judges
 	// limits exactly.
-	deadlines []time.Time
+	deadlines []deadline
 
 	slept bool // the previous command was sleep
 	// keepsPace is true while a command continues the polls of a sleep. The nodes are then asked at the same times as
 	// without that sleep.
 	keepsPace bool
+}
+
+type deadline struct {
+	at     time.Time
+	ofMenu bool
 }
 
 type verdictOn struct {
@@ -50,16 +66,25 @@ type printed struct {
 }
 
 // onlyWatch has the commands that leave the cluster alone. A repeat leaves that to its own commands.
-var onlyWatch = []string{"allow", "await", "calm", "converge", "expect", "faulty", "repeat", "sleep"}
+var onlyWatch = []string{"allow", "await", "calm", "converge", "expect", "faulty", "machines", "repeat", "sleep"}
 
 // timed runs a command, and keeps the sightings in step with the script.
-func (r *run) timed(name string, do func() error) error {
+func (r *run) timed(name string, args []string, do func() error) error {
 	s := &r.sightings
 	s.keepsPace = s.slept && (name == "sleep" || name == "await")
+	s.line = strings.Join(append([]string{name}, args...), " ")
+	marks := r.marks
 	err := do()
 	s.slept, s.keepsPace = name == "sleep", false
-	if r.cluster != nil && !r.mark.exists && !slices.Contains(onlyWatch, name) {
-		r.countFrom(r.cluster.Now())
+	switch {
+	case r.cluster == nil || r.marks != marks || slices.Contains(onlyWatch, name):
+	case name == "menu":
+		s.last = origin{r.cluster.Now(), strconv.Quote(s.line)}
+		r.addDeadlines(s.last.at, true)
+	case name == "cluster":
+		r.countFrom(origin{r.cluster.Now(), "the cluster's start"})
+	default:
+		r.countFrom(origin{r.cluster.Now(), strconv.Quote(s.line)})
 	}
 	return err
 }
@@ -67,6 +92,7 @@ func (r *run) timed(name string, do func() error) error {
 // readAhead finds the script's awaits and limits.
 func (r *run) readAhead() {
 	s := &r.sightings
+	s.held = map[verdictOn]bool{}
 	s.verdicts, s.ahead = map[verdictOn]*sighting{}, map[string]int{}
 	for _, l := range r.lines() {
 		times, lines := 1, [][]string{append([]string{l.Command}, l.Args...)}
@@ -111,14 +137,21 @@ func (r *run) virtual() bool {
 }
 
 // countFrom makes limits count from a time, and forgets the verdicts that were sighted until then.
-func (r *run) countFrom(at time.Time) {
+func (r *run) countFrom(o origin) {
 	s := &r.sightings
-	s.from, s.joined, s.settled, s.settling, s.deadlines = at, sighting{}, sighting{}, nil, nil
-	for _, v := range s.verdicts {
-		if v.happened() && !v.seen.After(at) {
-			*v = sighting{}
+	s.from, s.last, s.joined, s.settled, s.settling, s.deadlines = o, o, sighting{}, sighting{}, nil, nil
+	for key, v := range s.verdicts {
+		if v.happened() && !v.seen.After(o.at) {
+			*v = sighting{already: s.held[key]}
 		}
 	}
+	r.addDeadlines(o.at, false)
+	r.addDeadlines(r.mark.at, true)
+}
+
+// addDeadlines notes the ends of the limits that count from a time.
+func (r *run) addDeadlines(at time.Time, ofMenu bool) {
+	s := &r.sightings
 	if !r.virtual() || len(s.ahead) == 0 {
 		return
 	}
@@ -126,18 +159,18 @@ func (r *run) countFrom(at time.Time) {
 	for _, spans.bound = range []time.Duration{r.bound(), r.returnBound()} {
 		for _, text := range append(s.limits, "bound") {
 			if d, err := spans.parse(text); err == nil { // the line itself reports an error
-				s.deadlines = append(s.deadlines, at.Add(d))
+				s.deadlines = append(s.deadlines, deadline{at.Add(d), ofMenu})
 			}
 		}
 	}
-	slices.SortFunc(s.deadlines, time.Time.Compare)
+	slices.SortStableFunc(s.deadlines, func(a, b deadline) int { return a.at.Compare(b.at) })
 	s.deadlines = slices.Compact(s.deadlines)
 }
 
 // pass lets time pass, and takes a sample at each deadline on the way.
 func (r *run) pass(d time.Duration) error {
-	for s := &r.sightings; len(s.deadlines) > 0 && s.deadlines[0].Sub(r.cluster.Now()) <= d; {
-		part := s.deadlines[0].Sub(r.cluster.Now())
+	for s := &r.sightings; len(s.deadlines) > 0 && s.deadlines[0].at.Sub(r.cluster.Now()) <= d; {
+		part, ofMenu := s.deadlines[0].at.Sub(r.cluster.Now()), s.deadlines[0].ofMenu
 		if s.deadlines = s.deadlines[1:]; part <= 0 {
 			continue
 		}
@@ -145,6 +178,10 @@ func (r *run) pass(d time.Duration) error {
 			return err
 		}
 		d -= part
+		if ofMenu {
+			r.lookAtOutput()
+			continue
+		}
 		r.askAnew()
 		if err := r.sample(); err != nil {
 			return err
@@ -161,18 +198,28 @@ func (r *run) lookAround(asked time.Time) {
 	if !r.monitorUp {
 		return
 	}
-	if s.ahead["results"] > 0 && !s.caseBegan.IsZero() {
-		_, _ = r.lookAtResults()
-	}
-	if s.ahead["menu"] > 0 {
-		_, _ = r.lookAtMenu()
-	}
+	r.lookAtOutput()
 	if s.ahead["joined"]+s.ahead["settled"] > 0 && !s.joined.happened() {
 		_, _, _ = r.lookAtJoining()
 	}
 	if s.ahead["settled"] > 0 && s.joined.happened() && !s.settled.happened() {
 		_, _, _ = r.lookAtSettling()
 	}
+}
+
+func (r *run) lookAtOutput() {
+	s := &r.sightings
+	if r.monitorUp && s.ahead["results"] > 0 && !s.caseBegan.IsZero() {
+		_, _ = r.lookAtResults()
+	}
+	if r.monitorUp && s.ahead["menu"] > 0 {
+		_, _ = r.lookAtMenu()
+	}
+}
+
+func (r *run) sightVerdict(node string, alive bool, asked time.Time, holds bool) {
+	r.sightings.held[verdictOn{node, alive}] = holds
+	r.sight(r.verdictOn(node, alive), asked, holds)
 }
 
 func (r *run) verdictOn(node string, alive bool) *sighting {
@@ -186,6 +233,7 @@ func (r *run) verdictOn(node string, alive bool) *sighting {
 // verdictsOn returns the sighting of the moment at which all these nodes had had a verdict.
 func (r *run) verdictsOn(nodes []string, alive bool) (all sighting) {
 	waiting := false
+	all.already = true
 	for _, node := range nodes {
 		v := r.verdictOn(node, alive)
 		if v.missed.After(all.missed) {
@@ -194,6 +242,7 @@ func (r *run) verdictsOn(nodes []string, alive bool) (all sighting) {
 		if v.seen.After(all.seen) {
 			all.seen, all.stalled = v.seen, v.stalled
 		}
+		all.already = all.already && v.already
 		waiting = waiting || !v.happened()
 	}
 	if waiting {
@@ -212,10 +261,10 @@ func (r *run) lookAtVerdicts(asked time.Time) {
 	var candidates []string
 	for name := range r.nodes {
 		known := r.monitorUp && r.known[name] // a monitor that is down has no verdicts
-		r.sight(r.verdictOn(name, false), asked, known && r.dead[name])
+		r.sightVerdict(name, false, asked, known && r.dead[name])
 		if alive := r.verdictOn(name, true); !known || r.dead[name] {
-			r.sight(alive, asked, false)
-		} else if !alive.happened() {
+			r.sightVerdict(name, true, asked, false)
+		} else if !alive.happened() || !r.sightings.held[verdictOn{name, true}] {
 			candidates = append(candidates, name)
 		}
 	}
@@ -227,7 +276,7 @@ func (r *run) lookAtVerdicts(asked time.Time) {
 		}
 	}
 	for _, name := range candidates {
-		r.sight(r.verdictOn(name, true), asked, signs[name] && r.mute([]string{name}) == "")
+		r.sightVerdict(name, true, asked, signs[name] && r.mute([]string{name}) == "")
 	}
 }
 
@@ -249,6 +298,7 @@ func (r *run) lookAtResults() ([]CaseResult, error) {
 		if ended.After(block.missed) && !ended.After(block.seen) {
 			block.missed = ended
 		}
+		s.began = append(s.began, origin{cmp.Or(s.caseBegan, r.typed), strconv.Quote(s.caseLine)})
 		s.results, s.caseBegan = append(s.results, block), time.Time{}
 	}
 	s.noResult = asked

@@ -100,14 +100,15 @@ func (r *run) converge(args []string) error {
 		}
 	}
 	r.expectations++
-	limit, hold, right := max(0, spans[0]-r.sinceAct()), spans[1], r.cluster.Now()
-	return r.until("all verdicts to be true", limit+hold, func() (bool, string, error) {
+	from := r.sightings.from
+	limit, hold, right := max(0, spans[0]-r.cluster.Now().Sub(from.at)), spans[1], r.cluster.Now()
+	return from.explain(r.until("all verdicts to be true", limit+hold, func() (bool, string, error) {
 		text, err := untrue()
 		if text != "" {
 			right = r.cluster.Now()
 		}
 		return text == "" && r.cluster.Now().Sub(right) >= hold, text, err
-	})
+	}))
 }
 
 // untrueVerdicts describes the monitor's wrong verdicts. A monitor that no node reaches need not find deaths.

@@ -66,6 +66,7 @@ func (r *run) simulate(word string, args []string) error {
 		for _, name := range args {
 			r.nodes[name].up, r.nodes[name].ended, r.nodes[name].since = false, true, r.cluster.Now()
 		}
+		r.remember(r.cluster.Now(), word, args, false)
 	}
 	return nil
 }

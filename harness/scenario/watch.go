@@ -45,7 +45,7 @@ func (r *run) untilFrom(from time.Time, what string, limit time.Duration, done f
 		}
 		now := r.cluster.Now()
 		if !now.Before(deadline) {
-			return unmetf("timed out after %s waiting for %s: %s", seconds(limit), what, detail)
+			return unmetf("timed out after %s waiting for %s", seconds(limit), strings.TrimSuffix(what+": "+detail, ": "))
 		}
 		if now.Sub(shown) >= r.every(time.Second) {
 			shown = now
@@ -185,6 +185,7 @@ func (r *run) judgeSample(before map[string]bool) {
 		n := r.nodes[name]
 		if r.dead[name] && !before[name] {
 			r.verdicts++
+			n.accused = n.up
 		}
 		switch {
 		case !n.up || n.allowed || n.apart:
