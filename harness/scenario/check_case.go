@@ -106,7 +106,7 @@ func (r *run) readCase(fields [][]byte, line []byte) (CaseResult, error) {
 	}
 	if c.Case == 0 {
 		return CaseResult{}, unmetf("results.txt has the unknown title %q for case %d; the expected titles are in "+
-			"harness/scenario/results.go", fields[1], record.Case)
+			"harness/scenario/check_case.go", fields[1], record.Case)
 	}
 	for _, d := range record.Disputed {
 		c.Disputed = append(c.Disputed, r.nameOf(d.Node))
