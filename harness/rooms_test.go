@@ -172,8 +172,8 @@ var rooms = []room{
 		"harness/scenario",
 		"gossipnode/detector gossipnode/door/textbook gossipnode/protocol gossipnode/swim harness " +
 			"harness/choice harness/exam harness/history harness/internal/audit harness/internal/rules " +
-			"harness/internal/syntax harness/sim harness/tasks/terminal harness/watch/replay internal/gossip " +
-			"internal/machine internal/plaintext monitor/testcase",
+			"harness/internal/syntax harness/internal/timeline harness/sim harness/tasks/terminal " +
+			"harness/watch/replay internal/gossip internal/machine internal/plaintext monitor/testcase",
 		"github.com/rogpeppe/go-internal", false,
 	},
 	{"harness/backend/authority", "internal/gossip", "", false},

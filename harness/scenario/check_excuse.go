@@ -1,11 +1,10 @@
 package scenario
 
 import (
-	"errors"
-	"fmt"
+	"cmp"
 	"time"
 
-	"gossiprpc/harness"
+	"gossiprpc/harness/internal/timeline"
 )
 
 // Excuse is a reason for which a running node may be declared failed. Each use is counted.
@@ -20,54 +19,115 @@ const (
 	WasLate Excuse = "the machine stood still: the harness itself could not run"
 )
 
-// excuse returns the reason for which the monitor may declare a running node failed now, or "" if
-// there is none.
-func (r *run) excuse(n *nodeTruth) Excuse {
-	switch now := r.cluster.Now(); {
-	case now.Before(n.grace):
-		return WasDown
-	case now.Before(r.late):
-		return WasLate
-	}
-	return ""
+// falseFailureChecker follows the timeline, and fails the run if a running node is declared failed without an excuse.
+// It does not rely on the monitor's own count of false failures.
+type falseFailureChecker struct {
+	shared
+	// blind reports whether the last poll of the verdicts has failed.
+	blind func() bool
+
+	nodes map[string]*allowance
+	// verdicts counts all failure verdicts, and excused the false ones that had an excuse.
+	verdicts int
+	excused  map[Excuse]int
 }
 
-// returned records that a node runs again. An existing failure verdict may stand until
-// the monitor takes it back. A node that was away for at least half of T_fail may also be
-// declared failed during the next T_fail.
-func (r *run) returned(name string, n *nodeTruth) {
-	now := r.cluster.Now()
-	n.up, n.excused = true, r.dead[name] || r.unseen != nil
-	if now.Sub(n.since) >= r.spec.Timing.Fail/2 {
-		n.grace = now.Add(r.spec.Timing.Fail)
+// allowance says when a node may be considered failed.
+type allowance struct {
+	// downSince is zero while the node is up.
+	downSince time.Time
+	// graceUntil is the end of the time after the node's return in which a new verdict is excused.
+	graceUntil time.Time
+	// standing is true if the present verdict has been dealt with. It may stand until it is withdrawn.
+	standing bool
+	// always is true after "allow dead" or "faulty".
+	always bool
+	// apart is true while a partition separates the node from the monitor.
+	apart bool
+}
+
+func newFalseFailureChecker(s shared, blind func() bool) *falseFailureChecker {
+	return &falseFailureChecker{shared: s, blind: blind, nodes: map[string]*allowance{}, excused: map[Excuse]int{}}
+}
+
+func (c *falseFailureChecker) of(node string) *allowance {
+	if c.nodes[node] == nil {
+		c.nodes[node] = &allowance{}
+	}
+	return c.nodes[node]
+}
+
+func (c *falseFailureChecker) allow(nodes []string) {
+	for _, node := range nodes {
+		c.of(node).always = true
 	}
 }
 
-// wait lets time pass. If that takes much longer than d, the machine stood still,
-// and wait records it.
-func (r *run) wait(d time.Duration) error {
-	began := r.cluster.Now()
-	err := r.pass(d)
-	now := r.cluster.Now()
-	late := now.Sub(began) - d
-	r.entry.stalled = max(r.entry.stalled, late)
-	if late > r.spec.Timing.Fail/4 {
-		// A monitor that received nothing in the meantime waits for the bound before it judges.
-		r.late = now.Add(2 * r.spec.DetectionBound(r.spec.Nodes, r.spec.Nodes/2))
-		r.say("the machine stood still for %s", seconds(late))
+func (c *falseFailureChecker) receive(now time.Time, e timeline.Event) {
+	switch e := e.(type) {
+	case timeline.Ended:
+		for _, node := range c.timeline.State().Nodes {
+			c.afterAction(now, e.Step, node)
+		}
+	case timeline.VerdictChanged:
+		if e.Change == timeline.DeclaredDead {
+			c.verdicts += len(e.Nodes)
+		}
+	case timeline.Polled:
+		for _, node := range c.timeline.State().Nodes {
+			c.afterPoll(now, node, e.Before.Dead[node])
+		}
 	}
-	return err
 }
 
-// errStoodStill is wrapped by errors about expectations that were not met just after the
-// machine stood still. The run's verdict is then unknown.
-var errStoodStill = errors.New("the machine stood still")
-
-// doubt returns err. If the machine stood still just before, it returns an error that
-// blames the machine instead.
-func (r *run) doubt(err error) error {
-	if r.late.IsZero() || !r.cluster.Now().Before(r.late) || !harness.Blames(err) || errors.Is(err, harness.ErrEnded) {
-		return err
+// afterAction updates a node's allowance. When a node returns, its verdict may stand until it is withdrawn. If it was
+// away for at least half of T_fail, it may also be declared failed during the next T_fail.
+func (c *falseFailureChecker) afterAction(now time.Time, s *timeline.Step, node string) {
+	a, timing := c.of(node), c.plan.spec.Timing
+	switch {
+	case s.Verb == timeline.Start && c.plan.spec.Alone: // a peer's timeout may have begun before the node's start
+		a.graceUntil = now.Add(2 * timing.Heartbeat)
+	case !c.timeline.Up(node):
+		a.downSince = cmp.Or(a.downSince, s.At)
+	case !a.downSince.IsZero():
+		if now.Sub(a.downSince) >= timing.Fail/2 {
+			a.graceUntil = now.Add(timing.Fail)
+		}
+		a.downSince, a.standing = time.Time{}, c.timeline.Verdicts().Dead[node] || c.blind()
 	}
-	return fmt.Errorf("%w: %s", errStoodStill, err.Error())
+	apart := c.timeline.State().Apart(node)
+	a.standing, a.apart = a.standing || a.apart && !apart, apart
+}
+
+func (c *falseFailureChecker) afterPoll(now time.Time, node string, wasDead bool) {
+	switch a := c.of(node); {
+	case !c.timeline.Up(node):
+		a.downSince = cmp.Or(a.downSince, now)
+	case a.always || a.apart:
+	case !c.timeline.Verdicts().Dead[node]:
+		a.standing = false
+		if wasDead { // the monitor knows of the return
+			a.graceUntil = time.Time{}
+		}
+	case !a.standing:
+		a.standing = true
+		c.judge(now, node)
+	}
+}
+
+// judge records a new failure verdict about a running node, as wrong or as excused.
+func (c *falseFailureChecker) judge(now time.Time, node string) {
+	var why Excuse
+	switch {
+	case now.Before(c.of(node).graceUntil):
+		why = WasDown
+	case c.timeline.Stalled(now):
+		why = WasLate
+		c.findings.doubt("%s is running and was declared failed just as the machine stood still", node)
+	default:
+		c.findings.fail("%s is running, but %s declared it failed", node, c.plan.judge())
+		return
+	}
+	c.excused[why]++
+	c.log.say("%s is running and was declared failed. Excuse: %s", node, why)
 }

@@ -3,8 +3,11 @@ package scenario
 import (
 	"errors"
 	"fmt"
-	"slices"
+	"math"
+	"strconv"
 	"strings"
+
+	"gossiprpc/harness/history"
 )
 
 var expectWords = []string{
@@ -12,54 +15,33 @@ var expectWords = []string{
 	"results", "dead", "alive", "observers-wrong", "gossip", "figures", "rules",
 }
 
-// expect compares one fact with the last result, or with the monitor's current verdicts.
-func (r *run) expect(args []string) error {
-	what, rest := args[0], args[1:]
-	if what == "rules" { // checkRules counts the rules that apply, when the run has ended
-		r.expectsRules = true
+// expect runs a line that checks something at once.
+func (c *checks) expect(l line) error {
+	what, rest := l.args[0], l.args[1:]
+	if what == "rules" { // each rule counts as an expectation when it is checked, after the run
+		c.rules.enable()
 		return nil
 	}
-	r.expectations++
+	c.findings.countExpectation()
 	switch what {
 	case "dead", "alive":
-		return r.expectVerdict(what == "alive", rest)
+		return c.verdicts.expect(what == "alive", rest)
 	case "results":
-		return r.expectResults(rest)
+		cases, err := c.poller.pollResults()
+		if err != nil {
+			return err
+		}
+		return expectCount("results", rest, len(cases))
 	case "observers-wrong":
-		return r.expectObserversWrong(rest)
+		return expectObserversWrong(rest, c.metrics.history(nil))
 	}
-	if len(r.cases) == 0 {
+	if len(c.cases.results) == 0 {
 		return errors.New(`no result yet: put "await results" before this line`)
 	}
-	c := r.cases[len(r.cases)-1]
-	switch what {
-	case "gossip", "figures":
-		if r.entry.digests == nil {
-			return fmt.Errorf(`expect %s: no test case has been started, want a line such as "menu 1" first`, what)
-		}
-		if what == "gossip" {
-			return r.expectGossip(c)
-		}
-		return r.expectFigures(c)
-	case "case":
-		return expectCount("case", rest, c.Case)
-	case "nodes":
-		return expectCount("nodes", rest, c.Nodes)
-	case "false-failures":
-		return expectCount("false failures", rest, c.FalseFailures)
-	case "false-suspicions":
-		return expectCount("false suspicions", rest, c.FalseSuspicions)
-	case "disputed":
-		if err := expectCount("disputed verdicts", rest, len(c.Disputed)); err != nil {
-			return fmt.Errorf("%w%s", err, c.heldUp())
-		}
-		return nil
-	case "victims":
-		return r.expectVictims(c, rest)
-	case "within":
-		return r.expectWithin(c, rest)
+	if what == "gossip" || what == "figures" {
+		return c.traffic.expect(what, c.cases.results)
 	}
-	return fmt.Errorf("unknown word %q after expect, want one of %s", what, strings.Join(expectWords, ", "))
+	return c.cases.expect(what, rest)
 }
 
 func expectCount(what string, args []string, got int) error {
@@ -76,62 +58,51 @@ func expectCount(what string, args []string, got int) error {
 	return nil
 }
 
-func (r *run) expectVictims(c CaseResult, args []string) error {
-	names, err := r.nodesOnly(args)
-	if err != nil {
-		return err
+// count reads a number or a range such as 0..3.
+func count(text string) (least, most int, err error) {
+	first, last, isRange := strings.Cut(text, "..")
+	if !isRange {
+		last = first
 	}
-	if !slices.Equal(names, c.Victims) {
-		return unmetf("victims: expected %s, got %s", orNone(names), orNone(c.Victims))
+	if least, err = strconv.Atoi(first); err == nil {
+		most, err = strconv.Atoi(last)
+	}
+	if err != nil || least < 0 || most < least {
+		return 0, 0, fmt.Errorf("%q is not a number or a range such as 0..3", text)
+	}
+	return least, most, nil
+}
+
+var errUnmeasured = errors.New("observers-wrong: nothing was measured, want some time with two running nodes " +
+	"before this line, and at most 64 real nodes with a monitor")
+
+func expectObserversWrong(args []string, h history.History) error {
+	want := strings.Join(args, "")
+	least, most, err := percentages(want)
+	if err != nil {
+		return fmt.Errorf("observers-wrong: %w", err)
+	}
+	switch got := history.ObserversWrong(h); {
+	case math.IsNaN(got):
+		return errUnmeasured
+	case got < least || got > most:
+		return unmetf("observers wrong: expected %g to %g %% of the time, got %s %%", least, most, history.Format(got))
 	}
 	return nil
 }
 
-func (r *run) expectWithin(c CaseResult, args []string) error {
-	if len(args) != 1 {
-		return errors.New("within: want one duration, such as 20s or bound")
+// percentages reads an upper limit such as 5%, or a range such as 70%..80%.
+func percentages(text string) (least, most float64, err error) {
+	first, last, isRange := strings.Cut(text, "..")
+	if !isRange {
+		first, last = "0", text
 	}
-	limit, err := r.spans().parse(args[0])
-	if err != nil {
-		return err
+	last, percent := strings.CutSuffix(last, "%")
+	if least, err = strconv.ParseFloat(strings.TrimSuffix(first, "%"), 64); err == nil {
+		most, err = strconv.ParseFloat(last, 64)
 	}
-	took, kept := r.lastCase.within(limit)
-	if !kept {
-		err = r.lastCase.blame("%s after %s: expected within %s%s", seconds(took), c.Act,
-			seconds(limit), c.heldUp())
+	if err != nil || !percent || !(0 <= least && least <= most && most <= 100) {
+		return 0, 0, fmt.Errorf("%q: want a percentage up to 100%%, such as 5%%, or a range such as 70%%..80%%", text)
 	}
-	r.cases[len(r.cases)-1].Measured = min(c.Measured, took)
-	r.tighten(limit, took, err)
-	return err
-}
-
-func (r *run) expectVerdict(alive bool, args []string) error {
-	names, err := r.nodesOnly(args)
-	if err != nil {
-		return err
-	}
-	if len(names) == 0 {
-		return errors.New("which nodes? all nodes are down, paused or cut off")
-	}
-	differs := ""
-	// A monitor that does not answer at once is asked again. A monitor that is down cannot answer.
-	err = r.until(r.judge()+" to answer", r.blindness(), func() (bool, string, error) {
-		var err error
-		if differs, err = r.differs(names, alive); err == nil || !r.monitorUp {
-			return true, "", nil
-		}
-		return false, differs, r.ctx.Err()
-	})
-	if err == nil && differs != "" {
-		return unmetf("expected %s, but %s", stateWord(alive), differs)
-	}
-	return err
-}
-
-func (r *run) expectResults(args []string) error {
-	cases, err := r.readResults()
-	if err != nil {
-		return err
-	}
-	return expectCount("results", args, len(cases))
+	return least, most, nil
 }

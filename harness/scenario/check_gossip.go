@@ -1,21 +1,15 @@
 package scenario
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"slices"
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
-	"gossiprpc/gossipnode/swim"
 	"gossiprpc/harness"
-	"gossiprpc/harness/sim"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/monitor/testcase"
 )
-
-// This file holds the result of a test case against what the harness has seen itself.
 
 // gossiping is a cluster that tells which heartbeats its nodes have.
 type gossiping interface {
@@ -25,60 +19,74 @@ type gossiping interface {
 
 type digests = map[gossip.Address]gossip.Digest
 
-// entry is what the harness has seen of the last test case that it has begun at the menu.
-type entry struct {
-	kind    testcase.Case
-	at      time.Time     // just after the entry
-	lasted  time.Duration // from then until results.txt last lacked the result
-	stalled time.Duration // the longest delay of the harness's own polls since then
-	digests digests       // at the entry; nil if the script does not need them
-	own     []string
+// trafficChecker runs "expect gossip" and "expect figures". Both compare a test case with what the nodes did during it.
+type trafficChecker struct {
+	waiter
+	// before has the nodes' digests at the start of the last test case. It is nil if the script does not need them.
+	before digests
+	// own lists the nodes that do not run this project's program.
+	own []string
 }
 
-// enter notes that a test case has begun.
-func (r *run) enter(kind testcase.Case) (err error) {
-	r.entry = entry{kind: kind, at: r.cluster.Now()}
-	if r.monitorUp && r.mayExpect("gossip", "figures") { // real clusters type collect to get the digests
-		r.entry.digests, r.entry.own, err = r.digests()
+// typed must be called after each line at the menu. It saves the digests if the line has started a test case.
+func (t *trafficChecker) typed() (err error) {
+	if t.timeline.Last().Case == 0 {
+		return nil
+	}
+	t.before, t.own = nil, nil
+	if !t.timeline.MonitorDown() && t.plan.mayExpect("gossip", "figures") { // real clusters ask the monitor for them
+		t.before, t.own, err = t.digests()
 	}
 	return err
 }
 
-func (r *run) digests() (digests, []string, error) {
-	c, ok := r.cluster.(gossiping)
+// expect checks the gossip or the figures of the last of the cases.
+func (t *trafficChecker) expect(what string, cases []CaseResult) error {
+	switch last := cases[len(cases)-1]; {
+	case t.before == nil:
+		return fmt.Errorf(`expect %s: no test case has been started, want a line such as "menu 1" first`, what)
+	case what == "gossip":
+		return t.expectGossip(last)
+	default:
+		return t.expectFigures(last, len(cases))
+	}
+}
+
+func (t *trafficChecker) digests() (digests, []string, error) {
+	c, ok := t.cluster.(gossiping)
 	if !ok {
 		return nil, nil, fmt.Errorf("the nodes' heartbeats: %w", harness.ErrUnsupported)
 	}
-	return c.Digests(r.ctx)
+	return c.Digests(t.ctx)
 }
 
-// witnesses returns the running nodes. It leaves out the user's own nodes whose state maps have no heartbeat of a peer.
-func (r *run) witnesses() []string {
-	return without(r.cluster.Nodes(), func(name string) bool {
-		a := r.cluster.Address(name)
+// checkedNodes returns the running nodes. It leaves out the user's own nodes whose state maps have no heartbeat of a peer.
+func (t *trafficChecker) checkedNodes() []string {
+	return without(t.cluster.Nodes(), func(name string) bool {
+		a := t.cluster.Address(name)
 		ofPeer := func(e gossip.DigestEntry) bool { return e.Address != a && e.Heartbeat > 0 }
-		return !r.nodes[name].up || slices.Contains(r.entry.own, name) && !slices.ContainsFunc(r.entry.digests[a], ofPeer)
+		return !t.timeline.Up(name) || slices.Contains(t.own, name) && !slices.ContainsFunc(t.before[a], ofPeer)
 	})
 }
 
 // expectGossip checks that heartbeats from the time of the last test case spread. A case may end before they have
 // reached everybody, so they get the time that news of a return may take.
-func (r *run) expectGossip(c CaseResult) error {
-	nodes := r.witnesses()
+func (t *trafficChecker) expectGossip(c CaseResult) error {
+	nodes := t.checkedNodes()
 	if len(nodes) < 2 {
-		r.say("gossip is not checked: fewer than two running nodes report the heartbeats of their peers")
+		t.log.say("gossip is not checked: fewer than two running nodes report the heartbeats of their peers")
 		return nil
 	}
 	for first := true; ; first = false {
-		now, _, err := r.digests()
+		now, _, err := t.digests()
 		if err != nil {
 			return err
 		}
-		lack, none := r.lackOfGossip(nodes, now)
-		took := r.cluster.Now().Sub(r.entry.at)
-		late := took >= r.returnBound()
-		switch unaware := r.unaware(c, nodes, now); {
-		case none && (late || first && !r.spec.Protocol.Decides() && took > r.spec.Timing.Gossip+r.reportInterval()):
+		lack, none := t.lackOfGossip(nodes, now)
+		took := t.cluster.Now().Sub(t.timeline.LastCase().CountsFrom)
+		late := took >= t.bounds.revival()
+		switch unaware := t.unaware(c, nodes, now); {
+		case none && (late || first && !t.plan.spec.Protocol.Decides() && took > t.plan.spec.Timing.Gossip+t.reportInterval()):
 			return unmetf("gossip has not run: no node has received a new heartbeat of a peer in %s", seconds(took))
 		case late && lack != "":
 			return unmetf("gossip does not spread: %s in %s", lack, seconds(took))
@@ -87,9 +95,8 @@ func (r *run) expectGossip(c CaseResult) error {
 		case lack == "":
 			return nil
 		}
-		next := r.cluster.Now().Add(r.spec.Timing.Gossip / 3)
-		polled := func() (bool, string, error) { return !r.cluster.Now().Before(next), lack, nil }
-		if err := r.until("new heartbeats to spread", r.spec.Timing.Gossip, polled); err != nil {
+		pause := t.poller.after(t.plan.spec.Timing.Gossip/3, lack)
+		if err := t.poller.until("new heartbeats to spread", t.plan.spec.Timing.Gossip, pause); err != nil {
 			return err
 		}
 	}
@@ -97,14 +104,14 @@ func (r *run) expectGossip(c CaseResult) error {
 
 // lackOfGossip names a node that has had too few new heartbeats since the entry, or whose own have reached nobody.
 // Gossip must bring each node those of half of its peers. Other detectors relay none, so one peer is enough.
-func (r *run) lackOfGossip(nodes []string, now digests) (lack string, none bool) {
+func (t *trafficChecker) lackOfGossip(nodes []string, now digests) (lack string, none bool) {
 	has, spread := map[string]int{}, map[string]bool{}
 	for _, peer := range nodes {
-		a := r.cluster.Address(peer)
-		old, _ := r.entry.digests[a].Get(a)
+		a := t.cluster.Address(peer)
+		old, _ := t.before[a].Get(a)
 		for _, name := range nodes {
-			had, _ := r.entry.digests[r.cluster.Address(name)].Get(a)
-			e, _ := now[r.cluster.Address(name)].Get(a)
+			had, _ := t.before[t.cluster.Address(name)].Get(a)
+			e, _ := now[t.cluster.Address(name)].Get(a)
 			if name != peer && e != had && e.NewerThan(old.Generation, old.Heartbeat) {
 				has[name]++
 				spread[peer] = true
@@ -113,10 +120,10 @@ func (r *run) lackOfGossip(nodes []string, now digests) (lack string, none bool)
 	}
 	for _, name := range nodes {
 		switch {
-		case has[name] == 0 || has[name] < len(nodes)/2 && !r.spec.Protocol.Decides():
+		case has[name] == 0 || has[name] < len(nodes)/2 && !t.plan.spec.Protocol.Decides():
 			const text = "%s has received new heartbeats of only %d of its %d running peers"
 			return fmt.Sprintf(text, name, has[name], len(nodes)-1), len(has) == 0
-		case !spread[name] && !slices.Contains(r.entry.own, name): // an own node may restart in its old generation
+		case !spread[name] && !slices.Contains(t.own, name): // an own node may restart in its old generation
 			lack = "no node has received a new heartbeat of " + name
 		}
 	}
@@ -124,16 +131,16 @@ func (r *run) lackOfGossip(nodes []string, now digests) (lack string, none bool)
 }
 
 // unaware names the nodes of our program that lack the generation of a node whose return has ended the case.
-func (r *run) unaware(c CaseResult, nodes []string, now digests) string {
-	if c.Case != int(testcase.Revival) || r.spec.Protocol.Decides() {
+func (t *trafficChecker) unaware(c CaseResult, nodes []string, now digests) string {
+	if c.Case != int(testcase.Revival) || t.plan.spec.Protocol.Decides() {
 		return ""
 	}
 	for _, back := range c.Victims {
-		a := r.cluster.Address(back)
+		a := t.cluster.Address(back)
 		its, _ := now[a].Get(a)
 		lacking := without(nodes, func(name string) bool {
-			e, _ := now[r.cluster.Address(name)].Get(a)
-			return e.Generation >= its.Generation || slices.Contains(r.entry.own, name)
+			e, _ := now[t.cluster.Address(name)].Get(a)
+			return e.Generation >= its.Generation || slices.Contains(t.own, name)
 		})
 		if len(lacking) > 0 {
 			return fmt.Sprintf("%s's new generation has not reached %s", back, listed(lacking))
@@ -142,89 +149,6 @@ func (r *run) unaware(c CaseResult, nodes []string, now digests) string {
 	return ""
 }
 
-func (r *run) reportInterval() time.Duration { return r.spec.Timing.StateInterval(r.spec.Nodes) }
-
-// roundTrip returns the mean round-trip time of a simulated network, and 0 for a real one.
-func (r *run) roundTrip() time.Duration {
-	virtual, ok := r.cluster.(interface{ World() *sim.World })
-	if !ok {
-		return 0
-	}
-	return 2 * max(virtual.World().Servers().Delay.Mean(), virtual.World().Peers().Delay.Mean())
-}
-
-// returnBound returns the time within which all nodes must have reported a return.
-func (r *run) returnBound() time.Duration {
-	return max(r.bound(), r.spec.ReturnBound(r.spec.Nodes, r.down()))
-}
-
-// expectFigures checks the number of blocks in results.txt, and the time and the messages of the last one.
-// awaitResults has checked that the time is not too long.
-func (r *run) expectFigures(c CaseResult) error {
-	text, records, err := r.cluster.Results(r.ctx)
-	if err != nil {
-		return err
-	}
-	blocks, lines := len(block.FindAllIndex(text, -1)), bytes.Count(records, []byte("\n"))
-	if blocks != len(r.cases) || lines != len(r.cases) {
-		return unmetf("results.txt has %s and results.jsonl %s after %s", plural(blocks, "block"), plural(lines, "line"),
-			plural(len(r.cases), "test case"))
-	}
-	printed, slack := time.Duration(c.Printed*float64(time.Second)), r.spec.Timing.Heartbeat
-	if r.options.Backend.Name() != "sim" {
-		slack = max(slack, time.Second) // the monitor's disk is no faster at a higher speed
-	}
-	if r.entry.lasted-printed > slack {
-		return r.unlessStalled(r.entry.lasted-printed-slack, fmt.Errorf(
-			"results.txt has the time %s, but the case was still running %s after it was started",
-			seconds(printed), seconds(r.entry.lasted)))
-	}
-	least, most, known := r.messageRange(c, printed)
-	if !known {
-		r.remark("the message count is not checked: the harness does not know how many messages these nodes send")
-	} else if c.Messages < least || c.Messages > most {
-		return r.unlessStalled(r.spec.Timing.Gossip/2, fmt.Errorf(
-			"results.txt has %d messages, but %s should send %d to %d in %s",
-			c.Messages, plural(len(r.witnesses()), "node"), least, most, seconds(printed)))
-	}
-	return nil
-}
-
-// unlessStalled blames the cluster for err, or the machine if it has held up the harness for the time d.
-func (r *run) unlessStalled(d time.Duration, err error) error {
-	if r.entry.stalled >= d {
-		return fmt.Errorf("%w for %s: %w", errStoodStill, seconds(r.entry.stalled), err)
-	}
-	return harness.Unmet(err)
-}
-
-// messageRange returns how many messages the nodes count in the time d. The monitor reads their counters from their
-// state maps, so the time that it covers differs from d by up to the age of those.
-func (r *run) messageRange(c CaseResult, d time.Duration) (least, most int, known bool) {
-	t, nodes := r.spec.Timing, float64(r.spec.Nodes)
-	steady := float64(len(without(r.witnesses(), func(name string) bool { return slices.Contains(c.Victims, name) })))
-	// A node reports one call at a time. A map may wait for five calls of the previous report, and is the third call.
-	age := r.reportInterval() + (5+3)*r.roundTrip()
-	shortest, longest := float64(d-age), float64(d+age)
-	slowest, fastest, each := t.Gossip, t.Gossip, 1.0 // a round counts once, however many calls it needs
-	switch {
-	case r.spec.Protocol.Style() == protocol.SWIM:
-		// A ping and its answer, and four messages by way of each of three helpers.
-		slowest, fastest, each = swim.Slowest*t.Heartbeat, t.Heartbeat, 2+4*3
-	case r.spec.Protocol.Decides() || len(r.entry.own) > 0:
-		return 0, 0, false
-	case r.spec.Agree:
-		fastest, each = min(t.Heartbeat, t.Gossip/2), nodes // a node may ask or tell all others, also between rounds
-	case !c.AtRest || c.Case == int(testcase.Revival):
-		each = 2 // a first digest is answered
-	}
-	most = int(nodes * (each*longest/float64(fastest) + 1))
-	if each > 1 {
-		handshakes := r.spec.Nodes
-		if r.roundTrip() >= t.Gossip/4 { // late answers make a round call further peers, so all pairs may meet at once
-			handshakes *= r.spec.Nodes
-		}
-		most += 4 * handshakes
-	}
-	return max(0, int(steady*shortest/float64(slowest))-1), most, true
+func (t *trafficChecker) reportInterval() time.Duration {
+	return t.plan.spec.Timing.StateInterval(t.timeline.Size())
 }

@@ -16,7 +16,7 @@ const rest = "cluster 8 rr\nawait settled\n"
 // justAfter reports whether a run of 8 nodes of rr has taken least, its phase, and at most two polls (2 s).
 func justAfter(out Outcome, least time.Duration) bool {
 	rr := protocol.DefaultParameters(protocol.All()[1])
-	least += (&run{spec: harness.ClusterSpec{Parameters: rr, Nodes: 8, Seed: out.Seed}}).phase()
+	least += randomPhase(out.Seed, rr.Cycle(8))
 	return out.Took >= least && out.Took <= least+2*time.Second
 }
 
@@ -67,11 +67,10 @@ func TestAwaitSettledWaitsForAPeriodOfTheRing(t *testing.T) {
 func TestRestEndsAtAnyMomentOfACycle(t *testing.T) {
 	early, late := false, false
 	for seed := uint64(1); seed <= 20; seed++ {
-		r := &run{spec: harness.ClusterSpec{Parameters: protocol.DefaultParameters(protocol.All()[1]), Seed: seed}}
-		r.spec.Nodes = 8
-		cycle, phase := 7*r.spec.Timing.Gossip, r.phase()
-		if phase < 0 || phase >= cycle || phase != r.phase() {
-			t.Fatalf("seed %d: phase %v, then %v, want the same twice, below %v", seed, phase, r.phase(), cycle)
+		const cycle = 21 * time.Second
+		phase, again := randomPhase(seed, cycle), randomPhase(seed, cycle)
+		if phase < 0 || phase >= cycle || phase != again {
+			t.Fatalf("seed %d: phase %v, then %v, want the same twice, below %v", seed, phase, again, cycle)
 		}
 		early, late = early || phase < cycle/3, late || phase > 2*cycle/3
 	}

@@ -3,13 +3,12 @@ package scenario
 import (
 	"errors"
 	"fmt"
+	"slices"
+	"strconv"
 	"time"
 
-	"gossiprpc/harness"
+	"gossiprpc/harness/internal/timeline"
 )
-
-// This file judges time limits. A limit applies to the time at which an event happened, which may be long before the
-// line that asks about it. sightings.go records these times.
 
 // limit is the duration after "within". The zero value means that the line has none.
 type limit struct {
@@ -24,123 +23,138 @@ func (l limit) or(otherwise time.Duration) time.Duration {
 	return otherwise
 }
 
-// sighting says when an event happened, as exactly as polling can tell: after missed, and by seen.
-type sighting struct {
-	missed  time.Time // start of the last poll without the event; zero: there was none
-	seen    time.Time // end of the first poll with the event; zero: it has not happened
-	stalled bool      // the machine stood still shortly before
-	already bool      // it happened before the last change
-}
-
-func (s sighting) happened() bool { return !s.seen.IsZero() }
-
-// sight adds the answer of a poll to a sighting. It keeps the first occurrence of the event.
-func (r *run) sight(s *sighting, asked time.Time, happened bool) {
-	switch now := r.cluster.Now(); {
-	case s.happened():
-	case happened:
-		s.seen, s.stalled = now, now.Before(r.late)
-	default:
-		s.missed, s.already = asked, false
+// cutLimit removes "within D" from the end of a line's arguments.
+func cutLimit(args []string, parser durations) (rest []string, _ limit, _ error) {
+	i := slices.Index(args, "within")
+	if i < 0 {
+		return args, limit{}, nil
 	}
+	if len(args) != i+2 {
+		return nil, limit{}, errors.New(
+			`"within" must be followed by one duration at the end of the line, such as: within 30s`)
+	}
+	d, err := parser.parse(args[i+1])
+	return args[:i], limit{d: d, given: true}, err
 }
 
-// arrival is an event, with the time from which its limits count.
-type arrival struct {
-	sighting
-	from origin
-}
-
-// origin is a command from which limits count.
+// origin is the time from which a limit counts, with its name for messages.
 type origin struct {
 	at   time.Time
 	name string
 }
 
+func originOf(s *timeline.Step) origin {
+	if s.Verb == timeline.Start {
+		return origin{s.CountsFrom, "the cluster's start"}
+	}
+	return origin{s.CountsFrom, strconv.Quote(s.Command)}
+}
+
 // explain adds the origin to the error of a missed limit.
 func (o origin) explain(err error) error {
-	if !harness.Blames(err) || errors.Is(err, harness.ErrEnded) {
+	if !isUnmet(err) {
 		return err
 	}
 	return fmt.Errorf("%w; the limit counts from %s", err, o.name)
 }
 
-// within returns how long the event took, and whether that keeps a limit. The event is late only if a poll has missed
-// it after the limit. If the limit lies between the two polls, the event counts as having come at the limit.
+// arrival is an observed event, with the origin of its limits.
+type arrival struct {
+	timeline.Observation
+	from origin
+}
+
 func (a arrival) within(limit time.Duration) (took time.Duration, kept bool) {
-	took = max(0, a.seen.Sub(a.from.at))
-	if a.already {
-		return 0, true
-	}
-	if took > limit && a.missed.Sub(a.from.at) >= limit {
-		return took, false
-	}
-	return min(took, limit), true
+	return a.Within(a.from.at, limit)
 }
 
 // blame returns the error for a late event. It blames the cluster, unless the machine stood still.
 func (a arrival) blame(format string, args ...any) error {
-	if a.stalled {
+	if a.Stalled {
 		return fmt.Errorf("%w: %s", errStoodStill, fmt.Sprintf(format, args...))
 	}
 	return unmetf(format, args...)
 }
 
-// event is something that a line waits for.
-type event struct {
-	what    string                                     // for people, as in "waiting for ..."
-	holds   func() (ok bool, detail string, err error) // polls the cluster
-	sighted func() sighting                            // returns what the run's other polls have seen
-	ofMenu  bool                                       // the limit also counts from a line that was typed at the menu
-	lasting bool                                       // it must not cease once it has happened
+// condition is something that a line waits for.
+type condition struct {
+	// what completes the text "waiting for ...".
+	what string
+	// since is the step from which the limit counts.
+	since *timeline.Step
+	// holds asks the cluster now, and first looks up in the timeline when the condition first held.
+	holds query
+	first func() timeline.Observation
+	// mayLapse is true if a correct cluster can meet the condition, and later cease to. Under message loss, for
+	// example, a running node may be declared failed and alive in turn.
+	mayLapse bool
 }
 
-// awaitEvent waits until an event holds, and fails unless it has come within the limit.
-func (r *run) awaitEvent(e event, limit time.Duration) (arrival, error) {
-	a := arrival{e.sighted(), r.sightings.from}
-	if e.ofMenu {
-		a.from = r.sightings.last
-	}
-	from := a.from
-	// An event that has come in time and has ceased gets the whole limit again.
-	if _, kept := a.within(limit); a.happened() && kept && !e.lasting {
-		from = origin{r.cluster.Now(), "the await itself"}
+// waiter waits for conditions, and judges them by when they first held. That may be long before the line that asks.
+type waiter struct {
+	shared
+	poller *poller
+}
+
+// sinceChange returns the condition that some facts hold after the last change of the cluster.
+func (w waiter) sinceChange(what string, holds query, facts ...timeline.Fact) condition {
+	since := w.timeline.LastChange()
+	first := func() timeline.Observation { return w.timeline.FirstHeld(since, facts...) }
+	return condition{what: what, since: since, holds: holds, first: first, mayLapse: true}
+}
+
+// awaitWithin waits until a condition holds, and fails unless it began to hold within the limit. If the condition was
+// met in time and has lapsed since, the limit begins again now.
+func (w waiter) awaitWithin(limit time.Duration, c condition) (arrival, error) {
+	a := arrival{c.first(), originOf(c.since)}
+	waitsFrom := a.from
+	if _, kept := a.within(limit); c.mayLapse && a.Happened() && kept {
+		waitsFrom = origin{w.cluster.Now(), "the await itself"}
 	}
 	var missed time.Time
-	err := r.untilFrom(from.at, e.what, limit, func() (bool, string, error) {
-		asked := r.cluster.Now()
-		ok, detail, err := e.holds()
-		if !ok {
+	err := w.poller.untilFrom(waitsFrom.at, c.what, limit, func() (bool, string, error) {
+		asked := w.cluster.Now()
+		holds, detail, err := c.holds()
+		if !holds {
 			missed = asked
 		}
-		return ok, detail, err
+		return holds, detail, err
 	})
 	if err != nil {
-		return arrival{from: from}, from.explain(err)
+		return arrival{from: waitsFrom}, waitsFrom.explain(err)
 	}
-	if a.sighting = e.sighted(); !missed.IsZero() {
-		a.from = from
-		if !a.seen.After(missed) {
-			a.sighting = sighting{missed: missed}
-		}
+	if !missed.IsZero() {
+		a.from = waitsFrom
 	}
-	r.sight(&a.sighting, time.Time{}, true)
-	return a, a.from.explain(a.check(e.what, limit))
-}
-
-// check returns an error if the event has come after the limit.
-func (a arrival) check(what string, limit time.Duration) error {
+	if a.Observation = c.first(); !a.Seen.After(missed) { // an earlier occurrence does not count if the line had to wait
+		now := w.cluster.Now()
+		a.Observation = timeline.Observation{Missed: missed, Seen: now, Stalled: w.timeline.Stalled(now)}
+	}
 	if took, kept := a.within(limit); !kept {
-		return a.blame("too late: it took %s for %s, expected within %s", seconds(took), what, seconds(limit))
+		err = a.blame("too late: it took %s for %s, expected within %s", seconds(took), c.what, seconds(limit))
 	}
-	return nil
+	return a, a.from.explain(err)
 }
 
-// awaitCondition waits for an event whose default limit counts from the line itself.
-func (r *run) awaitCondition(e event, l limit, patience time.Duration) error {
+// awaitOptional is like awaitWithin if the line has a limit. Otherwise it judges no time, and gives up after timeout.
+func (w waiter) awaitOptional(l limit, timeout time.Duration, c condition) error {
 	if !l.given {
-		return r.until(e.what, patience, e.holds)
+		return w.poller.until(c.what, timeout, c.holds)
 	}
-	_, err := r.awaitEvent(e, l.d)
+	_, err := w.awaitWithin(l.d, c)
 	return err
+}
+
+// awaitRow is like awaitWithin for the limit of row. It completes the row, and adds it to the table of results.
+func (w waiter) awaitRow(row *Awaited, c condition) (arrival, error) {
+	w.findings.addRow(row)
+	a, err := w.awaitWithin(row.Within, c)
+	if row.Came = err == nil; row.Came {
+		row.Took, _ = a.within(row.Within)
+		row.Already = a.Already
+	}
+	if a.from != originOf(c.since) || !c.since.Concerns(row.Nodes) {
+		row.From = a.from.name
+	}
+	return a, err
 }

@@ -1,15 +1,16 @@
 package scenario
 
 import (
-	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
-	"gossiprpc/harness"
+	"gossiprpc/harness/internal/timeline"
 )
+
+// verdictChecker runs the lines that await or expect verdicts.
+type verdictChecker struct{ waiter }
 
 // state returns the name of a verdict in messages.
 func state(alive bool) string {
@@ -27,122 +28,102 @@ func stateWord(alive bool) string {
 	return "dead"
 }
 
+func (c *verdictChecker) await(limit time.Duration, alive bool, args []string) error {
+	nodes, err := c.names.nodesOnly(args)
+	if err != nil {
+		return err
+	}
+	if len(nodes) == 0 {
+		return fmt.Errorf("await %[1]s names no node; write for example: await %[1]s node3", stateWord(alive))
+	}
+	c.findings.countExpectation()
+	holds := func() (bool, string, error) {
+		differs, _ := c.differs(nodes, alive) // differs includes the text of the error
+		if alive && differs == "" {
+			differs = c.poller.views.silentMember(nodes...)
+		}
+		return differs == "", differs, c.ctx.Err()
+	}
+	var facts []timeline.Fact
+	for _, node := range nodes {
+		facts = append(facts, timeline.Declared(node, alive))
+	}
+	declared := c.sinceChange(listed(nodes)+" to be declared "+state(alive), holds, facts...)
+	declared.mayLapse = len(without(nodes, c.timeline.Up)) == 0 // the verdict about a node that is down must stand
+	began := c.cluster.Now()
+	_, err = c.awaitRow(&Awaited{Nodes: nodes, Alive: alive, Within: limit}, declared)
+	if waited := c.cluster.Now().Sub(began) >= c.plan.pollInterval(); err == nil && waited && alive && c.plan.spec.Alone {
+		c.log.say("%s declares %s alive%s", c.plan.judge(), listed(nodes), c.poller.status.sinceAction(nodes))
+	}
+	return err
+}
+
+func (c *verdictChecker) expect(alive bool, args []string) error {
+	names, err := c.names.nodesOnly(args)
+	if err != nil {
+		return err
+	}
+	if len(names) == 0 {
+		return errors.New("which nodes? all nodes are down, paused or cut off")
+	}
+	differs := ""
+	// A monitor that does not answer at once is asked again. A monitor that is down cannot answer.
+	err = c.poller.until(c.plan.judge()+" to answer", c.plan.maxPollGap(), func() (bool, string, error) {
+		var err error
+		if differs, err = c.differs(names, alive); err == nil || c.timeline.MonitorDown() {
+			return true, "", nil
+		}
+		return false, differs, c.ctx.Err()
+	})
+	if err == nil && differs != "" {
+		return unmetf("expected %s, but %s", stateWord(alive), differs)
+	}
+	return err
+}
+
 // differs describes how the monitor's view of the nodes differs from the expected one. It
 // returns "" if there is no difference. A node is alive if the monitor knows it, does not
 // consider it dead, and has a sign of life from it. The error says why the monitor could
 // not be asked, and the text includes it.
-func (r *run) differs(names []string, alive bool) (string, error) {
-	if r.unseen != nil {
-		return r.cannotAsk(r.unseen)
+func (c *verdictChecker) differs(names []string, alive bool) (string, error) {
+	if c.poller.sourceErr != nil {
+		return c.cannotAsk(c.poller.sourceErr)
 	}
 	var unknown, wrong, silent []string
 	for _, n := range names {
 		switch {
-		case !r.known[n]:
+		case !c.timeline.Verdicts().Known[n]:
 			unknown = append(unknown, n)
-		case r.dead[n] == alive:
+		case c.timeline.Verdicts().Dead[n] == alive:
 			wrong = append(wrong, n)
 		}
 	}
 	if alive && len(unknown)+len(wrong) == 0 {
-		signs, err := r.signs()
+		signs, err := c.poller.signs()
 		if err != nil {
-			return r.cannotAsk(err)
+			return c.cannotAsk(err)
 		}
 		silent = without(names, func(n string) bool { return signs[n] })
 	}
 	var parts []string
 	switch {
 	case len(wrong) > 0 && alive:
-		parts = append(parts, r.judge()+" has declared "+strings.Join(wrong, " ")+" failed")
+		parts = append(parts, c.plan.judge()+" has declared "+strings.Join(wrong, " ")+" failed")
 	case len(wrong) > 0:
-		parts = append(parts, r.judge()+" has not declared "+strings.Join(wrong, " ")+" failed")
-		parts = append(parts, r.unsaid(wrong)...)
+		parts = append(parts, c.plan.judge()+" has not declared "+strings.Join(wrong, " ")+" failed")
+		parts = append(parts, c.poller.views.missingVerdicts(wrong)...)
 	}
 	if len(unknown) > 0 {
-		parts = append(parts, r.judge()+" does not know "+strings.Join(unknown, " "))
+		parts = append(parts, c.plan.judge()+" does not know "+strings.Join(unknown, " "))
 	}
-	if j, ok := r.court.(*jury); ok && len(silent) > 0 {
-		parts = append(parts, j.accusers(silent))
+	if views := c.poller.views; views != nil && len(silent) > 0 {
+		parts = append(parts, views.accusers(silent))
 	} else if len(silent) > 0 {
-		parts = append(parts, fmt.Sprintf("%s has no sign of %s's life", r.judge(), strings.Join(silent, "'s, ")))
+		parts = append(parts, fmt.Sprintf("%s has no sign of %s's life", c.plan.judge(), strings.Join(silent, "'s, ")))
 	}
 	return strings.Join(parts, "; "), nil
 }
 
-func (r *run) cannotAsk(err error) (string, error) {
-	return fmt.Sprintf("%s cannot be asked: %v", r.judge(), err), err
-}
-
-// signs returns the nodes from which the monitor has a sign of life.
-func (r *run) signs() (map[string]bool, error) {
-	sensing, ok := r.court.(harness.Sensing)
-	if !ok {
-		return r.known, nil
-	}
-	ctx, cancel := context.WithTimeout(r.ctx, 5*time.Second)
-	defer cancel()
-	living, err := sensing.Signs(ctx)
-	return r.set(living), err
-}
-
-// converge waits until all verdicts are true and have stayed so for the time to hold.
-func (r *run) converge(args []string) error {
-	untrue := map[string]func() (string, error){harness.Monitor: r.untrueVerdicts, "nodes": r.untrueViews}[args[0]]
-	if untrue == nil {
-		return fmt.Errorf("unknown word %q after converge, want monitor or nodes", args[0])
-	}
-	var spans [2]time.Duration
-	for i, arg := range args[1:] {
-		var err error
-		if spans[i], err = r.spans().parse(arg); err != nil {
-			return err
-		}
-	}
-	r.expectations++
-	from := r.sightings.from
-	limit, hold, right := max(0, spans[0]-r.cluster.Now().Sub(from.at)), spans[1], r.cluster.Now()
-	return from.explain(r.until("all verdicts to be true", limit+hold, func() (bool, string, error) {
-		text, err := untrue()
-		if text != "" {
-			right = r.cluster.Now()
-		}
-		return text == "" && r.cluster.Now().Sub(right) >= hold, text, err
-	}))
-}
-
-// untrueVerdicts describes the monitor's wrong verdicts. A monitor that no node reaches need not find deaths.
-func (r *run) untrueVerdicts() (string, error) {
-	alive := without(r.cluster.Nodes(), func(name string) bool {
-		n := r.nodes[name]
-		return !n.up || n.severed || n.apart || slices.Contains(r.cutOff, name)
-	})
-	dead := without(r.cluster.Nodes(), func(n string) bool { return !r.nodes[n].ended || !r.known[n] })
-	text, _ := r.differs(alive, true) // the text includes the error
-	if text == "" && len(alive) > 0 {
-		text, _ = r.differs(dead, false)
-	}
-	return text, r.ctx.Err()
-}
-
-// untrueViews describes the first wrong opinion of a running node.
-func (r *run) untrueViews() (string, error) {
-	deciding, ok := r.cluster.(harness.Deciding)
-	if !ok || !r.spec.Agree && !r.spec.Alone {
-		return "", errors.New("converge nodes: the nodes give no verdicts, want AGREE=on")
-	}
-	running := without(r.cluster.Nodes(), func(n string) bool { return !r.nodes[n].up })
-	views, err := deciding.Views(r.ctx, running...)
-	if err != nil {
-		return fmt.Sprintf("the nodes cannot be asked: %v", err), r.ctx.Err()
-	}
-	for i, view := range views {
-		for _, name := range r.cluster.Nodes() {
-			n, lives := r.nodes[name], view[r.cluster.Address(name)].Lives()
-			if name != running[i] && (n.up && !lives || n.ended && lives) {
-				return fmt.Sprintf("%s does not consider %s %s", running[i], name, state(n.up)), nil
-			}
-		}
-	}
-	return "", nil
+func (c *verdictChecker) cannotAsk(err error) (string, error) {
+	return fmt.Sprintf("%s cannot be asked: %v", c.plan.judge(), err), err
 }

@@ -3,7 +3,6 @@ package scenario
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -11,16 +10,35 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/history"
+	"gossiprpc/harness/internal/timeline"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/machine"
 )
 
-// virtualWords returns the commands that only the simulator has.
-func virtualWords() map[string]word {
-	all := map[string]word{}
+// simulated is a cluster in the simulator.
+type simulated interface{ World() *sim.World }
+
+// isVirtual reports whether a cluster runs in virtual time.
+func isVirtual(c harness.Cluster) bool {
+	_, ok := c.(history.Telling)
+	return ok
+}
+
+// roundTrip returns the mean round-trip time of a simulated network, and 0 for a real one.
+func roundTrip(c harness.Cluster) time.Duration {
+	virtual, ok := c.(simulated)
+	if !ok {
+		return 0
+	}
+	return 2 * max(virtual.World().Servers().Delay.Mean(), virtual.World().Peers().Delay.Mean())
+}
+
+// simCommands returns the commands that only the simulator has.
+func simCommands() map[string]command {
+	all := map[string]command{}
 	virtual := func(name, usage, help string, least, most int) {
-		run := func(r *run, args []string) error { return r.simulate(name, args) }
-		all[name] = word{usage, help, least, most, onCluster(run)}
+		all[name] = command{usage, help, least, most, acting((*commands).simulate)}
 	}
 	virtual("calls", "FROM TO drop|refuse|hang|pass",
 		"Break the calls from the nodes FROM to the nodes TO, but not the calls back. With drop, connecting times out. "+
@@ -36,68 +54,62 @@ func virtualWords() map[string]word {
 	return all
 }
 
-// withPlanWords adds the words that the searches in harness/faults need for their plans.
-func withPlanWords(all map[string]word) map[string]word {
-	maps.Copy(all, virtualWords())
-	all["converge"] = word{
-		"monitor|nodes D [HOLD]",
-		"Fail unless all verdicts of the monitor, or of the nodes, are correct within D of the last action, " +
-			"and stay correct for the time HOLD. If D has passed already, they must be correct now.",
-		2, 3, onCluster((*run).converge),
-	}
-	return all
-}
-
-// simulate runs a word that only virtual time has.
-func (r *run) simulate(word string, args []string) error {
-	virtual, ok := r.cluster.(interface{ World() *sim.World })
+// simulate runs a command that only the simulator has.
+func (c *commands) simulate(l line) error {
+	virtual, ok := c.cluster.(simulated)
 	if !ok {
-		return fmt.Errorf("%s: %w: it needs virtual time", word, harness.ErrUnsupported)
+		return fmt.Errorf("%s: %w: it needs virtual time", l.name, harness.ErrUnsupported)
 	}
-	r.say("%s", strings.TrimSpace(word+" "+strings.Join(args, " ")))
-	args, err := r.spellOut(word, canonical(args))
+	c.log.say("%s", l)
+	args, err := c.expandNames(l.name, canonical(l.args))
 	if err == nil {
-		err = simulate(virtual.World(), r.spans(), word, args)
+		parser := c.bounds.durations()
+		err = c.act(l, simAction(l.name, args), func() error { return simulate(virtual.World(), parser, l.name, args) })
 	}
-	if err != nil {
-		return fmt.Errorf("%s: %w", word, err)
-	}
-	if word == "leave" {
-		for _, name := range args {
-			r.nodes[name].up, r.nodes[name].ended, r.nodes[name].since = false, true, r.cluster.Now()
-		}
-		r.remember(r.cluster.Now(), word, args, false)
-	}
-	return nil
+	return prefixed(l.name, err)
 }
 
-// spellOut returns the arguments of a word with each node by its own name, as the plans of searches have them.
-func (r *run) spellOut(word string, args []string) ([]string, error) {
+// simAction returns the action for a command of the simulator.
+func simAction(word string, args []string) timeline.Action {
 	switch {
 	case word == "leave":
-		return r.processes(args)
+		return timeline.Action{Verb: timeline.Leave, Processes: args}
+	case word == "calls":
+		return timeline.Action{Verb: timeline.Calls, From: splitNames(args[:1]), To: splitNames(args[1:2]), Text: args[2]}
+	case word == "network" && args[0] == "peers" && args[1] == "lose":
+		share, _ := harness.ParseLoss(args[2]) // simulate reports an invalid share
+		return timeline.Action{Verb: timeline.Loss, Share: share}
+	}
+	return timeline.Action{Verb: timeline.Other}
+}
+
+// expandNames returns the arguments of a word with each node by its own name, as the plans of searches have them.
+func (c *commands) expandNames(word string, args []string) ([]string, error) {
+	switch {
+	case word == "leave":
+		return c.names.processes(args)
 	case word == "ghosts" || word == "network":
 		return args, nil
 	case checkWord(word, args) != nil: // "machine 2" has counted as two arguments
 		return nil, checkWord(word, args)
 	case word == "clock" || word == "slow":
-		names, err := r.processes(args[:1])
+		names, err := c.names.processes(args[:1])
 		return []string{strings.Join(names, ","), args[1]}, err
 	}
-	from, to, err := r.ends(args[0], args[1])
+	from, to, err := c.names.ends(args[0], args[1])
 	return append([]string{strings.Join(from, ","), strings.Join(to, ",")}, args[2:]...), err
 }
 
 // Simulate applies calls, clock, distance, ghosts, leave, mend, network, redirect or slow to a world. Word and
 // arguments come from [ReadLine].
 func Simulate(w *sim.World, word string, args []string) error {
-	return simulate(w, spans{speed: 1, timing: w.Config().Timing}, word, args)
+	return simulate(w, durations{speed: 1, timing: w.Config().Timing}, word, args)
 }
 
 // mostGhosts limits the names of ghosts, because scripts may come over the network.
 const mostGhosts = 1000
 
-func simulate(w *sim.World, s spans, word string, args []string) error {
+func simulate(w *sim.World, s durations, word string, args []string) error {
 	switch word {
 	case "clock", "slow":
 		text, back := strings.CutPrefix(args[1], "-")
@@ -187,7 +199,7 @@ func IsProcess(w *sim.World, name string) bool {
 }
 
 // disturb runs the word network.
-func disturb(w *sim.World, s spans, args []string) error {
+func disturb(w *sim.World, s durations, args []string) error {
 	n, set := w.Peers(), w.SetPeers
 	if args[0] == "servers" {
 		n, set = w.Servers(), w.SetServers

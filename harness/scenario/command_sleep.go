@@ -8,19 +8,39 @@ import (
 // briefWait is a wait that is too short to need a line of progress.
 const briefWait = "a random point of the round"
 
-// phases is the state of a run's random sleeps.
-type phases struct {
-	// drawn is true if the previous command was "await settled", which ends at a random point already.
-	drawn bool
-	count uint64 // of the points drawn so far
+// sleeper runs the command sleep.
+type sleeper struct {
+	shared
+	poller *poller
+
+	// atRandomPoint is true directly after "await settled", which ends at a random point of the schedule.
+	atRandomPoint bool
+	// draws counts the random sleeps so far, so that each one gets another point.
+	draws uint64
 }
 
-// sleepAsTold runs the command sleep, whose argument is a duration or "random".
-func (r *run) sleepAsTold(args []string) error {
-	if args[0] == "random" {
-		return r.sleepRandom()
+// endLine must be called after each line of the script.
+func (s *sleeper) endLine(l line) {
+	if l.name != "menu" {
+		s.atRandomPoint = l.name == "await" && l.args[0] == string(AtRest)
 	}
-	return r.sleep(args)
+}
+
+// sleep waits for a duration, or for a random point of the schedule.
+func (s *sleeper) sleep(l line) error {
+	if l.args[0] == "random" {
+		return s.sleepRandom()
+	}
+	return s.sleepFor(l.args[0])
+}
+
+func (s *sleeper) sleepFor(duration string) error {
+	d, err := s.bounds.durations().parse(duration)
+	if err != nil {
+		return err
+	}
+	// The longer limit lets the sleep end at a regular poll, so that it does not shift later polls.
+	return s.poller.until(seconds(d)+" to pass", d+s.plan.pollInterval(), s.poller.after(d, ""))
 }
 
 // sleepRandom waits for a random point of the protocol's cycle. A cluster that has not settled would do so within a
@@ -28,19 +48,16 @@ func (r *run) sleepAsTold(args []string) error {
 //
 // The seed decides the point, not the length of the wait. Runs with the same seed therefore act at the same point,
 // however long their earlier waits took.
-func (r *run) sleepRandom() error {
-	if r.phases.drawn {
+func (s *sleeper) sleepRandom() error {
+	if s.atRandomPoint {
 		return nil
 	}
-	what, period := briefWait, r.spec.Timing.Gossip
-	if r.settled {
-		what, period = "a random point of the schedule", r.spec.Cycle(r.spec.Nodes)
+	what, period := briefWait, s.plan.spec.Timing.Gossip
+	if s.timeline.IsSettled() {
+		what, period = "a random point of the schedule", s.plan.spec.Cycle(s.timeline.Size())
 	}
-	r.phases.count++
-	point := time.Duration(rand.New(rand.NewPCG(r.spec.Seed, r.phases.count)).Int64N(int64(period)))
-	d := (point + period - r.elapsed()%period) % period
-	end := r.cluster.Now().Add(d)
-	return r.until(what, d, func() (bool, string, error) {
-		return !r.cluster.Now().Before(end), "", nil
-	})
+	s.draws++
+	point := time.Duration(rand.New(rand.NewPCG(s.plan.spec.Seed, s.draws)).Int64N(int64(period)))
+	d := (point + period - s.log.elapsed()%period) % period
+	return s.poller.until(what, d, s.poller.after(d, ""))
 }

@@ -2,43 +2,134 @@ package scenario
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/meanwhile"
+	"gossiprpc/harness/internal/timeline"
 )
 
-// watchStart calls start, which starts the named processes, and keeps sampling the verdicts until it returns. On a
-// busy machine a start can take longer than T_fail, so the nodes count as down in these samples.
-func (r *run) watchStart(verb string, names []string, start func(context.Context) error) error {
-	if slices.Contains(names, harness.Monitor) { // it cannot be asked while it starts
-		return start(r.ctx)
+// started records the start of the cluster, and applies the settings that need a running cluster.
+func (c *commands) started(l line) error {
+	a := timeline.Action{Verb: timeline.Start, Command: l.String(), Processes: c.allProcesses()}
+	c.timeline.Begin(c.log.began, a)
+	err := c.poller.reachMonitor()
+	c.timeline.End(c.cluster.Now(), c.cluster.Now())
+	if loss := c.plan.options.Loss; err == nil && loss > 0 {
+		err = c.loss(line{"loss", []string{strconv.FormatFloat(loss, 'g', -1, 64)}})
 	}
-	if slices.ContainsFunc(names, func(name string) bool { return r.nodes[name] != nil }) {
-		// Messages about verdicts refer to this action. The caller records it for good once it has succeeded.
-		previous := r.mark
-		defer func() { r.mark = previous }()
-		r.mark = act{at: r.cluster.Now(), verb: verb, names: names, alive: true, exists: true, line: r.sightings.line}
-		r.countFrom(r.mark.origin())
+	if err != nil {
+		return err
 	}
-	return start(meanwhile.Every(r.ctx, r.step(), func() {
-		r.setUp(names, false)
-		_ = r.sample() // it fails only if the run's context has ended, which start reports too
-	}))
+	return c.place(c.plan.spec.Machines)
 }
 
-// afterSlowStart returns the time from which a script's limits count after a start of processes. Usually that is when
-// the start began. A slow start is due to the machine, so it does not use up the detector's time. In virtual time
-// only the simulated network slows a start down, and that counts.
-func (r *run) afterSlowStart(began time.Time, names []string) time.Time {
-	if r.virtual() {
-		return began
+func (c *commands) allProcesses() []string {
+	if c.plan.spec.Alone {
+		return c.cluster.Nodes()
 	}
-	now := r.cluster.Now()
-	if now.Sub(began) <= r.spec.Timing.Fail/2 {
-		return began
+	return slices.Concat(c.cluster.Nodes(), []string{harness.Monitor, harness.Provider})
+}
+
+func (c *commands) restart(l line) error {
+	names, err := c.targets(l.args)
+	if err != nil {
+		return err
 	}
-	r.say("%s needed %s to start, which does not count as detection time", listed(names), seconds(now.Sub(began)))
-	return now
+	began := c.cluster.Now()
+	if healing, ok := c.cluster.(harness.SelfHealing); ok {
+		if began, err = c.awaitReturn(healing, names); err != nil {
+			return err
+		}
+	}
+	c.log.say("restart %s", describe(l.args, names))
+	a := timeline.Action{Verb: timeline.Restart, Command: l.String(), Processes: names}
+	step := c.timeline.Begin(c.cluster.Now(), a)
+	if err := c.cluster.Restart(c.pollMeanwhile(names), names...); err != nil {
+		c.timeline.Undo(c.cluster.Now(), step.Nodes...)
+		return fmt.Errorf("restart %s: %w", strings.Join(names, " "), err)
+	}
+	c.endStart(step, began)
+	return nil
+}
+
+// add starts one more node.
+func (c *commands) add(l line) error {
+	growing, ok := c.cluster.(harness.Growing)
+	if !ok {
+		return fmt.Errorf("add: %w: its clusters cannot grow", harness.ErrUnsupported)
+	}
+	if err := c.poller.poll(); err != nil {
+		return err
+	}
+	name := fmt.Sprintf("node%d", c.timeline.Size()+1)
+	c.log.say("add %s", name)
+	a := timeline.Action{Verb: timeline.Add, Command: l.String(), Processes: []string{name}}
+	step := c.timeline.Begin(c.cluster.Now(), a)
+	err := growing.Add(c.pollMeanwhile(step.Nodes))
+	var created []string
+	if slices.Contains(c.cluster.Nodes(), name) { // also after an error, so that the node can be restarted
+		created = step.Nodes
+		c.names.add(name, c.cluster.Address(name))
+		err = errors.Join(err, c.place(c.names.wanted))
+	}
+	if err != nil {
+		c.timeline.Undo(c.cluster.Now(), created...)
+		return fmt.Errorf("add %s: %w", name, err)
+	}
+	c.endStart(step, step.At)
+	return nil
+}
+
+// pollMeanwhile returns the context for starting processes. It makes the backend poll the verdicts during the start,
+// which can take longer than T_fail on a busy machine.
+func (c *commands) pollMeanwhile(names []string) context.Context {
+	if slices.Contains(names, harness.Monitor) { // it cannot be asked while it starts
+		return c.ctx
+	}
+	return meanwhile.Every(c.ctx, c.plan.pollInterval(), func() {
+		_ = c.poller.poll() // it fails only if the run's context has ended, which the backend reports too
+	})
+}
+
+// endStart records that processes have started. For nodes, limits usually count from the beginning of the start. A
+// slow start is the machine's fault, so they count from its end instead. The simulator has no slow machine.
+func (c *commands) endStart(step *timeline.Step, began time.Time) {
+	now := c.cluster.Now()
+	slow := !isVirtual(c.cluster) && now.Sub(began) > c.plan.spec.Timing.Fail/2
+	if slow {
+		c.log.say("%s needed %s to start, which does not count as detection time", listed(step.Processes),
+			seconds(now.Sub(began)))
+	}
+	if slow || len(step.Nodes) == 0 {
+		began = now
+	}
+	c.timeline.End(now, began)
+}
+
+// returnLimit is how long an orchestrator may take to restart a process.
+const returnLimit = 5 * time.Minute
+
+// awaitReturn waits until an orchestrator has restarted processes. It returns the last
+// time at which not all of them were running.
+func (c *commands) awaitReturn(cluster harness.SelfHealing, names []string) (at time.Time, err error) {
+	if err := cluster.Kill(c.ctx, names...); err != nil {
+		return at, err
+	}
+	at = cluster.Now()
+	err = c.poller.until("the orchestrator to start "+strings.Join(names, " ")+" again", returnLimit,
+		func() (bool, string, error) {
+			asked := cluster.Now()
+			returned, err := cluster.Returned(c.ctx, names...)
+			if !returned {
+				at = asked
+			}
+			return returned, "not all run", err
+		})
+	return at, err
 }

@@ -52,7 +52,7 @@ func FuzzSpan(f *testing.F) {
 	} {
 		f.Add(text)
 	}
-	s := spans{speed: 0.01, timing: protocol.DefaultTiming(), bound: time.Minute}
+	s := durations{speed: 0.01, timing: protocol.DefaultTiming(), bound: time.Minute}
 	f.Fuzz(func(t *testing.T, text string) {
 		if d, err := s.parse(text); err == nil && (d < 0 || d > mostSpan) {
 			t.Errorf("%q is %v", text, d)

@@ -2,110 +2,102 @@ package scenario
 
 import (
 	"context"
-	"errors"
-	"fmt"
-	"math"
-	"strconv"
-	"strings"
+	"slices"
 	"time"
 
 	"gossiprpc/harness/history"
+	"gossiprpc/harness/internal/timeline"
 	"gossiprpc/internal/gossip"
 )
 
-// recordRunning tells the history which nodes run from now on. It skips the other processes.
-func (r *run) recordRunning(names []string, running bool) {
-	for _, name := range names {
-		n := r.nodes[name]
-		if n == nil {
-			continue
+// metrics keeps the run's history, from which package history calculates all metrics.
+type metrics struct {
+	shared
+	watcher *history.Watcher
+
+	lastMatrix time.Time
+	// hasWindow is true once the command calm has chosen the measurement window for rates.
+	hasWindow bool
+}
+
+// receive tells the history which nodes are up. Most actions count from their beginning: the verdict about a restarted
+// node, for example, may be withdrawn before the backend returns. A new node and a repair count from their end.
+func (m *metrics) receive(_ time.Time, e timeline.Event) {
+	countsAtEnd := []timeline.Verb{timeline.Add, timeline.Heal, timeline.Reunite}
+	switch e := e.(type) {
+	case timeline.Began:
+		if e.Verb != timeline.Leave && !slices.Contains(countsAtEnd, e.Verb) {
+			m.update(e.Nodes, &e.Before)
 		}
-		if running && !n.ended {
-			r.watcher.Tolerate(r.cluster.Address(name), r.detectionBound(len(names)))
+	case timeline.Ended:
+		if slices.Contains(countsAtEnd, e.Verb) {
+			m.update(e.Nodes, m.timeline.State())
 		}
-		r.watcher.Runs(r.cluster.Address(name), running)
+	case timeline.Undone:
+		m.update(e.Nodes, m.timeline.State())
 	}
 }
 
-// record adds a sample of the monitor's verdicts to the history. It reads the suspect matrix too, twice in a
-// heartbeat interval and with each new verdict. A jury records its views itself.
-func (r *run) record(ctx context.Context, live, dead []gossip.Address) {
-	r.watcher.SawVerdicts(live, dead)
-	if now := r.cluster.Now(); now.Sub(r.lastMatrix) >= r.spec.Timing.Heartbeat/2 || len(r.set(dead)) > len(r.dead) {
-		r.lastMatrix = now
-		r.noteUnmeasured(r.watcher.LookAtMatrix(ctx))
+func (m *metrics) update(nodes []string, before *timeline.State) {
+	for _, node := range nodes {
+		a, up := m.cluster.Address(node), m.timeline.State().Up(node)
+		if up && !before.Processes[node].Ended() { // a short pause or partition needs no verdict
+			m.watcher.Tolerate(a, m.bounds.detection(len(nodes)))
+		}
+		if m.timeline.State().IsNode(node) {
+			m.watcher.Runs(a, up)
+		}
 	}
 }
 
-// noteUnmeasured logs why something could not be measured. That does not change the run's verdict.
-func (r *run) noteUnmeasured(err error) {
+// pollSuspicions reads the monitor's suspect matrix twice in a heartbeat interval, and after each new verdict.
+func (m *metrics) pollSuspicions(ctx context.Context, newVerdict bool) {
+	if now := m.cluster.Now(); newVerdict || now.Sub(m.lastMatrix) >= m.plan.spec.Timing.Heartbeat/2 {
+		m.lastMatrix = now
+		m.logUnmeasured(m.watcher.LookAtMatrix(ctx))
+	}
+}
+
+// logUnmeasured logs why something could not be measured. That does not change the run's verdict.
+func (m *metrics) logUnmeasured(err error) {
 	if err != nil {
-		r.folder.log(r.elapsed(), "not measured: "+err.Error())
+		m.log.record("not measured: " + err.Error())
 	}
 }
 
-// thenBeginRates begins the time for rates after the nodes have joined or settled, unless err says that they have
-// not. Nodes that join later do not begin it again.
-func (r *run) thenBeginRates(err error) error {
-	if err == nil && !r.calmed && !r.mark.exists {
-		r.watcher.BeginCalm(r.ctx)
+// joined begins the measurement window for rates, unless the script has chosen one or has already acted on nodes.
+func (m *metrics) joined() {
+	if !m.hasWindow && m.timeline.LastOnNodes() == nil {
+		m.watcher.BeginCalm(m.ctx)
 	}
-	return err
 }
 
-func (r *run) calm(args []string) error {
-	r.calmed = true
-	r.folder.event(r.elapsed(), "calm", nil)
-	r.watcher.BeginCalm(r.ctx)
-	defer r.watcher.EndCalm(r.ctx)
-	return r.sleep(args)
+// measureRates uses the time that wait takes as the measurement window for rates.
+func (m *metrics) measureRates(wait func() error) error {
+	m.hasWindow = true
+	m.timeline.Reach(m.cluster.Now(), timeline.Calm, nil)
+	m.watcher.BeginCalm(m.ctx)
+	defer m.watcher.EndCalm(m.ctx)
+	return wait()
+}
+
+// markFaulty tells the history that nodes are partly broken from now on.
+func (m *metrics) markFaulty(nodes []string) {
+	var addresses []gossip.Address
+	for _, node := range nodes {
+		addresses = append(addresses, m.cluster.Address(node))
+	}
+	m.watcher.MarkFaulty(addresses...)
 }
 
 // history returns what has happened so far. It also works when the run's context has ended.
-func (r *run) history() history.History {
-	if r.cluster == nil {
-		return history.History{}
-	}
-	h, err := r.watcher.History(context.WithoutCancel(r.ctx))
-	r.noteUnmeasured(err)
-	if len(r.cases) > 0 {
-		last := r.cases[len(r.cases)-1]
-		reported := time.Duration(last.Printed * float64(time.Second))
+func (m *metrics) history(cases []CaseResult) history.History {
+	h, err := m.watcher.History(context.WithoutCancel(m.ctx))
+	m.logUnmeasured(err)
+	if len(cases) > 0 {
+		last := cases[len(cases)-1]
+		reported := last.printed()
 		h.Reported, h.ReportedMessages, h.ReportedFalseFailures = &reported, last.Messages, last.FalseFailures
 	}
 	return h
-}
-
-var errUnmeasured = errors.New("observers-wrong: nothing was measured, want some time with two running nodes " +
-	"before this line, and at most 64 real nodes with a monitor")
-
-func (r *run) expectObserversWrong(args []string) error {
-	want := strings.Join(args, "")
-	least, most, err := percentages(want)
-	if err != nil {
-		return fmt.Errorf("observers-wrong: %w", err)
-	}
-	switch got := history.ObserversWrong(r.history()); {
-	case math.IsNaN(got):
-		return errUnmeasured
-	case got < least || got > most:
-		return unmetf("observers wrong: expected %g to %g %% of the time, got %s %%", least, most, history.Format(got))
-	}
-	return nil
-}
-
-// percentages reads an upper limit such as 5%, or a range such as 70%..80%.
-func percentages(text string) (least, most float64, err error) {
-	first, last, isRange := strings.Cut(text, "..")
-	if !isRange {
-		first, last = "0", text
-	}
-	last, percent := strings.CutSuffix(last, "%")
-	if least, err = strconv.ParseFloat(strings.TrimSuffix(first, "%"), 64); err == nil {
-		most, err = strconv.ParseFloat(last, 64)
-	}
-	if err != nil || !percent || !(0 <= least && least <= most && most <= 100) {
-		return 0, 0, fmt.Errorf("%q: want a percentage up to 100%%, such as 5%%, or a range such as 70%%..80%%", text)
-	}
-	return least, most, nil
 }

@@ -1,11 +1,7 @@
 package scenario
 
 import (
-	"cmp"
-	"errors"
 	"fmt"
-	"path/filepath"
-	"strconv"
 	"strings"
 	"time"
 
@@ -16,176 +12,99 @@ import (
 	"gossiprpc/harness/internal/syntax"
 )
 
-// ClusterLine returns the arguments of a script's cluster line with their variables expanded, or nil if there is no
-// such line. sure is false if a condition that only the run can evaluate may lead to another cluster.
-func (o Options) ClusterLine(text []byte) (args []string, sure bool) {
-	return o.clusterLine(syntax.Parse(text))
+// plan has the options, the script, and the cluster that they describe. It does not change after the cluster line.
+type plan struct {
+	options Options
+	// script is empty in a session, whose lines come one by one.
+	script syntax.Script
+	// machines is the argument of a machines command before the cluster line, or 0.
+	machines int
+
+	// chosen and spec are the detector and the cluster that the cluster line names. Nodes that the script adds later
+	// are only in the timeline.
+	chosen choice.Detector
+	spec   harness.ClusterSpec
 }
 
-func (o Options) clusterLine(script syntax.Script) (args []string, sure bool) {
-	line, sure := script.Assume(o.facts()).Cluster(o.variables())
-	return line.Args, sure
+// pollInterval returns the time between two polls.
+func (p *plan) pollInterval() time.Duration {
+	return min(max(p.spec.Timing.Heartbeat/5, 20*time.Millisecond), 200*time.Millisecond)
 }
 
-// Planned returns the detector and the cluster that a script will start. It returns false if only a run can tell.
-func (o Options) Planned(text []byte) (choice.Detector, harness.ClusterSpec, bool) {
-	script := syntax.Parse(text)
-	args, sure := o.clusterLine(script)
-	if !sure {
-		return choice.Detector{}, harness.ClusterSpec{}, false
-	}
-	r := &run{options: o, folder: &folder{}, script: script}
-	spec, err := r.readSpec(args)
-	return r.chosen, spec, err == nil
+// maxPollGap returns how long the verdicts may go unobserved before the run's result is unknown. It is at least 5 s,
+// because a poll is no faster in a cluster with short intervals.
+func (p *plan) maxPollGap() time.Duration { return max(5*time.Second, p.spec.Timing.Fail/2) }
+
+// foreign reports whether the nodes are those of another system, such as memberlist.
+func (p *plan) foreign() bool {
+	_, ok := p.options.Backend.(harness.Foreign)
+	return ok
 }
 
-// asked returns the detector and the number of nodes from the script's cluster line, for the name of the run. If
-// that line cannot be read, it returns those of the options.
-func (o Options) asked(script syntax.Script) string {
-	if args, _ := o.clusterLine(script); args != nil {
-		nodes, errNodes := strconv.Atoi(args[0])
-		if d, err := o.detector(args[1]); err == nil && errNodes == nil {
-			return fmt.Sprintf("%s-%d", d.Label(), nodes)
-		}
+// title returns the detector's full name.
+func (p *plan) title() string {
+	if foreign, ok := p.options.Backend.(harness.Foreign); ok {
+		title, _ := foreign.System()
+		return title
 	}
-	return fmt.Sprintf("%s-%d", filepath.Base(o.Protocol), o.Nodes)
-}
-
-// detector returns the detector that a cluster line names. If another system is chosen, it takes the place of any.
-func (o Options) detector(name string) (d choice.Detector, err error) {
-	chosen := o.Chosen != nil && o.Chosen.Base() == o.Protocol
-	if chosen && name == o.Protocol {
-		return *o.Chosen, nil
+	if p.chosen.Foreign() {
+		return p.chosen.Label()
 	}
-	if d, err = choice.Parse(name); chosen && o.Chosen.Foreign() && d.Base() != o.Protocol {
-		return *o.Chosen, err
-	}
-	return d, err
-}
-
-// readSpec reads the arguments of a cluster line. Rules in the detector's name add to those of the options.
-func (r *run) readSpec(args []string) (harness.ClusterSpec, error) {
-	n, err := strconv.Atoi(args[0])
-	if err != nil || n < 1 || n > 10000 {
-		return harness.ClusterSpec{}, fmt.Errorf("%q is not a number of nodes, want 1 to 10000", args[0])
-	}
-	d, err := r.options.detector(args[1])
-	switch {
-	case errors.Is(err, choice.ErrUnknown):
-		return harness.ClusterSpec{}, err
-	case err != nil:
-		return harness.ClusterSpec{}, fmt.Errorf("%s: %w", args[1], err)
-	case d.Foreign() && d.Base() != r.options.Protocol,
-		d.Foreign() && r.options.Backend != nil && harness.Can(r.options.Backend, harness.Monitor):
-		return harness.ClusterSpec{}, fmt.Errorf("%s needs its own backend, want it as the run's protocol too",
-			args[1])
-	}
-	o := &r.options
-	o.Alone = o.Alone || d.Foreign() || d.Protocol.Style() == protocol.Library
-	r.chosen, o.Agree, o.Speed = d, o.Agree || d.Agree, o.Speed*d.Speed
-	spec := harness.ClusterSpec{
-		Parameters: d.Parameters, Nodes: n, Seed: o.Seed, Speed: o.Speed, Dir: r.folder.path, Unrecorded: o.Unrecorded,
-		Machines: r.spreadOver, Key: o.Key, Alone: !o.Holds(harness.Monitor), Joining: r.joining(),
-	}
-	spec.Timing = o.Timing.Or(d.Timing).Scaled(o.Speed)
-	spec.Freshness, spec.Detector = max(d.Freshness, o.Freshness), cmp.Or(d.Detector, o.Detector)
-	for _, arg := range args[2:] {
-		if err := r.readOption(&spec, arg); err != nil {
-			return harness.ClusterSpec{}, err
-		}
-	}
-	if r.options.Adjust != nil {
-		r.options.Adjust(&spec)
-	}
-	spec.Agree = r.options.Agree || spec.Alone && !spec.Protocol.Decides()
-	return spec, cmp.Or(checkSpread(spec.Machines, spec.Nodes), spec.CheckAgree(spec.Agree), spec.Validate())
-}
-
-func (r *run) readOption(spec *harness.ClusterSpec, arg string) error {
-	name, value, ok := strings.Cut(arg, "=")
-	if !ok {
-		return fmt.Errorf("%q: want name=value", arg)
-	}
-	var err error
-	switch name {
-	case "heartbeat":
-		spec.Timing.Heartbeat, err = r.spans().parse(value)
-	case "gossip":
-		spec.Timing.Gossip, err = r.spans().parse(value)
-	case "fail":
-		spec.Timing.Fail, err = r.spans().parse(value)
-	case "align":
-		spec.Aligned, err = strconv.ParseBool(value)
-	case "freshness":
-		spec.Freshness, err = protocol.ParseFreshness(value)
-	case "detector":
-		spec.Detector, err = readDetector(value, spec.Detector)
-	case "seed":
-		spec.Seed, err = strconv.ParseUint(value, 10, 64)
-	case harness.Monitor:
-		if spec.Alone, r.options.Alone = true, true; value != "off" {
-			err = fmt.Errorf("%q, want off", value)
-		}
-	case "tls":
-		if spec.TLS = value == "on"; !spec.TLS && value != "off" {
-			err = fmt.Errorf("%q, want on or off", value)
-		}
-		if spec.TLS {
-			spec.Key = "" // certificates take its place
-		}
-	case "key":
-		if spec.Key, spec.TLS = harness.NewKey, false; value != harness.NewKey {
-			err = errors.New("want key=new; the setting KEY names a file")
-		}
-	default:
-		return fmt.Errorf("unknown option %q, want one of heartbeat, gossip, fail, align, freshness, detector, seed, "+
-			"tls, key, monitor", name)
-	}
-	if err != nil {
-		return fmt.Errorf("%s: %w", name, err)
-	}
-	return nil
-}
-
-// readDetector reads a detector, such as "phi" or "phi:3". Without a threshold, the one that the user has set
-// stays.
-func readDetector(text string, set detector.Settings) (detector.Settings, error) {
-	rule, number, given := strings.Cut(text, ":")
-	if !given {
-		if strings.EqualFold(rule, set.Rule) {
-			return set, nil
-		}
-		return detector.Choose(rule, nil)
-	}
-	threshold, err := strconv.ParseFloat(number, 64)
-	if err != nil {
-		return set, fmt.Errorf("%q: want a threshold after the colon, such as phi:3", text)
-	}
-	return detector.Choose(rule, &threshold)
+	return p.spec.Protocol.Title
 }
 
 // protocolName returns the name of what the nodes run. Another system has its own name, not that of SWIM.
-func (r *run) protocolName() string {
-	if r.chosen.Foreign() {
-		return r.chosen.Label()
+func (p *plan) protocolName() string {
+	if p.chosen.Foreign() {
+		return p.chosen.Label()
 	}
-	return r.spec.Protocol.Name
+	return p.spec.Protocol.Name
+}
+
+// judge names who declares nodes dead: the monitor, or the nodes themselves if there is none.
+func (p *plan) judge() string {
+	if p.options.Holds(harness.Monitor) {
+		return "the monitor"
+	}
+	return "the cluster"
+}
+
+// judgeName returns the value of [Outcome.Judge].
+func (p *plan) judgeName() string {
+	if p.options.Holds(harness.Monitor) {
+		return harness.Monitor
+	}
+	return "nodes"
+}
+
+// variants returns the value of [Outcome.Rules].
+func (p *plan) variants() (rules string) {
+	if p.spec.Freshness == protocol.Emission {
+		rules += "+emission"
+	}
+	if p.spec.Agree && !p.spec.Alone { // without a monitor, the judge says it
+		rules += "+agree"
+	}
+	if p.spec.Detector.Rule == detector.Phi {
+		rules += fmt.Sprintf("+phi:%g", p.spec.Detector.Threshold)
+	}
+	return rules
 }
 
 // unusual returns the value of [Outcome.Unusual]. It has the intervals before the speed divides them.
-func (r *run) unusual() string {
+func (p *plan) unusual() string {
 	var all []string
 	add := func(name string, value, usual any) {
 		if value != usual {
 			all = append(all, fmt.Sprint(name, " ", value))
 		}
 	}
-	t, usual := r.spec.Timing.Scaled(1/r.options.Speed), r.spec.Protocol.DefaultTiming()
+	t, usual := p.spec.Timing.Scaled(1/p.options.Speed), p.spec.Protocol.DefaultTiming()
 	add("heartbeat", t.Heartbeat.Round(time.Microsecond), usual.Heartbeat)
 	add("gossip", t.Gossip.Round(time.Microsecond), usual.Gossip)
 	add("fail", t.Fail.Round(time.Microsecond), usual.Fail)
-	add("loss", r.options.Loss, 0.0)
-	if r.options.Power {
+	add("loss", p.options.Loss, 0.0)
+	if p.options.Power {
 		all = append(all, "death power")
 	}
 	return strings.Join(all, ", ")

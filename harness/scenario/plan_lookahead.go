@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"slices"
+	"time"
 
 	"gossiprpc/harness/internal/syntax"
 )
@@ -15,13 +16,13 @@ func (o Options) facts() syntax.Facts {
 }
 
 // lines returns the lines of the script that may run, with their variables expanded.
-func (r *run) lines() []syntax.Line {
-	return r.script.Assume(r.options.facts()).Expand(r.options.variables())
+func (p *plan) lines() []syntax.Line {
+	return p.script.Assume(p.options.facts()).Expand(p.options.variables())
 }
 
 // mayExpect reports whether the script may run "expect" with one of the subjects, also within a repeat.
-func (r *run) mayExpect(subjects ...string) bool {
-	for _, l := range r.lines() {
+func (p *plan) mayExpect(subjects ...string) bool {
+	for _, l := range p.lines() {
 		if l.Command != "expect" && l.Command != "repeat" {
 			continue
 		}
@@ -43,11 +44,25 @@ var leavesNetworkAlone = []string{
 }
 
 // mayDisturbNetwork reports whether the run may cause a network fault. A session has no script, so it always may.
-func (r *run) mayDisturbNetwork() bool {
-	if len(r.script.Lines) == 0 || r.options.Power || r.options.Loss > 0 {
+func (p *plan) mayDisturbNetwork() bool {
+	if len(p.script.Lines) == 0 || p.options.Power || p.options.Loss > 0 {
 		return true
 	}
-	return slices.ContainsFunc(r.script.Lines, func(l syntax.Line) bool {
+	return slices.ContainsFunc(p.script.Lines, func(l syntax.Line) bool {
 		return !slices.Contains(leavesNetworkAlone, l.Command)
 	})
+}
+
+// joinLimit returns the limit of the script's first line that awaits the nodes' joining, or 0 if it names none. The
+// start of a contestant's cluster waits for the same thing, and must not give up sooner.
+func (p *plan) joinLimit() time.Duration {
+	for _, l := range p.lines() {
+		args := l.Args
+		if l.Command != "await" || len(args) == 0 || args[0] != "joined" && args[0] != "settled" {
+			continue
+		}
+		limit, _ := p.durations().parse(args[len(args)-1]) // the line itself reports a bad limit
+		return limit
+	}
+	return 0
 }

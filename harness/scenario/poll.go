@@ -3,250 +3,170 @@ package scenario
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"gossiprpc/harness"
-	"gossiprpc/internal/gossip"
+	"gossiprpc/harness/internal/timeline"
 )
 
-// until lets time pass until done returns true, but at most limit. All waits go through
-// until, so that the monitor's verdicts are sampled during the whole run. what, and the
-// detail that done returns, are texts for people.
-func (r *run) until(what string, limit time.Duration, done func() (bool, string, error)) error {
-	return r.untilFrom(r.cluster.Now(), what, limit, done)
+// poller lets time pass, asks the cluster meanwhile, and adds its observations to the timeline. Every wait of a run
+// goes through it, so the verdicts are watched from the start to the end.
+type poller struct {
+	shared
+	metrics  *metrics
+	status   *statusReporter
+	schedule *pollSchedule
+
+	// source gives the verdicts. It is the cluster with its monitor, or else views.
+	source verdictSource
+	// views is nil if the cluster has a monitor.
+	views *nodeViews
+	// sourceErr says why the last poll of the verdicts failed, or is nil.
+	sourceErr error
+	// gapBegan is the time since which the verdicts should have been observed, and were not.
+	gapBegan time.Time
+	// longestDelay is the longest time by which a wait has overrun since the last test case began.
+	longestDelay time.Duration
+	// settling is nil until the nodes have joined after the last change.
+	settling *settling
+}
+
+func newPoller(s shared, m *metrics) *poller {
+	p := &poller{shared: s, metrics: m, source: s.cluster, gapBegan: s.cluster.Now()}
+	if deciding, ok := s.cluster.(harness.Deciding); ok && s.plan.spec.Alone {
+		p.views = &nodeViews{Deciding: deciding, plan: s.plan, timeline: s.timeline, metrics: m}
+		p.source = p.views
+	}
+	p.schedule = newPollSchedule(s.plan.lines(), isVirtual(s.cluster))
+	p.status = &statusReporter{shared: s, source: p.source, said: map[string]string{}}
+	return p
+}
+
+// receive adapts the polling to an action that has ended.
+func (p *poller) receive(now time.Time, e timeline.Event) {
+	step, ok := e.(timeline.Ended)
+	if !ok {
+		return
+	}
+	if slices.Contains(step.Processes, harness.Monitor) || step.Verb == timeline.Heal || step.Verb == timeline.Reunite {
+		p.gapBegan = now // the monitor may have been out of reach during the action
+	}
+	if step.Case != 0 {
+		p.longestDelay = 0
+	}
+	if step.Verb != timeline.Menu {
+		p.restartSettling()
+	}
+	p.schedule.planDeadlines(p.timeline, p.bounds)
+}
+
+// query reports whether a wait is over. detail tells the user what is still missing. An error ends the wait.
+type query func() (done bool, detail string, err error)
+
+// after returns a query that is done once the time d has passed.
+func (p *poller) after(d time.Duration, detail string) query {
+	end := p.cluster.Now().Add(d)
+	return func() (bool, string, error) { return !p.cluster.Now().Before(end), detail, nil }
+}
+
+// until polls until the query is done, and fails after the limit. what completes the text "waiting for ...".
+func (p *poller) until(what string, limit time.Duration, q query) error {
+	return p.untilFrom(p.cluster.Now(), what, limit, q)
 }
 
 // untilFrom is like until, for a limit that counts from an earlier time.
-func (r *run) untilFrom(from time.Time, what string, limit time.Duration, done func() (bool, string, error)) error {
-	deadline := from.Add(limit)
-	shown := time.Time{}
-	if r.options.Explain && r.mark.alive { // a node's return is noticed at once, which needs no line
-		shown = r.cluster.Now()
-	}
-	detail := ""
-	if !r.sightings.keepsPace {
-		r.askAnew() // each line of a script sees new views
+func (p *poller) untilFrom(from time.Time, what string, limit time.Duration, q query) error {
+	deadline, detail := from.Add(limit), ""
+	p.status.beginWait()
+	if !p.schedule.continuesSleep {
+		p.expireViews()
 	}
 	for {
-		if err := r.sample(); err != nil {
+		if err := p.poll(); err != nil {
 			return err
 		}
-		ok, d, err := done()
-		if err != nil {
+		done, missing, err := q()
+		if done || err != nil {
 			return err
 		}
-		detail = cmp.Or(d, detail)
-		if ok {
-			return nil
-		}
-		now := r.cluster.Now()
+		detail = cmp.Or(missing, detail)
+		now := p.cluster.Now()
 		if !now.Before(deadline) {
 			return unmetf("timed out after %s waiting for %s", seconds(limit), strings.TrimSuffix(what+": "+detail, ": "))
 		}
-		if now.Sub(shown) >= r.every(time.Second) {
-			shown = now
-			r.explain(what, detail)
-		}
-		if err := r.wait(min(r.step(), deadline.Sub(now))); err != nil {
+		p.status.waiting(what, detail)
+		if err := p.wait(min(p.plan.pollInterval(), deadline.Sub(now))); err != nil {
 			return fmt.Errorf("while waiting for %s: %w", what, err)
 		}
 	}
 }
 
-// askAnew makes the next sample of a cluster without a monitor ask the nodes, however recent their last answers are.
-func (r *run) askAnew() {
-	if j, ok := r.court.(*jury); ok {
-		j.asked = time.Time{}
+// expireViews makes the next poll of a cluster without a monitor ask the nodes, however recent their answers are.
+func (p *poller) expireViews() {
+	if p.views != nil {
+		p.views.expire()
 	}
 }
 
-// step returns the time between two samples.
-func (r *run) step() time.Duration {
-	return min(max(r.spec.Timing.Heartbeat/5, 20*time.Millisecond), 200*time.Millisecond)
-}
-
-// every scales an interval for messages in the same way as the cluster's intervals.
-func (r *run) every(d time.Duration) time.Duration {
-	return max(time.Duration(float64(d)/r.options.Speed), 200*time.Millisecond)
-}
-
-// sample polls the verdicts, and the other events that the script will await.
-func (r *run) sample() error {
-	asked := r.cluster.Now()
-	err := r.sampleVerdicts()
-	if err == nil {
-		r.lookAround(asked)
+// wait lets the time d pass. If that takes much longer, it records a stall of the machine.
+func (p *poller) wait(d time.Duration) error {
+	began := p.cluster.Now()
+	err := p.advance(d)
+	now := p.cluster.Now()
+	delay := now.Sub(began) - d
+	p.longestDelay = max(p.longestDelay, delay)
+	if size := p.timeline.Size(); delay > p.plan.spec.Timing.Fail/4 {
+		// A monitor that heard no node during the stall puts off its verdicts by the worst-case detection time.
+		p.timeline.Stall(now.Add(2 * p.plan.spec.DetectionBound(size, size/2)))
+		p.log.say("the machine stood still for %s", seconds(delay))
 	}
 	return err
 }
 
-// sampleVerdicts asks the monitor which nodes are dead and compares the answer with what the
-// harness knows. The run fails if a live node is declared dead without an excuse,
-// whatever the monitor's own counters say later.
-func (r *run) sampleVerdicts() error {
-	if !r.monitorUp {
-		r.lastSample, r.unseen = r.cluster.Now(), errMonitorDown
+// advance lets the time d pass, and polls at each deadline on the way.
+func (p *poller) advance(d time.Duration) error {
+	for {
+		next, ok := p.schedule.nextDeadline(p.cluster.Now(), d)
+		if !ok {
+			return p.cluster.Wait(p.ctx, d)
+		}
+		part := next.at.Sub(p.cluster.Now())
+		if err := p.cluster.Wait(p.ctx, part); err != nil {
+			return err
+		}
+		d -= part
+		if next.outputOnly {
+			p.pollOutput()
+			continue
+		}
+		p.expireViews()
+		if err := p.poll(); err != nil {
+			return err
+		}
+	}
+}
+
+// reachMonitor waits for the first answer of a real monitor. Without it, every expectation would fail, although the harness
+// has seen nothing of the cluster. The error therefore makes the result unknown.
+func (p *poller) reachMonitor() error {
+	if isVirtual(p.cluster) || p.plan.spec.Alone {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(r.ctx, 5*time.Second)
-	defer cancel()
-	live, dead, err := r.court.AliveDead(ctx)
-	r.unseen = err
-	now := r.cluster.Now()
-	if gap := now.Sub(r.lastSample); gap > r.blindness() {
-		r.doubts = append(r.doubts, fmt.Sprintf("%s's verdicts could not be seen for %s before %s: %v",
-			r.judge(), seconds(gap), seconds(r.elapsed()), cmp.Or(err, errors.New("an action or a query took that long"))))
-		r.lastSample = now
-	}
-	if err != nil {
-		return r.ctx.Err()
-	}
-	r.lastSample = now
-	r.record(ctx, live, dead)
-	known, held := r.set(live, dead), r.set(dead)
-	r.noteChange(known, held)
-	before := r.dead
-	r.known, r.dead = known, held
-	r.judgeSample(before)
-	return nil
-}
-
-var errMonitorDown = errors.New("it was ended or paused")
-
-// set returns the names of the nodes in the lists. It leaves out strangers, which the
-// monitor may know too.
-func (r *run) set(lists ...[]gossip.Address) map[string]bool {
-	all := map[string]bool{}
-	for _, list := range lists {
-		for _, a := range list {
-			if name, ours := r.byAddress[a]; ours {
-				all[name] = true
-			}
+	for deadline := p.cluster.Now().Add(p.plan.maxPollGap()); ; {
+		ctx, cancel := context.WithTimeout(p.ctx, p.plan.maxPollGap())
+		_, _, err := p.cluster.AliveDead(ctx)
+		cancel()
+		if err == nil {
+			return nil
 		}
-	}
-	return all
-}
-
-// blindness returns the longest time for which a wrong verdict may go unseen. The time
-// that a sample takes depends on the machine, not on the cluster's intervals. The result
-// is therefore at least 5 s.
-func (r *run) blindness() time.Duration { return max(5*time.Second, r.spec.Timing.Fail/2) }
-
-// noteChange reports the nodes whose verdict has changed since the previous sample.
-func (r *run) noteChange(known, dead map[string]bool) {
-	changes := map[string][]string{}
-	for n := range dead {
-		if !r.dead[n] {
-			changes["declared dead"] = append(changes["declared dead"], n)
+		if !p.cluster.Now().Before(deadline) {
+			return fmt.Errorf("the harness cannot reach the monitor: %w", err)
 		}
-	}
-	for n := range r.dead {
-		switch {
-		case !known[n]:
-			changes["forgotten"] = append(changes["forgotten"], n)
-		case !dead[n]:
-			changes["declared alive"] = append(changes["declared alive"], n)
-		}
-	}
-	for _, c := range [][2]string{ // the name in events.jsonl, and the text for people
-		{"declared dead", "declares %s failed"}, {"declared alive", "declares %s alive"}, {"forgotten", "no longer knows %s"},
-	} {
-		if names := changes[c[0]]; len(names) > 0 {
-			slices.SortFunc(names, harness.CompareNames)
-			r.folder.event(r.elapsed(), c[0], names)
-			judge := r.judge()
-			if r.spec.Alone && c[0] == "declared alive" { // awaitVerdict says when the other nodes have followed
-				judge = "a first node"
-			}
-			r.say("%s %s%s", judge, fmt.Sprintf(c[1], strings.Join(names, " ")), r.sinceMark(names))
+		if err := p.cluster.Wait(p.ctx, p.plan.pollInterval()); err != nil {
+			return err
 		}
 	}
 }
-
-// sinceMark says how long ago the last act was. It names the act's nodes unless they include these nodes.
-func (r *run) sinceMark(names []string) string {
-	if !r.mark.exists {
-		return ""
-	}
-	if slices.ContainsFunc(names, func(n string) bool { return !slices.Contains(r.mark.names, n) }) {
-		return fmt.Sprintf(" (%s after %s)", seconds(r.sinceAct()), r.mark)
-	}
-	return fmt.Sprintf(" (%s after the %s)", seconds(r.sinceAct()), r.mark.verb)
-}
-
-// judgeSample judges the monitor's current verdicts. before holds the nodes that were
-// dead at the previous sample.
-func (r *run) judgeSample(before map[string]bool) {
-	for _, name := range r.cluster.Nodes() {
-		n := r.nodes[name]
-		if r.dead[name] && !before[name] {
-			r.verdicts++
-			n.accused = n.up
-		}
-		switch {
-		case !n.up || n.allowed || n.apart:
-		case !r.dead[name]:
-			n.excused = false
-			if before[name] {
-				n.grace = time.Time{}
-			}
-		case !n.excused:
-			n.excused = true // report it once
-			r.judgeVerdict(name, r.excuse(n))
-		}
-	}
-	if r.mark.exists && !r.mark.noted && r.found(r.mark.names, r.mark.alive) {
-		r.mark.noted, r.mark.took = true, r.cluster.Now().Sub(r.mark.at)
-	}
-}
-
-// judgeVerdict records a failure verdict about a running node, as wrong or as excused.
-func (r *run) judgeVerdict(name string, why Excuse) {
-	if why == "" {
-		r.wrong("%s is running, but %s declared it failed", name, r.judge())
-		return
-	}
-	r.excused[why]++
-	r.say("%s is running and was declared failed. Excuse: %s", name, why)
-	if why == WasLate {
-		r.doubts = append(r.doubts, name+" is running and was declared failed just as the machine stood still")
-	}
-}
-
-// found reports whether the monitor knew all these nodes at the last sample and
-// considered them alive, or dead if alive is false.
-func (r *run) found(names []string, alive bool) bool {
-	return !slices.ContainsFunc(names, func(n string) bool { return !r.known[n] || r.dead[n] == alive })
-}
-
-// opinions reads the suspect matrix. It returns a function that lists the running observers that suspect a node, and
-// those that do not. Both lists are empty if the node is declared dead, or if the matrix cannot be read.
-func (r *run) opinions() func(observed string) (by, not []string) {
-	ctx, cancel := context.WithTimeout(r.ctx, 2*time.Second)
-	defer cancel()
-	matrix, errM := r.court.SuspectMatrix(ctx)
-	mapping, errI := r.court.Mapping(ctx)
-	return func(observed string) (by, not []string) {
-		j, known := mapping[r.cluster.Address(observed)]
-		if errM != nil || errI != nil || !known || r.dead[observed] {
-			return nil, nil
-		}
-		for _, observer := range r.cluster.Nodes() {
-			switch i, ok := mapping[r.cluster.Address(observer)]; {
-			case !ok || observer == observed || !r.nodes[observer].up || i >= len(matrix) || j >= len(matrix[i]):
-			case matrix[i][j] == 1:
-				by = append(by, observer)
-			default:
-				not = append(not, observer)
-			}
-		}
-		return by, not
-	}
-}
-
-// seconds formats a duration for people.
-func seconds(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds()) }

@@ -3,57 +3,39 @@ package scenario
 import (
 	"fmt"
 	"slices"
-	"time"
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
 )
 
-// joining returns the limit of the script's first line that awaits the nodes' joining, or 0 if it names none. The
-// start of a contestant's cluster waits for the same thing, and must not give up sooner.
-func (r *run) joining() time.Duration {
-	for _, l := range r.lines() {
-		args := l.Args
-		if l.Command != "await" || len(args) == 0 || args[0] != "joined" && args[0] != "settled" {
-			continue
-		}
-		limit, _ := r.spans().parse(args[len(args)-1]) // the line itself reports a bad limit
-		return limit
-	}
-	return 0
-}
+// A contestant is another system, such as memberlist. Its members report only changes of their opinions, so a member
+// that says nothing about a node must not be counted as agreeing with the others.
 
-// members returns the jury of a contestant's cluster, or nil for other clusters. Its silence is no consent.
-func (r *run) members() (j *jury) {
-	if _, foreign := r.options.Backend.(harness.Foreign); foreign {
-		j, _ = r.court.(*jury)
-	}
-	return j
-}
+// ofContestant reports whether these are the views of a contestant's members. v may be nil, also in the methods below.
+func (v *nodeViews) ofContestant() bool { return v != nil && v.plan.foreign() }
 
-// owing returns the members of a contestant from which the history still awaits a verdict about a dead node.
-func (j *jury) owing(node string) []string {
-	if j.run.members() == nil || j.run.nodes[node].up {
+// undecided returns the members of a contestant from which the history still awaits a verdict about a dead node.
+func (v *nodeViews) undecided(node string) []string {
+	if !v.ofContestant() || v.timeline.Up(node) {
 		return nil
 	}
-	for _, d := range slices.Backward(j.run.watcher.Recorder.History().Deaths) {
-		if d.Node == j.Address(node) {
-			return without(j.jurors, func(juror string) bool { return d.Verdicts.By[j.Address(juror)] != history.None })
+	for _, d := range slices.Backward(v.metrics.watcher.Recorder.History().Deaths) {
+		if d.Node == v.Address(node) {
+			return without(v.judges, func(judge string) bool { return d.Verdicts.By[v.Address(judge)] != history.None })
 		}
 	}
 	return nil
 }
 
-// unsaid explains why the members of a contestant have not declared nodes dead.
-func (r *run) unsaid(names []string) (reasons []string) {
-	j := r.members()
-	if j == nil {
+// missingVerdicts explains why the members of a contestant have not declared nodes dead.
+func (v *nodeViews) missingVerdicts(names []string) (reasons []string) {
+	if !v.ofContestant() {
 		return nil
 	}
 	for _, node := range names {
-		opinion := func(juror string) harness.Opinion { return j.views[slices.Index(j.jurors, juror)][j.Address(node)] }
-		silent := without(j.owing(node), func(juror string) bool { return opinion(juror) != "" })
-		if said := without(j.jurors, func(juror string) bool { return !opinion(juror).Gone() }); len(said) > 0 {
+		opinion := func(judge string) harness.Opinion { return v.views[slices.Index(v.judges, judge)][v.Address(node)] }
+		silent := without(v.undecided(node), func(judge string) bool { return opinion(judge) != "" })
+		if said := without(v.judges, func(judge string) bool { return !opinion(judge).Gone() }); len(said) > 0 {
 			reasons = append(reasons, fmt.Sprintf("only %s said down of %s", listed(said), node))
 		}
 		if len(silent) > 0 {
@@ -63,13 +45,13 @@ func (r *run) unsaid(names []string) (reasons []string) {
 	return reasons
 }
 
-// mute names the first of these members of a contestant that has given no opinion since its start. It returns "" if
+// silentMember names the first of these members of a contestant that has given no opinion since its start. It returns "" if
 // there is none.
-func (r *run) mute(names []string) string {
-	if j := r.members(); j != nil && len(j.jurors) > 1 {
-		for i, juror := range j.jurors {
-			if slices.Contains(names, juror) && len(j.views[i]) == 0 {
-				return juror + " has said nothing since its start"
+func (v *nodeViews) silentMember(names ...string) string {
+	if v.ofContestant() && len(v.judges) > 1 {
+		for i, judge := range v.judges {
+			if slices.Contains(names, judge) && len(v.views[i]) == 0 {
+				return judge + " has said nothing since its start"
 			}
 		}
 	}

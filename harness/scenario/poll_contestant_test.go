@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/history"
 	"gossiprpc/harness/internal/syntax"
+	"gossiprpc/harness/internal/timeline"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/gossip"
 )
@@ -26,15 +26,15 @@ func TestStartWaitsAsLongAsTheScriptAwaitsJoining(t *testing.T) {
 		"await joined\nawait joined within 5m":         0,
 		"await dead node1 within 5m":                   0,
 	} {
-		r := &run{options: DefaultOptions(), script: syntax.Parse([]byte(script)), folder: &folder{}}
+		r := &plan{options: DefaultOptions(), script: syntax.Parse([]byte(script))}
 		r.options.Backend = foreign{sim.Backend{}}
-		if spec, err := r.readSpec([]string{"4", "swim"}); spec.Joining != want || err != nil {
-			t.Errorf("%q: %v, %v, want %v", script, spec.Joining, err, want)
+		if err := r.readCluster([]string{"4", "swim"}, ""); r.spec.Joining != want || err != nil {
+			t.Errorf("%q: %v, %v, want %v", script, r.spec.Joining, err, want)
 		}
 	}
 }
 
-// TestSilenceOfAMemberIsNoVerdict lets node 4 die while the jurors up run. The others start afterwards.
+// TestSilenceOfAMemberIsNoVerdict lets node 4 die while the nodes in up run. The others start afterwards.
 func TestSilenceOfAMemberIsNoVerdict(t *testing.T) {
 	for _, c := range []struct{ when, up, views, want string }{ // want: dead nodes, reasons, a mute member
 		{"all say down", "123", "-aaf a-af aa-f", "[4] [only 3 nodes said down of 4] "},
@@ -45,19 +45,18 @@ func TestSilenceOfAMemberIsNoVerdict(t *testing.T) {
 		{"only a leader says down", "123", "-aaf a-aa aa-a", "[] [only 1 said down of 4] "},
 		{"a member starts after the death", "13", "-aaf a-a- aa-f", "[4] [only 1 3 said down of 4] "},
 	} {
-		j := &jury{Deciding: opinionated{views: strings.Fields(c.views)}}
-		r := &run{nodes: map[string]*nodeTruth{}, court: j, watcher: history.Watch(j, true)}
-		j.run, r.options.Backend = r, foreign{}
+		j := viewsOf(c.views, timeline.Action{Verb: timeline.Kill, Processes: []string{"4"}})
+		j.plan.options.Backend = foreign{}
 		for _, name := range j.Nodes() {
-			r.nodes[name] = &nodeTruth{up: name != "4"}
-			r.watcher.Runs(j.Address(name), strings.Contains(c.up, name))
+			j.metrics.watcher.Runs(j.Address(name), strings.Contains(c.up, name))
 		}
-		r.watcher.Runs("2", true)
+		j.metrics.watcher.Runs("2", true)
 		_, dead, err := j.AliveDead(t.Context())
 		for _, view := range j.views { // a contestant's view lacks the members of which it has said nothing
 			maps.DeleteFunc(view, func(_ gossip.Address, o harness.Opinion) bool { return o == "" })
 		}
-		if got := fmt.Sprint(dead, r.unsaid([]string{"4"}), " ", r.mute(j.Nodes())); got != c.want || err != nil {
+		got := fmt.Sprint(dead, j.missingVerdicts([]string{"4"}), " ", j.silentMember(j.Nodes()...))
+		if got != c.want || err != nil {
 			t.Errorf("%s: %q, %v, want %q", c.when, got, err, c.want)
 		}
 	}

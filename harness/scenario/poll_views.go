@@ -10,131 +10,141 @@ import (
 
 	"gossiprpc/gossipnode/door/textbook"
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/timeline"
 	"gossiprpc/internal/gossip"
 )
 
-// court gives the verdicts of a run. It is the cluster with its monitor, or a jury.
-type court interface {
+// verdictSource answers queries about verdicts and suspicions, as the monitor does.
+type verdictSource interface {
 	AliveDead(ctx context.Context) (live, dead []gossip.Address, err error)
 	SuspectMatrix(ctx context.Context) ([][]int, error)
 	Mapping(ctx context.Context) (map[gossip.Address]int, error)
 }
 
-// jury gives the verdicts of a cluster without a monitor. It consists of the nodes that are not down, paused or
-// cut off. A node is dead if no juror counts on it any more, and has a sign of life if no juror has given it up.
-type jury struct {
+// nodeViews is the verdictSource of a cluster without a monitor. It combines the views of the judges, which are the
+// nodes that are not down, paused or cut off. A node is dead once no judge considers it alive or merely suspects it. It
+// has a sign of life while no judge considers it failed or gone.
+type nodeViews struct {
 	harness.Deciding
-	run *run
+	plan     *plan
+	timeline *timeline.Timeline
+	metrics  *metrics
 
-	jurors []string
-	views  []harness.View // of the jurors
+	// views has the last answer of each of the judges, and asked is when these answers came.
+	judges []string
+	views  []harness.View
 	asked  time.Time
 }
 
-// ask brings the views up to date. Each view has all nodes, so the same jurors are asked only once in a
-// polling interval.
-func (j *jury) ask(ctx context.Context) error {
-	nodes := j.run.nodes
-	jurors := without(j.Nodes(), func(name string) bool { return !nodes[name].up || nodes[name].ended })
-	if len(jurors) == 0 { // a partition has named all nodes, so its first group judges
-		jurors = without(j.run.firstSide, func(name string) bool { return nodes[name].ended })
+func (v *nodeViews) expire() { v.asked = time.Time{} }
+
+// ask brings the views up to date. That is costly, so it asks the same judges only once in a polling interval.
+func (v *nodeViews) ask(ctx context.Context) error {
+	judges := v.timeline.Nodes(v.timeline.Up)
+	if groups := v.timeline.State().Groups; len(judges) == 0 && groups != nil {
+		judges = without(groups[0], v.timeline.HasEnded) // the partition names all nodes, so its first group judges
 	}
-	if slices.Equal(jurors, j.jurors) && j.Now().Sub(j.asked) < j.run.spec.Polling() {
+	if slices.Equal(judges, v.judges) && v.Now().Sub(v.asked) < v.plan.spec.Polling() {
 		return nil
 	}
-	j.run.noteUnmeasured(j.run.watcher.Recall(ctx))
-	views, err := j.Views(ctx, jurors...)
+	v.metrics.logUnmeasured(v.metrics.watcher.Recall(ctx))
+	views, err := v.Views(ctx, judges...)
 	if err == nil {
-		j.jurors, j.views, j.asked = jurors, views, j.Now()
-		j.run.watcher.SawViews(jurors, views)
+		v.judges, v.views, v.asked = judges, views, v.Now()
+		v.metrics.watcher.SawViews(judges, views)
 	}
 	return err
 }
 
-// any reports whether a juror has such an opinion of a node. The node's own counts only if it is the only juror.
-func (j *jury) any(node string, has func(harness.Opinion) bool) bool {
-	if slices.Equal(j.jurors, []string{node}) {
+// any reports whether a judge has such an opinion of a node. The node's own counts only if it is the only judge.
+func (v *nodeViews) any(node string, has func(harness.Opinion) bool) bool {
+	if slices.Equal(v.judges, []string{node}) {
 		return has(harness.Alive)
 	}
-	about := j.Address(node)
-	for i, view := range j.views {
-		if j.jurors[i] != node && has(view[about]) {
+	about := v.Address(node)
+	for i, view := range v.views {
+		if v.judges[i] != node && has(view[about]) {
 			return true
 		}
 	}
 	return false
 }
 
-// staysDead reports whether the verdict about a killed node stands, although some jurors only suspect the node. A
-// restarted juror does that when it finds a dead node among its seeds. Its suspicion is no sign of life.
-func (j *jury) staysDead(node string) bool {
+// staysDead reports whether the verdict about a killed node stands, although some judges only suspect the node. A
+// restarted judge does that when it finds a dead node among its seeds. Its suspicion is no sign of life.
+func (v *nodeViews) staysDead(node string) bool {
 	alive := func(o harness.Opinion) bool { return o == harness.Alive }
-	return j.run.dead[node] && j.run.nodes[node].ended && j.any(node, harness.Opinion.Gone) && !j.any(node, alive)
+	return v.timeline.Verdicts().Dead[node] && v.timeline.HasEnded(node) &&
+		v.any(node, harness.Opinion.Gone) && !v.any(node, alive)
 }
 
-// AliveDead leaves out the nodes of which no juror has ever had news.
-func (j *jury) AliveDead(ctx context.Context) (live, dead []gossip.Address, err error) {
-	err = j.ask(ctx)
-	for _, node := range j.Nodes() {
+// AliveDead leaves out the nodes of which no judge has ever had news.
+func (v *nodeViews) AliveDead(ctx context.Context) (live, dead []gossip.Address, err error) {
+	err = v.ask(ctx)
+	for _, node := range v.Nodes() {
 		switch {
-		case j.any(node, harness.Opinion.Lives) && !j.staysDead(node) || len(j.owing(node)) > 0:
-			live = append(live, j.Address(node))
-		case j.any(node, harness.Opinion.Gone):
-			dead = append(dead, j.Address(node))
+		case v.any(node, harness.Opinion.Lives) && !v.staysDead(node) || len(v.undecided(node)) > 0:
+			live = append(live, v.Address(node))
+		case v.any(node, harness.Opinion.Gone):
+			dead = append(dead, v.Address(node))
 		}
 	}
 	return live, dead, err
 }
 
 // Signs implements [harness.Sensing].
-func (j *jury) Signs(ctx context.Context) ([]gossip.Address, error) {
-	live, _, err := j.AliveDead(ctx)
-	doubted := func(a gossip.Address) bool { return j.any(j.run.nameOf(a), harness.Opinion.Gone) }
-	return slices.DeleteFunc(live, doubted), err
+func (v *nodeViews) Signs(ctx context.Context) (living []gossip.Address, err error) {
+	live, _, err := v.AliveDead(ctx)
+	for _, node := range v.Nodes() {
+		if a := v.Address(node); slices.Contains(live, a) && !v.any(node, harness.Opinion.Gone) {
+			living = append(living, a)
+		}
+	}
+	return living, err
 }
 
-// accusers says which jurors have given up these running nodes.
-func (j *jury) accusers(nodes []string) string {
+// accusers says which judges have given up these running nodes.
+func (v *nodeViews) accusers(nodes []string) string {
 	var parts []string
 	for _, node := range nodes {
-		by := without(j.jurors, func(juror string) bool {
-			return !j.views[slices.Index(j.jurors, juror)][j.Address(node)].Gone()
+		by := without(v.judges, func(judge string) bool {
+			return !v.views[slices.Index(v.judges, judge)][v.Address(node)].Gone()
 		})
 		parts = append(parts, node+" is declared failed by "+strings.Join(few(by), " "))
 	}
-	text, spec := strings.Join(few(parts), ", "), j.run.spec
+	text, spec, size := strings.Join(few(parts), ", "), v.plan.spec, v.timeline.Size()
 	if spec.Protocol.Family() != textbook.Classic.Name {
 		return text
 	}
 	// The comment of textbook.Classic has this rule of thumb.
-	if need := time.Duration(3.5 * math.Log2(float64(spec.Nodes)) * float64(spec.Timing.Gossip)); need > spec.Timing.Fail {
+	if need := time.Duration(3.5 * math.Log2(float64(size)) * float64(spec.Timing.Gossip)); need > spec.Timing.Fail {
 		text += fmt.Sprintf("; classic needs a T_fail of about %s at %d nodes, and has %s",
-			seconds(need), spec.Nodes, seconds(spec.Timing.Fail))
+			seconds(need), size, seconds(spec.Timing.Fail))
 	}
 	return text
 }
 
-// SuspectMatrix has empty rows for the nodes that are not jurors.
-func (j *jury) SuspectMatrix(ctx context.Context) ([][]int, error) {
-	nodes, err := j.Nodes(), j.ask(ctx)
+// SuspectMatrix has empty rows for the nodes that are not judges.
+func (v *nodeViews) SuspectMatrix(ctx context.Context) ([][]int, error) {
+	nodes, err := v.Nodes(), v.ask(ctx)
 	matrix := make([][]int, len(nodes))
-	for i, view := range j.views {
+	for i, view := range v.views {
 		row := make([]int, len(nodes))
 		for k, node := range nodes {
-			if o := view[j.Address(node)]; o == harness.Suspected || o.Gone() {
+			if o := view[v.Address(node)]; o == harness.Suspected || o.Gone() {
 				row[k] = 1
 			}
 		}
-		matrix[slices.Index(nodes, j.jurors[i])] = row
+		matrix[slices.Index(nodes, v.judges[i])] = row
 	}
 	return matrix, err
 }
 
 // Mapping has the order of the nodes' names.
-func (j *jury) Mapping(context.Context) (map[gossip.Address]int, error) {
+func (v *nodeViews) Mapping(context.Context) (map[gossip.Address]int, error) {
 	order := map[gossip.Address]int{}
-	for i, node := range j.Nodes() {
-		order[j.Address(node)] = i
+	for i, node := range v.Nodes() {
+		order[v.Address(node)] = i
 	}
 	return order, nil
 }

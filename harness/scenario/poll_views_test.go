@@ -9,6 +9,7 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
+	"gossiprpc/harness/internal/timeline"
 	"gossiprpc/internal/gossip"
 )
 
@@ -36,8 +37,17 @@ func (c opinionated) Views(_ context.Context, nodes ...string) (views []harness.
 	return views, nil
 }
 
-// TestJury checks whose opinions make the verdict.
-func TestJury(t *testing.T) {
+// viewsOf returns the views of an opinionated cluster after an action.
+func viewsOf(views string, a timeline.Action) *nodeViews {
+	c, t := opinionated{views: strings.Fields(views)}, &timeline.Timeline{}
+	for _, a := range []timeline.Action{{Verb: timeline.Start, Processes: c.Nodes()}, a} {
+		t.Begin(c.Now(), a)
+		t.End(c.Now(), c.Now())
+	}
+	return &nodeViews{Deciding: c, plan: &plan{}, timeline: t, metrics: &metrics{watcher: history.Watch(c, true)}}
+}
+
+func TestWhoseViewsMakeTheVerdict(t *testing.T) {
 	for _, c := range []struct{ when, up, views, want string }{ // want: alive, dead, signs of life
 		{"nobody knows anybody", "1234", "a--- -a-- --a- ---a", "[] [] []"},
 		{"all know each other", "1234", "aaaa aaaa aaaa aaaa", "[1 2 3 4] [] [1 2 3 4]"},
@@ -47,11 +57,13 @@ func TestJury(t *testing.T) {
 		{"a node is cut off", "12", "aaff aaff ffaf aaaa", "[1 2] [3 4] [1 2]"},
 		{"a partition names all nodes", "", "aaff aaff ffaf aaaa", "[3] [1 2 4] [3]"},
 	} {
-		j := &jury{Deciding: opinionated{views: strings.Fields(c.views)}}
-		j.run = &run{nodes: map[string]*nodeTruth{}, firstSide: []string{"3"}, watcher: history.Watch(j, true)}
-		for _, name := range j.Nodes() {
-			j.run.nodes[name] = &nodeTruth{up: strings.Contains(c.up, name)}
+		partition := timeline.Action{Verb: timeline.Partition}
+		for _, name := range []string{"3", "1", "2", "4"} {
+			if !strings.Contains(c.up, name) {
+				partition.Groups = append(partition.Groups, []string{name})
+			}
 		}
+		j := viewsOf(c.views, partition)
 		alive, dead, err := j.AliveDead(t.Context())
 		signs, errSigns := j.Signs(t.Context())
 		if got := fmt.Sprint(alive, dead, signs); got != c.want || err != nil || errSigns != nil {

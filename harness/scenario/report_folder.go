@@ -29,8 +29,10 @@ type folder struct {
 	path   string
 	events *os.File
 	lines  *os.File
-	told   func(event []byte) // receives each event; may be nil
-	err    error              // the first failure to write; reported at the end
+	// onEvent receives each line of events.jsonl. Optional.
+	onEvent func(line []byte)
+	// err is the first failure to write. It is reported at the end.
+	err error
 }
 
 // MakeFolder creates a folder for one run under root, and returns its path. If root is new, a .gitignore file keeps
@@ -80,13 +82,13 @@ func newFolder(root, name string, now time.Time) (*folder, error) {
 	return f, nil
 }
 
-func (f *folder) event(at time.Duration, what string, detail any) {
-	line, err := json.Marshal(map[string]any{"at_s": at.Seconds(), "time": time.Now(), "event": what, "detail": detail})
+func (f *folder) event(e eventLine) {
+	line, err := json.Marshal(e)
 	if err == nil {
 		_, err = f.events.Write(append(line, '\n'))
 	}
-	if err == nil && f.told != nil {
-		f.told(line)
+	if err == nil && f.onEvent != nil {
+		f.onEvent(line)
 	}
 	f.note(err)
 }
@@ -121,6 +123,14 @@ func (f *folder) finish(o Outcome, p Progress) error {
 		p.Event(o.Took, text)
 	}
 	return errors.Join(err, f.close())
+}
+
+func writeJSON(path string, v any) error {
+	text, err := json.MarshalIndent(v, "", "  ")
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(path, append(text, '\n'), 0o644)
 }
 
 func (f *folder) close() error {

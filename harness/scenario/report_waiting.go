@@ -1,13 +1,15 @@
 package scenario
 
 import (
+	"context"
 	"fmt"
-	"slices"
 	"strings"
+	"time"
 
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/timeline"
 )
 
 // Up to these sizes, a run reports each change of the suspicions about a node that is down.
@@ -16,53 +18,134 @@ const (
 	mostDownToFollow = 3
 )
 
+// statusReporter tells the user about new verdicts, and about the suspicions that the run is waiting for.
+type statusReporter struct {
+	shared
+	source verdictSource
+
+	// updated is when the status of the running wait was last shown.
+	updated time.Time
+	// said has the last line that was printed about each node.
+	said map[string]string
+}
+
+// receive reports a new verdict.
+func (s *statusReporter) receive(_ time.Time, e timeline.Event) {
+	v, ok := e.(timeline.VerdictChanged)
+	if !ok {
+		return
+	}
+	judge := s.plan.judge()
+	if s.plan.spec.Alone && v.Change == timeline.DeclaredAlive { // "await alive" says when the others have followed
+		judge = "a first node"
+	}
+	format := map[timeline.Change]string{
+		timeline.DeclaredDead:  "%s declares %s failed%s",
+		timeline.DeclaredAlive: "%s declares %s alive%s",
+		timeline.Forgotten:     "%s no longer knows %s%s",
+	}[v.Change]
+	s.log.say(format, judge, strings.Join(v.Nodes, " "), s.sinceAction(v.Nodes))
+}
+
+// sinceAction returns a text such as " (3.0 s after the kill)" for a message about some nodes. If the last action on
+// nodes was about other nodes, the text names those.
+func (s *statusReporter) sinceAction(nodes []string) string {
+	step := s.timeline.LastOnNodes()
+	if step == nil {
+		return ""
+	}
+	action := step.String()
+	if step.Concerns(nodes) {
+		action = "the " + step.Word()
+	}
+	return fmt.Sprintf(" (%s after %s)", seconds(s.cluster.Now().Sub(step.CountsFrom)), action)
+}
+
+// beginWait must be called at the start of each wait.
+func (s *statusReporter) beginWait() {
+	s.updated = time.Time{}
+	if step := s.timeline.LastOnNodes(); s.plan.options.Explain && step != nil && step.Returns {
+		s.updated = s.cluster.Now() // most returns are noticed at once, and need no status
+	}
+}
+
+// waiting updates the status of the running wait about once a second, or more often at a higher speed.
+func (s *statusReporter) waiting(what, detail string) {
+	interval := max(time.Duration(float64(time.Second)/s.plan.options.Speed), 200*time.Millisecond)
+	if now := s.cluster.Now(); what != briefWait && now.Sub(s.updated) >= interval {
+		s.updated = now
+		s.explain(what, detail)
+	}
+}
+
 // explain tells what the run waits for, and who suspects the nodes that are down and have no verdict. With
 // [Options.Explain] it leaves out detail, and a small cluster gets a line for each change of the suspicions.
-func (r *run) explain(what, detail string) {
-	if what == briefWait {
-		return
-	}
-	if r.options.Explain {
+func (s *statusReporter) explain(what, detail string) {
+	if s.plan.options.Explain {
 		detail = ""
 	}
-	_, unheard := r.options.Progress.(Events)
-	if what == returnWait && !unheard && r.explainReturn() {
+	_, eventsOnly := s.plan.options.Progress.(Events)
+	if what == returnWait && !eventsOnly && s.explainReturn() {
 		return
 	}
-	down := without(r.cluster.Nodes(), func(n string) bool { return r.nodes[n].up || r.dead[n] })
-	if !unheard && r.monitorUp && len(down) > 0 {
-		opinions := r.opinions()
+	down := s.timeline.Nodes(func(n string) bool { return !s.timeline.Up(n) && !s.timeline.Verdicts().Dead[n] })
+	if !eventsOnly && !s.timeline.MonitorDown() && len(down) > 0 {
+		opinions := s.opinions()
 		switch by, not := opinions(down[0]); {
 		case len(by)+len(not) == 0: // the opinions cannot be read
-		case r.follows() && len(down) <= mostDownToFollow:
+		case s.follows() && len(down) <= mostDownToFollow:
 			for _, node := range down {
 				by, not = opinions(node)
-				r.sayChange(node, explanation(node, by, not))
+				s.sayChange(node, explanation(node, by, not))
 			}
 			return
 		default:
 			detail = fmt.Sprintf("%s; %d of %d suspect %s", detail, len(by), len(by)+len(not), down[0])
 		}
 	}
-	r.options.Progress.Waiting(r.elapsed(), what, strings.TrimPrefix(detail, "; "))
+	s.log.waiting(what, strings.TrimPrefix(detail, "; "))
+}
+
+// opinions reads the suspect matrix. It returns a function that lists the running observers that suspect a node, and
+// those that do not. Both lists are empty if the node is declared dead, or if the matrix cannot be read.
+func (s *statusReporter) opinions() func(observed string) (by, not []string) {
+	ctx, cancel := context.WithTimeout(s.ctx, 2*time.Second)
+	defer cancel()
+	matrix, errM := s.source.SuspectMatrix(ctx)
+	mapping, errI := s.source.Mapping(ctx)
+	return func(observed string) (by, not []string) {
+		j, known := mapping[s.cluster.Address(observed)]
+		if errM != nil || errI != nil || !known || s.timeline.Verdicts().Dead[observed] {
+			return nil, nil
+		}
+		for _, observer := range s.cluster.Nodes() {
+			switch i, ok := mapping[s.cluster.Address(observer)]; {
+			case !ok || observer == observed || !s.timeline.Up(observer) || i >= len(matrix) || j >= len(matrix[i]):
+			case matrix[i][j] == 1:
+				by = append(by, observer)
+			default:
+				not = append(not, observer)
+			}
+		}
+		return by, not
+	}
 }
 
 // follows reports whether the run prints a line for each change of what the nodes believe.
-func (r *run) follows() bool {
-	return r.options.Explain && r.again == nil && len(r.cluster.Nodes()) <= mostToFollow
+func (s *statusReporter) follows() bool {
+	return s.plan.options.Explain && !s.log.inRepeat() && s.timeline.Size() <= mostToFollow
 }
 
 // sayChange says who suspects a node, unless that has not changed. The first time, it also gives the reason.
-func (r *run) sayChange(node, text string) {
-	if text == r.nodes[node].explained {
+func (s *statusReporter) sayChange(node, text string) {
+	if text == s.said[node] {
 		return
 	}
-	_, foreign := r.options.Backend.(harness.Foreign)
-	if !foreign && !slices.ContainsFunc(r.cluster.Nodes(), func(n string) bool { return r.nodes[n].explained != "" }) {
-		r.say("the rule: nodes suspect a peer %s", reason(r.spec))
+	if len(s.said) == 0 && !s.plan.foreign() {
+		s.log.say("the rule: nodes suspect a peer %s", reason(s.plan.spec))
 	}
-	r.nodes[node].explained = text
-	r.say("%s", text)
+	s.said[node] = text
+	s.log.say("%s", text)
 }
 
 // reason returns why the observers of a cluster suspect a node.
@@ -90,21 +173,4 @@ func explanation(node string, by, not []string) string {
 		return "all others suspect " + node
 	}
 	return fmt.Sprintf("%s is suspected by %s, not yet by %s", node, listed(by), listed(not))
-}
-
-// listed returns the names of a few nodes, or the number of many.
-func listed(nodes []string) string {
-	if len(nodes) > 2 {
-		return plural(len(nodes), "node")
-	}
-	return strings.Join(nodes, " ")
-}
-
-// remark is like say, for details that an explained run has only in its log.
-func (r *run) remark(format string, args ...any) {
-	if r.options.Explain {
-		r.folder.log(r.elapsed(), fmt.Sprintf(format, args...))
-		return
-	}
-	r.say(format, args...)
 }

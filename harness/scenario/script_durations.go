@@ -10,10 +10,10 @@ import (
 	"gossiprpc/gossipnode/protocol"
 )
 
-// spans parses the durations in scripts. A duration is a sum of terms, such as "2*fail+gossip".
+// durations parses the durations in scripts. A duration is a sum of terms, such as "2*fail+gossip".
 // Each term is a Go duration at SPEED=1 ("20s"), one of the cluster's intervals (heartbeat,
 // gossip, fail) or the detection bound (bound). A term may have a factor.
-type spans struct {
+type durations struct {
 	speed  float64
 	timing protocol.Timing // the cluster's timing, already divided by speed
 	bound  time.Duration
@@ -24,7 +24,7 @@ const mostSpan = 365 * 24 * time.Hour
 
 const spanHelp = `want terms such as 20s, fail, 2*gossip or bound, joined by '+'`
 
-func (s spans) parse(text string) (time.Duration, error) {
+func (s durations) parse(text string) (time.Duration, error) {
 	var sum time.Duration
 	for term := range strings.SplitSeq(text, "+") {
 		d, ok := s.term(term)
@@ -38,7 +38,7 @@ func (s spans) parse(text string) (time.Duration, error) {
 	return sum, nil
 }
 
-func (s spans) term(term string) (time.Duration, bool) {
+func (s durations) term(term string) (time.Duration, bool) {
 	factor, name, scaled := strings.Cut(term, "*")
 	times := 1.0
 	if !scaled {

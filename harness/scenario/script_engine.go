@@ -10,29 +10,35 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 )
 
-// command runs one word of a script. neg is true after a '!'.
-type command func(neg bool, args []string) error
+// handler runs one command of a script. neg is true after a '!'.
+type handler func(neg bool, args []string) error
 
 // interpret runs a script with testscript's engine, in the folder work. file is the script's name in the log and in
 // errors. interpret returns the engine, and the error that has ended the script.
-func (r *run) interpret(work, name, file string, text []byte, commands map[string]command) (*engineT, error) {
+func (p *plan) interpret(work, name, file string, text []byte, handlers map[string]handler) (*engineT, error) {
 	t, script := &engineT{}, filepath.Join(work, name+".txt")
 	if err := os.WriteFile(script, text, 0o644); err != nil {
 		return t, err
 	}
-	p := testscript.Params{
-		Files: []string{script}, WorkdirRoot: work, Setup: r.setup,
-		Condition: func(c string) (bool, error) { return r.options.Holds(c), nil },
+	params := testscript.Params{
+		Files: []string{script}, WorkdirRoot: work,
+		Setup: func(env *testscript.Env) error {
+			for name, value := range p.options.variables() {
+				env.Setenv(name, value)
+			}
+			return nil
+		},
+		Condition: func(c string) (bool, error) { return p.options.Holds(c), nil },
 		Cmds:      map[string]func(*testscript.TestScript, bool, []string){},
 	}
 	var wordErr error
-	for word, do := range commands {
-		p.Cmds[word] = func(ts *testscript.TestScript, neg bool, args []string) {
+	for word, do := range handlers {
+		params.Cmds[word] = func(ts *testscript.TestScript, neg bool, args []string) {
 			wordErr = do(neg, args)
 			ts.Check(wordErr)
 		}
 	}
-	t.Run(name, func(t testscript.T) { testscript.RunT(t, p) })
+	t.Run(name, func(t testscript.T) { testscript.RunT(t, params) })
 	t.log = strings.NewReplacer(script, file, engineKill, "kill").Replace(t.log)
 	return t, t.result(wordErr)
 }

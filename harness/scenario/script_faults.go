@@ -17,7 +17,7 @@ func (o Options) checkFaults(ctx context.Context, file string, script syntax.Scr
 	if _, limited := o.Backend.(harness.Limited); !limited || o.Holds("sim") {
 		return nil
 	}
-	virtual := slices.Collect(maps.Keys(virtualWords()))
+	virtual := slices.Collect(maps.Keys(simCommands()))
 	lacks := func(name string) bool {
 		return slices.Contains(virtual, name) ||
 			slices.Contains([]string{"partition", "cut", "loss"}, name) && !harness.Can(o.Backend, name)
@@ -46,25 +46,3 @@ func (o Options) checkFaults(ctx context.Context, file string, script syntax.Scr
 type scriptError struct{ error }
 
 func (e scriptError) Unwrap() []error { return []error{e.error, ErrScript} }
-
-// reach waits for the first answer of a real monitor. Without it, every expectation would fail, although the harness
-// has seen nothing of the cluster. The error therefore makes the result unknown.
-func (r *run) reach() error {
-	if r.virtual() || r.spec.Alone {
-		return nil
-	}
-	for deadline := r.cluster.Now().Add(r.blindness()); ; {
-		ctx, cancel := context.WithTimeout(r.ctx, r.blindness())
-		_, _, err := r.cluster.AliveDead(ctx)
-		cancel()
-		if err == nil {
-			return nil
-		}
-		if !r.cluster.Now().Before(deadline) {
-			return fmt.Errorf("the harness cannot reach the monitor: %w", err)
-		}
-		if err := r.cluster.Wait(r.ctx, r.step()); err != nil {
-			return err
-		}
-	}
-}

@@ -19,7 +19,7 @@ var wordGroups = []struct{ title, names string }{
 func Words() string {
 	var b strings.Builder
 	b.WriteString(exampleHelp)
-	table := words()
+	table := commandTable()
 	for _, group := range wordGroups {
 		fmt.Fprintf(&b, "\n%s:\n", group.title)
 		for name := range strings.FieldsSeq(group.names) {

@@ -14,7 +14,7 @@ func TestHelpHasEachCommandOnce(t *testing.T) {
 		grouped = append(grouped, strings.Fields(group.names)...)
 	}
 	slices.Sort(grouped)
-	if want := slices.Sorted(maps.Keys(words())); !slices.Equal(grouped, want) {
+	if want := slices.Sorted(maps.Keys(commandTable())); !slices.Equal(grouped, want) {
 		t.Errorf("the groups have %q, want %q", grouped, want)
 	}
 }

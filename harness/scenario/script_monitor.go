@@ -10,14 +10,6 @@ import (
 	"gossiprpc/harness/internal/syntax"
 )
 
-// judge names who declares nodes dead: the monitor, or the nodes themselves if there is none.
-func (r *run) judge() string {
-	if r.options.Holds(harness.Monitor) {
-		return "the monitor"
-	}
-	return "the cluster"
-}
-
 // CheckMonitor returns an error for the first line that needs a monitor or a provider, if the cluster
 // has none. Lines behind the condition [monitor] do not count, and none after "[!monitor] stop" or skip.
 func (o Options) CheckMonitor(file string, text []byte) error {
@@ -60,7 +52,7 @@ func needsMonitor(name string, args []string) error {
 		}
 		return err
 	}
-	if _, ours := words()[name]; !ours {
+	if _, ours := commandTable()[name]; !ours {
 		return nil
 	}
 	result := name == "expect" && !slices.Contains([]string{"dead", "alive", "rules"}, args[0]) && !strings.HasPrefix(args[0], "$") ||

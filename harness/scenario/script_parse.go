@@ -82,7 +82,7 @@ func CheckGuest(file string, text []byte) error {
 		return fmt.Errorf("%s: %w: it has files in it, want words only", file, ErrScript)
 	}
 	for _, l := range script.Lines {
-		if _, ours := words()[l.Command]; !ours && !slices.Contains(harmless, l.Command) {
+		if _, ours := commandTable()[l.Command]; !ours && !slices.Contains(harmless, l.Command) {
 			err := fmt.Errorf("%q is a word of testscript's own, want one of %s", l.Command, ownWords())
 			return placed(file, l, err)
 		}
@@ -94,7 +94,7 @@ func CheckGuest(file string, text []byte) error {
 var harmless = []string{"skip", "stop"}
 
 // ownWords lists the words that act on a cluster or observe it.
-func ownWords() string { return strings.Join(slices.Sorted(maps.Keys(words())), ", ") }
+func ownWords() string { return strings.Join(slices.Sorted(maps.Keys(commandTable())), ", ") }
 
 // ReadLine returns the command of a line and its arguments. Its error wraps [ErrScript] if the language lacks the
 // command, or if the number of arguments is wrong.
@@ -107,7 +107,7 @@ func ReadLine(line string) (word string, args []string, err error) {
 }
 
 func isWord(name string) bool {
-	_, ours := words()[name]
+	_, ours := commandTable()[name]
 	return ours || slices.Contains(engineWords, name)
 }
 
@@ -118,7 +118,7 @@ func checkWord(name string, args []string) error {
 	if name == "stop" && len(args) > 0 && processName.MatchString(args[0]) { // the run would pass without its other lines
 		return fmt.Errorf("stop %s: stop ends the script, not a process; want kill, pause or interrupt", args[0])
 	}
-	w, ok := words()[name]
+	w, ok := commandTable()[name]
 	if !ok {
 		if slices.Contains(engineWords, name) {
 			return nil

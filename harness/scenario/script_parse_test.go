@@ -33,7 +33,7 @@ func TestParserAgreesWithTheEngine(t *testing.T) {
 		}
 		text.WriteString(pick("\n", "\r\n"))
 	}
-	r := &run{options: Options{Backend: sim.Backend{}}, script: syntax.Parse([]byte(text.String()))}
+	r := &plan{options: Options{Backend: sim.Backend{}}, script: syntax.Parse([]byte(text.String()))}
 	var got, want []string
 	for _, l := range r.lines() {
 		if l.Command == "note" {
@@ -44,7 +44,7 @@ func TestParserAgreesWithTheEngine(t *testing.T) {
 		want = append(want, fmt.Sprintf("%q", args))
 		return nil
 	}
-	_, err := r.interpret(t.TempDir(), "s", "s.txt", r.script.Format(forEngine), map[string]command{"note": note})
+	_, err := r.interpret(t.TempDir(), "s", "s.txt", r.script.Format(forEngine), map[string]handler{"note": note})
 	if diff := cmp.Diff(want, got); err != nil || diff != "" || len(want) == 0 {
 		t.Errorf("%v after %d lines\n%s", err, len(want), diff)
 	}
@@ -60,7 +60,7 @@ func TestMayExpect(t *testing.T) {
 		"[docker] expect gossip":                 false,
 		"expect within gossip":                   false,
 	} {
-		r := &run{options: Options{Backend: sim.Backend{}}, script: syntax.Parse([]byte(text))}
+		r := &plan{options: Options{Backend: sim.Backend{}}, script: syntax.Parse([]byte(text))}
 		if got := r.mayExpect("gossip"); got != want {
 			t.Errorf("%q: %t, want %t", text, got, want)
 		}

@@ -36,18 +36,18 @@ func Rehearse(ctx context.Context, o Options, file string, text []byte) (_ Rehea
 	if err != nil {
 		return Rehearsal{}, err
 	}
-	u := &understudy{Backend: o.Backend}
-	o.Backend, o.Progress = u, Silent{}
-	u.run = &run{ctx: ctx, options: o, folder: f, script: script, cases: []CaseResult{{}}}
-	err = errors.Join(u.play(file, script), u.run.close(), f.close())
-	if err == nil && u.run.cluster == nil {
-		err = fmt.Errorf("%s: the script starts no cluster on %s, want a line such as: cluster 8 rr", file, u.Name())
+	b := &rehearsalBackend{Backend: o.Backend}
+	o.Backend, o.Progress = b, Silent{}
+	b.run = newRun(ctx, o, f, script)
+	err = errors.Join(b.runScript(file, script), b.run.close(), f.close())
+	if err == nil && b.run.cluster == nil {
+		err = fmt.Errorf("%s: the script starts no cluster on %s, want a line such as: cluster 8 rr", file, b.Name())
 	}
-	return u.Rehearsal, err
+	return b.Rehearsal, err
 }
 
-// understudy has the name and the limits of a backend, but its cluster is simulated.
-type understudy struct {
+// rehearsalBackend has the name and the limits of a backend, but its cluster is simulated.
+type rehearsalBackend struct {
 	harness.Backend
 	Rehearsal
 	run      *run
@@ -58,79 +58,82 @@ type understudy struct {
 var errNoWait = errors.New("a rehearsal does not wait")
 
 // Cannot implements [harness.Limited].
-func (u *understudy) Cannot() []string {
-	return slices.DeleteFunc(syntax.Conditions(), func(c string) bool { return harness.Can(u.Backend, c) })
+func (b *rehearsalBackend) Cannot() []string {
+	return slices.DeleteFunc(syntax.Conditions(), func(c string) bool { return harness.Can(b.Backend, c) })
 }
 
 // Start starts a simulated cluster.
-func (u *understudy) Start(ctx context.Context, s harness.ClusterSpec) (harness.Cluster, error) {
-	if s.Unrecorded = true; u.Name() != "sim" {
+func (b *rehearsalBackend) Start(ctx context.Context, s harness.ClusterSpec) (harness.Cluster, error) {
+	if s.Unrecorded = true; b.Name() != "sim" {
 		s.TLS, s.Key = false, ""
 	}
 	return sim.Backend{
 		World: func(c sim.Config) (_ *sim.World, err error) {
-			u.world, err = sim.New(c)
-			return u.world, err
+			b.world, err = sim.New(c)
+			return b.world, err
 		},
 		Pass: func(_ context.Context, d time.Duration) error {
-			if !u.starting {
+			if !b.starting {
 				return errNoWait
 			}
-			u.world.Run(d)
+			b.world.Run(d)
 			return nil
 		},
 	}.Start(ctx, s)
 }
 
-// play runs the script's lines. Testscript's own words get a prefix, and are only noted.
-func (u *understudy) play(file string, script syntax.Script) error {
-	variables := u.run.options.variables()
+// runScript runs the script's lines. Testscript's own words get a prefix, and are only noted.
+func (b *rehearsalBackend) runScript(file string, script syntax.Script) error {
+	variables := b.run.plan.options.variables()
 	for _, f := range script.Files {
-		u.Lines = append(u.Lines, os.Expand(string(f.Data), func(name string) string { return variables[name] }))
+		b.Lines = append(b.Lines, os.Expand(string(f.Data), func(name string) string { return variables[name] }))
 	}
 	script.Files = nil // a rehearsal writes no files
-	commands := map[string]command{}
+	commands := map[string]handler{}
 	text := script.Format(func(name string) string {
 		if name == "env" || slices.Contains(harmless, name) {
 			return name
 		}
-		commands["rehearse-"+name] = func(neg bool, args []string) error { return u.word(name, neg, args) }
+		commands["rehearse-"+name] = func(neg bool, args []string) error { return b.execute(name, neg, args) }
 		return "rehearse-" + name
 	})
-	t, err := u.run.interpret(u.run.folder.path, "script", file, text, commands)
-	if t.skipped && u.run.cluster != nil {
+	t, err := b.run.plan.interpret(b.run.log.folder.path, "script", file, text, commands)
+	if t.skipped && b.run.cluster != nil {
 		return nil
 	}
 	return err
 }
 
-// word plays one line. It ignores the errors that only the rehearsal has.
-func (u *understudy) word(name string, neg bool, args []string) error {
-	line := strings.Join(append([]string{name}, args...), " ")
+// execute runs one line. It ignores the errors that only the rehearsal has.
+func (b *rehearsalBackend) execute(name string, neg bool, args []string) error {
+	text := line{name, args}.String()
 	if name != "cluster" {
-		u.Lines = append(u.Lines, line)
+		b.Lines = append(b.Lines, text)
 	}
-	if _, ours := words()[name]; !ours {
+	if _, ours := commandTable()[name]; !ours {
 		return nil
 	}
 	if name == "repeat" && checkWord(name, args) == nil {
 		times, lines, _ := repeated(args) // checkWord has read them
 		for _, l := range slices.Repeat(lines, times) {
-			if err := u.word(l[0], false, l[1:]); err != nil {
+			if err := b.execute(l[0], false, l[1:]); err != nil {
 				return err
 			}
 		}
 		return nil
 	}
-	u.starting = name == "cluster" || name == "restart" || name == "add"
-	err := u.run.word(name, neg, args)
+	b.starting = name == "cluster" || name == "restart" || name == "add"
+	err := b.run.execute(line{name, args}, neg)
 	if err == nil && name == "cluster" {
-		u.Cluster = u.run.spec
-		u.world.Run(time.Millisecond) // rates need some time
+		b.Cluster = b.run.plan.spec
+		b.Cluster.NoNetworkFaults = !b.run.plan.mayDisturbNetwork()
+		b.run.checks.cases.assumeResult()
+		b.world.Run(time.Millisecond) // rates need some time
 	}
-	realOnly := errors.Is(err, harness.ErrUnsupported) || u.run.machineList == nil && strings.Contains(line, machineWord)
+	noMachines := b.run.names == nil || b.run.names.machines == nil
+	realOnly := errors.Is(err, harness.ErrUnsupported) || noMachines && strings.Contains(text, machineWord)
 	needsTime := errors.Is(err, errNoWait) || errors.Is(err, errUnmeasured)
-	if needsTime || harness.Blames(err) || realOnly && u.Name() != "sim" {
+	if needsTime || harness.Blames(err) || realOnly && b.Name() != "sim" {
 		return nil
 	}
 	return err

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/syntax"
 )
 
 // Session is a running cluster that is controlled one command at a time. It records the commands
@@ -39,7 +40,7 @@ func Open(ctx context.Context, o Options) (*Session, error) {
 		return nil, err
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	s := &Session{run: &run{ctx: ctx, options: o, folder: f}, cancel: cancel}
+	s := &Session{run: newRun(ctx, o, f, syntax.Script{}), cancel: cancel}
 	if err := s.Do(fmt.Sprintf("cluster %d %s seed=%d", o.Nodes, o.Protocol, o.Seed)); err != nil {
 		cancel()
 		return nil, errors.Join(err, f.close())
@@ -60,39 +61,39 @@ func (s *Session) Do(line string) error {
 // wait or expect. It reports whether the line's expectation was met. If it was not, the
 // session continues, and its verdict says so.
 func (s *Session) Try(line string) (met bool, err error) {
-	err = s.do(line, slices.Sorted(maps.Keys(words())))
+	err = s.do(line, slices.Sorted(maps.Keys(commandTable())))
 	switch {
 	case err == nil:
 		return true, nil
 	case errors.Is(err, errStoodStill):
-		s.run.doubts = append(s.run.doubts, fmt.Sprintf("%s: %v", line, err))
+		s.run.findings.doubt("%s: %v", line, err)
 		return false, nil
-	case harness.Blames(err) && !errors.Is(err, harness.ErrEnded):
+	case isUnmet(err):
 		s.Wrong(fmt.Sprintf("%s: %v", line, err))
 		return false, nil
 	}
 	return false, err
 }
 
-func (s *Session) do(line string, allowed []string) error {
-	name, args, err := ReadLine(line)
+func (s *Session) do(text string, allowed []string) error {
+	name, args, err := ReadLine(text)
 	if err != nil {
 		return err
 	}
 	if !slices.Contains(allowed, name) {
 		return fmt.Errorf("%w: %q is not allowed here, want one of %s", ErrScript, name, strings.Join(allowed, ", "))
 	}
-	passed := s.run.elapsed() - s.last
-	if err := s.run.word(name, false, args); err != nil {
+	passed := s.run.log.elapsed() - s.last
+	if err := s.run.execute(line{name, args}, false); err != nil {
 		return err
 	}
 	if name != "cluster" && passed >= time.Millisecond {
 		// Times in scripts are those at SPEED=1.
-		atSpeed1 := time.Duration(float64(passed) * s.run.options.Speed)
+		atSpeed1 := time.Duration(float64(passed) * s.run.plan.options.Speed)
 		fmt.Fprintf(&s.script, "sleep %v\n", atSpeed1.Round(time.Millisecond))
 	}
-	fmt.Fprintln(&s.script, line)
-	s.last = s.run.elapsed()
+	fmt.Fprintln(&s.script, text)
+	s.last = s.run.log.elapsed()
 	return nil
 }
 
@@ -104,7 +105,7 @@ func (s *Session) During(do func()) error {
 		do()
 	}()
 	defer func() { <-ended }()
-	return s.run.until("something else to end", mostSpan, func() (bool, string, error) {
+	return s.run.poller.until("something else to end", mostSpan, func() (bool, string, error) {
 		select {
 		case <-ended:
 			return true, "", nil
@@ -117,37 +118,39 @@ func (s *Session) During(do func()) error {
 // Until watches the monitor's verdicts until done returns true. If that takes longer than limit, the error
 // [harness.Blames] the cluster. what, and the detail that done returns, are texts for people.
 func (s *Session) Until(what string, limit time.Duration, done func() (ok bool, detail string, err error)) error {
-	return s.run.until(what, limit, done)
+	return s.run.poller.until(what, limit, done)
 }
 
 // Wrong records an error that makes the session fail.
-func (s *Session) Wrong(text string) { s.run.wrong("%s", text) }
+func (s *Session) Wrong(text string) { s.run.findings.fail("%s", text) }
 
 // Judge returns the verdict on the session, and the reasons if it did not pass. Both are
 // kept in the session's folder. err is the error that ended the session early, or nil.
 func (s *Session) Judge(err error) (harness.Verdict, []string) {
-	s.verdict, s.reasons = judge(err, s.run.wrongs, s.run.doubts, s.run.expectations)
+	s.verdict, s.reasons = s.run.findings.verdict(err)
 	return s.verdict, s.reasons
 }
 
 // Verdicts returns the number of failure verdicts seen, and for each excuse the number of
 // false verdicts that it excused.
-func (s *Session) Verdicts() (all int, excused map[Excuse]int) { return s.run.verdicts, s.run.excused }
+func (s *Session) Verdicts() (all int, excused map[Excuse]int) {
+	return s.run.checks.falseFailures.verdicts, s.run.checks.falseFailures.excused
+}
 
 // Cluster returns the cluster for queries only. The session does not notice other changes to it.
 func (s *Session) Cluster() harness.Cluster { return s.run.cluster }
 
 // Wait lets a little time pass, and reports new verdicts of the monitor. It returns the cluster's time.
 func (s *Session) Wait() (time.Time, error) {
-	err := s.run.cluster.Wait(s.run.ctx, s.run.step())
+	err := s.run.cluster.Wait(s.run.ctx, s.run.plan.pollInterval())
 	if err == nil {
-		err = s.run.sample()
+		err = s.run.poller.poll()
 	}
 	return s.run.cluster.Now(), err
 }
 
 // Step returns how much time [Session.Wait] lets pass.
-func (s *Session) Step() time.Duration { return s.run.step() }
+func (s *Session) Step() time.Duration { return s.run.plan.pollInterval() }
 
 // Script returns the commands so far as a script.
 func (s *Session) Script() string { return s.script.String() }
@@ -156,20 +159,16 @@ func (s *Session) Script() string { return s.script.String() }
 func (s *Session) Nodes() int { return len(s.run.cluster.Nodes()) }
 
 // Folder returns the path of the run's folder.
-func (s *Session) Folder() string { return s.run.folder.path }
+func (s *Session) Folder() string { return s.run.log.folder.path }
 
 // Close ends the cluster and writes its script to the run's folder.
 func (s *Session) Close() error {
 	defer s.cancel()
 	r := s.run
-	took, past := r.elapsed(), r.history()
-	err := errors.Join(r.folder.keep("script.txt", []byte(s.Script())), r.close())
-	o := Outcome{
-		Name: r.options.Name, Verdict: s.verdict, Reasons: s.reasons, Protocol: r.protocolName(),
-		Nodes: r.spec.Nodes, Speed: r.options.Speed, Seed: r.spec.Seed, Backend: r.options.Backend.Name(),
-		Took: took, Folder: r.folder.path, Measures: past.Figures(),
-	}
-	return errors.Join(err, r.folder.finish(o, r.options.Progress))
+	o := r.outcome(r.plan.options.Name)
+	o.Verdict, o.Reasons = s.verdict, s.reasons
+	err := errors.Join(r.log.folder.keep("script.txt", []byte(s.Script())), r.close())
+	return errors.Join(err, r.log.folder.finish(o, r.log.progress))
 }
 
 // Shipped returns the names and the texts of the scripts that the project ships.

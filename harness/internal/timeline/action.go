@@ -1,4 +1,3 @@
-// Package timeline is the account of a run: what the harness did to the cluster, and what it observed.
 package timeline
 
 // Verb is the kind of an [Action].

@@ -1,0 +1,170 @@
+// Package timeline is the account of a run: what the harness did to the cluster, and what it observed.
+//
+// Commands add actions to a [Timeline], and the poller adds observations. The rest is derived from these two: the
+// true [State] of the cluster, the command from which a limit counts, and the time at which a [Fact] first held.
+// The package is pure, so callers pass the time in.
+package timeline
+
+import (
+	"iter"
+	"slices"
+	"strings"
+	"time"
+
+	"gossiprpc/harness"
+)
+
+// Timeline records the actions and observations of one run. It stores changes, not polls. The zero value is empty.
+type Timeline struct {
+	state State
+	steps []*Step
+	// pending is the step that has begun and not ended, or nil.
+	pending *Step
+	// epoch grows with each action. It orders actions and polls, which may have the same time in a simulation.
+	epoch int
+
+	facts    map[Fact]*factHistory
+	counters [numCounters]counterHistory
+	verdicts Verdicts
+	// accused has the nodes that were up when they were last declared failed.
+	accused map[string]bool
+	// stalledUntil is the end of the time in which a stall of the machine may still affect the cluster.
+	stalledUntil time.Time
+	settled      bool
+
+	subscribers []func(at time.Time, e Event)
+}
+
+// Step is an action at its place in the timeline.
+type Step struct {
+	Action
+	// At is when the action began, and CountsFrom is when the limits after it begin.
+	At, CountsFrom time.Time
+	// Nodes has the nodes that the action takes down, or brings back if Returns is true.
+	Nodes   []string
+	Returns bool
+	// Down is the number of nodes that are not up after the action.
+	Down int
+	// WasSettled is true if the cluster was in its steady state before the action.
+	WasSettled bool
+
+	atEpoch, countsFromEpoch int
+}
+
+// Word returns the script's word for the action, such as "kill".
+func (s *Step) Word() string {
+	if s.Verb == Reunite {
+		return string(Mend)
+	}
+	return string(s.Verb)
+}
+
+// String returns the word and the nodes, such as "kill node7 node8".
+func (s *Step) String() string { return s.Word() + " " + strings.Join(s.Nodes, " ") }
+
+// Concerns reports whether the action takes down or brings back all these nodes.
+func (s *Step) Concerns(nodes []string) bool {
+	return len(s.Nodes) > 0 && !slices.ContainsFunc(nodes, func(n string) bool { return !slices.Contains(s.Nodes, n) })
+}
+
+// Begin records an action that is about to be carried out. [Timeline.End] or [Timeline.Undo] must follow.
+func (t *Timeline) Begin(now time.Time, a Action) *Step {
+	before := t.state
+	t.state.Apply(a)
+	t.epoch++
+	s := &Step{Action: a, At: now, CountsFrom: now, WasSettled: t.settled, atEpoch: t.epoch, countsFromEpoch: t.epoch}
+	for _, name := range t.state.Nodes {
+		up := t.state.Up(name)
+		if a.Verb != Start && (up != before.Up(name) || slices.Contains(a.Processes, name)) {
+			s.Nodes = append(s.Nodes, name)
+		}
+		if !up {
+			s.Down++
+		}
+	}
+	s.Returns = len(s.Nodes) > 0 && slices.Contains([]Verb{Restart, Add, Resume, Reunite, Heal}, a.Verb)
+	t.steps, t.pending = append(t.steps, s), s
+	t.publish(now, Began{s, before})
+	return s
+}
+
+// End records that the pending action has succeeded, and the time from which limits count. If that is later than the
+// action's beginning, the polls during the action do not satisfy those limits.
+func (t *Timeline) End(now, countsFrom time.Time) {
+	s := t.pending
+	if countsFrom.After(s.At) {
+		t.epoch++
+		s.countsFromEpoch = t.epoch
+	}
+	s.CountsFrom, t.pending = countsFrom, nil
+	t.settled = t.settled && !s.Returns // returning nodes shake hands again
+	t.publish(now, Ended{s})
+}
+
+// Undo removes the pending action, which has failed. dead names the processes that it has left dead nevertheless.
+func (t *Timeline) Undo(now time.Time, dead ...string) {
+	s := t.pending
+	undo := Action{Verb: Undo, Command: s.Command, Processes: dead}
+	t.state.Apply(undo)
+	t.steps, t.pending = t.steps[:len(t.steps)-1], nil
+	t.publish(now, Undone{s, undo})
+}
+
+// Backward yields the steps, the latest first.
+func (t *Timeline) Backward() iter.Seq[*Step] {
+	return func(yield func(*Step) bool) {
+		for _, s := range slices.Backward(t.steps) {
+			if !yield(s) {
+				return
+			}
+		}
+	}
+}
+
+func (t *Timeline) last(matches func(*Step) bool) *Step {
+	for s := range t.Backward() {
+		if matches(s) {
+			return s
+		}
+	}
+	return nil
+}
+
+// First returns the start of the cluster.
+func (t *Timeline) First() *Step { return t.steps[0] }
+
+// Last returns the latest step of any kind. Limits on the monitor's output count from it.
+func (t *Timeline) Last() *Step { return t.last(func(*Step) bool { return true }) }
+
+// LastChange returns the latest step that changed the cluster. All other limits count from it.
+func (t *Timeline) LastChange() *Step { return t.last(func(s *Step) bool { return s.Verb != Menu }) }
+
+// LastOnNodes returns the latest step that took nodes down or brought them back, or nil.
+func (t *Timeline) LastOnNodes() *Step { return t.last(func(s *Step) bool { return len(s.Nodes) > 0 }) }
+
+// LastCase returns the latest step that started a test case at the menu, or nil.
+func (t *Timeline) LastCase() *Step { return t.last(func(s *Step) bool { return s.Case != 0 }) }
+
+// State returns the true state after all actions, including a pending one. The caller must not change it.
+func (t *Timeline) State() *State { return &t.state }
+
+// Size returns the number of nodes, running or not.
+func (t *Timeline) Size() int { return len(t.state.Nodes) }
+
+// Up is like [State.Up], except that a node is not up while it is still starting.
+func (t *Timeline) Up(node string) bool {
+	return t.state.Up(node) && (t.pending == nil || !slices.Contains(t.pending.Nodes, node))
+}
+
+// Nodes returns the nodes for which keep is true, in the order of their numbers.
+func (t *Timeline) Nodes(keep func(node string) bool) []string {
+	return slices.DeleteFunc(slices.Clone(t.state.Nodes), func(node string) bool { return !keep(node) })
+}
+
+// HasEnded reports whether a process is dead or has left.
+func (t *Timeline) HasEnded(name string) bool { return t.state.Processes[name].Ended() }
+
+// MonitorDown reports whether the cluster has a monitor that is dead or paused.
+func (t *Timeline) MonitorDown() bool {
+	return t.HasEnded(harness.Monitor) || t.state.Processes[harness.Monitor] == Paused
+}

@@ -1,0 +1,93 @@
+package scenario
+
+import (
+	"time"
+
+	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness"
+	"gossiprpc/harness/internal/timeline"
+)
+
+// bounds calculates how long the cluster may take to react to the actions in the timeline.
+type bounds struct {
+	plan     *plan
+	timeline *timeline.Timeline
+	// revived is the last return of nodes for which the script has awaited the result of test case 3.
+	revived *timeline.Step
+}
+
+// durations returns a parser for the script's durations, with the present value of "bound".
+func (b *bounds) durations() durations {
+	return durations{speed: b.plan.options.Speed, timing: b.plan.spec.Timing, bound: b.current()}
+}
+
+// current returns the value of "bound" in a script.
+func (b *bounds) current() time.Duration {
+	if b.revived != nil && b.revived == b.timeline.LastOnNodes() {
+		return b.revival()
+	}
+	return b.verdicts()
+}
+
+// verdicts returns the worst-case time for the verdicts after the last action on nodes. Before any such action, it
+// returns the time for a single death.
+func (b *bounds) verdicts() time.Duration {
+	s, spec := b.timeline.LastOnNodes(), &b.plan.spec
+	if s == nil {
+		return b.detection(1)
+	}
+	bound := b.detection(max(s.Down, 1))
+	if wereUp := b.timeline.Size() - s.Down + len(s.Nodes); s.Returns || 2*len(s.Nodes) <= wereUp {
+		return bound
+	}
+	// The monitor now hears fewer than half of the nodes. It first waits until all observers suspect the dead nodes,
+	// then for the worst-case detection time, and gives its verdicts at the next heartbeat.
+	suspected := spec.Timing.Fail
+	if spec.Protocol.Hearsay(false) { // peers still relay the dead nodes' last heartbeats
+		suspected = bound
+	}
+	return suspected + bound + spec.Timing.Heartbeat
+}
+
+// detection returns the time within which simultaneous deaths must be found.
+func (b *bounds) detection(deaths int) time.Duration {
+	bound := b.plan.spec.DetectionBound(b.timeline.Size(), deaths)
+	if foreign, ok := b.plan.options.Backend.(harness.Foreign); ok {
+		_, timeout := foreign.System()
+		return max(bound, 2*timeout)
+	}
+	if b.plan.spec.Alone && b.plan.spec.Agree {
+		return max(bound, b.plan.spec.AgreementBound(b.timeline.Size()))
+	}
+	return bound
+}
+
+// revival returns the time within which all nodes must have reported a return.
+func (b *bounds) revival() time.Duration {
+	size := b.timeline.Size()
+	return max(b.verdicts(), b.plan.spec.ReturnBound(size, size-len(b.timeline.Nodes(b.timeline.Up))))
+}
+
+// useRevival makes "bound" mean the limit of test case 3, until the next action on nodes.
+func (b *bounds) useRevival() { b.revived = b.timeline.LastOnNodes() }
+
+// joining returns the default time limit for joining. It is generous, because scenarios
+// need a joined cluster but do not test how fast it joins. SWIM counts heartbeat intervals, not T_fail.
+func (b *bounds) joining() time.Duration {
+	return 10*max(b.plan.spec.Timing.Fail, 10*b.plan.spec.Timing.Heartbeat) + 60*time.Second
+}
+
+// settling returns the default time limit for settling. It is generous, because some
+// pairs of nodes meet late if rounds are not aligned or if originals are among the nodes.
+func (b *bounds) settling() time.Duration {
+	return 3*b.plan.spec.SettleTime(b.timeline.Size()) + b.restPeriod() + b.joining()
+}
+
+// restPeriod returns for how long the cluster must stay settled. Members of the library go on with their rounds for
+// T_fail and two spreads of news, and the last summaries that differ begin that time anew.
+func (b *bounds) restPeriod() time.Duration {
+	if b.plan.spec.Protocol.Style() == protocol.Library {
+		return 2 * (b.plan.spec.Timing.Fail + 2*b.plan.spec.NewsSpread(b.timeline.Size()))
+	}
+	return b.plan.spec.RestPeriod(b.timeline.Size())
+}

@@ -1,0 +1,43 @@
+package scenario
+
+// checks passes the lines that await or expect something to the checker for their subject.
+type checks struct {
+	waiter
+	metrics *metrics
+
+	joining       *joinChecker
+	verdicts      *verdictChecker
+	cases         *caseChecker
+	traffic       *trafficChecker
+	falseFailures *falseFailureChecker
+	rules         *ruleChecker
+}
+
+func newChecks(s shared, p *poller, m *metrics) *checks {
+	w := waiter{s, p}
+	return &checks{
+		waiter: w, metrics: m,
+		joining: &joinChecker{w}, verdicts: &verdictChecker{w}, cases: &caseChecker{waiter: w},
+		traffic: &trafficChecker{waiter: w}, rules: &ruleChecker{shared: s},
+		falseFailures: newFalseFailureChecker(s, func() bool { return p.sourceErr != nil }),
+	}
+}
+
+// allow runs the command "allow dead".
+func (c *checks) allow(l line) error {
+	nodes, err := c.names.nodesOnly(l.args[1:])
+	if err == nil {
+		c.falseFailures.allow(nodes)
+	}
+	return err
+}
+
+// faulty allows any verdict about some nodes, and has the metrics count those verdicts separately.
+func (c *checks) faulty(l line) error {
+	nodes, err := c.names.nodesOnly(l.args)
+	if err == nil {
+		c.falseFailures.allow(nodes)
+		c.metrics.markFaulty(nodes)
+	}
+	return err
+}

@@ -1,0 +1,85 @@
+package scenario
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"time"
+
+	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/swim"
+	"gossiprpc/harness"
+	"gossiprpc/monitor/testcase"
+)
+
+// expectFigures checks the number of blocks in results.txt, and the time and the messages of the last one.
+// "await results" has checked that the time is not too long.
+func (t *trafficChecker) expectFigures(c CaseResult, cases int) error {
+	text, records, err := t.cluster.Results(t.ctx)
+	if err != nil {
+		return err
+	}
+	blocks, lines := len(block.FindAllIndex(text, -1)), bytes.Count(records, []byte("\n"))
+	if blocks != cases || lines != cases {
+		return unmetf("results.txt has %s and results.jsonl %s after %s", plural(blocks, "block"), plural(lines, "line"),
+			plural(cases, "test case"))
+	}
+	printed, slack := c.printed(), t.plan.spec.Timing.Heartbeat
+	if t.plan.options.Backend.Name() != "sim" {
+		slack = max(slack, time.Second) // the monitor's disk is no faster at a higher speed
+	}
+	lasted := max(0, resultWritten(t.timeline, cases).Missed.Sub(t.timeline.LastCase().CountsFrom))
+	if lasted-printed > slack {
+		return t.unlessStalled(lasted-printed-slack, fmt.Errorf(
+			"results.txt has the time %s, but the case was still running %s after it was started",
+			seconds(printed), seconds(lasted)))
+	}
+	least, most, known := t.messageRange(c, printed)
+	if !known {
+		t.log.remark("the message count is not checked: the harness does not know how many messages these nodes send")
+	} else if c.Messages < least || c.Messages > most {
+		return t.unlessStalled(t.plan.spec.Timing.Gossip/2, fmt.Errorf(
+			"results.txt has %d messages, but %s should send %d to %d in %s",
+			c.Messages, plural(len(t.checkedNodes()), "node"), least, most, seconds(printed)))
+	}
+	return nil
+}
+
+// unlessStalled blames the cluster for err, or the machine if it has held up the harness for the time d.
+func (t *trafficChecker) unlessStalled(d time.Duration, err error) error {
+	if t.poller.longestDelay >= d {
+		return fmt.Errorf("%w for %s: %w", errStoodStill, seconds(t.poller.longestDelay), err)
+	}
+	return harness.Unmet(err)
+}
+
+// messageRange returns how many messages the nodes count in the time d. The monitor reads their counters from their
+// state maps, so the time that it covers differs from d by up to the age of those.
+func (t *trafficChecker) messageRange(c CaseResult, d time.Duration) (least, most int, known bool) {
+	timing, nodes := t.plan.spec.Timing, float64(t.timeline.Size())
+	steady := float64(len(without(t.checkedNodes(), func(name string) bool { return slices.Contains(c.Victims, name) })))
+	// A node reports one call at a time. A map may wait for five calls of the previous report, and is the third call.
+	age := t.reportInterval() + (5+3)*roundTrip(t.cluster)
+	shortest, longest := float64(d-age), float64(d+age)
+	slowest, fastest, each := timing.Gossip, timing.Gossip, 1.0 // a round counts once, however many calls it needs
+	switch {
+	case t.plan.spec.Protocol.Style() == protocol.SWIM:
+		// A ping and its answer, and four messages by way of each of three helpers.
+		slowest, fastest, each = swim.Slowest*timing.Heartbeat, timing.Heartbeat, 2+4*3
+	case t.plan.spec.Protocol.Decides() || len(t.own) > 0:
+		return 0, 0, false
+	case t.plan.spec.Agree:
+		fastest, each = min(timing.Heartbeat, timing.Gossip/2), nodes // a node may ask or tell all others, also between rounds
+	case !c.AtRest || c.Case == int(testcase.Revival):
+		each = 2 // a first digest is answered
+	}
+	most = int(nodes * (each*longest/float64(fastest) + 1))
+	if each > 1 {
+		handshakes := t.timeline.Size()
+		if roundTrip(t.cluster) >= timing.Gossip/4 { // late answers make a round call further peers, so all pairs may meet at once
+			handshakes *= t.timeline.Size()
+		}
+		most += 4 * handshakes
+	}
+	return max(0, int(steady*shortest/float64(slowest))-1), most, true
+}

@@ -1,0 +1,172 @@
+package scenario
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	"gossiprpc/gossipnode/detector"
+	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness"
+	"gossiprpc/harness/choice"
+	"gossiprpc/harness/internal/syntax"
+)
+
+// ClusterLine returns the arguments of a script's cluster line with their variables expanded, or nil if there is no
+// such line. sure is false if a condition that only the run can evaluate may lead to another cluster.
+func (o Options) ClusterLine(text []byte) (args []string, sure bool) {
+	return o.clusterLine(syntax.Parse(text))
+}
+
+func (o Options) clusterLine(script syntax.Script) (args []string, sure bool) {
+	line, sure := script.Assume(o.facts()).Cluster(o.variables())
+	return line.Args, sure
+}
+
+// Planned returns the detector and the cluster that a script will start. It returns false if only a run can tell.
+func (o Options) Planned(text []byte) (choice.Detector, harness.ClusterSpec, bool) {
+	script := syntax.Parse(text)
+	args, sure := o.clusterLine(script)
+	if !sure {
+		return choice.Detector{}, harness.ClusterSpec{}, false
+	}
+	p := &plan{options: o, script: script}
+	err := p.readCluster(args, "")
+	return p.chosen, p.spec, err == nil
+}
+
+// label returns the detector and the number of nodes from the script's cluster line, for the name of the run. If
+// that line cannot be read, it returns those of the options.
+func (o Options) label(script syntax.Script) string {
+	if args, _ := o.clusterLine(script); args != nil {
+		nodes, errNodes := strconv.Atoi(args[0])
+		if d, err := o.detector(args[1]); err == nil && errNodes == nil {
+			return fmt.Sprintf("%s-%d", d.Label(), nodes)
+		}
+	}
+	return fmt.Sprintf("%s-%d", filepath.Base(o.Protocol), o.Nodes)
+}
+
+// detector returns the detector that a cluster line names. If another system is chosen, it takes the place of any.
+func (o Options) detector(name string) (d choice.Detector, err error) {
+	chosen := o.Chosen != nil && o.Chosen.Base() == o.Protocol
+	if chosen && name == o.Protocol {
+		return *o.Chosen, nil
+	}
+	if d, err = choice.Parse(name); chosen && o.Chosen.Foreign() && d.Base() != o.Protocol {
+		return *o.Chosen, err
+	}
+	return d, err
+}
+
+// readCluster reads the arguments of a cluster line. dir is the run's folder.
+// Variants in the detector's name add to those of the options.
+func (p *plan) readCluster(args []string, dir string) error {
+	n, err := strconv.Atoi(args[0])
+	if err != nil || n < 1 || n > 10000 {
+		return fmt.Errorf("%q is not a number of nodes, want 1 to 10000", args[0])
+	}
+	d, err := p.options.detector(args[1])
+	switch {
+	case errors.Is(err, choice.ErrUnknown):
+		return err
+	case err != nil:
+		return fmt.Errorf("%s: %w", args[1], err)
+	case d.Foreign() && d.Base() != p.options.Protocol,
+		d.Foreign() && p.options.Backend != nil && harness.Can(p.options.Backend, harness.Monitor):
+		return fmt.Errorf("%s needs its own backend, want it as the run's protocol too",
+			args[1])
+	}
+	o := &p.options
+	o.Alone = o.Alone || d.Foreign() || d.Protocol.Style() == protocol.Library
+	p.chosen, o.Agree, o.Speed = d, o.Agree || d.Agree, o.Speed*d.Speed
+	spec := harness.ClusterSpec{
+		Parameters: d.Parameters, Nodes: n, Seed: o.Seed, Speed: o.Speed, Dir: dir, Unrecorded: o.Unrecorded,
+		Machines: p.machines, Key: o.Key, Alone: !o.Holds(harness.Monitor), Joining: p.joinLimit(),
+	}
+	spec.Timing = o.Timing.Or(d.Timing).Scaled(o.Speed)
+	spec.Freshness, spec.Detector = max(d.Freshness, o.Freshness), cmp.Or(d.Detector, o.Detector)
+	for _, arg := range args[2:] {
+		if err := p.readOption(&spec, arg); err != nil {
+			return err
+		}
+	}
+	if p.options.Adjust != nil {
+		p.options.Adjust(&spec)
+	}
+	spec.Agree = p.options.Agree || spec.Alone && !spec.Protocol.Decides()
+	p.spec = spec
+	return cmp.Or(checkSpread(spec.Machines, spec.Nodes), spec.CheckAgree(spec.Agree), spec.Validate())
+}
+
+// durations returns a parser for the durations that are read before the cluster starts.
+func (p *plan) durations() durations {
+	o := p.options
+	return durations{speed: o.Speed, timing: o.Timing.Or(protocol.DefaultTiming()).Scaled(o.Speed)}
+}
+
+func (p *plan) readOption(spec *harness.ClusterSpec, arg string) error {
+	name, value, ok := strings.Cut(arg, "=")
+	if !ok {
+		return fmt.Errorf("%q: want name=value", arg)
+	}
+	var err error
+	switch name {
+	case "heartbeat":
+		spec.Timing.Heartbeat, err = p.durations().parse(value)
+	case "gossip":
+		spec.Timing.Gossip, err = p.durations().parse(value)
+	case "fail":
+		spec.Timing.Fail, err = p.durations().parse(value)
+	case "align":
+		spec.Aligned, err = strconv.ParseBool(value)
+	case "freshness":
+		spec.Freshness, err = protocol.ParseFreshness(value)
+	case "detector":
+		spec.Detector, err = readDetector(value, spec.Detector)
+	case "seed":
+		spec.Seed, err = strconv.ParseUint(value, 10, 64)
+	case harness.Monitor:
+		if spec.Alone, p.options.Alone = true, true; value != "off" {
+			err = fmt.Errorf("%q, want off", value)
+		}
+	case "tls":
+		if spec.TLS = value == "on"; !spec.TLS && value != "off" {
+			err = fmt.Errorf("%q, want on or off", value)
+		}
+		if spec.TLS {
+			spec.Key = "" // certificates take its place
+		}
+	case "key":
+		if spec.Key, spec.TLS = harness.NewKey, false; value != harness.NewKey {
+			err = errors.New("want key=new; the setting KEY names a file")
+		}
+	default:
+		return fmt.Errorf("unknown option %q, want one of heartbeat, gossip, fail, align, freshness, detector, seed, "+
+			"tls, key, monitor", name)
+	}
+	if err != nil {
+		return fmt.Errorf("%s: %w", name, err)
+	}
+	return nil
+}
+
+// readDetector reads a detector, such as "phi" or "phi:3". Without a threshold, the one that the user has set
+// stays.
+func readDetector(text string, set detector.Settings) (detector.Settings, error) {
+	rule, number, given := strings.Cut(text, ":")
+	if !given {
+		if strings.EqualFold(rule, set.Rule) {
+			return set, nil
+		}
+		return detector.Choose(rule, nil)
+	}
+	threshold, err := strconv.ParseFloat(number, 64)
+	if err != nil {
+		return set, fmt.Errorf("%q: want a threshold after the colon, such as phi:3", text)
+	}
+	return detector.Choose(rule, &threshold)
+}

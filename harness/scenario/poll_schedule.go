@@ -1,0 +1,118 @@
+package scenario
+
+import (
+	"slices"
+	"time"
+
+	"gossiprpc/harness/internal/syntax"
+	"gossiprpc/harness/internal/timeline"
+)
+
+// pollSchedule decides what to poll besides the verdicts, and when to poll out of turn.
+//
+// An await is judged by when its event happened, which may be long before its line. Each kind of event costs a query,
+// so it is polled only while the script still has such an await ahead.
+type pollSchedule struct {
+	virtual bool
+	// ahead counts the awaits still to come, by their subject, such as "results".
+	ahead map[string]int
+	// limits has all durations that follow "within" in the script.
+	limits []string
+	// deadlines has the coming times at which a limit may end, in order. The simulator polls at each, so that it
+	// judges limits exactly.
+	deadlines []deadline
+
+	afterSleep bool
+	// continuesSleep is true while a wait directly follows a sleep. The wait then keeps the sleep's rhythm of asking the
+	// nodes, so the sleep changes no observed time.
+	continuesSleep bool
+}
+
+type deadline struct {
+	at time.Time
+	// outputOnly is true if the limit can apply only to the menu's output and to results.txt.
+	outputOnly bool
+}
+
+func newPollSchedule(script []syntax.Line, virtual bool) *pollSchedule {
+	s := &pollSchedule{virtual: virtual, ahead: map[string]int{}}
+	for _, l := range script {
+		times, lines := 1, [][]string{append([]string{l.Command}, l.Args...)}
+		if l.Command == "repeat" {
+			times, lines, _ = repeated(l.Args) // an invalid line fails when it runs
+		}
+		for _, words := range lines {
+			if len(words) > 2 && words[len(words)-2] == "within" {
+				s.limits = append(s.limits, words[len(words)-1])
+			}
+			if isTimed(line{words[0], words[1:]}) {
+				s.ahead[words[1]] += times
+			}
+		}
+	}
+	return s
+}
+
+// isTimed reports whether a line is an await that judges the time of its event.
+func isTimed(l line) bool {
+	return l.name == "await" && len(l.args) > 0 &&
+		(slices.Contains(l.args, "within") || slices.Contains([]string{"dead", "alive", "results"}, l.args[0]))
+}
+
+// wants reports whether the script will await this subject.
+func (s *pollSchedule) wants(subject string) bool { return s.ahead[subject] > 0 }
+
+// beginLine must be called before each line, and endLine after it. A running await asks the cluster itself, so it no
+// longer counts as ahead. In the simulator it still does, because the polls at deadlines must see its event.
+func (s *pollSchedule) beginLine(l line) {
+	s.continuesSleep = s.afterSleep && (l.name == "sleep" || l.name == "await")
+	if !s.virtual {
+		s.strikeOff(l)
+	}
+}
+
+func (s *pollSchedule) endLine(l line) {
+	s.afterSleep, s.continuesSleep = l.name == "sleep", false
+	if s.virtual {
+		s.strikeOff(l)
+	}
+}
+
+func (s *pollSchedule) strikeOff(l line) {
+	if isTimed(l) && s.wants(l.args[0]) {
+		s.ahead[l.args[0]]--
+	}
+}
+
+// planDeadlines applies each limit of the script to each step from which a limit may count now.
+func (s *pollSchedule) planDeadlines(t *timeline.Timeline, b *bounds) {
+	if !s.virtual || len(s.ahead) == 0 {
+		return
+	}
+	s.deadlines = nil
+	change, parser := t.LastChange(), b.durations()
+	for _, step := range []*timeline.Step{change, t.Last(), t.LastOnNodes(), t.LastCase()} {
+		if step == nil {
+			continue
+		}
+		for _, parser.bound = range []time.Duration{b.current(), b.revival()} {
+			for _, text := range append(s.limits, "bound") {
+				if d, err := parser.parse(text); err == nil { // an invalid line fails when it runs
+					s.deadlines = append(s.deadlines, deadline{step.CountsFrom.Add(d), step != change})
+				}
+			}
+		}
+	}
+	slices.SortStableFunc(s.deadlines, func(a, b deadline) int { return a.at.Compare(b.at) })
+}
+
+// nextDeadline returns the first deadline after now, if it is at most d away.
+func (s *pollSchedule) nextDeadline(now time.Time, d time.Duration) (deadline, bool) {
+	for len(s.deadlines) > 0 && !s.deadlines[0].at.After(now) {
+		s.deadlines = s.deadlines[1:]
+	}
+	if len(s.deadlines) == 0 || s.deadlines[0].at.Sub(now) > d {
+		return deadline{}, false
+	}
+	return s.deadlines[0], true
+}

@@ -1,0 +1,88 @@
+package scenario
+
+import (
+	"time"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/internal/timeline"
+	"gossiprpc/internal/gossip"
+)
+
+// eventLine is a line of events.jsonl. Each action has exactly one line with an Action. Event and Detail describe it
+// less exactly, for readers that do not know that field.
+type eventLine struct {
+	At     float64          `json:"at_s"`
+	Detail any              `json:"detail"`
+	Event  string           `json:"event"`
+	Time   time.Time        `json:"time"`
+	Action *timeline.Action `json:"action,omitempty"`
+}
+
+// eventWriter writes the timeline to events.jsonl.
+type eventWriter struct{ shared }
+
+func (w eventWriter) receive(at time.Time, e timeline.Event) {
+	var lines []eventLine
+	switch e := e.(type) {
+	case timeline.Began:
+		lines = w.actionLines(&e.Action)
+	case timeline.Undone:
+		lines = []eventLine{{Event: "mark", Detail: e.Command + " has failed", Action: &e.Undo}}
+	case timeline.VerdictChanged:
+		lines = []eventLine{{Event: string(e.Change), Detail: e.Nodes}}
+	case timeline.Milestone:
+		lines = []eventLine{{Event: string(e.Kind), Detail: e.Detail}}
+	}
+	for _, l := range lines {
+		l.At, l.Time = at.Sub(w.log.began).Seconds(), time.Now()
+		w.log.folder.event(l)
+	}
+}
+
+// actionLines returns the lines for an action. The last one has the Action.
+func (w eventWriter) actionLines(a *timeline.Action) (lines []eventLine) {
+	add := func(event timeline.Verb, detail any) {
+		lines = append(lines, eventLine{Event: string(event), Detail: detail})
+	}
+	switch a.Verb {
+	case timeline.Start:
+		add(a.Verb, w.clusterDetail())
+	case timeline.Kill, timeline.Unplug:
+		add(timeline.Kill, a.Processes)
+	case timeline.Interrupt, timeline.Pause, timeline.Resume, timeline.Restart, timeline.Add, timeline.Partition:
+		if len(a.Groups) > 1 {
+			add("groups", a.Groups)
+		}
+		add(a.Verb, a.Processes)
+	case timeline.Heal, timeline.Reunite:
+		add(timeline.Heal, nil)
+	case timeline.Cut:
+		for _, link := range harness.Links(a.From, a.To) {
+			add(a.Verb, []string{link.From, link.To})
+		}
+	case timeline.Loss:
+		if len(a.From)+len(a.To) == 0 {
+			add(a.Verb, a.Share)
+		}
+	case timeline.Menu:
+		add(a.Verb, a.Text)
+	}
+	if lines == nil {
+		add("mark", a.Command)
+	}
+	lines[len(lines)-1].Action = a
+	return lines
+}
+
+func (w eventWriter) clusterDetail() map[string]any {
+	addresses := map[string]gossip.Address{}
+	for a, node := range w.names.byAddress {
+		addresses[node] = a
+	}
+	spec := w.plan.spec
+	return map[string]any{
+		"nodes": spec.Nodes, "protocol": w.plan.protocolName(), "timing": spec.Timing, "aligned": spec.Aligned,
+		"freshness": spec.Freshness.String(), "seed": spec.Seed, "backend": w.plan.options.Backend.Name(),
+		"began": w.log.began, "addresses": addresses, "judge": w.plan.judgeName(),
+	}
+}
