@@ -113,6 +113,7 @@ func New(c Config) (*Agent, error) {
 func (a *Agent) Run(ctx context.Context, l net.Listener) error {
 	defer a.peers.Close()
 	defer a.servers.Close()
+	a.peers.SetOwnAddress(l.Addr())
 	options := a.config.Gate.Server(a.config.Server)
 	options.BodyLimit, options.Short = wire.BodyLimit, wire.Short
 	server, err := xmlrpc.NewServer(a.methods, options)
@@ -147,6 +148,11 @@ func (a *Agent) Call(ctx context.Context, r machine.Request) (machine.Answer, er
 	if m, ok := r.(machine.Message); ok && caller.Called != string(a.config.Self) {
 		if to, err := gossip.ParseAddress(caller.Called); err == nil {
 			r = machine.Misdirected{Message: m, To: to}
+			if a.config.Protocol != "" {
+				// The name may be a seed that leads to several nodes. On an open connection, the caller would never
+				// meet the others, and no provider would name them.
+				xmlrpc.CloseAfterAnswer(ctx)
+			}
 		}
 	}
 	return a.host.Call(ctx, r)

@@ -1,22 +1,18 @@
 package member_test
 
 import (
-	"context"
-	"encoding/binary"
-	"errors"
 	"fmt"
-	"io"
 	"log/slog"
 	"net"
-	"sync/atomic"
 	"testing"
 	"time"
 
-	"golang.org/x/net/dns/dnsmessage"
-
 	"gossiprpc/gossipnode/member"
+	"gossiprpc/internal/names/namestest"
 	"gossiprpc/internal/needs"
 )
+
+var dns = namestest.Install()
 
 // TestNameServerFails runs members on loopback, because only TCP needs a name server. Each must find a crash without
 // the name server, also if it has never called the dead member. TestKeepNames in package xmlrpc lets the time pass.
@@ -24,18 +20,6 @@ func TestNameServerFails(t *testing.T) {
 	needs.Minutes(t) // so that mutants do not meet it: their tests have a low priority, and no second try
 	needs.Processes(t)
 	const count = 12
-	var down atomic.Bool
-	system := net.DefaultResolver
-	net.DefaultResolver = &net.Resolver{PreferGo: true, Dial: func(context.Context, string, string) (net.Conn, error) {
-		if down.Load() {
-			return nil, errors.New("the name server is down")
-		}
-		near, far := net.Pipe()
-		go answerLoopback(t, far)
-		return near, nil
-	}}
-	t.Cleanup(func() { net.DefaultResolver = system })
-
 	var all []*member.Cluster
 	var seeds []string
 	for i := range count {
@@ -43,12 +27,15 @@ func TestNameServerFails(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		name := fmt.Sprintf("m%02d.test:%d", i, l.Addr().(*net.TCPAddr).Port)
+		host := fmt.Sprintf("m%02d.test", i)
+		dns.Set(host, "127.0.0.1")
+		name := fmt.Sprintf("%s:%d", host, l.Addr().(*net.TCPAddr).Port)
 		all = append(all, join(t, member.Config{Name: name, Seeds: seeds, Listener: l, Logger: slog.New(logs)}))
 		seeds = []string{all[0].Name()}
 	}
 	pass(3 * fail) // in real time: nothing shows from outside that the cluster is calm
-	down.Store(true)
+	dns.Down.Store(true)
+	defer dns.Down.Store(false)
 	dead := all[count-1]
 	crash(t, dead)
 	stall := time.Now().Add(3 * fail)
@@ -64,31 +51,22 @@ func TestNameServerFails(t *testing.T) {
 	}
 }
 
-// answerLoopback answers one DNS query, as over TCP. Each name has the address 127.0.0.1.
-func answerLoopback(t *testing.T, conn net.Conn) {
-	defer conn.Close()
-	var size uint16
-	err := binary.Read(conn, binary.BigEndian, &size)
-	query, errQuery := io.ReadAll(io.LimitReader(conn, int64(size)))
-	if err != nil || errQuery != nil {
-		return // the lookup was cancelled
+// TestServiceListsTheNewPod starts pods one by one. The seed's name has the addresses of the first pod, of one that
+// does not listen yet, and of the new pod itself.
+func TestServiceListsTheNewPod(t *testing.T) {
+	needs.Seconds(t)
+	needs.Processes(t)
+	needs.Loopbacks(t)
+	port := fmt.Sprint(":", needs.Port(t))
+	join(t, member.Config{Name: "127.0.1.1" + port, Logger: slog.New(logs)})
+	for i := 2; i <= needs.BySize(12, 32); i++ {
+		ip := fmt.Sprint("127.0.1.", i)
+		dns.Set("peers.test", "127.0.1.1", "127.0.1.99", ip)
+		pod := join(t, member.Config{
+			Name: ip + port, Seeds: []string{"peers.test." + port}, MayBeginAlone: true, Logger: slog.New(logs),
+		})
+		if len(pod.Members()) == 1 {
+			t.Errorf("%s has begun alone: %+v", ip, pod.Health())
+		}
 	}
-	var m dnsmessage.Message
-	if err := m.Unpack(query); err != nil {
-		t.Error(err)
-		return
-	}
-	m.Response, m.Authoritative = true, true
-	if q := m.Questions[0]; q.Type == dnsmessage.TypeA {
-		m.Answers = []dnsmessage.Resource{{
-			Header: dnsmessage.ResourceHeader{Name: q.Name, Class: q.Class},
-			Body:   &dnsmessage.AResource{A: [4]byte{127, 0, 0, 1}},
-		}}
-	}
-	answer, err := m.Pack()
-	if err != nil {
-		t.Error(err)
-		return
-	}
-	_, _ = conn.Write(append(binary.BigEndian.AppendUint16(nil, uint16(len(answer))), answer...)) // as above
 }

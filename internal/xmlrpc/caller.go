@@ -36,6 +36,21 @@ func WithCaller(ctx context.Context, c Caller) context.Context {
 	return context.WithValue(ctx, callerKey{}, c)
 }
 
+type answerHeaderKey struct{}
+
+// callContext returns the context for the method that answers r.
+func callContext(w http.ResponseWriter, r *http.Request) context.Context {
+	return context.WithValue(WithCaller(r.Context(), caller(r)), answerHeaderKey{}, w.Header())
+}
+
+// CloseAfterAnswer makes the server close the connection after the call that ctx belongs to. Only the call's method
+// may use it, before it returns.
+func CloseAfterAnswer(ctx context.Context) {
+	if header, ok := ctx.Value(answerHeaderKey{}).(http.Header); ok {
+		header.Set("Connection", "close")
+	}
+}
+
 type connKey struct{}
 
 func withConn(ctx context.Context, c net.Conn) context.Context {

@@ -85,7 +85,34 @@ func (d dialer) patiently(ctx context.Context, network, addr string) (net.Conn, 
 // short reports whether err means that this machine has run out of a resource.
 func short(err error) bool {
 	lacks := []error{syscall.EMFILE, syscall.ENFILE, syscall.ENOBUFS, syscall.EADDRNOTAVAIL}
-	return slices.ContainsFunc(lacks, func(lack error) bool { return errors.Is(err, lack) })
+	return anyAttempt(err, func(err error) bool {
+		return slices.ContainsFunc(lacks, func(lack error) bool { return errors.Is(err, lack) }) && !lacksIPv6(err)
+	})
+}
+
+// lacksIPv6 reports whether an attempt has failed because this machine has no IPv6 address, as in many containers.
+func lacksIPv6(err error) bool {
+	op, ok := errors.AsType[*net.OpError](err)
+	if !ok || !errors.Is(err, syscall.EADDRNOTAVAIL) {
+		return false
+	}
+	to, ok := op.Addr.(*net.TCPAddr)
+	return ok && to.IP.To4() == nil
+}
+
+// timedOut reports whether an attempt got no answer in time. A lookup that is late does not count.
+func timedOut(err error) bool {
+	late, ok := errors.AsType[net.Error](err)
+	return ok && late.Timeout() && !errors.As(err, new(*net.DNSError))
+}
+
+// anyAttempt reports whether is holds for err, or for one of the joined errors of a host's addresses.
+func anyAttempt(err error, is func(error) bool) bool {
+	var joined interface{ Unwrap() []error }
+	if errors.As(err, &joined) {
+		return slices.ContainsFunc(joined.Unwrap(), func(err error) bool { return anyAttempt(err, is) })
+	}
+	return is(err)
 }
 
 // overTCP looks a host up and connects to it.
@@ -111,9 +138,17 @@ func (d dialer) connect(ctx context.Context, network string, addrs []netip.Addr,
 	for i, a := range addrs {
 		targets[i] = net.JoinHostPort(a.Unmap().String(), port)
 	}
-	return d.racer.race(ctx, targets, func(ctx context.Context, target string) (net.Conn, error) {
+	return d.racer.raceOthers(ctx, targets, func(ctx context.Context, target string) (net.Conn, error) {
 		return tcp.DialContext(ctx, network, target)
 	})
+}
+
+// SetOwnAddress tells the client where its own process listens. If a host has that address among others, as a
+// headless Service of Kubernetes does, the client uses it only after all others have failed.
+func (c *Client) SetOwnAddress(listener net.Addr) {
+	if own, ok := listener.(*net.TCPAddr); ok {
+		c.dialer.racer.own.Store(own)
+	}
 }
 
 // ErrUnreachable is wrapped by the error of a knock that was neither accepted nor refused in time.
@@ -131,7 +166,8 @@ func (c *Client) Knock(ctx context.Context, hostport string) error {
 		_ = conn.Close() // the connection has not been used
 		return nil
 	}
-	if late, ok := errors.AsType[net.Error](err); ok && late.Timeout() && !errors.As(err, new(*net.DNSError)) {
+	// One silent address is enough, unless another has refused, or could not be tried for lack of a resource.
+	if anyAttempt(err, timedOut) && !IsRefusal(err) && !short(err) {
 		err = ErrUnreachable
 	}
 	return fmt.Errorf("knock at %s: %w", hostport, err)

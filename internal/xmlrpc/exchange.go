@@ -157,7 +157,7 @@ func (s *Server) reply(w http.ResponseWriter, r *http.Request) error {
 		}
 		defer sent.keep(0)
 	}
-	v, err := s.make(WithCaller(r.Context(), caller(r)), c)
+	v, err := s.make(callContext(w, r), c)
 	if err != nil {
 		return err
 	}

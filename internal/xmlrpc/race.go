@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net"
 	"slices"
+	"sync/atomic"
 	"time"
 )
 
@@ -24,8 +25,47 @@ const (
 // racer connects to hosts with several addresses. It is safe for concurrent use.
 //
 // It remembers the silent addresses instead of the good one. The addresses of a seed may belong to different members,
-// and a caller that kept to one of them might only ever reach itself.
-type racer struct{ silent lacks }
+// and a caller that kept to one of them might only ever reach one part of the cluster.
+type racer struct {
+	silent lacks
+	// own is the address at which this process listens, or nil.
+	own atomic.Pointer[net.TCPAddr]
+}
+
+// errOwn is the error of an attempt that has reached this process.
+var errOwn = errors.New("one address leads to this process itself")
+
+// raceOthers is like race, but connects to this process only after all other targets have failed. This process
+// would otherwise win against each peer that is slow to accept.
+func (r *racer) raceOthers(ctx context.Context, targets []string, open opener) (net.Conn, error) {
+	var own atomic.Pointer[string]
+	conn, err := r.race(ctx, targets, func(ctx context.Context, target string) (net.Conn, error) {
+		conn, err := open(ctx, target)
+		if err != nil || len(targets) == 1 || !r.isOwn(conn) {
+			return conn, err
+		}
+		own.Store(&target)
+		return nil, errors.Join(errOwn, conn.Close())
+	})
+	if err != nil && own.Load() != nil && ctx.Err() == nil {
+		return open(ctx, *own.Load())
+	}
+	return conn, err
+}
+
+// isOwn reports whether a connection leads to this process's listener.
+func (r *racer) isOwn(conn net.Conn) bool {
+	own := r.own.Load()
+	from, _ := conn.LocalAddr().(*net.TCPAddr)
+	to, _ := conn.RemoteAddr().(*net.TCPAddr)
+	if own == nil || from == nil || to == nil || to.Port != own.Port {
+		return false
+	}
+	return to.IP.Equal(own.IP) || own.IP.IsUnspecified() && (to.IP.IsLoopback() || to.IP.Equal(from.IP))
+}
+
+// opener connects to one address.
+type opener func(ctx context.Context, target string) (net.Conn, error)
 
 // attempt is the result of connecting to one address.
 type attempt struct {
@@ -36,8 +76,7 @@ type attempt struct {
 
 // race returns the first connection that open makes to any target, or else all errors. The next attempt begins when
 // one fails, or after attemptDelay. All attempts have ended when race returns.
-func (r *racer) race(ctx context.Context, targets []string, open func(context.Context, string) (net.Conn, error),
-) (net.Conn, error) {
+func (r *racer) race(ctx context.Context, targets []string, open opener) (net.Conn, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	delay := attemptDelay

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"net/netip"
 	"strings"
 	"sync/atomic"
 	"syscall"
@@ -25,6 +26,11 @@ type namedConn struct {
 	name string
 	of   *addresses
 }
+
+func tcpAddr(text string) *net.TCPAddr { return net.TCPAddrFromAddrPort(netip.MustParseAddrPort(text)) }
+
+func (c namedConn) LocalAddr() net.Addr  { return tcpAddr("192.0.2.1:40000") }
+func (c namedConn) RemoteAddr() net.Addr { return tcpAddr(c.name) }
 
 func (c namedConn) Close() error {
 	c.of.open.Add(-1)
@@ -120,4 +126,30 @@ func TestLostRaceReturnsAllErrors(t *testing.T) {
 			t.Errorf("got %v, want the refusal and the timeout", err)
 		}
 	})
+}
+
+func TestOwnAddressComesLast(t *testing.T) {
+	const self, loopback, peer = "192.0.2.1:1", "127.0.1.1:1", "192.0.2.2:1"
+	for _, c := range []struct {
+		listener string
+		targets  []string
+		want     string
+	}{
+		{self, []string{self, peer}, peer},
+		{self, []string{peer, self}, peer},
+		{self, []string{self, "refusing"}, self},
+		{self, []string{self}, self},
+		{self, []string{loopback, peer}, loopback},
+		{"[::]:1", []string{self, loopback, "silent", peer}, peer},
+		{"[::]:2", []string{self, peer}, self},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			a := addresses{accepts: map[string]time.Duration{self: 0, loopback: 0, peer: 4 * attemptDelay}}
+			a.own.Store(tcpAddr(c.listener))
+			conn, err := a.raceOthers(t.Context(), c.targets, a.dial)
+			if err != nil || conn.(namedConn).name != c.want || a.open.Load() != 1 {
+				t.Errorf("%+v: got %v, %v, with %d open connections", c, conn, err, a.open.Load())
+			}
+		})
+	}
 }
