@@ -18,10 +18,16 @@ func (p *Machine) admitItself() {
 	p.joined(spec)
 }
 
-// ownList returns the member list of a node that has no provider: its seeds and all nodes that it knows. The list is
-// sorted, so that nodes that know the same members have the same ring.
+// ownList returns the member list of a node that has no provider: all nodes that it knows. The list is sorted, so that
+// nodes that know the same members have the same ring.
+//
+// A gossip protocol only calls the unknown names on its list, so it gets the seeds there too. Other detectors would
+// take them for members, and use [protocol.Config.Seeds] instead.
 func (p *Machine) ownList() []gossip.Address {
-	list := append([]gossip.Address{p.config.Self}, p.config.Seeds...)
+	list := []gossip.Address{p.config.Self}
+	if !p.node.Protocol().Decides() {
+		list = append(list, p.config.Seeds...)
+	}
 	for _, e := range p.node.Digest() {
 		list = append(list, e.Address)
 	}

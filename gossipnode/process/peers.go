@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -51,6 +52,7 @@ func (p *Machine) joined(s protocol.Spec) {
 		Random: rand.New(rand.NewPCG(p.config.Random, nameHash(p.config.Self))), ClusterID: p.config.ClusterID,
 		Agree: p.config.Agree && !s.Decides(), RunSeed: cmp.Or(p.config.RunSeed, p.config.Random),
 		Quiet: p.config.Quiet, Stall: p.config.Stall, Outage: p.config.Outage, Recover: p.config.Recover,
+		Seeds: p.config.Seeds,
 	}
 	if c.Known != nil {
 		c.Seed, c.Generation = "", c.Known.Generation(c.Self)
@@ -115,6 +117,7 @@ func (p *Machine) called(r machine.Request) {
 		p.noteCall(m.From)
 		p.emit(machine.Reply{Answer: machine.Answer{Gap: p.node.Gap(m.Message)}})
 		p.feed(protocol.Receive{From: m.From, Message: m.Message})
+		p.sayOwnCall(m.From)
 	}
 }
 
@@ -274,6 +277,11 @@ func (p *Machine) logFailure(peer gossip.Address, err *machine.CallError) {
 		return
 	}
 	p.unreached[peer] = true
+	onlySeed := (peer == p.config.Seed || slices.Contains(p.config.Seeds, peer)) && !p.node.Knows(peer)
+	if strings.Contains(err.Text, "lookup "+peer.Name()) && !onlySeed {
+		fields = append(fields, field("hint",
+			"if the peer runs, give it a name that all nodes can look up, with --advertise or the library's Config.Name"))
+	}
 	p.log(machine.Warn, text, fields...)
 }
 

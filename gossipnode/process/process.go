@@ -54,7 +54,7 @@ type Config struct {
 	// Talk makes the node print what happens, for people at the terminal.
 	Talk bool `json:"talk"`
 	// SeedNews changes two messages of Talk. The node prints "joined" when it knows its first peer, rather than when
-	// the provider answers. It also says if its seed cannot be reached. The field exists so that older flight
+	// the provider answers. It also says why it has not joined. The field exists so that older flight
 	// records, which lack it, replay unchanged.
 	SeedNews bool `json:"seed_news,omitempty"`
 	// Random seeds the random choice of targets and of retry delays.
@@ -197,6 +197,7 @@ func (p *Machine) Step(now time.Time, ev machine.Event) []machine.Effect {
 	}
 	p.timers()
 	p.sayKnown()
+	p.warnIfIgnored()
 	effects := p.effects
 	p.effects = nil
 	return effects

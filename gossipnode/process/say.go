@@ -20,6 +20,11 @@ type said struct {
 
 	// noSeed is set once the node has printed that its seed cannot be reached.
 	noSeed bool
+	// ownCall is set once the node has printed that a seed leads to itself.
+	ownCall bool
+	// ignoredSince is when the node began to count as ignored, or zero. ignored is set once it has warned of that.
+	ignoredSince time.Time
+	ignored      bool
 	// noMonitor and noProvider are set once the node has printed that this address belongs to the wrong kind of
 	// server.
 	noMonitor, noProvider bool
@@ -68,6 +73,29 @@ func (p *Machine) saySeed(peer gossip.Address, err *machine.CallError) {
 	p.said.noSeed = true
 	reason := err.Text[strings.LastIndex(err.Text, ": ")+1:]
 	p.say("has not joined yet: the seed %s cannot be reached (%s), trying again", peer, strings.TrimSpace(reason))
+}
+
+// sayOwnCall prints once that a node without peers has received its own call.
+func (p *Machine) sayOwnCall(from gossip.Address) {
+	if from == p.config.Self && p.node.Known() == 0 && !p.said.ownCall && p.config.SeedNews {
+		p.said.ownCall = true
+		p.say("has not joined yet: a seed leads to this node itself, waiting for others")
+	}
+}
+
+// warnIfIgnored warns once if a seed has answered the node, but has not called back for T_fail.
+func (p *Machine) warnIfIgnored() {
+	switch s := &p.said; {
+	case s.ignored || !p.config.SeedNews || p.node == nil:
+	case !p.ignored():
+		s.ignoredSince = time.Time{}
+	case s.ignoredSince.IsZero():
+		s.ignoredSince = p.now
+	case p.now.Sub(s.ignoredSince) >= p.config.Timing.Fail:
+		s.ignored = true
+		p.log(machine.Warn, "a seed answers, but does not call back: it must admit this node, and reach it by this name; "+
+			"set another name with --advertise", field("node", p.config.Self))
+	}
 }
 
 // sayOpinion prints which node is suspected or cleared, and why.

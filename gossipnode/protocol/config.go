@@ -19,6 +19,9 @@ type Config struct {
 	Self gossip.Address
 	// Seed is the node that gets the first SYN. If it is empty, the node joins through the provider's list.
 	Seed gossip.Address
+	// Seeds are the addresses at which SWIM or a plug-in detector looks for members. Unlike the names in [Members],
+	// they do not become members themselves. The gossip protocols ignore this field.
+	Seeds []gossip.Address
 	// Generation is the time of the node's start in Unix seconds.
 	Generation int32
 	// ClusterID is sent in each SYN. Zero means the Python original's value.

@@ -27,6 +27,7 @@ type guest struct {
 	kind  *door.Kind
 	node  door.Node
 	bound func(nodes int) time.Duration
+	seeds seedCaller
 	// detector is nil before the node starts, and after it has left or stopped the detector.
 	detector door.Detector
 	// deadline is when the detector wants its next tick.
@@ -69,7 +70,7 @@ const (
 
 func newGuest(n *core, c Config) *guest {
 	return &guest{
-		judge: newJudge(n), kind: c.Protocol.kind,
+		judge: newJudge(n), kind: c.Protocol.kind, seeds: seedCaller{seeds: c.Seeds},
 		node:  door.Node{Settings: c.settings(), Self: c.Self, Random: c.Random, Seed: c.RunSeed},
 		bound: func(nodes int) time.Duration { return c.bounds(nodes).Silence },
 	}
@@ -88,6 +89,15 @@ func (n *guest) connect() {
 		return
 	}
 	n.introduce(n.peers())
+	n.callSeeds()
+}
+
+// callSeeds sends the node's own name to the seeds that are due. No detector learns of these calls.
+func (n *guest) callSeeds() {
+	for _, a := range n.seeds.due(&n.judge) {
+		id := n.post(a, gossip.Opaque{Members: []gossip.Address{n.self}})
+		n.calls[id] = call{to: a, at: n.clock, round: never, isSearch: true}
+	}
 }
 
 func (n *guest) peers() []gossip.Address {
@@ -127,14 +137,14 @@ func (n *guest) receive(from gossip.Address, msg gossip.Message) {
 	}
 }
 
-func (n *guest) post(to gossip.Address, m gossip.Opaque) {
+func (n *guest) post(to gossip.Address, m gossip.Opaque) uint64 {
 	m.Protocol, m.Generation, m.Heartbeat, m.Mark = n.spec.Number, n.generation, n.heartbeat, n.membersHash
 	n.count()
-	n.send(to, m)
+	return n.send(to, m)
 }
 
 func (n *guest) callEnded(c call, o outcome) {
-	if o != answered {
+	if o != answered && !c.isSearch {
 		n.step(door.CallFailed{To: c.to, Sent: n.instant(c.at), Refused: o == refused})
 	}
 }
@@ -146,6 +156,7 @@ func (n *guest) afterBeat() {
 	if !n.started {
 		return
 	}
+	n.callSeeds()
 	bound := n.bound(len(n.addresses))
 	for _, e := range n.others() {
 		e.greeted = false

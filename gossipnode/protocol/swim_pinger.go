@@ -36,6 +36,7 @@ func barePinging() Spec {
 type pinger struct {
 	judge
 	member    *swim.Member
+	seeds     seedCaller
 	nextRetry time.Duration
 }
 
@@ -50,11 +51,30 @@ func newPinger(n *core, c Config) (*pinger, error) {
 		s.Members = c.Known.addresses
 	}
 	member, err := swim.New(s)
-	return &pinger{judge: newJudge(n), member: member}, err
+	return &pinger{judge: newJudge(n), member: member, seeds: seedCaller{seeds: c.Seeds}}, err
 }
 
-func (n *pinger) connect()   { n.started = !n.left }
-func (n *pinger) afterBeat() {}
+func (n *pinger) connect() {
+	if !n.started && !n.left {
+		n.started = true
+		n.callSeeds()
+	}
+}
+
+func (n *pinger) afterBeat() { n.callSeeds() }
+
+// callSeeds pings the seeds that are due. These pings carry no updates, because an update is sent only a few times.
+func (n *pinger) callSeeds() {
+	for _, a := range n.seeds.due(&n.judge) {
+		n.post(a, swim.Message{Type: swim.Ping})
+	}
+}
+
+func (n *pinger) post(to gossip.Address, m swim.Message) {
+	m.Generation, m.Heartbeat = n.generation, n.heartbeat
+	n.count()
+	n.send(to, m)
+}
 
 // firstIncarnation returns the first SWIM incarnation number of a process. The generation goes in the high 32 bits,
 // and the process adds one for each suspicion that it refutes. A restarted node thus always has a higher number than
@@ -68,9 +88,7 @@ func (n *pinger) step(ev swim.Event) {
 	for _, effect := range n.member.Step(n.now, ev) {
 		switch e := effect.(type) {
 		case swim.Send:
-			e.Message.Generation, e.Message.Heartbeat = n.generation, n.heartbeat
-			n.count()
-			n.send(e.To, e.Message)
+			n.post(e.To, e.Message)
 		case swim.Changed:
 			n.applyChange(e)
 		case swim.Forgotten:
