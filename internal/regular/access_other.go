@@ -26,3 +26,6 @@ func CheckWritable(path string) error {
 	}
 	return errors.Join(f.Close(), os.Remove(f.Name()))
 }
+
+// inherit gives a draft the mode of an old file, and reports whether it can now take that file's place.
+func inherit(draft *os.File, old fs.FileInfo) bool { return draft.Chmod(old.Mode()) == nil }

@@ -9,13 +9,15 @@ import (
 	"path/filepath"
 )
 
-// Replace gives a file new contents. It writes them to another file first, so a full disk or a crash leaves the old
-// contents. Only a file that cannot be renamed over, such as a bind mount or one in a read-only folder, is overwritten.
+// Replace gives a file new contents, and keeps its owner and mode. It writes them to another file first, so a full disk
+// or a crash leaves the old contents. It overwrites the file only if no other can take its place, as with a bind mount,
+// a read-only folder, hard links, or an owner that this process may not set.
 func Replace(path string, data []byte) error {
 	path = Target(path)
 	perm := fs.FileMode(0o644)
-	if info, err := os.Stat(path); err == nil {
-		perm = info.Mode().Perm()
+	old, err := os.Stat(path)
+	if err == nil {
+		perm = 0o600                             // until the draft has the right owner
 		f, err := OpenFile(path, os.O_WRONLY, 0) // a rename would ignore the file's kind and mode
 		if err != nil {
 			return err
@@ -26,10 +28,11 @@ func Replace(path string, data []byte) error {
 	}
 	draft := filepath.Join(filepath.Dir(path), fmt.Sprintf(".%s.%08x", filepath.Base(path), rand.Uint32()))
 	if f, err := os.OpenFile(draft, os.O_CREATE|os.O_EXCL|os.O_WRONLY, perm); err == nil {
+		fits := old == nil || inherit(f, old)
 		if err := fill(f, data); err != nil {
 			return errors.Join(fmt.Errorf("%s: %w", path, err), os.Remove(draft))
 		}
-		if os.Rename(draft, path) == nil {
+		if fits && os.Rename(draft, path) == nil {
 			return nil
 		}
 		if err := os.Remove(draft); err != nil {
