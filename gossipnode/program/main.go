@@ -66,9 +66,9 @@ type settings struct {
 	Seeds            []string `help:"Nodes to join through, such as a:5000,b:5000. Needs --protocol." placeholder:"HOST:PORT,..."`
 	Set              []string `help:"Set a parameter of the cluster's detector, such as cleanup=3 for classic. May be repeated." placeholder:"NAME=VALUE"`
 	command.Intervals
-	Stall        time.Duration      `help:"With --agree: how long a member may be silent although its machine accepts connections. By default --fail; for the protocol library three times that." placeholder:"6s"`
-	Outage       time.Duration      `help:"With --agree: how long a member's machine may be unreachable. The value must lie between --fail and --stall. By default --stall; for the protocol library without --stall, 1.25 times --fail." placeholder:"2.5s"`
-	Recover      time.Duration      `help:"With --agree: how long a process that was declared failed must keep answering before it counts as alive again. By default 0s; for the protocol library --fail." placeholder:"2s"`
+	Stall        time.Duration      `help:"How long a member may be silent although its machine accepts connections. Needs --agree or --protocol library. The default is --fail, or three times that under library." placeholder:"6s"`
+	Outage       time.Duration      `help:"How long a member's machine may be unreachable, from --fail to --stall. Needs --agree or --protocol library. If you set --stall, that is the default. Otherwise it is --fail, or 1.25 times that under library." placeholder:"2.5s"`
+	Recover      time.Duration      `help:"How long a process that was declared failed must keep answering before it counts as alive again. Needs --agree or --protocol library. The default is 0s, or --fail under library." placeholder:"2s"`
 	Align        bool               `help:"Align rounds with the wall clock. With --no-align they start at connect, as in the original." default:"true" negatable:""`
 	Freshness    protocol.Freshness `help:"When the timeout restarts for a relayed heartbeat: arrival (when it is received, as in the original) or emission (an estimate of when it was first sent)." default:"arrival" placeholder:"RULE"`
 	Detector     string             `help:"When to suspect a silent node: timeout waits for --fail, as in the original, and phi learns a timeout from the gaps between earlier heartbeats." default:"timeout" placeholder:"RULE"`
@@ -165,6 +165,7 @@ func (s settings) run(ctx context.Context, stdin io.Reader, stdout, stderr io.Wr
 	onVerdict := newHook(s.OnVerdict, p.Self, p.Log)
 	if s.OnVerdict != "" {
 		a.OnVerdict(onVerdict.put)
+		defer onVerdict.logQueued()
 	}
 	serve := a.Run
 	if s.LeaveOnTerminate {

@@ -44,13 +44,20 @@ func (c *hook) put(e agreement.Event) {
 
 // serve runs the command until ctx ends.
 func (c *hook) serve(ctx context.Context) error {
-	for {
+	for ctx.Err() == nil {
 		select {
 		case <-ctx.Done():
-			return nil
 		case e := <-c.queue:
 			c.run(ctx, e)
 		}
+	}
+	return nil
+}
+
+// logQueued logs the verdicts that are still queued. The node and serve must have ended.
+func (c *hook) logQueued() {
+	for len(c.queue) > 0 {
+		c.log.Warn("--on-verdict did not run because the node ends", "verdict", (<-c.queue).String())
 	}
 }
 
@@ -63,13 +70,14 @@ func (c *hook) run(ctx context.Context, e agreement.Event) {
 	output, err := capture(process)
 	fields := []any{"verdict", e.String(), "output", strings.ToValidUTF8(output, "?")}
 	switch {
+	case err == nil:
+		c.log.Info("--on-verdict", fields...)
 	case ctx.Err() != nil:
+		c.log.Warn("--on-verdict was killed because the node ends", fields...)
 	case limited.Err() != nil:
 		c.log.Warn("--on-verdict was killed", append(fields, "after", c.limit)...)
-	case err != nil:
-		c.log.Warn("--on-verdict failed", append(fields, "err", err)...)
 	default:
-		c.log.Info("--on-verdict", fields...)
+		c.log.Warn("--on-verdict failed", append(fields, "err", err)...)
 	}
 }
 

@@ -3,6 +3,7 @@ package program
 import (
 	"bytes"
 	"context"
+	"fmt"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -13,6 +14,7 @@ import (
 
 	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/internal/gossip"
+	"gossiprpc/internal/needs"
 )
 
 // TestOnVerdict runs commands that work, fail and hang, and puts more verdicts than the queue holds.
@@ -23,7 +25,7 @@ func TestOnVerdict(t *testing.T) {
 	for _, c := range []struct{ command, log string }{
 		{`echo "$VERDICT $VERDICT_NODE by $VERDICT_BY: $VERDICT_OTHERS" >> FILE`, ""},
 		{`echo "$VERDICT $VERDICT_NODE by $VERDICT_BY: $VERDICT_OTHERS" >> FILE; echo oops; exit 3`, "oops"},
-		{`echo "$VERDICT $VERDICT_NODE by $VERDICT_BY: $VERDICT_OTHERS" >> FILE; sleep 600`, "was killed"},
+		{`echo "$VERDICT $VERDICT_NODE by $VERDICT_BY: $VERDICT_OTHERS" >> FILE; sleep 600`, "after=200ms"},
 	} {
 		file := filepath.Join(t.TempDir(), "verdicts")
 		var log bytes.Buffer
@@ -57,7 +59,35 @@ func TestOnVerdict(t *testing.T) {
 	}
 }
 
-// TestAloneSettings checks what takes the place of monitor and provider.
+// Two peers leave. The command hangs at the first verdict, so the second is still queued when the node stops.
+func TestUnfinishedHooksAreLogged(t *testing.T) {
+	needs.Unix(t, "sh")
+	t.Chdir(t.TempDir())
+	seed := fmt.Sprint(needs.Port(t))
+	start := func(port string, more ...string) *session {
+		return begin(t, append(more, "--port", port, "--bind", "127.0.0.1", "--advertise", "127.0.0.1",
+			"--protocol", "swim", "--profile", "lan", "--seeds", "127.0.0.1:"+seed)...)
+	}
+	node := start(seed, "--on-verdict", "touch began; sleep 600")
+	for range 2 {
+		peer := start(fmt.Sprint(needs.Port(t)))
+		eventually(t, "the peer joins", func() bool { return strings.Contains(peer.out.String(), "joined:") })
+		peer.types("leave")
+		peer.exit(t)
+	}
+	eventually(t, "two verdicts, and a running command", func() bool {
+		_, err := os.Stat("began")
+		return err == nil && strings.Count(node.out.String(), "has left") == 2
+	})
+	node.types("stop")
+	node.exit(t)
+	for _, want := range []string{"was killed because the node ends", "did not run because the node ends"} {
+		if strings.Count(node.errors.String(), want) != 1 {
+			t.Errorf("want %q once in the log:\n%s", want, node.errors)
+		}
+	}
+}
+
 func TestOnVerdictLogsOnlyTheFirstOutput(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("the command is for sh")
@@ -70,6 +100,7 @@ func TestOnVerdictLogsOnlyTheFirstOutput(t *testing.T) {
 	}
 }
 
+// TestAloneSettings checks what takes the place of monitor and provider.
 func TestAloneSettings(t *testing.T) {
 	for _, c := range []struct{ args, want string }{
 		{"--seeds a:5000", "--seeds needs --protocol"},

@@ -40,7 +40,8 @@ type Program struct {
 }
 
 // Main reads the settings, and runs the program until it returns or the first signal ends it. Main prints the
-// program's error, and returns the exit code.
+// program's error, and returns the exit code. If the program ends by itself and without an error, Main waits until its
+// output has been read, or until a signal.
 func (p Program) Main(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	if refuseKey(p.Name, args, stderr) {
 		return config.ExitWrongUse
@@ -55,17 +56,20 @@ func (p Program) Main(ctx context.Context, args []string, stdout, stderr io.Writ
 	broken := make(chan os.Signal, 1)
 	signal.Notify(broken, syscall.SIGPIPE)
 	defer signal.Stop(broken)
-	stdout, stderr, flush := spool.Streams(stdout, stderr)
+	stdout, stderr, finish := spool.Streams(stdout, stderr)
 	if warnings.Len() > 0 {
 		fmt.Fprint(stderr, &warnings)
 	}
 
 	ctx, ended := WithSignals(ctx)
 	err := p.runBounded(ctx, stdout, stderr)
+	waiting, hurry := context.WithCancel(ctx)
+	defer hurry()
 	if err != nil {
 		fmt.Fprintf(stderr, "%s: %v\n", config.Called(p.Name), err)
+		hurry() // a reader that hangs must not keep a supervisor from restarting the process
 	}
-	flush(time.Now().Add(spool.Patience)) // while a second signal is still caught
+	finish(waiting) // while a second signal is still caught
 	switch code := ended(); {
 	case err == nil:
 		return code

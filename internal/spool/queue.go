@@ -15,6 +15,8 @@ import (
 const (
 	// Patience is how long an ending process waits for its queues.
 	Patience = 2 * time.Second
+	// warningTime is the last part of Patience, in which the log can say how many lines were dropped.
+	warningTime = Patience / 4
 	// capacity is the size of a queue in bytes. The last entry may exceed it, so that any single write fits.
 	capacity = 1 << 20
 	// entrySize is added to the size of each entry, so that tiny writes cannot take much more memory than capacity.
@@ -34,6 +36,7 @@ type queue struct {
 	mu      sync.Mutex
 	waiting []entry
 	size    int
+	writing int           // lines of the write in progress
 	dropped int           // lines since the queue became full
 	idle    chan struct{} // closed when the goroutine ends; nil while none runs
 
@@ -75,11 +78,13 @@ func (q *queue) drain() {
 func (q *queue) take() (e entry, ok bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
+	q.writing = 0
 	switch dropped := q.dropped; {
 	case len(q.waiting) > 0:
 		e, q.waiting[0] = q.waiting[0], entry{}
 		q.waiting = q.waiting[1:]
 		q.size -= e.size + entrySize
+		q.writing = e.lines
 		return e, true
 	case dropped > 0:
 		q.dropped = 0
@@ -106,6 +111,13 @@ func (q *queue) warn(text, key string, value any) {
 type Flush func(deadline time.Time)
 
 func (q *queue) flush(deadline time.Time) {
+	ctx, cancel := context.WithDeadline(context.Background(), deadline)
+	defer cancel()
+	q.wait(ctx)
+}
+
+// wait waits until the queue is empty, or until ctx ends.
+func (q *queue) wait(ctx context.Context) {
 	q.mu.Lock()
 	idle := q.idle
 	q.mu.Unlock()
@@ -114,7 +126,22 @@ func (q *queue) flush(deadline time.Time) {
 	}
 	select {
 	case <-idle:
-	case <-time.After(time.Until(deadline)):
+	case <-ctx.Done():
+	}
+}
+
+// abandon drops the lines that have not been written, and logs their number. It includes those of the write in
+// progress, of which a part may arrive.
+func (q *queue) abandon() {
+	q.mu.Lock()
+	lines := q.writing + q.dropped
+	for _, e := range q.waiting {
+		lines += e.lines
+	}
+	q.waiting, q.size, q.writing, q.dropped = nil, 0, 0, 0
+	q.mu.Unlock()
+	if lines > 0 {
+		q.warn("lines were dropped because the process ends", "lines", lines)
 	}
 }
 

@@ -1,12 +1,15 @@
 package spool
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
 	"log/slog"
 	"os"
 	"path/filepath"
+	"regexp"
+	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -38,8 +41,8 @@ func (r *reader) Write(p []byte) (int, error) {
 // loggers returns both kinds of queued logger.
 var loggers = map[string]func(io.Writer, slog.Level) (*slog.Logger, Flush){
 	"a process's stream": func(w io.Writer, level slog.Level) (*slog.Logger, Flush) {
-		_, errs, flush := Streams(io.Discard, w)
-		return TextLogger(errs, level), flush
+		_, errs, _ := Streams(io.Discard, w)
+		return TextLogger(errs, level), errs.(writer).queue.flush
 	},
 	"a user's logger": func(w io.Writer, level slog.Level) (*slog.Logger, Flush) { return Logger(TextLogger(w, level)) },
 }
@@ -114,11 +117,11 @@ func TestAFailingLogComesToRest(t *testing.T) {
 func TestALargeWriteArrivesWhole(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := &reader{}
-		out, _, flush := Streams(r, io.Discard)
+		out, _, finish := Streams(r, io.Discard)
 		want := "menu" + strings.Repeat("x", 2*capacity)
 		fmt.Fprint(out, want[:4])
 		fmt.Fprint(out, want[4:])
-		if flush(time.Now().Add(Patience)); r.text.String() != want {
+		if finish(t.Context()); r.text.String() != want {
 			t.Errorf("%d bytes, want %d", r.text.Len(), len(want))
 		}
 	})
@@ -131,12 +134,12 @@ func TestStreamsToOneFileStayInOrder(t *testing.T) {
 	if err := errors.Join(err1, err2); err != nil {
 		t.Fatal(err)
 	}
-	out, errs, flush := Streams(stdout, stderr)
+	out, errs, finish := Streams(stdout, stderr)
 	for range 500 {
 		fmt.Fprint(out, "o")
 		fmt.Fprint(errs, "e")
 	}
-	flush(time.Now().Add(time.Minute))
+	finish(t.Context())
 	text, err := os.ReadFile(path)
 	if err = errors.Join(err, stdout.Close(), stderr.Close()); err != nil || string(text) != strings.Repeat("oe", 500) {
 		t.Errorf("%.60s, %v", text, err)
@@ -153,5 +156,50 @@ func TestNothingIsQueuedTwice(t *testing.T) {
 	out, _, _ := Streams(io.Discard, io.Discard)
 	if again, _ := Output(out, nil); again != out {
 		t.Error("standard output has got a second queue")
+	}
+}
+
+// slowReader takes 70 ms for each write.
+type slowReader struct{ text strings.Builder }
+
+func (r *slowReader) Write(p []byte) (int, error) {
+	<-time.After(70 * time.Millisecond)
+	return r.text.Write(p)
+}
+
+func TestEachLineArrivesOrIsCounted(t *testing.T) {
+	const lines = 1000
+	for _, shared := range []bool{false, true} {
+		for signalAt, complete := range map[time.Duration]bool{0: false, 10 * time.Second: false, time.Hour: true} {
+			synctest.Test(t, func(t *testing.T) {
+				ctx, cancel := context.WithTimeout(t.Context(), signalAt)
+				defer cancel()
+				stdout, stderr := new(slowReader), new(slowReader)
+				if shared {
+					stdout = stderr
+				}
+				out, errs, finish := Streams(stdout, stderr)
+				for range lines / 2 {
+					fmt.Fprintln(out, "#")
+					fmt.Fprintln(errs, "#")
+				}
+				began := time.Now()
+				finish(ctx)
+				synctest.Wait()
+				arrived, dropped := strings.Count(stderr.text.String(), "#"), 0
+				if !shared {
+					arrived += strings.Count(stdout.text.String(), "#")
+				}
+				for _, match := range regexp.MustCompile(`lines=(\d+)`).FindAllStringSubmatch(stderr.text.String(), -1) {
+					count, _ := strconv.Atoi(match[1]) // it has only digits
+					dropped += count
+				}
+				twice := arrived + dropped - lines // the writes in progress
+				if twice < 0 || twice > 2 || complete != (dropped == 0) || time.Since(began) > signalAt+Patience {
+					t.Errorf("shared: %t, signal at %v: %d lines arrive and %d are dropped, in %v",
+						shared, signalAt, arrived, dropped, time.Since(began))
+				}
+			})
+		}
 	}
 }

@@ -2,10 +2,12 @@ package spool
 
 import (
 	"bytes"
+	"context"
 	"io"
 	"log/slog"
 	"os"
 	"reflect"
+	"slices"
 	"time"
 )
 
@@ -37,17 +39,27 @@ func Output(w io.Writer, log *slog.Logger) (io.Writer, Flush) {
 
 // Streams returns queued writers for the two streams of a process, which report their losses on stderr. If both are the
 // same file, such as a terminal, they share a queue, so that their lines stay in order.
-func Streams(stdout, stderr io.Writer) (out, errs io.Writer, flush Flush) {
-	q := &queue{name: "log"}
-	errs = writer{stderr, q}
-	q.log = TextLogger(errs, slog.LevelWarn)
-	if sameFile(stdout, stderr) {
-		return writer{stdout, q}, errs, q.flush
+//
+// The process must call finish before it ends. finish waits for the readers, but only for [Patience] once ctx has
+// ended. It then logs how many lines it has dropped.
+func Streams(stdout, stderr io.Writer) (out, errs io.Writer, finish func(ctx context.Context)) {
+	log := &queue{name: "log"}
+	errs = writer{stderr, log}
+	log.log = TextLogger(errs, slog.LevelWarn)
+	output := log
+	if !sameFile(stdout, stderr) {
+		output = &queue{name: "standard output", log: log.log}
 	}
-	out, flushOut := Output(stdout, q.log)
-	return out, errs, func(deadline time.Time) {
-		flushOut(deadline) // first, because it may log
-		q.flush(deadline)
+	return writer{stdout, output}, errs, func(ctx context.Context) {
+		output.wait(ctx) // first, because it may log
+		log.wait(ctx)
+		deadline := time.Now().Add(Patience)
+		// The log is abandoned first, so that it keeps the warning about the output.
+		for _, q := range slices.Compact([]*queue{log, output}) {
+			q.flush(deadline.Add(-warningTime))
+			q.abandon()
+		}
+		log.flush(deadline)
 	}
 }
 
