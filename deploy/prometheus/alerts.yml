@@ -26,6 +26,14 @@ groups:
         annotations:
           summary: "The monitor {{ $labels.instance }} has heard fewer than half of the nodes. Check its network."
 
+      # A monitor forgets failed nodes after a day, or when it restarts. GossipNodeFailed then ends.
+      - alert: GossipNoNodeAlive
+        expr: sum without (verdict) (gossip_monitor_nodes{verdict="alive"}) == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "The monitor {{ $labels.instance }} knows no node that is alive."
+
       - alert: GossipMonitorMissing
         expr: absent(gossip_monitor_deaf)
         for: 2m
@@ -47,3 +55,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} hears fewer than half of the members, so it declares nobody failed."
+
+      # If Prometheus watches several clusters, copy this rule for each, and add its job label to the metric.
+      - alert: GossipNodesMissing
+        expr: absent(gossip_node_cut_off)
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "No node answers Prometheus. All nodes may be dead."

@@ -79,3 +79,33 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: g, instance: c}
             exp_annotations: {summary: "c hears fewer than half of the members, so it declares nobody failed."}
+
+  - name: all nodes die after one minute, the monitor restarts and has forgotten them, and one returns after an hour
+    interval: 1m
+    input_series:
+      - {series: 'gossip_monitor_nodes{instance="m", verdict="alive"}', values: 3 0x59 1}
+      - {series: 'gossip_monitor_nodes{instance="m", verdict="failed"}', values: 0 3 0x59}
+    alert_rule_test:
+      - {eval_time: 2m, alertname: GossipNoNodeAlive}
+      - eval_time: 3m
+        alertname: GossipNoNodeAlive
+        exp_alerts: &none
+          - exp_labels: {severity: critical, instance: m}
+            exp_annotations: {summary: "The monitor m knows no node that is alive."}
+      - {eval_time: 60m, alertname: GossipNoNodeAlive, exp_alerts: *none}
+      - {eval_time: 61m, alertname: GossipNoNodeAlive}
+
+  - name: without a monitor, a dies after one minute and b after five, and b returns after an hour
+    interval: 1m
+    input_series:
+      - {series: 'gossip_node_cut_off{job="g", instance="a"}', values: 0 stale}
+      - {series: 'gossip_node_cut_off{job="g", instance="b"}', values: 0x4 stale _x55 0}
+    alert_rule_test:
+      - {eval_time: 6m, alertname: GossipNodesMissing}
+      - eval_time: 7m
+        alertname: GossipNodesMissing
+        exp_alerts: &missing
+          - exp_labels: {severity: critical}
+            exp_annotations: {summary: "No node answers Prometheus. All nodes may be dead."}
+      - {eval_time: 60m, alertname: GossipNodesMissing, exp_alerts: *missing}
+      - {eval_time: 61m, alertname: GossipNodesMissing}

@@ -63,6 +63,30 @@ func TestSystemdAcceptsTheUnits(t *testing.T) {
 	}
 }
 
+// A hook inherits the node's restrictions, and Node.js and Java compile code while they run.
+func TestOnlyTheNodeMayGenerateCode(t *testing.T) {
+	for command := range programs {
+		denied := strings.Contains(read(t, unitFile(command)), "\nMemoryDenyWriteExecute=yes")
+		if denied == (command == "node") {
+			t.Errorf("%s has MemoryDenyWriteExecute: %t", unitFile(command), denied)
+		}
+	}
+}
+
+func TestTheRecipeSetsTheFullName(t *testing.T) {
+	const file = "/etc/gossiprpc/node.env"
+	line := regexp.MustCompile(`(?m)^echo .*` + file).FindString(read(t, "../../docs/DEPLOY.md"))
+	settings := write(t, "node.env", "GOSSIP_PORT=5001\n")
+	const hostname = `hostname() { [ "$1" = -f ] && echo node2.b.example || echo node2; }; `
+	err := exec.Command("sh", "-c", hostname+strings.ReplaceAll(line, file, `"$0"`), settings).Run()
+	if got := read(t, settings); err != nil || got != "GOSSIP_PORT=5001\nGOSSIP_ADVERTISE=node2.b.example\n" {
+		t.Errorf("the line %q leaves %q, %v", line, got, err)
+	}
+	if !strings.Contains(read(t, unitFile("node")), "\nEnvironmentFile=-"+file) {
+		t.Errorf("the unit does not read %s", file)
+	}
+}
+
 // TestTheUnitsFormACluster runs the units' command lines with the settings of cluster.env, on other addresses.
 func TestTheUnitsFormACluster(t *testing.T) {
 	needs.Seconds(t)
