@@ -2,11 +2,13 @@ package program
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"gossiprpc/harness/tasks/settings"
 )
@@ -41,10 +43,35 @@ func newestRun(notes io.Writer, args []string) (string, error) {
 		return "", settings.Wrongf("%s and %d more: none is the folder of a run; want such a folder, or a single record",
 			paths[0], len(paths)-1)
 	}
-	// A run's name begins with its date and time. The times of its files change when it is copied.
-	newest := slices.MaxFunc(runs, func(a, b string) int { return cmp.Compare(filepath.Base(a), filepath.Base(b)) })
+	newest := slices.MaxFunc(runs, compareStarts)
 	if len(runs) > 1 {
 		fmt.Fprintf(notes, "Taking the newest of %d runs: %s\n", len(runs), newest)
 	}
 	return newest, nil
+}
+
+// compareStarts orders runs by the date and time at the beginning of their names, and within one second by their first
+// events. The times of the files would change when a run is copied.
+func compareStarts(a, b string) int {
+	second := func(run string) string { return fmt.Sprintf("%.*s", len("20060102-150405"), filepath.Base(run)) }
+	if order := cmp.Compare(second(a), second(b)); order != 0 {
+		return order
+	}
+	return cmp.Or(firstEvent(a).Compare(firstEvent(b)), cmp.Compare(filepath.Base(a), filepath.Base(b)))
+}
+
+// firstEvent returns the real time of a run's first event, or the zero time if it cannot be read.
+func firstEvent(run string) time.Time {
+	f, err := os.Open(filepath.Join(run, "events.jsonl"))
+	if err != nil {
+		return time.Time{}
+	}
+	defer f.Close()
+	var event struct {
+		Time time.Time `json:"time"`
+	}
+	if json.NewDecoder(f).Decode(&event) != nil {
+		return time.Time{}
+	}
+	return event.Time
 }

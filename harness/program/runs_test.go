@@ -1,6 +1,8 @@
 package program
 
 import (
+	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -45,6 +47,24 @@ func TestCommandsTakeTheNewestOfSeveralRuns(t *testing.T) {
 			if _, notes, code := gossiprpc(with(runs)...); code != exitWrongUse || !strings.Contains(notes, want) {
 				t.Errorf("%s: exit code %d, %q, want a refusal that names %s", with(runs), code, notes, want)
 			}
+		}
+	}
+}
+
+func TestNewestOfRunsWithinASecond(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for i, script := range []string{"single", "revive", "simultaneous", "revive"} {
+		var notes strings.Builder
+		if run(strings.Fields("scenario "+script+" --backend sim --nodes 4 --runs new"), io.Discard, &notes) != 0 {
+			t.Fatal(&notes)
+		}
+		made, _ := filepath.Glob("new/*-4") // the pattern is valid
+		want := fmt.Sprint("20260101-120000-", script, "-", i)
+		if err := os.Rename(made[0], want); err != nil {
+			t.Fatal(err)
+		}
+		if got, err := newestRun(io.Discard, []string{"2026*"}); got != want {
+			t.Errorf("took %s, %v, want %s", got, err, want)
 		}
 	}
 }
