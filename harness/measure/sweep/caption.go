@@ -2,6 +2,7 @@ package sweep
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"unicode"
@@ -20,35 +21,77 @@ func (s *Sweep) caption(c figures.Curves, drawn, constant []history.Measure) str
 	runs := s.histories()
 	sentences := []string{
 		s.aboutTimes(drawn), s.aboutPoints(), when(shifted, "Points are shifted sideways to keep the bars apart."),
-		s.aboutSettings(), s.aboutBegin(), s.aboutSizes(), aboutConstants(constant, runs),
+		s.aboutSettings(), s.aboutBegin(), s.aboutVictims(), s.aboutSizes(), aboutConstants(constant, runs),
 	}
 	passed := 0
 	for _, p := range s.Points {
 		passed += p.passes()
 	}
+	gaps := s.aboutGaps(drawn)
 	if others := len(runs) - passed; others > 0 {
-		sentences = append(sentences, fmt.Sprintf("%d of %d runs did not pass, and are included.", others, len(runs)))
+		sentences = append(sentences,
+			fmt.Sprintf("%d of %d runs did not pass%s.", others, len(runs), when(gaps == "", ", and are included")))
 	}
+	sentences = append(sentences, gaps)
 	return strings.Join(slices.DeleteFunc(sentences, func(text string) bool { return text == "" }), " ")
+}
+
+// mostGaps is the number of points with missing runs that a caption names one by one.
+const mostGaps = 4
+
+// aboutGaps says which points leave out runs, because these have no value for a drawn metric.
+func (s *Sweep) aboutGaps(drawn []history.Measure) string {
+	return aboutMetrics(drawn, func(m history.Measure) string {
+		var gaps []string
+		total, biased := 0, false
+		for _, p := range s.Points {
+			e, failed := p.Mean(m.Of), p.passes() < len(p.Outcomes)
+			// Late runs count towards a lower bound. If all runs pass without a value, the metric does not apply.
+			if missing := e.Without - e.Late; missing > 0 && (failed || missing < len(p.Histories)) {
+				gaps = append(gaps, fmt.Sprintf("%d of %d", missing, len(p.Histories))+
+					when(len(s.scripts) > 1, " in "+p.script.name())+
+					when(len(s.axes) > 0, " at "+s.phrases(p, 0, len(s.axes))))
+				total, biased = total+missing, biased || failed && e.Runs > 0
+			}
+		}
+		if len(gaps) > mostGaps {
+			gaps = []string{fmt.Sprintf("%d runs at %d points, as the table shows", total, len(gaps))}
+		}
+		return when(total > 0, "runs without a value are left out ("+strings.Join(gaps, "; ")+")"+
+			when(biased, ", so only the faster runs may remain"))
+	})
 }
 
 // aboutConstants names some metrics with their only value, as in "False verdicts per hour: 0 in all runs."
 func aboutConstants(constant []history.Measure, runs measure.Histories) string {
+	return aboutMetrics(constant, func(m history.Measure) string {
+		value := strings.TrimSpace(history.Format(values(m, runs)[0]) + "\u00a0" + labelOf(m).unit)
+		return value + " in all runs" + when(slices.ContainsFunc(runs.Values(m.Of), math.IsNaN), " that have a value")
+	})
+}
+
+// aboutMetrics returns a sentence for each different remark that is not empty. It begins with the metrics to which the
+// remark applies.
+func aboutMetrics(all []history.Measure, remark func(history.Measure) string) string {
 	var order []string
 	names := map[string][]string{}
-	for _, m := range constant {
-		l := labelOf(m)
-		value := strings.TrimSpace(history.Format(values(m, runs)[0]) + "\u00a0" + l.unit)
-		if names[value] == nil {
-			order = append(order, value)
+	for _, m := range all {
+		text := remark(m)
+		if text != "" && names[text] == nil {
+			order = append(order, text)
 		}
-		names[value] = append(names[value], l.words)
+		names[text] = append(names[text], labelOf(m).words)
 	}
 	var sentences []string
-	for _, value := range order {
-		sentences = append(sentences, capital(strings.Join(names[value], ", ")+": "+value+" in all runs."))
+	for _, text := range order {
+		sentences = append(sentences, capital(strings.Join(names[text], ", ")+": "+text+"."))
 	}
 	return strings.Join(sentences, " ")
+}
+
+// aboutVictims says how the built-in test cases choose the nodes that die.
+func (s *Sweep) aboutVictims() string {
+	return when(s.scripts[0].isCase(), "Each run's seed chooses which nodes die.")
 }
 
 // capital returns a text with its first letter in upper case.

@@ -1,9 +1,12 @@
 package sweep
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"io"
+	"maps"
+	"math/rand/v2"
 	"os"
 	"path"
 	"path/filepath"
@@ -11,9 +14,11 @@ import (
 	"strings"
 
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/internal/syntax"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks"
 	"gossiprpc/harness/tasks/settings"
+	"gossiprpc/internal/plaintext"
 )
 
 // allCases is the name of the three test cases together.
@@ -32,8 +37,36 @@ type script struct {
 
 func (s script) name() string { return strings.TrimSuffix(filepath.Base(s.file), filepath.Ext(s.file)) }
 
-// isCase reports whether the script is a built-in test case.
-func (s script) isCase() bool { return caseTitles[s.name()] != "" && s.file == shippedFile(s.name()) }
+// isCase reports whether the script is a built-in test case. A user's own file may have the same path.
+func (s script) isCase() bool {
+	shipped, err := scenario.Scenarios.ReadFile(s.file)
+	return caseTitles[s.name()] != "" && err == nil && bytes.Equal(s.text, plaintext.Decode(shipped))
+}
+
+// victimStream keeps the draw of the victims independent of the run's other random numbers.
+const victimStream = 0x76696374
+
+// victims returns the nodes that a built-in test case kills with this seed, by the script's variables for them. Under
+// a round-robin protocol the times depend on a victim's place in the ring, so a fixed one would bias the means.
+func (p *Point) victims(seed uint64) map[string]string {
+	drawn := map[string]string{}
+	if !p.script.isCase() {
+		return drawn
+	}
+	order := rand.New(rand.NewPCG(seed, victimStream)).Perm(p.plan.Cluster.Nodes)
+	used := syntax.Parse(p.script.text).Variables()
+	for i, variable := range []string{"LAST", "LAST2", "LAST3"} {
+		if slices.Contains(used, variable) {
+			drawn[variable] = fmt.Sprint("node", order[i]+1)
+		}
+	}
+	return drawn
+}
+
+// victimNames returns the same nodes as a text, such as "node2 node7".
+func (p *Point) victimNames(seed uint64) string {
+	return strings.Join(slices.Sorted(maps.Values(p.victims(seed))), " ")
+}
 
 func (s script) title() string {
 	if s.isCase() {

@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"fmt"
 	"html"
 	"io"
 	"os"
@@ -30,14 +31,43 @@ func plotted(t *testing.T, name, flags, plot string, vary ...string) (figure, pr
 	if err := RunAndPlot(t.Context(), &out, input("--repeat=2 "+flags), name, vary, strings.Fields(plot)); err != nil {
 		t.Fatalf("%v\n%s", err, &out)
 	}
-	svg, err := os.ReadFile(filepath.Join("figures", "measure-"+strings.TrimSuffix(name, ".txt")+".svg"))
+	return figureText(t, strings.TrimSuffix(name, ".txt")), out.String()
+}
+
+// figureText returns the texts in the figure of a script.
+func figureText(t *testing.T, name string) (figure string) {
+	t.Helper()
+	svg, err := os.ReadFile(filepath.Join("figures", "measure-"+name+".svg"))
 	if err != nil {
-		t.Fatalf("%v\n%s", err, &out)
+		t.Fatal(err)
 	}
 	for _, match := range svgText.FindAllSubmatch(svg, -1) {
 		figure += " " + html.UnescapeString(string(match[1]))
 	}
-	return strings.ReplaceAll(figure, "\u00a0", " "), out.String()
+	return strings.ReplaceAll(figure, "\u00a0", " ")
+}
+
+func TestTheFigureNamesTheRunsThatItLeavesOut(t *testing.T) {
+	const script = "cluster 8 rr\nawait settled\nsleep random\nkill node8\nmenu 1\nawait results within $WAIT\n"
+	out, err := run(t, script, "--repeat=6", "wait=1s,20s,60s")
+	rows, gaps := readTable(t, "measure-mine-runs.csv"), 0
+	for _, row := range rows {
+		if row[0] == "20s" && row[slices.Index(rows[0], "results_txt_s")] == "" {
+			gaps++
+		}
+	}
+	if err == nil || gaps == 0 || gaps == 6 {
+		t.Fatalf("%v, want a row in which only some runs time out:\n%s", err, out)
+	}
+	figure := figureText(t, "mine")
+	for _, want := range []string{
+		"Time in results.txt, messages in results.txt: runs without a value are left out",
+		fmt.Sprintf("(6 of 6 at wait 1 s; %d of 6 at wait 20 s)", gaps), "0 in all runs that have a value",
+	} {
+		if !strings.Contains(figure, want) || strings.Contains(figure, "are included") {
+			t.Errorf("want %q, and no claim that all runs are included:\n%s", want, figure)
+		}
+	}
 }
 
 func TestFigures(t *testing.T) {

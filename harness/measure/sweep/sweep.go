@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"runtime"
 	"slices"
@@ -186,6 +187,8 @@ func (p *Point) simulated() bool { return p.options.Backend.Name() == "sim" }
 // run plays the i-th run of a point.
 func (s *Sweep) run(ctx context.Context, p *Point, i int) error {
 	o, seed := p.options, p.FirstSeed+uint64(i)
+	o.Variables = p.victims(seed)
+	maps.Copy(o.Variables, p.options.Variables)
 	cluster := new(harness.ClusterSpec)
 	o.Seed, o.Adjust = seed, func(spec *harness.ClusterSpec) {
 		p.options.Adjust(spec)
@@ -218,7 +221,8 @@ func passed(o scenario.Outcome) bool { return o.Verdict == harness.Pass || o.Ver
 
 // describe names a run, such as "fail=5s, nodes=8, seed 3".
 func (s *Sweep) describe(p *Point, seed uint64) string {
-	return strings.Join(append(s.pairs(p), fmt.Sprint("seed ", seed)), ", ")
+	killed := when(p.script.isCase(), " (kills "+p.victimNames(seed)+")")
+	return strings.Join(append(s.pairs(p), fmt.Sprint("seed ", seed, killed)), ", ")
 }
 
 // prefix names a point at the beginning of an error.

@@ -96,7 +96,7 @@ func TestFiles(t *testing.T) {
 	}
 	means, runs := readTable(t, "measure-mine.csv"), readTable(t, "measure-mine-runs.csv")
 	if len(means) != 1+4 || len(runs) != 1+8 || !slices.Equal(runs[8][:3], []string{"swim", "10%", "2"}) ||
-		len(runs[0]) != 3+len(history.Measures)+20 {
+		len(runs[0]) != 3+len(history.Measures)+21 {
 		t.Errorf("means %q, runs %q", means, runs)
 	}
 	messages := slices.Index(means[0], "messages_per_node_s_mean")

@@ -85,7 +85,7 @@ func (s *Sweep) remarks(all measure.Histories, shown []history.Measure) string {
 	if !s.judgesDiffer() {
 		text += "Judge: " + s.Points[0].judge() + "\n"
 	}
-	for _, sentence := range []string{s.aboutBegin(), s.aboutSizes()} {
+	for _, sentence := range []string{s.aboutBegin(), s.aboutVictims(), s.aboutSizes()} {
 		text += when(sentence != "", sentence+"\n")
 	}
 	for _, a := range s.axes {
@@ -182,6 +182,7 @@ func (s *Sweep) extras() []measure.Extra {
 	defect := func(p int) string { return s.Points[p].defect.Name }
 	begun := func(p int) string { return string(s.Points[p].begun()) }
 	backend := func(p int) string { return s.Points[p].options.Backend.Name() }
+	victims := func(p, run int) string { return s.Points[p].victimNames(s.Points[p].FirstSeed + uint64(run)) }
 	return slices.Concat([]measure.Extra{
 		{Name: "passed", OfPoint: func(p int) string { return fmt.Sprint(s.Points[p].passes()) }},
 		{Name: "outcome", OfRun: func(p, run int) string { return string(s.Points[p].Outcomes[run].Verdict) }},
@@ -192,6 +193,7 @@ func (s *Sweep) extras() []measure.Extra {
 	}, s.lastColumns(reportedMessages, reportedFalse), []measure.Extra{
 		{Name: "begun", OfPoint: begun, OfRun: func(p, _ int) string { return begun(p) }, Last: true},
 		{Name: "ran_on", OfPoint: backend, OfRun: func(p, _ int) string { return backend(p) }, Last: true},
+		{Name: "drawn_victims", OfRun: victims, Last: true},
 	})
 }
 
