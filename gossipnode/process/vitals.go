@@ -22,7 +22,7 @@ type Vitals struct {
 	Calls int
 	// Answered is set once any peer has answered a call.
 	Answered bool
-	// Ignored is set if the node knows no peers, although another node has recently answered its call.
+	// Ignored is set if another node has recently answered the node's call, but no peer calls it by its own name.
 	Ignored bool
 	// Ready is the result of [protocol.Node.Ready].
 	Ready bool
