@@ -52,6 +52,9 @@ func (b *bounds) verdicts() time.Duration {
 // detection returns the time within which simultaneous deaths must be found.
 func (b *bounds) detection(deaths int) time.Duration {
 	bound := b.plan.spec.DetectionBound(b.timeline.Size(), deaths)
+	if b.plan.pythonNodes > 0 { // the formula holds for Go nodes; docs/INTEROP.md has the differences
+		return 2 * bound
+	}
 	if foreign, ok := b.plan.options.Backend.(harness.Foreign); ok {
 		_, timeout := foreign.System()
 		return max(bound, 2*timeout)

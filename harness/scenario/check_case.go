@@ -24,6 +24,8 @@ type caseChecker struct {
 	arrival arrival
 	// strictest is the shortest limit that the script has set for that time.
 	strictest time.Duration
+	// lateHeartbeats has a node for each of the latest result's false failures that accused no running node.
+	lateHeartbeats []string
 }
 
 // isRevival reports whether nodes have just returned, and the last test case started was case 3.
@@ -111,8 +113,12 @@ func (c *caseChecker) accept(got CaseResult, row *Awaited, written timeline.Obse
 		row.Nodes = nil // the last action was about other nodes
 	}
 	c.results = append(c.results, got)
+	if got.Case != int(testcase.Revival) && !t.LastChange().At.After(written.Missed) {
+		t.SeeVictims(got.Victims)
+	}
 	t.Reach(c.cluster.Now(), timeline.Result, got)
 	c.report(got)
+	c.lateHeartbeats = c.findLateHeartbeats(got, start)
 
 	now := c.cluster.Now()
 	if passed := max(now.Sub(cause.CountsFrom), now.Sub(start.At)); got.printed() > passed+c.plan.pollInterval() {
@@ -154,7 +160,7 @@ func (c *caseChecker) expect(what string, args []string) error {
 	case "nodes":
 		return expectCount("nodes", args, last.Nodes)
 	case "false-failures":
-		return expectCount("false failures", args, last.FalseFailures)
+		return c.expectFalseFailures(last, args)
 	case "false-suspicions":
 		return expectCount("false suspicions", args, last.FalseSuspicions)
 	case "disputed":

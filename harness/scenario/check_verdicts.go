@@ -48,10 +48,12 @@ func (c *verdictChecker) await(limit time.Duration, alive bool, args []string) e
 	for _, node := range nodes {
 		facts = append(facts, timeline.Declared(node, alive))
 	}
-	declared := c.sinceChange(listed(nodes)+" to be declared "+state(alive), holds, facts...)
+	row := &Awaited{Nodes: nodes, Alive: alive, Within: limit}
+	row.Left = !alive && c.plan.spec.Alone && len(without(nodes, c.timeline.HasLeft)) == 0
+	declared := c.sinceChange(listed(nodes)+" to be declared "+row.state(), holds, facts...)
 	declared.mayLapse = len(without(nodes, c.timeline.Up)) == 0 // the verdict about a node that is down must stand
 	began := c.cluster.Now()
-	_, err = c.awaitRow(&Awaited{Nodes: nodes, Alive: alive, Within: limit}, declared)
+	_, err = c.awaitRow(row, declared)
 	if waited := c.cluster.Now().Sub(began) >= c.plan.pollInterval(); err == nil && waited && alive && c.plan.spec.Alone {
 		c.log.say("%s declares %s alive%s", c.plan.judge(), listed(nodes), c.poller.status.sinceAction(nodes))
 	}
@@ -75,6 +77,9 @@ func (c *verdictChecker) expect(alive bool, args []string) error {
 		}
 		return false, differs, c.ctx.Err()
 	})
+	if err == nil && differs != "" && !alive && c.allWithdrawn(names) {
+		return c.awaitFinal(names)
+	}
 	if err == nil && differs != "" {
 		return unmetf("expected %s, but %s", stateWord(alive), differs)
 	}

@@ -45,5 +45,4 @@
 // # From the mage target to results.txt
 //
 // This is what "BACKEND=compose go tool mage scenario:single rr 8" does:
-//
 package scenario

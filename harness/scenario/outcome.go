@@ -98,6 +98,8 @@ type Awaited struct {
 	From string `json:"from,omitempty"`
 	// Already is true if the verdict was given before that command.
 	Already bool `json:"already,omitempty"`
+	// Left is true if the nodes have left the cluster by themselves, so that the others must notice that.
+	Left bool `json:"left,omitempty"`
 	// Verdict is the verdict on the run up to the next Awaited, or up to its end.
 	Verdict harness.Verdict `json:"verdict"`
 }
@@ -111,5 +113,12 @@ func (a Awaited) Expected() string {
 	if a.From != "" {
 		limit += " of " + a.From
 	}
-	return listed(a.Nodes) + " " + state(a.Alive) + " within " + limit
+	return listed(a.Nodes) + " " + a.state() + " within " + limit
+}
+
+func (a Awaited) state() string {
+	if a.Left {
+		return "gone"
+	}
+	return state(a.Alive)
 }

@@ -24,6 +24,8 @@ type plan struct {
 	// are only in the timeline.
 	chosen choice.Detector
 	spec   harness.ClusterSpec
+	// pythonNodes is the number of nodes that the backend has started as Python programs.
+	pythonNodes int
 }
 
 // pollInterval returns the time between two polls.
@@ -106,6 +108,9 @@ func (p *plan) unusual() string {
 	add("loss", p.options.Loss, 0.0)
 	if p.options.Power {
 		all = append(all, "death power")
+	}
+	if p.pythonNodes > 0 {
+		all = append(all, plural(p.pythonNodes, "Python node"))
 	}
 	return strings.Join(all, ", ")
 }

@@ -62,6 +62,9 @@ func (p *poller) pollVerdicts() error {
 	}
 	p.gapBegan = now
 	v := timeline.Verdicts{Known: p.names.set(live, dead), Dead: p.names.set(dead)}
+	if p.views != nil {
+		v.Left = p.views.left(v.Dead)
+	}
 	p.metrics.watcher.SawVerdicts(live, dead)
 	p.metrics.pollSuspicions(ctx, len(v.Dead) > len(p.timeline.Verdicts().Dead))
 	p.timeline.SeeVerdicts(p.cluster.Now(), v)

@@ -85,11 +85,20 @@ func (v *nodeViews) AliveDead(ctx context.Context) (live, dead []gossip.Address,
 		switch {
 		case v.any(node, harness.Opinion.Lives) && !v.staysDead(node) || len(v.undecided(node)) > 0:
 			live = append(live, v.Address(node))
-		case v.any(node, harness.Opinion.Gone):
+		case v.any(node, harness.Opinion.Gone) || v.timeline.HasLeft(node): // the library forgets a member that leaves
 			dead = append(dead, v.Address(node))
 		}
 	}
 	return live, dead, err
+}
+
+// left returns those of the dead nodes that no judge considers failed, because they have announced their departure.
+func (v *nodeViews) left(dead map[string]bool) map[string]bool {
+	left := map[string]bool{}
+	for node := range dead {
+		left[node] = !v.any(node, func(o harness.Opinion) bool { return o == harness.Failed })
+	}
+	return left
 }
 
 // Signs implements [harness.Sensing].

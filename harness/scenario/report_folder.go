@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"gossiprpc/harness/watch/replay"
+	"gossiprpc/internal/regular"
 )
 
 // folder is the folder of a run. It contains:
@@ -125,12 +126,13 @@ func (f *folder) finish(o Outcome, p Progress) error {
 	return errors.Join(err, f.close())
 }
 
+// writeJSON writes a file in one step, because the live web UI may be waiting for it.
 func writeJSON(path string, v any) error {
 	text, err := json.MarshalIndent(v, "", "  ")
 	if err != nil {
 		return err
 	}
-	return os.WriteFile(path, append(text, '\n'), 0o644)
+	return regular.Replace(path, append(text, '\n'))
 }
 
 func (f *folder) close() error {

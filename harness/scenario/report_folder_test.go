@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -41,5 +42,18 @@ func TestARunWithoutAStorySaysSo(t *testing.T) {
 	log, err := os.ReadFile(filepath.Join(out.Folder, "log.txt"))
 	if err != nil || !strings.Contains(string(log), want) || !strings.Contains(strings.Join(p.events, "\n"), want) {
 		t.Errorf("without %q: told %q, error %v; the log:\n%s", want, p.events, err, log)
+	}
+}
+
+// The live web UI reads verdict.json as soon as it exists, so the file must never be written in place.
+func TestTheVerdictIsWrittenInOneStep(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "verdict.json")
+	if err := errors.Join(writeJSON(path, 1), os.Link(path, path+".old"), writeJSON(path, 2)); err != nil {
+		t.Fatal(err)
+	}
+	for file, want := range map[string]string{path: "2\n", path + ".old": "1\n"} {
+		if got, err := os.ReadFile(file); string(got) != want || err != nil {
+			t.Errorf("%s has %q, %v, want %q", file, got, err, want)
+		}
 	}
 }

@@ -42,6 +42,7 @@ func (s *statusReporter) receive(_ time.Time, e timeline.Event) {
 	format := map[timeline.Change]string{
 		timeline.DeclaredDead:  "%s declares %s failed%s",
 		timeline.DeclaredAlive: "%s declares %s alive%s",
+		timeline.DeclaredLeft:  "%s knows that %s has left%s",
 		timeline.Forgotten:     "%s no longer knows %s%s",
 	}[v.Change]
 	s.log.say(format, judge, strings.Join(v.Nodes, " "), s.sinceAction(v.Nodes))
@@ -88,7 +89,9 @@ func (s *statusReporter) explain(what, detail string) {
 	if what == returnWait && !eventsOnly && s.explainReturn() {
 		return
 	}
-	down := s.timeline.Nodes(func(n string) bool { return !s.timeline.Up(n) && !s.timeline.Verdicts().Dead[n] })
+	down := s.timeline.Nodes(func(n string) bool {
+		return !s.timeline.Up(n) && !s.timeline.HasLeft(n) && !s.timeline.Verdicts().Dead[n]
+	})
 	if !eventsOnly && !s.timeline.MonitorDown() && len(down) > 0 {
 		opinions := s.opinions()
 		switch by, not := opinions(down[0]); {

@@ -103,6 +103,9 @@ func (r *run) startCluster(l line) error {
 	if err != nil {
 		return fmt.Errorf("start cluster: %w", err)
 	}
+	if mixed, ok := cluster.(interface{ PythonNodes() []string }); ok {
+		r.plan.pythonNodes = len(mixed.PythonNodes())
+	}
 	r.connect(cluster)
 	return r.commands.started(l)
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"gossiprpc/harness"
 	"gossiprpc/harness/exam"
 	"gossiprpc/internal/plaintext"
 )
@@ -91,6 +92,9 @@ func (r *run) conclude(name string, text []byte, scriptErr error) Outcome {
 		out.Checks = r.checks.rules.check(text, scriptErr == nil)
 	}
 	r.findings.fill(&out, scriptErr)
+	if r.cluster != nil && out.Verdict == harness.Fail {
+		out.Reasons = append(out.Reasons, r.checks.circumstances()...)
+	}
 	return out
 }
 

@@ -88,3 +88,24 @@ func (d Delay) validate() error {
 	}
 	return fmt.Errorf("delay shape %q: want %s, %s, %s or %s", d.Shape, Constant, Uniform, Exponential, LogNormal)
 }
+
+// CheckDelay returns an error if the mean delay of the network is too long for the timeouts of the nodes' calls.
+func (c *worldCluster) CheckDelay() error {
+	const trips = 4 // one round trip to connect, and one for the call
+	w := c.world
+	peer, monitor := w.peerTimeout.Round(time.Millisecond), w.monitorTimeout.Round(time.Millisecond)
+	toPeer := peer > 0 && trips*w.peers.Delay.Mean() >= peer
+	toMonitor := monitor > 0 && trips*w.servers.Delay.Mean() >= monitor
+	delay, timeouts := w.peers.Delay.Mean(), fmt.Sprint("calls between nodes time out after ", peer)
+	switch {
+	case toPeer && toMonitor:
+		timeouts += fmt.Sprint(", and calls to the monitor after ", monitor)
+	case toMonitor:
+		delay, timeouts = w.servers.Delay.Mean(), fmt.Sprint("calls to the monitor time out after ", monitor)
+	case !toPeer:
+		return nil
+	}
+	delay = delay.Round(time.Millisecond)
+	return fmt.Errorf("the delay of %v is too long: a call on a new connection takes two round trips (%v), but %s; "+
+		"shorten the delay, or lengthen the gossip interval and T_fail", delay, trips*delay, timeouts)
+}

@@ -95,6 +95,12 @@ func (w *World) call(h *host, e machine.Call) {
 		w.request(c) // the process has the address from the late call
 		return
 	}
+	switch to.kind {
+	case aNode:
+		w.peerTimeout = e.Timeout
+	case aMonitor:
+		w.monitorTimeout = e.Timeout
+	}
 	if k, ok := h.kept[to.id]; !ok || to.life != k.life && !to.silent || w.now-k.used > keepIdle {
 		delete(h.kept, to.id)
 		c.dialing = true

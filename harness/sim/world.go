@@ -51,6 +51,9 @@ type Config struct {
 	Price func(machine.Request) int
 	// Wrap wraps each machine, for example in a flight recorder. Optional.
 	Wrap func(Life, machine.Machine) machine.Machine
+
+	// talk makes the monitor print each verdict, as the real program does.
+	talk bool
 }
 
 // Machine is the computer that a node runs on.
@@ -116,6 +119,9 @@ type World struct {
 	events    uint64
 	cost      harness.Cost
 	err       error
+
+	// peerTimeout and monitorTimeout are the timeouts of the last calls to a node and to the monitor.
+	peerTimeout, monitorTimeout time.Duration
 }
 
 // leanStart is the time over which the nodes of a lean, joined world start. Until the

@@ -33,6 +33,7 @@ type Change string
 const (
 	DeclaredDead  Change = "declared dead"
 	DeclaredAlive Change = "declared alive"
+	DeclaredLeft  Change = "declared left"
 	Forgotten     Change = "forgotten"
 )
 

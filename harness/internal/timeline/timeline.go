@@ -26,8 +26,10 @@ type Timeline struct {
 	facts    map[Fact]*factHistory
 	counters [numCounters]counterHistory
 	verdicts Verdicts
-	// accused has the nodes that were up when they were last declared failed.
-	accused map[string]bool
+	// changes has all changes of the verdict about each node, in order.
+	changes map[string][]verdictChange
+	// victims has the nodes that a test case has reported as failed since the last poll of the verdicts.
+	victims []string
 	// stalledUntil is the end of the time in which a stall of the machine may still affect the cluster.
 	stalledUntil time.Time
 	settled      bool
@@ -163,6 +165,9 @@ func (t *Timeline) Nodes(keep func(node string) bool) []string {
 
 // HasEnded reports whether a process is dead or has left.
 func (t *Timeline) HasEnded(name string) bool { return t.state.Processes[name].Ended() }
+
+// HasLeft reports whether a node has left the cluster by itself.
+func (t *Timeline) HasLeft(node string) bool { return t.state.Processes[node] == Left }
 
 // MonitorDown reports whether the cluster has a monitor that is dead or paused.
 func (t *Timeline) MonitorDown() bool {

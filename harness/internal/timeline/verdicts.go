@@ -9,6 +9,27 @@ import (
 type Verdicts struct {
 	// Known has all nodes that the judge lists, and Dead those that it has declared failed.
 	Known, Dead map[string]bool
+	// Left has the nodes in Dead that the judge considers to have left instead.
+	Left map[string]bool
+}
+
+func (v Verdicts) about(node string) Change {
+	switch {
+	case v.Left[node]:
+		return DeclaredLeft
+	case v.Dead[node]:
+		return DeclaredDead
+	case v.Known[node]:
+		return DeclaredAlive
+	}
+	return Forgotten
+}
+
+// verdictChange is a new verdict about a node. up says whether the node really was up then.
+type verdictChange struct {
+	change Change
+	epoch  int
+	up     bool
 }
 
 // Verdicts returns the answer to the last successful poll.
@@ -20,21 +41,22 @@ func (t *Timeline) SeeVerdicts(now time.Time, v Verdicts) {
 	t.verdicts = v
 	changed := map[Change][]string{}
 	for _, node := range t.state.Nodes {
-		switch {
-		case v.Dead[node] == before.Dead[node]:
-		case v.Dead[node]:
-			changed[DeclaredDead] = append(changed[DeclaredDead], node)
-			if t.accused == nil {
-				t.accused = map[string]bool{}
-			}
-			t.accused[node] = t.Up(node)
-		case v.Known[node]:
-			changed[DeclaredAlive] = append(changed[DeclaredAlive], node)
-		default:
-			changed[Forgotten] = append(changed[Forgotten], node)
+		differs := v.Dead[node] != before.Dead[node]
+		betweenPolls := !v.Dead[node] && slices.Contains(t.victims, node)
+		if !differs && !betweenPolls {
+			continue
 		}
+		if t.changes == nil {
+			t.changes = map[string][]verdictChange{}
+		}
+		c := v.about(node)
+		if differs {
+			changed[c] = append(changed[c], node)
+		}
+		t.changes[node] = append(t.changes[node], verdictChange{c, t.epoch, t.Up(node)})
 	}
-	for _, c := range []Change{DeclaredDead, DeclaredAlive, Forgotten} {
+	t.victims = nil
+	for _, c := range []Change{DeclaredDead, DeclaredLeft, DeclaredAlive, Forgotten} {
 		if len(changed[c]) > 0 {
 			t.publish(now, VerdictChanged{c, changed[c]})
 		}
@@ -46,13 +68,17 @@ func (t *Timeline) SeeVerdicts(now time.Time, v Verdicts) {
 	t.publish(now, Polled{before})
 }
 
+// SeeVictims records that a test case has reported nodes as failed. If the next poll lacks such a verdict, it has been
+// withdrawn, even if no poll ever saw it.
+func (t *Timeline) SeeVictims(nodes []string) { t.victims = nodes }
+
 // CauseOfCase returns the step from which the time of a test case counts. start is the step that started the case.
 //
 // Normally the cause is the last kill, restart or other action on nodes. If a victim was declared failed while it was
 // up, as after a cut link, such an action may be long past. The later of start and the last change counts then.
 func (t *Timeline) CauseOfCase(start *Step, victims []string) *Step {
 	onNodes, change := t.LastOnNodes(), t.LastChange()
-	wasUp := slices.ContainsFunc(victims, func(node string) bool { return t.accused[node] })
+	wasUp := slices.ContainsFunc(victims, t.declaredWhileUp)
 	switch {
 	case onNodes == change || onNodes != nil && !wasUp:
 		return onNodes
@@ -60,4 +86,42 @@ func (t *Timeline) CauseOfCase(start *Step, victims []string) *Step {
 		return change
 	}
 	return start
+}
+
+// declaredWhileUp reports whether a node was up when it was last declared failed.
+func (t *Timeline) declaredWhileUp(node string) bool {
+	for _, c := range slices.Backward(t.changes[node]) {
+		if c.change == DeclaredDead {
+			return c.up
+		}
+	}
+	return false
+}
+
+// Withdrawn reports whether a node is down, and a verdict about it has been withdrawn since it went down.
+func (t *Timeline) Withdrawn(node string) bool {
+	s := t.last(func(s *Step) bool { return slices.Contains(s.Nodes, node) })
+	return s != nil && !t.state.Up(node) && slices.ContainsFunc(t.changes[node], func(c verdictChange) bool {
+		return c.change == DeclaredAlive && c.epoch >= s.atEpoch
+	})
+}
+
+// DownAllAlong reports whether a node was down at each change of its verdict between a step and the time end. That is
+// so if it was down at the end, had not returned since the step, and no poll saw a change before it went down.
+func (t *Timeline) DownAllAlong(node string, since *Step, end time.Time) bool {
+	var down *Step
+	for _, s := range t.steps {
+		switch {
+		case !s.At.Before(end) || !slices.Contains(s.Nodes, node):
+		case s.Returns && s.atEpoch > since.atEpoch:
+			return false
+		case s.Returns:
+			down = nil
+		case down == nil:
+			down = s
+		}
+	}
+	return down != nil && !slices.ContainsFunc(t.changes[node], func(c verdictChange) bool {
+		return since.atEpoch <= c.epoch && c.epoch < down.atEpoch
+	})
 }

@@ -1,0 +1,59 @@
+package scenario
+
+import (
+	"context"
+	"strings"
+	"testing"
+	"time"
+
+	"gossiprpc/harness"
+	"gossiprpc/monitor/testcase"
+)
+
+// mixedBackend starts fake clusters with these Python nodes.
+type mixedBackend struct {
+	*fakeBackend
+	python []string
+}
+
+type mixedCluster struct {
+	*fakeCluster
+	python []string
+}
+
+func (b mixedBackend) Start(ctx context.Context, s harness.ClusterSpec) (harness.Cluster, error) {
+	_, err := b.fakeBackend.Start(ctx, s)
+	return mixedCluster{b.last, b.python}, err
+}
+
+func (c mixedCluster) PythonNodes() []string { return c.python }
+
+func TestAllowancesForPythonNodes(t *testing.T) {
+	const (
+		death   = "cluster 8 rr\nkill node8\nmenu 1\nawait results\nexpect within bound\n" // the bound is 33 s
+		revival = death + "restart node8\nmenu 3\nawait results\n"
+	)
+	for _, c := range []struct {
+		script        string
+		detect        time.Duration
+		falseFailures int64
+		want          harness.Verdict // with Python nodes; without them, all fail
+	}{
+		{death, 65 * time.Second, 0, harness.Pass},
+		{death, 67 * time.Second, 0, harness.Fail},
+		{death, time.Second, 1, harness.Fail},
+		{revival, time.Second, 2, harness.Pass},
+		{revival, time.Second, 3, harness.Fail},
+	} {
+		for python, want := range map[string]harness.Verdict{"": harness.Fail, "node2 node8": c.want} {
+			b := goodBackend()
+			b.detect, b.change = c.detect, func(r *testcase.Result) { r.FalseFailures = c.falseFailures }
+			out, _ := runSettled(t, b, c.script+"expect false-failures 0\n", func(o *Options) {
+				o.Backend = mixedBackend{b, strings.Fields(python)}
+			})
+			if out.Verdict != want || (out.Unusual == "2 Python nodes") != (python != "") {
+				t.Errorf("%+v, Python nodes %q: %s %q, heading %q", c, python, out.Verdict, out.Reasons, out.Unusual)
+			}
+		}
+	}
+}

@@ -1,0 +1,101 @@
+package scenario
+
+import (
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"gossiprpc/harness/internal/timeline"
+	"gossiprpc/internal/gossip"
+	"gossiprpc/monitor/testcase"
+)
+
+// The last heartbeat of a dead node can reach an observer after the monitor's verdict. The monitor then withdraws the
+// verdict, counts a false failure, and gives the verdict again later. Only the harness knows that the node was dead
+// all along, so it subtracts these withdrawals before it checks the count.
+
+var (
+	// withdrawalLine matches the line that the monitor prints when it counts a false failure.
+	withdrawalLine = regexp.MustCompile(`(?m)^\d\d:\d\d:\d\d  (\S+): alive, .*: a false failure`)
+	runTimeLine    = regexp.MustCompile(`Run time for detection: +(\S+)`)
+	// statusAnswer matches the answer to "status" during a test case. It repeats recent lines.
+	statusAnswer = regexp.MustCompile(`(?s)\d+ nodes: \d+ alive, .*?: running for `)
+)
+
+// withdrawnDuring returns the node of each false failure that the monitor has printed during a test case. Polls cannot
+// count these, because a verdict may be withdrawn within milliseconds.
+func withdrawnDuring(c CaseResult, menu string) (nodes []gossip.Address) {
+	cases := strings.Split(menu, testcase.Case(c.Case).Title()+": running (")[1:]
+	if len(cases) == 0 {
+		return nil
+	}
+	during := cases[len(cases)-1] // in case the menu has not printed the result yet
+	for _, text := range cases {
+		if m := runTimeLine.FindStringSubmatch(text); m != nil {
+			if printed, err := strconv.ParseFloat(m[1], 64); err == nil && printed == c.Printed {
+				during, _, _ = strings.Cut(text, m[0])
+			}
+		}
+	}
+	for _, m := range withdrawalLine.FindAllStringSubmatch(statusAnswer.ReplaceAllString(during, ""), -1) {
+		nodes = append(nodes, gossip.Address(m[1]))
+	}
+	return nodes
+}
+
+// findLateHeartbeats returns the node of each false failure of a new result that was about a node that was down.
+func (c *caseChecker) findLateHeartbeats(got CaseResult, start *timeline.Step) []string {
+	if got.FalseFailures == 0 {
+		return nil
+	}
+	menu, err := c.poller.pollMenu()
+	if err != nil {
+		c.findings.note("the monitor's false failures could not be examined: %v", err)
+		return nil
+	}
+	nodes := without(c.names.named(withdrawnDuring(got, menu)), func(node string) bool {
+		return !c.timeline.DownAllAlong(node, start, c.arrival.Seen)
+	})
+	if len(nodes) > 0 {
+		c.findings.note("results.txt counts %s about %s, which the harness subtracts: a heartbeat arrived after its "+
+			"sender was down and declared failed, so the monitor withdrew a correct verdict",
+			plural(len(nodes), "false failure"), strings.Join(few(slices.Compact(slices.Clone(nodes))), " "))
+	}
+	return nodes
+}
+
+// pythonReturns is the number of false failures that test case 3 may add in a cluster with Python nodes. A Python
+// node restarts with its old generation, so the monitor may take its return for a withdrawal.
+const pythonReturns = 2
+
+// expectFalseFailures accepts the count in results.txt, and also that count without the late heartbeats.
+func (c *caseChecker) expectFalseFailures(last *CaseResult, args []string) error {
+	const what = "false failures"
+	reduced, allowed := last.FalseFailures-len(c.lateHeartbeats), 0
+	if c.plan.pythonNodes > 0 && last.Case == int(testcase.Revival) {
+		allowed = pythonReturns
+	}
+	for n := reduced - allowed; n <= reduced; n++ {
+		if expectCount(what, args, n) == nil {
+			return nil
+		}
+	}
+	return expectCount(what, args, last.FalseFailures)
+}
+
+// allWithdrawn reports whether each of the nodes is declared failed, or lacks that verdict only after a withdrawal.
+func (c *verdictChecker) allWithdrawn(nodes []string) bool {
+	lacking := without(nodes, func(n string) bool { return c.timeline.Verdicts().Dead[n] || c.timeline.Withdrawn(n) })
+	return len(lacking) == 0 && c.poller.sourceErr == nil
+}
+
+// awaitFinal waits until the withdrawn verdicts about some nodes are given again. These verdicts must still come
+// within the worst-case detection time.
+func (c *verdictChecker) awaitFinal(nodes []string) error {
+	from, what := originOf(c.timeline.LastChange()), listed(nodes)+" to be declared failed again"
+	return from.explain(c.poller.untilFrom(from.at, what, c.bounds.current(), func() (bool, string, error) {
+		differs, _ := c.differs(nodes, false) // differs includes the text of the error
+		return differs == "", differs, c.ctx.Err()
+	}))
+}
