@@ -74,20 +74,21 @@ func (b *bounds) revival() time.Duration {
 // useRevival makes "bound" mean the limit of test case 3, until the next action on nodes.
 func (b *bounds) useRevival() { b.revived = b.timeline.LastOnNodes() }
 
-// joining returns the default time limit for joining. It is generous, because scenarios
-// need a joined cluster but do not test how fast it joins. SWIM counts heartbeat intervals, not T_fail.
+// joining returns the default timeout for joining. It is generous, because scenarios do not test how fast a cluster
+// joins. It also grows with the heartbeat interval, which is the length of a round in SWIM.
 func (b *bounds) joining() time.Duration {
 	return 10*max(b.plan.spec.Timing.Fail, 10*b.plan.spec.Timing.Heartbeat) + 60*time.Second
 }
 
-// settling returns the default time limit for settling. It is generous, because some
-// pairs of nodes meet late if rounds are not aligned or if originals are among the nodes.
+// settling returns the default timeout for settling. It is generous, because some pairs of nodes first call each other
+// late if the rounds are not aligned, or if there are Python nodes.
 func (b *bounds) settling() time.Duration {
 	return 3*b.plan.spec.SettleTime(b.timeline.Size()) + b.restPeriod() + b.joining()
 }
 
-// restPeriod returns for how long the cluster must stay settled. Members of the library go on with their rounds for
-// T_fail and two spreads of news, and the last summaries that differ begin that time anew.
+// restPeriod returns how long the cluster must stay settled before a test begins. After a change, members of the
+// library keep gossiping for T_fail plus twice the time that the change needs to reach all. A late difference between
+// two members restarts that period, so they get it twice.
 func (b *bounds) restPeriod() time.Duration {
 	if b.plan.spec.Protocol.Style() == protocol.Library {
 		return 2 * (b.plan.spec.Timing.Fail + 2*b.plan.spec.NewsSpread(b.timeline.Size()))

@@ -45,7 +45,8 @@ func (t *trafficChecker) expectFigures(c CaseResult, cases int) error {
 	return nil
 }
 
-// unlessStalled blames the cluster for err, or the machine if it has held up the harness for the time d.
+// unlessStalled returns err as a failure of the cluster. If the machine has delayed a poll by d or more during the
+// test case, it blames the machine instead.
 func (t *trafficChecker) unlessStalled(d time.Duration, err error) error {
 	if t.poller.longestDelay >= d {
 		return fmt.Errorf("%w for %s: %w", errStoodStill, seconds(t.poller.longestDelay), err)
@@ -53,12 +54,13 @@ func (t *trafficChecker) unlessStalled(d time.Duration, err error) error {
 	return harness.Unmet(err)
 }
 
-// messageRange returns how many messages the nodes count in the time d. The monitor reads their counters from their
-// state maps, so the time that it covers differs from d by up to the age of those.
+// messageRange returns the plausible message counts for a test case that lasted d. The monitor reads the counters from
+// the nodes' periodic reports. These are a little old, so the counted time may be shorter or longer than d.
 func (t *trafficChecker) messageRange(c CaseResult, d time.Duration) (least, most int, known bool) {
 	timing, nodes := t.plan.spec.Timing, float64(t.timeline.Size())
 	steady := float64(len(without(t.checkedNodes(), func(name string) bool { return slices.Contains(c.Victims, name) })))
-	// A node reports one call at a time. A map may wait for five calls of the previous report, and is the third call.
+	// A node makes one call to the monitor at a time. Its counter may wait behind five calls of the previous report,
+	// and travels in the third call of its own report.
 	age := t.reportInterval() + (5+3)*roundTrip(t.cluster)
 	shortest, longest := float64(d-age), float64(d+age)
 	slowest, fastest, each := timing.Gossip, timing.Gossip, 1.0 // a round counts once, however many calls it needs
@@ -69,9 +71,9 @@ func (t *trafficChecker) messageRange(c CaseResult, d time.Duration) (least, mos
 	case t.plan.spec.Protocol.Decides() || len(t.own) > 0:
 		return 0, 0, false
 	case t.plan.spec.Agree:
-		fastest, each = min(timing.Heartbeat, timing.Gossip/2), nodes // a node may ask or tell all others, also between rounds
+		fastest, each = min(timing.Heartbeat, timing.Gossip/2), nodes // a voting node may call all peers at once
 	case !c.AtRest || c.Case == int(testcase.Revival):
-		each = 2 // a first digest is answered
+		each = 2 // a node answers the first digest that it gets from a peer
 	}
 	most = int(nodes * (each*longest/float64(fastest) + 1))
 	if each > 1 {

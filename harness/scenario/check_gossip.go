@@ -69,8 +69,8 @@ func (t *trafficChecker) checkedNodes() []string {
 	})
 }
 
-// expectGossip checks that heartbeats from the time of the last test case spread. A case may end before they have
-// reached everybody, so they get the time that news of a return may take.
+// expectGossip checks that new heartbeats have spread since the last test case began. A short case can end before they
+// reach all nodes, so it waits for them up to the time limit of test case 3.
 func (t *trafficChecker) expectGossip(c CaseResult) error {
 	nodes := t.checkedNodes()
 	if len(nodes) < 2 {
@@ -102,8 +102,9 @@ func (t *trafficChecker) expectGossip(c CaseResult) error {
 	}
 }
 
-// lackOfGossip names a node that has had too few new heartbeats since the entry, or whose own have reached nobody.
-// Gossip must bring each node those of half of its peers. Other detectors relay none, so one peer is enough.
+// lackOfGossip describes a node that has received too few new heartbeats since the test case began, or whose own
+// heartbeats have reached no peer. A gossip protocol must deliver the heartbeats of half of the peers. Other detectors
+// do not relay heartbeats, so one peer is enough. none is true if no heartbeat has arrived anywhere.
 func (t *trafficChecker) lackOfGossip(nodes []string, now digests) (lack string, none bool) {
 	has, spread := map[string]int{}, map[string]bool{}
 	for _, peer := range nodes {
@@ -123,14 +124,15 @@ func (t *trafficChecker) lackOfGossip(nodes []string, now digests) (lack string,
 		case has[name] == 0 || has[name] < len(nodes)/2 && !t.plan.spec.Protocol.Decides():
 			const text = "%s has received new heartbeats of only %d of its %d running peers"
 			return fmt.Sprintf(text, name, has[name], len(nodes)-1), len(has) == 0
-		case !spread[name] && !slices.Contains(t.own, name): // an own node may restart in its old generation
+		case !spread[name] && !slices.Contains(t.own, name): // a user's node may restart with its old generation
 			lack = "no node has received a new heartbeat of " + name
 		}
 	}
 	return lack, false
 }
 
-// unaware names the nodes of our program that lack the generation of a node whose return has ended the case.
+// unaware checks the end of test case 3. It names the Go nodes that do not have the restarted node's new generation
+// yet, or returns "".
 func (t *trafficChecker) unaware(c CaseResult, nodes []string, now digests) string {
 	if c.Case != int(testcase.Revival) || t.plan.spec.Protocol.Decides() {
 		return ""

@@ -30,8 +30,7 @@ func (c *ruleChecker) enable() { c.enabled = true }
 // check checks the whole run against the definitions of the protocol and the consensus, if the script has asked
 // for that. The cluster must be closed, because its flight records are complete only then.
 //
-// It adds notes on the rules that should have been checked, and were not. complete says whether the script has
-// reached its end. If not, it is no news that a rule has examined nothing.
+// complete says whether the script has reached its end. Only then is a rule that has examined nothing worth a note.
 func (c *ruleChecker) check(text []byte, complete bool) (checks []RuleCheck) {
 	if !c.enabled {
 		return nil
@@ -45,7 +44,7 @@ func (c *ruleChecker) check(text []byte, complete bool) (checks []RuleCheck) {
 		case c.plan.options.Unrecorded || !complete && errors.Is(err, audit.ErrUnrecorded):
 		case c.plan.chosen.Foreign():
 			c.log.say("the rules are not checked: they do not apply to other systems")
-		case errors.Is(err, audit.ErrOtherVersion) && c.plan.options.Backend.Name() == "sim": // it runs this very code
+		case errors.Is(err, audit.ErrOtherVersion) && c.plan.options.Backend.Name() == "sim": // so the version is the same
 			c.findings.doubt("the rules are not checked, because a replay of the run gives other results: " +
 				"does the protocol read the clock, a global random source or the order of a map?")
 		default:
@@ -86,8 +85,9 @@ func (c *ruleChecker) check(text []byte, complete bool) (checks []RuleCheck) {
 	return checks
 }
 
-// isStandardCase reports whether the run is a shipped test case whose settings give each rule something to examine.
-// Small clusters leave random too few choices, and a busy machine may skip the rounds of a faster cluster.
+// isStandardCase reports whether the run is a shipped test case whose settings give each rule something to examine. In
+// a small cluster, the protocol random has too few targets to test their randomness. At a high speed, a busy machine
+// may skip rounds.
 func (c *ruleChecker) isStandardCase(text []byte) bool {
 	is := func(name string) bool {
 		shipped, err := Scenarios.ReadFile("scenarios/" + name + ".txt")

@@ -83,14 +83,14 @@ func simAction(word string, args []string) timeline.Action {
 	return timeline.Action{Verb: timeline.Other}
 }
 
-// expandNames returns the arguments of a word with each node by its own name, as the plans of searches have them.
+// expandNames replaces ranges and words such as "others" in a command's arguments by the names of the nodes.
 func (c *commands) expandNames(word string, args []string) ([]string, error) {
 	switch {
 	case word == "leave":
 		return c.names.processes(args)
 	case word == "ghosts" || word == "network":
 		return args, nil
-	case checkWord(word, args) != nil: // "machine 2" has counted as two arguments
+	case checkWord(word, args) != nil: // canonical has joined "machine 2" into one argument
 		return nil, checkWord(word, args)
 	case word == "clock" || word == "slow":
 		names, err := c.names.processes(args[:1])
@@ -106,7 +106,7 @@ func Simulate(w *sim.World, word string, args []string) error {
 	return simulate(w, durations{speed: 1, timing: w.Config().Timing}, word, args)
 }
 
-// mostGhosts limits the names of ghosts, because scripts may come over the network.
+// mostGhosts limits the argument of the command ghosts, because scripts may come over the network.
 const mostGhosts = 1000
 
 func simulate(w *sim.World, s durations, word string, args []string) error {
@@ -167,7 +167,7 @@ func simulate(w *sim.World, s durations, word string, args []string) error {
 	return nil
 }
 
-// breakCalls runs the word calls.
+// breakCalls runs the command calls.
 func breakCalls(w *sim.World, from, to []string, how string) error {
 	breakage, ok := map[string]sim.Breakage{
 		"drop": sim.Dropping, "refuse": sim.Refusing, "hang": sim.Hanging, "pass": sim.Unbroken,
@@ -198,7 +198,7 @@ func IsProcess(w *sim.World, name string) bool {
 	return name == harness.Monitor || name == harness.Provider || w.Address(name) != ""
 }
 
-// disturb runs the word network.
+// disturb runs the command network.
 func disturb(w *sim.World, s durations, args []string) error {
 	n, set := w.Peers(), w.SetPeers
 	if args[0] == "servers" {

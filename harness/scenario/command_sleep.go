@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// briefWait is a wait that is too short to need a line of progress.
+// briefWait is the name of a wait that is too short for a line of progress.
 const briefWait = "a random point of the round"
 
 // sleeper runs the command sleep.
@@ -43,8 +43,8 @@ func (s *sleeper) sleepFor(duration string) error {
 	return s.poller.until(seconds(d)+" to pass", d+s.plan.pollInterval(), s.poller.after(d, ""))
 }
 
-// sleepRandom waits for a random point of the protocol's cycle. A cluster that has not settled would do so within a
-// cycle, so it waits only for a random point of a round.
+// sleepRandom waits for a random point of the protocol's cycle of rounds. If the cluster has not settled, it waits at
+// most one round: a longer wait would let it settle, which the script has not asked for.
 //
 // The seed decides the point, not the length of the wait. Runs with the same seed therefore act at the same point,
 // however long their earlier waits took.

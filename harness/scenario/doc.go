@@ -45,4 +45,31 @@
 // # From the mage target to results.txt
 //
 // This is what "BACKEND=compose go tool mage scenario:single rr 8" does:
+//
+//  1. Scenario.Single in magefile.go builds the program gossiprpc, and runs "gossiprpc scenario single".
+//  2. Package harness/program reads the flags and variables, and calls tasks.PlayScript. That chooses the backend,
+//     and calls [Run] with scenarios/single.txt.
+//  3. Run passes each line to run.execute. The line "cluster" starts the backend: harness/internal/compose finds the
+//     containers, and opens a bash in each by "docker exec". Package harness/backend/cluster starts the monitor, the
+//     provider and the nodes as jobs of these shells.
+//  4. "kill $LAST" (command_process.go) adds an action to the timeline, and has node8's shell send SIGKILL.
+//  5. "menu 1" (command.go) writes that line to the monitor's standard input.
+//  6. "await results" (check_case.go) polls until results.txt has a new block. poll_results.go parses the block, and
+//     compares its text with the original's format.
+//  7. The "expect" lines check the block's numbers. Meanwhile check_excuse.go has checked at each poll that no running
+//     node is declared failed.
+//  8. Run ends the processes, and writes verdict.json. Package harness/tasks prints the table.
+//
+// # Terms
+//
+//   - A Backend (package harness) starts a Cluster, on which the commands act.
+//   - A Place (harness/backend/place) runs processes and holds their files. It is this computer, or a shell in a
+//     container, in a pod or on another computer.
+//   - A Role (harness/backend/cluster) is a process that the cluster needs, such as node3. Its Seat is the place
+//     where it runs, with its address and its command.
+//   - A Ground provides the seats of one run, and cleans up afterwards. For the backend docker, it creates the
+//     network and the containers.
+//   - A word, as in [Words], is a command of the script language. To play a script is to run it.
+//   - The diary is events.jsonl, and the story is the list of events that the web UI shows.
+//   - A cluster is at rest, or settled, when the extra messages of joining have ended.
 package scenario

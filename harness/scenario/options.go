@@ -18,7 +18,7 @@ type Options struct {
 	Protocol string  // $PROTOCOL: a detector such as "rr", "swim" or "brr+phi"
 	Nodes    int     // $NODES; $LAST is the last node's name, $LAST2 the one before it, $LAST3 the next
 	Speed    float64 // divides all intervals; 1 is the original's pace
-	// Chosen is the detector that Protocol names, if the caller has it. The cluster line then need not look for it.
+	// Chosen is Protocol in parsed form. If it is nil, the run parses Protocol itself.
 	Chosen *choice.Detector
 	// Timing replaces the intervals of the protocol, before Speed divides them. Zero fields keep the default.
 	Timing protocol.Timing
@@ -86,8 +86,8 @@ const (
 	JustJoined Begin = "joined"  // all nodes have heard of each other
 )
 
-// mostAtRest is the number of nodes up to which scripts wait for rest by default. Under
-// random, rest takes 5 minutes with 32 nodes and 13 minutes with 64.
+// mostAtRest is the number of nodes up to which test cases wait for the steady state by default. With the protocol
+// random, that takes 5 minutes for 32 nodes and 13 minutes for 64.
 const mostAtRest = 32
 
 // begin returns the value of $BEGIN.
@@ -120,7 +120,7 @@ func (o Options) Holds(condition string) bool {
 	case harness.Monitor:
 		return !o.Alone && harness.Can(o.Backend, condition)
 	case "loss":
-		// The relays of local processes cannot tell encrypted messages apart.
+		// On local, a proxy drops single messages, and cannot find their boundaries in an encrypted stream.
 		return (o.Key == "" || o.Backend.Name() != "local") && harness.Can(o.Backend, condition)
 	case "partition", "cut", "unplug":
 		return harness.Can(o.Backend, condition)

@@ -18,7 +18,7 @@ type Outcome struct {
 	Protocol string          `json:"protocol"`
 	Nodes    int             `json:"nodes"`
 	Speed    float64         `json:"speed"`
-	// Freshness is the rule that the nodes used.
+	// Freshness says from when a relayed heartbeat counted: "arrival" or "emission".
 	Freshness string        `json:"freshness"`
 	Seed      uint64        `json:"seed"`
 	Backend   string        `json:"backend"`
@@ -40,7 +40,7 @@ type Outcome struct {
 	Caveat string `json:"caveat,omitempty"`
 	// Checks has the result of each rule of the protocol and the consensus, if the script has "expect rules".
 	Checks []RuleCheck `json:"checks,omitempty"`
-	// Notes names the rules that apply to the run but have examined nothing, unless Reasons does.
+	// Notes has remarks that do not change the verdict, such as a rule that found nothing to examine.
 	Notes []string `json:"notes,omitempty"`
 	// Defect describes a bug that the checks found in a user's detector, if the detector could run in spite of it.
 	Defect string `json:"defect,omitempty"`
@@ -52,21 +52,23 @@ type Outcome struct {
 // CaseResult is the result of a test case. It combines the monitor's report with the
 // harness's own measurements.
 type CaseResult struct {
-	Case            int           `json:"case"`
-	Act             string        `json:"act"`      // what was done, such as "kill node8"
-	Acted           []string      `json:"acted"`    // nodes concerned
-	AtRest          bool          `json:"at_rest"`  // the cluster was at rest before the act, not just joined
-	Bound           time.Duration `json:"bound_ns"` // time within which the case had to end
-	Measured        time.Duration `json:"measured_ns"`
-	Found           time.Duration `json:"verdict_ns"` // until all its nodes had the right verdict; 0 if never
-	Printed         float64       `json:"printed_s"`  // run time in results.txt, from the menu entry
+	Case     int           `json:"case"`
+	Act      string        `json:"act"`      // what was done, such as "kill node8"
+	Acted    []string      `json:"acted"`    // the nodes that Act names
+	AtRest   bool          `json:"at_rest"`  // the cluster had settled before Act
+	Bound    time.Duration `json:"bound_ns"` // time within which the case had to end
+	Measured time.Duration `json:"measured_ns"`
+	// Found is the time from Act until all its nodes had the right verdict, or 0 if they never had.
+	Found           time.Duration `json:"verdict_ns"`
+	Printed         float64       `json:"printed_s"` // run time in results.txt, from the menu entry
 	Nodes           int           `json:"nodes"`
 	Victims         []string      `json:"victims"`
 	Disputed        []string      `json:"disputed"`
 	Messages        int           `json:"messages"`
 	FalseFailures   int           `json:"false_failures"`
 	FalseSuspicions int           `json:"false_suspicions"`
-	Unanimous       *float64      `json:"unanimous_s"` // from the menu entry
+	// Unanimous is the time from the menu entry until all observers agreed, or nil.
+	Unanimous *float64 `json:"unanimous_s"`
 	// RestsOn says in case 3 how the monitor knows that the nodes have learnt of the return.
 	RestsOn string `json:"rests_on,omitempty"`
 }
@@ -86,14 +88,14 @@ func (c CaseResult) heldUp() string {
 	return fmt.Sprintf("; %s fell silent without being declared failed", nodes)
 }
 
-// Awaited is a test case or a verdict that a script has waited for, with what came of it.
+// Awaited is a row of the run's table: a test case or a verdict that the script has waited for, and the result.
 type Awaited struct {
-	Nodes  []string      `json:"nodes"`     // empty for a test case that no act has caused
+	Nodes  []string      `json:"nodes"`     // empty if no kill or restart explains a test case
 	Alive  bool          `json:"alive"`     // the nodes had to be declared alive, not dead
-	Within time.Duration `json:"within_ns"` // the script's limit, from the last act
+	Within time.Duration `json:"within_ns"` // the script's limit
 	IsCase bool          `json:"is_case"`   // the script waited for a result in results.txt
 	Came   bool          `json:"came"`      // it came within the limit
-	Took   time.Duration `json:"took_ns"`   // from the last act, if it came
+	Took   time.Duration `json:"took_ns"`   // valid only if Came
 	// From names the command from which Within and Took count. It is empty if that is the nodes' own fault or return.
 	From string `json:"from,omitempty"`
 	// Already is true if the verdict was given before that command.

@@ -55,7 +55,7 @@ func (p *plan) title() string {
 	return p.spec.Protocol.Title
 }
 
-// protocolName returns the name of what the nodes run. Another system has its own name, not that of SWIM.
+// protocolName returns the name of the protocol, or of the other system that the nodes run.
 func (p *plan) protocolName() string {
 	if p.chosen.Foreign() {
 		return p.chosen.Label()
@@ -84,7 +84,7 @@ func (p *plan) variants() (rules string) {
 	if p.spec.Freshness == protocol.Emission {
 		rules += "+emission"
 	}
-	if p.spec.Agree && !p.spec.Alone { // without a monitor, the judge says it
+	if p.spec.Agree && !p.spec.Alone { // without a monitor the nodes always vote
 		rules += "+agree"
 	}
 	if p.spec.Detector.Rule == detector.Phi {

@@ -50,7 +50,8 @@ func (o Options) label(script syntax.Script) string {
 	return fmt.Sprintf("%s-%d", filepath.Base(o.Protocol), o.Nodes)
 }
 
-// detector returns the detector that a cluster line names. If another system is chosen, it takes the place of any.
+// detector returns the detector that a cluster line names. If the options choose another system, such as memberlist,
+// that system replaces whatever the line names.
 func (o Options) detector(name string) (d choice.Detector, err error) {
 	chosen := o.Chosen != nil && o.Chosen.Base() == o.Protocol
 	if chosen && name == o.Protocol {
@@ -138,7 +139,7 @@ func (p *plan) readOption(spec *harness.ClusterSpec, arg string) error {
 			err = fmt.Errorf("%q, want on or off", value)
 		}
 		if spec.TLS {
-			spec.Key = "" // certificates take its place
+			spec.Key = "" // certificates replace the shared key
 		}
 	case "key":
 		if spec.Key, spec.TLS = harness.NewKey, false; value != harness.NewKey {

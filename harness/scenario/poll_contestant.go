@@ -14,7 +14,8 @@ import (
 // ofContestant reports whether these are the views of a contestant's members. v may be nil, also in the methods below.
 func (v *nodeViews) ofContestant() bool { return v != nil && v.plan.foreign() }
 
-// undecided returns the members of a contestant from which the history still awaits a verdict about a dead node.
+// undecided returns the members of a contestant that were running when a node died, and have not yet declared it
+// failed.
 func (v *nodeViews) undecided(node string) []string {
 	if !v.ofContestant() || v.timeline.Up(node) {
 		return nil

@@ -12,8 +12,8 @@ import (
 	"gossiprpc/monitor/testcase"
 )
 
-// block matches a test case in results.txt, in the original's format: two blank lines,
-// and a colon that cases 2 and 3 lack.
+// block matches one result in results.txt. As in the original, it begins with two newlines, and only case 1 has a
+// colon before the number of messages.
 var block = regexp.MustCompile(`\n\n------------- Consensus Achieved --------------
 ([^\n]+)
 Run time for detection: ((?:0|[1-9]\d*)\.(?:0|\d*[1-9])|[1-9](?:\.\d*[1-9])?e-\d\d)

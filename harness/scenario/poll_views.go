@@ -56,7 +56,8 @@ func (v *nodeViews) ask(ctx context.Context) error {
 	return err
 }
 
-// any reports whether a judge has such an opinion of a node. The node's own counts only if it is the only judge.
+// any reports whether some judge's opinion of a node satisfies has. A node's opinion of itself counts only if it is
+// the only judge.
 func (v *nodeViews) any(node string, has func(harness.Opinion) bool) bool {
 	if slices.Equal(v.judges, []string{node}) {
 		return has(harness.Alive)
@@ -78,7 +79,7 @@ func (v *nodeViews) staysDead(node string) bool {
 		v.any(node, harness.Opinion.Gone) && !v.any(node, alive)
 }
 
-// AliveDead leaves out the nodes of which no judge has ever had news.
+// AliveDead lists the living and the dead nodes. It omits nodes that no judge has heard of.
 func (v *nodeViews) AliveDead(ctx context.Context) (live, dead []gossip.Address, err error) {
 	err = v.ask(ctx)
 	for _, node := range v.Nodes() {
@@ -112,7 +113,7 @@ func (v *nodeViews) Signs(ctx context.Context) (living []gossip.Address, err err
 	return living, err
 }
 
-// accusers says which judges have given up these running nodes.
+// accusers describes which judges have declared these running nodes failed.
 func (v *nodeViews) accusers(nodes []string) string {
 	var parts []string
 	for _, node := range nodes {
@@ -149,7 +150,7 @@ func (v *nodeViews) SuspectMatrix(ctx context.Context) ([][]int, error) {
 	return matrix, err
 }
 
-// Mapping has the order of the nodes' names.
+// Mapping returns the index of each node in the suspect matrix.
 func (v *nodeViews) Mapping(context.Context) (map[gossip.Address]int, error) {
 	order := map[gossip.Address]int{}
 	for i, node := range v.Nodes() {

@@ -111,11 +111,11 @@ func (f *folder) keep(name string, text []byte) error {
 
 func (f *folder) note(err error) { f.err = cmp.Or(f.err, err) }
 
-// finish writes the run's verdict, which tells followers that the run has ended. Then it
-// writes the run's story. If that fails, finish reports it, and the verdict stands.
+// finish writes verdict.json, which tells the live web UI that the run has ended. Then it saves the story, the list of
+// events that the web UI shows. A failure to save the story is reported, but does not change the verdict.
 func (f *folder) finish(o Outcome, p Progress) error {
 	if printer, ok := p.(*Printer); ok {
-		printer.screen.Clear() // a script may end with a wait
+		printer.screen.Clear() // remove the status line of the last wait
 	}
 	err := writeJSON(filepath.Join(f.path, "verdict.json"), o)
 	if e := replay.KeepStory(context.Background(), f.path); e != nil {

@@ -64,7 +64,7 @@ func (t *nameTable) place(computers []harness.Machine, wanted int) error {
 	return nil
 }
 
-// spread deals nodes out to machines, like cards. The result is nil if there are no machines.
+// spread assigns the nodes to the machines in round-robin order. The result is nil if there are no machines.
 func spread(nodes []string, machines int) []harness.Machine {
 	if machines == 0 {
 		return nil

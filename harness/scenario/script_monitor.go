@@ -28,7 +28,7 @@ func (o Options) checkMonitor(file string, script syntax.Script) error {
 		return nil
 	}
 	facts := o.facts()
-	delete(facts, syntax.Monitor) // the loop reads this condition itself
+	delete(facts, syntax.Monitor) // keep the lines with this condition for the loop below
 	for _, l := range script.Assume(facts).Lines {
 		switch {
 		case l.Has(syntax.Monitor):

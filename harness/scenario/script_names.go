@@ -90,7 +90,7 @@ func canonical(args []string) []string {
 	return names
 }
 
-// ends reads the lists FROM and TO. Beside names, others leaves those out.
+// ends reads the lists FROM and TO. If just one of them is "others", it excludes the nodes of the other list.
 func (t *nameTable) ends(from, to string) (senders, receivers []string, err error) {
 	senders, errFrom := t.processes([]string{from})
 	receivers, errTo := t.processes([]string{to})
@@ -142,8 +142,7 @@ func (t *nameTable) nameOf(a gossip.Address) string {
 	return string(a)
 }
 
-// set returns the names of the nodes in the lists. It leaves out strangers, which the
-// monitor may know too.
+// set returns the names of the nodes in the lists. It skips addresses that do not belong to this run.
 func (t *nameTable) set(lists ...[]gossip.Address) map[string]bool {
 	all := map[string]bool{}
 	for _, list := range lists {

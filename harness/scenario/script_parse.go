@@ -115,7 +115,7 @@ func isWord(name string) bool {
 var processName = regexp.MustCompile(`(?i)^(node\d+|machine\d*|\$LAST\d?|monitor|provider|others|newest)($|,|\.\.)`)
 
 func checkWord(name string, args []string) error {
-	if name == "stop" && len(args) > 0 && processName.MatchString(args[0]) { // the run would pass without its other lines
+	if name == "stop" && len(args) > 0 && processName.MatchString(args[0]) { // it would skip the rest, and pass
 		return fmt.Errorf("stop %s: stop ends the script, not a process; want kill, pause or interrupt", args[0])
 	}
 	w, ok := commandTable()[name]

@@ -128,7 +128,7 @@ func (b *rehearsalBackend) execute(name string, neg bool, args []string) error {
 		b.Cluster = b.run.plan.spec
 		b.Cluster.NoNetworkFaults = !b.run.plan.mayDisturbNetwork()
 		b.run.checks.cases.assumeResult()
-		b.world.Run(time.Millisecond) // rates need some time
+		b.world.Run(time.Millisecond) // rates divide by the elapsed time
 	}
 	noMachines := b.run.names == nil || b.run.names.machines == nil
 	realOnly := errors.Is(err, harness.ErrUnsupported) || noMachines && strings.Contains(text, machineWord)
