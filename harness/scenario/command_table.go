@@ -105,7 +105,7 @@ func commandTable() map[string]command {
 		},
 		"converge": {
 			"monitor|nodes D [HOLD]",
-			"Fail unless all verdicts of the monitor, or of the nodes, are correct within D of the last action, " +
+			"Fail unless all verdicts of the monitor, or of the nodes, are correct within D of the last change, " +
 				"and stay correct for the time HOLD. If D has passed already, they must be correct now.",
 			2, 3, runConverge,
 		},

@@ -46,8 +46,9 @@ const exampleHelp = `A script has one command on each line, and # begins a comme
     expect alive others
 `
 
-const awaitHelp = `Wait until a condition is true, and fail if it became true later than D after the last action, ` +
-	`even if the line runs much later. For dead and alive, the default is "bound" (see Durations).
+const awaitHelp = `Wait until a condition is true, and fail if it became true later than D after the last ` +
+	`command that changed the cluster, even if the line runs much later. For results and menu, a line typed at the ` +
+	`menu counts as such a command. For dead and alive, the default is "bound" (see Durations).
   joined            all nodes have heard of each other
   settled           they have joined, and reached the steady state; ends
                     at a random point of the protocol's schedule
@@ -66,7 +67,8 @@ These conditions are about the result of the last test case:
   case, nodes       its number, and the size of the cluster
   victims           the nodes that failed or came back
   within            it came at most D after the kill or restart
-  false-failures    how often a running node was declared failed
+  false-failures    how often a running node was declared failed; the
+                    count in results.txt is accepted too
   false-suspicions  how often a node suspected a running peer
   disputed          how many nodes the case gave up waiting for
   gossip            new heartbeats spread among the nodes meanwhile
@@ -88,7 +90,7 @@ Durations (D) are terms joined by +, such as fail+2*gossip:
     heartbeat, gossip      the cluster's intervals
     fail                   T_fail: the silence after which a node is suspected
     bound                  the worst-case time for the monitor to notice the
-                           last action, or for test case 3 to end
+                           last death or return, or for test case 3 to end
 
 Counts (N) after expect may be ranges such as 0..3.
 
