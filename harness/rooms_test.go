@@ -14,6 +14,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"gossiprpc/internal/needs"
 )
 
 // room is a row of the table below. It says what the packages in a folder may import. It also
@@ -42,6 +44,7 @@ var rooms = []room{
 	{"internal/wire/size", "internal/gossip internal/machine", "", true},
 	{"internal/wire/statesfile", "internal/gossip", "", true},
 	{"internal/names", "", "golang.org/x/sync", false},
+	{"internal/names/namestest", "", "golang.org/x/net", false},
 	{
 		"internal/xmlrpc", "internal/conns internal/names internal/needs internal/plaintext",
 		"golang.org/x/sync golang.org/x/text", false,
@@ -452,6 +455,7 @@ type listed struct {
 
 func listPackages(t *testing.T) []listed {
 	t.Helper()
+	needs.Source(t)
 	cmd := exec.CommandContext(t.Context(), "go", "list",
 		"-json=ImportPath,Dir,Imports,GoFiles,TestImports,XTestImports", module+"/...")
 	cmd.Env = append(cmd.Environ(), "GOOS=linux") // other systems leave files out
@@ -553,6 +557,7 @@ func TestRooms(t *testing.T) {
 // TestLightStart checks that the first mage demo does not compile large packages. With an empty build
 // cache they would take more than a minute.
 func TestLightStart(t *testing.T) {
+	needs.Source(t)
 	for _, c := range []struct {
 		what, tag, folder string
 		allowed, heavy    string // modules; allowed is empty if all but the heavy ones are

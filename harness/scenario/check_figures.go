@@ -78,7 +78,8 @@ func (t *trafficChecker) messageRange(c CaseResult, d time.Duration) (least, mos
 	most = int(nodes * (each*longest/float64(fastest) + 1))
 	if each > 1 {
 		handshakes := t.timeline.Size()
-		if roundTrip(t.cluster) >= timing.Gossip/4 { // late answers make a round call further peers, so all pairs may meet at once
+		// Late answers make a round call further peers, so all pairs may shake hands at once.
+		if roundTrip(t.cluster) >= timing.Gossip/4 {
 			handshakes *= t.timeline.Size()
 		}
 		most += 4 * handshakes

@@ -85,8 +85,9 @@ func (t *trafficChecker) expectGossip(c CaseResult) error {
 		lack, none := t.lackOfGossip(nodes, now)
 		took := t.cluster.Now().Sub(t.timeline.LastCase().CountsFrom)
 		late := took >= t.bounds.revival()
+		roundReported := !t.plan.spec.Protocol.Decides() && took > t.plan.spec.Timing.Gossip+t.reportInterval()
 		switch unaware := t.unaware(c, nodes, now); {
-		case none && (late || first && !t.plan.spec.Protocol.Decides() && took > t.plan.spec.Timing.Gossip+t.reportInterval()):
+		case none && (late || first && roundReported):
 			return unmetf("gossip has not run: no node has received a new heartbeat of a peer in %s", seconds(took))
 		case late && lack != "":
 			return unmetf("gossip does not spread: %s in %s", lack, seconds(took))

@@ -28,7 +28,8 @@ func repeated(args []string) (times int, lines [][]string, err error) {
 			return 0, nil, errors.New(`repeat: no word between ";"`)
 		}
 		if _, ok := commandTable()[line[0]]; !ok || line[0] == "repeat" {
-			return 0, nil, fmt.Errorf("repeat: %q cannot be repeated, want one of %s but repeat itself", line[0], ownWords())
+			return 0, nil, fmt.Errorf("repeat: %q cannot be repeated, want one of %s but repeat itself",
+				line[0], ownWords())
 		}
 		if err := checkWord(line[0], line[1:]); err != nil {
 			return 0, nil, err

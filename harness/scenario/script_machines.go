@@ -43,7 +43,8 @@ func checkMachines(args []string) error {
 // checkSpread returns an error if there are more machines than nodes.
 func checkSpread(machines, nodes int) error {
 	if machines > nodes {
-		return fmt.Errorf("machines %d: the cluster has only %s, want a node for each machine", machines, plural(nodes, "node"))
+		return fmt.Errorf("machines %d: the cluster has only %s, want a node for each machine",
+			machines, plural(nodes, "node"))
 	}
 	return nil
 }
@@ -110,7 +111,8 @@ func (t *nameTable) onMachines(args []string) ([]string, error) {
 			return nil, err
 		}
 		if ok && !slices.ContainsFunc(m.Nodes, func(n string) bool { return !t.timeline.HasEnded(n) }) {
-			return nil, fmt.Errorf("machine %s is down already: all its nodes have ended", strings.TrimPrefix(arg, machineWord))
+			return nil, fmt.Errorf("machine %s is down already: all its nodes have ended",
+				strings.TrimPrefix(arg, machineWord))
 		}
 		nodes = append(nodes, m.Nodes...)
 	}

@@ -55,7 +55,8 @@ func needsMonitor(name string, args []string) error {
 	if _, ours := commandTable()[name]; !ours {
 		return nil
 	}
-	result := name == "expect" && !slices.Contains([]string{"dead", "alive", "rules"}, args[0]) && !strings.HasPrefix(args[0], "$") ||
+	result := name == "expect" && !slices.Contains([]string{"dead", "alive", "rules"}, args[0]) &&
+		!strings.HasPrefix(args[0], "$") ||
 		name == "await" && slices.Contains([]string{"results", "menu"}, args[0])
 	named := slices.Contains(splitNames(args), harness.Monitor) || slices.Contains(splitNames(args), harness.Provider)
 	if name == "menu" || result || named {

@@ -127,6 +127,8 @@ func TestMageTargets(t *testing.T) {
 	commands, _ := read(t, "README.md")
 	for _, c := range commands {
 		if strings.Contains(c.line, "go tool mage ") && !slices.Contains(inCI, c.line) && !byHand(c) {
+			// The original is not part of this project, so its stand-ins take its place.
+			c.line = strings.Replace(c.line, "PYTHON_NODES=gossip-original", "PYTHON_NODES=local", 1)
 			run(t, c, root, "SPEED=5", "BEGIN=joined", "TOGETHER=4", "RUNS="+t.TempDir())
 		}
 	}
