@@ -51,6 +51,8 @@ func monitorStep(began, now time.Time, in consensus.Input, events []consensus.Ev
 		s.Registers = true
 	case machine.Heartbeat:
 		s.Beats = true
+	case machine.States:
+		s.States = in.Map
 	case machine.Suspects:
 		if s.Vector = in.Vector; s.Vector == nil { // an empty vector is a report too
 			s.Vector = gossip.FaultVector{}

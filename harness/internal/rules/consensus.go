@@ -16,6 +16,7 @@ type MonitorStep struct {
 	Registers bool               // the input is a registration
 	Beats     bool               // the input is a heartbeat
 	Vector    gossip.FaultVector // not nil if the input is a fault vector
+	States    gossip.StateMap    // not nil if the input is a state map
 
 	Changes       []Change // in their order
 	FalseFailures int      // the monitor's count since its start
@@ -93,7 +94,7 @@ func (m *Monitor) Step(s MonitorStep) {
 		}
 	}
 	if observer := m.members[reporter]; observer != nil {
-		observer.vector, observer.reported = s.Vector, s.At
+		observer.vector, observer.reported = m.ledger.binding(s), s.At
 	}
 	if s.Beats {
 		if m.members[s.From] == nil {

@@ -128,3 +128,21 @@ func TestEndOfCase(t *testing.T) {
 	want(t, endOfCase, "only 2 s after its last verdict", ending(1, 14, beats(14.5, "a")))
 	want(t, endOfCase, "", ending(1, 0.2, beats(14.5, "a"))) // the first heartbeat of a in the case
 }
+
+func TestOnlyAPythonNodeWithoutATimerMayBeIgnored(t *testing.T) {
+	for _, c := range []struct {
+		generation     int32
+		peer           gossip.Address
+		declared, kept string
+	}{
+		{3600, "b", "", ""},
+		{3600, "c", "a did not suspect it", "a had reported it as alive"},
+		{1790000000, "b", "a did not suspect it", "a had reported it as alive"},
+	} {
+		states := gossip.StateMap{{Address: "a", Generation: c.generation}, {Address: c.peer}}
+		m := watching(ab, MonitorStep{At: at(1), From: "a", States: states}, says(11, "a", false), verdict,
+			says(13, "a", false))
+		want(t, consensus, c.declared, m.run)
+		want(t, withdrawal, c.kept, m.run)
+	}
+}

@@ -33,6 +33,7 @@ type entry struct {
 	called, beat, reported time.Duration // its last input, heartbeat and fault vector; longAgo if there was none
 	added                  time.Duration // its first input, which counts as a sign of life
 	vector                 gossip.FaultVector
+	states                 gossip.StateMap
 	failed                 bool
 	restarted              bool // since its last verdict
 }
@@ -109,6 +110,26 @@ func (l *ledger) receive(s MonitorStep) {
 	if s.Vector != nil {
 		e.vector, e.reported = s.Vector, s.At
 	}
+	if s.States != nil {
+		e.states = s.States
+	}
+}
+
+// binding returns the opinions of a step's fault vector that the monitor must heed. It may ignore a Python node's
+// "alive" about a peer that is not in that node's state map (docs/DECISIONS.md, decision 7).
+func (l *ledger) binding(s MonitorStep) gossip.FaultVector {
+	sender := l.byAddress[s.From]
+	if sender == nil {
+		return s.Vector
+	}
+	const lastHour = 23 * 3600 // the highest generation of a Python node
+	if own, stated := sender.states.Get(s.From); !stated || own.Generation > lastHour {
+		return s.Vector
+	}
+	return slices.DeleteFunc(slices.Clone(s.Vector), func(cell gossip.Suspicion) bool {
+		_, listed := sender.states.Get(cell.Address)
+		return !listed && !cell.Suspected
+	})
 }
 
 func (l *ledger) change(c Change, s MonitorStep) {
@@ -175,7 +196,7 @@ func (l *ledger) checkKept(s MonitorStep) error {
 	if s.Registers && sender.failed {
 		return fmt.Errorf("the monitor kept its verdict on %s after that node had registered again", l.run.name(s.From))
 	}
-	for _, cell := range s.Vector {
+	for _, cell := range l.binding(s) {
 		e := l.byAddress[cell.Address]
 		if e != nil && e != sender && e.failed && !cell.Suspected && l.surely(sender.beat, l.fail) {
 			return fmt.Errorf("the monitor kept its verdict on %s after %s had reported it as alive",
