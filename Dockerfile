@@ -34,5 +34,9 @@ COPY --chown=app_user:app_user config_files config_files
 # Clusters without shells run in data, which is on a volume or in memory. The standalone part
 # of the README uses ./config/monitor.json.
 RUN ln -s config_files config
+# The original's commands, such as "python gossip_server.py", start the Go programs.
+COPY internal/python-commands.bash /etc/
+RUN echo '. /etc/python-commands.bash' >>/etc/bash.bashrc
+ENV BASH_ENV=/etc/python-commands.bash
 USER app_user
 CMD ["bash"]
