@@ -14,6 +14,7 @@ import (
 	"gossiprpc/harness/backend/local"
 	"gossiprpc/harness/backend/own"
 	"gossiprpc/harness/choice"
+	"gossiprpc/harness/internal/python"
 	"gossiprpc/harness/sim"
 	"gossiprpc/harness/tasks/image"
 	"gossiprpc/harness/tasks/settings"
@@ -68,6 +69,11 @@ func pick(ctx context.Context, v settings.Values, out io.Writer) (harness.Backen
 	case v.Choice.Runs == choice.Command && v.NodeImage == "":
 		nodes, err := own.New(v.Choice.Source, v.Mix)
 		return &local.Backend{Own: nodes, Configs: configs}, err
+	case v.PythonNodes == python.StandIns:
+		if _, err := python.Interpreter(); err != nil {
+			return nil, v.Errorf("PYTHON_NODES", "%w", err)
+		}
+		return python.Local{Mix: v.Mix, Relays: true, Configs: configs}, nil
 	case v.Backend == "sim":
 		return simulator(v), nil
 	case v.Backend == "local":
@@ -132,6 +138,8 @@ func refuseFallback(v settings.Values, unavailable error) error {
 		return settings.Wrongf("%s runs in containers: %w", v.Choice.Source, unavailable)
 	case v.Choice.Runs == choice.Command:
 		return v.Errorf("NODE_IMAGE", "%w", unavailable)
+	case v.PythonNodes != "":
+		return v.Errorf("PYTHON_NODES", "%w", unavailable)
 	case v.Given("BACKEND"):
 		return v.Errorf("BACKEND", "%w", unavailable)
 	case v.Backend != "":

@@ -23,6 +23,9 @@ func PlayExtra(ctx context.Context, out io.Writer, v settings.Values) error {
 	if err != nil {
 		return err
 	}
+	if v.PythonNodes != "" {
+		names = scriptsForPython(out, v.PythonNodes, o, names)
+	}
 	return playEach(ctx, out, v, o, []string{o.Protocol}, names)
 }
 

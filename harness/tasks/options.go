@@ -125,7 +125,7 @@ func OnBackend(ctx context.Context, out io.Writer, v settings.Values) (o scenari
 	if v.Key != "" {
 		fmt.Fprintln(out, "All processes authenticate and encrypt their calls with a shared key.")
 	}
-	return o, nil
+	return o, introducePython(out, v)
 }
 
 // folderForRuns returns the folder that RUNS names. Without a name it is in the working directory, or

@@ -77,7 +77,8 @@ func TestMixedInContainers(t *testing.T) {
 		t.Fatal(err)
 	}
 	const name = "gossip-test-python"
-	build := exec.CommandContext(t.Context(), "docker", "build", "--force-rm", "-t", name, "-f", "-", "testdata/python")
+	build := exec.CommandContext(t.Context(), "docker", "build", "--force-rm", "-t", name, "-f", "-",
+		"../../internal/python/standins")
 	build.Stdin = strings.NewReader(fmt.Sprintf(standInImage, base))
 	if said, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, said)

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/python"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/internal/needs"
 )
@@ -20,7 +21,7 @@ type altered struct {
 }
 
 func (b altered) Start(ctx context.Context, s harness.ClusterSpec) (harness.Cluster, error) {
-	return b.start(ctx, s, b.commands)
+	return python.Local{}.StartWith(ctx, s, b.commands)
 }
 
 // withSlowNode returns the backend of a mixture of up to four nodes, one of which starts with a delay.

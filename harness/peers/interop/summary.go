@@ -29,6 +29,9 @@ func (peers Peers) conclude(out io.Writer, v settings.Values, reports []Report, 
 	}
 	printGrid(screen, reports)
 	printOptional(screen, reports)
+	if !v.Details {
+		printFirstReasons(screen, reports)
+	}
 	var cases []junit.Case
 	for _, r := range reports {
 		repeat := peers.repeat(v, r)
@@ -38,7 +41,7 @@ func (peers Peers) conclude(out io.Writer, v settings.Values, reports []Report, 
 		}
 	}
 	if !v.Details {
-		fmt.Fprintln(screen, "\nDETAILS=on shows each test case, and the reasons for all results.")
+		fmt.Fprintln(screen, "\nDETAILS=on shows each test case, and all reasons.")
 	}
 	result, runs := judgeRequired(reports), v.Runs
 	if result == nil && stopped == nil {
@@ -127,6 +130,20 @@ func printOptional(screen *terminal.Screen, reports []Report) {
 			"affect the exit code. With a Python monitor only case 1 counts, and in \"node\" only the Go node's report. " +
 			"A process or Python thread that crashes fails any run."
 		fmt.Fprintf(screen, "\n%s\n", screen.Fill(text, 0))
+	}
+}
+
+// printFirstReasons prints one line for each run that has not passed and is not required. The required runs get
+// [printReasons].
+func printFirstReasons(screen *terminal.Screen, reports []Report) {
+	gap := "\n"
+	for _, r := range reports {
+		if r.Verdict != harness.Pass && !r.Required {
+			reason, _, _ := strings.Cut(strings.Join(r.Reasons, "\n"), "\n")
+			line := fmt.Sprintf("%s %s: %s: %s", r.Mix.Name, r.Protocol, r.verdictText(screen), reason)
+			fmt.Fprintln(screen, gap+screen.Fill(line, 2))
+			gap = ""
+		}
 	}
 }
 

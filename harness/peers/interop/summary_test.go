@@ -39,7 +39,7 @@ func (others verdicts) conclude(t *testing.T, environ ...string) (summary, xml s
 				Folder: filepath.Join(runs, name), Cases: []Case{{Name: "kill node8", Verdict: harness.Pass}},
 			}
 			if verdict, ok := others[name]; ok {
-				r.Verdict, r.Reasons = verdict, []string{"reason of " + name}
+				r.Verdict, r.Reasons = verdict, []string{"reason of " + name, "more on " + name}
 			}
 			reports = append(reports, r)
 		}
@@ -79,6 +79,7 @@ func TestSummary(t *testing.T) {
 	for _, want := range []string{
 		`\nhalf .* yes +pass +unknown +pass +pass\n`, `\nmonitor .* no +fail +pass +pass +pass\n`,
 		`"monitor" and "provider" all nodes are Python`, `reason of half rr`,
+		`\nmonitor random: fail \(not required\): reason of monitor random\n`,
 		`repeat it: PROTOCOL=rr SEED=7 SPEED=5 go tool mage interop:mixed local\n`,
 	} {
 		if !regexp.MustCompile(want).MatchString(short) {
@@ -86,7 +87,7 @@ func TestSummary(t *testing.T) {
 		}
 	}
 	long, _, _ := others.conclude(t, "DETAILS=on")
-	for _, detail := range []string{"kill node8", "reason of monitor random"} {
+	for _, detail := range []string{"kill node8", "more on monitor random"} {
 		if strings.Contains(short, detail) || !strings.Contains(long, detail) {
 			t.Errorf("want %q only with DETAILS=on:\n%s\n%s", detail, short, long)
 		}

@@ -3,15 +3,12 @@ package interop
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"runtime"
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
-	"gossiprpc/harness/backend/docker"
 	"gossiprpc/harness/internal/batch"
 	"gossiprpc/harness/internal/junit"
 	"gossiprpc/harness/scenario"
@@ -78,23 +75,10 @@ func protocols(v settings.Values) []protocol.Spec {
 	return protocol.All()
 }
 
-// imageName matches what may be the name of an image. The engine checks the rest.
-var imageName = regexp.MustCompile(`^[a-z0-9][\w./:@-]*$`)
-
-// check returns an error unless the original's image and ours can run.
+// check returns an error unless the original's image and ours can run. It rebuilds ours if the code has changed.
 func (peers Peers) check(ctx context.Context, out io.Writer, v settings.Values) error {
-	const want = "want local, or the image that the original's README builds, with a tag such as gossip-original"
-	if !imageName.MatchString(string(peers)) {
-		return errors.New("this is not the name of an image, " + want)
-	}
-	if err := (&docker.Backend{Image: v.Image, Prefix: v.Prefix}).Available(ctx); err != nil {
+	if err := (Docker{Image: string(peers), Prefix: v.Prefix, Ours: v.Image}).backend().CheckImages(ctx); err != nil {
 		return err
-	}
-	if (&docker.Backend{Image: string(peers)}).Available(ctx) != nil {
-		return errors.New("the engine has no such image, " + want)
-	}
-	if _, err := image.Ask(ctx, string(peers), "ls Monitoring_Node.py"); err != nil {
-		return fmt.Errorf("it lacks the original's programs, %s: %w", want, err)
 	}
 	return image.Current(ctx, image.Recipe{Dir: ".", Tag: v.Image, Out: out})
 }

@@ -21,6 +21,7 @@ import (
 	"gossiprpc/harness/backend/ssh"
 	"gossiprpc/harness/backend/swarm"
 	"gossiprpc/harness/internal/compose"
+	"gossiprpc/harness/internal/python/original"
 	"gossiprpc/harness/tasks/image"
 	"gossiprpc/harness/tasks/settings"
 )
@@ -49,6 +50,11 @@ func (Engine) Pick(ctx context.Context, out io.Writer, v settings.Values) (harne
 	defer cancel()
 	if err := b.Available(limited); err != nil {
 		return nil, err
+	}
+	if mixed, ok := b.(original.Backend); ok {
+		if err := mixed.CheckImages(ctx); err != nil {
+			return nil, err
+		}
 	}
 	recipe := image.Recipe{Dir: ".", Tag: v.Image, BuildBase: v.BuildBase, RunBase: v.RunBase, Out: out}
 	switch {
@@ -87,6 +93,9 @@ func Describe(v settings.Values) (_ Backend, err error) {
 	if b.Configs, _ = v.Configs(); v.Node != "" && v.Choice.Folder == nil {
 		b.Own, err = own.New(v.Node, v.Mix)
 	}
+	if v.PythonNodes != "" {
+		return original.Backend{Backend: b, Original: v.PythonNodes, Mix: v.Mix}, nil
+	}
 	return b, err
 }
 
@@ -122,6 +131,8 @@ func pickContestant(ctx context.Context, out io.Writer, v settings.Values) (harn
 func (Engine) Follow(b harness.Backend) bool {
 	switch b := b.(type) {
 	case *docker.Backend:
+		b.Follow = true
+	case original.Backend:
 		b.Follow = true
 	case *compose.Backend:
 		b.Follow = true

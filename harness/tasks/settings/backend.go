@@ -47,6 +47,9 @@ func (v *Values) ChooseBackend(of ...choice.Detector) error {
 			return v.Errorf("NODE_IMAGE", "%s runs no containers, want BACKEND=docker", v.Typed("BACKEND"))
 		}
 	}
+	if on, why := v.pythonBackend(); v.PythonNodes != "" && !narrow(on) {
+		return v.Errorf("BACKEND", "%s %s, want BACKEND=%s", v.Typed("PYTHON_NODES"), why, on)
+	}
 	if v.Key != "" && !narrow("local", "docker", "kubernetes", "ssh", "swarm", "compose") {
 		return v.Errorf("BACKEND", "the simulator has no connections to encrypt; leave out KEY")
 	}

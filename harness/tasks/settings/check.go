@@ -65,6 +65,9 @@ func (in *allFields) complete() error {
 		typed := []string{in.Typed("HEARTBEAT"), in.Typed("GOSSIP"), in.Typed("FAIL")}
 		return Wrongf("%s: the intervals do not go together: %w", strings.TrimSpace(strings.Join(typed, " ")), err)
 	}
+	if err := in.planPython(); err != nil {
+		return err
+	}
 	if in.target.hasFlag("BACKEND") && in.target.detectors != byArguments {
 		if err := in.ChooseBackend(in.Choice); err != nil {
 			return err

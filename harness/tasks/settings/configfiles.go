@@ -139,7 +139,8 @@ func (v Values) disobeys(e edit) string {
 		return "only BACKEND=local uses it"
 	case !slices.Contains([]string{"", "local", "docker"}, v.Backend):
 		return "only BACKEND=local or docker uses it"
-	case ofNode && v.Choice.Runs != choice.Ours, !ofNode && (v.Choice.Alone || v.cluster != nil && v.cluster.Alone):
+	case ofNode && (v.Choice.Runs != choice.Ours || v.isForPython(e.file)),
+		!ofNode && (v.Choice.Alone || v.cluster != nil && v.cluster.Alone):
 		return "no process of this cluster reads that file"
 	}
 	return ""

@@ -15,8 +15,10 @@ var descriptions = map[string]string{
 
 	"NODE": "Start the nodes with your own command, such as 'python3 node.py {port}'. More placeholders, such as " +
 		"{name}, {monitor} and {provider}, are in docs/OWN-NODE.md.",
-	"MIX":        "How many nodes run the command in NODE: all, half or a number. The rest are built-in nodes.",
+	"MIX":        "How many nodes NODE or PYTHON_NODES replaces: all, half or a number. The rest are built-in nodes.",
 	"NODE_IMAGE": "Run the command in NODE in containers of this image, which must have bash.",
+	"PYTHON_NODES": "Replace half of the nodes, or MIX of them, with those of the Python original: the name of its " +
+		"Docker image, or local for imitations that need only python3.",
 
 	"PROFILE": "Set the heartbeat interval, gossip interval and failure timeout at once: original (1s, 3s, 10s) or " +
 		"lan (200ms, 200ms, 2s).",

@@ -35,7 +35,7 @@ func (v Values) Recipe() string { return "settings, with defaults:" + quoted(v.E
 func (v Values) Effective() (flags []string) {
 	// The default of a rule would replace that of the script, or of the detector's name.
 	planned := map[string]string{
-		"PROTOCOL": v.Choice.Base(), "NODES": strconv.Itoa(v.Nodes), "BACKEND": v.Backend,
+		"PROTOCOL": v.Choice.Base(), "NODES": strconv.Itoa(v.Nodes), "BACKEND": v.Backend, "MIX": v.Mix,
 		"FRESHNESS": "", "DETECTOR": "", "AGREE": v.target.ownDefault("AGREE"),
 	}
 	if v.script.text != nil && v.cluster == nil {

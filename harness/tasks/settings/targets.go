@@ -40,7 +40,7 @@ const (
 		"NODE MIX NODE_IMAGE FRESHNESS DETECTOR PHI_THRESHOLD AGREE" + backendFlags
 	timingFlags   = " PROFILE HEARTBEAT GOSSIP FAIL"
 	backendFlags  = " IMAGE PREFIX CONTEXT PER_POD HOSTS FIRST_PORT"
-	scenarioFlags = clusterFlags + " BEGIN RUNS LIVE_PAGE"
+	scenarioFlags = clusterFlags + " PYTHON_NODES BEGIN RUNS LIVE_PAGE"
 	runFlags      = " TOGETHER KEEP_CLUSTER"
 	measureFlags  = "REPEAT FIGURES " + clusterFlags + " BEGIN"
 	searchFlags   = " PROTOCOL NODE DETECTOR PHI_THRESHOLD AGREE RUNS"
@@ -82,7 +82,7 @@ var targets = map[string]target{
 
 // restricted are the settings that a target reads only if they are among its flags. All targets read the others.
 var restricted = strings.Fields("AGREE MONITOR KEY DEATH SLOW DELAY WITHIN FALSE_ALARMS BYTES EFFORT " +
-	"CONDITIONS TOGETHER PROFILE KEEP_CLUSTER")
+	"CONDITIONS TOGETHER PROFILE KEEP_CLUSTER PYTHON_NODES")
 
 func targetNamed(name string) target {
 	t, listed := targets[name]

@@ -78,7 +78,8 @@ func (v Values) Unused() Reasons {
 		"the script has no $BEGIN")
 	r.Add(d.Detector.Rule != detector.Phi && (v.script.text == nil || v.cluster != nil), "PHI_THRESHOLD",
 		"only the detector phi has a threshold; add DETECTOR=phi")
-	r.Add(d.Runs != choice.Command, "MIX", "it applies only to nodes of your own; see NODE")
+	r.Add(d.Runs != choice.Command && v.PythonNodes == "", "MIX",
+		"it applies only to nodes of your own and to Python nodes; see NODE and PYTHON_NODES")
 	r.Add(d.Runs != choice.Command && d.Runs != choice.Folder, "NODE_IMAGE", "these nodes need no image of their own")
 	r.Add(d.Runs == choice.Command && v.Mix == "all" && d.Agree, "AGREE", "only built-in nodes vote; try MIX=half")
 	r.Add(d.Freshness == protocol.Emission && !d.Relays(), "FRESHNESS",

@@ -26,8 +26,10 @@ type Values struct {
 	Backend string  `unset:"docker if available, else local" want:"compose, docker, kubernetes, local, sim, ssh or swarm"`
 
 	Node      string `unset:"the built-in nodes" want:"a command that starts a node, such as python3 node.py {port}"`
-	Mix       string `default:"all" want:"all, half or a number"`
+	Mix       string `default:"all" unset:"all, but half with PYTHON_NODES" want:"all, half or a number"`
 	NodeImage string `unset:"no container" want:"an image with bash to run NODE in containers"`
+
+	PythonNodes string `unset:"none" want:"the image of the original, or local"`
 
 	Freshness protocol.Freshness `default:"arrival" want:"arrival or emission"`
 

@@ -1,8 +1,8 @@
 """What node, monitor and provider share: the server and client that Python's own
 library makes, a process's name, and the flags.
 
-Written from a description of the original (its wire, its rules, its faults), not
-from its code. The standard library only. Intervals, ports and names are flags,
+They imitate the original's behaviour (its wire, its rules, its faults), and have none
+of its code. The standard library only. Intervals, ports and names are flags,
 so that many such processes can run on one machine, and fast.
 """
 import argparse, os, re, socket, socketserver, struct, sys, threading, xmlrpc.client
@@ -32,8 +32,20 @@ def serve(bind, port, methods, identity):
     return server
 
 
+class Transport(xmlrpc.client.Transport):
+    """Calls from a given address, by which the harness's relays recognise the caller."""
+
+    source = ""
+
+    def make_connection(self, host):
+        connection = super().make_connection(host)
+        if self.source:
+            connection.source_address = (self.source, 0)
+        return connection
+
+
 def proxy(hostport):
-    return xmlrpc.client.ServerProxy("http://%s/RPC2" % hostport, allow_none=True)
+    return xmlrpc.client.ServerProxy("http://%s/RPC2" % hostport, Transport(), allow_none=True)
 
 
 def duration(text):

@@ -11,7 +11,9 @@ p.add_argument("--seed-host", default="node1")
 p.add_argument("--seed-port", type=int, default=5000)
 p.add_argument("--seed", type=int, help="of the random draws")
 p.add_argument("--generation", type=int, help="instead of the hour of the day in seconds")
+p.add_argument("--call-from", default="", help="source address of all calls")
 args = p.parse_args()
+rpc.Transport.source = args.call_from
 time.sleep(args.start_delay)
 if args.config:
     with open(args.config) as f:
@@ -35,11 +37,12 @@ faults = {me: 0}
 live = []
 shaken = set()
 messages = 0
+RANDOM, RR, SCRR, BRR = 1, 2, 3, 4
 protocol = 0
 
 # sequence check
 ring = []
-last_sender, last_sent = None, 0.0
+last_sender, last_sent = None, None
 
 
 def now():
@@ -54,19 +57,30 @@ def state(address, app_version, gen, beat):
     }
 
 
+# FAULT: the own timestamp stays that of the start, and peers take it over with the state.
 states[me] = state(me, 1, generation, 0)
+own_heart = states[me]["heartBeat"]
 
 # FAULT: one client without a lock for all handlers: when two report at once, one
-# of the reports is lost, and the call that led to it is answered by a fault.
+# of the reports is lost.
 monitor_of_handlers = rpc.proxy(args.monitor)
 monitor = rpc.proxy(args.monitor)
 provider = rpc.proxy(args.provider)
 
 
-def report_faults(to, gen):
+def report_faults(to, about=None):
     with lock:
         vector = dict(faults)
+        gen = states[about]["heartBeat"]["generation"] if about in states else generation
     to.updateSuspectMatrix(me, vector, gen)
+
+
+def attempt(call, *arguments):
+    """Makes a call whose failure, of whatever kind, does not stop the caller."""
+    try:
+        call(*arguments)
+    except Exception as e:
+        print("a call has failed: %r" % e, file=sys.stderr)
 
 
 # --- handshake -------------------------------------------------------------
@@ -79,132 +93,105 @@ def counted():
 
 def acceptSyn(syn, sender):
     counted()
-    wanted, told = [], {}
     with lock:
-        _, own_gen, own_beat = digest[me]
-        told[me] = states[me]
+        own_beat = own_heart["heartBeatValue"]
+        wanted, told = [], {me: states[me]}
         for address, (_, gen, beat) in syn["_gDigestList"].items():
-            if address not in states:
-                wanted.append(address)
+            if address == me:
+                continue
             # FAULT: compared with the own generation and heartbeat, not with
             # what is known of the address.
-            elif (gen, beat) > (own_gen, own_beat):
+            if address not in states or (gen, beat) > (generation, own_beat):
                 wanted.append(address)
-            elif (gen, beat) < (own_gen, own_beat):
+            elif gen == generation and beat < own_beat:
                 told[address] = states[address]
-    rpc.proxy(sender).acceptAck(wanted, told, me)  # inside the handler
+    attempt(rpc.proxy(sender).acceptAck, wanted, told, me)  # inside the handler
 
 
 def acceptAck(wanted, told, sender):
     counted()
-    heard = merge(told, skip_self=False)  # FAULT: takes what others say of itself
     with lock:
         asked = {a: states[a] for a in wanted if a in states}
+    merge(told, sender)  # FAULT: takes what others say of itself
     shook_hands(sender)
-    rpc.proxy(sender).acceptAck2(asked, me)
-    after_handshake(sender, heard)
+    attempt(rpc.proxy(sender).acceptAck2, asked, me)
 
 
 def acceptAck2(told, sender):
     counted()
-    heard = merge(told, skip_self=True)
+    merge({a: s for a, s in told.items() if a != me}, sender)
     shook_hands(sender)
-    after_handshake(sender, heard)
 
 
-def merge(told, skip_self):
+def merge(told, sender):
     """Takes over unknown endpoints and higher heartbeats, whatever the generation,
-    timestamp included. Answers whose rise counts as heard of."""
-    heard = []
-    with lock:
-        for address, s in told.items():
-            if skip_self and address == me:
+    timestamp included. A new endpoint gets no entry in the fault vector yet."""
+    for address, s in told.items():
+        beat = s["heartBeat"]["heartBeatValue"]
+        with lock:
+            known = address in states
+            if known and beat <= states[address]["heartBeat"]["heartBeatValue"]:
                 continue
-            beat = s["heartBeat"]["heartBeatValue"]
-            if address not in states:
-                faults.setdefault(address, 0)
-            elif beat <= states[address]["heartBeat"]["heartBeatValue"]:
-                continue
-            else:
-                heard.append(address)
             states[address] = s
             digest[address] = [s["appState"]["App_version"], s["heartBeat"]["generation"], beat]
-    return heard if protocol != 1 else []
+        if known and protocol != RANDOM:
+            heard_of(address, sender)
 
 
 def shook_hands(peer):
     with lock:
         shaken.add(peer)
+        # FAULT: if a listed peer brings new endpoints, the list stays too short,
+        # and the monitor gets no further state map.
         if peer not in live:
             live[:] = list(states)
-
-
-def after_handshake(peer, heard):
-    for address in heard:
-        if address != peer:
-            heard_of(address, peer)
-    with lock:
-        faults[peer] = 0
-        gen = digest[peer][1]  # KeyError: fault 1
-    report_faults(monitor_of_handlers, gen)
-    report_faults(monitor_of_handlers, gen)
+    for _ in range(2):
+        heard_of(peer, peer)
 
 
 # --- gossip ----------------------------------------------------------------
 
 def receiveGossip(told, sender):
-    if protocol == 3:
+    if protocol == SCRR:
         sequence_check(sender)
-    heard = []
-    with lock:
-        for address, entry in told.items():
-            if address == me:
+    for address, entry in told.items():
+        with lock:
+            known = digest.get(address)
+            if address == me or known and entry[1:] <= known[1:]:
                 continue
-            _, gen, beat = entry
-            if address not in digest:
-                digest[address] = list(entry)  # no state: it is not timed
-                continue
-            _, known_gen, known_beat = digest[address]
-            if gen > known_gen:
-                digest[address] = list(entry)
-            elif gen == known_gen and beat > known_beat:
-                digest[address] = list(entry)
-                if protocol != 1 and address != sender:
-                    heard.append(address)
-            else:
-                continue
+            digest[address] = list(entry)  # an unknown endpoint gets no state, and so no timer
             if address in states:
-                states[address]["heartBeat"] = {"heartBeatValue": beat, "generation": gen}
-    heard_of(sender, sender)
-    for address in heard:
-        heard_of(address, sender)
+                states[address]["heartBeat"] = {"heartBeatValue": entry[2], "generation": entry[1]}
+        if known and entry[1] == known[1] and protocol != RANDOM:
+            heard_of(address, sender)
+    if sender in states:
+        heard_of(sender, sender)
 
 
 def heard_of(address, sender):
-    """Renews an endpoint that is timed, and tells the monitor, each time."""
+    """Restarts an endpoint's timer, and tells the monitor, each time.
+    FAULT: an endpoint without a timer is reported as alive too, and stays so for ever."""
     with lock:
-        if address not in states:
+        if protocol == SCRR and faults.get(address) and address != sender:
             return
-        if protocol == 3 and faults.get(address) and address != sender:
-            return
-        states[address]["last_updated_time"] = now()
+        if address in states:
+            states[address]["last_updated_time"] = now()
         faults[address] = 0
-        gen = digest[address][1]
-    report_faults(monitor_of_handlers, gen)
+    attempt(report_faults, monitor_of_handlers, address)
 
 
 def sequence_check(sender):
-    """FAULT: expects rounds in lockstep, though each node begins when it likes,
-    and answers a fault to senders that the list lacks."""
+    """FAULT: expects rounds in lockstep, though each node begins when it likes.
+    The gossip is lost if the list lacks the sender, or if the report fails."""
     global last_sender, last_sent
     with lock:
-        due = ring[(ring.index(sender) + 1) % len(ring)]  # ValueError: the gossip is lost
-        late = last_sender != due or time.monotonic() - last_sent > args.fail
-        last_sender, last_sent = sender, time.monotonic()
-        if not late or due == me:
-            return
-        faults[due] = 1
-    report_faults(monitor_of_handlers, generation)
+        due = ring[(ring.index(sender) + 1) % len(ring)]
+        missed = due != me and (last_sender != due or age(last_sent) > FAIL)
+        if missed:
+            faults[due] = 1
+    if missed:
+        report_faults(monitor_of_handlers, due)
+    last_sender, last_sent = sender, now()
 
 
 # --- schedule --------------------------------------------------------------
@@ -217,9 +204,8 @@ schedule = sched.scheduler(time.monotonic, time.sleep)
 
 def beat():
     with lock:
-        digest[me][2] += 1
-        states[me]["heartBeat"]["heartBeatValue"] = digest[me][2]
-        states[me]["last_updated_time"] = now()
+        own_heart["heartBeatValue"] += 1
+        states[me]["heartBeat"], digest[me][2] = own_heart, own_heart["heartBeatValue"]
     monitor.setheartbeatTime(me)
     schedule.enter(args.heartbeat, 1, beat)
 
@@ -261,7 +247,7 @@ def targets_sequence_check():
             yield members[(place + k) % len(members)]
 
 
-TARGETS = {1: targets_random, 2: targets_round_robin, 3: targets_sequence_check, 4: targets_binary}
+TARGETS = {RANDOM: targets_random, RR: targets_round_robin, SCRR: targets_sequence_check, BRR: targets_binary}
 
 
 def gossip_round(targets):
@@ -270,13 +256,10 @@ def gossip_round(targets):
     with lock:
         known = target in shaken
         own = {a: list(e) for a, e in digest.items()}
-    try:
-        if known:
-            rpc.proxy(target).receiveGossip(own, me)
-        else:
-            syn(target, own)
-    except (OSError, rpc.xmlrpc.client.Error) as e:
-        print("%s not reached: %s" % (target, e), file=sys.stderr)
+    if known:
+        attempt(rpc.proxy(target).receiveGossip, own, me)
+    else:
+        syn(target, own)
     with lock:
         everything, count = dict(states), messages
         complete = len(live) == len(states)
@@ -285,10 +268,10 @@ def gossip_round(targets):
     late = False
     with lock:
         for address in states:
-            if age(states[address]["last_updated_time"]) >= FAIL:
+            if address != me and age(states[address]["last_updated_time"]) >= FAIL:
                 faults[address], late = 1, True
     if late:
-        report_faults(monitor, generation)
+        report_faults(monitor)
     schedule.enter(args.gossip, 2, gossip_round, (targets,))
 
 
@@ -301,16 +284,13 @@ def age(timestamp):
 
 def syn(target, own):
     counted()
-    rpc.proxy(target).acceptSyn({"_clusterId": 1, "_gDigestList": own}, me)
+    attempt(rpc.proxy(target).acceptSyn, {"_clusterId": 1, "_gDigestList": own}, me)
 
 
 def connect():
     with lock:
         own = {a: list(e) for a, e in digest.items()}
-    try:
-        syn("%s:%d" % (args.seed_host, args.seed_port), own)
-    except (OSError, rpc.xmlrpc.client.Error) as e:
-        print("seed not reached: %s" % e, file=sys.stderr)
+    syn("%s:%d" % (args.seed_host, args.seed_port), own)
     schedule.enter(args.gossip, 2, gossip_round, (TARGETS[protocol](),))
 
 
@@ -326,6 +306,7 @@ def console(server):
         elif word == "stop":
             server.shutdown()  # heartbeats and gossip go on
             server.server_close()
+            return
         elif word == "collect":
             with lock, open("digestList.json", "w") as f:
                 json.dump(digest, f)
@@ -344,17 +325,9 @@ except (OSError, rpc.xmlrpc.client.Error) as e:
     print("the monitor or the provider cannot be reached: %s" % e, file=sys.stderr)
     os._exit(1)
 schedule.enter(args.heartbeat, 1, beat)
+threading.Thread(target=schedule.run, daemon=True).start()
 if args.config or args.console:
     threading.Thread(target=console, args=(server,), daemon=True).start()
-
-
-def run_schedule():
-    if not args.console and (args.connect or not args.config):
-        connect()
-    while True:
-        schedule.run()
-        time.sleep(args.heartbeat / 10)  # nothing is scheduled
-
-
-threading.Thread(target=run_schedule, daemon=True).start()
+if not args.console and (args.connect or not args.config):
+    threading.Thread(target=connect, daemon=True).start()
 rpc.wait_forever()

@@ -1,7 +1,7 @@
 # The peers under the original's names, as an image for
 #   go tool mage interop:mixed NAME
 # built by
-#   docker build -t NAME harness/peers/interop/testdata/python
+#   docker build -t NAME harness/internal/python/standins
 ARG BASE=python:3-slim
 FROM ${BASE}
 WORKDIR /app

@@ -21,7 +21,8 @@ matrix = []      # [observer][observed]
 failed = []      # the global fault vector
 heartbeats = {}  # address -> time of the last
 states = {}      # address -> the state map it sent last
-generations = {} # address -> generations at which it was declared failed
+generations = {} # address -> its generation when it was last declared failed
+views = {}       # address -> what it has ever reported of each endpoint
 messages = 0
 false_failures = 0
 
@@ -49,7 +50,6 @@ def setMapping(address):
             matrix.append(list(failed))
         else:
             matrix[index[address]] = list(failed)
-        heartbeats.setdefault(address, datetime.datetime.now())
 
 
 def setheartbeatTime(address):
@@ -67,22 +67,24 @@ def updateSuspectMatrix(address, vector, generation):
     global false_failures
     with lock:
         i = index[address]
+        failed[i] = 0
         for name, value in vector.items():
             matrix[i][index[name]] = value  # KeyError: fault 1
-            if value == 0 and generation in generations.get(name, ()):
+            if value == 0 and generation == generations.get(name):
                 false_failures += 1
-        failed[i] = 0
         for j in range(len(order)):
-            judge(j, generation)
+            judge(j)
 
 
-def judge(j, generation):
+def judge(j):
     for i in range(len(order)):
         if i != j and not failed[i] and old(order[i]) < FAIL and not matrix[i][j]:
             failed[j] = 0
             return
     failed[j] = 1  # also when nobody was asked
-    generations.setdefault(order[j], set()).add(generation)
+    own = states.get(order[j], {}).get(order[j])
+    if own:
+        generations[order[j]] = own["heartBeat"]["generation"]
 
 
 def getSuspectMatrix():
@@ -110,10 +112,11 @@ def readFile():
 
 
 def view(address):
-    seen = {
+    seen = views.setdefault(address, {})
+    seen.update({
         name: (s["heartBeat"]["generation"], s["appState"]["App_status"], s["appState"]["App_version"])
-        for name, s in states.get(address, {}).items()
-    }
+        for name, s in states[address].items()
+    })
     return seen, matrix[index[address]]
 
 
@@ -121,8 +124,8 @@ def over(case):
     with lock:
         if case == "1":
             return any(failed[index[a]] and old(a) >= FAIL + 1 for a in order)
-        views = [view(a) for a in order if not failed[index[a]]]
-        return all(v == views[0] for v in views)
+        held = [view(a) for a in states if not failed[index[a]]]
+        return all(v == held[0] for v in held)
 
 
 def run_case(case):

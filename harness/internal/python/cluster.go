@@ -1,0 +1,96 @@
+package python
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/backend/cluster"
+	"gossiprpc/internal/gossip"
+)
+
+// StartMixed starts a cluster on the backend local or docker, which runs Python programs as the named processes.
+func StartMixed(ctx context.Context, on harness.Backend, s harness.ClusterSpec, processes []string,
+) (harness.Cluster, error) {
+	started, err := on.Start(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	return &mixedCluster{Cluster: started.(*cluster.Cluster), python: processes, spec: s}, nil
+}
+
+// mixedCluster replaces the queries that rely on the nodes' state maps. A Python node's map lacks some of its peers,
+// and the node may stop sending it.
+type mixedCluster struct {
+	*cluster.Cluster
+	python []string
+	spec   harness.ClusterSpec
+	// completeAt is when Joined first found that no node was missing.
+	completeAt time.Time
+}
+
+func (c *mixedCluster) isPython(process string) bool { return slices.Contains(c.python, process) }
+
+// PythonNodes returns the names of the Python nodes. Scenarios relax their limits if there are any.
+func (c *mixedCluster) PythonNodes() []string {
+	return slices.DeleteFunc(c.Nodes(), func(name string) bool { return !c.isPython(name) })
+}
+
+// Digests returns the digests of the Go nodes, and lists the Python nodes as running another program.
+func (c *mixedCluster) Digests(ctx context.Context) (map[gossip.Address]gossip.Digest, []string, error) {
+	digests, _, err := c.Cluster.Digests(ctx)
+	for _, name := range c.PythonNodes() {
+		delete(digests, c.Address(name))
+	}
+	return digests, c.PythonNodes(), err
+}
+
+// Joined checks whether all Go nodes have heard of each other. If the monitor is a Python process,
+// Joined checks only whether the monitor knows all nodes. Python nodes cannot be asked, so the
+// cluster counts as joined only one cycle of rounds later.
+func (c *mixedCluster) Joined(ctx context.Context) (map[string][]string, error) {
+	missing, err := c.lacking(ctx)
+	if err != nil || len(missing) > 0 {
+		return missing, err
+	}
+	if c.completeAt.IsZero() {
+		c.completeAt = c.Now()
+	}
+	if wait := time.Duration(c.spec.Nodes+1) * c.spec.Timing.Gossip; c.Now().Sub(c.completeAt) < wait {
+		return map[string][]string{"perhaps a Python node": {"all others yet"}}, nil
+	}
+	return nil, nil
+}
+
+// JoinChecked says what Joined has checked. Scenarios print it, and so do not claim that all nodes know each other.
+func (c *mixedCluster) JoinChecked() string {
+	const waited = ", and a gossip cycle has passed"
+	if goNodes := len(c.Nodes()) - len(c.PythonNodes()); goNodes > 1 && !c.isPython(harness.Monitor) {
+		return fmt.Sprintf("the %d Go nodes know each other%s", goNodes, waited)
+	}
+	return fmt.Sprintf("all %d nodes have registered%s", len(c.Nodes()), waited)
+}
+
+func (c *mixedCluster) lacking(ctx context.Context) (map[string][]string, error) {
+	lacking := map[string][]string{}
+	if c.isPython(harness.Monitor) {
+		mapping, err := c.Mapping(ctx)
+		for _, n := range c.Nodes() {
+			if _, known := mapping[c.Address(n)]; !known {
+				lacking[harness.Monitor] = append(lacking[harness.Monitor], n)
+			}
+		}
+		return lacking, err
+	}
+	missing, err := c.Cluster.Joined(ctx)
+	for n, others := range missing {
+		for _, other := range others {
+			if !c.isPython(n) && !c.isPython(other) {
+				lacking[n] = append(lacking[n], other)
+			}
+		}
+	}
+	return lacking, err
+}
