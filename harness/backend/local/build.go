@@ -62,8 +62,9 @@ func buildIn(ctx context.Context, root string, env []string, args ...string) (di
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return "", fmt.Errorf("build: %w", err)
 	}
-	cmd := exec.CommandContext(ctx, "go", append([]string{"build", "-o", dir + "/"}, args...)...)
-	cmd.Dir, cmd.Env = root, append(os.Environ(), env...)
+	// Setting cmd.Dir would make Go's test cache depend on the root folder, which each run of mage changes.
+	cmd := exec.CommandContext(ctx, "go", append([]string{"build", "-C", root, "-o", dir + "/"}, args...)...)
+	cmd.Env = append(os.Environ(), env...)
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("build: %w\n%s", err, bytes.TrimSpace(out))
 	}

@@ -175,6 +175,7 @@ func build(ctx context.Context, pkg, tags string) (string, error) {
 		file += ".exe"
 	}
 	cmd := exec.CommandContext(ctx, "go", "build", "-v", "-tags", tags, "-o", file, pkg)
+	cmd.Env = append([]string{"GOGC=400"}, os.Environ()...) // the compiler is faster if it collects garbage less often
 	said, err := cmd.StderrPipe()
 	if err != nil {
 		return "", err
