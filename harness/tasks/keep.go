@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/rerun"
+	"gossiprpc/harness/tasks/hint"
 	"gossiprpc/harness/tasks/terminal"
 )
 
@@ -70,7 +70,7 @@ func printProcesses(out io.Writer, c located, names []string) {
 	fmt.Fprintln(out, "\nLogs (standard output is in the .out file next to each):")
 	for _, name := range names {
 		if container, log := c.Locate(name); container != "" {
-			fmt.Fprintf(out, "  docker exec -u root %s cat %s\n", container, rerun.Word(log))
+			fmt.Fprintf(out, "  docker exec -u root %s cat %s\n", container, hint.Path(log))
 		} else {
 			fmt.Fprintf(out, "  %-8s  %s  %s\n", name, c.HostPort(name), nearby(log))
 		}
@@ -83,13 +83,13 @@ func printMenu(out io.Writer, c located, backend string) {
 	if results == "" {
 		return
 	}
-	word := func(path string) string { return rerun.Word(nearby(path)) }
+	word := func(path string) string { return hint.Path(nearby(path)) }
 	inside, enter := "", "echo 1 > "
 	if container, _ := c.Locate(harness.Monitor); container != "" {
-		word, inside = rerun.Word, "docker exec -u root "+container+" "
+		word, inside = hint.Path, "docker exec -u root "+container+" "
 		enter = "echo 1 | docker exec -u root -i " + container + " tee "
 	} else if backend != "local" {
-		word = rerun.Word
+		word = hint.Path
 		fmt.Fprintf(out, "\nType the following commands where the monitor runs, at %s.\n", c.HostPort(harness.Monitor))
 	}
 	fmt.Fprintf(out, "\nShow results.txt, which exists once a test case has ended:\n  %scat %s\n", inside, word(results))
@@ -128,7 +128,7 @@ func printActions(out io.Writer, c located, nodes []string) {
 		container, _ := c.Locate(name)
 		_, start := c.ByHand(name)
 		for i := range start {
-			start[i] = rerun.Word(start[i])
+			start[i] = hint.Path(start[i])
 		}
 		fmt.Fprintf(out, "Start %s again, in a terminal of its own. Ctrl-C ends it:\n  docker exec -u root -it %s %s\n", name,
 			container, strings.Join(start, " "))

@@ -169,6 +169,7 @@ func TestAnInterruptedBatchPrintsItsFinishedRows(t *testing.T) {
 }
 
 func TestAShellReadsThePrintedCommands(t *testing.T) {
+	needs.Source(t)
 	needs.Unix(t, "sh")
 	inNewFolder(t)
 	t.Setenv(start.Mage, "")

@@ -15,8 +15,8 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/junit"
-	"gossiprpc/harness/internal/rerun"
 	"gossiprpc/harness/scenario"
+	"gossiprpc/harness/tasks/hint"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/tasks/terminal"
 	"gossiprpc/harness/watch/lab"
@@ -58,7 +58,7 @@ func PlayScript(ctx context.Context, out io.Writer, in settings.Input, name stri
 	}
 	in.Script = text
 	s := script{file: file, text: text}
-	s.command, s.target = "scenario "+rerun.Word(name), "scenario:run "+rerun.Word(name)
+	s.command, s.target = "scenario "+hint.Path(name), "scenario:run "+hint.Path(name)
 	if name == "demo" {
 		return in.Run(ctx, out, "scenario:demo", s.run)
 	}

@@ -12,10 +12,10 @@ import (
 	"math/big"
 	"os"
 	"runtime"
-	"strings"
 	"time"
 
 	"gossiprpc/internal/regular"
+	"gossiprpc/internal/shell"
 )
 
 // anyMember is a name in every certificate that a key has signed. Callers ask for it in place of
@@ -69,7 +69,7 @@ func (s secret) load(host string, _ time.Time) (*identity, error) {
 	}
 	if exposed(s.file) {
 		s.log.Warn("other users of this machine have access to the key file",
-			"run", "chmod 600 '"+strings.ReplaceAll(s.file, "'", `'\''`)+"'")
+			"run", "chmod 600 "+shell.Quote(s.file))
 	}
 	return derive(keys, host)
 }

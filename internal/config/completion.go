@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/alecthomas/kong"
+
+	"gossiprpc/internal/shell"
 )
 
 const shellNames = "bash, zsh or fish"
@@ -74,7 +76,7 @@ func function(all []place) string { return "_" + strings.ReplaceAll(all[0].typed
 func patterns(all []place) string {
 	var commands []string
 	for _, p := range all[1:] {
-		commands = append(commands, quoted(strings.Join(p.typed, " ")))
+		commands = append(commands, shell.Quote(strings.Join(p.typed, " ")))
 	}
 	return strings.Join(append(commands, "'-'"), "|") // no command is called "-"
 }
@@ -83,7 +85,7 @@ func patterns(all []place) string {
 func bashScript(all []place) string {
 	var b strings.Builder
 	name := all[0].typed[0]
-	fmt.Fprintf(&b, "%s() {\n  local at=%s word next=\n", function(all), quoted(name))
+	fmt.Fprintf(&b, "%s() {\n  local at=%s word next=\n", function(all), shell.Quote(name))
 	fmt.Fprintf(&b, "  for word in \"${COMP_WORDS[@]:1:COMP_CWORD-1}\"; do\n"+
 		"    case \"$at $word\" in %s) at=\"$at $word\" ;; esac\n  done\n  case \"$at\" in\n", patterns(all))
 	for _, p := range all {
@@ -91,7 +93,8 @@ func bashScript(all []place) string {
 		for _, f := range p.flags {
 			words = append(words, longNames(f)...)
 		}
-		fmt.Fprintf(&b, "    %s) next=%s ;;\n", quoted(strings.Join(p.typed, " ")), quoted(strings.Join(words, " ")))
+		fmt.Fprintf(&b, "    %s) next=%s ;;\n", shell.Quote(strings.Join(p.typed, " ")),
+			shell.Quote(strings.Join(words, " ")))
 	}
 	fmt.Fprintf(&b, "  esac\n  COMPREPLY=($(compgen -W \"$next\" -- \"${COMP_WORDS[COMP_CWORD]}\"))\n}\n"+
 		"complete -o default -F %s %s\n", function(all), name)
@@ -102,19 +105,19 @@ func bashScript(all []place) string {
 func zshScript(all []place) string {
 	var b strings.Builder
 	name := all[0].typed[0]
-	fmt.Fprintf(&b, "#compdef %s\n%s() {\n  local at=%s\n", name, function(all), quoted(name))
+	fmt.Fprintf(&b, "#compdef %s\n%s() {\n  local at=%s\n", name, function(all), shell.Quote(name))
 	fmt.Fprintf(&b, "  while ((CURRENT > 2)); do\n    case \"$at $words[2]\" in\n"+
 		"      %s) at=\"$at $words[2]\"; shift words; ((CURRENT--)) ;;\n      *) break ;;\n    esac\n  done\n"+
 		"  case \"$at\" in\n", patterns(all))
 	for _, p := range all {
-		fmt.Fprintf(&b, "    %s)\n      _arguments \\\n", quoted(strings.Join(p.typed, " ")))
+		fmt.Fprintf(&b, "    %s)\n      _arguments \\\n", shell.Quote(strings.Join(p.typed, " ")))
 		for _, f := range p.flags {
 			for _, long := range longNames(f) {
 				value := "=[" + zshText.Replace(f.Help) + "]:value:_files"
 				if f.IsBool() {
 					value = "[" + zshText.Replace(f.Help) + "]"
 				}
-				fmt.Fprintf(&b, "        %s \\\n", quoted(long+value))
+				fmt.Fprintf(&b, "        %s \\\n", shell.Quote(long+value))
 			}
 		}
 		argument := "*:file:_files"
@@ -125,7 +128,7 @@ func zshScript(all []place) string {
 			}
 			argument = "1:command:((" + strings.Join(words, " ") + "))"
 		}
-		fmt.Fprintf(&b, "        %s ;;\n", quoted(argument))
+		fmt.Fprintf(&b, "        %s ;;\n", shell.Quote(argument))
 	}
 	fmt.Fprintf(&b, "  esac\n}\ncompdef %s %s\n", function(all), name)
 	return b.String()
@@ -147,10 +150,10 @@ func fishScript(all []place) string {
 		}
 		start := "complete -c " + p.typed[0]
 		if len(conditions) > 0 {
-			start += " -n " + quoted(strings.Join(conditions, "; and "))
+			start += " -n " + shell.Quote(strings.Join(conditions, "; and "))
 		}
 		for _, sub := range p.next {
-			fmt.Fprintf(&b, "%s -a %s -d %s\n", start, sub.Name, quoted(sub.Help))
+			fmt.Fprintf(&b, "%s -a %s -d %s\n", start, sub.Name, shell.Quote(sub.Help))
 		}
 		for _, f := range p.flags {
 			for _, long := range longNames(f) {
@@ -158,12 +161,9 @@ func fishScript(all []place) string {
 				if f.IsBool() {
 					value = ""
 				}
-				fmt.Fprintf(&b, "%s -l %s%s -d %s\n", start, strings.TrimPrefix(long, "--"), value, quoted(f.Help))
+				fmt.Fprintf(&b, "%s -l %s%s -d %s\n", start, strings.TrimPrefix(long, "--"), value, shell.Quote(f.Help))
 			}
 		}
 	}
 	return b.String()
 }
-
-// quoted quotes s for all three shells. An apostrophe must be outside of the quotes.
-func quoted(s string) string { return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'" }

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"gossiprpc/internal/plaintext"
+	"gossiprpc/internal/shell"
 )
 
 // CommandFile is the name of the file that says how to start the program in its folder.
@@ -91,4 +92,4 @@ func forFile(path string) (string, error) {
 }
 
 // Quote returns a text as one word for the shell.
-func Quote(text string) string { return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'" }
+func Quote(text string) string { return shell.Quote(text) }

@@ -38,7 +38,7 @@ func Given(v settings.Values, more ...string) Settings {
 func (s Settings) Mage(target string) string {
 	var words []string
 	for _, name := range slices.Sorted(maps.Keys(s)) {
-		words = append(words, name+"="+Word(s[name]))
+		words = append(words, name+"="+hint.Path(s[name]))
 	}
 	return strings.Join(append(words, "go tool mage", target), " ")
 }
@@ -49,12 +49,9 @@ func (s Settings) Command(arguments, target string) string {
 	if os.Getenv(start.Mage) != "" {
 		return s.Mage(target)
 	}
-	words := []string{Word(os.Args[0]), arguments}
+	words := []string{hint.Path(os.Args[0]), arguments}
 	for _, name := range slices.Sorted(maps.Keys(s)) {
-		words = append(words, "--"+strings.ToLower(strings.ReplaceAll(name, "_", "-"))+"="+Word(s[name]))
+		words = append(words, "--"+strings.ToLower(strings.ReplaceAll(name, "_", "-"))+"="+hint.Path(s[name]))
 	}
 	return strings.Join(words, " ")
 }
-
-// Word quotes a text if a shell would split or expand it, as in all printed commands.
-func Word(text string) string { return hint.Path(text) }

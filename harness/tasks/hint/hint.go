@@ -13,6 +13,7 @@ import (
 	"sync"
 
 	"gossiprpc/harness/tasks/start"
+	"gossiprpc/internal/shell"
 )
 
 // Command returns a command line that the user can type: this program with arguments, or a mage
@@ -35,7 +36,7 @@ func Path(path string) string {
 	case windows:
 		return `"` + path + `"`
 	}
-	return "'" + strings.ReplaceAll(path, "'", `'\''`) + "'"
+	return shell.Quote(path)
 }
 
 type lastKey struct{}

@@ -1,4 +1,4 @@
-package rerun
+package hint
 
 import (
 	"os/exec"
@@ -8,11 +8,12 @@ import (
 )
 
 func TestAShellReadsAWordBack(t *testing.T) {
+	needs.Source(t)
 	needs.Unix(t, "sh")
 	for _, text := range []string{"brr+phi:2", "", "python3 node.py {port}", `it's "$HOME"`, "*", "a|b", "~"} {
-		got, err := exec.Command("sh", "-c", "printf '<%s>' "+Word(text)).Output()
+		got, err := exec.Command("sh", "-c", "printf '<%s>' "+Path(text)).Output()
 		if err != nil || string(got) != "<"+text+">" {
-			t.Errorf("%s: the shell reads %s, %v", Word(text), got, err)
+			t.Errorf("%s: the shell reads %s, %v", Path(text), got, err)
 		}
 	}
 }
