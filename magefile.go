@@ -14,11 +14,8 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"os"
-	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -27,15 +24,7 @@ import (
 	"gossiprpc/harness/tasks/start"
 )
 
-// init removes the previous report for CI if a target would replace it. Mage may refuse the target's arguments, or the
-// code may not compile, and the program that does this otherwise would then never start.
-func init() {
-	reporting := regexp.MustCompile(`(?i)^(demo|interop:mixed|scenario(:.*)?)$`)
-	reports := func(arg string) bool { return reporting.MatchString(arg) && !strings.EqualFold(arg, "scenario:words") }
-	if os.Getenv("MAGEFILE_HELP") == "" && slices.ContainsFunc(os.Args[1:], reports) {
-		_ = os.Remove(filepath.Join(cmp.Or(os.Getenv("RUNS"), "runs"), "junit.xml")) // the program reports an error
-	}
-}
+func init() { start.RemoveReport() }
 
 // Demo runs the three test cases: one node dies, two die at once, one comes back
 func Demo(ctx context.Context) error { return start.Gossiprpc(ctx, "demo") }

@@ -20,6 +20,7 @@ It takes about a minute.
 Examples:
   gossiprpc demo
   gossiprpc demo --speed 5 --protocol rr
+  gossiprpc demo --python-nodes local
   gossiprpc demo --key new --backend ssh --hosts lab1,lab2,user@lab3
   SPEED=5 gossiprpc demo`
 }

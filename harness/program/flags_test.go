@@ -178,3 +178,40 @@ func effect(r result, flag string) string {
 	}
 	return fmt.Sprint(r.clusters, r.files)
 }
+
+// TestVariablesWithoutFlags sets all variables for which a command has no flag. Each must get a note, and the notes
+// must be true.
+func TestVariablesWithoutFlags(t *testing.T) {
+	all := flagsByCommand()
+	for _, l := range lines {
+		args := strings.Fields(l.command + " " + l.args)
+		t.Run(strings.Join(args, " "), func(t *testing.T) {
+			if l.size != nil {
+				l.size(t)
+			}
+			base := try(t, args...)
+			var set []string
+			for flag, values := range others {
+				if !slices.Contains(all[l.command], flag) && !slices.Contains(notAtOnce, flag) {
+					variable := strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))
+					value, _, _ := strings.Cut(values, "|")
+					t.Setenv(variable, value)
+					set = append(set, variable)
+				}
+			}
+			r := try(t, args...)
+			for _, variable := range set {
+				if !regexp.MustCompile(`(?m)^note: ` + variable + `[=:]`).MatchString(r.out) {
+					t.Errorf("%s has no note: %v", variable, r.err)
+				}
+			}
+			if effect(r, "") != effect(base, "") {
+				t.Errorf("one of %s has an effect: %v\n%s", set, r.err, r.out)
+			}
+		})
+	}
+}
+
+// notAtOnce are the flags that TestVariablesWithoutFlags leaves out. They have no variable with the same values, or
+// some commands refuse them or use them without a flag.
+var notAtOnce = strings.Fields("vary details seeds nodes protocol node node-image detector phi-threshold")

@@ -22,7 +22,7 @@ var flagGroups = []config.FlagGroup{
 	{Title: "Your requirements:", Main: "within=TIME false-alarms=N bytes=N", More: "effort=X"},
 	{
 		Title: "Detector:", Main: "protocol=NAME monitor=on|off node=COMMAND",
-		More: "agree=on|off detector=RULE phi-threshold=X freshness=RULE mix=N node-image=IMAGE",
+		More: "agree=on|off detector=RULE phi-threshold=X freshness=RULE mix=N node-image=IMAGE python-nodes=IMAGE",
 	},
 	{
 		Title: "Cluster:", Main: "nodes=N backend=NAME speed=X profile=NAME seed=N",

@@ -1,7 +1,6 @@
 package program
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,7 +12,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"gossiprpc/harness/backend/local"
-	"gossiprpc/harness/internal/junit"
+	"gossiprpc/harness/internal/targets"
 	"gossiprpc/harness/tasks"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/internal/config"
@@ -58,13 +57,14 @@ func run(args []string, stdout, stderr io.Writer) int {
 	return exitCode(tasks.Ended(ctx, parsed.Run()), stderr)
 }
 
-// reporting matches the commands that write a report for CI, also as the suggestion for a misspelt one.
-var reporting = regexp.MustCompile(`^(scenario|demo) |did you mean "(scenario|demo)"`)
+// suggestion matches the command that the parser suggests for a misspelt one.
+var suggestion = regexp.MustCompile(`did you mean "(\w+)"`)
 
 // forgetReport removes the previous report for CI if a command line that was refused would have replaced it.
 func forgetReport(args []string, refusal error) error {
-	if !reporting.MatchString(args[0] + " " + refusal.Error()) {
-		return nil
+	command := args[0]
+	if meant := suggestion.FindStringSubmatch(refusal.Error()); meant != nil {
+		command = meant[1]
 	}
 	runs := os.Getenv("RUNS")
 	for i, arg := range args {
@@ -74,7 +74,7 @@ func forgetReport(args []string, refusal error) error {
 			runs = args[i+1]
 		}
 	}
-	return junit.Remove(cmp.Or(runs, "runs"))
+	return targets.RemoveReport(command, runs)
 }
 
 // exitCode prints an error and returns the exit code for it.

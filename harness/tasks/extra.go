@@ -15,7 +15,7 @@ import (
 
 // PlayExtra runs all scripts except the three cases and the demo, with one protocol.
 func PlayExtra(ctx context.Context, out io.Writer, v settings.Values) error {
-	o, err := prepareReported(ctx, out, v)
+	o, err := Prepare(ctx, out, v)
 	if err != nil {
 		return err
 	}

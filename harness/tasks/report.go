@@ -1,7 +1,6 @@
 package tasks
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -28,19 +27,6 @@ func repeatSettings(v settings.Values, o scenario.Outcome) rerun.Settings {
 	s := rerun.Given(v)
 	s["SEED"], s["BACKEND"] = strconv.FormatUint(o.Seed, 10), o.Backend
 	return s
-}
-
-// prepareReported is [Prepare] for a command that ends with [report].
-func prepareReported(ctx context.Context, out io.Writer, v settings.Values) (scenario.Options, error) {
-	o, errPrepare := Prepare(ctx, out, v)
-	folder := o.Runs // differs from the setting if the working directory is read-only
-	if errPrepare != nil {
-		folder = v.Runs
-	}
-	if err := junit.Remove(folder); err != nil {
-		return o, errors.Join(errPrepare, settings.WrongUse{Err: err})
-	}
-	return o, errPrepare
 }
 
 // report prints the results of runs, and how to repeat those that did not pass. It also writes junit.xml. stopped is

@@ -14,7 +14,6 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/junit"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks/hint"
 	"gossiprpc/harness/tasks/settings"
@@ -53,8 +52,8 @@ const leastForThreeDeaths = 6
 func PlayScript(ctx context.Context, out io.Writer, in settings.Input, name string) error {
 	file, text, err := ReadScript(name)
 	if err != nil {
-		forget := func(_ context.Context, _ io.Writer, v settings.Values) error { return junit.Remove(v.Runs) }
-		return errors.Join(err, in.Run(ctx, out, "scenario:run", forget))
+		// Run also removes the previous report.
+		return in.Run(ctx, out, "scenario:run", func(context.Context, io.Writer, settings.Values) error { return err })
 	}
 	in.Script = text
 	s := script{file: file, text: text}
@@ -81,7 +80,7 @@ func ReadScript(name string) (file string, text []byte, err error) {
 // PlayAll runs the three cases for the chosen protocol, or else for each gossip protocol, each in a new cluster.
 func PlayAll(ctx context.Context, out io.Writer, v settings.Values) error {
 	v.GaveWay = "" // the default protocol plays no part
-	o, err := prepareReported(ctx, out, v)
+	o, err := Prepare(ctx, out, v)
 	if err != nil {
 		return err
 	}
@@ -147,7 +146,7 @@ func shipped(name string) (s script, err error) {
 // run runs one script, with a live page if the plan has one and a page can follow the cluster.
 func (s script) run(ctx context.Context, out io.Writer, v settings.Values) error {
 	screen := terminal.On(out) // shared with the progress, so that other output erases its live line
-	o, err := prepareReported(ctx, screen, v)
+	o, err := Prepare(ctx, screen, v)
 	if err != nil {
 		return err
 	}

@@ -10,7 +10,6 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/batch"
-	"gossiprpc/harness/internal/junit"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks/image"
 	"gossiprpc/harness/tasks/settings"
@@ -31,9 +30,6 @@ func (peers Peers) Run(ctx context.Context, out io.Writer, v settings.Values) er
 	}
 	o.Watch, o.Explain, o.seed = true, !v.Details, v.Seed
 	o.Speed, o.Freshness, o.Runs, o.Power = v.Speed, v.Freshness, v.Runs, v.Power()
-	if err := junit.Remove(v.Runs); err != nil {
-		return settings.WrongUse{Err: err}
-	}
 	backend := "local"
 	if peers != "local" {
 		backend = "docker"
@@ -47,6 +43,8 @@ func (peers Peers) Run(ctx context.Context, out io.Writer, v settings.Values) er
 	}
 	unused := settings.Reasons{}
 	unused.Add(!v.Choice.Gossips(), "PROTOCOL", "Python nodes run only random, rr, brr and scrr")
+	unused.Add(true, "DETECTOR AGREE", "Python nodes have neither phi nor agree; the runs use the plain protocol")
+	unused.Add(backend == "local", "IMAGE PREFIX", "the stand-ins run without containers")
 	if err := v.Note(out, unused); err != nil {
 		return err
 	}

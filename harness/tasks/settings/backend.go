@@ -11,6 +11,8 @@ import (
 // onlyOn has the settings that only some backends use.
 var onlyOn = []struct{ setting, backends string }{
 	{"IMAGE", "docker kubernetes swarm"},
+	{"BUILD_BASE", "docker swarm"},
+	{"RUN_BASE", "docker swarm"},
 	{"PREFIX", "docker"},
 	{"CONTEXT", "kubernetes"},
 	{"PER_POD", "kubernetes"},

@@ -13,13 +13,14 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/own"
 	"gossiprpc/harness/choice"
+	"gossiprpc/harness/internal/targets"
 	"gossiprpc/harness/sim"
 )
 
 // ofOtherProgram reports whether a variable has a setting's name but belongs to another program, such as
 // MONITOR=HDMI-1 of a desktop. The commands that start one cluster ignore it.
 func (t target) ofOtherProgram(e entry) bool {
-	one := strings.HasPrefix(t.name, scenarios) || t.name == "lab" || t.name == "advise"
+	one := strings.HasPrefix(t.name, targets.Scenarios) || t.name == "lab" || t.name == "advise"
 	switch value := e.text; e.as {
 	case "MONITOR":
 		return one && strings.ContainsAny(value, "0123456789") && len(value) > 1
@@ -60,7 +61,7 @@ func (in *allFields) complete() error {
 	in.dropUnused()
 	in.Use(in.Choice)
 	// A script may set other intervals, and each detector among the arguments has its own.
-	final := in.cluster == nil && !in.target.replaces && in.target.detectors != byArguments
+	final := in.cluster == nil && !in.target.Replaces && in.target.Detectors != targets.ByArguments
 	if err := in.Choice.Timing.Validate(); err != nil && final {
 		typed := []string{in.Typed("HEARTBEAT"), in.Typed("GOSSIP"), in.Typed("FAIL")}
 		return Wrongf("%s: the intervals do not go together: %w", strings.TrimSpace(strings.Join(typed, " ")), err)
@@ -68,7 +69,7 @@ func (in *allFields) complete() error {
 	if err := in.planPython(); err != nil {
 		return err
 	}
-	if in.target.hasFlag("BACKEND") && in.target.detectors != byArguments {
+	if in.target.hasFlag("BACKEND") && in.target.Detectors != targets.ByArguments {
 		if err := in.ChooseBackend(in.Choice); err != nil {
 			return err
 		}

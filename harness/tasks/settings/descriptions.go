@@ -38,7 +38,7 @@ var descriptions = map[string]string{
 	"SEED":         "Seed for random choices. The same seed repeats a simulated run exactly.",
 	"KEY":          "Authenticate and encrypt all calls: new (a fresh key), a file from 'gossiprpc key', or off.",
 	"TOGETHER":     "Number of clusters to run in parallel.",
-	"KEEP_CLUSTER": "After a single scenario, keep its cluster running until Ctrl-C, so that you can inspect it.",
+	"KEEP_CLUSTER": "Keep the cluster of the demo or of one scenario running until Ctrl-C, so that you can inspect it.",
 
 	"RUNS":      "Folder for logs and results. Each run gets a subfolder.",
 	"FIGURES":   "Folder for CSV files and plots.",

@@ -13,6 +13,7 @@ import (
 	"gossiprpc/harness/backend/own"
 	"gossiprpc/harness/choice"
 	"gossiprpc/harness/contestant"
+	"gossiprpc/harness/internal/targets"
 	"gossiprpc/internal/config"
 )
 
@@ -36,7 +37,7 @@ func (v *Values) Use(d choice.Detector) {
 
 // chooseDetector turns PROTOCOL, and the settings that are other spellings of its parts, into one detector.
 func (in *allFields) chooseDetector() error {
-	if in.target.detectors == byArguments {
+	if in.target.Detectors == targets.ByArguments {
 		in.Choice = choice.Detector{Agree: in.Agree, Alone: in.Given("MONITOR") && !in.Monitor}
 		in.Choice.Protocol, _ = protocol.ByName(in.Name)
 		in.Choice.Timing = in.TimingOf(protocol.Spec{})
@@ -141,7 +142,7 @@ func (in *allFields) withRules(d choice.Detector) (_ choice.Detector, err error)
 	} {
 		switch {
 		case !part.inName:
-		case in.target.detectors != anyDetector && !in.target.hasFlag(part.setting):
+		case in.target.Detectors != targets.AnyDetector && !in.target.hasFlag(part.setting):
 			return d, in.Errorf("PROTOCOL", "%s cannot change "+part.setting+", which this variant does, want %s",
 				in.target.name, d.Base())
 		case !in.Given(part.setting):
@@ -175,10 +176,10 @@ func (v Values) rulesTyped() string {
 // checkTarget returns an error if the target cannot run the detector.
 func (v Values) checkTarget() error {
 	switch d, t := v.Choice, v.target; {
-	case t.detectors == gossipOnly && !d.Gossips():
+	case t.Detectors == targets.GossipOnly && !d.Gossips():
 		return v.Errorf("PROTOCOL", "%s knows only the gossip protocols, want one of %s", t.name,
 			strings.Join(protocol.Names(), ", "))
-	case t.detectors == simulated && d.Runs != choice.Ours:
+	case t.Detectors == targets.Simulated && d.Runs != choice.Ours:
 		return v.Errorf(v.ofNodes(), "it cannot be simulated, want a PROTOCOL such as brr, swim or library")
 	case d.Foreign() && t.needsMonitor():
 		return v.Errorf("PROTOCOL", "members of %s have no monitor, which %s needs; want one scenario, such as single",

@@ -16,6 +16,7 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/choice"
 	"gossiprpc/harness/contestant"
+	"gossiprpc/harness/internal/targets"
 	"gossiprpc/harness/sim"
 	"gossiprpc/harness/tasks/terminal"
 )
@@ -24,11 +25,11 @@ import (
 func Flags(target string) any {
 	var fields []reflect.StructField
 	t := targetNamed(target)
-	for name := range strings.FieldsSeq(t.flags) {
+	for name := range strings.FieldsSeq(t.Flags) {
 		s := settingNamed(name)
 		own := ownHelp[target][name]
 		byDefault := cmp.Or(own.byDefault, t.ownDefault(name), s.usual())
-		if strings.Contains(t.flags, "PROFILE") && (name == "HEARTBEAT" || name == "GOSSIP" || name == "FAIL") {
+		if strings.Contains(t.Flags, "PROFILE") && (name == "HEARTBEAT" || name == "GOSSIP" || name == "FAIL") {
 			byDefault += ", or that of PROFILE"
 		}
 		help := Values{}.Spell(fmt.Sprintf("%s Default: %s ($%s).", t.describe(s), byDefault, name))
@@ -114,9 +115,9 @@ func (t target) fill(text string) string {
 // protocols lists the values of PROTOCOL that the target accepts.
 func (t target) protocols() string {
 	switch {
-	case t.detectors == gossipOnly || t.name == "interop:mixed":
+	case t.Detectors == targets.GossipOnly || t.name == "interop:mixed":
 		return oneOf(protocol.Names())
-	case t.detectors == simulated || t.needsMonitor():
+	case t.Detectors == targets.Simulated || t.needsMonitor():
 		foreign := append(contestant.Shipped(), Memberlist)
 		ours := slices.DeleteFunc(choice.Names(), func(name string) bool { return slices.Contains(foreign, name) })
 		return strings.Join(ours, ", ") + ", or a variant such as brr+phi"
@@ -130,7 +131,7 @@ func (s setting) usual() string { return cmp.Or(s.Tag.Get("unset"), s.Tag.Get("d
 // Table returns a table that describes all settings.
 func Table() terminal.Table {
 	t := terminal.Table{Columns: []terminal.Column{{Title: "SETTING"}, {Title: "MEANING", Wrap: 20}}}
-	names := strings.Fields(targets[scenarios].flags) // the most used ones come first
+	names := strings.Fields(targetNamed(targets.Scenarios).Flags) // the most used ones come first
 	for _, s := range allSettings() {
 		if !slices.Contains(names, s.variable()) {
 			names = append(names, s.variable())
@@ -151,10 +152,10 @@ func Table() terminal.Table {
 // Defaults that are lists of numbers are left out.
 func ownDefaults(name string) []string {
 	having := map[string][]string{}
-	for _, target := range slices.Sorted(maps.Keys(targets)) {
-		if value := targets[target].ownDefault(name); value != "" && !strings.Contains(value, ",") {
+	for _, target := range targets.Names() {
+		if value := targetNamed(target).ownDefault(name); value != "" && !strings.Contains(value, ",") {
 			command := strings.TrimPrefix(target, "gossiprpc ")
-			if strings.HasPrefix(target, scenarios) {
+			if strings.HasPrefix(target, targets.Scenarios) {
 				command = "scenario"
 			}
 			if !slices.Contains(having[value], command) {

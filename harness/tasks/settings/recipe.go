@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"gossiprpc/harness/choice"
+	"gossiprpc/harness/internal/targets"
 	"gossiprpc/harness/tasks/hint"
 	"gossiprpc/internal/config"
 )
@@ -40,11 +41,11 @@ func (v Values) Effective() (flags []string) {
 	}
 	if v.script.text != nil && v.cluster == nil {
 		planned["PROTOCOL"], planned["NODES"] = "", ""
-	} else if v.target.detectors == byArguments && v.Backend != "sim" { // real time has other defaults
+	} else if v.target.Detectors == targets.ByArguments && v.Backend != "sim" { // real time has other defaults
 		planned["REPEAT"], planned["CALM"] = "", ""
 	}
 	unused := v.Unused()
-	for name := range strings.FieldsSeq(v.target.flags) {
+	for name := range strings.FieldsSeq(v.target.Flags) {
 		s, e := settingNamed(name), v.typed[name]
 		value, ok := planned[name]
 		if !ok || e.as != "" {

@@ -26,7 +26,7 @@ func (v Values) Options() scenario.Options {
 	if v.Given("LOSS") {
 		o.Loss = v.Loss
 	}
-	if v.target.replaces {
+	if v.target.Replaces {
 		o.Adjust = v.impose
 	}
 	return o
@@ -75,7 +75,7 @@ func (in *allFields) withScript(d choice.Detector) choice.Detector {
 		d.Speed = 1 // the name is repeated, and its speed counts once
 	}
 	// Another system takes the place of this project's nodes in any script.
-	stays := own.Base() == d.Base() || in.target.replaces || d.Foreign() && !own.Foreign()
+	stays := own.Base() == d.Base() || in.target.Replaces || d.Foreign() && !own.Foreign()
 	if !named || in.Given("PROTOCOL") && stays {
 		return d
 	}
@@ -109,7 +109,7 @@ func (in *allFields) followScript() {
 	if nodes, _, _ := in.scripted(); nodes > 0 {
 		in.Nodes = cluster.Nodes
 	}
-	watched := in.target.monitored || in.Given("LIVE_PAGE") && in.Page && in.target.hasFlag("LIVE_PAGE")
+	watched := in.target.Monitored || in.Given("LIVE_PAGE") && in.Page && in.target.hasFlag("LIVE_PAGE")
 	if !watched && !cluster.Alone && in.nodesJudge(cluster, in.script) { // a live page needs a monitor
 		in.Choice.Alone = true
 	}
@@ -158,7 +158,7 @@ func (v Values) impose(s *harness.ClusterSpec) {
 func (v Values) Replaced(d choice.Detector, s harness.ClusterSpec) Reasons {
 	r, t := Reasons{}, v.intervals().Scaled(s.Speed).Or(s.Timing)
 	r.Add(s.Nodes != v.Nodes, "NODES", ownValue+"; write $NODES in that line")
-	r.Add(d.Base() != v.Choice.Base() && !v.target.replaces, "PROTOCOL", ownValue+"; write $PROTOCOL in that line")
+	r.Add(d.Base() != v.Choice.Base() && !v.target.Replaces, "PROTOCOL", ownValue+"; write $PROTOCOL in that line")
 	for name, differs := range map[string]bool{
 		"HEARTBEAT": s.Timing.Heartbeat != t.Heartbeat, "GOSSIP": s.Timing.Gossip != t.Gossip,
 		"FAIL": s.Timing.Fail != t.Fail, "FRESHNESS": s.Freshness != v.Freshness, "AGREE": s.Agree && !v.Agree,

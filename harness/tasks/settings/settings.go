@@ -5,21 +5,22 @@
 //	the script's cluster line ────────────────────┘
 //
 // A setting is a field of [Values], and has the same meaning and range everywhere. Wrong values and misspelt names
-// are refused with exit code 2. The flags and defaults of each target are in targets.go.
+// are refused with exit code 2. The flags and defaults of each target are in
+// harness/internal/targets.
 package settings
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"maps"
+	"os"
 	"slices"
 	"strings"
 
-	"gossiprpc/harness/internal/junit"
 	"gossiprpc/harness/internal/syntax"
+	"gossiprpc/harness/internal/targets"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks/hint"
 )
@@ -76,9 +77,9 @@ func (in Input) Plan(target string) (Values, error) {
 		}
 	}
 	t := targetNamed(target)
-	if t.script != "" {
+	if t.Script != "" {
 		var err error
-		if in.Script, err = scenario.Scenarios.ReadFile("scenarios/" + t.script + ".txt"); err != nil {
+		if in.Script, err = scenario.Scenarios.ReadFile("scenarios/" + t.Script + ".txt"); err != nil {
 			return Values{}, err
 		}
 	}
@@ -105,6 +106,9 @@ func (in Input) resolve(t target, script script) (Values, error) {
 	all := allFields{Values: Values{typed: map[string]entry{}, target: t, script: script}}
 	for _, s := range allSettings() {
 		name, e := s.variable(), in.typed[s.variable()]
+		if e.as != "" && !e.isFlag() && t.declared && !t.Uses(name) && !t.ofOtherProgram(e) {
+			all.noteUndeclared(e)
+		}
 		if !e.isFlag() && (!t.reads(name) || t.ofOtherProgram(e)) {
 			continue
 		}
@@ -127,15 +131,20 @@ func (in Input) resolve(t target, script script) (Values, error) {
 // Command does the work of a target by its plan.
 type Command func(ctx context.Context, out io.Writer, v Values) error
 
-// Run runs a command with the plan of a target. If the target writes a report for CI, a plan that is refused removes
-// the previous report.
+// Run runs a command with the plan of a target. It first removes the target's previous junit.xml, and prints a note for
+// each variable that the user has set and that the target does not use.
 func (in Input) Run(ctx context.Context, out io.Writer, target string, do Command) error {
 	v, err := in.Plan(target)
-	if t := targetNamed(target); err != nil && t.writesJUnit() {
-		return errors.Join(err, junit.Remove(cmp.Or(in.typed["RUNS"].text, t.defaultOf(settingNamed("RUNS")))))
+	if errReport := targets.RemoveReport(target, in.typed["RUNS"].text); errReport != nil {
+		err = errors.Join(err, WrongUse{errReport})
 	}
 	if err != nil {
 		return err
 	}
+	notes := out
+	if v.target.JSON {
+		notes = os.Stderr
+	}
+	v.flushWarnings(notes)
 	return do(ctx, out, v)
 }

@@ -13,6 +13,7 @@ import (
 
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/internal/targets"
 	"gossiprpc/harness/tasks/start"
 	"gossiprpc/harness/tasks/terminal"
 )
@@ -83,16 +84,17 @@ func TestPrecedence(t *testing.T) {
 // TestNames checks the names of settings that the compiler cannot check.
 func TestNames(t *testing.T) {
 	names := slices.Concat(restricted, common)
-	for name, target := range targets {
+	for _, name := range targets.Names() {
+		target := targetNamed(name)
 		if _, err := Read(name, nil); err != nil {
 			t.Errorf("the defaults of %s: %v", name, err)
 		}
-		names = append(names, strings.Fields(target.flags+" "+target.defaults)...)
+		names = append(names, strings.Fields(target.Flags+" "+target.Variables+" "+target.Defaults)...)
 	}
 	names = slices.AppendSeq(names, maps.Keys(descriptions))
 	for target, flags := range ownHelp {
 		for name := range flags {
-			if !targets[target].hasFlag(name) {
+			if !targetNamed(target).hasFlag(name) {
 				t.Errorf("%s has no flag for %s", target, name)
 			}
 		}

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/alecthomas/kong"
+
+	"gossiprpc/harness/internal/targets"
 )
 
 // planWithNotes returns the plan for some variables and flags, and the notes that it prints.
@@ -34,6 +36,7 @@ func TestTogetherAndKeepCluster(t *testing.T) {
 		{"interop:mixed", "TOGETHER=3", 3, false, ""},
 		{"scenario:run", "TOGETHER=3", 3, false, "only one cluster"},
 		{"scenario:run", "KEEP_CLUSTER=on", 0, true, ""},
+		{"demo", "KEEP_CLUSTER=on", 0, true, ""},
 		{"scenario:all", "KEEP_CLUSTER=on", 0, false, "only a single scenario"},
 		{"scenario:run", "KEEP_CLUSTER=on DELAY=5ms", 0, false, "simulated"},
 		{"scenario:run", "KEEP_CLUSTER=1", 0, false, "KEEP_CLUSTER=1 is ignored: want on or off"},
@@ -53,7 +56,7 @@ func TestTogetherAndKeepCluster(t *testing.T) {
 }
 
 func TestNewSettingsAcceptOtherProgramsVariables(t *testing.T) {
-	for target := range targets {
+	for _, target := range targets.Names() {
 		planWithNotes(t, target, "KEEP_CLUSTER=true KEEP_CLUSTERS=1 KEEPCLUSTER=1 KCP_CLUSTER=a TOGETHER_API_KEY=x")
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/choice"
+	"gossiprpc/harness/internal/targets"
 )
 
 // Reasons says for some settings why they have no effect. It writes settings as variables.
@@ -29,15 +30,16 @@ const misleading = "DELAY"
 
 // Note prints why settings that the user has set have no effect. It returns an error if the result would mislead.
 func (v Values) Note(out io.Writer, unused Reasons) error {
-	for _, warning := range v.warnings {
-		fmt.Fprintln(out, "note:", warning)
-	}
-	for name := range strings.FieldsSeq(timingFlags) {
+	v.flushWarnings(out)
+	for name := range strings.FieldsSeq(targets.Timing) {
 		if v.typed[name].file != "" && unused[name] == "" {
 			fmt.Fprintln(out, v.typed[name], "applies to the whole cluster")
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(unused)) {
+		if slices.Contains(v.undeclared, name) { // it already has a note
+			continue
+		}
 		err := v.Errorf(name, "it has no effect, because %s", v.spell(name, unused[name]))
 		if name == misleading && v.Given(name) {
 			return err
@@ -46,6 +48,26 @@ func (v Values) Note(out io.Writer, unused Reasons) error {
 		}
 	}
 	return nil
+}
+
+// noteUndeclared adds the note for a variable that the target does not use.
+func (v *Values) noteUndeclared(e entry) {
+	typed, command := e.String(), strings.TrimPrefix(v.target.name, "gossiprpc ")
+	if e.as == "KEY" {
+		typed = e.as // the value may be the key itself
+	}
+	if strings.HasPrefix(command, targets.Scenarios) {
+		command = "scenario"
+	}
+	v.undeclared = append(v.undeclared, e.as)
+	v.warnings = append(v.warnings, fmt.Sprintf("%s: it has no effect, because %s does not use it", typed, command))
+}
+
+func (v *Values) flushWarnings(out io.Writer) {
+	for _, warning := range v.warnings {
+		fmt.Fprintln(out, "note:", warning)
+	}
+	v.warnings = nil
 }
 
 // oneAtATime has the backends whose clusters share names or ports.
@@ -60,7 +82,7 @@ func (v Values) Unused() Reasons {
 		r.Add(!slices.Contains(on, v.Backend) && (v.Backend != "" || on[0] != "docker"), only.setting,
 			"only BACKEND="+oneOf(on)+" uses it")
 	}
-	if v.target.detectors == byArguments {
+	if v.target.Detectors == targets.ByArguments {
 		return r
 	}
 	d := v.Choice
@@ -73,7 +95,7 @@ func (v Values) Unused() Reasons {
 	r.Add(v.KeepCluster && v.Backend == "sim", "KEEP_CLUSTER", "a simulated cluster has no processes to keep")
 	r.Add(several && v.Together > 1 && slices.Contains(oneAtATime, v.Backend), "TOGETHER",
 		"this backend runs one cluster at a time")
-	r.Add(strings.HasPrefix(v.target.name, scenarios) && !several, "TOGETHER", "a single scenario has only one cluster")
+	r.Add(strings.HasPrefix(v.target.name, targets.Scenarios) && !several, "TOGETHER", "a single scenario has only one cluster")
 	r.Add(v.script.text != nil && !slices.Contains(v.script.Variables(), "BEGIN"), "BEGIN",
 		"the script has no $BEGIN")
 	r.Add(d.Detector.Rule != detector.Phi && (v.script.text == nil || v.cluster != nil), "PHI_THRESHOLD",

@@ -112,7 +112,8 @@ type Values struct {
 
 	configured protocol.Timing // by config_files
 	edits      []edit
-	warnings   []string // about config_files
+	warnings   []string // notes that have not been printed yet
+	undeclared []string // the variables that are set, but that the target does not use
 }
 
 // allFields adds the settings from which [allFields.complete] derives the last fields of Values.

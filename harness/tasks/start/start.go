@@ -24,6 +24,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"gossiprpc/harness/internal/targets"
 )
 
 // Mage is the variable that this package sets for the programs that it starts, to the ID of mage's
@@ -44,6 +46,17 @@ func EndWithMage(end func()) {
 		_, _ = io.Copy(io.Discard, os.NewFile(lifeline, "lifeline")) // any end of it means the same
 		end()
 	}()
+}
+
+// RemoveReport removes the previous junit.xml if a target on mage's command line writes one. The target's program does
+// that too, but it never starts if mage refuses the arguments or if the code does not compile.
+func RemoveReport() {
+	if os.Getenv("MAGEFILE_HELP") != "" {
+		return
+	}
+	for _, arg := range os.Args[1:] {
+		_ = targets.RemoveReport(strings.ToLower(arg), os.Getenv("RUNS")) // the program reports an error
+	}
 }
 
 // Gossiprpc builds and runs the program for users. Without Docker it is built without containers,
