@@ -189,6 +189,8 @@ func summaryRows(o scenario.Outcome, cases bool) (rows [][]any) {
 			if beganEarly(a, c) {
 				row[2] = seconds(a.Took)
 			}
+		case a.Came && a.Already:
+			row[2] = "already"
 		case a.Came:
 			row[2] = seconds(a.Took)
 		}

@@ -144,3 +144,16 @@ func TestNotesNameTheirRuns(t *testing.T) {
 		t.Errorf("%v, want %q in\n%s", err, want, &out)
 	}
 }
+
+func TestAnEarlierVerdictShowsAsAlready(t *testing.T) {
+	inNewFolder(t)
+	const script = "cluster 5 brr\nawait joined\nkill node5\nsleep 40s\nloss 100% from node4\nawait dead node5\n"
+	if err := os.WriteFile("a-script-with-two-faults.txt", []byte(script), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	out, err := simulated(t, "a-script-with-two-faults.txt")
+	row := regexp.MustCompile(`(?m)^.* node5 failed .* already +pass$`).FindString(out)
+	if err != nil || row == "" || len(row) > 80 {
+		t.Errorf("%v, want a row with \"already\" within 80 columns:\n%s", err, out)
+	}
+}
