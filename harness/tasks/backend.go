@@ -34,7 +34,7 @@ type Engine interface {
 // Containers is the Engine of this program. It is nil if the program was built without containers.
 var Containers Engine
 
-// StandIn returns the backend that runs in place of a chosen one. Tests replace it, to see what real backends get.
+// StandIn wraps the chosen backend. Tests replace it, to record the clusters that a real backend would start.
 var StandIn = func(b harness.Backend) harness.Backend { return b }
 
 // BackendOf returns the backend of a plan. If it names none, BackendOf returns containers if they are available, or

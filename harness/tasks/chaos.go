@@ -26,7 +26,8 @@ func PlaySeeds(ctx context.Context, out io.Writer, v settings.Values) error {
 	return searched(chaos.Run(ctx, out, v.FirstSeed, v.LastSeed, d, filepath.Join(v.Runs, "chaos")))
 }
 
-// searchedDetector returns the detector that the settings choose for a search, if it passes its exam.
+// searchedDetector returns the detector to search for bugs in. A user's detector must first pass the checks of package
+// exam.
 func searchedDetector(ctx context.Context, out io.Writer, v settings.Values) (faults.Detector, error) {
 	d := faults.Detector{Agree: v.Choice.Agree, Suspicion: v.Choice.Detector}
 	if v.Given("PROTOCOL") {
@@ -60,7 +61,7 @@ func Hunt(ctx context.Context, out io.Writer, first, last uint64, agree bool, ru
 	return searched(chaos.Run(ctx, out, first, last, faults.Detector{Agree: agree}, filepath.Join(runs, "chaos")))
 }
 
-// searched gives the error of a search the exit code of a failure if a plan has failed.
+// searched adds exit code 1 to a search's error if the search has found a failure.
 func searched(err error) error {
 	if errors.Is(err, faults.ErrFound) {
 		return exitError{exitFailed, err}

@@ -26,7 +26,7 @@ type CheckOptions struct {
 	JSON    bool
 }
 
-// Run climbs the ladder with one program that the user wrote, and prints how far it comes.
+// Run checks a user's node step by step, and prints which steps it passes.
 func (o CheckOptions) Run(ctx context.Context, out io.Writer, v settings.Values) (err error) {
 	if o.Command = cmp.Or(o.Command, v.Node); o.Command == "" {
 		return settings.Wrongf("no program to check, want a command such as 'python3 node.py --port {port} ...', or a folder")
@@ -95,7 +95,7 @@ func printReport(screen *terminal.Screen, r check.Report) {
 	}
 }
 
-// indent is the width of the names in front of an explanation's texts.
+// indent is the width of the labels in an explanation.
 const indent = 10
 
 func printExplanation(screen *terminal.Screen, e check.Explanation) {

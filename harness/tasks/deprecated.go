@@ -67,7 +67,7 @@ func PickBackend(v settings.Values, out io.Writer) (harness.Backend, error) {
 	return byFields(BackendOf, v, out)
 }
 
-// byFields calls do with the detector of the fields that repeat Choice, because callers may have set them.
+// byFields rebuilds v.Choice from the deprecated fields, which older callers may have set, and then calls do.
 func byFields[T any](
 	do func(context.Context, io.Writer, settings.Values) (T, error), v settings.Values, out io.Writer,
 ) (none T, err error) {

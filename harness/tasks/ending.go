@@ -21,7 +21,7 @@ func Conclude(out io.Writer, outcomes []scenario.Outcome, err error) error {
 	return concludeAfter(out, outcomes, false, err)
 }
 
-// concludeAfter is like conclude for runs that the error stopped may have cut short. It then claims no pass.
+// concludeAfter is like conclude. If stopped is not nil, that error has ended the runs early, and no pass is reported.
 func concludeAfter(out io.Writer, outcomes []scenario.Outcome, details bool, stopped error) error {
 	if stopped == nil || len(outcomes) == 0 {
 		return errors.Join(conclude(out, outcomes, details), stopped)
@@ -41,7 +41,7 @@ func printEnding(out io.Writer, outcomes []scenario.Outcome, details bool) {
 		printCases(screen, outcomes)
 		printRules(screen, outcomes)
 	}
-	// People write scripts of their own for the measures.
+	// A user's own script always gets the metrics.
 	if details || len(outcomes) == 1 && outcomes[0].Name != "demo" && !slices.Contains(Cases, outcomes[0].Name) {
 		printMeasures(screen, outcomes)
 	}
@@ -99,7 +99,7 @@ func printSummary(out *terminal.Screen, outcomes []scenario.Outcome) {
 			{Title: "false\nfailures", Group: fromFile, Right: true},
 			{Title: "messages", Group: fromFile, Right: true, Spare: 1},
 		}
-		if len(outcomes) > 1 { // names need the room
+		if len(outcomes) > 1 { // leave out the messages, to make room for the runs' names
 			seen = seen[:2]
 		}
 	}
@@ -150,13 +150,13 @@ func notes(out *terminal.Screen, outcomes []scenario.Outcome) string {
 	return b.String()
 }
 
-// beganEarly reports whether the time in results.txt is above a limit that the case has kept. That happens if the case
-// was started before the action, from which the limit counts.
+// beganEarly reports whether results.txt shows a time above the limit, although the case ended in time. That happens
+// if the case was started before the action from which the limit counts.
 func beganEarly(a scenario.Awaited, c scenario.CaseResult) bool {
 	return len(a.Nodes) > 0 && a.Took <= a.Within && c.Printed > a.Within.Seconds()
 }
 
-// earlyEntries explains the rows that do not have the time of results.txt.
+// earlyEntries returns a note for each row whose time differs from that in results.txt: see [beganEarly].
 func earlyEntries(o scenario.Outcome) (texts []string) {
 	results := o.Cases
 	for _, a := range o.Awaited {
@@ -218,8 +218,8 @@ func caseName(o scenario.Outcome, a scenario.Awaited) string {
 
 // fact is something that the summary says about each run.
 type fact struct {
-	title  string // of its column if the runs differ in it; "": it is then left out
-	phrase string // in the heading if they do not
+	title  string // column title, used if the runs differ; "": no column
+	phrase string // text for the heading, used if all runs agree
 	of     func(scenario.Outcome) any
 }
 

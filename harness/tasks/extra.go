@@ -48,7 +48,7 @@ func OtherScripts(out io.Writer, o scenario.Options) (names []string, err error)
 	return names, err
 }
 
-// skips reports whether a script skips a backend, by its name or for what it cannot do.
+// skips reports whether a script skips itself on the chosen backend.
 func skips(script string, o scenario.Options) bool {
 	return syntax.Parse([]byte(script)).Assume(syntax.FactsOf(o.Holds)).Skips()
 }

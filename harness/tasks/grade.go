@@ -62,7 +62,7 @@ func validate(o grade.Options, p protocol.Spec) error {
 		}
 	}
 	if o.Command == "" {
-		return nil // each submission has its own
+		return nil // each submission has its own command
 	}
 	nodes, err := own.New(o.Command, own.All)
 	if err != nil {

@@ -40,8 +40,7 @@ func (e exitError) ExitStatus() int { return e.code }
 
 func (e exitError) Unwrap() error { return e.error }
 
-// concluded is the error of a target that had its result before Ctrl-C ended it. It keeps its exit
-// code.
+// concluded marks the error of a target that already had its result when Ctrl-C ended it. [Ended] keeps its exit code.
 type concluded struct{ exitError }
 
 // keepExitCode marks a target's error as [concluded].
@@ -150,8 +149,8 @@ func folderForRuns(v settings.Values, out io.Writer) (string, error) {
 	return folder, nil
 }
 
-// follow prepares a cluster for a live page. It returns false if a page cannot show it, because it runs
-// elsewhere, is not recorded or has no monitor.
+// follow prepares the backend for the live web UI. It returns false if the cluster is too large, has no monitor, or
+// its flight records cannot be read during the run.
 func follow(o scenario.Options) bool {
 	return o.Nodes <= lab.MostNodes && o.Holds(harness.Monitor) &&
 		(o.Backend.Name() == "local" || Containers != nil && Containers.Follow(o.Backend))

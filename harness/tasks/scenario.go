@@ -129,7 +129,7 @@ type script struct {
 	text  []byte
 	intro string // printed before the run
 
-	command, target string // of gossiprpc and of mage, to run the script again
+	command, target string // the gossiprpc command and the mage target that repeat the script
 }
 
 // shipped returns a script that comes with the project.
@@ -143,7 +143,7 @@ func shipped(name string) (s script, err error) {
 	return s, err
 }
 
-// run runs one script, with a live page if the plan has one and a page can follow the cluster.
+// run runs one script. It also serves the live web UI, if that is enabled and can show the cluster.
 func (s script) run(ctx context.Context, out io.Writer, v settings.Values) error {
 	screen := terminal.On(out) // shared with the progress, so that other output erases its live line
 	o, err := Prepare(ctx, screen, v)
@@ -184,8 +184,8 @@ func (s script) play(ctx context.Context, out io.Writer, v settings.Values, o sc
 	return err
 }
 
-// besidePage calls run, and meanwhile serves a live page and prints its address. On a terminal, the
-// page stays after the run until Ctrl-C, if a browser shows it.
+// besidePage serves the live web UI while it calls run. If the output is a terminal and a browser is connected, it
+// keeps serving after the run, until Ctrl-C.
 func besidePage(ctx context.Context, out io.Writer, run func(address string, opened func(string)) error) error {
 	stayed, url := false, ""
 	page := lab.Beside{
@@ -219,12 +219,12 @@ func runOne(ctx context.Context, o scenario.Options, s script) (scenario.Outcome
 	return outcome, err
 }
 
-// interrupted reports whether a run has no result because it was stopped. A run that had failed before has one.
+// interrupted reports whether Ctrl-C has left a run without a result. A run that had already failed keeps its result.
 func interrupted(ctx context.Context, o scenario.Outcome) bool {
 	return ctx.Err() != nil && o.Verdict == harness.Unknown
 }
 
-// leavePage writes a page that shows a run into the run's folder.
+// leavePage exports a run as an HTML file in the run's folder.
 func leavePage(ctx context.Context, p scenario.Progress, o scenario.Outcome) {
 	page, err := lab.Export(context.WithoutCancel(ctx), o.Folder)
 	if err != nil {

@@ -16,7 +16,7 @@ import (
 	"gossiprpc/harness/tasks/terminal"
 )
 
-// playEach runs each of some shipped scripts with each of some protocols, several at a time, and reports the results.
+// playEach runs the named built-in scripts with each protocol in of, several at a time, and reports the results.
 func playEach(ctx context.Context, out io.Writer, v settings.Values, o scenario.Options, of, names []string) error {
 	runs := batch.Batch[finished]{
 		Together: together(v, o, names), Details: v.Details,
@@ -57,7 +57,7 @@ func length(name, script string, nodes int) float64 {
 	return cycle
 }
 
-// together returns how many of some shipped scripts run at a time.
+// together returns how many of the named scripts run in parallel.
 func together(v settings.Values, o scenario.Options, names []string) int {
 	backend := o.Backend.Name()
 	switch {

@@ -130,8 +130,8 @@ func (c *Cluster) forgetKey() error {
 	return os.RemoveAll(c.copyOf(keyFile))
 }
 
-// ChangeKey implements [harness.Locked]. It takes the steps of SECURITY.md. After each one, a caller with
-// other keys finds out whether all processes have read their files.
+// ChangeKey implements [harness.Locked]. It rotates the key as SECURITY.md describes. After each step it calls all
+// processes, to check that they have reloaded their key files.
 func (c *Cluster) ChangeKey(ctx context.Context, await harness.Await) error {
 	old, next := c.keys+"\n", admission.NewKey()+"\n"
 	for _, step := range []struct {
@@ -162,8 +162,8 @@ func (c *Cluster) ChangeKey(ctx context.Context, await harness.Await) error {
 	return nil
 }
 
-// inTurn waits until done is true for one process after the other. Each one has a wait of its own, so that the
-// scenario sees the verdicts in between.
+// inTurn waits until done is true for each process. It calls await once per process, so that the scenario can poll the
+// verdicts in between.
 func inTurn(await harness.Await, what string, ps []*process, done func(*process) (bool, error)) error {
 	for _, p := range ps {
 		err := await("all processes to "+what, func() (bool, string, error) {
@@ -177,7 +177,7 @@ func inTurn(await harness.Await, what string, ps []*process, done func(*process)
 	return nil
 }
 
-// admits reports whether a process answers a caller with these keys. A fault is an answer, too.
+// admits reports whether a process accepts a caller with these keys. An XML-RPC fault counts as acceptance.
 func (c *Cluster) admits(ctx context.Context, p *process, keys string) (bool, error) {
 	caller, err := live.NewClient(admission.Settings{Secret: keys}, c.dial)
 	if err != nil {

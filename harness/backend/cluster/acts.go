@@ -55,7 +55,7 @@ func (c *Cluster) Restart(ctx context.Context, names ...string) error {
 		if err := c.plug(ctx, true, ps); err != nil {
 			return err
 		}
-		for _, nodes := range []bool{false, true} { // an original ends if it finds no monitor
+		for _, nodes := range []bool{false, true} { // servers first: a Python node exits without a monitor
 			if err := c.launch(ctx, only(ps, func(p *process) bool { return (p.Node > 0) == nodes })...); err != nil {
 				return err
 			}
@@ -99,7 +99,7 @@ func (c *Cluster) Menu(_ context.Context, line string) error {
 	return nil
 }
 
-// with calls do with the named processes, if the cluster has them all.
+// with calls do with the named processes. It returns an error if a name is unknown.
 func (c *Cluster) with(names []string, do func([]*process) error) error {
 	ps := make([]*process, len(names))
 	for i, name := range names {
@@ -114,7 +114,7 @@ func (c *Cluster) with(names []string, do func([]*process) error) error {
 func (c *Cluster) end(ctx context.Context, s place.Signal, ps []*process) error {
 	ps = only(ps, func(p *process) bool { return p.last != nil })
 	for _, p := range ps {
-		if u, err := p.usage(); err == nil { // else it has just ended by itself, and must not delay the others
+		if u, err := p.usage(); err == nil { // an error means that the process has just exited
 			p.spent = u.CPU
 		}
 	}

@@ -1,7 +1,8 @@
-// Package cluster is the cluster of real processes, wherever they run. It knows their command lines and the order
-// of their starts, acts on them, and keeps their logs and records in the run's folder.
+// Package cluster runs a cluster of real processes for any backend. It builds their command lines, starts them in
+// order, injects faults, and copies their logs and flight records to the run's folder.
 //
-// A backend brings a [Ground], which gives each process a place and an address, and calls [Start].
+// A backend implements [Ground] and calls [Start]. The ground gives each process an address and a place: the folder,
+// container or remote shell in which it runs. A life of a process lasts from one start to its end.
 package cluster
 
 import (
@@ -49,7 +50,7 @@ type Cluster struct {
 	all    []*process // in the order of their first starts
 	nodes  []*process
 	named  map[string]*process
-	seats  sync.Map // by HOST:PORT, for the goroutines of the client
+	seats  sync.Map // Seat by HOST:PORT; the RPC client reads it concurrently
 	faults Faults
 
 	threadsChecked time.Time // when Wait last read the logs of the Python nodes
@@ -183,7 +184,8 @@ const saveLimit = 3 * time.Minute
 // Close implements [harness.Cluster].
 func (c *Cluster) Close() error { return c.close() }
 
-// remove works in any state of the cluster, and also when the run's context has ended.
+// remove ends all processes, saves their files and closes the ground. It also works after a failed start, and after
+// the run's context has ended.
 func (c *Cluster) remove() error {
 	ctx, cancel := context.WithTimeout(context.Background(), saveLimit)
 	defer cancel()

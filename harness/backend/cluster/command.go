@@ -55,7 +55,7 @@ var configFiles = map[string]string{
 	harness.Monitor: "monitor.json", harness.Provider: "provider.json", "node1": "config1.json", "node2": "config2.json",
 }
 
-// config returns a process's config file in its place. The text is nil if it has none.
+// config returns the path and the text of a process's config file. The text is nil if the process has none.
 func (c *Cluster) config(p *process) (file string, text []byte) {
 	if p.Kind != Ours {
 		return "", nil
@@ -101,7 +101,7 @@ func (c *Cluster) seed(p *process) *process {
 	return c.nodes[0]
 }
 
-// seeds lists the nodes to join through if no provider can name one that runs.
+// seeds returns the addresses through which nodes join a cluster that has no provider.
 func (c *Cluster) seeds() string {
 	const most = 4
 	var seeds []string

@@ -53,8 +53,8 @@ var opinions = map[string]harness.Opinion{"up": harness.Alive, "suspect": harnes
 // gives them longer. Tests shorten it.
 var joinLimit = live.Patience
 
-// awaitContestants waits until each member of a contestant has said "up" of all others, even if it has taken that back
-// since. The error has the last output of a member that has not.
+// awaitContestants waits until each member of a contestant has reported every other member as "up" at least once. The
+// error includes the last output of a member that is still missing a peer.
 func (c *Cluster) awaitContestants(ctx context.Context, limit time.Duration) error {
 	const every = 250 * time.Millisecond
 	waiting, cancel := context.WithTimeout(ctx, limit)

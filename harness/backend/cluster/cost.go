@@ -11,8 +11,8 @@ import (
 	"gossiprpc/harness/measure/usage"
 )
 
-// Cost implements [harness.Metered]. It has the bytes that the nodes have reported to a monitor in its first life.
-// It has processor time and memory if all processes run on this machine, and the bytes on the wire in containers.
+// Cost implements [harness.Metered]. The result has the traffic that the nodes have reported, unless the monitor has
+// restarted. Local clusters add processor time and memory, and containers add the bytes on the wire.
 func (c *Cluster) Cost(ctx context.Context) (cost harness.Cost, err error) {
 	if m := c.named[harness.Monitor]; m != nil && m.Kind == Ours && m.lives == 1 && !m.down {
 		if m.paused {
@@ -50,7 +50,7 @@ func (c *Cluster) Cost(ctx context.Context) (cost harness.Cost, err error) {
 	return cost, nil
 }
 
-// measurable reports whether the usage of a process can be read. The node of a user runs below a shell.
+// measurable reports whether the usage of a process can be read. For a user's node, only its shell's ID is known.
 func measurable(p *process) bool {
 	_, here := p.Place.(*place.Here)
 	return here && p.Kind != Own && runtime.GOOS == "linux"

@@ -12,13 +12,13 @@ import (
 
 // Faults are the faults of a network. The zero value has none.
 type Faults struct {
-	Sides     map[string]int           // of a partition, by process; all others are on side 0
-	Drops     map[harness.Link]float64 // share that each link loses; 1 if it is cut
-	Loss      float64                  // share of the messages between nodes
+	Sides     map[string]int           // each process's side of a partition; default: 0
+	Drops     map[harness.Link]float64 // fraction of packets that each link drops; 1 if it is cut
+	Loss      float64                  // fraction of the messages between nodes that are dropped
 	Unplugged map[string]bool          // processes whose machines are gone
 }
 
-// Share returns the share of its packets that a link loses, apart from unplugged machines.
+// Share returns the fraction of packets that a link drops. It ignores Unplugged.
 func (f Faults) Share(from, to Role) float64 {
 	share := f.Drops[harness.Link{From: from.Name, To: to.Name}]
 	switch {
@@ -87,13 +87,13 @@ func (c *Cluster) plug(ctx context.Context, in bool, ps []*process) error {
 	return c.disturb(ctx, "unplug", f)
 }
 
-// dropsPackets reports whether the ground can make all faults of the network.
+// dropsPackets reports whether the ground supports all network faults.
 func (c *Cluster) dropsPackets() bool {
 	_, ok := c.options.Ground.(Network)
 	return ok && harness.Can(c.options.Backend, "unplug")
 }
 
-// disturb replaces the faults, for a word of a script.
+// disturb replaces the network's faults. word is the script's command, which the backend must support.
 func (c *Cluster) disturb(ctx context.Context, word string, f Faults) error {
 	network, ok := c.options.Ground.(Network)
 	switch {

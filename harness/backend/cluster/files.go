@@ -16,7 +16,8 @@ import (
 // copyOf returns the path of a place's file in the run's folder.
 func (c *Cluster) copyOf(file string) string { return filepath.Join(c.spec.Dir, file) }
 
-// fetch returns all of a growing file of a process, or nothing if the cluster lacks the process or the file.
+// fetch updates the local copy of a process's file, and returns its content. It returns nil if the process or the file
+// does not exist.
 func (c *Cluster) fetch(ctx context.Context, name, file string) ([]byte, error) {
 	if p := c.named[name]; p != nil {
 		if err := p.Place.Fetch(ctx, file); err != nil {
@@ -26,7 +27,7 @@ func (c *Cluster) fetch(ctx context.Context, name, file string) ([]byte, error) 
 	return (&place.Here{Folder: c.spec.Dir}).Read(ctx, file)
 }
 
-// opinions returns the output in which a node gives its verdicts, of all its lives.
+// opinions returns the output that has a node's verdicts, including those from before a restart.
 func (c *Cluster) opinions(ctx context.Context, p *process) ([]byte, error) {
 	file := p.Name + ".out"
 	if p.Kind == Member || p.Kind == Contestant || c.logsView(p) {
@@ -80,7 +81,8 @@ func (c *Cluster) record(p *process, life int) string {
 	return path.Join(harness.RecordFolder, filepath.Base(file))
 }
 
-// fetchFrom copies a file of a place. Beside a flight record it notes how far the place's clock is ahead.
+// fetchFrom copies a file from a place to the run's folder. For a flight record it also stores the place's clock
+// offset.
 func (c *Cluster) fetchFrom(ctx context.Context, at place.Place, file string) error {
 	if path.Dir(file) == harness.RecordFolder {
 		if err := recording.WriteAhead(c.copyOf(file), at.Ahead()); err != nil {
@@ -90,7 +92,7 @@ func (c *Cluster) fetchFrom(ctx context.Context, at place.Place, file string) er
 	return at.Fetch(ctx, file)
 }
 
-// followEvery is the polling interval for a record that a page follows.
+// followEvery is the polling interval for the flight records that the live web UI shows.
 const followEvery = 250 * time.Millisecond
 
 // follow copies the record of a process's current life while it grows, if the options ask for that.

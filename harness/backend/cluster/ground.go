@@ -10,17 +10,17 @@ import (
 	"gossiprpc/harness/backend/place"
 )
 
-// A Ground makes the places of a run and removes them: a folder, containers and a network, pods and a
-// namespace, or connections to other computers.
+// A Ground creates and removes the infrastructure of a run: a folder, containers and a network, pods and a namespace,
+// or connections to other computers.
 type Ground interface {
 	// Seat returns a seat for each role. It is called for all processes of a new cluster, then for each node that
 	// is added, and again for a process whose place is lost.
 	Seat(ctx context.Context, roles ...Role) ([]Seat, error)
-	// Close removes all places. It works in any state of the ground.
+	// Close removes all places. It also works after Seat has failed.
 	Close() error
 }
 
-// A Network is a Ground that can cut links and lose messages, as far as [harness.Can] says of its backend.
+// A Network is a Ground that can inject network faults. [harness.Can] says which ones its backend supports.
 type Network interface {
 	// Disturb replaces the faults of the network.
 	Disturb(ctx context.Context, f Faults) error
@@ -61,8 +61,8 @@ const (
 	Alike           // takes our flags and logs that it listens, but keeps no record
 	Original        // takes no flags, and runs in the working directory of its image
 	Own             // a node that the user wrote
-	Member          // of hashicorp/memberlist; its host must be an IP address
-	Contestant      // of a contestant's folder; the same
+	Member          // a member of hashicorp/memberlist; its host must be an IP address
+	Contestant      // a member of another system; its host must be an IP address
 )
 
 // Seat says where a process runs.
@@ -70,7 +70,7 @@ type Seat struct {
 	Place   place.Place
 	Host    string // with Port, the process's address in the cluster
 	Port    int
-	Near    string   // host at which the place itself reaches the process
+	Near    string   // host name for connections from inside the place
 	Machine string   // name of the computer; "": the ground has only one
 	Command []string // the role's program with its first arguments; for [Own], the shell if it is not sh
 	Flags   []string // additional flags

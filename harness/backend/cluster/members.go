@@ -10,9 +10,8 @@ import (
 	"gossiprpc/internal/gossip"
 )
 
-// order tells a member of hashicorp/memberlist which faults the network has from now on, and whom it joins.
-// The member's own transport makes these faults if the ground cannot: see
-// the command harness/peers/memberlist/contest.
+// order is a message to a member of hashicorp/memberlist, with the current network faults and the peers to join. If
+// the ground cannot inject the faults, the member's transport does: see harness/peers/memberlist/contest.
 type order struct {
 	Loss float64          `json:"loss"`
 	To   []gossip.Address `json:"to"`
@@ -24,7 +23,7 @@ type order struct {
 // of each other for half a minute.
 const mostJoined = 8
 
-// tell gives the running members among ps their orders. To join, a member calls the first others that it can reach.
+// tell sends an [order] to each running member of memberlist in ps. A joining member gets the first reachable peers.
 func (c *Cluster) tell(join bool, ps []*process) error {
 	for _, p := range only(ps, func(p *process) bool { return p.Kind == Member && !p.down }) {
 		o := order{Loss: c.faults.Loss}

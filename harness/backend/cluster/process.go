@@ -18,16 +18,16 @@ import (
 	"gossiprpc/internal/gossip"
 )
 
-// process is the monitor, the provider or a node, in all its lives.
+// process is the monitor, the provider or a node. It keeps its state across restarts.
 type process struct {
 	Role
 	Seat
 
 	lives    int            // number of starts
 	last     *place.Process // nil before the first start
-	started  time.Time      // of the last life
+	started  time.Time      // time of the last start
 	logged   int64          // size of the log before the last life
-	recalled int            // bytes in which Declared has looked for verdicts
+	recalled int            // bytes of output that Declared has already read
 	view     harness.View   // the node's last answer: see loggedView
 	changes  int            // number of starts and logged changes before that answer
 	down     bool           // not started yet, or ended by the harness
@@ -50,10 +50,10 @@ func only(all []*process, keep func(*process) bool) []*process {
 	return slices.DeleteFunc(slices.Clone(all), func(p *process) bool { return !keep(p) })
 }
 
-// portTaken matches the texts of Unix and of Windows.
+// portTaken matches the errors of Unix and Windows for a port that is in use.
 var portTaken = regexp.MustCompile("in use|Only one usage of each socket address")
 
-// Retry calls start up to three times, as long as another program has taken a chosen port first.
+// Retry calls start, and tries again if another program has taken one of the chosen ports. It makes three attempts.
 func Retry(start func() (*Cluster, error)) (harness.Cluster, error) {
 	for try := 1; ; try++ {
 		c, err := start()
@@ -66,7 +66,7 @@ func Retry(start func() (*Cluster, error)) (harness.Cluster, error) {
 	}
 }
 
-// launch starts processes side by side, and waits until they listen.
+// launch starts all processes, and then waits until they listen.
 func (c *Cluster) launch(ctx context.Context, ps ...*process) error {
 	for _, p := range ps {
 		if err := c.spawn(ctx, p); err != nil {
@@ -98,7 +98,7 @@ func (c *Cluster) spawn(ctx context.Context, p *process) error {
 	p.last, p.down, p.paused = started, false, false
 	p.toType = c.options.Instead[p.Name].Typed
 	c.follow(p)
-	if c.spec.Alone { // the first look at a file is slow, and a script's looks have a time limit
+	if c.spec.Alone { // the first read of a file is slow, so do it before a poll with a time limit needs it
 		_, err = c.opinions(ctx, p)
 	}
 	return err
@@ -205,7 +205,7 @@ func (c *Cluster) ending(ctx context.Context, p *process) string {
 	return status + ": " + last
 }
 
-// greeting matches the lines that our processes log at their start. They do not explain an end. The last two forms
+// greeting matches the lines that our processes log at their start, which never explain an exit. The last two forms
 // come from older images.
 var greeting = regexp.MustCompile(`^(listening on|using key|using certificates|no key in|locked with|not locked:)`)
 

@@ -66,8 +66,8 @@ func (c *Cluster) Locate(name string) (container, log string) {
 	return container, p.Place.Path(p.log())
 }
 
-// ByHand returns what a user needs to end or start a node in its place: the ID of its process, or 0 if it does not run,
-// and a command that starts it without a flight record. The command is nil unless the node is one of this project's.
+// ByHand returns a node's process ID and a command that starts the node without a flight record, so that a user can
+// kill and restart it. The ID is 0 if the node is not running. The command is nil for another program's node.
 func (c *Cluster) ByHand(node string) (pid int, start []string) {
 	p := c.named[node]
 	if p == nil || p.Kind != Ours {
@@ -153,8 +153,8 @@ func (c *Cluster) logsView(p *process) bool {
 	return p.Kind == Ours && p.Node > 0 && c.spec.Votes(c.spec.Agree)
 }
 
-// loggedView asks a node only after it has logged a change, or has restarted. Each call through a shell starts
-// programs, which would take the processor from the nodes.
+// loggedView returns a node's cached view, and refreshes it only after the node has logged a change or has restarted.
+// Each call through a shell starts programs, which would take processor time from the nodes.
 func (c *Cluster) loggedView(ctx context.Context, p *process) (harness.View, error) {
 	log, err := c.opinions(ctx, p)
 	changes := p.lives + bytes.Count(log, []byte(" msg=verdict "))
@@ -198,7 +198,8 @@ func (c *Cluster) Joined(ctx context.Context) (map[string][]string, error) {
 	return c.Servers.Joined(ctx)
 }
 
-// readOpinions passes on the opinions in a node's output, in order. It skips those of a contestant about strangers.
+// readOpinions calls take for each opinion in a node's output, in order. It skips a contestant's opinions about hosts
+// outside the cluster.
 func (c *Cluster) readOpinions(of Kind, output string, take func(gossip.Address, harness.Opinion)) {
 	if of != Contestant {
 		for _, v := range live.Verdicts(output) {

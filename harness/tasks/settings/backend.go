@@ -21,12 +21,13 @@ var onlyOn = []struct{ setting, backends string }{
 	{"DELAY", "sim"},
 }
 
-// ChooseBackend returns an error if BACKEND cannot run the detectors with these settings. If the user has named no
-// backend, the default gives way to one that can, and then to one that uses the flags that the user has typed.
-// An empty backend stands for docker if that is available, and else local.
+// ChooseBackend sets Backend to one that can run the detectors with these settings. It returns an error if the user's
+// BACKEND cannot. Without BACKEND, it prefers a backend that uses the given flags, such as ssh for --hosts. An empty
+// Backend means docker if that is available, and else local.
 func (v *Values) ChooseBackend(of ...choice.Detector) error {
 	able := choice.Detector{}.Backends()
-	// narrow keeps some backends. It changes nothing and returns false if none would be left, or not the user's.
+	// narrow restricts the candidates to the given backends. If that would exclude all of them, or the user's choice,
+	// it changes nothing and returns false.
 	narrow := func(to ...string) bool {
 		left := slices.DeleteFunc(slices.Clone(able), func(b string) bool { return !slices.Contains(to, b) })
 		if len(left) == 0 || v.Given("BACKEND") && !slices.Contains(left, v.Backend) {
@@ -58,7 +59,7 @@ func (v *Values) ChooseBackend(of ...choice.Detector) error {
 	for _, only := range onlyOn {
 		// Variables such as HOSTS stay set from other commands, and must not move a run to other computers.
 		if v.typed[only.setting].isFlag() || only.setting == misleading && v.Given(misleading) {
-			narrow(strings.Fields(only.backends)...) // if it fails, [Values.Unused] has the flag
+			narrow(strings.Fields(only.backends)...) // on failure, [Values.Unused] reports the flag
 		}
 	}
 	switch {

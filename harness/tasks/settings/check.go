@@ -60,7 +60,7 @@ func (in *allFields) complete() error {
 	in.followScript()
 	in.dropUnused()
 	in.Use(in.Choice)
-	// A script may set other intervals, and each detector among the arguments has its own.
+	// The intervals can be validated here only if no script or argument will replace them.
 	final := in.cluster == nil && !in.target.Replaces && in.target.Detectors != targets.ByArguments
 	if err := in.Choice.Timing.Validate(); err != nil && final {
 		typed := []string{in.Typed("HEARTBEAT"), in.Typed("GOSSIP"), in.Typed("FAIL")}

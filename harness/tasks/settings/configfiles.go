@@ -24,7 +24,8 @@ var shippedFiles = map[string]map[string]any{
 	"provider.json": {"host": "localhost", "port": 9000},
 }
 
-// The fields that a run obeys. Any other would split the cluster, or make its heading untrue.
+// The fields of config_files that runs apply. Any other field could make the processes incompatible, or contradict the
+// settings that the run prints.
 var (
 	ofCluster = strings.Fields("heartbeat gossip fail profile")
 	ofProcess = strings.Fields("log_level quiet max_body memory connections record_limit")
@@ -103,7 +104,7 @@ func (in *allFields) configure(e entry) error {
 	return nil
 }
 
-// intervals returns those of flags, variables and config_files. The others are 0.
+// intervals returns the intervals that flags, variables and config_files set. Unset ones are 0.
 func (v Values) intervals() protocol.Timing { return v.Intervals.Or(v.configured) }
 
 // Configs returns the texts of the files with which the processes start, and the edits that are left out.
@@ -123,7 +124,7 @@ func (v Values) Configs() (texts map[string][]byte, leftOut Reasons) {
 	return texts, leftOut
 }
 
-// disobeys returns why a run cannot obey an edit, or "".
+// disobeys returns why a run ignores an edit of config_files, or "" if the run applies it.
 func (v Values) disobeys(e edit) string {
 	known, ofNode := slices.Concat(ofCluster, ofProcess, ofLocal), strings.HasPrefix(e.file, "config")
 	switch near := config.Nearest(e.field, known); {

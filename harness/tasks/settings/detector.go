@@ -17,7 +17,7 @@ import (
 	"gossiprpc/internal/config"
 )
 
-// Values of NODE that are no commands.
+// Values of NODE that name a built-in system instead of a command.
 const (
 	Library    = choice.LibraryName
 	Memberlist = choice.MemberlistName
@@ -29,13 +29,13 @@ func IsContestant(name string) bool { return name == Memberlist || contestant.Is
 // Foreign reports whether the nodes are those of another system.
 func (v Values) Foreign() bool { return v.Choice.Foreign() }
 
-// Use makes d the detector, also in the fields that repeat parts of it.
+// Use sets Choice to d, and updates the fields that duplicate parts of it.
 func (v *Values) Use(d choice.Detector) {
 	v.Choice, v.Node, v.Contestant, v.Alone, v.Agree = d, d.Source, d.Folder, d.Alone, d.Agree
 	v.Protocol, v.Timing, v.Freshness, v.Detector = d.Protocol, d.Timing, d.Freshness, d.Detector
 }
 
-// chooseDetector turns PROTOCOL, and the settings that are other spellings of its parts, into one detector.
+// chooseDetector combines PROTOCOL with NODE, FRESHNESS, DETECTOR, AGREE and MONITOR into Choice.
 func (in *allFields) chooseDetector() error {
 	if in.target.Detectors == targets.ByArguments {
 		in.Choice = choice.Detector{Agree: in.Agree, Alone: in.Given("MONITOR") && !in.Monitor}
@@ -58,7 +58,7 @@ func (in *allFields) chooseDetector() error {
 	if d, err = in.withRules(in.withScript(d)); err != nil {
 		return err
 	}
-	_, _, named := in.scripted() // then the line may have other rules too, and the run checks them
+	_, _, named := in.scripted() // if the script names the detector, the run validates it
 	if d.Validate() != nil && !named && !in.Given("PROTOCOL") && d.Detector.Rule == detector.Phi {
 		d.Protocol, _ = protocol.ByName("brr")
 		in.GaveWay = "the default protocol " + in.Name + " does not support phi, so this run uses brr"
@@ -110,7 +110,8 @@ func (in *allFields) withNode(named choice.Detector) (choice.Detector, error) {
 	return d, nil
 }
 
-// withRules applies the settings of freshness, suspicion and verdicts. A rule in the name counts as its setting.
+// withRules applies FRESHNESS, DETECTOR, PHI_THRESHOLD, AGREE and MONITOR to d. A suffix of the protocol's name counts
+// as the matching setting: brr+phi implies DETECTOR=phi.
 func (in *allFields) withRules(d choice.Detector) (_ choice.Detector, err error) {
 	named := d
 	rule, err := detector.Choose(in.Rule, nil)
@@ -121,7 +122,7 @@ func (in *allFields) withRules(d choice.Detector) (_ choice.Detector, err error)
 	if in.Given("PHI_THRESHOLD") {
 		phi, err := detector.Choose(detector.Phi, &in.PhiThreshold)
 		hasPhi := d.Detector.Rule == detector.Phi
-		if err != nil || !hasPhi && !in.target.hasFlag("BACKEND") { // other results do not name their rules
+		if err != nil || !hasPhi && !in.target.hasFlag("BACKEND") { // these targets would ignore it without a note
 			return d, in.refuse("PHI_THRESHOLD", "")
 		}
 		in.Threshold = phi.Threshold
@@ -162,7 +163,7 @@ func (in *allFields) withRules(d choice.Detector) (_ choice.Detector, err error)
 	return d, nil
 }
 
-// rulesTyped returns the end of a message that names the rules that the user has set beside PROTOCOL.
+// rulesTyped returns advice such as "; or leave out AGREE", for the given settings that modify PROTOCOL.
 func (v Values) rulesTyped() string {
 	given := slices.DeleteFunc(strings.Fields("NODE FRESHNESS DETECTOR AGREE"), func(name string) bool {
 		return !v.Given(name) || v.typed[name] == v.typed["PROTOCOL"]
@@ -188,7 +189,7 @@ func (v Values) checkTarget() error {
 	return nil
 }
 
-// ofNodes returns the setting that says what the nodes are.
+// ofNodes returns the setting that has chosen the nodes' program: NODE or PROTOCOL.
 func (v Values) ofNodes() string {
 	if v.Given("NODE") {
 		return "NODE"

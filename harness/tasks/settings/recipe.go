@@ -34,7 +34,7 @@ func (v Values) Recipe() string { return "settings, with defaults:" + quoted(v.E
 
 // Effective returns the flags that give this plan again, together with the script.
 func (v Values) Effective() (flags []string) {
-	// The default of a rule would replace that of the script, or of the detector's name.
+	// FRESHNESS, DETECTOR and AGREE get no usual default: it would override the script, or a suffix such as +phi.
 	planned := map[string]string{
 		"PROTOCOL": v.Choice.Base(), "NODES": strconv.Itoa(v.Nodes), "BACKEND": v.Backend, "MIX": v.Mix,
 		"FRESHNESS": "", "DETECTOR": "", "AGREE": v.target.ownDefault("AGREE"),

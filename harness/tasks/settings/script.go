@@ -55,7 +55,8 @@ func (s script) clusterLine(nodes int, protocol string, speed float64) (_ syntax
 	return s.Assume(s.facts).Cluster(variables)
 }
 
-// scripted returns the nodes and the detector of the script's cluster line, as far as they follow no setting.
+// scripted returns the number of nodes and the detector that the script's cluster line states literally. nodes is 0
+// for $NODES, and named is false for $PROTOCOL.
 func (v Values) scripted() (nodes int, d choice.Detector, named bool) {
 	line, sure := v.script.clusterLine(0, "", 1)
 	if line.Args == nil {
@@ -68,11 +69,12 @@ func (v Values) scripted() (nodes int, d choice.Detector, named bool) {
 	return nodes, d, err == nil && (sure || d.Foreign()) // another system needs its backend before the run
 }
 
-// withScript returns the detector that runs if the settings choose d. The run adds the rules in the script's name.
+// withScript chooses between d, from the settings, and the detector that the script names. It leaves out the script's
+// suffixes, such as +phi, which the run applies itself.
 func (in *allFields) withScript(d choice.Detector) choice.Detector {
 	_, own, named := in.scripted()
 	if named && own.Speed == d.Speed {
-		d.Speed = 1 // the name is repeated, and its speed counts once
+		d.Speed = 1 // both have the same :speed, which must apply only once
 	}
 	// Another system takes the place of this project's nodes in any script.
 	stays := own.Base() == d.Base() || in.target.Replaces || d.Foreign() && !own.Foreign()
@@ -90,7 +92,7 @@ func (in *allFields) withScript(d choice.Detector) choice.Detector {
 	return withoutRules(own)
 }
 
-// followScript adds the cluster that the script starts, and chooses its judge.
+// followScript records the cluster that the script will start, and decides whether it has a monitor.
 func (in *allFields) followScript() {
 	line, sure := in.script.clusterLine(in.Nodes, in.Choice.Base(), in.Speed)
 	if !sure {
@@ -115,8 +117,8 @@ func (in *allFields) followScript() {
 	}
 }
 
-// NodesJudge reports whether a script runs without a monitor, because its detector gives verdicts of its own. The
-// monitor stays if MONITOR is set, if the script needs it, or if the script has lines for it and names our detector.
+// NodesJudge reports whether a script runs without a monitor, because its nodes reach verdicts themselves. It returns
+// false if MONITOR is set, if the script needs a monitor, or if it names a built-in detector and has [monitor] lines.
 func (v Values) NodesJudge(s harness.ClusterSpec, text []byte) bool {
 	return v.nodesJudge(s, script{Script: syntax.Parse(text), text: text})
 }
@@ -130,7 +132,7 @@ func (v Values) nodesJudge(s harness.ClusterSpec, script script) bool {
 		scenario.Options{Alone: true}.CheckMonitor("", possible.Format(strings.ToLower)) == nil
 }
 
-// impose puts the settings that the user has given in place of those in the script. All others stay.
+// impose overrides the script's cluster with the settings that the user has given.
 func (v Values) impose(s *harness.ClusterSpec) {
 	d := v.Choice
 	if v.Given("NODES") {
@@ -154,7 +156,7 @@ func (v Values) impose(s *harness.ClusterSpec) {
 	s.Timing, s.Seed = v.Intervals.Scaled(s.Speed).Or(s.Timing), v.Seed
 }
 
-// Replaced returns the settings that a script's cluster line replaces. It describes this detector and cluster.
+// Replaced returns the settings that a script's cluster line overrides. d and s are the result of that line.
 func (v Values) Replaced(d choice.Detector, s harness.ClusterSpec) Reasons {
 	r, t := Reasons{}, v.intervals().Scaled(s.Speed).Or(s.Timing)
 	r.Add(s.Nodes != v.Nodes, "NODES", ownValue+"; write $NODES in that line")

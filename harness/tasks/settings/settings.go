@@ -41,8 +41,8 @@ func Wrongf(format string, args ...any) error { return WrongUse{fmt.Errorf(forma
 
 // Input is what the user has given to a command.
 type Input struct {
-	Script    []byte            // that the command plays; optional
-	Variables map[string]string // of the script, beside those that all scripts have
+	Script    []byte            // the script that the command runs; optional
+	Variables map[string]string // additional variables for the script
 
 	typed map[string]entry // by the names of the variables
 }
@@ -128,7 +128,7 @@ func (in Input) resolve(t target, script script) (Values, error) {
 	return all.Values, err
 }
 
-// Command does the work of a target by its plan.
+// Command runs a target with its resolved settings.
 type Command func(ctx context.Context, out io.Writer, v Values) error
 
 // Run runs a command with the plan of a target. It first removes the target's previous junit.xml, and prints a note for

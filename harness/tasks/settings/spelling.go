@@ -43,8 +43,8 @@ func (in Input) Typed() (all []string) {
 	return all
 }
 
-// Errorf returns a [WrongUse] that begins with a setting as the user has typed it. The format writes other
-// settings as variables, and the error has them in the user's spelling.
+// Errorf returns a [WrongUse] that begins with the named setting as the user has typed it. Variables in the format,
+// such as NODES, become flags if the user has typed flags.
 func (v Values) Errorf(name, format string, args ...any) error {
 	typed := cmp.Or(v.Typed(name), v.spell(name, name))
 	if name == "KEY" {
@@ -53,14 +53,14 @@ func (v Values) Errorf(name, format string, args ...any) error {
 	return Wrongf("%s: %w", typed, fmt.Errorf(v.spell(name, format), args...))
 }
 
-// Spell returns a text that writes settings as variables, with flags in their place if the user can type flags.
+// Spell replaces the variables in a text by flags, such as SPEED=5 by --speed 5, if the user can type flags.
 func (v Values) Spell(text string) string { return v.spell("", text) }
 
 // variable matches a word in capitals. It includes a leading $ or -, so that $NODES and OWN-NODE.md are no settings.
 var variable = regexp.MustCompile(`[$-]?\b[A-Z][A-Z_]+\b=?`)
 
-// spell writes each setting in a text as the user has typed it. Settings that the user has not typed follow the
-// spelling of the setting like. Mage takes no flags.
+// spell rewrites each setting in a text as a flag or a variable, whichever the user has typed. Other settings get the
+// same form as the setting named by like. Under mage they stay variables.
 func (v Values) spell(like, text string) string {
 	flags := (v.typed[like].isFlag() || !v.Given(like)) && os.Getenv(start.Mage) == ""
 	return variable.ReplaceAllStringFunc(text, func(word string) string {

@@ -16,7 +16,8 @@ type target struct {
 	declared bool
 }
 
-// restricted are the settings that a target reads only if they are among its flags. All targets read the others.
+// restricted lists the settings that a target parses only if they are among its flags. All targets parse the others,
+// and refuse invalid values.
 var restricted = strings.Fields("AGREE MONITOR KEY DEATH SLOW DELAY WITHIN FALSE_ALARMS BYTES EFFORT " +
 	"CONDITIONS TOGETHER PROFILE KEEP_CLUSTER PYTHON_NODES")
 

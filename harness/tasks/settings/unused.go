@@ -13,10 +13,10 @@ import (
 	"gossiprpc/harness/internal/targets"
 )
 
-// Reasons says for some settings why they have no effect. It writes settings as variables.
+// Reasons maps the variables of settings to the reasons why they have no effect.
 type Reasons map[string]string
 
-// Add adds a reason for each of some settings, if a condition holds.
+// Add records why the settings, separated by spaces, have no effect. It does nothing unless holds is true.
 func (r Reasons) Add(holds bool, settings, why string) {
 	for name := range strings.FieldsSeq(settings) {
 		if holds {
@@ -25,7 +25,8 @@ func (r Reasons) Add(holds bool, settings, why string) {
 	}
 }
 
-// misleading is the setting without which a result would pass for something that it is not.
+// misleading is the setting that gets an error instead of a note if it has no effect. Users would otherwise take the
+// results of a fast network for those of a slow one.
 const misleading = "DELAY"
 
 // Note prints why settings that the user has set have no effect. It returns an error if the result would mislead.

@@ -87,8 +87,8 @@ type Values struct {
 	// Choice is the detector that PROTOCOL, NODE, FRESHNESS, DETECTOR, PHI_THRESHOLD, AGREE and MONITOR choose,
 	// or else the script. It has the intervals and the judge.
 	Choice    choice.Detector
-	GaveWay   string          // says why Choice lacks the default protocol; "" if it does not
-	Threshold float64         // of phi, even if Choice has another rule
+	GaveWay   string          // why another protocol replaces the default one, or ""
+	Threshold float64         // phi's threshold, even if Choice does not use phi
 	Intervals protocol.Timing // those that PROFILE, HEARTBEAT, GOSSIP and FAIL set; the others are 0
 
 	// Deprecated: Use Choice.Protocol.
@@ -107,10 +107,10 @@ type Values struct {
 	target    target
 	typed     map[string]entry // where each value is from, unless it is a default
 	script    script
-	cluster   *harness.ClusterSpec // that the script starts; nil if only a run can tell
+	cluster   *harness.ClusterSpec // the script's cluster; nil if it is not known before the run
 	overruled Reasons              // the settings that the plan has left out
 
-	configured protocol.Timing // by config_files
+	configured protocol.Timing // the intervals that config_files set
 	edits      []edit
 	warnings   []string // notes that have not been printed yet
 	undeclared []string // the variables that are set, but that the target does not use
