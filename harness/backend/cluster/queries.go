@@ -122,7 +122,7 @@ func (c *Cluster) Awaits(ctx context.Context, name string) (string, error) {
 	switch p := c.named[name]; {
 	case p.Kind == Member || p.Kind == Contestant: // it has nothing to wait for after it has joined
 		return "", nil
-	case p.Kind == Own:
+	case p.Kind == Own || p.Kind == Original:
 		return "", wire.ErrCannotTell
 	case p.paused:
 		return "it is paused", nil
