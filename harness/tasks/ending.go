@@ -42,10 +42,11 @@ func printEnding(out io.Writer, outcomes []scenario.Outcome, details bool) {
 		printRules(screen, outcomes)
 	}
 	// A user's own script always gets the metrics.
-	if details || len(outcomes) == 1 && outcomes[0].Name != "demo" && !slices.Contains(Cases, outcomes[0].Name) {
+	metrics := details || len(outcomes) == 1 && outcomes[0].Name != "demo" && !slices.Contains(Cases, outcomes[0].Name)
+	if metrics {
 		printMeasures(screen, outcomes)
 	}
-	printSummary(screen.Bounded(), outcomes)
+	printSummary(screen.Bounded(), outcomes, metrics)
 	fmt.Fprintln(out)
 	showHow(out, outcomes)
 }
@@ -82,8 +83,9 @@ func conclude(out io.Writer, outcomes []scenario.Outcome, details bool) error {
 }
 
 // printSummary prints a row for each test case: what was expected, what results.txt says, and whether the case has
-// passed. If no run has test cases, as without a monitor, it prints a row for each awaited verdict.
-func printSummary(out *terminal.Screen, outcomes []scenario.Outcome) {
+// passed. If no run has test cases, as without a monitor, it prints a row for each awaited verdict. metrics says
+// whether the runs' metrics have been printed above it.
+func printSummary(out *terminal.Screen, outcomes []scenario.Outcome, metrics bool) {
 	cases := slices.ContainsFunc(outcomes, func(o scenario.Outcome) bool {
 		return slices.ContainsFunc(o.Awaited, func(a scenario.Awaited) bool { return a.IsCase })
 	})
@@ -125,8 +127,18 @@ func printSummary(out *terminal.Screen, outcomes []scenario.Outcome) {
 		fmt.Fprintln(out)
 		out.Table(t)
 	}
+	needsNote := func(o scenario.Outcome) bool {
+		timed := slices.ContainsFunc(o.Awaited, func(a scenario.Awaited) bool { return a.Came && !a.Already })
+		return timed && (metrics || o.Judge == "nodes")
+	}
+	if !cases && slices.ContainsFunc(outcomes, needsNote) {
+		fmt.Fprint(out, "\n", out.Fill(pollingNote, 2))
+	}
 	fmt.Fprint(out, notes(out, outcomes), reasons(out, outcomes))
 }
+
+const pollingNote = "note: 'declared after' is when the harness's next poll saw it, so it is a little later than the " +
+	"time in the metrics and in the web UI\n"
 
 // notes returns the remarks on the table, each once, with the runs that it is about.
 func notes(out *terminal.Screen, outcomes []scenario.Outcome) string {

@@ -46,7 +46,7 @@ func TestReadAtAGlance(t *testing.T) {
 		{"revive NODES=17", `\nrevive +node17 alive within [\d.]+ s +[\d.]+ s +0 +\d+ +pass\n`},
 		{"all NODES=4", `\nrandom +simultaneous +node3 node4 failed within [\d.]+ s +[\d.]+ s +0 +pass\n`},
 		{"single PROTOCOL=brr+emission+agree+phi", `\nbrr\+emission\+agree\+phi:2, 8 nodes, on sim, speed 1, `},
-		{"single PROTOCOL=library", `judged by the nodes\n`},
+		{"single PROTOCOL=library", `judged by the nodes\n(?s:.*)\nnote: 'declared after' is when`},
 		{"demo", `\nsingle .* pass\nsimultaneous .* pass\nrevive .* pass\n`},
 		{"demo PROTOCOL=swim", `\nsingle .* pass\nsimultaneous .* pass\nrevive .* pass\n`},
 		{"demo MONITOR=off", `judged by the nodes\n(?s:.*)\nsimultaneous +node2 node8 failed .* [\d.]+ s +pass\n`},
@@ -105,7 +105,7 @@ func TestEachCaseHasItsResult(t *testing.T) {
 	const small = "cluster 4 rr\nawait joined\n"
 	const passed = `\nmine +node8 failed within 30 s .* pass\n`
 	for script, want := range map[string]string{
-		first + "kill node7\nmenu 2\nawait results within 40s": passed + `mine +node7 failed .* 40 s +none +fail\n`,
+		first + "kill node7\nmenu 2\nawait results within 40s": passed + `mine +node7 failed .* 40 s.* none +fail\n`,
 		first + "kill node7\nmenu 1\nawait results\nexpect within 2s": passed +
 			`mine +node7 failed within 2 s +[\d.]+ s +0 +\d+ +fail\n`,
 		small + "kill node4\nawait dead node4 within 1s": `\nmine +node4 failed within 1 s +none +fail\n`,

@@ -23,7 +23,7 @@ func PrintResults(out *terminal.Screen, outcomes []scenario.Outcome) {
 		printCases(out, outcomes)
 		printRules(out, outcomes)
 		printMeasures(out, outcomes)
-		printSummary(out.Bounded(), outcomes)
+		printSummary(out.Bounded(), outcomes, true)
 	}
 }
 
