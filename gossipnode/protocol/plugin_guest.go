@@ -28,7 +28,7 @@ type guest struct {
 	node  door.Node
 	bound func(nodes int) time.Duration
 	seeds seedCaller
-	// detector is nil before the node starts, and after it has left or stopped the detector.
+	// detector is nil until introduce creates it, and after the node has left or stopped the detector.
 	detector door.Detector
 	// deadline is when the detector wants its next tick.
 	deadline time.Time
@@ -82,14 +82,17 @@ func (n *guest) connect() {
 	if n.started || n.left {
 		return
 	}
-	n.started, n.node.Started = true, n.now
+	n.started = true
+	n.introduce(n.peers())
+	n.callSeeds()
+}
+
+func (n *guest) createDetector() {
+	n.node.Started = n.now
 	n.renewBudget(1)
 	if err := panics.Catch(func() { n.detector = n.kind.New(n.node) }); n.detector == nil {
 		n.stop(fmt.Errorf("in New: %w", cmp.Or(err, errors.New("it returns nil"))))
-		return
 	}
-	n.introduce(n.peers())
-	n.callSeeds()
 }
 
 // callSeeds sends the node's own name to the seeds that are due. No detector learns of these calls.
@@ -104,7 +107,12 @@ func (n *guest) peers() []gossip.Address {
 	return slices.Delete(slices.Clone(n.addresses), n.ownIndex, n.ownIndex+1)
 }
 
+// introduce tells the detector of new members. A node with seeds creates its detector only once it has a peer, so that
+// a detector which picks a peer at each tick survives the wait for a seed.
 func (n *guest) introduce(fresh []gossip.Address) {
+	if n.started && n.detector == nil && (n.Known() > 0 || len(n.seeds.seeds) == 0) {
+		n.createDetector()
+	}
 	n.membersHash = int32(crc32.ChecksumIEEE(fmt.Append(nil, n.addresses)) >> 1)
 	n.step(door.Members{Peers: n.peers(), New: fresh})
 }
