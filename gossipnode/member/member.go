@@ -148,7 +148,7 @@ type Health struct {
 	Of     int  // members that have not failed or left, itself included
 	// Ready reports that this member's list is complete, and that the others consider it alive as far as it knows. It
 	// is meant for a readiness probe. A member that is alone is ready, unless a running seed does not take it in. A
-	// member is not ready while it is cut off, or while most others suspect it or hold it back for flapping.
+	// member that was cut off, stalled or suspected by most others is not ready until half of them confirm its list.
 	Ready bool
 }
 

@@ -65,7 +65,7 @@ var plans = rapid.Custom(func(t *rapid.T) plan {
 		}
 	})
 	return plan{
-		Members:   rapid.IntRange(3, 12).Draw(t, "members"),
+		Members:   rapid.IntRange(2, 12).Draw(t, "members"),
 		Seeds:     rapid.SampledFrom([][]int{{0}, {0, 1}, {service}}).Draw(t, "seeds"),
 		Links:     rapid.SampledFrom([]string{"none", "one member", "a third", "any", "all"}).Draw(t, "links"),
 		RoundTrip: 400 - rapid.IntRange(0, 399).Draw(t, "less than 400 ms"),
@@ -110,6 +110,7 @@ var actNames = []string{
 	"roll", "roll by force", "forget", "lose most", "restart while cut off", "nobody can call",
 	"forget while cut off", "forget the dead", "forget the dead during a cut", "replace during a cut",
 	"join through silent seeds", "join while nobody can call", "flap", "return in turn",
+	"split in half", "split in parts",
 }
 
 // some returns up to most of the members.
@@ -169,6 +170,19 @@ func (s step) do(w *world) {
 		if stay := s.some(running, (len(running)-1)/2); len(stay) > 0 {
 			w.loseMost(stay, running[len(stay):], s.Who%2 == 0)
 		}
+	case "split in half":
+		if len(running)%2 == 1 {
+			running = append(running, w.add())
+		}
+		w.agree()
+		w.healthy()
+		for range 1 + s.Many%3 {
+			w.split(running, 2, time.Duration(1+s.Who)*fail/8)
+		}
+	case "split in parts":
+		w.agree()
+		w.healthy()
+		w.split(running, 2+s.Many, time.Duration(1+s.Who)*fail/8)
 	case "start again":
 		for i, slot := range w.slots {
 			if slot.state != member.Joined && (slot.seed || i%2 == s.Who%2) {

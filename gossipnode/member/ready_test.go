@@ -88,6 +88,11 @@ func (w *world) watchReadiness(every, findsOut time.Duration) (stop func()) {
 			histories[v.cluster] = h
 		}
 	}
+	return watch(every, look)
+}
+
+// watch calls look at an interval, until stop is called.
+func watch(every time.Duration, look func(now time.Time)) (stop func()) {
 	done := make(chan struct{})
 	var watching sync.WaitGroup
 	watching.Go(func() {
@@ -113,18 +118,12 @@ func (w *world) impair(d time.Duration, all ...int) {
 // flap cuts a minority off three times, so that the others hold it back ever longer. Its members must not be ready
 // meanwhile, and must be ready soon after the others have let them return.
 func (w *world) flap(few ...int) {
-	var longest time.Duration
-	for _, i := range w.running() {
-		for k := range i {
-			longest = max(longest, w.roundTrip(k, i))
-		}
-	}
 	for range 3 {
 		w.cutOff(few...)
 		pass(bound(len(w.running())))
 		w.excuse(0, few...)
 		w.Heal()
-		stop := w.watchReadiness(fail/10, fail+10*longest)
+		stop := w.watchReadiness(fail/10, fail+10*w.longestRoundTrip())
 		w.agree()
 		stop()
 		pass(3 * fail)
@@ -184,8 +183,7 @@ func (w *world) returnInTurn(few []int, length, apart time.Duration) {
 	pass(2 * fail)
 }
 
-// Each member that returns from a cut still suspects the healthy ones, which then probe each other. They must not take
-// these probes for a hold.
+// Each member that returns from a cut still suspects the healthy ones, which must stay ready.
 func TestReadyWhileOthersReturn(t *testing.T) {
 	needs.Seconds(t)
 	for _, roundTrip := range []func(a, b int) time.Duration{near, farFrom(329*time.Millisecond, 1, 4, 7, 10)} {

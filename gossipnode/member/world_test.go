@@ -99,6 +99,15 @@ func farFrom(d time.Duration, far ...int) func(a, b int) time.Duration {
 	}
 }
 
+func (w *world) longestRoundTrip() (longest time.Duration) {
+	for _, i := range w.running() {
+		for k := range i {
+			longest = max(longest, w.roundTrip(k, i))
+		}
+	}
+	return longest
+}
+
 // bound is the bound in docs/LIBRARY.md.
 func bound(members int) time.Duration {
 	return 6*fail + time.Duration(members+2*bits.Len(uint(members-1)))*200*time.Millisecond
@@ -177,6 +186,13 @@ func (w *world) start(i int) {
 			known[e.Name] = true
 		}
 	})
+}
+
+func namesOf(all []int) (names []string) {
+	for _, i := range all {
+		names = append(names, numbered(i))
+	}
+	return names
 }
 
 func numberOf(name string) (i int) {
@@ -332,15 +348,11 @@ func (w *world) excuse(d time.Duration, all ...int) {
 
 // cutOff separates a minority from the other running members, until reunite. Only the minority is excused.
 func (w *world) cutOff(few ...int) {
-	var names []string
-	for _, i := range few {
-		names = append(names, numbered(i))
-	}
 	w.locked(func() {
 		w.majority = slices.DeleteFunc(w.running(), func(i int) bool { return slices.Contains(few, i) })
 	})
 	w.excuse(time.Hour, few...)
-	w.Cut(names...)
+	w.Cut(namesOf(few)...)
 }
 
 // reunite heals the network after cutOff, and checks that all members agree.

@@ -19,34 +19,52 @@ type callBacks struct {
 	// ownCalls counts the calls that the node has made to itself, through a seed's name, and whose answers have not
 	// arrived yet.
 	ownCalls int
-	// calledAt is the time of the latest call from another node.
+	// calledAt is the time of the latest call by the node's own name, or of the call that brought its first peer.
 	calledAt time.Time
-	// answeredAt is when another node last answered a call. A call from another node resets it to zero.
+	// answeredAt is when another node last answered a call. A call by the node's own name resets it to zero.
 	answeredAt time.Time
+	// unnamed is set if the node's peers may all have reached it through a seed's name, and none by its own name.
+	unnamed bool
 }
 
 // noteCall records a message from a peer, or from the node itself.
-func (p *Machine) noteCall(from gossip.Address) {
-	if from == p.config.Self {
-		p.callBacks.ownCalls++
-	} else {
-		p.callBacks = callBacks{calledAt: p.now}
+func (p *Machine) noteCall(from gossip.Address, m gossip.Message) {
+	switch b := &p.callBacks; {
+	case from == p.config.Self:
+		b.ownCalls++
+	case !sentToSeeds(m):
+		*b = callBacks{calledAt: p.now}
+	case p.node.Known() == 0:
+		b.calledAt, b.unnamed = p.now, true
 	}
 }
 
-// noteAnswer records that another node has answered a call while this node knows no peers. Answers within T_fail of a
-// peer's call are ignored, because the last peer may still answer while it leaves.
+// sentToSeeds reports whether nodes send this kind of message to their seeds. A seed such as a Kubernetes Service may
+// lead to a node whose own name nobody can call.
+func sentToSeeds(m gossip.Message) bool {
+	switch m.(type) {
+	case gossip.Syn, gossip.Summary:
+		return true
+	}
+	return false
+}
+
+// takenIn reports whether the node has peers, and has been called by its own name.
+func (p *Machine) takenIn() bool { return p.node.Known() > 0 && !p.callBacks.unnamed }
+
+// noteAnswer records that another node has answered a call while this node is not taken in. Answers within T_fail of a
+// peer's call are ignored. The first peer may be about to call back, and the last one may still answer while it leaves.
 func (p *Machine) noteAnswer() {
 	switch b := &p.callBacks; {
 	case b.ownCalls > 0:
 		b.ownCalls--
-	case p.node.Known() == 0 && p.now.Sub(b.calledAt) >= p.config.Timing.Fail:
+	case !p.takenIn() && p.now.Sub(b.calledAt) >= p.config.Timing.Fail:
 		b.answeredAt = p.now
 	}
 }
 
-// ignored reports whether the node knows no peers, although another node has recently answered its call.
+// ignored reports whether the node is not taken in, although another node has recently answered its call.
 func (p *Machine) ignored() bool {
 	at := p.callBacks.answeredAt
-	return p.node.Known() == 0 && !at.IsZero() && p.now.Sub(at) < ignoredFor*p.config.Timing.Fail
+	return !p.takenIn() && !at.IsZero() && p.now.Sub(at) < ignoredFor*p.config.Timing.Fail
 }

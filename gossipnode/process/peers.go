@@ -114,7 +114,7 @@ func (p *Machine) called(r machine.Request) {
 		p.emit(machine.Reply{Fault: fmt.Sprintf("%s %s", p.config.Self, isLeaving)})
 		p.feed(protocol.Receive{From: m.From, Message: m.Message})
 	default:
-		p.noteCall(m.From)
+		p.noteCall(m.From, m.Message)
 		p.emit(machine.Reply{Answer: machine.Answer{Gap: p.node.Gap(m.Message)}})
 		p.feed(protocol.Receive{From: m.From, Message: m.Message})
 		p.sayOwnCall(m.From)

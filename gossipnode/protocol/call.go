@@ -22,6 +22,8 @@ type call struct {
 	isSearch bool
 	// gap is the peer's answer to a summary. See [Node.Gap].
 	gap bool
+	// confirms is set if the call is a summary that may end the node's probation. See library_ready.go.
+	confirms bool
 	// roll is the number of the roll call that this call belongs to, or 0. See library_dismissal.go.
 	roll uint32
 	// knockFor is nonzero if this call is a TCP probe. It is the start time of the late call that the probe checks.

@@ -41,7 +41,7 @@ func (n *quiet) expired(a gossip.Address, e *endpoint) bool {
 func (n *quiet) forgot(a gossip.Address) {
 	delete(n.quickest, a)
 	delete(n.search.aliases, a)
-	delete(n.holds, a)
+	delete(n.lastCalls, a)
 	delete(n.disputes, a)
 	n.decide(agreement.Forget{Node: a, Bury: true})
 }

@@ -1,6 +1,8 @@
 package protocol
 
 import (
+	"maps"
+	"slices"
 	"testing"
 	"time"
 
@@ -24,9 +26,52 @@ func listOf(peer gossip.Address, heartbeat int32, suspects bool) Receive {
 	return Receive{From: peer, Message: m}
 }
 
+// trio is the node a:1 with the peers b:1 and c:1, which answer all its calls at once.
+type trio struct {
+	*Node
+	at time.Time
+	// differing lists the peers that answer summaries with a gap.
+	differing []gossip.Address
+}
+
+// newTrio returns a node that has been a member for the given time. Its peers have that heartbeat.
+func newTrio(t *testing.T, age time.Duration, heartbeat int32) *trio {
+	t.Helper()
+	n := &trio{Node: deciding(t, DefaultParameters(library), "b:1", "c:1"), at: began}
+	for _, id := range slices.Sorted(maps.Keys(n.calls)) {
+		n.step(Delivered{ID: id})
+	}
+	n.step(listOf("b:1", heartbeat, false))
+	n.step(listOf("c:1", heartbeat, false))
+	n.pass(age)
+	return n
+}
+
+// step applies an event, and returns the calls that follow from it directly.
+func (n *trio) step(ev Event) (sent []Send) {
+	for _, e := range n.Step(n.at, ev) {
+		if send, ok := e.(Send); ok {
+			_, summary := send.Message.(gossip.Summary)
+			n.step(Delivered{ID: send.ID, Gap: summary && slices.Contains(n.differing, send.To)})
+			sent = append(sent, send)
+		}
+	}
+	return sent
+}
+
+// pass lets time pass, and returns the node's calls. The node counts as called, so that it is not cut off.
+func (n *trio) pass(d time.Duration) (sent []Send) {
+	for end := n.at.Add(d); n.at.Before(end); {
+		n.at = n.at.Add(50 * time.Millisecond)
+		n.strategy.(*quiet).calledAt = n.clock
+		sent = append(sent, n.step(Tick{})...)
+	}
+	return sent
+}
+
 // Each step brings the row of one peer, which another node may relay.
 func TestSuspectedNodeIsNotReady(t *testing.T) {
-	n := deciding(t, DefaultParameters(library), "b:1", "c:1")
+	n := newTrio(t, 2*time.Second, 1)
 	for i, c := range []struct {
 		of, from        gossip.Address
 		suspects, ready bool
@@ -36,88 +81,35 @@ func TestSuspectedNodeIsNotReady(t *testing.T) {
 		{"c:1", "d:1", true, false},
 		{"b:1", "b:1", true, true}, // the peer gets an answer
 	} {
-		list := listOf(c.of, int32(i+1), c.suspects)
-		list.From = c.from
-		if n.Step(began.Add(time.Duration(i)*time.Millisecond), list); n.Ready() != c.ready {
+		list := listOf(c.of, int32(i+2), c.suspects)
+		list.From, n.at = c.from, n.at.Add(time.Millisecond)
+		if n.Step(n.at, list); n.Ready() != c.ready {
 			t.Errorf("step %d: ready is %v, want %v", i, n.Ready(), c.ready)
 		}
 	}
 }
 
-// probeOf returns a peer's probe: gossip with only its own entry.
-func probeOf(peer gossip.Address, heartbeat int32) Receive {
-	own := gossip.DigestEntry{
-		Address: peer, AppVersion: gossip.AppVersionDeciding, Generation: 1_000_000, Heartbeat: heartbeat,
-	}
-	return Receive{From: peer, Message: gossip.Gossip{Digest: gossip.Digest{own}}}
-}
-
-func TestWhichProbesShowAHold(t *testing.T) {
+func TestProbationAfterAStall(t *testing.T) {
+	const every = 2500 * time.Millisecond
 	for name, c := range map[string]struct {
-		from  []gossip.Address
-		every time.Duration
-		ready bool
+		stall     time.Duration
+		differing []gossip.Address
+		want      time.Duration
 	}{
-		"frequent ones from all peers":    {[]gossip.Address{"b:1", "c:1"}, 200 * time.Millisecond, false},
-		"frequent ones from half of them": {[]gossip.Address{"b:1"}, 200 * time.Millisecond, true},
-		"rare ones":                       {[]gossip.Address{"b:1", "c:1"}, 2 * time.Second, true},
+		"too short for a verdict":         {time.Second, []gossip.Address{"b:1", "c:1"}, 0},
+		"half of the peers list the node": {3 * time.Second, []gossip.Address{"b:1"}, every},
+		"the lists keep differing":        {3 * time.Second, []gossip.Address{"b:1", "c:1"}, 15 * every},
 	} {
-		n := deciding(t, DefaultParameters(library), "b:1", "c:1")
-		n.Step(began, listOf("b:1", 100, false))
-		for i := range holdingProbes {
-			for _, a := range c.from {
-				n.Step(began.Add(10*time.Second+time.Duration(i)*c.every), probeOf(a, int32(200+i)))
-			}
+		n := newTrio(t, 7*time.Second, 100)
+		n.at, n.differing = n.at.Add(c.stall), c.differing
+		n.step(Tick{})
+		n.step(Receive{From: "b:1", Message: gossip.Summary{Mark: n.strategy.(*quiet).ownMark()}}) // it has waited
+		var waited time.Duration
+		for ; !n.Ready() && waited < time.Minute; waited += every {
+			n.pass(every)
 		}
-		if n.Ready() != c.ready {
-			t.Errorf("%s: ready is %v, want %v", name, n.Ready(), c.ready)
-		}
-	}
-}
-
-// Each character of a story is one heartbeat interval. It brings a probe from each peer (p), a row in which c:1
-// suspects the node (s) or vouches for it (v), or only gossip from b:1 (a dot).
-func TestProbesAfterASuspicion(t *testing.T) {
-	for _, c := range []struct {
-		story            string
-		wasCutOff, ready bool
-	}{
-		{"pvpvp", false, false},
-		{"spsvpp", false, true},
-		{"ppsvp", false, true},
-		{"svppp", false, false},
-		{"sp.p.p", false, true},            // the row is still recent
-		{"s..........p.p.p", false, false}, // the row is old, and its owner has sent no other
-		{"ppsvp", true, false},
-	} {
-		n := deciding(t, DefaultParameters(library), "b:1", "c:1")
-		n.Step(began, listOf("b:1", 100, false))
-		if q := n.strategy.(*quiet); c.wasCutOff {
-			q.readyFrom = time.Second
-		}
-		now, heartbeat := began.Add(10*time.Second), int32(200)
-		receive := func(in Receive) {
-			for _, e := range n.Step(now, in) {
-				if send, ok := e.(Send); ok { // answer, so that the node does not become cut off
-					n.Step(now, Delivered{ID: send.ID})
-				}
-			}
-		}
-		receive(listOf("b:1", heartbeat, false)) // the node takes the jump in time for a stall, which ends here
-		for _, event := range c.story {
-			now, heartbeat = now.Add(200*time.Millisecond), heartbeat+1
-			switch event {
-			case 'p':
-				receive(probeOf("b:1", heartbeat))
-				receive(probeOf("c:1", heartbeat))
-			case '.':
-				receive(listOf("b:1", heartbeat, false))
-			default:
-				receive(listOf("c:1", heartbeat, event == 's'))
-			}
-		}
-		if n.Ready() != c.ready {
-			t.Errorf("%q, cut off before: %v: ready is %v, want %v", c.story, c.wasCutOff, n.Ready(), c.ready)
+		if waited != c.want {
+			t.Errorf("%s: the node is ready within %v, want %v", name, waited, c.want)
 		}
 	}
 }
@@ -149,29 +141,16 @@ func TestWhichSummariesShowAHold(t *testing.T) {
 		ready     bool
 	}{
 		"both are old":      {7 * time.Second, 100, false},
-		"the node is new":   {time.Second, 100, true},
+		"the node is new":   {2 * time.Second, 100, true},
 		"the peers are new": {7 * time.Second, 5, true},
 	} {
-		n := deciding(t, DefaultParameters(library), "b:1", "c:1")
-		n.Step(began, listOf("b:1", c.heartbeat, false))
-		n.Step(began, listOf("c:1", c.heartbeat, false))
+		n := newTrio(t, c.after, c.heartbeat)
 		others := gossip.Summary{Mark: n.strategy.(*quiet).markOf(func(a gossip.Address) bool { return a != n.self })}
-		n.Step(began.Add(c.after), Receive{From: "b:1", Message: others})
-		if n.Step(began.Add(c.after), Receive{From: "c:1", Message: others}); n.Ready() != c.ready {
+		if n.step(Receive{From: "b:1", Message: others}); !n.Ready() {
+			t.Errorf("%s: one of two peers makes the node not ready", name)
+		}
+		if n.step(Receive{From: "c:1", Message: others}); n.Ready() != c.ready {
 			t.Errorf("%s: ready is %v, want %v", name, n.Ready(), c.ready)
 		}
-	}
-}
-
-// A peer that is back from a partition may list only itself. It was in a minority, so it has given no verdict.
-func TestSummaryOfAMinorityShowsNoHold(t *testing.T) {
-	n := deciding(t, DefaultParameters(library), "c:1")
-	n.Step(began, listOf("c:1", 100, false))
-	n.Step(began.Add(10*time.Second), listOf("b:1", 100, false))
-	q := n.strategy.(*quiet)
-	q.readyFrom = q.clock // the node itself was cut off shortly before
-	alone := gossip.Summary{Mark: q.markOf(func(a gossip.Address) bool { return a == "b:1" })}
-	if n.Step(began.Add(20*time.Second), Receive{From: "b:1", Message: alone}); !n.Ready() {
-		t.Error("the node is not ready")
 	}
 }

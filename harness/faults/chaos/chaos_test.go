@@ -20,6 +20,7 @@ import (
 	"gossiprpc/harness/faults"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
+	"gossiprpc/internal/needs"
 )
 
 var (
@@ -63,7 +64,7 @@ func TestMissedDeathsAgain(t *testing.T) {
 
 func hunt(t *testing.T, until uint64, d faults.Detector) {
 	t.Helper()
-	if testing.Short() {
+	if needs.Quick() {
 		until = min(until, *first+19)
 	}
 	tally := Hunt(t.Context(), *first, until, d, func(faults.Outcome, faults.Tally) {})

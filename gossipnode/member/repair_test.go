@@ -1,0 +1,99 @@
+package member_test
+
+import (
+	"fmt"
+	"log/slog"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"gossiprpc/gossipnode/member"
+	"gossiprpc/gossipnode/member/membertest"
+	"gossiprpc/internal/needs"
+)
+
+// split cuts the members into parts of about equal size, and repairs the network. If a part has half of the members,
+// some member must be ready at all times. Otherwise all are cut off, and one must be ready a few calls after they
+// hear each other again.
+func (w *world) split(all []int, parts int, length time.Duration) {
+	w.excuse(length, all...)
+	size := (len(all) + parts - 1) / parts
+	for part := range slices.Chunk(all, size) {
+		w.Cut(namesOf(part)...)
+	}
+	pass(length)
+	w.Heal()
+	var allowed time.Duration
+	if 2*size < len(all) {
+		allowed = fail/4 + 6*w.longestRoundTrip()
+	}
+	rightAt, reported := time.Now(), false
+	defer watch(fail/40, func(now time.Time) {
+		for _, i := range all {
+			if h := w.slots[i].cluster.Health(); h.Ready || allowed > 0 && h.Hears < h.Of {
+				rightAt = now
+				return
+			}
+		}
+		if now.Sub(rightAt) > allowed && !reported {
+			reported = true
+			w.errorf("nobody is ready after %d members were in %d parts for %v", len(all), parts, length)
+		}
+	})()
+	w.agree()
+	pass(2 * fail)
+	w.agree()
+	w.healthy()
+}
+
+// Each further cut makes two halves hold each other back for longer.
+func TestSomeMemberIsReadyAfterARepair(t *testing.T) {
+	for _, c := range []struct{ members, parts int }{{2, 2}, {4, 2}, {6, 2}, {3, 3}, {6, 3}} {
+		t.Run(fmt.Sprintf("%d in %d parts", c.members, c.parts), func(t *testing.T) {
+			lengths := needs.BySize([]time.Duration{5 * fail}, []time.Duration{fail / 2, fail, 2 * fail, 5 * fail, 15 * fail})
+			for _, length := range lengths {
+				check(t, c.members, near, func(w *world) {
+					pass(5 * fail)
+					for range 3 {
+						w.split(w.running(), c.parts, length)
+					}
+				})
+			}
+		})
+	}
+}
+
+// The Service leads the calls of old and new members to a pod that none of them can call by its name.
+func TestCallsThroughTheServiceTakeNobodyIn(t *testing.T) {
+	for _, newcomer := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			n := membertest.NewNetwork()
+			pod := func(name string, addresses ...string) member.Config {
+				c := n.Config(name)
+				c.MayBeginAlone, c.Logger = true, slog.New(logs)
+				viaService(&c, addresses...)
+				return c
+			}
+			a := join(t, pod("a:5000", "a:5000"))
+			join(t, pod("b:5000", "x:5000", "a:5000"))
+			config := pod("x:5000", "x:5000", "a:5000", "b:5000")
+			config.Name = "typo:5000"
+			warnings := warningsOf(&config)
+			x := join(t, config)
+			if newcomer {
+				join(t, pod("c:5000", "a:5000", "x:5000"))
+			}
+			for i := range 240 {
+				if own, other := x.Health(), a.Health(); own.Ready || !other.Ready {
+					t.Fatalf("after %v, the pod has %+v and a member %+v", time.Duration(i)*fail/4, own, other)
+				}
+				pass(fail / 4)
+			}
+			if strings.Count(warnings(), "alone and not ready") != 1 || !strings.Contains(warnings(), "as typo:5000") {
+				t.Errorf("want one warning about the name, got:\n%s", warnings())
+			}
+		})
+	}
+}
