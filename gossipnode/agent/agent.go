@@ -88,6 +88,7 @@ func New(c Config) (*Agent, error) {
 		wire.OfferSummary(a.methods, a)
 		a.watchJoining()
 		options.Brief, options.KeepNames = true, math.MaxInt64 // a calm node looks up no name for days
+		options.Packed = wire.PackedMethod
 		options.Timeout = max(options.Timeout, 2*c.Timing.Fail, c.Stall)
 		options.IdleTimeout = min(options.IdleTimeout, c.Timing.Fail) // only the successor's connection stays open
 	}

@@ -32,7 +32,10 @@ func (s *State) conclude() {
 			s.decide(m, false)
 		}
 		if m.active() && (m.silent() || m.accused()) && !s.lost(m) || m.recovering() {
-			s.troubledAt = s.now
+			s.troubledAt, m.doubtedAt = s.now, s.now
+		}
+		if s.cutOff && m.address == s.config.Self {
+			m.doubtedAt = s.now
 		}
 	}
 	open := len(silent) > 0 && s.mayAgree()

@@ -35,6 +35,9 @@ type member struct {
 	accusedAt time.Time
 	// firstAccusedAt is when another member first accused this one after its last sign of life.
 	firstAccusedAt time.Time
+	// doubtedAt is when the member was last silent or recovering, or suspected in a row. For the node itself, being cut
+	// off counts too.
+	doubtedAt time.Time
 
 	// opinions is the member's own row of the suspect matrix.
 	opinions opinions
@@ -173,10 +176,14 @@ func (s *State) readRow(m *member, e gossip.DigestEntry, row gossip.Row, columns
 	m.rowAt = s.arrival().Add(-row.Age).Add(-time.Duration(row.Behind) * s.config.Heartbeat)
 	for i := range row.Suspected.Below(len(columns)) {
 		accused := s.members[columns[i]]
+		if accused == nil {
+			continue
+		}
+		accused.doubtedAt = latest(accused.doubtedAt, m.rowAt)
 		// A repeated accusation counts as new once it is T_fail later than the accused member's last sign of life.
 		// The node may have missed that it ended and began again.
-		lasts := accused != nil && accused.active() && m.rowAt.Sub(accused.aliveAt) > s.config.Fail
-		if accused == nil || was.suspects(accused.address) && !lasts {
+		lasts := accused.active() && m.rowAt.Sub(accused.aliveAt) > s.config.Fail
+		if was.suspects(accused.address) && !lasts {
 			continue
 		}
 		if accused.accusedAt = s.now; !accused.firstAccusedAt.After(accused.aliveAt) {

@@ -110,7 +110,7 @@ var actNames = []string{
 	"roll", "roll by force", "forget", "lose most", "restart while cut off", "nobody can call",
 	"forget while cut off", "forget the dead", "forget the dead during a cut", "replace during a cut",
 	"join through silent seeds", "join while nobody can call", "flap", "return in turn",
-	"split in half", "split in parts",
+	"split in half", "split in parts", "fail during a rollout",
 }
 
 // some returns up to most of the members.
@@ -370,6 +370,8 @@ func (s step) fault(w *world) {
 		w.shun(who[0], length)
 	case "join while nobody can call":
 		w.joinShunned(length)
+	case "fail during a rollout":
+		w.failInRollout(rolloutFaults[s.Who%len(rolloutFaults)], who, others, time.Duration(s.Who)*fail/200)
 	case "flap":
 		w.flap(who...)
 	case "return in turn":

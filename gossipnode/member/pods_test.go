@@ -2,7 +2,6 @@ package member_test
 
 import (
 	"errors"
-	"flag"
 	"slices"
 	"strings"
 	"testing"
@@ -151,45 +150,6 @@ func TestForget(t *testing.T) {
 			w.errorf("Forget of a stranger returns %v, want ErrUnknownMember", err)
 		}
 	})
-}
-
-// TestCostOfChanges logs the figures of docs/LIBRARY.md.
-func TestCostOfChanges(t *testing.T) {
-	needs.Seconds(t)
-	for _, count := range needs.BySize([]int{64}, []int{8, 64, 256}) {
-		check(t, count-1, near, func(w *world) {
-			pass(10 * fail)
-			join, death := w.joinCost(), w.cost(func() { w.crash(3) })
-			t.Logf("%d members: a join costs each %d bytes, and a death %d", count, join, death)
-			if count <= 64 && join > 25_000 {
-				w.errorf("a join among %d costs each member %d bytes, want at most 25,000", count, join)
-			}
-		})
-	}
-}
-
-var rollout = flag.Int("rollout", 8, "number of members in TestCostOfARollout")
-
-// TestCostOfARollout logs a figure of docs/LIBRARY.md. Each second, a new member joins and an old one leaves.
-func TestCostOfARollout(t *testing.T) {
-	for _, problem := range inWorld(t, *rollout, []int{service}, near, func(w *world) {
-		pass(10 * fail)
-		before := w.bytes.Load()
-		for _, old := range w.running() {
-			w.add()
-			pass(time.Second / 2)
-			w.leave(old)
-			pass(time.Second / 2)
-		}
-		w.agree()
-		cost := int(w.bytes.Load()-before) / *rollout
-		t.Logf("%d members: a rollout costs each %d bytes", *rollout, cost)
-		if *rollout == 8 && cost > 250_000 {
-			w.errorf("a rollout costs each member %d bytes, want at most 250,000", cost)
-		}
-	}) {
-		t.Error(problem)
-	}
 }
 
 // A pause of 5 s is forgiven at each phase of the summaries, and a hang is found soon after Stall.

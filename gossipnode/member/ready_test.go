@@ -140,6 +140,12 @@ func TestNotReadyWhileHeldBack(t *testing.T) {
 	check(t, 5, near, func(w *world) { w.flap(1, 2) })
 }
 
+// The members of the small side have the same list, which says nothing about the large side.
+func TestNotReadyWhileNearlyHalfAreHeldBack(t *testing.T) {
+	needs.Seconds(t)
+	check(t, 12, near, func(w *world) { w.flap(1, 2, 5, 7, 10) })
+}
+
 func TestNotReadyWhileHeldBackFarAway(t *testing.T) {
 	check(t, 5, farFrom(400*time.Millisecond, 0, 1, 2, 3), func(w *world) { w.flap(1, 4) })
 }

@@ -16,7 +16,7 @@ type call struct {
 	roundDeadline time.Duration
 
 	// alwaysCounts is set if a failure counts against the peer even when the link to it is known to be bad. This and
-	// the following fields are used only by nodes that vote.
+	// the following fields, except isSearch, are used only by nodes that vote.
 	alwaysCounts bool
 	// isSearch is set if the call looks for members at a seed, or at a member that failed some time ago.
 	isSearch bool

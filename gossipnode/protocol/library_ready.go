@@ -106,9 +106,10 @@ func (n *quiet) continueProbation() {
 }
 
 // confirm records that a peer had the node's member list at the given time. Calls from the first moment of a probation
-// do not count, because they may have waited in a queue since before the verdict.
+// do not count, because they may have waited in a queue since before the verdict. Nor do calls while the node is cut
+// off, when its list may have only its own side.
 func (n *quiet) confirm(peer gossip.Address, at time.Duration) {
-	if p := n.probation; p != nil && at-p.since >= n.timing.Heartbeat/2 && !p.confirmed[peer] {
+	if p := n.probation; p != nil && at-p.since >= n.timing.Heartbeat/2 && !p.confirmed[peer] && !n.state.CutOff() {
 		p.confirmed[peer] = true
 		n.continueProbation()
 	}

@@ -59,7 +59,7 @@ func (w *World) call(h *host, e machine.Call) {
 	to := w.addressed[e.To]
 	c := &call{
 		from: h, to: to, name: e.To, life: h.life, id: e.ID, timeout: e.Timeout, deadline: w.now + int64(e.Timeout),
-		request: e.Request, size: size.OfCall(e.Request),
+		request: e.Request, size: w.sizeOf(e.Request),
 	}
 	switch r := e.Request.(type) {
 	case machine.Message:

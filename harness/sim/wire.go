@@ -3,6 +3,8 @@ package sim
 import (
 	"time"
 
+	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/internal/machine"
 	"gossiprpc/internal/wire/size"
 )
 
@@ -16,6 +18,14 @@ const (
 	// keepAlive is the idle time after which each end of a connection sends a probe, and the other end answers.
 	keepAlive = int64(15 * time.Second)
 )
+
+// sizeOf returns the bytes that a process writes to its connection for a call.
+func (w *World) sizeOf(r machine.Request) int {
+	if w.config.Protocol.Style() == protocol.Library {
+		return size.OfLibraryCall(r)
+	}
+	return size.OfCall(r)
+}
 
 // transmit counts bytes that a process sends, if it is a node.
 func (w *World) transmit(h *host, bytes int) {

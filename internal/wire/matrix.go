@@ -17,6 +17,10 @@ import (
 // DIGEST is the text of [gossip.Digest.AppendBrief], and ROWS that of [gossip.Matrix.AppendRows]. A
 // peer that does not know the method gets ordinary gossip at once, and for some minutes.
 
+// PackedMethod is the method whose large calls the library compresses. Nodes in other languages may not accept gzip,
+// but they do not vote, and so get no calls of this method.
+const PackedMethod = receiveMatrix
+
 func tellMatrix(ctx context.Context, c *xmlrpc.Client, to, from gossip.Address, m gossip.Matrix) error {
 	write := func(dst []byte) []byte { return appendMatrixCall(dst, from, m) }
 	if supported, err := try(ctx, c, to, receiveMatrix, write); supported {

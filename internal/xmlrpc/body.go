@@ -111,7 +111,7 @@ func methodIn(head []byte) string {
 	return string(name)
 }
 
-// Answers above this size are compressed. It is the threshold of Python's server, the size of a
+// Only documents above this size are compressed. It is the threshold of Python's server, the size of a
 // common MTU in bytes.
 const gzipOver = 1400
 

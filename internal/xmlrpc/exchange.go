@@ -36,6 +36,13 @@ func (s *Server) read(w http.ResponseWriter, r *http.Request, b *body) (c call, 
 			w.Header().Set("Connection", "close") // the rest of the body may still arrive
 			return c, held, err
 		}
+		guessed, err := s.readGuessed(r, b, limit)
+		defer guessed.keep(0)
+		if err != nil {
+			return c, held, err
+		}
+	}
+	if !b.whole {
 		arriving, err := s.options.Memory.forBody(b.most(limit)).take(r.Context(), b.most(limit))
 		if err != nil {
 			return c, held, busy
@@ -55,6 +62,28 @@ func (s *Server) read(w http.ResponseWriter, r *http.Request, b *body) (c call, 
 	}
 	c, err = s.parse(b.Bytes())
 	return c, held, err
+}
+
+// packedRatio is the highest ratio of compression that readGuessed expects.
+const packedRatio = 32
+
+// readGuessed reads a compressed call up to a guess of its length, and returns the room for that. Reserving the limit
+// at once would take all room for long calls, so compressed calls would be read one at a time.
+func (s *Server) readGuessed(r *http.Request, b *body, limit int64) (room, error) {
+	m := s.options.Memory
+	if !b.packed || limit <= m.longestShort() {
+		return room{}, nil
+	}
+	guess := min(packedRatio*r.ContentLength, m.longestShort())
+	guessed, err := m.short.take(r.Context(), guess)
+	if err != nil {
+		return guessed, busy
+	}
+	if err = b.end(guess); err != nil && !errors.Is(err, errTooLarge) {
+		return guessed, unread(err)
+	}
+	b.whole = err == nil
+	return guessed, nil
 }
 
 // begin checks the HTTP header and reads the first bytes of a call's document.

@@ -44,7 +44,7 @@ func (s *Server) serveShort(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	args := ReadValues(StringValue(text))
-	v, err := s.make(WithCaller(r.Context(), caller(r)), call{s.options.Short, s.methods[s.options.Short](&args)})
+	v, err := s.make(callContext(w, r), call{s.options.Short, s.methods[s.options.Short](&args)})
 	switch {
 	case err != nil:
 		send(w, AppendFault(nil, AsFault(err)), false)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"math/rand/v2"
 	"net"
 	"net/http/httptest"
 	"strings"
@@ -42,6 +43,17 @@ func (c counted) Read(p []byte) (int, error) {
 	return n, err
 }
 
+// matrixOf returns the gossip of n members with random names, heartbeats and ages.
+func matrixOf(n int) (m gossip.Matrix) {
+	r := rand.New(rand.NewPCG(1, 2))
+	for i := range n {
+		a := gossip.Address(fmt.Sprintf("pod%04d-%x:5000", i, r.IntN(1<<20)))
+		m.Digest = append(m.Digest, gossip.DigestEntry{Address: a, Generation: 1_700_000_000, Heartbeat: r.Int32N(9999)})
+		m.Rows = append(m.Rows, gossip.Row{Age: time.Duration(r.IntN(200)) * gossip.AgeUnit})
+	}
+	return m
+}
+
 // TestOfCall compares the computed sizes with real calls, and with a node's answer.
 func TestOfCall(t *testing.T) {
 	methods := wire.MonitorMethods(monitor{})
@@ -68,7 +80,7 @@ func TestOfCall(t *testing.T) {
 	defer client.Close()
 	to := gossip.Address(strings.TrimPrefix(h.URL, "http://"))
 	const from = "node17:5000"
-	options.Brief = true
+	options.Brief, options.Packed = true, wire.PackedMethod
 	brief, err := xmlrpc.NewClient(options)
 	if err != nil {
 		t.Fatal(err)
@@ -77,6 +89,16 @@ func TestOfCall(t *testing.T) {
 	summary := machine.Message{From: from, Message: gossip.Summary{Mark: 0xfedcba98}}
 	if _, err := wire.Do(t.Context(), brief, to, summary); err != nil { // the answer offers the short form
 		t.Fatal(err)
+	}
+	for _, n := range []int{8, 64, 128, 1024} {
+		r := machine.Message{From: from, Message: matrixOf(n)}
+		written.Store(0)
+		if _, err := wire.Do(t.Context(), brief, to, r); err != nil {
+			t.Fatal(err)
+		}
+		if got, want := int64(size.OfLibraryCall(r)), written.Load(); got < want*9/10 || got > want*11/10 {
+			t.Errorf("a matrix of %d members: %d bytes, want about %d", n, got, want)
+		}
 	}
 	for _, n := range []int{8, 32} {
 		var states gossip.StateMap

@@ -1,0 +1,94 @@
+package member_test
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"net"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"gossiprpc/gossipnode/member"
+	"gossiprpc/gossipnode/member/membertest"
+	"gossiprpc/internal/needs"
+)
+
+// TestCostOfChanges logs the figures of docs/LIBRARY.md.
+func TestCostOfChanges(t *testing.T) {
+	needs.Seconds(t)
+	for _, count := range needs.BySize([]int{64}, []int{8, 64, 256}) {
+		check(t, count-1, near, func(w *world) {
+			pass(10 * fail)
+			join, death := w.joinCost(), w.cost(func() { w.crash(3) })
+			t.Logf("%d members: a join costs each %d bytes, and a death %d", count, join, death)
+			if count <= 64 && join > 14_000 {
+				w.errorf("a join among %d costs each member %d bytes, want at most 14,000", count, join)
+			}
+		})
+	}
+}
+
+var rollout = flag.Int("rollout", 8, "number of members in TestCostOfARollout")
+
+// TestCostOfARollout logs a figure of docs/LIBRARY.md. Each second, a new member joins and an old one leaves.
+func TestCostOfARollout(t *testing.T) {
+	for _, problem := range inWorld(t, *rollout, []int{service}, near, func(w *world) {
+		pass(10 * fail)
+		before := w.bytes.Load()
+		for _, old := range w.running() {
+			w.add()
+			pass(time.Second / 2)
+			w.leave(old)
+			pass(time.Second / 2)
+		}
+		w.agree()
+		cost := int(w.bytes.Load()-before) / *rollout
+		t.Logf("%d members: a rollout costs each %d bytes", *rollout, cost)
+		if *rollout == 8 && cost > 120_000 {
+			w.errorf("a rollout costs each member %d bytes, want at most 120,000", cost)
+		}
+	}) {
+		t.Error(problem)
+	}
+}
+
+func TestGossipEndsSoonAfterAVerdict(t *testing.T) {
+	check(t, 8, near, func(w *world) {
+		pass(5 * fail)
+		w.crash(3)
+		w.found(3)
+		pass(fail / 2)
+		if cost := w.cost(func() {}); cost > 15*calmRate {
+			w.errorf("a second after the verdict, each member still has %d bytes to send, want at most %d", cost, 15*calmRate)
+		}
+	})
+}
+
+// Long names make the gossip of a small cluster large.
+func TestLargeGossipIsCompressed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := membertest.NewNetwork()
+		name := func(i int) string { return fmt.Sprintf("m%d%s:5000", i, strings.Repeat(".example", 28)) }
+		var sent atomic.Int64
+		var all []*member.Cluster
+		for i := range 8 {
+			c := n.Config(name(i), name(0))
+			dial := c.Dial
+			c.Dial = func(ctx context.Context, network, to string) (net.Conn, error) {
+				conn, err := dial(ctx, network, to)
+				return tallied{conn, &sent}, err
+			}
+			all = append(all, join(t, c))
+		}
+		pass(5 * fail)
+		sent.Store(0)
+		crash(t, all[3])
+		pass(3 * fail)
+		if state, cost := stateOf(all[0], name(3)), sent.Load()/7; state != member.Failed || cost > 25_000 {
+			t.Errorf("the member is %v after %d bytes from each, want failed after at most 25,000", state, cost)
+		}
+	})
+}
