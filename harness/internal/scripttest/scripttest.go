@@ -32,7 +32,7 @@ var episodes = []string{
 	"leave NODE" + dead + "restart NODE" + alive,
 	"pause NODE" + dead + "resume NODE" + alive,
 	"partition NODE" + dead + "heal" + alive,
-	"partition NODE PEER" + dead + "mend" + alive,
+	"partition NODE PEER; WAIT; await dead NODE PEER LIMIT; WAIT; mend" + allAlive,
 	"allow dead NODE; cut NODE others; cut NODE monitor" + dead + "heal" + alive,
 	"allow dead NODE; loss 100% from NODE" + dead + "mend from NODE" + alive,
 	"kill NODE; menu 1" + result + "; restart NODE; menu 3" + result,
