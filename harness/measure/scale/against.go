@@ -17,7 +17,7 @@ import (
 // is "library", Race compares the Go library instead.
 func Race(ctx context.Context, out io.Writer, in settings.Input, nodes string) error {
 	if nodes == "library" {
-		return in.Run(ctx, out, "against", raceLibrary)
+		return in.Run(ctx, out, "against library", raceLibrary)
 	}
 	v, err := in.With("NODES", nodes).Plan("against")
 	if err != nil {
@@ -25,6 +25,9 @@ func Race(ctx context.Context, out io.Writer, in settings.Input, nodes string) e
 	}
 	if v.Backend == "kubernetes" {
 		return settings.Wrongf("BACKEND=kubernetes: against compares clusters on this machine only")
+	}
+	if err := v.Note(out, nil); err != nil {
+		return err
 	}
 	v.Choice.Timing = protocol.LANTiming()
 	screen := terminal.On(out)

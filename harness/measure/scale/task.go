@@ -67,6 +67,9 @@ func Grow(ctx context.Context, out io.Writer, in settings.Input, name, nodes str
 		}
 		wanted = append(wanted, v)
 	}
+	if err := noteUnused(out, wanted[0]); err != nil {
+		return err
+	}
 	var all []Options
 	for _, v := range wanted {
 		o, err := prepare(ctx, v)
@@ -82,6 +85,14 @@ func Grow(ctx context.Context, out io.Writer, in settings.Input, name, nodes str
 		err = errors.Join(err, curve(screen, wanted[0].Runs, all[0].Protocol.Name, all[0].Calm, grown))
 	}
 	return err
+}
+
+// noteUnused prints the notes about settings that have no effect on [Grow].
+func noteUnused(out io.Writer, v settings.Values) error {
+	unused, here := settings.Reasons{}, v.Backend != "kubernetes"
+	unused.Add(here, "IMAGE CONTEXT PER_POD", "only BACKEND=kubernetes uses it")
+	unused.Add(here && v.Backend != "local", "BACKEND", "scale runs only as local processes or on Kubernetes")
+	return v.Note(out, unused)
 }
 
 // run runs one cluster, and prints its settings and results.
