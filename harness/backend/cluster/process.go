@@ -105,7 +105,11 @@ func (c *Cluster) spawn(ctx context.Context, p *process) error {
 }
 
 func (c *Cluster) awaitListening(ctx context.Context, p *process) error {
-	err := live.Poll(ctx, p.Name+" to listen", func() (bool, error) {
+	every := 20 * time.Millisecond
+	if p.Kind == Original { // each probe starts programs in the container, which compete with Python's own start
+		every = 250 * time.Millisecond
+	}
+	err := live.PollFor(ctx, p.Name+" to listen", live.Patience, every, func() (bool, error) {
 		ended := p.last.HasEnded() // before the log is read, so that the log is complete
 		up, err := c.listens(ctx, p)
 		if !up && ended && err == nil {
