@@ -53,13 +53,19 @@ var rooms = []room{
 	{"internal/packets", "", "github.com/google/nftables golang.org/x/sys", false},
 	{
 		"internal/admission",
-		"internal/conns internal/gossip internal/machine internal/names internal/plaintext internal/regular internal/xmlrpc", "", false,
+		"internal/conns internal/gossip internal/machine internal/names internal/plaintext internal/regular " +
+			"internal/shell internal/xmlrpc",
+		"", false,
 	},
 	{"internal/regular", "", "", false},
 	{"internal/spool", "", "", false},
 	{"internal/plaintext", "", "golang.org/x/text", true},
 	{"internal/guard", "internal/conns internal/gossip", "", false},
-	{"internal/config", "internal/gossip internal/plaintext internal/regular", "github.com/alecthomas/kong github.com/miekg/dns", false},
+	{
+		"internal/config",
+		"internal/gossip internal/plaintext internal/regular internal/shell",
+		"github.com/alecthomas/kong github.com/miekg/dns", false,
+	},
 	{
 		"internal/command",
 		"internal/admission internal/config internal/conns internal/gossip internal/machine internal/metrics " +
@@ -169,6 +175,19 @@ var rooms = []room{
 	{"harness/internal/legend", "harness/history", "", false},
 	{"harness/internal/junit", "", "", false},
 	{"harness/internal/timeline", "harness", "", true},
+	{"internal/shell", "", "", false},
+	{"harness/internal/targets", "harness/internal/junit", "", false},
+	{
+		"harness/internal/python",
+		"gossipnode/detector gossipnode/protocol harness harness/backend/cluster harness/backend/local " +
+			"harness/backend/own internal/gossip",
+		"", false,
+	},
+	{
+		"harness/internal/python/original",
+		"harness harness/backend/docker harness/internal/python harness/tasks/image",
+		"", false,
+	},
 	{"harness/internal/scripttest", "", "", true},
 	{"harness/tasks/terminal", "", "github.com/jedib0t/go-pretty/v6 golang.org/x/term", false},
 	{
@@ -212,7 +231,7 @@ var rooms = []room{
 	},
 	{"harness/backend/child", "", "", false},
 	{"harness/contestant", "internal/plaintext", "", false},
-	{"harness/backend/own", "gossipnode/protocol internal/plaintext", "", false},
+	{"harness/backend/own", "gossipnode/protocol internal/plaintext internal/shell", "", false},
 	{"harness/backend/local/relay", "harness", "golang.org/x/sys", false},
 	{
 		"harness/backend/docker",
@@ -298,13 +317,14 @@ var rooms = []room{
 		"harness/grade", "harness/backend/own harness/check harness/tasks/terminal gossipnode/protocol",
 		"github.com/prometheus/procfs golang.org/x/sys", false,
 	},
-	{"harness/tasks/start", "", "", false},
-	{"harness/tasks/hint", "harness/tasks/start", "", false},
+	{"harness/tasks/start", "harness/internal/targets", "", false},
+	{"harness/tasks/hint", "harness/tasks/start internal/shell", "", false},
 	{
 		"harness/tasks/settings",
 		"gossipnode/detector gossipnode/protocol harness harness/backend/own harness/choice harness/contestant " +
-			"harness/exam harness/internal/junit harness/internal/syntax harness/scenario harness/sim " +
-			"harness/tasks/hint harness/tasks/start harness/tasks/terminal internal/config internal/plaintext",
+			"harness/exam harness/internal/python harness/internal/syntax harness/internal/targets harness/scenario " +
+			"harness/sim harness/tasks/hint harness/tasks/start harness/tasks/terminal internal/config " +
+			"internal/plaintext",
 		"github.com/alecthomas/kong", false,
 	},
 	{"harness/choice", "gossipnode/detector gossipnode/protocol harness/contestant", "", false},
@@ -350,9 +370,9 @@ var rooms = []room{
 	},
 	{
 		"harness/peers/interop",
-		"gossipnode/protocol harness harness/backend/docker harness/backend/local harness/internal/batch " +
-			"harness/internal/junit harness/internal/rerun harness/scenario harness/tasks harness/tasks/image " +
-			"harness/tasks/settings harness/tasks/terminal internal/gossip",
+		"gossipnode/protocol harness harness/backend/docker harness/internal/batch harness/internal/junit " +
+			"harness/internal/python harness/internal/python/original harness/internal/rerun harness/scenario " +
+			"harness/tasks harness/tasks/image harness/tasks/settings harness/tasks/terminal internal/gossip",
 		"", false,
 	},
 	{"harness/peers/ourmembers", "gossipnode/member", "golang.org/x/sync", false},
@@ -409,16 +429,17 @@ var rooms = []room{
 		"gossipnode/protocol harness harness/backend/authority harness/backend/local harness/backend/own " +
 			"harness/check harness/choice harness/exam harness/faults harness/faults/chaos harness/faults/small " +
 			"harness/grade harness/history harness/internal/batch harness/internal/junit harness/internal/legend " +
-			"harness/internal/rerun harness/internal/syntax harness/measure harness/scenario harness/sim " +
-			"harness/tasks/hint harness/tasks/image harness/tasks/settings harness/tasks/start " +
-			"harness/tasks/terminal harness/tasks/tools harness/watch/authors harness/watch/lab harness/watch/replay " +
-			"internal/plaintext",
+			"harness/internal/python harness/internal/rerun harness/internal/syntax harness/measure " +
+			"harness/scenario harness/sim harness/tasks/hint harness/tasks/image harness/tasks/settings " +
+			"harness/tasks/start harness/tasks/terminal harness/tasks/tools harness/watch/authors harness/watch/lab " +
+			"harness/watch/replay internal/plaintext",
 		"", false,
 	},
 	{
 		"harness/tasks/containers",
 		"harness harness/backend/docker harness/backend/kubernetes harness/backend/local harness/backend/own " +
-			"harness/backend/ssh harness/backend/swarm harness/internal/compose harness/tasks/settings harness/tasks/image",
+			"harness/backend/ssh harness/backend/swarm harness/internal/compose harness/internal/python/original " +
+			"harness/tasks/image harness/tasks/settings",
 		"", false,
 	},
 	{
@@ -435,11 +456,10 @@ var rooms = []room{
 	{"harness/gossiprpc", "harness/program", "", false},
 	{
 		"harness/program",
-		"gossipnode/door gossipnode/protocol harness harness/choice harness/internal/junit harness/tasks/image " +
-			"gossipnode/program harness/backend/local harness/grade harness/measure/advise " +
-			"harness/measure/compare harness/measure/sweep harness/tasks harness/tasks/containers " +
-			"harness/tasks/hint harness/tasks/settings internal/admission internal/config monitor/program nodes " +
-			"provider/program",
+		"gossipnode/door gossipnode/program gossipnode/protocol harness harness/backend/local harness/choice " +
+			"harness/grade harness/internal/targets harness/measure/advise harness/measure/compare " +
+			"harness/measure/sweep harness/tasks harness/tasks/containers harness/tasks/hint harness/tasks/image " +
+			"harness/tasks/settings internal/admission internal/config monitor/program nodes provider/program",
 		"github.com/alecthomas/kong", false,
 	},
 }
@@ -562,7 +582,12 @@ func TestLightStart(t *testing.T) {
 		what, tag, folder string
 		allowed, heavy    string // modules; allowed is empty if all but the heavy ones are
 	}{
-		{"the magefile", "mage", ".", "github.com/magefile/mage " + module + "/harness/tasks/start", ""},
+		{
+			"the magefile", "mage", ".",
+			"github.com/magefile/mage " + module + "/harness/tasks/start " + module + "/harness/internal/targets " +
+				module + "/harness/internal/junit",
+			"",
+		},
 		{
 			"gossiprpc, as mage builds it", "light", "./harness/gossiprpc", "",
 			"gonum.org github.com/moby go.opentelemetry.io github.com/chromedp github.com/evanw " + module + "/harness/upkeep",

@@ -22,6 +22,9 @@ func TestAnEpisodePassesAfterAnother(t *testing.T) {
 		r, alone := rand.New(rand.NewPCG(seed, 1)), strings.HasSuffix(detector, "off")
 		c := scripttest.Cluster{Nodes: 5, Monitor: !alone, Leaves: alone}
 		start := []string{"cluster 5 " + detector, "await settled"}
+		if strings.HasPrefix(detector, "swim") { // after a partition, SWIM may spread the verdicts of the other side
+			start = append(start, "allow dead others")
+		}
 		first, second := append(c.Episode(r), "sleep 3m"), c.Episode(r)
 		passes := func(lines []string) bool {
 			return inSim(t, seed, joinLines(start, lines)+"; expect alive others").Verdict == harness.Pass

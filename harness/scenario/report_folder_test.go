@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -48,12 +49,16 @@ func TestARunWithoutAStorySaysSo(t *testing.T) {
 // The live web UI reads verdict.json as soon as it exists, so the file must never be written in place.
 func TestTheVerdictIsWrittenInOneStep(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "verdict.json")
-	if err := errors.Join(writeJSON(path, 1), os.Link(path, path+".old"), writeJSON(path, 2)); err != nil {
-		t.Fatal(err)
-	}
-	for file, want := range map[string]string{path: "2\n", path + ".old": "1\n"} {
-		if got, err := os.ReadFile(file); string(got) != want || err != nil {
-			t.Errorf("%s has %q, %v, want %q", file, got, err, want)
+	write := func() fs.FileInfo {
+		errWrite := writeJSON(path, Outcome{})
+		info, err := os.Stat(path)
+		if err = errors.Join(errWrite, err); err != nil {
+			t.Fatal(err)
 		}
+		os.SameFile(info, info) // Windows reads a file's identity only when it is first compared
+		return info
+	}
+	if first, second := write(), write(); os.SameFile(first, second) {
+		t.Error("the file was overwritten in place")
 	}
 }
