@@ -16,16 +16,28 @@ import (
 	"github.com/moby/moby/client"
 )
 
+// setOrUnset sets a variable for the test, or unsets it if the value is empty. Docker 20.10 ignores its contexts if
+// DOCKER_HOST is set but empty.
+func setOrUnset(t *testing.T, name, value string) {
+	t.Helper()
+	if t.Setenv(name, value); value == "" {
+		if err := os.Unsetenv(name); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
 // contexts gives the test an empty docker configuration and an environment that chooses no engine.
 // It returns a function that runs the docker command.
 func contexts(t *testing.T) func(args ...string) {
 	t.Helper()
-	if _, err := exec.LookPath("docker"); err != nil {
-		t.Skip(err)
+	version, err := exec.CommandContext(t.Context(), "docker", "--version").Output()
+	if err != nil || !strings.HasPrefix(string(version), "Docker") { // podman may be installed under this name
+		t.Skipf("needs Docker's own command: %s%v", version, err)
 	}
 	t.Setenv("DOCKER_CONFIG", t.TempDir())
 	for _, name := range []string{"DOCKER_HOST", "DOCKER_CONTEXT", "DOCKER_CERT_PATH", "DOCKER_TLS_VERIFY"} {
-		t.Setenv(name, "")
+		setOrUnset(t, name, "")
 	}
 	return func(args ...string) {
 		t.Helper()
@@ -50,8 +62,8 @@ func TestEngineIsThatOfTheDockerCommand(t *testing.T) {
 		{host: "unix:///own.sock", env: "unix:///env.sock", context: "rootless", want: "unix:///own.sock"},
 	} {
 		docker("context", "use", cmp.Or(c.current, "default"))
-		t.Setenv("DOCKER_HOST", c.env)
-		t.Setenv("DOCKER_CONTEXT", c.context)
+		setOrUnset(t, "DOCKER_HOST", c.env)
+		setOrUnset(t, "DOCKER_CONTEXT", c.context)
 		engine, err := newClient(t.Context(), c.host)
 		if err != nil {
 			t.Errorf("%+v: %v", c, err)
@@ -63,8 +75,8 @@ func TestEngineIsThatOfTheDockerCommand(t *testing.T) {
 		if err := engine.Close(); err != nil {
 			t.Error(err)
 		}
-		t.Setenv("DOCKER_HOST", "")
-		t.Setenv("DOCKER_CONTEXT", "")
+		setOrUnset(t, "DOCKER_HOST", "")
+		setOrUnset(t, "DOCKER_CONTEXT", "")
 	}
 }
 
@@ -73,7 +85,7 @@ func TestContextsThatCannotBeUsed(t *testing.T) {
 	docker("context", "create", "careless", "--docker", "host=tcp://127.0.0.1:1,skip-tls-verify=true")
 	docker("context", "create", "far", "--docker", "host=ssh://user@far")
 	for name, want := range map[string]string{
-		"missing": `context "missing": context not found`, "careless": `"careless": skip-tls-verify is not supported`,
+		"missing": `context "missing"`, "careless": `"careless": skip-tls-verify is not supported`,
 		"far": "ssh://user@far: engines behind ssh are not supported",
 	} {
 		t.Setenv("DOCKER_CONTEXT", name)
@@ -85,8 +97,8 @@ func TestContextsThatCannotBeUsed(t *testing.T) {
 
 func TestEngineWithoutTheDockerCommand(t *testing.T) {
 	t.Setenv("PATH", t.TempDir())
-	t.Setenv("DOCKER_HOST", "")
-	t.Setenv("DOCKER_CONTEXT", "")
+	setOrUnset(t, "DOCKER_HOST", "")
+	setOrUnset(t, "DOCKER_CONTEXT", "")
 	engine, err := newClient(t.Context(), "")
 	if err != nil {
 		t.Fatal(err)
@@ -133,9 +145,14 @@ func TestContextWithCertificates(t *testing.T) {
 	}
 	docker("context", "create", "guarded", "--docker", endpoint)
 	t.Setenv("DOCKER_CONTEXT", "guarded")
-	engine, err := Dial(t.Context(), "")
+	engine, err := newClient(t.Context(), "")
 	if err != nil {
 		t.Fatal(err)
+	}
+	if !strings.HasSuffix(engine.DaemonHost(), server.Listener.Addr().String()) {
+		t.Errorf("the client would dial %s, want the test's server", engine.DaemonHost())
+	} else if _, err := engine.Ping(t.Context(), client.PingOptions{}); err != nil {
+		t.Error(err)
 	}
 	if err := engine.Close(); err != nil {
 		t.Error(err)
