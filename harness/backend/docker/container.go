@@ -175,8 +175,8 @@ func (g *ground) locate(ctx context.Context, b *box) error {
 		for _, n := range s.Networks {
 			b.ip = n.IPAddress.String()
 		}
-		for _, binding := range s.Ports[b.port()] {
-			b.published = net.JoinHostPort(loopback.String(), binding.HostPort)
+		if bindings := s.Ports[b.port()]; len(bindings) > 0 && isLocal(g.engine) {
+			b.published = net.JoinHostPort(loopback.String(), bindings[0].HostPort)
 		}
 	}
 	return nil

@@ -43,6 +43,13 @@ func newClient(ctx context.Context, host string) (*client.Client, error) {
 	return engine, nil
 }
 
+// isLocal reports whether the engine is behind a socket file or a named pipe. Any TCP address counts as remote, because
+// even a loopback address may be a tunnel.
+func isLocal(engine *client.Client) bool {
+	scheme, _, _ := strings.Cut(engine.DaemonHost(), "://")
+	return scheme == "unix" || scheme == "npipe"
+}
+
 // defaultContext is the name of the context that stands for DOCKER_HOST and the default socket.
 const defaultContext = "default"
 

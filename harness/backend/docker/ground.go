@@ -53,7 +53,7 @@ type box struct {
 	container string // ID; "" until it is created
 	network   string // ID of the current network; "" while the process is cut off from all others
 	ip        string
-	published string // address of the process's port on the engine's machine; "": none
+	published string // address of the process's port on the engine's machine; "": none, or the engine is remote
 	route     atomic.Int32
 }
 
@@ -67,8 +67,8 @@ const (
 // Dial uses the published port if there is one. The monitor is asked up to 50 times a second, and each call
 // through the shell starts three programs.
 //
-// The port is on the loopback address of the engine's machine. A harness in a container, or with a remote engine, cannot
-// reach it, and uses the shell. The first connection that succeeds decides the route for the whole run.
+// The port is on the loopback address of the engine's machine. A harness in a container cannot reach it, and uses the
+// shell. The first connection that succeeds decides the route for the whole run.
 func (b *box) Dial(ctx context.Context, hostport string) (net.Conn, error) {
 	route := b.route.Load()
 	if b.published == "" || route == byShell {
