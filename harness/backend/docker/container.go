@@ -74,7 +74,7 @@ func taken(what, name string) error {
 var loopback = netip.MustParseAddr("127.0.0.1")
 
 // scratch is a container's folder for logs and records. It is in memory, because the harness reads the logs several
-// times a second, and some engines serve each read of their own file system by a program.
+// times a second, and some engines have a slow file system in user space.
 const scratch = "/tmp/run"
 
 // makeContainer creates and starts a process's container, and attaches to its shell.
@@ -90,7 +90,7 @@ func (g *ground) makeContainer(ctx context.Context, b *box) error {
 	if b.role.Kind == cluster.Contestant {
 		config.User, host.CapAdd = g.contestant.User, g.contestant.Capabilities
 	}
-	if b.role.Kind != cluster.Own { // their output has no limit that memory could hold
+	if b.role.Kind != cluster.Own { // a user's node may print more than fits in memory
 		host.Tmpfs = map[string]string{scratch: "exec,mode=1777"}
 	}
 	if b.role.Name == harness.Monitor { // see box.Dial
@@ -159,7 +159,7 @@ func (g *ground) open(ctx context.Context, b *box) error {
 		b.Temp = "/tmp"
 	}
 	err = b.Connect(ctx, shell)
-	if err == nil && b.role.Kind == cluster.Original { // it writes results to its working directory
+	if err == nil && b.role.Kind == cluster.Original { // the Python monitor writes results to its working directory
 		_, err = b.Ask(ctx, `ln -s "$PWD/results.txt" `+b.Path("results.txt"))
 	}
 	return err

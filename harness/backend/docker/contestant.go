@@ -12,7 +12,7 @@ import (
 // Contestant starts clusters of another system. They have no monitor and no provider: the verdicts are those of the
 // members.
 type Contestant struct {
-	On     *Backend // its OwnImage has the system
+	On     *Backend // On.OwnImage is the image with the other system
 	Folder *contestant.Contestant
 }
 

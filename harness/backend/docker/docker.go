@@ -59,7 +59,7 @@ type Backend struct {
 	// Configs has the texts of the config files of monitor, provider, node1 and node2, by their names in config_files.
 	Configs map[string][]byte
 
-	// Own are nodes that the user wrote, which run in place of ours. OwnImage is the image with their
+	// Own describes the user's nodes, which run in place of ours. OwnImage is the image with their
 	// program, and must contain bash.
 	Own      *own.Nodes
 	OwnImage string

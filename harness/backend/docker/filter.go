@@ -20,9 +20,9 @@ import (
 )
 
 // filter is a helper container that drops packets in another container's network namespace. It runs the command
-// internal/packets, and ends with its input. The rules end with the namespace.
+// internal/packets, and exits when its input is closed. Its rules last as long as the namespace.
 type filter struct {
-	name      string // of its container; "": the engine chooses one
+	name      string // container name; "": the engine chooses one
 	container string // ID; "" until it is created
 	link      place.Link
 	answers   *bufio.Reader // nil until it runs
@@ -31,7 +31,7 @@ type filter struct {
 
 // rules is a line of the helper's input.
 type rules struct {
-	Drop      map[string]float64 // by the sender's IP address
+	Drop      map[string]float64 // fraction of packets to drop, by the sender's IP address
 	Unplugged bool
 }
 
@@ -75,7 +75,7 @@ func (f *filter) set(ctx context.Context, r rules) error {
 	return nil
 }
 
-// remove works in any state of the helper.
+// remove removes the helper's container. It is safe to call if start has failed or was never called.
 func (f *filter) remove(ctx context.Context, engine *client.Client) error {
 	if f.answers != nil {
 		defer f.link.Break()
@@ -86,7 +86,7 @@ func (f *filter) remove(ctx context.Context, engine *client.Client) error {
 	return removeContainer(ctx, engine, f.container)
 }
 
-// trials has the result of [Backend.Missing] for each engine and image.
+// trials caches the result of [Backend.Missing] for each engine and image.
 var trials sync.Map
 
 // Missing returns why the backend's clusters cannot drop packets, or nil if they can. The first call tries a filter

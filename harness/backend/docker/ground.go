@@ -29,21 +29,24 @@ type ground struct {
 	backend *Backend
 	engine  *client.Client
 	prefix  string
-	free    func() // gives the prefix back
+	free    func() // releases the prefix for other clusters
 	run     string // the run's folder
 
 	contestant *contestant.Contestant // runs in place of all nodes; nil: none
 
-	filtered bool           // filters make the faults of the network
-	lazy     bool           // the filters have not started, and wait for the first fault
-	faults   cluster.Faults // that the filters make
+	// filtered is true if packet filters inject the network faults. Otherwise a partition uses separate networks.
+	filtered bool
+	// lazy delays the start of the filters until the first fault.
+	lazy bool
+	// faults are the network faults that the filters currently apply.
+	faults cluster.Faults
 
 	boxes []*box
 	home  string   // network of all processes; "" until it is created
 	parts []string // networks of the current partition, if there are no filters
 }
 
-// box is a container, and the place in it.
+// box is the container of one process. It implements [place.Place] by the shell in that container.
 type box struct {
 	*place.Shell // nil until the container runs
 	role         cluster.Role
@@ -102,7 +105,7 @@ func (b *Backend) Start(ctx context.Context, s harness.ClusterSpec) (harness.Clu
 	return b.start(ctx, s, nil)
 }
 
-// start starts a cluster, whose nodes are those of a contestant unless that is nil.
+// start starts a cluster. If a contestant is given, its members run in place of our nodes.
 func (b *Backend) start(ctx context.Context, s harness.ClusterSpec, of *contestant.Contestant) (harness.Cluster, error) {
 	engine, err := b.Connect(ctx)
 	if err != nil {

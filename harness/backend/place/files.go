@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// part is the number of bytes that one question reads of a file.
+// part is the maximum number of bytes that one shell command reads from a file.
 const part = 1 << 20
 
 // Path implements [Place].
@@ -58,7 +58,7 @@ func (s *Shell) Adopt(ctx context.Context, file, from string) error {
 	return nil
 }
 
-// Follow implements [Place]. A job of the shell reports the lines that match, so a quiet file costs no question.
+// Follow implements [Place]. A background job watches for matching lines, and Follow fetches only after a match.
 func (s *Shell) Follow(ctx context.Context, file, pattern string) error {
 	s.following.Lock()
 	defer s.following.Unlock()
@@ -96,7 +96,7 @@ func (s *Shell) read(ctx context.Context, file string, offset int, take func([]b
 	}
 }
 
-// Write implements [Place]. The content is in no command line, where other users could read it.
+// Write implements [Place]. It sends the content through the shell's input, because other users can read command lines.
 func (s *Shell) Write(ctx context.Context, file string, content []byte, mode fs.FileMode) error {
 	const slowest = 20_000 // bytes a second
 	ctx, cancel := context.WithTimeout(ctx, answerLimit+time.Duration(len(content)/slowest)*time.Second)

@@ -22,8 +22,8 @@ type job struct {
 	began  chan int // receives the ID of the process group
 	ended  chan struct{}
 	status string      // set when the job has ended
-	data   net.Conn    // takes what a connection receives; nil for a process
-	news   atomic.Bool // the job watches a file, and has seen a line since the last look
+	data   net.Conn    // gets the bytes that a TCP connection receives; nil for other jobs
+	news   atomic.Bool // set if a watcher has seen a matching line since the last fetch
 }
 
 // Start implements [Place]. Signals always reach the programs that the process has started, too.
@@ -104,7 +104,7 @@ func (s *Shell) Signal(signal Signal, to ...*Process) error {
 		return nil
 	}
 	line := fmt.Sprintf("kill -%s --%s 2>/dev/null", signal, &groups)
-	if signal == Stop || signal == Continue { // a job kills the strays itself, before it reports its end
+	if signal == Stop || signal == Continue { // daemons get these too; the job itself kills them when its program ends
 		line += "; strays " + string(signal)
 	}
 	return s.send(line)
@@ -150,11 +150,12 @@ func (s *Shell) readReports() {
 	}
 }
 
-// report notes what a line says. If the line has data, report returns it, and the connection that it is for.
+// report handles one line of the shell's standard error. If the line carries TCP data, report returns the connection
+// and the data.
 func (s *Shell) report(line string) (to net.Conn, data []byte) {
 	var id int
 	var what, value string
-	start := max(0, strings.LastIndex(line, "job ")) // a banner or a profile may have left its line open
+	start := max(0, strings.LastIndex(line, "job ")) // a banner or a profile may have printed text without a newline
 	_, err := fmt.Sscanf(line[start:], "job %d %s %s", &id, &what, &value)
 	s.mu.Lock()
 	defer s.mu.Unlock()

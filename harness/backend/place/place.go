@@ -30,8 +30,9 @@ type Place interface {
 	Write(ctx context.Context, file string, content []byte, mode fs.FileMode) error
 	// Fetch brings the copy of a growing file in the run's folder up to date. The file need not exist yet.
 	Fetch(ctx context.Context, file string) error
-	// Follow is like Fetch, but cheap enough to be called many times a second. The copy may lack the latest moment,
-	// and all after the last line that matches an extended regular expression in small letters. A file has one pattern.
+	// Follow is like Fetch, but cheap enough to be called many times a second. It updates the copy only after a new
+	// line has matched pattern, and may notice that line a moment late. The pattern is an extended regular expression,
+	// which is matched against the line in lower case. All calls for one file must pass the same pattern.
 	Follow(ctx context.Context, file, pattern string) error
 
 	// Ahead returns how far the place's clock is ahead of this machine's.

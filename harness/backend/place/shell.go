@@ -23,17 +23,17 @@ import (
 var functions string
 
 const (
-	answerLimit = time.Minute     // for an answer of the shell
-	endLimit    = 5 * time.Second // for its end, after its input was closed
+	answerLimit = time.Minute     // timeout for one command
+	endLimit    = 5 * time.Second // timeout for the shell's exit after its input is closed
 )
 
-// Shell is the Place behind a bash that stays open. Starting a program in a container or over SSH takes 100 ms
+// Shell is a Place that uses one long-running bash. Starting a program in a container or over SSH takes 100 ms
 // or more, but a kill must take effect at once. When the shell's input closes, the shell kills its processes and
 // removes its folder.
 type Shell struct {
 	Name string // for messages, such as "pod node-1"
 	Run  string // the run's folder, on this machine
-	Temp string // bash word for the folder in which the shell creates its own
+	Temp string // parent of the shell's temporary folder; bash expands it
 	// OwnContainer says that the shell is the first process of a container, and runs one program at a time. Stop,
 	// Continue and the program's end then also hit the daemons that the program has started.
 	OwnContainer bool
@@ -42,13 +42,13 @@ type Shell struct {
 	folder  string
 	ahead   time.Duration
 	ended   chan struct{} // closed when all output has been read
-	mark    string        // ends each answer
-	turn    chan struct{} // full while a question is open
+	mark    string        // random text that marks the end of a command's output
+	turn    chan struct{} // semaphore: one command runs at a time
 	answers chan answer
 	sending sync.Mutex
 
 	fetching sync.Mutex
-	fetched  map[string]int // bytes of each file
+	fetched  map[string]int // bytes copied so far, by file
 
 	following sync.Mutex
 	watchers  map[string]*job // by file
@@ -93,7 +93,7 @@ func (s *Shell) Connect(ctx context.Context, l Link) error {
 	s.turn, s.answers = make(chan struct{}, 1), make(chan answer, 1)
 	s.jobs, s.fetched, s.watchers = map[int]*job{}, map[string]int{}, map[string]*job{}
 	go s.listen()
-	_, err := s.Ask(ctx, functions+":") // the answer has whatever the user's profile prints
+	_, err := s.Ask(ctx, functions+":") // discards whatever the user's profile prints
 	var folder []byte
 	begin := "begin " + s.Temp
 	if s.OwnContainer {
@@ -140,7 +140,7 @@ func (s *Shell) readAnswers() {
 	}
 }
 
-// send enters a line, and then input for its command.
+// send writes a command line to the shell, followed by the input for that command.
 func (s *Shell) send(line string, input ...byte) error {
 	s.sending.Lock()
 	defer s.sending.Unlock()
@@ -178,8 +178,8 @@ func (s *Shell) ask(ctx context.Context, command string, input []byte) ([]byte, 
 	}
 }
 
-// exchange keeps the turn until the answer has come, even if the caller has given up. So no later question
-// gets this answer.
+// exchange sends a command and waits for its output. It holds the semaphore even if the caller has given up, so that
+// the next command cannot receive this output.
 func (s *Shell) exchange(command string, input []byte, answered chan<- answer) {
 	defer func() { <-s.turn }()
 	_ = s.send(command+" 2>&1; echo "+s.mark+"$?", input...) // after an error the shell has ended
@@ -225,8 +225,8 @@ func quote(words ...string) string {
 // Ahead implements [Place].
 func (s *Shell) Ahead() time.Duration { return s.ahead }
 
-// readClock returns how far the shell's clock is ahead at least, or 0 if the clocks may be equal. The quickest of
-// a few answers counts. A higher estimate could date the start of a process after its first event.
+// readClock returns a lower bound for how far the shell's clock is ahead, from a few round trips. It returns 0 if the
+// clocks may be equal. A higher estimate could date the start of a process after its first event.
 func (s *Shell) readClock(ctx context.Context) (time.Duration, error) {
 	least, most := time.Duration(math.MinInt64), time.Duration(math.MaxInt64)
 	for range 5 {

@@ -39,9 +39,9 @@ job() {
 	} >/dev/null 2>&1 &
 }
 
-# strays sends a signal to all that programs have started in the shell's container, also to daemons, which leave their
-# process group: strays SIGNAL. It does nothing unless the container is the shell's own. It spares the shell's helpers,
-# which have its descriptor 3. It looks again until it finds no new process, because a daemon may fork meanwhile.
+# strays signals every process in the container, to reach daemons that have left their process group: strays SIGNAL
+# It does nothing unless the container is the shell's own. It skips the shell and its helpers, which share descriptor 3.
+# It repeats the scan until it finds no new process, because a daemon may fork meanwhile.
 strays() {
 	[[ $own_container && $$ == 1 ]] || return 0
 	local process hit=' ' again=1
@@ -77,7 +77,7 @@ tunnel() {
 	done
 }
 
-# watch is the job that reports each line of a file that matches, from the first on: watch FILE PATTERN
+# watch is the job that reports each matching line of a file, including the existing ones: watch FILE PATTERN
 watch() {
 	set +m
 	echo "job $id began $BASHPID" >&3
@@ -90,7 +90,7 @@ watch() {
 # get prints a part of a file, if the file exists: get FILE OFFSET SIZE
 get() {
 	[[ -e $folder/$1 ]] || return 0
-	# Logs are polled several times a second. The shell itself can see that a short one has not grown.
+	# Logs are polled several times a second. For a short log that has not grown, the builtin read saves starting dd.
 	(($2 > 32768)) || [[ ! -r $folder/$1 ]] || LC_ALL=C read -r -d '' -n $(($2 + 1)) _ <"$folder/$1" || return 0
 	dd if="$folder/$1" iflag=skip_bytes,fullblock skip="$2" bs="$3" count=1 status=none
 }
