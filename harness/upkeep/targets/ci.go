@@ -39,7 +39,10 @@ func testCI(ctx context.Context, out io.Writer, v settings.Values) error {
 	if err := errors.Join(json.Unmarshal(text, &quick), os.Remove(quickResults)); err != nil {
 		return fmt.Errorf("%s: %w", quickResults, err)
 	}
-	left := quick.where(func(r result) bool { return r.LeftTo == "CI" })
+	left, err := c.longerTests(quick)
+	if err != nil {
+		return err
+	}
 	// The library's longer tests are simulations that take minutes with the race detector. Its quick tests have already
 	// run with it, and test:all runs these with it too.
 	ofLibrary := func(r result) bool { return strings.HasSuffix(r.Package, "/gossipnode/member") }
@@ -61,6 +64,21 @@ func testCI(ctx context.Context, out io.Writer, v settings.Values) error {
 		})
 	}))
 	return c.conclude(ctx, &s)
+}
+
+// longerTests returns the tests that the quick set has skipped for CI, and a pattern for each package that it has left
+// out. If one of them is skipped for CI again, [results.report] fails.
+func (s suites) longerTests(quick results) (results, error) {
+	left := quick.where(func(r result) bool { return r.LeftTo == "CI" })
+	if len(left) == 0 {
+		return nil, fmt.Errorf("%s lists none of the longer tests, so CI would run only the quick set", quickResults)
+	}
+	for _, pkg := range s.virtual.with(s.programs, s.lab, s.browser).packages {
+		if leftToCI(pkg) {
+			left = append(left, result{testName: testName{pkg, ".*"}})
+		}
+	}
+	return left, nil
 }
 
 // check has what test:ci and test:all share.

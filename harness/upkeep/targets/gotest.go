@@ -23,6 +23,8 @@ type suite struct {
 	env      []string // further variables of the environment
 	flags    []string
 	packages []string
+	// cached allows results from Go's test cache. See needs.Source for tests that start programs.
+	cached bool
 }
 
 // run runs the tests. A test that has failed gets a second try, alone, if it says that it needs real time: see package
@@ -33,6 +35,7 @@ func (s suite) run(ctx context.Context, out io.Writer) (results, error) {
 	if err != nil || len(again) > mostSecondTries {
 		return all, err
 	}
+	s.cached = false // an earlier pass is no second try
 	for _, test := range again {
 		fmt.Fprintf(out, "%v gets a second try\n", test)
 		second, errSecond := s.only(test.Package, test.Test).once(ctx, out)
@@ -48,12 +51,12 @@ func (s suite) only(pkg string, tests ...string) suite {
 }
 
 // once calls go test once. A failed test is no error, because the results have it.
-//
-// Go's test cache is off. It does not know the source of the programs that a test starts, and it would answer for a
-// test that draws fresh seeds.
 func (s suite) once(ctx context.Context, out io.Writer) (results, error) {
-	args := slices.Concat([]string{"test", "-json", "-vet=off", "-count=1"}, s.flags, s.packages)
-	cmd := exec.CommandContext(ctx, "go", args...)
+	args := []string{"test", "-json", "-vet=off"}
+	if !s.cached {
+		args = append(args, "-count=1")
+	}
+	cmd := exec.CommandContext(ctx, "go", slices.Concat(args, s.flags, s.packages)...)
 	var said strings.Builder
 	cmd.Dir, cmd.Stderr = s.dir, &said
 	cmd.Env = slices.Concat(cmd.Environ(), s.env, []string{start.Mage + "="}) // mage does not start what is tested

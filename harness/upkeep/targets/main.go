@@ -17,7 +17,6 @@ import (
 	"gossiprpc/harness/tasks/containers"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/upkeep/mutants"
-	"gossiprpc/harness/upkeep/pictures"
 	"gossiprpc/harness/upkeep/publish"
 	"gossiprpc/harness/upkeep/release"
 )
@@ -31,6 +30,8 @@ type call struct {
 }
 
 func (c call) run(target string, do settings.Command) error { return c.in.Run(c, c.out, target, do) }
+
+const takePictures = "./harness/upkeep/pictures/take"
 
 var targets = map[string]func(c call) error{
 	"test":           func(c call) error { return test(c, c.out) },
@@ -69,7 +70,7 @@ var targets = map[string]func(c call) error{
 	"scale":                  func(c call) error { return scale.Grow(c, c.out, c.in, c.args[0], c.args[1]) },
 	"against":                func(c call) error { return scale.Race(c, c.out, c.in, c.args[0]) },
 	"interop:mixed":          func(c call) error { return c.run("interop:mixed", interop.Peers(c.args[0]).Run) },
-	"lab:pictures":           func(c call) error { return pictures.Task(c, c.out, "docs/pictures") },
+	"lab:pictures":           func(c call) error { return command(c, c.out, nil, "go", "run", takePictures) },
 }
 
 func main() { os.Exit(run(os.Args[1:])) }

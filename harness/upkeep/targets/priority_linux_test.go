@@ -5,10 +5,12 @@ import (
 	"testing"
 
 	"gossiprpc/harness/tasks/tools"
+	"gossiprpc/internal/needs"
 )
 
 // TestYieldToOthers lets the program nice print its own nice value, before and after.
 func TestYieldToOthers(t *testing.T) {
+	needs.Source(t)
 	nice := func() int {
 		text, err := tools.Output(t.Context(), "nice")
 		n, errNumber := strconv.Atoi(text)

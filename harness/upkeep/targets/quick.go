@@ -9,7 +9,9 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strconv"
+	"strings"
 
 	"gossiprpc/harness/backend/local"
 )
@@ -17,15 +19,25 @@ import (
 // quickResults is the file in which test leaves its results for test:ci.
 const quickResults = "runs/quick-tests.json"
 
-// test builds and vets everything, and runs the quick tests. In CI those of the programs run with the race
-// detector. Its last line counts the tests.
+// leftToCI reports whether test leaves a whole package to test:ci. These packages have no quick test that is worth the
+// time for compiling and linking them.
+func leftToCI(pkg string) bool {
+	folders := strings.Fields(`deploy/systemd harness/accept/archive harness/accept/browser harness/accept/calibration
+		harness/accept/outputs harness/upkeep/pictures`)
+	return slices.ContainsFunc(folders, func(folder string) bool { return strings.HasSuffix(pkg, "/"+folder) })
+}
+
+// test builds and vets the module, and runs the quick tests. In CI those of the programs run with the race detector,
+// and no result comes from Go's test cache. Its last line counts the tests.
 func test(ctx context.Context, out io.Writer) error {
 	s := stages{out: out, larger: []string{"CI", "test:all"}}
 	s.run("build and vet", func() error {
 		// Only the programs that tests start are linked. The tests would otherwise write them at the same time.
-		err := command(ctx, out, []string{lessGC}, "go", "build", "-buildmode=archive", "./...")
-		_, errPrograms := local.Build(ctx)
-		return errors.Join(err, errPrograms, vet(ctx, out))
+		_, err := local.Build(ctx)
+		if inCI() {
+			return errors.Join(err, vet(ctx, out))
+		}
+		return errors.Join(err, vetWithoutBrowser(ctx, out))
 	})
 	s.test("quick tests", func() (all results, err error) {
 		// Many tests wait for sockets and processes, so more packages run at a time than there are processors.
@@ -36,7 +48,10 @@ func test(ctx context.Context, out io.Writer) error {
 		// No quick test measures the memory of a program. Those that wait run first, so that no processor idles at the end.
 		parts.programs.env, parts.lab.env = parts.virtual.env, parts.virtual.env
 		rest := parts.lab.with(parts.browser, parts.virtual)
+		parts.programs.packages = slices.DeleteFunc(parts.programs.packages, leftToCI)
+		rest.packages = slices.DeleteFunc(rest.packages, leftToCI)
 		if !inCI() {
+			parts.programs.cached = true
 			return parts.programs.with(rest).run(ctx, out)
 		}
 		all, err = parts.programs.raced(ctx, out).run(ctx, out)

@@ -16,6 +16,9 @@ import (
 // lessGC lets compiler and simulations collect garbage less often, which saves a fifth of their time.
 const lessGC = "GOGC=400"
 
+// chromedp is the package that drives the browser.
+const chromedp = "github.com/chromedp/chromedp"
+
 // simulating are packages that import context or sync, but only calculate in virtual time. They would take ten times
 // as long with the race detector. The tests of harness/measure run simulations side by side with it.
 var simulating = strings.Fields(`docs/tutorial gossipnode/protocol harness harness/accept/calibration harness/exam
@@ -44,7 +47,7 @@ func newSuites(ctx context.Context, flags ...string) (suites, error) {
 		_, folder, _ := strings.Cut(words[0], "/")
 		part := &s.programs
 		switch {
-		case slices.Contains(words, "github.com/chromedp/chromedp"):
+		case slices.Contains(words, chromedp):
 			part = &s.browser
 		case slices.Contains(simulating, folder) || !slices.ContainsFunc(words, isForConcurrency):
 			part = &s.virtual

@@ -125,13 +125,14 @@ func TestSecondTry(t *testing.T) {
 	}
 }
 
-// TestNoResultIsCached runs a test that passes only once, for a reason that Go's test cache does not see.
-func TestNoResultIsCached(t *testing.T) {
+// TestCache runs a test that passes only once, for a reason that Go's test cache does not see.
+func TestCache(t *testing.T) {
 	needs.Seconds(t)
 	t.Setenv("GOFLAGS", "")
 	tested := module(t, "func TestBreaks(t *testing.T) { if !first(t) { t.Fail() } }")
-	for _, want := range []string{"pass", "fail"} {
+	for _, want := range []string{"pass", "pass", "fail"} {
 		var out strings.Builder
+		tested.cached = want == "pass"
 		if all, err := tested.run(t.Context(), &out); err != nil || all.count(want) != 1 {
 			t.Fatalf("error %v; want the test to %s:\n%s", err, want, &out)
 		}
@@ -158,6 +159,28 @@ func TestSkipsBySize(t *testing.T) {
 	}
 }
 
+// TestCIRunsTheRest checks that test:ci runs all tests of a package that test has left out, and that it refuses results
+// without any longer test.
+func TestCIRunsTheRest(t *testing.T) {
+	needs.Seconds(t)
+	const pkg = "tested/harness/accept/archive"
+	tested := module(t, "func TestA(t *testing.T) {}; func TestB(t *testing.T) {}")
+	if err := os.WriteFile(filepath.Join(tested.dir, "go.mod"), []byte("module "+pkg), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	tested.packages = []string{pkg}
+	if _, err := (suites{lab: tested}).longerTests(results{{Action: "pass"}}); err == nil {
+		t.Error("CI would run only the quick set")
+	}
+	left, err := suites{lab: tested}.longerTests(results{{Action: "skip", LeftTo: "CI"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if all, err := tested.each(t.Context(), t.Output(), left, 1); err != nil || all.count("pass") != 2 {
+		t.Errorf("error %v, results %v; want two passes", err, all)
+	}
+}
+
 func TestOnlyCIInsistsOnTheRaceDetector(t *testing.T) {
 	t.Setenv("CC", "no-such-compiler")
 	for ci, want := range map[string]bool{"true": true, "": runtime.GOOS == "darwin"} {
@@ -170,6 +193,7 @@ func TestOnlyCIInsistsOnTheRaceDetector(t *testing.T) {
 
 // TestSuites checks which packages get the race detector.
 func TestSuites(t *testing.T) {
+	needs.Source(t)
 	t.Chdir("../../..")
 	parts, err := newSuites(t.Context())
 	if err != nil {
