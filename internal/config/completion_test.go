@@ -76,6 +76,7 @@ type commands struct {
 
 // TestShellsComplete has real shells run the scripts and complete by them.
 func TestShellsComplete(t *testing.T) {
+	needs.Source(t)
 	parser, err := kong.New(&commands{}, kong.Name("tool"))
 	if err != nil {
 		t.Fatal(err)

@@ -17,6 +17,7 @@ const printSizes = "NEEDS_PRINT_SIZES"
 
 // TestSizes runs this test program with each way to choose a set of tests.
 func TestSizes(t *testing.T) {
+	Source(t)
 	if os.Getenv(printSizes) != "" {
 		t.Run("seconds", func(t *testing.T) { Seconds(t) })
 		t.Run("minutes", func(t *testing.T) { Minutes(t) })

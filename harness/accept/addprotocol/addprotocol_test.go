@@ -158,6 +158,7 @@ func copyModule(from, to string) error {
 
 // TestBlocks checks that TestPage would notice mistakes in the page.
 func TestBlocks(t *testing.T) {
+	needs.Source(t)
 	needs.Unix(t, "sh")
 	blocks := readBlocks("text\n```console\n$ echo one\none\n```\n" +
 		"```console\n$ echo one\ntwo\n```\n```console\n$ exit 3\n```\n")

@@ -24,6 +24,7 @@ import (
 // small file systems are real, and creating these needs root. The test itself makes the calls of
 // the nodes.
 func TestDiskIsAway(t *testing.T) {
+	needs.Seconds(t)
 	if os.Geteuid() != 0 {
 		t.Skip("mounts a file system: needs root")
 	}

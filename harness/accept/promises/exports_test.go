@@ -17,6 +17,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"gossiprpc/internal/needs"
 )
 
 var addExports = flag.String("add-exports", "", "promise the exports of the packages whose folders begin like this")
@@ -30,6 +32,7 @@ type exports map[string]string
 // TestExports checks that programs of other modules can still use each released name as they did. New names of the
 // library are promised at once, and those of other packages at a release.
 func TestExports(t *testing.T) {
+	needs.Seconds(t) // it compiles every package
 	today, promised, public := load(t, "../../.."), exports{}, map[string]bool{}
 	for line := range strings.Lines(read(t, exportsFile)) {
 		name, kind, _ := strings.Cut(strings.TrimSpace(line), " ")

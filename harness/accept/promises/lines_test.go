@@ -108,6 +108,7 @@ func runLine(t *testing.T, gossiprpc, line string) ([]byte, error) {
 
 // TestLinesAreDrawn checks that the promised lines have each command. With -add-lines it first adds to them.
 func TestLinesAreDrawn(t *testing.T) {
+	needs.Source(t)
 	text := read(t, linesFile)
 	for _, line := range drawLines() {
 		if *addLines == "" || strings.Contains(text, "\n"+line+"\n") || strings.Contains(text, "\n"+line+" #") {

@@ -110,6 +110,7 @@ func commandsAndFlags(t *testing.T, gossiprpc string) {
 }
 
 func TestTargets(t *testing.T) {
+	needs.Source(t)
 	list := output(t, "go", "tool", "mage", "-d", "../../..", "-l")
 	magefile, err := os.ReadFile("../../../magefile.go")
 	if err != nil {

@@ -154,6 +154,7 @@ func TestSignals(t *testing.T) {
 
 // TestTreesEndAsAWhole reads a pipe that ends when a program and the one that it has started have.
 func TestTreesEndAsAWhole(t *testing.T) {
+	needs.Source(t)
 	if !hasGroups {
 		t.Skip("no process groups here")
 	}

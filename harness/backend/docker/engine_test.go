@@ -14,6 +14,8 @@ import (
 	"testing"
 
 	"github.com/moby/moby/client"
+
+	"gossiprpc/internal/needs"
 )
 
 // setOrUnset sets a variable for the test, or unsets it if the value is empty. Docker 20.10 ignores its contexts if
@@ -31,6 +33,7 @@ func setOrUnset(t *testing.T, name, value string) {
 // It returns a function that runs the docker command.
 func contexts(t *testing.T) func(args ...string) {
 	t.Helper()
+	needs.Source(t)
 	version, err := exec.CommandContext(t.Context(), "docker", "--version").Output()
 	if err != nil || !strings.HasPrefix(string(version), "Docker") { // podman may be installed under this name
 		t.Skipf("needs Docker's own command: %s%v", version, err)

@@ -144,6 +144,7 @@ func TestModule(t *testing.T) {
 }
 
 func TestRefusals(t *testing.T) {
+	needs.Source(t)
 	dir := repository(t)
 	refused := func(address, want string) {
 		t.Helper()
