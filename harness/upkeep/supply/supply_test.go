@@ -58,6 +58,7 @@ func TestAModuleNeedsALicence(t *testing.T) {
 }
 
 func TestThisModulesLicences(t *testing.T) {
+	needs.Source(t)
 	modules, err := Modules(t.Context(), "../../..", "./monitor", "./provider", "./gossipnode")
 	if err != nil {
 		t.Fatal(err)

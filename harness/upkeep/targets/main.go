@@ -63,7 +63,7 @@ var targets = map[string]func(c call) error{
 	"release":                func(c call) error { return release.Task(c, c.out) },
 	"publish:module":         func(c call) error { return publish.Module(c, c.out, ".", c.args[0]) },
 	"figures":                func(c call) error { return c.run("figures", figures.MakeAll) },
-	"figures:report":         func(c call) error { return c.run("figures", figures.MakeReport) },
+	"figures:report":         func(c call) error { return c.run("figures:report", figures.MakeReport) },
 	"figures:real":           func(c call) error { return c.run("figures:real", figures.MakeReal) },
 	"figures:large":          func(c call) error { return c.run("figures:large", figures.MakeLarge) },
 	"bench":                  func(c call) error { return c.run("bench", bench.Run) },

@@ -41,6 +41,9 @@ func runSoak(ctx context.Context, out io.Writer, in settings.Input, duration str
 		return settings.Wrongf("soak: %s has no /proc to count open files in, and one loopback address only",
 			runtime.GOOS)
 	}
+	if err := v.Note(out, nil); err != nil {
+		return err
+	}
 	return soaked(ctx, out, v, d)
 }
 
