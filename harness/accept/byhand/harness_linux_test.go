@@ -12,18 +12,26 @@ import (
 	"gossiprpc/internal/needs"
 )
 
-// composeUp starts the containers for four nodes, and returns the path of a gossiprpc that needs no C library.
-func composeUp(t *testing.T) (gossiprpc string) {
+// buildForCompose says that the test needs Compose, and returns the path of a gossiprpc that needs no C library.
+func buildForCompose(t *testing.T) (gossiprpc string) {
 	t.Helper()
 	needs.Minutes(t)
 	needs.Containers(t)
 	needsDocker(t)
-	t.Cleanup(func() { sweep(t) })
 	gossiprpc = filepath.Join(t.TempDir(), "gossiprpc")
-	if _, err := tools.OutputIn(t.Context(), "../../..", []string{"CGO_ENABLED=0", "WEB_PORT=0"}, "sh", "-c",
-		`go build -o "$0" ./harness/gossiprpc && `+compose("docker-compose up -d --scale node=2"), gossiprpc); err != nil {
+	if _, err := tools.OutputIn(t.Context(), "../../..", []string{"CGO_ENABLED=0"},
+		"go", "build", "-o", gossiprpc, "./harness/gossiprpc"); err != nil {
 		t.Fatal(err)
 	}
+	return gossiprpc
+}
+
+// composeUp is like buildForCompose, and also starts the containers for four nodes.
+func composeUp(t *testing.T) (gossiprpc string) {
+	t.Helper()
+	gossiprpc = buildForCompose(t)
+	t.Cleanup(func() { sweep(t) })
+	checkout("../../..").run(t, 0, "WEB_PORT=0 docker-compose up -d --scale node=2")
 	return gossiprpc
 }
 

@@ -7,6 +7,7 @@
 package compose
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -24,10 +25,12 @@ import (
 type Backend struct {
 	// Project is the name of the Compose project. If it is empty, the backend finds the project by its services.
 	Project string
-	// Nodes is the size of the cluster that Available and Introduce check.
+	// Nodes is the largest size of the cluster that Available and Introduce check.
 	Nodes int
 	// Follow copies flight records to the run's folder while they grow, for a live view.
 	Follow bool
+
+	notes io.Writer // set by Introduce
 }
 
 // Name returns "compose".
@@ -54,6 +57,7 @@ func (b *Backend) Introduce(ctx context.Context, out io.Writer, dir string, ship
 		return err
 	}
 	defer func() { err = errors.Join(err, engine.Close()) }()
+	b.notes = out
 	fmt.Fprint(out, p.describe(b.Nodes))
 	for _, note := range p.editedConfigs(dir, shipped) {
 		fmt.Fprintln(out, note)
@@ -72,7 +76,7 @@ func (b *Backend) Start(ctx context.Context, s harness.ClusterSpec) (harness.Clu
 	if err != nil {
 		return nil, err
 	}
-	g := &ground{engine: engine, project: p, run: s.Dir}
+	g := &ground{engine: engine, project: p, run: s.Dir, notes: cmp.Or(b.notes, io.Discard)}
 	c, err := cluster.Start(ctx, s, cluster.Options{Backend: b, Ground: g, Follow: b.Follow})
 	if err != nil {
 		return nil, err

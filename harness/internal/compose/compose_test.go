@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -161,8 +162,12 @@ func leavesARunningProgramAlone(p composed, b *Backend) {
 func usesTheFilesInTheContainers(p composed, b *Backend) {
 	t := p.t
 	const earlier = "\n\n------------- Consensus Achieved --------------\nan earlier block, which no run could read\n"
+	// The other harness has created the result files, and was killed.
+	if got := p.bash(monitorService, "stat -c %U results.txt results.jsonl"); got != "app_user\napp_user" {
+		t.Errorf("the result files belong to %q, want the owner of their folder", got)
+	}
 	p.bash(monitorService, "printf %s '"+earlier+"' >results.txt; echo '{}' >results.jsonl")
-	p.bash("node1", `echo '{"port":5000,"seed_host":"node2","seed_port":5000,"colour":"red"}' >config_files/config1.json`)
+	p.bash("node1", `echo '{"port":5000,"colour":"red","freshness":"emission","align":false}' >config_files/config1.json`)
 	var said strings.Builder
 	if err := b.Introduce(t.Context(), &said, "../../..", nil); err != nil || strings.Count(said.String(), "note: ") != 1 ||
 		!strings.Contains(said.String(), "node1-1 has its own version of config_files/config1.json") {
@@ -185,6 +190,11 @@ func usesTheFilesInTheContainers(p composed, b *Backend) {
 	}
 	if !strings.Contains(read("node1.log"), "colour") {
 		t.Errorf("node1 has not read its container's config file:\n%s", read("node1.log"))
+	}
+	for _, note := range []string{`"colour" .*node1.* started with it`, `"freshness" .*no effect`, `"align" .*no effect`} {
+		if !regexp.MustCompile(note).MatchString(said.String()) {
+			t.Errorf("no note %s in:\n%s", note, &said)
+		}
 	}
 	if got, want := p.bash(monitorService, "cat results.txt"), strings.TrimSpace(earlier+read("results.txt")); got != want {
 		t.Errorf("the container's results.txt has\n%s\nwant the earlier block, and then that of the run:\n%s", got, want)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"path"
 	"slices"
 	"sync"
@@ -15,6 +16,7 @@ import (
 	"gossiprpc/harness/backend/cluster"
 	"gossiprpc/harness/backend/place"
 	"gossiprpc/harness/internal/dockerio"
+	"gossiprpc/harness/tasks/hint"
 )
 
 // ground gives each process a shell in its container.
@@ -22,13 +24,15 @@ type ground struct {
 	engine  *client.Client
 	project *project
 	run     string // the run's folder
+	notes   io.Writer
 	boxes   []*box
 }
 
 // box is the place in a container. Logs and records go to a temporary folder, which the shell removes.
 type box struct {
 	*place.Shell
-	of *container
+	of    *container
+	notes io.Writer
 }
 
 // resultFiles are the files that the monitor appends to in its container's working directory, as in a run by hand.
@@ -40,6 +44,24 @@ func (b *box) Path(file string) string {
 		return path.Join(b.of.home, file)
 	}
 	return b.Shell.Path(file)
+}
+
+// Start implements [place.Place]. It tells the user which fields of the container's config file the program gets.
+func (b *box) Start(ctx context.Context, c place.Command) (*place.Process, error) {
+	for _, note := range b.of.fieldNotes(c.Args) {
+		hint.Last(ctx, b.notes, note)
+	}
+	return b.Shell.Start(ctx, c)
+}
+
+// createResults creates a missing result file for the owner of the working directory. If the run's monitor created it,
+// it would belong to root, and a monitor that the user starts later could not append to it.
+func (b *box) createResults(ctx context.Context, file string) error {
+	const script = `if [[ -w . && ! -e %[1]s ]]; then : >>%[1]s && chown --reference=. %[1]s; fi`
+	if _, err := b.Ask(ctx, fmt.Sprintf(script, file)); err != nil {
+		return fmt.Errorf("create %s: %w", file, err)
+	}
+	return nil
 }
 
 // Container returns the container's name.
@@ -84,13 +106,13 @@ func (g *ground) enter(ctx context.Context, r cluster.Role) (*box, error) {
 	if err != nil {
 		return nil, fmt.Errorf("exec in container %s: %w", c.name, err)
 	}
-	b := &box{Shell: &place.Shell{Name: "container " + c.name, Run: g.run, Temp: "/tmp"}, of: c}
+	b := &box{Shell: &place.Shell{Name: "container " + c.name, Run: g.run, Temp: "/tmp"}, of: c, notes: g.notes}
 	if err := b.Connect(ctx, dockerio.Link(conn)); err != nil {
 		return nil, err
 	}
 	if r.Name == harness.Monitor { // the run judges only the results that its own monitor appends
 		for _, file := range resultFiles {
-			err = errors.Join(err, b.Adopt(ctx, file, b.Path(file)))
+			err = errors.Join(err, b.createResults(ctx, file), b.Adopt(ctx, file, b.Path(file)))
 		}
 	}
 	if err != nil {

@@ -2,20 +2,13 @@ package compose
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
-	"os"
-	"path"
-	"path/filepath"
-	"reflect"
-	"strings"
 	"time"
 
 	cerrdefs "github.com/containerd/errdefs"
 	"github.com/moby/moby/client"
 
 	"gossiprpc/harness/tasks/image"
-	"gossiprpc/internal/plaintext"
 )
 
 // outdated reports whether the image of a container is older than the checkout in dir.
@@ -43,37 +36,4 @@ func (p *project) outdated(ctx context.Context, engine *client.Client, dir strin
 		}
 	}
 	return false, nil
-}
-
-func (p *project) howToRecreate() string {
-	return "To recreate the containers, which removes their results.txt:\n  go tool mage image\n  " + p.up(len(p.nodes))
-}
-
-// editedConfigs returns a note for each config file in the containers that differs from the one in dir. If dir lacks a
-// file, the text in shipped takes its place.
-func (p *project) editedConfigs(dir string, shipped map[string][]byte) (notes []string) {
-	for _, c := range p.all() {
-		if c.configFile == "" {
-			continue
-		}
-		here, err := os.ReadFile(filepath.Join(dir, c.configFile))
-		if err != nil { // the settings have reported a file that exists but cannot be read
-			here = shipped[path.Base(c.configFile)]
-		}
-		if !sameJSON(here, []byte(c.config)) {
-			notes = append(notes, fmt.Sprintf("note: %s has its own version of %s. The program starts with it, but "+
-				"takes its addresses and intervals from the settings of the run.", c.name, c.configFile))
-		}
-	}
-	return notes
-}
-
-// sameJSON reports whether two files have the same text or the same values.
-func sameJSON(a, b []byte) bool {
-	a, b = plaintext.Decode(a), plaintext.Decode(b)
-	var inA, inB any
-	if json.Unmarshal(a, &inA) != nil || json.Unmarshal(b, &inB) != nil {
-		return strings.TrimSpace(string(a)) == strings.TrimSpace(string(b))
-	}
-	return reflect.DeepEqual(inA, inB)
 }

@@ -5,7 +5,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"os/exec"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -34,92 +34,140 @@ const (
 	scaledService   = "node"
 )
 
+// namedServices have one container each, with the name of the service.
+var namedServices = []string{monitorService, providerService, "node1", "node2"}
+
 // usualProject is the project's name in the file .env.
 const usualProject = "gossiprpc"
 
-// project has the running containers of a Compose project.
+// project has the containers of a Compose project.
 type project struct {
-	name              string
+	name     string
+	services map[string][]*container // also the stopped containers
+	needed   int                     // the number of nodes in the run
+
 	monitor, provider *container
-	nodes             []*container // for node1, node2 and so on
+	nodes             []*container // the running containers for node1, node2 and so on
+	// strangers are the other running containers in the monitor's networks.
+	strangers []*container
 }
 
-// container is a running container of a project.
+// container is a container of the engine.
 type container struct {
 	id, image string
+	tag       string // the image's name, if the image still has it
 	name      string // as docker ps shows it; also its host name in the network
-	number    int    // among the containers of its service, from 1
+	state     engineapi.ContainerState
+	command   string
+	networks  []string
+
+	project, service string // "" unless docker-compose up has created it
+	number           int    // among the containers of its service, from 1
 
 	configFile string // with which BY-HAND starts its program, relative to home; "": none
-	home       string // its working directory; set by examine
-	config     string // the text of configFile; set by examine
+	contents          // set by examine
 }
 
+func newContainer(listed engineapi.Summary) *container {
+	c := &container{id: listed.ID, image: listed.ImageID, tag: listed.Image, state: listed.State, command: listed.Command}
+	for _, name := range listed.Names {
+		// The engine also lists the names under which other containers have linked this one, such as /other/alias.
+		if name = strings.TrimPrefix(name, "/"); !strings.Contains(name, "/") {
+			c.name = name
+		}
+	}
+	if listed.NetworkSettings != nil {
+		c.networks = slices.Collect(maps.Keys(listed.NetworkSettings.Networks))
+	}
+	if listed.Labels[oneOffLabel] == "False" {
+		c.project, c.service = listed.Labels[projectLabel], listed.Labels[serviceLabel]
+		c.number, _ = strconv.Atoi(listed.Labels[numberLabel]) // a container without a number gets any free node
+	}
+	return c
+}
+
+// inState returns the containers that have a state.
+func inState(state engineapi.ContainerState, all []*container) []*container {
+	return slices.DeleteFunc(slices.Clone(all), func(c *container) bool { return c.state != state })
+}
+
+func running(all []*container) []*container { return inState(engineapi.StateRunning, all) }
+
 // find returns the project with this name, or with an empty name the one that has a monitor. It returns an error unless
-// the project has containers for so many nodes.
+// the project has running containers for so many nodes.
 func find(ctx context.Context, engine *client.Client, name string, nodes int) (*project, error) {
-	running, err := engine.ContainerList(ctx, client.ContainerListOptions{
-		Filters: client.Filters{}.Add("label", oneOffLabel+"=False").Add("status", "running"),
-	})
+	listed, err := engine.ContainerList(ctx, client.ContainerListOptions{All: true})
 	if err != nil {
 		return nil, fmt.Errorf("list containers: %w", err)
 	}
-	return choose(running.Items, name, nodes)
+	return choose(listed.Items, name, nodes)
 }
 
 // choose is [find] for a list of containers.
-func choose(running []engineapi.Summary, name string, nodes int) (*project, error) {
-	projects := byProject(running)
-	names := slices.Sorted(maps.Keys(projects))
-	switch {
-	case name != "":
-	case len(names) == 1:
-		name = names[0]
-	case len(names) == 0 || projects[usualProject] != nil:
-		name = usualProject
-	default:
-		return nil, fmt.Errorf("several Compose projects have a %s: %s; set COMPOSE_PROJECT_NAME to one of them",
-			monitorService, strings.Join(names, ", "))
+func choose(listed []engineapi.Summary, name string, nodes int) (_ *project, err error) {
+	var all []*container
+	for _, c := range listed {
+		all = append(all, newContainer(c))
 	}
-	p, services := &project{name: name}, projects[name]
-	if services == nil {
-		return nil, fmt.Errorf("the containers of docker-compose.yml are not running. Start them with:\n  %s", p.up(nodes))
+	p := &project{services: map[string][]*container{}, needed: nodes}
+	if p.name, err = projectName(all, name); err != nil {
+		return nil, err
 	}
-	for _, service := range []string{monitorService, providerService, "node1", "node2"} {
-		if len(services[service]) == 0 {
-			return nil, fmt.Errorf("the container %s is not running. Start it with:\n  %s", service,
-				p.up(max(nodes, 2+len(services[scaledService]))))
+	for _, c := range all {
+		if c.project == p.name {
+			p.services[c.service] = append(p.services[c.service], c)
 		}
 	}
+	if err := cmp.Or(p.checkNamesFree(all), p.checkNotAuto(), p.checkRunning()); err != nil {
+		return nil, err
+	}
 	first := func(service, file string) *container {
-		services[service][0].configFile = "config_files/" + file
-		return services[service][0]
+		c := running(p.services[service])[0]
+		c.configFile = "config_files/" + file
+		return c
 	}
 	p.monitor, p.provider = first(monitorService, "monitor.json"), first(providerService, "provider.json")
 	p.nodes = append([]*container{first("node1", "config1.json"), first("node2", "config2.json")},
-		arrange(services[scaledService])...)
+		arrange(running(p.services[scaledService]))...)
+	shared := func(network string) bool { return slices.Contains(p.monitor.networks, network) }
+	p.strangers = slices.DeleteFunc(running(all), func(c *container) bool {
+		return slices.Contains(p.all(), c) || !slices.ContainsFunc(c.networks, shared)
+	})
 	return p, p.fit(nodes)
 }
 
-// byProject returns the containers by project and service. It leaves out projects that have no service for the
-// monitor or the provider, because they belong to other software.
-func byProject(running []engineapi.Summary) map[string]map[string][]*container {
-	projects := map[string]map[string][]*container{}
-	for _, c := range running {
-		of, service := c.Labels[projectLabel], c.Labels[serviceLabel]
-		if projects[of] == nil {
-			projects[of] = map[string][]*container{}
-		}
-		number, _ := strconv.Atoi(c.Labels[numberLabel]) // a container without a number gets any free node
-		// The engine also lists the names under which other containers have linked this one, such as /other/alias.
-		name := slices.MinFunc(c.Names, func(a, b string) int { return strings.Count(a, "/") - strings.Count(b, "/") })
-		projects[of][service] = append(projects[of][service],
-			&container{id: c.ID, image: c.ImageID, name: strings.TrimPrefix(name, "/"), number: number})
+// notInLabel matches the characters that Compose v1 drops from a project's name. Compose v2 refuses them.
+var notInLabel = regexp.MustCompile(`[^a-z0-9_-]`)
+
+// projectName returns the label of the project that the user has named. Without a name it looks for a project, first
+// among the running containers.
+func projectName(all []*container, given string) (string, error) {
+	if given != "" {
+		return cmp.Or(notInLabel.ReplaceAllString(strings.ToLower(given), ""), given), nil
 	}
-	maps.DeleteFunc(projects, func(_ string, services map[string][]*container) bool {
-		return services[monitorService] == nil && services[providerService] == nil
-	})
-	return projects
+	names := clusterProjects(running(all))
+	if len(names) == 0 {
+		names = clusterProjects(all)
+	}
+	switch {
+	case len(names) == 1:
+		return names[0], nil
+	case len(names) == 0 || slices.Contains(names, usualProject):
+		return usualProject, nil
+	}
+	return "", fmt.Errorf("several Compose projects have a %s: %s; set COMPOSE_PROJECT_NAME to one of them",
+		monitorService, strings.Join(names, ", "))
+}
+
+// clusterProjects returns the projects that have a monitor or a provider. The others belong to other software.
+func clusterProjects(all []*container) (names []string) {
+	for _, c := range all {
+		if c.service == monitorService || c.service == providerService {
+			names = append(names, c.project)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 // arrange returns the containers of the scaled service in the order of their nodes, from node3 on. A container gets the
@@ -141,27 +189,6 @@ func arrange(scaled []*container) []*container {
 		}
 	}
 	return arranged
-}
-
-// fit returns an error if the project has too few containers for so many nodes.
-func (p *project) fit(nodes int) error {
-	if nodes <= len(p.nodes) {
-		return nil
-	}
-	return fmt.Errorf("the run needs containers for %d nodes, but only %d are running. Start the others with:\n  %s",
-		nodes, len(p.nodes), p.up(nodes))
-}
-
-// up returns the command that starts the containers for so many nodes.
-func (p *project) up(nodes int) string {
-	command := "docker-compose"
-	if _, err := exec.LookPath(command); err != nil {
-		command = "docker compose"
-	}
-	if p.name != usualProject {
-		command += " -p " + p.name
-	}
-	return fmt.Sprintf("%s up -d --scale %s=%d", command, scaledService, max(0, nodes-2))
 }
 
 // all returns the containers of the monitor, the provider and all nodes.

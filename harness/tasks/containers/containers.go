@@ -43,6 +43,9 @@ func (Engine) Pick(ctx context.Context, out io.Writer, v settings.Values) (harne
 		return nil, err
 	}
 	if composed, ok := b.(*compose.Backend); ok {
+		if composed.Nodes, err = v.MostNodes(ctx, b); err != nil {
+			return nil, err
+		}
 		shipped, _ := v.Configs()
 		return b, composed.Introduce(ctx, out, ".", shipped)
 	}

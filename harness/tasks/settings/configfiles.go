@@ -130,12 +130,12 @@ func (v Values) disobeys(e edit) string {
 	switch near := config.Nearest(e.field, known); {
 	case shippedFiles[e.file][e.field] != nil:
 		return "a run chooses its own addresses"
+	case v.Backend == "compose": // the programs read the files in their containers, and the backend has the notes
+		return ""
 	case near == "":
 		return "test runs do not read this field"
 	case near != e.field:
 		return "test runs do not read this field; did you mean " + near + "?"
-	case v.Backend == "compose": // the programs read the files in their containers, and the backend compares the two
-		return ""
 	case v.Backend != "local" && slices.Contains(ofLocal, e.field):
 		return "only BACKEND=local uses it"
 	case !slices.Contains([]string{"", "local", "docker"}, v.Backend):
