@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness"
 	"gossiprpc/harness/scenario"
 )
 
@@ -17,6 +18,9 @@ func TestWithoutMonitor(t *testing.T) {
 			}
 			o := options(t, name, 8)
 			o.Alone = true
+			if name == "classic" { // no monitor outvotes its chance mistakes, so it needs a longer T_fail
+				o.Adjust = func(s *harness.ClusterSpec) { s.Timing.Fail = 16 * s.Timing.Gossip }
+			}
 			runScript(t, o, script, text)
 		}
 	}

@@ -9,9 +9,9 @@ import (
 	"path/filepath"
 )
 
-// Replace gives a file new contents, and keeps its owner and mode. It writes them to another file first, so a full disk
-// or a crash leaves the old contents. It overwrites the file only if no other can take its place, as with a bind mount,
-// a read-only folder, hard links, or an owner that this process may not set.
+// Replace gives a file new contents, and keeps its owner and mode. It writes the contents to another file first, so a
+// full disk or a crash leaves the old ones. It overwrites the file only if no other can take its place, as with a bind
+// mount, a read-only folder, hard links, or an owner that this process may not set.
 func Replace(path string, data []byte) error {
 	path = Target(path)
 	perm := fs.FileMode(0o644)
