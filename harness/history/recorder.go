@@ -39,7 +39,7 @@ type member struct {
 
 	runs, slow bool
 	absent     bool          // see [History.Absent]
-	death      *Death        // nil while it runs
+	death      *Death        // nil while it runs, and after it has left
 	changed    time.Duration // when the last opinion about its death changed
 	returning  *Death        // the death whose verdict still stands, although the node runs again
 	returned   time.Duration
@@ -71,6 +71,14 @@ func (r *Recorder) Runs(node gossip.Address, runs bool) {
 		r.up(n)
 	} else {
 		r.down(n)
+	}
+}
+
+// Leaves records that a node leaves the cluster on purpose. It no longer runs, but there is no death to detect.
+func (r *Recorder) Leaves(node gossip.Address) {
+	if n := r.nodes[node]; n != nil && n.runs {
+		r.Runs(node, false)
+		r.deaths, n.death = r.deaths[:len(r.deaths)-1], nil
 	}
 }
 

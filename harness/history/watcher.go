@@ -174,6 +174,9 @@ func (w *Watcher) LookAtMatrix(ctx context.Context) error {
 // the time hold. A late heartbeat can still undo a more recent verdict.
 func (w *Watcher) Final(node gossip.Address, hold time.Duration) bool {
 	n := w.nodes[node]
+	if n.death == nil {
+		return !n.runs // it has left
+	}
 	found := n.death.Verdicts.Last() != None || len(n.death.Verdicts.By) == 0 && len(n.prejudged) > 0
 	all := found && (!w.seen || n.death.Suspicions.Last() != None)
 	return all && w.now()-n.changed >= hold

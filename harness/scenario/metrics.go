@@ -26,7 +26,11 @@ func (m *metrics) receive(_ time.Time, e timeline.Event) {
 	countsAtEnd := []timeline.Verb{timeline.Add, timeline.Heal, timeline.Reunite}
 	switch e := e.(type) {
 	case timeline.Began:
-		if e.Verb != timeline.Leave && !slices.Contains(countsAtEnd, e.Verb) {
+		if e.Verb == timeline.Leave {
+			for _, node := range e.Nodes {
+				m.watcher.Leaves(m.cluster.Address(node))
+			}
+		} else if !slices.Contains(countsAtEnd, e.Verb) {
 			m.update(e.Nodes, &e.Before)
 		}
 	case timeline.Ended:
