@@ -8,6 +8,7 @@ import (
 	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/gossipnode/process"
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/viewer"
@@ -26,10 +27,17 @@ type narratedNode struct {
 	known []protocol.Endpoint
 	spare []protocol.Endpoint // the slice is reused for the next value of known
 	begun bool                // the protocol has handled an event
+
+	// due is the round that was next before the current step. Its Target is empty once it has been called.
+	due protocol.Round
+	// view has the statuses that have been reported, and members their source. Both are for nodes without a monitor.
+	view    harness.View
+	members []agreement.Member
 }
 
 func (c *Narrator) node(l Life, p *process.Machine) *narratedNode {
 	n := &narratedNode{cluster: c, stream: c.stream, life: l, process: p, calls: map[uint64]uint64{}}
+	n.view = harness.View{}
 	p.Observe(n.observe)
 	return n
 }
@@ -48,6 +56,9 @@ func (n *narratedNode) Step(now time.Time, ev machine.Event) []machine.Effect {
 			delete(n.calls, ev.ID)
 			n.put(viewer.CallEnd{ID: call, How: outcome(ev.Error)})
 		}
+	}
+	if node := n.process.Node(); node != nil {
+		n.due, _ = node.NextRound()
 	}
 	effects := n.process.Step(now, ev)
 	for _, e := range effects {
@@ -84,6 +95,9 @@ func (n *narratedNode) send(c machine.Call, m gossip.Message) {
 	if next, ok := n.process.Node().NextRound(); ok {
 		s.Round = next.Number - 1
 	}
+	if s.Round == n.due.Number && c.To == n.due.Target {
+		s.Scheduled, n.due.Target = true, ""
+	}
 	n.calls[c.ID] = s.ID
 	n.put(s)
 }
@@ -113,19 +127,26 @@ func (n *narratedNode) observe(now time.Time, ev protocol.Event, effects []proto
 			n.put(viewer.Decision{Node: n.self, Of: n.self})
 		}
 	}
+	run := n.stream.Run()
 	for _, e := range effects {
 		switch e := e.(type) {
 		case protocol.OpinionChanged:
+			if run.Votes {
+				continue // the gossip protocol's timeouts lead to no verdict
+			}
 			n.put(viewer.Opinion{
 				Node: n.self, Of: n.stream.Node(n.now, e.Peer), Suspect: e.Suspected, Why: string(e.Reason),
 			})
 		case protocol.Noted:
 			n.put(viewer.Note{Node: n.self, Of: n.stream.Node(n.now, e.Peer), Text: e.Text})
 		case protocol.Decided:
-			if e.Kind == agreement.Failed || e.Kind == agreement.Returned {
+			if !run.Alone && (e.Kind == agreement.Failed || e.Kind == agreement.Returned) {
 				n.put(viewer.Decision{Node: n.self, Of: n.stream.Node(n.now, e.Node), Failed: e.Kind == agreement.Failed})
 			}
 		}
+	}
+	if run.Alone {
+		n.compareStatuses()
 	}
 }
 

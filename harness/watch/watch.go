@@ -8,6 +8,7 @@ package watch
 import (
 	"time"
 
+	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/process"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/gossip"
@@ -122,7 +123,8 @@ func About(p protocol.Parameters, nodes int) viewer.Run {
 		Version: viewer.Version, Protocol: p.Protocol.Name, Rules: feed.Rules(p.Protocol.Name), Messages: true,
 		Heartbeat: viewer.Seconds(p.Timing.Heartbeat), Gossip: viewer.Seconds(p.Timing.Gossip),
 		Fail: viewer.Seconds(p.Timing.Fail), Freshness: p.Freshness.String(), Aligned: p.Aligned,
-		Speed: float64(p.Protocol.DefaultTiming().Heartbeat) / float64(p.Timing.Heartbeat),
+		Adaptive: p.Detector.Rule == detector.Phi,
+		Speed:    float64(p.Protocol.DefaultTiming().Heartbeat) / float64(p.Timing.Heartbeat),
 	}
 	if p.Protocol.Hearsay != nil {
 		about.Bound = viewer.Seconds(p.DetectionBound(max(nodes, 1), 1))

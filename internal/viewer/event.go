@@ -48,6 +48,14 @@ type (
 		Alone     bool    `json:"alone,omitempty"` // there is no monitor: cells and verdicts are the nodes' own
 		// Ahead is true if the events come faster than their times say. A page then plays them.
 		Ahead bool `json:"ahead,omitempty"`
+		// Faults says how complete the stream's [Faults] events are. It is empty if the source knows of no faults.
+		Faults Coverage `json:"faults,omitempty"`
+		// Votes is true if there is no monitor and the nodes vote. Their opinions then follow from unanswered calls.
+		Votes bool `json:"votes,omitempty"`
+		// Blind is true if the suspicions that came before the verdicts were not recorded.
+		Blind bool `json:"blind,omitempty"`
+		// Adaptive is true if the nodes learn their timeouts, so that T_fail does not tell when a suspicion is due.
+		Adaptive bool `json:"adaptive,omitempty"`
 	}
 	// Settings are the settings that the nodes have reported. They replace those in Run.
 	Settings struct {
@@ -80,12 +88,31 @@ type (
 		Node *int   `json:"node,omitempty"`
 		Life int    `json:"life"` // number of the process's starts, from 1
 	}
-	// Act is an action of the harness or of a person. What is kill, interrupt, restart, pause, resume, partition,
-	// cut, heal, loss, add, menu, or mark for a note on the timeline.
+	// Act is an action of the harness or of a person.
 	Act struct {
+		// What is the kind of action. On processes: kill, interrupt, leave, restart, pause, resume or add. On the whole
+		// network: partition, loss or heal. On links: cut, drop (a share of the messages), calls or mend. The rest are
+		// menu, other (see Command), undo (the previous action was refused), and mark for a note on the timeline.
 		What  string `json:"what"`
 		Nodes []int  `json:"nodes,omitempty"`
 		Text  string `json:"text,omitempty"`
+		// Verb refines What. A kill can be "unplug", and a heal can be "reunite", which ends only the partition.
+		Verb string `json:"verb,omitempty"`
+		// Command is the script's line.
+		Command string `json:"command,omitempty"`
+		// From and To name the processes at the ends of the links.
+		From []string `json:"from,omitempty"`
+		To   []string `json:"to,omitempty"`
+	}
+	// Faults lists all faults in force, and replaces the earlier list. It comes just before the [Act] that causes it.
+	Faults struct {
+		// Down has the processes that do not run, by name. Each is killed, unplugged, paused or left.
+		Down map[string]string `json:"down,omitempty"`
+		// Groups has the groups that a partition cuts off. All other processes form one more group.
+		Groups [][]string `json:"groups,omitempty"`
+		Links  []Link     `json:"links,omitempty"`
+		// Loss is the fraction of all messages between nodes that is lost.
+		Loss float64 `json:"loss,omitempty"`
 	}
 	// Groups lists the groups of the partition that begins next, if it has several. Processes are
 	// listed by name, because the monitor can be one of them.
@@ -99,6 +126,8 @@ type (
 		To      int    `json:"to"`
 		Message string `json:"m"`
 		Round   int64  `json:"round,omitempty"`
+		// Scheduled is true for the call that the protocol's schedule prescribes for this round.
+		Scheduled bool `json:"scheduled,omitempty"`
 	}
 	// CallEnd reports the outcome of a call.
 	CallEnd struct {
@@ -132,6 +161,12 @@ type (
 		Of     int  `json:"of"`
 		Failed bool `json:"failed"`
 	}
+	// Status reports a change in the view of a node that has no monitor. The cluster's verdicts follow from these.
+	Status struct {
+		Node   int    `json:"node"`
+		Of     int    `json:"of"`
+		Status string `json:"status"` // alive, suspected, failed, left or unknown
+	}
 	// Note reports how a node's detector explains its opinion of another node.
 	Note struct {
 		Node int    `json:"node"`
@@ -163,7 +198,8 @@ type (
 		Node int    `json:"node"`
 		Text string `json:"text"` // empty: nothing any more
 	}
-	// Verdict reports that the monitor has declared a node failed, or has withdrawn that.
+	// Verdict reports that the monitor has declared a node failed, or has withdrawn that. Without a monitor, a
+	// node has failed when all nodes that have a [Voice] and know of it have given it up.
 	Verdict struct {
 		Node   int   `json:"node"`
 		Failed bool  `json:"failed"`
@@ -197,6 +233,23 @@ type (
 		Text     string   `json:"text,omitempty"`
 		Measures []Figure `json:"measures,omitempty"`
 	}
+)
+
+// Link is a fault in one direction between two processes.
+type Link struct {
+	From  string  `json:"from"`
+	To    string  `json:"to"`
+	Loss  float64 `json:"loss,omitempty"`  // fraction of the messages; 1: the link is cut
+	Calls string  `json:"calls,omitempty"` // what happens to calls, but not to responses: drop, refuse or hang
+}
+
+// Coverage says which faults a stream reports.
+type Coverage string
+
+// The coverages. Earlier releases did not record all kinds of action.
+const (
+	AllFaults  Coverage = "all"
+	SomeFaults Coverage = "some"
 )
 
 // Return says which nodes know that a failed node is back.
@@ -258,6 +311,8 @@ func (Machines) kind() string { return "machines" }
 func (Gone) kind() string     { return "gone" }
 func (Start) kind() string    { return "start" }
 func (Act) kind() string      { return "act" }
+func (Faults) kind() string   { return "faults" }
+func (Status) kind() string   { return "status" }
 func (Groups) kind() string   { return "groups" }
 func (Send) kind() string     { return "send" }
 func (CallEnd) kind() string  { return "end" }

@@ -39,10 +39,14 @@ func examples() (times []time.Duration, events []viewer.Event) {
 	add(3.204, viewer.CallEnd{ID: 17, How: viewer.OK})
 	add(4.1, viewer.Beat{Node: 1})
 	add(4.1, viewer.Voice{Node: 1, Eligible: true})
+	add(8, viewer.Faults{
+		Down: map[string]string{"node8": "killed"}, Links: []viewer.Link{{From: "node1", To: "node2", Loss: 1}},
+	})
 	add(8, viewer.Act{What: "kill", Nodes: []int{7}, Text: "node8"})
 	add(9, viewer.Groups{Groups: [][]string{{"node1", "monitor"}, {"node2", "node3"}}})
 	add(18.5, viewer.Opinion{Node: 1, Of: 7, Suspect: true, Why: "silent"})
 	add(18.5, viewer.Decision{Node: 1, Of: 7, Failed: true})
+	add(18.5, viewer.Status{Node: 1, Of: 7, Status: "failed"})
 	add(18.5, viewer.Note{Node: 1, Of: 7, Text: "6 questions are unanswered"})
 	add(18.51, viewer.Cell{By: 1, Of: 7, Suspect: true})
 	add(20, viewer.Trouble{Node: 5, Text: "reaches no peer"})

@@ -13,10 +13,11 @@ import (
 	"net/http"
 )
 
-// The page starts in app.js, and state.js follows the events. Its sentences are in headline.js, verdict.js, why.js and
-// words.js, and its figures in cluster.js, matrix.js and timeline.js. The course has course.js (steps), theatre.js (the
-// run), sandbox.js (free play), and rule.js, score.js and workshop.js (the student's rule). Both draw a cluster with
-// picture.js; looks.js and lenses.js decide what it shows of each node.
+// The page starts in app.js, and state.js follows the events. Its sentences are in headline.js (with outages.js and
+// network.js), verdict.js, why.js and words.js, and its figures in cluster.js, matrix.js and timeline.js.
+// The course has course.js (steps), theatre.js (the run), sandbox.js (free play), and rule.js, score.js and
+// workshop.js (the student's rule). Both draw a cluster with picture.js; looks.js and lenses.js decide what it shows of
+// each node.
 //
 //go:embed assets
 var embedded embed.FS
@@ -80,8 +81,9 @@ type LabControl struct {
 	Acts      []string `json:"acts"` // actions that this cluster supports
 	Scripts   []Script `json:"scripts"`
 	Protocols []string `json:"protocols"`
-	Settings  []string `json:"settings,omitempty"` // further settings of a new cluster: fail, delay, drift
-	Beside    string   `json:"beside,omitempty"`   // page with two clusters, or from there with one
+	Settings  []string `json:"settings,omitempty"`  // further settings of a new cluster: fail, delay, drift
+	MostNodes int      `json:"mostNodes,omitempty"` // limit for the act add
+	Beside    string   `json:"beside,omitempty"`    // page with two clusters, or from there with one
 }
 
 // Script is a scenario with its name.

@@ -15,7 +15,7 @@ import (
 // untyped are the scripts without JSDoc types. All others must pass tsc and eslint.
 var untyped = strings.Fields(`
 	acts.js address.js app.js calls.js chronicle.js colours.js controls.js course.js dom.js episode.js
-	headline.js history.js lenses.js matrix.js panels.js picture.js player.js plots.js prediction.js prose.js
+	history.js lenses.js matrix.js panels.js picture.js player.js plots.js prediction.js prose.js
 	results.js ring.js seats.js settings.js source.js state.js surface.js theatre.js timeline.js view.js why.js
 	words.js`)
 

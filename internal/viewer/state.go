@@ -18,6 +18,7 @@ type State struct {
 	Eligible map[int]bool  // eligible observers only
 	Failed   map[int]Verdict
 	Troubles map[int]Trouble
+	Faults   *Faults // nil: none were reported
 	Deaf     string
 	Away     string
 	Case     Case // running test case; Number 0: none
@@ -64,6 +65,8 @@ func (s *State) Put(at time.Duration, e Event) {
 		s.Nodes[e.Index] = e
 	case Machines:
 		s.Machines = e.Machines
+	case Faults:
+		s.Faults = &e
 	case Gone:
 		s.forget(e.Node)
 	case Start:
@@ -176,6 +179,9 @@ func (s *State) Restate(put func(at time.Duration, e Event)) {
 	}
 	if s.Machines != nil {
 		tell(Machines{Machines: s.Machines})
+	}
+	if s.Faults != nil {
+		tell(*s.Faults)
 	}
 	for _, c := range s.Results {
 		tell(c)

@@ -17,6 +17,7 @@ type Stream struct {
 	index map[gossip.Address]int
 	nodes []Node
 	calls uint64
+	run   Run
 }
 
 // NewStream returns a stream that passes each event to put, in order.
@@ -26,9 +27,15 @@ func NewStream(put func(at time.Duration, e Event)) *Stream {
 
 // Put adds an event. If at is before the time of an earlier event, that time is used.
 func (s *Stream) Put(at time.Duration, e Event) {
+	if run, ok := e.(Run); ok {
+		s.run = run
+	}
 	s.at = max(s.at, at)
 	s.put(s.at, e)
 }
+
+// Run returns the stream's description of its run.
+func (s *Stream) Run() Run { return s.run }
 
 // Name returns the index of a node. If the node is new, Name adds it with the given name.
 func (s *Stream) Name(at time.Duration, a gossip.Address, name string) int {

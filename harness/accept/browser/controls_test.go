@@ -79,7 +79,7 @@ func ownFaults(ctx context.Context, t *testing.T, address string) {
 	playUntil(ctx, t, failed("3"))
 	tap(ctx, t, `[data-part="mend"]`)
 	playUntil(ctx, t, failed(""))
-	await(ctx, t, "the loss goes on", `gossip.course.theatre.episode.history.head.loss === '20%'`)
+	await(ctx, t, "the loss goes on", `gossip.course.theatre.episode.history.head.faults.loss === 0.2`)
 }
 
 // beginsWithTheLesson checks that phi has learnt as much in the student's own cluster as in the lesson's run.

@@ -140,7 +140,8 @@ func unknownTimes(ctx context.Context, t *testing.T, _ *simulated) {
 		{"t":22,"k":"verdict","node":7,"failed":true}
 		{"t":23,"k":"verdict","node":7,"failed":false}
 		{"t":24,"k":"verdict","node":6,"failed":true}
-		{"t":25,"k":"act","what":"kill","nodes":[6]}`...)
+		{"t":25,"k":"faults","down":{"node7":"killed"}}`...)
+	stream = bytes.Replace(stream, []byte(`"faults":"all"`), []byte(`"faults":"some"`), 1)
 	visit(ctx, t, serveStream(t, stream)+"#panel=node")
 	for at, want := range map[float64]string{
 		22: "node8 was declared failed. The time of its last heartbeat is not known.",

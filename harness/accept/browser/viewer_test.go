@@ -144,6 +144,9 @@ func TestViewer(t *testing.T) {
 		{"legend without a monitor", legendOfTheMonitor},
 		{"opened after the first death", openedLate},
 		{"faster", func(ctx context.Context, t *testing.T, _ *simulated) { faster(ctx, t, runLab(t)) }},
+		{"situations", situationsAreTold},
+		{"one node is cut off", callsEndAtTheCut},
+		{"runs of releases", releasedRunsOpen},
 		{"page of a file", pageOfAFile},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -552,7 +555,7 @@ func nodesOwnWord(ctx context.Context, t *testing.T, run *simulated) {
 	await(ctx, t, "the tip of the ring says why", `gossip.views[0].nodeText(2).includes('reaches no peer')`)
 	l.hub.Put(last, viewer.Trouble{Node: 2})
 	await(ctx, t, "the mark goes", marked+`.length === 0`)
-	l.hub.Put(last, viewer.Act{What: "partition", Nodes: []int{2}})
+	l.hub.Put(last, viewer.Faults{Groups: [][]string{{"node3"}}})
 	evaluate[bool](ctx, t, `(location.hash = '#node=3', gossip.views[0].panels.show('node'), true)`)
 	await(ctx, t, "a node that is cut off says from whom",
 		`/:5000 · cut off from 7 nodes and the monitor since 1[45]\.\d+ s$/.test(`+shows("node-facts")+`)`)
@@ -679,11 +682,13 @@ func oneOfTwoReturns(ctx context.Context, t *testing.T, _ *simulated) {
 {"t":1,"k":"voice","node":0,"eligible":true}
 {"t":1,"k":"voice","node":1,"eligible":true}
 {"t":1,"k":"voice","node":2,"eligible":true}
+{"t":10,"k":"faults","down":{"node2":"killed","node3":"killed"}}
 {"t":10,"k":"act","what":"kill","nodes":[1,2],"text":"node2 node3"}
 {"t":21,"k":"cell","by":0,"of":1,"suspect":true}
 {"t":21,"k":"verdict","node":1,"failed":true,"by":[0]}
 {"t":22,"k":"cell","by":0,"of":2,"suspect":true}
 {"t":22,"k":"verdict","node":2,"failed":true,"by":[0]}
+{"t":30,"k":"faults","down":{"node2":"killed"}}
 {"t":30,"k":"act","what":"restart","nodes":[2],"text":"node3"}
 {"t":30.1,"k":"start","who":"node3","node":2,"life":2}
 {"t":30.2,"k":"cell","by":2,"of":1,"suspect":true}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"gossiprpc/harness/internal/story"
 	"gossiprpc/harness/sim"
 	"gossiprpc/harness/watch"
 	"gossiprpc/internal/gossip"
@@ -21,17 +22,26 @@ type World struct {
 	*sim.World
 	cluster *watch.Narrator
 	stream  *viewer.Stream
+	actions story.Actions
 }
 
 // New creates a world at virtual time 0. put receives its events. If c.Wrap is set, it
 // wraps the watched machines.
 func New(c sim.Config, put func(at time.Duration, e viewer.Event)) (*World, error) {
 	w := &World{}
-	// Machines start before sim.New returns, but the viewer must learn of the run first.
+	// Machines start before sim.New returns, but the first event needs the world's time.
 	// Early events are therefore held back.
 	var early []viewer.Event
 	hold := func(_ time.Duration, e viewer.Event) { early = append(early, e) }
 	w.stream = viewer.NewStream(func(at time.Duration, e viewer.Event) { hold(at, e) })
+	about := watch.About(c.Parameters, c.Nodes)
+	about.Source, about.Backend, about.Seed, about.Faults = viewer.Simulated, "sim", c.Seed, viewer.AllFaults
+	if c.Alone {
+		about.Alone, about.Votes = true, c.Votes(c.Agree)
+		put = story.NewJury(put).Put
+	}
+	w.stream.Put(0, about)
+	w.actions = story.Actions{Put: w.Tell, Index: w.Index}
 	w.cluster = watch.New(w.stream, c.Protocol)
 	wrap := c.Wrap
 	c.Wrap = func(l sim.Life, m machine.Machine) machine.Machine {
@@ -45,11 +55,8 @@ func New(c sim.Config, put func(at time.Duration, e viewer.Event)) (*World, erro
 	if w.World, err = sim.New(c); err != nil {
 		return nil, err
 	}
-	about := watch.About(c.Parameters, c.Nodes)
-	about.Source, about.Backend, about.Seed = viewer.Simulated, "sim", c.Seed
 	about.Start = w.Now().Format(time.RFC3339Nano)
-	hold = put
-	w.stream.Put(0, about)
+	hold, early[0] = put, about
 	for _, e := range early {
 		w.stream.Put(0, e)
 	}
@@ -71,8 +78,8 @@ func (w *World) at(time.Time) time.Duration {
 	return w.Elapsed()
 }
 
-// Act reports an action that is about to happen to the named processes. If text is empty,
-// the names stand in for it.
+// Act reports an action that is about to happen to the named processes, and the faults that result.
+// If text is empty, the names stand in for it.
 func (w *World) Act(what string, names []string, text string) {
 	a := viewer.Act{What: what, Text: text}
 	if text == "" {
@@ -83,6 +90,10 @@ func (w *World) Act(what string, names []string, text string) {
 			a.Nodes = append(a.Nodes, i)
 		}
 	}
+	if len(names) > 0 {
+		text = strings.Join(names, " ")
+	}
+	w.actions.Follow(viewer.Act{What: what, Text: text})
 	w.Tell(a)
 }
 

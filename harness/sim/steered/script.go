@@ -2,6 +2,7 @@ package steered
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"iter"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/story"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
 	"gossiprpc/harness/sim/shown"
@@ -47,6 +49,8 @@ type play struct {
 	wait time.Duration // rest of the current wait
 	out  scenario.Outcome
 	err  error
+
+	actions story.Actions
 }
 
 // script ends the current cluster and starts a script instead.
@@ -143,7 +147,7 @@ func (s stage) Start(ctx context.Context, spec harness.ClusterSpec) (harness.Clu
 			if err != nil {
 				return nil, err
 			}
-			s.c.world = w
+			s.c.world, s.c.play.actions = w, story.Actions{Put: w.Tell, Index: w.Index}
 			return w.World, nil
 		},
 		Pass: s.pass,
@@ -155,11 +159,12 @@ func (c *Simulator) note(line []byte) {
 	if c.world == nil {
 		return
 	}
-	e, err := replay.Happened(line, c.world.Index)
-	if err != nil {
-		e = viewer.Log{Who: "harness", Text: err.Error()}
+	var l story.Line
+	err := json.Unmarshal(line, &l)
+	if err == nil {
+		err = c.play.actions.Read(l)
 	}
-	if e != nil {
-		c.world.Tell(e)
+	if err != nil {
+		c.world.Tell(viewer.Log{Who: "harness", Text: err.Error()})
 	}
 }

@@ -75,7 +75,7 @@ func control(c *liveCluster, token string) (http.Handler, error) {
 	}
 	lab := &viewer.LabControl{
 		Act: "act", Header: tokenHeader, Token: token, Acts: actsOn(c.options.Backend, c.paced),
-		Protocols: protocol.Choices(), Scripts: scripts,
+		Protocols: protocol.Choices(), Scripts: scripts, MostNodes: MostNodes,
 	}
 	page, err := withAuthors(viewer.PageConfig{Streams: []viewer.Feed{{SSE: "events"}}, Lab: lab})
 	if err != nil {

@@ -142,6 +142,7 @@ func sitePage(name string, protocols []string) ([]byte, error) {
 	c := viewer.PageConfig{Lab: &viewer.LabControl{
 		Acts: steered.Acts(), Protocols: protocol.Choices(), Settings: []string{"fail", "delay", "drift"},
 		Beside: map[string]string{alonePage: besidePage, besidePage: alonePage + "#seed=1"}[name], Scripts: scripts,
+		MostNodes: steered.MostNodes,
 	}}
 	if name != besidePage {
 		if c.Course, err = tutorial.Lessons(); err != nil {

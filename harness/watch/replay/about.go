@@ -12,6 +12,7 @@ import (
 
 	"gossiprpc/gossipnode/process"
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/internal/story"
 	"gossiprpc/harness/watch"
 	"gossiprpc/internal/recording"
 	"gossiprpc/internal/viewer"
@@ -19,7 +20,8 @@ import (
 
 // about describes the run as far as its flight records and the harness's diary tell. If no record
 // names the protocol, the returned Spec is zero.
-func (r *Run) about(d clusterDetail) (viewer.Run, protocol.Spec, error) {
+func (r *Run) about(diary *diary) (viewer.Run, protocol.Spec, error) {
+	d := diary.cluster
 	p := protocol.Parameters{Timing: protocol.DefaultTiming(), Aligned: true}
 	if d.Timing != (protocol.Timing{}) {
 		p.Timing = d.Timing // nodes that the user wrote have no records that could tell
@@ -40,6 +42,10 @@ func (r *Run) about(d clusterDetail) (viewer.Run, protocol.Spec, error) {
 	}
 	about := watch.About(p, max(nodes, len(d.Addresses)))
 	about.Alone = !served && p.Protocol.Name != "" // nodes name a protocol only if they have no provider
+	about.Votes = about.Alone && story.Votes(p.Protocol)
+	if about.Faults = viewer.SomeFaults; diary.first.Action != nil {
+		about.Faults = viewer.AllFaults
+	}
 	about.Backend, about.Seed = d.Backend, d.Seed
 	about.Start = cmp.Or(d.Began, r.start).Format(time.RFC3339Nano)
 	about.Script, about.Name = string(script), filepath.Base(r.folder)

@@ -14,6 +14,7 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/history"
+	"gossiprpc/harness/internal/story"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/recording"
 	"gossiprpc/internal/viewer"
@@ -25,14 +26,6 @@ const diaryName = "events.jsonl"
 // verdictName is the name of the file with the verdict. The harness writes it when the run has
 // ended.
 const verdictName = "verdict.json"
-
-// happening is a line of the diary: an action or an observation of the harness.
-type happening struct {
-	At     float64         `json:"at_s"` // since the cluster's start, on the cluster's clock
-	Time   time.Time       `json:"time"` // wall-clock time at which the line was written
-	Event  string          `json:"event"`
-	Detail json.RawMessage `json:"detail"`
-}
 
 // clusterDetail is the detail of the diary's first line, which describes the cluster.
 type clusterDetail struct {
@@ -54,6 +47,7 @@ func (c clusterDetail) began(l *life) bool {
 
 // diary reads a run's diary. The first line describes the cluster.
 type diary struct {
+	first   story.Line
 	cluster clusterDetail
 	file    *os.File // nil if the run has no diary
 	lines   *bufio.Reader
@@ -79,7 +73,7 @@ func (r *Run) openDiary() (*diary, error) {
 		err = fmt.Errorf("%s, line 1: %q, want cluster", diaryName, h.Event)
 	}
 	if err == nil {
-		err = json.Unmarshal(h.Detail, &d.cluster)
+		d.first, err = h, json.Unmarshal(h.Detail, &d.cluster)
 	}
 	if err != nil {
 		d.close()
@@ -91,8 +85,8 @@ func (d *diary) close() { closeQuietly(d.file) }
 
 // next returns the next line. It returns io.EOF after the last complete line. If the run is still
 // going on, a later call may return more.
-func (d *diary) next() (happening, error) {
-	var h happening
+func (d *diary) next() (story.Line, error) {
+	var h story.Line
 	line, err := d.lines.ReadBytes('\n')
 	d.partial = append(d.partial, line...)
 	if err != nil {
@@ -106,8 +100,8 @@ func (d *diary) next() (happening, error) {
 	return h, nil
 }
 
-// when returns the time of a happening since the run's first event.
-func (r *Run) when(c clusterDetail, h happening) time.Duration {
+// when returns the time of a line since the run's first event.
+func (r *Run) when(c clusterDetail, h story.Line) time.Duration {
 	wall := h.Time
 	if !c.Began.IsZero() {
 		wall = c.Began.Add(time.Duration(h.At * float64(time.Second)))
@@ -119,74 +113,11 @@ func (r *Run) when(c clusterDetail, h happening) time.Duration {
 // observations, which the viewer does not show. index returns the index of the node with the given
 // name.
 func Happened(line []byte, index func(name string) (int, bool)) (viewer.Event, error) {
-	var h happening
+	var h story.Line
 	if err := json.Unmarshal(line, &h); err != nil {
 		return nil, fmt.Errorf("%s: %w", diaryName, err)
 	}
-	return h.event(index)
-}
-
-// event converts a happening to an event for the viewer. It returns nil for observations.
-func (h happening) event(index func(name string) (int, bool)) (viewer.Event, error) {
-	switch h.Event {
-	case "kill", "interrupt", "restart", "pause", "resume", "partition", "cut":
-		var names []string
-		err := json.Unmarshal(h.Detail, &names)
-		return viewer.Act{What: h.Event, Text: strings.Join(names, " "), Nodes: indices(names, index)}, err
-	case "groups":
-		var e viewer.Groups
-		err := json.Unmarshal(h.Detail, &e.Groups)
-		return e, err
-	case "machines":
-		return h.machines(index)
-	case "add":
-		var names []string
-		err := json.Unmarshal(h.Detail, &names)
-		return viewer.Act{What: h.Event, Text: strings.Join(names, " ")}, err
-	case "heal":
-		return viewer.Act{What: h.Event}, nil
-	case "loss":
-		var share float64
-		err := json.Unmarshal(h.Detail, &share)
-		return viewer.Act{What: h.Event, Text: fmt.Sprintf("%g%%", 100*share)}, err
-	case "menu", "mark":
-		var line string
-		err := json.Unmarshal(h.Detail, &line)
-		return viewer.Act{What: h.Event, Text: line}, err
-	case "wrong":
-		var text string
-		err := json.Unmarshal(h.Detail, &text)
-		return viewer.Log{Who: "harness", Text: text}, err
-	case "calm":
-		return viewer.Act{What: "mark", Text: "a calm begins"}, nil
-	case "joined":
-		return viewer.Act{What: "mark", Text: "all have heard of each other"}, nil
-	}
-	return nil, nil
-}
-
-// machines returns the list of machines for the viewer.
-func (h happening) machines(index func(name string) (int, bool)) (viewer.Event, error) {
-	var all []struct {
-		Name  string   `json:"name"`
-		Nodes []string `json:"nodes"`
-	}
-	err := json.Unmarshal(h.Detail, &all)
-	e := viewer.Machines{Machines: make([]viewer.Machine, len(all))}
-	for i, m := range all {
-		e.Machines[i] = viewer.Machine{Name: m.Name, Nodes: append([]int{}, indices(m.Nodes, index)...)}
-	}
-	return e, err
-}
-
-// indices returns the indices of those names that belong to nodes.
-func indices(names []string, index func(name string) (int, bool)) (all []int) {
-	for _, name := range names {
-		if i, ok := index(name); ok {
-			all = append(all, i)
-		}
-	}
-	return all
+	return h.Untyped(index)
 }
 
 // readEnd reads the harness's verdict on the run. The result is empty if there is no verdict.

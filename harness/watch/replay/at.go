@@ -82,7 +82,7 @@ func (k *knowledge) take(at time.Duration, e viewer.Event) {
 		k.judge(e)
 	}
 	if at <= k.when {
-		k.end = k.fate
+		k.end = k.fate()
 	}
 }
 
@@ -155,13 +155,13 @@ func (k *knowledge) printNode(out io.Writer) error {
 		h := k.heard[of]
 		heard := h.at - h.age
 		suspected := "no"
-		if !k.run.Rules.Own { // else T_fail is not the limit
+		if !k.run.Rules.Own && !k.run.Votes && !k.run.Adaptive { // else T_fail is not the limit
 			suspected = "due at " + seconds(heard+time.Duration(k.run.Fail*float64(time.Second)))
 		}
 		if o := k.suspects[of]; o.Suspect {
 			suspected = "since " + o.String()
-		} else if k.run.Note == retoldBlind || k.run.Note == retoldAlone && !slices.Contains(k.others, monitorName) {
-			suspected = "not recorded" // opinions come from the monitor's record
+		} else if k.run.Blind || k.run.Note == retoldAlone && !slices.Contains(k.others, monitorName) {
+			suspected = "not recorded"
 		}
 		fmt.Fprintf(table, "%s\t%d\t%d\t%s\t%s\t%s\n", k.nodes[of].Name, h.generation, h.heartbeat, seconds(heard),
 			k.through(of, h), suspected)

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"gossiprpc/harness/internal/story"
 	"gossiprpc/internal/viewer"
 )
 
@@ -14,18 +15,22 @@ const monitorName = "monitor"
 
 // cast has the processes in a story, and the fate of the process that the user asked about.
 type cast struct {
-	asked  string // name or address of that process
-	node   int    // index of the node; -1: the process is not a node
-	fate   string // the last action on the process that is still in effect, such as "killed at 48.000 s"
+	asked string // name or address of that process
+	node  int    // index of the node; -1: the process is not a node
+	// fates has the faults in force that affect the process, the gravest first.
+	fates  []fate
 	run    viewer.Run
 	nodes  []viewer.Node
 	on     viewer.Machines // the machines that run the nodes
 	others []string        // names of the monitor and the provider, if they are in the story
 }
 
-// fates are the actions that stop a process or cut it off, with their descriptions.
-var fates = map[string]string{
-	"kill": "killed", "interrupt": "interrupted", "pause": "paused", "partition": "cut off", "cut": "cut off one way",
+// fate is a fault that affects a process, such as "killed".
+type fate struct {
+	what  string
+	since time.Duration
+	// text describes the fault with its time.
+	text string
 }
 
 func (c *cast) take(at time.Duration, e viewer.Event) {
@@ -46,16 +51,47 @@ func (c *cast) take(at time.Duration, e viewer.Event) {
 			c.others = append(c.others, e.Who)
 		}
 		if e.Who == c.name() {
-			c.fate = ""
+			c.fates = slices.DeleteFunc(c.fates, func(f fate) bool {
+				return !strings.HasPrefix(f.what, "cut off") && at > f.since+story.Instant
+			})
 		}
+	case viewer.Faults:
+		c.follow(at, e)
 	case viewer.Act:
-		switch mine := slices.Contains(strings.Fields(e.Text), c.name()); {
-		case mine && fates[e.What] != "":
-			c.fate = fates[e.What] + " at " + seconds(at) + c.together(e.Nodes)
-		case mine && e.What == "resume", e.What == "heal" && strings.HasPrefix(c.fate, "cut off"):
-			c.fate = ""
+		if len(c.fates) > 0 && c.fates[0].since == at && slices.Contains(strings.Fields(e.Text), c.name()) {
+			f := &c.fates[0]
+			if f.text = f.what; e.What == "interrupt" {
+				f.text = "interrupted"
+			}
+			f.text += " at " + seconds(at) + c.together(e.Nodes)
 		}
 	}
+}
+
+// follow updates the fates.
+func (c *cast) follow(at time.Duration, faults viewer.Faults) {
+	name, before := c.name(), c.fates
+	c.fates = nil
+	add := func(what string, holds bool) {
+		if i := slices.IndexFunc(before, func(f fate) bool { return f.what == what }); holds && i >= 0 {
+			c.fates = append(c.fates, before[i])
+		} else if holds {
+			c.fates = append(c.fates, fate{what, at, what + " at " + seconds(at)})
+		}
+	}
+	add(strings.Replace(faults.Down[name], "left", "told to leave", 1), faults.Down[name] != "")
+	add("cut off", slices.Contains(slices.Concat(faults.Groups...), name))
+	add("cut off one way", slices.ContainsFunc(faults.Links, func(l viewer.Link) bool {
+		return l.Loss == 1 && (l.From == name || l.To == name)
+	}))
+}
+
+// fate describes the gravest fault that affects the process, such as "killed at 48.000 s". It is "" if there is none.
+func (c *cast) fate() string {
+	if len(c.fates) == 0 {
+		return ""
+	}
+	return c.fates[0].text
 }
 
 // together says that an action hit all nodes of the process's machine. It returns "" if it did not,

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/internal/story"
 	"gossiprpc/harness/watch"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
@@ -53,7 +54,7 @@ func (r *Run) retell(ctx context.Context, put Put) error {
 		return err
 	}
 	defer d.close()
-	about, spec, err := r.about(d.cluster)
+	about, spec, err := r.about(d)
 	if err != nil {
 		return err
 	}
@@ -61,7 +62,7 @@ func (r *Run) retell(ctx context.Context, put Put) error {
 	if d.file == nil {
 		about.Note = retoldAlone
 	} else if about.Alone {
-		about.Note = retoldBlind
+		about.Note, about.Blind = retoldBlind, true
 	}
 	f := &facts{
 		spec: spec, run: about, start: r.start, state: viewer.NewState(),
@@ -320,15 +321,17 @@ func (f *facts) voices(now time.Duration) {
 
 // saw reports the monitor's verdicts that the harness has observed, and the test cases that it has
 // started or cancelled at the menu.
-func (f *facts) saw(at time.Duration, h happening, index func(name string) (int, bool)) error {
+func (f *facts) saw(at time.Duration, h story.Line, index func(name string) (int, bool)) error {
 	switch h.Event {
 	case "declared dead", "declared alive":
 		var names []string
 		if err := json.Unmarshal(h.Detail, &names); err != nil {
 			return err
 		}
-		for _, of := range indices(names, index) {
-			f.verdict(at, of, h.Event == "declared dead")
+		for _, name := range names {
+			if of, ok := index(name); ok {
+				f.verdict(at, of, h.Event == "declared dead")
+			}
 		}
 	case "menu":
 		var line string

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -75,10 +76,24 @@ func TestOldRunsGiveTheirOwnAnswers(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if diff := cmp.Diff(string(want), why(t, run, "node4")+at(t, run, time.Hour, "node1")); diff != "" {
+		then, now := string(want), why(t, run, "node4")+at(t, run, time.Hour, "node1")
+		if strings.Contains(run, "library") {
+			if strings.Count(now, "not recorded") != 5 {
+				t.Errorf("%s: want no suspicion in any of the five rows:\n%s", run, now)
+			}
+			then, now = withoutSuspicions(then), withoutSuspicions(now)
+		}
+		if diff := cmp.Diff(then, now); diff != "" {
 			t.Errorf("%s: then -, now +:\n%s", run, diff)
 		}
 	}
+}
+
+// withoutSuspicions returns the sorted lines of an answer, up to the column of suspicions. For nodes that vote, these
+// releases stored the gossip protocol's timeouts, which lead to no verdict.
+func withoutSuspicions(answer string) string {
+	answer = regexp.MustCompile(`(\(gossip\)|suspects it since|by then).*`).ReplaceAllString(answer, "$1")
+	return strings.Join(slices.Sorted(strings.Lines(answer)), "")
 }
 
 // withoutStory returns a copy of a run under other rules that has only its records, and the harness's notes.

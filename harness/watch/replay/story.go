@@ -5,7 +5,6 @@ import (
 	"bytes"
 	"compress/gzip"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -14,7 +13,6 @@ import (
 	"time"
 
 	"gossiprpc/internal/viewer"
-	"gossiprpc/monitor/feed"
 )
 
 // StoryFile is the name of the file with a run's story in the run's folder. The story is the event
@@ -117,39 +115,25 @@ func (s *Story) tell(ctx context.Context, out *lineWriter) error {
 	return s.run.retell(ctx, out.put)
 }
 
-// copyStory copies the lines unchanged. In this way, events and fields that this program does not
-// know also reach the reader.
+// copyStory writes the lines of a story's file.
 func copyStory(out *lineWriter, path string) error {
 	f, lines, line, err := openLines(path)
 	if err != nil {
 		return fmt.Errorf("%s: %w", StoryFile, err)
 	}
 	defer closeQuietly(f)
-	for line = withRules(line); ; {
-		out.copy(line)
-		next, err := lines.ReadBytes('\n')
-		if errors.Is(err, io.EOF) && len(next) == 0 {
+	u, err := beginUpgrade(out, line)
+	for err == nil {
+		var next []byte
+		if next, err = lines.ReadBytes('\n'); errors.Is(err, io.EOF) && len(next) == 0 {
 			return nil
 		}
-		if err != nil {
-			out.last, _, _ = viewer.ReadLine(line) // zero if the line is not an event
-			return fmt.Errorf("%s: %w", StoryFile, err)
+		if err == nil {
+			line, err = next, u.copy(next)
 		}
-		line = next
 	}
-}
-
-// withRules adds the description of the protocol to the first line of a story that has none.
-func withRules(first []byte) []byte {
-	_, e, _ := viewer.ReadLine(first) // checkVersion has read it
-	run, _ := e.(viewer.Run)
-	rules := feed.Rules(run.Protocol)
-	head, isObject := bytes.CutSuffix(bytes.TrimSpace(first), []byte("}"))
-	text, err := json.Marshal(rules)
-	if run.Rules.Title != "" || rules.Title == "" || !isObject || err != nil {
-		return first
-	}
-	return fmt.Appendf(head, `,"rules":%s}`+"\n", text)
+	out.last, _, _ = viewer.ReadLine(line) // zero if the line is not an event
+	return fmt.Errorf("%s: %w", StoryFile, err)
 }
 
 func checkVersion(first []byte) error {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/internal/story"
 	"gossiprpc/harness/watch"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
@@ -44,6 +45,8 @@ type show struct {
 	cluster *watch.Narrator
 	facts   *facts // nil: the machines are replayed
 	line    timeline
+	actions story.Actions
+	actedAt time.Duration // time of the diary's current line
 }
 
 // play replays all records and the harness's diary.
@@ -77,12 +80,12 @@ func (s *show) close() {
 
 // begin starts a replay. It describes the run and introduces its nodes.
 func (r *Run) begin(d *diary, source viewer.Source, put Put) (*show, error) {
-	about, spec, err := r.about(d.cluster)
+	about, spec, err := r.about(d)
 	if err != nil {
 		return nil, err
 	}
 	if about.Source = source; about.Alone {
-		put = newJury(put).put
+		put = story.NewJury(put).Put
 	}
 	return r.show(d, about, spec, viewer.NewStream(r.asPrinted(d.cluster, put))), nil
 }
@@ -96,6 +99,7 @@ func (r *Run) asPrinted(d clusterDetail, put Put) Put {
 
 func (r *Run) show(d *diary, about viewer.Run, spec protocol.Spec, stream *viewer.Stream) *show {
 	s := &show{run: r, diary: d, stream: stream, cluster: watch.New(stream, spec)}
+	s.actions = story.Actions{Put: func(e viewer.Event) { stream.Put(s.actedAt, e) }, Index: s.index}
 	s.stream.Put(0, about)
 	names, addresses := r.nodes(d.cluster)
 	s.cluster.Name(0, names, addresses)
@@ -120,6 +124,9 @@ func (r *Run) nodes(d clusterDetail) (names []string, addresses []gossip.Address
 
 // addAll adds the harness's diary and all lives to the timeline.
 func (s *show) addAll() error {
+	if err := s.act(0, s.diary.first); err != nil {
+		return err
+	}
 	if err := s.line.add(-1, s.nextAct); err != nil {
 		return err
 	}
@@ -170,11 +177,9 @@ func (s *show) nextAct() (time.Duration, func() error, error) {
 }
 
 // act replays a line of the diary.
-func (s *show) act(at time.Duration, h happening) error {
-	e, err := h.event(s.index)
-	if e != nil && err == nil {
-		s.stream.Put(at, e)
-	}
+func (s *show) act(at time.Duration, h story.Line) error {
+	s.actedAt = at
+	err := s.actions.Read(h)
 	if s.facts != nil && err == nil {
 		err = s.facts.saw(at, h, s.index)
 	}
@@ -188,7 +193,7 @@ func (s *show) act(at time.Duration, h happening) error {
 func (s *show) index(name string) (int, bool) {
 	for _, l := range s.run.lives {
 		if l.name == name && l.header.Kind == recording.Node {
-			return s.stream.Node(0, l.header.Self), true
+			return s.stream.Name(s.actedAt, l.header.Self, name), true
 		}
 	}
 	if a, ok := s.diary.cluster.Addresses[name]; ok {

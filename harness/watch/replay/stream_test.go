@@ -121,8 +121,11 @@ func TestStreamHasWhatTheHarnessDid(t *testing.T) {
 		if first == nil {
 			first = e
 		}
-		switch e.(type) {
-		case viewer.Machines, viewer.Groups, viewer.Act, viewer.Log, viewer.EndOfRun:
+		switch e := e.(type) {
+		case viewer.Act:
+			got = append(got, fmt.Sprintf("%v {What:%s Nodes:%v Text:%s}",
+				at.Round(time.Second), e.What, e.Nodes, e.Text))
+		case viewer.Machines, viewer.Groups, viewer.Log, viewer.EndOfRun:
 			got = append(got, fmt.Sprintf("%v %+v", at.Round(time.Second), e))
 		}
 	}); err != nil {

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strings"
 	"text/tabwriter"
 	"time"
 
@@ -31,7 +32,7 @@ func (s *Story) Why(ctx context.Context, out io.Writer, name string) error {
 		if c.run.Note == retoldBlind {
 			text = "the harness saw no verdict of all other nodes about it"
 		} else if c.run.Alone && c.run.Note != retoldAlone {
-			text = "at no time have half of the other nodes declared it failed"
+			text = c.withoutAgreement()
 		} else if !slices.Contains(c.others, monitorName) || c.run.Note == retoldAlone {
 			text = "the monitor's verdicts are not recorded here"
 		}
@@ -50,12 +51,26 @@ func (s *Story) Why(ctx context.Context, out io.Writer, name string) error {
 	return nil
 }
 
+// withoutAgreement describes a node about which a cluster without a monitor has reached no verdict.
+func (c *chain) withoutAgreement() string {
+	text := "the other nodes have never agreed that it failed"
+	if c.declarations == nil {
+		text = "no node has declared it failed"
+	}
+	if c.fate() != "" {
+		text += "\nit was " + c.fate()
+	}
+	return strings.Join(append([]string{text}, c.declarations...), "\n")
+}
+
 // chain collects everything in a story about the failures of one node.
 type chain struct {
 	cast
 	observers map[int]*observer
 	verdicts  []*verdict
 	judged    int // number of verdicts about lives that have ended
+	// declarations has a line for each time that another node declared the node failed.
+	declarations []string
 }
 
 // observer is what another node has heard of the node, and its opinion about the node.
@@ -65,8 +80,9 @@ type observer struct {
 	begins   time.Duration // start of the observer's current life
 	lastSign time.Duration // the observer's last sign of life
 	opinion  opinion
-	note     string    // its detector's last note in this life, with the time
-	hearings []hearing // in all lives of the observer
+	declared time.Duration // when it last declared the node failed
+	note     string        // its detector's last note in this life, with the time
+	hearings []hearing     // in all lives of the observer
 }
 
 // verdict is a failure verdict about the node, with the situation at that time.
@@ -82,6 +98,7 @@ type verdict struct {
 // doubt is an observer's suspicion of the node.
 type doubt struct {
 	observer *observer
+	declared time.Duration
 	lastSign time.Duration // last sign of life from the observer
 	since    opinion       // if it is not a suspicion, the observer's record ends before the suspicion began
 	last     hearing       // the last news of the node that counted before the suspicion; zero: none
@@ -111,6 +128,11 @@ func (c *chain) take(at time.Duration, e viewer.Event) {
 	case viewer.Opinion:
 		if o := c.sign(e.Node, at); e.Of == c.node {
 			o.opinion = opinion{at, e}
+		}
+	case viewer.Decision:
+		if o := c.sign(e.Node, at); e.Of == c.node && e.Failed {
+			o.declared = at
+			c.declarations = append(c.declarations, c.nodes[e.Node].Name+" declared it failed at "+seconds(at))
 		}
 	case viewer.Note:
 		if o := c.sign(e.Node, at); e.Of == c.node {
@@ -160,7 +182,7 @@ func (c *chain) sign(node int, at time.Duration) *observer {
 }
 
 func (c *chain) verdict(at time.Duration, by []int) *verdict {
-	v := &verdict{at: at, observers: len(by), fate: c.fate, notes: c.notes()}
+	v := &verdict{at: at, observers: len(by), fate: c.fate(), notes: c.notes()}
 	for _, node := range by {
 		if o := c.observers[node]; o != nil {
 			v.doubts = append(v.doubts, o.doubt())
@@ -182,7 +204,7 @@ func (c *chain) notes() (text string) {
 
 // doubt returns the observer's current suspicion.
 func (o *observer) doubt() doubt {
-	d := doubt{observer: o, lastSign: o.lastSign, since: o.opinion}
+	d := doubt{observer: o, lastSign: o.lastSign, since: o.opinion, declared: o.declared}
 	d.last, _ = o.lastHearing(d.began(), func(h hearing) bool { return h.renewed && h.at >= o.begins })
 	return d
 }
@@ -248,8 +270,7 @@ func (c *chain) print(out io.Writer, v *verdict) error {
 		return err
 	}
 	if c.run.Alone {
-		_, err := fmt.Fprintf(out, "\nthese %d nodes had declared it failed by then, at least half of the others\n",
-			v.observers)
+		_, err := fmt.Fprintf(out, "\nthese %d nodes had declared it failed by then\n", v.observers)
 		return err
 	}
 	end := v.doubts[len(v.doubts)-1]
@@ -284,14 +305,23 @@ func (c *chain) printPath(out io.Writer, v *verdict) {
 
 func (c *chain) printDoubts(out io.Writer, v *verdict) error {
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "\nobserver\tlast heard of it at\theartbeat\tthrough\tsuspects it since")
+	head := "\nobserver\tlast heard of it at\theartbeat\tthrough\tsuspects it since"
+	if c.run.Alone {
+		head += "\tdeclared it failed at"
+	}
+	fmt.Fprintln(table, head)
 	for i, d := range v.doubts {
 		since := d.since.String()
 		switch {
+		case c.run.Blind:
+			since = "not recorded"
 		case !d.since.Suspect:
 			since = "unknown: its record ends at " + seconds(d.lastSign)
 		case i == len(v.doubts)-1:
 			since += ", the last"
+		}
+		if c.run.Alone {
+			since += "\t" + seconds(d.declared)
 		}
 		heard := "-\t-"
 		if d.last.message != "" {

@@ -1,4 +1,5 @@
 import { make, setAttribute, setHidden, setText } from './dom.js';
+import { enable } from './obstacles.js';
 import { range } from './words.js';
 import { Dead, Paused, Up } from './state.js';
 
@@ -11,7 +12,7 @@ const onNodes = [
   ['restart', 'Start again', 'The process starts again, and knows nothing of before.', (s, i) => s.fate[i] === Dead],
   ['partition', 'Cut off', 'The process runs on, but the network carries nothing between it and all others.',
     (s, i) => s.fate[i] !== Dead && !s.side[i]],
-  ['heal', 'Heal the network', 'This ends all cuts and all loss.', (s, i) => s.side[i] > 0],
+  ['heal', 'Heal the network', 'This ends all cuts and all loss.', (s) => s.cutAt !== null],
 ];
 
 // send sends an act to the lab. It throws an error with the lab's answer if the act fails.
@@ -34,6 +35,7 @@ export class NodeMenu {
     this.root.role = 'menu';
     this.root.hidden = true;
     this.title = make('p');
+    this.reason = make('p', 'small');
     this.wrong = make('p', 'wrong');
     this.wrong.role = 'alert';
     this.buttons = onNodes.filter(([act]) => !lab.acts || lab.acts.includes(act)).map(([act, name, about, fits]) => {
@@ -42,10 +44,10 @@ export class NodeMenu {
       button.role = 'menuitem';
       button.dataset.do = act;
       button.setAttribute('aria-description', about);
-      button.onclick = () => this.press(act);
+      button.onclick = () => { if (!button.ariaDisabled) this.press(act); };
       return { button, fits };
     });
-    this.root.append(this.title, ...this.buttons.map((b) => b.button), this.wrong);
+    this.root.append(this.title, ...this.buttons.map((b) => b.button), this.reason, this.wrong);
     view.at('ring').parentElement.append(this.root);
     this.root.addEventListener('keydown', (e) => this.key(e));
     addEventListener('pointerdown', (e) => {
@@ -62,10 +64,17 @@ export class NodeMenu {
     if (!this.view.steerable || !ring.spot(last)) { this.close(); return; }
     setText(this.title, range(state, chosen));
     setText(this.wrong, '');
-    for (const { button, fits } of this.buttons) setHidden(button, !chosen.some((i) => fits(state, i)));
+    this.offer();
     setHidden(this.root, false);
     this.place();
     if (focus) this.shown[0]?.focus();
+  }
+
+  // offer shows the acts that fit the selected nodes at present.
+  offer() {
+    const { chosen, history: { head } } = this.view;
+    for (const { button, fits } of this.buttons) setHidden(button, !chosen.some((i) => fits(head, i)));
+    setText(this.reason, this.shown.map((button) => enable(button, head, this.lab)).join(''));
   }
 
   // place puts the menu beside the node, outside of the ring if the window has room there.

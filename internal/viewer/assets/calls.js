@@ -1,4 +1,5 @@
-import { Paused } from './state.js';
+import { grouped } from './network.js';
+import { Paused, Up } from './state.js';
 import { filled } from './words.js';
 
 // waits says how long an answer is drawn after the message before it, in travel times.
@@ -14,7 +15,7 @@ export function flying(state, t, still) {
     const age = t - at - travel * (waits[m] ?? 0);
     if (age < 0 || age > travel + linger || from === to || state.nodes[from].gone || state.nodes[to].gone) continue;
     const share = still ? 1 : Math.min(1, age / travel);
-    const lost = cut || how === 'timeout' ? 'unanswered' : how ? how !== 'ok' && 'refused' :
+    const lost = cut && how !== 'refused' || how === 'timeout' ? 'unanswered' : how ? how !== 'ok' && 'refused' :
       state.fate[to] === Paused && 'waits';
     const sign = share === 1 && lost || (pings.includes(m) ? m : 'message');
     calls.push({ id, from, to, cut, share, sign, opacity: Math.min(1, 1 - (age - travel) / linger) });
@@ -29,25 +30,17 @@ export function pattern(state, t) {
   if (n < 2) return '';
   if (state.run?.rules?.own) return `Each node ${filled(state.run.rules.sends, state.run)}`;
   const places = new Map(order.map((i, p) => [i, p]));
-  let round = -Infinity;
-  for (const call of state.calls.values()) {
-    if (call.at <= t && call.m !== 'ack' && call.m !== 'ack2' && call.round > round) round = call.round;
+  const random = state.run?.protocol === 'random';
+  // Greetings and the calls that replace an unanswered one are no part of a schedule.
+  const all = [...state.calls.values()].filter((c) => c.at <= t && (random ? !c.m.startsWith('ack') : c.scheduled));
+  const enough = random ? 0 : order.filter((i) => state.fate[i] === Up).length / 2;
+  const calls = grouped(all, (c) => c.round).findLast((round) => round.length > enough);
+  if (!calls) return '';
+  if (random) {
+    return `${calls.length === 1 ? 'One call' : `${calls.length} calls`} in this round, to nodes drawn at random`;
   }
-  if (round === -Infinity) return '';
-  const counts = new Map();
-  let all = 0;
-  for (const call of state.calls.values()) {
-    if (call.round !== round || call.m === 'ack' || call.m === 'ack2') continue;
-    const on = ((places.get(call.to) - places.get(call.from)) % n + n) % n;
-    counts.set(on, (counts.get(on) ?? 0) + 1);
-    all++;
-  }
-  let best = 0;
-  for (const [on, c] of counts) if (c > (counts.get(best) ?? 0)) best = on;
-  if (state.run?.protocol === 'random') {
-    return `${all === 1 ? 'One call' : `${all} calls`} in this round, to nodes drawn at random`;
-  }
-  if ((counts.get(best) ?? 0) < all / 2) return 'The order of the nodes is not settled yet';
+  const [best, other] = new Set(calls.map((c) => (places.get(c.to) - places.get(c.from) + n) % n));
+  if (other !== undefined) return 'The order of the nodes is not settled yet';
   const asShown = state.order.every((i, p) => places.get(i) === (places.get(state.order[0]) + p) % n);
   return `Now each node calls the ${best === 1 ? 'next one' : `one ${best} positions ahead`}` +
     (asShown ? '' : ', in the alphabetical order of addresses');

@@ -1,4 +1,4 @@
-import { Dead, Paused, Up } from './state.js';
+import { Dead } from './state.js';
 
 const longestLane = 40_000; // maximum number of heartbeats, and of notes, kept for a node
 
@@ -8,7 +8,8 @@ const longestLane = 40_000; // maximum number of heartbeats, and of notes, kept 
 export class Chronicle {
   constructor() {
     this.lanes = [];
-    this.deaths = [];  // {node, at, from, first, last, verdict, revoked, end}: also pauses and cuts; see die
+    this.deaths = [];  // {node, at, from, first, last, verdict, end}: the outages of all nodes; see outages.js
+    this.outages = []; // per node: the state's outage, as last seen
     this.entries = []; // {t, number, kind, node, event}: entries of the log
     this.heard = [];   // per node: numbers of the events with news for it
     this.deafness = []; // {from, to}
@@ -49,6 +50,7 @@ export class Chronicle {
 
   noted(e, number, state) {
     const entry = (kind, node = null, event = e) => this.entries.push({ t: e.t, number, kind, node, event });
+    if (['faults', 'start', 'verdict', 'gone'].includes(e.k)) state.nodes.forEach((_, i) => this.follow(i, state));
     switch (e.k) {
       case 'cell':
         this.suspicion(e.of, e, number, state);
@@ -58,8 +60,8 @@ export class Chronicle {
       case 'voice':
         for (let i = 0; i < state.n; i++) if (state.count[i] || this.open.has(i)) this.suspicion(i, e, number, state);
         break;
-      case 'act': this.act(e, state, entry); break;
-      case 'start': this.start(e, state, entry); break;
+      case 'act': entry('act', e.nodes?.length === 1 ? e.nodes[0] : null); break;
+      case 'start': if (e.life > 1) entry('start', e.node); break;
       case 'verdict': this.verdict(e, number, state, entry); break;
       case 'deaf':
         if (e.text) this.deafness.push({ from: e.t, to: null }); else closeSpan(this.deafness, e.t);
@@ -96,6 +98,7 @@ export class Chronicle {
   // count updates the first and the last suspicion that followed a death. The log has one entry for
   // the first. If that suspicion is withdrawn, the next one takes its place.
   count(death, number, state) {
+    if (state.run.blind) return;
     const standing = state.standing(death.node, death.at);
     const first = standing.at(0);
     death.last = standing.at(-1)?.at ?? null;
@@ -130,82 +133,30 @@ export class Chronicle {
     this.entries.push({ t: e.t, number, kind: 'spread', node: e.of, event });
   }
 
-  act(e, state, entry) {
-    const [fate, from] = {
-      kill: [Dead, 'death'], interrupt: [Dead, 'death'], pause: [Paused, 'pause'],
-    }[e.what] ?? [Up, ''];
-    for (const i of e.nodes ?? []) {
-      if (fate !== Up) this.fall(i, e.t, fate, from);
-      if (e.what === 'resume' || e.what === 'restart') this.rise(i, e.t, state);
-    }
-    if (e.what === 'partition' || e.what === 'heal') {
-      for (const [i, death] of [...this.open]) if (death.from === 'cut') this.rise(i, e.t, state);
-    }
-    // If the monitor hears no node at all, the monitor is cut off and not the nodes.
-    const apart = state.order.filter((i) => state.unheard(i));
-    if (e.what === 'partition' && apart.length < state.order.length) {
-      for (const i of apart) if (!this.open.has(i)) this.fall(i, e.t, Up, 'cut');
-    }
-    entry('act', e.nodes?.length === 1 ? e.nodes[0] : null);
-  }
-
-  fall(i, at, fate, from) {
-    this.lane(i).fates.push({ fate, from: at, to: null });
-    this.die(i, at, from);
-  }
-
-  start(e, state, entry) {
-    if (e.node === undefined) {
-      if (e.life > 1) entry('start');
-      return;
-    }
-    this.lane(e.node);
-    if (e.life > 1) {
-      this.rise(e.node, e.t, state);
-      entry('start', e.node);
-    }
-  }
-
-  // die begins a death. `from` says what happened then: death, pause, cut, or last heartbeat if the
-  // stream does not say when the node died. `revoked` has the times at which the monitor declared the
-  // node alive although it had not come back.
-  die(i, at, from) {
-    this.settle(i, at);
+  // follow begins or ends a death if the outage of node i has changed.
+  follow(i, state) {
+    const outage = state.outage[i], { fates } = this.lane(i);
+    if (outage === (this.outages[i] ?? null)) return;
+    this.outages[i] = outage;
+    closeSpan(fates, state.t);
+    if (this.open.has(i)) this.open.get(i).end = state.t;
+    this.open.delete(i);
     this.doubters.delete(i);
-    const death = { node: i, at, from, first: null, last: null, verdict: null, revoked: [], end: null, told: null };
-    this.deaths.push(death);
-    this.open.set(i, death);
-  }
-
-  rise(i, at, state) {
-    this.doubters.set(i, new Set(state.order.filter((o) => state.voice[o] && state.suspects(o, i))));
-    const fate = this.lane(i).fates.at(-1);
-    if (fate && fate.to === null) fate.to = at;
-    this.settle(i, at);
-  }
-
-  settle(i, at) {
-    const death = this.open.get(i);
-    if (death) { death.end = at; this.open.delete(i); }
+    if (!outage) return;
+    if (outage.end === null) {
+      if (outage.how !== 'silent') fates.push({ from: state.t, to: null });
+      this.deaths.push({ ...outage, node: i, first: null, last: null, verdict: null, told: null });
+      this.open.set(i, this.deaths.at(-1));
+    } else this.doubters.set(i, new Set(state.order.filter((o) => state.voice[o] && state.suspects(o, i))));
   }
 
   verdict(e, number, state, entry) {
-    const lane = this.lane(e.node);
+    const lane = this.lane(e.node), death = this.open.get(e.node);
     if (e.failed) {
-      if (!this.open.has(e.node)) {
-        this.die(e.node, state.beatAt[e.node] ?? e.t, 'last heartbeat');
-        const death = this.open.get(e.node);
-        death.untimed = state.beatAt[e.node] === null; // no time may be counted from its `at`
-        if (!death.untimed) this.count(death, number, state);
-      }
-      this.open.get(e.node).verdict = e.t;
+      if (!death.untimed) this.count(death, number, state);
+      death.verdict = e.t;
       lane.verdicts.push({ from: e.t, to: null });
-    } else {
-      closeSpan(lane.verdicts, e.t);
-      const death = this.open.get(e.node);
-      if (death?.from === 'last heartbeat') this.settle(e.node, e.t);
-      else death?.revoked.push(e.t);
-    }
+    } else closeSpan(lane.verdicts, e.t);
     entry('verdict', e.node, { ...e, dead: state.fate[e.node] === Dead });
   }
 

@@ -17,7 +17,7 @@ const mostCallouts = 8; // discs beside a ring of bars
 /** @type {Record<string, [began: string, ended: string]>} */
 const since = {
   death: ['the death', 'the restart'], pause: ['the pause', 'it resumed'], cut: ['the cut', 'the repair'],
-  'last heartbeat': ['the last heartbeat', 'the return'],
+  'last heartbeat': ['the last heartbeat', 'the return'], departure: ['it left', 'the restart'],
 };
 
 /**
@@ -108,8 +108,9 @@ export class Cluster {
       ...Object.fromEntries(Object.keys(signs).map((sign) => [sign, this.seen.has(sign)])),
       bar: this.bars,
       beat: n > 0 && n <= mostBeating && !state.run.alone && some((i) => state.beatAt[i] !== null),
-      cut: state.cutAt !== null || state.oneWay.length > 0,
-      down: some((i) => state.fate[i] !== Up && !state.failed[i]) && 'dead or paused',
+      cut: state.cutAt !== null || state.faults.cuts.length > 0,
+      lossy: state.faults.lossy.length > 0,
+      down: some((i) => state.fate[i] !== Up && !state.failed[i]) && 'not running',
       failed: some((i) => state.failed[i]),
       back: back.size > 0,
       subject: chosen.length > 0 && 'selected',

@@ -4,6 +4,7 @@ import { ask } from './ask.js';
 import { cases } from './cases.js';
 import { make, setAttribute, setAttributes, setHidden, setText } from './dom.js';
 import { Draft } from './draft.js';
+import { enable } from './obstacles.js';
 
 const limits = { fail: [0.1, 3600], delay: [0, 10_000], drift: [0, 100_000] };
 const drawSeed = () => Math.floor(Math.random() * 2 ** 32);
@@ -34,7 +35,7 @@ export class Controls {
     this.at('cases').prepend(...caseButtons());
     for (const button of this.form.querySelectorAll('[data-do]')) {
       if (lab.acts && !lab.acts.includes(button.dataset.do)) button.hidden = true;
-      button.onclick = () => this.press(button);
+      button.onclick = () => { if (!button.ariaDisabled) this.press(button); };
     }
     setHidden(this.at('loss-part'), Boolean(lab.acts && !lab.acts.includes('loss')));
     setHidden(this.at('script-part'), Boolean(lab.acts && !lab.acts.includes('script')));
@@ -65,6 +66,8 @@ export class Controls {
   offer(steerable) {
     setHidden(this.at('running'), !steerable);
     setHidden(this.at('not-running'), steerable);
+    if (!steerable) return;
+    for (const button of this.form.querySelectorAll('[data-do]')) enable(button, this.view.history.head, this.lab);
   }
 
   get picked() { return this.at('scripts').value; }

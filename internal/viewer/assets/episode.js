@@ -101,10 +101,8 @@ export class Episode {
   }
 
   // failed reports whether the monitor has declared a node failed. Without a monitor, any node's verdict counts.
-  failed(state, of) { return this.monitored ? state.failed[of] : state.order.some((by) => declares(state, by, of)); }
+  failed(state, of) { return this.monitored ? state.failed[of] : state.order.some((by) => state.declares(by, of)); }
 }
-
-export const declares = (state, by, of) => state.grid.decided[by * state.cap + of] === 1;
 
 // moments has a function for each moment that a cue can name. It returns the event, if there is one.
 const moments = {

@@ -1,145 +1,141 @@
+// @ts-check
+// This module writes the headline: the latest important event, and then the faults that the reader needs to know.
 import { cases } from './cases.js';
-import { measured, spreading } from './revival.js';
-import { Dead, Up } from './state.js';
-import { counted, instant, listed, range, seconds } from './words.js';
+import { losses, sides } from './network.js';
+import { outages, undetected } from './outages.js';
+import { measured, returns, spreading } from './revival.js';
+import { Up } from './state.js';
+import { capital, counted, describe } from './words.js';
 
-const longestReason = 160; // characters of the reason for a run's verdict
+/** @typedef {import('./looks.js').State} State */
 
-const fell = {
-  death: ['was killed', 'were killed', 'the death'],
-  pause: ['was paused', 'were paused', 'the pause'],
-  cut: ['was cut off from the monitor', 'were cut off from the monitor', 'the cut'],
-  'last heartbeat': ['has fallen silent', 'have fallen silent', 'the last heartbeat'],
-};
-const still = { death: 'dead', pause: 'paused', cut: 'cut off' };
-const rose = { death: 'started again', pause: 'resumed', cut: 'connected again', 'last heartbeat': 'heard again' };
+const longest = 170; // characters that fit into two lines
 
-// headline returns the sentences that tell what is happening at time t. They have no running clock,
-// so that they change only when something happens. If steered is true, the user can act on nodes.
+/**
+ * headline returns the sentences that tell what is happening at time t. They have no running clock, so that they
+ * change only when something happens.
+ * @param {import('./history.js').History} history
+ * @param {State} state
+ * @param {number} t
+ * @param {boolean} steered the user can act on nodes
+ */
 export function headline(history, state, t, steered) {
-  const { end } = state;
   // Events of a live stream can be late, and a node must not look silent because of that.
-  const story = told(history, state, Math.min(t, history.finish), steered);
-  const begun = story.startsWith('the ') ? `T${story.slice(1)}` : story; // "the 4 nodes of machine1"
-  if (!end?.verdict) return begun;
-  if (end.verdict === 'pass') return `The run has passed. ${begun}`;
-  const why = end.text.length > longestReason ? `${end.text.slice(0, longestReason - 1)}…` : end.text;
-  return `The run has ${end.verdict === 'fail' ? 'failed' : 'no clear result'}${why ? `: ${why}` : '.'}`;
+  const story = told(state, Math.min(t, Number(history.finish)), steered).filter(Boolean)
+    .filter((_, k, parts) => k === 0 || parts.slice(0, k + 1).join(' ').length <= longest).join(' ')
+    .replace(/(?<=^|\. )(the|everything|calls|one|loss) /g, capital); // names of nodes keep their case
+  const { verdict = '', text = '' } = state.end || {};
+  if (!verdict || verdict === 'ran') return story;
+  if (verdict === 'pass') return `The run has passed. ${story}`;
+  const why = text.length > longest ? `${text.slice(0, longest - 1)}…` : text;
+  return `The run has ${verdict === 'fail' ? 'failed' : 'no clear result'}${why ? `: ${why}` : '.'}`;
 }
 
-function told(history, state, t, steered) {
-  if (!state.order.length) return 'No node has joined yet.';
-  if (state.monitorFate !== Up) {
-    return `The monitor was ${state.monitorFate === Dead ? 'killed' : 'paused'}. No node can be declared failed now.`;
-  }
-  if (state.deaf) return deafness(state, t);
-  const spread = spreading(state);
-  if (spread) return spread;
-  const begun = history.chronicle.deaths.filter((d) => d.at <= t && !(d.from === 'last heartbeat' && d.verdict > t));
-  const last = begun.at(-1);
-  // Without an event of its death a node is only silent. Heartbeats that are a little late do not count.
-  const silent = state.order.find((i) => state.fate[i] === 0 && !state.failed[i] && !state.unheard(i) &&
-    state.beatAt[i] !== null && state.silent(i, t + state.run.fail / 4));
-  if (silent !== undefined && !(last?.at > state.beatAt[silent])) return missed(state, [silent], 'last heartbeat');
-  // The result of a return stays until the next death, return or test case.
-  const latest = Math.max(...begun.map((d) => d.end !== null && d.end <= t ? d.end : d.at));
-  const result = state.testcase ? '' : measured(state, latest);
-  if (result) return result;
-  const over = !last || (last.end !== null && last.end < (state.testcase?.since ?? 0));
-  const current = over ? begun.findLast((d) => (d.end === null || d.end > t) && !state.nodes[d.node].gone) : last;
-  return current ? fall(history, state, current, t) : calm(state, steered);
+/**
+ * told returns the parts of the headline. The last ones may be left out for lack of room.
+ * @type {(state: State, t: number, steered: boolean) => string[]}
+ */
+function told(state, t, steered) {
+  if (!state.order.length) return ['No node has joined yet.'];
+  const split = sides(state), lost = losses(state), impaired = impairment(state, t);
+  // The text about the sides covers the nodes that are only cut off.
+  const open = (/** @type {number} */ i) => !(split && state.outage[i].how === 'cut' && state.outage[i].end === null &&
+    state.verdictAt[i] !== state.news.t);
+  const nodes = newsworthy(state).filter(open);
+  const latest = !impaired && (testCase(state) || silence(state, t, state.news.t)) || outages(state, nodes);
+  const act = latest ? '' : lastAct(state);
+  if (split) return [act || latest || 'The network is split.', split];
+  if (impaired) return [act || latest, impaired];
+  const standing = latest || outages(state, unresolved(state).slice(-1)) ||
+    !state.run.faults && silence(state, t, -Infinity);
+  return standing ? [act, standing, lost && `${lost}.`] : [act, calm(state, lost, steered)];
 }
 
-// hearing returns how many nodes the monitor hears, and how many it should hear.
-export function hearing(state, t) {
-  const of = state.order.filter((i) => !state.failed[i]);
-  return { hears: of.filter((i) => !state.silent(i, t)).length, of: of.length };
+/**
+ * newsworthy returns the nodes of the latest news. A return is no news once a test case has begun.
+ * @type {(state: State) => number[]}
+ */
+const newsworthy = ({ news, outage, failed, testcase }) => news.nodes.filter((/** @type {number} */ i) =>
+  outage[i] && (outage[i].end === null || failed[i] || !testcase || testcase.since <= news.t));
+
+/**
+ * unresolved returns the nodes that are down or declared failed, in the order of their last changes.
+ * @param {State} state
+ */
+function unresolved({ order, outage, failed, verdictAt }) {
+  const changed = (/** @type {number} */ i) => Math.max(outage[i].at, verdictAt[i]);
+  return order.filter((i) => outage[i] && (outage[i].end === null || failed[i]))
+    .sort((a, b) => changed(a) - changed(b));
 }
 
-// deafness says how little the monitor hears, and what follows from it.
+/**
+ * lastAct describes the latest news if it is an act, unless the text about the faults in force covers it.
+ * @param {State} state
+ */
+function lastAct(state) {
+  const { act } = state.news;
+  const covered = !act || ['cut', 'drop', 'loss', 'calls'].includes(act.what) ||
+    act.what === 'partition' && (state.run.alone || state.deaf) || act.text === 'monitor' && state.monitorFate !== Up;
+  return covered ? '' : `${describe(act, state)}.`;
+}
+
+/**
+ * testCase returns the progress or the result of test case 3, unless there is later news about other nodes.
+ * @param {State} state
+ */
+function testCase(state) {
+  const { testcase, news } = state, back = returns(state).map(({ node }) => node);
+  if (!testcase) return measured(state, news.t);
+  if (back.some((i) => state.failed[i] || state.fate[i] !== Up)) return '';
+  const other = news.nodes.some((/** @type {number} */ i) => !back.includes(i));
+  return other && news.t >= testcase.advanced ? '' : spreading(state);
+}
+
+/**
+ * silence tells of a node whose heartbeats have become overdue after a time, although no known fault explains that.
+ * @type {(state: State, t: number, after: number) => string}
+ */
+function silence(state, t, after) {
+  const silent = state.order.find((i) => state.fate[i] === Up && !state.failed[i] && state.overdue(i, t) &&
+    !state.overdue(i, after) && !state.faults.drops(state.name(i), 'monitor'));
+  return silent === undefined ? '' : undetected(state, [silent], 'silent');
+}
+
+/**
+ * impairment says why the monitor cannot judge as usual, or returns ''.
+ * @type {(state: State, t: number) => string}
+ */
+function impairment(state, t) {
+  if (state.monitorFate === Up) return state.deaf ? deafness(state, t) : '';
+  return `The monitor was ${state.faults.down.get('monitor')}. No node can be declared failed now.`;
+}
+
+/**
+ * deafness says how little the monitor hears, and what follows from it.
+ * @param {State} state
+ * @param {number} t
+ */
 export function deafness(state, t) {
-  const { hears, of } = hearing(state, t);
+  const expected = state.order.filter((i) => !state.failed[i]), of = expected.length;
+  const hears = expected.filter((i) => !state.silent(i, t)).length;
   if (hears > 0) {
-    return `The monitor hears only ${hears} of ${of} nodes, so it waits longer before it declares a node failed.`;
+    const few = 2 * hears < of ? `hears only ${hears} of ${of}` : 'has heard too few';
+    return `The monitor ${few} nodes, so it waits longer before it declares a node failed.`;
   }
   const why = state.order.every((i) => state.unheard(i)) ? 'It is cut off from them' :
-    'They may have died, or it may be cut off';
+    'It cannot tell whether they have died or it is cut off';
   return `The monitor hears none of ${counted(of, 'node')}. ${why}, so it declares no node failed.`;
 }
 
-function calm(state, steered) {
+/** @type {(state: State, lost: string, steered: boolean) => string} */
+function calm(state, lost, steered) {
   const n = state.order.length;
-  if (n > 1 && state.voices < n && state.run?.messages) return `${counted(n, 'node')} are joining the cluster.`;
-  const lost = state.oneWay.map(({ from, to }) => `everything that ${from} sends to ${to}`);
-  if (state.loss && state.loss !== '0%') lost.push(`${state.loss} of the messages between nodes`);
+  if (n > 1 && !state.formed && !lost && state.run.messages && state.t < state.run.t + state.run.fail) {
+    return `${counted(n, 'node')} are joining the cluster.`;
+  }
   const all = n === 1 ? 'The only node is alive' : n === 2 ? 'Both nodes are alive' : `All ${n} nodes are alive`;
-  if (lost.length) return `${all}, though ${listed(lost)} ${lost.length > 1 ? 'are' : 'is'} lost.`;
+  if (lost) return `${all}, though ${lost}.`;
   if (!steered) return `${all}.`;
-  const running = cases[state.testcase?.n];
+  const running = state.testcase && cases[state.testcase.n];
   return `${all}. ${running ? `The monitor is measuring ${running.title}. ${running.act}` : 'Select one to kill it.'}`;
-}
-
-// fall tells of the nodes that fell together with a death. If some of them have risen again, it tells
-// of these.
-function fall(history, state, { at, from }, t) {
-  const fallen = history.chronicle.deaths.filter((d) => d.at === at && d.from === from);
-  const risen = fallen.filter((d) => d.end !== null && d.end <= t);
-  const deaths = risen.length ? risen : fallen;
-  const nodes = deaths.map((d) => d.node);
-  const names = range(state, nodes);
-  const is = nodes.length === 1 ? 'is' : 'are', was = nodes.length === 1 ? 'was' : 'were';
-  const judge = state.run?.alone ? 'cluster' : 'monitor';
-  if (risen.length) {
-    const since = Math.max(...deaths.map((d) => d.end));
-    const failed = nodes.filter((i) => state.failed[i]);
-    const found = deaths.filter((d) => d.verdict !== null);
-    if (failed.length) {
-      return `${names} ${was} ${rose[from]}. The ${judge} still considers ${failed.length < nodes.length ?
-        `${failed.length} of them` : nodes.length === 1 ? 'it' : 'them'} failed.`;
-    }
-    if (!found.length) return `${names} ${was} ${rose[from]}, before the ${judge} declared a failure.`;
-    const back = Math.max(...found.map((d) => state.verdictAt[d.node] ?? -Infinity));
-    // A silent node's return is known only from its verdict, and a restarted monitor has no verdict to take back.
-    if (from === 'last heartbeat' || back < since) return `${names} ${is} back.`;
-    return `${names} ${is} back: declared alive ${seconds(back - since)} after ${nodes.length === 1 ? 'it' : 'they'} ` +
-      `${was} ${rose[from]}.`;
-  }
-  const wrong = deaths.find((d) => !state.failed[d.node] && d.revoked.includes(state.verdictAt[d.node]));
-  if (wrong) {
-    return `${state.name(wrong.node)} is still ${still[from]}. The ${judge} ${from === 'death' ? 'wrongly ' : ''}` +
-      `declared it alive at ${instant(state.verdictAt[wrong.node])}.`;
-  }
-  const found = deaths.filter((d) => state.failed[d.node]);
-  if (found.length < deaths.length) return missed(state, nodes, from);
-  const last = Math.max(...nodes.map((i) => state.verdictAt[i]));
-  if (deaths.some((d) => d.untimed)) {
-    const its = nodes.length === 1 ? 'its' : 'their';
-    return `${names} ${was} declared failed. The time of ${its} last heartbeat is not known.`;
-  }
-  if (last < at) return `${names} ${was} declared failed before ${fell[from][2]}.`;
-  const which = nodes.length > 1 ? ', the last' : '';
-  return `${names} ${was} declared failed${which} ${seconds(last - at)} after ${fell[from][2]}.`;
-}
-
-// missed tells how far the observers are with nodes that are not all declared failed yet.
-function missed(state, nodes, from) {
-  const what = `${range(state, nodes)} ${fell[from][nodes.length === 1 ? 0 : 1]}.`;
-  if (nodes.length > 1) {
-    const failed = nodes.filter((i) => state.failed[i]).length;
-    if (failed) return `${what} ${failed} of ${nodes.length} are declared failed.`;
-    const counts = nodes.map((i) => state.count[i]), least = Math.min(...counts), most = Math.max(...counts);
-    if (!most) return `${what} No observer suspects them yet.`;
-    const observers = counted(Math.max(...nodes.map((i) => state.voters(i))), 'observer');
-    return `${what} Each is suspected by ${least < most ? `${least} to ` : ''}${most} of ${observers}.`;
-  }
-  const [i] = nodes, of = state.voters(i), count = state.count[i];
-  const own = state.run?.rules?.own;
-  if (!count) {
-    return `${what} No ${own ? 'detector has missed it' : 'observer has timed out'} so far, so none suspects it yet.`;
-  }
-  if (count < of) {
-    return `${what} ${count} of ${of} observers suspect it. ` +
-      `The others ${own ? 'do not know' : 'have not timed out'} yet.`;
-  }
-  return `${what} ${of === 1 ? 'The only observer suspects' : `All ${of} observers suspect`} it.`;
 }

@@ -8,7 +8,6 @@
 //   legend(episode)   returns the meanings of the signs that the lens gives to nodes; '' is the usual one
 //   aside             makes what stands beside the ring; observer(scene) says whose knowledge it shows
 import { accrual, ballot, table } from './asides.js';
-import { declares } from './episode.js';
 import { suspecting } from './signs.js';
 import { Up } from './state.js';
 import { saying } from './verdict.js';
@@ -23,7 +22,7 @@ function share(state, of) {
 // monitor, the own verdict of a node is only its vote. SWIM's nodes tell a verdict from a suspicion.
 function opinion({ episode, state, t }, by, of) {
   if (by === of) return { is: 'subject', share: share(state, of) };
-  if (declares(state, by, of) && (episode.pings || !episode.monitored)) {
+  if (state.declares(by, of) && (episode.pings || !episode.monitored)) {
     return { tag: { kind: 'declares', text: `“${of + 1} failed”` } };
   }
   if (state.ownOpinion(by, of)) return { tag: suspecting([of + 1]) };

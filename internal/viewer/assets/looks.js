@@ -2,13 +2,13 @@
 // This module decides what the view of a run shows of each node. In the course, lenses.js does that.
 import { returns } from './revival.js';
 import { suspecting } from './signs.js';
-import { Dead, Paused, Up } from './state.js';
+import { Up } from './state.js';
 
 /**
  * @typedef {{kind: string, text: string, said?: string}} Tag what a node believes of others
  * @typedef {object} Look
  * @property {string} is '', subject, knows, back or failed
- * @property {string | null} fate dead, or another word if the node stands still
+ * @property {string | null} fate what has stopped the node, such as dead
  * @property {number} share of the observers that suspect the node
  * @property {Tag | null} tag
  * @property {string[]} notes
@@ -22,21 +22,22 @@ import { Dead, Paused, Up } from './state.js';
  * @typedef {{history: History, state: State, t: number, chosen: number[], nearest: number}} Scene
  */
 
-/** @type {Record<number, string>} */
-const fates = { [Dead]: 'dead', [Paused]: 'paused' };
+/** @type {Record<string, string>} */
+const fates = { killed: 'dead', unplugged: 'unplugged', left: 'has left', paused: 'paused' };
 const few = 16; // nodes. A larger cluster has no room for long notes, nor for a tag of each passing suspicion.
 
 /**
- * latestFault returns the deaths, pauses and cuts that began or ended last by time t, and when that was.
+ * latestFault returns the outages that have begun, ended or led to a verdict last, and when they began or ended.
  * @param {Scene} scene
  */
-export function latestFault({ history, state, t }) {
-  const begun = history.chronicle.deaths.filter((d) => (d.from === 'last heartbeat' ? d.verdict : d.at) <= t);
-  const ended = (/** @type {{end: number | null}} */ d) => d.end !== null && d.end <= t;
-  const at = begun.reduce((latest, d) => Math.max(latest, ended(d) ? d.end : d.at), -Infinity);
-  const fallen = begun.filter((d) => d.at === at && !ended(d));
+export function latestFault({ state }) {
+  const all = state.order.filter((i) => state.outage[i]).map((node) => ({ ...state.outage[node], node }));
+  const edge = (/** @type {import('./outages.js').Outage} */ o) => o.end === null ? o.at : o.end;
+  const changes = all.map((o) => Math.max(edge(o), state.verdictAt[o.node]));
+  const at = all.length ? edge(all[changes.indexOf(Math.max(...changes))]) : -Infinity;
+  const fallen = all.filter((o) => o.at === at && o.end === null);
   const overtaken = fallen.length > 0 || state.monitorFate !== Up || state.cutAt !== null && state.cutAt > at;
-  return { at, fallen, risen: overtaken ? [] : begun.filter((d) => d.end === at) };
+  return { at, fallen, risen: overtaken ? [] : all.filter((o) => o.end === at) };
 }
 
 /**
@@ -46,8 +47,7 @@ export function latestFault({ history, state, t }) {
  * @param {number} i
  */
 export function silent({ history, state, t }, i) {
-  return state.beatAt[i] !== null && state.monitorFate === Up &&
-    state.silent(i, Math.min(t, history.finish) + state.run.fail / 4);
+  return state.monitorFate === Up && state.overdue(i, Math.min(t, history.finish));
 }
 
 /**
@@ -79,7 +79,7 @@ export class Looks {
     // If the monitor hears no node at all, the monitor is cut off and not the nodes.
     this.parted = state.order.some((i) => !state.unheard(i));
     const troubled = (/** @type {number} */ i) =>
-      state.failed[i] || state.fate[i] !== Up || this.cutOff(i) || i === nearest || this.silent(i);
+      state.failed[i] || state.fate[i] !== Up || state.cutOff(i) || i === nearest || this.silent(i);
     /** The nodes that something has happened to. */
     this.notable = state.order.filter((i) => troubled(i) || this.back.has(i));
     const open = this.notable.filter((i) => !state.failed[i]), news = new Set(open.length ? open : this.notable);
@@ -88,9 +88,6 @@ export class Looks {
     /** The nodes that tags name. Tags for all suspicions would hide those that matter, and the matrix has them all. */
     this.subjects = subjects.slice().sort((a, b) => state.number(a) - state.number(b));
   }
-
-  /** @param {number} i */
-  cutOff(i) { return this.parted && this.scene.state.unheard(i); }
 
   /** @param {number} i */
   silent(i) { return !this.scene.state.deaf && this.parted && silent(this.scene, i); }
@@ -110,16 +107,17 @@ export class Looks {
    * candidates returns the nodes that an observer's tag may name. Beyond a cut, the other side is what matters.
    * @param {number} by
    */
-  candidates(by) { return this.cutOff(by) ? this.scene.state.order : this.subjects; }
+  candidates(by) { return this.scene.state.cutOff(by) ? this.scene.state.order : this.subjects; }
 
   /**
-   * suspects agrees with the matrix, except for observers whose reports the monitor does not get.
+   * suspects returns an observer's own opinion, or else what the monitor knows of it.
    * @param {number} by
    * @param {number} of
    */
   suspects(by, of) {
     const { state } = this.scene;
-    return by !== of && (state.voice[by] ? state.suspects(by, of) : state.ownOpinion(by, of));
+    if (state.run.alone) return state.suspects(by, of);
+    return by !== of && (state.recorded[by] ? state.ownOpinion(by, of) : state.voice[by] && state.suspects(by, of));
   }
 
   /**
@@ -150,10 +148,11 @@ export class Looks {
    * @returns {Look}
    */
   look(i) {
-    const { state, chosen } = this.scene, is = this.is(i), fate = fates[state.fate[i]] || null;
+    const { state, chosen } = this.scene, is = this.is(i);
+    const fate = state.fate[i] === Up ? null : fates[state.outage[i].how];
     const small = state.order.length <= few, name = state.name(i);
     const machine = state.machines.find((m) => m.nodes.includes(i));
-    const cause = fate || this.cutOff(i) && 'cut off' || is === 'back' && 'back' ||
+    const cause = fate || state.cutOff(i) && 'cut off' || is === 'back' && 'back' ||
       is !== 'failed' && (this.silent(i) && 'silent' || state.trouble[i] && 'takes no part');
     const note = cause || is === 'failed' && (small ? 'declared failed' : 'failed');
     const facts = small || note ? [name !== `node${state.number(i)}` && name, machine && machine.name] : [];

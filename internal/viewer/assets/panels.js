@@ -16,7 +16,7 @@ function interesting(state) {
   if (back) return back.node;
   const latest = (nodes, at) => nodes.reduce((best, i) => best < 0 || at[i] > at[best] ? i : best, -1);
   const fallen = latest(state.order.filter((i) => state.fate[i] !== Up && !state.failed[i]), state.fateAt);
-  const cut = state.order.filter((i) => state.unheard(i) && !state.failed[i]);
+  const cut = state.order.filter((i) => state.cutOff(i) && !state.failed[i]);
   if (fallen >= 0) return fallen;
   if (cut.length) return cut.reduce((best, i) => state.share(i) > state.share(best) ? i : best);
   const found = latest(state.order.filter((i) => state.failed[i]), state.verdictAt);

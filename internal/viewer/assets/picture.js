@@ -30,6 +30,7 @@ export class Picture {
     this.spokes = drawn(svg, 'path', { class: 'spokes' });
     this.beats = drawn(svg, 'g');
     this.wall = drawn(svg, 'path', { class: 'wall' });
+    this.lossy = drawn(svg, 'path', { class: 'lossy' });
     this.leaders = drawn(svg, 'path', { class: 'leaders' });
     this.calls = drawn(svg, 'g');
     this.nodes = drawn(svg, 'g');
@@ -128,7 +129,7 @@ export class Picture {
     this.drawRemarks(remarks, clock.length > 0);
   }
 
-  // drawWalls shows partitions, a monitor that is cut off alone, and cut links.
+  // drawWalls shows partitions, a monitor that is cut off alone, and faulty links.
   drawWalls(state) {
     const { monitorAt } = this;
     const lines = this.walls.map(({ to: [x, y], at }) =>
@@ -136,12 +137,17 @@ export class Picture {
     if (state.order.length && state.order.every((i) => state.unheard(i))) {
       lines.push(`M${monitorAt}m-118,-26l158,140`);
     }
-    for (const link of state.oneWay) {
-      const [from, to] = [link.from, link.to].map((name) => state.order.find((i) => state.name(i) === name) ?? -1);
-      if (from >= 0 && to >= 0) lines.push(`M${this.way(state, { from, to }).join('L')}`);
-      else if (from >= 0) lines.push(`M${this.spots.get(from)}Q20,${monitorAt[1]} ${monitorAt}`);
-    }
-    setAttribute(this.wall, 'd', lines.join(''));
+    const indices = new Map(state.order.map((i) => [state.name(i), i]));
+    const line = (link) => {
+      const from = indices.get(link.from), to = indices.get(link.to), node = from ?? to;
+      if (from !== undefined && to !== undefined) { // both directions share a line
+        return `M${this.way(state, { from: Math.min(from, to), to: Math.max(from, to) }).join('L')}`;
+      }
+      return node !== undefined && [link.from, link.to].includes('monitor') ?
+        `M${this.spots.get(node)}Q20,${monitorAt[1]} ${monitorAt}` : '';
+    };
+    setAttribute(this.wall, 'd', [...lines, ...state.faults.cuts.map(line)].join(''));
+    setAttribute(this.lossy, 'd', state.faults.lossy.map(line).join(''));
   }
 
   makeNode(name) {
@@ -250,16 +256,22 @@ export class Picture {
 
   // curve returns the start, the control point and the end of the curve from a caller to its callee.
   curve({ from, to }) {
-    const [x, y] = this.spots.get(from), [u, v] = this.spots.get(to), k = this.inward;
-    return [x * k, y * k, 0.3 * (x + u) * k, 0.3 * (y + v) * k, u * k, v * k];
+    const [x, y] = this.port(from), [u, v] = this.port(to);
+    return [x, y, 0.3 * (x + u), 0.3 * (y + v), u, v];
+  }
+
+  // port returns where a node's calls begin and end: inside the ring, or at the node's centre if a wall is in between.
+  port(i) {
+    const spot = this.spots.get(i), inside = spot.map((v) => v * this.inward);
+    return this.walls.some((wall) => behind(wall, spot) !== behind(wall, inside)) ? spot : inside;
   }
 
   // reach returns the share of its curve that a call goes. A call that is cut ends at the wall, or else halfway.
   reach(state, call) {
     if (!call.cut) return 1;
     const wall = wallOf(this.walls, state, call), curve = this.curve(call);
-    if (!wall) return 0.5;
-    const beyond = (s) => along(curve, s).reduce((sum, v, k) => sum + v * wall.to[k], 0) > wall.at;
+    const beyond = (s) => behind(wall, along(curve, s));
+    if (!wall || beyond(0) === beyond(1)) return 0.5;
     let low = 0, high = 1;
     while (high - low > 0.004) {
       const s = (low + high) / 2;
@@ -275,6 +287,8 @@ export class Picture {
       along(curve, reach * step / steps).map((v) => Math.round(10 * v) / 10));
   }
 }
+
+const behind = ({ to, at }, [x, y]) => x * to[0] + y * to[1] > at;
 
 // along returns the point at a share of a curve.
 export function along([x1, y1, mx, my, x2, y2], s) {

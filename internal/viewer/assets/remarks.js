@@ -75,7 +75,7 @@ export function remarks({ history, events, from, own, run }, shown) {
       explained.clear();
       acted = e.t;
       remark = { moment: e.what, text: actText(stateAt(e.t), e), nodes: [], rest: 0 };
-    } else if (e.k === 'verdict' && e.failed) {
+    } else if (e.k === 'verdict' && e.failed && !run.alone) {
       remark = { moment: 'verdict', text: verdictText(stateAt(e.t), e), nodes: [], rest: 0 };
     } else if (e.k === 'opinion') remark = opinion(e);
     if (!remark || !remark.text) continue;

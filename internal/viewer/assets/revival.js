@@ -8,7 +8,7 @@ import { listed, seconds, sinceRestart } from './words.js';
  * @typedef {{case: number, seconds: number, verdict_s: number}} Times
  * @typedef {Times & {victims: string[], disputed: Dispute[], rests_on?: string}} Result
  * @typedef {object} State the part of the page's state that these texts need
- * @property {{waiting: string, returns?: Return[]} | null} testcase
+ * @property {{n: number, since: number, advanced: number, waiting: string, returns?: Return[]} | null} testcase
  * @property {{t: number, result: Result}[]} results
  * @property {{name: string, address: string}[]} nodes
  * @property {number[]} order

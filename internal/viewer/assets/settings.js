@@ -6,7 +6,8 @@ const backends = {
 };
 
 // failMeans explains T_fail.
-export const failMeans = (run) => run?.rules?.own ?
+export const failMeans = (run) => run?.alone ? 'The time scale of the nodes’ detector.' :
+  run?.rules?.own ?
   'The monitor considers a node silent after this long without a heartbeat.' :
   'An observer suspects a node after this long without a sign of life.';
 
@@ -15,9 +16,10 @@ export function settings(run) {
   if (!run) return [];
   const own = run.rules?.own;
   const list = [
-    ['Heartbeat interval', run.heartbeat, 'Each node tells the monitor this often that it is alive.' +
+    ['Heartbeat interval', run.heartbeat, run.alone ? '' : 'Each node tells the monitor this often that it is alive.' +
       (own ? ` It also ${filled(run.rules.sends, run)}.` : '')],
-    ['Gossip interval', run.gossip, own ? 'Each node tells the monitor this often whom it suspects.' :
+    ['Gossip interval', !(own && run.alone) && run.gossip,
+      own ? 'Each node tells the monitor this often whom it suspects.' :
       'Each node tells one other node this often what it knows.'],
     ['Timeout (T_fail)', run.fail, failMeans(run)],
     ['Worst-case detection', run.bound, 'The longest time from the death of one node to the verdict, with these ' +

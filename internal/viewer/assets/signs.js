@@ -24,6 +24,7 @@ export const signs = {
   waits: ['M-4,-8V8M4,-8V8', 'accepted, not read'],
   beat: ['M-3.5,0a3.5,3.5 0 1 0 7,0a3.5,3.5 0 1 0 -7,0', 'heartbeat to the monitor'],
   cut: ['M-9,0H9', 'cut'],
+  lossy: ['M-9,0H9', 'loses messages'],
   timer: ['M0,-8A8,8 0 1 1 -8,0', 'timer'],
   subject: [disc, 'watched node'],
   suspects: [pill, '“6?”: suspects node6'],

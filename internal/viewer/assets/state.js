@@ -2,9 +2,18 @@
 // depend on the clock or the page. Nodes are referred to by index. Values for pairs of nodes are in
 // typed arrays with a stride of `cap`, which makes copies for keyframes cheap.
 
-export const Up = 0, Dead = 1, Paused = 2; // last known action on a node
+import { Faults } from './faults.js';
+
+export const Up = 0, Dead = 1, Paused = 2; // what the harness has done to a process
+
+// origins has the event that begins each kind of outage.
+const origins = {
+  killed: 'death', unplugged: 'death', left: 'departure', paused: 'pause', cut: 'cut', silent: 'last heartbeat',
+};
 
 const Never = -1e9; // earlier than any event, exact in 32 bits
+// A script can start and kill a process in one instant. The stream then has the start after both acts.
+const instant = 0.001; // s
 const byValue = new Intl.Collator('en', { numeric: true });
 
 export class State {
@@ -19,25 +28,32 @@ export class State {
     this.voice = [];       // whether the node's opinion counts
     this.failed = [];
     this.verdictAt = [];   // of the last change of `failed`
+    this.failedUntil = []; // when the last verdict on the node ceased to stand
+    this.rejoinedAt = [];  // when the monitor last learnt that the node has restarted
     this.beatAt = [];      // last heartbeat at the monitor
     this.trouble = [];     // what keeps the node from taking part; empty: nothing known
     this.decides = [];     // whether the node itself decides who has failed
+    this.recorded = [];    // whether the stream has the node's own opinions
     this.fate = [];        // Up, Dead, Paused
     this.fateAt = [];
+    this.faults = new Faults();
+    this.faultsAt = Never;
+    /** @type {any[]} The latest Outage of each node, or null. See outages.js. */
+    this.outage = [];
+    /** @type {{t: number, nodes: number[], act: any}} The latest important event, and the nodes that it concerns. */
+    this.news = { t: Never, nodes: [], act: null };
+    this.formed = false;   // the opinions of all nodes have counted at some time
     this.side = [];        // number of its group in the partition; 0: in no named group
     this.monitorSide = 0;
     this.monitorFate = Up;
     this.cutAt = null;     // when the partition began; null: there is none
-    this.groups = null;    // names of the processes in each group of the next partition, if there are several
     this.machines = [];    // {name, nodes}
-    this.oneWay = [];      // {from, to}: names of processes whose messages are lost in this direction
     this.count = [];       // number of voices that suspect the node
     this.voices = 0;
     this.calls = new Map();
-    this.loss = '';
     this.deaf = '';
     this.away = '';        // why the monitor does not answer
-    this.testcase = null;  // {n, since, waiting, returns}
+    this.testcase = null;  // {n, since, advanced, waiting, returns}
     this.results = [];     // {t, result}
     this.end = null;
     this.rank = null;
@@ -87,6 +103,17 @@ export class State {
   suspects(by, of) { return this.grid.cell[by * this.cap + of] === 1; }
   suspectsSince(by, of) { return this.grid.cellAt[by * this.cap + of]; }
   ownOpinion(by, of) { return this.grid.own[by * this.cap + of] === 1; }
+  declares(by, of) { return this.grid.decided[by * this.cap + of] === 1; }
+
+  // accusers returns the nodes whose opinion counts, and that have declared node i failed themselves.
+  accusers(i) { return this.order.filter((by) => this.voice[by] && this.declares(by, i)); }
+
+  // clearedAt returns when the last judge withdrew its verdict on node i.
+  clearedAt(i) {
+    if (this.verdictAt[i] === null) return Never;
+    const cells = this.run.alone ? this.order.filter((by) => by !== i).map((by) => by * this.cap + i) : [];
+    return Math.max(this.verdictAt[i], ...cells.map((at) => this.grid.decided[at] ? this.grid.decidedAt[at] : Never));
+  }
 
   // disagreesSince returns since when node `by` and the monitor hold different verdicts about node
   // `of`. It returns null if they agree, or if `by` does not decide or does not run. A node has no
@@ -108,14 +135,18 @@ export class State {
   // heardBy returns the number of the event with that news, or -1 if there is none.
   heardBy(by, of) { return this.grid.heardBy[by * this.cap + of]; }
 
-  // apart reports whether a partition or a one-way cut stops messages from node a to node b.
-  apart(a, b) {
-    return this.side[a] !== this.side[b] ||
-      this.oneWay.some((c) => c.from === this.name(a) && c.to === this.name(b));
+  // apart reports whether a fault of the network stops the calls of node a to node b.
+  apart(a, b) { return this.faults.blocks(this.name(a), this.name(b)); }
+
+  // cutOff reports whether a partition separates node i from those who judge. If the monitor has no node on its side,
+  // the monitor is cut off and not the nodes. If the nodes judge and all are in groups, the first group judges.
+  cutOff(i) {
+    if (this.side[i] === this.monitorSide) return false;
+    return this.side.includes(this.monitorSide) || Boolean(this.run.alone) && this.side[i] > 1;
   }
 
   // unheard reports whether a partition separates node i from the monitor.
-  unheard(i) { return this.side[i] !== this.monitorSide; }
+  unheard(i) { return !this.run?.alone && this.side[i] !== this.monitorSide; }
 
   // standing returns the suspicions of node i that began at time `from` or later and still hold, the
   // oldest first. Only observers whose opinion counts are included.
@@ -135,10 +166,22 @@ export class State {
     return this.beatAt[i] === null || t - this.beatAt[i] >= (this.run?.fail || Infinity);
   }
 
+  // returning reports whether node i has just been declared alive, or has restarted. Its heartbeats and the observers'
+  // opinions may still be those from before.
+  returning(i, t = this.t) {
+    const since = Math.max(this.rejoinedAt[i], this.verdictAt[i] ?? Never), outage = this.outage[i];
+    return !this.failed[i] && t - since < this.run.fail / 2 && !(outage?.end === null && outage.at > since);
+  }
+
+  // overdue reports whether the monitor misses the heartbeats of node i. Those that are a little late do not count.
+  overdue(i, t) { return this.beatAt[i] !== null && this.silent(i, t + this.run.fail / 4) && !this.returning(i, t); }
+
   // near reports whether a verdict about node i may come soon: it is suspected, and its heartbeats
   // have been missing for half of T_fail. Without any heartbeat, half of the observers must suspect it.
+  // Without a monitor, each suspicion can lead to a verdict.
   near(i) {
-    if (this.deaf || this.failed[i] || this.count[i] === 0) return false;
+    if (this.deaf || this.failed[i] || this.count[i] === 0 || this.returning(i)) return false;
+    if (this.run.alone) return true;
     return this.beatAt[i] === null ? this.share(i) >= 0.5 : this.silent(i, this.t + this.run.fail / 2);
   }
 
@@ -169,7 +212,6 @@ export class State {
     c.calls = new Map([...this.calls].map(([id, call]) => [id, { ...call }]));
     c.testcase = this.testcase && { ...this.testcase };
     c.results = this.results.slice();
-    c.oneWay = this.oneWay.slice();
     c.rank = null;
     return c;
   }
@@ -181,8 +223,8 @@ export class State {
   plain() {
     const rows = (a) => this.nodes.map((_, i) => Array.from(a.subarray(i * this.cap, i * this.cap + this.n)));
     const out = {};
-    for (const k of ['t', 'run', 'nodes', 'voices', 'loss', 'deaf', 'away', 'testcase', 'results', 'end',
-      'monitorSide', 'monitorFate', 'cutAt', 'oneWay', 'groups', 'machines', ...perNode]) {
+    for (const k of ['t', 'run', 'nodes', 'voices', 'deaf', 'away', 'testcase', 'results', 'end',
+      'monitorSide', 'monitorFate', 'cutAt', 'faults', 'news', 'formed', 'machines', ...perNode]) {
       out[k] = this[k];
     }
     out.calls = [...this.calls.values()];
@@ -200,8 +242,12 @@ export class State {
       this.beatAt.push(null);
       this.trouble.push('');
       this.decides.push(false);
+      this.recorded.push(false);
       this.fate.push(Up);
       this.fateAt.push(null);
+      this.outage.push(null);
+      this.failedUntil.push(Never);
+      this.rejoinedAt.push(Never);
       this.side.push(0);
       this.count.push(0);
       this.rank = null;
@@ -239,39 +285,54 @@ export class State {
     this.voice[i] = counts;
     const sign = counts ? 1 : -1;
     this.voices += sign;
+    this.formed ||= this.voices === this.n;
     for (let j = 0; j < this.n; j++) {
       if (j !== i && this.grid.cell[i * this.cap + j]) this.count[j] += sign;
     }
   }
 
-  setFate(nodes, fate) {
-    for (const i of nodes || []) {
-      this.node(i);
-      this.fate[i] = fate;
-      this.fateAt[i] = this.t;
-    }
+  // announce makes an event the latest news. Events of the same instant add up.
+  announce(nodes, act = null) {
+    const earlier = this.news.t === this.t ? this.news.nodes : [];
+    this.news = { t: this.t, nodes: [...earlier, ...nodes], act };
   }
 
-  // befall applies an act to its nodes, and to the monitor if the act names it.
-  befall({ nodes, text }, fate) {
-    this.setFate(nodes, fate);
-    if ((text ?? '').split(' ').includes('monitor')) this.monitorFate = fate;
+  // setFaults applies the changes since the last list. A process that has started since then stays up.
+  setFaults(faults) {
+    const before = this.faults, changed = (name) => faults.down.get(name) !== before.down.get(name);
+    const fate = (name) => !faults.down.has(name) ? Up : faults.down.get(name) === 'paused' ? Paused : Dead;
+    this.faults = faults;
+    this.faultsAt = this.t;
+    if (faults.groups.join(' ') !== before.groups.join(' ')) this.cutAt = faults.groups.length ? this.t : null;
+    this.side = this.nodes.map(({ name }) => faults.side(name));
+    this.monitorSide = faults.side('monitor');
+    if (changed('monitor')) this.monitorFate = fate('monitor');
+    this.nodes.forEach(({ name }, i) => this.setFate(i, changed(name) ? fate(name) : this.fate[i]));
   }
 
-  // part begins a partition. It replaces an earlier one.
-  part({ nodes, text }) {
-    const { groups } = this;
-    this.groups = null;
-    for (const i of nodes ?? []) this.node(i);
-    this.side.fill(0);
-    this.monitorSide = 0;
-    this.cutAt = this.t;
-    const names = groups ?? [(text ?? '').split(' ')];
-    names.forEach((group, g) => {
-      if (group.includes('monitor')) this.monitorSide = g + 1;
-      for (const i of nodes ?? []) if (!groups || group.includes(this.name(i))) this.side[i] = g + 1;
-    });
+  // setFate also begins or ends the node's outage.
+  setFate(i, fate) {
+    if (fate !== this.fate[i]) this.fateAt[i] = this.t;
+    this.fate[i] = fate;
+    const how = fate !== Up ? this.faults.down.get(this.name(i)) : this.cutOff(i) ? 'cut' : '';
+    const open = this.outage[i]?.end === null ? this.outage[i].how : '';
+    // A stream that begins late has all earlier faults at its first instant.
+    if (how && how !== open) this.beginOutage(i, how, fate === Up ? this.cutAt : this.fateAt[i], this.t === this.run.t);
+    else if (!how && open && open !== 'silent') this.endOutage(i);
   }
+
+  beginOutage(i, how, at, untimed) {
+    this.outage[i] = { how, from: origins[how], at, end: null, untimed };
+    this.announce([i]);
+  }
+
+  endOutage(i) {
+    this.outage[i] = { ...this.outage[i], end: this.t };
+    this.announce([i]);
+  }
+
+  // unexplained reports whether node i is declared failed without a known fault.
+  unexplained(i) { return this.outage[i]?.how === 'silent' && this.outage[i].end === null; }
 
   // forgetHeard clears what node i has heard. It is called when the node starts.
   forgetHeard(i) {
@@ -285,7 +346,10 @@ export class State {
   }
 }
 
-const perNode = ['voice', 'failed', 'verdictAt', 'beatAt', 'trouble', 'decides', 'fate', 'fateAt', 'side', 'count'];
+const perNode = [
+  'voice', 'failed', 'verdictAt', 'failedUntil', 'rejoinedAt', 'beatAt', 'trouble', 'decides', 'fate', 'fateAt',
+  'outage', 'recorded', 'side', 'count',
+];
 
 const bytesPerCell = 27;
 
@@ -327,6 +391,7 @@ const steps = {
       s.setCell(i, e.node, false);
     }
     s.failed[e.node] = false;
+    if (s.unexplained(e.node)) s.outage[e.node] = null;
     s.trouble[e.node] = '';
     s.rank = null;
   },
@@ -334,49 +399,32 @@ const steps = {
   start(s, e) {
     if (e.node !== undefined) {
       s.node(e.node).life = e.life;
-      s.setFate([e.node], Up);
+      s.recorded[e.node] = Boolean(s.run.messages);
+      if (e.t > s.faultsAt + instant) s.setFate(e.node, Up);
+      if (e.life > 1 && !s.run.faults) s.rejoinedAt[e.node] = e.t; // the monitor has reported this start
       s.forgetHeard(e.node);
       return;
     }
     if (e.who !== 'monitor') return;
-    s.monitorFate = Up;
+    if (e.t > s.faultsAt + instant) s.monitorFate = Up;
     for (let i = 0; i < s.n; i++) {
       s.setVoice(i, false);
+      if (s.failed[i]) s.failedUntil[i] = e.t;
+      if (s.unexplained(i)) s.outage[i] = null;
       s.failed[i] = false;
       s.verdictAt[i] = null;
       s.beatAt[i] = null;
       s.trouble[i] = '';
-      s.count[i] = 0;
     }
     s.grid.cell.fill(0);
     s.deaf = '';
     s.testcase = null;
   },
 
-  groups(s, e) { s.groups = e.groups; },
+  faults(s, e) { s.setFaults(new Faults(e)); },
   machines(s, e) { s.machines = e.machines; },
 
-  act(s, e) {
-    switch (e.what) {
-      case 'kill': case 'interrupt': s.befall(e, Dead); break;
-      case 'pause': s.befall(e, Paused); break;
-      case 'resume': case 'restart': case 'start': s.befall(e, Up); break;
-      case 'partition': s.part(e); break;
-      case 'cut': {
-        const [from, to] = (e.text ?? '').split(' ');
-        s.oneWay.push({ from, to });
-        break;
-      }
-      case 'heal':
-        s.side.fill(0);
-        s.monitorSide = 0;
-        s.cutAt = null;
-        s.oneWay = [];
-        s.loss = '';
-        break;
-      case 'loss': s.loss = e.text ?? ''; break;
-    }
-  },
+  act(s, e) { if (e.what !== 'mark' && e.what !== 'menu') s.announce([], e); },
 
   send(s, e) {
     const oldest = e.t - 2 * (s.run?.gossip || 3);
@@ -387,6 +435,7 @@ const steps = {
     s.node(Math.max(e.from, e.to));
     s.calls.set(e.id, {
       at: e.t, from: e.from, to: e.to, m: e.m, round: e.round ?? 0, end: null, how: '', cut: s.apart(e.from, e.to),
+      scheduled: Boolean(e.scheduled),
     });
   },
 
@@ -424,6 +473,8 @@ const steps = {
 
   row(s, e) {
     s.node(e.by);
+    // The monitor resets the row of a node that it knows only after a restart.
+    if (s.beatAt[e.by] !== null) s.rejoinedAt[e.by] = e.t;
     const suspected = new Set(e.suspect);
     for (let i = 0; i < s.n; i++) s.setCell(e.by, i, suspected.has(i));
     for (const i of suspected) s.setCell(e.by, i, true);
@@ -437,6 +488,11 @@ const steps = {
     s.node(e.node);
     s.failed[e.node] = Boolean(e.failed);
     s.verdictAt[e.node] = e.t;
+    if (!e.failed) s.failedUntil[e.node] = e.t;
+    const beat = s.beatAt[e.node];
+    if (e.failed && s.outage[e.node]?.end !== null) s.beginOutage(e.node, 'silent', beat ?? e.t, beat === null);
+    else if (!e.failed && s.unexplained(e.node)) s.endOutage(e.node);
+    else s.announce([e.node]);
   },
 
   deaf(s, e) { s.deaf = e.text ?? ''; },
@@ -444,10 +500,11 @@ const steps = {
 
   case(s, e) {
     switch (e.what) {
-      case 'begin': s.testcase = { n: e.n, since: e.t, waiting: '' }; break;
+      case 'begin': s.testcase = { n: e.n, since: e.t, advanced: e.t, waiting: '' }; break;
       case 'waiting':
-        if (!s.testcase) s.testcase = { n: e.n, since: e.t, waiting: '' };
+        if (!s.testcase) s.testcase = { n: e.n, since: e.t, advanced: e.t, waiting: '' };
         s.testcase.waiting = e.waiting ?? '';
+        if (JSON.stringify(e.returns) !== JSON.stringify(s.testcase.returns)) s.testcase.advanced = e.t;
         s.testcase.returns = e.returns;
         break;
       case 'cancel': s.testcase = null; break;

@@ -31,16 +31,46 @@ export function verdict(scene, away) {
   if (state.monitorFate !== Up) {
     return { who: 'The monitor is', says: state.monitorFate === Dead ? 'dead' : 'paused', why: '', is: '' };
   }
-  const who = alone ? 'No monitor. The nodes say' : away ? 'The monitor last said' : 'The monitor says';
-  if (!state.voices && !failed.length && state.beatAt.every((at) => at === null) && !alone && state.run.messages) {
+  if (alone) return ofNodes(scene);
+  const who = away ? 'The monitor last said' : 'The monitor says';
+  if (!state.voices && !failed.length && state.beatAt.every((at) => at === null) && state.run.messages) {
     return { who, says: '“No node has reported yet”', why: '', is: '' };
   }
-  const pending = nearest >= 0 || alone || state.deaf ? nearest :
+  const pending = nearest >= 0 || state.deaf ? nearest :
     state.order.find((i) => !state.failed[i] && silent(scene, i));
   const open = pending !== undefined && pending >= 0;
-  const says = open && !failed.length ? `No verdict on ${state.name(pending)} yet` : saying(state);
+  const heard = state.order.filter((i) => state.beatAt[i] !== null || state.voice[i] || state.returning(i)).length;
+  const says = open && !failed.length ? `No verdict on ${state.name(pending)} yet` :
+    heard < state.order.length && !failed.length && !state.deaf && state.run.messages ?
+      `${counted(heard, 'node is', 'nodes are')} alive` : saying(state);
   const why = open ? evidence(state, pending) : settled(scene);
   return { who, says: `“${says}”`, why, is: failed.length ? 'failed' : '' };
+}
+
+/**
+ * ofNodes returns the verdict of a cluster without a monitor.
+ * @param {import('./looks.js').Scene} scene
+ */
+function ofNodes({ state, nearest }) {
+  const failed = failedNodes(state), running = state.order.filter((i) => state.fate[i] === Up);
+  const disputed = state.order.filter((i) => !state.failed[i] && running.some((by) => state.declares(by, i)));
+  const left = state.order.filter((i) => state.faults.down.get(state.name(i)) === 'left');
+  const [subject] = [...nearest < 0 ? [] : [nearest], ...disputed, ...failed];
+  let says = 'All are alive', why = '';
+  if (failed.length) says = saying(state);
+  else if (disputed.length) says = 'We do not agree';
+  else if (nearest >= 0) says = `No verdict on ${state.name(nearest)} yet`;
+  else if (left.length) says = 'No node has failed';
+  if (subject !== undefined) {
+    const of = counted(state.voters(subject), 'node'), name = state.name(subject), { length } = state.accusers(subject);
+    why = length || state.run.blind ? `${length} of ${of} consider ${name} failed.` :
+      `${state.count[subject]} of ${of} suspect ${name}.`;
+  }
+  const judges = running.filter((i) => state.voice[i]);
+  if (state.cutAt !== null && judges.length && judges.length < running.length) {
+    why = `The run is judged by the view of ${range(state, judges)}.`;
+  }
+  return { who: 'No monitor. The nodes say', says: `“${says}”`, why, is: failed.length ? 'failed' : '' };
 }
 
 /**
@@ -50,10 +80,11 @@ export function verdict(scene, away) {
  */
 function evidence(state, i) {
   const missing = state.missing(i).map((o) => state.name(o));
-  if (state.run.alone) return `${state.count[i]} of ${counted(state.voters(i), 'node')} suspect ${state.name(i)}.`;
   const stopped = `No heartbeat from ${state.name(i)}.`;
-  if (!missing.length) return `${stopped} The verdict waits until that has lasted for T_fail.`;
-  if (!state.count[i]) return `${stopped} No observer suspects it yet.`;
+  if (!missing.length) {
+    return state.silent(i) ? stopped : `${stopped} The verdict waits until that has lasted for T_fail.`;
+  }
+  if (!state.count[i]) return `${stopped} No observer has reported a suspicion yet.`;
   const who = missing.length > 3 ? counted(missing.length, 'more observer') : listed(missing);
   return `${stopped} Waiting for ${who} to suspect it.`;
 }
@@ -64,7 +95,6 @@ function evidence(state, i) {
  */
 function settled({ state, t }) {
   const failed = failedNodes(state), them = failed.length === 1 ? 'it' : 'them';
-  if (state.run.alone) return failed.length ? `At least half of the others have declared ${them} failed.` : '';
   if (state.deaf) return 'It hears fewer than half of the nodes.';
   const others = state.order.filter((i) => !state.failed[i]), suspected = others.some((i) => state.count[i] > 0);
   if (failed.length) {
@@ -72,10 +102,11 @@ function settled({ state, t }) {
       `No heartbeat from ${them}. The other suspected nodes still send theirs.` :
       `No heartbeat from ${them}, and no observer reports ${them} alive.`;
   }
-  if (state.order.some((i) => state.beatAt[i] === null)) return '';
   const heard = `has heard each node in the last ${setting(state.run.fail)}.`;
   const back = others.filter((i) => state.verdictAt[i] !== null && t - state.verdictAt[i] < state.run.fail);
   back.sort((a, b) => a - b);
-  if (back.length) return `It has withdrawn its verdict on ${range(state, back)}, which it hears again.`;
+  const again = back.some((i) => state.silent(i)) ? '' : ', which it hears again';
+  if (back.length) return `It has withdrawn its verdict on ${range(state, back)}${again}.`;
+  if (state.order.some((i) => state.silent(i))) return '';
   return suspected ? `Some are suspected, but it ${heard}` : `It ${heard}`;
 }

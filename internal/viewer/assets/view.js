@@ -209,6 +209,7 @@ export class View {
     setText(this.at('column'), nearest < 0 ? '' :
       `${state.name(nearest)} is closest to a verdict`);
     if (!this.chosen.length || !this.steerable) this.menu?.close();
+    if (this.menu?.open) this.menu.offer();
     this.panels.controls?.offer(this.steerable);
     this.patchVerdict(scene, old);
     this.ring.explain();

@@ -65,6 +65,7 @@ export function explain(history, state, i, t) {
   const others = state.order.filter((o) => state.disagreesSince(o, i) !== null);
   if (others.length) parts.push(disagreement(state, i, others, t));
   if (state.failed[i]) parts.push(verdictPart(history, state, i));
+  else if (state.run.blind) return { head, parts };
   else if (state.run?.messages && missing.length) parts.push(missingPart(history, state, i, missing, t));
   else if (missing.length && state.count[i]) {
     const text = listed(missing.map((o) => state.name(o)), 10);
@@ -119,6 +120,7 @@ function headline(state, i, t, of) {
   const when = () =>
     state.verdictAt[i] > state.run.t ? `at ${instant(state.verdictAt[i])}` : 'before this view began';
   if (state.run?.alone) {
+    if (state.run.blind && !state.failed[i]) return 'This run has no record of suspicions.';
     return state.failed[i] ? `Declared failed ${when()}.` :
       `Suspected by ${state.count[i]} of ${counted(of, 'node')}.`;
   }
@@ -130,6 +132,7 @@ function headline(state, i, t, of) {
     `suspected by ${state.count[i]} of ${counted(of, 'observer')}`;
   const down = capital(undeclared(state, i, t));
   if (!state.silent(i, t)) return `${down || 'Alive'}: ${last}; ${suspected}.`;
+  if (state.returning(i, t)) return `${down || 'Back'}: ${last}; ${suspected}.`;
   const vouch = state.missing(i).filter((o) => state.heardAt(o, i) !== null).length;
   if (state.deaf) return `${down || 'Silent'}: ${last}; ${suspected}. ${deafness(state, t)}`;
   const then = vouch ? `${counted(vouch, 'observer')} ${vouch === 1 ? 'reports' : 'report'} it alive` :
@@ -147,7 +150,8 @@ function missingPart(history, state, i, missing, t) {
       return { key: o, node: o, text };
     }
     const left = due(o) - t;
-    const then = due(o) === -Infinity ? 'does not suspect it yet' :
+    const then = state.ownOpinion(o, i) && !state.run.alone ? 'suspects it, but the monitor does not count that yet' :
+      due(o) === -Infinity ? 'does not suspect it yet' :
       left > 0 ? `would suspect it in ${seconds(left)}` : 'will suspect it at its next check';
     const heard = `${state.name(o)} heard of it ${seconds(Math.max(0, t - at))} ago`;
     return {
@@ -160,7 +164,8 @@ function missingPart(history, state, i, missing, t) {
   if (sorted.length > lines.length) {
     lines.push({ key: 'more', text: `and ${sorted.length - lines.length} more that heard of it later` });
   }
-  return { title: 'Observers that do not suspect it', lines };
+  const unreported = !state.run.alone && missing.some((o) => state.ownOpinion(o, i));
+  return { title: unreported ? 'Observers without a counted suspicion' : 'Observers that do not suspect it', lines };
 }
 
 function verdictPart(history, state, i) {
@@ -179,7 +184,7 @@ function verdictPart(history, state, i) {
   const observers = state.order.filter((o) => o !== i && state.suspects(o, i) && state.suspectsSince(o, i) <= at);
   const last = observers.reduce((best, o) =>
     best < 0 || state.suspectsSince(o, i) > state.suspectsSince(best, i) ? o : best, -1);
-  if (last >= 0 && state.suspectsSince(last, i) > state.run.t) {
+  if (last >= 0 && !state.run.blind && state.suspectsSince(last, i) > state.run.t) {
     const heard = state.heardAt(last, i);
     const news = heard === null ? '' :
       `; it had last heard of it at ${instant(heard)}, ${through(history, state, last, i)}`;
@@ -207,6 +212,11 @@ function verdictPart(history, state, i) {
         `${state.name(word.by)} got it first, at ${instant(word.at)}, and ` +
         `${counted(holders.length, 'observer')} got it in total`,
     });
+  }
+  const declared = state.run.alone ? state.accusers(i).map((o) => state.grid.decidedAt[o * state.cap + i]) : [];
+  if (declared.length > 1) {
+    const [first, latest] = [Math.min(...declared), Math.max(...declared)].map(instant);
+    lines.push({ key: 'declared', text: `the first node declared it failed at ${first}, and the last at ${latest}` });
   }
   return { title: 'What led to the verdict', lines };
 }

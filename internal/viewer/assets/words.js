@@ -16,8 +16,9 @@ export function filled(text, run) {
 export function rule(run) {
   const how = filled(run?.rules?.suspects ?? 'after {fail} without a sign of life', run);
   if (run?.alone) {
-    return 'There is no monitor. A node counts as failed here when half of the others have declared it so. ' +
-      `A node suspects another one ${how}.`;
+    return 'There is no monitor. A node counts as failed here when ' +
+      `${run.faults === 'all' ? 'all running nodes that are not cut off' : 'enough others'} have declared it so. ` +
+      `A node suspects another one ${run.votes ? 'that has not answered its calls for half of T_fail' : how}.`;
   }
   return 'A node is declared failed when the monitor gets no heartbeat from it and its observers suspect it. ' +
     `An observer suspects a node ${how}.`;
@@ -45,6 +46,8 @@ export function instant(t) { return `${minus(t.toFixed(t < 1000 ? 2 : 1))} s`; }
 
 export function counted(n, one, many = `${one}s`) { return `${n.toLocaleString('en')} ${n === 1 ? one : many}`; }
 
+export function percent(share) { return `${Number((100 * share).toPrecision(12))}%`; }
+
 export function listed(names, most = 6) {
   if (names.length <= 1) return names.join('');
   if (names.length > most) return `${names.slice(0, most - 1).join(', ')} and ${names.length - most + 1} more`;
@@ -63,25 +66,47 @@ export function range(state, nodes) {
   return names.length > 3 && counts ? `${names[0]} to ${names.at(-1)}` : listed(names);
 }
 
+// processes lists processes by their names.
+function processes(state, names) {
+  const nodes = state.nodes.flatMap(({ name }, i) => names.includes(name) ? [i] : []);
+  const servers = names.filter((name) => name === 'monitor' || name === 'provider').map((name) => `the ${name}`);
+  const most = nodes.length > 2 && nodes.length >= state.n - 1;
+  if (most && servers.length === (state.run.alone ? 0 : 2)) return 'all others';
+  return listed([most ? 'the other nodes' : range(state, nodes), ...servers].filter(Boolean));
+}
+
+// linkFault describes the links between two lists of processes. `how` is the lost share, such as 10%, or says what
+// happens to calls.
+export function linkFault(state, from, to, how) {
+  const a = processes(state, from), b = processes(state, to);
+  const calls = { drop: 'are dropped', refuse: 'are refused', hang: 'hang', pass: 'work again' }[how];
+  if (calls) return `calls from ${a} to ${b} ${calls}`;
+  const what = how === '100%' ? 'everything that' : `${how} of what`;
+  return `${what} ${a} ${from.length === 1 ? 'sends' : 'send'} to ${b} is lost`;
+}
+
 // condition returns a node's condition in one or two words.
 export function condition(state, i) {
   if (state.failed[i]) return 'failed';
+  if (hasLeft(state, i)) return 'gone';
   return state.count[i] > 0 ? 'suspected' : 'alive';
 }
+
+const hasLeft = (state, i) => state.fate[i] !== 0 && state.outage[i].how === 'left';
 
 // undeclared says what was done to a node that the monitor has not declared failed. It returns '' for
 // all other nodes.
 export function undeclared(state, i, t) {
-  if (state.failed[i] || state.fate[i] === 0) return '';
-  const ago = seconds(Math.max(0, t - state.fateAt[i]));
-  return `${state.fate[i] === 1 ? 'killed' : 'paused'} ${ago} ago, not yet declared failed`;
+  if (state.failed[i] || state.fate[i] === 0 || state.run.alone && hasLeft(state, i)) return '';
+  const { how, at, untimed } = state.outage[i];
+  return `${how}${untimed ? '' : ` ${seconds(Math.max(0, t - at))} ago`}, not yet declared failed`;
 }
 
 export function capital(text) { return text.charAt(0).toUpperCase() + text.slice(1); }
 
 // question asks for the reason of a node's condition.
 export function question(state, i) {
-  const down = state.fate[i] !== 0 || state.unheard(i);
+  const down = !hasLeft(state, i) && (state.fate[i] !== 0 || state.cutOff(i));
   return down && !state.failed[i] ? `Why is ${state.name(i)} not declared failed yet?` :
     `Why is ${state.name(i)} ${condition(state, i)}?`;
 }
@@ -92,8 +117,8 @@ export function trouble(state, i) { return state.failed[i] ? '' : state.trouble[
 // truth returns what was done to a node and when, or '' if it is running or nothing is known.
 export function truth(state, i) {
   const words = [];
-  if (state.fate[i] === 1) words.push(`killed at ${instant(state.fateAt[i])}`);
-  if (state.fate[i] === 2) words.push(`paused at ${instant(state.fateAt[i])}`);
+  const outage = state.outage[i];
+  if (state.fate[i] !== 0) words.push(outage.untimed ? outage.how : `${outage.how} at ${instant(outage.at)}`);
   const from = [];
   if (state.side[i] > 0) from.push(counted(state.order.filter((o) => state.side[o] !== state.side[i]).length, 'node'));
   if (state.unheard(i)) from.push('the monitor');
@@ -104,7 +129,8 @@ export function truth(state, i) {
 // dueAt returns when an observer will suspect a node if it hears nothing more of it. A detector with its own timers does not tell.
 export function dueAt(state, by, of) {
   const at = state.heardAt(by, of);
-  return at === null || !state.run?.fail || state.run.rules?.own ? null : at + state.run.fail;
+  const { fail, rules, votes, adaptive } = state.run;
+  return at === null || !fail || rules?.own || votes || adaptive ? null : at + fail;
 }
 
 // pair returns the tooltip of a matrix cell: what an observer knows of a node.
@@ -124,6 +150,7 @@ export function pair(history, state, by, of, t) {
     const dueTime = dueAt(state, by, of);
     const due = dueTime === null ? null : dueTime - t;
     if (due === null && !suspects) parts.push(heard);
+    else if (!state.suspects(by, of) && suspects) parts.push(`${heard}; the matrix does not have its suspicion`);
     else if (suspects) parts.push(`${heard}; it has suspected it since ${instant(state.suspectsSince(by, of))}`);
     else if (due > 0) parts.push(`${heard}; it would suspect it in ${seconds(due)}`);
     else parts.push(`${heard}; it will suspect it at its next check`);
@@ -132,7 +159,7 @@ export function pair(history, state, by, of, t) {
   const differs = state.disagreesSince(by, of);
   if (differs !== null) {
     parts.push(`for ${seconds(Math.max(0, t - differs))} it has considered ${b} ` +
-      `${state.failed[of] ? 'alive' : 'failed'}, unlike the monitor`);
+      `${state.failed[of] ? 'alive' : 'failed'}, unlike the ${state.run.alone ? 'others' : 'monitor'}`);
   }
   return parts.join('; ');
 }
@@ -187,16 +214,20 @@ export function describe(e, state) {
     case 'decision':
       if (e.node === e.of) return `${name(e.node)} decides by itself who has failed`;
       return `${name(e.node)} declares ${name(e.of)} ${e.failed ? 'failed' : 'alive'}`;
+    case 'status': return `${name(e.node)} lists ${name(e.of)} as ${e.status}`;
+    case 'faults': return 'the faults in force change';
     case 'note': return `${name(e.node)} notes about ${name(e.of)}: ${e.text}`;
     case 'beat': return `heartbeat of ${name(e.node)} reaches the monitor`;
     case 'cell':
-      return `the monitor learns: ${name(e.by)} ${e.suspect ? 'suspects' : 'no longer suspects'} ${name(e.of)}`;
+      return (state.run.alone ? '' : 'the monitor learns: ') +
+        `${name(e.by)} ${e.suspect ? 'suspects' : 'no longer suspects'} ${name(e.of)}`;
     case 'cleared':
       return `${listed(e.by.map(name))} no longer ${e.by.length === 1 ? 'suspects' : 'suspect'} ${name(e.of)}`;
     case 'aware':
       return `${listed(e.learnt.map(name))} now ${e.learnt.length === 1 ? 'knows' : 'know'} ` +
         `that ${name(e.node)} is back (${e.aware.length} of ${e.aware.length + e.unaware.length})`;
-    case 'row': return `the monitor resets its row of ${name(e.by)}`;
+    case 'row':
+      return state.run.alone ? `${name(e.by)} has no opinions yet` : `the monitor resets its row of ${name(e.by)}`;
     case 'voice': return `the opinion of ${name(e.node)} ${e.eligible ? 'counts' : 'no longer counts'}`;
     case 'settings': return `the nodes run ${e.protocol || 'an unknown protocol'}, with T_fail ${setting(e.fail)}`;
     case 'machines': return `the nodes run on ${listed(e.machines.map((m) => m.name))}`;
@@ -219,7 +250,7 @@ export function describe(e, state) {
 
 function why(reason) {
   if (reason === 'silent') return ': silent for T_fail';
-  if (reason === 'unanswered') return ': it does not answer pings';
+  if (reason === 'unanswered') return ': it does not answer';
   if (reason === 'detector') return '';
   if (reason === 'slot' || reason === 'missed slot') return ': it missed its turn';
   return reason ? `: ${reason}` : '';
@@ -227,22 +258,29 @@ function why(reason) {
 
 function describeAct(e, state) {
   const servers = (e.text ?? '').split(' ').filter((name) => name === 'monitor' || name === 'provider');
-  const who = e.nodes?.length ? listed([range(state, e.nodes), ...servers]) : e.text ?? '';
+  const who = listed([range(state, e.nodes ?? []), ...servers.map((name) => `the ${name}`)].filter(Boolean)) || e.text;
   const is = (e.nodes?.length ?? 0) + servers.length > 1 ? 'are' : 'is';
   switch (e.what) {
-    case 'kill': return `${who} ${is} killed`;
+    case 'kill': return `${who} ${is} ${e.verb === 'unplug' ? 'unplugged' : 'killed'}`;
+    case 'leave': return `${who} ${is === 'is' ? 'leaves' : 'leave'} the cluster`;
     case 'interrupt': return `Ctrl-C at ${who}`;
     case 'restart': case 'start': return `${who} ${is} started again`;
     case 'pause': return `${who} ${is} paused`;
     case 'resume': return `${who} ${is} resumed`;
     case 'partition': return `${who} ${is} cut off`;
     case 'cut': return `everything that ${(e.text ?? '').replace(' ', ' sends to ')} is lost`;
-    case 'heal': return 'the network is healed';
+    case 'drop': case 'calls': case 'mend':
+      if (e.what !== 'mend' && e.text !== '0%') return linkFault(state, e.from, e.to, e.text);
+      return `the ${e.what === 'mend' ? 'cut' : 'loss'} from ${processes(state, e.from)} ` +
+        `to ${processes(state, e.to)} ends`;
+    case 'heal': return e.verb === 'reunite' ? 'the partition ends' : 'the network is healed';
+    case 'undo': return 'the last action has failed';
+    case 'other': return `the script runs “${e.command}”`;
     case 'loss': return `loss of ${e.text}`;
     case 'add': return 'one more node is started';
     case 'menu': return `menu: ${e.text}`;
     case 'mark': return e.text;
-    default: return `${e.what} ${who}`.trim();
+    default: return `${e.what} ${who ?? ''}`.trim();
   }
 }
 

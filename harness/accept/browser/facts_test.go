@@ -1,0 +1,92 @@
+package browser
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"time"
+
+	"gossiprpc/harness/internal/scripttest"
+	"gossiprpc/harness/scenario"
+	"gossiprpc/harness/sim"
+	"gossiprpc/internal/needs"
+	"gossiprpc/internal/viewer"
+)
+
+// detectors has each kind of detector, as a cluster line names it.
+var detectors = []string{
+	"brr", "library", "swim monitor=off", "scrr monitor=off", "random", "brr+agree", "classic monitor=off", "rr+phi",
+	"swim", "scrr", "brr monitor=off", "classic",
+}
+
+// generatedScript returns a script with overlapping faults of all kinds.
+func generatedScript(seed int) string {
+	r := rand.New(rand.NewPCG(uint64(seed), 0))
+	detector := detectors[seed%len(detectors)]
+	c := scripttest.Cluster{Nodes: 5 + r.IntN(3), Monitor: detector != "library" && !strings.HasSuffix(detector, "=off")}
+	c.Leaves = (!c.Monitor || strings.HasSuffix(detector, "+agree")) && !strings.HasPrefix(detector, "classic")
+	lines := c.Overlapping(r, 4)
+	if seed%5 == 0 { // only a whole episode has test cases
+		lines = append(c.Episode(r), lines...)
+	}
+	script := strings.Join(lines, "\n")
+	if seed%7 < 3 { // these partitions leave a minority, or name all nodes
+		groups := []string{"node1..node4", fmt.Sprint("node1,node2 node3..node", c.Nodes), "node1,node3"}[seed%7]
+		if c.Monitor && seed%2 == 0 {
+			groups += ",monitor"
+		}
+		script = "partition " + groups + "\nsleep 20s\n" + strings.Replace(script, "partition ", "mend\npartition ", 1)
+	}
+	return fmt.Sprintf("cluster %d %s\nawait joined\nallow dead others\n%s\n", c.Nodes, detector, script)
+}
+
+// played is a run's story, and the facts that the web UI must show for it.
+type played struct {
+	outcome scenario.Outcome
+	story   []byte
+	facts   []facts
+}
+
+func playScript(t *testing.T, seed int, script string) played {
+	t.Helper()
+	var w factLog
+	o := scenario.DefaultOptions()
+	o.Backend, o.Seed, o.Runs = sim.Backend{World: w.watch}, uint64(seed)+1, t.TempDir()
+	o.Diary = func(line []byte) { must(t, w.read(line)) }
+	outcome, err := scenario.Run(t.Context(), o, "test.txt", []byte(script))
+	must(t, err)
+	return played{outcome, readStory(t, outcome.Folder), w.facts}
+}
+
+// TestPageAgreesWithTheHarness feeds the stories of generated scripts to the web UI's modules. testdata/facts.js
+// compares their state with the simulator's, and their texts with that state.
+func TestPageAgreesWithTheHarness(t *testing.T) {
+	ctx, closeBrowser := open(t.Context(), t, chromium(t))
+	defer closeBrowser()
+	mux := http.NewServeMux()
+	const assets = "/internal/viewer/assets"
+	mux.Handle(assets+"/", http.StripPrefix(assets, http.FileServerFS(viewer.Assets())))
+	mux.Handle("/", http.FileServer(http.Dir("testdata")))
+	server := httptest.NewServer(mux)
+	defer server.Close()
+	load(ctx, t, server.URL, `location.port && (import('/facts.js').then((m) => window.check = m.check), window.check)`)
+
+	for seed := range needs.BySize(len(detectors), 500) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			script := generatedScript(seed)
+			run := playScript(t, seed, script)
+			arguments, err := json.Marshal([]any{string(run.story), run.facts})
+			must(t, err)
+			ctx, cancel := context.WithTimeout(ctx, 5*time.Minute)
+			defer cancel()
+			if wrong := evaluate[[]string](ctx, t, "check(..."+string(arguments)+")"); len(wrong) > 0 {
+				t.Errorf("%s\nin this script:\n%s", strings.Join(wrong, "\n"), script)
+			}
+		})
+	}
+}

@@ -1,0 +1,65 @@
+// @ts-check
+// This module describes the faults of the network.
+import { Up } from './state.js';
+import { counted, linkFault, listed, percent, range } from './words.js';
+
+/** @typedef {import('./looks.js').State} State */
+
+const mostNamed = 2; // kinds of broken link, and sides of a partition
+
+/**
+ * losses returns a clause about the broken links and the loss of messages, or '' if there are none.
+ * @param {State} state
+ */
+export function losses(state) {
+  const { links, loss } = state.faults;
+  const bySender = grouped(links, (l) => [l.from, l.loss, l.calls]);
+  const alike = grouped(bySender, (all) => [all[0].loss, all[0].calls, all.map((l) => l.to)]);
+  const clauses = alike.length > mostNamed ? [`${counted(links.length, 'link')} are faulty`] : alike.map((senders) => {
+    const [[{ calls, loss: share }]] = senders;
+    return linkFault(state, senders.map(([l]) => l.from), senders[0].map((l) => l.to), calls || percent(share));
+  });
+  return listed([...clauses, ...loss ? [`${percent(loss)} of the messages between nodes are lost`] : []]);
+}
+
+/**
+ * sides says what each side of a partition concludes about the others, if the nodes have no monitor.
+ * @param {State} state
+ */
+export function sides(state) {
+  const all = grouped(state.order, (i) => state.side[i]);
+  if (!state.run.alone || all.length < 2) return '';
+  const told = all.length > mostNamed + 1 ? [...all].sort((a, b) => b.length - a.length).slice(0, mostNamed) : all;
+  return told.map((side) => conclusion(state, side)).join(' ');
+}
+
+/** @type {(state: State, side: number[]) => string} */
+function conclusion(state, side) {
+  const running = side.filter((i) => state.fate[i] === Up), others = state.order.filter((i) => !side.includes(i));
+  const some = others.filter((of) => running.some((by) => state.declares(by, of)));
+  const agreed = some.filter((of) => running.every((by) => state.declares(by, of)));
+  const suspected = others.filter((of) => running.some((by) => state.suspects(by, of)));
+  const whom = (/** @type {number[]} */ nodes) =>
+    nodes.length === others.length && nodes.length > 1 ? `the other ${nodes.length}` : range(state, nodes);
+  const who = range(state, side), [has, s] = side.length === 1 ? ['has', 's'] : ['have', ''];
+  if (!running.length) return `${who} ${has} stopped.`;
+  if (agreed.length) return `${who} ${has} declared ${whom(agreed)} failed.`;
+  if (some.length) return `Some of ${who} have declared ${whom(some)} failed.`;
+  return suspected.length ? `${who} only suspect${s} ${whom(suspected)}.` : `${who} ${has} no verdict on the rest.`;
+}
+
+/**
+ * grouped puts the items with equal keys together.
+ * @template T
+ * @param {T[]} items
+ * @param {(item: T) => unknown} key
+ * @returns {T[][]}
+ */
+export function grouped(items, key) {
+  const groups = new Map();
+  for (const item of items) {
+    const k = String(key(item));
+    if (groups.has(k)) groups.get(k).push(item); else groups.set(k, [item]);
+  }
+  return [...groups.values()];
+}

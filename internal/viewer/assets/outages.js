@@ -1,0 +1,138 @@
+// @ts-check
+// This module tells what has happened to nodes that went down, and how far the detector has followed.
+import { grouped } from './network.js';
+import { Up } from './state.js';
+import { counted, instant, range, seconds } from './words.js';
+
+/**
+ * @typedef {import('./looks.js').State} State
+ * @typedef {object} Outage a time for which a node is down or cut off, or is declared failed for no known reason
+ * @property {string} how killed, unplugged, left, paused, cut or silent
+ * @property {string} from the event that began it: death, departure, pause, cut or last heartbeat
+ * @property {number} at
+ * @property {number | null} end
+ * @property {boolean} untimed its true beginning is unknown
+ */
+
+/** @type {Record<string, string>} */
+const still = { death: 'dead', departure: 'gone', pause: 'paused', cut: 'cut off' };
+/** @type {Record<string, string>} */
+const rose = {
+  death: 'started again', departure: 'started again', pause: 'resumed', cut: 'connected again',
+  'last heartbeat': 'heard again',
+};
+
+/**
+ * grammar returns the words that depend on the number of nodes, and on who judges.
+ * @param {State} state
+ * @param {number[]} nodes
+ */
+function grammar(state, nodes) {
+  const [is, was, has, it, them] = (nodes.length === 1 ? 'is was has it it' : 'are were have they them').split(' ');
+  return { names: range(state, nodes), is, was, has, it, them, judge: state.run.alone ? 'cluster' : 'monitor' };
+}
+
+/**
+ * outages tells of the latest outage of each node. It includes the nodes that share such an outage.
+ * @param {State} state
+ * @param {number[]} nodes
+ */
+export function outages(state, nodes) {
+  const key = (/** @type {number} */ i) => {
+    const { how, at, end } = state.outage[i];
+    return [how, end, how === 'silent' ? state.verdictAt[i] : at, end === null && revoked(state, i)];
+  };
+  const all = state.order.filter((i) => state.outage[i]).sort((a, b) => a - b);
+  return grouped(all, key).filter((group) => group.some((i) => nodes.includes(i)))
+    .map((group) => state.outage[group[0]].end === null ? down(state, group) : back(state, group)).join(' ');
+}
+
+/**
+ * revoked reports whether a verdict on a node has been withdrawn since its outage began.
+ * @type {(state: State, i: number) => boolean}
+ */
+const revoked = (state, i) =>
+  !state.failed[i] && state.verdictAt[i] !== null && state.verdictAt[i] >= state.outage[i].at;
+
+/** @type {(state: State, nodes: number[]) => string} */
+function down(state, nodes) {
+  const { names, is, was, it, them, judge } = grammar(state, nodes), { how, from } = state.outage[nodes[0]];
+  const at = Math.max(...nodes.map((i) => state.outage[i].at));
+  const last = Math.max(...nodes.map((i) => state.verdictAt[i]));
+  if (revoked(state, nodes[0])) {
+    return `${names} ${is} still ${still[from]}. The ${judge} ${from === 'death' ? 'wrongly ' : ''}` +
+      `declared ${them} alive at ${instant(last)}.`;
+  }
+  if (nodes.some((i) => !state.failed[i])) return undetected(state, nodes, how);
+  const declared = `${names} ${was} declared failed`;
+  const wrongly = how === 'silent' && state.run.faults === 'all' ? `, although ${it} ${is} running` : '';
+  if (nodes.some((i) => state.outage[i].untimed)) {
+    return wrongly || state.run.alone ? `${declared}${wrongly}.` :
+      `${declared}. The time of ${nodes.length === 1 ? 'its' : 'their'} ${from} is not known.`;
+  }
+  if (last < at) return `${declared} before the ${from}.`;
+  return `${declared}${nodes.length > 1 ? ', the last' : ''} ${seconds(last - at)} after the ${from}${wrongly}.`;
+}
+
+/** @type {(state: State, nodes: number[]) => string} */
+function back(state, nodes) {
+  const { names, is, was, it, them, judge } = grammar(state, nodes), { how, from, end } = state.outage[nodes[0]];
+  const risen = `${names} ${was} ${rose[from]}`, failed = nodes.filter((i) => state.failed[i]).length;
+  if (failed === nodes.length) return `${risen}. The ${judge} still considers ${them} failed.`;
+  if (failed) return `${risen}. The ${judge} considers ${nodes.length - failed} of them alive, and ${failed} failed.`;
+  const accusers = state.run.alone ? new Set(nodes.flatMap((i) => state.accusers(i))).size : 0;
+  if (accusers) {
+    return `${names} ${is} back. ${counted(accusers, 'node still considers', 'nodes still consider')} ` +
+      `${nodes.length === 1 ? 'it' : 'some of them'} failed.`;
+  }
+  const cleared = Math.max(...nodes.map((i) => state.clearedAt(i)));
+  if (how !== 'silent' && cleared > end) {
+    return `${names} ${is} back: declared alive ${seconds(cleared - end)} after ${it} ${was} ${rose[from]}.`;
+  }
+  const unnoticed = how !== 'left' && nodes.every((i) => state.failedUntil[i] < state.outage[i].at);
+  return unnoticed ? `${risen}, before the ${judge} declared a failure.` : `${names} ${is} back.`;
+}
+
+/**
+ * undetected tells how far the observers are with nodes that are not all declared failed yet.
+ * @param {State} state
+ * @param {number[]} nodes
+ * @param {string} how see Outage
+ */
+export function undetected(state, nodes, how) {
+  const { names, was, has } = grammar(state, nodes), failed = nodes.filter((i) => state.failed[i]).length;
+  /** @type {Record<string, string>} */
+  const verbs = {
+    left: `${has} left the cluster`, silent: `${has} fallen silent`,
+    cut: `${was} cut off from the ${state.run.alone ? 'others' : 'monitor'}`,
+  };
+  const what = `${names} ${verbs[how] || `${was} ${how}`}.`;
+  if (failed) return `${what} ${failed} of ${nodes.length} are declared failed.`;
+  const unsuspected = nodes.every((i) => !state.count[i]);
+  if (state.run.blind || state.monitorFate !== Up || state.deaf || how === 'left' && unsuspected) return what;
+  return `${what} ${suspicions(state, nodes)}`.trim();
+}
+
+/** @type {(state: State, nodes: number[]) => string} */
+function suspicions(state, nodes) {
+  const counts = nodes.map((i) => state.count[i]), least = Math.min(...counts), most = Math.max(...counts);
+  const of = Math.max(...nodes.map((i) => state.voters(i))), { them } = grammar(state, nodes);
+  const unreported = state.order.filter((by) => state.fate[by] === Up && (state.voice[by] || !state.cutOff(by)) &&
+    nodes.some((i) => state.ownOpinion(by, i) && !(state.voice[by] && state.suspects(by, i)))).length;
+  if (!most && unreported) {
+    return `${counted(unreported, 'node suspects', 'nodes suspect')} ${nodes.length === 1 ? 'it' : 'some of them'}` +
+      `${state.run.alone ? '' : ', but the monitor counts no suspicion yet'}.`;
+  }
+  const timers = nodes.length === 1 && state.run.messages && !state.run.votes && !(state.run.rules || {}).own;
+  if (!most) {
+    return timers ? 'No observer has timed out so far, so none suspects it yet.' : `No observer suspects ${them} yet.`;
+  }
+  if (nodes.length > 1) {
+    return `Each is suspected by ${least < most ? `${least} to ` : ''}${most} of ${counted(of, 'observer')}.`;
+  }
+  const accusers = state.run.alone ? state.accusers(nodes[0]).length : 0;
+  const more = accusers ? ` ${counted(accusers, 'has', 'have')} declared it failed.` :
+    most < of && timers && !unreported ? ' The others have not timed out yet.' : '';
+  if (most < of) return `${most} of ${of} observers suspect it.${more}`;
+  return `${of === 1 ? 'The only observer suspects' : `All ${of} observers suspect`} it.${more}`;
+}
