@@ -199,5 +199,6 @@ func (c *caseChecker) expectWithin(last *CaseResult, args []string) error {
 	return err
 }
 
-// assumeResult adds an empty result, so that a rehearsal can check the arguments of the lines about it.
+// assumeResult adds an empty result. [Rehearse] awaits no real one, but must still check lines such as "expect case
+// 1".
 func (c *caseChecker) assumeResult() { c.results, c.row = append(c.results, CaseResult{}), &Awaited{} }

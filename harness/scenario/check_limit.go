@@ -145,7 +145,8 @@ func (w waiter) awaitOptional(l limit, timeout time.Duration, c condition) error
 	return err
 }
 
-// awaitRow is like awaitWithin for the limit of row. It completes the row, and adds it to the table of results.
+// awaitRow calls awaitWithin with row.Within as the limit. It adds the row to the table of results, and fills in
+// whether and when the condition was met.
 func (w waiter) awaitRow(row *Awaited, c condition) (arrival, error) {
 	w.findings.addRow(row)
 	a, err := w.awaitWithin(row.Within, c)

@@ -69,7 +69,7 @@ func (c *verdictChecker) expect(alive bool, args []string) error {
 		return errors.New("which nodes? all nodes are down, paused or cut off")
 	}
 	differs := ""
-	// A monitor that does not answer at once is asked again. A monitor that is down cannot answer.
+	// Retry while the monitor does not answer. If the script has killed or paused it, the expectation fails at once.
 	err = c.poller.until(c.plan.judge()+" to answer", c.plan.maxPollGap(), func() (bool, string, error) {
 		var err error
 		if differs, err = c.differs(names, alive); err == nil || c.timeline.MonitorDown() {

@@ -14,8 +14,9 @@ import (
 	"gossiprpc/harness/internal/timeline"
 )
 
-// started records the start of the cluster, and applies the settings that need a running cluster.
-func (c *commands) started(l line) error {
+// recordStart adds the cluster's start to the timeline. Then it applies the run's message loss, and assigns the nodes
+// to machines.
+func (c *commands) recordStart(l line) error {
 	a := timeline.Action{Verb: timeline.Start, Command: l.String(), Processes: c.allProcesses()}
 	c.timeline.Begin(c.log.began, a)
 	err := c.poller.reachMonitor()

@@ -1,5 +1,5 @@
 // Package scenario tests a failure detector with a script. A script starts a cluster, injects faults, and states
-// which nodes must be declared failed:
+// which nodes must be declared failed. This one uses the protocol Round Robin, and "others" means all running nodes:
 //
 //	cluster 8 rr
 //	await joined
@@ -8,7 +8,11 @@
 //	expect alive others
 //
 // To run one, start from [DefaultOptions], choose a backend such as [gossiprpc/harness/sim.Backend], and call [Run].
-// The [Outcome] says pass, fail or unknown, and names a folder with the logs, events and results.
+// The [Outcome] says pass, fail, or unknown if the run proves nothing. It names a folder with the logs and results.
+//
+// Besides its nodes, a cluster has a provider, which hands out the member list, and a monitor. The monitor gives the
+// verdicts: it declares nodes failed or alive. A number typed at its menu starts a test case, which ends with a block
+// of text in the file results.txt.
 //
 // [Words] describes the script's commands. A [Session] runs them one at a time, and [Rehearse] checks a script
 // without starting real processes.
@@ -30,17 +34,17 @@
 //	plan*      turn the options and the cluster line into a description of the cluster
 //	command*   act on the cluster, and add actions to the timeline; command_table.go lists all commands
 //	poll*      let time pass, ask the cluster, and add observations to the timeline
-//	check*     judge the timeline, with one checker for each subject of await and expect
+//	check*     judge the timeline, with one checker each for verdicts, test cases, joining and so on
 //	report_*   write the progress, the log and the run's folder
 //
-// bounds.go calculates the default limits, and metrics.go feeds package history.
+// bounds.go calculates the default time limits. metrics.go feeds harness/history, which calculates the metrics.
 //
 // Three rules hold throughout:
 //
 //   - Only the timeline knows which processes run and which links are cut.
-//   - A limit counts from the last command that changed the cluster. For "await menu" and "await results", a line
-//     typed at the menu counts too. "expect within" counts from the kill or restart.
-//   - An event is judged by when a poll first saw it, not by when the script asked about it.
+//   - A time limit starts at the last command that changed the cluster. "Time limits" in docs/SCENARIOS.md has the
+//     details for test cases and the menu.
+//   - An event is judged by when it happened, as exactly as the polls can tell, not by when the script asks about it.
 //
 // # From the mage target to results.txt
 //
@@ -52,13 +56,13 @@
 //  3. Run passes each line to run.execute. The line "cluster" starts the backend: harness/internal/compose finds the
 //     containers, and opens a bash in each by "docker exec". Package harness/backend/cluster starts the monitor, the
 //     provider and the nodes as jobs of these shells.
-//  4. "kill $LAST" (command_process.go) adds an action to the timeline, and has node8's shell send SIGKILL.
-//  5. "menu 1" (command.go) writes that line to the monitor's standard input.
+//  4. "kill $LAST" (command_process.go), here node8, adds an action to the timeline, and has its shell send SIGKILL.
+//  5. "menu 1" (command.go) writes "1" to the monitor's standard input, which starts test case 1.
 //  6. "await results" (check_case.go) polls until results.txt has a new block. poll_results.go parses the block, and
-//     compares its text with the original's format.
+//     compares its text with the format of the Python program that this project ports.
 //  7. The "expect" lines check the block's numbers. Meanwhile check_excuse.go has checked at each poll that no running
-//     node is declared failed.
-//  8. Run ends the processes, and writes verdict.json. Package harness/tasks prints the table.
+//     node is declared failed without an [Excuse].
+//  8. Run ends the processes, and writes verdict.json. Package harness/tasks prints the table of results.
 //
 // # Terms
 //
@@ -70,6 +74,8 @@
 //   - A Ground provides the seats of one run, and cleans up afterwards. For the backend docker, it creates the
 //     network and the containers.
 //   - A word, as in [Words], is a command of the script language. To play a script is to run it.
-//   - The diary is events.jsonl, and the story is the list of events that the web UI shows.
+//   - The diary, as in [Options.Diary], is events.jsonl.
+//   - The judge is whoever gives the verdicts: the monitor, or each running node if there is none. The type
+//     harness.Verdict is something else: the result of a whole run.
 //   - A cluster is at rest, or settled, when the extra messages of joining have ended.
 package scenario

@@ -20,8 +20,8 @@ type plan struct {
 	// machines is the argument of a machines command before the cluster line, or 0.
 	machines int
 
-	// chosen and spec are the detector and the cluster that the cluster line names. Nodes that the script adds later
-	// are only in the timeline.
+	// The fields chosen and spec come from the script's "cluster" command. spec.Nodes does not count nodes added
+	// later.
 	chosen choice.Detector
 	spec   harness.ClusterSpec
 	// pythonNodes is the number of nodes that the backend has started as Python programs.

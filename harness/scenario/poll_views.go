@@ -71,8 +71,8 @@ func (v *nodeViews) any(node string, has func(harness.Opinion) bool) bool {
 	return false
 }
 
-// staysDead reports whether the verdict about a killed node stands, although some judges only suspect the node. A
-// restarted judge does that when it finds a dead node among its seeds. Its suspicion is no sign of life.
+// staysDead reports whether a killed node stays declared failed, although some nodes merely suspect it. A node that
+// has just restarted does not know the verdict, and begins with a suspicion. That must not bring the dead node back.
 func (v *nodeViews) staysDead(node string) bool {
 	alive := func(o harness.Opinion) bool { return o == harness.Alive }
 	return v.timeline.Verdicts().Dead[node] && v.timeline.HasEnded(node) &&
@@ -93,7 +93,8 @@ func (v *nodeViews) AliveDead(ctx context.Context) (live, dead []gossip.Address,
 	return live, dead, err
 }
 
-// left returns those of the dead nodes that no judge considers failed, because they have announced their departure.
+// left tells departures from failures. Of the nodes that are no longer members, it marks those that no judge considers
+// failed.
 func (v *nodeViews) left(dead map[string]bool) map[string]bool {
 	left := map[string]bool{}
 	for node := range dead {

@@ -27,7 +27,7 @@ func (s *statusReporter) returnProgress() (count, missing string) {
 	text, err := s.cluster.MenuOutput(ctx)
 	began := strings.LastIndex(text, testcase.Revival.Title()+": running (")
 	if err != nil || began < 0 {
-		return "", "" // the run's other polls report a monitor that cannot be reached
+		return "", "" // no count; pollVerdicts notices an unreachable monitor
 	}
 	lines := returnCount.FindAllStringSubmatch(text[began:], -1)
 	if len(lines) == 0 {

@@ -151,7 +151,7 @@ func (s *statusReporter) sayChange(node, text string) {
 	s.log.say("%s", text)
 }
 
-// reason returns why the observers of a cluster suspect a node.
+// reason describes the rule by which the nodes of a cluster suspect a peer.
 func reason(p harness.ClusterSpec) string {
 	switch {
 	case p.Protocol.Decides() && !strings.Contains(p.Protocol.Suspects, "{"):

@@ -107,7 +107,7 @@ func (r *run) startCluster(l line) error {
 		r.plan.pythonNodes = len(mixed.PythonNodes())
 	}
 	r.connect(cluster)
-	return r.commands.started(l)
+	return r.commands.recordStart(l)
 }
 
 // connect creates the parts that need a cluster, and subscribes them to the timeline.
