@@ -74,6 +74,7 @@ func TestOnlyTheNodeMayGenerateCode(t *testing.T) {
 }
 
 func TestTheRecipeSetsTheFullName(t *testing.T) {
+	needs.Source(t)
 	const file = "/etc/gossiprpc/node.env"
 	line := regexp.MustCompile(`(?m)^echo .*` + file).FindString(read(t, "../../docs/DEPLOY.md"))
 	settings := write(t, "node.env", "GOSSIP_PORT=5001\n")
