@@ -188,6 +188,7 @@ var rooms = []room{
 		"harness harness/backend/docker harness/internal/python harness/tasks/image",
 		"", false,
 	},
+	{"harness/internal/story", "gossipnode/protocol harness harness/internal/timeline internal/viewer", "", true},
 	{"harness/internal/scripttest", "", "", true},
 	{"harness/tasks/terminal", "", "github.com/jedib0t/go-pretty/v6 golang.org/x/term", false},
 	{
@@ -268,25 +269,27 @@ var rooms = []room{
 	},
 	{
 		"harness/watch",
-		"gossipnode/agreement gossipnode/process gossipnode/protocol monitor/core monitor/feed provider/registry " +
-			"internal/gossip internal/machine internal/viewer",
+		"gossipnode/agreement gossipnode/detector gossipnode/process gossipnode/protocol harness " +
+			"harness/internal/story internal/gossip internal/machine internal/viewer monitor/core monitor/feed " +
+			"provider/registry",
 		"", true,
 	},
 	{
 		"harness/watch/replay",
-		"gossipnode/process gossipnode/protocol harness/history harness/tasks/terminal harness/watch " +
-			"internal/gossip internal/machine internal/recording internal/viewer internal/wire/size monitor/core " +
-			"monitor/feed monitor/testcase provider/registry",
+		"gossipnode/process gossipnode/protocol harness/history harness/internal/story harness/tasks/terminal " +
+			"harness/watch internal/gossip internal/machine internal/recording internal/viewer internal/wire/size " +
+			"monitor/core monitor/feed monitor/testcase provider/registry",
 		"golang.org/x/sync", false,
 	},
 	{
 		"harness/sim/shown",
-		"harness/sim harness/watch internal/gossip internal/machine internal/viewer",
+		"harness/internal/story harness/sim harness/watch internal/gossip internal/machine internal/viewer",
 		"", false,
 	},
 	{
 		"harness/sim/steered",
-		"harness harness/watch/replay harness/scenario harness/sim harness/sim/shown gossipnode/protocol internal/viewer",
+		"gossipnode/protocol harness harness/internal/story harness/scenario harness/sim harness/sim/shown " +
+			"harness/watch/replay internal/viewer",
 		"", false,
 	},
 	{
@@ -445,10 +448,10 @@ var rooms = []room{
 	{
 		"harness/upkeep/targets",
 		"gossipnode/protocol harness harness/backend/docker harness/backend/local harness/backend/swarm " +
-			"harness/faults/soak harness/internal/batch harness/tasks/hint harness/measure/bench harness/measure/figures " +
+			"harness/faults/soak harness/internal/batch harness/measure/bench harness/measure/figures " +
 			"harness/measure/scale harness/peers/interop harness/scenario harness/tasks harness/tasks/containers " +
-			"harness/tasks/image harness/tasks/settings harness/tasks/start harness/tasks/terminal " +
-			"harness/tasks/tools harness/upkeep/mutants harness/upkeep/pictures harness/upkeep/publish " +
+			"harness/tasks/hint harness/tasks/image harness/tasks/settings harness/tasks/start " +
+			"harness/tasks/terminal harness/tasks/tools harness/upkeep/mutants harness/upkeep/publish " +
 			"harness/upkeep/release harness/upkeep/supply harness/watch/replay internal/needs",
 		"golang.org/x/sync", false,
 	},

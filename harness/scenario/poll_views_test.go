@@ -71,3 +71,13 @@ func TestWhoseViewsMakeTheVerdict(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyRunningNodesOfTheFirstGroupJudge(t *testing.T) {
+	for _, fault := range []string{"kill", "pause", "unplug"} {
+		out := inSim(t, 1, "cluster 7 brr monitor=off; await settled; partition node1..node6 node7; "+fault+
+			" node1; await dead node1 node7")
+		if out.Verdict != harness.Pass {
+			t.Errorf("%s: %s %q", fault, out.Verdict, out.Reasons)
+		}
+	}
+}
