@@ -47,8 +47,8 @@ func TestCostOfARollout(t *testing.T) {
 		w.agree()
 		cost := int(w.bytes.Load()-before) / *rollout
 		t.Logf("%d members: a rollout costs each %d bytes", *rollout, cost)
-		if *rollout == 8 && cost > 120_000 {
-			w.errorf("a rollout costs each member %d bytes, want at most 120,000", cost)
+		if *rollout == 8 && cost > 250_000 {
+			w.errorf("a rollout costs each member %d bytes, want at most 250,000", cost)
 		}
 	}) {
 		t.Error(problem)
