@@ -32,7 +32,8 @@ func TestSizes(t *testing.T) {
 		{Long, "-test.short -test.run=Sizes", "TEST_LONG=on TEST_ALL=on"},
 		{All, "-test.short", "TEST_LONG=on TEST_ALL=on"},
 	} {
-		cmd := exec.CommandContext(t.Context(), os.Args[0], strings.Fields("-test.v -test.skip=Cache|Port|Listen "+c.flags)...)
+		flags := strings.Fields("-test.v -test.skip=Cache|Port|Listen " + c.flags)
+		cmd := exec.CommandContext(t.Context(), os.Args[0], flags...)
 		cmd.Env = append(cmd.Environ(), printSizes+"=on", Long+"=", All+"=")
 		if c.variable != "" {
 			cmd.Env = append(cmd.Env, c.variable+"=on")
@@ -48,7 +49,7 @@ func TestSizes(t *testing.T) {
 	}
 }
 
-// TestCacheSeesEdits runs go test in a module with a copy of this package, and changes files that its test never opens.
+// TestCacheSeesEdits runs go test in a module with a copy of this package, and changes files that no test opens.
 func TestCacheSeesEdits(t *testing.T) {
 	Seconds(t)
 	root := t.TempDir()

@@ -40,7 +40,7 @@ var generated = []string{".git", "bin", "dist", "figures", "mage_output_file.go"
 
 // visit opens each folder below root. The test cache then depends on the name, size and time of each file in them.
 //
-// The root itself is opened by a system call, which the cache does not see, because each run of mage or git changes it.
+// The root itself is opened by a system call, which the cache does not see, because mage and git keep changing it.
 func visit(root string) error {
 	fd, err := syscall.Open(root, syscall.O_RDONLY|syscall.O_CLOEXEC, 0)
 	if err != nil {

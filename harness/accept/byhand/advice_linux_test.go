@@ -81,7 +81,7 @@ func TestAdviceWorks(t *testing.T) {
 		{name: "auto is up", before: auto, want: "auto.yml"},
 		{name: "auto is too small", before: auto, script: "grows.txt", want: "auto.yml"},
 		{name: "auto has made up fail", before: auto + "! " + up, want: "up -d"},
-		{name: "auto has left its web UI", before: "docker-compose -f docker-compose.auto.yml up -d flask-app", want: "flask"},
+		{name: "only the web UI is up", before: "docker-compose -f docker-compose.auto.yml up -d flask-app", want: "flask"},
 		{
 			name: "another image", want: "node2 has no program",
 			before: "export COMPOSE_FILE=docker-compose.yml:foreign.yml; " + used,

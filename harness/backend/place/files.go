@@ -96,7 +96,7 @@ func (s *Shell) read(ctx context.Context, file string, offset int, take func([]b
 	}
 }
 
-// Write implements [Place]. It sends the content through the shell's input, because other users can read command lines.
+// Write implements [Place]. The content goes through the shell's input, because other users can read command lines.
 func (s *Shell) Write(ctx context.Context, file string, content []byte, mode fs.FileMode) error {
 	const slowest = 20_000 // bytes a second
 	ctx, cancel := context.WithTimeout(ctx, answerLimit+time.Duration(len(content)/slowest)*time.Second)

@@ -40,7 +40,7 @@ job() {
 }
 
 # strays signals every process in the container, to reach daemons that have left their process group: strays SIGNAL
-# It does nothing unless the container is the shell's own. It skips the shell and its helpers, which share descriptor 3.
+# It does nothing unless the container is the shell's own. It skips the shell's helpers, which share descriptor 3.
 # It repeats the scan until it finds no new process, because a daemon may fork meanwhile.
 strays() {
 	[[ $own_container && $$ == 1 ]] || return 0

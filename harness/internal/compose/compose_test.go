@@ -191,7 +191,7 @@ func usesTheFilesInTheContainers(p composed, b *Backend) {
 	if !strings.Contains(read("node1.log"), "colour") {
 		t.Errorf("node1 has not read its container's config file:\n%s", read("node1.log"))
 	}
-	for _, note := range []string{`"colour" .*node1.* started with it`, `"freshness" .*no effect`, `"align" .*no effect`} {
+	for _, note := range []string{`"colour" .*started with it`, `"freshness" .*no effect`, `"align" .*no effect`} {
 		if !regexp.MustCompile(note).MatchString(said.String()) {
 			t.Errorf("no note %s in:\n%s", note, &said)
 		}

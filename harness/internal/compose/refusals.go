@@ -28,7 +28,8 @@ func (p *project) checkNamesFree(all []*container) error {
 		if c.project != p.name && slices.Contains(clusterProjects(all), c.project) {
 			advice = "to use its project, set COMPOSE_PROJECT_NAME=" + hint.Path(c.project)
 		}
-		return fmt.Errorf("the Compose project %s needs the name %s, but another container has it; %s", p.name, c.name, advice)
+		return fmt.Errorf("the Compose project %s needs the name %s, but another container has it; %s",
+			p.name, c.name, advice)
 	}
 	return nil
 }
@@ -119,7 +120,7 @@ func (p *project) checkStrangers(ctx context.Context, engine *client.Client) err
 		strings.Join(names, " and in "), indented("docker stop "+strings.Join(names, " ")))
 }
 
-// webService is the web UI of docker-compose.auto.yml. It publishes the same port as the monitor of docker-compose.yml.
+// webService is the web UI of docker-compose.auto.yml. It takes the port of the monitor in docker-compose.yml.
 const webService = "flask-app"
 
 // howToStart returns the commands that start the missing containers. They keep the existing ones, which Compose would
