@@ -20,6 +20,7 @@ import (
 )
 
 func TestOptions(t *testing.T) {
+	t.Chdir(t.TempDir())
 	o, err := Read("demo", io.Discard, []string{
 		"PROTOCOL=BRR", "NODES=16", "SPEED=2.5", "BACKEND=local",
 		"RUNS=/tmp/x", "SEED=9",
