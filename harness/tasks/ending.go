@@ -127,17 +127,17 @@ func printSummary(out *terminal.Screen, outcomes []scenario.Outcome, metrics boo
 		fmt.Fprintln(out)
 		out.Table(t)
 	}
-	needsNote := func(o scenario.Outcome) bool {
+	needsLegend := func(o scenario.Outcome) bool {
 		timed := slices.ContainsFunc(o.Awaited, func(a scenario.Awaited) bool { return a.Came && !a.Already })
 		return timed && (metrics || o.Judge == "nodes")
 	}
-	if !cases && slices.ContainsFunc(outcomes, needsNote) {
-		fmt.Fprint(out, "\n", out.Fill(pollingNote, 2))
+	if !cases && slices.ContainsFunc(outcomes, needsLegend) {
+		fmt.Fprint(out, "\n", out.Fill(pollingLegend, 2))
 	}
 	fmt.Fprint(out, notes(out, outcomes), reasons(out, outcomes))
 }
 
-const pollingNote = "note: 'declared after' is when the harness's next poll saw it, so it is a little later than the " +
+const pollingLegend = "'declared after' is when the harness's next poll saw it, so it is a little later than the " +
 	"time in the metrics and in the web UI\n"
 
 // notes returns the remarks on the table, each once, with the runs that it is about.

@@ -46,7 +46,7 @@ func TestReadAtAGlance(t *testing.T) {
 		{"revive NODES=17", `\nrevive +node17 alive within [\d.]+ s +[\d.]+ s +0 +\d+ +pass\n`},
 		{"all NODES=4", `\nrandom +simultaneous +node3 node4 failed within [\d.]+ s +[\d.]+ s +0 +pass\n`},
 		{"single PROTOCOL=brr+emission+agree+phi", `\nbrr\+emission\+agree\+phi:2, 8 nodes, on sim, speed 1, `},
-		{"single PROTOCOL=library", `judged by the nodes\n(?s:.*)\nnote: 'declared after' is when`},
+		{"single PROTOCOL=library", `judged by the nodes\n(?s:.*)\n'declared after' is when`},
 		{"demo", `\nsingle .* pass\nsimultaneous .* pass\nrevive .* pass\n`},
 		{"demo PROTOCOL=swim", `\nsingle .* pass\nsimultaneous .* pass\nrevive .* pass\n`},
 		{"demo MONITOR=off", `judged by the nodes\n(?s:.*)\nsimultaneous +node2 node8 failed .* [\d.]+ s +pass\n`},
