@@ -69,7 +69,7 @@ func (n *trio) pass(d time.Duration) (sent []Send) {
 	return sent
 }
 
-// Each step brings the row of one peer, which another node may relay.
+// Each step brings the row of one peer, which another node may relay. Those nodes are no members, and have no say.
 func TestSuspectedNodeIsNotReady(t *testing.T) {
 	n := newTrio(t, 2*time.Second, 1)
 	for i, c := range []struct {
@@ -77,7 +77,7 @@ func TestSuspectedNodeIsNotReady(t *testing.T) {
 		suspects, ready bool
 	}{
 		{"b:1", "b:1", false, true},
-		{"b:1", "c:1", true, true},
+		{"b:1", "e:1", true, true},
 		{"c:1", "d:1", true, false},
 		{"b:1", "b:1", true, true}, // the peer gets an answer
 	} {
