@@ -33,8 +33,11 @@ export function pattern(state, t) {
   const random = state.run?.protocol === 'random';
   // Greetings and the calls that replace an unanswered one are no part of a schedule.
   const all = [...state.calls.values()].filter((c) => c.at <= t && (random ? !c.m.startsWith('ack') : c.scheduled));
-  const enough = random ? 0 : order.filter((i) => state.fate[i] === Up).length / 2;
-  const calls = grouped(all, (c) => c.round).findLast((round) => round.length > enough);
+  const whole = (round) => {
+    const callers = new Set(round.map((c) => c.from));
+    return random || order.every((i) => state.fate[i] !== Up || callers.has(i));
+  };
+  const calls = grouped(all, (c) => c.round).findLast(whole);
   if (!calls) return '';
   if (random) {
     return `${calls.length === 1 ? 'One call' : `${calls.length} calls`} in this round, to nodes drawn at random`;

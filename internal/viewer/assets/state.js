@@ -380,6 +380,7 @@ const steps = {
   node(s, e) {
     const n = s.node(e.i);
     Object.assign(n, { name: String(e.name), address: String(e.address ?? ''), ring: e.ring ?? e.i, gone: false });
+    for (const call of s.calls.values()) call.scheduled = false; // their schedule had another ring
     s.rank = null;
   },
 
