@@ -43,6 +43,8 @@ func (s *Actions) do(a timeline.Action) {
 			s.Put(act)
 		}
 		return
+	case timeline.Add: // the node gets its index when it starts
+		act.Text, a.Processes = strings.Join(a.Processes, " "), nil
 	case timeline.Unplug:
 		act.What, act.Verb = "kill", string(a.Verb)
 	case timeline.Partition:

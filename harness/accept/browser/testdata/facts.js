@@ -151,7 +151,7 @@ export function check(story, facts) {
   for (const { From: t, Lists } of facts) { // the harness polls, so it may report a verdict a moment late
     for (const [list, gone] of Object.entries({ 'declared dead': true, 'declared alive': false })) {
       for (const name of Lists[list] || []) {
-        const before = history.at(t - polling), [i] = named(history.head, name);
+        const [i] = named(history.at(t + rounding), name), before = history.at(t - polling);
         const given = events.some((e) => e.k === 'verdict' && e.node === i && e.failed === gone &&
           e.t >= t - polling && e.t <= t + rounding);
         at(t)(list, given || before.failed[i] === gone, `the page disagrees about ${name}`);
