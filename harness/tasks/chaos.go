@@ -61,7 +61,7 @@ func Hunt(ctx context.Context, out io.Writer, first, last uint64, agree bool, ru
 	return searched(chaos.Run(ctx, out, first, last, faults.Detector{Agree: agree}, filepath.Join(runs, "chaos")))
 }
 
-// searched adds exit code 1 to a search's error if the search has found a failure.
+// searched returns the error of a chaos run. It sets exit code 1 if the run has found a bug.
 func searched(err error) error {
 	if errors.Is(err, faults.ErrFound) {
 		return exitError{exitFailed, err}

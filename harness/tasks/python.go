@@ -42,7 +42,7 @@ func introducePython(out io.Writer, v settings.Values) error {
 // scriptsForPython returns the shipped scripts whose clusters can have Python nodes. It prints the others.
 func scriptsForPython(out io.Writer, source string, o scenario.Options, names []string) []string {
 	return slices.DeleteFunc(names, func(name string) bool {
-		s, _ := shipped(name) // its run reports the error
+		s, _ := shipped(name) // an unreadable script fails later, when it is run
 		_, cluster, planned := o.Planned(s.text)
 		if err := python.Check(source, cluster); planned && err != nil {
 			fmt.Fprintf(out, "%s: skipped, because %v\n", name, err)

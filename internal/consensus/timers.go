@@ -30,9 +30,9 @@ func (i *node) hasTimerFor(j *node) bool {
 	return listed || cutShort
 }
 
-// isPython reports whether n looks like a node of the Python original. Such a node reports no traffic, and its
+// isPython reports whether the observer i looks like a node of the Python original. Such a node reports no traffic, and its
 // generation is a time of day in seconds instead of a Unix time.
-func (n *node) isPython() bool {
+func (i *node) isPython() bool {
 	const day = 24 * 60 * 60
-	return !n.TrafficReported && n.hasState && n.Generation < day
+	return !i.TrafficReported && i.hasState && i.Generation < day
 }

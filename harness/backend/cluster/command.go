@@ -73,7 +73,8 @@ func (c *Cluster) roleFlags(p *process) []string {
 		if p.Kind == Ours { // only our monitor writes results.jsonl
 			flags = append(flags, s.MonitorFlags(c.options.Backend)...)
 		}
-		// The detection bound depends on the protocol and its parameters. A Python provider tells neither.
+		// The monitor needs the protocol and its parameters to calculate the worst-case detection time. It gets them
+		// as a flag if it cannot learn them from the provider.
 		pythonProvider := c.options.Instead[harness.Provider].Kind != Ours
 		if len(s.Protocol.Changed()) > 0 || p.Kind == Ours && pythonProvider {
 			flags = append(flags, "--protocol", s.Protocol.Name)

@@ -81,8 +81,8 @@ func (c *Cluster) record(p *process, life int) string {
 	return path.Join(harness.RecordFolder, filepath.Base(file))
 }
 
-// fetchFrom copies a file from a place to the run's folder. For a flight record it also stores the place's clock
-// offset.
+// fetchFrom copies a file from a place to the run's folder. For a process's recorded events, it also stores how far
+// the place's clock is ahead of this machine's, so that a replay can correct their times.
 func (c *Cluster) fetchFrom(ctx context.Context, at place.Place, file string) error {
 	if path.Dir(file) == harness.RecordFolder {
 		if err := recording.WriteAhead(c.copyOf(file), at.Ahead()); err != nil {

@@ -47,7 +47,7 @@ func (r Role) Program() string {
 	return r.Name
 }
 
-// UsualPort returns the port of the role's program, if the process has a host of its own.
+// UsualPort returns the default port of the role's program. Processes that share a host need other ports.
 func (r Role) UsualPort() int {
 	return cmp.Or(map[string]int{harness.Monitor: 8000, harness.Provider: 9000}[r.Name], 5000)
 }
@@ -88,7 +88,7 @@ type forwarding interface {
 	DialDirectly(ctx context.Context, hostport string) (net.Conn, error)
 }
 
-// probe is like dial, but succeeds only if the process itself listens.
+// probe is like dial, but bypasses the place's proxy, which would accept a connection before the process listens.
 func (s Seat) probe(ctx context.Context) (net.Conn, error) {
 	if f, ok := s.Place.(forwarding); ok {
 		return f.DialDirectly(ctx, net.JoinHostPort(s.Near, strconv.Itoa(s.Port)))

@@ -47,7 +47,7 @@ func (s *Shell) Dial(ctx context.Context, hostport string) (net.Conn, error) {
 		return nil, errors.Join(fmt.Errorf("connect to %s: %w", hostport, err), near.Close())
 	}
 	go func() {
-		// Errors mean that the connection or the shell has ended, which the caller sees at near.
+		// An error means that the connection or the shell has ended. The caller sees that on its end of the pipe.
 		_, _ = io.Copy(tunnel.In, far)
 		_ = s.Signal(Kill, tunnel)
 	}()

@@ -53,10 +53,11 @@ type Shell struct {
 	following sync.Mutex
 	watchers  map[string]*job // by file
 
-	mu         sync.Mutex
-	jobs       map[int]*job
-	lastJob    int
-	complaints []string // the last lines of standard error that are not reports
+	mu      sync.Mutex
+	jobs    map[int]*job
+	lastJob int
+	// complaints has the last lines of the shell's standard error, apart from its status messages to the harness.
+	complaints []string
 }
 
 // Link is a connection to a bash.
@@ -82,7 +83,7 @@ func (s *Shell) Open(ctx context.Context, cmd *exec.Cmd) error {
 	}
 	go func() {
 		<-p.Ended
-		_, _ = toOut.Close(), toErr.Close() // never fail
+		_, _ = toOut.Close(), toErr.Close() // closing a pipe cannot fail
 	}()
 	return s.Connect(ctx, Link{p.In, out, complaints, func() { _ = p.Process.Kill() }})
 }

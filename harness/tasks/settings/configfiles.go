@@ -54,7 +54,7 @@ func (in *allFields) readConfigFiles() error {
 				}
 			} else if !sameValue(fields[field], shippedFiles[file][field]) {
 				in.edits = append(in.edits, edit{file, field, fields[field]})
-				in.typed[file+field] = entry{as: field, file: path} // the value may be a secret
+				in.typed[file+field] = entry{as: field, file: path} // without the value, which may be a secret
 			}
 		}
 	}
@@ -107,7 +107,8 @@ func (in *allFields) configure(e entry) error {
 // intervals returns the intervals that flags, variables and config_files set. Unset ones are 0.
 func (v Values) intervals() protocol.Timing { return v.Intervals.Or(v.configured) }
 
-// Configs returns the texts of the files with which the processes start, and the edits that are left out.
+// Configs returns the config files with which the processes start: the shipped ones with the user's changes. leftOut
+// has the reason for each change that the run cannot apply.
 func (v Values) Configs() (texts map[string][]byte, leftOut Reasons) {
 	texts, leftOut = map[string][]byte{}, Reasons{}
 	for file, shipped := range shippedFiles {

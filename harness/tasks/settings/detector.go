@@ -197,7 +197,8 @@ func (v Values) ofNodes() string {
 	return "PROTOCOL"
 }
 
-// MostAlone is the largest number of nodes without a monitor. The harness asks each of them about all others.
+// MostAlone limits the size of a cluster that has no monitor. The harness must then ask each node about all others, so
+// the cost of a poll grows with the square of the size.
 const MostAlone = 128
 
 // checkNodes returns an error if the nodes do not go with the other settings.
