@@ -197,6 +197,14 @@ func (n *pinger) retry() {
 // leave tells some peers that the node leaves. The node sends nothing else afterwards.
 func (n *pinger) leave() {
 	n.step(swim.Leave{})
+	if n.started && n.Known() == 0 { // a seed may list this node already, although its reply has not arrived
+		left := []swim.Update{{Member: n.self, Status: swim.Left, Incarnation: firstIncarnation(n.generation)}}
+		for _, a := range n.seeds.seeds[:min(len(n.seeds.seeds), seedsPerBeat)] {
+			if a != n.self {
+				n.post(a, swim.Message{Type: swim.Ack, Updates: left})
+			}
+		}
+	}
 	n.started, n.left = false, true
 }
 

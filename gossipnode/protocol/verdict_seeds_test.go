@@ -41,10 +41,26 @@ func TestSeedsAreCalledButAreNoMembers(t *testing.T) {
 				t.Errorf("%s: the node knows %d others, want %d", name, c.node.Known(), peers)
 			}
 			c.step(protocol.Leave{})
+			c.refuseSeeds(seeds, time.Millisecond) // its farewells
 			if late := c.refuseSeeds(seeds, time.Minute); len(late) > 0 {
 				t.Errorf("%s: calls to %v after the node has left", name, late)
 			}
 		}
+	}
+}
+
+// A seed lists a node from its first ping on, even if the node has not got the reply yet.
+func TestSwimTellsItsSeedsIfItLeavesWhileJoining(t *testing.T) {
+	seeds := []gossip.Address{numbered(100), numbered(101)}
+	c := newLone(t, "swim", 1, nil, func(c *protocol.Config) { c.Seeds = seeds })
+	var told []gossip.Address
+	for _, effect := range c.effects(protocol.Leave{}) {
+		if call, ok := effect.(protocol.Send); ok && call.Message.(gossip.Probe).Updates[0].Status == gossip.Left {
+			told = append(told, call.To)
+		}
+	}
+	if !slices.Equal(told, seeds) {
+		t.Errorf("it has told %v, want %v", told, seeds)
 	}
 }
 
