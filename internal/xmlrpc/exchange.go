@@ -1,6 +1,7 @@
 package xmlrpc
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -31,19 +32,23 @@ func (s *Server) read(w http.ResponseWriter, r *http.Request, b *body) (c call, 
 	}
 	name := methodIn(b.Bytes())
 	limit := s.options.MaxBody
+	waiting := r.Context()
 	if !b.whole {
 		if limit, err = s.limit(name, b); err != nil {
 			w.Header().Set("Connection", "close") // the rest of the body may still arrive
 			return c, held, err
 		}
-		guessed, err := s.readGuessed(r, b, limit)
+		var cancel context.CancelFunc // the two waits for room share one timeout
+		waiting, cancel = context.WithTimeout(waiting, patience)
+		defer cancel()
+		guessed, err := s.readGuessed(waiting, r, b, limit)
 		defer guessed.keep(0)
 		if err != nil {
 			return c, held, err
 		}
 	}
 	if !b.whole {
-		arriving, err := s.options.Memory.forBody(b.most(limit)).take(r.Context(), b.most(limit))
+		arriving, err := s.options.Memory.forBody(b.most(limit)).take(waiting, b.most(limit))
 		if err != nil {
 			return c, held, busy
 		}
@@ -69,13 +74,13 @@ const packedRatio = 32
 
 // readGuessed reads a compressed call up to a guess of its length, and returns the room for that. Reserving the limit
 // at once would take all room for long calls, so compressed calls would be read one at a time.
-func (s *Server) readGuessed(r *http.Request, b *body, limit int64) (room, error) {
+func (s *Server) readGuessed(ctx context.Context, r *http.Request, b *body, limit int64) (room, error) {
 	m := s.options.Memory
 	if !b.packed || limit <= m.longestShort() {
 		return room{}, nil
 	}
 	guess := min(packedRatio*r.ContentLength, m.longestShort())
-	guessed, err := m.short.take(r.Context(), guess)
+	guessed, err := m.short.take(ctx, guess)
 	if err != nil {
 		return guessed, busy
 	}
