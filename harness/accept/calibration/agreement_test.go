@@ -53,8 +53,13 @@ func (l lab) crashTimes(t *testing.T, arguments string, nodes, repeat int) (meas
 	once := fmt.Sprintf("%s --nodes %d", arguments, nodes)
 	often := fmt.Sprintf("%s --repeat %d", once, repeat)
 
-	single, _ := l.outcome(t, "single --seed 1 --protocol "+once)
 	first := l.rows(t, "measure single --repeat 1 --protocol "+once, "measure-single-runs.csv")[0]
+	shipped, err := scenario.Scenarios.ReadFile("scenarios/single.txt")
+	sameVictim := strings.ReplaceAll(string(shipped), "$LAST", first["drawn_victims"])
+	if err := errors.Join(err, os.WriteFile(filepath.Join(string(l), "drawn.txt"), []byte(sameVictim), 0o644)); err != nil {
+		t.Fatal(err)
+	}
+	single, _ := l.outcome(t, "drawn.txt --seed 1 --protocol "+once)
 	if want := fmt.Sprintf("%.6g", single.Measures["verdict_s"]); first["verdict_s"] != want {
 		t.Errorf("%s, seed 1: measure says %s s, and scenario %s s", arguments, first["verdict_s"], want)
 	}

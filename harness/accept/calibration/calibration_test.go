@@ -197,7 +197,7 @@ func (l lab) whyHasNotesAndNoMonitor(t *testing.T) {
 		t.Fatalf("runs %v, %v; want one", runs, err)
 	}
 	for node, want := range map[string]string{
-		"node8": `node\d noted at .*: 6 questions are unanswered`, "node1": "at no time",
+		"node8": `node\d noted at .*: 6 questions are unanswered`, "node1": "no node has declared it failed",
 	} {
 		out, code := l.run(t, "replay asked/"+filepath.Base(runs[0])+" why "+node)
 		if code != 0 || !regexp.MustCompile(want).MatchString(out) || strings.Contains(out, "monitor") {
