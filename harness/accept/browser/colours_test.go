@@ -34,8 +34,8 @@ func coloursOfTheLab(ctx context.Context, t *testing.T, _ *simulated) {
 	for address, moments := range map[string]map[string][]string{
 		discs: {
 			"t=5":         {}, // handshakes
-			"t=26":        {}, // a wall, lost calls, and a late heartbeat
-			"t=26&node=2": {"watch"},
+			"t=22":        {}, // a wall and lost calls; node8 has its first suspicion at 22.4 s
+			"t=22&node=2": {"watch"},
 			"t=32":        {"suspect"},
 			"t=55":        {"failed", "suspect"}, // the observers keep their tags
 			"t=79":        {"back"},
