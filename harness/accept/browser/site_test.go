@@ -166,6 +166,7 @@ func scriptsOfTheSite(t *testing.T, ctx context.Context, address string) {
 	play(ctx, t, "cluster 4 brr\nawait joined\nexpect dead node2\n")
 	await(ctx, t, "that it failed, and why", `(({ end, n }) => n === 4 && end?.verdict === 'fail' &&
 		end.text.includes('script.txt:3: expected dead'))(gossip.views[0].history.head)`)
+	evaluate[bool](ctx, t, afterFrames("true")) // the panel's layout changes when the script ends
 	click(ctx, t, `[data-do="new"]`)
 	await(ctx, t, "a cluster that goes on", `gossip.views[0].present !== null && gossip.views[0].history.head.t > 5`)
 }
