@@ -51,7 +51,8 @@ func (c *verdictChecker) await(limit time.Duration, alive bool, args []string) e
 	row := &Awaited{Nodes: nodes, Alive: alive, Within: limit}
 	row.Left = !alive && c.plan.spec.Alone && len(without(nodes, c.timeline.HasLeft)) == 0
 	declared := c.sinceChange(listed(nodes)+" to be declared "+row.state(), holds, facts...)
-	declared.mayLapse = len(without(nodes, c.timeline.Up)) == 0 // the verdict about a node that is down must stand
+	// The verdict about a node that is down, or has just been brought back, must stand.
+	declared.mayLapse = len(without(nodes, c.timeline.Up)) == 0 && !declared.since.Concerns(nodes)
 	began := c.cluster.Now()
 	_, err = c.awaitRow(row, declared)
 	if waited := c.cluster.Now().Sub(began) >= c.plan.pollInterval(); err == nil && waited && alive && c.plan.spec.Alone {
