@@ -196,7 +196,7 @@ var rooms = []room{
 		"gossipnode/detector gossipnode/door/textbook gossipnode/protocol gossipnode/swim harness " +
 			"harness/choice harness/exam harness/history harness/internal/audit harness/internal/rules " +
 			"harness/internal/syntax harness/internal/timeline harness/sim harness/tasks/terminal " +
-			"harness/watch/replay internal/gossip internal/machine internal/plaintext internal/regular monitor/testcase",
+			"harness/watch/replay internal/gossip internal/machine internal/plaintext monitor/testcase",
 		"github.com/rogpeppe/go-internal", false,
 	},
 	{"harness/backend/authority", "internal/gossip", "", false},

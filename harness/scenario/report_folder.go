@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"gossiprpc/harness/watch/replay"
-	"gossiprpc/internal/regular"
 )
 
 // folder is the folder of a run. It contains:
@@ -126,13 +125,18 @@ func (f *folder) finish(o Outcome, p Progress) error {
 	return errors.Join(err, f.close())
 }
 
-// writeJSON writes a file in one step, because the live web UI may be waiting for it.
+// writeJSON writes a file in one step, because the live web UI may be waiting for it. It does not wait for the disk,
+// which would slow down a sweep of many short runs.
 func writeJSON(path string, v any) error {
 	text, err := json.MarshalIndent(v, "", "  ")
 	if err != nil {
 		return err
 	}
-	return regular.Replace(path, append(text, '\n'))
+	draft := path + ".new"
+	if err := os.WriteFile(draft, append(text, '\n'), 0o644); err != nil {
+		return err
+	}
+	return os.Rename(draft, path)
 }
 
 func (f *folder) close() error {
