@@ -86,6 +86,12 @@
       if (entryOf(path).dir) throw error('EISDIR');
       all.delete(clean(path));
     },
+    rename(from, to) { // of files only
+      const entry = entryOf(from);
+      if (entry.dir || all.get(clean(to))?.dir) throw error('EISDIR');
+      put(clean(to), entry);
+      if (clean(from) !== clean(to)) all.delete(clean(from));
+    },
     rmdir(path) {
       if (!entryOf(path).dir) throw error('ENOTDIR');
       if (inside(clean(path)).length > 0) throw error('ENOTEMPTY');
