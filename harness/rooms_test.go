@@ -262,8 +262,8 @@ var rooms = []room{
 	},
 	{
 		"harness/sim",
-		"gossipnode/agreement gossipnode/process gossipnode/protocol gossipnode/swim harness harness/history " +
-			"internal/consensus internal/gossip internal/machine internal/recording internal/wire/size " +
+		"gossipnode/agreement gossipnode/detector gossipnode/process gossipnode/protocol gossipnode/swim harness " +
+			"harness/history internal/consensus internal/gossip internal/machine internal/recording internal/wire/size " +
 			"monitor/core monitor/testcase provider/registry",
 		"", false,
 	},

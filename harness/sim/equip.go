@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/process"
 	"gossiprpc/internal/consensus"
 	"gossiprpc/internal/gossip"
@@ -96,6 +97,9 @@ func (w *World) monitorConfig() core.Config {
 	seed := int64(w.config.Seed)
 	c.Protocol, c.Timing, c.Aligned, c.Seed, c.Results = w.config.Protocol.Name, w.config.Timing, w.config.Aligned, &seed, results
 	c.Labels, c.Talk = w.config.Labels, w.config.talk
+	if w.config.Detector.Rule == detector.Phi { // unlike real nodes, simulated ones do not report their settings
+		c.Phi = w.config.Detector.Threshold
+	}
 	c.MaxNodes = max(c.MaxNodes, len(w.hosts))
 	return c
 }

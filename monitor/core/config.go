@@ -21,6 +21,8 @@ type Config struct {
 	Timing protocol.Timing `json:"timing"`
 	// Aligned is set if the nodes' rounds follow the wall clock.
 	Aligned bool `json:"aligned"`
+	// Phi is the nodes' phi threshold, or 0 if they use a fixed timeout. What the nodes report takes precedence.
+	Phi float64 `json:"phi,omitempty"`
 	// Seed is the seed of the cluster's random sources, or nil if it is unknown.
 	Seed *int64 `json:"seed,omitempty"`
 	// Labels are copied to results.jsonl. They hold facts about the run that the monitor cannot know.
@@ -53,6 +55,9 @@ func DefaultConfig() Config {
 // Validate returns an error that names the first wrong field, or nil.
 func (c Config) Validate() error {
 	if err := c.Timing.Validate(); err != nil {
+		return err
+	}
+	if err := suspicion(c.Phi).Validate(); err != nil {
 		return err
 	}
 	if _, ok := protocol.ByName(c.Protocol); !ok && c.Protocol != "" {
@@ -97,13 +102,13 @@ func (c Config) setup() testcase.Setup {
 
 // bound returns the detection bound of a cluster that runs the protocol s.
 func (c Config) bound(s protocol.Spec) func(nodes, deaths int) time.Duration {
-	return protocol.Parameters{Protocol: s, Timing: c.Timing, Aligned: c.Aligned}.DetectionBound
+	return protocol.Parameters{Protocol: s, Timing: c.Timing, Aligned: c.Aligned, Detector: suspicion(c.Phi)}.DetectionBound
 }
 
 // slowest returns the longest detection bound of any protocol. It is used while the protocol
 // is unknown.
 func (c Config) slowest(nodes, deaths int) time.Duration {
-	return slowest(protocol.Parameters{Timing: c.Timing, Aligned: c.Aligned}, nodes, deaths)
+	return slowest(protocol.Parameters{Timing: c.Timing, Aligned: c.Aligned, Detector: suspicion(c.Phi)}, nodes, deaths)
 }
 
 // slowest returns the longest detection bound of any protocol. It uses the parameters in p, except for p.Protocol.

@@ -253,7 +253,7 @@ func (c *Core) Cluster() Reported {
 	if c.settings.cluster.Protocol != "" {
 		return c.settings.cluster
 	}
-	return Reported{Protocol: cmp.Or(c.setup.Protocol, c.named), Timing: c.config.Timing}
+	return Reported{Protocol: cmp.Or(c.setup.Protocol, c.named), Timing: c.config.Timing, Phi: c.config.Phi}
 }
 
 // Bound returns the detection bound for one death in the current cluster.
