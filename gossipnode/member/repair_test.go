@@ -116,3 +116,24 @@ func TestFirstReplacementOfMostMembersIsNotReady(t *testing.T) {
 		})
 	}
 }
+
+// The other half holds members back for longer if they have failed before. These must notice that, however many they are.
+func TestNotReadyWhileTheOtherHalfHoldsBack(t *testing.T) {
+	needs.Seconds(t)
+	for _, c := range []struct {
+		members int
+		flapped []int
+	}{{4, []int{0}}, {6, []int{0, 1}}, {8, []int{0, 1, 2}}, {8, []int{0, 1, 7}}} {
+		t.Run(fmt.Sprint(c.flapped, " of ", c.members), func(t *testing.T) {
+			check(t, c.members, near, func(w *world) {
+				for range 2 {
+					w.cutOff(c.flapped...)
+					pass(5 * fail)
+					w.reunite(c.flapped...)
+				}
+				defer w.watchReadiness(fail/4, 4*fail)()
+				w.split(w.running(), 2, 5*fail)
+			})
+		})
+	}
+}

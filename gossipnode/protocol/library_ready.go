@@ -1,6 +1,7 @@
 package protocol
 
 import (
+	"maps"
 	"time"
 
 	"gossiprpc/internal/gossip"
@@ -11,12 +12,15 @@ import (
 // failed is on probation: it sends summaries to its peers, and is not ready until half of them have the same list.
 //
 // Only peers that the node itself considers alive have a say. After an even split, both halves therefore stay ready
-// while they hold each other back.
+// while they hold each other back. A node that has let the other half return does not know whether that is mutual, so
+// it begins a probation too. It stays ready for a moment, or else all members would be unready at once.
 
 // probation is the state of a node that may have been declared failed.
 type probation struct {
 	// since is when the node last had a reason to expect a verdict about itself.
 	since time.Duration
+	// grace is how long the node stays ready after that.
+	grace time.Duration
 	// confirmed holds the peers that have had the node's member list since then.
 	confirmed map[gossip.Address]bool
 }
@@ -37,7 +41,10 @@ const probationFactor = 18
 // would not consider it alive. A node without peers is ready, even if a seed refuses to take it in.
 func (n *Node) Ready() bool {
 	q, ok := n.strategy.(*quiet)
-	return ok && !q.left && q.joining == nil && q.probation == nil && !q.expectsVerdict()
+	if !ok || q.left || q.joining != nil || q.expectsVerdict() {
+		return false
+	}
+	return q.probation == nil || q.clock-q.probation.since < q.probation.grace
 }
 
 // expectsVerdict reports whether the node is cut off, has just been stalled for T_fail, or is distrusted by most peers.
@@ -73,6 +80,9 @@ func (n *quiet) distrusts(a gossip.Address) bool {
 
 // reviewProbation begins, continues or ends the node's probation. It is called at each heartbeat.
 func (n *quiet) reviewProbation() {
+	if n.noteReunion() && n.probation == nil {
+		n.probation = &probation{since: n.clock, grace: 2 * n.timing.Fail, confirmed: map[gossip.Address]bool{}}
+	}
 	switch {
 	case n.expectsVerdict():
 		n.probation = &probation{since: n.clock, confirmed: map[gossip.Address]bool{}}
@@ -84,6 +94,24 @@ func (n *quiet) reviewProbation() {
 		n.continueProbation()
 	}
 	n.reviewedAt = n.clock
+}
+
+// noteReunion updates n.lastFailed. It reports, once, that most peers have recently returned from a failure without
+// a restart, as after an even split.
+func (n *quiet) noteReunion() bool {
+	for a := range n.others() {
+		if f, failed := n.failed[a]; failed {
+			n.lastFailed[a] = failure{n.clock, f.generation}
+		}
+	}
+	reunited := len(n.lastFailed) > 0 && n.mostPeers(func(a gossip.Address) bool {
+		f, failed := n.lastFailed[a]
+		return failed && f.generation == n.find(a).generation
+	})
+	maps.DeleteFunc(n.lastFailed, func(_ gossip.Address, f failure) bool {
+		return reunited || n.clock-f.at >= probationFactor*n.timing.Fail
+	})
+	return reunited
 }
 
 // continueProbation asks one more peer whether it has the node's member list, or ends the probation.
