@@ -137,3 +137,18 @@ func TestNotReadyWhileTheOtherHalfHoldsBack(t *testing.T) {
 		})
 	}
 }
+
+// Two minorities that fail one after the other are no even split, even if they add up to most members. Newcomers hold
+// them back for less long, so the healthy members have different lists for a while.
+func TestReadyAfterTwoMinoritiesReturn(t *testing.T) {
+	needs.Seconds(t)
+	p := plan{Members: 12, Seeds: []int{0, 1}, Links: "none", Steps: []step{
+		{Act: "join through silent seeds", Many: 4},
+		{Act: "crash", Many: 5},
+		{Act: "replace during a cut", Who: 54, Many: 12, Then: 30},
+		{Act: "return in turn", Who: 55, Many: 4},
+	}}
+	for _, problem := range p.play(t) {
+		t.Error(problem)
+	}
+}

@@ -96,22 +96,25 @@ func (n *quiet) reviewProbation() {
 	n.reviewedAt = n.clock
 }
 
-// noteReunion updates n.lastFailed. It reports, once, that most peers have recently returned from a failure without
-// a restart, as after an even split.
+// noteReunion updates n.failedTogether. It reports whether a peer has just returned, and most peers have now returned
+// from the same failure without a restart, as after an even split.
 func (n *quiet) noteReunion() bool {
+	failed, fresh := 0, false
 	for a := range n.others() {
-		if f, failed := n.failed[a]; failed {
-			n.lastFailed[a] = failure{n.clock, f.generation}
+		if f, ok := n.failed[a]; ok {
+			failed++
+			fresh = fresh || f != n.failedTogether[a]
 		}
 	}
-	reunited := len(n.lastFailed) > 0 && n.mostPeers(func(a gossip.Address) bool {
-		f, failed := n.lastFailed[a]
-		return failed && f.generation == n.find(a).generation
+	if fresh {
+		n.failedTogether = maps.Clone(n.failed)
+	}
+	fewer := failed < n.stillFailed
+	n.stillFailed = failed
+	return fewer && n.mostPeers(func(a gossip.Address) bool {
+		f, ok := n.failedTogether[a]
+		return ok && f.generation == n.find(a).generation
 	})
-	maps.DeleteFunc(n.lastFailed, func(_ gossip.Address, f failure) bool {
-		return reunited || n.clock-f.at >= probationFactor*n.timing.Fail
-	})
-	return reunited
 }
 
 // continueProbation asks one more peer whether it has the node's member list, or ends the probation.
