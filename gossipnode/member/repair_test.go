@@ -138,8 +138,24 @@ func TestNotReadyWhileTheOtherHalfHoldsBack(t *testing.T) {
 	}
 }
 
-// Two minorities that fail one after the other are no even split, even if they add up to most members. Newcomers hold
-// them back for less long, so the healthy members have different lists for a while.
+// A split may end when one half has reached its verdicts, and the other has hardly noticed it.
+func TestNotReadyAfterAShortSplit(t *testing.T) {
+	needs.Minutes(t)
+	for length := 10; length < 18; length++ {
+		for roundTrip := 150; roundTrip <= 400; roundTrip += 50 {
+			p := plan{Members: 6, Seeds: []int{0}, Links: "any", RoundTrip: roundTrip, Steps: []step{
+				{Act: "split in half", Who: 40, Many: 1}, // makes the next hold long
+				{Act: "split in half", Who: length, Many: 3},
+			}}
+			for _, problem := range p.play(t) {
+				t.Errorf("%+v: %s", p, problem)
+			}
+		}
+	}
+}
+
+// Newcomers hold a flapping member back for less long than the others do. Healthy members then have different lists for
+// a while, and must stay ready.
 func TestReadyAfterTwoMinoritiesReturn(t *testing.T) {
 	needs.Seconds(t)
 	p := plan{Members: 12, Seeds: []int{0, 1}, Links: "none", Steps: []step{

@@ -1,37 +1,39 @@
 package protocol
 
 import (
-	"maps"
 	"time"
 
 	"gossiprpc/internal/gossip"
 )
 
-// No message tells a node that its peers have declared it failed, or still hold it back (see agreement/recovery.go).
-// But a peer with the same member list as the node considers the node alive. So a node that may have been declared
-// failed is on probation: it sends summaries to its peers, and is not ready until half of them have the same list.
+// A node's peers may have declared it failed, or still hold it back (see agreement/recovery.go). Their summaries then
+// leave it out, but take a while to arrive, and nothing announces the end of a hold. So a node that may have been
+// declared failed is on probation: it sends summaries to its peers, and is not ready until half of them have the same
+// member list, and thus consider it alive.
 //
 // Only peers that the node itself considers alive have a say. After an even split, both halves therefore stay ready
-// while they hold each other back. A node that has let the other half return does not know whether that is mutual, so
-// it begins a probation too. It stays ready for a moment, or else all members would be unready at once.
+// while they hold each other back.
 
 // probation is the state of a node that may have been declared failed.
 type probation struct {
 	// since is when the node last had a reason to expect a verdict about itself.
 	since time.Duration
-	// grace is how long the node stays ready after that.
-	grace time.Duration
 	// confirmed holds the peers that have had the node's member list since then.
 	confirmed map[gossip.Address]bool
 }
 
-// lastCalls records when a peer last called the node.
+// lastCalls records when the node and a peer last called each other.
 type lastCalls struct {
 	// gossipAt is the time of the peer's last gossip.
 	gossipAt time.Duration
-	// omittedAt is the time of the peer's last summary if that left out only this node, and otherwise zero.
+	// omittedAt is when a summary of the peer last left this node out. It is zero if their lists have matched since.
 	omittedAt time.Duration
+	// toldAt is when the node last told the peer that it holds it back.
+	toldAt time.Duration
 }
+
+// emptyMark is the hash of a list without members. No real list is empty, because it includes its owner.
+const emptyMark = 0
 
 // probationFactor limits a probation, as a multiple of T_fail, because lists may keep differing for other reasons. It
 // allows for the longest hold of a flapping member, and for the time until that hold begins.
@@ -41,10 +43,7 @@ const probationFactor = 18
 // would not consider it alive. A node without peers is ready, even if a seed refuses to take it in.
 func (n *Node) Ready() bool {
 	q, ok := n.strategy.(*quiet)
-	if !ok || q.left || q.joining != nil || q.expectsVerdict() {
-		return false
-	}
-	return q.probation == nil || q.clock-q.probation.since < q.probation.grace
+	return ok && !q.left && q.joining == nil && q.probation == nil && !q.expectsVerdict()
 }
 
 // expectsVerdict reports whether the node is cut off, has just been stalled for T_fail, or is distrusted by most peers.
@@ -80,41 +79,18 @@ func (n *quiet) distrusts(a gossip.Address) bool {
 
 // reviewProbation begins, continues or ends the node's probation. It is called at each heartbeat.
 func (n *quiet) reviewProbation() {
-	if n.noteReunion() && n.probation == nil {
-		n.probation = &probation{since: n.clock, grace: 2 * n.timing.Fail, confirmed: map[gossip.Address]bool{}}
-	}
 	switch {
 	case n.expectsVerdict():
 		n.probation = &probation{since: n.clock, confirmed: map[gossip.Address]bool{}}
 		for a, last := range n.lastCalls {
 			// Most peers will send no summary to say that they list the node again.
-			n.lastCalls[a] = lastCalls{gossipAt: last.gossipAt}
+			last.omittedAt = 0
+			n.lastCalls[a] = last
 		}
 	case n.probation != nil && !n.congested():
 		n.continueProbation()
 	}
 	n.reviewedAt = n.clock
-}
-
-// noteReunion updates n.failedTogether. It reports whether a peer has just returned, and most peers have now returned
-// from the same failure without a restart, as after an even split.
-func (n *quiet) noteReunion() bool {
-	failed, fresh := 0, false
-	for a := range n.others() {
-		if f, ok := n.failed[a]; ok {
-			failed++
-			fresh = fresh || f != n.failedTogether[a]
-		}
-	}
-	if fresh {
-		n.failedTogether = maps.Clone(n.failed)
-	}
-	fewer := failed < n.stillFailed
-	n.stillFailed = failed
-	return fewer && n.mostPeers(func(a gossip.Address) bool {
-		f, ok := n.failedTogether[a]
-		return ok && f.generation == n.find(a).generation
-	})
 }
 
 // continueProbation asks one more peer whether it has the node's member list, or ends the probation.
@@ -149,20 +125,47 @@ func (n *quiet) confirm(peer gossip.Address, at time.Duration) {
 // noteGossip records the time of a peer's gossip.
 func (n *quiet) noteGossip(from gossip.Address) {
 	if n.find(from) != nil {
-		n.lastCalls[from] = lastCalls{gossipAt: n.clock, omittedAt: n.lastCalls[from].omittedAt}
+		last := n.lastCalls[from]
+		last.gossipAt = n.clock
+		n.lastCalls[from] = last
 	}
 }
 
-// noteSummary records whether a peer's summary is the node's own list with the node left out. If either of the two has
-// been a member for less than Config.Stall, the peer may just not have heard from the node yet.
+// tellHeldBack sends the summary of an empty list to one of the members that the node holds back. Such a member cannot
+// tell from an ordinary summary that it is left out, unless it is the only one.
+func (n *quiet) tellHeldBack() {
+	var next gossip.Address
+	missing, oldest := 0, n.clock-n.stall/2 // the member remembers it for Config.Stall
+	for a := range n.others() {
+		if n.watches(a) {
+			continue
+		}
+		missing++
+		if at := n.lastCalls[a].toldAt; at < oldest && n.state.Recovering(a) {
+			next, oldest = a, at
+		}
+	}
+	if missing > 1 && next != "" {
+		last := n.lastCalls[next]
+		last.toldAt = n.clock
+		n.lastCalls[next] = last
+		n.sendMark(next, emptyMark)
+	}
+}
+
+// noteSummary records whether a peer's summary leaves the node out. If either of the two has been a member for less
+// than Config.Stall, the peer may just not have heard from the node yet.
 func (n *quiet) noteSummary(from gossip.Address, mark uint32) {
 	e := n.find(from)
 	if e == nil || n.joining != nil ||
 		min(n.now.Sub(n.joinedAt), time.Duration(e.heartbeat)*n.timing.Heartbeat) < n.stall {
 		return
 	}
-	last := lastCalls{gossipAt: n.lastCalls[from].gossipAt}
-	if mark == n.markOf(func(a gossip.Address) bool { return a != n.self && n.watches(a) }) {
+	last := n.lastCalls[from]
+	switch mark {
+	case n.ownMark():
+		last.omittedAt = 0
+	case emptyMark, n.markOf(func(a gossip.Address) bool { return a != n.self && n.watches(a) }):
 		last.omittedAt = n.clock
 	}
 	n.lastCalls[from] = last
