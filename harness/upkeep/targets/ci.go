@@ -94,7 +94,9 @@ func newCheck(ctx context.Context, out io.Writer, v settings.Values, flags ...st
 	if err != nil {
 		return nil, err
 	}
-	if err := os.Setenv(needs.Long, "on"); err != nil {
+	// Tests of several packages start mage at the same time. Each start would write and delete the same file in the
+	// module's root, unless mage reuses the program that it has just built for this target.
+	if err := errors.Join(os.Setenv(needs.Long, "on"), os.Setenv("MAGEFILE_HASHFAST", "1")); err != nil {
 		return nil, err
 	}
 	parts, err := newSuites(ctx, flags...)
