@@ -21,7 +21,8 @@ type Config struct {
 	Timing protocol.Timing `json:"timing"`
 	// Aligned is set if the nodes' rounds follow the wall clock.
 	Aligned bool `json:"aligned"`
-	// Phi is the nodes' phi threshold, or 0 if they use a fixed timeout. What the nodes report takes precedence.
+	// Phi is the nodes' phi threshold, or 0 if they use a fixed timeout. The monitor uses it until the nodes
+	// report their settings.
 	Phi float64 `json:"phi,omitempty"`
 	// Seed is the seed of the cluster's random sources, or nil if it is unknown.
 	Seed *int64 `json:"seed,omitempty"`
