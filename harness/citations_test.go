@@ -13,60 +13,53 @@ import (
 
 var (
 	page     = regexp.MustCompile(`[A-Za-z0-9_.-]+\.md\b`)
-	issue    = regexp.MustCompile(`(?i)\bissues? #?[0-9]+`)
-	decision = regexp.MustCompile(`\bdecisions? ([0-9]+)`)
+	numbered = regexp.MustCompile(`(?i)\b(issue|decision)s? #?[0-9]+`)
 	section  = regexp.MustCompile(`([A-Z-]+\.md), "([^"]+)"`)
-	heading  = regexp.MustCompile(`(?m)^## ([0-9]+)\. `)
 )
+
+// storedRuns is the folder with the runs of earlier releases. They cite the pages of their time, and must not change.
+const storedRuns = "harness/watch/replay/testdata/"
 
 // TestCitations checks that everything exists that comments, pages and tables refer to.
 func TestCitations(t *testing.T) {
 	texts := readTexts(t, "..")
-	var pages []string
-	for name := range texts {
+	pages := map[string]string{}
+	for name, text := range texts {
 		if strings.HasSuffix(name, ".md") {
-			pages = append(pages, path.Base(name))
+			pages[path.Base(name)] += text
 		}
 	}
 	for name, text := range texts {
-		for _, dangling := range dangling(text, pages, texts["docs/DECISIONS.md"]) {
-			t.Errorf("%s cites %s, which is not here", name, dangling)
+		if strings.HasPrefix(name, storedRuns) {
+			continue
 		}
-		for _, s := range section.FindAllStringSubmatch(text, -1) {
-			if !strings.Contains(texts[s[1]]+texts["docs/"+s[1]], "# "+s[2]+"\n") {
-				t.Errorf("%s cites the section %q, which %s does not have", name, s[2], s[1])
-			}
+		for _, dangling := range dangling(text, pages) {
+			t.Errorf("%s cites %s, which is not here", name, dangling)
 		}
 	}
 }
 
-// dangling lists the references in a text that lead nowhere: to pages by name, to issues, and to
-// decisions by number.
-func dangling(text string, pages []string, decisions string) []string {
+// dangling lists the references in a text that lead nowhere: to missing pages and sections, and to issues or decisions
+// by number. pages maps the name of each page to its text.
+func dangling(text string, pages map[string]string) []string {
 	var bad []string
 	for _, name := range page.FindAllString(text, -1) {
-		if !slices.Contains(pages, name) {
+		if _, ok := pages[name]; !ok {
 			bad = append(bad, name)
 		}
 	}
-	bad = append(bad, issue.FindAllString(text, -1)...)
-	var numbers []string
-	for _, h := range heading.FindAllStringSubmatch(decisions, -1) {
-		numbers = append(numbers, h[1])
-	}
-	for _, d := range decision.FindAllStringSubmatch(text, -1) {
-		if !slices.Contains(numbers, d[1]) {
-			bad = append(bad, d[0])
+	for _, s := range section.FindAllStringSubmatch(text, -1) {
+		if !strings.Contains(pages[s[1]], "# "+s[2]+"\n") {
+			bad = append(bad, s[0])
 		}
 	}
-	return bad
+	return append(bad, numbered.FindAllString(text, -1)...)
 }
 
 func TestDangling(t *testing.T) {
-	decisions := "## 1. Rounds\n## 12. Away\n"
-	text := "see BY-HAND.md, docs/NONE.md and Is" + "sue 6 (DECISIONS.md, decision 12, not decision 2)"
-	got := strings.Join(dangling(text, []string{"BY-HAND.md", "DECISIONS.md"}, decisions), ", ")
-	if want := "NONE.md, Is" + "sue 6, decision 2"; got != want {
+	text := `see docs/NONE.md, Issue 6 and decision 2 (DECISIONS.md, "Rounds", not DECISIONS.md, "Round")`
+	got := dangling(text, map[string]string{"DECISIONS.md": "## Rounds\n"})
+	if want := []string{"NONE.md", `DECISIONS.md, "Round"`, "Issue 6", "decision 2"}; !slices.Equal(got, want) {
 		t.Errorf("dangling: %q, want %q", got, want)
 	}
 }

@@ -2,8 +2,8 @@
 //
 // A [Run] looks at the monitor's [consensus.State] after each step. The package also makes
 // the texts that the original writes, and a text about what a running case still needs. It is
-// pure: no clock, no files and no goroutines. Decision 8 of docs/DECISIONS.md gives the reasons
-// for its rules.
+// pure: no clock, no files and no goroutines. The reasons for its rules are in
+// docs/DECISIONS.md, "When a test case ends".
 //
 // A case ends when there are enough victims (or a revived node), and no node is disputed:
 // silent but not declared failed, or unaware of the return. Disputed nodes delay the end by at

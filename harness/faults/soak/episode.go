@@ -107,7 +107,7 @@ func (d *drawer) few() int {
 
 // most returns how many nodes may be down at once: fewer than half. With half of them
 // down, one late heartbeat can make the monitor deaf, and it may then need twice the
-// bound (docs/DECISIONS.md, decision 7).
+// bound (docs/DECISIONS.md, "Verdict").
 func (d *drawer) most() int { return (len(d.nodes) - 1) / 2 }
 
 func (d *drawer) some(names []string, n int) []string {

@@ -43,7 +43,7 @@ func (l *ledger) checkCount(c Case, began time.Duration) error {
 }
 
 // checkEnd checks that case 1 or 2 ends as soon as one or two nodes are declared failed, and the monitor has had a
-// heartbeat of all others since the case began (docs/DECISIONS.md, decision 8).
+// heartbeat of all others since the case began (docs/DECISIONS.md, "When a test case ends").
 func (l *ledger) checkEnd(c Case, began time.Duration) error {
 	failed := 0
 	for _, a := range c.Victims {

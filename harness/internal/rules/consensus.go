@@ -105,7 +105,7 @@ func (m *Monitor) Step(s MonitorStep) {
 }
 
 // checkConsensus checks that a failed node has been silent for T_fail, and that no running node reports it as alive
-// (docs/DECISIONS.md, decision 7). reporter is the node whose report the same step replaces.
+// (docs/DECISIONS.md, "Verdict"). reporter is the node whose report the same step replaces.
 func (m *Monitor) checkConsensus(v Change, reporter gossip.Address) error {
 	victim, name := m.members[v.Node], m.run.name(v.Node)
 	if victim == nil {

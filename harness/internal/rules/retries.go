@@ -25,7 +25,7 @@ type attempt struct {
 const mostTargets = 40
 
 // checkRetries checks that a round calls further targets if and only if it has no answer: at once after a refusal,
-// and otherwise after a quarter of the interval (docs/DECISIONS.md, decision 2). It leaves out rounds whose calls
+// and otherwise after a quarter of the interval (docs/DECISIONS.md, "Targets"). It leaves out rounds whose calls
 // cannot be told from those of joining.
 func (n *Node) checkRetries(s Step) (int, error) {
 	a := &n.attempt

@@ -22,7 +22,7 @@ func (n *Node) roundAt(wall time.Time) int64 {
 }
 
 // followRounds finds out whether a step begins a round. The first step in each gossip interval does, however late a
-// busy machine runs it (docs/DECISIONS.md, decision 1).
+// busy machine runs it (docs/DECISIONS.md, "Rounds").
 func (n *Node) followRounds(s Step) {
 	r := &n.rounds
 	if s.Connects && !r.started {

@@ -116,7 +116,7 @@ func (l *ledger) receive(s MonitorStep) {
 }
 
 // binding returns the opinions of a step's fault vector that the monitor must heed. It may ignore a Python node's
-// "alive" about a peer that is not in that node's state map (docs/DECISIONS.md, decision 7).
+// "alive" about a peer that is not in that node's state map (docs/DECISIONS.md, "Verdict").
 func (l *ledger) binding(s MonitorStep) gossip.FaultVector {
 	sender := l.byAddress[s.From]
 	if sender == nil {
@@ -155,7 +155,7 @@ func (l *ledger) change(c Change, s MonitorStep) {
 }
 
 // checkPromptness checks that a node is declared failed as soon as it has been silent for T_fail, and all observers
-// suspect it. That is due only in a healthy cluster (docs/DECISIONS.md, decision 7).
+// suspect it. That is due only in a healthy cluster (docs/DECISIONS.md, "Verdict").
 func (l *ledger) checkPromptness() error {
 	if l.deaf || l.maybe(l.joinedAt, l.fail) || l.maybe(l.wokeAt, l.fail/5) {
 		return nil

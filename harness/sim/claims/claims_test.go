@@ -96,7 +96,7 @@ func TestUntouched(t *testing.T) {
 }
 
 // TestHalfDies kills half of a cluster at once. The monitor must declare no survivor
-// failed and must find the dead nodes within the bound (docs/DECISIONS.md, decision 2).
+// failed and must find the dead nodes within the bound (docs/DECISIONS.md, "Targets").
 // CLAIM_RUNS sets the number of runs.
 func TestHalfDies(t *testing.T) {
 	needs.Minutes(t)
