@@ -22,7 +22,8 @@ const unraced = "^TestCostOfChanges$|^TestRoomAfterKills$|^TestEveryFlag$/^advis
 
 // testAll runs every check of the project. Its last line counts the tests and scenarios.
 func testAll(ctx context.Context, out io.Writer, v settings.Values) error {
-	c, err := newCheck(ctx, out, v, "-p", "2")
+	// The long searches have a low priority, so they spend much of their timeout waiting for a processor.
+	c, err := newCheck(ctx, out, v, "-p", "2", "-timeout", "1h")
 	if err != nil {
 		return err
 	}

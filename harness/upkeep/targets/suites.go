@@ -36,8 +36,8 @@ type suites struct {
 
 // newSuites returns the suites of the module. A package is concurrent if it or its tests import a package for that.
 func newSuites(ctx context.Context, flags ...string) (suites, error) {
-	// The timeout is for the tests of one package, and allows for a busy machine.
-	all := suite{flags: slices.Concat(flags, []string{"-timeout", "30m"})}
+	// The timeout is for the tests of one package, and allows for a busy machine. The caller's flags can override it.
+	all := suite{flags: append([]string{"-timeout", "30m"}, flags...)}
 	s := suites{all, all, all, all}
 	s.virtual.env = []string{lessGC} // other tests measure the memory of programs
 	listed, err := tools.Output(ctx, "go", "list", "-f", `{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}} `+
