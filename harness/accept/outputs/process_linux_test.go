@@ -233,7 +233,8 @@ func (p *process) seesDeath() {
 	p.await("the peer is declared failed", is("failed"))
 }
 
-// runsCase makes the calls of three nodes during test case 1, until the monitor declares the third failed.
+// runsCase makes the calls of three nodes during test case 1, until the case has ended with the third as its victim.
+// The verdict alone is not enough, because a busy monitor may read the menu entry only afterwards.
 func (p *process) runsCase(m wire.Monitor) {
 	p.Helper()
 	nodes := []gossip.Address{"n1:1", "n2:1", "n3:1"}
@@ -242,14 +243,16 @@ func (p *process) runsCase(m wire.Monitor) {
 		check(p.T, errors.Join(m.Register(p.Context(), n), m.Heartbeat(p.Context(), n)))
 	}
 	p.types("1")
-	p.await("the node is declared failed", func() bool {
+	p.await("the test case ends", func() bool {
 		for _, n := range nodes[:2] {
 			if m.Heartbeat(p.Context(), n) != nil || m.UpdateSuspects(p.Context(), n, view, 1) != nil {
 				return false
 			}
 		}
-		_, dead, err := m.AliveDead(p.Context())
-		return err == nil && slices.Contains(dead, nodes[2])
+		status, err := m.Status(p.Context())
+		return err == nil && slices.ContainsFunc(status.Events, func(event string) bool {
+			return strings.Contains(event, "test case 1 ended") && strings.Contains(event, string(nodes[2]))
+		})
 	})
 }
 
