@@ -220,6 +220,9 @@ func (w *world) roll(end func(...int), all ...int) {
 
 // loseMost ends most members without Leave. The others must say so, call them seldom, and go on after Forget.
 func (w *world) loseMost(stay, lost []int, power bool) {
+	// A lost member's last heartbeat may be relayed late, and interrupt a cut-off before watchReadiness has seen it.
+	w.impair(bound(len(stay)+len(lost)), stay...)
+	stop := w.watchCutOff(stay)
 	if power {
 		each(w.Cut, lost...)
 	}
@@ -235,6 +238,7 @@ func (w *world) loseMost(stay, lost []int, power bool) {
 	if dials := int(w.dials.Load()-before) / len(stay); dials > 20 {
 		w.errorf("a member that is cut off dials %d times in 10 s, want at most 20", dials)
 	}
+	stop()
 	w.forget(stay[0], lost...)
 	w.healthy()
 	w.Heal()

@@ -91,6 +91,20 @@ func (w *world) watchReadiness(every, findsOut time.Duration) (stop func()) {
 	return watch(every, look)
 }
 
+// watchCutOff checks that members are not ready again once they have been cut off, until stop is called.
+func (w *world) watchCutOff(all []int) (stop func()) {
+	wasCutOff := map[int]bool{}
+	return watch(fail/20, func(time.Time) {
+		for _, i := range all {
+			h := w.slots[i].cluster.Health()
+			if wasCutOff[i] && h.Ready {
+				w.errorf("%s was cut off, and now has %+v", numbered(i), h)
+			}
+			wasCutOff[i] = h.CutOff || wasCutOff[i] && !h.Ready
+		}
+	})
+}
+
 // watch calls look at an interval, until stop is called.
 func watch(every time.Duration, look func(now time.Time)) (stop func()) {
 	done := make(chan struct{})
