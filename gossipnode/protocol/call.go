@@ -63,6 +63,7 @@ func (n *Node) ended(id uint64, o outcome, gap bool) {
 		e.reached = true
 	}
 	if underWay {
+		n.spoilPace(c, o)
 		n.strategy.callEnded(c, o)
 	}
 }

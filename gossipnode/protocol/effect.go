@@ -83,7 +83,7 @@ type SteppedOver struct {
 }
 
 // PaceMismatch says that the heartbeat interval of Peer differs from the node's own setting. It is
-// emitted once for each peer.
+// emitted once for each process of a peer.
 type PaceMismatch struct {
 	Peer     gossip.Address
 	Observed time.Duration // the peer's measured heartbeat interval

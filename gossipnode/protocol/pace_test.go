@@ -8,7 +8,7 @@ import (
 	"gossiprpc/internal/gossip"
 )
 
-// A peer with another heartbeat interval is reported once, after two measurements. A peer with
+// A peer with another heartbeat interval is reported once, after three measurements. A peer with
 // about the same interval as the node is not reported.
 func TestAnotherPaceIsToldOfOnce(t *testing.T) {
 	for interval, times := range map[time.Duration]int{
@@ -24,8 +24,8 @@ func TestAnotherPaceIsToldOfOnce(t *testing.T) {
 				if s.Peer != numbered(2) || s.Observed < interval*9/10 || s.Observed > interval*11/10 {
 					t.Errorf("says %+v of a peer that beats every %v", s, interval)
 				}
-				if after < 40*time.Second {
-					t.Errorf("says so after %v, in the first window: it may have been a pause", after)
+				if after < time.Minute {
+					t.Errorf("says so after only %v: it may have been a pause", after)
 				}
 			}
 		}
@@ -48,6 +48,40 @@ func TestTheEdgesOfThePace(t *testing.T) {
 		}
 		if n != told {
 			t.Errorf("a heartbeat every %v is told of %d times, want %d", interval, n, told)
+		}
+	}
+}
+
+// A Python node keeps its generation when it restarts, and counts its heartbeat from 0. The node measures its new
+// interval, although it keeps the old heartbeat as the latest one.
+func TestPaceOfARestartedPythonNode(t *testing.T) {
+	for _, life := range []time.Duration{10 * time.Second, 5 * time.Minute} {
+		for interval, want := range map[time.Duration]int{time.Second: 0, 2 * time.Second: 1} {
+			c := newLone(t, "rr", 2, map[int]int32{2: 57_600}, nil)
+			var said []protocol.PaceMismatch
+			for after := time.Duration(0); after < 2*life+2*time.Minute; after += 4 * time.Second {
+				own := gossip.DigestEntry{Address: numbered(2), AppVersion: 1, Generation: 57_600}
+				if own.Heartbeat = 100 + int32(after/time.Second); after >= life {
+					own.Heartbeat = int32((after - life) / interval)
+				}
+				c.at(after)
+				said = append(said, only[protocol.PaceMismatch](c.gossips(2, own))...)
+			}
+			if len(said) != want || want == 1 && said[0].Observed != interval {
+				t.Errorf("a heartbeat every %v after a life of %v: warnings %+v, want %d", interval, life, said, want)
+			}
+		}
+	}
+}
+
+// A pause of the node itself makes one measurement too long, and the next one too short.
+func TestOwnPausesAreNoOtherInterval(t *testing.T) {
+	c := newLone(t, "rr", 2, nil, nil)
+	for i := range 10 {
+		sent := time.Duration(i) * 45 * time.Second
+		c.at(sent + time.Duration(i%2)*25*time.Second)
+		if said := only[protocol.PaceMismatch](c.gossips(2, entry(2, int32(sent/time.Second)))); len(said) > 0 {
+			t.Errorf("measurement %d: %+v", i, said)
 		}
 	}
 }

@@ -132,7 +132,7 @@ func (n *guest) receive(from gossip.Address, msg gossip.Message) {
 		return // the member list is full, or the node has stopped
 	}
 	n.noteVersion(from, m.Generation, m.Heartbeat)
-	n.checkPace(from, e)
+	n.checkPace(from, m.Generation, m.Heartbeat)
 	n.checkClock(from, m.Generation)
 	e.heard, e.seenAlive = n.clock, true
 	n.formOpinion(e)

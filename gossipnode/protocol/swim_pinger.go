@@ -149,7 +149,7 @@ func (n *pinger) receive(from gossip.Address, msg gossip.Message) {
 		e.greeted = true
 		n.step(swim.Join{Members: []gossip.Address{from}})
 	}
-	n.checkPace(from, e)
+	n.checkPace(from, m.Generation, m.Heartbeat)
 	n.checkClock(from, m.Generation)
 	n.step(swim.Receive{From: from, Message: m})
 	// The sender was declared failed so long ago that SWIM has forgotten it. SWIM reports no change, so announce its

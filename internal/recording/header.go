@@ -20,7 +20,7 @@ const (
 
 // Edition numbers the rules of the machines. It rises with the first change of a rule after a release, so that a
 // replay can tell other rules from a damaged record.
-const Edition = 4
+const Edition = 5
 
 // Header describes the process that a recording is from.
 type Header struct {
@@ -30,8 +30,8 @@ type Header struct {
 	// be made from them again.
 	Settings json.RawMessage `json:"settings"`
 	Version  string          `json:"version"` // of the program
-	// Edition is the program's [Edition]. Releases up to 8d4defb have 0, c49b6ac7 has 1, 34d6956f has 2, and
-	// 7d4e8de9 has 3.
+	// Edition is the program's [Edition]. Releases up to 8d4defb have 0, c49b6ac7 has 1, 34d6956f has 2,
+	// 7d4e8de9 has 3, and 4732c2da has 4.
 	Edition int `json:"edition,omitempty"`
 	// Started is when the recording began. A node that joins its provider in that second uses it,
 	// in Unix seconds, as its generation.
