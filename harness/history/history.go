@@ -122,6 +122,9 @@ type Death struct {
 
 	// Tolerated is true for a pause or cut that ended before a verdict was due: see [Recorder.Tolerate].
 	Tolerated bool
+	// Withdrawn is true if some judges do not consider the node failed at the end, but each of them has declared this
+	// death before. A late heartbeat or a judge's restart can withdraw a verdict.
+	Withdrawn bool
 }
 
 // Detection says when the observers, or the judges, noticed a death.

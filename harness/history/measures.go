@@ -162,7 +162,7 @@ func Seconds(d time.Duration) float64 {
 	return d.Seconds()
 }
 
-// Missed returns the number of deaths without a verdict of all judges. A death that all judges had declared before
+// Missed returns the number of deaths that some judge has never declared. A death that all judges had declared before
 // it happened counts too. A tolerated pause or cut does not count.
 func Missed(h History) float64 {
 	if len(h.Deaths) == 0 {
@@ -170,7 +170,7 @@ func Missed(h History) float64 {
 	}
 	missed := 0.0
 	for _, d := range h.Deaths {
-		if d.Verdicts.Last() == None && !d.Tolerated {
+		if d.Verdicts.Last() == None && !d.Tolerated && !d.Withdrawn {
 			missed++
 		}
 	}

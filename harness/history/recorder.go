@@ -16,7 +16,10 @@ type Recorder struct {
 	byNodes bool
 	nodes   map[gossip.Address]*member
 
-	deaths   []*Death
+	deaths []*Death
+	// found has each judge that has declared a death at some time.
+	found map[finding]bool
+
 	mistakes []Mistake
 	tally    Tally
 	summed   time.Duration // time up to which the tally is complete
@@ -24,6 +27,11 @@ type Recorder struct {
 	running    int
 	suspicions int // that are wrong at present
 	verdicts   int // the same
+}
+
+type finding struct {
+	death *Death
+	judge gossip.Address
 }
 
 // member is a node of the cluster.
@@ -53,7 +61,9 @@ const noMistake = -1
 // NewRecorder returns a recorder that reads the time from now. It records the verdicts of the nodes if byNodes
 // is true, and else those of the monitor.
 func NewRecorder(now func() time.Duration, byNodes bool) *Recorder {
-	return &Recorder{now: now, byNodes: byNodes, nodes: map[gossip.Address]*member{}, summed: now()}
+	return &Recorder{
+		now: now, byNodes: byNodes, nodes: map[gossip.Address]*member{}, found: map[finding]bool{}, summed: now(),
+	}
 }
 
 // Runs records whether a node runs from now on. The first call for a node introduces it, and is no death.
@@ -262,6 +272,9 @@ func (r *Recorder) Declare(judge, node gossip.Address, failed bool) {
 		n.returning.Cleared, n.returning.Uncleared, n.returning = r.now()-n.returned, 0, nil
 	case n.death != nil && n.death.Verdicts.note(judge, failed, r.now()-n.death.At):
 		n.changed = r.now()
+		if failed {
+			r.found[finding{n.death, judge}] = true
+		}
 	}
 }
 
@@ -338,7 +351,19 @@ func (r *Recorder) History() History {
 	for _, d := range r.deaths {
 		death := *d
 		death.Suspicions.By, death.Verdicts.By = maps.Clone(d.Suspicions.By), maps.Clone(d.Verdicts.By)
+		death.Withdrawn = r.withdrawn(d)
 		h.Deaths = append(h.Deaths, death)
 	}
 	return h
+}
+
+// withdrawn returns the value of [Death.Withdrawn].
+func (r *Recorder) withdrawn(d *Death) (some bool) {
+	for judge, since := range d.Verdicts.By {
+		if since == None && !r.found[finding{d, judge}] {
+			return false
+		}
+		some = some || since == None
+	}
+	return some
 }

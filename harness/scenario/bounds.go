@@ -6,6 +6,7 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/timeline"
+	"gossiprpc/monitor/testcase"
 )
 
 // bounds calculates how long the cluster may take to react to the actions in the timeline.
@@ -37,7 +38,7 @@ func (b *bounds) verdicts() time.Duration {
 		return b.detection(1)
 	}
 	bound := b.detection(max(s.Down, 1))
-	if wereUp := b.timeline.Size() - s.Down + len(s.Nodes); s.Returns || 2*len(s.Nodes) <= wereUp {
+	if s.Undeclared <= b.timeline.Size()-s.Down {
 		return bound
 	}
 	// The monitor now hears fewer than half of the nodes. It first waits until all observers suspect the dead nodes,
@@ -71,8 +72,17 @@ func (b *bounds) revival() time.Duration {
 	return max(b.verdicts(), b.plan.spec.ReturnBound(size, size-len(b.timeline.Nodes(b.timeline.Up))))
 }
 
-// useRevival makes "bound" mean the limit of test case 3, until the next action on nodes.
-func (b *bounds) useRevival() { b.revived = b.timeline.LastOnNodes() }
+// ofCase returns the bounds at the time of the nth result. If that is the result of test case 3, "bound" means the
+// limit of that case, until the next action on nodes.
+func (b *bounds) ofCase(n int) *bounds {
+	past := b.timeline.AtResult(n)
+	action, start := past.LastOnNodes(), past.LastCase()
+	if action != nil && action.Returns && start != nil && start.Case == int(testcase.Revival) {
+		b.revived = action
+		return &bounds{b.plan, past, action}
+	}
+	return &bounds{b.plan, past, nil}
+}
 
 // joining returns the default timeout for joining. It is generous, because scenarios do not test how fast a cluster
 // joins. It also grows with the heartbeat interval, which is the length of a round in SWIM.

@@ -12,11 +12,11 @@ import (
 var awaitWords = []string{"joined", "settled", "results", "dead", "alive", "menu"}
 
 func (c *checks) await(l line) error {
-	what := l.args[0]
-	if what == "results" && c.cases.isRevival() {
-		c.bounds.useRevival()
+	what, bounds := l.args[0], c.bounds
+	if what == "results" {
+		bounds = bounds.ofCase(len(c.cases.results) + 1)
 	}
-	rest, within, err := cutLimit(l.args[1:], c.bounds.durations())
+	rest, within, err := cutLimit(l.args[1:], bounds.durations())
 	if err != nil {
 		return err
 	}
@@ -25,7 +25,7 @@ func (c *checks) await(l line) error {
 	}
 	switch what {
 	case "results":
-		return c.cases.await(within)
+		return c.cases.await(within, bounds)
 	case "dead", "alive":
 		return c.verdicts.await(within.or(c.bounds.current()), what == "alive", rest)
 	case "menu":

@@ -19,6 +19,9 @@ type caseChecker struct {
 	// results has the results that the script has awaited.
 	results []CaseResult
 
+	// then has the bounds and the timeline as they were when the latest result was written. A result is judged by
+	// these, so later commands do not change it.
+	then *bounds
 	// row is the latest result's row in the table, and arrival is its time since the kill or restart.
 	row     *Awaited
 	arrival arrival
@@ -28,26 +31,21 @@ type caseChecker struct {
 	lateHeartbeats []string
 }
 
-// isRevival reports whether nodes have just returned, and the last test case started was case 3.
-func (c *caseChecker) isRevival() bool {
-	action, start := c.timeline.LastOnNodes(), c.timeline.LastCase()
-	return action != nil && action.Returns && start != nil && start.Case == int(testcase.Revival)
-}
-
 // await waits for the next result that the script has not awaited yet. Without a limit it waits well beyond the
 // worst-case detection time, so that a late result can be seen.
-func (c *caseChecker) await(l limit) error {
-	bound := c.bounds.current()
+func (c *caseChecker) await(l limit, then *bounds) error {
+	bound := then.current()
 	row := &Awaited{IsCase: true, Within: l.or(2*bound + 30*time.Second)}
-	if action := c.timeline.LastOnNodes(); action != nil {
+	if action := then.timeline.LastOnNodes(); action != nil {
 		row.Nodes, row.Alive = action.Nodes, action.Returns
 	}
 	var got CaseResult
-	next := c.nextResult(&got)
+	next := c.nextResult(&got, then)
 	a, err := c.awaitRow(row, next)
 	switch {
 	case err == nil:
 		c.accept(got, row, a.Observation)
+		bound = c.results[len(c.results)-1].Bound
 	case !a.Happened():
 		err = c.withMenu(err, next.what)
 	}
@@ -58,10 +56,10 @@ func (c *caseChecker) await(l limit) error {
 }
 
 // nextResult returns the condition that the next result has been written. The condition stores that result in got.
-func (c *caseChecker) nextResult(got *CaseResult) condition {
+func (c *caseChecker) nextResult(got *CaseResult, then *bounds) condition {
 	n := len(c.results) + 1
-	next := condition{what: "the monitor's result", since: c.timeline.Last()}
-	if c.isRevival() {
+	next := condition{what: "the monitor's result", since: then.timeline.LastOnCases()}
+	if then.revived != nil {
 		next.what = returnWait
 	}
 	next.holds = func() (bool, string, error) {
@@ -96,16 +94,21 @@ func resultWritten(t *timeline.Timeline, n int) timeline.Observation {
 
 // accept adds the harness's own measurements to a new result, and records it.
 func (c *caseChecker) accept(got CaseResult, row *Awaited, written timeline.Observation) {
-	t := c.timeline
-	start := cmp.Or(t.CaseStart(len(c.results)+1), t.LastCase(), t.First()) // the web UI can start a case too
-	cause := t.CauseOfCase(start, got.Victims)
+	t, n := c.timeline, len(c.results)+1
+	c.then = c.bounds.ofCase(n)
+	past := c.then.timeline
+	start := cmp.Or(past.CaseStart(n), past.LastCase(), past.First()) // the web UI can start a case too
+	cause := past.CauseOfCase(start, got.Victims, got.Case == int(testcase.Revival))
 	c.row, c.arrival, c.strictest = row, arrival{written, originOf(cause)}, mostSpan
 	var kept bool
 	if got.Measured, kept = c.arrival.within(row.Within); kept { // otherwise the row counts from a later command
 		row.Took, row.From, c.strictest = got.Measured, "", row.Within
 	}
-	got.Act, got.Bound = cause.Command, c.bounds.current()
+	got.Act, got.Bound = cause.Command, c.then.current()
 	if len(cause.Nodes) > 0 {
+		// A later action on other nodes can delay the result: a restarted observer, for example, must time out anew.
+		got.Bound += past.LastOnNodes().CountsFrom.Sub(cause.CountsFrom)
+		row.Nodes, row.Alive = cause.Nodes, cause.Returns
 		got.Act, got.Acted, got.AtRest = cause.String(), cause.Nodes, cause.WasSettled
 		got.Found, _ = t.FirstHeld(cause, timeline.Noticed(cause)).Within(cause.CountsFrom, mostSpan)
 	}
@@ -185,7 +188,9 @@ func (c *caseChecker) expectWithin(last *CaseResult, args []string) error {
 	if len(args) != 1 {
 		return errors.New("within: want one duration, such as 20s or bound")
 	}
-	limit, err := c.bounds.durations().parse(args[0])
+	parser := c.bounds.durations()
+	parser.bound = last.Bound
+	limit, err := parser.parse(args[0])
 	if err != nil {
 		return err
 	}
@@ -201,4 +206,6 @@ func (c *caseChecker) expectWithin(last *CaseResult, args []string) error {
 
 // assumeResult adds an empty result. [Rehearse] awaits no real one, but must still check lines such as "expect case
 // 1".
-func (c *caseChecker) assumeResult() { c.results, c.row = append(c.results, CaseResult{}), &Awaited{} }
+func (c *caseChecker) assumeResult() {
+	c.results, c.row, c.then = append(c.results, CaseResult{}), &Awaited{}, c.bounds
+}

@@ -3,7 +3,6 @@ package scenario
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"gossiprpc/harness"
@@ -25,11 +24,18 @@ func (c *verdictChecker) converge(args []string) error {
 	}
 	c.findings.countExpectation()
 	from := originOf(c.timeline.LastChange())
-	limit, hold, right := max(0, spans[0]-c.cluster.Now().Sub(from.at)), spans[1], c.cluster.Now()
-	return from.explain(c.poller.until("all verdicts to be true", limit+hold, func() (bool, string, error) {
+	hold, right := spans[1], c.cluster.Now()
+	limit, want := max(spans[0], right.Sub(from.at)), "within "+seconds(spans[0])
+	if hold > 0 {
+		want += ", and then for " + seconds(hold)
+	}
+	return from.explain(c.poller.untilFrom(from.at, "all verdicts to be true", limit+hold, func() (bool, string, error) {
 		text, err := untrue()
 		if text != "" {
 			right = c.cluster.Now()
+		}
+		if after := right.Sub(from.at); text != "" && err == nil && after >= limit {
+			err = unmetf("%s after %s, expected true verdicts %s", text, seconds(after), want)
 		}
 		return text == "" && c.cluster.Now().Sub(right) >= hold, text, err
 	}))
@@ -37,30 +43,20 @@ func (c *verdictChecker) converge(args []string) error {
 
 // untrueVerdicts describes the monitor's wrong verdicts. A monitor that no node reaches need not find deaths.
 func (c *verdictChecker) untrueVerdicts() (string, error) {
-	t, lossy := c.timeline, lostMonitor(c.timeline)
-	alive := t.Nodes(func(n string) bool { return t.Up(n) && !t.State().Apart(n) && !slices.Contains(lossy, n) })
+	t := c.timeline
+	alive := t.Nodes(func(n string) bool { return t.Up(n) && !losesMonitor(t.State(), n) })
 	dead := t.Nodes(func(n string) bool { return t.HasEnded(n) && t.Verdicts().Known[n] })
 	text, _ := c.differs(alive, true) // the text includes the error
-	if text == "" && len(alive) > 0 {
+	if text == "" && len(alive) > 0 && t.State().Side(harness.Monitor) == 0 {
 		text, _ = c.differs(dead, false)
 	}
 	return text, c.ctx.Err()
 }
 
-// lostMonitor returns the processes whose link to or from the monitor was cut or lossy at some time since the last heal.
-func lostMonitor(t *timeline.Timeline) (names []string) {
-	for s := range t.Backward() {
-		if s.Verb == timeline.Heal {
-			break
-		}
-		if s.Share > 0 && slices.Contains(s.From, harness.Monitor) {
-			names = append(names, s.To...)
-		}
-		if s.Share > 0 && slices.Contains(s.To, harness.Monitor) {
-			names = append(names, s.From...)
-		}
-	}
-	return names
+// losesMonitor reports whether a node's link to or from the monitor is cut or lossy.
+func losesMonitor(s *timeline.State, node string) bool {
+	to, from := s.Links[harness.Link{From: node, To: harness.Monitor}], s.Links[harness.Link{From: harness.Monitor, To: node}]
+	return to != timeline.LinkFault{} || from != timeline.LinkFault{}
 }
 
 // untrueViews describes the first wrong opinion of a running node.

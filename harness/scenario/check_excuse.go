@@ -42,8 +42,6 @@ type allowance struct {
 	standing bool
 	// always is true after "allow dead" or "faulty".
 	always bool
-	// apart is true while a partition separates the node from the monitor.
-	apart bool
 }
 
 func newFalseFailureChecker(s shared, blind func() bool) *falseFailureChecker {
@@ -95,15 +93,13 @@ func (c *falseFailureChecker) afterAction(now time.Time, s *timeline.Step, node 
 		}
 		a.downSince, a.standing = time.Time{}, c.timeline.Verdicts().Dead[node] || c.blind()
 	}
-	apart := c.timeline.State().Apart(node)
-	a.standing, a.apart = a.standing || a.apart && !apart, apart
 }
 
 func (c *falseFailureChecker) afterPoll(now time.Time, node string, wasDead bool) {
 	switch a := c.of(node); {
 	case !c.timeline.Up(node):
 		a.downSince = cmp.Or(a.downSince, now)
-	case a.always || a.apart:
+	case a.always:
 	case !c.timeline.Verdicts().Dead[node]:
 		a.standing = false
 		if wasDead { // the monitor knows of the return

@@ -39,7 +39,7 @@ func (c *checks) expect(l line) error {
 		return errors.New(`no result yet: put "await results" before this line`)
 	}
 	if what == "gossip" || what == "figures" {
-		return c.traffic.expect(what, c.cases.results)
+		return c.traffic.expect(what, c.cases.results, c.cases.then.timeline)
 	}
 	return c.cases.expect(what, rest)
 }

@@ -28,7 +28,7 @@ func (t *trafficChecker) expectFigures(c CaseResult, cases int) error {
 	if t.plan.options.Backend.Name() != "sim" {
 		slack = max(slack, time.Second) // the monitor's disk is no faster at a higher speed
 	}
-	lasted := max(0, resultWritten(t.timeline, cases).Missed.Sub(t.timeline.LastCase().CountsFrom))
+	lasted := max(0, resultWritten(t.timeline, cases).Missed.Sub(t.past.LastCase().CountsFrom))
 	if lasted-printed > slack {
 		return t.unlessStalled(lasted-printed-slack, fmt.Errorf(
 			"results.txt has the time %s, but the case was still running %s after it was started",
@@ -57,7 +57,7 @@ func (t *trafficChecker) unlessStalled(d time.Duration, err error) error {
 // messageRange returns the plausible message counts for a test case that lasted d. The monitor reads the counters from
 // the nodes' periodic reports. These are a little old, so the counted time may be shorter or longer than d.
 func (t *trafficChecker) messageRange(c CaseResult, d time.Duration) (least, most int, known bool) {
-	timing, nodes := t.plan.spec.Timing, float64(t.timeline.Size())
+	timing, nodes := t.plan.spec.Timing, float64(t.past.Size())
 	steady := float64(len(without(t.checkedNodes(), func(name string) bool { return slices.Contains(c.Victims, name) })))
 	// A node makes one call to the monitor at a time. Its counter may wait behind five calls of the previous report,
 	// and travels in the third call of its own report.
@@ -77,10 +77,10 @@ func (t *trafficChecker) messageRange(c CaseResult, d time.Duration) (least, mos
 	}
 	most = int(nodes * (each*longest/float64(fastest) + 1))
 	if each > 1 {
-		handshakes := t.timeline.Size()
+		handshakes := t.past.Size()
 		// Late answers make a round call further peers, so all pairs may shake hands at once.
 		if roundTrip(t.cluster) >= timing.Gossip/4 {
-			handshakes *= t.timeline.Size()
+			handshakes *= t.past.Size()
 		}
 		most += 4 * handshakes
 	}

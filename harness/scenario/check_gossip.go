@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/timeline"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/monitor/testcase"
 )
@@ -26,6 +27,8 @@ type trafficChecker struct {
 	before digests
 	// own lists the nodes that do not run this project's program.
 	own []string
+	// past is the timeline as it was when the test case that is being checked ended.
+	past *timeline.Timeline
 }
 
 // typed must be called after each line at the menu. It saves the digests if the line has started a test case.
@@ -40,8 +43,9 @@ func (t *trafficChecker) typed() (err error) {
 	return err
 }
 
-// expect checks the gossip or the figures of the last of the cases.
-func (t *trafficChecker) expect(what string, cases []CaseResult) error {
+// expect checks the gossip or the figures of the last of the cases. past is the timeline at the end of that case.
+func (t *trafficChecker) expect(what string, cases []CaseResult, past *timeline.Timeline) error {
+	t.past = past
 	switch last := cases[len(cases)-1]; {
 	case t.before == nil:
 		return fmt.Errorf(`expect %s: no test case has been started, want a line such as "menu 1" first`, what)
@@ -60,19 +64,20 @@ func (t *trafficChecker) digests() (digests, []string, error) {
 	return c.Digests(t.ctx)
 }
 
-// checkedNodes returns the running nodes. It leaves out the user's own nodes whose state maps have no heartbeat of a peer.
+// checkedNodes returns the nodes that were up when the test case ended. It leaves out the user's own nodes whose state
+// maps have no heartbeat of a peer.
 func (t *trafficChecker) checkedNodes() []string {
-	return without(t.cluster.Nodes(), func(name string) bool {
+	return without(t.past.State().Nodes, func(name string) bool {
 		a := t.cluster.Address(name)
 		ofPeer := func(e gossip.DigestEntry) bool { return e.Address != a && e.Heartbeat > 0 }
-		return !t.timeline.Up(name) || slices.Contains(t.own, name) && !slices.ContainsFunc(t.before[a], ofPeer)
+		return !t.past.Up(name) || slices.Contains(t.own, name) && !slices.ContainsFunc(t.before[a], ofPeer)
 	})
 }
 
 // expectGossip checks that new heartbeats have spread since the last test case began. A short case can end before they
 // reach all nodes, so it waits for them up to the time limit of test case 3.
 func (t *trafficChecker) expectGossip(c CaseResult) error {
-	nodes := t.checkedNodes()
+	nodes := without(t.checkedNodes(), func(name string) bool { return t.timeline.LastOn(name) != t.past.LastOn(name) })
 	if len(nodes) < 2 {
 		t.log.say("gossip is not checked: fewer than two running nodes report the heartbeats of their peers")
 		return nil
@@ -153,5 +158,5 @@ func (t *trafficChecker) unaware(c CaseResult, nodes []string, now digests) stri
 }
 
 func (t *trafficChecker) reportInterval() time.Duration {
-	return t.plan.spec.Timing.StateInterval(t.timeline.Size())
+	return t.plan.spec.Timing.StateInterval(t.past.Size())
 }

@@ -106,6 +106,7 @@ func (w waiter) sinceChange(what string, holds query, facts ...timeline.Fact) co
 // awaitWithin waits until a condition holds, and fails unless it began to hold within the limit. If the condition was
 // met in time and has lapsed since, the limit begins again now.
 func (w waiter) awaitWithin(limit time.Duration, c condition) (arrival, error) {
+	w.findings.countExpectation()
 	a := arrival{c.first(), originOf(c.since)}
 	waitsFrom := a.from
 	if _, kept := a.within(limit); c.mayLapse && a.Happened() && kept {

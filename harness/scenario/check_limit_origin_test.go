@@ -1,7 +1,6 @@
 package scenario
 
 import (
-	"fmt"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -41,44 +40,6 @@ func TestAnEpisodePassesAfterAnother(t *testing.T) {
 	}
 }
 
-func TestMenuStatusChangesNoVerdict(t *testing.T) {
-	summary := func(o Outcome) string {
-		text := fmt.Sprint(o.Verdict, slices.DeleteFunc(o.Awaited, func(a Awaited) bool { return a.IsCase }), o.Measures)
-		for _, c := range o.Cases {
-			text += fmt.Sprint(" ", c.Measured, c.Found, c.Printed)
-		}
-		return text
-	}
-	verdicts := map[harness.Verdict]int{}
-	for i := range needs.BySize(30, 600) {
-		seed := uint64(i + 1)
-		r, c := rand.New(rand.NewPCG(seed, 2)), scripttest.Cluster{Nodes: 5, Monitor: true}
-		start := []string{"cluster 5 " + []string{"random", "rr", "brr", "scrr"}[i%4], "await settled", "sleep random"}
-		var plain, typed []string
-		monitorUp := true
-		for _, line := range slices.Concat(start, c.Episode(r), c.Episode(r)) {
-			switch words := strings.Fields(line); {
-			case strings.HasPrefix(line, "await dead") && r.IntN(2) == 0:
-				line = fmt.Sprintf("await dead %s within %dms", words[2], r.IntN(20_000))
-			case len(words) == 2 && words[1] == harness.Monitor:
-				monitorUp = !monitorUp
-			}
-			plain, typed = append(plain, line), append(typed, line)
-			if monitorUp {
-				typed = append(typed, "menu status")
-			}
-		}
-		want, got := inSim(t, seed, joinLines(plain)), inSim(t, seed, joinLines(typed))
-		verdicts[want.Verdict]++
-		if want, got := summary(want), summary(got); got != want {
-			t.Errorf("seed %d: %s\ngives %s\nwith menu status: %s", seed, joinLines(plain), want, got)
-		}
-	}
-	if verdicts[harness.Pass] < 3 || verdicts[harness.Fail] < 3 {
-		t.Errorf("the scripts gave %v, want several that pass and several that fail", verdicts)
-	}
-}
-
 func TestLimitsCountFromTheLastChange(t *testing.T) {
 	const (
 		dead    = "kill node8; await dead node8; "
@@ -100,18 +61,22 @@ func TestLimitsCountFromTheLastChange(t *testing.T) {
 		dead + "loss 1%; menu 1; await results; expect within 5s":   "after kill node8: expected within 5.0 s",
 		"await settled within 20s":                                  "the limit counts from the cluster's start",
 		"kill node8; converge monitor 1s":                           `the limit counts from "kill node8"`,
-		"menu 1; sleep 9s; kill node8; menu status; await results":  "ran: ",
+		"menu 1; sleep 9s; kill node8; menu status; await results":  "pass: node8 failed within 33 s, 22.0 s",
 	} {
-		out := inSim(t, 1, "cluster 8 rr; await joined; "+script)
-		got := string(out.Verdict) + ": "
-		if n := len(out.Awaited); n > 0 {
-			a := out.Awaited[n-1]
-			got += a.Expected() + ", " + map[bool]string{true: "already", false: seconds(a.Took)}[a.Already]
-		}
-		if got += "; " + strings.Join(out.Reasons, "; "); !strings.Contains(got, want) {
+		if got := lastRow(inSim(t, 1, "cluster 8 rr; await joined; "+script)); !strings.Contains(got, want) {
 			t.Errorf("%s\ngot  %s\nwant %s", script, got, want)
 		}
 	}
+}
+
+// lastRow describes an outcome as "verdict: last row, time; reasons".
+func lastRow(out Outcome) string {
+	text := string(out.Verdict) + ": "
+	if n := len(out.Awaited); n > 0 {
+		a := out.Awaited[n-1]
+		text += a.Expected() + ", " + map[bool]string{true: "already", false: seconds(a.Took)}[a.Already]
+	}
+	return text + "; " + strings.Join(out.Reasons, "; ")
 }
 
 // A repair ends only its own fault: a node that has a second one stays down.

@@ -36,7 +36,6 @@ func (c *verdictChecker) await(limit time.Duration, alive bool, args []string) e
 	if len(nodes) == 0 {
 		return fmt.Errorf("await %[1]s names no node; write for example: await %[1]s node3", stateWord(alive))
 	}
-	c.findings.countExpectation()
 	holds := func() (bool, string, error) {
 		differs, _ := c.differs(nodes, alive) // differs includes the text of the error
 		if alive && differs == "" {

@@ -15,6 +15,7 @@ import (
 type commands struct {
 	shared
 	poller *poller
+	idle   bool
 }
 
 // act records the action of a line, and calls do to carry it out.
@@ -23,8 +24,12 @@ type commands struct {
 // too short. After any other action they count from its end.
 func (c *commands) act(l line, a timeline.Action, do func() error) error {
 	a.Command = l.String()
+	c.poller.pollOutput() // a result that is there already must not count as an effect of this action
 	step := c.timeline.Begin(c.cluster.Now(), a)
-	err := do()
+	var err error
+	if c.idle = step.Idle; !step.Idle || len(a.Processes) > 0 {
+		err = do()
+	}
 	switch now := c.cluster.Now(); {
 	case err != nil:
 		c.timeline.Undo(now)

@@ -16,13 +16,17 @@ func (c *commands) partition(l line) (err error) {
 		return errors.New("a partition is in force, heal it first")
 	}
 	a := timeline.Action{Verb: timeline.Partition}
-	var texts []string
 	for _, arg := range canonical(l.args) {
 		group, err := c.names.processes([]string{arg})
 		if err != nil {
 			return err
 		}
-		a.Groups, texts = append(a.Groups, group), append(texts, strings.Join(few(group), " "))
+		a.Groups = append(a.Groups, group)
+	}
+	a.Groups = c.timeline.State().CutOff(a.Groups)
+	var texts []string
+	for _, group := range a.Groups {
+		texts = append(texts, strings.Join(few(group), " "))
 	}
 	if a.Processes, err = c.targets(slices.Concat(a.Groups...)); err != nil {
 		return err

@@ -51,9 +51,19 @@ func (c *commands) interrupt(l line) error {
 	return c.signal(l, timeline.Interrupt, c.cluster.Interrupt)
 }
 
-func (c *commands) pause(l line) error { return c.signal(l, timeline.Pause, c.cluster.Pause) }
+func (c *commands) pause(l line) error {
+	return c.signal(l, timeline.Pause, c.ifRunning(c.cluster.Pause))
+}
 
-func (c *commands) resume(l line) error { return c.signal(l, timeline.Resume, c.cluster.Resume) }
+func (c *commands) resume(l line) error {
+	return c.signal(l, timeline.Resume, c.ifRunning(c.cluster.Resume))
+}
+
+func (c *commands) ifRunning(send func(context.Context, ...string) error) func(context.Context, ...string) error {
+	return func(ctx context.Context, names ...string) error {
+		return send(ctx, without(names, func(n string) bool { return c.timeline.HasEnded(n) && !c.timeline.HasLeft(n) })...)
+	}
+}
 
 // signal calls send with the processes that a line names.
 func (c *commands) signal(l line, verb timeline.Verb, send func(context.Context, ...string) error) error {

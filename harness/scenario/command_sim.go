@@ -77,8 +77,9 @@ func simAction(word string, args []string) timeline.Action {
 	case word == "calls":
 		return timeline.Action{Verb: timeline.Calls, From: splitNames(args[:1]), To: splitNames(args[1:2]), Text: args[2]}
 	case word == "network" && args[0] == "peers" && args[1] == "lose":
-		share, _ := harness.ParseLoss(args[2]) // simulate reports an invalid share
-		return timeline.Action{Verb: timeline.Loss, Share: share}
+		if share, err := harness.ParseLoss(args[2]); err == nil { // simulate reports an invalid share
+			return timeline.Action{Verb: timeline.Loss, Share: share}
+		}
 	}
 	return timeline.Action{Verb: timeline.Other}
 }

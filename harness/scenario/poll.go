@@ -32,6 +32,9 @@ type poller struct {
 	longestDelay time.Duration
 	// settling is nil until the nodes have joined after the last change.
 	settling *settling
+	// unheard has, for each node, the others that it has not heard of at any poll since the last change. It is nil
+	// before the first such poll.
+	unheard map[string][]string
 }
 
 func newPoller(s shared, m *metrics) *poller {
@@ -48,7 +51,7 @@ func newPoller(s shared, m *metrics) *poller {
 // receive adapts the polling to an action that has ended.
 func (p *poller) receive(now time.Time, e timeline.Event) {
 	step, ok := e.(timeline.Ended)
-	if !ok {
+	if !ok || step.Idle {
 		return
 	}
 	if slices.Contains(step.Processes, harness.Monitor) || step.Verb == timeline.Heal || step.Verb == timeline.Reunite {
@@ -59,6 +62,7 @@ func (p *poller) receive(now time.Time, e timeline.Event) {
 	}
 	if step.Verb != timeline.Menu {
 		p.restartSettling()
+		p.unheard = nil
 	}
 	p.schedule.planDeadlines(p.timeline, p.bounds)
 }

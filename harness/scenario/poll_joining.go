@@ -3,6 +3,7 @@ package scenario
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -20,8 +21,24 @@ func (p *poller) pollJoined() (bool, string, error) {
 	if err != nil {
 		return false, err.Error(), p.ctx.Err()
 	}
+	if p.plan.spec.Alone || p.plan.spec.Protocol.Opaque() {
+		missing = p.stillUnheard(missing)
+	}
 	p.timeline.Observe(p.since(asked), timeline.Joined, len(missing) == 0)
 	return len(missing) == 0, describeMissing(missing), nil
+}
+
+// stillUnheard drops the pairs that an earlier poll did not list. Nodes that give verdicts tell only whom they consider
+// alive now, and a false failure must not undo their joining.
+func (p *poller) stillUnheard(missing map[string][]string) map[string][]string {
+	if p.unheard != nil {
+		for name, others := range missing {
+			missing[name] = without(others, func(other string) bool { return !slices.Contains(p.unheard[name], other) })
+		}
+		maps.DeleteFunc(missing, func(_ string, others []string) bool { return len(others) == 0 })
+	}
+	p.unheard = missing
+	return missing
 }
 
 func describeMissing(missing map[string][]string) string {

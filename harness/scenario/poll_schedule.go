@@ -91,7 +91,7 @@ func (s *pollSchedule) planDeadlines(t *timeline.Timeline, b *bounds) {
 	}
 	s.deadlines = nil
 	change, parser := t.LastChange(), b.durations()
-	for _, step := range []*timeline.Step{change, t.Last(), t.LastOnNodes(), t.LastCase()} {
+	for _, step := range []*timeline.Step{change, t.Last(), t.LastOnCases(), t.LastOnNodes(), t.LastCase()} {
 		if step == nil {
 			continue
 		}

@@ -41,6 +41,9 @@ func (c opinionated) Views(_ context.Context, nodes ...string) (views []harness.
 func viewsOf(views string, a timeline.Action) *nodeViews {
 	c, t := opinionated{views: strings.Fields(views)}, &timeline.Timeline{}
 	for _, a := range []timeline.Action{{Verb: timeline.Start, Processes: c.Nodes()}, a} {
+		if a.Verb == timeline.Partition {
+			a.Groups = t.State().CutOff(a.Groups)
+		}
 		t.Begin(c.Now(), a)
 		t.End(c.Now(), c.Now())
 	}

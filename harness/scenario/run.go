@@ -73,8 +73,13 @@ func (r *run) execute(l line, neg bool) error {
 	}
 	if r.cluster != nil {
 		r.poller.schedule.beginLine(l)
-		defer r.poller.schedule.endLine(l)
-		defer r.sleeper.endLine(l)
+		r.commands.idle = false
+		defer func() {
+			if !r.commands.idle {
+				r.poller.schedule.endLine(l)
+				r.sleeper.endLine(l)
+			}
+		}()
 	} else if !slices.Contains(beforeCluster, l.name) {
 		return errNoCluster
 	}
@@ -113,10 +118,11 @@ func (r *run) startCluster(l line) error {
 // connect creates the parts that need a cluster, and subscribes them to the timeline.
 func (r *run) connect(cluster harness.Cluster) {
 	r.cluster, r.names = cluster, newNameTable(cluster, r.timeline)
+	r.timeline.Instant = r.plan.pollInterval() / 2
 	r.log.startClock(cluster.Now)
 	r.metrics = &metrics{shared: r.shared, watcher: history.Watch(cluster, r.plan.spec.Alone)}
 	r.poller = newPoller(r.shared, r.metrics)
-	r.commands = &commands{r.shared, r.poller}
+	r.commands = &commands{shared: r.shared, poller: r.poller}
 	r.sleeper = &sleeper{shared: r.shared, poller: r.poller}
 	r.checks = newChecks(r.shared, r.poller, r.metrics)
 

@@ -27,7 +27,7 @@ func (w *World) Unplug(names ...string) {
 
 // Leave makes a running node tell the others that it leaves, and then end. Only nodes that give verdicts can leave.
 func (w *World) Leave(name string) {
-	if h := w.host(name); h.up {
+	if h, n := w.host(name), w.Node(name); h.up && (n == nil || !n.Leaving()) {
 		w.deliver(h, h.life, machine.Line{Text: "leave"})
 	}
 }

@@ -342,11 +342,27 @@ func (c *worldCluster) Results(context.Context) (text, records []byte, err error
 }
 
 func (c *worldCluster) Joined(context.Context) (map[string][]string, error) {
-	missing := map[string][]string{}
 	running := slices.DeleteFunc(c.world.Nodes(), func(n string) bool { return !c.world.named[n].up })
+	ask := c.outdated
 	if c.world.config.Alone || c.world.config.Protocol.Opaque() {
-		return c.strangers(running), nil
+		ask = c.strangers
 	}
+	missing := ask(running)
+	// A restarted monitor must hear of the nodes again. Real clusters wait for that too, because they ask the monitor.
+	if m, err := c.asked(); err == nil {
+		for _, name := range running {
+			h := c.world.named[name]
+			if _, known := m.State().Node(h.address); !known && !h.paused && c.world.linked(h, c.world.monitor) {
+				missing[harness.Monitor] = append(missing[harness.Monitor], name)
+			}
+		}
+	}
+	return missing, nil
+}
+
+// outdated lists for each running node the others of which its digest has no recent entry.
+func (c *worldCluster) outdated(running []string) map[string][]string {
+	missing := map[string][]string{}
 	for _, name := range running {
 		h := c.world.named[name]
 		if c.whole[name] == h.life {
@@ -368,7 +384,7 @@ func (c *worldCluster) Joined(context.Context) (map[string][]string, error) {
 			c.whole[name] = h.life
 		}
 	}
-	return missing, nil
+	return missing
 }
 
 // Unsettled implements [harness.Cluster].

@@ -1,6 +1,7 @@
 package timeline
 
 import (
+	"slices"
 	"sort"
 	"time"
 )
@@ -72,4 +73,17 @@ func (t *Timeline) CaseStart(n int) (start *Step) {
 		}
 	}
 	return start
+}
+
+// AtResult returns a copy of the timeline for queries, with only the actions before the nth block in results.txt. If
+// no poll has found that block yet, the copy has all actions so far.
+func (t *Timeline) AtResult(n int) *Timeline {
+	written := t.reached(Results, func(blocks int) bool { return blocks >= n })
+	if !written.Happened() {
+		written.epoch = t.epoch
+	}
+	past := *t
+	past.steps = slices.DeleteFunc(slices.Clone(t.steps), func(s *Step) bool { return s.atEpoch > written.epoch })
+	past.state, past.epoch = past.Last().after, written.epoch
+	return &past
 }

@@ -98,7 +98,10 @@ func (s *State) set(names []string, c Condition) {
 }
 
 func (s *State) divide(groups [][]string) {
-	s.Groups, s.sides = groups, map[string]int{}
+	s.Groups, s.sides = nil, map[string]int{}
+	if len(groups) > 0 {
+		s.Groups = groups
+	}
 	for i, group := range slices.Backward(groups) { // a process in two groups belongs to the first
 		for _, name := range group {
 			s.sides[name] = i + 1
@@ -148,9 +151,40 @@ func (s *State) Side(name string) int { return s.sides[name] }
 // Up reports whether a process is running, and is in none of the groups that the partition has cut off.
 func (s *State) Up(name string) bool { return s.Processes[name] == Running && s.Side(name) == 0 }
 
-// Apart reports whether the partition separates a node from a monitor that has other nodes on its side. The monitor
-// may then declare the node failed. A monitor without any node on its side must give no verdict.
-func (s *State) Apart(node string) bool {
-	own := s.Side(harness.Monitor)
-	return s.Side(node) != own && slices.ContainsFunc(s.Nodes, func(name string) bool { return s.Side(name) == own })
+// CutOff returns the groups that a partition cuts off from the judges of the cluster. The processes that groups does
+// not name form one more side. The result therefore does not depend on which sides are named, or in which order.
+//
+// The judges' side is that of the monitor, or the one with the most nodes if the monitor has none. In a cluster
+// without a monitor, it is the side that is not named, or the first group if all nodes are named.
+func (s *State) CutOff(groups [][]string) [][]string {
+	named := State{}
+	named.divide(groups)
+	sides := make([][]string, len(groups)+1)
+	for _, name := range slices.SortedFunc(maps.Keys(s.Processes), harness.CompareNames) {
+		sides[named.Side(name)] = append(sides[named.Side(name)], name)
+	}
+	judges := sides[named.Side(harness.Monitor)]
+	sides = slices.DeleteFunc(sides, func(side []string) bool { return side == nil })
+	if s.Processes[harness.Monitor] == "" {
+		judges = sides[0]
+	}
+	slices.SortFunc(sides, func(a, b []string) int { return harness.CompareNames(a[0], b[0]) })
+	if s.countNodes(judges) == 0 {
+		judges = slices.MaxFunc(sides, func(a, b []string) int { return s.countNodes(a) - s.countNodes(b) })
+	}
+	return slices.DeleteFunc(sides, func(side []string) bool { return side[0] == judges[0] })
+}
+
+func (s *State) countNodes(names []string) (n int) {
+	for _, name := range names {
+		if s.IsNode(name) {
+			n++
+		}
+	}
+	return n
+}
+
+func (s *State) equal(o *State) bool {
+	return maps.Equal(s.Processes, o.Processes) && maps.Equal(s.sides, o.sides) && maps.Equal(s.Links, o.Links) &&
+		s.Loss == o.Loss
 }

@@ -16,8 +16,14 @@ import (
 
 // Timeline records the actions and observations of one run. It stores changes, not polls. The zero value is empty.
 type Timeline struct {
+	// Instant is the gap below which two deaths count as simultaneous.
+	Instant time.Duration
+
 	state State
+	// steps leaves out the idle ones, so nothing that is derived from it depends on them.
 	steps []*Step
+	// unnoticed has the steps whose nodes still lack the verdicts that the step calls for.
+	unnoticed []*Step
 	// pending is the step that has begun and not ended, or nil.
 	pending *Step
 	// epoch grows with each action. It orders actions and polls, which may have the same time in a simulation.
@@ -42,14 +48,20 @@ type Step struct {
 	Action
 	// At is when the action began, and CountsFrom is when the limits after it begin.
 	At, CountsFrom time.Time
-	// Nodes has the nodes that the action takes down, or brings back if Returns is true.
+	// Nodes has the nodes that the action takes down, or brings back if Returns is true. It includes those that the
+	// same verb took down an instant earlier.
 	Nodes   []string
 	Returns bool
-	// Down is the number of nodes that are not up after the action.
-	Down int
+	// Down is the number of nodes that are not up after the action. Undeclared counts those among them that are in
+	// Nodes, or had no verdict yet.
+	Down, Undeclared int
+	// Idle is true if the action changes nothing, such as a heal without a fault.
+	Idle bool
 	// WasSettled is true if the cluster was in its steady state before the action.
 	WasSettled bool
 
+	after                    State
+	ended                    time.Time
 	atEpoch, countsFromEpoch int
 }
 
@@ -69,25 +81,49 @@ func (s *Step) Concerns(nodes []string) bool {
 	return len(s.Nodes) > 0 && !slices.ContainsFunc(nodes, func(n string) bool { return !slices.Contains(s.Nodes, n) })
 }
 
+func (s *Step) touches(nodes []string) bool {
+	return slices.ContainsFunc(nodes, func(n string) bool { return slices.Contains(s.Nodes, n) })
+}
+
 // Begin records an action that is about to be carried out. [Timeline.End] or [Timeline.Undo] must follow.
 func (t *Timeline) Begin(now time.Time, a Action) *Step {
 	before := t.state
 	t.state.Apply(a)
 	t.epoch++
 	s := &Step{Action: a, At: now, CountsFrom: now, WasSettled: t.settled, atEpoch: t.epoch, countsFromEpoch: t.epoch}
+	s.after = t.state
+	s.Idle = !slices.Contains([]Verb{Start, Restart, Menu, Other}, a.Verb) && t.state.equal(&before)
+	simultaneous := t.simultaneous(s)
 	for _, name := range t.state.Nodes {
 		up := t.state.Up(name)
-		if a.Verb != Start && (up != before.Up(name) || slices.Contains(a.Processes, name)) {
+		changed := up != before.Up(name) || t.state.Processes[name] != before.Processes[name] ||
+			a.Verb == Restart && slices.Contains(a.Processes, name)
+		concerned := changed && a.Verb != Start || slices.Contains(simultaneous, name)
+		if concerned {
 			s.Nodes = append(s.Nodes, name)
 		}
 		if !up {
 			s.Down++
 		}
+		if !up && (concerned || !t.verdicts.Dead[name]) {
+			s.Undeclared++
+		}
 	}
 	s.Returns = len(s.Nodes) > 0 && slices.Contains([]Verb{Restart, Add, Resume, Reunite, Heal}, a.Verb)
-	t.steps, t.pending = append(t.steps, s), s
+	if t.pending = s; !s.Idle {
+		t.steps = append(t.steps, s)
+	}
 	t.publish(now, Began{s, before})
 	return s
+}
+
+// simultaneous returns the nodes that the verb of a new step took down an instant ago.
+func (t *Timeline) simultaneous(s *Step) []string {
+	last := t.LastOnNodes()
+	if s.Idle || last == nil || last.Verb != s.Verb || last.Returns || s.At.Sub(last.ended) >= t.Instant {
+		return nil
+	}
+	return last.Nodes
 }
 
 // End records that the pending action has succeeded, and the time from which limits count. If that is later than the
@@ -98,7 +134,10 @@ func (t *Timeline) End(now, countsFrom time.Time) {
 		t.epoch++
 		s.countsFromEpoch = t.epoch
 	}
-	s.CountsFrom, t.pending = countsFrom, nil
+	s.CountsFrom, s.ended, t.pending = countsFrom, now, nil
+	if len(s.Nodes) > 0 {
+		t.unnoticed = append(slices.DeleteFunc(t.unnoticed, func(u *Step) bool { return u.touches(s.Nodes) }), s)
+	}
 	t.settled = t.settled && !s.Returns // returning nodes shake hands again
 	t.publish(now, Ended{s})
 }
@@ -108,7 +147,7 @@ func (t *Timeline) Undo(now time.Time, dead ...string) {
 	s := t.pending
 	undo := Action{Verb: Undo, Command: s.Command, Processes: dead}
 	t.state.Apply(undo)
-	t.steps, t.pending = t.steps[:len(t.steps)-1], nil
+	t.steps, t.pending = slices.DeleteFunc(t.steps, func(step *Step) bool { return step == s }), nil
 	t.publish(now, Undone{s, undo})
 }
 
@@ -135,14 +174,27 @@ func (t *Timeline) last(matches func(*Step) bool) *Step {
 // First returns the start of the cluster.
 func (t *Timeline) First() *Step { return t.steps[0] }
 
-// Last returns the latest step of any kind. Limits on the monitor's output count from it.
+// Last returns the latest step of any kind. Limits on the menu's output count from it.
 func (t *Timeline) Last() *Step { return t.last(func(*Step) bool { return true }) }
+
+// LastOnCases returns the latest step that can bring about the result of a test case. A line at the menu can only if
+// it starts a case, or makes the monitor forget a node. Limits on results count from this step.
+func (t *Timeline) LastOnCases() *Step {
+	return t.last(func(s *Step) bool {
+		return s.Verb != Menu || s.Case != 0 || strings.HasPrefix(strings.ToLower(s.Text), "forget")
+	})
+}
 
 // LastChange returns the latest step that changed the cluster. All other limits count from it.
 func (t *Timeline) LastChange() *Step { return t.last(func(s *Step) bool { return s.Verb != Menu }) }
 
 // LastOnNodes returns the latest step that took nodes down or brought them back, or nil.
 func (t *Timeline) LastOnNodes() *Step { return t.last(func(s *Step) bool { return len(s.Nodes) > 0 }) }
+
+// LastOn returns the latest step that took a node down or brought it back, or nil.
+func (t *Timeline) LastOn(node string) *Step {
+	return t.last(func(s *Step) bool { return slices.Contains(s.Nodes, node) })
+}
 
 // LastCase returns the latest step that started a test case at the menu, or nil.
 func (t *Timeline) LastCase() *Step { return t.last(func(s *Step) bool { return s.Case != 0 }) }

@@ -93,7 +93,8 @@ func TestLastSteps(t *testing.T) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 	see(line, 5, "a", "b")
-	if a, b := line.CauseOfCase(start, []string{"a"}), line.CauseOfCase(start, []string{"b"}); a != kill || b != start {
+	a, b := line.CauseOfCase(start, []string{"a"}, false), line.CauseOfCase(start, []string{"b"}, false)
+	if a != kill || b != start {
 		t.Errorf("the case about the dead node counts from %v, and that about the running one from %v", a, b)
 	}
 	line.Count(Poll{at(6), at(6)}, Results, 1)

@@ -1,6 +1,7 @@
 package timeline
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -61,10 +62,12 @@ func (t *Timeline) SeeVerdicts(now time.Time, v Verdicts) {
 			t.publish(now, VerdictChanged{c, changed[c]})
 		}
 	}
-	if s := t.LastOnNodes(); s != nil && s != t.pending {
+	t.unnoticed = slices.DeleteFunc(t.unnoticed, func(s *Step) bool {
 		lags := func(node string) bool { return !v.Known[node] || v.Dead[node] == s.Returns }
-		t.Observe(Poll{now, now}, Noticed(s), !slices.ContainsFunc(s.Nodes, lags))
-	}
+		noticed := !slices.ContainsFunc(s.Nodes, lags)
+		t.Observe(Poll{now, now}, Noticed(s), noticed)
+		return noticed
+	})
 	t.publish(now, Polled{before})
 }
 
@@ -72,12 +75,14 @@ func (t *Timeline) SeeVerdicts(now time.Time, v Verdicts) {
 // withdrawn, even if no poll ever saw it.
 func (t *Timeline) SeeVictims(nodes []string) { t.victims = nodes }
 
-// CauseOfCase returns the step from which the time of a test case counts. start is the step that started the case.
+// CauseOfCase returns the step from which the time of a test case counts. start is the step that started the case,
+// and returned says whether its victims have come back or have failed.
 //
-// Normally the cause is the last kill, restart or other action on nodes. If a victim was declared failed while it was
-// up, as after a cut link, such an action may be long past. The later of start and the last change counts then.
-func (t *Timeline) CauseOfCase(start *Step, victims []string) *Step {
-	onNodes, change := t.LastOnNodes(), t.LastChange()
+// Normally the cause is the last kill, restart or other such action on a victim. If a victim was declared failed while
+// it was up, as after a cut link, such an action may be long past. The later of start and the last change counts then.
+func (t *Timeline) CauseOfCase(start *Step, victims []string, returned bool) *Step {
+	onVictims := t.last(func(s *Step) bool { return s.Returns == returned && s.touches(victims) })
+	onNodes, change := cmp.Or(onVictims, t.LastOnNodes()), t.LastChange()
 	wasUp := slices.ContainsFunc(victims, t.declaredWhileUp)
 	switch {
 	case onNodes == change || onNodes != nil && !wasUp:
@@ -91,7 +96,7 @@ func (t *Timeline) CauseOfCase(start *Step, victims []string) *Step {
 // declaredWhileUp reports whether a node was up when it was last declared failed.
 func (t *Timeline) declaredWhileUp(node string) bool {
 	for _, c := range slices.Backward(t.changes[node]) {
-		if c.change == DeclaredDead {
+		if c.change == DeclaredDead && c.epoch <= t.epoch {
 			return c.up
 		}
 	}
@@ -100,7 +105,7 @@ func (t *Timeline) declaredWhileUp(node string) bool {
 
 // Withdrawn reports whether a node is down, and a verdict about it has been withdrawn since it went down.
 func (t *Timeline) Withdrawn(node string) bool {
-	s := t.last(func(s *Step) bool { return slices.Contains(s.Nodes, node) })
+	s := t.LastOn(node)
 	return s != nil && !t.state.Up(node) && slices.ContainsFunc(t.changes[node], func(c verdictChange) bool {
 		return c.change == DeclaredAlive && c.epoch >= s.atEpoch
 	})

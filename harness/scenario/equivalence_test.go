@@ -1,0 +1,236 @@
+package scenario
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/internal/scripttest"
+	"gossiprpc/internal/needs"
+)
+
+// Each test in this file draws two ways to write one experiment, and compares the two runs.
+
+// result is the part of an outcome that must not depend on the spelling of a script.
+type result struct {
+	Verdict  harness.Verdict
+	Awaited  []Awaited
+	Cases    []CaseResult
+	Measures map[string]float64
+}
+
+func resultOf(o Outcome) result {
+	for i, a := range o.Awaited {
+		if a.From != "" { // it quotes a line of the script
+			o.Awaited[i].From = "another command"
+		}
+	}
+	return result{o.Verdict, o.Awaited, o.Cases, o.Measures}
+}
+
+// spellings draws two scripts for one experiment.
+type spellings func(d drawer) (plain, other []string)
+
+// compareSpellings requires equal results from both scripts of each drawn pair.
+func compareSpellings(t *testing.T, draw spellings, compared func(Outcome) result) {
+	verdicts := map[harness.Verdict]int{}
+	count := needs.BySize(24, 1000)
+	for i := range count {
+		seed := uint64(i + 1)
+		plain, other := draw(drawer{rand.New(rand.NewPCG(seed, 3))})
+		want, got := inSim(t, seed, joinLines(plain)), inSim(t, seed, joinLines(other))
+		verdicts[want.Verdict]++
+		if diff := cmp.Diff(compared(want), compared(got)); diff != "" {
+			t.Errorf("seed %d\n- %s\n  %q\n+ %s\n  %q\n%s", seed, joinLines(plain), want.Reasons, joinLines(other),
+				got.Reasons, diff)
+		}
+	}
+	if verdicts[harness.Pass] < count/8 || verdicts[harness.Fail] < count/8 {
+		t.Errorf("the scripts gave %v, want several that pass and several that fail", verdicts)
+	}
+}
+
+// drawer draws parts of scripts.
+type drawer struct{ *rand.Rand }
+
+func (d drawer) oneOf(texts ...string) string { return texts[d.IntN(len(texts))] }
+
+func (d drawer) protocol() string { return d.oneOf("random", "rr", "brr", "scrr") }
+
+// limit returns the end of an await: nothing, or a limit that a correct cluster may miss.
+func (d drawer) limit() string {
+	return d.oneOf("", " within bound", fmt.Sprintf(" within %dms", d.IntN(25_000)), " within 1s")
+}
+
+// nodes returns the names of all n nodes in a random order.
+func (d drawer) nodes(n int) (names []string) {
+	for _, i := range d.Perm(n) {
+		names = append(names, fmt.Sprint("node", i+1))
+	}
+	return names
+}
+
+// divide cuts a list into the given number of parts, none of them empty.
+func (d drawer) divide(names []string, parts int) (all [][]string) {
+	for ; parts > 1; parts-- {
+		n := 1 + d.IntN(len(names)-parts+1)
+		all, names = append(all, names[:n]), names[n:]
+	}
+	return append(all, names)
+}
+
+func TestDeathsOnSeveralLinesEqualThoseOnOne(t *testing.T) {
+	compareSpellings(t, func(d drawer) (plain, other []string) {
+		size, alone := 5+d.IntN(4), d.oneOf("", "", "", " monitor=off")
+		victims := d.nodes(size)[:2+d.IntN(size-2)]
+		verb, all := d.oneOf("kill", "kill", "unplug", "interrupt", "pause")+" ", strings.Join(victims, " ")
+		start := []string{fmt.Sprint("cluster ", size, " ", d.protocol(), alone), "await settled"}
+		end := []string{"await dead " + all + d.limit(), "expect alive others"}
+		if alone == "" && d.IntN(2) == 0 {
+			end = []string{"menu 2", "await results" + d.limit(), "expect within " + d.oneOf("bound", "15s")}
+		}
+		for _, part := range d.divide(victims, 2+d.IntN(len(victims)-1)) {
+			other = append(other, verb+strings.Join(part, " "))
+		}
+		return slices.Concat(start, []string{verb + all}, end), slices.Concat(start, other, end)
+	}, resultOf)
+}
+
+func TestAPartitionIsTheSameWhicheverSideIsNamed(t *testing.T) {
+	compareSpellings(t, func(d drawer) (plain, other []string) {
+		processes := append(d.nodes(6), harness.Monitor, harness.Provider)
+		d.Shuffle(len(processes), func(i, k int) { processes[i], processes[k] = processes[k], processes[i] })
+		var sides []string
+		for _, side := range d.divide(processes, 2+d.IntN(2)) {
+			sides = append(sides, strings.Join(side, ","))
+		}
+		start := []string{"cluster 6 " + d.protocol(), "await settled"}
+		end := []string{
+			d.oneOf("sleep 40s", "await dead node1"+d.limit(), "converge monitor 30s 10s", "add; sleep 70s",
+				"menu 1; await results"+d.limit(), "sleep 70s; expect alive others"),
+			d.oneOf("heal", "mend"), "await alive others" + d.limit(),
+		}
+		plain = slices.Concat(start, []string{"partition " + strings.Join(sides[1:], " ")}, end)
+		slices.Reverse(sides)
+		return plain, slices.Concat(start, []string{"partition " + strings.Join(sides[d.IntN(2):], " ")}, end)
+	}, resultOf)
+}
+
+var (
+	repeatable   = regexp.MustCompile(`^(kill|unplug|interrupt|leave|pause|resume|heal|mend|loss|calls|cut) `)
+	networkFault = regexp.MustCompile(`partition|cut|loss|calls`)
+	notAnAction  = regexp.MustCompile(`^(await|expect|allow|sleep|menu) `)
+	timedAwait   = regexp.MustCompile(`^(await (?:dead|alive|results)[ a-z0-9]*?)(?: within .*)?$`)
+)
+
+func TestACommandThatChangesNothingChangesNoResult(t *testing.T) {
+	compareSpellings(t, func(d drawer) (plain, other []string) {
+		alone := d.oneOf("", "", " monitor=off")
+		c := scripttest.Cluster{Nodes: 5, Monitor: alone == "", Leaves: alone != ""} // no episode is about node6
+		plain = []string{"cluster 6 " + d.protocol() + alone, "await settled", "sleep random"}
+		other = []string{plain[0], plain[1], "heal", plain[2]}
+		episode, lastAction := c.Episode(d.Rand), ""
+		idle := []string{"resume node6", "calls node6 node1 pass", "mend node6 node1"}
+		if text := joinLines(episode); !networkFault.MatchString(text) {
+			idle = append(idle, "heal", "mend", "loss 0", "mend to node1")
+		}
+		for _, line := range episode {
+			if m := timedAwait.FindStringSubmatch(line); m != nil {
+				line = m[1] + d.limit()
+			}
+			if !notAnAction.MatchString(line) {
+				lastAction = line
+			}
+			plain, other = append(plain, line), append(other, line, d.oneOf(idle...))
+			if repeatable.MatchString(lastAction) {
+				other = append(other, lastAction)
+			}
+			if c.Monitor && !strings.HasSuffix(lastAction, harness.Monitor) && line != "menu status" {
+				other = append(other, "menu status")
+			}
+		}
+		return plain, other
+	}, resultOf)
+}
+
+func TestLaterCommandsDoNotChangeAResult(t *testing.T) {
+	compareSpellings(t, func(d drawer) (plain, other []string) {
+		start := []string{
+			"cluster 6 " + d.protocol(), "await settled", "allow dead others",
+			d.oneOf("kill node6; menu 1", "menu 1; pause node6", "kill node5 node6; menu 2", "loss 100% from node6; menu 1",
+				"kill node6; await dead node6; restart node6; menu 3"),
+			"sleep 1m",
+		}
+		later := []string{
+			d.oneOf("restart node6", "kill node6", "kill node1..node4", "add", "pause node1", "partition node1,node2",
+				"loss 1%", "restart provider", "cut node1 node2; heal"),
+			d.oneOf("sleep 0s", "sleep 5s", "sleep 1m"),
+		}
+		checks := []string{"await results" + d.limit(), "expect within " + d.oneOf("bound", "bound", "15s"), "expect figures"}
+		return slices.Concat(start, checks), slices.Concat(start, slices.Insert(checks, d.IntN(3), later...))
+	}, func(o Outcome) result {
+		o.Measures = nil // they are about the whole run
+		return resultOf(o)
+	})
+}
+
+// TestMeaning has examples of the properties above, and of the reasons that a failed script gives.
+func TestMeaning(t *testing.T) {
+	for _, c := range []struct{ script, want string }{ // want is a part of lastRow
+		{
+			"kill node8; menu 1; sleep 40s; restart node8; await results; expect within 5s",
+			"18.6 s after kill node8: expected within 5.0 s",
+		},
+		{"kill node8; menu 1; sleep 40s; restart node8; await results within 5s", `it took 18.6 s`},
+		{
+			"kill node8; menu 1; sleep 10s; restart node3; await results; expect within bound",
+			"pass: node8 failed within",
+		},
+		{"kill node8; menu 1; sleep 10s; add; await results; expect within 10s", "after kill node8"},
+		{"kill node8; sleep 15s; heal; await dead node8 within 5s", `counts from "kill node8"`},
+		{
+			"kill node1 node2; kill node3 node4; kill node5; await dead node1..node5",
+			"pass: 5 nodes failed within 73 s,",
+		},
+		{"kill node1..node3; sleep 2s; kill node4 node5; await dead node1..node5", "pass: "},
+		{"kill node1..node6; sleep 2s; restart node1; await dead node2..node6", "pass: "},
+		{
+			"partition monitor,provider,node1..node6 node7,node8; cut node4 others; cut node4 monitor; sleep 1m",
+			"node4 is running",
+		},
+		{"restart monitor; await joined; kill node8; menu 1; await results", "pass: "},
+		{"kill node8; converge monitor 10s 60s", "has not declared node8 failed after 10.0 s"},
+		{"allow dead node8; loss 100% from node8; converge monitor 10s 60s", "pass: "},
+		{"kill node8; menu 1; await results within 30s", "pass: "},
+		{"await joined within 5m", "pass: "},
+	} {
+		if got := lastRow(inSim(t, 1, "cluster 8 brr; await settled; "+c.script)); !strings.Contains(got, c.want) {
+			t.Errorf("%s\ngot  %s\nwant %s", c.script, got, c.want)
+		}
+	}
+}
+
+// The detector classic errs often in a large cluster, so there may be no instant at which all nodes are right.
+func TestJoiningDoesNotNeedAllNodesRightAtOnce(t *testing.T) {
+	out := inSim(t, 1, "cluster 16 classic monitor=off; allow dead others; await joined within 2m")
+	if out.Verdict != harness.Pass {
+		t.Errorf("%s %q", out.Verdict, out.Reasons)
+	}
+}
+
+func TestAWithdrawnVerdictIsNoMissedDeath(t *testing.T) {
+	for script, want := range map[string]float64{
+		"kill node8; await dead node8; restart monitor; sleep 2s": 0,
+		"kill node8; sleep 2s": 1,
+	} {
+		if got := inSim(t, 1, "cluster 8 brr; await joined; "+script).Measures["deaths_missed"]; got != want {
+			t.Errorf("%s: %v deaths missed, want %v", script, got, want)
+		}
+	}
+}
