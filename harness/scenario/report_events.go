@@ -80,9 +80,13 @@ func (w eventWriter) clusterDetail() map[string]any {
 		addresses[node] = a
 	}
 	spec := w.plan.spec
-	return map[string]any{
+	detail := map[string]any{
 		"nodes": spec.Nodes, "protocol": w.plan.protocolName(), "timing": spec.Timing, "aligned": spec.Aligned,
 		"freshness": spec.Freshness.String(), "seed": spec.Seed, "backend": w.plan.options.Backend.Name(),
 		"began": w.log.began, "addresses": addresses, "judge": w.plan.judgeName(),
 	}
+	if mixed, ok := w.cluster.(interface{ PythonNodes() []string }); ok {
+		detail["python"] = mixed.PythonNodes()
+	}
+	return detail
 }
