@@ -24,19 +24,24 @@ COPY gossipnode gossipnode
 COPY provider provider
 COPY monitor monitor
 RUN go build -ldflags "-s -w" -o /out/ ./monitor ./provider ./gossipnode ./internal/packets
+# COPY keeps the modes of the clone's files, which depend on the user's umask. So they are set here.
+COPY config_files config_files
+RUN chmod -R 755 config_files && find config_files -type f -exec chmod 644 {} + && \
+    install -D -m 755 internal/python-command.sh /python/python && ln -s python /python/python3
 
 FROM ${RUN_BASE}
 RUN useradd --create-home --shell /bin/bash app_user && install -d -o app_user /home/app_user/data
 # The harness runs packets in helper containers, to make the network fail.
 COPY --from=build /out/ /usr/local/bin/
 WORKDIR /home/app_user
-COPY --chown=app_user:app_user config_files config_files
+COPY --from=build --chown=app_user:app_user /src/config_files config_files
 # Clusters without shells run in data, which is on a volume or in memory. The standalone part
 # of the README uses ./config/monitor.json.
 RUN ln -s config_files config
-# The original's commands, such as "python gossip_server.py", start the Go programs.
-COPY internal/python-commands.bash /etc/
-RUN echo '. /etc/python-commands.bash' >>/etc/bash.bashrc
-ENV BASH_ENV=/etc/python-commands.bash
+# The original's commands, such as "python gossip_server.py", start the Go programs. The folder
+# comes last on the PATH, so that an installed Python wins. Login shells set a PATH of their own.
+COPY --from=build /python /opt/python-commands
+ENV PATH=$PATH:/opt/python-commands
+RUN echo 'PATH=$PATH:/opt/python-commands' >/etc/profile.d/python-commands.sh
 USER app_user
 CMD ["bash"]

@@ -47,7 +47,8 @@ func Extended(ctx context.Context, out io.Writer, base string) (tag string, err 
 		return "", fmt.Errorf("image: want Go, and the detector's module as working directory: %w", err)
 	}
 	text, err := os.ReadFile(program)
-	if err != nil {
+	// COPY keeps the mode, which depends on the user's umask.
+	if err := errors.Join(err, os.Chmod(program, 0o755)); err != nil {
 		return "", err
 	}
 	for _, candidate := range []string{"gossip", runStandIn} {

@@ -74,6 +74,21 @@ func TestDockerfileNamesItsBases(t *testing.T) {
 	}
 }
 
+// COPY keeps the modes of the clone's files, which depend on the user's umask. So the last stage may copy only from
+// the build stage, which sets the modes.
+func TestTheLastStageCopiesNothingFromTheClone(t *testing.T) {
+	text, err := os.ReadFile("../../../Dockerfile")
+	if err != nil {
+		t.Fatal(err)
+	}
+	stages := strings.Split(string(text), "\nFROM ")
+	for line := range strings.Lines(stages[len(stages)-1]) {
+		if (strings.HasPrefix(line, "COPY") || strings.HasPrefix(line, "ADD")) && !strings.Contains(line, "--from=build") {
+			t.Errorf("this line copies from the clone: %s", line)
+		}
+	}
+}
+
 // The builder's tag must change if the certificates in it change.
 func TestStandInTag(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "ca.crt")
