@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
 )
 
@@ -84,10 +85,19 @@ func (p *Machine) rejoinEnded(e machine.Ended) {
 	case e.Error != nil:
 	case int32(e.Answer.Protocol) != p.provider.number:
 		p.log(machine.Warn, "the provider now has another protocol; the node keeps its own until it is restarted",
-			field("node", p.config.Self), number("own", p.provider.number), number("provider", e.Answer.Protocol))
+			field("node", p.config.Self), field("own", protocolName(gossip.ProtocolNumber(p.provider.number))),
+			field("provider", protocolName(e.Answer.Protocol)))
 	default:
 		p.log(machine.Warn, "registered again: the provider had forgotten the node", field("node", p.config.Self))
 	}
+}
+
+// protocolName returns the name of a protocol, or its number if this program does not have it.
+func protocolName(n gossip.ProtocolNumber) string {
+	if spec, err := protocol.ByNumber(n); err == nil {
+		return spec.Name
+	}
+	return fmt.Sprint(int(n))
 }
 
 // noticeProvider logs once when the provider stops answering, and once when it answers again.

@@ -70,6 +70,27 @@ func TestJoiningAgain(t *testing.T) {
 	}
 }
 
+// Users choose a protocol by its name, so the warning has both names. An unknown protocol has only its number.
+func TestAnotherProtocolIsLoggedByName(t *testing.T) {
+	for number, name := range map[gossip.ProtocolNumber]string{1: "random", 3: "scrr", 4: "brr", 5: "swim", 77: "77"} {
+		r := joined(t, nil)
+		r.answer(take[machine.Members](r), machine.Answer{Addresses: []gossip.Address{peer}})
+		again := take[machine.Join](r)
+		r.out = nil
+		r.answer(again, machine.Answer{Protocol: number})
+		var fields []machine.Field
+		for _, e := range r.out {
+			if l, ok := e.(machine.Log); ok {
+				fields = append(fields, l.Fields...)
+			}
+		}
+		want := []machine.Field{{Key: "node", Value: string(self)}, {Key: "own", Value: "rr"}, {Key: "provider", Value: name}}
+		if !cmp.Equal(fields, want) {
+			t.Errorf("logged %v, want %v", fields, want)
+		}
+	}
+}
+
 // The log says once that the provider is away, and once that it is back.
 func TestTheProvidersAbsenceIsToldOfOnce(t *testing.T) {
 	r := started(t, nil)
