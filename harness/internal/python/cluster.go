@@ -8,6 +8,7 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/cluster"
+	"gossiprpc/harness/backend/live"
 	"gossiprpc/internal/gossip"
 )
 
@@ -27,7 +28,8 @@ type mixedCluster struct {
 	*cluster.Cluster
 	python []string
 	spec   harness.ClusterSpec
-	// completeAt is when Joined first found that no node was missing.
+	// completeAt is when Joined first found that no node was missing. Each change that the nodes must learn of resets
+	// it to zero.
 	completeAt time.Time
 }
 
@@ -58,19 +60,51 @@ func (c *mixedCluster) Joined(ctx context.Context) (map[string][]string, error) 
 	if c.completeAt.IsZero() {
 		c.completeAt = c.Now()
 	}
-	if wait := time.Duration(c.spec.Nodes+1) * c.spec.Timing.Gossip; c.Now().Sub(c.completeAt) < wait {
+	if wait := time.Duration(len(c.Nodes())+1) * c.spec.Timing.Gossip; c.Now().Sub(c.completeAt) < wait {
 		return map[string][]string{"perhaps a Python node": {"all others yet"}}, nil
 	}
 	return nil, nil
 }
 
+// changed makes Joined wait for another cycle, and returns the error of the change.
+func (c *mixedCluster) changed(err error) error {
+	c.completeAt = time.Time{}
+	return err
+}
+
+func (c *mixedCluster) Add(ctx context.Context) error  { return c.changed(c.Cluster.Add(ctx)) }
+func (c *mixedCluster) Heal(ctx context.Context) error { return c.changed(c.Cluster.Heal(ctx)) }
+
+func (c *mixedCluster) Restart(ctx context.Context, names ...string) error {
+	return c.changed(c.Cluster.Restart(ctx, names...))
+}
+
+func (c *mixedCluster) Resume(ctx context.Context, names ...string) error {
+	return c.changed(c.Cluster.Resume(ctx, names...))
+}
+
+func (c *mixedCluster) Partition(ctx context.Context, groups ...[]string) error {
+	return c.changed(c.Cluster.Partition(ctx, groups...))
+}
+
+func (c *mixedCluster) Drop(ctx context.Context, share float64, links ...harness.Link) error {
+	return c.changed(c.Cluster.Drop(ctx, share, links...))
+}
+
+func (c *mixedCluster) Loss(ctx context.Context, share float64) error {
+	return c.changed(c.Cluster.Loss(ctx, share))
+}
+
 // JoinChecked says what Joined has checked. Scenarios print it, and so do not claim that all nodes know each other.
 func (c *mixedCluster) JoinChecked() string {
 	const waited = ", and a gossip cycle has passed"
-	if goNodes := len(c.Nodes()) - len(c.PythonNodes()); goNodes > 1 && !c.isPython(harness.Monitor) {
+	running := c.Running()
+	all := len(running)
+	goNodes := len(slices.DeleteFunc(running, func(n live.Node) bool { return c.isPython(n.Name) }))
+	if goNodes > 1 && !c.isPython(harness.Monitor) {
 		return fmt.Sprintf("the %d Go nodes know each other%s", goNodes, waited)
 	}
-	return fmt.Sprintf("all %d nodes have registered%s", len(c.Nodes()), waited)
+	return fmt.Sprintf("all %d nodes have registered%s", all, waited)
 }
 
 func (c *mixedCluster) lacking(ctx context.Context) (map[string][]string, error) {
