@@ -15,6 +15,9 @@ import (
 const pythonAllowances = `Python nodes change these limits and checks:
   - The worst-case detection time (bound) is doubled, because their rounds do not follow the clock.
   - Case 3 may count two false failures, because they restart without a new generation.
+  - A restarted Python node counts its heartbeats from 0. Until it has passed its old count, all nodes that hear it ` +
+	`only through others go on suspecting it, Go nodes too. So case 3 ends on one peer's report, and the rules check ` +
+	`only that a Go node stops suspecting it after a direct answer.
   - Joining, the spread of gossip and the protocol's rules are checked only for Go nodes.
   - The message count is not checked.
 `

@@ -3,6 +3,7 @@ package tasks
 import (
 	"os"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"slices"
 	"strings"
@@ -31,7 +32,7 @@ func playWithPython(t *testing.T, script string, environ ...string) string {
 func TestATestCaseWithPythonNodes(t *testing.T) {
 	needs.Seconds(t)
 	out := playWithPython(t, "single", "PROTOCOL=brr", "NODES=4", "BEGIN=joined")
-	for _, want := range []string{"of 4): node2 node4.", "(bound) is doubled", "2 Python nodes"} {
+	for _, want := range []string{"of 4): node2 node4.", "(bound) is doubled", "its old count", "2 Python nodes"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("want %q in: %s", want, out)
 		}
@@ -50,13 +51,29 @@ func TestPythonNodesKeepANodeWithoutMonitorAlive(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("only Linux can cut the links of local processes")
 	}
-	const text = "cluster 8 brr\nawait settled\ncut node1 monitor\nsleep bound\nexpect alive node1\n" +
-		"kill node1\nawait dead node1\n"
-	script := filepath.Join(t.TempDir(), "cut.txt")
-	if err := os.WriteFile(script, []byte(text), 0o600); err != nil {
+	playWithPython(t, scriptFile(t, "cluster 8 brr\nawait settled\ncut node1 monitor\nsleep bound\n"+
+		"expect alive node1\nkill node1\nawait dead node1\n"), "MIX=7")
+}
+
+func scriptFile(t *testing.T, text string) string {
+	t.Helper()
+	file := filepath.Join(t.TempDir(), "mine.txt")
+	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	playWithPython(t, script, "MIX=7")
+	return file
+}
+
+// The node lives long enough to stay behind its old heartbeat count until the script ends.
+func TestGoNodesTrustAPythonNodeThatAnswersAgain(t *testing.T) {
+	needs.Minutes(t)
+	for _, protocol := range []string{"random", "rr", "brr", "scrr"} {
+		out := playWithPython(t, scriptFile(t, "cluster 8 "+protocol+"\nexpect rules\nawait joined\nsleep 30s\n"+
+			"kill node8\nawait dead node8\nrestart node8\nsleep 4*fail\nexpect alive others\n"), "DETAILS=on")
+		if !regexp.MustCompile(`Python restart pass [1-9]\d+ direct answers`).MatchString(out) {
+			t.Errorf("%s: want the rule to examine at least 10 answers: %s", protocol, out)
+		}
+	}
 }
 
 func TestExtraSkipsWhatPythonCannotRun(t *testing.T) {

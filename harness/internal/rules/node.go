@@ -99,6 +99,12 @@ type peer struct {
 
 	uninformed bool // see checkIntroduction
 
+	// behind is set while a restarted Python node has not passed its old heartbeat count. Only its own messages are
+	// signs of life then.
+	behind bool
+	// unreachable is set if a call to the peer has failed since the peer's last message.
+	unreachable bool
+
 	calledUntil time.Duration // T_fail after the node's last call to it
 	drawnUntil  time.Duration // T_fail after the last round that had it as its only target
 	successor   *peer         // the target of the round after that one
@@ -134,6 +140,8 @@ func (c *Checker) Node(s Settings) *Node {
 	n.apply(reports, n.checkReports)
 	n.apply(reports, n.checkReportTimes)
 	n.apply(restart, n.checkRestart)
+	n.apply(pythonRestart, n.checkDirectAnswer)
+	n.apply(pythonRestart, n.checkAsking)
 	return n
 }
 
@@ -211,7 +219,7 @@ func (n *Node) receive(s Step) {
 			n.signOfLife(p, s.At)
 		}
 		p.keptTurn = p.keptTurn && e.Generation == p.generation
-		p.generation, p.heartbeat = e.Generation, e.Heartbeat
+		p.generation, p.heartbeat, p.behind = e.Generation, e.Heartbeat, false
 	}
 }
 

@@ -43,6 +43,9 @@ var (
 	digest    = rule{name: "digest", unit: "digest", needs: "no node sent a digest"}
 	retries   = rule{name: "retries", unit: "round", needs: "no node had a round with a complete ring and only gossip"}
 
+	// pythonRestart is left out of the results of a run in which no Python node has restarted.
+	pythonRestart = rule{name: "Python restart", unit: "direct answer"}
+
 	memberList    = rule{name: "member list", unit: "list", process: "provider", needs: "nobody asked for the list"}
 	consensus     = rule{name: "consensus", unit: "verdict", process: "monitor"}
 	promptVerdict = rule{name: "prompt verdict", unit: "verdict", process: "monitor"}
@@ -52,7 +55,7 @@ var (
 
 	all = []rule{
 		targets, randomness, retries, digest, joining, heartbeat, timeout, sequence, clearing, reports, restart,
-		memberList, consensus, promptVerdict, withdrawal, falseFailures, endOfCase,
+		pythonRestart, memberList, consensus, promptVerdict, withdrawal, falseFailures, endOfCase,
 	}
 )
 
@@ -105,7 +108,7 @@ func Defines(protocol string) bool {
 func (c *Checker) Results() []Result {
 	var results []Result
 	for _, r := range all {
-		if c.has(r) {
+		if t := c.tallies[r]; c.has(r) && (r != pythonRestart || t.Count > 0 || t.Broken != "") {
 			result := c.tallies[r].Result
 			result.Skipped = c.whySkipped(r)
 			result.Idle = result.Skipped != "" && c.tallies[r].applied && (r != randomness || !c.fewChoices)
