@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"io"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/python"
 	"gossiprpc/harness/tasks/hint"
 	"gossiprpc/harness/tasks/terminal"
 )
@@ -50,7 +52,7 @@ func (k keptCluster) hold(ctx context.Context, screen *terminal.Screen) {
 	if c, ok := k.Cluster.(located); ok {
 		printProcesses(screen, c, slices.Concat([]string{harness.Monitor, harness.Provider}, k.Nodes()))
 		printMenu(screen, c, k.backend)
-		printActions(screen, c, k.Nodes())
+		printActions(screen, c, k.Nodes(), k.backend)
 	}
 	fmt.Fprintln(screen, "\nThe cluster keeps running until you press Ctrl-C.")
 	<-ctx.Done()
@@ -102,14 +104,14 @@ func printMenu(out io.Writer, c located, backend string) {
 }
 
 // printActions prints the commands that end the last running node, and that start the nodes that are down. If all are
-// running, it shows how to start that last one again. It prints nothing unless the nodes are in containers.
-func printActions(out io.Writer, c located, nodes []string) {
+// running, it shows how to start that last one again. It prints nothing for nodes on other machines.
+func printActions(out io.Writer, c located, nodes []string, backend string) {
 	var down []string
 	victim := ""
 	for _, name := range nodes {
 		container, _ := c.Locate(name)
 		switch pid, start := c.ByHand(name); {
-		case container == "" || start == nil:
+		case container == "" && backend != "local" || start == nil:
 		case pid == 0:
 			down = append(down, name)
 		default:
@@ -117,20 +119,41 @@ func printActions(out io.Writer, c located, nodes []string) {
 		}
 	}
 	if victim != "" {
-		container, _ := c.Locate(victim)
-		pid, _ := c.ByHand(victim)
-		fmt.Fprintf(out, "\nKill %s:\n  docker exec -u root %s bash -c 'kill -KILL %d'\n", victim, container, pid)
+		fmt.Fprintf(out, "\nKill %s:\n  %s\n", victim, killCommand(c, victim))
 		if down == nil {
 			down = []string{victim}
 		}
 	}
 	for _, name := range down {
-		container, _ := c.Locate(name)
-		_, start := c.ByHand(name)
-		for i := range start {
-			start[i] = hint.Path(start[i])
+		how := "in a terminal of its own. Ctrl-C ends it"
+		mixed, ok := c.(interface{ PythonNodes() []string })
+		if ok && name == python.ConsoleNode && slices.Contains(mixed.PythonNodes(), name) {
+			how = "in a terminal of its own, and type connect. Ctrl-C twice ends it"
 		}
-		fmt.Fprintf(out, "Start %s again, in a terminal of its own. Ctrl-C ends it:\n  docker exec -u root -it %s %s\n", name,
-			container, strings.Join(start, " "))
+		fmt.Fprintf(out, "Start %s again, %s:\n  %s\n", name, how, startCommand(c, name))
 	}
+}
+
+func killCommand(c located, node string) string {
+	pid, _ := c.ByHand(node)
+	switch container, _ := c.Locate(node); {
+	case container != "":
+		return fmt.Sprintf("docker exec -u root %s bash -c 'kill -KILL %d'", container, pid)
+	case runtime.GOOS == "windows":
+		return fmt.Sprintf("taskkill /F /PID %d", pid)
+	default:
+		return fmt.Sprintf("kill -KILL %d", pid)
+	}
+}
+
+func startCommand(c located, node string) string {
+	var words []string
+	if container, _ := c.Locate(node); container != "" {
+		words = []string{"docker exec -u root -it", container}
+	}
+	_, start := c.ByHand(node)
+	for _, arg := range start {
+		words = append(words, hint.Path(arg))
+	}
+	return strings.Join(words, " ")
 }

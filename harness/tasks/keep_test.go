@@ -12,6 +12,9 @@ import (
 	"testing"
 	"time"
 
+	"gossiprpc/harness/backend/child"
+	"gossiprpc/harness/internal/python"
+	"gossiprpc/harness/tasks/hint"
 	"gossiprpc/internal/needs"
 )
 
@@ -103,5 +106,71 @@ func TestTheCommandsOfAKeptClusterWork(t *testing.T) {
 	}
 	if !strings.Contains(out.String(), "rules are not checked yet") {
 		t.Errorf("the output does not say that the rules are still open:\n%s", out)
+	}
+}
+
+// keep runs a script with KEEP_CLUSTER, and calls use with the output while the cluster is kept.
+func keep(t *testing.T, script string, use func(out string), env ...string) {
+	t.Helper()
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	out := &stopping{after: "until you press Ctrl-C"}
+	out.stop = func() {
+		defer interrupt()
+		use(out.String())
+	}
+	env = append(env, "KEEP_CLUSTER=on", "LIVE_PAGE=off", "RUNS="+t.TempDir())
+	if err := Ended(ctx, Script(ctx, out, env, scriptFile(t, script))); err != nil {
+		t.Errorf("%v\n%s", err, out)
+	}
+}
+
+// The printed commands bring back every dead node, whether it is Go's or Python's, and kill a running one.
+func TestTheNodesOfAKeptClusterStartAgain(t *testing.T) {
+	needs.Minutes(t)
+	needs.Processes(t)
+	if runtime.GOOS != "linux" {
+		t.Skip("other systems have no path for the input of a process")
+	}
+	_, err := python.Interpreter()
+	needs.Present(t, "python3", err)
+	keep(t, "cluster 6 brr\nawait joined\nkill node3 node4\nawait dead node3 node4\n", func(out string) {
+		status := strings.Replace(printedCommand(t, out, "/fd/0"), "echo 1", "echo status", 1) + "; " +
+			strings.Replace(printedCommand(t, out, "monitor.out"), "-n 20", "-n 200", 1) + " | grep 'nodes: ' | tail -n 1"
+		starts := regexp.MustCompile(`(?m)^Start node[34] again.*\n  (.*)`).FindAllStringSubmatch(out, -1)
+		if len(starts) != 2 {
+			t.Errorf("want commands that start node3 and node4:\n%s", out)
+		}
+		for _, start := range starts {
+			node := exec.CommandContext(t.Context(), "sh", "-c", "exec "+start[1])
+			node.Dir = t.TempDir()
+			running, err := child.Start(node)
+			if err != nil {
+				t.Error(err)
+				return
+			}
+			defer func() { _, _ = running.Signal(os.Kill), running.End() }() // End reports the kill
+		}
+		awaitOutput(t, status, "6 alive")
+		awaitOutput(t, printedCommand(t, out, `kill -KILL \d+`), "")
+		awaitOutput(t, status, "5 alive")
+	}, "PYTHON_NODES=local", "SPEED=5")
+}
+
+// deadNodes is a cluster in containers whose nodes are all down.
+type deadNodes struct{ located }
+
+func (deadNodes) Locate(name string) (container, log string) { return name, "" }
+func (deadNodes) ByHand(string) (pid int, start []string)    { return 0, []string{"python", "a b.py"} }
+func (deadNodes) PythonNodes() []string                      { return []string{"node1", "node2"} }
+
+func TestOnlyAPythonSeedNeedsConnect(t *testing.T) {
+	for node, connect := range map[string]bool{"node1": true, "node2": false, "node3": false} {
+		var out strings.Builder
+		printActions(&out, deadNodes{}, []string{node}, "docker")
+		if got := out.String(); strings.Contains(got, "type connect") != connect ||
+			!strings.Contains(got, "  docker exec -u root -it "+node+" python "+hint.Path("a b.py")+"\n") {
+			t.Errorf("%s: want its command, and the advice to connect only for node1:\n%s", node, got)
+		}
 	}
 }

@@ -16,16 +16,14 @@ func (c *Cluster) command(p *process) place.Command {
 	if p.Node > 0 {
 		command.Dir = p.Name
 	}
-	switch other := c.options.Instead[p.Name]; p.Kind {
-	case Ours:
-		command.Args = slices.Concat(p.Command, c.flags(p))
+	switch p.Kind {
+	case Ours, Alike:
+		command.Args = c.programArgs(p)
 		if record := c.record(p, p.lives); record != "" {
 			command.Args = append(command.Args, "--record", p.Place.Path(record))
 		}
-	case Alike:
-		command.Args = slices.Concat(other.Command, c.flags(p))
 	case Original:
-		command.Args, command.Dir = other.Command, ""
+		command.Args, command.Dir = c.programArgs(p), ""
 	case Member:
 		command.Args = []string{c.memberProgram(p), p.hostport(), c.spec.Timing.Heartbeat.String()}
 	case Contestant:
@@ -34,6 +32,18 @@ func (c *Cluster) command(p *process) place.Command {
 		return place.Command{Args: c.ownCommand(p), Env: []string{own.Unbuffered}, Out: p.log(), Log: p.log(), Tree: true}
 	}
 	return command
+}
+
+// programArgs returns the command line of our program or a Python program, without a flight record.
+func (c *Cluster) programArgs(p *process) []string {
+	switch other := c.options.Instead[p.Name]; p.Kind {
+	case Original:
+		return slices.Clone(other.Command)
+	case Alike:
+		return slices.Concat(other.Command, c.flags(p))
+	default:
+		return slices.Concat(p.Command, c.flags(p))
+	}
 }
 
 func (c *Cluster) flags(p *process) []string {

@@ -67,16 +67,17 @@ func (c *Cluster) Locate(name string) (container, log string) {
 }
 
 // ByHand returns a node's process ID and a command that starts the node without a flight record, so that a user can
-// kill and restart it. The ID is 0 if the node is not running. The command is nil for another program's node.
+// kill and restart it. The ID is 0 if the node is not running. The command is nil unless the node is ours or
+// Python's.
 func (c *Cluster) ByHand(node string) (pid int, start []string) {
 	p := c.named[node]
-	if p == nil || p.Kind != Ours {
+	if p == nil || p.Kind != Ours && p.Kind != Alike && p.Kind != Original {
 		return 0, nil
 	}
 	if p.last != nil && !p.last.HasEnded() {
 		pid = p.last.PID
 	}
-	return pid, slices.Concat(p.Command, c.flags(p))
+	return pid, c.programArgs(p)
 }
 
 // MenuFiles returns three paths in the monitor's place: results.txt, the menu's output, and the file that takes its

@@ -21,6 +21,10 @@ import (
 // StandIns is the name by which users choose the stand-ins instead of an image.
 const StandIns = "local"
 
+// ConsoleNode is the only Python node that has a console, because it gets a config file. It does not gossip until
+// "connect" is typed.
+const ConsoleNode = "node1"
+
 // Processes returns the names of a cluster's processes for which isPython is true.
 func Processes(nodes int, isPython func(process string) bool) []string {
 	all := []string{harness.Monitor, harness.Provider}

@@ -59,7 +59,7 @@ func (p Programs) Commands(processes []string) map[string][]string {
 		switch name {
 		case harness.Monitor, harness.Provider:
 			commands[name] = p.Command(name)
-		case "node1": // like the original's node1, it waits until "connect" is typed
+		case ConsoleNode:
 			commands[name] = append(p.Command("node"), "--console")
 		default:
 			commands[name] = p.Command("node")

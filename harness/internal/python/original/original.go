@@ -43,7 +43,7 @@ func (b Backend) StartWith(ctx context.Context, s harness.ClusterSpec, processes
 			args = []string{"Monitoring_Node.py", "--config", "config_files/monitor.json"}
 		case harness.Provider:
 			args = []string{"Provider_Node.py", "--config", "config_files/provider.json", "--version", s.Protocol.Name}
-		case "node1":
+		case python.ConsoleNode:
 			args, typed = append(args, "--config", "config_files/config1.json"), "connect"
 		}
 		// Otherwise Python buffers its output until it ends.
