@@ -96,7 +96,8 @@ func TestTheOriginalsCommandsNeedNoShell(t *testing.T) {
 	}
 	docker("run", "-dit", "--network", "none", "--name", name, needsImage(t))
 	defer docker("rm", "-f", name)
-	const node = "gossip_server.py --advertise localhost"
+	const node = "gossip_server.py --advertise localhost --seed-host localhost " +
+		"--monitor localhost:8000 --provider localhost:9000"
 	for _, command := range [][]string{
 		strings.Fields("python " + node),
 		strings.Fields("nohup python3 -u " + node),
@@ -113,13 +114,15 @@ func TestTheOriginalsCommandsNeedNoShell(t *testing.T) {
 			t.Fatal(err)
 		}
 		var said []string
+		signalled := false
 		for lines := bufio.NewScanner(log); lines.Scan(); {
 			if said = append(said, lines.Text()); strings.HasPrefix(lines.Text(), "listening on") {
+				signalled = true
 				docker("exec", "-u", "root", name, "sh", "-c", "kill $(grep -lx gossipnode /proc/*/comm | cut -d/ -f3)")
 			}
 		}
-		if err := cmd.Wait(); cmd.ProcessState.ExitCode() != 143 {
-			t.Errorf("%q: %v, want the exit code of SIGTERM: %q", command, err, said)
+		if err := cmd.Wait(); err != nil || !signalled {
+			t.Errorf("%q: %v, want a node that listens, and ends cleanly after SIGTERM: %q", command, err, said)
 		}
 	}
 }
