@@ -2,7 +2,9 @@
 # nodes. It uses the names of docker-compose.yml, so only one of the two can be up.
 #
 #   PROTOCOL=scrr docker-compose -f docker-compose.auto.yml up -d --scale node=6
-#   docker attach monitor-node     the menu; leave it by Ctrl-P Ctrl-Q
+#   docker attach monitor-node     press Enter for the menu; leave it by Ctrl-P Ctrl-Q
+#
+# To add nodes later, give "up" the flag --no-recreate. It keeps the provider, and so the protocol.
 #
 # If GOSSIP_KEY has the output of gossiprpc key, all calls and the web UI need that key.
 #

@@ -3,6 +3,7 @@ package byhand
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -70,8 +71,8 @@ func readLine(number int, line string) step {
 			s.kind, s.text = k, rest
 		}
 	}
-	if line == string(control) {
-		s.kind, s.text = control, ""
+	if line == string(control) || line == string(program) { // ">" alone is Enter
+		s.kind, s.text = kind(line), ""
 	}
 	return s
 }
@@ -159,6 +160,30 @@ func TestSessionsHaveThePagesCommands(t *testing.T) {
 			if !slices.ContainsFunc(steps, func(s step) bool { return s.kind == shell && s.text == line }) {
 				t.Errorf("%s lacks %q", sessionsFile, line)
 			}
+		}
+	}
+}
+
+// TestAdviceForTheAutoCluster checks each page that tells users how to attach to that cluster, or how to scale it.
+func TestAdviceForTheAutoCluster(t *testing.T) {
+	pages, err := filepath.Glob("../../../docs/*.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	scales := regexp.MustCompile(`(?m)^.*auto\.yml up .*--scale.*$`)
+	for _, file := range append(pages, "../../../README.md", "../../../docker-compose.auto.yml") {
+		text := read(t, file)
+		if _, after, found := strings.Cut(text, "docker attach monitor-node"); found && !strings.Contains(after, "press Enter") {
+			t.Errorf("%s does not say that docker attach shows nothing until Enter", file)
+		}
+		commands := scales.FindAllString(text, -1)
+		for _, command := range commands {
+			if !strings.Contains(command, "PROTOCOL=") && !strings.Contains(command, "--no-recreate") {
+				t.Errorf("%s: this command resets the protocol: %s", file, command)
+			}
+		}
+		if commands != nil && !strings.Contains(text, "--no-recreate") {
+			t.Errorf("%s does not say how to add nodes and keep the protocol", file)
 		}
 	}
 }
