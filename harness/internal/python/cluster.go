@@ -8,7 +8,6 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/cluster"
-	"gossiprpc/harness/backend/live"
 	"gossiprpc/internal/gossip"
 )
 
@@ -98,13 +97,16 @@ func (c *mixedCluster) Loss(ctx context.Context, share float64) error {
 // JoinChecked says what Joined has checked. Scenarios print it, and so do not claim that all nodes know each other.
 func (c *mixedCluster) JoinChecked() string {
 	const waited = ", and a gossip cycle has passed"
-	running := c.Running()
-	all := len(running)
-	goNodes := len(slices.DeleteFunc(running, func(n live.Node) bool { return c.isPython(n.Name) }))
+	running, goNodes := c.Running(), 0
+	for _, n := range running {
+		if !c.isPython(n.Name) {
+			goNodes++
+		}
+	}
 	if goNodes > 1 && !c.isPython(harness.Monitor) {
 		return fmt.Sprintf("the %d Go nodes know each other%s", goNodes, waited)
 	}
-	return fmt.Sprintf("all %d nodes have registered%s", all, waited)
+	return fmt.Sprintf("all %d nodes have registered%s", len(running), waited)
 }
 
 func (c *mixedCluster) lacking(ctx context.Context) (map[string][]string, error) {
