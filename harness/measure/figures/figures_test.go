@@ -132,7 +132,7 @@ func TestCompare(t *testing.T) {
 		{point: there, Measured: 14},
 		{point: there, Measured: math.NaN()},
 	}, simulated)
-	if g.Runs != 2 || g.Inside != 1 || math.Abs(g.Signed.Mean-2.55) > 1e-9 || math.Abs(g.Share.Mean-0.255) > 1e-9 {
+	if g.Runs != 2 || g.Inside != 1 || math.Abs(g.Signed.Mean-2.55) > 1e-9 {
 		t.Errorf("%+v", g)
 	}
 }

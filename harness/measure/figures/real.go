@@ -38,7 +38,6 @@ type gap struct {
 	Runs   int
 	Inside int              // real runs within the range of the simulated ones, give or take slack
 	Signed measure.Estimate // seconds that real runs took longer than the simulated mean
-	Share  measure.Estimate // the same as a share of the simulated mean
 }
 
 // slack is how many seconds the harness's polling and the machine's other processes may add.
@@ -47,7 +46,7 @@ const slack = 0.2
 // compare compares real runs with the simulated ones of the same points.
 func compare(real []caseRun, simulated []caseSummary) gap {
 	var g gap
-	var signed, share []float64
+	var signed []float64
 	for _, r := range real {
 		for _, s := range simulated {
 			at := r.point
@@ -60,10 +59,9 @@ func compare(real []caseRun, simulated []caseSummary) gap {
 				g.Inside++
 			}
 			signed = append(signed, r.Measured-s.Seconds.Mean)
-			share = append(share, (r.Measured-s.Seconds.Mean)/s.Seconds.Mean)
 		}
 	}
-	g.Signed, g.Share = measure.Mean(signed), measure.Mean(share)
+	g.Signed = measure.Mean(signed)
 	return g
 }
 
@@ -113,9 +111,9 @@ func (s RealOptions) report(out io.Writer, real []caseRun, simulated []caseSumma
 		return err
 	}
 	g := compare(real, simulated)
-	text := fmt.Sprintf("real runs took %s s longer than the simulated mean (%.0f %% of it); "+
+	text := fmt.Sprintf("real runs took %s s longer than the simulated mean; "+
 		"%d of %d lie in the simulated range, give or take %g s",
-		signedText(g.Signed), 100*g.Share.Mean, g.Inside, g.Runs, slack)
+		signedText(g.Signed), g.Inside, g.Runs, slack)
 	if g.Signed.Late > 0 {
 		text = fmt.Sprintf("no mean, because %d of %d real runs have no result", g.Signed.Late, g.Runs)
 	}
