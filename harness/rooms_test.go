@@ -167,7 +167,7 @@ var rooms = []room{
 	},
 	{
 		"harness/internal/rerun",
-		"harness/tasks/hint harness/tasks/settings harness/tasks/start",
+		"harness harness/history harness/internal/targets harness/tasks/hint harness/tasks/settings harness/tasks/start",
 		"", false,
 	},
 	{"harness/internal/syntax", "internal/plaintext", "github.com/rogpeppe/go-internal", false},
@@ -340,21 +340,27 @@ var rooms = []room{
 	},
 	{
 		"harness/measure",
-		"gossipnode/protocol harness harness/history harness/sim harness/tasks/terminal internal/gossip",
+		"gossipnode/protocol harness harness/history harness/internal/story harness/internal/timeline harness/sim " +
+			"harness/tasks/terminal internal/gossip",
 		"golang.org/x/sync", false,
+	},
+	{
+		"harness/measure/internal/description",
+		"harness harness/history harness/internal/legend harness/measure harness/tasks/settings", "", false,
 	},
 	{
 		"harness/measure/figures",
 		"gossipnode/protocol harness harness/backend/docker harness/backend/local harness/history " +
-			"harness/measure harness/scenario harness/sim harness/tasks/image harness/tasks/settings " +
-			"harness/tasks/terminal harness/watch/authors",
+			"harness/internal/legend harness/measure harness/scenario harness/sim harness/tasks/image " +
+			"harness/tasks/settings harness/tasks/terminal harness/watch/authors",
 		"gonum.org/v1/plot", false,
 	},
 	{
 		"harness/measure/compare",
 		"gossipnode/protocol harness harness/choice harness/contestant harness/exam harness/history " +
-			"harness/measure harness/measure/figures harness/scenario harness/tasks harness/tasks/settings " +
-			"harness/tasks/terminal internal/config",
+			"harness/internal/legend harness/internal/rerun harness/measure harness/measure/figures " +
+			"harness/measure/internal/description harness/scenario harness/tasks harness/tasks/settings " +
+			"harness/tasks/terminal harness/watch/replay internal/config",
 		"", false,
 	},
 	{
@@ -365,8 +371,8 @@ var rooms = []room{
 	},
 	{
 		"harness/measure/sweep",
-		"gossipnode/detector gossipnode/protocol " +
-			"harness harness/choice harness/exam harness/history harness/internal/legend harness/internal/syntax " +
+		"gossipnode/protocol harness harness/choice harness/exam harness/history harness/internal/legend harness/internal/syntax " +
+			"harness/internal/rerun harness/internal/targets harness/measure/internal/description " +
 			"harness/measure harness/measure/figures harness/scenario harness/tasks harness/tasks/settings " +
 			"harness/tasks/terminal internal/config internal/plaintext",
 		"", false,

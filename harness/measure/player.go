@@ -9,6 +9,7 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
+	"gossiprpc/harness/internal/timeline"
 	"gossiprpc/internal/gossip"
 )
 
@@ -17,6 +18,7 @@ type player struct {
 	ctx     context.Context
 	trial   Trial
 	cluster Subject
+	events  *eventLog
 	asked   bool             // the cluster does not tell its opinions, so the watcher asks for them
 	watcher *history.Watcher // nil during the warm-up
 	slow    []*slowNode
@@ -32,9 +34,9 @@ type slowNode struct {
 	random  *rand.Rand
 }
 
-func newPlayer(ctx context.Context, c Subject, t Trial) *player {
+func newPlayer(ctx context.Context, c Subject, t Trial, events *eventLog) *player {
 	_, tells := c.(history.Telling)
-	return &player{ctx: ctx, trial: t, cluster: c, asked: !tells}
+	return &player{ctx: ctx, trial: t, cluster: c, events: events, asked: !tells}
 }
 
 // do calls f unless there was an error.
@@ -78,13 +80,14 @@ func (p *player) follow(n *slowNode) {
 	if p.cluster.Now().Before(n.due) {
 		return
 	}
-	act, length := p.cluster.Pause, Stop
+	act, verb, length := p.cluster.Pause, timeline.Pause, Stop
 	if n.stopped {
 		// A node's timers start anew when it resumes. Without a random part, each stop would hit the same
 		// instant of its round, and the figures would depend on which comes first.
-		act, length = p.cluster.Resume, Stop-time.Second/2+upTo(n.random, time.Second)
+		act, verb, length = p.cluster.Resume, timeline.Resume, Stop-time.Second/2+upTo(n.random, time.Second)
 	}
 	n.stopped, n.due = !n.stopped, n.due.Add(length)
+	p.events.processes(verb, n.name)
 	p.do(func(ctx context.Context) error { return act(ctx, n.name) })
 }
 
@@ -116,6 +119,9 @@ func (p *player) calm() {
 	p.do(p.watcher.Look)          // opinions that stand already do not begin in the calm
 	p.watcher.MarkFaulty(slow...) // also without any, so that each trial counts the healthy nodes that fail
 	p.watcher.BeginCalm(p.ctx)
+	if p.trial.Calm > 0 {
+		p.events.write(string(timeline.Calm), nil, nil)
+	}
 	p.pass(p.trial.Calm, nil)
 	p.watcher.EndCalm(p.ctx)
 }
@@ -127,12 +133,15 @@ func (p *player) kill(names []string) {
 	}
 	p.do(func(ctx context.Context) error {
 		if p.trial.Hang {
+			p.events.processes(timeline.Pause, names...)
 			return p.cluster.Pause(ctx, names...)
 		}
 		if !p.trial.Power {
+			p.events.processes(timeline.Kill, names...)
 			return p.cluster.Kill(ctx, names...)
 		}
 		if c, ok := p.cluster.(harness.Unplugging); ok {
+			p.events.processes(timeline.Unplug, names...)
 			return c.Unplug(ctx, names...)
 		}
 		return fmt.Errorf("loss of power: %w", harness.ErrUnsupported)

@@ -10,6 +10,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"math"
 	"math/rand/v2"
 	"slices"
@@ -38,6 +39,10 @@ type Trial struct {
 	Power  bool          // their machines die too, so that calls to them get no refusal
 	Hang   bool          // their processes only stand still, for good
 	Fault  *Fault        // in place of the deaths; optional
+
+	// Events receives the trial's actions, as the lines of a run's events.jsonl. If it is set, the processes also write
+	// flight records to Dir, so that the run can be replayed. Optional.
+	Events io.Writer
 
 	timeout time.Duration // of a [harness.Foreign] system
 }
@@ -81,7 +86,7 @@ func (t Trial) patience() time.Duration {
 
 // Run starts a cluster on a backend, waits until its nodes know each other, and plays the trial.
 func (t Trial) Run(ctx context.Context, b harness.Backend) (h history.History, err error) {
-	t.Unrecorded = true
+	t.Unrecorded = t.Events == nil
 	if foreign, ok := b.(harness.Foreign); ok {
 		_, t.timeout = foreign.System()
 	}
@@ -90,6 +95,8 @@ func (t Trial) Run(ctx context.Context, b harness.Backend) (h history.History, e
 		return h, err
 	}
 	defer func() { err = errors.Join(err, c.Close()) }()
+	events := startEvents(t, b.Name(), c)
+	defer func() { err = errors.Join(err, events.err) }()
 	if err := t.awaitJoined(ctx, c); err != nil {
 		return h, err
 	}
@@ -98,7 +105,8 @@ func (t Trial) Run(ctx context.Context, b harness.Backend) (h history.History, e
 			return h, err
 		}
 	}
-	return t.Play(ctx, c)
+	events.loss(t)
+	return t.play(ctx, c, events)
 }
 
 func (t Trial) awaitJoined(ctx context.Context, c harness.Cluster) error {
@@ -128,11 +136,15 @@ type Subject interface {
 
 // Play plays the trial on a cluster whose nodes know each other.
 func (t Trial) Play(ctx context.Context, c Subject) (history.History, error) {
+	return t.play(ctx, c, &eventLog{})
+}
+
+func (t Trial) play(ctx context.Context, c Subject, events *eventLog) (history.History, error) {
 	random := rand.New(rand.NewPCG(t.Seed, 11))
 	nodes := c.Nodes()
 	random.Shuffle(len(nodes), func(i, k int) { nodes[i], nodes[k] = nodes[k], nodes[i] })
 	slow, victims := nodes[:t.SlowNodes()], nodes[t.SlowNodes():][:max(1, t.Deaths)]
-	p := newPlayer(ctx, c, t)
+	p := newPlayer(ctx, c, t, events)
 	for _, name := range slow {
 		p.slowDown(name, rand.New(rand.NewPCG(random.Uint64(), 0)))
 	}

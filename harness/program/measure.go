@@ -3,7 +3,9 @@ package program
 import (
 	"context"
 	"io"
+	"strings"
 
+	"gossiprpc/harness/internal/targets"
 	"gossiprpc/harness/tasks/settings"
 )
 
@@ -23,12 +25,19 @@ figures/earlier. After Ctrl-C, it saves the runs that have finished.
 
 "measure all" runs the three test cases, for each gossip protocol unless you choose some.
 
+--vary takes a $VARIABLE of the script, a parameter of the detector, or one of these settings: ` +
+		strings.Join(targets.Varied(), ", ") + `.
+
+--loss drops only messages between nodes. To drop the monitor's too, as compare does, add the line
+"network servers lose 10%" to the script.
+
 Examples:
   gossiprpc measure all --vary nodes=8,16,32        # the original's study
   gossiprpc measure single --vary fail=5s,10s,20s --vary nodes=8,32
   gossiprpc measure revive --vary nodes=8,16 --plot results_txt_s,verdict_s
   gossiprpc measure mine.txt --vary protocol=random,swim --vary loss=0,10%
   gossiprpc measure mine.txt --vary pause=2s,20s    # sets the script's $PAUSE
+  gossiprpc measure single --rerun-seed 7           # keeps that run
   gossiprpc measure single --protocol memberlist --backend docker --repeat 3
   gossiprpc measure single --monitor off --backend kubernetes --repeat 3`
 }

@@ -143,7 +143,7 @@ func results(t *testing.T) (all []string) {
 		}
 		top, _, _ := strings.Cut(filepath.ToSlash(path), "/")
 		if filepath.Ext(path) == ".csv" {
-			all = append(all, top+clusterCell.ReplaceAllString(string(text), ""))
+			all = append(all, top+settingCells.ReplaceAllString(string(text), ""))
 			return nil
 		}
 		var run struct {
@@ -161,5 +161,5 @@ func results(t *testing.T) (all []string) {
 	return all
 }
 
-// clusterCell matches the cell in which measure repeats its settings.
-var clusterCell = regexp.MustCompile(`\d+ \S+ heartbeat=[^,\n]*`)
+// settingCells matches the cells that repeat the settings: the cluster, and the command at the end of a run's row.
+var settingCells = regexp.MustCompile(`\d+ \S+ heartbeat=[^,\n]*|,"?[^,\n]* (measure|compare) .*`)

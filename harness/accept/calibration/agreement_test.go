@@ -166,7 +166,7 @@ func (l lab) resultsAreMeasured(t *testing.T) {
 			t.Errorf("%s: the file has %q, want %v", line, cell, want)
 		}
 		out, _ := l.run(t, line)
-		if got := figures(out, "results.txt, s"); len(got) != 1 || math.Abs(got[0]-want) > 0.1 {
+		if got := figures(out, "time in results.txt (s)"); len(got) != 1 || math.Abs(got[0]-want) > 0.1 {
 			t.Errorf("%s: want %v in\n%s", line, want, out)
 		}
 	}

@@ -41,7 +41,7 @@ func build(t *testing.T) lab {
 func (l lab) run(t *testing.T, line string) (string, int) {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), filepath.Join(string(l), "lab.exe"), strings.Fields(line)...)
-	cmd.Dir, cmd.Env = string(l), append(os.Environ(), "COLUMNS=300")
+	cmd.Dir, cmd.Env = string(l), append(os.Environ(), "COLUMNS=1000")
 	out, err := cmd.CombinedOutput()
 	if exit := new(exec.ExitError); err != nil && !errors.As(err, &exit) {
 		t.Fatal(err)
@@ -62,18 +62,29 @@ func commands(detector, script string) map[string]string {
 var number = regexp.MustCompile(` ([\d.]+)( ± [\d.]+)?$`)
 
 // figures returns the numbers that belong to a title: the one beside it, or those in the column below it.
-func figures(out, title string) (all []float64) {
+func figures(out, title string) []float64 {
 	lines := strings.Split(out, "\n")
-	at := slices.IndexFunc(lines, func(line string) bool { return strings.Contains(line, title) })
-	if at < 0 {
-		return nil
+	for at, line := range lines {
+		before, beside, has := strings.Cut(line, title)
+		if !has {
+			continue
+		}
+		if v, err := strconv.ParseFloat(strings.TrimSpace(beside), 64); err == nil {
+			return []float64{v}
+		}
+		// A title may stand some lines above the dashes. The text above the table ends with an empty line.
+		below := lines[at:]
+		i := slices.IndexFunc(below, func(line string) bool { return line == "" || strings.HasPrefix(line, "-") })
+		if i >= 0 && below[i] != "" {
+			return column(below[i+1:], len(before+title))
+		}
 	}
-	before, beside, _ := strings.Cut(lines[at], title)
-	if v, err := strconv.ParseFloat(strings.TrimSpace(beside), 64); err == nil {
-		return []float64{v}
-	}
-	end := len(before + title)
-	for _, line := range lines[min(at+2, len(lines)):] { // below the dashes
+	return nil
+}
+
+// column returns the numbers that end at a place in some lines, up to the first line without one.
+func column(lines []string, end int) (all []float64) {
+	for _, line := range lines {
 		cells := []rune(line)
 		found := number.FindStringSubmatch(string(cells[:min(end, len(cells))]))
 		if found == nil {
@@ -136,13 +147,13 @@ func (l lab) brokenDetectorsFail(t *testing.T) {
 
 // weakDetectorsShow has detectors that follow all rules, and err. The template has no indirect probes.
 func (l lab) weakDetectorsShow(t *testing.T) {
-	const rate, changes, allowed = "false failures an hour", "changes of verdict", "false failures in all:"
-	for _, c := range []struct{ detector, script, inScripts, inCompare string }{
-		{"mine:misses=1", "loss.txt", rate, "per h"},
-		{"mine", "dead-link", changes, "link"},
+	const changes, allowed = "changes of verdict", "false failures in all:"
+	for _, c := range []struct{ detector, script, inScenario, inMeasure, inCompare string }{
+		{"mine:misses=1", "loss.txt", "false failures an hour", "false failures per hour", "per hour"},
+		{"mine", "dead-link", changes, changes, "link"},
 	} {
 		titles := map[string]string{
-			"scenario": c.inScripts, "measure": c.inScripts, "compare": c.inCompare, "chaos": allowed,
+			"scenario": c.inScenario, "measure": c.inMeasure, "compare": c.inCompare, "chaos": allowed,
 		}
 		for command, line := range commands(c.detector, c.script) {
 			out, _ := l.run(t, line)
@@ -156,8 +167,8 @@ func (l lab) weakDetectorsShow(t *testing.T) {
 // ownVerdictsCount checks the rule of the template: it declares a peer failed after 2 misses + 1 heartbeats at most.
 func (l lab) ownVerdictsCount(t *testing.T) {
 	out, code := l.run(t, "measure single --protocol mine --vary misses=2,3,5 --repeat 2")
-	got := figures(out, " verdict, s")
-	if code != 0 || len(got) != 3 || !strings.Contains(out, "Judge: nodes") {
+	got := figures(out, "detection time (s)")
+	if code != 0 || len(got) != 3 || !regexp.MustCompile(`verdicts\sby\sthe\snodes`).MatchString(out) {
 		t.Fatalf("exit code %d, want three verdicts of the nodes in\n%s", code, out)
 	}
 	for i, misses := range []float64{2, 3, 5} {
@@ -166,7 +177,7 @@ func (l lab) ownVerdictsCount(t *testing.T) {
 		}
 	}
 	out, code = l.run(t, "measure single --protocol never-declares --monitor on --repeat 1")
-	if code != 0 || !strings.Contains(out, "Judge: monitor") {
+	if code != 0 || !regexp.MustCompile(`verdicts\sby\sthe\smonitor`).MatchString(out) {
 		t.Errorf("exit code %d, want a table of the monitor that the user has asked for in\n%s", code, out)
 	}
 }
@@ -210,8 +221,8 @@ func (l lab) whyHasNotesAndNoMonitor(t *testing.T) {
 // some messages take far longer than the median.
 func (l lab) delaysVary(t *testing.T) {
 	for line, title := range map[string]string{
-		"measure loss.txt --protocol mine:misses=1": "false failures an hour",
-		"compare mine:misses=1 --conditions crash":  "per h",
+		"measure loss.txt --protocol mine:misses=1": "false failures per hour",
+		"compare mine:misses=1 --conditions crash":  "per hour",
 	} {
 		steady, _ := l.run(t, line+" --repeat 1 --delay 100ms")
 		varying, _ := l.run(t, line+" --repeat 1 --delay lognormal:0s:100ms:3")

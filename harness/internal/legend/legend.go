@@ -1,4 +1,4 @@
-// Package legend explains the metrics of a table to its reader.
+// Package legend names the metrics of a table or plot, and explains them to its reader.
 package legend
 
 import (
@@ -34,7 +34,7 @@ func Of(shown []history.Measure) string {
 	var b strings.Builder
 	for _, m := range shown {
 		if meaning, ok := meanings[m.Name]; ok {
-			title, _, _ := strings.Cut(m.Title, ",") // without the unit
+			title, _, _ := strings.Cut(strings.Replace(m.Title, " (", ",", 1), ",") // without the unit
 			b.WriteString(title + ": " + meaning + "\n")
 		}
 	}

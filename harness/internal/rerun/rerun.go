@@ -18,17 +18,22 @@ type Settings map[string]string
 // Given returns the settings that the user has set and that matter to a single run: those among the target's flags,
 // and the named ones.
 func Given(v settings.Values, more ...string) Settings {
-	s := Settings{}
-	for _, flag := range v.Effective() {
-		name, value, _ := strings.Cut(strings.TrimPrefix(flag, "--"), "=")
-		name = strings.ToUpper(strings.ReplaceAll(name, "-", "_"))
-		if v.Given(name) && name != "TOGETHER" {
-			s[name] = value
-		}
-	}
+	s := effective(v, func(name string) bool { return v.Given(name) && name != "TOGETHER" })
 	for _, name := range more {
 		if v.Given(name) {
 			_, s[name], _ = strings.Cut(v.Typed(name), "=")
+		}
+	}
+	return s
+}
+
+// effective returns those settings of a plan that have an effect, and for which keep returns true.
+func effective(v settings.Values, keep func(name string) bool) Settings {
+	s := Settings{}
+	for _, flag := range v.Effective() {
+		name, value, _ := strings.Cut(strings.TrimPrefix(flag, "--"), "=")
+		if name = strings.ToUpper(strings.ReplaceAll(name, "-", "_")); keep(name) {
+			s[name] = value
 		}
 	}
 	return s
@@ -49,6 +54,10 @@ func (s Settings) Command(arguments, target string) string {
 	if os.Getenv(start.Mage) != "" {
 		return s.Mage(target)
 	}
+	return s.withFlags(arguments)
+}
+
+func (s Settings) withFlags(arguments string) string {
 	words := []string{hint.Path(os.Args[0]), arguments}
 	for _, name := range slices.Sorted(maps.Keys(s)) {
 		words = append(words, "--"+strings.ToLower(strings.ReplaceAll(name, "_", "-"))+"="+hint.Path(s[name]))

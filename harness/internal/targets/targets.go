@@ -27,6 +27,8 @@ type Target struct {
 	// Lenient lists variables that earlier releases of the target ignored. Another program may own them, so an
 	// invalid value gets a note instead of an error.
 	Lenient string
+	// MayBeZero lists the settings that the value 0 turns off, although it is outside their range.
+	MayBeZero string
 	// Script is the built-in script that the target always runs, if any.
 	Script    string
 	Detectors Detectors
@@ -99,13 +101,14 @@ var all = map[string]Target{
 	},
 
 	"measure": {
-		Flags: "REPEAT FIGURES " + clusterFlags + " BEGIN", Variables: bases, Defaults: "SEED=1 LOSS=0 BACKEND=sim",
-		Replaces: true,
+		Flags: "REPEAT FIGURES " + clusterFlags + " BEGIN RERUN_SEED RUNS", Variables: bases,
+		Defaults: "SEED=1 LOSS=0 BACKEND=sim", Replaces: true,
 	},
 	"compare": {
 		Flags: "NODES CONDITIONS DEATH LOSS SLOW DELAY AGREE REPEAT SEED CALM" + Timing + " FIGURES " +
-			"BACKEND TOGETHER RUNS" + backendFlags,
+			"BACKEND TOGETHER RERUN_SEED RUNS" + backendFlags,
 		Variables: "DETAILS NODE_IMAGE" + bases, Defaults: "SEED=1 AGREE=on CALM=3m BACKEND=sim", Detectors: ByArguments,
+		MayBeZero: "CALM",
 	},
 	"gossiprpc advise": {
 		Flags:    "NODES DEATH LOSS DELAY WITHIN FALSE_ALARMS BYTES MONITOR EFFORT SEED HEARTBEAT GOSSIP FAIL SERVERS_LOSS",

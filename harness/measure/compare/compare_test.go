@@ -125,7 +125,7 @@ func TestConditions(t *testing.T) {
 	}
 }
 
-// TestOverview checks that the default output is one table with a row for each judge, within 106 columns.
+// TestOverview checks that the default output is one table with a row for each judge, within 114 columns.
 func TestOverview(t *testing.T) {
 	var out strings.Builder
 	flags := strings.Fields("--nodes=4 --repeat=1 --calm=20s --figures=" + t.TempDir())
@@ -133,8 +133,8 @@ func TestOverview(t *testing.T) {
 		t.Fatal(err)
 	}
 	table := strings.Split(strings.Split(out.String(), "\n\n")[1], "\n")
-	const head = "judge crash power rack loss slow pause blip lossy deaf link per h failed per s"
-	if len(table) != 3+3 || len(table[2]) > 106 || strings.Join(strings.Fields(table[1]), " ") != head ||
+	const head = "judge crash power rack loss slow pause blip lossy deaf link false healthy traffic"
+	if len(table) != 6+3 || len(table[5]) > 114 || strings.Join(strings.Fields(table[1]), " ") != head ||
 		strings.Contains(out.String(), "difference to") {
 		t.Errorf("want three rows under %q in\n%s", head, &out)
 	}
@@ -256,13 +256,16 @@ func TestInRealTime(t *testing.T) {
 		t.Fatal(err)
 	}
 	rows, err := csv.NewReader(bytes.NewReader(text)).ReadAll()
-	const head = "contestant,verdict_by,nodes,loss,slow,verdict_s,false_verdicts,cores\n"
+	const head = "contestant,verdict_by,nodes,loss,slow,verdict_s,false_verdicts,cores,lost_messages,command\n"
 	if err != nil || len(rows) != 1+3*3 || !bytes.HasPrefix(text, []byte(head)) {
 		t.Fatalf("%v, want three judges under three faults in\n%s", err, text)
 	}
 	for _, row := range rows[1:] {
 		if verdict, cores := row[5], row[7]; verdict == "" || cores == "" {
 			t.Errorf("no verdict or no processor time in %q\n%s", row, &out)
+		}
+		if lossy := row[3] != "0"; lossy != (row[8] == "between nodes") || !strings.Contains(row[9], "--backend=local") {
+			t.Errorf("want only messages between nodes lost, and a command for real processes in %q", row)
 		}
 	}
 }

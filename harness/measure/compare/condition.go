@@ -31,7 +31,7 @@ func conditions(v settings.Values) ([]condition, error) {
 			measure.Trial{Power: v.Death != "crash", Rack: true, Deaths: quarter},
 		},
 		{"hang", "a process hangs for good", measure.Trial{Hang: true}},
-		{"loss", fmt.Sprintf("a death with %.4g %% of all messages lost", 100*v.Loss), lossy},
+		{"loss", lossTitle(v.Loss, "all messages"), lossy},
 		{"slow", fmt.Sprintf("a death with %d of %d nodes slow", slow.SlowNodes(), v.Nodes), slow},
 		{"pause", "a process stalls for 5 s", measure.Trial{Fault: measure.Pause}},
 		{"blip", "a node's network is down for 2 s", measure.Trial{Fault: measure.Blip}},
@@ -58,6 +58,18 @@ func conditions(v settings.Values) ([]condition, error) {
 	}), nil
 }
 
+func lossTitle(loss float64, messages string) string {
+	return fmt.Sprintf("a death with %.4g %% of %s lost", 100*loss, messages)
+}
+
+// inRealTime returns the condition as real backends inject it. They lose no messages to or from the monitor.
+func (c condition) inRealTime() condition {
+	if c.ServersLoss > 0 {
+		c.title, c.ServersLoss = lossTitle(c.Loss, "the messages between nodes"), 0
+	}
+	return c
+}
+
 // atRest reports whether a single node dies, and nothing happens before.
 func (c condition) atRest() bool {
 	return c.Fault == nil && !c.Rack && !c.Hang && c.Loss == 0 && c.Slow == 0
@@ -82,6 +94,9 @@ func (c condition) needs() (words []string) {
 	}
 	return words
 }
+
+// headline has the metrics of the plot. A description says which runs they leave out.
+var headline = history.Named("verdict_s", "false_verdicts_per_hour", "wrong_suspicion_percent", "wire_bytes_per_node_s")
 
 // Measures of deaths, of a calm, and of half-broken nodes.
 var (

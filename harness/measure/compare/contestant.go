@@ -94,7 +94,8 @@ func (c contest) settle(out io.Writer) (settings.Values, error) {
 	unused.Add(v.Slow > 0 && never(slow), "SLOW", "CONDITIONS does not include slow")
 	unused.Add(v.Given("CONDITIONS") && never(lossy) && never(slow) && never(func(u condition) bool { return u.Rack }),
 		"DEATH", "CONDITIONS says how the nodes die")
-	unused.Add(v.Backend == "sim", "TOGETHER RUNS", "all clusters are simulated")
+	unused.Add(v.Backend == "sim", "TOGETHER", "all clusters are simulated")
+	unused.Add(v.Backend == "sim" && !c.reruns(), "RUNS", "simulated runs are kept only with RERUN_SEED")
 	if err := c.checkIntervals(out); err != nil {
 		return v, err
 	}

@@ -32,10 +32,14 @@ func TestTableSaysIfOnlySomeMembersSayDown(t *testing.T) {
 	} {
 		var out strings.Builder
 		e := entry{under: condition{name: "crash"}, Series: &measure.Series{Name: "mine", Histories: c.runs}}
-		contest{}.print(terminal.On(&out), "", []entry{e})
+		contest{}.print(terminal.On(&out), results{entries: []entry{e}, backend: "sim"})
 		if text := out.String(); !strings.Contains(text, " "+c.cell) || !strings.Contains(text, c.note) ||
 			strings.Contains(text, "Some:") != (c.note != "") {
 			t.Errorf("want the cell %q and the note %q in\n%s", c.cell, c.note, text)
+		}
+		contest{}.printTroubles(&out, results{entries: []entry{e}, backend: "sim"})
+		if text := out.String(); !strings.Contains(text, "seed 0: a judge has missed the death\n  repeat it: ") {
+			t.Errorf("want the command of the first run in\n%s", text)
 		}
 	}
 }

@@ -41,20 +41,6 @@ func (c contest) typedIntervals() string {
 	return strings.Join(all, ", ")
 }
 
-// caption returns the intervals for a plot, with the simulated contestants that do not take them.
-func (c contest) caption() string {
-	text := c.typedIntervals()
-	if text == "" {
-		return "default timing"
-	}
-	for _, of := range c.contestants {
-		if !of.Foreign && c.skips(of) != nil {
-			text += ", not for " + of.Name
-		}
-	}
-	return text
-}
-
 // checkIntervals prints a note for each contestant that the user's intervals do not affect. Intervals that are invalid
 // for a contestant are an error, unless they suit the gossip protocols and only clash with its different defaults.
 func (c contest) checkIntervals(out io.Writer) error {
@@ -75,25 +61,9 @@ func (c contest) checkIntervals(out io.Writer) error {
 	return nil
 }
 
-// describeIntervals returns the intervals of this project's contestants. It groups those that have the same ones.
-func (c contest) describeIntervals() string {
-	var order []protocol.Timing
-	names := map[protocol.Timing][]string{}
-	for _, of := range c.contestants {
-		if of.Foreign {
-			continue
-		}
-		t := c.timing(of)
-		if names[t] == nil {
-			order = append(order, t)
-		}
-		names[t] = append(names[t], of.Name)
-	}
+// explainIntervals returns a line for each kind of contestant that uses the intervals in its own way.
+func (c contest) explainIntervals() string {
 	var b strings.Builder
-	for _, t := range order {
-		fmt.Fprintf(&b, "Intervals of %s: heartbeat %v, gossip %v, T_fail %v.\n", strings.Join(names[t], ", "),
-			t.Heartbeat, t.Gossip, t.Fail)
-	}
 	for _, note := range intervalNotes {
 		applies := func(of Contestant) bool { return !of.Foreign && of.Protocol.Style() == note.style }
 		if slices.ContainsFunc(c.contestants, applies) {

@@ -6,9 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"path/filepath"
 	"slices"
-	"strconv"
+	"strings"
 	"time"
 
 	"gossiprpc/harness"
@@ -56,86 +55,80 @@ func (c contest) realBackends(ctx context.Context, out io.Writer) ([]harness.Bac
 
 // inRealTime measures the contestants as processes. It prints a table of its own, because these figures depend on
 // the machine.
-func (c contest) inRealTime(ctx context.Context, screen *terminal.Screen, backends []harness.Backend) (err error) {
-	folder, err := scenario.MakeFolder(c.Runs, c.name(), time.Now())
-	if err != nil {
-		return err
+func (c contest) inRealTime(
+	ctx context.Context, screen *terminal.Screen, backends []harness.Backend, simulated results,
+) (err error) {
+	folder := ""
+	if !c.reruns() {
+		if folder, err = scenario.MakeFolder(c.Runs, c.name(), time.Now()); err != nil {
+			return err
+		}
+		defer fmt.Fprintf(screen, "logs in %s\n", folder)
 	}
-	defer fmt.Fprintf(screen, "logs in %s\n", folder)
-	if !c.Given("REPEAT") {
+	r := c.realResults(screen, backends, folder)
+	if len(r.entries) == 0 {
+		return nil
+	}
+	jobs := jobsOf(r.entries)
+	for i := range jobs {
+		jobs[i].Weight = float64(1000 - i%r.entries[0].Runs) // seed by seed, so that all contestants meet the same load
+	}
+	together := cmp.Or(c.Together, max(1, mostAtOnce[r.backend]/c.Nodes))
+	err = measure.WorkLimited(ctx, screen, "in real time", jobs, together)
+	for i, on := range backends {
+		if foreign, ok := on.(harness.Foreign); ok {
+			system, _ := foreign.System()
+			r.systems = append(r.systems, c.contestants[i].Name+" is "+system+".")
+		}
+	}
+	return errors.Join(err, c.report(screen, simulated, r))
+}
+
+// realResults returns the series that the backends can play. Each run keeps its logs in a folder below folder.
+func (c contest) realResults(out io.Writer, backends []harness.Backend, folder string) results {
+	if !c.Given("REPEAT") && !c.reruns() {
 		c.Repeat = realRuns
 	}
 	if !c.Given("CALM") {
 		c.Calm = realCalm
 	}
-	results, b := c.realEntries(screen, backends, folder), backends[0]
-	if len(results) == 0 {
-		return nil
-	}
-	jobs := jobsOf(results)
-	for i := range jobs {
-		jobs[i].Weight = float64(1000 - i%c.Repeat) // seed by seed, so that all contestants meet the same load
-	}
-	together := cmp.Or(c.Together, max(1, mostAtOnce[b.Name()]/c.Nodes))
-	if err = measure.WorkLimited(ctx, screen, "in real time", jobs, together); !anyRun(results) {
-		return err
-	}
-	how := fmt.Sprintf("in real time, BACKEND=%s, means of %d runs", b.Name(), c.Repeat)
-	if c.Repeat == 1 {
-		how = fmt.Sprintf("in real time, BACKEND=%s, one run", b.Name())
-	}
-	c.print(screen, how, results)
-	for i, on := range backends {
-		if foreign, ok := on.(harness.Foreign); ok {
-			system, _ := foreign.System()
-			fmt.Fprintf(screen, "%s: %s\n", c.contestants[i].Name, system)
-		}
-	}
-	if failed := c.setAside(); failed != nil {
-		return errors.Join(err, failed)
-	}
-	base := filepath.Join(c.Figures, c.name()+"-real")
-	return errors.Join(err, writeConditions(screen, base, results), writeReal(base+".csv", plain(results)),
-		c.drawPatience(screen, c.name()+"-real", how, results))
-}
-
-// realEntries returns the series that the backends can play. Each run keeps its logs in a folder below folder.
-func (c contest) realEntries(out io.Writer, backends []harness.Backend, folder string) (all []entry) {
+	r := results{backend: backends[0].Name()}
 	for i, of := range c.contestants {
 		on := backends[i]
-		possible := slices.DeleteFunc(slices.Clone(c.conditions), func(u condition) bool {
-			lacks := slices.ContainsFunc(u.needs(), func(word string) bool { return !harness.Can(on, word) })
-			if lacks {
+		var possible []condition
+		var impossible []string
+		for _, u := range c.conditions {
+			if slices.ContainsFunc(u.needs(), func(word string) bool { return !harness.Can(on, word) }) {
 				fmt.Fprintf(out, "%s: BACKEND=%s cannot play %s, so that is left out\n", of.Name, on.Name(), u.name)
+				impossible = append(impossible, u.name)
+			} else {
+				possible = append(possible, u.inRealTime())
 			}
-			return lacks
-		})
+		}
+		if len(impossible) > 0 {
+			r.leftOut = append(r.leftOut, fmt.Sprintf("%s for %s, which the backend cannot inject",
+				strings.Join(impossible, ", "), of.Name))
+		}
 		for _, e := range c.entries(of, possible) {
 			if of.OwnTiming {
 				e.Warm = realWarm
 			}
-			e.Play = func(ctx context.Context, t measure.Trial) (h history.History, err error) {
-				name := fmt.Sprintf("%s-%s-%s-%d", filepath.Base(of.Name), e.judge(), e.under.name, t.Seed)
-				if t.Dir, err = scenario.MakeFolder(folder, name, time.Now()); err != nil {
-					return h, err
-				}
-				return t.Run(ctx, on)
-			}
-			all = append(all, e)
+			e.Play = c.realPlayer(e, on, folder)
+			r.entries = append(r.entries, e)
 		}
 	}
-	return all
+	return r
 }
 
-// writeReal writes all runs.
-func writeReal(path string, results []entry) error {
-	var rows [][]string
-	for _, e := range results {
-		for _, h := range e.Histories {
-			rows = append(rows, append(e.cells(), measure.Number(history.Verdict(h)),
-				strconv.Itoa(h.Calm.Verdicts.Count), measure.Number(history.Processor(h)*float64(e.Nodes)/1000)))
-		}
+func (c contest) realPlayer(e entry, on harness.Backend, folder string) player {
+	play := func(ctx context.Context, t measure.Trial) (history.History, error) { return t.Run(ctx, on) }
+	if c.reruns() {
+		return c.keeping(e, on.Name(), play)
 	}
-	head := append(entryHead(), "verdict_s", "false_verdicts", "cores")
-	return measure.WriteTable(path, head, rows)
+	return func(ctx context.Context, t measure.Trial) (h history.History, err error) {
+		if t.Dir, err = scenario.MakeFolder(folder, e.folderName(t.Seed), time.Now()); err != nil {
+			return h, err
+		}
+		return play(ctx, t)
+	}
 }

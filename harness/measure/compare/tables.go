@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"gossiprpc/harness/history"
+	"gossiprpc/harness/internal/legend"
 	"gossiprpc/harness/measure"
 	"gossiprpc/harness/tasks/terminal"
 )
@@ -17,6 +18,12 @@ type entry struct {
 	under condition
 	*measure.Series
 	defect string // of a user's detector; optional
+	// foreign is true for another system.
+	foreign bool
+	// voting is true for the additional row of a gossip protocol, in which the nodes vote.
+	voting bool
+	// kept points to the folder of the entry's run, once RERUN_SEED has started it.
+	kept *string
 }
 
 // label returns the contestant's name for tables and plots, with its defect if it has one.
@@ -65,13 +72,11 @@ func rows(all []entry) [][]entry {
 	return grouped(all, func(e entry) string { return e.Name + " " + e.judge() })
 }
 
-// print prints the overview, and with DETAILS the tables of each condition.
-func (c contest) print(screen *terminal.Screen, how string, all []entry) {
-	fmt.Fprintf(screen, "\n%d nodes %s\n\n", c.Nodes, how)
+// print prints the description of the runs and the overview, and with DETAILS the tables of each condition.
+func (c contest) print(screen *terminal.Screen, r results) {
+	all := r.entries
+	fmt.Fprint(screen, "\n", screen.Bounded().Fill(c.experiment(r).Text(headline), 0), "\n\n")
 	screen.Table(overview(all))
-	if slices.ContainsFunc(all, entry.Partial) {
-		fmt.Fprintln(screen, "Partial: the work ended before all runs were done.")
-	}
 	for _, e := range all {
 		if found, of := e.fewJudges(); found > 0 && e.Fault == nil {
 			fmt.Fprintf(screen, "Some: %s, %s: at most %d of %d members reported the death, the first after %v s.\n",
@@ -93,7 +98,7 @@ func (c contest) print(screen *terminal.Screen, how string, all []entry) {
 	for _, entries := range byCondition(all) {
 		fmt.Fprintf(screen, "\n%d nodes, %s\n", c.Nodes, entries[0].under.title)
 		screen.Table(means(entries))
-		if entries[0].Play == nil && entries[0].Name != entries[len(entries)-1].Name { // real runs make no pairs
+		if r.simulated() && entries[0].Name != entries[len(entries)-1].Name { // real runs make no pairs
 			fmt.Fprintf(screen, "\ndifference to %s, over the same seeds\n", entries[0].Name)
 			screen.Table(differences(entries))
 		}
@@ -112,29 +117,31 @@ func unknowns(all []entry) (sentences []string) {
 
 // overview returns a table with a row for each contestant and judge, and a column for each question.
 func overview(all []entry) terminal.Table {
-	t := terminal.Table{Columns: []terminal.Column{labels(all), {Title: "judge"}}, More: " (bytes)"}
+	t := terminal.Table{Columns: []terminal.Column{labels(all), {Title: "judge"}}, More: "; a wider window and the CSV files show more"}
 	var answers []func(row []entry) string
-	ask := func(group, title string, of func(history.History) float64, in func(entry) bool) {
+	ask := func(c terminal.Column, m history.Measure, in func(entry) bool) {
 		if !slices.ContainsFunc(all, in) {
 			return
 		}
-		t.Columns = append(t.Columns, terminal.Column{Group: group, Title: title, Right: true})
-		answers = append(answers, func(row []entry) string { return answer(row, of, in) })
+		c.Right = true
+		t.Columns = append(t.Columns, c)
+		answers = append(answers, func(row []entry) string { return answer(row, m.Of, in) })
 	}
 	for _, entries := range byCondition(all) {
 		u := entries[0].under
-		group, of := "detection time, s", history.Verdict
+		m := metric("verdict_s")
 		if u.Fault != nil {
-			group, of = "changes of verdict", history.Changes
+			m = metric("verdict_changes")
 		}
-		ask(group, u.name, of, func(e entry) bool { return e.under.name == u.name })
+		ask(terminal.Column{Group: m.Title, Title: u.name}, m, func(e entry) bool { return e.under.name == u.name })
 	}
-	ask("false", "per h", history.FalseVerdicts, func(e entry) bool { return e.Calm > 0 })
-	ask("healthy", "failed", history.HealthyFailed, func(entry) bool { return true })
-	ask("bytes", "per s", history.Wire, func(e entry) bool { return e.under.atRest() && e.Calm > 0 })
-	if last := &t.Columns[len(t.Columns)-1]; last.Group == "bytes" {
-		last.Spare = 1 // a narrow window keeps speed and accuracy
+	overall := func(name string, spare int, in func(entry) bool) {
+		ask(terminal.Column{Title: stacked(metric(name).Title), Spare: spare}, metric(name), in)
 	}
+	overall("false_verdicts_per_hour", 0, func(e entry) bool { return e.Calm > 0 })
+	overall("healthy_nodes_failed", 0, func(entry) bool { return true })
+	// A narrow window drops the traffic, and keeps speed and accuracy.
+	overall("wire_bytes_per_node_s", 1, func(e entry) bool { return e.under.atRest() && e.Calm > 0 })
 	for _, row := range rows(all) {
 		cells := []any{row[0].label(), row[0].judge()}
 		for _, answer := range answers {
@@ -143,6 +150,14 @@ func overview(all []entry) terminal.Table {
 		t.Row(cells...)
 	}
 	return t
+}
+
+// metric returns a metric with its label as the title.
+func metric(name string) history.Measure { return legend.Labelled(history.Named(name))[0] }
+
+// stacked breaks a title into lines, so that its column is about as narrow as its numbers. "per" stays with its word.
+func stacked(title string) string {
+	return strings.NewReplacer("per ", "per ", " ", "\n").Replace(title)
 }
 
 // answer returns a cell of the overview: the largest mean of some entries in a row.
@@ -176,9 +191,13 @@ func answer(row []entry, of func(history.History) float64, in func(entry) bool) 
 func (c contest) legend() string {
 	var b strings.Builder
 	for _, u := range c.conditions {
-		fmt.Fprintf(&b, "%-6s %s\n", u.name, u.title)
+		fmt.Fprintf(&b, "%-6s %s", u.name, u.title)
+		if u.ServersLoss > 0 && c.Backend != "sim" {
+			b.WriteString(" (in real time, only of those between nodes)")
+		}
+		b.WriteString("\n")
 	}
-	b.WriteString(overviewLegend + c.describeIntervals())
+	b.WriteString(overviewLegend + c.explainIntervals())
 	if !c.Details {
 		return b.String() + "--details adds confidence intervals, more metrics, and the differences between rows.\n"
 	}
@@ -190,14 +209,14 @@ Judge: who declares a node failed (gives the verdict), either the monitor or eac
 Detection time, where a node dies: from the death until the monitor, or the last healthy node, declares it.
 "miss" in place of a time: in at least one run, the death was not detected.
 Changes of verdict, where a faulty node keeps running: how often a judge declares it failed or takes that back.
-False per h: how often an hour one judge declares a running node failed, before the death; the worst condition.
-Healthy failed: nodes that a healthy judge declares failed, not counting slow or faulty ones; the worst condition.
-Bytes per s: all that one node sends in steady state, with headers. The backend local cannot count them.
+False failures per hour: how often one judge declares a running node failed, before the death; the worst condition.
+Healthy nodes declared failed: by a healthy judge, not counting slow or faulty ones; the worst condition.
+Traffic per node: all that one node sends in steady state, with headers. The backend local cannot count them.
 Gossip nodes send far less without a monitor, because they make no reports and use a compact encoding.
 `
 
 const detailsLegend = `± gives the 95 % confidence interval.
-First suspicion: 0 s means that the node was already suspected when it died. An early verdict counts as false.
+Time to the first suspicion: 0 s means that the node was already suspected when it died. An early verdict counts as false.
 Observers wrong: the fraction of the time for which a node suspects a running peer.
 Mistake lasts, recurs: how long one judge wrongly considers one node failed (T_M), and the time between two such mistakes (T_MR).
 `
@@ -217,7 +236,8 @@ func (e entry) measures() []history.Measure {
 }
 
 func columns(all []entry, measures []history.Measure) []terminal.Column {
-	return append([]terminal.Column{labels(all), {Title: "verdict by", Wrap: 7}}, measure.Columns(measures)...)
+	return append([]terminal.Column{labels(all), {Title: "verdict by", Wrap: 7}},
+		measure.Columns(legend.Labelled(measures))...)
 }
 
 // means returns a table of means.
@@ -226,8 +246,8 @@ func means(all []entry) terminal.Table {
 	t := terminal.Table{Columns: columns(all, compared), More: "; a wider window and the CSV files show more"}
 	calm := all[0].Calm > 0
 	if calm {
-		t.Columns = append(t.Columns, terminal.Column{Title: "mistake lasts, s", Right: true, Spare: 1},
-			terminal.Column{Title: "mistake recurs, s", Right: true, Spare: 1})
+		t.Columns = append(t.Columns, terminal.Column{Title: "mistake lasts (s)", Right: true, Spare: 1},
+			terminal.Column{Title: "mistake recurs (s)", Right: true, Spare: 1})
 	}
 	for _, e := range all {
 		row := append([]any{e.label(), e.judge()}, e.Means(compared)...)

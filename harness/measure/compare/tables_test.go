@@ -38,10 +38,10 @@ func TestAMemberThatNeverTookPart(t *testing.T) {
 	if err := measure.Work(t.Context(), terminal.On(io.Discard), "", jobsOf(all)); err != nil {
 		t.Fatal(err)
 	}
-	c.print(terminal.On(&out), "", all)
+	c.print(terminal.On(&out), results{entries: all, backend: "sim"})
 	text := strings.Join(strings.Fields(out.String()), " ")
 	const want = "all-to-all nodes ? ? ? ? ? Unknown: all-to-all, crash: node2 may never have joined"
-	if !*c.unknown || !strings.Contains(text, want) {
+	if !*c.unknown || !strings.Contains(text, want) || !strings.Contains(text, "2 of 2 runs had no clear result") {
 		t.Errorf("want an unknown row that names node2 in\n%s", &out)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"gossiprpc/harness/exam"
+	"gossiprpc/harness/history"
 	"gossiprpc/harness/measure"
 	"gossiprpc/harness/tasks"
 	"gossiprpc/harness/tasks/settings"
@@ -23,7 +24,7 @@ type contest struct {
 	contestants []Contestant
 	conditions  []condition
 	settings.Values
-	setAside func() error // keeps earlier files, and writes the recipe; only its first call does anything
+	setAside func() error // keeps earlier files; only its first call does anything
 	unknown  *bool        // a table has had a run whose result is unknown
 }
 
@@ -50,7 +51,9 @@ func Run(ctx context.Context, out io.Writer, in settings.Input, names []string) 
 	if err != nil {
 		return err
 	}
-	if err := measure.Prepare(c.Figures); err != nil {
+	if c.reruns() {
+		c.Details = true
+	} else if err := measure.Prepare(c.Figures); err != nil {
 		return err
 	}
 	if err := c.examine(ctx); err != nil {
@@ -58,27 +61,27 @@ func Run(ctx context.Context, out io.Writer, in settings.Input, names []string) 
 	}
 	screen := terminal.On(out)
 	c.setAside = sync.OnceValue(func() error {
-		err := measure.SetAside(screen, c.Figures, c.name(), c.name()+"-conditions", c.name()+"-real-conditions",
+		return measure.SetAside(screen, c.Figures, c.name(), c.name()+"-conditions", c.name()+"-real-conditions",
 			c.name()+"-patience", c.name()+"-real-patience")
-		if err != nil {
-			return err
-		}
-		return c.writeRecipe(backends != nil)
 	})
-	if err := c.inVirtualTime(ctx, screen); err != nil {
+	simulated, err := c.inVirtualTime(ctx, screen)
+	if err == nil && backends != nil {
+		err = c.inRealTime(ctx, screen, backends, simulated)
+	}
+	if err != nil {
 		return err
 	}
-	if backends != nil {
-		if err := c.inRealTime(ctx, screen, backends); err != nil {
-			return err
-		}
+	if !c.reruns() {
+		fmt.Fprint(screen, "\n", screen.Paint(terminal.Faint, screen.Fill(c.legend(), 0)))
 	}
-	fmt.Fprint(screen, "\n", screen.Paint(terminal.Faint, screen.Fill(c.legend(), 0)))
 	if *c.unknown {
 		return tasks.Unknown("some runs have no clear result: see the lines that begin with Unknown")
 	}
 	return nil
 }
+
+// reruns reports whether the user wants the runs of one seed kept, instead of files with tables.
+func (c contest) reruns() bool { return c.RerunSeed > 0 }
 
 // examine checks the user's own detectors, and notes their defects.
 func (c contest) examine(ctx context.Context) (err error) {
@@ -106,38 +109,61 @@ func (c contest) entries(of Contestant, under []condition) (all []entry) {
 			t.Calm = c.Calm
 		}
 		t.Timing = c.timing(of)
-		all = append(all, entry{u, &measure.Series{Trial: t, Name: of.Name, Runs: c.Repeat}, of.defect.Name})
+		add := func(voting bool) {
+			all = append(all, entry{
+				under: u, Series: &measure.Series{Trial: t, Name: of.Name, Runs: c.Repeat}, defect: of.defect.Name,
+				foreign: of.Foreign, voting: voting, kept: new(string),
+			})
+		}
+		add(false)
 		if c.Agree && !t.ByNodes() && t.CheckAgree(true) == nil {
 			t.Agree, t.Alone = true, true
-			all = append(all, entry{u, &measure.Series{Trial: t, Name: of.Name, Runs: c.Repeat}, of.defect.Name})
+			add(true)
 		}
 	}
 	return all
 }
 
-func (c contest) inVirtualTime(ctx context.Context, screen *terminal.Screen) error {
-	var all []entry
-	for _, contestant := range c.contestants {
-		if !contestant.Foreign {
-			all = append(all, c.entries(contestant, c.conditions)...)
+// inVirtualTime simulates this project's contestants. With RERUN_SEED, a real backend replaces the simulation.
+func (c contest) inVirtualTime(ctx context.Context, screen *terminal.Screen) (results, error) {
+	r := results{backend: "sim"}
+	if c.reruns() && c.Backend != r.backend {
+		return r, nil
+	}
+	for _, of := range c.contestants {
+		if of.Foreign {
+			r.leftOut = append(r.leftOut, of.Name+", which cannot be simulated")
+		} else {
+			r.entries = append(r.entries, c.entries(of, c.conditions)...)
 		}
 	}
-	if len(all) == 0 {
-		return nil
+	if len(r.entries) == 0 {
+		return r, nil
 	}
-	err := measure.Work(ctx, screen, "compare", jobsOf(all))
-	if !anyRun(all) {
-		return err
+	if c.reruns() {
+		simulate := func(ctx context.Context, t measure.Trial) (history.History, error) { return t.Simulate(ctx) }
+		for _, e := range r.entries {
+			e.Play = c.keeping(e, r.backend, simulate)
+		}
 	}
-	how := fmt.Sprintf("in virtual time, means of seeds %d to %d", c.Seed, c.Seed+uint64(c.Repeat)-1)
-	c.print(screen, how, all)
-	if failed := c.setAside(); failed != nil {
-		return errors.Join(err, failed)
-	}
-	return errors.Join(err, c.write(screen, all), c.drawPatience(screen, c.name(), how, all))
+	err := measure.Work(ctx, screen, "compare", jobsOf(r.entries))
+	return r, errors.Join(err, c.report(screen, r))
 }
 
-// anyRun reports whether there are results to show, even if the work has ended early.
-func anyRun(all []entry) bool {
-	return slices.ContainsFunc(all, func(e entry) bool { return len(e.Histories) > 0 })
+// report prints the last results, and writes their files. The recipe describes all results.
+func (c contest) report(screen *terminal.Screen, all ...results) error {
+	r := all[len(all)-1]
+	if !r.anyRun() {
+		return nil
+	}
+	if c.print(screen, r); c.reruns() {
+		printKept(screen, r)
+		return nil
+	}
+	if err := c.setAside(); err != nil {
+		return err
+	}
+	err := errors.Join(c.writeRecipe(all), c.write(screen, r))
+	c.printTroubles(screen, r)
+	return err
 }

@@ -9,6 +9,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"gossiprpc/harness/history"
+	"gossiprpc/harness/internal/legend"
 	"gossiprpc/harness/measure"
 )
 
@@ -35,19 +36,12 @@ var contestLooks = []series{
 // three contests.
 func DrawContests(folder, name, title, note string, all []Contest) error {
 	order := fastestFirst(all[0].Rivals)
-	s := sheet{name: name, title: title, note: note, columns: 4, width: 1.85 * vg.Inch}
+	s := sheet{name: name, title: title, note: note, columns: 4, width: 2.1 * vg.Inch}
 	s.height = vg.Length(1+0.23*float64(len(order))) * vg.Inch
-	for i, column := range []struct {
-		title string
-		of    figure
-	}{
-		{"death to verdict, s", history.Verdict},
-		{"false failures an hour", history.FalseVerdicts},
-		{"observers wrong, %", history.ObserversWrong},
-		{"bytes/s from a node", history.Wire},
-	} {
-		p := ranking(all, order, column.of)
-		p.x = column.title
+	drawn := history.Named("verdict_s", "false_verdicts_per_hour", "wrong_suspicion_percent", "wire_bytes_per_node_s")
+	for i, m := range legend.Labelled(drawn) {
+		p := ranking(all, order, m.Of)
+		p.x = m.Title
 		if i > 0 {
 			clear(p.rows) // the names stand beside the first panel
 		}

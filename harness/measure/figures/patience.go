@@ -44,7 +44,7 @@ func DrawPatience(folder, name, note string, all []Patience) error {
 	}
 	s := sheet{
 		name: name, title: "Detection time against tolerated pauses (lower right is better)",
-		note:    note + "; bars: 95 % confidence; points without a label: default settings",
+		note:    "Points without a label have the default settings. " + note,
 		columns: 1, width: 6.4 * vg.Inch, height: 4.4 * vg.Inch, panels: []panel{p},
 	}
 	return s.save(folder)

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"gossiprpc/harness/internal/syntax"
+	"gossiprpc/harness/internal/targets"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/internal/config"
 )
@@ -24,25 +25,18 @@ type axis struct {
 	parameter bool   // the values are those of a contestant's parameter
 }
 
-// examples has the settings that can vary.
-var examples = strings.Fields("nodes=8,32 protocol=rr,brr heartbeat=500ms,1s gossip=1s,3s fail=5s,20s loss=0,10% " +
-	"delay=1ms,50ms freshness=arrival,emission detector=timeout,phi,phi:8 phi-threshold=1,8 agree=off,on " +
-	"monitor=on,off begin=joined,settled speed=1,5 backend=sim,local death=crash,power")
+// alignAxis is an option of the cluster line that can vary, although it has no flag.
+const alignAxis = "align"
 
-// varied returns the names of these settings.
-func varied() (names []string) {
-	for _, example := range examples {
-		name, _, _ := strings.Cut(example, "=")
-		names = append(names, name)
-	}
-	return names
-}
+// yielding lists the settings whose names a script may use for variables with any meaning. Earlier releases could vary
+// only such a variable.
+var yielding = []string{"profile", alignAxis}
 
 // withExample adds an example to an error about the value of a setting.
 func withExample(err error) error {
-	for i, name := range varied() {
+	for i, name := range targets.Varied() {
 		if strings.HasPrefix(err.Error(), "--"+name+"=") {
-			return fmt.Errorf("%w; for example --vary %s", err, examples[i])
+			return fmt.Errorf("%w; for example --vary %s", err, targets.VaryExamples[i])
 		}
 	}
 	return err
@@ -56,7 +50,7 @@ var builtIn = strings.Fields("PROTOCOL NODES SPEED BEGIN LAST LAST2 LAST3 WORK")
 func readAxes(arguments []string, text []byte, parameters []string) (axes []axis, err error) {
 	script := syntax.Parse(text)
 	own := map[string]string{}
-	allowed := append(varied(), parameters...)
+	allowed := append(targets.Varied(), parameters...)
 	for _, variable := range script.Mentions() {
 		if !slices.Contains(builtIn, variable) && own[plain(variable)] == "" {
 			own[plain(variable)], allowed = variable, append(allowed, plain(variable))
@@ -81,7 +75,8 @@ func readAxes(arguments []string, text []byte, parameters []string) (axes []axis
 }
 
 // place decides whether the axis is a setting. A setting stays one if the script has a variable of its name. There
-// are two exceptions: the script passes it on itself, as in fail=$FAIL, or it decides when loss or delay apply.
+// are three exceptions: the script passes it on itself, as in fail=$FAIL, it decides when loss or delay apply, or the
+// setting is [yielding].
 func (a *axis) place(script syntax.Script) {
 	passes := func(arg string) bool { return arg == a.name+"=$"+a.variable || arg == a.name+"=${"+a.variable+"}" }
 	passed := false
@@ -91,8 +86,24 @@ func (a *axis) place(script syntax.Script) {
 			passed = passed || slices.ContainsFunc(l.Args, passes)
 		}
 	}
-	timed := (a.name == "loss" || a.name == "delay") && slices.Contains(script.Variables(), a.variable)
-	a.setting = slices.Contains(varied(), a.name) && !passed && !timed
+	taken := a.name == "loss" || a.name == "delay" || slices.Contains(yielding, a.name)
+	taken = taken && slices.Contains(script.Variables(), a.variable)
+	a.setting = slices.Contains(targets.Varied(), a.name) && !passed && !taken
+}
+
+// scope continues the title of the setting loss with the messages to which it applies.
+func (a axis) scope() string { return when(a.setting && a.name == "loss", " between nodes") }
+
+// readAlign reads a value of align. It also takes true and false, as a cluster line does.
+func readAlign(value string) (bool, error) {
+	if value == "on" || value == "off" {
+		return value == "on", nil
+	}
+	aligned, err := strconv.ParseBool(value)
+	if err != nil {
+		return false, settings.Wrongf("--vary align=%s: want on or off", value)
+	}
+	return aligned, nil
 }
 
 func (a axis) asVariable() string { return strings.ToUpper(strings.ReplaceAll(a.name, "-", "_")) }

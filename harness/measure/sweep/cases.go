@@ -33,6 +33,8 @@ var caseTitles = map[string]string{
 type script struct {
 	file string
 	text []byte
+	// argument names the script on a command line.
+	argument string
 }
 
 func (s script) name() string { return strings.TrimSuffix(filepath.Base(s.file), filepath.Ext(s.file)) }
@@ -94,7 +96,7 @@ func planNamed(ctx context.Context, out io.Writer, in settings.Input, name strin
 	if err != nil {
 		return nil, err
 	}
-	return plan(ctx, in, vary, script{file, text})
+	return plan(ctx, in, vary, script{file, text, name})
 }
 
 // planCases plans the three test cases for the chosen protocols, or else for each gossip protocol.
@@ -105,18 +107,20 @@ func planCases(ctx context.Context, out io.Writer, in settings.Input, vary []str
 		if err != nil {
 			return nil, err
 		}
-		scripts = append(scripts, script{shippedFile(name), text})
+		scripts = append(scripts, script{shippedFile(name), text, name})
 	}
 	s, err := plan(ctx, in, vary, scripts...)
 	if err != nil || s.settings.Given("PROTOCOL") {
 		return s, err
 	}
+	var leftOut []string
 	names := slices.DeleteFunc(protocol.Names(), func(name string) bool {
 		for _, p := range s.Points {
 			d := p.values.Choice
 			d.Protocol, _ = protocol.ByName(name)
 			if err := d.Validate(); err != nil && p.values.Choice.Validate() == nil {
 				fmt.Fprintf(out, "%s is skipped: %v\n", name, err)
+				leftOut = append(leftOut, name+", which cannot run with these settings")
 				return true
 			}
 		}
@@ -124,5 +128,8 @@ func planCases(ctx context.Context, out io.Writer, in settings.Input, vary []str
 	})
 	// As the second axis, the protocols are the lines of the figure.
 	vary = slices.Insert(slices.Clone(vary), min(1, len(vary)), "protocol="+strings.Join(names, ","))
-	return plan(ctx, in, vary, scripts...)
+	if s, err = plan(ctx, in, vary, scripts...); err == nil {
+		s.leftOut = leftOut
+	}
+	return s, err
 }

@@ -26,7 +26,7 @@ func runShipped(t *testing.T, name, flags string, vary ...string) string {
 func TestOneMoreNodeChangesLittle(t *testing.T) {
 	out := runShipped(t, "single", "--protocol=scrr --repeat=1", "nodes=32,33")
 	times := column(t, "measure-single.csv", "results_txt_s_mean")
-	if math.Abs(number(t, times[0])-number(t, times[1])) > 3 || !strings.Contains(out, "begin in the steady state") {
+	if math.Abs(number(t, times[0])-number(t, times[1])) > 3 || !strings.Contains(out, "steady state") {
 		t.Errorf("32 and 33 nodes take %q s, want about the same, in the steady state\n%s", times, out)
 	}
 }

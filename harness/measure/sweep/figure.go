@@ -6,13 +6,14 @@ import (
 	"io"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/internal/legend"
 	"gossiprpc/harness/measure"
 	"gossiprpc/harness/measure/figures"
+	"gossiprpc/harness/measure/internal/description"
 )
 
 const (
@@ -41,12 +42,9 @@ func (s *Sweep) draw(out io.Writer, name string) error {
 	}
 	c.Title, c.Note = s.scripts[0].title(), s.caption(c, drawn, constant)
 	if len(s.scripts) > 1 {
-		c.Title = "The three test cases" + when(len(drawn) == 1, ": "+labelOf(drawn[0]).words)
+		c.Title = "The three test cases" + when(len(drawn) == 1, ": "+legend.LabelOf(drawn[0]).Words)
 	}
-	for _, m := range drawn {
-		m.Title = labelOf(m).String()
-		c.Measures = append(c.Measures, m)
-	}
+	c.Measures = legend.Labelled(drawn)
 	if err := c.Draw(s.settings.Figures, name); err != nil {
 		return err
 	}
@@ -136,55 +134,24 @@ func spelledOut(name string) string {
 	return name
 }
 
-// settingWords has the plain words for settings whose names do not suffice.
-var settingWords = map[string]string{
-	"heartbeat": "heartbeat interval", "gossip": "gossip interval", "fail": "timeout T_fail", "loss": "message loss",
-	"delay": "network delay", "phi-threshold": "threshold of phi", "speed": "speed factor", "agree": "voting",
-	"align": "aligned rounds", "key": "shared key", "tls": "TLS", "per-pod": "nodes per pod", "node": "node command",
-	"freshness": "timeout from", "death": "kind of death",
-}
-
-// phrase returns a setting with its value in words, such as "8 nodes" or "timeout T_fail 5 s".
-func phrase(name, value string) string {
-	switch name {
-	case "nodes":
-		return value + " nodes"
-	case "loss":
-		if share := (axis{values: []string{value}}).places(); share != nil {
-			value = fmt.Sprintf("%.6g%%", 100*share[0])
-		}
-	}
-	return cmp.Or(settingWords[name], name) + "\u00a0" + spaced(value)
-}
-
+// phrase returns a value of the axis in words, such as "8 nodes" or "timeout T_fail 5 s".
 func (a axis) phrase(value string) string {
-	switch {
+	switch share := (axis{values: []string{value}}).places(); {
 	case a.name == "protocol":
 		return value
+	case a.name == "loss" && share != nil:
+		return description.Phrase(a.name, description.Percent(share[0]))
 	case a.setting || a.inCluster:
-		return phrase(a.name, value)
+		return description.Phrase(a.name, value)
 	}
-	return a.name + " " + spaced(value)
-}
-
-// spaced puts a space between a number and its unit. The space does not break.
-func spaced(value string) string {
-	number := strings.TrimRight(value, "%µuhmns")
-	if _, err := strconv.ParseFloat(number, 64); err != nil || number == value {
-		return value
-	}
-	unit := value[len(number):]
-	if unit == "m" {
-		unit = "min"
-	}
-	return number + "\u00a0" + unit
+	return a.name + " " + description.Spaced(value)
 }
 
 // ticks returns the title of an axis with its unit, and the labels of its values in that unit.
 func (a axis) ticks() (title string, words []string) {
 	title, places := a.name, a.places()
 	if a.setting || a.inCluster {
-		title = cmp.Or(when(a.name == "nodes", "number of nodes"), settingWords[a.name], a.name)
+		title = cmp.Or(when(a.name == "nodes", "number of nodes"), description.Words(a.name)+a.scope())
 	}
 	isDuration := func(value string) bool { d, err := time.ParseDuration(value); return err == nil && d != 0 }
 	isPercent := func(value string) bool { return strings.HasSuffix(value, "%") }
@@ -203,7 +170,7 @@ func (a axis) ticks() (title string, words []string) {
 	for _, place := range places {
 		words = append(words, fmt.Sprintf("%.6g", place*factor))
 	}
-	return label{title, unit}.String(), words
+	return legend.Label{Words: title, Unit: unit}.String(), words
 }
 
 // histories returns those of all runs.

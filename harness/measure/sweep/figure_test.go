@@ -11,7 +11,10 @@ import (
 	"strings"
 	"testing"
 
+	"gossiprpc/harness/history"
+	"gossiprpc/harness/internal/legend"
 	"gossiprpc/harness/measure"
+	"gossiprpc/harness/measure/internal/description"
 	"gossiprpc/harness/tasks"
 )
 
@@ -81,7 +84,7 @@ func TestFigures(t *testing.T) {
 		{
 			"all", "", "", "nodes=4,5 protocol=rr,brr", nodes, 3,
 			"Case 1: one node dies|Case 2: two die at once|Case 3: a node comes back|time in results.txt (s)|" +
-				"brr (Binary Round Robin)|mean of 2 runs (seeds 1 to 2)|95 % confidence interval|heartbeat interval 1 s, " +
+				"brr (Binary Round Robin)|from 2 runs (seeds 1 to 2)|95 % confidence interval|heartbeat interval 1 s, " +
 				"gossip interval 3 s, timeout T_fail 10 s|simulated|steady state|False failures in results.txt: 0 in all runs",
 		},
 		{
@@ -96,13 +99,13 @@ func TestFigures(t *testing.T) {
 		{"single", "", "DEATHS_MISSED verdict_s_mean verdict_s", "nodes=4,5", nodes, 2, "detection time (s)"},
 		{"half", "", "", "protocol=rr,brr", " protocol ", 3, "Script half.txt|detection time (s)|last test case"},
 		{"single", "--protocol=classic --fail=30s", "verdict_s", "cleanup=2,3", "cleanup", 1, "protocol classic, 8 nodes"},
-		{"single", "--nodes=4", "", "", "random seed", 2, "one of 2 runs"},
+		{"single", "--nodes=4", "", "", "random seed", 2, "one of the runs|2 runs (seeds 1 to 2)"},
 		{death, "", "", "fail=5s,1m", "timeout T_fail (s), log scale", 1, " 60 |detection time (s)|0 in all runs"},
 		{
-			oneDeath, "", "verdict_s", "loss=0,10% nodes=4,5 protocol=rr,brr", "message loss (%)", 2,
+			oneDeath, "", "verdict_s", "loss=0,10% nodes=4,5 protocol=rr,brr", "message loss between nodes (%)", 2,
 			"4 nodes| brr |timeout T_fail 8 s",
 		},
-		{"cluster 6 random\nawait settled\ncalm 30s\n", "", "", "nodes=6,7", nodes, 2, "wrong suspicions|traffic per node"},
+		{"cluster 6 random\nawait settled\ncalm 30s\n", "", "", "nodes=6,7", nodes, 2, "observers wrong|traffic per node"},
 	} {
 		figure, _ := plotted(t, c.script, c.flags, c.plot, strings.Fields(c.vary)...)
 		if got := strings.Count(figure, c.x); got != c.panels {
@@ -134,7 +137,7 @@ func TestEachPanelHasItsOwnRuns(t *testing.T) {
 		for k, runs := range l.Runs {
 			p := s.Points[len(runs)]
 			if p.Settings[0] != c.Values[k] || !strings.HasPrefix(l.Name, p.Settings[1]+" ") ||
-				l.Panel != p.script.title()+"\n"+phrase("fail", p.Settings[2]) {
+				l.Panel != p.script.title()+"\n"+description.Phrase("fail", p.Settings[2]) {
 				t.Errorf("%s is drawn at %s, as %s, in %q", s.pairs(p), c.Values[k], l.Name, l.Panel)
 			}
 		}
@@ -163,7 +166,8 @@ func TestAnUnknownMetricIsRefusedAtOnce(t *testing.T) {
 
 func TestEachMetricHasALabel(t *testing.T) {
 	for _, m := range append(metrics(), caseTime) {
-		if l := labels[m.Name]; l.words == "" || strings.HasSuffix(m.Title, ", s") && l.unit != "s" {
+		l := legend.LabelOf(history.Measure{Name: m.Name})
+		if l.Words == "" || strings.HasSuffix(m.Title, ", s") && l.Unit != "s" {
 			t.Errorf("%s has the label %+v", m.Name, l)
 		}
 	}

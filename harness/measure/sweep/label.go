@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/exam"
 	"gossiprpc/harness/scenario"
@@ -35,6 +36,7 @@ func (s *Sweep) checkUse(out io.Writer) error {
 		unused := p.values.Unused()
 		maps.DeleteFunc(inAll, func(name, _ string) bool { return unused[name] == "" })
 	}
+	inAll.Add(!slices.ContainsFunc(s.Points, (*Point).hasRounds), "ALIGN", "these nodes have no gossip rounds")
 	for _, a := range s.axes {
 		if name := a.asVariable(); a.setting && len(a.values) > 1 && inAll[name] != "" {
 			return settings.Wrongf("--vary %s: it has no effect, because %s", a.name, s.settings.Spell(inAll[name]))
@@ -43,6 +45,12 @@ func (s *Sweep) checkUse(out io.Writer) error {
 		}
 	}
 	return s.settings.Note(out, inAll)
+}
+
+// hasRounds reports whether the nodes of a point gossip in rounds, which may be aligned.
+func (p *Point) hasRounds() bool {
+	spec := p.plan.Cluster.Protocol
+	return !spec.Decides() || spec.Style() == protocol.Library
 }
 
 // describeCluster returns the settings of a cluster, in the form of a script's cluster line.

@@ -1,7 +1,6 @@
 package sweep
 
 import (
-	"cmp"
 	"math"
 	"slices"
 	"strings"
@@ -50,45 +49,6 @@ var caseTime = history.Measure{Name: "case_s", Of: func(h history.History) float
 
 // metrics returns all metrics of a sweep.
 func metrics() []history.Measure { return slices.Concat(history.Measures, results) }
-
-// label is the name of a metric in a figure.
-type label struct{ words, unit string }
-
-// labels has the label of each metric, by its name.
-var labels = map[string]label{
-	"first_suspicion_s":          {"time to the first suspicion", "s"},
-	"last_suspicion_s":           {"time until all nodes suspect", "s"},
-	"verdict_s":                  {"detection time", "s"},
-	"first_verdict_s":            {"time to the first verdict", "s"},
-	"deaths_missed":              {"deaths not detected", ""},
-	"return_s":                   {"time until declared alive", "s"},
-	"suspicions_end_s":           {"time until suspicions end", "s"},
-	"false_verdicts_per_hour":    {"false failures per hour", ""},
-	"false_verdicts":             {"false failures in the run", ""},
-	"wrong_suspicion_percent":    {"wrong suspicions", "% of time"},
-	"messages_per_node_s":        {"calls to peers per node", "calls/s"},
-	"bytes_per_node_s":           {"call bodies per node", "bytes/s"},
-	"wire_bytes_per_node_s":      {"traffic per node", "bytes/s"},
-	"processor_ms_per_node_s":    {"CPU time per node", "ms/s"},
-	"memory_mb_per_node":         {"memory per node", "MB"},
-	"healthy_nodes_failed":       {"healthy nodes declared failed", ""},
-	"faulty_node_verdicts":       {"verdicts about a faulty node", ""},
-	"verdict_changes":            {"changes of verdict", ""},
-	"results_txt_s":              {"time in results.txt", "s"},
-	"results_txt_messages":       {"messages in results.txt", ""},
-	"results_txt_false_failures": {"false failures in results.txt", ""},
-	"case_s":                     {"duration of the case", "s"},
-}
-
-// labelOf returns the label of a metric. One that a user's program has added keeps its title.
-func labelOf(m history.Measure) label { return cmp.Or(labels[m.Name], label{words: m.Title}) }
-
-func (l label) String() string {
-	if l.unit == "" {
-		return l.words
-	}
-	return l.words + " (" + l.unit + ")"
-}
 
 // wish is what --plot asks for. The zero value stands for the default.
 type wish struct {

@@ -38,6 +38,7 @@ type Sweep struct {
 	scripts  []script // one, or the three test cases
 	axes     []axis
 	wish     wish
+	leftOut  []string        // protocols that cannot run with the settings, each with the reason
 	given    settings.Values // without the values that vary
 	settings settings.Values // of the first point
 }
@@ -115,7 +116,7 @@ func (s *Sweep) point(ctx context.Context, in settings.Input, values []string) (
 			in = in.With(as, name)
 		case a.setting && a.name == "detector" && both:
 			in = in.With("--detector", rule).With("--phi-threshold", threshold)
-		case a.setting:
+		case a.setting && a.name != alignAxis:
 			in = in.With("--"+a.name, values[i])
 		}
 	}
@@ -128,13 +129,29 @@ func (s *Sweep) point(ctx context.Context, in settings.Input, values []string) (
 	}
 	o, err := tasks.OnBackend(ctx, io.Discard, v)
 	o.Unrecorded, o.Progress = true, scenario.Silent{}
-	return &Point{Point: measure.Point{Settings: values, FirstSeed: v.Seed}, values: v, options: o}, err
+	p := &Point{Point: measure.Point{Settings: values, FirstSeed: v.Seed}, values: v, options: o}
+	return p, cmp.Or(err, s.align(p))
+}
+
+// align applies the point's value of the axis align, if there is one.
+func (s *Sweep) align(p *Point) error {
+	i := slices.IndexFunc(s.axes, func(a axis) bool { return a.setting && a.name == alignAxis })
+	if i < 0 {
+		return nil
+	}
+	aligned, err := readAlign(p.Settings[i])
+	impose := p.options.Adjust
+	p.options.Adjust = func(spec *harness.ClusterSpec) {
+		impose(spec)
+		spec.Aligned = aligned
+	}
+	return err
 }
 
 // Play checks the script with all values, plays all runs, and shows the progress. Real clusters, except those of
 // contestants, run one after the other, because they would slow each other down.
-// Those that do not pass leave their logs in folder. If Play ends
-// early, each point has the runs of its first seeds.
+// Those that do not pass leave their logs in folder, and with RERUN_SEED all runs do. If Play ends early, each point
+// has the runs of its first seeds.
 func (s *Sweep) Play(ctx context.Context, screen *terminal.Screen, folder string) error {
 	if err := s.check(ctx, screen); err != nil {
 		return err
@@ -179,14 +196,18 @@ func (s *Sweep) check(ctx context.Context, screen *terminal.Screen) error {
 		}
 	}
 	screen.Clear()
-	return cmp.Or(s.checkEffects(), s.checkUse(screen))
+	if err := cmp.Or(s.checkEffects(), s.checkUse(screen)); err != nil {
+		return err
+	}
+	s.noteSparedMonitor(screen)
+	return nil
 }
 
 func (p *Point) simulated() bool { return p.options.Backend.Name() == "sim" }
 
 // run plays the i-th run of a point.
 func (s *Sweep) run(ctx context.Context, p *Point, i int) error {
-	o, seed := p.options, p.FirstSeed+uint64(i)
+	o, seed := s.optionsOf(p), p.FirstSeed+uint64(i)
 	o.Variables = p.victims(seed)
 	maps.Copy(o.Variables, p.options.Variables)
 	cluster := new(harness.ClusterSpec)
@@ -206,7 +227,7 @@ func (s *Sweep) run(ctx context.Context, p *Point, i int) error {
 	if err := s.checkLabel(p, *cluster); err != nil {
 		return err
 	}
-	if p.Outcomes[i] = out; passed(out) || p.simulated() {
+	if p.Outcomes[i] = out; !s.reruns() && (passed(out) || p.simulated()) {
 		return os.RemoveAll(out.Folder)
 	}
 	return nil

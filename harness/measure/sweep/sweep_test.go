@@ -83,7 +83,7 @@ func TestAWeakerFaultIsNamed(t *testing.T) {
 			o.Backend = answering{o.Backend}
 		}
 		var out strings.Builder
-		if err := s.task(t.Context(), terminal.On(&out)); err != nil || strings.Count(out.String(), "unplug: here") != want {
+		if err := s.task(t.Context(), terminal.On(&out)); err != nil || strings.Count(out.String(), " unplug:") != want {
 			t.Errorf("error %v; want %d notes about unplug:\n%s", err, want, &out)
 		}
 	}
@@ -91,12 +91,12 @@ func TestAWeakerFaultIsNamed(t *testing.T) {
 
 func TestFiles(t *testing.T) {
 	out, err := run(t, "\ufeff"+strings.ReplaceAll(oneDeath, "\n", "\r\n"), "--repeat=2", "protocol=rr,swim", "loss=0,10%")
-	if err != nil || !strings.Contains(out, "observers wrong, %") || strings.Count(out, "2 of 2") != 4 {
+	if err != nil || !strings.Contains(out, "observers wrong (% of time)") || strings.Count(out, "2 of 2") != 4 {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	means, runs := readTable(t, "measure-mine.csv"), readTable(t, "measure-mine-runs.csv")
 	if len(means) != 1+4 || len(runs) != 1+8 || !slices.Equal(runs[8][:3], []string{"swim", "10%", "2"}) ||
-		len(runs[0]) != 3+len(history.Measures)+21 {
+		len(runs[0]) != 3+len(history.Measures)+23 {
 		t.Errorf("means %q, runs %q", means, runs)
 	}
 	messages := slices.Index(means[0], "messages_per_node_s_mean")

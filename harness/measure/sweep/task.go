@@ -10,11 +10,12 @@ import (
 	"slices"
 	"strings"
 
-	"gossiprpc/harness"
 	"gossiprpc/harness/history"
 	"gossiprpc/harness/internal/legend"
+	"gossiprpc/harness/internal/rerun"
+	"gossiprpc/harness/internal/targets"
 	"gossiprpc/harness/measure"
-	"gossiprpc/harness/tasks"
+	"gossiprpc/harness/measure/internal/description"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/tasks/terminal"
 )
@@ -42,6 +43,9 @@ func RunAndPlot(ctx context.Context, out io.Writer, in settings.Input, name stri
 }
 
 func (s *Sweep) task(ctx context.Context, screen *terminal.Screen) error {
+	if s.reruns() {
+		return s.rerun(ctx, screen)
+	}
 	if err := measure.Prepare(s.settings.Figures); err != nil {
 		return err
 	}
@@ -50,18 +54,40 @@ func (s *Sweep) task(ctx context.Context, screen *terminal.Screen) error {
 		return err
 	}
 	stopped := s.Play(ctx, screen, logs)
-	all := s.histories()
-	if len(all) == 0 {
+	if s.runs() == 0 {
 		return errors.Join(stopped, os.RemoveAll(logs))
 	}
-	shown := s.shown(all)
-	screen.Table(s.table(shown))
-	if meanings := legend.Of(shown); meanings != "" {
-		fmt.Fprint(screen, "\n", screen.Fill(meanings, 2))
+	s.print(screen)
+	err = s.write(screen)
+	if s.printFailures(screen); !slices.ContainsFunc(s.Points, (*Point).leftLogs) {
+		err = errors.Join(err, os.RemoveAll(logs))
 	}
-	fmt.Fprint(screen, "\n", screen.Fill(s.note()+".\n", 0))
-	fmt.Fprint(screen, screen.Fill(s.remarks(all, shown), 0))
-	return errors.Join(stopped, s.write(screen), s.conclude(screen, logs))
+	return errors.Join(stopped, err, s.conclusion())
+}
+
+// rerun plays one seed, and prints where its runs are kept. It leaves the tables and plots of the sweep alone.
+func (s *Sweep) rerun(ctx context.Context, screen *terminal.Screen) error {
+	stopped := s.Play(ctx, screen, s.settings.Runs)
+	if s.runs() == 0 {
+		return stopped
+	}
+	s.print(screen)
+	s.printFailures(screen)
+	for _, p := range s.Points {
+		for _, o := range p.Outcomes {
+			rerun.PrintKept(screen, s.describe(p, o.Seed), o.Folder, o.History)
+		}
+	}
+	return errors.Join(stopped, s.conclusion())
+}
+
+// print prints the description of the runs, the table, and how to read it.
+func (s *Sweep) print(screen *terminal.Screen) {
+	all := s.histories()
+	shown := legend.Labelled(s.shown(all))
+	fmt.Fprint(screen, screen.Bounded().Fill(s.experiment().Text(shown), 0), "\n\n")
+	screen.Table(s.table(shown))
+	fmt.Fprint(screen, "\n", screen.Fill(legend.Of(shown), 2), screen.Fill(s.remarks(all, shown), 0))
 }
 
 // shown returns the metrics of the table. For the three cases together, these are the numbers of the original's
@@ -81,15 +107,9 @@ func (s *Sweep) shown(all measure.Histories) []history.Measure {
 
 // remarks returns what else the reader of the table must know.
 func (s *Sweep) remarks(all measure.Histories, shown []history.Measure) string {
-	text := "Cluster of the first row: " + s.Points[0].describeCluster() + "\n"
-	if !s.judgesDiffer() {
-		text += "Judge: " + s.Points[0].judge() + "\n"
-	}
-	for _, sentence := range []string{s.aboutBegin(), s.aboutVictims(), s.aboutSizes()} {
-		text += when(sentence != "", sentence+"\n")
-	}
+	text := when(s.settings.Repeat > 1, "± gives the 95 % confidence interval of a mean.\n")
 	for _, a := range s.axes {
-		if !a.setting && !a.parameter && !a.inCluster && slices.Contains(varied(), a.name) {
+		if !a.setting && !a.parameter && !a.inCluster && slices.Contains(targets.Varied(), a.name) {
 			text += fmt.Sprintf("%s is the script's $%s, not the setting.\n", a.name, a.variable)
 		}
 	}
@@ -100,11 +120,6 @@ func (s *Sweep) remarks(all measure.Histories, shown []history.Measure) string {
 	for _, p := range s.Points {
 		if !strings.Contains(text, p.defect.Explanation) {
 			text += p.defect.Explanation + "\n"
-		}
-		for _, o := range p.Outcomes {
-			if o.Caveat != "" && !strings.Contains(text, o.Caveat) {
-				text += o.Caveat + "\n"
-			}
 		}
 	}
 	if slices.ContainsFunc(shown, func(m history.Measure) bool { return all.Mean(m.Of).Late > 0 }) {
@@ -117,10 +132,6 @@ func (s *Sweep) remarks(all measure.Histories, shown []history.Measure) string {
 // judge returns who gives the verdicts of a point.
 func (p *Point) judge() string { return history.History{ByNodes: p.plan.Cluster.Alone}.Judge() }
 
-func (s *Sweep) judgesDiffer() bool {
-	return slices.ContainsFunc(s.Points, func(p *Point) bool { return p.judge() != s.Points[0].judge() })
-}
-
 // runs returns how many runs have finished.
 func (s *Sweep) runs() (count int) {
 	for _, p := range s.Points {
@@ -130,11 +141,12 @@ func (s *Sweep) runs() (count int) {
 }
 
 func (s *Sweep) table(shown []history.Measure) terminal.Table {
-	labels := s.names()
-	_, different := s.sortTraits()
-	for _, t := range different {
-		labels = append(labels, t.name)
+	labels, e := s.names(), s.experiment()
+	for i, a := range s.axes {
+		labels[len(labels)-len(s.axes)+i] += a.scope()
 	}
+	different := e.Differing()
+	labels = append(labels, different...)
 	t := terminal.Table{
 		Columns: slices.Concat(terminal.Titled(labels...), measure.Columns(shown), terminal.Titled("passed")),
 		More:    "; a wider window and the CSV files show more",
@@ -142,13 +154,13 @@ func (s *Sweep) table(shown []history.Measure) terminal.Table {
 	if slices.ContainsFunc(s.Points, func(p *Point) bool { return p.defect.Name != "" }) {
 		t.Columns = append(t.Columns, terminal.Column{Title: "defect", Wrap: 11})
 	}
-	for _, p := range s.Points {
+	for i, p := range s.Points {
 		var row []any
 		for _, value := range s.key(p) {
 			row = append(row, value)
 		}
-		for _, t := range different {
-			row = append(row, t.of(p))
+		for _, name := range different {
+			row = append(row, e.Points[i].Settings[name])
 		}
 		row = append(row, p.Means(shown)...)
 		row = append(row, fmt.Sprintf("%d of %d", p.passes(), len(p.Outcomes)))
@@ -160,21 +172,6 @@ func (s *Sweep) table(shown []history.Measure) terminal.Table {
 	return t
 }
 
-// note says how the figures were measured.
-func (s *Sweep) note() string {
-	var backends []string
-	for _, p := range s.Points {
-		backends = append(backends, p.options.Backend.Name())
-	}
-	slices.Sort(backends)
-	v := s.settings
-	runs := fmt.Sprintf("Means over the seeds %d to %d", v.Seed, v.Seed+uint64(v.Repeat)-1)
-	if planned := len(s.Points) * v.Repeat; s.runs() < planned {
-		runs = fmt.Sprintf("Partial: %d of %d runs have finished. Means over the seeds from %d", s.runs(), planned, v.Seed)
-	}
-	return runs + " with 95 % confidence intervals, on " + strings.Join(slices.Compact(backends), " and ")
-}
-
 // extras returns the columns that say how the runs have ended, and what their clusters were.
 func (s *Sweep) extras() []measure.Extra {
 	cluster := func(p int) string { return s.Points[p].describeCluster() }
@@ -183,6 +180,11 @@ func (s *Sweep) extras() []measure.Extra {
 	begun := func(p int) string { return string(s.Points[p].begun()) }
 	backend := func(p int) string { return s.Points[p].options.Backend.Name() }
 	victims := func(p, run int) string { return s.Points[p].victimNames(s.Points[p].FirstSeed + uint64(run)) }
+	lost, commands := make([]string, len(s.Points)), make([]func(uint64) string, len(s.Points))
+	for i, p := range s.Points {
+		lost[i], commands[i] = p.loss().String(), s.command(p)
+	}
+	command := func(p, run int) string { return commands[p](s.Points[p].FirstSeed + uint64(run)) }
 	return slices.Concat([]measure.Extra{
 		{Name: "passed", OfPoint: func(p int) string { return fmt.Sprint(s.Points[p].passes()) }},
 		{Name: "outcome", OfRun: func(p, run int) string { return string(s.Points[p].Outcomes[run].Verdict) }},
@@ -194,6 +196,11 @@ func (s *Sweep) extras() []measure.Extra {
 		{Name: "begun", OfPoint: begun, OfRun: func(p, _ int) string { return begun(p) }, Last: true},
 		{Name: "ran_on", OfPoint: backend, OfRun: func(p, _ int) string { return backend(p) }, Last: true},
 		{Name: "drawn_victims", OfRun: victims, Last: true},
+		{
+			Name: description.LossColumn, OfPoint: func(p int) string { return lost[p] },
+			OfRun: func(p, _ int) string { return lost[p] }, Last: true,
+		},
+		{Name: rerun.Column, OfRun: command, Last: true},
 	})
 }
 
@@ -226,7 +233,7 @@ func (s *Sweep) recipe() []string {
 	if begin := s.Points[0].options.Begin; s.settings.Begin == "" && begin != "" {
 		first += " --begin=" + string(begin)
 	}
-	lines := []string{first + " (first row)"}
+	lines := append([]string{first + " (first row)"}, s.experiment().Recipe(s.shown(s.histories()))...)
 	for _, p := range s.Points {
 		lines = append(lines, fmt.Sprintf("%scluster %s; %s", s.prefix(p), p.describeCluster(),
 			settings.Tuning(p.values.Choice)))
@@ -235,38 +242,4 @@ func (s *Sweep) recipe() []string {
 		lines = append(lines, "script:", string(script.text))
 	}
 	return lines
-}
-
-// conclude prints for each point why its first run that did not pass has not, and returns an error if there is such
-// a run. It removes the folder with the logs unless a real cluster has left some.
-func (s *Sweep) conclude(screen *terminal.Screen, logs string) error {
-	count, kept := map[harness.Verdict]int{}, false
-	for _, p := range s.Points {
-		others := slices.DeleteFunc(slices.Clone(p.Outcomes), passed)
-		for _, o := range others {
-			count[o.Verdict]++
-		}
-		if len(others) == 0 {
-			continue
-		}
-		o := others[0]
-		text := fmt.Sprintf("%s: %s: %s", s.describe(p, o.Seed), tasks.PaintVerdict(screen, o.Verdict), o.Reasons[0])
-		if !p.simulated() {
-			text, kept = text+"; see "+o.Folder, true
-		}
-		fmt.Fprintln(screen, screen.Fill(text, 4))
-	}
-	if !kept {
-		if err := os.RemoveAll(logs); err != nil {
-			return err
-		}
-	}
-	const counted = "; the table includes what was measured until they ended"
-	switch runs, others := s.runs(), count[harness.Fail]+count[harness.Unknown]; {
-	case count[harness.Fail] > 0:
-		return tasks.Failed("%d of %d runs did not pass"+counted, others, runs)
-	case others > 0:
-		return tasks.Unknown("%d of %d runs have no clear result"+counted, others, runs)
-	}
-	return nil
 }

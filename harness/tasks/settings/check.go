@@ -54,6 +54,9 @@ func (in *allFields) complete() error {
 		return in.refuse("KEY", "")
 	}
 	in.overruled = Reasons{}
+	if in.RerunSeed > 0 {
+		in.Seed, in.Repeat = in.RerunSeed, 1
+	}
 	if err := cmp.Or(in.chooseSeeds(), in.chooseIntervals(), in.chooseDetector()); err != nil {
 		return err
 	}

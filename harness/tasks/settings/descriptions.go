@@ -47,7 +47,8 @@ var descriptions = map[string]string{
 
 	"DEATH": "How a killed node dies: crash (calls to it are refused) or power (its machine is gone too, so calls " +
 		"time out).",
-	"LOSS":         "Fraction of messages that the network drops, such as 0.1 or 10%. Range: ${loss}.",
+	"LOSS": "Fraction of the messages between nodes that are lost, such as 0.1 or 10%. The monitor's links lose none. " +
+		"Range: ${loss}.",
 	"SERVERS_LOSS": "Fraction of messages dropped to and from the monitor, for advice on one protocol. Range: ${loss}.",
 	"SLOW":         "Fraction of the nodes that often stall for 5 s, in compare's condition 'slow'.",
 	"DELAY":        "One-way delay of simulated messages: ${delay}.",
@@ -56,9 +57,11 @@ var descriptions = map[string]string{
 		"hang, loss (of messages), slow (nodes), pause (for 5 s), blip (network down for 2 s), lossy (one node " +
 		"drops messages), deaf (one node receives nothing), link (one dead link).",
 	"REPEAT": "Number of runs to average for each result.",
-	"CALM":   "How long to measure the running cluster before the first node is killed.",
-	"SIZES":  "Cluster sizes that the figures targets measure, such as 8,32.",
-	"CASES":  "Test cases that figures:real runs, such as 1,3.",
+	"RERUN_SEED": "Run only this seed, and keep the run's folder for open and replay. Writes no CSV files and no plots. " +
+		"The column 'command' of NAME-runs.csv has the whole command for each run.",
+	"CALM":  "How long to measure the running cluster before the first node is killed.",
+	"SIZES": "Cluster sizes that the figures targets measure, such as 8,32.",
+	"CASES": "Test cases that figures:real runs, such as 1,3.",
 
 	"WITHIN":       "Longest acceptable time from a node's death until it is declared failed.",
 	"FALSE_ALARMS": "How many false failures (a running node is declared failed) the cluster may have in a week.",
@@ -102,13 +105,27 @@ var ownHelp = map[string]map[string]flagHelp{
 		},
 		"PROFILE": {byDefault: "lan for the Go library, and original for the other detectors"},
 		"REPEAT":  {byDefault: "10, or 3 with real processes"},
-		"CALM":    {byDefault: "3m, or 20s with real processes"},
-		"AGREE":   {description: "Add a row in which gossip nodes decide by vote, without a monitor."},
-		"LOSS":    {description: "Fraction of messages dropped in the condition 'loss', such as 10%. Range: ${loss}."},
+		"CALM": {
+			description: "How long to measure the running cluster before the first node is killed. Range: 1s or more, " +
+				"or 0s to measure no rates.",
+			byDefault: "3m, or 20s with real processes",
+		},
+		"AGREE": {description: "Add a row in which gossip nodes decide by vote, without a monitor."},
+		"LOSS": {
+			description: "Fraction of the messages that are lost in the condition 'loss', such as 10%. The simulator " +
+				"also drops those to and from the monitor, and real backends only those between nodes. Range: ${loss}.",
+		},
 	},
-	"gossiprpc advise": {"MONITOR": {byDefault: "try both"}},
-	"demo":             {"MONITOR": {byDefault: "on"}},
-	"lab":              {"MONITOR": {byDefault: "on"}, "NODES": {description: "Number of nodes. Range: 4 to 64."}},
+	"measure": {"RUNS": {description: "Folder for the runs that RERUN_SEED keeps."}},
+	"gossiprpc advise": {
+		"MONITOR": {byDefault: "try both"},
+		"LOSS": {
+			description: "Fraction of the messages that are lost, such as 0.1 or 10%. For advice on one protocol, it " +
+				"applies only between nodes. Range: ${loss}.",
+		},
+	},
+	"demo": {"MONITOR": {byDefault: "on"}},
+	"lab":  {"MONITOR": {byDefault: "on"}, "NODES": {description: "Number of nodes. Range: 4 to 64."}},
 	"chaos": {
 		"PROTOCOL": allGossip, "NODE": onlyLibrary,
 		"SEED": {description: "Try only this seed.", byDefault: "all of SEEDS"},

@@ -88,7 +88,8 @@ func (s setting) read(in *allFields, text string) bool {
 	default:
 		panic("no reader for the setting " + s.Name)
 	}
-	return text != "" && err == nil && (s.Tag.Get("range") == "" || within(field, s.Tag.Get("range")))
+	off := field.IsZero() && slices.Contains(strings.Fields(in.target.MayBeZero), s.variable())
+	return text != "" && err == nil && (off || s.Tag.Get("range") == "" || within(field, s.Tag.Get("range")))
 }
 
 // within reports whether a number, or each in a list, is in a range such as "0.01 to 100" or "1s or more".

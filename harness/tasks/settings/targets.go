@@ -19,7 +19,7 @@ type target struct {
 // restricted lists the settings that a target parses only if they are among its flags. All targets parse the others,
 // and refuse invalid values.
 var restricted = strings.Fields("AGREE MONITOR KEY DEATH SLOW DELAY WITHIN FALSE_ALARMS BYTES EFFORT " +
-	"CONDITIONS TOGETHER PROFILE KEEP_CLUSTER PYTHON_NODES")
+	"CONDITIONS TOGETHER PROFILE KEEP_CLUSTER PYTHON_NODES RERUN_SEED")
 
 func targetNamed(name string) target {
 	t, declared := targets.Named(name)

@@ -83,6 +83,8 @@ func (v Values) Unused() Reasons {
 		r.Add(!slices.Contains(on, v.Backend) && (v.Backend != "" || on[0] != "docker"), only.setting,
 			"only BACKEND="+oneOf(on)+" uses it")
 	}
+	r.Add(v.RerunSeed > 0, "SEED REPEAT FIGURES", "RERUN_SEED runs one seed, and writes no tables")
+	r.Add(v.RerunSeed == 0 && v.target.name == "measure", "RUNS", "only RERUN_SEED keeps runs there")
 	if v.target.Detectors == targets.ByArguments {
 		return r
 	}

@@ -56,6 +56,8 @@ type Values struct {
 	Sizes   []int  `unset:"depends on the plot" range:"4 to 10000" want:"numbers of nodes"`
 	Cases   []int  `default:"1" range:"1 to 3" want:"numbers of test cases"`
 
+	RerunSeed uint64 `unset:"none" range:"1 or more" want:"a whole number"`
+
 	Loss        float64 `type:"loss" default:"0.05" want:"a fraction of messages, ${loss}"`
 	ServersLoss float64 `type:"loss" default:"0" want:"a fraction of messages, ${loss}"`
 	Slow        float64 `type:"loss" default:"0.25" range:"0 to 0.5" want:"a fraction of the nodes"`

@@ -99,7 +99,7 @@ func (t Table) render(window int, colours bool) string {
 		if spare.Spare == 0 {
 			return before + t.records(rest, window)
 		}
-		left = append(left, spare.Title)
+		left = append(left, strings.ReplaceAll(spare.Title, "\n", " "))
 		shown = slices.DeleteFunc(shown, func(c column) bool { return c == spare })
 	}
 	if len(left) > 0 {

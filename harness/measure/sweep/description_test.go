@@ -35,7 +35,8 @@ func TestRowsDifferOnlyInWhatTheTableNames(t *testing.T) {
 	const text = "cluster $NODES $PROTOCOL\nawait $BEGIN within 1ms\n"
 	axes := strings.Fields("nodes=4,33 nodes=4,129 protocol=random,brr protocol=brr,swim,library heartbeat=100ms,1s " +
 		"gossip=1s,3s fail=5s,20s loss=0,10% delay=1ms,50ms freshness=arrival,emission detector=timeout,phi " +
-		"agree=off,on monitor=on,off speed=1,5 death=crash,power begin=joined,settled")
+		"agree=off,on monitor=on,off speed=1,5 death=crash,power begin=joined,settled " +
+		"profile=original,lan align=on,off")
 	tried := 0
 	for i, first := range axes {
 		for _, second := range axes[i+1:] {
@@ -46,7 +47,7 @@ func TestRowsDifferOnlyInWhatTheTableNames(t *testing.T) {
 			tried++
 			var named []string
 			for _, c := range s.table(nil).Columns {
-				named = append(named, c.Title)
+				named = append(named, strings.TrimSuffix(c.Title, " between nodes"))
 			}
 			for _, p := range s.Points[1:] {
 				for name, value := range actual(p) {
@@ -90,6 +91,35 @@ func TestAllRowsBeginAlike(t *testing.T) {
 		unasked := c.want == scenario.JustJoined && !strings.Contains(c.flags, "--begin")
 		if strings.Contains(out.String(), "--begin settled waits") != unasked {
 			t.Errorf("%+v: printed %q", c, &out)
+		}
+	}
+}
+
+func TestProfileAndAlignVary(t *testing.T) {
+	for _, c := range []struct{ script, vary, want string }{
+		{"cluster 4 rr fail=8s", "profile=original,lan", "fail=10s fail=2s"},
+		{"cluster 4 rr", "align=on,off", "align=true align=false"},
+		{"cluster 4 rr align=false", "align=true,false", "align=true align=false"},
+		{"cluster 4 rr align=$ALIGN", "align=true,false", "align=true align=false"},
+		// A script's own variable keeps its meaning.
+		{"cluster 4 rr\nsleep $PROFILE", "profile=1s,2s", "fail=10s fail=10s"},
+		{"cluster 4 rr\nsleep $ALIGN", "align=1s,2s", "align=true align=true"},
+	} {
+		if out, err := run(t, c.script+"\nsleep 1s\n", "--repeat=1", c.vary); err != nil {
+			t.Fatalf("%q, %s: %v\n%s", c.script, c.vary, err, out)
+		}
+		got := column(t, "measure-mine-runs.csv", "cluster")
+		if !slices.EqualFunc(got, strings.Fields(c.want), strings.Contains) {
+			t.Errorf("%q, %s: clusters %q, want %s", c.script, c.vary, got, c.want)
+		}
+	}
+	for _, c := range []struct{ cluster, vary, want string }{
+		{"rr", "align=yes,no", "--vary align=yes: want on or off"},
+		{"rr", "profile=lan,wan", "--profile=wan: want original or lan"},
+		{"swim", "align=on,off", "these nodes have no gossip rounds"},
+	} {
+		if _, err := run(t, "cluster 4 "+c.cluster+"\n", "--repeat=1", c.vary); !strings.Contains(fmt.Sprint(err), c.want) {
+			t.Errorf("%s, %s: %v, want %s", c.cluster, c.vary, err, c.want)
 		}
 	}
 }

@@ -1,0 +1,68 @@
+package compare
+
+import (
+	"context"
+	"errors"
+	"io"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"gossiprpc/harness/history"
+	"gossiprpc/harness/measure"
+	"gossiprpc/harness/tasks/settings"
+	"gossiprpc/harness/tasks/terminal"
+)
+
+// TestInterrupted presses Ctrl-C in the fourth run of the second contestant.
+func TestInterrupted(t *testing.T) {
+	folder := t.TempDir()
+	flags := strings.Fields("--nodes=4 --calm=1s --conditions=crash --agree=off --repeat=5 --figures=" + folder)
+	v, err := settings.From(flags).Plan("compare")
+	chosen, errNames := Choose([]string{"random", "rr", "brr", "scrr"})
+	under, errUnder := conditions(v)
+	if err := errors.Join(err, errNames, errUnder); err != nil {
+		t.Fatal(err)
+	}
+	c := contest{Values: v, contestants: chosen, unknown: new(bool), setAside: func() error { return nil }}
+	r := results{backend: "sim"}
+	for _, of := range chosen {
+		r.entries = append(r.entries, c.entries(of, under)...)
+	}
+	ctx, press := context.WithCancel(t.Context())
+	defer press()
+	r.entries[1].Play = func(ctx context.Context, trial measure.Trial) (history.History, error) {
+		if trial.Seed == 4 {
+			press()
+		}
+		return trial.Simulate(ctx)
+	}
+	jobs := jobsOf(r.entries)
+	for i := range jobs {
+		jobs[i].Weight = 1
+	}
+	if err := measure.WorkLimited(ctx, terminal.On(io.Discard), "", jobs, 1); !errors.Is(err, context.Canceled) {
+		t.Fatal(err)
+	}
+	var out strings.Builder
+	if err := c.report(terminal.On(&out), r); err != nil {
+		t.Fatal(err)
+	}
+	texts := map[string]string{"the output": out.String()}
+	for _, file := range []string{"compare-4.svg", "compare-4-how.txt"} {
+		text, err := os.ReadFile(filepath.Join(folder, file))
+		if err != nil {
+			t.Fatal(err)
+		}
+		texts[file] = regexp.MustCompile(`<[^>]*>`).ReplaceAllString(string(text), " ")
+	}
+	const want = "Partial: 8 of 20 runs have finished. Each result comes from 5 runs (random), 3 runs (rr) or 0 runs " +
+		"(all others), with seeds from 1."
+	for where, text := range texts {
+		if text = strings.Join(strings.Fields(text), " "); !strings.Contains(text, want) {
+			t.Errorf("%s lacks %q:\n%s", where, want, text)
+		}
+	}
+}

@@ -1,0 +1,156 @@
+package sweep
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/choice"
+	"gossiprpc/harness/measure/internal/description"
+)
+
+// experiment describes the runs that have finished.
+func (s *Sweep) experiment() description.Experiment {
+	e := description.Experiment{FirstSeed: s.settings.Seed, Planned: s.settings.Repeat, LeftOut: s.leftOut}
+	for _, p := range s.Points {
+		point := description.Point{Settings: s.settingsOf(p), Loss: p.loss(), Runs: p.Histories}
+		if len(s.scripts) > 1 {
+			point.Labels = []string{"case " + p.script.name()}
+		}
+		for i, a := range s.axes {
+			point.Labels = append(point.Labels, a.phrase(p.Settings[i]))
+		}
+		for _, o := range p.Outcomes {
+			if o.Verdict == harness.Fail {
+				point.Failed++
+			} else if !passed(o) {
+				point.Unknown++
+			}
+		}
+		e.Points = append(e.Points, point)
+	}
+	e.Labelled = slices.DeleteFunc(description.Names(), func(name string) bool { return !s.labels(name, e.Points) })
+	e.Remarks = append([]string{s.aboutVictims(), s.aboutSizes()}, s.aboutNodes()...)
+	if s.runsLine("expect rules") && slices.ContainsFunc(s.Points, s.skipsRules) {
+		e.LeftOut = append(slices.Clip(e.LeftOut), `the script's check "expect rules"`)
+	}
+	return e
+}
+
+// settingsOf returns the settings with which a point really runs.
+func (s *Sweep) settingsOf(p *Point) description.Settings {
+	c, v := p.plan.Cluster, p.values
+	all := description.Of(c, v.Choice.Runs != choice.Folder, p.options.Backend.Name(), v)
+	switch all["protocol"] = c.Protocol.Name; {
+	case slices.ContainsFunc(s.axes, func(a axis) bool { return a.parameter }):
+		all["protocol"] = s.given.Choice.Base() // the labels have the parameters that vary
+	case v.Given("PROTOCOL") || v.Foreign():
+		all["protocol"] = v.Choice.Base()
+	}
+	if !v.Foreign() {
+		all["freshness"], all["align"] = c.Freshness.String(), onOff(c.Aligned)
+		all["detector"] = strings.ReplaceAll(c.Detector.String(), " ", ":")
+		all["agree"] = when(!c.Alone, onOff(c.Agree)) // without a monitor, the judge says it
+	}
+	all["judge"], all["begin"] = p.judge(), string(p.begun())
+	all["key"], all["tls"] = onOff(c.Key != ""), onOff(c.TLS)
+	all["death"], all["loss"] = cmp.Or(v.Death, "crash"), description.Percent(p.options.Loss)
+	all["node"] = when(v.Choice.Runs == choice.Command, v.Choice.Source+" (mix "+v.Mix+")")
+	return all
+}
+
+// suffixes has the part of a detector's name that gives a setting another value than its usual one.
+var suffixes = map[string]string{"freshness": "+emission", "detector": "+phi", "agree": "+agree"}
+
+// labels reports whether the values of an axis say which value a setting has. described has the points of the sweep.
+func (s *Sweep) labels(name string, described []description.Point) bool {
+	for i, a := range s.axes {
+		repeats, spells := true, suffixes[name] != "" && !s.given.Given("PHI_THRESHOLD")
+		for k, p := range s.Points {
+			repeats = repeats && described[k].Settings[name] == p.Settings[i]
+			spells = spells && strings.Contains(p.Settings[i], suffixes[name]) == described[k].Settings.IsUnusual(name)
+		}
+		switch {
+		case a.name == name && (a.setting || a.inCluster),
+			a.inCluster && repeats,
+			a.name == "phi-threshold" && name == "detector" && !s.sets("protocol"),
+			a.name == "protocol" && spells:
+			return true
+		}
+	}
+	return false
+}
+
+// loss returns the links on which the setting or the script drops messages.
+func (p *Point) loss() description.Loss {
+	l := description.Loss{Peers: p.options.Loss > 0}
+	drops := func(share string) bool { value, err := harness.ParseLoss(share); return err == nil && value > 0 }
+	for _, line := range p.plan.Lines {
+		switch words := append(strings.Fields(line), "", "", "", ""); {
+		case words[0] == "loss" && drops(words[1]):
+			l.Peers, l.Single = l.Peers || words[2] == "", l.Single || words[2] != ""
+		case words[0] == "network" && words[2] == "lose" && drops(words[3]):
+			l.Peers, l.Servers = l.Peers || words[1] == "peers", l.Servers || words[1] == "servers"
+		}
+	}
+	return l
+}
+
+// noteSparedMonitor warns if loss harms the rows without a monitor more than those with one.
+func (s *Sweep) noteSparedMonitor(out io.Writer) {
+	spared := func(p *Point) bool { return !p.plan.Cluster.Alone && p.loss() == description.Loss{Peers: true} }
+	exposed := func(p *Point) bool { return p.plan.Cluster.Alone && p.loss().Peers }
+	if slices.ContainsFunc(s.Points, spared) && slices.ContainsFunc(s.Points, exposed) {
+		fmt.Fprintln(out, "note: the monitor's links are spared from the loss, which favours the rows with a monitor; "+
+			`in the simulator, a line such as "network servers lose 10%" in the script drops its messages too`)
+	}
+}
+
+// aboutVictims says how the built-in test cases choose the nodes that die.
+func (s *Sweep) aboutVictims() string {
+	return when(s.scripts[0].isCase(), "Each run's seed chooses which nodes die.")
+}
+
+// mostFullReports is the size of the largest cluster whose nodes report as the original's do.
+const mostFullReports = 64
+
+// aboutSizes explains the step that a line may have where the nodes change their way of reporting.
+func (s *Sweep) aboutSizes() string {
+	large := func(p *Point) bool { return p.plan.Cluster.Nodes > mostFullReports && !p.plan.Cluster.Alone }
+	small := func(p *Point) bool { return p.plan.Cluster.Nodes <= mostFullReports }
+	return when(slices.ContainsFunc(s.Points, large) && slices.ContainsFunc(s.Points, small),
+		fmt.Sprintf("Above %d nodes, the nodes send fewer and shorter reports.", mostFullReports))
+}
+
+// aboutNodes names other systems with their versions, defects of the user's detectors, and faults that the backend has
+// injected only in a weaker form.
+func (s *Sweep) aboutNodes() (all []string) {
+	add := func(sentence string) {
+		if sentence != "" && !slices.Contains(all, sentence) {
+			all = append(all, sentence)
+		}
+	}
+	for _, p := range s.Points {
+		if foreign, ok := p.options.Backend.(harness.Foreign); ok {
+			system, _ := foreign.System()
+			add(p.values.Choice.Base() + " is " + system + ".")
+		}
+		add(when(p.defect.Name != "", p.plan.Cluster.Protocol.Name+" has a defect: "+p.defect.Name+"."))
+		for _, o := range p.Outcomes {
+			add(when(o.Caveat != "", strings.TrimSuffix(o.Caveat, ".")+"."))
+		}
+	}
+	return all
+}
+
+func when(applies bool, value string) string {
+	if applies {
+		return value
+	}
+	return ""
+}
+
+func onOff(on bool) string { return cmp.Or(when(on, "on"), "off") }

@@ -1,0 +1,55 @@
+package sweep
+
+import (
+	"context"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/internal/rerun"
+	"gossiprpc/harness/scenario"
+)
+
+// command returns the command line that repeats each run of a point.
+func (s *Sweep) command(p *Point) func(seed uint64) string {
+	flags, arguments := rerun.OfExperiment(p.values), []string{"measure", p.script.argument}
+	for i, a := range s.axes {
+		if a.variable == "" && a.name != alignAxis {
+			continue // the point's settings have it
+		}
+		arguments = append(arguments, "--vary="+a.name+"="+p.Settings[i])
+		if a.setting {
+			delete(flags, a.asVariable())
+		}
+	}
+	// A row may owe its protocol and its beginning to the other rows: see giveWay and beginAlike.
+	if p.options.Protocol != p.values.Choice.Base() {
+		flags["PROTOCOL"] = p.options.Protocol
+	}
+	if p.values.Begin == "" && p.options.Begin != "" {
+		flags["BEGIN"] = string(p.options.Begin)
+	}
+	return flags.BySeed(arguments...)
+}
+
+// reruns reports whether the user wants the runs of one seed kept, instead of tables.
+func (s *Sweep) reruns() bool { return s.settings.RerunSeed > 0 }
+
+// skipsRules reports whether the runs of a point ignore "expect rules". That check needs flight records, which a sweep
+// does not write. A simulated run skips it also when it is kept, so that it has the outcome of its row.
+func (s *Sweep) skipsRules(p *Point) bool { return !s.reruns() || p.simulated() }
+
+// optionsOf returns the options for the runs of a point.
+func (s *Sweep) optionsOf(p *Point) scenario.Options {
+	o := p.options
+	if o.Unrecorded = s.skipsRules(p); o.Unrecorded && s.reruns() {
+		o.Backend = recording{o.Backend}
+	}
+	return o
+}
+
+// recording is a backend that writes flight records, although the script's checks assume that there are none.
+type recording struct{ harness.Backend }
+
+func (b recording) Start(ctx context.Context, s harness.ClusterSpec) (harness.Cluster, error) {
+	s.Unrecorded = false
+	return b.Backend.Start(ctx, s)
+}
