@@ -170,7 +170,11 @@ var rooms = []room{
 		"harness harness/history harness/internal/targets harness/tasks/hint harness/tasks/settings harness/tasks/start",
 		"", false,
 	},
-	{"harness/internal/syntax", "internal/plaintext", "github.com/rogpeppe/go-internal", false},
+	{
+		"harness/internal/syntax",
+		"gossipnode/protocol harness harness/internal/timeline internal/plaintext monitor/testcase",
+		"github.com/rogpeppe/go-internal", false,
+	},
 	{"internal/flagtable", "internal/command internal/config", "*", false},
 	{"harness/internal/legend", "harness/history", "", false},
 	{"harness/internal/junit", "", "", false},
@@ -196,7 +200,7 @@ var rooms = []room{
 		"gossipnode/detector gossipnode/door/textbook gossipnode/protocol gossipnode/swim harness " +
 			"harness/choice harness/exam harness/history harness/internal/audit harness/internal/rules " +
 			"harness/internal/syntax harness/internal/timeline harness/sim harness/tasks/terminal " +
-			"harness/watch/replay internal/gossip internal/machine internal/plaintext monitor/testcase",
+			"harness/watch/replay internal/gossip internal/plaintext monitor/testcase",
 		"github.com/rogpeppe/go-internal", false,
 	},
 	{"harness/backend/authority", "internal/gossip", "", false},
@@ -263,8 +267,8 @@ var rooms = []room{
 	{
 		"harness/sim",
 		"gossipnode/agreement gossipnode/detector gossipnode/process gossipnode/protocol gossipnode/swim harness " +
-			"harness/history internal/consensus internal/gossip internal/machine internal/recording internal/wire/size " +
-			"monitor/core monitor/testcase provider/registry",
+			"harness/history harness/internal/timeline internal/consensus internal/gossip internal/machine " +
+			"internal/recording internal/wire/size monitor/core monitor/testcase provider/registry",
 		"", false,
 	},
 	{
@@ -289,13 +293,14 @@ var rooms = []room{
 	{
 		"harness/sim/steered",
 		"gossipnode/protocol harness harness/internal/story harness/scenario harness/sim harness/sim/shown " +
-			"harness/watch/replay internal/viewer",
+			"harness/internal/syntax harness/internal/timeline harness/watch/replay internal/viewer",
 		"", false,
 	},
 	{
 		"harness/faults",
 		"gossipnode/agreement gossipnode/detector gossipnode/protocol harness harness/scenario harness/sim " +
-			"internal/consensus internal/gossip internal/machine monitor/testcase",
+			"harness/internal/syntax harness/internal/timeline internal/consensus internal/gossip internal/machine " +
+			"monitor/testcase",
 		"", false,
 	},
 	{

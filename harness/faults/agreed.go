@@ -60,7 +60,7 @@ func (t *truth) excuseAmongNodes(s sim.Step, about string, members []string) sce
 	}
 	// The side of a partition that has at least half of the members may declare the others failed.
 	majority := func(p split) bool {
-		here := func(name string) bool { return p.side(name) == p.side(s.Name) }
+		here := func(name string) bool { return p.Side(name) == p.Side(s.Name) }
 		return !here(about) && t.world.Elapsed()-p.ended < t.excusing() && 2*share(here) >= len(members)
 	}
 	// A node may accuse the other one if it could not call it, or if it has no time to hear answers.
@@ -77,7 +77,7 @@ func (t *truth) excuseAmongNodes(s sim.Step, about string, members []string) sce
 		return WasSlow
 	case t.lately(peersLossy, ""):
 		return PeersLossy
-	case slices.ContainsFunc(t.splits, majority),
+	case majority(split{t.state, lasting}), slices.ContainsFunc(t.splits, majority),
 		t.lately(unreached, pair(s.Name, about)) && 2*share(accuses) >= len(members):
 		return WasCutOff
 	}

@@ -132,10 +132,10 @@ func (l *ledger) update() {
 	}
 	l.note(peersLossy, "", severe(l.world.Peers()))
 	l.note(flooded, "", false)
-	side, cutPeers := l.split().side, map[string]bool{}
+	side, cutPeers := l.state.Side, map[string]bool{}
 	for _, a := range l.nodes {
 		for _, b := range l.nodes {
-			cut := l.cuts[[2]string{a, b}] || l.cuts[[2]string{b, a}] || l.broken[[2]string{a, b}]
+			cut := l.link(a, b).Cut || l.link(b, a).Cut || l.broken(a, b)
 			cutPeers[a], cutPeers[b] = cutPeers[a] || cut, cutPeers[b] || cut
 			l.note(unreached, pair(a, b), cut)
 			l.note(parted, pair(a, b), side(a) != side(b))
@@ -148,8 +148,8 @@ func (l *ledger) update() {
 		l.note(down, n, !l.runs(n))
 		l.note(restarted, n, false)
 		l.note(erased, n, false)
-		l.note(slowed, n, l.slow[n] > 0)
-		l.note(unheard, n, !servers || !l.reports(n) || !l.linked(n, harness.Provider) || l.slow[n] > 0)
+		l.note(slowed, n, l.state.Work(n) > 0)
+		l.note(unheard, n, !servers || !l.reports(n) || !l.linked(n, harness.Provider) || l.state.Work(n) > 0)
 		l.note(offMonitor, n, !l.linked(n, harness.Monitor) && !beyond)
 		l.note(cutOff, n, beyond || cutPeers[n])
 	}

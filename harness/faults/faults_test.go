@@ -193,11 +193,11 @@ func TestBadLines(t *testing.T) {
 		"kill":             "lacks an argument",
 		"kill node9":       `"node9" is not a process`,
 		"partition a,b":    `"a" is not a process`,
-		"mend node1":       "want two processes or none",
+		"mend node1":       "want FROM TO",
 		"sleep fail":       "not a duration",
 		"await joined":     "within D",
 		"await dead node1": "within D",
-		"rekey":            "not a word of virtual time",
+		"rekey":            "it needs real processes",
 	} {
 		_, err := played(t, "rr", line).Outcome()
 		if err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "line 2") {
@@ -262,6 +262,39 @@ func TestUnsentHeartbeats(t *testing.T) {
 		}
 		if why := l.excuse("node1"); why != want {
 			t.Errorf("a heartbeat every %v: node1 is excused by %q, want %q", gap, why, want)
+		}
+	}
+}
+
+// Plans are read like scripts, so two ways to write an action leave the same world.
+func TestPlansHaveTheCommandsOfScripts(t *testing.T) {
+	for line, same := range map[string]string{
+		"kill node1 node2":                 "kill node1..node2",
+		"kill node1":                       "interrupt NODE1",
+		"pause node3; pause node4":         "pause node3,newest",
+		"cut node1 node2; cut node1 node3": "cut node1 node2,node3",
+		"slow node1 3s; slow node2 3s":     "slow node1,node2 gossip",
+		"cut node1 node2":                  "cut node1 node2; loss 50% from node1; mend from node1",
+	} {
+		describe := func(lines string) (text string) {
+			p := played(t, "rr", lines)
+			if _, err := p.Outcome(); err != nil {
+				t.Fatal(err)
+			}
+			w, truth := p.World(), p.truth
+			for _, a := range w.Nodes() {
+				text += fmt.Sprintln(a, w.Running(a), w.Paused(a), truth.state.Work(a), truth.calm)
+				for _, b := range w.Nodes() {
+					if w.Calls(a, b) != truth.calls(a, b) {
+						t.Errorf("%s: world and ledger differ about the calls from %s to %s", lines, a, b)
+					}
+					text += fmt.Sprintln(a, b, w.Calls(a, b))
+				}
+			}
+			return text
+		}
+		if want, got := describe(line), describe(same); got != want {
+			t.Errorf("%s gives\n%s\n%s gives\n%s", line, want, same, got)
 		}
 	}
 }

@@ -3,26 +3,23 @@ package faults
 import (
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/timeline"
 	"gossiprpc/harness/sim"
 )
 
-// ledger records the faults that are in force, and when each node was last troubled.
+// ledger records when each node was last troubled. It takes the faults that are in force from a [timeline.State].
 type ledger struct {
 	world      *sim.World
 	parameters protocol.Parameters
 	patience   Patience
-	nodes      []string
+	state      timeline.State
+	nodes      []string // the same as state.Nodes
 
-	cuts   map[[2]string]bool
-	broken map[[2]string]bool       // the calls of one node to another fail, or many of them
-	splits []split                  // all partitions so far; the last one is in force
-	slow   map[string]time.Duration // a node's time for each event
-	skew   map[string]time.Duration // how far a node's clock was moved
+	splits []split // the partitions that are over
 	last   map[troubled]time.Duration
 
 	declared map[string]time.Duration // when a node last declared another one failed: see pair
@@ -31,91 +28,63 @@ type ledger struct {
 	calm  bool          // the last acts were deaths in a cluster that had recovered from all faults
 }
 
-// split is a partition. Without groups, all processes are on one side.
+// split is the state during a partition, and the time at which that partition ended.
 type split struct {
-	groups [][]string
-	ended  time.Duration
+	timeline.State
+	ended time.Duration
 }
 
 // lasting is the end of a fault that is still in force.
 const lasting time.Duration = math.MaxInt64
 
-func (s split) side(name string) int {
-	return slices.IndexFunc(s.groups, func(g []string) bool { return slices.Contains(g, name) })
-}
-
 func newLedger(w *sim.World, patience Patience) *ledger {
-	return &ledger{
-		world: w, parameters: w.Config().Parameters, patience: patience, nodes: w.Nodes(), acted: lasting,
-		cuts: map[[2]string]bool{}, broken: map[[2]string]bool{}, splits: []split{{ended: lasting}},
-		slow: map[string]time.Duration{}, skew: map[string]time.Duration{}, last: map[troubled]time.Duration{},
-		declared: map[string]time.Duration{},
+	l := &ledger{
+		world: w, parameters: w.Config().Parameters, patience: patience, acted: lasting,
+		last: map[troubled]time.Duration{}, declared: map[string]time.Duration{},
 	}
+	l.apply(timeline.Action{Verb: timeline.Start, Processes: append(w.Nodes(), harness.Monitor, harness.Provider)})
+	return l
 }
 
-// acts notes that a word is about to change the cluster.
-func (l *ledger) acts(word string) {
+// acts notes that an action is about to change the cluster.
+func (l *ledger) acts(verb timeline.Verb) {
 	if l.steady() != 0 {
 		l.calm = l.steady() >= l.patience.Verdicts && l.undisturbed() && l.whole()
 	}
-	l.calm = l.calm && (word == "kill" || word == "unplug")
+	l.calm = l.calm && (verb == timeline.Kill || verb == timeline.Unplug || verb == timeline.Interrupt)
 	l.acted = l.world.Elapsed()
 }
 
 // steady returns the time since the last act. It is negative until the cluster has joined.
 func (l *ledger) steady() time.Duration { return l.world.Elapsed() - l.acted }
 
-// part notes a partition, which replaces the last one.
-func (l *ledger) part(groups [][]string) {
-	l.splits[len(l.splits)-1].ended = l.world.Elapsed()
-	l.splits = append(l.splits, split{groups, lasting})
-}
-
-func (l *ledger) split() split { return l.splits[len(l.splits)-1] }
-
-// simulated notes a word that only virtual time has.
-func (l *ledger) simulated(word string, args []string) (err error) {
-	var d time.Duration
-	switch {
-	case word == "mend" && len(args) == 0:
-		l.part(nil)
-	case word == "mend":
-		delete(l.cuts, [2]string(args))
-	case word == "calls":
-		for from := range strings.SplitSeq(args[0], ",") {
-			for to := range strings.SplitSeq(args[1], ",") {
-				l.breaks(from, to, args[2] != "pass")
-			}
-		}
-	case word == "ghosts":
+// apply notes an action that has changed the cluster.
+func (l *ledger) apply(a timeline.Action) {
+	switch a.Verb {
+	case timeline.Partition, timeline.Reunite, timeline.Heal:
+		l.splits = append(l.splits, split{l.state, l.world.Elapsed()})
+	case timeline.Ghosts:
 		l.note(flooded, "", true)
-	case word == "slow":
-		l.slow[args[0]], err = time.ParseDuration(args[1])
-	case word == "clock":
-		d, err = time.ParseDuration(args[1])
-		l.skew[args[0]] += d
 	}
-	return err
+	l.state.Apply(a)
+	l.nodes = l.state.Nodes
 }
 
-// breaks notes whether the calls of one node to another fail.
-func (l *ledger) breaks(from, to string, broken bool) {
-	if link := [2]string{from, to}; broken && from != to {
-		l.broken[link] = true
-	} else {
-		delete(l.broken, link)
-	}
+func (l *ledger) link(from, to string) timeline.LinkFault {
+	return l.state.Links[harness.Link{From: from, To: to}]
+}
+
+// broken reports whether the calls of one node to another fail, or many of them. A loss also hits the answers.
+func (l *ledger) broken(from, to string) bool {
+	there := l.link(from, to)
+	return there.Calls != "" || there.Loss > 0 || l.link(to, from).Loss > 0
 }
 
 // whole reports whether no link is cut or broken.
-func (l *ledger) whole() bool {
-	return len(l.cuts) == 0 && len(l.broken) == 0 && l.split().groups == nil
-}
+func (l *ledger) whole() bool { return len(l.state.Links) == 0 && l.state.Groups == nil }
 
 // calls reports whether the calls of one node reach another, and their answers come back.
-func (l *ledger) calls(from, to string) bool {
-	return l.linked(from, to) && !l.broken[[2]string{from, to}]
-}
+func (l *ledger) calls(from, to string) bool { return l.linked(from, to) && !l.broken(from, to) }
 
 // healthy returns running nodes that can all call each other. It leaves out the node with the most bad links, again
 // and again.
@@ -169,7 +138,7 @@ func (l *ledger) runs(name string) bool {
 
 // open reports whether messages get from one process to another.
 func (l *ledger) open(from, to string) bool {
-	return l.split().side(from) == l.split().side(to) && !l.cuts[[2]string{from, to}]
+	return l.state.Side(from) == l.state.Side(to) && !l.link(from, to).Cut
 }
 
 // linked reports whether two processes can call each other.
@@ -187,8 +156,13 @@ func (l *ledger) serversLossy() bool { return lossy(l.world.Servers(), l.world.C
 
 // undisturbed reports whether deaths, cuts and a partition are the only faults in force.
 func (l *ledger) undisturbed() bool {
-	disturbed := func(n string) bool { return l.world.Paused(n) || l.slow[n] > 0 || l.skew[n] != 0 }
-	return !l.peersLossy() && !l.serversLossy() && len(l.broken) == 0 && !slices.ContainsFunc(l.nodes, disturbed)
+	for _, fault := range l.state.Links {
+		if fault.Calls != "" || fault.Loss > 0 {
+			return false
+		}
+	}
+	disturbed := func(n string) bool { return l.world.Paused(n) || l.state.Work(n) > 0 || l.state.Skew(n) != 0 }
+	return !l.peersLossy() && !l.serversLossy() && !slices.ContainsFunc(l.nodes, disturbed)
 }
 
 // gossipWorks reports whether some peer must hear each running node by now.

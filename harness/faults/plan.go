@@ -27,7 +27,7 @@ import (
 type Plan struct {
 	Setup
 	Patience Patience `json:"patience"`
-	// Lines name each process in full and state durations as Go does. Only sleep, await and converge take time.
+	// Lines has actions, and the commands sleep, await and converge. These three state durations as Go does.
 	Lines []string `json:"lines"`
 }
 

@@ -10,6 +10,8 @@ import (
 
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/syntax"
+	"gossiprpc/harness/internal/timeline"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
 )
@@ -115,7 +117,7 @@ func (p *Player) do(line string) error {
 func (p *Player) allow() {
 	t := p.truth
 	for _, name := range t.nodes {
-		hidden := !t.alive(name) || t.slow[name] > 0 || t.serversLossy() || p.world.Config().Alone && !t.agrees()
+		hidden := !t.alive(name) || t.state.Work(name) > 0 || t.serversLossy() || p.world.Config().Alone && !t.agrees()
 		if hidden && p.world.Running(name) && !slices.Contains(p.allowed, name) {
 			p.allowed = append(p.allowed, name)
 			fmt.Fprintln(&p.script, "allow dead", name)
@@ -123,78 +125,19 @@ func (p *Player) allow() {
 	}
 }
 
-// act changes the world, and tells the truth what the world does not show.
+// act carries out a line that takes no time.
 func (p *Player) act(word string, args []string) error {
-	w, t := p.world, p.truth
-	t.acts(word)
-	if do, ok := map[string]func(...string){
-		"kill": w.Kill, "unplug": w.Unplug, "restart": w.Restart, "pause": w.Pause, "resume": w.Resume,
-	}[word]; ok {
-		return p.with(args, do)
-	}
-	switch word {
-	case "add":
-		t.nodes = append(t.nodes, w.Join())
-	case "cut":
-		return p.with(args, func(ends ...string) {
-			w.Cut(ends[0], ends[1])
-			t.cuts[[2]string(ends)] = true
-		})
-	case "partition":
-		var groups [][]string
-		for _, arg := range args {
-			groups = append(groups, strings.Split(arg, ","))
-		}
-		return p.with(slices.Concat(groups...), func(...string) {
-			w.Partition(groups...)
-			t.part(groups)
-		})
-	case "loss":
-		if len(args) == 3 {
-			return p.loseSome(args[0], args[1] == "from", args[2])
-		}
-		return scenario.Simulate(w, "network", []string{"peers", "lose", args[0]})
-	case "heal":
-		w.Heal()
-		t.part(nil)
-		clear(t.cuts)
-		clear(t.broken)
-	default:
-		if err := scenario.Simulate(w, word, args); err != nil {
-			return err
-		}
-		return t.simulated(word, args)
-	}
-	return nil
-}
-
-// loseSome loses a share of the messages from a node, or to it, until the cluster heals.
-func (p *Player) loseSome(text string, from bool, node string) error {
-	share, err := harness.ParseLoss(text)
+	t := p.truth
+	names := syntax.Names{State: &t.state, InPlan: true}
+	a, err := names.Action(word, args, syntax.Durations{Speed: 1, Timing: p.plan.Timing})
 	if err != nil {
 		return err
 	}
-	return p.with([]string{node}, func(...string) {
-		for _, peer := range p.truth.nodes {
-			if from {
-				p.world.Drop(node, peer, share)
-			} else {
-				p.world.Drop(peer, node, share)
-			}
-			p.truth.breaks(node, peer, true)
-			p.truth.breaks(peer, node, true)
-		}
-	})
-}
-
-// with calls do if all names are those of processes.
-func (p *Player) with(names []string, do func(...string)) error {
-	for _, name := range names {
-		if !scenario.IsProcess(p.world, name) {
-			return fmt.Errorf("%q is not a process of this cluster", name)
-		}
+	t.acts(a.Verb)
+	if err := p.world.Apply(a); err != nil {
+		return err
 	}
-	do(names...)
+	t.apply(a)
 	return nil
 }
 
@@ -227,7 +170,7 @@ func (p *Player) wait(word string, args []string) error {
 		if !p.world.AwaitJoined(within) {
 			t.fail(Joins, "not joined within %v", within)
 		}
-		t.acts(word)
+		t.acts(timeline.Start) // the start ends here
 	case "await results":
 		if !t.ended && !p.pass(within-t.steady(), func() bool { return t.ended }) {
 			t.fail(Ends, "no case has ended %v after the last act", within)

@@ -9,6 +9,7 @@ import (
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/timeline"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/consensus"
@@ -77,7 +78,7 @@ func (t *truth) fail(invariant, format string, args ...any) {
 func (t *truth) typed(args []string) {
 	t.ended = false
 	if len(args) == 2 && args[0] == "forget" {
-		t.acts(args[0])
+		t.acts(timeline.Menu)
 		t.forgotten[args[1]] = true
 		t.note(unheard, args[1], true)
 		t.note(erased, args[1], true)

@@ -5,6 +5,7 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/syntax"
 	"gossiprpc/harness/internal/timeline"
 	"gossiprpc/monitor/testcase"
 )
@@ -18,8 +19,8 @@ type bounds struct {
 }
 
 // durations returns a parser for the script's durations, with the present value of "bound".
-func (b *bounds) durations() durations {
-	return durations{speed: b.plan.options.Speed, timing: b.plan.spec.Timing, bound: b.current()}
+func (b *bounds) durations() syntax.Durations {
+	return syntax.Durations{Speed: b.plan.options.Speed, Timing: b.plan.spec.Timing, Bound: b.current()}
 }
 
 // current returns the value of "bound" in a script.

@@ -25,7 +25,7 @@ func newChecks(s shared, p *poller, m *metrics) *checks {
 
 // allow runs the command "allow dead".
 func (c *checks) allow(l line) error {
-	nodes, err := c.names.nodesOnly(l.args[1:])
+	nodes, err := c.names.Nodes(l.args[1:])
 	if err == nil {
 		c.falseFailures.allow(nodes)
 	}
@@ -34,7 +34,7 @@ func (c *checks) allow(l line) error {
 
 // faulty allows any verdict about some nodes, and has the metrics count those verdicts separately.
 func (c *checks) faulty(l line) error {
-	nodes, err := c.names.nodesOnly(l.args)
+	nodes, err := c.names.Nodes(l.args)
 	if err == nil {
 		c.falseFailures.allow(nodes)
 		c.metrics.markFaulty(nodes)

@@ -9,8 +9,6 @@ import (
 	"gossiprpc/harness/internal/timeline"
 )
 
-var awaitWords = []string{"joined", "settled", "results", "dead", "alive", "menu"}
-
 func (c *checks) await(l line) error {
 	what, bounds := l.args[0], c.bounds
 	if what == "results" {
@@ -35,7 +33,7 @@ func (c *checks) await(l line) error {
 	case "settled":
 		err = c.joining.awaitSettled(within)
 	default:
-		return fmt.Errorf("unknown word %q after await, want one of %s", what, strings.Join(awaitWords, ", "))
+		return fmt.Errorf("unknown word %q after await", what)
 	}
 	if err == nil {
 		c.metrics.joined()

@@ -5,10 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/syntax"
 	"gossiprpc/harness/internal/timeline"
 	"gossiprpc/monitor/testcase"
 )
@@ -99,7 +99,7 @@ func (c *caseChecker) accept(got CaseResult, row *Awaited, written timeline.Obse
 	past := c.then.timeline
 	start := cmp.Or(past.CaseStart(n), past.LastCase(), past.First()) // the web UI can start a case too
 	cause := past.CauseOfCase(start, got.Victims, got.Case == int(testcase.Revival))
-	c.row, c.arrival, c.strictest = row, arrival{written, originOf(cause)}, mostSpan
+	c.row, c.arrival, c.strictest = row, arrival{written, originOf(cause)}, syntax.MaxSpan
 	var kept bool
 	if got.Measured, kept = c.arrival.within(row.Within); kept { // otherwise the row counts from a later command
 		row.Took, row.From, c.strictest = got.Measured, "", row.Within
@@ -110,7 +110,7 @@ func (c *caseChecker) accept(got CaseResult, row *Awaited, written timeline.Obse
 		got.Bound += past.LastOnNodes().CountsFrom.Sub(cause.CountsFrom)
 		row.Nodes, row.Alive = cause.Nodes, cause.Returns
 		got.Act, got.Acted, got.AtRest = cause.String(), cause.Nodes, cause.WasSettled
-		got.Found, _ = t.FirstHeld(cause, timeline.Noticed(cause)).Within(cause.CountsFrom, mostSpan)
+		got.Found, _ = t.FirstHeld(cause, timeline.Noticed(cause)).Within(cause.CountsFrom, syntax.MaxSpan)
 	}
 	if !slices.ContainsFunc(got.Victims, func(n string) bool { return slices.Contains(got.Acted, n) }) {
 		row.Nodes = nil // the last action was about other nodes
@@ -172,7 +172,7 @@ func (c *caseChecker) expect(what string, args []string) error {
 		}
 		return nil
 	case "victims":
-		nodes, err := c.names.nodesOnly(args)
+		nodes, err := c.names.Nodes(args)
 		if err == nil && !slices.Equal(nodes, last.Victims) {
 			return unmetf("victims: expected %s, got %s", orNone(nodes), orNone(last.Victims))
 		}
@@ -180,7 +180,7 @@ func (c *caseChecker) expect(what string, args []string) error {
 	case "within":
 		return c.expectWithin(last, args)
 	}
-	return fmt.Errorf("unknown word %q after expect, want one of %s", what, strings.Join(expectWords, ", "))
+	return fmt.Errorf("unknown word %q after expect", what)
 }
 
 // expectWithin checks the time from the kill or restart to the latest result, and puts the limit into the result's row.
@@ -189,8 +189,8 @@ func (c *caseChecker) expectWithin(last *CaseResult, args []string) error {
 		return errors.New("within: want one duration, such as 20s or bound")
 	}
 	parser := c.bounds.durations()
-	parser.bound = last.Bound
-	limit, err := parser.parse(args[0])
+	parser.Bound = last.Bound
+	limit, err := parser.Parse(args[0])
 	if err != nil {
 		return err
 	}

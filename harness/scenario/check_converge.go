@@ -18,7 +18,7 @@ func (c *verdictChecker) converge(args []string) error {
 	var spans [2]time.Duration
 	for i, arg := range args[1:] {
 		var err error
-		if spans[i], err = c.bounds.durations().parse(arg); err != nil {
+		if spans[i], err = c.bounds.durations().Parse(arg); err != nil {
 			return err
 		}
 	}
@@ -47,16 +47,17 @@ func (c *verdictChecker) untrueVerdicts() (string, error) {
 	alive := t.Nodes(func(n string) bool { return t.Up(n) && !losesMonitor(t.State(), n) })
 	dead := t.Nodes(func(n string) bool { return t.HasEnded(n) && t.Verdicts().Known[n] })
 	text, _ := c.differs(alive, true) // the text includes the error
-	if text == "" && len(alive) > 0 && t.State().Side(harness.Monitor) == 0 {
+	if text == "" && len(alive) > 0 {
 		text, _ = c.differs(dead, false)
 	}
 	return text, c.ctx.Err()
 }
 
-// losesMonitor reports whether a node's link to or from the monitor is cut or lossy.
+// losesMonitor reports whether a partition, a cut or a loss is between a node and the monitor.
 func losesMonitor(s *timeline.State, node string) bool {
-	to, from := s.Links[harness.Link{From: node, To: harness.Monitor}], s.Links[harness.Link{From: harness.Monitor, To: node}]
-	return to != timeline.LinkFault{} || from != timeline.LinkFault{}
+	_, to := s.Links[harness.Link{From: node, To: harness.Monitor}]
+	_, from := s.Links[harness.Link{From: harness.Monitor, To: node}]
+	return to || from || s.Side(node) != s.Side(harness.Monitor)
 }
 
 // untrueViews describes the first wrong opinion of a running node.

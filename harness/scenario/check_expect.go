@@ -10,11 +10,6 @@ import (
 	"gossiprpc/harness/history"
 )
 
-var expectWords = []string{
-	"case", "nodes", "victims", "within", "false-failures", "false-suspicions", "disputed",
-	"results", "dead", "alive", "observers-wrong", "gossip", "figures", "rules",
-}
-
 // expect runs a line that checks something at once.
 func (c *checks) expect(l line) error {
 	what, rest := l.args[0], l.args[1:]

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"gossiprpc/harness/internal/syntax"
 	"gossiprpc/harness/internal/timeline"
 )
 
@@ -24,7 +25,7 @@ func (l limit) or(otherwise time.Duration) time.Duration {
 }
 
 // cutLimit removes "within D" from the end of a line's arguments.
-func cutLimit(args []string, parser durations) (rest []string, _ limit, _ error) {
+func cutLimit(args []string, parser syntax.Durations) (rest []string, _ limit, _ error) {
 	i := slices.Index(args, "within")
 	if i < 0 {
 		return args, limit{}, nil
@@ -33,7 +34,7 @@ func cutLimit(args []string, parser durations) (rest []string, _ limit, _ error)
 		return nil, limit{}, errors.New(
 			`"within" must be followed by one duration at the end of the line, such as: within 30s`)
 	}
-	d, err := parser.parse(args[i+1])
+	d, err := parser.Parse(args[i+1])
 	return args[:i], limit{d: d, given: true}, err
 }
 

@@ -29,7 +29,7 @@ func stateWord(alive bool) string {
 }
 
 func (c *verdictChecker) await(limit time.Duration, alive bool, args []string) error {
-	nodes, err := c.names.nodesOnly(args)
+	nodes, err := c.names.Nodes(args)
 	if err != nil {
 		return err
 	}
@@ -61,7 +61,7 @@ func (c *verdictChecker) await(limit time.Duration, alive bool, args []string) e
 }
 
 func (c *verdictChecker) expect(alive bool, args []string) error {
-	names, err := c.names.nodesOnly(args)
+	names, err := c.names.Nodes(args)
 	if err != nil {
 		return err
 	}

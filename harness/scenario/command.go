@@ -7,27 +7,66 @@ import (
 	"strings"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/syntax"
 	"gossiprpc/harness/internal/timeline"
-	"gossiprpc/monitor/testcase"
 )
 
 // commands carries out the lines that act on the cluster, and records them in the timeline. It has no state.
 type commands struct {
 	shared
 	poller *poller
-	idle   bool
 }
 
-// act records the action of a line, and calls do to carry it out.
+// run carries out a line whose command is an action.
+func (c *commands) run(l line) error {
+	a, err := c.names.Action(l.name, l.args, c.bounds.durations())
+	if err != nil {
+		return err
+	}
+	if syntax.Lookup(l.name).Has(syntax.SimOnly) {
+		return c.simulate(l, a)
+	}
+	if len(a.Processes) > 0 { // earlier verdicts must be judged by the state before the action
+		if err := c.poller.poll(); err != nil {
+			return err
+		}
+	}
+	switch a.Verb {
+	case timeline.Kill:
+		return c.kill(l, a)
+	case timeline.Unplug:
+		return c.unplug(l, a)
+	case timeline.Interrupt:
+		return c.signal(l, a, c.cluster.Interrupt)
+	case timeline.Pause:
+		return c.signal(l, a, c.unlessDead(c.cluster.Pause))
+	case timeline.Resume:
+		return c.signal(l, a, c.unlessDead(c.cluster.Resume))
+	case timeline.Restart:
+		return c.restart(l, a)
+	case timeline.Add:
+		return c.add(a)
+	case timeline.Partition, timeline.Reunite:
+		return c.partition(l, a)
+	case timeline.Heal:
+		return c.heal(a)
+	case timeline.Menu:
+		return c.menu(l, a)
+	case timeline.Rekey:
+		return c.rekey(a)
+	}
+	return c.changeLinks(l, a)
+}
+
+// act records an action, and calls do to carry it out.
 //
 // If the action takes nodes down or brings them back, limits count from its beginning, so that no detection time is
 // too short. After any other action they count from its end.
-func (c *commands) act(l line, a timeline.Action, do func() error) error {
-	a.Command = l.String()
+func (c *commands) act(a timeline.Action, do func() error) (err error) {
 	c.poller.pollOutput() // a result that is there already must not count as an effect of this action
 	step := c.timeline.Begin(c.cluster.Now(), a)
-	var err error
-	if c.idle = step.Idle; !step.Idle || len(a.Processes) > 0 {
+	// After these verbs, a backend expects the nodes to hear of each other anew.
+	if !step.Idle || a.Verb != timeline.Partition && a.Verb != timeline.Reunite && a.Verb != timeline.Cut {
 		err = do()
 	}
 	switch now := c.cluster.Now(); {
@@ -42,11 +81,7 @@ func (c *commands) act(l line, a timeline.Action, do func() error) error {
 }
 
 // menu types a line at the monitor's menu. It replaces the names of nodes by their addresses, which the menu expects.
-func (c *commands) menu(l line) error {
-	a := timeline.Action{Verb: timeline.Menu, Text: strings.Join(l.args, " ")}
-	if kind, ok := testcase.Lookup(a.Text); ok {
-		a.Case = int(kind)
-	}
+func (c *commands) menu(l line, a timeline.Action) error {
 	words := slices.Clone(l.args)
 	for i, w := range words {
 		if c.timeline.State().IsNode(w) {
@@ -54,11 +89,11 @@ func (c *commands) menu(l line) error {
 		}
 	}
 	c.log.remark("menu: %s", a.Text)
-	return prefixed(l.String(), c.act(l, a, func() error { return c.cluster.Menu(c.ctx, strings.Join(words, " ")) }))
+	return prefixed(l.String(), c.act(a, func() error { return c.cluster.Menu(c.ctx, strings.Join(words, " ")) }))
 }
 
 // rekey changes the cluster's key. The verdicts are watched meanwhile, as in every wait.
-func (c *commands) rekey(l line) error {
+func (c *commands) rekey(a timeline.Action) error {
 	locked, ok := c.cluster.(harness.Locked)
 	switch {
 	case c.plan.spec.Key == "":
@@ -67,7 +102,7 @@ func (c *commands) rekey(l line) error {
 		return fmt.Errorf("rekey: %w: its clusters keep their key", harness.ErrUnsupported)
 	}
 	c.log.say("change the cluster's key")
-	err := c.act(l, timeline.Action{Verb: timeline.Other}, func() error {
+	err := c.act(a, func() error {
 		return locked.ChangeKey(c.ctx, func(what string, done func() (bool, string, error)) error {
 			return c.poller.until(what, c.bounds.joining(), done)
 		})

@@ -7,20 +7,21 @@ import (
 	"strings"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/syntax"
 	"gossiprpc/harness/internal/timeline"
 )
 
-// runMachines spreads the nodes over machines. Before the cluster line it is a request to the backend.
-func runMachines(r *run, l line) error {
-	n, err := machineNumber(l.args[0])
+// spreadNodes spreads the nodes over machines. Before the cluster line it is a request to the backend.
+func (r *run) spreadNodes(l line) error {
+	n, err := syntax.MachineNumber(l.args[0])
 	switch {
 	case err != nil:
 		return fmt.Errorf("machines %s: %w", l.args[0], err)
 	case r.cluster == nil:
 		r.plan.machines = n
 		return nil
-	case r.names.machines != nil:
-		return fmt.Errorf("machines %d: the nodes are on %s already", n, plural(len(r.names.machines), machineWord))
+	case r.names.Machines != nil:
+		return fmt.Errorf("machines %d: the nodes are on %s already", n, plural(len(r.names.Machines), syntax.MachineWord))
 	}
 	if err := checkSpread(n, r.timeline.Size()); err != nil {
 		return err
@@ -36,13 +37,13 @@ func (c *commands) place(wanted int) (err error) {
 			return fmt.Errorf("find out which machine runs which node: %w", err)
 		}
 	}
-	first := c.names.machines == nil
-	if err := c.names.place(computers, wanted); err != nil || c.names.machines == nil {
+	first := c.names.Machines == nil
+	if err := c.names.place(computers, wanted); err != nil || c.names.Machines == nil {
 		return err
 	}
-	c.timeline.Reach(c.cluster.Now(), timeline.Placed, c.names.machines)
+	c.timeline.Reach(c.cluster.Now(), timeline.Placed, c.names.Machines)
 	if first {
-		c.log.say("%s", describeMachines(c.names.machines))
+		c.log.say("%s", describeMachines(c.names.Machines))
 	}
 	return nil
 }
@@ -53,8 +54,8 @@ const mostListed = 16
 func describeMachines(all []harness.Machine) string {
 	parts := make([]string, len(all))
 	for i, m := range all {
-		parts[i] = fmt.Sprintf("%s %d", machineWord, i+1)
-		if m.Name != machineWord+strconv.Itoa(i+1) {
+		parts[i] = fmt.Sprintf("%s %d", syntax.MachineWord, i+1)
+		if m.Name != syntax.MachineWord+strconv.Itoa(i+1) {
 			parts[i] += " (" + m.Name + ")"
 		}
 		if len(m.Nodes) <= mostListed {
@@ -69,7 +70,7 @@ func describeMachines(all []harness.Machine) string {
 // describe returns the names of processes for people. Machines that the script has named come first.
 func describe(args, names []string) string {
 	text := strings.Join(names, " ")
-	if slices.ContainsFunc(splitNames(args), func(name string) bool { return strings.HasPrefix(name, machineWord) }) {
+	if slices.ContainsFunc(syntax.SplitNames(args), func(name string) bool { return strings.HasPrefix(name, syntax.MachineWord) }) {
 		return strings.Join(args, " ") + ": " + text
 	}
 	return text

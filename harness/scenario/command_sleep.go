@@ -35,7 +35,7 @@ func (s *sleeper) sleep(l line) error {
 }
 
 func (s *sleeper) sleepFor(duration string) error {
-	d, err := s.bounds.durations().parse(duration)
+	d, err := s.bounds.durations().Parse(duration)
 	if err != nil {
 		return err
 	}

@@ -22,7 +22,7 @@ func (c *commands) recordStart(l line) error {
 	err := c.poller.reachMonitor()
 	c.timeline.End(c.cluster.Now(), c.cluster.Now())
 	if loss := c.plan.options.Loss; err == nil && loss > 0 {
-		err = c.loss(line{"loss", []string{strconv.FormatFloat(loss, 'g', -1, 64)}})
+		err = c.run(line{"loss", []string{strconv.FormatFloat(loss, 'g', -1, 64)}})
 	}
 	if err != nil {
 		return err
@@ -37,19 +37,14 @@ func (c *commands) allProcesses() []string {
 	return slices.Concat(c.cluster.Nodes(), []string{harness.Monitor, harness.Provider})
 }
 
-func (c *commands) restart(l line) error {
-	names, err := c.targets(l.args)
-	if err != nil {
-		return err
-	}
-	began := c.cluster.Now()
+func (c *commands) restart(l line, a timeline.Action) (err error) {
+	names, began := a.Processes, c.cluster.Now()
 	if healing, ok := c.cluster.(harness.SelfHealing); ok {
 		if began, err = c.awaitReturn(healing, names); err != nil {
 			return err
 		}
 	}
 	c.log.say("restart %s", describe(l.args, names))
-	a := timeline.Action{Verb: timeline.Restart, Command: l.String(), Processes: names}
 	step := c.timeline.Begin(c.cluster.Now(), a)
 	if err := c.cluster.Restart(c.pollMeanwhile(names), names...); err != nil {
 		c.timeline.Undo(c.cluster.Now(), step.Nodes...)
@@ -60,22 +55,18 @@ func (c *commands) restart(l line) error {
 }
 
 // add starts one more node.
-func (c *commands) add(l line) error {
+func (c *commands) add(a timeline.Action) error {
 	growing, ok := c.cluster.(harness.Growing)
 	if !ok {
 		return fmt.Errorf("add: %w: its clusters cannot grow", harness.ErrUnsupported)
 	}
-	if err := c.poller.poll(); err != nil {
-		return err
-	}
-	name := fmt.Sprintf("node%d", c.timeline.Size()+1)
+	name := a.Processes[0]
 	c.log.say("add %s", name)
-	a := timeline.Action{Verb: timeline.Add, Command: l.String(), Processes: []string{name}}
 	step := c.timeline.Begin(c.cluster.Now(), a)
 	err := growing.Add(c.pollMeanwhile(step.Nodes))
 	var created []string
 	if slices.Contains(c.cluster.Nodes(), name) { // also after an error, so that the node can be restarted
-		created = step.Nodes
+		created = a.Processes
 		c.names.add(name, c.cluster.Address(name))
 		err = errors.Join(err, c.place(c.names.wanted))
 	}

@@ -112,7 +112,7 @@ func TestAPartitionIsTheSameWhicheverSideIsNamed(t *testing.T) {
 		}
 		start := []string{"cluster 6 " + d.protocol(), "await settled"}
 		end := []string{
-			d.oneOf("sleep 40s", "await dead node1"+d.limit(), "converge monitor 30s 10s", "add; sleep 70s",
+			d.oneOf("sleep 40s", "await dead node1"+d.limit(), "converge monitor 30s 10s",
 				"menu 1; await results"+d.limit(), "sleep 70s; expect alive others"),
 			d.oneOf("heal", "mend"), "await alive others" + d.limit(),
 		}
@@ -123,7 +123,7 @@ func TestAPartitionIsTheSameWhicheverSideIsNamed(t *testing.T) {
 }
 
 var (
-	repeatable   = regexp.MustCompile(`^(kill|unplug|interrupt|leave|pause|resume|heal|mend|loss|calls|cut) `)
+	repeatable   = regexp.MustCompile(`^(kill|unplug|interrupt|leave|pause|resume|heal|mend|loss|calls|cut|slow|distance|network) `)
 	networkFault = regexp.MustCompile(`partition|cut|loss|calls`)
 	notAnAction  = regexp.MustCompile(`^(await|expect|allow|sleep|menu) `)
 	timedAwait   = regexp.MustCompile(`^(await (?:dead|alive|results)[ a-z0-9]*?)(?: within .*)?$`)
@@ -136,7 +136,10 @@ func TestACommandThatChangesNothingChangesNoResult(t *testing.T) {
 		plain = []string{"cluster 6 " + d.protocol() + alone, "await settled", "sleep random"}
 		other = []string{plain[0], plain[1], "heal", plain[2]}
 		episode, lastAction := c.Episode(d.Rand), ""
-		idle := []string{"resume node6", "calls node6 node1 pass", "mend node6 node1"}
+		idle := []string{
+			"resume node6", "calls node6 node1 pass", "mend node6 node1", "slow node6 0s", "clock node6 0s",
+			"distance node1 node6 0s", "network servers lose 0",
+		}
 		if text := joinLines(episode); !networkFault.MatchString(text) {
 			idle = append(idle, "heal", "mend", "loss 0", "mend to node1")
 		}
@@ -208,6 +211,9 @@ func TestMeaning(t *testing.T) {
 		{"kill node8; converge monitor 10s 60s", "has not declared node8 failed after 10.0 s"},
 		{"allow dead node8; loss 100% from node8; converge monitor 10s 60s", "pass: "},
 		{"kill node8; menu 1; await results within 30s", "pass: "},
+		{"partition node1..node8; converge monitor 1m 10s; heal; await alive node1..node8", "pass: "},
+		{"partition node1..node8; add; await alive node9; sleep 3m; heal; await alive node1..node9", "pass: "},
+		{"partition monitor,node1..node6; add; sleep 1m; expect alive others; heal; await alive node9", "pass: "},
 		{"await joined within 5m", "pass: "},
 	} {
 		if got := lastRow(inSim(t, 1, "cluster 8 brr; await settled; "+c.script)); !strings.Contains(got, c.want) {

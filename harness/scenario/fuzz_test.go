@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/internal/syntax"
 )
 
 // FuzzScript checks that each script is either translated, always in the same way, or
@@ -44,7 +45,7 @@ func FuzzScript(f *testing.F) {
 	})
 }
 
-// FuzzSpan checks that a duration is either refused or between 0 and mostSpan.
+// FuzzSpan checks that a duration is either refused or between 0 and syntax.MaxSpan.
 func FuzzSpan(f *testing.F) {
 	for _, text := range []string{
 		"20s", "2*fail+gossip", "bound", "-1*fail", "NaN*fail", "Inf*bound", "1e300*gossip", "9223372036s+9223372036s",
@@ -52,9 +53,9 @@ func FuzzSpan(f *testing.F) {
 	} {
 		f.Add(text)
 	}
-	s := durations{speed: 0.01, timing: protocol.DefaultTiming(), bound: time.Minute}
+	s := syntax.Durations{Speed: 0.01, Timing: protocol.DefaultTiming(), Bound: time.Minute}
 	f.Fuzz(func(t *testing.T, text string) {
-		if d, err := s.parse(text); err == nil && (d < 0 || d > mostSpan) {
+		if d, err := s.Parse(text); err == nil && (d < 0 || d > syntax.MaxSpan) {
 			t.Errorf("%q is %v", text, d)
 		}
 	})

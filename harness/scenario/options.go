@@ -10,6 +10,7 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/choice"
+	"gossiprpc/harness/internal/syntax"
 )
 
 // Options say how to run a script.
@@ -122,8 +123,9 @@ func (o Options) Holds(condition string) bool {
 	case "loss":
 		// On local, a proxy drops single messages, and cannot find their boundaries in an encrypted stream.
 		return (o.Key == "" || o.Backend.Name() != "local") && harness.Can(o.Backend, condition)
-	case "partition", "cut", "unplug":
-		return harness.Can(o.Backend, condition)
+	}
+	if c := syntax.Lookup(condition); c.Has(syntax.IsCondition) {
+		return harness.Can(o.Backend, string(c.Verb))
 	}
 	return condition == o.Backend.Name()
 }

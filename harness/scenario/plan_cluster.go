@@ -104,9 +104,9 @@ func (p *plan) readCluster(args []string, dir string) error {
 }
 
 // durations returns a parser for the durations that are read before the cluster starts.
-func (p *plan) durations() durations {
+func (p *plan) durations() syntax.Durations {
 	o := p.options
-	return durations{speed: o.Speed, timing: o.Timing.Or(protocol.DefaultTiming()).Scaled(o.Speed)}
+	return syntax.Durations{Speed: o.Speed, Timing: o.Timing.Or(protocol.DefaultTiming()).Scaled(o.Speed)}
 }
 
 func (p *plan) readOption(spec *harness.ClusterSpec, arg string) error {
@@ -117,11 +117,11 @@ func (p *plan) readOption(spec *harness.ClusterSpec, arg string) error {
 	var err error
 	switch name {
 	case "heartbeat":
-		spec.Timing.Heartbeat, err = p.durations().parse(value)
+		spec.Timing.Heartbeat, err = p.durations().Parse(value)
 	case "gossip":
-		spec.Timing.Gossip, err = p.durations().parse(value)
+		spec.Timing.Gossip, err = p.durations().Parse(value)
 	case "fail":
-		spec.Timing.Fail, err = p.durations().parse(value)
+		spec.Timing.Fail, err = p.durations().Parse(value)
 	case "align":
 		spec.Aligned, err = strconv.ParseBool(value)
 	case "freshness":

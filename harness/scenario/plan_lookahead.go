@@ -37,20 +37,10 @@ func (p *plan) mayExpect(subjects ...string) bool {
 	return false
 }
 
-// leavesNetworkAlone has the commands that never cause a network fault.
-var leavesNetworkAlone = []string{
-	"add", "allow", "await", "calm", "cluster", "env", "expect", "interrupt", "kill", "menu", "pause", "restart",
-	"resume", "skip", "sleep", "stop",
-}
-
 // mayDisturbNetwork reports whether the run may cause a network fault. A session has no script, so it always may.
 func (p *plan) mayDisturbNetwork() bool {
-	if len(p.script.Lines) == 0 || p.options.Power || p.options.Loss > 0 {
-		return true
-	}
-	return slices.ContainsFunc(p.script.Lines, func(l syntax.Line) bool {
-		return !slices.Contains(leavesNetworkAlone, l.Command)
-	})
+	return len(p.script.Lines) == 0 || p.options.Power || p.options.Loss > 0 ||
+		p.script.Uses(func(c syntax.Command) bool { return c.Has(syntax.DisturbsNetwork) })
 }
 
 // joinLimit returns the limit of the script's first line that awaits the nodes' joining, or 0 if it names none. The
@@ -61,7 +51,7 @@ func (p *plan) joinLimit() time.Duration {
 		if l.Command != "await" || len(args) == 0 || args[0] != "joined" && args[0] != "settled" {
 			continue
 		}
-		limit, _ := p.durations().parse(args[len(args)-1]) // the line itself reports a bad limit
+		limit, _ := p.durations().Parse(args[len(args)-1]) // the line itself reports a bad limit
 		return limit
 	}
 	return 0

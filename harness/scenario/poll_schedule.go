@@ -37,16 +37,13 @@ type deadline struct {
 func newPollSchedule(script []syntax.Line, virtual bool) *pollSchedule {
 	s := &pollSchedule{virtual: virtual, ahead: map[string]int{}}
 	for _, l := range script {
-		times, lines := 1, [][]string{append([]string{l.Command}, l.Args...)}
-		if l.Command == "repeat" {
-			times, lines, _ = repeated(l.Args) // an invalid line fails when it runs
-		}
-		for _, words := range lines {
-			if len(words) > 2 && words[len(words)-2] == "within" {
-				s.limits = append(s.limits, words[len(words)-1])
+		times, lines, _ := syntax.Unfold(l.Command, l.Args) // an invalid line fails when it runs
+		for _, l := range lines {
+			if n := len(l.Args); n > 1 && l.Args[n-2] == "within" {
+				s.limits = append(s.limits, l.Args[n-1])
 			}
-			if isTimed(line{words[0], words[1:]}) {
-				s.ahead[words[1]] += times
+			if isTimed(line{l.Command, l.Args}) {
+				s.ahead[l.Args[0]] += times
 			}
 		}
 	}
@@ -95,9 +92,9 @@ func (s *pollSchedule) planDeadlines(t *timeline.Timeline, b *bounds) {
 		if step == nil {
 			continue
 		}
-		for _, parser.bound = range []time.Duration{b.current(), b.revival()} {
+		for _, parser.Bound = range []time.Duration{b.current(), b.revival()} {
 			for _, text := range append(s.limits, "bound") {
-				if d, err := parser.parse(text); err == nil { // an invalid line fails when it runs
+				if d, err := parser.Parse(text); err == nil { // an invalid line fails when it runs
 					s.deadlines = append(s.deadlines, deadline{step.CountsFrom.Add(d), step != change})
 				}
 			}

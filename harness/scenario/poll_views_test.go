@@ -41,10 +41,7 @@ func (c opinionated) Views(_ context.Context, nodes ...string) (views []harness.
 func viewsOf(views string, a timeline.Action) *nodeViews {
 	c, t := opinionated{views: strings.Fields(views)}, &timeline.Timeline{}
 	for _, a := range []timeline.Action{{Verb: timeline.Start, Processes: c.Nodes()}, a} {
-		if a.Verb == timeline.Partition {
-			a.Groups = t.State().CutOff(a.Groups)
-		}
-		t.Begin(c.Now(), a)
+		t.Begin(c.Now(), t.State().Orient(a))
 		t.End(c.Now(), c.Now())
 	}
 	return &nodeViews{Deciding: c, plan: &plan{}, timeline: t, metrics: &metrics{watcher: history.Watch(c, true)}}

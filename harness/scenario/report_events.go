@@ -25,7 +25,7 @@ func (w eventWriter) receive(at time.Time, e timeline.Event) {
 	var lines []eventLine
 	switch e := e.(type) {
 	case timeline.Began:
-		lines = w.actionLines(&e.Action)
+		lines = w.actionLines(new(e.Stored()))
 	case timeline.Undone:
 		lines = []eventLine{{Event: "mark", Detail: e.Command + " has failed", Action: &e.Undo}}
 	case timeline.VerdictChanged:

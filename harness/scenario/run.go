@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -68,26 +67,36 @@ func (r *run) execute(l line, neg bool) error {
 		return fmt.Errorf("! does not go with %s", l.name)
 	}
 	// The script was checked before the run, but its variables were not expanded then.
-	if err := checkWord(l.name, l.args); err != nil {
+	if err := syntax.Check(l.name, l.args); err != nil {
 		return err
 	}
-	if r.cluster != nil {
-		r.poller.schedule.beginLine(l)
-		r.commands.idle = false
-		defer func() {
-			if !r.commands.idle {
-				r.poller.schedule.endLine(l)
-				r.sleeper.endLine(l)
-			}
-		}()
-	} else if !slices.Contains(beforeCluster, l.name) {
+	var err error
+	switch command := syntax.Lookup(l.name); {
+	case r.cluster != nil:
+		err = r.executeInCluster(l, command)
+	case command.Has(syntax.Setup) || l.name == syntax.Repeat:
+		err = r.handle(l)
+	default:
 		return errNoCluster
 	}
-	err := commandTable()[l.name].run(r, l)
 	if err != nil && r.ctx.Err() != nil {
 		return r.ctx.Err()
 	}
 	return r.findings.excuseByStall(err)
+}
+
+func (r *run) executeInCluster(l line, command syntax.Command) (err error) {
+	r.poller.schedule.beginLine(l)
+	if last := r.timeline.Last(); !command.IsAction() {
+		err = r.handle(l)
+	} else if err = r.commands.run(l); r.timeline.Last() == last {
+		return err // the action has changed nothing, so the next line runs as if this one were not there
+	} else if err == nil && command.Verb == timeline.Menu {
+		err = r.checks.traffic.typed()
+	}
+	r.poller.schedule.endLine(l)
+	r.sleeper.endLine(l)
+	return err
 }
 
 // startCluster runs the script's cluster line.
@@ -122,7 +131,7 @@ func (r *run) connect(cluster harness.Cluster) {
 	r.log.startClock(cluster.Now)
 	r.metrics = &metrics{shared: r.shared, watcher: history.Watch(cluster, r.plan.spec.Alone)}
 	r.poller = newPoller(r.shared, r.metrics)
-	r.commands = &commands{shared: r.shared, poller: r.poller}
+	r.commands = &commands{r.shared, r.poller}
 	r.sleeper = &sleeper{shared: r.shared, poller: r.poller}
 	r.checks = newChecks(r.shared, r.poller, r.metrics)
 

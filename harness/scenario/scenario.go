@@ -13,6 +13,7 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/exam"
+	"gossiprpc/harness/internal/syntax"
 	"gossiprpc/internal/plaintext"
 )
 
@@ -71,8 +72,8 @@ func (r *run) runScript(file, name string) error {
 	}
 	defer os.RemoveAll(work)
 	handlers := map[string]handler{}
-	for name := range commandTable() {
-		handlers[forEngine(name)] = func(neg bool, args []string) error { return r.execute(line{name, args}, neg) }
+	for _, c := range syntax.Commands() {
+		handlers[forEngine(c.Name)] = func(neg bool, args []string) error { return r.execute(line{c.Name, args}, neg) }
 	}
 	t, err := r.plan.interpret(work, name, file, r.plan.script.Format(forEngine), handlers)
 	return cmp.Or(r.log.folder.keep("engine.txt", []byte(t.log)), err)

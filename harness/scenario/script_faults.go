@@ -3,8 +3,6 @@ package scenario
 import (
 	"context"
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 
 	"gossiprpc/harness"
@@ -17,22 +15,20 @@ func (o Options) checkFaults(ctx context.Context, file string, script syntax.Scr
 	if _, limited := o.Backend.(harness.Limited); !limited || o.Holds("sim") {
 		return nil
 	}
-	virtual := slices.Collect(maps.Keys(simCommands()))
-	lacks := func(name string) bool {
-		return slices.Contains(virtual, name) ||
-			slices.Contains([]string{"partition", "cut", "loss"}, name) && !harness.Can(o.Backend, name)
+	lacks := func(c syntax.Command) bool {
+		return c.Has(syntax.SimOnly) || c.Has(syntax.NeedsBackend) && !harness.Can(o.Backend, string(c.Verb))
 	}
-	if !slices.ContainsFunc(script.Lines, func(l syntax.Line) bool { return l.Command == "repeat" || lacks(l.Command) }) {
+	if !script.Uses(lacks) {
 		return nil
 	}
 	played, _ := Rehearse(ctx, o, file, text) // the run itself reports other mistakes
 	for _, line := range played.Lines {
 		name, _, _ := strings.Cut(line, " ")
-		if !lacks(name) {
+		if !lacks(syntax.Lookup(name)) {
 			continue
 		}
 		able := "the backends sim and docker can do it, and so can local on Linux with this project's nodes"
-		if slices.Contains(virtual, name) {
+		if syntax.Lookup(name).Has(syntax.SimOnly) {
 			able = "only the backend sim can do it"
 		} else if b, ok := o.Backend.(interface{ Missing() error }); ok {
 			able = fmt.Sprint(b.Missing())

@@ -3,32 +3,24 @@ package scenario
 import (
 	"fmt"
 	"strings"
-)
 
-// wordGroups has the commands of the script language by purpose, the most used first.
-var wordGroups = []struct{ title, names string }{
-	{"Run a test", "cluster await kill restart menu expect sleep"},
-	{"Stop and add processes", "pause resume interrupt unplug add machines"},
-	{"Break and repair the network", "partition cut loss heal mend"},
-	{"Measure, and allow false failures", "calm allow faulty converge"},
-	{"Other commands", "repeat rekey"},
-	{"Only in the simulator (backend sim)", "network slow clock distance calls leave redirect ghosts"},
-}
+	"gossiprpc/harness/internal/syntax"
+)
 
 // Words returns a description of the script language for people, with an entry for each word.
 func Words() string {
 	var b strings.Builder
 	b.WriteString(exampleHelp)
-	table := commandTable()
-	for _, group := range wordGroups {
-		fmt.Fprintf(&b, "\n%s:\n", group.title)
-		for name := range strings.FieldsSeq(group.names) {
-			w := table[name]
-			help := strings.ReplaceAll(w.help, "\n", "\n      ")
-			fmt.Fprintf(&b, "  %s\n      %s\n", strings.TrimSpace(name+" "+w.usage), help)
+	group := ""
+	for _, c := range syntax.Commands() {
+		if c.Group != group {
+			group = c.Group
+			fmt.Fprintf(&b, "\n%s:\n", group)
 		}
+		help := strings.ReplaceAll(c.Help, "\n", "\n      ")
+		fmt.Fprintf(&b, "  %s\n      %s\n", strings.TrimSpace(c.Name+" "+c.Usage), help)
 	}
-	return b.String() + argumentsHelp + fmt.Sprintf(engineHelp, strings.Join(engineWords, " "))
+	return b.String() + argumentsHelp + fmt.Sprintf(engineHelp, strings.Join(syntax.EngineCommands, " "))
 }
 
 const engineHelp = `
@@ -45,34 +37,6 @@ const exampleHelp = `A script has one command on each line, and # begins a comme
     await dead node8 within 30s
     expect alive others
 `
-
-const awaitHelp = `Wait until a condition is true, and fail if it became true later than D after the last ` +
-	`command that changed the cluster, even if the line runs much later. For results and menu, a line typed at the ` +
-	`menu counts as such a command. For dead and alive, the default is "bound" (see Durations).
-  joined            all nodes have heard of each other
-  settled           they have joined, and reached the steady state; ends
-                    at a random point of the protocol's schedule
-  results           the test case has written its result
-  dead, alive       the monitor has declared the nodes failed, or alive
-  menu              the monitor has printed a matching text`
-
-const expectHelp = `Fail unless a condition is true.
-  dead, alive       the monitor now considers the nodes failed, or alive
-  rules             nodes and monitor follow the protocol's definition;
-                    checked at the end, for the whole run
-  results           N test cases have ended
-  observers-wrong   nodes suspect a running peer at most P% of the time;
-                    70%..80% is a range
-These conditions are about the result of the last test case:
-  case, nodes       its number, and the size of the cluster
-  victims           the nodes that failed or came back
-  within            it came at most D after the kill or restart
-  false-failures    how often a running node was declared failed; the
-                    count in results.txt is accepted too
-  false-suspicions  how often a node suspected a running peer
-  disputed          how many nodes the case gave up waiting for
-  gossip            new heartbeats spread among the nodes meanwhile
-  figures           its time and its message count are plausible`
 
 const argumentsHelp = `
 Names (NAME, NODE, FROM, TO):

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/syntax"
@@ -43,25 +42,16 @@ func (o Options) checkMonitor(file string, script syntax.Script) error {
 	return nil
 }
 
-// needsMonitor returns an error if a word needs a monitor or a provider.
+// needsMonitor returns an error if a line needs a monitor or a provider.
 func needsMonitor(name string, args []string) error {
-	if name == "repeat" {
-		_, lines, err := repeated(args)
-		for _, line := range lines {
-			err = errors.Join(err, needsMonitor(line[0], line[1:]))
+	_, lines, err := syntax.Unfold(name, args)
+	for _, l := range lines {
+		c, names := syntax.Lookup(l.Command, l.Args...), syntax.SplitNames(l.Args)
+		named := slices.Contains(names, harness.Monitor) || slices.Contains(names, harness.Provider)
+		if c.Has(syntax.NeedsMonitor) || c.Name != "" && named {
+			err = errors.Join(err, fmt.Errorf("%s: this cluster has no monitor and no provider, only its nodes; want "+
+				"words such as await dead NODE and expect alive NODE", line{l.Command, l.Args}))
 		}
-		return err
 	}
-	if _, ours := commandTable()[name]; !ours {
-		return nil
-	}
-	result := name == "expect" && !slices.Contains([]string{"dead", "alive", "rules"}, args[0]) &&
-		!strings.HasPrefix(args[0], "$") ||
-		name == "await" && slices.Contains([]string{"results", "menu"}, args[0])
-	named := slices.Contains(splitNames(args), harness.Monitor) || slices.Contains(splitNames(args), harness.Provider)
-	if name == "menu" || result || named {
-		return fmt.Errorf("%s: this cluster has no monitor and no provider, only its nodes; want words such as "+
-			"await dead NODE and expect alive NODE", strings.Join(append([]string{name}, args...), " "))
-	}
-	return nil
+	return err
 }

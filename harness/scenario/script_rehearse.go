@@ -11,6 +11,7 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/syntax"
+	"gossiprpc/harness/internal/timeline"
 	"gossiprpc/harness/sim"
 )
 
@@ -110,19 +111,20 @@ func (b *rehearsalBackend) execute(name string, neg bool, args []string) error {
 	if name != "cluster" {
 		b.Lines = append(b.Lines, text)
 	}
-	if _, ours := commandTable()[name]; !ours {
+	command := syntax.Lookup(name)
+	if command.Name == "" {
 		return nil
 	}
-	if name == "repeat" && checkWord(name, args) == nil {
-		times, lines, _ := repeated(args) // checkWord has read them
+	if name == syntax.Repeat && syntax.Check(name, args) == nil {
+		times, lines, _ := syntax.Unfold(name, args) // Check has read them
 		for _, l := range slices.Repeat(lines, times) {
-			if err := b.execute(l[0], false, l[1:]); err != nil {
+			if err := b.execute(l.Command, false, l.Args); err != nil {
 				return err
 			}
 		}
 		return nil
 	}
-	b.starting = name == "cluster" || name == "restart" || name == "add"
+	b.starting = name == "cluster" || command.Verb == timeline.Restart || command.Verb == timeline.Add
 	err := b.run.execute(line{name, args}, neg)
 	if err == nil && name == "cluster" {
 		b.Cluster = b.run.plan.spec
@@ -130,8 +132,8 @@ func (b *rehearsalBackend) execute(name string, neg bool, args []string) error {
 		b.run.checks.cases.assumeResult()
 		b.world.Run(time.Millisecond) // rates divide by the elapsed time
 	}
-	noMachines := b.run.names == nil || b.run.names.machines == nil
-	realOnly := errors.Is(err, harness.ErrUnsupported) || noMachines && strings.Contains(text, machineWord)
+	noMachines := b.run.names == nil || b.run.names.Machines == nil
+	realOnly := errors.Is(err, harness.ErrUnsupported) || noMachines && strings.Contains(text, syntax.MachineWord)
 	needsTime := errors.Is(err, errNoWait) || errors.Is(err, errUnmeasured)
 	if needsTime || harness.Blames(err) || realOnly && b.Name() != "sim" {
 		return nil

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/syntax"
 )
 
 // CheckSignals returns an error if a script would pause or interrupt a process, and the backend cannot do that.
@@ -15,7 +16,7 @@ func (o Options) CheckSignals(file string, text []byte) error {
 	}
 	played, _ := Rehearse(context.Background(), o, file, text) // the run itself reports other mistakes
 	for _, line := range played.Lines {
-		if word, _, _ := strings.Cut(line, " "); word == "pause" || word == "resume" || word == "interrupt" {
+		if word, _, _ := strings.Cut(line, " "); syntax.Lookup(word).Has(syntax.NeedsSignals) {
 			return fmt.Errorf("%s: %s: %w: Windows has no signals, want the backend docker or sim",
 				file, line, harness.ErrUnsupported)
 		}

@@ -314,7 +314,7 @@ func TestBadScripts(t *testing.T) {
 		"[windows] await lunch\n":           {"mine.txt:1: ", `"lunch" after await`, "joined, settled, results, dead, alive, menu"},
 		"! expect sunshine 1\n":             {"mine.txt:1: ", `"sunshine" after expect`, "case, nodes, victims"},
 		"allow alive node1\n":               {"mine.txt:1: ", `"alive" after allow`},
-		"cluster 8 rr\n[moon] kill node\n":  {"mine.txt:2: ", "unknown condition [moon]", "[sim] [kubernetes] [ssh] [swarm] [partition]"},
+		"cluster 8 rr\n[moon] kill node\n":  {"mine.txt:2: ", "unknown condition [moon]", "[sim] [kubernetes] [ssh] [swarm] [unplug]"},
 		"[local kill node1\n":               {"mine.txt:1: ", "no ']'"},
 		"await\n":                           {"mine.txt:1: ", "lacks an argument"},
 		"repeat 0 heal\n":                   {"mine.txt:1: ", "repeat 0: want a whole number from 1 to 1000"},

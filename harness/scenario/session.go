@@ -6,10 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"maps"
 	"math/rand/v2"
 	"path"
-	"slices"
 	"strings"
 	"time"
 
@@ -48,20 +46,17 @@ func Open(ctx context.Context, o Options) (*Session, error) {
 	return s, nil
 }
 
-// sessionWords are the words that [Session.Do] accepts.
-var sessionWords = strings.Fields("add cluster cut heal interrupt kill loss machines menu partition pause restart resume")
-
-// Do runs one line of a script. An error that wraps [ErrScript] means that the line is
+// Do runs one line of a script that acts on the cluster. An error that wraps [ErrScript] means that the line is
 // invalid. The session continues after any error, except one from the cluster line.
 func (s *Session) Do(line string) error {
-	return s.do(line, sessionWords)
+	return s.do(line, func(c syntax.Command) bool { return c.IsAction() || c.Has(syntax.Setup) })
 }
 
 // Try is like [Session.Do] but accepts all words of the language, including those that
 // wait or expect. It reports whether the line's expectation was met. If it was not, the
 // session continues, and its verdict says so.
 func (s *Session) Try(line string) (met bool, err error) {
-	err = s.do(line, slices.Sorted(maps.Keys(commandTable())))
+	err = s.do(line, func(c syntax.Command) bool { return c.Name != "" })
 	switch {
 	case err == nil:
 		return true, nil
@@ -75,13 +70,13 @@ func (s *Session) Try(line string) (met bool, err error) {
 	return false, err
 }
 
-func (s *Session) do(text string, allowed []string) error {
+func (s *Session) do(text string, allowed func(syntax.Command) bool) error {
 	name, args, err := ReadLine(text)
 	if err != nil {
 		return err
 	}
-	if !slices.Contains(allowed, name) {
-		return fmt.Errorf("%w: %q is not allowed here, want one of %s", ErrScript, name, strings.Join(allowed, ", "))
+	if !allowed(syntax.Lookup(name)) {
+		return fmt.Errorf("%w: %q is not allowed here, want one of %s", ErrScript, name, syntax.List(allowed))
 	}
 	passed := s.run.log.elapsed() - s.last
 	if err := s.run.execute(line{name, args}, false); err != nil {
@@ -105,7 +100,7 @@ func (s *Session) During(do func()) error {
 		do()
 	}()
 	defer func() { <-ended }()
-	return s.run.poller.until("something else to end", mostSpan, func() (bool, string, error) {
+	return s.run.poller.until("something else to end", syntax.MaxSpan, func() (bool, string, error) {
 		select {
 		case <-ended:
 			return true, "", nil

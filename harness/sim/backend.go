@@ -11,6 +11,7 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/meanwhile"
+	"gossiprpc/harness/internal/timeline"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/monitor/core"
 )
@@ -141,21 +142,20 @@ func (c *worldCluster) Wait(ctx context.Context, d time.Duration) error {
 }
 
 func (c *worldCluster) Kill(_ context.Context, names ...string) error {
-	return c.each(names, func(name string) { c.world.Kill(name) })
+	return c.apply(timeline.Kill, names)
 }
 
 // Unplug implements [harness.Unplugging].
 func (c *worldCluster) Unplug(_ context.Context, names ...string) error {
-	return c.each(names, func(name string) { c.world.Unplug(name) })
+	return c.apply(timeline.Unplug, names)
 }
 
-// Interrupt is the same as Kill: an interrupted process sends nothing before it ends.
-func (c *worldCluster) Interrupt(ctx context.Context, names ...string) error {
-	return c.Kill(ctx, names...)
+func (c *worldCluster) Interrupt(_ context.Context, names ...string) error {
+	return c.apply(timeline.Interrupt, names)
 }
 
 func (c *worldCluster) Restart(ctx context.Context, names ...string) error {
-	if err := c.each(names, func(name string) { c.world.Restart(name) }); err != nil {
+	if err := c.apply(timeline.Restart, names); err != nil {
 		return err
 	}
 	if !c.settle(ctx, names) {
@@ -176,18 +176,17 @@ func (c *worldCluster) Add(ctx context.Context) error {
 }
 
 func (c *worldCluster) Pause(_ context.Context, names ...string) error {
-	return c.each(names, func(name string) { c.world.Pause(name) })
+	return c.apply(timeline.Pause, names)
 }
 
 func (c *worldCluster) Resume(_ context.Context, names ...string) error {
-	return c.each(names, func(name string) { c.world.Resume(name) })
+	return c.apply(timeline.Resume, names)
 }
 
 func (c *worldCluster) Partition(_ context.Context, groups ...[]string) error {
-	if err := c.each(slices.Concat(groups...), func(string) {}); err != nil {
+	if err := c.world.Apply(timeline.Action{Verb: timeline.Partition, Groups: groups}); err != nil {
 		return err
 	}
-	c.world.Partition(groups...)
 	c.hearAgain()
 	return nil
 }
@@ -229,7 +228,7 @@ func (c *worldCluster) Drop(_ context.Context, share float64, links ...harness.L
 	for _, l := range links {
 		ends = append(ends, l.From, l.To)
 	}
-	if err := c.each(ends, func(string) {}); err != nil {
+	if err := c.world.checkNames(ends); err != nil {
 		return err
 	}
 	for _, l := range links {
@@ -254,25 +253,14 @@ func (c *worldCluster) Heal(context.Context) error {
 	return nil
 }
 
-func (c *worldCluster) each(names []string, do func(string)) error {
-	for _, name := range names {
-		if c.world.named[name] == nil {
-			return fmt.Errorf("%q is not a process of this cluster", name)
-		}
-	}
-	for _, name := range names {
-		do(name)
-	}
-	return nil
+func (c *worldCluster) apply(verb timeline.Verb, names []string) error {
+	return c.world.Apply(timeline.Action{Verb: verb, Processes: names})
 }
 
 var errNoMonitor = errors.New("the monitor does not run")
 
 func (c *worldCluster) Menu(_ context.Context, line string) error {
-	if !c.world.Type(line) {
-		return errNoMonitor
-	}
-	return nil
+	return c.world.Apply(timeline.Action{Verb: timeline.Menu, Text: line})
 }
 
 func (c *worldCluster) MenuOutput(context.Context) (string, error) {

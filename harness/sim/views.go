@@ -9,9 +9,14 @@ import (
 
 // Views implements [harness.Deciding].
 func (c *worldCluster) Views(_ context.Context, nodes ...string) ([]harness.View, error) {
+	if err := c.world.checkNames(nodes); err != nil {
+		return nil, err
+	}
 	var views []harness.View
-	err := c.each(nodes, func(name string) { views = append(views, c.view(name)) })
-	return views, err
+	for _, name := range nodes {
+		views = append(views, c.view(name))
+	}
+	return views, nil
 }
 
 func (c *worldCluster) view(name string) harness.View {

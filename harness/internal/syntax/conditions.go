@@ -10,7 +10,6 @@ import (
 
 var (
 	backends  = strings.Fields("docker compose local sim kubernetes ssh swarm")
-	faults    = strings.Fields("partition cut loss unplug")
 	platforms = strings.Fields("linux darwin windows amd64 arm64")
 	ofEngine  = regexp.MustCompile(`^(short|net|link|symlink|unix|gc|exec:.+|go1\.\d+)$`)
 )
@@ -19,7 +18,7 @@ var (
 const Monitor = "monitor"
 
 // Conditions returns the conditions that the harness adds to those of testscript.
-func Conditions() []string { return slices.Concat(backends, faults, []string{Monitor}) }
+func Conditions() []string { return slices.Concat(backends, Having(IsCondition), []string{Monitor}) }
 
 // parseCondition returns "!sim" for the word "[!sim]".
 func parseCondition(word string) (string, error) {
@@ -62,7 +61,7 @@ func FactsOn(possible ...string) Facts {
 		facts[possible[0]] = true
 	}
 	if facts["sim"] { // on real backends, the faults depend on the machine and the nodes
-		for _, name := range faults {
+		for _, name := range Having(IsCondition) {
 			facts[name] = true
 		}
 	}

@@ -1,8 +1,8 @@
-// Package syntax parses a scenario script into typed lines. All code that needs to know something about a script
-// reads these lines, so comments and spacing cannot change a run.
+// Package syntax defines the script language. table.go has a row for each command, with its arguments, help and traits.
+// [Parse] splits a script into typed lines, and [Names.Action] turns a line into an action on the cluster.
 //
-// Lines are split as testscript splits them, because testscript runs the script. Package scenario knows which
-// commands exist and what they mean.
+// All code that needs to know something about a script reads these lines and the table, so comments and spacing cannot
+// change a run. Lines are split as testscript splits them, because testscript runs the script.
 package syntax
 
 import (

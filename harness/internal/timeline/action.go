@@ -1,5 +1,7 @@
 package timeline
 
+import "time"
+
 // Verb is the kind of an [Action].
 type Verb string
 
@@ -35,13 +37,27 @@ const (
 	Heal Verb = "heal"
 )
 
+// These verbs change how a simulated cluster behaves.
 const (
-	// Other is a change that [State] does not follow, such as a slow node or a new key. Action.Command describes it.
-	Other Verb = "other"
+	Slow     Verb = "slow"     // Action.Processes take Action.Span for each event
+	Clock    Verb = "clock"    // their wall clocks move by Action.Span
+	Distance Verb = "distance" // the round trips between Action.From and Action.To take Action.Span longer
+	Redirect Verb = "redirect" // the name of the node Action.From leads to the node Action.To
+	Ghosts   Verb = "ghosts"   // the provider lists Action.Count names that never answer
+	// Network disturbs Action.Share of the messages as Action.Text says, such as "servers delay". Action.Span is the
+	// delay. A loss between peers has the verb [Loss] instead.
+	Network Verb = "network"
+)
+
+const (
+	// Rekey replaces the cluster's key.
+	Rekey Verb = "rekey"
 	// Menu types Action.Text at the monitor's menu. It does not change the cluster.
 	Menu Verb = "menu"
 	// Undo takes back the previous action, which the backend has refused. Action.Processes are dead afterwards.
 	Undo Verb = "undo"
+	// Other stands for several verbs in events.jsonl: see [Action.Stored].
+	Other Verb = "other"
 )
 
 // Action is something that the harness does to the cluster.
@@ -58,4 +74,28 @@ type Action struct {
 	Text      string     `json:"text,omitempty"`
 	// Case is the number of the test case that a Menu action starts, or 0.
 	Case int `json:"case,omitempty"`
+
+	// Named has the groups as the script wrote them, if [State.Orient] has rewritten Groups. Nodes that are added later
+	// join the side that is not named.
+	Named [][]string `json:"named,omitempty"`
+
+	Span  time.Duration `json:"-"`
+	Count int           `json:"-"`
+}
+
+// Written returns the groups of a partition as the script wrote them.
+func (a Action) Written() [][]string {
+	if a.Named != nil {
+		return a.Named
+	}
+	return a.Groups
+}
+
+// Stored returns the action as events.jsonl has it. Only the command describes a change that the web UI does not draw.
+func (a Action) Stored() Action {
+	switch a.Verb {
+	case Slow, Clock, Distance, Redirect, Ghosts, Network, Rekey:
+		return Action{Verb: Other, Command: a.Command}
+	}
+	return a
 }

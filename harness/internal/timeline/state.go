@@ -3,6 +3,7 @@ package timeline
 import (
 	"maps"
 	"slices"
+	"time"
 
 	"gossiprpc/harness"
 )
@@ -36,15 +37,29 @@ type State struct {
 	// Nodes lists the nodes in the order of their numbers, running or not.
 	Nodes     []string
 	Processes map[string]Condition
-	// Groups has the groups that the partition names, or is nil. All other processes form one more group.
+	// Groups has the groups that the partition cuts off, or is nil. All other processes form one more group.
 	Groups [][]string
 	// Links has only the links with a fault.
 	Links map[harness.Link]LinkFault
 	// Loss is the fraction of all messages between nodes that is lost.
 	Loss float64
 
+	named    [][]string // see Action.Named
 	sides    map[string]int
+	settings map[setting]amount
 	previous *State
+}
+
+// setting is something that the verbs Slow, Clock, Distance or Network change. Its amount is zero by default.
+type setting struct {
+	verb Verb
+	// of is a node, a pair of nodes, or the text of a Network action.
+	of string
+}
+
+type amount struct {
+	share float64
+	span  time.Duration
 }
 
 // Apply changes the state by an action.
@@ -52,8 +67,12 @@ func (s *State) Apply(a Action) {
 	before := *s
 	before.previous = nil
 	switch a.Verb {
-	case Start, Add, Restart:
+	case Start, Restart:
 		s.set(a.Processes, Running)
+	case Add:
+		if s.set(a.Processes, Running); s.named != nil {
+			s.divide(s.Orient(Action{Verb: Partition, Groups: s.named}))
+		}
 	case Kill, Interrupt:
 		s.set(s.having(a.Processes, Running, Paused), Killed)
 	case Unplug:
@@ -65,10 +84,13 @@ func (s *State) Apply(a Action) {
 	case Resume:
 		s.set(s.having(a.Processes, Paused), Running)
 	case Partition, Reunite:
-		s.divide(a.Groups)
+		s.divide(a)
 	case Heal:
-		s.divide(nil)
+		s.divide(Action{})
 		s.Links, s.Loss = nil, a.Share
+		s.changeSettings(Action{Verb: Network, Text: "servers lose"})
+	case Slow, Clock, Distance, Network:
+		s.changeSettings(a)
 	case Cut, Loss, Mend, Calls:
 		s.changeLinks(a)
 	case Undo:
@@ -97,18 +119,6 @@ func (s *State) set(names []string, c Condition) {
 	}
 }
 
-func (s *State) divide(groups [][]string) {
-	s.Groups, s.sides = nil, map[string]int{}
-	if len(groups) > 0 {
-		s.Groups = groups
-	}
-	for i, group := range slices.Backward(groups) { // a process in two groups belongs to the first
-		for _, name := range group {
-			s.sides[name] = i + 1
-		}
-	}
-}
-
 func (s *State) changeLinks(a Action) {
 	if a.Verb == Loss && len(a.From)+len(a.To) == 0 {
 		s.Loss = a.Share
@@ -133,6 +143,34 @@ func (s *State) changeLinks(a Action) {
 	}
 }
 
+func (s *State) changeSettings(a Action) {
+	s.settings = writable(s.settings)
+	set := func(of string, to amount) {
+		if s.settings[setting{a.Verb, of}] = to; to == (amount{}) {
+			delete(s.settings, setting{a.Verb, of})
+		}
+	}
+	for _, node := range a.Processes {
+		if a.Verb == Clock {
+			set(node, amount{span: s.Skew(node) + a.Span})
+		} else {
+			set(node, amount{span: a.Span})
+		}
+	}
+	for _, link := range harness.Links(a.From, a.To) {
+		set(min(link.From, link.To)+" "+max(link.From, link.To), amount{span: a.Span})
+	}
+	if a.Verb == Network {
+		set(a.Text, amount{a.Share, a.Span})
+	}
+}
+
+// Work returns the time that a slow node takes for each event, and 0 for any other node.
+func (s *State) Work(node string) time.Duration { return s.settings[setting{Slow, node}].span }
+
+// Skew returns how far a node's wall clock has been moved.
+func (s *State) Skew(node string) time.Duration { return s.settings[setting{Clock, node}].span }
+
 // writable returns a copy of m that is not nil.
 func writable[K comparable, V any](m map[K]V) map[K]V {
 	clone := make(map[K]V, len(m))
@@ -151,40 +189,7 @@ func (s *State) Side(name string) int { return s.sides[name] }
 // Up reports whether a process is running, and is in none of the groups that the partition has cut off.
 func (s *State) Up(name string) bool { return s.Processes[name] == Running && s.Side(name) == 0 }
 
-// CutOff returns the groups that a partition cuts off from the judges of the cluster. The processes that groups does
-// not name form one more side. The result therefore does not depend on which sides are named, or in which order.
-//
-// The judges' side is that of the monitor, or the one with the most nodes if the monitor has none. In a cluster
-// without a monitor, it is the side that is not named, or the first group if all nodes are named.
-func (s *State) CutOff(groups [][]string) [][]string {
-	named := State{}
-	named.divide(groups)
-	sides := make([][]string, len(groups)+1)
-	for _, name := range slices.SortedFunc(maps.Keys(s.Processes), harness.CompareNames) {
-		sides[named.Side(name)] = append(sides[named.Side(name)], name)
-	}
-	judges := sides[named.Side(harness.Monitor)]
-	sides = slices.DeleteFunc(sides, func(side []string) bool { return side == nil })
-	if s.Processes[harness.Monitor] == "" {
-		judges = sides[0]
-	}
-	slices.SortFunc(sides, func(a, b []string) int { return harness.CompareNames(a[0], b[0]) })
-	if s.countNodes(judges) == 0 {
-		judges = slices.MaxFunc(sides, func(a, b []string) int { return s.countNodes(a) - s.countNodes(b) })
-	}
-	return slices.DeleteFunc(sides, func(side []string) bool { return side[0] == judges[0] })
-}
-
-func (s *State) countNodes(names []string) (n int) {
-	for _, name := range names {
-		if s.IsNode(name) {
-			n++
-		}
-	}
-	return n
-}
-
 func (s *State) equal(o *State) bool {
 	return maps.Equal(s.Processes, o.Processes) && maps.Equal(s.sides, o.sides) && maps.Equal(s.Links, o.Links) &&
-		s.Loss == o.Loss
+		maps.Equal(s.settings, o.settings) && s.Loss == o.Loss
 }

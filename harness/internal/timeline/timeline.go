@@ -92,7 +92,7 @@ func (t *Timeline) Begin(now time.Time, a Action) *Step {
 	t.epoch++
 	s := &Step{Action: a, At: now, CountsFrom: now, WasSettled: t.settled, atEpoch: t.epoch, countsFromEpoch: t.epoch}
 	s.after = t.state
-	s.Idle = !slices.Contains([]Verb{Start, Restart, Menu, Other}, a.Verb) && t.state.equal(&before)
+	s.Idle = !slices.Contains([]Verb{Start, Restart, Menu, Redirect, Ghosts, Rekey}, a.Verb) && t.state.equal(&before)
 	simultaneous := t.simultaneous(s)
 	for _, name := range t.state.Nodes {
 		up := t.state.Up(name)

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"gossiprpc/harness/internal/syntax"
 )
 
 // phaseRemark warns if the script acts on a node at about the same point of the protocol's cycle in all runs.
@@ -41,6 +43,5 @@ func inStep(lines []string) int {
 // actsOnNodes reports whether a line takes a node away or brings it back. Detection times count from such lines.
 func actsOnNodes(line string) bool {
 	word, args, _ := strings.Cut(line, " ")
-	return slices.Contains([]string{"kill", "unplug", "interrupt", "pause", "partition", "restart", "resume"}, word) &&
-		args != "monitor" && args != "provider"
+	return syntax.Lookup(word).Has(syntax.OnNodes) && args != "monitor" && args != "provider"
 }

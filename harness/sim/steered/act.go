@@ -7,18 +7,16 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
+	"gossiprpc/harness/internal/syntax"
+	"gossiprpc/harness/internal/timeline"
 	"gossiprpc/harness/scenario"
 )
 
 // Acts returns the actions that a page can request, in a simulation or in a lab.
-func Acts() []string {
-	return []string{
-		"kill", "interrupt", "restart", "pause", "resume", "partition", "heal", "loss", "add", "menu", "script", "new",
-		"pace",
-	}
-}
+func Acts() []string { return append(syntax.Having(syntax.InLab), "script", "new", "pace") }
 
 // Act is the web UI's request for an action, with the arguments of that action:
 //
@@ -71,8 +69,10 @@ func ReadAct(text []byte, settings any) (Act, error) {
 var processName = regexp.MustCompile(`^[a-z]+[0-9]*$`)
 
 func (a Act) check() error {
-	switch a.Do {
-	case "kill", "interrupt", "restart", "pause", "resume", "partition":
+	if !slices.Contains(Acts(), a.Do) {
+		return fmt.Errorf("act %q: want one of %s", a.Do, strings.Join(Acts(), ", "))
+	}
+	if syntax.Lookup(a.Do).Has(syntax.OnNodes) {
 		if len(a.Nodes) == 0 {
 			return fmt.Errorf("%s: want at least one process, such as node3", a.Do)
 		}
@@ -81,6 +81,8 @@ func (a Act) check() error {
 				return fmt.Errorf("%s: %q is not a process, want one such as node3 or monitor", a.Do, name)
 			}
 		}
+	}
+	switch a.Do {
 	case "loss":
 		if a.Share == nil || *a.Share < 0 || *a.Share > 1 {
 			return errors.New("loss: want a share from 0 to 1")
@@ -96,10 +98,21 @@ func (a Act) check() error {
 		}
 	case "script":
 		return scenario.CheckGuest(ScriptName, []byte(a.Text))
-	default:
-		if !slices.Contains(Acts(), a.Do) {
-			return fmt.Errorf("act %q: want one of %s", a.Do, strings.Join(Acts(), ", "))
-		}
 	}
 	return nil
+}
+
+// Command returns the act as a line of a script. The act must come from [ReadAct], and must not be script, new or pace.
+func (a Act) Command() string {
+	switch c := syntax.Lookup(a.Do); {
+	case c.Verb == timeline.Partition: // the nodes form one group
+		return a.Do + " " + strings.Join(a.Nodes, ",")
+	case c.Has(syntax.OnNodes):
+		return a.Do + " " + strings.Join(a.Nodes, " ")
+	case c.Verb == timeline.Loss:
+		return a.Do + " " + strconv.FormatFloat(*a.Share, 'g', -1, 64)
+	case c.Verb == timeline.Menu:
+		return a.Do + " " + a.Line
+	}
+	return a.Do
 }

@@ -49,8 +49,6 @@ type play struct {
 	wait time.Duration // rest of the current wait
 	out  scenario.Outcome
 	err  error
-
-	actions story.Actions
 }
 
 // script ends the current cluster and starts a script instead.
@@ -147,7 +145,7 @@ func (s stage) Start(ctx context.Context, spec harness.ClusterSpec) (harness.Clu
 			if err != nil {
 				return nil, err
 			}
-			s.c.world, s.c.play.actions = w, story.Actions{Put: w.Tell, Index: w.Index}
+			s.c.world, s.c.actions = w, story.Actions{Put: w.Tell, Index: w.Index}
 			return w.World, nil
 		},
 		Pass: s.pass,
@@ -162,7 +160,7 @@ func (c *Simulator) note(line []byte) {
 	var l story.Line
 	err := json.Unmarshal(line, &l)
 	if err == nil {
-		err = c.play.actions.Read(l)
+		err = c.actions.Read(l)
 	}
 	if err != nil {
 		c.world.Tell(viewer.Log{Who: "harness", Text: err.Error()})

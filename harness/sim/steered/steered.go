@@ -9,13 +9,14 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/story"
+	"gossiprpc/harness/internal/syntax"
+	"gossiprpc/harness/internal/timeline"
 	"gossiprpc/harness/sim"
 	"gossiprpc/harness/sim/shown"
 	"gossiprpc/internal/viewer"
@@ -84,8 +85,10 @@ func (s Settings) network(c *sim.Config) {
 type Simulator struct {
 	put      func(at time.Duration, e viewer.Event)
 	settings Settings
-	world    *shown.World // nil if no cluster runs
-	play     *play        // nil if no script runs
+	world    *shown.World   // nil if no cluster runs
+	state    timeline.State // of a cluster without a script
+	actions  story.Actions
+	play     *play // nil if no script runs
 }
 
 // New returns a Cluster without any nodes yet. put receives all events, of one
@@ -144,61 +147,30 @@ func (c *Simulator) anew(s Settings) error {
 		return err
 	}
 	c.end()
-	c.world, c.settings = w, s
-	return nil
+	c.world, c.settings, c.state = w, s, timeline.State{}
+	c.actions = story.Actions{Put: w.Tell, Index: w.Index}
+	return c.report(timeline.Action{Verb: timeline.Start, Processes: append(w.Nodes(), harness.Monitor, harness.Provider)})
 }
 
-func (c *Simulator) do(a Act) error {
-	w := c.world
-	switch a.Do {
-	case "heal":
-		w.Act(a.Do, nil, "")
-		w.Heal()
-		return nil
-	case "loss":
-		w.Act(a.Do, nil, strconv.FormatFloat(100*(*a.Share), 'g', -1, 64)+"%")
-		w.Loss(*a.Share)
-		return nil
-	case "add":
-		if n := len(w.Nodes()); n >= MostNodes {
-			return fmt.Errorf("add: the cluster has %d nodes, and the web UI can show at most %d", n, MostNodes)
-		}
-		w.Act(a.Do, nil, "")
-		w.Join()
-		return nil
-	case "menu":
-		if !w.Running(harness.Monitor) || w.Paused(harness.Monitor) {
-			return errors.New("menu: the monitor does not run")
-		}
-		w.Act(a.Do, nil, a.Line)
-		w.Type(a.Line)
-		return nil
+// do carries out an act on the cluster, and reports it to the viewer.
+func (c *Simulator) do(act Act) error {
+	w, words := c.world, strings.Fields(act.Command())
+	a, err := syntax.Names{State: &c.state}.Action(words[0], words[1:], syntax.Durations{})
+	if err != nil {
+		return fmt.Errorf("%s: %w", act.Do, err)
 	}
-	return c.disturb(a)
+	switch n := len(w.Nodes()); {
+	case a.Verb == timeline.Add && n >= MostNodes:
+		return fmt.Errorf("add: the cluster has %d nodes, and the web UI can show at most %d", n, MostNodes)
+	case a.Verb == timeline.Menu && (!w.Running(harness.Monitor) || w.Paused(harness.Monitor)):
+		return errors.New("menu: the monitor does not run")
+	}
+	a = c.state.Orient(a)
+	return errors.Join(c.report(a), w.Apply(a))
 }
 
-// disturb performs the actions that name processes.
-func (c *Simulator) disturb(a Act) error {
-	w := c.world
-	known := append(w.Nodes(), harness.Monitor, harness.Provider)
-	for _, name := range a.Nodes {
-		if !slices.Contains(known, name) {
-			return fmt.Errorf("%s: %q is not a process of this cluster, want node1 to %s, monitor or provider",
-				a.Do, name, w.Nodes()[len(w.Nodes())-1])
-		}
-	}
-	w.Act(a.Do, a.Nodes, "")
-	switch a.Do {
-	case "kill", "interrupt": // an interrupted process sends nothing before it ends
-		w.Kill(a.Nodes...)
-	case "restart":
-		w.Restart(a.Nodes...)
-	case "pause":
-		w.Pause(a.Nodes...)
-	case "resume":
-		w.Resume(a.Nodes...)
-	case "partition":
-		w.Partition(a.Nodes)
-	}
-	return nil
+// report follows an action in the state, and tells the viewer of it.
+func (c *Simulator) report(a timeline.Action) error {
+	c.state.Apply(a)
+	return c.actions.Read(story.Line{Action: &a})
 }

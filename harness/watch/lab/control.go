@@ -11,7 +11,6 @@ import (
 	"io"
 	"net/http"
 	"slices"
-	"strconv"
 	"strings"
 
 	"golang.org/x/sync/errgroup"
@@ -136,16 +135,8 @@ func (c *liveCluster) action(text []byte) (func(context.Context) error, error) {
 		return func(context.Context) error { c.pace = a.Rate; return nil }, nil
 	case "add":
 		return c.add, nil
-	case "heal":
-		return c.word("heal"), nil
-	case "partition":
-		return c.word("partition " + strings.Join(a.Nodes, ",")), nil
-	case "loss":
-		return c.word("loss " + strconv.FormatFloat(*a.Share, 'g', -1, 64)), nil
-	case "menu":
-		return c.word("menu " + a.Line), nil
 	}
-	return c.word(a.Do + " " + strings.Join(a.Nodes, " ")), nil
+	return c.word(a.Command()), nil
 }
 
 // MostNodes is the largest number of nodes in a cluster of the lab. Larger clusters have no flight

@@ -1,4 +1,4 @@
-package scenario
+package syntax
 
 import (
 	"fmt"
@@ -10,35 +10,36 @@ import (
 	"gossiprpc/gossipnode/protocol"
 )
 
-// durations parses the durations in scripts. A duration is a sum of terms, such as "2*fail+gossip".
+// Durations parses the durations in scripts. A duration is a sum of terms, such as "2*fail+gossip".
 // Each term is a Go duration at SPEED=1 ("20s"), one of the cluster's intervals (heartbeat,
 // gossip, fail) or the detection bound (bound). A term may have a factor.
-type durations struct {
-	speed  float64
-	timing protocol.Timing // the cluster's timing, already divided by speed
-	bound  time.Duration
+type Durations struct {
+	Speed  float64
+	Timing protocol.Timing // the cluster's timing, already divided by Speed
+	Bound  time.Duration
 }
 
-// mostSpan is the longest duration in a script. It is far below the limit of [time.Duration].
-const mostSpan = 365 * 24 * time.Hour
+// MaxSpan is the longest duration in a script. It is far below the limit of [time.Duration].
+const MaxSpan = 365 * 24 * time.Hour
 
 const spanHelp = `want terms such as 20s, fail, 2*gossip or bound, joined by '+'`
 
-func (s durations) parse(text string) (time.Duration, error) {
+// Parse returns the duration of a text.
+func (s Durations) Parse(text string) (time.Duration, error) {
 	var sum time.Duration
 	for term := range strings.SplitSeq(text, "+") {
 		d, ok := s.term(term)
-		if !ok || d < 0 || d > mostSpan {
+		if !ok || d < 0 || d > MaxSpan {
 			return 0, fmt.Errorf("%q is not a duration: %s", text, spanHelp)
 		}
-		if sum += d; sum > mostSpan {
+		if sum += d; sum > MaxSpan {
 			return 0, fmt.Errorf("%q is longer than a year", text)
 		}
 	}
 	return sum, nil
 }
 
-func (s durations) term(term string) (time.Duration, bool) {
+func (s Durations) term(term string) (time.Duration, bool) {
 	factor, name, scaled := strings.Cut(term, "*")
 	times := 1.0
 	if !scaled {
@@ -51,22 +52,22 @@ func (s durations) term(term string) (time.Duration, bool) {
 	}
 	switch name {
 	case "heartbeat":
-		return product(times, s.timing.Heartbeat), true
+		return product(times, s.Timing.Heartbeat), true
 	case "gossip":
-		return product(times, s.timing.Gossip), true
+		return product(times, s.Timing.Gossip), true
 	case "fail":
-		return product(times, s.timing.Fail), true
+		return product(times, s.Timing.Fail), true
 	case "bound":
-		return product(times, s.bound), true
+		return product(times, s.Bound), true
 	}
 	d, err := time.ParseDuration(name)
 	if err != nil {
 		return 0, false
 	}
-	return product(times/s.speed, d), true
+	return product(times/s.Speed, d), true
 }
 
-// product returns f times d. The result is limited to 2*mostSpan, so that it cannot overflow.
+// product returns f times d. The result is limited to 2*MaxSpan, so that it cannot overflow.
 func product(f float64, d time.Duration) time.Duration {
-	return time.Duration(min(f*float64(d), 2*float64(mostSpan)))
+	return time.Duration(min(f*float64(d), 2*float64(MaxSpan)))
 }

@@ -1,0 +1,61 @@
+package timeline
+
+import (
+	"maps"
+	"slices"
+
+	"gossiprpc/harness"
+)
+
+func (s *State) divide(a Action) {
+	s.Groups, s.named, s.sides = nil, nil, map[string]int{}
+	if len(a.Groups) > 0 {
+		s.Groups, s.named = a.Groups, a.Named
+	}
+	for i, group := range slices.Backward(a.Groups) { // a process in two groups belongs to the first
+		for _, name := range group {
+			s.sides[name] = i + 1
+		}
+	}
+}
+
+// Orient rewrites a partition so that it names exactly the sides that are cut off from the judges of the cluster. The
+// result does not depend on which sides the script has named, or in which order. Other actions stay as they are.
+//
+// The judges' side is that of the monitor, or the one with the most nodes if the monitor has none. In a cluster
+// without a monitor, it is the side that is not named, or the first group if all nodes are named.
+func (s *State) Orient(a Action) Action {
+	if a.Verb != Partition {
+		return a
+	}
+	named := State{}
+	named.divide(a)
+	sides := make([][]string, len(a.Groups)+1)
+	for _, name := range slices.SortedFunc(maps.Keys(s.Processes), harness.CompareNames) {
+		sides[named.Side(name)] = append(sides[named.Side(name)], name)
+	}
+	judges := sides[named.Side(harness.Monitor)]
+	sides = slices.DeleteFunc(sides, func(side []string) bool { return side == nil })
+	if s.Processes[harness.Monitor] == "" {
+		judges = sides[0]
+	}
+	slices.SortFunc(sides, func(x, y []string) int { return harness.CompareNames(x[0], y[0]) })
+	if s.countNodes(judges) == 0 {
+		judges = slices.MaxFunc(sides, func(x, y []string) int { return s.countNodes(x) - s.countNodes(y) })
+	}
+	sides = slices.DeleteFunc(sides, func(side []string) bool { return side[0] == judges[0] })
+	if !slices.EqualFunc(sides, a.Groups, slices.Equal) {
+		a.Named, a.Groups = a.Groups, sides
+	}
+	a.Processes = slices.SortedFunc(slices.Values(slices.Concat(a.Groups...)), harness.CompareNames)
+	return a
+}
+
+func (s *State) countNodes(names []string) (n int) {
+	for _, name := range names {
+		if s.IsNode(name) {
+			n++
+		}
+	}
+	return n
+}
