@@ -65,6 +65,9 @@ func (c *commands) run(l line) error {
 func (c *commands) act(a timeline.Action, do func() error) (err error) {
 	c.poller.pollOutput() // a result that is there already must not count as an effect of this action
 	step := c.timeline.Begin(c.cluster.Now(), a)
+	if step.Idle {
+		c.log.say("that changes nothing")
+	}
 	// After these verbs, a backend expects the nodes to hear of each other anew.
 	if !step.Idle || a.Verb != timeline.Partition && a.Verb != timeline.Reunite && a.Verb != timeline.Cut {
 		err = do()

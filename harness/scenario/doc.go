@@ -30,13 +30,14 @@
 //
 // The type run (run.go) only connects these parts. The files of each part share a prefix:
 //
-//	script_*   parse the script, and read its names and durations
+//	script_*   check the script before the run, and pass its lines to testscript
 //	plan*      turn the options and the cluster line into a description of the cluster
-//	command*   act on the cluster, and add actions to the timeline; command_table.go lists all commands
+//	command*   act on the cluster, and add actions to the timeline
 //	poll*      let time pass, ask the cluster, and add observations to the timeline
 //	check*     judge the timeline, with one checker each for verdicts, test cases, joining and so on
 //	report_*   write the progress, the log and the run's folder
 //
+// Package harness/internal/syntax has the table of all commands, and turns a line into an action.
 // bounds.go calculates the default time limits. metrics.go feeds harness/history, which calculates the metrics.
 //
 // Three rules hold throughout:
@@ -45,6 +46,8 @@
 //   - A time limit starts at the last command that changed the cluster. "Time limits" in docs/SCENARIOS.md has the
 //     details for test cases and the menu.
 //   - An event is judged by when it happened, as exactly as the polls can tell, not by when the script asks about it.
+//
+// Two ways to write one experiment give the same result. equivalence_test.go checks that.
 //
 // # From the mage target to results.txt
 //

@@ -79,7 +79,8 @@ var table = []Command{
 		Traits: networkFault | OnNodes | InLab, Verb: timeline.Partition, read: readPartition,
 		Help: "Cut these groups off from each other and from all other processes. Each argument " +
 			"is one group: \"partition node1..node4\" splits eight nodes in half, and \"partition node1,node2 " +
-			"node3\" cuts off a pair and a single node.",
+			"node3\" cuts off a pair and a single node. The nodes that lose the monitor count as down, whichever side " +
+			"is named. Without a monitor, the named nodes do.",
 	},
 	{
 		Name: "cut", Usage: "FROM TO", Group: breakNetwork, least: 2, most: 2, Traits: networkFault,
@@ -95,7 +96,7 @@ var table = []Command{
 	},
 	{
 		Name: "heal", Group: breakNetwork, Traits: DisturbsNetwork | InLab, Verb: timeline.Heal,
-		Help: "End the partition, all cuts and all loss.",
+		Help: "End the partition, all cuts and all loss, except the loss that --loss has set.",
 	},
 	{
 		Name: "mend", Usage: "[FROM TO | from NAME... | to NAME...]", Group: breakNetwork, most: -1,
@@ -174,8 +175,8 @@ func inSimulator(verb timeline.Verb, usage string, least, most int, read reader,
 }
 
 const awaitHelp = `Wait until a condition is true, and fail if it became true later than D after the last ` +
-	`command that changed the cluster, even if the line runs much later. For results and menu, a line typed at the ` +
-	`menu counts as such a command. For dead and alive, the default is "bound" (see Durations).
+	`command that changed the cluster, even if the line runs much later. For results, the start of the test case ` +
+	`counts as such a command, and for menu any line typed there. For dead and alive, the default is "bound" (see Durations).
   joined            all nodes have heard of each other
   settled           they have joined, and reached the steady state; ends
                     at a random point of the protocol's schedule
