@@ -56,6 +56,10 @@ type (
 		Blind bool `json:"blind,omitempty"`
 		// Adaptive is true if the nodes learn their timeouts, so that T_fail does not tell when a suspicion is due.
 		Adaptive bool `json:"adaptive,omitempty"`
+		// Polled is true if the source asks its monitor once a second. A change then has the time of the next answer.
+		Polled bool `json:"polled,omitempty"`
+		// Python names the nodes that run a Python program. They have no flight records.
+		Python []string `json:"python,omitempty"`
 	}
 	// Settings are the settings that the nodes have reported. They replace those in Run.
 	Settings struct {
@@ -176,6 +180,8 @@ type (
 	// Beat is a heartbeat that the monitor has accepted.
 	Beat struct {
 		Node int `json:"node"`
+		// Age is how long before this event the heartbeat arrived.
+		Age float64 `json:"age,omitempty"`
 	}
 	// Cell reports a change in the monitor's suspect matrix.
 	Cell struct {
@@ -210,9 +216,10 @@ type (
 	Deaf struct {
 		Text string `json:"text"` // empty: it hears enough
 	}
-	// Away reports whether the source of the stream can reach its monitor.
+	// Away begins or ends a gap, in which the source has no news from its monitor. The changes during the gap follow
+	// at the instant of its end.
 	Away struct {
-		Text string `json:"text"` // why not; empty: it can
+		Text string `json:"text"` // the reason; empty: the gap ends
 	}
 	// Case is a step of a test case.
 	Case struct {

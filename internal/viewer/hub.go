@@ -35,6 +35,7 @@ type Hub struct {
 	taken    uint64                  // number of processed events, those of dropped runs too
 	sent     map[*eventWriter]uint64 // for each connected viewer: number of the last event that it was sent
 	progress chan struct{}           // closed when sent changes
+	takenAt  time.Time               // when the last event was processed
 	visited  time.Time               // when a viewer last polled
 }
 
@@ -101,7 +102,7 @@ func (h *Hub) take(pending []entry) error {
 			return err
 		}
 	}
-	h.taken += uint64(len(pending))
+	h.taken, h.takenAt = h.taken+uint64(len(pending)), time.Now()
 	renew(&h.changed)
 	renew(&h.progress)
 	return nil
@@ -168,6 +169,14 @@ func (h *Hub) Watchers() int {
 		return 1
 	}
 	return len(h.sent)
+}
+
+// now returns the current time of a monitor's stream, which has no events while all nodes are dead. It returns false
+// for other streams, whose time need not be real time.
+func (h *Hub) now() (time.Duration, bool) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.state.At + time.Since(h.takenAt), h.state.Run.Source == Monitored
 }
 
 // polled records the visit of a viewer that polls.

@@ -28,7 +28,8 @@ const (
 //
 //   - after: ID of the last event that the viewer has, if it cannot set the header Last-Event-ID
 //   - once: end the answer after the events so far
-//   - ping: ping more often, and by events, since comments are invisible to scripts in pages
+//   - ping: ping more often, and by events, since comments are invisible to scripts in pages. For a monitor's stream, a
+//     first ping follows the events so far, and has the stream's current time.
 func (h *Hub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Type", "text/event-stream")
 	w.Header().Set("Cache-Control", "no-store, no-transform") // a proxy that compresses would hold events back
@@ -46,7 +47,7 @@ func (h *Hub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	v.comment("retry: 1000\n\n")
 	v.snapshot(lines, cursor)
 	v.flush()
-	for v.err == nil {
+	for first := query.Has("ping"); v.err == nil; {
 		lines, last, more, ok := h.next(cursor)
 		if !ok {
 			return
@@ -59,6 +60,11 @@ func (h *Hub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		if len(lines) == batch {
 			continue
 		}
+		if now, known := h.now(); first && known {
+			v.comment(fmt.Sprintf("event: ping\ndata: {\"t\":%v}\n\n", Seconds(now)))
+			v.flush()
+		}
+		first = false
 		h.note(v, cursor)
 		if query.Has("once") {
 			h.polled()

@@ -13,9 +13,10 @@ type State struct {
 	At       time.Duration
 	Run      Run
 	Nodes    []Node
-	Machines []Machine     // nil: unknown
-	Cells    map[Pair]bool // suspicions only
-	Eligible map[int]bool  // eligible observers only
+	Machines []Machine             // nil: unknown
+	Cells    map[Pair]bool         // suspicions only
+	Eligible map[int]bool          // eligible observers only
+	Beats    map[int]time.Duration // arrival of each node's last heartbeat, to the millisecond
 	Failed   map[int]Verdict
 	Troubles map[int]Trouble
 	Faults   *Faults // nil: none were reported
@@ -45,6 +46,7 @@ func NewState() *State {
 	return &State{
 		Cells: map[Pair]bool{}, Eligible: map[int]bool{}, Failed: map[int]Verdict{}, Troubles: map[int]Trouble{},
 		News: map[Pair]News{}, Opinions: map[Pair]Opinion{}, Decided: map[Pair]Decision{}, Calls: map[uint64]Send{},
+		Beats: map[int]time.Duration{},
 	}
 }
 
@@ -81,6 +83,8 @@ func (s *State) Put(at time.Duration, e Event) {
 		keep(s.Opinions, Pair{e.Node, e.Of}, e, e.Suspect)
 	case Decision:
 		keep(s.Decided, Pair{e.Node, e.Of}, e, e.Failed || e.Node == e.Of)
+	case Beat:
+		s.Beats[e.Node] = (at - time.Duration(e.Age*float64(time.Second))).Round(time.Millisecond)
 	case Cell:
 		keep(s.Cells, Pair{e.By, e.Of}, true, e.Suspect)
 	case Row:
@@ -113,6 +117,7 @@ func keep[K comparable, V any](m map[K]V, k K, v V, holds bool) {
 func (s *State) forget(node int) {
 	maps.DeleteFunc(s.Cells, func(p Pair, _ bool) bool { return p.By == node || p.Of == node })
 	delete(s.Eligible, node)
+	delete(s.Beats, node)
 	delete(s.Failed, node)
 	delete(s.Troubles, node)
 }
@@ -126,6 +131,7 @@ func (s *State) start(e Start) {
 	if e.Who == "monitor" {
 		clear(s.Cells)
 		clear(s.Eligible)
+		clear(s.Beats)
 		clear(s.Failed)
 		clear(s.Troubles)
 		s.Deaf, s.Case = "", Case{}
@@ -217,6 +223,9 @@ func (s *State) restateMonitor(tell func(Event)) {
 	tellAll(tell, rows, cmp.Compare)
 	for _, node := range slices.Sorted(maps.Keys(s.Eligible)) {
 		tell(Voice{Node: node, Eligible: true})
+	}
+	for _, node := range slices.Sorted(maps.Keys(s.Beats)) {
+		tell(Beat{Node: node, Age: Seconds(s.At - s.Beats[node])})
 	}
 	tellAll(tell, s.Failed, cmp.Compare)
 	tellAll(tell, s.Troubles, cmp.Compare)

@@ -21,9 +21,9 @@ func TestStreamNamesNodesOnceAndNeverGoesBack(t *testing.T) {
 	s.Ring(5*time.Second, []gossip.Address{"b:5000", "10.0.0.2:5000"})
 	want := []string{
 		"1s {Index:0 Name:node1 Address:10.0.0.2:5000 Ring:0}",
-		"3s {Node:0}",
+		"3s {Node:0 Age:0}",
 		"3s {Index:1 Name:b Address:b:5000 Ring:1}",
-		"3s {Node:1}",
+		"3s {Node:1 Age:0}",
 		"4s {Index:1 Name:b Address:b:5000 Ring:0}",
 		"4s {Index:0 Name:node1 Address:10.0.0.2:5000 Ring:1}",
 	}

@@ -73,7 +73,10 @@ func New(o Options) *Dashboard {
 	if d.hub == nil {
 		d.hub = viewer.NewHub(viewer.DefaultHistory)
 		d.poller = newPoller(d.hub, func(ctx context.Context) (wire.Status, error) {
-			s, _, err := d.readStatus(ctx)
+			s, original, err := d.readStatus(ctx)
+			for i := range s.Nodes { // an original counts the opinions of all nodes that it has not declared failed
+				s.Nodes[i].Eligible = s.Nodes[i].Eligible || original && !s.Nodes[i].Failed
+			}
 			return s, err
 		})
 	}

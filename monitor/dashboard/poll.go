@@ -16,17 +16,21 @@ import (
 // pollEvery is the polling interval for a monitor in another process.
 const pollEvery = time.Second
 
+// longestGap is the longest time between two answers for which changes count as seen when they happened.
+const longestGap = 2 * pollEvery
+
 // poller polls a monitor and makes a stream of the changes in its answers. It belongs to one
 // goroutine.
 type poller struct {
 	ask    func(context.Context) (wire.Status, error)
 	stream *viewer.Stream
-	began  time.Time
+	began  time.Time // of the first poll; zero: there was none
 
 	now   time.Duration
 	away  bool
 	asked time.Duration // when the last answer came
 	nodes map[gossip.Address]wire.NodeStatus
+	beats map[gossip.Address]time.Duration // arrival of each node's last heartbeat that is in the stream
 	cells map[[2]gossip.Address]bool
 	last  wire.Status // the answer that cells are from
 	deaf  string
@@ -36,37 +40,59 @@ type poller struct {
 }
 
 func newPoller(hub *viewer.Hub, ask func(context.Context) (wire.Status, error)) *poller {
-	p := &poller{ask: ask, stream: viewer.NewStream(hub.Put), began: time.Now()}
-	p.stream.Put(0, viewer.Run{
-		Version: viewer.Version, Source: viewer.Monitored, Start: p.began.Format(time.RFC3339Nano),
-	})
+	p := &poller{ask: ask, stream: viewer.NewStream(hub.Put)}
+	p.describe(time.Now())
 	p.forget()
 	return p
 }
 
+// describe begins the stream, or begins it anew.
+func (p *poller) describe(start time.Time) {
+	p.stream.Put(0, viewer.Run{
+		Version: viewer.Version, Source: viewer.Monitored, Polled: true, Start: start.Format(time.RFC3339Nano),
+	})
+}
+
 func (p *poller) forget() {
 	p.nodes, p.cells = map[gossip.Address]wire.NodeStatus{}, map[[2]gossip.Address]bool{}
-	p.last = wire.Status{}
+	p.last, p.beats = wire.Status{}, map[gossip.Address]time.Duration{}
 	p.deaf, p.title, p.waits = "", "", ""
 }
 
 // poll asks the monitor once and puts the changes into the stream.
 func (p *poller) poll(ctx context.Context) {
-	s, err := p.ask(ctx)
+	bounded, cancel := context.WithTimeout(ctx, 10*pollEvery)
+	defer cancel()
+	s, err := p.ask(bounded)
 	if ctx.Err() != nil {
 		return
 	}
-	p.now = time.Since(p.began)
-	switch {
-	case err != nil && !p.away:
-		p.put(viewer.Away{Text: err.Error()})
-	case err == nil && p.away:
+	now := time.Now()
+	if p.began.IsZero() { // the stream's first instant has all that happened before
+		p.began = now
+		p.describe(now)
+	}
+	p.now = now.Sub(p.began)
+	if err != nil {
+		p.beginGap(err.Error())
+		return
+	}
+	if p.now-p.asked > longestGap {
+		p.beginGap("no page was open, or the answer was slow")
+	}
+	if p.away {
 		p.put(viewer.Away{})
 	}
-	if p.away = err != nil; !p.away {
-		p.compare(s)
-		p.asked = p.now
+	p.compare(s)
+	p.away, p.asked = false, p.now
+}
+
+// beginGap puts into the stream that nothing is known after the last answer.
+func (p *poller) beginGap(why string) {
+	if !p.away {
+		p.stream.Put(p.asked, viewer.Away{Text: why})
 	}
+	p.away = true
 }
 
 func (p *poller) put(e viewer.Event) { p.stream.Put(p.now, e) }
@@ -87,7 +113,9 @@ func (p *poller) compare(s wire.Status) {
 		p.put(about)
 	}
 	for _, n := range s.Nodes {
-		p.node(n.Address)
+		if _, listed := p.nodes[n.Address]; !listed {
+			p.put(viewer.Row{By: p.node(n.Address), Suspect: []int{}})
+		}
 	}
 	p.matrix(s)
 	for _, n := range s.Nodes {
@@ -101,11 +129,12 @@ func (p *poller) compare(s wire.Status) {
 	p.compareCase(s)
 }
 
-// restarted reports whether the monitor must have restarted: it lists no nodes any more, or fewer
-// incarnations of a node than before.
+// restarted reports whether the monitor must have restarted: it lists no nodes any more, or has
+// forgotten an incarnation or the heartbeats of a node.
 func (p *poller) restarted(s wire.Status) bool {
 	for _, n := range s.Nodes {
-		if n.Incarnation < p.nodes[n.Address].Incarnation {
+		_, heard := p.beats[n.Address]
+		if n.Incarnation < p.nodes[n.Address].Incarnation || heard && n.HeartbeatAge < 0 {
 			return true
 		}
 	}
@@ -143,8 +172,16 @@ func (p *poller) compareNode(n wire.NodeStatus, s wire.Status) {
 	if n.Incarnation > max(1, before.Incarnation) {
 		p.put(viewer.Start{Who: viewer.NameOf(n.Address), Node: &i, Life: n.Incarnation})
 	}
-	if n.HeartbeatAge >= 0 && (p.asked == 0 || n.HeartbeatAge < p.now-p.asked) {
-		p.put(viewer.Beat{Node: i})
+	// The travel time of the answers varies, so one heartbeat does not get exactly the same time from each.
+	last, heard := p.beats[n.Address]
+	beats := n.HeartbeatAge >= 0 && (!heard || p.now-n.HeartbeatAge > last+s.Heartbeat/2)
+	if beats {
+		p.beats[n.Address] = p.now - n.HeartbeatAge
+		p.put(viewer.Beat{Node: i, Age: viewer.Seconds(n.HeartbeatAge)})
+	}
+	if before.Failed && n.Failed && p.away && (beats || n.Incarnation > before.Incarnation) {
+		before.Failed = false // the node came back and failed again during the gap
+		p.put(viewer.Verdict{Node: i, By: []int{}})
 	}
 	if n.Eligible != before.Eligible {
 		p.put(viewer.Voice{Node: i, Eligible: n.Eligible})
@@ -172,6 +209,7 @@ func (p *poller) dropped(s wire.Status) {
 	for _, a := range slices.Sorted(maps.Keys(gone)) {
 		p.put(viewer.Gone{Node: p.node(a)})
 		delete(p.nodes, a)
+		delete(p.beats, a)
 		maps.DeleteFunc(p.cells, func(pair [2]gossip.Address, _ bool) bool { return slices.Contains(pair[:], a) })
 	}
 }
@@ -207,9 +245,7 @@ func (d *Dashboard) pollWhileWatched(ctx context.Context) error {
 	defer tick.Stop()
 	for {
 		if d.hub.Watchers() > 0 {
-			bounded, cancel := context.WithTimeout(ctx, 10*pollEvery)
-			d.poller.poll(bounded)
-			cancel()
+			d.poller.poll(ctx)
 		}
 		select {
 		case <-ctx.Done():

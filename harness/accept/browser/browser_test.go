@@ -114,6 +114,11 @@ func TestPageOfAnOriginalMonitor(t *testing.T) {
 	await(ctx, t, "both nodes are alive", table+` === 'alive,alive'`)
 	await(ctx, t, "the page says that messages are not seen",
 		`/does not see messages/.test(`+shows("pattern")+`) && document.querySelector('.run').dataset.messages === 'no'`)
+	press(ctx, t, "n1")
+	await(ctx, t, "the page claims nothing about heartbeats", shows("node-head")+
+		` === 'Not declared failed: no heartbeat at the monitor is known; suspected by 0 of 1 observer.' && `+
+		shows("headline")+` === 'The monitor has declared no node failed.'`)
+	press(ctx, t, "4")
 	o.dead.Store(true)
 	await(ctx, t, "the verdict shows", table+` === 'alive,failed'`)
 	load(ctx, t, page+"plain", `document.getElementById('nodes')`)

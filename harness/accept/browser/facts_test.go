@@ -63,18 +63,25 @@ func playScript(t *testing.T, seed int, script string) played {
 	return played{outcome, readStory(t, outcome.Folder), w.facts}
 }
 
-// TestPageAgreesWithTheHarness feeds the stories of generated scripts to the web UI's modules. testdata/facts.js
-// compares their state with the simulator's, and their texts with that state.
-func TestPageAgreesWithTheHarness(t *testing.T) {
-	ctx, closeBrowser := open(t.Context(), t, chromium(t))
-	defer closeBrowser()
+// loadCheck loads a module of testdata, which can import the web UI's modules. Its function check becomes a global.
+func loadCheck(ctx context.Context, t *testing.T, module string) {
+	t.Helper()
 	mux := http.NewServeMux()
 	const assets = "/internal/viewer/assets"
 	mux.Handle(assets+"/", http.StripPrefix(assets, http.FileServerFS(viewer.Assets())))
 	mux.Handle("/", http.FileServer(http.Dir("testdata")))
 	server := httptest.NewServer(mux)
-	defer server.Close()
-	load(ctx, t, server.URL, `location.port && (import('/facts.js').then((m) => window.check = m.check), window.check)`)
+	t.Cleanup(server.Close)
+	load(ctx, t, server.URL,
+		`location.port && (import('/`+module+`').then((m) => window.check = m.check), window.check)`)
+}
+
+// TestPageAgreesWithTheHarness feeds the stories of generated scripts to the web UI's modules. testdata/facts.js
+// compares their state with the simulator's, and their texts with that state.
+func TestPageAgreesWithTheHarness(t *testing.T) {
+	ctx, closeBrowser := open(t.Context(), t, chromium(t))
+	defer closeBrowser()
+	loadCheck(ctx, t, "facts.js")
 
 	for seed := range needs.BySize(len(detectors), 500) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {

@@ -36,6 +36,12 @@ var situations = []situation{
 		"sides", "library", "partition node1..node5; sleep 20s", `e.k === 'send'`,
 		`node1 to node5 have declared the other 3 failed\. node6, node7 and node8 only suspect the other 5\.`,
 	},
+	{
+		"dead-on-one-side", "brr monitor=off", "kill node8; await dead node8; partition node1,node2; sleep 20s",
+		`e.k === 'cell' && e.suspect && e.by > 1 && e.of < 2 && !gossip.views[0].history.at(e.t - 1e-3).count[e.of] && ` +
+			`e.of === 0`,
+		`\. node[3-7] only suspects node1( and node2)?\. \|`,
+	},
 	{"cut", "brr", "cut node3 node4", `e.what === 'cut'`, `though everything that node3 sends to node4 is lost\. \|`},
 	{
 		"mend", "brr", "cut node3 node4; sleep 5s; mend node3 node4", `e.what === 'mend'`,

@@ -128,6 +128,10 @@ func TestViewer(t *testing.T) {
 		{"case 3", revivalIsShown},
 		{"case 3 does not time the user", timeSinceTheRestart},
 		{"next change follows the news", nextChangeFollowsTheNews},
+		{"a caption stays with its moment", captionStaysWithItsMoment},
+		{"a quiet stream is opened late", quietStreamOpenedLate},
+		{"Python nodes", pythonNodesAreMarked},
+		{"a partition from either side", partitionFromEitherSide},
 		{"header and picture on all screens", firstScreen},
 		{"the picture answers", pictureAnswers},
 		{"tags follow the latest death", tagsFollowTheLatest},
@@ -696,8 +700,9 @@ func oneOfTwoReturns(ctx context.Context, t *testing.T, _ *simulated) {
 {"t":40,"k":"end-of-run","verdict":"pass"}
 `)
 	load(ctx, t, serveStream(t, stream)+"#t=40&node=2", `window.gossip?.views[0].state?.n > 0`)
-	await(ctx, t, "the headline tells of the return",
-		shows("headline")+` === 'The run has passed. node3 is back: declared alive 0.5 s after it was started again.'`)
+	await(ctx, t, "the headline tells of the failed node, and then of the return",
+		shows("headline")+` === 'The run has passed. node2 is still declared failed. `+
+			`node3 is back: declared alive 0.5 s after it was started again.'`)
 	await(ctx, t, "the reasons are those before the verdict",
 		`/node1 was the last to suspect it/.test(`+shows("node-parts")+`)`)
 }

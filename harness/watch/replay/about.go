@@ -43,10 +43,13 @@ func (r *Run) about(diary *diary) (viewer.Run, protocol.Spec, error) {
 	about := watch.About(p, max(nodes, len(d.Addresses)))
 	about.Alone = !served && p.Protocol.Name != "" // nodes name a protocol only if they have no provider
 	about.Votes = about.Alone && story.Votes(p.Protocol)
-	if about.Faults = viewer.SomeFaults; diary.first.Action != nil {
+	switch { // processes that were started by hand have no diary
+	case diary.first.Action != nil:
 		about.Faults = viewer.AllFaults
+	case diary.file != nil:
+		about.Faults = viewer.SomeFaults
 	}
-	about.Backend, about.Seed = d.Backend, d.Seed
+	about.Backend, about.Seed, about.Python = d.Backend, d.Seed, d.Python
 	about.Start = cmp.Or(d.Began, r.start).Format(time.RFC3339Nano)
 	about.Script, about.Name = string(script), filepath.Base(r.folder)
 	return about, p.Protocol, nil

@@ -37,6 +37,8 @@ type clusterDetail struct {
 	// Addresses has the nodes by name. It is missing in older runs. Nodes that the user wrote have no
 	// records that could tell their names.
 	Addresses map[string]gossip.Address `json:"addresses"`
+	// Python names the nodes that run a Python program.
+	Python []string `json:"python"`
 }
 
 // began reports whether a life is the first one of a node that belonged to the cluster from the

@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -16,12 +17,15 @@ import (
 // At prints what a process knew at a given time: the endpoints of a node, or the verdicts of the
 // monitor. The time is on the clock of the terminal and the page.
 func (s *Story) At(ctx context.Context, out io.Writer, when time.Duration, name string) error {
-	k := knowledge{cast: cast{asked: name, node: -1}, when: when}
+	k := knowledge{cast: cast{asked: name, node: -1}, when: when, reports: viewer.NewState()}
 	if err := s.read(ctx, k.take); err != nil {
 		return err
 	}
 	if err := k.check(); err != nil {
 		return err
+	}
+	if k.node >= 0 && !k.recorded {
+		return k.printReports(out)
 	}
 	if k.life == 0 {
 		return fmt.Errorf("%s started at %s, after %s", name, seconds(k.later), seconds(when))
@@ -50,6 +54,10 @@ type knowledge struct {
 	later time.Duration // time of the next start; 0: there is none
 	end   string        // fate of the process at that time
 
+	// recorded is true if the process has a flight record. Otherwise reports has what the monitor knew of it.
+	recorded bool
+	reports  *viewer.State
+
 	// These fields are for nodes only.
 	heard    map[int]hearing // for each peer, the last news that counted as a sign of life, with the newest version
 	suspects map[int]opinion
@@ -64,6 +72,7 @@ func (k *knowledge) take(at time.Duration, e viewer.Event) {
 	k.cast.take(at, e)
 	start, ok := e.(viewer.Start)
 	starts := ok && start.Who == k.name()
+	k.recorded = k.recorded || starts
 	switch {
 	case at > k.when:
 		if starts && k.later == 0 {
@@ -83,6 +92,7 @@ func (k *knowledge) take(at time.Duration, e viewer.Event) {
 	}
 	if at <= k.when {
 		k.end = k.fate()
+		k.reports.Put(at, e)
 	}
 }
 
@@ -167,6 +177,30 @@ func (k *knowledge) printNode(out io.Writer) error {
 			k.through(of, h), suspected)
 	}
 	return table.Flush()
+}
+
+// printReports prints what is known of a node without a flight record, such as a Python node.
+func (k *knowledge) printReports(out io.Writer) error {
+	title := k.title() + ", at " + seconds(k.when)
+	if k.end != "" {
+		title += ", " + k.end
+	}
+	var suspected []string
+	for _, n := range k.nodes {
+		if k.reports.Cells[viewer.Pair{By: k.node, Of: n.Index}] {
+			suspected = append(suspected, n.Name)
+		}
+	}
+	report := "the monitor has no recent report from it"
+	if k.reports.Eligible[k.node] {
+		report = "suspects: " + cmp.Or(strings.Join(suspected, ", "), "nobody")
+	} else if !slices.Contains(k.others, monitorName) {
+		report = "the monitor's record is not here"
+	}
+	k.printNote(out)
+	const lack = "it has no flight record, so only its reports to the monitor are known"
+	_, err := fmt.Fprintf(out, "%s\n%s\n%s\n", title, lack, report)
+	return err
 }
 
 // list returns the names of the nodes that the monitor considered failed, or of the others if

@@ -231,13 +231,31 @@ func TestWhyAdmitsWhatARecordLacks(t *testing.T) {
 	}
 }
 
+// TestAnswersAboutANodeWithoutARecord asks about a node that was killed and came back, such as a Python node.
+func TestAnswersAboutANodeWithoutARecord(t *testing.T) {
+	run := runScript(t, "cluster 4 brr", "await settled", "kill node4", "await dead node4", "restart node4",
+		"sleep 10s").Folder
+	want := regexp.MustCompile(`it was killed at [\d.]+ s\n`).FindString(why(t, run, "node4"))
+	for _, file := range []string{replay.StoryFile, "records/node4-1.rec", "records/node4-2.rec", "records/node2-1.rec"} {
+		if err := os.Remove(filepath.Join(run, file)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if got := why(t, run, "node4"); want == "" || !strings.Contains(got, want) {
+		t.Errorf("printed\n%swithout %q", got, want)
+	}
+	if got := at(t, run, time.Hour, "node2"); !strings.Contains(got, "it has no flight record") {
+		t.Errorf("printed\n%s", got)
+	}
+}
+
 // TestWhyOfASingleRecord asks single records. The monitor's record contains its verdicts and the
 // observers' reports. Other records contain no verdicts.
 func TestWhyOfASingleRecord(t *testing.T) {
 	records := filepath.Join(killed(t, "rr").write(), "records")
 	const unknown = "node6 (node6:5000): the monitor's verdicts are not recorded here\n"
 	monitor := why(t, filepath.Join(records, "monitor-1.rec"), "node6")
-	for _, want := range []string{"declared failed at ", ": reported, the last\n", "began to suspect it; 7 observers suspected it\n"} {
+	for _, want := range []string{"declared failed at ", ": reported\n", "reported its suspicion at 51.002 s; 7 "} {
 		if !strings.Contains(monitor, want) {
 			t.Errorf("printed\n%swithout %q", monitor, want)
 		}

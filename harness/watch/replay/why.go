@@ -76,10 +76,12 @@ type chain struct {
 // observer is what another node has heard of the node, and its opinion about the node.
 type observer struct {
 	node     int
-	recorded bool
+	recorded bool          // it has a flight record; otherwise all is known from the monitor and the harness
 	begins   time.Duration // start of the observer's current life
 	lastSign time.Duration // the observer's last sign of life
 	opinion  opinion
+	reported opinion       // its opinion as the monitor has it
+	listed   bool          // the monitor knows it
 	declared time.Duration // when it last declared the node failed
 	note     string        // its detector's last note in this life, with the time
 	hearings []hearing     // in all lives of the observer
@@ -91,6 +93,7 @@ type verdict struct {
 	observers int
 	fate      string        // fate of the node
 	lastSign  time.Duration // the node's last sign of life in that life, even if it came after the verdict
+	recorded  bool          // the node has a flight record; otherwise only its heartbeats are signs of life
 	notes     string
 	doubts    []doubt // sorted by their beginning
 }
@@ -101,6 +104,7 @@ type doubt struct {
 	declared time.Duration
 	lastSign time.Duration // last sign of life from the observer
 	since    opinion       // if it is not a suspicion, the observer's record ends before the suspicion began
+	reported opinion       // the suspicion as the monitor got it; zero: the monitor has assumed it
 	last     hearing       // the last news of the node that counted before the suspicion; zero: none
 }
 
@@ -114,6 +118,11 @@ func (c *chain) take(at time.Duration, e viewer.Event) {
 	c.cast.take(at, e)
 	switch e := e.(type) {
 	case viewer.Start:
+		if e.Who == monitorName {
+			for _, o := range c.observers {
+				o.listed = false
+			}
+		}
 		if e.Node != nil {
 			if *e.Node == c.node {
 				c.endLife()
@@ -121,6 +130,16 @@ func (c *chain) take(at time.Duration, e viewer.Event) {
 			o := c.sign(*e.Node, at)
 			o.recorded, o.begins, o.opinion, o.note = true, at, opinion{}, ""
 		}
+	case viewer.Act:
+		if e.What == "restart" && slices.Contains(e.Nodes, c.node) && !c.observer(c.node).recorded {
+			c.endLife()
+		}
+	case viewer.Row: // the monitor resets the row of a node that it knows only after a restart
+		o := c.observer(e.By)
+		if e.By == c.node && o.listed && !o.recorded {
+			c.endLife()
+		}
+		o.listed, o.reported = true, opinion{}
 	case viewer.Send:
 		c.sign(e.From, at)
 	case viewer.Beat:
@@ -139,9 +158,12 @@ func (c *chain) take(at time.Duration, e viewer.Event) {
 			o.note = seconds(at) + ": " + e.Text
 		}
 	case viewer.Cell:
-		// If the observer has no record, its report to the monitor shows its opinion.
-		if o := c.sign(e.By, at); e.Of == c.node && !o.recorded {
-			o.opinion = opinion{at, viewer.Opinion{Suspect: e.Suspect, Why: "reported"}}
+		o := c.observer(e.By)
+		if o.recorded {
+			o.lastSign = at
+		}
+		if e.Of == c.node {
+			o.reported = opinion{at, viewer.Opinion{Suspect: e.Suspect, Why: "reported"}}
 		}
 	case viewer.Heard:
 		o := c.sign(e.Node, at)
@@ -164,7 +186,7 @@ func (c *chain) take(at time.Duration, e viewer.Event) {
 func (c *chain) endLife() {
 	for _, v := range c.verdicts[c.judged:] {
 		if o := c.observers[c.node]; o != nil {
-			v.lastSign = o.lastSign
+			v.lastSign, v.recorded = o.lastSign, o.recorded
 		}
 	}
 	c.judged = len(c.verdicts)
@@ -172,13 +194,16 @@ func (c *chain) endLife() {
 
 // sign records a sign of life from a node, and returns the node.
 func (c *chain) sign(node int, at time.Duration) *observer {
-	o := c.observers[node]
-	if o == nil {
-		o = &observer{node: node}
-		c.observers[node] = o
-	}
+	o := c.observer(node)
 	o.lastSign = at
 	return o
+}
+
+func (c *chain) observer(node int) *observer {
+	if c.observers[node] == nil {
+		c.observers[node] = &observer{node: node}
+	}
+	return c.observers[node]
 }
 
 func (c *chain) verdict(at time.Duration, by []int) *verdict {
@@ -204,7 +229,10 @@ func (c *chain) notes() (text string) {
 
 // doubt returns the observer's current suspicion.
 func (o *observer) doubt() doubt {
-	d := doubt{observer: o, lastSign: o.lastSign, since: o.opinion, declared: o.declared}
+	d := doubt{observer: o, lastSign: o.lastSign, since: o.opinion, reported: o.reported, declared: o.declared}
+	if !o.recorded {
+		d.since = o.reported
+	}
 	d.last, _ = o.lastHearing(d.began(), func(h hearing) bool { return h.renewed && h.at >= o.begins })
 	return d
 }
@@ -250,10 +278,14 @@ func (c *chain) path(to int, h hearing) []hop {
 func (c *chain) print(out io.Writer, v *verdict) error {
 	fmt.Fprintf(out, "%s: declared failed at %s\n", c.title(), seconds(v.at))
 	switch {
+	case v.lastSign > v.at && !v.recorded:
+		fmt.Fprintln(out, "it was alive: the monitor heard it again at", seconds(v.lastSign))
 	case v.lastSign > v.at:
 		fmt.Fprintln(out, "it was alive: its last sign of life came at", seconds(v.lastSign))
 	case v.fate != "":
 		fmt.Fprintln(out, "it was", v.fate)
+	case v.lastSign != 0 && !v.recorded:
+		fmt.Fprintln(out, "its last heartbeat reached the monitor at", seconds(v.lastSign))
 	case v.lastSign != 0:
 		fmt.Fprintln(out, "its last sign of life came at", seconds(v.lastSign))
 	}
@@ -279,10 +311,19 @@ func (c *chain) print(out io.Writer, v *verdict) error {
 			"and the last of them is not recorded\n", v.observers)
 		return err
 	}
-	_, err := fmt.Fprintf(out, "\nthe monitor declared it failed %v after %s began to suspect it; "+
-		"%d observers suspected it\n",
-		(v.at - end.since.at).Round(time.Millisecond), c.nodes[end.observer.node].Name, v.observers)
+	at, what := end.since.at, "began to suspect it"
+	if !v.whole() { // only the times of the reports can be compared
+		end = slices.MaxFunc(v.doubts, func(a, b doubt) int { return cmp.Compare(a.reported.at, b.reported.at) })
+		at, what = end.reported.at, "reported its suspicion at "+seconds(end.reported.at)
+	}
+	_, err := fmt.Fprintf(out, "\nthe monitor declared it failed %v after %s %s; %d observers suspected it\n",
+		(v.at - at).Round(time.Millisecond), c.nodes[end.observer.node].Name, what, v.observers)
 	return err
+}
+
+// whole reports whether all observers that led to the verdict have flight records.
+func (v *verdict) whole() bool {
+	return !slices.ContainsFunc(v.doubts, func(d doubt) bool { return !d.observer.recorded })
 }
 
 // printPath prints how the last news of the node spread to the observer that heard it last.
@@ -296,8 +337,11 @@ func (c *chain) printPath(out io.Writer, v *verdict) {
 	if latest.last.message == "" {
 		return // no observer has a flight record
 	}
-	to := latest.observer.node
-	fmt.Fprintf(out, "\nthe last observer to hear of it was %s, heartbeat %d:\n", c.nodes[to].Name, latest.last.heartbeat)
+	to, who := latest.observer.node, "observer"
+	if !v.whole() {
+		who = "recorded observer"
+	}
+	fmt.Fprintf(out, "\nthe last %s to hear of it was %s, heartbeat %d:\n", who, c.nodes[to].Name, latest.last.heartbeat)
 	for _, h := range c.path(to, latest.last) {
 		fmt.Fprintf(out, "  %s  %s to %s, %s\n", seconds(h.at), c.nodes[h.from].Name, c.nodes[h.to].Name, h.message)
 	}
@@ -315,16 +359,20 @@ func (c *chain) printDoubts(out io.Writer, v *verdict) error {
 		switch {
 		case c.run.Blind:
 			since = "not recorded"
+		case !d.since.Suspect && !d.observer.recorded:
+			since = "has not reported on it yet"
 		case !d.since.Suspect:
 			since = "unknown: its record ends at " + seconds(d.lastSign)
-		case i == len(v.doubts)-1:
+		case i == len(v.doubts)-1 && v.whole():
 			since += ", the last"
 		}
 		if c.run.Alone {
 			since += "\t" + seconds(d.declared)
 		}
 		heard := "-\t-"
-		if d.last.message != "" {
+		if !d.observer.recorded {
+			heard = "not recorded\t-"
+		} else if d.last.message != "" {
 			heard = fmt.Sprintf("%s\t%d", seconds(d.last.at), d.last.heartbeat)
 		}
 		fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", c.nodes[d.observer.node].Name, heard, c.through(c.node, d.last), since)

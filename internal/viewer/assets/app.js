@@ -25,6 +25,7 @@ let simulations = [];    // sources of the views that run in this browser
 let replay = null;       // the steps of a link, while the simulations repeat them
 let course = null;       // null until it is first shown
 let beforeAct = false;   // a script has begun to play, and its first act is not known yet
+let captioned = null;    // {t, step}: the moment that the caption of an event is about
 let beforeDeath = Boolean(config.fromDeath); // the first death must be shown, and is not known yet
 
 function readConfig() {
@@ -107,7 +108,7 @@ function begin() {
     });
     const aligned = streams.length > 1;
     const start = stream.worker && forView(config.lab.journal.settings, i);
-    const source = open({ ...stream, start, aligned }, (events) => take(view, events), (c) => view.tell(c));
+    const source = open({ ...stream, start, aligned }, (...batch) => take(view, ...batch), (c) => view.tell(c));
     if (source?.act) simulations.push(source);
     return view;
   });
@@ -159,10 +160,10 @@ async function repeat() {
   views.toReversed().forEach(settle); // the first view clears what is wanted
 }
 
-function take(view, events) {
+function take(view, events, now) {
   const generation = view.history.generation;
   const first = view.history.length === 0;
-  view.take(events);
+  view.take(events, now);
   for (const v of views) v.grown = true; // all have the same time axis
   const anew = generation !== view.history.generation;
   if (anew) view.chosen = [];
@@ -286,7 +287,7 @@ function stepEvent(by) {
   player.seek(e.t);
   player.step = step;
   const place = `event ${step.toLocaleString('en')} of ${view.history.length.toLocaleString('en')}`;
-  setText(get('event'), `${place}: ${describe(e, view.history.after(step))}`);
+  caption(`${place}: ${describe(e, view.history.after(step))}`);
   write();
 }
 
@@ -297,7 +298,13 @@ function jump(by) {
   const e = entries.reduce((a, b) => (by > 0 ? a.t <= b.t : a.t >= b.t) ? a : b);
   player.playing = false;
   seek(e.t);
-  setText(get('event'), describe(e.event, current().history.head));
+  caption(describe(e.event, current().history.head));
+}
+
+// caption names the event at the player's position. The text stays only while the player is there.
+function caption(text) {
+  captioned = { t: player.t, step: player.step };
+  setText(get('event'), text);
 }
 
 function stepNode(by) {
@@ -510,7 +517,7 @@ function patchTransport() {
   setText(get('whole'), `of ${instant(finish)}`);
   setHidden(get('live'), present() === null);
   setAttribute(get('live'), 'aria-pressed', player.following);
-  if (player.step === null && (player.playing || player.following)) setText(get('event'), '');
+  if (player.t !== captioned?.t || player.step !== captioned.step) setText(get('event'), '');
   const slider = get('slider');
   const value = String(Math.round((player.t - begin) / Math.max(1e-9, finish - begin) * 1000));
   if (document.activeElement !== slider || player.playing || player.following) slider.value = value;

@@ -31,7 +31,7 @@ export class Chronicle {
   note(e, number, before) {
     if (e.k === 'beat') {
       const beats = this.lane(e.node).beats;
-      beats.push(e.t);
+      beats.push(e.t - (e.age ?? 0));
       if (beats.length > longestLane) beats.splice(0, longestLane / 2);
     }
     if (e.k === 'note') {
@@ -61,7 +61,7 @@ export class Chronicle {
         for (let i = 0; i < state.n; i++) if (state.count[i] || this.open.has(i)) this.suspicion(i, e, number, state);
         break;
       case 'act': entry('act', e.nodes?.length === 1 ? e.nodes[0] : null); break;
-      case 'start': if (e.life > 1) entry('start', e.node); break;
+      case 'start': if (e.life > 1 && state.timed(e.t)) entry('start', e.node); break;
       case 'verdict': this.verdict(e, number, state, entry); break;
       case 'deaf':
         if (e.text) this.deafness.push({ from: e.t, to: null }); else closeSpan(this.deafness, e.t);
@@ -100,6 +100,7 @@ export class Chronicle {
   count(death, number, state) {
     if (state.run.blind) return;
     const standing = state.standing(death.node, death.at);
+    if (!standing.every(({ at }) => state.timed(at))) return;
     const first = standing.at(0);
     death.last = standing.at(-1)?.at ?? null;
     if (death.first === (first?.at ?? null)) return;

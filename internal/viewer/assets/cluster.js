@@ -26,7 +26,7 @@ const since = {
  */
 function clock(scene) {
   const { at, fallen, risen } = latestFault(scene), [fault] = [...fallen, ...risen], passed = scene.t - at;
-  if (!fault || fallen.length && fault.untimed) return [];
+  if (!fault || (fallen.length ? fault.untimed : !scene.state.timed(at))) return [];
   return [passed < 100 ? `${tenths(passed)} s` : seconds(passed), `since ${since[fault.from][fallen.length ? 0 : 1]}`];
 }
 
@@ -96,7 +96,7 @@ export class Cluster {
   // explain fills the legend.
   explain() {
     if (!this.looks) return;
-    const { back, count, subjects, scene: { state, chosen } } = this.looks, n = state.order.length;
+    const { looks } = this, { back, count, subjects, scene: { state, chosen } } = looks, n = state.order.length;
     const some = (/** @type {(i: number) => unknown} */ test) => state.order.some(test);
     if (some((i) => state.count[i] > 0) || this.picture.shows('suspects')) this.seen.add('suspects').add('suspected');
     const short = this.bars || this.picture.short;
@@ -111,6 +111,7 @@ export class Cluster {
       cut: state.cutAt !== null || state.faults.cuts.length > 0,
       lossy: state.faults.lossy.length > 0,
       down: some((i) => state.fate[i] !== Up && !state.failed[i]) && 'not running',
+      silent: some((i) => looks.is(i) === 'silent'),
       failed: some((i) => state.failed[i]),
       back: back.size > 0,
       subject: chosen.length > 0 && 'selected',

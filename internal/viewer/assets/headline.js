@@ -1,27 +1,25 @@
 // @ts-check
-// This module writes the headline: the latest important event, and then the faults that the reader needs to know.
+// This module writes the headline: the present state of the cluster, worst first. The order is a monitor that cannot
+// judge, nodes that are down or silent without a verdict, nodes that are declared failed, and then good news.
 import { cases } from './cases.js';
 import { losses, sides } from './network.js';
-import { outages, undetected } from './outages.js';
+import { outage, outages, silentNodes, stillFailed, undetected } from './outages.js';
 import { measured, returns, spreading } from './revival.js';
 import { Up } from './state.js';
-import { capital, counted, describe } from './words.js';
+import { capital, counted, describe, hasLeft } from './words.js';
 
 /** @typedef {import('./looks.js').State} State */
 
 const longest = 170; // characters that fit into two lines
 
 /**
- * headline returns the sentences that tell what is happening at time t. They have no running clock, so that they
- * change only when something happens.
- * @param {import('./history.js').History} history
+ * headline returns the sentences that tell what is happening. They have no running clock, so that they change only when
+ * something happens.
  * @param {State} state
- * @param {number} t
  * @param {boolean} steered the user can act on nodes
  */
-export function headline(history, state, t, steered) {
-  // Events of a live stream can be late, and a node must not look silent because of that.
-  const story = told(state, Math.min(t, Number(history.finish)), steered).filter(Boolean)
+export function headline(state, steered) {
+  const story = told(state, steered).filter(Boolean)
     .filter((_, k, parts) => k === 0 || parts.slice(0, k + 1).join(' ').length <= longest).join(' ')
     .replace(/(?<=^|\. )(the|everything|calls|one|loss) /g, capital); // names of nodes keep their case
   const { verdict = '', text = '' } = state.end || {};
@@ -33,40 +31,51 @@ export function headline(history, state, t, steered) {
 
 /**
  * told returns the parts of the headline. The last ones may be left out for lack of room.
- * @type {(state: State, t: number, steered: boolean) => string[]}
+ * @type {(state: State, steered: boolean) => string[]}
  */
-function told(state, t, steered) {
-  if (!state.order.length) return ['No node has joined yet.'];
-  const split = sides(state), lost = losses(state), impaired = impairment(state, t);
-  // The text about the sides covers the nodes that are only cut off.
-  const open = (/** @type {number} */ i) => !(split && state.outage[i].how === 'cut' && state.outage[i].end === null &&
-    state.verdictAt[i] !== state.news.t);
-  const nodes = newsworthy(state).filter(open);
-  const latest = !impaired && (testCase(state) || silence(state, t, state.news.t)) || outages(state, nodes);
-  const act = latest ? '' : lastAct(state);
-  if (split) return [act || latest || 'The network is split.', split];
-  if (impaired) return [act || latest, impaired];
-  const standing = latest || outages(state, unresolved(state).slice(-1)) ||
-    !state.run.faults && silence(state, t, -Infinity);
-  return standing ? [act, standing, lost && `${lost}.`] : [act, calm(state, lost, steered)];
+function told(state, steered) {
+  if (!state.order.length) return ['No node is known yet.'];
+  const groups = outages(state), impaired = impairment(state), split = sides(state), lost = losses(state);
+  const tell = (/** @type {number[][]} */ some) => some.map((nodes, k) => outage(state, nodes, k > 0 || !!impaired));
+  const isDown = (/** @type {number[]} */ [i]) => state.outage[i].end === null;
+  const isNews = (/** @type {number[]} */ nodes) => nodes.some((i) => newsworthy(state, i));
+  const hasVerdict = (/** @type {number} */ i) => state.failed[i] || state.run.alone && hasLeft(state, i);
+  const pending = groups.filter((nodes) => isDown(nodes) && !nodes.every(hasVerdict));
+  const judged = groups.filter((nodes) => !pending.includes(nodes) && nodes.some(hasVerdict));
+  if (split) { // the text about the sides covers the nodes that are only cut off
+    const hasNews = (/** @type {number} */ i) => state.outage[i].how !== 'cut' || state.verdictAt[i] === state.news.t;
+    const events = [...pending, ...judged.filter(isNews)].filter((nodes) => nodes.some(hasNews));
+    return [...events.length ? tell(events) : ['The network is split.'], split];
+  }
+  const silent = state.deaf && !heard(state).length ? [] : silentNodes(state);
+  const trouble = [impaired, ...tell(pending)].filter(Boolean);
+  if (silent.length) trouble.push(undetected(state, silent, 'silent', trouble.length > 0));
+  if (state.monitorFate !== Up) return trouble;
+
+  const returned = groups.filter((nodes) => !isDown(nodes) && !judged.includes(nodes) && isNews(nodes));
+  const good = trouble.length ? '' : testCase(state) || tell(returned).join(' ');
+  const act = good || groups.some(isNews) ? '' : lastAct(state);
+  if (!trouble.length && !judged.length && !good) return [act, calm(state, lost, steered)];
+  // A verdict is told in full while it is news or the only thing to tell, and while its node is known to run.
+  const runs = (/** @type {number[]} */ nodes) =>
+    !isDown(nodes) || state.run.faults === 'all' && state.unexplained(nodes[0]);
+  const full = judged.filter((nodes, k) => runs(nodes) || isNews(nodes) || k === 0 && !trouble.length && !good);
+  const older = judged.filter((nodes) => !full.includes(nodes)).flat().filter((i) => state.failed[i]);
+  return [...trouble, ...tell(full), stillFailed(state, older.sort((a, b) => a - b)), good, act, lost && `${lost}.`];
 }
 
 /**
- * newsworthy returns the nodes of the latest news. A return is no news once a test case has begun.
- * @type {(state: State) => number[]}
+ * newsworthy reports whether the latest news is about a node. A return is no news once a test case has begun.
+ * @type {(state: State, i: number) => boolean}
  */
-const newsworthy = ({ news, outage, failed, testcase }) => news.nodes.filter((/** @type {number} */ i) =>
-  outage[i] && (outage[i].end === null || failed[i] || !testcase || testcase.since <= news.t));
+const newsworthy = ({ news, outage, failed, testcase }, i) =>
+  news.nodes.includes(i) && (outage[i].end === null || failed[i] || !testcase || testcase.since <= news.t);
 
 /**
- * unresolved returns the nodes that are down or declared failed, in the order of their last changes.
+ * heard returns the nodes without a verdict whose heartbeats reach the monitor.
  * @param {State} state
  */
-function unresolved({ order, outage, failed, verdictAt }) {
-  const changed = (/** @type {number} */ i) => Math.max(outage[i].at, verdictAt[i]);
-  return order.filter((i) => outage[i] && (outage[i].end === null || failed[i]))
-    .sort((a, b) => changed(a) - changed(b));
-}
+const heard = (state) => state.order.filter((i) => !state.failed[i] && !state.silent(i));
 
 /**
  * lastAct describes the latest news if it is an act, unless the text about the faults in force covers it.
@@ -75,7 +84,7 @@ function unresolved({ order, outage, failed, verdictAt }) {
 function lastAct(state) {
   const { act } = state.news;
   const covered = !act || ['cut', 'drop', 'loss', 'calls'].includes(act.what) ||
-    act.what === 'partition' && (state.run.alone || state.deaf) || act.text === 'monitor' && state.monitorFate !== Up;
+    act.what === 'partition' && (state.run.alone || state.deaf);
   return covered ? '' : `${describe(act, state)}.`;
 }
 
@@ -92,32 +101,20 @@ function testCase(state) {
 }
 
 /**
- * silence tells of a node whose heartbeats have become overdue after a time, although no known fault explains that.
- * @type {(state: State, t: number, after: number) => string}
- */
-function silence(state, t, after) {
-  const silent = state.order.find((i) => state.fate[i] === Up && !state.failed[i] && state.overdue(i, t) &&
-    !state.overdue(i, after) && !state.faults.drops(state.name(i), 'monitor'));
-  return silent === undefined ? '' : undetected(state, [silent], 'silent');
-}
-
-/**
  * impairment says why the monitor cannot judge as usual, or returns ''.
- * @type {(state: State, t: number) => string}
+ * @param {State} state
  */
-function impairment(state, t) {
-  if (state.monitorFate === Up) return state.deaf ? deafness(state, t) : '';
+function impairment(state) {
+  if (state.monitorFate === Up) return state.deaf ? deafness(state) : '';
   return `The monitor was ${state.faults.down.get('monitor')}. No node can be declared failed now.`;
 }
 
 /**
  * deafness says how little the monitor hears, and what follows from it.
  * @param {State} state
- * @param {number} t
  */
-export function deafness(state, t) {
-  const expected = state.order.filter((i) => !state.failed[i]), of = expected.length;
-  const hears = expected.filter((i) => !state.silent(i, t)).length;
+export function deafness(state) {
+  const of = state.order.filter((i) => !state.failed[i]).length, hears = heard(state).length;
   if (hears > 0) {
     const few = 2 * hears < of ? `hears only ${hears} of ${of}` : 'has heard too few';
     return `The monitor ${few} nodes, so it waits longer before it declares a node failed.`;
@@ -130,6 +127,7 @@ export function deafness(state, t) {
 /** @type {(state: State, lost: string, steered: boolean) => string} */
 function calm(state, lost, steered) {
   const n = state.order.length;
+  if (!state.run.faults && !state.run.alone) return hearing(state);
   if (n > 1 && !state.formed && !lost && state.run.messages && state.t < state.run.t + state.run.fail) {
     return `${counted(n, 'node')} are joining the cluster.`;
   }
@@ -138,4 +136,15 @@ function calm(state, lost, steered) {
   if (!steered) return `${all}.`;
   const running = state.testcase && cases[state.testcase.n];
   return `${all}. ${running ? `The monitor is measuring ${running.title}. ${running.act}` : 'Select one to kill it.'}`;
+}
+
+/**
+ * hearing describes a calm cluster for a source that knows no faults. A node may have died a moment ago.
+ * @param {State} state
+ */
+function hearing(state) {
+  const n = state.order.length, hears = heard(state).length;
+  if (!hears) return 'The monitor has declared no node failed.';
+  if (hears < n) return `The monitor hears ${hears} of ${n} nodes.`;
+  return `The monitor hears ${n === 1 ? 'the only node' : n === 2 ? 'both nodes' : `all ${n} nodes`}.`;
 }

@@ -1,5 +1,6 @@
 // @ts-check
 // This module decides what the view of a run shows of each node. In the course, lenses.js does that.
+import { silentNodes } from './outages.js';
 import { returns } from './revival.js';
 import { suspecting } from './signs.js';
 import { Up } from './state.js';
@@ -7,7 +8,7 @@ import { Up } from './state.js';
 /**
  * @typedef {{kind: string, text: string, said?: string}} Tag what a node believes of others
  * @typedef {object} Look
- * @property {string} is '', subject, knows, back or failed
+ * @property {string} is '', subject, knows, back, silent or failed
  * @property {string | null} fate what has stopped the node, such as dead
  * @property {number} share of the observers that suspect the node
  * @property {Tag | null} tag
@@ -27,7 +28,8 @@ const fates = { killed: 'dead', unplugged: 'unplugged', left: 'has left', paused
 const few = 16; // nodes. A larger cluster has no room for long notes, nor for a tag of each passing suspicion.
 
 /**
- * latestFault returns the outages that have begun, ended or led to a verdict last, and when they began or ended.
+ * latestFault returns the outages that have begun, ended or led to a verdict last, and when they began or ended. A
+ * silence without a verdict counts as such an outage.
  * @param {Scene} scene
  */
 export function latestFault({ state }) {
@@ -36,18 +38,12 @@ export function latestFault({ state }) {
   const changes = all.map((o) => Math.max(edge(o), state.verdictAt[o.node]));
   const at = all.length ? edge(all[changes.indexOf(Math.max(...changes))]) : -Infinity;
   const fallen = all.filter((o) => o.at === at && o.end === null);
+  const silent = silentNodes(state), beat = Math.max(...silent.map((i) => state.beatAt[i]));
+  if (silent.length && (!fallen.length || beat > at)) {
+    return { at: beat, fallen: [{ from: 'last heartbeat', untimed: false }], risen: [] };
+  }
   const overtaken = fallen.length > 0 || state.monitorFate !== Up || state.cutAt !== null && state.cutAt > at;
   return { at, fallen, risen: overtaken ? [] : all.filter((o) => o.end === at) };
-}
-
-/**
- * silent reports whether the monitor misses the heartbeats of a node. Heartbeats that are a little late do not count,
- * and neither does the time for which a live stream is late.
- * @param {Scene} scene
- * @param {number} i
- */
-export function silent({ history, state, t }, i) {
-  return state.monitorFate === Up && state.overdue(i, Math.min(t, history.finish));
 }
 
 /**
@@ -90,7 +86,7 @@ export class Looks {
   }
 
   /** @param {number} i */
-  silent(i) { return !this.scene.state.deaf && this.parted && silent(this.scene, i); }
+  silent(i) { return this.parted && this.scene.state.overdue(i); }
 
   /**
    * kind returns the kind of a node's tag, or '' if it has none.
@@ -98,9 +94,10 @@ export class Looks {
    */
   kind(by) {
     const { state } = this.scene;
-    if (state.fate[by] !== Up) return '';
-    if (this.aware.has(by)) return 'aware';
-    return this.candidates(by).some((of) => this.suspects(by, of)) ? 'suspects' : '';
+    if (state.fate[by] !== Up || !state.recorded[by] && this.silent(by)) return '';
+    const suspected = this.candidates(by).filter((of) => this.suspects(by, of));
+    const worse = suspected.some((of) => this.silent(of) && !state.failed[of]);
+    return this.aware.has(by) && !worse ? 'aware' : suspected.length ? 'suspects' : '';
   }
 
   /**
@@ -139,6 +136,7 @@ export class Looks {
   is(i) {
     const { state, chosen } = this.scene;
     if (state.failed[i]) return 'failed';
+    if (this.silent(i) && state.fate[i] === Up && !state.cutOff(i)) return 'silent';
     if (this.back.has(i) && state.fate[i] === Up) return 'back';
     return chosen.includes(i) ? 'subject' : '';
   }
@@ -155,7 +153,8 @@ export class Looks {
     const cause = fate || state.cutOff(i) && 'cut off' || is === 'back' && 'back' ||
       is !== 'failed' && (this.silent(i) && 'silent' || state.trouble[i] && 'takes no part');
     const note = cause || is === 'failed' && (small ? 'declared failed' : 'failed');
-    const facts = small || note ? [name !== `node${state.number(i)}` && name, machine && machine.name] : [];
+    const facts = !small && !note ? [] :
+      [name !== `node${state.number(i)}` && name, state.isPython(i) && 'Python', machine && machine.name];
     return {
       is, fate, share: state.share(i), tag: this.tag(i), notes: note ? [note] : [], facts: facts.filter(Boolean),
       chosen: chosen.includes(i),

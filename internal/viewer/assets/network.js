@@ -36,16 +36,20 @@ export function sides(state) {
 /** @type {(state: State, side: number[]) => string} */
 function conclusion(state, side) {
   const running = side.filter((i) => state.fate[i] === Up), others = state.order.filter((i) => !side.includes(i));
-  const some = others.filter((of) => running.some((by) => state.declares(by, of)));
-  const agreed = some.filter((of) => running.every((by) => state.declares(by, of)));
+  const declared = others.filter((of) => running.some((by) => state.declares(by, of)));
+  const agreed = declared.filter((of) => running.every((by) => state.declares(by, of)));
   const suspected = others.filter((of) => running.some((by) => state.suspects(by, of)));
   const whom = (/** @type {number[]} */ nodes) =>
     nodes.length === others.length && nodes.length > 1 ? `the other ${nodes.length}` : range(state, nodes);
-  const who = range(state, side), [has, s] = side.length === 1 ? ['has', 's'] : ['have', ''];
-  if (!running.length) return `${who} ${has} stopped.`;
-  if (agreed.length) return `${who} ${has} declared ${whom(agreed)} failed.`;
-  if (some.length) return `Some of ${who} have declared ${whom(some)} failed.`;
-  return suspected.length ? `${who} only suspect${s} ${whom(suspected)}.` : `${who} ${has} no verdict on the rest.`;
+  const have = (/** @type {number[]} */ nodes) => `${range(state, nodes)} ${nodes.length === 1 ? 'has' : 'have'}`;
+  if (!running.length) return `${have(side)} stopped.`;
+  if (agreed.length) return `${have(running)} declared ${whom(agreed)} failed.`;
+  if (declared.length) return `Some of ${have(running)} declared ${whom(declared)} failed.`;
+  if (!suspected.length) return `${have(running)} no verdict on the rest.`;
+  const suspecting = running.filter((by) => suspected.some((of) => state.suspects(by, of)));
+  const alike = suspecting.every((by) => suspected.every((of) => state.suspects(by, of)));
+  return `${range(state, suspecting)} only suspect${suspecting.length === 1 ? 's' : ''} ` +
+    `${alike ? '' : 'some of '}${whom(suspected)}.`;
 }
 
 /**

@@ -2,7 +2,7 @@
 // This module tells what has happened to nodes that went down, and how far the detector has followed.
 import { grouped } from './network.js';
 import { Up } from './state.js';
-import { counted, instant, range, seconds } from './words.js';
+import { counted, delay, instant, range, seconds, verdictTime } from './words.js';
 
 /**
  * @typedef {import('./looks.js').State} State
@@ -33,18 +33,42 @@ function grammar(state, nodes) {
 }
 
 /**
- * outages tells of the latest outage of each node. It includes the nodes that share such an outage.
+ * outages returns the nodes that have had an outage, in groups that share their latest one. The group with the most
+ * recent change comes first.
  * @param {State} state
- * @param {number[]} nodes
  */
-export function outages(state, nodes) {
+export function outages(state) {
   const key = (/** @type {number} */ i) => {
     const { how, at, end } = state.outage[i];
     return [how, end, how === 'silent' ? state.verdictAt[i] : at, end === null && revoked(state, i)];
   };
+  const changed = (/** @type {number[]} */ nodes) => Math.max(...nodes.flatMap((i) =>
+    [state.outage[i].at, state.outage[i].end, state.verdictAt[i]].filter((t) => t !== null)));
   const all = state.order.filter((i) => state.outage[i]).sort((a, b) => a - b);
-  return grouped(all, key).filter((group) => group.some((i) => nodes.includes(i)))
-    .map((group) => state.outage[group[0]].end === null ? down(state, group) : back(state, group)).join(' ');
+  return grouped(all, key).sort((a, b) => changed(b) - changed(a));
+}
+
+/**
+ * outage tells of a group from outages. If brief is true, it leaves out the suspicions.
+ * @type {(state: State, nodes: number[], brief: boolean) => string}
+ */
+export const outage = (state, nodes, brief) =>
+  state.outage[nodes[0]].end === null ? down(state, nodes, brief) : back(state, nodes);
+
+/**
+ * silentNodes returns the nodes whose heartbeats are overdue, although no known fault or verdict explains that.
+ * @param {State} state
+ */
+export const silentNodes = (state) =>
+  state.order.filter((i) => state.overdue(i) && !state.failed[i] && !state.hindered(i)).sort((a, b) => a - b);
+
+/**
+ * stillFailed names nodes whose verdicts are no news.
+ * @type {(state: State, nodes: number[]) => string}
+ */
+export function stillFailed(state, nodes) {
+  const { names, is } = grammar(state, nodes);
+  return nodes.length ? `${names} ${is} still declared failed.` : '';
 }
 
 /**
@@ -54,8 +78,8 @@ export function outages(state, nodes) {
 const revoked = (state, i) =>
   !state.failed[i] && state.verdictAt[i] !== null && state.verdictAt[i] >= state.outage[i].at;
 
-/** @type {(state: State, nodes: number[]) => string} */
-function down(state, nodes) {
+/** @type {(state: State, nodes: number[], brief: boolean) => string} */
+function down(state, nodes, brief) {
   const { names, is, was, it, them, judge } = grammar(state, nodes), { how, from } = state.outage[nodes[0]];
   const at = Math.max(...nodes.map((i) => state.outage[i].at));
   const last = Math.max(...nodes.map((i) => state.verdictAt[i]));
@@ -63,15 +87,17 @@ function down(state, nodes) {
     return `${names} ${is} still ${still[from]}. The ${judge} ${from === 'death' ? 'wrongly ' : ''}` +
       `declared ${them} alive at ${instant(last)}.`;
   }
-  if (nodes.some((i) => !state.failed[i])) return undetected(state, nodes, how);
+  if (nodes.some((i) => !state.failed[i])) return undetected(state, nodes, how, brief);
   const declared = `${names} ${was} declared failed`;
   const wrongly = how === 'silent' && state.run.faults === 'all' ? `, although ${it} ${is} running` : '';
   if (nodes.some((i) => state.outage[i].untimed)) {
     return wrongly || state.run.alone ? `${declared}${wrongly}.` :
       `${declared}. The time of ${nodes.length === 1 ? 'its' : 'their'} ${from} is not known.`;
   }
+  const untimed = nodes.find((i) => !state.timed(state.verdictAt[i]));
+  if (untimed !== undefined) return `${declared} ${verdictTime(state, untimed)}${wrongly}.`;
   if (last < at) return `${declared} before the ${from}.`;
-  return `${declared}${nodes.length > 1 ? ', the last' : ''} ${seconds(last - at)} after the ${from}${wrongly}.`;
+  return `${declared}${nodes.length > 1 ? ', the last' : ''} ${delay(state, last - at)} after the ${from}${wrongly}.`;
 }
 
 /** @type {(state: State, nodes: number[]) => string} */
@@ -98,8 +124,9 @@ function back(state, nodes) {
  * @param {State} state
  * @param {number[]} nodes
  * @param {string} how see Outage
+ * @param {boolean} brief the suspicions are left out
  */
-export function undetected(state, nodes, how) {
+export function undetected(state, nodes, how, brief) {
   const { names, was, has } = grammar(state, nodes), failed = nodes.filter((i) => state.failed[i]).length;
   /** @type {Record<string, string>} */
   const verbs = {
@@ -109,7 +136,7 @@ export function undetected(state, nodes, how) {
   const what = `${names} ${verbs[how] || `${was} ${how}`}.`;
   if (failed) return `${what} ${failed} of ${nodes.length} are declared failed.`;
   const unsuspected = nodes.every((i) => !state.count[i]);
-  if (state.run.blind || state.monitorFate !== Up || state.deaf || how === 'left' && unsuspected) return what;
+  if (brief || state.run.blind || how === 'left' && unsuspected) return what;
   return `${what} ${suspicions(state, nodes)}`.trim();
 }
 
@@ -117,13 +144,16 @@ export function undetected(state, nodes, how) {
 function suspicions(state, nodes) {
   const counts = nodes.map((i) => state.count[i]), least = Math.min(...counts), most = Math.max(...counts);
   const of = Math.max(...nodes.map((i) => state.voters(i))), { them } = grammar(state, nodes);
-  const unreported = state.order.filter((by) => state.fate[by] === Up && (state.voice[by] || !state.cutOff(by)) &&
+  const observers = state.order.filter((by) => state.fate[by] === Up && (state.voice[by] || !state.cutOff(by)));
+  const unreported = observers.filter((by) =>
     nodes.some((i) => state.ownOpinion(by, i) && !(state.voice[by] && state.suspects(by, i)))).length;
+  const recorded = state.run.messages && observers.every((by) => state.recorded[by]);
+  if (!most && !recorded && !state.run.alone) return 'No observer has reported a suspicion yet.';
   if (!most && unreported) {
     return `${counted(unreported, 'node suspects', 'nodes suspect')} ${nodes.length === 1 ? 'it' : 'some of them'}` +
       `${state.run.alone ? '' : ', but the monitor counts no suspicion yet'}.`;
   }
-  const timers = nodes.length === 1 && state.run.messages && !state.run.votes && !(state.run.rules || {}).own;
+  const timers = nodes.length === 1 && recorded && !state.run.votes && !(state.run.rules || {}).own;
   if (!most) {
     return timers ? 'No observer has timed out so far, so none suspects it yet.' : `No observer suspects ${them} yet.`;
   }

@@ -1,6 +1,7 @@
 import { Controls } from './controls.js';
 import { make, patchList, setAttribute, setHidden, setText } from './dom.js';
-import { caseTitle, condition, describe, instant, question, rule, seconds, trouble, truth, undeclared } from './words.js';
+import { caseTitle, condition, describe, instant, question, rule, seconds, tableRow, trouble, truth } from './words.js';
+import { silentNodes } from './outages.js';
 import { download, Past, resultText, toCSV } from './results.js';
 import { returns } from './revival.js';
 import { Up } from './state.js';
@@ -10,7 +11,7 @@ const logLines = 150;
 
 // interesting returns the node to show by default, or -1 if there is none. In case 3 it is the node that is back.
 // Otherwise the first choice is the last node that died and is not declared failed yet. The next choices are a node
-// that is cut off, the last node that was declared failed, and the node that is closest to a verdict.
+// that is cut off, a silent node, the last node that was declared failed, and the node that is closest to a verdict.
 function interesting(state) {
   const [back] = returns(state);
   if (back) return back.node;
@@ -20,7 +21,7 @@ function interesting(state) {
   if (fallen >= 0) return fallen;
   if (cut.length) return cut.reduce((best, i) => state.share(i) > state.share(best) ? i : best);
   const found = latest(state.order.filter((i) => state.failed[i]), state.verdictAt);
-  return found >= 0 ? found : state.nearest();
+  return silentNodes(state)[0] ?? (found >= 0 ? found : state.nearest());
 }
 
 // Panels are why, cases, log, table and lab. At most one of them is open, beside the figures.
@@ -109,7 +110,7 @@ export class Panels {
     setText(at('node-facts'), [
       state.nodes[node].address, state.nodes[node].life > 1 ? `incarnation ${state.nodes[node].life}` : '',
       state.machines.filter((m) => m.nodes.includes(node)).map((m) => `on ${m.name}`).join(),
-      trouble(state, node), truth(state, node),
+      state.isPython(node) ? 'Python node' : '', trouble(state, node), truth(state, node),
       chosen === undefined ? 'shown because no node is selected' : '',
     ].filter(Boolean).join(' · '));
     setText(at('node-head'), head);
@@ -139,8 +140,9 @@ export class Panels {
   patchCases(state, t) {
     const at = this.view.at;
     const test = state.testcase;
-    setText(at('case-now'), test ? `The monitor has been measuring ${caseTitle(test.n)} for ` +
-      `${seconds(Math.max(0, t - test.since))}. ` + (test.waiting ? `Status: ${this.view.shorten(test.waiting)}` : '') :
+    const took = test && state.timed(test.since) ? ` for ${seconds(Math.max(0, t - test.since))}` : '';
+    setText(at('case-now'), test ? `The monitor has been measuring ${caseTitle(test.n)}${took}. ` +
+      (test.waiting ? `Status: ${this.view.shorten(test.waiting)}` : '') :
       state.results.length || this.view.history.head.end?.measures.length ? '' :
         state.run?.messages === false ? 'Nothing is being measured. The results are in the monitor’s results.txt.' :
         'Nothing has been measured yet. To begin, type a test case’s number at the monitor’s menu.');
@@ -212,14 +214,8 @@ export class Panels {
       tr.append(head, make('td'), make('td'), make('td'), make('td'), make('td', 'address'));
       return tr;
     }, (tr, i) => {
-      const fate = truth(state, i);
       setText(tr.cells[0].firstChild, state.name(i));
-      const verdict = undeclared(state, i, t) ? 'not yet declared' : condition(state, i);
-      setText(tr.cells[1], verdict + (fate ? ` (${fate})` : '') + (trouble(state, i) ? `: ${trouble(state, i)}` : ''));
-      setText(tr.cells[2], state.beatAt[i] === null ? 'none yet' : `${seconds(Math.max(0, t - state.beatAt[i]))} ago`);
-      setText(tr.cells[3], `${state.count[i]} of ${state.voters(i)}`);
-      setText(tr.cells[4], state.voice[i] ? 'yes' : 'no');
-      setText(tr.cells[5], state.nodes[i].address);
+      tableRow(state, i, t).forEach((text, k) => setText(tr.cells[k + 1], text));
       setAttribute(tr, 'data-is', condition(state, i));
       setAttribute(tr, 'aria-selected', this.view.chosen.includes(i));
     });

@@ -8,7 +8,7 @@ import { tick } from './timeline.js';
 const bar = [-9, 9];  // where a bar begins and ends, as distances outside the ring
 const tip = [12, 20]; // the same for its tag
 const layers = ['alive', 'soft', 'watch', 'back', 'suspect', 'failed']; // colours of bars, from the bottom
-const bodies = { '': 'alive', subject: 'watch', back: 'back', failed: 'failed' };
+const bodies = { '': 'alive', subject: 'watch', back: 'back', silent: 'soft', failed: 'failed' };
 const losses = ['refused', 'unanswered', 'waits'];
 
 // hairline returns the width of just under one pixel. Such lines are drawn much faster than wider ones.

@@ -31,6 +31,7 @@ export const signs = {
   suspected: ['M-9,0a9,9 0 1 0 18,0z', 'how many suspect it'],
   knows: [disc, 'has the news'],
   down: [disc, 'dead or frozen'],
+  silent: [disc, 'no heartbeat'],
   failed: [disc, 'declared failed'],
   back: [disc, 'is back'],
   aware: [pill, '“6✓”: knows that node6 is back'],

@@ -1,6 +1,7 @@
-// This module opens the source of a stream. A source calls take(events) with batches of events. It
-// calls tell({state, text}) when the state of the connection changes. The state is opening, live,
-// away, recorded, simulated, simulating or broken. open returns the source if it accepts acts.
+// This module opens the source of a stream. A source calls take(events, now) with batches of events. `now` is
+// the stream's current time, if the source knows it. The source calls tell({state, text}) when the state of the
+// connection changes. The state is opening, live, away, recorded, simulated, simulating or broken. open returns the
+// source if it accepts acts.
 
 const batchFor = 50;   // ms for which events of a live stream are collected
 const silence = 6000;  // ms without any event or ping after which a proxy seems to hold the stream back
@@ -150,11 +151,11 @@ function fromServer(stream, take, tell) {
   let younger;        // tabs that have opened their streams later
   let batch = [], flushing = 0, waiting = 0;
 
-  const flush = () => {
+  const flush = (now) => {
     flushing = 0;
     const events = batch;
     batch = [];
-    take(events);
+    take(events, now);
   };
   const away = () => tell({ state: 'away', text: '' });
   const heard = () => {
@@ -175,7 +176,8 @@ function fromServer(stream, take, tell) {
     answered = false;
     younger = new Set();
     const address = new URL(stream.sse ?? 'api/v1/events', location.href);
-    address.searchParams.set(polling ? 'once' : 'ping', '');
+    address.searchParams.set('ping', '');
+    if (polling) address.searchParams.set('once', '');
     if (last) address.searchParams.set('after', last);
     const own = source = new EventSource(address);
     heard();
@@ -188,7 +190,13 @@ function fromServer(stream, take, tell) {
       heard();
       tell({ state: 'live', text: '' });
     };
-    own.addEventListener('ping', heard);
+    own.addEventListener('ping', ({ data }) => {
+      heard();
+      const { t } = JSON.parse(data);
+      if (t === undefined) return;
+      clearTimeout(flushing);
+      flush(t);
+    });
     own.onmessage = ({ data, lastEventId }) => {
       heard();
       if (lastEventId) last = lastEventId;

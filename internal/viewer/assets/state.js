@@ -31,9 +31,10 @@ export class State {
     this.failedUntil = []; // when the last verdict on the node ceased to stand
     this.rejoinedAt = [];  // when the monitor last learnt that the node has restarted
     this.beatAt = [];      // last heartbeat at the monitor
+    this.repairedAt = [];  // when the last known fault ended that kept the node's heartbeats from the monitor
     this.trouble = [];     // what keeps the node from taking part; empty: nothing known
     this.decides = [];     // whether the node itself decides who has failed
-    this.recorded = [];    // whether the stream has the node's own opinions
+    this.recorded = [];    // whether the stream has the node's own opinions and messages
     this.fate = [];        // Up, Dead, Paused
     this.fateAt = [];
     this.faults = new Faults();
@@ -53,6 +54,8 @@ export class State {
     this.calls = new Map();
     this.deaf = '';
     this.away = '';        // why the monitor does not answer
+    /** @type {number[]} The instants at which the source had news again after a gap. */
+    this.resumed = [];
     this.testcase = null;  // {n, since, advanced, waiting, returns}
     this.results = [];     // {t, result}
     this.end = null;
@@ -161,20 +164,35 @@ export class State {
     return this.order.filter((o) => o !== i && this.voice[o] && !this.suspects(o, i));
   }
 
+  // timed reports whether an event of the stream really happened at its time. A stream that begins late, or goes on
+  // after a gap, has all that it has missed at that instant.
+  timed(at) { return at > this.run.t && !this.resumed.includes(at); }
+
+  // isPython reports whether the source says that node i runs a Python program.
+  isPython(i) { return Boolean(this.run.python?.includes(this.name(i))); }
+
   // silent reports whether no heartbeat of node i has reached the monitor for T_fail.
   silent(i, t = this.t) {
     return this.beatAt[i] === null || t - this.beatAt[i] >= (this.run?.fail || Infinity);
   }
 
   // returning reports whether node i has just been declared alive, or has restarted. Its heartbeats and the observers'
-  // opinions may still be those from before.
-  returning(i, t = this.t) {
-    const since = Math.max(this.rejoinedAt[i], this.verdictAt[i] ?? Never), outage = this.outage[i];
-    return !this.failed[i] && t - since < this.run.fail / 2 && !(outage?.end === null && outage.at > since);
+  // opinions may still be those from before. If the source knows no faults, only a restart counts.
+  returning(i) {
+    const since = Math.max(this.rejoinedAt[i], this.run.faults ? this.verdictAt[i] ?? Never : Never);
+    const outage = this.outage[i];
+    return !this.failed[i] && this.t - since < this.run.fail / 2 && !(outage?.end === null && outage.at > since);
   }
 
   // overdue reports whether the monitor misses the heartbeats of node i. Those that are a little late do not count.
-  overdue(i, t) { return this.beatAt[i] !== null && this.silent(i, t + this.run.fail / 4) && !this.returning(i, t); }
+  // Neither does the time since the stream's last event, because the source may just not have told yet.
+  overdue(i) {
+    if (this.beatAt[i] === null || this.monitorFate !== Up || this.returning(i)) return false;
+    return this.t - Math.max(this.beatAt[i], this.repairedAt[i]) >= 0.75 * (this.run.fail || Infinity);
+  }
+
+  // hindered reports whether a known fault keeps the heartbeats of node i from the monitor.
+  hindered(i) { return this.fate[i] !== Up || this.monitorFate !== Up || this.faults.blocks(this.name(i), 'monitor'); }
 
   // near reports whether a verdict about node i may come soon: it is suspected, and its heartbeats
   // have been missing for half of T_fail. Without any heartbeat, half of the observers must suspect it.
@@ -224,7 +242,7 @@ export class State {
     const rows = (a) => this.nodes.map((_, i) => Array.from(a.subarray(i * this.cap, i * this.cap + this.n)));
     const out = {};
     for (const k of ['t', 'run', 'nodes', 'voices', 'deaf', 'away', 'testcase', 'results', 'end',
-      'monitorSide', 'monitorFate', 'cutAt', 'faults', 'news', 'formed', 'machines', ...perNode]) {
+      'monitorSide', 'monitorFate', 'cutAt', 'faults', 'news', 'formed', 'machines', 'resumed', ...perNode]) {
       out[k] = this[k];
     }
     out.calls = [...this.calls.values()];
@@ -248,6 +266,7 @@ export class State {
       this.outage.push(null);
       this.failedUntil.push(Never);
       this.rejoinedAt.push(Never);
+      this.repairedAt.push(Never);
       this.side.push(0);
       this.count.push(0);
       this.rank = null;
@@ -301,6 +320,7 @@ export class State {
   setFaults(faults) {
     const before = this.faults, changed = (name) => faults.down.get(name) !== before.down.get(name);
     const fate = (name) => !faults.down.has(name) ? Up : faults.down.get(name) === 'paused' ? Paused : Dead;
+    const hindered = this.order.filter((i) => this.hindered(i));
     this.faults = faults;
     this.faultsAt = this.t;
     if (faults.groups.join(' ') !== before.groups.join(' ')) this.cutAt = faults.groups.length ? this.t : null;
@@ -308,6 +328,7 @@ export class State {
     this.monitorSide = faults.side('monitor');
     if (changed('monitor')) this.monitorFate = fate('monitor');
     this.nodes.forEach(({ name }, i) => this.setFate(i, changed(name) ? fate(name) : this.fate[i]));
+    for (const i of hindered) if (!this.hindered(i)) this.repairedAt[i] = this.t;
   }
 
   // setFate also begins or ends the node's outage.
@@ -348,7 +369,7 @@ export class State {
 
 const perNode = [
   'voice', 'failed', 'verdictAt', 'failedUntil', 'rejoinedAt', 'beatAt', 'trouble', 'decides', 'fate', 'fateAt',
-  'outage', 'recorded', 'side', 'count',
+  'outage', 'recorded', 'side', 'count', 'repairedAt',
 ];
 
 const bytesPerCell = 27;
@@ -392,6 +413,7 @@ const steps = {
       s.setCell(i, e.node, false);
     }
     s.failed[e.node] = false;
+    s.beatAt[e.node] = null;
     if (s.unexplained(e.node)) s.outage[e.node] = null;
     s.trouble[e.node] = '';
     s.rank = null;
@@ -402,7 +424,7 @@ const steps = {
       s.node(e.node).life = e.life;
       s.recorded[e.node] = Boolean(s.run.messages);
       if (e.t > s.faultsAt + instant) s.setFate(e.node, Up);
-      if (e.life > 1 && !s.run.faults) s.rejoinedAt[e.node] = e.t; // the monitor has reported this start
+      if (e.life > 1 && !s.run.faults && s.timed(e.t)) s.rejoinedAt[e.node] = e.t; // the monitor has reported it
       s.forgetHeard(e.node);
       return;
     }
@@ -447,6 +469,7 @@ const steps = {
 
   heard(s, e, number) {
     s.node(e.node);
+    s.recorded[e.node] = true; // a stream that begins late lacks the node's start
     for (let x = 0; x < e.of.length; x++) {
       if (e.renewed && !e.renewed[x]) continue;
       if (e.of[x] >= s.nodes.length) s.node(e.of[x]);
@@ -469,11 +492,12 @@ const steps = {
     s.grid.decidedAt[at] = e.t;
   },
 
-  beat(s, e) { s.node(e.node); s.beatAt[e.node] = e.t; },
+  beat(s, e) { s.node(e.node); s.beatAt[e.node] = e.t - (e.age ?? 0); },
   cell(s, e) { s.setCell(e.by, e.of, e.suspect); },
 
   row(s, e) {
-    s.node(e.by);
+    if (s.node(e.by).gone) s.rank = null;
+    s.nodes[e.by].gone = false;
     // The monitor resets the row of a node that it knows only after a restart.
     if (s.beatAt[e.by] !== null) s.rejoinedAt[e.by] = e.t;
     const suspected = new Set(e.suspect);
@@ -492,12 +516,19 @@ const steps = {
     if (!e.failed) s.failedUntil[e.node] = e.t;
     const beat = s.beatAt[e.node];
     if (e.failed && s.outage[e.node]?.end !== null) s.beginOutage(e.node, 'silent', beat ?? e.t, beat === null);
-    else if (!e.failed && s.unexplained(e.node)) s.endOutage(e.node);
-    else s.announce([e.node]);
+    else if (e.failed || !s.unexplained(e.node)) s.announce([e.node]);
+    else if (!s.run.faults && s.run.fail && beat === null) s.outage[e.node] = null; // nothing shows that it is back
+    else s.endOutage(e.node);
   },
 
   deaf(s, e) { s.deaf = e.text ?? ''; },
-  away(s, e) { s.away = e.text ?? ''; },
+
+  away(s, e) {
+    s.away = e.text ?? '';
+    if (s.away) return;
+    s.resumed = [...s.resumed, e.t];
+    s.grid.cellAt.fill(e.t); // a suspicion may have ended and begun again in the gap
+  },
 
   case(s, e) {
     switch (e.what) {

@@ -412,6 +412,7 @@ function weight({ kind, event: e }) {
   if (kind === 'verdict') return e.failed || e.dead ? 3 : e.false ? 2 : 1;
   if (kind === 'act') return ['mark', 'menu'].includes(e.what) ? 1 : 4;
   if (kind === 'case') return e.what === 'end' && e.result?.rests_on ? 2 : 1;
+  if (kind === 'away') return e.text ? 2 : 0;
   return { deaf: 2, end: 1 }[kind] ?? 0;
 }
 
@@ -435,6 +436,7 @@ function brief(entry, state) {
   if (entry.kind === 'verdict') return `${state.name(e.node)} ${e.failed ? 'declared failed' : 'is alive'}`;
   if (entry.kind === 'case' && e.result?.rests_on && !e.result.disputed?.length) return 'all know of the return';
   if (entry.kind === 'deaf') return e.text ? 'the monitor hears too little' : 'it hears again';
+  if (entry.kind === 'away') return 'no news from the monitor';
   if (entry.kind === 'end') return ending({ verdict: e.verdict });
   let text = describe(e, state);
   if (e.nodes?.length > 2 && !state.machines.length) text = text.replace(range(state, e.nodes), `${e.nodes.length} nodes`);

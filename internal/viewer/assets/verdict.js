@@ -1,6 +1,5 @@
 // @ts-check
 // This module writes what the monitor says. It uses only what the monitor can know.
-import { silent } from './looks.js';
 import { Dead, Up } from './state.js';
 import { counted, listed, range, setting } from './words.js';
 
@@ -37,13 +36,13 @@ export function verdict(scene, away) {
     return { who, says: '“No node has reported yet”', why: '', is: '' };
   }
   const pending = nearest >= 0 || state.deaf ? nearest :
-    state.order.find((i) => !state.failed[i] && silent(scene, i));
+    state.order.find((i) => !state.failed[i] && state.overdue(i));
   const open = pending !== undefined && pending >= 0;
   const heard = state.order.filter((i) => state.beatAt[i] !== null || state.voice[i] || state.returning(i)).length;
   const says = open && !failed.length ? `No verdict on ${state.name(pending)} yet` :
     heard < state.order.length && !failed.length && !state.deaf && state.run.messages ?
       `${counted(heard, 'node is', 'nodes are')} alive` : saying(state);
-  const why = open ? evidence(state, pending) : settled(scene);
+  const why = !state.run.fail ? '' : open ? evidence(state, pending) : settled(scene);
   return { who, says: `“${says}”`, why, is: failed.length ? 'failed' : '' };
 }
 

@@ -10,7 +10,7 @@ import { make, patchList, setAttribute, setHidden, setText } from './dom.js';
 import { failMeans, settings } from './settings.js';
 import { verdict } from './verdict.js';
 import {
-  condition, counted, ending, pair, protocolTitle, rule, seconds, setting, trouble, truth, undeclared,
+  condition, counted, ending, instant, pair, protocolTitle, rule, seconds, setting, trouble, truth, undeclared, unseen,
 } from './words.js';
 
 const sources = {
@@ -65,14 +65,14 @@ export class View {
     this.bindKeys();
   }
 
-  // take adds events from the stream.
-  take(events) {
+  // take adds events from the stream. If the stream has been quiet, `now` is later than the last of them.
+  take(events, now) {
     const generation = this.history.generation;
     this.history.endless = this.live;
     this.history.append(events);
     if (generation !== this.history.generation || this.arrival === null) this.arrival = Infinity;
     if (generation !== this.history.generation) this.ring.seen.clear();
-    this.arrival = Math.min(this.arrival, this.clock(0) - this.history.finish);
+    this.arrival = Math.min(this.arrival, this.clock(0) - (now ?? this.history.finish));
     this.grown = true;
     // All simulations start at the same virtual time. A server may send the same run again.
     const { head } = this.history;
@@ -199,26 +199,26 @@ export class View {
     setAttribute(this.root, 'data-alone', run?.alone ? 'yes' : 'no');
     setAttribute(this.root, 'data-pings', run?.rules?.own ? 'yes' : 'no');
     const old = this.away && t >= this.history.finish;
-    const news = run ? headline(this.history, state, t, Boolean(this.menu) && this.steerable && !old) : '';
-    const told = old && news ?
-      `No news from the monitor since ${this.awaySince.toLocaleTimeString()}. Until then: ${news}` : news;
+    const news = run ? headline(state, Boolean(this.menu) && this.steerable && !old) : '';
+    const since = old ? this.awaySince.toLocaleTimeString() : state.away && instant(state.t);
+    const told = since && news ? `No news from the monitor since ${since}. Until then: ${news}` : news;
     const [first] = told.split(/(?<=\.) /); // the first sentence stands out
     setText(this.at('headline').firstChild, first);
     setText(this.at('headline').lastChild, told.slice(first.length));
-    setText(this.at('pattern'), run?.messages === false ? 'This source does not see messages' : pattern(state, t));
+    setText(this.at('pattern'), unseen(state) || pattern(state, t));
     setText(this.at('column'), nearest < 0 ? '' :
       `${state.name(nearest)} is closest to a verdict`);
     if (!this.chosen.length || !this.steerable) this.menu?.close();
     if (this.menu?.open) this.menu.offer();
     this.panels.controls?.offer(this.steerable);
-    this.patchVerdict(scene, old);
+    this.patchVerdict(scene, Boolean(since));
     this.ring.explain();
     setHidden(this.at('condemned'), !state.failed.includes(true));
     setHidden(this.at('holds'), nearest < 0);
     setHidden(this.at('ignored'), state.voices === state.order.length);
     setHidden(this.at('differs'), !state.decides.includes(true));
     this.describeCanvases(state);
-    this.panels.patch(state, t);
+    this.panels.patch(state, state.away ? state.t : t);
     setAttribute(this.at('lanes-box'), 'aria-valuemax', this.end.toFixed(1));
     setAttribute(this.at('lanes-box'), 'aria-valuenow', t.toFixed(1));
     setAttribute(this.at('lanes-box'), 'aria-valuetext', `${t.toFixed(1)} seconds`);

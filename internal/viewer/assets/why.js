@@ -1,6 +1,7 @@
 import { deafness } from './headline.js';
 import { whoKnows } from './revival.js';
-import { capital, counted, dueAt, instant, listed, seconds, through, undeclared } from './words.js';
+import { Up } from './state.js';
+import { capital, counted, delay, dueAt, instant, listed, seconds, through, undeclared, verdictTime } from './words.js';
 
 const longestChain = 12;
 
@@ -116,9 +117,7 @@ function disagreement(state, i, nodes, t) {
 }
 
 function headline(state, i, t, of) {
-  // A stream that begins late has all earlier verdicts at its first instant.
-  const when = () =>
-    state.verdictAt[i] > state.run.t ? `at ${instant(state.verdictAt[i])}` : 'before this view began';
+  const when = () => verdictTime(state, i);
   if (state.run?.alone) {
     if (state.run.blind && !state.failed[i]) return 'This run has no record of suspicions.';
     return state.failed[i] ? `Declared failed ${when()}.` :
@@ -131,13 +130,23 @@ function headline(state, i, t, of) {
   const suspected = of === 0 ? 'no other observer counts now' :
     `suspected by ${state.count[i]} of ${counted(of, 'observer')}`;
   const down = capital(undeclared(state, i, t));
-  if (!state.silent(i, t)) return `${down || 'Alive'}: ${last}; ${suspected}.`;
-  if (state.returning(i, t)) return `${down || 'Back'}: ${last}; ${suspected}.`;
-  const vouch = state.missing(i).filter((o) => state.heardAt(o, i) !== null).length;
-  if (state.deaf) return `${down || 'Silent'}: ${last}; ${suspected}. ${deafness(state, t)}`;
-  const then = vouch ? `${counted(vouch, 'observer')} ${vouch === 1 ? 'reports' : 'report'} it alive` :
+  const label = beat === null || state.monitorFate !== Up ? 'Not declared failed' : state.overdue(i) ? 'Silent' :
+    !state.silent(i) ? 'Alive' : state.returning(i) ? 'Back' : 'Not declared failed';
+  const facts = `${down || label}: ${last}; ${suspected}`;
+  if (!state.run.fail || !state.silent(i) || state.returning(i) || state.monitorFate !== Up) return `${facts}.`;
+  return state.deaf ? `${facts}. ${deafness(state)}` : `${facts}; ${defence(state, i)}.`;
+}
+
+// defence says which observers keep the monitor from declaring a silent node failed. An observer without a suspicion
+// may not know the node at all, which only its own record shows.
+function defence(state, i) {
+  const missing = state.missing(i);
+  if (missing.some((o) => !state.recorded[o])) {
+    return `${counted(missing.length, 'observer has', 'observers have')} reported no suspicion`;
+  }
+  const vouch = missing.filter((o) => state.heardAt(o, i) !== null).length;
+  return vouch ? `${counted(vouch, 'observer reports', 'observers report')} it alive` :
     'no observer reports it alive, so it will be declared failed';
-  return `${down || 'Silent'}: ${last}; ${suspected}; ${then}.`;
 }
 
 function missingPart(history, state, i, missing, t) {
@@ -146,7 +155,8 @@ function missingPart(history, state, i, missing, t) {
   const lines = sorted.slice(0, 40).map((o) => {
     const at = state.heardAt(o, i);
     if (at === null) {
-      const text = `${state.name(o)} has not heard of it`;
+      const text = state.recorded[o] ? `${state.name(o)} has not heard of it` :
+        `${state.name(o)} has reported no suspicion of it; its messages are not recorded`;
       return { key: o, node: o, text };
     }
     const left = due(o) - t;
@@ -170,8 +180,13 @@ function missingPart(history, state, i, missing, t) {
 
 function verdictPart(history, state, i) {
   const at = state.verdictAt[i];
-  const lines = [];
+  const lines = [], title = 'What led to the verdict';
+  if (!state.timed(at)) return { title, lines };
   const death = history.chronicle.deaths.findLast((d) => d.node === i && d.verdict === at);
+  if (state.run.polled) { // the order of the suspicions between two polls is unknown
+    const text = death && !death.untimed && `verdict ${delay(state, at - death.at)} after the ${death.from}`;
+    return { title, lines: text ? [{ key: 'times', text }] : [] };
+  }
   if (death && !death.untimed) {
     const from = `the ${death.from}`;
     const steps = [];
@@ -184,7 +199,7 @@ function verdictPart(history, state, i) {
   const observers = state.order.filter((o) => o !== i && state.suspects(o, i) && state.suspectsSince(o, i) <= at);
   const last = observers.reduce((best, o) =>
     best < 0 || state.suspectsSince(o, i) > state.suspectsSince(best, i) ? o : best, -1);
-  if (last >= 0 && !state.run.blind && state.suspectsSince(last, i) > state.run.t) {
+  if (last >= 0 && !state.run.blind && state.timed(state.suspectsSince(last, i))) {
     const heard = state.heardAt(last, i);
     const news = heard === null ? '' :
       `; it had last heard of it at ${instant(heard)}, ${through(history, state, last, i)}`;
@@ -202,7 +217,7 @@ function verdictPart(history, state, i) {
       word = { beat, at: e.t, by: o };
     }
   }
-  if (word) {
+  if (word && observers.every((o) => state.recorded[o])) {
     const holders = observers.filter((o) => {
       const e = history.event(state.heardBy(o, i));
       return e?.beat?.[e.of.indexOf(i)] === word.beat;
@@ -218,5 +233,5 @@ function verdictPart(history, state, i) {
     const [first, latest] = [Math.min(...declared), Math.max(...declared)].map(instant);
     lines.push({ key: 'declared', text: `the first node declared it failed at ${first}, and the last at ${latest}` });
   }
-  return { title: 'What led to the verdict', lines };
+  return { title, lines };
 }

@@ -1,6 +1,8 @@
 // The functions here return the page's texts. They only use their arguments.
 import { cases } from './cases.js';
 
+const longestList = 100; // characters of the names in a list of nodes
+
 export function protocolTitle(run) {
   if (run?.protocol === 'mixed') return 'Mixed protocols';
   return String(run?.rules?.title || run?.protocol || 'Unknown protocol');
@@ -36,6 +38,15 @@ export function seconds(s) {
   return `${tenths(s)} s`;
 }
 
+// delay formats the time until a change. A source that polls has seen the change up to a second late.
+export function delay(state, s) { return state.run.polled ? `about ${Math.max(1, Math.round(s))} s` : seconds(s); }
+
+// verdictTime says when node i got its verdict.
+export function verdictTime(state, i) {
+  const at = state.verdictAt[i];
+  return state.timed(at) ? `at ${instant(at)}` : at > state.run.t ? 'at an unknown time' : 'before this view began';
+}
+
 // setting formats a duration that a user has set, with up to three decimals.
 export function setting(s) { return Number.isFinite(s) ? `${Math.round(s * 1000) / 1000} s` : 'unknown'; }
 
@@ -63,7 +74,9 @@ export function range(state, nodes) {
   const names = nodes.map((i) => state.name(i));
   const parts = names.map((name) => /^(.*?)(\d+)$/.exec(name));
   const counts = parts.every((p, x) => p && p[1] === parts[0][1] && Number(p[2]) === Number(parts[0][2]) + x);
-  return names.length > 3 && counts ? `${names[0]} to ${names.at(-1)}` : listed(names);
+  if (names.length > 3 && counts) return `${names[0]} to ${names.at(-1)}`;
+  const fitting = Math.floor(longestList / Math.max(...names.map((name) => name.length)));
+  return listed(names, Math.max(2, Math.min(6, fitting)));
 }
 
 // processes lists processes by their names.
@@ -89,10 +102,10 @@ export function linkFault(state, from, to, how) {
 export function condition(state, i) {
   if (state.failed[i]) return 'failed';
   if (hasLeft(state, i)) return 'gone';
-  return state.count[i] > 0 ? 'suspected' : 'alive';
+  return state.count[i] > 0 ? 'suspected' : state.overdue(i) ? 'silent' : 'alive';
 }
 
-const hasLeft = (state, i) => state.fate[i] !== 0 && state.outage[i].how === 'left';
+export const hasLeft = (state, i) => state.fate[i] !== 0 && state.outage[i].how === 'left';
 
 // undeclared says what was done to a node that the monitor has not declared failed. It returns '' for
 // all other nodes.
@@ -126,6 +139,17 @@ export function truth(state, i) {
   return words.join(', ');
 }
 
+// tableRow returns the cells of a node's row in the table, without its name.
+export function tableRow(state, i, t) {
+  const verdict = undeclared(state, i, t) ? 'not yet declared' : condition(state, i), fate = truth(state, i);
+  return [
+    verdict + (fate ? ` (${fate})` : '') + (trouble(state, i) ? `: ${trouble(state, i)}` : ''),
+    state.beatAt[i] !== null ? `${seconds(Math.max(0, t - state.beatAt[i]))} ago` :
+      state.run.fail ? 'none yet' : 'unknown',
+    `${state.count[i]} of ${state.voters(i)}`, state.voice[i] ? 'yes' : 'no', state.nodes[i].address,
+  ];
+}
+
 // dueAt returns when an observer will suspect a node if it hears nothing more of it. A detector with its own timers does not tell.
 export function dueAt(state, by, of) {
   const at = state.heardAt(by, of);
@@ -140,10 +164,12 @@ export function pair(history, state, by, of, t) {
   const suspects = state.suspects(by, of) || state.ownOpinion(by, of);
   const at = state.heardAt(by, of);
   const parts = [];
-  if (at === null) {
-    const since = suspects ? `${a} has suspected ${b} since ${instant(state.suspectsSince(by, of))}` :
-      `${a} does not suspect ${b}`;
-    parts.push(state.run?.messages ? `${a} has not heard of ${b}` + (suspects ? ' and suspects it' : '') : since);
+  if (!state.recorded[by]) {
+    const since = state.suspectsSince(by, of);
+    parts.push(!suspects ? `${a} has reported no suspicion of ${b}` :
+      state.timed(since) ? `${a} has suspected ${b} since ${instant(since)}` : `${a} suspects ${b}`);
+  } else if (at === null) {
+    parts.push(`${a} has not heard of ${b}` + (suspects ? ' and suspects it' : ''));
   } else {
     const age = Math.max(0, t - at);
     const heard = `${a} heard of ${b} ${seconds(age)} ago, ${through(history, state, by, of)}`;
@@ -162,6 +188,15 @@ export function pair(history, state, by, of, t) {
       `${state.failed[of] ? 'alive' : 'failed'}, unlike the ${state.run.alone ? 'others' : 'monitor'}`);
   }
   return parts.join('; ');
+}
+
+// unseen says whose messages the source lacks, or returns '' if it has them all.
+export function unseen(state) {
+  if (state.run?.messages === false) return 'This source does not see messages';
+  const nodes = state.order.filter((i) => !state.recorded[i] && (state.isPython(i) || state.beatAt[i] !== null));
+  if (!nodes.length) return '';
+  const python = nodes.every((i) => state.isPython(i)) ? `the Python node${nodes.length === 1 ? '' : 's'}` : '';
+  return `The messages of ${python || range(state, nodes.sort((a, b) => a - b))} are not recorded`;
 }
 
 // through returns from which node an observer got its latest news of another node.
@@ -240,7 +275,7 @@ export function describe(e, state) {
       return `verdict: ${name(e.node)} is alive` + (e.false ? ' (the earlier verdict was wrong)' : '');
     case 'deaf':
       return e.text ? `the monitor is ${e.text}` : 'the monitor hears enough nodes again';
-    case 'away': return e.text ? `the monitor is unreachable: ${e.text}` : 'the monitor answers again';
+    case 'away': return e.text ? `no news from the monitor: ${e.text}` : 'the monitor answers again';
     case 'case': return describeCase(e);
     case 'log': return `${e.who}: ${e.text}`;
     case 'end-of-run': return `the run ${ending(e)}`;

@@ -50,6 +50,13 @@ function compare(s, { Lists }, expect) {
 const named = (s, text) => [...text.matchAll(/node(\d+)(?: to node(\d+))?/g)].flatMap(([, first, last = first]) =>
   s.order.filter((i) => s.number(i) >= Number(first) && s.number(i) <= Number(last)));
 
+/**
+ * others returns the nodes in a text such as "node2" or "the other 3", as node i sees them.
+ * @type {(s: State, i: number, text: string) => number[]}
+ */
+const others = (s, i, text) =>
+  /^the other/.test(text) ? s.order.filter((o) => s.side[o] !== s.side[i]) : named(s, text);
+
 const subject = String.raw`((?:node\d+(?:, | and | to )?)+)`;
 
 // In these texts, @ stands for a list of nodes. The claim must hold for each of them.
@@ -65,6 +72,12 @@ const aboutNodes = [
   ['No verdict on @', (s, i) => !s.failed[i]],
   ['@ (is|are) back', (s, i) => s.fate[i] === Up && !s.failed[i]],
   ['@ (was|were) (started again|resumed|connected again)', (s, i) => s.fate[i] === Up],
+  ['@ (is|are) still declared failed', (s, i) => s.failed[i]],
+  ['@ (has|have) fallen silent', (s, i) => s.t - s.beatAt[i] > s.run.fail / 2],
+  ['@ (has|have) stopped', (s, i) => s.fate[i] !== Up],
+  ['@ (has|have) (declared|no verdict)', (s, i) => s.fate[i] === Up],
+  ['@ only suspects? (some of )?([^.]*)', (s, i, [, , some, whom]) => s.fate[i] === Up &&
+    others(s, i, whom)[some ? 'some' : 'every']((of) => s.suspects(i, of))],
   ['@ (is|are) still dead', (s, i) => s.fate[i] === Dead],
   ['withdrawn its verdict on @', (s, i) => !s.failed[i]],
   ['^@ [^.]*\\. (\\d+) of (\\d+) observers suspect it',
@@ -103,7 +116,7 @@ function claimsIn(text) {
 /** @type {(scene: Scene, e: any, expect: Expect) => void} */
 function read(scene, e, expect) {
   const { history, state: s, t } = scene, looks = new Looks(scene);
-  const head = headline(history, s, t, false), { says, why } = verdict(scene, false);
+  const head = headline(s, false), { says, why } = verdict(scene, false);
   const texts = [head, `${says} ${why}`, pattern(s, t)];
   for (const i of s.order) {
     const count = s.order.filter((by) => by !== i && s.voice[by] && s.suspects(by, i)).length;
@@ -117,9 +130,15 @@ function read(scene, e, expect) {
   for (const text of texts) {
     for (const { rule, holds, match } of claimsIn(text)) expect(rule, holds(s, match), text);
   }
+  const pending = s.order.filter((i) => !s.failed[i] && s.fate[i] !== Up && s.outage[i].how !== 'left');
+  const [first] = head.split('. '), bad = /killed|unplugged|paused|cut off|silent|left|still|hears|too few/.test(first);
+  expect('the worst comes first', bad || !pending.length && !s.deaf && s.monitorFate === Up, head);
+  expect('a failure comes before good news', !s.failed.includes(true) || !/ back|alive/.test(first), head);
   if (e.k !== 'verdict') return;
-  const told = named(s, head).includes(e.node) || /\d more/.test(head);
-  expect('a verdict reaches the headline', told && (e.failed ? /failed/ : /back|alive/).test(head), head);
+  const told = (named(s, head).includes(e.node) || /\d more/.test(head)) &&
+    (e.failed ? /failed/ : /back|alive/).test(head);
+  const split = s.run.alone && s.cutAt !== null;
+  expect('a verdict reaches the headline, unless something worse holds', told || bad || split && !e.failed, head);
   expect('a return is no pending verdict', e.failed || !says.includes(`No verdict on ${s.name(e.node)} `), says);
 }
 
