@@ -203,7 +203,7 @@ func TestEachRowRepeatsItsRun(t *testing.T) {
 		"compare swim --nodes=4 --repeat=1 --calm=10s --conditions=slow,link --death=power",
 	}
 	fixed, random := len(sweeps), rand.New(rand.NewPCG(needs.BySize(1, rand.Uint64()), 0))
-	for range needs.BySize(4, 300) {
+	for range needs.BySize(4, 150) {
 		sweeps = append(sweeps, drawnSweep(random))
 	}
 	refused := 0

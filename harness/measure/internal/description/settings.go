@@ -135,7 +135,7 @@ func Phrase(name, value string) string {
 	case name == "death" && value == "power":
 		return "death by power loss"
 	case value == ownIntervals:
-		return "its own intervals"
+		return "the system's own intervals"
 	}
 	return Words(name) + "\u00a0" + Spaced(value)
 }
@@ -169,8 +169,17 @@ func (e Experiment) Differing() []string {
 	return slices.DeleteFunc(Names(), func(name string) bool { return len(e.valuesOf(name)) < 2 })
 }
 
-// aboutSettings names the settings that the labels do not tell apart. If a setting differs between points, its usual
-// value is the rule, or else that of the first point. The other values follow as exceptions.
+// rule returns the value that a description gives for all points: the usual one if any point has it, and else the most
+// common one.
+func (s setting) rule(all []group) string {
+	if slices.ContainsFunc(all, func(g group) bool { return g.value == s.usual }) {
+		return s.usual
+	}
+	return slices.MaxFunc(all, func(a, b group) int { return len(a.points) - len(b.points) }).value
+}
+
+// aboutSettings names the settings that the labels do not tell apart. Values that differ from the rule follow as
+// exceptions.
 func (e Experiment) aboutSettings() string {
 	var phrases merged // by the points that have them; "" stands for the rule
 	if _, fixed := e.axes(); len(fixed) > 0 {
@@ -178,9 +187,8 @@ func (e Experiment) aboutSettings() string {
 	}
 	for _, s := range known {
 		all := e.valuesOf(s.name)
-		rule := max(0, slices.IndexFunc(all, func(g group) bool { return g.value == s.usual }))
-		for i, g := range all {
-			if i != rule {
+		for _, g := range all {
+			if g.value != s.rule(all) {
 				phrases.add(e.name(g), Phrase(s.name, g.value))
 			} else if g.value != s.usual {
 				phrases.add("", Phrase(s.name, g.value))
