@@ -24,7 +24,7 @@ func PlayExtra(ctx context.Context, out io.Writer, v settings.Values) error {
 		return err
 	}
 	if v.PythonNodes != "" {
-		names = scriptsForPython(out, v.PythonNodes, o, names)
+		names = scriptsForPython(out, v, o, names)
 	}
 	return playEach(ctx, out, v, o, []string{o.Protocol}, names)
 }

@@ -76,12 +76,86 @@ func TestGoNodesTrustAPythonNodeThatAnswersAgain(t *testing.T) {
 	}
 }
 
-func TestExtraSkipsWhatPythonCannotRun(t *testing.T) {
+// skippedWithPython returns the lines with which scenario:extra skips scripts for a value of MIX, by script.
+func skippedWithPython(t *testing.T, mix string) map[string]string {
+	t.Helper()
+	names, _, err := scenario.Shipped()
+	if err != nil {
+		t.Fatal(err)
+	}
 	o := scenario.DefaultOptions()
 	o.Backend = python.Local{}
 	var out strings.Builder
-	got := scriptsForPython(&out, python.StandIns, o, []string{"tls", "pause", "new-key"})
-	if !slices.Equal(got, []string{"pause"}) || !strings.Contains(out.String(), "tls: skipped, because the original") {
-		t.Errorf("got %q, and the output:\n%s", got, &out)
+	left := scriptsForPython(&out, settings.Values{PythonNodes: python.StandIns, Mix: mix}, o, slices.Clone(names))
+	skipped := map[string]string{}
+	for line := range strings.Lines(out.String()) {
+		name, why, _ := strings.Cut(line, ": skipped, because ")
+		skipped[name] = why
+	}
+	for _, name := range names {
+		if slices.Contains(left, name) == (skipped[name] != "") {
+			t.Errorf("MIX=%s: %s must either run, or be skipped with a reason:\n%s", mix, name, &out)
+		}
+	}
+	return skipped
+}
+
+func TestExtraSkipsWhatABugOfTheOriginalRulesOut(t *testing.T) {
+	for mix, scripts := range map[string]map[string]string{
+		"half": {
+			"tls": "the original cannot", "firewall": "no timeout", "machine-dies": "no timeout",
+			"monitor-away": "monitor", "monitor-restarted": "monitor", "slow-monitor": "monitor",
+			"one-way-to-the-monitor": "monitor", "provider-away": "provider", "early-deaths": "", "pause": "",
+		},
+		"1":   {"firewall": "no timeout", "machine-dies": "", "monitor-restarted": "", "slow-monitor": ""},
+		"7":   {"machine-dies": "no timeout", "pause": ""},
+		"all": {"early-deaths": "monitor", "pause": "no timeout", "half": ""},
+	} {
+		skipped := skippedWithPython(t, mix)
+		for name, want := range scripts {
+			if why := skipped[name]; !strings.Contains(why, want) || (why == "") != (want == "") {
+				t.Errorf("MIX=%s: %s is skipped because %q, want %q", mix, name, why, want)
+			}
+		}
+	}
+}
+
+// A new script that takes a server away, or makes calls go unanswered, needs an entry in originalsBugs.
+func TestEachScriptThatHitsABugOfTheOriginalIsKnown(t *testing.T) {
+	names, texts, err := scenario.Shipped()
+	if err != nil {
+		t.Fatal(err)
+	}
+	risky := regexp.MustCompile(`(?m)^((kill|restart) (monitor|provider|machine)|cut|loss|partition|pause|unplug)\b`)
+	harmless := []string{"dead-link", "long-pause"} // they pass with the original, even if all nodes are Python's
+	skipped := skippedWithPython(t, "all")
+	for i, name := range names {
+		if risky.MatchString(texts[i]) && skipped[name] == "" && !slices.Contains(harmless, name) {
+			t.Errorf("%s runs with Python nodes, although it has %q", name, risky.FindString(texts[i]))
+		}
+	}
+	for name := range originalsBugs {
+		if !slices.Contains(names, name) {
+			t.Errorf("there is no script %s", name)
+		}
+	}
+}
+
+func TestASingleScriptRunsWithANoteOnTheOriginalsBug(t *testing.T) {
+	firewall, err := shipped("firewall")
+	if err != nil {
+		t.Fatal(err)
+	}
+	edited := script{file: firewall.file, text: []byte("cluster 4 rr\n")}
+	for i, c := range []struct {
+		script
+		source string
+		noted  bool
+	}{{firewall, python.StandIns, true}, {firewall, "", false}, {edited, python.StandIns, false}} {
+		var out strings.Builder
+		noteOriginalsBug(&out, settings.Values{PythonNodes: c.source, Mix: "half"}, scenario.DefaultOptions(), c.script)
+		if strings.Contains(out.String(), "will probably fail") != c.noted {
+			t.Errorf("case %d: %q", i, &out)
+		}
 	}
 }

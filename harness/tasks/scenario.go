@@ -151,6 +151,7 @@ func (s script) run(ctx context.Context, out io.Writer, v settings.Values) error
 		return err
 	}
 	fmt.Fprint(screen, s.intro)
+	noteOriginalsBug(screen, v, o, s)
 	if v.Page && follow(o) {
 		return besidePage(ctx, screen, func(address string, opened func(string)) error {
 			o.Opened = opened
