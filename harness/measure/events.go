@@ -36,7 +36,8 @@ func startEvents(t Trial, backend string, c harness.Cluster) *eventLog {
 		all = slices.Concat(all, []string{harness.Monitor, harness.Provider})
 	}
 	l := &eventLog{lines: json.NewEncoder(t.Events), elapsed: func() time.Duration { return c.Now().Sub(began) }}
-	start := timeline.Action{Verb: timeline.Start, Command: fmt.Sprint("cluster ", t.Nodes, " ", t.Protocol.Name), Processes: all}
+	command := fmt.Sprint("cluster ", t.Nodes, " ", t.Protocol.Name)
+	start := timeline.Action{Verb: timeline.Start, Command: command, Processes: all}
 	l.write(string(start.Verb), map[string]any{
 		"nodes": t.Nodes, "protocol": t.Protocol.Name, "timing": t.Timing, "seed": t.Seed, "backend": backend,
 		"began": began, "addresses": addresses, "judge": history.History{ByNodes: t.ByNodes()}.Judge(),

@@ -3,6 +3,7 @@
 package program
 
 import (
+	"cmp"
 	"fmt"
 	"html"
 	"math"
@@ -65,6 +66,9 @@ func whatRan(t *testing.T, r result) (text string) {
 // notResults are the flags that change no result: they say where it goes, what shows it, or how to reach a computer.
 var notResults = strings.Fields("figures runs rerun-seed plot details prefix first-port")
 
+// otherHere replaces values of others that would change nothing in this test, or give no plot.
+var otherHere = map[string]string{"measure protocol": "random", "compare agree": "off", "compare conditions": "loss"}
+
 // TestEachSettingThatChangesAResultChangesTheDescription adds each flag of the two commands to some command lines.
 func TestEachSettingThatChangesAResultChangesTheDescription(t *testing.T) {
 	all := flagsByCommand()
@@ -86,10 +90,7 @@ func TestEachSettingThatChangesAResultChangesTheDescription(t *testing.T) {
 			for _, flag := range slices.DeleteFunc(slices.Clone(all[l.command]), func(flag string) bool {
 				return slices.Contains(notResults, flag) || flag == "vary" && strings.Contains(l.args, "--vary")
 			}) {
-				value, _, _ := strings.Cut(strings.NewReplacer("pause", "loss", "on|off", "off").Replace(others[flag]), "|")
-				if flag == "agree" && l.command == "measure" || flag == "protocol" {
-					value = map[string]string{"agree": "on", "protocol": "random"}[flag]
-				}
+				value, _, _ := strings.Cut(cmp.Or(otherHere[l.command+" "+flag], others[flag]), "|")
 				inSweepFolder(t)
 				sets := func(arg string) bool { return strings.HasPrefix(arg, "--"+flag+"=") }
 				r := tryHere(t, append(slices.DeleteFunc(slices.Clone(args), sets), "--"+flag+"="+value)...)
@@ -136,7 +137,8 @@ func TestDescriptionsSayWhatRan(t *testing.T) {
 func TestLossAgrees(t *testing.T) {
 	needs.Seconds(t)
 	manual := fileText(t, "../../docs/EXPERIMENTS.md")
-	script := regexp.MustCompile(`(?s)cat > lossy.txt <<'END'\n(.*?)END\ngossiprpc (measure [^\n]*)`).FindStringSubmatch(manual)
+	example := regexp.MustCompile(`(?s)cat > lossy.txt <<'END'\n(.*?)END\ngossiprpc (measure [^\n]*)`)
+	script := example.FindStringSubmatch(manual)
 	if script == nil {
 		t.Fatal("EXPERIMENTS.md has no script lossy.txt")
 	}

@@ -12,7 +12,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
@@ -132,11 +131,14 @@ func repeatRow(t *testing.T, row map[string]string) string {
 	if err := json.Unmarshal([]byte(fileText(t, kept[0])), &run); err != nil {
 		t.Fatal(err)
 	}
-	got := map[string]string{"seed": fmt.Sprint(run.Seed), "outcome": run.Verdict, "reason": strings.Join(run.Reasons, "; ")}
+	got := map[string]string{
+		"seed": fmt.Sprint(run.Seed), "outcome": run.Verdict, "reason": strings.Join(run.Reasons, "; "),
+	}
 	for _, m := range history.Measures {
-		if got[m.Name] = ""; slices.Contains(slices.Collect(maps.Keys(run.Measures)), m.Name) {
-			got[m.Name] = measure.Number(run.Measures[m.Name])
-		}
+		got[m.Name] = ""
+	}
+	for name, value := range run.Measures {
+		got[name] = measure.Number(value)
 	}
 	for name, value := range got {
 		if want, has := row[name]; has && value != want {
@@ -202,34 +204,41 @@ func TestEachRowRepeatsItsRun(t *testing.T) {
 		"LOSS=30% compare rr:speed=2 --nodes=5 --repeat=2 --calm=10s --conditions=loss --delay=20ms",
 		"compare swim --nodes=4 --repeat=1 --calm=10s --conditions=slow,link --death=power",
 	}
-	fixed, random := len(sweeps), rand.New(rand.NewPCG(needs.BySize(1, rand.Uint64()), 0))
-	for range needs.BySize(4, 150) {
-		sweeps = append(sweeps, drawnSweep(random))
+	random := rand.New(rand.NewPCG(needs.BySize(1, rand.Uint64()), 0))
+	for _, line := range sweeps {
+		if !repeatRows(t, line, random, needs.BySize(3, 100)) {
+			t.Errorf("%s is refused", line)
+		}
 	}
-	refused := 0
-	for i, line := range sweeps {
-		t.Run(line, func(t *testing.T) {
-			inSweepFolder(t)
-			r := tryLine(t, line)
-			rows := csvRows(t, "*-runs.csv")
-			if wrongUse(r.err) && i >= fixed { // these settings do not go together
-				refused++
-				return
-			} else if len(rows) == 0 {
-				t.Fatalf("%v, want rows\n%s", r.err, r.out)
-			}
-			count := 1
-			if i < fixed {
-				count = needs.BySize(3, len(rows))
-			}
-			for _, k := range random.Perm(len(rows))[:min(count, len(rows))] {
-				repeatRow(t, rows[k])
-			}
-		})
+	want, accepted := needs.BySize(4, 150), 0
+	for draws := 0; accepted < want; draws++ {
+		if draws > 5*want {
+			t.Fatalf("only %d of %d drawn sweeps were accepted", accepted, draws)
+		}
+		if repeatRows(t, drawnSweep(random), random, 1) {
+			accepted++
+		}
 	}
-	if drawn := len(sweeps) - fixed; refused > drawn/2 {
-		t.Errorf("%d of %d drawn sweeps were refused, want at most half", refused, drawn)
-	}
+}
+
+// repeatRows runs a sweep, and repeats up to count of its runs. It returns false if the settings do not go together.
+func repeatRows(t *testing.T, line string, random *rand.Rand, count int) bool {
+	t.Helper()
+	refused := false
+	t.Run(line, func(t *testing.T) {
+		inSweepFolder(t)
+		r := tryLine(t, line)
+		rows := csvRows(t, "*-runs.csv")
+		if refused = wrongUse(r.err); refused {
+			t.Log(r.err)
+		} else if len(rows) == 0 {
+			t.Fatalf("%v, want rows\n%s", r.err, r.out)
+		}
+		for _, k := range random.Perm(len(rows))[:min(count, len(rows))] {
+			repeatRow(t, rows[k])
+		}
+	})
+	return !refused
 }
 
 // TestARowRepeatsWithoutTheConfigFiles removes the file from which the sweep has taken an interval.

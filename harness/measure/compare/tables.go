@@ -115,9 +115,12 @@ func unknowns(all []entry) (sentences []string) {
 	return sentences
 }
 
+// moreColumns ends the note about columns that do not fit.
+const moreColumns = "; a wider window and the CSV files show more"
+
 // overview returns a table with a row for each contestant and judge, and a column for each question.
 func overview(all []entry) terminal.Table {
-	t := terminal.Table{Columns: []terminal.Column{labels(all), {Title: "judge"}}, More: "; a wider window and the CSV files show more"}
+	t := terminal.Table{Columns: []terminal.Column{labels(all), {Title: "judge"}}, More: moreColumns}
 	var answers []func(row []entry) string
 	ask := func(c terminal.Column, m history.Measure, in func(entry) bool) {
 		if !slices.ContainsFunc(all, in) {
@@ -243,7 +246,7 @@ func columns(all []entry, measures []history.Measure) []terminal.Column {
 // means returns a table of means.
 func means(all []entry) terminal.Table {
 	compared := all[0].measures()
-	t := terminal.Table{Columns: columns(all, compared), More: "; a wider window and the CSV files show more"}
+	t := terminal.Table{Columns: columns(all, compared), More: moreColumns}
 	calm := all[0].Calm > 0
 	if calm {
 		t.Columns = append(t.Columns, terminal.Column{Title: "mistake lasts (s)", Right: true, Spare: 1},

@@ -36,6 +36,7 @@ func means(text string, p Point) bool {
 
 // TestAReaderFindsTheValuesOfEachPoint reads the description of random experiments back.
 func TestAReaderFindsTheValuesOfEachPoint(t *testing.T) {
+	speeds := regexp.MustCompile(`(?:Settings|With ([^:]*)): [^.]*speed factor (\d)`)
 	for seed := range uint64(300) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		e := grid(1+random.IntN(3), 1+random.IntN(3), 1+random.IntN(2))
@@ -46,7 +47,7 @@ func TestAReaderFindsTheValuesOfEachPoint(t *testing.T) {
 		text := e.Text(nil)
 		for _, p := range e.Points {
 			speed := "1"
-			for _, m := range regexp.MustCompile(`(?:Settings|With ([^:]*)): [^.]*speed factor (\d)`).FindAllStringSubmatch(text, -1) {
+			for _, m := range speeds.FindAllStringSubmatch(text, -1) {
 				if m[1] == "" || means(m[1], p) {
 					speed = m[2]
 				}
@@ -54,7 +55,7 @@ func TestAReaderFindsTheValuesOfEachPoint(t *testing.T) {
 			counts := regexp.MustCompile(`(?:comes from|,|or) (\d) runs?(?: \(([^)]*)\))?`).FindAllStringSubmatch(text, -1)
 			i := slices.IndexFunc(counts, func(m []string) bool { return m[2] == "" || m[2] == "all others" || means(m[2], p) })
 			if i < 0 || counts[i][1] != fmt.Sprint(len(p.Runs)) || speed != p.Settings["speed"] {
-				t.Fatalf("seed %d: %s has %d runs and the speed %s, but:\n%s", seed, p.Labels, len(p.Runs), p.Settings["speed"], text)
+				t.Fatalf("seed %d: %s has %d runs and %v, but:\n%s", seed, p.Labels, len(p.Runs), p.Settings, text)
 			}
 		}
 	}

@@ -86,8 +86,8 @@ const ownIntervals = "its own"
 func Of(c harness.ClusterSpec, hasIntervals bool, backend string, v settings.Values) Settings {
 	speed := cmp.Or(c.Speed, 1)
 	s := Settings{"nodes": strconv.Itoa(c.Nodes), "speed": fmt.Sprint(speed), "backend": backend}
-	intervals := map[string]time.Duration{"heartbeat": c.Timing.Heartbeat, "gossip": c.Timing.Gossip, "fail": c.Timing.Fail}
-	for name, d := range intervals {
+	t := c.Timing
+	for name, d := range map[string]time.Duration{"heartbeat": t.Heartbeat, "gossip": t.Gossip, "fail": t.Fail} {
 		if s[name] = ownIntervals; hasIntervals {
 			s[name] = time.Duration(float64(d) * speed).Round(time.Microsecond).String()
 		}
