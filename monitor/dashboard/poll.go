@@ -17,7 +17,7 @@ import (
 const pollEvery = time.Second
 
 // longestGap is the longest time between two answers for which changes count as seen when they happened.
-const longestGap = 2 * pollEvery
+const longestGap = 3 * pollEvery / 2
 
 // poller polls a monitor and makes a stream of the changes in its answers. It belongs to one
 // goroutine.
@@ -29,8 +29,8 @@ type poller struct {
 	now   time.Duration
 	away  bool
 	asked time.Duration // when the last answer came
+	sent  time.Duration // when the question for that answer was sent
 	nodes map[gossip.Address]wire.NodeStatus
-	beats map[gossip.Address]time.Duration // arrival of each node's last heartbeat that is in the stream
 	cells map[[2]gossip.Address]bool
 	last  wire.Status // the answer that cells are from
 	deaf  string
@@ -55,7 +55,7 @@ func (p *poller) describe(start time.Time) {
 
 func (p *poller) forget() {
 	p.nodes, p.cells = map[gossip.Address]wire.NodeStatus{}, map[[2]gossip.Address]bool{}
-	p.last, p.beats = wire.Status{}, map[gossip.Address]time.Duration{}
+	p.last = wire.Status{}
 	p.deaf, p.title, p.waits = "", "", ""
 }
 
@@ -63,6 +63,7 @@ func (p *poller) forget() {
 func (p *poller) poll(ctx context.Context) {
 	bounded, cancel := context.WithTimeout(ctx, 10*pollEvery)
 	defer cancel()
+	sent := time.Now()
 	s, err := p.ask(bounded)
 	if ctx.Err() != nil {
 		return
@@ -84,7 +85,7 @@ func (p *poller) poll(ctx context.Context) {
 		p.put(viewer.Away{})
 	}
 	p.compare(s)
-	p.away, p.asked = false, p.now
+	p.away, p.asked, p.sent = false, p.now, sent.Sub(p.began)
 }
 
 // beginGap puts into the stream that nothing is known after the last answer.
@@ -133,8 +134,8 @@ func (p *poller) compare(s wire.Status) {
 // forgotten an incarnation or the heartbeats of a node.
 func (p *poller) restarted(s wire.Status) bool {
 	for _, n := range s.Nodes {
-		_, heard := p.beats[n.Address]
-		if n.Incarnation < p.nodes[n.Address].Incarnation || heard && n.HeartbeatAge < 0 {
+		before, listed := p.nodes[n.Address]
+		if n.Incarnation < before.Incarnation || listed && before.HeartbeatAge >= 0 && n.HeartbeatAge < 0 {
 			return true
 		}
 	}
@@ -166,17 +167,15 @@ func (p *poller) matrix(s wire.Status) {
 }
 
 func (p *poller) compareNode(n wire.NodeStatus, s wire.Status) {
-	before := p.nodes[n.Address]
+	before, listed := p.nodes[n.Address]
 	p.nodes[n.Address] = n
 	i := p.node(n.Address)
 	if n.Incarnation > max(1, before.Incarnation) {
 		p.put(viewer.Start{Who: viewer.NameOf(n.Address), Node: &i, Life: n.Incarnation})
 	}
-	// The travel time of the answers varies, so one heartbeat does not get exactly the same time from each.
-	last, heard := p.beats[n.Address]
-	beats := n.HeartbeatAge >= 0 && (!heard || p.now-n.HeartbeatAge > last+s.Heartbeat/2)
+	// A heartbeat that arrived during the previous poll may come twice, but none is missed.
+	beats := n.HeartbeatAge >= 0 && (!listed || n.HeartbeatAge <= p.now-p.sent)
 	if beats {
-		p.beats[n.Address] = p.now - n.HeartbeatAge
 		p.put(viewer.Beat{Node: i, Age: viewer.Seconds(n.HeartbeatAge)})
 	}
 	if before.Failed && n.Failed && p.away && (beats || n.Incarnation > before.Incarnation) {
@@ -209,7 +208,6 @@ func (p *poller) dropped(s wire.Status) {
 	for _, a := range slices.Sorted(maps.Keys(gone)) {
 		p.put(viewer.Gone{Node: p.node(a)})
 		delete(p.nodes, a)
-		delete(p.beats, a)
 		maps.DeleteFunc(p.cells, func(pair [2]gossip.Address, _ bool) bool { return slices.Contains(pair[:], a) })
 	}
 }

@@ -38,10 +38,7 @@ var lesserLines = map[string]func(f fullRecord, m []string) bool{
 			return state.Cells[viewer.Pair{By: f.index(f.name), Of: of.Index}] != slices.Contains(named, of.Name)
 		})
 	},
-	`it was alive: the monitor heard it again at TIME`: func(f fullRecord, m []string) bool {
-		return f.says("it was alive") && f.has(m[1], viewer.Beat{Node: f.index(f.name)})
-	},
-	`its last heartbeat reached the monitor at TIME`: func(f fullRecord, m []string) bool {
+	`its last heartbeat before that reached the monitor at TIME`: func(f fullRecord, m []string) bool {
 		return f.has(m[1], viewer.Beat{Node: f.index(f.name)})
 	},
 	`it was ((?:cut off|paused).*)`: func(f fullRecord, _ []string) bool { return f.says("it was alive") },

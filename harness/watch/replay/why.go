@@ -79,9 +79,9 @@ type observer struct {
 	recorded bool          // it has a flight record; otherwise all is known from the monitor and the harness
 	begins   time.Duration // start of the observer's current life
 	lastSign time.Duration // the observer's last sign of life
+	lastBeat time.Duration // arrival of its last heartbeat at the monitor
 	opinion  opinion
 	reported opinion       // its opinion as the monitor has it
-	listed   bool          // the monitor knows it
 	declared time.Duration // when it last declared the node failed
 	note     string        // its detector's last note in this life, with the time
 	hearings []hearing     // in all lives of the observer
@@ -93,7 +93,7 @@ type verdict struct {
 	observers int
 	fate      string        // fate of the node
 	lastSign  time.Duration // the node's last sign of life in that life, even if it came after the verdict
-	recorded  bool          // the node has a flight record; otherwise only its heartbeats are signs of life
+	lastBeat  time.Duration // the node's last heartbeat before the verdict
 	notes     string
 	doubts    []doubt // sorted by their beginning
 }
@@ -118,11 +118,6 @@ func (c *chain) take(at time.Duration, e viewer.Event) {
 	c.cast.take(at, e)
 	switch e := e.(type) {
 	case viewer.Start:
-		if e.Who == monitorName {
-			for _, o := range c.observers {
-				o.listed = false
-			}
-		}
 		if e.Node != nil {
 			if *e.Node == c.node {
 				c.endLife()
@@ -130,20 +125,12 @@ func (c *chain) take(at time.Duration, e viewer.Event) {
 			o := c.sign(*e.Node, at)
 			o.recorded, o.begins, o.opinion, o.note = true, at, opinion{}, ""
 		}
-	case viewer.Act:
-		if e.What == "restart" && slices.Contains(e.Nodes, c.node) && !c.observer(c.node).recorded {
-			c.endLife()
-		}
-	case viewer.Row: // the monitor resets the row of a node that it knows only after a restart
-		o := c.observer(e.By)
-		if e.By == c.node && o.listed && !o.recorded {
-			c.endLife()
-		}
-		o.listed, o.reported = true, opinion{}
+	case viewer.Row:
+		c.observer(e.By).reported = opinion{}
 	case viewer.Send:
 		c.sign(e.From, at)
 	case viewer.Beat:
-		c.sign(e.Node, at)
+		c.sign(e.Node, at).lastBeat = at
 	case viewer.Opinion:
 		if o := c.sign(e.Node, at); e.Of == c.node {
 			o.opinion = opinion{at, e}
@@ -158,11 +145,7 @@ func (c *chain) take(at time.Duration, e viewer.Event) {
 			o.note = seconds(at) + ": " + e.Text
 		}
 	case viewer.Cell:
-		o := c.observer(e.By)
-		if o.recorded {
-			o.lastSign = at
-		}
-		if e.Of == c.node {
+		if o := c.sign(e.By, at); e.Of == c.node {
 			o.reported = opinion{at, viewer.Opinion{Suspect: e.Suspect, Why: "reported"}}
 		}
 	case viewer.Heard:
@@ -182,11 +165,11 @@ func (c *chain) take(at time.Duration, e viewer.Event) {
 }
 
 // endLife is called when a life of the node ends. It stores the last sign of life in all verdicts
-// about that life.
+// about that life. Without a flight record, a later sign of life may come from the next life.
 func (c *chain) endLife() {
 	for _, v := range c.verdicts[c.judged:] {
-		if o := c.observers[c.node]; o != nil {
-			v.lastSign, v.recorded = o.lastSign, o.recorded
+		if o := c.observer(c.node); o.recorded {
+			v.lastSign = o.lastSign
 		}
 	}
 	c.judged = len(c.verdicts)
@@ -207,7 +190,7 @@ func (c *chain) observer(node int) *observer {
 }
 
 func (c *chain) verdict(at time.Duration, by []int) *verdict {
-	v := &verdict{at: at, observers: len(by), fate: c.fate(), notes: c.notes()}
+	v := &verdict{at: at, observers: len(by), fate: c.fate(), notes: c.notes(), lastBeat: c.observer(c.node).lastBeat}
 	for _, node := range by {
 		if o := c.observers[node]; o != nil {
 			v.doubts = append(v.doubts, o.doubt())
@@ -278,16 +261,14 @@ func (c *chain) path(to int, h hearing) []hop {
 func (c *chain) print(out io.Writer, v *verdict) error {
 	fmt.Fprintf(out, "%s: declared failed at %s\n", c.title(), seconds(v.at))
 	switch {
-	case v.lastSign > v.at && !v.recorded:
-		fmt.Fprintln(out, "it was alive: the monitor heard it again at", seconds(v.lastSign))
 	case v.lastSign > v.at:
 		fmt.Fprintln(out, "it was alive: its last sign of life came at", seconds(v.lastSign))
 	case v.fate != "":
 		fmt.Fprintln(out, "it was", v.fate)
-	case v.lastSign != 0 && !v.recorded:
-		fmt.Fprintln(out, "its last heartbeat reached the monitor at", seconds(v.lastSign))
 	case v.lastSign != 0:
 		fmt.Fprintln(out, "its last sign of life came at", seconds(v.lastSign))
+	case v.lastBeat != 0:
+		fmt.Fprintln(out, "its last heartbeat before that reached the monitor at", seconds(v.lastBeat))
 	}
 	if v.observers == 0 && c.run.Note != retoldBlind {
 		_, err := fmt.Fprintln(out, "no observer suspected it by then")

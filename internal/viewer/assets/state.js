@@ -14,6 +14,7 @@ const origins = {
 const Never = -1e9; // earlier than any event, exact in 32 bits
 // A script can start and kill a process in one instant. The stream then has the start after both acts.
 const instant = 0.001; // s
+const rounding = 1e-5; // s; the stream has whole microseconds
 const byValue = new Intl.Collator('en', { numeric: true });
 
 export class State {
@@ -173,7 +174,7 @@ export class State {
 
   // silent reports whether no heartbeat of node i has reached the monitor for T_fail.
   silent(i, t = this.t) {
-    return this.beatAt[i] === null || t - this.beatAt[i] >= (this.run?.fail || Infinity);
+    return this.beatAt[i] === null || t - this.beatAt[i] >= (this.run?.fail || Infinity) - rounding;
   }
 
   // returning reports whether node i has just been declared alive, or has restarted. Its heartbeats and the observers'

@@ -86,6 +86,7 @@ const claims = [
     (c) => !c.s.failed[c.i] && (heard(c) || age(c) === Infinity || c.s.fate[c.i] === Up)],
   ['@ (was|were) (killed|unplugged|paused)', ({ s, i }) => s.fate[i] !== Up],
   ['@ (was|were) cut off from the monitor', ({ s, i }) => s.cutOff(i)],
+  ['(Everything that|#% of what) .* is lost|Calls from .*', ({ s }) => s.faults.links.length],
   ['A failed node is back', ({ s }) => s.testcase],
   ['# of # nodes know that @ is back', ({ s, i, n, events }) => s.testcase && events.some((e) =>
     (e.returns || []).some((/** @type {any} */ r) => r.node === i && r.aware.length >= n[0]))],
@@ -112,9 +113,9 @@ const claims = [
   ['suspects @', ({ s, i, of }) => s.suspects(of, i) || s.ownOpinion(of, i)],
   ['cell: @ has reported no suspicion of it', ({ s, i, of }) => !s.suspects(i, of)],
   ['cell: @ suspects it', ({ s, i, of }) => s.suspects(i, of)],
-  // A poll can miss that a suspicion has ended briefly.
-  ['cell: @ has suspected it since # s', ({ s, i, of, n, late, events }) => s.suspects(i, of) &&
-    (near(n[0], s.suspectsSince(i, of), late) || late && events.some((e) => e.by === i && near(n[0], e.t, late)))],
+  ['cell: @ has suspected it since # s',
+    ({ s, i, of, n, late, events }) => s.suspects(i, of) && // a poll can miss that a suspicion has ended briefly
+      (near(n[0], s.suspectsSince(i, of), late) || late && events.some((e) => e.by === i && near(n[0], e.t, late)))],
 ];
 
 /** @type {(_: string, place: number) => string} */
