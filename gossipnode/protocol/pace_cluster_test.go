@@ -32,7 +32,7 @@ func simulate(t *testing.T, name string, seed uint64, see func(protocol.Effect))
 // Pauses make a peer's heartbeat look slow, also if they come again and again, or soon after its start.
 func TestPausesAreNoOtherInterval(t *testing.T) {
 	const second = time.Second
-	for _, name := range protocol.Choices() {
+	for _, name := range append(protocol.Choices(), "library") {
 		for i, c := range []struct {
 			first, pause, between time.Duration
 			times                 int
