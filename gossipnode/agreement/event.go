@@ -77,7 +77,8 @@ type Event struct {
 	// Others lists the members that suspect Node in a Failed event, and the unreachable members in a CutOff event. It
 	// is sorted.
 	Others []gossip.Address
-	// False is set in a Returned event if the same process is still running, so that the verdict was wrong.
+	// False is set in a Returned event if the node knows that the same process is still running, so that the
+	// verdict was wrong.
 	False bool
 	// Hears is the number of members that the node hears, itself included, and Of is the number of all voting
 	// members. Both are set for CutOff and Connected.

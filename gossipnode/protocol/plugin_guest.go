@@ -34,6 +34,8 @@ type guest struct {
 	deadline time.Time
 	// membersHash is the hash of the member list that goes with each message.
 	membersHash int32
+	// sender is the peer whose message the detector is handling. It is empty at other times.
+	sender gossip.Address
 
 	// budgetFrom is when the detector's budget of messages and ticks was last renewed.
 	budgetFrom time.Duration
@@ -69,11 +71,14 @@ const (
 )
 
 func newGuest(n *core, c Config) *guest {
-	return &guest{
+	g := &guest{
 		judge: newJudge(n), kind: c.Protocol.kind, seeds: seedCaller{seeds: c.Seeds},
 		node:  door.Node{Settings: c.settings(), Self: c.Self, Random: c.Random, Seed: c.RunSeed},
 		bound: func(nodes int) time.Duration { return c.bounds(nodes).Silence },
 	}
+	// A detector may clear a peer because of a relayed heartbeat, which does not tell the node of a restart.
+	g.current = func(peer gossip.Address) bool { return peer == g.sender }
+	return g
 }
 
 func (n *guest) leave() { n.started, n.left, n.detector = false, true, nil }
@@ -141,7 +146,9 @@ func (n *guest) receive(from gossip.Address, msg gossip.Message) {
 		n.post(from, gossip.Opaque{Members: n.addresses})
 	}
 	if len(m.Members) == 0 {
+		n.sender = from
 		n.step(door.Received{From: from, Body: []byte(m.Body)})
+		n.sender = ""
 	}
 }
 

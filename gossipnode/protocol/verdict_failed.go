@@ -30,6 +30,7 @@ func (n *core) announce(e agreement.Event) {
 	if f, failed := n.failed[e.Node]; failed && e.Kind == agreement.Joined {
 		e.Kind, e.False = agreement.Returned, e.Generation == f.generation
 	}
+	e.False = e.False && e.Generation >= originalGenerations // a Python node keeps its generation when it restarts
 	n.emit(Decided{e})
 	switch e.Kind {
 	case agreement.Failed:

@@ -28,12 +28,21 @@ func TestOldestFailureEndsWithForgotten(t *testing.T) {
 
 // The agreement has forgotten the member, and takes it for a new one.
 func TestFailedMemberThatJoinsHasReturned(t *testing.T) {
-	for generation, mistake := range map[int32]bool{7: true, 8: false} {
+	for generation, mistake := range map[int32]bool{1_000_007: true, 1_000_008: false} {
 		n := newCore(Config{Self: "a:1"}, time.Time{}, time.Time{})
-		n.announce(agreement.Event{Kind: agreement.Failed, Node: "b:1", Generation: 7})
+		n.announce(agreement.Event{Kind: agreement.Failed, Node: "b:1", Generation: 1_000_007})
 		n.announce(agreement.Event{Kind: agreement.Joined, Node: "b:1", Generation: generation})
 		if got := n.effects[1].(Decided); got.Kind != agreement.Returned || got.False != mistake || len(n.failed) > 0 {
 			t.Errorf("generation %d: the verdict is %q, and %d names are kept", generation, got, len(n.failed))
 		}
+	}
+}
+
+// A Python node keeps its generation when it restarts, so an equal one does not show that the verdict was wrong.
+func TestPythonNodeMayHaveRestarted(t *testing.T) {
+	n := &core{failed: map[gossip.Address]failure{}}
+	n.announce(agreement.Event{Kind: agreement.Returned, Node: "b:1", Generation: 57_600, False: true})
+	if got := n.effects[0].(Decided); got.False {
+		t.Errorf("the verdict is %q", got)
 	}
 }

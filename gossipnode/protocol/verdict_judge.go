@@ -13,9 +13,13 @@ type judge struct {
 	*core
 	// standings holds the last status that the detector gave each peer.
 	standings map[gossip.Address]standing
+	// current reports whether the node has a peer's generation from the same message as its sign of life.
+	current func(peer gossip.Address) bool
 }
 
-func newJudge(n *core) judge { return judge{n, map[gossip.Address]standing{}} }
+func newJudge(n *core) judge {
+	return judge{n, map[gossip.Address]standing{}, func(gossip.Address) bool { return true }}
+}
 
 func (n *judge) silenceLimit(gossip.Address) time.Duration { return 0 }
 func (n *judge) nextRound() (Round, bool)                  { return Round{}, false }
@@ -47,7 +51,8 @@ func (n *judge) setStatus(peer gossip.Address, status agreement.Status, why Reas
 	case status == agreement.Gone:
 		verdict.Kind = agreement.Left
 	case was.ended():
-		verdict.Kind, verdict.False = agreement.Returned, was.status == agreement.Dead && e.generation == was.generation
+		verdict.Kind = agreement.Returned
+		verdict.False = was.status == agreement.Dead && e.generation == was.generation && n.current(peer)
 	default:
 		return
 	}
