@@ -71,6 +71,7 @@ func (b *body) end(limit int64) error {
 		if _, err := b.ReadFrom(io.LimitReader(b.from, limit+1-int64(b.Len()))); err != nil {
 			return b.wrap(err)
 		}
+		b.whole = true
 	}
 	if int64(b.Len()) > limit {
 		return errTooLarge
@@ -83,6 +84,18 @@ func (b *body) wrap(err error) error {
 		return fmt.Errorf("%w: %w", errGzip, err)
 	}
 	return err
+}
+
+// unpackedLength returns the length of a compressed document, but counts at most that many bytes.
+func unpackedLength(packed []byte, most int64) (length int64, err error) {
+	z, err := gzip.NewReader(bytes.NewReader(packed))
+	if err == nil {
+		length, err = io.Copy(io.Discard, io.LimitReader(z, most))
+	}
+	if err != nil {
+		return 0, fmt.Errorf("%w: %w", errGzip, err)
+	}
+	return length, nil
 }
 
 // isPacked interprets a Content-Encoding header. known is false for encodings other than gzip.

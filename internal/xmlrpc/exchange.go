@@ -1,7 +1,7 @@
 package xmlrpc
 
 import (
-	"context"
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -23,98 +23,111 @@ func (s *Server) exchange(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// read reads and parses a call. After the first bytes it reserves memory for the rest, and then held
-// for the values. The error is a *refusal, or is sent as a fault.
+// read reads and parses a call. It reserves memory for a large body while that arrives, and then held for the document
+// and its values. The error is a *refusal, or is sent as a fault.
 func (s *Server) read(w http.ResponseWriter, r *http.Request, b *body) (c call, held room, err error) {
 	deadline := http.NewResponseController(w).SetReadDeadline
-	if err := s.begin(r, b, deadline); err != nil {
+	packed, err := s.checkHeader(r)
+	if err != nil {
 		return c, held, err
 	}
-	name := methodIn(b.Bytes())
-	limit := s.options.MaxBody
-	waiting := r.Context()
-	if !b.whole {
-		if limit, err = s.limit(name, b); err != nil {
-			w.Header().Set("Connection", "close") // the rest of the body may still arrive
-			return c, held, err
-		}
-		var cancel context.CancelFunc // the two waits for room share one timeout
-		waiting, cancel = context.WithTimeout(waiting, patience)
-		defer cancel()
-		guessed, err := s.readGuessed(waiting, r, b, limit)
-		defer guessed.keep(0)
-		if err != nil {
-			return c, held, err
-		}
+	if r.ContentLength > unreckoned {
+		grace(r.ContentLength, s.options.ReadTimeout, deadline)
 	}
-	if !b.whole {
-		arriving, err := s.options.Memory.forBody(b.most(limit)).take(waiting, b.most(limit))
-		if err != nil {
-			return c, held, busy
-		}
-		defer arriving.keep(0)
+	receive := s.receivePlain
+	if packed {
+		receive = s.receivePacked
 	}
-	switch err := b.end(limit); {
-	case errors.Is(err, errTooLarge):
-		return c, held, s.tooLarge(name, limit)
-	case err != nil:
-		return c, held, unread(err)
+	arriving, err := receive(r, b)
+	defer arriving.keep(0)
+	if err != nil {
+		w.Header().Set("Connection", "close") // the rest of the body may still arrive
+		return c, held, err
 	}
 	_ = deadline(time.Now().Add(s.options.WriteTimeout)) // net/http still reads, to notice a hang-up
-	length := int64(b.Len())
-	if held, err = s.options.Memory.forCall(length).takeToRead(r.Context(), length); err != nil {
+	if held, err = s.options.Memory.forCall(b.length).takeToRead(r.Context(), b.length); err != nil {
 		return c, held, busy
+	}
+	if err := b.end(b.length); err != nil { // it decompresses the rest
+		return c, held, unread(err)
 	}
 	c, err = s.parse(b.Bytes())
 	return c, held, err
 }
 
-// packedRatio is the highest ratio of compression that readGuessed expects.
-const packedRatio = 32
-
-// readGuessed reads a compressed call up to a guess of its length, and returns the room for that. Reserving the limit
-// at once would take all room for long calls, so compressed calls would be read one at a time.
-func (s *Server) readGuessed(ctx context.Context, r *http.Request, b *body, limit int64) (room, error) {
-	m := s.options.Memory
-	if !b.packed || limit <= m.longestShort() {
-		return room{}, nil
-	}
-	guess := min(packedRatio*r.ContentLength, m.longestShort())
-	guessed, err := m.short.take(ctx, guess)
-	if err != nil {
-		return guessed, busy
-	}
-	if err = b.end(guess); err != nil && !errors.Is(err, errTooLarge) {
-		return guessed, unread(err)
-	}
-	b.whole = err == nil
-	return guessed, nil
-}
-
-// begin checks the HTTP header and reads the first bytes of a call's document.
-func (s *Server) begin(r *http.Request, b *body, deadline func(time.Time) error) error {
+// checkHeader checks the HTTP header of a call, and reports whether its body is compressed.
+func (s *Server) checkHeader(r *http.Request) (packed bool, err error) {
 	if len(r.TransferEncoding) > 0 || r.ContentLength < 0 || r.ContentLength == 0 && r.Header.Get("Content-Length") == "" {
-		return &refusal{http.StatusLengthRequired, "Content-Length is required; chunked bodies are not read"}
+		return false, &refusal{http.StatusLengthRequired, "Content-Length is required; chunked bodies are not read"}
 	}
 	if r.ContentLength > s.options.MaxBody {
-		return s.tooLarge("", s.options.MaxBody)
+		return false, s.tooLarge("", s.options.MaxBody)
 	}
 	encoding := r.Header.Get("Content-Encoding")
 	packed, known := isPacked(encoding)
 	if !known {
-		return &refusal{http.StatusNotImplemented, fmt.Sprintf("encoding %.40q not supported", strings.ToLower(encoding))}
+		return false, &refusal{http.StatusNotImplemented, fmt.Sprintf("encoding %.40q not supported", strings.ToLower(encoding))}
 	}
-	if r.ContentLength > unreckoned {
-		grace(r.ContentLength, s.options.ReadTimeout, deadline)
-	}
-	if err := b.begin(r.Body, r.ContentLength, packed); err != nil {
-		return unread(err)
-	}
-	return nil
+	return packed, nil
 }
 
-// limit returns the maximum size in bytes of a large call of a method.
-func (s *Server) limit(method string, b *body) (int64, error) {
+// receivePlain reads the body of a call into b, and returns the room for it. It reserves that room after the first
+// bytes, which name the method.
+func (s *Server) receivePlain(r *http.Request, b *body) (arriving room, err error) {
+	if err := b.begin(r.Body, r.ContentLength, false); err != nil {
+		return arriving, unread(err)
+	}
+	if b.whole {
+		return arriving, nil
+	}
+	if _, err := s.limit(b); err != nil {
+		return arriving, err
+	}
+	if arriving, err = s.options.Memory.forBody(b.length).take(r.Context(), b.length); err != nil {
+		return arriving, busy
+	}
+	if err := b.end(b.length); err != nil {
+		return arriving, unread(err)
+	}
+	return arriving, nil
+}
+
+// receivePacked reads the compressed body of a call, and returns the room for it. It leaves the first bytes of the
+// document in b, and its length. It finds the length without keeping the bytes, so an oversized document takes no
+// memory.
+func (s *Server) receivePacked(r *http.Request, b *body) (arriving room, err error) {
+	if r.ContentLength > unreckoned {
+		if arriving, err = s.options.Memory.forBody(r.ContentLength).take(r.Context(), r.ContentLength); err != nil {
+			return arriving, busy
+		}
+	}
+	packed := make([]byte, r.ContentLength)
+	if _, err := io.ReadFull(r.Body, packed); err != nil {
+		return arriving, unread(err)
+	}
+	if err := b.begin(bytes.NewReader(packed), r.ContentLength, true); err != nil {
+		return arriving, unread(err)
+	}
+	b.length = int64(b.Len())
+	limit := s.options.MaxBody
+	if !b.whole {
+		if limit, err = s.limit(b); err != nil {
+			return arriving, err
+		}
+		if b.length, err = unpackedLength(packed, limit+1); err != nil {
+			return arriving, unread(err)
+		}
+	}
+	if b.length > limit {
+		return arriving, s.tooLarge(methodIn(b.Bytes()), limit)
+	}
+	return arriving, nil
+}
+
+// limit returns the maximum size in bytes of the large call that begins in b. It refuses a call that is known to
+// exceed it.
+func (s *Server) limit(b *body) (int64, error) {
+	method := methodIn(b.Bytes())
 	if method == "" {
 		return 0, &refusal{
 			http.StatusRequestEntityTooLarge, fmt.Sprintf("no method name in the first %d bytes", unreckoned),

@@ -75,14 +75,11 @@ func (m *Memory) forCall(bytes int64) part {
 
 // forBody returns the part for a large call of that many bytes while it arrives.
 func (m *Memory) forBody(bytes int64) part {
-	if bytes <= m.longestShort() {
+	if bytes <= m.short.bytes/16 {
 		return m.short
 	}
 	return m.long
 }
-
-// longestShort returns the size in bytes of the longest call that arrives in the part short.
-func (m *Memory) longestShort() int64 { return m.short.bytes / 16 }
 
 // take waits until that many bytes are free. If the part is too small for that, the call gets the
 // whole part. The error is errBusy or the context's.

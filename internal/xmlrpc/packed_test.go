@@ -81,7 +81,7 @@ func TestWhichCallsAreCompressed(t *testing.T) {
 		{"b", digitsOf(1000), ""},
 		{"a", digitsOf(1000), "gzip"},
 		{"a", digitsOf(5000), "gzip"},
-		{"a", strings.Repeat("0", 1<<20), "gzip"}, // longer than the server expects
+		{"a", strings.Repeat("0", 1<<20), "gzip"},
 	} {
 		got, err := client.Call(t.Context(), h.Listener.Addr().String(), c.method, StringValue(c.text))
 		if err != nil {
