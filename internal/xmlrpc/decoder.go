@@ -15,8 +15,11 @@ type SyntaxError struct {
 	Text   string
 }
 
+// malformed begins the text of a SyntaxError.
+const malformed = "malformed XML-RPC"
+
 func (e *SyntaxError) Error() string {
-	return fmt.Sprintf("malformed XML-RPC at byte %d: %s", e.Offset, e.Text)
+	return fmt.Sprintf("%s at byte %d: %s", malformed, e.Offset, e.Text)
 }
 
 // space has the characters that are white space in XML.

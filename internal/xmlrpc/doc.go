@@ -14,10 +14,12 @@
 //
 // # Delivery
 //
-// A call is sent once, with one exception. A server may close an idle connection at the moment when
+// A call is sent once, with two exceptions. A server may close an idle connection at the moment when
 // a call is written to it. If the connection was reused and no byte of an answer has arrived, the
 // Transport sends the call again. If the server had received the call and died before it answered,
 // the call is delivered twice. The methods of this project tolerate that: messages merge, reports
-// replace earlier reports, and registering twice has the effect of registering once. A call that
-// timed out is never repeated.
+// replace earlier reports, and registering twice has the effect of registering once.
+//
+// A call that saves bytes, by [ClientOptions.Brief] or [ClientOptions.Packed], is repeated as a plain
+// POST if it fails in a way that a proxy may have caused. A call that timed out is never repeated.
 package xmlrpc

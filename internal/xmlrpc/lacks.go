@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// lack is a method that a host does not support.
+// lack is a method that a host does not support, or a saving that it has rejected: see fallback.go.
 type lack struct{ hostport, method string }
 
 const (

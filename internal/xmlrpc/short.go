@@ -2,9 +2,7 @@ package xmlrpc
 
 import (
 	"context"
-	"errors"
 	"net/http"
-	"net/http/httptrace"
 	"net/url"
 	"strings"
 	"time"
@@ -55,52 +53,12 @@ func (s *Server) serveShort(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// CallShort is like Call. A client with [ClientOptions.Brief] uses the short form if the server has offered it. It
-// repeats the call in XML if the form is refused, because an earlier version or a proxy may have taken the address.
+// CallShort is like Call. A client with [ClientOptions.Brief] uses the short form if the server has offered it.
 func (c *Client) CallShort(ctx context.Context, hostport, method, text string) (answer Value, err error) {
-	form, now := lack{hostport, shortVerb}, time.Now()
 	out := outgoing{to: hostport, method: method, document: AppendCall(nil, method, StringValue(text))}
-	read := func(r *Reader) { answer = r.answer() }
-	most := min(maxNil, c.options.MaxBody)
-	if !c.options.Brief || !c.offers.has(form, now) || c.lacks.has(form, now) {
-		err = c.post(ctx, out, most, read)
-		return answer, err
+	if c.options.Brief && c.offers.has(lack{hostport, shortVerb}, time.Now()) {
+		out.path = "/" + strings.ReplaceAll(url.QueryEscape(text), "%3A", ":")
 	}
-	connected := false
-	traced := httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
-		GetConn: func(string) { connected = false },
-		GotConn: func(httptrace.GotConnInfo) { connected = true },
-	})
-	out.path = "/" + strings.ReplaceAll(url.QueryEscape(text), "%3A", ":")
-	if err = c.post(traced, out, most, read); !connected || !mayRejectForm(err) {
-		return answer, err
-	}
-	out.path, out.counted = "", true
-	// If the XML call fails in the same way, the server has crashed and the form was not the reason.
-	if err = c.post(ctx, out, most, read); err == nil || errors.As(err, new(*Fault)) {
-		c.noteRejection(form, now)
-	}
+	err = c.post(ctx, out, min(maxNil, c.options.MaxBody), func(r *Reader) { answer = r.answer() })
 	return answer, err
-}
-
-// firstRejectionFor is how long a host gets no short calls after it has rejected the first one.
-const firstRejectionFor = 10 * time.Second
-
-// noteRejection stops the short calls to a host. It does so only briefly at first, because a server behind a load
-// balancer may just have crashed during the call.
-func (c *Client) noteRejection(form lack, now time.Time) {
-	rejected := lack{form.hostport, "rejected " + shortVerb}
-	if c.lacks.has(rejected, now) {
-		c.lacks.add(form, now)
-	} else {
-		c.lacks.set(form, now.Add(firstRejectionFor))
-	}
-	c.lacks.add(rejected, now)
-}
-
-// mayRejectForm reports whether the error of a short call that had a connection may be due to its form. A proxy can
-// answer an unknown verb with a status, or close or reset the connection.
-func mayRejectForm(err error) bool {
-	return err != nil && !errors.As(err, new(*Fault)) &&
-		!errors.Is(err, context.DeadlineExceeded) && !errors.Is(err, context.Canceled)
 }
