@@ -62,6 +62,9 @@ func (n *Node) ended(id uint64, o outcome, gap bool) {
 	if e := n.find(c.to); e != nil && o == answered && c.knockFor == 0 {
 		e.reached = true
 	}
+	if o == answered {
+		n.noteAlias(c.to)
+	}
 	if underWay {
 		n.spoilPace(c, o)
 		n.strategy.callEnded(c, o)

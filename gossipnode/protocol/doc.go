@@ -38,6 +38,7 @@
 //	protocol.go                          Spec, and the table of protocols
 //	config.go, parameters.go, timing.go  settings
 //	forget.go, load.go, pace.go          dropping old peers, backing off under load, warning of wrong intervals
+//	aliases.go                           seeds that lead to nodes with other names
 //	inspect.go                           read-only queries
 //
 // A reader of the port can skip every file with a prefix:

@@ -141,7 +141,7 @@ func (n *core) insert(fresh gossip.Digest) {
 	for len(fresh) > 0 {
 		take()
 	}
-	n.addresses, n.endpoints = addresses, endpoints
+	n.addresses, n.endpoints, n.grewAt = addresses, endpoints, n.clock
 	n.shape++
 	n.ownIndex, _ = slices.BinarySearch(addresses, n.self)
 }

@@ -13,7 +13,8 @@ import (
 // that name becomes a member.
 //
 // The pause between two passes through the seeds doubles, from one heartbeat interval to T_fail. From then on, a node
-// that has peers calls one seed per pass, in case that seed leads to another part of the cluster.
+// that has peers calls one seed per pass, in case that seed leads to another part of the cluster. It calls a
+// seed that has answered less often: see aliases.go.
 type seedCaller struct {
 	seeds []gossip.Address
 	// uncalled holds the seeds that the current pass has yet to call.
@@ -30,7 +31,7 @@ func (s *seedCaller) due(n *judge) []gossip.Address {
 	if len(s.uncalled) == 0 && n.clock >= s.nextPass {
 		// A member that has left gets no other calls. It may restart with no seed but itself.
 		s.uncalled = slices.DeleteFunc(slices.Clone(s.seeds), func(a gossip.Address) bool {
-			return a == n.self || n.find(a) != nil && n.standings[a].status != agreement.Gone
+			return a == n.self || n.spares(a) || n.find(a) != nil && n.standings[a].status != agreement.Gone
 		})
 		if s.pause == n.timing.Fail && n.Known() > 0 && len(s.uncalled) > 1 {
 			s.uncalled = []gossip.Address{s.uncalled[n.rand.IntN(len(s.uncalled))]}
