@@ -26,9 +26,9 @@ import (
 
 // Config holds the settings of a member. Only Name is required.
 type Config struct {
-	// Name is the address at which the other members reach this one, such as "a:5000". No other
-	// member may have the same. With port 0 the system chooses a free port. If Name is empty, it is
-	// the address of Listener.
+	// Name is the address at which the other members reach this one, such as "a:5000". They list the member only once
+	// one of them has done so. No other member may have the same name. With port 0 the system chooses a free port. If
+	// Name is empty, it is the address of Listener.
 	Name string
 	// Seeds are the addresses of members to join through. One that answers is enough, and this member itself does not
 	// count. Without Seeds the member waits for others to join through it. A trailing dot, as in

@@ -47,6 +47,7 @@ type plan struct {
 	Seeds     []int
 	Links     string // which links are long
 	RoundTrip int    // of the long links, in milliseconds
+	Proxy     string // a key of proxies, or empty
 	Steps     []step
 }
 
@@ -69,6 +70,7 @@ var plans = rapid.Custom(func(t *rapid.T) plan {
 		Seeds:     rapid.SampledFrom([][]int{{0}, {0, 1}, {service}}).Draw(t, "seeds"),
 		Links:     rapid.SampledFrom([]string{"none", "one member", "a third", "any", "all"}).Draw(t, "links"),
 		RoundTrip: 400 - rapid.IntRange(0, 399).Draw(t, "less than 400 ms"),
+		Proxy:     rapid.SampledFrom(append(make([]string, 2*len(proxyNames)), proxyNames...)).Draw(t, "proxy"),
 		Steps:     rapid.SliceOfN(steps, 1, 6).Draw(t, "steps"),
 	}
 })
@@ -86,7 +88,8 @@ func (p plan) roundTrip(a, b int) time.Duration {
 }
 
 func (p plan) play(t *testing.T) []string {
-	return inWorld(t, p.Members, p.Seeds, p.roundTrip, func(w *world) {
+	w := &world{seeds: p.Seeds, roundTrip: p.roundTrip, proxy: proxies[p.Proxy]}
+	return w.play(t, p.Members, func(w *world) {
 		defer w.watchReadiness(fail/4, bound(p.Members))()
 		for _, s := range p.Steps {
 			s.do(w)
@@ -94,8 +97,8 @@ func (p plan) play(t *testing.T) []string {
 		}
 		w.agree()
 		w.rest()
-		if cost := w.joinCost(); cost > mostForAJoin {
-			w.errorf("a join costs each member %d bytes, want at most %d", cost, mostForAJoin)
+		if cost := w.joinCost(); cost > w.limit(mostForAJoin) {
+			w.errorf("a join costs each member %d bytes, want at most %d", cost, w.limit(mostForAJoin))
 		}
 		w.agree()
 	})
@@ -110,7 +113,7 @@ var actNames = []string{
 	"roll", "roll by force", "forget", "lose most", "restart while cut off", "nobody can call",
 	"forget while cut off", "forget the dead", "forget the dead during a cut", "replace during a cut",
 	"join through silent seeds", "join while nobody can call", "flap", "return in turn",
-	"split in half", "split in parts", "fail during a rollout",
+	"split in half", "split in parts", "fail during a rollout", "bad pods",
 }
 
 // some returns up to most of the members.
@@ -136,6 +139,8 @@ func (s step) do(w *world) {
 	case "join through silent seeds":
 		w.agree()
 		w.joinThrough(running[len(who)], 5*s.Many, s.Who)
+	case "bad pods":
+		s.badPods(w)
 	case "set meta":
 		w.setMeta(who...)
 	case "leave":

@@ -20,7 +20,7 @@ func check(t *testing.T, count int, roundTrip func(a, b int) time.Duration, play
 	}
 }
 
-func (w *world) stateOf(by, of int) member.State { return stateOf(w.slots[by].cluster, numbered(of)) }
+func (w *world) stateOf(by, of int) member.State { return stateOf(w.slots[by].cluster, w.name(of)) }
 
 // More names come and go than a matrix has room for.
 func TestRollouts(t *testing.T) {

@@ -31,6 +31,21 @@ func TestCostOfChanges(t *testing.T) {
 	}
 }
 
+// TestCostOfAKey logs figures of docs/LIBRARY.md. Each new connection begins with a TLS handshake.
+func TestCostOfAKey(t *testing.T) {
+	w := &world{seeds: []int{0}, roundTrip: near, secret: member.NewSecret()}
+	for _, problem := range w.play(t, 7, func(w *world) {
+		pass(10 * fail)
+		join, death := w.joinCost(), w.cost(func() { w.crash(3) })
+		t.Logf("8 members with a key: a join costs each %d bytes, and a death %d", join, death)
+		if join > 70_000 {
+			w.errorf("a join costs each member %d bytes, want at most 70,000", join)
+		}
+	}) {
+		t.Error(problem)
+	}
+}
+
 var rollout = flag.Int("rollout", 8, "number of members in TestCostOfARollout")
 
 // TestCostOfARollout logs a figure of docs/LIBRARY.md. Each second, a new member joins and an old one leaves.

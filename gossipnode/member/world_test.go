@@ -2,6 +2,7 @@ package member_test
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -26,6 +27,8 @@ type world struct {
 	*membertest.Network
 	seeds     []int
 	roundTrip func(a, b int) time.Duration
+	proxy     proxy  // nil: none
+	secret    string // the key of all members; empty: none
 	began     time.Time
 	bytes     atomic.Int64 // of calls and answers
 	dials     atomic.Int64
@@ -52,6 +55,10 @@ type slot struct {
 	dials   int       // attempts to connect to it
 	lives   int       // its processes, and how often the others were told to forget it
 
+	nameErr error // ends the connections to its name, if set
+	// bad is set while a process runs in spite of nameErr. That process does not change the state.
+	bad bool
+
 	impaired time.Time      // until when its readiness is not checked
 	events   []member.Event // that its processes have got
 }
@@ -68,9 +75,14 @@ const settle = time.Minute
 // inWorld plays in a settled cluster in virtual time, and returns the promises that were broken.
 func inWorld(t *testing.T, count int, seeds []int, roundTrip func(a, b int) time.Duration, play func(*world)) []string {
 	t.Helper()
-	var w *world
+	return (&world{seeds: seeds, roundTrip: roundTrip}).play(t, count, play)
+}
+
+// play is inWorld for a world with further settings.
+func (w *world) play(t *testing.T, count int, play func(*world)) []string {
+	t.Helper()
 	synctest.Test(t, func(*testing.T) {
-		w = &world{Network: membertest.NewNetwork(), seeds: seeds, roundTrip: roundTrip, began: time.Now()}
+		w.Network, w.began = membertest.NewNetwork(), time.Now()
 		for range count {
 			w.add()
 			pass(37 * time.Millisecond)
@@ -136,34 +148,60 @@ func (w *world) running() (all []int) {
 	return all
 }
 
+// pods returns the members and the bad pods that the service leads to.
+func (w *world) pods() (all []int) {
+	for i, s := range w.slots {
+		if s.state == member.Joined || s.bad {
+			all = append(all, i)
+		}
+	}
+	return all
+}
+
 // add starts a member with a new name, and returns its number.
 func (w *world) add() int {
+	i := w.addSlot()
+	w.start(i)
+	return i
+}
+
+// addSlot adds a name, and returns its number.
+func (w *world) addSlot() int {
 	i := len(w.slots)
 	w.locked(func() { w.slots = append(w.slots, &slot{seed: slices.Contains(w.seeds, i)}) })
 	for k := range i {
 		w.Delay(numbered(i), numbered(k), w.roundTrip(k, i))
 	}
-	w.start(i)
 	return i
+}
+
+// name returns the name by which the members know member i. The network knows it as numbered(i). Behind a proxy the
+// names are long, so that even a small cluster compresses its gossip.
+func (w *world) name(i int) string {
+	if w.proxy == nil {
+		return numbered(i)
+	}
+	return strings.Replace(numbered(i), ":", strings.Repeat(".example", 28)+":", 1)
 }
 
 // start starts a process. If no seed runs, a member that is no seed also joins through a running one.
 func (w *world) start(i int) {
 	c, running := w.Config(numbered(i)), w.running()
+	c.Name, c.Access.Secret = w.name(i), w.secret
 	for _, seed := range w.seeds {
-		c.Seeds = append(c.Seeds, numbered(seed))
+		c.Seeds = append(c.Seeds, w.name(seed))
 	}
 	endedBefore := map[string]time.Time{}
 	w.locked(func() {
 		w.slots[i].lives++
 		w.slots[i].ended = time.Time{}
 		for k, s := range w.slots {
-			endedBefore[numbered(k)] = s.ended
+			endedBefore[w.name(k)] = s.ended
 		}
 	})
 	runs := func(seed int) bool { return seed == i || seed == service || slices.Contains(running, seed) }
 	if !slices.ContainsFunc(w.seeds, runs) {
-		c.Seeds = append(c.Seeds, numbered(running[0]))
+		c.Seeds = append(c.Seeds, w.name(running[0]))
 		w.locked(func() { w.slots[running[0]].seed = true })
 	}
 	c.MayBeginAlone, c.Logger, c.Dial = true, slog.New(logs), w.dialer(c.Dial)
@@ -177,7 +215,9 @@ func (w *world) start(i int) {
 		if s.state == member.Failed {
 			s.excused = time.Now().Add(settle)
 		}
-		s.cluster, s.state = cluster, member.Joined
+		if s.cluster, s.bad = cluster, s.nameErr != nil; !s.bad {
+			s.state = member.Joined
+		}
 	})
 	w.readers.Go(func() {
 		known := map[string]bool{}
@@ -196,7 +236,7 @@ func namesOf(all []int) (names []string) {
 }
 
 func numberOf(name string) (i int) {
-	if _, err := fmt.Sscanf(name, "m%d:", &i); err != nil {
+	if _, err := fmt.Sscanf(name, "m%d", &i); err != nil {
 		panic(err)
 	}
 	return i
@@ -207,11 +247,15 @@ func (w *world) dialer(dial func(context.Context, string, string) (net.Conn, err
 	return func(ctx context.Context, network, to string) (conn net.Conn, err error) {
 		w.dials.Add(1)
 		w.locked(func() {
-			if running := w.running(); numberOf(to) == service && len(running) > 0 {
-				to = numbered(running[rand.N(len(running))])
+			i := numberOf(to)
+			if err = w.dialErr; i < len(w.slots) {
+				err = cmp.Or(err, w.slots[i].nameErr)
 			}
-			if err = w.dialErr; numberOf(to) < len(w.slots) {
-				w.slots[numberOf(to)].dials++
+			if pods := w.pods(); i == service && len(pods) > 0 {
+				i = pods[rand.N(len(pods))]
+			}
+			if to = numbered(i); i < len(w.slots) {
+				w.slots[i].dials++
 			}
 		})
 		if err == errDropped { //nolint:errorlint // it is never wrapped
@@ -224,7 +268,7 @@ func (w *world) dialer(dial func(context.Context, string, string) (net.Conn, err
 		if err != nil {
 			return nil, err
 		}
-		return tapped{conn, w}, nil
+		return tapped{w.through(conn), w}, nil
 	}
 }
 
@@ -266,6 +310,9 @@ func (w *world) judge(i int, e member.Event, known bool, ended time.Time) {
 	})
 	if inMajority && of.state == member.Joined && (e.State == member.Left || e.State == member.Failed) {
 		w.errorf("%s is told that %s has %v, but both are healthy members of the majority", numbered(i), e.Name, e.State)
+	}
+	if e.Alive() && of.nameErr != nil {
+		w.errorf("%s is told that %s has %v, which nobody can call", numbered(i), e.Name, e.State)
 	}
 	if e.Alive() && !ended.IsZero() && of.ended.Equal(ended) {
 		w.errorf("%s is told that %s has %v, which ended before it started", numbered(i), e.Name, e.State)
@@ -435,6 +482,15 @@ func (w *world) agree() {
 	})
 }
 
+// limit returns a limit in bytes for this world. Behind a proxy, names are long, and calls may be neither short nor
+// compressed.
+func (w *world) limit(usual int) int {
+	if w.proxy == nil {
+		return usual
+	}
+	return 10 * usual
+}
+
 // rest checks that a settled cluster costs no more than one in which nobody has come and gone.
 func (w *world) rest() {
 	const seconds = 9
@@ -447,8 +503,8 @@ func (w *world) rest() {
 	})
 	before := w.bytes.Load()
 	pass(seconds * time.Second)
-	if rate := int(w.bytes.Load()-before) / seconds / len(w.running()); rate > calmRate {
-		w.errorf("a member at rest sends %d bytes a second, want at most %d", rate, calmRate)
+	if rate := int(w.bytes.Load()-before) / seconds / len(w.running()); rate > w.limit(calmRate) {
+		w.errorf("a member at rest sends %d bytes a second, want at most %d", rate, w.limit(calmRate))
 	}
 	for i, s := range w.slots {
 		var dials int
@@ -492,7 +548,7 @@ func (w *world) joinCost() int {
 	w.locked(func() {
 		for i, s := range w.slots {
 			if s.state != member.Joined && len(w.running()) > 1 {
-				w.unspoken = append(w.unspoken, numbered(i))
+				w.unspoken = append(w.unspoken, w.name(i))
 			}
 		}
 	})
@@ -504,7 +560,7 @@ func (w *world) joinCost() int {
 func (w *world) forget(by int, all ...int) {
 	for _, i := range all {
 		w.locked(func() { w.slots[i].lives++ })
-		if err := w.slots[by].cluster.Forget(numbered(i)); err != nil {
+		if err := w.slots[by].cluster.Forget(w.name(i)); err != nil {
 			w.errorf("%s: %v", numbered(by), err)
 		}
 	}

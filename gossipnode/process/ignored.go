@@ -19,10 +19,11 @@ type callBacks struct {
 	// ownCalls counts the calls that the node has made to itself, through a seed's name, and whose answers have not
 	// arrived yet.
 	ownCalls int
-	// calledAt is the time of the latest call by the node's own name, or of the call that brought its first peer.
+	// calledAt is the time of the latest call by the node's own name.
 	calledAt time.Time
-	// answeredAt is when another node last answered a call. A call by the node's own name resets it to zero.
-	answeredAt time.Time
+	// answeredAt is when another node last answered a call, and dueAt is when the first of these answers should have
+	// been followed by a call back. A call by the node's own name resets both to zero.
+	answeredAt, dueAt time.Time
 	// unnamed is set if the node's peers may all have reached it through a seed's name, and none by its own name.
 	unnamed bool
 }
@@ -35,7 +36,7 @@ func (p *Machine) noteCall(from gossip.Address, m gossip.Message) {
 	case !sentToSeeds(m):
 		*b = callBacks{calledAt: p.now}
 	case p.node.Known() == 0:
-		b.calledAt, b.unnamed = p.now, true
+		b.unnamed = true
 	}
 }
 
@@ -53,18 +54,31 @@ func sentToSeeds(m gossip.Message) bool {
 func (p *Machine) takenIn() bool { return p.node.Known() > 0 && !p.callBacks.unnamed }
 
 // noteAnswer records that another node has answered a call while this node is not taken in. Answers within T_fail of a
-// peer's call are ignored. The first peer may be about to call back, and the last one may still answer while it leaves.
+// peer's call are ignored, because the last peer may still answer while it leaves.
+//
+// The other node has T_fail to call back. A node that has just started does not wait for that, because it has not been
+// ready yet.
 func (p *Machine) noteAnswer() {
 	switch b := &p.callBacks; {
 	case b.ownCalls > 0:
 		b.ownCalls--
 	case !p.takenIn() && p.now.Sub(b.calledAt) >= p.config.Timing.Fail:
+		if !p.recentlyAnswered() {
+			b.dueAt = p.now.Add(p.config.Timing.Fail)
+		}
+		if p.now.Before(p.warnsAt) {
+			b.dueAt = p.now
+		}
 		b.answeredAt = p.now
 	}
 }
 
+func (p *Machine) recentlyAnswered() bool {
+	at := p.callBacks.answeredAt
+	return !at.IsZero() && p.now.Sub(at) < ignoredFor*p.config.Timing.Fail
+}
+
 // ignored reports whether the node is not taken in, although another node has recently answered its call.
 func (p *Machine) ignored() bool {
-	at := p.callBacks.answeredAt
-	return !p.takenIn() && !at.IsZero() && p.now.Sub(at) < ignoredFor*p.config.Timing.Fail
+	return !p.takenIn() && p.recentlyAnswered() && due(p.callBacks.dueAt, p.now)
 }

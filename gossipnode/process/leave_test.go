@@ -46,7 +46,8 @@ func TestLeaveOfTheLibrary(t *testing.T) {
 	entry := gossip.DigestEntry{Address: peer, AppVersion: gossip.AppVersionDeciding, Generation: 100_000}
 	call := machine.Called{Request: machine.Message{From: peer, Message: gossip.Gossip{Digest: gossip.Digest{entry}}}}
 	r.step(call)
-	r.calls = nil // earlier calls never end
+	r.answer(take[machine.Message](r), machine.Answer{}) // the call back
+	r.calls = nil                                        // earlier calls never end
 	r.step(machine.Line{Text: "leave"})
 	r.step(machine.Ended{ID: take[machine.Message](r).ID, Error: &machine.CallError{Text: "no answer"}})
 	r.step(call)

@@ -131,7 +131,7 @@ type Machine struct {
 	peers map[uint64]gossip.Address
 	// unreached holds the peers that logFailure has already warned about.
 	unreached map[gossip.Address]bool
-	// warnsAt is the earliest time at which logFailure warns about a peer.
+	// warnsAt is T_fail after the protocol's start. Before that time, logFailure warns about no peer.
 	warnsAt time.Time
 
 	callBacks callBacks

@@ -20,6 +20,8 @@ type call struct {
 	alwaysCounts bool
 	// isSearch is set if the call looks for members at a seed, or at a member that failed some time ago.
 	isSearch bool
+	// callsBack is set if the call only checks that a message's sender can be called. See library_callback.go.
+	callsBack bool
 	// gap is the peer's answer to a summary. See [Node.Gap].
 	gap bool
 	// confirms is set if the call is a summary that may end the node's probation. See library_ready.go.

@@ -20,7 +20,7 @@ func deciding(t *testing.T, p Parameters, peers ...gossip.Address) *Node {
 	n.Step(began, Connect{})
 	for _, a := range peers {
 		own := gossip.DigestEntry{Address: a, AppVersion: gossip.AppVersionDeciding, Generation: 1_000_000}
-		n.Step(began, Receive{From: a, Message: gossip.Gossip{Digest: gossip.Digest{own}}})
+		n.receiveReached(began, Receive{From: a, Message: gossip.Gossip{Digest: gossip.Digest{own}}})
 	}
 	return n
 }
@@ -28,7 +28,7 @@ func deciding(t *testing.T, p Parameters, peers ...gossip.Address) *Node {
 // A summary tells no generation. The sender's first one would then look like a restart.
 func TestNameWithoutAGenerationIsNoMember(t *testing.T) {
 	n := deciding(t, DefaultParameters(library), "b:1")
-	n.Step(began, Receive{From: "c:1", Message: gossip.Summary{}})
+	n.receiveReached(began, Receive{From: "c:1", Message: gossip.Summary{}})
 	n.Step(began, Receive{From: "b:1", Message: gossip.Gossip{Digest: n.Digest()}})
 	for id := range n.calls {
 		n.Step(began, Delivered{ID: id})
@@ -41,7 +41,8 @@ func TestNameWithoutAGenerationIsNoMember(t *testing.T) {
 func TestSummaryOfAForgottenMemberGetsAHandshake(t *testing.T) {
 	n := deciding(t, DefaultParameters(library), "b:1")
 	n.Step(began, Forget{Node: "b:1"})
-	effects := n.Step(began, Receive{From: "b:1", Message: gossip.Summary{}})
+	clear(n.calls)
+	effects := n.receiveReached(began, Receive{From: "b:1", Message: gossip.Summary{}})
 	if !slices.ContainsFunc(effects, func(e Effect) bool {
 		send, _ := e.(Send)
 		_, syn := send.Message.(gossip.Syn)

@@ -24,7 +24,7 @@ func TestWhoIsToldOfADeparture(t *testing.T) {
 			return named
 		}
 		n.Step(now, Connect{})
-		n.Step(now, Receive{From: "b:1", Message: gossip.Matrix{
+		n.receiveReached(now, Receive{From: "b:1", Message: gossip.Matrix{
 			Digest: gossip.Digest{entry("b:1"), entry("c:1")}, Rows: []gossip.Row{{}, {Left: true}},
 		}})
 		if !tells() || n.Knows("c:1") {

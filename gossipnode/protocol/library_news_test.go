@@ -52,9 +52,9 @@ func TestOnlyTheSeedOwesANewMemberTheList(t *testing.T) {
 	for _, seed := range []bool{false, true} {
 		n, probe := newTrio(t, 7*time.Second, 100), probeOf("d:1")
 		if seed {
-			n.Step(n.at, Receive{From: "d:1", Message: gossip.Syn{Digest: gossip.DigestIn(probe.Message)}})
+			n.receiveReached(n.at, Receive{From: "d:1", Message: gossip.Syn{Digest: gossip.DigestIn(probe.Message)}})
 		}
-		if n.Step(n.at, probe); n.find("d:1").withheld != seed {
+		if n.receiveReached(n.at, probe); n.find("d:1").withheld != seed {
 			t.Errorf("the node is the seed: %v, but owes the list: %v", seed, !seed)
 		}
 	}

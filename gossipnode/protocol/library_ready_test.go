@@ -83,7 +83,7 @@ func TestSuspectedNodeIsNotReady(t *testing.T) {
 	} {
 		list := listOf(c.of, int32(i+2), c.suspects)
 		list.From, n.at = c.from, n.at.Add(time.Millisecond)
-		if n.Step(n.at, list); n.Ready() != c.ready {
+		if n.receiveReached(n.at, list); n.Ready() != c.ready {
 			t.Errorf("step %d: ready is %v, want %v", i, n.Ready(), c.ready)
 		}
 	}

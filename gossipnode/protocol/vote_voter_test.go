@@ -166,8 +166,8 @@ func TestOneStalledPeerDelaysNoSuspicion(t *testing.T) {
 	c := newLone(t, "brr", 3, nil, func(c *protocol.Config) {
 		c.Agree, c.Quiet, c.Timing, c.Stall = true, true, protocol.LANTiming(), 6*time.Second
 	})
-	c.gossips(2, entry(2, 1))
-	c.gossips(3, entry(3, 1))
+	c.meets(2)
+	c.meets(3)
 	var held []uint64
 	for range 25 {
 		c.pass(c.rounds)
@@ -202,8 +202,8 @@ func pauseAfter(t *testing.T, rounds int) {
 	c := newLone(t, "brr", 3, nil, func(c *protocol.Config) {
 		c.Agree, c.Quiet, c.Timing, c.Stall = true, true, protocol.LANTiming(), 6*time.Second
 	})
-	c.gossips(2, entry(2, 1))
-	c.gossips(3, entry(3, 1))
+	c.meets(2)
+	c.meets(3)
 	for _, took := range append(make([]time.Duration, rounds), 3*time.Second) {
 		c.pass(c.rounds)
 		c.now = c.now.Add(took)
@@ -219,11 +219,18 @@ func pauseAfter(t *testing.T, rounds int) {
 	}
 }
 
+// meets delivers the first gossip of a node, and answers all calls that follow from it.
+func (c *caller) meets(i int) {
+	for calls := only[protocol.Send](c.gossips(i, entry(i, 1))); len(calls) > 0; {
+		calls = append(calls[1:], only[protocol.Send](c.effects(protocol.Delivered{ID: calls[0].ID}))...)
+	}
+}
+
 // No quick answer may follow the late ones, so the node would seem busy for ever.
 func TestQuietNodeCallsItsSeedAfterLateAnswers(t *testing.T) {
 	c := newLone(t, "brr", 2, nil, func(c *protocol.Config) { c.Agree, c.Quiet, c.Timing = true, true, protocol.LANTiming() })
 	seed := numbered(9)
-	c.gossips(2, entry(2, 1))
+	c.meets(2)
 	c.step(protocol.Members{List: []gossip.Address{numbered(1), seed}})
 	for round, late := 0, false; !late; round++ {
 		c.pass(c.rounds)

@@ -1,0 +1,194 @@
+package member_test
+
+import (
+	"fmt"
+	"net"
+	"slices"
+	"syscall"
+	"testing"
+	"time"
+
+	"gossiprpc/gossipnode/member"
+	"gossiprpc/internal/needs"
+)
+
+// These tests play bad pods: they can call all members, and the service leads to them, but their names do not.
+
+// nameErrors are those of a name that does not resolve, a firewall, and a name that leads to another machine.
+var nameErrors = []error{&net.DNSError{Err: "no such host", IsNotFound: true}, errDropped, syscall.ECONNREFUSED}
+
+// startBad starts a bad pod under a name that is not running. The service lists it once Join has returned.
+func (w *world) startBad(i int, err error) {
+	w.locked(func() { w.slots[i].nameErr = err })
+	w.start(i)
+}
+
+// addBad starts bad pods with new names, and returns their numbers.
+func (w *world) addBad(count int, err error) (bad []int) {
+	for range count {
+		bad = append(bad, w.addSlot())
+		w.startBad(bad[len(bad)-1], err)
+	}
+	return bad
+}
+
+// watchBadPods checks until stop is called that the healthy members stay ready, and that the bad pods never are.
+// judge checks that no member lists a bad pod as alive.
+func (w *world) watchBadPods() (stop func()) {
+	healthy := w.running()
+	return watch(fail/20, func(time.Time) {
+		var all []slot
+		w.locked(func() {
+			for _, s := range w.slots {
+				all = append(all, *s)
+			}
+		})
+		for i, s := range all {
+			if !s.bad && (s.state != member.Joined || !slices.Contains(healthy, i)) {
+				continue
+			}
+			if h := s.cluster.Health(); h.Ready == s.bad {
+				w.errorf("%s has %+v; it is a bad pod: %v", numbered(i), h, s.bad)
+			}
+		}
+	})
+}
+
+// mend lets the names of bad pods lead to them. They must then become ordinary members.
+func (w *world) mend(bad ...int) {
+	for _, i := range bad {
+		w.locked(func() { s := w.slots[i]; s.nameErr, s.bad, s.state = nil, false, member.Joined })
+	}
+	w.impair(settle, bad...)
+	w.agree()
+}
+
+// removeBad ends bad pods. Their names keep the state that they had before.
+func (w *world) removeBad(bad ...int) {
+	for _, i := range bad {
+		w.locked(func() { w.slots[i].bad = false })
+		if err := w.slots[i].cluster.Close(); err != nil {
+			w.errorf("%s: %v", numbered(i), err)
+		}
+		w.locked(func() { w.slots[i].nameErr, w.slots[i].ended = nil, time.Now() })
+	}
+}
+
+// badPods is the model's act. Among three or more members, one of them also comes back as a bad pod.
+func (s step) badPods(w *world) {
+	w.agree()
+	pass(5 * fail)
+	w.healthy()
+	running, err := w.running(), nameErrors[s.Who%len(nameErrors)]
+	stop := w.watchBadPods()
+	bad := w.addBad(1+s.Many%6, err)
+	if i := running[len(running)-1]; len(running) >= 3 && !w.slots[i].seed && s.Many > 6 {
+		stop()
+		w.crash(i)
+		w.locked(func() { w.slots[i].nameErr = err }) // or a connection that is being opened would reach the new process
+		stop = w.watchBadPods()
+		pass(time.Second) // a new process within the same second is taken for the old one
+		w.startBad(i, err)
+		w.found(i)
+		bad = append(bad, i)
+	}
+	pass(time.Duration(1+s.Who%40) * time.Second)
+	if stop(); s.Who%2 == 0 {
+		w.mend(bad...)
+	} else {
+		w.removeBad(bad...)
+	}
+}
+
+func TestBadPodsHarmNobody(t *testing.T) {
+	needs.Seconds(t)
+	for _, c := range []struct {
+		healthy, bad int
+		length       time.Duration
+	}{{1, 1, 300 * time.Second}, {3, 1, 180 * time.Second}, {2, 3, 30 * time.Second}, {3, 6, 30 * time.Second}} {
+		for _, err := range nameErrors[:needs.BySize(2, 3)] {
+			t.Run(fmt.Sprintf("%d beside %d: %v", c.bad, c.healthy, err), func(t *testing.T) {
+				problems := inWorld(t, c.healthy, []int{service}, near, func(w *world) {
+					pass(5 * fail)
+					stop := w.watchBadPods()
+					bad := w.addBad(c.bad, err)
+					pass(c.length)
+					stop()
+					w.mend(bad...)
+					w.healthy()
+				})
+				for _, problem := range problems[:min(len(problems), 3)] {
+					t.Error(problem)
+				}
+			})
+		}
+	}
+}
+
+// The call back of a bad pod, which a lone member has reached through the service, takes a while.
+func TestLoneMemberStaysReadyAtAnyDistance(t *testing.T) {
+	for phase := range 8 {
+		for _, problem := range inWorld(t, 1, []int{service}, farFrom(400*time.Millisecond, 0), func(w *world) {
+			pass(5*fail + time.Duration(phase)*fail/2)
+			defer w.watchBadPods()()
+			w.addBad(1+phase%2*5, nameErrors[phase%3])
+			pass(15 * fail)
+		}) {
+			t.Fatal(problem)
+		}
+	}
+}
+
+// Bad pods neither count towards a majority, nor keep a newcomer from joining.
+func TestClusterWorksAmongBadPods(t *testing.T) {
+	for _, problem := range inWorld(t, 3, []int{service}, near, func(w *world) {
+		w.addBad(6, nameErrors[0])
+		pass(10 * fail)
+		w.add()
+		w.agree()
+		w.healthy()
+		w.crash(1)
+		w.found(1)
+		w.leave(2)
+		w.agree()
+	}) {
+		t.Error(problem)
+	}
+}
+
+// The new process has another address, and the name server does not have it yet.
+func TestRestartAsABadPod(t *testing.T) {
+	for _, away := range []time.Duration{time.Second, 5 * fail, 20 * fail} {
+		for _, problem := range inWorld(t, 4, []int{service}, near, func(w *world) {
+			pass(5 * fail)
+			w.crash(3)
+			pass(away)
+			w.startBad(3, nameErrors[0])
+			w.found(3)
+			pass(30 * time.Second)
+			w.mend(3)
+			w.healthy()
+		}) {
+			t.Errorf("after %v: %s", away, problem)
+		}
+	}
+}
+
+// A firewall begins to drop the calls to a member that has been healthy.
+func TestMemberThatNobodyCanCallFailsOnce(t *testing.T) {
+	for _, problem := range inWorld(t, 4, []int{service}, near, func(w *world) {
+		pass(5 * fail)
+		w.shun(2, 180*time.Second)
+		w.locked(func() {
+			for _, i := range []int{0, 1, 3} {
+				failed := func(e member.Event) bool { return e.State == member.Failed }
+				events := w.slots[i].events
+				if at := slices.IndexFunc(events, failed); at != len(events)-1 {
+					w.problems = append(w.problems, fmt.Sprintf("%d has got %v, want nothing after Failed", i, events))
+				}
+			}
+		})
+	}) {
+		t.Error(problem)
+	}
+}

@@ -1,0 +1,117 @@
+package protocol
+
+import (
+	"fmt"
+	"math"
+	"testing"
+	"time"
+
+	"gossiprpc/gossipnode/agreement"
+	"gossiprpc/internal/gossip"
+)
+
+// callBacksIn returns the IDs of the calls back among the effects.
+func (n *Node) callBacksIn(effects []Effect) (ids []uint64) {
+	for _, e := range effects {
+		if send, ok := e.(Send); ok && n.calls[send.ID].callsBack {
+			ids = append(ids, send.ID)
+		}
+	}
+	return ids
+}
+
+// receiveReached delivers the message of a peer that answers a call back at once. It returns all effects.
+func (n *Node) receiveReached(now time.Time, r Receive) []Effect {
+	effects := n.Step(now, r)
+	for _, id := range n.callBacksIn(effects) {
+		effects = append(effects, n.Step(now, Delivered{ID: id})...)
+	}
+	return effects
+}
+
+func (n *Node) statusOfMember(a gossip.Address) agreement.Status {
+	status, _ := n.strategy.(*quiet).state.Status(a)
+	return status
+}
+
+func TestStrangerCountsOnceItHasAnswered(t *testing.T) {
+	for name, c := range map[string]struct {
+		end   func(id uint64) Event
+		joins bool
+	}{
+		"answered": {func(id uint64) Event { return Delivered{ID: id} }, true},
+		"refused":  {func(id uint64) Event { return Failed{ID: id, Refused: true} }, false},
+		"failed":   {func(id uint64) Event { return Failed{ID: id} }, false},
+	} {
+		n := deciding(t, DefaultParameters(library), "b:1")
+		ids := n.callBacksIn(append(n.Step(began, probeOf("c:1")), n.Step(began, probeOf("c:1"))...))
+		if len(ids) != 1 || n.Knows("c:1") {
+			t.Fatalf("%s: %d calls back, and the sender is known: %v; want one call first", name, len(ids), n.Knows("c:1"))
+		}
+		n.Step(began, c.end(ids[0]))
+		waiting := n.strategy.(*quiet).callBacks.waiting
+		if n.Knows("c:1") != c.joins || (n.statusOfMember("c:1") == agreement.Running) != c.joins || len(waiting) > 0 {
+			t.Errorf("%s: the sender is %v, want running: %v; %v still wait", name, n.statusOfMember("c:1"), c.joins, waiting)
+		}
+	}
+}
+
+func TestWhichMessagesNeedACallBack(t *testing.T) {
+	restart := probeOf("b:1")
+	restart.Message.(gossip.Gossip).Digest[0].Generation++
+	farewell := gossip.Matrix{Digest: gossip.DigestIn(probeOf("c:1").Message), Rows: []gossip.Row{{Left: true}}}
+	for name, c := range map[string]struct {
+		Receive
+		calls int
+	}{
+		"a member's gossip":      {probeOf("b:1"), 0},
+		"a member's summary":     {Receive{From: "b:1", Message: gossip.Summary{}}, 0},
+		"a member's new process": {restart, 1},
+		"a stranger's summary":   {Receive{From: "c:1", Message: gossip.Summary{}}, 1},
+		"a stranger's call back": {Receive{From: "c:1", Message: gossip.Gossip{}}, 0},
+		"a stranger's farewell":  {Receive{From: "c:1", Message: farewell}, 0},
+	} {
+		n := deciding(t, DefaultParameters(library), "b:1")
+		clear(n.calls)
+		if got := len(n.callBacksIn(n.Step(began, c.Receive))); got != c.calls || n.Knows("c:1") {
+			t.Errorf("%s: %d calls back, want %d; the stranger is known: %v", name, got, c.calls, n.Knows("c:1"))
+		}
+	}
+}
+
+// A seed that has just answered the SYN needs no call back for its ACK, which saves a round trip.
+func TestAnAnswerSparesTheCallBack(t *testing.T) {
+	for after, want := range map[time.Duration]int{900 * time.Millisecond: 0, time.Second: 1} {
+		n := deciding(t, DefaultParameters(library))
+		n.Step(began, Delivered{ID: n.send("b:1", gossip.Syn{})})
+		if got := len(n.callBacksIn(n.Step(began.Add(after), probeOf("b:1")))); got != want {
+			t.Errorf("%v after the answer: %d calls back, want %d", after, got, want)
+		}
+	}
+}
+
+func TestHeartbeatsAgeWhileTheyWait(t *testing.T) {
+	n, list := deciding(t, DefaultParameters(library)), listOf("b:1", 1, false)
+	m := list.Message.(gossip.Matrix)
+	m.Digest[2].Generation, m.Rows[2].Age = 1_000_000, math.MaxInt64
+	ids := n.callBacksIn(n.Step(began, list))
+	n.Step(began.Add(300*time.Millisecond), Delivered{ID: ids[0]})
+	verdicts, _ := n.Verdicts()
+	if b, c := verdicts.Members[1], verdicts.Members[2]; !b.Heard.Equal(began) || c.Heard.After(began) {
+		t.Errorf("got %+v and %+v, want b:1 with a heartbeat from %v, and c:1 with an older one", b, c, began)
+	}
+}
+
+func TestWaitingMessagesAreLimited(t *testing.T) {
+	n := deciding(t, DefaultParameters(library))
+	for i := range 10 * maxCallBacks {
+		n.Step(began, probeOf(gossip.Address(fmt.Sprintf("m%d:1", i/5))))
+	}
+	messages := 0
+	for _, waiting := range n.strategy.(*quiet).callBacks.waiting {
+		messages += len(waiting)
+	}
+	if messages != maxCallBacks || len(n.calls) != maxCallBacks {
+		t.Errorf("%d messages and %d calls wait, want %d of each", messages, len(n.calls), maxCallBacks)
+	}
+}
