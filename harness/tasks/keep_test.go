@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -21,7 +22,9 @@ import (
 // listening returns how many of the addresses in an output accept connections.
 func listening(out string) (count int) {
 	_, kept, _ := strings.Cut(out, "The script has ended")
-	for _, address := range regexp.MustCompile(`(127\.0\.0\.1|localhost):\d+`).FindAllString(kept, -1) {
+	addresses := regexp.MustCompile(`(127\.0\.0\.1|localhost):\d+`).FindAllString(kept, -1)
+	slices.Sort(addresses)
+	for _, address := range slices.Compact(addresses) { // the command that starts a node repeats some
 		if conn, err := net.Dial("tcp", address); err == nil && conn.Close() == nil {
 			count++
 		}
