@@ -56,7 +56,7 @@ type slot struct {
 	lives   int       // its processes, and how often the others were told to forget it
 
 	nameErr error // ends the connections to its name, if set
-	// bad is set while a process runs in spite of nameErr. That process does not change the state.
+	// bad is set while a process runs in spite of nameErr. Starting that process leaves state as it is.
 	bad bool
 
 	impaired time.Time      // until when its readiness is not checked
