@@ -48,13 +48,15 @@ func TestCompressedCallsAreReadTogether(t *testing.T) {
 					t.Errorf("call %d: status %d, %s", i, w.Code, w.Body)
 				}
 			})
-			if _, err := to.Write(body); err != nil {
+			if _, err := to.Write(body[:len(body)-1]); err != nil {
 				t.Errorf("call %d is not read while the earlier ones arrive: %v", i, err)
 			}
 			callers = append(callers, to)
 		}
 		for _, to := range callers {
-			to.Close()
+			if _, err := to.Write(body[len(body)-1:]); err != nil {
+				t.Error(err)
+			}
 		}
 		if calls.Wait(); !m.Free() {
 			t.Error("not all memory is given back")
