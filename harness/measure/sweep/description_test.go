@@ -88,6 +88,9 @@ func TestAllRowsBeginAlike(t *testing.T) {
 		if slices.ContainsFunc(s.Points, func(p *Point) bool { return p.options.Begin != c.want }) {
 			t.Errorf("%+v: a row begins otherwise", c)
 		}
+		if command := s.command(s.Points[0])(1); !strings.Contains(command, "--begin="+string(c.want)) {
+			t.Errorf("%+v: %s may begin otherwise than its row", c, command)
+		}
 		unasked := c.want == scenario.JustJoined && !strings.Contains(c.flags, "--begin")
 		if strings.Contains(out.String(), "--begin settled waits") != unasked {
 			t.Errorf("%+v: printed %q", c, &out)
