@@ -167,7 +167,8 @@ var rooms = []room{
 	},
 	{
 		"harness/internal/rerun",
-		"harness harness/history harness/internal/targets harness/tasks/hint harness/tasks/settings harness/tasks/start",
+		"harness harness/history harness/internal/targets harness/tasks/hint harness/tasks/settings " +
+			"harness/tasks/start internal/gossip",
 		"", false,
 	},
 	{

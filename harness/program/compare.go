@@ -42,7 +42,7 @@ Examples:
   gossiprpc compare brr memberlist --backend docker  # in containers
   gossiprpc compare redis:node-timeout=5s ./mine     # other systems
   gossiprpc compare library library:speed=2          # halved intervals
-  gossiprpc compare swim --rerun-seed 7              # keeps these runs
+  gossiprpc compare swim --rerun-seed 7              # keeps runs for open
   gossiprpc compare runs/ONE runs/OTHER              # two runs in a browser`
 }
 

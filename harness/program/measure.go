@@ -26,7 +26,9 @@ figures/earlier. After Ctrl-C, it saves the runs that have finished.
 "measure all" runs the three test cases, for each gossip protocol unless you choose some.
 
 --vary takes a $VARIABLE of the script, a parameter of the detector, or one of these settings: ` +
-		strings.Join(targets.Varied(), ", ") + `.
+		strings.Join(targets.Varied(), ", ") + `. With align=off, each node times its rounds from its own start.
+
+--rerun-seed repeats one run, and keeps its folder below runs for the commands open and replay.
 
 --loss drops only messages between nodes. To drop the monitor's too, as compare does, add the line
 "network servers lose 10%" to the script.
@@ -37,7 +39,7 @@ Examples:
   gossiprpc measure revive --vary nodes=8,16 --plot results_txt_s,verdict_s
   gossiprpc measure mine.txt --vary protocol=random,swim --vary loss=0,10%
   gossiprpc measure mine.txt --vary pause=2s,20s    # sets the script's $PAUSE
-  gossiprpc measure single --rerun-seed 7           # keeps that run
+  gossiprpc measure single --rerun-seed 7           # to look at that run
   gossiprpc measure single --protocol memberlist --backend docker --repeat 3
   gossiprpc measure single --monitor off --backend kubernetes --repeat 3`
 }

@@ -301,3 +301,22 @@ func TestTheFirstRunsThatDoNotPassHaveTheirCommand(t *testing.T) {
 		}
 	}
 }
+
+// TestTheHintAsksAboutTheNodeThatMatters runs the printed replay command.
+func TestTheHintAsksAboutTheNodeThatMatters(t *testing.T) {
+	const script = "cluster 4 random\nawait joined\npause node3\nsleep 1s\nresume node3\nkill node2\nawait dead node2\n"
+	for line, want := range map[string]string{
+		"measure two.txt":                "node2 (node2:5000): declared failed",
+		"compare swim --conditions=deaf": ": declared failed",
+		"compare swim --conditions=blip": "no node has declared it failed",
+	} {
+		t.Chdir(t.TempDir())
+		if err := os.WriteFile("two.txt", []byte(script), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		hint := regexp.MustCompile(`replay runs.*`).FindString(tryLine(t, line+" --nodes=4 --rerun-seed=1").out)
+		if r := tryLine(t, hint); r.err != nil || !strings.Contains(r.out, want) {
+			t.Errorf("%s: %s: %v, want %q in\n%s", line, hint, r.err, want, r.out)
+		}
+	}
+}

@@ -1,21 +1,25 @@
 package rerun
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
+	"math"
 	"net"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
 	"gossiprpc/harness/internal/targets"
 	"gossiprpc/harness/tasks/hint"
 	"gossiprpc/harness/tasks/settings"
+	"gossiprpc/internal/gossip"
 )
 
 // Column is the name of the CSV column with the command that repeats a run of an experiment.
@@ -56,12 +60,29 @@ func PrintKept(out io.Writer, title, folder string, h history.History) {
 			"write none.")
 		return
 	}
-	node := "NODE"
-	if len(h.Deaths) > 0 {
-		node = string(h.Deaths[0].Node) // replay takes a name or an address
-		if host, _, err := net.SplitHostPort(node); err == nil && strings.Trim(host, "0123456789") == "node" {
-			node = host
-		}
+	node := string(subject(h)) // replay takes a name or an address
+	if host, _, err := net.SplitHostPort(node); err == nil && strings.Trim(host, "0123456789") == "node" {
+		node = host
 	}
 	fmt.Fprintf(out, "  %s open %s\n  %[1]s replay %[2]s why %[3]s\n", hint.Path(os.Args[0]), hint.Path(folder), node)
+}
+
+// subject returns the node that a reader of the run asks about first: the one whose death took longest to detect.
+// Without a death, it is a node with a fault, or else one that was wrongly declared failed.
+func subject(h history.History) gossip.Address {
+	took := func(d history.Death) time.Duration {
+		if d.Verdicts.Last() == history.None && !d.Tolerated {
+			return math.MaxInt64
+		}
+		return d.Verdicts.Last()
+	}
+	switch {
+	case len(h.Deaths) > 0:
+		return slices.MaxFunc(h.Deaths, func(a, b history.Death) int { return cmp.Compare(took(a), took(b)) }).Node
+	case len(h.Faulty.Nodes) > 0:
+		return h.Faulty.Nodes[0]
+	case len(h.Mistakes) > 0:
+		return h.Mistakes[0].Node
+	}
+	return "node1"
 }

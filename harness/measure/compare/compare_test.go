@@ -160,8 +160,8 @@ func TestPatience(t *testing.T) {
 		t.Fatal(err)
 	}
 	drawn, err := os.ReadFile(filepath.Join(folder, "compare-8-patience.svg"))
-	for _, want := range []string{">swim<", ">speed=2<", ">brr with a monitor<"} {
-		if err != nil || strings.Count(string(drawn), want) != 1 {
+	for _, want := range []string{">swim<", ">speed=2<", ">brr with a monitor<", "label"} {
+		if err != nil || strings.Count(string(drawn), want) != 1 || strings.Contains(string(drawn), "default") {
 			t.Errorf("want %s once in the figure, %v", want, err)
 		}
 	}

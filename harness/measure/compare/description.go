@@ -60,9 +60,7 @@ func (c contest) settingsOf(e entry, r results) description.Settings {
 	if all["death"] = "crash"; e.Power {
 		all["death"] = "power"
 	}
-	if e.Calm > 0 {
-		all["calm"] = e.Calm.String()
-	}
+	all["calm"] = e.Calm.String()
 	if c.Together > 0 && !r.simulated() {
 		all["together"] = fmt.Sprint(c.Together)
 	}

@@ -45,7 +45,7 @@ func (c contest) caption(r results, drawn []history.Measure) string {
 	if r.entries[0].Runs == 1 {
 		return text
 	}
-	return description.Join(description.Bars, text)
+	return description.Join(text, description.Bars)
 }
 
 // drawPatience draws the time to find a dead machine against the longest pause that is forgiven, if both were
@@ -63,6 +63,9 @@ func (c contest) drawPatience(out io.Writer, name string, r results) error {
 	var points []figures.Patience
 	for _, row := range rows(r.entries) {
 		_, setting, _ := strings.Cut(row[0].Name, ":")
+		if setting != "" && !strings.Contains(strings.Split(setting, ":")[0], "=") { // as in brr+phi:1
+			setting = "threshold " + setting
+		}
 		p := figures.Patience{System: system(row[0]), Setting: setting}
 		for _, e := range row {
 			if e.Hang {

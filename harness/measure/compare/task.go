@@ -163,7 +163,7 @@ func (c contest) report(screen *terminal.Screen, all ...results) error {
 	if err := c.setAside(); err != nil {
 		return err
 	}
-	err := errors.Join(c.writeRecipe(all), c.write(screen, r))
+	err := errors.Join(c.write(screen, r), c.writeRecipe(screen, all))
 	c.printTroubles(screen, r)
 	return err
 }

@@ -95,7 +95,7 @@ func (c contest) writeReal(path string, r results) error {
 }
 
 // writeRecipe writes what has run, and how to make all files of the comparison again.
-func (c contest) writeRecipe(all []results) error {
+func (c contest) writeRecipe(out io.Writer, all []results) error {
 	lines := []string{c.Recipe()}
 	for _, r := range all {
 		if r.anyRun() {
@@ -107,5 +107,10 @@ func (c contest) writeRecipe(all []results) error {
 			lines = append(lines, tuning)
 		}
 	}
-	return settings.WriteRecipe(filepath.Join(c.Figures, c.name()), lines...)
+	base := filepath.Join(c.Figures, c.name())
+	if err := settings.WriteRecipe(base, lines...); err != nil {
+		return err
+	}
+	fmt.Fprintf(out, "how they were made: %s-how.txt\n", base)
+	return nil
 }

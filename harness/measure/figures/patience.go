@@ -42,9 +42,12 @@ func DrawPatience(folder, name, note string, all []Patience) error {
 			p.ticksX = append(p.ticksX, tick.Value)
 		}
 	}
+	if slices.ContainsFunc(all, func(at Patience) bool { return at.Setting != "" }) {
+		note += " A label gives the parameters that follow the detector's name."
+	}
 	s := sheet{
 		name: name, title: "Detection time against tolerated pauses (lower right is better)",
-		note:    "Points without a label have the default settings. " + note,
+		note:    note,
 		columns: 1, width: 6.4 * vg.Inch, height: 4.4 * vg.Inch, panels: []panel{p},
 	}
 	return s.save(folder)

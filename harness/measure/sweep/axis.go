@@ -120,6 +120,9 @@ func readAxis(argument string, allowed []string) (axis, error) {
 	if slices.Contains(allowed, a.name) {
 		return a, nil
 	}
+	if a.name == "seed" {
+		return a, errors.New("unknown name; each row has --repeat runs, with the seeds from --seed on")
+	}
 	if nearest := config.Nearest(a.name, allowed); nearest != "" {
 		return a, fmt.Errorf("unknown name, did you mean %s?", nearest)
 	}

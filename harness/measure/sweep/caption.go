@@ -12,15 +12,14 @@ import (
 	"gossiprpc/harness/measure/internal/description"
 )
 
-// caption returns the text below the figure: how to read it, and the description of the runs.
+// caption returns the text below the figure: the description of the runs, and how to read the figure.
 func (s *Sweep) caption(c figures.Curves, drawn, constant []history.Measure) string {
 	isOther := func(l figures.Line) bool { return l.Name != c.Lines[0].Name }
 	shifted := c.Places != nil && slices.ContainsFunc(c.Lines, isOther)
 	return description.Join(
-		s.aboutTimes(drawn), when(len(s.axes) == 0, "Each point is one of the runs."),
+		s.experiment().Caption(drawn), s.aboutTimes(drawn), when(len(s.axes) == 0, "Each point is one of the runs."),
 		when(len(s.axes) > 0 && s.settings.Repeat > 1, description.Bars),
-		when(shifted, "Points are shifted sideways to keep the bars apart."),
-		s.experiment().Caption(drawn), aboutConstants(constant, s.histories()))
+		when(shifted, "Points are shifted sideways to keep the bars apart."), aboutConstants(constant, s.histories()))
 }
 
 // aboutConstants names some metrics with their only value, as in "False failures per hour: 0 in all runs."

@@ -33,9 +33,9 @@ func (s *Sweep) experiment() description.Experiment {
 		e.Points = append(e.Points, point)
 	}
 	e.Labelled = slices.DeleteFunc(description.Names(), func(name string) bool { return !s.labels(name, e.Points) })
-	e.Remarks = append([]string{s.aboutVictims(), s.aboutSizes()}, s.aboutNodes()...)
+	e.Remarks = append([]string{s.aboutVictims(), s.aboutSizes(), s.aboutNetwork()}, s.aboutNodes()...)
 	if s.runsLine("expect rules") && slices.ContainsFunc(s.Points, s.skipsRules) {
-		e.LeftOut = append(slices.Clip(e.LeftOut), `the script's check "expect rules"`)
+		e.LeftOut = append(slices.Clip(e.LeftOut), `the check of the protocol's rules ("expect rules")`)
 	}
 	return e
 }
@@ -57,7 +57,8 @@ func (s *Sweep) settingsOf(p *Point) description.Settings {
 	}
 	all["judge"], all["begin"] = p.judge(), string(p.begun())
 	all["key"], all["tls"] = onOff(c.Key != ""), onOff(c.TLS)
-	all["death"], all["loss"] = cmp.Or(v.Death, "crash"), description.Percent(p.options.Loss)
+	n := p.network()
+	all["death"], all["loss"], all["servers-loss"] = p.death(), n.peers.String(), n.servers.String()
 	all["node"] = when(v.Choice.Runs == choice.Command, v.Choice.Source+" (mix "+v.Mix+")")
 	return all
 }
@@ -70,33 +71,18 @@ func (s *Sweep) labels(name string, described []description.Point) bool {
 	for i, a := range s.axes {
 		repeats, spells := true, suffixes[name] != "" && !s.given.Given("PHI_THRESHOLD")
 		for k, p := range s.Points {
-			repeats = repeats && described[k].Settings[name] == p.Settings[i]
+			repeats = repeats && described[k].Settings[name] == a.canonical(p.Settings[i])
 			spells = spells && strings.Contains(p.Settings[i], suffixes[name]) == described[k].Settings.IsUnusual(name)
 		}
 		switch {
-		case a.name == name && (a.setting || a.inCluster),
-			a.inCluster && repeats,
+		case a.name == name && (a.setting || a.inCluster) && name != "death", // a script may unplug in any case
+			repeats && (a.inCluster || a.name == name || a.name == "loss" && name == "servers-loss"),
 			a.name == "phi-threshold" && name == "detector" && !s.sets("protocol"),
 			a.name == "protocol" && spells:
 			return true
 		}
 	}
 	return false
-}
-
-// loss returns the links on which the setting or the script drops messages.
-func (p *Point) loss() description.Loss {
-	l := description.Loss{Peers: p.options.Loss > 0}
-	drops := func(share string) bool { value, err := harness.ParseLoss(share); return err == nil && value > 0 }
-	for _, line := range p.plan.Lines {
-		switch words := append(strings.Fields(line), "", "", "", ""); {
-		case words[0] == "loss" && drops(words[1]):
-			l.Peers, l.Single = l.Peers || words[2] == "", l.Single || words[2] != ""
-		case words[0] == "network" && words[2] == "lose" && drops(words[3]):
-			l.Peers, l.Servers = l.Peers || words[1] == "peers", l.Servers || words[1] == "servers"
-		}
-	}
-	return l
 }
 
 // noteSparedMonitor warns if loss harms the rows without a monitor more than those with one.

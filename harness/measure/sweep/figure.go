@@ -136,15 +136,21 @@ func spelledOut(name string) string {
 
 // phrase returns a value of the axis in words, such as "8 nodes" or "timeout T_fail 5 s".
 func (a axis) phrase(value string) string {
-	switch share := (axis{values: []string{value}}).places(); {
+	switch {
 	case a.name == "protocol":
 		return value
-	case a.name == "loss" && share != nil:
-		return description.Phrase(a.name, description.Percent(share[0]))
 	case a.setting || a.inCluster:
-		return description.Phrase(a.name, value)
+		return description.Phrase(a.name, a.canonical(value))
 	}
-	return a.name + " " + description.Spaced(value)
+	return a.name + " " + description.Spaced(a.canonical(value))
+}
+
+// canonical returns a value as a description has it: a loss of 0.1 is 10%.
+func (a axis) canonical(value string) string {
+	if share := (axis{values: []string{value}}).places(); a.name == "loss" && share != nil {
+		return description.Percent(share[0])
+	}
+	return value
 }
 
 // ticks returns the title of an axis with its unit, and the labels of its values in that unit.

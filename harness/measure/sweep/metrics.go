@@ -171,8 +171,11 @@ func (s *Sweep) choose(runs measure.Histories) (drawn, constant []history.Measur
 
 // runsLine reports whether some row runs a line that begins with a text.
 func (s *Sweep) runsLine(prefix string) bool {
-	begins := func(line string) bool { return strings.HasPrefix(line, prefix) }
-	return slices.ContainsFunc(s.Points, func(p *Point) bool { return slices.ContainsFunc(p.plan.Lines, begins) })
+	return slices.ContainsFunc(s.Points, func(p *Point) bool { return p.runsLine(prefix) })
+}
+
+func (p *Point) runsLine(prefix string) bool {
+	return slices.ContainsFunc(p.plan.Lines, func(line string) bool { return strings.HasPrefix(line, prefix) })
 }
 
 // lastColumns returns the columns of some metrics. They stand last, so that older columns keep their places.

@@ -199,6 +199,7 @@ func (s *Sweep) check(ctx context.Context, screen *terminal.Screen) error {
 	if err := cmp.Or(s.checkEffects(), s.checkUse(screen)); err != nil {
 		return err
 	}
+	s.noteReplaced(screen)
 	s.noteSparedMonitor(screen)
 	return nil
 }

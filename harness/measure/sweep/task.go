@@ -110,7 +110,7 @@ func (s *Sweep) remarks(all measure.Histories, shown []history.Measure) string {
 	text := when(s.settings.Repeat > 1, "± gives the 95 % confidence interval of a mean.\n")
 	for _, a := range s.axes {
 		if !a.setting && !a.parameter && !a.inCluster && slices.Contains(targets.Varied(), a.name) {
-			text += fmt.Sprintf("%s is the script's $%s, not the setting.\n", a.name, a.variable)
+			text += fmt.Sprintf("The column %s has the script's $%s, and not the setting of that name.\n", a.name, a.variable)
 		}
 	}
 	if slices.ContainsFunc(all, hasResult) {
@@ -223,7 +223,7 @@ func (s *Sweep) write(out io.Writer) error {
 	if err := settings.WriteRecipe(base, s.recipe()...); err != nil {
 		return err
 	}
-	fmt.Fprintf(out, "tables: %s.csv and -runs.csv\n", base)
+	fmt.Fprintf(out, "tables: %s.csv and -runs.csv\nhow they were made: %[1]s-how.txt\n", base)
 	return s.draw(out, name)
 }
 

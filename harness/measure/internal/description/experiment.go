@@ -125,7 +125,7 @@ func (e Experiment) aboutOutcomes() string {
 	case failed == 0:
 		outcome = "had no clear result"
 	}
-	return fmt.Sprintf("%d of %s %s; such runs count with what they measured.", failed+unknown, runs(e.finished()),
+	return fmt.Sprintf("%d of %s %s; what they measured until they ended is included.", failed+unknown, runs(e.finished()),
 		outcome)
 }
 

@@ -36,7 +36,7 @@ func means(text string, p Point) bool {
 
 // TestAReaderFindsTheValuesOfEachPoint reads the description of random experiments back.
 func TestAReaderFindsTheValuesOfEachPoint(t *testing.T) {
-	speeds := regexp.MustCompile(`(?:Settings|With ([^:]*)): [^.]*speed factor (\d)`)
+	speeds := regexp.MustCompile(`(?:Settings[^:]*|With ([^:]*)): [^.]*speed factor (\d)`)
 	for seed := range uint64(300) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		e := grid(1+random.IntN(3), 1+random.IntN(3), 1+random.IntN(2))

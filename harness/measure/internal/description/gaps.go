@@ -17,8 +17,9 @@ func (e Experiment) aboutGaps(metrics []history.Measure) string {
 		where := e.where(func(p Point) int {
 			mean, failed := p.Runs.Mean(m.Of), p.Failed+p.Unknown > 0
 			missing := mean.Without - mean.Late // late runs count towards a lower bound
-			if !failed && missing == len(p.Runs) {
-				return 0 // the metric does not apply
+			noResults := strings.HasPrefix(m.Name, "results_txt") && p.Settings["judge"] == "nodes"
+			if noResults || missing == len(p.Runs) && p.Failed+p.Unknown < len(p.Runs) {
+				return 0 // the metric does not apply: not even a run that passed has it
 			}
 			biased = biased || missing > 0 && failed && mean.Runs > 0
 			return missing
@@ -37,7 +38,7 @@ func (e Experiment) aboutGaps(metrics []history.Measure) string {
 func (e Experiment) aboutLateRuns(metrics []history.Measure) string {
 	return AboutMetrics(metrics, func(m history.Measure) string {
 		if where := e.where(func(p Point) int { return p.Runs.Mean(m.Of).Late }); where != "" {
-			return "there is no mean where runs ended too early (" + where + ")"
+			return "no mean, because runs ended before it was known (" + where + ")"
 		}
 		return ""
 	})

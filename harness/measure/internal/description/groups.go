@@ -77,6 +77,11 @@ func (e Experiment) name(g group) string {
 	if slices.ContainsFunc(names, func(name string) bool { return strings.Contains(name, ", ") }) {
 		return strings.Join(names, "; ")
 	}
+	for i := len(names) - 1; i > 0; i-- { // "condition rack or condition loss" needs its first word only once
+		if first, _, _ := strings.Cut(names[i-1], " "); first == "condition" || first == "case" {
+			names[i] = strings.TrimPrefix(names[i], first+" ")
+		}
+	}
 	return strings.Join(names, " or ")
 }
 

@@ -52,7 +52,7 @@ func (e Experiment) aboutLoss() string {
 		return "the links " + p.Loss.String()
 	})
 	if len(all) == 1 {
-		return "Message loss affects " + all[0].value + "."
+		return "Where messages are lost, that affects " + all[0].value + "."
 	}
 	var sentences []string
 	for _, g := range all {

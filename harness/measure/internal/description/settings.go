@@ -43,6 +43,7 @@ var known = []setting{
 	{name: "tls", words: "TLS", usual: "off"},
 	{name: "death", words: "kind of death", usual: "crash"},
 	{name: "loss", words: "message loss", usual: "0%"},
+	{name: "servers-loss", words: "loss on the monitor's links", usual: "0%"},
 	{name: "slow", usual: "0"},
 	{name: "backend"},
 	{name: "delay", words: "network delay"},
@@ -53,7 +54,7 @@ var known = []setting{
 	{name: "context", words: "kubectl context"},
 	{name: "hosts"},
 	{name: "together", words: "clusters at a time"},
-	{name: "calm", words: "measurement window"},
+	{name: "calm", words: "measurement window", usual: "0s"},
 	{name: "begin"},
 }
 
@@ -134,6 +135,8 @@ func Phrase(name, value string) string {
 		return "beginning just after joining"
 	case name == "death" && value == "power":
 		return "death by power loss"
+	case name == "death" && value == "both":
+		return "death by crash and by power loss"
 	case value == ownIntervals:
 		return "the system's own intervals"
 	}
@@ -195,11 +198,14 @@ func (e Experiment) aboutSettings() string {
 			}
 		}
 	}
-	text := "Settings: " + phrases.list("") + "."
+	exceptions := ""
 	for _, points := range phrases.keys {
 		if points != "" {
-			text += " With " + points + ": " + phrases.list(points) + "."
+			exceptions += " With " + points + ": " + phrases.list(points) + "."
 		}
 	}
-	return text
+	if exceptions == "" {
+		return "Settings: " + phrases.list("") + "."
+	}
+	return "Settings, unless noted: " + phrases.list("") + "." + exceptions
 }

@@ -1,0 +1,126 @@
+package sweep
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/measure/internal/description"
+)
+
+// shares has the fractions of messages that some links lose, in the order in which they apply during a run.
+type shares []float64
+
+// set changes the fraction. If no time has passed yet, the earlier one never applied.
+func (s *shares) set(share float64, begun bool) {
+	if !begun {
+		*s = nil
+	}
+	if len(*s) == 0 || (*s)[len(*s)-1] != share {
+		*s = append(*s, share)
+	}
+}
+
+// mostShares is the number of fractions that a description lists.
+const mostShares = 3
+
+func (s shares) String() string {
+	if len(s) > mostShares {
+		return "up to " + description.Spaced(description.Percent(slices.Max(s)))
+	}
+	if len(s) == 1 {
+		return description.Percent(s[0])
+	}
+	var all []string
+	for _, share := range s {
+		all = append(all, description.Spaced(description.Percent(share)))
+	}
+	return strings.Join(all, " then ")
+}
+
+// network is what the settings and the script together do to the messages of a point.
+type network struct {
+	peers, servers shares
+	// single is true if the links from or to some processes lose messages.
+	single bool
+	// others has the lines that delay, duplicate or drop messages in any other way.
+	others []string
+}
+
+// network follows the lines of the script.
+func (p *Point) network() network {
+	n, begun := network{peers: shares{p.options.Loss}, servers: shares{0}}, false
+	share := func(text string) float64 {
+		value, _ := harness.ParseLoss(text) // the rehearsal has refused invalid ones
+		return value
+	}
+	for _, line := range p.plan.Lines {
+		switch w := append(strings.Fields(line), "", "", "", ""); {
+		case w[0] == "loss" && w[2] == "":
+			n.peers.set(share(w[1]), begun)
+		case w[0] == "network" && w[1] == "peers" && w[2] == "lose":
+			n.peers.set(share(w[3]), begun)
+		case w[0] == "network" && w[2] == "lose":
+			n.servers.set(share(w[3]), begun)
+		case w[0] == "heal":
+			n.peers.set(p.options.Loss, begun)
+			n.servers.set(0, begun)
+		case w[0] == "loss" || w[0] == "network" || w[0] == "distance":
+			n.single, n.others = n.single || w[0] == "loss" && share(w[1]) > 0, append(n.others, line)
+		default:
+			begun = true // at least, time may pass
+		}
+	}
+	return n
+}
+
+// loss returns the links on which the point loses messages.
+func (p *Point) loss() description.Loss {
+	n := p.network()
+	return description.Loss{Peers: slices.Max(n.peers) > 0, Servers: slices.Max(n.servers) > 0, Single: n.single}
+}
+
+// mostQuoted is the number of the script's lines that a description quotes.
+const mostQuoted = 3
+
+// aboutNetwork quotes the lines that change the network beyond what the settings say.
+func (s *Sweep) aboutNetwork() string {
+	var quoted []string
+	for _, p := range s.Points {
+		for _, line := range p.network().others {
+			if line = strconv.Quote(line); !slices.Contains(quoted, line) && len(quoted) <= mostQuoted {
+				quoted = append(quoted, line)
+			}
+		}
+	}
+	if len(quoted) > mostQuoted {
+		quoted[mostQuoted] = "and more"
+	}
+	return when(len(quoted) > 0, "The script also changes the network: "+strings.Join(quoted, ", ")+".")
+}
+
+// death returns how the nodes of a point die. The setting applies only to the command kill.
+func (p *Point) death() string {
+	switch {
+	case !p.runsLine("unplug ") || p.options.Power:
+		return cmp.Or(p.values.Death, "crash")
+	case p.runsLine("kill "):
+		return "both"
+	}
+	return "power"
+}
+
+// noteReplaced names the settings whose values the script replaces in all rows.
+func (s *Sweep) noteReplaced(out io.Writer) {
+	lossApplies := func(p *Point) bool { return slices.Contains(p.network().peers, p.options.Loss) }
+	if s.settings.Given("LOSS") && !slices.ContainsFunc(s.Points, lossApplies) {
+		fmt.Fprintf(out, "note: %s: the script sets another loss before any time has passed\n", s.settings.Typed("LOSS"))
+	}
+	if s.sets("death") && !s.runsLine("kill ") {
+		fmt.Fprintln(out, "note: --vary death: it applies to the command kill, which the script does not run")
+	}
+}

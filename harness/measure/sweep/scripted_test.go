@@ -1,0 +1,34 @@
+package sweep
+
+import (
+	"strings"
+	"testing"
+)
+
+// TestTheDescriptionFollowsTheScript has scripts that replace a setting, or add to it.
+func TestTheDescriptionFollowsTheScript(t *testing.T) {
+	for _, c := range []struct{ lines, flags, vary, want, not, lost string }{
+		{"loss 20%", "", "", "message loss 20 %", "note:", "between nodes"},
+		{"loss 20%", "--loss=5%", "", "message loss 20 %|note: --loss=5%", "loss 5 %", "between nodes"},
+		{"loss 0", "--loss=30%", "", "note: --loss=30%", "essage loss", "none"},
+		{"sleep 1s\nloss 20%\nsleep 1s\nheal", "--loss=5%", "", "message loss 5 % then 20 % then 5 %", "note:", "between nodes"},
+		{"network peers lose 0.1\nnetwork servers lose 20%", "", "", "loss 10 %|monitor's links 20 %", "note:", "all"},
+		{"loss $SHARE", "", "share=0,0.1", "With share 0.1: message loss 10 %", "note:", "none"},
+		{"loss $LOSS from node2", "", "loss=50%", `"loss 50% from node2"`, "message loss 50", "from or to some processes"},
+		{"network peers delay 100% 500ms", "", "", `"network peers delay 100% 500ms"`, "note:", "none"},
+		{"distance node1 node2 1s", "", "", `"distance node1 node2 1s"`, "note:", "none"},
+		{"unplug node2", "", "death=crash,power", "death by power loss|note: --vary death", "monitor, simulated", "none"},
+		{"kill node1\nunplug node2", "", "", "death by crash and by power loss", "note:", "none"},
+	} {
+		out, err := run(t, "cluster 4 brr\n"+c.lines+"\nsleep 1s\n", "--repeat=1 "+c.flags, strings.Fields(c.vary)...)
+		text := strings.Join(strings.Fields(out), " ")
+		for want := range strings.SplitSeq(c.want, "|") {
+			if err != nil || !strings.Contains(text, want) || strings.Contains(text, c.not) {
+				t.Errorf("%q: %v, want %q and not %q in\n%s", c.lines, err, want, c.not, out)
+			}
+		}
+		if got := column(t, "measure-mine.csv", "lost_messages")[0]; got != c.lost {
+			t.Errorf("%q: lost messages %q, want %q", c.lines, got, c.lost)
+		}
+	}
+}
