@@ -2,6 +2,7 @@ package regular
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"syscall"
@@ -32,5 +33,47 @@ func TestReplaceKeepsHardLinks(t *testing.T) {
 	files, errList := os.ReadDir(".")
 	if err = errors.Join(err, errRead, errList); err != nil || string(text) != "new" || len(files) != 2 {
 		t.Errorf("the link has %q, and the folder %v: %v", text, files, err)
+	}
+}
+
+// acl returns an ACL as Linux stores it. The owner and the user with this ID may write, and the group may not.
+func acl(user byte) []byte {
+	const none = "\xff\xff\xff\xff"
+	return []byte("\x02\x00\x00\x00" + "\x01\x00\x06\x00" + none + "\x02\x00\x06\x00" + string([]byte{user, 0, 0, 0}) +
+		"\x04\x00\x00\x00" + none + "\x10\x00\x06\x00" + none + "\x20\x00\x00\x00" + none)
+}
+
+func TestReplaceKeepsAccess(t *testing.T) {
+	const access, inherited = "system.posix_acl_access", "system.posix_acl_default"
+	for name, set := range map[string]func() error{
+		"the file has an ACL":   func() error { return syscall.Setxattr("file", access, acl(77), 0) },
+		"the folder has an ACL": func() error { return syscall.Setxattr(".", inherited, acl(77), 0) },
+		"they have different ones": func() error {
+			return errors.Join(syscall.Setxattr("file", access, acl(77), 0), syscall.Setxattr(".", inherited, acl(78), 0))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Chdir(t.TempDir())
+			if err := errors.Join(os.WriteFile("file", nil, 0o640), set()); errors.Is(err, syscall.ENOTSUP) {
+				t.Skip("the file system has no ACLs")
+			} else if err != nil {
+				t.Fatal(err)
+			}
+			rights := func() string {
+				var stat syscall.Stat_t
+				value := make([]byte, 100)
+				_, err := syscall.Getxattr("file", access, value)
+				errStat := syscall.Stat("file", &stat)
+				return fmt.Sprintf("mode %o (%v), ACL %x (%v)", stat.Mode, errStat, value, err)
+			}
+			want := rights()
+			err := Replace("file", []byte("new"))
+			if text, errRead := os.ReadFile("file"); errors.Join(err, errRead) != nil || string(text) != "new" {
+				t.Fatalf("%q, %v, %v", text, err, errRead)
+			}
+			if got := rights(); got != want {
+				t.Errorf("got  %s\nwant %s", got, want)
+			}
+		})
 	}
 }
