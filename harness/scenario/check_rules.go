@@ -52,6 +52,7 @@ func (c *ruleChecker) check(text []byte, complete bool) (checks []RuleCheck) {
 		}
 	}
 	var held []string
+	skipped := 0
 	for _, result := range results {
 		check := RuleCheck{result.Rule, string(harness.Pass), plural(result.Count, result.Unit)}
 		switch {
@@ -65,6 +66,7 @@ func (c *ruleChecker) check(text []byte, complete bool) (checks []RuleCheck) {
 			}
 		case result.Skipped != "":
 			check.Result, check.Detail = "skipped", result.Skipped
+			skipped++
 		case result.Broken != "":
 			check.Result, check.Detail = string(harness.Fail), result.Broken
 			c.findings.fail("the rule %q is broken: %s", result.Rule, result.Broken)
@@ -78,6 +80,9 @@ func (c *ruleChecker) check(text []byte, complete bool) (checks []RuleCheck) {
 			}
 		}
 		checks = append(checks, check)
+	}
+	if complete && err == nil && skipped > 0 {
+		c.findings.note("%d of %d rules were skipped; the details say why", skipped, len(results))
 	}
 	if len(held) > 0 {
 		c.log.remark("these rules have held: %s", strings.Join(held, ", "))

@@ -79,8 +79,16 @@ func TestCacheSeesEdits(t *testing.T) {
 		{"monitor/assets/page.html", false},
 		{"monitor/new.go", false},
 		{"magefile.go", false},
+		{"new/folder.txt", false},
 	} {
 		write(c.file, fmt.Sprint(i))
+		version, err := Version(root)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if strings.HasPrefix(c.file, "new/") { // plain go test sees all the other edits
+			t.Setenv(SourceVersion, version)
+		}
 		cmd := exec.CommandContext(t.Context(), "go", "test", "-vet=off", "./accept")
 		cmd.Dir = root
 		cmd.Env = append(cmd.Environ(), "GOFLAGS=-buildvcs=false") // the user's flags may turn the cache off

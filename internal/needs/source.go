@@ -1,7 +1,10 @@
 package needs
 
 import (
+	"crypto/sha256"
+	"encoding/hex"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -29,7 +32,8 @@ var startFolder, errStartFolder = os.Getwd()
 var visitOnce = sync.OnceValue(func() error {
 	for dir := startFolder; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
 		if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {
-			return visit(dir)
+			os.Getenv(SourceVersion) // the cache depends on each variable that a test reads
+			return walk(dir, skipUnreadable)
 		}
 	}
 	return errStartFolder // outside of a module, go test has not started this program
@@ -38,10 +42,31 @@ var visitOnce = sync.OnceValue(func() error {
 // generated names the files and folders in the module's root that change without an edit.
 var generated = []string{".git", "bin", "dist", "figures", "mage_output_file.go", "runs"}
 
-// visit opens each folder below root. The test cache then depends on the name, size and time of each file in them.
+// SourceVersion is a variable that "mage test" sets to the [Version] of the module before the tests begin. The test
+// cache looks at files only after a package's tests have ended, and does not see new names in the module's root. With
+// this variable, a result is reused only for the source that it began with.
+const SourceVersion = "TEST_SOURCE_VERSION"
+
+// Version returns a hash of the names, sizes and times of the files in a module.
+func Version(root string) (string, error) {
+	hash := sha256.New()
+	err := walk(root, func(path string, entry fs.DirEntry, err error) error {
+		var info fs.FileInfo
+		if err == nil {
+			info, err = entry.Info()
+		}
+		if err == nil && !info.IsDir() {
+			fmt.Fprintln(hash, path, info.Size(), info.ModTime().UnixNano())
+		}
+		return skipUnreadable(path, entry, err)
+	})
+	return hex.EncodeToString(hash.Sum(nil)), err
+}
+
+// walk opens each folder below root. In a test, the cache then depends on the name, size and time of each file in them.
 //
 // The root itself is opened by a system call, which the cache does not see, because mage and git keep changing it.
-func visit(root string) error {
+func walk(root string, visit fs.WalkDirFunc) error {
 	fd, err := syscall.Open(root, syscall.O_RDONLY|syscall.O_CLOEXEC, 0)
 	if err != nil {
 		return &fs.PathError{Op: "open", Path: root, Err: err}
@@ -49,9 +74,9 @@ func visit(root string) error {
 	folder := os.NewFile(uintptr(fd), root)
 	defer folder.Close()
 	names, err := folder.Readdirnames(0)
-	for _, name := range names {
+	for _, name := range slices.Sorted(slices.Values(names)) {
 		if !slices.Contains(generated, name) {
-			err = errors.Join(err, filepath.WalkDir(filepath.Join(root, name), skipUnreadable))
+			err = errors.Join(err, filepath.WalkDir(filepath.Join(root, name), visit))
 		}
 	}
 	return err

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -30,7 +31,11 @@ type suite struct {
 // run runs the tests. A test that has failed gets a second try, alone, if it says that it needs real time: see package
 // needs. There is none after a panic or a data race.
 func (s suite) run(ctx context.Context, out io.Writer) (results, error) {
-	all, err := s.once(ctx, out)
+	once := s.once
+	if s.cached {
+		once = s.onceCached
+	}
+	all, err := once(ctx, out)
 	again := all.again()
 	if err != nil || len(again) > mostSecondTries {
 		return all, err
@@ -40,6 +45,23 @@ func (s suite) run(ctx context.Context, out io.Writer) (results, error) {
 		fmt.Fprintf(out, "%v gets a second try\n", test)
 		second, errSecond := s.only(test.Package, test.Test).once(ctx, out)
 		all, err = all.update(second), errors.Join(err, errSecond)
+	}
+	return all, err
+}
+
+// onceCached is like once, but keeps the test cache from taking a result for one about a later source.
+func (s suite) onceCached(ctx context.Context, out io.Writer) (results, error) {
+	root := cmp.Or(s.dir, ".")
+	before, err := needs.Version(root)
+	if err != nil {
+		return nil, fmt.Errorf("read the source: %w", err)
+	}
+	s.env = append(slices.Clone(s.env), needs.SourceVersion+"="+before)
+	all, err := s.once(ctx, out)
+	if after, errAfter := needs.Version(root); errAfter != nil || after != before {
+		// A test that reads its files itself does not depend on the variable.
+		fmt.Fprintln(out, "files have changed while the tests ran, so the next run repeats all tests")
+		err = errors.Join(err, command(context.WithoutCancel(ctx), out, nil, "go", "clean", "-testcache"))
 	}
 	return all, err
 }

@@ -48,8 +48,8 @@ func TestGoTestFails(t *testing.T) {
 // Tests for [module]. first reports whether this is the first try.
 const (
 	preamble = `package tested
-		import ("os"; "sync"; "testing")
-		var lock sync.Mutex
+		import ("os"; "sync"; "testing"; "time")
+		var lock, earlier = sync.Mutex{}, time.Now().Add(-time.Minute)
 		func first(t *testing.T) bool { return os.Mkdir(t.Name()+".tried", 0o700) == nil }
 		func real(t *testing.T) { t.Attr("` + needs.RealTime + `", "processes") }
 		func flaky(t *testing.T) { if real(t); first(t) { t.Error("busy") } }
@@ -133,6 +133,24 @@ func TestCache(t *testing.T) {
 	for _, want := range []string{"pass", "pass", "fail"} {
 		var out strings.Builder
 		tested.cached = want == "pass"
+		if all, err := tested.run(t.Context(), &out); err != nil || all.count(want) != 1 {
+			t.Fatalf("error %v; want the test to %s:\n%s", err, want, &out)
+		}
+	}
+}
+
+// TestCacheAfterAnEdit runs a test during which a file is saved. The test would fail with that file.
+func TestCacheAfterAnEdit(t *testing.T) {
+	needs.Seconds(t)
+	t.Setenv("GOFLAGS", "")
+	tested := module(t, `func TestBreaks(t *testing.T) {
+		if !first(t) { t.Fail() }
+		os.WriteFile("saved.txt", nil, 0o600)
+		os.Chtimes("saved.txt", earlier, earlier) // as if the test had gone on for a while
+	}`)
+	tested.cached = true
+	for _, want := range []string{"pass", "fail"} {
+		var out strings.Builder
 		if all, err := tested.run(t.Context(), &out); err != nil || all.count(want) != 1 {
 			t.Fatalf("error %v; want the test to %s:\n%s", err, want, &out)
 		}
