@@ -60,10 +60,6 @@ func TestWrongUse(t *testing.T) {
 			Script(t.Context(), io.Discard, append(environ, "--nodes=2"), "single"),
 			"--nodes=2: want a number of nodes, 4 to",
 		},
-		"misspelt": {
-			Demo(t.Context(), io.Discard, append(environ, "SPED=5")),
-			"SPED=5 is not a setting, did you mean SPEED?",
-		},
 		"seeds":        {Chaos(t.Context(), io.Discard, append(environ, "SEEDS=9-3")), "SEEDS=9-3"},
 		"small worlds": {ChaosSmall(t.Context(), io.Discard, []string{"SMALL_SIZES=0"}), "SMALL_SIZES=0: want numbers of"},
 		"NODES=4":      {ChaosSmall(t.Context(), io.Discard, []string{"NODES=4"}), "NODES=4: chaos:small takes"},

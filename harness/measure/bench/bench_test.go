@@ -119,8 +119,8 @@ func TestARefusedCallIsAnError(t *testing.T) {
 }
 
 func TestWrongUse(t *testing.T) {
-	err := Task(t.Context(), &bytes.Buffer{}, []string{"SPEDD=1"})
+	err := Task(t.Context(), &bytes.Buffer{}, []string{"--speed=fast"})
 	if wrong := (settings.WrongUse{}); !errors.As(err, &wrong) {
-		t.Errorf("a misspelt setting: %v", err)
+		t.Errorf("a wrong setting: %v", err)
 	}
 }

@@ -4,9 +4,9 @@
 //	                                              ├─ [Input.Plan] ─▶ [Values]
 //	the script's cluster line ────────────────────┘
 //
-// A setting is a field of [Values], and has the same meaning and range everywhere. Wrong values and misspelt names
-// are refused with exit code 2. The flags and defaults of each target are in
-// harness/internal/targets.
+// A setting is a field of [Values], and has the same meaning and range everywhere. Wrong values are refused with
+// exit code 2. A variable that only resembles a setting gets a note, because it may belong to another program. The
+// flags and defaults of each target are in harness/internal/targets.
 package settings
 
 import (
@@ -70,12 +70,6 @@ func (in Input) With(as, text string) Input {
 
 // Plan resolves the settings of a target.
 func (in Input) Plan(target string) (Values, error) {
-	for _, name := range slices.Sorted(maps.Keys(in.typed)) {
-		if known := meant(name); known != "" {
-			return Values{}, Wrongf("%s is not a setting, did you mean %s? (%s lists them all)", in.typed[name], known,
-				hint.Command("demo --help", "settings"))
-		}
-	}
 	t := targetNamed(target)
 	if t.Script != "" {
 		var err error
@@ -104,6 +98,12 @@ func (in Input) Plan(target string) (Values, error) {
 // resolve reads each setting of a target, and combines the settings with the script.
 func (in Input) resolve(t target, script script) (Values, error) {
 	all := allFields{Values: Values{typed: map[string]entry{}, target: t, script: script}}
+	for _, name := range slices.Sorted(maps.Keys(in.typed)) {
+		if known := meant(name); known != "" { // the value may be another program's secret, so the note leaves it out
+			all.warnings = append(all.warnings, fmt.Sprintf("%s is not a setting, did you mean %s? (%s lists them all)",
+				name, known, hint.Command("demo --help", "settings")))
+		}
+	}
 	for _, s := range allSettings() {
 		name, e := s.variable(), in.typed[s.variable()]
 		if e.as != "" && !e.isFlag() && t.declared && !t.Uses(name) && !t.ofOtherProgram(e) {

@@ -201,9 +201,14 @@ func TestMisspelt(t *testing.T) {
 		"SPED": "SPEED", "PROTCOL": "PROTOCOL", "NODS": "NODES", "PSEED": "SPEED", "BACKND": "BACKEND",
 		"FRESHNES": "FRESHNESS",
 		"SEDE":     "SEED", "SERVER_LOS": "SERVERS_LOSS", "SIZE": "SIZES", "PROTOKOLL": "PROTOCOL",
+		"PYTHON_MODE": "PYTHON_NODES",
 	} {
-		_, err := Read("demo", []string{"HOME=/root", name + "=1"})
-		refused(t, name, err, "did you mean "+known+"?")
+		for _, target := range targets.Names() {
+			_, notes := planWithNotes(t, target, "HOME=/root "+name+"=secret")
+			if !strings.Contains(notes, name+" is not a setting, did you mean "+known+"?") || strings.Contains(notes, "secret") {
+				t.Errorf("%s with %s: the notes are %q", target, name, notes)
+			}
+		}
 	}
 	for _, name := range []string{
 		"PATH", "HOME", "SHELL", "TERM", "MAIL", "LESS", "LANG", "USER", "PWD", "PAGER", "EDITOR", "CI", "GOOS",
