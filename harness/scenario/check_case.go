@@ -106,8 +106,8 @@ func (c *caseChecker) accept(got CaseResult, row *Awaited, written timeline.Obse
 	}
 	got.Act, got.Bound = cause.Command, c.then.current()
 	if len(cause.Nodes) > 0 {
-		// A later action on other nodes can delay the result: a restarted observer, for example, must time out anew.
-		got.Bound += past.LastOnNodes().CountsFrom.Sub(cause.CountsFrom)
+		// A later change can delay the result: a restarted observer, for example, must time out anew.
+		got.Bound += past.LastChange().CountsFrom.Sub(cause.CountsFrom)
 		row.Nodes, row.Alive = cause.Nodes, cause.Returns
 		got.Act, got.Acted, got.AtRest = cause.String(), cause.Nodes, cause.WasSettled
 		got.Found, _ = t.FirstHeld(cause, timeline.Noticed(cause)).Within(cause.CountsFrom, syntax.MaxSpan)

@@ -20,7 +20,14 @@ func (t *trafficChecker) expectFigures(c CaseResult, cases int) error {
 		return err
 	}
 	blocks, lines := len(block.FindAllIndex(text, -1)), bytes.Count(records, []byte("\n"))
-	if blocks != cases || lines != cases {
+	started := cases
+	for s := range t.timeline.Backward() { // a later test case may have ended too
+		if s == t.past.Last() {
+			break
+		}
+		started += min(s.Case, 1)
+	}
+	if blocks < cases || blocks > started || lines < cases || lines > started {
 		return unmetf("results.txt has %s and results.jsonl %s after %s", plural(blocks, "block"), plural(lines, "line"),
 			plural(cases, "test case"))
 	}

@@ -13,13 +13,16 @@ import (
 
 // partition begins or ends a partition. The nodes that it cuts off count as down, so they may be declared failed.
 func (c *commands) partition(l line, a timeline.Action) error {
-	if a.Verb == timeline.Partition && c.timeline.State().Groups != nil {
+	if a.Verb == timeline.Partition && c.timeline.State().Partitioned() {
 		return errors.New("a partition is in force, heal it first")
 	}
+	text, named := line{l.name, a.Processes}.String(), a.Processes
 	a = c.timeline.State().Orient(a)
-	text := line{l.name, a.Processes}.String()
 	c.log.say("%s", text)
 	err := c.act(a, func() error { return c.cluster.Partition(c.ctx, a.Written()...) })
+	if err == nil && !slices.Equal(named, a.Processes) {
+		c.log.say("these processes count as cut off: %s", orNone(a.Processes))
+	}
 	if err == nil && len(a.Groups) > 1 { // the user may have meant "node1 node2" as one group
 		var texts []string
 		for _, group := range a.Groups {
@@ -51,9 +54,9 @@ func (c *commands) changeLinks(l line, a timeline.Action) error {
 	case syntax.Lookup(l.name).Verb == timeline.Mend:
 		c.log.say("%s", l)
 	case len(l.args) > 1:
-		c.log.say("drop %g%% of the messages %s", 100*a.Share, strings.Join(l.args[1:], " "))
+		c.log.say("drop %.12g%% of the messages %s", 100*a.Share, strings.Join(l.args[1:], " "))
 	default:
-		c.log.say("drop %g%% of the messages between nodes", 100*a.Share)
+		c.log.say("drop %.12g%% of the messages between nodes", 100*a.Share)
 		return c.act(a, func() error { return c.cluster.Loss(c.ctx, a.Share) })
 	}
 	cutting, ok := c.cluster.(harness.Cutting)

@@ -172,7 +172,7 @@ func TestLaterCommandsDoNotChangeAResult(t *testing.T) {
 		}
 		later := []string{
 			d.oneOf("restart node6", "kill node6", "kill node1..node4", "add", "pause node1", "partition node1,node2",
-				"loss 1%", "restart provider", "cut node1 node2; heal"),
+				"loss 1%", "restart provider", "cut node1 node2; heal", "kill node1; menu 1", "pause monitor"),
 			d.oneOf("sleep 0s", "sleep 5s", "sleep 1m"),
 		}
 		checks := []string{"await results" + d.limit(), "expect within " + d.oneOf("bound", "bound", "15s"), "expect figures"}
@@ -214,6 +214,9 @@ func TestMeaning(t *testing.T) {
 		{"partition node1..node8; converge monitor 1m 10s; heal; await alive node1..node8", "pass: "},
 		{"partition node1..node8; add; await alive node9; sleep 3m; heal; await alive node1..node9", "pass: "},
 		{"partition monitor,node1..node6; add; sleep 1m; expect alive others; heal; await alive node9", "pass: "},
+		{"partition monitor,provider,node1..node8; add; await alive node9 within 20s", "does not know node9"},
+		{"kill node3; menu 1; sleep 5s; cut node5 monitor; sleep 25s; heal; await results; expect within bound", "pass: "},
+		{"kill node3; menu 1; sleep 5s; pause monitor; sleep 25s; resume monitor; await results; expect within bound", "pass: "},
 		{"await joined within 5m", "pass: "},
 	} {
 		if got := lastRow(inSim(t, 1, "cluster 8 brr; await settled; "+c.script)); !strings.Contains(got, c.want) {

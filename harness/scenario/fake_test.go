@@ -220,6 +220,9 @@ func (c *fakeCluster) Resume(ctx context.Context, names ...string) error {
 }
 
 func (c *fakeCluster) Partition(ctx context.Context, groups ...[]string) error {
+	if slices.Contains(slices.Concat(groups...), harness.Monitor) { // the fake finds only named nodes that lose the monitor
+		return nil
+	}
 	return c.Kill(ctx, groups[0]...)
 }
 func (c *fakeCluster) Drop(context.Context, float64, ...harness.Link) error { return nil }

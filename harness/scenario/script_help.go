@@ -79,7 +79,7 @@ How a run is judged:
     have declared it failed, and "alive" if none of them has.
   - An expectation fails if the node is neither, such as one never heard of.
   - A command that changes nothing, such as heal without a fault, starts no
-    limit. Commands after the result of a test case do not change that result.
+    limit.
   - A run fails if a running node is declared failed. If the computer stalled
     just before, the result is unknown instead.
   - A node that is paused or cut off may be declared failed. If a node was

@@ -29,9 +29,10 @@ func TestSimAndLocalAgree(t *testing.T) {
 		"restart monitor; await joined; kill node5; menu 1; await results",
 		"kill node5; pause node5; resume node5; kill node5; heal; await dead node5",
 		"kill node5; menu 1; await dead node5; sleep 3s; restart node5; await results; expect within 3s",
+		"partition monitor,provider,node1..node5 node5; add; heal; await alive node6",
 	}
 	onlySim := regexp.MustCompile(`redirect|calls|network|slow|clock|distance`)
-	for r := rand.New(rand.NewPCG(1, 4)); len(scripts) < needs.BySize(3, 24); {
+	for r := rand.New(rand.NewPCG(1, 4)); len(scripts) < needs.BySize(4, 24); {
 		episode := strings.Join(scripttest.Cluster{Nodes: 5, Monitor: true}.Episode(r), "; ")
 		if !onlySim.MatchString(episode) {
 			scripts = append(scripts, episode)
@@ -44,7 +45,7 @@ func TestSimAndLocalAgree(t *testing.T) {
 			o := options(t, protocol.Names()[i%4], 5, 1)
 			o.Speed = 5
 			want := playText(t, o, "sim", text)
-			o.Backend = &local.Backend{Programs: programs}
+			o.Backend = &local.Backend{Programs: programs, Relays: true}
 			if got := playText(t, o, "local", text); got.Verdict != want.Verdict {
 				t.Errorf("%s\nsim: %s %q\nlocal: %s %q", script, want.Verdict, want.Reasons, got.Verdict, got.Reasons)
 			}

@@ -163,10 +163,10 @@ func (c *Cluster) seat(p *process, s Seat) {
 	c.seats.Store(s.hostport(), s)
 }
 
-// register waits until the provider has registered a node.
+// register waits until the provider has registered a node, unless a fault keeps the node from it.
 func (c *Cluster) register(ctx context.Context, p *process) error {
 	switch {
-	case p.Node == 0 || c.spec.Alone:
+	case p.Node == 0 || c.spec.Alone || !c.reaches(p, c.named[harness.Provider]):
 		return nil
 	case p.Kind != Own:
 		return c.AwaitAskedIn(ctx, p.Name, p.address())

@@ -119,3 +119,8 @@ func (c *Cluster) disturb(ctx context.Context, word string, f Faults) error {
 	// them, such as Serf. So they join again when the network has healed.
 	return c.tell(word == "heal", c.nodes)
 }
+
+// reaches reports whether a process can call another one, as far as the injected faults go.
+func (c *Cluster) reaches(from, to *process) bool {
+	return !to.down && c.faults.Share(from.Role, to.Role) < 1 && c.faults.Share(to.Role, from.Role) < 1
+}

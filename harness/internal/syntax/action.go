@@ -71,7 +71,8 @@ func readPartition(in arguments, a *timeline.Action) error {
 		if err != nil {
 			return err
 		}
-		a.Groups = append(a.Groups, group)
+		earlier := slices.Concat(a.Groups...) // a process that is named twice belongs to the first group
+		a.Groups = append(a.Groups, slices.DeleteFunc(group, func(name string) bool { return slices.Contains(earlier, name) }))
 	}
 	return readProcesses(in, a)
 }

@@ -79,8 +79,8 @@ var table = []Command{
 		Traits: networkFault | OnNodes | InLab, Verb: timeline.Partition, read: readPartition,
 		Help: "Cut these groups off from each other and from all other processes. Each argument " +
 			"is one group: \"partition node1..node4\" splits eight nodes in half, and \"partition node1,node2 " +
-			"node3\" cuts off a pair and a single node. The nodes that lose the monitor count as down, whichever side " +
-			"is named. Without a monitor, the named nodes do.",
+			"node3\" cuts off a pair and a single node. It does not matter whether you name the monitor's side or the " +
+			"other. \"Partitions\" in docs/SCENARIOS.md says which nodes count as down.",
 	},
 	{
 		Name: "cut", Usage: "FROM TO", Group: breakNetwork, least: 2, most: 2, Traits: networkFault,

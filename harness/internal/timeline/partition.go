@@ -7,10 +7,13 @@ import (
 	"gossiprpc/harness"
 )
 
+// Partitioned reports whether a partition is in force. One that names all processes cuts off only nodes added later.
+func (s *State) Partitioned() bool { return s.Groups != nil || s.named != nil }
+
 func (s *State) divide(a Action) {
-	s.Groups, s.named, s.sides = nil, nil, map[string]int{}
+	s.Groups, s.named, s.sides = nil, a.Named, map[string]int{}
 	if len(a.Groups) > 0 {
-		s.Groups, s.named = a.Groups, a.Named
+		s.Groups = a.Groups
 	}
 	for i, group := range slices.Backward(a.Groups) { // a process in two groups belongs to the first
 		for _, name := range group {

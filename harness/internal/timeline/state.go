@@ -191,5 +191,5 @@ func (s *State) Up(name string) bool { return s.Processes[name] == Running && s.
 
 func (s *State) equal(o *State) bool {
 	return maps.Equal(s.Processes, o.Processes) && maps.Equal(s.sides, o.sides) && maps.Equal(s.Links, o.Links) &&
-		maps.Equal(s.settings, o.settings) && s.Loss == o.Loss
+		maps.Equal(s.settings, o.settings) && s.Loss == o.Loss && s.Partitioned() == o.Partitioned()
 }
