@@ -38,13 +38,12 @@ func (o Options) Planned(text []byte) (choice.Detector, harness.ClusterSpec, boo
 	return p.chosen, p.spec, err == nil
 }
 
-// label returns the detector and the number of nodes from the script's cluster line, for the name of the run. If
-// that line cannot be read, it returns those of the options.
+// label returns the detector and the number of nodes that the script will start, for the name of the run. If its
+// cluster line cannot be read, it returns those of the options.
 func (o Options) label(script syntax.Script) string {
 	if args, _ := o.clusterLine(script); args != nil {
-		nodes, errNodes := strconv.Atoi(args[0])
-		if d, err := o.detector(args[1]); err == nil && errNodes == nil {
-			return fmt.Sprintf("%s-%d", d.Label(), nodes)
+		if p := (&plan{options: o, script: script}); p.readCluster(args, "") == nil {
+			return fmt.Sprintf("%s-%d", p.protocolName(), p.spec.Nodes)
 		}
 	}
 	return fmt.Sprintf("%s-%d", filepath.Base(o.Protocol), o.Nodes)
