@@ -7,12 +7,15 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
+	"gossiprpc/harness/internal/rerun"
 	"gossiprpc/harness/measure"
+	"gossiprpc/harness/measure/internal/description"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks"
 	"gossiprpc/harness/tasks/settings"
@@ -131,4 +134,19 @@ func (c contest) realPlayer(e entry, on harness.Backend, folder string) player {
 		}
 		return play(ctx, t)
 	}
+}
+
+// writeReal writes a few metrics of each run in real time.
+func (c contest) writeReal(path string, r results) error {
+	var rows [][]string
+	for _, e := range r.entries {
+		command := c.command(e, r.backend)
+		for i, h := range e.Histories {
+			rows = append(rows, append(e.cells(), measure.Number(history.Verdict(h)),
+				strconv.Itoa(h.Calm.Verdicts.Count), measure.Number(history.Processor(h)*float64(e.Nodes)/1000),
+				e.loss().String(), command(e.Seed+uint64(i))))
+		}
+	}
+	head := append(entryHead(), "verdict_s", "false_verdicts", "cores", description.LossColumn, rerun.Column)
+	return measure.WriteTable(path, head, rows)
 }

@@ -79,21 +79,6 @@ func (c contest) writePoints(
 	})
 }
 
-// writeReal writes a few metrics of each run in real time.
-func (c contest) writeReal(path string, r results) error {
-	var rows [][]string
-	for _, e := range r.entries {
-		command := c.command(e, r.backend)
-		for i, h := range e.Histories {
-			rows = append(rows, append(e.cells(), measure.Number(history.Verdict(h)),
-				strconv.Itoa(h.Calm.Verdicts.Count), measure.Number(history.Processor(h)*float64(e.Nodes)/1000),
-				e.loss().String(), command(e.Seed+uint64(i))))
-		}
-	}
-	head := append(entryHead(), "verdict_s", "false_verdicts", "cores", description.LossColumn, rerun.Column)
-	return measure.WriteTable(path, head, rows)
-}
-
 // writeRecipe writes what has run, and how to make all files of the comparison again.
 func (c contest) writeRecipe(out io.Writer, all []results) error {
 	lines := []string{c.Recipe()}
