@@ -2,6 +2,7 @@ package member
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
@@ -89,7 +90,7 @@ func (t *table) dueExchanges() (due []exchange, open bool) {
 		}
 		x := exchange{peer: gossip.Address(name), with: p, began: now, held: p.value, own: t.self.value}
 		if len(running) > 1 {
-			x.helper = gossip.Address(running[(i+1)%len(running)])
+			x.helper = gossip.Address(running[(i+1+rand.N(len(running)-1))%len(running)])
 		}
 		if tells && !p.telling && t.exchanges < maxExchanges {
 			due, p.telling = append(due, x), true
