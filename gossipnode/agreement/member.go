@@ -116,6 +116,9 @@ func (s *State) hear(in Heard) {
 		s.unbury(m)
 		proof := e.Address == in.From || !learnt && (!s.config.Quiet || aged && s.recent(m, row.Age))
 		s.readEntry(m, e, row, aged, proof)
+		if s.config.Quiet && e.Address == in.From && e.Generation == m.generation {
+			m.life = max(m.life, proven) // even if a later heartbeat was relayed while the message waited
+		}
 		if row.Said != nil {
 			s.readRow(m, e, row, in.Columns)
 		}

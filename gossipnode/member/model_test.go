@@ -113,7 +113,7 @@ var actNames = []string{
 	"roll", "roll by force", "forget", "lose most", "restart while cut off", "nobody can call",
 	"forget while cut off", "forget the dead", "forget the dead during a cut", "replace during a cut",
 	"join through silent seeds", "join while nobody can call", "flap", "return in turn",
-	"split in half", "split in parts", "fail during a rollout", "bad pods",
+	"split in half", "split in parts", "fail during a rollout", "bad pods", "join behind bad links",
 }
 
 // some returns up to most of the members.
@@ -379,6 +379,12 @@ func (s step) fault(w *world) {
 		w.shun(who[0], length)
 	case "join while nobody can call":
 		w.joinShunned(length)
+	case "join behind bad links":
+		for _, peer := range who {
+			w.CutOneWay(numbered(peer), numbered(len(w.slots)))
+		}
+		w.excuse(settle, w.add())
+		w.agree()
 	case "fail during a rollout":
 		w.failInRollout(rolloutFaults[s.Who%len(rolloutFaults)], who, others, time.Duration(s.Who)*fail/200)
 	case "flap":

@@ -1,14 +1,21 @@
 package member_test
 
 import (
+	"context"
+	"errors"
 	"fmt"
+	"log/slog"
 	"net"
 	"slices"
+	"strings"
+	"sync/atomic"
 	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"gossiprpc/gossipnode/member"
+	"gossiprpc/gossipnode/member/membertest"
 	"gossiprpc/internal/needs"
 )
 
@@ -191,4 +198,152 @@ func TestMemberThatNobodyCanCallFailsOnce(t *testing.T) {
 	}) {
 		t.Error(problem)
 	}
+}
+
+// Another member reaches the pod, which is enough.
+func TestPodThatOnlyItsSeedCannotCallJoins(t *testing.T) {
+	for _, err := range nameErrors {
+		for _, restarts := range []bool{false, true} {
+			synctest.Test(t, func(t *testing.T) {
+				n := membertest.NewNetwork()
+				var broken atomic.Bool
+				seed := n.Config("a:5000")
+				beforeDial(&seed, func(ctx context.Context, to string) error {
+					if to != "c:5000" || !broken.Load() {
+						return nil
+					} else if errors.Is(err, errDropped) {
+						<-ctx.Done()
+					}
+					return err
+				})
+				a := join(t, seed)
+				join(t, n.Config("b:5000", "a:5000"))
+				if restarts {
+					crash(t, join(t, n.Config("c:5000", "a:5000")))
+					pass(20 * fail)
+				}
+				broken.Store(true)
+				began := time.Now()
+				c := join(t, n.Config("c:5000", "a:5000"))
+				took := time.Since(began)
+				if pass(5 * fail); took > fail || alive(a) != 3 || alive(c) != 3 || !c.Health().Ready {
+					t.Errorf("%v: Join takes %v; the seed lists %v, and the pod %v", err, took, a.Members(), c.Members())
+				}
+			})
+		}
+	}
+}
+
+// beforeDial makes a member call look before it opens a connection, as if to look the name up. It discards the log.
+func beforeDial(c *member.Config, look func(ctx context.Context, to string) error) {
+	dial := c.Dial
+	c.Logger, c.Dial = slog.New(logs), func(ctx context.Context, network, to string) (net.Conn, error) {
+		if err := look(ctx, to); err != nil {
+			return nil, err
+		}
+		return dial(ctx, network, to)
+	}
+}
+
+// slowLookups makes a member's connections to a name take longer.
+func slowLookups(c *member.Config, name string, d time.Duration) {
+	beforeDial(c, func(ctx context.Context, to string) error {
+		if to == name {
+			select {
+			case <-time.After(d):
+			case <-ctx.Done():
+			}
+		}
+		return ctx.Err()
+	})
+}
+
+func TestFirstMemberStaysReadyDuringItsCallBack(t *testing.T) {
+	for _, viaItsService := range []bool{false, true} {
+		for _, age := range []time.Duration{0, fail / 2, 5 * fail} {
+			for _, lookup := range []time.Duration{0, fail / 4, fail * 5 / 4} {
+				synctest.Test(t, func(t *testing.T) {
+					n := membertest.NewNetwork()
+					n.Delay("a:5000", "b:5000", fail/40)
+					first := n.Config("a:5000")
+					if slowLookups(&first, "b:5000", lookup); viaItsService {
+						first.MayBeginAlone = true
+						viaService(&first, "a:5000", "b:5000")
+					}
+					a := join(t, first)
+					pass(age)
+					var unready time.Duration
+					stop := watch(fail/200, func(time.Time) {
+						if !a.Health().Ready {
+							unready += fail / 200
+						}
+					})
+					second := n.Config("b:5000", "a:5000")
+					second.Logger = slog.New(logs)
+					join(t, second)
+					pass(2 * fail)
+					if stop(); unready > 0 || alive(a) != 2 {
+						t.Errorf("service %v, age %v, lookup %v: not ready for %v, and lists %v",
+							viaItsService, age, lookup, unready, a.Members())
+					}
+				})
+			}
+		}
+	}
+}
+
+// A program may read the member list as soon as it is ready.
+func TestLatePodIsReadyOnlyWithTheWholeList(t *testing.T) {
+	for _, seed := range []int{0, service} {
+		for _, problem := range inWorld(t, 3, []int{seed}, farFrom(300*time.Millisecond, 3), func(w *world) {
+			pod := w.addBad(1, nameErrors[0])[0]
+			pass(35 * time.Second)
+			defer watch(fail/100, func(time.Time) {
+				if c := w.slots[pod].cluster; c.Health().Ready && alive(c) < 4 {
+					w.errorf("the pod is ready with %v", c.Members())
+				}
+			})()
+			w.mend(pod)
+		}) {
+			t.Fatal(problem)
+		}
+	}
+}
+
+// The pod itself cannot know the error, so the member that calls it back must log it.
+func TestFailedCallBackIsAWarning(t *testing.T) {
+	for _, restarts := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			n := membertest.NewNetwork()
+			var broken atomic.Bool
+			seed := n.Config("a:5000")
+			beforeDial(&seed, func(context.Context, string) error {
+				if broken.Load() {
+					return nameErrors[0]
+				}
+				return nil
+			})
+			warnings := warningsOf(&seed)
+			join(t, seed)
+			if restarts {
+				crash(t, join(t, n.Config("b:5000", "a:5000")))
+			}
+			pass(2 * fail)
+			broken.Store(true)
+			pod := n.Config("b:5000", "a:5000")
+			pod.MayBeginAlone, pod.Logger = true, slog.New(logs)
+			join(t, pod)
+			pass(90 * time.Second)
+			if got := strings.Count(warnings(), "no such host"); got != 2 {
+				t.Errorf("after a restart: %v; %d warnings in 90 s, want one a minute:\n%s", restarts, got, warnings())
+			}
+		})
+	}
+}
+
+// Three members cannot call the pod, and must not keep asking each other for its metadata.
+func TestJoinBehindSeveralBadLinks(t *testing.T) {
+	check(t, 7, near, func(w *world) {
+		step{Act: "join behind bad links", Who: 5, Many: 3, Then: 7300}.do(w)
+	})
 }

@@ -24,6 +24,8 @@ type callBacks struct {
 	// answeredAt is when another node last answered a call, and dueAt is when the first of these answers should have
 	// been followed by a call back. A call by the node's own name resets both to zero.
 	answeredAt, dueAt time.Time
+	// invitedAt is when a call by the node's own name last ended a time in which it was ignored.
+	invitedAt time.Time
 	// unnamed is set if the node's peers may all have reached it through a seed's name, and none by its own name.
 	unnamed bool
 }
@@ -34,7 +36,10 @@ func (p *Machine) noteCall(from gossip.Address, m gossip.Message) {
 	case from == p.config.Self:
 		b.ownCalls++
 	case !sentToSeeds(m):
-		*b = callBacks{calledAt: p.now}
+		if p.ignored() {
+			b.invitedAt = p.now
+		}
+		*b = callBacks{calledAt: p.now, invitedAt: b.invitedAt}
 	case p.node.Known() == 0:
 		b.unnamed = true
 	}
@@ -56,8 +61,8 @@ func (p *Machine) takenIn() bool { return p.node.Known() > 0 && !p.callBacks.unn
 // noteAnswer records that another node has answered a call while this node is not taken in. Answers within T_fail of a
 // peer's call are ignored, because the last peer may still answer while it leaves.
 //
-// The other node has T_fail to call back. A node that has just started does not wait for that, because it has not been
-// ready yet.
+// The other node has T_fail to call back. A node that has just started and has no peers does not wait for that: the
+// answer is a seed's, so the node has not been ready yet.
 func (p *Machine) noteAnswer() {
 	switch b := &p.callBacks; {
 	case b.ownCalls > 0:
@@ -66,7 +71,7 @@ func (p *Machine) noteAnswer() {
 		if !p.recentlyAnswered() {
 			b.dueAt = p.now.Add(p.config.Timing.Fail)
 		}
-		if p.now.Before(p.warnsAt) {
+		if p.now.Before(p.warnsAt) && p.node.Known() == 0 {
 			b.dueAt = p.now
 		}
 		b.answeredAt = p.now
@@ -81,4 +86,12 @@ func (p *Machine) recentlyAnswered() bool {
 // ignored reports whether the node is not taken in, although another node has recently answered its call.
 func (p *Machine) ignored() bool {
 	return !p.takenIn() && p.recentlyAnswered() && due(p.callBacks.dueAt, p.now)
+}
+
+// invited reports whether the node was ignored until a moment ago, and has not fetched the member list since. The
+// caller's handshake is then under way, unless the caller itself cannot be called.
+func (p *Machine) invited() bool {
+	joinedAt, _ := p.node.JoinedAt()
+	at := p.callBacks.invitedAt
+	return joinedAt.Before(at) && p.now.Sub(at) < p.peerTimeout()
 }

@@ -25,7 +25,7 @@ func (p *Machine) leave() {
 	}
 	p.leaveCalls = map[uint64]bool{}
 	for id := range p.peers {
-		if earlier[id] == "" {
+		if earlier[id].to == "" {
 			p.leaveCalls[id] = true
 		}
 	}

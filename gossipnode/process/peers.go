@@ -179,6 +179,13 @@ func (p *Machine) apply(e protocol.Effect) {
 	}
 }
 
+// peerCall is a pending call to a peer.
+type peerCall struct {
+	to gossip.Address
+	// callsBack is set if the call checks that the sender of a message can be called: see Config.Quiet.
+	callsBack bool
+}
+
 func (p *Machine) send(e protocol.Send) {
 	answer := answers(e.Message)
 	most := maxSends
@@ -191,7 +198,8 @@ func (p *Machine) send(e protocol.Send) {
 		return
 	}
 	p.peerCalls++
-	p.peers[e.ID] = e.To
+	g, isGossip := e.Message.(gossip.Gossip)
+	p.peers[e.ID] = peerCall{e.To, isGossip && len(g.Digest) == 0}
 	if answer {
 		p.answering[e.ID] = true
 	}
@@ -268,10 +276,18 @@ const maxUnreached = 16
 // XML-RPC fault shows that the peer is reachable.
 //
 // There are no warnings for T_fail after joining, because peers that start together may not be listening yet.
-func (p *Machine) logFailure(peer gossip.Address, err *machine.CallError) {
+//
+// A peer that has just called is running, so a failed call back is a warning even if its name has answered before. It
+// is repeated once a minute.
+func (p *Machine) logFailure(c peerCall, err *machine.CallError) {
 	const text = "peer not reached"
+	peer := c.to
+	if c.callsBack && !p.now.Before(p.warnsAgainAt) {
+		p.warnsAgainAt = p.now.Add(time.Minute)
+		clear(p.unreached)
+	}
 	fields := []machine.Field{field("node", p.config.Self), field("peer", peer), field("err", err.Text)}
-	expected := err.Fault || p.now.Before(p.warnsAt) || p.node.Reached(peer)
+	expected := err.Fault || p.now.Before(p.warnsAt) || p.node.Reached(peer) && !c.callsBack
 	if expected || p.unreached[peer] || len(p.unreached) == maxUnreached {
 		p.logPeer(machine.Info, text, fields...)
 		return
@@ -291,12 +307,13 @@ func (p *Machine) delivered(e machine.Ended) {
 	id := e.ID >> kindBits
 	delete(p.answering, id)
 	p.answered = p.answered || e.Error == nil || e.Error.Fault
-	peer := p.peers[id]
+	call := p.peers[id]
+	peer := call.to
 	delete(p.peers, id)
 	p.leaveCallEnded(id)
 	if e.Error == nil {
-		p.noteAnswer()
 		p.feed(protocol.Delivered{ID: id, Gap: e.Answer.Gap})
+		p.noteAnswer() // afterwards, because the answer may have brought the first peer
 		return
 	}
 	differs := e.Error.Fault && strings.Contains(e.Error.Text, otherProtocol)
@@ -304,7 +321,7 @@ func (p *Machine) delivered(e machine.Ended) {
 		p.logPeer(machine.Warn, "a peer runs another protocol", field("node", p.config.Self), field("peer", peer),
 			field("fault", e.Error.Text))
 	} else {
-		p.logFailure(peer, e.Error)
+		p.logFailure(call, e.Error)
 	}
 	lacks := e.Error.Fault && strings.Contains(e.Error.Text, "is not supported") // Python's text for an unknown method
 	p.saySeed(peer, e.Error)

@@ -127,12 +127,14 @@ type Machine struct {
 
 	// answering holds the protocol's IDs of the pending calls that carry an ACK or ACK2.
 	answering map[uint64]bool
-	// peers maps the protocol's ID of each pending call to its target.
-	peers map[uint64]gossip.Address
+	// peers maps the protocol's ID of each pending call to its description.
+	peers map[uint64]peerCall
 	// unreached holds the peers that logFailure has already warned about.
 	unreached map[gossip.Address]bool
 	// warnsAt is T_fail after the protocol's start. Before that time, logFailure warns about no peer.
 	warnsAt time.Time
+	// warnsAgainAt is the time from which a failed call back clears unreached.
+	warnsAgainAt time.Time
 
 	callBacks callBacks
 	provider  provider
@@ -153,7 +155,7 @@ func New(c Config) (*Machine, error) {
 	}
 	return &Machine{
 		config: c, connect: c.Connect,
-		answering: map[uint64]bool{}, peers: map[uint64]gossip.Address{}, unreached: map[gossip.Address]bool{},
+		answering: map[uint64]bool{}, peers: map[uint64]peerCall{}, unreached: map[gossip.Address]bool{},
 		jitter:   rand.New(rand.NewPCG(^c.Random, nameHash(c.Self))),
 		provider: provider{waits: machine.Waits{First: c.Timing.Heartbeat}},
 		reports:  outbox{waits: machine.Waits{First: c.Timing.Heartbeat, Limit: monitorTimeout(c.Timing)}},

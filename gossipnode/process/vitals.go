@@ -24,7 +24,7 @@ type Vitals struct {
 	Answered bool
 	// Ignored is set if another node has recently answered the node's call, but no peer calls it by its own name.
 	Ignored bool
-	// Ready is the result of [protocol.Node.Ready].
+	// Ready is the result of [protocol.Node.Ready], but stays false from the end of Ignored until the node has joined.
 	Ready bool
 	// JoinedAt is the time from [protocol.Node.JoinedAt].
 	JoinedAt time.Time
@@ -45,7 +45,7 @@ func (p *Machine) Vitals() Vitals {
 	}
 	v.Protocol, v.Known, v.Messages = p.node.Protocol().Name, p.node.Known(), p.node.Messages()
 	v.Generation, v.Heartbeat = p.node.Version()
-	v.Ignored, v.Ready = p.ignored(), p.node.Ready()
+	v.Ignored, v.Ready = p.ignored(), p.node.Ready() && !p.invited()
 	v.JoinedAt, _ = p.node.JoinedAt()
 	if verdicts, ok := p.node.Verdicts(); ok {
 		v.Verdicts = &verdicts

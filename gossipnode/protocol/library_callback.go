@@ -5,23 +5,28 @@ import (
 	"slices"
 	"time"
 
+	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/internal/gossip"
 )
 
 // A process may be able to call its peers although no peer can call it, because its name does not resolve or its port
 // is blocked. Programs must not route to such a process, and its view of the cluster is wrong.
 //
-// So a quiet node reads a message only if it considers the sender alive or suspected, or if the sender has just
-// answered a call by its own name. Any other message waits until the sender answers a call back, and is dropped if it
-// does not. A heartbeat enters the gossip only by a message of its owner. A member therefore joins or returns only once
-// some peer has reached it, and the other peers need not reach it themselves.
+// So a quiet node reads a message only if some member has reached its sender by name. Any other message waits while the
+// node calls the sender back. A process thus enters the gossip only through a member that has reached it, and the
+// other members need not reach it themselves. A process that was declared failed must be reached again.
+//
+// If a call back fails, the fault may be the node's own. So it refers the sender to another member, which then greets
+// it. A referral is a digest of one name without a generation, which earlier releases ignore.
 
 // callBacks holds the messages that wait for a call back.
 type callBacks struct {
-	// waiting holds each sender's latest message of each kind, oldest first.
+	// waiting holds each sender's first message, which decides who joins whom, and the latest of each kind after it.
 	waiting map[gossip.Address][]waitingMessage
 	// answeredAt holds when a peer that was not running last answered a call.
 	answeredAt map[gossip.Address]time.Duration
+	// nextReferral is the earliest time of the next referral.
+	nextReferral time.Duration
 }
 
 type waitingMessage struct {
@@ -29,8 +34,8 @@ type waitingMessage struct {
 	arrived time.Duration
 }
 
-// maxCallBacks limits the senders whose messages wait. The messages of further senders are dropped, as if they had
-// been lost.
+// maxCallBacks limits the senders whose messages wait. While all of them are being called, the messages of further
+// senders are dropped, as if they had been lost.
 const maxCallBacks = 64
 
 // receive handles a peer's message, now or when the peer has answered a call back.
@@ -38,8 +43,11 @@ func (n *quiet) receive(from gossip.Address, m gossip.Message) {
 	n.calledAt = n.clock
 	switch g, ok := m.(gossip.Gossip); {
 	case ok && len(g.Digest) == 0: // a call back needs only its answer
+	case ok && isReferral(g) && !n.left && n.watches(from):
+		n.greetReferred(g.Digest[0].Address)
 	case n.left || n.reachable(from, asMatrix(m)):
 		n.read(from, m)
+		n.readIntroduced()
 	default:
 		n.callBack(from, m)
 	}
@@ -55,38 +63,104 @@ func (n *quiet) reachable(from gossip.Address, m gossip.Matrix) bool {
 		status, _ := n.state.Status(from)
 		return active(status)
 	}
-	return n.runs(m.Digest[own]) || m.Rows != nil && m.Rows[own].Left
+	return n.runs(m.Digest[own]) || n.introduced(m.Digest[own]) || m.Rows != nil && m.Rows[own].Left
+}
+
+// introduced reports whether the node knows a process from its peers' gossip, but has had no sign of life from it.
+func (n *quiet) introduced(process gossip.DigestEntry) bool {
+	status, _ := n.state.Status(process.Address)
+	e := n.find(process.Address)
+	return e != nil && e.generation == process.Generation && status == agreement.Unknown
+}
+
+// readIntroduced reads the waiting messages of the senders that gossip has introduced in the meantime.
+func (n *quiet) readIntroduced() {
+	for _, from := range slices.Sorted(maps.Keys(n.callBacks.waiting)) {
+		if slices.ContainsFunc(n.callBacks.waiting[from], func(w waitingMessage) bool {
+			own, ok := gossip.DigestIn(w.message).Get(from)
+			return ok && n.introduced(own)
+		}) {
+			n.readWaiting(from)
+		}
+	}
+}
+
+// readWaiting reads the messages of a sender that have waited for less than Config.Stall, and drops the older ones.
+func (n *quiet) readWaiting(from gossip.Address) {
+	waiting := n.callBacks.waiting[from]
+	delete(n.callBacks.waiting, from)
+	for _, w := range waiting {
+		if waited := n.clock - w.arrived; waited < n.stall {
+			n.read(from, aged(w.message, waited))
+		}
+	}
 }
 
 // callBack keeps a message, and sends its sender an empty digest unless another call to it is under way.
 func (n *quiet) callBack(from gossip.Address, m gossip.Message) {
 	earlier, ok := n.callBacks.waiting[from]
 	if !ok && len(n.callBacks.waiting) == maxCallBacks {
+		maps.DeleteFunc(n.callBacks.waiting, func(a gossip.Address, _ []waitingMessage) bool { return !n.waitsFor(a, 0) })
+		if len(n.callBacks.waiting) == maxCallBacks {
+			return
+		}
+	}
+	var kept []waitingMessage
+	for _, w := range earlier {
+		if n.clock-w.arrived < n.stall && (kept == nil || w.message.Kind() != m.Kind()) {
+			kept = append(kept, w)
+		}
+	}
+	n.callBacks.waiting[from] = append(kept, waitingMessage{m, n.clock})
+	if n.calling(from) {
 		return
 	}
-	earlier = slices.DeleteFunc(earlier, func(w waitingMessage) bool { return w.message.Kind() == m.Kind() })
-	n.callBacks.waiting[from] = append(earlier, waitingMessage{m, n.clock})
-	if !n.calling(from) {
+	if kept != nil { // the last call is late, or has failed
+		n.refer(from)
+	}
+	n.count()
+	n.calls[n.send(from, gossip.Gossip{})] = call{to: from, at: n.clock, round: never, isSearch: true, callsBack: true}
+}
+
+// refer asks a random member to call a sender that the node cannot reach. It does so at most once in T_fail/4.
+func (n *quiet) refer(sender gossip.Address) {
+	if n.clock < n.callBacks.nextReferral {
+		return
+	}
+	var helpers []gossip.Address
+	for a, e := range n.others() {
+		if a != sender && e.votes() && !n.state.Doubtful(a) {
+			helpers = append(helpers, a)
+		}
+	}
+	if helper, ok := pick(n.rand, helpers); ok {
+		n.callBacks.nextReferral = n.clock + n.timing.Fail/4
 		n.count()
-		n.calls[n.send(from, gossip.Gossip{})] = call{to: from, at: n.clock, round: never, isSearch: true, callsBack: true}
+		n.send(helper, gossip.Gossip{Digest: gossip.Digest{{Address: sender, AppVersion: gossip.AppVersion}}})
 	}
 }
 
-// noteReach handles the end of any call but a TCP probe. It reads the messages that have waited for an answer, or drops
-// them if no further call to their sender is pending.
+func isReferral(g gossip.Gossip) bool {
+	return len(g.Digest) == 1 && g.Digest[0].Generation == 0 && g.Digest[0].Heartbeat == 0
+}
+
+// greetReferred sends a SYN to a name that a peer cannot reach, unless the node calls that name anyway.
+func (n *quiet) greetReferred(a gossip.Address) {
+	if a != n.self && !n.watches(a) && !n.calling(a) {
+		n.searchWithSyn(a)
+	}
+}
+
+// noteReach handles the end of any call but a TCP probe. After an answer it reads the messages that have waited for one.
 func (n *quiet) noteReach(c call, o outcome) {
 	b := &n.callBacks
-	waiting := b.waiting[c.to]
 	if o != answered && o != unsupported {
-		if len(waiting) > 0 && n.countCalls(func(other call) bool { return other.to == c.to && other.knockFor == 0 }) == 0 {
-			delete(b.waiting, c.to)
+		if c.callsBack && b.waiting[c.to] != nil {
+			n.refer(c.to)
 		}
 		return
 	}
-	delete(b.waiting, c.to)
-	for _, w := range waiting {
-		n.read(c.to, aged(w.message, n.clock-w.arrived))
-	}
+	n.readWaiting(c.to)
 	if status, _ := n.state.Status(c.to); !active(status) {
 		maps.DeleteFunc(b.answeredAt, func(_ gossip.Address, at time.Duration) bool { return n.clock-at >= n.timing.Fail })
 		b.answeredAt[c.to] = n.clock

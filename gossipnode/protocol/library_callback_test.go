@@ -49,9 +49,8 @@ func TestStrangerCountsOnceItHasAnswered(t *testing.T) {
 			t.Fatalf("%s: %d calls back, and the sender is known: %v; want one call first", name, len(ids), n.Knows("c:1"))
 		}
 		n.Step(began, c.end(ids[0]))
-		waiting := n.strategy.(*quiet).callBacks.waiting
-		if n.Knows("c:1") != c.joins || (n.statusOfMember("c:1") == agreement.Running) != c.joins || len(waiting) > 0 {
-			t.Errorf("%s: the sender is %v, want running: %v; %v still wait", name, n.statusOfMember("c:1"), c.joins, waiting)
+		if n.Knows("c:1") != c.joins || (n.statusOfMember("c:1") == agreement.Running) != c.joins {
+			t.Errorf("%s: the sender is %v, want running: %v", name, n.statusOfMember("c:1"), c.joins)
 		}
 	}
 }
@@ -111,7 +110,39 @@ func TestWaitingMessagesAreLimited(t *testing.T) {
 	for _, waiting := range n.strategy.(*quiet).callBacks.waiting {
 		messages += len(waiting)
 	}
-	if messages != maxCallBacks || len(n.calls) != maxCallBacks {
-		t.Errorf("%d messages and %d calls wait, want %d of each", messages, len(n.calls), maxCallBacks)
+	if messages != 2*maxCallBacks || len(n.calls) != maxCallBacks {
+		t.Errorf("%d messages and %d calls wait, want two and one for %d senders", messages, len(n.calls), maxCallBacks)
+	}
+}
+
+// Senders whose calls back have failed make room for others.
+func TestFailedCallsBackBlockNobody(t *testing.T) {
+	n := deciding(t, DefaultParameters(library))
+	for i := range 2 * maxCallBacks {
+		ids := n.callBacksIn(n.Step(began, probeOf(gossip.Address(fmt.Sprintf("m%d:1", i)))))
+		if len(ids) != 1 {
+			t.Fatalf("sender %d gets %d calls back, want 1", i, len(ids))
+		}
+		n.Step(began, Failed{ID: ids[0]})
+	}
+}
+
+// The node cannot call c:1, but b:1 has reached it, or its earlier process.
+func TestGossipIntroducesAWaitingSender(t *testing.T) {
+	for name, c := range map[string]struct {
+		generation int32
+		after      time.Duration
+		want       agreement.Status
+	}{
+		"this process":       {1_000_000, time.Second, agreement.Running},
+		"an earlier process": {999_999, time.Second, agreement.Unknown},
+		"too late":           {1_000_000, 6 * time.Second, agreement.Unknown},
+	} {
+		n, list := deciding(t, DefaultParameters(library), "b:1"), listOf("b:1", 1, false)
+		n.Step(began, Failed{ID: n.callBacksIn(n.Step(began, probeOf("c:1")))[0]})
+		list.Message.(gossip.Matrix).Digest[2].Generation = c.generation
+		if n.Step(began.Add(c.after), list); n.statusOfMember("c:1") != c.want {
+			t.Errorf("%s: the sender is %v, want %v", name, n.statusOfMember("c:1"), c.want)
+		}
 	}
 }

@@ -43,11 +43,16 @@ func (n *quiet) callSeeds() {
 	room := maxSeedCalls - n.countCalls(func(c call) bool { return c.isSearch })
 	count := max(min(len(p.uncalled), seedsPerBeat, room), 0)
 	for _, a := range p.uncalled[:count] {
-		n.count()
-		id := n.send(a, gossip.Syn{ClusterID: n.clusterID, Digest: n.Digest()})
-		n.calls[id] = call{to: a, at: n.clock, round: never, isSearch: true}
+		n.searchWithSyn(a)
 	}
 	p.uncalled = p.uncalled[count:]
+}
+
+// searchWithSyn sends a SYN to an address that may well not answer.
+func (n *quiet) searchWithSyn(a gossip.Address) {
+	n.count()
+	id := n.send(a, gossip.Syn{ClusterID: n.clusterID, Digest: n.Digest()})
+	n.calls[id] = call{to: a, at: n.clock, round: never, isSearch: true}
 }
 
 // waitsForSeeds reports whether the node has no peers yet, and its rounds have too many calls pending.
