@@ -128,7 +128,7 @@ func printActions(out io.Writer, c located, nodes []string, backend string) {
 		how := "in a terminal of its own. Ctrl-C ends it"
 		mixed, ok := c.(interface{ PythonNodes() []string })
 		if ok && name == python.ConsoleNode && slices.Contains(mixed.PythonNodes(), name) {
-			how = "in a terminal of its own, and type connect. Ctrl-C twice ends it"
+			how = "in a terminal of its own, and type connect. Ctrl-C ends it, but may be needed twice"
 		}
 		fmt.Fprintf(out, "Start %s again, %s:\n  %s\n", name, how, startCommand(c, name))
 	}

@@ -60,7 +60,8 @@ func (c *mixedCluster) Joined(ctx context.Context) (map[string][]string, error) 
 		c.completeAt = c.Now()
 	}
 	if wait := time.Duration(len(c.Nodes())+1) * c.spec.Timing.Gossip; c.Now().Sub(c.completeAt) < wait {
-		return map[string][]string{"perhaps a Python node": {"all others yet"}}, nil
+		// Scenarios print this as "... has not heard of ...".
+		return map[string][]string{"one gossip cycle must pass, in case a Python node": {"all others"}}, nil
 	}
 	return nil, nil
 }
