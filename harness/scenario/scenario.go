@@ -14,6 +14,7 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/exam"
 	"gossiprpc/harness/internal/syntax"
+	"gossiprpc/harness/internal/timeline"
 	"gossiprpc/internal/plaintext"
 )
 
@@ -84,6 +85,7 @@ func (r *run) conclude(name string, text []byte, scriptErr error) Outcome {
 	out := r.outcome(name)
 	if hold := r.plan.options.Hold; hold != nil && r.cluster != nil && r.ctx.Err() == nil {
 		verdict, reasons := r.findings.verdict(scriptErr)
+		r.timeline.Reach(r.cluster.Now(), timeline.Kept, nil)
 		hold(r.cluster, verdict, reasons)
 	}
 	if err := r.close(); err != nil {

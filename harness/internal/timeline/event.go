@@ -56,6 +56,7 @@ const (
 	Placed     MilestoneKind = "machines" // the nodes are assigned to machines
 	Calm       MilestoneKind = "calm"     // a measurement window begins
 	Result     MilestoneKind = "result"   // a test case has ended
+	Kept       MilestoneKind = "kept"     // the script has ended, and the user controls the cluster
 	Wrong      MilestoneKind = "wrong"    // the run will fail
 )
 
