@@ -118,6 +118,8 @@ type (
 		// Loss is the fraction of all messages between nodes that is lost.
 		Loss float64 `json:"loss,omitempty"`
 	}
+	// Handover reports that the script has ended, and the user controls the cluster. Later faults are not reported.
+	Handover struct{}
 	// Groups lists the groups of the partition that begins next, if it has several. Processes are
 	// listed by name, because the monitor can be one of them.
 	Groups struct {
@@ -319,6 +321,7 @@ func (Gone) kind() string     { return "gone" }
 func (Start) kind() string    { return "start" }
 func (Act) kind() string      { return "act" }
 func (Faults) kind() string   { return "faults" }
+func (Handover) kind() string { return "handover" }
 func (Status) kind() string   { return "status" }
 func (Groups) kind() string   { return "groups" }
 func (Send) kind() string     { return "send" }

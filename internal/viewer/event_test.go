@@ -56,6 +56,7 @@ func examples() (times []time.Duration, events []viewer.Event) {
 	add(28, viewer.Case{Number: 1, What: viewer.CaseWaits, Waiting: "0 of 1 failed"})
 	add(29, viewer.Log{Who: "monitor", Text: "too many nodes"})
 	add(30, viewer.Gone{Node: 7})
+	add(30.5, viewer.Handover{})
 	add(31, viewer.EndOfRun{Verdict: "pass"})
 	return times, events
 }

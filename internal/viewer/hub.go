@@ -35,7 +35,7 @@ type Hub struct {
 	taken    uint64                  // number of processed events, those of dropped runs too
 	sent     map[*eventWriter]uint64 // for each connected viewer: number of the last event that it was sent
 	progress chan struct{}           // closed when sent changes
-	takenAt  time.Time               // when the last event was processed
+	zero     time.Time               // the earliest estimate of when the stream's time was 0
 	visited  time.Time               // when a viewer last polled
 }
 
@@ -102,7 +102,7 @@ func (h *Hub) take(pending []entry) error {
 			return err
 		}
 	}
-	h.taken, h.takenAt = h.taken+uint64(len(pending)), time.Now()
+	h.taken += uint64(len(pending))
 	renew(&h.changed)
 	renew(&h.progress)
 	return nil
@@ -119,7 +119,11 @@ func (h *Hub) add(e entry) error {
 	if err != nil {
 		return err
 	}
-	if _, ok := e.event.(Run); ok {
+	_, begins := e.event.(Run)
+	if zero := time.Now().Add(-e.at); begins || zero.Before(h.zero) {
+		h.zero = zero
+	}
+	if begins {
 		h.forget(len(h.lines)) // a new run replaces the old one for all viewers
 		h.frames = []frame{{after: h.first - 1}}
 		h.fresh = 0
@@ -176,7 +180,7 @@ func (h *Hub) Watchers() int {
 func (h *Hub) now() (time.Duration, bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return h.state.At + time.Since(h.takenAt), h.state.Run.Source == Monitored
+	return time.Since(h.zero), h.state.Run.Source == Monitored
 }
 
 // polled records the visit of a viewer that polls.

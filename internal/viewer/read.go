@@ -35,7 +35,7 @@ var kinds = map[string]func([]byte) (Event, error){
 	Opinion{}.kind(): as[Opinion], Decision{}.kind(): as[Decision], Beat{}.kind(): as[Beat], Cell{}.kind(): as[Cell], Row{}.kind(): as[Row],
 	Voice{}.kind(): as[Voice], Verdict{}.kind(): as[Verdict], Settings{}.kind(): as[Settings], Trouble{}.kind(): as[Trouble],
 	Deaf{}.kind(): as[Deaf], Away{}.kind(): as[Away], Note{}.kind(): as[Note],
-	Faults{}.kind(): as[Faults], Status{}.kind(): as[Status],
+	Faults{}.kind(): as[Faults], Status{}.kind(): as[Status], Handover{}.kind(): as[Handover],
 	Case{}.kind(): as[Case], Log{}.kind(): as[Log], EndOfRun{}.kind(): as[EndOfRun],
 }
 

@@ -69,6 +69,8 @@ func (s *State) Put(at time.Duration, e Event) {
 		s.Machines = e.Machines
 	case Faults:
 		s.Faults = &e
+	case Handover:
+		s.Run.Faults = ""
 	case Gone:
 		s.forget(e.Node)
 	case Start:

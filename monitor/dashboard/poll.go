@@ -102,6 +102,7 @@ func (p *poller) node(a gossip.Address) int { return p.stream.Node(p.now, a) }
 
 func (p *poller) compare(s wire.Status) {
 	if p.restarted(s) {
+		p.dropped(wire.Status{})
 		p.forget()
 		p.put(viewer.Start{Who: "monitor", Life: 1})
 	}

@@ -23,7 +23,16 @@ func TestPolledStreamTellsWhatTheMonitorSays(t *testing.T) {
 		var failure error
 		hub := viewer.NewHub(viewer.DefaultHistory)
 		p := newPoller(hub, func(context.Context) (wire.Status, error) { return said, failure })
-		p.stream = viewer.NewStream(state.Put)
+		listed := map[int]bool{} // the nodes that the page shows
+		p.stream = viewer.NewStream(func(at time.Duration, e viewer.Event) {
+			state.Put(at, e)
+			switch e := e.(type) {
+			case viewer.Row:
+				listed[e.By] = true
+			case viewer.Gone:
+				delete(listed, e.Node)
+			}
+		})
 		for range 60 {
 			if failure = nil; draws.IntN(8) == 0 {
 				failure = errors.New("gone")
@@ -35,6 +44,9 @@ func TestPolledStreamTellsWhatTheMonitorSays(t *testing.T) {
 				t.Fatalf("seed %d: away %q, error %v", seed, state.Away, failure)
 			}
 			compareStatus(t, seed, state, said)
+			if len(listed) != len(said.Nodes) {
+				t.Fatalf("seed %d: the stream lists %d nodes, want %d", seed, len(listed), len(said.Nodes))
+			}
 			if failure == nil && state.Run.Protocol != said.Protocol {
 				t.Fatalf("seed %d: protocol %q, want %q", seed, state.Run.Protocol, said.Protocol)
 			}

@@ -28,11 +28,11 @@ var lesserLines = map[string]func(f fullRecord, m []string) bool{
 	`NODE \(\S+\)(?:, life \d+)?, at TIME`:                      func(f fullRecord, m []string) bool { return m[1] == f.name },
 	`NODE \(\S+\), at TIME(, .*)`:                               func(f fullRecord, m []string) bool { return f.says(m[2] + m[3] + "\n") },
 	`(monitor, life \d+, at [\d.]+ s)`:                          func(f fullRecord, m []string) bool { return f.says(m[1]) },
-	`it has no flight record.*|observer last heard of it at .*`: func(fullRecord, []string) bool { return true },
+	`there is no flight record.*|observer last heard of it at .*`: func(fullRecord, []string) bool { return true },
 	`the monitor has no recent report from it`: func(f fullRecord, _ []string) bool {
 		return !f.state().Eligible[f.index(f.name)]
 	},
-	`suspects: (.*)`: func(f fullRecord, m []string) bool {
+	`last reported as suspected: (.*)`: func(f fullRecord, m []string) bool {
 		state, named := f.state(), strings.Split(m[1], ", ")
 		return !slices.ContainsFunc(state.Nodes, func(of viewer.Node) bool {
 			return state.Cells[viewer.Pair{By: f.index(f.name), Of: of.Index}] != slices.Contains(named, of.Name)
@@ -56,7 +56,7 @@ var lesserLines = map[string]func(f fullRecord, m []string) bool{
 		return f.says("\n" + m[1] + " ")
 	},
 	`(node\d+ .* s: .*)`: func(f fullRecord, m []string) bool { return f.says(m[1] + ", the last") },
-	`the monitor declared it failed \S+ after NODE reported its suspicion at TIME(; .*)`: func(
+	`the monitor declared it failed \S+ after NODE reported its suspicion \(TIME\)(; .*)`: func(
 		f fullRecord, m []string,
 	) bool {
 		return f.reports(m[1], m[2]) && f.says(m[3])

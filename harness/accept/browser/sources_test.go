@@ -6,10 +6,16 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
+	"gossiprpc/harness"
+	"gossiprpc/harness/scenario"
+	"gossiprpc/harness/sim"
+	"gossiprpc/harness/watch/replay"
 	"gossiprpc/internal/viewer"
 )
 
@@ -47,6 +53,47 @@ func quietStreamOpenedLate(ctx context.Context, t *testing.T, _ *simulated) {
 	got := evaluate[float64](ctx, t, `new Promise((done) => setTimeout(() => done(gossip.views[0].end), 300))`)
 	if got < 2 {
 		t.Errorf("the page that was opened later is at %.1f s, want 2 s or more", got)
+	}
+	l.hub.Put(0, viewer.Away{Text: "no answer in time"})
+	await(ctx, t, "the monitor is away", `gossip.views[0].awaySince`)
+	if got := evaluate[float64](ctx, t, `(Date.now() - gossip.views[0].awaySince) / 1000`); got < 2 {
+		t.Errorf("the last news is %.1f s old, want 2 s or more", got)
+	}
+}
+
+// keptCluster restarts one node and kills another by hand, after the script has ended.
+func keptCluster(ctx context.Context, t *testing.T, _ *simulated) {
+	var run tapped
+	o := scenario.DefaultOptions()
+	o.Backend, o.Seed, o.Runs = sim.Backend{World: run.watch}, 1, t.TempDir()
+	o.Hold = func(harness.Cluster, harness.Verdict, []string) {
+		run.world.Run(5 * time.Second)
+		run.world.Restart("node4")
+		run.world.Run(30 * time.Second)
+		run.world.Kill("node2")
+		run.world.Run(30 * time.Second)
+	}
+	outcome, err := scenario.Run(t.Context(), o, "test.txt",
+		[]byte("cluster 5 brr\nawait settled\nkill node4\nawait dead node4\n"))
+	must(t, err)
+	run.folder = outcome.Folder
+	folder, story := run.without(t, "records/node4-2.rec", "verdict.json")
+	visit(ctx, t, serveStream(t, []byte(story)))
+	handover := evaluate[float64](ctx, t, `gossip.views[0].history.events.find((e) => e.k === 'handover').t`)
+	for after, want := range map[float64]string{
+		4:  `^node4 was declared failed [\d.]+ s after the death\.$`,
+		20: `^node4 is back`,
+		64: `^node2 was declared failed [\d.]+ s after the last heartbeat\.$`,
+	} {
+		if got := seeks(ctx, t, handover+after); !regexp.MustCompile(want).MatchString(got) {
+			t.Errorf("%v s after the script, the headline says %q, want %q", after, got, want)
+		}
+	}
+	got := answer(t, folder, func(s *replay.Story, out *strings.Builder) error {
+		return s.At(t.Context(), out, time.Duration(handover+20)*time.Second, "node4")
+	})[0]
+	if strings.Contains(got, "killed") || !strings.Contains(got, "no flight record of this life") {
+		t.Errorf("replay at says of the restarted node:%s", got)
 	}
 }
 

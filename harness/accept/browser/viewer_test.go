@@ -130,6 +130,7 @@ func TestViewer(t *testing.T) {
 		{"next change follows the news", nextChangeFollowsTheNews},
 		{"a caption stays with its moment", captionStaysWithItsMoment},
 		{"a quiet stream is opened late", quietStreamOpenedLate},
+		{"a kept cluster", keptCluster},
 		{"Python nodes", pythonNodesAreMarked},
 		{"a partition from either side", partitionFromEitherSide},
 		{"header and picture on all screens", firstScreen},

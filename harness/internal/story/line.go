@@ -70,6 +70,8 @@ func (l Line) Untyped(index Index) (viewer.Event, error) {
 		return viewer.Log{Who: "harness", Text: text}, err
 	case "calm":
 		return viewer.Act{What: "mark", Text: "a calm begins"}, nil
+	case "kept":
+		return viewer.Handover{}, nil
 	case "joined":
 		return viewer.Act{What: "mark", Text: "all have heard of each other"}, nil
 	}

@@ -24,7 +24,7 @@ func (s *Story) At(ctx context.Context, out io.Writer, when time.Duration, name 
 	if err := k.check(); err != nil {
 		return err
 	}
-	if k.node >= 0 && !k.recorded {
+	if k.node >= 0 && (!k.recorded || k.byHand) {
 		return k.printReports(out)
 	}
 	if k.life == 0 {
@@ -57,6 +57,9 @@ type knowledge struct {
 	// recorded is true if the process has a flight record. Otherwise reports has what the monitor knew of it.
 	recorded bool
 	reports  *viewer.State
+	// byHand is true if the user has restarted the node in a kept cluster, and that life has no record.
+	byHand, kept bool
+	started      time.Duration
 
 	// These fields are for nodes only.
 	heard    map[int]hearing // for each peer, the last news that counted as a sign of life, with the newest version
@@ -73,6 +76,9 @@ func (k *knowledge) take(at time.Duration, e viewer.Event) {
 	start, ok := e.(viewer.Start)
 	starts := ok && start.Who == k.name()
 	k.recorded = k.recorded || starts
+	if at <= k.when {
+		k.noteLife(at, e)
+	}
 	switch {
 	case at > k.when:
 		if starts && k.later == 0 {
@@ -93,6 +99,20 @@ func (k *knowledge) take(at time.Duration, e viewer.Event) {
 	if at <= k.when {
 		k.end = k.fate()
 		k.reports.Put(at, e)
+	}
+}
+
+// noteLife finds a life without a record. The monitor resets the node's row then, but the story has no start.
+func (k *knowledge) noteLife(at time.Duration, e viewer.Event) {
+	switch e := e.(type) {
+	case viewer.Handover:
+		k.kept = true
+	case viewer.Start:
+		if e.Who == k.name() || e.Who == monitorName {
+			k.started, k.byHand = at, k.byHand && e.Who == monitorName
+		}
+	case viewer.Row:
+		k.byHand = k.byHand || k.kept && e.By == k.node && (at-k.started).Seconds() > k.run.Fail
 	}
 }
 
@@ -193,12 +213,12 @@ func (k *knowledge) printReports(out io.Writer) error {
 	}
 	report := "the monitor has no recent report from it"
 	if k.reports.Eligible[k.node] {
-		report = "suspects: " + cmp.Or(strings.Join(suspected, ", "), "nobody")
+		report = "last reported as suspected: " + cmp.Or(strings.Join(suspected, ", "), "nobody")
 	} else if !slices.Contains(k.others, monitorName) {
 		report = "the monitor's record is not here"
 	}
 	k.printNote(out)
-	const lack = "it has no flight record, so only its reports to the monitor are known"
+	const lack = "there is no flight record of this life here, so only its reports to the monitor are known"
 	_, err := fmt.Fprintf(out, "%s\n%s\n%s\n", title, lack, report)
 	return err
 }

@@ -244,7 +244,7 @@ func TestAnswersAboutANodeWithoutARecord(t *testing.T) {
 	if got := why(t, run, "node4"); want == "" || !strings.Contains(got, want) {
 		t.Errorf("printed\n%swithout %q", got, want)
 	}
-	if got := at(t, run, time.Hour, "node2"); !strings.Contains(got, "it has no flight record") {
+	if got := at(t, run, time.Hour, "node2"); !strings.Contains(got, "no flight record") {
 		t.Errorf("printed\n%s", got)
 	}
 }
@@ -255,7 +255,7 @@ func TestWhyOfASingleRecord(t *testing.T) {
 	records := filepath.Join(killed(t, "rr").write(), "records")
 	const unknown = "node6 (node6:5000): the monitor's verdicts are not recorded here\n"
 	monitor := why(t, filepath.Join(records, "monitor-1.rec"), "node6")
-	for _, want := range []string{"declared failed at ", ": reported\n", "reported its suspicion at 51.002 s; 7 "} {
+	for _, want := range []string{"declared failed at ", ": reported\n", "reported its suspicion (51.002 s); 7 "} {
 		if !strings.Contains(monitor, want) {
 			t.Errorf("printed\n%swithout %q", monitor, want)
 		}

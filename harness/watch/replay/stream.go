@@ -84,6 +84,7 @@ func (r *Run) begin(d *diary, source viewer.Source, put Put) (*show, error) {
 	if err != nil {
 		return nil, err
 	}
+	put = story.NewHandover(put).Put
 	if about.Source = source; about.Alone {
 		put = story.NewJury(put).Put
 	}

@@ -295,7 +295,7 @@ func (c *chain) print(out io.Writer, v *verdict) error {
 	at, what := end.since.at, "began to suspect it"
 	if !v.whole() { // only the times of the reports can be compared
 		end = slices.MaxFunc(v.doubts, func(a, b doubt) int { return cmp.Compare(a.reported.at, b.reported.at) })
-		at, what = end.reported.at, "reported its suspicion at "+seconds(end.reported.at)
+		at, what = end.reported.at, "reported its suspicion ("+seconds(end.reported.at)+")"
 	}
 	_, err := fmt.Fprintf(out, "\nthe monitor declared it failed %v after %s %s; %d observers suspected it\n",
 		(v.at - at).Round(time.Millisecond), c.nodes[end.observer.node].Name, what, v.observers)

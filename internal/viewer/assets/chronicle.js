@@ -45,6 +45,7 @@ export class Chronicle {
     if (e.k === 'start' && e.who === 'monitor') {
       this.lanes.forEach((lane, i) => { if (before.failed[i]) closeSpan(lane.verdicts, e.t); });
     }
+    if (e.k === 'gone' && before.failed[e.node]) closeSpan(this.lane(e.node).verdicts, e.t);
     if (e.k === 'case' && (e.what === 'end' || e.what === 'cancel')) closeSpan(this.cases, e.t);
   }
 
@@ -73,6 +74,7 @@ export class Chronicle {
         entry('case');
         break;
       case 'away': entry('away'); break;
+      case 'handover': entry('log'); break;
       case 'log': entry('log'); break;
       case 'gone': entry('gone', e.node); break;
       case 'end-of-run': entry('end'); break;

@@ -121,7 +121,8 @@ export function deafness(state) {
   }
   const why = state.order.every((i) => state.unheard(i)) ? 'It is cut off from them' :
     'It cannot tell whether they have died or it is cut off';
-  return `The monitor hears none of ${counted(of, 'node')}. ${why}, so it declares no node failed.`;
+  const further = of < state.order.length ? 'further ' : '';
+  return `The monitor hears none of ${counted(of, 'node')}. ${why}, so it declares no ${further}node failed.`;
 }
 
 /** @type {(state: State, lost: string, steered: boolean) => string} */

@@ -31,6 +31,7 @@ export class State {
     this.verdictAt = [];   // of the last change of `failed`
     this.failedUntil = []; // when the last verdict on the node ceased to stand
     this.rejoinedAt = [];  // when the monitor last learnt that the node has restarted
+    this.startedAt = [];   // the node's last start in the stream
     this.beatAt = [];      // last heartbeat at the monitor
     this.repairedAt = [];  // when the last known fault ended that kept the node's heartbeats from the monitor
     this.trouble = [];     // what keeps the node from taking part; empty: nothing known
@@ -268,6 +269,7 @@ export class State {
       this.failedUntil.push(Never);
       this.rejoinedAt.push(Never);
       this.repairedAt.push(Never);
+      this.startedAt.push(Never);
       this.side.push(0);
       this.count.push(0);
       this.rank = null;
@@ -370,7 +372,7 @@ export class State {
 
 const perNode = [
   'voice', 'failed', 'verdictAt', 'failedUntil', 'rejoinedAt', 'beatAt', 'trouble', 'decides', 'fate', 'fateAt',
-  'outage', 'recorded', 'side', 'count', 'repairedAt',
+  'outage', 'recorded', 'side', 'count', 'repairedAt', 'startedAt',
 ];
 
 const bytesPerCell = 27;
@@ -424,6 +426,7 @@ const steps = {
     if (e.node !== undefined) {
       s.node(e.node).life = e.life;
       s.recorded[e.node] = Boolean(s.run.messages);
+      s.startedAt[e.node] = e.t;
       if (e.t > s.faultsAt + instant) s.setFate(e.node, Up);
       if (e.life > 1 && !s.run.faults && s.timed(e.t)) s.rejoinedAt[e.node] = e.t; // the monitor has reported it
       s.forgetHeard(e.node);
@@ -446,6 +449,7 @@ const steps = {
   },
 
   faults(s, e) { s.setFaults(new Faults(e)); },
+  handover(s) { s.run = { ...s.run, faults: '' }; },
   machines(s, e) { s.machines = e.machines; },
 
   act(s, e) { if (e.what !== 'mark' && e.what !== 'menu') s.announce([], e); },
@@ -501,6 +505,10 @@ const steps = {
     s.nodes[e.by].gone = false;
     // The monitor resets the row of a node that it knows only after a restart.
     if (s.beatAt[e.by] !== null) s.rejoinedAt[e.by] = e.t;
+    if (s.beatAt[e.by] !== null && !s.run.faults && e.t - s.startedAt[e.by] > s.run.fail) { // a life without a record
+      s.recorded[e.by] = false;
+      s.forgetHeard(e.by);
+    }
     const suspected = new Set(e.suspect);
     for (let i = 0; i < s.n; i++) s.setCell(e.by, i, suspected.has(i));
     for (const i of suspected) s.setCell(e.by, i, true);

@@ -40,7 +40,7 @@ export function verdict(scene, away) {
   const open = pending !== undefined && pending >= 0;
   const heard = state.order.filter((i) => state.beatAt[i] !== null || state.voice[i] || state.returning(i)).length;
   const says = open && !failed.length ? `No verdict on ${state.name(pending)} yet` :
-    heard < state.order.length && !failed.length && !state.deaf && state.run.messages ?
+    heard < state.order.length && !failed.length && !state.deaf && state.run.fail ?
       `${counted(heard, 'node is', 'nodes are')} alive` : saying(state);
   const why = !state.run.fail ? '' : open ? evidence(state, pending) : settled(scene);
   return { who, says: `“${says}”`, why, is: failed.length ? 'failed' : '' };

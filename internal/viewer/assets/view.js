@@ -96,7 +96,10 @@ export class View {
   }
 
   noteAway() {
-    if (this.away) this.awaySince ??= new Date(); else this.awaySince = null;
+    // The page notices a frozen monitor only after a timeout, so it counts from the stream's last event.
+    const quiet = this.history.head.run?.source === 'monitor' && Number.isFinite(this.arrival) ?
+      this.clock(0) - this.arrival - this.history.finish : 0;
+    if (this.away) this.awaySince ??= new Date(Date.now() - 1000 * quiet); else this.awaySince = null;
   }
 
   get flowing() { return ['live', 'simulating'].includes(this.connection.state); }
@@ -151,7 +154,7 @@ export class View {
       this.lastMatrix = now;
       this.late.matrix = false;
     }
-    const longer = this.grown && now - this.lastLanes >= lanesEvery;
+    const longer = (this.grown || this.present !== null) && now - this.lastLanes >= lanesEvery;
     if (all || longer || this.timeline.follow(t) || this.timeline.passes(t)) {
       this.drawLanes(scene);
       this.lastLanes = now;

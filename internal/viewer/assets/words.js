@@ -44,7 +44,8 @@ export function delay(state, s) { return state.run.polled ? `about ${Math.max(1,
 // verdictTime says when node i got its verdict.
 export function verdictTime(state, i) {
   const at = state.verdictAt[i];
-  return state.timed(at) ? `at ${instant(at)}` : at > state.run.t ? 'at an unknown time' : 'before this view began';
+  if (state.timed(at)) return `at ${instant(at)}`;
+  return at > state.run.t ? 'while this view had no news' : 'before this view began';
 }
 
 // setting formats a duration that a user has set, with up to three decimals.
@@ -250,6 +251,7 @@ export function describe(e, state) {
       if (e.node === e.of) return `${name(e.node)} decides by itself who has failed`;
       return `${name(e.node)} declares ${name(e.of)} ${e.failed ? 'failed' : 'alive'}`;
     case 'status': return `${name(e.node)} lists ${name(e.of)} as ${e.status}`;
+    case 'handover': return 'the script has ended, and what is done by hand from now on is not recorded';
     case 'faults': return 'the faults in force change';
     case 'note': return `${name(e.node)} notes about ${name(e.of)}: ${e.text}`;
     case 'beat': return `heartbeat of ${name(e.node)} reaches the monitor`;

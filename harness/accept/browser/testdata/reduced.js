@@ -62,7 +62,7 @@ const claims = [
   ['“# nodes failed”', ({ s, n }) => s.failed.filter(Boolean).length === n[0]],
   ['“@ failed”|@ (is|are) (still )?declared failed|failed|declared failed',
     ({ s, i }) => s.failed[i]],
-  ['(Declared|@ (was|were) declared) failed( before this view began| at an unknown time)?', ({ s, i }) => s.failed[i]],
+  ['(Declared|@ (was|were) declared) failed( before this view began| while this view had no news)?', ({ s, i }) => s.failed[i]],
   ['Why is @ failed\\?', ({ s, i }) => s.failed[i]],
   ['Disagree with the monitor: @ considers? it (failed|alive), for # s now',
     ({ s, i, of }) => s.disagreesSince(i, of) !== null],
