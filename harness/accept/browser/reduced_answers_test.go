@@ -25,10 +25,15 @@ type fullRecord struct {
 // lesserLines has the lines that an answer may have although the full record's answer lacks them. In the patterns, NODE
 // and TIME stand for a name and a time.
 var lesserLines = map[string]func(f fullRecord, m []string) bool{
-	`NODE \(\S+\)(?:, life \d+)?, at TIME`:                      func(f fullRecord, m []string) bool { return m[1] == f.name },
-	`NODE \(\S+\), at TIME(, .*)`:                               func(f fullRecord, m []string) bool { return f.says(m[2] + m[3] + "\n") },
-	`(monitor, life \d+, at [\d.]+ s)`:                          func(f fullRecord, m []string) bool { return f.says(m[1]) },
-	`there is no flight record.*|observer last heard of it at .*`: func(fullRecord, []string) bool { return true },
+	`NODE \(\S+\), at TIME(, .*)?`: func(f fullRecord, m []string) bool {
+		return m[1] == f.name && (m[3] == "" || f.says(m[2]+m[3]+"\n"))
+	},
+	`(monitor, life \d+|node\d+ \(\S+\), life \d+)(, at [\d.]+ s)`: func(f fullRecord, m []string) bool {
+		return f.says(m[1] + m[2])
+	},
+	`there is no flight record.*|observer last heard of it at .*`: func(fullRecord, []string) bool {
+		return true
+	},
 	`the monitor has no recent report from it`: func(f fullRecord, _ []string) bool {
 		return !f.state().Eligible[f.index(f.name)]
 	},

@@ -68,7 +68,8 @@ export const silentNodes = (state) =>
  */
 export function stillFailed(state, nodes) {
   const { names, is } = grammar(state, nodes);
-  return nodes.length ? `${names} ${is} still declared failed.` : '';
+  const who = nodes.length > 1 && names.length > 40 ? `${nodes.length} nodes` : names; // so that the headline has room
+  return nodes.length ? `${who} ${is} still declared failed.` : '';
 }
 
 /**

@@ -41,6 +41,13 @@ export function spreading(state) {
 }
 
 /**
+ * allKnew reports whether test case 3 ended because all nodes knew of the return. With Python nodes it ends sooner.
+ * @param {Result} result
+ */
+export const allKnew = ({ disputed, rests_on: evidence = '' }) =>
+  !(disputed || []).length && evidence.startsWith('the nodes report');
+
+/**
  * measured tells the latest result, if it is about a return and is later than from. Otherwise it returns ''.
  * @param {State} state
  * @param {number} from
@@ -48,14 +55,14 @@ export function spreading(state) {
 export function measured(state, from) {
   const [last] = state.results.slice(-1);
   if (!last || last.t <= from || !last.result.rests_on) return '';
-  const { victims, disputed, rests_on: evidence } = last.result, since = sinceRestart(last.result);
+  const { victims, disputed } = last.result, since = sinceRestart(last.result);
   const took = since ? `${since.text} after the restart` : `after ${seconds(last.result.seconds)}`;
   const named = (/** @type {string[]} */ addresses) =>
     names(state, state.order.filter((i) => addresses.includes(state.nodes[i].address)), 4);
   const back = `${named(victims)} ${victims.length === 1 ? 'is' : 'are'} back`;
   const unaware = disputed.filter((d) => d.unaware_of).map((d) => d.node);
   if (unaware.length) return `${back}, but ${named(unaware)} had not learnt of it ${took}.`;
-  if (disputed.length || !evidence.startsWith('the nodes report')) return `${back}: the test case ended ${took}.`;
+  if (!allKnew(last.result)) return `${back}: the test case ended ${took}.`;
   return `${back}: the other nodes knew it ${took}.`;
 }
 

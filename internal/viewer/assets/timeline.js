@@ -1,4 +1,5 @@
 import { colours } from './colours.js';
+import { allKnew } from './revival.js';
 import { Surface } from './surface.js';
 import { describe, ending, instant, range, seconds } from './words.js';
 
@@ -434,7 +435,7 @@ function brief(entry, state) {
   const e = entry.event;
   if (e.dead && !e.failed) return `${state.name(e.node)} wrongly alive`;
   if (entry.kind === 'verdict') return `${state.name(e.node)} ${e.failed ? 'declared failed' : 'is alive'}`;
-  if (entry.kind === 'case' && e.result?.rests_on && !e.result.disputed?.length) return 'all know of the return';
+  if (entry.kind === 'case' && e.result?.rests_on) return allKnew(e.result) ? 'all know of the return' : 'case 3 ends';
   if (entry.kind === 'deaf') return e.text ? 'the monitor hears too little' : 'it hears again';
   if (entry.kind === 'away') return 'no news from the monitor';
   if (entry.kind === 'end') return ending({ verdict: e.verdict });

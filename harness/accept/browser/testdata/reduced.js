@@ -59,6 +59,7 @@ const claims = [
   ['“All are alive”|The monitor has declared no node failed', ({ s }) => !s.failed.includes(true)],
   ['(It|Some are suspected, but it) has heard each node in the last # s',
     (c) => c.s.order.every((i) => c.s.beatAt[i] === null || heard(c, i))],
+  ['# nodes are still declared failed', ({ s, n }) => s.failed.filter(Boolean).length >= n[0]],
   ['“# nodes failed”', ({ s, n }) => s.failed.filter(Boolean).length === n[0]],
   ['“@ failed”|@ (is|are) (still )?declared failed|failed|declared failed',
     ({ s, i }) => s.failed[i]],
