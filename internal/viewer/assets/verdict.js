@@ -32,7 +32,7 @@ export function verdict(scene, away) {
   }
   if (alone) return ofNodes(scene);
   const who = away ? 'The monitor last said' : 'The monitor says';
-  if (!state.voices && !failed.length && state.beatAt.every((at) => at === null) && state.run.messages) {
+  if (!state.voices && !failed.length && state.beatAt.every((at) => at === null) && state.run.fail) {
     return { who, says: '“No node has reported yet”', why: '', is: '' };
   }
   const pending = nearest >= 0 || state.deaf ? nearest :

@@ -60,6 +60,7 @@ const claims = [
   ['(It|Some are suspected, but it) has heard each node in the last # s',
     (c) => c.s.order.every((i) => c.s.beatAt[i] === null || heard(c, i))],
   ['# nodes are still declared failed', ({ s, n }) => s.failed.filter(Boolean).length >= n[0]],
+  ['“No node has reported yet”', ({ s }) => s.order.every((i) => s.beatAt[i] === null)],
   ['“# nodes failed”', ({ s, n }) => s.failed.filter(Boolean).length === n[0]],
   ['“@ failed”|@ (is|are) (still )?declared failed|failed|declared failed',
     ({ s, i }) => s.failed[i]],
