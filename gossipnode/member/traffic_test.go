@@ -107,3 +107,20 @@ func TestLargeGossipIsCompressed(t *testing.T) {
 		}
 	})
 }
+
+// Each SYN that a distant newcomer repeats before it has a peer begins another handshake.
+func TestCostOfADistantJoin(t *testing.T) {
+	const joins = 10
+	total := 0
+	for range joins {
+		for _, problem := range inWorld(t, 1, []int{service}, farFrom(400*time.Millisecond, 1), func(w *world) {
+			pass(10 * fail)
+			total += w.joinCost()
+		}) {
+			t.Error(problem)
+		}
+	}
+	if cost := total / joins; cost > 30_000 {
+		t.Errorf("a join costs each member %d bytes on average, want at most 30,000", cost)
+	}
+}

@@ -55,9 +55,12 @@ func (n *quiet) searchWithSyn(a gossip.Address) {
 	n.calls[id] = call{to: a, at: n.clock, round: never, isSearch: true}
 }
 
-// waitsForSeeds reports whether the node has no peers yet, and its rounds have too many calls pending.
+// waitsForSeeds reports whether the node has no peers yet, and should send no further SYN now. Either its rounds have
+// too many calls pending, or a call back is about to bring the first peer.
 func (n *quiet) waitsForSeeds() bool {
-	return n.Known() == 0 && n.countCalls(func(c call) bool { return !c.isSearch }) >= maxSeedCalls
+	meets := func(c call) bool { return c.callsBack && n.clock-c.at < n.answerTime(n.seed) }
+	return n.Known() == 0 &&
+		(n.countCalls(func(c call) bool { return !c.isSearch }) >= maxSeedCalls || n.countCalls(meets) > 0)
 }
 
 // countCalls returns the number of pending calls for which chosen is true.
