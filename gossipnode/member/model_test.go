@@ -380,11 +380,7 @@ func (s step) fault(w *world) {
 	case "join while nobody can call":
 		w.joinShunned(length)
 	case "join behind bad links":
-		for _, peer := range who {
-			w.CutOneWay(numbered(peer), numbered(len(w.slots)))
-		}
-		w.excuse(settle, w.add())
-		w.agree()
+		w.joinBehindBadLinks(who)
 	case "fail during a rollout":
 		w.failInRollout(rolloutFaults[s.Who%len(rolloutFaults)], who, others, time.Duration(s.Who)*fail/200)
 	case "flap":

@@ -341,9 +341,28 @@ func TestFailedCallBackIsAWarning(t *testing.T) {
 	}
 }
 
+// joinBehindBadLinks adds a member that a minority cannot call. All must list it with its metadata. One that cannot
+// call it may keep suspecting it.
+func (w *world) joinBehindBadLinks(few []int) {
+	pod := len(w.slots)
+	for _, peer := range few {
+		w.CutOneWay(numbered(peer), numbered(pod))
+	}
+	w.excuse(settle, w.add())
+	w.await(settle, func(of int, m member.Member) string {
+		if of == pod && m.State != member.Suspected && (!m.Alive() || m.Meta != w.slots[pod].meta) {
+			return "alive with " + w.slots[pod].meta
+		}
+		return ""
+	})
+	for _, i := range w.running() {
+		if !slices.Contains(few, i) && w.stateOf(i, pod) == member.Suspected {
+			w.errorf("%s can call %s, but suspects it", numbered(i), numbered(pod))
+		}
+	}
+}
+
 // Three members cannot call the pod, and must not keep asking each other for its metadata.
 func TestJoinBehindSeveralBadLinks(t *testing.T) {
-	check(t, 7, near, func(w *world) {
-		step{Act: "join behind bad links", Who: 5, Many: 3, Then: 7300}.do(w)
-	})
+	check(t, 7, near, func(w *world) { w.joinBehindBadLinks([]int{0, 1, 6}) })
 }
