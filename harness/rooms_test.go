@@ -150,57 +150,57 @@ var rooms = []room{
 	{"docs", "", "", false},
 	{"docs/tutorial", "internal/plaintext", "github.com/rogpeppe/go-internal", false},
 	{"harness", "gossipnode/protocol internal/gossip", "", false},
-	{"harness/tasks/tools", "", "", false},
-	{"harness/internal/rules", "internal/gossip", "", true},
+	{"harness/internal/support/tools", "", "", false},
+	{"harness/internal/model/rules", "internal/gossip", "", true},
 	{
-		"harness/internal/audit",
-		"gossipnode/detector gossipnode/process gossipnode/protocol harness harness/internal/rules " +
+		"harness/internal/model/audit",
+		"gossipnode/detector gossipnode/process gossipnode/protocol harness harness/internal/model/rules " +
 			"internal/consensus internal/gossip internal/machine internal/recording monitor/core monitor/testcase " +
 			"provider/registry",
 		"", false,
 	},
 	{
-		"harness/internal/batch",
-		"gossipnode/protocol harness harness/internal/junit harness/measure harness/scenario " +
-			"harness/tasks/terminal",
+		"harness/internal/tasks/batch",
+		"gossipnode/protocol harness harness/internal/support/junit harness/measure harness/scenario " +
+			"harness/internal/support/terminal",
 		"", false,
 	},
 	{
-		"harness/internal/rerun",
-		"harness harness/history harness/internal/targets harness/tasks/hint harness/tasks/settings " +
+		"harness/internal/tasks/rerun",
+		"harness harness/history harness/internal/support/targets harness/internal/support/hint harness/tasks/settings " +
 			"harness/tasks/start internal/gossip",
 		"", false,
 	},
 	{
-		"harness/internal/syntax",
-		"gossipnode/protocol harness harness/internal/timeline internal/plaintext monitor/testcase",
+		"harness/internal/model/syntax",
+		"gossipnode/protocol harness harness/internal/model/timeline internal/plaintext monitor/testcase",
 		"github.com/rogpeppe/go-internal", false,
 	},
 	{"internal/flagtable", "internal/command internal/config", "*", false},
-	{"harness/internal/legend", "harness/history", "", false},
-	{"harness/internal/junit", "", "", false},
-	{"harness/internal/timeline", "harness", "", true},
+	{"harness/internal/tasks/legend", "harness/history", "", false},
+	{"harness/internal/support/junit", "", "", false},
+	{"harness/internal/model/timeline", "harness", "", true},
 	{"internal/shell", "", "", false},
-	{"harness/internal/targets", "harness/internal/junit", "", false},
+	{"harness/internal/support/targets", "harness/internal/support/junit", "", false},
 	{
-		"harness/internal/python",
+		"harness/internal/backend/python",
 		"gossipnode/detector gossipnode/protocol harness harness/backend/cluster harness/backend/local " +
 			"harness/backend/own internal/gossip",
 		"", false,
 	},
 	{
-		"harness/internal/python/original",
-		"harness harness/backend/docker harness/internal/python harness/tasks/image",
+		"harness/internal/backend/python/original",
+		"harness harness/backend/docker harness/internal/backend/python harness/internal/backend/image",
 		"", false,
 	},
-	{"harness/internal/story", "gossipnode/protocol harness harness/internal/timeline internal/viewer", "", true},
-	{"harness/internal/scripttest", "", "", true},
-	{"harness/tasks/terminal", "", "github.com/jedib0t/go-pretty/v6 golang.org/x/term", false},
+	{"harness/internal/model/story", "gossipnode/protocol harness harness/internal/model/timeline internal/viewer", "", true},
+	{"harness/internal/model/scripttest", "", "", true},
+	{"harness/internal/support/terminal", "", "github.com/jedib0t/go-pretty/v6 golang.org/x/term", false},
 	{
 		"harness/scenario",
 		"gossipnode/detector gossipnode/door/textbook gossipnode/protocol gossipnode/swim harness " +
-			"harness/choice harness/exam harness/history harness/internal/audit harness/internal/rules " +
-			"harness/internal/syntax harness/internal/timeline harness/sim harness/tasks/terminal " +
+			"harness/choice harness/exam harness/history harness/internal/model/audit harness/internal/model/rules " +
+			"harness/internal/model/syntax harness/internal/model/timeline harness/sim harness/internal/support/terminal " +
 			"harness/watch/replay internal/gossip internal/plaintext monitor/testcase",
 		"github.com/rogpeppe/go-internal", false,
 	},
@@ -226,7 +226,7 @@ var rooms = []room{
 	{
 		"harness/backend/cluster",
 		"internal/recording harness harness/backend/authority harness/backend/live harness/backend/own harness/backend/place " +
-			"harness/contestant harness/measure/usage internal/admission internal/gossip internal/wire internal/xmlrpc",
+			"harness/contestant harness/internal/support/usage internal/admission internal/gossip internal/wire internal/xmlrpc",
 		"golang.org/x/sync", false,
 	},
 	{
@@ -242,19 +242,19 @@ var rooms = []room{
 	{
 		"harness/backend/docker",
 		"harness harness/backend/cluster harness/backend/live harness/backend/own harness/backend/place " +
-			"harness/contestant harness/internal/dockerio harness/tasks/tools",
+			"harness/contestant harness/internal/backend/dockerio harness/internal/support/tools",
 		"github.com/containerd/errdefs github.com/moby/moby golang.org/x/sync", false,
 	},
-	{"harness/internal/dockerio", "harness/backend/place", "github.com/moby/moby", false},
+	{"harness/internal/backend/dockerio", "harness/backend/place", "github.com/moby/moby", false},
 	{
-		"harness/internal/compose",
+		"harness/internal/backend/compose",
 		"harness harness/backend/cluster harness/backend/docker harness/backend/live harness/backend/place " +
-			"harness/internal/dockerio harness/tasks/hint harness/tasks/image internal/plaintext",
+			"harness/internal/backend/dockerio harness/internal/support/hint harness/internal/backend/image internal/plaintext",
 		"github.com/containerd/errdefs github.com/moby/moby golang.org/x/sync", false,
 	},
 	{
 		"harness/backend/swarm",
-		"harness harness/backend/docker harness/backend/live harness/tasks/tools internal/admission " +
+		"harness harness/backend/docker harness/backend/live harness/internal/support/tools internal/admission " +
 			"internal/gossip internal/wire internal/xmlrpc",
 		"github.com/containerd/errdefs github.com/moby/moby golang.org/x/sync", false,
 	},
@@ -262,56 +262,56 @@ var rooms = []room{
 	{
 		"harness/backend/kubernetes",
 		"deploy/kubernetes harness harness/backend/child harness/backend/cluster harness/backend/live " +
-			"harness/backend/place harness/tasks/tools",
+			"harness/backend/place harness/internal/support/tools",
 		"golang.org/x/sync", false,
 	},
 	{
 		"harness/sim",
 		"gossipnode/agreement gossipnode/detector gossipnode/process gossipnode/protocol gossipnode/swim harness " +
-			"harness/history harness/internal/timeline internal/consensus internal/gossip internal/machine " +
+			"harness/history harness/internal/model/timeline internal/consensus internal/gossip internal/machine " +
 			"internal/recording internal/wire/size monitor/core monitor/testcase provider/registry",
 		"", false,
 	},
 	{
 		"harness/watch",
 		"gossipnode/agreement gossipnode/detector gossipnode/process gossipnode/protocol harness " +
-			"harness/internal/story internal/gossip internal/machine internal/viewer monitor/core monitor/feed " +
+			"harness/internal/model/story internal/gossip internal/machine internal/viewer monitor/core monitor/feed " +
 			"provider/registry",
 		"", true,
 	},
 	{
 		"harness/watch/replay",
-		"gossipnode/process gossipnode/protocol harness/history harness/internal/story harness/tasks/terminal " +
+		"gossipnode/process gossipnode/protocol harness/history harness/internal/model/story harness/internal/support/terminal " +
 			"harness/watch internal/gossip internal/machine internal/recording internal/viewer internal/wire/size " +
 			"monitor/core monitor/feed monitor/testcase provider/registry",
 		"golang.org/x/sync", false,
 	},
 	{
 		"harness/sim/shown",
-		"harness/internal/story harness/sim harness/watch internal/gossip internal/machine internal/viewer",
+		"harness/internal/model/story harness/sim harness/watch internal/gossip internal/machine internal/viewer",
 		"", false,
 	},
 	{
 		"harness/sim/steered",
-		"gossipnode/protocol harness harness/internal/story harness/scenario harness/sim harness/sim/shown " +
-			"harness/internal/syntax harness/internal/timeline harness/watch/replay internal/viewer",
+		"gossipnode/protocol harness harness/internal/model/story harness/scenario harness/sim harness/sim/shown " +
+			"harness/internal/model/syntax harness/internal/model/timeline harness/watch/replay internal/viewer",
 		"", false,
 	},
 	{
 		"harness/faults",
 		"gossipnode/agreement gossipnode/detector gossipnode/protocol harness harness/scenario harness/sim " +
-			"harness/internal/syntax harness/internal/timeline internal/consensus internal/gossip internal/machine " +
+			"harness/internal/model/syntax harness/internal/model/timeline internal/consensus internal/gossip internal/machine " +
 			"monitor/testcase",
 		"", false,
 	},
 	{
 		"harness/faults/chaos",
-		"gossipnode/protocol harness harness/faults harness/scenario harness/sim harness/tasks/terminal",
+		"gossipnode/protocol harness harness/faults harness/scenario harness/sim harness/internal/support/terminal",
 		"", false,
 	},
 	{
 		"harness/faults/small",
-		"gossipnode/protocol harness harness/faults harness/sim harness/tasks/hint harness/tasks/terminal",
+		"gossipnode/protocol harness harness/faults harness/sim harness/internal/support/hint harness/internal/support/terminal",
 		"", false,
 	},
 	{"harness/check/judge", "gossipnode/protocol internal/gossip internal/machine", "", true},
@@ -323,16 +323,16 @@ var rooms = []room{
 		"", false,
 	},
 	{
-		"harness/grade", "harness/backend/own harness/check harness/tasks/terminal gossipnode/protocol",
+		"harness/grade", "harness/backend/own harness/check harness/internal/support/terminal gossipnode/protocol",
 		"github.com/prometheus/procfs golang.org/x/sys", false,
 	},
-	{"harness/tasks/start", "harness/internal/targets", "", false},
-	{"harness/tasks/hint", "harness/tasks/start internal/shell", "", false},
+	{"harness/tasks/start", "harness/internal/support/targets", "", false},
+	{"harness/internal/support/hint", "harness/tasks/start internal/shell", "", false},
 	{
 		"harness/tasks/settings",
 		"gossipnode/detector gossipnode/protocol harness harness/backend/own harness/choice harness/contestant " +
-			"harness/exam harness/internal/python harness/internal/syntax harness/internal/targets harness/scenario " +
-			"harness/sim harness/tasks/hint harness/tasks/start harness/tasks/terminal internal/config " +
+			"harness/exam harness/internal/backend/python harness/internal/model/syntax harness/internal/support/targets harness/scenario " +
+			"harness/sim harness/internal/support/hint harness/tasks/start harness/internal/support/terminal internal/config " +
 			"internal/plaintext",
 		"github.com/alecthomas/kong", false,
 	},
@@ -346,66 +346,66 @@ var rooms = []room{
 	},
 	{
 		"harness/measure",
-		"gossipnode/protocol harness harness/history harness/internal/story harness/internal/timeline harness/sim " +
-			"harness/tasks/terminal internal/gossip",
+		"gossipnode/protocol harness harness/history harness/internal/model/story harness/internal/model/timeline harness/sim " +
+			"harness/internal/support/terminal internal/gossip",
 		"golang.org/x/sync", false,
 	},
 	{
 		"harness/measure/internal/description",
-		"harness harness/history harness/internal/legend harness/measure harness/tasks/settings", "", false,
+		"harness harness/history harness/internal/tasks/legend harness/measure harness/tasks/settings", "", false,
 	},
 	{
 		"harness/measure/figures",
 		"gossipnode/protocol harness harness/backend/docker harness/backend/local harness/history " +
-			"harness/internal/legend harness/measure harness/scenario harness/sim harness/tasks/image " +
-			"harness/tasks/settings harness/tasks/terminal harness/watch/authors",
+			"harness/internal/tasks/legend harness/measure harness/scenario harness/sim harness/internal/backend/image " +
+			"harness/tasks/settings harness/internal/support/terminal harness/watch/authors",
 		"gonum.org/v1/plot", false,
 	},
 	{
 		"harness/measure/compare",
 		"gossipnode/protocol harness harness/choice harness/contestant harness/exam harness/history " +
-			"harness/internal/legend harness/internal/rerun harness/measure harness/measure/figures " +
+			"harness/internal/tasks/legend harness/internal/tasks/rerun harness/measure harness/measure/figures " +
 			"harness/measure/internal/description harness/scenario harness/tasks harness/tasks/settings " +
-			"harness/tasks/terminal harness/watch/replay internal/config",
+			"harness/internal/support/terminal harness/watch/replay internal/config",
 		"", false,
 	},
 	{
 		"harness/measure/advise",
 		"gossipnode/detector gossipnode/protocol harness harness/history harness/measure harness/sim " +
-			"harness/tasks/hint harness/tasks/settings harness/tasks/terminal",
+			"harness/internal/support/hint harness/tasks/settings harness/internal/support/terminal",
 		"", false,
 	},
 	{
 		"harness/measure/sweep",
-		"gossipnode/protocol harness harness/choice harness/exam harness/history harness/internal/legend harness/internal/syntax " +
-			"harness/internal/rerun harness/internal/targets harness/measure/internal/description " +
+		"gossipnode/protocol harness harness/choice harness/exam harness/history harness/internal/tasks/legend harness/internal/model/syntax " +
+			"harness/internal/tasks/rerun harness/internal/support/targets harness/measure/internal/description " +
 			"harness/measure harness/measure/figures harness/scenario harness/tasks harness/tasks/settings " +
-			"harness/tasks/terminal internal/config internal/plaintext",
+			"harness/internal/support/terminal internal/config internal/plaintext",
 		"", false,
 	},
 	{
 		"harness/peers/interop",
-		"gossipnode/protocol harness harness/backend/docker harness/internal/batch harness/internal/junit " +
-			"harness/internal/python harness/internal/python/original harness/internal/rerun harness/scenario " +
-			"harness/tasks harness/tasks/image harness/tasks/settings harness/tasks/terminal internal/gossip",
+		"gossipnode/protocol harness harness/backend/docker harness/internal/tasks/batch harness/internal/support/junit " +
+			"harness/internal/backend/python harness/internal/backend/python/original harness/internal/tasks/rerun harness/scenario " +
+			"harness/tasks harness/internal/backend/image harness/tasks/settings harness/internal/support/terminal internal/gossip",
 		"", false,
 	},
 	{"harness/peers/ourmembers", "gossipnode/member", "golang.org/x/sync", false},
 	{
 		"harness/faults/soak",
-		"harness harness/backend/local harness/scenario harness/tasks/terminal gossipnode/protocol internal/gossip internal/machine " +
+		"harness harness/backend/local harness/scenario harness/internal/support/terminal gossipnode/protocol internal/gossip internal/machine " +
 			"internal/wire internal/xmlrpc",
 		"github.com/prometheus/common github.com/prometheus/procfs", false,
 	},
 	{
 		"harness/upkeep/mutants",
-		"harness/tasks/settings harness/tasks/start harness/tasks/terminal harness/tasks/tools internal/needs", "", false,
+		"harness/tasks/settings harness/tasks/start harness/internal/support/terminal harness/internal/support/tools internal/needs", "", false,
 	},
 	{"harness/upkeep/mutants/seeds", "harness/faults harness/faults/chaos", "", false},
 	{"harness/accept/attacks", "", "", false},
 	{
 		"harness/measure/bench",
-		"harness harness/backend/child harness/peers/interop harness/backend/local harness/tasks harness/tasks/settings harness/tasks/terminal harness/measure/usage " +
+		"harness harness/backend/child harness/peers/interop harness/backend/local harness/tasks harness/tasks/settings harness/internal/support/terminal harness/internal/support/usage " +
 			"gossipnode/protocol internal/gossip internal/machine internal/wire internal/xmlrpc",
 		"github.com/kolo/xmlrpc", false,
 	},
@@ -413,15 +413,15 @@ var rooms = []room{
 		"harness/measure/scale",
 		"gossipnode/agent gossipnode/process gossipnode/protocol harness harness/backend/child " +
 			"harness/backend/kubernetes harness/backend/live harness/backend/local harness/history " +
-			"harness/measure harness/measure/figures harness/measure/usage harness/scenario harness/tasks/image " +
-			"harness/tasks/settings harness/tasks/terminal internal/gossip internal/xmlrpc",
+			"harness/measure harness/measure/figures harness/internal/support/usage harness/scenario harness/internal/backend/image " +
+			"harness/tasks/settings harness/internal/support/terminal internal/gossip internal/xmlrpc",
 		"github.com/alecthomas/kong golang.org/x/sync/errgroup", false,
 	},
-	{"harness/measure/usage", "harness", "github.com/prometheus/procfs golang.org/x/sys", false},
-	{"harness/tasks/image", "harness/tasks/hint harness/tasks/start harness/tasks/tools", "", false},
-	{"harness/upkeep/publish", "harness/tasks/settings harness/tasks/tools", "golang.org/x/mod", false},
-	{"harness/upkeep/release", "harness/tasks/settings harness/tasks/tools harness/upkeep/supply", "", false},
-	{"harness/upkeep/supply", "harness/tasks/tools", "", false},
+	{"harness/internal/support/usage", "harness", "github.com/prometheus/procfs golang.org/x/sys", false},
+	{"harness/internal/backend/image", "harness/internal/support/hint harness/tasks/start harness/internal/support/tools", "", false},
+	{"harness/upkeep/publish", "harness/tasks/settings harness/internal/support/tools", "golang.org/x/mod", false},
+	{"harness/upkeep/release", "harness/tasks/settings harness/internal/support/tools harness/upkeep/supply", "", false},
+	{"harness/upkeep/supply", "harness/internal/support/tools", "", false},
 	{"harness/accept/addprotocol", "", "", false},
 	{"harness/accept/archive", "", "", false},
 	{"harness/accept/byhand", "", "", false},
@@ -430,11 +430,11 @@ var rooms = []room{
 	{"harness/accept/browser", "", "", false},
 	{
 		"harness/upkeep/pictures",
-		"harness/sim harness/sim/shown harness/watch/lab gossipnode/protocol internal/viewer",
+		"harness/sim harness/sim/shown harness/internal/lab gossipnode/protocol internal/viewer",
 		"github.com/chromedp/chromedp", false,
 	},
 	{
-		"harness/watch/lab",
+		"harness/internal/lab",
 		"docs/tutorial harness harness/watch/authors harness/watch/replay harness/scenario harness/sim/steered gossipnode/protocol " +
 			"internal/guard internal/viewer",
 		"golang.org/x/sync", false,
@@ -443,27 +443,27 @@ var rooms = []room{
 		"harness/tasks",
 		"gossipnode/protocol harness harness/backend/authority harness/backend/local harness/backend/own " +
 			"harness/check harness/choice harness/exam harness/faults harness/faults/chaos harness/faults/small " +
-			"harness/grade harness/history harness/internal/batch harness/internal/junit harness/internal/legend " +
-			"harness/internal/python harness/internal/rerun harness/internal/syntax harness/measure " +
-			"harness/scenario harness/sim harness/tasks/hint harness/tasks/image harness/tasks/settings " +
-			"harness/tasks/start harness/tasks/terminal harness/tasks/tools harness/watch/authors harness/watch/lab " +
+			"harness/grade harness/history harness/internal/tasks/batch harness/internal/support/junit harness/internal/tasks/legend " +
+			"harness/internal/backend/python harness/internal/tasks/rerun harness/internal/model/syntax harness/measure " +
+			"harness/scenario harness/sim harness/internal/support/hint harness/internal/backend/image harness/tasks/settings " +
+			"harness/tasks/start harness/internal/support/terminal harness/internal/support/tools harness/watch/authors harness/internal/lab " +
 			"harness/watch/replay internal/plaintext",
 		"", false,
 	},
 	{
 		"harness/tasks/containers",
 		"harness harness/backend/docker harness/backend/kubernetes harness/backend/local harness/backend/own " +
-			"harness/backend/ssh harness/backend/swarm harness/internal/compose harness/internal/python/original " +
-			"harness/tasks/image harness/tasks/settings",
+			"harness/backend/ssh harness/backend/swarm harness/internal/backend/compose harness/internal/backend/python/original " +
+			"harness/internal/backend/image harness/tasks/settings",
 		"", false,
 	},
 	{
 		"harness/upkeep/targets",
 		"gossipnode/protocol harness harness/backend/docker harness/backend/local harness/backend/swarm " +
-			"harness/faults/soak harness/internal/batch harness/measure/bench harness/measure/figures " +
+			"harness/faults/soak harness/internal/tasks/batch harness/measure/bench harness/measure/figures " +
 			"harness/measure/scale harness/peers/interop harness/scenario harness/tasks harness/tasks/containers " +
-			"harness/tasks/hint harness/tasks/image harness/tasks/settings harness/tasks/start " +
-			"harness/tasks/terminal harness/tasks/tools harness/upkeep/mutants harness/upkeep/publish " +
+			"harness/internal/support/hint harness/internal/backend/image harness/tasks/settings harness/tasks/start " +
+			"harness/internal/support/terminal harness/internal/support/tools harness/upkeep/mutants harness/upkeep/publish " +
 			"harness/upkeep/release harness/upkeep/supply harness/watch/replay internal/needs",
 		"golang.org/x/sync", false,
 	},
@@ -472,8 +472,8 @@ var rooms = []room{
 	{
 		"harness/program",
 		"gossipnode/door gossipnode/program gossipnode/protocol harness harness/backend/local harness/choice " +
-			"harness/grade harness/internal/targets harness/measure/advise harness/measure/compare " +
-			"harness/measure/sweep harness/tasks harness/tasks/containers harness/tasks/hint harness/tasks/image " +
+			"harness/grade harness/internal/support/targets harness/measure/advise harness/measure/compare " +
+			"harness/measure/sweep harness/tasks harness/tasks/containers harness/internal/support/hint harness/internal/backend/image " +
 			"harness/tasks/settings internal/admission internal/config monitor/program nodes provider/program",
 		"github.com/alecthomas/kong", false,
 	},
@@ -599,8 +599,8 @@ func TestLightStart(t *testing.T) {
 	}{
 		{
 			"the magefile", "mage", ".",
-			"github.com/magefile/mage " + module + "/harness/tasks/start " + module + "/harness/internal/targets " +
-				module + "/harness/internal/junit",
+			"github.com/magefile/mage " + module + "/harness/tasks/start " + module + "/harness/internal/support/targets " +
+				module + "/harness/internal/support/junit",
 			"",
 		},
 		{

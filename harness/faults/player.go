@@ -10,8 +10,8 @@ import (
 
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/syntax"
-	"gossiprpc/harness/internal/timeline"
+	"gossiprpc/harness/internal/model/syntax"
+	"gossiprpc/harness/internal/model/timeline"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
 )

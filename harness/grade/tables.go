@@ -14,7 +14,7 @@ import (
 	"unicode"
 
 	"gossiprpc/harness/check"
-	"gossiprpc/harness/tasks/terminal"
+	"gossiprpc/harness/internal/support/terminal"
 )
 
 // Names of the tables in the folder of the results.

@@ -10,8 +10,8 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
-	"gossiprpc/harness/internal/story"
-	"gossiprpc/harness/internal/timeline"
+	"gossiprpc/harness/internal/model/story"
+	"gossiprpc/harness/internal/model/timeline"
 	"gossiprpc/internal/gossip"
 )
 

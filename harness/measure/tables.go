@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"gossiprpc/harness/history"
-	"gossiprpc/harness/tasks/terminal"
+	"gossiprpc/harness/internal/support/terminal"
 )
 
 // Number formats v for a CSV file: with six digits, and NaN and infinity as an empty text.

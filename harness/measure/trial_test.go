@@ -16,8 +16,8 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/local"
 	"gossiprpc/harness/history"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/sim"
-	"gossiprpc/harness/tasks/terminal"
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/needs"
 )

@@ -8,11 +8,11 @@ import (
 	"slices"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/backend/image"
 	detectors "gossiprpc/harness/measure/compare"
 	"gossiprpc/harness/measure/sweep"
 	"gossiprpc/harness/tasks"
 	"gossiprpc/harness/tasks/containers"
-	"gossiprpc/harness/tasks/image"
 	"gossiprpc/harness/tasks/settings"
 )
 

@@ -7,7 +7,7 @@ import (
 	"io/fs"
 	"os"
 
-	"gossiprpc/harness/tasks/hint"
+	"gossiprpc/harness/internal/support/hint"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/internal/admission"
 )

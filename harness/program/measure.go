@@ -5,7 +5,7 @@ import (
 	"io"
 	"strings"
 
-	"gossiprpc/harness/internal/targets"
+	"gossiprpc/harness/internal/support/targets"
 	"gossiprpc/harness/tasks/settings"
 )
 

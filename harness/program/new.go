@@ -10,7 +10,7 @@ import (
 
 	"gossiprpc/gossipnode/door"
 	"gossiprpc/harness/choice"
-	"gossiprpc/harness/tasks/hint"
+	"gossiprpc/harness/internal/support/hint"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/nodes"
 )

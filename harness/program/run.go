@@ -12,7 +12,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"gossiprpc/harness/backend/local"
-	"gossiprpc/harness/internal/targets"
+	"gossiprpc/harness/internal/support/targets"
 	"gossiprpc/harness/tasks"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/internal/config"

@@ -5,8 +5,8 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/syntax"
-	"gossiprpc/harness/internal/timeline"
+	"gossiprpc/harness/internal/model/syntax"
+	"gossiprpc/harness/internal/model/timeline"
 	"gossiprpc/monitor/testcase"
 )
 

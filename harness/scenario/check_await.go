@@ -6,7 +6,7 @@ import (
 	"regexp"
 	"strings"
 
-	"gossiprpc/harness/internal/timeline"
+	"gossiprpc/harness/internal/model/timeline"
 )
 
 func (c *checks) await(l line) error {

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/timeline"
+	"gossiprpc/harness/internal/model/timeline"
 )
 
 // converge waits until all verdicts are true and have stayed so for the time to hold.

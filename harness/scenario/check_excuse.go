@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"gossiprpc/harness/internal/timeline"
+	"gossiprpc/harness/internal/model/timeline"
 )
 
 // Excuse is a reason for which a running node may be declared failed. Each use is counted.

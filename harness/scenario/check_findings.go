@@ -8,7 +8,7 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/exam"
-	"gossiprpc/harness/internal/timeline"
+	"gossiprpc/harness/internal/model/timeline"
 )
 
 // findings collects what the checks have found, and derives the run's verdict from it.

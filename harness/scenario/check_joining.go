@@ -5,7 +5,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"gossiprpc/harness/internal/timeline"
+	"gossiprpc/harness/internal/model/timeline"
 )
 
 // joinChecker runs "await joined" and "await settled".

@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"time"
 
-	"gossiprpc/harness/internal/syntax"
-	"gossiprpc/harness/internal/timeline"
+	"gossiprpc/harness/internal/model/syntax"
+	"gossiprpc/harness/internal/model/timeline"
 )
 
 // limit is the duration after "within". The zero value means that the line has none.

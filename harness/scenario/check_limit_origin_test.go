@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/scripttest"
+	"gossiprpc/harness/internal/model/scripttest"
 	"gossiprpc/internal/needs"
 )
 

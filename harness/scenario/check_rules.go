@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/audit"
-	"gossiprpc/harness/internal/rules"
+	"gossiprpc/harness/internal/model/audit"
+	"gossiprpc/harness/internal/model/rules"
 	"gossiprpc/internal/plaintext"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"gossiprpc/harness/internal/timeline"
+	"gossiprpc/harness/internal/model/timeline"
 )
 
 // verdictChecker runs the lines that await or expect verdicts.

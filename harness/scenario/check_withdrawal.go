@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"gossiprpc/harness/internal/timeline"
+	"gossiprpc/harness/internal/model/timeline"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/monitor/testcase"
 )

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/syntax"
-	"gossiprpc/harness/internal/timeline"
+	"gossiprpc/harness/internal/model/syntax"
+	"gossiprpc/harness/internal/model/timeline"
 )
 
 // partition begins or ends a partition. The nodes that it cuts off count as down, so they may be declared failed.

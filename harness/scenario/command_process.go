@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/timeline"
+	"gossiprpc/harness/internal/model/timeline"
 )
 
 func (c *commands) kill(l line, a timeline.Action) error {

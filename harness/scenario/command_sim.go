@@ -6,8 +6,8 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
-	"gossiprpc/harness/internal/syntax"
-	"gossiprpc/harness/internal/timeline"
+	"gossiprpc/harness/internal/model/syntax"
+	"gossiprpc/harness/internal/model/timeline"
 	"gossiprpc/harness/sim"
 )
 

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/meanwhile"
-	"gossiprpc/harness/internal/timeline"
+	"gossiprpc/harness/internal/model/timeline"
+	"gossiprpc/harness/internal/support/pollhook"
 )
 
 // recordStart adds the cluster's start to the timeline. Then it applies the run's message loss, and assigns the nodes
@@ -84,7 +84,7 @@ func (c *commands) pollMeanwhile(names []string) context.Context {
 	if slices.Contains(names, harness.Monitor) { // it cannot be asked while it starts
 		return c.ctx
 	}
-	return meanwhile.Every(c.ctx, c.plan.pollInterval(), func() {
+	return pollhook.Every(c.ctx, c.plan.pollInterval(), func() {
 		_ = c.poller.poll() // it fails only if the run's context has ended, which the backend reports too
 	})
 }

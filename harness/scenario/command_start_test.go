@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/meanwhile"
+	"gossiprpc/harness/internal/support/pollhook"
 )
 
 // slowStarts is a backend on which a node needs 15 s to start, which is long enough to be declared dead.
@@ -24,7 +24,7 @@ type slowCluster struct{ *growingCluster }
 func (c slowCluster) boot(ctx context.Context) error {
 	for range 15 {
 		c.now = c.now.Add(time.Second)
-		if err := meanwhile.Do(ctx, func() error { <-time.After(time.Second); return nil }); err != nil {
+		if err := pollhook.Do(ctx, func() error { <-time.After(time.Second); return nil }); err != nil {
 			return err
 		}
 	}

@@ -19,7 +19,7 @@
 //
 // # The parts
 //
-// A run has one account of what happened: its timeline, from package harness/internal/timeline.
+// A run has one account of what happened: its timeline, from package harness/internal/model/timeline.
 //
 //	script ─▶ commands ─▶ cluster ─▶ poller
 //	             │ actions             │ observations
@@ -37,7 +37,7 @@
 //	check*     judge the timeline, with one checker each for verdicts, test cases, joining and so on
 //	report_*   write the progress, the log and the run's folder
 //
-// Package harness/internal/syntax has the table of all commands, and turns a line into an action.
+// Package harness/internal/model/syntax has the table of all commands, and turns a line into an action.
 // bounds.go calculates the default time limits. metrics.go feeds harness/history, which calculates the metrics.
 //
 // Three rules hold throughout:
@@ -56,7 +56,7 @@
 //  1. Scenario.Single in magefile.go builds the program gossiprpc, and runs "gossiprpc scenario single".
 //  2. Package harness/program reads the flags and variables, and calls tasks.PlayScript. That chooses the backend,
 //     and calls [Run] with scenarios/single.txt.
-//  3. Run passes each line to run.execute. The line "cluster" starts the backend: harness/internal/compose finds the
+//  3. Run passes each line to run.execute. The line "cluster" starts the backend: harness/internal/backend/compose finds the
 //     containers, and opens a bash in each by "docker exec". Package harness/backend/cluster starts the monitor, the
 //     provider and the nodes as jobs of these shells.
 //  4. "kill $LAST" (command_process.go), here node8, adds an action to the timeline, and has its shell send SIGKILL.

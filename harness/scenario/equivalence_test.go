@@ -11,7 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/scripttest"
+	"gossiprpc/harness/internal/model/scripttest"
 	"gossiprpc/internal/needs"
 )
 

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"gossiprpc/harness/history"
-	"gossiprpc/harness/internal/timeline"
+	"gossiprpc/harness/internal/model/timeline"
 	"gossiprpc/internal/gossip"
 )
 

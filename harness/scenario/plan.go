@@ -9,7 +9,7 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/choice"
-	"gossiprpc/harness/internal/syntax"
+	"gossiprpc/harness/internal/model/syntax"
 )
 
 // plan has the options, the script, and the cluster that they describe. It does not change after the cluster line.

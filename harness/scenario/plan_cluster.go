@@ -12,7 +12,7 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/choice"
-	"gossiprpc/harness/internal/syntax"
+	"gossiprpc/harness/internal/model/syntax"
 )
 
 // ClusterLine returns the arguments of a script's cluster line with their variables expanded, or nil if there is no

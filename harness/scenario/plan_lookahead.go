@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"gossiprpc/harness/internal/syntax"
+	"gossiprpc/harness/internal/model/syntax"
 )
 
 // facts returns the conditions that are known before a line runs.

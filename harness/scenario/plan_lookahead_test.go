@@ -3,7 +3,7 @@ package scenario
 import (
 	"testing"
 
-	"gossiprpc/harness/internal/syntax"
+	"gossiprpc/harness/internal/model/syntax"
 )
 
 func TestNetworkFaultsAreForeseen(t *testing.T) {

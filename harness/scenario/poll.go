@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/timeline"
+	"gossiprpc/harness/internal/model/timeline"
 )
 
 // poller lets time pass, asks the cluster meanwhile, and adds its observations to the timeline. Every wait of a run

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/timeline"
+	"gossiprpc/harness/internal/model/timeline"
 )
 
 // queryTimeout limits one query to the cluster.

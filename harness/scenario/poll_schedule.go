@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"gossiprpc/harness/internal/syntax"
-	"gossiprpc/harness/internal/timeline"
+	"gossiprpc/harness/internal/model/syntax"
+	"gossiprpc/harness/internal/model/timeline"
 )
 
 // pollSchedule decides what to poll besides the verdicts, and when to poll out of turn.

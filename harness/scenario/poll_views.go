@@ -10,7 +10,7 @@ import (
 
 	"gossiprpc/gossipnode/door/textbook"
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/timeline"
+	"gossiprpc/harness/internal/model/timeline"
 	"gossiprpc/internal/gossip"
 )
 

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"gossiprpc/harness/tasks/terminal"
+	"gossiprpc/harness/internal/support/terminal"
 )
 
 // Progress receives messages about a run. Times are measured from the cluster's start, on

@@ -13,8 +13,8 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/exam"
-	"gossiprpc/harness/internal/syntax"
-	"gossiprpc/harness/internal/timeline"
+	"gossiprpc/harness/internal/model/syntax"
+	"gossiprpc/harness/internal/model/timeline"
 	"gossiprpc/internal/plaintext"
 )
 

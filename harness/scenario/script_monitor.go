@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/syntax"
+	"gossiprpc/harness/internal/model/syntax"
 )
 
 // CheckMonitor returns an error for the first line that needs a monitor or a provider, if the cluster

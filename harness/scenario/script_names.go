@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/syntax"
-	"gossiprpc/harness/internal/timeline"
+	"gossiprpc/harness/internal/model/syntax"
+	"gossiprpc/harness/internal/model/timeline"
 	"gossiprpc/internal/gossip"
 )
 

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"gossiprpc/harness/internal/syntax"
+	"gossiprpc/harness/internal/model/syntax"
 )
 
 // ErrScript is wrapped by every error about a script that cannot be run as it is written.

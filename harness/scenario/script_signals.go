@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/syntax"
+	"gossiprpc/harness/internal/model/syntax"
 )
 
 // CheckSignals returns an error if a script would pause or interrupt a process, and the backend cannot do that.

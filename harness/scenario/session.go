@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/syntax"
+	"gossiprpc/harness/internal/model/syntax"
 )
 
 // Session is a running cluster that is controlled one command at a time. It records the commands

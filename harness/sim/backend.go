@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/meanwhile"
-	"gossiprpc/harness/internal/timeline"
+	"gossiprpc/harness/internal/model/timeline"
+	"gossiprpc/harness/internal/support/pollhook"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/monitor/core"
 )
@@ -106,7 +106,7 @@ func (c *worldCluster) settle(ctx context.Context, names []string) bool {
 		if err := c.pass(ctx, 10*time.Millisecond); err != nil {
 			return false
 		}
-		meanwhile.Passed(ctx, 10*time.Millisecond)
+		pollhook.Passed(ctx, 10*time.Millisecond)
 	}
 	return false
 }

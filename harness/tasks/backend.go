@@ -14,12 +14,12 @@ import (
 	"gossiprpc/harness/backend/local"
 	"gossiprpc/harness/backend/own"
 	"gossiprpc/harness/choice"
-	"gossiprpc/harness/internal/python"
+	"gossiprpc/harness/internal/backend/image"
+	"gossiprpc/harness/internal/backend/python"
+	"gossiprpc/harness/internal/support/terminal"
+	"gossiprpc/harness/internal/support/tools"
 	"gossiprpc/harness/sim"
-	"gossiprpc/harness/tasks/image"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/harness/tasks/terminal"
-	"gossiprpc/harness/tasks/tools"
 )
 
 // Engine runs clusters in containers and on other computers.

@@ -14,9 +14,9 @@ import (
 
 	"gossiprpc/harness/backend/own"
 	"gossiprpc/harness/check"
-	"gossiprpc/harness/tasks/hint"
+	"gossiprpc/harness/internal/support/hint"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 // CheckOptions say how to check a program and how to print the result.

@@ -10,9 +10,9 @@ import (
 	"strings"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/support/hint"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/tasks/hint"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 // Conclude prints the results of runs that the error err may have cut short. It returns an error unless all runs

@@ -7,10 +7,10 @@ import (
 	"io"
 	"slices"
 
-	"gossiprpc/harness/internal/syntax"
+	"gossiprpc/harness/internal/model/syntax"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 // PlayExtra runs all scripts except the three cases and the demo, with one protocol.

@@ -13,9 +13,9 @@ import (
 	"gossiprpc/harness/backend/own"
 	"gossiprpc/harness/check"
 	"gossiprpc/harness/grade"
-	"gossiprpc/harness/tasks/hint"
+	"gossiprpc/harness/internal/support/hint"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 // Class has the submissions of a class, and their limits.

@@ -10,9 +10,9 @@ import (
 	"strings"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/python"
-	"gossiprpc/harness/tasks/hint"
-	"gossiprpc/harness/tasks/terminal"
+	"gossiprpc/harness/internal/backend/python"
+	"gossiprpc/harness/internal/support/hint"
+	"gossiprpc/harness/internal/support/terminal"
 )
 
 // keptCluster is the cluster of a script that has ended, with the script's verdict. The protocol's rules are

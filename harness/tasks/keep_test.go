@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"gossiprpc/harness/backend/child"
-	"gossiprpc/harness/internal/python"
-	"gossiprpc/harness/tasks/hint"
+	"gossiprpc/harness/internal/backend/python"
+	"gossiprpc/harness/internal/support/hint"
 	"gossiprpc/internal/needs"
 )
 

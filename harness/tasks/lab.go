@@ -9,9 +9,9 @@ import (
 	"path/filepath"
 	"slices"
 
+	"gossiprpc/harness/internal/lab"
 	"gossiprpc/harness/sim"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/harness/watch/lab"
 )
 
 // LabExport writes a page that shows a run into the run's folder. The page is one file and

@@ -15,12 +15,12 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/lab"
+	"gossiprpc/harness/internal/support/hint"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/tasks/hint"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/tasks/start"
-	"gossiprpc/harness/tasks/terminal"
-	"gossiprpc/harness/watch/lab"
 )
 
 // Exit codes of the targets.

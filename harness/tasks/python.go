@@ -9,10 +9,10 @@ import (
 	"strconv"
 	"strings"
 
-	"gossiprpc/harness/internal/python"
+	"gossiprpc/harness/internal/backend/python"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 const pythonAllowances = `Python nodes change these limits and checks:

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"gossiprpc/harness/internal/python"
+	"gossiprpc/harness/internal/backend/python"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/internal/needs"

@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/batch"
-	"gossiprpc/harness/internal/junit"
-	"gossiprpc/harness/internal/rerun"
+	"gossiprpc/harness/internal/support/junit"
+	"gossiprpc/harness/internal/tasks/batch"
+	"gossiprpc/harness/internal/tasks/rerun"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks/settings"
 )

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 // printRules prints which rules of the protocol and the consensus each run has kept, broken or skipped.

@@ -14,11 +14,11 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/lab"
+	"gossiprpc/harness/internal/support/hint"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/tasks/hint"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/harness/tasks/terminal"
-	"gossiprpc/harness/watch/lab"
 	"gossiprpc/internal/plaintext"
 )
 

@@ -10,10 +10,10 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/exam"
-	"gossiprpc/harness/internal/batch"
+	"gossiprpc/harness/internal/support/terminal"
+	"gossiprpc/harness/internal/tasks/batch"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 // playEach runs the named built-in scripts with each protocol in of, several at a time, and reports the results.

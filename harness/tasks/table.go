@@ -7,10 +7,10 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
-	"gossiprpc/harness/internal/legend"
+	"gossiprpc/harness/internal/support/terminal"
+	"gossiprpc/harness/internal/tasks/legend"
 	"gossiprpc/harness/measure"
 	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/tasks/terminal"
 	"gossiprpc/harness/watch/authors"
 )
 

@@ -14,9 +14,9 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks/start"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 func TestOptions(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/story"
+	"gossiprpc/harness/internal/model/story"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/viewer"
 )

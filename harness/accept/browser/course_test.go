@@ -16,7 +16,7 @@ import (
 	"github.com/chromedp/chromedp/kb"
 
 	"gossiprpc/docs/tutorial"
-	"gossiprpc/harness/watch/lab"
+	"gossiprpc/harness/internal/lab"
 )
 
 // staged is true when the lesson's run can be played.

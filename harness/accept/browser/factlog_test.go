@@ -8,7 +8,7 @@ import (
 
 	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/timeline"
+	"gossiprpc/harness/internal/model/timeline"
 	"gossiprpc/harness/sim"
 )
 

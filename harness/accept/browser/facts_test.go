@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"gossiprpc/harness/internal/scripttest"
+	"gossiprpc/harness/internal/model/scripttest"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/needs"

@@ -8,9 +8,9 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"gossiprpc/harness/internal/lab"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
-	"gossiprpc/harness/watch/lab"
 )
 
 // runLab runs a lab in virtual time, and returns its page's address.

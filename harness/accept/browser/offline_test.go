@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"gossiprpc/harness/watch/lab"
+	"gossiprpc/harness/internal/lab"
 )
 
 // withoutAServer opens the site's offline page from its folder, as by a double click. It kills a node of a

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"gossiprpc/harness/internal/scripttest"
+	"gossiprpc/harness/internal/model/scripttest"
 	"gossiprpc/internal/needs"
 )
 

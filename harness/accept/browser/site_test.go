@@ -15,7 +15,7 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
-	"gossiprpc/harness/watch/lab"
+	"gossiprpc/harness/internal/lab"
 	"gossiprpc/internal/needs"
 )
 

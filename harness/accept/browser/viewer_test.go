@@ -21,10 +21,10 @@ import (
 	"github.com/chromedp/chromedp/kb"
 
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/internal/lab"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
 	"gossiprpc/harness/sim/shown"
-	"gossiprpc/harness/watch/lab"
 	"gossiprpc/internal/viewer"
 )
 

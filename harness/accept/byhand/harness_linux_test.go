@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"gossiprpc/harness/tasks/tools"
+	"gossiprpc/harness/internal/support/tools"
 	"gossiprpc/internal/needs"
 )
 

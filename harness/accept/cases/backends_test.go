@@ -10,7 +10,7 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/backend/local"
-	"gossiprpc/harness/internal/scripttest"
+	"gossiprpc/harness/internal/model/scripttest"
 	"gossiprpc/internal/needs"
 )
 

@@ -17,7 +17,7 @@ import (
 	"gossiprpc/harness/backend/own"
 	"gossiprpc/harness/backend/place"
 	"gossiprpc/harness/contestant"
-	"gossiprpc/harness/internal/meanwhile"
+	"gossiprpc/harness/internal/support/pollhook"
 	"gossiprpc/internal/xmlrpc"
 )
 
@@ -139,7 +139,7 @@ func (c *Cluster) admit(ctx context.Context, roles ...Role) error {
 		if err := c.launch(ctx, p); err != nil {
 			return err
 		}
-		if err := meanwhile.Do(ctx, func() error { return c.register(ctx, p) }); err != nil {
+		if err := pollhook.Do(ctx, func() error { return c.register(ctx, p) }); err != nil {
 			return err
 		}
 		if err := c.typeLines(); err != nil {
@@ -151,7 +151,7 @@ func (c *Cluster) admit(ctx context.Context, roles ...Role) error {
 
 // newSeats asks the ground for seats, which may take as long as creating containers.
 func (c *Cluster) newSeats(ctx context.Context, roles ...Role) (seats []Seat, err error) {
-	err = meanwhile.Do(ctx, func() (err error) {
+	err = pollhook.Do(ctx, func() (err error) {
 		seats, err = c.options.Ground.Seat(ctx, roles...)
 		return err
 	})

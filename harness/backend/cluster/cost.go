@@ -8,7 +8,7 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/place"
-	"gossiprpc/harness/measure/usage"
+	"gossiprpc/harness/internal/support/usage"
 )
 
 // Cost implements [harness.Metered]. The result has the traffic that the nodes have reported, unless the monitor has

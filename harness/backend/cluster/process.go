@@ -14,7 +14,7 @@ import (
 	"gossiprpc/harness/backend/live"
 	"gossiprpc/harness/backend/own"
 	"gossiprpc/harness/backend/place"
-	"gossiprpc/harness/internal/meanwhile"
+	"gossiprpc/harness/internal/support/pollhook"
 	"gossiprpc/internal/gossip"
 )
 
@@ -74,7 +74,7 @@ func (c *Cluster) launch(ctx context.Context, ps ...*process) error {
 		}
 	}
 	for _, p := range ps {
-		if err := meanwhile.Do(ctx, func() error { return c.awaitListening(ctx, p) }); err != nil {
+		if err := pollhook.Do(ctx, func() error { return c.awaitListening(ctx, p) }); err != nil {
 			return err
 		}
 	}
@@ -88,7 +88,7 @@ func (c *Cluster) spawn(ctx context.Context, p *process) error {
 	p.lives++
 	p.started = time.Now()
 	var started *place.Process
-	err := meanwhile.Do(ctx, func() (err error) {
+	err := pollhook.Do(ctx, func() (err error) {
 		started, err = p.Place.Start(ctx, c.command(p))
 		return err
 	})

@@ -20,7 +20,7 @@ import (
 	"gossiprpc/harness/backend/cluster"
 	"gossiprpc/harness/backend/live"
 	"gossiprpc/harness/backend/place"
-	"gossiprpc/harness/internal/dockerio"
+	"gossiprpc/harness/internal/backend/dockerio"
 )
 
 // makeNetwork creates a network and returns its ID. It replaces an empty network of the same name

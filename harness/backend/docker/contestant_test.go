@@ -15,7 +15,7 @@ import (
 	"gossiprpc/harness/backend/cluster"
 	"gossiprpc/harness/backend/live"
 	"gossiprpc/harness/contestant"
-	"gossiprpc/harness/tasks/tools"
+	"gossiprpc/harness/internal/support/tools"
 )
 
 const joins = "printf 'up %s\\n' $MEMBERS; read\n"

@@ -13,7 +13,7 @@ import (
 
 	"github.com/moby/moby/client"
 
-	"gossiprpc/harness/tasks/tools"
+	"gossiprpc/harness/internal/support/tools"
 )
 
 // newClient returns a client for the engine at host. It does not connect yet. If host is empty, it

@@ -11,7 +11,7 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/cluster"
-	"gossiprpc/harness/tasks/tools"
+	"gossiprpc/harness/internal/support/tools"
 )
 
 // probed is a cluster of three nodes, whose links a test probes from inside the containers.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/moby/moby/client"
 
-	"gossiprpc/harness/internal/dockerio"
+	"gossiprpc/harness/internal/backend/dockerio"
 )
 
 // Exec starts a command in a container. It returns the ID of the execution, and a connection to the

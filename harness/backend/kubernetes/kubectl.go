@@ -7,7 +7,7 @@ import (
 	"os/exec"
 	"slices"
 
-	"gossiprpc/harness/tasks/tools"
+	"gossiprpc/harness/internal/support/tools"
 )
 
 // kubectl runs the kubectl command for one namespace.

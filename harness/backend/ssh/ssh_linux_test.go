@@ -18,7 +18,7 @@ import (
 	"gossiprpc/harness/backend/child"
 	"gossiprpc/harness/backend/live"
 	"gossiprpc/harness/backend/local"
-	"gossiprpc/harness/tasks/tools"
+	"gossiprpc/harness/internal/support/tools"
 	"gossiprpc/internal/needs"
 	"gossiprpc/internal/recording"
 )

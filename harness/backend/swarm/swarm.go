@@ -25,7 +25,7 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/docker"
-	"gossiprpc/harness/tasks/tools"
+	"gossiprpc/harness/internal/support/tools"
 )
 
 // Reasons why a stack cannot be deployed, in addition to those in harness/backend/docker.

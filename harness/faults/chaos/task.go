@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"gossiprpc/harness/faults"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 // shrinkBudget is the maximum number of runs for shrinking one finding.

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"gossiprpc/harness/faults"
-	"gossiprpc/harness/tasks/hint"
-	"gossiprpc/harness/tasks/terminal"
+	"gossiprpc/harness/internal/support/hint"
+	"gossiprpc/harness/internal/support/terminal"
 )
 
 // Scope chooses which plans [Run] plays.

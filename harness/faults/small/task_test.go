@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"gossiprpc/harness/faults"
-	"gossiprpc/harness/tasks/terminal"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/internal/needs"
 )
 

@@ -9,8 +9,8 @@ import (
 
 	"go.uber.org/goleak"
 
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/tasks/terminal"
 	"gossiprpc/internal/xmlrpc"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/tasks/terminal"
+	"gossiprpc/harness/internal/support/terminal"
 )
 
 // Print prints the result of a soak for people.

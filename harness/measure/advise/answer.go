@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 // Answer prints how to run the cluster that the settings describe. It returns an error if no candidate fulfils

@@ -8,7 +8,7 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
-	"gossiprpc/harness/tasks/hint"
+	"gossiprpc/harness/internal/support/hint"
 )
 
 // program returns the name of this program, as the user must type it.

@@ -8,8 +8,8 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/history"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/measure"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 // search looks for the limits of the intervals, for one protocol and one rule of freshness.

@@ -8,10 +8,10 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/history"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/measure"
 	"gossiprpc/harness/sim"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 // FindLimits prints the smallest safe T_fail and the longest safe gossip interval of a protocol. If ctx ends early, it

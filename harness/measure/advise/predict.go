@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"gossiprpc/harness/history"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/measure"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 // prediction is what simulations say of a candidate.

@@ -10,9 +10,9 @@ import (
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/measure"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 // recommend returns the tested candidates, the best first. The rules of the protocols say which candidates are worth

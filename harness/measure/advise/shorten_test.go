@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
-	"gossiprpc/harness/tasks/terminal"
+	"gossiprpc/harness/internal/support/terminal"
 )
 
 // TestASlowLoserGetsAnotherTry gives the library intervals that miss the wish. With shorter ones it is the cheapest.

@@ -12,9 +12,9 @@ import (
 
 	"go.uber.org/goleak"
 
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/tasks"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/harness/tasks/terminal"
 	"gossiprpc/internal/needs"
 )
 

@@ -13,7 +13,7 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/local"
-	"gossiprpc/harness/measure/usage"
+	"gossiprpc/harness/internal/support/usage"
 	"gossiprpc/harness/peers/interop"
 )
 

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"gossiprpc/harness/backend/child"
-	"gossiprpc/harness/measure/usage"
+	"gossiprpc/harness/internal/support/usage"
 	"gossiprpc/internal/xmlrpc"
 )
 

@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/tasks"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 // mostAllocations is how many allocations it may take to read one entry of a digest.

@@ -16,9 +16,9 @@ import (
 	"testing"
 
 	"gossiprpc/harness/history"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/measure"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/harness/tasks/terminal"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/needs"
 )

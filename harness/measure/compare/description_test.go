@@ -11,9 +11,9 @@ import (
 	"testing"
 
 	"gossiprpc/harness/history"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/measure"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 // TestInterrupted presses Ctrl-C in the fourth run of the second contestant.

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"gossiprpc/harness/history"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/measure"
-	"gossiprpc/harness/tasks/terminal"
 	"gossiprpc/internal/gossip"
 )
 

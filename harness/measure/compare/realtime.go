@@ -13,13 +13,13 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
-	"gossiprpc/harness/internal/rerun"
+	"gossiprpc/harness/internal/support/terminal"
+	"gossiprpc/harness/internal/tasks/rerun"
 	"gossiprpc/harness/measure"
 	"gossiprpc/harness/measure/internal/description"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 // Real time passes slowly, so runs in real time are fewer and shorter by default.

@@ -15,7 +15,7 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/exam"
 	"gossiprpc/harness/history"
-	"gossiprpc/harness/internal/rerun"
+	"gossiprpc/harness/internal/tasks/rerun"
 	"gossiprpc/harness/measure"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/watch/replay"

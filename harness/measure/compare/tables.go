@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"gossiprpc/harness/history"
-	"gossiprpc/harness/internal/legend"
+	"gossiprpc/harness/internal/support/terminal"
+	"gossiprpc/harness/internal/tasks/legend"
 	"gossiprpc/harness/measure"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 // entry has the runs of a contestant under one condition, for one kind of judge.

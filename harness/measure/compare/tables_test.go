@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"gossiprpc/harness/history"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/measure"
 	"gossiprpc/harness/sim"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 // TestAMemberThatNeverTookPart cuts a member off after the nodes have joined, as if its server had ended.

@@ -10,10 +10,10 @@ import (
 
 	"gossiprpc/harness/exam"
 	"gossiprpc/harness/history"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/measure"
 	"gossiprpc/harness/tasks"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 // mostNodes is the largest cluster that can be simulated in reasonable time.

@@ -9,7 +9,7 @@ import (
 	"strconv"
 
 	"gossiprpc/harness/history"
-	"gossiprpc/harness/internal/rerun"
+	"gossiprpc/harness/internal/tasks/rerun"
 	"gossiprpc/harness/measure"
 	"gossiprpc/harness/measure/internal/description"
 	"gossiprpc/harness/tasks/settings"

@@ -8,9 +8,9 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/history"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/measure"
 	"gossiprpc/harness/sim"
-	"gossiprpc/harness/tasks/terminal"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/needs"
 )

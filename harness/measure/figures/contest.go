@@ -9,7 +9,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"gossiprpc/harness/history"
-	"gossiprpc/harness/internal/legend"
+	"gossiprpc/harness/internal/tasks/legend"
 	"gossiprpc/harness/measure"
 )
 

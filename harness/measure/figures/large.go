@@ -15,8 +15,8 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/history"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/measure"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 // mostWarmRounds is how many rounds a large cluster may take to settle. With more rounds a run

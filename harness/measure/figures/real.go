@@ -15,10 +15,10 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/measure"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 // RealOptions are the settings of [Real].

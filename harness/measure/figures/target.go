@@ -11,10 +11,10 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/backend/docker"
 	"gossiprpc/harness/backend/local"
+	"gossiprpc/harness/internal/backend/image"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/tasks/image"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 // MakeAll is the target figures: it makes all figures.

@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"gossiprpc/harness/history"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/measure"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 // Make measures everything, writes tables and plots into the options' folder, and

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/harness/tasks/terminal"
 	"gossiprpc/internal/needs"
 )
 

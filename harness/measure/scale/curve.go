@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/measure"
 	"gossiprpc/harness/measure/figures"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 // sizes splits a list such as "1000" or "8,32,128". It sorts the sizes, and removes duplicates.

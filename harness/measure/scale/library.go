@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"gossiprpc/harness/backend/local"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 // librarySizes are the numbers of members that Library compares.

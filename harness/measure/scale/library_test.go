@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"gossiprpc/harness/history"
-	"gossiprpc/harness/tasks/terminal"
+	"gossiprpc/harness/internal/support/terminal"
 )
 
 // TestBeside checks that all results are printed, that memberlist may not be faster at any size, and that

@@ -18,8 +18,8 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
+	"gossiprpc/harness/internal/support/usage"
 	"gossiprpc/harness/measure"
-	"gossiprpc/harness/measure/usage"
 	"gossiprpc/internal/gossip"
 )
 

@@ -14,7 +14,7 @@ import (
 	"gossiprpc/harness/backend/child"
 	"gossiprpc/harness/backend/kubernetes"
 	"gossiprpc/harness/backend/local"
-	"gossiprpc/harness/measure/usage"
+	"gossiprpc/harness/internal/support/usage"
 )
 
 // site is the place where a cluster runs. It has the monitor and the provider.

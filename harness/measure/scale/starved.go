@@ -5,7 +5,7 @@ import (
 	"runtime"
 	"time"
 
-	"gossiprpc/harness/measure/usage"
+	"gossiprpc/harness/internal/support/usage"
 )
 
 // mostBusy is the share of the machine that may be in use during a step that fails. The nodes have a low priority, so

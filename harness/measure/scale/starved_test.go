@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 func TestStarvedRunIsUnknown(t *testing.T) {

@@ -13,10 +13,10 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/backend/kubernetes"
 	"gossiprpc/harness/backend/local"
-	"gossiprpc/harness/measure/usage"
-	"gossiprpc/harness/tasks/image"
+	"gossiprpc/harness/internal/backend/image"
+	"gossiprpc/harness/internal/support/terminal"
+	"gossiprpc/harness/internal/support/usage"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 // Limits of a run, and what it needs while the nodes join. The needs are estimates from runs of 128

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"gossiprpc/harness/internal/syntax"
-	"gossiprpc/harness/internal/targets"
+	"gossiprpc/harness/internal/model/syntax"
+	"gossiprpc/harness/internal/support/targets"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/internal/config"
 )

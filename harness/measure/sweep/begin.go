@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/syntax"
+	"gossiprpc/harness/internal/model/syntax"
 	"gossiprpc/harness/measure"
 	"gossiprpc/harness/scenario"
 )

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"gossiprpc/harness/history"
-	"gossiprpc/harness/internal/legend"
+	"gossiprpc/harness/internal/tasks/legend"
 	"gossiprpc/harness/measure"
 	"gossiprpc/harness/measure/figures"
 	"gossiprpc/harness/measure/internal/description"

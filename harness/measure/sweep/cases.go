@@ -14,7 +14,7 @@ import (
 	"strings"
 
 	"gossiprpc/gossipnode/protocol"
-	"gossiprpc/harness/internal/syntax"
+	"gossiprpc/harness/internal/model/syntax"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks"
 	"gossiprpc/harness/tasks/settings"

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 // victimsBySeed measures a script with two protocols. It returns for each row the victims that the monitor reported.

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 func input(flags string) settings.Input { return settings.From(strings.Fields(flags)) }

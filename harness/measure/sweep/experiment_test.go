@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 // runShipped measures a built-in script in a new working directory, and returns what it has printed.

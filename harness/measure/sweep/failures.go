@@ -4,9 +4,9 @@ import (
 	"fmt"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/rerun"
+	"gossiprpc/harness/internal/support/terminal"
+	"gossiprpc/harness/internal/tasks/rerun"
 	"gossiprpc/harness/tasks"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 // printFailures prints why runs have not passed: the first few with the command that repeats them, and then the first

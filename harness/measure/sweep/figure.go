@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
-	"gossiprpc/harness/internal/legend"
+	"gossiprpc/harness/internal/tasks/legend"
 	"gossiprpc/harness/measure"
 	"gossiprpc/harness/measure/figures"
 	"gossiprpc/harness/measure/internal/description"

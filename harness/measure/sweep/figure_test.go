@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"gossiprpc/harness/history"
-	"gossiprpc/harness/internal/legend"
+	"gossiprpc/harness/internal/tasks/legend"
 	"gossiprpc/harness/measure"
 	"gossiprpc/harness/measure/internal/description"
 	"gossiprpc/harness/tasks"

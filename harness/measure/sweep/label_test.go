@@ -11,9 +11,9 @@ import (
 	"testing"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/sim"
 	"gossiprpc/harness/tasks"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 // column returns the cells of a column in a CSV file.

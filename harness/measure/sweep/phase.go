@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"gossiprpc/harness/internal/syntax"
+	"gossiprpc/harness/internal/model/syntax"
 )
 
 // phaseRemark warns if the script acts on a node at about the same point of the protocol's cycle in all runs.

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/rerun"
+	"gossiprpc/harness/internal/tasks/rerun"
 	"gossiprpc/harness/scenario"
 )
 

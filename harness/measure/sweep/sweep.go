@@ -17,11 +17,11 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/choice"
 	"gossiprpc/harness/exam"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/measure"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/harness/tasks/terminal"
 	"gossiprpc/internal/plaintext"
 )
 

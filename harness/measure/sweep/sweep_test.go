@@ -13,8 +13,8 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/tasks"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 // run measures a script in a new working directory, and returns what it has printed.

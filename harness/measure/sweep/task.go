@@ -11,13 +11,13 @@ import (
 	"strings"
 
 	"gossiprpc/harness/history"
-	"gossiprpc/harness/internal/legend"
-	"gossiprpc/harness/internal/rerun"
-	"gossiprpc/harness/internal/targets"
+	"gossiprpc/harness/internal/support/targets"
+	"gossiprpc/harness/internal/support/terminal"
+	"gossiprpc/harness/internal/tasks/legend"
+	"gossiprpc/harness/internal/tasks/rerun"
 	"gossiprpc/harness/measure"
 	"gossiprpc/harness/measure/internal/description"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 // Run measures a script, which is a file or comes with the program. The name "all" stands for the three test cases.

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/python"
+	"gossiprpc/harness/internal/backend/python"
 )
 
 // Backend starts mixed clusters of processes on loopback. It is safe for concurrent use.

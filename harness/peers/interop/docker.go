@@ -5,8 +5,8 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/docker"
-	"gossiprpc/harness/internal/python"
-	"gossiprpc/harness/internal/python/original"
+	"gossiprpc/harness/internal/backend/python"
+	"gossiprpc/harness/internal/backend/python/original"
 )
 
 // Docker starts mixed clusters in containers. The Python processes run in an image whose working

@@ -13,8 +13,8 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/docker"
+	"gossiprpc/harness/internal/backend/image"
 	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/tasks/image"
 	"gossiprpc/internal/needs"
 )
 
@@ -78,7 +78,7 @@ func TestMixedInContainers(t *testing.T) {
 	}
 	const name = "gossip-test-python"
 	build := exec.CommandContext(t.Context(), "docker", "build", "--force-rm", "-t", name, "-f", "-",
-		"../../internal/python/standins")
+		"../../internal/backend/python/standins")
 	build.Stdin = strings.NewReader(fmt.Sprintf(standInImage, base))
 	if said, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, said)

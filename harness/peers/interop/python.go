@@ -3,10 +3,10 @@
 // this project works together with the original.
 //
 // [Run] takes a [Mix], which says which processes are Python programs, and a protocol. It returns a
-// [Report] and leaves a run's folder. Package harness/internal/python starts the clusters.
+// [Report] and leaves a run's folder. Package harness/internal/backend/python starts the clusters.
 package interop
 
-import "gossiprpc/harness/internal/python"
+import "gossiprpc/harness/internal/backend/python"
 
 // ErrNoPython is wrapped by the error if there is no python3 to run the programs with.
 var ErrNoPython = python.ErrMissing

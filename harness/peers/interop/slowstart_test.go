@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/python"
+	"gossiprpc/harness/internal/backend/python"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/internal/needs"
 )

@@ -9,12 +9,12 @@ import (
 	"strings"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/batch"
-	"gossiprpc/harness/internal/junit"
-	"gossiprpc/harness/internal/rerun"
+	"gossiprpc/harness/internal/support/junit"
+	"gossiprpc/harness/internal/support/terminal"
+	"gossiprpc/harness/internal/tasks/batch"
+	"gossiprpc/harness/internal/tasks/rerun"
 	"gossiprpc/harness/tasks"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 // conclude prints the results and writes junit.xml. stopped is the error that has cut the runs short, or nil. The

@@ -9,11 +9,11 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/batch"
+	"gossiprpc/harness/internal/backend/image"
+	"gossiprpc/harness/internal/support/terminal"
+	"gossiprpc/harness/internal/tasks/batch"
 	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/tasks/image"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 // Peers is an image that contains the original's programs. With "local", the Python programs of this repository run

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"gossiprpc/harness/internal/story"
+	"gossiprpc/harness/internal/model/story"
 	"gossiprpc/harness/sim"
 	"gossiprpc/harness/watch"
 	"gossiprpc/internal/gossip"

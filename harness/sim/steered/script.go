@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/story"
+	"gossiprpc/harness/internal/model/story"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
 	"gossiprpc/harness/sim/shown"

@@ -20,9 +20,9 @@ import (
 	"gossiprpc/harness/backend/own"
 	"gossiprpc/harness/backend/ssh"
 	"gossiprpc/harness/backend/swarm"
-	"gossiprpc/harness/internal/compose"
-	"gossiprpc/harness/internal/python/original"
-	"gossiprpc/harness/tasks/image"
+	"gossiprpc/harness/internal/backend/compose"
+	"gossiprpc/harness/internal/backend/image"
+	"gossiprpc/harness/internal/backend/python/original"
 	"gossiprpc/harness/tasks/settings"
 )
 

@@ -13,7 +13,7 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/own"
 	"gossiprpc/harness/choice"
-	"gossiprpc/harness/internal/targets"
+	"gossiprpc/harness/internal/support/targets"
 	"gossiprpc/harness/sim"
 )
 

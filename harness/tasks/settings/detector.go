@@ -13,7 +13,7 @@ import (
 	"gossiprpc/harness/backend/own"
 	"gossiprpc/harness/choice"
 	"gossiprpc/harness/contestant"
-	"gossiprpc/harness/internal/targets"
+	"gossiprpc/harness/internal/support/targets"
 	"gossiprpc/internal/config"
 )
 

@@ -16,9 +16,9 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/choice"
 	"gossiprpc/harness/contestant"
-	"gossiprpc/harness/internal/targets"
+	"gossiprpc/harness/internal/support/targets"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/sim"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 // Flags returns a kong struct with the flags of a target. They keep their values as text, for [Input.WithFlags].

@@ -8,7 +8,7 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/own"
 	"gossiprpc/harness/choice"
-	"gossiprpc/harness/internal/python"
+	"gossiprpc/harness/internal/backend/python"
 )
 
 // planPython applies PYTHON_NODES. It returns an error if the plan needs anything that the original cannot do.

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"gossiprpc/harness/choice"
-	"gossiprpc/harness/internal/targets"
-	"gossiprpc/harness/tasks/hint"
+	"gossiprpc/harness/internal/support/hint"
+	"gossiprpc/harness/internal/support/targets"
 	"gossiprpc/internal/config"
 )
 

@@ -6,7 +6,7 @@
 //
 // A setting is a field of [Values], and has the same meaning and range everywhere. Wrong values are refused with
 // exit code 2. A variable that only resembles a setting gets a note, because it may belong to another program. The
-// flags and defaults of each target are in harness/internal/targets.
+// flags and defaults of each target are in harness/internal/support/targets.
 package settings
 
 import (
@@ -19,10 +19,10 @@ import (
 	"slices"
 	"strings"
 
-	"gossiprpc/harness/internal/syntax"
-	"gossiprpc/harness/internal/targets"
+	"gossiprpc/harness/internal/model/syntax"
+	"gossiprpc/harness/internal/support/hint"
+	"gossiprpc/harness/internal/support/targets"
 	"gossiprpc/harness/scenario"
-	"gossiprpc/harness/tasks/hint"
 )
 
 // WrongUse is an error for which mage exits with code 2.

@@ -13,9 +13,9 @@ import (
 
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
-	"gossiprpc/harness/internal/targets"
+	"gossiprpc/harness/internal/support/targets"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/tasks/start"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 func TestDefaults(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"gossiprpc/harness/internal/targets"
+	"gossiprpc/harness/internal/support/targets"
 )
 
 // target is a command of gossiprpc or a mage target.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"gossiprpc/harness/internal/targets"
+	"gossiprpc/harness/internal/support/targets"
 )
 
 // planWithNotes returns the plan for some variables and flags, and the notes that it prints.

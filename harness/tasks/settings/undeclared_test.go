@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"gossiprpc/harness/internal/targets"
+	"gossiprpc/harness/internal/support/targets"
 )
 
 // samples has a valid value for each setting that has no default and does not take any text.

@@ -10,7 +10,7 @@ import (
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/choice"
-	"gossiprpc/harness/internal/targets"
+	"gossiprpc/harness/internal/support/targets"
 )
 
 // Reasons maps the variables of settings to the reasons why they have no effect.

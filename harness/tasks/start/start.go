@@ -25,12 +25,12 @@ import (
 	"syscall"
 	"time"
 
-	"gossiprpc/harness/internal/targets"
+	"gossiprpc/harness/internal/support/targets"
 )
 
 // Mage is the variable that this package sets for the programs that it starts, to the ID of mage's
-// process. Their messages then suggest mage targets (see harness/tasks/hint).
-const Mage = "GOSSIPRPC_MAGE"
+// process. Their messages then suggest mage targets (see harness/internal/support/hint).
+const Mage = targets.Mage
 
 // lifeline is the file descriptor of a pipe from mage, which closes when mage's process ends.
 const lifeline = 3

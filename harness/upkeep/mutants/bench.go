@@ -16,8 +16,8 @@ import (
 	"strings"
 	"time"
 
+	"gossiprpc/harness/internal/support/tools"
 	"gossiprpc/harness/tasks/start"
-	"gossiprpc/harness/tasks/tools"
 	"gossiprpc/internal/needs"
 )
 

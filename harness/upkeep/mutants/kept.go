@@ -8,7 +8,7 @@ import (
 	"io"
 	"time"
 
-	"gossiprpc/harness/tasks/terminal"
+	"gossiprpc/harness/internal/support/terminal"
 )
 
 // ErrUnnoticed is wrapped by the error of a run in which a mutant has survived.

@@ -10,8 +10,8 @@ import (
 	"strconv"
 	"time"
 
+	"gossiprpc/harness/internal/support/tools"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/harness/tasks/tools"
 )
 
 // testLimit is the timeout for the tests of one package. The slowest take some seconds, and a

@@ -20,9 +20,9 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/internal/lab"
 	"gossiprpc/harness/sim"
 	"gossiprpc/harness/sim/shown"
-	"gossiprpc/harness/watch/lab"
 	"gossiprpc/internal/viewer"
 )
 

@@ -17,8 +17,8 @@ import (
 
 	"golang.org/x/mod/module"
 
+	"gossiprpc/harness/internal/support/tools"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/harness/tasks/tools"
 )
 
 // Branch is the name of the branch that [Module] writes.

@@ -20,8 +20,8 @@ import (
 	"strings"
 	"time"
 
+	"gossiprpc/harness/internal/support/tools"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/harness/tasks/tools"
 	"gossiprpc/harness/upkeep/supply"
 )
 

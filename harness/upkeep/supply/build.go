@@ -8,7 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"gossiprpc/harness/tasks/tools"
+	"gossiprpc/harness/internal/support/tools"
 )
 
 // ErrDiffers is wrapped if two builds of the same source differ.

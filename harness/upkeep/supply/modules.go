@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"gossiprpc/harness/tasks/tools"
+	"gossiprpc/harness/internal/support/tools"
 )
 
 // Module is a module that code of this repository is compiled with.

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"gossiprpc/harness/backend/local"
-	"gossiprpc/harness/tasks/tools"
+	"gossiprpc/harness/internal/support/tools"
 )
 
 // build compiles all packages for each operating system that the project supports. It keeps

@@ -15,10 +15,10 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/harness/tasks/terminal"
 	"gossiprpc/harness/upkeep/mutants"
 	"gossiprpc/harness/watch/replay"
 	"gossiprpc/internal/needs"

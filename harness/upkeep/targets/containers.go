@@ -8,12 +8,12 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/backend/docker"
-	"gossiprpc/harness/internal/batch"
+	"gossiprpc/harness/internal/backend/image"
+	"gossiprpc/harness/internal/support/terminal"
+	"gossiprpc/harness/internal/tasks/batch"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks"
-	"gossiprpc/harness/tasks/image"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 // virtualOnly are scripts that test:all runs only in virtual time, because they take long.

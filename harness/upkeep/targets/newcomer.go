@@ -10,7 +10,7 @@ import (
 	"runtime"
 
 	"gossiprpc/harness/backend/docker"
-	"gossiprpc/harness/tasks/tools"
+	"gossiprpc/harness/internal/support/tools"
 )
 
 // asNewcomer runs README's test command on a copy of the source, as an ordinary user who has only Go. All other checks

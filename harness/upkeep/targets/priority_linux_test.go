@@ -4,7 +4,7 @@ import (
 	"strconv"
 	"testing"
 
-	"gossiprpc/harness/tasks/tools"
+	"gossiprpc/harness/internal/support/tools"
 	"gossiprpc/internal/needs"
 )
 

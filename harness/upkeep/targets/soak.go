@@ -11,11 +11,11 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/faults/soak"
+	"gossiprpc/harness/internal/support/hint"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks"
-	"gossiprpc/harness/tasks/hint"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 // soakInTests is the duration of the soak test in test:all.

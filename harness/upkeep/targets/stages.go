@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/tasks"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 // inCI reports whether a machine runs the checks that has all tools. A missing tool is then a failure.

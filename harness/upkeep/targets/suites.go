@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"gossiprpc/harness/tasks/tools"
+	"gossiprpc/harness/internal/support/tools"
 )
 
 // lessGC lets compiler and simulations collect garbage less often, which saves a fifth of their time.
@@ -24,7 +24,7 @@ const chromedp = "github.com/chromedp/chromedp"
 var simulating = strings.Fields(`docs/tutorial gossipnode/protocol harness harness/accept/calibration harness/exam
 	harness/accept/cases harness/faults harness/faults/chaos harness/faults/small harness/measure/advise
 	harness/measure/figures harness/sim harness/sim/claims harness/sim/truth harness/upkeep/mutants
-	harness/accept/mistakes harness/internal/audit`)
+	harness/accept/mistakes harness/internal/model/audit`)
 
 // suites has each package of the module in one part.
 type suites struct {

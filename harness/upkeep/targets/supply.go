@@ -10,8 +10,8 @@ import (
 	"path/filepath"
 	"strings"
 
+	"gossiprpc/harness/internal/backend/image"
 	"gossiprpc/harness/tasks"
-	"gossiprpc/harness/tasks/image"
 	"gossiprpc/harness/upkeep/supply"
 )
 

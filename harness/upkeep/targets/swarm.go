@@ -11,9 +11,9 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/swarm"
+	"gossiprpc/harness/internal/backend/image"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks"
-	"gossiprpc/harness/tasks/image"
 	"gossiprpc/harness/tasks/settings"
 )
 

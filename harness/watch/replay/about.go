@@ -12,7 +12,7 @@ import (
 
 	"gossiprpc/gossipnode/process"
 	"gossiprpc/gossipnode/protocol"
-	"gossiprpc/harness/internal/story"
+	"gossiprpc/harness/internal/model/story"
 	"gossiprpc/harness/watch"
 	"gossiprpc/internal/recording"
 	"gossiprpc/internal/viewer"

@@ -14,7 +14,7 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/history"
-	"gossiprpc/harness/internal/story"
+	"gossiprpc/harness/internal/model/story"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/recording"
 	"gossiprpc/internal/viewer"

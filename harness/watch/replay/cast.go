@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"gossiprpc/harness/internal/story"
+	"gossiprpc/harness/internal/model/story"
 	"gossiprpc/internal/viewer"
 )
 

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
-	"gossiprpc/harness/internal/story"
+	"gossiprpc/harness/internal/model/story"
 	"gossiprpc/harness/watch"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"

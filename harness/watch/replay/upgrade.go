@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
-	"gossiprpc/harness/internal/story"
+	"gossiprpc/harness/internal/model/story"
 	"gossiprpc/internal/viewer"
 	"gossiprpc/monitor/feed"
 )

@@ -7,7 +7,7 @@ import (
 	"unicode/utf8"
 
 	"gossiprpc/harness/history"
-	"gossiprpc/harness/internal/legend"
+	"gossiprpc/harness/internal/tasks/legend"
 )
 
 // aboutGaps says which points leave out runs, because these have no value for a metric.

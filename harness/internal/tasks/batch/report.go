@@ -1,0 +1,42 @@
+package batch
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/internal/support/junit"
+)
+
+// JUnitOutcome returns the outcome that CI shows for a verdict.
+func JUnitOutcome(v harness.Verdict) junit.Outcome {
+	switch v {
+	case harness.Pass:
+		return junit.Pass
+	case harness.Fail:
+		return junit.Fail
+	case harness.Ran: // it has checked nothing
+		return junit.Skipped
+	}
+	return junit.Unknown
+}
+
+// WriteJUnit replaces junit.xml in the folder of the runs. stopped is the error that has cut the batch short, or nil.
+// It becomes a case of its own, so that a partial report does not look like a pass.
+func WriteJUnit(runs, suite string, cases []junit.Case, stopped error) error {
+	if stopped != nil {
+		cases = append(cases, junit.Case{
+			Class: suite, Name: "the remaining runs", Outcome: junit.Unknown, Reason: stopped.Error(),
+		})
+	}
+	var text bytes.Buffer
+	if err := junit.Write(&text, suite, cases); err != nil {
+		return err
+	}
+	if err := os.WriteFile(filepath.Join(runs, junit.File), text.Bytes(), 0o644); err != nil {
+		return fmt.Errorf("write the report for CI: %w", err)
+	}
+	return nil
+}

@@ -1,0 +1,66 @@
+// Package rerun writes the command line that repeats a run.
+package rerun
+
+import (
+	"maps"
+	"os"
+	"slices"
+	"strings"
+
+	"gossiprpc/harness/internal/support/hint"
+	"gossiprpc/harness/tasks/settings"
+	"gossiprpc/harness/tasks/start"
+)
+
+// Settings has the values of settings by the names of their variables.
+type Settings map[string]string
+
+// Given returns the settings that the user has set and that matter to a single run: those among the target's flags,
+// and the named ones.
+func Given(v settings.Values, more ...string) Settings {
+	s := effective(v, func(name string) bool { return v.Given(name) && name != "TOGETHER" })
+	for _, name := range more {
+		if v.Given(name) {
+			_, s[name], _ = strings.Cut(v.Typed(name), "=")
+		}
+	}
+	return s
+}
+
+// effective returns those settings of a plan that have an effect, and for which keep returns true.
+func effective(v settings.Values, keep func(name string) bool) Settings {
+	s := Settings{}
+	for _, flag := range v.Effective() {
+		name, value, _ := strings.Cut(strings.TrimPrefix(flag, "--"), "=")
+		if name = strings.ToUpper(strings.ReplaceAll(name, "-", "_")); keep(name) {
+			s[name] = value
+		}
+	}
+	return s
+}
+
+// Mage returns the command line of a mage target, with the settings as variables.
+func (s Settings) Mage(target string) string {
+	var words []string
+	for _, name := range slices.Sorted(maps.Keys(s)) {
+		words = append(words, name+"="+hint.Path(s[name]))
+	}
+	return strings.Join(append(words, "go tool mage", target), " ")
+}
+
+// Command returns the command line of this program, with the settings as flags. If mage has started the program, it
+// returns that of the target.
+func (s Settings) Command(arguments, target string) string {
+	if os.Getenv(start.Mage) != "" {
+		return s.Mage(target)
+	}
+	return s.withFlags(arguments)
+}
+
+func (s Settings) withFlags(arguments string) string {
+	words := []string{hint.Path(os.Args[0]), arguments}
+	for _, name := range slices.Sorted(maps.Keys(s)) {
+		words = append(words, "--"+strings.ToLower(strings.ReplaceAll(name, "_", "-"))+"="+hint.Path(s[name]))
+	}
+	return strings.Join(words, " ")
+}
