@@ -283,7 +283,7 @@ func TestFiles(t *testing.T) {
 	}
 }
 
-func TestFill(t *testing.T) {
+func TestTablesAreFilledFromMeasurements(t *testing.T) {
 	m, err := readMeasurements(fstest.MapFS{"a.csv": {Data: []byte(
 		"contestant,condition,runs,verdict_s_mean,verdict_s_ci95,verdict_s_above,partial\n" +
 			"x,crash,3,4.44,0.26,,false\nx,loss,3,1234.5,1,,false\n" +

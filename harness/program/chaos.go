@@ -7,9 +7,9 @@ import (
 )
 
 type chaos struct {
-	Hunt   planned   `cmd:"" default:"withargs" help:"Simulate random faults, to find bugs in a detector."`
-	Small  planned   `cmd:"" help:"Simulate every short sequence of faults on 1 to 4 nodes."`
-	Replay chaosPlan `cmd:"" help:"Repeat a failure that chaos has saved."`
+	Hunt   settingsOnly `cmd:"" default:"withargs" help:"Simulate random faults, to find bugs in a detector."`
+	Small  settingsOnly `cmd:"" help:"Simulate every short sequence of faults on 1 to 4 nodes."`
+	Replay chaosPlan    `cmd:"" help:"Repeat a failure that chaos has saved."`
 }
 
 // Help returns the text that --help adds.

@@ -54,22 +54,22 @@ type commands struct {
 	AsFlag     kong.VersionFlag `name:"version" help:"Print the version."`
 }
 
-// planned is a command that has only settings.
-type planned struct {
+// settingsOnly is a command that has only settings.
+type settingsOnly struct {
 	Settings any `embed:""`
 	target   string
 	do       settings.Command
 }
 
 // Run runs the command with its plan.
-func (p planned) Run(ctx context.Context, out io.Writer) error {
+func (p settingsOnly) Run(ctx context.Context, out io.Writer) error {
 	return given(p.Settings).Run(ctx, out, p.target, p.do)
 }
 
 // newCommands returns the commands. Each has the settings of a mage target as flags.
 func newCommands() *commands {
 	of := settings.Flags
-	plan := func(target string, do settings.Command) planned { return planned{of(target), target, do} }
+	plan := func(target string, do settings.Command) settingsOnly { return settingsOnly{of(target), target, do} }
 	return &commands{
 		Demo:     demo{Settings: of("demo")},
 		Lab:      labPage{plan("lab", tasks.ServeLab)},

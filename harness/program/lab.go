@@ -1,6 +1,6 @@
 package program
 
-type labPage struct{ planned }
+type labPage struct{ settingsOnly }
 
 // Help returns the text that --help adds.
 func (labPage) Help() string {

@@ -124,20 +124,6 @@ func (p *poller) pollOutput() {
 	}
 }
 
-// pollResults returns the test cases that have ended.
-func (p *poller) pollResults() ([]CaseResult, error) {
-	asked := p.cluster.Now()
-	text, records, err := p.cluster.Results(p.ctx)
-	if err != nil {
-		return nil, err
-	}
-	cases, err := parseResults(text, records, p.names)
-	if err == nil {
-		p.timeline.Count(p.since(asked), timeline.Results, len(cases))
-	}
-	return cases, err
-}
-
 // pollMenu returns all that the menu has printed.
 func (p *poller) pollMenu() (string, error) {
 	asked := p.cluster.Now()

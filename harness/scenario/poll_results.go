@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"gossiprpc/harness/internal/model/timeline"
 	"gossiprpc/monitor/testcase"
 )
 
@@ -28,6 +29,20 @@ var originals = map[int]struct{ title, label string }{
 	1: {"Test Case for Single Node failure", "consensus: "},
 	2: {"Test Case for Simultaneous Failure", "consensus"},
 	3: {"Test Case for Dead Node becomes Alive", "consensus"},
+}
+
+// pollResults returns the test cases that have ended.
+func (p *poller) pollResults() ([]CaseResult, error) {
+	asked := p.cluster.Now()
+	text, records, err := p.cluster.Results(p.ctx)
+	if err != nil {
+		return nil, err
+	}
+	cases, err := parseResults(text, records, p.names)
+	if err == nil {
+		p.timeline.Count(p.since(asked), timeline.Results, len(cases))
+	}
+	return cases, err
 }
 
 // parseResults returns the test cases in results.txt and results.jsonl, which must agree.

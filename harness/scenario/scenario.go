@@ -5,8 +5,10 @@ import (
 	"context"
 	"embed"
 	"errors"
+	"io/fs"
 	"math/rand/v2"
 	"os"
+	"path"
 	"path/filepath"
 	"strings"
 	"time"
@@ -22,6 +24,17 @@ import (
 //
 //go:embed scenarios/*.txt
 var Scenarios embed.FS
+
+// Shipped returns the names and the texts of the scripts that the project ships.
+func Shipped() (names, texts []string, err error) {
+	files, err := fs.Glob(Scenarios, "scenarios/*.txt")
+	for _, file := range files {
+		text, e := Scenarios.ReadFile(file)
+		err = errors.Join(err, e)
+		names, texts = append(names, strings.TrimSuffix(path.Base(file), ".txt")), append(texts, string(text))
+	}
+	return names, texts, err
+}
 
 // Run runs the script text. file is its name in messages. Run returns an error if the
 // options are invalid, if the script cannot be run ([ErrScript]), or if the run's folder

@@ -5,9 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"math/rand/v2"
-	"path"
 	"strings"
 	"time"
 
@@ -164,15 +162,4 @@ func (s *Session) Close() error {
 	o.Verdict, o.Reasons = s.verdict, s.reasons
 	err := errors.Join(r.log.folder.keep("script.txt", []byte(s.Script())), r.close())
 	return errors.Join(err, r.log.folder.finish(o, r.log.progress))
-}
-
-// Shipped returns the names and the texts of the scripts that the project ships.
-func Shipped() (names, texts []string, err error) {
-	files, err := fs.Glob(Scenarios, "scenarios/*.txt")
-	for _, file := range files {
-		text, e := Scenarios.ReadFile(file)
-		err = errors.Join(err, e)
-		names, texts = append(names, strings.TrimSuffix(path.Base(file), ".txt")), append(texts, string(text))
-	}
-	return names, texts, err
 }

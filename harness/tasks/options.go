@@ -35,7 +35,7 @@ type exitError struct {
 	error
 }
 
-// ExitStatus returns the exit code. Mage calls it.
+// ExitStatus returns the exit code. The program ends with it.
 func (e exitError) ExitStatus() int { return e.code }
 
 func (e exitError) Unwrap() error { return e.error }

@@ -12,7 +12,7 @@ func (g *Gate) Listen(l net.Listener) net.Listener {
 	if g == nil || g.keys == nil {
 		return g.listen(l, func(c net.Conn) net.Conn { return &unsecured{Conn: c, gate: g} })
 	}
-	return g.listen(l, func(c net.Conn) net.Conn { return newSecured(c, g.openCall) })
+	return g.listen(l, func(c net.Conn) net.Conn { return newLazyConn(c, g.openCall) })
 }
 
 // ListenPage is like Listen for browsers, which have no certificates. It uses TLS only if the cluster
@@ -21,7 +21,7 @@ func (g *Gate) ListenPage(l net.Listener) net.Listener {
 	if !g.keyed() {
 		return g.ListenPlain(l)
 	}
-	return g.listen(l, func(c net.Conn) net.Conn { return newSecured(c, g.openPage) })
+	return g.listen(l, func(c net.Conn) net.Conn { return newLazyConn(c, g.openPage) })
 }
 
 // ListenPlain is like Listen without TLS, for metrics scrapers and health probes.

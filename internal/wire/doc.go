@@ -30,7 +30,7 @@ const (
 	getMetaValues = "getMetaValues" // extension between members of the library: see meta.go
 	changeMeta    = "changeMeta"    // extension between members of the library: see meta.go
 	receiveProbe  = "receiveProbe"  // extension between nodes that run SWIM: see probe.go
-	receiveOpaque = "receiveOpaque" // extension between nodes that run a detector of package door: see opaque.go
+	receiveOpaque = "receiveOpaque" // extension between nodes that run a detector of package door: see plugin_message.go
 
 	setMapping          = "setMapping" // monitor: register; provider: join
 	getMapping          = "getMapping"

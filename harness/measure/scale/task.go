@@ -41,7 +41,7 @@ type inDoubt struct{}
 func (inDoubt) Error() string { return "unknown" }
 func (inDoubt) Unwrap() error { return ErrFailed }
 
-// ExitStatus returns the exit code. Mage calls it.
+// ExitStatus returns the exit code. The program ends with it.
 func (inDoubt) ExitStatus() int { return 2 }
 
 // connections returns how many connections the monitor and the provider accept. All nodes have the

@@ -33,7 +33,7 @@ func (w WrongUse) Error() string { return w.Err.Error() }
 // Unwrap returns the cause.
 func (w WrongUse) Unwrap() error { return w.Err }
 
-// ExitStatus returns the exit code. Mage calls it.
+// ExitStatus returns the exit code. The program ends with it.
 func (WrongUse) ExitStatus() int { return 2 }
 
 // Wrongf returns a [WrongUse] with a formatted message.

@@ -107,7 +107,7 @@ func TestTablesFit(t *testing.T) {
 	})
 }
 
-func TestFill(t *testing.T) {
+func TestLinesWrapAtTheWidth(t *testing.T) {
 	for _, c := range []struct {
 		line            string
 		columns, indent int

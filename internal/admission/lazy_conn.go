@@ -19,15 +19,15 @@ const handshakeRecord = 0x16
 const notTLS = "HTTP/1.1 400 Bad Request (the caller " + usesPlain + ")\r\n" +
 	"Content-Type: text/plain\r\nConnection: close\r\n\r\nthis port speaks TLS"
 
-// secured is a connection that is opened, by TLS or in plain, when it is first used. The handshake
+// lazyConn is a connection that is opened, by TLS or in plain, when it is first used. The handshake
 // then runs under the reader's deadline, and a slow caller does not block the listener.
-type secured struct {
+type lazyConn struct {
 	net.Conn
 	opened func() (net.Conn, error)
 }
 
-func newSecured(c net.Conn, open func(c net.Conn, speaksTLS bool) (net.Conn, error)) *secured {
-	return &secured{c, sync.OnceValues(func() (net.Conn, error) {
+func newLazyConn(c net.Conn, open func(c net.Conn, speaksTLS bool) (net.Conn, error)) *lazyConn {
+	return &lazyConn{c, sync.OnceValues(func() (net.Conn, error) {
 		var first [1]byte
 		if _, err := io.ReadFull(c, first[:]); err != nil {
 			return nil, err
@@ -36,7 +36,7 @@ func newSecured(c net.Conn, open func(c net.Conn, speaksTLS bool) (net.Conn, err
 	})}
 }
 
-func (c *secured) Read(b []byte) (int, error) {
+func (c *lazyConn) Read(b []byte) (int, error) {
 	conn, err := c.opened()
 	if err != nil {
 		return 0, err
@@ -44,7 +44,7 @@ func (c *secured) Read(b []byte) (int, error) {
 	return conn.Read(b)
 }
 
-func (c *secured) Write(b []byte) (int, error) {
+func (c *lazyConn) Write(b []byte) (int, error) {
 	conn, err := c.opened()
 	if err != nil {
 		return 0, err
@@ -53,7 +53,7 @@ func (c *secured) Write(b []byte) (int, error) {
 }
 
 // PeerCertificate returns the caller's certificate, or nil if it has none or the handshake failed.
-func (c *secured) PeerCertificate() *x509.Certificate {
+func (c *lazyConn) PeerCertificate() *x509.Certificate {
 	conn, err := c.opened()
 	secure, ok := conn.(*tls.Conn)
 	if err != nil || !ok {
