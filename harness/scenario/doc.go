@@ -54,9 +54,12 @@
 // This is what "BACKEND=compose go tool mage scenario:single rr 8" does:
 //
 //  1. Scenario.Single in magefile.go builds the program gossiprpc, and runs "gossiprpc scenario single".
-//  2. Package harness/program reads the flags and variables, and calls tasks.PlayScript. That chooses the backend,
-//     and calls [Run] with scenarios/single.txt.
-//  3. Run passes each line to run.execute. The line "cluster" starts the backend: harness/internal/backend/compose finds the
+//  2. Package harness/program reads the flags and variables, and has harness/tasks/settings check and combine
+//     them. tasks.PlayScript turns the settings into [Options] with a backend, and calls [Run] with
+//     scenarios/single.txt.
+//  3. Run checks the script, and writes a copy in which "kill" has another name, because testscript has its own kill.
+//     Testscript runs that copy (script_engine.go): it evaluates conditions and variables, and calls run.execute for
+//     each of our commands. The line "cluster" starts the backend: harness/internal/backend/compose finds the
 //     containers, and opens a bash in each by "docker exec". Package harness/backend/cluster starts the monitor, the
 //     provider and the nodes as jobs of these shells.
 //  4. "kill $LAST" (command_process.go), here node8, adds an action to the timeline, and has its shell send SIGKILL.
@@ -65,7 +68,8 @@
 //     compares its text with the format of the Python program that this project ports.
 //  7. The "expect" lines check the block's numbers. Meanwhile check_excuse.go has checked at each poll that no running
 //     node is declared failed without an [Excuse].
-//  8. Run ends the processes, and writes verdict.json. Package harness/tasks prints the table of results.
+//  8. Run ends the processes. For the line "expect rules", check_rules.go then compares their flight records with the
+//     definition of the protocol. Run writes verdict.json, and package harness/tasks prints the table of results.
 //
 // # Terms
 //
