@@ -44,7 +44,7 @@ func (c *caseChecker) await(l limit, then *bounds) error {
 	a, err := c.awaitRow(row, next)
 	switch {
 	case err == nil:
-		c.accept(got, row, a.Observation)
+		c.accept(got, row, a)
 		bound = c.results[len(c.results)-1].Bound
 	case !a.Happened():
 		err = c.withMenu(err, next.what)
@@ -93,16 +93,18 @@ func resultWritten(t *timeline.Timeline, n int) timeline.Observation {
 }
 
 // accept adds the harness's own measurements to a new result, and records it.
-func (c *caseChecker) accept(got CaseResult, row *Awaited, written timeline.Observation) {
+func (c *caseChecker) accept(got CaseResult, row *Awaited, written arrival) {
 	t, n := c.timeline, len(c.results)+1
 	c.then = c.bounds.ofCase(n)
 	past := c.then.timeline
 	start := cmp.Or(past.CaseStart(n), past.LastCase(), past.First()) // the web UI can start a case too
 	cause := past.CauseOfCase(start, got.Victims, got.Case == int(testcase.Revival))
-	c.row, c.arrival, c.strictest = row, arrival{written, originOf(cause)}, syntax.MaxSpan
+	c.row, c.arrival, c.strictest = row, arrival{written.Observation, originOf(cause)}, syntax.MaxSpan
 	var kept bool
-	if got.Measured, kept = c.arrival.within(row.Within); kept { // otherwise the row counts from a later command
+	if got.Measured, kept = c.arrival.within(row.Within); kept {
 		row.Took, row.From, c.strictest = got.Measured, "", row.Within
+	} else { // the row counts from a later command
+		row.From = written.from.name
 	}
 	got.Act, got.Bound = cause.Command, c.then.current()
 	if len(cause.Nodes) > 0 {

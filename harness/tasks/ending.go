@@ -1,12 +1,14 @@
 package tasks
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 
 	"gossiprpc/harness"
@@ -177,8 +179,8 @@ func earlyEntries(o scenario.Outcome) (texts []string) {
 		}
 		c := results[0]
 		if results = results[1:]; beganEarly(a, c) {
-			texts = append(texts, fmt.Sprintf("the time %s counts from %q, as its limit does; results.txt says %.1f s, "+
-				"because the case was started earlier", seconds(a.Took), c.Act, c.Printed))
+			texts = append(texts, fmt.Sprintf("the time %s counts from %s, as its limit does; results.txt says %.1f s, "+
+				"because the case was started earlier", seconds(a.Took), cmp.Or(a.From, strconv.Quote(c.Act)), c.Printed))
 		}
 	}
 	return texts

@@ -70,8 +70,9 @@ func TestReadAtAGlance(t *testing.T) {
 func TestActOnAnotherNode(t *testing.T) {
 	inNewFolder(t)
 	out, err := simulated(t, "slow")
-	if want := `node8 failed \([\d.]+ s after \w+ node3\)(?s:.*)\nslow +a result +[\d.]+ s `; err != nil ||
-		!regexp.MustCompile(want).MatchString(out) {
+	want := `node8 failed \([\d.]+ s after \w+ node3\)(?s:.*)\nslow +node8 failed within 2 s of(?s:.*)` +
+		`counts from "\w+ node3"`
+	if err != nil || !regexp.MustCompile(want).MatchString(out) {
 		t.Errorf("%v, want %s in\n%s", err, want, out)
 	}
 }
