@@ -2,6 +2,7 @@ package promises
 
 import (
 	"os"
+	"os/exec"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -72,6 +73,8 @@ var (
 	// pages and of the backends run such commands.
 	elsewhere = regexp.MustCompile(`\b[A-Z]{2,}\b|[$'"*]|--help|--backend (docker|kubernetes|local|ssh|swarm)|` +
 		`\b(corosync|erlang|memberlist|mine|redis)\b| \./|--mix`)
+	// failing matches the manual's example of a run that does not pass.
+	failing = regexp.MustCompile(`^measure .*swim .*seed[ =]11\b`)
 	// large matches the settings that make a command take long.
 	large = regexp.MustCompile(`--(nodes|repeat|calm|seeds)[ =]\S+`)
 )
@@ -134,7 +137,14 @@ func everyCommand(t *testing.T, gossiprpc string) {
 			if strings.HasPrefix(command, "advise") && !strings.HasSuffix(command, "--help") {
 				needs.Minutes(t) // harness/program tests advise in CI
 			}
-			output(t, gossiprpc, strings.Fields(command)...)
+			if !failing.MatchString(command) {
+				output(t, gossiprpc, strings.Fields(command)...)
+				return
+			}
+			run := exec.CommandContext(t.Context(), gossiprpc, strings.Fields(command)...)
+			if out, err := run.CombinedOutput(); run.ProcessState.ExitCode() != 1 {
+				t.Errorf("%v, want the exit code 1\n%s", err, out)
+			}
 		})
 	}
 }
