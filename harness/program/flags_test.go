@@ -193,7 +193,8 @@ func TestVariablesWithoutFlags(t *testing.T) {
 			base := try(t, args...)
 			var set []string
 			for flag, values := range others {
-				if !slices.Contains(all[l.command], flag) && !slices.Contains(notAtOnce, flag) {
+				readByScripts := l.command == "lab" && flag == "begin"
+				if !slices.Contains(all[l.command], flag) && !slices.Contains(notAtOnce, flag) && !readByScripts {
 					variable := strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))
 					value, _, _ := strings.Cut(values, "|")
 					t.Setenv(variable, value)
