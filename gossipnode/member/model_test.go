@@ -41,6 +41,20 @@ func TestModelBriefly(t *testing.T) {
 	}
 }
 
+// The last member's calls to its lost seeds stay unanswered, which must not prolong its probation. Whether they are
+// pending at the wrong moment is a matter of chance, so the plan runs several times.
+func TestTheLastMemberIsReady(t *testing.T) {
+	needs.Seconds(t)
+	p := plan{Members: 5, Seeds: []int{0, 1}, Links: "a third", RoundTrip: 315, Steps: []step{
+		{"leave and return", 5, 3, 7300}, {"cut", 2, 8, 30}, {"lose most", 1, 1, 12000}, {"leave", 21, 12, 0},
+	}}
+	for range 10 {
+		if problems := p.play(t); len(problems) > 0 {
+			t.Fatal(strings.Join(problems, "\n"))
+		}
+	}
+}
+
 // plan is one case of the model.
 type plan struct {
 	Members   int

@@ -87,7 +87,7 @@ func (n *quiet) reviewProbation() {
 			last.omittedAt = 0
 			n.lastCalls[a] = last
 		}
-	case n.probation != nil && !n.congested():
+	case n.probation != nil && (n.Known() == 0 || !n.congested()): // a node without peers has nobody to ask
 		n.continueProbation()
 	}
 	n.reviewedAt = n.clock
