@@ -23,7 +23,7 @@ import (
 // nginx location, and a text in nginx's log which shows that the calls have met them. All cases also have the header
 // with the cluster's name, TCP probes, and an nginx that answers for a crashed member.
 var nginxCases = map[string]struct{ directives, logged string }{
-	"another Host and no keep-alive": {"", "TELL 204"},
+	"another Host and no keep-alive": {"", "TELL 200"},
 	"the same Host":                  {"proxy_http_version 1.1; proxy_set_header Host $http_host;", "POST 200 gzip"},
 	"refuses gzip":                   {"if ($http_content_encoding) { return 415; }", "POST 415 gzip"},
 	"hangs up on gzip":               {"if ($http_content_encoding) { return 444; }", "POST 444 gzip"},

@@ -158,7 +158,8 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		refuse(w, &httpStatusError{http.StatusNotImplemented, fmt.Sprintf("Unsupported method (%.40q)", r.Method)})
 		return
 	}
-	if path := r.URL.EscapedPath(); !short && path != "/" && path != "/RPC2" || r.URL.RawQuery != "" {
+	path, query := r.URL.EscapedPath(), r.URL.RawQuery
+	if !short && path != "/" && path != "/RPC2" || query != "" && (!short || query != fullQuery) {
 		refuse(w, &httpStatusError{http.StatusNotFound, "No such page"})
 		return
 	}

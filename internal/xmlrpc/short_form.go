@@ -16,6 +16,10 @@ import (
 // in its ordinary answers to that method. A browser sends such a request only with Origin, which is refused.
 const shortVerb = "TELL"
 
+// fullQuery is the query of a short call that wants even the answer nil as a document, with the offer. A proxy can make
+// up a 204, also for a dead server. So a client sends this query until it has seen that short calls reach the server.
+const fullQuery = "full"
+
 // maxShort limits the path of a short call in bytes.
 const maxShort = 1 << 10
 
@@ -33,6 +37,22 @@ func offersShort(h http.Header) bool {
 	return false
 }
 
+// noteShort remembers what an answer shows about the short form. The offer is kept for longer than the trust in a 204,
+// so that one short call can renew both.
+func (c *Client) noteShort(out outgoingCall, answer *http.Response) {
+	form, now := unsupportedFeature{out.to, shortVerb}, time.Now()
+	offered := offersShort(answer.Header)
+	if offered {
+		c.offers.set(form, now.Add(2*lacksFor))
+	}
+	// An earlier release answers the query with 404. Only a proxy sends the header Server, and it may answer for the
+	// server after a crash.
+	reached := offered || answer.StatusCode == http.StatusNotFound
+	if out.full && reached && answer.Header.Get("Server") == "" {
+		c.trusted.add(form, now)
+	}
+}
+
 // serveShort answers a short call of an admitted caller.
 func (s *Server) serveShort(w http.ResponseWriter, r *http.Request) {
 	path := r.URL.EscapedPath() // the request target may also have a scheme and a host
@@ -46,6 +66,9 @@ func (s *Server) serveShort(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case err != nil:
 		send(w, AppendFault(nil, AsFault(err)), false)
+	case r.URL.RawQuery == fullQuery:
+		offerShort(w.Header())
+		fallthrough
 	case v.Kind != Nil:
 		send(w, AppendAnswer(nil, v), false)
 	default:
@@ -56,8 +79,9 @@ func (s *Server) serveShort(w http.ResponseWriter, r *http.Request) {
 // CallShort is like Call. A client with [ClientOptions.Brief] uses the short form if the server has offered it.
 func (c *Client) CallShort(ctx context.Context, hostport, method, text string) (answer Value, err error) {
 	out := outgoingCall{to: hostport, method: method, document: AppendCall(nil, method, StringValue(text))}
-	if c.options.Brief && c.offers.has(unsupportedFeature{hostport, shortVerb}, time.Now()) {
+	if form, now := (unsupportedFeature{hostport, shortVerb}), time.Now(); c.options.Brief && c.offers.has(form, now) {
 		out.path = "/" + strings.ReplaceAll(url.QueryEscape(text), "%3A", ":")
+		out.full = !c.trusted.has(form, now)
 	}
 	err = c.post(ctx, out, min(maxNil, c.options.MaxBody), func(r *Reader) { answer = r.answer() })
 	return answer, err

@@ -92,6 +92,8 @@ func TestShortFormIsGuarded(t *testing.T) {
 		{"/nil", "", "Accept", http.StatusNoContent, ""},
 		{"http://a:1/nil", "", "Accept", http.StatusNoContent, ""},
 		{"http://a:1/b:1+%2B", "", "Accept", http.StatusOK, ">b:1 +<"},
+		{"/nil?full", "", "Accept", http.StatusOK, "<nil/>"},
+		{"/nil?other", "", "Accept", http.StatusNotFound, "No such page"},
 		{"/nil", "", "Origin", http.StatusForbidden, "web pages"},
 		{"/nil", "", ClusterHeader, http.StatusOK, "a stranger"},
 		{"/nil", "x", "Accept", http.StatusBadRequest, "no body"},
@@ -137,7 +139,7 @@ func TestShortFormHeaders(t *testing.T) {
 func savingClient(t *testing.T) *Client {
 	t.Helper()
 	o := DefaultClientOptions()
-	o.Brief, o.Packed = true, "echo"
+	o.Brief, o.Packed, o.Cluster = true, "echo", "ours"
 	client, err := NewClient(o)
 	if err != nil {
 		t.Fatal(err)
@@ -182,28 +184,96 @@ func TestShortFormBehindAProxy(t *testing.T) {
 	}
 }
 
-// A proxy may answer all paths but /RPC2 itself, also while its server is dead.
+// A proxy may make up answers to short calls, but a call succeeds only if it has reached the server.
 func TestAProxyCannotAnswerForItsServer(t *testing.T) {
-	for _, status := range []int{http.StatusOK, http.StatusAccepted, http.StatusNoContent, http.StatusFound} {
-		var calls atomic.Int32
-		h := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			switch w.Header().Set("Server", "proxy"); {
-			case r.Method != http.MethodPost:
-				w.WriteHeader(status)
-			case calls.Add(1) == 1:
-				offerShort(w.Header())
-				send(w, nilAnswer, false)
-			default:
-				w.WriteHeader(http.StatusBadGateway)
-			}
-		}))
-		defer h.Close()
-		client := savingClient(t)
-		for i := range 3 {
-			if _, err := client.CallShort(t.Context(), h.Listener.Addr().String(), "echo", "nil"); (err == nil) != (i == 0) {
-				t.Errorf("status %d, call %d: %v; the server answers only call 0", status, i, err)
+	for _, proxy := range []struct {
+		name   string // its header Server
+		always bool   // it also answers for a server that runs
+	}{{"", true}, {"proxy", true}, {"proxy", false}} {
+		for _, status := range []int{http.StatusOK, http.StatusAccepted, http.StatusNoContent, http.StatusFound} {
+			for diesAt := 1; diesAt < 5; diesAt++ {
+				var dead, reached atomic.Bool
+				server := shortServer(t, "echo")
+				h := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+					if proxy.name != "" {
+						w.Header().Set("Server", proxy.name)
+					}
+					switch {
+					case r.Method != http.MethodPost && (proxy.always || dead.Load()):
+						w.WriteHeader(status)
+					case dead.Load():
+						w.WriteHeader(http.StatusBadGateway)
+					default:
+						reached.Store(true)
+						server.ServeHTTP(w, r)
+					}
+				}))
+				client := savingClient(t)
+				for i := range diesAt + 2 {
+					dead.Store(i >= diesAt)
+					_, err := client.CallShort(t.Context(), h.Listener.Addr().String(), "echo", "nil")
+					if got := reached.Swap(false); (err == nil) != got || got == dead.Load() {
+						t.Errorf("%+v, status %d, death at call %d: call %d: %v; reached the server: %v", proxy, status, diesAt, i, err, got)
+					}
+				}
+				h.Close()
 			}
 		}
+	}
+}
+
+// Only the first short call costs a whole document, unless a proxy is known to be in between.
+func TestShortCallsGetShortAnswers(t *testing.T) {
+	for proxy, want := range map[string][]string{
+		"":      {"POST /RPC2", "TELL /nil?full", "TELL /nil", "TELL /nil"},
+		"nginx": {"POST /RPC2", "TELL /nil?full", "TELL /nil?full", "TELL /nil?full"},
+	} {
+		requests, server := make(chan string, 2*len(want)), shortServer(t, "echo")
+		h := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if proxy != "" {
+				w.Header().Set("Server", proxy)
+			}
+			requests <- r.Method + " " + r.RequestURI
+			server.ServeHTTP(w, r)
+		}))
+		client := savingClient(t)
+		for i := range want {
+			if _, err := client.CallShort(t.Context(), h.Listener.Addr().String(), "echo", "nil"); err != nil {
+				t.Fatal(err)
+			}
+			if got := <-requests; got != want[i] {
+				t.Errorf("proxy %q: request %d is %q, want %q", proxy, i, got, want[i])
+			}
+		}
+		h.Close()
+	}
+}
+
+// An earlier release refuses all queries. It still gets short calls.
+func TestShortCallsToAnEarlierRelease(t *testing.T) {
+	requests, server := make(chan string, 8), shortServer(t, "echo")
+	h := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if requests <- r.Method + " " + r.RequestURI; r.URL.RawQuery != "" {
+			http.NotFound(w, r)
+			return
+		}
+		server.ServeHTTP(w, r)
+	}))
+	defer h.Close()
+	client := savingClient(t)
+	form := unsupportedFeature{h.Listener.Addr().String(), shortVerb}
+	for range 4 {
+		if _, err := client.CallShort(t.Context(), form.hostport, "echo", "nil"); err != nil {
+			t.Fatal(err)
+		}
+		client.lacks.set(form, time.Time{}) // as if the time had passed
+	}
+	var got []string
+	for range len(requests) {
+		got = append(got, <-requests)
+	}
+	if want := []string{"POST /RPC2", "TELL /nil?full", "POST /RPC2", "TELL /nil", "TELL /nil"}; !slices.Equal(got, want) {
+		t.Errorf("the requests are %q, want %q", got, want)
 	}
 }
 

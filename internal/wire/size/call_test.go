@@ -87,8 +87,10 @@ func TestOfCall(t *testing.T) {
 	}
 	defer brief.Close()
 	summary := machine.Message{From: from, Message: gossip.Summary{Mark: 0xfedcba98}}
-	if _, err := wire.Do(t.Context(), brief, to, summary); err != nil { // the answer offers the short form
-		t.Fatal(err)
+	for range 2 { // the first answer offers the short form, and the second shows that it reaches the server
+		if _, err := wire.Do(t.Context(), brief, to, summary); err != nil {
+			t.Fatal(err)
+		}
 	}
 	for _, n := range []int{8, 64, 128, 1024} {
 		r := machine.Message{From: from, Message: matrixOf(n)}
