@@ -23,7 +23,7 @@ import (
 // nginx location, and a text in nginx's log which shows that the calls have met them. All cases also have the header
 // with the cluster's name, TCP probes, and an nginx that answers for a crashed member.
 var nginxCases = map[string]struct{ directives, logged string }{
-	"another Host and no keep-alive": {"", "TELL 200"},
+	"another Host and no keep-alive": {"", "TELL 204"},
 	"the same Host":                  {"proxy_http_version 1.1; proxy_set_header Host $http_host;", "POST 200 gzip"},
 	"refuses gzip":                   {"if ($http_content_encoding) { return 415; }", "POST 415 gzip"},
 	"hangs up on gzip":               {"if ($http_content_encoding) { return 444; }", "POST 444 gzip"},
@@ -31,6 +31,7 @@ var nginxCases = map[string]struct{ directives, logged string }{
 	"only POST":                      {"limit_except POST { deny all; }", "TELL 403"},
 	"only /RPC2":                     {"if ($uri != /RPC2) { return 404; }", "TELL 404"},
 	"answers other paths itself":     {"if ($uri != /RPC2) { return 204; }", "TELL 204"},
+	"answers for a dead member":      {"error_page 502 =204 /none; location = /none { return 204; }", "TELL 204"},
 	"hides Allow":                    {"proxy_hide_header Allow;", "POST 200"},
 	"wants a User-Agent":             {"if ($http_user_agent = '') { return 403; }", "POST 403"},
 	"compresses answers":             {"gzip on; gzip_min_length 1; gzip_types text/xml;", "answer=gzip"},

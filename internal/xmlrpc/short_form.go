@@ -16,9 +16,9 @@ import (
 // in its ordinary answers to that method. A browser sends such a request only with Origin, which is refused.
 const shortVerb = "TELL"
 
-// fullQuery is the query of a short call that wants even the answer nil as a document, with the offer. A proxy can make
-// up a 204, also for a dead server. So a client sends this query until it has seen that short calls reach the server.
-const fullQuery = "full"
+// offerQuery is the query of a short call that wants the offer in its answer. A proxy can make up a 204, also for a
+// dead server, but not the offer. So a client sends this query until it has seen that short calls reach the server.
+const offerQuery = "offer"
 
 // maxShort limits the path of a short call in bytes.
 const maxShort = 1 << 10
@@ -37,20 +37,20 @@ func offersShort(h http.Header) bool {
 	return false
 }
 
-// noteShort remembers what an answer shows about the short form. The offer is kept for longer than the trust in a 204,
-// so that one short call can renew both.
-func (c *Client) noteShort(out outgoingCall, answer *http.Response) {
+// noteShort remembers what an answer shows about the short form, and reports whether it is the server's own 204. The
+// offer is kept for longer than the trust in a bare 204, so that one short call can renew both.
+func (c *Client) noteShort(out outgoingCall, answer *http.Response) (isNil bool) {
 	form, now := unsupportedFeature{out.to, shortVerb}, time.Now()
 	offered := offersShort(answer.Header)
+	proxied := answer.Header.Get("Server") != "" // only a proxy sends this header
 	if offered {
 		c.offers.set(form, now.Add(2*lacksFor))
 	}
-	// An earlier release answers the query with 404. Only a proxy sends the header Server, and it may answer for the
-	// server after a crash.
-	reached := offered || answer.StatusCode == http.StatusNotFound
-	if out.full && reached && answer.Header.Get("Server") == "" {
+	// An earlier release answers the query with 404.
+	if out.wantsOffer && !proxied && (offered || answer.StatusCode == http.StatusNotFound) {
 		c.trusted.add(form, now)
 	}
+	return out.path != "" && answer.StatusCode == http.StatusNoContent && (offered || !out.wantsOffer && !proxied)
 }
 
 // serveShort answers a short call of an admitted caller.
@@ -61,14 +61,14 @@ func (s *Server) serveShort(w http.ResponseWriter, r *http.Request) {
 		refuse(w, &httpStatusError{http.StatusBadRequest, "want an escaped text of at most 1 KiB as the path, and no body"})
 		return
 	}
+	if r.URL.RawQuery == offerQuery {
+		offerShort(w.Header())
+	}
 	args := ReadValues(StringValue(text))
 	v, err := s.make(callContext(w, r), call{s.options.Short, s.methods[s.options.Short](&args)})
 	switch {
 	case err != nil:
 		send(w, AppendFault(nil, AsFault(err)), false)
-	case r.URL.RawQuery == fullQuery:
-		offerShort(w.Header())
-		fallthrough
 	case v.Kind != Nil:
 		send(w, AppendAnswer(nil, v), false)
 	default:
@@ -81,7 +81,7 @@ func (c *Client) CallShort(ctx context.Context, hostport, method, text string) (
 	out := outgoingCall{to: hostport, method: method, document: AppendCall(nil, method, StringValue(text))}
 	if form, now := (unsupportedFeature{hostport, shortVerb}), time.Now(); c.options.Brief && c.offers.has(form, now) {
 		out.path = "/" + strings.ReplaceAll(url.QueryEscape(text), "%3A", ":")
-		out.full = !c.trusted.has(form, now)
+		out.wantsOffer = !c.trusted.has(form, now)
 	}
 	err = c.post(ctx, out, min(maxNil, c.options.MaxBody), func(r *Reader) { answer = r.answer() })
 	return answer, err

@@ -92,7 +92,7 @@ func TestShortFormIsGuarded(t *testing.T) {
 		{"/nil", "", "Accept", http.StatusNoContent, ""},
 		{"http://a:1/nil", "", "Accept", http.StatusNoContent, ""},
 		{"http://a:1/b:1+%2B", "", "Accept", http.StatusOK, ">b:1 +<"},
-		{"/nil?full", "", "Accept", http.StatusOK, "<nil/>"},
+		{"/nil?offer", "", "Accept", http.StatusNoContent, ""},
 		{"/nil?other", "", "Accept", http.StatusNotFound, "No such page"},
 		{"/nil", "", "Origin", http.StatusForbidden, "web pages"},
 		{"/nil", "", ClusterHeader, http.StatusOK, "a stranger"},
@@ -186,25 +186,24 @@ func TestShortFormBehindAProxy(t *testing.T) {
 
 // A proxy may make up answers to short calls, but a call succeeds only if it has reached the server.
 func TestAProxyCannotAnswerForItsServer(t *testing.T) {
+	named := []string{"proxy"}
 	for _, proxy := range []struct {
-		name   string // its header Server
-		always bool   // it also answers for a server that runs
-	}{{"", true}, {"proxy", true}, {"proxy", false}} {
+		passed, own []string // the header Server in the server's answers, and in the proxy's own
+		always      bool     // it also answers for a server that runs
+	}{{nil, nil, true}, {nil, named, true}, {nil, named, false}, {named, named, true}, {named, named, false}} {
 		for _, status := range []int{http.StatusOK, http.StatusAccepted, http.StatusNoContent, http.StatusFound} {
 			for diesAt := 1; diesAt < 5; diesAt++ {
 				var dead, reached atomic.Bool
 				server := shortServer(t, "echo")
 				h := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-					if proxy.name != "" {
-						w.Header().Set("Server", proxy.name)
-					}
-					switch {
+					switch w.Header()["Server"] = proxy.own; {
 					case r.Method != http.MethodPost && (proxy.always || dead.Load()):
 						w.WriteHeader(status)
 					case dead.Load():
 						w.WriteHeader(http.StatusBadGateway)
 					default:
 						reached.Store(true)
+						w.Header()["Server"] = proxy.passed
 						server.ServeHTTP(w, r)
 					}
 				}))
@@ -222,11 +221,11 @@ func TestAProxyCannotAnswerForItsServer(t *testing.T) {
 	}
 }
 
-// Only the first short call costs a whole document, unless a proxy is known to be in between.
-func TestShortCallsGetShortAnswers(t *testing.T) {
+// Only the first short call asks for the offer, unless a proxy is known to be in between.
+func TestShortCallsAskForTheOffer(t *testing.T) {
 	for proxy, want := range map[string][]string{
-		"":      {"POST /RPC2", "TELL /nil?full", "TELL /nil", "TELL /nil"},
-		"nginx": {"POST /RPC2", "TELL /nil?full", "TELL /nil?full", "TELL /nil?full"},
+		"":      {"POST /RPC2", "TELL /nil?offer", "TELL /nil", "TELL /nil"},
+		"nginx": {"POST /RPC2", "TELL /nil?offer", "TELL /nil?offer", "TELL /nil?offer"},
 	} {
 		requests, server := make(chan string, 2*len(want)), shortServer(t, "echo")
 		h := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -272,7 +271,7 @@ func TestShortCallsToAnEarlierRelease(t *testing.T) {
 	for range len(requests) {
 		got = append(got, <-requests)
 	}
-	if want := []string{"POST /RPC2", "TELL /nil?full", "POST /RPC2", "TELL /nil", "TELL /nil"}; !slices.Equal(got, want) {
+	if want := []string{"POST /RPC2", "TELL /nil?offer", "POST /RPC2", "TELL /nil", "TELL /nil"}; !slices.Equal(got, want) {
 		t.Errorf("the requests are %q, want %q", got, want)
 	}
 }
