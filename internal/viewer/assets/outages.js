@@ -34,7 +34,7 @@ function grammar(state, nodes) {
 
 /**
  * outages returns the nodes that have had an outage, in groups that share their latest one. The group with the most
- * recent change comes first.
+ * recent change comes first. Of changes at the same time, a declared failure comes first.
  * @param {State} state
  */
 export function outages(state) {
@@ -44,8 +44,10 @@ export function outages(state) {
   };
   const changed = (/** @type {number[]} */ nodes) => Math.max(...nodes.flatMap((i) =>
     [state.outage[i].at, state.outage[i].end, state.verdictAt[i]].filter((t) => t !== null)));
+  const justFailed = (/** @type {number[]} */ nodes) =>
+    Number(nodes.some((i) => state.failed[i] && state.verdictAt[i] === changed(nodes)));
   const all = state.order.filter((i) => state.outage[i]).sort((a, b) => a - b);
-  return grouped(all, key).sort((a, b) => changed(b) - changed(a));
+  return grouped(all, key).sort((a, b) => changed(b) - changed(a) || justFailed(b) - justFailed(a));
 }
 
 /**

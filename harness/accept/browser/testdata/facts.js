@@ -137,8 +137,10 @@ function read(scene, e, expect) {
   if (e.k !== 'verdict') return;
   const told = (named(s, head).includes(e.node) || /\d more/.test(head)) &&
     (e.failed ? /failed/ : /back|alive/).test(head);
-  const split = s.run.alone && s.cutAt !== null;
-  expect('a verdict reaches the headline, unless something worse holds', told || bad || split && !e.failed, head);
+  // A return may give way to a split, or to a running node that is declared failed.
+  const outweighed = !e.failed &&
+    (s.run.alone && s.cutAt !== null || s.order.some((i) => s.failed[i] && s.fate[i] === Up) && /failed/.test(head));
+  expect('a verdict reaches the headline, unless something worse holds', told || bad || outweighed, head);
   expect('a return is no pending verdict', e.failed || !says.includes(`No verdict on ${s.name(e.node)} `), says);
 }
 
