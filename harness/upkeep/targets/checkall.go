@@ -17,8 +17,9 @@ import (
 	"gossiprpc/internal/needs"
 )
 
-// unraced matches long simulations in concurrent packages. The race detector makes them far too slow.
-const unraced = "^TestCostOfChanges$|^TestRoomAfterKills$|^TestEveryFlag$/^advise"
+// unraced matches long simulations in concurrent packages. The race detector makes them far too slow, and can
+// itself crash in a long simulation with many members: see https://go.dev/issue/78156.
+const unraced = "^TestCostOfChanges$|^TestRoomAfterKills$|^TestSlowQuarter$|^TestEveryFlag$/^advise"
 
 // testAll runs every check of the project. Its last line counts the tests and scenarios.
 func testAll(ctx context.Context, out io.Writer, v settings.Values) error {
