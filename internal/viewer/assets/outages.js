@@ -34,7 +34,7 @@ function grammar(state, nodes) {
 
 /**
  * outages returns the nodes that have had an outage, in groups that share their latest one. The group with the most
- * recent change comes first. Of changes at the same time, a declared failure comes first.
+ * recent change comes first. If two groups changed at the same time, the one that was declared failed comes first.
  * @param {State} state
  */
 export function outages(state) {
