@@ -29,7 +29,7 @@ type Trial struct {
 
 // Kept tries listed mutants one after the other, and prints its progress and a table of the
 // results. The error wraps ErrUnnoticed if a mutant has survived. Any other error means that
-// the result is unknown.
+// a result is unknown. Such a mutant has no outcome, and the others are still tried.
 func (t Trial) Kept(ctx context.Context, out io.Writer, all []Mutant) (outcomes []MutantResult, err error) {
 	texts, err := t.texts(all)
 	if err != nil {
@@ -40,6 +40,7 @@ func (t Trial) Kept(ctx context.Context, out io.Writer, all []Mutant) (outcomes 
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, clear()) }()
+	var unknown error
 	survivors := 0
 	for i, m := range all {
 		began := time.Now()
@@ -48,11 +49,12 @@ func (t Trial) Kept(ctx context.Context, out io.Writer, all []Mutant) (outcomes 
 		if ctx.Err() != nil {
 			fmt.Fprintln(out)
 			printTable(out, outcomes)
-			return outcomes, fmt.Errorf("stopped after %d of %d mutants: %w", len(outcomes), len(all), ctx.Err())
+			return outcomes, errors.Join(unknown, fmt.Errorf("stopped after %d of %d mutants: %w", i, len(all), ctx.Err()))
 		}
 		if err != nil {
-			fmt.Fprintln(out)
-			return outcomes, fmt.Errorf("mutant %q: %w", m.Name, err)
+			fmt.Fprintln(out, "unknown")
+			unknown = errors.Join(unknown, fmt.Errorf("mutant %q: %w", m.Name, err))
+			continue
 		}
 		o := MutantResult{m, noticed}
 		outcomes = append(outcomes, o)
@@ -63,7 +65,10 @@ func (t Trial) Kept(ctx context.Context, out io.Writer, all []Mutant) (outcomes 
 	}
 	printTable(out, outcomes)
 	if survivors > 0 {
-		return outcomes, fmt.Errorf("%w %d of %d mutants", ErrUnnoticed, survivors, len(all))
+		return outcomes, errors.Join(unknown, fmt.Errorf("%w %d of %d mutants", ErrUnnoticed, survivors, len(all)))
+	}
+	if unknown != nil {
+		return outcomes, unknown
 	}
 	fmt.Fprintf(out, "all %d mutants were noticed\n", len(all))
 	return outcomes, nil
@@ -107,6 +112,10 @@ func (b *workspace) catch(ctx context.Context, overlay, pkg string, selection ..
 	return failed, b.control(ctx, pkg, selection...)
 }
 
+// namedTries is how often the test that a mutant names is run. A test with goroutines can miss its mutant now and
+// then, and all tests of the package take far longer.
+const namedTries = 3
+
 // try tries a mutant: with the tests of its packages, with the seed that is known to notice
 // it, and with the other seeds of chaos.
 func (t Trial) try(ctx context.Context, b *workspace, m Mutant, text string) (string, error) {
@@ -115,7 +124,7 @@ func (t Trial) try(ctx context.Context, b *workspace, m Mutant, text string) (st
 		return "", err
 	}
 	packages := m.Rooms()
-	if m.Test != "" {
+	for try := 0; m.Test != "" && try < namedTries; try++ {
 		noticed, err := b.catch(ctx, overlay, packages[len(packages)-1], "-test.run=^"+m.Test+"$")
 		if noticed != "" || err != nil {
 			return noticed, err

@@ -109,15 +109,7 @@ func TestNothingCanBeTold(t *testing.T) {
 // TestWhatFailsAnyway checks that a test that fails without a mutant is an error, if the result rests on it.
 func TestWhatFailsAnyway(t *testing.T) {
 	needs.Seconds(t)
-	broken := tiny()
-	broken.Root = t.TempDir()
-	if err := os.CopyFS(broken.Root, os.DirFS("testdata/tiny")); err != nil {
-		t.Fatal(err)
-	}
-	const test = "package largest\n\nimport \"testing\"\n\nfunc TestBad(t *testing.T) { t.Error(\"bad\") }\n"
-	if err := os.WriteFile(broken.Root+"/largest/bad_test.go", []byte(test), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	broken := tinyWith(t, badTest)
 	const rest = "rule: x\nfile: largest/largest.go\n-		if n > most {\n+		if n < most {\n"
 	for _, named := range []string{"", "test: TestBad\n", "test: TestThatIsGone\n"} {
 		_, err := broken.Kept(t.Context(), io.Discard, parsed(t, "mutant: m\n"+named+rest))
@@ -194,5 +186,70 @@ func TestSample(t *testing.T) {
 		if chosen[m.Name] != (m.Equal == "") {
 			t.Errorf("%s: chosen is %v", m.Name, chosen[m.Name])
 		}
+	}
+}
+
+// badTest is a test file that always fails.
+const badTest = "package largest\n\nimport \"testing\"\n\nfunc TestBad(t *testing.T) { t.Error(\"bad\") }\n"
+
+// tinyWith returns a trial of a copy of the tiny module with one more test file.
+func tinyWith(t *testing.T, test string) Trial {
+	t.Helper()
+	trial := tiny()
+	trial.Root = t.TempDir()
+	if err := os.CopyFS(trial.Root, os.DirFS("testdata/tiny")); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(trial.Root+"/largest/more_test.go", []byte(test), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return trial
+}
+
+// A mutant whose result is unknown must not cost the results of the mutants after it.
+func TestUnknownResultDoesNotEndTheRun(t *testing.T) {
+	needs.Seconds(t)
+	trial := tinyWith(t, badTest)
+	const head, smallest = "rule: x\nfile: largest/largest.go\n", "-		if n > most {\n+		if n < most {\n"
+	all := parsed(t, "mutant: no program\n"+head+"-	return n + n\n+	return m\n\n"+
+		"mutant: bad test\ntest: TestBad\n"+head+smallest+"\nmutant: plain\ntest: TestOf\n"+head+smallest)
+	var out strings.Builder
+	outcomes, err := trial.Kept(t.Context(), &out, all)
+	if len(outcomes) != 1 || outcomes[0].Noticed != "largest: TestOf" {
+		t.Errorf("results %+v, want only that of the last mutant", outcomes)
+	}
+	if other := (unknownResultError{}); !errors.As(sure(err), &other) {
+		t.Fatalf("error %v, want exit code 2", err)
+	}
+	for _, name := range []string{"no program", "bad test"} {
+		if !strings.Contains(err.Error(), strconv.Quote(name)) || !strings.Contains(out.String(), name+": unknown") {
+			t.Errorf("%s is not reported as unknown: %v\n%s", name, err, out.String())
+		}
+	}
+	if strings.Contains(out.String(), "were noticed") {
+		t.Errorf("the run claims success:\n%s", out.String())
+	}
+}
+
+// Tests with goroutines or random numbers can miss their mutant now and then.
+func TestNamedTestIsRepeated(t *testing.T) {
+	needs.Seconds(t)
+	trial := tinyWith(t, `package largest
+
+import (
+	"os"
+	"testing"
+)
+
+func TestSecondTime(t *testing.T) {
+	if os.Mkdir("tried", 0o700) != nil && Of(1, 2) != 2 {
+		t.Error("not the largest")
+	}
+}
+`)
+	all := parsed(t, "mutant: m\nrule: x\ntest: TestSecondTime\nfile: largest/largest.go\n-		if n > most {\n+		if n < most {\n")
+	outcomes, err := trial.Kept(t.Context(), io.Discard, all)
+	if err != nil || outcomes[0].Noticed != "largest: TestSecondTime" {
+		t.Errorf("%+v, %v, want it noticed by the named test", outcomes, err)
 	}
 }
