@@ -19,7 +19,8 @@ import (
 
 // unraced matches long simulations in concurrent packages. The race detector makes them far too slow, and can
 // itself crash in a long simulation with many members: see https://go.dev/issue/78156.
-const unraced = "^TestCostOfChanges$|^TestRoomAfterKills$|^TestSlowQuarter$|^TestEveryFlag$/^advise"
+const unraced = "^TestCostOfChanges$|^TestRoomAfterKills$|^TestSlowQuarter$|" +
+	"^TestNeutralEditsNeverChangeARun$|^TestEveryFlag$/^advise"
 
 // testAll runs every check of the project. Its last line counts the tests and scenarios.
 func testAll(ctx context.Context, out io.Writer, v settings.Values) error {
