@@ -248,6 +248,48 @@ func TestShortCallsAskForTheOffer(t *testing.T) {
 	}
 }
 
+// A proxy without the header Server may begin to make up answers after the client has come to trust it.
+func TestTrustInABareAnswerEnds(t *testing.T) {
+	var dead atomic.Bool
+	server := shortServer(t, "echo")
+	h := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch {
+		case !dead.Load():
+			server.ServeHTTP(w, r)
+		case r.Method == http.MethodPost:
+			w.WriteHeader(http.StatusBadGateway)
+		default:
+			w.WriteHeader(http.StatusNoContent)
+		}
+	}))
+	defer h.Close()
+	client := savingClient(t)
+	form := unsupportedFeature{h.Listener.Addr().String(), shortVerb}
+	call := func() error {
+		_, err := client.CallShort(t.Context(), form.hostport, "echo", "nil")
+		return err
+	}
+	for round := range 2 {
+		client.trusted.set(form, time.Time{}) // as if the time had passed
+		if err := errors.Join(call(), call()); err != nil || !client.trusted.has(form, time.Now()) {
+			t.Fatalf("round %d: a running server has not gained the trust: %v", round, err)
+		}
+	}
+	dead.Store(true)
+	if client.trusted.has(form, time.Now().Add(10*time.Minute)) {
+		t.Error("the trust lasts for more than ten minutes")
+	}
+	soon := time.Now().Add(time.Minute)
+	client.trusted.set(form, soon)
+	if err := call(); err != nil || client.trusted.has(form, soon) {
+		t.Errorf("a bare 204 should be accepted, and not extend the trust: %v", err)
+	}
+	client.trusted.set(form, time.Time{})
+	if call() == nil {
+		t.Error("the dead server looks alive after the trust has ended")
+	}
+}
+
 // An earlier release refuses all queries. It still gets short calls.
 func TestShortCallsToAnEarlierRelease(t *testing.T) {
 	requests, server := make(chan string, 8), shortServer(t, "echo")
