@@ -83,7 +83,11 @@ func TestPageAgreesWithTheHarness(t *testing.T) {
 	defer closeBrowser()
 	loadCheck(ctx, t, "facts.js")
 
-	for seed := range needs.BySize(len(detectors), 500) {
+	const returnBesideFailure = 427 // in this script, one node returns as another is declared failed
+	for seed := range 500 {
+		if seed >= needs.BySize(len(detectors), 500) && seed != returnBesideFailure {
+			continue
+		}
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			script := generatedScript(seed)
 			run := playScript(t, seed, script)
