@@ -46,8 +46,7 @@ func (c *Client) noteShort(out outgoingCall, answer *http.Response) (isNil bool)
 	if offered {
 		c.offers.set(form, now.Add(2*lacksFor))
 	}
-	// An earlier release answers the query with 404.
-	if out.wantsOffer && !proxied && (offered || answer.StatusCode == http.StatusNotFound) {
+	if offered && out.wantsOffer && !proxied {
 		c.trusted.add(form, now)
 	}
 	return out.path != "" && answer.StatusCode == http.StatusNoContent && (offered || !out.wantsOffer && !proxied)

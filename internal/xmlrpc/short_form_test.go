@@ -221,6 +221,41 @@ func TestAProxyCannotAnswerForItsServer(t *testing.T) {
 	}
 }
 
+// No answer of a proxy to the query may make the client trust the 204 that it gives to other short calls.
+func TestOnlyTheOfferGainsTrust(t *testing.T) {
+	for status := http.StatusOK; status <= http.StatusNetworkAuthenticationRequired; status++ {
+		if http.StatusText(status) == "" {
+			continue
+		}
+		for diesAt := 1; diesAt < 4; diesAt++ {
+			var dead atomic.Bool
+			server := shortServer(t, "echo")
+			h := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				switch {
+				case r.URL.RawQuery != "":
+					w.WriteHeader(status)
+				case r.Method != http.MethodPost:
+					w.WriteHeader(http.StatusNoContent)
+				case dead.Load():
+					w.WriteHeader(http.StatusBadGateway)
+				default:
+					server.ServeHTTP(w, r)
+				}
+			}))
+			client := savingClient(t)
+			form := unsupportedFeature{h.Listener.Addr().String(), shortVerb}
+			for i := range diesAt + 2 {
+				dead.Store(i >= diesAt)
+				if _, err := client.CallShort(t.Context(), form.hostport, "echo", "nil"); (err != nil) != dead.Load() {
+					t.Errorf("status %d, death at call %d: call %d: %v", status, diesAt, i, err)
+				}
+				client.lacks.set(form, time.Time{}) // as if the time had passed
+			}
+			h.Close()
+		}
+	}
+}
+
 // Only the first short call asks for the offer, unless a proxy is known to be in between.
 func TestShortCallsAskForTheOffer(t *testing.T) {
 	for proxy, want := range map[string][]string{
@@ -290,7 +325,7 @@ func TestTrustInABareAnswerEnds(t *testing.T) {
 	}
 }
 
-// An earlier release refuses all queries. It still gets short calls.
+// An earlier release refuses all queries, as a proxy might. So it gets ordinary calls.
 func TestShortCallsToAnEarlierRelease(t *testing.T) {
 	requests, server := make(chan string, 8), shortServer(t, "echo")
 	h := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -302,18 +337,16 @@ func TestShortCallsToAnEarlierRelease(t *testing.T) {
 	}))
 	defer h.Close()
 	client := savingClient(t)
-	form := unsupportedFeature{h.Listener.Addr().String(), shortVerb}
 	for range 4 {
-		if _, err := client.CallShort(t.Context(), form.hostport, "echo", "nil"); err != nil {
+		if _, err := client.CallShort(t.Context(), h.Listener.Addr().String(), "echo", "nil"); err != nil {
 			t.Fatal(err)
 		}
-		client.lacks.set(form, time.Time{}) // as if the time had passed
 	}
 	var got []string
 	for range len(requests) {
 		got = append(got, <-requests)
 	}
-	if want := []string{"POST /RPC2", "TELL /nil?offer", "POST /RPC2", "TELL /nil", "TELL /nil"}; !slices.Equal(got, want) {
+	if want := []string{"POST /RPC2", "TELL /nil?offer", "POST /RPC2", "POST /RPC2", "POST /RPC2"}; !slices.Equal(got, want) {
 		t.Errorf("the requests are %q, want %q", got, want)
 	}
 }
