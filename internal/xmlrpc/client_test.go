@@ -13,6 +13,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"gossiprpc/internal/xmlrpc"
@@ -313,40 +314,39 @@ func TestConnectionsToOldPeersAreClosed(t *testing.T) {
 }
 
 func TestAtMostFourConnections(t *testing.T) {
-	var open, most atomic.Int32
-	release := make(chan struct{})
-	four := make(chan struct{})
-	var full sync.Once
-	hostport := scripted(t, func(_ int, conn net.Conn, in *bufio.Reader) {
-		n := open.Add(1)
-		defer open.Add(-1)
-		most.Store(max(most.Load(), n))
-		if n == 4 {
-			full.Do(func() { close(four) })
-		}
-		for {
-			if _, _, err := readRequest(in); err != nil {
-				return
-			}
-			<-release
-			answer(conn, "HTTP/1.1", "")
-		}
-	})
-	c := client(t, nil)
-	var calls sync.WaitGroup
-	for range 40 {
-		calls.Go(func() {
-			if _, err := c.Call(t.Context(), hostport, "m"); err != nil {
-				t.Error(err)
+	synctest.Test(t, func(t *testing.T) {
+		var opened atomic.Int32
+		release := make(chan struct{})
+		c := client(t, func(o *xmlrpc.ClientOptions) {
+			o.Dial = func(context.Context, string, string) (net.Conn, error) {
+				opened.Add(1)
+				ours, theirs := net.Pipe()
+				go func() {
+					for in := bufio.NewReader(theirs); ; answer(theirs, "HTTP/1.1", "") {
+						if _, _, err := readRequest(in); err != nil {
+							return
+						}
+						<-release
+					}
+				}()
+				return ours, nil
 			}
 		})
-	}
-	<-four
-	close(release)
-	calls.Wait()
-	if n := most.Load(); n != 4 {
-		t.Errorf("%d connections, want 4", n)
-	}
+		var calls sync.WaitGroup
+		for range 40 {
+			calls.Go(func() {
+				if _, err := c.Call(t.Context(), "server:5000", "m"); err != nil {
+					t.Error(err)
+				}
+			})
+		}
+		synctest.Wait() // each call now waits, for its answer or for a connection
+		if n := opened.Load(); n != 4 {
+			t.Errorf("%d connections, want 4", n)
+		}
+		close(release)
+		calls.Wait()
+	})
 }
 
 func respondWith(t *testing.T, response string) string {
