@@ -29,7 +29,7 @@ type Trial struct {
 
 // Kept tries listed mutants one after the other, and prints its progress and a table of the
 // results. The error wraps ErrUnnoticed if a mutant has survived. Any other error means that
-// a result is unknown. Such a mutant has no outcome, and the others are still tried.
+// a result is unknown. If one mutant cannot be judged, Kept leaves it out of the results and goes on.
 func (t Trial) Kept(ctx context.Context, out io.Writer, all []Mutant) (outcomes []MutantResult, err error) {
 	texts, err := t.texts(all)
 	if err != nil {
