@@ -3,6 +3,7 @@ package member_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net"
 	"os"
 	"strings"
@@ -108,6 +109,37 @@ func TestNameLeadsToAnotherMember(t *testing.T) {
 		}))
 		d.found(t, 4, 6*time.Second)
 	})
+}
+
+// A new process listens at the address of a dead member. It must not answer for that member, whether or not its own
+// name can be called, and whatever its seeds are.
+func TestNewcomerAtTheAddressOfADeadMember(t *testing.T) {
+	const newcomer, victim = "new:5000", 4
+	for _, nameErr := range append([]error{nil}, nameErrors...) {
+		for _, seeds := range [][]string{nil, {numbered(0)}, {numbered(victim)}, {numbered(victim), numbered(0)}} {
+			t.Run(fmt.Sprintf("%v, seeds %v", nameErr, seeds), func(t *testing.T) {
+				synctest.Test(t, func(t *testing.T) {
+					d := newDetour(t)
+					crash(t, d.all[victim])
+					d.rule.Store(new(func(_, to string) (string, error) {
+						if to == newcomer {
+							return to, nameErr
+						}
+						return strings.Replace(to, numbered(victim), newcomer, 1), nil
+					}))
+					c := d.Config(newcomer, seeds...)
+					c.MayBeginAlone = true
+					pod := join(t, c)
+					d.found(t, victim, 8*time.Second)
+					pass(10 * fail)
+					d.found(t, victim, 0)
+					if h := pod.Health(); h.Ready != (nameErr == nil) {
+						t.Errorf("the newcomer has %+v, and calls to its name end with %v", h, nameErr)
+					}
+				})
+			})
+		}
+	}
 }
 
 func TestHalfOfTheMachinesLosePower(t *testing.T) {

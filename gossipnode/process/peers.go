@@ -101,6 +101,12 @@ func (p *Machine) called(r machine.Request) {
 		p.emit(machine.Reply{Fault: notJoined})
 	case misdirected && p.meansAnother(other):
 		p.emit(machine.Reply{Fault: fmt.Sprintf("%s %s %s", other.To, otherNode, p.config.Self)})
+	// Read the summary all the same. The refusal makes the caller gossip, from which the node learns the names of the
+	// members.
+	case misdirected && p.checksOnAnother(m):
+		p.emit(machine.Reply{Fault: fmt.Sprintf("%s %s %s", other.To, otherNode, p.config.Self)})
+		p.noteCall(m.From, m.Message)
+		p.feed(protocol.Receive{From: m.From, Message: m.Message})
 	case !p.node.Understands(m.Message):
 		fault := fmt.Sprintf("%s runs %s, which has no message %s: %s",
 			p.config.Self, p.node.Protocol().Name, m.Message.Kind(), otherProtocol)
@@ -112,6 +118,8 @@ func (p *Machine) called(r machine.Request) {
 		p.emit(machine.Reply{Fault: fmt.Sprintf("%s %s", p.config.Self, isLeaving)})
 		p.feed(protocol.Receive{From: m.From, Message: m.Message})
 	default:
+		own, _ := gossip.DigestIn(m.Message).Get(p.config.Self)
+		p.listed = p.listed || own.Generation != 0 && m.From != p.config.Self
 		p.noteCall(m.From, m.Message)
 		p.emit(machine.Reply{Answer: machine.Answer{Gap: p.node.Gap(m.Message)}})
 		p.feed(protocol.Receive{From: m.From, Message: m.Message})
@@ -135,6 +143,13 @@ func (p *Machine) meansAnother(m machine.Misdirected) bool {
 		}
 	}
 	return false // a proxy has replaced the name
+}
+
+// checksOnAnother reports whether a message to an unknown name is a summary, and no peer has listed this node yet. The
+// summary cannot be a check on this node then, so an answer could only keep another member alive.
+func (p *Machine) checksOnAnother(m machine.Message) bool {
+	_, summary := m.Message.(gossip.Summary)
+	return summary && p.config.Quiet && m.From != p.config.Self && !p.listed
 }
 
 func (p *Machine) isSeed(a gossip.Address) bool {

@@ -137,10 +137,12 @@ type Machine struct {
 	warnsAgainAt time.Time
 
 	callBacks callBackTracker
-	provider  provider
-	reports   outbox
-	printed   terminalState
-	observe   []Observer
+	// listed is set once a peer's gossip has had an entry for this node.
+	listed   bool
+	provider provider
+	reports  outbox
+	printed  terminalState
+	observe  []Observer
 }
 
 // Observer is called after each step of the protocol. Simulations use it to measure and check. It
