@@ -20,6 +20,7 @@ func TestJoinSaysThatTheKeysDiffer(t *testing.T) {
 	for _, c := range []struct{ seed, own, want string }{
 		{member.NewSecret(), member.NewSecret(), "it has another key"},
 		{"", member.NewSecret(), "it has no key"},
+		{"", member.NewSecret(), "an HTTP proxy"}, // its answer to TLS is that of a member without a key
 		{member.NewSecret(), "", "set Access.SecretFile or Access.Secret"},
 	} {
 		synctest.Test(t, func(t *testing.T) {

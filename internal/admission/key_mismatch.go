@@ -12,7 +12,7 @@ import (
 // The ways in which the keys of two processes differ. Both processes log it.
 var (
 	errOtherKey   = errors.New("the keys differ: it has another key than this process")
-	errNoKeyThere = errors.New("the keys differ: it has no key, and this process has one")
+	errNoKeyThere = errors.New("the keys differ: it has no key, and this process has one (or an HTTP proxy is in between)")
 	errNoKeyHere  = errors.New("the keys differ: it has a key or a certificate, and this process has none; " +
 		"set --key-file or " + KeyVariable)
 )
