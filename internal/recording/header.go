@@ -21,7 +21,7 @@ const (
 // Edition numbers the rules of the machines. It rises with the first change of a rule after a release, so that a
 // replay can tell other rules from a damaged record. A replay takes the timer events from the record, so it can miss a
 // change that only sets a timer earlier.
-const Edition = 5
+const Edition = 6
 
 // Header describes the process that a recording is from.
 type Header struct {
@@ -31,8 +31,7 @@ type Header struct {
 	// be made from them again.
 	Settings json.RawMessage `json:"settings"`
 	Version  string          `json:"version"` // of the program
-	// Edition is the program's [Edition]. Releases up to 8d4defb have 0, c49b6ac7 has 1, 34d6956f has 2,
-	// 7d4e8de9 has 3, and 4732c2da has 4.
+	// Edition is the program's [Edition]. It is 0 in the oldest records.
 	Edition int `json:"edition,omitempty"`
 	// Started is when the recording began. A node that joins its provider in that second uses it,
 	// in Unix seconds, as its generation.

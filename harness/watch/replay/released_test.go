@@ -48,9 +48,17 @@ const (
 	fourthFaults  = "testdata/4732c2da/faults-brr-4"
 )
 
+// Version 76dfd2a7 has made these runs under edition 5 of the rules, and has printed their answers.txt.
+const (
+	fifthRevival = "testdata/76dfd2a7/revive-rr-4"
+	fifthLibrary = "testdata/76dfd2a7/single-library-4"
+	fifthFaults  = "testdata/76dfd2a7/faults-brr-4"
+)
+
 var releasedRuns = []string{
 	oldRevival, oldLibrary, laterRevival, laterLibrary, secondRevival, secondLibrary,
 	thirdRevival, thirdLibrary, thirdFaults, fourthRevival, fourthLibrary, fourthFaults,
+	fifthRevival, fifthLibrary, fifthFaults,
 }
 
 func TestReplayBlamesTheRulesOfAnEarlierRelease(t *testing.T) {
@@ -85,7 +93,7 @@ func TestOldRunsGiveTheirOwnAnswers(t *testing.T) {
 		}
 		last := regexp.MustCompile(`^the record ends at .*\n\n`).ReplaceAllString(at(t, run, time.Hour, "node1"), "")
 		then, now := string(want), why(t, run, "node4")+last
-		if strings.Contains(run, "library") && run != fourthLibrary {
+		if strings.Contains(run, "library") && run != fourthLibrary && run != fifthLibrary {
 			if strings.Count(now, "not recorded") != 5 {
 				t.Errorf("%s: want no suspicion in any of the five rows:\n%s", run, now)
 			}
