@@ -15,23 +15,7 @@ type call struct {
 	// roundDeadline is when the round stops waiting for the answer. It is 0 if no round is waiting.
 	roundDeadline time.Duration
 
-	// alwaysCounts is set if a failure counts against the peer even when the link to it is known to be bad. This and
-	// the following fields, except isSearch, are used only by nodes that vote.
-	alwaysCounts bool
-	// isSearch is set if the call looks for members at a seed, or at a member that failed some time ago.
-	isSearch bool
-	// callsBack is set if the call only checks that a message's sender can be called. See library_callback.go.
-	callsBack bool
-	// gap is the peer's answer to a summary. See [Node.Gap].
-	gap bool
-	// confirms is set if the call is a summary that may end the node's probation. See library_ready.go.
-	confirms bool
-	// roll is the number of the roll call that this call belongs to, or 0. See library_dismissal.go.
-	roll uint32
-	// knockFor is nonzero if this call is a TCP probe. It is the start time of the late call that the probe checks.
-	knockFor time.Duration
-	// knockedAt is when the node last sent a TCP probe because this call was late.
-	knockedAt time.Duration
+	verdictCall // zero in the port
 }
 
 // never is the round number for "no round". It marks calls outside the rounds, and a node that has not begun its

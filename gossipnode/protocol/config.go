@@ -20,7 +20,8 @@ type Config struct {
 	// Seed is the node that gets the first SYN. If it is empty, the node joins through the provider's list.
 	Seed gossip.Address
 	// Seeds are the addresses at which SWIM or a plug-in detector looks for members. Unlike the names in [Members],
-	// they do not become members themselves. The gossip protocols ignore this field.
+	// they do not become members themselves. The gossip protocols call only the seeds that are in Members too.
+	// Every protocol calls a seed less often if it answers without being a member: see seed_backoff.go.
 	Seeds []gossip.Address
 	// Generation is the time of the node's start in Unix seconds.
 	Generation int32

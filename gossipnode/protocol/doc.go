@@ -22,7 +22,8 @@
 //
 // # Reading the port
 //
-// The files without a prefix are the port of the original. Read these first, in this order:
+// The files in this section are the port of the original, and the base of the other detectors. Read these first, in
+// this order:
 //
 //  1. random.go is one of the four protocols. Each is a [Spec], and the others are in roundrobin.go, binary.go and
 //     sequencecheck.go. They differ in the targets of their rounds, and in when they suspect a peer.
@@ -39,10 +40,11 @@
 //	config.go, parameters.go, timing.go  settings
 //	forget.go, overload.go               dropping old peers, backing off under load
 //	heartbeat_interval.go                warning of wrong intervals
-//	aliases.go                           seeds that lead to nodes with other names
+//	seed_backoff.go                      calling a seed less often if it is no member's name
 //	inspect.go                           read-only queries
 //
-// A reader of the port can skip every file with a prefix:
+// A reader of the port can skip the files with these prefixes. The port calls them only for options that the original
+// lacks:
 //
 //	variant_  freshness by emission, an option of the gossip protocols
 //	vote_     verdicts without a monitor; begin with vote_voter.go

@@ -122,7 +122,7 @@ func (n *quiet) callBack(from gossip.Address, m gossip.Message) {
 		n.refer(from)
 	}
 	n.count()
-	n.calls[n.send(from, gossip.Gossip{})] = call{to: from, at: n.clock, round: never, isSearch: true, callsBack: true}
+	n.track(n.send(from, gossip.Gossip{}), from, verdictCall{isSearch: true, callsBack: true})
 }
 
 // refer asks a random member to call a sender that the node cannot reach. It does so at most once in T_fail/4.

@@ -92,7 +92,7 @@ func (n *quiet) callRoll(count int) {
 	count = min(count, len(n.roll.uncalled))
 	for _, a := range n.roll.uncalled[:count] {
 		n.count()
-		n.calls[n.sendOwnEntry(a)] = call{to: a, at: n.clock, round: never, roll: n.roll.number}
+		n.track(n.sendOwnEntry(a), a, verdictCall{roll: n.roll.number})
 	}
 	n.roll.uncalled = n.roll.uncalled[count:]
 }

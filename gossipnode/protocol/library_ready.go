@@ -108,7 +108,7 @@ func (n *quiet) continueProbation() {
 		}
 	}
 	if a, ok := pick(n.rand, peers); ok {
-		n.calls[n.sendSummary(a)] = call{to: a, at: n.clock, round: never, confirms: true}
+		n.track(n.sendSummary(a), a, verdictCall{confirms: true})
 	}
 }
 

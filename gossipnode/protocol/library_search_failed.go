@@ -89,7 +89,7 @@ func (n *quiet) searchAbsent() {
 	n.rand.Shuffle(len(others), func(i, k int) { others[i], others[k] = others[k], others[i] })
 	for _, a := range append([]gossip.Address{alias, recent}, others[:min(len(others)/4, maxSampled)]...) {
 		if a != "" {
-			n.calls[n.sendSummary(a)] = call{to: a, at: n.clock, round: never, isSearch: true}
+			n.track(n.sendSummary(a), a, verdictCall{isSearch: true})
 		}
 	}
 }

@@ -77,7 +77,8 @@ func TestSearchesDoNotCongest(t *testing.T) {
 	for _, searches := range []bool{false, true} {
 		q := deciding(t, DefaultParameters(library), "b:1").strategy.(*quiet)
 		q.lag = time.Second
-		q.calls = map[uint64]call{1: {to: "c:1", isSearch: searches}, 2: {to: "d:1", isSearch: searches}}
+		purpose := verdictCall{isSearch: searches}
+		q.calls = map[uint64]call{1: {to: "c:1", verdictCall: purpose}, 2: {to: "d:1", verdictCall: purpose}}
 		if q.congested() == searches {
 			t.Errorf("the calls are searches: %v; congested: %v", searches, q.congested())
 		}

@@ -52,7 +52,7 @@ func (n *quiet) callSeeds() {
 func (n *quiet) searchWithSyn(a gossip.Address) {
 	n.count()
 	id := n.send(a, gossip.Syn{ClusterID: n.clusterID, Digest: n.Digest()})
-	n.calls[id] = call{to: a, at: n.clock, round: never, isSearch: true}
+	n.track(id, a, verdictCall{isSearch: true})
 }
 
 // waitsForSeeds reports whether the node has no peers yet, and should send no further SYN now. Either its rounds have

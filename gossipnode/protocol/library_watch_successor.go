@@ -60,7 +60,7 @@ func (n *quiet) continueWalk() {
 	covers := w.peer != ""
 	w.peer, w.at, w.ahead = w.ahead[0], n.clock, w.ahead[1:]
 	if w.call = n.sendSummary(w.peer); w.call != 0 {
-		n.calls[w.call] = call{to: w.peer, at: n.clock, round: never, alwaysCounts: covers}
+		n.track(w.call, w.peer, verdictCall{alwaysCounts: covers})
 	}
 }
 

@@ -104,7 +104,7 @@ func (n *pluginDetector) createDetector() {
 func (n *pluginDetector) callSeeds() {
 	for _, a := range n.seeds.due(&n.ownVerdicts) {
 		id := n.post(a, gossip.Opaque{Members: []gossip.Address{n.self}})
-		n.calls[id] = call{to: a, at: n.clock, round: never, isSearch: true}
+		n.track(id, a, verdictCall{isSearch: true})
 	}
 }
 

@@ -14,7 +14,7 @@ import (
 //
 // The pause between two passes through the seeds doubles, from one heartbeat interval to T_fail. From then on, a node
 // that has peers calls one seed per pass, in case that seed leads to another part of the cluster. It calls a
-// seed that has answered less often: see aliases.go.
+// seed that has answered less often: see seed_backoff.go.
 type seedCaller struct {
 	seeds []gossip.Address
 	// uncalled holds the seeds that the current pass has yet to call.
