@@ -29,13 +29,6 @@ const notJoined = "not in the cluster yet: waiting for the provider"
 // otherProtocol is the end of the fault text for a message that belongs to another protocol.
 const otherProtocol = "all nodes need the same protocol"
 
-// otherNode is part of the fault text for a message that was meant for another node. These messages arrive because IP
-// addresses are reused.
-const otherNode = "is not here: its name leads to"
-
-// isLeaving is the end of the fault text with which a node with Config.Quiet refuses calls while it leaves.
-const isLeaving = "is leaving the cluster"
-
 // joined creates the protocol's state after the provider has answered which protocol it is.
 func (p *Machine) joined(s protocol.Spec) {
 	s, err := s.With(p.config.Set...)
@@ -90,66 +83,28 @@ func generation(start time.Time) int32 {
 // called handles a call from a peer.
 func (p *Machine) called(r machine.Request) {
 	m, ok := r.(machine.Message)
-	other, misdirected := r.(machine.Misdirected)
-	if misdirected {
-		m, ok = other.Message, true
+	to := p.config.Self
+	if other, misdirected := r.(machine.Misdirected); misdirected {
+		m, to, ok = other.Message, other.To, true
 	}
 	switch {
 	case !ok:
 		p.emit(machine.Reply{Fault: "a node accepts only messages from nodes"})
 	case p.node == nil:
 		p.emit(machine.Reply{Fault: notJoined})
-	case misdirected && p.meansAnother(other):
-		p.emit(machine.Reply{Fault: fmt.Sprintf("%s %s %s", other.To, otherNode, p.config.Self)})
-	// Read the summary all the same. The refusal makes the caller gossip, from which the node learns the names of the
-	// members.
-	case misdirected && p.checksOnAnother(m):
-		p.emit(machine.Reply{Fault: fmt.Sprintf("%s %s %s", other.To, otherNode, p.config.Self)})
-		p.noteCall(m.From, m.Message)
-		p.feed(protocol.Receive{From: m.From, Message: m.Message})
+	case p.refuseAsMember(to, m): // never in the port
 	case !p.node.Understands(m.Message):
 		fault := fmt.Sprintf("%s runs %s, which has no message %s: %s",
 			p.config.Self, p.node.Protocol().Name, m.Message.Kind(), otherProtocol)
 		p.emit(machine.Reply{Fault: fault})
 		p.logPeer(machine.Warn, "a peer runs another protocol", field("node", p.config.Self), field("peer", m.From),
 			field("message", m.Message.Kind()))
-	// Refuse the call, so that a peer that is also leaving goes on to tell a node that stays.
-	case p.leaving && p.config.Quiet:
-		p.emit(machine.Reply{Fault: fmt.Sprintf("%s %s", p.config.Self, isLeaving)})
-		p.feed(protocol.Receive{From: m.From, Message: m.Message})
 	default:
-		own, _ := gossip.DigestIn(m.Message).Get(p.config.Self)
-		p.listed = p.listed || own.Generation != 0 && m.From != p.config.Self
 		p.noteCall(m.From, m.Message)
-		p.emit(machine.Reply{Answer: machine.Answer{Gap: p.node.Gap(m.Message)}})
+		p.emit(machine.Reply{Answer: p.answerAsMember(m)})
 		p.feed(protocol.Receive{From: m.From, Message: m.Message})
 		p.sayOwnCall(m.From)
 	}
-}
-
-// meansAnother reports whether a message is meant for another node, whose sign of life an answer would be. An unknown
-// name is taken for an alias of this node. The exception is one that a quiet node is calling itself, and that is no
-// seed: it is the name of a newcomer, such as localhost, which leads each caller to itself.
-func (p *Machine) meansAnother(m machine.Misdirected) bool {
-	if p.node.Knows(m.To) {
-		return p.config.Agree || p.node.Protocol().Decides()
-	}
-	if !p.config.Quiet || m.Message.From != p.config.Self || p.isSeed(m.To) {
-		return false
-	}
-	for _, c := range p.peers {
-		if c.to == m.To {
-			return true
-		}
-	}
-	return false // a proxy has replaced the name
-}
-
-// checksOnAnother reports whether a message to an unknown name is a summary, and no peer has listed this node yet. The
-// summary cannot be a check on this node then, so an answer could only keep another member alive.
-func (p *Machine) checksOnAnother(m machine.Message) bool {
-	_, summary := m.Message.(gossip.Summary)
-	return summary && p.config.Quiet && m.From != p.config.Self && !p.listed
 }
 
 func (p *Machine) isSeed(a gossip.Address) bool {
@@ -217,8 +172,7 @@ func (p *Machine) apply(e protocol.Effect) {
 // peerCall is a pending call to a peer.
 type peerCall struct {
 	to gossip.Address
-	// callsBack is set if the call checks that the sender of a message can be called: see Config.Quiet.
-	callsBack bool
+	libraryCall
 }
 
 func (p *Machine) send(e protocol.Send) {
@@ -233,8 +187,7 @@ func (p *Machine) send(e protocol.Send) {
 		return
 	}
 	p.peerCalls++
-	g, isGossip := e.Message.(gossip.Gossip)
-	p.peers[e.ID] = peerCall{e.To, isGossip && len(g.Digest) == 0}
+	p.peers[e.ID] = peerCall{e.To, libraryCallOf(e.Message)}
 	if answer {
 		p.answering[e.ID] = true
 	}
@@ -247,23 +200,12 @@ func (p *Machine) send(e protocol.Send) {
 // peerTimeout returns the timeout of a call to a peer: one gossip interval, or two in a cluster of more than 64
 // nodes. Busy peers may take longer than an interval to answer. Giving up on such a call would close its connection,
 // and make the peer busier still.
-//
-// A node with Config.Agree counts any answer as a sign of life, so it waits longer if its rounds are short. On an
-// overloaded machine, no answer comes within the 200 ms of the profile lan.
 func (p *Machine) peerTimeout() time.Duration {
 	timeout := p.config.Timing.Gossip
 	if p.node.Crowded() {
 		timeout *= 2
 	}
-	if p.config.Agree {
-		timeout = max(timeout, p.config.Timing.Unanswered())
-	}
-	// With Quiet, the protocol limits its pending calls itself. A long timeout lets a stalled peer answer when it
-	// resumes.
-	if p.config.Quiet {
-		timeout = max(timeout, 2*p.config.Timing.Fail, p.config.Stall)
-	}
-	return timeout
+	return max(timeout, p.voterTimeout())
 }
 
 func answers(m gossip.Message) bool {
@@ -311,26 +253,25 @@ const maxUnreached = 16
 // XML-RPC fault shows that the peer is reachable.
 //
 // There are no warnings for T_fail after joining, because peers that start together may not be listening yet.
-//
-// A peer that has just called is running, so a failed call back is a warning even if its name has answered before. It
-// is repeated once a minute.
 func (p *Machine) logFailure(c peerCall, err *machine.CallError) {
-	const text = "peer not reached"
-	peer := c.to
-	if c.callsBack && !p.now.Before(p.warnsAgainAt) {
-		p.warnsAgainAt = p.now.Add(time.Minute)
-		clear(p.unreached)
+	if c.callsBack {
+		p.logFailedCallBack(c.to, err)
+		return
 	}
-	fields := []machine.Field{field("node", p.config.Self), field("peer", peer), field("err", err.Text)}
-	reachable := err.Fault && (!c.callsBack || !strings.Contains(err.Text, otherNode))
-	expected := reachable || p.now.Before(p.warnsAt) || p.node.Reached(peer) && !c.callsBack
-	if expected || p.unreached[peer] || len(p.unreached) == maxUnreached {
+	p.logUnreached(c.to, err.Text, err.Fault || p.node.Reached(c.to))
+}
+
+// logUnreached logs a failed call. It warns once for each peer, unless the failure is expected.
+func (p *Machine) logUnreached(peer gossip.Address, why string, expected bool) {
+	const text = "peer not reached"
+	fields := []machine.Field{field("node", p.config.Self), field("peer", peer), field("err", why)}
+	if expected || p.now.Before(p.warnsAt) || p.unreached[peer] || len(p.unreached) == maxUnreached {
 		p.logPeer(machine.Info, text, fields...)
 		return
 	}
 	p.unreached[peer] = true
 	onlySeed := p.isSeed(peer) && !p.node.Knows(peer)
-	if strings.Contains(err.Text, "lookup "+peer.Name()) && !onlySeed {
+	if strings.Contains(why, "lookup "+peer.Name()) && !onlySeed {
 		fields = append(fields, field("hint",
 			"if the peer runs, give it a name that all nodes can look up, with --advertise or the library's Config.Name"))
 	}
@@ -361,21 +302,9 @@ func (p *Machine) delivered(e machine.Ended) {
 	}
 	lacks := e.Error.Fault && strings.Contains(e.Error.Text, "is not supported") // Python's text for an unknown method
 	p.saySeed(peer, e.Error)
-	refused := e.Error.Cause == machine.Refused ||
-		e.Error.Fault && (strings.Contains(e.Error.Text, otherNode) || strings.Contains(e.Error.Text, isLeaving))
+	refused := e.Error.Cause == machine.Refused || isMemberRefusal(e.Error)
 	if e.Error.Fault && !refused {
 		p.noteAnswer()
 	}
 	p.feed(protocol.Failed{ID: id, Unsupported: differs || lacks, Refused: refused})
-}
-
-// knocked handles the outcome of a TCP probe.
-func (p *Machine) knocked(e machine.Ended) {
-	id := e.ID >> kindBits
-	if e.Error == nil {
-		p.feed(protocol.Delivered{ID: id})
-		return
-	}
-	cause := e.Error.Cause
-	p.feed(protocol.Failed{ID: id, Refused: cause == machine.Refused, Unreachable: cause == machine.Unreachable})
 }

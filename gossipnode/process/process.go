@@ -5,6 +5,8 @@
 // The machine takes the events of internal/machine and returns effects. internal/host carries them
 // out for a real process, and harness/sim in virtual time. internal/recording replays recorded
 // processes. Two processes with equal settings and equal events have equal effects, byte for byte.
+//
+// A reader of the port can skip the files with the prefix library_.
 package process
 
 import (
@@ -133,16 +135,13 @@ type Machine struct {
 	unreached map[gossip.Address]bool
 	// warnsAt is T_fail after the protocol's start. Before that time, logFailure warns about no peer.
 	warnsAt time.Time
-	// warnsAgainAt is the time from which a failed call back clears unreached.
-	warnsAgainAt time.Time
 
+	library   libraryState
 	callBacks callBackTracker
-	// listed is set once a peer's gossip has had an entry for this node.
-	listed   bool
-	provider provider
-	reports  outbox
-	printed  terminalState
-	observe  []Observer
+	provider  provider
+	reports   outbox
+	printed   terminalState
+	observe   []Observer
 }
 
 // Observer is called after each step of the protocol. Simulations use it to measure and check. It

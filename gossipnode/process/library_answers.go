@@ -1,0 +1,90 @@
+package process
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/internal/gossip"
+	"gossiprpc/internal/machine"
+)
+
+// Nodes that reach their own verdicts take an answer for a sign of life. This file has their rules for incoming calls.
+
+// otherNode is part of the fault text for a message that was meant for another node. These messages arrive because IP
+// addresses are reused.
+const otherNode = "is not here: its name leads to"
+
+// isLeaving is the end of the fault text with which a node with Config.Quiet refuses calls while it leaves.
+const isLeaving = "is leaving the cluster"
+
+// libraryState is the part of a [Machine] that only a node with Config.Quiet uses.
+type libraryState struct {
+	// listed is set once a peer's gossip has had an entry for this node.
+	listed bool
+	// warnsAgainAt is the time from which a failed call back clears Machine.unreached.
+	warnsAgainAt time.Time
+}
+
+// refuseAsMember refuses a message to the name to if an answer would mislead its sender. It reports whether it did so.
+func (p *Machine) refuseAsMember(to gossip.Address, m machine.Message) bool {
+	switch misdirected := to != p.config.Self; {
+	case misdirected && p.meansAnother(to, m):
+		p.emit(machine.Reply{Fault: leadsTo(to, string(p.config.Self))})
+	// Read the summary all the same. The refusal makes the caller gossip, from which the node learns the names of the
+	// members.
+	case misdirected && p.checksOnAnother(m):
+		p.emit(machine.Reply{Fault: leadsTo(to, string(p.config.Self))})
+		p.noteCall(m.From, m.Message)
+		p.feed(protocol.Receive{From: m.From, Message: m.Message})
+	// Refuse the call, so that a peer that is also leaving goes on to tell a node that stays.
+	case p.leaving && p.config.Quiet && p.node.Understands(m.Message):
+		p.emit(machine.Reply{Fault: fmt.Sprintf("%s %s", p.config.Self, isLeaving)})
+		p.feed(protocol.Receive{From: m.From, Message: m.Message})
+	default:
+		return false
+	}
+	return true
+}
+
+func leadsTo(name gossip.Address, other string) string {
+	return fmt.Sprintf("%s %s %s", name, otherNode, other)
+}
+
+// isMemberRefusal reports whether an error comes from the peer's refuseAsMember.
+func isMemberRefusal(err *machine.CallError) bool {
+	return err.Fault && (strings.Contains(err.Text, otherNode) || strings.Contains(err.Text, isLeaving))
+}
+
+// meansAnother reports whether a message is meant for another node, whose sign of life an answer would be. An unknown
+// name is taken for an alias of this node. The exception is one that a quiet node is calling itself, and that is no
+// seed: it is the name of a newcomer, such as localhost, which leads each caller to itself.
+func (p *Machine) meansAnother(to gossip.Address, m machine.Message) bool {
+	if p.node.Knows(to) {
+		return p.config.Agree || p.node.Protocol().Decides()
+	}
+	if !p.config.Quiet || m.From != p.config.Self || p.isSeed(to) {
+		return false
+	}
+	for _, c := range p.peers {
+		if c.to == to {
+			return true
+		}
+	}
+	return false // a proxy has replaced the name
+}
+
+// checksOnAnother reports whether a message to an unknown name is a summary, and no peer has listed this node yet. The
+// summary cannot be a check on this node then, so an answer could only keep another member alive.
+func (p *Machine) checksOnAnother(m machine.Message) bool {
+	_, summary := m.Message.(gossip.Summary)
+	return summary && p.config.Quiet && m.From != p.config.Self && !p.library.listed
+}
+
+// answerAsMember returns the answer to a message that the node accepts. It is empty without Config.Quiet.
+func (p *Machine) answerAsMember(m machine.Message) machine.Answer {
+	own, _ := gossip.DigestIn(m.Message).Get(p.config.Self)
+	p.library.listed = p.library.listed || own.Generation != 0 && m.From != p.config.Self
+	return machine.Answer{Gap: p.node.Gap(m.Message)}
+}
