@@ -78,7 +78,7 @@ var pasted = strings.NewReplacer("\u00a0", " ", "\ufeff", "")
 // terminal cannot be interrupted, so the goroutine may outlive ctx until then.
 //
 // If r is a terminal and the process is in the background, Lines says so on stderr, and waits until
-// the process may read the terminal.
+// the process may read the terminal. Ctrl-D at a terminal ends only the line.
 func Lines(ctx context.Context, r io.Reader, stderr io.Writer) <-chan string {
 	lines := make(chan string)
 	r = openConsole(ctx, r, stderr)

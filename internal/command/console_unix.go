@@ -19,6 +19,8 @@ import (
 // lookForTerminal is the interval in which a background process checks whether it may read again.
 const lookForTerminal = 250 * time.Millisecond
 
+const howToStop = "\nCtrl-D does not end the program: type stop, or press Ctrl-C\n"
+
 // console is a terminal that the process may lose to the shell, as after "monitor &".
 type console struct {
 	terminal *os.File
@@ -40,10 +42,17 @@ func openConsole(ctx context.Context, r io.Reader, stderr io.Writer) io.Reader {
 	return &console{terminal: f, stderr: stderr, ended: ctx.Done()}
 }
 
-// Read reads the terminal. After the process has been in the background, the first line is empty,
+// Read reads the terminal. After Ctrl-D, and after the process has been in the background, it returns an empty line,
 // which shows the menu again.
 func (c *console) Read(b []byte) (int, error) {
 	n, err := c.terminal.Read(b)
+	if errors.Is(err, io.EOF) && c.waitsForLines() {
+		// The hint goes to the terminal if that is open for writing, because stderr may be a log file.
+		if _, err := io.WriteString(c.terminal, howToStop); err != nil {
+			fmt.Fprint(c.stderr, howToStop)
+		}
+		return copy(b, "\n"), nil
+	}
 	if !errors.Is(err, syscall.EIO) {
 		return n, err
 	}
@@ -64,4 +73,11 @@ func (c *console) Read(b []byte) (int, error) {
 			return 0, io.EOF
 		}
 	}
+}
+
+// waitsForLines reports whether the terminal is still there, and in canonical mode. Only then does an empty read mean
+// Ctrl-D. Otherwise each further read would return at once.
+func (c *console) waitsForLines() bool {
+	mode, err := unix.IoctlGetTermios(int(c.terminal.Fd()), getTermios)
+	return err == nil && mode.Lflag&unix.ICANON != 0
 }
