@@ -184,9 +184,9 @@ func running(t *testing.T, folder string) int {
 // called it.
 func TestProcesses(t *testing.T) {
 	for line, want := range map[string]string{
-		"node --port x":    "gossiprpc node: ",
-		"monitor --port x": "gossiprpc monitor: ",
-		"provider":         "gossiprpc provider: --version is missing",
+		"node --port x":     "gossiprpc node: ",
+		"monitor --port x":  "gossiprpc monitor: ",
+		"provider --port x": "gossiprpc provider: ",
 	} {
 		cmd := started(t, strings.Fields(line)...)
 		out, _ := cmd.CombinedOutput() // its exit code is tested

@@ -35,7 +35,7 @@ default, in that order.`
 
 type flags struct {
 	command.Flags
-	Version string `help:"Protocol of the cluster (required): one of ${protocols}, in any letter case. An unknown one means random." placeholder:"PROTOCOL"`
+	Version string `help:"Protocol of the cluster: one of ${protocols}, in any letter case. A missing or unknown one means random." placeholder:"PROTOCOL"`
 	Port    int    `help:"Port to listen on." default:"9000"`
 }
 
@@ -54,12 +54,13 @@ func run(ctx context.Context, args []string, _ io.Reader, stdout, stderr io.Writ
 // run serves until ctx ends.
 func (f flags) run(ctx context.Context, stdout, stderr io.Writer) error {
 	known := strings.Join(protocol.Choices(), ", ")
-	if f.Version == "" {
-		return fmt.Errorf("--version is missing, want one of %s", known)
-	}
 	p, err := f.Prepare(ctx, f.Port, stderr)
 	if err != nil {
 		return err
+	}
+	if f.Version == "" {
+		f.Version = "random"
+		fmt.Fprintf(stdout, "--version is not set, so the cluster runs random. The choices are %s.\n", known)
 	}
 	spec, ok := protocol.ByName(f.Version)
 	if !ok {

@@ -127,6 +127,20 @@ func TestUnknownVersionRunsRandom(t *testing.T) {
 	}
 }
 
+// The original's README starts the standalone provider without --version.
+func TestNoVersionRunsRandom(t *testing.T) {
+	random, _ := protocol.ByName("random")
+	for _, args := range [][]string{nil, {"--config", "../../config_files/provider.json"}, {"--version="}} {
+		hostport, said := start(t, args...)
+		if want := "--version is not set, so the cluster runs random."; !strings.HasPrefix(said, want) {
+			t.Errorf("%q: said %q, want %q", args, said, want)
+		}
+		if n, err := client(t, hostport).Protocol(t.Context()); err != nil || n != random.Number {
+			t.Errorf("%q: protocol %d, %v, want random's %d", args, n, err, random.Number)
+		}
+	}
+}
+
 func TestWrongUse(t *testing.T) {
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -140,7 +154,6 @@ func TestWrongUse(t *testing.T) {
 		code int
 		want []string
 	}{
-		{"no version", nil, 2, []string{"--version is missing", "random, rr, scrr, brr"}},
 		{"port", []string{"--version", "rr", "--port", "70000"}, 2, []string{"70000", "1 to 65535"}},
 		{"taken", []string{"--version", "rr", "--bind", "127.0.0.1", "--advertise", "p", "--port", port}, 1, []string{"p:" + port, "bind: "}},
 		{"name", []string{"--version", "rr", "--advertise", "a b"}, 2, []string{"--advertise"}},
