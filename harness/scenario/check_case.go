@@ -139,7 +139,11 @@ func (c *caseChecker) report(got CaseResult) {
 	if len(got.Disputed) > 0 {
 		c.log.say("the monitor has stopped waiting%s", got.heldUp())
 	} else if got.RestsOn != "" {
-		c.log.say("%s is back: %s", listed(got.Victims), got.RestsOn)
+		verb := "is"
+		if len(got.Victims) > 1 {
+			verb = "are"
+		}
+		c.log.say("%s %s back: %s", listed(got.Victims), verb, got.RestsOn)
 	}
 }
 

@@ -88,7 +88,11 @@ func (c *Core) printResult(r testcase.Result, failures []string) {
 	verdict := "failed"
 	if r.Case == testcase.Revival {
 		verdict = "alive"
-		c.printf("%s is back: %s\n", few(r.Victims), r.RestsOn)
+		verb := "is"
+		if len(r.Victims) > 1 {
+			verb = "are"
+		}
+		c.printf("%s %s back: %s\n", few(r.Victims), verb, r.RestsOn)
 	}
 	for _, v := range r.Verdicts {
 		if v.At <= 0 {

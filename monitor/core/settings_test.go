@@ -109,6 +109,33 @@ func TestTheDeadDoNotMixACluster(t *testing.T) {
 	}
 }
 
+// After the provider's restart with another protocol, only the nodes that join later run that protocol.
+func TestStatusNamesMixedProtocols(t *testing.T) {
+	nodes := []gossip.Address{"n1:1", "n2:1", "n3:1"}
+	for numbers, want := range map[[3]gossip.ProtocolNumber]string{
+		{2, 2, 2}: "",
+		{2, 2, 0}: "", // n3 waits for the provider
+		{2, 2, 4}: "brr on n3:1; rr on n1:1, n2:1",
+		{3, 3, 1}: "random on n3:1; scrr on n1:1, n2:1",
+	} {
+		m := start(t, nil)
+		for i, n := range nodes {
+			told(t, m, noon, machine.Register{Node: n}, machine.Heartbeat{Node: n}, settingsOf(n, numbers[i]))
+		}
+		_, line, _ := strings.Cut(typed(m, noon, "status"), "\nmixed protocols: ")
+		if got, _, _ := strings.Cut(line, ". "); got != want {
+			t.Errorf("%v: status has %q, want %q", numbers, got, want)
+		}
+		typed(m, noon, "1")
+		if r := resultOfADeath(t, m, nodes); (*r.Protocol == "mixed") != (want != "") {
+			t.Errorf("%v: the result has %s, unlike status", numbers, *r.Protocol)
+		}
+		if got := typed(m, noon.Add(15*time.Second), "status"); strings.Contains(got, "mixed") {
+			t.Errorf("%v: n3 has failed, but status says:\n%s", numbers, got)
+		}
+	}
+}
+
 // resultOfADeath lets the last node die and the others suspect it until the test case ends.
 // It returns the line for results.jsonl.
 func resultOfADeath(t *testing.T, m *core.Core, nodes []gossip.Address) (r testcase.Result) {

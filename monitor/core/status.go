@@ -2,6 +2,7 @@ package core
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"text/tabwriter"
@@ -36,6 +37,9 @@ func (c *Core) status(now time.Time) {
 	if len(lonely) > 0 {
 		c.printf("no gossip: %d of the nodes that report hear no other node: %s\n", len(lonely), few(lonely))
 	}
+	if groups := c.nodesByProtocol(s.Nodes); len(groups) > 1 {
+		c.printf("mixed protocols: %s. A node keeps its protocol until it is restarted\n", strings.Join(groups, "; "))
+	}
 	if s.Unwritten != "" {
 		c.printf("%s\n", s.Unwritten)
 	}
@@ -48,6 +52,22 @@ func (c *Core) status(now time.Time) {
 		return
 	}
 	c.printf("%s: running for %.1f s; %s\n", s.Case.Case.Title(), s.Now.Sub(s.Case.Began).Seconds(), s.Case.Waiting)
+}
+
+// nodesByProtocol returns a text such as "rr on n1, n2" for each protocol that a running node has reported.
+func (c *Core) nodesByProtocol(nodes []NodeStatus) (groups []string) {
+	running := map[string][]gossip.Address{}
+	for _, n := range nodes {
+		if reported := c.settings.nodes[n.Address]; reported != nil && !n.Failed {
+			if spec, err := protocol.ByNumber(reported.latest.Protocol); err == nil {
+				running[spec.Name] = append(running[spec.Name], n.Address)
+			}
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(running)) {
+		groups = append(groups, name+" on "+few(running[name]))
+	}
+	return groups
 }
 
 // hearsNobody reports whether a node has heard of no peer for 2*T_fail, according to its last state map. All times in

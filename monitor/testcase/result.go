@@ -115,7 +115,7 @@ func (r *Run) result(now time.Time, s *consensus.State, f clusterState) Result {
 		d := Dispute{Node: n.Address, Verdict: "alive", Missing: append([]gossip.Address{}, reason.Missing...)}
 		res.Disputed = append(res.Disputed, d)
 	}
-	res.Disputed, res.RestsOn = append(res.Disputed, f.unaware...), evidences[f.restsOn]
+	res.Disputed, res.RestsOn = append(res.Disputed, f.unaware...), f.restsOn.text(len(res.Victims))
 	if at, ok := s.Unanimous(); ok {
 		// Views may have been identical before the last verdict. Then the verdict's time
 		// counts.

@@ -20,13 +20,29 @@ const (
 	heartbeat
 )
 
-// evidences has the values of [Result.RestsOn].
+// evidences has the values of [Result.RestsOn] for one returned node.
 var evidences = [...]string{
 	generations: "the nodes report its new generation",
 	opinions:    "the nodes report its new generation, or that it is alive",
 	oneOpinion:  "it has no new generation, but another node reports that it is alive",
 	noStateMap:  "it has not reported its generation, but another node reports that it is alive",
 	heartbeat:   "only its own heartbeats show the return",
+}
+
+// evidencesOfSeveral has the values for several returned nodes. The weakest evidence may apply to only one of them.
+var evidencesOfSeveral = [len(evidences)]string{
+	generations: "the nodes report their new generations",
+	opinions:    "the nodes report their new generations, or that they are alive",
+	oneOpinion:  "at least one has no new generation, but another node reports that it is alive",
+	noStateMap:  "at least one has not reported its generation, but another node reports that it is alive",
+	heartbeat:   "for at least one, only its own heartbeats show the return",
+}
+
+func (e revivalEvidence) text(returned int) string {
+	if returned > 1 {
+		return evidencesOfSeveral[e]
+	}
+	return evidences[e]
 }
 
 // observerKnowledge is one observer's knowledge of one life of a node.

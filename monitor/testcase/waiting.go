@@ -26,6 +26,9 @@ func (r *Run) Waiting(s *consensus.State, ahead time.Duration) string {
 		what = "alive again"
 	}
 	parts := []string{fmt.Sprintf("%d of %d %s", len(f.counted), r.kind.needs(), what)}
+	if len(f.counted) > r.kind.needs() {
+		parts[0] = fmt.Sprintf("%d %s", len(f.counted), what)
+	}
 	var about perNodeTexts
 	if len(f.counted) < r.kind.needs() {
 		about = r.missing(s, ahead)
