@@ -27,6 +27,11 @@ func Port(tb testing.TB) int {
 	if err := l.Close(); err != nil {
 		tb.Fatalf("reserve a port: %v", err)
 	}
+	// If another goroutine is starting a program, the child has a copy of the listener until its exec.
+	if c, err := new(net.Dialer).DialContext(tb.Context(), "tcp", l.Addr().String()); err == nil {
+		_ = c.Close()
+		return Port(tb)
+	}
 	return l.Addr().(*net.TCPAddr).Port
 }
 

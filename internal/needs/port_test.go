@@ -2,6 +2,8 @@ package needs
 
 import (
 	"net"
+	"os/exec"
+	"sync"
 	"testing"
 )
 
@@ -30,5 +32,26 @@ func TestProgramsCanListenAndRestart(t *testing.T) {
 		if err := l.Close(); err != nil {
 			t.Fatal(err)
 		}
+	}
+}
+
+// From its fork to its exec, a child process has copies of all sockets, also of a listener that Port has just closed.
+func TestPortIsFreeWhileProgramsStart(t *testing.T) {
+	Source(t)
+	var starting sync.WaitGroup
+	t.Cleanup(starting.Wait)
+	for range 4 {
+		starting.Go(func() {
+			for range 50 {
+				_ = exec.Command("./missing").Run() // fails, but only after the fork
+			}
+		})
+	}
+	for range 300 {
+		l, err := net.Listen("tcp", Address(t))
+		if err != nil {
+			t.Fatal(err)
+		}
+		_ = l.Close()
 	}
 }
