@@ -11,6 +11,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -46,17 +47,6 @@ func EndWithMage(end func()) {
 		_, _ = io.Copy(io.Discard, os.NewFile(lifeline, "lifeline")) // any end of it means the same
 		end()
 	}()
-}
-
-// RemoveReport removes the previous junit.xml if a target on mage's command line writes one. The target's program does
-// that too, but it never starts if mage refuses the arguments or if the code does not compile.
-func RemoveReport() {
-	if os.Getenv("MAGEFILE_HELP") != "" {
-		return
-	}
-	for _, arg := range os.Args[1:] {
-		_ = targets.RemoveReport(strings.ToLower(arg), os.Getenv("RUNS")) // the program reports an error
-	}
 }
 
 // Gossiprpc builds and runs the program for users. Without Docker it is built without containers,
@@ -104,10 +94,16 @@ func program(ctx context.Context, pkg, tags string, args []string) error {
 	signal.Ignore(os.Interrupt)
 	ctx, stop := signal.NotifyContext(ctx, os.Interrupt, syscall.SIGTERM)
 	defer stop()
+	code := 0
 	if err == nil {
-		err = execute(ctx, file, args)
+		code, err = execute(ctx, file, args)
+	}
+	if errReport := reports.add(args, err); errReport != nil {
+		return errors.Join(err, fmt.Errorf("add to the report for CI: %w", errReport))
 	}
 	switch {
+	case code > 0:
+		os.Exit(code)
 	case ctx.Err() == nil:
 	case err == nil:
 		os.Exit(0) // mage has not seen the signal, and would start the next target
@@ -134,11 +130,11 @@ func whenOrphaned(ctx context.Context, end func()) {
 }
 
 // execute runs a program that is built. If ctx ends, it asks the program to end, and waits for it.
-func execute(ctx context.Context, file string, args []string) error {
+func execute(ctx context.Context, file string, args []string) (exitCode int, _ error) {
 	cmd := exec.CommandContext(ctx, file, args...)
 	release, err := tie(cmd)
 	if err != nil {
-		return err
+		return 0, err
 	}
 	defer release()
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, os.Stdout, os.Stderr
@@ -148,13 +144,11 @@ func execute(ctx context.Context, file string, args []string) error {
 	err = cmd.Run()
 	switch state := cmd.ProcessState; {
 	case state == nil:
-		return err // the program was not started
+		return 0, err // the program was not started
 	case state.Success():
-		return nil // after a Ctrl-C, which also closes pages, err is not nil
-	case state.ExitCode() > 0:
-		os.Exit(state.ExitCode())
+		return 0, nil // after a Ctrl-C, which also closes pages, err is not nil
 	}
-	return err
+	return cmd.ProcessState.ExitCode(), err
 }
 
 // tie sets cmd up for [EndWithMage]. The caller must call release when cmd has ended.

@@ -53,8 +53,8 @@ func Remove(runs string) error {
 }
 
 type report struct {
-	XMLName xml.Name  `xml:"testsuites"`
-	Suite   testSuite `xml:"testsuite"`
+	XMLName xml.Name    `xml:"testsuites"`
+	Suites  []testSuite `xml:"testsuite"`
 }
 
 type testSuite struct {
@@ -83,20 +83,44 @@ type failureElement struct {
 	Text    string `xml:",chardata"`
 }
 
-// Write writes a report with one suite. It numbers repeated names, because GitLab drops all but the first of them.
+// Write writes a report with one suite.
 func Write(w io.Writer, suite string, cases []Case) error {
-	all := testSuite{Name: suite, Tests: len(cases)}
-	seen := map[[2]string]int{}
+	all := testSuite{Name: suite, Tests: len(cases), Time: seconds(span(cases))}
 	for _, c := range cases {
-		key := [2]string{c.Class, c.Name}
-		seen[key]++
-		if seen[key] > 1 {
-			c.Name = fmt.Sprintf("%s (%d)", c.Name, seen[key])
-		}
 		all.add(c)
 	}
-	all.Time = seconds(span(cases))
-	text, err := xml.MarshalIndent(report{Suite: all}, "", "  ")
+	return report{Suites: []testSuite{all}}.write(w)
+}
+
+// Join writes one report with the suites of several.
+func Join(w io.Writer, reports ...[]byte) error {
+	var all report
+	for _, text := range reports {
+		if err := xml.Unmarshal(text, &all); err != nil { // appends to all.Suites
+			return fmt.Errorf("read a JUnit report: %w", err)
+		}
+	}
+	return all.write(w)
+}
+
+// Stopped returns the case for runs that an error has prevented. Without it, a partial report would look like a pass.
+func Stopped(suite string, err error) Case {
+	return Case{Class: suite, Name: "the remaining runs", Outcome: Unknown, Reason: err.Error()}
+}
+
+// write numbers repeated names, because GitLab drops all but the first of them, and writes the report.
+func (r report) write(w io.Writer) error {
+	seen := map[[2]string]bool{}
+	for _, suite := range r.Suites {
+		for i, c := range suite.Cases {
+			name := c.Name
+			for n := 2; seen[[2]string{c.Class, name}]; n++ {
+				name = fmt.Sprintf("%s (%d)", c.Name, n)
+			}
+			suite.Cases[i].Name, seen[[2]string{c.Class, name}] = name, true
+		}
+	}
+	text, err := xml.MarshalIndent(r, "", "  ")
 	if err != nil {
 		return fmt.Errorf("encode the JUnit report: %w", err)
 	}

@@ -60,7 +60,7 @@ func TestTextStaysText(t *testing.T) {
 		if err := xml.Unmarshal([]byte(written(t, Case{Name: text, Outcome: Fail, Reason: text})), &read); err != nil {
 			t.Fatalf("%q: %v", text, err)
 		}
-		if got := read.Suite.Cases[0]; got.Name != want || *got.Failure != (failureElement{want, want}) {
+		if got := read.Suites[0].Cases[0]; got.Name != want || *got.Failure != (failureElement{want, want}) {
 			t.Errorf("name %q and failure %q, want %q in each", got.Name, *got.Failure, want)
 		}
 	}

@@ -24,12 +24,9 @@ func JUnitOutcome(v harness.Verdict) junit.Outcome {
 }
 
 // WriteJUnit replaces junit.xml in the folder of the runs. stopped is the error that has cut the batch short, or nil.
-// It becomes a case of its own, so that a partial report does not look like a pass.
 func WriteJUnit(runs, suite string, cases []junit.Case, stopped error) error {
 	if stopped != nil {
-		cases = append(cases, junit.Case{
-			Class: suite, Name: "the remaining runs", Outcome: junit.Unknown, Reason: stopped.Error(),
-		})
+		cases = append(cases, junit.Stopped(suite, stopped))
 	}
 	var text bytes.Buffer
 	if err := junit.Write(&text, suite, cases); err != nil {

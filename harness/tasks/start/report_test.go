@@ -1,0 +1,78 @@
+package start
+
+import (
+	"errors"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"gossiprpc/harness/internal/support/junit"
+	"gossiprpc/internal/needs"
+)
+
+// TestReportHasAllTargets runs the real mage. Each command line must also replace the report of the one before.
+func TestReportHasAllTargets(t *testing.T) {
+	needs.Minutes(t)
+	needs.Source(t)
+	runs, mage := t.TempDir(), filepath.Join(t.TempDir(), "mage.exe")
+	run := func(program string, args ...string) ([]byte, error) {
+		cmd := exec.CommandContext(t.Context(), program, args...)
+		cmd.Dir, cmd.Env = "../../..", append(os.Environ(), "BACKEND=sim", "SEED=1", "RUNS="+runs)
+		return cmd.CombinedOutput()
+	}
+	if out, err := run("go", "tool", "mage", "-compile", mage); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	const single = "scenario:single rr 4 "
+	for _, c := range []struct{ line, want string }{
+		{single + "scenario:revive rr 4 scenario:words " + single, "single, 4 nodes, sim; revive, 4 nodes, sim; single, 4 nodes, sim (2)"},
+		{single + "scenario:revive rrr 4", "single, 4 nodes, sim; the remaining runs"},
+	} {
+		out, failed := run(mage, strings.Fields(c.line)...)
+		text, err := os.ReadFile(filepath.Join(runs, "junit.xml"))
+		var names []string
+		for _, found := range regexp.MustCompile(`<testcase .* name="(.*?)"`).FindAllSubmatch(text, -1) {
+			names = append(names, string(found[1]))
+		}
+		if strings.Join(names, "; ") != c.want || strings.Contains(string(text), `errors="1"`) != (failed != nil) {
+			t.Errorf("%s: %v, %v, want %s in:\n%s\n%s", c.line, failed, err, c.want, text, out)
+		}
+	}
+}
+
+func TestJointReport(t *testing.T) {
+	runs := t.TempDir()
+	t.Setenv("RUNS", runs)
+	file := filepath.Join(runs, junit.File)
+	var joint jointReport
+	for _, step := range []struct {
+		target  string
+		writes  bool
+		failure error
+		cases   int
+	}{
+		{"demo", true, nil, 1},
+		{"lint", false, nil, 1},
+		{"scenario", false, nil, 1},
+		{"interop:mixed", true, nil, 2},
+		{"scenario", true, errors.New("a run has failed"), 3},
+		{"scenario", false, errors.New("refused"), 4},
+	} {
+		if step.writes {
+			var text strings.Builder
+			err := junit.Write(&text, step.target, []junit.Case{{Name: "run", Outcome: junit.Pass}})
+			if err := errors.Join(err, os.WriteFile(file, []byte(text.String()), 0o600)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		errAdd := joint.add([]string{step.target}, step.failure)
+		text, err := os.ReadFile(file)
+		if err := errors.Join(errAdd, err); err != nil || strings.Count(string(text), "<testcase ") != step.cases ||
+			strings.Count(string(text), `name="run"`) != 1 {
+			t.Fatalf("%+v: %v\n%s", step, err, text)
+		}
+	}
+}
