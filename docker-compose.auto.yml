@@ -1,7 +1,7 @@
 # A cluster that starts by itself: monitor, provider, web UI, and connected
 # nodes. It uses the names of docker-compose.yml, so only one of the two can be up.
 #
-#   PROTOCOL=scrr docker-compose -f docker-compose.auto.yml up -d --scale node=6
+#   PROTOCOL=scrr docker compose -f docker-compose.auto.yml up -d --scale node=6
 #   docker attach monitor-node     press Enter for the menu; leave it by Ctrl-P Ctrl-Q
 #
 # To add nodes later, give "up" the flag --no-recreate. It keeps the provider, and so the protocol.

@@ -1,7 +1,7 @@
 # The containers of the original's README. Each runs a shell and waits for a user to exec into
 # it and start its process (docs/BY-HAND.md).
 #
-#   docker-compose up -d --scale node=8        (or: docker compose)
+#   docker compose up -d --scale node=8        (Compose v1: docker-compose)
 #
 # For a cluster that starts by itself see docker-compose.auto.yml.
 x-gossip: &gossip

@@ -47,7 +47,7 @@ func (c checkout) run(t *testing.T, code int, line string) string {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), commandLimit)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, "sh", "-ec", compose(line))
+	cmd := exec.CommandContext(ctx, "sh", "-ec", line)
 	cmd.Dir = string(c)
 	out, err := cmd.CombinedOutput()
 	if cmd.ProcessState.ExitCode() != code {
@@ -63,8 +63,8 @@ func TestAdviceWorks(t *testing.T) {
 	checkout(".").run(t, 0, `printf 'FROM gossip\nENV PATH=/usr/bin' | docker build -t `+foreignImage+" -")
 	defer checkout(".").run(t, 0, "docker rmi "+foreignImage)
 	const (
-		up     = "docker-compose up -d --scale node=1; "
-		auto   = "docker-compose -f docker-compose.auto.yml up -d --scale node=1; "
+		up     = "docker compose up -d --scale node=1; "
+		auto   = "docker compose -f docker-compose.auto.yml up -d --scale node=1; "
 		result = "docker exec monitor-node sh -c 'echo earlier >results.txt'; "
 		// used starts the containers with another WEB_PORT than the advice gets, so Compose wants to recreate the monitor.
 		used = "WEB_PORT=0 " + up + result
@@ -77,11 +77,11 @@ func TestAdviceWorks(t *testing.T) {
 		{name: "a seed is stopped", before: used + "docker stop node1", want: "node1"},
 		{name: "a seed is removed", before: used + "docker rm -f node2", want: "node2"},
 		{name: "a seed is paused", before: used + "docker pause node2", want: "node2"},
-		{name: "all are stopped", before: used + "docker-compose stop", script: "grows.txt", want: "not running"},
+		{name: "all are stopped", before: used + "docker compose stop", script: "grows.txt", want: "not running"},
 		{name: "auto is up", before: auto, want: "auto.yml"},
 		{name: "auto is too small", before: auto, script: "grows.txt", want: "auto.yml"},
 		{name: "auto has made up fail", before: auto + "! " + up, want: "up -d"},
-		{name: "only the web UI is up", before: "docker-compose -f docker-compose.auto.yml up -d flask-app", want: "flask"},
+		{name: "only the web UI is up", before: "docker compose -f docker-compose.auto.yml up -d flask-app", want: "flask"},
 		{
 			name: "another image", want: "node2 has no program",
 			before: "export COMPOSE_FILE=docker-compose.yml:foreign.yml; " + used,
@@ -97,12 +97,15 @@ func TestAdviceWorks(t *testing.T) {
 			t.Setenv("WEB_PORT", needs.Address(t))
 			t.Setenv("COMPOSE_PROJECT_NAME", cmp.Or(c.project, "gossiprpc"))
 			here := newCheckout(t)
-			here.run(t, 0, c.before)
+			here.run(t, 0, compose(c.before))
 			scenario := gossiprpc + " scenario --backend compose " + cmp.Or(c.script, "three.txt")
 			refusal := here.run(t, 2, scenario)
 			t.Log(refusal)
 			if !strings.Contains(refusal, c.want) || strings.Contains(refusal, "gossip-test-idle") {
 				t.Errorf("want %q in the refusal, and no idle container", c.want)
+			}
+			if c.before != "" && strings.Contains(refusal, " up -d") && !strings.Contains(refusal, maker(t)+" up -d") {
+				t.Errorf("want advice for %s, which has made the containers", maker(t))
 			}
 			for _, command := range advised.FindAllStringSubmatch(refusal, -1) {
 				here.run(t, 0, command[1])
@@ -113,4 +116,14 @@ func TestAdviceWorks(t *testing.T) {
 			}
 		})
 	}
+}
+
+// maker returns how advice must name the Compose under test. Version 2 may be installed under both names.
+func maker(t *testing.T) string {
+	t.Helper()
+	version := checkout(".").run(t, 0, compose("docker compose version --short"))
+	if composeCommand() == "docker-compose" && !strings.HasPrefix(version, "1.") {
+		return "compose"
+	}
+	return composeCommand()
 }

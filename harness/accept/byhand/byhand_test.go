@@ -81,45 +81,28 @@ func TestByHand(t *testing.T) {
 	}
 }
 
-// needsDocker skips the test if there is no engine, image or docker-compose, or if other containers
+// needsDocker skips the test if there is no engine, image or Compose, or if other containers
 // already use the names. In CI the test fails instead.
 func needsDocker(t *testing.T) {
 	t.Helper()
 	if err := exec.CommandContext(t.Context(), "docker", "image", "inspect", "gossip").Run(); err != nil {
 		t.Skip("no docker engine, or no image gossip (go tool mage image)")
 	}
-	if composeCommand() == "" {
-		t.Skip("neither docker-compose nor docker compose")
-	}
+	needsCompose(t)
 	out, err := exec.CommandContext(t.Context(), "docker", "ps", "-a", "--format", "{{.Names}}").Output()
 	if err != nil {
 		t.Fatal(err)
 	}
 	if exec.CommandContext(t.Context(), "docker", "network", "inspect", "gossip-network").Run() == nil {
-		t.Skip("docker-compose down first: there is a network gossip-network")
+		t.Skip("docker compose down first: there is a network gossip-network")
 	}
 	for name := range strings.Lines(string(out)) {
 		for _, ours := range []string{"node1", "node2", "monitor-node", "provider-node", "flask-app", "gossiprpc_node"} {
 			if strings.HasPrefix(name, ours) {
-				t.Skip("docker-compose down first: there is a container " + name)
+				t.Skip("docker compose down first: there is a container " + name)
 			}
 		}
 	}
-}
-
-func composeCommand() string {
-	if _, err := exec.LookPath("docker-compose"); err == nil {
-		return "docker-compose"
-	}
-	if exec.CommandContext(context.Background(), "docker", "compose", "version").Run() == nil {
-		return "docker compose"
-	}
-	return ""
-}
-
-// compose replaces docker-compose in a command by the variant that this machine has.
-func compose(command string) string {
-	return strings.ReplaceAll(command, "docker-compose ", composeCommand()+" ")
 }
 
 // sweep removes what an interrupted test has left behind. needsDocker has checked that nobody else

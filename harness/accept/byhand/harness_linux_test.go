@@ -31,7 +31,7 @@ func composeUp(t *testing.T) (gossiprpc string) {
 	t.Helper()
 	gossiprpc = buildForCompose(t)
 	t.Cleanup(func() { sweep(t) })
-	checkout("../../..").run(t, 0, "WEB_PORT=0 docker-compose up -d --scale node=2")
+	checkout("../../..").run(t, 0, compose("WEB_PORT=0 docker compose up -d --scale node=2"))
 	return gossiprpc
 }
 

@@ -192,7 +192,7 @@ func TestAdviceForTheAutoCluster(t *testing.T) {
 func TestPageIsWhole(t *testing.T) {
 	text := read(t, pageFile) + read(t, sessionsFile)
 	for _, want := range []string{
-		"docker build -t gossip .", "docker-compose up -d --scale node=8", "docker-compose down",
+		"docker build -t gossip .", "docker compose up -d --scale node=8", "docker compose down",
 		"docker exec -u root -it monitor-node /bin/bash", "monitor --config config_files/monitor.json",
 		"docker exec -it provider-node /bin/bash", "provider --config config_files/provider.json --version random",
 		"docker exec -u root -it gossiprpc_node_3 /bin/bash", "docker network create --driver bridge gossip-network",

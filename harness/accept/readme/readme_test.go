@@ -226,7 +226,7 @@ func run(t *testing.T, c command, folder string, settings ...string) {
 	}
 }
 
-// TestSnippet compiles README's Go code as the body of a function.
+// TestSnippet compiles README's Go code: an import, and then the body of a function.
 func TestSnippet(t *testing.T) {
 	needs.Seconds(t)
 	page, err := os.ReadFile(filepath.Join(root, "README.md"))
@@ -234,9 +234,10 @@ func TestSnippet(t *testing.T) {
 	if err != nil || !found {
 		t.Fatalf("README.md has no Go code: %v", err)
 	}
-	body, _, _ := strings.Cut(rest, "```")
+	code, _, _ := strings.Cut(rest, "```")
+	imports, body, _ := strings.Cut(code, "\n\n")
 	file := filepath.Join(t.TempDir(), "snippet.go")
-	const head = `package snippet; import ("context"; "fmt"; "gossiprpc/gossipnode/member"); func _(ctx context.Context) error {`
+	head := `package snippet; import ("context"; "fmt"); ` + imports + `; func _(ctx context.Context) error {`
 	if err := os.WriteFile(file, []byte(head+body+"return nil }"), 0o600); err != nil {
 		t.Fatal(err)
 	}

@@ -7,7 +7,7 @@ var descriptions = map[string]string{
 	"PROTOCOL": "Failure detector to run: ${protocols}. docs/SCENARIOS.md explains each.",
 	"NODES":    "Number of nodes in the cluster.",
 	"SPEED":    "Run this many times as fast, by dividing all intervals and timeouts.",
-	"BACKEND": "Where the cluster runs: docker (new containers), compose (those of docker-compose up), local " +
+	"BACKEND": "Where the cluster runs: docker (new containers), compose (those of docker compose up), local " +
 		"(processes), sim (a fast, repeatable simulation), kubernetes, swarm or ssh.",
 	"MONITOR": "Who declares nodes failed: a central monitor (on), or the nodes themselves (off).",
 	"AGREE": "Let gossip nodes also vote among themselves on who has failed, as in PROTOCOL=brr+agree: on or off. " +

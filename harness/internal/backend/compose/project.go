@@ -22,6 +22,7 @@ const (
 	projectLabel = "com.docker.compose.project"
 	serviceLabel = "com.docker.compose.service"
 	numberLabel  = "com.docker.compose.container-number"
+	versionLabel = "com.docker.compose.version"
 	// oneOffLabel is "False" for the containers of docker-compose up. Compose v2 puts the project and the service on
 	// the images that it builds, so any container of such an image inherits those two labels, but not this one.
 	oneOffLabel = "com.docker.compose.oneoff"
@@ -63,6 +64,7 @@ type container struct {
 
 	project, service string // "" unless docker-compose up has created it
 	number           int    // among the containers of its service, from 1
+	composeVersion   string // of the Compose that has created it
 
 	configFile        string // with which BY-HAND starts its program, relative to home; "": none
 	containerContents        // set by examine
@@ -81,6 +83,7 @@ func newContainer(listed engineapi.Summary) *container {
 	}
 	if listed.Labels[oneOffLabel] == "False" {
 		c.project, c.service = listed.Labels[projectLabel], listed.Labels[serviceLabel]
+		c.composeVersion = listed.Labels[versionLabel]
 		c.number, _ = strconv.Atoi(listed.Labels[numberLabel]) // a container without a number gets any free node
 	}
 	return c

@@ -160,14 +160,39 @@ func (p *project) up(nodes int, flags ...string) string {
 
 // compose returns a command of Compose for this project.
 func (p *project) compose(arguments string) string {
-	command := "docker-compose"
-	if _, err := exec.LookPath(command); err != nil {
-		command = "docker compose"
-	}
+	command := p.composeProgram()
 	if p.name != usualProject {
 		command += " -p " + commandhint.Path(p.name)
 	}
 	return command + " " + arguments
+}
+
+// composeProgram returns the Compose that has made the containers, unless only the other one is installed. One version
+// recreates the containers of the other, and the monitor's results are then lost.
+func (p *project) composeProgram() string {
+	const v1, v2 = "docker-compose", "docker compose"
+	_, errV1 := exec.LookPath(v1)
+	errV2 := exec.CommandContext(context.Background(), "docker", "compose", "version").Run()
+	switch {
+	case errV1 == nil && errV2 != nil:
+		return v1
+	case errV1 != nil && errV2 == nil:
+		return v2
+	case strings.HasPrefix(p.composeVersion(), "1."):
+		return v1
+	}
+	return v2
+}
+
+// composeVersion returns the version of Compose that has made the monitor's container, or else another one. Without
+// containers it returns "".
+func (p *project) composeVersion() string {
+	for _, service := range slices.Concat(namedServices, []string{scaledService, webService}) {
+		if made := p.services[service]; len(made) > 0 {
+			return made[0].composeVersion
+		}
+	}
+	return ""
 }
 
 // indented puts each text on a new, indented line.
