@@ -66,8 +66,8 @@ func (t Trial) WarmUp() time.Duration {
 	return time.Duration(rounds)*t.Timing.Gossip + 3*t.Timing.Fail + t.Memory(t.Nodes)
 }
 
-// phases returns the time from which the instant of a fault is drawn. The rounds of gossip follow the wall clock, so
-// trials begin anywhere in their cycle, and one round is enough.
+// phases returns the time from which the start of the calm or of a fault is drawn. The rounds of gossip follow the wall
+// clock, so trials begin anywhere in their cycle, and one round is enough.
 func (t Trial) phases() time.Duration {
 	if t.Protocol.Decides() {
 		return t.Cycle(t.Nodes)
@@ -148,10 +148,9 @@ func (t Trial) runOn(ctx context.Context, c Subject, events *eventLog) (history.
 	for _, name := range slow {
 		p.slowDown(name, rand.New(rand.NewPCG(random.Uint64(), 0)))
 	}
-	p.warmUp()
+	p.warmUp(upTo(random, t.phases())) // so the calm begins at a random phase, and so does the fault at its end
 	p.calm()
 	if t.Fault != nil {
-		p.pass(upTo(random, t.phases()), nil)
 		p.bear(victims[0])
 		return p.history()
 	}
@@ -159,8 +158,10 @@ func (t Trial) runOn(ctx context.Context, c Subject, events *eventLog) (history.
 	if t.Rack {
 		deaths = [][]string{neighbours(c.Nodes(), victims[0], len(victims))}
 	}
-	for _, names := range deaths {
-		p.pass(upTo(random, t.phases()), nil)
+	for i, names := range deaths {
+		if i > 0 {
+			p.pass(upTo(random, t.phases()), nil)
+		}
 		p.kill(names)
 	}
 	return p.history()

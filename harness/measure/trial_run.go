@@ -91,10 +91,10 @@ func (p *trialRun) follow(n *slowNode) {
 	p.do(func(ctx context.Context) error { return act(ctx, n.name) })
 }
 
-// warmUp lets the warm-up pass. Questions about a real cluster's opinions take its processor time. So warmUp also
-// measures that cluster's cost, in a calm without questions.
-func (p *trialRun) warmUp() {
-	p.pass(p.trial.WarmUp(), nil)
+// warmUp lets the warm-up and an extra time pass. Questions about a real cluster's opinions take its processor time. So
+// warmUp also measures that cluster's cost, in a calm without questions.
+func (p *trialRun) warmUp(extra time.Duration) {
+	p.pass(p.trial.WarmUp()+extra, nil)
 	if !p.asked {
 		return
 	}
