@@ -89,10 +89,8 @@ func (p *setup) readCluster(args []string, dir string) error {
 	}
 	spec.Timing = o.Timing.Or(d.Timing).Scaled(o.Speed)
 	spec.Freshness, spec.Detector = max(d.Freshness, o.Freshness), cmp.Or(d.Detector, o.Detector)
-	for _, arg := range args[2:] {
-		if err := p.readOption(&spec, arg); err != nil {
-			return err
-		}
+	if err := p.readOptions(&spec, args[2:]); err != nil {
+		return err
 	}
 	if p.options.Adjust != nil {
 		p.options.Adjust(&spec)
@@ -108,19 +106,41 @@ func (p *setup) durations() syntax.DurationParser {
 	return syntax.DurationParser{Speed: o.Speed, Timing: o.Timing.Or(protocol.DefaultTiming()).Scaled(o.Speed)}
 }
 
-func (p *setup) readOption(spec *harness.ClusterSpec, arg string) error {
+// readOptions reads the options of a cluster line. In fail=3*gossip, gossip is the cluster's interval, wherever the line
+// sets it. An interval that refers to itself, as in fail=2*fail, builds on the value that it has without the option.
+func (p *setup) readOptions(spec *harness.ClusterSpec, args []string) error {
+	without := spec.Timing
+	for range 4 { // each pass settles at least one of the three intervals
+		before := spec.Timing
+		for _, arg := range args {
+			if err := p.readOption(spec, without, arg); err != nil {
+				return err
+			}
+		}
+		if spec.Timing == before {
+			return nil
+		}
+	}
+	return errors.New("the intervals depend on each other, want a fixed time such as gossip=3s for one of them")
+}
+
+func (p *setup) readOption(spec *harness.ClusterSpec, without protocol.Timing, arg string) error {
 	name, value, ok := strings.Cut(arg, "=")
 	if !ok {
 		return fmt.Errorf("%q: want name=value", arg)
 	}
 	var err error
+	durations := syntax.DurationParser{Speed: spec.Speed, Timing: spec.Timing}
 	switch name {
 	case "heartbeat":
-		spec.Timing.Heartbeat, err = p.durations().Parse(value)
+		durations.Timing.Heartbeat = without.Heartbeat
+		spec.Timing.Heartbeat, err = durations.Parse(value)
 	case "gossip":
-		spec.Timing.Gossip, err = p.durations().Parse(value)
+		durations.Timing.Gossip = without.Gossip
+		spec.Timing.Gossip, err = durations.Parse(value)
 	case "fail":
-		spec.Timing.Fail, err = p.durations().Parse(value)
+		durations.Timing.Fail = without.Fail
+		spec.Timing.Fail, err = durations.Parse(value)
 	case "align":
 		spec.Aligned, err = strconv.ParseBool(value)
 	case "freshness":
