@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"gossiprpc/harness"
 	"gossiprpc/harness/history"
 )
 
@@ -33,6 +34,15 @@ func (c *checkDispatcher) expect(l line) error {
 	if len(c.cases.results) == 0 {
 		return errors.New(`no result yet: put "await results" before this line`)
 	}
+	err := c.expectOfCase(what, rest)
+	if harness.Blames(err) || errors.Is(err, errStoodStill) {
+		c.findings.judgeRow(c.cases.row, err)
+	}
+	return err
+}
+
+// expectOfCase checks the latest result of a test case.
+func (c *checkDispatcher) expectOfCase(what string, rest []string) error {
 	if what == "gossip" || what == "figures" {
 		return c.traffic.expect(what, c.cases.results, c.cases.then.timeline)
 	}

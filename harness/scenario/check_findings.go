@@ -21,6 +21,8 @@ type findings struct {
 	expectations            int
 	rows                    []*Awaited
 	caveat, defect          string
+	// advice follows the failures, and says how the script can avoid them. Optional.
+	advice string
 }
 
 func unmetf(format string, args ...any) error { return harness.Unmet(fmt.Errorf(format, args...)) }
@@ -77,21 +79,20 @@ func (f *findings) examine(ctx context.Context, spec harness.ClusterSpec) error 
 	return err
 }
 
-// addRow begins a new row of the table. The previous row gets the verdict on the run so far.
-func (f *findings) addRow(row *Awaited) {
-	f.endRow(nil)
-	f.rows = append(f.rows, row)
-}
-
-func (f *findings) endRow(err error) {
-	if n := len(f.rows); n > 0 {
-		f.rows[n-1].Verdict, _ = f.verdict(err)
+// judgeRow gives a row the result of a line that is about it. err is the error of that line, or nil.
+func (f *findings) judgeRow(row *Awaited, err error) {
+	switch {
+	case harness.Blames(f.excuseByStall(err)):
+		row.Verdict = harness.Fail
+	case err != nil || len(f.doubts) > 0:
+		row.Verdict = harness.Unknown
+	default:
+		row.Verdict = harness.Pass
 	}
 }
 
 // fill copies the findings to the outcome of a run. err is the error that ended the run, or nil.
 func (f *findings) fill(out *Outcome, err error) {
-	f.endRow(err)
 	for _, row := range f.rows {
 		out.Awaited = append(out.Awaited, *row)
 	}
@@ -106,6 +107,9 @@ func (f *findings) verdict(err error) (harness.Verdict, []string) {
 	verdict := harness.Pass
 	if len(f.failures) > 0 {
 		verdict = harness.Fail
+	}
+	if f.advice != "" {
+		reasons = append(reasons, f.advice)
 	}
 	switch {
 	case harness.Blames(err):

@@ -79,8 +79,9 @@ func (w waiter) awaitOptional(l limit, timeout time.Duration, c awaitedCondition
 // awaitRow calls awaitWithin with row.Within as the limit. It adds the row to the table of results, and fills in
 // whether and when the condition was met.
 func (w waiter) awaitRow(row *Awaited, c awaitedCondition) (observedEvent, error) {
-	w.findings.addRow(row)
+	w.findings.rows = append(w.findings.rows, row)
 	a, err := w.awaitWithin(row.Within, c)
+	w.findings.judgeRow(row, err)
 	if row.Came = err == nil; row.Came {
 		row.Took, _ = a.within(row.Within)
 		row.Already = a.Already

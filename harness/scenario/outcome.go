@@ -102,7 +102,7 @@ type Awaited struct {
 	Already bool `json:"already,omitempty"`
 	// Left is true if the nodes have left the cluster by themselves, so that the others must notice that.
 	Left bool `json:"left,omitempty"`
-	// Verdict is the verdict on the run up to the next Awaited, or up to its end.
+	// Verdict is the row's own result. For a test case, it includes the lines that expect something of that case.
 	Verdict harness.Verdict `json:"verdict"`
 }
 

@@ -73,7 +73,7 @@ func (r *run) execute(l line, neg bool) error {
 	var err error
 	switch command := syntax.Lookup(l.name); {
 	case r.cluster != nil:
-		err = r.executeInCluster(l, command)
+		err = r.withAdvice(l, r.executeInCluster(l, command))
 	case command.Has(syntax.Setup) || l.name == syntax.Repeat:
 		err = r.handle(l)
 	default:

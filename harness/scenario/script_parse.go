@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"gossiprpc/harness/internal/model/syntax"
 )
@@ -46,11 +47,14 @@ func parse(file string, text []byte) (syntax.Script, error) {
 	script := syntax.Parse(text)
 	for i, l := range script.Lines {
 		if err := checkLine(l); err != nil {
-			if i == 0 && l.Err == nil && !syntax.Exists(l.Command) {
+			if l.Err == nil && !syntax.Exists(l.Command) && (i == 0 || strings.IndexAny(l.Command, "-=*/") == 0) {
 				err = fmt.Errorf("%w; if this is a title, begin it with #", err)
 			}
 			return syntax.Script{}, placed(file, l, err)
 		}
+	}
+	if l := script.UnusedFile(); l.Err != nil {
+		return syntax.Script{}, placed(file, l, l.Err)
 	}
 	return script, nil
 }

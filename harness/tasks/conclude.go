@@ -189,7 +189,7 @@ func earlyEntries(o scenario.Outcome) (texts []string) {
 const fromFile = "results.txt says"
 
 // summaryRows returns the rows for the test cases of a run, or else for its awaited verdicts. A row has case,
-// expectation, time, false failures, messages and result. The last row has the run's result.
+// expectation, time, false failures, messages and result. If none of them has the run's result, a further row has it.
 func summaryRows(o scenario.Outcome, cases bool) (rows [][]any) {
 	results := o.Cases
 	for _, a := range o.Awaited {
@@ -213,7 +213,9 @@ func summaryRows(o scenario.Outcome, cases bool) (rows [][]any) {
 	if len(rows) == 0 {
 		return [][]any{{o.Name, "", "", "", "", o.Verdict}}
 	}
-	rows[len(rows)-1][5] = o.Verdict
+	if !slices.ContainsFunc(rows, func(row []any) bool { return row[5] == o.Verdict }) {
+		rows = append(rows, []any{o.Name, "the rest of the run", "", "", "", o.Verdict})
+	}
 	return rows
 }
 

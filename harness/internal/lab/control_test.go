@@ -297,7 +297,7 @@ func TestActsThatAreRefused(t *testing.T) {
 			token, "", `{"do":"script","text":"cluster 4 rr\n[sim] exec ls\n"}`,
 			http.StatusBadRequest, `"line":2,"column":7`,
 		},
-		{token, "", `{"do":"script","text":"cluster 4 rr\n-- x --\nls\n"}`, http.StatusBadRequest, "files in it"},
+		{token, "", `{"do":"script","text":"cluster 4 rr\nexists x\n-- x --\nls\n"}`, http.StatusBadRequest, "files in it"},
 		{token, "", `{"do":"script","text":"` + strings.Repeat("#", mostAsked) + `"}`, http.StatusBadRequest, "too large"},
 	} {
 		status, text := tell(t, address, c.token, c.origin, c.body)
