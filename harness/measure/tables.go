@@ -114,7 +114,29 @@ func WritePoints(base string, head []string, measures []history.Measure, points 
 		ofRuns("mistake_recurrence_s", func(h Histories) string { _, r := h.Mistakes(); return Number(r) }))
 	isLast := func(e Extra) bool { return e.Last }
 	last := slices.DeleteFunc(slices.Clone(extras), func(e Extra) bool { return !e.Last })
-	return writeColumns(base, append(slices.DeleteFunc(columns, isLast), last...), points)
+	columns = append(slices.DeleteFunc(columns, isLast), last...)
+	return writeColumns(base, withUniqueNames(columns, len(head)), points)
+}
+
+// withUniqueNames renames a setting to vary_NAME if another column has its name. The first columns are the settings.
+// A file that lacks the other column also has the setting under its own name, as it had in earlier releases.
+func withUniqueNames(columns []Extra, settings int) []Extra {
+	for i := range settings {
+		own := columns[i]
+		k := slices.IndexFunc(columns[settings:], func(e Extra) bool { return e.Name == own.Name })
+		if k < 0 {
+			continue
+		}
+		if columns[settings+k].OfPoint != nil {
+			own.OfPoint = nil
+		}
+		if columns[settings+k].OfRun != nil {
+			own.OfRun = nil
+		}
+		columns[i].Name = "vary_" + own.Name
+		columns = append(columns, own)
+	}
+	return columns
 }
 
 func writeColumns(base string, columns []Extra, points []Point) error {

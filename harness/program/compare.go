@@ -14,6 +14,7 @@ import (
 type compare struct {
 	What     []string `arg:"" name:"detector or run" help:"Failure detectors to measure, or the folders of two runs."`
 	Details  bool     `help:"Also print a table for each fault, with confidence intervals."`
+	Sources  sources  `embed:""`
 	Settings any      `embed:""`
 }
 
@@ -59,7 +60,7 @@ func (c compare) Run(ctx context.Context, out io.Writer) error {
 		}
 		return tasks.LabOpen(ctx, out, c.What[0], c.What[1])
 	}
-	return contest(ctx, out, withDetails(given(c.Settings), c.Details), c.What)
+	return contest(ctx, out, withDetails(c.Sources.given(c.Settings), c.Details), c.What)
 }
 
 // isRun reports whether an argument is the folder of a run, or would be one if it existed.

@@ -64,7 +64,7 @@ func whatRan(t *testing.T, r result) (text string) {
 }
 
 // notResults are the flags that change no result: they say where it goes, what shows it, or how to reach a computer.
-var notResults = strings.Fields("figures runs rerun-seed plot details prefix first-port")
+var notResults = strings.Fields("figures runs rerun-seed flags-only plot details prefix first-port")
 
 // otherHere replaces values of others that would change nothing in this test, or give no plot.
 var otherHere = map[string]string{"measure protocol": "random", "compare agree": "off", "compare conditions": "loss"}

@@ -46,8 +46,12 @@ func TestNewDetector(t *testing.T) {
 	cmd := exec.CommandContext(t.Context(), "go", "run", "-tags=light", ".", "scenario", "single",
 		"--protocol=mine:misses=5", "--backend=local", "--nodes=4", "--speed=4", "--live-page=off")
 	cmd.Dir, cmd.Env = dir, append(os.Environ(), "GOWORK=off")
-	if out, err := cmd.CombinedOutput(); err != nil || !strings.Contains(string(out), "mine:misses=5,") {
+	out, err := cmd.CombinedOutput()
+	if err != nil || !strings.Contains(string(out), "mine:misses=5,") {
 		t.Errorf("%v\n%s", err, out)
+	}
+	if !strings.Contains(string(out), "see it: go run . open ") {
+		t.Errorf("want a command without the temporary program:\n%s", out)
 	}
 	for want, args := range map[string][]string{
 		"exists already":           {dir, "--source", "../.."},

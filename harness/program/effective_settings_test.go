@@ -70,7 +70,7 @@ func TestAFlagMeansTheSameAsItsVariable(t *testing.T) {
 		"compare":  "brr --backend=sim --conditions=pause --repeat=1 --calm=1s" + small,
 	} {
 		for _, flag := range all[command] {
-			if slices.Contains([]string{"details", "vary", "keep-cluster"}, flag) ||
+			if slices.Contains([]string{"details", "vary", "keep-cluster", "flags-only"}, flag) ||
 				command == "compare" && needs.BySize(true, false) {
 				continue
 			}

@@ -18,7 +18,10 @@ var commandGroups = []kong.Group{
 
 // flagGroups are the groups in the help of all commands that have many flags.
 var flagGroups = []config.FlagGroup{
-	{Title: "What to measure:", Main: "vary plot conditions=LIST repeat=N", More: "calm=TIME slow=FRACTION rerun-seed=N"},
+	{
+		Title: "What to measure:", Main: "vary plot conditions=LIST repeat=N",
+		More: "calm=TIME slow=FRACTION rerun-seed=N flags-only",
+	},
 	{Title: "Your requirements:", Main: "within=TIME false-alarms=N bytes=N", More: "effort=X"},
 	{
 		Title: "Detector:", Main: "protocol=NAME monitor=on|off node=COMMAND",

@@ -13,13 +13,27 @@ type measureScript struct {
 	Script   string   `arg:"" help:"A script file, a built-in script such as single, or all for the three test cases."`
 	Vary     []string `sep:"none" placeholder:"NAME=A,B" help:"Try each value of a setting or script variable. May be repeated."`
 	Plot     []string `placeholder:"NAME" help:"Metrics to plot, by their names in the CSV files, or all. Default: those that answer the script's question."`
+	Sources  sources  `embed:""`
 	Settings any      `embed:""`
+}
+
+// sources has the flag with which the command of an experiment's row gives that row's result at any later time.
+type sources struct {
+	FlagsOnly bool `help:"Ignore the settings in environment variables, and the intervals in config_files."`
+}
+
+func (s sources) given(flags any) settings.Input {
+	if s.FlagsOnly {
+		return given(flags).With("--flags-only", "on")
+	}
+	return given(flags)
 }
 
 // Help returns the text that --help adds.
 func (measureScript) Help() string {
 	return `Measure runs the script several times for every combination of the --vary values. Your flags override the
-script's cluster line. It prints means with 95 % confidence intervals, and writes CSV files and a figure. The first
+script's cluster line, and --vary overrides everything.
+It prints means with 95 % confidence intervals, and writes CSV files and a figure. The first
 --vary is the figure's x axis, the second gives its lines, and further ones its panels. Earlier results move to
 figures/earlier. After Ctrl-C, it saves the runs that have finished.
 
@@ -51,5 +65,5 @@ var sweepTask = func(context.Context, io.Writer, settings.Input, string, []strin
 
 // Run measures the script.
 func (m measureScript) Run(ctx context.Context, out io.Writer) error {
-	return sweepTask(ctx, out, given(m.Settings), m.Script, m.Vary, m.Plot)
+	return sweepTask(ctx, out, m.Sources.given(m.Settings), m.Script, m.Vary, m.Plot)
 }

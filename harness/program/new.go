@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"strings"
 
@@ -38,7 +37,7 @@ func (b newCommand) Run(out io.Writer) error {
 		return settings.WrongUse{Err: err}
 	}
 	_, err = fmt.Fprintf(out, "wrote %s\n\nnext: %s check %s\n", strings.Join(paths, " and "),
-		commandhint.Path(os.Args[0]), commandhint.Path(filepath.Clean(b.Folder)))
+		commandhint.Program(), commandhint.Path(filepath.Clean(b.Folder)))
 	return err
 }
 

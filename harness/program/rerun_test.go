@@ -75,6 +75,9 @@ func csvRows(t *testing.T, pattern string) (rows []map[string]string) {
 		for _, line := range lines[1:] {
 			row := map[string]string{}
 			for i, name := range lines[0] {
+				if _, has := row[name]; has {
+					t.Errorf("%s has two columns %s", file, name)
+				}
 				row[name] = line[i]
 			}
 			rows = append(rows, row)
@@ -107,14 +110,17 @@ func figureFiles(t *testing.T) map[string]string {
 	return all
 }
 
-// repeatRow runs the command of a row, and compares the run with the row. It returns the run's folder.
+// repeatRow runs the command of a row, and compares the run with the row. Other sources of settings have changed
+// by then. It returns the run's folder.
 func repeatRow(t *testing.T, row map[string]string) string {
 	t.Helper()
 	command, before := row["command"], figureFiles(t)
 	if err := os.RemoveAll("runs"); command == "" || err != nil {
 		t.Fatalf("%v, want a command in the row of seed %s", err, row["seed"])
 	}
-	r := tryHere(t, words(command)[1:]...)
+	writeText(t, "config_files/config1.json", `{"gossip": "1700ms"}`)
+	defer os.RemoveAll("config_files")
+	r := tryLine(t, "FAIL=13s NODES=7 PROTOCOL=rr LOSS=7% DELAY=9ms "+strings.TrimPrefix(command, shellWord.FindString(command)))
 	kept, _ := filepath.Glob("runs/*/verdict.json") // the pattern is valid
 	if len(kept) != 1 || !strings.Contains(r.out, filepath.Base(filepath.Dir(kept[0]))) {
 		t.Fatalf("%s: %v, kept %q; want one run, and its folder in\n%s", command, r.err, kept, r.out)
@@ -122,13 +128,27 @@ func repeatRow(t *testing.T, row map[string]string) string {
 	if !maps.Equal(before, figureFiles(t)) || notes.MatchString(r.out) && !strings.Contains(r.out, " intervals") {
 		t.Errorf("%s has changed the sweep's files, or has a setting without effect:\n%s", command, r.out)
 	}
+	compareWithRow(t, command, kept[0], row)
+	if outcome := row["outcome"]; (r.err != nil) != (outcome == "fail" || outcome == "unknown" || row["unknown"] != "") {
+		t.Errorf("%s: error %v, although the outcome is %q", command, r.err, outcome)
+	}
+	folder := filepath.Dir(kept[0])
+	if why := tryHere(t, "replay", folder, "why", "node1"); why.err != nil {
+		t.Errorf("%s: replay why: %v", command, why.err)
+	}
+	return folder
+}
+
+// compareWithRow compares the verdict.json that a command has written with a row.
+func compareWithRow(t *testing.T, command, file string, row map[string]string) {
+	t.Helper()
 	var run struct {
 		Verdict  string
 		Reasons  []string
 		Seed     uint64
 		Measures map[string]float64
 	}
-	if err := json.Unmarshal([]byte(fileText(t, kept[0])), &run); err != nil {
+	if err := json.Unmarshal([]byte(fileText(t, file)), &run); err != nil {
 		t.Fatal(err)
 	}
 	got := map[string]string{
@@ -145,14 +165,6 @@ func repeatRow(t *testing.T, row map[string]string) string {
 			t.Errorf("%s: %s is %q, but %q in the row", command, name, value, want)
 		}
 	}
-	if outcome := row["outcome"]; (r.err != nil) != (outcome == "fail" || outcome == "unknown" || row["unknown"] != "") {
-		t.Errorf("%s: error %v, although the outcome is %q", command, r.err, outcome)
-	}
-	folder := filepath.Dir(kept[0])
-	if why := tryHere(t, "replay", folder, "why", "node1"); why.err != nil {
-		t.Errorf("%s: replay why: %v", command, why.err)
-	}
-	return folder
 }
 
 // drawnSweep returns a command line with some random settings. A fifth of them are variables.

@@ -2,7 +2,6 @@ package advise
 
 import (
 	"fmt"
-	"os"
 	"strings"
 	"time"
 
@@ -10,9 +9,6 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/support/commandhint"
 )
-
-// program returns the name of this program, as the user must type it.
-func program() string { return commandhint.Path(os.Args[0]) }
 
 // Commands returns the command lines that start a cluster with these settings, and those that show a death in it.
 func (c Candidate) Commands(of Conditions) string {
@@ -29,7 +25,7 @@ func (c Candidate) processes() string {
 	}
 	var b strings.Builder
 	line := func(format string, args ...any) {
-		fmt.Fprintf(&b, "  %s %s\n", program(), fmt.Sprintf(format, args...)) // the program's path may have a %
+		fmt.Fprintf(&b, "  %s %s\n", commandhint.Program(), fmt.Sprintf(format, args...)) // the program's path may have a %
 	}
 	b.WriteString("To try it with two nodes on this machine, run each line in a terminal of its own.\n" +
 		"For several machines, replace 127.0.0.1 with their addresses:\n\n")
@@ -83,7 +79,7 @@ await joined
 await dead $LAST
 END
 %s scenario advice.txt%s
-`, of.Nodes, c.Protocol.Name, c.Timing.Heartbeat, c.Timing.Gossip, c.Timing.Fail, loss, program(), flags)
+`, of.Nodes, c.Protocol.Name, c.Timing.Heartbeat, c.Timing.Gossip, c.Timing.Fail, loss, commandhint.Program(), flags)
 }
 
 // member returns the settings for programs with the Go library.
@@ -112,7 +108,7 @@ func (c Candidate) comparison(of Conditions) string {
 	t := c.Timing
 	return fmt.Sprintf("\nTo see how the library with these settings copes with pauses, slow nodes and broken links:\n\n"+
 		"%s compare %s --nodes %d --loss %g --delay %v --heartbeat %v --gossip %v --fail %v\n",
-		program(), c.Protocol.Name, of.Nodes, of.Loss, of.Delay, t.Heartbeat, t.Gossip, t.Fail)
+		commandhint.Program(), c.Protocol.Name, of.Nodes, of.Loss, of.Delay, t.Heartbeat, t.Gossip, t.Fail)
 }
 
 // inGo returns a duration as Go code.

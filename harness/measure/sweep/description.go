@@ -54,6 +54,9 @@ func (s *Sweep) settingsOf(p *Point) description.Settings {
 	if !v.Foreign() {
 		all["freshness"], all["align"] = c.Freshness.String(), onOff(c.Aligned)
 		all["detector"] = strings.ReplaceAll(c.Detector.String(), " ", ":")
+		if s.sets("detector") && !s.sets("phi-threshold") && slices.Contains(p.Settings, "phi") && v.Given("PHI_THRESHOLD") {
+			all["phi-threshold"] = fmt.Sprint(c.Detector.Threshold) // the label lacks it
+		}
 		all["agree"] = when(!c.Alone, onOff(c.Agree)) // without a monitor, the judge says it
 	}
 	all["judge"], all["begin"] = p.judge(), string(p.begun())

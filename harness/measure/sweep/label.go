@@ -40,9 +40,12 @@ func (s *Sweep) checkUse(out io.Writer) error {
 	for _, a := range s.axes {
 		if name := a.asVariable(); a.setting && len(a.values) > 1 && inAll[name] != "" {
 			return settings.Wrongf("--vary %s: it has no effect, because %s", a.name, s.settings.Spell(inAll[name]))
-		} else if a.setting && s.given.Given(name) {
-			fmt.Fprintf(out, "note: %s: --vary %s replaces it\n", s.given.Typed(name), a.name)
+		} else if a.setting && s.reruns() { // the setting may have had an effect on other rows of the sweep
+			delete(inAll, name)
 		}
+	}
+	for _, note := range s.replaced {
+		fmt.Fprintln(out, "note:", note)
 	}
 	return s.settings.Note(out, inAll)
 }
@@ -94,7 +97,7 @@ func (s *Sweep) sets(name string) bool {
 
 // rehearse checks the script with the values of a point.
 func (s *Sweep) rehearse(ctx context.Context, p *Point) (err error) {
-	if p.rehearsal, err = scenario.Rehearse(ctx, p.options, p.script.file, p.script.text); ctx.Err() != nil {
+	if p.rehearsal, err = scenario.Rehearse(ctx, p.options, p.script.file, p.text); ctx.Err() != nil {
 		return ctx.Err()
 	} else if err != nil {
 		return settings.Wrongf("%s%w", s.prefix(p), err)

@@ -40,7 +40,7 @@ func TestRowsRunWithTheirLabel(t *testing.T) {
 		{"# $FAIL\ncluster 4 random", "fail=5s,20s", "fail=5s fail=20s"},
 		{"cluster 4 random\nsleep $FAIL", "fail=5s,20s", "fail=5s fail=20s"},
 		{"cluster 4 random fail=${FAIL}", "fail=5s,3*gossip", "fail=5s fail=9s"},
-		{"cluster 4 rr detector=phi:8", "detector=timeout,phi,phi:1", "=timeout =phi:8 =phi:1"},
+		{"cluster 4 rr detector=phi:8", "detector=timeout,phi,phi:1", "=timeout =phi:2 =phi:1"},
 		{"cluster 4 rr detector=phi:8", "phi-threshold=1,3", "=phi:1 =phi:3"},
 		{"cluster 4 rr", "detector=timeout,phi", "=timeout =phi:2"},
 	} {
@@ -77,7 +77,7 @@ func TestRefusedBeforeTheFirstRun(t *testing.T) {
 		{begin + "loss 5%", "", "loss=0,10%", "want: loss $LOSS"},
 		{begin, "", "phi-threshold=1,8", "only the detector phi has a threshold"},
 		{begin, "--monitor=off", "agree=on,off", "agree=off: nodes without a monitor always agree"},
-		{"cluster $N rr", "--nodes=8", "n=4,6", "remove the setting that replaces $N"},
+		{"cluster 4 classic:cleanup=$N", "--protocol=rr", "n=4,6", "remove the setting that replaces $N"},
 	} {
 		out, err := run(t, c.script+"\n", c.flags, c.vary)
 		if err == nil || !strings.Contains(err.Error(), c.want) || tasks.ExitStatus(err) != 2 ||

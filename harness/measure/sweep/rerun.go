@@ -2,6 +2,7 @@ package sweep
 
 import (
 	"context"
+	"strings"
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/tasks/rerun"
@@ -12,12 +13,15 @@ import (
 func (s *Sweep) command(p *Point) func(seed uint64) string {
 	flags, arguments := rerun.OfExperiment(p.values), []string{"measure", p.script.argument}
 	for i, a := range s.axes {
-		if a.variable == "" && a.name != alignAxis {
-			continue // the point's settings have it
+		if a.variable == "" && a.parameter {
+			continue // the protocol's name has it
 		}
 		arguments = append(arguments, "--vary="+a.name+"="+p.Settings[i])
 		if a.setting {
 			delete(flags, a.asVariable())
+		}
+		if a.setting && a.name == "detector" && strings.Contains(p.Settings[i], ":") {
+			delete(flags, "PHI_THRESHOLD")
 		}
 	}
 	// A row may owe its protocol and its beginning to the other rows: see giveWay and beginAlike.

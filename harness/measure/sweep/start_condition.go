@@ -40,7 +40,7 @@ func (s *Sweep) beginAlike(out io.Writer) {
 
 // clusterSpec returns the point's cluster, as far as it is known before the rehearsal.
 func (p *Point) clusterSpec() harness.ClusterSpec {
-	if _, cluster, ok := p.options.Planned(p.script.text); ok {
+	if _, cluster, ok := p.options.Planned(p.text); ok {
 		return cluster
 	}
 	return harness.ClusterSpec{Parameters: p.values.Choice.Parameters, Nodes: p.values.Nodes}

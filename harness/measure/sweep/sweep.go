@@ -39,6 +39,7 @@ type Sweep struct {
 	axes     []axis
 	wish     plotRequest
 	leftOut  []string        // protocols that cannot run with the settings, each with the reason
+	replaced []string        // notes about the flags and variables that --vary replaces
 	given    settings.Values // without the values that vary
 	settings settings.Values // of the first point
 }
@@ -49,6 +50,7 @@ type Point struct {
 	Outcomes []scenario.Outcome // by seed
 
 	script    script
+	text      []byte // the script as the point runs it
 	values    settings.Values
 	options   scenario.Options
 	rehearsal scenario.Rehearsal
@@ -101,25 +103,8 @@ func tooMany(runs float64) error {
 
 // point resolves the settings with one value of each axis.
 func (s *Sweep) point(ctx context.Context, in settings.Input, values []string) (*Point, error) {
-	in.Variables = map[string]string{}
-	as, name := "--protocol", s.given.Choice.Base()
-	if s.given.Given("PROTOCOL") {
-		as, name, _ = strings.Cut(s.given.Typed("PROTOCOL"), "=")
-	}
-	for i, a := range s.axes {
-		if a.variable != "" {
-			in.Variables[a.variable] = values[i]
-		}
-		switch rule, threshold, both := strings.Cut(values[i], ":"); {
-		case a.parameter:
-			name += ":" + a.name + "=" + values[i]
-			in = in.With(as, name)
-		case a.setting && a.name == "detector" && both:
-			in = in.With("--detector", rule).With("--phi-threshold", threshold)
-		case a.setting && a.name != alignAxis:
-			in = in.With("--"+a.name, values[i])
-		}
-	}
+	r := newRow(s.axes, values)
+	in = r.input(in, s.given)
 	v, err := in.Plan("measure")
 	if err != nil {
 		return nil, withExample(err)
@@ -130,6 +115,7 @@ func (s *Sweep) point(ctx context.Context, in settings.Input, values []string) (
 	o, err := tasks.OnBackend(ctx, io.Discard, v)
 	o.Unrecorded, o.Progress = true, scenario.Silent{}
 	p := &Point{Point: measure.Point{Settings: values, FirstSeed: v.Seed}, values: v, options: o}
+	p.text, s.replaced = in.Script, r.notes
 	return p, cmp.Or(err, s.align(p))
 }
 
@@ -216,7 +202,7 @@ func (s *Sweep) run(ctx context.Context, p *Point, i int) error {
 		p.options.Adjust(spec)
 		spec.Seed, cluster = seed, spec // a seed in the script would make all runs equal
 	}
-	out, err := scenario.Run(ctx, o, p.script.file, p.script.text)
+	out, err := scenario.Run(ctx, o, p.script.file, p.text)
 	switch {
 	case errors.Is(err, scenario.ErrScript):
 		return settings.WrongUse{Err: err}

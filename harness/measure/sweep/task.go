@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"gossiprpc/harness/history"
+	"gossiprpc/harness/internal/support/commandhint"
 	"gossiprpc/harness/internal/support/targets"
 	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/internal/tasks/legend"
@@ -234,6 +235,11 @@ func (s *Sweep) recipe() []string {
 	first := s.settings.Recipe()
 	if begin := s.Points[0].options.Begin; s.settings.Begin == "" && begin != "" {
 		first += " --begin=" + string(begin)
+	}
+	if p := s.Points[0]; !slices.Equal(p.text, p.script.text) { // flags alone would leave the script's values in force
+		for i, a := range s.axes {
+			first += " " + commandhint.Path("--vary="+a.name+"="+p.Settings[i])
+		}
 	}
 	lines := append([]string{first + " (first row)"}, s.experiment().Recipe(s.shown(s.histories()))...)
 	for _, p := range s.Points {

@@ -71,6 +71,9 @@ func sameValue(value, shipped any) bool {
 
 // readInterval reads an interval or a profile with the code that the programs use.
 func (in *allFields) readInterval(path, name string, value any) error {
+	if in.flagsOnly {
+		return nil
+	}
 	field := config.Field{Name: name, Kind: config.Duration}
 	if name == "profile" {
 		field.Kind = config.Choice

@@ -17,7 +17,11 @@ import (
 // WriteRecipe writes BASE-how.txt, which says how to make the tables beside it again. It has the command line of
 // this process, the program's version, and further lines.
 func WriteRecipe(base string, lines ...string) error {
-	command := filepath.Base(os.Args[0]) + quoted(os.Args[1:])
+	program := commandhint.Program()
+	if program == commandhint.Path(os.Args[0]) { // the file is for other machines too
+		program = commandhint.Path(filepath.Base(os.Args[0]))
+	}
+	command := program + quoted(os.Args[1:])
 	text := fmt.Sprintf("command: %s\nversion: %s\n%s\n", command, config.Version(), strings.Join(lines, "\n"))
 	return os.WriteFile(base+"-how.txt", []byte(text), 0o644)
 }

@@ -68,9 +68,18 @@ func (in Input) With(as, text string) Input {
 	return in
 }
 
+// flagsOnly reports whether the input has the flag --flags-only, which turns off the other sources of settings.
+func (in Input) flagsOnly() bool { return in.typed["FLAGS_ONLY"].isFlag() }
+
 // Plan resolves the settings of a target.
 func (in Input) Plan(target string) (Values, error) {
 	t := targetNamed(target)
+	if in.flagsOnly() {
+		in.typed = maps.Clone(in.typed)
+		maps.DeleteFunc(in.typed, func(name string, e rawValue) bool {
+			return !e.isFlag() && !slices.Contains(strings.Fields(t.Variables), name) // those have no flag
+		})
+	}
 	if t.Script != "" {
 		var err error
 		if in.Script, err = scenario.Scenarios.ReadFile("scenarios/" + t.Script + ".txt"); err != nil {
@@ -97,7 +106,7 @@ func (in Input) Plan(target string) (Values, error) {
 
 // resolve reads each setting of a target, and combines the settings with the script.
 func (in Input) resolve(t target, script script) (Values, error) {
-	all := allFields{Values: Values{typed: map[string]rawValue{}, target: t, script: script}}
+	all := allFields{Values: Values{typed: map[string]rawValue{}, target: t, script: script}, flagsOnly: in.flagsOnly()}
 	for _, name := range slices.Sorted(maps.Keys(in.typed)) {
 		if known := meant(name); known != "" { // the value may be another program's secret, so the note leaves it out
 			all.warnings = append(all.warnings, fmt.Sprintf("%s is not a setting, did you mean %s? (%s lists them all)",

@@ -136,6 +136,8 @@ type allFields struct {
 
 	Seeds   string `default:"1-10000" want:"FROM-TO, two whole numbers, 1 or more"`
 	Monitor bool   `unset:"on, but off if the protocol needs none, like swim" want:"on or off"`
+
+	flagsOnly bool // the intervals in config_files do not apply
 }
 
 // Power reports whether nodes die together with their machines.

@@ -131,9 +131,22 @@ func (l Line) Written() string { return l.written }
 func (l Line) Quoted() string {
 	text := l.Command
 	for _, arg := range l.Args {
-		text += fmt.Sprintf(" '%s'", strings.ReplaceAll(arg, "'", "''"))
+		text += " " + Quote(arg)
 	}
 	return text
+}
+
+// Quote returns a value as one argument, in which no variable is expanded.
+func Quote(value string) string { return "'" + strings.ReplaceAll(value, "'", "''") + "'" }
+
+// ReplaceArgs returns the UTF-8 text of a script with other arguments in its line l. Line numbers stay.
+func ReplaceArgs(text []byte, l Line, args []string) []byte {
+	if slices.Equal(args, l.Args) {
+		return text
+	}
+	lines := strings.Split(string(text), "\n")
+	lines[l.Number-1] = l.prefix + join(l.written, args)
+	return []byte(strings.Join(lines, "\n"))
 }
 
 // Format returns the text of the script with each command renamed. Line numbers and comments stay.

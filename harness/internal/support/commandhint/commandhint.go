@@ -22,7 +22,7 @@ func Command(arguments, target string) string {
 	if os.Getenv(targets.Mage) != "" {
 		return "go tool mage " + target
 	}
-	return Path(os.Args[0]) + " " + arguments // as it was typed, which may be a relative path
+	return Program() + " " + arguments
 }
 
 var plain = regexp.MustCompile(`^[\w./:,+=@%-]+$`)

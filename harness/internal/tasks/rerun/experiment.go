@@ -29,24 +29,28 @@ const Column = "command"
 const MostPrinted = 5
 
 // OfExperiment returns the settings that matter to a single run of measure or compare. They include the intervals from
-// config_files, which the user may edit before the next experiment.
+// config_files.
 func OfExperiment(v settings.Values) Settings {
-	return effective(v, func(name string) bool {
+	s := effective(v, func(name string) bool {
 		fromFile := slices.Contains(strings.Fields(targets.Timing), name) && v.Typed(name) != ""
-		ofAllRuns := slices.Contains(strings.Fields("SEED REPEAT RERUN_SEED TOGETHER FIGURES RUNS"), name)
+		ofAllRuns := slices.Contains(strings.Fields("SEED REPEAT RERUN_SEED TOGETHER FIGURES"), name)
 		return fromFile || v.Given(name) && !ofAllRuns
 	})
+	if v.Given("RUNS") { // the experiment itself may have no use for it
+		s["RUNS"] = v.Runs
+	}
+	return s
 }
 
 // BySeed returns the command line that repeats each run with these settings. The arguments begin with measure or
-// compare.
+// compare. The command ignores variables and config_files, which may change before the user runs it.
 func (s Settings) BySeed(arguments ...string) func(seed uint64) string {
 	var words []string
 	for _, argument := range arguments {
 		words = append(words, commandhint.Path(argument))
 	}
 	line := s.withFlags(strings.Join(words, " "))
-	return func(seed uint64) string { return fmt.Sprint(line, " --rerun-seed=", seed) }
+	return func(seed uint64) string { return fmt.Sprint(line, " --flags-only --rerun-seed=", seed) }
 }
 
 // PrintKept prints the folder of a run that has been repeated, and the commands that look at it.
@@ -64,7 +68,7 @@ func PrintKept(out io.Writer, title, folder string, h history.History) {
 	if host, _, err := net.SplitHostPort(node); err == nil && strings.Trim(host, "0123456789") == "node" {
 		node = host
 	}
-	fmt.Fprintf(out, "  %s open %s\n  %[1]s replay %[2]s why %[3]s\n", commandhint.Path(os.Args[0]),
+	fmt.Fprintf(out, "  %s open %s\n  %[1]s replay %[2]s why %[3]s\n", commandhint.Program(),
 		commandhint.Path(folder), node)
 }
 

@@ -58,7 +58,7 @@ func (s Settings) Command(arguments, target string) string {
 }
 
 func (s Settings) withFlags(arguments string) string {
-	words := []string{commandhint.Path(os.Args[0]), arguments}
+	words := []string{commandhint.Program(), arguments}
 	for _, name := range slices.Sorted(maps.Keys(s)) {
 		words = append(words, "--"+strings.ToLower(strings.ReplaceAll(name, "_", "-"))+"="+commandhint.Path(s[name]))
 	}

@@ -1,0 +1,223 @@
+package sweep
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"gossiprpc/harness/internal/model/syntax"
+	"gossiprpc/harness/tasks/settings"
+)
+
+// row makes --vary win over all other sources. It takes what varies out of the flags, the variables and the script, and
+// then sets its own values. Package settings decides between the sources of everything else.
+type row struct {
+	axes   []axis
+	values []string
+	// replaced has the name of an axis for each setting that this axis replaces.
+	replaced map[string]string
+	// flags has the settings that the row adds to its values, in the form "--detector=timeout".
+	flags []string
+	// notes name the flags and variables that are replaced.
+	notes []string
+}
+
+// intervals are the settings that make up a profile.
+var intervals = []string{"heartbeat", "gossip", "fail"}
+
+// inName matches the part of a detector's name that stands for a setting.
+var inName = map[string]*regexp.Regexp{
+	"freshness":     regexp.MustCompile(`(?i)\+emission\b`),
+	"agree":         regexp.MustCompile(`(?i)\+agree\b`),
+	"detector":      regexp.MustCompile(`(?i)\+phi\b`),
+	"phi-threshold": regexp.MustCompile(`:[\d.]+`),
+	"speed":         regexp.MustCompile(`:speed=[\d.]+`),
+}
+
+// withoutSuffix has the options of a cluster line that a suffix can set, with their values if there is no suffix.
+var withoutSuffix = map[string]string{"freshness": "arrival", "detector": "timeout"}
+
+func newRow(axes []axis, values []string) *row {
+	r := &row{axes: axes, values: values, replaced: map[string]string{}}
+	for _, a := range axes {
+		if !a.setting {
+			continue
+		}
+		r.replaced[a.name] = a.name
+		// If one value has a suffix, the others mean its absence: protocol=brr,brr+phi varies the detector too.
+		for setting, suffix := range inName {
+			named := a.name == "protocol" && setting != "speed" || a.name == "detector" && setting == "phi-threshold"
+			if named && slices.ContainsFunc(a.values, suffix.MatchString) {
+				r.replaced[setting] = cmp.Or(r.replaced[setting], a.name)
+			}
+		}
+	}
+	return r
+}
+
+// input returns the settings and the script of the row. given has the same settings as in, resolved.
+func (r *row) input(in settings.Input, given settings.Values) settings.Input {
+	script := r.writeInto(in.Script)
+	in = settings.From(append(r.remaining(in, given), r.flags...))
+	in.Script, in.Variables = script, map[string]string{}
+	as, name := "--protocol", given.Choice.Base()
+	if given.Given("PROTOCOL") {
+		as, name, _ = strings.Cut(given.Typed("PROTOCOL"), "=")
+		name = r.shortened(name)
+	}
+	for i, a := range r.axes {
+		if a.variable != "" {
+			in.Variables[a.variable] = r.values[i]
+		}
+		switch rule, threshold, both := strings.Cut(r.values[i], ":"); {
+		case a.parameter:
+			name += ":" + a.name + "=" + r.values[i]
+			in = in.With(as, name)
+		case a.setting && a.name == "detector" && both:
+			in = in.With("--detector", rule).With("--phi-threshold", threshold)
+		case a.setting && a.name != alignAxis:
+			in = in.With("--"+a.name, r.values[i])
+		}
+	}
+	return in
+}
+
+// remaining returns the flags and variables without what the row replaces.
+func (r *row) remaining(in settings.Input, given settings.Values) (kept []string) {
+	for _, typed := range in.Typed() {
+		as, value, _ := strings.Cut(typed, "=")
+		name := plain(strings.TrimPrefix(as, "--"))
+		by := cmp.Or(r.replaced[name], when(slices.Contains(intervals, name), r.replaced["profile"]))
+		switch {
+		case by != "":
+			if given.Typed(axis{name: name}.asVariable()) == typed {
+				r.notes = append(r.notes, fmt.Sprintf("%s: --vary %s replaces it", typed, by))
+			}
+		case typed == given.Typed("PROTOCOL") && r.shortened(value) != value:
+			kept = append(kept, as+"="+r.shortened(value))
+			r.notes = append(r.notes, fmt.Sprintf("%s: --vary replaces all but %s", typed, r.shortened(value)))
+		case typed == given.Typed("PROFILE") && slices.ContainsFunc(intervals, r.isPassed):
+			for i, d := range []any{given.Intervals.Heartbeat, given.Intervals.Gossip, given.Intervals.Fail} {
+				if !r.isPassed(intervals[i]) {
+					kept = append(kept, fmt.Sprintf("--%s=%v", intervals[i], d))
+				}
+			}
+		default:
+			kept = append(kept, typed)
+		}
+	}
+	return kept
+}
+
+// isPassed reports whether a setting gets the value of an axis through a variable in the cluster line.
+func (r *row) isPassed(setting string) bool {
+	return r.replaced[setting] != "" && r.valueOf(setting) == ""
+}
+
+// valueOf returns the row's value of a setting, or "" if the setting is no axis.
+func (r *row) valueOf(setting string) string {
+	if i := slices.IndexFunc(r.axes, func(a axis) bool { return a.setting && a.name == setting }); i >= 0 {
+		return r.values[i]
+	}
+	return ""
+}
+
+// shortened returns a detector's name without the suffixes that the row replaces.
+func (r *row) shortened(name string) string {
+	for setting, suffix := range inName {
+		if r.replaced[setting] != "" || setting == "phi-threshold" && r.replaced["detector"] != "" {
+			name = suffix.ReplaceAllString(name, "")
+		}
+	}
+	return name
+}
+
+// writeInto returns the script with its env and cluster lines changed to suit the row.
+func (r *row) writeInto(text []byte) []byte {
+	script := syntax.Parse(text)
+	for _, l := range script.Lines {
+		if l.Command == "env" {
+			text = syntax.ReplaceArgs(text, l, r.envArgs(l.Args))
+		}
+	}
+	// These variables stay in the expanded lines, which then show where the row's values arrive.
+	open := map[string]string{}
+	for _, name := range builtIn {
+		open[name] = "${" + name + "}"
+	}
+	for _, a := range r.axes {
+		open[a.variable] = "${" + a.variable + "}"
+	}
+	for i, l := range syntax.Parse(text).Expand(open) {
+		if l.Command == "cluster" && len(l.Args) >= 2 {
+			r.findPassed(l.Args)
+			text = syntax.ReplaceArgs(text, script.Lines[i], r.clusterArgs(script.Lines[i].Args, l))
+		}
+	}
+	return text
+}
+
+// envArgs disarms the assignments to variables that vary. One that builds on the value, such as T=${T}s, stays.
+func (r *row) envArgs(args []string) []string {
+	args = slices.Clone(args)
+	for i, arg := range args {
+		name, _, _ := strings.Cut(strings.TrimPrefix(arg, "'"), "=")
+		varies := slices.ContainsFunc(r.axes, func(a axis) bool { return a.variable == name }) ||
+			slices.Contains(builtIn, name) && r.valueOf(plain(name)) != ""
+		if varies && !slices.Contains(syntax.Line{Args: []string{arg}}.Variables(), name) {
+			args[i] = name + "=$" + name
+		}
+	}
+	return args
+}
+
+// axisIn returns the name of an axis whose variable is in an expanded argument, or "".
+func (r *row) axisIn(arg string) string {
+	for _, a := range r.axes {
+		if strings.Contains(arg, "${"+a.variable+"}") {
+			return a.name
+		}
+	}
+	return ""
+}
+
+// findPassed adds the settings that the expanded arguments of a cluster line take from an axis, as in fail=$T.
+func (r *row) findPassed(args []string) {
+	for _, arg := range slices.Concat([]string{"nodes=" + args[0], "protocol=" + args[1]}, args[2:]) {
+		setting, value, _ := strings.Cut(arg, "=")
+		if strings.Contains(value, "phi:$") {
+			setting = "phi-threshold"
+		} else if setting == "seed" || setting == "protocol" && !strings.HasPrefix(value, "${") ||
+			strings.HasPrefix(value, "${PROTOCOL}") {
+			continue
+		}
+		r.replaced[setting] = cmp.Or(r.replaced[setting], r.axisIn(value))
+	}
+}
+
+// clusterArgs returns the written arguments of a cluster line without what the row replaces.
+func (r *row) clusterArgs(written []string, expanded syntax.Line) []string {
+	args, protocol := slices.Clone(written[:2]), r.valueOf("protocol")
+	switch name := expanded.Args[1]; {
+	case protocol != "" && r.axisIn(name) == "" && !strings.Contains(name, "${PROTOCOL}"):
+		args[1] = syntax.Quote(protocol)
+	case r.shortened(name) != name && !expanded.Uncertain:
+		args[1] = r.shortened(name)
+	default:
+		args[1] = r.shortened(args[1])
+	}
+	for i, option := range expanded.Args[2:] {
+		setting, _, _ := strings.Cut(option, "=")
+		switch by := r.replaced[setting]; {
+		case r.axisIn(option) != "",
+			by == "" && (r.replaced["profile"] == "" || !slices.Contains(intervals, setting)):
+			args = append(args, written[2+i])
+		case by == "protocol" && withoutSuffix[setting] != "" && !inName[setting].MatchString(protocol):
+			// The row's own command lacks the other values, so it needs a flag to replace the option.
+			r.flags = append(r.flags, "--"+setting+"="+withoutSuffix[setting])
+		}
+	}
+	return args
+}
