@@ -208,7 +208,7 @@ func (n Node) ChangeMeta(ctx context.Context, c MetaChange) error {
 	text := func(a gossip.Address) xmlrpc.Value { return xmlrpc.StringValue(string(a)) }
 	_, err := n.Client.Call(ctx, n.HostPort, changeMeta, text(c.From), text(c.Owner), xmlrpc.IntValue(int(c.Generation)),
 		xmlrpc.StringValue(strconv.FormatInt(c.Version, 10)), encodeMeta(c.Meta), text(c.To))
-	if n.HostPort == string(c.To) && n.Client.NoteLack(n.HostPort, changeMeta, err) {
+	if n.HostPort == string(c.To) && xmlrpc.IsUnsupported(err) {
 		return nil
 	}
 	return err

@@ -71,7 +71,7 @@ func (t *SentNodeList) Report(ctx context.Context, m Monitor, r machine.Report) 
 	}
 	if mark := t.markOf(m.HostPort, r); mark != "" {
 		err := m.Client.Tell(ctx, m.HostPort, marked, markedCall(r, mark))
-		if !xmlrpc.IsFault(err, errUnknownList) && !xmlrpc.IsFault(err, xmlrpc.NotSupported(marked)) {
+		if !xmlrpc.IsFault(err, errUnknownList) && !xmlrpc.IsUnsupported(err) {
 			return err
 		}
 	}

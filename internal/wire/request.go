@@ -40,7 +40,29 @@ func Do(ctx context.Context, c *xmlrpc.Client, to gossip.Address, r machine.Requ
 	default:
 		err = tell(ctx, c, to, r)
 	}
-	return answer, err
+	return answer, inPythonsWords(r, err)
+}
+
+// inPythonsWords rewords the fault of a peer that lacks the method for a message which has no plain form. The node's
+// state machine sees only a fault's text, and knows only Python's.
+func inPythonsWords(r machine.Request, err error) error {
+	m, ok := r.(machine.Message)
+	if !ok || !xmlrpc.IsUnsupported(err) {
+		return err
+	}
+	var method string
+	switch m.Message.(type) {
+	case gossip.Summary:
+		method = summary
+	case gossip.Probe:
+		method = receiveProbe
+	case gossip.Opaque:
+		method = receiveOpaque
+	}
+	if method == "" || xmlrpc.IsFault(err, xmlrpc.NotSupported(method)) {
+		return err
+	}
+	return fmt.Errorf("%w: %w", xmlrpc.AsFault(xmlrpc.NotSupported(method)), err)
 }
 
 // tell makes the call for a request whose answer is nil. It uses the terse form if the request has
@@ -71,8 +93,8 @@ func tell(ctx context.Context, c *xmlrpc.Client, to gossip.Address, r machine.Re
 	return c.Tell(ctx, string(to), method, write(plain))
 }
 
-// try calls an extension whose answer is nil, and reports whether the other side supports it. If not, try
-// makes no such call to that process for some minutes.
+// try calls an extension whose answer is nil, and reports whether the other side supports it. After a fault that
+// says no, try makes no such call to that process for some minutes.
 func try(
 	ctx context.Context, c *xmlrpc.Client, to gossip.Address, method string, write func([]byte) []byte,
 ) (supported bool, err error) {

@@ -1,6 +1,11 @@
 package xmlrpc
 
 import (
+	"errors"
+	"net/http"
+	"regexp"
+	"slices"
+	"strings"
 	"sync"
 	"time"
 )
@@ -22,14 +27,33 @@ func (c *Client) Lacks(hostport, method string) bool {
 	return c.lacks.has(unsupportedFeature{hostport, method}, time.Now())
 }
 
-// NoteLack reports whether err says that the host does not support the method. If so, the client
-// remembers it for some minutes.
+// NoteLack reports whether err, from a call of an extension, says that the host does not support the method. The
+// client remembers such a fault for some minutes. It does not remember an HTTP status, which may come from a proxy.
 func (c *Client) NoteLack(hostport, method string, err error) bool {
-	if err == nil || !IsFault(err, NotSupported(method)) {
-		return false
+	if IsUnsupported(err) {
+		c.lacks.add(unsupportedFeature{hostport, method}, time.Now())
+		return true
 	}
-	c.lacks.add(unsupportedFeature{hostport, method}, time.Now())
-	return true
+	refusal, ok := errors.AsType[*httpStatusError](err)
+	return ok && slices.Contains(unknownMethodStatuses, refusal.status)
+}
+
+// unknownMethodStatuses are the HTTP statuses that a server may send in place of the fault for an unknown method.
+var unknownMethodStatuses = []int{
+	http.StatusBadRequest, http.StatusNotFound, http.StatusInternalServerError, http.StatusNotImplemented,
+}
+
+// unknownMethodText matches the text of Python's library for an unknown method, and those of hand-written dispatchers.
+var unknownMethodText = regexp.MustCompile(
+	`(?i)method .*not (supported|found|implemented)|(unknown|unsupported|no such) method`)
+
+// IsUnsupported reports whether err, from a call of an extension, is a fault of a server that lacks it.
+//
+// Each library words that differently. But only our programs have the extensions, and their faults look like Python's
+// plain Exception. So every fault of another form counts, whatever it says.
+func IsUnsupported(err error) bool {
+	f, ok := errors.AsType[*Fault](err)
+	return ok && (f.Code != faultCode || !strings.HasPrefix(f.Text, faultPrefix) || unknownMethodText.MatchString(f.Text))
 }
 
 // unsupportedCache remembers methods that hosts do not support. It is safe for concurrent use.
