@@ -43,6 +43,12 @@ type groundTruth struct {
 	died      map[string]time.Duration // when a process last ended
 	fetched   map[string]bool          // nodes that have fetched silent names from the provider
 
+	// standing holds the nodes that have been down since before their verdicts, each with its newest heartbeat in the
+	// monitor's state maps at the verdict.
+	standing map[string]gossip.DigestEntry
+	// heardToTheEnd holds the nodes whose heartbeats reached this monitor until they last went down.
+	heardToTheEnd map[string]bool
+
 	monitorBegan time.Duration
 	knew         map[string]gossip.Digest // what each node knew then
 
@@ -59,7 +65,7 @@ func newGroundTruth(w *sim.World, patience Patience) *groundTruth {
 	t := &groundTruth{
 		faultEffectLog: newFaultEffectLog(w, patience), auditors: map[string]*nodeInvariantChecker{}, heard: map[string]bool{},
 		forgotten: map[string]bool{}, died: map[string]time.Duration{}, excused: map[scenario.Excuse]int{},
-		fetched: map[string]bool{},
+		fetched: map[string]bool{}, standing: map[string]gossip.DigestEntry{}, heardToTheEnd: map[string]bool{},
 	}
 	w.Observe(sim.Hooks{
 		Step: t.step, Process: t.process, Input: t.input, Result: t.result, Missed: t.miss, MissedRequest: t.missBeat,
@@ -86,6 +92,7 @@ func (t *groundTruth) typed(args []string) {
 }
 
 func (t *groundTruth) process(at time.Duration, name string, c sim.Change) {
+	t.noteLife(name, c)
 	switch {
 	case c == sim.Ended:
 		t.died[name] = at
@@ -165,6 +172,7 @@ func (t *groundTruth) input(_ time.Time, in consensus.Input, events []consensus.
 	if isBeat(in) {
 		delete(t.last, affectedNode{missedBeat, in.Sender().Name()})
 	}
+	t.checkStaysDead(in.Sender().Name(), events)
 	for _, e := range events {
 		if e.Kind != consensus.Failed {
 			continue

@@ -16,8 +16,8 @@ func (c *checkDispatcher) circumstances() (reasons []string) {
 		return c.timeline.Withdrawn(node) || slices.Contains(c.cases.lateHeartbeats, node)
 	})
 	for _, node := range withdrawn[:min(3, len(withdrawn))] {
-		reasons = append(reasons, fmt.Sprintf("%s withdrew a verdict about %s while that node was down, as it does "+
-			"when a node's last heartbeat arrives late", c.setup.judge(), node))
+		reasons = append(reasons, fmt.Sprintf("%s withdrew a verdict about %s while that node was down",
+			c.setup.judge(), node))
 	}
 	return reasons
 }

@@ -11,9 +11,9 @@ import (
 	"gossiprpc/monitor/testcase"
 )
 
-// The last heartbeat of a dead node can reach an observer after the monitor's verdict. The monitor then withdraws the
-// verdict, counts a false failure, and gives the verdict again later. Only the harness knows that the node was dead
-// all along, so it subtracts these withdrawals before it checks the count.
+// The monitor needs the observers' state maps to recognise a dead node's last heartbeat. Python nodes and users' own
+// nodes may send none, and the network may lose them. The monitor then withdraws a correct verdict and counts a false
+// failure. Only the harness knows that the node was dead all along, so it subtracts such withdrawals from the count.
 
 var (
 	// withdrawalLine matches the line that the monitor prints when it counts a false failure.
@@ -44,7 +44,8 @@ func withdrawnDuring(c CaseResult, menu string) (nodes []gossip.Address) {
 	return nodes
 }
 
-// findLateHeartbeats returns the node of each false failure of a new result that was about a node that was down.
+// findLateHeartbeats returns the node of each false failure of a new result that was about a node that was down. It
+// returns nil if the monitor could have known that.
 func (c *caseChecker) findLateHeartbeats(got CaseResult, start *timeline.Step) []string {
 	if got.FalseFailures == 0 {
 		return nil
@@ -57,12 +58,27 @@ func (c *caseChecker) findLateHeartbeats(got CaseResult, start *timeline.Step) [
 	nodes := without(c.names.named(withdrawnDuring(got, menu)), func(node string) bool {
 		return !c.timeline.DownAllAlong(node, start, c.arrival.Seen)
 	})
-	if len(nodes) > 0 {
-		c.findings.note("results.txt counts %s about %s, which the harness subtracts: a heartbeat arrived after its "+
-			"sender was down and declared failed, so the monitor withdrew a correct verdict",
-			plural(len(nodes), "false failure"), strings.Join(few(slices.Compact(slices.Clone(nodes))), " "))
+	if len(nodes) == 0 || !c.mayLackStateMaps() {
+		return nil
 	}
+	c.findings.note("results.txt counts %s about %s, which the harness subtracts: the node was down, but the state "+
+		"maps of this cluster did not let the monitor tell an old heartbeat from a new one",
+		plural(len(nodes), "false failure"), strings.Join(few(slices.Compact(slices.Clone(nodes))), " "))
 	return nodes
+}
+
+// mayLackStateMaps reports whether the network may lose state maps, or some nodes may run another program than ours.
+// Only a running monitor can be asked about the latter.
+func (c *caseChecker) mayLackStateMaps() bool {
+	source, ok := c.cluster.(heartbeatSource)
+	if !ok || c.setup.pythonNodes > 0 || c.setup.mayDisturbNetwork() || c.timeline.MonitorDown() {
+		return true
+	}
+	_, own, err := source.Digests(c.ctx)
+	if err != nil {
+		c.findings.note("the nodes' state maps could not be examined: %v", err)
+	}
+	return len(own) > 0
 }
 
 // pythonReturns is the number of false failures that test case 3 may add in a cluster with Python nodes. A Python

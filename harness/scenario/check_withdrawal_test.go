@@ -2,14 +2,61 @@ package scenario
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/sim"
+	"gossiprpc/internal/consensus"
 	"gossiprpc/internal/needs"
 )
 
 const lateHeartbeat = "cluster 6 rr fail=5s; await settled; kill node5 node6; "
+
+func TestADeadNodeStaysDead(t *testing.T) {
+	const byHand = "; expect rules; await settled; kill node8; menu 1; await results; sleep random; " +
+		"kill node6 node7; menu 2; await results; expect false-failures 0; sleep 10s"
+	for _, protocol := range []string{"random", "rr", "brr", "scrr"} {
+		for seed := range needs.BySize[uint64](2, 200) {
+			revived := 0
+			count := func(_ time.Time, _ consensus.Input, events []consensus.Event) {
+				if slices.ContainsFunc(events, func(e consensus.Event) bool { return e.Kind == consensus.Alive }) {
+					revived++
+				}
+			}
+			backend := sim.Backend{World: func(c sim.Config) (*sim.World, error) {
+				w, err := sim.New(c)
+				if err == nil {
+					w.Observe(sim.Hooks{Input: count})
+				}
+				return w, err
+			}}
+			out := runOnBackend(t, backend, seed+1, "cluster 8 "+protocol+byHand)
+			if out.Verdict != harness.Pass || revived > 0 {
+				t.Errorf("%s, seed %d: %d withdrawn verdicts, %s %q", protocol, seed+1, revived, out.Verdict, out.Reasons)
+			}
+		}
+	}
+}
+
+func runOnBackend(t *testing.T, b harness.Backend, seed uint64, script string) Outcome {
+	t.Helper()
+	o := DefaultOptions()
+	o.Backend, o.Seed, o.Runs, o.Unrecorded = b, seed, t.TempDir(), !strings.Contains(script, "expect rules")
+	out, err := Run(t.Context(), o, "mine.txt", []byte(strings.ReplaceAll(script, "; ", "\n")+"\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return out
+}
+
+// withoutStateMaps simulates nodes that report only their own state.
+var withoutStateMaps = sim.Backend{Configure: func(c *sim.Config) { c.Lean = true }}
+
+// mapsMayBeLost makes a script one in which state maps may be lost.
+const mapsMayBeLost = "; cut node1 monitor"
 
 // With a T_fail of two rounds, a verdict and its withdrawal can both lie between two polls.
 func TestALateHeartbeatIsNoFalseFailure(t *testing.T) {
@@ -21,7 +68,8 @@ func TestALateHeartbeatIsNoFalseFailure(t *testing.T) {
 	} {
 		withdrawn := 0
 		for seed := range needs.BySize[uint64](5, 100) {
-			out := inSim(t, seed+1, start+"; await results; expect false-failures 0; sleep 1s; expect dead node5 node6")
+			out := runOnBackend(t, withoutStateMaps, seed+1, start+"; await results; expect false-failures 0; sleep 1s; "+
+				"expect dead node5 node6"+mapsMayBeLost)
 			if out.Verdict != harness.Pass {
 				t.Fatalf("%s, seed %d: %s %q", start, seed+1, out.Verdict, out.Reasons)
 			}
@@ -36,6 +84,13 @@ func TestALateHeartbeatIsNoFalseFailure(t *testing.T) {
 	}
 }
 
+func TestNothingIsSubtractedIfTheMonitorCouldKnow(t *testing.T) {
+	out := runOnBackend(t, withoutStateMaps, 1, lateHeartbeat+"menu 2; await results; expect false-failures 0")
+	if !strings.Contains(fmt.Sprint(out.Reasons), "expected 0, got 1") || len(out.Notes) > 0 {
+		t.Errorf("reasons %q and notes %q, want a false failure", out.Reasons, out.Notes)
+	}
+}
+
 func TestOnlyWithdrawalsAboutDeadNodesAreSubtracted(t *testing.T) {
 	const (
 		result = lateHeartbeat + "menu 2; await results; "
@@ -46,14 +101,14 @@ func TestOnlyWithdrawalsAboutDeadNodesAreSubtracted(t *testing.T) {
 		result + "expect false-failures 1":                       "",
 		result + "expect false-failures 2":                       "expected 2, got 1",
 		result + "expect within 10s":                             "withdrew a verdict about node6",
-		lateHeartbeat + "sleep 10s; await dead node6 within 11s": "withdrew a verdict about node6",
+		lateHeartbeat + "sleep 13s; await dead node6 within 11s": "withdrew a verdict about node6",
 		lateHeartbeat + "sleep 10s; expect dead node6":           "",
 		lateHeartbeat + "sleep 1s; expect dead node6":            "has not declared node6 failed",
 
 		during + "pause node6; await dead node6; resume node6" + dies:                    "expected 0, got 1",
 		during + "allow dead node6; loss 100% from node6; await dead node6; heal" + dies: "expected 0, got 1",
 	} {
-		out := inSim(t, 1, script)
+		out := runOnBackend(t, withoutStateMaps, 1, script+mapsMayBeLost)
 		if (out.Verdict == harness.Pass) != (reason == "") || !strings.Contains(fmt.Sprint(out.Reasons), reason) {
 			t.Errorf("%s: %s %q, want the reason %q", script, out.Verdict, out.Reasons, reason)
 		}

@@ -50,9 +50,8 @@ func (s *State) noteRelayed(states gossip.StateMap, first bool) {
 	}
 	for _, e := range states {
 		last, followed := s.relayed[e.Address]
-		version := gossip.DigestEntry{Generation: e.Generation, Heartbeat: e.Heartbeat}
 		switch {
-		case followed && version.NewerThan(last.generation, last.heartbeat):
+		case followed && versionOf(e).NewerThan(last.generation, last.heartbeat):
 			last.generation, last.heartbeat = e.Generation, e.Heartbeat
 			if !first {
 				last.roseAt = s.now

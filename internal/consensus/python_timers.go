@@ -30,9 +30,11 @@ func (i *node) hasTimerFor(j *node) bool {
 	return listed || cutShort
 }
 
+// pythonGenerations is above all generations of Python nodes.
+const pythonGenerations = 24 * 60 * 60
+
 // isPython reports whether the observer i looks like a node of the Python original. Such a node reports no traffic, and
 // its generation is a time of day in seconds instead of a Unix time.
 func (i *node) isPython() bool {
-	const day = 24 * 60 * 60
-	return !i.TrafficReported && i.hasState && i.Generation < day
+	return !i.TrafficReported && i.hasState && i.Generation < pythonGenerations
 }

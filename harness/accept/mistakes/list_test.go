@@ -24,6 +24,18 @@ func broken(rule, text string) string {
 	return `the rule "` + rule + `" is broken: at -?[\d.]+ s, ` + strings.ReplaceAll(text, "N", `node\d`)
 }
 
+const (
+	oldNewsWithdraws   = "an old heartbeat withdraws a verdict"
+	peersNeverWithdraw = "no peer can withdraw a verdict"
+)
+
+// scripts has a script for each mistake that needs a situation which the three test cases seldom or never have.
+var scripts = map[string]string{
+	oldNewsWithdraws: "cluster 6 rr fail=5s; expect rules; await settled; kill node5 node6; sleep 1m",
+	peersNeverWithdraw: "cluster 6 brr; expect rules; await settled; allow dead node6; cut node6 monitor; " +
+		"pause node6; await dead node6; resume node6; sleep 1m",
+}
+
 var mistakes = []mistake{
 	{
 		"brr calls the targets of rr", protocol + "binary.go",
@@ -194,6 +206,16 @@ var mistakes = []mistake{
 		"only a peer can withdraw a verdict", verdict,
 		[]edit{{"case j.Failed && !missing:", "case ON && j.Failed && j.Suspecting >= j.Opinions:\nRIGHT"}},
 		broken("withdrawal", "the monitor kept its verdict on N after"),
+	},
+	{
+		oldNewsWithdraws, verdict,
+		[]edit{{"s.noNewSignOfLife(j, bound)", "!ON && RIGHT"}},
+		broken("withdrawal", "the monitor withdrew its verdict on N, but no node had a newer heartbeat"),
+	},
+	{
+		peersNeverWithdraw, verdict,
+		[]edit{{"case j.Failed && !missing:", "case ON && j.Failed && j.Silent:\nRIGHT"}},
+		broken("withdrawal", "the monitor kept its verdict on N after N had reported it as alive"),
 	},
 	{
 		"a restart counts as a false failure", verdict,

@@ -1,13 +1,15 @@
-// Package mistakes_test puts realistic bugs into the programs' source, and checks that "scenario all" notices each.
+// Package mistakes_test puts realistic bugs into the programs' source, and checks that the harness notices each.
 package mistakes_test
 
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -84,11 +86,19 @@ func build(t *testing.T) string {
 	return program
 }
 
-// scenarioAll runs the twelve cases with one mistake. It returns the exit code, and the output as one line.
-func scenarioAll(t *testing.T, program, mistake, seed string) (int, string) {
+// scenario runs a script with one mistake, or the twelve cases if the script is empty. It returns the exit code, and
+// the output as one line.
+func scenario(t *testing.T, program, script, mistake, seed string) (int, string) {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), program, "scenario", "all", "--backend", "sim", "--seed", seed)
-	cmd.Dir, cmd.Env = t.TempDir(), append(os.Environ(), "PLANTED_BUG="+mistake)
+	dir, name := t.TempDir(), "all"
+	if script != "" {
+		name = filepath.Join(dir, "script.txt")
+		if err := os.WriteFile(name, []byte(strings.ReplaceAll(script, "; ", "\n")), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	cmd := exec.CommandContext(t.Context(), program, "scenario", name, "--backend", "sim", "--seed", seed)
+	cmd.Dir, cmd.Env = dir, append(os.Environ(), "PLANTED_BUG="+mistake)
 	out, err := cmd.CombinedOutput()
 	if cmd.ProcessState == nil {
 		t.Fatal(err)
@@ -110,12 +120,14 @@ func TestEachMistakeFails(t *testing.T) {
 	needs.Minutes(t)
 	program := build(t)
 	for _, seed := range []string{"1", "2", "3"} {
-		if code, out := scenarioAll(t, program, "", seed); code != 0 {
-			t.Fatalf("without a mistake, seed %s: exit code %d\n%s", seed, code, out)
+		for _, script := range append(slices.Collect(maps.Values(scripts)), "") {
+			if code, out := scenario(t, program, script, "", seed); code != 0 {
+				t.Fatalf("without a mistake, seed %s: exit code %d\n%s", seed, code, out)
+			}
 		}
 		for _, m := range mistakes {
 			t.Run(m.name+" "+seed, func(t *testing.T) {
-				code, out := scenarioAll(t, program, m.name, seed)
+				code, out := scenario(t, program, scripts[m.name], m.name, seed)
 				if code != 1 || !regexp.MustCompile(m.message).MatchString(out) {
 					t.Errorf("exit code %d, want 1 and the message %q\n%s", code, m.message, out)
 				}

@@ -9,6 +9,7 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/faults"
+	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/needs"
 )
@@ -72,4 +73,18 @@ func TestHeartbeatsAreLost(t *testing.T) {
 	directed(t, 3, false, func(r *rand.Rand) string {
 		return fmt.Sprintf("network servers lose 0.%d; sleep 2m; heal; converge monitor 1m", 20+r.IntN(50))
 	})
+}
+
+// TestDeadNodesStayDead kills nodes one after the other, so that their last heartbeats spread slowly. Meanwhile an
+// observer may be paused or restarted. No message to the monitor is lost, so it needs no excuse.
+func TestDeadNodesStayDead(t *testing.T) {
+	tally := directed(t, 8, false, func(r *rand.Rand) string {
+		observer := []string{"sleep %ds", "pause node1; sleep %ds; resume node1", "sleep %ds; restart node1"}[r.IntN(3)]
+		return fmt.Sprintf("kill node8; sleep %dms; kill node6 node7; "+observer+"; converge monitor 1m 15s",
+			15_000+r.IntN(21_000), 10+r.IntN(25))
+	})
+	delete(tally.Excused, scenario.WasDown)
+	if len(tally.Excused) > 0 {
+		t.Errorf("excused: %v", tally.Excused)
+	}
 }

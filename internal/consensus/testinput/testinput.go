@@ -10,6 +10,7 @@
 //	report n1 n2=1 n3=0                 (n1's fault vector; its other opinions stay the same)
 //	report n1 n2=-                      (n1's fault vector no longer has n2)
 //	states n1 gen=7 hb=3 msgs=12 n2=7   (n1's state map, with n2's generation)
+//	states n1 n2=7/5                    (with n2's generation and heartbeat)
 //	traffic n1 4096
 //	forget n1
 //	tick
@@ -168,8 +169,10 @@ func parseInputs(word string, args []string) ([]consensus.Input, error) {
 		own := gossip.EndpointState{Address: first, AppVersion: 1, Status: gossip.StatusNormal}
 		states := []gossip.EndpointState{}
 		for _, arg := range args[1:] {
+			arg, beat, _ := strings.Cut(arg, "/")
 			name, value, err := number(arg)
-			if err != nil {
+			heartbeat, errBeat := strconv.ParseInt(cmp.Or(beat, "0"), 10, 32)
+			if err := cmp.Or(err, errBeat); err != nil {
 				return nil, err
 			}
 			switch name {
@@ -180,7 +183,10 @@ func parseInputs(word string, args []string) ([]consensus.Input, error) {
 			case "msgs":
 				in.Messages = value
 			default:
-				states = append(states, gossip.EndpointState{Address: Address(name), AppVersion: 1, Generation: value, Status: gossip.StatusNormal})
+				states = append(states, gossip.EndpointState{
+					Address: Address(name), AppVersion: 1, Generation: value, Heartbeat: int32(heartbeat),
+					Status: gossip.StatusNormal,
+				})
 			}
 		}
 		in.Map = gossip.NewStateMap(append(states, own))

@@ -99,6 +99,28 @@ func TestWithdrawal(t *testing.T) {
 	want(t, withdrawal, "without a sign of life", afterVerdict(says(13, "a", true).changes(Withdrawn)).run)
 }
 
+// has returns a state map with a heartbeat of the node c.
+func has(s float64, by gossip.Address, heartbeat int32) MonitorStep {
+	const generation = 1790000000
+	return MonitorStep{At: at(s), From: by, States: gossip.StateMap{
+		{Address: by, Generation: generation}, {Address: "c", Generation: generation, Heartbeat: heartbeat},
+	}}
+}
+
+func TestWithdrawalNeedsANewerHeartbeat(t *testing.T) {
+	after := func(steps ...MonitorStep) *Checker {
+		before := []MonitorStep{has(8, "a", 2), has(8, "b", 5), says(9, "b", false), says(11, "a", true), verdict}
+		return watching(ab, slices.Concat(before, steps)...).run
+	}
+	alive := says(14, "a", false)
+	want(t, withdrawal, "", after(has(13, "a", 5), alive))
+	want(t, withdrawal, "no node had a newer heartbeat", after(has(13, "a", 5), alive.changes(Withdrawn)))
+	want(t, withdrawal, "", after(alive, has(15, "a", 6).changes(Withdrawn)))
+	want(t, withdrawal, "after a had reported it as alive", after(has(13, "b", 6), alive))
+	want(t, withdrawal, "", after(says(19, "a", false).changes(Withdrawn))) // its state map is stale
+	want(t, withdrawal, "", after(alive, has(49, "a", 5), says(50, "a", false).changes(Withdrawn)))
+}
+
 func TestFalseFailures(t *testing.T) {
 	heard, restarted := beats(13, "c").changes(Withdrawn), registers(13, "c").changes(Withdrawn)
 	want(t, falseFailures, "", afterVerdict(heard.counts(1)).run)
@@ -141,7 +163,7 @@ func TestOnlyAPythonNodeWithoutATimerMayBeIgnored(t *testing.T) {
 	} {
 		states := gossip.StateMap{{Address: "a", Generation: c.generation}, {Address: c.peer}}
 		m := watching(ab, MonitorStep{At: at(1), From: "a", States: states}, says(11, "a", false), verdict,
-			says(13, "a", false))
+			has(13, "b", 1), says(13, "a", false))
 		want(t, consensus, c.declared, m.run)
 		want(t, withdrawal, c.kept, m.run)
 	}

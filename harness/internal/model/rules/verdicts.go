@@ -8,8 +8,8 @@ import (
 	"gossiprpc/internal/gossip"
 )
 
-// monitorState has what a monitor has received from all nodes, and which verdicts stand. The rules in this file use it
-// to check that verdicts are given and withdrawn in time. Unlike a [member], an entry outlasts a restart of its node.
+// monitorState has what a monitor has received from all nodes, and which verdicts stand. The rules use it to check that
+// verdicts are given and withdrawn in time. Unlike a [member], an entry outlasts a restart of its node.
 type monitorState struct {
 	run       *Checker
 	fail      time.Duration
@@ -34,11 +34,17 @@ type monitoredNode struct {
 	added                  time.Duration // its first input, which counts as a sign of life
 	vector                 gossip.FaultVector
 	states                 gossip.StateMap
+	stated                 time.Duration // its last state map with its own state, or longAgo
+	beatsSinceStates       int32
 	failed                 bool
+	sinceVerdict           sinceVerdict
 	restarted              bool // since its last verdict
 }
 
 const longAgo = -100 * 365 * 24 * time.Hour
+
+// lastPythonGeneration is the highest generation of a Python node.
+const lastPythonGeneration = 23 * 3600
 
 // mostAtOnce is the number of nodes up to which the monitor decides after each input.
 const mostAtOnce = 256
@@ -86,7 +92,7 @@ func (l *monitorState) hasQuorum() bool {
 func (l *monitorState) entryOf(a gossip.Address) *monitoredNode {
 	e := l.byAddress[a]
 	if e == nil {
-		e = &monitoredNode{address: a, called: longAgo, beat: longAgo, reported: longAgo, added: longAgo}
+		e = &monitoredNode{address: a, called: longAgo, beat: longAgo, reported: longAgo, added: longAgo, stated: longAgo}
 		l.byAddress[a], l.entries = e, append(l.entries, e)
 	}
 	return e
@@ -106,13 +112,18 @@ func (l *monitorState) receive(s MonitorStep) {
 	e.called = s.At
 	if s.Beats {
 		l.lastBeat, e.beat = e.beat, s.At
+		e.beatsSinceStates++
 	}
 	if s.Vector != nil {
 		e.vector, e.reported = s.Vector, s.At
 	}
 	if s.States != nil {
-		e.states = s.States
+		e.states, e.beatsSinceStates = s.States, 0
 	}
+	if _, own := s.States.Get(s.From); own {
+		e.stated = s.At
+	}
+	l.followVerdicts(s)
 }
 
 // binding returns the opinions of a step's fault vector that the monitor must heed. It may ignore a Python node's
@@ -122,8 +133,7 @@ func (l *monitorState) binding(s MonitorStep) gossip.FaultVector {
 	if sender == nil {
 		return s.Vector
 	}
-	const lastHour = 23 * 3600 // the highest generation of a Python node
-	if own, stated := sender.states.Get(s.From); !stated || own.Generation > lastHour {
+	if own, stated := sender.states.Get(s.From); !stated || own.Generation > lastPythonGeneration {
 		return s.Vector
 	}
 	return slices.DeleteFunc(slices.Clone(s.Vector), func(cell gossip.Suspicion) bool {
@@ -136,6 +146,7 @@ func (l *monitorState) change(c VerdictChange, s MonitorStep) {
 	switch e := l.entryOf(c.Node); c.Kind {
 	case Declared:
 		e.failed, e.restarted, l.declared = true, false, c.At
+		e.sinceVerdict = l.atVerdict(e, s)
 		if !l.deaf {
 			l.run.tallies[promptVerdict].Count++
 		}
@@ -185,36 +196,4 @@ func (l *monitorState) unanimous(victim *monitoredNode) bool {
 		}
 	}
 	return recent > 0 && 2*recent >= running
-}
-
-// checkKept checks that no verdict outlasts a heartbeat of its node, or a running peer's report that it is alive.
-func (l *monitorState) checkKept(s MonitorStep) error {
-	sender := l.byAddress[s.From]
-	if s.Beats && sender.failed {
-		return fmt.Errorf("the monitor kept its verdict on %s after a heartbeat of that node", l.run.name(s.From))
-	}
-	if s.Registers && sender.failed {
-		return fmt.Errorf("the monitor kept its verdict on %s after that node had registered again", l.run.name(s.From))
-	}
-	for _, cell := range l.binding(s) {
-		e := l.byAddress[cell.Address]
-		if e != nil && e != sender && e.failed && !cell.Suspected && l.surely(sender.beat, l.fail) {
-			return fmt.Errorf("the monitor kept its verdict on %s after %s had reported it as alive",
-				l.run.name(e.address), l.run.name(s.From))
-		}
-	}
-	return nil
-}
-
-// checkWithdrawn checks that a withdrawn verdict has a reason. A node that has never called the monitor may also be
-// alive by the heartbeats in other nodes' state maps.
-func (l *monitorState) checkWithdrawn(e *monitoredNode) error {
-	vouches := func(observer *monitoredNode) bool {
-		suspected, listed := opinionIn(observer.vector, e.address)
-		return listed && !suspected && l.maybe(observer.reported, l.fail)
-	}
-	if e.called == longAgo || l.maybe(e.called, l.fail) || slices.ContainsFunc(l.entries, vouches) {
-		return nil
-	}
-	return fmt.Errorf("the monitor withdrew its verdict on %s without a sign of life", l.run.name(e.address))
 }

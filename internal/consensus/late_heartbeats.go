@@ -1,0 +1,87 @@
+package consensus
+
+import (
+	"time"
+
+	"gossiprpc/internal/gossip"
+)
+
+// A dead node's last heartbeat may still spread after its verdict, and an observer that gets it reports the node as
+// alive. So does an observer that resumes after a pause. Such a report withdraws the verdict only once a state map
+// shows a heartbeat that is newer than all those known at the verdict.
+//
+// This must not keep a running node declared failed. So the report counts as it is if the state maps cannot tell, and
+// if such reports go on for longer than a last heartbeat can explain.
+
+// lastHeartbeat is the newest heartbeat of a failed node that was known at its verdict.
+type lastHeartbeat struct {
+	gossip.DigestEntry
+	// disputedAt is since when, without a break, some observer has reported the node as alive. It is zero if none does.
+	disputedAt time.Time
+}
+
+func versionOf(e gossip.EndpointState) gossip.DigestEntry {
+	return gossip.DigestEntry{Generation: e.Generation, Heartbeat: e.Heartbeat}
+}
+
+// lastHeartbeatOf returns the newest known heartbeat of j, or nil if state maps could not show that j is running.
+func (s *State) lastHeartbeatOf(j *node) *lastHeartbeat {
+	own, found := j.states.Get(j.Address)
+	own.Heartbeat += j.beatsSinceStates
+	newest, relayed := versionOf(own), false
+	for _, i := range s.nodes {
+		if e, ok := i.states.Get(j.Address); ok && (!found || versionOf(e).NewerThan(newest.Generation, newest.Heartbeat)) {
+			newest, found, relayed = versionOf(e), true, true
+		}
+	}
+	// A restarted Python node counts from 0 in its old generation. If its peers are ahead of its own count, they may
+	// ignore its next heartbeats too.
+	if !found || relayed && newest.Generation < pythonGenerations {
+		return nil
+	}
+	return &lastHeartbeat{DigestEntry: newest}
+}
+
+// compareLastHeartbeats reads the new state map of the observer i. It discards a failed node's last heartbeat if the
+// map has a newer one, or lacks that node although i reports it as alive.
+func (s *State) compareLastHeartbeats(i *node) {
+	for _, j := range s.nodes {
+		if j.last == nil {
+			continue
+		}
+		e, listed := i.states.Get(j.Address)
+		if listed && versionOf(e).NewerThan(j.last.Generation, j.last.Heartbeat) || !listed && i.reportsAlive(j) {
+			j.last = nil
+		}
+	}
+}
+
+func (i *node) reportsAlive(j *node) bool {
+	return i.Eligible && j.reported.has(i.Index) && !j.suspected.has(i.Index)
+}
+
+// noNewSignOfLife reports whether the failed node j is silent, and its last heartbeat explains all reports that it is
+// alive. It also tracks how long such reports last.
+func (s *State) noNewSignOfLife(j *node, bound time.Duration) bool {
+	switch {
+	case j.last == nil || !j.Silent:
+		return false
+	case j.Suspecting == j.Opinions:
+		j.last.disputedAt = time.Time{}
+		return true
+	case j.last.disputedAt.IsZero():
+		j.last.disputedAt = s.now
+	}
+	for _, i := range s.nodes {
+		if i.reportsAlive(j) && !s.sendsStates(i) {
+			return false
+		}
+	}
+	return s.within(j.last.disputedAt, bound)
+}
+
+// sendsStates reports whether the monitor can expect the next state map of i. A node that reports its traffic is a Go
+// node. It never stops sending maps, although its last one may be old after a pause, or in a large cluster.
+func (s *State) sendsStates(i *node) bool {
+	return i.TrafficReported || s.within(i.StatedAt, s.fail) || s.within(i.registeredAt, s.fail)
+}
