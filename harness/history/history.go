@@ -19,6 +19,8 @@
 //   - A node that a script pauses or partitions counts as dead, and one that only loses a link counts as running. A
 //     missing verdict about the former is a missed death only if the fault outlasts the worst-case detection time, or
 //     the run ends before the fault does.
+//   - An observer or judge that has noticed a death keeps its time if it later goes down or restarts. A node that
+//     restarts before that counts only if its new process comes to suspect the dead node.
 //   - A judge whose false failure still stands when the node dies is left out of the detection time. If that leaves no
 //     judge, the run has no detection time, and the death counts as missed.
 //   - If all judges have considered a running node dead since the warm-up, it may never have joined. The result of the
@@ -123,7 +125,7 @@ type Death struct {
 	// Tolerated is true for a pause or cut that ended before a verdict was due: see [Recorder.Tolerate].
 	Tolerated bool
 	// Withdrawn is true if some judges do not consider the node failed at the end, but each of them has declared this
-	// death before. A late heartbeat or a judge's restart can withdraw a verdict.
+	// death before.
 	Withdrawn bool
 }
 
@@ -131,7 +133,7 @@ type Death struct {
 type Detection struct {
 	First time.Duration // when any of them first did, even if it changed its mind later
 	// By has the time since which each one considers the node dead, or None. It leaves out those that are slow, those
-	// that went down while the node was dead, and judges whose verdict has stood since before the death.
+	// that went down before they noticed it, and judges whose verdict has stood since before the death.
 	By map[gossip.Address]time.Duration
 }
 

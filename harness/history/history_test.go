@@ -333,3 +333,37 @@ func TestSuspicionsEnd(t *testing.T) {
 		}
 	}
 }
+
+// TestARestartIsNoWithdrawal polls a cluster, as the backends with real processes do.
+func TestARestartIsNoWithdrawal(t *testing.T) {
+	for who, matrix := range map[gossip.Address][][]int{Monitor: {}, "a": {{}, {0, 0, 1}}} {
+		s := &stage{}
+		w, all := Watch(s, false), [][]int{{0, 0, 1}, {0, 0, 1}}
+		w.Runs("c", false)
+		s.second, s.dead, s.matrix = 5, []gossip.Address{"c"}, all
+		must(t, w.Look(t.Context()))
+		s.second = 60
+		w.Restarted(who)
+		for _, s.matrix = range [][][]int{matrix, all} {
+			must(t, w.Look(t.Context()))
+			if h := w.Recorder.History(); Verdict(h) != 5 || LastSuspicion(h) != 5 {
+				t.Errorf("after the restart of %s: %v, want 5 s", who, h.Figures())
+			}
+		}
+	}
+}
+
+func TestAReturnDoesNotWaitForADeadJudge(t *testing.T) {
+	s := &stage{}
+	w := Watch(s, true)
+	w.Runs("c", false)
+	w.Declare("a", "c", true)
+	w.Runs("c", true)
+	s.second = 2
+	w.Runs("a", false)
+	s.second = 60
+	w.Runs("a", true)
+	if w.Restarted("a"); Return(w.Recorder.History()) != 2 {
+		t.Errorf("alive again after %v s, want 2", Return(w.Recorder.History()))
+	}
+}

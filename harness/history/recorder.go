@@ -44,6 +44,8 @@ type member struct {
 
 	// prejudged has the judges whose verdict has stood since before the node's death.
 	prejudged map[gossip.Address]bool
+	// observers and judges say whose opinions still count for the node's death.
+	observers, judges witnesses
 
 	runs, slow bool
 	absent     bool          // see [History.Absent]
@@ -162,6 +164,7 @@ func (r *Recorder) down(n *member) {
 		*detection = Detection{First: None, By: map[gossip.Address]time.Duration{}}
 	}
 	n.prejudged = map[gossip.Address]bool{}
+	n.observers, n.judges = newWitnesses(&d.Suspicions), newWitnesses(&d.Verdicts)
 	await := func(judge gossip.Address) {
 		if _, stands := n.declared[judge]; stands {
 			n.prejudged[judge] = true
@@ -175,17 +178,16 @@ func (r *Recorder) down(n *member) {
 		r.lift(n, other)
 		r.lift(other, n)
 		if other.death != nil {
-			delete(other.death.Suspicions.By, n.address)
-			delete(other.death.Verdicts.By, n.address)
-			delete(other.prejudged, n.address)
+			other.release(n.address, false)
 		}
+		r.noteCleared(other)
 		if !other.runs {
 			continue
 		}
 		if !other.slow {
 			d.Suspicions.By[a] = None
 		}
-		d.Suspicions.note(a, other.suspects.Bit(n.place) == 1, 0)
+		n.observers.note(a, other.suspects.Bit(n.place) == 1, 0)
 		if !other.slow && r.byNodes {
 			await(a)
 		}
@@ -205,21 +207,6 @@ func (r *Recorder) involving(n *member) (count int) {
 	return count
 }
 
-// note records that an observer or judge considers the node dead, or no longer does. It reports whether the
-// detection waits for that one.
-func (d *Detection) note(by gossip.Address, dead bool, since time.Duration) (awaited bool) {
-	if !dead {
-		since = None
-	}
-	if d.First == None {
-		d.First = since
-	}
-	if _, awaited = d.By[by]; awaited {
-		d.By[by] = since
-	}
-	return awaited
-}
-
 // Suspect records that an observer suspects a node, or no longer does.
 func (r *Recorder) Suspect(observer, node gossip.Address, suspected bool) {
 	o, n := r.nodes[observer], r.nodes[node]
@@ -229,13 +216,16 @@ func (r *Recorder) Suspect(observer, node gossip.Address, suspected bool) {
 	bit := 1 - o.suspects.Bit(n.place)
 	o.suspects.SetBit(&o.suspects, n.place, bit)
 	r.lift(o, n)
+	if suspected && n.death != nil {
+		n.judges.admit(observer)
+	}
 	switch {
 	case !o.runs:
 	case n.runs:
 		r.sum()
 		r.suspicions += 2*int(bit) - 1
 		r.tally.Suspicions.Count += int(bit)
-	case n.death != nil && n.death.Suspicions.note(observer, suspected, r.now()-n.death.At):
+	case n.death != nil && n.observers.note(observer, suspected, r.now()-n.death.At):
 		n.changed = r.now()
 	}
 }
@@ -268,9 +258,9 @@ func (r *Recorder) Declare(judge, node gossip.Address, failed bool) {
 		r.mistakes = append(r.mistakes, Mistake{Judge: judge, Node: node, Began: r.now(), Ended: None})
 		r.verdicts++
 		r.tally.Verdicts.Count++
-	case n.returning != nil && !r.condemned(n):
-		n.returning.Cleared, n.returning.Uncleared, n.returning = r.now()-n.returned, 0, nil
-	case n.death != nil && n.death.Verdicts.note(judge, failed, r.now()-n.death.At):
+	case n.returning != nil:
+		r.noteCleared(n)
+	case n.death != nil && n.judges.note(judge, failed, r.now()-n.death.At):
 		n.changed = r.now()
 		if failed {
 			r.found[detectionRecord{n.death, judge}] = true
@@ -278,9 +268,30 @@ func (r *Recorder) Declare(judge, node gossip.Address, failed bool) {
 	}
 }
 
-// Restarted records that the monitor or a node has lost all its opinions.
+// noteCleared ends the return of a node if no judge considers it failed any more.
+func (r *Recorder) noteCleared(n *member) {
+	if n.returning != nil && !r.condemned(n) {
+		n.returning.Cleared, n.returning.Uncleared, n.returning = r.now()-n.returned, 0, nil
+	}
+}
+
+// release records that a process has gone down or has restarted while n is dead.
+func (n *member) release(who gossip.Address, restarted bool) {
+	// A suspicion from before the death may be a passing one, unless it has lasted until the verdict.
+	if since, ok := n.observers.By[who]; ok && since == 0 && n.judges.Last() == None {
+		n.observers.note(who, false, 0)
+	}
+	n.observers.release(who, restarted)
+	n.judges.release(who, restarted)
+	delete(n.prejudged, who)
+}
+
+// Restarted records that the monitor or a node has lost all its opinions. The deaths that it has detected stay detected.
 func (r *Recorder) Restarted(who gossip.Address) {
-	for a := range r.nodes {
+	for a, n := range r.nodes {
+		if n.death != nil {
+			n.release(who, true)
+		}
 		r.Suspect(who, a, false)
 		r.Declare(who, a, false)
 	}

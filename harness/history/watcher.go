@@ -107,6 +107,23 @@ func (w *Watcher) SawVerdicts(live, dead []gossip.Address) {
 	}
 }
 
+// Restarted records that the monitor or a node restarts now. It does nothing if the cluster is [Telling].
+func (w *Watcher) Restarted(who gossip.Address) {
+	if w.told {
+		return
+	}
+	w.Recorder.Restarted(who)
+	for _, n := range w.nodes {
+		if who != Monitor || n.death == nil {
+			continue
+		}
+		// The new monitor's matrix is empty, although no observer has changed its mind.
+		for observer, since := range n.observers.By {
+			n.observers.final[observer] = since != None
+		}
+	}
+}
+
 // Recall records the verdicts that the nodes have given since the last call, if the cluster is [harness.Recalling].
 // The next views take back those that no longer stand, so the caller must ask for the views afterwards.
 func (w *Watcher) Recall(ctx context.Context) error {

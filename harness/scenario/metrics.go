@@ -33,6 +33,14 @@ func (m *metrics) receive(_ time.Time, e timeline.Event) {
 		} else if !slices.Contains(countsAtEnd, e.Verb) {
 			m.update(e.Nodes, &e.Before)
 		}
+		if e.Verb == timeline.Restart {
+			for _, node := range e.Nodes {
+				m.watcher.Restarted(m.cluster.Address(node))
+			}
+			if slices.Contains(e.Processes, string(history.Monitor)) {
+				m.watcher.Restarted(history.Monitor)
+			}
+		}
 	case timeline.ActionEnded:
 		if slices.Contains(countsAtEnd, e.Verb) {
 			m.update(e.Nodes, m.timeline.State())

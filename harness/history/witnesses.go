@@ -1,0 +1,62 @@
+package history
+
+import (
+	"time"
+
+	"gossiprpc/internal/gossip"
+)
+
+// witnesses fills in the [Detection] of a node that is still dead. An opinion belongs to one process of an observer or
+// judge, so the end of that process is no change of mind.
+type witnesses struct {
+	*Detection
+	// final has those that had noticed the death when they went down or restarted. Their times no longer change.
+	final map[gossip.Address]bool
+	// unaware has the nodes that restarted before they had noticed the death. A new process may never hear of the dead
+	// node, so the detection waits for it only once it suspects that node.
+	unaware map[gossip.Address]bool
+}
+
+func newWitnesses(d *Detection) witnesses {
+	return witnesses{d, map[gossip.Address]bool{}, map[gossip.Address]bool{}}
+}
+
+// note records that an observer or judge considers the node dead, or no longer does. It reports whether the
+// detection waits for that one.
+func (w witnesses) note(by gossip.Address, dead bool, since time.Duration) (awaited bool) {
+	if w.final[by] {
+		return false
+	}
+	if dead {
+		w.admit(by)
+	} else {
+		since = None
+	}
+	if w.First == None {
+		w.First = since
+	}
+	if _, awaited = w.By[by]; awaited {
+		w.By[by] = since
+	}
+	return awaited
+}
+
+// admit makes the detection wait for a restarted node that has turned out to know the dead one.
+func (w witnesses) admit(who gossip.Address) {
+	if w.unaware[who] {
+		w.By[who], w.unaware[who] = None, false
+	}
+}
+
+// release records that an observer or judge has gone down, or has restarted.
+func (w witnesses) release(who gossip.Address, restarted bool) {
+	switch since, awaited := w.By[who]; {
+	case !awaited:
+		w.unaware[who] = w.unaware[who] && restarted && w.Last() == None
+	case since != None:
+		w.final[who] = true
+	case who != Monitor: // without the monitor, no judge would be left
+		delete(w.By, who)
+		w.unaware[who] = restarted
+	}
+}
