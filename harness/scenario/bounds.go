@@ -16,6 +16,8 @@ type bounds struct {
 	timeline *timeline.Timeline
 	// revived is the last return of nodes for which the script has awaited the result of test case 3.
 	revived *timeline.Step
+	// hold is the extra time until members that flap count as alive: see [bounds.ofReturns].
+	hold time.Duration
 }
 
 // durations returns a parser for the script's durations, with the present value of "bound".
@@ -28,7 +30,26 @@ func (b *bounds) current() time.Duration {
 	if b.revived != nil && b.revived == b.timeline.LastOnNodes() {
 		return b.revival()
 	}
-	return b.verdicts()
+	return b.verdicts() + b.hold
+}
+
+// ofReturns returns the bounds for a line that waits until nodes count as alive. The library holds back a process that
+// fails repeatedly. "Members that flap" in docs/LIBRARY.md has the factors. The usual bound covers the first hold.
+func (b *bounds) ofReturns() *bounds {
+	if b.setup.spec.Protocol.Style() != protocol.Library {
+		return b
+	}
+	longer, fail := *b, b.setup.spec.Timing.Fail
+	for _, node := range b.timeline.Nodes(b.timeline.Up) {
+		if failures, repaired := b.timeline.Flaps(node, 64*fail+b.detection(1)); failures > 1 {
+			hold := 4 * fail
+			if failures > 2 {
+				hold = 16 * fail
+			}
+			longer.hold = max(longer.hold, hold-b.timeline.LastChange().At.Sub(repaired))
+		}
+	}
+	return &longer
 }
 
 // verdicts returns the worst-case time for the verdicts after the last action on nodes. Before any such action, it
@@ -90,9 +111,9 @@ func (b *bounds) ofCase(n int) *bounds {
 	action, start := past.LastOnNodes(), past.LastCase()
 	if action != nil && action.Returns && start != nil && start.Case == int(testcase.Revival) {
 		b.revived = action
-		return &bounds{b.setup, past, action}
+		return &bounds{setup: b.setup, timeline: past, revived: action}
 	}
-	return &bounds{b.setup, past, nil}
+	return &bounds{setup: b.setup, timeline: past}
 }
 
 // joining returns the default timeout for joining. It is generous, because scenarios do not test how fast a cluster

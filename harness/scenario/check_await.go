@@ -11,8 +11,11 @@ import (
 
 func (c *checkDispatcher) await(l line) error {
 	what, bounds := l.args[0], c.bounds
-	if what == "results" {
+	switch what {
+	case "results":
 		bounds = bounds.ofCase(len(c.cases.results) + 1)
+	case "alive":
+		bounds = bounds.ofReturns()
 	}
 	rest, within, err := cutLimit(l.args[1:], bounds.durations())
 	if err != nil {
@@ -25,7 +28,7 @@ func (c *checkDispatcher) await(l line) error {
 	case "results":
 		return c.cases.await(within, bounds)
 	case "dead", "alive":
-		return c.verdicts.await(within.or(c.bounds.current()), what == "alive", rest)
+		return c.verdicts.await(within.or(bounds.current()), what == "alive", rest)
 	case "menu":
 		return c.awaitMenu(within, rest)
 	case "joined":

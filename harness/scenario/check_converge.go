@@ -17,7 +17,7 @@ func (c *verdictChecker) converge(args []string) error {
 	var spans [2]time.Duration
 	for i, arg := range args[1:] {
 		var err error
-		if spans[i], err = c.bounds.durations().Parse(arg); err != nil {
+		if spans[i], err = c.bounds.ofReturns().durations().Parse(arg); err != nil {
 			return err
 		}
 	}

@@ -102,7 +102,9 @@ func (c *falseFailureChecker) afterPoll(now time.Time, node string, wasDead bool
 	case a.always:
 	case !c.timeline.Verdicts().Dead[node]:
 		a.standing = false
-		if wasDead { // the monitor knows of the return
+		// A monitor knows of the return now. An agreement of nodes ends as soon as one judge differs, such as another
+		// node that has just returned.
+		if wasDead && !c.setup.spec.Alone {
 			a.graceUntil = time.Time{}
 		}
 	case !a.standing:

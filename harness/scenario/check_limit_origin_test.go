@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/model/scriptgen"
@@ -14,14 +15,11 @@ import (
 func joinLines(parts ...[]string) string { return strings.Join(slices.Concat(parts...), "; ") }
 
 func TestAnEpisodePassesAfterAnother(t *testing.T) {
-	detectors := []string{"random", "rr", "brr", "scrr", "brr monitor=off", "swim monitor=off"}
-	count, compared := needs.BySize(30, 600), 0
+	count, compared := needs.BySize(30, 1000), 0
 	for i := range count {
-		seed, detector := uint64(i+1), detectors[i%len(detectors)]
-		r, alone := rand.New(rand.NewPCG(seed, 1)), strings.HasSuffix(detector, "off")
-		c := scriptgen.ClusterShape{Nodes: 5, Monitor: !alone, Leaves: alone}
-		start := []string{"cluster 5 " + detector, "await settled"}
-		if strings.HasPrefix(detector, "swim") { // after a partition, SWIM may spread the verdicts of the other side
+		seed, c := uint64(i+1), scriptgen.Cluster(i, 5)
+		r, start := rand.New(rand.NewPCG(seed, 1)), []string{c.Line(), "await settled"}
+		if c.Errs() {
 			start = append(start, "allow dead others")
 		}
 		first, second := append(c.Episode(r), "sleep 3m"), c.Episode(r)
@@ -37,6 +35,55 @@ func TestAnEpisodePassesAfterAnother(t *testing.T) {
 	}
 	if compared < count*3/4 {
 		t.Errorf("only %d of %d scripts pass", compared, count)
+	}
+}
+
+func TestAnEpisodePassesWithEachDetector(t *testing.T) {
+	for i := range needs.BySize(len(scriptgen.Detectors), 1000) {
+		seed, c := uint64(i+1), scriptgen.Cluster(i, 5+i%4)
+		script := joinLines([]string{c.Line(), "await settled"}, c.Episode(rand.New(rand.NewPCG(seed, 6))))
+		out := inSim(t, seed, script)
+		if out.Verdict == harness.Fail && c.Errs() && len(out.History.Mistakes) > 0 { // those are results
+			out = inSim(t, seed, strings.Replace(script, "; ", "; allow dead others; ", 1))
+		}
+		if out.Verdict != harness.Pass {
+			t.Errorf("seed %d: %s\n%s %q", seed, script, out.Verdict, out.Reasons)
+		}
+	}
+}
+
+func TestAVerdictJustAfterHealIsAllowedWithoutAMonitor(t *testing.T) {
+	mistakes := 0
+	for seed := range uint64(needs.BySize(4, 40)) {
+		out := inSim(t, seed+1, "cluster 8 swim monitor=off; await settled; partition node7,node8; "+
+			"await dead node7 node8 within 30s; heal; await alive node7 node8; expect alive others")
+		if mistakes += len(out.History.Mistakes); out.Verdict != harness.Pass {
+			t.Errorf("seed %d: %s %q", seed+1, out.Verdict, out.Reasons)
+		}
+	}
+	if mistakes == 0 {
+		t.Error("the metrics hide SWIM's false verdicts")
+	}
+}
+
+func TestTheLimitAllowsForTheHoldOnAFlappingMember(t *testing.T) {
+	const (
+		pause = "pause node3; await dead node3; resume node3; await alive node3; "
+		mute  = "loss 100% from node3; await dead node3; heal; await alive node3 within bound; "
+	)
+	for lines, hold := range map[string]time.Duration{ // T_fail is 2 s
+		pause:                                          0,
+		strings.Repeat(pause, 2):                       8 * time.Second,
+		strings.Repeat(pause, 4):                       32 * time.Second,
+		strings.Repeat(mute, 3):                        32 * time.Second,
+		pause + "sleep 3m; " + pause:                   0,
+		pause + "restart node3; sleep 9s; " + pause:    0,
+		pause + pause + "kill node2; await dead node2": 0,
+	} {
+		out := inSim(t, 1, "cluster 8 library; await settled; allow dead node3; "+lines)
+		if got := out.Awaited[len(out.Awaited)-1].Within - out.Awaited[0].Within; out.Verdict != harness.Pass || got != hold {
+			t.Errorf("%s\n%s\nthe limit has grown by %v, want %v", lines, lastRow(out), got, hold)
+		}
 	}
 }
 

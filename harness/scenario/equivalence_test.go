@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"regexp"
 	"slices"
@@ -11,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/history"
 	"gossiprpc/harness/internal/model/scriptgen"
 	"gossiprpc/internal/needs"
 )
@@ -61,7 +63,18 @@ type drawer struct{ *rand.Rand }
 
 func (d drawer) oneOf(texts ...string) string { return texts[d.IntN(len(texts))] }
 
-func (d drawer) protocol() string { return d.oneOf("random", "rr", "brr", "scrr") }
+func (d drawer) cluster(nodes int) scriptgen.ClusterShape {
+	return scriptgen.Cluster(d.IntN(len(scriptgen.Detectors)), nodes)
+}
+
+// monitored returns the line for a cluster with a monitor.
+func (d drawer) monitored(nodes int) string {
+	for {
+		if c := d.cluster(nodes); c.Monitor {
+			return c.Line()
+		}
+	}
+}
 
 // limit returns the end of an await: nothing, or a limit that a correct cluster may miss.
 func (d drawer) limit() string {
@@ -87,12 +100,12 @@ func (d drawer) divide(names []string, parts int) (all [][]string) {
 
 func TestDeathsOnSeveralLinesEqualThoseOnOne(t *testing.T) {
 	compareSpellings(t, func(d drawer) (plain, other []string) {
-		size, alone := 5+d.IntN(4), d.oneOf("", "", "", " monitor=off")
-		victims := d.nodes(size)[:2+d.IntN(size-2)]
+		c := d.cluster(5 + d.IntN(4))
+		victims := d.nodes(c.Nodes)[:2+d.IntN(c.Nodes-2)]
 		verb, all := d.oneOf("kill", "kill", "unplug", "interrupt", "pause")+" ", strings.Join(victims, " ")
-		start := []string{fmt.Sprint("cluster ", size, " ", d.protocol(), alone), "await settled"}
+		start := []string{c.Line(), "await settled"}
 		end := []string{"await dead " + all + d.limit(), "expect alive others"}
-		if alone == "" && d.IntN(2) == 0 {
+		if c.Monitor && d.IntN(2) == 0 {
 			end = []string{"menu 2", "await results" + d.limit(), "expect within " + d.oneOf("bound", "15s")}
 		}
 		for _, part := range d.divide(victims, 2+d.IntN(len(victims)-1)) {
@@ -110,7 +123,7 @@ func TestAPartitionIsTheSameWhicheverSideIsNamed(t *testing.T) {
 		for _, side := range d.divide(processes, 2+d.IntN(2)) {
 			sides = append(sides, strings.Join(side, ","))
 		}
-		start := []string{"cluster 6 " + d.protocol(), "await settled"}
+		start := []string{d.monitored(6), "await settled"}
 		end := []string{
 			d.oneOf("sleep 40s", "await dead node1"+d.limit(), "converge monitor 30s 10s",
 				"menu 1; await results"+d.limit(), "sleep 70s; expect alive others"),
@@ -131,9 +144,8 @@ var (
 
 func TestACommandThatChangesNothingChangesNoResult(t *testing.T) {
 	compareSpellings(t, func(d drawer) (plain, other []string) {
-		alone := d.oneOf("", "", " monitor=off")
-		c := scriptgen.ClusterShape{Nodes: 5, Monitor: alone == "", Leaves: alone != ""} // no episode is about node6
-		plain = []string{"cluster 6 " + d.protocol() + alone, "await settled", "sleep random"}
+		c := d.cluster(5) // no episode is about node6
+		plain = []string{"cluster 6 " + c.Detector, "await settled", "sleep random"}
 		other = []string{plain[0], plain[1], "heal", plain[2]}
 		episode, lastAction := c.Episode(d.Rand), ""
 		idle := []string{
@@ -165,22 +177,66 @@ func TestACommandThatChangesNothingChangesNoResult(t *testing.T) {
 func TestLaterCommandsDoNotChangeAResult(t *testing.T) {
 	compareSpellings(t, func(d drawer) (plain, other []string) {
 		start := []string{
-			"cluster 6 " + d.protocol(), "await settled", "allow dead others",
+			d.monitored(6), "await settled", "allow dead others",
 			d.oneOf("kill node6; menu 1", "menu 1; pause node6", "kill node5 node6; menu 2", "loss 100% from node6; menu 1",
 				"kill node6; await dead node6; restart node6; menu 3"),
 			"sleep 1m",
 		}
 		later := []string{
 			d.oneOf("restart node6", "kill node6", "kill node1..node4", "add", "pause node1", "partition node1,node2",
-				"loss 1%", "restart provider", "cut node1 node2; heal", "kill node1; menu 1", "pause monitor"),
+				"loss 1%", "restart provider", "cut node1 node2; heal", "kill node1; menu 1", "pause monitor", "restart node1"),
 			d.oneOf("sleep 0s", "sleep 5s", "sleep 1m"),
 		}
 		checks := []string{"await results" + d.limit(), "expect within " + d.oneOf("bound", "bound", "15s"), "expect figures"}
 		return slices.Concat(start, checks), slices.Concat(start, slices.Insert(checks, d.IntN(3), later...))
 	}, func(o Outcome) result {
-		o.Measures = nil // they are about the whole run
+		o.Measures = nil // see the next test
 		return resultOf(o)
 	})
+}
+
+// Later commands may add deaths and false verdicts. The metrics of the earlier ones, and of the calm, must stay.
+func TestLaterCommandsDoNotChangeAMetric(t *testing.T) {
+	count, compared := needs.BySize(len(scriptgen.Detectors), 1000), 0
+	for i := range count {
+		seed, c := uint64(i+1), scriptgen.Cluster(i, 5)
+		d := drawer{rand.New(rand.NewPCG(seed, 5))}
+		start := []string{"cluster 6 " + c.Detector, "allow dead others", "await settled", "calm 10s"}
+		if d.IntN(3) == 0 {
+			start = append(append(start, c.Episode(d.Rand)...), "sleep 1m")
+		}
+		start = append(start, d.oneOf("kill", "unplug", "pause")+" node6", "await dead node6", "sleep 1m")
+		later := []string{"restart " + d.oneOf(d.nodes(5)[0], "others")}
+		if c.Monitor && d.IntN(2) == 0 {
+			later = []string{d.oneOf("restart monitor", "kill monitor; sleep 5s; restart monitor")}
+		}
+		script := joinLines(start, later[:d.IntN(2)], c.Overlapping(d.Rand, 1), later, []string{"sleep 30s"})
+		before := inSim(t, seed, joinLines(start))
+		if before.Verdict != harness.Pass {
+			continue
+		}
+		compared++
+		want, got := before.History, inSim(t, seed, script).History
+		got.Deaths, got.Mistakes = got.Deaths[:len(want.Deaths)], got.Mistakes[:len(want.Mistakes)]
+		if diff := cmp.Diff(want.Figures(), got.Figures()); diff != "" {
+			t.Errorf("seed %d: %s\n%s", seed, script, diff)
+		}
+	}
+	if compared < count*3/4 {
+		t.Errorf("only %d of %d scripts pass", compared, count)
+	}
+}
+
+// A new process may never hear of the dead node. If it does, the detection waits for it, as "await dead" does.
+func TestAJudgeRestartsBeforeItsVerdict(t *testing.T) {
+	const polling = 0.401 // s between two questions to the nodes
+	for i := range needs.BySize(4, 10*len(scriptgen.Detectors)) {
+		script := scriptgen.Cluster(i, 6).Line() + "; await settled; kill node5; restart node3; await dead node5 within 1m"
+		out := inSim(t, uint64(i+1), script)
+		if took := history.Verdict(out.History); !(math.Abs(took-out.Awaited[0].Took.Seconds()) <= polling) {
+			t.Errorf("seed %d: %s\nverdict_s is %v, but the table has %s", i+1, script, took, lastRow(out))
+		}
+	}
 }
 
 // TestMeaning has examples of the properties above, and of the reasons that a failed script gives.

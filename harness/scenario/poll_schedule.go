@@ -88,11 +88,12 @@ func (s *pollSchedule) addDeadlines(t *timeline.Timeline, b *bounds) {
 	}
 	s.deadlines = nil
 	change, parser := t.LastChange(), b.durations()
+	bounds := slices.Compact([]time.Duration{b.current(), b.ofReturns().current(), b.revival()})
 	for _, step := range []*timeline.Step{change, t.Last(), t.LastOnCases(), t.LastOnNodes(), t.LastCase()} {
 		if step == nil {
 			continue
 		}
-		for _, parser.Bound = range []time.Duration{b.current(), b.revival()} {
+		for _, parser.Bound = range bounds {
 			for _, text := range append(s.limits, "bound") {
 				if d, err := parser.Parse(text); err == nil { // an invalid line fails when it runs
 					s.deadlines = append(s.deadlines, deadline{step.CountsFrom.Add(d), step != change})

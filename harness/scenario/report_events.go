@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"slices"
 	"time"
 
 	"gossiprpc/harness"
@@ -26,8 +27,10 @@ func (w eventWriter) receive(at time.Time, e timeline.Event) {
 	switch e := e.(type) {
 	case timeline.ActionBegan:
 		lines = w.actionLines(new(e.Stored()))
+	case timeline.ActionEnded:
+		lines = w.addressLines(e.Step)
 	case timeline.ActionFailed:
-		lines = []eventLine{{Event: "mark", Detail: e.Command + " has failed", Action: &e.Undo}}
+		lines = append(w.addressLines(e.Step), eventLine{Event: "mark", Detail: e.Command + " has failed", Action: &e.Undo})
 	case timeline.VerdictChanged:
 		lines = []eventLine{{Event: string(e.Change), Detail: e.Nodes}}
 	case timeline.Milestone:
@@ -37,6 +40,16 @@ func (w eventWriter) receive(at time.Time, e timeline.Event) {
 		l.At, l.Time = at.Sub(w.log.began).Seconds(), time.Now()
 		w.log.folder.event(l)
 	}
+}
+
+// addressLines returns a line with the address of an added node. A node that the user wrote has no record that could
+// tell its name.
+func (w eventWriter) addressLines(s *timeline.Step) []eventLine {
+	if s.Verb != timeline.Add || !slices.Contains(w.cluster.Nodes(), s.Processes[0]) {
+		return nil
+	}
+	node := s.Processes[0]
+	return []eventLine{{Event: "addresses", Detail: map[string]gossip.Address{node: w.cluster.Address(node)}}}
 }
 
 // actionLines returns the lines for an action. The last one has the Action.

@@ -15,9 +15,39 @@ type ClusterShape struct {
 	Monitor bool
 	// Leaves is true if the nodes support the command leave.
 	Leaves bool
+	// Detector is the end of the cluster line.
+	Detector string
 }
 
-// An episode injects a fault, repairs it, and checks the verdicts. NODE and PEER are two nodes.
+// Detectors has each built-in detector, with a monitor and without. The most different ones come first, because CI
+// runs only a few scripts.
+var Detectors = []string{
+	"brr", "library", "swim monitor=off", "scrr monitor=off", "random", "brr+agree", "classic monitor=off", "rr+phi",
+	"swim", "scrr", "brr monitor=off", "classic", "rr", "all-to-all monitor=off", "brr+emission", "swim+2002 monitor=off",
+	"random monitor=off", "all-to-all", "brr+phi monitor=off", "swim+2002", "rr monitor=off", "brr+phi",
+	"brr+emission monitor=off",
+}
+
+// Cluster returns a cluster with the nth of the [Detectors]. The list repeats.
+func Cluster(n, nodes int) ClusterShape {
+	d := Detectors[n%len(Detectors)]
+	c := ClusterShape{Nodes: nodes, Detector: d, Monitor: d != "library" && !strings.HasSuffix(d, "=off")}
+	plugin := strings.HasPrefix(d, "classic") || strings.HasPrefix(d, "all-to-all")
+	c.Leaves = (!c.Monitor || strings.HasSuffix(d, "+agree")) && !plugin
+	return c
+}
+
+// Line returns the cluster line.
+func (c ClusterShape) Line() string { return fmt.Sprint("cluster ", c.Nodes, " ", c.Detector) }
+
+// Errs reports whether the detector gives false verdicts by design. SWIM, for example, spreads the verdicts of one side
+// of a partition on the other side.
+func (c ClusterShape) Errs() bool {
+	return strings.HasPrefix(c.Detector, "swim") || strings.HasPrefix(c.Detector, "classic")
+}
+
+// An episode injects a fault, repairs it, and checks the verdicts. NODE and PEER are two nodes, and PROCESS is any
+// process but NODE.
 const (
 	dead     = "; WAIT; await dead NODE LIMIT; WAIT; "
 	alive    = "; WAIT; await alive NODE LIMIT"
@@ -51,10 +81,18 @@ var episodes = []string{
 	"clock NODE 1s; WAIT; clock NODE -1s" + allAlive,
 	"distance NODE PEER 50ms; WAIT; distance NODE PEER 0s" + allAlive,
 	"menu status; await menu alive within 5s",
+	"kill NODE" + dead + "restart PROCESS; WAIT; restart NODE" + allAlive,
+	"kill NODE; WAIT; restart PROCESS; sleep 30s; restart NODE" + allAlive,
+	"kill NODE" + dead + "restart others; sleep 10s; WAIT; restart NODE" + allAlive,
+	"kill NODE" + dead + "add; WAIT; restart NODE" + allAlive,
+	"add; await joined within 3m; kill newest; WAIT; await dead newest LIMIT; WAIT; restart newest" + allAlive,
+	strings.Repeat("kill NODE; await dead NODE; restart NODE"+alive+"; ", 2),
+	strings.Repeat("pause NODE; await dead NODE; resume NODE"+alive+"; ", 3),
+	strings.Repeat("partition NODE; await dead NODE; heal"+alive+"; ", 3),
 }
 
 var (
-	placeholder  = regexp.MustCompile(`NODE|PEER|WAIT|LIMIT`)
+	placeholder  = regexp.MustCompile(`NODE|PEER|PROCESS|WAIT|LIMIT`)
 	needsMonitor = regexp.MustCompile(`monitor|provider|menu`)
 	notAFault    = regexp.MustCompile(`^(await|expect|allow|sleep|menu|redirect) `)
 )
@@ -70,6 +108,9 @@ func (c ClusterShape) Episode(r *rand.Rand) (lines []string) {
 		"PEER":  {fmt.Sprint("node", order[1]+1)},
 		"WAIT":  {"", "", "sleep 2s", "sleep 10s", "sleep 30s"},
 		"LIMIT": {"", "within bound", "within 60s", "within 2m"},
+	}
+	if choices["PROCESS"] = choices["PEER"]; c.Monitor {
+		choices["PROCESS"] = append(choices["PROCESS"], "monitor", "provider")
 	}
 	text := placeholder.ReplaceAllStringFunc(pick(r, fitting), func(name string) string { return pick(r, choices[name]) })
 	for line := range strings.SplitSeq(text, ";") {
