@@ -8,6 +8,7 @@ import (
 	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/gossipnode/process"
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/swim"
 	"gossiprpc/harness"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
@@ -135,7 +136,7 @@ func (n *narratedNode) observe(now time.Time, ev protocol.Event, effects []proto
 				continue // the gossip protocol's timeouts lead to no verdict
 			}
 			n.put(viewer.Opinion{
-				Node: n.self, Of: n.stream.Node(n.now, e.Peer), Suspect: e.Suspected, Why: string(e.Reason),
+				Node: n.self, Of: n.stream.Node(n.now, e.Peer), Suspect: e.Suspected, Why: n.reason(ev, e),
 			})
 		case protocol.Noted:
 			n.put(viewer.Note{Node: n.self, Of: n.stream.Node(n.now, e.Peer), Text: e.Text})
@@ -148,6 +149,17 @@ func (n *narratedNode) observe(now time.Time, ev protocol.Event, effects []proto
 	if run.Alone {
 		n.compareStatuses()
 	}
+}
+
+// reason says why the node has changed an opinion. Only a few members of SWIM ping a dead peer, and they tell the others.
+func (n *narratedNode) reason(cause protocol.Event, e protocol.OpinionChanged) string {
+	r, _ := cause.(protocol.Receive)
+	probe, _ := r.Message.(gossip.Probe)
+	accuses := func(u swim.Update) bool { return u.Member == e.Peer && u.Status != swim.Alive }
+	if e.Reason == protocol.Unanswered && slices.ContainsFunc(probe.Updates, accuses) {
+		return "told by " + n.stream.Label(n.stream.Node(n.now, r.From))
+	}
+	return string(e.Reason)
 }
 
 // compare reports what a message has changed in the node's knowledge. It walks through the old and

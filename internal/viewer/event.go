@@ -71,7 +71,7 @@ type (
 		Fail      float64 `json:"fail"`
 		Bound     float64 `json:"bound"`
 	}
-	// Node introduces a node, or changes its place in the ring.
+	// Node introduces a node, or changes its name or its place in the ring.
 	Node struct {
 		Index   int    `json:"i"`
 		Name    string `json:"name"`
@@ -214,6 +214,8 @@ type (
 		Failed bool  `json:"failed"`
 		By     []int `json:"by"`              // suspecting observers; if withdrawn: the others
 		False  bool  `json:"false,omitempty"` // the withdrawn verdict was wrong
+		// Forgotten is true if the verdict ends because no node with a Voice knows of the node any more.
+		Forgotten bool `json:"forgotten,omitempty"`
 	}
 	// Deaf reports whether the monitor hears too little to judge.
 	Deaf struct {

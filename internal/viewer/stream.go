@@ -37,9 +37,13 @@ func (s *Stream) Put(at time.Duration, e Event) {
 // Run returns the stream's description of its run.
 func (s *Stream) Run() Run { return s.run }
 
-// Name returns the index of a node. If the node is new, Name adds it with the given name.
+// Name returns the index of a node. If the node is new, or known only by its address, it gets the given name.
 func (s *Stream) Name(at time.Duration, a gossip.Address, name string) int {
 	if i, ok := s.index[a]; ok {
+		if n := &s.nodes[i]; n.Name != name && n.Name == NameOf(a) {
+			n.Name = name
+			s.Put(at, *n)
+		}
 		return i
 	}
 	n := Node{Index: len(s.nodes), Name: name, Address: string(a), Ring: len(s.nodes)}
@@ -50,7 +54,15 @@ func (s *Stream) Name(at time.Duration, a gossip.Address, name string) int {
 }
 
 // Node returns the index of a node. If the node is new, Node adds it with the name from [NameOf].
-func (s *Stream) Node(at time.Duration, a gossip.Address) int { return s.Name(at, a, NameOf(a)) }
+func (s *Stream) Node(at time.Duration, a gossip.Address) int {
+	if i, ok := s.index[a]; ok {
+		return i
+	}
+	return s.Name(at, a, NameOf(a))
+}
+
+// Label returns the name of the node with this index.
+func (s *Stream) Label(node int) string { return s.nodes[node].Name }
 
 // NameOf returns the default name for an address. It is the host without the port, or the whole
 // address if the host is an IP address, which several nodes may share.

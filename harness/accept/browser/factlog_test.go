@@ -52,7 +52,7 @@ func (f *factLog) read(line []byte) error {
 	switch l.Event {
 	case "cluster":
 		f.began = f.world.Now()
-	case "declared dead", "declared alive":
+	case "declared dead", "declared alive", "forgotten":
 		var names []string
 		err := json.Unmarshal(l.Detail, &names)
 		f.facts = append(f.facts, facts{f.now(), f.now(), map[string][]string{l.Event: names}})

@@ -18,18 +18,10 @@ import (
 	"gossiprpc/internal/viewer"
 )
 
-// detectors has each kind of detector, as a cluster line names it.
-var detectors = []string{
-	"brr", "library", "swim monitor=off", "scrr monitor=off", "random", "brr+agree", "classic monitor=off", "rr+phi",
-	"swim", "scrr", "brr monitor=off", "classic",
-}
-
 // generatedScript returns a script with overlapping faults of all kinds.
 func generatedScript(seed int) string {
 	r := rand.New(rand.NewPCG(uint64(seed), 0))
-	detector := detectors[seed%len(detectors)]
-	c := scriptgen.ClusterShape{Nodes: 5 + r.IntN(3), Monitor: detector != "library" && !strings.HasSuffix(detector, "=off")}
-	c.Leaves = (!c.Monitor || strings.HasSuffix(detector, "+agree")) && !strings.HasPrefix(detector, "classic")
+	c := scriptgen.Cluster(seed, 5+r.IntN(3))
 	lines := c.Overlapping(r, 4)
 	if seed%5 == 0 { // only a whole episode has test cases
 		lines = append(c.Episode(r), lines...)
@@ -42,7 +34,7 @@ func generatedScript(seed int) string {
 		}
 		script = "partition " + groups + "\nsleep 20s\n" + strings.Replace(script, "partition ", "mend\npartition ", 1)
 	}
-	return fmt.Sprintf("cluster %d %s\nawait joined\nallow dead others\n%s\n", c.Nodes, detector, script)
+	return fmt.Sprintf("cluster %d %s\nawait joined\nallow dead others\n%s\n", c.Nodes, c.Detector, script)
 }
 
 // played is a run's story, and the facts that the web UI must show for it.
@@ -83,13 +75,17 @@ func TestPageAgreesWithTheHarness(t *testing.T) {
 	defer closeBrowser()
 	loadCheck(ctx, t, "facts.js")
 
-	const returnBesideFailure = 427 // in this script, one node returns as another is declared failed
-	for seed := range 500 {
-		if seed >= needs.BySize(len(detectors), 500) && seed != returnBesideFailure {
-			continue
-		}
+	scripts := []string{
+		"cluster 4 brr monitor=off; await joined; kill node4; await dead node4; restart others; sleep 15s",
+		"cluster 4 brr; await joined; kill node4; await dead node4; restart others; sleep 5s; restart monitor; sleep 30s",
+		"cluster 5 library; await joined; partition node1..node3; sleep 8s",
+	}
+	for seed := range needs.BySize(10, 500) {
+		scripts = append(scripts, generatedScript(seed))
+	}
+	for seed, script := range scripts {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			script := generatedScript(seed)
+			script := strings.ReplaceAll(script, "; ", "\n")
 			run := playScript(t, seed, script)
 			arguments, err := json.Marshal([]any{string(run.story), run.facts})
 			must(t, err)

@@ -34,6 +34,16 @@ var lesserLines = map[string]func(f fullRecord, m []string) bool{
 	`there is no flight record.*|observer last heard of it at .*`: func(fullRecord, []string) bool {
 		return true
 	},
+	`Some nodes have no flight record.*|the monitor's record is not here|the records do not say since when .*|` +
+		`NODE \(\S+\): the harness saw no verdict .*`: func(f fullRecord, _ []string) bool { return f.state().Run.Alone },
+	`NODE \(\S+\): declared failed at TIME`: func(f fullRecord, m []string) bool {
+		late := verdictTime(m[0]) - verdictTime(f.answer)
+		return f.state().Run.Alone && late >= 0 && late <= nodePolling
+	},
+	`these \d+ nodes had declared it failed by then`: func(f fullRecord, _ []string) bool { // their rows are checked
+		return f.says("had declared it failed by then")
+	},
+	`(node\d+ .* s: .*) TIME`: func(f fullRecord, m []string) bool { return f.says(m[1] + ", the last " + m[2]) },
 	`the monitor has no recent report from it`: func(f fullRecord, _ []string) bool {
 		return !f.state().Eligible[f.index(f.name)]
 	},
@@ -70,6 +80,34 @@ var lesserLines = map[string]func(f fullRecord, m []string) bool{
 	) bool {
 		return f.says(m[1])
 	},
+}
+
+// nodePolling is the time between two questions of the harness to the nodes, and a margin for rounding.
+const nodePolling = 402 * time.Millisecond
+
+// verdictTime returns the time of the verdict in a part of an answer, or a negative time if the part has none.
+func verdictTime(part string) time.Duration {
+	_, rest, _ := strings.Cut(part, "): declared failed at ")
+	number, _, _ := strings.Cut(rest, " ")
+	if at, err := time.ParseDuration(number + "s"); err == nil {
+		return at
+	}
+	return -time.Hour
+}
+
+// polledParts returns the full answer's part for each part of an answer whose verdicts the harness has seen by polling.
+// A poll can miss a brief verdict.
+func polledParts(full, polled []string) (parts []string) {
+	for _, part := range polled {
+		latest := full[0]
+		for _, f := range full {
+			if verdictTime(f) <= verdictTime(part) {
+				latest = f
+			}
+		}
+		parts = append(parts, latest)
+	}
+	return parts
 }
 
 func stamp(at time.Duration) string { return fmt.Sprintf("%.3f s", at.Seconds()) }
@@ -143,7 +181,10 @@ func checkAnswers(t *testing.T, full string, reduced map[string]string, nodes in
 	compare := func(name string, ask func(*replay.Story, *strings.Builder) error) {
 		want := answer(t, full, ask)
 		for reduction, folder := range reduced {
-			got := answer(t, folder, ask)
+			got, want := answer(t, folder, ask), want
+			if events[0].event.(viewer.Run).Alone {
+				want = polledParts(want, got)
+			}
 			if len(got) != len(want) {
 				wrong = append(wrong, fmt.Sprintf("%s: %s has the answer %q, want %q", reduction, name, got, want))
 				continue

@@ -155,9 +155,11 @@ func (run *tapped) without(t *testing.T, patterns ...string) (folder, story stri
 	must(t, err)
 	var events []timed
 	must(t, records.Stream(t.Context(), func(at time.Duration, e viewer.Event) { events = append(events, timed{at, e}) }))
-	// The first event is at the world's zero. Without events.jsonl, the story's clock begins there too.
-	for i := len(events) - 1; i >= 0; i-- {
-		events[i].at -= events[0].at
+	// Without events.jsonl, the story's clock begins at the world's zero.
+	if _, err := os.Stat(filepath.Join(folder, "events.jsonl")); err == nil {
+		for i := range events {
+			events[i].at += run.began
+		}
 	}
 	file, err := os.Create(filepath.Join(folder, replay.StoryFile))
 	must(t, err)

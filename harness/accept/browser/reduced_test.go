@@ -15,10 +15,8 @@ import (
 // longHost is appended to the names of the nodes in half of the runs.
 const longHost = ".rack-12.failure-lab.eu-central.example.org"
 
-// monitoredScript returns a script for a cluster with a monitor, and the number of its nodes.
-func monitoredScript(r *rand.Rand, seed int) (string, int) {
-	c := scriptgen.ClusterShape{Nodes: 5 + r.IntN(2), Monitor: true}
-	detector := []string{"brr", "scrr", "rr", "random", "swim", "rr+phi", "brr+agree"}[seed%7]
+// eventfulScript returns a script with deaths and verdicts.
+func eventfulScript(r *rand.Rand, c scriptgen.ClusterShape, seed int) string {
 	order := r.Perm(c.Nodes)
 	first, second := fmt.Sprint("node", order[0]+1), fmt.Sprint("node", order[1]+1)
 	var lines []string
@@ -29,9 +27,9 @@ func monitoredScript(r *rand.Rand, seed int) (string, int) {
 			lines = append(lines, fmt.Sprint("kill node", i+1), fmt.Sprintf("sleep %ds", r.IntN(3)))
 		}
 	case 1: // a second death after case 3, or during it
-		lines = []string{"kill " + first, "await dead " + first, "restart " + first, "menu 3"}
+		lines = []string{"kill " + first, "await dead " + first, "restart " + first, "[monitor] menu 3"}
 		if seed%15 != 11 {
-			lines = append(lines, "await results", fmt.Sprintf("sleep %ds", r.IntN(5)))
+			lines = append(lines, "[monitor] await results", fmt.Sprintf("sleep %ds", r.IntN(5)))
 		}
 		lines = append(lines, "kill "+second)
 	case 2:
@@ -40,7 +38,7 @@ func monitoredScript(r *rand.Rand, seed int) (string, int) {
 		lines = c.Overlapping(r, 3)
 	}
 	return fmt.Sprintf("cluster %d %s\nawait joined\nallow dead others\n%s\nsleep 30s\n",
-		c.Nodes, detector, strings.Join(lines, "\n")), c.Nodes
+		c.Nodes, c.Detector, strings.Join(lines, "\n"))
 }
 
 // TestReducedViewsSayNothingFalse records generated scripts in full, and then views each run with less: without the
@@ -55,14 +53,17 @@ func TestReducedViewsSayNothingFalse(t *testing.T) {
 	for seed := range needs.BySize(5, 300) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(uint64(seed), 1))
-			script, nodes := monitoredScript(r, seed)
+			c := scriptgen.Cluster(seed, 5+r.IntN(2))
+			script, nodes := eventfulScript(r, c, seed), c.Nodes
 			run := tapScript(t, seed, script)
 			unrecorded := fmt.Sprintf("node[%d%d%d]", 1+r.IntN(nodes), 1+r.IntN(nodes), 1+r.IntN(nodes))
-			folders, views := map[string]string{}, map[string]string{"polls": run.polled(t, r)}
-			for name, lacking := range map[string][]string{
-				"without " + unrecorded: {"records/" + unrecorded + "-*"},
-				"the monitor's records": {"records/[np]*", "*.json*", "*.txt"},
-			} {
+			folders, views := map[string]string{}, map[string]string{}
+			reductions := map[string][]string{"without " + unrecorded: {"records/" + unrecorded + "-*"}}
+			if c.Monitor {
+				views["polls"] = run.polled(t, r)
+				reductions["the monitor's records"] = []string{"records/[np]*", "*.json*", "*.txt"}
+			}
+			for name, lacking := range reductions {
 				folders[name], views[name] = run.without(t, lacking...)
 			}
 			for life, feed := range run.feeds {

@@ -1,13 +1,18 @@
 package replay_test
 
 import (
+	"os"
+	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/backend/local"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
 	"gossiprpc/harness/watch/replay"
+	"gossiprpc/internal/needs"
 	"gossiprpc/internal/viewer"
 )
 
@@ -51,5 +56,26 @@ func TestAddedNodeIsNamedWhenItStarts(t *testing.T) {
 	}
 	if begun != 4 || act == 0 || named < act || named != start {
 		t.Errorf("%d nodes at the beginning; node5 is added at %v, named at %v and starts at %v", begun, act, named, start)
+	}
+}
+
+// A node that the user wrote has no record, and on the backend local its address does not tell its name.
+func TestAddedNodeWithoutARecordHasItsName(t *testing.T) {
+	needs.Seconds(t)
+	needs.Processes(t)
+	o := scenario.DefaultOptions()
+	o.Backend, o.Speed, o.Runs = new(local.Backend), 10, t.TempDir()
+	out, err := scenario.Run(t.Context(), o, "add.txt",
+		[]byte("cluster 2 rr\nadd\nawait joined\nkill node3\nawait dead node3 within 5m\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range []string{replay.StoryFile, "records/node3-1.rec"} {
+		if err := os.Remove(filepath.Join(out.Folder, name)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if got := why(t, out.Folder, "node3"); !strings.HasPrefix(got, "node3 (") || !strings.Contains(got, "it was killed") {
+		t.Errorf("want node3, which was killed:\n%s", got)
 	}
 }

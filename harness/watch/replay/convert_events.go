@@ -324,15 +324,7 @@ func (f *eventConverter) voices(now time.Duration) {
 func (f *eventConverter) saw(at time.Duration, h story.LoggedEvent, index func(name string) (int, bool)) error {
 	switch h.Event {
 	case "declared dead", "declared alive":
-		var names []string
-		if err := json.Unmarshal(h.Detail, &names); err != nil {
-			return err
-		}
-		for _, name := range names {
-			if of, ok := index(name); ok {
-				f.verdict(at, of, h.Event == "declared dead")
-			}
-		}
+		return sawVerdicts(h, index, func(v viewer.Verdict) { f.verdict(at, v.Node, v.Failed) })
 	case "menu":
 		var line string
 		if err := json.Unmarshal(h.Detail, &line); err != nil {

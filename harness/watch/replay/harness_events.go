@@ -122,6 +122,25 @@ func Happened(line []byte, index func(name string) (int, bool)) (viewer.Event, e
 	return h.Untyped(index)
 }
 
+// sawVerdicts calls put for each change of a verdict in a line of the diary.
+func sawVerdicts(h story.LoggedEvent, index story.Index, put func(viewer.Verdict)) error {
+	v := viewer.Verdict{Failed: h.Event == "declared dead", Forgotten: h.Event == "forgotten", By: []int{}}
+	if !v.Failed && !v.Forgotten && h.Event != "declared alive" {
+		return nil
+	}
+	var names []string
+	if err := json.Unmarshal(h.Detail, &names); err != nil {
+		return err
+	}
+	for _, name := range names {
+		if node, ok := index(name); ok {
+			v.Node = node
+			put(v)
+		}
+	}
+	return nil
+}
+
 // readEnd reads the harness's verdict on the run. The result is empty if there is no verdict.
 func readEnd(folder string) (viewer.EndOfRun, error) {
 	text, err := os.ReadFile(filepath.Join(folder, verdictName))

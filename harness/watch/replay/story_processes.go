@@ -13,6 +13,9 @@ import (
 
 const monitorName = "monitor"
 
+// separated is the fate of the largest side of a partition, if another side judges the run.
+const separated = "separated from the judging nodes"
+
 // storyProcesses has the processes in a story, and the fate of the process that the user asked about.
 type storyProcesses struct {
 	asked string // name or address of that process
@@ -44,6 +47,9 @@ func (c *storyProcesses) take(at time.Duration, e viewer.Event) {
 		if e.Index == len(c.nodes) {
 			c.nodes = append(c.nodes, e)
 		}
+		if e.Index >= 0 && e.Index < len(c.nodes) {
+			c.nodes[e.Index] = e
+		}
 		if e.Name == c.asked || e.Address == c.asked {
 			c.node = e.Index
 		}
@@ -61,7 +67,7 @@ func (c *storyProcesses) take(at time.Duration, e viewer.Event) {
 		}
 		if e.Who == c.name() {
 			c.fates = slices.DeleteFunc(c.fates, func(f processFault) bool {
-				return !strings.HasPrefix(f.what, "cut off") && at > f.since+story.Instant
+				return !strings.HasPrefix(f.what, "cut off") && f.what != separated && at > f.since+story.Instant
 			})
 		}
 	case viewer.Faults:
@@ -95,7 +101,12 @@ func (c *storyProcesses) follow(at time.Duration, faults viewer.Faults) {
 		}
 	}
 	add(strings.Replace(faults.Down[name], "left", "told to leave", 1), faults.Down[name] != "")
-	add("cut off", c.cutOff(name, faults.Groups))
+	apart := c.cutOff(name, faults.Groups)
+	if lead := c.lead(name, faults); c.run.Alone && lead != 0 {
+		add(separated, apart && lead > 0)
+		apart = lead < 0
+	}
+	add("cut off", apart)
 	add("cut off one way", slices.ContainsFunc(faults.Links, func(l viewer.Link) bool {
 		return l.Loss == 1 && (l.From == name || l.To == name)
 	}))
@@ -111,6 +122,22 @@ func (c *storyProcesses) cutOff(name string, groups [][]string) bool {
 		}
 	}
 	return slices.Contains(slices.Concat(groups...), name)
+}
+
+// lead returns how many more living nodes a process's side of the partition has than the largest other side.
+func (c *storyProcesses) lead(name string, faults viewer.Faults) int {
+	side := func(name string) int {
+		return 1 + slices.IndexFunc(faults.Groups, func(group []string) bool { return slices.Contains(group, name) })
+	}
+	sizes := make([]int, len(faults.Groups)+1)
+	for _, n := range c.nodes {
+		if down := faults.Down[n.Name]; down == "" || down == "paused" {
+			sizes[side(n.Name)]++
+		}
+	}
+	own := sizes[side(name)]
+	sizes[side(name)] = 0
+	return own - slices.Max(sizes)
 }
 
 // fate describes the gravest fault that affects the process, such as "killed at 48.000 s". It is "" if there is none.

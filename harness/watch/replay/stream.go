@@ -3,6 +3,7 @@ package replay
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"math"
@@ -86,9 +87,26 @@ func (r *Run) begin(d *diaryReader, source viewer.Source, put Put) (*replayState
 	}
 	put = story.NewUserTakeover(put).Put
 	if about.Source = source; about.Alone {
-		put = story.NewNodeVerdictReporter(put).Put
+		reporter := story.NewNodeVerdictReporter(put)
+		if source == viewer.Recorded && r.lacksANode(d.cluster) {
+			reporter.Partial, about.Note = true, partlyRecorded
+		}
+		put = reporter.Put
 	}
 	return r.show(d, about, spec, viewer.NewStream(r.asPrinted(d.cluster, put))), nil
+}
+
+// partlyRecorded is the note for a cluster without a monitor, if the record of a judge is missing.
+const partlyRecorded = "Some nodes have no flight record. " +
+	"The cluster's verdicts are those that the harness saw; all else is about the recorded nodes."
+
+// lacksANode reports whether one of the cluster's first nodes has no record.
+func (r *Run) lacksANode(d clusterDetail) bool {
+	lacking := maps.Clone(d.Addresses)
+	for _, l := range r.lives {
+		delete(lacking, l.name)
+	}
+	return len(lacking) > 0
 }
 
 // asPrinted returns a Put that takes times since the run's first event, and passes them on as the
@@ -181,11 +199,29 @@ func (s *replayState) nextAct() (time.Duration, func() error, error) {
 func (s *replayState) act(at time.Duration, h story.LoggedEvent) error {
 	s.actedAt = at
 	err := s.actions.Read(h)
+	if h.Event == "addresses" && err == nil {
+		err = s.nameAdded(h.Detail)
+	}
+	if s.stream.Run().Note == partlyRecorded && err == nil {
+		err = sawVerdicts(h, s.index, func(v viewer.Verdict) { s.stream.Put(at, v) })
+	}
 	if s.facts != nil && err == nil {
 		err = s.facts.saw(at, h, s.index)
 	}
 	if err != nil {
 		return fmt.Errorf("%s: %s: %w", diaryName, h.Event, err)
+	}
+	return nil
+}
+
+// nameAdded takes the address of an added node from a line of the diary.
+func (s *replayState) nameAdded(detail json.RawMessage) error {
+	known := &s.diary.cluster.Addresses
+	if err := json.Unmarshal(detail, known); err != nil { // it keeps the map's other entries
+		return err
+	}
+	for _, name := range slices.SortedFunc(maps.Keys(*known), compareNames) {
+		s.stream.Name(s.actedAt, (*known)[name], name)
 	}
 	return nil
 }

@@ -29,7 +29,7 @@ func (s *Story) Why(ctx context.Context, out io.Writer, name string) error {
 	c.printNote(out)
 	if len(c.verdicts) == 0 {
 		text := "the monitor has never declared it failed"
-		if c.run.Note == retoldBlind {
+		if c.seenByHarness() {
 			text = "the harness saw no verdict of all other nodes about it"
 		} else if c.run.Alone && c.run.Note != retoldAlone {
 			text = c.withoutAgreement()
@@ -49,6 +49,11 @@ func (s *Story) Why(ctx context.Context, out io.Writer, name string) error {
 		fmt.Fprint(out, v.notes)
 	}
 	return nil
+}
+
+// seenByHarness reports whether the story has the verdicts that the harness saw, without the opinions of all judges.
+func (c *failureEvidence) seenByHarness() bool {
+	return c.run.Note == retoldBlind || c.run.Note == partlyRecorded
 }
 
 // withoutAgreement describes a node about which a cluster without a monitor has reached no verdict.
@@ -91,8 +96,9 @@ type observer struct {
 type verdict struct {
 	at        time.Duration
 	observers int
+	partial   bool          // observers without a record are left out
 	fate      string        // fate of the node
-	lastSign  time.Duration // the node's last sign of life in that life, even if it came after the verdict
+	lastSign  time.Duration // the node's first sign of life after the verdict in that life, or else its last one
 	lastBeat  time.Duration // the node's last heartbeat before the verdict
 	notes     string
 	doubts    []observerSuspicion // sorted by their beginning
@@ -100,7 +106,7 @@ type verdict struct {
 
 // observerSuspicion is an observer's suspicion of the node.
 type observerSuspicion struct {
-	observer *observer
+	observer observer // as it was at the verdict
 	declared time.Duration
 	lastSign time.Duration     // last sign of life from the observer
 	since    opinion           // if it is not a suspicion, the observer's record ends before the suspicion began
@@ -172,21 +178,29 @@ func (c *failureEvidence) beginLife(node int, at time.Duration, recorded bool) {
 	o.recorded, o.begins, o.opinion, o.note = recorded, at, opinion{}, ""
 }
 
-// endLife is called when a life of the node ends. It stores the last sign of life in all verdicts
-// about that life. Without a flight record, a later sign of life may come from the next life.
+// endLife is called when a life of the node ends.
 func (c *failureEvidence) endLife() {
+	c.noteSign()
+	c.judged = len(c.verdicts)
+}
+
+// noteSign stores the node's latest sign of life in the verdicts about this life that no sign has followed yet. Without
+// a flight record, a later sign of life may come from the next life.
+func (c *failureEvidence) noteSign() {
 	for _, v := range c.verdicts[c.judged:] {
-		if o := c.observer(c.node); o.recorded {
+		if o := c.observer(c.node); o.recorded && v.lastSign <= v.at {
 			v.lastSign = o.lastSign
 		}
 	}
-	c.judged = len(c.verdicts)
 }
 
 // sign records a sign of life from a node, and returns the node.
 func (c *failureEvidence) sign(node int, at time.Duration) *observer {
 	o := c.observer(node)
 	o.lastSign = at
+	if node == c.node {
+		c.noteSign()
+	}
 	return o
 }
 
@@ -199,6 +213,7 @@ func (c *failureEvidence) observer(node int) *observer {
 
 func (c *failureEvidence) verdict(at time.Duration, by []int) *verdict {
 	v := &verdict{at: at, observers: len(by), fate: c.fate(), notes: c.notes(), lastBeat: c.observer(c.node).lastBeat}
+	v.partial = c.run.Note == partlyRecorded
 	for _, node := range by {
 		if o := c.observers[node]; o != nil {
 			v.doubts = append(v.doubts, o.doubt())
@@ -220,7 +235,7 @@ func (c *failureEvidence) notes() (text string) {
 
 // doubt returns the observer's current suspicion.
 func (o *observer) doubt() observerSuspicion {
-	d := observerSuspicion{observer: o, lastSign: o.lastSign, since: o.opinion, reported: o.reported, declared: o.declared}
+	d := observerSuspicion{observer: *o, lastSign: o.lastSign, since: o.opinion, reported: o.reported, declared: o.declared}
 	if !o.recorded {
 		d.since = o.reported
 	}
@@ -278,14 +293,14 @@ func (c *failureEvidence) print(out io.Writer, v *verdict) error {
 	}
 	switch {
 	case v.lastSign > v.at:
-		fmt.Fprintln(out, "it was alive: its last sign of life came at", seconds(v.lastSign))
+		fmt.Fprintln(out, "it was alive: its next sign of life came at", seconds(v.lastSign))
 	case v.fate != "": // that explains the silence
 	case v.lastSign != 0:
 		fmt.Fprintln(out, "its last sign of life came at", seconds(v.lastSign))
 	case v.lastBeat != 0:
 		fmt.Fprintln(out, "its last heartbeat before that reached the monitor at", seconds(v.lastBeat))
 	}
-	if v.observers == 0 && c.run.Note != retoldBlind {
+	if v.observers == 0 && !c.seenByHarness() {
 		_, err := fmt.Fprintln(out, "no observer suspected it by then")
 		return err
 	}
@@ -319,7 +334,7 @@ func (c *failureEvidence) print(out io.Writer, v *verdict) error {
 
 // whole reports whether all observers that led to the verdict have flight records.
 func (v *verdict) whole() bool {
-	return !slices.ContainsFunc(v.doubts, func(d observerSuspicion) bool { return !d.observer.recorded })
+	return !v.partial && !slices.ContainsFunc(v.doubts, func(d observerSuspicion) bool { return !d.observer.recorded })
 }
 
 // printPath prints how the last news of the node spread to the observer that heard it last.

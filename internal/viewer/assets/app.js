@@ -14,6 +14,7 @@ const get = (id) => document.getElementById(id);
 const motion = matchMedia('(prefers-reduced-motion: reduce)');
 const stillEvery = 500; // ms between frames if the user prefers reduced motion
 
+const unreadable = []; // why the settings cannot be read; a new address does not clear it
 const config = readConfig();
 const paced = config.lab?.acts?.includes('pace'); // the cluster has virtual time
 const player = new Player();
@@ -31,9 +32,11 @@ let rewound = false;     // the page has gone back to that death by itself
 
 function readConfig() {
   try {
-    return JSON.parse(get('config').textContent || '{}');
+    const settings = JSON.parse(get('config').textContent || '{}');
+    if (settings?.constructor !== Object) throw new Error('they are not a JSON object');
+    return settings;
   } catch (e) {
-    complaints = [`the page’s settings cannot be read: ${e.message}`];
+    unreadable.push(`the page’s settings cannot be read: ${e.message}`);
     return {};
   }
 }
@@ -105,7 +108,7 @@ function begin() {
     const lab = i === 0 ? config.lab : null;
     const view = new View(get('runs'), {
       name: stream.name ?? '', span, still: () => motion.matches, select, seek, say, unfold, lab, acts: config.lab,
-      authors: config.authors ?? [], compared: streams.length > 1,
+      authors: config.authors ?? [], compared: streams.length > 1, catchUp,
     });
     const aligned = streams.length > 1;
     const start = stream.worker && forView(config.lab.journal.settings, i);
@@ -270,6 +273,11 @@ function seek(t) {
   write();
 }
 
+function catchUp() {
+  player.following = true;
+  write();
+}
+
 /** @param {number} factor by which the timeline's span grows */
 function zoom(factor) {
   for (const v of views) v.zoom(factor, player.t);
@@ -403,7 +411,7 @@ const looks = () =>
 
 function readAddress() {
   const { values, complaints: wrong } = address.read(location.hash);
-  complaints = wrong;
+  complaints = [...unreadable, ...wrong];
   wanted = values;
   if (values.speed) player.rate = values.speed;
   if (values.theme) setTheme(values.theme);
@@ -448,7 +456,7 @@ matchMedia('print').addEventListener('change', () => {
 for (const r of rates) get('speed').append(new Option(`${r}×`, r));
 get('speed').onchange = (e) => { player.rate = Number(e.target.value); write(); };
 get('play').onclick = () => { player.toggle(start(), end(), present() !== null); write(); };
-get('live').onclick = () => { player.following = true; write(); };
+get('live').onclick = catchUp;
 get('back').onclick = () => stepEvent(-1);
 get('forth').onclick = () => stepEvent(1);
 get('previous').onclick = () => jump(-1);

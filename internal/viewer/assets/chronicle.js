@@ -156,10 +156,14 @@ export class Chronicle {
   verdict(e, number, state, entry) {
     const lane = this.lane(e.node), death = this.open.get(e.node);
     if (e.failed) {
-      if (!death.untimed) this.count(death, number, state);
-      death.verdict = e.t;
+      // A judge that has restarted finds the death anew, which does not change when it was detected.
+      if (death.verdict === null || death.withdrawn) {
+        if (!death.untimed) this.count(death, number, state);
+        death.verdict = e.t;
+      }
       lane.verdicts.push({ from: e.t, to: null });
     } else closeSpan(lane.verdicts, e.t);
+    if (death) death.withdrawn = !e.failed && !state.run.alone;
     entry('verdict', e.node, { ...e, dead: state.fate[e.node] === Dead });
   }
 

@@ -35,7 +35,8 @@ export function headline(state, steered) {
  */
 function told(state, steered) {
   if (!state.order.length) return ['No node is known yet.'];
-  const groups = outages(state), impaired = impairment(state), split = sides(state), lost = losses(state);
+  const groups = outages(state), impaired = impairment(state), lost = losses(state);
+  const split = state.partial ? '' : sides(state);
   const tell = (/** @type {number[][]} */ some) => some.map((nodes, k) => outage(state, nodes, k > 0 || !!impaired));
   const isDown = (/** @type {number[]} */ [i]) => state.outage[i].end === null;
   const isNews = (/** @type {number[]} */ nodes) => nodes.some((i) => newsworthy(state, i));
@@ -129,7 +130,8 @@ export function deafness(state) {
 function calm(state, lost, steered) {
   const n = state.order.length;
   if (!state.run.faults && !state.run.alone) return hearing(state);
-  if (n > 1 && !state.formed && !lost && state.run.messages && state.t < state.run.t + state.run.fail) {
+  const joining = n > 1 && !state.formed && !state.partial;
+  if (joining && !lost && state.run.messages && state.t < state.run.t + state.run.fail) {
     return `${counted(n, 'node')} are joining the cluster.`;
   }
   const all = n === 1 ? 'The only node is alive' : n === 2 ? 'Both nodes are alive' : `All ${n} nodes are alive`;

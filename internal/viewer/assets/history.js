@@ -21,6 +21,7 @@ export class History {
     this.spacing = closest;
     this.cursor = new State(); // state after `position` events, reused between calls
     this.position = 0;
+    this.recalled = null;      // {count, state}: the last result of past
     this.chronicle = new Chronicle();
     this.generation = (this.generation ?? 0) + 1;
   }
@@ -91,6 +92,16 @@ export class History {
     if (this.position > count || this.position < key.number) this.jump(key);
     for (; this.position < count; this.position++) this.cursor.fold(this.event(this.position), this.position);
     return this.cursor;
+  }
+
+  // past is like after, but leaves the object that after has returned as it is.
+  past(count) {
+    if (this.recalled?.count !== count) {
+      const key = this.keyframes.findLast((k) => k.number <= count), state = key.state.copy();
+      for (let number = key.number; number < count; number++) state.fold(this.event(number), number);
+      this.recalled = { count, state };
+    }
+    return this.recalled.state;
   }
 
   jump(key) {

@@ -150,7 +150,7 @@ export class Looks {
     const fate = state.fate[i] === Up ? null : fates[state.outage[i].how];
     const small = state.order.length <= few, name = state.name(i);
     const machine = state.machines.find((m) => m.nodes.includes(i));
-    const cause = fate || state.cutOff(i) && 'cut off' || is === 'back' && 'back' ||
+    const cause = fate || state.isolated(i) && 'cut off' || is === 'back' && 'back' ||
       is !== 'failed' && (this.silent(i) && 'silent' || state.trouble[i] && 'takes no part');
     const note = cause || is === 'failed' && (small ? 'declared failed' : 'failed');
     const facts = !small && !note ? [] :

@@ -2,7 +2,7 @@
 // This module tells what has happened to nodes that went down, and how far the detector has followed.
 import { grouped } from './network.js';
 import { Up } from './state.js';
-import { counted, delay, instant, range, seconds, verdictTime } from './words.js';
+import { counted, delay, instant, parted, range, seconds, verdictTime } from './words.js';
 
 /**
  * @typedef {import('./looks.js').State} State
@@ -15,7 +15,7 @@ import { counted, delay, instant, range, seconds, verdictTime } from './words.js
  */
 
 /** @type {Record<string, string>} */
-const still = { death: 'dead', departure: 'gone', pause: 'paused', cut: 'cut off' };
+const still = { death: 'dead', departure: 'gone', pause: 'paused' };
 /** @type {Record<string, string>} */
 const rose = {
   death: 'started again', departure: 'started again', pause: 'resumed', cut: 'connected again',
@@ -87,8 +87,12 @@ function down(state, nodes, brief) {
   const at = Math.max(...nodes.map((i) => state.outage[i].at));
   const last = Math.max(...nodes.map((i) => state.verdictAt[i]));
   if (revoked(state, nodes[0])) {
+    const stays = `${names} ${is} still ${still[from] || parted(state, nodes)}. `;
+    if (nodes.every((i) => state.forgotten[i])) {
+      return `${stays}Since ${instant(last)}, the cluster no longer knows ${them}.`;
+    }
     // An agreement also ends when a node without a verdict joins the judges.
-    return `${names} ${is} still ${still[from]}. ` + (state.run.alone ?
+    return stays + (state.run.alone ?
       `Since ${instant(last)}, the nodes no longer agree that ${it} ${has} failed.` :
       `The monitor ${from === 'death' ? 'wrongly ' : ''}declared ${them} alive at ${instant(last)}.`);
   }
@@ -102,6 +106,9 @@ function down(state, nodes, brief) {
   const untimed = nodes.find((i) => !state.timed(state.verdictAt[i]));
   if (untimed !== undefined) return `${declared} ${verdictTime(state, untimed)}${wrongly}.`;
   if (last < at) return `${declared} before the ${from}.`;
+  if (how !== 'silent' && nodes.some((i) => state.lostAt[i] > at)) {
+    return `${declared} again at ${instant(last)}.`; // the time since the outage is no detection time
+  }
   return `${declared}${nodes.length > 1 ? ', the last' : ''} ${delay(state, last - at)} after the ${from}${wrongly}.`;
 }
 
@@ -111,6 +118,7 @@ function back(state, nodes) {
   const risen = `${names} ${was} ${rose[from]}`, failed = nodes.filter((i) => state.failed[i]).length;
   if (failed === nodes.length) return `${risen}. The ${judge} still considers ${them} failed.`;
   if (failed) return `${risen}. The ${judge} considers ${nodes.length - failed} of them alive, and ${failed} failed.`;
+  if (state.partial) return `${risen}.`;
   const accusers = state.run.alone ? new Set(nodes.flatMap((i) => state.accusers(i))).size : 0;
   if (accusers) {
     return `${names} ${is} back. ${counted(accusers, 'node still considers', 'nodes still consider')} ` +
@@ -136,12 +144,12 @@ export function undetected(state, nodes, how, brief) {
   /** @type {Record<string, string>} */
   const verbs = {
     left: `${has} left the cluster`, silent: `${has} fallen silent`,
-    cut: `${was} cut off from the ${state.run.alone ? 'others' : 'monitor'}`,
+    cut: `${was} ${parted(state, nodes)} from the ${state.run.alone ? 'others' : 'monitor'}`,
   };
   const what = `${names} ${verbs[how] || `${was} ${how}`}.`;
   if (failed) return `${what} ${failed} of ${nodes.length} are declared failed.`;
   const unsuspected = nodes.every((i) => !state.count[i]);
-  if (brief || state.run.blind || how === 'left' && unsuspected) return what;
+  if (brief || state.run.blind || state.partial || how === 'left' && unsuspected) return what;
   return `${what} ${suspicions(state, nodes)}`.trim();
 }
 

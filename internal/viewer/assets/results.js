@@ -20,6 +20,7 @@ export function toCSV(results) {
   };
   const titles = new Set(results.flatMap((r) => Object.keys(r.measures ?? {})));
   const all = [...columns, ...[...titles].map((title) => [title, (r) => r.measures?.[title]])];
+  if (results.some((r) => r.detection)) all.push(['detection_s', (r) => r.detection?.took.toFixed(6)]);
   return [all.map(([name]) => name), ...results.map((r) => all.map(([, value]) => value(r)))]
     .map((row) => row.map(cell).join(',')).join('\r\n') + '\r\n';
 }
@@ -28,18 +29,21 @@ export function toCSV(results) {
 export function resultText(r) {
   const time = (v, text) => Number.isFinite(v) ? [text(`${tenths(v)} s`)] : [];
   const number = (v, one) => Number.isFinite(v) ? [counted(v, one)] : [];
-  const back = sinceRestart(r);
+  const back = sinceRestart(r), { detection } = r;
+  // The result's own times count from the start of the case, which may include any wait for the user.
+  const took = detection?.took ?? r.seconds, suspected = (r.first_suspicion_s ?? NaN) - (detection?.at ?? 0);
+  const differs = Math.abs(back ? r.verdict_s : r.seconds - took) >= 0.1;
   return {
-    took: back ? back.text : Number.isFinite(r.seconds) ? `${tenths(r.seconds)} s` : '–',
+    took: back ? back.text : Number.isFinite(took) ? `${tenths(took)} s` : '–',
     what: [caseTitle(r.case), ...number(r.nodes, 'node'), r.protocol].filter(Boolean).join(', '),
     rest: [
-      ...back ? ['since the restart'] : [],
+      ...back ? ['since the restart'] : detection ? [`since the ${detection.from}`] : [],
       ...time(r.expected_s ?? r.settings?.bound_s, (t) => `at most ${t} expected`),
       ...back?.late ? ['the news had spread before the test case began'] : [],
-      ...back && Math.abs(r.verdict_s) >= 0.1 ? time(r.seconds, (t) => `the test case ran for ${t}`) : [],
+      ...differs ? time(r.seconds, (t) => `the test case ran for ${t}`) : [],
       ...time(r.authors_s, (t) => `the original took ${t}`),
-      ...time(r.first_suspicion_s, (t) =>
-        t.startsWith('−') ? `first suspicion ${t.slice(1)} before the start` : `first suspicion after ${t}`),
+      ...time(suspected, (t) => t.startsWith('−') ?
+        `first suspicion ${t.slice(1)} before the ${detection?.from ?? 'start'}` : `first suspicion after ${t}`),
       ...number(r.messages, 'message'), ...number(r.false_failures, 'false failure'),
     ].join(' · '),
   };
@@ -63,7 +67,7 @@ export class Past {
   note(key, { run, results, end, n }) {
     if (!this.runs.has(key)) this.runs.set(key, { results: [], whole: null });
     const known = this.current = this.runs.get(key);
-    known.results.push(...results.slice(known.results.length).map(({ result }) => this.beside(run, result)));
+    known.results.push(...results.slice(known.results.length).map((ended) => this.beside(run, ended)));
     if (!end?.measures.length) return;
     const measures = Object.fromEntries(end.measures.map((m) => [m.title, Number(m.value)]));
     known.whole = { protocol: run.protocol, nodes: n, seed: run.seed, measures };
@@ -76,10 +80,11 @@ export class Past {
   }
 
   // beside adds the time that the authors recorded, scaled to the speed of the run.
-  beside(run, result) {
+  beside(run, { result, detection }) {
     const protocol = result.protocol || run.protocol;
     const r = this.authors.find((a) => a.protocol === protocol && a.case === result.case && a.nodes === result.nodes);
-    return { ...result, protocol, authors_s: result.authors_s ?? (r ? r.seconds / (run.speed || 1) : undefined) };
+    const authors = result.authors_s ?? (r ? r.seconds / (run.speed || 1) : undefined);
+    return { ...result, protocol, authors_s: authors, ...detection && { detection } };
   }
 }
 

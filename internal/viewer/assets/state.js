@@ -29,7 +29,10 @@ export class State {
     this.voice = [];       // whether the node's opinion counts
     this.failed = [];
     this.verdictAt = [];   // of the last change of `failed`
+    this.verdictEvent = []; // number of the event with that change
+    this.forgotten = [];   // whether the verdict has ended because no judge knows the node any more
     this.failedUntil = []; // when the last verdict on the node ceased to stand
+    this.lostAt = [];      // the same, if the monitor restarted or the nodes' agreement ended
     this.rejoinedAt = [];  // when the monitor last learnt that the node has restarted
     this.startedAt = [];   // the node's last start in the stream
     this.beatAt = [];      // last heartbeat at the monitor
@@ -59,7 +62,7 @@ export class State {
     /** @type {number[]} The instants at which the source had news again after a gap. */
     this.resumed = [];
     this.testcase = null;  // {n, since, advanced, waiting, returns}
-    this.results = [];     // {t, result}
+    this.results = [];     // {t, result, detection}
     this.end = null;
     this.rank = null;
   }
@@ -150,6 +153,29 @@ export class State {
     return this.side.includes(this.monitorSide) || Boolean(this.run.alone) && this.side[i] > 1;
   }
 
+  // isolated reports whether the page calls node i cut off. Without a monitor, the side with the most living nodes goes
+  // on deciding, whichever side judges the run.
+  isolated(i) {
+    if (!this.run?.alone || this.cutAt === null) return this.cutOff(i);
+    const sizes = new Array(this.faults.groups.length + 1).fill(0);
+    for (const o of this.order) if (this.fate[o] !== Dead) sizes[this.side[o]]++;
+    const [own] = sizes.splice(this.side[i], 1), other = Math.max(...sizes);
+    return own === other ? this.cutOff(i) : own < other;
+  }
+
+  // detection returns the longest time from an outage to its verdict among the victims of a result, as {took, from, at}.
+  // at is the first outage, in seconds since the test case began. It returns null if a time is not known.
+  detection({ case: n, victims, seconds }) {
+    const nodes = (victims ?? []).map((address) => this.nodes.findIndex((node) => node.address === address));
+    const took = (i) => this.verdictAt[i] - this.outage[i].at;
+    const known = (i) =>
+      this.failed[i] && this.outage[i] && !this.outage[i].untimed && this.timed(this.verdictAt[i]) && took(i) >= 0;
+    if (n === 3 || !nodes.length || !nodes.every(known)) return null;
+    const slowest = nodes.reduce((a, b) => took(b) > took(a) ? b : a);
+    const first = Math.min(...nodes.map((i) => this.outage[i].at));
+    return { took: took(slowest), from: this.outage[slowest].from, at: first - (this.t - seconds) };
+  }
+
   // unheard reports whether a partition separates node i from the monitor.
   unheard(i) { return !this.run?.alone && this.side[i] !== this.monitorSide; }
 
@@ -169,6 +195,9 @@ export class State {
   // timed reports whether an event of the stream really happened at its time. A stream that begins late, or goes on
   // after a gap, has all that it has missed at that instant.
   timed(at) { return at > this.run.t && !this.resumed.includes(at); }
+
+  // partial reports whether the nodes judge, and the stream lacks the opinions of some. Its note says so.
+  get partial() { return Boolean(this.run?.alone && this.run.note) && !this.run.blind; }
 
   // isPython reports whether the source says that node i runs a Python program.
   isPython(i) { return Boolean(this.run.python?.includes(this.name(i))); }
@@ -259,6 +288,8 @@ export class State {
       this.voice.push(false);
       this.failed.push(false);
       this.verdictAt.push(null);
+      this.verdictEvent.push(-1);
+      this.forgotten.push(false);
       this.beatAt.push(null);
       this.trouble.push('');
       this.decides.push(false);
@@ -267,6 +298,7 @@ export class State {
       this.fateAt.push(null);
       this.outage.push(null);
       this.failedUntil.push(Never);
+      this.lostAt.push(Never);
       this.rejoinedAt.push(Never);
       this.repairedAt.push(Never);
       this.startedAt.push(Never);
@@ -372,7 +404,7 @@ export class State {
 
 const perNode = [
   'voice', 'failed', 'verdictAt', 'failedUntil', 'rejoinedAt', 'beatAt', 'trouble', 'decides', 'fate', 'fateAt',
-  'outage', 'recorded', 'side', 'count', 'repairedAt', 'startedAt',
+  'outage', 'recorded', 'side', 'count', 'repairedAt', 'startedAt', 'verdictEvent', 'forgotten', 'lostAt',
 ];
 
 const bytesPerCell = 27;
@@ -404,6 +436,7 @@ const steps = {
   node(s, e) {
     const n = s.node(e.i);
     Object.assign(n, { name: String(e.name), address: String(e.address ?? ''), ring: e.ring ?? e.i, gone: false });
+    s.side[e.i] = s.faults.side(n.name);
     for (const call of s.calls.values()) call.scheduled = false; // their schedule had another ring
     s.rank = null;
   },
@@ -436,7 +469,7 @@ const steps = {
     if (e.t > s.faultsAt + instant) s.monitorFate = Up;
     for (let i = 0; i < s.n; i++) {
       s.setVoice(i, false);
-      if (s.failed[i]) s.failedUntil[i] = e.t;
+      if (s.failed[i]) s.failedUntil[i] = s.lostAt[i] = e.t;
       if (s.unexplained(i)) s.outage[i] = null;
       s.failed[i] = false;
       s.verdictAt[i] = null;
@@ -517,18 +550,27 @@ const steps = {
     for (const i of suspected) s.setCell(e.by, i, true);
   },
 
-  voice(s, e) { s.setVoice(e.node, Boolean(e.eligible)); },
+  voice(s, e) {
+    s.setVoice(e.node, Boolean(e.eligible));
+    if (e.eligible) s.forgotten = s.forgotten.map((was, of) => was && of !== e.node && s.heardAt(e.node, of) === null);
+  },
 
   trouble(s, e) { s.node(e.node); s.trouble[e.node] = e.text ?? ''; },
 
-  verdict(s, e) {
+  status(s, e) { if (s.voice[e.node] && e.status !== 'unknown') s.forgotten[e.of] = false; },
+
+  verdict(s, e, number) {
     s.node(e.node);
+    s.verdictEvent[e.node] = number;
+    s.forgotten[e.node] = Boolean(e.forgotten);
     s.failed[e.node] = Boolean(e.failed);
     s.verdictAt[e.node] = e.t;
     if (!e.failed) s.failedUntil[e.node] = e.t;
+    if (!e.failed && s.run.alone) s.lostAt[e.node] = e.t;
     const beat = s.beatAt[e.node];
     if (e.failed && s.outage[e.node]?.end !== null) s.beginOutage(e.node, 'silent', beat ?? e.t, beat === null);
     else if (e.failed || !s.unexplained(e.node)) s.announce([e.node]);
+    else if (e.forgotten) s.outage[e.node] = null;
     else if (!s.run.faults && s.run.fail && beat === null) s.outage[e.node] = null; // nothing shows that it is back
     else s.endOutage(e.node);
   },
@@ -554,7 +596,7 @@ const steps = {
       case 'cancel': s.testcase = null; break;
       case 'end':
         s.testcase = null;
-        if (e.result) s.results.push({ t: e.t, result: e.result });
+        if (e.result) s.results.push({ t: e.t, result: e.result, detection: s.detection(e.result) });
         break;
     }
   },

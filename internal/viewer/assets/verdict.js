@@ -54,11 +54,13 @@ function ofNodes({ state, nearest }) {
   const failed = failedNodes(state), running = state.order.filter((i) => state.fate[i] === Up);
   const disputed = state.order.filter((i) => !state.failed[i] && running.some((by) => state.declares(by, i)));
   const left = state.order.filter((i) => state.faults.down.get(state.name(i)) === 'left');
+  const forgotten = state.order.filter((i) => state.forgotten[i]);
   const [subject] = [...nearest < 0 ? [] : [nearest], ...disputed, ...failed];
   let says = 'All are alive', why = '';
   if (failed.length) says = saying(state);
   else if (disputed.length) says = 'We do not agree';
   else if (nearest >= 0) says = `No verdict on ${state.name(nearest)} yet`;
+  else if (forgotten.length) says = `We do not know ${range(state, forgotten)}`;
   else if (left.length) says = 'No node has failed';
   if (subject !== undefined) {
     const of = counted(state.voters(subject), 'node'), name = state.name(subject), { length } = state.accusers(subject);
@@ -68,6 +70,10 @@ function ofNodes({ state, nearest }) {
   const judges = running.filter((i) => state.voice[i]);
   if (state.cutAt !== null && judges.length && judges.length < running.length) {
     why = `The run is judged by the view of ${range(state, judges)}.`;
+  }
+  if (state.partial) {
+    why = 'The opinions of some nodes are not recorded.';
+    if (!failed.length) says = 'No verdict';
   }
   return { who: 'No monitor. The nodes say', says: `“${says}”`, why, is: failed.length ? 'failed' : '' };
 }

@@ -17,13 +17,14 @@ const sources = {
   opening: 'opening', recorded: 'recorded', simulated: 'simulated', simulating: 'simulation, running',
   broken: 'cannot be read',
 };
+const liveWithin = 1;     // s by which the shown time may lag, and still count as live
 const textEvery = 120;    // ms between updates of the text while time advances
 const lanesEvery = 250;   // ms between redraws of a growing timeline
 const matrixEvery = 90;   // ms between redraws of a large matrix
 
 // View shows a run: it has the run's history and all parts of the page that show it.
 export class View {
-  constructor(parent, { name, compared, span, still, select, seek, say, unfold, lab, acts, authors }) {
+  constructor(parent, { name, compared, span, still, select, seek, say, unfold, lab, acts, authors, catchUp }) {
     this.history = new History();
     this.name = name;
     this.compared = compared; // the page shows another run too
@@ -58,9 +59,11 @@ export class View {
     this.lastText = this.lastLanes = this.lastMatrix = -Infinity;
     this.late = { matrix: false, text: false }; // updates postponed to a later frame
     this.shownT = null;
+    this.behind = 0;          // whole seconds by which the shown time lags a live stream
     this.hoverT = null;
     this.at('settings-button').onclick = () => this.at('settings-box').showModal();
     this.at('settings-close').onclick = () => this.at('settings-box').close();
+    this.at('source').onclick = () => { if (this.behind) catchUp(); };
     this.bindPointer();
     this.bindKeys();
   }
@@ -136,7 +139,10 @@ export class View {
   // frame draws everything that has changed at time t. If step is not null, it is the number of
   // events to show instead.
   frame(now, t, step, running) {
-    const moved = t !== this.shownT || step !== this.shownStep;
+    const lag = this.connection.state === 'live' && !this.away ? (this.present ?? t) - t : 0;
+    const behind = lag > liveWithin && this.history.head.run ? Math.round(lag) : 0;
+    const moved = t !== this.shownT || step !== this.shownStep || behind !== this.behind;
+    this.behind = behind;
     if (moved || this.dirty || this.grown) this.late = { matrix: true, text: true };
     else if (!this.late.matrix && !this.late.text) return;
     const state = step === null ? this.history.at(t) : this.history.after(step);
@@ -267,12 +273,14 @@ export class View {
     const label = state === 'away' ? `monitor unreachable since ${this.awaySince.toLocaleTimeString()}` :
       over ? ending(over) : this.flowing ? this.flowLabel(run) : sources[state] ?? state;
     setText(this.at('source'), text ? `${label}: ${text}` : label);
-    setAttribute(this.at('source'), 'data-state', state);
+    setAttribute(this.at('source'), 'data-state', this.behind ? 'behind' : state);
+    setAttribute(this.at('source'), 'aria-live', this.behind ? 'off' : null); // the number may change in each second
     setAttribute(this.root, 'data-away', state === 'away' ? '' : null);
   }
 
   flowLabel(run) {
     if (this.connection.state !== 'live') return sources[this.connection.state];
+    if (this.behind) return `${seconds(this.behind).replace('.0', '')} behind · go live`;
     if (!run) return 'the cluster is being built and started, which can take a minute';
     return run.source === 'monitor' ? 'live, from the monitor' : 'live';
   }

@@ -122,9 +122,10 @@ function disagreement(state, i, nodes, t) {
 function headline(state, i, t, of) {
   const when = () => verdictTime(state, i);
   if (state.run?.alone) {
+    if (state.forgotten[i]) return 'The nodes that declared it failed have restarted, or no longer judge.';
     if (state.run.blind && !state.failed[i]) return 'This run has no record of suspicions.';
     return state.failed[i] ? `Declared failed ${when()}.` :
-      `Suspected by ${state.count[i]} of ${counted(of, 'node')}.`;
+      `Suspected by ${state.count[i]} of ${counted(of, state.partial ? 'recorded node' : 'node')}.`;
   }
   const beat = state.beatAt[i];
   const last = beat === null ? 'no heartbeat at the monitor is known' :
@@ -181,16 +182,20 @@ function missingPart(history, state, i, missing, t) {
   return { title: unreported ? 'Observers without a counted suspicion' : 'Observers that do not suspect it', lines };
 }
 
-function verdictPart(history, state, i) {
-  const at = state.verdictAt[i];
+// verdictPart reads the state at the time of the verdict, because observers may have restarted or died since.
+function verdictPart(history, present, i) {
+  const at = present.verdictAt[i];
   const lines = [], title = 'What led to the verdict';
-  if (!state.timed(at)) return { title, lines };
-  const death = history.chronicle.deaths.findLast((d) => d.node === i && d.verdict === at);
-  if (state.run.polled) { // the order of the suspicions between two polls is unknown
-    const text = death && !death.untimed && `verdict ${delay(state, at - death.at)} after the ${death.from}`;
+  if (!present.timed(at) || present.verdictEvent[i] < history.base) return { title, lines };
+  const state = history.past(present.verdictEvent[i] + 1);
+  const began = state.standing(i, state.outage[i].at).map((suspicion) => suspicion.at);
+  const times = !state.run.blind && began.every((t) => state.timed(t)) ? began : [];
+  const death = { ...state.outage[i], first: times[0] ?? null, last: times.at(-1) ?? null };
+  if (state.run.polled || state.partial) { // the order of all suspicions is unknown
+    const text = !death.untimed && `verdict ${delay(state, at - death.at)} after the ${death.from}`;
     return { title, lines: text ? [{ key: 'times', text }] : [] };
   }
-  if (death && !death.untimed) {
+  if (!death.untimed) {
     const from = `the ${death.from}`;
     const steps = [];
     if (death.first !== null) steps.push(`first suspicion ${seconds(death.first - death.at)} after ${from}`);
@@ -198,8 +203,7 @@ function verdictPart(history, state, i) {
     steps.push(`verdict ${seconds(at - (death.last ?? death.at))} after ${death.last !== null ? 'that' : from}`);
     lines.push({ key: 'times', text: steps.join(', ') });
   }
-  // Observers that came to suspect it later, such as restarted ones, did not lead to the verdict.
-  const observers = state.order.filter((o) => o !== i && state.suspects(o, i) && state.suspectsSince(o, i) <= at);
+  const observers = state.order.filter((o) => o !== i && state.suspects(o, i));
   const last = observers.reduce((best, o) =>
     best < 0 || state.suspectsSince(o, i) > state.suspectsSince(best, i) ? o : best, -1);
   if (last >= 0 && !state.run.blind && state.timed(state.suspectsSince(last, i))) {

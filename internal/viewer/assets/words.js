@@ -19,7 +19,7 @@ export function rule(run) {
   const how = filled(run?.rules?.suspects ?? 'after {fail} without a sign of life', run);
   if (run?.alone) {
     return 'There is no monitor. A node counts as failed here when ' +
-      `${run.faults === 'all' ? 'all running nodes that are not cut off' : 'enough others'} have declared it so. ` +
+      `${run.faults === 'all' ? 'all running nodes on the judging side of any partition' : 'enough others'} have declared it so. ` +
       `A node suspects another one ${run.votes ? 'that has not answered its calls for half of T_fail' : how}.`;
   }
   return 'A node is declared failed when the monitor gets no heartbeat from it and its observers suspect it. ' +
@@ -103,6 +103,7 @@ export function linkFault(state, from, to, how) {
 export function condition(state, i) {
   if (state.failed[i]) return 'failed';
   if (hasLeft(state, i)) return 'gone';
+  if (state.forgotten[i]) return 'forgotten';
   return state.count[i] > 0 ? 'suspected' : state.overdue(i) ? 'silent' : 'alive';
 }
 
@@ -111,7 +112,7 @@ export const hasLeft = (state, i) => state.fate[i] !== 0 && state.outage[i].how 
 // undeclared says what was done to a node that the monitor has not declared failed. It returns '' for
 // all other nodes.
 export function undeclared(state, i, t) {
-  if (state.failed[i] || state.fate[i] === 0 || state.run.alone && hasLeft(state, i)) return '';
+  if (state.failed[i] || state.forgotten[i] || state.fate[i] === 0 || state.run.alone && hasLeft(state, i)) return '';
   const { how, at, untimed } = state.outage[i];
   return `${how}${untimed ? '' : ` ${seconds(Math.max(0, t - at))} ago`}, not yet declared failed`;
 }
@@ -120,7 +121,7 @@ export function capital(text) { return text.charAt(0).toUpperCase() + text.slice
 
 // question asks for the reason of a node's condition.
 export function question(state, i) {
-  const down = !hasLeft(state, i) && (state.fate[i] !== 0 || state.cutOff(i));
+  const down = !hasLeft(state, i) && !state.forgotten[i] && (state.fate[i] !== 0 || state.cutOff(i));
   return down && !state.failed[i] ? `Why is ${state.name(i)} not declared failed yet?` :
     `Why is ${state.name(i)} ${condition(state, i)}?`;
 }
@@ -128,15 +129,20 @@ export function question(state, i) {
 // trouble returns what keeps a running node from taking part, or '' if nothing is known.
 export function trouble(state, i) { return state.failed[i] ? '' : state.trouble[i]; }
 
+// parted returns the word for nodes that a partition separates from the judges.
+export const parted = (state, nodes) =>
+  !state.run.alone || nodes.every((i) => state.isolated(i)) ? 'cut off' : 'separated';
+
 // truth returns what was done to a node and when, or '' if it is running or nothing is known.
 export function truth(state, i) {
   const words = [];
   const outage = state.outage[i];
   if (state.fate[i] !== 0) words.push(outage.untimed ? outage.how : `${outage.how} at ${instant(outage.at)}`);
   const from = [];
-  if (state.side[i] > 0) from.push(counted(state.order.filter((o) => state.side[o] !== state.side[i]).length, 'node'));
+  const beyond = () => counted(state.order.filter((o) => state.side[o] !== state.side[i]).length, 'node');
+  if (state.side[i] > 0 || state.run.alone && state.isolated(i)) from.push(beyond());
   if (state.unheard(i)) from.push('the monitor');
-  if (from.length) words.push(`cut off from ${listed(from)} since ${instant(state.cutAt)}`);
+  if (from.length) words.push(`${parted(state, [i])} from ${listed(from)} since ${instant(state.cutAt)}`);
   return words.join(', ');
 }
 
@@ -147,7 +153,8 @@ export function tableRow(state, i, t) {
     verdict + (fate ? ` (${fate})` : '') + (trouble(state, i) ? `: ${trouble(state, i)}` : ''),
     state.beatAt[i] !== null ? `${seconds(Math.max(0, t - state.beatAt[i]))} ago` :
       state.run.fail ? 'none yet' : 'unknown',
-    `${state.count[i]} of ${state.voters(i)}`, state.voice[i] ? 'yes' : 'no', state.nodes[i].address,
+    `${state.count[i]} of ${state.voters(i)}`,
+    state.voice[i] ? 'yes' : state.partial && !state.recorded[i] ? 'unknown' : 'no', state.nodes[i].address,
   ];
 }
 
@@ -164,6 +171,7 @@ export function pair(history, state, by, of, t) {
   if (by === of) return `${a} itself`;
   const suspects = state.suspects(by, of) || state.ownOpinion(by, of);
   const at = state.heardAt(by, of);
+  if (state.partial && !state.recorded[by]) return `the opinions of ${a} are not recorded`;
   const parts = [];
   if (!state.recorded[by]) {
     const since = state.suspectsSince(by, of);
@@ -194,7 +202,8 @@ export function pair(history, state, by, of, t) {
 // unseen says whose messages the source lacks, or returns '' if it has them all.
 export function unseen(state) {
   if (state.run?.messages === false) return 'This source does not see messages';
-  const nodes = state.order.filter((i) => !state.recorded[i] && (state.isPython(i) || state.beatAt[i] !== null));
+  const nodes = state.order.filter((i) =>
+    !state.recorded[i] && (state.partial || state.isPython(i) || state.beatAt[i] !== null));
   if (!nodes.length) return '';
   const python = nodes.every((i) => state.isPython(i)) ? `the Python node${nodes.length === 1 ? '' : 's'}` : '';
   return `The messages of ${python || range(state, nodes.sort((a, b) => a - b))} are not recorded`;
@@ -273,13 +282,14 @@ export function describe(e, state) {
     case 'verdict':
       if (e.failed && !e.by?.length) return `verdict: ${name(e.node)} failed, because no observer reports it alive`;
       if (e.failed) return `verdict: ${name(e.node)} failed, because ${counted(e.by.length, 'observer')} agree`;
+      if (e.forgotten) return `the cluster no longer knows ${name(e.node)}`;
       if (state.run?.alone) return `the nodes no longer agree that ${name(e.node)} has failed`;
       if (e.dead) return `wrong verdict: ${name(e.node)} is declared alive, but it is still dead`;
       return `verdict: ${name(e.node)} is alive` + (e.false ? ' (the earlier verdict was wrong)' : '');
     case 'deaf':
       return e.text ? `the monitor is ${e.text}` : 'the monitor hears enough nodes again';
     case 'away': return e.text ? `no news from the monitor: ${e.text}` : 'the monitor answers again';
-    case 'case': return describeCase(e);
+    case 'case': return describeCase(e, state);
     case 'log': return `${e.who}: ${e.text}`;
     case 'end-of-run': return `the run ${ending(e)}`;
     default: return String(e.k);
@@ -305,7 +315,7 @@ function describeAct(e, state) {
     case 'restart': case 'start': return `${who} ${is} started again`;
     case 'pause': return `${who} ${is} paused`;
     case 'resume': return `${who} ${is} resumed`;
-    case 'partition': return `${who} ${is} cut off`;
+    case 'partition': return `${who} ${is} ${state.run?.alone ? 'split from the rest' : 'cut off'}`;
     case 'cut': return `everything that ${(e.text ?? '').replace(' ', ' sends to ')} is lost`;
     case 'drop': case 'calls': case 'mend':
       if (e.what !== 'mend' && e.text !== '0%') return linkFault(state, e.from, e.to, e.text);
@@ -335,12 +345,14 @@ export function sinceRestart({ case: n, seconds: took, verdict_s: heard }) {
   return { text: `${late ? 'at most ' : ''}${seconds(took - heard)}`, late };
 }
 
-function describeCase(e) {
+function describeCase(e, state) {
   const result = e.result;
   switch (e.what) {
     case 'begin': return `test case ${e.n} begins`;
     case 'cancel': return `test case ${e.n} is cancelled`;
     case 'end': {
+      const found = state.results.find((r) => r.result === result)?.detection;
+      if (found) return `measured: ${caseTitle(e.n)}, ${seconds(found.took)} after the ${found.from}`;
       const back = result && sinceRestart(result);
       return `measured: ${caseTitle(e.n)}, ${back ? `${back.text} after the restart` : seconds(result?.seconds)}`;
     }

@@ -57,6 +57,12 @@ const named = (s, text) => [...text.matchAll(/node(\d+)(?: to node(\d+))?/g)].fl
 const others = (s, i, text) =>
   /^the other/.test(text) ? s.order.filter((o) => s.side[o] !== s.side[i]) : named(s, text);
 
+/** @type {(s: State, i: number) => boolean} Without a monitor, the side with most of the nodes goes on deciding. */
+function inMajority(s, i) {
+  const living = s.order.filter((o) => s.fate[o] !== Dead);
+  return s.run.alone && 2 * living.filter((o) => s.side[o] === s.side[i]).length > living.length;
+}
+
 const subject = String.raw`((?:node\d+(?:, | and | to )?)+)`;
 
 // In these texts, @ stands for a list of nodes. The claim must hold for each of them.
@@ -66,6 +72,7 @@ const aboutNodes = [
   ['@ (has|have) left', (s, i) => s.fate[i] === Dead],
   ['@ (was|were) paused', (s, i) => s.fate[i] === Paused],
   ['@ (was|were) cut off from the monitor', (s, i) => s.side[i] !== s.monitorSide],
+  ['@ (was|were|is|are) (still )?cut off', (s, i) => !inMajority(s, i)],
   ['@ (was|were) declared failed', (s, i) => s.failed[i]],
   ['@ (was|were) declared failed[^.]*although', (s, i) => s.fate[i] === Up],
   ['“@ failed', (s, i) => s.failed[i]],
@@ -103,6 +110,7 @@ for (const [text, holds] of aboutNodes) {
 }
 
 const parsed = new Map();
+const explained = new Map(); // by node: what the Why panel said of its verdict when that was given
 
 /** @param {string} text */
 function claimsIn(text) {
@@ -125,6 +133,11 @@ function read(scene, e, expect) {
     const panel = explain(history, s, i, t);
     texts.push(truth(s, i), panel.head, ...looks.look(i).notes);
     for (const part of /** @type {any[]} */ (panel.parts)) for (const line of part.lines) texts.push(line.text);
+    const labels = String([truth(s, i), ...looks.look(i).notes]);
+    expect('the majority is not cut off', !labels.includes('cut off') || !inMajority(s, i), `${s.name(i)}: ${labels}`);
+    const past = JSON.stringify(/** @type {any[]} */ (panel.parts).find((part) => /led to/.test(part.title)));
+    if (e.k === 'verdict' && e.node === i) explained.set(i, past);
+    expect('the past does not change', !s.failed[i] || past === explained.get(i), `${explained.get(i)} became ${past}`);
   }
   if (!['log', 'case'].includes(e.k)) texts.push(describe(e, s));
   for (const text of texts) {
@@ -170,12 +183,13 @@ export function check(story, facts) {
   });
   at(0)('enough comparisons', compared > 20, String(compared));
   for (const { From: t, Lists } of facts) { // the harness polls, so it may report a verdict a moment late
-    for (const [list, gone] of Object.entries({ 'declared dead': true, 'declared alive': false })) {
+    for (const [list, gone] of Object.entries({ 'declared dead': true, 'declared alive': false, forgotten: false })) {
       for (const name of Lists[list] || []) {
         const [i] = named(history.at(t + rounding), name), before = history.at(t - polling);
         const given = events.some((e) => e.k === 'verdict' && e.node === i && e.failed === gone &&
           e.t >= t - polling && e.t <= t + rounding);
-        at(t)(list, given || before.failed[i] === gone, `the page disagrees about ${name}`);
+        at(t)(list, given || before.failed[i] === gone || list === 'forgotten' && !history.at(t + rounding).failed[i],
+          `the page disagrees about ${name}`);
       }
     }
   }

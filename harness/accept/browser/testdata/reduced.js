@@ -20,8 +20,10 @@ import { pair, question, tableRow, truth } from '../../../../internal/viewer/ass
  * @property {number[]} n the clause's numbers
  * @property {number} late seconds by which the source may notice a change late
  * @property {any[]} events
+ * @property {Scene['history']} history
  */
 
+const nodePolling = 0.401; // s between the harness's questions to nodes without a monitor
 const rounding = 0.06; // s; times have one decimal, and two sources may round them differently
 
 /** @type {(a: number, b: number, late?: number) => boolean} */
@@ -77,9 +79,11 @@ const claims = [
     (c) => suspicions(c).some((t) => near(c.n[0], t - beatBeforeVerdict(c)))],
   ['last one # s later', (c) => suspicions(c).some((a) => suspicions(c).some((b) => near(c.n[0], b - a)))],
   ['verdict # s after that', (c) => suspicions(c).some((t) => near(c.n[0], c.s.verdictAt[c.of] - t))],
-  ['@ was the last to suspect it, at # s', ({ s, i, of, n }) => near(n[0], s.suspectsSince(i, of)) &&
-    s.order.every((o) => !s.suspects(o, of) || s.suspectsSince(o, of) <= s.suspectsSince(i, of) ||
-      s.suspectsSince(o, of) > s.verdictAt[of])],
+  ['@ was the last to suspect it, at # s', ({ history, s: present, i, of, n }) => {
+    const s = /** @type {State} */ (history.past(present.verdictEvent[of] + 1));
+    return near(n[0], s.suspectsSince(i, of)) &&
+      s.order.every((o) => !s.suspects(o, of) || s.suspectsSince(o, of) <= s.suspectsSince(i, of));
+  }],
 
   ['@ (has|have) fallen silent|No heartbeat from @|silent|Silent|Why is @ silent\\?', quiet],
   ['No heartbeat from (it|them)(, and no observer reports (it|them) alive)?', ({ s }) => s.failed.includes(true)],
@@ -118,6 +122,26 @@ const claims = [
   ['cell: @ has suspected it since # s',
     ({ s, i, of, n, late, events }) => s.suspects(i, of) && // a poll can miss that a suspicion has ended briefly
       (near(n[0], s.suspectsSince(i, of), late) || late && events.some((e) => e.by === i && near(n[0], e.t, late)))],
+
+  // Without a monitor, a view that lacks records has the verdicts that the harness saw, and counts the recorded nodes.
+  ['“No verdict”', ({ s }) => !s.failed.includes(true)],
+  ['unknown', ({ s }) => s.run.alone],
+  ['Suspected by # of # recorded nodes?|# of #',
+    ({ s, of, n }) => s.run.alone && n[0] <= s.count[of] && n[1] - n[0] <= s.missing(of).length],
+  ['(@ (was|were) declared failed(, the last)?|verdict) # s after the (death|pause|cut|departure)', ({ s, i, n, late }) =>
+    s.failed[i] && s.order.some((o) => s.failed[o] && near(n[0], s.verdictAt[o] - s.outage[i].at, late))],
+  ['@ (was|were) declared failed again at # s',
+    ({ s, i, n, late }) => s.failed[i] && s.order.some((o) => near(n[0], s.verdictAt[o], late))],
+  ['Since # s, the (nodes no longer agree that .*|cluster no longer knows .*)',
+    ({ s, of, n, late }) => !s.failed[of] && s.order.some((o) => near(n[0], s.verdictAt[o], late))],
+  ['@ (was|were) (started again|resumed|connected again|heard again)', ({ s, i }) => s.fate[i] === Up],
+  ['@ (was|were|is|are) (still )?(cut off|separated)( from the others)?', ({ s, i }) => s.cutOff(i)],
+  ['@ (is|are) still (dead|gone|paused)|@ (has|have) left the cluster', ({ s, i }) => s.fate[i] !== Up],
+  ['Disagree with the others: @ considers? it (failed|alive), for # s now',
+    ({ s, i, of }) => s.declares(i, of) !== s.failed[of]],
+  ['for # s it has considered @ (failed|alive), unlike the others',
+    ({ s, i }) => s.order.some((by) => by !== i && s.declares(by, i) !== s.failed[i])],
+  ['All # nodes are alive(, though .*)?', ({ s }) => s.order.every((i) => s.fate[i] === Up && !s.failed[i])],
 ];
 
 /** @type {(_: string, place: number) => string} */
@@ -256,15 +280,16 @@ function sceneAt(history, t) {
 }
 
 /**
- * moments returns when a view is checked: after each instant that changes a conclusion, and every other second.
+ * moments returns when a view is checked: after each instant that changes a conclusion, and at intervals.
  * @param {any[]} events
  */
 function moments(events) {
   /** @type {number[]} */
   const all = [];
+  const every = events[0].alone ? 0.5 : 2; // s; a run without a monitor has only one reduced view
   let due = false;
   events.forEach((e, k) => {
-    due = due || !['send', 'end', 'heard', 'beat'].includes(e.k) || e.t > all[all.length - 1] + 2;
+    due = due || !['send', 'end', 'heard', 'beat'].includes(e.k) || e.t > all[all.length - 1] + every;
     if (!due || e.t < 0 || k + 1 < events.length && events[k + 1].t - e.t < 1e-4) return;
     all.push(e.t + 1e-5);
     due = false;
@@ -287,8 +312,10 @@ export function check(story, streams, suffix) {
       const scene = sceneAt(reduced, t), full = sceneAt(history, t), s = full.state;
       // Without a running monitor, no source has news of it.
       if (scene.state.away || !scene.state.order.length || s.monitorFate !== Up) continue;
-      const said = texts(scene, suffix), late = source === 'polls' ? 1 : 0;
-      const found = contradictions(said, texts(full, ''), { s, t, late, events: history.events || [] });
+      const said = texts(scene, suffix), late = source === 'polls' ? 1 : s.run.alone ? nodePolling : 0;
+      const recent = (/** @type {number | null} */ at) => at !== null && t - at <= late;
+      if (s.run.alone && s.verdictAt.some(recent)) continue; // the harness may not have asked since
+      const found = contradictions(said, texts(full, ''), { s, t, late, history, events: history.events || [] });
       for (const [rule, detail] of [...found, ...omissions(said, s)]) {
         if (!wrong.has(rule)) wrong.set(rule, `${source}, at ${t.toFixed(3)} s: ${detail}`);
       }

@@ -15,6 +15,9 @@ import (
 // rule by which scripts are judged. The jurors are the nodes that are not down, paused or cut off. A node has failed
 // when some juror has declared it failed, and all others that know of it have given it up too.
 type NodeVerdictReporter struct {
+	// Partial is true if the stream lacks the opinions of some jurors. The caller then puts the verdicts.
+	Partial bool
+
 	next     func(time.Duration, viewer.Event)
 	nodes    []*member // by index
 	faults   viewer.Faults
@@ -38,6 +41,10 @@ func NewNodeVerdictReporter(next func(time.Duration, viewer.Event)) *NodeVerdict
 
 // Put takes the next event of the stream.
 func (j *NodeVerdictReporter) Put(at time.Duration, e viewer.Event) {
+	if v, ok := e.(viewer.Verdict); ok {
+		j.pass(at, v)
+		return
+	}
 	j.next(at, e)
 	switch e := e.(type) {
 	case viewer.Node:
@@ -103,14 +110,34 @@ func (j *NodeVerdictReporter) chooseJurors(at time.Duration) {
 	}
 }
 
-// judge reports the verdict on a node, if it has changed.
-func (j *NodeVerdictReporter) judge(at time.Duration, node int) {
-	n, by := j.nodes[node], map[harness.Opinion][]int{}
+// pass reports the caller's verdict, if it is new, with the jurors that are known to share it.
+func (j *NodeVerdictReporter) pass(at time.Duration, v viewer.Verdict) {
+	if v.Failed {
+		v.By = append(v.By, j.opinions(v.Node)[harness.Failed]...)
+	}
+	if n := j.nodes[v.Node]; n.failed != v.Failed {
+		n.failed = v.Failed
+		j.next(at, v)
+	}
+}
+
+// opinions lists the other jurors by their opinion of a node.
+func (j *NodeVerdictReporter) opinions(node int) map[harness.Opinion][]int {
+	by := map[harness.Opinion][]int{}
 	for i, other := range j.nodes {
 		if other.juror && i != node {
 			by[other.view[node]] = append(by[other.view[node]], i)
 		}
 	}
+	return by
+}
+
+// judge reports the verdict on a node, if it has changed.
+func (j *NodeVerdictReporter) judge(at time.Duration, node int) {
+	if j.Partial {
+		return
+	}
+	n, by := j.nodes[node], j.opinions(node)
 	accusers, defenders := by[harness.Failed], by[harness.Alive]
 	if len(by) == 0 && n.juror {
 		defenders = []int{node} // the only juror
@@ -126,5 +153,8 @@ func (j *NodeVerdictReporter) judge(at time.Duration, node int) {
 	case n.failed && len(defenders) > 0:
 		n.failed = false
 		j.next(at, viewer.Verdict{Node: node, By: defenders})
+	case n.failed && len(accusers) == 0 && len(by[harness.Left]) == 0:
+		n.failed = false
+		j.next(at, viewer.Verdict{Node: node, By: []int{}, Forgotten: true})
 	}
 }

@@ -97,6 +97,7 @@ func TestJury(t *testing.T) {
 		{"the first group judges", []viewer.Event{split([]string{"a"}, []string{"b", "c", "d"})}, "true [0];"},
 		{"a suspicion revives nobody", []viewer.Event{killed, says(2, "unknown"), says(2, "suspected")}, "true [0 1];"},
 		{"a sign of life does", []viewer.Event{killed, says(2, "failed"), says(0, "alive")}, "true [0 1 2];false [0];"},
+		{"no juror knows it", []viewer.Event{says(2, "unknown"), split([]string{"a", "b"})}, "true [0 1];false [];"},
 		{"leaving is no failure", []viewer.Event{says(0, "left"), says(1, "left"), says(2, "left")}, ""},
 	} {
 		got := ""
