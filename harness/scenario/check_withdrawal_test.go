@@ -93,17 +93,18 @@ func TestNothingIsSubtractedIfTheMonitorCouldKnow(t *testing.T) {
 
 func TestOnlyWithdrawalsAboutDeadNodesAreSubtracted(t *testing.T) {
 	const (
-		result = lateHeartbeat + "menu 2; await results; "
-		during = "cluster 6 brr; await settled; menu 2; "
-		dies   = "; await alive node6; sleep 20s; kill node5 node6; await results; expect false-failures 0"
+		result  = lateHeartbeat + "menu 2; await results; "
+		resumed = "cluster 6 brr; await settled; kill node6; pause node1; sleep 30s; resume node1; sleep 7s; "
+		during  = "cluster 6 brr; await settled; menu 2; "
+		dies    = "; await alive node6; sleep 20s; kill node5 node6; await results; expect false-failures 0"
 	)
 	for script, reason := range map[string]string{
-		result + "expect false-failures 1":                       "",
-		result + "expect false-failures 2":                       "expected 2, got 1",
-		result + "expect within 10s":                             "withdrew a verdict about node6",
-		lateHeartbeat + "sleep 13s; await dead node6 within 11s": "withdrew a verdict about node6",
-		lateHeartbeat + "sleep 10s; expect dead node6":           "",
-		lateHeartbeat + "sleep 1s; expect dead node6":            "has not declared node6 failed",
+		result + "expect false-failures 1":            "",
+		result + "expect false-failures 2":            "expected 2, got 1",
+		result + "expect within 10s":                  "withdrew a verdict about node6",
+		resumed + "await dead node6 within 8s":        "withdrew a verdict about node6",
+		resumed + "expect dead node6":                 "",
+		lateHeartbeat + "sleep 1s; expect dead node6": "has not declared node6 failed",
 
 		during + "pause node6; await dead node6; resume node6" + dies:                    "expected 0, got 1",
 		during + "allow dead node6; loss 100% from node6; await dead node6; heal" + dies: "expected 0, got 1",

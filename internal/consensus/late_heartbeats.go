@@ -18,6 +18,9 @@ type lastHeartbeat struct {
 	gossip.DigestEntry
 	// disputedAt is since when, without a break, some observer has reported the node as alive. It is zero if none does.
 	disputedAt time.Time
+	// omittedBy holds the observers whose last state map lacked the node, although they reported it as alive. One map
+	// proves nothing, because a node can make it before the report and send it afterwards.
+	omittedBy map[*node]bool
 }
 
 func versionOf(e gossip.EndpointState) gossip.DigestEntry {
@@ -39,19 +42,26 @@ func (s *State) lastHeartbeatOf(j *node) *lastHeartbeat {
 	if !found || relayed && newest.Generation < pythonGenerations {
 		return nil
 	}
-	return &lastHeartbeat{DigestEntry: newest}
+	return &lastHeartbeat{DigestEntry: newest, omittedBy: map[*node]bool{}}
 }
 
 // compareLastHeartbeats reads the new state map of the observer i. It discards a failed node's last heartbeat if the
-// map has a newer one, or lacks that node although i reports it as alive.
+// map has a newer one, or is the second in a row to lack that node although i reports it as alive.
 func (s *State) compareLastHeartbeats(i *node) {
 	for _, j := range s.nodes {
 		if j.last == nil {
 			continue
 		}
 		e, listed := i.states.Get(j.Address)
-		if listed && versionOf(e).NewerThan(j.last.Generation, j.last.Heartbeat) || !listed && i.reportsAlive(j) {
+		switch {
+		case listed && versionOf(e).NewerThan(j.last.Generation, j.last.Heartbeat):
 			j.last = nil
+		case listed || !i.reportsAlive(j):
+			delete(j.last.omittedBy, i)
+		case j.last.omittedBy[i]:
+			j.last = nil
+		default:
+			j.last.omittedBy[i] = true
 		}
 	}
 }
