@@ -133,6 +133,9 @@ func (c *Core) opinions(n NodeStatus) string {
 	}
 	if len(reason.Missing) > 0 {
 		text += "; not " + few(reason.Missing)
+		if n.Failed {
+			text += ", but no heartbeat is newer than at the verdict"
+		}
 	}
 	if latest, missing := c.state.Latest(n.Address); missing {
 		text += "; failed at " + c.wall(latest).In(c.zone).Format(time.TimeOnly) + " at the latest"

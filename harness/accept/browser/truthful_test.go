@@ -41,6 +41,23 @@ func wronglyAlive(ctx context.Context, t *testing.T, _ *simulated) {
 	await(ctx, t, "the log names the mistake", shows("log")+`.includes('wrong verdict: node8 is declared alive')`)
 }
 
+// verdictStands checks that the page explains a verdict while an observer reports the node as alive.
+func verdictStands(ctx context.Context, t *testing.T, _ *simulated) {
+	visit(ctx, t, serveStream(t, recordRun(t, func(w *shown.World) {
+		w.Kill("node8")
+		w.Run(30 * time.Second)
+		w.Tell(viewer.Cell{By: 2, Of: 7})
+		w.Run(2 * time.Second)
+	}))+"#node=8")
+	for at, want := range map[float64]bool{49: false, 51: true} {
+		seeks(ctx, t, at)
+		card, panel := evaluate[string](ctx, t, shows("verdict")), evaluate[string](ctx, t, shows("node-parts"))
+		if strings.Contains(card, "no new sign of life") != want || strings.Contains(panel, "No suspicion from node3") != want {
+			t.Errorf("at %v s the page says %q and %q", at, card, panel)
+		}
+	}
+}
+
 // withdrawnSuspicion checks that the page does not deny a suspicion that has ended.
 func withdrawnSuspicion(ctx context.Context, t *testing.T, _ *simulated) {
 	stream := append(recordRun(t, func(*shown.World) {}), `{"t":21,"k":"faults","down":{"node8":"killed"}}

@@ -141,6 +141,7 @@ func TestViewer(t *testing.T) {
 		{"the monitor is killed", monitorKilled},
 		{"nodes without numbers", nodesWithoutNumbers},
 		{"a dead node is declared alive", wronglyAlive},
+		{"a verdict stands against an observer", verdictStands},
 		{"a suspicion is withdrawn", withdrawnSuspicion},
 		{"an agreement ends", agreementEnds},
 		{"accused after a return", accusedAfterAReturn},

@@ -18,7 +18,9 @@ import (
 // Why explains each failure verdict about a node. It prints how the last news of the node spread,
 // when each observer began to suspect the node, and when it was declared failed.
 func (s *Story) Why(ctx context.Context, out io.Writer, name string) error {
-	c := failureEvidence{storyProcesses: storyProcesses{asked: name, node: -1}, observers: map[int]*observer{}}
+	c := failureEvidence{
+		storyProcesses: storyProcesses{asked: name, node: -1}, observers: map[int]*observer{}, monitor: viewer.NewState(),
+	}
 	if err := s.read(ctx, c.take); err != nil {
 		return err
 	}
@@ -46,7 +48,7 @@ func (s *Story) Why(ctx context.Context, out io.Writer, name string) error {
 		if err := c.print(out, v); err != nil {
 			return err
 		}
-		fmt.Fprint(out, v.notes)
+		fmt.Fprint(out, v.notes, v.dissent)
 	}
 	return nil
 }
@@ -76,6 +78,8 @@ type failureEvidence struct {
 	judged    int // number of verdicts about lives that have ended
 	// declarations has a line for each time that another node declared the node failed.
 	declarations []string
+	// monitor has the suspect matrix and the verdicts that stand.
+	monitor *viewer.State
 }
 
 // observer is what another node has heard of the node, and its opinion about the node.
@@ -90,6 +94,8 @@ type observer struct {
 	declared time.Duration       // when it last declared the node failed
 	note     string              // its detector's last note in this life, with the time
 	hearings []receivedHeartbeat // in all lives of the observer
+	// explained is set if the latest verdict needs no further line about its dissent.
+	explained bool
 }
 
 // verdict is a failure verdict about the node, with the situation at that time.
@@ -102,6 +108,8 @@ type verdict struct {
 	lastBeat  time.Duration // the node's last heartbeat before the verdict
 	notes     string
 	doubts    []observerSuspicion // sorted by their beginning
+	// dissent describes the observers that reported no suspicion while the verdict stood.
+	dissent string
 }
 
 // observerSuspicion is an observer's suspicion of the node.
@@ -122,6 +130,7 @@ type relayedMessage struct {
 
 func (c *failureEvidence) take(at time.Duration, e viewer.Event) {
 	c.storyProcesses.take(at, e)
+	c.noteDissent(at, e)
 	switch e := e.(type) {
 	case viewer.Start:
 		if e.Node != nil {

@@ -102,6 +102,9 @@ function settled({ state, t }) {
   const failed = failedNodes(state), them = failed.length === 1 ? 'it' : 'them';
   if (state.deaf) return 'It hears fewer than half of the nodes.';
   const others = state.order.filter((i) => !state.failed[i]), suspected = others.some((i) => state.count[i] > 0);
+  if (failed.some((i) => state.missing(i).length)) {
+    return `Not all observers suspect ${them}, but the monitor has no new sign of life.`;
+  }
   if (failed.length) {
     return suspected && others.every((i) => state.beatAt[i] !== null) ?
       `No heartbeat from ${them}. The other suspected nodes still send theirs.` :

@@ -68,6 +68,7 @@ export function explain(history, state, i, t) {
 
   const others = state.order.filter((o) => state.disagreesSince(o, i) !== null);
   if (others.length) parts.push(disagreement(state, i, others, t));
+  if (state.failed[i] && !state.run.alone && missing.length) parts.push(dissent(state, missing));
   if (state.failed[i]) parts.push(verdictPart(history, state, i));
   else if (state.run.blind) return { head, parts };
   else if (state.run?.messages && missing.length) parts.push(missingPart(history, state, i, missing, t));
@@ -109,6 +110,18 @@ function lastNotes(history, state, i, t) {
   return state.order.filter((o) => last.has(o)).map((o) => ({
     key: `note${o}`, node: o, text: `${state.name(o)} at ${instant(last.get(o).t)}: ${last.get(o).text}`,
   }));
+}
+
+/**
+ * dissent explains why the monitor's verdict stands although some observers do not suspect the node.
+ * @param {import('./state.js').State} state
+ * @param {number[]} observers
+ */
+function dissent(state, observers) {
+  const who = listed(observers.map((o) => state.name(o)), 10);
+  const text = `No suspicion from ${who}. Only a new sign of life withdraws a verdict, ` +
+    'and a heartbeat from before the verdict does not count.';
+  return { title: 'Why the verdict stands', lines: [{ key: 'dissent', text }] };
 }
 
 // disagreement lists the nodes that decide by themselves and do not share the monitor's verdict.
