@@ -57,11 +57,13 @@ func newRow(axes []axis, values []string) *row {
 	return r
 }
 
-// input returns the settings and the script of the row. given has the same settings as in, resolved.
-func (r *row) input(in settings.Input, given settings.Values) settings.Input {
-	script := r.writeInto(in.Script)
-	in = settings.From(append(r.remaining(in, given), r.flags...))
-	in.Script, in.Variables = script, map[string]string{}
+// input returns the settings and the script of the row. given has the same settings as all, resolved.
+func (r *row) input(all settings.Input, given settings.Values) settings.Input {
+	in := settings.Input{Script: r.writeInto(all.Script), Variables: map[string]string{}}
+	for _, typed := range append(r.remaining(all, given), r.flags...) {
+		as, value, _ := strings.Cut(typed, "=")
+		in = in.With(as, value)
+	}
 	as, name := "--protocol", given.Choice.Base()
 	if given.Given("PROTOCOL") {
 		as, name, _ = strings.Cut(given.Typed("PROTOCOL"), "=")
