@@ -59,6 +59,7 @@ func TestRename(t *testing.T) {
 			"README.md", "lab: `go run lab/cmd` in ~/lab/cmd, lab/runs, a-lab/cmd, lab/cmdline, lab_1",
 			"lab: `go run example.org/x/cmd` in ~/lab/cmd, lab/runs, a-lab/cmd, lab/cmdline, lab_1",
 		},
+		{"docs/LIBRARY.md", "go mod edit -replace lab=../lab", "go mod edit -replace example.org/x=../lab"},
 		{"picture", "\x00lab/cmd", "\x00lab/cmd"},
 		{"latin1", "\xfc lab/cmd", "\xfc lab/cmd"},
 	} {

@@ -74,6 +74,8 @@ func (r modulePathRewriter) file(name string, text []byte) ([]byte, error) {
 		return r.goFile(text)
 	case name == ".golangci.yml":
 		return regexp.MustCompile(`\b`+regexp.QuoteMeta(r.from)+`\b`).ReplaceAllLiteral(text, []byte(r.to)), nil
+	case name == "docs/LIBRARY.md":
+		text = bytes.ReplaceAll(text, []byte("-replace "+r.from+"="), []byte("-replace "+r.to+"="))
 	case name == "README.md":
 		text = bytes.ReplaceAll(text, []byte(cloned), []byte("go install "+r.to+"/harness/gossiprpc@latest"))
 	}
