@@ -70,6 +70,10 @@ func (c *Cluster) whyAlone(v process.Vitals) string {
 	if err := c.keyMismatch(); err != nil {
 		return accessError{err}.Error()
 	}
+	if v.Caller != "" && v.Answered && !v.Ignored {
+		return fmt.Sprintf("%s answered, and %s has called, but this member cannot call it by that name: "+
+			"is its Name right, and its port open", seeds, v.Caller)
+	}
 	if v.Answered {
 		return fmt.Sprintf("%s answered, but did not call back: can it reach this member as %s, "+
 			"does Access admit both, and is no other member called so", seeds, c.name)
@@ -77,7 +81,7 @@ func (c *Cluster) whyAlone(v process.Vitals) string {
 	return "no answer from " + seeds
 }
 
-// lockedOut reports whether the member is alone, although another one runs at a seed's address.
+// lockedOut reports whether another member runs at a seed's address, but does not take this one in.
 func (c *Cluster) lockedOut(v process.Vitals) bool {
 	return v.Ignored || v.Known == 0 && c.keyMismatch() != nil
 }

@@ -15,8 +15,7 @@ import (
 // another member. incarnation.go has the rules, and this file makes the calls.
 
 // SetMeta changes this member's metadata, for example to "draining". It returns at once, and costs one call to each
-// other member. They get the event [Updated], but may skip a value that is soon replaced. Members of releases without
-// SetMeta keep seeing [Config.Meta].
+// other member. They get the event [Updated], but may skip a value that is soon replaced.
 func (c *Cluster) SetMeta(meta string) error {
 	if len(meta) > MaxMeta {
 		return fmt.Errorf("set metadata of %d bytes: want at most %d", len(meta), MaxMeta)

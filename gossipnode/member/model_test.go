@@ -70,6 +70,16 @@ func TestReadyAfterDroppedConnections(t *testing.T) {
 	}
 }
 
+// The first of two members may never get gossip that lists it. It must still accept summaries through the service.
+func TestTwoDistantMembersComeToRest(t *testing.T) {
+	needs.Seconds(t)
+	for range 20 {
+		for _, problem := range inWorld(t, 2, []int{service}, farFrom(372*time.Millisecond, 1), (*world).rest) {
+			t.Fatal(problem)
+		}
+	}
+}
+
 // plan is one case of the model.
 type plan struct {
 	Members   int
@@ -143,6 +153,7 @@ var actNames = []string{
 	"forget while cut off", "forget the dead", "forget the dead during a cut", "replace during a cut",
 	"join through silent seeds", "join while nobody can call", "flap", "return in turn",
 	"split in half", "split in parts", "fail during a rollout", "bad pods", "join behind bad links",
+	"a stranger answers", "strip the identity",
 }
 
 // some returns up to most of the members.
@@ -170,6 +181,8 @@ func (s step) do(w *world) {
 		w.joinThrough(running[len(who)], 5*s.Many, s.Who)
 	case "bad pods":
 		s.badPods(w)
+	case "strip the identity":
+		w.strips.Store(true)
 	case "set meta":
 		w.setMeta(who...)
 	case "leave":
@@ -351,6 +364,8 @@ func (s step) fault(w *world) {
 	case "crash":
 		w.crash(who...)
 		w.found(who...)
+	case "a stranger answers":
+		w.replaceByStranger(who[0], strangers[strangerNames[s.Who%len(strangerNames)]], time.Duration(s.Many-1)*fail/10)
 	case "lose power":
 		each(w.Cut, who...)
 		w.crash(who...)

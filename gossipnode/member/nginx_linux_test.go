@@ -32,7 +32,7 @@ var nginxCases = map[string]struct{ directives, logged string }{
 	"only /RPC2":                     {"if ($uri != /RPC2) { return 404; }", "TELL 404"},
 	"answers other paths itself":     {"if ($uri != /RPC2) { return 204; }", "TELL 204"},
 	"answers for a dead member":      {"error_page 502 =204 /none; location = /none { return 204; }", "TELL 204"},
-	"hides Allow":                    {"proxy_hide_header Allow;", "POST 200"},
+	"hides the identity":             {"proxy_hide_header By;", "POST 200"},
 	"wants a User-Agent":             {"if ($http_user_agent = '') { return 403; }", "POST 403"},
 	"compresses answers":             {"gzip on; gzip_min_length 1; gzip_types text/xml;", "answer=gzip"},
 	passesTLS:                        {"", "stream"},

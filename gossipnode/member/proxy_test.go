@@ -48,6 +48,7 @@ var proxies = map[string]proxy{
 		return 0
 	},
 	"drops Content-Encoding": func(r *http.Request) int { r.Header.Del("Content-Encoding"); return 0 },
+	"replaces Host":          func(r *http.Request) int { r.Host = "upstream"; return 0 },
 	"answers other paths":    refusing(http.StatusNoContent, func(r *http.Request) bool { return r.URL.Path != "/RPC2" }),
 	"allows only plain calls": refusing(http.StatusForbidden, func(r *http.Request) bool {
 		return isPacked(r) || r.Method != http.MethodPost || r.UserAgent() == ""

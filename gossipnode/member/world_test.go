@@ -28,8 +28,10 @@ type world struct {
 	*membertest.Network
 	seeds     []int
 	roundTrip func(a, b int) time.Duration
-	proxy     proxy  // nil: none
-	secret    string // the key of all members; empty: none
+	proxy     proxy        // nil: none
+	secret    string       // the key of all members; empty: none
+	log       slog.Handler // nil: logs
+	strips    atomic.Bool  // a proxy removes the identity from all answers
 	began     time.Time
 	bytes     atomic.Int64 // of calls and answers
 	dials     atomic.Int64
@@ -205,7 +207,7 @@ func (w *world) start(i int) {
 		c.Seeds = append(c.Seeds, w.name(running[0]))
 		w.locked(func() { w.slots[running[0]].seed = true })
 	}
-	c.MayBeginAlone, c.Logger, c.Dial = true, slog.New(logs), w.dialer(c.Dial)
+	c.MayBeginAlone, c.Logger, c.Dial = true, slog.New(cmp.Or(w.log, logs)), w.dialer(c.Dial)
 	c.Meta = w.nextMeta(i)
 	cluster, err := member.Join(context.Background(), c)
 	if err != nil {
@@ -298,6 +300,9 @@ type tapped struct {
 func (c tapped) Read(p []byte) (int, error) {
 	n, err := c.Conn.Read(p)
 	c.w.bytes.Add(int64(n))
+	if c.w.strips.Load() {
+		copy(p, bytes.ReplaceAll(p[:n], []byte("\r\nBy: "), []byte("\r\nNo: ")))
+	}
 	return n, err
 }
 
@@ -502,7 +507,7 @@ func (w *world) agree() {
 // limit returns a limit in bytes for this world. Behind a proxy, names are long, and calls may be neither short nor
 // compressed.
 func (w *world) limit(usual int) int {
-	if w.proxy == nil {
+	if w.proxy == nil && !w.strips.Load() {
 		return usual
 	}
 	return 10 * usual

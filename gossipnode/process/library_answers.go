@@ -21,8 +21,10 @@ const isLeaving = "is leaving the cluster"
 
 // libraryState is the part of a [Machine] that only a node with Config.Quiet uses.
 type libraryState struct {
-	// listed is set once a peer's gossip has had an entry for this node.
+	// listed is set once a peer's gossip or answer has shown that it lists this node.
 	listed bool
+	// calledBack is the target of the latest call back.
+	calledBack gossip.Address
 	// warnsAgainAt is the time from which a failed call back clears Machine.unreached.
 	warnsAgainAt time.Time
 }
@@ -30,7 +32,7 @@ type libraryState struct {
 // refuseAsMember refuses a message to the name to if an answer would mislead its sender. It reports whether it did so.
 func (p *Machine) refuseAsMember(to gossip.Address, m machine.Message) bool {
 	switch misdirected := to != p.config.Self; {
-	case misdirected && p.meansAnother(to, m):
+	case misdirected && p.meansAnother(to):
 		p.emit(machine.Reply{Fault: leadsTo(to, string(p.config.Self))})
 	// Read the summary all the same. The refusal makes the caller gossip, from which the node learns the names of the
 	// members.
@@ -57,26 +59,21 @@ func isMemberRefusal(err *machine.CallError) bool {
 	return err.Fault && (strings.Contains(err.Text, otherNode) || strings.Contains(err.Text, isLeaving))
 }
 
-// meansAnother reports whether a message is meant for another node, whose sign of life an answer would be. An unknown
-// name is taken for an alias of this node. The exception is one that a quiet node is calling itself, and that is no
-// seed: it is the name of a newcomer, such as localhost, which leads each caller to itself.
-func (p *Machine) meansAnother(to gossip.Address, m machine.Message) bool {
-	if p.node.Knows(to) {
-		return p.config.Agree || p.node.Protocol().Decides()
-	}
-	if !p.config.Quiet || m.From != p.config.Self || p.isSeed(to) {
-		return false
-	}
-	for _, c := range p.peers {
-		if c.to == to {
-			return true
-		}
-	}
-	return false // a proxy has replaced the name
+// meansAnother reports whether a name is that of another node, whose sign of life an answer would be. An unknown name
+// is taken for an alias of this node.
+func (p *Machine) meansAnother(to gossip.Address) bool {
+	return p.node.Knows(to) && (p.config.Agree || p.node.Protocol().Decides())
+}
+
+// isStrayCallBack reports whether a message is a call back to another name. It does not show that this node can be
+// called by its own.
+func (p *Machine) isStrayCallBack(to gossip.Address, m machine.Message) bool {
+	return p.config.Quiet && to != p.config.Self && isCallBack(m.Message)
 }
 
 // checksOnAnother reports whether a message to an unknown name is a summary, and no peer has listed this node yet. The
-// summary cannot be a check on this node then, so an answer could only keep another member alive.
+// summary cannot be a check on this node then. A caller of an earlier release reads no identity, so an answer would
+// keep another member alive.
 func (p *Machine) checksOnAnother(m machine.Message) bool {
 	_, summary := m.Message.(gossip.Summary)
 	return summary && p.config.Quiet && m.From != p.config.Self && !p.library.listed
@@ -86,5 +83,5 @@ func (p *Machine) checksOnAnother(m machine.Message) bool {
 func (p *Machine) answerAsMember(m machine.Message) machine.Answer {
 	own, _ := gossip.DigestIn(m.Message).Get(p.config.Self)
 	p.library.listed = p.library.listed || own.Generation != 0 && m.From != p.config.Self
-	return machine.Answer{Gap: p.node.Gap(m.Message)}
+	return machine.Answer{Gap: p.node.Gap(m.Message), By: p.node.Responder(m.From, m.Message)}
 }

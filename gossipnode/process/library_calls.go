@@ -15,11 +15,42 @@ import (
 type libraryCall struct {
 	// callsBack is set if the call checks that the sender of a message can be called.
 	callsBack bool
+	// essential is set if every member supports the message. A server that does not is no member.
+	essential bool
 }
 
-func libraryCallOf(m gossip.Message) libraryCall {
+func isCallBack(m gossip.Message) bool {
 	g, isGossip := m.(gossip.Gossip)
-	return libraryCall{callsBack: isGossip && len(g.Digest) == 0}
+	return isGossip && len(g.Digest) == 0
+}
+
+// beginLibraryCall records the start of a call, and returns its description.
+func (p *Machine) beginLibraryCall(e protocol.Send) libraryCall {
+	_, summary := e.Message.(gossip.Summary)
+	c := libraryCall{callsBack: isCallBack(e.Message), essential: p.config.Quiet && !summary}
+	if c.callsBack {
+		p.library.calledBack = e.To
+	}
+	return c
+}
+
+// readResponder records whether the responder lists this node. It returns a refusal if a member with another name has
+// answered a call back, and nil otherwise.
+func (p *Machine) readResponder(c peerCall, a machine.Answer) *machine.CallError {
+	p.library.listed = p.library.listed || a.By.Standing == gossip.Inside
+	if !c.callsBack || !a.By.Identity.Excludes(c.to, 0) {
+		return nil
+	}
+	other := "another member"
+	if a.By.Identity.Names(p.config.Self, 0) { // as with the name localhost
+		other = string(p.config.Self)
+	}
+	return &machine.CallError{Fault: true, Text: leadsTo(c.to, other)}
+}
+
+func (p *Machine) logIdentityMissing(peer gossip.Address) {
+	p.log(machine.Warn, "a peer's answers lack the header By, which costs more traffic: a proxy strips it, "+
+		"or an earlier release now runs at that address", field("node", p.config.Self), field("peer", peer))
 }
 
 // voterTimeout returns the shortest timeout of a call to a peer for a node that votes, and 0 for other nodes.

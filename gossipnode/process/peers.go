@@ -45,7 +45,7 @@ func (p *Machine) joined(s protocol.Spec) {
 		Random: rand.New(rand.NewPCG(p.config.Random, nameHash(p.config.Self))), ClusterID: p.config.ClusterID,
 		Agree: p.config.Agree && !s.Decides(), RunSeed: cmp.Or(p.config.RunSeed, p.config.Random),
 		Quiet: p.config.Quiet, Stall: p.config.Stall, Outage: p.config.Outage, Recover: p.config.Recover,
-		Seeds: p.config.Seeds,
+		Seeds: p.config.Seeds, Anonymous: p.config.Anonymous,
 	}
 	if c.Known != nil {
 		c.Seed, c.Generation = "", c.Known.Generation(c.Self)
@@ -100,7 +100,9 @@ func (p *Machine) called(r machine.Request) {
 		p.logPeer(machine.Warn, "a peer runs another protocol", field("node", p.config.Self), field("peer", m.From),
 			field("message", m.Message.Kind()))
 	default:
-		p.noteCall(m.From, m.Message)
+		if !p.isStrayCallBack(to, m) {
+			p.noteCall(m.From, m.Message)
+		}
 		p.emit(machine.Reply{Answer: p.answerAsMember(m)})
 		p.feed(protocol.Receive{From: m.From, Message: m.Message})
 		p.sayOwnCall(m.From)
@@ -149,6 +151,8 @@ func (p *Machine) apply(e protocol.Effect) {
 		p.sayOpinion(e)
 	case protocol.Decided:
 		p.decided(e.Event)
+	case protocol.IdentityMissing:
+		p.logIdentityMissing(e.Peer)
 	case protocol.Gone:
 		p.gone(e)
 	case protocol.Broken:
@@ -187,7 +191,7 @@ func (p *Machine) send(e protocol.Send) {
 		return
 	}
 	p.peerCalls++
-	p.peers[e.ID] = peerCall{e.To, libraryCallOf(e.Message)}
+	p.peers[e.ID] = peerCall{e.To, p.beginLibraryCall(e)}
 	if answer {
 		p.answering[e.ID] = true
 	}
@@ -288,8 +292,9 @@ func (p *Machine) delivered(e machine.Ended) {
 	peer := call.to
 	delete(p.peers, id)
 	p.leaveCallEnded(id)
+	e.Error = cmp.Or(e.Error, p.readResponder(call, e.Answer))
 	if e.Error == nil {
-		p.feed(protocol.Delivered{ID: id, Gap: e.Answer.Gap})
+		p.feed(protocol.Delivered{ID: id, Gap: e.Answer.Gap, By: e.Answer.By})
 		p.noteAnswer() // afterwards, because the answer may have brought the first peer
 		return
 	}
@@ -306,5 +311,5 @@ func (p *Machine) delivered(e machine.Ended) {
 	if e.Error.Fault && !refused {
 		p.noteAnswer()
 	}
-	p.feed(protocol.Failed{ID: id, Unsupported: differs || lacks, Refused: refused})
+	p.feed(protocol.Failed{ID: id, Unsupported: (differs || lacks) && !call.essential, Refused: refused})
 }

@@ -41,9 +41,9 @@ const (
 	unreachable // a TCP probe got no connection
 )
 
-func (n *Node) ended(id uint64, o callOutcome, gap bool) {
+func (n *Node) ended(id uint64, o callOutcome, answer Delivered) {
 	c, underWay := n.calls[id]
-	c.gap = gap
+	c.gap, c.by = answer.Gap, answer.By
 	delete(n.calls, id)
 	if e := n.find(c.to); e != nil && o == answered && c.knockFor == 0 {
 		e.reached = true

@@ -9,7 +9,8 @@ import (
 
 // Effect is an output of a node. The caller must carry out [Send], [Knock], [ReportHeartbeat], [ReportStates],
 // [ReportVector], [FetchMembers] and [Rejoin], and end the node after [Gone] or [Broken]. [OpinionChanged],
-// [SteppedOver], [PaceMismatch], [ClockMismatch], [Full], [Decided] and [Noted] are for logs and measurements.
+// [SteppedOver], [PaceMismatch], [ClockMismatch], [Full], [Decided], [Noted] and [IdentityMissing] are for logs and
+// measurements.
 type Effect interface{ effect() }
 
 // Send calls a peer. The caller must answer it with [Delivered] or [Failed].

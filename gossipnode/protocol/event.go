@@ -23,6 +23,8 @@ type Delivered struct {
 	ID uint64
 	// Gap is the value that [Node.Gap] returned at the peer for this message.
 	Gap bool
+	// By is the value that [Node.Responder] returned there.
+	By gossip.Responder
 }
 
 // Failed reports the failure of the [Send] or [Knock] with this ID.

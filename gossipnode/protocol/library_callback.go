@@ -26,10 +26,17 @@ import (
 type awaitedCallBacks struct {
 	// waiting holds each sender's first message, which decides who joins whom, and the latest of each kind after it.
 	waiting map[gossip.Address][]waitingMessage
-	// answeredAt holds when a peer that was not running last answered a call.
-	answeredAt map[gossip.Address]time.Duration
+	// answers holds the last answer of each peer that was not running.
+	answers map[gossip.Address]recentAnswer
 	// nextReferral is the earliest time of the next referral.
 	nextReferral time.Duration
+	// nextGreeting is the earliest time at which greetListed calls another name.
+	nextGreeting time.Duration
+}
+
+type recentAnswer struct {
+	by gossip.Identity
+	at time.Duration
 }
 
 type waitingMessage struct {
@@ -44,6 +51,7 @@ const maxCallBacks = 64
 // receive handles a peer's message, now or when the peer has answered a call back.
 func (n *quiet) receive(from gossip.Address, m gossip.Message) {
 	n.calledAt = n.clock
+	n.noteInvitation(from, m)
 	switch g, ok := m.(gossip.Gossip); {
 	case ok && len(g.Digest) == 0: // a call back needs only its answer
 	case ok && isReferral(g) && !n.left && n.watches(from):
@@ -58,7 +66,8 @@ func (n *quiet) receive(from gossip.Address, m gossip.Message) {
 
 // reachable reports whether a message needs no call back. A farewell needs none, because its sender refuses all calls.
 func (n *quiet) reachable(from gossip.Address, m gossip.Matrix) bool {
-	if at, ok := n.callBacks.answeredAt[from]; ok && n.clock-at < n.timing.Fail/2 {
+	sender, _ := m.Digest.Get(from)
+	if a, ok := n.callBacks.answers[from]; ok && n.clock-a.at < n.timing.Fail/2 && !a.by.Excludes(from, sender.Generation) {
 		return true
 	}
 	own := slices.IndexFunc(m.Digest, func(e gossip.DigestEntry) bool { return e.Address == from })
@@ -83,17 +92,19 @@ func (n *quiet) readIntroduced() {
 			own, ok := gossip.DigestIn(w.message).Get(from)
 			return ok && n.introduced(own)
 		}) {
-			n.readWaiting(from)
+			n.readWaiting(from, 0)
 		}
 	}
 }
 
 // readWaiting reads the messages of a sender that have waited for less than Config.Stall, and drops the older ones.
-func (n *quiet) readWaiting(from gossip.Address) {
+// It also drops those of another process than by, which has answered at the sender's address.
+func (n *quiet) readWaiting(from gossip.Address, by gossip.Identity) {
 	waiting := n.callBacks.waiting[from]
 	delete(n.callBacks.waiting, from)
 	for _, w := range waiting {
-		if waited := n.clock - w.arrived; waited < n.stall {
+		own, _ := gossip.DigestIn(w.message).Get(from)
+		if waited := n.clock - w.arrived; waited < n.stall && !by.Excludes(from, own.Generation) {
 			n.read(from, aged(w.message, waited))
 		}
 	}
@@ -120,6 +131,7 @@ func (n *quiet) callBack(from gossip.Address, m gossip.Message) {
 	}
 	if kept != nil { // the last call is late, or has failed
 		n.refer(from)
+		n.greetListed(from)
 	}
 	n.count()
 	n.track(n.send(from, gossip.Gossip{}), from, verdictCall{isSearch: true, callsBack: true})
@@ -143,6 +155,27 @@ func (n *quiet) refer(sender gossip.Address) {
 	}
 }
 
+// greetListed calls one unknown name from the messages of a sender that the node cannot reach. That sender may be a seed
+// whose own name does not work, and the only link between the nodes that have called it.
+func (n *quiet) greetListed(sender gossip.Address) {
+	if n.clock < n.callBacks.nextGreeting || n.identities.anonymous {
+		return
+	}
+	var unknown []gossip.Address
+	for _, w := range n.callBacks.waiting[sender] {
+		for _, e := range gossip.DigestIn(w.message) {
+			if a := e.Address; a != sender && a != n.self && n.find(a) == nil && !n.ignores(e) && !n.waitsFor(a, 0) {
+				unknown = append(unknown, a)
+			}
+		}
+	}
+	if a, ok := pick(n.rand, unknown); ok {
+		n.callBacks.nextGreeting = n.clock + n.timing.Fail/4
+		// A summary is small, so a forged message cannot make the node send its whole list to any host.
+		n.track(n.sendSummary(a), a, verdictCall{isSearch: true})
+	}
+}
+
 func isReferral(g gossip.Gossip) bool {
 	return len(g.Digest) == 1 && g.Digest[0].Generation == 0 && g.Digest[0].Heartbeat == 0
 }
@@ -158,16 +191,17 @@ func (n *quiet) greetReferred(a gossip.Address) {
 // one.
 func (n *quiet) noteReach(c call, o callOutcome) {
 	b := &n.callBacks
-	if o != answered && o != unsupported {
+	if o != answered && o != unsupported || c.by.Identity.Excludes(c.to, 0) {
 		if c.callsBack && b.waiting[c.to] != nil {
 			n.refer(c.to)
+			n.greetListed(c.to)
 		}
 		return
 	}
-	n.readWaiting(c.to)
+	n.readWaiting(c.to, c.by.Identity)
 	if status, _ := n.state.Status(c.to); !active(status) {
-		maps.DeleteFunc(b.answeredAt, func(_ gossip.Address, at time.Duration) bool { return n.clock-at >= n.timing.Fail })
-		b.answeredAt[c.to] = n.clock
+		maps.DeleteFunc(b.answers, func(_ gossip.Address, a recentAnswer) bool { return n.clock-a.at >= n.timing.Fail })
+		b.answers[c.to] = recentAnswer{c.by.Identity, n.clock}
 	}
 }
 

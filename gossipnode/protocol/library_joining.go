@@ -97,6 +97,7 @@ func (n *quiet) readMemberList(from gossip.Address, m gossip.Matrix) {
 		// may still suspect a member that has just returned.
 		if found && row.Suspected.Has(column) && m.Rows[i].Age > 2*n.timing.Heartbeat {
 			j.down[e.Address] = true
+			n.identities.noteListedDown(e.Address)
 		}
 	}
 }

@@ -16,6 +16,9 @@ type verdictCall struct {
 	callsBack bool
 	// gap is the peer's answer to a summary. See [Node.Gap].
 	gap bool
+	// by is the process that has answered, and isHint is set if the answer does not matter. See library_identity.go.
+	by     gossip.Responder
+	isHint bool
 	// confirms is set if the call is a summary that may end the node's probation. See library_ready.go.
 	confirms bool
 	// roll is the number of the roll call that this call belongs to, or 0. See library_dismissal.go.

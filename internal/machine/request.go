@@ -125,6 +125,8 @@ type Answer struct {
 	Rival     Rival
 	// Gap answers a summary: the sender must also call the member after this one.
 	Gap bool `json:",omitempty"`
+	// By is the library member that has answered a message, if it says so.
+	By gossip.Responder `json:",omitzero"`
 }
 
 // Rival is another process that has reported in a node's name. After a restart it is the

@@ -7,7 +7,7 @@
 // simulation can use a bytes.Buffer. [Reader] returns the events, and [Play] feeds them to a
 // machine.
 //
-// # Format, version 3
+// # Format, version 4
 //
 // A file has the 8 bytes "gossiprc", one byte for the version, and frames. Each write adds whole
 // frames, so the file of a killed process can be read up to its last whole frame. A frame is
@@ -48,6 +48,7 @@
 // The rows of a matrix are the text of [gossip.Matrix.AppendRows]. Only nodes that decide by
 // themselves have them.
 //
+// Version 3 has no identities in answers.
 // Version 2 has no causes of failed calls, no knocks, no summaries and no messages of other detectors.
 // Version 1 has no request Settings, no matrix, and no Rival in answers. Its files can still be read
 // and played.

@@ -84,7 +84,12 @@ func (c *coder) answer(a *machine.Answer) {
 	number(c, &a.Protocol)
 	if !c.first {
 		c.name(&a.Rival.Process)
-		c.bools(&a.Rival.Runs, &a.Gap)
+		named := a.By.Identity != 0
+		if c.bools(&a.Rival.Runs, &a.Gap, &named, &a.By.Asked); named {
+			c.uint((*uint64)(&a.By.Identity))
+			c.byte((*byte)(&a.By.Standing))
+			number(c, &a.By.Founded)
+		}
 	}
 }
 

@@ -327,7 +327,7 @@ func TestStrangeNamesTakeNoMemory(t *testing.T) {
 func TestAnotherVersionIsRefused(t *testing.T) {
 	file, _ := sample(t)
 	file[8] = 9
-	if _, _, err := read(file); err == nil || !strings.Contains(err.Error(), "version 9: want version 1 to 3") {
+	if _, _, err := read(file); err == nil || !strings.Contains(err.Error(), "version 9: want version 1 to 4") {
 		t.Errorf("error %v", err)
 	}
 }

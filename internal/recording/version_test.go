@@ -84,7 +84,7 @@ func TestARecordingIsWrittenAgainToTheByte(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	file[8] = 3 // this version only adds to version 2
+	file[8] = 4 // this version only adds to version 2
 	if !bytes.Equal(again.Bytes(), file) {
 		t.Errorf("it is\n%q, was\n%q", again.Bytes(), file)
 	}
@@ -116,7 +116,7 @@ func TestWrongRecordsAreRefused(t *testing.T) {
 		{"kind 7 of record is unknown", []byte{7, 0, 0}},
 		{"15 is no Request", []byte{4, 0, 0, 15}},
 		{"a name's number is not given yet", []byte{4, 0, 0, 2, 2}},
-		{"neither true nor false", []byte{5, 0, 0, 0, 0, 0, 0, 0, 4}},
+		{"neither true nor false", []byte{5, 0, 0, 0, 0, 0, 0, 0, 16}},
 		{"a number has more than 32 bits", []byte{5, 0, 0, 0, 0, 0x80, 0x80, 0x80, 0x80, 0x20}},
 		{"the part of a report is unknown", []byte{4, 0, 0, 11, 2, 11}},
 		{"a time before 1970 or after 2262", []byte{2, 0, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 1, 1, 2, 3, 4}},

@@ -32,11 +32,10 @@ func Do(ctx context.Context, c *xmlrpc.Client, to gossip.Address, r machine.Requ
 	case machine.Protocol:
 		answer.Protocol, err = provider.Protocol(ctx)
 	case machine.Message:
-		if s, ok := r.Message.(gossip.Summary); ok {
-			answer.Gap, err = tellSummary(ctx, c, to, r.From, s)
-		} else {
-			err = tell(ctx, c, to, r)
+		if c.Brief() { // the client of a library member
+			return tellMember(ctx, c, to, r)
 		}
+		answer, err = tellPeer(ctx, c, to, r)
 	default:
 		err = tell(ctx, c, to, r)
 	}
@@ -63,6 +62,15 @@ func inPythonsWords(r machine.Request, err error) error {
 		return err
 	}
 	return fmt.Errorf("%w: %w", xmlrpc.AsFault(xmlrpc.NotSupported(method)), err)
+}
+
+// tellPeer sends a message to a node.
+func tellPeer(ctx context.Context, c *xmlrpc.Client, to gossip.Address, m machine.Message) (machine.Answer, error) {
+	if s, ok := m.Message.(gossip.Summary); ok {
+		gap, err := tellSummary(ctx, c, to, m.From, s)
+		return machine.Answer{Gap: gap}, err
+	}
+	return machine.Answer{}, tell(ctx, c, to, m)
 }
 
 // tell makes the call for a request whose answer is nil. It uses the terse form if the request has

@@ -369,7 +369,7 @@ type strangeMessage struct{}
 func (strangeMessage) Kind() string { return "strange" }
 
 func TestStrangeMessageIsAnError(t *testing.T) {
-	if _, err := Do(t.Context(), nil, "b:1", machine.Message{Message: strangeMessage{}}); err == nil ||
+	if _, err := Do(t.Context(), new(xmlrpc.Client), "b:1", machine.Message{Message: strangeMessage{}}); err == nil ||
 		!strings.Contains(err.Error(), "strangeMessage") {
 		t.Errorf("%v", err)
 	}

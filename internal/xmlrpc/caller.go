@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/http"
 	"net/netip"
+	"strings"
 )
 
 // Caller describes the process that makes a call.
@@ -16,6 +17,7 @@ type Caller struct {
 	Certificate *x509.Certificate
 	Cluster     string // the caller's cluster, from the header [ClusterHeader]
 	Called      string // the host and port that the caller has called, from the header Host
+	python      bool
 }
 
 // ClusterHeader is an HTTP header with the name of the caller's cluster. The original neither sends
@@ -60,7 +62,7 @@ func withConn(ctx context.Context, c net.Conn) context.Context {
 // caller returns the caller of r. It reads the certificate for each call, because the TLS handshake
 // may not have been finished when the connection was accepted.
 func caller(r *http.Request) Caller {
-	c := Caller{Cluster: r.Header.Get(ClusterHeader), Called: r.Host}
+	c := Caller{Cluster: r.Header.Get(ClusterHeader), Called: r.Host, python: strings.HasPrefix(r.UserAgent(), "Python")}
 	conn, _ := r.Context().Value(connKey{}).(net.Conn) // nil in tests that have no connection
 	if conn == nil {
 		return c

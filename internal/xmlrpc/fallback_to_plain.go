@@ -19,7 +19,7 @@ const (
 // post makes a call and reads its answer, which may have at most that many bytes.
 func (c *Client) post(ctx context.Context, out outgoingCall, most int64, read func(*Reader)) error {
 	now, plain := time.Now(), out
-	plain.path, plain.wantsOffer, plain.counted = "", false, true
+	plain.path, plain.counted = "", true
 	saving := c.save(&out, now)
 	if saving == "" {
 		return c.postOnce(ctx, out, most, read)
@@ -53,7 +53,7 @@ func (c *Client) save(out *outgoingCall, now time.Time) (saving string) {
 	case out.method == c.options.Packed && len(out.document) > gzipOver && allows(gzipBody):
 		out.packed, saving = true, gzipBody
 	}
-	out.path, out.wantsOffer = "", false
+	out.path = ""
 	return saving
 }
 

@@ -12,45 +12,19 @@ import (
 //
 //	TELL /a:5000+fedcba98 HTTP/1.1
 //
-// The answer nil is the status 204, and all other answers are as usual. The server offers the form by the header Allow
-// in its ordinary answers to that method. A browser sends such a request only with Origin, which is refused.
+// The answer nil is the status 204 with an identity, which a proxy does not make up. All other answers are as usual. An
+// identity in any answer offers the form. A browser sends such a request only with Origin, which is refused.
 const shortVerb = "TELL"
 
-// offerQuery is the query of a short call that wants the offer in its answer. A proxy can make up a 204, also for a
-// dead server, but not the offer. So a client sends this query until it has seen that short calls reach the server.
+// offerQuery is the query with which a caller of an earlier release asks for offerShort in a short answer.
 const offerQuery = "offer"
 
 // maxShort limits the path of a short call in bytes.
 const maxShort = 1 << 10
 
-// offerShort adds the offer to an answer. It takes two lines, because an earlier release compares the whole first
-// line with the verb.
+// offerShort offers the form to callers of earlier releases. It takes two lines, because one of these releases compares
+// the whole first line with the verb.
 func offerShort(h http.Header) { h["Allow"] = []string{shortVerb, http.MethodPost} }
-
-// offersShort reports whether an answer has the offer. A proxy may have joined the lines.
-func offersShort(h http.Header) bool {
-	for verb := range strings.SplitSeq(strings.Join(h.Values("Allow"), ","), ",") {
-		if strings.TrimSpace(verb) == shortVerb {
-			return true
-		}
-	}
-	return false
-}
-
-// noteShort remembers what an answer shows about the short form, and reports whether it is the server's own 204. The
-// offer is kept for longer than the trust in a bare 204, so that one short call can renew both.
-func (c *Client) noteShort(out outgoingCall, answer *http.Response) (isNil bool) {
-	form, now := unsupportedFeature{out.to, shortVerb}, time.Now()
-	offered := offersShort(answer.Header)
-	proxied := answer.Header.Get("Server") != "" // only a proxy sends this header
-	if offered {
-		c.offers.set(form, now.Add(2*lacksFor))
-	}
-	if offered && out.wantsOffer && !proxied {
-		c.trusted.add(form, now)
-	}
-	return out.path != "" && answer.StatusCode == http.StatusNoContent && (offered || !out.wantsOffer && !proxied)
-}
 
 // serveShort answers a short call of an admitted caller.
 func (s *Server) serveShort(w http.ResponseWriter, r *http.Request) {
@@ -80,7 +54,6 @@ func (c *Client) CallShort(ctx context.Context, hostport, method, text string) (
 	out := outgoingCall{to: hostport, method: method, document: AppendCall(nil, method, StringValue(text))}
 	if form, now := (unsupportedFeature{hostport, shortVerb}), time.Now(); c.options.Brief && c.offers.has(form, now) {
 		out.path = "/" + strings.ReplaceAll(url.QueryEscape(text), "%3A", ":")
-		out.wantsOffer = !c.trusted.has(form, now)
 	}
 	err = c.post(ctx, out, min(maxNil, c.options.MaxBody), func(r *Reader) { answer = r.answer() })
 	return answer, err

@@ -27,6 +27,9 @@ func shortServer(t *testing.T, short string) *Server {
 		if c, _ := CallerOf(ctx); c.Called == "" {
 			t.Error("the method does not know its caller")
 		}
+		if short != "" {
+			Identify(ctx, "1")
+		}
 		if args[0].Str == "nil" {
 			return Value{}, nil
 		}
@@ -148,7 +151,7 @@ func savingClient(t *testing.T) *Client {
 	return client
 }
 
-// The proxy joins the Allow lines, as HTTP permits, and ends the connection when it sees the short form.
+// The proxy ends the connection when it sees the short form.
 func TestShortFormBehindAProxy(t *testing.T) {
 	for name, end := range map[string]func(*net.TCPConn) error{
 		"close":   func(*net.TCPConn) error { return nil },
@@ -159,7 +162,7 @@ func TestShortFormBehindAProxy(t *testing.T) {
 			var shortCalls atomic.Int32
 			h := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 				if r.Method == http.MethodPost {
-					w.Header().Set("Allow", "POST, TELL")
+					w.Header().Set(identityHeader, "1")
 					send(w, nilAnswer, false)
 					return
 				}
@@ -221,136 +224,6 @@ func TestAProxyCannotAnswerForItsServer(t *testing.T) {
 	}
 }
 
-// No answer of a proxy to the query may make the client trust the 204 that it gives to other short calls.
-func TestOnlyTheOfferGainsTrust(t *testing.T) {
-	for status := http.StatusOK; status <= http.StatusNetworkAuthenticationRequired; status++ {
-		if http.StatusText(status) == "" {
-			continue
-		}
-		for diesAt := 1; diesAt < 4; diesAt++ {
-			var dead atomic.Bool
-			server := shortServer(t, "echo")
-			h := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-				switch {
-				case r.URL.RawQuery != "":
-					w.WriteHeader(status)
-				case r.Method != http.MethodPost:
-					w.WriteHeader(http.StatusNoContent)
-				case dead.Load():
-					w.WriteHeader(http.StatusBadGateway)
-				default:
-					server.ServeHTTP(w, r)
-				}
-			}))
-			client := savingClient(t)
-			form := unsupportedFeature{h.Listener.Addr().String(), shortVerb}
-			for i := range diesAt + 2 {
-				dead.Store(i >= diesAt)
-				if _, err := client.CallShort(t.Context(), form.hostport, "echo", "nil"); (err != nil) != dead.Load() {
-					t.Errorf("status %d, death at call %d: call %d: %v", status, diesAt, i, err)
-				}
-				client.lacks.set(form, time.Time{}) // as if the time had passed
-			}
-			h.Close()
-		}
-	}
-}
-
-// Only the first short call asks for the offer, unless a proxy is known to be in between.
-func TestShortCallsAskForTheOffer(t *testing.T) {
-	for proxy, want := range map[string][]string{
-		"":      {"POST /RPC2", "TELL /nil?offer", "TELL /nil", "TELL /nil"},
-		"nginx": {"POST /RPC2", "TELL /nil?offer", "TELL /nil?offer", "TELL /nil?offer"},
-	} {
-		requests, server := make(chan string, 2*len(want)), shortServer(t, "echo")
-		h := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			if proxy != "" {
-				w.Header().Set("Server", proxy)
-			}
-			requests <- r.Method + " " + r.RequestURI
-			server.ServeHTTP(w, r)
-		}))
-		client := savingClient(t)
-		for i := range want {
-			if _, err := client.CallShort(t.Context(), h.Listener.Addr().String(), "echo", "nil"); err != nil {
-				t.Fatal(err)
-			}
-			if got := <-requests; got != want[i] {
-				t.Errorf("proxy %q: request %d is %q, want %q", proxy, i, got, want[i])
-			}
-		}
-		h.Close()
-	}
-}
-
-// A proxy without the header Server may begin to make up answers after the client has come to trust it.
-func TestTrustInABareAnswerEnds(t *testing.T) {
-	var dead atomic.Bool
-	server := shortServer(t, "echo")
-	h := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		switch {
-		case !dead.Load():
-			server.ServeHTTP(w, r)
-		case r.Method == http.MethodPost:
-			w.WriteHeader(http.StatusBadGateway)
-		default:
-			w.WriteHeader(http.StatusNoContent)
-		}
-	}))
-	defer h.Close()
-	client := savingClient(t)
-	form := unsupportedFeature{h.Listener.Addr().String(), shortVerb}
-	call := func() error {
-		_, err := client.CallShort(t.Context(), form.hostport, "echo", "nil")
-		return err
-	}
-	for round := range 2 {
-		client.trusted.set(form, time.Time{}) // as if the time had passed
-		if err := errors.Join(call(), call()); err != nil || !client.trusted.has(form, time.Now()) {
-			t.Fatalf("round %d: a running server has not gained the trust: %v", round, err)
-		}
-	}
-	dead.Store(true)
-	if client.trusted.has(form, time.Now().Add(10*time.Minute)) {
-		t.Error("the trust lasts for more than ten minutes")
-	}
-	soon := time.Now().Add(time.Minute)
-	client.trusted.set(form, soon)
-	if err := call(); err != nil || client.trusted.has(form, soon) {
-		t.Errorf("a bare 204 should be accepted, and not extend the trust: %v", err)
-	}
-	client.trusted.set(form, time.Time{})
-	if call() == nil {
-		t.Error("the dead server looks alive after the trust has ended")
-	}
-}
-
-// An earlier release refuses all queries, as a proxy might. So it gets ordinary calls.
-func TestShortCallsToAnEarlierRelease(t *testing.T) {
-	requests, server := make(chan string, 8), shortServer(t, "echo")
-	h := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if requests <- r.Method + " " + r.RequestURI; r.URL.RawQuery != "" {
-			http.NotFound(w, r)
-			return
-		}
-		server.ServeHTTP(w, r)
-	}))
-	defer h.Close()
-	client := savingClient(t)
-	for range 4 {
-		if _, err := client.CallShort(t.Context(), h.Listener.Addr().String(), "echo", "nil"); err != nil {
-			t.Fatal(err)
-		}
-	}
-	var got []string
-	for range len(requests) {
-		got = append(got, <-requests)
-	}
-	if want := []string{"POST /RPC2", "TELL /nil?offer", "POST /RPC2", "POST /RPC2", "POST /RPC2"}; !slices.Equal(got, want) {
-		t.Errorf("the requests are %q, want %q", got, want)
-	}
-}
-
 // A repeated call is late on a long link, which causes more gossip, and so more calls that are large enough for gzip.
 func TestGzipIsRejectedOnlyOnce(t *testing.T) {
 	for _, status := range []int{http.StatusLengthRequired, http.StatusUnsupportedMediaType, http.StatusBadGateway} {
@@ -379,7 +252,7 @@ func TestOneFailedShortCallIsSoonForgiven(t *testing.T) {
 		if r.Method != http.MethodPost {
 			panic(http.ErrAbortHandler)
 		}
-		offerShort(w.Header())
+		w.Header().Set(identityHeader, "1")
 		send(w, nilAnswer, false)
 	}))
 	defer h.Close()

@@ -53,3 +53,11 @@ func OfAnswer(r machine.Request) int {
 	}
 	return Answer
 }
+
+// OfResponder returns the bytes that a library member's identity adds to an answer.
+func OfResponder(by gossip.Responder) int {
+	if by.Identity == 0 {
+		return 0
+	}
+	return len("By: \r\n") + len(by.String())
+}

@@ -26,6 +26,16 @@ func (monitor) Call(context.Context, machine.Request) (machine.Answer, error) {
 	return machine.Answer{}, nil
 }
 
+// member answers with an identity.
+type member struct{ sink }
+
+func (member) Call(ctx context.Context, _ machine.Request) (machine.Answer, error) {
+	xmlrpc.Identify(ctx, responder.String())
+	return machine.Answer{}, nil
+}
+
+var responder = gossip.Responder{Identity: gossip.NewIdentity("node1:5000", 1, 1)}
+
 // counted counts the bytes in each direction.
 type counted struct {
 	net.Conn
@@ -57,8 +67,8 @@ func matrixOf(n int) (m gossip.Matrix) {
 // TestOfCall compares the computed sizes with real calls, and with a node's answer.
 func TestOfCall(t *testing.T) {
 	methods := wire.MonitorMethods(monitor{})
-	maps.Copy(methods, wire.NodeMethods(sink{}))
-	wire.OfferSummary(methods, sink{})
+	maps.Copy(methods, wire.NodeMethods(member{}))
+	wire.OfferSummary(methods, member{})
 	serving := xmlrpc.DefaultServerOptions()
 	serving.Short = wire.Short
 	server, err := xmlrpc.NewServer(methods, serving)
@@ -87,10 +97,8 @@ func TestOfCall(t *testing.T) {
 	}
 	defer brief.Close()
 	summary := machine.Message{From: from, Message: gossip.Summary{Mark: 0xfedcba98}}
-	for range 2 { // the first answer offers the short form, and the second shows that it reaches the server
-		if _, err := wire.Do(t.Context(), brief, to, summary); err != nil {
-			t.Fatal(err)
-		}
+	if _, err := wire.Do(t.Context(), brief, to, summary); err != nil { // the answer offers the short form
+		t.Fatal(err)
 	}
 	for _, n := range []int{8, 64, 128, 1024} {
 		r := machine.Message{From: from, Message: matrixOf(n)}
@@ -139,7 +147,11 @@ func TestOfCall(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			for got, want := range map[int]int64{size.OfCall(r): written.Load(), size.OfAnswer(r): read.Load()} {
+			answer := size.OfAnswer(r)
+			if _, toMember := r.(machine.Message); toMember {
+				answer += size.OfResponder(responder)
+			}
+			for got, want := range map[int]int64{size.OfCall(r): written.Load(), answer: read.Load()} {
 				if int64(got) < want*9/10 || int64(got) > want*11/10 {
 					t.Errorf("%T of %d nodes: %d bytes, want about %d", r, n, got, want)
 				}

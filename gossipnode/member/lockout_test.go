@@ -1,0 +1,192 @@
+package member_test
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"log/slog"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"gossiprpc/gossipnode/member"
+	"gossiprpc/gossipnode/member/membertest"
+)
+
+// joinTogether starts members at the same moment. They may begin alone.
+func joinTogether(t *testing.T, configs ...member.Config) []*member.Cluster {
+	all := make([]*member.Cluster, len(configs))
+	var joining sync.WaitGroup
+	for i, c := range configs {
+		c.MayBeginAlone, c.Logger = true, cmp.Or(c.Logger, slog.New(logs))
+		joining.Go(func() { all[i] = join(t, c) })
+	}
+	joining.Wait()
+	return all
+}
+
+// startBadSeed starts a member at the address seed:5000, whose own name does not work.
+func startBadSeed(t *testing.T, n *membertest.Network) {
+	c := n.Config("seed:5000")
+	c.Name, c.Logger = badName, slog.New(logs)
+	join(t, c)
+	pass(fail)
+}
+
+func TestPodsMeetThroughASeedWhoseNameDoesNotWork(t *testing.T) {
+	for _, batches := range [][]int{{2}, {3}, {8}, {1, 1, 1}, {2, 2}} {
+		for _, dropped := range []bool{false, true} {
+			synctest.Test(t, func(t *testing.T) {
+				n := membertest.NewNetwork()
+				if startBadSeed(t, n); dropped {
+					n.Cut(badName)
+				}
+				var pods []*member.Cluster
+				for _, count := range batches {
+					var configs []member.Config
+					for i := range count {
+						configs = append(configs, n.Config(numbered(len(pods)+i), "seed:5000"))
+					}
+					pods = append(pods, joinTogether(t, configs...)...)
+					pass(5 * fail)
+				}
+				for _, pod := range pods {
+					if alive(pod) != len(pods) || !pod.Health().Ready {
+						t.Errorf("%v, dropped %v: %s has %+v", batches, dropped, pod.Name(), pod.Health())
+					}
+				}
+			})
+		}
+	}
+}
+
+func TestJoinSaysThatTheNameOfTheSeedDoesNotWork(t *testing.T) {
+	for _, dropped := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			n := membertest.NewNetwork()
+			if startBadSeed(t, n); dropped {
+				n.Cut(badName)
+			}
+			ctx, cancel := context.WithTimeout(t.Context(), 2*fail)
+			defer cancel()
+			c := n.Config("a:5000", "seed:5000")
+			c.Logger = slog.New(logs)
+			if _, err := member.Join(ctx, c); err == nil || !strings.Contains(err.Error(), badName+" has called") {
+				t.Errorf("dropped %v: got %v, want the name that does not work", dropped, err)
+			}
+		})
+	}
+}
+
+func TestPodsThatOnlyCallEachOtherAreNotReady(t *testing.T) {
+	const a, p, q = "a:5000", "p:5000", "q:5000"
+	for name, seeds := range map[string][2][]string{
+		"the same seeds":   {{a, p, q}, {a, p, q}},
+		"each other first": {{q, a}, {p, a}},
+		"a chain":          {{a}, {p}},
+		"a service":        {},
+	} {
+		for _, count := range []int{1, 3} {
+			t.Run(fmt.Sprintf("%s, %d members", name, count), func(t *testing.T) {
+				synctest.Test(t, func(t *testing.T) {
+					n := membertest.NewNetwork()
+					members := joinAll(t, n, count)
+					var configs []member.Config
+					var warnings []func() string
+					for i, pod := range []string{p, q} {
+						c := n.Config(pod, seeds[i]...)
+						if seeds[i] == nil {
+							viaService(&c, a, p, q)
+						}
+						warnings = append(warnings, warningsOf(&c))
+						configs = append(configs, c)
+						for _, m := range members {
+							n.CutOneWay(m.Name(), pod)
+						}
+					}
+					pods := joinTogether(t, configs...)
+					pass(3 * fail)
+					for range 40 {
+						wantReady(t, false, pods...)
+						wantReady(t, true, members...)
+						pass(time.Second)
+					}
+					for _, log := range warnings {
+						if strings.Count(log(), "alone and not ready") != 1 {
+							t.Errorf("want one warning:\n%s", log())
+						}
+					}
+					n.Heal()
+					pass(8 * fail)
+					if wantReady(t, true, pods...); alive(pods[0]) != count+2 {
+						t.Errorf("after the repair, a pod lists %v", pods[0].Members())
+					}
+				})
+			})
+		}
+	}
+}
+
+func wantReady(t *testing.T, want bool, all ...*member.Cluster) {
+	t.Helper()
+	for _, c := range all {
+		if h := c.Health(); h.Ready != want {
+			t.Fatalf("at %s, %s has %+v", time.Now().Format(time.TimeOnly), c.Name(), h)
+		}
+	}
+}
+
+// Pods that cannot call the members answer them without taking them in, just as a cluster treats bad pods. That must
+// not cost the members their readiness, even after a rollout has made them all younger than the pods.
+func TestPodsThatCannotCallOutLockNobodyOut(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := membertest.NewNetwork()
+		mute := func(name, peer string) member.Config {
+			c := n.Config(name, peer)
+			beforeDial(&c, func(_ context.Context, to string) error {
+				if to != peer {
+					return syscall.ENETUNREACH
+				}
+				return nil
+			})
+			return c
+		}
+		config := func(i int) member.Config {
+			return n.Config(numbered(i), numbered(max(i-1, 0)), "first:5000", "p:5000", "q:5000")
+		}
+		joinTogether(t, mute("first:5000", "nobody:5000"))
+		members := joinTogether(t, config(0), config(1))
+		pass(fail)
+		joinTogether(t, mute("p:5000", "q:5000"), mute("q:5000", "p:5000"))
+		for i := 2; i < 5; i++ {
+			members = append(members, joinTogether(t, config(i))...)
+			pass(fail)
+			if err := members[0].Leave(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+			members = members[1:]
+			for range 30 {
+				pass(time.Second)
+				wantReady(t, true, members...)
+			}
+		}
+	})
+}
+
+func TestLockoutEndsWithTheCluster(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := membertest.NewNetwork()
+		a := joinAll(t, n, 1)[0]
+		n.CutOneWay("a:5000", "p:5000")
+		n.CutOneWay("a:5000", "q:5000")
+		pods := joinTogether(t, n.Config("p:5000", "a:5000", "q:5000"), n.Config("q:5000", "a:5000", "p:5000"))
+		pass(fail)
+		wantReady(t, false, pods...)
+		crash(t, a)
+		pass(20 * fail)
+		wantReady(t, true, pods...)
+	})
+}

@@ -1,0 +1,138 @@
+package protocol
+
+import (
+	"maps"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"gossiprpc/gossipnode/agreement"
+	"gossiprpc/internal/gossip"
+)
+
+// An answer counts as a sign of life only of the process that it names. After a death, anything may answer at the
+// member's address: another pod, a new process of the member, a proxy or an unrelated server. So each answer of a quiet
+// node has a [gossip.Identity], and another identity than the member's counts as a refusal.
+//
+// Members of earlier releases answer anonymously. Such an answer counts unless the member's process has given its
+// identity before.
+
+// identities holds what a quiet node knows of its own identity and those of its peers.
+type identities struct {
+	// anonymous is [Config.Anonymous].
+	anonymous bool
+	// nonce tells the node apart from other processes with its name and generation.
+	nonce uint16
+	peers map[gossip.Address]peerIdentity
+	// quietUntil is the time until which the node emits no further [IdentityMissing].
+	quietUntil time.Duration
+}
+
+// peerIdentity is the identity in the last answer that counted for a peer.
+type peerIdentity struct {
+	gossip.Identity
+	// anonymousSince is the time of the first anonymous answer after it, or zero.
+	anonymousSince time.Time
+	// listedDown is set if the peer was suspected in the list that the node got when it joined.
+	listedDown bool
+}
+
+func newIdentities(c Config, start time.Time) identities {
+	nonce := rand.NewPCG(c.RunSeed, uint64(start.UnixNano())).Uint64()
+	return identities{anonymous: c.Anonymous, nonce: uint16(nonce), peers: map[gossip.Address]peerIdentity{}}
+}
+
+// IdentityMissing says that the identity is missing from the answers of Peer, because a proxy strips it, or because an
+// earlier release has taken over the address. It is emitted again only after an hour without such a case.
+type IdentityMissing struct{ Peer gossip.Address }
+
+func (IdentityMissing) effect() {}
+
+// Responder returns what the node says about itself in its answer to a message, which may be nil. The sender gets it in
+// [Delivered]. It is zero without [Config.Quiet].
+func (n *Node) Responder(from gossip.Address, m gossip.Message) (r gossip.Responder) {
+	if q, ok := n.strategy.(*quiet); ok && !q.identities.anonymous {
+		r.Identity = gossip.NewIdentity(n.self, n.generation, q.identities.nonce)
+		r.Standing, r.Founded = q.standingOf(from, m)
+	}
+	return r
+}
+
+// checkIdentity returns the outcome of a call for the member's known process: refused, if another one has answered.
+func (n *quiet) checkIdentity(c call, o callOutcome) callOutcome {
+	if o != answered && o != unsupported || n.identities.anonymous {
+		return o
+	}
+	by, last := c.by.Identity, n.identities.peers[c.to]
+	if c.by.Asked || by == 0 && last.Identity != 0 && o == answered {
+		n.sayIdentityMissing(c.to)
+	}
+	e := n.find(c.to)
+	if e == nil {
+		return o
+	}
+	entry := gossip.DigestEntry{Address: c.to, AppVersion: e.appVersion, Generation: e.generation, Heartbeat: e.heartbeat}
+	known := e.generation != 0 && last.Names(c.to, e.generation)
+	switch {
+	case by.Excludes(c.to, e.generation), known && by == 0 && !n.runsAnonymously(c.to):
+		return refused
+	// The others may know that this answer is a stranger's. If the member runs, its heartbeat will show that.
+	case by == 0 && last.listedDown && e.votes() && n.introduced(entry):
+		return refused
+	// Gossip cannot tell two processes of one generation apart. This entry makes the new one take the next generation.
+	case known && by != 0 && by != last.Identity:
+		entry.Heartbeat = math.MaxInt32
+		n.sendHint(entry)
+		return refused
+	// The anonymous process has another member list, and may be a stranger. It will refuse further calls by itself once
+	// it knows the member's name.
+	case by == 0 && c.gap && n.watches(c.to):
+		n.sendHint(entry)
+	}
+	n.identities.peers[c.to] = peerIdentity{Identity: by}
+	return o
+}
+
+// runsAnonymously notes an anonymous answer, and reports whether the member has sent a heartbeat long after the first
+// one. That happens if it was rolled back within one generation.
+func (n *quiet) runsAnonymously(a gossip.Address) bool {
+	last := n.identities.peers[a]
+	if last.anonymousSince.IsZero() {
+		last.anonymousSince = n.now
+		n.identities.peers[a] = last
+	}
+	return slices.ContainsFunc(n.state.Verdicts().Members, func(m agreement.Member) bool {
+		return m.Node == a && m.Heard.Sub(last.anonymousSince) > n.stall
+	})
+}
+
+func (i *identities) noteListedDown(a gossip.Address) {
+	last := i.peers[a]
+	last.listedDown = true
+	i.peers[a] = last
+}
+
+// sendHint sends a member's entry to whatever answers at its address. The message lacks the node's own heartbeat, which
+// would keep the node alive even if nobody can call it.
+func (n *quiet) sendHint(e gossip.DigestEntry) {
+	if !n.left {
+		n.count()
+		n.track(n.send(e.Address, gossip.Gossip{Digest: gossip.Digest{e}}), e.Address, verdictCall{isSearch: true, isHint: true})
+	}
+}
+
+func (n *quiet) sayIdentityMissing(peer gossip.Address) {
+	if n.clock >= n.identities.quietUntil {
+		n.emit(IdentityMissing{peer})
+	}
+	n.identities.quietUntil = n.clock + time.Hour
+}
+
+// pruneIdentities drops the identities of the members of which the node has no record.
+func (n *quiet) pruneIdentities() {
+	maps.DeleteFunc(n.identities.peers, func(a gossip.Address, _ peerIdentity) bool {
+		_, left := n.departed[a]
+		return !left && !n.remembers(a)
+	})
+}

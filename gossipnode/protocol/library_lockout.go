@@ -1,0 +1,115 @@
+package protocol
+
+import (
+	"time"
+
+	"gossiprpc/internal/gossip"
+)
+
+// New pods that the members cannot call may still call each other, and form a cluster of their own. They are locked
+// out: a member answers their calls, but neither lists them nor calls them.
+//
+// A healthy cluster sees just the same if its seed leads to pods that cannot call out. Only age tells the two cases
+// apart. So answers say when the responder's cluster was founded, and only an older cluster locks a node out. Members
+// inherit that time from each other, so it survives a rollout, and is the same on both sides of a partition.
+
+// lockout is the evidence that an older cluster does not take the node in. The zero value means that there is none.
+type lockout struct {
+	// by is the latest such answer, and address is what the node had called.
+	by      gossip.Responder
+	address gossip.Address
+	// first and last are the times of the first and the latest such answer.
+	first, last time.Duration
+}
+
+// lockoutFactor is how long an answer counts as evidence, as a multiple of T_fail. A seed may lead to many pods, and
+// only now and then to the older cluster.
+const lockoutFactor = 15
+
+// LockedOut reports whether an older cluster answers a node with [Config.Quiet], but does not take it in.
+func (n *Node) LockedOut() bool {
+	q, ok := n.strategy.(*quiet)
+	return ok && q.lockedOut()
+}
+
+// lockedOut allows the older cluster T_fail to call back, unless the node had only just started.
+func (n *quiet) lockedOut() bool {
+	l := n.lockout
+	return n.hasLockoutEvidence() && (l.first < n.timing.Fail || l.last-l.first >= n.timing.Fail)
+}
+
+func (n *quiet) hasLockoutEvidence() bool {
+	l := n.lockout
+	return l.address != "" && l.by.Founded < n.founded && n.clock-l.last < lockoutFactor*n.timing.Fail
+}
+
+// standingOf returns the standing of a message's sender, and when the cluster in question was founded. A member's
+// summary gets neither, which keeps the answers of a calm cluster short.
+func (n *quiet) standingOf(from gossip.Address, m gossip.Message) (gossip.Standing, int64) {
+	process, named := gossip.DigestIn(m).Get(from)
+	switch {
+	// Pass on only first-hand evidence. Otherwise two nodes would keep each other locked out for ever.
+	case n.lockedOut() && n.lockout.by.Standing == gossip.Outside:
+		return gossip.BothOutside, n.lockout.by.Founded
+	case named && n.runs(process):
+		return gossip.Inside, n.founded
+	case !named && n.watches(from):
+		return 0, 0
+	// The node may be unable to call out, so the fault need not be the sender's.
+	case n.state.CutOff(), n.Known() == 0 && n.seed != "" && !n.reachedAny:
+		return 0, 0
+	}
+	return gossip.Outside, n.founded
+}
+
+// noteStanding records what an answer says about the node's standing.
+func (n *quiet) noteStanding(c call) {
+	l := &n.lockout
+	if !n.hasLockoutEvidence() {
+		*l = lockout{first: n.clock}
+	}
+	switch by := c.by; {
+	case by.Standing == gossip.Inside || by.Standing == 0:
+		if by.Standing == gossip.Inside {
+			n.founded = min(n.founded, by.Founded)
+		}
+		if by.Identity == l.by.Identity {
+			*l = lockout{}
+		}
+	case by.Founded < n.founded && (by.Standing == gossip.Outside || l.by.Standing != gossip.Outside):
+		l.by, l.address, l.last = by, c.to, n.clock
+	}
+}
+
+// noteInvitation ends a lockout if its source calls the node by name. SYNs and summaries may have come through a seed.
+func (n *quiet) noteInvitation(from gossip.Address, m gossip.Message) {
+	switch m.(type) {
+	case gossip.Syn, gossip.Summary:
+	default:
+		if by := n.lockout.by; by.Standing == gossip.Outside && by.Identity.Names(from, 0) {
+			n.lockout = lockout{}
+		}
+	}
+}
+
+// recheckLockout calls the source of a lockout again.
+func (n *quiet) recheckLockout() {
+	if a := n.lockout.address; n.hasLockoutEvidence() && n.Known() > 0 && !n.waitsFor(a, 0) {
+		n.searchWithSyn(a)
+	}
+}
+
+// searchOlderCluster calls an alias again if the node has just started, and has met only nodes that are as new. The alias
+// may have led them to each other by chance.
+func (n *quiet) searchOlderCluster() {
+	isNew := n.wall.Sub(time.UnixMilli(n.founded)) < n.timing.Fail && n.clock < n.timing.Fail
+	if !isNew || n.Known() == 0 || n.hasLockoutEvidence() || n.congested() || n.identities.anonymous {
+		return
+	}
+	for _, a := range n.list {
+		if n.search.aliases[a] && n.find(a) == nil && !n.waitsFor(a, 0) {
+			n.searchWithSyn(a)
+			return
+		}
+	}
+}

@@ -1,0 +1,27 @@
+package gossip
+
+import "testing"
+
+func TestResponderOnTheWire(t *testing.T) {
+	const id = 0x0001_0203_04ff
+	for text, want := range map[string]Responder{
+		"AAECAwT_":    {Identity: id},
+		"AAECAwT_i10": {Identity: id, Standing: Inside, Founded: 36},
+		"AAECAwT_oz":  {Identity: id, Standing: Outside, Founded: 35},
+		"AAECAwT_b1":  {Identity: id, Standing: BothOutside, Founded: 1},
+	} {
+		if got, err := ParseResponder(text); got != want || err != nil || want.String() != text {
+			t.Errorf("%q is read as %#v, %v, and written as %q", text, got, err, want)
+		}
+	}
+	for _, ending := range []string{"x1", "o", "o1;later"} {
+		if got, err := ParseResponder("AAECAwT_" + ending); got != (Responder{Identity: id}) || err != nil {
+			t.Errorf("with the ending %q: %#v, %v; want the identity alone", ending, got, err)
+		}
+	}
+	for _, text := range []string{"", "nginx", "AAECAwT", "my proxy", "AAEC\nAwT_"} {
+		if got, err := ParseResponder(text); err == nil {
+			t.Errorf("%q is read as %#v", text, got)
+		}
+	}
+}

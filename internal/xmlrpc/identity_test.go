@@ -1,0 +1,30 @@
+package xmlrpc
+
+import (
+	"bytes"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+)
+
+func TestTheOriginalGetsNoIdentity(t *testing.T) {
+	for agent, want := range map[string]string{"": "1", "gossiprpc": "1", "Python-xmlrpc/3.11": ""} {
+		r := httptest.NewRequest(http.MethodPost, "/RPC2", bytes.NewReader(AppendCall(nil, "echo", StringValue("nil"))))
+		r.Header.Set("User-Agent", agent)
+		r.Header.Set("Content-Type", "text/xml")
+		r.Header.Set(ClusterHeader, "ours")
+		w := httptest.NewRecorder()
+		if shortServer(t, "echo").ServeHTTP(w, r); w.Code != http.StatusOK || w.Header().Get(identityHeader) != want {
+			t.Errorf("%q gets the status %d and %v, want the identity %q", agent, w.Code, w.Header(), want)
+		}
+	}
+}
+
+func TestAnEarlierReleaseGetsItsOffer(t *testing.T) {
+	w, r := httptest.NewRecorder(), httptest.NewRequest(shortVerb, "/nil?offer", nil)
+	r.Header.Set(ClusterHeader, "ours")
+	shortServer(t, "echo").ServeHTTP(w, r)
+	if w.Code != http.StatusNoContent || w.Header().Get("Allow") != shortVerb {
+		t.Errorf("got the status %d and %v", w.Code, w.Header())
+	}
+}
