@@ -25,6 +25,8 @@ type Outcome struct {
 	Cases     []CaseResult  `json:"cases"`
 	Took      time.Duration `json:"took_ns"` // on the cluster's clock
 	Folder    string        `json:"folder"`
+	// Version is that of the program that made the run. Runs from before 1.0 have none.
+	Version string `json:"version,omitempty"`
 	// Began and Ended are the times of the run on the wall clock, with the start and the removal of its cluster.
 	Began time.Time `json:"-"`
 	Ended time.Time `json:"-"`

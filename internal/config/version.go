@@ -2,31 +2,48 @@ package config
 
 import (
 	"fmt"
+	"reflect"
 	"runtime"
 	"runtime/debug"
+	"strings"
 )
 
-// release is the version of a release archive. The linker sets it.
-var release string
+// Release is the version number of this source. docs/UPGRADING.md says what it promises.
+const Release = "1.0.0"
 
-// Version returns what the program was built from: the module's version, the commit if it is known,
-// and Go's version.
+// commit is the commit of a release archive. The linker sets it.
+var commit string
+
+// Version returns what the program was built from, such as "1.0.0+0123456789ab, go1.26.8". The part after the plus sign
+// is the commit, and is left out if that is unknown.
 func Version() string {
-	if release != "" {
-		return fmt.Sprintf("%s, %s", release, runtime.Version())
+	v := Release
+	if commit != "" {
+		v += "+" + commit
+	} else if info, ok := debug.ReadBuildInfo(); ok {
+		v += origin(info)
 	}
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		return "unknown"
-	}
-	v := info.Main.Version
+	return v + ", " + runtime.Version()
+}
+
+// origin returns what the go command knows of a program's source, as a suffix for the version number.
+func origin(info *debug.BuildInfo) string {
+	vcs := map[string]string{}
 	for _, s := range info.Settings {
-		switch {
-		case s.Key == "vcs.revision":
-			v += " " + s.Value
-		case s.Key == "vcs.modified" && s.Value == "true":
-			v += " modified"
-		}
+		vcs[s.Key] = s.Value
 	}
-	return fmt.Sprintf("%s, %s", v, info.GoVersion)
+	revision := fmt.Sprintf("%.12s", vcs["vcs.revision"])
+	if vcs["vcs.modified"] == "true" {
+		revision += "-modified"
+	}
+	type here struct{}
+	switch ours := strings.HasPrefix(reflect.TypeFor[here]().PkgPath(), info.Main.Path+"/"); {
+	case info.Main.Sum != "" && info.Main.Version != "v"+Release: // downloaded by go install
+		return fmt.Sprintf(" in %s %s", info.Main.Path, info.Main.Version)
+	case vcs["vcs.revision"] == "":
+		return ""
+	case !ours: // the commit is that of a user's detector
+		return fmt.Sprintf(" in %s %s", info.Main.Path, revision)
+	}
+	return "+" + revision
 }

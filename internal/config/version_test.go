@@ -18,9 +18,9 @@ func TestVersion(t *testing.T) {
 		code int
 		want string // on standard output; empty: nothing
 	}{
-		{&plain, "version", 0, "prog "},
-		{&plain, "--version", 0, "prog "},
-		{&own, "version", 0, "prog "},
+		{&plain, "version", 0, "prog " + config.Release},
+		{&plain, "--version", 0, "prog " + config.Release},
+		{&own, "version", 0, "prog " + config.Release},
 		{&own, "--version", 2, ""}, // its own setting, without a value
 		{&plain, "--version extra", 2, ""},
 	} {

@@ -19,6 +19,7 @@ import (
 
 	"gossiprpc/harness/internal/support/tools"
 	"gossiprpc/harness/tasks/settings"
+	"gossiprpc/internal/config"
 )
 
 // Branch is the name of the branch that [Module] writes.
@@ -73,14 +74,14 @@ func Module(ctx context.Context, out io.Writer, dir, address string) (err error)
 		return err
 	}
 	fmt.Fprintf(out, `
-Branch %s has the module %s (commit %.12s). Push it, with a version of your choice:
+Branch %s has the module %s (commit %.12s). Push it with its version as the tag:
 
-    git push https://%[2]s %[1]s:main %[1]s:refs/tags/v1.0.0
+    git push https://%[2]s %[1]s:main %[1]s:refs/tags/v%[4]s
 
 Then everybody can install the program:
 
     go install %[2]s/harness/gossiprpc@latest
-`, Branch, address, commit)
+`, Branch, address, commit, config.Release)
 	return nil
 }
 

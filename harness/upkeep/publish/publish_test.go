@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"gossiprpc/harness/tasks/settings"
+	"gossiprpc/internal/config"
 	"gossiprpc/internal/needs"
 )
 
@@ -121,8 +122,10 @@ func TestModule(t *testing.T) {
 		if err := Module(t.Context(), &said, dir, "example.org/you/lab"); err != nil {
 			t.Fatal(err)
 		}
-		if want := "go install example.org/you/lab/harness/gossiprpc@latest"; !strings.Contains(said.String(), want) {
-			t.Errorf("no %q in\n%s", want, &said)
+		for _, want := range []string{"go install example.org/you/lab/harness/gossiprpc@latest", "tags/v" + config.Release} {
+			if !strings.Contains(said.String(), want) {
+				t.Errorf("no %q in\n%s", want, &said)
+			}
 		}
 		return git(t, dir, "rev-parse", Branch)
 	}

@@ -23,6 +23,7 @@ import (
 	"gossiprpc/harness/internal/support/tools"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/upkeep/supply"
+	"gossiprpc/internal/config"
 )
 
 // Systems are the operating systems and processors that archives are built for.
@@ -35,7 +36,7 @@ const Sums = "SHA256SUMS"
 
 const (
 	program = "./harness/gossiprpc"
-	// versioned is the package with the variable that the linker sets to the version.
+	// versioned is the package with the variable that the linker sets to the commit.
 	versioned = "./internal/config"
 )
 
@@ -118,15 +119,13 @@ func (r *release) run(env []string, name string, args ...string) (string, error)
 
 // identify finds the version and the time of the last commit.
 func (r *release) identify() error {
-	// The number of digits is fixed because git's own choice differs between clones.
-	version, err := r.run(nil, "git", "describe", "--tags", "--always", "--abbrev=12")
+	commit, err := r.run(nil, "git", "rev-parse", "--short=12", "HEAD") // git's own length differs between clones
 	changed, errChanged := r.run(nil, "git", "status", "--porcelain")
 	if err := cmp.Or(err, errChanged); err != nil {
-		return fmt.Errorf("find the version: %w", err)
+		return fmt.Errorf("find the commit: %w", err)
 	}
-	version = strings.ReplaceAll(version, "/", "-") // it becomes a part of file names
 	if changed != "" {
-		version += "-modified"
+		commit += "-modified"
 	}
 	seconds, err := r.run(nil, "git", "log", "-1", "--format=%ct")
 	unix, errNumber := strconv.ParseInt(seconds, 10, 64)
@@ -137,8 +136,8 @@ func (r *release) identify() error {
 	if err != nil {
 		return err
 	}
-	r.version, r.when = version, time.Unix(unix, 0)
-	r.flags = []string{"-trimpath", "-buildvcs=false", "-ldflags", "-s -w -X " + variable + ".release=" + version}
+	r.version, r.when = config.Release+"+"+commit, time.Unix(unix, 0)
+	r.flags = []string{"-trimpath", "-buildvcs=false", "-ldflags", "-s -w -X " + variable + ".commit=" + commit}
 	return nil
 }
 

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"gossiprpc/internal/config"
 	"gossiprpc/internal/needs"
 )
 
@@ -18,7 +19,7 @@ var small = map[string]string{
 	"README.md":                 "Read me.\n",
 	"docs/API.md":               "One.\n",
 	"docs/code.go":              "package docs\n",
-	"internal/config/config.go": "package config\n\nvar release string\n\nfunc Version() string { return release }\n",
+	"internal/config/config.go": "package config\n\nvar commit string\n\nfunc Version() string { return commit }\n",
 	"harness/gossiprpc/main.go": `package main
 
 import (
@@ -49,10 +50,10 @@ func TestMake(t *testing.T) {
 		{"init", "--quiet"},
 		{"add", "."},
 		{"-c", "user.name=You", "-c", "user.email=you@example.org", "commit", "--quiet", "-m", "First"},
-		{"tag", "team/v1.2.0"},
 	} {
 		git(t, origin, args...)
 	}
+	commit := git(t, origin, "rev-parse", "HEAD")[:12]
 	var archives [2][]byte
 	for i := range archives {
 		clone, to := filepath.Join(t.TempDir(), "clone"), t.TempDir()
@@ -61,7 +62,7 @@ func TestMake(t *testing.T) {
 		if err := Make(t.Context(), &said, clone, to, "linux/amd64"); err != nil {
 			t.Fatalf("%v\n%s", err, &said)
 		}
-		const name = "gossiprpc-team-v1.2.0-linux-amd64.tar.gz"
+		name := "gossiprpc-" + config.Release + "+" + commit + "-linux-amd64.tar.gz"
 		var err error
 		if archives[i], err = os.ReadFile(filepath.Join(to, name)); err != nil {
 			t.Fatal(err)
@@ -80,8 +81,8 @@ func TestMake(t *testing.T) {
 		if !strings.HasPrefix(name, "source/") || name == "source/go.mod" {
 			names = append(names, name)
 		}
-		if name == "completion/gossiprpc.bash" && !strings.Contains(rest, "team-v1.2.0\n") {
-			t.Errorf("the program was not told its version: %q", rest)
+		if name == "completion/gossiprpc.bash" && !strings.Contains(rest, commit+"\n") {
+			t.Errorf("the program was not told its commit: %q", rest)
 		}
 	}
 	want := "LICENSES-OF-LIBRARIES README.md completion/_gossiprpc completion/gossiprpc.bash completion/gossiprpc.fish " +
@@ -101,11 +102,13 @@ func write(t *testing.T, file, text string) {
 	}
 }
 
-func git(t *testing.T, dir string, args ...string) {
+func git(t *testing.T, dir string, args ...string) string {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), "git", args...)
 	cmd.Dir = dir
-	if out, err := cmd.CombinedOutput(); err != nil {
+	out, err := cmd.CombinedOutput()
+	if err != nil {
 		t.Fatalf("git %s: %v\n%s", strings.Join(args, " "), err, out)
 	}
+	return string(out)
 }
