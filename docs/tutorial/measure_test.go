@@ -30,7 +30,7 @@ const messages = "messages_per_node_s"
 // onPage says where the page shows each of the other answers.
 var onPage = map[string]string{
 	spread: watched, partners: watched, beats: watched, declared: watched, forlorn: watched, unanimous: watched,
-	bound: "the lab's heading",
+	bound: "the lab's Settings",
 }
 
 const watched = "*Watch this run*"
