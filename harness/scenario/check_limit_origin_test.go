@@ -22,11 +22,15 @@ func TestAnEpisodePassesAfterAnother(t *testing.T) {
 		if c.Errs() {
 			start = append(start, "allow dead others")
 		}
+		end := "; expect alive others"
+		if strings.HasPrefix(c.Detector, "classic") || strings.HasPrefix(c.Detector, "swim+2002") {
+			end = "; await alive others within 5m" // one of their false verdicts may stand at any instant
+		}
 		first, second := append(c.Episode(r), "sleep 3m"), c.Episode(r)
 		passes := func(lines []string) bool {
-			return inSim(t, seed, joinLines(start, lines)+"; expect alive others").Verdict == harness.Pass
+			return inSim(t, seed, joinLines(start, lines)+end).Verdict == harness.Pass
 		}
-		script := joinLines(start, first, second) + "; expect alive others"
+		script := joinLines(start, first, second) + end
 		if out := inSim(t, seed, script); out.Verdict == harness.Pass {
 			compared++
 		} else if passes(first) && passes(second) {

@@ -4,9 +4,11 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -75,17 +77,21 @@ func TestPageAgreesWithTheHarness(t *testing.T) {
 	defer closeBrowser()
 	loadCheck(ctx, t, "facts.js")
 
-	scripts := []string{
-		"cluster 4 brr monitor=off; await joined; kill node4; await dead node4; restart others; sleep 15s",
-		"cluster 4 brr; await joined; kill node4; await dead node4; restart others; sleep 5s; restart monitor; sleep 30s",
-		"cluster 5 library; await joined; partition node1..node3; sleep 8s",
+	scripts := map[int]string{ // by seed
+		0: "cluster 4 brr monitor=off; await joined; kill node4; await dead node4; restart others; sleep 15s",
+		1: "cluster 4 brr; await joined; kill node4; await dead node4; restart others; sleep 5s; restart monitor; sleep 30s",
+		2: "cluster 5 library; await joined; partition node1..node3; sleep 8s",
+		// One node returns as another is declared failed.
+		427: "cluster 7 rr+phi; await joined; allow dead others; partition node1..node4; sleep 20s; restart node4;" +
+			" sleep 0s; loss 100% from node6; sleep 30s; loss 5%; sleep 10s; loss 0; sleep 30s; loss 100% from " +
+			"node2; sleep 2s; heal; sleep 0s; mend from node6; sleep 10s",
 	}
-	for seed := range needs.BySize(10, 500) {
-		scripts = append(scripts, generatedScript(seed))
+	for seed := range needs.BySize(12, 500) {
+		scripts[1000+seed] = generatedScript(seed)
 	}
-	for seed, script := range scripts {
+	for _, seed := range slices.Sorted(maps.Keys(scripts)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			script := strings.ReplaceAll(script, "; ", "\n")
+			script := strings.ReplaceAll(scripts[seed], "; ", "\n")
 			run := playScript(t, seed, script)
 			arguments, err := json.Marshal([]any{string(run.story), run.facts})
 			must(t, err)

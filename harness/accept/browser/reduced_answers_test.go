@@ -1,6 +1,7 @@
 package browser
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -38,7 +39,14 @@ var lesserLines = map[string]func(f fullRecord, m []string) bool{
 		`NODE \(\S+\): the harness saw no verdict .*`: func(f fullRecord, _ []string) bool { return f.state().Run.Alone },
 	`NODE \(\S+\): declared failed at TIME`: func(f fullRecord, m []string) bool {
 		late := verdictTime(m[0]) - verdictTime(f.answer)
-		return f.state().Run.Alone && late >= 0 && late <= nodePolling
+		resumed := slices.ContainsFunc(f.events, func(e timed) bool { // see the function seen in testdata/reduced.js
+			act, _ := e.event.(viewer.Act)
+			return act.What == "resume" && stamp(e.at) == m[2]
+		})
+		return f.state().Run.Alone && late >= 0 && (late <= nodePolling || resumed)
+	},
+	`it was alive: its next sign of life came at TIME`: func(f fullRecord, _ []string) bool { // after a polled verdict
+		return f.state().Run.Alone && f.says("it was alive")
 	},
 	`these \d+ nodes had declared it failed by then`: func(f fullRecord, _ []string) bool { // their rows are checked
 		return f.says("had declared it failed by then")
@@ -56,8 +64,8 @@ var lesserLines = map[string]func(f fullRecord, m []string) bool{
 	`its last heartbeat before that reached the monitor at TIME`: func(f fullRecord, m []string) bool {
 		return f.has(m[1], viewer.Beat{Node: f.index(f.name)})
 	},
-	`the last recorded observer to hear of it was NODE, heartbeat (\d+):`: func(f fullRecord, m []string) bool {
-		return regexp.MustCompile(`(?m)^` + m[1] + ` \S+ s ` + m[2] + ` `).MatchString(f.answer)
+	`the last recorded observer to hear of it was NODE(?:, heartbeat (\d+))?:`: func(f fullRecord, m []string) bool {
+		return regexp.MustCompile(`(?m)^` + m[1] + ` \S+ s ` + cmp.Or(m[2], "-") + ` `).MatchString(f.answer)
 	},
 	`TIME NODE to NODE, (\S+)`: func(f fullRecord, m []string) bool {
 		return slices.ContainsFunc(f.events, func(e timed) bool {

@@ -168,8 +168,8 @@ export class State {
   detection({ case: n, victims, seconds }) {
     const nodes = (victims ?? []).map((address) => this.nodes.findIndex((node) => node.address === address));
     const took = (i) => this.verdictAt[i] - this.outage[i].at;
-    const known = (i) =>
-      this.failed[i] && this.outage[i] && !this.outage[i].untimed && this.timed(this.verdictAt[i]) && took(i) >= 0;
+    const known = (i) => this.failed[i] && this.outage[i] && !this.outage[i].untimed && this.timed(this.verdictAt[i]) &&
+      took(i) >= 0 && this.lostAt[i] < this.outage[i].at;
     if (n === 3 || !nodes.length || !nodes.every(known)) return null;
     const slowest = nodes.reduce((a, b) => took(b) > took(a) ? b : a);
     const first = Math.min(...nodes.map((i) => this.outage[i].at));
@@ -384,6 +384,7 @@ export class State {
 
   endOutage(i) {
     this.outage[i] = { ...this.outage[i], end: this.t };
+    this.forgotten[i] = false;
     this.announce([i]);
   }
 

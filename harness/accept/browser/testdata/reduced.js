@@ -7,7 +7,7 @@ import { Looks } from '../../../../internal/viewer/assets/looks.js';
 import { Up } from '../../../../internal/viewer/assets/state.js';
 import { verdict } from '../../../../internal/viewer/assets/verdict.js';
 import { explain } from '../../../../internal/viewer/assets/why.js';
-import { pair, question, tableRow, truth } from '../../../../internal/viewer/assets/words.js';
+import { capital, describe, pair, question, tableRow, truth } from '../../../../internal/viewer/assets/words.js';
 
 /**
  * @typedef {import('../../../../internal/viewer/assets/looks.js').State} State
@@ -44,6 +44,16 @@ const beatBeforeVerdict = ({ s, of, events }) =>
   events.filter((e) => e.k === 'beat' && e.node === of && e.t <= s.verdictAt[of]).pop().t;
 /** @type {(c: Claim) => number} */
 const detection = (c) => c.s.verdictAt[c.of] - beatBeforeVerdict(c);
+/**
+ * seen reports whether the harness can have seen a new verdict of the nodes at this time. Its polls miss a brief
+ * withdrawal, and see one between a resume and a pause in the same instant, which the records do not show.
+ * @type {(c: Claim, i: number, at: number) => boolean}
+ */
+const seen = ({ s, events, late }, i, at) => s.run.alone && s.failed[i] && events.some((e) =>
+  e.k === 'verdict' && e.node === i && e.failed && near(at, e.t, late) ||
+  e.what === 'resume' && e.t > s.verdictAt[i] && near(at, e.t));
+/** @type {(c: Claim, i: number) => boolean} */
+const seenAfterOutage = (c, i) => c.history.chronicle.deaths.some((d) => d.node === i && seen(c, i, d.at + c.n[0]));
 
 // In these patterns, @ stands for a list of nodes, and # for a number. The claim must hold for each node in the list.
 /** @type {[string, (c: Claim) => unknown][]} */
@@ -128,16 +138,19 @@ const claims = [
 
   // Without a monitor, a view that lacks records has the verdicts that the harness saw, and counts the recorded nodes.
   ['“No verdict”', ({ s }) => !s.failed.includes(true)],
+  ['The cluster still considers (it|them) failed', ({ s, of }) => s.failed[of]],
   ['unknown', ({ s }) => s.run.alone],
   ['Suspected by # of # recorded nodes?|# of #',
     ({ s, of, n }) => s.run.alone && n[0] <= s.count[of] && n[1] - n[0] <= s.missing(of).length],
-  ['(@ (was|were) declared failed(, the last)?|verdict) # s after the (death|pause|cut|departure)', ({ s, i, n, late }) =>
-    s.failed[i] && s.order.some((o) => s.failed[o] && near(n[0], s.verdictAt[o] - s.outage[i].at, late))],
-  ['@ (was|were) declared failed again at # s',
-    ({ s, i, n, late }) => s.failed[i] && s.order.some((o) => near(n[0], s.verdictAt[o], late))],
+  ['(@ was declared failed|verdict) # s after the (death|pause|cut|departure)', (c) => seenAfterOutage(c, c.i)],
+  ['@ were declared failed, the last # s after the (death|pause|cut|departure)',
+    (c) => c.s.failed[c.i] && c.s.order.some((o) => seenAfterOutage(c, o))],
+  ['(Declared failed|@ was declared failed again) at # s', (c) => seen(c, c.i, c.n[0])],
+  ['@ were declared failed again at # s', (c) => c.s.failed[c.i] && c.s.order.some((o) => seen(c, o, c.n[0]))],
+  ['#% of the messages between nodes are lost', ({ s, n }) => near(n[0], 100 * s.faults.loss)],
   ['Since # s, the (nodes no longer agree that .*|cluster no longer knows .*)',
     ({ s, of, n, late }) => !s.failed[of] && s.order.some((o) => near(n[0], s.verdictAt[o], late))],
-  ['@ (was|were) (started again|resumed|connected again|heard again)', ({ s, i }) => s.fate[i] === Up],
+  ['@ (was|were|is|are) (started again|resumed|connected again|heard again)', ({ s, i }) => s.fate[i] === Up],
   ['@ (was|were|is|are) (still )?(cut off|separated)( from the others)?', ({ s, i }) => s.cutOff(i)],
   ['@ (is|are) still (dead|gone|paused)|@ (has|have) left the cluster', ({ s, i }) => s.fate[i] !== Up],
   ['Disagree with the others: @ considers? it (failed|alive), for # s now',
@@ -252,15 +265,15 @@ function omissions(said, s) {
   const head = said.get('headline') || [];
   const picture = (/** @type {number} */ i) => said.get(`picture ${s.name(i)}`) || [];
   const silent = s.order.filter((i) => s.fate[i] !== Up && !s.failed[i] && s.beatAt[i] !== null && s.silent(i) &&
-    !s.returning(i));
+    !s.returning(i) && s.t - s.rejoinedAt[i] >= s.run.fail / 2); // the monitor cannot know of a kill just after a start
   const failed = s.order.filter((i) => s.failed[i]);
   /** @type {Record<string, unknown>} */
   const rules = {
     'a deaf monitor leads the headline': !s.deaf || /^The monitor (hears (none|only)|has heard too few)/.test(head[0]),
     'a silence leads the headline': s.deaf || !silent.length ||
-      /silent|killed|unplugged|paused|cut off|still/.test(head[0]),
+      /silent|killed|unplugged|paused|left|cut off|still/.test(head[0]),
     'a failure comes before good news': s.deaf || !failed.length || !/ back$|alive$|^The monitor hears/.test(head[0]),
-    'a silent node looks silent': silent.every((i) => picture(i).some((c) => /silent|dead|unplugged|paused/.test(c))),
+    'a silent node looks silent': silent.every((i) => picture(i).some((c) => /silent|dead|unplugged|paused|left/.test(c))),
     'a failed node looks failed': failed.every((i) => picture(i).includes('failed')),
     'no green tag hides a suspicion': s.order.every((by) => !picture(by).some((c) => /^knows/.test(c)) ||
       !silent.some((i) => s.voice[by] && s.suspects(by, i) && s.ownOpinion(by, i))),
@@ -311,14 +324,16 @@ export function check(story, streams, suffix) {
   let checked = 0;
   for (const [source, stream] of Object.entries(streams)) {
     const reduced = historyOf(stream.replace(/node\d+/g, `$&${suffix}`));
-    for (const t of moments(reduced.events || [])) {
+    for (const t of moments((reduced.head.partial ? history : reduced).events || [])) {
       const scene = sceneAt(reduced, t), full = sceneAt(history, t), s = full.state;
       // Without a running monitor, no source has news of it.
       if (scene.state.away || !scene.state.order.length || s.monitorFate !== Up) continue;
       const said = texts(scene, suffix), late = source === 'polls' ? 1 : s.run.alone ? nodePolling : 0;
       const recent = (/** @type {number | null} */ at) => at !== null && t - at <= late;
       if (s.run.alone && s.verdictAt.some(recent)) continue; // the harness may not have asked since
-      const found = contradictions(said, texts(full, ''), { s, t, late, history, events: history.events || [] });
+      const known = texts(full, ''), act = s.news.act ? describe(s.news.act, s) : '';
+      known.set('headline', [...known.get('headline') || [], act, capital(act)]); // a split takes the act's place
+      const found = contradictions(said, known, { s, t, late, history, events: history.events || [] });
       for (const [rule, detail] of [...found, ...omissions(said, s)]) {
         if (!wrong.has(rule)) wrong.set(rule, `${source}, at ${t.toFixed(3)} s: ${detail}`);
       }

@@ -91,7 +91,7 @@ func (j *NodeVerdictReporter) ended(n *member) bool {
 // chooseJurors reports whose opinions count now, and the verdicts that follow from that.
 func (j *NodeVerdictReporter) chooseJurors(at time.Duration) {
 	cutOff := slices.Concat(j.faults.Groups...)
-	runs := func(n *member) bool { return n.view != nil && j.faults.Down[n.name] == "" }
+	runs := func(n *member) bool { return (n.view != nil || j.Partial) && j.faults.Down[n.name] == "" }
 	judges := func(n *member) bool { return runs(n) && !slices.Contains(cutOff, n.name) }
 	if len(cutOff) > 0 && !slices.ContainsFunc(j.nodes, judges) {
 		judges = func(n *member) bool { return runs(n) && slices.Contains(j.faults.Groups[0], n.name) }
@@ -100,7 +100,7 @@ func (j *NodeVerdictReporter) chooseJurors(at time.Duration) {
 		if j.ended(n) {
 			n.view = nil
 		}
-		if n.juror != judges(n) {
+		if n.juror != (judges(n) && n.view != nil) {
 			n.juror = !n.juror
 			j.next(at, viewer.Voice{Node: i, Eligible: n.juror})
 		}
