@@ -553,7 +553,7 @@ const steps = {
 
   voice(s, e) {
     s.setVoice(e.node, Boolean(e.eligible));
-    if (e.eligible) s.forgotten = s.forgotten.map((was, of) => was && of !== e.node && s.heardAt(e.node, of) === null);
+    if (e.eligible) s.forgotten = s.forgotten.map((was, of) => was && s.heardAt(e.node, of) === null);
   },
 
   trouble(s, e) { s.node(e.node); s.trouble[e.node] = e.text ?? ''; },
@@ -563,7 +563,7 @@ const steps = {
   verdict(s, e, number) {
     s.node(e.node);
     s.verdictEvent[e.node] = number;
-    s.forgotten[e.node] = Boolean(e.forgotten);
+    s.forgotten[e.node] = Boolean(e.forgotten) && (s.fate[e.node] !== Up || s.cutOff(e.node));
     s.failed[e.node] = Boolean(e.failed);
     s.verdictAt[e.node] = e.t;
     if (!e.failed) s.failedUntil[e.node] = e.t;
