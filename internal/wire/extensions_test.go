@@ -153,14 +153,14 @@ func TestQueriesFallBackForAnyServer(t *testing.T) {
 
 // An HTTP error may come from a proxy and pass, so the client tries the extension again.
 func TestExtensionsFallBackAfterAnHTTPError(t *testing.T) {
-	for status, fallsBack := range map[int]bool{400: true, 404: true, 500: true, 501: true, 403: false, 503: false} {
+	for status, fallsBack := range map[int]bool{400: true, 404: true, 405: true, 500: true, 501: true, 403: false, 503: false} {
 		for _, e := range extensions() {
-			if e.fallback == "" {
-				continue
-			}
 			c, to, called := foreignServer(t, e.fallback, func(w http.ResponseWriter, _ string) { w.WriteHeader(status) })
-			if err := e.call(t.Context(), c, to); (err == nil) != fallsBack || c.Lacks(to, e.method) {
-				t.Errorf("status %d: called %s, %v; want a fallback for this call: %t", status, called(), err, fallsBack)
+			err := e.call(t.Context(), c, to)
+			// After a fault, the node itself replaces a report or leaves it out.
+			want := fallsBack && (e.fallback != "" || strings.HasPrefix(e.method, "report"))
+			if (err == nil || errors.As(err, new(*xmlrpc.Fault))) != want || c.Lacks(to, e.method) {
+				t.Errorf("status %d: called %s, %v; want a fallback for this call: %t", status, called(), err, want)
 			}
 		}
 	}

@@ -71,16 +71,24 @@ func (t *SentNodeList) Report(ctx context.Context, m Monitor, r machine.Report) 
 	}
 	if mark := t.markOf(m.HostPort, r); mark != "" {
 		err := m.Client.Tell(ctx, m.HostPort, marked, markedCall(r, mark))
-		if !xmlrpc.IsFault(err, errUnknownList) && !xmlrpc.IsUnsupported(err) {
+		if !xmlrpc.IsFault(err, errUnknownList) && !m.Client.NoteLack(m.HostPort, marked, err) {
 			return err
 		}
 	}
 	err := m.Client.Tell(ctx, m.HostPort, whole, wholeCall(r))
-	m.Client.NoteLack(m.HostPort, whole, err)
 	if err == nil && r.Suspects != nil {
 		t.last.Store(&cachedNodeList{m.HostPort, r.Suspects.Vector, markOfList(r.Suspects.Vector)})
 	}
-	return err
+	return m.lackAsFault(whole, err)
+}
+
+// lackAsFault returns err, as a fault if the monitor has said by an HTTP status that it lacks the method. A node takes
+// any other error for an outage, and repeats the call.
+func (m Monitor) lackAsFault(method string, err error) error {
+	if !m.Client.NoteLack(m.HostPort, method, err) || xmlrpc.IsUnsupported(err) {
+		return err
+	}
+	return fmt.Errorf("%w: %w", xmlrpc.AsFault(xmlrpc.NotSupported(method)), err)
 }
 
 // markOf returns the mark of the report's node list if that was the last list sent to the monitor.

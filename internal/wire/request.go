@@ -21,6 +21,9 @@ func Do(ctx context.Context, c *xmlrpc.Client, to gossip.Address, r machine.Requ
 		answer.Protocol, err = provider.Join(ctx, r.Sender())
 	case machine.Settings:
 		answer.Rival, err = monitor.reportSettings(ctx, r)
+		err = monitor.lackAsFault(reportSettings, err)
+	case machine.Traffic:
+		err = monitor.lackAsFault(reportTraffic, tell(ctx, c, to, r))
 	case machine.Report:
 		err = new(SentNodeList).Report(ctx, monitor, r)
 	case machine.Mapping:

@@ -40,7 +40,8 @@ func (c *Client) NoteLack(hostport, method string, err error) bool {
 
 // unknownMethodStatuses are the HTTP statuses that a server may send in place of the fault for an unknown method.
 var unknownMethodStatuses = []int{
-	http.StatusBadRequest, http.StatusNotFound, http.StatusInternalServerError, http.StatusNotImplemented,
+	http.StatusBadRequest, http.StatusNotFound, http.StatusMethodNotAllowed, http.StatusInternalServerError,
+	http.StatusNotImplemented,
 }
 
 // unknownMethodText matches the text of Python's library for an unknown method, and those of hand-written dispatchers.
