@@ -1,6 +1,7 @@
 package testcase_test
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -26,7 +27,13 @@ func TestDeadBeforeTheMonitor(t *testing.T) {
 	if n, known := s.Node("dead:1"); !known || !n.Failed {
 		t.Fatalf("known %v, %+v, want a failed node", known, n)
 	}
-	if got, over := testcase.Begin(now, testcase.Single, s, &testcase.Memory{}, setup()).Check(now, s); over {
-		t.Errorf("the case ended with %v", got.Victims)
+	for _, c := range []testcase.Case{testcase.Single, testcase.Simultaneous} {
+		run := testcase.Begin(now, c, s, &testcase.Memory{}, setup())
+		if got, over := run.Check(now, s); over {
+			t.Errorf("case %d ended with %v", c, got.Victims)
+		}
+		if got := run.Waiting(s, 0); !strings.Contains(got, "dead:1: failed, but does not count") {
+			t.Errorf("case %d waits without a reason: %s", c, got)
+		}
 	}
 }

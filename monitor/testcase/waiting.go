@@ -74,7 +74,7 @@ func (t *perNodeTexts) add(text func() string) {
 	t.first = append(t.first, text())
 }
 
-// missing returns a text for each node that may count soon.
+// missing returns a text for each node that may count soon, or that the user may expect to count.
 func (r *Run) missing(s *consensus.State, ahead time.Duration) perNodeTexts {
 	if r.kind == Revival {
 		return r.missingReturn(s, ahead)
@@ -84,6 +84,10 @@ func (r *Run) missing(s *consensus.State, ahead time.Duration) perNodeTexts {
 	silent := false
 	for _, n := range s.Nodes() {
 		switch {
+		case n.Failed && n.Unheard:
+			out.add(func() string {
+				return fmt.Sprintf("%s: failed, but does not count, because it has never called this monitor", n.Address)
+			})
 		case n.Failed:
 		case disputed(n):
 			silent = true
