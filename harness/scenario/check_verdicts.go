@@ -77,7 +77,7 @@ func (c *verdictChecker) expect(alive bool, args []string) error {
 		}
 		return false, differs, c.ctx.Err()
 	})
-	if err == nil && differs != "" && !alive && c.allWithdrawn(names) {
+	if err == nil && differs != "" && !alive && c.allWithdrawn(names) && (c.setup.spec.Alone || c.mayLackStateMaps()) {
 		return c.awaitFinal(names)
 	}
 	if err == nil && differs != "" {

@@ -69,14 +69,14 @@ func (c *caseChecker) findLateHeartbeats(got CaseResult, start *timeline.Step) [
 
 // mayLackStateMaps reports whether the network may lose state maps, or some nodes may run another program than ours.
 // Only a running monitor can be asked about the latter.
-func (c *caseChecker) mayLackStateMaps() bool {
-	source, ok := c.cluster.(heartbeatSource)
-	if !ok || c.setup.pythonNodes > 0 || c.setup.mayDisturbNetwork() || c.timeline.MonitorDown() {
+func (w waiter) mayLackStateMaps() bool {
+	source, ok := w.cluster.(heartbeatSource)
+	if !ok || w.setup.pythonNodes > 0 || w.setup.mayDisturbNetwork() || w.timeline.MonitorDown() {
 		return true
 	}
-	_, own, err := source.Digests(c.ctx)
+	_, own, err := source.Digests(w.ctx)
 	if err != nil {
-		c.findings.note("the nodes' state maps could not be examined: %v", err)
+		w.findings.note("the nodes' state maps could not be examined: %v", err)
 	}
 	return len(own) > 0
 }
@@ -109,6 +109,7 @@ func (c *verdictChecker) allWithdrawn(nodes []string) bool {
 // awaitFinal waits until the withdrawn verdicts about some nodes are given again. These verdicts must still come
 // within the worst-case detection time.
 func (c *verdictChecker) awaitFinal(nodes []string) error {
+	c.findings.note("expect dead %s had to wait, because a correct verdict had been withdrawn", listed(nodes))
 	from, what := originOf(c.timeline.LastChange()), listed(nodes)+" to be declared failed again"
 	return from.explain(c.poller.untilFrom(from.at, what, c.bounds.current(), func() (bool, string, error) {
 		differs, _ := c.differs(nodes, false) // differs includes the text of the error

@@ -74,7 +74,7 @@ func TestALateHeartbeatIsNoFalseFailure(t *testing.T) {
 				t.Fatalf("%s, seed %d: %s %q", start, seed+1, out.Verdict, out.Reasons)
 			}
 			count := out.Cases[0].FalseFailures
-			if withdrawn += count; (len(out.Notes) > 0) != (count > 0) {
+			if withdrawn += count; strings.Contains(fmt.Sprint(out.Notes), "subtracts") != (count > 0) {
 				t.Errorf("%s, seed %d: %d false failures, and the notes %q", start, seed+1, count, out.Notes)
 			}
 		}
@@ -91,12 +91,23 @@ func TestNothingIsSubtractedIfTheMonitorCouldKnow(t *testing.T) {
 	}
 }
 
+// resumed ends while an observer without state maps has revived the dead node6.
+const resumed = "cluster 6 brr; await settled; kill node6; pause node1; sleep 30s; resume node1; sleep 7s; "
+
+func TestExpectDeadNeverWaitsSilently(t *testing.T) {
+	for end, want := range map[string]harness.Verdict{"": harness.Fail, mapsMayBeLost: harness.Pass} {
+		out := runOnBackend(t, withoutStateMaps, 1, resumed+"expect dead node6"+end)
+		if out.Verdict != want || !strings.Contains(fmt.Sprint(out.Reasons, out.Notes), "withdr") {
+			t.Errorf("%s %q with the notes %q, want %s and the withdrawal", out.Verdict, out.Reasons, out.Notes, want)
+		}
+	}
+}
+
 func TestOnlyWithdrawalsAboutDeadNodesAreSubtracted(t *testing.T) {
 	const (
-		result  = lateHeartbeat + "menu 2; await results; "
-		resumed = "cluster 6 brr; await settled; kill node6; pause node1; sleep 30s; resume node1; sleep 7s; "
-		during  = "cluster 6 brr; await settled; menu 2; "
-		dies    = "; await alive node6; sleep 20s; kill node5 node6; await results; expect false-failures 0"
+		result = lateHeartbeat + "menu 2; await results; "
+		during = "cluster 6 brr; await settled; menu 2; "
+		dies   = "; await alive node6; sleep 20s; kill node5 node6; await results; expect false-failures 0"
 	)
 	for script, reason := range map[string]string{
 		result + "expect false-failures 1":            "",
