@@ -134,7 +134,7 @@ func (c *Core) opinions(n NodeStatus) string {
 	if len(reason.Missing) > 0 {
 		text += "; not " + few(reason.Missing)
 		if n.Failed {
-			text += ", but no heartbeat is newer than at the verdict"
+			text += ", but no state map has shown a newer heartbeat since the verdict"
 		}
 	}
 	if latest, missing := c.state.Latest(n.Address); missing {

@@ -52,7 +52,7 @@ func verdictStands(ctx context.Context, t *testing.T, _ *simulated) {
 	for at, want := range map[float64]bool{49: false, 51: true} {
 		seeks(ctx, t, at)
 		card, panel := evaluate[string](ctx, t, shows("verdict")), evaluate[string](ctx, t, shows("node-parts"))
-		if strings.Contains(card, "no new sign of life") != want || strings.Contains(panel, "No suspicion from node3") != want {
+		if strings.Contains(card, "no new sign of life") != want || strings.Contains(panel, "suspected by node3") != want {
 			t.Errorf("at %v s the page says %q and %q", at, card, panel)
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"gossiprpc/internal/viewer"
 )
 
-const dissentHeading = "\nonly a new sign of life withdraws a verdict, and a heartbeat from before it does not count:\n"
+const dissentHeading = "\nthe monitor withdraws a verdict only once it learns of a newer heartbeat than it knew then:\n"
 
 // noteDissent explains why the monitor's verdict stands while an observer does not suspect the node. It looks at the
 // observer's heartbeats and not at its reports, because a report that withdraws a verdict precedes the withdrawal.

@@ -119,8 +119,8 @@ function lastNotes(history, state, i, t) {
  */
 function dissent(state, observers) {
   const who = listed(observers.map((o) => state.name(o)), 10);
-  const text = `No suspicion from ${who}. Only a new sign of life withdraws a verdict, ` +
-    'and a heartbeat from before the verdict does not count.';
+  const text = `It is not suspected by ${who} now. But the monitor keeps a verdict until it learns of a newer ` +
+    'heartbeat than it knew at that time.';
   return { title: 'Why the verdict stands', lines: [{ key: 'dissent', text }] };
 }
 
