@@ -219,6 +219,8 @@ func TestVaryWins(t *testing.T) {
 		{"cluster $N $P", "--nodes 6 --protocol rr --vary n=4 --vary p=brr", "cluster 4 brr"},
 		{"cluster 4 rr fail=$FAIL", "--profile lan --vary fail=3s", "cluster 4 rr heartbeat=200ms gossip=200ms fail=3s"},
 		{"cluster 4 rr fail=5*gossip gossip=2s", "--vary gossip=1s", "cluster 4 rr fail=5*gossip gossip=1s"},
+		{"cluster 4 rr gossip=1s fail=4*gossip", "--gossip 5s", "cluster 4 rr gossip=5s fail=20s"},
+		{"cluster 4 rr heartbeat=2s gossip=2*heartbeat", "--heartbeat 1s", "cluster 4 rr gossip=2s"},
 		{"[sim] env T=3 # default\nenv T=${T}s\ncluster 4 rr fail=$T", "--vary t=8", "cluster 4 rr fail=8s"},
 	} {
 		t.Run(c.flags, func(t *testing.T) {

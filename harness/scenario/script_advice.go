@@ -45,7 +45,7 @@ func (r *run) cutDuration(args []string) (names []string, duration string) {
 	if _, err := r.bounds.durations().Parse(args[last]); err != nil {
 		return args, ""
 	}
-	if last > 1 && slices.Contains([]string{"within", "in", "for"}, args[last-1]) {
+	if last > 1 && slices.Contains([]string{"within", "in", "for", "after"}, args[last-1]) {
 		return args[:last-1], args[last]
 	}
 	return args[:last], args[last]
@@ -55,12 +55,16 @@ func (r *run) cutDuration(args []string) (names []string, duration string) {
 func (r *run) adviceOnDuration(l line) string {
 	args, duration := r.cutDuration(l.args)
 	awaited := line{"await", slices.Concat(args, []string{"within", duration})}
+	has := func(word string) bool { return slices.Contains(l.args, word) }
 	undo := line{undoing[l.name], args}
 	if l.name == "partition" {
 		undo = line{name: "mend"}
 	}
 	switch {
 	case duration == "":
+	case l.isAboutVerdicts() && l.name == "expect" && (has("for") || has("after")),
+		undo.name != "" && (has("in") || has("after")):
+		return fmt.Sprintf(`to let time pass first, write two lines: "sleep %s" and %q`, duration, line{l.name, args})
 	case l.isAboutVerdicts() && awaited.String() != l.String():
 		return fmt.Sprintf("to wait with a time limit, write %q", awaited)
 	case undo.name != "":
@@ -88,9 +92,9 @@ func (r *run) adviceOnVerdict(l line) string {
 		last := r.timeline.LastOn(node)
 		switch {
 		case alive && r.timeline.HasEnded(node):
-			return fmt.Sprintf(`%s is still down, and heal repairs only the network: write "restart %[1]s" first`, node)
+			return fmt.Sprintf(`%s is still down, and only a restart brings it back: write "restart %[1]s" first`, node)
 		case alive && r.timeline.State().Processes[node] == timeline.Paused:
-			return fmt.Sprintf(`%s is still paused, and heal repairs only the network: write "resume %[1]s" first`, node)
+			return fmt.Sprintf(`%s is still paused: write "resume %[1]s" first`, node)
 		case !alive && r.runsBehindCut(node) && !r.timeline.Verdicts().Dead[node]:
 			return fmt.Sprintf(`cut breaks only the links that it names, in one direction; to cut %s off from all `+
 				`processes, write "partition %[1]s"`, node)

@@ -31,6 +31,8 @@ func TestAdviceRepairsTheScript(t *testing.T) {
 		{"%s / expect alive others", "partition node3 1s", "partition node3 / sleep 1s / mend"},
 		{"kill node3 / await dead node3 / %s / await alive node3", "heal", "restart node3"},
 		{"pause node3 / await dead node3 / %s / sleep 20s / expect alive node3", "heal", "resume node3"},
+		{"%s / await dead node3", "kill node3 in 5s", "sleep 5s / kill node3"},
+		{"%s", "expect alive node3 for 30s", "sleep 30s / expect alive node3"},
 		{"%s / await dead node3", "cut node3 node1", "partition node3"},
 		{"%s / cut node3 others / [monitor] cut node3 monitor / cut others node3 / await dead node3 within 1m", "", "allow dead node3"},
 	} {

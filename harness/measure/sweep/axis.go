@@ -65,6 +65,9 @@ func readAxes(arguments []string, text []byte, parameters []string) (axes []axis
 			return nil, settings.Wrongf("--vary %s: %w", argument, err)
 		}
 		a.variable = own[a.name]
+		if a.isSeedOf(script) {
+			return nil, settings.Wrongf("--vary %s: the cluster line's seed does not apply; %s", argument, aboutSeeds)
+		}
 		a.place(script)
 		if a.parameter = slices.Contains(parameters, a.name); a.parameter {
 			a.setting = false
@@ -72,6 +75,15 @@ func readAxes(arguments []string, text []byte, parameters []string) (axes []axis
 		axes = append(axes, a)
 	}
 	return axes, nil
+}
+
+const aboutSeeds = "each row has --repeat runs, with the seeds from --seed on"
+
+// isSeedOf reports whether the axis is the seed in a script's cluster line.
+func (a axis) isSeedOf(script syntax.Script) bool {
+	return a.variable != "" && slices.ContainsFunc(script.Expand(map[string]string{a.variable: "$"}), func(l syntax.Line) bool {
+		return l.Command == "cluster" && slices.Contains(l.Args, "seed=$")
+	})
 }
 
 // place decides whether the axis is a setting. A setting stays one if the script has a variable of its name. There
@@ -121,7 +133,7 @@ func readAxis(argument string, allowed []string) (axis, error) {
 		return a, nil
 	}
 	if a.name == "seed" {
-		return a, errors.New("unknown name; each row has --repeat runs, with the seeds from --seed on")
+		return a, errors.New("unknown name; " + aboutSeeds)
 	}
 	if nearest := config.Nearest(a.name, allowed); nearest != "" {
 		return a, fmt.Errorf("unknown name, did you mean %s?", nearest)

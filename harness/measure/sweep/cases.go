@@ -14,7 +14,6 @@ import (
 	"strings"
 
 	"gossiprpc/gossipnode/protocol"
-	"gossiprpc/harness/internal/model/syntax"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks"
 	"gossiprpc/harness/tasks/settings"
@@ -56,9 +55,8 @@ func (p *Point) victims(seed uint64) map[string]string {
 		return drawn
 	}
 	order := rand.New(rand.NewPCG(seed, victimStream)).Perm(p.rehearsal.Cluster.Nodes)
-	used := syntax.Parse(p.script.text).Variables()
 	for i, variable := range []string{"LAST", "LAST2", "LAST3"} {
-		if slices.Contains(used, variable) {
+		if slices.Contains(p.variables, variable) {
 			drawn[variable] = fmt.Sprint("node", order[i]+1)
 		}
 	}

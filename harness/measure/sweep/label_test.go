@@ -77,6 +77,8 @@ func TestRefusedBeforeTheFirstRun(t *testing.T) {
 		{begin + "loss 5%", "", "loss=0,10%", "want: loss $LOSS"},
 		{begin, "", "phi-threshold=1,8", "only the detector phi has a threshold"},
 		{begin, "--monitor=off", "agree=on,off", "agree=off: nodes without a monitor always agree"},
+		{"cluster 4 rr seed=$SEED", "", "seed=3,4", "the seeds from --seed on"},
+		{"cluster 4 rr seed=$S", "", "s=3", "the seeds from --seed on"},
 		{"cluster 4 classic:cleanup=$N", "--protocol=rr", "n=4,6", "remove the setting that replaces $N"},
 	} {
 		out, err := run(t, c.script+"\n", c.flags, c.vary)

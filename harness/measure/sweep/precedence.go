@@ -18,6 +18,8 @@ type row struct {
 	values []string
 	// replaced has the name of an axis for each setting that this axis replaces.
 	replaced map[string]string
+	// given has the settings without the values that vary.
+	given settings.Values
 	// flags has the settings that the row adds to its values, in the form "--detector=timeout".
 	flags []string
 	// notes name the flags and variables that are replaced.
@@ -39,8 +41,8 @@ var inName = map[string]*regexp.Regexp{
 // withoutSuffix has the options of a cluster line that a suffix can set, with their values if there is no suffix.
 var withoutSuffix = map[string]string{"freshness": "arrival", "detector": "timeout"}
 
-func newRow(axes []axis, values []string) *row {
-	r := &row{axes: axes, values: values, replaced: map[string]string{}}
+func newRow(axes []axis, values []string, given settings.Values) *row {
+	r := &row{axes: axes, values: values, given: given, replaced: map[string]string{}}
 	for _, a := range axes {
 		if !a.setting {
 			continue
@@ -57,16 +59,16 @@ func newRow(axes []axis, values []string) *row {
 	return r
 }
 
-// input returns the settings and the script of the row. given has the same settings as all, resolved.
-func (r *row) input(all settings.Input, given settings.Values) settings.Input {
+// input returns the settings and the script of the row.
+func (r *row) input(all settings.Input) settings.Input {
 	in := settings.Input{Script: r.writeInto(all.Script), Variables: map[string]string{}}
-	for _, typed := range append(r.remaining(all, given), r.flags...) {
+	for _, typed := range append(r.remaining(all), r.flags...) {
 		as, value, _ := strings.Cut(typed, "=")
 		in = in.With(as, value)
 	}
-	as, name := "--protocol", given.Choice.Base()
-	if given.Given("PROTOCOL") {
-		as, name, _ = strings.Cut(given.Typed("PROTOCOL"), "=")
+	as, name := "--protocol", r.given.Choice.Base()
+	if r.given.Given("PROTOCOL") {
+		as, name, _ = strings.Cut(r.given.Typed("PROTOCOL"), "=")
 		name = r.shortened(name)
 	}
 	for i, a := range r.axes {
@@ -87,21 +89,21 @@ func (r *row) input(all settings.Input, given settings.Values) settings.Input {
 }
 
 // remaining returns the flags and variables without what the row replaces.
-func (r *row) remaining(in settings.Input, given settings.Values) (kept []string) {
+func (r *row) remaining(in settings.Input) (kept []string) {
 	for _, typed := range in.Typed() {
 		as, value, _ := strings.Cut(typed, "=")
 		name := plain(strings.TrimPrefix(as, "--"))
 		by := cmp.Or(r.replaced[name], when(slices.Contains(intervals, name), r.replaced["profile"]))
 		switch {
 		case by != "":
-			if given.Typed(axis{name: name}.asVariable()) == typed {
+			if r.given.Typed(axis{name: name}.asVariable()) == typed {
 				r.notes = append(r.notes, fmt.Sprintf("%s: --vary %s replaces it", typed, by))
 			}
-		case typed == given.Typed("PROTOCOL") && r.shortened(value) != value:
+		case typed == r.given.Typed("PROTOCOL") && r.shortened(value) != value:
 			kept = append(kept, as+"="+r.shortened(value))
 			r.notes = append(r.notes, fmt.Sprintf("%s: --vary replaces all but %s", typed, r.shortened(value)))
-		case typed == given.Typed("PROFILE") && slices.ContainsFunc(intervals, r.isPassed):
-			for i, d := range []any{given.Intervals.Heartbeat, given.Intervals.Gossip, given.Intervals.Fail} {
+		case typed == r.given.Typed("PROFILE") && slices.ContainsFunc(intervals, r.isPassed):
+			for i, d := range []any{r.given.Intervals.Heartbeat, r.given.Intervals.Gossip, r.given.Intervals.Fail} {
 				if !r.isPassed(intervals[i]) {
 					kept = append(kept, fmt.Sprintf("--%s=%v", intervals[i], d))
 				}
@@ -199,6 +201,13 @@ func (r *row) findPassed(args []string) {
 	}
 }
 
+// overridesInterval reports whether a profile or a flag overrides an interval of the cluster line. The option must go
+// then, because another one may build on it, as in gossip=2s fail=4*gossip.
+func (r *row) overridesInterval(setting string) bool {
+	return slices.Contains(intervals, setting) &&
+		(r.replaced["profile"] != "" || r.given.Given("PROFILE") || r.given.Given(strings.ToUpper(setting)))
+}
+
 // clusterArgs returns the written arguments of a cluster line without what the row replaces.
 func (r *row) clusterArgs(written []string, expanded syntax.Line) []string {
 	args, protocol := slices.Clone(written[:2]), r.valueOf("protocol")
@@ -213,8 +222,7 @@ func (r *row) clusterArgs(written []string, expanded syntax.Line) []string {
 	for i, option := range expanded.Args[2:] {
 		setting, _, _ := strings.Cut(option, "=")
 		switch by := r.replaced[setting]; {
-		case r.axisIn(option) != "",
-			by == "" && (r.replaced["profile"] == "" || !slices.Contains(intervals, setting)):
+		case r.axisIn(option) != "", by == "" && !r.overridesInterval(setting):
 			args = append(args, written[2+i])
 		case by == "protocol" && withoutSuffix[setting] != "" && !inName[setting].MatchString(protocol):
 			// The row's own command lacks the other values, so it needs a flag to replace the option.

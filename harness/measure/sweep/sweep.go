@@ -17,6 +17,7 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/choice"
 	"gossiprpc/harness/exam"
+	"gossiprpc/harness/internal/model/syntax"
 	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/measure"
 	"gossiprpc/harness/scenario"
@@ -50,7 +51,8 @@ type Point struct {
 	Outcomes []scenario.Outcome // by seed
 
 	script    script
-	text      []byte // the script as the point runs it
+	text      []byte   // the script as the point runs it
+	variables []string // those that the script reads
 	values    settings.Values
 	options   scenario.Options
 	rehearsal scenario.Rehearsal
@@ -91,6 +93,7 @@ func newSweep(ctx context.Context, in settings.Input, vary []string, scripts ...
 					return nil, tooMany(runs)
 				}
 			}
+			p.variables = syntax.Parse(p.text).Variables()
 			p.script, s.Points = script, append(s.Points, p)
 		}
 	}
@@ -103,8 +106,8 @@ func tooMany(runs float64) error {
 
 // point resolves the settings with one value of each axis.
 func (s *Sweep) point(ctx context.Context, in settings.Input, values []string) (*Point, error) {
-	r := newRow(s.axes, values)
-	in = r.input(in, s.given)
+	r := newRow(s.axes, values, s.given)
+	in = r.input(in)
 	v, err := in.Plan("measure")
 	if err != nil {
 		return nil, withExample(err)

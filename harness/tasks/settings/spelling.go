@@ -94,6 +94,9 @@ var common = strings.Fields("NODE MIX DETECTOR AGREE MONITOR KEY SLOW DELAY WITH
 func meant(name string) string {
 	best, least := "", 3
 	for _, s := range allSettings() {
+		if max(len(name)-len(s.flag), len(s.flag)-len(name)) > 2 { // most variables of an environment end here
+			continue
+		}
 		known := s.variable()
 		d := config.Edits(name, known)
 		switch {
