@@ -61,6 +61,9 @@ func (c *failureEvidence) seenByHarness() bool {
 // withoutAgreement describes a node about which a cluster without a monitor has reached no verdict.
 func (c *failureEvidence) withoutAgreement() string {
 	text := "the other nodes have never agreed that it failed"
+	if c.uncounted {
+		text = "the nodes that judge the run have never agreed that it failed; during a partition, only one side judges"
+	}
 	if c.declarations == nil {
 		text = "no node has declared it failed"
 	}
@@ -78,6 +81,8 @@ type failureEvidence struct {
 	judged    int // number of verdicts about lives that have ended
 	// declarations has a line for each time that another node declared the node failed.
 	declarations []string
+	// uncounted is true if one of them came from a node that was no judge then.
+	uncounted bool
 	// monitor has the suspect matrix and the verdicts that stand.
 	monitor *viewer.State
 }
@@ -86,6 +91,7 @@ type failureEvidence struct {
 type observer struct {
 	node     int
 	recorded bool          // it has a flight record; otherwise all is known from the monitor and the harness
+	judges   bool          // its opinion counts
 	begins   time.Duration // start of the observer's current life
 	lastSign time.Duration // the observer's last sign of life
 	lastBeat time.Duration // arrival of its last heartbeat at the monitor
@@ -141,6 +147,8 @@ func (c *failureEvidence) take(at time.Duration, e viewer.Event) {
 			c.beginLife(e.By, at, false)
 		}
 		c.observer(e.By).reported = opinion{}
+	case viewer.Voice:
+		c.observer(e.Node).judges = e.Eligible
 	case viewer.Send:
 		c.sign(e.From, at)
 	case viewer.Beat:
@@ -151,7 +159,7 @@ func (c *failureEvidence) take(at time.Duration, e viewer.Event) {
 		}
 	case viewer.Decision:
 		if o := c.sign(e.Node, at); e.Of == c.node && e.Failed {
-			o.declared = at
+			o.declared, c.uncounted = at, c.uncounted || !o.judges
 			c.declarations = append(c.declarations, c.nodes[e.Node].Name+" declared it failed at "+seconds(at))
 		}
 	case viewer.Note:

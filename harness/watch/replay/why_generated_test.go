@@ -71,6 +71,9 @@ func TestOnlyACallCanGoUnanswered(t *testing.T) {
 func TestWithoutAMonitorTheSmallerSideIsCutOff(t *testing.T) {
 	for _, named := range []string{"node1..node3", "node4,node5"} {
 		run := folderOf(t, 0, "cluster 5 library; await joined; partition "+named+"; sleep 10s")
+		if got := why(t, run, "node5"); strings.Contains(got, "the other nodes have never agreed") {
+			t.Errorf("partition %s: the majority has agreed:\n%s", named, got)
+		}
 		for name, want := range map[string]bool{"node1": false, "node5": true} {
 			if got := why(t, run, name); strings.Contains(got, "cut off") != want {
 				t.Errorf("partition %s: want %s cut off: %t\n%s", named, name, want, got)

@@ -52,6 +52,7 @@ export class State {
     this.side = [];        // number of its group in the partition; 0: in no named group
     this.monitorSide = 0;
     this.monitorFate = Up;
+    this.monitorRestartedAt = Never;
     this.cutAt = null;     // when the partition began; null: there is none
     this.machines = [];    // {name, nodes}
     this.count = [];       // number of voices that suspect the node
@@ -467,6 +468,7 @@ const steps = {
       return;
     }
     if (e.who !== 'monitor') return;
+    if (e.life > 1) s.monitorRestartedAt = e.t;
     if (e.t > s.faultsAt + instant) s.monitorFate = Up;
     for (let i = 0; i < s.n; i++) {
       s.setVoice(i, false);

@@ -137,6 +137,9 @@ function read(scene, e, expect) {
     expect('the majority is not cut off', !labels.includes('cut off') || !inMajority(s, i), `${s.name(i)}: ${labels}`);
     const past = JSON.stringify(/** @type {any[]} */ (panel.parts).find((part) => /led to/.test(part.title)));
     if (e.k === 'verdict' && e.node === i) explained.set(i, past);
+    const outlived = e.k === 'verdict' && e.node === i && e.failed && history.chronicle.entries.some((x) =>
+      x.kind === 'start' && x.event.who === 'monitor' && x.t > s.outage[i].at && x.t < t);
+    expect('a report to a new monitor begins no suspicion', !outlived || !/first suspicion|last to/.test(past), past);
     expect('the past does not change', !s.failed[i] || past === explained.get(i), `${explained.get(i)} became ${past}`);
   }
   if (!['log', 'case'].includes(e.k)) texts.push(describe(e, s));
@@ -144,7 +147,8 @@ function read(scene, e, expect) {
     for (const { rule, holds, match } of claimsIn(text)) expect(rule, holds(s, match), text);
   }
   const pending = s.order.filter((i) => !s.failed[i] && s.fate[i] !== Up && s.outage[i].how !== 'left');
-  const [first] = head.split('. '), bad = /killed|unplugged|paused|cut off|silent|left|still|hears|too few/.test(first);
+  const [first] = head.split('. ');
+  const bad = /killed|unplugged|paused|cut off|separated|silent|left|still|hears|too few/.test(first);
   expect('the worst comes first', bad || !pending.length && !s.deaf && s.monitorFate === Up, head);
   expect('a failure comes before good news', !s.failed.includes(true) || !/ back|alive/.test(first), head);
   if (e.k !== 'verdict') return;

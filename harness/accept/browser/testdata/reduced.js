@@ -87,6 +87,8 @@ const claims = [
   ['Declared failed at # s', ({ s, i, n, late }) => s.failed[i] && near(n[0], s.verdictAt[i], late)],
   ['first suspicion # s after the last heartbeat',
     (c) => suspicions(c).some((t) => near(c.n[0], t - beatBeforeVerdict(c)))],
+  ['the monitor restarted at # s and .* this verdict # s later',
+    ({ s, of, n }) => near(n[0], s.monitorRestartedAt) && near(n[1], s.verdictAt[of] - s.monitorRestartedAt)],
   ['last one # s later', (c) => suspicions(c).some((a) => suspicions(c).some((b) => near(c.n[0], b - a)))],
   ['verdict # s after that', (c) => suspicions(c).some((t) => near(c.n[0], c.s.verdictAt[c.of] - t))],
   ['@ was the last to suspect it, at # s', ({ history, s: present, i, of, n }) => {
@@ -324,7 +326,7 @@ export function check(story, streams, suffix) {
   let checked = 0;
   for (const [source, stream] of Object.entries(streams)) {
     const reduced = historyOf(stream.replace(/node\d+/g, `$&${suffix}`));
-    for (const t of moments((reduced.head.partial ? history : reduced).events || [])) {
+    for (const t of moments((sceneAt(reduced, 0).state.partial ? history : reduced).events || [])) {
       const scene = sceneAt(reduced, t), full = sceneAt(history, t), s = full.state;
       // Without a running monitor, no source has news of it.
       if (scene.state.away || !scene.state.order.length || s.monitorFate !== Up) continue;
