@@ -29,11 +29,10 @@ var (
 	number = xmlrpc.IntValue
 )
 
-func node(t *testing.T, shell string, args ...string) process {
+// node starts a node that never learns its protocol. So it calls none of the names that a test sends to it.
+func node(t *testing.T, shell string) process {
 	t.Helper()
-	return start(t, shell, "gossipnode", append([]string{
-		"--monitor", "127.0.0.1:9", "--provider", "127.0.0.1:9", "--seed-host", "127.0.0.1", "--seed-port", "9",
-	}, args...)...)
+	return start(t, shell, "gossipnode")
 }
 
 // states returns a state map with one endpoint.
@@ -386,7 +385,7 @@ func TestOddFiles(t *testing.T) {
 		{"gossipnode", "--config", pipe},
 		{"provider", "--config", "/dev/zero"},
 	} {
-		out, err := exec.CommandContext(t.Context(), filepath.Join(dir, args[0]), args[1:]...).CombinedOutput()
+		out, err := confined(t, filepath.Join(dir, args[0]), args[1:]...).CombinedOutput()
 		if exit := new(exec.ExitError); !errors.As(err, &exit) || exit.ExitCode() != 2 || !strings.Contains(string(out), "want a regular file") {
 			t.Errorf("%v: %v, %s", args, err, out)
 		}

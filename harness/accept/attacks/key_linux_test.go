@@ -6,7 +6,6 @@ import (
 	"log/slog"
 	"net"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -232,7 +231,7 @@ func TestAKeyOnTheCommandLine(t *testing.T) {
 	for _, program := range []string{"gossipnode", "monitor", "monitor dashboard", "provider"} {
 		for _, args := range []string{"--key swordfish", "--key=" + key, "--key-file " + key, key} {
 			words := strings.Fields(program + " " + args)
-			cmd := exec.CommandContext(t.Context(), filepath.Join(dir, words[0]), words[1:]...)
+			cmd := confined(t, filepath.Join(dir, words[0]), words[1:]...)
 			out, err := cmd.CombinedOutput()
 			if said := string(out); cmd.ProcessState.ExitCode() != 2 || strings.Contains(said, key) ||
 				!strings.Contains(said, "--key-file FILE or the variable GOSSIP_KEY") {

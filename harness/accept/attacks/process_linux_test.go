@@ -9,6 +9,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -37,6 +38,20 @@ type process struct {
 	stdout  string // file with its standard output
 }
 
+// confined returns a command whose program listens on loopback. Unless its flags name others, its monitor, provider
+// and seed are a server of the test that answers 404.
+func confined(t *testing.T, name string, args ...string) *exec.Cmd {
+	stub := httptest.NewServer(http.NotFoundHandler())
+	t.Cleanup(stub.Close)
+	at := stub.Listener.Addr().(*net.TCPAddr)
+	cmd := exec.CommandContext(t.Context(), name, args...)
+	cmd.Dir = t.TempDir()
+	cmd.Env = append(cmd.Environ(), "GOSSIP_BIND=127.0.0.1", "GOSSIP_ADVERTISE=127.0.0.1",
+		"GOSSIP_MONITOR="+at.String(), "GOSSIP_PROVIDER="+at.String(),
+		"GOSSIP_SEED_HOST="+at.IP.String(), "GOSSIP_SEED_PORT="+strconv.Itoa(at.Port))
+	return cmd
+}
+
 // start runs a program until the test ends. shell is a shell command that runs before it, such as
 // one that sets a limit.
 func start(t *testing.T, shell, program string, args ...string) process {
@@ -52,10 +67,9 @@ func start(t *testing.T, shell, program string, args ...string) process {
 		t.Fatal(err)
 	}
 	port := ports[0]
-	args = append([]string{"--port", strconv.Itoa(port), "--advertise", "127.0.0.1"}, args...)
+	args = append([]string{"--port", strconv.Itoa(port)}, args...)
 	script := append([]string{"-c", shell + ` exec "$0" "$@"`, filepath.Join(dir, program)}, args...)
-	cmd := exec.CommandContext(t.Context(), "/bin/sh", script...)
-	cmd.Dir = t.TempDir()
+	cmd := confined(t, "/bin/sh", script...)
 	stdin, err := cmd.StdinPipe() // stays open, because the menu would react to its end
 	if err != nil {
 		t.Fatal(err)
