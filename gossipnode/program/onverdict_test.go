@@ -30,6 +30,9 @@ func TestOnVerdict(t *testing.T) {
 		file := filepath.Join(t.TempDir(), "verdicts")
 		var log bytes.Buffer
 		h := newVerdictHook(strings.ReplaceAll(c.command, "FILE", file), "a:1", slog.New(slog.NewTextHandler(&log, nil)))
+		if h.limit != time.Minute {
+			t.Fatalf("a command is killed after %v, want a minute", h.limit)
+		}
 		h.limit = 200 * time.Millisecond
 		h.put(agreement.Event{Kind: agreement.Suspected, Node: "c:1"}) // no verdict
 		for range commandsQueue + 1 {

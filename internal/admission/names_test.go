@@ -12,8 +12,6 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"gossiprpc/internal/conns"
 )
 
 // zone is a name server whose answers a test changes.
@@ -205,7 +203,8 @@ func TestInventedNamesKeepNobodyOut(t *testing.T) {
 func TestARefusalIsSaidOnceACallerAndMinute(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		log, lines := logged()
-		g := &Gate{log: log, refused: conns.RateWindow{Span: time.Minute}}
+		g := gateOf(t, Settings{})
+		g.log = log
 		liar := netip.MustParseAddr("10.6.6.6")
 		for range 5 {
 			g.note(liar, errors.New("no"))

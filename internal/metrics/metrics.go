@@ -20,6 +20,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"gossiprpc/internal/config"
+	"gossiprpc/internal/conns"
 	"gossiprpc/internal/xmlrpc"
 )
 
@@ -133,15 +134,21 @@ func (m *Metrics) health(w http.ResponseWriter, r *http.Request) {
 	fmt.Fprintln(w, "ok")
 }
 
+// maxScrapers limits the connections of the port, which needs no key, so that its callers cannot take all of the
+// process's descriptors. No connection counts as busy, so slow callers cannot keep a health check out.
+const maxScrapers = 64
+
 // Serve accepts requests from l until ctx ends, and closes l.
 func (m *Metrics) Serve(ctx context.Context, l net.Listener, log *slog.Logger) error {
+	table := conns.New(conns.For(maxScrapers))
 	server := &http.Server{
 		Handler: m, ReadTimeout: 10 * time.Second, WriteTimeout: 30 * time.Second, IdleTimeout: 2 * time.Minute,
+		MaxHeaderBytes: 64 << 10, ConnState: table.ConnState,
 		ErrorLog: slog.NewLogLogger(log.Handler(), slog.LevelDebug),
 	}
 	defer server.Close()
 	defer context.AfterFunc(ctx, func() { _ = server.Close() })() // does not wait for a running scrape
-	if err := server.Serve(l); !errors.Is(err, http.ErrServerClosed) {
+	if err := server.Serve(table.Limit(l)); !errors.Is(err, http.ErrServerClosed) {
 		return fmt.Errorf("metrics: %w", err)
 	}
 	return nil

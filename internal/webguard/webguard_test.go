@@ -1,10 +1,7 @@
 package webguard
 
 import (
-	"context"
 	"io"
-	"log/slog"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -127,52 +124,5 @@ func TestParseHosts(t *testing.T) {
 		if _, err := ParseHosts(bad); err == nil || !strings.Contains(err.Error(), "want host names without ports") {
 			t.Errorf("%q: %v", bad, err)
 		}
-	}
-}
-
-// TestViewersAreBounded opens more idle connections than the limit, and then requests the page.
-func TestViewersAreBounded(t *testing.T) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	ctx, cancel := context.WithCancel(context.Background())
-	served := make(chan error, 1)
-	page := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "page") })
-	go func() { served <- Serve(ctx, l, page, slog.New(slog.DiscardHandler)) }()
-	var idle []net.Conn
-	for range Viewers + 50 {
-		c, err := net.Dial("tcp", l.Addr().String())
-		if err != nil {
-			t.Fatal(err)
-		}
-		idle = append(idle, c)
-	}
-	answer, err := http.Get("http://" + l.Addr().String())
-	if err != nil {
-		t.Fatal(err)
-	}
-	if text, err := io.ReadAll(answer.Body); err != nil || string(text) != "page" {
-		t.Errorf("%q, %v", text, err)
-	}
-	_ = answer.Body.Close()
-	closed := 0
-	for _, c := range idle[:50] { // the oldest
-		if err := c.SetReadDeadline(time.Now().Add(20 * time.Second)); err != nil {
-			t.Fatal(err)
-		}
-		if _, err := c.Read(make([]byte, 1)); err != nil {
-			closed++
-		}
-	}
-	if closed != 50 {
-		t.Errorf("%d of the 50 oldest are closed", closed)
-	}
-	for _, c := range idle {
-		_ = c.Close()
-	}
-	cancel()
-	if err := <-served; err != nil {
-		t.Error(err)
 	}
 }

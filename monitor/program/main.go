@@ -107,7 +107,7 @@ func (f flags) run(ctx context.Context, stdin io.Reader, stdout, stderr io.Write
 		return err
 	}
 	calls := xmlrpc.DefaultClientOptions()
-	calls.Memory, calls.Logger = p.Limits.Memory, p.Log
+	calls.MaxBody, calls.Memory, calls.Logger = p.Limits.MaxBody, p.Limits.Memory, p.Log
 	client, err := xmlrpc.NewClient(p.Gate.Client(calls)) // to the provider
 	if err != nil {
 		return err

@@ -41,7 +41,7 @@ func TestSeriesGrowWithTheNodesUpToALimit(t *testing.T) {
 	if small-none != 500 || large-none != 1000 {
 		t.Errorf("%d, %d and %d series for 0, 100 and 200 nodes", none, small, large)
 	}
-	if most, more := count(t, vitals(mostNodeSeries)), count(t, vitals(mostNodeSeries+1)); most != more {
+	if most, more := count(t, vitals(1024)), count(t, vitals(1025)); most-none != 5*1024 || most != more {
 		t.Errorf("%d series, with one node more %d", most, more)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+	"time"
 
 	"gossiprpc/harness/backend/authority"
 )
@@ -42,6 +43,12 @@ func TestAnAuthorityGoesOn(t *testing.T) {
 		}
 		if _, err := pair.Leaf.Verify(x509.VerifyOptions{Roots: roots, DNSName: "node9"}); err == nil {
 			t.Errorf("%s is for node9 too", file)
+		}
+		for days, want := range map[int]bool{29: true, 31: false} {
+			_, err := pair.Leaf.Verify(x509.VerifyOptions{Roots: roots, CurrentTime: time.Now().AddDate(0, 0, days)})
+			if (err == nil) != want {
+				t.Errorf("%s after %d days: %v, want valid: %t", file, days, err, want)
+			}
 		}
 		if info, err := os.Stat(flags[3]); err != nil || info.Mode().Perm() != 0o600 && runtime.GOOS != "windows" {
 			t.Errorf("the key %s may be read by others: %v, %v", flags[3], info.Mode(), err)

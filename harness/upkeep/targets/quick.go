@@ -23,7 +23,7 @@ const quickResults = "runs/quick-tests.json"
 // time for compiling and linking them.
 func leftToCI(pkg string) bool {
 	folders := strings.Fields(`deploy/systemd harness/accept/archive harness/accept/browser harness/accept/calibration
-		harness/accept/outputs harness/tasks/containers harness/upkeep/pictures`)
+		harness/accept/guards harness/accept/outputs harness/tasks/containers harness/upkeep/pictures`)
 	return slices.ContainsFunc(folders, func(folder string) bool { return strings.HasSuffix(pkg, "/"+folder) })
 }
 
