@@ -50,7 +50,7 @@ func tellMember(ctx context.Context, c *xmlrpc.Client, to gossip.Address, m mach
 		a.By, err = asked, askErr
 	}
 	if a.By.Identity != 0 {
-		c.NoteSupport(host, identify, receiveMatrix)
+		c.NoteSupport(host, identify)
 		c.NoteStrips(host, a.By.Asked)
 	}
 	return a, err
@@ -61,7 +61,7 @@ func askIdentity(ctx context.Context, c *xmlrpc.Client, to string) (by gossip.Re
 	if c.Lacks(to, identify) {
 		return by, nil
 	}
-	answer, err := c.Call(ctx, to, identify)
+	answer, err := c.CallUncounted(ctx, to, identify)
 	if c.NoteLack(to, identify, err) || errors.As(err, new(*xmlrpc.Fault)) {
 		return by, nil
 	}

@@ -23,6 +23,9 @@ const PackedMethod = receiveMatrix
 
 func tellMatrix(ctx context.Context, c *xmlrpc.Client, to, from gossip.Address, m gossip.Matrix) error {
 	write := func(dst []byte) []byte { return appendMatrixCall(dst, from, m) }
+	if c.Brief() { // a library member sends a matrix only to voters, so a server that lacks the method is a stranger
+		return c.Tell(ctx, string(to), receiveMatrix, write)
+	}
 	if supported, err := try(ctx, c, to, receiveMatrix, write); supported {
 		return err
 	}

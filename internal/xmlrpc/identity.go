@@ -49,11 +49,17 @@ func (c *Client) NoteStrips(hostport string, strips bool) {
 // Brief returns [ClientOptions.Brief].
 func (c *Client) Brief() bool { return c.options.Brief }
 
-// NoteSupport forgets that a host has lacked these methods, because another process now answers there.
-func (c *Client) NoteSupport(hostport string, methods ...string) {
-	for _, method := range methods {
-		if c.Lacks(hostport, method) {
-			c.lacks.set(unsupportedFeature{hostport, method}, time.Time{})
-		}
+// NoteSupport forgets that a host has lacked a method, because another process now answers there.
+func (c *Client) NoteSupport(hostport, method string) {
+	if c.Lacks(hostport, method) {
+		c.lacks.set(unsupportedFeature{hostport, method}, time.Time{})
 	}
+}
+
+// CallUncounted calls a method that has no arguments and a small answer. [Client.BytesSent] leaves the call out, as it
+// does the header that the call replaces.
+func (c *Client) CallUncounted(ctx context.Context, hostport, method string) (answer Value, err error) {
+	out := outgoingCall{to: hostport, method: method, document: AppendCall(nil, method), counted: true}
+	err = c.post(ctx, out, min(maxNil, c.options.MaxBody), func(r *Reader) { answer = r.answer() })
+	return answer, err
 }
