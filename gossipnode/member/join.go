@@ -70,6 +70,10 @@ func (c *Cluster) whyAlone(v process.Vitals) string {
 	if err := c.keyMismatch(); err != nil {
 		return accessError{err}.Error()
 	}
+	if v.LockedOutBy != "" && !v.Ignored {
+		return fmt.Sprintf("%s answered for a cluster that started earlier, and that does not call back: "+
+			"can its members call out, and reach this one as %s", v.LockedOutBy, c.name)
+	}
 	if v.Caller != "" && v.Answered && !v.Ignored {
 		return fmt.Sprintf("%s answered, and %s has called, but this member cannot call it by that name: "+
 			"is its Name right, and its port open", seeds, v.Caller)
@@ -83,7 +87,7 @@ func (c *Cluster) whyAlone(v process.Vitals) string {
 
 // lockedOut reports whether another member runs at a seed's address, but does not take this one in.
 func (c *Cluster) lockedOut(v process.Vitals) bool {
-	return v.Ignored || v.Known == 0 && c.keyMismatch() != nil
+	return v.Ignored || v.LockedOutBy != "" || v.Known == 0 && c.keyMismatch() != nil
 }
 
 // warnIfLockedOut logs a warning each time that the member comes to be locked out. It runs from the end of Join until

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -14,6 +15,7 @@ import (
 
 	"gossiprpc/gossipnode/member"
 	"gossiprpc/gossipnode/member/membertest"
+	"gossiprpc/internal/needs"
 )
 
 // joinTogether starts members at the same moment. They may begin alone.
@@ -89,7 +91,7 @@ func TestPodsThatOnlyCallEachOtherAreNotReady(t *testing.T) {
 		"a chain":          {{a}, {p}},
 		"a service":        {},
 	} {
-		for _, count := range []int{1, 3} {
+		for _, count := range []int{2, 3} {
 			t.Run(fmt.Sprintf("%s, %d members", name, count), func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
 					n := membertest.NewNetwork()
@@ -103,9 +105,7 @@ func TestPodsThatOnlyCallEachOtherAreNotReady(t *testing.T) {
 						}
 						warnings = append(warnings, warningsOf(&c))
 						configs = append(configs, c)
-						for _, m := range members {
-							n.CutOneWay(m.Name(), pod)
-						}
+						block(n, members, pod)
 					}
 					pods := joinTogether(t, configs...)
 					pass(3 * fail)
@@ -179,14 +179,68 @@ func TestPodsThatCannotCallOutLockNobodyOut(t *testing.T) {
 func TestLockoutEndsWithTheCluster(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := membertest.NewNetwork()
-		a := joinAll(t, n, 1)[0]
-		n.CutOneWay("a:5000", "p:5000")
-		n.CutOneWay("a:5000", "q:5000")
+		members := joinAll(t, n, 2)
+		block(n, members, "p:5000", "q:5000")
 		pods := joinTogether(t, n.Config("p:5000", "a:5000", "q:5000"), n.Config("q:5000", "a:5000", "p:5000"))
 		pass(fail)
 		wantReady(t, false, pods...)
-		crash(t, a)
+		crash(t, members[0])
+		crash(t, members[1])
 		pass(20 * fail)
 		wantReady(t, true, pods...)
+	})
+}
+
+// block drops the calls of members to pods.
+func block(n *membertest.Network, members []*member.Cluster, pods ...string) {
+	for _, m := range members {
+		for _, pod := range pods {
+			n.CutOneWay(m.Name(), pod)
+		}
+	}
+}
+
+// The oldest pod is alone, so the fault may well be its own.
+func TestOnePodLocksNoClusterOut(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := membertest.NewNetwork()
+		block(n, joinAll(t, n, 1), "p:5000", "q:5000")
+		pods := joinTogether(t, n.Config("p:5000", "a:5000", "q:5000"), n.Config("q:5000", "a:5000", "p:5000"))
+		pass(5 * fail)
+		wantReady(t, true, pods...)
+	})
+}
+
+func TestMemberWithoutSeedsIsNeverLockedOut(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := membertest.NewNetwork()
+		block(n, joinAll(t, n, 2), "p:5000", "q:5000")
+		c := n.Config("q:5000", "p:5000", "a:5000")
+		warnings := warningsOf(&c)
+		pods := joinTogether(t, n.Config("p:5000"), c)
+		pass(5 * fail)
+		wantReady(t, true, pods[0])
+		if want := `why="a:5000 answered for a cluster`; !strings.Contains(warnings(), want) {
+			t.Errorf("its peer warns %q, want %q", warnings(), want)
+		}
+	})
+}
+
+// The service leads to the members only once in 30 calls, as it does among many pods.
+func TestLockoutLastsAmongManyPods(t *testing.T) {
+	needs.Seconds(t)
+	synctest.Test(t, func(t *testing.T) {
+		n := membertest.NewNetwork()
+		block(n, joinAll(t, n, 2), "p:5000", "q:5000")
+		service := slices.Repeat([]string{"p:5000", "q:5000"}, 15)
+		service[1] = "a:5000"
+		p, q := n.Config("p:5000"), n.Config("q:5000")
+		viaService(&p, service...)
+		viaService(&q, service...)
+		pods := joinTogether(t, p, q)
+		for range 90 {
+			pass(time.Second)
+			wantReady(t, false, pods...)
+		}
 	})
 }

@@ -23,8 +23,9 @@ type Vitals struct {
 	// Answered is set once any peer has answered a call.
 	Answered bool
 	// Ignored is set if another node has recently answered the node's call, but no peer calls it by its own name.
-	// It is also set if the node is locked out: see [protocol.Node.LockedOut].
 	Ignored bool
+	// LockedOutBy is the result of [protocol.Node.LockedOutBy].
+	LockedOutBy string
 	// Caller is the last peer that has called the node and was called back, if the node still knows no peer.
 	Caller string
 	// Ready is the result of [protocol.Node.Ready], but stays false from the end of Ignored until the node has joined.
@@ -48,7 +49,8 @@ func (p *Machine) Vitals() Vitals {
 	}
 	v.Protocol, v.Known, v.Messages = p.node.Protocol().Name, p.node.Known(), p.node.Messages()
 	v.Generation, v.Heartbeat = p.node.Version()
-	v.Ignored, v.Ready = p.ignored() || p.node.LockedOut(), p.node.Ready() && !p.invited()
+	v.Ignored, v.Ready = p.ignored(), p.node.Ready() && !p.invited()
+	v.LockedOutBy = p.node.LockedOutBy()
 	if v.Known == 0 {
 		v.Caller = string(p.library.calledBack)
 	}

@@ -1,6 +1,7 @@
 package protocol
 
 import (
+	"slices"
 	"time"
 
 	"gossiprpc/internal/gossip"
@@ -11,7 +12,8 @@ import (
 //
 // A healthy cluster sees just the same if its seed leads to pods that cannot call out. Only age tells the two cases
 // apart. So answers say when the responder's cluster was founded, and only an older cluster locks a node out. Members
-// inherit that time from each other, so it survives a rollout, and is the same on both sides of a partition.
+// inherit that time from each other, so it survives a rollout, and is the same on both sides of a partition. A single
+// node locks nobody out, or one broken pod could take all others out of service.
 
 // lockout is the evidence that an older cluster does not take the node in. The zero value means that there is none.
 type lockout struct {
@@ -26,10 +28,13 @@ type lockout struct {
 // only now and then to the older cluster.
 const lockoutFactor = 15
 
-// LockedOut reports whether an older cluster answers a node with [Config.Quiet], but does not take it in.
-func (n *Node) LockedOut() bool {
-	q, ok := n.strategy.(*quiet)
-	return ok && q.lockedOut()
+// LockedOutBy returns the address whose answers show that an older cluster does not take the node in. It is empty if
+// there is none, and without [Config.Quiet].
+func (n *Node) LockedOutBy() string {
+	if q, ok := n.strategy.(*quiet); ok && q.lockedOut() {
+		return string(q.lockout.address)
+	}
+	return ""
 }
 
 // lockedOut allows the older cluster T_fail to call back, unless the node had only just started.
@@ -56,10 +61,15 @@ func (n *quiet) standingOf(from gossip.Address, m gossip.Message) (gossip.Standi
 	case !named && n.watches(from):
 		return 0, 0
 	// The node may be unable to call out, so the fault need not be the sender's.
-	case n.state.CutOff(), n.Known() == 0 && n.seed != "" && !n.reachedAny:
+	case n.state.CutOff(), n.alone():
 		return 0, 0
 	}
 	return gossip.Outside, n.founded
+}
+
+// alone reports whether the node has no running peer.
+func (n *quiet) alone() bool {
+	return !slices.ContainsFunc(n.addresses, func(a gossip.Address) bool { return a != n.self && n.watches(a) })
 }
 
 // noteStanding records what an answer says about the node's standing.
@@ -76,6 +86,7 @@ func (n *quiet) noteStanding(c call) {
 		if by.Identity == l.by.Identity {
 			*l = lockout{}
 		}
+	case n.seed == "" && len(n.aliasAnswers) == 0: // a node without seeds was meant to found a cluster
 	case by.Founded < n.founded && (by.Standing == gossip.Outside || l.by.Standing != gossip.Outside):
 		l.by, l.address, l.last = by, c.to, n.clock
 	}
@@ -92,9 +103,11 @@ func (n *quiet) noteInvitation(from gossip.Address, m gossip.Message) {
 	}
 }
 
-// recheckLockout calls the source of a lockout again.
+// recheckLockout calls the source of a lockout again once the evidence is T_fail old. It does so at each heartbeat until
+// the evidence is renewed, because most calls to an alias may lead to other pods.
 func (n *quiet) recheckLockout() {
-	if a := n.lockout.address; n.hasLockoutEvidence() && n.Known() > 0 && !n.waitsFor(a, 0) {
+	due := n.hasLockoutEvidence() && n.clock-n.lockout.last >= n.timing.Fail
+	if a := n.lockout.address; due && n.Known() > 0 && !n.calling(a) {
 		n.searchWithSyn(a)
 	}
 }
