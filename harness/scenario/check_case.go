@@ -205,7 +205,6 @@ func (c *caseChecker) expectWithin(last *CaseResult, args []string) error {
 	c.row.From, c.row.Within, c.row.Took = "", c.strictest, last.Measured
 	if !kept {
 		err = c.arrival.blame("%s after %s: expected within %s%s", seconds(took), last.Act, seconds(limit), last.heldUp())
-		c.row.Verdict, _ = c.findings.verdict(c.findings.excuseByStall(err))
 	}
 	return err
 }
