@@ -45,9 +45,9 @@ func (r *jointReport) add(args []string, failure error) error {
 		r.text = latest // if there is no report, there is nothing to keep
 		return nil
 	case err == nil && !bytes.Equal(latest, r.text):
-	case failure != nil: // before the target's first run
+	case failure != nil:
 		var stopped bytes.Buffer
-		why := fmt.Errorf("%s: %w", strings.Join(args, " "), failure)
+		why := fmt.Errorf("%s has ended without a report (%w); see its output", strings.Join(args, " "), failure)
 		if err := junit.Write(&stopped, args[0], []junit.Case{junit.Stopped(args[0], why)}); err != nil {
 			return err
 		}
