@@ -27,6 +27,7 @@ func TestAnEpisodePassesAfterAnother(t *testing.T) {
 			end = "; await alive others within 5m" // one of their false verdicts may stand at any instant
 		}
 		first, second := append(c.Episode(r), "sleep 3m"), c.Episode(r)
+		first = append(first, start[2:]...) // what the start allows also holds for an added node
 		passes := func(lines []string) bool {
 			return inSim(t, seed, joinLines(start, lines)+end).Verdict == harness.Pass
 		}
