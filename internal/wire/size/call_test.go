@@ -27,7 +27,7 @@ func (monitor) Call(context.Context, machine.Request) (machine.Answer, error) {
 }
 
 // member answers with an identity.
-type member struct{ sink }
+type member struct{}
 
 func (member) Call(ctx context.Context, _ machine.Request) (machine.Answer, error) {
 	xmlrpc.Identify(ctx, responder.String())
