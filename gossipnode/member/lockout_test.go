@@ -177,17 +177,56 @@ func TestPodsThatCannotCallOutLockNobodyOut(t *testing.T) {
 }
 
 func TestLockoutEndsWithTheCluster(t *testing.T) {
+	for _, unplugged := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			n := membertest.NewNetwork()
+			members := joinAll(t, n, 2)
+			block(n, members, "p:5000", "q:5000")
+			pods := joinTogether(t, n.Config("p:5000", "a:5000", "q:5000"), n.Config("q:5000", "p:5000"))
+			pass(2 * fail)
+			wantReady(t, false, pods...)
+			for _, m := range members {
+				if crash(t, m); unplugged {
+					n.Cut(m.Name())
+				}
+			}
+			pass(4 * fail)
+			wantReady(t, true, pods...)
+		})
+	}
+}
+
+// The older members come back after a partition, but cannot call out.
+func TestAClusterThatServesIsNeverLockedOut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := membertest.NewNetwork()
 		members := joinAll(t, n, 2)
-		block(n, members, "p:5000", "q:5000")
-		pods := joinTogether(t, n.Config("p:5000", "a:5000", "q:5000"), n.Config("q:5000", "a:5000", "p:5000"))
-		pass(fail)
-		wantReady(t, false, pods...)
-		crash(t, members[0])
-		crash(t, members[1])
-		pass(20 * fail)
-		wantReady(t, true, pods...)
+		config := func(pod string) member.Config { return n.Config(pod, "a:5000", "p:5000") }
+		n.CutOneWay("p:5000", "a:5000")
+		n.CutOneWay("q:5000", "a:5000")
+		pods := joinTogether(t, config("p:5000"), config("q:5000"))
+		pass(10 * fail)
+		n.Heal()
+		block(n, members, "p:5000", "q:5000", "r:5000")
+		pods = append(pods, joinTogether(t, config("r:5000"))...)
+		for range 15 {
+			pass(2 * fail)
+			wantReady(t, true, pods...)
+		}
+	})
+}
+
+func TestLockoutIncludesALaterPod(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := membertest.NewNetwork()
+		block(n, joinAll(t, n, 2), "p:5000", "q:5000")
+		pods := joinTogether(t, n.Config("p:5000", "a:5000"))
+		pass(3 * time.Minute)
+		pods = append(pods, joinTogether(t, n.Config("q:5000", "a:5000", "p:5000"))...)
+		for range 10 {
+			pass(fail)
+			wantReady(t, false, pods...)
+		}
 	})
 }
 

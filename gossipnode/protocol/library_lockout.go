@@ -1,6 +1,7 @@
 package protocol
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -13,7 +14,8 @@ import (
 // A healthy cluster sees just the same if its seed leads to pods that cannot call out. Only age tells the two cases
 // apart. So answers say when the responder's cluster was founded, and only an older cluster locks a node out. Members
 // inherit that time from each other, so it survives a rollout, and is the same on both sides of a partition. A single
-// node locks nobody out, or one broken pod could take all others out of service.
+// node locks nobody out, or one broken pod could take all others out of service. For the same reason, a cluster
+// that has served for a while is never locked out.
 
 // lockout is the evidence that an older cluster does not take the node in. The zero value means that there is none.
 type lockout struct {
@@ -22,11 +24,16 @@ type lockout struct {
 	address gossip.Address
 	// first and last are the times of the first and the latest such answer.
 	first, last time.Duration
+	// began is the wall time of the very first such answer, in Unix milliseconds. It stays when the evidence expires.
+	began int64
 }
 
 // lockoutFactor is how long an answer counts as evidence, as a multiple of T_fail. A seed may lead to many pods, and
 // only now and then to the older cluster.
 const lockoutFactor = 15
+
+// newClusterFactor is how long after its founding a cluster can be locked out, as a multiple of T_fail.
+const newClusterFactor = 5
 
 // LockedOutBy returns the address whose answers show that an older cluster does not take the node in. It is empty if
 // there is none, and without [Config.Quiet].
@@ -37,15 +44,20 @@ func (n *Node) LockedOutBy() string {
 	return ""
 }
 
-// lockedOut allows the older cluster T_fail to call back, unless the node had only just started.
+// lockedOut allows the older cluster T_fail to call back, unless the node had only just started. A source that the node
+// calls by its own name must keep answering, because it may have ended.
 func (n *quiet) lockedOut() bool {
 	l := n.lockout
-	return n.hasLockoutEvidence() && (l.first < n.timing.Fail || l.last-l.first >= n.timing.Fail)
+	if !n.hasLockoutEvidence() || n.Known() > 0 && l.by.Identity.Names(l.address, 0) && n.clock-l.last >= 2*n.timing.Fail {
+		return false
+	}
+	return l.first < n.timing.Fail || l.last-l.first >= n.timing.Fail
 }
 
 func (n *quiet) hasLockoutEvidence() bool {
 	l := n.lockout
-	return l.address != "" && l.by.Founded < n.founded && n.clock-l.last < lockoutFactor*n.timing.Fail
+	wasNew := l.began-n.founded < (newClusterFactor * n.timing.Fail).Milliseconds()
+	return l.address != "" && l.by.Founded < n.founded && wasNew && n.clock-l.last < lockoutFactor*n.timing.Fail
 }
 
 // standingOf returns the standing of a message's sender, and when the cluster in question was founded. A member's
@@ -76,7 +88,7 @@ func (n *quiet) alone() bool {
 func (n *quiet) noteStanding(c call) {
 	l := &n.lockout
 	if !n.hasLockoutEvidence() {
-		*l = lockout{first: n.clock}
+		*l = lockout{first: n.clock, began: l.began}
 	}
 	switch by := c.by; {
 	case by.Standing == gossip.Inside || by.Standing == 0:
@@ -89,6 +101,7 @@ func (n *quiet) noteStanding(c call) {
 	case n.seed == "" && len(n.aliasAnswers) == 0: // a node without seeds was meant to found a cluster
 	case by.Founded < n.founded && (by.Standing == gossip.Outside || l.by.Standing != gossip.Outside):
 		l.by, l.address, l.last = by, c.to, n.clock
+		l.began = cmp.Or(l.began, n.wall.UnixMilli())
 	}
 }
 
