@@ -26,7 +26,7 @@ var nameErrors = []error{&net.DNSError{Err: "no such host", IsNotFound: true}, e
 
 // startBad starts a bad pod under a name that is not running. The service lists it once Join has returned.
 func (w *world) startBad(i int, err error) {
-	w.locked(func() { w.slots[i].nameErr = err })
+	w.locked(func() { w.slots[i].nameErr, w.slots[i].badSince = err, time.Now() })
 	w.start(i)
 }
 
@@ -92,7 +92,8 @@ func (s step) badPods(w *world) {
 	if i := running[len(running)-1]; len(running) >= 3 && !w.slots[i].seed && s.Many > 6 {
 		stop()
 		w.crash(i)
-		w.locked(func() { w.slots[i].nameErr = err }) // or a connection that is being opened would reach the new process
+		// Break the name at once, or a connection that is being opened would reach the new process.
+		w.locked(func() { w.slots[i].nameErr, w.slots[i].badSince = err, time.Time{} })
 		stop = w.watchBadPods()
 		pass(time.Second) // a new process within the same second is taken for the old one
 		w.startBad(i, err)

@@ -61,6 +61,8 @@ type slot struct {
 	nameErr error // ends the connections to its name, if set
 	// bad is set while a process runs in spite of nameErr. Starting that process leaves state as it is.
 	bad bool
+	// badSince is when that process started. Earlier events are about its predecessor, even if they arrive later.
+	badSince time.Time
 
 	impaired time.Time      // until when its readiness is not checked
 	events   []member.Event // that its processes have got
@@ -333,7 +335,7 @@ func (w *world) judge(i int, e member.Event, known bool, ended time.Time) {
 	if inMajority && of.state == member.Joined && (e.State == member.Left || e.State == member.Failed) {
 		w.errorf("%s is told that %s has %v, but both are healthy members of the majority", numbered(i), e.Name, e.State)
 	}
-	if e.Alive() && of.nameErr != nil {
+	if e.Alive() && of.nameErr != nil && !of.badSince.IsZero() && !e.Since.Before(of.badSince) {
 		w.errorf("%s is told that %s has %v, which nobody can call", numbered(i), e.Name, e.State)
 	}
 	if e.Alive() && !ended.IsZero() && of.ended.Equal(ended) {
