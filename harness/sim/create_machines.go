@@ -47,6 +47,7 @@ func (w *World) equip(h *host) {
 				Number:   (h.life + 1) / 2,
 				Began:    h.clock.read(w.now),
 				Settings: settings,
+				ahead:    h.clock.read(w.now).Sub(w.Now()),
 			},
 			h.machine,
 		)
@@ -60,6 +61,9 @@ type Life struct {
 	Number   uint32    // from 1
 	Began    time.Time // by the process's own clock
 	Settings any       // the Config of its machine
+
+	// ahead is how far the process's clock was ahead of the world's at its start.
+	ahead time.Duration
 }
 
 // must returns v and panics on an error. It is for settings that [Config.Validate] has accepted.

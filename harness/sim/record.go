@@ -30,6 +30,9 @@ func (r *records) wrap(l Life, m machine.Machine) machine.Machine {
 		kind = recording.Provider
 	}
 	header, err := recording.NewHeader(kind, l.Self, l.Settings, "simulated", l.Began)
+	if err == nil && l.ahead != 0 {
+		err = errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), recording.WriteAhead(path, l.ahead))
+	}
 	if err != nil {
 		r.err = errors.Join(r.err, fmt.Errorf("record %s: %w", l.Name, err))
 		return m

@@ -103,7 +103,9 @@ const claims = [
   [/has heard each node/g, (s) => s.order.every((i) => !s.silent(i))],
   [/[Tt]he monitor/g, (s) => !s.run.alone],
   [/are joining/g, (s) => s.t < s.run.fail],
-  [/one (\d+) positions ahead/g, (s, [, ahead]) => s.run.protocol !== 'brr' || Math.log2(Number(ahead)) % 1 === 0],
+  [/one (\d+) positions ahead/g, (s, [, ahead]) => s.run.protocol !== 'brr' || Math.log2(Number(ahead)) % 1 === 0 ||
+    // The ring in the picture has dead nodes that no running process has ever met.
+    s.order.some((i) => s.fate[i] !== Up && s.order.every((o) => s.fate[o] !== Up || s.startedAt[o] > s.fateAt[i]))],
 ];
 for (const [text, holds] of aboutNodes) {
   claims.push([new RegExp(text.replace('@', subject), 'g'), (s, m) => named(s, m[1]).every((i) => holds(s, i, m))]);
