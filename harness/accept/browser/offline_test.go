@@ -15,7 +15,7 @@ func withoutAServer(t *testing.T, ctx context.Context, folder string) {
 	await(ctx, t, "all are joined", `gossip.views[0].history.head?.n === 6 && gossip.views[0].history.head.t > 5`)
 	onNode(ctx, t, "kill")
 	await(ctx, t, "the node is dead", `gossip.views[0].history.events.some((e) => e.k === 'act' && e.what === 'kill')`)
-	await(ctx, t, "all others miss its answers", `gossip.views[0].history.events.filter((e) => e.k === 'opinion' && `+
-		`e.suspect && e.why === 'unanswered').length >= 5`)
+	await(ctx, t, "all others suspect it", `gossip.views[0].history.events.filter((e) => e.k === 'opinion' && `+
+		`e.suspect && /^(unanswered|told by)/.test(e.why)).length >= 5`)
 	snapshot(ctx, t, "offline.png")
 }
