@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"io"
 
-	"gossiprpc/internal/config"
+	"gossiprpc/internal/buildinfo"
 )
 
 type version struct{}
@@ -15,4 +15,4 @@ func (version) Run(out io.Writer) error {
 	return err
 }
 
-func versionLine() string { return "gossiprpc " + config.Version() }
+func versionLine() string { return "gossiprpc " + buildinfo.Version() }

@@ -17,7 +17,7 @@ import (
 	"gossiprpc/harness/exam"
 	"gossiprpc/harness/internal/model/syntax"
 	"gossiprpc/harness/internal/model/timeline"
-	"gossiprpc/internal/config"
+	"gossiprpc/internal/buildinfo"
 	"gossiprpc/internal/textfile"
 )
 
@@ -121,7 +121,7 @@ func (r *run) outcome(name string) Outcome {
 	out := Outcome{
 		Name: name, Protocol: o.Protocol, Nodes: o.Nodes, Speed: o.Speed, Seed: o.Seed, Freshness: o.Freshness.String(),
 		Backend: o.Backend.Name(), Took: r.log.elapsed(), Folder: r.log.folder.path, Judge: r.setup.judgeName(),
-		Version: config.Version(),
+		Version: buildinfo.Version(),
 	}
 	if r.cluster != nil {
 		out.Protocol, out.Nodes, out.Seed = r.setup.protocolName(), r.timeline.Size(), r.setup.spec.Seed

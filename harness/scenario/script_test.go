@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"gossiprpc/harness"
-	"gossiprpc/internal/config"
+	"gossiprpc/internal/buildinfo"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/monitor/testcase"
 )
@@ -275,7 +275,7 @@ func TestFolder(t *testing.T) {
 	}
 	var kept Outcome
 	if err := json.Unmarshal(text, &kept); err != nil || kept.Verdict != harness.Pass || kept.Seed == 0 ||
-		len(kept.Cases) != 1 || !strings.HasPrefix(kept.Version, config.Release) {
+		len(kept.Cases) != 1 || !strings.HasPrefix(kept.Version, buildinfo.Release) {
 		t.Errorf("verdict.json: %v, %s", err, text)
 	}
 	again := runScript(t, goodBackend(), script)

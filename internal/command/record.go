@@ -5,7 +5,7 @@ import (
 	"log/slog"
 	"time"
 
-	"gossiprpc/internal/config"
+	"gossiprpc/internal/buildinfo"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/recording"
@@ -29,7 +29,7 @@ func (f Flags) NewRecording(k recording.Kind, self gossip.Address, settings any)
 	if f.RecordLimit < 0 {
 		return nil, fmt.Errorf("--record-limit %d: want 0 (none) or more", f.RecordLimit)
 	}
-	header, err := recording.NewHeader(k, self, settings, config.Version(), time.Now())
+	header, err := recording.NewHeader(k, self, settings, buildinfo.Version(), time.Now())
 	if err != nil {
 		return nil, fmt.Errorf("--record: %w", err)
 	}

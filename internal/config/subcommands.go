@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/alecthomas/kong"
+
+	"gossiprpc/internal/buildinfo"
 )
 
 // subcommands are the arguments that every command takes besides its flags.
@@ -25,7 +27,7 @@ func subcommand(name string, args []string, flags []*kong.Flag) (text string, co
 	var err error
 	switch {
 	case asksVersion(args, slices.ContainsFunc(flags, func(f *kong.Flag) bool { return f.Name == "version" })):
-		return fmt.Sprintf("%s %s\n", name, Version()), ExitOK, true
+		return fmt.Sprintf("%s %s\n", name, buildinfo.Version()), ExitOK, true
 	case args[0] == "completion" && !strings.Contains(name, " "): // shells complete programs, not subcommands
 		text, err = Completion(&kong.Node{Name: name, Flags: flags, Children: subcommands}, args[1:])
 		code = ExitWrongUse

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"gossiprpc/internal/buildinfo"
 	"gossiprpc/internal/config"
 )
 
@@ -18,9 +19,9 @@ func TestVersion(t *testing.T) {
 		code int
 		want string // on standard output; empty: nothing
 	}{
-		{&plain, "version", 0, "prog " + config.Release},
-		{&plain, "--version", 0, "prog " + config.Release},
-		{&own, "version", 0, "prog " + config.Release},
+		{&plain, "version", 0, "prog " + buildinfo.Release},
+		{&plain, "--version", 0, "prog " + buildinfo.Release},
+		{&own, "version", 0, "prog " + buildinfo.Release},
 		{&own, "--version", 2, ""}, // its own setting, without a value
 		{&plain, "--version extra", 2, ""},
 	} {

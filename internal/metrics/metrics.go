@@ -19,7 +19,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
-	"gossiprpc/internal/config"
+	"gossiprpc/internal/buildinfo"
 	"gossiprpc/internal/conns"
 	"gossiprpc/internal/xmlrpc"
 )
@@ -80,7 +80,7 @@ func New[V any](process string, look func(context.Context) (V, error), samples f
 	}
 	about := prometheus.NewGauge(prometheus.GaugeOpts{
 		Name: "gossip_build_info", Help: "Always 1. The labels have the name and the version of the process.",
-		ConstLabels: prometheus.Labels{"process": process, "version": config.Version()},
+		ConstLabels: prometheus.Labels{"process": process, "version": buildinfo.Version()},
 	})
 	about.Set(1)
 	m.registry.MustRegister(

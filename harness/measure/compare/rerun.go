@@ -19,7 +19,7 @@ import (
 	"gossiprpc/harness/measure"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/watch/replay"
-	"gossiprpc/internal/config"
+	"gossiprpc/internal/buildinfo"
 )
 
 // command returns the command line that repeats each run of an entry. It has only the settings that the entry uses,
@@ -121,7 +121,7 @@ func (e resultRow) outcome(t measure.Trial, backend string, h history.History) s
 
 // finishFolder writes the result and the story of a run that has ended.
 func finishFolder(ctx context.Context, t measure.Trial, o scenario.Outcome) error {
-	o.Version = config.Version()
+	o.Version = buildinfo.Version()
 	text, err := json.MarshalIndent(o, "", "  ")
 	if err != nil {
 		return err

@@ -11,7 +11,7 @@ import (
 	"gossiprpc/harness/choice"
 	"gossiprpc/harness/internal/support/commandhint"
 	"gossiprpc/harness/internal/support/targets"
-	"gossiprpc/internal/config"
+	"gossiprpc/internal/buildinfo"
 )
 
 // WriteRecipe writes BASE-how.txt, which says how to make the tables beside it again. It has the command line of
@@ -22,7 +22,7 @@ func WriteRecipe(base string, lines ...string) error {
 		program = commandhint.Path(filepath.Base(os.Args[0]))
 	}
 	command := program + quoted(os.Args[1:])
-	text := fmt.Sprintf("command: %s\nversion: %s\n%s\n", command, config.Version(), strings.Join(lines, "\n"))
+	text := fmt.Sprintf("command: %s\nversion: %s\n%s\n", command, buildinfo.Version(), strings.Join(lines, "\n"))
 	return os.WriteFile(base+"-how.txt", []byte(text), 0o644)
 }
 

@@ -11,7 +11,7 @@ import (
 	"golang.org/x/mod/module"
 	"golang.org/x/mod/zip"
 
-	"gossiprpc/internal/config"
+	"gossiprpc/internal/buildinfo"
 	"gossiprpc/internal/needs"
 )
 
@@ -19,7 +19,7 @@ import (
 // runs the demo.
 func TestInstall(t *testing.T) {
 	needs.Minutes(t)
-	version := module.Version{Path: "example.org/you/lab", Version: "v" + config.Release}
+	version := module.Version{Path: "example.org/you/lab", Version: "v" + buildinfo.Release}
 	tree := copyOf(t, "../../..")
 	p := publisher{t.Context(), tree}
 	if err := p.rename(tree, "gossiprpc", version.Path); err != nil {
@@ -45,7 +45,7 @@ func TestInstall(t *testing.T) {
 	if out, err := install.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	for args, want := range map[string]string{"--version": config.Release + ", go", "demo --backend sim": "pass"} {
+	for args, want := range map[string]string{"--version": buildinfo.Release + ", go", "demo --backend sim": "pass"} {
 		cmd := exec.CommandContext(t.Context(), filepath.Join(bin, "gossiprpc"), strings.Fields(args)...)
 		cmd.Dir = empty
 		if out, err := cmd.CombinedOutput(); err != nil || !strings.Contains(string(out), want) {

@@ -19,7 +19,7 @@ import (
 
 	"gossiprpc/harness/internal/support/tools"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/internal/config"
+	"gossiprpc/internal/buildinfo"
 )
 
 // Branch is the name of the branch that [Module] writes.
@@ -81,7 +81,7 @@ Branch %s has the module %s (commit %.12s). Push it with its version as the tag:
 Then everybody can install the program:
 
     go install %[2]s/harness/gossiprpc@latest
-`, Branch, address, commit, config.Release)
+`, Branch, address, commit, buildinfo.Release)
 	return nil
 }
 

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/internal/config"
+	"gossiprpc/internal/buildinfo"
 	"gossiprpc/internal/needs"
 )
 
@@ -122,7 +122,7 @@ func TestModule(t *testing.T) {
 		if err := Module(t.Context(), &said, dir, "example.org/you/lab"); err != nil {
 			t.Fatal(err)
 		}
-		for _, want := range []string{"go install example.org/you/lab/harness/gossiprpc@latest", "tags/v" + config.Release} {
+		for _, want := range []string{"go install example.org/you/lab/harness/gossiprpc@latest", "tags/v" + buildinfo.Release} {
 			if !strings.Contains(said.String(), want) {
 				t.Errorf("no %q in\n%s", want, &said)
 			}

@@ -23,7 +23,7 @@ import (
 	"gossiprpc/harness/internal/support/tools"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/upkeep/supply"
-	"gossiprpc/internal/config"
+	"gossiprpc/internal/buildinfo"
 )
 
 // Systems are the operating systems and processors that archives are built for.
@@ -37,7 +37,7 @@ const Sums = "SHA256SUMS"
 const (
 	program = "./harness/gossiprpc"
 	// versioned is the package with the variable that the linker sets to the commit.
-	versioned = "./internal/config"
+	versioned = "./internal/buildinfo"
 )
 
 // Task checks the code with go vet for every system, and builds all archives into the folder dist.
@@ -136,7 +136,7 @@ func (r *release) identify() error {
 	if err != nil {
 		return err
 	}
-	r.version, r.when = config.Release+"+"+commit, time.Unix(unix, 0)
+	r.version, r.when = buildinfo.Release+"+"+commit, time.Unix(unix, 0)
 	r.flags = []string{"-trimpath", "-buildvcs=false", "-ldflags", "-s -w -X " + variable + ".commit=" + commit}
 	return nil
 }

@@ -8,24 +8,24 @@ import (
 	"strings"
 	"testing"
 
-	"gossiprpc/internal/config"
+	"gossiprpc/internal/buildinfo"
 	"gossiprpc/internal/needs"
 )
 
 // small has the files of a repository that is laid out like this one. Its program writes a site and
 // completion scripts, too.
 var small = map[string]string{
-	"go.mod":                    "module small\n\ngo 1.26\n",
-	"README.md":                 "Read me.\n",
-	"docs/API.md":               "One.\n",
-	"docs/code.go":              "package docs\n",
-	"internal/config/config.go": "package config\n\nvar commit string\n\nfunc Version() string { return commit }\n",
+	"go.mod":                        "module small\n\ngo 1.26\n",
+	"README.md":                     "Read me.\n",
+	"docs/API.md":                   "One.\n",
+	"docs/code.go":                  "package docs\n",
+	"internal/buildinfo/version.go": "package buildinfo\n\nvar commit string\n\nfunc Version() string { return commit }\n",
 	"harness/gossiprpc/main.go": `package main
 
 import (
 	"os"
 
-	"small/internal/config"
+	"small/internal/buildinfo"
 )
 
 func main() {
@@ -34,7 +34,7 @@ func main() {
 			os.Exit(1)
 		}
 	}
-	os.Stdout.WriteString(config.Version())
+	os.Stdout.WriteString(buildinfo.Version())
 }
 `,
 }
@@ -62,7 +62,7 @@ func TestMake(t *testing.T) {
 		if err := Make(t.Context(), &said, clone, to, "linux/amd64"); err != nil {
 			t.Fatalf("%v\n%s", err, &said)
 		}
-		name := "gossiprpc-" + config.Release + "+" + commit + "-linux-amd64.tar.gz"
+		name := "gossiprpc-" + buildinfo.Release + "+" + commit + "-linux-amd64.tar.gz"
 		var err error
 		if archives[i], err = os.ReadFile(filepath.Join(to, name)); err != nil {
 			t.Fatal(err)

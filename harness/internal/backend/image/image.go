@@ -16,7 +16,7 @@ import (
 	"strings"
 
 	"gossiprpc/harness/internal/support/tools"
-	"gossiprpc/internal/config"
+	"gossiprpc/internal/buildinfo"
 )
 
 // ErrNoEngine is wrapped if there is no docker command, or if no Docker engine answers it.
@@ -63,7 +63,7 @@ func Build(ctx context.Context, o Recipe) error {
 	}
 	args := []string{
 		"build", "--force-rm", "-t", o.Tag, "--label", sourceLabel + "=" + source,
-		"--label", "org.opencontainers.image.version=" + config.Release,
+		"--label", "org.opencontainers.image.version=" + buildinfo.Release,
 		"--build-arg", "BUILD_BASE=" + bases.build, "--build-arg", "RUN_BASE=" + bases.run,
 	}
 	if proxy, err := tools.Output(ctx, "go", "env", "GOPROXY"); err == nil {

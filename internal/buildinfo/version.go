@@ -1,4 +1,5 @@
-package config
+// Package buildinfo has the project's version. It imports little, because the browser's simulator includes it.
+package buildinfo
 
 import (
 	"fmt"
