@@ -343,7 +343,7 @@ func TestARestartIsNoWithdrawal(t *testing.T) {
 		s.second, s.dead, s.matrix = 5, []gossip.Address{"c"}, all
 		must(t, w.Look(t.Context()))
 		s.second = 60
-		w.Restarted(who)
+		w.SawRestart(who)
 		for _, s.matrix = range [][][]int{matrix, all} {
 			must(t, w.Look(t.Context()))
 			if h := w.Recorder.History(); Verdict(h) != 5 || LastSuspicion(h) != 5 {
@@ -363,7 +363,7 @@ func TestAReturnDoesNotWaitForADeadJudge(t *testing.T) {
 	w.Runs("a", false)
 	s.second = 60
 	w.Runs("a", true)
-	if w.Restarted("a"); Return(w.Recorder.History()) != 2 {
+	if w.SawRestart("a"); Return(w.Recorder.History()) != 2 {
 		t.Errorf("alive again after %v s, want 2", Return(w.Recorder.History()))
 	}
 }

@@ -107,12 +107,12 @@ func (w *Watcher) SawVerdicts(live, dead []gossip.Address) {
 	}
 }
 
-// Restarted records that the monitor or a node restarts now. It does nothing if the cluster is [Telling].
-func (w *Watcher) Restarted(who gossip.Address) {
+// SawRestart records that the monitor or a node restarts now. It does nothing if the cluster is [Telling].
+func (w *Watcher) SawRestart(who gossip.Address) {
 	if w.told {
 		return
 	}
-	w.Recorder.Restarted(who)
+	w.Restarted(who)
 	for _, n := range w.nodes {
 		if who != Monitor || n.death == nil {
 			continue

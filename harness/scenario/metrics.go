@@ -35,10 +35,10 @@ func (m *metrics) receive(_ time.Time, e timeline.Event) {
 		}
 		if e.Verb == timeline.Restart {
 			for _, node := range e.Nodes {
-				m.watcher.Restarted(m.cluster.Address(node))
+				m.watcher.SawRestart(m.cluster.Address(node))
 			}
 			if slices.Contains(e.Processes, string(history.Monitor)) {
-				m.watcher.Restarted(history.Monitor)
+				m.watcher.SawRestart(history.Monitor)
 			}
 		}
 	case timeline.ActionEnded:
