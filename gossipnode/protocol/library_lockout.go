@@ -68,6 +68,9 @@ func (n *quiet) standingOf(from gossip.Address, m gossip.Message) (gossip.Standi
 	// Pass on only first-hand evidence. Otherwise two nodes would keep each other locked out for ever.
 	case n.lockedOut() && n.lockout.by.Standing == gossip.Outside:
 		return gossip.BothOutside, n.lockout.by.Founded
+	// The node has not served, so the sender must not inherit its age.
+	case named && n.runs(process) && n.hasLockoutEvidence():
+		return gossip.Inside, n.wall.UnixMilli()
 	case named && n.runs(process):
 		return gossip.Inside, n.founded
 	case !named && n.watches(from):
