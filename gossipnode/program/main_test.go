@@ -84,10 +84,11 @@ func (s *session) exit(t *testing.T) int {
 }
 
 // alone returns the flags of a node whose monitor and provider do not run.
-func alone(port int, more ...string) []string {
+func alone(t *testing.T, port int, more ...string) []string {
+	t.Helper()
 	return append([]string{
 		"--port", fmt.Sprint(port), "--bind", "127.0.0.1", "--advertise", "127.0.0.1", "--log-level", "error",
-		"--monitor", "127.0.0.1:1", "--provider", "127.0.0.1:1",
+		"--monitor", needs.Address(t), "--provider", needs.Address(t),
 	}, more...)
 }
 
@@ -102,7 +103,7 @@ func configFile(t *testing.T, text string) string {
 
 func TestConsole(t *testing.T) {
 	t.Chdir(t.TempDir())
-	s := begin(t, alone(needs.Port(t), "--config", configFile(t, `{"seed_host": "node2"}`), "--quiet")...)
+	s := begin(t, alone(t, needs.Port(t), "--config", configFile(t, `{"seed_host": "node2"}`), "--quiet")...)
 	eventually(t, "the prompt", func() bool { return s.out.String() == "\n1.connect\n2.stop\n3.collect" })
 	s.types("conect")
 	eventually(t, "a clear line", func() bool {
@@ -119,7 +120,7 @@ func TestConsole(t *testing.T) {
 
 func TestConsoleClosedIsNoError(t *testing.T) {
 	port := needs.Port(t)
-	s := begin(t, alone(port, "--config", configFile(t, `{}`))...)
+	s := begin(t, alone(t, port, "--config", configFile(t, `{}`))...)
 	s.keys.Close()
 	client, err := xmlrpc.NewClient(xmlrpc.DefaultClientOptions())
 	if err != nil {
@@ -154,7 +155,7 @@ func TestCollect(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	served := make(chan error, 1)
 	go func() { served <- server.Serve(ctx, l) }()
-	s := begin(t, append(alone(port, "--config", configFile(t, `{}`)), "--provider", fmt.Sprintf("127.0.0.1:%d", providerPort))...)
+	s := begin(t, append(alone(t, port, "--config", configFile(t, `{}`)), "--provider", fmt.Sprintf("127.0.0.1:%d", providerPort))...)
 	var list map[string][3]int
 	eventually(t, "digestList.json", func() bool {
 		s.types("collect")
@@ -181,7 +182,7 @@ func (o oneNode) Call(context.Context, machine.Request) (machine.Answer, error) 
 func TestWithoutConfigItWritesOne(t *testing.T) {
 	t.Chdir(t.TempDir())
 	port := needs.Port(t)
-	s := begin(t, alone(port, "--quiet")...)
+	s := begin(t, alone(t, port, "--quiet")...)
 	name := fmt.Sprintf("config_%d", port)
 	want := fmt.Sprintf(`{"host":"127.0.0.1","port":%d,"seed_host":"node1","seed_port":5000}`, port)
 	eventually(t, name, func() bool {
@@ -193,8 +194,9 @@ func TestWithoutConfigItWritesOne(t *testing.T) {
 	}
 	s.cancel()
 	s.exit(t)
-	loud := begin(t, alone(needs.Port(t))...)
-	eventually(t, "a word", func() bool { return loud.out.String() == "waits for the provider at 127.0.0.1:1\n" })
+	provider := needs.Address(t)
+	loud := begin(t, alone(t, needs.Port(t), "--provider", provider)...)
+	eventually(t, "a word", func() bool { return loud.out.String() == "waits for the provider at "+provider+"\n" })
 	loud.cancel()
 	loud.exit(t)
 }
@@ -218,7 +220,7 @@ func TestBadInput(t *testing.T) {
 		{"bad name", []string{"--advertise", "a b"}, 2, []string{`"a b"`}},
 		{"bad monitor", []string{"--monitor", "nowhere"}, 2, []string{"--monitor", "nowhere", "name:port"}},
 		{"fail below gossip", []string{"--fail", "2s"}, 2, []string{"fail", "2s", "3s"}},
-		{"taken port", alone(taken.Addr().(*net.TCPAddr).Port), 1, []string{"bind: "}},
+		{"taken port", alone(t, taken.Addr().(*net.TCPAddr).Port), 1, []string{"bind: "}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			var errors bytes.Buffer

@@ -6,6 +6,8 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+
+	"gossiprpc/internal/needs"
 )
 
 func TestHealth(t *testing.T) {
@@ -28,8 +30,7 @@ func TestHealth(t *testing.T) {
 	if code, _, errs := ask(t, "health", address); code != ExitFailed || !strings.Contains(errs, answer) {
 		t.Errorf("it does not live: exit code %d, %q", code, errs)
 	}
-	server.Close()
-	if code, _, errs := ask(t, "health", address); code != ExitFailed || errs == "" {
+	if code, _, errs := ask(t, "health", needs.Address(t)); code != ExitFailed || errs == "" {
 		t.Errorf("nobody listens: exit code %d, %q", code, errs)
 	}
 }

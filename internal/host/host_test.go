@@ -130,14 +130,14 @@ func TestCallsAreAnsweredAndFaultsAreErrors(t *testing.T) {
 // TestACallThatIsNotAnsweredEnds checks that a call to a silent server ends by its timeout, and a
 // call to a closed port by the refusal.
 func TestACallThatIsNotAnsweredEnds(t *testing.T) {
-	silent := listen(t)
+	silent, closed := listen(t), gossip.Address(needs.Address(t))
 	r := run(t, &script{step: func(ev machine.Event) []machine.Effect {
 		if _, ok := ev.(machine.Start); !ok {
 			return nil
 		}
 		return []machine.Effect{
 			machine.Call{ID: 1, To: silent, Request: machine.Heartbeat{Node: "a:1"}, Timeout: 50 * time.Millisecond},
-			machine.Call{ID: 2, To: "127.0.0.1:1", Request: machine.Heartbeat{Node: "a:1"}, Timeout: patience},
+			machine.Call{ID: 2, To: closed, Request: machine.Heartbeat{Node: "a:1"}, Timeout: patience},
 		}
 	}})
 	for range 2 {
@@ -156,7 +156,7 @@ func TestACallThatIsNotAnsweredEnds(t *testing.T) {
 // calls two of their goroutines must be left to wait for more.
 func TestCallsWaitForNoOther(t *testing.T) {
 	const many = 20
-	silent := listen(t)
+	silent, closed := listen(t), gossip.Address(needs.Address(t))
 	calls := func(to gossip.Address, timeout time.Duration, ids ...uint64) (effects []machine.Effect) {
 		for _, id := range ids {
 			effects = append(effects, machine.Call{ID: id, To: to, Request: machine.Heartbeat{Node: "a:1"}, Timeout: timeout})
@@ -172,7 +172,7 @@ func TestCallsWaitForNoOther(t *testing.T) {
 		case "many":
 			return calls(silent, 50*time.Millisecond, first...)
 		case "more":
-			return append(calls(silent, patience, 101, 102, 103, 104), calls("127.0.0.1:1", patience, 105)...)
+			return append(calls(silent, patience, 101, 102, 103, 104), calls(closed, patience, 105)...)
 		default:
 			return nil
 		}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"gossiprpc/internal/gossip"
+	"gossiprpc/internal/needs"
 	"gossiprpc/internal/xmlrpc"
 )
 
@@ -145,7 +146,7 @@ func TestBadLists(t *testing.T) {
 			t.Errorf("%q: mark %q, %d, %v, want %d", text, mark, len(list), err, want)
 		}
 	}
-	list, err := new(MemberListCache).Members(t.Context(), Provider{must(xmlrpc.NewClient(xmlrpc.DefaultClientOptions())), "127.0.0.1:1"})
+	list, err := new(MemberListCache).Members(t.Context(), Provider{must(xmlrpc.NewClient(xmlrpc.DefaultClientOptions())), needs.Address(t)})
 	if err == nil {
 		t.Errorf("%v from nobody", list)
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"gossiprpc/internal/needs"
 	"gossiprpc/internal/xmlrpc"
 )
 
@@ -35,7 +36,7 @@ func TestAwaitsOfAnOriginal(t *testing.T) {
 	if _, err := (Node{c, hostport}).Awaits(t.Context()); !errors.Is(err, ErrCannotTell) {
 		t.Errorf("%v, want %v", err, ErrCannotTell)
 	}
-	if _, err := (Node{c, "127.0.0.1:1"}).Awaits(t.Context()); err == nil || errors.Is(err, ErrCannotTell) {
+	if _, err := (Node{c, needs.Address(t)}).Awaits(t.Context()); err == nil || errors.Is(err, ErrCannotTell) {
 		t.Errorf("nobody listens: %v", err)
 	}
 	odd, c := serve(t, xmlrpc.Methods{getAwaits: xmlrpc.Func(func(context.Context, []xmlrpc.Value) (xmlrpc.Value, error) {

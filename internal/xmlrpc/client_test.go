@@ -16,6 +16,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"gossiprpc/internal/needs"
 	"gossiprpc/internal/xmlrpc"
 	"gossiprpc/internal/xmlrpc/xmlrpctest"
 )
@@ -250,8 +251,8 @@ func TestWhenACallIsSentAgain(t *testing.T) {
 // TestRequestOnTheWire checks the HTTP request: not chunked, no Expect header, no proxy, gzip
 // accepted, and one Content-Length.
 func TestRequestOnTheWire(t *testing.T) {
-	t.Setenv("HTTP_PROXY", "http://127.0.0.1:1")
-	t.Setenv("http_proxy", "http://127.0.0.1:1")
+	t.Setenv("HTTP_PROXY", "http://"+needs.Address(t))
+	t.Setenv("http_proxy", "http://"+needs.Address(t))
 	type request struct {
 		*http.Request
 		body []byte
@@ -374,7 +375,7 @@ func TestBadAnswers(t *testing.T) {
 	for _, c := range []struct{ name, response, want string }{
 		{"404", "HTTP/1.1 404 Not Found\r\nContent-Length: 12\r\n\r\nNo such page", "HTTP status 404 Not Found"},
 		{"500", "HTTP/1.0 500 Internal Server Error\r\n\r\n", "HTTP status 500"},
-		{"redirect", "HTTP/1.1 302 Found\r\nLocation: http://127.0.0.1:1/\r\nContent-Length: 0\r\n\r\n", "HTTP status 302"},
+		{"redirect", "HTTP/1.1 302 Found\r\nLocation: http://" + needs.Address(t) + "/\r\nContent-Length: 0\r\n\r\n", "HTTP status 302"},
 		{"204", "HTTP/1.1 204 No Content\r\n\r\n", "HTTP status 204"},
 		{"101", "HTTP/1.1 101 Switching Protocols\r\n\r\n", "HTTP status 101"},
 		{"no HTTP", "hello\r\n\r\n", "malformed HTTP"},
@@ -568,7 +569,7 @@ func TestGivenUpWhileWaiting(t *testing.T) {
 }
 
 func TestBadCalls(t *testing.T) {
-	c := client(t, nil)
+	c, closed := client(t, nil), needs.Address(t)
 	for _, b := range []struct{ hostport, method, want string }{
 		{"node1", "m", "bad address \"node1\": want host:port"},
 		{":5000", "m", "bad address"},
@@ -576,7 +577,7 @@ func TestBadCalls(t *testing.T) {
 		{"u@node1:1", "m", "bad address"},
 		{"node1/x:1", "m", "bad address"},
 		{"node1:1/x", "m", "bad address"},
-		{"127.0.0.1:1", "m", "dial tcp 127.0.0.1:1: connect"},
+		{closed, "m", "dial tcp " + closed + ": connect"},
 	} {
 		_, err := c.Call(t.Context(), b.hostport, b.method)
 		if err == nil || !strings.Contains(err.Error(), b.want) ||

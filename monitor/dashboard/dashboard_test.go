@@ -263,7 +263,7 @@ func TestServeEndsWithItsContext(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	served := make(chan error, 1)
 	d := dashboard.New(dashboard.Options{
-		Monitor: wire.Monitor{Client: client, HostPort: "127.0.0.1:1"}, Logger: slog.New(slog.DiscardHandler),
+		Monitor: wire.Monitor{Client: client, HostPort: needs.Address(t)}, Logger: slog.New(slog.DiscardHandler),
 	})
 	go func() { served <- d.Serve(ctx, l) }()
 	if status, _, _ := get(t, "http://"+l.Addr().String()+"/plain.css"); status != http.StatusOK {

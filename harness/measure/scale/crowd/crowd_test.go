@@ -13,6 +13,8 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/backend/local"
 	"gossiprpc/harness/measure/scale/crowd"
+	"gossiprpc/internal/gossip"
+	"gossiprpc/internal/needs"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -20,8 +22,9 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 // serve gives orders to a crowd whose monitor and provider do not answer.
 func serve(t *testing.T, orders string) (answers string, err error) {
 	t.Helper()
+	nobody := gossip.Address(needs.Address(t))
 	node := process.Config{
-		Monitor: "127.0.0.1:1", Provider: "127.0.0.1:1", Timing: protocol.DefaultTiming(), Aligned: true, Connect: true,
+		Monitor: nobody, Provider: nobody, Timing: protocol.DefaultTiming(), Aligned: true, Connect: true,
 	}
 	var out bytes.Buffer
 	err = crowd.Serve(t.Context(), "127.0.0.1", node, strings.NewReader(orders), &out)
@@ -61,7 +64,7 @@ func TestOrdersThatMakeNoSense(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	start := fmt.Sprintf("start %d 127.0.0.1:1\n", ports[0])
+	start := fmt.Sprintf("start %d %s\n", ports[0], needs.Address(t))
 	for orders, want := range map[string]string{
 		"dance":                   "dance: want start PORT SEED",
 		"\n":                      "want start PORT SEED",
