@@ -23,9 +23,9 @@ type Flags struct {
 	Bind      string `help:"Host or IP address to listen on; all addresses when empty." placeholder:"HOST"`
 	Advertise string `help:"Name of this process in the cluster; found by reverse DNS when not given." placeholder:"NAME"`
 	Admission
-	MaxBody     int64      `help:"Largest request or answer accepted, in bytes." default:"16777216"`
-	Memory      int64      `help:"Memory limit for all connections together, in bytes. Callers wait for free memory, then get status 503." default:"134217728" placeholder:"BYTES"`
-	Connections int        `help:"Limit on open connections, of which one IP address may use three quarters. 0 means 4096, or half of the file descriptor limit if that is less." default:"0" placeholder:"N"`
+	MaxBody     int64      `help:"Largest RPC request or answer, in bytes." default:"16777216"`
+	Memory      int64      `help:"Bytes of memory for the RPC port and outgoing calls. Excess callers wait, then get status 503." default:"134217728" placeholder:"BYTES"`
+	Connections int        `help:"Connection limit of the RPC port. One IP address may use three quarters. 0 means 4096, or half of the file descriptor limit if that is less." default:"0" placeholder:"N"`
 	Record      string     `help:"Record every event in this file. The last 5 records are kept as FILE.1 to FILE.5. To replay it: gossiprpc replay FILE." type:"path" placeholder:"FILE"`
 	RecordLimit int64      `help:"Size limit of the --record file, in bytes; 0: no limit." default:"268435456" placeholder:"BYTES"`
 	LogLevel    slog.Level `help:"Minimum level of log lines: debug, info, warn or error." default:"warn"`
