@@ -86,7 +86,6 @@ func New(c Config) (*Agent, error) {
 	options.MaxBody, options.Memory = c.Server.MaxBody, c.Server.Memory
 	if c.Quiet {
 		wire.OfferSummary(a.methods, a)
-		wire.OfferIdentity(a.methods, a.identity)
 		a.watchJoining()
 		options.Brief, options.KeepNames = true, math.MaxInt64 // a calm node looks up no name for days
 		options.Packed = wire.PackedMethod
@@ -160,11 +159,6 @@ func (a *Agent) Call(ctx context.Context, r machine.Request) (machine.Answer, er
 	answer, err := a.host.Call(ctx, r)
 	xmlrpc.Identify(ctx, answer.By.String())
 	return answer, err
-}
-
-// identity returns the identity of a quiet node, which has its protocol from the start.
-func (a *Agent) identity(ctx context.Context) (gossip.Identity, error) {
-	return host.Look(ctx, a.host, func(time.Time) gossip.Identity { return a.node.Node().Responder("", nil).Identity })
 }
 
 // Receive passes a message from a peer to the node. It is there for programs of other modules, which

@@ -55,7 +55,6 @@ func runEarlierRelease(ctx context.Context, c member.Config) (failed []gossip.Ad
 	if err != nil {
 		panic(err) // the settings are valid
 	}
-	node.Measure(func(all xmlrpc.Methods) xmlrpc.Methods { delete(all, "identify"); return all })
 	node.OnVerdict(func(e agreement.Event) {
 		if e.Kind == agreement.Failed {
 			failed = append(failed, e.Node)

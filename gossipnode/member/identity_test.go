@@ -184,6 +184,20 @@ func TestProxyBeginsToStripTheIdentity(t *testing.T) {
 	}
 }
 
+// Over long links, there is no time for a second call that asks who has answered.
+func TestAStrippedIdentityCostsNoRoundTrip(t *testing.T) {
+	needs.Seconds(t)
+	strip := step{Act: "strip the identity"}
+	for _, p := range []plan{
+		{Members: 5, Seeds: []int{service}, Links: "all", RoundTrip: 399, Steps: []step{strip, {"bad pods", 88, 11, 0}}},
+		{Members: 2, Seeds: []int{0, 1}, Links: "a third", RoundTrip: 356, Steps: []step{strip, {"leave and return", 83, 10, 30}}},
+	} {
+		if problems := p.run(t); len(problems) > 0 {
+			t.Errorf("%+v:\n%s", p, strings.Join(problems, "\n"))
+		}
+	}
+}
+
 const identityWarning = "lack the header By"
 
 func TestPodWhoseNameLeadsToAnotherMemberDoesNotJoin(t *testing.T) {

@@ -49,8 +49,8 @@ type IdentityMissing struct{ Peer gossip.Address }
 
 func (IdentityMissing) effect() {}
 
-// Responder returns what the node says about itself in its answer to a message, which may be nil. The sender gets it in
-// [Delivered]. It is zero without [Config.Quiet].
+// Responder returns what the node says about itself in its answer to a message. The sender gets it in [Delivered].
+// It is zero without [Config.Quiet].
 func (n *Node) Responder(from gossip.Address, m gossip.Message) (r gossip.Responder) {
 	if q, ok := n.strategy.(*quiet); ok && !q.identities.anonymous {
 		r.Identity = gossip.NewIdentity(n.self, n.generation, q.identities.nonce)
@@ -65,7 +65,7 @@ func (n *quiet) checkIdentity(c call, o callOutcome) callOutcome {
 		return o
 	}
 	by, last := c.by.Identity, n.identities.peers[c.to]
-	if c.by.Asked || by == 0 && last.Identity != 0 && o == answered {
+	if c.by.Stripped || by == 0 && last.Identity != 0 && o == answered {
 		n.sayIdentityMissing(c.to)
 	}
 	e := n.find(c.to)

@@ -55,6 +55,6 @@ func (w *World) transmitConnection(c *call) {
 
 // transmitAnswer counts an answer and its acknowledgement.
 func (w *World) transmitAnswer(c *call) {
-	w.transmit(c.to, packet+size.OfAnswer(c.request)+size.OfResponder(c.reply.Answer.By))
+	w.transmit(c.to, packet+size.OfAnswer(c.request)+size.OfResponder(c.request, c.reply.Answer.By))
 	w.transmit(c.from, packet)
 }

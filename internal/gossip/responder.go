@@ -47,8 +47,8 @@ type Responder struct {
 	Standing Standing `json:",omitempty"`
 	// Founded is when the first member of the cluster in Standing started, in Unix milliseconds.
 	Founded int64 `json:",omitempty"`
-	// Asked is set if the answer had lost its identity, so that the caller had to ask for it. It is not on the wire.
-	Asked bool `json:",omitempty"`
+	// Stripped is set if a proxy has removed the header with the identity. It is not on the wire.
+	Stripped bool `json:",omitempty"`
 }
 
 // identityLength is the length of an identity in base64.

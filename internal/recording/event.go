@@ -85,7 +85,7 @@ func (c *coder) answer(a *machine.Answer) {
 	if !c.first {
 		c.name(&a.Rival.Process)
 		named := a.By.Identity != 0
-		if c.bools(&a.Rival.Runs, &a.Gap, &named, &a.By.Asked); named {
+		if c.bools(&a.Rival.Runs, &a.Gap, &named, &a.By.Stripped); named {
 			c.uint((*uint64)(&a.By.Identity))
 			c.byte((*byte)(&a.By.Standing))
 			number(c, &a.By.Founded)

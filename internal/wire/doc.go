@@ -13,7 +13,7 @@
 // are ignored, so that later versions can add some.
 //
 // These methods are extensions of the original's protocol: reportTraffic, reportSettings,
-// reportTerse, reportMarkedTerse, getProtocol, getStatus, getAwaits, getVerdicts, getMeta, identify,
+// reportTerse, reportMarkedTerse, getProtocol, getStatus, getAwaits, getVerdicts, getMeta,
 // receiveMatrix, summary, receiveProbe and receiveOpaque. Seven of the original's methods also have a terse form
 // for large clusters (terse_encoding.go, member_list_cache.go). An original process answers all of these with a fault.
 package wire
@@ -26,7 +26,7 @@ const (
 	receiveGossip = "receiveGossip"
 	receiveMatrix = "receiveMatrix" // extension between nodes that decide by themselves: see matrix.go
 	summary       = "summary"       // extension between quiet nodes: see summary.go
-	identify      = "identify"      // extension between quiet nodes: see identity.go
+	identify      = "identify"      // no node has it: see identity.go
 	getMetas      = "getMetas"      // extension between members of the library: see meta.go
 	getMetaValues = "getMetaValues" // extension between members of the library: see meta.go
 	changeMeta    = "changeMeta"    // extension between members of the library: see meta.go

@@ -10,19 +10,17 @@ import (
 	"gossiprpc/internal/xmlrpc"
 )
 
-// A replay compares the bytes sent with the machine's calls, and the question for an identity is none of them.
-func TestAskingForAnIdentityCountsNoBytes(t *testing.T) {
+// A replay compares the bytes sent with the machine's calls, and the check of an anonymous server is none of them.
+func TestAnAnonymousServerMustRefuseAnUnknownMethod(t *testing.T) {
 	accept := xmlrpc.Func(func(context.Context, []xmlrpc.Value) (xmlrpc.Value, error) { return xmlrpc.Value{}, nil })
-	for _, want := range []gossip.Responder{{}, {Identity: 7, Asked: true}} {
-		methods := xmlrpc.Methods{receiveGossip: accept}
-		if want.Asked {
-			OfferIdentity(methods, func(context.Context) (gossip.Identity, error) { return want.Identity, nil })
-		}
+	for isNode, methods := range map[bool]xmlrpc.Methods{
+		true: {receiveGossip: accept}, false: {receiveGossip: accept, identify: accept},
+	} {
 		c, to := memberCalling(t, methods)
 		m := machine.Message{From: "a:1", Message: gossip.Gossip{}}
-		got, err := Do(t.Context(), c, to, m)
-		if size := len(AppendMessage(nil, m.From, m.Message)); err != nil || got.By != want || c.BytesSent() != int64(size) {
-			t.Errorf("got %#v, %v and %d bytes, want %#v and %d", got.By, err, c.BytesSent(), want, size)
+		_, err := Do(t.Context(), c, to, m)
+		if size := len(AppendMessage(nil, m.From, m.Message)); (err == nil) != isNode || c.BytesSent() != int64(size) {
+			t.Errorf("a node: %v; got %v and %d bytes, want %d", isNode, err, c.BytesSent(), size)
 		}
 	}
 }

@@ -245,6 +245,8 @@ func send(w http.ResponseWriter, document []byte, packed bool) {
 	h := w.Header()
 	if packed {
 		h.Set("Content-Encoding", "gzip")
+	} else {
+		document = withIdentity(document, h)
 	}
 	h.Set("Content-Type", "text/xml")
 	h.Set("Content-Length", strconv.Itoa(len(document)))

@@ -1,17 +1,32 @@
 package xmlrpc
 
 import (
+	"bytes"
 	"context"
 	"net/http"
+	"slices"
+	"strings"
 	"time"
 )
 
-// identityHeader says which process has answered.
-const identityHeader = "By"
+// The header identityHeader says which process has answered. A document repeats that in a comment at its end, because a
+// proxy may strip the header.
+const (
+	identityHeader = "By"
+	commentStart   = "<!--By "
+	commentEnd     = " -->"
+)
+
+// AnswerIdentity is the identity in an answer.
+type AnswerIdentity struct {
+	Text     string // empty: none
+	Stripped bool   // only the document had it
+}
 
 type identityKey struct{}
 
 // Identify adds an identity, unless it is empty, to the answer of the call that ctx belongs to. The original gets none.
+// An identity consists of the characters of base64 for URLs.
 func Identify(ctx context.Context, identity string) {
 	caller, _ := CallerOf(ctx)
 	if header, ok := ctx.Value(answerHeaderKey{}).(http.Header); ok && identity != "" && !caller.python {
@@ -19,31 +34,46 @@ func Identify(ctx context.Context, identity string) {
 	}
 }
 
-// WantIdentity returns a context whose calls store the identity of their answer, or "", in identity.
-func WantIdentity(ctx context.Context, identity *string) context.Context {
+// withIdentity returns a document with the identity in h, if there is one. XML forbids "--" in a comment, so a dot
+// stands for each hyphen.
+func withIdentity(document []byte, h http.Header) []byte {
+	identity := h.Get(identityHeader)
+	if identity == "" {
+		return document
+	}
+	return slices.Concat(document, []byte(commentStart+strings.ReplaceAll(identity, "-", ".")+commentEnd))
+}
+
+// cutIdentity reverses withIdentity.
+func cutIdentity(answer []byte) (document []byte, identity string) {
+	if rest, ok := bytes.CutSuffix(answer, []byte(commentEnd)); ok {
+		if i := bytes.LastIndex(rest, []byte(commentStart)); i >= 0 {
+			return rest[:i], strings.ReplaceAll(string(rest[i+len(commentStart):]), ".", "-")
+		}
+	}
+	return answer, ""
+}
+
+// WantIdentity returns a context whose calls store the identity of their answer in identity.
+func WantIdentity(ctx context.Context, identity *AnswerIdentity) context.Context {
 	return context.WithValue(ctx, identityKey{}, identity)
 }
 
-// readIdentity reports whether an answer has an identity, and stores it if the call wants it.
-func readIdentity(ctx context.Context, h http.Header) bool {
-	identity := h.Get(identityHeader)
-	if to, ok := ctx.Value(identityKey{}).(*string); ok {
+// takeIdentity removes the identity from an answer's document, and stores it if the call wants it. A host gets short
+// calls only while its header arrives, because their answers have no document.
+func (c *Client) takeIdentity(ctx context.Context, hostport string, h http.Header, b *body) {
+	document, inComment := cutIdentity(b.Bytes())
+	b.Truncate(len(document))
+	identity := AnswerIdentity{Text: h.Get(identityHeader)}
+	if form := (unsupportedFeature{hostport, shortVerb}); identity.Text != "" {
+		c.offers.add(form, time.Now())
+	} else if inComment != "" {
+		identity = AnswerIdentity{Text: inComment, Stripped: true}
+		c.offers.set(form, time.Time{})
+	}
+	if to, ok := ctx.Value(identityKey{}).(*AnswerIdentity); ok {
 		*to = identity
 	}
-	return identity != ""
-}
-
-// Strips reports whether the identity has lately been missing from the answers of a host that has one.
-func (c *Client) Strips(hostport string) bool { return c.Lacks(hostport, identityHeader) }
-
-// NoteStrips sets the result of Strips. Such a host gets no short calls, because their answers would not count.
-func (c *Client) NoteStrips(hostport string, strips bool) {
-	if !strips {
-		c.NoteSupport(hostport, identityHeader)
-		return
-	}
-	c.lacks.add(unsupportedFeature{hostport, identityHeader}, time.Now())
-	c.offers.set(unsupportedFeature{hostport, shortVerb}, time.Time{})
 }
 
 // Brief returns [ClientOptions.Brief].
@@ -56,10 +86,8 @@ func (c *Client) NoteSupport(hostport, method string) {
 	}
 }
 
-// CallUncounted calls a method that has no arguments and a small answer. [Client.BytesSent] leaves the call out, as it
-// does the header that the call replaces.
-func (c *Client) CallUncounted(ctx context.Context, hostport, method string) (answer Value, err error) {
+// CallUncounted calls a method that has no arguments, and ignores its answer. [Client.BytesSent] leaves the call out.
+func (c *Client) CallUncounted(ctx context.Context, hostport, method string) error {
 	out := outgoingCall{to: hostport, method: method, document: AppendCall(nil, method), counted: true}
-	err = c.post(ctx, out, min(maxNil, c.options.MaxBody), func(r *Reader) { answer = r.answer() })
-	return answer, err
+	return c.post(ctx, out, min(maxNil, c.options.MaxBody), func(r *Reader) { r.answer() })
 }

@@ -2,6 +2,9 @@ package xmlrpc
 
 import (
 	"bytes"
+	"encoding/xml"
+	"errors"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"testing"
@@ -26,5 +29,21 @@ func TestAnEarlierReleaseGetsItsOffer(t *testing.T) {
 	shortServer(t, "echo").ServeHTTP(w, r)
 	if w.Code != http.StatusNoContent || w.Header().Get("Allow") != shortVerb {
 		t.Errorf("got the status %d and %v", w.Code, w.Header())
+	}
+}
+
+func TestAnAnswerWithAnIdentityIsWellFormed(t *testing.T) {
+	for _, want := range []string{"", "AAECAwT_", "--AB---Cix-"} {
+		answer := withIdentity(nilAnswer, http.Header{identityHeader: {want}})
+		if document, got := cutIdentity(answer); got != want || !bytes.Equal(document, nilAnswer) {
+			t.Errorf("got %q and %s, want %q", got, document, want)
+		}
+		_, err := ParseAnswer(answer, Limits{DefaultMaxDepth, defaultClientElements})
+		for d := xml.NewDecoder(bytes.NewReader(answer)); err == nil; {
+			_, err = d.Token()
+		}
+		if !errors.Is(err, io.EOF) {
+			t.Errorf("%s: %v", answer, err)
+		}
 	}
 }

@@ -54,10 +54,14 @@ func OfAnswer(r machine.Request) int {
 	return Answer
 }
 
-// OfResponder returns the bytes that a library member's identity adds to an answer.
-func OfResponder(by gossip.Responder) int {
+// OfResponder returns the bytes that a library member's identity adds to the usual answer.
+func OfResponder(r machine.Request, by gossip.Responder) int {
 	if by.Identity == 0 {
 		return 0
 	}
-	return len("By: \r\n") + len(by.String())
+	length := len(by.String())
+	if OfAnswer(r) == noContent {
+		return len("By: \r\n") + length
+	}
+	return len("By: \r\n<!--By  -->") + 2*length
 }

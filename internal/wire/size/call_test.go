@@ -149,7 +149,7 @@ func TestOfCall(t *testing.T) {
 			}
 			answer := size.OfAnswer(r)
 			if _, toMember := r.(machine.Message); toMember {
-				answer += size.OfResponder(responder)
+				answer += size.OfResponder(r, responder)
 			}
 			for got, want := range map[int]int64{size.OfCall(r): written.Load(), answer: read.Load()} {
 				if int64(got) < want*9/10 || int64(got) > want*11/10 {
