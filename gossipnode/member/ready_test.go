@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -21,6 +22,8 @@ type view struct {
 	slot
 	health  member.Health
 	members map[int]member.Member
+	// inMajority is set if only a minority without this member is separated from it.
+	inMajority bool
 }
 
 // views returns the view of each running member.
@@ -28,7 +31,7 @@ func (w *world) views() map[int]view {
 	all := map[int]view{}
 	w.locked(func() {
 		for _, i := range w.running() {
-			all[i] = view{slot: *w.slots[i], members: map[int]member.Member{}}
+			all[i] = view{slot: *w.slots[i], members: map[int]member.Member{}, inMajority: slices.Contains(w.majority, i)}
 		}
 	})
 	for i, v := range all {
@@ -70,7 +73,7 @@ func (w *world) watchReadiness(every, findsOut time.Duration) (stop func()) {
 		views := w.views()
 		for i, v := range views {
 			h := histories[v.cluster]
-			if v.health.CutOff {
+			if v.health.CutOff && !v.inMajority {
 				h.cutOffAt = now
 			}
 			// Without new connections, the opinions of most peers may not reach a member.
@@ -89,6 +92,18 @@ func (w *world) watchReadiness(every, findsOut time.Duration) (stop func()) {
 		}
 	}
 	return watch(every, look)
+}
+
+// After many failures, each member calls many others in turn, and its successor may get no call for seconds.
+func TestTheMajorityIsNeverCutOff(t *testing.T) {
+	needs.Seconds(t)
+	for who := range needs.BySize(2, 8) {
+		check(t, 22, func(_, _ int) time.Duration { return 392 * time.Millisecond }, func(w *world) {
+			w.cutOff(step{Who: 14 + who, Many: 10}.some(w.running(), 10)...)
+			defer w.watchReadiness(fail/10, bound(22))()
+			pass(15 * fail)
+		})
+	}
 }
 
 // watchCutOff checks that members are not ready again once they have been cut off, until stop is called.

@@ -61,17 +61,18 @@ func (n *quiet) hasLockoutEvidence() bool {
 }
 
 // standingOf returns the standing of a message's sender, and when the cluster in question was founded. A member's
-// summary gets neither, which keeps the answers of a calm cluster short.
+// summary usually gets neither, which keeps the answers of a calm cluster short.
 func (n *quiet) standingOf(from gossip.Address, m gossip.Message) (gossip.Standing, int64) {
 	process, named := gossip.DigestIn(m).Get(from)
+	inside := named && n.runs(process) || n.hasOnlyOwnGap(from, m)
 	switch {
 	// Pass on only first-hand evidence. Otherwise two nodes would keep each other locked out for ever.
 	case n.lockedOut() && n.lockout.by.Standing == gossip.Outside:
 		return gossip.BothOutside, n.lockout.by.Founded
 	// The node has not served, so the sender must not inherit its age.
-	case named && n.runs(process) && n.hasLockoutEvidence():
+	case inside && n.hasLockoutEvidence():
 		return gossip.Inside, n.wall.UnixMilli()
-	case named && n.runs(process):
+	case inside:
 		return gossip.Inside, n.founded
 	case !named && n.watches(from):
 		return 0, 0

@@ -100,6 +100,14 @@ func (n *Node) Gap(m gossip.Message) bool {
 	return quiet && summary && (q.walk.gap || q.walk.lastGap || s.Mark != q.ownMark())
 }
 
+// hasOnlyOwnGap reports whether the node answers a summary with a gap, although it has the sender's member list, and
+// considers the sender alive. The answer then says [gossip.Inside], so that the sender's noteUncalled ignores it.
+func (n *quiet) hasOnlyOwnGap(from gossip.Address, m gossip.Message) bool {
+	s, summary := m.(gossip.Summary)
+	status, _ := n.state.Status(from)
+	return summary && (n.walk.gap || n.walk.lastGap) && status == agreement.Running && s.Mark == n.ownMark()
+}
+
 // Knows reports whether the node knows another node called a. Failed members count too, even if the node no longer
 // gossips about them.
 func (n *Node) Knows(a gossip.Address) bool {
