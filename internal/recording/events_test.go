@@ -76,7 +76,7 @@ func someEvents() []recording.Record {
 		machine.Line{Text: "forget node2"},
 		machine.Ended{ID: 8, Answer: machine.Answer{Addresses: addresses, Protocol: 3}, Sent: 4711},
 		machine.Ended{ID: 9, Answer: machine.Answer{By: gossip.Responder{
-			Identity: 1<<48 - 1, Standing: gossip.Outside, Founded: 1_700_000_000_000, Asked: true,
+			Identity: 1<<48 - 1, Standing: gossip.Outside, Founded: 1_700_000_000_000, Stripped: true,
 		}}},
 		machine.Ended{ID: 9, Answer: machine.Answer{Rival: machine.Rival{Process: "process 8 on b", Runs: true}}},
 		machine.Ended{ID: 16, Error: &machine.CallError{Fault: true, Text: "unknown node"}, Sent: 4711},
