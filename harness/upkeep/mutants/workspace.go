@@ -98,7 +98,9 @@ func (b *workspace) build(ctx context.Context, overlay, program, verb string, ar
 	if overlay != "" {
 		args = append([]string{"-overlay", overlay}, args...)
 	}
-	if _, err := tools.OutputIn(ctx, b.root, nil, "go", append([]string{verb}, args...)...); err != nil {
+	// Most of the time of a mutant is its build, which is faster without debug information and with less collection.
+	args = append([]string{verb, "-ldflags=-s -w"}, args...)
+	if _, err := tools.OutputIn(ctx, b.root, []string{"GOGC=400"}, "go", args...); err != nil {
 		return errors.Join(ctx.Err(), fmt.Errorf("%w: %w", errBuild, err))
 	}
 	return nil
