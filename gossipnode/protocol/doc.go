@@ -5,20 +5,8 @@
 // reports for the monitor. There is no clock, no network and no goroutine here, and the caller supplies the random
 // source. So the same code runs in a real process, in tests and in the simulator.
 //
-// docs/HOW-IT-WORKS.md follows one failure through the whole system.
-//
-// # Terms
-//
-//   - The original is the Python program that this project ports. Its nodes may be in the same cluster.
-//   - The provider is the server that hands out the member list. The monitor is the server that collects the nodes'
-//     reports.
-//   - A generation identifies one process of a node: it is the start time. The heartbeat is a counter within it.
-//   - A digest lists the generation and heartbeat of each known node. A state map is a longer form of it.
-//   - An endpoint is a node's record of one peer.
-//   - Hearsay is a heartbeat that another node has relayed. A knock is a TCP probe.
-//   - A node suspects a peer after T_fail ([Timing.Fail]) without a sign of life. Its fault vector tells the monitor
-//     which peers it suspects.
-//   - A verdict declares a node failed. It comes from the monitor, or with [Config.Agree] from the nodes.
+// docs/HOW-IT-WORKS.md follows one failure through the whole system, and docs/GLOSSARY.md defines the terms. The code
+// has two more: hearsay is a heartbeat that another node has relayed, and a knock is a TCP probe.
 //
 // # Reading the port
 //

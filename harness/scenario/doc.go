@@ -71,7 +71,9 @@
 //  8. Run ends the processes. For the line "expect rules", check_rules.go then compares their flight records with the
 //     definition of the protocol. Run writes verdict.json, and package harness/tasks prints the table of results.
 //
-// # Terms
+// # Names in the code
+//
+// docs/GLOSSARY.md defines the terms of the manual.
 //
 //   - A Backend (package harness) starts a Cluster, on which the commands act.
 //   - A Place (harness/backend/place) runs processes and holds their files. It is this computer, or a shell in a
@@ -83,7 +85,5 @@
 //   - In released names, a word is a command of the script language, as in [Words]. To play a script is to run it, and
 //     to plan it is to work out its settings, as in [Options.Planned].
 //   - The diary, as in [Options.Diary], is events.jsonl.
-//   - The judge is whoever gives the verdicts: the monitor, or each running node if there is none. The type
-//     harness.Verdict is something else: the result of a whole run.
-//   - A cluster is at rest, or settled, when the extra messages of joining have ended.
+//   - The type harness.Verdict is the result of a whole run, not a verdict about a node.
 package scenario
