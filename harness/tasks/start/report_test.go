@@ -30,6 +30,7 @@ func TestReportHasAllTargets(t *testing.T) {
 	for _, c := range []struct{ line, want string }{
 		{single + "scenario:revive rr 4 scenario:words " + single, "single, 4 nodes, sim; revive, 4 nodes, sim; single, 4 nodes, sim (2)"},
 		{single + "scenario:revive rrr 4", "single, 4 nodes, sim; the remaining runs"},
+		{single + "scenario:revvie rr 4", "single, 4 nodes, sim; the remaining runs"},
 	} {
 		out, failed := run(mage, strings.Fields(c.line)...)
 		text, err := os.ReadFile(filepath.Join(runs, "junit.xml"))
