@@ -71,8 +71,12 @@ func (p *Machine) saySeed(peer gossip.Address, err *machine.CallError) {
 		return
 	}
 	p.printed.noSeed = true
-	reason := err.Text[strings.LastIndex(err.Text, ": ")+1:]
-	p.say("has not joined yet: the seed %s cannot be reached (%s), trying again", peer, strings.TrimSpace(reason))
+	reason := strings.TrimSpace(err.Text[strings.LastIndex(err.Text, ": ")+1:])
+	if p.printed.known > 0 { // the node has joined through a peer's call
+		p.say("the seed %s cannot be reached (%s)", peer, reason)
+		return
+	}
+	p.say("has not joined yet: the seed %s cannot be reached (%s), trying again", peer, reason)
 }
 
 // sayOwnCall prints once that a node without peers has received its own call.

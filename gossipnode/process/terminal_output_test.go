@@ -164,3 +164,18 @@ func TestWhatIsToldBeginsALine(t *testing.T) {
 		t.Errorf("printed %q", got)
 	}
 }
+
+// A peer may call the node before the node's own call to its seed fails.
+func TestANodeThatHasJoinedDoesNotDenyIt(t *testing.T) {
+	for _, caller := range []gossip.Address{peer, "node3:5000"} {
+		r := joined(t, func(c *process.Config) { c.Talk, c.SeedNews = true, true })
+		syn := await[machine.Message](r)
+		r.hear(caller)
+		r.step(machine.Ended{ID: syn.ID, Error: &machine.CallError{Text: "no such host"}})
+		got := r.printed()
+		if !strings.Contains(got, "joined: knows 1") || strings.Contains(got, "not joined") ||
+			!strings.Contains(got, "the seed node2:5000 cannot be reached (no such host)") {
+			t.Errorf("after a call from %s, printed\n%s", caller, got)
+		}
+	}
+}
