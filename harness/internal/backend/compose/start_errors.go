@@ -11,6 +11,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	engineapi "github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/client"
@@ -172,7 +173,9 @@ func (p *project) compose(arguments string) string {
 func (p *project) composeProgram() string {
 	const v1, v2 = "docker-compose", "docker compose"
 	_, errV1 := exec.LookPath(v1)
-	errV2 := exec.CommandContext(context.Background(), "docker", "compose", "version").Run()
+	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second) // a hint must not hold up its error
+	defer cancel()
+	errV2 := exec.CommandContext(ctx, "docker", "compose", "version").Run()
 	switch {
 	case errV1 == nil && errV2 != nil:
 		return v1
