@@ -67,11 +67,22 @@ func (c *caseChecker) findLateHeartbeats(got CaseResult, start *timeline.Step) [
 	return nodes
 }
 
-// mayLackStateMaps reports whether the network may lose state maps, or some nodes may run another program than ours.
+// hadNetworkFault reports whether the run has disturbed the network so far.
+func (w waiter) hadNetworkFault() bool {
+	for step := range w.timeline.Backward() {
+		switch step.Verb {
+		case timeline.Partition, timeline.Cut, timeline.Loss, timeline.Network, timeline.Unplug:
+			return true
+		}
+	}
+	return false
+}
+
+// mayLackStateMaps reports whether state maps may have been lost, or some nodes may run another program than ours.
 // Only a running monitor can be asked about the latter.
 func (w waiter) mayLackStateMaps() bool {
 	source, ok := w.cluster.(heartbeatSource)
-	if !ok || w.setup.pythonNodes > 0 || w.setup.mayDisturbNetwork() || w.timeline.MonitorDown() {
+	if !ok || w.setup.pythonNodes > 0 || w.hadNetworkFault() || w.timeline.MonitorDown() {
 		return true
 	}
 	_, own, err := source.Digests(w.ctx)

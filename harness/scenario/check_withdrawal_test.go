@@ -55,8 +55,12 @@ func runOnBackend(t *testing.T, b harness.Backend, seed uint64, script string) O
 // withoutStateMaps simulates nodes that report only their own state.
 var withoutStateMaps = sim.Backend{Configure: func(c *sim.Config) { c.Lean = true }}
 
-// mapsMayBeLost makes a script one in which state maps may be lost.
-const mapsMayBeLost = "; cut node1 monitor"
+// withFault puts a network fault into a script, so that state maps may have been lost.
+func withFault(script, fault string) string {
+	return strings.Replace(script, "await settled; ", "await settled; "+fault+"; heal; ", 1)
+}
+
+const cutLink = "cut node1 monitor"
 
 // With a T_fail of two rounds, a verdict and its withdrawal can both lie between two polls.
 func TestALateHeartbeatIsNoFalseFailure(t *testing.T) {
@@ -68,8 +72,8 @@ func TestALateHeartbeatIsNoFalseFailure(t *testing.T) {
 	} {
 		withdrawn := 0
 		for seed := range needs.BySize[uint64](5, 100) {
-			out := runOnBackend(t, withoutStateMaps, seed+1, start+"; await results; expect false-failures 0; sleep 1s; "+
-				"expect dead node5 node6"+mapsMayBeLost)
+			out := runOnBackend(t, withoutStateMaps, seed+1, withFault(start, cutLink)+
+				"; await results; expect false-failures 0; sleep 1s; expect dead node5 node6")
 			if out.Verdict != harness.Pass {
 				t.Fatalf("%s, seed %d: %s %q", start, seed+1, out.Verdict, out.Reasons)
 			}
@@ -95,10 +99,15 @@ func TestNothingIsSubtractedIfTheMonitorCouldKnow(t *testing.T) {
 const resumed = "cluster 6 brr; await settled; kill node6; pause node1; sleep 30s; resume node1; sleep 7s; "
 
 func TestExpectDeadNeverWaitsSilently(t *testing.T) {
-	for end, want := range map[string]harness.Verdict{"": harness.Fail, mapsMayBeLost: harness.Pass} {
-		out := runOnBackend(t, withoutStateMaps, 1, resumed+"expect dead node6"+end)
+	const plain = resumed + "expect dead node6"
+	scripts := map[string]harness.Verdict{plain: harness.Fail, withFault(plain, "loss 0%"): harness.Fail}
+	for _, fault := range []string{cutLink, "partition node2", "loss 10%", "network servers lose 10%"} {
+		scripts[withFault(plain, fault)], scripts[plain+"; "+fault] = harness.Pass, harness.Fail
+	}
+	for script, want := range scripts {
+		out := runOnBackend(t, withoutStateMaps, 1, script)
 		if out.Verdict != want || !strings.Contains(fmt.Sprint(out.Reasons, out.Notes), "withdr") {
-			t.Errorf("%s %q with the notes %q, want %s and the withdrawal", out.Verdict, out.Reasons, out.Notes, want)
+			t.Errorf("%s: %s %q, notes %q, want %s and the withdrawal", script, out.Verdict, out.Reasons, out.Notes, want)
 		}
 	}
 }
@@ -120,7 +129,7 @@ func TestOnlyWithdrawalsAboutDeadNodesAreSubtracted(t *testing.T) {
 		during + "pause node6; await dead node6; resume node6" + dies:                    "expected 0, got 1",
 		during + "allow dead node6; loss 100% from node6; await dead node6; heal" + dies: "expected 0, got 1",
 	} {
-		out := runOnBackend(t, withoutStateMaps, 1, script+mapsMayBeLost)
+		out := runOnBackend(t, withoutStateMaps, 1, withFault(script, cutLink))
 		if (out.Verdict == harness.Pass) != (reason == "") || !strings.Contains(fmt.Sprint(out.Reasons), reason) {
 			t.Errorf("%s: %s %q, want the reason %q", script, out.Verdict, out.Reasons, reason)
 		}
