@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"gossiprpc/harness"
 	"gossiprpc/harness/internal/model/timeline"
 )
 
@@ -95,7 +96,9 @@ func (r *run) adviceOnVerdict(l line) string {
 			return fmt.Sprintf(`%s is still down, and only a restart brings it back: write "restart %[1]s" first`, node)
 		case alive && r.timeline.State().Processes[node] == timeline.Paused:
 			return fmt.Sprintf(`%s is still paused: write "resume %[1]s" first`, node)
-		case !alive && r.runsBehindCut(node) && !r.timeline.Verdicts().Dead[node]:
+		case !alive && !r.setup.spec.Alone && r.timeline.Withdrawn(node): // waiting would hide the monitor's mistake
+			return ""
+		case !alive && r.runsBehindCut(node) && r.reachesAnyone(node) && !r.timeline.Verdicts().Dead[node]:
 			return fmt.Sprintf(`cut breaks only the links that it names, in one direction; to cut %s off from all `+
 				`processes, write "partition %[1]s"`, node)
 		case last != nil && last.Returns == alive && r.timeline.Verdicts().Dead[node] == alive:
@@ -119,6 +122,13 @@ func (r *run) adviseToAllow(l line) {
 		r.findings.advice = fmt.Sprintf(`a node counts as running in spite of a cut; write "allow dead %s" before the `+
 			`cut, or "partition %s" in its place`, strings.Join(nodes, " "), strings.Join(nodes, ","))
 	}
+}
+
+// reachesAnyone reports whether a node has an uncut link to the monitor, or to a peer that is up.
+func (r *run) reachesAnyone(node string) bool {
+	return slices.ContainsFunc(append(r.timeline.Nodes(r.timeline.Up), harness.Monitor), func(to string) bool {
+		return to != node && r.timeline.Up(to) && !r.timeline.State().Links[harness.Link{From: node, To: to}].Cut
+	})
 }
 
 // runsBehindCut reports whether a node counts as running, although a link from or to it is cut.

@@ -54,10 +54,20 @@ func TestNoAdviceWithoutALikelyMistake(t *testing.T) {
 	for _, lines := range []string{
 		"expect dead node3", "await dead node3", "kill node3 / await dead node3 within 1s", "pause node9", "pause 5s",
 		"cut node1 node2 / await dead node3", "kill node3 / expect dead node2",
+		"cut node3 others / cut node3 monitor / await dead node3 within 1s",
 	} {
 		if got := runJoined(t, "brr", lines).Reasons; len(got) != 1 || strings.Contains(got[0], "write") {
 			t.Errorf("%s: %q, want one reason without advice", lines, got)
 		}
+	}
+}
+
+func TestNoAdviceToAwaitAWithdrawnVerdict(t *testing.T) {
+	out := runOnBackend(t, withoutStateMaps, 1,
+		"cluster 6 brr; await settled; kill node6; pause node1; await dead node6; resume node1; "+
+			"repeat 9 sleep 1s ;\texpect dead node6")
+	if got := fmt.Sprint(out.Reasons); !strings.Contains(got, "withdrew") || strings.Contains(got, "write") {
+		t.Errorf("%s, want the withdrawal without advice", got)
 	}
 }
 
