@@ -120,7 +120,11 @@ func (c *verdictChecker) allWithdrawn(nodes []string) bool {
 // awaitFinal waits until the withdrawn verdicts about some nodes are given again. These verdicts must still come
 // within the worst-case detection time.
 func (c *verdictChecker) awaitFinal(nodes []string) error {
-	c.findings.note("expect dead %s had to wait, because a correct verdict had been withdrawn", listed(nodes))
+	cause := "a correct verdict had been withdrawn"
+	if c.setup.spec.Alone {
+		cause = "a node lacked a verdict on which the cluster had agreed"
+	}
+	c.findings.note("expect dead %s had to wait, because %s", listed(nodes), cause)
 	from, what := originOf(c.timeline.LastChange()), listed(nodes)+" to be declared failed again"
 	return from.explain(c.poller.untilFrom(from.at, what, c.bounds.current(), func() (bool, string, error) {
 		differs, _ := c.differs(nodes, false) // differs includes the text of the error

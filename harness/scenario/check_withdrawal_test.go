@@ -112,6 +112,21 @@ func TestExpectDeadNeverWaitsSilently(t *testing.T) {
 	}
 }
 
+func TestAJudgeThatMissedADeathHasWithdrawnNothing(t *testing.T) {
+	const script = "\nawait joined\npause node1\nkill node4\nawait dead node4\nresume node1\nexpect dead node4\n" +
+		"expect dead node2"
+	for _, detector := range []string{"brr monitor=off", "library"} {
+		out, said := runSettled(t, nil, "cluster 4 "+detector+script, func(o *Options) {
+			o.Backend, o.Seed, o.Unrecorded = sim.Backend{}, 1, true
+		})
+		for _, text := range []string{said, fmt.Sprint(out.Reasons), fmt.Sprint(out.Notes)} {
+			if strings.Contains(text, "withdr") || strings.Contains(text, "node4 alive") || !strings.Contains(text, "lack") {
+				t.Errorf("%s: %s, want only that a node lacks the verdict", detector, text)
+			}
+		}
+	}
+}
+
 func TestOnlyWithdrawalsAboutDeadNodesAreSubtracted(t *testing.T) {
 	const (
 		result = lateHeartbeat + "menu 2; await results; "

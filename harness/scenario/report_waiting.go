@@ -35,9 +35,9 @@ func (s *statusReporter) receive(_ time.Time, e timeline.Event) {
 	if !ok {
 		return
 	}
-	judge := s.setup.judge()
-	if s.setup.spec.Alone && v.Change == timeline.DeclaredAlive { // "await alive" says when the others have followed
-		judge = "a first node"
+	if s.setup.spec.Alone && v.Change == timeline.DeclaredAlive {
+		s.reportDissent(v.Nodes)
+		return
 	}
 	format := map[timeline.VerdictKind]string{
 		timeline.DeclaredDead:  "%s declares %s failed%s",
@@ -45,7 +45,20 @@ func (s *statusReporter) receive(_ time.Time, e timeline.Event) {
 		timeline.DeclaredLeft:  "%s knows that %s has left%s",
 		timeline.Forgotten:     "%s no longer knows %s%s",
 	}[v.Change]
-	s.log.say(format, judge, strings.Join(v.Nodes, " "), s.sinceAction(v.Nodes))
+	s.log.say(format, s.setup.judge(), strings.Join(v.Nodes, " "), s.sinceAction(v.Nodes))
+}
+
+// reportDissent reports that the nodes no longer agree that some peers have failed. If such a peer is still down, the
+// usual cause is a judge that has just returned, and has declared nothing yet.
+func (s *statusReporter) reportDissent(peers []string) {
+	isUp := s.timeline.State().Up
+	if up := without(peers, func(peer string) bool { return !isUp(peer) }); len(up) > 0 {
+		// "await alive" says when the others have followed.
+		s.log.say("a first node declares %s alive%s", strings.Join(up, " "), s.sinceAction(up))
+	}
+	if down := without(peers, isUp); len(down) > 0 {
+		s.log.say("a node lacks the verdict on %s%s", strings.Join(down, " "), s.sinceAction(down))
+	}
 }
 
 // sinceAction returns a text such as " (3.0 s after the kill)" for a message about some nodes. If the last action on
