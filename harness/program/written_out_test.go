@@ -264,3 +264,41 @@ func TestARowsCommandKeepsItsRunWhereTheUserSaid(t *testing.T) {
 		}
 	}
 }
+
+// TestAnIntervalBuildsOnTheConfigFiles repeats a row by its command and by the recipe, both without the files.
+func TestAnIntervalBuildsOnTheConfigFiles(t *testing.T) {
+	needs.Seconds(t)
+	for _, c := range []struct{ options, flags, want string }{
+		{"fail=2*fail", "", "fail=12s"},
+		{"gossip=gossip+1s fail=fail+gossip", "--speed=2", "gossip=1s fail=4s"},
+		{"fail=2*fail", "--fail=7s", "fail=7s"},
+		{"fail=$K*fail", "--vary=k=3", "fail=18s"},
+		{"fail=$FAIL", "--vary=fail=3*fail", "fail=18s"},
+		{"fail=$K*fail", "--vary=k=3 --vary=fail=7s", "fail=7s"},
+	} {
+		t.Run(c.options+" "+c.flags, func(t *testing.T) {
+			line := "measure --plot=verdict_s " + deathIn(t, "4 rr "+c.options)
+			r := edited(t, line+" --repeat=1 "+c.flags, `{"gossip": "1s", "fail": "6s"}`, "")
+			if err := cmp.Or(r.err, os.RemoveAll("config_files")); err != nil {
+				t.Fatal(err)
+			}
+			row := csvRows(t, "*-runs.csv")[0]
+			if !strings.Contains(row["cluster"], c.want) || strings.Contains(r.out, "cluster line overrides") {
+				t.Errorf("cluster %s, want %s and no note about the script\n%s", row["cluster"], c.want, r.out)
+			}
+			repeatRow(t, row)
+			files, _ := filepath.Glob("figures/*-how.txt") // the pattern is valid
+			recipe := regexp.MustCompile(`with defaults:([^(]*)`).FindStringSubmatch(fileText(t, files[0]))[1]
+			if r = tryLine(t, line+recipe); r.err != nil || csvRows(t, "*-runs.csv")[0]["cluster"] != row["cluster"] {
+				t.Errorf("%s: %v, want the cluster %s\n%s", recipe, r.err, row["cluster"], r.out)
+			}
+		})
+	}
+}
+
+func TestAnIntervalBuildsOnTheFlagOfAScenario(t *testing.T) {
+	r := try(t, "scenario", "--backend=sim", "--fail=6s", script(t, "4 rr fail=2*fail\nexpect dead node1"))
+	if _, command, _ := strings.Cut(r.out, "repeat it:"); notes.MatchString(r.out) || !strings.Contains(command, "--fail=6s") {
+		t.Errorf("want no note, and the flag in the command:\n%s", r.out)
+	}
+}

@@ -24,6 +24,8 @@ type row struct {
 	flags []string
 	// notes name the flags and variables that are replaced.
 	notes []string
+	// relative names the intervals that the cluster line derives from their own settings, without an axis.
+	relative []string
 }
 
 // intervals are the settings that make up a profile.
@@ -194,11 +196,19 @@ func (r *row) findPassed(args []string) {
 		if strings.Contains(value, "phi:$") {
 			setting = "phi-threshold"
 		} else if setting == "seed" || setting == "protocol" && !strings.HasPrefix(value, "${") ||
-			strings.HasPrefix(value, "${PROTOCOL}") {
+			strings.HasPrefix(value, "${PROTOCOL}") || r.isRelative(arg) {
 			continue
 		}
 		r.replaced[setting] = cmp.Or(r.replaced[setting], r.axisIn(value))
 	}
+}
+
+// isRelative reports whether an expanded option builds on the interval that it sets, once it has the row's values.
+func (r *row) isRelative(option string) bool {
+	for i, a := range r.axes {
+		option = strings.ReplaceAll(option, "${"+a.variable+"}", r.values[i])
+	}
+	return syntax.IsRelative(option)
 }
 
 // overridesInterval reports whether a profile or a flag overrides an interval of the cluster line. The option must go
@@ -222,8 +232,12 @@ func (r *row) clusterArgs(written []string, expanded syntax.Line) []string {
 	for i, option := range expanded.Args[2:] {
 		setting, _, _ := strings.Cut(option, "=")
 		switch by := r.replaced[setting]; {
+		case by != "" && r.isRelative(option): // it would change the value in the row's label
 		case r.axisIn(option) != "", by == "" && !r.overridesInterval(setting):
 			args = append(args, written[2+i])
+			if r.axisIn(option) == "" && r.isRelative(option) {
+				r.relative = append(r.relative, setting)
+			}
 		case by == "protocol" && withoutSuffix[setting] != "" && !inName[setting].MatchString(protocol):
 			// The row's own command lacks the other values, so it needs a flag to replace the option.
 			r.flags = append(r.flags, "--"+setting+"="+withoutSuffix[setting])

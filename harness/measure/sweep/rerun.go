@@ -2,7 +2,10 @@ package sweep
 
 import (
 	"context"
+	"math"
+	"slices"
 	"strings"
+	"time"
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/tasks/rerun"
@@ -31,7 +34,22 @@ func (s *Sweep) command(p *Point) func(seed uint64) string {
 	if p.values.Begin == "" && p.options.Begin != "" {
 		flags["BEGIN"] = string(p.options.Begin)
 	}
+	for name, value := range p.derivedIntervals() {
+		flags[strings.ToUpper(name)] = value
+	}
 	return flags.BySeed(arguments...)
+}
+
+// derivedIntervals returns the intervals that the cluster line derives from config_files, as they are at speed 1.
+// A flag replaces an option such as fail=2*fail, so it must have the option's result and not the file's value.
+func (p *Point) derivedIntervals() map[string]string {
+	c, derived := p.rehearsal.Cluster, map[string]string{}
+	for i, d := range []time.Duration{c.Timing.Heartbeat, c.Timing.Gossip, c.Timing.Fail} {
+		if name := intervals[i]; slices.Contains(p.relative, name) && p.values.Typed(strings.ToUpper(name)) != "" {
+			derived[name] = time.Duration(math.Ceil(float64(d) * c.Speed)).String()
+		}
+	}
+	return derived
 }
 
 // reruns reports whether the user wants the runs of one seed kept, instead of tables.

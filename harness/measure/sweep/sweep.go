@@ -53,6 +53,7 @@ type Point struct {
 	script    script
 	text      []byte   // the script as the point runs it
 	variables []string // those that the script reads
+	relative  []string // see [row]
 	values    settings.Values
 	options   scenario.Options
 	rehearsal scenario.Rehearsal
@@ -118,7 +119,7 @@ func (s *Sweep) point(ctx context.Context, in settings.Input, values []string) (
 	o, err := tasks.OnBackend(ctx, io.Discard, v)
 	o.Unrecorded, o.Progress = true, scenario.Silent{}
 	p := &Point{Point: measure.Point{Settings: values, FirstSeed: v.Seed}, values: v, options: o}
-	p.text, s.replaced = in.Script, r.notes
+	p.text, p.relative, s.replaced = in.Script, r.relative, r.notes
 	return p, cmp.Or(err, s.align(p))
 }
 

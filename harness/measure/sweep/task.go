@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -236,7 +237,12 @@ func (s *Sweep) recipe() []string {
 	if begin := s.Points[0].options.Begin; s.settings.Begin == "" && begin != "" {
 		first += " --begin=" + string(begin)
 	}
-	if p := s.Points[0]; !slices.Equal(p.text, p.script.text) { // flags alone would leave the script's values in force
+	for name, value := range s.Points[0].derivedIntervals() {
+		first = regexp.MustCompile(" --"+name+`=\S+`).ReplaceAllString(first, " --"+name+"="+value)
+	}
+	// Flags alone would leave the script's values in force, and its variables unset.
+	isVariable := func(a axis) bool { return a.variable != "" }
+	if p := s.Points[0]; !slices.Equal(p.text, p.script.text) || slices.ContainsFunc(s.axes, isVariable) {
 		for i, a := range s.axes {
 			first += " " + commandhint.Path("--vary="+a.name+"="+p.Settings[i])
 		}

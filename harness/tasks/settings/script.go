@@ -95,6 +95,7 @@ func (in *allFields) withScript(d choice.Detector) choice.Detector {
 // followScript records the cluster that the script will start, and decides whether it has a monitor.
 func (in *allFields) followScript() {
 	line, sure := in.script.clusterLine(in.Nodes, in.Choice.Base(), in.Speed)
+	in.relative = slices.DeleteFunc(slices.Clone(line.Args), func(arg string) bool { return !syntax.IsRelative(arg) })
 	if !sure {
 		if line.Args != nil && !in.Given("MONITOR") && !in.Choice.Alone {
 			in.warnings = append(in.warnings, in.Spell("the script's cluster line depends on a condition that is "+
@@ -153,12 +154,27 @@ func (v Values) impose(s *harness.ClusterSpec) {
 	if v.Given("PHI_THRESHOLD") && s.Detector.Rule == detector.Phi {
 		s.Detector.Threshold = v.Threshold
 	}
-	s.Timing, s.Seed = v.Intervals.Scaled(s.Speed).Or(s.Timing), v.Seed
+	s.Timing, s.Seed = v.withoutRelative(v.Intervals).Scaled(s.Speed).Or(s.Timing), v.Seed
+}
+
+// withoutRelative clears the intervals on which the cluster line builds. They do not compete with the line's values.
+func (v Values) withoutRelative(t protocol.Timing) protocol.Timing {
+	for _, option := range v.relative {
+		switch name, _, _ := strings.Cut(option, "="); name {
+		case "heartbeat":
+			t.Heartbeat = 0
+		case "gossip":
+			t.Gossip = 0
+		case "fail":
+			t.Fail = 0
+		}
+	}
+	return t
 }
 
 // Replaced returns the settings that a script's cluster line overrides. d and s are the result of that line.
 func (v Values) Replaced(d choice.Detector, s harness.ClusterSpec) Reasons {
-	r, t := Reasons{}, v.intervals().Scaled(s.Speed).Or(s.Timing)
+	r, t := Reasons{}, v.withoutRelative(v.intervals()).Scaled(s.Speed).Or(s.Timing)
 	r.Add(s.Nodes != v.Nodes, "NODES", ownValue+"; write $NODES in that line")
 	r.Add(d.Base() != v.Choice.Base() && !v.target.Replaces, "PROTOCOL", ownValue+"; write $PROTOCOL in that line")
 	for name, differs := range map[string]bool{

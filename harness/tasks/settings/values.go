@@ -113,6 +113,7 @@ type Values struct {
 	overruled Reasons              // the settings that were left out
 
 	configured protocol.Timing // the intervals that config_files set
+	relative   []string        // the options of the cluster line that build on a setting, such as fail=2*fail
 	edits      []changedConfigField
 	warnings   []string // notes that have not been printed yet
 	undeclared []string // the variables that are set, but that the target does not use

@@ -3,6 +3,7 @@ package syntax
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -65,6 +66,12 @@ func (s DurationParser) term(term string) (time.Duration, bool) {
 		return 0, false
 	}
 	return product(times/s.Speed, d), true
+}
+
+// IsRelative reports whether an option of a cluster line builds on the interval that it sets, as fail=2*fail does.
+func IsRelative(option string) bool {
+	name, value, _ := strings.Cut(option, "=")
+	return slices.Contains(strings.FieldsFunc(value, func(r rune) bool { return r == '+' || r == '*' }), name)
 }
 
 // product returns f times d. The result is limited to 2*MaxSpan, so that it cannot overflow.
