@@ -221,6 +221,11 @@ func TestVaryWins(t *testing.T) {
 		{"cluster 4 rr fail=5*gossip gossip=2s", "--vary gossip=1s", "cluster 4 rr fail=5*gossip gossip=1s"},
 		{"cluster 4 rr gossip=1s fail=4*gossip", "--gossip 5s", "cluster 4 rr gossip=5s fail=20s"},
 		{"cluster 4 rr heartbeat=2s gossip=2*heartbeat", "--heartbeat 1s", "cluster 4 rr gossip=2s"},
+		{"cluster 4 brr+emission+agree+phi:speed=2", "--protocol rr", "cluster 4 rr"},
+		{"cluster 4 brr+phi", "--protocol swim", "cluster 4 swim"},
+		{"cluster 4 brr+phi:4", "--protocol brr+emission", "cluster 4 brr+emission"},
+		{"cluster 4 library fail=9s", "--protocol brr", "cluster 4 brr fail=9s"},
+		{"cluster 4 classic:speed=2", "--vary cleanup=3", "cluster 4 classic:cleanup=3:speed=2"},
 		{"[sim] env T=3 # default\nenv T=${T}s\ncluster 4 rr fail=$T", "--vary t=8", "cluster 4 rr fail=8s"},
 	} {
 		t.Run(c.flags, func(t *testing.T) {

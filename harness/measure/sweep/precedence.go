@@ -218,9 +218,28 @@ func (r *row) overridesInterval(setting string) bool {
 		(r.replaced["profile"] != "" || r.given.Given("PROFILE") || r.given.Given(strings.ToUpper(setting)))
 }
 
+// protocolFor returns the name that replaces the detector of a cluster line, or "" if the line keeps its own.
+// A flag that only repeats the line's protocol keeps the suffixes, because the files NAME-how.txt have such a flag.
+func (r *row) protocolFor(scripted string) string {
+	if r.replaced["protocol"] != "" || !r.given.Given("PROTOCOL") {
+		return r.valueOf("protocol")
+	}
+	_, name, _ := strings.Cut(r.given.Typed("PROTOCOL"), "=")
+	name = r.shortened(name)
+	for _, suffix := range inName {
+		if suffix.MatchString(name) {
+			return name
+		}
+		scripted = suffix.ReplaceAllString(scripted, "")
+	}
+	wanted, _, _ := strings.Cut(name, ":")
+	own, _, _ := strings.Cut(scripted, ":")
+	return when(!strings.EqualFold(wanted, own), name)
+}
+
 // clusterArgs returns the written arguments of a cluster line without what the row replaces.
 func (r *row) clusterArgs(written []string, expanded syntax.Line) []string {
-	args, protocol := slices.Clone(written[:2]), r.valueOf("protocol")
+	args, protocol := slices.Clone(written[:2]), r.protocolFor(expanded.Args[1])
 	switch name := expanded.Args[1]; {
 	case protocol != "" && r.axisIn(name) == "" && !strings.Contains(name, "${PROTOCOL}"):
 		args[1] = syntax.Quote(protocol)
