@@ -226,6 +226,8 @@ func TestVaryWins(t *testing.T) {
 		{"cluster 4 brr+phi:4", "--protocol brr+emission", "cluster 4 brr+emission"},
 		{"cluster 4 library fail=9s", "--protocol brr", "cluster 4 brr fail=9s"},
 		{"cluster 4 classic:speed=2", "--vary cleanup=3", "cluster 4 classic:cleanup=3:speed=2"},
+		{"cluster 4 brr monitor=off", "--monitor on", "cluster 4 brr"},
+		{"cluster 4 brr+agree+phi", "--agree off", "cluster 4 brr+phi"},
 		{"[sim] env T=3 # default\nenv T=${T}s\ncluster 4 rr fail=$T", "--vary t=8", "cluster 4 rr fail=8s"},
 	} {
 		t.Run(c.flags, func(t *testing.T) {

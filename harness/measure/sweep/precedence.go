@@ -140,6 +140,14 @@ func (r *row) shortened(name string) string {
 	return name
 }
 
+// keptOf returns the script's name of a detector without the suffixes that the row or the setting AGREE replaces.
+func (r *row) keptOf(name string) string {
+	if r.given.Given("AGREE") && !r.given.Agree {
+		name = inName["agree"].ReplaceAllString(name, "")
+	}
+	return r.shortened(name)
+}
+
 // writeInto returns the script with its env and cluster lines changed to suit the row.
 func (r *row) writeInto(text []byte) []byte {
 	script := syntax.Parse(text)
@@ -211,9 +219,12 @@ func (r *row) isRelative(option string) bool {
 	return syntax.IsRelative(option)
 }
 
-// overridesInterval reports whether a profile or a flag overrides an interval of the cluster line. The option must go
-// then, because another one may build on it, as in gossip=2s fail=4*gossip.
-func (r *row) overridesInterval(setting string) bool {
+// overrides reports whether a profile or a flag overrides an option that must then leave the cluster line. Another
+// option may build on an interval, as in gossip=2s fail=4*gossip, and monitor=off decides which lines run.
+func (r *row) overrides(setting string) bool {
+	if setting == "monitor" {
+		return r.given.Given("MONITOR") && !r.given.Choice.Alone
+	}
 	return slices.Contains(intervals, setting) &&
 		(r.replaced["profile"] != "" || r.given.Given("PROFILE") || r.given.Given(strings.ToUpper(setting)))
 }
@@ -243,16 +254,16 @@ func (r *row) clusterArgs(written []string, expanded syntax.Line) []string {
 	switch name := expanded.Args[1]; {
 	case protocol != "" && r.axisIn(name) == "" && !strings.Contains(name, "${PROTOCOL}"):
 		args[1] = syntax.Quote(protocol)
-	case r.shortened(name) != name && !expanded.Uncertain:
-		args[1] = r.shortened(name)
+	case r.keptOf(name) != name && !expanded.Uncertain:
+		args[1] = r.keptOf(name)
 	default:
-		args[1] = r.shortened(args[1])
+		args[1] = r.keptOf(args[1])
 	}
 	for i, option := range expanded.Args[2:] {
 		setting, _, _ := strings.Cut(option, "=")
 		switch by := r.replaced[setting]; {
 		case by != "" && r.isRelative(option): // it would change the value in the row's label
-		case r.axisIn(option) != "", by == "" && !r.overridesInterval(setting):
+		case r.axisIn(option) != "", by == "" && !r.overrides(setting):
 			args = append(args, written[2+i])
 			if r.axisIn(option) == "" && r.isRelative(option) {
 				r.relative = append(r.relative, setting)
