@@ -171,3 +171,12 @@ func TestAClusterThatDoesNotStartHasItsSize(t *testing.T) {
 		t.Errorf("want 4 nodes that have not started:\n%s", r.out)
 	}
 }
+
+func TestTheCaptionLacksAParameterThatVaries(t *testing.T) {
+	for _, args := range []string{script(t, "4 classic:cleanup=4"), script(t, "4 rr") + " --protocol=classic:cleanup=4"} {
+		r := ran(t, "measure --rerun-seed=1 --vary=cleanup=3 "+args)
+		if strings.Contains(r.out, "cleanup=4") || !strings.Contains(r.out, "classic,") {
+			t.Errorf("want the protocol without the value that did not run:\n%s", r.out)
+		}
+	}
+}

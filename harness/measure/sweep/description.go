@@ -47,7 +47,7 @@ func (s *Sweep) settingsOf(p *Point) description.Settings {
 	all := description.Of(c, v.Choice.Runs != choice.Folder, p.options.Backend.Name(), v)
 	switch all["protocol"] = c.Protocol.Name; {
 	case slices.ContainsFunc(s.axes, func(a axis) bool { return a.parameter }):
-		all["protocol"] = s.given.Choice.Base() // the labels have the parameters that vary
+		all["protocol"] = s.withoutVaried(s.given.Choice.Base()) // the labels have the parameters that vary
 	case v.Given("PROTOCOL") || v.Foreign():
 		all["protocol"] = v.Choice.Base()
 	}
@@ -65,6 +65,14 @@ func (s *Sweep) settingsOf(p *Point) description.Settings {
 	all["death"], all["loss"], all["servers-loss"] = p.death(), n.peers.String(), when(!c.Alone, n.servers.String())
 	all["node"] = when(v.Choice.Runs == choice.Command, v.Choice.Source+" (mix "+v.Mix+")")
 	return all
+}
+
+// withoutVaried returns a detector's name without the parameters that vary.
+func (s *Sweep) withoutVaried(name string) string {
+	varies := func(part string) bool {
+		return slices.ContainsFunc(s.axes, func(a axis) bool { return a.parameter && strings.HasPrefix(part, a.name+"=") })
+	}
+	return strings.Join(slices.DeleteFunc(strings.Split(name, ":"), varies), ":")
 }
 
 // suffixes has the part of a detector's name that gives a setting another value than its usual one.
