@@ -13,6 +13,7 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/measure/advise"
+	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/internal/needs"
 )
 
@@ -170,6 +171,9 @@ func TestAClusterThatDoesNotStartHasItsSize(t *testing.T) {
 	if !strings.Contains(r.out, "redis at 4 nodes") || !strings.Contains(r.out, "connections") {
 		t.Errorf("want 4 nodes that have not started:\n%s", r.out)
 	}
+	if v, err := (settings.Input{Script: []byte("cluster 4 rr")}).Plan("measure"); err != nil || v.Nodes != 4 {
+		t.Errorf("the settings have %d nodes, %v; want 4", v.Nodes, err)
+	}
 }
 
 func TestTheCaptionLacksAParameterThatVaries(t *testing.T) {
@@ -177,6 +181,19 @@ func TestTheCaptionLacksAParameterThatVaries(t *testing.T) {
 		r := ran(t, "measure --rerun-seed=1 --vary=cleanup=3 "+args)
 		if strings.Contains(r.out, "cleanup=4") || !strings.Contains(r.out, "classic,") {
 			t.Errorf("want the protocol without the value that did not run:\n%s", r.out)
+		}
+	}
+}
+
+func TestARefusedClusterLineNamesTheRun(t *testing.T) {
+	for cluster, name := range map[string]string{
+		"4 brr fial=3s": "brr", "4 rr fail=1ms": "rr", "4 rr+phi:99": "rr", "4 $PROTOCOL+phi": "scrr", "4 brrr": "brrr",
+	} {
+		r := try(t, "scenario", "--backend=sim", script(t, cluster))
+		for _, want := range []string{name + ", 4 nodes", " " + name + " at 4 nodes", "-" + name + "-4 "} {
+			if r.err == nil || !strings.Contains(r.out, want) {
+				t.Errorf("%s: %v, want an error and %q in\n%s", cluster, r.err, want, r.out)
+			}
 		}
 	}
 }

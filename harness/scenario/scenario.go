@@ -5,6 +5,7 @@ import (
 	"context"
 	"embed"
 	"errors"
+	"fmt"
 	"io/fs"
 	"math/rand/v2"
 	"os"
@@ -55,7 +56,8 @@ func Run(ctx context.Context, o Options, file string, text []byte) (Outcome, err
 	o.Seed = cmp.Or(o.Seed, 1+rand.N(uint64(1<<31)))
 	name := strings.TrimSuffix(filepath.Base(file), filepath.Ext(file))
 	began := time.Now()
-	f, err := newRunFolder(o.Runs, name+"-"+o.label(script), began)
+	detector, nodes := o.label(script)
+	f, err := newRunFolder(o.Runs, fmt.Sprintf("%s-%s-%d", name, detector, nodes), began)
 	if err != nil {
 		return Outcome{}, err
 	}
@@ -119,11 +121,13 @@ func (r *run) conclude(name string, text []byte, scriptErr error) Outcome {
 func (r *run) outcome(name string) Outcome {
 	o := r.setup.options
 	out := Outcome{
-		Name: name, Protocol: o.Protocol, Nodes: o.Nodes, Speed: o.Speed, Seed: o.Seed, Freshness: o.Freshness.String(),
+		Name: name, Speed: o.Speed, Seed: o.Seed, Freshness: o.Freshness.String(),
 		Backend: o.Backend.Name(), Took: r.log.elapsed(), Folder: r.log.folder.path, Judge: r.setup.judgeName(),
 		Version: buildinfo.Version(),
 	}
-	if r.cluster != nil {
+	if r.cluster == nil {
+		out.Protocol, out.Nodes = o.label(r.setup.script)
+	} else {
 		out.Protocol, out.Nodes, out.Seed = r.setup.protocolName(), r.timeline.Size(), r.setup.spec.Seed
 		out.Freshness, out.Unusual, out.Rules = r.setup.spec.Freshness.String(), r.setup.unusual(), r.setup.variants()
 		out.Cases, out.History = r.checks.cases.results, r.metrics.history(r.checks.cases.results)

@@ -38,15 +38,22 @@ func (o Options) Planned(text []byte) (choice.Detector, harness.ClusterSpec, boo
 	return p.chosen, p.spec, err == nil
 }
 
-// label returns the detector and the number of nodes that the script will start, for the name of the run. If its
-// cluster line cannot be read, it returns those of the options.
-func (o Options) label(script syntax.Script) string {
-	if args, _ := o.clusterLine(script); args != nil {
-		if p := (&setup{options: o, script: script}); p.readCluster(args, "") == nil {
-			return fmt.Sprintf("%s-%d", p.protocolName(), p.spec.Nodes)
-		}
+// label returns the detector and the number of nodes that the script asks for, even if its cluster line is refused.
+// The options supply what the line does not state.
+func (o Options) label(script syntax.Script) (name string, nodes int) {
+	args, _ := o.clusterLine(script)
+	if args == nil {
+		return filepath.Base(o.Protocol), o.Nodes
 	}
-	return fmt.Sprintf("%s-%d", filepath.Base(o.Protocol), o.Nodes)
+	if p := (&setup{options: o, script: script}); p.readCluster(args, "") == nil {
+		return p.protocolName(), p.spec.Nodes
+	}
+	nodes, err := strconv.Atoi(args[0])
+	if err != nil {
+		nodes = o.Nodes
+	}
+	d, _ := o.detector(args[1]) // the run reports the error
+	return filepath.Base(cmp.Or(d.Base(), args[1], o.Protocol)), nodes
 }
 
 // detector returns the detector that a cluster line names. If the options choose another system, such as memberlist,
