@@ -29,6 +29,10 @@ func TestStatedConfinement(t *testing.T) {
 		{stack, "resources: {limits: {memory: ", 3},
 		{"kubernetes/*", "runAsNonRoot: true", 3},
 		{"kubernetes/*", "readOnlyRootFilesystem: true", 3},
+		{"kubernetes/*", "limits: {memory: ", 3},
+		{"kubernetes/*", "livenessProbe:", 3},
+		{"kubernetes/*", "readinessProbe:", 3},
+		{"kubernetes/*", "httpGet: {path: /healthz, port: metrics}", 6},
 		{policies, "- {key: app.kubernetes.io/name, operator: In, values: [node, monitor, provider]}", 1},
 		{policies, `matchLabels: {gossip-metrics: "yes"}`, 1},
 	} {

@@ -106,8 +106,7 @@ func (f flags) run(ctx context.Context, stdin io.Reader, stdout, stderr io.Write
 	if p.Record, err = f.NewRecording(recording.Monitor, p.Self, c); err != nil {
 		return err
 	}
-	calls := xmlrpc.DefaultClientOptions()
-	calls.MaxBody, calls.Memory, calls.Logger = p.Limits.MaxBody, p.Limits.Memory, p.Log
+	calls := callOptions(p)
 	client, err := xmlrpc.NewClient(p.Gate.Client(calls)) // to the provider
 	if err != nil {
 		return err
@@ -145,6 +144,13 @@ func (f flags) run(ctx context.Context, stdin io.Reader, stdout, stderr io.Write
 		p.Page = &command.Page{At: f.Web, Serve: page.Serve}
 	}
 	return p.Run(ctx, numbers, p.Serve(numbers.Measure(wire.MonitorMethods(s)), s.Run), beside...)
+}
+
+// callOptions returns client options with the limits of --max-body and --memory.
+func callOptions(p *command.Process) xmlrpc.ClientOptions {
+	calls := xmlrpc.DefaultClientOptions()
+	calls.MaxBody, calls.Memory, calls.Logger = p.Limits.MaxBody, p.Limits.Memory, p.Log
+	return calls
 }
 
 // warnUnwritable warns of each file for results that the monitor may not write.

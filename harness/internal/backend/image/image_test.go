@@ -89,6 +89,23 @@ func TestTheLastStageCopiesNothingFromTheClone(t *testing.T) {
 	}
 }
 
+// The Swarm stack names no user, so only the image keeps its processes from running as root.
+func TestTheLastStageDropsRoot(t *testing.T) {
+	text, err := os.ReadFile("../../../../Dockerfile")
+	if err != nil {
+		t.Fatal(err)
+	}
+	stages, user := strings.Split(string(text), "\nFROM "), "root"
+	for line := range strings.Lines(stages[len(stages)-1]) {
+		if name, ok := strings.CutPrefix(line, "USER "); ok {
+			user = strings.TrimSpace(name)
+		}
+	}
+	if user != "app_user" {
+		t.Errorf("the image runs as %s, want app_user", user)
+	}
+}
+
 // The builder's tag must change if the certificates in it change.
 func TestStandInTag(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "ca.crt")
