@@ -12,6 +12,7 @@ import { counted, delay, instant, parted, range, seconds, verdictTime } from './
  * @property {number} at
  * @property {number | null} end
  * @property {boolean} untimed its true beginning is unknown
+ * @property {Outage | null} onset the first outage, if the node was down or cut off already
  */
 
 /** @type {Record<string, string>} */

@@ -164,17 +164,20 @@ export class State {
     return own === other ? this.cutOff(i) : own < other;
   }
 
+  // onset returns the outage with which node i went down. If it was paused and then killed, that is the pause.
+  onset(i) { return this.outage[i].onset ?? this.outage[i]; }
+
   // detection returns the longest time from an outage to its verdict among the victims of a result, as {took, from, at}.
   // at is the first outage, in seconds since the test case began. It returns null if a time is not known.
   detection({ case: n, victims, seconds }) {
     const nodes = (victims ?? []).map((address) => this.nodes.findIndex((node) => node.address === address));
-    const took = (i) => this.verdictAt[i] - this.outage[i].at;
-    const known = (i) => this.failed[i] && this.outage[i] && !this.outage[i].untimed && this.timed(this.verdictAt[i]) &&
-      took(i) >= 0 && this.lostAt[i] < this.outage[i].at;
+    const took = (i) => this.verdictAt[i] - this.onset(i).at;
+    const known = (i) => this.failed[i] && this.outage[i] && !this.onset(i).untimed && this.timed(this.verdictAt[i]) &&
+      took(i) >= 0 && this.lostAt[i] < this.onset(i).at;
     if (n === 3 || !nodes.length || !nodes.every(known)) return null;
     const slowest = nodes.reduce((a, b) => took(b) > took(a) ? b : a);
-    const first = Math.min(...nodes.map((i) => this.outage[i].at));
-    return { took: took(slowest), from: this.outage[slowest].from, at: first - (this.t - seconds) };
+    const first = Math.min(...nodes.map((i) => this.onset(i).at));
+    return { took: took(slowest), from: this.onset(slowest).from, at: first - (this.t - seconds) };
   }
 
   // unheard reports whether a partition separates node i from the monitor.
@@ -379,7 +382,8 @@ export class State {
   }
 
   beginOutage(i, how, at, untimed) {
-    this.outage[i] = { how, from: origins[how], at, end: null, untimed };
+    const onset = this.outage[i]?.end === null && !this.unexplained(i) ? this.onset(i) : null;
+    this.outage[i] = { how, from: origins[how], at, end: null, untimed, onset };
     this.announce([i]);
   }
 

@@ -201,15 +201,15 @@ function verdictPart(history, present, i) {
   const lines = [], title = 'What led to the verdict';
   if (!present.timed(at) || present.verdictEvent[i] < history.base) return { title, lines };
   const state = history.past(present.verdictEvent[i] + 1);
-  const restart = state.monitorRestartedAt;
-  if (restart > (state.outage[i].untimed ? state.run.t : state.outage[i].at)) { // its matrix lacks the earlier times
+  const restart = state.monitorRestartedAt, onset = state.onset(i);
+  if (restart > (onset.untimed ? state.run.t : onset.at)) { // its matrix lacks the earlier times
     const text = `the monitor restarted at ${instant(restart)} and had to collect the suspicions again, ` +
       `which led to this verdict ${seconds(at - restart)} later`;
     return { title, lines: [{ key: 'times', text }] };
   }
-  const began = state.standing(i, state.outage[i].at).map((suspicion) => suspicion.at);
+  const began = state.standing(i, onset.at).map((suspicion) => suspicion.at);
   const times = !state.run.blind && began.every((t) => state.timed(t)) ? began : [];
-  const death = { ...state.outage[i], first: times[0] ?? null, last: times.at(-1) ?? null };
+  const death = { ...onset, first: times[0] ?? null, last: times.at(-1) ?? null };
   if (state.run.polled || state.partial) { // the order of all suspicions is unknown
     const text = !death.untimed && `verdict ${delay(state, at - death.at)} after the ${death.from}`;
     return { title, lines: text ? [{ key: 'times', text }] : [] };

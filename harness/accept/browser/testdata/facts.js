@@ -153,6 +153,9 @@ function read(scene, e, expect) {
   const bad = /killed|unplugged|paused|cut off|separated|silent|left|still|hears|too few/.test(first);
   expect('the worst comes first', bad || !pending.length && !s.deaf && s.monitorFate === Up, head);
   expect('a failure comes before good news', !s.failed.includes(true) || !/ back|alive/.test(first), head);
+  const measured = e.k === 'case' && e.result && s.results[s.results.length - 1].detection;
+  expect('no measured detection is faster than the monitor’s timeout',
+    !measured || measured.took >= s.run.fail - s.run.heartbeat - polling, JSON.stringify(measured));
   if (e.k !== 'verdict') return;
   const told = (named(s, head).includes(e.node) || /\d more/.test(head)) &&
     (e.failed ? /failed/ : /back|alive/).test(head);
