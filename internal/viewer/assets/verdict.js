@@ -103,7 +103,7 @@ function settled({ state, t }) {
   if (state.deaf) return 'It hears fewer than half of the nodes.';
   const others = state.order.filter((i) => !state.failed[i]), suspected = others.some((i) => state.count[i] > 0);
   if (failed.some((i) => state.missing(i).length)) {
-    return `Not all observers suspect ${them}, but the monitor has no new sign of life.`;
+    return 'The matrix lacks some suspicions, but the monitor has no new sign of life.';
   }
   if (failed.length) {
     return suspected && others.every((i) => state.beatAt[i] !== null) ?

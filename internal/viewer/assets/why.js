@@ -113,14 +113,14 @@ function lastNotes(history, state, i, t) {
 }
 
 /**
- * dissent explains why the monitor's verdict stands although some observers do not suspect the node.
+ * dissent explains why the monitor's verdict stands although its matrix lacks the suspicions of some observers.
  * @param {import('./state.js').State} state
  * @param {number[]} observers
  */
 function dissent(state, observers) {
   const who = listed(observers.map((o) => state.name(o)), 10);
-  const text = `It is not suspected by ${who} now. But the monitor keeps a verdict until it learns of a newer ` +
-    'heartbeat than it knew at that time.';
+  const text = `In the monitor’s matrix it is not suspected by ${who} now. But the monitor keeps a verdict until ` +
+    'it learns of a newer heartbeat than it knew at that time.';
   return { title: 'Why the verdict stands', lines: [{ key: 'dissent', text }] };
 }
 
@@ -161,7 +161,9 @@ function defence(state, i) {
   if (missing.some((o) => !state.recorded[o])) {
     return `${counted(missing.length, 'observer reports', 'observers report')} no suspicion`;
   }
-  const vouch = missing.filter((o) => state.heardAt(o, i) !== null).length;
+  const uncounted = missing.filter((o) => state.ownOpinion(o, i)).length;
+  const vouch = missing.filter((o) => state.heardAt(o, i) !== null && !state.ownOpinion(o, i)).length;
+  if (uncounted && !vouch) return `the monitor has yet to count ${counted(uncounted, 'suspicion')}`;
   return vouch ? `${counted(vouch, 'observer reports', 'observers report')} it alive` :
     'no observer reports it alive, so it will be declared failed';
 }

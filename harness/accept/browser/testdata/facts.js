@@ -135,6 +135,11 @@ function read(scene, e, expect) {
     const panel = explain(history, s, i, t);
     texts.push(truth(s, i), panel.head, ...looks.look(i).notes);
     for (const part of /** @type {any[]} */ (panel.parts)) for (const line of part.lines) texts.push(line.text);
+    const trusting = s.missing(i).filter((by) => !s.ownOpinion(by, i));
+    const [, vouching = 0] = /(\d+) observers? reports? it alive/.exec(panel.head) || [];
+    const [, dissenting = ''] = /"It is not suspected by ([^.]*)/.exec(JSON.stringify(panel.parts)) || [];
+    expect('an uncounted suspicion is not denied', Number(vouching) <= trusting.length &&
+      named(s, dissenting).every((by) => trusting.includes(by)), `${panel.head} ${dissenting}`);
     const labels = String([truth(s, i), ...looks.look(i).notes]);
     expect('the majority is not cut off', !labels.includes('cut off') || !inMajority(s, i), `${s.name(i)}: ${labels}`);
     const past = JSON.stringify(/** @type {any[]} */ (panel.parts).find((part) => /led to/.test(part.title)));
