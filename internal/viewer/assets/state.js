@@ -114,6 +114,13 @@ export class State {
   ownOpinion(by, of) { return this.grid.own[by * this.cap + of] === 1; }
   declares(by, of) { return this.grid.decided[by * this.cap + of] === 1; }
 
+  // suspicionBegan is like suspectsSince, but returns the observer's own time if its report reached the monitor late.
+  suspicionBegan(by, of) {
+    const counted = this.suspectsSince(by, of), own = this.grid.ownAt[by * this.cap + of];
+    const late = !this.run.alone && this.ownOpinion(by, of) && own > Never && counted - own > this.run.heartbeat;
+    return late ? own : counted;
+  }
+
   // accusers returns the nodes whose opinion counts, and that have declared node i failed themselves.
   accusers(i) { return this.order.filter((by) => this.voice[by] && this.declares(by, i)); }
 
@@ -187,7 +194,7 @@ export class State {
   // oldest first. Only observers whose opinion counts are included.
   standing(i, from) {
     return this.order.filter((o) => o !== i && this.voice[o] && this.suspects(o, i))
-      .map((by) => ({ by, at: this.suspectsSince(by, i) }))
+      .map((by) => ({ by, at: this.suspicionBegan(by, i) }))
       .filter(({ at }) => at >= from).sort((a, b) => a.at - b.at || a.by - b.by);
   }
 
@@ -413,7 +420,7 @@ const perNode = [
   'outage', 'recorded', 'side', 'count', 'repairedAt', 'startedAt', 'verdictEvent', 'forgotten', 'lostAt',
 ];
 
-const bytesPerCell = 27;
+const bytesPerCell = 31;
 
 function emptyGrid(cap) {
   const n = cap * cap;
@@ -421,6 +428,7 @@ function emptyGrid(cap) {
     cell: new Uint8Array(n),                       // the monitor's matrix
     cellAt: new Float64Array(n),                   // when it last changed
     own: new Uint8Array(n),                        // the observer's own opinion
+    ownAt: new Float32Array(n),                    // when that last changed; Never: unknown
     decided: new Uint8Array(n),                    // by the observer itself; 1: failed, 2: alive again, 0: neither
     decidedAt: new Float64Array(n),                // when that last changed, or the observer started
     heardAt: new Float32Array(n).fill(Never),      // when the observer last heard of the node
@@ -527,6 +535,7 @@ const steps = {
   opinion(s, e) {
     s.node(Math.max(e.node, e.of));
     s.grid.own[e.node * s.cap + e.of] = e.suspect ? 1 : 0;
+    s.grid.ownAt[e.node * s.cap + e.of] = s.run && s.timed(e.t) ? e.t : Never;
   },
 
   decision(s, e) {

@@ -226,14 +226,14 @@ function verdictPart(history, present, i) {
   }
   const observers = state.order.filter((o) => o !== i && state.suspects(o, i));
   const last = observers.reduce((best, o) =>
-    best < 0 || state.suspectsSince(o, i) > state.suspectsSince(best, i) ? o : best, -1);
-  if (last >= 0 && !state.run.blind && state.timed(state.suspectsSince(last, i))) {
+    best < 0 || state.suspicionBegan(o, i) > state.suspicionBegan(best, i) ? o : best, -1);
+  if (last >= 0 && !state.run.blind && state.timed(state.suspicionBegan(last, i))) {
     const heard = state.heardAt(last, i);
     const news = heard === null ? '' :
       `; it had last heard of it at ${instant(heard)}, ${through(history, state, last, i)}`;
     lines.push({
       key: `last${last}`, node: last, text: `${state.name(last)} was the last to suspect it, at ` +
-        `${instant(state.suspectsSince(last, i))}${news}`,
+        `${instant(state.suspicionBegan(last, i))}${news}`,
       detail: told(state, i, chain(history, state, last, i)),
     });
   }

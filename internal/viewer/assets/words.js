@@ -186,7 +186,7 @@ export function pair(history, state, by, of, t) {
     const due = dueTime === null ? null : dueTime - t;
     if (due === null && !suspects) parts.push(heard);
     else if (!state.suspects(by, of) && suspects) parts.push(`${heard}; the matrix does not have its suspicion`);
-    else if (suspects) parts.push(`${heard}; it has suspected it since ${instant(state.suspectsSince(by, of))}`);
+    else if (suspects) parts.push(`${heard}; it has suspected it since ${instant(state.suspicionBegan(by, of))}`);
     else if (due > 0) parts.push(`${heard}; it would suspect it in ${seconds(due)}`);
     else parts.push(`${heard}; it will suspect it at its next check`);
   }

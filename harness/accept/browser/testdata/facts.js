@@ -112,6 +112,7 @@ for (const [text, holds] of aboutNodes) {
 }
 
 const parsed = new Map();
+const opinions = new Map();  // by observer and node: when the observer's own opinion last changed
 const explained = new Map(); // by node: what the Why panel said of its verdict when that was given
 
 /** @param {string} text */
@@ -147,6 +148,12 @@ function read(scene, e, expect) {
     const outlived = e.k === 'verdict' && e.node === i && e.failed && history.chronicle.entries.some((x) =>
       x.kind === 'start' && x.event.who === 'monitor' && x.t > s.outage[i].at && x.t < t);
     expect('a report to a new monitor begins no suspicion', !outlived || !/first suspicion|last to/.test(past), past);
+    const last = e.k === 'verdict' && e.node === i && /(node\d+) was the last to suspect it, at ([\d.]+)/.exec(past);
+    if (last && !s.run.alone) {
+      const [by] = named(s, last[1]), began = opinions.get(`${by} ${i}`);
+      expect('a late report begins no suspicion',
+        !s.ownOpinion(by, i) || Number(last[2]) < began + s.run.heartbeat + polling, `${last[0]}, want ${began}`);
+    }
     expect('the past does not change', !s.failed[i] || past === explained.get(i), `${explained.get(i)} became ${past}`);
   }
   if (!['log', 'case'].includes(e.k)) texts.push(describe(e, s));
@@ -188,6 +195,7 @@ export function check(story, facts) {
   let compared = 0;
   events.forEach((e, number) => {
     const state = history.after(number + 1), next = events[number + 1];
+    if (e.k === 'opinion') opinions.set(`${e.node} ${e.of}`, e.t);
     if (state.order.length) read({ history, state, t: e.t, chosen: [], nearest: state.nearest() }, e, at(e.t));
     // One step of a process makes several events, so the facts hold after the last event of an instant.
     if (!next || next.t < e.t + 2 * rounding) return;
