@@ -1,6 +1,6 @@
 // @ts-check
 // This module describes the faults of the network.
-import { Up } from './state.js';
+import { Dead, Up } from './state.js';
 import { counted, linkFault, listed, percent, range } from './words.js';
 
 /** @typedef {import('./looks.js').State} State */
@@ -36,9 +36,12 @@ export function sides(state) {
 /** @type {(state: State, side: number[]) => string} */
 function conclusion(state, side) {
   const running = side.filter((i) => state.fate[i] === Up), others = state.order.filter((i) => !side.includes(i));
-  const declared = others.filter((of) => running.some((by) => state.declares(by, of)));
+  // A death before the split says nothing about the split.
+  const parted = others.filter((i) => state.fate[i] !== Dead || state.fateAt[i] > state.cutAt);
+  const judged = parted.length ? parted : others;
+  const declared = judged.filter((of) => running.some((by) => state.declares(by, of)));
   const agreed = declared.filter((of) => running.every((by) => state.declares(by, of)));
-  const suspected = others.filter((of) => running.some((by) => state.suspects(by, of)));
+  const suspected = judged.filter((of) => running.some((by) => state.suspects(by, of)));
   const whom = (/** @type {number[]} */ nodes) =>
     nodes.length === others.length && nodes.length > 1 ? `the other ${nodes.length}` : range(state, nodes);
   const have = (/** @type {number[]} */ nodes) => `${range(state, nodes)} ${nodes.length === 1 ? 'has' : 'have'}`;

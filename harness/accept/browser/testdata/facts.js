@@ -83,6 +83,10 @@ const aboutNodes = [
   ['@ (has|have) fallen silent', (s, i) => s.t - s.beatAt[i] > s.run.fail / 2],
   ['@ (has|have) stopped', (s, i) => s.fate[i] !== Up],
   ['@ (has|have) (declared|no verdict)', (s, i) => s.fate[i] === Up],
+  // A death before the split must not hide what a side thinks of the running nodes beyond it.
+  ['@ (?:has|have) declared (node[^.]*) failed', (s, i, [, , whom]) =>
+    named(s, whom).some((of) => s.fate[of] !== Dead || s.fateAt[of] > s.cutAt) ||
+    others(s, i, 'the other').every((of) => s.fate[of] === Dead)],
   ['@ only suspects? (some of )?([^.]*)', (s, i, [, , some, whom]) => s.fate[i] === Up &&
     others(s, i, whom)[some ? 'some' : 'every']((of) => s.suspects(i, of))],
   ['@ (is|are) still dead', (s, i) => s.fate[i] === Dead],
