@@ -85,6 +85,7 @@ func TestPageAgreesWithTheHarness(t *testing.T) {
 		4: "cluster 4 brr; await joined; menu 1; pause node4; sleep 6s; kill node4; await results",
 		5: "cluster 4 brr; await joined; pause monitor; kill node4; sleep 22s; resume monitor; sleep 32s",
 		6: "cluster 5 swim; await joined; kill node1; await dead node1; partition node4,node5; sleep 5s",
+		7: "cluster 4 swim; await joined; sleep 5s; pause node1; kill node2..node4; sleep 1s",
 		// One node returns as another is declared failed.
 		427: "cluster 7 rr+phi; await joined; allow dead others; partition node1..node4; sleep 20s; restart node4;" +
 			" sleep 0s; loss 100% from node6; sleep 30s; loss 5%; sleep 10s; loss 0; sleep 30s; loss 100% from " +

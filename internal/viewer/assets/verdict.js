@@ -71,8 +71,8 @@ function ofNodes({ state, nearest }) {
   if (state.cutAt !== null && judges.length && judges.length < running.length) {
     why = `The run is judged by the view of ${range(state, judges)}.`;
   }
-  if (state.partial) {
-    why = 'The opinions of some nodes are not recorded.';
+  if (state.partial || state.order.length && !running.length) {
+    why = running.length ? 'The opinions of some nodes are not recorded.' : 'No node is running.';
     if (!failed.length) says = 'No verdict';
   }
   return { who: 'No monitor. The nodes say', says: `“${says}”`, why, is: failed.length ? 'failed' : '' };

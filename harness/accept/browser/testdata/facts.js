@@ -104,6 +104,7 @@ const claims = [
   [/All \d+ nodes are alive/g, (s) => s.order.every((i) => s.fate[i] === Up && !s.failed[i])],
   [/All are alive/g, (s) => s.order.every((i) => !s.failed[i] &&
     !(s.run.alone && s.order.some((by) => s.fate[by] === Up && s.declares(by, i))))],
+  [/“(All are alive|No node has failed)”/g, (s) => !s.run.alone || s.fate.includes(Up)],
   [/has heard each node/g, (s) => s.order.every((i) => !s.silent(i))],
   [/[Tt]he monitor/g, (s) => !s.run.alone],
   [/are joining/g, (s) => s.t < s.run.fail],

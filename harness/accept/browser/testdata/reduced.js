@@ -140,6 +140,7 @@ const claims = [
 
   // Without a monitor, a view that lacks records has the verdicts that the harness saw, and counts the recorded nodes.
   ['“No verdict”', ({ s }) => !s.failed.includes(true)],
+  ['No node is running', ({ s }) => !s.fate.includes(Up)],
   ['The cluster still considers (it|them) failed', ({ s, of }) => s.failed[of]],
   ['unknown', ({ s }) => s.run.alone],
   ['Suspected by # of # recorded nodes?|# of #',
