@@ -10,7 +10,7 @@ import (
 
 // anyAddress passes thousands of random addresses, most of them nonsense, to the page's own parser.
 // The parser must accept each address. If the result is formatted and parsed again, it must stay
-// the same and cause no complaint.
+// the same and cause no complaint. An open page must follow a new address to its panel.
 func anyAddress(ctx context.Context, t *testing.T, run *simulated) {
 	keys := strings.Fields("lesson protocol nodes seed t node speed theme type acts play step" +
 		" constructor __proto__ toString")
@@ -55,5 +55,9 @@ func anyAddress(ctx context.Context, t *testing.T, run *simulated) {
 		`.filter((address) => Object.keys(read(address).values).length > 0).length)`)
 	if read < len(addresses)/100 {
 		t.Errorf("%d of %d addresses mean anything: the test shows little", read, len(addresses))
+	}
+	for _, panel := range []string{"log", "node", "cases", "table", "none"} {
+		evaluate[string](ctx, t, `location.hash = '#node=2&panel=`+panel+`'`)
+		await(ctx, t, "a new address opens the panel "+panel, `gossip.views[0].panels.shown === '`+panel+`'`)
 	}
 }

@@ -148,6 +148,7 @@ function follow() {
   const old = config.lab?.journal, named = Journal.namedBy(wanted);
   if (old && named) config.lab.journal = new Journal(old.usual, wanted);
   if (named || wanted.draft) fillPanels();
+  else if (wanted.panel) current().panels.show(wanted.panel);
   const differs = old && address.write(old.link) !== address.write(config.lab.journal.link);
   if (differs || replay || (old && wanted.t > end())) repeat();
   else if (current().history.length) settle(current());
