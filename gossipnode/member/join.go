@@ -91,13 +91,18 @@ func (c *Cluster) lockedOut(v process.Vitals) bool {
 }
 
 // warnIfLockedOut logs a warning each time that the member comes to be locked out. It runs from the end of Join until
-// the membership ends. A later lockout must last for two checks, because a seed's call may just be on its way.
+// the membership ends. Unless Join has ended without a peer, a lockout must last for two checks, because a seed's call
+// may just be on its way.
 func (c *Cluster) warnIfLockedOut() {
-	for checks := 1; ; c.wait(c.running, time.After(c.config.timing().Fail)) {
+	for checks, first := 0, true; ; c.wait(c.running, time.After(c.config.timing().Fail)) {
 		v, err := c.agent.Vitals(c.running)
 		if err != nil {
 			return // the membership has ended
 		}
+		if first && v.Known == 0 {
+			checks++
+		}
+		first = false
 		if checks++; !c.lockedOut(v) {
 			checks = 0
 		} else if checks == 2 {

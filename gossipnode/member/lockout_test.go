@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"sync"
@@ -282,4 +283,61 @@ func TestLockoutLastsAmongManyPods(t *testing.T) {
 			wantReady(t, false, pods...)
 		}
 	})
+}
+
+// An older member answers a newcomer before it has called back, which is no lockout.
+func TestAHealthyStartNeitherWarnsNorFlaps(t *testing.T) {
+	needs.Seconds(t)
+	for run := range needs.BySize(24, 240) {
+		synctest.Test(t, func(t *testing.T) {
+			n, names := membertest.NewNetwork(), namesOf([]int{0, 1, 2, 3, 4, 5})
+			roundTrip := []time.Duration{fail / 1000, fail / 40, fail / 10}[run%3]
+			var running sync.WaitGroup
+			for i, name := range names {
+				for _, peer := range names[:i] {
+					n.Delay(name, peer, roundTrip)
+				}
+				random, c := rand.New(rand.NewPCG(uint64(run), uint64(i))), n.Config(name)
+				viaService(&c, namesOf(random.Perm(len(names)))...)
+				warnings := warningsOf(&c)
+				running.Go(func() {
+					pass(time.Duration(1+random.IntN(20)) * time.Millisecond)
+					if flapped := flaps(joinTogether(t, c)[0]); flapped || strings.Contains(warnings(), "started earlier") {
+						t.Errorf("run %d: %s flaps: %v, and warns %q", run, name, flapped, warnings())
+					}
+				})
+			}
+			running.Wait()
+		})
+	}
+}
+
+// flaps reports whether a member that is ready, and has peers, ceases to be ready within a few seconds.
+func flaps(c *member.Cluster) (flapped bool) {
+	wasReady := false
+	for range 200 {
+		h := c.Health()
+		flapped, wasReady = flapped || wasReady && !h.Ready, h.Ready && h.Of > 1
+		pass(fail / 100)
+	}
+	return flapped
+}
+
+func TestLockoutOutlastsAnyOneMember(t *testing.T) {
+	for run := range 6 {
+		synctest.Test(t, func(t *testing.T) {
+			n, seeds := membertest.NewNetwork(), []string{"a:5000", "b:5000", "c:5000", "p:5000", "q:5000"}
+			members := joinAll(t, n, 3)
+			block(n, members, "p:5000", "q:5000")
+			pods := joinTogether(t, n.Config("p:5000", seeds...), n.Config("q:5000", seeds...))
+			pass(10 * fail)
+			if crash(t, members[run/2]); run%2 == 1 {
+				n.Cut(seeds[run/2])
+			}
+			for range 40 {
+				pass(fail / 10)
+				wantReady(t, false, pods...)
+			}
+		})
+	}
 }

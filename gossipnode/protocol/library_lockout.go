@@ -24,6 +24,8 @@ type lockout struct {
 	address gossip.Address
 	// first and last are the times of the first and the latest such answer.
 	first, last time.Duration
+	// early is set if the first one came before the node had joined anybody, just after its start.
+	early bool
 	// began is the wall time of the very first such answer, in Unix milliseconds. It stays when the evidence expires.
 	began int64
 }
@@ -44,14 +46,14 @@ func (n *Node) LockedOutBy() string {
 	return ""
 }
 
-// lockedOut allows the older cluster T_fail to call back, unless the node had only just started. A source that the node
-// calls by its own name must keep answering, because it may have ended.
+// lockedOut allows the older cluster T_fail to call back, unless the node has not been ready yet. A source that the
+// node calls by its own name must keep answering, because it may have ended.
 func (n *quiet) lockedOut() bool {
 	l := n.lockout
 	if !n.hasLockoutEvidence() || n.Known() > 0 && l.by.Identity.Names(l.address, 0) && n.clock-l.last >= 2*n.timing.Fail {
 		return false
 	}
-	return l.first < n.timing.Fail || l.last-l.first >= n.timing.Fail
+	return l.early || l.last-l.first >= n.timing.Fail
 }
 
 func (n *quiet) hasLockoutEvidence() bool {
@@ -92,7 +94,8 @@ func (n *quiet) alone() bool {
 func (n *quiet) noteStanding(c call) {
 	l := &n.lockout
 	if !n.hasLockoutEvidence() {
-		*l = lockout{first: n.clock, began: l.began}
+		early := n.clock < n.timing.Fail && (n.joining != nil || n.Known() == 0)
+		*l = lockout{first: n.clock, early: early, began: l.began}
 	}
 	switch by := c.by; {
 	case by.Standing == gossip.Inside || by.Standing == 0:
@@ -121,11 +124,21 @@ func (n *quiet) noteInvitation(from gossip.Address, m gossip.Message) {
 }
 
 // recheckLockout calls the source of a lockout again once the evidence is T_fail old. It does so at each heartbeat until
-// the evidence is renewed, because most calls to an alias may lead to other pods.
+// the evidence is renewed, because most calls to an alias may lead to other pods. If the source stays silent, the node
+// also calls its other seeds, because the older cluster may have lost only that member.
 func (n *quiet) recheckLockout() {
-	due := n.hasLockoutEvidence() && n.clock-n.lockout.last >= n.timing.Fail
-	if a := n.lockout.address; due && n.Known() > 0 && !n.calling(a) {
+	age := n.clock - n.lockout.last
+	if !n.hasLockoutEvidence() || age < n.timing.Fail || n.Known() == 0 {
+		return
+	}
+	if a := n.lockout.address; !n.calling(a) {
 		n.searchWithSyn(a)
+	}
+	if age >= n.timing.Fail*5/4 && age < 2*n.timing.Fail {
+		skip := func(a gossip.Address) bool { return a == n.self || n.find(a) != nil || n.calling(a) }
+		if a, ok := pick(n.rand, slices.DeleteFunc(slices.Clone(n.list), skip)); ok {
+			n.searchWithSyn(a)
+		}
 	}
 }
 
