@@ -41,6 +41,25 @@ func TestADeadNodeStaysDead(t *testing.T) {
 	}
 }
 
+// The new monitor has had no call and no state map from the observers that resume.
+func TestADeadNodeStaysDeadAtANewMonitor(t *testing.T) {
+	for _, protocol := range []string{"random", "rr", "brr", "scrr"} {
+		for _, script := range []string{
+			"cluster 3 %s; expect rules; await settled; sleep random; kill node3; pause node1; restart monitor",
+			"cluster 5 %s; expect rules; await settled; kill monitor; sleep random; kill node3; pause node1; restart monitor",
+		} {
+			script = fmt.Sprintf(script, protocol) + "; await dead node3 within 3*bound; resume node1; " +
+				"repeat 12 sleep 1s ;\texpect dead node3"
+			for seed := range needs.BySize[uint64](2, 50) {
+				if out := runOnBackend(t, sim.Backend{}, seed+1, script); out.Verdict != harness.Pass ||
+					strings.Contains(fmt.Sprint(out.Notes), "withdr") {
+					t.Errorf("%s, seed %d: %s %q %q", script, seed+1, out.Verdict, out.Reasons, out.Notes)
+				}
+			}
+		}
+	}
+}
+
 func runOnBackend(t *testing.T, b harness.Backend, seed uint64, script string) Outcome {
 	t.Helper()
 	o := DefaultOptions()

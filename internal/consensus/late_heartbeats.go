@@ -46,14 +46,17 @@ func (s *State) lastHeartbeatOf(j *node) *lastHeartbeat {
 }
 
 // compareLastHeartbeats reads the new state map of the observer i. It discards a failed node's last heartbeat if the
-// map has a newer one, or is the second in a row to lack that node although i reports it as alive.
-func (s *State) compareLastHeartbeats(i *node) {
+// map has a newer one, or is the second in a row to lack that node although i reports it as alive. The first map
+// of an observer only adds to what is known.
+func (s *State) compareLastHeartbeats(i *node, first bool) {
 	for _, j := range s.nodes {
 		if j.last == nil {
 			continue
 		}
 		e, listed := i.states.Get(j.Address)
 		switch {
+		case listed && first && versionOf(e).NewerThan(j.last.Generation, j.last.Heartbeat):
+			j.last.DigestEntry = versionOf(e) // the observer may have had it before the verdict
 		case listed && versionOf(e).NewerThan(j.last.Generation, j.last.Heartbeat):
 			j.last = nil
 		case listed || !i.reportsAlive(j):
@@ -93,5 +96,6 @@ func (s *State) noNewSignOfLife(j *node, bound time.Duration) bool {
 // sendsStates reports whether the monitor can expect the next state map of i. A node that reports its traffic is a Go
 // node. It never stops sending maps, although its last one may be old after a pause, or in a large cluster.
 func (s *State) sendsStates(i *node) bool {
-	return i.TrafficReported || s.within(i.StatedAt, s.fail) || s.within(i.registeredAt, s.fail)
+	return i.TrafficReported || s.within(i.StatedAt, s.fail) || s.within(i.registeredAt, s.fail) ||
+		s.within(i.firstCallAt, s.fail)
 }

@@ -50,6 +50,9 @@ func (l *monitorState) followVerdicts(s MonitorStep) {
 		}
 		if s.States != nil {
 			heard, listed := s.States.Digest().Get(e.address)
+			if sender.stated == longAgo && listed && heard.NewerThan(v.known.Generation, v.known.Heartbeat) {
+				v.known = heard // an observer's first map may be old
+			}
 			v.newer = v.newer || listed && heard.NewerThan(v.known.Generation, v.known.Heartbeat)
 			v.unclear = v.unclear || !listed && vouches
 		}
