@@ -156,9 +156,11 @@ func (n *Network) dial(ctx context.Context, from, to string) (net.Conn, error) {
 		return nil, fmt.Errorf("dial %s: %w", to, ctx.Err())
 	}
 	at, reached := n.open(l)
-	if !reached {
-		<-ctx.Done()
-		return nil, fmt.Errorf("dial %s: %w", to, ctx.Err())
+	for timeout := time.Second; !reached; timeout *= 2 { // as TCP repeats a lost SYN: see RFC 6298
+		if !wait(timeout, ctx.Done()) {
+			return nil, fmt.Errorf("dial %s: %w", to, ctx.Err())
+		}
+		at, reached = n.open(l)
 	}
 	err := errRefused
 	if at != nil {
