@@ -333,3 +333,24 @@ func TestLockoutEnds(t *testing.T) {
 		})
 	}
 }
+
+// The summaries that have waited during the pause show nothing about the time after it.
+func TestAResumedMemberIsNotReadyBeforeItHasReturned(t *testing.T) {
+	for phase := range 4 {
+		check(t, 3, near, func(w *world) {
+			pass(5*fail + time.Duration(phase)*fail/5)
+			w.excuse(5*fail, 1)
+			each(w.Pause, 1)
+			pass(5 * fail)
+			each(w.Resume, 1)
+			for range 50 {
+				pass(fail / 20)
+				if views := w.views(); views[1].health.Ready && !aliveForMost(1, views) {
+					w.errorf("phase %d: the member is ready, but declared failed", phase)
+					return
+				}
+			}
+			w.healthy()
+		})
+	}
+}
