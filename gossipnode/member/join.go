@@ -66,7 +66,6 @@ func (c *Cluster) keyMismatch() error {
 
 // whyAlone says why no other member is known.
 func (c *Cluster) whyAlone(v process.Vitals) string {
-	seeds := strings.Join(c.config.others(c.name), ", ")
 	if err := c.keyMismatch(); err != nil {
 		return accessError{err}.Error()
 	}
@@ -76,13 +75,13 @@ func (c *Cluster) whyAlone(v process.Vitals) string {
 	}
 	if v.Caller != "" && v.Answered && !v.Ignored {
 		return fmt.Sprintf("%s answered, and %s has called, but this member cannot call it by that name: "+
-			"is its Name right, and its port open", seeds, v.Caller)
+			"is its Name right, and its port open", v.AnsweredBy, v.Caller)
 	}
 	if v.Answered {
 		return fmt.Sprintf("%s answered, but did not call back: can it reach this member as %s, "+
-			"does Access admit both, and is no other member called so", seeds, c.name)
+			"does Access admit both, and is no other member called so", v.AnsweredBy, c.name)
 	}
-	return "no answer from " + seeds
+	return "no answer from " + strings.Join(c.config.others(c.name), ", ")
 }
 
 // lockedOut reports whether another member runs at a seed's address, but does not take this one in.

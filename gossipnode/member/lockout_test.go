@@ -266,19 +266,21 @@ func TestMemberWithoutSeedsIsNeverLockedOut(t *testing.T) {
 	})
 }
 
-// The service leads to the members only once in 30 calls, as it does among many pods.
+// The service leads to the members only now and then.
 func TestLockoutLastsAmongManyPods(t *testing.T) {
 	needs.Seconds(t)
 	synctest.Test(t, func(t *testing.T) {
 		n := membertest.NewNetwork()
-		block(n, joinAll(t, n, 2), "p:5000", "q:5000")
-		service := slices.Repeat([]string{"p:5000", "q:5000"}, 15)
-		service[1] = "a:5000"
-		p, q := n.Config("p:5000"), n.Config("q:5000")
-		viaService(&p, service...)
-		viaService(&q, service...)
-		pods := joinTogether(t, p, q)
-		for range 90 {
+		names := namesOf(rand.New(rand.NewPCG(1, 1)).Perm(16))
+		block(n, joinAll(t, n, 2), names...)
+		var configs []member.Config
+		for _, name := range names {
+			c := n.Config(name)
+			viaService(&c, slices.Concat(names[:1], []string{"a:5000"}, names, names)...)
+			configs = append(configs, c)
+		}
+		pods := joinTogether(t, configs...)
+		for range 60 {
 			pass(time.Second)
 			wantReady(t, false, pods...)
 		}
@@ -340,4 +342,41 @@ func TestLockoutOutlastsAnyOneMember(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestJoinNamesOnlyTheSeedThatHasAnswered(t *testing.T) {
+	for _, seeds := range [][]string{{"a:5000", "z:5000"}, {"z:5000", "a:5000"}, {"z:5000", "seed:5000"}} {
+		synctest.Test(t, func(t *testing.T) {
+			n := membertest.NewNetwork()
+			startBadSeed(t, n)
+			block(n, joinAll(t, n, 1), "p:5000")
+			ctx, cancel := context.WithTimeout(t.Context(), 2*fail)
+			defer cancel()
+			c := n.Config("p:5000", seeds...)
+			c.Logger = slog.New(logs)
+			_, err := member.Join(ctx, c)
+			if text := fmt.Sprint(err); !strings.Contains(text, ":5000 answered") || strings.Contains(text, "z:5000") {
+				t.Errorf("%v: %v", seeds, err)
+			}
+		})
+	}
+}
+
+func TestLockoutEndsWhenAServiceLeadsOnlyToThePods(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := membertest.NewNetwork()
+		members := joinAll(t, n, 2)
+		block(n, members, "p:5000", "q:5000")
+		p, q := n.Config("p:5000"), n.Config("q:5000")
+		viaService(&p, "a:5000", "p:5000", "q:5000")
+		viaService(&q, "a:5000", "p:5000", "q:5000")
+		pods := joinTogether(t, p, q)
+		pass(3 * fail)
+		wantReady(t, false, pods...)
+		for _, m := range members {
+			crash(t, m)
+		}
+		pass(5 * fail)
+		wantReady(t, true, pods...)
+	})
 }

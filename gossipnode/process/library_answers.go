@@ -23,6 +23,8 @@ const isLeaving = "is leaving the cluster"
 type libraryState struct {
 	// listed is set once a peer's gossip or answer has shown that it lists this node.
 	listed bool
+	// answeredBy is the target of the latest call that was answered.
+	answeredBy gossip.Address
 	// calledBack is the target of the latest call back.
 	calledBack gossip.Address
 	// warnsAgainAt is the time from which a failed call back clears Machine.unreached.

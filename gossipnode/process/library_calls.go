@@ -34,6 +34,14 @@ func (p *Machine) beginLibraryCall(e protocol.Send) libraryCall {
 	return c
 }
 
+// noteResponse records the address of an answer or a fault. It prefers those of other processes to the node's own.
+func (p *Machine) noteResponse(at gossip.Address, e machine.Ended) {
+	own := e.Answer.By.Identity.Names(p.config.Self, 0)
+	if (e.Error == nil || e.Error.Fault) && (!own || p.library.answeredBy == "") {
+		p.library.answeredBy = at
+	}
+}
+
 // readResponder records whether the responder lists this node. It returns a refusal if a member with another name has
 // answered a call back, and nil otherwise.
 func (p *Machine) readResponder(c peerCall, a machine.Answer) *machine.CallError {

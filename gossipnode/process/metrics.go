@@ -22,6 +22,8 @@ type Vitals struct {
 	Calls int
 	// Answered is set once any peer has answered a call.
 	Answered bool
+	// AnsweredBy is the address of the latest such peer.
+	AnsweredBy string
 	// Ignored is set if another node has recently answered the node's call, but no peer calls it by its own name.
 	Ignored bool
 	// LockedOutBy is the result of [protocol.Node.LockedOutBy].
@@ -41,7 +43,7 @@ type Vitals struct {
 // Vitals returns the metrics as of the last step.
 func (p *Machine) Vitals() Vitals {
 	v := Vitals{
-		Sent: p.bytesSent, Calls: p.peerCalls, Answered: p.answered,
+		Sent: p.bytesSent, Calls: p.peerCalls, Answered: p.answered, AnsweredBy: string(p.library.answeredBy),
 		MonitorAway: p.reports.away, ProviderAway: p.provider.away,
 	}
 	if p.node == nil {

@@ -292,6 +292,7 @@ func (p *Machine) delivered(e machine.Ended) {
 	peer := call.to
 	delete(p.peers, id)
 	p.leaveCallEnded(id)
+	p.noteResponse(peer, e)
 	e.Error = cmp.Or(e.Error, p.readResponder(call, e.Answer))
 	if e.Error == nil {
 		p.feed(protocol.Delivered{ID: id, Gap: e.Answer.Gap, By: e.Answer.By})

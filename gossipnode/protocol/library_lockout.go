@@ -26,6 +26,8 @@ type lockout struct {
 	first, last time.Duration
 	// early is set if the first one came before the node had joined anybody, just after its start.
 	early bool
+	// misses counts the calls to address since the latest one that have led to the node's own cluster.
+	misses int
 	// began is the wall time of the very first such answer, in Unix milliseconds. It stays when the evidence expires.
 	began int64
 }
@@ -33,6 +35,10 @@ type lockout struct {
 // lockoutFactor is how long an answer counts as evidence, as a multiple of T_fail. A seed may lead to many pods, and
 // only now and then to the older cluster.
 const lockoutFactor = 15
+
+// missesPerMember ends a lockout sooner: after that many misses for each member of the node's own cluster, the seed no
+// longer leads to the older one. If it drew evenly from both, that would happen less than once in a million times.
+const missesPerMember = 10
 
 // newClusterFactor is how long after its founding a cluster can be locked out, as a multiple of T_fail.
 const newClusterFactor = 5
@@ -59,7 +65,8 @@ func (n *quiet) lockedOut() bool {
 func (n *quiet) hasLockoutEvidence() bool {
 	l := n.lockout
 	wasNew := l.began-n.founded < (newClusterFactor * n.timing.Fail).Milliseconds()
-	return l.address != "" && l.by.Founded < n.founded && wasNew && n.clock-l.last < lockoutFactor*n.timing.Fail
+	return l.address != "" && l.by.Founded < n.founded && wasNew && n.clock-l.last < lockoutFactor*n.timing.Fail &&
+		l.misses < missesPerMember*max(2, len(n.addresses))
 }
 
 // standingOf returns the standing of a message's sender, and when the cluster in question was founded. A member's
@@ -97,6 +104,10 @@ func (n *quiet) noteStanding(c call) {
 		early := n.clock < n.timing.Fail && (n.joining != nil || n.Known() == 0)
 		*l = lockout{first: n.clock, early: early, began: l.began}
 	}
+	isResponder := func(a gossip.Address) bool { return c.by.Identity.Names(a, 0) }
+	if c.to == l.address && slices.ContainsFunc(n.addresses, isResponder) {
+		l.misses++
+	}
 	switch by := c.by; {
 	case by.Standing == gossip.Inside || by.Standing == 0:
 		if by.Standing == gossip.Inside {
@@ -107,7 +118,7 @@ func (n *quiet) noteStanding(c call) {
 		}
 	case n.seed == "" && len(n.aliasAnswers) == 0: // a node without seeds was meant to found a cluster
 	case by.Founded < n.founded && (by.Standing == gossip.Outside || l.by.Standing != gossip.Outside):
-		l.by, l.address, l.last = by, c.to, n.clock
+		l.by, l.address, l.last, l.misses = by, c.to, n.clock, 0
 		l.began = cmp.Or(l.began, n.wall.UnixMilli())
 	}
 }
