@@ -26,7 +26,7 @@ func TestVitals(t *testing.T) {
 	generation, heartbeat := r.node.Node().Version()
 	want := process.Vitals{
 		Protocol: "rr", Known: 3, Suspected: 1, Generation: generation, Heartbeat: heartbeat,
-		Messages: r.node.Node().Messages(), Sent: 300, Answered: true,
+		Messages: r.node.Node().Messages(), Sent: 300, Answered: true, AnsweredBy: "node2:5000",
 	}
 	for _, c := range r.calls {
 		if _, ok := c.Request.(machine.Message); ok {
