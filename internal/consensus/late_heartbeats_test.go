@@ -44,6 +44,8 @@ func TestWhichReportsWithdrawAVerdict(t *testing.T) {
 		"the observer's maps have stopped":  {briefly + holder + "13s states n3 n1=90000/2", 23},
 		"a Go node's next map is awaited":   {briefly + holder + goNode + "1s states n3 n1=90000/2", never},
 		"a newcomer's first map is awaited": {holder + "20s report n4 n1=0\n21s states n4 n1=90000/5", never},
+		"a first map may be old":            {holder + "20s report n4 n1=0\n21s states n4 n1=90000/6", never},
+		"a second map is not":               {holder + "20s report n4 n1=0\n21s states n4 n1=90000/6\n24s states n4 n1=90000/7", 24},
 		"the observer's maps lack the node": {briefly + holder + goNode + "22s..60s states n3 gen=90000", 23},
 		"one map is older than the report":  {briefly + holder + late + "20.1s states n3 gen=0", never},
 		"the reports outlast the bound":     {holder + late + "20s..60s report n3 n1=0", 36},

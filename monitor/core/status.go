@@ -22,7 +22,8 @@ func (c *Core) status(now time.Time) {
 	var lonely []gossip.Address
 	for _, n := range s.Nodes {
 		count[verdict(n)]++
-		if !n.Silent && c.hearsNobody(n.Address) {
+		hadTime := n.StatedAt.Sub(n.Since) >= 2*c.Cluster().Timing.Fail // a node's first maps precede its handshakes
+		if !n.Silent && hadTime && c.hearsNobody(n.Address) {
 			lonely = append(lonely, n.Address)
 		}
 	}

@@ -163,7 +163,7 @@ func TestOnlyAPythonNodeWithoutATimerMayBeIgnored(t *testing.T) {
 	} {
 		states := gossip.StateMap{{Address: "a", Generation: c.generation}, {Address: c.peer}}
 		m := watching(ab, MonitorStep{At: at(1), From: "a", States: states}, says(11, "a", false), verdict,
-			has(13, "b", 1), says(13, "a", false))
+			has(13, "b", 1), has(13, "b", 2), says(13, "a", false))
 		want(t, consensus, c.declared, m.run)
 		want(t, withdrawal, c.kept, m.run)
 	}

@@ -117,13 +117,14 @@ func (l *monitorState) receive(s MonitorStep) {
 	if s.Vector != nil {
 		e.vector, e.reported = s.Vector, s.At
 	}
+	firstMap := e.states == nil
 	if s.States != nil {
 		e.states, e.beatsSinceStates = s.States, 0
 	}
-	l.followVerdicts(s)
 	if _, own := s.States.Get(s.From); own {
 		e.stated = s.At
 	}
+	l.followVerdicts(s, firstMap)
 }
 
 // binding returns the opinions of a step's fault vector that the monitor must heed. It may ignore a Python node's

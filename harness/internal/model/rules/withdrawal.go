@@ -38,7 +38,7 @@ func (l *monitorState) atVerdict(e *monitoredNode, s MonitorStep) sinceVerdict {
 }
 
 // followVerdicts notes what the input of a step says about the failed nodes.
-func (l *monitorState) followVerdicts(s MonitorStep) {
+func (l *monitorState) followVerdicts(s MonitorStep, firstMap bool) {
 	sender := l.byAddress[s.From]
 	for _, e := range l.entries {
 		if !e.failed || sender == nil {
@@ -50,7 +50,7 @@ func (l *monitorState) followVerdicts(s MonitorStep) {
 		}
 		if s.States != nil {
 			heard, listed := s.States.Digest().Get(e.address)
-			if sender.stated == longAgo && listed && heard.NewerThan(v.known.Generation, v.known.Heartbeat) {
+			if firstMap && listed && heard.NewerThan(v.known.Generation, v.known.Heartbeat) {
 				v.known = heard // an observer's first map may be old
 			}
 			v.newer = v.newer || listed && heard.NewerThan(v.known.Generation, v.known.Heartbeat)
