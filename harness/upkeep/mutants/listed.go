@@ -6,7 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"runtime"
+	"sync"
+	"sync/atomic"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"gossiprpc/harness/internal/support/terminal"
 )
@@ -27,7 +32,7 @@ type Trial struct {
 	First, Last uint64        // range of seeds for chaos
 }
 
-// Kept tries listed mutants one after the other, and prints its progress and a table of the
+// Kept tries listed mutants on all processors, and prints its progress and a table of the
 // results. The error wraps ErrUnnoticed if a mutant has survived. Any other error means that
 // a result is unknown. If one mutant cannot be judged, Kept leaves it out of the results and goes on.
 func (t Trial) Kept(ctx context.Context, out io.Writer, all []Mutant) (outcomes []MutantResult, err error) {
@@ -35,35 +40,28 @@ func (t Trial) Kept(ctx context.Context, out io.Writer, all []Mutant) (outcomes 
 	if err != nil {
 		return nil, err
 	}
-	b, clear, err := newWorkspace(t.Root, t.Limit)
+	attempts, err := t.tryAll(ctx, out, all, texts)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { err = errors.Join(err, clear()) }()
 	var unknown error
-	survivors := 0
-	for i, m := range all {
-		began := time.Now()
-		fmt.Fprintf(out, "%d of %d, %s: ", i+1, len(all), m.Name)
-		noticed, err := t.try(ctx, b, m, texts[i])
-		if ctx.Err() != nil {
-			fmt.Fprintln(out)
-			printTable(out, outcomes)
-			return outcomes, errors.Join(unknown, fmt.Errorf("stopped after %d of %d mutants: %w", i, len(all), ctx.Err()))
-		}
-		if err != nil {
-			fmt.Fprintln(out, "unknown")
-			unknown = errors.Join(unknown, fmt.Errorf("mutant %q: %w", m.Name, err))
+	tried, survivors := 0, 0
+	for _, a := range attempts {
+		if a == nil {
 			continue
 		}
-		o := MutantResult{m, noticed}
-		outcomes = append(outcomes, o)
-		if noticed == "" {
+		if tried++; a.err != nil {
+			unknown = errors.Join(unknown, fmt.Errorf("mutant %q: %w", a.Mutant.Name, a.err))
+			continue
+		}
+		if outcomes = append(outcomes, a.MutantResult); a.Noticed == "" {
 			survivors++
 		}
-		fmt.Fprintf(out, "%s (%.1f s)\n", o.word(), time.Since(began).Seconds())
 	}
 	printTable(out, outcomes)
+	if tried < len(all) {
+		return outcomes, errors.Join(unknown, fmt.Errorf("stopped after %d of %d mutants: %w", tried, len(all), ctx.Err()))
+	}
 	if survivors > 0 {
 		return outcomes, errors.Join(unknown, fmt.Errorf("%w %d of %d mutants", ErrUnnoticed, survivors, len(all)))
 	}
@@ -72,6 +70,46 @@ func (t Trial) Kept(ctx context.Context, out io.Writer, all []Mutant) (outcomes 
 	}
 	fmt.Fprintf(out, "all %d mutants were noticed\n", len(all))
 	return outcomes, nil
+}
+
+// attempt is the result for a mutant, or the reason why that is unknown.
+type attempt struct {
+	MutantResult
+	err error
+}
+
+// tryAll returns the attempts in the order of the mutants. Those that had not ended when ctx did are nil.
+func (t Trial) tryAll(ctx context.Context, out io.Writer, all []Mutant, texts []string) ([]*attempt, error) {
+	var workers errgroup.Group
+	var printing sync.Mutex
+	var taken atomic.Int64
+	attempts, ended := make([]*attempt, len(all)), 0
+	sound := new(sync.Map)
+	for range min(runtime.NumCPU(), len(all)) {
+		workers.Go(func() error {
+			b, clear, err := newWorkspace(t.Root, t.Limit)
+			if err != nil {
+				return err
+			}
+			b.sound = sound
+			for i := taken.Add(1) - 1; i < int64(len(all)); i = taken.Add(1) - 1 {
+				began, a := time.Now(), &attempt{MutantResult: MutantResult{Mutant: all[i]}}
+				if a.Noticed, a.err = t.try(ctx, b, all[i], texts[i]); ctx.Err() != nil {
+					break
+				}
+				word := a.word()
+				if attempts[i] = a; a.err != nil {
+					word = "unknown"
+				}
+				printing.Lock()
+				ended++
+				fmt.Fprintf(out, "%d of %d, %s: %s (%.1f s)\n", ended, len(all), all[i].Name, word, time.Since(began).Seconds())
+				printing.Unlock()
+			}
+			return clear()
+		})
+	}
+	return attempts, workers.Wait()
 }
 
 // texts applies all mutants before anything runs, so that one error names all entries that
@@ -88,7 +126,7 @@ func (t Trial) texts(all []Mutant) ([]string, error) {
 // notice every mutant.
 func (b *workspace) control(ctx context.Context, pkg string, selection ...string) error {
 	key := fmt.Sprint(pkg, selection)
-	if b.sound[key] {
+	if _, passed := b.sound.Load(key); passed {
 		return nil
 	}
 	failed, err := b.test(ctx, "", pkg, selection...)
@@ -98,7 +136,7 @@ func (b *workspace) control(ctx context.Context, pkg string, selection ...string
 	if failed != "" {
 		return fmt.Errorf("a test fails without any mutant: %s", failed)
 	}
-	b.sound[key] = true
+	b.sound.Store(key, true)
 	return nil
 }
 

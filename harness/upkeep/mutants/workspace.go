@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"gossiprpc/harness/internal/support/tools"
@@ -31,7 +32,7 @@ type workspace struct {
 	scratch string
 	limit   time.Duration // timeout for the tests of one package
 	flags   map[string][]string
-	sound   map[string]bool // the selections of tests that have passed without a mutant
+	sound   *sync.Map // the selections of tests that have passed without a mutant
 	built   int
 }
 
@@ -46,7 +47,7 @@ func newWorkspace(root string, limit time.Duration) (*workspace, func() error, e
 	if err != nil {
 		return nil, nil, err
 	}
-	b := &workspace{root: root, scratch: scratch, limit: limit, flags: map[string][]string{}, sound: map[string]bool{}}
+	b := &workspace{root: root, scratch: scratch, limit: limit, flags: map[string][]string{}, sound: new(sync.Map)}
 	return b, func() error { return os.RemoveAll(scratch) }, nil
 }
 
@@ -74,14 +75,19 @@ func (b *workspace) test(ctx context.Context, overlay, pkg string, more ...strin
 		return "", err
 	}
 	program := filepath.Join(b.scratch, path.Base(pkg)+".test")
-	err = b.build(ctx, overlay, program, "test", "-c", "-vet=off", "-o", program, "./"+pkg)
-	if err != nil {
-		return "", err
+	if overlay == "" { // many control runs share this program
+		program = filepath.Join(b.scratch, "control", filepath.FromSlash(pkg)+".test")
+	} else {
+		defer os.Remove(program)
+	}
+	if _, err := os.Stat(program); err != nil {
+		if err := b.build(ctx, overlay, program, "test", "-c", "-vet=off", "-o", program, "./"+pkg); err != nil {
+			return "", err
+		}
 	}
 	if _, err := os.Stat(program); errors.Is(err, os.ErrNotExist) {
 		return "", nil // the package has no tests
 	}
-	defer os.Remove(program)
 	flags = slices.Concat([]string{"-test.failfast", "-test.timeout=" + b.limit.String()}, flags, more)
 	text, err := b.run(ctx, b.limit+grace, filepath.Join(b.root, filepath.FromSlash(pkg)), program, flags...)
 	if err == nil {

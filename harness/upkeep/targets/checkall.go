@@ -13,7 +13,6 @@ import (
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/harness/upkeep/mutants"
 	"gossiprpc/internal/needs"
 )
 
@@ -51,7 +50,7 @@ func testAll(ctx context.Context, out io.Writer, v settings.Values) error {
 		})
 		c.chaos(ctx, s, 1+rand.Uint64N(1e9), 2000)
 		s.run("mutants", func() error {
-			return settings.Input{}.With("SEEDS", "1-200").Run(ctx, s.out, "mutants", mutants.TryListed)
+			return inOwnProcess(ctx, s.out, []string{"MUTANTS=", "SEED=", "SEEDS=1-200"}, "mutants")
 		})
 	}, func(s *stages) {
 		s.test("browser", func() (results, error) { return c.browser.run(ctx, s.out) })

@@ -147,8 +147,7 @@ func otherModules(ctx context.Context, out io.Writer, modules ...string) (all re
 	return all, err
 }
 
-// chaos runs seeds from first on. Nodes that decide by themselves, and the library, get a quarter of them each. Each
-// search has a process of its own, whose priority can be low.
+// chaos runs seeds from first on. Nodes that decide by themselves, and the library, get a quarter of them each.
 func (c *ciRun) chaos(ctx context.Context, s *stages, first, count uint64) {
 	for _, search := range []struct {
 		detector string
@@ -156,17 +155,22 @@ func (c *ciRun) chaos(ctx context.Context, s *stages, first, count uint64) {
 	}{{"AGREE=off", count}, {"AGREE=on", count / 4}, {"PROTOCOL=library", count / 4}} {
 		seeds := fmt.Sprintf("SEEDS=%d-%d", first, first+search.count-1)
 		s.run("chaos with "+search.detector+" "+seeds, func() error {
-			self, err := os.Executable()
-			if err != nil {
-				return err
-			}
 			environ := []string{lessGC, "SEED=", "PROTOCOL=", "AGREE=", seeds, search.detector, "RUNS=" + c.values.Runs}
-			if err := command(ctx, s.out, environ, self, "chaos"); err != nil {
+			if err := inOwnProcess(ctx, s.out, environ, "chaos"); err != nil {
 				return fmt.Errorf("chaos with %s %s: %w", search.detector, seeds, err)
 			}
 			return nil
 		})
 	}
+}
+
+// inOwnProcess runs a target of this program in a new process, all of whose threads get the caller's priority.
+func inOwnProcess(ctx context.Context, out io.Writer, environ []string, target string) error {
+	self, err := os.Executable()
+	if err != nil {
+		return err
+	}
+	return command(ctx, out, environ, self, target)
 }
 
 // scenarioStage runs a stage of scenario scripts.
