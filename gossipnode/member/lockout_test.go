@@ -380,3 +380,33 @@ func TestLockoutEndsWhenAServiceLeadsOnlyToThePods(t *testing.T) {
 		wantReady(t, true, pods...)
 	})
 }
+
+// The pods notice each change at different times, and must not pass old news to each other.
+func TestLockoutFollowsAServiceThatOmitsTheMembersForAWhile(t *testing.T) {
+	for run := range 4 {
+		synctest.Test(t, func(t *testing.T) {
+			n := membertest.NewNetwork()
+			block(n, joinAll(t, n, 2), "p:5000", "q:5000")
+			began := time.Now()
+			config := func(name string, delay time.Duration) member.Config {
+				c := n.Config(name)
+				beforeDial(&c, func(_ context.Context, to string) error {
+					if age := time.Since(began); to == "a:5000" && age > 5*fail+delay && age < 15*fail {
+						return syscall.ECONNREFUSED
+					}
+					return nil
+				})
+				viaService(&c, "p:5000", "a:5000", "q:5000")
+				return c
+			}
+			pods := joinTogether(t, config("p:5000", 0), config("q:5000", time.Duration(run)*fail))
+			if pass(8 * fail); flaps(pods[0]) || flaps(pods[0]) {
+				t.Errorf("run %d: the first pod flaps", run)
+			}
+			pass(2 * fail)
+			wantReady(t, true, pods...)
+			pass(3 * time.Minute)
+			wantReady(t, false, pods...)
+		})
+	}
+}
