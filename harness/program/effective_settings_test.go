@@ -188,8 +188,12 @@ func TestTheCaptionLacksAParameterThatVaries(t *testing.T) {
 func TestARefusedClusterLineNamesTheRun(t *testing.T) {
 	for cluster, name := range map[string]string{
 		"4 brr fial=3s": "brr", "4 rr fail=1ms": "rr", "4 rr+phi:99": "rr", "4 $PROTOCOL+phi": "scrr", "4 brrr": "brrr",
+		"4 swim fail=x": "swim", "4 " + strings.Repeat("x", 300): strings.Repeat("x", 24),
 	} {
 		r := try(t, "scenario", "--backend=sim", script(t, cluster))
+		if strings.Contains(r.out, "judged by") {
+			t.Errorf("%s: nobody has judged the run:\n%s", cluster, r.out)
+		}
 		for _, want := range []string{name + ", 4 nodes", " " + name + " at 4 nodes", "-" + name + "-4 "} {
 			if r.err == nil || !strings.Contains(r.out, want) {
 				t.Errorf("%s: %v, want an error and %q in\n%s", cluster, r.err, want, r.out)

@@ -36,7 +36,7 @@ type Outcome struct {
 	Rules string `json:"rules,omitempty"`
 	// Unusual has the intervals and faults that differ from the defaults, such as "fail 30s, loss 0.1".
 	Unusual string `json:"unusual,omitempty"`
-	// Judge says whose verdicts count: "monitor" or "nodes".
+	// Judge says whose verdicts count: "monitor" or "nodes". It is empty if no cluster has started.
 	Judge string `json:"judge,omitempty"`
 	// Caveat names a fault that the backend could inject only in a weaker form, if there is one.
 	Caveat string `json:"caveat,omitempty"`

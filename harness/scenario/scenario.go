@@ -122,12 +122,12 @@ func (r *run) outcome(name string) Outcome {
 	o := r.setup.options
 	out := Outcome{
 		Name: name, Speed: o.Speed, Seed: o.Seed, Freshness: o.Freshness.String(),
-		Backend: o.Backend.Name(), Took: r.log.elapsed(), Folder: r.log.folder.path, Judge: r.setup.judgeName(),
-		Version: buildinfo.Version(),
+		Backend: o.Backend.Name(), Took: r.log.elapsed(), Folder: r.log.folder.path, Version: buildinfo.Version(),
 	}
 	if r.cluster == nil {
 		out.Protocol, out.Nodes = o.label(r.setup.script)
 	} else {
+		out.Judge = r.setup.judgeName()
 		out.Protocol, out.Nodes, out.Seed = r.setup.protocolName(), r.timeline.Size(), r.setup.spec.Seed
 		out.Freshness, out.Unusual, out.Rules = r.setup.spec.Freshness.String(), r.setup.unusual(), r.setup.variants()
 		out.Cases, out.History = r.checks.cases.results, r.metrics.history(r.checks.cases.results)

@@ -49,11 +49,11 @@ func (o Options) label(script syntax.Script) (name string, nodes int) {
 		return p.protocolName(), p.spec.Nodes
 	}
 	nodes, err := strconv.Atoi(args[0])
-	if err != nil {
+	if err != nil || nodes < 0 {
 		nodes = o.Nodes
 	}
-	d, _ := o.detector(args[1]) // the run reports the error
-	return filepath.Base(cmp.Or(d.Base(), args[1], o.Protocol)), nodes
+	d, _ := o.detector(args[1])                                                              // the run reports the error
+	return fmt.Sprintf("%.24s", filepath.Base(cmp.Or(d.Base(), args[1], o.Protocol))), nodes // it names a folder
 }
 
 // detector returns the detector that a cluster line names. If the options choose another system, such as memberlist,

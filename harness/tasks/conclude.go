@@ -254,13 +254,14 @@ func compareRuns(outcomes []scenario.Outcome) (heading string, differing []summa
 	var shared []string
 	for _, f := range facts {
 		first := f.of(outcomes[0])
-		if !slices.ContainsFunc(outcomes, func(o scenario.Outcome) bool { return f.of(o) != first }) {
+		same := !slices.ContainsFunc(outcomes, func(o scenario.Outcome) bool { return f.of(o) != first })
+		if same && first != "" {
 			shared = append(shared, fmt.Sprintf(f.phrase, first))
-		} else if f.title != "" {
+		} else if !same && f.title != "" {
 			differing = append(differing, f)
 		}
 	}
-	return strings.Join(slices.DeleteFunc(shared, func(s string) bool { return s == "" }), ", "), differing
+	return strings.Join(shared, ", "), differing
 }
 
 // reasons lists why runs have not passed, and where their logs are.
