@@ -22,7 +22,8 @@ func (c *Core) status(now time.Time) {
 	var lonely []gossip.Address
 	for _, n := range s.Nodes {
 		count[verdict(n)]++
-		hadTime := n.StatedAt.Sub(n.Since) >= 2*c.Cluster().Timing.Fail // a node's first maps precede its handshakes
+		timing := c.Cluster().Timing // a node's first maps precede its handshakes
+		hadTime := max(n.StatedAt.Sub(n.Since), time.Duration(n.Heartbeat)*timing.Heartbeat) >= 2*timing.Fail
 		if !n.Silent && hadTime && c.hearsNobody(n.Address) {
 			lonely = append(lonely, n.Address)
 		}
