@@ -46,6 +46,7 @@ func TestADeadNodeStaysDeadAtANewMonitor(t *testing.T) {
 	for _, protocol := range []string{"random", "rr", "brr", "scrr"} {
 		for _, script := range []string{
 			"cluster 3 %s; expect rules; await settled; sleep random; kill node3; pause node1; restart monitor",
+			"cluster 4 %s; expect rules; await settled; pause node1; sleep 4s; kill node3; restart monitor",
 			"cluster 5 %s; expect rules; await settled; kill monitor; sleep random; kill node3; pause node1; restart monitor",
 		} {
 			script = fmt.Sprintf(script, protocol) + "; await dead node3 within 3*bound; resume node1; " +

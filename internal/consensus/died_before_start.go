@@ -53,7 +53,7 @@ func (s *State) noteRelayed(states gossip.StateMap, first bool) {
 		switch {
 		case followed && versionOf(e).NewerThan(last.generation, last.heartbeat):
 			last.generation, last.heartbeat = e.Generation, e.Heartbeat
-			if !first {
+			if j := s.index[e.Address]; !first && (j == nil || !j.Failed || !s.backlogSpreads()) {
 				last.roseAt = s.now
 			}
 		case !followed && !s.discoveryOver && !s.hasCalled(e.Address) && len(s.relayed) < s.maxNodes:

@@ -55,7 +55,7 @@ func (s *State) compareLastHeartbeats(i *node, first bool) {
 		}
 		e, listed := i.states.Get(j.Address)
 		switch {
-		case listed && first && versionOf(e).NewerThan(j.last.Generation, j.last.Heartbeat):
+		case listed && (first || s.backlogSpreads()) && versionOf(e).NewerThan(j.last.Generation, j.last.Heartbeat):
 			j.last.DigestEntry = versionOf(e) // the observer may have had it before the verdict
 		case listed && versionOf(e).NewerThan(j.last.Generation, j.last.Heartbeat):
 			j.last = nil
@@ -68,6 +68,10 @@ func (s *State) compareLastHeartbeats(i *node, first bool) {
 		}
 	}
 }
+
+// backlogSpreads reports whether a node has just called for the first time, long after the monitor's start. It may
+// have been paused, and now spread heartbeats that have waited for it since before that start.
+func (s *State) backlogSpreads() bool { return s.within(s.lateCallAt, s.fail) }
 
 func (i *node) reportsAlive(j *node) bool {
 	return i.Eligible && j.reported.has(i.Index) && !j.suspected.has(i.Index)

@@ -40,6 +40,7 @@ func (l *monitorState) atVerdict(e *monitoredNode, s MonitorStep) sinceVerdict {
 // followVerdicts notes what the input of a step says about the failed nodes.
 func (l *monitorState) followVerdicts(s MonitorStep, firstMap bool) {
 	sender := l.byAddress[s.From]
+	newCaller := slices.ContainsFunc(l.entries, func(e *monitoredNode) bool { return l.maybe(e.added, l.fail) })
 	for _, e := range l.entries {
 		if !e.failed || sender == nil {
 			continue
@@ -50,8 +51,9 @@ func (l *monitorState) followVerdicts(s MonitorStep, firstMap bool) {
 		}
 		if s.States != nil {
 			heard, listed := s.States.Digest().Get(e.address)
-			if firstMap && listed && heard.NewerThan(v.known.Generation, v.known.Heartbeat) {
-				v.known = heard // an observer's first map may be old
+			// An observer's first map may be old. So may what a new caller spreads, if it was paused.
+			if (firstMap || newCaller) && listed && heard.NewerThan(v.known.Generation, v.known.Heartbeat) {
+				v.known, v.unclear = heard, v.unclear || !firstMap
 			}
 			v.newer = v.newer || listed && heard.NewerThan(v.known.Generation, v.known.Heartbeat)
 			v.unclear = v.unclear || !listed && vouches
