@@ -304,7 +304,7 @@ func TestAHealthyStartNeitherWarnsNorFlaps(t *testing.T) {
 				warnings := warningsOf(&c)
 				running.Go(func() {
 					pass(time.Duration(1+random.IntN(20)) * time.Millisecond)
-					if flapped := flaps(joinTogether(t, c)[0]); flapped || strings.Contains(warnings(), "started earlier") {
+					if flapped := flaps(joinTogether(t, c)[0], 2*fail); flapped || strings.Contains(warnings(), "started earlier") {
 						t.Errorf("run %d: %s flaps: %v, and warns %q", run, name, flapped, warnings())
 					}
 				})
@@ -314,10 +314,10 @@ func TestAHealthyStartNeitherWarnsNorFlaps(t *testing.T) {
 	}
 }
 
-// flaps reports whether a member that is ready, and has peers, ceases to be ready within a few seconds.
-func flaps(c *member.Cluster) (flapped bool) {
+// flaps reports whether a member that is ready, and has peers, ceases to be ready within d.
+func flaps(c *member.Cluster, d time.Duration) (flapped bool) {
 	wasReady := false
-	for range 200 {
+	for range d / (fail / 100) {
 		h := c.Health()
 		flapped, wasReady = flapped || wasReady && !h.Ready, h.Ready && h.Of > 1
 		pass(fail / 100)
@@ -400,7 +400,7 @@ func TestLockoutFollowsAServiceThatOmitsTheMembersForAWhile(t *testing.T) {
 				return c
 			}
 			pods := joinTogether(t, config("p:5000", 0), config("q:5000", time.Duration(run)*fail))
-			if pass(8 * fail); flaps(pods[0]) || flaps(pods[0]) {
+			if pass(8 * fail); flaps(pods[0], 4*fail) {
 				t.Errorf("run %d: the first pod flaps", run)
 			}
 			pass(2 * fail)
@@ -409,4 +409,17 @@ func TestLockoutFollowsAServiceThatOmitsTheMembersForAWhile(t *testing.T) {
 			wantReady(t, false, pods...)
 		})
 	}
+}
+
+func TestAPodWhoseSeedHasEndedLearnsOfTheLockoutFromItsPeer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := membertest.NewNetwork()
+		members := joinAll(t, n, 3)
+		block(n, members, "p:5000", "q:5000")
+		pods := joinTogether(t, n.Config("p:5000", "a:5000"), n.Config("q:5000", "b:5000", "p:5000"))
+		pass(5 * fail)
+		crash(t, members[0])
+		pass(20 * fail)
+		wantReady(t, false, pods...)
+	})
 }

@@ -30,9 +30,9 @@ type lockout struct {
 	misses int
 	// began is the wall time of the very first such answer, in Unix milliseconds. It stays when the evidence expires.
 	began int64
-	// firstHand is set once the older cluster itself has answered. It stays too, because a peer's word may be older
-	// than what the node finds out by itself.
-	firstHand bool
+	// hearsayFrom is when a peer's word counts again after an answer of the older cluster itself. Until then, the peer's
+	// evidence may be as old as the node's own. It stays too.
+	hearsayFrom time.Duration
 }
 
 // lockoutFactor is how long an answer counts as evidence, as a multiple of T_fail. A seed may lead to many pods, and
@@ -105,7 +105,7 @@ func (n *quiet) noteStanding(c call) {
 	l := &n.lockout
 	if !n.hasLockoutEvidence() {
 		early := n.clock < n.timing.Fail && (n.joining != nil || n.Known() == 0)
-		*l = lockout{first: n.clock, early: early, began: l.began, firstHand: l.firstHand}
+		*l = lockout{first: n.clock, early: early, began: l.began, hearsayFrom: l.hearsayFrom}
 	}
 	isResponder := func(a gossip.Address) bool { return c.by.Identity.Names(a, 0) }
 	if c.to == l.address && slices.ContainsFunc(n.addresses, isResponder) {
@@ -120,9 +120,12 @@ func (n *quiet) noteStanding(c call) {
 			*l = lockout{}
 		}
 	case n.seed == "" && len(n.aliasAnswers) == 0: // a node without seeds was meant to found a cluster
-	case by.Founded < n.founded && (by.Standing == gossip.Outside || !l.firstHand):
+	case by.Founded < n.founded && (by.Standing == gossip.Outside || n.clock >= l.hearsayFrom):
 		l.by, l.address, l.last, l.misses = by, c.to, n.clock, 0
-		l.began, l.firstHand = cmp.Or(l.began, n.wall.UnixMilli()), by.Standing == gossip.Outside
+		l.began = cmp.Or(l.began, n.wall.UnixMilli())
+		if by.Standing == gossip.Outside {
+			l.hearsayFrom = n.clock + (lockoutFactor+2)*n.timing.Fail
+		}
 	}
 }
 
