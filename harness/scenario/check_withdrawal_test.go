@@ -47,16 +47,29 @@ func TestADeadNodeStaysDeadAtANewMonitor(t *testing.T) {
 		for _, script := range []string{
 			"cluster 3 %s; expect rules; await settled; sleep random; kill node3; pause node1; restart monitor",
 			"cluster 4 %s; expect rules; await settled; pause node1; sleep 4s; kill node3; restart monitor",
+			"cluster 4 %s; expect rules; await settled; pause node1; sleep 6s; kill node3; restart monitor; " +
+				"await dead node3 within 3*bound; resume node1; sleep 500ms; pause node1; sleep 15s",
 			"cluster 5 %s; expect rules; await settled; kill monitor; sleep random; kill node3; pause node1; restart monitor",
 		} {
 			script = fmt.Sprintf(script, protocol) + "; await dead node3 within 3*bound; resume node1; " +
 				"repeat 12 sleep 1s ;\texpect dead node3"
-			for seed := range needs.BySize[uint64](2, 50) {
+			for seed := range needs.BySize[uint64](1, 50) {
 				if out := runOnBackend(t, sim.Backend{}, seed+1, script); out.Verdict != harness.Pass ||
 					strings.Contains(fmt.Sprint(out.Notes), "withdr") {
 					t.Errorf("%s, seed %d: %s %q %q", script, seed+1, out.Verdict, out.Reasons, out.Notes)
 				}
 			}
+		}
+	}
+}
+
+func TestAResumedObserverHardlyDelaysAReturn(t *testing.T) {
+	for seed := range needs.BySize[uint64](1, 20) {
+		out := runOnBackend(t, sim.Backend{}, seed+1, "cluster 6 brr; expect rules; await settled; faulty node6; "+
+			"pause node3 node6; cut node6 monitor; restart monitor; await dead node6 within 3*bound; resume node3 node6; "+
+			"await alive node6 within fail")
+		if out.Verdict != harness.Pass {
+			t.Errorf("seed %d: %s %q", seed+1, out.Verdict, out.Reasons)
 		}
 	}
 }

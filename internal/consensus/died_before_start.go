@@ -40,6 +40,7 @@ func (s *State) takeIn(i *node, v gossip.FaultVector) {
 type newestRelayedHeartbeat struct {
 	generation, heartbeat int32
 	roseAt                time.Time // zero: never
+	backlog               backlog
 }
 
 // noteRelayed reads an observer's state map, and tracks the heartbeats of nodes that have never called the monitor.
@@ -53,7 +54,7 @@ func (s *State) noteRelayed(states gossip.StateMap, first bool) {
 		switch {
 		case followed && versionOf(e).NewerThan(last.generation, last.heartbeat):
 			last.generation, last.heartbeat = e.Generation, e.Heartbeat
-			if j := s.index[e.Address]; !first && (j == nil || !j.Failed || !s.backlogSpreads()) {
+			if !first && !last.backlog.explainsRise() {
 				last.roseAt = s.now
 			}
 		case !followed && !s.discoveryOver && !s.hasCalled(e.Address) && len(s.relayed) < s.maxNodes:

@@ -21,6 +21,7 @@ type lastHeartbeat struct {
 	// omittedBy holds the observers whose last state map lacked the node, although they reported it as alive. One map
 	// proves nothing, because a node can make it before the report and send it afterwards.
 	omittedBy map[*node]bool
+	backlog   backlog
 }
 
 func versionOf(e gossip.EndpointState) gossip.DigestEntry {
@@ -55,10 +56,10 @@ func (s *State) compareLastHeartbeats(i *node, first bool) {
 		}
 		e, listed := i.states.Get(j.Address)
 		switch {
-		case listed && (first || s.backlogSpreads()) && versionOf(e).NewerThan(j.last.Generation, j.last.Heartbeat):
-			j.last.DigestEntry = versionOf(e) // the observer may have had it before the verdict
 		case listed && versionOf(e).NewerThan(j.last.Generation, j.last.Heartbeat):
-			j.last = nil
+			if j.last.DigestEntry = versionOf(e); !first && !j.last.backlog.explainsRise() {
+				j.last = nil
+			}
 		case listed || !i.reportsAlive(j):
 			delete(j.last.omittedBy, i)
 		case j.last.omittedBy[i]:
@@ -69,9 +70,31 @@ func (s *State) compareLastHeartbeats(i *node, first bool) {
 	}
 }
 
-// backlogSpreads reports whether a node has just called for the first time, long after the monitor's start. It may
-// have been paused, and now spread heartbeats that have waited for it since before that start.
-func (s *State) backlogSpreads() bool { return s.within(s.lateCallAt, s.fail) }
+// backlog counts the coming rises of a failed node's heartbeat that may be old. An observer that calls for the first
+// time after the verdict may have been paused, and then spreads the gossip that has waited for it.
+type backlog int
+
+// maxBacklog limits how many state maps the return of a running node waits for.
+const maxBacklog = 2
+
+// explainsRise reports whether a rise may be old, and counts it.
+func (b *backlog) explainsRise() bool {
+	explains := *b > 0
+	*b = max(0, *b-1)
+	return explains
+}
+
+// expectBacklog is called at the first call of a node that the monitor knew only from others.
+func (s *State) expectBacklog() {
+	for _, j := range s.nodes {
+		if j.last != nil {
+			j.last.backlog = min(j.last.backlog+1, maxBacklog)
+		}
+		if r := s.relayed[j.Address]; r != nil && j.Failed {
+			r.backlog = min(r.backlog+1, maxBacklog)
+		}
+	}
+}
 
 func (i *node) reportsAlive(j *node) bool {
 	return i.Eligible && j.reported.has(i.Index) && !j.suspected.has(i.Index)

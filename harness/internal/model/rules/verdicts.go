@@ -105,6 +105,9 @@ func (l *monitorState) receive(s MonitorStep) {
 	e := l.entryOf(s.From)
 	if e.called == longAgo {
 		e.added = s.At
+		for _, other := range l.entries {
+			other.sinceVerdict.newCallers++
+		}
 	}
 	if e.called == longAgo || s.Registers {
 		l.joinedAt, l.eventful = s.At, true

@@ -16,6 +16,8 @@ type sinceVerdict struct {
 	newer bool
 	// unclear is set if the monitor may hold that the state maps cannot tell whether the node runs.
 	unclear bool
+	// newCallers counts the nodes that have made their first call since. Each may spread one more old heartbeat.
+	newCallers int
 	// firstAlive is when an observer first reported the node as alive, or longAgo.
 	firstAlive time.Duration
 }
@@ -40,7 +42,6 @@ func (l *monitorState) atVerdict(e *monitoredNode, s MonitorStep) sinceVerdict {
 // followVerdicts notes what the input of a step says about the failed nodes.
 func (l *monitorState) followVerdicts(s MonitorStep, firstMap bool) {
 	sender := l.byAddress[s.From]
-	newCaller := slices.ContainsFunc(l.entries, func(e *monitoredNode) bool { return l.maybe(e.added, l.fail) })
 	for _, e := range l.entries {
 		if !e.failed || sender == nil {
 			continue
@@ -51,9 +52,11 @@ func (l *monitorState) followVerdicts(s MonitorStep, firstMap bool) {
 		}
 		if s.States != nil {
 			heard, listed := s.States.Digest().Get(e.address)
-			// An observer's first map may be old. So may what a new caller spreads, if it was paused.
-			if (firstMap || newCaller) && listed && heard.NewerThan(v.known.Generation, v.known.Heartbeat) {
-				v.known, v.unclear = heard, v.unclear || !firstMap
+			switch rose := listed && heard.NewerThan(v.known.Generation, v.known.Heartbeat); {
+			case rose && firstMap: // it may be old
+				v.known = heard
+			case rose && v.newCallers > 0:
+				v.known, v.unclear, v.newCallers = heard, true, v.newCallers-1
 			}
 			v.newer = v.newer || listed && heard.NewerThan(v.known.Generation, v.known.Heartbeat)
 			v.unclear = v.unclear || !listed && vouches
