@@ -70,6 +70,19 @@ func TestReadyAfterDroppedConnections(t *testing.T) {
 	}
 }
 
+// A call that a cut has held up must not make the late answers to a roll call look prompt.
+func TestForgetJustBeforeACutHeals(t *testing.T) {
+	needs.Seconds(t)
+	for who := range needs.BySize(1, 12) {
+		p := plan{Members: 11, Seeds: []int{0}, Links: "one member", RoundTrip: 28, Steps: []step{
+			{"forget while cut off", 63 + 3*who, 12, 900},
+		}}
+		if problems := p.run(t); len(problems) > 0 {
+			t.Errorf("%+v: %s", p, problems[0])
+		}
+	}
+}
+
 // The first of two members may never get gossip that lists it. It must still accept summaries through the service.
 func TestTwoDistantMembersComeToRest(t *testing.T) {
 	needs.Seconds(t)

@@ -124,7 +124,7 @@ func (n *quiet) countRoll(c call, o callOutcome) {
 // Even a distant peer gets at most T_fail/4 more than its usual time, so that a cut of that length is noticed.
 func (n *quiet) answeredPromptly(c call) bool {
 	limit := n.timing.Fail / 4
-	if usual, known := n.quickest[c.to]; known {
+	if usual, known := n.quickest[c.to]; known && usual.at <= c.at { // a later measurement may include the partition
 		limit = usual.took + min(limit, usual.took+n.timing.Fail/12)
 	}
 	return n.clock-c.at < limit
