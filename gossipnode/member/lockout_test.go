@@ -419,7 +419,9 @@ func TestAPodWhoseSeedHasEndedLearnsOfTheLockoutFromItsPeer(t *testing.T) {
 		pods := joinTogether(t, n.Config("p:5000", "a:5000"), n.Config("q:5000", "b:5000", "p:5000"))
 		pass(5 * fail)
 		crash(t, members[0])
-		pass(20 * fail)
-		wantReady(t, false, pods...)
+		for range 200 {
+			pass(fail / 10)
+			wantReady(t, false, pods...)
+		}
 	})
 }

@@ -24,15 +24,14 @@ type lockout struct {
 	address gossip.Address
 	// first and last are the times of the first and the latest such answer.
 	first, last time.Duration
+	// renewed is last, or about when a peer has had a later such answer.
+	renewed time.Duration
 	// early is set if the first one came before the node had joined anybody, just after its start.
 	early bool
 	// misses counts the calls to address since the latest one that have led to the node's own cluster.
 	misses int
 	// began is the wall time of the very first such answer, in Unix milliseconds. It stays when the evidence expires.
 	began int64
-	// hearsayFrom is when a peer's word counts again after an answer of the older cluster itself. Until then, the peer's
-	// evidence may be as old as the node's own. It stays too.
-	hearsayFrom time.Duration
 }
 
 // lockoutFactor is how long an answer counts as evidence, as a multiple of T_fail. A seed may lead to many pods, and
@@ -59,16 +58,17 @@ func (n *Node) LockedOutBy() string {
 // node calls by its own name must keep answering, because it may have ended.
 func (n *quiet) lockedOut() bool {
 	l := n.lockout
-	if !n.hasLockoutEvidence() || n.Known() > 0 && l.by.Identity.Names(l.address, 0) && n.clock-l.last >= 2*n.timing.Fail {
+	byName := l.by.Standing == gossip.Outside && l.by.Identity.Names(l.address, 0)
+	if !n.hasLockoutEvidence() || n.Known() > 0 && byName && n.clock-l.renewed >= 2*n.timing.Fail {
 		return false
 	}
-	return l.early || l.last-l.first >= n.timing.Fail
+	return l.early || l.renewed-l.first >= n.timing.Fail
 }
 
 func (n *quiet) hasLockoutEvidence() bool {
 	l := n.lockout
 	wasNew := l.began-n.founded < (newClusterFactor * n.timing.Fail).Milliseconds()
-	return l.address != "" && l.by.Founded < n.founded && wasNew && n.clock-l.last < lockoutFactor*n.timing.Fail &&
+	return l.address != "" && l.by.Founded < n.founded && wasNew && n.clock-l.renewed < lockoutFactor*n.timing.Fail &&
 		l.misses < missesPerMember*max(2, len(n.addresses))
 }
 
@@ -78,8 +78,11 @@ func (n *quiet) standingOf(from gossip.Address, m gossip.Message) (gossip.Standi
 	process, named := gossip.DigestIn(m).Get(from)
 	inside := named && n.runs(process) || n.hasOnlyOwnGap(from, m)
 	switch {
-	// Pass on only first-hand evidence. Otherwise two nodes would keep each other locked out for ever.
+	// Pass on only fresh first-hand evidence. Otherwise nodes would keep each other locked out after the older cluster.
 	case n.lockedOut() && n.lockout.by.Standing == gossip.Outside:
+		if n.clock-n.lockout.last >= 2*n.timing.Fail {
+			return 0, 0
+		}
 		return gossip.BothOutside, n.lockout.by.Founded
 	// The node has not served, so the sender must not inherit its age.
 	case inside && n.hasLockoutEvidence():
@@ -105,7 +108,7 @@ func (n *quiet) noteStanding(c call) {
 	l := &n.lockout
 	if !n.hasLockoutEvidence() {
 		early := n.clock < n.timing.Fail && (n.joining != nil || n.Known() == 0)
-		*l = lockout{first: n.clock, early: early, began: l.began, hearsayFrom: l.hearsayFrom}
+		*l = lockout{first: n.clock, early: early, began: l.began}
 	}
 	isResponder := func(a gossip.Address) bool { return c.by.Identity.Names(a, 0) }
 	if c.to == l.address && slices.ContainsFunc(n.addresses, isResponder) {
@@ -116,16 +119,16 @@ func (n *quiet) noteStanding(c call) {
 		if by.Standing == gossip.Inside {
 			n.founded = min(n.founded, by.Founded)
 		}
-		if by.Identity == l.by.Identity {
+		if by.Identity == l.by.Identity && (by.Standing == gossip.Inside || l.by.Standing != gossip.BothOutside) {
 			*l = lockout{}
 		}
 	case n.seed == "" && len(n.aliasAnswers) == 0: // a node without seeds was meant to found a cluster
-	case by.Founded < n.founded && (by.Standing == gossip.Outside || n.clock >= l.hearsayFrom):
-		l.by, l.address, l.last, l.misses = by, c.to, n.clock, 0
+	case by.Founded >= n.founded:
+	case by.Standing == gossip.BothOutside && l.by.Standing == gossip.Outside:
+		l.renewed, l.misses = max(l.renewed, n.clock-n.timing.Fail), 0
+	default:
+		l.by, l.address, l.last, l.renewed, l.misses = by, c.to, n.clock, n.clock, 0
 		l.began = cmp.Or(l.began, n.wall.UnixMilli())
-		if by.Standing == gossip.Outside {
-			l.hearsayFrom = n.clock + (lockoutFactor+2)*n.timing.Fail
-		}
 	}
 }
 
