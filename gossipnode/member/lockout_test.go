@@ -411,17 +411,37 @@ func TestLockoutFollowsAServiceThatOmitsTheMembersForAWhile(t *testing.T) {
 	}
 }
 
-func TestAPodWhoseSeedHasEndedLearnsOfTheLockoutFromItsPeer(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := membertest.NewNetwork()
-		members := joinAll(t, n, 3)
-		block(n, members, "p:5000", "q:5000")
-		pods := joinTogether(t, n.Config("p:5000", "a:5000"), n.Config("q:5000", "b:5000", "p:5000"))
-		pass(5 * fail)
-		crash(t, members[0])
-		for range 200 {
-			pass(fail / 10)
-			wantReady(t, false, pods...)
-		}
-	})
+// Only the first pod keeps a seed in the older cluster. The others have none there, or lose theirs.
+func TestPodsLearnOfALockoutFromTheirSeed(t *testing.T) {
+	needs.Seconds(t)
+	for run := range needs.BySize(6, 60) {
+		t.Run(fmt.Sprint(run), func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				n, names := membertest.NewNetwork(), namesOf([]int{0, 1, 2, 3, 4, 5}[:2+run%3*2])
+				members, random := joinAll(t, n, 3), rand.New(rand.NewPCG(uint64(run), 0))
+				block(n, members, names...)
+				pods, seeds := make([]*member.Cluster, len(names)), []string{"a:5000"}
+				var joining sync.WaitGroup
+				for i, name := range names {
+					c := n.Config(name, seeds...)
+					joining.Go(func() { pods[i] = joinTogether(t, c)[0] })
+					pass(time.Duration(10+random.IntN(50)) * time.Millisecond)
+					seeds = []string{"c:5000", names[0]}[run%2:]
+				}
+				joining.Wait()
+				pass(5 * fail)
+				crash(t, members[2])
+				for range 200 {
+					pass(fail / 10)
+					wantReady(t, false, pods...)
+				}
+				if err := pods[0].Leave(t.Context()); err != nil {
+					t.Fatal(err)
+				}
+				if pass(4 * fail); len(pods) > 2 {
+					wantReady(t, true, pods[1:]...)
+				}
+			})
+		})
+	}
 }

@@ -58,7 +58,7 @@ func (n *Node) LockedOutBy() string {
 // node calls by its own name must keep answering, because it may have ended.
 func (n *quiet) lockedOut() bool {
 	l := n.lockout
-	byName := l.by.Standing == gossip.Outside && l.by.Identity.Names(l.address, 0)
+	byName := l.by.Identity.Names(l.address, 0) && !n.watches(l.address)
 	if !n.hasLockoutEvidence() || n.Known() > 0 && byName && n.clock-l.renewed >= 2*n.timing.Fail {
 		return false
 	}
@@ -124,7 +124,9 @@ func (n *quiet) noteStanding(c call) {
 		}
 	case n.seed == "" && len(n.aliasAnswers) == 0: // a node without seeds was meant to found a cluster
 	case by.Founded >= n.founded:
-	case by.Standing == gossip.BothOutside && l.by.Standing == gossip.Outside:
+	// Another new pod that does not list the node yet must not displace the evidence about the oldest cluster.
+	case l.address != "" && by.Founded > l.by.Founded && n.clock-l.last < n.timing.Fail:
+	case by.Standing == gossip.BothOutside && l.by.Standing == gossip.Outside && by.Founded >= l.by.Founded:
 		l.renewed, l.misses = max(l.renewed, n.clock-n.timing.Fail), 0
 	default:
 		l.by, l.address, l.last, l.renewed, l.misses = by, c.to, n.clock, n.clock, 0
@@ -154,8 +156,9 @@ func (n *quiet) recheckLockout() {
 	if a := n.lockout.address; !n.calling(a) {
 		n.searchWithSyn(a)
 	}
+	age = n.clock - n.lockout.renewed
 	if age >= n.timing.Fail*5/4 && age < 2*n.timing.Fail {
-		skip := func(a gossip.Address) bool { return a == n.self || n.find(a) != nil || n.calling(a) }
+		skip := func(a gossip.Address) bool { return a == n.self || n.calling(a) }
 		if a, ok := pick(n.rand, slices.DeleteFunc(slices.Clone(n.list), skip)); ok {
 			n.searchWithSyn(a)
 		}
