@@ -148,6 +148,16 @@ func TestStrangerAtTheAddressOfADeadMember(t *testing.T) {
 	}
 }
 
+// A stranger with the member's name then has its generation too, and a newcomer cannot tell the two apart.
+func TestStrangerInTheFirstSecondOfAMember(t *testing.T) {
+	needs.Seconds(t)
+	for _, name := range strangerNames {
+		t.Run(name, func(t *testing.T) {
+			check(t, 4, near, func(w *world) { w.replaceByStranger(3, strangers[name], fail/4) })
+		})
+	}
+}
+
 // In a large cluster, two members may have had no reason to call each other before one of them dies.
 func TestStrangerAtAnAddressThatWasNeverCalled(t *testing.T) {
 	needs.Minutes(t)

@@ -60,6 +60,7 @@ func (n *quiet) receive(from gossip.Address, m gossip.Message) {
 		n.read(from, m)
 		n.readIntroduced()
 	default:
+		n.followHint(m)
 		n.callBack(from, m)
 	}
 }

@@ -122,6 +122,14 @@ func (n *quiet) sendHint(e gossip.DigestEntry) {
 	}
 }
 
+// followHint takes the next generation if a message from sendHint asks for that. It does not wait for a call back, or a
+// process that cannot call out would pass for its predecessor at each newcomer.
+func (n *quiet) followHint(m gossip.Message) {
+	if g, ok := m.(gossip.Gossip); ok && len(g.Digest) == 1 && g.Digest[0].Heartbeat == math.MaxInt32 {
+		n.outliveEarlierProcess(asMatrix(m))
+	}
+}
+
 func (n *quiet) sayIdentityMissing(peer gossip.Address) {
 	if n.clock >= n.identities.quietUntil {
 		n.emit(IdentityMissing{peer})
