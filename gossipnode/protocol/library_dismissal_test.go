@@ -63,7 +63,7 @@ func TestOnlyPromptAnswersMakeADismissalBinding(t *testing.T) {
 func TestPromptAnswersAtAnyDistance(t *testing.T) {
 	n := deciding(t, DefaultParameters(library), "b:1").strategy.(*quiet)
 	for trip := time.Millisecond; trip <= n.timing.Fail/5; trip += time.Millisecond {
-		n.quickest["b:1"] = shortestRoundTrip{took: trip}
+		n.quickest["b:1"] = shortestRoundTrip{took: trip, at: -time.Minute}
 		for took, want := range map[time.Duration]bool{2 * trip: true, n.timing.Fail/4 + trip: false} {
 			if got := n.answeredPromptly(call{to: "b:1", at: n.clock - took}); got != want {
 				t.Fatalf("round trip %v: an answer after %v is prompt: %v, want %v", trip, took, got, want)
