@@ -96,6 +96,9 @@ func (s *State) hear(in Heard) {
 		// Share the slice, so that withColumns can compare pointers instead of names for each row.
 		in.Columns = all
 	}
+	if s.firstHeardAt.IsZero() {
+		s.firstHeardAt = s.now
+	}
 	for i, e := range in.Digest {
 		if e.Address == s.config.Self {
 			continue // the node knows its own state best
@@ -129,9 +132,10 @@ func (s *State) hear(in Heard) {
 //
 // A higher heartbeat alone is no proof, because peers that were cut off keep different old heartbeats of a dead
 // member. The heartbeat must also date from well after the node's own start, because its age does not include the
-// time in transit.
+// time in transit. That adds up over long links, on which the node also waits longer for its first message.
 func (s *State) recent(m *member, age time.Duration) bool {
-	return s.arrival().Add(-age).After(latest(s.began.Add(s.config.Fail/2), m.statusSince.Add(-s.config.Fail)))
+	transit := max(s.config.Fail/2, 2*min(s.firstHeardAt.Sub(s.began), s.config.Fail))
+	return s.arrival().Add(-age).After(latest(s.began.Add(transit), m.statusSince.Add(-s.config.Fail)))
 }
 
 // readEntry merges the digest entry e into m. aged says that the heartbeat's age is known, and proof that the entry

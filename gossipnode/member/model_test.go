@@ -83,6 +83,19 @@ func TestForgetJustBeforeACutHeals(t *testing.T) {
 	}
 }
 
+// Each relay makes a dead member's last heartbeat look younger. The path is a matter of chance, so the plan is repeated.
+func TestADistantNewcomerListsNoDeadMember(t *testing.T) {
+	needs.Minutes(t)
+	p := plan{Members: 11, Seeds: []int{service}, Links: "all", RoundTrip: 399, Steps: []step{
+		{"join", 6, 6, 250}, {"fail during a rollout", 1, 9, 30},
+	}}
+	for range 12 {
+		if problems := p.run(t); len(problems) > 0 {
+			t.Fatal(strings.Join(problems, "\n"))
+		}
+	}
+}
+
 // The first of two members may never get gossip that lists it. It must still accept summaries through the service.
 func TestTwoDistantMembersComeToRest(t *testing.T) {
 	needs.Seconds(t)
