@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -30,9 +29,11 @@ type Trial struct {
 	Root        string        // root folder of the module
 	Limit       time.Duration // timeout for the tests of one package
 	First, Last uint64        // range of seeds for chaos
+
+	together int // mutants that Kept tries at a time; 0: one
 }
 
-// Kept tries listed mutants on all processors, and prints its progress and a table of the
+// Kept tries listed mutants, and prints its progress and a table of the
 // results. The error wraps ErrUnnoticed if a mutant has survived. Any other error means that
 // a result is unknown. If one mutant cannot be judged, Kept leaves it out of the results and goes on.
 func (t Trial) Kept(ctx context.Context, out io.Writer, all []Mutant) (outcomes []MutantResult, err error) {
@@ -85,31 +86,33 @@ func (t Trial) tryAll(ctx context.Context, out io.Writer, all []Mutant, texts []
 	var taken atomic.Int64
 	attempts, ended := make([]*attempt, len(all)), 0
 	sound := new(sync.Map)
-	for range min(runtime.NumCPU(), len(all)) {
-		workers.Go(func() error {
-			b, clear, err := newWorkspace(t.Root, t.Limit)
-			if err != nil {
-				return err
+	work := func() error {
+		b, clear, err := newWorkspace(t.Root, t.Limit)
+		if err != nil {
+			return err
+		}
+		b.sound = sound
+		for i := taken.Add(1) - 1; i < int64(len(all)); i = taken.Add(1) - 1 {
+			began, a := time.Now(), &attempt{MutantResult: MutantResult{Mutant: all[i]}}
+			if a.Noticed, a.err = t.try(ctx, b, all[i], texts[i]); ctx.Err() != nil {
+				break
 			}
-			b.sound = sound
-			for i := taken.Add(1) - 1; i < int64(len(all)); i = taken.Add(1) - 1 {
-				began, a := time.Now(), &attempt{MutantResult: MutantResult{Mutant: all[i]}}
-				if a.Noticed, a.err = t.try(ctx, b, all[i], texts[i]); ctx.Err() != nil {
-					break
-				}
-				word := a.word()
-				if attempts[i] = a; a.err != nil {
-					word = "unknown"
-				}
-				printing.Lock()
-				ended++
-				fmt.Fprintf(out, "%d of %d, %s: %s (%.1f s)\n", ended, len(all), all[i].Name, word, time.Since(began).Seconds())
-				printing.Unlock()
+			word := a.word()
+			if attempts[i] = a; a.err != nil {
+				word = "unknown"
 			}
-			return clear()
-		})
+			printing.Lock()
+			ended++
+			fmt.Fprintf(out, "%d of %d, %s: %s (%.1f s)\n", ended, len(all), all[i].Name, word, time.Since(began).Seconds())
+			printing.Unlock()
+		}
+		return clear()
 	}
-	return attempts, workers.Wait()
+	for range t.together - 1 {
+		workers.Go(work)
+	}
+	err := work() // on the caller's thread, which has a low priority in CI
+	return attempts, errors.Join(err, workers.Wait())
 }
 
 // texts applies all mutants before anything runs, so that one error names all entries that

@@ -210,6 +210,7 @@ func tinyWith(t *testing.T, test string) Trial {
 func TestUnknownResultDoesNotEndTheRun(t *testing.T) {
 	needs.Seconds(t)
 	trial := tinyWith(t, badTest)
+	trial.together = 2
 	const head, smallest = "rule: x\nfile: largest/largest.go\n", "-		if n > most {\n+		if n < most {\n"
 	all := parsed(t, "mutant: no program\n"+head+"-	return n + n\n+	return m\n\n"+
 		"mutant: bad test\ntest: TestBad\n"+head+smallest+"\nmutant: plain\ntest: TestOf\n"+head+smallest)

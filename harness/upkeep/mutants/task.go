@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"io"
+	"runtime"
 	"slices"
 	"strconv"
 	"time"
@@ -37,7 +38,7 @@ func TryListed(ctx context.Context, out io.Writer, v settings.Values) error {
 	if len(some) == 0 {
 		return settings.Wrongf("MUTANTS=%s: no mutant has such a name", v.Mutants)
 	}
-	t := Trial{Root: ".", Limit: testLimit, First: v.FirstSeed, Last: v.LastSeed}
+	t := Trial{Root: ".", Limit: testLimit, First: v.FirstSeed, Last: v.LastSeed, together: runtime.NumCPU()}
 	_, err = t.Kept(ctx, out, some)
 	return sure(err)
 }
