@@ -15,6 +15,7 @@ import (
 
 	"gossiprpc/gossipnode/member"
 	"gossiprpc/gossipnode/member/membertest"
+	"gossiprpc/internal/needs"
 )
 
 // detour is a network of eight calm members in which a rule leads calls elsewhere, or ends them with an error.
@@ -114,6 +115,7 @@ func TestNameLeadsToAnotherMember(t *testing.T) {
 // A new process listens at the address of a dead member. It must not answer for that member, whether or not its own
 // name can be called, and whatever its seeds are.
 func TestNewcomerAtTheAddressOfADeadMember(t *testing.T) {
+	needs.Seconds(t)
 	const newcomer, victim = "new:5000", 4
 	for _, nameErr := range append([]error{nil}, nameErrors...) {
 		for _, seeds := range [][]string{nil, {numbered(0)}, {numbered(victim)}, {numbered(victim), numbered(0)}} {

@@ -326,6 +326,7 @@ func flaps(c *member.Cluster, d time.Duration) (flapped bool) {
 }
 
 func TestLockoutOutlastsAnyOneMember(t *testing.T) {
+	needs.Seconds(t)
 	for run := range 6 {
 		synctest.Test(t, func(t *testing.T) {
 			n, seeds := membertest.NewNetwork(), []string{"a:5000", "b:5000", "c:5000", "p:5000", "q:5000"}
@@ -383,6 +384,7 @@ func TestLockoutEndsWhenAServiceLeadsOnlyToThePods(t *testing.T) {
 
 // The pods notice each change at different times, and must not pass old news to each other.
 func TestLockoutFollowsAServiceThatOmitsTheMembersForAWhile(t *testing.T) {
+	needs.Seconds(t)
 	for run := range 4 {
 		synctest.Test(t, func(t *testing.T) {
 			n := membertest.NewNetwork()

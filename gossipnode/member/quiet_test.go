@@ -110,6 +110,7 @@ func TestCalmBeforeAndAfterADeath(t *testing.T) {
 
 // After any faults all members come to the truth, and the cluster becomes calm again.
 func TestCalmAfterRandomFaults(t *testing.T) {
+	needs.Seconds(t)
 	const count = 9
 	for seed := range needs.BySize[uint64](4, 12) {
 		synctest.Test(t, func(t *testing.T) {

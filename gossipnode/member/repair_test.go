@@ -50,6 +50,7 @@ func (w *world) split(all []int, parts int, length time.Duration) {
 
 // Each further cut makes two halves hold each other back for longer.
 func TestSomeMemberIsReadyAfterARepair(t *testing.T) {
+	needs.Seconds(t)
 	for _, c := range []struct{ members, parts int }{{2, 2}, {4, 2}, {6, 2}, {3, 3}, {6, 3}} {
 		t.Run(fmt.Sprintf("%d in %d parts", c.members, c.parts), func(t *testing.T) {
 			lengths := needs.BySize([]time.Duration{5 * fail}, []time.Duration{fail / 2, fail, 2 * fail, 5 * fail, 15 * fail})

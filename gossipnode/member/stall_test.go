@@ -111,6 +111,7 @@ func TestStallSetting(t *testing.T) {
 
 // An attempt to connect that began during the cut must succeed after it, as over TCP.
 func TestAShortCutGivesNoVerdict(t *testing.T) {
+	needs.Seconds(t)
 	for phase := range 16 {
 		check(t, 2+phase/8, near, func(w *world) {
 			pass(3*fail + time.Duration(phase%8)*fail/10)
