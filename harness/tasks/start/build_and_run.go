@@ -137,6 +137,7 @@ func execute(ctx context.Context, file string, args []string) (exitCode int, _ e
 		return 0, err
 	}
 	defer release()
+	cmd.Env = append(cmd.Env, reports.variable(args))
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, os.Stdout, os.Stderr
 	// After a Ctrl-C at the terminal, the program already has SIGINT, and a second one would end it
 	// at once.

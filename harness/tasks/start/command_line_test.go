@@ -1,8 +1,6 @@
 package start
 
 import (
-	"bytes"
-	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -16,10 +14,6 @@ func TestReportIfMageEndsEarly(t *testing.T) {
 	t.Chdir("../../..")
 	args := os.Args
 	t.Cleanup(func() { os.Args, reports = args, jointReport{} })
-	var passed bytes.Buffer
-	if err := junit.Write(&passed, "demo", []junit.Case{{Name: "run", Outcome: junit.Pass}}); err != nil {
-		t.Fatal(err)
-	}
 	for _, c := range []struct{ line, ended, missing string }{
 		{"demo", "demo", ""},
 		{"demo Demo", "demo,demo", ""},
@@ -41,11 +35,10 @@ func TestReportIfMageEndsEarly(t *testing.T) {
 		os.Args, reports = strings.Fields("mage "+c.line), jointReport{}
 		RemoveReport()
 		for program := range strings.SplitSeq(c.ended, ",") {
-			var err error
 			if program == "demo" {
-				err = os.WriteFile(file, passed.Bytes(), 0o600)
+				passOneRun(t, &reports, program)
 			}
-			if err := errors.Join(err, reports.add(strings.Fields(program), nil)); err != nil {
+			if err := reports.add(strings.Fields(program), nil); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -53,7 +46,7 @@ func TestReportIfMageEndsEarly(t *testing.T) {
 		text := string(data)
 		if err != nil || strings.Count(text, `name="run`) != strings.Count(c.ended, "demo") ||
 			strings.Count(text, "<error") != min(1, len(c.missing)) ||
-			c.missing != "" && !strings.Contains(text, "not run "+c.missing+";") {
+			c.missing != "" && !strings.Contains(text, "not completed "+c.missing+";") {
 			t.Errorf("%+v: %v\n%s", c, err, text)
 		}
 	}

@@ -24,72 +24,60 @@ func RemoveReport() {
 	}
 }
 
-// jointReport keeps the runs of all targets of one command line in junit.xml, which each target's program replaces.
+// jointReport keeps the runs of all targets of one command line in junit.xml. Each target's program adds its own runs,
+// so that they survive a kill of mage.
 type jointReport struct {
 	// line has mage's arguments.
 	line []string
-	// ended counts the targets that write junit.xml and have ended, and parts has their reports.
+	// ended counts the targets that write junit.xml and have ended.
 	ended int
-	parts [][]byte
-	// text is the file after the last target.
+	// text is the file after the last of them.
 	text []byte
 }
 
 var reports jointReport
 
-// add is called when the program with these arguments has ended. It puts the earlier targets' runs back into the file.
+// variable returns the entry of the environment that tells a program whether to keep the report.
+func (r *jointReport) variable(args []string) string {
+	if r.text != nil && writesReport(args) {
+		return junit.Continued + "=on"
+	}
+	return junit.Continued + "="
+}
+
+// add is called when the program with these arguments has ended. It writes an error for the targets that are still to
+// come. That happens in advance, because mage exits without notice if it refuses a target.
 func (r *jointReport) add(args []string, failure error) error {
 	if !writesReport(args) {
 		return nil
 	}
 	r.ended++
-	file := filepath.Join(cmp.Or(os.Getenv("RUNS"), "runs"), junit.File)
-	latest, err := os.ReadFile(file)
-	switch {
-	case err == nil && !bytes.Equal(latest, r.text):
-		r.parts = append(r.parts, latest)
-	case len(r.parts) == 0: // there is no report that could look like a pass
-		return nil
-	case failure != nil:
-		why := fmt.Errorf("%s has ended without a report (%w); see its output", strings.Join(args, " "), failure)
-		if r.parts, err = appendStopped(r.parts, args[0], why); err != nil {
-			return err
-		}
+	runs := cmp.Or(os.Getenv("RUNS"), "runs")
+	file := filepath.Join(runs, junit.File)
+	latest, _ := os.ReadFile(file) // the program has reported an unusable folder
+	if latest == nil {
+		return nil // there is no report that could look like a pass
 	}
-	return r.write(file)
-}
-
-// write writes the runs so far, and an error for the targets that are still to come. The error is written in advance,
-// because mage exits without notice if it refuses a target.
-func (r *jointReport) write(file string) error {
 	all, err := reportedTargets(r.line)
 	if err != nil {
 		return err
 	}
-	parts := r.parts
+	var missing []junit.Case
+	if failure != nil && bytes.Equal(latest, r.text) {
+		why := fmt.Errorf("%s has ended without a report (%w); see its output", strings.Join(args, " "), failure)
+		missing = append(missing, junit.Stopped(args[0], why))
+	}
 	if r.ended < len(all) {
-		why := fmt.Errorf("mage has not run %s; see its output", strings.Join(all[r.ended:], " "))
-		if parts, err = appendStopped(parts, "mage", why); err != nil {
+		why := fmt.Errorf("mage has not completed %s; see its output", strings.Join(all[r.ended:], " "))
+		missing = append(missing, junit.Stopped("mage", why))
+	}
+	if len(missing) > 0 || r.text != nil {
+		if err := junit.ReplaceSuite(runs, "mage", missing); err != nil {
 			return err
 		}
 	}
-	if len(parts) == 1 && r.text == nil { // the file is complete as it is
-		r.text = parts[0]
-		return nil
-	}
-	var joined bytes.Buffer
-	if err := junit.Join(&joined, parts...); err != nil {
-		return err
-	}
-	r.text = joined.Bytes()
-	return os.WriteFile(file, r.text, 0o644)
-}
-
-// appendStopped appends a report that says why runs are missing.
-func appendStopped(parts [][]byte, suite string, why error) ([][]byte, error) {
-	var text bytes.Buffer
-	err := junit.Write(&text, suite, []junit.Case{junit.Stopped(suite, why)})
-	return append(parts, text.Bytes()), err
+	r.text, err = os.ReadFile(file)
+	return err
 }
 
 // writesReport reports whether the program with these arguments writes junit.xml.

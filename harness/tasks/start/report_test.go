@@ -13,26 +13,33 @@ import (
 	"gossiprpc/internal/needs"
 )
 
+// compileMage builds the real mage, and returns a function that prepares a simulated run of it.
+func compileMage(t *testing.T, runs string) func(args ...string) *exec.Cmd {
+	t.Helper()
+	command := func(program string, args ...string) *exec.Cmd {
+		cmd := exec.CommandContext(t.Context(), program, args...)
+		cmd.Dir, cmd.Env = "../../..", append(os.Environ(), "BACKEND=sim", "SEED=1", "RUNS="+runs)
+		return cmd
+	}
+	mage := filepath.Join(t.TempDir(), "mage.exe")
+	if out, err := command("go", "tool", "mage", "-compile", mage).CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	return func(args ...string) *exec.Cmd { return command(mage, args...) }
+}
+
 // TestReportHasAllTargets runs the real mage. Each command line must also replace the report of the one before.
 func TestReportHasAllTargets(t *testing.T) {
 	needs.Minutes(t)
-	needs.Source(t)
-	runs, mage := t.TempDir(), filepath.Join(t.TempDir(), "mage.exe")
-	run := func(program string, args ...string) ([]byte, error) {
-		cmd := exec.CommandContext(t.Context(), program, args...)
-		cmd.Dir, cmd.Env = "../../..", append(os.Environ(), "BACKEND=sim", "SEED=1", "RUNS="+runs)
-		return cmd.CombinedOutput()
-	}
-	if out, err := run("go", "tool", "mage", "-compile", mage); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
+	runs := t.TempDir()
+	mage := compileMage(t, runs)
 	const single = "scenario:single rr 4 "
 	for _, c := range []struct{ line, want string }{
 		{single + "scenario:revive rr 4 scenario:words " + single, "single, 4 nodes, sim; revive, 4 nodes, sim; single, 4 nodes, sim (2)"},
 		{single + "scenario:revive rrr 4", "single, 4 nodes, sim; the remaining runs"},
 		{single + "scenario:revvie rr 4", "single, 4 nodes, sim; the remaining runs"},
 	} {
-		out, failed := run(mage, strings.Fields(c.line)...)
+		out, failed := mage(strings.Fields(c.line)...).CombinedOutput()
 		text, err := os.ReadFile(filepath.Join(runs, "junit.xml"))
 		var names []string
 		for _, found := range regexp.MustCompile(`<testcase .* name="(.*?)"`).FindAllSubmatch(text, -1) {
@@ -41,6 +48,17 @@ func TestReportHasAllTargets(t *testing.T) {
 		if strings.Join(names, "; ") != c.want || strings.Contains(string(text), `errors="1"`) != (failed != nil) {
 			t.Errorf("%s: %v, %v, want %s in:\n%s\n%s", c.line, failed, err, c.want, text, out)
 		}
+	}
+}
+
+// passOneRun does to the report what a target's program does.
+func passOneRun(t *testing.T, joint *jointReport, target string) {
+	t.Helper()
+	name, value, _ := strings.Cut(joint.variable([]string{target}), "=")
+	t.Setenv(name, value)
+	runs, passed := os.Getenv("RUNS"), []junit.Case{{Name: "run", Outcome: junit.Pass}}
+	if err := errors.Join(junit.Remove(runs), junit.Save(runs, target, passed)); err != nil {
+		t.Fatal(err)
 	}
 }
 
@@ -63,11 +81,7 @@ func TestJointReport(t *testing.T) {
 		{"scenario", false, errors.New("refused"), 4},
 	} {
 		if step.writes {
-			var text strings.Builder
-			err := junit.Write(&text, step.target, []junit.Case{{Name: "run", Outcome: junit.Pass}})
-			if err := errors.Join(err, os.WriteFile(file, []byte(text.String()), 0o600)); err != nil {
-				t.Fatal(err)
-			}
+			passOneRun(t, &joint, step.target)
 		}
 		errAdd := joint.add([]string{step.target}, step.failure)
 		text, err := os.ReadFile(file)

@@ -6,14 +6,9 @@ package junit
 
 import (
 	"encoding/xml"
-	"errors"
 	"fmt"
 	"io"
-	"io/fs"
-	"os"
-	"path/filepath"
 	"strings"
-	"syscall"
 	"time"
 )
 
@@ -37,19 +32,6 @@ type Case struct {
 	Folder  string        // where its logs are
 	Began   time.Time     // by the wall clock; zero: unknown
 	Took    time.Duration // by the wall clock
-}
-
-// File is the name of the report in the folder of the runs.
-const File = "junit.xml"
-
-// Remove removes the report of an earlier command. CI would otherwise publish it if this command ends before its first
-// run. A missing folder is no error.
-func Remove(runs string) error {
-	err := os.Remove(filepath.Join(runs, File))
-	if err == nil || errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) {
-		return nil
-	}
-	return fmt.Errorf("replace the report for CI: %w", err)
 }
 
 type report struct {
@@ -83,24 +65,13 @@ type failureElement struct {
 	Text    string `xml:",chardata"`
 }
 
-// Write writes a report with one suite.
-func Write(w io.Writer, suite string, cases []Case) error {
+// with returns the report with one more suite.
+func (r report) with(suite string, cases []Case) report {
 	all := testSuite{Name: suite, Tests: len(cases), Time: seconds(span(cases))}
 	for _, c := range cases {
 		all.add(c)
 	}
-	return report{Suites: []testSuite{all}}.write(w)
-}
-
-// Join writes one report with the suites of several.
-func Join(w io.Writer, reports ...[]byte) error {
-	var all report
-	for _, text := range reports {
-		if err := xml.Unmarshal(text, &all); err != nil { // appends to all.Suites
-			return fmt.Errorf("read a JUnit report: %w", err)
-		}
-	}
-	return all.write(w)
+	return report{Suites: append(r.Suites, all)}
 }
 
 // Stopped returns the case for runs that an error has prevented. Without it, a partial report would look like a pass.

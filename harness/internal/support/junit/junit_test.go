@@ -14,7 +14,7 @@ import (
 func written(t *testing.T, cases ...Case) string {
 	t.Helper()
 	var text strings.Builder
-	if err := Write(&text, "scenario", cases); err != nil {
+	if err := new(report).with("scenario", cases).write(&text); err != nil {
 		t.Fatal(err)
 	}
 	return text.String()
@@ -74,7 +74,7 @@ func TestWriteError(t *testing.T) {
 	if err := closed.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if err := Write(closed, "scenario", nil); !errors.Is(err, io.ErrClosedPipe) {
+	if err := new(report).write(closed); !errors.Is(err, io.ErrClosedPipe) {
 		t.Errorf("got %v, want the writer's error", err)
 	}
 }

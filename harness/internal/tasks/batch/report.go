@@ -1,11 +1,6 @@
 package batch
 
 import (
-	"bytes"
-	"fmt"
-	"os"
-	"path/filepath"
-
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/support/junit"
 )
@@ -23,17 +18,10 @@ func JUnitOutcome(v harness.Verdict) junit.Outcome {
 	return junit.Unknown
 }
 
-// WriteJUnit replaces junit.xml in the folder of the runs. stopped is the error that has cut the batch short, or nil.
+// WriteJUnit writes junit.xml in the folder of the runs. stopped is the error that has cut the batch short, or nil.
 func WriteJUnit(runs, suite string, cases []junit.Case, stopped error) error {
 	if stopped != nil {
 		cases = append(cases, junit.Stopped(suite, stopped))
 	}
-	var text bytes.Buffer
-	if err := junit.Write(&text, suite, cases); err != nil {
-		return err
-	}
-	if err := os.WriteFile(filepath.Join(runs, junit.File), text.Bytes(), 0o644); err != nil {
-		return fmt.Errorf("write the report for CI: %w", err)
-	}
-	return nil
+	return junit.Save(runs, suite, cases)
 }
