@@ -93,7 +93,24 @@ func (r *run) runScript(file, name string) error {
 		handlers[forEngine(c.Name)] = func(neg bool, args []string) error { return r.execute(line{c.Name, args}, neg) }
 	}
 	t, err := r.setup.interpret(work, name, file, r.setup.script.Format(forEngine), handlers)
+	if harness.Blames(err) && r.interrupted(err) {
+		err = r.ctx.Err()
+	}
 	return cmp.Or(r.log.folder.keep("engine.txt", []byte(t.log)), err)
+}
+
+// signalDelay is how much later than a program of its script the harness may notice the same Ctrl-C.
+const signalDelay = 250 * time.Millisecond
+
+// interrupted reports whether an interrupt may have caused the script's failure.
+func (r *run) interrupted(failure error) bool {
+	if strings.HasSuffix(failure.Error(), "unexpected command failure") { // testscript's words for exec and wait
+		select {
+		case <-r.ctx.Done():
+		case <-time.After(signalDelay):
+		}
+	}
+	return r.ctx.Err() != nil
 }
 
 // conclude removes the cluster, and judges the run. scriptErr is the error that ended the script, or nil.
