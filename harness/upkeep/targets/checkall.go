@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"os/exec"
+	"strings"
 
 	"gossiprpc/harness/backend/local"
 	"gossiprpc/harness/scenario"
@@ -18,8 +19,13 @@ import (
 
 // unraced matches long simulations in concurrent packages. The race detector makes them far too slow, and can
 // itself crash in a long simulation with many members: see https://go.dev/issue/78156.
-const unraced = "^TestCostOfChanges$|^TestRoomAfterKills$|^TestSlowQuarter$|" +
-	"^TestNeutralEditsNeverChangeARun$|^TestEveryFlag$/^advise"
+var unraced = "^Test(" + strings.Join(strings.Fields(`
+	CostOfChanges RoomAfterKills SlowQuarter TheMajorityIsNeverCutOff AHealthyStartNeitherWarnsNorFlaps
+	PodsLearnOfALockoutFromTheirSeed ForgetJustBeforeACutHeals ADistantNewcomerListsNoDeadMember
+	NeutralEditsNeverChangeARun ARowEqualsItsWrittenOutScript
+	AnEpisodePasses.* ADeadNodeStaysDead.* LaterCommandsDoNotChange.* ACommandThatChangesNothingChangesNoResult
+	DeathsOnSeveralLinesEqualThoseOnOne APartitionIsTheSameWhicheverSideIsNamed
+	NoRowPassesAboveItsLimit ASleepBeforeAnAwaitChangesNothing`), "|") + ")$|^TestEveryFlag$/^advise"
 
 // testAll runs every check of the project. Its last line counts the tests and scenarios.
 func testAll(ctx context.Context, out io.Writer, v settings.Values) error {
@@ -37,7 +43,7 @@ func testAll(ctx context.Context, out io.Writer, v settings.Values) error {
 	}
 	c.programs.flags = append([]string{"-skip", unraced}, c.programs.flags...)
 	long := suite{env: c.virtual.env, flags: append([]string{"-run", unraced}, c.virtual.flags...)}
-	long.packages = []string{"./gossipnode/member", "./harness/program"}
+	long.packages = []string{"./gossipnode/member", "./harness/program", "./harness/scenario", "./harness/watch/replay"}
 	s := stages{out: out}
 	s.errs = append(s.errs, s.beside(func(s *stages) {
 		s.run("build and vet", func() error { return errors.Join(build(ctx, s.out), vet(ctx, s.out)) })
