@@ -128,8 +128,8 @@ func (b *workspace) run(ctx context.Context, limit time.Duration, dir, program s
 	}
 	cmd := exec.CommandContext(ctx, program, args...)
 	cmd.Dir, cmd.WaitDelay = dir, grace
-	// A mutant meets the same tests under each target.
-	cmd.Env = append(cmd.Environ(), needs.Long+"=on", needs.All+"=", start.Mage+"=")
+	// A mutant meets the same tests under each target, and with any of its settings.
+	cmd.Env = append(cmd.Environ(), needs.Long+"=on", needs.All+"=", start.Mage+"=", "MUTANTS=", "SEED=", "SEEDS=")
 	text, err := cmd.CombinedOutput()
 	return string(text), err
 }

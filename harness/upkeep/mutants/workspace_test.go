@@ -1,0 +1,24 @@
+package mutants
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"gossiprpc/harness/internal/support/targets"
+	"gossiprpc/internal/needs"
+)
+
+// Tests of the harness read settings from the environment, and would fail with or without a mutant.
+func TestTheTargetsSettingsReachNoTest(t *testing.T) {
+	needs.Program(t, "env")
+	target, _ := targets.Named("mutants")
+	for name := range strings.FieldsSeq(target.Variables) {
+		t.Setenv(name, "for-the-target")
+	}
+	t.Setenv("UNRELATED", "for-the-target")
+	text, err := new(workspace).run(t.Context(), time.Minute, t.TempDir(), "env")
+	if n := strings.Count(text, "=for-the-target"); err != nil || n != 1 {
+		t.Errorf("%d variables are inherited, %v; want only the unrelated one", n, err)
+	}
+}
