@@ -101,19 +101,37 @@ func TestPodRefusesTheChecksOfAnEarlierRelease(t *testing.T) {
 		c := n.Config("a:5000")
 		c.Logger = slog.New(logs)
 		join(t, c)
-		caller, options := n.Config("old:5000"), xmlrpc.DefaultClientOptions()
-		redirect(&caller, "dead:5000", "a:5000")
-		options.Dial = caller.Dial
-		client, err := xmlrpc.NewClient(options)
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer client.Close()
-		_, err = client.CallShort(t.Context(), "dead:5000", "summary", "old:5000 1")
-		if err == nil || !strings.Contains(err.Error(), "its name leads to a:5000") {
-			t.Errorf("got %v, want a refusal", err)
-		}
+		wantRefusedCheck(t, n, "dead:5000")
 	})
+}
+
+// A member must also refuse long after the death, when it no longer gossips about the dead one.
+func TestMemberRefusesTheChecksOfAnEarlierRelease(t *testing.T) {
+	for _, after := range []time.Duration{0, 3 * fail, 20 * fail, 100 * fail} {
+		synctest.Test(t, func(t *testing.T) {
+			n := membertest.NewNetwork()
+			crash(t, joinAll(t, n, 4)[3])
+			pass(after)
+			wantRefusedCheck(t, n, "d:5000")
+		})
+	}
+}
+
+// wantRefusedCheck checks on a dead member whose name leads to a:5000, without reading the identity of the answer.
+func wantRefusedCheck(t *testing.T, n *membertest.Network, dead string) {
+	t.Helper()
+	caller, options := n.Config("old:5000"), xmlrpc.DefaultClientOptions()
+	redirect(&caller, dead, "a:5000")
+	options.Dial = caller.Dial
+	client, err := xmlrpc.NewClient(options)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer client.Close()
+	_, err = client.CallShort(t.Context(), dead, "summary", "old:5000 1")
+	if err == nil || !strings.Contains(err.Error(), "its name leads to a:5000") {
+		t.Errorf("got %v, want a refusal", err)
+	}
 }
 
 // At the age of 0, both processes have the same generation.

@@ -81,6 +81,21 @@ func TestRestartWithinTheSecond(t *testing.T) {
 	})
 }
 
+// A question and a change go to the same peer side by side, whichever began first.
+func TestExchangesDoNotWaitForEachOther(t *testing.T) {
+	table := newMemberTable(Member{Name: "a:1", State: Joined})
+	table.note(Member{Name: "b:1", State: Joined}, 1)
+	question, _ := table.dueExchanges()
+	table.setOwn("last")
+	if due, _ := table.dueExchanges(); len(due) != 1 || due[0].wanted != nil || due[0].own.Meta != "last" {
+		t.Errorf("beside a question: %+v, want the change", due)
+	}
+	table.ended(question[0], true, protocol.LANTiming())
+	if due, _ := table.dueExchanges(); len(due) != 1 || due[0].wanted == nil {
+		t.Errorf("beside a change: %+v, want the question", due)
+	}
+}
+
 // An answer that a change has overtaken does not undo the change.
 func TestOvertakenAnswer(t *testing.T) {
 	table := newMemberTable(Member{Name: "a:1", State: Joined})
