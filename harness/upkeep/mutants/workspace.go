@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"slices"
 	"strconv"
@@ -93,7 +94,25 @@ func (b *workspace) test(ctx context.Context, overlay, pkg string, more ...strin
 	if err == nil {
 		return "", nil
 	}
+	if onlySlow(text, b.limit) {
+		return "", fmt.Errorf("the tests of %s take over %v; want a mutant that names its test", pkg, b.limit)
+	}
 	return pkg + ": " + failedTest(text), ctx.Err()
+}
+
+// runningTest matches a test that Go lists after a timeout, with the time for which it has run.
+var runningTest = regexp.MustCompile(`(?m)^\t\t\S+ \((\w+)\)$`)
+
+// onlySlow reports whether a test program's output shows a timeout in which no test hung. Such a timeout says nothing
+// about the mutant.
+func onlySlow(text string, limit time.Duration) bool {
+	running := runningTest.FindAllStringSubmatch(text, -1)
+	hangs := func(test []string) bool {
+		took, err := time.ParseDuration(test[1])
+		return err == nil && took >= limit/2
+	}
+	return strings.HasPrefix(failedTest(text), "panic: test timed out") && len(running) > 0 &&
+		!slices.ContainsFunc(running, hangs)
 }
 
 // build runs the go command with an overlay.

@@ -22,3 +22,17 @@ func TestTheTargetsSettingsReachNoTest(t *testing.T) {
 		t.Errorf("%d variables are inherited, %v; want only the unrelated one", n, err)
 	}
 }
+
+func TestATimeoutCountsOnlyIfATestHangs(t *testing.T) {
+	const timeout = "panic: test timed out after 3m0s\n\trunning tests:\n"
+	for text, slow := range map[string]bool{
+		timeout + "\t\tTestA (4s)\n\t\tTestA/b (0s)\n":             true,
+		timeout + "\t\tTestA (4s)\n\t\tTestB (2m51s)\n":            false,
+		"--- FAIL: TestB (0.00s)\n" + timeout + "\t\tTestA (4s)\n": false,
+		"panic: boom\n": false,
+	} {
+		if onlySlow(text, 3*time.Minute) != slow {
+			t.Errorf("%q: want only slow: %v", text, slow)
+		}
+	}
+}
