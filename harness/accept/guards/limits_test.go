@@ -7,6 +7,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"gossiprpc/internal/needs"
 	"gossiprpc/internal/xmlrpc"
@@ -98,6 +99,7 @@ func TestNodesOfAMonitor(t *testing.T) {
 			c := dial(t, local, p.rpc)
 			for i := first; i <= last; i++ {
 				name := fmt.Sprintf("node%d.invalid:1", i)
+				check(t, c.SetDeadline(time.Now().Add(patience)))
 				contains(t, name, exchange(c, call("setMapping", xmlrpc.StringValue(name))), want)
 			}
 		}
