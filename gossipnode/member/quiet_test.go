@@ -91,6 +91,7 @@ func (w *wires) rate(members int) int {
 }
 
 func TestCalmBeforeAndAfterADeath(t *testing.T) {
+	needs.Seconds(t)
 	for _, count := range []int{2, 8, 32} {
 		synctest.Test(t, func(t *testing.T) {
 			w, all := calmCluster(t, count)

@@ -75,6 +75,7 @@ func TestScenarios(t *testing.T) {
 // TestDeaths runs the scripts in deaths under all protocols. One seed is not enough,
 // because the seed decides whether a node has sent a report before it dies.
 func TestDeaths(t *testing.T) {
+	needs.Seconds(t)
 	for _, name := range deaths {
 		text, err := scenario.Scenarios.ReadFile("scenarios/" + name + ".txt")
 		if err != nil {

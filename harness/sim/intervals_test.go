@@ -5,10 +5,12 @@ import (
 	"testing"
 
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/internal/needs"
 )
 
 // TestBoundsFollowTheIntervals changes one interval at a time. A correct detector must still meet its time limits.
 func TestBoundsFollowTheIntervals(t *testing.T) {
+	needs.Seconds(t)
 	const deaths = "\nawait joined\nkill node8\nawait dead node8\nkill node2 node5\nawait dead node2 node5\n" +
 		"restart node8\nawait alive node8\n"
 	clusters := []string{

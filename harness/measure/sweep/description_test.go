@@ -11,6 +11,7 @@ import (
 	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks/settings"
+	"gossiprpc/internal/needs"
 )
 
 func input(flags string) settings.Input { return settings.From(strings.Fields(flags)) }
@@ -33,6 +34,7 @@ func actual(p *Point) map[string]string {
 
 // TestRowsDifferOnlyInWhatTheTableNames varies each pair of settings.
 func TestRowsDifferOnlyInWhatTheTableNames(t *testing.T) {
+	needs.Seconds(t)
 	const text = "cluster $NODES $PROTOCOL\nawait $BEGIN within 1ms\n"
 	axes := strings.Fields("nodes=4,33 nodes=4,129 protocol=random,brr protocol=brr,swim,library heartbeat=100ms,1s " +
 		"gossip=1s,3s fail=5s,20s loss=0,10% delay=1ms,50ms freshness=arrival,emission detector=timeout,phi " +

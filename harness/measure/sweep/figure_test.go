@@ -16,6 +16,7 @@ import (
 	"gossiprpc/harness/measure"
 	"gossiprpc/harness/measure/internal/description"
 	"gossiprpc/harness/tasks"
+	"gossiprpc/internal/needs"
 )
 
 var svgText = regexp.MustCompile(`>([^<]*)</text>`)
@@ -74,6 +75,7 @@ func TestTheFigureNamesTheRunsThatItLeavesOut(t *testing.T) {
 }
 
 func TestFigures(t *testing.T) {
+	needs.Seconds(t)
 	const nodes, death = "number of nodes", "cluster 4 rr\nawait settled\nkill node4\nawait dead node4\n"
 	for _, c := range []struct {
 		script, flags, plot, vary string

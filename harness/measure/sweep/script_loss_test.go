@@ -3,10 +3,13 @@ package sweep
 import (
 	"strings"
 	"testing"
+
+	"gossiprpc/internal/needs"
 )
 
 // TestTheDescriptionFollowsTheScript has scripts that replace a setting, or add to it.
 func TestTheDescriptionFollowsTheScript(t *testing.T) {
+	needs.Seconds(t)
 	for _, c := range []struct{ lines, flags, vary, want, not, lost string }{
 		{"loss 20%", "", "", "message loss 20 %", "note:", "between nodes"},
 		{"loss 20%", "--loss=5%", "", "message loss 20 %|note: --loss=5%", "loss 5 %", "between nodes"},

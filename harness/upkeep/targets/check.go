@@ -73,7 +73,7 @@ func lint(ctx context.Context, out io.Writer) error {
 	if linter == "" {
 		linter = ownLinter()
 		fmt.Fprintf(out, "building golangci-lint %s, which takes some minutes, once\n", lintVersion)
-		if err := command(ctx, out, []string{"GOBIN=" + filepath.Dir(linter)}, "go", "install",
+		if err := command(ctx, out, []string{lessGC, "GOBIN=" + filepath.Dir(linter)}, "go", "install", "-ldflags=-s -w",
 			"github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v"+lintVersion); err != nil {
 			return err
 		}

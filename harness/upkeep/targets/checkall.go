@@ -22,7 +22,7 @@ import (
 var unraced = "^Test(" + strings.Join(strings.Fields(`
 	CostOfChanges RoomAfterKills SlowQuarter TheMajorityIsNeverCutOff AHealthyStartNeitherWarnsNorFlaps
 	PodsLearnOfALockoutFromTheirSeed ForgetJustBeforeACutHeals ADistantNewcomerListsNoDeadMember
-	NeutralEditsNeverChangeARun ARowEqualsItsWrittenOutScript
+	NeutralEditsNeverChangeARun ARowEqualsItsWrittenOutScript EachRowRepeatsItsRun
 	AnEpisodePasses.* ADeadNodeStaysDead.* LaterCommandsDoNotChange.* ACommandThatChangesNothingChangesNoResult
 	DeathsOnSeveralLinesEqualThoseOnOne APartitionIsTheSameWhicheverSideIsNamed
 	NoRowPassesAboveItsLimit ASleepBeforeAnAwaitChangesNothing`), "|") + ")$|^TestEveryFlag$/^advise"
@@ -34,7 +34,7 @@ func testAll(ctx context.Context, out io.Writer, v settings.Values) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintln(out, "test:all runs every check, which takes over an hour on two cores")
+	fmt.Fprintln(out, "test:all runs every check, which takes over two hours on two cores")
 	if _, err := local.Build(ctx); err != nil { // otherwise tests would write the programs at the same time
 		return err
 	}

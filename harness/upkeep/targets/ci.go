@@ -45,8 +45,10 @@ func testCI(ctx context.Context, out io.Writer, v settings.Values) error {
 	}
 	// The library's longer tests are simulations that take minutes with the race detector. Its quick tests have already
 	// run with it, and test:all runs these with it too.
-	ofLibrary := func(r result) bool { return strings.HasSuffix(r.Package, "/gossipnode/member") }
-	library, others := left.where(ofLibrary), left.where(func(r result) bool { return !ofLibrary(r) })
+	isLibrary := func(pkg string) bool { return strings.HasSuffix(pkg, "/gossipnode/member") }
+	library := slices.IndexFunc(c.programs.packages, isLibrary)
+	c.lab.packages = slices.Insert(c.lab.packages, 0, c.programs.packages[library])
+	c.programs.packages = slices.Delete(c.programs.packages, library, library+1)
 	s := stages{out: out, larger: []string{"test:all"}, tests: quick}
 	s.errs = append(s.errs, s.beside(func(s *stages) {
 		s.run("lint", func() error { return errors.Join(tidy(ctx, s.out), lint(ctx, s.out), licences(ctx, s.out)) })
@@ -56,9 +58,8 @@ func testCI(ctx context.Context, out io.Writer, v settings.Values) error {
 		s.run("some mutants", func() error { return mutants.Sample(ctx, s.out) })
 	}, func(s *stages) {
 		s.test("browser", func() (results, error) { return c.browser.each(ctx, s.out, left, 1) })
-		s.test("library", func() (results, error) { return c.programs.each(ctx, s.out, library, 1) })
-		s.test("programs", func() (results, error) { return c.programs.raced(ctx, s.out).each(ctx, s.out, others, 2) })
-		s.test("lab", func() (results, error) { return c.lab.each(ctx, s.out, left, 3) })
+		s.test("programs", func() (results, error) { return c.programs.raced(ctx, s.out).each(ctx, s.out, left, 2) })
+		s.test("library and lab", func() (results, error) { return c.lab.each(ctx, s.out, left, 3) })
 		c.scenarioStage(s, "test cases in containers", func() ([]scenario.Outcome, error) {
 			return ciContainers(ctx, s.out, c.values, c.options, false)
 		})

@@ -19,11 +19,15 @@ import (
 // quickResults is the file in which test leaves its results for test:ci.
 const quickResults = "runs/quick-tests.json"
 
-// leftToCI reports whether test leaves a whole package to test:ci. These packages have no quick test that is worth the
-// time for compiling and linking them.
+// leftToCI reports whether test leaves a whole package to test:ci. These packages serve only maintainers, or their main
+// tests are too long for the quick set, so they are not worth the time for compiling and linking them.
 func leftToCI(pkg string) bool {
 	folders := strings.Fields(`deploy/systemd harness/accept/archive harness/accept/browser harness/accept/calibration
-		harness/accept/guards harness/accept/outputs harness/tasks/containers harness/upkeep/pictures`)
+		harness/accept/guards harness/accept/outputs harness/accept/addprotocol harness/accept/mistakes
+		harness/accept/scrape harness/backend/ssh harness/backend/swarm harness/internal/backend/compose
+		harness/internal/backend/python harness/measure/bench harness/measure/scale harness/tasks/containers
+		harness/upkeep/mutants harness/upkeep/pictures harness/upkeep/publish harness/upkeep/release
+		harness/upkeep/supply harness/upkeep/targets`)
 	return slices.ContainsFunc(folders, func(folder string) bool { return strings.HasSuffix(pkg, "/"+folder) })
 }
 
