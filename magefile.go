@@ -41,7 +41,7 @@ func (Test) Default(ctx context.Context) error { return start.Upkeep(ctx, "test"
 // CI runs the slower checks of CI: lint, browser, chaos and containers; run the target test first
 func (Test) CI(ctx context.Context) error { return start.Upkeep(ctx, "test:ci") }
 
-// All runs every check: long tests, chaos, mutants, soak and containers; takes over an hour
+// All runs every check: long tests, chaos, mutants, soak and containers; takes hours
 func (Test) All(ctx context.Context) error { return start.Upkeep(ctx, "test:all") }
 
 // Build builds everything for Linux, macOS and Windows

@@ -71,6 +71,7 @@ func load(runs string) (r report, _ error) {
 }
 
 // store replaces the file in one step, so that a kill leaves either the old report or the new one.
+// It cannot use regularfile.Replace, because the magefile imports this package and must not need golang.org/x/sys.
 func (r report) store(runs string) error {
 	var text bytes.Buffer
 	if err := r.write(&text); err != nil {
