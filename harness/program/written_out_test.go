@@ -28,6 +28,7 @@ var inName = []struct{ setting, value, suffix string }{
 	{"phi-threshold", "1", ":1"},
 	{"phi-threshold", "4", ":4"},
 	{"speed", "2", ":speed=2"},
+	{"speed", "4", ":speed=4"},
 }
 
 // text returns the script. With options, its cluster line has detector=phi instead of +phi, and so on.
@@ -110,15 +111,27 @@ func TestARowEqualsItsWrittenOutScript(t *testing.T) {
 			t.Fatalf("only %d of %d drawn sweeps were accepted", compared, draw)
 		}
 		t.Run(fmt.Sprint("seed ", seed+draw), func(t *testing.T) {
-			if compareDrawnSweep(t, rand.New(rand.NewPCG(seed+draw, 0))) {
+			if compareDrawnSweep(t, seed+draw) {
 				compared++
 			}
 		})
 	}
 }
 
+// axesInTurn returns one or two indexes of drawnAxes. Consecutive seeds go through all axes and all pairs.
+func axesInTurn(seed uint64) []int {
+	var all [][]int
+	for second := range drawnAxes {
+		for first := range second + 1 {
+			all = append(all, slices.Compact([]int{first, second}))
+		}
+	}
+	return all[seed%uint64(len(all))]
+}
+
 // compareDrawnSweep returns false if the drawn values do not go together.
-func compareDrawnSweep(t *testing.T, random *rand.Rand) bool {
+func compareDrawnSweep(t *testing.T, seed uint64) bool {
+	random := rand.New(rand.NewPCG(seed, 0))
 	pick := func(all []string) string { return all[random.IntN(len(all))] }
 	own, options := scriptValues{}, random.IntN(2) == 0
 	for setting := range strings.FieldsSeq("nodes=4|5 protocol=rr|brr freshness=|emission agree=|on detector=|phi " +
@@ -128,7 +141,7 @@ func compareDrawnSweep(t *testing.T, random *rand.Rand) bool {
 		own[name] = pick(strings.Split(values, "|"))
 	}
 	line := fmt.Sprint("measure mine.txt --repeat=1 --plot=verdict_s --seed=", 1+random.IntN(1000))
-	axes := slices.Sorted(slices.Values(random.Perm(len(drawnAxes))[:1+random.IntN(2)]))
+	axes := needs.BySize(slices.Sorted(slices.Values(random.Perm(len(drawnAxes))[:1+random.IntN(2)])), axesInTurn(seed))
 	for _, i := range axes {
 		line += " --vary=" + drawnAxes[i].vary
 		switch name, value, ok := strings.Cut(pick(append(strings.Fields(drawnAxes[i].rivals), "")), "="); {
@@ -147,7 +160,11 @@ func compareDrawnSweep(t *testing.T, random *rand.Rand) bool {
 		written := maps.Clone(own)
 		for _, i := range axes {
 			name, list, _ := strings.Cut(drawnAxes[i].vary, "=")
-			written.writeIn(name, row[name], list, options)
+			value := row[name]
+			if name == "speed" && strings.HasSuffix(row["protocol"], ":speed=2") { // the row's label has both factors
+				value = map[string]string{"1": "2", "2": "4"}[value]
+			}
+			written.writeIn(name, value, list, options)
 		}
 		equalsScript(t, row, written.text(options), "--monitor="+cmp.Or(row["monitor"], judgeFlag(written)))
 	}
@@ -216,6 +233,7 @@ func TestVaryWins(t *testing.T) {
 		{"cluster 4 $PROTOCOL+phi", "--vary protocol=rr", "cluster 4 rr+phi"},
 		{"env P=rr+agree\ncluster 4 $P monitor=off", "--vary agree=off --vary monitor=on", "cluster 4 rr"},
 		{"cluster 4 rr", "--protocol brr+phi:4:speed=2 --vary speed=1 --vary detector=timeout", "cluster 4 brr"},
+		{"cluster 4 brr:speed=5", "--vary protocol=rr:speed=2 --vary speed=2", "cluster 4 rr:speed=4"},
 		{"cluster $N $P", "--nodes 6 --protocol rr --vary n=4 --vary p=brr", "cluster 4 brr"},
 		{"cluster 4 rr fail=$FAIL", "--profile lan --vary fail=3s", "cluster 4 rr heartbeat=200ms gossip=200ms fail=3s"},
 		{"cluster 4 rr fail=5*gossip gossip=2s", "--vary gossip=1s", "cluster 4 rr fail=5*gossip gossip=1s"},
