@@ -63,6 +63,19 @@ func TestADeadNodeStaysDeadAtANewMonitor(t *testing.T) {
 	}
 }
 
+// An observer is paused after any number of its first calls to a new monitor.
+func TestADeadNodeStaysDeadWheneverAnObserverPauses(t *testing.T) {
+	protocols := []string{"random", "rr", "brr", "scrr"}
+	for seed := range needs.BySize[uint64](9, 360) {
+		script := fmt.Sprintf("cluster 4 %s; expect rules; await settled; restart monitor; sleep %dms; pause node1; "+
+			"sleep 5s; kill node2; await dead node1 node2 within 3*bound; resume node1; sleep 15s; expect dead node2",
+			protocols[seed%4], 100+seed%9*400)
+		if out := runOnBackend(t, sim.Backend{}, seed+1, script); out.Verdict != harness.Pass {
+			t.Errorf("%s, seed %d: %s %q", script, seed+1, out.Verdict, out.Reasons)
+		}
+	}
+}
+
 func TestAResumedObserverHardlyDelaysAReturn(t *testing.T) {
 	for seed := range needs.BySize[uint64](1, 20) {
 		out := runOnBackend(t, sim.Backend{}, seed+1, "cluster 6 brr; expect rules; await settled; faulty node6; "+

@@ -24,6 +24,7 @@ func TestWhichReportsWithdrawAVerdict(t *testing.T) {
 		behind  = "0s..19s states n3 n1=90000/2\n"
 		late    = behind + "21s..60s states n3 n1=90000/5\n"
 		python  = "0s..60s states n2 n1=3600/50\n0s..60s states n3 n1=3600/50\n"
+		resumed = "1s beat n4\n20s..60s beat n4\n"
 		never   = 0
 	)
 	for name, c := range map[string]struct {
@@ -44,6 +45,8 @@ func TestWhichReportsWithdrawAVerdict(t *testing.T) {
 		"the observer's maps have stopped":  {briefly + holder + "13s states n3 n1=90000/2", 23},
 		"a Go node's next map is awaited":   {briefly + holder + goNode + "1s states n3 n1=90000/2", never},
 		"a newcomer's first map is awaited": {holder + "20s report n4 n1=0\n21s states n4 n1=90000/5", never},
+		"so is that of a resumed observer":  {holder + resumed + "20s report n4 n1=0\n21s states n4 n1=90000/5", never},
+		"but only for T_fail":               {holder + resumed + "20s..60s report n4 n1=0", 30},
 		"a first map may be old":            {holder + "20s report n4 n1=0\n21s states n4 n1=90000/6", never},
 		"a second map is not":               {holder + "20s report n4 n1=0\n21s states n4 n1=90000/6\n24s states n4 n1=90000/7", 24},
 		"the observer's maps lack the node": {briefly + holder + goNode + "22s..60s states n3 gen=90000", 23},
@@ -54,21 +57,56 @@ func TestWhichReportsWithdrawAVerdict(t *testing.T) {
 		"a Python node that counts from 0":  {briefly + python + "0s states n1 gen=3600 hb=0", 20},
 		"a Python node of unknown count":    {briefly + python, 20},
 	} {
-		steps, err := new(testinput.Reader).Parse(common + c.script)
-		if err != nil {
-			t.Fatal(err)
-		}
-		s, first := newClusterState(), map[consensus.Kind]time.Duration{}
-		for _, step := range steps {
-			for _, e := range s.Step(clusterStart.Add(step.At), step.Input) {
-				if e.Node == testinput.Address("n1") {
-					first[e.Kind] = cmp.Or(first[e.Kind], e.At.Sub(clusterStart))
-				}
-			}
-		}
+		first := firstEvents(t, common+c.script)
 		if first[consensus.Failed] != 15*time.Second || first[consensus.Alive].Seconds() != c.withdrawn {
 			t.Errorf("%s: declared at %v and withdrawn at %v, want 15s and %gs", name, first[consensus.Failed],
 				first[consensus.Alive], c.withdrawn)
 		}
 	}
+}
+
+// A Python node dies if the monitor is away, so a new monitor often knows of it only from its peers.
+func TestAVerdictAboutAPythonNodeThatNeverCalled(t *testing.T) {
+	const (
+		common = `0s..80s beat n2 n3
+			0s..80s report n2 n1=1
+			0s..29s report n3 n1=1
+			0s..80s states n2 n1=3600/50
+			0s..80s states n3 n1=3600/50
+		`
+		briefly = "30s..39s report n3 n1=0\n40s..80s report n3 n1=1\n"
+	)
+	for name, c := range map[string]struct {
+		script    string
+		withdrawn float64 // in seconds; 0: never
+	}{
+		"it is dead":                     {briefly, 0},
+		"it is started again":            {briefly + "32s register n1", 32},
+		"its heartbeat rises":            {briefly + "32.5s states n3 n1=3600/51", 32.5},
+		"it counts from 0, and is heard": {"30s..80s report n3 n1=0", 46},
+	} {
+		first := firstEvents(t, common+c.script)
+		if first[consensus.Failed] == 0 || first[consensus.Alive].Seconds() != c.withdrawn {
+			t.Errorf("%s: declared at %v and withdrawn at %v, want %gs", name, first[consensus.Failed],
+				first[consensus.Alive], c.withdrawn)
+		}
+	}
+}
+
+// firstEvents runs a script, and returns the time of the first event of each kind about n1.
+func firstEvents(t *testing.T, script string) map[consensus.Kind]time.Duration {
+	t.Helper()
+	steps, err := new(testinput.Reader).Parse(script)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, first := newClusterState(), map[consensus.Kind]time.Duration{}
+	for _, step := range steps {
+		for _, e := range s.Step(clusterStart.Add(step.At), step.Input) {
+			if e.Node == testinput.Address("n1") {
+				first[e.Kind] = cmp.Or(first[e.Kind], e.At.Sub(clusterStart))
+			}
+		}
+	}
+	return first
 }

@@ -118,6 +118,7 @@ func TestWithdrawalNeedsANewerHeartbeat(t *testing.T) {
 	want(t, withdrawal, "", after(alive, has(15, "a", 6).changes(Withdrawn)))
 	want(t, withdrawal, "after a had reported it as alive", after(has(13, "b", 6), alive))
 	want(t, withdrawal, "", after(says(19, "a", false).changes(Withdrawn))) // its state map is stale
+	want(t, withdrawal, "no node had a newer heartbeat", after(beats(18, "d"), says(19, "d", false).changes(Withdrawn)))
 	want(t, withdrawal, "", after(alive, has(49, "a", 5), says(50, "a", false).changes(Withdrawn)))
 }
 

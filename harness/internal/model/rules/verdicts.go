@@ -32,6 +32,7 @@ type monitoredNode struct {
 	address                gossip.Address
 	called, beat, reported time.Duration // its last input, heartbeat and fault vector; longAgo if there was none
 	added                  time.Duration // its first input, which counts as a sign of life
+	beating                time.Duration // its last heartbeat that came after T_fail without one, or longAgo
 	vector                 gossip.FaultVector
 	states                 gossip.StateMap
 	stated                 time.Duration // its last state map with its own state, or longAgo
@@ -92,7 +93,9 @@ func (l *monitorState) hasQuorum() bool {
 func (l *monitorState) entryOf(a gossip.Address) *monitoredNode {
 	e := l.byAddress[a]
 	if e == nil {
-		e = &monitoredNode{address: a, called: longAgo, beat: longAgo, reported: longAgo, added: longAgo, stated: longAgo}
+		e = &monitoredNode{
+			address: a, called: longAgo, beat: longAgo, beating: longAgo, reported: longAgo, added: longAgo, stated: longAgo,
+		}
 		l.byAddress[a], l.entries = e, append(l.entries, e)
 	}
 	return e
@@ -114,6 +117,9 @@ func (l *monitorState) receive(s MonitorStep) {
 	}
 	e.called = s.At
 	if s.Beats {
+		if !l.maybe(e.beat, l.fail) {
+			e.beating = s.At
+		}
 		l.lastBeat, e.beat = e.beat, s.At
 		e.beatsSinceStates++
 	}

@@ -94,7 +94,9 @@ func (l *monitorState) checkKept(s MonitorStep) error {
 // alive by the heartbeats in other nodes' state maps.
 func (l *monitorState) checkWithdrawn(e *monitoredNode) error {
 	vouches := func(observer *monitoredNode) bool { return l.vouches(observer, e) }
-	withoutMap := func(observer *monitoredNode) bool { return vouches(observer) && !l.surely(observer.stated, l.fail) }
+	withoutMap := func(observer *monitoredNode) bool { // it has run for T_fail, and has sent no state map
+		return vouches(observer) && !l.surely(max(observer.stated, observer.beating), l.fail)
+	}
 	switch v := e.sinceVerdict; {
 	case e.called == longAgo || l.maybe(e.called, l.fail):
 		return nil
