@@ -89,6 +89,9 @@ func program(ctx context.Context, pkg, tags string, args []string) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	go whenOrphaned(ctx, cancel)
+	if err := reports.begin(args); err != nil {
+		return fmt.Errorf("add to the report for CI: %w", err)
+	}
 	file, err := build(ctx, pkg, tags)
 	// After a Ctrl-C, mage would wait only 5 s for the program to remove its cluster. Ignore takes the signal from mage.
 	signal.Ignore(os.Interrupt)
@@ -98,7 +101,7 @@ func program(ctx context.Context, pkg, tags string, args []string) error {
 	if err == nil {
 		code, err = execute(ctx, file, args)
 	}
-	if errReport := reports.add(args, err); errReport != nil {
+	if errReport := reports.end(args, err); errReport != nil {
 		return errors.Join(err, fmt.Errorf("add to the report for CI: %w", errReport))
 	}
 	switch {

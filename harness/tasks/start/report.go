@@ -18,8 +18,7 @@ func RemoveReport() {
 	if os.Getenv("MAGEFILE_HELP") != "" {
 		return
 	}
-	reports.line = os.Args[1:]
-	for _, arg := range reports.line {
+	for _, arg := range os.Args[1:] {
 		_ = targets.RemoveReport(strings.ToLower(arg), os.Getenv("RUNS")) // the program reports an error
 	}
 }
@@ -27,11 +26,7 @@ func RemoveReport() {
 // jointReport keeps the runs of all targets of one command line in junit.xml. Each target's program adds its own runs,
 // so that they survive a kill of mage.
 type jointReport struct {
-	// line has mage's arguments.
-	line []string
-	// ended counts the targets that write junit.xml and have ended.
-	ended int
-	// text is the file after the last of them.
+	// text is the file as mage last saw it. It is nil until a target has written one.
 	text []byte
 }
 
@@ -39,45 +34,47 @@ var reports jointReport
 
 // variable returns the entry of the environment that tells a program whether to keep the report.
 func (r *jointReport) variable(args []string) string {
-	if r.text != nil && writesReport(args) {
+	if r.continuedBy(args) {
 		return junit.Continued + "=on"
 	}
 	return junit.Continued + "="
 }
 
-// add is called when the program with these arguments has ended. It writes an error for the targets that are still to
-// come. That happens in advance, because mage exits without notice if it refuses a target.
-func (r *jointReport) add(args []string, failure error) error {
+func (r *jointReport) continuedBy(args []string) bool { return r.text != nil && writesReport(args) }
+
+// begin adds an error for the program with these arguments, which stays if that program never reports. The runs of
+// the earlier targets would otherwise look like a pass.
+func (r *jointReport) begin(args []string) error {
+	if !r.continuedBy(args) {
+		return nil
+	}
+	if r.text = readReport(); r.text == nil { // a user's own target has removed the runs
+		return nil
+	}
+	why := fmt.Errorf("mage has not completed %s; see its output", strings.Join(args, " "))
+	err := junit.ReplaceSuite(runsFolder(), "mage", []junit.Case{junit.Stopped("mage", why)})
+	r.text = readReport()
+	return err
+}
+
+// end removes that error, unless the program has failed without adding to the report.
+func (r *jointReport) end(args []string, failure error) error {
 	if !writesReport(args) {
 		return nil
 	}
-	r.ended++
-	runs := cmp.Or(os.Getenv("RUNS"), "runs")
-	file := filepath.Join(runs, junit.File)
-	latest, _ := os.ReadFile(file) // the program has reported an unusable folder
-	if latest == nil {
-		return nil // there is no report that could look like a pass
+	before := r.text
+	if r.text = readReport(); before == nil || r.text == nil || failure != nil && bytes.Equal(before, r.text) {
+		return nil
 	}
-	all, err := reportedTargets(r.line)
-	if err != nil {
-		return err
-	}
-	var missing []junit.Case
-	if failure != nil && bytes.Equal(latest, r.text) {
-		why := fmt.Errorf("%s has ended without a report (%w); see its output", strings.Join(args, " "), failure)
-		missing = append(missing, junit.Stopped(args[0], why))
-	}
-	if r.ended < len(all) {
-		why := fmt.Errorf("mage has not completed %s; see its output", strings.Join(all[r.ended:], " "))
-		missing = append(missing, junit.Stopped("mage", why))
-	}
-	if len(missing) > 0 || r.text != nil {
-		if err := junit.ReplaceSuite(runs, "mage", missing); err != nil {
-			return err
-		}
-	}
-	r.text, err = os.ReadFile(file)
-	return err
+	return junit.ReplaceSuite(runsFolder(), "mage", nil)
+}
+
+func runsFolder() string { return cmp.Or(os.Getenv("RUNS"), "runs") }
+
+// readReport returns nil if there is no report.
+func readReport() []byte {
+	text, _ := os.ReadFile(filepath.Join(runsFolder(), junit.File)) // the program reports an unusable folder
+	return text
 }
 
 // writesReport reports whether the program with these arguments writes junit.xml.

@@ -34,10 +34,13 @@ func TestReportHasAllTargets(t *testing.T) {
 	runs := t.TempDir()
 	mage := compileMage(t, runs)
 	const single = "scenario:single rr 4 "
-	for _, c := range []struct{ line, want string }{
-		{single + "scenario:revive rr 4 scenario:words " + single, "single, 4 nodes, sim; revive, 4 nodes, sim; single, 4 nodes, sim (2)"},
-		{single + "scenario:revive rrr 4", "single, 4 nodes, sim; the remaining runs"},
-		{single + "scenario:revvie rr 4", "single, 4 nodes, sim; the remaining runs"},
+	for _, c := range []struct {
+		line, want string
+		refused    bool
+	}{
+		{single + "scenario:revive rr 4 scenario:words " + single, "single, 4 nodes, sim; revive, 4 nodes, sim; single, 4 nodes, sim (2)", false},
+		{single + "scenario:revive rrr 4", "single, 4 nodes, sim; the remaining runs", true},
+		{single + "scenario:revvie rr 4", "single, 4 nodes, sim", true},
 	} {
 		out, failed := mage(strings.Fields(c.line)...).CombinedOutput()
 		text, err := os.ReadFile(filepath.Join(runs, "junit.xml"))
@@ -45,7 +48,7 @@ func TestReportHasAllTargets(t *testing.T) {
 		for _, found := range regexp.MustCompile(`<testcase .* name="(.*?)"`).FindAllSubmatch(text, -1) {
 			names = append(names, string(found[1]))
 		}
-		if strings.Join(names, "; ") != c.want || strings.Contains(string(text), `errors="1"`) != (failed != nil) {
+		if strings.Join(names, "; ") != c.want || (failed != nil) != c.refused {
 			t.Errorf("%s: %v, %v, want %s in:\n%s\n%s", c.line, failed, err, c.want, text, out)
 		}
 	}
@@ -80,14 +83,38 @@ func TestJointReport(t *testing.T) {
 		{"scenario", true, errors.New("a run has failed"), 3},
 		{"scenario", false, errors.New("refused"), 4},
 	} {
+		if err := joint.begin([]string{step.target}); err != nil {
+			t.Fatal(err)
+		}
 		if step.writes {
 			passOneRun(t, &joint, step.target)
 		}
-		errAdd := joint.add([]string{step.target}, step.failure)
+		errEnd := joint.end([]string{step.target}, step.failure)
 		text, err := os.ReadFile(file)
-		if err := errors.Join(errAdd, err); err != nil || strings.Count(string(text), "<testcase ") != step.cases ||
+		if err := errors.Join(errEnd, err); err != nil || strings.Count(string(text), "<testcase ") != step.cases ||
 			strings.Count(string(text), `name="run"`) != 1 {
 			t.Fatalf("%+v: %v\n%s", step, err, text)
+		}
+	}
+}
+
+// Only mage knows what the rest of its command line means: it may be a user's own target, an alias or a flag.
+func TestReportHasOnlyTheTargetsThatBegan(t *testing.T) {
+	args := os.Args
+	t.Cleanup(func() { os.Args, reports = args, jointReport{} })
+	for _, rest := range []string{"", "upload", "upload -to=ci", "dmeo", "scenario:revive rr", "lint demo"} {
+		t.Setenv("RUNS", t.TempDir())
+		os.Args, reports = strings.Fields("mage demo "+rest), jointReport{}
+		RemoveReport()
+		passOneRun(t, &reports, "demo")
+		for unfinished, step := range []func([]string) error{
+			func(args []string) error { return reports.end(args, nil) }, reports.begin,
+		} {
+			errStep := step([]string{"demo"})
+			text, err := os.ReadFile(filepath.Join(os.Getenv("RUNS"), junit.File))
+			if err := errors.Join(errStep, err); err != nil || strings.Count(string(text), "<error") != unfinished {
+				t.Errorf("demo %s: %v, want %d errors in:\n%s", rest, err, unfinished, text)
+			}
 		}
 	}
 }
