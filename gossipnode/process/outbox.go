@@ -39,9 +39,7 @@ type outbox struct {
 	registered bool
 	// trafficDue is set if the current flush still has to report the bytes sent.
 	trafficDue bool
-	// trafficRefused is set if the monitor does not accept traffic reports.
-	trafficRefused bool
-	settings       reportedSettings
+	settings   reportedSettings
 	// sendSeparately is set if the monitor has refused the combined report. The current flush then makes one call per
 	// report.
 	sendSeparately bool
@@ -136,7 +134,7 @@ func (p *Machine) continueFlush() {
 	case o.sending.states != nil:
 		s := o.sending.states
 		p.callMonitor(sendingStates, machine.States{Node: self, Map: s.States, Messages: s.Count})
-	case o.trafficDue && !o.trafficRefused:
+	case o.trafficDue:
 		p.callMonitor(sendingTraffic, machine.Traffic{Node: self, Bytes: p.bytesSent})
 	case p.settingsDue():
 		p.sendSettings()
@@ -227,9 +225,6 @@ func (p *Machine) reported(e machine.Ended) {
 		o.putBack()
 		o.step, o.knownNamesOnly, o.sendSeparately = idle, false, false
 		o.registered = false // the monitor may have restarted, so check before the next report
-		// The next monitor may accept more kinds of report. It may also add the node without a registration, so reset
-		// these flags here.
-		o.trafficRefused, o.settings.refused = false, false
 		o.retryAt = p.now.Add(o.waits.Next(p.jitter))
 		p.noticeMonitor(e.Error)
 		return
@@ -244,8 +239,7 @@ func (o *outbox) answered(done flushStep, self gossip.Address, a machine.Answer)
 		o.registered = slices.Contains(a.Addresses, self)
 		o.introduced = o.registered // if the monitor does not list the node, register again
 	case registering:
-		o.introduced, o.registered, o.trafficRefused = true, true, false
-		o.settings.refused = false
+		o.introduced, o.registered = true, true
 		o.known = append(o.known, self)
 	default:
 		o.clearSent(done)
@@ -277,13 +271,9 @@ func (p *Machine) faulted(done flushStep, text string) {
 	case done == sendingAll: // a Python monitor, or one part was refused
 		o.sendSeparately = true
 		return
-	// A Python monitor has no traffic report. Try again after the next registration.
-	case done == sendingTraffic:
-		o.trafficRefused = true
+	// A Python monitor lacks these two. The client remembers that, and answers the next ones without a call.
+	case done == sendingTraffic, done == sendingSettings:
 		o.clearSent(done)
-		return
-	case done == sendingSettings: // a Python monitor
-		o.settings.refused = true
 		return
 	case o.knownNamesOnly: // even the reduced vector was refused
 		p.log(machine.Warn, "the monitor refuses the vector", field("node", self), field("fault", text))

@@ -278,6 +278,28 @@ func TestNothingIsAskedWithoutNeed(t *testing.T) {
 	}
 }
 
+// A refusal may come from a proxy, and pass. Only the client remembers what a monitor lacks.
+func TestEachKindOfReportResumesAfterARefusal(t *testing.T) {
+	for others, kinds := range map[int]string{3: "Heartbeat Suspects States Traffic Settings", 64: "Report Settings"} {
+		for kind := range strings.FieldsSeq(kinds) {
+			r := joined(t, func(c *process.Config) { knowing(others)(c); c.Process = "p1" })
+			calls := 0
+			r.toMonitor(time.Minute, func(c machine.Call) {
+				if fmt.Sprintf("%T", c.Request) == "machine."+kind {
+					if calls++; calls == 1 {
+						r.fault(c)
+						return
+					}
+				}
+				r.answer(c, machine.Answer{Addresses: []gossip.Address{self}})
+			})
+			if calls < 5 {
+				t.Errorf("%d peers: %d calls with %s in a minute, want at least 5", others, calls, kind)
+			}
+		}
+	}
+}
+
 // After a failure the bytes sent are not reported before the next states.
 func TestNoTrafficAfterAFailure(t *testing.T) {
 	r := joined(t, nil)

@@ -304,29 +304,6 @@ func TestAVectorThatIsRefused(t *testing.T) {
 	}
 }
 
-// An original monitor refuses the report of sent bytes. The node does not repeat that report until
-// it registers again.
-func TestAnOriginalMonitorIsAskedOnceForTraffic(t *testing.T) {
-	r := joined(t, nil)
-	asked := 0
-	for range 20 {
-		r.pass(time.Second)
-		for len(r.calls) > 0 {
-			c := r.calls[0]
-			r.calls = r.calls[1:]
-			if _, ok := c.Request.(machine.Traffic); ok {
-				asked++
-				r.fault(c)
-				continue
-			}
-			r.answer(c, machine.Answer{Addresses: []gossip.Address{self}})
-		}
-	}
-	if asked != 1 {
-		t.Errorf("traffic was reported %d times, want once", asked)
-	}
-}
-
 // crowded makes a node know 300 others from the start.
 func crowded(c *process.Config) { knowing(300)(c) }
 

@@ -17,8 +17,6 @@ type reportedSettings struct {
 	againAt time.Time
 	// sent is set if the current flush has already sent the settings.
 	sent bool
-	// refused is set if the monitor does not accept settings. A Python monitor does not.
-	refused bool
 	// rival is the ID of another process with this node's name, from the monitor's last answer.
 	rival string
 	// warned is the rival that the last logged warning was about.
@@ -50,7 +48,7 @@ func (p *Machine) connected() bool {
 // settingsDue reports whether the flush under way has to send the settings.
 func (p *Machine) settingsDue() bool {
 	s := &p.reports.settings
-	if p.config.Process == "" || s.refused || s.sent {
+	if p.config.Process == "" || s.sent {
 		return false
 	}
 	return p.settings() != s.told || !p.now.Before(s.againAt)

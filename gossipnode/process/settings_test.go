@@ -89,9 +89,6 @@ func TestSettingsAreNotNeeded(t *testing.T) {
 	r := newRig(t, named)
 	r.step(machine.Start{})
 	r.fault(await[machine.Settings](r))
-	if got := r.settingsWithin(time.Minute, alone); len(got) != 0 {
-		t.Errorf("an original was told again: %+v", got)
-	}
 	r.refuse(await[machine.Heartbeat](r)) // a monitor of ours takes its place, and does not know the node
 	r.answer(await[machine.Mapping](r), machine.Answer{})
 	if got := r.settingsWithin(time.Second, alone); len(got) != 1 {

@@ -137,6 +137,25 @@ func TestExtensionsFallBackForAnyServer(t *testing.T) {
 	}
 }
 
+// After an outage, a node registers or asks for the monitor's list. A Go monitor may have replaced a Python one by then.
+func TestAMonitorGetsAnUnknownReportOncePerOutage(t *testing.T) {
+	for _, e := range extensions() {
+		if !strings.HasPrefix(e.method, "report") {
+			continue
+		}
+		for _, afterOutage := range []machine.Request{machine.Register{Node: "n:1"}, machine.Mapping{}} {
+			c, to, called := foreignServer(t, "", withFault(unknownMethod["Python"]))
+			for want := 1; want <= 2; want++ {
+				_, err := Do(t.Context(), c, gossip.Address(to), afterOutage)
+				err = errors.Join(err, e.call(t.Context(), c, to), e.call(t.Context(), c, to))
+				if strings.Count(called(), e.method) != want {
+					t.Errorf("called %s, %v; want %s %d times", called(), err, e.method, want)
+				}
+			}
+		}
+	}
+}
+
 func TestQueriesFallBackForAnyServer(t *testing.T) {
 	for name, fault := range unknownMethod {
 		c, to, _ := foreignServer(t, "", withFault(fault))

@@ -65,10 +65,11 @@ type cachedNodeList struct {
 // Report sends a whole report in one call. The error is a fault if the monitor does not support
 // reports or refuses a part of this one.
 func (t *SentNodeList) Report(ctx context.Context, m Monitor, r machine.Report) error {
+	return m.optional(reportAll+terse.suffix, func() error { return t.send(ctx, m, r) })
+}
+
+func (t *SentNodeList) send(ctx context.Context, m Monitor, r machine.Report) error {
 	whole, marked := reportAll+terse.suffix, reportMarked+terse.suffix
-	if m.Client.Lacks(m.HostPort, whole) {
-		return fmt.Errorf("call %s on %s: %w", whole, m.HostPort, xmlrpc.AsFault(xmlrpc.NotSupported(whole)))
-	}
 	if mark := t.markOf(m.HostPort, r); mark != "" {
 		err := m.Client.Tell(ctx, m.HostPort, marked, markedCall(r, mark))
 		if !xmlrpc.IsFault(err, errUnknownList) && !m.Client.NoteLack(m.HostPort, marked, err) {
@@ -79,16 +80,7 @@ func (t *SentNodeList) Report(ctx context.Context, m Monitor, r machine.Report) 
 	if err == nil && r.Suspects != nil {
 		t.last.Store(&cachedNodeList{m.HostPort, r.Suspects.Vector, markOfList(r.Suspects.Vector)})
 	}
-	return m.lackAsFault(whole, err)
-}
-
-// lackAsFault returns err, as a fault if the monitor has said by an HTTP status that it lacks the method. A node takes
-// any other error for an outage, and repeats the call.
-func (m Monitor) lackAsFault(method string, err error) error {
-	if !m.Client.NoteLack(m.HostPort, method, err) || xmlrpc.IsUnsupported(err) {
-		return err
-	}
-	return fmt.Errorf("%w: %w", xmlrpc.AsFault(xmlrpc.NotSupported(method)), err)
+	return err
 }
 
 // markOf returns the mark of the report's node list if that was the last list sent to the monitor.

@@ -18,15 +18,19 @@ func Do(ctx context.Context, c *xmlrpc.Client, to gossip.Address, r machine.Requ
 	var err error
 	switch r := r.(type) {
 	case machine.Register, machine.Join: // one method; only a provider answers with a number
+		monitor.forgetLacks()
 		answer.Protocol, err = provider.Join(ctx, r.Sender())
 	case machine.Settings:
-		answer.Rival, err = monitor.reportSettings(ctx, r)
-		err = monitor.lackAsFault(reportSettings, err)
+		err = monitor.optional(reportSettings, func() (err error) {
+			answer.Rival, err = monitor.reportSettings(ctx, r)
+			return err
+		})
 	case machine.Traffic:
-		err = monitor.lackAsFault(reportTraffic, tell(ctx, c, to, r))
+		err = monitor.optional(reportTraffic, func() error { return tell(ctx, c, to, r) })
 	case machine.Report:
 		err = new(SentNodeList).Report(ctx, monitor, r)
 	case machine.Mapping:
+		monitor.forgetLacks()
 		var mapping map[gossip.Address]int
 		mapping, err = monitor.Mapping(ctx)
 		answer.Addresses = joinOrder(mapping)
