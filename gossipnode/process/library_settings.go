@@ -18,6 +18,15 @@ func (c Config) Resolved() Config {
 	return c
 }
 
+// detectorName returns the name by which users choose the node's detector. [Config.Resolved] has replaced that of the
+// library by the name of its gossip schedule.
+func (p *Machine) detectorName() string {
+	if p.config.Quiet {
+		return "library"
+	}
+	return p.node.Protocol().Name
+}
+
 // validateWaits checks Outage and Recover.
 func (c Config) validateWaits() error {
 	switch stall := max(c.Stall, c.Timing.Fail); {

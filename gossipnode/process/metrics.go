@@ -49,7 +49,7 @@ func (p *Machine) Vitals() Vitals {
 	if p.node == nil {
 		return v
 	}
-	v.Protocol, v.Known, v.Messages = p.node.Protocol().Name, p.node.Known(), p.node.Messages()
+	v.Protocol, v.Known, v.Messages = p.detectorName(), p.node.Known(), p.node.Messages()
 	v.Generation, v.Heartbeat = p.node.Version()
 	v.Ignored, v.Ready = p.ignored(), p.node.Ready() && !p.invited()
 	v.LockedOutBy = p.node.LockedOutBy()

@@ -60,11 +60,11 @@ func (p *Machine) joined(s protocol.Spec) {
 	if p.config.Protocol != "" {
 		text = "started without a provider"
 	}
-	p.log(machine.Info, text, field("node", p.config.Self), field("protocol", s.Name))
+	p.log(machine.Info, text, field("node", p.config.Self), field("protocol", p.detectorName()))
 	if p.config.SeedNews {
-		p.say("%s runs %s", p.config.Self, s.Name)
+		p.say("%s runs %s", p.config.Self, p.detectorName())
 	} else {
-		p.say("joined: %s runs %s", p.config.Self, s.Name)
+		p.say("joined: %s runs %s", p.config.Self, p.detectorName())
 	}
 	if p.connect {
 		p.feed(protocol.Connect{})
@@ -95,7 +95,7 @@ func (p *Machine) called(r machine.Request) {
 	case p.refuseAsMember(to, m): // never in the port
 	case !p.node.Understands(m.Message):
 		fault := fmt.Sprintf("%s runs %s, which has no message %s: %s",
-			p.config.Self, p.node.Protocol().Name, m.Message.Kind(), otherProtocol)
+			p.config.Self, p.detectorName(), m.Message.Kind(), otherProtocol)
 		p.emit(machine.Reply{Fault: fault})
 		p.logPeer(machine.Warn, "a peer runs another protocol", field("node", p.config.Self), field("peer", m.From),
 			field("message", m.Message.Kind()))

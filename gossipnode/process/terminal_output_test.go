@@ -8,6 +8,7 @@ import (
 
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/process"
+	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
 )
@@ -114,6 +115,16 @@ func TestANodeSaysThatItWaitsForConnect(t *testing.T) {
 		r := joined(t, func(c *process.Config) { c.Talk, c.Connect = true, connect })
 		if got := r.printed(); got != want {
 			t.Errorf("connect %t: printed %q, want %q", connect, got, want)
+		}
+	}
+}
+
+func TestANodeNamesTheDetectorThatWasChosen(t *testing.T) {
+	for _, name := range append(protocol.Choices(), "library") {
+		r := newRig(t, func(c *process.Config) { c.Talk, c.Protocol, c.Monitor = true, name, "" })
+		r.step(machine.Start{})
+		if got := r.printed(); !strings.Contains(got, " runs "+name+"\n") {
+			t.Errorf("%s: printed %q", name, got)
 		}
 	}
 }

@@ -206,7 +206,7 @@ func (r Report) print(screen *terminal.Screen) {
 	for _, s := range r.Steps {
 		bound, result := "", "pass"
 		if s.Bound > 0 {
-			bound = s.Bound.String()
+			bound = s.Bound.Round(100 * time.Millisecond).String()
 		}
 		if s.Wrong != "" && r.Doubts != "" {
 			result = "unknown: " + s.Wrong
