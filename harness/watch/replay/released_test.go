@@ -55,10 +55,17 @@ const (
 	fifthFaults  = "testdata/76dfd2a7/faults-brr-4"
 )
 
+// Version b0e2d93f (1.0.0) has made these runs under edition 6 of the rules, and has printed their answers.txt.
+const (
+	sixthRevival = "testdata/b0e2d93f/revive-random-4"
+	sixthLibrary = "testdata/b0e2d93f/single-library-4"
+	sixthFaults  = "testdata/b0e2d93f/faults-brr-4"
+)
+
 var releasedRuns = []string{
 	oldRevival, oldLibrary, laterRevival, laterLibrary, secondRevival, secondLibrary,
 	thirdRevival, thirdLibrary, thirdFaults, fourthRevival, fourthLibrary, fourthFaults,
-	fifthRevival, fifthLibrary, fifthFaults,
+	fifthRevival, fifthLibrary, fifthFaults, sixthRevival, sixthLibrary, sixthFaults,
 }
 
 func TestReplayBlamesTheRulesOfAnEarlierRelease(t *testing.T) {
@@ -93,7 +100,7 @@ func TestOldRunsGiveTheirOwnAnswers(t *testing.T) {
 		}
 		last := regexp.MustCompile(`^the record ends at .*\n\n`).ReplaceAllString(at(t, run, time.Hour, "node1"), "")
 		then, now := string(want), why(t, run, "node4")+last
-		if strings.Contains(run, "library") && run != fourthLibrary && run != fifthLibrary {
+		if slices.Contains([]string{oldLibrary, laterLibrary, secondLibrary, thirdLibrary}, run) {
 			if strings.Count(now, "not recorded") != 5 {
 				t.Errorf("%s: want no suspicion in any of the five rows:\n%s", run, now)
 			}
