@@ -31,32 +31,8 @@ func build(ctx context.Context, out io.Writer) error {
 }
 
 func vet(ctx context.Context, out io.Writer) error {
-	return errors.Join(command(ctx, out, []string{lessGC}, "go", "vet", "./..."), vetMagefile(ctx, out))
-}
-
-func vetMagefile(ctx context.Context, out io.Writer) error {
-	return command(ctx, out, nil, "go", "vet", "-tags", "mage", ".")
-}
-
-// vetWithoutBrowser is like vet, but leaves out the few packages that need chromedp, which takes long to compile.
-func vetWithoutBrowser(ctx context.Context, out io.Writer) error {
-	fmt.Fprintln(out, "go vet on all packages that need no browser")
-	const format = "{{.ImportPath}} {{.Deps}} {{.TestImports}} {{.XTestImports}}"
-	listed, err := tools.Output(ctx, "go", "list", "-f", format, "./...")
-	if err != nil {
-		return err
-	}
-	vetting := exec.CommandContext(ctx, "go", "vet")
-	for line := range strings.Lines(listed) {
-		if pkg, imports, _ := strings.Cut(line, " "); !strings.Contains(imports, chromedp) {
-			vetting.Args = append(vetting.Args, pkg)
-		}
-	}
-	vetting.Env, vetting.Stdout, vetting.Stderr = append(vetting.Environ(), lessGC), out, out
-	if err := vetting.Run(); err != nil {
-		return fmt.Errorf("go vet: %w", err)
-	}
-	return vetMagefile(ctx, out)
+	return errors.Join(command(ctx, out, []string{lessGC}, "go", "vet", "./..."),
+		command(ctx, out, nil, "go", "vet", "-tags", "mage", "."))
 }
 
 // tidy returns an error if go.mod or go.sum is not tidy.

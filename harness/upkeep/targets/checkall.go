@@ -8,7 +8,6 @@ import (
 	"math/rand/v2"
 	"os"
 	"os/exec"
-	"strings"
 
 	"gossiprpc/harness/backend/local"
 	"gossiprpc/harness/scenario"
@@ -16,16 +15,6 @@ import (
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/internal/needs"
 )
-
-// unraced matches long simulations in concurrent packages. The race detector makes them far too slow, and can
-// itself crash in a long simulation with many members: see https://go.dev/issue/78156.
-var unraced = "^Test(" + strings.Join(strings.Fields(`
-	CostOfChanges RoomAfterKills SlowQuarter TheMajorityIsNeverCutOff AHealthyStartNeitherWarnsNorFlaps
-	PodsLearnOfALockoutFromTheirSeed ForgetJustBeforeACutHeals ADistantNewcomerListsNoDeadMember
-	NeutralEditsNeverChangeARun ARowEqualsItsWrittenOutScript EachRowRepeatsItsRun
-	AnEpisodePasses.* ADeadNodeStaysDead.* LaterCommandsDoNotChange.* ACommandThatChangesNothingChangesNoResult
-	DeathsOnSeveralLinesEqualThoseOnOne APartitionIsTheSameWhicheverSideIsNamed
-	NoRowPassesAboveItsLimit ASleepBeforeAnAwaitChangesNothing`), "|") + ")$|^TestEveryFlag$/^advise"
 
 // testAll runs every check of the project. Its last line counts the tests and scenarios.
 func testAll(ctx context.Context, out io.Writer, v settings.Values) error {
@@ -41,16 +30,12 @@ func testAll(ctx context.Context, out io.Writer, v settings.Values) error {
 	if err := os.Setenv(needs.All, "on"); err != nil {
 		return err
 	}
-	c.programs.flags = append([]string{"-skip", unraced}, c.programs.flags...)
-	long := suite{env: c.virtual.env, flags: append([]string{"-run", unraced}, c.virtual.flags...)}
-	long.packages = []string{"./gossipnode/member", "./harness/program", "./harness/scenario", "./harness/watch/replay"}
 	s := stages{out: out}
 	s.errs = append(s.errs, s.beside(func(s *stages) {
 		s.run("build and vet", func() error { return errors.Join(build(ctx, s.out), vet(ctx, s.out)) })
 		s.run("lint", func() error { return errors.Join(tidy(ctx, s.out), lint(ctx, s.out), licences(ctx, s.out)) })
 		s.run("the same bytes twice", func() error { return reproducible(ctx, s.out) })
 		s.test("tests in virtual time", func() (results, error) { return c.virtual.run(ctx, s.out) })
-		s.test("long simulations", func() (results, error) { return long.run(ctx, s.out) })
 		s.test("other modules", func() (results, error) {
 			return otherModules(ctx, s.out, memberlistModule, kubernetesModule)
 		})
@@ -60,7 +45,7 @@ func testAll(ctx context.Context, out io.Writer, v settings.Values) error {
 		})
 	}, func(s *stages) {
 		s.test("browser", func() (results, error) { return c.browser.run(ctx, s.out) })
-		s.test("programs and lab", func() (results, error) { return c.programs.with(c.lab).raced(ctx, s.out).run(ctx, s.out) })
+		s.test("programs and lab", func() (results, error) { return c.programs.with(c.lab).runRaced(ctx, s.out) })
 		c.scenarioStage(s, "scenarios", func() ([]scenario.Outcome, error) { return localScenarios(ctx, s.out, c.options) })
 		s.run("nodes in other languages", func() error { return finishedNodes(ctx, s.out, c.values.Runs) })
 		s.run("soak", func() error { return shortSoak(ctx, s.out, c.values) })

@@ -9,7 +9,6 @@ import (
 	"io"
 	"os"
 	"slices"
-	"strings"
 	"sync"
 
 	"golang.org/x/sync/errgroup"
@@ -39,16 +38,10 @@ func testCI(ctx context.Context, out io.Writer, v settings.Values) error {
 	if err := errors.Join(json.Unmarshal(text, &quick), os.Remove(quickResults)); err != nil {
 		return fmt.Errorf("%s: %w", quickResults, err)
 	}
-	left, err := c.longerTests(quick)
+	left, err := longerTests(quick)
 	if err != nil {
 		return err
 	}
-	// The library's longer tests are simulations that take minutes with the race detector. Its quick tests have already
-	// run with it, and test:all runs these with it too.
-	isLibrary := func(pkg string) bool { return strings.HasSuffix(pkg, "/gossipnode/member") }
-	library := slices.IndexFunc(c.programs.packages, isLibrary)
-	c.lab.packages = slices.Insert(c.lab.packages, 0, c.programs.packages[library])
-	c.programs.packages = slices.Delete(c.programs.packages, library, library+1)
 	s := stages{out: out, larger: []string{"test:all"}, tests: quick}
 	s.errs = append(s.errs, s.beside(func(s *stages) {
 		s.run("lint", func() error { return errors.Join(tidy(ctx, s.out), lint(ctx, s.out), licences(ctx, s.out)) })
@@ -58,8 +51,7 @@ func testCI(ctx context.Context, out io.Writer, v settings.Values) error {
 		s.run("some mutants", func() error { return mutants.Sample(ctx, s.out) })
 	}, func(s *stages) {
 		s.test("browser", func() (results, error) { return c.browser.each(ctx, s.out, left, 1) })
-		s.test("programs", func() (results, error) { return c.programs.raced(ctx, s.out).each(ctx, s.out, left, 2) })
-		s.test("library and lab", func() (results, error) { return c.lab.each(ctx, s.out, left, 3) })
+		s.test("programs and lab", func() (results, error) { return c.programs.with(c.lab).each(ctx, s.out, left, 3) })
 		c.scenarioStage(s, "test cases in containers", func() ([]scenario.Outcome, error) {
 			return ciContainers(ctx, s.out, c.values, c.options, false)
 		})
@@ -67,17 +59,12 @@ func testCI(ctx context.Context, out io.Writer, v settings.Values) error {
 	return c.conclude(ctx, &s)
 }
 
-// longerTests returns the tests that the quick set has skipped for CI, and a pattern for each package that it has left
-// out. If one of them is skipped for CI again, [results.report] fails.
-func (s suites) longerTests(quick results) (results, error) {
+// longerTests returns the tests that the quick set has skipped for CI. If one of them is skipped for CI again,
+// [results.report] fails.
+func longerTests(quick results) (results, error) {
 	left := quick.where(func(r result) bool { return r.LeftTo == "CI" })
 	if len(left) == 0 {
 		return nil, fmt.Errorf("%s lists none of the longer tests, so CI would run only the quick set", quickResults)
-	}
-	for _, pkg := range s.virtual.with(s.programs, s.lab, s.browser).packages {
-		if leftToCI(pkg) {
-			left = append(left, result{testName: testName{pkg, ".*"}})
-		}
 	}
 	return left, nil
 }

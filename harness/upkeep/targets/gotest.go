@@ -3,11 +3,15 @@ package main
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
+	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -49,6 +53,10 @@ func (s suite) run(ctx context.Context, out io.Writer) (results, error) {
 	return all, err
 }
 
+// cacheKeyFile holds a random text, which is part of the key of this module's results in Go's test cache. Removing the
+// file discards those results. "go clean -testcache" would discard those of the user's other projects too.
+const cacheKeyFile = "runs/.test-cache-key"
+
 // onceCached is like once, but keeps the test cache from taking a result for one about a later source.
 func (s suite) onceCached(ctx context.Context, out io.Writer) (results, error) {
 	root := cmp.Or(s.dir, ".")
@@ -56,12 +64,22 @@ func (s suite) onceCached(ctx context.Context, out io.Writer) (results, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the source: %w", err)
 	}
+	file := filepath.Join(root, cacheKeyFile)
+	key, err := os.ReadFile(file)
+	if errors.Is(err, fs.ErrNotExist) {
+		key = []byte(rand.Text())
+		err = errors.Join(os.MkdirAll(filepath.Dir(file), 0o755), os.WriteFile(file, key, 0o644))
+	}
+	if err != nil {
+		return nil, fmt.Errorf("prepare the test cache: %w", err)
+	}
+	s.flags = append(slices.Clone(s.flags), fmt.Sprintf("-skip=^%x$", key)) // no test has this name
 	s.env = append(slices.Clone(s.env), needs.SourceVersion+"="+before)
 	all, err := s.once(ctx, out)
 	if after, errAfter := needs.Version(root); errAfter != nil || after != before {
 		// A test that reads its files itself does not depend on the variable.
 		fmt.Fprintln(out, "files have changed while the tests ran, so the next run repeats all tests")
-		err = errors.Join(err, command(context.WithoutCancel(ctx), out, nil, "go", "clean", "-testcache"))
+		err = errors.Join(err, os.RemoveAll(file))
 	}
 	return all, err
 }

@@ -9,27 +9,13 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
-	"slices"
 	"strconv"
-	"strings"
 
 	"gossiprpc/harness/backend/local"
 )
 
 // quickResults is the file in which test leaves its results for test:ci.
 const quickResults = "runs/quick-tests.json"
-
-// leftToCI reports whether test leaves a whole package to test:ci. These packages serve only maintainers, or their main
-// tests are too long for the quick set, so they are not worth the time for compiling and linking them.
-func leftToCI(pkg string) bool {
-	folders := strings.Fields(`deploy/systemd harness/accept/archive harness/accept/browser harness/accept/calibration
-		harness/accept/guards harness/accept/outputs harness/accept/addprotocol harness/accept/mistakes
-		harness/accept/scrape harness/backend/ssh harness/backend/swarm harness/internal/backend/compose
-		harness/internal/backend/python harness/measure/bench harness/measure/scale harness/tasks/containers
-		harness/upkeep/mutants harness/upkeep/pictures harness/upkeep/publish harness/upkeep/release
-		harness/upkeep/supply harness/upkeep/targets`)
-	return slices.ContainsFunc(folders, func(folder string) bool { return strings.HasSuffix(pkg, "/"+folder) })
-}
 
 // test builds and vets the module, and runs the quick tests. In CI those of the programs run with the race detector,
 // and no result comes from Go's test cache. Its last line counts the tests.
@@ -38,10 +24,7 @@ func test(ctx context.Context, out io.Writer) error {
 	s.run("build and vet", func() error {
 		// Only the programs that tests start are linked. The tests would otherwise write them at the same time.
 		_, err := local.Build(ctx)
-		if inCI() {
-			return errors.Join(err, vet(ctx, out))
-		}
-		return errors.Join(err, vetWithoutBrowser(ctx, out))
+		return errors.Join(err, vet(ctx, out))
 	})
 	s.test("quick tests", func() (all results, err error) {
 		// Many tests wait for sockets and processes, so more packages run at a time than there are processors.
@@ -52,13 +35,11 @@ func test(ctx context.Context, out io.Writer) error {
 		// No quick test measures the memory of a program. Those that wait run first, so that no processor idles at the end.
 		parts.programs.env, parts.lab.env = parts.virtual.env, parts.virtual.env
 		rest := parts.lab.with(parts.browser, parts.virtual)
-		parts.programs.packages = slices.DeleteFunc(parts.programs.packages, leftToCI)
-		rest.packages = slices.DeleteFunc(rest.packages, leftToCI)
 		if !inCI() {
 			parts.programs.cached = true
 			return parts.programs.with(rest).run(ctx, out)
 		}
-		all, err = parts.programs.raced(ctx, out).run(ctx, out)
+		all, err = parts.programs.runRaced(ctx, out)
 		more, errMore := rest.run(ctx, out)
 		return all.update(more), errors.Join(err, errMore)
 	})

@@ -5,26 +5,29 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
+	"os"
 	"os/exec"
+	"path/filepath"
+	"regexp"
 	"runtime"
 	"slices"
 	"strings"
 
 	"gossiprpc/harness/internal/support/tools"
+	"gossiprpc/internal/needs"
 )
 
 // lessGC lets compiler and simulations collect garbage less often, which saves a fifth of their time.
 const lessGC = "GOGC=400"
 
-// chromedp is the package that drives the browser.
-const chromedp = "github.com/chromedp/chromedp"
-
-// simulating are packages that import context or sync, but only calculate in virtual time. They would take ten times
-// as long with the race detector. The tests of harness/measure run simulations side by side with it.
-var simulating = strings.Fields(`docs/tutorial gossipnode/protocol harness harness/accept/calibration harness/exam
-	harness/accept/cases harness/faults harness/faults/chaos harness/faults/small harness/measure/advise
-	harness/measure/figures harness/sim harness/sim/claims harness/sim/truth harness/upkeep/mutants
-	harness/accept/mistakes harness/internal/model/audit`)
+// The source of a package and its tests says to which suite it belongs.
+var (
+	needsBrowser = regexp.MustCompile(`(?m)^\s*needs\.Browser\(`)
+	// concurrent matches a package that starts goroutines, uses sockets, or has tests in real time.
+	concurrent = regexp.MustCompile(`(?m)^\s*go [\w.]+\(|\.(Go|AfterFunc)\(|"(net|net/http|testing/synctest)"$|` +
+		`needs\.(Processes|Containers)\(`)
+)
 
 // suites has each package of the module in one part.
 type suites struct {
@@ -34,33 +37,39 @@ type suites struct {
 	browser  suite // they cannot run beside containers, because Chromium stops loading when a network appears
 }
 
-// newSuites returns the suites of the module. A package is concurrent if it or its tests import a package for that.
+// newSuites returns the suites of the module.
 func newSuites(ctx context.Context, flags ...string) (suites, error) {
 	// The timeout is for the tests of one package, and allows for a busy machine. The caller's flags can override it.
 	all := suite{flags: append([]string{"-timeout", "30m"}, flags...)}
 	s := suites{all, all, all, all}
 	s.virtual.env = []string{lessGC} // other tests measure the memory of programs
-	listed, err := tools.Output(ctx, "go", "list", "-f", `{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}} `+
-		`{{join .Imports " "}} {{join .TestImports " "}} {{join .XTestImports " "}}{{end}}`, "./...")
+	const format = "{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}} {{.Dir}}{{end}}"
+	listed, err := tools.Output(ctx, "go", "list", "-f", format, "./...")
 	for line := range strings.Lines(listed) {
-		words := strings.Fields(line)
-		_, folder, _ := strings.Cut(words[0], "/")
+		pkg, dir, _ := strings.Cut(strings.TrimSpace(line), " ")
+		source, errSource := sourceOf(dir)
 		part := &s.programs
 		switch {
-		case slices.Contains(words, chromedp):
+		case needsBrowser.Match(source):
 			part = &s.browser
-		case slices.Contains(simulating, folder) || !slices.ContainsFunc(words, isForConcurrency):
+		case !concurrent.Match(source):
 			part = &s.virtual
-		case strings.HasPrefix(folder, "harness/") || folder == "nodes":
+		case strings.Contains(pkg, "/harness/") || strings.HasSuffix(pkg, "/nodes"):
 			part = &s.lab
 		}
-		part.packages = append(part.packages, words[0])
+		part.packages, err = append(part.packages, pkg), errors.Join(err, errSource)
 	}
 	return s, err
 }
 
-func isForConcurrency(pkg string) bool {
-	return slices.Contains(strings.Fields("context net net/http os/exec sync sync/atomic testing/synctest"), pkg)
+// sourceOf returns the text of all Go files in a folder. Like the go command, it ignores editors' hidden files.
+func sourceOf(dir string) (source []byte, err error) {
+	names, err := fs.Glob(os.DirFS(dir), "[^._]*.go")
+	for _, name := range names {
+		text, errText := os.ReadFile(filepath.Join(dir, name))
+		source, err = append(source, text...), errors.Join(err, errText)
+	}
+	return source, err
 }
 
 // with returns the suite with the packages of others too.
@@ -69,6 +78,19 @@ func (s suite) with(others ...suite) suite {
 		s.packages = slices.Concat(s.packages, other.packages)
 	}
 	return s
+}
+
+// runRaced runs the tests with the race detector, and then without it those that have called needs.NoRaceDetector.
+func (s suite) runRaced(ctx context.Context, out io.Writer) (results, error) {
+	all, err := s.raced(ctx, out).run(ctx, out)
+	left := all.where(func(r result) bool { return r.LeftTo == needs.Unraced })
+	s.env = append(slices.Clone(s.env), lessGC)
+	more, errMore := s.each(ctx, out, left, 2)
+	// A subtest is repeated with its whole test function. That is no second try for the other subtests.
+	more = more.where(func(r result) bool {
+		return r.Action == "fail" || slices.ContainsFunc(left, func(l result) bool { return l.contains(r.testName) })
+	})
+	return all.update(more), errors.Join(err, errMore)
 }
 
 // raced returns the suite with the race detector, if that works. On Linux it needs a C compiler, which a machine with

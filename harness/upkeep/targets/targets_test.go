@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"gossiprpc/harness/internal/support/tools"
 	"gossiprpc/harness/tasks"
 	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/internal/needs"
@@ -75,7 +76,7 @@ func module(t *testing.T, tests string) suite {
 			t.Fatal(err)
 		}
 	}
-	return suite{dir: dir, packages: []string{"."}}
+	return suite{dir: dir, packages: []string{"tested"}}
 }
 
 // TestSecondTry tests a module whose tests fail in different ways, as CI would.
@@ -148,9 +149,13 @@ func TestCacheAfterAnEdit(t *testing.T) {
 		os.WriteFile("saved.txt", nil, 0o600)
 		os.Chtimes("saved.txt", earlier, earlier) // as if the test had gone on for a while
 	}`)
-	tested.cached = true
+	other := module(t, "func TestBreaks(t *testing.T) { if !first(t) { t.Fail() } }")
+	tested.cached, other.cached = true, true
 	for _, want := range []string{"pass", "fail"} {
 		var out strings.Builder
+		if all, err := other.run(t.Context(), &out); err != nil || all.count("pass") != 1 {
+			t.Fatalf("error %v; want another project to keep its cached result:\n%s", err, &out)
+		}
 		if all, err := tested.run(t.Context(), &out); err != nil || all.count(want) != 1 {
 			t.Fatalf("error %v; want the test to %s:\n%s", err, want, &out)
 		}
@@ -177,25 +182,37 @@ func TestSkipsBySize(t *testing.T) {
 	}
 }
 
-// TestCIRunsTheRest checks that test:ci runs all tests of a package that test has left out, and that it refuses results
-// without any longer test.
+// TestCIRunsTheRest checks that test:ci runs just the tests that test has left to it, and that it refuses results
+// without any such test.
 func TestCIRunsTheRest(t *testing.T) {
 	needs.Seconds(t)
-	const pkg = "tested/harness/accept/archive"
-	tested := module(t, "func TestA(t *testing.T) {}; func TestB(t *testing.T) {}")
-	if err := os.WriteFile(filepath.Join(tested.dir, "go.mod"), []byte("module "+pkg), 0o600); err != nil {
-		t.Fatal(err)
+	quick := results{
+		{testName: testName{"tested", "TestA"}, Action: "pass"},
+		{testName: testName{"tested", "TestB"}, Action: "skip", LeftTo: "CI"},
 	}
-	tested.packages = []string{pkg}
-	if _, err := (suites{lab: tested}).longerTests(results{{Action: "pass"}}); err == nil {
+	if _, err := longerTests(quick[:1]); err == nil {
 		t.Error("CI would run only the quick set")
 	}
-	left, err := suites{lab: tested}.longerTests(results{{Action: "skip", LeftTo: "CI"}})
+	left, err := longerTests(quick)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if all, err := tested.each(t.Context(), t.Output(), left, 1); err != nil || all.count("pass") != 2 {
-		t.Errorf("error %v, results %v; want two passes", err, all)
+	tested := module(t, "func TestA(t *testing.T) {}; func TestB(t *testing.T) {}")
+	if all, err := tested.each(t.Context(), t.Output(), left, 1); err != nil || len(all) != 1 || all[0].Test != "TestB" {
+		t.Errorf("error %v, results %v; want TestB alone", err, all)
+	}
+}
+
+// The second run must not hide a failure of the first.
+func TestATestMayAskToRunWithoutTheRaceDetector(t *testing.T) {
+	needs.Seconds(t)
+	all, err := module(t, `func TestParts(t *testing.T) {
+		raced := first(t)
+		t.Run("slow", func(t *testing.T) { if raced { t.Attr("`+needs.LeftTo+`", "`+needs.Unraced+`"); t.Skip() } })
+		t.Run("racy", func(t *testing.T) { if raced { t.Fail() } })
+	}`).runRaced(t.Context(), io.Discard)
+	if err != nil || all.count("pass") != 1 || all.count("fail") != 2 {
+		t.Errorf("error %v, results %v; want the slow part to pass, and the other one to fail", err, all)
 	}
 }
 
@@ -217,9 +234,14 @@ func TestSuites(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	listed, err := tools.Output(t.Context(), "go", "list", "-f", "{{if or .TestGoFiles .XTestGoFiles}}x{{end}}", "./...")
+	if all := parts.virtual.with(parts.programs, parts.lab, parts.browser); len(all.packages) != strings.Count(listed, "x") {
+		t.Errorf("the suites have %d of %d packages with tests: %v", len(all.packages), strings.Count(listed, "x"), err)
+	}
 	for folder, part := range map[string]suite{
 		"/internal/host": parts.programs, "/gossipnode/member": parts.programs, "/harness/measure": parts.lab,
 		"/harness/sim": parts.virtual, "/internal/consensus": parts.virtual, "/harness/accept/browser": parts.browser,
+		"/harness/upkeep/mutants": parts.lab, "/harness/faults": parts.lab, "/harness/accept/byhand": parts.lab,
 	} {
 		if !slices.ContainsFunc(part.packages, func(p string) bool { return strings.HasSuffix(p, folder) }) {
 			t.Errorf("%s is not among %s", folder, part.packages)
