@@ -38,8 +38,8 @@ func (r trailingDotHosts) dial(next xmlrpc.Dial) xmlrpc.Dial {
 		return nil
 	}
 	return func(ctx context.Context, network, address string) (net.Conn, error) {
-		if host, port, _ := strings.Cut(address, ":"); r.has(host) {
-			address = host + ".:" + port
+		if host, port, err := net.SplitHostPort(address); err == nil && r.has(host) {
+			address = net.JoinHostPort(host+".", port)
 		}
 		return next(ctx, network, address)
 	}

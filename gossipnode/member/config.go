@@ -26,9 +26,9 @@ import (
 
 // Config holds the settings of a member. Only Name is required.
 type Config struct {
-	// Name is the address at which the other members reach this one, such as "a:5000". They list the member only once
-	// one of them has done so. No other member may have the same name. With port 0 the system chooses a free port. If
-	// Name is empty, it is the address of Listener.
+	// Name is the address at which the other members reach this one, such as "a:5000" or "[fd00::1]:5000": see
+	// [net.JoinHostPort]. They list the member only once one of them has reached it. No other member may have the same
+	// name. With port 0 the system chooses a free port. If Name is empty, it is the address of Listener.
 	Name string
 	// Seeds are the addresses of members to join through. One that answers is enough, and this member itself does not
 	// count. Without Seeds the member waits for others to join through it. A trailing dot, as in
@@ -112,7 +112,7 @@ func (c Config) Validate() error {
 	if node.Stall < c.Outage {
 		return fmt.Errorf("setting Stall is %v: want at least Outage, which is %v", c.Stall, c.Outage)
 	}
-	_, err := c.Access.gate(hostOf(c.Name), c.logger())
+	_, err := c.Access.gate(gossip.CanonicalHost(hostOf(c.Name)), c.logger())
 	return err
 }
 
@@ -127,9 +127,8 @@ func (c Config) checkName() error {
 	if namesNoHost(c.Name) {
 		return fmt.Errorf("%q names no host: want the address at which other members reach this one", c.Name)
 	}
-	host, anyPort := strings.CutSuffix(c.Name, ":0")
-	if anyPort {
-		return gossip.CheckName(host)
+	if _, port, err := net.SplitHostPort(c.Name); err == nil && port == "0" {
+		return gossip.CheckHost(strings.TrimSuffix(c.Name, ":0"))
 	}
 	_, err := gossip.ParseAddress(c.Name)
 	return err
@@ -145,7 +144,7 @@ func checkSeed(seed string) error {
 
 func namesNoHost(name string) bool {
 	ip, err := netip.ParseAddr(hostOf(name))
-	return err == nil && ip.IsUnspecified()
+	return err == nil && ip.Unmap().IsUnspecified()
 }
 
 // nameOf returns the name of a member that is called by the address of its listener.
@@ -197,7 +196,7 @@ func (c Config) listen(ctx context.Context) (net.Listener, error) {
 	if c.Listener != nil {
 		return c.Listener, nil
 	}
-	host, port, _ := strings.Cut(c.Name, ":")
+	host, port, _ := net.SplitHostPort(c.Name) // Validate has checked it
 	if _, err := netip.ParseAddr(host); err != nil && !strings.EqualFold(host, "localhost") {
 		host = "" // the name may resolve to loopback on this machine, and to another address elsewhere
 	}
@@ -213,7 +212,7 @@ func (c Config) self(l net.Listener) (gossip.Address, error) {
 			return "", err
 		}
 	}
-	host, port, _ := strings.Cut(name, ":")
+	host, port, _ := net.SplitHostPort(name) // Validate has checked it
 	if port == "0" {
 		var err error
 		if _, port, err = net.SplitHostPort(l.Addr().String()); err != nil {

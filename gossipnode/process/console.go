@@ -27,7 +27,7 @@ func (p *Machine) prompt() {
 func (p *Machine) typed(line string) {
 	p.printed.atPrompt = false // the typed line has ended with a newline
 	if name, ok := strings.CutPrefix(line, "forget "); ok && p.config.Quiet && p.node != nil {
-		p.feed(protocol.Forget{Node: gossip.Address(name)})
+		p.feed(protocol.Forget{Node: gossip.Address(name).Canonical()})
 		line = ""
 	}
 	switch line {

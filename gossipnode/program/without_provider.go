@@ -45,7 +45,7 @@ func (s settings) seeds() ([]gossip.Address, error) {
 		if text = strings.TrimSpace(text); text == "" {
 			continue // a comma at the end
 		}
-		if !strings.Contains(text, ":") {
+		if !strings.Contains(text, ":") || strings.HasSuffix(text, "]") {
 			text = fmt.Sprintf("%s:%d", text, gossip.DefaultPort)
 		}
 		seed, err := command.ServerAddress(text)

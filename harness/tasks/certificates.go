@@ -9,6 +9,7 @@ import (
 
 	"gossiprpc/harness/backend/authority"
 	"gossiprpc/harness/tasks/settings"
+	"gossiprpc/internal/gossip"
 )
 
 // LabCA issues a certificate for each name, with the throw-away CA in dir. It creates the CA
@@ -23,12 +24,15 @@ func LabCA(out io.Writer, dir, names string) error {
 		return settings.WrongUse{Err: err}
 	}
 	for _, host := range hosts {
-		if err := a.Issue(host, host); err != nil {
+		if err := a.Issue(certificateFile(host), gossip.Unbracket(host)); err != nil {
 			return settings.WrongUse{Err: err}
 		}
 	}
 	fmt.Fprintf(out, "%s is the CA certificate, valid for %d days. Flags for %s:\n", filepath.Join(dir, authority.CAFile),
 		int(authority.Life.Hours()/24), hosts[0])
-	_, err = fmt.Fprintln(out, " ", strings.Join(authority.Flags(dir, hosts[0]), " "))
+	_, err = fmt.Fprintln(out, " ", strings.Join(authority.Flags(dir, certificateFile(hosts[0])), " "))
 	return err
 }
+
+// certificateFile returns the base name of a host's files. It has no colons, because Windows forbids them.
+func certificateFile(host string) string { return strings.ReplaceAll(gossip.Unbracket(host), ":", "_") }

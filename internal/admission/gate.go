@@ -70,7 +70,7 @@ func New(s Settings, log *slog.Logger) (*Gate, error) {
 		return nil, fmt.Errorf("--allow: %w", err)
 	}
 	if s.From != "" {
-		if g.from, err = netip.ParseAddr(s.From); err != nil {
+		if g.from, err = netip.ParseAddr(gossip.Unbracket(s.From)); err != nil {
 			return nil, fmt.Errorf("--call-from %q: want an IP address of this machine", s.From)
 		}
 	}
@@ -122,13 +122,16 @@ func (s Settings) plainHosts() ([]string, error) {
 	if s.Plain == "" {
 		return nil, nil
 	}
-	hosts := strings.Split(strings.ToLower(s.Plain), ",")
+	hosts := strings.Split(s.Plain, ",")
 	if len(hosts) > maxPlain {
 		return nil, fmt.Errorf("--tls-plain: %d hosts, want at most %d", len(hosts), maxPlain)
 	}
-	for _, h := range hosts {
-		if err := gossip.CheckName(h); err != nil {
+	for i, h := range hosts {
+		if err := gossip.CheckHost(h); err != nil {
 			return nil, fmt.Errorf("--tls-plain: %w", err)
+		}
+		if hosts[i] = strings.ToLower(h); strings.Contains(h, ":") { // a name keeps its trailing dot for the resolver
+			hosts[i] = gossip.CanonicalHost(h)
 		}
 	}
 	return hosts, nil

@@ -5,6 +5,8 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
+
+	"gossiprpc/internal/gossip"
 )
 
 // Networks are the networks whose callers may connect. An empty list admits everyone.
@@ -28,7 +30,7 @@ func ParseNetworks(text string) (Networks, error) {
 }
 
 func parseNetwork(text string) (netip.Prefix, error) {
-	if a, err := netip.ParseAddr(text); err == nil && a.Zone() == "" {
+	if a, err := netip.ParseAddr(gossip.Unbracket(text)); err == nil && a.Zone() == "" {
 		a = a.Unmap()
 		return netip.PrefixFrom(a, a.BitLen()), nil
 	}

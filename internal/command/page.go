@@ -18,9 +18,12 @@ func CheckListen(at string) error {
 	if err == nil {
 		return nil
 	}
-	address := at // people also write a URL, or a port alone
+	address := at // people also write a URL, a port alone, or an IPv6 address without brackets
 	if _, rest, isURL := strings.Cut(at, "://"); isURL {
 		address = strings.TrimSuffix(rest, "/")
+	}
+	if i := strings.LastIndexByte(address, ':'); i >= 0 && net.ParseIP(address[:i]) != nil {
+		address = net.JoinHostPort(address[:i], address[i+1:])
 	}
 	for _, meant := range []string{address, ":" + address} {
 		if checkListen(meant) == nil {

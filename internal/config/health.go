@@ -25,7 +25,8 @@ func health(ctx context.Context, args []string) (code int, err error) {
 	}
 	host, port, err := net.SplitHostPort(args[0])
 	if err != nil {
-		return ExitWrongUse, fmt.Errorf("health %s: want HOST:PORT, the address of --metrics: %w", args[0], err)
+		return ExitWrongUse, fmt.Errorf("health %s: want HOST:PORT, the address of --metrics, such as [::1]:9100: %w",
+			args[0], err)
 	}
 	host = cmp.Or(host, "127.0.0.1") // --metrics takes :9100 too
 	return ExitFailed, askHealth(ctx, "http://"+net.JoinHostPort(host, port)+"/healthz")

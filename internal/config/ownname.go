@@ -64,13 +64,15 @@ func (o ownNameFinder) find(ctx context.Context, advertise string) (string, erro
 }
 
 // checkAdvertised returns an error for names that other machines cannot call. An example is
-// 0.0.0.0, which means "all addresses" to a listening server.
+// 0.0.0.0, which means "all addresses" to a listening server. Another is fe80::1, for which each caller would need a
+// zone of its own.
 func checkAdvertised(name string) error {
-	ip, err := netip.ParseAddr(name)
-	if err == nil && !ip.IsGlobalUnicast() && !ip.IsLoopback() && !ip.IsLinkLocalUnicast() {
-		return fmt.Errorf("other machines cannot call %s, want this machine's host name or its own IPv4 address", name)
+	ip, err := netip.ParseAddr(gossip.CanonicalHost(name))
+	if err == nil && !ip.IsGlobalUnicast() && !ip.IsLoopback() && (ip.Is6() || !ip.IsLinkLocalUnicast()) {
+		return fmt.Errorf("other machines cannot call %s, want this machine's host name or its own IP address, "+
+			"such as 10.0.0.1 or fd00::1", name)
 	}
-	return gossip.CheckName(name)
+	return gossip.CheckHost(name)
 }
 
 // byPTR returns the first name of an own address that is valid for a node. It queries IPv4 and IPv6

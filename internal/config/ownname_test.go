@@ -233,13 +233,15 @@ func TestOwnNameErrors(t *testing.T) {
 }
 
 func TestAddressesThatNobodyCanCall(t *testing.T) {
-	for _, name := range []string{"0.0.0.0", "::", "224.0.0.1", "ff02::1", "255.255.255.255", "::ffff:0.0.0.0"} {
+	for _, name := range []string{
+		"0.0.0.0", "::", "[::]", "fe80::1", "fe80::1%eth0", "224.0.0.1", "ff02::1", "255.255.255.255", "::ffff:0.0.0.0",
+	} {
 		_, err := lookup(nil).find(t.Context(), name)
 		if err == nil || !strings.Contains(err.Error(), "--advertise: other machines cannot call "+name+", want ") {
 			t.Errorf("--advertise %s: %v", name, err)
 		}
 	}
-	for _, name := range []string{"127.0.0.1", "10.0.0.1", "169.254.3.4", "0.0.0.0.example"} {
+	for _, name := range []string{"127.0.0.1", "10.0.0.1", "169.254.3.4", "0.0.0.0.example", "::1", "[fd00::1]"} {
 		if got, err := lookup(nil).find(t.Context(), name); got != name || err != nil {
 			t.Errorf("--advertise %s: %q, %v", name, got, err)
 		}

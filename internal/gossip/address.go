@@ -1,9 +1,10 @@
 package gossip
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
-	"net/netip"
+	"net"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -15,54 +16,71 @@ var ErrAddress = errors.New("bad address")
 const maxNameLength = 253
 
 // Address identifies a node everywhere in the system: "name:port", for example
-// "node1:5000". The original calls the same text "ip".
+// "node1:5000" or "[fd00::1]:5000". The original calls the same text "ip".
 type Address string
 
 // NewAddress returns the address for a name and port from a process's own settings. It is
 // [Address.Canonical].
 func NewAddress(name string, port int) (Address, error) {
-	if err := check(strings.TrimRight(name, "."), port); err != nil {
+	if err := cmp.Or(CheckHost(strings.TrimRight(name, ".")), CheckPort(port)); err != nil {
 		return "", err
 	}
-	return Address(name + ":" + strconv.Itoa(port)).Canonical(), nil
+	return Address(net.JoinHostPort(CanonicalHost(name), strconv.Itoa(port))), nil
 }
 
-// Canonical returns a node's address from a setting as that node calls itself: in lower case, and without
-// a dot after the name. So "LOCALHOST", "localhost." and "localhost" are one node.
+// Canonical returns a node's address from a setting as that node calls itself: see [CanonicalHost]. It returns a text
+// without a port unchanged.
 func (a Address) Canonical() Address {
-	name, port, _ := strings.Cut(string(a), ":")
-	return Address(strings.ToLower(strings.TrimRight(name, ".")) + ":" + port)
+	name, port, err := net.SplitHostPort(string(a))
+	if err != nil {
+		return a
+	}
+	return Address(net.JoinHostPort(CanonicalHost(name), port))
+}
+
+// CanonicalHost returns the same text for all spellings of a host. "LOCALHOST." becomes "localhost", "[FD00:0::1]"
+// becomes "fd00::1", and "::ffff:10.0.0.1" becomes "10.0.0.1".
+func CanonicalHost(host string) string {
+	host = strings.TrimRight(host, ".")
+	if ip, ok := parseIPv6(host); ok {
+		return ip.Unmap().String()
+	}
+	return strings.ToLower(host)
 }
 
 // ParseAddress checks an address that another process has sent. The port must have no sign and no
 // leading zeros, so that each node has only one address. The name keeps its letter case, because an
-// original node looks for its own name in messages, and compares it exactly.
+// original node looks for its own name in messages, and compares it exactly. An IPv6 address is made canonical.
 func ParseAddress(s string) (Address, error) {
-	name, port, ok := strings.Cut(s, ":")
-	if !ok {
-		return "", fmt.Errorf("%w %q: want name:port", ErrAddress, s)
-	}
-	if strings.HasPrefix(port, "//") {
-		return "", fmt.Errorf("%w %q: want name:port, not a URL", ErrAddress, s)
-	}
-	if isIPv6(s) {
-		return "", fmt.Errorf("%w %q: want name:port, with a host name in place of an IPv6 address", ErrAddress, s)
+	name, port, err := net.SplitHostPort(s)
+	if err != nil || strings.HasPrefix(port, "//") {
+		return "", malformed(s)
 	}
 	n, err := strconv.Atoi(port)
 	if err != nil || len(port) > 1 && (port[0] == '0' || port[0] == '+') {
 		return "", fmt.Errorf("%w %q: port %q is not a whole number from 1 to 65535", ErrAddress, s, port)
 	}
-	if err := check(name, n); err != nil {
+	if err := CheckPort(n); err != nil {
+		return "", err
+	}
+	if s[0] == '[' {
+		return parseBracketed(s)
+	}
+	if err := CheckName(name); err != nil {
 		return "", err
 	}
 	return Address(s), nil
 }
 
-func check(name string, port int) error {
-	if err := CheckName(name); err != nil {
-		return err
+// CheckHost accepts what [CheckName] accepts, and an IPv6 address with or without brackets.
+func CheckHost(host string) error {
+	switch ip, ok := parseIPv6(host); {
+	case !ok:
+		return CheckName(host)
+	case ip.Zone() != "":
+		return fmt.Errorf("%w %q: %s, such as fd00::1", ErrAddress, host, wantNoZone)
 	}
-	return CheckPort(port)
+	return nil
 }
 
 // CheckName accepts 1 to 253 letters, digits, dots, underscores and hyphens.
@@ -80,16 +98,16 @@ func CheckName(name string) error {
 
 // mistake says what is wrong with a name whose byte at i is not allowed.
 func mistake(name string, i int) string {
-	if isIPv6(name) {
-		return "is an IPv6 address, want a host name that resolves to it"
-	}
 	if strings.Contains(name, "://") {
 		return "is a URL, want the host's name only"
 	}
-	if host, port, ok := strings.Cut(name, ":"); ok && CheckName(host) == nil {
+	if host, port, err := net.SplitHostPort(name); err == nil && CheckHost(host) == nil {
 		if _, err := strconv.Atoi(port); err == nil {
 			return "holds a port, want the name only"
 		}
+	}
+	if name[i] == ':' || name[i] == '[' {
+		return "is malformed, want a host name, or an IP address such as fd00::1, without a port"
 	}
 	r, _ := utf8.DecodeRuneInString(name[i:])
 	return fmt.Sprintf("holds %q, want letters a to z, digits, '.', '_' and '-' only", r)
@@ -103,15 +121,18 @@ func CheckPort(port int) error {
 	return nil
 }
 
-// Name returns the part before the port.
+// Name returns the part before the port, without brackets.
 func (a Address) Name() string {
-	name, _, _ := strings.Cut(string(a), ":")
+	name, _, err := net.SplitHostPort(string(a))
+	if err != nil {
+		return string(a)
+	}
 	return name
 }
 
-// Port returns the number after the colon, or 0 if there is none.
+// Port returns the number after the last colon, or 0 if there is none.
 func (a Address) Port() int {
-	_, port, _ := strings.Cut(string(a), ":")
+	_, port, _ := net.SplitHostPort(string(a)) // empty after an error
 	n, err := strconv.Atoi(port)
 	if err != nil {
 		return 0
@@ -129,19 +150,6 @@ func Few(all []Address, most int) string {
 		return fmt.Sprintf("%s and %d more", strings.Join(names, ", "), len(all)-most)
 	}
 	return strings.Join(names, ", ")
-}
-
-// isIPv6 reports whether s is an IPv6 address, with or without brackets and a port. Colons end the
-// name in an Address, so that such an address cannot be a name.
-func isIPv6(s string) bool {
-	if strings.Count(s, ":") < 2 {
-		return false
-	}
-	ip, err := netip.ParseAddr(strings.Trim(s, "[]"))
-	if withPort, errPort := netip.ParseAddrPort(s); errPort == nil {
-		ip, err = withPort.Addr(), nil
-	}
-	return err == nil && ip.Is6()
 }
 
 func nameByte(c byte) bool {

@@ -46,14 +46,14 @@ func appendName(dst []byte, above, a Address) []byte {
 		shared++
 	}
 	end := string(a[shared:])
-	if colon := strings.IndexByte(end, ':'); colon >= 0 && end[colon:] == portOf(above) {
+	if colon := strings.LastIndexByte(end, ':'); colon >= 0 && end[colon:] == portOf(above) {
 		end = end[:colon]
 	}
 	return append(append(dst, 'a'+byte(shared)), end...)
 }
 
 // portOf returns the port of an address with its colon.
-func portOf(a Address) string { return string(a[max(strings.IndexByte(string(a), ':'), 0):]) }
+func portOf(a Address) string { return string(a[max(strings.LastIndexByte(string(a), ':'), 0):]) }
 
 // ParseBrief reads the output of [Digest.AppendBrief]. address checks the text of an address. It must
 // not keep the text.
@@ -72,7 +72,7 @@ func ParseBrief(text []byte, address func([]byte) (Address, error)) (Digest, err
 			return nil, fmt.Errorf("line %d, %.60q: want a letter for the characters to take from the address above", len(d)+1, line)
 		}
 		name = append(append(name[:0], above.Address[:first[0]-'a']...), first[1:]...)
-		if bytes.IndexByte(name, ':') < 0 {
+		if bytes.IndexByte(name, ':') < 0 || name[len(name)-1] == ']' {
 			name = append(name, portOf(above.Address)...)
 		}
 		e := above

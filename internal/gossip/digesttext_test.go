@@ -23,7 +23,10 @@ func TestBriefRoundTrip(t *testing.T) {
 		}
 		return 1000 + r.Int32N(5)
 	}
-	names := []string{"node%d", "n%d", "127.0.0.%d", "a-name-of-more-than-25-characters-%d", "%d"}
+	names := []string{
+		"node%d", "n%d", "127.0.0.%d", "a-name-of-more-than-25-characters-%d", "%d",
+		"[::%d]", "[%d::]", "[fd00::%d:5000]", "[2001:db8:1111:2222:3333:4444:5555:%d]",
+	}
 	for range 3000 {
 		var entries []gossip.DigestEntry
 		for range r.IntN(40) {
@@ -53,6 +56,13 @@ func TestBriefGivesWhatDiffers(t *testing.T) {
 	}
 	want := "anode10:5000 40 1700000000 2\nf1\nf -2 3\nj1 0 0 -1\n"
 	if got := string(d.AppendBrief(nil)); got != want {
+		t.Errorf("%q, want %q", got, want)
+	}
+}
+
+func TestBriefOmitsThePortAfterIPv6(t *testing.T) {
+	d := gossip.Digest{{Address: "[fd00::1]:5000"}, {Address: "[fd00::2:1]:5000"}, {Address: "a:5000"}}
+	if got, want := string(d.AppendBrief(nil)), "a[fd00::1]:5000\nh2:1]\naa\n"; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
 }

@@ -63,7 +63,7 @@ func ParseHosts(list string) ([]string, error) {
 	var hosts []string
 	for h := range strings.SplitSeq(list, ",") {
 		h = strings.TrimSpace(h)
-		if gossip.CheckName(h) != nil {
+		if gossip.CheckHost(h) != nil {
 			return nil, fmt.Errorf("%q: want host names without ports, separated by commas", h)
 		}
 		hosts = append(hosts, h)

@@ -15,7 +15,6 @@ package core
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"gossiprpc/internal/consensus"
@@ -203,12 +202,13 @@ func (c *Core) nextID() uint64 {
 // State returns the consensus, which the caller must not change.
 func (c *Core) State() *consensus.State { return c.state }
 
-// find returns the nodes whose address or host name equals name, ignoring case.
+// find returns the nodes whose address or host name is name, in any spelling.
 func (c *Core) find(name string) []gossip.Address {
 	var found []gossip.Address
+	address, host := gossip.Address(name).Canonical(), gossip.CanonicalHost(name)
 	for i := range c.state.Len() {
-		if a := c.state.At(i).Address; strings.EqualFold(string(a), name) || strings.EqualFold(a.Name(), name) {
-			found = append(found, a)
+		if a := c.state.At(i).Address.Canonical(); a == address || a.Name() == host {
+			found = append(found, c.state.At(i).Address)
 		}
 	}
 	return found

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"gossiprpc/internal/consensus"
+	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
 	"gossiprpc/monitor/testcase"
 )
@@ -108,6 +109,9 @@ func (c *Core) forget(now time.Time, name string) error {
 	found := c.find(name)
 	switch len(found) {
 	case 0:
+		if _, err := gossip.ParseAddress(name); err != nil && strings.Count(name, ":") > 1 {
+			return fmt.Errorf("unknown node: %w", err)
+		}
 		return fmt.Errorf("unknown node %q", name)
 	case 1:
 		c.drop(now, found[0])

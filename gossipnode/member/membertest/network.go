@@ -9,11 +9,11 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"strings"
 	"sync"
 	"time"
 
 	"gossiprpc/gossipnode/member"
+	"gossiprpc/internal/gossip"
 )
 
 // Network is a network in memory. Its methods may be called from any goroutine.
@@ -33,8 +33,8 @@ type route struct{ from, to string }
 
 func newRoute(from, to string) route { return route{canonical(from), canonical(to)} }
 
-// canonical returns a name as members spell it: in lower case, and without a trailing dot.
-func canonical(name string) string { return strings.ToLower(strings.Replace(name, ".:", ":", 1)) }
+// canonical returns a name as members spell it.
+func canonical(name string) string { return string(gossip.Address(name).Canonical()) }
 
 // NewNetwork returns a network without members.
 func NewNetwork() *Network {
