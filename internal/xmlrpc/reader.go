@@ -365,10 +365,10 @@ func (r *Reader) scalar() Value {
 }
 
 // plainText has the bytes that need no escaping and no decoding in texts. These are tab, newline
-// and the printable ASCII characters except "<", ">", "&" and "]", which may begin "]]>".
+// and the printable ASCII characters except "<", ">" and "&". Without ">", a text cannot have the forbidden "]]>".
 var plainText = func() (is [256]bool) {
 	for c := ' '; c <= '~'; c++ {
-		is[c] = !strings.ContainsRune("<>&]", c)
+		is[c] = !strings.ContainsRune("<>&", c)
 	}
 	is['\t'], is['\n'] = true, true
 	return is
