@@ -36,6 +36,7 @@ func (l *MemberListCache) Members(ctx context.Context, p Provider) ([]gossip.Add
 	mark, last := l.last(p.HostPort)
 	method := getMapping + terse.suffix
 	if len(last) > gossip.MaxPlain && !p.Client.Lacks(p.HostPort, method) {
+		ctx := xmlrpc.WithAgent(ctx, agentWithIPv6)
 		text, err := ask(ctx, p.Client, p.HostPort, method, "list", reader.text, xmlrpc.StringValue(mark))
 		if err == nil {
 			if mark, last, err = parseList(text, mark, last); err != nil {

@@ -77,7 +77,7 @@ func (m Monitor) Results(ctx context.Context) (string, error) {
 
 // Mapping returns each node's index in the join order.
 func (m Monitor) Mapping(ctx context.Context) (map[gossip.Address]int, error) {
-	return ask(ctx, m.Client, m.HostPort, getMapping, "mapping", reader.mapping)
+	return ask(xmlrpc.WithAgent(ctx, agentWithIPv6), m.Client, m.HostPort, getMapping, "mapping", reader.mapping)
 }
 
 func (r reader) mapping() map[gossip.Address]int {

@@ -37,7 +37,7 @@ func (r reader) protocol() gossip.ProtocolNumber { return gossip.ProtocolNumber(
 
 // Members returns all nodes that joined, in join order.
 func (p Provider) Members(ctx context.Context) ([]gossip.Address, error) {
-	return ask(ctx, p.Client, p.HostPort, getMapping, "members", reader.addresses)
+	return ask(xmlrpc.WithAgent(ctx, agentWithIPv6), p.Client, p.HostPort, getMapping, "members", reader.addresses)
 }
 
 // ProviderMethods returns a provider's methods.
@@ -50,14 +50,20 @@ func ProviderMethods(h Handler) xmlrpc.Methods {
 		answer, err := h.Call(ctx, machine.Members{})
 		return answer.Addresses, err
 	}
+	oldMembers := func(ctx context.Context) ([]gossip.Address, error) {
+		list, err := members(ctx)
+		return listWithoutIPv6(list), err
+	}
+	list := byRelease(
+		xmlrpc.Share(asked(members, appendAddresses), nil), xmlrpc.Share(asked(oldMembers, appendAddresses), nil))
 	protocol := func(ctx context.Context) (int32, error) {
 		answer, err := h.Call(ctx, machine.Protocol{})
 		return int32(answer.Protocol), err
 	}
 	return xmlrpc.Methods{
 		setMapping:                method(func(r reader) machine.Request { return machine.Join{Node: r.sender()} }, join),
-		getMapping:                xmlrpc.Share(asked(members, appendAddresses), nil),
-		getMapping + terse.suffix: markedList(members),
+		getMapping:                list,
+		getMapping + terse.suffix: byRelease(markedList(members), markedList(oldMembers)),
 		getProtocol:               asked(protocol, xmlrpc.AppendInt),
 	}
 }

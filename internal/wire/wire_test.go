@@ -17,9 +17,11 @@ import (
 
 func TestMessagesArriveAsTheyWere(t *testing.T) {
 	r := &recorder{}
-	hostport, c := serve(t, NodeMethods(r))
+	methods := NodeMethods(r)
+	OfferSummary(methods, r)
+	hostport, c := serve(t, methods)
 	rapid.Check(t, func(rt *rapid.T) {
-		from, m := addresses().Draw(rt, "from"), messages().Draw(rt, "message")
+		from, m := addresses().Draw(rt, "from"), rapid.OneOf(messages(), extendedMessages()).Draw(rt, "message")
 		if _, err := Do(t.Context(), c, gossip.Address(hostport), machine.Message{From: from, Message: m}); err != nil {
 			rt.Fatal(err)
 		}

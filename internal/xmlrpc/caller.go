@@ -17,12 +17,24 @@ type Caller struct {
 	Certificate *x509.Certificate
 	Cluster     string // the caller's cluster, from the header [ClusterHeader]
 	Called      string // the host and port that the caller has called, from the header Host
-	python      bool
+	Agent       string // from the header User-Agent
 }
+
+func (c Caller) python() bool { return strings.HasPrefix(c.Agent, "Python") }
 
 // ClusterHeader is an HTTP header with the name of the caller's cluster. The original neither sends
 // nor reads it.
 const ClusterHeader = "X-Gossip-Cluster"
+
+// Agent is the header User-Agent of a client's calls, unless [WithAgent] sets another.
+const Agent = "gossiprpc"
+
+type agentKey struct{}
+
+// WithAgent returns a context whose calls have the given header User-Agent.
+func WithAgent(ctx context.Context, agent string) context.Context {
+	return context.WithValue(ctx, agentKey{}, agent)
+}
 
 type callerKey struct{}
 
@@ -62,7 +74,7 @@ func withConn(ctx context.Context, c net.Conn) context.Context {
 // caller returns the caller of r. It reads the certificate for each call, because the TLS handshake
 // may not have been finished when the connection was accepted.
 func caller(r *http.Request) Caller {
-	c := Caller{Cluster: r.Header.Get(ClusterHeader), Called: r.Host, python: strings.HasPrefix(r.UserAgent(), "Python")}
+	c := Caller{Cluster: r.Header.Get(ClusterHeader), Called: r.Host, Agent: r.UserAgent()}
 	conn, _ := r.Context().Value(connKey{}).(net.Conn) // nil in tests that have no connection
 	if conn == nil {
 		return c

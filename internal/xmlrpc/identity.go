@@ -29,7 +29,7 @@ type identityKey struct{}
 // An identity consists of the characters of base64 for URLs.
 func Identify(ctx context.Context, identity string) {
 	caller, _ := CallerOf(ctx)
-	if header, ok := ctx.Value(answerHeaderKey{}).(http.Header); ok && identity != "" && !caller.python {
+	if header, ok := ctx.Value(answerHeaderKey{}).(http.Header); ok && identity != "" && !caller.python() {
 		header.Set(identityHeader, identity)
 	}
 }
