@@ -27,3 +27,12 @@ func TestLabCA(t *testing.T) {
 		}
 	}
 }
+
+func TestLabCAForIPv6(t *testing.T) {
+	for _, host := range []string{"fd00::7", "[fd00::7]"} {
+		var out strings.Builder
+		if err := LabCA(&out, t.TempDir(), host); err != nil || !strings.Contains(out.String(), "fd00__7-key.pem") {
+			t.Errorf("%s: %v\n%s", host, err, &out)
+		}
+	}
+}

@@ -144,3 +144,31 @@ func TestCutOneWay(t *testing.T) {
 		}
 	})
 }
+
+//nolint:forbidigo // its time is virtual
+func TestSpellingsOfIPv6(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		network := membertest.NewNetwork()
+		a, err := member.Join(t.Context(), network.Config("[FD00::A]:5000"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer a.Close()
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		b, err := member.Join(ctx, network.Config("[fd00:0::b]:5000", "[fd00::000a]:5000"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer b.Close()
+		time.Sleep(time.Second)
+		network.Cut("[fd00::0:b]:5000")
+		time.Sleep(10 * time.Second)
+		if m := a.Members()[1]; m.Name != "[fd00::b]:5000" || m.State != member.Failed {
+			t.Errorf("%+v, want b to have failed", m)
+		}
+		if err := a.Forget("[fd00::0B]:5000"); err != nil {
+			t.Error(err)
+		}
+	})
+}
