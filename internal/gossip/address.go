@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"net"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -25,17 +24,17 @@ func NewAddress(name string, port int) (Address, error) {
 	if err := cmp.Or(CheckHost(strings.TrimRight(name, ".")), CheckPort(port)); err != nil {
 		return "", err
 	}
-	return Address(net.JoinHostPort(CanonicalHost(name), strconv.Itoa(port))), nil
+	return joinHostPort(CanonicalHost(name), strconv.Itoa(port)), nil
 }
 
 // Canonical returns a node's address from a setting as that node calls itself: see [CanonicalHost]. It returns a text
 // without a port unchanged.
 func (a Address) Canonical() Address {
-	name, port, err := net.SplitHostPort(string(a))
-	if err != nil {
+	name, port, ok := splitHostPort(string(a))
+	if !ok {
 		return a
 	}
-	return Address(net.JoinHostPort(CanonicalHost(name), port))
+	return joinHostPort(CanonicalHost(name), port)
 }
 
 // CanonicalHost returns the same text for all spellings of a host. "LOCALHOST." becomes "localhost", "[FD00:0::1]"
@@ -52,8 +51,8 @@ func CanonicalHost(host string) string {
 // leading zeros, so that each node has only one address. The name keeps its letter case, because an
 // original node looks for its own name in messages, and compares it exactly. An IPv6 address is made canonical.
 func ParseAddress(s string) (Address, error) {
-	name, port, err := net.SplitHostPort(s)
-	if err != nil || strings.HasPrefix(port, "//") {
+	name, port, ok := splitHostPort(s)
+	if !ok || strings.HasPrefix(port, "//") {
 		return "", malformed(s)
 	}
 	n, err := strconv.Atoi(port)
@@ -101,7 +100,7 @@ func mistake(name string, i int) string {
 	if strings.Contains(name, "://") {
 		return "is a URL, want the host's name only"
 	}
-	if host, port, err := net.SplitHostPort(name); err == nil && CheckHost(host) == nil {
+	if host, port, ok := splitHostPort(name); ok && CheckHost(host) == nil {
 		if _, err := strconv.Atoi(port); err == nil {
 			return "holds a port, want the name only"
 		}
@@ -123,8 +122,8 @@ func CheckPort(port int) error {
 
 // Name returns the part before the port, without brackets.
 func (a Address) Name() string {
-	name, _, err := net.SplitHostPort(string(a))
-	if err != nil {
+	name, _, ok := splitHostPort(string(a))
+	if !ok {
 		return string(a)
 	}
 	return name
@@ -132,7 +131,7 @@ func (a Address) Name() string {
 
 // Port returns the number after the last colon, or 0 if there is none.
 func (a Address) Port() int {
-	_, port, _ := net.SplitHostPort(string(a)) // empty after an error
+	_, port, _ := splitHostPort(string(a))
 	n, err := strconv.Atoi(port)
 	if err != nil {
 		return 0

@@ -10,6 +10,26 @@ import (
 // A zone, as in fe80::1%eth0, names an interface of one machine. So it cannot be part of a node's name.
 const wantNoZone = "want an IPv6 address that other machines can call without a zone"
 
+// splitHostPort splits an address as net.SplitHostPort does, which a pure package may not import. It leaves stray
+// brackets to the checks of host and port.
+func splitHostPort(s string) (host, port string, ok bool) {
+	colon := strings.LastIndexByte(s, ':')
+	switch {
+	case colon > 0 && s[0] == '[' && s[colon-1] == ']':
+		return s[1 : colon-1], s[colon+1:], true
+	case colon >= 0 && strings.IndexByte(s, ':') == colon:
+		return s[:colon], s[colon+1:], true
+	}
+	return "", "", false
+}
+
+func joinHostPort(host, port string) Address {
+	if strings.Contains(host, ":") {
+		host = "[" + host + "]"
+	}
+	return Address(host + ":" + port)
+}
+
 // Unbracket removes the brackets around an IPv6 address. It returns any other text unchanged.
 func Unbracket(host string) string {
 	if _, ok := parseIPv6(host); ok {

@@ -1,7 +1,9 @@
 package gossip_test
 
 import (
+	"net"
 	"net/netip"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -48,6 +50,24 @@ func TestAllSpellingsAreOneAddress(t *testing.T) {
 			check(gossip.Address("["+host+"]:80").Canonical(), nil)
 		}
 	})
+}
+
+// TestAddressesSplitAsInPackageNet tries all texts of up to seven characters from a small alphabet.
+func TestAddressesSplitAsInPackageNet(t *testing.T) {
+	var try func(text string)
+	try = func(text string) {
+		host, port, errNet := net.SplitHostPort(text)
+		a, err := gossip.ParseAddress(text)
+		if errNet == nil && gossip.Address(text).Name() != host || err == nil && strconv.Itoa(a.Port()) != port {
+			t.Fatalf("%q: %q, %v; package net has %q, %q, %v", text, a, err, host, port, errNet)
+		}
+		if len(text) < 7 {
+			for _, c := range "[]:1" {
+				try(text + string(c))
+			}
+		}
+	}
+	try("")
 }
 
 func TestBadHosts(t *testing.T) {
