@@ -48,7 +48,8 @@ func WithSignals(ctx context.Context) (context.Context, func() int) {
 
 // Listen opens the port of the process self on host bind (empty: all addresses).
 func Listen(ctx context.Context, bind string, self gossip.Address) (net.Listener, error) {
-	l, err := new(net.ListenConfig).Listen(ctx, "tcp", net.JoinHostPort(gossip.Unbracket(bind), strconv.Itoa(self.Port())))
+	at := net.JoinHostPort(gossip.Unbracket(bind), strconv.Itoa(self.Port()))
+	l, err := new(net.ListenConfig).Listen(ctx, "tcp", at)
 	if err != nil {
 		return nil, fmt.Errorf("listen for %s: %w", self, err)
 	}

@@ -12,7 +12,7 @@ import (
 	"gossiprpc/internal/xmlrpc"
 )
 
-// Release 1.0.0 refuses a whole call or answer if one address in it is an IPv6 address. A single such member would thus
+// Release 1.0.0 refuses a whole call or answer if one address in it is an IPv6 address. A single such member would
 // stop all gossip from newer processes to those of 1.0.0, which would then miss deaths. So they get their calls and
 // member lists without these addresses.
 
