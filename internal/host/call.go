@@ -30,7 +30,7 @@ func (h *Host) call(ctx context.Context, c machine.Call) machine.Ended {
 	default:
 		answer, err = wire.Do(bounded, client, c.To, r)
 		if retry, ok := wire.RetryWithoutIPv6(r, err); ok {
-			answer, err = wire.Do(bounded, client, c.To, retry)
+			answer, err = wire.Do(xmlrpc.AsRepeat(bounded), client, c.To, retry)
 		} else if ack, ok := wire.ImpliedAck(c, err); ok {
 			h.post(ctx, machine.Called{Request: ack})
 		}

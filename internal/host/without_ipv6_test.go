@@ -12,6 +12,7 @@ import (
 
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
+	"gossiprpc/internal/wire/size"
 	"gossiprpc/internal/xmlrpc"
 )
 
@@ -45,8 +46,9 @@ func callOldPeer(t *testing.T, m machine.Message) (rig, gossip.Address) {
 func TestOldPeerGetsGossipWithoutIPv6(t *testing.T) {
 	digest := gossip.Digest{{Address: "[::1]:1"}, {Address: "a:1"}}
 	r, _ := callOldPeer(t, machine.Message{From: "a:1", Message: gossip.Gossip{Digest: digest}})
-	if e := await[machine.Ended](t, r); e.Error != nil {
-		t.Error(e.Error.Text)
+	once := size.OfMessage("a:1", gossip.Gossip{Digest: digest}) // replay refuses a record with more
+	if e := await[machine.Ended](t, r); e.Error != nil || e.Sent != int64(once) {
+		t.Errorf("%+v after %d bytes, want no error after %d", e.Error, e.Sent, once)
 	}
 }
 
