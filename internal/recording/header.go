@@ -18,7 +18,7 @@ const (
 	Provider Kind = "provider"
 )
 
-// Edition numbers the rules of the machines. It rises with the first change of a rule after a release, so that a
+// Edition numbers the rules of the machines. It rises when their effects change, including printed text, so that a
 // replay can tell other rules from a damaged record. A replay takes the timer events from the record, so it can miss a
 // change that only sets a timer earlier.
 const Edition = 7
