@@ -43,14 +43,24 @@ func (m earlierRelease) Step(now time.Time, ev machine.Event) []machine.Effect {
 
 // runEarlierRelease runs such a member until ctx ends. It returns the members that it has declared failed.
 func runEarlierRelease(ctx context.Context, c member.Config) (failed []gossip.Address) {
-	seed := gossip.Address(c.Seeds[0])
+	return runWrapped(ctx, c, func(m machine.Machine) machine.Machine { return earlierRelease{m.(*process.Machine)} })
+}
+
+// runWrapped is runEarlierRelease for any change to a member's state machine.
+func runWrapped(ctx context.Context, c member.Config, wrap func(machine.Machine) machine.Machine,
+) (failed []gossip.Address) {
+	var seeds []gossip.Address
+	for _, seed := range c.Seeds {
+		if seed != c.Name {
+			seeds = append(seeds, gossip.Address(seed))
+		}
+	}
 	node, err := agent.New(agent.Config{
 		Config: process.Config{
-			Self: gossip.Address(c.Name), Seed: seed, Seeds: []gossip.Address{seed}, Protocol: "library",
+			Self: gossip.Address(c.Name), Seed: seeds[0], Seeds: seeds, Protocol: "library",
 			Timing: protocol.LANTiming(), Aligned: true, Connect: true,
 		},
-		Server: xmlrpc.DefaultServerOptions(), Dial: c.Dial, Logger: slog.New(logs),
-		Wrap: func(m machine.Machine) machine.Machine { return earlierRelease{m.(*process.Machine)} },
+		Server: xmlrpc.DefaultServerOptions(), Dial: c.Dial, Logger: slog.New(logs), Wrap: wrap,
 	})
 	if err != nil {
 		panic(err) // the settings are valid

@@ -89,10 +89,9 @@ func TestPodsThatOnlyCallEachOtherAreNotReady(t *testing.T) {
 	for name, seeds := range map[string][2][]string{
 		"the same seeds":   {{a, p, q}, {a, p, q}},
 		"each other first": {{q, a}, {p, a}},
-		"a chain":          {{a}, {p}},
 		"a service":        {},
 	} {
-		for _, count := range []int{2, 3} {
+		for _, count := range []int{3, 4} {
 			t.Run(fmt.Sprintf("%s, %d members", name, count), func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
 					n := membertest.NewNetwork()
@@ -141,7 +140,7 @@ func wantReady(t *testing.T, want bool, all ...*member.Cluster) {
 }
 
 // Pods that cannot call the members answer them without taking them in, just as a cluster treats bad pods. That must
-// not cost the members their readiness, even after a rollout has made them all younger than the pods.
+// not cost the members their readiness, even while a rollout replaces them.
 func TestPodsThatCannotCallOutLockNobodyOut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := membertest.NewNetwork()
@@ -181,9 +180,9 @@ func TestLockoutEndsWithTheCluster(t *testing.T) {
 	for _, unplugged := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {
 			n := membertest.NewNetwork()
-			members := joinAll(t, n, 2)
+			members := joinAll(t, n, 3)
 			block(n, members, "p:5000", "q:5000")
-			pods := joinTogether(t, n.Config("p:5000", "a:5000", "q:5000"), n.Config("q:5000", "p:5000"))
+			pods := joinTogether(t, n.Config("p:5000", "a:5000", "q:5000"), n.Config("q:5000", "a:5000", "p:5000"))
 			pass(2 * fail)
 			wantReady(t, false, pods...)
 			for _, m := range members {
@@ -191,25 +190,24 @@ func TestLockoutEndsWithTheCluster(t *testing.T) {
 					n.Cut(m.Name())
 				}
 			}
-			pass(4 * fail)
+			pass(15 * fail)
 			wantReady(t, true, pods...)
 		})
 	}
 }
 
-// The older members come back after a partition, but cannot call out.
+// The members of a larger cluster come back after a partition, but cannot call out.
 func TestAClusterThatServesIsNeverLockedOut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := membertest.NewNetwork()
-		members := joinAll(t, n, 2)
+		members := joinAll(t, n, 3)
 		config := func(pod string) member.Config { return n.Config(pod, "a:5000", "p:5000") }
 		n.CutOneWay("p:5000", "a:5000")
 		n.CutOneWay("q:5000", "a:5000")
 		pods := joinTogether(t, config("p:5000"), config("q:5000"))
 		pass(10 * fail)
 		n.Heal()
-		block(n, members, "p:5000", "q:5000", "r:5000")
-		pods = append(pods, joinTogether(t, config("r:5000"))...)
+		block(n, members, "p:5000", "q:5000")
 		for range 15 {
 			pass(2 * fail)
 			wantReady(t, true, pods...)
@@ -220,7 +218,7 @@ func TestAClusterThatServesIsNeverLockedOut(t *testing.T) {
 func TestLockoutIncludesALaterPod(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := membertest.NewNetwork()
-		block(n, joinAll(t, n, 2), "p:5000", "q:5000")
+		block(n, joinAll(t, n, 3), "p:5000", "q:5000")
 		pods := joinTogether(t, n.Config("p:5000", "a:5000"))
 		pass(3 * time.Minute)
 		pods = append(pods, joinTogether(t, n.Config("q:5000", "a:5000", "p:5000"))...)
@@ -240,7 +238,6 @@ func block(n *membertest.Network, members []*member.Cluster, pods ...string) {
 	}
 }
 
-// The oldest pod is alone, so the fault may well be its own.
 func TestOnePodLocksNoClusterOut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := membertest.NewNetwork()
@@ -254,7 +251,7 @@ func TestOnePodLocksNoClusterOut(t *testing.T) {
 func TestMemberWithoutSeedsIsNeverLockedOut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := membertest.NewNetwork()
-		block(n, joinAll(t, n, 2), "p:5000", "q:5000")
+		block(n, joinAll(t, n, 3), "p:5000", "q:5000")
 		c := n.Config("q:5000", "p:5000", "a:5000")
 		warnings := warningsOf(&c)
 		pods := joinTogether(t, n.Config("p:5000"), c)
@@ -271,8 +268,8 @@ func TestLockoutLastsAmongManyPods(t *testing.T) {
 	needs.Seconds(t)
 	synctest.Test(t, func(t *testing.T) {
 		n := membertest.NewNetwork()
-		names := namesOf(rand.New(rand.NewPCG(1, 1)).Perm(16))
-		block(n, joinAll(t, n, 2), names...)
+		names := namesOf(rand.New(rand.NewPCG(1, 1)).Perm(8))
+		block(n, joinAll(t, n, 9), names...)
 		var configs []member.Config
 		for _, name := range names {
 			c := n.Config(name)
@@ -287,7 +284,7 @@ func TestLockoutLastsAmongManyPods(t *testing.T) {
 	})
 }
 
-// An older member answers a newcomer before it has called back, which is no lockout.
+// A member answers a newcomer before it has called back, which is no lockout.
 func TestAHealthyStartNeitherWarnsNorFlaps(t *testing.T) {
 	needs.Seconds(t)
 	for run := range needs.BySize(24, 240) {
@@ -304,7 +301,7 @@ func TestAHealthyStartNeitherWarnsNorFlaps(t *testing.T) {
 				warnings := warningsOf(&c)
 				running.Go(func() {
 					pass(time.Duration(1+random.IntN(20)) * time.Millisecond)
-					if flapped := flaps(joinTogether(t, c)[0], 2*fail); flapped || strings.Contains(warnings(), "started earlier") {
+					if flapped := flaps(joinTogether(t, c)[0], 2*fail); flapped || strings.Contains(warnings(), "is larger") {
 						t.Errorf("run %d: %s flaps: %v, and warns %q", run, name, flapped, warnings())
 					}
 				})
@@ -330,14 +327,14 @@ func TestLockoutOutlastsAnyOneMember(t *testing.T) {
 	for run := range 6 {
 		synctest.Test(t, func(t *testing.T) {
 			n, seeds := membertest.NewNetwork(), []string{"a:5000", "b:5000", "c:5000", "p:5000", "q:5000"}
-			members := joinAll(t, n, 3)
+			members := joinAll(t, n, 4)
 			block(n, members, "p:5000", "q:5000")
 			pods := joinTogether(t, n.Config("p:5000", seeds...), n.Config("q:5000", seeds...))
 			pass(10 * fail)
 			if crash(t, members[run/2]); run%2 == 1 {
 				n.Cut(seeds[run/2])
 			}
-			for range 40 {
+			for range 200 {
 				pass(fail / 10)
 				wantReady(t, false, pods...)
 			}
@@ -366,7 +363,7 @@ func TestJoinNamesOnlyTheSeedThatHasAnswered(t *testing.T) {
 func TestLockoutEndsWhenAServiceLeadsOnlyToThePods(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := membertest.NewNetwork()
-		members := joinAll(t, n, 2)
+		members := joinAll(t, n, 3)
 		block(n, members, "p:5000", "q:5000")
 		p, q := n.Config("p:5000"), n.Config("q:5000")
 		viaService(&p, "a:5000", "p:5000", "q:5000")
@@ -377,73 +374,57 @@ func TestLockoutEndsWhenAServiceLeadsOnlyToThePods(t *testing.T) {
 		for _, m := range members {
 			crash(t, m)
 		}
-		pass(5 * fail)
+		pass(15 * fail)
 		wantReady(t, true, pods...)
 	})
 }
 
-// The pods notice each change at different times, and must not pass old news to each other.
-func TestLockoutFollowsAServiceThatOmitsTheMembersForAWhile(t *testing.T) {
-	needs.Seconds(t)
-	for run := range 4 {
-		synctest.Test(t, func(t *testing.T) {
-			n := membertest.NewNetwork()
-			block(n, joinAll(t, n, 2), "p:5000", "q:5000")
-			began := time.Now()
-			config := func(name string, delay time.Duration) member.Config {
-				c := n.Config(name)
-				beforeDial(&c, func(_ context.Context, to string) error {
-					if age := time.Since(began); to == "a:5000" && age > 5*fail+delay && age < 15*fail {
-						return syscall.ECONNREFUSED
-					}
-					return nil
-				})
-				viaService(&c, "p:5000", "a:5000", "q:5000")
-				return c
-			}
-			pods := joinTogether(t, config("p:5000", 0), config("q:5000", time.Duration(run)*fail))
-			if pass(8 * fail); flaps(pods[0], 4*fail) {
-				t.Errorf("run %d: the first pod flaps", run)
-			}
-			pass(2 * fail)
-			wantReady(t, true, pods...)
-			pass(3 * time.Minute)
-			wantReady(t, false, pods...)
-		})
-	}
+func TestLockoutEndsForGoodWhenTheClusterIsNoLongerLarger(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := membertest.NewNetwork()
+		members := joinAll(t, n, 3)
+		block(n, members, "p:5000", "q:5000")
+		pods := joinTogether(t, n.Config("p:5000", "a:5000", "q:5000"), n.Config("q:5000", "a:5000", "p:5000"))
+		pass(5 * fail)
+		wantReady(t, false, pods...)
+		if err := members[2].Leave(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		pass(2 * fail)
+		wantReady(t, true, pods...)
+		n.CutOneWay("d:5000", "p:5000")
+		n.CutOneWay("d:5000", "q:5000")
+		join(t, n.Config("d:5000", "a:5000"))
+		pass(15 * fail)
+		wantReady(t, true, pods...)
+	})
 }
 
-// Only the first pod keeps a seed in the older cluster. The others have none there, or lose theirs.
-func TestPodsLearnOfALockoutFromTheirSeed(t *testing.T) {
-	needs.Seconds(t)
-	for run := range needs.BySize(6, 60) {
-		t.Run(fmt.Sprint(run), func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				n, names := membertest.NewNetwork(), namesOf([]int{0, 1, 2, 3, 4, 5}[:2+run%3*2])
-				members, random := joinAll(t, n, 3), rand.New(rand.NewPCG(uint64(run), 0))
-				block(n, members, names...)
-				pods, seeds := make([]*member.Cluster, len(names)), []string{"a:5000"}
-				var joining sync.WaitGroup
-				for i, name := range names {
-					c := n.Config(name, seeds...)
-					joining.Go(func() { pods[i] = joinTogether(t, c)[0] })
-					pass(time.Duration(10+random.IntN(50)) * time.Millisecond)
-					seeds = []string{"c:5000", names[0]}[run%2:]
-				}
-				joining.Wait()
-				pass(5 * fail)
-				crash(t, members[2])
-				for range 200 {
-					pass(fail / 10)
-					wantReady(t, false, pods...)
-				}
-				if err := pods[0].Leave(t.Context()); err != nil {
-					t.Fatal(err)
-				}
-				if pass(4 * fail); len(pods) > 2 {
-					wantReady(t, true, pods[1:]...)
-				}
-			})
-		})
-	}
+// The members still list the pods' former processes, as after a restart in a StatefulSet.
+func TestLockoutIncludesRestartedPods(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := membertest.NewNetwork()
+		all := joinAll(t, n, 5)
+		block(n, all[:3], "d:5000", "e:5000")
+		crash(t, all[3])
+		crash(t, all[4])
+		pods := joinTogether(t, n.Config("d:5000", "a:5000", "e:5000"), n.Config("e:5000", "a:5000", "d:5000"))
+		pass(fail)
+		for range 20 {
+			pass(fail)
+			wantReady(t, false, pods...)
+		}
+	})
+}
+
+func TestARolloutReplacesPodsThatCannotResolveNewNames(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n, seeds := membertest.NewNetwork(), []string{"a:5000", "b:5000", "p:5000", "q:5000"}
+		block(n, joinAll(t, n, 2), "p:5000", "q:5000")
+		pods := joinTogether(t, n.Config("p:5000", seeds...), n.Config("q:5000", seeds...))
+		for range 20 {
+			pass(fail)
+			wantReady(t, true, pods...)
+		}
+	})
 }
