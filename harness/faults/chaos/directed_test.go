@@ -17,18 +17,25 @@ import (
 // directed searches a combination of faults that random plans seldom have. draw returns lines, separated by "; ".
 func directed(t *testing.T, nodes int, agree bool, draw func(*rand.Rand) string) faults.Tally {
 	t.Helper()
-	needs.Seconds(t)
 	quiet, names := sim.Network{Delay: sim.DefaultDelay()}, protocol.Names()
-	tally := faults.Search(t.Context(), needs.BySize[uint64](200, 4000), func(i uint64) (faults.Outcome, error) {
-		r := rand.New(rand.NewPCG(i, 0))
-		return faults.Play(faults.Plan{
+	return searchPlans(t, needs.BySize[uint64](200, 4000), func(seed uint64, r *rand.Rand) faults.Plan {
+		return faults.Plan{
 			Setup: faults.Setup{
-				Seed: i + 1, Protocol: names[r.IntN(len(names))], Nodes: nodes + r.IntN(3), Aligned: true,
+				Seed: seed, Protocol: names[r.IntN(len(names))], Nodes: nodes + r.IntN(3), Aligned: true,
 				Timing: protocol.DefaultTiming(), Peers: quiet, Servers: quiet, Agree: agree,
 			},
 			Patience: faults.Patience{Heartbeats: 20 * time.Second, Gossip: time.Minute, Verdicts: time.Minute},
 			Lines:    strings.Split("await joined within 90s; sleep 20s; "+draw(r), "; "),
-		})
+		}
+	})
+}
+
+// searchPlans runs the plans of the seeds from 1 to count, and reports those that fail.
+func searchPlans(t *testing.T, count uint64, draw func(seed uint64, r *rand.Rand) faults.Plan) faults.Tally {
+	t.Helper()
+	needs.Seconds(t)
+	tally := faults.Search(t.Context(), count, func(i uint64) (faults.Outcome, error) {
+		return faults.Play(draw(i+1, rand.New(rand.NewPCG(i, 0))))
 	}, func(faults.Outcome, faults.Tally) {})
 	for _, f := range tally.Findings[:min(5, len(tally.Findings))] {
 		t.Errorf("seed %d: %s %d nodes: %v\n%q", f.Plan.Seed, f.Plan.Protocol, f.Plan.Nodes, f.Failure, f.Plan.Lines)
@@ -87,4 +94,33 @@ func TestDeadNodesStayDead(t *testing.T) {
 	if len(tally.Excused) > 0 {
 		t.Errorf("excused: %v", tally.Excused)
 	}
+}
+
+// TestAMinorityRegroups cuts off fewer than half of the library's members, splits them into changing groups, and
+// restarts some. Seeds never draw that, because their partitions have two sides and last at most 4 T_fail.
+func TestAMinorityRegroups(t *testing.T) {
+	quiet := sim.Network{Delay: sim.DefaultDelay()}
+	searchPlans(t, needs.BySize[uint64](30, 500), func(seed uint64, r *rand.Rand) faults.Plan {
+		d := Draft{Setup: faults.Setup{
+			Seed: seed, Protocol: "library", Nodes: 5 + r.IntN(4), Aligned: true, Timing: protocol.LANTiming(),
+			Peers: quiet,
+		}}
+		few, lines := d.some(r, (d.Nodes-1)/2), []string{"await joined within 90s", "sleep 10s"}
+		for range 1 + r.IntN(3) {
+			groups := few[0]
+			for _, name := range few[1:] {
+				groups += []string{" ", ","}[r.IntN(2)] + name
+			}
+			lines = append(lines, "mend", "partition "+groups, fmt.Sprintf("sleep %dms", r.IntN(10_000)))
+			if r.IntN(2) == 0 {
+				lines = append(lines, "restart "+few[r.IntN(len(few))])
+			}
+			lines = append(lines, fmt.Sprintf("sleep %dms", r.IntN(50_000)))
+		}
+		// The minority unites first. Otherwise one of its groups could join the majority's verdict on another just
+		// after the healing, and the checker allows such a verdict only on the majority's side.
+		lines = append(lines, "mend", "partition "+strings.Join(few, ","), "sleep 30s",
+			"heal", fmt.Sprint("converge nodes ", d.settleLimit()))
+		return faults.Plan{Setup: d.Setup, Patience: faults.Patience{Verdicts: d.settleLimit()}, Lines: lines}
+	})
 }
