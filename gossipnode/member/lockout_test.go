@@ -311,6 +311,19 @@ func TestAHealthyStartNeitherWarnsNorFlaps(t *testing.T) {
 	}
 }
 
+func TestPodsStayReadyWhileALargerClusterCallsBack(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := membertest.NewNetwork()
+		for _, m := range joinAll(t, n, 3) {
+			n.Delay(m.Name(), "p:5000", fail/5)
+		}
+		pods := joinTogether(t, n.Config("p:5000", "q:5000", "a:5000"), n.Config("q:5000"))
+		if flapped := flaps(pods[0], 3*fail); flapped || alive(pods[0]) != 5 {
+			t.Errorf("the pod flaps: %v, and lists %v", flapped, pods[0].Members())
+		}
+	})
+}
+
 // flaps reports whether a member that is ready, and has peers, ceases to be ready within d.
 func flaps(c *member.Cluster, d time.Duration) (flapped bool) {
 	wasReady := false
@@ -408,11 +421,11 @@ func TestLockoutIncludesRestartedPods(t *testing.T) {
 		block(n, all[:3], "d:5000", "e:5000")
 		crash(t, all[3])
 		crash(t, all[4])
+		n.Delay("d:5000", "e:5000", fail/5) // the members answer first
 		pods := joinTogether(t, n.Config("d:5000", "a:5000", "e:5000"), n.Config("e:5000", "a:5000", "d:5000"))
-		pass(fail)
-		for range 20 {
-			pass(fail)
+		for range 200 {
 			wantReady(t, false, pods...)
+			pass(fail / 10)
 		}
 	})
 }

@@ -20,6 +20,18 @@ func TestServiceAsSeed(t *testing.T) {
 	}
 }
 
+// A newcomer keeps calling the service for a moment, in case it leads to a larger cluster.
+func TestJoinThroughAServiceIsCheap(t *testing.T) {
+	for _, problem := range inWorld(t, 8, []int{service}, near, func(w *world) {
+		w.rest()
+		if cost := (w.joinCost() + w.joinCost() + w.joinCost()) / 3; cost > 20_000 {
+			w.errorf("a join costs each member %d bytes, want at most 20,000", cost)
+		}
+	}) {
+		t.Error(problem)
+	}
+}
+
 // Two parts that have forgotten each other have only the seed in common.
 func TestPartsMeetThroughTheService(t *testing.T) {
 	for _, problem := range inWorld(t, 8, []int{service}, near, func(w *world) {
