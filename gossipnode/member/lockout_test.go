@@ -301,7 +301,8 @@ func TestAHealthyStartNeitherWarnsNorFlaps(t *testing.T) {
 				warnings := warningsOf(&c)
 				running.Go(func() {
 					pass(time.Duration(1+random.IntN(20)) * time.Millisecond)
-					if flapped := flaps(joinTogether(t, c)[0], 2*fail); flapped || strings.Contains(warnings(), "is larger") {
+					flapped := flaps(joinTogether(t, c)[0], 2*fail)
+					if flapped || strings.Contains(warnings(), "is larger") {
 						t.Errorf("run %d: %s flaps: %v, and warns %q", run, name, flapped, warnings())
 					}
 				})
