@@ -177,7 +177,7 @@ func TestSample(t *testing.T) {
 		t.Errorf("one commit chooses %v and %v, want the same %d", a, b, sampled)
 	}
 	chosen := map[string]bool{}
-	for commit := range 1000 {
+	for commit := range 3 * len(all) {
 		for _, m := range sample(all, strconv.Itoa(commit)) {
 			chosen[m.Name] = true
 		}
