@@ -142,7 +142,8 @@ type (
 		How Outcome `json:"how"`
 	}
 	// Heard reports what a node has learnt about others from a message. The slices have the same
-	// length and order.
+	// length and order. The library also counts a member as heard while nobody accuses it, so its
+	// events do not show when or from whom a node had a sign of life.
 	Heard struct {
 		Node       int       `json:"node"`
 		Via        int       `json:"via"`         // sender; the node itself: known from the start

@@ -100,6 +100,9 @@ func TestOldRunsGiveTheirOwnAnswers(t *testing.T) {
 		}
 		last := regexp.MustCompile(`^the record ends at .*\n\n`).ReplaceAllString(at(t, run, time.Hour, "node1"), "")
 		then, now := string(want), why(t, run, "node4")+last
+		if strings.Contains(run, "library") {
+			then, now = unpadded(withoutNews(then)), unpadded(now)
+		}
 		if slices.Contains([]string{oldLibrary, laterLibrary, secondLibrary, thirdLibrary}, run) {
 			if strings.Count(now, "not recorded") != 5 {
 				t.Errorf("%s: want no suspicion in any of the five rows:\n%s", run, now)
@@ -112,10 +115,19 @@ func TestOldRunsGiveTheirOwnAnswers(t *testing.T) {
 	}
 }
 
+// withoutNews removes what these releases said about the library's signs of life, which no story can show.
+func withoutNews(answer string) string {
+	answer = regexp.MustCompile(`the last observer to hear.*\n(.+\n)+\n`).ReplaceAllString(answer, "")
+	answer = regexp.MustCompile(`\S+ s +\d+ +\S+ \(\w+\)`).ReplaceAllString(answer, "unknown - -")
+	return regexp.MustCompile(`\S+ s +\S+ \(\w+\)`).ReplaceAllString(answer, "unknown -")
+}
+
+func unpadded(answer string) string { return regexp.MustCompile(` +`).ReplaceAllString(answer, " ") }
+
 // withoutSuspicions returns the sorted lines of an answer, up to the column of suspicions. For nodes that vote, these
 // releases stored the gossip protocol's timeouts, which lead to no verdict.
 func withoutSuspicions(answer string) string {
-	answer = regexp.MustCompile(`(\(gossip\)|suspects it since|by then).*`).ReplaceAllString(answer, "$1")
+	answer = regexp.MustCompile(`(unknown( -)+|suspects it since|by then).*`).ReplaceAllString(answer, "$1")
 	return strings.Join(slices.Sorted(strings.Lines(answer)), "")
 }
 

@@ -183,7 +183,11 @@ func (k *stateAtTime) printNode(out io.Writer) error {
 		} else if k.run.Blind || k.run.Note == retoldAlone && !slices.Contains(k.others, monitorName) {
 			suspected = "not recorded"
 		}
-		fmt.Fprintf(table, "%s\t%d\t%s\t%s\t%s\t%s\n", k.nodes[of].Name, h.generation, h.number(of), seconds(heard),
+		when := "unknown"
+		if k.tracesNews() {
+			when = seconds(heard)
+		}
+		fmt.Fprintf(table, "%s\t%d\t%s\t%s\t%s\t%s\n", k.nodes[of].Name, h.generation, h.number(of), when,
 			k.through(of, h), suspected)
 	}
 	return table.Flush()

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"gossiprpc/harness/choice"
 	"gossiprpc/harness/internal/model/story"
 	"gossiprpc/internal/viewer"
 )
@@ -204,6 +205,7 @@ type receivedHeartbeat struct {
 	generation int32
 	heartbeat  int32
 	renewed    bool // the news counted as a sign of life
+	order      int  // tells apart messages that arrive at the same time
 }
 
 // hearingOf returns the i-th piece of news in a message. before is what the receiver already knew
@@ -222,10 +224,10 @@ func hearingOf(at time.Duration, e viewer.Heard, i int, before receivedHeartbeat
 	return h
 }
 
-// numbered reports whether the story has the heartbeat that the news is about. A plug-in detector relays news in
-// opaque messages, and the story then repeats an older number.
+// numbered reports whether the story has the heartbeat that the news is about. SWIM and plug-in detectors relay news
+// without a heartbeat. The story then has an older number, or 0.
 func (h receivedHeartbeat) numbered(of int) bool {
-	return h.from == of || h.message != "message" && h.message != "members"
+	return h.from == of || h.message != "message" && h.message != "members" && !strings.HasPrefix(h.message, "ping")
 }
 
 // number returns the number of that heartbeat, or "-".
@@ -236,10 +238,13 @@ func (h receivedHeartbeat) number(of int) string {
 	return fmt.Sprint(h.heartbeat)
 }
 
+// tracesNews reports whether the story shows when and from whom each node had its signs of life. See [viewer.Heard].
+func (c *storyProcesses) tracesNews() bool { return c.run.Protocol != choice.LibraryName }
+
 // through describes the sender and the kind of the message that brought the news.
 func (c *storyProcesses) through(of int, h receivedHeartbeat) string {
 	switch {
-	case h.message == "":
+	case h.message == "" || !c.tracesNews():
 		return "-"
 	case h.from == of:
 		return "itself (" + h.message + ")"

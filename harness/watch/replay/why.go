@@ -93,7 +93,9 @@ func (c *failureEvidence) print(out io.Writer, v *verdict) error {
 		_, err := fmt.Fprintln(out, "the records do not say since when its observers suspected it")
 		return err
 	}
-	c.printPath(out, v)
+	if c.tracesNews() {
+		c.printPath(out, v)
+	}
 	if err := c.printDoubts(out, v); err != nil {
 		return err
 	}
@@ -170,9 +172,12 @@ func (c *failureEvidence) printDoubts(out io.Writer, v *verdict) error {
 			since += "\t" + seconds(d.declared)
 		}
 		heard := "-\t-"
-		if !d.observer.recorded {
+		switch {
+		case !d.observer.recorded:
 			heard = "not recorded\t-"
-		} else if d.last.message != "" {
+		case !c.tracesNews():
+			heard = "unknown\t-"
+		case d.last.message != "":
 			heard = seconds(d.last.at) + "\t" + d.last.number(c.node)
 		}
 		fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", c.nodes[d.observer.node].Name, heard, c.through(c.node, d.last), since)

@@ -17,6 +17,7 @@ type failureEvidence struct {
 	observers map[int]*observer
 	verdicts  []*verdict
 	judged    int // number of verdicts about lives that have ended
+	hearings  int // number of messages with news of the node
 	// declarations has a line for each time that another node declared the node failed.
 	declarations []string
 	// uncounted is true if one of them came from a node that was no judge then.
@@ -115,7 +116,9 @@ func (c *failureEvidence) take(at time.Duration, e viewer.Event) {
 			if len(o.hearings) > 0 {
 				before = o.hearings[len(o.hearings)-1]
 			}
-			o.hearings = append(o.hearings, hearingOf(at, e, i, before))
+			h := hearingOf(at, e, i, before)
+			h.order, c.hearings = c.hearings, c.hearings+1
+			o.hearings = append(o.hearings, h)
 		}
 	case viewer.Verdict:
 		if e.Node == c.node && e.Failed {
@@ -223,9 +226,9 @@ func (c *failureEvidence) path(to int, h receivedHeartbeat) []relayedMessage {
 	for h.from != c.node && h.message != "" && len(hops) < len(c.nodes) {
 		same := func(o receivedHeartbeat) bool {
 			if !h.numbered(c.node) {
-				return o.renewed
+				return o.order < h.order && o.renewed
 			}
-			return o.generation == h.generation && o.heartbeat == h.heartbeat
+			return o.order < h.order && o.generation == h.generation && o.heartbeat == h.heartbeat
 		}
 		sender, ok := c.observers[h.from]
 		if !ok {

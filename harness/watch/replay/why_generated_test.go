@@ -81,3 +81,11 @@ func TestWithoutAMonitorTheSmallerSideIsCutOff(t *testing.T) {
 		}
 	}
 }
+
+func TestLibraryHasNoPathAndNoSender(t *testing.T) {
+	run := folderOf(t, 0, "cluster 4 library; await settled; kill node4; await dead node4")
+	got := why(t, run, "node4") + at(t, run, time.Hour, "node1")
+	if strings.Contains(got, "gossip") || strings.Count(got, "unknown") != 6 {
+		t.Errorf("want no message, and an unknown time in all six rows:\n%s", got)
+	}
+}
