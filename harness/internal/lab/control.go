@@ -110,7 +110,11 @@ func takeAct(w http.ResponseWriter, r *http.Request, c *liveCluster) {
 		refuse(w, http.StatusBadRequest, err)
 		return
 	}
-	if err := c.ask(r.Context(), do); err != nil {
+	err = c.ask(r.Context(), func(ctx context.Context) error {
+		c.paused = false // the page that has paused the cluster may be gone
+		return do(ctx)
+	})
+	if err != nil {
 		refuse(w, http.StatusConflict, err)
 		return
 	}
@@ -135,7 +139,7 @@ func (c *liveCluster) action(text []byte) (func(context.Context) error, error) {
 		if !c.paced {
 			return nil, errors.New("pace: this cluster runs in real time, want the backend sim")
 		}
-		return func(context.Context) error { c.pace = a.Rate; return nil }, nil
+		return func(context.Context) error { c.pace, c.paused = cmp.Or(a.Rate, c.pace), a.Rate == 0; return nil }, nil
 	case "add":
 		return c.add, nil
 	}

@@ -284,6 +284,8 @@ func TestActsThatAreRefused(t *testing.T) {
 		{token, "", `{"do":"kill","nodes":["node1; ls"]}`, http.StatusBadRequest, "is not a process"},
 		{token, "", `{"do":"kill","nodes":7}`, http.StatusBadRequest, "act: json: cannot unmarshal number"},
 		{token, "", `{"do":"kill","nodes":["node99"]}`, http.StatusConflict, "node99"},
+		{token, "", `{"do":"pace"}`, http.StatusBadRequest, "want 0.1 to 50, or 0"},
+		{token, "", `{"do":"pace","rate":0.01}`, http.StatusBadRequest, "rate 0.01"},
 		{token, "", `{"do":"loss","share":1.5}`, http.StatusBadRequest, "0 to 1"},
 		{token, "", `{"do":"menu","line":"1\n2"}`, http.StatusBadRequest, "menu"},
 		{token, "", `{"do":"new","protocol":"tcp"}`, http.StatusBadRequest, `want one of random`},
@@ -316,4 +318,17 @@ func TestActsThatAreRefused(t *testing.T) {
 			t.Errorf("%s: %d, want 404", path, answer.StatusCode)
 		}
 	}
+}
+
+// A browser may pause the simulation and then go away.
+func TestAnActionEndsAPause(t *testing.T) {
+	address := openLab(t)
+	e := watchLab(t, address)
+	e.await(`"k":"voice","node":4,"eligible":true`)
+	for _, act := range []string{`{"do":"pace","rate":0}`, `{"do":"kill","nodes":["node5"]}`} {
+		if status, text := tell(t, address, tokenOf(address), "", act); status != http.StatusOK {
+			t.Fatalf("%s: %d %s", act, status, text)
+		}
+	}
+	e.await(`"how":"refused"`)
 }

@@ -24,6 +24,7 @@ type liveCluster struct {
 	hub     *viewer.Hub
 	paced   bool    // the cluster has virtual time, which must keep step with the wall clock
 	pace    float64 // if paced: seconds of virtual time in one real second
+	paused  bool    // if paced: no time passes until the next action
 	options scenario.Options
 	acts    chan actionRequest
 
@@ -67,7 +68,7 @@ func (c *liveCluster) drive(ctx context.Context) error {
 	}
 	for ctx.Err() == nil {
 		pause := time.Second
-		if c.session != nil {
+		if c.session != nil && !c.paused {
 			pause = 0
 			if c.paced {
 				pause = time.Duration(float64(c.session.Step()) / c.pace)
@@ -85,7 +86,7 @@ func (c *liveCluster) drive(ctx context.Context) error {
 			continue
 		case <-time.After(pause):
 		}
-		if c.session != nil && ctx.Err() == nil {
+		if c.session != nil && !c.paused && ctx.Err() == nil {
 			c.pass(ctx)
 		}
 	}

@@ -92,6 +92,7 @@ onmessage = async ({ data: { id, act: { at, ...act } } }) => {
   if (replay && act.do !== 'pace') endReplay({ error: 'another act has interrupted it' });
   if (at !== undefined) release(at);
   if (act.do === 'hold') holds++;
+  if (act.do === 'new') pace ||= 1; // the page learns of a new cluster only when time passes
   if (act.do === 'replay') replay = { id, steps: act.steps };
   else postMessage({ id, wrong: act.do === 'hold' ? null : perform(act), at: clock });
 };

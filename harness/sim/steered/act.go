@@ -25,7 +25,7 @@ func Acts() []string { return append(syntax.Having(syntax.InLab), "script", "new
 //	{"do":"loss","share":0.1}             drops this fraction of the messages between nodes
 //	{"do":"heal"}                         ends loss and partition
 //	{"do":"add"}                          starts one more node, up to 64
-//	{"do":"pace","rate":20}               lets virtual time run 0.1 to 50 times as fast as real time
+//	{"do":"pace","rate":20}               lets virtual time run 0.1 to 50 times as fast as real time; 0 pauses it
 //	{"do":"menu","line":"1"}              types a line at the monitor's menu
 //	{"do":"script","text":"..."}          runs a scenario script in place of the cluster
 //	{"do":"new","protocol":"rr","nodes":8,"speed":5,"seed":7}
@@ -49,10 +49,14 @@ type Act struct {
 func ReadAct(text []byte, settings any) (Act, error) {
 	var a Act
 	var kind struct {
-		Do string `json:"do"`
+		Do   string   `json:"do"`
+		Rate *float64 `json:"rate"`
 	}
 	if err := json.Unmarshal(text, &kind); err != nil {
 		return a, fmt.Errorf("act: %w", err)
+	}
+	if kind.Do == "pace" && kind.Rate == nil {
+		return a, errors.New("pace: no rate: want 0.1 to 50, or 0 to pause")
 	}
 	into := any(&a)
 	if kind.Do == "new" {
@@ -88,8 +92,8 @@ func (a Act) check() error {
 			return errors.New("loss: want a share from 0 to 1")
 		}
 	case "pace":
-		if a.Rate < 0.1 || a.Rate > 50 {
-			return fmt.Errorf("pace: rate %g: want 0.1 to 50", a.Rate)
+		if a.Rate != 0 && (a.Rate < 0.1 || a.Rate > 50) {
+			return fmt.Errorf("pace: rate %g: want 0.1 to 50, or 0 to pause", a.Rate)
 		}
 	case "menu":
 		// The line becomes part of a script.
