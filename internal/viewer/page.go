@@ -4,7 +4,9 @@ package viewer
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"embed"
+	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -98,6 +100,21 @@ var configPlace = []byte(`<script type="application/json" id="config">{}</script
 // plainPlace is the comment in index.html that is replaced by a link to the plain page.
 const plainPlace = "<!-- plain page -->"
 
+// loaderPlace is the comment in index.html that is replaced by [Loader].
+const loaderPlace = "<!-- loader -->"
+
+//go:embed assets/loader.js
+var loader string
+
+// Loader returns the inline script element that reloads a page if one of its files was lost.
+func Loader() []byte { return []byte("<script>" + loader + "</script>") }
+
+// ScriptRule returns the rule of a content security policy that allows the page's script files and [Loader].
+func ScriptRule() string {
+	sum := sha256.Sum256([]byte(loader))
+	return "script-src 'self' 'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) + "'"
+}
+
 // Page returns the index.html in assets with the configuration c.
 func Page(assets fs.FS, c PageConfig) ([]byte, error) {
 	index, err := fs.ReadFile(assets, "index.html")
@@ -111,6 +128,7 @@ func Page(assets fs.FS, c PageConfig) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("web UI: %w", err)
 	}
+	index = bytes.Replace(index, []byte(loaderPlace), Loader(), 1)
 	if c.Plain != "" {
 		link := fmt.Sprintf(`<a href="%s">Plain tables</a> need none.`, html.EscapeString(c.Plain))
 		index = bytes.Replace(index, []byte(plainPlace), []byte(link), 1)
@@ -119,7 +137,7 @@ func Page(assets fs.FS, c PageConfig) ([]byte, error) {
 }
 
 // Policy is the content security policy of served pages.
-const Policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; connect-src 'self'; " +
+var Policy = "default-src 'none'; " + ScriptRule() + "; style-src 'self'; img-src 'self' data:; connect-src 'self'; " +
 	"worker-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
 // Secure returns a handler that adds security headers to the answers of h.

@@ -67,11 +67,10 @@ func (s *Stream) Label(node int) string { return s.nodes[node].Name }
 // NameOf returns the default name for an address. It is the host without the port, or the whole
 // address if the host is an IP address, which several nodes may share.
 func NameOf(a gossip.Address) string {
-	name := a.Name()
-	if _, err := netip.ParseAddr(name); err == nil {
+	if _, err := netip.ParseAddrPort(string(a)); err == nil {
 		return string(a)
 	}
-	return name
+	return a.Name()
 }
 
 // Nodes returns the indices of addresses.

@@ -39,10 +39,10 @@ func TestStreamNamesNodesOnceAndNeverGoesBack(t *testing.T) {
 func TestStreamNamesNodesOfOneMachine(t *testing.T) {
 	var names []string
 	s := viewer.NewStream(func(_ time.Duration, e viewer.Event) { names = append(names, e.(viewer.Node).Name) })
-	for _, a := range []gossip.Address{"127.0.0.1:5001", "127.0.0.1:5002", "node1:5000"} {
+	for _, a := range []gossip.Address{"127.0.0.1:5001", "127.0.0.1:5002", "[fd00::1]:5000", "node1:5000"} {
 		s.Node(0, a)
 	}
-	if diff := cmp.Diff([]string{"127.0.0.1:5001", "127.0.0.1:5002", "node1"}, names); diff != "" {
+	if diff := cmp.Diff([]string{"127.0.0.1:5001", "127.0.0.1:5002", "[fd00::1]:5000", "node1"}, names); diff != "" {
 		t.Error(diff)
 	}
 }

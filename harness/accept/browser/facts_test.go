@@ -102,7 +102,8 @@ func TestPageAgreesWithTheHarness(t *testing.T) {
 			must(t, err)
 			ctx, cancel := context.WithTimeout(ctx, 5*time.Minute)
 			defer cancel()
-			if wrong := evaluate[[]string](ctx, t, "check(..."+string(arguments)+")"); len(wrong) > 0 {
+			wrong := evaluate[[]string](ctx, t, "check(..."+string(arguments)+")")
+			if wrong = append(wrong, compareWhy(ctx, t, run.outcome.Folder)...); len(wrong) > 0 {
 				t.Errorf("%s\nin this script:\n%s", strings.Join(wrong, "\n"), script)
 			}
 		})

@@ -208,6 +208,8 @@ func nodesWithoutNumbers(ctx context.Context, t *testing.T, _ *simulated) {
 	for names, want := range map[string]string{
 		"cluster_node_7 cluster_node_12": "7 cluster_node_7, 12 cluster_node_12",
 		"10.0.0.5:5000 10.0.0.6:5001":    "1 10.0.0.5:5000, 2 10.0.0.6:5001",
+		"[fd00::7]:5000 [fd00::a]:5001":  "1 [fd00::7]:5000, 2 [fd00::a]:5001",
+		"fd00::7 fd00::a1":               "1 fd00::7, 2 fd00::a1",
 		"web1 db1":                       "1 web1, 2 db1",
 	} {
 		stream := bytes.NewBufferString(`{"t":0,"k":"run","version":1,"source":"monitor","fail":10}` + "\n")

@@ -71,6 +71,7 @@ func TestReducedViewsSayNothingFalse(t *testing.T) {
 				views[fmt.Sprint("end of feed ", life+1)] = run.lines(t, joinedLate(feed, 1+r.IntN(len(feed))))
 			}
 			wrong := checkAnswers(t, run.folder, folders, nodes, time.Duration(r.IntN(len(run.polls)))*time.Second)
+			wrong = append(wrong, compareWhy(ctx, t, run.folder)...)
 			suffix := []string{longHost, ""}[seed%2]
 			arguments, err := json.Marshal([]any{string(readStory(t, run.folder)), views, suffix})
 			must(t, err)

@@ -49,6 +49,8 @@ func TestSite(t *testing.T) {
 	}{
 		{"killed by a click", killedByAClick},
 		{"faster", func(t *testing.T, ctx context.Context, address string) { faster(ctx, t, address+"#seed=1") }},
+		{"pause", func(t *testing.T, ctx context.Context, at string) { pauseStopsTheSimulation(ctx, t, at) }},
+		{"lost files", func(t *testing.T, ctx context.Context, at string) { recoversFromLostFiles(ctx, t, at) }},
 		{"script panel", scriptPanel},
 		{"a new cluster", aNewCluster},
 		{"scripts", scriptsOfTheSite},

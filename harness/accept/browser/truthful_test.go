@@ -127,7 +127,9 @@ func newsWithoutANumber(ctx context.Context, t *testing.T, _ *simulated) {
 		{"t":21,"k":"heard","node":0,"via":7,"m":"message","of":[7],"beat":[50]}
 		{"t":22,"k":"heard","node":1,"via":0,"m":"message","of":[7],"beat":[2]}
 		{"t":23,"k":"heard","node":2,"via":1,"m":"message","of":[7],"beat":[0]}
+		{"t":31,"k":"opinion","node":0,"of":7,"suspect":true}
 		{"t":31,"k":"cell","by":0,"of":7,"suspect":true}
+		{"t":33,"k":"opinion","node":2,"of":7,"suspect":true}
 		{"t":33,"k":"cell","by":2,"of":7,"suspect":true}
 		{"t":33,"k":"verdict","node":7,"failed":true,"by":[0,2]}`...)
 	visit(ctx, t, serveStream(t, stream)+"#node=8")

@@ -6,11 +6,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"io/fs"
 	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -159,6 +161,15 @@ func TestViewer(t *testing.T) {
 		{"a slow user", slowUser},
 		{"invalid settings", invalidSettings},
 		{"faster", func(ctx context.Context, t *testing.T, _ *simulated) { faster(ctx, t, runLab(t)) }},
+		{"pause", func(ctx context.Context, t *testing.T, _ *simulated) { pauseStopsTheSimulation(ctx, t, runLab(t)) }},
+		{"lost files", func(ctx context.Context, t *testing.T, run *simulated) {
+			recoversFromLostFiles(ctx, t, serveStream(t, run.lines))
+		}},
+		{"reloads are bounded", reloadsAreBounded},
+		{"a return leads the headline", returnLeadsTheHeadline},
+		{"results name their nodes", resultsNameTheirNodes},
+		{"ranges of addresses", rangesOfAddresses},
+		{"the library has no last heard", libraryHasNoLastHeard},
 		{"situations", situationsAreTold},
 		{"one node is cut off", callsEndAtTheCut},
 		{"runs of releases", releasedRunsOpen},
@@ -209,7 +220,8 @@ func visit(ctx context.Context, t *testing.T, address string) {
 
 // load loads a page and waits until it is ready. Chromium aborts its requests when a network
 // interface of this machine appears or disappears, for example because of another test's
-// containers. In that case load tries again.
+// containers. The page recovers from the loss of its scripts and styles. If the document or a run's
+// data is lost, load tries again.
 func load(ctx context.Context, t *testing.T, address, ready string) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(ctx, patience)
@@ -221,7 +233,8 @@ func load(ctx context.Context, t *testing.T, address, ready string) {
 			if err != nil {
 				return
 			}
-			if strings.Contains(m.Text, "net::ERR_NETWORK_CHANGED") {
+			_, notAnAsset := fs.Stat(viewer.Assets(), filepath.Base(m.URL))
+			if notAnAsset != nil && strings.Contains(m.Text, "net::ERR_NETWORK_CHANGED") {
 				select {
 				case changed <- struct{}{}:
 				default: // the change has been reported already
@@ -236,13 +249,15 @@ func load(ctx context.Context, t *testing.T, address, ready string) {
 			t.Fatalf("%s: %v", address, err)
 		}
 	}
+	const stays = `document.readyState === 'complete' && !document.querySelector('#loading[data-reloads]')`
+	// The script may still run in the previous page, which then reports an error.
+	replaced := regexp.MustCompile(`Cannot find context|context was destroyed|target navigated`)
 	for navigate(); ; {
-		// The script may still run in the previous page, which then reports an error.
-		done, err := chromedp.Run(ctx, chromedp.Evaluate[bool]("Boolean("+ready+")"))
+		done, err := chromedp.Run(ctx, chromedp.Evaluate[bool](stays+" && Boolean("+ready+")"))
 		switch {
 		case done:
 			return
-		case ctx.Err() != nil || err != nil && !strings.Contains(err.Error(), "Cannot find context"):
+		case ctx.Err() != nil || err != nil && !replaced.MatchString(err.Error()):
 			t.Fatalf("%s: not ready, %s: %v, %v", address, ready, err, ctx.Err())
 		}
 		select {
@@ -713,9 +728,9 @@ func oneOfTwoReturns(ctx context.Context, t *testing.T, _ *simulated) {
 {"t":40,"k":"end-of-run","verdict":"pass"}
 `)
 	load(ctx, t, serveStream(t, stream)+"#t=40&node=2", `window.gossip?.views[0].state?.n > 0`)
-	await(ctx, t, "the headline tells of the failed node, and then of the return",
-		shows("headline")+` === 'The run has passed. node2 is still declared failed. `+
-			`node3 is back: declared alive 0.5 s after it was started again.'`)
+	await(ctx, t, "the headline tells of the return, and then of the failed node",
+		shows("headline")+` === 'The run has passed. node3 is back: declared alive 0.5 s after it was started again. `+
+			`node2 is still declared failed.'`)
 	await(ctx, t, "the reasons are those before the verdict",
 		`/node1 was the last to suspect it/.test(`+shows("node-parts")+`)`)
 }

@@ -103,6 +103,7 @@ func inlined(assets fs.FS, page, elements []byte, how inlinePageStart) ([]byte, 
 	if err != nil {
 		return nil, err
 	}
+	page = bytes.Replace(page, viewer.Loader(), nil, 1) // the page has no files to lose
 	nonce := how.nonce
 	policy := `<meta http-equiv="Content-Security-Policy" content="default-src 'none'; script-src 'nonce-` + nonce +
 		`'` + how.more + `; style-src 'nonce-` + nonce + `'; img-src data:; base-uri 'none'; form-action 'none'">`

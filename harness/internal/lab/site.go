@@ -32,12 +32,13 @@ const (
 	simulator = "gossiprpc/harness/sim/steered/wasm"
 	// The simulator, and the script that connects it with the browser, as worker.js loads them.
 	simulatorFile, supportFile = "sim.wasm", "wasm_exec.js"
-	// sitePolicy allows the worker to compile WebAssembly, and blocks connections to other sites.
-	sitePolicy = `<meta http-equiv="Content-Security-Policy" content="default-src 'none'; ` +
-		`script-src 'self' 'wasm-unsafe-eval'; style-src 'self'; img-src 'self' data:; connect-src 'self'; ` +
-		`worker-src 'self'; base-uri 'none'; form-action 'none'">`
-	alonePage, besidePage = "index.html", "compare.html"
+	alonePage, besidePage      = "index.html", "compare.html"
 )
+
+// sitePolicy allows the worker to compile WebAssembly, and blocks connections to other sites.
+var sitePolicy = `<meta http-equiv="Content-Security-Policy" content="default-src 'none'; ` +
+	viewer.ScriptRule() + ` 'wasm-unsafe-eval'; style-src 'self'; img-src 'self' data:; connect-src 'self'; ` +
+	`worker-src 'self'; base-uri 'none'; form-action 'none'">`
 
 // Site writes a static web site with the course and a lab, which run in the visitor's browser. It contains
 // the page and the simulator, and works in any folder of any web server. [OfflinePage] also works without one.

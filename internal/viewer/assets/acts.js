@@ -17,7 +17,11 @@ const onNodes = [
 
 // send sends an act to the lab. It throws an error with the lab's answer if the act fails.
 export async function send(lab, act) {
-  if (lab.simulate) { await lab.simulate(act); return; }
+  await (lab.simulate ? lab.simulate(act) : post(lab, act));
+  lab.acted(act);
+}
+
+async function post(lab, act) {
   const answer = await fetch(lab.act, {
     method: 'POST', body: JSON.stringify(act),
     headers: { 'Content-Type': 'application/json', [lab.header ?? 'X-Lab-Token']: lab.token ?? '' },

@@ -103,12 +103,13 @@ function begin() {
     const usual = { ...usualSettings(), ...streams[0].start, other: streams[1]?.start.protocol };
     Object.assign(config.lab, { simulate, journal: new Journal(usual, wanted) });
   }
+  if (config.lab) config.lab.acted = acted;
   document.body.dataset.runs = streams.length;
   views = streams.map((stream, i) => {
     const lab = i === 0 ? config.lab : null;
     const view = new View(get('runs'), {
       name: stream.name ?? '', span, still: () => motion.matches, select, seek, say, unfold, lab, acts: config.lab,
-      authors: config.authors ?? [], compared: streams.length > 1, catchUp,
+      authors: config.authors ?? [], compared: streams.length > 1, catchUp, follows: () => player.following,
     });
     const aligned = streams.length > 1;
     const start = stream.worker && forView(config.lab.journal.settings, i);
@@ -202,9 +203,14 @@ function rewind({ history }) {
   rewound = player.playing = true;
 }
 
-// keepPace lets simulations run at the chosen speed while the page follows them.
+// acted shows the present, where an act takes effect. A script plays from its beginning instead.
+function acted(act) {
+  if (!['pace', 'script'].includes(act.do)) catchUp();
+}
+
+// keepPace lets simulations run at the chosen speed while the page follows them, and stops them otherwise.
 function keepPace() {
-  const rate = player.following ? player.rate : 1;
+  const rate = player.following ? player.rate : 0;
   if (!paced || replay || rate === current().pace || !current().steerable) return;
   for (const v of views) v.setPace(rate);
   send(config.lab, { do: 'pace', rate }).catch((e) => complaints.push(`speed: ${e.message}`));
@@ -384,7 +390,7 @@ function writeNow(pinned = false) {
     addresses: view.at('addresses').checked ? 'on' : '',
     ...config.lab?.journal?.link, ...controls?.address, ...looks(),
   });
-  if (text !== location.hash) history.replaceState(null, '', text);
+  if (text !== location.hash) history.replaceState(history.state, '', text); // the state is that of loader.js
 }
 
 // Typing is written at once, and again later, because browsers drop changes of the address that come too fast.
@@ -403,7 +409,7 @@ function writeLesson() {
   const moved = lesson <= config.course.length && lesson !== course.number;
   if (moved) complaints = [];
   const text = address.write({ ...course.address, ...looks() });
-  if (text !== location.hash) history[moved ? 'pushState' : 'replaceState'](null, '', text);
+  if (text !== location.hash) history[moved ? 'pushState' : 'replaceState'](history.state, '', text);
   document.title = `${course.lesson.title}: gossiprpc`;
 }
 

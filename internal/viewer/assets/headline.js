@@ -1,6 +1,6 @@
 // @ts-check
 // This module writes the headline: the present state of the cluster, worst first. The order is a monitor that cannot
-// judge, nodes that are down or silent without a verdict, nodes that are declared failed, and then good news.
+// judge, nodes that are down or silent without a verdict, new verdicts, good news, and then older verdicts.
 import { cases } from './cases.js';
 import { losses, sides } from './network.js';
 import { outage, outages, silentNodes, stillFailed, undetected } from './outages.js';
@@ -62,7 +62,7 @@ function told(state, steered) {
     !isDown(nodes) || state.run.faults === 'all' && state.unexplained(nodes[0]);
   const full = judged.filter((nodes, k) => runs(nodes) || isNews(nodes) || k === 0 && !trouble.length && !good);
   const older = judged.filter((nodes) => !full.includes(nodes)).flat().filter((i) => state.failed[i]);
-  return [...trouble, ...tell(full), stillFailed(state, older.sort((a, b) => a - b)), good, act, lost && `${lost}.`];
+  return [...trouble, ...tell(full), good, stillFailed(state, older.sort((a, b) => a - b)), act, lost && `${lost}.`];
 }
 
 /**

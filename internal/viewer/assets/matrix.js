@@ -86,7 +86,7 @@ export class Matrix {
     const { fresh, mute, suspect, mutedSuspect, failed, self, unheard } = this.shades;
     const { cell, heardAt } = state.grid;
     const scale = (fresh.length - 1) / (state.run?.fail || 10);
-    const messages = state.run?.messages !== false;
+    const { tracesNews } = state;
     for (let r = 0, p = 0; r < n; r++) {
       const by = order[r], voiced = state.voice[by], base = by * state.cap;
       for (let c = 0; c < n; c++, p++) {
@@ -94,7 +94,7 @@ export class Matrix {
         if (r === c) this.words[p] = self;
         else if (cell[base + of]) this.words[p] = !voiced ? mutedSuspect : state.failed[of] ? failed : suspect;
         else if (!voiced) this.words[p] = mute;
-        else if (!messages) this.words[p] = fresh[2];
+        else if (!tracesNews) this.words[p] = fresh[2];
         else {
           const age = (t - heardAt[base + of]) * scale;
           this.words[p] = age > 1e8 ? unheard : fresh[age < 0 ? 0 : age >= fresh.length ? fresh.length - 1 : age | 0];

@@ -154,7 +154,7 @@ export class Panels {
       const { took, what, rest } = resultText(result);
       [took, what, rest].forEach((text, x) => setText(li.children[x], text));
     });
-    const now = state.results.map((ended, key) => ({ key, result: this.past.beside(state.run, ended) }));
+    const now = state.results.map((ended, key) => ({ key, result: this.past.beside(state, ended) }));
     list('results', now.reverse());
     this.patchMeasures();
     const { earlier } = this.past;

@@ -1,4 +1,4 @@
-import { caseTitle, counted, sinceRestart, tenths } from './words.js';
+import { caseTitle, counted, range, sinceRestart, tenths } from './words.js';
 
 const columns = [
   ['case', (r) => r.case], ['title', (r) => r.title], ['began', (r) => r.began], ['protocol', (r) => r.protocol],
@@ -33,9 +33,10 @@ export function resultText(r) {
   // The result's own times count from the start of the case, which may include any wait for the user.
   const took = detection?.took ?? r.seconds, suspected = (r.first_suspicion_s ?? NaN) - (detection?.at ?? 0);
   const differs = Math.abs(back ? r.verdict_s : r.seconds - took) >= 0.1;
+  const title = caseTitle(r.case) + (r.victim_names ? ` (${r.victim_names})` : '');
   return {
     took: back ? back.text : Number.isFinite(took) ? `${tenths(took)} s` : '–',
-    what: [caseTitle(r.case), ...number(r.nodes, 'node'), r.protocol].filter(Boolean).join(', '),
+    what: [title, ...number(r.nodes, 'node'), r.protocol].filter(Boolean).join(', '),
     rest: [
       ...back ? ['since the restart'] : detection ? [`since the ${detection.from}`] : [],
       ...time(r.expected_s ?? r.settings?.bound_s, (t) => `at most ${t} expected`),
@@ -64,10 +65,11 @@ export class Past {
   }
 
   // note adds the new results in the state of the current run, which has this key.
-  note(key, { run, results, end, n }) {
+  note(key, state) {
+    const { run, results, end, n } = state;
     if (!this.runs.has(key)) this.runs.set(key, { results: [], whole: null });
     const known = this.current = this.runs.get(key);
-    known.results.push(...results.slice(known.results.length).map((ended) => this.beside(run, ended)));
+    known.results.push(...results.slice(known.results.length).map((ended) => this.beside(state, ended)));
     if (!end?.measures.length) return;
     const measures = Object.fromEntries(end.measures.map((m) => [m.title, Number(m.value)]));
     known.whole = { protocol: run.protocol, nodes: n, seed: run.seed, measures };
@@ -79,12 +81,14 @@ export class Past {
       .map((result, key) => ({ key, result })).reverse();
   }
 
-  // beside adds the time that the authors recorded, scaled to the speed of the run.
-  beside(run, { result, detection }) {
+  // beside adds the victims' names, and the time that the authors recorded, scaled to the speed of the run.
+  beside(state, { result, detection }) {
+    const { run, nodes } = state;
+    const names = range(state, nodes.flatMap(({ address }, i) => result.victims?.includes(address) ? [i] : []));
     const protocol = result.protocol || run.protocol;
     const r = this.authors.find((a) => a.protocol === protocol && a.case === result.case && a.nodes === result.nodes);
     const authors = result.authors_s ?? (r ? r.seconds / (run.speed || 1) : undefined);
-    return { ...result, protocol, authors_s: authors, ...detection && { detection } };
+    return { ...result, protocol, authors_s: authors, victim_names: names, ...detection && { detection } };
   }
 }
 

@@ -116,9 +116,14 @@ export class State {
 
   // suspicionBegan is like suspectsSince, but returns the observer's own time if its report reached the monitor late.
   suspicionBegan(by, of) {
-    const counted = this.suspectsSince(by, of), own = this.grid.ownAt[by * this.cap + of];
-    const late = !this.run.alone && this.ownOpinion(by, of) && own > Never && counted - own > this.run.heartbeat;
-    return late ? own : counted;
+    const counted = this.suspectsSince(by, of), own = this.ownSince(by, of);
+    return !this.run.alone && counted - own > this.run.heartbeat ? own : counted;
+  }
+
+  // ownSince is like suspectsSince, but returns the observer's own time whenever the stream has it.
+  ownSince(by, of) {
+    const own = this.grid.ownAt[by * this.cap + of];
+    return this.ownOpinion(by, of) && own > Never ? own : this.suspectsSince(by, of);
   }
 
   // accusers returns the nodes whose opinion counts, and that have declared node i failed themselves.
@@ -147,6 +152,10 @@ export class State {
     const at = this.grid.heardAt[by * this.cap + of];
     return at > Never ? at : null;
   }
+
+  // tracesNews reports whether the stream shows when and from whom each node had its signs of life. The library
+  // counts a member as heard while nobody accuses it, and the stream credits that to the next message.
+  get tracesNews() { return this.run?.messages !== false && this.run?.protocol !== 'library'; }
 
   // heardBy returns the number of the event with that news, or -1 if there is none.
   heardBy(by, of) { return this.grid.heardBy[by * this.cap + of]; }
@@ -420,7 +429,7 @@ const perNode = [
   'outage', 'recorded', 'side', 'count', 'repairedAt', 'startedAt', 'verdictEvent', 'forgotten', 'lostAt',
 ];
 
-const bytesPerCell = 31;
+const bytesPerCell = 35;
 
 function emptyGrid(cap) {
   const n = cap * cap;
@@ -428,7 +437,7 @@ function emptyGrid(cap) {
     cell: new Uint8Array(n),                       // the monitor's matrix
     cellAt: new Float64Array(n),                   // when it last changed
     own: new Uint8Array(n),                        // the observer's own opinion
-    ownAt: new Float32Array(n),                    // when that last changed; Never: unknown
+    ownAt: new Float64Array(n),                    // when that last changed; Never: unknown
     decided: new Uint8Array(n),                    // by the observer itself; 1: failed, 2: alive again, 0: neither
     decidedAt: new Float64Array(n),                // when that last changed, or the observer started
     heardAt: new Float32Array(n).fill(Never),      // when the observer last heard of the node

@@ -1,7 +1,7 @@
 import { colours } from './colours.js';
 import { allKnew } from './revival.js';
 import { Surface } from './surface.js';
-import { describe, ending, instant, range, seconds } from './words.js';
+import { counted, describe, ending, instant, range, seconds, shortName } from './words.js';
 
 const marksHeight = 34; // height of the marks at the top, at normal font size
 const axisHeight = 20;
@@ -195,7 +195,7 @@ export class Timeline {
     c.textAlign = 'right';
     c.fillStyle = chosen.includes(row.node) ? k.watch : row.deaths.length ? k.ink : k.soft;
     c.font = `${chosen.includes(row.node) || row.deaths.length ? '600 ' : ''}${this.letter}px ${k.font}`;
-    c.fillText(state.name(row.node), l.x - 7, middle, l.x - 8);
+    c.fillText(shortName(state.name(row.node)), l.x - 7, middle, l.x - 8);
     c.fillStyle = k.line;
     c.fillRect(l.x, bottom, l.width, 1);
     if (!lane) return;
@@ -441,7 +441,8 @@ function brief(entry, state) {
   if (entry.kind === 'away') return 'no news from the monitor';
   if (entry.kind === 'end') return ending({ verdict: e.verdict });
   let text = describe(e, state);
-  if (e.nodes?.length > 2 && !state.machines.length) text = text.replace(range(state, e.nodes), `${e.nodes.length} nodes`);
+  const crowded = e.nodes?.length > (text.length > 34 ? 0 : 2) && !state.machines.length; // the verb must stay visible
+  if (crowded) text = text.replace(range(state, e.nodes), counted(e.nodes.length, 'node'));
   return text.length > 34 ? `${text.slice(0, 33)}…` : text;
 }
 

@@ -24,12 +24,13 @@ const matrixEvery = 90;   // ms between redraws of a large matrix
 
 // View shows a run: it has the run's history and all parts of the page that show it.
 export class View {
-  constructor(parent, { name, compared, span, still, select, seek, say, unfold, lab, acts, authors, catchUp }) {
+  constructor(parent, { name, compared, span, still, select, seek, say, unfold, lab, acts, authors, catchUp, follows }) {
     this.history = new History();
     this.name = name;
     this.compared = compared; // the page shows another run too
     this.unfold = unfold;
     this.still = still;
+    this.follows = follows;
     this.say = say;
     this.choose = select;
     this.seek = seek;
@@ -113,8 +114,8 @@ export class View {
   // little behind, so that events have arrived when their time is shown.
   get present() {
     if (!this.live || this.history.head.end) return null;
-    const ahead = this.history.head.run?.ahead;
-    if (ahead || this.away || !this.flowing || !Number.isFinite(this.arrival)) return this.history.finish;
+    const unclocked = this.history.head.run?.ahead || this.pace === 0;
+    if (unclocked || this.away || !this.flowing || !Number.isFinite(this.arrival)) return this.history.finish;
     const due = Math.max(this.history.start, this.clock(0.25) - this.arrival);
     // A simulation may not keep up, and its nodes must not look silent because of that.
     return this.pace === null ? due : Math.min(due, this.history.finish + (this.history.head.run?.heartbeat ?? 0));
@@ -125,6 +126,7 @@ export class View {
 
   setPace(pace) {
     this.pace = pace;
+    this.dirty = true;
     this.arrival = Infinity;
   }
 
@@ -139,7 +141,8 @@ export class View {
   // frame draws everything that has changed at time t. If step is not null, it is the number of
   // events to show instead.
   frame(now, t, step, running) {
-    const lag = this.connection.state === 'live' && !this.away ? (this.present ?? t) - t : 0;
+    const lags = this.flowing && !this.away && !this.follows() && !this.history.head.run?.ahead;
+    const lag = lags ? (this.present ?? t) - t : 0;
     const behind = lag > liveWithin && this.history.head.run ? Math.round(lag) : 0;
     const moved = t !== this.shownT || step !== this.shownStep || behind !== this.behind;
     this.behind = behind;
@@ -205,6 +208,7 @@ export class View {
     this.patchSource(run);
     this.patchSettings(run);
     setAttribute(this.root, 'data-messages', run?.messages === false ? 'no' : 'yes');
+    setAttribute(this.root, 'data-heard', state.tracesNews ? 'yes' : 'no');
     setAttribute(this.root, 'data-alone', run?.alone ? 'yes' : 'no');
     setAttribute(this.root, 'data-pings', run?.rules?.own ? 'yes' : 'no');
     const old = this.away && t >= this.history.finish;
@@ -279,8 +283,9 @@ export class View {
   }
 
   flowLabel(run) {
-    if (this.connection.state !== 'live') return sources[this.connection.state];
     if (this.behind) return `${seconds(this.behind).replace('.0', '')} behind · go live`;
+    if (this.pace === 0 && this.steerable) return 'simulation, paused';
+    if (this.connection.state !== 'live') return sources[this.connection.state];
     if (!run) return 'the cluster is being built and started, which can take a minute';
     return run.source === 'monitor' ? 'live, from the monitor' : 'live';
   }

@@ -5,15 +5,14 @@ import { capital, counted, delay, dueAt, instant, listed, seconds, through, unde
 
 const longestChain = 12;
 
-// A plug-in detector relays news in opaque messages. The stream then repeats the number of an older heartbeat.
-const unnumbered = (e, of) => ['message', 'members'].includes(e?.m) && e.via !== of;
+// SWIM and plug-in detectors relay news without a heartbeat. The stream then has an older number, or 0.
+const unnumbered = (e, of) => /^(message|members|ping)/.test(e.m) && e.via !== of;
 
 // chain traces an observer's latest news of a node back to the node itself. links is a list of
 // {node, via, at, beat} that begins with the observer. `whole` is true if the chain reaches the
 // node.
-export function chain(history, state, by, of) {
+export function chain(history, state, by, of, number = state.heardBy(by, of)) {
   const links = [];
-  let number = state.heardBy(by, of);
   const seen = new Set();
   while (number >= 0 && links.length < longestChain) {
     const e = history.event(number);
@@ -40,7 +39,7 @@ function earlier(history, node, of, beat, before) {
     const e = history.event(numbers[x]);
     if (!e) return -1;
     const place = e.of.indexOf(of);
-    if (place < 0 || (e.renewed && !e.renewed[place])) continue;
+    if (place < 0 || (beat === null && e.renewed && !e.renewed[place])) continue;
     if (beat === null || e.beat?.[place] === beat) return numbers[x];
     if (e.beat?.[place] < beat) return -1;
   }
@@ -71,8 +70,9 @@ export function explain(history, state, i, t) {
   if (state.failed[i] && !state.run.alone && missing.length) parts.push(dissent(state, missing));
   if (state.failed[i]) parts.push(verdictPart(history, state, i));
   else if (state.run.blind) return { head, parts };
-  else if (state.run?.messages && missing.length) parts.push(missingPart(history, state, i, missing, t));
-  else if (missing.length && state.count[i]) {
+  else if (state.run.messages && state.tracesNews && missing.length) {
+    parts.push(missingPart(history, state, i, missing, t));
+  } else if (missing.length && (state.count[i] || state.run.messages)) {
     const text = listed(missing.map((o) => state.name(o)), 10);
     parts.push({ title: 'Observers that do not suspect it', lines: [{ key: 'missing', text }] });
   }
@@ -224,42 +224,58 @@ function verdictPart(history, present, i) {
     steps.push(`verdict ${seconds(at - (death.last ?? death.at))} after ${death.last !== null ? 'that' : from}`);
     lines.push({ key: 'times', text: steps.join(', ') });
   }
-  const observers = state.order.filter((o) => o !== i && state.suspects(o, i));
-  const last = observers.reduce((best, o) =>
-    best < 0 || state.suspicionBegan(o, i) > state.suspicionBegan(best, i) ? o : best, -1);
-  if (last >= 0 && !state.run.blind && state.timed(state.suspicionBegan(last, i))) {
-    const heard = state.heardAt(last, i);
-    const news = heard === null ? '' :
-      `; it had last heard of it at ${instant(heard)}, ${through(history, state, last, i)}`;
-    lines.push({
-      key: `last${last}`, node: last, text: `${state.name(last)} was the last to suspect it, at ` +
-        `${instant(state.suspicionBegan(last, i))}${news}`,
-      detail: told(state, i, chain(history, state, last, i)),
-    });
-  }
-  let word = null;
-  for (const o of observers) {
-    const e = history.event(state.heardBy(o, i));
-    const beat = e?.beat?.[e.of.indexOf(i)];
-    if (beat !== undefined && (!word || beat > word.beat || (beat === word.beat && e.t < word.at))) {
-      word = { beat, at: e.t, by: o };
-    }
-  }
-  if (word && observers.every((o) => state.recorded[o] && !unnumbered(history.event(state.heardBy(o, i)), i))) {
-    const holders = observers.filter((o) => {
-      const e = history.event(state.heardBy(o, i));
-      return e?.beat?.[e.of.indexOf(i)] === word.beat;
-    });
-    lines.push({
-      key: 'word', text: `the last heartbeat that any observer got was no. ${word.beat}: ` +
-        `${state.name(word.by)} got it first, at ${instant(word.at)}, and ` +
-        `${counted(holders.length, 'observer')} got it in total`,
-    });
-  }
+  const { by } = history.event(present.verdictEvent[i]);
+  const observers = (by ?? []).filter((o) => state.suspects(o, i));
+  lines.push(...lastObserver(history, state, i, observers), ...lastHeartbeat(history, state, i, observers));
   const declared = state.run.alone ? state.accusers(i).map((o) => state.grid.decidedAt[o * state.cap + i]) : [];
   if (declared.length > 1) {
     const [first, latest] = [Math.min(...declared), Math.max(...declared)].map(instant);
     lines.push({ key: 'declared', text: `the first node declared it failed at ${first}, and the last at ${latest}` });
   }
   return { title, lines };
+}
+
+// lastNews returns the number of the event with an observer's last news of node i before its suspicion, or -1.
+function lastNews(history, state, o, i) {
+  let number = state.tracesNews ? state.heardBy(o, i) : -1;
+  while (history.event(number)?.t > state.ownSince(o, i)) number = earlier(history, o, i, null, number);
+  const e = history.event(number);
+  return e && e.via !== o && e.t >= state.startedAt[o] ? number : -1;
+}
+
+// lastObserver returns the line about the last observer to suspect node i, if that is known.
+function lastObserver(history, state, i, observers) {
+  // If an observer has no record, only the times of the reports can be compared.
+  const whole = observers.every((o) => state.recorded[o]);
+  const began = (o) => whole ? state.ownSince(o, i) : state.suspicionBegan(o, i);
+  const last = observers.toSorted((a, b) => began(a) - began(b)).at(-1);
+  const unconfirmed = observers.some((o) => state.recorded[o] && !state.ownOpinion(o, i)); // by its own record
+  if (last === undefined || unconfirmed || state.run.blind || !state.timed(began(last))) return [];
+  const number = lastNews(history, state, last, i);
+  const news = number < 0 ? '' :
+    `; it had last heard of it at ${instant(history.event(number).t)}, ${through(history, state, last, i, number)}`;
+  return [{
+    key: `last${last}`, node: last, detail: told(state, i, chain(history, state, last, i, number)),
+    text: `${state.name(last)} was the last to suspect it, at ${instant(began(last))}${news}`,
+  }];
+}
+
+// lastHeartbeat returns the line about the newest heartbeat of node i, if the observers' numbers can be compared.
+function lastHeartbeat(history, state, i, observers) {
+  const beat = (e) => e.beat[e.of.indexOf(i)];
+  const firstCopy = (number) => { // a node can get the same heartbeat several times
+    const e = history.event(number);
+    const before = e?.beat && !unnumbered(e, i) ? earlier(history, e.node, i, beat(e), number) : -1;
+    return history.event(before)?.t >= state.startedAt[i] ? firstCopy(before) : e;
+  };
+  const news = observers.map((o) => firstCopy(lastNews(history, state, o, i))).filter((e) => e?.beat);
+  const comparable = (e) => !unnumbered(e, i) && e.t >= state.startedAt[i]; // each life counts from zero
+  if (!news.length || !news.every(comparable) || !observers.every((o) => state.recorded[o])) return [];
+  const newest = Math.max(...news.map(beat));
+  const holders = news.filter((e) => beat(e) === newest).sort((a, b) => a.t - b.t);
+  return [{
+    key: 'word', text: `the last heartbeat that any observer got was no. ${newest}: ` +
+      `${state.name(holders[0].node)} got it first, at ${instant(holders[0].t)}, and ` +
+      `${counted(holders.length, 'observer')} got it in total`,
+  }];
 }

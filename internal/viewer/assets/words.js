@@ -66,6 +66,11 @@ export function listed(names, most = 6) {
   return `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 }
 
+const isIPv6 = (name) => /:.*:/.test(name);
+
+// shortName cuts a long IPv6 address down to its end, in which the nodes of a network differ.
+export const shortName = (name) => isIPv6(name) && name.length > 18 ? `…${name.slice(-14)}` : name;
+
 // range lists nodes by name. More than three whose names count up are written as from-to, and all
 // nodes of a machine by its name.
 export function range(state, nodes) {
@@ -73,7 +78,8 @@ export function range(state, nodes) {
     state.machines.find((m) => m.nodes.length === nodes.length && m.nodes.every((i) => nodes.includes(i)));
   if (machine) return `the ${nodes.length} nodes of ${machine.name}`;
   const names = nodes.map((i) => state.name(i));
-  const parts = names.map((name) => /^(.*?)(\d+)$/.exec(name));
+  const hexadecimal = (name) => isIPv6(name) && !name.startsWith('['); // it has no port at its end
+  const parts = names.map((name) => !hexadecimal(name) && /^(.*?)(\d+)$/.exec(name));
   const counts = parts.every((p, x) => p && p[1] === parts[0][1] && Number(p[2]) === Number(parts[0][2]) + x);
   if (names.length > 3 && counts) return `${names[0]} to ${names.at(-1)}`;
   const fitting = Math.floor(longestList / Math.max(...names.map((name) => name.length)));
@@ -173,7 +179,7 @@ export function pair(history, state, by, of, t) {
   const at = state.heardAt(by, of);
   if (state.partial && !state.recorded[by]) return `the opinions of ${a} are not recorded`;
   const parts = [];
-  if (!state.recorded[by]) {
+  if (!state.recorded[by] || !state.tracesNews) {
     const since = state.suspectsSince(by, of);
     parts.push(!suspects ? `${a} reports no suspicion of ${b}` :
       state.timed(since) ? `${a} has suspected ${b} since ${instant(since)}` : `${a} suspects ${b}`);
@@ -210,8 +216,8 @@ export function unseen(state) {
 }
 
 // through returns from which node an observer got its latest news of another node.
-export function through(history, state, by, of) {
-  const e = history.event(state.heardBy(by, of));
+export function through(history, state, by, of, number = state.heardBy(by, of)) {
+  const e = history.event(number);
   if (!e) return 'before the recording began';
   if (e.via === of) return 'directly';
   if (e.via === by) return 'when it joined';
@@ -249,6 +255,7 @@ export function describe(e, state) {
         `a call ${outcomes[e.how] ?? e.how}`;
     }
     case 'heard': {
+      if (!state.tracesNews && e.via !== e.node) return `${name(e.node)} reads a message from ${name(e.via)}`;
       const renewed = e.of.filter((_, x) => !e.renewed || e.renewed[x]).map(name);
       const news = renewed.length ? `heard of ${listed(renewed)}` : 'heard nothing new';
       return `${name(e.node)} ${news}${e.via === e.node ? '' : ` from ${name(e.via)}`}`;

@@ -169,7 +169,11 @@ function read(scene, e, expect) {
   const [first] = head.split('. ');
   const bad = /killed|unplugged|paused|cut off|separated|silent|left|still|hears|too few/.test(first);
   expect('the worst comes first', bad || !pending.length && !s.deaf && s.monitorFate === Up, head);
-  expect('a failure comes before good news', !s.failed.includes(true) || !/ back|alive/.test(first), head);
+  expect('a new failure comes before good news',
+    !s.news.nodes.some((i) => s.failed[i]) || !/ back|alive/.test(first), head);
+  expect('only a return comes before an old failure',
+    !s.failed.includes(true) || !/alive/.test(first) || / back/.test(first), head);
+  expect('a return comes before an old failure', !/still declared failed.* back/.test(head), head);
   const measured = e.k === 'case' && e.result && s.results[s.results.length - 1].detection;
   expect('no measured detection is faster than the monitor’s timeout',
     !measured || measured.took >= s.run.fail - s.run.heartbeat - polling, JSON.stringify(measured));

@@ -93,8 +93,10 @@ const claims = [
   ['verdict # s after that', (c) => suspicions(c).some((t) => near(c.n[0], c.s.verdictAt[c.of] - t))],
   ['@ was the last to suspect it, at # s', ({ history, s: present, i, of, n }) => {
     const s = /** @type {State} */ (history.past(present.verdictEvent[of] + 1));
+    /** @type {number[]} */
+    const observers = history.event(present.verdictEvent[of]).by;
     return near(n[0], s.suspectsSince(i, of)) &&
-      s.order.every((o) => !s.suspects(o, of) || s.suspectsSince(o, of) <= s.suspectsSince(i, of));
+      observers.every((o) => !s.suspects(o, of) || s.suspectsSince(o, of) <= s.suspectsSince(i, of));
   }],
 
   ['@ (has|have) fallen silent|No heartbeat from @|silent|Silent|Why is @ silent\\?', quiet],
@@ -275,7 +277,8 @@ function omissions(said, s) {
     'a deaf monitor leads the headline': !s.deaf || /^The monitor (hears (none|only)|has heard too few)/.test(head[0]),
     'a silence leads the headline': s.deaf || !silent.length ||
       /silent|killed|unplugged|paused|left|cut off|still/.test(head[0]),
-    'a failure comes before good news': s.deaf || !failed.length || !/ back$|alive$|^The monitor hears/.test(head[0]),
+    'a failure comes before calm': s.deaf || !failed.length || !/alive$|^The monitor hears/.test(head[0]),
+    'a return hides no failure': !failed.length || !/ back$/.test(head[0]) || /failed/.test(String(said.get('verdict'))),
     'a silent node looks silent': silent.every((i) => picture(i).some((c) => /silent|dead|unplugged|paused|left/.test(c))),
     'a failed node looks failed': failed.every((i) => picture(i).includes('failed')),
     'no green tag hides a suspicion': s.order.every((by) => !picture(by).some((c) => /^knows/.test(c)) ||
