@@ -223,6 +223,8 @@ func openWith(
 		chromedp.UserDataDir(t.TempDir()),
 		chromedp.Flag("disable-quic", true), chromedp.Flag("disable-background-networking", true),
 		chromedp.Flag("disable-component-update", true), chromedp.Flag("disable-sync", true),
+		// A change of the network can also abort the document, when the page reloads itself.
+		chromedp.Flag("enable-auto-reload", true),
 		// Otherwise each page that is loaded starts a process of its own.
 		chromedp.Flag("disable-features", "BackForwardCache,ProactivelySwapBrowsingInstance"),
 		chromedp.Flag("disable-site-isolation-trials", true),

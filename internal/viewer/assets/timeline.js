@@ -441,8 +441,10 @@ function brief(entry, state) {
   if (entry.kind === 'away') return 'no news from the monitor';
   if (entry.kind === 'end') return ending({ verdict: e.verdict });
   let text = describe(e, state);
-  const crowded = e.nodes?.length > (text.length > 34 ? 0 : 2) && !state.machines.length; // the verb must stay visible
-  if (crowded) text = text.replace(range(state, e.nodes), counted(e.nodes.length, 'node'));
+  const names = range(state, e.nodes ?? []), hidesVerb = names.length > 20 && text.length > 34;
+  if ((hidesVerb || e.nodes?.length > 2) && !state.machines.length) {
+    text = text.replace(names, counted(e.nodes.length, 'node'));
+  }
   return text.length > 34 ? `${text.slice(0, 33)}…` : text;
 }
 

@@ -24,7 +24,9 @@ const matrixEvery = 90;   // ms between redraws of a large matrix
 
 // View shows a run: it has the run's history and all parts of the page that show it.
 export class View {
-  constructor(parent, { name, compared, span, still, select, seek, say, unfold, lab, acts, authors, catchUp, follows }) {
+  constructor(parent, {
+    name, compared, span, still, select, seek, say, unfold, lab, acts, authors, catchUp, follows,
+  }) {
     this.history = new History();
     this.name = name;
     this.compared = compared; // the page shows another run too

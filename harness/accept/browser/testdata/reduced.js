@@ -278,7 +278,8 @@ function omissions(said, s) {
     'a silence leads the headline': s.deaf || !silent.length ||
       /silent|killed|unplugged|paused|left|cut off|still/.test(head[0]),
     'a failure comes before calm': s.deaf || !failed.length || !/alive$|^The monitor hears/.test(head[0]),
-    'a return hides no failure': !failed.length || !/ back$/.test(head[0]) || /failed/.test(String(said.get('verdict'))),
+    'a return hides no failure': !failed.length || !/ back$/.test(head[0]) ||
+      /failed/.test(String(said.get('verdict'))),
     'a silent node looks silent': silent.every((i) => picture(i).some((c) => /silent|dead|unplugged|paused|left/.test(c))),
     'a failed node looks failed': failed.every((i) => picture(i).includes('failed')),
     'no green tag hides a suspicion': s.order.every((by) => !picture(by).some((c) => /^knows/.test(c)) ||
