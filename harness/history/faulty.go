@@ -13,15 +13,23 @@ import (
 type Faulty struct {
 	Nodes  []gossip.Address
 	Since  time.Duration
-	Judges int // number of judges that were healthy at that time
+	Judges int // number of judges that were healthy when the last node was marked
 }
 
-// MarkFaulty records that running nodes have a fault from now on. It replaces the earlier ones.
+// MarkFaulty records that running nodes have a fault from now on. It replaces the earlier ones. If it names them
+// all again, the verdicts since the earlier call still count.
 func (w *Watcher) MarkFaulty(nodes ...gossip.Address) {
-	w.faulty = Faulty{Nodes: nodes, Since: w.now(), Judges: 1}
-	if w.byNodes {
-		w.faulty.Judges = max(1, w.running-len(nodes))
+	healthy := func(a gossip.Address) bool { return !slices.Contains(nodes, a) }
+	if len(w.faulty.Nodes) == 0 || slices.ContainsFunc(w.faulty.Nodes, healthy) {
+		w.faulty.Since = w.now()
 	}
+	judges := 0
+	for a, n := range w.nodes {
+		if w.byNodes && n.runs && healthy(a) {
+			judges++
+		}
+	}
+	w.faulty.Nodes, w.faulty.Judges = nodes, max(1, judges)
 }
 
 // verdicts returns the false verdicts of healthy judges that have stood since the fault began, however old they are:

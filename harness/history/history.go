@@ -18,7 +18,9 @@
 //   - With several deaths, the slowest detection counts.
 //   - A node that a script pauses or partitions counts as dead, and one that only loses a link counts as running. A
 //     missing verdict about the former is a missed death only if the fault outlasts the worst-case detection time, or
-//     the run ends before the fault does.
+//     the run ends before the fault does. A node that the script has marked as faulty counts as running in both cases.
+//   - An observer or judge that is paused or cut off counts again when it is back, unless the script has meanwhile
+//     awaited or expected the verdict, or the monitor has given it. It is left out if the dead node returns first.
 //   - An observer or judge that has noticed a death keeps its time if it later goes down or restarts. A node that
 //     restarts before that counts only if its new process comes to suspect the dead node.
 //   - A judge whose false failure still stands when the node dies is left out of the detection time. If that leaves no
@@ -133,7 +135,7 @@ type Death struct {
 type Detection struct {
 	First time.Duration // when any of them first did, even if it changed its mind later
 	// By has the time since which each one considers the node dead, or None. It leaves out those that are slow, those
-	// that went down before they noticed it, and judges whose verdict has stood since before the death.
+	// that went down before they noticed it and are not back, and judges whose verdict is older than the death.
 	By map[gossip.Address]time.Duration
 }
 

@@ -48,6 +48,7 @@ type member struct {
 	observers, judges witnesses
 
 	runs, slow bool
+	suspended  bool          // see [Recorder.Suspend]
 	absent     bool          // see [History.Absent]
 	death      *Death        // nil while it runs, and after it has left
 	changed    time.Duration // when the last opinion about its death changed
@@ -98,6 +99,7 @@ func (r *Recorder) Leaves(node gossip.Address) {
 // away for no longer than bound, a missing verdict does not count as a missed death.
 func (r *Recorder) Tolerate(node gossip.Address, bound time.Duration) {
 	if n := r.nodes[node]; n != nil && n.death != nil {
+		r.Detected(node)
 		n.death.Tolerated = r.now()-n.death.At <= bound && n.death.Verdicts.Last() == None
 	}
 }
@@ -115,10 +117,12 @@ func (r *Recorder) up(n *member) {
 	if r.condemned(n) {
 		n.returning = n.death
 	}
+	r.Detected(n.address)
 	n.last, n.death = n.death, nil
 	if n.last == nil {
 		return
 	}
+	r.awaitAgain(n)
 	n.lingering = map[[2]*member]bool{}
 	for _, other := range r.nodes {
 		for _, pair := range [][2]*member{{other, n}, {n, other}} {
@@ -172,16 +176,14 @@ func (r *Recorder) down(n *member) {
 			d.Verdicts.By[judge] = None
 		}
 	}
+	r.stopAwaiting(n)
 	for a, other := range r.nodes {
 		r.endMistake(n, a)
 		r.endMistake(other, n.address)
 		r.lift(n, other)
 		r.lift(other, n)
-		if other.death != nil {
-			other.release(n.address, false)
-		}
-		r.noteCleared(other)
-		if !other.runs {
+		if !r.judges(a) {
+			n.observers.away[a], n.judges.away[a] = true, r.byNodes
 			continue
 		}
 		if !other.slow {
@@ -299,7 +301,7 @@ func (r *Recorder) Restarted(who gossip.Address) {
 
 // judges reports whether the verdicts of a judge count at present.
 func (r *Recorder) judges(a gossip.Address) bool {
-	return a == Monitor || r.nodes[a] != nil && r.nodes[a].runs
+	return a == Monitor || r.nodes[a] != nil && r.nodes[a].runs && !r.nodes[a].suspended
 }
 
 // condemned reports whether any judge considers n failed.

@@ -15,10 +15,13 @@ type witnesses struct {
 	// unaware has the nodes that restarted before they had noticed the death. A new process may never hear of the dead
 	// node, so the detection waits for it only once it suspects that node.
 	unaware map[gossip.Address]bool
+	// away has the nodes that were down at the death, or went down before they had noticed it. The detection waits for
+	// them when they are back, until close is called.
+	away map[gossip.Address]bool
 }
 
 func newWitnesses(d *Detection) witnesses {
-	return witnesses{d, map[gossip.Address]bool{}, map[gossip.Address]bool{}}
+	return witnesses{d, map[gossip.Address]bool{}, map[gossip.Address]bool{}, map[gossip.Address]bool{}}
 }
 
 // note records that an observer or judge considers the node dead, or no longer does. It reports whether the
@@ -57,6 +60,32 @@ func (w witnesses) release(who gossip.Address, restarted bool) {
 		w.final[who] = true
 	case who != Monitor: // without the monitor, no judge would be left
 		delete(w.By, who)
-		w.unaware[who] = restarted
+		w.unaware[who] = restarted && (!w.away[who] || w.Last() == None)
+		w.away[who] = true
 	}
+	if restarted {
+		delete(w.away, who)
+	}
+}
+
+// rejoin makes the detection wait for a node that is back. If the node has noticed the death while it was away, it
+// counts only if it changes its mind.
+func (w witnesses) rejoin(who gossip.Address, noticed bool) {
+	if _, awaited := w.By[who]; awaited || !w.away[who] {
+		return
+	}
+	if w.unaware[who] = true; !noticed {
+		w.admit(who)
+	}
+}
+
+// close ends the wait for the nodes that have been away, and have not noticed the death since.
+func (w witnesses) close() {
+	for who := range w.away {
+		delete(w.unaware, who)
+		if w.By[who] == None {
+			delete(w.By, who)
+		}
+	}
+	clear(w.away)
 }

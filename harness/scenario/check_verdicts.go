@@ -54,6 +54,9 @@ func (c *verdictChecker) await(limit time.Duration, alive bool, args []string) e
 	declared.mayLapse = len(without(nodes, c.timeline.Up)) == 0 && !declared.since.Concerns(nodes)
 	began := c.cluster.Now()
 	_, err = c.awaitRow(row, declared)
+	if err == nil && !alive {
+		c.poller.metrics.detected(nodes)
+	}
 	if waited := c.cluster.Now().Sub(began) >= c.setup.pollInterval(); err == nil && waited && alive && c.setup.spec.Alone {
 		c.log.say("%s declares %s alive%s", c.setup.judge(), listed(nodes), c.poller.status.sinceAction(nodes))
 	}
@@ -82,6 +85,9 @@ func (c *verdictChecker) expect(alive bool, args []string) error {
 	}
 	if err == nil && differs != "" {
 		return unmetf("expected %s, but %s", stateWord(alive), differs)
+	}
+	if err == nil && !alive {
+		c.poller.metrics.detected(names)
 	}
 	return err
 }

@@ -18,6 +18,8 @@ type metrics struct {
 	lastMatrix time.Time
 	// hasWindow is true once the command calm has chosen the measurement window for rates.
 	hasWindow bool
+	// faulty has the nodes of all faulty lines so far.
+	faulty []gossip.Address
 }
 
 // receive tells the history which nodes are up. Most actions count from their beginning: the verdict about a restarted
@@ -52,13 +54,27 @@ func (m *metrics) receive(_ time.Time, e timeline.Event) {
 
 func (m *metrics) update(nodes []string, before *timeline.State) {
 	for _, node := range nodes {
-		a, up := m.cluster.Address(node), m.timeline.State().Up(node)
+		a, up := m.cluster.Address(node), m.timeline.State().Up(node) || m.suspended(node)
 		if up && !before.Processes[node].Ended() { // a short pause or partition needs no verdict
 			m.watcher.Tolerate(a, m.bounds.detection(len(nodes)))
 		}
 		if m.timeline.State().IsNode(node) {
 			m.watcher.Runs(a, up)
+			m.watcher.Suspend(a, m.suspended(node))
 		}
+	}
+}
+
+// suspended reports whether a faulty node is paused or cut off. That is its fault, and no death.
+func (m *metrics) suspended(node string) bool {
+	return slices.Contains(m.faulty, m.cluster.Address(node)) &&
+		!m.timeline.State().Up(node) && !m.timeline.HasEnded(node)
+}
+
+// detected tells the history that the script has seen the verdicts about these dead nodes.
+func (m *metrics) detected(nodes []string) {
+	for _, node := range nodes {
+		m.watcher.Detected(m.cluster.Address(node))
 	}
 }
 
@@ -95,11 +111,13 @@ func (m *metrics) measureRates(wait func() error) error {
 
 // markFaulty tells the history that nodes are partly broken from now on.
 func (m *metrics) markFaulty(nodes []string) {
-	var addresses []gossip.Address
 	for _, node := range nodes {
-		addresses = append(addresses, m.cluster.Address(node))
+		if a := m.cluster.Address(node); !slices.Contains(m.faulty, a) {
+			m.faulty = append(m.faulty, a)
+			m.watcher.MarkFaulty(m.faulty...)
+		}
 	}
-	m.watcher.MarkFaulty(addresses...)
+	m.update(nodes, m.timeline.State())
 }
 
 // history returns what has happened so far. It also works when the run's context has ended.

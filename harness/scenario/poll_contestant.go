@@ -17,7 +17,7 @@ func (v *nodeViews) ofContestant() bool { return v != nil && v.setup.foreign() }
 // undecided returns the members of a contestant that were running when a node died, and have not yet declared it
 // failed.
 func (v *nodeViews) undecided(node string) []string {
-	if !v.ofContestant() || v.timeline.Up(node) {
+	if !v.ofContestant() || v.timeline.Up(node) || v.metrics.suspended(node) {
 		return nil
 	}
 	for _, d := range slices.Backward(v.metrics.watcher.Recorder.History().Deaths) {

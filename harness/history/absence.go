@@ -1,0 +1,51 @@
+package history
+
+import "gossiprpc/internal/gossip"
+
+// Suspend records whether a node is paused or cut off although it counts as running, as a [Faulty] node does. A verdict
+// about it is still a mistake, but it is no judge meanwhile, and no detection waits for it.
+func (r *Recorder) Suspend(node gossip.Address, suspended bool) {
+	n := r.nodes[node]
+	if n == nil || n.suspended == suspended {
+		return
+	}
+	if n.suspended = suspended; suspended {
+		r.stopAwaiting(n)
+	} else {
+		r.awaitAgain(n)
+	}
+}
+
+// Detected records that the caller considers a node's death detected. Observers and judges that are away now do not
+// prolong the detection when they return.
+func (r *Recorder) Detected(node gossip.Address) {
+	if n := r.nodes[node]; n != nil && n.death != nil {
+		n.observers.close()
+		n.judges.close()
+	}
+}
+
+// stopAwaiting lets the deaths and returns of other nodes go on without the opinion of n.
+func (r *Recorder) stopAwaiting(n *member) {
+	for _, other := range r.nodes {
+		if other.death != nil {
+			other.release(n.address, false)
+		}
+		r.noteCleared(other)
+	}
+}
+
+// awaitAgain makes the deaths of other nodes wait for the opinion of n, unless the monitor has declared them.
+func (r *Recorder) awaitAgain(n *member) {
+	if n.slow || !r.judges(n.address) {
+		return
+	}
+	for _, other := range r.nodes {
+		if other.death == nil || !r.byNodes && r.condemned(other) {
+			continue
+		}
+		_, declared := other.declared[n.address]
+		other.observers.rejoin(n.address, n.suspects.Bit(other.place) == 1)
+		other.judges.rejoin(n.address, declared)
+	}
+}

@@ -1,0 +1,123 @@
+package scenario
+
+import (
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/history"
+	"gossiprpc/internal/needs"
+)
+
+// absences has the ways in which node2 can be away for a while, and come back as the same process.
+var absences = [][2]string{
+	{"pause node2", "resume node2"},
+	{"partition node2", "heal"},
+	{"faulty node2; pause node2", "resume node2"},
+	{"faulty node2; partition node2", "heal"},
+}
+
+// TestMetricsCountTheJudgesOfAwaitDead takes a judge away before or after a death, and brings it back before or after
+// the line that awaits the verdict.
+func TestMetricsCountTheJudgesOfAwaitDead(t *testing.T) {
+	const polling = 0.401 // s between two questions to the nodes
+	for i := range needs.BySize(16, 400) {
+		seed, absence := uint64(i+1), absences[i%len(absences)]
+		d := drawer{rand.New(rand.NewPCG(seed, 7))}
+		cluster := d.oneOf("library", "library", "brr monitor=off", "swim monitor=off", "all-to-all monitor=off")
+		fault := d.oneOf("kill node4; "+absence[0], absence[0]+"; kill node4")
+		start := joinLines([]string{"cluster 6 " + cluster, "allow dead others", "await settled", fault})
+		away := 1 + d.IntN(8)
+		wait := fmt.Sprintf("; sleep %ds; %s; await dead node4 within 2m", away, absence[1])
+		if d.IntN(3) == 0 {
+			away, wait = 0, "; await dead node4 within 2m; "+absence[1]+d.oneOf("", "; sleep 30s")
+		}
+		out := inSim(t, seed, start+wait)
+		got, took := math.NaN(), out.Awaited[0].Took.Seconds()
+		for _, death := range out.History.Deaths {
+			if strings.HasPrefix(string(death.Node), "node4:") {
+				got = history.Seconds(death.Verdicts.Last())
+			}
+		}
+		// The await counts from the judge's return.
+		if !(math.Abs(max(0, got-float64(away))-took) <= polling) {
+			t.Errorf("seed %d: %s\nthe last verdict counts at %v s, but the table has %s", seed, start+wait, got,
+				lastRow(out))
+		}
+	}
+}
+
+func TestDeathsMissedByAJudgeThatWasAway(t *testing.T) {
+	for script, want := range map[string]float64{
+		"kill node4; pause node2; sleep 5s; resume node2":                                 1,
+		"pause node2; kill node4; sleep 5s; resume node2":                                 1,
+		"kill node4; pause node2; sleep 5s; resume node2; sleep 10s":                      0,
+		"kill node4; pause node2; sleep 5s; expect dead node4; resume node2":              0,
+		"faulty node2; pause node2; kill node4; sleep 10s":                                0,
+		"partition node2,node4; sleep 30s; heal":                                          0,
+		"kill node2 node4; sleep 30s; restart node2; sleep 5s; pause node2; resume node2": 0,
+		"kill node4; pause node2; sleep 30s; resume node2; restart node4":                 0,
+	} {
+		out := inSim(t, 1, "cluster 6 library; await settled; "+script)
+		if got := history.Missed(out.History); got != want {
+			t.Errorf("%s: %v deaths missed, want %v", script, got, want)
+		}
+	}
+}
+
+func TestVerdictsAboutAFaultyNodeCountWhateverItsFault(t *testing.T) {
+	for _, cluster := range []string{"brr", "library"} {
+		for script, want := range map[string]float64{
+			"faulty node2; pause node2; await dead node2; resume node2":                          2,
+			"pause node2; faulty node2; await dead node2; resume node2":                          2,
+			"faulty node2; partition node2; await dead node2; heal":                              2,
+			"faulty node2; loss 100% from node2; await dead node2; heal":                         2,
+			"faulty node2; pause node2; await dead node2; resume node2; sleep 20s; faulty node2": 2,
+			"faulty node2; pause node2; sleep 2s; resume node2":                                  0,
+			"faulty node2; pause node2; kill node2; await dead node2; restart node2":             0,
+		} {
+			out := inSim(t, 1, "cluster 5 "+cluster+"; await settled; "+script+"; await alive node2")
+			if got := history.Changes(out.History); got != want || out.Verdict != harness.Pass {
+				t.Errorf("%s, %s: %v changes, want %v; %s", cluster, script, got, want, lastRow(out))
+			}
+		}
+	}
+}
+
+// TestNodesOnSeveralLinesAddUp has each command that takes a list of nodes, except partition, which replaces the
+// previous partition. The command is the line with NODES.
+func TestNodesOnSeveralLinesAddUp(t *testing.T) {
+	const silence = "loss 100% from node2 node3"
+	near := cmpopts.EquateApprox(0.01, 0) // a restart takes some milliseconds
+	for _, script := range []string{
+		"kill NODES", "unplug NODES", "interrupt NODES", "pause NODES", "leave NODES", "restart NODES",
+		"pause node2 node3; sleep 30s; resume NODES", "kill node2 node3; sleep 30s; restart NODES",
+		"faulty NODES; " + silence, "faulty NODES; pause node2 node3", "pause node2 node3; faulty NODES",
+		"allow dead NODES; " + silence, "loss 100% from NODES", "loss 100% to NODES", "cut NODES node1",
+		"cut node1 NODES", "calls NODES node1 drop", "distance NODES node1 1s", silence + "; mend from NODES",
+		"cut node1 node2,node3; mend node1 NODES",
+	} {
+		var apart []string
+		for line := range strings.SplitSeq(script, "; ") {
+			if apart = append(apart, strings.ReplaceAll(line, "NODES", "node2")); strings.Contains(line, "NODES") {
+				apart = append(apart, strings.ReplaceAll(line, "NODES", "node3"))
+			}
+		}
+		for _, cluster := range []string{"brr+agree", "library"} {
+			run := func(lines string) result {
+				lines += "; sleep 30s; expect alive node1"
+				return resultOf(inSim(t, 1, "cluster 5 "+cluster+"; await settled; "+lines))
+			}
+			want := run(strings.ReplaceAll(script, "NODES", "node2,node3"))
+			if diff := cmp.Diff(want, run(joinLines(apart)), near); diff != "" || want.Verdict == harness.Unknown {
+				t.Errorf("%s, %s: %s\n%s", cluster, script, want.Verdict, diff)
+			}
+		}
+	}
+}
