@@ -11,17 +11,23 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 )
 
-// UnusedFile returns the first line such as "-- part 2 --" that begins a file which no command uses. It is probably a
-// heading, and the lines below it would never run. The line's Err is nil if all files are used.
+// UnusedFile returns the first line such as "-- part 2 --" that begins a file of commands which nothing uses. It is
+// probably a heading, and the commands would never run. The line's Err is nil if there is no such file.
 func (s Script) UnusedFile() Line {
 	if slices.ContainsFunc(s.Files, isLesson) {
 		return Line{}
 	}
+	var uses *fileUses
 	number := len(s.source)
 	for _, f := range s.Files {
-		if !s.usesFile(f) {
-			return Line{Number: number, Err: fmt.Errorf(`"-- %s --" begins an embedded file that no command uses, so the `+
-				`lines below it would not run; for a heading, write "# %[1]s"`, f.Name)}
+		commands := slices.DeleteFunc(Parse(f.Data).Lines, func(l Line) bool { return !isCommand(l) })
+		if len(commands) > 0 && uses == nil {
+			uses = s.fileUses()
+		}
+		if len(commands) > 0 && !uses.include(f, commands) {
+			return Line{Number: number, Err: fmt.Errorf(`"-- %s --" begins an embedded file that no command uses, `+
+				`so the command %s in line %d would not run; for a heading, write "# %[1]s"`,
+				f.Name, commands[0].Command, number+commands[0].Number)}
 		}
 		number += 1 + bytes.Count(f.Data, []byte("\n"))
 	}
@@ -36,22 +42,63 @@ func isLesson(f txtar.File) bool {
 // withoutFiles are those of [EngineCommands] that take no file.
 var withoutFiles = strings.Fields("env skip stderr stdout stop ttyout wait")
 
-// usesFile reports whether a command may use an embedded file. A program or a variable can lead to any file, so that
-// suffices unless the file has commands for the cluster. Such a file must be named.
-func (s Script) usesFile(f txtar.File) bool {
-	name := regexp.QuoteMeta(strings.ToValidUTF8(path.Base(f.Name), ""))
-	names := regexp.MustCompile(`(^|[^\w.-])` + name + `($|[^\w.-])`).MatchString
-	forCluster := func(l Line) bool { return Lookup(l.Command).Name != "" }
-	isScript := slices.ContainsFunc(Parse(f.Data).Lines, forCluster)
-	inOtherFile := slices.ContainsFunc(s.Files, func(o txtar.File) bool { return o.Name != f.Name && names(string(o.Data)) })
+// isCommand reports whether a line of an embedded file is a valid command. Prose may begin with the same word, as in
+// "Kill the last node" or "Wait a minute."
+func isCommand(l Line) bool {
+	isName := func(arg string) bool { return processName.MatchString(arg) || strings.ContainsAny(arg, "$'") }
+	return Exists(l.Command) && Check(l.Command, l.Args) == nil && !punctuation.MatchString(join(l.Command, l.Args)) &&
+		(!Lookup(l.Command).Has(OnNodes) || isName(l.Args[0]))
+}
+
+var (
+	// punctuation matches a word with a punctuation mark after it, before any quote.
+	punctuation = regexp.MustCompile(`^[^']*\pL[.,:?!]( |$)`)
+	// namePart matches a usual file name, or one character of an unusual one.
+	namePart = regexp.MustCompile(`[\w.-]+|\S`)
+)
+
+// nameIndex counts the possible file names in some texts.
+type nameIndex map[string]int
+
+func (x nameIndex) add(text string) nameIndex {
+	for _, part := range namePart.FindAllString(text, -1) {
+		x[part]++
+	}
+	return x
+}
+
+// has reports whether the texts name a file, apart from those of them that are also in except.
+func (x nameIndex) has(file string, except nameIndex) bool {
+	absent := func(part string) bool { return x[part] == except[part] }
+	return !slices.ContainsFunc(namePart.FindAllString(path.Base(file), -1), absent)
+}
+
+// fileUses says how the commands of a script can reach its embedded files.
+type fileUses struct {
+	inArgs, inFiles nameIndex
+	// some is true if any command takes a file, and indirect if such a command runs a program or has a variable.
+	some, indirect bool
+}
+
+func (s Script) fileUses() *fileUses {
+	u := &fileUses{inArgs: nameIndex{}, inFiles: nameIndex{}}
 	for i, l := range s.Expand(nil) {
-		if !slices.Contains(EngineCommands, l.Command) || slices.Contains(withoutFiles, l.Command) {
-			continue
-		}
-		indirect := l.Command == "exec" || len(s.Lines[i].Variables()) > 0 || strings.Contains(f.Name, "/")
-		if slices.ContainsFunc(l.Args, names) || indirect && (!isScript || inOtherFile) {
-			return true
+		if slices.Contains(EngineCommands, l.Command) && !slices.Contains(withoutFiles, l.Command) {
+			u.some, u.indirect = true, u.indirect || l.Command == "exec" || len(s.Lines[i].Variables()) > 0
+			u.inArgs.add(strings.Join(l.Args, " "))
 		}
 	}
-	return false
+	for _, f := range s.Files {
+		u.inFiles.add(string(f.Data))
+	}
+	return u
+}
+
+// include reports whether a command may use a file that has these commands. A program or a variable can lead to any
+// file, so that suffices unless the file has commands for the cluster. Such a file must be named.
+func (u *fileUses) include(f txtar.File, commands []Line) bool {
+	isScript := slices.ContainsFunc(commands, func(l Line) bool { return Lookup(l.Command).Name != "" })
+	indirect := u.indirect || u.some && strings.Contains(f.Name, "/")
+	return u.inArgs.has(f.Name, nil) ||
+		indirect && (!isScript || u.inFiles.has(f.Name, nameIndex{}.add(string(f.Data))))
 }
