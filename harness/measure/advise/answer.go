@@ -80,7 +80,7 @@ func (q requirements) compromise(p prediction) string {
 	}
 	text := fmt.Sprintf(". To stay within %.0f bytes a second, try --within %s", q.Bytes,
 		brief(round(time.Duration(e.bytes*float64(p.slowest())))))
-	if !slices.Contains(q.alone, true) && q.Nodes <= mostAlone {
+	if !slices.Contains(q.searched(), true) && q.Nodes <= mostAlone {
 		text += ", or try --monitor off, since nodes without a monitor send less"
 	}
 	return text
@@ -171,6 +171,9 @@ func (q requirements) sureness(p prediction) string {
 	name, stall := "T_fail", p.Timing.Fail
 	if p.Protocol.Style() == protocol.Library {
 		name, stall = "the library's limit for pauses (Config.Stall)", p.Timing.LibraryStall()
+	}
+	if p.Protocol.Style() == protocol.SWIM {
+		name, stall = "SWIM's shortest suspicion", 5*p.Timing.Heartbeat
 	}
 	fmt.Fprintf(&b, "Slow machines were not simulated: a node that stalls for longer than %s, %v, "+
 		"may be declared failed.\n", name, stall)

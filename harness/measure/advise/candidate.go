@@ -80,6 +80,9 @@ const beats = 20
 // with returns the candidate with this T_fail and as many gossip rounds in it. The intervals are no shorter
 // than a network with this delay allows.
 func (c Candidate) with(fail time.Duration, rounds float64, delay time.Duration) Candidate {
+	if c.Protocol.Style() == protocol.Library {
+		delay /= 10 // its guarantee needs a T_fail of five round trips, and this gives ten
+	}
 	least := shortest(delay)
 	fail = max(fail, time.Duration(rounds*float64(least.Gossip)), 5*least.Heartbeat)
 	c.Timing = protocol.Timing{

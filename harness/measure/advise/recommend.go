@@ -28,7 +28,10 @@ func (q requirements) recommend(ctx context.Context, screen *terminal.Screen) ([
 	if err != nil {
 		return append(finals, tried...), err
 	}
-	return q.shorten(ctx, screen, finals)
+	if finals, err = q.shorten(ctx, screen, finals); err != nil || len(q.unmet(finals[0])) == 0 {
+		return finals, err
+	}
+	return q.withDefaults(ctx, screen, finals)
 }
 
 // shorten tests each finalist that was too slow again with shorter intervals, at most twice. It may then be the best.
@@ -79,7 +82,7 @@ func (q requirements) hardLoss() float64 { return min(max(2*q.Loss, 0.1), harnes
 func (q requirements) scouts() []*measure.Series {
 	var series []*measure.Series
 	runs := max(2, 8/q.deaths())
-	for _, alone := range q.alone {
+	for _, alone := range q.searched() {
 		few := 4
 		if alone {
 			few = 2 // they take longer to simulate
@@ -111,7 +114,7 @@ func (q requirements) finalists(tried []prediction) []Candidate {
 	}
 	slices.SortStableFunc(tried, q.compare)
 	most := 2
-	if len(q.alone) == 1 {
+	if len(q.searched()) == 1 {
 		most = 3
 	}
 	type kind struct {

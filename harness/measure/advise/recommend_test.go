@@ -21,7 +21,7 @@ func TestRead(t *testing.T) {
 		"--nodes=200 --monitor=off":   "without a monitor advise takes 128 at most",
 		"--loss=1.2":                  "--loss=1.2: want a fraction of messages, 0 to 0.9",
 		"--within=10ms":               "--within=10ms: want a duration, 1s to 1h",
-		"--within=2s --delay=100ms":   "detection within 2s is too soon if each message takes 100ms: want 10s or more",
+		"--within=1s --delay=600ms":   "detection within 1s is too soon if each message takes 600ms: want 1.2s or more",
 		"--false-alarms=0":            "--false-alarms=0: want a number, 0.01 to 1000",
 		"--bytes=-5":                  "--bytes=-5: want a number, 10 or more",
 		"--monitor=maybe":             "--monitor=maybe: want on or off",
@@ -158,7 +158,10 @@ func TestLargeScenariosAreSimulated(t *testing.T) {
 
 // TestStall checks that the answer names the interval that limits a stall.
 func TestStall(t *testing.T) {
-	for name, want := range map[string]string{"brr": "longer than T_fail, 4s,", "library": "(Config.Stall), 12s,"} {
+	for name, want := range map[string]string{
+		"brr": "longer than T_fail, 4s,", "library": "(Config.Stall), 12s,",
+		"swim": "suspicion, 5s,", "swim+2002": "suspicion, 5s,",
+	} {
 		spec, _ := protocol.ByName(name)
 		p := prediction{Candidate: Candidate{protocol.DefaultParameters(spec), true}, alarms: 1, hard: &prediction{}}
 		p.Timing.Fail = 4 * time.Second

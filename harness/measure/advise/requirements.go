@@ -55,25 +55,30 @@ func read(out io.Writer, v settings.Values) (requirements, error) {
 		Conditions: Conditions{v.Nodes, v.Loss, v.Delay}, Wishes: Wishes{v.Within, v.FalseAlarms, v.Bytes},
 		alone: []bool{v.Choice.Alone}, power: v.Power(), effort: v.Effort, seed: v.Seed,
 	}
-	if !v.Given("MONITOR") {
+	if !v.Given("MONITOR") && v.Nodes <= mostAlone {
 		q.alone = []bool{false, true}
 	}
-	switch least := 10 * shortest(v.Delay).Heartbeat; {
+	switch {
 	case v.Nodes > mostNodes:
 		return q, tooMany(v.Nodes)
 	case v.Choice.Alone && v.Nodes > mostAlone:
 		return q, settings.Wrongf("%d nodes: without a monitor advise takes %d at most, because larger clusters take too long to simulate",
 			v.Nodes, mostAlone)
-	case v.Within < least:
+	case v.Within < 2*v.Delay: // one round trip
 		return q, settings.Wrongf("detection within %v is too soon if each message takes %v: want %v or more", v.Within,
-			v.Delay, least)
-	}
-	if v.Nodes > mostAlone/2 && !v.Given("MONITOR") {
-		q.alone = []bool{false}
+			v.Delay, 2*v.Delay)
 	}
 	unused := settings.Reasons{}
 	unused.Add(true, "HEARTBEAT GOSSIP FAIL SERVERS_LOSS", "advise uses it only with a protocol, as in advise rr")
 	return q, v.Note(out, unused)
+}
+
+// searched returns the ways to decide for which intervals are searched. A large cluster has time for only one.
+func (q requirements) searched() []bool {
+	if q.Nodes > mostAlone/2 {
+		return q.alone[:1]
+	}
+	return q.alone
 }
 
 func tooMany(nodes int) error {
