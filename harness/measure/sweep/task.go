@@ -105,6 +105,13 @@ func (s *Sweep) shown(all measure.Histories) []history.Measure {
 		wanted = union(wanted, s.wish.named)
 	}
 	shown, _ := measured(wanted, all)
+	for i, m := range shown { // a narrow terminal keeps the metrics that the user has named
+		if hasMetric(s.wish.named, m) {
+			shown[i].Spare = 0
+		} else if len(s.wish.named) > 0 {
+			shown[i].Spare++
+		}
+	}
 	return shown
 }
 
