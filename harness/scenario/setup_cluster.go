@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
@@ -104,6 +105,9 @@ func (p *setup) readCluster(args []string, dir string) error {
 	}
 	spec.Agree = p.options.Agree || spec.Alone && !spec.Protocol.Decides()
 	p.spec = spec
+	if spec.Alone && spec.Votes(spec.Agree) && spec.Nodes > agreement.MaxMembers { // they would never all join
+		return fmt.Errorf("%d nodes: want at most %d, because no more can vote", spec.Nodes, agreement.MaxMembers)
+	}
 	return cmp.Or(checkSpread(spec.Machines, spec.Nodes), spec.CheckAgree(spec.Agree), spec.Validate())
 }
 

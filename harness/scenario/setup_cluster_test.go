@@ -21,3 +21,17 @@ func TestTheFolderIsNamedAfterTheClusterThatRan(t *testing.T) {
 		t.Errorf("%v, folder %s; want mine-brr-5", err, out.Folder)
 	}
 }
+
+func TestOnlyClustersThatAreTooLargeToVoteAreRefused(t *testing.T) {
+	for line, refused := range map[string]bool{
+		"1025 library": true, "2000 brr monitor=off": true,
+		"1024 library": false, "2000 brr+agree": false, "2000 swim monitor=off": false,
+	} {
+		p := &setup{options: DefaultOptions()}
+		p.options.Backend = sim.Backend{}
+		err := p.readCluster(strings.Fields(line), "")
+		if (err != nil) != refused || refused && !strings.Contains(err.Error(), "at most 1024") {
+			t.Errorf("cluster %s: %v, want a refusal: %t", line, err, refused)
+		}
+	}
+}
