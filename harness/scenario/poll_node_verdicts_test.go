@@ -44,7 +44,8 @@ func viewsOf(views string, a timeline.Action) *nodeViews {
 		t.Begin(c.Now(), t.State().Orient(a))
 		t.End(c.Now(), c.Now())
 	}
-	return &nodeViews{Deciding: c, setup: &setup{}, timeline: t, metrics: &metrics{watcher: history.Watch(c, true)}}
+	m := &metrics{runContext: runContext{cluster: c, timeline: t}, watcher: history.Watch(c, true)}
+	return &nodeViews{Deciding: c, setup: &setup{}, timeline: t, metrics: m}
 }
 
 func TestWhoseViewsMakeTheVerdict(t *testing.T) {
