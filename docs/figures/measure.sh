@@ -34,17 +34,17 @@ for name in "$@"; do
 		compare compare-8 random brr swim library --nodes 8 --agree off --calm 1m --repeat 10
 		;;
 
-	# These two have only a picture.
+	# These have only a picture.
 	study)
 		go run ./harness/gossiprpc measure all --vary nodes=8,16,32 --vary protocol=random,rr,brr,scrr --figures "$out"
 		cp "$out/measure-all.png" docs/figures
 		;;
-	calm) # the script is the one in EXPERIMENTS.md
+	calm | pauses | phi) # the script and the flags are those in EXPERIMENTS.md
 		mkdir -p "$out"
-		sed -n "/^cat > calm.txt/,/^END/p" docs/EXPERIMENTS.md | sed '1d;$d' >"$out/calm.txt"
-		go run ./harness/gossiprpc measure "$out/calm.txt" --vary fail=5s,10s,20s --vary nodes=8,32 --repeat 20 \
-			--figures "$out"
-		cp "$out/measure-calm.png" docs/figures
+		sed -n "/^cat > $name.txt/,/^END/p" docs/EXPERIMENTS.md | sed '1d;$d' >"$out/$name.txt"
+		read -ra flags < <(sed -n "s/^gossiprpc measure $name.txt //p" docs/EXPERIMENTS.md)
+		go run ./harness/gossiprpc measure "$out/$name.txt" "${flags[@]}" --figures "$out"
+		cp "$out/measure-$name.png" docs/figures
 		;;
 
 	# Real time needs a quiet machine. Containers need the image of `go tool mage image`.
@@ -66,7 +66,7 @@ for name in "$@"; do
 		cp "$out/scale-brr.csv" "$csv"
 		;;
 	*)
-		echo "measure.sh: unknown name $name, want study, calm, or that of a CSV file in docs/figures" >&2
+		echo "measure.sh: unknown name $name, want study, calm, pauses, phi, or that of a CSV file in docs/figures" >&2
 		exit 2
 		;;
 	esac

@@ -72,7 +72,7 @@ type settings struct {
 	Align        bool               `help:"Align rounds with the wall clock. With --no-align they start at connect, as in the original." default:"true" negatable:""`
 	Freshness    protocol.Freshness `help:"When the timeout restarts for a relayed heartbeat: arrival (when it is received, as in the original) or emission (an estimate of when it was first sent)." default:"arrival" placeholder:"RULE"`
 	Detector     string             `help:"When to suspect a silent node: timeout waits for --fail, as in the original, and phi learns a timeout from the gaps between earlier heartbeats." default:"timeout" placeholder:"RULE"`
-	PhiThreshold *float64           `help:"How patient --detector phi is, from 0.5 to 16. At 2, the default, about 1 in 100 normal gaps between heartbeats causes a false suspicion; at 3, 1 in 1000." placeholder:"X"`
+	PhiThreshold *float64           `help:"How patient --detector phi is, from 0.5 to 16. At 2, the default, it waits for the mean gap between heartbeats plus 2.3 standard deviations. It assumes a deviation of at least a ninth of --fail." placeholder:"X"`
 	Quiet        bool               `help:"Do not print joins, known nodes and suspicions on standard output." short:"q"`
 	Seed         *uint64            `help:"Seed for random choices, such as targets. By default each run has a new one." placeholder:"N"`
 }

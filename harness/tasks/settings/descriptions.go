@@ -27,8 +27,8 @@ var descriptions = map[string]string{
 	"FAIL":      "Suspect a node after this long without a sign of life (T_fail).",
 	"DETECTOR": "When to suspect a silent node: timeout waits for a fixed time (T_fail), and phi learns a timeout " +
 		"from the gaps between earlier heartbeats.",
-	"PHI_THRESHOLD": "How patient DETECTOR=phi is. At 2, about 1 in 100 normal gaps between heartbeats causes a " +
-		"false suspicion; at 3, 1 in 1000. Range: ${threshold}.",
+	"PHI_THRESHOLD": "How patient DETECTOR=phi is. At 2, it waits for the mean gap between heartbeats plus 2.3 " +
+		"standard deviations; at 8, plus 5.6. It assumes a deviation of at least T_fail/9. Range: ${threshold}.",
 	"FRESHNESS": "When the timeout restarts for a heartbeat that another node has relayed: arrival (when it is " +
 		"received) or emission (an estimate of when it was first sent).",
 

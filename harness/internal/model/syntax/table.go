@@ -115,7 +115,8 @@ var table = []Command{
 	{
 		Name: "faulty", Usage: "NAME...", Group: measure, least: 1, most: -1,
 		Help: "Mark nodes as partly broken, so that any verdict about them is allowed. The run counts how " +
-			"often those verdicts change, and how many healthy nodes are declared failed.",
+			"often those verdicts change, and how many healthy nodes are declared failed, from the first such " +
+			"line on. A faulty node counts as running even while it is paused or cut off.",
 	},
 	{
 		Name: "converge", Usage: "monitor|nodes D [HOLD]", Group: measure, least: 2, most: 3,
