@@ -57,11 +57,20 @@ var (
 	namePart = regexp.MustCompile(`[\w.-]+|\S`)
 )
 
+// nameKeys returns the parts of a text, and each pair of neighbours for names such as "part 2".
+func nameKeys(text string) []string {
+	keys := namePart.FindAllString(text, -1)
+	for i := range len(keys) - 1 {
+		keys = append(keys, keys[i]+" "+keys[i+1])
+	}
+	return keys
+}
+
 // nameIndex counts the possible file names in some texts.
 type nameIndex map[string]int
 
 func (x nameIndex) add(text string) nameIndex {
-	for _, part := range namePart.FindAllString(text, -1) {
+	for _, part := range nameKeys(text) {
 		x[part]++
 	}
 	return x
@@ -70,7 +79,7 @@ func (x nameIndex) add(text string) nameIndex {
 // has reports whether the texts name a file, apart from those of them that are also in except.
 func (x nameIndex) has(file string, except nameIndex) bool {
 	absent := func(part string) bool { return x[part] == except[part] }
-	return !slices.ContainsFunc(namePart.FindAllString(path.Base(file), -1), absent)
+	return !slices.ContainsFunc(nameKeys(path.Base(file)), absent)
 }
 
 // fileUses says how the commands of a script can reach its embedded files.
@@ -85,7 +94,9 @@ func (s Script) fileUses() *fileUses {
 	for i, l := range s.Expand(nil) {
 		if slices.Contains(EngineCommands, l.Command) && !slices.Contains(withoutFiles, l.Command) {
 			u.some, u.indirect = true, u.indirect || l.Command == "exec" || len(s.Lines[i].Variables()) > 0
-			u.inArgs.add(strings.Join(l.Args, " "))
+			for _, arg := range l.Args {
+				u.inArgs.add(arg)
+			}
 		}
 	}
 	for _, f := range s.Files {
