@@ -50,7 +50,10 @@ func TestSilenceOfAMemberIsNoVerdict(t *testing.T) {
 		for _, name := range j.Nodes() {
 			j.metrics.watcher.Runs(j.Address(name), strings.Contains(c.up, name))
 		}
-		j.metrics.watcher.Runs("2", true)
+		if !strings.Contains(c.up, "2") {
+			j.metrics.watcher.Runs("2", true)
+			j.metrics.watcher.SawRestart("2")
+		}
 		_, dead, err := j.AliveDead(t.Context())
 		for _, view := range j.views { // a contestant's view lacks the members of which it has said nothing
 			maps.DeleteFunc(view, func(_ gossip.Address, o harness.Opinion) bool { return o == "" })
