@@ -287,6 +287,7 @@ func TestLockoutLastsAmongManyPods(t *testing.T) {
 // A member answers a newcomer before it has called back, which is no lockout.
 func TestAHealthyStartNeitherWarnsNorFlaps(t *testing.T) {
 	needs.Seconds(t)
+	needs.NoRaceDetector(t)
 	for run := range needs.BySize(24, 240) {
 		synctest.Test(t, func(t *testing.T) {
 			n, names := membertest.NewNetwork(), namesOf([]int{0, 1, 2, 3, 4, 5})

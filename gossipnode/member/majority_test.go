@@ -60,6 +60,7 @@ var coldStarts = rapid.Custom(func(t *rapid.T) coldStart {
 
 func TestAHealthyMajorityBecomesReady(t *testing.T) {
 	needs.Seconds(t)
+	needs.NoRaceDetector(t)
 	all := []coldStart{
 		{Healthy: slices.Repeat([]int{1000}, 5), Blocked: []int{0, 0}, Fault: noEgress, Service: true},
 		{Healthy: make([]int, 5), Blocked: []int{1000, 1000}, Ahead: -5, Fault: noEgress, Service: true},

@@ -75,6 +75,7 @@ func TestReadyAfterDroppedConnections(t *testing.T) {
 // A call that a cut has held up must not make the late answers to a roll call look prompt.
 func TestForgetJustBeforeACutHeals(t *testing.T) {
 	needs.Seconds(t)
+	needs.NoRaceDetector(t)
 	for who := range needs.BySize(1, 12) {
 		p := plan{Members: 11, Seeds: []int{0}, Links: "one member", RoundTrip: 28, Steps: []step{
 			{"forget while cut off", 63 + 3*who, 12, 900},
@@ -88,6 +89,7 @@ func TestForgetJustBeforeACutHeals(t *testing.T) {
 // Each relay makes a dead member's last heartbeat look younger. The path is a matter of chance, so the plan is repeated.
 func TestADistantNewcomerListsNoDeadMember(t *testing.T) {
 	needs.Minutes(t)
+	needs.NoRaceDetector(t)
 	p := plan{Members: 11, Seeds: []int{service}, Links: "all", RoundTrip: 399, Steps: []step{
 		{"join", 6, 6, 250}, {"fail during a rollout", 1, 9, 30},
 	}}

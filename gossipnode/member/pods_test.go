@@ -74,6 +74,7 @@ func TestJoinAfterKills(t *testing.T) {
 // More names are killed than a matrix has room for.
 func TestRoomAfterKills(t *testing.T) {
 	needs.Minutes(t)
+	needs.NoRaceDetector(t)
 	check(t, 8, near, func(w *world) {
 		w.kill(1030)
 		w.rest()

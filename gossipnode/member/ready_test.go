@@ -97,6 +97,7 @@ func (w *world) watchReadiness(every, findsOut time.Duration) (stop func()) {
 // After many failures, each member calls many others in turn, and its successor may get no call for seconds.
 func TestTheMajorityIsNeverCutOff(t *testing.T) {
 	needs.Seconds(t)
+	needs.NoRaceDetector(t)
 	for who := range needs.BySize(2, 8) {
 		check(t, 22, func(_, _ int) time.Duration { return 392 * time.Millisecond }, func(w *world) {
 			w.cutOff(step{Who: 14 + who, Many: 10}.some(w.running(), 10)...)

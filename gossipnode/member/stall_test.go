@@ -28,6 +28,7 @@ func (w *wires) slowDown(t *testing.T, name string, first time.Duration) {
 // A quarter of the members are slow. None is declared failed, and a crash and a pulled cable are still found.
 func TestSlowQuarter(t *testing.T) {
 	needs.Seconds(t)
+	needs.NoRaceDetector(t)
 	for count, seeds := range needs.BySize(map[int]uint64{8: 3}, map[int]uint64{8: 8, 32: 2}) {
 		for seed := range seeds {
 			t.Run(fmt.Sprintf("%d members, seed %d", count, seed), func(t *testing.T) {

@@ -19,6 +19,7 @@ import (
 // TestCostOfChanges logs the figures of docs/LIBRARY.md.
 func TestCostOfChanges(t *testing.T) {
 	needs.Seconds(t)
+	needs.NoRaceDetector(t)
 	for _, count := range needs.BySize([]int{64}, []int{8, 64, 256}) {
 		check(t, count-1, near, func(w *world) {
 			pass(10 * fail)

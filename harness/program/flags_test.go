@@ -82,8 +82,8 @@ var lines = []line{
 	{"compare", "redis --conditions=crash --repeat=1" + small, needs.Minutes},
 	{"chaos hunt", "--seeds=1-40", needs.Minutes},
 	{"chaos small", "--small-sizes=1 --steps=1", needs.Seconds},
-	{"advise", "--effort=0.1" + small, needs.Minutes},
-	{"advise", "random --effort=0.1" + small, needs.Minutes},
+	{"advise", "--effort=0.1" + small, longSimulation},
+	{"advise", "random --effort=0.1" + small, longSimulation},
 }
 
 // flagsByCommand returns the flags of all commands that have some. The processes of a cluster parse their own.
@@ -104,6 +104,12 @@ func isUnseen(command, flag string) bool {
 		}
 	}
 	return false
+}
+
+func longSimulation(tb testing.TB) {
+	tb.Helper()
+	needs.Minutes(tb)
+	needs.NoRaceDetector(tb)
 }
 
 // TestEveryFlag adds each flag of each command to some command lines. The flag must change the clusters or the

@@ -41,6 +41,7 @@ func observed(t *testing.T, line string) string {
 // TestNeutralEditsNeverChangeARun applies each edit to all lines of a script, and then random mixtures of the edits.
 func TestNeutralEditsNeverChangeARun(t *testing.T) {
 	needs.Seconds(t)
+	needs.NoRaceDetector(t)
 	const scenario, measure = "scenario --backend=sim --seed=1 ", "measure --repeat=1 "
 	for cluster, command := range map[string]string{
 		"4 swim":           scenario + "--nodes=6 --protocol=rr --begin=joined",

@@ -202,6 +202,7 @@ func drawnSweep(random *rand.Rand) string {
 // the others, or that are no flags. The others are random.
 func TestEachRowRepeatsItsRun(t *testing.T) {
 	needs.Seconds(t)
+	needs.NoRaceDetector(t)
 	sweeps := []string{
 		"measure single --protocol swim --loss 30% --seed 11 --repeat 1",
 		"measure all --nodes=4 --repeat=1 --seed=5",

@@ -105,6 +105,7 @@ var drawnAxes = []struct{ vary, rivals string }{
 // TestARowEqualsItsWrittenOutScript varies what a drawn script, and perhaps a flag or a variable, sets already.
 func TestARowEqualsItsWrittenOutScript(t *testing.T) {
 	needs.Seconds(t)
+	needs.NoRaceDetector(t)
 	seed, want := needs.BySize(1, rand.Uint64()), needs.BySize(4, 200)
 	for draw, compared := uint64(0), 0; compared < want; draw++ {
 		if draw > uint64(3*want) {

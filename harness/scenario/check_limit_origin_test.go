@@ -15,6 +15,7 @@ import (
 func joinLines(parts ...[]string) string { return strings.Join(slices.Concat(parts...), "; ") }
 
 func TestAnEpisodePassesAfterAnother(t *testing.T) {
+	needs.NoRaceDetector(t)
 	count, compared := needs.BySize(30, 1000), 0
 	for i := range count {
 		seed, c := uint64(i+1), scriptgen.Cluster(i, 5)
@@ -44,6 +45,7 @@ func TestAnEpisodePassesAfterAnother(t *testing.T) {
 }
 
 func TestAnEpisodePassesWithEachDetector(t *testing.T) {
+	needs.NoRaceDetector(t)
 	for i := range needs.BySize(len(scriptgen.Detectors), 1000) {
 		seed, c := uint64(i+1), scriptgen.Cluster(i, 5+i%4)
 		script := joinLines([]string{c.Line(), "await settled"}, c.Episode(rand.New(rand.NewPCG(seed, 6))))

@@ -69,6 +69,7 @@ func overScripts(t *testing.T, check func(t *testing.T, script string, direct, s
 }
 
 func TestNoRowPassesAboveItsLimit(t *testing.T) {
+	needs.NoRaceDetector(t)
 	overScripts(t, func(t *testing.T, script string, direct, slept Outcome) {
 		t.Helper()
 		for _, a := range append(direct.Awaited, slept.Awaited...) {
@@ -80,6 +81,7 @@ func TestNoRowPassesAboveItsLimit(t *testing.T) {
 }
 
 func TestASleepBeforeAnAwaitChangesNothing(t *testing.T) {
+	needs.NoRaceDetector(t)
 	report := func(o Outcome) string {
 		text := fmt.Sprint(o.Verdict, o.Awaited)
 		for _, c := range o.Cases {

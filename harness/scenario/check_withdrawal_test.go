@@ -16,6 +16,7 @@ import (
 const lateHeartbeat = "cluster 6 rr fail=5s; await settled; kill node5 node6; "
 
 func TestADeadNodeStaysDead(t *testing.T) {
+	needs.NoRaceDetector(t)
 	const byHand = "; expect rules; await settled; kill node8; menu 1; await results; sleep random; " +
 		"kill node6 node7; menu 2; await results; expect false-failures 0; sleep 10s"
 	for _, protocol := range []string{"random", "rr", "brr", "scrr"} {
@@ -43,6 +44,7 @@ func TestADeadNodeStaysDead(t *testing.T) {
 
 // The new monitor has had no call and no state map from the observers that resume.
 func TestADeadNodeStaysDeadAtANewMonitor(t *testing.T) {
+	needs.NoRaceDetector(t)
 	for _, protocol := range []string{"random", "rr", "brr", "scrr"} {
 		for _, script := range []string{
 			"cluster 3 %s; expect rules; await settled; sleep random; kill node3; pause node1; restart monitor",
@@ -65,6 +67,7 @@ func TestADeadNodeStaysDeadAtANewMonitor(t *testing.T) {
 
 // An observer is paused after any number of its first calls to a new monitor.
 func TestADeadNodeStaysDeadWheneverAnObserverPauses(t *testing.T) {
+	needs.NoRaceDetector(t)
 	protocols := []string{"random", "rr", "brr", "scrr"}
 	for seed := range needs.BySize[uint64](9, 360) {
 		script := fmt.Sprintf("cluster 4 %s; expect rules; await settled; restart monitor; sleep %dms; pause node1; "+

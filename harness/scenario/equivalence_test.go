@@ -99,6 +99,7 @@ func (d drawer) divide(names []string, parts int) (all [][]string) {
 }
 
 func TestDeathsOnSeveralLinesEqualThoseOnOne(t *testing.T) {
+	needs.NoRaceDetector(t)
 	compareSpellings(t, func(d drawer) (plain, other []string) {
 		c := d.cluster(5 + d.IntN(4))
 		victims := d.nodes(c.Nodes)[:2+d.IntN(c.Nodes-2)]
@@ -116,6 +117,7 @@ func TestDeathsOnSeveralLinesEqualThoseOnOne(t *testing.T) {
 }
 
 func TestAPartitionIsTheSameWhicheverSideIsNamed(t *testing.T) {
+	needs.NoRaceDetector(t)
 	compareSpellings(t, func(d drawer) (plain, other []string) {
 		processes := append(d.nodes(6), harness.Monitor, harness.Provider)
 		d.Shuffle(len(processes), func(i, k int) { processes[i], processes[k] = processes[k], processes[i] })
@@ -143,6 +145,7 @@ var (
 )
 
 func TestACommandThatChangesNothingChangesNoResult(t *testing.T) {
+	needs.NoRaceDetector(t)
 	compareSpellings(t, func(d drawer) (plain, other []string) {
 		c := d.cluster(5) // no episode is about node6
 		plain = []string{"cluster 6 " + c.Detector, "await settled", "sleep random"}
@@ -175,6 +178,7 @@ func TestACommandThatChangesNothingChangesNoResult(t *testing.T) {
 }
 
 func TestLaterCommandsDoNotChangeAResult(t *testing.T) {
+	needs.NoRaceDetector(t)
 	compareSpellings(t, func(d drawer) (plain, other []string) {
 		start := []string{
 			d.monitored(6), "await settled", "allow dead others",
@@ -197,6 +201,7 @@ func TestLaterCommandsDoNotChangeAResult(t *testing.T) {
 
 // Later commands may add deaths and false verdicts. The metrics of the earlier ones, and of the calm, must stay.
 func TestLaterCommandsDoNotChangeAMetric(t *testing.T) {
+	needs.NoRaceDetector(t)
 	count, compared := needs.BySize(len(scriptgen.Detectors), 1000), 0
 	for i := range count {
 		seed, c := uint64(i+1), scriptgen.Cluster(i, 5)

@@ -70,6 +70,7 @@ const (
 )
 
 func TestBrokenProgramsFail(t *testing.T) {
+	needs.NoRaceDetector(t)
 	twice := func(b []byte) []byte { return bytes.Repeat(b, 2) }
 	for _, c := range []struct {
 		name      string
@@ -157,6 +158,7 @@ func TestFailedCaseShowsItsBound(t *testing.T) {
 // TestSoundProgramsPass also checks that no rule is skipped with the default number of nodes. Each seed runs one of the
 // twelve pairs of protocol and test case, in turn.
 func TestSoundProgramsPass(t *testing.T) {
+	needs.NoRaceDetector(t)
 	const pairs = 12
 	usual, long := map[int]uint64{4: 2, 8: 2}, map[int]uint64{4: 200, 8: 200, 32: 17, 100: 1}
 	for nodes, turns := range needs.BySize(usual, long) {
@@ -178,6 +180,7 @@ func TestSoundProgramsPass(t *testing.T) {
 }
 
 func TestOtherSettingsPass(t *testing.T) {
+	needs.NoRaceDetector(t)
 	for name, change := range map[string]func(*scenario.Options){
 		"usual":       func(*scenario.Options) {},
 		"just joined": func(o *scenario.Options) { o.Begin = scenario.JustJoined },

@@ -11,6 +11,7 @@ import (
 
 // With short intervals and a long delay, the monitor reads message counters that are several rounds old.
 func TestFiguresAllowForDelay(t *testing.T) {
+	needs.NoRaceDetector(t)
 	for _, text := range []string{"50ms", "100ms", "uniform:1ms:200ms", "exponential:1ms:50ms"} {
 		t.Run(text, func(t *testing.T) {
 			t.Parallel()

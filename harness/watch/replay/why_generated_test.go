@@ -28,6 +28,7 @@ func folderOf(t *testing.T, seed int, script string) string {
 }
 
 func TestLaterCommandsDoNotChangeWhy(t *testing.T) {
+	needs.NoRaceDetector(t)
 	for seed := range needs.BySize(4, 300) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			r, c := rand.New(rand.NewPCG(uint64(seed), 7)), scriptgen.Cluster(seed, 5)
