@@ -12,7 +12,7 @@ import (
 )
 
 func TestFlagTable(t *testing.T) {
-	flagdoctest.Check(t, &settings{}, "gossipnode")
+	flagdoctest.Check(t, &settings{}, "gossipnode", intervals)
 }
 
 // TestConfigFileOfTheManual checks that a node reads the example in CONFIGURATION.md without a warning.
@@ -31,7 +31,7 @@ func TestConfigFileOfTheManual(t *testing.T) {
 	}
 	var s settings
 	var printed strings.Builder
-	_, done := config.Parse(&s, "gossipnode", description, []string{"--config", file}, &printed, &printed)
+	_, done := config.Parse(&s, "gossipnode", description, []string{"--config", file}, &printed, &printed, intervals)
 	if done || printed.Len() > 0 || !s.Connect || len(s.Allow) == 0 {
 		t.Errorf("the node reads the example as %+v, and prints %q", s, &printed)
 	}

@@ -16,11 +16,14 @@ import (
 	"strings"
 	"time"
 
+	"github.com/alecthomas/kong"
+
 	"gossiprpc/gossipnode/agent"
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/process"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/command"
+	"gossiprpc/internal/config"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/metrics"
 	"gossiprpc/internal/recording"
@@ -87,10 +90,13 @@ func Main(args []string) int {
 	return run(context.Background(), args, os.Stdin, os.Stdout, os.Stderr)
 }
 
+// intervals fills in the default intervals in the help text.
+var intervals = config.IntervalVars(protocol.DefaultTiming(), protocol.LANTiming())
+
 func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	var s settings
 	return command.Program{
-		Name: "gossipnode", Description: description, Flags: &s,
+		Name: "gossipnode", Description: description, Flags: &s, Options: []kong.Option{intervals},
 		Run: func(ctx context.Context, stdout, stderr io.Writer) error { return s.run(ctx, stdin, stdout, stderr) },
 	}.Main(ctx, args, stdout, stderr)
 }

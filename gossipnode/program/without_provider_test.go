@@ -101,7 +101,7 @@ func TestSwimLeaves(t *testing.T) {
 func TestProtocolOfTheMonitor(t *testing.T) {
 	t.Setenv("GOSSIP_PROTOCOL", "brr")
 	var s settings
-	if code, done := config.Parse(&s, "gossipnode", "", nil, io.Discard, io.Discard); done || s.Protocol != "" {
+	if code, done := config.Parse(&s, "gossipnode", "", nil, io.Discard, io.Discard, intervals); done || s.Protocol != "" {
 		t.Errorf("exit code %d, protocol %q", code, s.Protocol)
 	}
 }

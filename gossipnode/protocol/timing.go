@@ -20,7 +20,8 @@ type Timing struct {
 	Fail time.Duration
 }
 
-// DefaultTiming returns the Python original's intervals: heartbeat 1 s, gossip 3 s and T_fail 10 s.
+// DefaultTiming returns the default intervals, which are those of the profile "original". Python nodes can be mixed
+// in only with intervals that equal their own constants.
 func DefaultTiming() Timing {
 	return Timing{Heartbeat: time.Second, Gossip: 3 * time.Second, Fail: 10 * time.Second}
 }

@@ -105,7 +105,8 @@ func TestHarnessReadsFilesLikeThePrograms(t *testing.T) {
 			command.Intervals
 		}
 		var said strings.Builder
-		_, refused := config.Parse(&flags, "monitor", "", []string{"--config=config_files/monitor.json"}, &said, &said)
+		_, refused := config.Parse(&flags, "monitor", "", []string{"--config=config_files/monitor.json"}, &said, &said,
+			config.IntervalVars(protocol.DefaultTiming(), protocol.LANTiming()))
 		timing, _ := protocol.ProfileTiming(flags.Profile)
 		want := fmt.Sprintf("%+v", timing.With(flags.Heartbeat, flags.Gossip, flags.Fail))
 		if refused && !strings.Contains(said.String(), fmt.Sprint(r.err)) {

@@ -32,12 +32,13 @@ type Flags struct {
 	Metrics     string     `help:"HOST:PORT to serve /metrics (for Prometheus) and /healthz on; none when empty." placeholder:"HOST:PORT"`
 }
 
-// Intervals are the settings that a node and its monitor must have in common.
+// Intervals are the settings that a node and its monitor must have in common. Their help needs the variables
+// of [config.IntervalVars].
 type Intervals struct {
-	Profile   string         `help:"Defaults for --heartbeat, --gossip and --fail: original (1s, 3s, 10s) or lan (200ms, 200ms, 2s). A node with --protocol library ignores this flag, and uses lan." enum:"original,lan" default:"original"`
-	Heartbeat *time.Duration `help:"Time between two heartbeats of a node." placeholder:"1s"`
-	Gossip    *time.Duration `help:"Time between two gossip rounds." placeholder:"3s"`
-	Fail      *time.Duration `help:"Suspect a node after this long without a sign of life (T_fail)." placeholder:"10s"`
+	Profile   string         `help:"Defaults for --heartbeat, --gossip and --fail: ${profiles}. A node with --protocol library ignores this flag, and uses lan." enum:"original,lan" default:"original"`
+	Heartbeat *time.Duration `help:"Time between two heartbeats of a node." placeholder:"${heartbeat}"`
+	Gossip    *time.Duration `help:"Time between two gossip rounds." placeholder:"${gossip}"`
+	Fail      *time.Duration `help:"Suspect a node after this long without a sign of life (T_fail)." placeholder:"${fail}"`
 }
 
 // Admission has the settings that say who may call a process.

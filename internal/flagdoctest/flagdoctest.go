@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -32,12 +33,16 @@ const (
 // are those that the program gives to [config.Parse].
 func Check(t *testing.T, cli any, program string, options ...kong.Option) {
 	t.Helper()
-	common, intervals := rows(t, &command.Flags{}), rows(t, &command.Intervals{})
-	own := slices.DeleteFunc(rows(t, cli, options...), func(row string) bool {
-		return slices.Contains(common, row) || slices.Contains(intervals, row)
-	})
-	checkTable(t, "common", common)
-	checkTable(t, "intervals", intervals)
+	own := rows(t, cli, options...)
+	checkShared := func(table string, flags any) {
+		shared := rows(t, flags, options...)
+		checkTable(t, table, shared)
+		own = slices.DeleteFunc(own, func(row string) bool { return slices.Contains(shared, row) })
+	}
+	checkShared("common", &command.Flags{})
+	if _, has := reflect.TypeOf(cli).Elem().FieldByName("Intervals"); has {
+		checkShared("intervals", &command.Intervals{})
+	}
 	checkTable(t, program, own)
 }
 

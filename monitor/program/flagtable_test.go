@@ -7,5 +7,5 @@ import (
 )
 
 func TestFlagTable(t *testing.T) {
-	flagdoctest.Check(t, &flags{}, "monitor", protocols, webHost)
+	flagdoctest.Check(t, &flags{}, "monitor", protocols, webHost, intervals)
 }

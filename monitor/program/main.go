@@ -21,6 +21,7 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/command"
+	"gossiprpc/internal/config"
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/metrics"
 	"gossiprpc/internal/recording"
@@ -76,6 +77,9 @@ type flags struct {
 // protocols fills in the protocols' names in the help text.
 var protocols = kong.Vars{"protocols": strings.Join(protocol.Choices(), ", ")}
 
+// intervals fills in the default intervals in the help text.
+var intervals = config.IntervalVars(protocol.DefaultTiming(), protocol.LANTiming())
+
 // run runs the command until ctx, a signal or the menu ends it.
 func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	if len(args) > 0 && args[0] == "dashboard" {
@@ -83,7 +87,7 @@ func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 	}
 	var f flags
 	return command.Program{
-		Name: "monitor", Description: description, Flags: &f, Options: []kong.Option{protocols, webHost},
+		Name: "monitor", Description: description, Flags: &f, Options: []kong.Option{protocols, webHost, intervals},
 		Run: func(ctx context.Context, stdout, stderr io.Writer) error { return f.run(ctx, stdin, stdout, stderr) },
 	}.Main(ctx, args, stdout, stderr)
 }

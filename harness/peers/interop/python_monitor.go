@@ -11,6 +11,7 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/backend/python"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/internal/gossip"
 )
@@ -31,7 +32,7 @@ func watch(ctx context.Context, o Options, b harness.Backend, spec protocol.Spec
 		report.Folder = o.Runs
 		return report, nil
 	}
-	p := protocol.Parameters{Protocol: spec, Timing: protocol.DefaultTiming().Scaled(o.Speed), Freshness: o.Freshness}
+	p := protocol.Parameters{Protocol: spec, Timing: python.OriginalTiming().Scaled(o.Speed), Freshness: o.Freshness}
 	// The bound is that of rounds which are not aligned, as those of the Python nodes are not.
 	w := &pythonMonitorDriver{
 		session: s, cluster: s.Cluster(), options: o, mix: report.Mix,

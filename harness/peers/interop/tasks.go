@@ -10,6 +10,7 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/backend/image"
+	"gossiprpc/harness/internal/backend/python"
 	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/internal/tasks/batch"
 	"gossiprpc/harness/scenario"
@@ -62,7 +63,7 @@ func fit(backend string, o Options) int {
 	if backend == "docker" {
 		extra = 4
 	}
-	return batch.Fit(runtime.GOMAXPROCS(0), backend, o.Nodes+extra, protocol.DefaultTiming().Scaled(o.Speed))
+	return batch.Fit(runtime.GOMAXPROCS(0), backend, o.Nodes+extra, python.OriginalTiming().Scaled(o.Speed))
 }
 
 // protocols returns the protocol that the user has chosen, or else all of the original's.

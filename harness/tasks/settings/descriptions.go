@@ -20,8 +20,7 @@ var descriptions = map[string]string{
 	"PYTHON_NODES": "Replace half of the nodes, or MIX of them, with those of the Python original: the name of its " +
 		"Docker image, or local for imitations that need only python3.",
 
-	"PROFILE": "Set the heartbeat interval, gossip interval and failure timeout at once: original (1s, 3s, 10s) or " +
-		"lan (200ms, 200ms, 2s).",
+	"PROFILE":   "Set the heartbeat interval, gossip interval and failure timeout at once: ${profiles}.",
 	"HEARTBEAT": "Time between two heartbeats of a node.",
 	"GOSSIP":    "Time between two gossip rounds.",
 	"FAIL":      "Suspect a node after this long without a sign of life (T_fail).",

@@ -19,6 +19,7 @@ import (
 	"gossiprpc/harness/internal/support/targets"
 	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/sim"
+	"gossiprpc/internal/config"
 )
 
 // Flags returns a kong struct with the flags of a target. They keep their values as text, for [Input.WithFlags].
@@ -101,6 +102,8 @@ func (t target) fill(text string) string {
 		switch name {
 		case "protocols":
 			return t.protocols()
+		case "heartbeat", "gossip", "fail", "profiles":
+			return config.IntervalVars(protocol.DefaultTiming(), protocol.LANTiming())[name]
 		case "loss":
 			return fmt.Sprintf("0 to %g", harness.MostLoss)
 		case "threshold":
@@ -126,7 +129,9 @@ func (t target) protocols() string {
 }
 
 // usual describes the default of targets that have none of their own.
-func (s setting) usual() string { return cmp.Or(s.Tag.Get("unset"), s.Tag.Get("default")) }
+func (s setting) usual() string {
+	return target{}.fill(cmp.Or(s.Tag.Get("unset"), s.Tag.Get("default")))
+}
 
 // Table returns a table that describes all settings.
 func Table() terminal.Table {

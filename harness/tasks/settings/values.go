@@ -131,9 +131,9 @@ type allFields struct {
 
 	Profile string `unset:"original, but lan with the Go library" want:"original or lan"`
 
-	Heartbeat time.Duration `unset:"1s" range:"10ms to 24h" want:"a duration"`
-	Gossip    time.Duration `unset:"3s" range:"10ms to 24h" want:"a duration"`
-	Fail      time.Duration `unset:"10s" range:"10ms to 24h" want:"a duration"`
+	Heartbeat time.Duration `unset:"${heartbeat}" range:"10ms to 24h" want:"a duration"`
+	Gossip    time.Duration `unset:"${gossip}" range:"10ms to 24h" want:"a duration"`
+	Fail      time.Duration `unset:"${fail}" range:"10ms to 24h" want:"a duration"`
 
 	Seeds   string `default:"1-10000" want:"FROM-TO, two whole numbers, 1 or more"`
 	Monitor bool   `unset:"on, but off if the protocol needs none, like swim" want:"on or off"`

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
@@ -24,6 +25,11 @@ const StandIns = "local"
 // ConsoleNode is the only Python node that has a console, because it gets a config file. It does not gossip until
 // "connect" is typed.
 const ConsoleNode = "node1"
+
+// OriginalTiming returns the intervals in the original's utilities/Constants.py. They do not follow our defaults.
+func OriginalTiming() protocol.Timing {
+	return protocol.Timing{Heartbeat: time.Second, Gossip: 3 * time.Second, Fail: 10 * time.Second}
+}
 
 // Processes returns the names of a cluster's processes for which isPython is true.
 func Processes(nodes int, isPython func(process string) bool) []string {
@@ -45,7 +51,7 @@ func Nodes(mix string, nodes int) ([]string, error) {
 
 // Check returns why Python nodes cannot be part of a cluster, or nil. source is an image or [StandIns].
 func Check(source string, s harness.ClusterSpec) error {
-	usual := protocol.DefaultTiming()
+	usual := OriginalTiming()
 	if source == StandIns && s.Speed > 0 {
 		usual = usual.Scaled(s.Speed)
 	}
