@@ -68,13 +68,30 @@ func PlayScript(ctx context.Context, out io.Writer, in settings.Input, name stri
 func ReadScript(name string) (file string, text []byte, err error) {
 	info, err := os.Stat(name)
 	if err == nil && !info.IsDir() || filepath.Ext(name) != "" || filepath.Base(name) != name {
-		if text, err = os.ReadFile(name); err != nil {
+		if text, err = readScriptFile(name); err != nil {
 			err = settings.Wrongf("scenario: %w", err)
 		}
 		return name, textfile.Decode(text), err
 	}
 	s, err := shipped(name)
 	return s.file, s.text, err
+}
+
+// maxScriptBytes limits a script with its embedded files. A run of 30 MB of commands took 6 GB of memory.
+const maxScriptBytes = 16 << 20
+
+// readScriptFile reads a file, which may be a pipe, up to the limit.
+func readScriptFile(name string) ([]byte, error) {
+	f, err := os.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	text, err := io.ReadAll(io.LimitReader(f, maxScriptBytes+1))
+	if len(text) > maxScriptBytes {
+		return nil, fmt.Errorf("%s is too large, want a script of at most %d MiB", name, maxScriptBytes>>20)
+	}
+	return text, err
 }
 
 // PlayAll runs the three cases for the chosen protocol, or else for each gossip protocol, each in a new cluster.
