@@ -93,6 +93,15 @@ func TestMonitorFindsADeath(t *testing.T) {
 		if s, err := replay.Folder(t.Context(), io.Discard, n.folder); err != nil || s.Processes < 3 {
 			t.Errorf("replay: %v, %v", s, err)
 		}
+		story, err := replay.OpenStory(n.folder)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, name := range []string{"2001:db8::3", "[2001:DB8:0::3]", "[2001:db8:0::3]:5000"} {
+			if err := story.Why(t.Context(), io.Discard, name); err != nil {
+				t.Errorf("replay why %s: %v", name, err)
+			}
+		}
 	})
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"gossiprpc/harness/choice"
 	"gossiprpc/harness/internal/model/story"
+	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/viewer"
 )
 
@@ -51,7 +52,8 @@ func (c *storyProcesses) take(at time.Duration, e viewer.Event) {
 		if e.Index >= 0 && e.Index < len(c.nodes) {
 			c.nodes[e.Index] = e
 		}
-		if e.Name == c.asked || e.Address == c.asked {
+		if e.Name == c.asked || e.Address == c.asked || e.Name == gossip.CanonicalHost(c.asked) ||
+			gossip.Address(e.Address) == gossip.Address(c.asked).Canonical() {
 			c.node = e.Index
 		}
 	case viewer.Machines:
