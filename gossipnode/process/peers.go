@@ -60,7 +60,7 @@ func (p *Machine) joined(s protocol.Spec) {
 	if p.config.Protocol != "" {
 		text = "started without a provider"
 	}
-	p.log(machine.Info, text, field("node", p.config.Self), field("protocol", p.detectorName()))
+	p.log(machine.Info, text, field("node", p.config.Self), field("protocol", s.Name))
 	if p.config.SeedNews {
 		p.say("%s runs %s", p.config.Self, p.detectorName())
 	} else {
