@@ -225,7 +225,7 @@ func TestWrongScripts(t *testing.T) {
 	}{
 		{"cluster 4 rr\n  burn node1\n", `unknown word "burn"`, 2, 3},
 		{"cluster 4 rr\nexec ls\n", `"exec" is a word of testscript's own`, 2, 1},
-		{"cluster 4 rr\n-- x --\n", "for a heading", 2, 1},
+		{"cluster 4 rr\n-- x --\nkill node1\n", "for a heading", 2, 1},
 		{"cluster 4 rr\nexists x\n-- x --\n", "it has files in it", 0, 0},
 		{"cluster 200 rr\n", "200 nodes: want 128 at most", 0, 0},
 		{"kill node1\n", "no cluster yet", 0, 0},

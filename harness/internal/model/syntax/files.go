@@ -34,6 +34,20 @@ func (s Script) UnusedFile() Line {
 	return Line{}
 }
 
+// IgnoredFiles returns the markers, such as "-- notes --", of the files with some text that no command uses.
+func (s Script) IgnoredFiles() (markers []string) {
+	if len(s.Files) == 0 || slices.ContainsFunc(s.Files, isLesson) {
+		return nil
+	}
+	uses := s.fileUses()
+	for _, f := range s.Files {
+		if len(bytes.TrimSpace(f.Data)) > 0 && !uses.include(f, nil) {
+			markers = append(markers, fmt.Sprintf(`"-- %s --"`, f.Name))
+		}
+	}
+	return markers
+}
+
 // isLesson reports whether a file makes its script a lesson of the course, which reads all the files.
 func isLesson(f txtar.File) bool {
 	return f.Name == "lesson" && bytes.Contains(f.Data, []byte("title:"))
@@ -43,8 +57,11 @@ func isLesson(f txtar.File) bool {
 var withoutFiles = strings.Fields("env skip stderr stdout stop ttyout wait")
 
 // isCommand reports whether a line of an embedded file is a valid command. Prose may begin with the same word, as in
-// "Kill the last node" or "Wait a minute."
+// "Kill the last node" or "Wait a minute." A check counts even with a mistake, because the run could pass without it.
 func isCommand(l Line) bool {
+	if l.written == "await" || l.written == "expect" {
+		return true
+	}
 	isName := func(arg string) bool { return processName.MatchString(arg) || strings.ContainsAny(arg, "$'") }
 	return Exists(l.Command) && Check(l.Command, l.Args) == nil && !punctuation.MatchString(join(l.Command, l.Args)) &&
 		(!Lookup(l.Command).Has(OnNodes) || isName(l.Args[0]))
