@@ -10,10 +10,23 @@ func (r *Recorder) Suspend(node gossip.Address, suspended bool) {
 		return
 	}
 	if n.suspended = suspended; suspended {
+		r.suspended++
 		r.stopAwaiting(n)
 	} else {
+		r.suspended--
 		r.awaitAgain(n)
 	}
+}
+
+// judgesOf returns the number of judges of a running node.
+func (r *Recorder) judgesOf(n *member) int {
+	switch {
+	case !r.byNodes:
+		return 1
+	case n.suspended:
+		return r.running - r.suspended
+	}
+	return r.running - r.suspended - 1
 }
 
 // Detected records that the caller considers a node's death detected. Observers and judges that are away now do not

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"maps"
 	"math"
 	"slices"
 	"time"
@@ -32,48 +33,50 @@ func (w *Watcher) MarkFaulty(nodes ...gossip.Address) {
 	w.faulty.Nodes, w.faulty.Judges = nodes, max(1, judges)
 }
 
-// verdicts returns the false verdicts of healthy judges that have stood since the fault began, however old they are:
-// those about faulty nodes, and those about others.
-func (f Faulty) verdicts(all []Mistake) (faulty, healthy []Mistake) {
-	for _, m := range all {
-		switch {
-		case m.Ended != None && m.Ended <= f.Since:
-		case slices.Contains(f.Nodes, m.Node):
-			faulty = append(faulty, m)
-		case !slices.Contains(f.Nodes, m.Judge):
-			healthy = append(healthy, m)
-		}
-	}
-	return faulty, healthy
-}
+// covers reports whether a false verdict has stood at some time since the fault began, however old it is.
+func (f Faulty) covers(m Mistake) bool { return m.Ended == None || m.Ended > f.Since }
 
 // HealthyFailed returns how many healthy nodes were declared failed by any healthy judge since [Watcher.MarkFaulty].
 func HealthyFailed(h History) float64 {
 	if h.Faulty.Judges == 0 {
 		return math.NaN()
 	}
-	_, healthy := h.Faulty.verdicts(h.Mistakes)
 	failed := map[gossip.Address]bool{}
-	for _, m := range healthy {
-		failed[m.Node] = true
+	for _, m := range h.Mistakes {
+		if h.Faulty.covers(m) && !slices.Contains(h.Faulty.Nodes, m.Node) && !slices.Contains(h.Faulty.Nodes, m.Judge) {
+			failed[m.Node] = true
+		}
 	}
 	return float64(len(failed))
 }
 
-// FaultyFailed returns how often one healthy judge has declared a faulty node failed.
-func FaultyFailed(h History) float64 {
-	faulty, _ := h.Faulty.verdicts(h.Mistakes)
-	return float64(len(faulty)) / float64(h.Faulty.Judges) // NaN without a fault, because no verdict counts then
-}
+// FaultyFailed returns how often a judge has declared a faulty node failed, on average.
+func FaultyFailed(h History) float64 { return h.perJudge(false) }
 
-// Changes returns how often one healthy judge has declared a faulty node failed, or has taken that back.
-func Changes(h History) float64 {
-	faulty, _ := h.Faulty.verdicts(h.Mistakes)
-	changes := len(faulty)
-	for _, m := range faulty {
-		if m.Ended != None {
-			changes++
+// Changes returns how often a judge has declared a faulty node failed or has taken that back, on average.
+func Changes(h History) float64 { return h.perJudge(true) }
+
+// perJudge counts the verdicts about faulty nodes, and if asked their withdrawals. Each is divided by the number of
+// judges at its time.
+func (h History) perJudge(withdrawals bool) (sum float64) {
+	if h.Faulty.Judges == 0 {
+		return math.NaN()
+	}
+	counts := map[int]float64{} // by the number of judges, so that a unanimous verdict gives exactly 1
+	for i, m := range h.Mistakes {
+		if !h.Faulty.covers(m) || !slices.Contains(h.Faulty.Nodes, m.Node) {
+			continue
+		}
+		c := Circumstances{Judges: h.Faulty.Judges} // for a history that no recorder has made
+		if i < len(h.Circumstances) {
+			c = h.Circumstances[i]
+		}
+		if counts[c.Judges]++; withdrawals && m.Ended != None && !c.Died {
+			counts[c.Judges]++
 		}
 	}
-	return float64(changes) / float64(h.Faulty.Judges)
+	for _, judges := range slices.Sorted(maps.Keys(counts)) {
+		sum += counts[judges] / float64(judges)
+	}
+	return sum
 }

@@ -24,7 +24,8 @@
 //   - An observer or judge that has noticed a death keeps its time if it later goes down or restarts. A node that
 //     restarts before that counts only if its new process comes to suspect the dead node.
 //   - A judge whose false failure still stands when the node dies is left out of the detection time. If that leaves no
-//     judge, the run has no detection time, and the death counts as missed.
+//     judge, the run has no detection time, and the death counts as missed. If a faulty node dies while it is paused or
+//     cut off, such a verdict has the time 0 instead.
 //   - If all judges have considered a running node dead since the warm-up, it may never have joined. The result of the
 //     run is then unknown.
 //   - A node that votes suspects a peer when its own calls have gone unanswered for half of T_fail, or when it has
@@ -56,6 +57,9 @@ type History struct {
 	Mistakes []Mistake // in order
 	Faulty   Faulty
 	ByNodes  bool // the nodes are the judges, not the monitor
+
+	// Circumstances has an entry for each of the Mistakes.
+	Circumstances []Circumstances
 
 	// Stood counts the false verdicts that stood when the calm began.
 	Stood int
@@ -178,6 +182,14 @@ func (d Detection) Mean() (mean time.Duration, missed int) {
 type Mistake struct {
 	Judge, Node  gossip.Address
 	Began, Ended time.Duration // Ended is None if the verdict still stands
+}
+
+// Circumstances has the facts about a [Mistake] that the metrics per judge need.
+type Circumstances struct {
+	// Judges is the number of judges that could have made the same mistake when it began.
+	Judges int
+	// Died is true if the node went down while the verdict stood, so that the judge had nothing to take back.
+	Died bool
 }
 
 // Tally has the sums over a stretch of time.

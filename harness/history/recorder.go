@@ -20,11 +20,13 @@ type Recorder struct {
 	// found has each judge that has declared a death at some time.
 	found map[detectionRecord]bool
 
-	mistakes []Mistake
-	tally    Tally
-	summed   time.Duration // time up to which the tally is complete
+	mistakes      []Mistake
+	circumstances []Circumstances
+	tally         Tally
+	summed        time.Duration // time up to which the tally is complete
 
 	running    int
+	suspended  int
 	suspicions int // that are wrong at present
 	verdicts   int // the same
 }
@@ -170,10 +172,11 @@ func (r *Recorder) down(n *member) {
 	n.prejudged = map[gossip.Address]bool{}
 	n.observers, n.judges = newWitnesses(&d.Suspicions), newWitnesses(&d.Verdicts)
 	await := func(judge gossip.Address) {
-		if _, stands := n.declared[judge]; stands {
+		if _, stands := n.declared[judge]; stands && !n.suspended {
 			n.prejudged[judge] = true
 		} else {
 			d.Verdicts.By[judge] = None
+			n.judges.note(judge, stands, 0)
 		}
 	}
 	r.stopAwaiting(n)
@@ -258,6 +261,7 @@ func (r *Recorder) Declare(judge, node gossip.Address, failed bool) {
 	case n.runs && failed:
 		n.declared[judge] = len(r.mistakes)
 		r.mistakes = append(r.mistakes, Mistake{Judge: judge, Node: node, Began: r.now(), Ended: None})
+		r.circumstances = append(r.circumstances, Circumstances{Judges: r.judgesOf(n)})
 		r.verdicts++
 		r.tally.Verdicts.Count++
 	case n.returning != nil:
@@ -324,6 +328,7 @@ func (r *Recorder) markAbsent() {
 func (r *Recorder) endMistake(n *member, judge gossip.Address) {
 	if i, held := n.declared[judge]; held && i != noMistake {
 		r.mistakes[i].Ended, n.declared[judge] = r.now(), noMistake
+		r.circumstances[i].Died = !n.runs
 		r.verdicts--
 	}
 }
@@ -355,6 +360,7 @@ func (r *Recorder) Tally() Tally {
 // History returns what has been recorded. Its calm is the whole time.
 func (r *Recorder) History() History {
 	h := History{Mistakes: slices.Clone(r.mistakes), ByNodes: r.byNodes, Whole: r.Tally(), Calm: r.Tally()}
+	h.Circumstances = slices.Clone(r.circumstances)
 	for a, n := range r.nodes {
 		if r.clock(n); n.absent {
 			h.Absent = append(h.Absent, string(a))

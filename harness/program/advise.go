@@ -19,7 +19,7 @@ func (adviseCommand) Help() string {
 	return `Describe your cluster and your requirements with the flags, which are all optional. Advise simulates the
 best candidates among the gossip protocols and the Go library,
 and recommends a protocol, its intervals, and whether to run a monitor. Above 64 nodes, it
-considers clusters without a monitor only if you pass --monitor off.
+tunes clusters without a monitor only if you pass --monitor off.
 
 If you name a protocol, advise finds its shortest safe failure timeout (T_fail) and its longest safe gossip interval.
 Safe means that the simulations detected every death, and declared no running node failed.

@@ -26,6 +26,7 @@ var absences = [][2]string{
 // TestMetricsCountTheJudgesOfAwaitDead takes a judge away before or after a death, and brings it back before or after
 // the line that awaits the verdict.
 func TestMetricsCountTheJudgesOfAwaitDead(t *testing.T) {
+	needs.NoRaceDetector(t)
 	const polling = 0.401 // s between two questions to the nodes
 	for i := range needs.BySize(16, 400) {
 		seed, absence := uint64(i+1), absences[i%len(absences)]
@@ -49,6 +50,40 @@ func TestMetricsCountTheJudgesOfAwaitDead(t *testing.T) {
 		if !(math.Abs(max(0, got-float64(away))-took) <= polling) {
 			t.Errorf("seed %d: %s\nthe last verdict counts at %v s, but the table has %s", seed, start+wait, got,
 				lastRow(out))
+		}
+	}
+}
+
+// After a long absence, the other judges have agreed. The one that returns has only a suspicion at first.
+func TestAwaitingADeathDoesNotShortenItsDetection(t *testing.T) {
+	for _, cluster := range []string{"library", "brr", "swim", "all-to-all"} {
+		for _, absence := range absences {
+			start := fmt.Sprintf("cluster 6 %s monitor=off; allow dead others; await settled; kill node4; %s; sleep 1m; %s; ",
+				cluster, absence[0], absence[1])
+			awaited, slept := inSim(t, 1, start+"await dead node4"), inSim(t, 1, start+"sleep 30s")
+			if got, want := awaited.History.Deaths[0].Verdicts.Last(), slept.History.Deaths[0].Verdicts.Last(); got != want {
+				t.Errorf("%s: detected after %v with await dead, and after %v with sleep", start, got, want)
+			}
+		}
+	}
+}
+
+// The monitor is a single judge. Nodes that all give the same verdicts must get the same counts.
+func TestVerdictsPerJudgeDoNotDependOnTheJudges(t *testing.T) {
+	pause := func(nodes string) string { return "; pause " + nodes + "; sleep 40s; resume " + nodes + "; sleep 40s" }
+	for script, want := range map[string][3]float64{
+		"faulty node2 node3" + pause("node2") + pause("node3"):                           {2, 4},
+		"faulty node2 node3" + pause("node2 node3"):                                      {2, 4},
+		"faulty node2" + pause("node2") + "; kill node5; await dead node5; faulty node3": {1, 2},
+		"faulty node2; kill node5; await dead node5" + pause("node2"):                    {1, 2},
+		"faulty node2; add; await joined" + pause("node2"):                               {1, 2},
+		"faulty node2; pause node2; sleep 40s; kill node2":                               {1, 1},
+	} {
+		for _, cluster := range []string{"brr", "library"} {
+			h := inSim(t, 1, "cluster 7 "+cluster+"; await settled; "+script+"; kill node6; await dead node6").History
+			if got := [3]float64{history.FaultyFailed(h), history.Changes(h), history.Missed(h)}; got != want {
+				t.Errorf("%s, %s: verdicts, changes and missed deaths are %v, want %v", cluster, script, got, want)
+			}
 		}
 	}
 }

@@ -74,9 +74,28 @@ func (v *nodeViews) any(node string, has func(harness.Opinion) bool) bool {
 // staysDead reports whether a killed node stays declared failed, although some nodes merely suspect it. A node that
 // has just restarted does not know the verdict, and begins with a suspicion. That must not bring the dead node back.
 func (v *nodeViews) staysDead(node string) bool {
-	alive := func(o harness.Opinion) bool { return o == harness.Alive }
-	return v.timeline.Verdicts().Dead[node] && v.timeline.HasEnded(node) &&
-		v.any(node, harness.Opinion.Gone) && !v.any(node, alive)
+	if !v.timeline.Verdicts().Dead[node] || !v.timeline.HasEnded(node) {
+		return false
+	}
+	for i, view := range v.views {
+		if o := view[v.Address(node)]; o == harness.Alive || o.Lives() && !v.startedAfterDeath(v.judges[i], node) {
+			return false
+		}
+	}
+	return v.any(node, harness.Opinion.Gone)
+}
+
+// startedAfterDeath reports whether the process of a judge has started since a node went down.
+func (v *nodeViews) startedAfterDeath(judge, node string) bool {
+	for step := range v.timeline.Backward() {
+		if slices.Contains(step.Nodes, node) {
+			break
+		}
+		if (step.Verb == timeline.Restart || step.Verb == timeline.Add) && slices.Contains(step.Processes, judge) {
+			return true
+		}
+	}
+	return false
 }
 
 // AliveDead lists the living and the dead nodes. It omits nodes that no judge has heard of.
