@@ -35,7 +35,8 @@ func TestRetryHasExactlyTheOtherAddresses(t *testing.T) {
 			machine.Suspects{Node: "n:1", Vector: vectors().Draw(t, "vector")},
 		}
 		for _, m := range []gossip.Message{
-			messages().Draw(t, "message"), matrices().Draw(t, "matrix"), gossip.Summary{Listener: "[::1]:1"},
+			messages().Draw(t, "message"), matrices().Draw(t, "matrix"),
+			gossip.Summary{Listener: "[::1]:1"},
 			gossip.Probe{Updates: []gossip.Update{
 				{Member: addresses().Draw(t, "member")}, {Member: "m:1", From: addresses().Draw(t, "accuser")},
 			}},
