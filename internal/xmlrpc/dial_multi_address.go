@@ -3,8 +3,10 @@ package xmlrpc
 import (
 	"context"
 	"errors"
+	"math/rand/v2"
 	"net"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 )
@@ -121,10 +123,10 @@ func discard(results <-chan dialResult, count int) {
 	}
 }
 
-// order returns the targets in the resolver's order, but with the silent ones last.
+// order returns the targets in the order of shuffleIPv6, but with the silent ones last.
 func (r *multiAddressDialer) order(targets []string) []string {
 	var first, last []string
-	for _, target := range targets {
+	for _, target := range shuffleIPv6(targets) {
 		if r.isSilent(target) {
 			last = append(last, target)
 		} else {
@@ -132,6 +134,20 @@ func (r *multiAddressDialer) order(targets []string) []string {
 		}
 	}
 	return append(first, last...)
+}
+
+// shuffleIPv6 returns the targets in the resolver's order, except that IPv6 addresses swap places at random. The
+// resolver sorts those by distance (RFC 6724, rule 9), so a seed with many addresses would always lead to one member.
+func shuffleIPv6(targets []string) []string {
+	var at []int
+	for i, target := range targets {
+		if strings.HasPrefix(target, "[") {
+			at = append(at, i)
+		}
+	}
+	targets = slices.Clone(targets)
+	rand.Shuffle(len(at), func(i, k int) { targets[at[i]], targets[at[k]] = targets[at[k]], targets[at[i]] })
+	return targets
 }
 
 func (r *multiAddressDialer) isSilent(target string) bool {
