@@ -111,8 +111,13 @@ func takeAct(w http.ResponseWriter, r *http.Request, c *liveCluster) {
 		return
 	}
 	err = c.ask(r.Context(), func(ctx context.Context) error {
+		paused := c.paused
 		c.paused = false // the page that has paused the cluster may be gone
-		return do(ctx)
+		err := do(ctx)
+		if err != nil {
+			c.paused = paused
+		}
+		return err
 	})
 	if err != nil {
 		refuse(w, http.StatusConflict, err)

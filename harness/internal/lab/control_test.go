@@ -332,3 +332,16 @@ func TestAnActionEndsAPause(t *testing.T) {
 	}
 	e.await(`"how":"refused"`)
 }
+
+func TestOneViewerCannotPauseAnother(t *testing.T) {
+	address := openLab(t)
+	e := watchLab(t, address)
+	e.await(`"k":"voice","node":4,"eligible":true`)
+	watchLab(t, address).await(`"k":"voice"`)
+	for _, act := range []string{`{"do":"kill","nodes":["node5"]}`, `{"do":"pace","rate":0}`} {
+		if status, text := tell(t, address, tokenOf(address), "", act); status != http.StatusOK {
+			t.Fatalf("%s: %d %s", act, status, text)
+		}
+	}
+	e.await(`"k":"voice","node":4,"eligible":false`)
+}

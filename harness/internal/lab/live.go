@@ -67,6 +67,7 @@ func (c *liveCluster) drive(ctx context.Context) error {
 		return err
 	}
 	for ctx.Err() == nil {
+		c.paused = c.paused && c.hub.Watchers() < 2 // one viewer must not stop the cluster for the others
 		pause := time.Second
 		if c.session != nil && !c.paused {
 			pause = 0
