@@ -79,7 +79,7 @@ func malformed(s string) error {
 	case ip.Zone() != "":
 		want = wantNoZone + ", as in [fd00::1]:5000"
 	case ok:
-		want = fmt.Sprintf("an IPv6 address needs brackets before its port, want [%s]:%s", ip, port)
+		want = fmt.Sprintf("an IPv6 address needs brackets and a port, want [%s]:%s", ip, port)
 	case strings.ContainsAny(s, ":[]"):
 		want += ", or an IPv6 address as in [fd00::1]:5000"
 	}

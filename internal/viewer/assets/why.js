@@ -276,6 +276,6 @@ function lastHeartbeat(history, state, i, observers) {
   return [{
     key: 'word', text: `the last heartbeat that any observer got was no. ${newest}: ` +
       `${state.name(holders[0].node)} got it first, at ${instant(holders[0].t)}, and ` +
-      `${counted(holders.length, 'observer')} got it in total`,
+      `${counted(holders.length, 'observer')} had it as the last sign of life`,
   }];
 }
