@@ -5,8 +5,8 @@ import (
 	"errors"
 	"math/rand/v2"
 	"net"
+	"net/netip"
 	"slices"
-	"strings"
 	"sync/atomic"
 	"time"
 )
@@ -136,12 +136,20 @@ func (r *multiAddressDialer) order(targets []string) []string {
 	return append(first, last...)
 }
 
-// shuffleIPv6 returns the targets in the resolver's order, except that IPv6 addresses swap places at random. The
-// resolver sorts those by distance (RFC 6724, rule 9), so a seed with many addresses would always lead to one member.
+// siteBits is the length of a prefix that all pods of a cluster share, but not a host's private and public networks.
+const siteBits = 32
+
+// shuffleIPv6 returns the targets in the resolver's order, except that those in the preferred IPv6 network swap places
+// at random. The resolver sorts them by distance (RFC 6724, rule 9), so a seed would always lead to the same member.
 func shuffleIPv6(targets []string) []string {
 	var at []int
+	var site netip.Prefix
 	for i, target := range targets {
-		if strings.HasPrefix(target, "[") {
+		a, _ := netip.ParseAddrPort(target) // the zero value is in no network
+		if i == 0 && a.Addr().Is6() {
+			site = netip.PrefixFrom(a.Addr(), siteBits)
+		}
+		if site.Contains(a.Addr()) {
 			at = append(at, i)
 		}
 	}

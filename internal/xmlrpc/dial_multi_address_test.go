@@ -119,13 +119,15 @@ func TestAllRunningAddressesGetTheirTurn(t *testing.T) {
 // Pods that always called the nearest address would form one cluster on each machine.
 func TestEachIPv6AddressGetsItsTurn(t *testing.T) {
 	const a, b, c, v4 = "[2001:db8::1]:1", "[2001:db8::2]:1", "[2001:db8:1::1]:1", "192.0.2.1:1"
-	for targets, want := range map[[4]string]int{{a, b, c, v4}: 3, {a, v4, b, c}: 3, {v4, a, b, c}: 1} {
+	for targets, want := range map[[4]string]int{
+		{a, b, c, v4}: 3, {a, v4, b, c}: 3, {v4, a, b, c}: 1, {a, b, "[fd77::1]:1", "[fe80::1%e]:1"}: 2,
+	} {
 		first := map[string]bool{}
 		for range 200 {
 			first[new(multiAddressDialer).order(targets[:])[0]] = true
 		}
 		if len(first) != want {
-			t.Errorf("%v: %v come first, want the %d of the resolver's preferred family", targets, first, want)
+			t.Errorf("%v: %v come first, want the %d of the resolver's preferred network", targets, first, want)
 		}
 	}
 }
