@@ -20,6 +20,12 @@ func pauseStopsTheSimulation(ctx context.Context, t *testing.T, address string) 
 	})`)
 	await(ctx, t, "the badge says so", `/simulation, paused|behind/.test(`+shows("source")+`)`)
 	snapshot(ctx, t, "paused.png")
+	seeks(ctx, t, evaluate[float64](ctx, t, `gossip.views[0].end`))
+	for range 3 {
+		count := evaluate[int](ctx, t, `gossip.player.step = gossip.views[0].history.length`)
+		press(ctx, t, ".")
+		await(ctx, t, "a step goes beyond the end", fmt.Sprintf(`gossip.player.step === %d`, count+1))
+	}
 	goesOn := func(after string) {
 		t.Helper()
 		await(ctx, t, "the page follows after "+after, fmt.Sprintf(`gossip.player.following && gossip.player.t > %v &&

@@ -27,6 +27,7 @@ let replay = null;       // the steps of a link, while the simulations repeat th
 let course = null;       // null until it is first shown
 let beforeAct = false;   // a script has begun to play, and its first act is not known yet
 let captioned = null;    // {t, step}: the moment that the caption of an event is about
+let awaitedStep = null;  // {t, retry}: a step forward from time t, for which a paused simulation must go on
 let beforeDeath = Boolean(config.fromDeath); // the first death must be shown, and is not known yet
 let rewound = false;     // the page has gone back to that death by itself
 
@@ -210,10 +211,20 @@ function acted(act) {
 
 // keepPace lets simulations run at the chosen speed while the page follows them, and stops them otherwise.
 function keepPace() {
-  const rate = player.following ? player.rate : 0;
+  const step = awaitedStep;
+  awaitedStep = null;
+  if (step?.t === player.t && !player.following && !player.playing) step.retry();
+  const rate = player.following || awaitedStep ? player.rate : 0;
   if (!paced || replay || rate === current().pace || !current().steerable) return;
   for (const v of views) v.setPace(rate);
   send(config.lab, { do: 'pace', rate }).catch((e) => complaints.push(`speed: ${e.message}`));
+}
+
+// awaitStep lets a paused simulation run until a step forward finds its target. It returns false for other runs.
+function awaitStep(retry) {
+  if (!paced || player.following || !current().steerable) return false;
+  awaitedStep = { t: player.t, retry };
+  return true;
 }
 
 // skipCalm goes to shortly before the first act of a script that has run faster than real time.
@@ -305,6 +316,7 @@ function stepEvent(by) {
   if (!view.history.length) return;
   player.playing = false;
   const at = player.step ?? view.history.count(player.t);
+  if (by > 0 && at >= view.history.length && awaitStep(() => stepEvent(by))) return;
   const step = Math.max(view.history.base + 1, Math.min(view.history.length, at + by));
   const e = view.history.event(step - 1);
   player.seek(e.t);
@@ -317,7 +329,10 @@ function stepEvent(by) {
 function jump(by) {
   const entries = views.map(({ history: { chronicle } }) =>
     by > 0 ? chronicle.next(player.t) : chronicle.previous(player.t)).filter(Boolean);
-  if (!entries.length) return;
+  if (!entries.length) {
+    if (by > 0) awaitStep(() => jump(by));
+    return;
+  }
   const e = entries.reduce((a, b) => (by > 0 ? a.t <= b.t : a.t >= b.t) ? a : b);
   player.playing = false;
   seek(e.t);
