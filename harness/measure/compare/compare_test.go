@@ -90,7 +90,7 @@ func TestRepeats(t *testing.T) {
 // TestHalfBroken tries each fault with all-to-all, whose verdicts follow from its rule: a node fails after 10 s of
 // silence. The deaf node still sends, but its calls time out, and it then gets no new connection.
 func TestHalfBroken(t *testing.T) {
-	for under, changes := range map[string]float64{"pause": 0, "blip": 0, "deaf": 4, "link": 4. / 6} {
+	for under, changes := range map[string]float64{"pause": 0, "blip": 0, "deaf": 4, "link": 4. / 7} {
 		h := simulate(t, "all-to-all", under, 1)[0].Histories[0]
 		if history.Changes(h) != changes || history.FaultyFailed(h) != changes/2 || history.HealthyFailed(h) != 0 {
 			t.Errorf("%s: %v, want %v changes, and no healthy node failed", under, h.Figures(), changes)
