@@ -98,8 +98,9 @@ func workStays(t *testing.T, ctx context.Context, address string) {
 	await(ctx, t, "its nodes have met", head+`.t > 5`)
 	onNode(ctx, t, "kill")
 	await(ctx, t, "the verdict", head+`.failed.includes(true)`)
-	stop(`Math.ceil(` + head + `.t)`)
-	await(ctx, t, "that moment has come", head+`.t > gossip.player.t`)
+	moment := fmt.Sprint(evaluate[float64](ctx, t, `Math.ceil(`+head+`.t)`))
+	await(ctx, t, "that moment has come", head+`.t > `+moment) // the simulation stops with the page
+	stop(moment)
 	stays(ctx, t)
 
 	click(ctx, t, `[data-do="script"]`)

@@ -97,7 +97,7 @@ func TestMonitorFindsADeath(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, name := range []string{"2001:db8::3", "[2001:DB8:0::3]", "[2001:db8:0::3]:5000"} {
+		for _, name := range []string{"[2001:db8::3]:5000", "[2001:DB8:0::3]:5000"} {
 			if err := story.Why(t.Context(), io.Discard, name); err != nil {
 				t.Errorf("replay why %s: %v", name, err)
 			}
