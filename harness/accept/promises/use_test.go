@@ -109,7 +109,8 @@ func small(command string) string {
 	return strings.Join(strings.Fields(command), " ")
 }
 
-// everyCommand runs the commands of the docs. A short script stands for those that the reader writes.
+// everyCommand runs the commands of the docs. A short script stands for those that the reader writes, unless
+// EXPERIMENTS.md has their text.
 func everyCommand(t *testing.T, gossiprpc string) {
 	var commands []string
 	for _, command := range shownCommands(t) {
@@ -123,7 +124,11 @@ func everyCommand(t *testing.T, gossiprpc string) {
 	folder := t.TempDir()
 	const script = "cluster $NODES $PROTOCOL\nawait settled\ncalm 30s\nexpect observers-wrong 100%\n"
 	for _, file := range regexp.MustCompile(` ([\w-]+\.txt)`).FindAllStringSubmatch(strings.Join(commands, " "), -1) {
-		if err := os.WriteFile(filepath.Join(folder, file[1]), []byte(script), 0o600); err != nil {
+		text := script
+		if _, rest, given := strings.Cut(read(t, "../../../docs/EXPERIMENTS.md"), "cat > "+file[1]+" <<'END'\n"); given {
+			text, _, _ = strings.Cut(rest, "END\n")
+		}
+		if err := os.WriteFile(filepath.Join(folder, file[1]), []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
