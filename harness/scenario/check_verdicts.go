@@ -40,6 +40,8 @@ func (c *verdictChecker) await(limit time.Duration, alive bool, args []string) e
 		differs, _ := c.differs(nodes, alive) // differs includes the text of the error
 		if alive && differs == "" {
 			differs = c.poller.views.silentMember(nodes...)
+		} else if differs == "" {
+			differs = c.poller.views.lateJudge(nodes...)
 		}
 		return differs == "", differs, c.ctx.Err()
 	}
@@ -86,7 +88,7 @@ func (c *verdictChecker) expect(alive bool, args []string) error {
 	if err == nil && differs != "" {
 		return unmetf("expected %s, but %s", stateWord(alive), differs)
 	}
-	if err == nil && !alive {
+	if err == nil && !alive && c.poller.views.lateJudge(names...) == "" {
 		c.poller.metrics.detected(names)
 	}
 	return err

@@ -64,6 +64,9 @@ func TestAwaitingADeathDoesNotShortenItsDetection(t *testing.T) {
 			if got, want := awaited.History.Deaths[0].Verdicts.Last(), slept.History.Deaths[0].Verdicts.Last(); got != want {
 				t.Errorf("%s: detected after %v with await dead, and after %v with sleep", start, got, want)
 			}
+			if late := inSim(t, 1, start+"sleep 30s; await dead node4"); lastRow(late) != lastRow(awaited) {
+				t.Errorf("%s: the table has %s, but after a sleep %s", start, lastRow(awaited), lastRow(late))
+			}
 		}
 	}
 }

@@ -74,15 +74,25 @@ func (v *nodeViews) any(node string, has func(harness.Opinion) bool) bool {
 // staysDead reports whether a killed node stays declared failed, although some nodes merely suspect it. A node that
 // has just restarted does not know the verdict, and begins with a suspicion. That must not bring the dead node back.
 func (v *nodeViews) staysDead(node string) bool {
-	if !v.timeline.Verdicts().Dead[node] || !v.timeline.HasEnded(node) {
-		return false
+	alive := func(o harness.Opinion) bool { return o == harness.Alive }
+	return v.timeline.Verdicts().Dead[node] && v.timeline.HasEnded(node) &&
+		v.any(node, harness.Opinion.Gone) && !v.any(node, alive)
+}
+
+// lateJudge describes a judge that was away while the others declared one of these nodes failed, and has yet to follow
+// them. It returns "" if there is none, or if the cluster has a monitor.
+func (v *nodeViews) lateJudge(dead ...string) string {
+	if v == nil {
+		return ""
 	}
-	for i, view := range v.views {
-		if o := view[v.Address(node)]; o == harness.Alive || o.Lives() && !v.startedAfterDeath(v.judges[i], node) {
-			return false
+	for i, judge := range v.judges {
+		for _, node := range dead {
+			if v.views[i][v.Address(node)] == harness.Suspected && !v.startedAfterDeath(judge, node) {
+				return judge + " only suspects " + node
+			}
 		}
 	}
-	return v.any(node, harness.Opinion.Gone)
+	return ""
 }
 
 // startedAfterDeath reports whether the process of a judge has started since a node went down.

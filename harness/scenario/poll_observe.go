@@ -80,7 +80,7 @@ func (p *poller) observeNodes(asked time.Time, v timeline.Verdicts) {
 	poll, change := p.since(asked), p.timeline.LastChange()
 	var unconfirmed []string
 	for _, node := range p.timeline.State().Nodes {
-		p.timeline.Observe(poll, timeline.Declared(node, false), v.Dead[node])
+		p.timeline.Observe(poll, timeline.Declared(node, false), v.Dead[node] && p.views.lateJudge(node) == "")
 		if alive := timeline.Declared(node, true); !v.Known[node] || v.Dead[node] {
 			p.timeline.Observe(poll, alive, false)
 		} else if !p.timeline.Confirmed(change, alive) {
