@@ -94,6 +94,10 @@ func TestPageAgreesWithTheHarness(t *testing.T) {
 	for seed := range needs.BySize(12, 500) {
 		scripts[1000+seed] = generatedScript(seed)
 	}
+	// A judge returns with a mere suspicion; a heartbeat reaches an observer late; SWIM relays the provider's list.
+	for _, seed := range []int{254, 326, 399} {
+		scripts[1000+seed] = generatedScript(seed)
+	}
 	for _, seed := range slices.Sorted(maps.Keys(scripts)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			script := strings.ReplaceAll(scripts[seed], "; ", "\n")

@@ -238,7 +238,8 @@ function verdictPart(history, present, i) {
 // lastNews returns the number of the event with an observer's last news of node i before its suspicion, or -1.
 function lastNews(history, state, o, i) {
   let number = state.tracesNews ? state.heardBy(o, i) : -1;
-  while (history.event(number)?.t > state.ownSince(o, i)) number = earlier(history, o, i, null, number);
+  const since = state.ownOpinion(o, i) ? state.ownSince(o, i) : Infinity;
+  while (history.event(number)?.t > since) number = earlier(history, o, i, null, number);
   const e = history.event(number);
   return e && e.via !== o && e.t >= state.startedAt[o] ? number : -1;
 }

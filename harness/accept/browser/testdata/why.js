@@ -30,11 +30,14 @@ const rowsOf = (answer) =>
 function comparePaths(panel, answer, expect) {
   const [subject] = find(answer, /(node\d+)/), hops = [...answer.matchAll(/^(\S+) s (node\d+) to (node\d+), /gm)];
   const steps = [...panel.matchAll(/→ (node\d+) at (\S+) s/g)];
-  expect('a path begins at the node', !panel.includes('… →') && (!hops.length || hops[0][2] === subject));
+  // SWIM also relays what a member knows from the provider's list. Such news has no heartbeat.
+  const relayed = /^\S+ s node\d+ to node\d+, ping/m.test(answer) && !/hear of it was node\d+, heartbeat/.test(answer);
+  expect('a path begins at the node',
+    !/no\. \d+: … →/.test(panel) && (relayed || !hops.length || hops[0][2] === subject));
   expect('both have a path', !steps.length || hops.length);
   // The panel has the path to the last observer to suspect the node, and replay that to the last one to hear of it.
   if (!steps.length || !hops.length || steps[steps.length - 1][1] !== hops[hops.length - 1][3]) return;
-  expect('the path', steps.length === hops.length &&
+  expect('the path', steps.length === hops.length && panel.includes('… →') === (hops[0][2] !== subject) &&
     steps.every(([, to, at], k) => to === hops[k][3] && same(at, hops[k][1])));
 }
 
