@@ -156,8 +156,12 @@ func TestBehindNginx(t *testing.T) {
 	program, err := exec.LookPath("nginx")
 	needs.Present(t, "nginx", err)
 	var cases sync.WaitGroup // they mostly wait, and t.Parallel would run only one for each CPU
+	// All cases at once would starve their members under the race detector.
+	slots := make(chan struct{}, 4)
 	for name, c := range nginxCases {
+		slots <- struct{}{}
 		cases.Go(func() {
+			defer func() { <-slots }()
 			t.Run(name, func(t *testing.T) {
 				configs, log := behindNginx(t, program, 6, c.directives, name == passesTLS)
 				operateBehindNginx(t, configs, log, c.logged)
