@@ -35,7 +35,8 @@ type Trial struct {
 
 // Kept tries listed mutants, and prints its progress and a table of the
 // results. The error wraps ErrUnnoticed if a mutant has survived. Any other error means that
-// a result is unknown. If one mutant cannot be judged, Kept leaves it out of the results and goes on.
+// a result is unknown. A mutant that cannot be judged gets a second try after the others, because a busy machine can
+// be the cause. If that does not help, Kept leaves it out of the results.
 func (t Trial) Kept(ctx context.Context, out io.Writer, all []Mutant) (outcomes []MutantResult, err error) {
 	texts, err := t.texts(all)
 	if err != nil {
@@ -47,9 +48,14 @@ func (t Trial) Kept(ctx context.Context, out io.Writer, all []Mutant) (outcomes 
 	}
 	var unknown error
 	tried, survivors := 0, 0
-	for _, a := range attempts {
+	for i, a := range attempts {
 		if a == nil {
 			continue
+		}
+		if a.err != nil && ctx.Err() == nil {
+			fmt.Fprintf(out, "%s gets a second try: %v\n", a.Mutant.Name, a.err)
+			second, errSecond := t.tryAll(ctx, out, all[i:i+1], texts[i:i+1])
+			a, unknown = cmp.Or(second[0], a), errors.Join(unknown, errSecond)
 		}
 		if tried++; a.err != nil {
 			unknown = errors.Join(unknown, fmt.Errorf("mutant %q: %w", a.Mutant.Name, a.err))

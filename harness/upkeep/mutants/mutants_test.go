@@ -254,3 +254,29 @@ func TestSecondTime(t *testing.T) {
 		t.Errorf("%+v, %v, want it noticed by the named test", outcomes, err)
 	}
 }
+
+// A busy machine can fail a test with and without the mutant. The second try must judge both runs afresh.
+func TestUnknownResultGetsASecondTry(t *testing.T) {
+	needs.Seconds(t)
+	for change, want := range map[string]error{"n < most": nil, "n >= most": ErrUnnoticed} {
+		trial := tinyWith(t, `package largest
+
+import (
+	"os"
+	"testing"
+)
+
+func TestBusy(t *testing.T) {
+	if os.Mkdir("first", 0o700) == nil || os.Mkdir("second", 0o700) == nil || Of(1, 2) != 2 {
+		t.Error("too late, or not the largest")
+	}
+}
+`)
+		all := parsed(t, "mutant: m\nrule: x\ntest: TestBusy\nfile: largest/largest.go\n-		if n > most {\n+		if "+change+" {\n")
+		var out strings.Builder
+		outcomes, err := trial.Kept(t.Context(), &out, all)
+		if len(outcomes) != 1 || !errors.Is(err, want) || !strings.Contains(out.String(), "second try: a test fails") {
+			t.Errorf("%s: %+v, %v, want the error %v after a second try:\n%s", change, outcomes, err, want, out.String())
+		}
+	}
+}
