@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"gossiprpc/internal/gossip"
+	"gossiprpc/internal/machine"
 )
 
 // A peer answers a SYN at once, and then sends its ACK in a call of its own. If a node's calls are answered but no
@@ -30,12 +31,12 @@ type callBackTracker struct {
 	unnamed bool
 }
 
-// noteCall records a message from a peer, or from the node itself.
-func (p *Machine) noteCall(from gossip.Address, m gossip.Message) {
+// noteCall records a message to the name to, from a peer or from the node itself.
+func (p *Machine) noteCall(to gossip.Address, m machine.Message) {
 	switch b := &p.callBacks; {
-	case from == p.config.Self:
+	case m.From == p.config.Self:
 		b.ownCalls++
-	case !sentToSeeds(m):
+	case !sentToSeeds(m.Message), to == p.config.Self && p.node.Knows(m.From):
 		if p.ignored() {
 			b.invitedAt = p.now
 		}

@@ -40,7 +40,7 @@ func (p *Machine) refuseAsMember(to gossip.Address, m machine.Message) bool {
 	// members.
 	case misdirected && p.checksOnAnother(m):
 		p.emit(machine.Reply{Fault: leadsTo(to, string(p.config.Self))})
-		p.noteCall(m.From, m.Message)
+		p.noteCall(to, m)
 		p.feed(protocol.Receive{From: m.From, Message: m.Message})
 	// Refuse the call, so that a peer that is also leaving goes on to tell a node that stays.
 	case p.leaving && p.config.Quiet && p.node.Understands(m.Message):

@@ -103,6 +103,8 @@ type Call struct {
 	To      gossip.Address
 	Request Request
 	Timeout time.Duration
+	// ToSeed is set if To may stand for several nodes, and any of them will do. Flight records leave it out.
+	ToSeed bool
 }
 
 // Reply is the answer to the [Called] event of the same Step.

@@ -32,7 +32,7 @@ func clientOfOutcomes(t *testing.T, names ...string) *Client {
 	t.Helper()
 	options := DefaultClientOptions()
 	options.Dial = func(ctx context.Context, _, _ string) (net.Conn, error) {
-		return new(multiAddressDialer).race(ctx, names, func(ctx context.Context, name string) (net.Conn, error) {
+		return new(multiAddressDialer).race(ctx, names, 0, func(ctx context.Context, name string) (net.Conn, error) {
 			if name == "silent" {
 				<-ctx.Done()
 			}
