@@ -4,8 +4,11 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
+	"os"
 	"path/filepath"
+	"regexp"
 	"testing"
 	"testing/synctest"
 
@@ -14,22 +17,24 @@ import (
 	"gossiprpc/harness/backend/authority"
 )
 
+// signed returns a certificate for host from the CA in the folder by.
+func signed(t *testing.T, by, host string) member.Access {
+	ca, err := authority.Open(by)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := ca.Issue(host, host); err != nil {
+		t.Fatal(err)
+	}
+	return member.Access{
+		Cert: filepath.Join(by, host+".pem"), Key: filepath.Join(by, host+"-key.pem"),
+		CA: filepath.Join(by, authority.CAFile),
+	}
+}
+
 // TestAccess checks that members with the same key, authority or cluster name talk to each other, and to
 // no others.
 func TestAccess(t *testing.T) {
-	signed := func(t *testing.T, by, host string) member.Access {
-		ca, err := authority.Open(by)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := ca.Issue(host, host); err != nil {
-			t.Fatal(err)
-		}
-		return member.Access{
-			Cert: filepath.Join(by, host+".pem"), Key: filepath.Join(by, host+"-key.pem"),
-			CA: filepath.Join(by, authority.CAFile),
-		}
-	}
 	secrets := map[string]string{}
 	keyed := func(_ *testing.T, by, _ string) member.Access {
 		secrets[by] = cmp.Or(secrets[by], member.NewSecret())
@@ -58,5 +63,55 @@ func TestAccess(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+// A pod that begins alone because its seed has other credentials would let a rollout go on.
+func TestAPodWithOtherCredentialsIsNotReady(t *testing.T) {
+	ours, theirs, key := t.TempDir(), t.TempDir(), member.NewSecret()
+	kinds := map[string]func(t *testing.T, host string) member.Access{
+		"nothing":     func(*testing.T, string) member.Access { return member.Access{} },
+		"a key":       func(*testing.T, string) member.Access { return member.Access{Secret: key} },
+		"another key": func(*testing.T, string) member.Access { return member.Access{Secret: member.NewSecret()} },
+		"our CA":      func(t *testing.T, host string) member.Access { return signed(t, ours, host) },
+		"their CA":    func(t *testing.T, host string) member.Access { return signed(t, theirs, host) },
+		"their CA, and trusts ours too": func(t *testing.T, host string) member.Access {
+			a, both := signed(t, theirs, host), filepath.Join(t.TempDir(), "both.pem")
+			first, errFirst := os.ReadFile(a.CA)
+			second, errSecond := os.ReadFile(signed(t, ours, host).CA)
+			if err := errors.Join(errFirst, errSecond, os.WriteFile(both, append(first, second...), 0o600)); err != nil {
+				t.Fatal(err)
+			}
+			a.CA = both
+			return a
+		},
+	}
+	for _, ofSeed := range []string{"nothing", "a key", "our CA"} {
+		for ofPod := range kinds {
+			for _, throughService := range []bool{false, true} {
+				t.Run(fmt.Sprintf("seed: %s; pod: %s; service: %v", ofSeed, ofPod, throughService), func(t *testing.T) {
+					synctest.Test(t, func(t *testing.T) {
+						n := membertest.NewNetwork()
+						seed, c := n.Config("a:5000"), n.Config("b:5000", "a:5000")
+						seed.Access, c.Access = kinds[ofSeed](t, "a"), kinds[ofPod](t, "b")
+						if throughService {
+							viaService(&c, "a:5000")
+						}
+						warnings := warningsOf(&c)
+						joinTogether(t, seed)
+						pod := joinTogether(t, c)[0]
+						joins := ofSeed == ofPod && (ofSeed != "our CA" || !throughService) // it lacks the service's name
+						for range 20 {
+							wantReady(t, joins, pod)
+							pass(fail)
+						}
+						reason := regexp.MustCompile(`alone and not ready.*(the keys differ|tls: )`)
+						if reason.MatchString(warnings()) == joins || (alive(pod) == 2) != joins {
+							t.Errorf("the pod lists %v, and warns:\n%s", pod.Members(), warnings())
+						}
+					})
+				})
+			}
+		}
 	}
 }

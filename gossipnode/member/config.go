@@ -50,7 +50,8 @@ type Config struct {
 	// and delays each event by about log2(members) times the difference.
 	Gossip time.Duration
 	// Fail is how long a member may refuse connections, as after a crash, before it is declared failed. Zero means 2
-	// s. A crash is reported after one to three times Fail. A larger value also reduces the steady-state traffic.
+	// s. A crash is reported after one to three times Fail, typically after 3 to 4 s with the default. A larger value
+	// also reduces the steady-state traffic.
 	//
 	// If you set Fail, set Stall too. Otherwise Stall becomes equal to Fail: a Fail of 3 s lowers it from 6 s to 3 s,
 	// and Join logs a warning.
@@ -74,7 +75,8 @@ type Config struct {
 	// Join returns an error. If it is nil, the member listens on the port in Name: at its host if that
 	// is an IP address or localhost, or else at all addresses of the machine.
 	Listener net.Listener
-	// Dial opens connections to other members. If it is nil, they use TCP.
+	// Dial opens connections to other members. If it is nil, they use TCP. Dial resolves names by itself, and must
+	// choose at random among the addresses of a seed that stands for several members.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 	// Logger gets a line for each change and each problem. If it is nil, [slog.Default] gets the
 	// problems. Lines wait in a queue, so a slow logger never blocks failure detection. A full queue

@@ -18,15 +18,15 @@ import (
 	_ "gossiprpc/internal/property"
 )
 
-// TestModel draws what operators do and what goes wrong, and checks the promises in world_test.go and
-// majority_test.go. For a long search:
+// TestModel draws what operators do and what goes wrong, and checks the promises in world_test.go,
+// majority_test.go and late_start_test.go. For a long search:
 //
 //	TEST_ALL=on go test ./gossipnode/member -run 'TestModel$' -rapid.checks 5000 -rapid.seed 1 -timeout 0
 func TestModel(t *testing.T) {
 	needs.Minutes(t)
 	rapid.Check(t, func(rt *rapid.T) {
-		p, start := plans.Draw(rt, "plan"), coldStarts.Draw(rt, "cold start")
-		if problems := append(start.run(t), p.run(t)...); len(problems) > 0 {
+		p, cold, late := plans.Draw(rt, "plan"), coldStarts.Draw(rt, "cold start"), lateStarts.Draw(rt, "late start")
+		if problems := slices.Concat(cold.run(t), late.run(t), p.run(t)); len(problems) > 0 {
 			rt.Fatal(strings.Join(problems, "\n"))
 		}
 	})
