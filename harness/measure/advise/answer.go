@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/swim"
 	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/tasks/settings"
 )
@@ -173,7 +174,7 @@ func (q requirements) sureness(p prediction) string {
 		name, stall = "the library's limit for pauses (Config.Stall)", p.Timing.LibraryStall()
 	}
 	if p.Protocol.Style() == protocol.SWIM {
-		name, stall = "SWIM's shortest suspicion", 5*p.Timing.Heartbeat
+		name, stall = "SWIM's shortest suspicion", shortestSuspicion(q.Nodes, p.Timing.Heartbeat)
 	}
 	fmt.Fprintf(&b, "Slow machines were not simulated: a node that stalls for longer than %s, %v, "+
 		"may be declared failed.\n", name, stall)
@@ -182,6 +183,12 @@ func (q requirements) sureness(p prediction) string {
 			"for %.0f %% of the time.\n", 100*p.wrong)
 	}
 	return b.String()
+}
+
+// shortestSuspicion returns the least time that a suspected SWIM member has to answer. See [swim.Config.Suspicion].
+func shortestSuspicion(nodes int, heartbeat time.Duration) time.Duration {
+	periods := swim.DefaultConfig("", nil).Suspicion * max(1, math.Log10(float64(nodes)))
+	return time.Duration(periods * float64(heartbeat)).Truncate(time.Millisecond)
 }
 
 // mostAlarms returns how many false alarms a week are still possible if none was seen: the upper end of the

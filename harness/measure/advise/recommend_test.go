@@ -171,6 +171,18 @@ func TestStall(t *testing.T) {
 	}
 }
 
+// TestStallOfSwimGrowsWithTheCluster checks that SWIM's shortest suspicion is multiplied by log10 n above ten nodes.
+func TestStallOfSwimGrowsWithTheCluster(t *testing.T) {
+	spec, _ := protocol.ByName("swim")
+	p := prediction{Candidate: Candidate{protocol.DefaultParameters(spec), true}, alarms: 1, hard: &prediction{}}
+	for nodes, want := range map[int]string{4: "5s", 10: "5s", 32: "7.525s", 100: "10s"} {
+		q := requirements{Conditions: Conditions{Nodes: nodes}}
+		if text := q.sureness(p); !strings.Contains(text, "shortest suspicion, "+want+",") {
+			t.Errorf("%d nodes: want a shortest suspicion of %s in\n%s", nodes, want, text)
+		}
+	}
+}
+
 // TestPartial ends the work later and later, until a candidate has finished. The long simulations never do.
 func TestPartial(t *testing.T) {
 	for limit := time.Duration(0); limit < time.Minute; limit = 2*limit + 100*time.Millisecond {
