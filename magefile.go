@@ -260,7 +260,7 @@ type Lab mg.Namespace
 // Default starts a cluster on this machine and shows it in a browser, with controls
 func (Lab) Default(ctx context.Context) error { return start.Gossiprpc(ctx, "lab") }
 
-// Ca makes a throw-away CA and certificates: lab:ca DIR "NAME NAME..."
+// Ca makes test certificates, as gossiprpc ca does: lab:ca DIR "NAME NAME..."
 func (Lab) Ca(ctx context.Context, dir, names string) error {
 	return start.Gossiprpc(ctx, "ca", "--", dir, names)
 }

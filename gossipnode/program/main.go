@@ -65,7 +65,7 @@ type settings struct {
 	Agree            bool     `help:"Decide with the other nodes who has failed, and print the verdicts."`
 	OnVerdict        string   `help:"Shell command to run for each verdict, which is in the variables VERDICT, VERDICT_NODE and VERDICT_TEXT. Needs --agree, or a protocol such as swim or library." placeholder:"COMMAND"`
 	LeaveOnTerminate bool     `help:"On SIGTERM, tell the peers that this node is leaving, so that they do not declare it failed. Applies if the nodes decide by themselves." default:"true" negatable:""`
-	Protocol         string   `help:"Protocol of the cluster: random, rr, brr, scrr, swim, library, all-to-all, classic, or a detector of your own. The node then calls no provider." placeholder:"NAME" env:"GOSSIP_NODE_PROTOCOL"`
+	Protocol         string   `help:"Protocol of the cluster: random, rr, brr, scrr, swim, library, all-to-all, classic, or a detector of your own. The node then calls no provider. Under library it ignores --profile, and uses lan." placeholder:"NAME" env:"GOSSIP_NODE_PROTOCOL"`
 	Seeds            []string `help:"Nodes to join through, such as a:5000,b:5000. Needs --protocol." placeholder:"HOST:PORT,..."`
 	Set              []string `help:"Set a parameter of the cluster's detector, such as cleanup=3 for classic. May be repeated." placeholder:"NAME=VALUE"`
 	command.Intervals

@@ -35,7 +35,7 @@ type Flags struct {
 // Intervals are the settings that a node and its monitor must have in common. Their help needs the variables
 // of [config.IntervalVars].
 type Intervals struct {
-	Profile   string         `help:"Defaults for --heartbeat, --gossip and --fail: ${profiles}. A node with --protocol library ignores this flag, and uses lan." enum:"original,lan" default:"original"`
+	Profile   string         `help:"Defaults for the heartbeat interval, gossip interval and failure timeout: ${profiles}." enum:"original,lan" default:"original"`
 	Heartbeat *time.Duration `help:"Time between two heartbeats of a node." placeholder:"${heartbeat}"`
 	Gossip    *time.Duration `help:"Time between two gossip rounds." placeholder:"${gossip}"`
 	Fail      *time.Duration `help:"Suspect a node after this long without a sign of life (T_fail)." placeholder:"${fail}"`
