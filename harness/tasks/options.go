@@ -1,7 +1,6 @@
-// Package tasks implements the targets of magefile.go, such as the demo, the scenarios and
-// the CI run.
+// Package tasks implements the commands of gossiprpc that run clusters, such as the demo and the scenarios.
 //
-// Targets take values of harness/tasks/settings, print progress and tables, and return an error with the exit code.
+// Commands take values of harness/tasks/settings, print progress and tables, and return an error with the exit code.
 package tasks
 
 import (

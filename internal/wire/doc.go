@@ -12,10 +12,9 @@
 // argument, its value and what is allowed; a server returns it as a fault. Unknown struct members
 // are ignored, so that later versions can add some.
 //
-// These methods are extensions of the original's protocol: reportTraffic, reportSettings,
-// reportTerse, reportMarkedTerse, getProtocol, getStatus, getAwaits, getVerdicts, getMeta,
-// receiveMatrix, summary, receiveProbe and receiveOpaque. Seven of the original's methods also have a terse form
-// for large clusters (terse_encoding.go, member_list_cache.go). An original process answers all of these with a fault.
+// The constants below mark the methods that extend the original's protocol. Seven of the original's methods also
+// have a terse form for large clusters (terse_encoding.go, member_list_cache.go). An original process answers
+// extensions and terse forms with a fault.
 package wire
 
 // Method names.
@@ -26,7 +25,7 @@ const (
 	receiveGossip = "receiveGossip"
 	receiveMatrix = "receiveMatrix" // extension between nodes that decide by themselves: see matrix.go
 	summary       = "summary"       // extension between quiet nodes: see summary.go
-	identify      = "identify"      // no node has it: see identity.go
+	identify      = "identify"      // extension that no node serves: see identity.go
 	getMetas      = "getMetas"      // extension between members of the library: see meta.go
 	getMetaValues = "getMetaValues" // extension between members of the library: see meta.go
 	changeMeta    = "changeMeta"    // extension between members of the library: see meta.go

@@ -45,7 +45,7 @@ func states(name, status string) xmlrpc.Value {
 	)))
 }
 
-// TestHugeStatuses sends 21 calls with a status of 15 MB each. A node once took 4.8 GB for them.
+// TestHugeStatuses sends calls with a status of 15 MB each. The process must refuse them, within its memory bound.
 func TestHugeStatuses(t *testing.T) {
 	huge := strings.Repeat("s", 15<<20)
 	for name, c := range map[string]struct {
@@ -65,8 +65,8 @@ func TestHugeStatuses(t *testing.T) {
 	}
 }
 
-// TestManyValuesAtOnce sends 64 calls of 17 kB with many values each. A process once took 7.2 GB
-// for them.
+// TestManyValuesAtOnce sends 64 calls of 17 kB with many values each. The process must stay within
+// its memory bound.
 func TestManyValuesAtOnce(t *testing.T) {
 	p := node(t, "")
 	ints := make([]xmlrpc.Value, 261_000)
@@ -147,8 +147,8 @@ func TestManyLinesAtOnce(t *testing.T) {
 	}
 }
 
-// TestHugeMatrix asks for a matrix that is too large. The answer once had 448 MB and took 8.5 s,
-// and delayed heartbeats by 3.3 s.
+// TestHugeMatrix asks for a matrix that is too large. The monitor must refuse it, stay within its
+// memory bound, and still answer heartbeats.
 func TestHugeMatrix(t *testing.T) {
 	p := start(t, "", "monitor")
 	client, err := xmlrpc.NewClient(xmlrpc.DefaultClientOptions())
@@ -214,7 +214,7 @@ func TestSharedMatrix(t *testing.T) {
 	p.holds(t, bound)
 }
 
-// TestHugeMethod sends a method name of 16 MB that consists of ">". The answer once had 67 MB.
+// TestHugeMethod sends a method name of 16 MB that consists of ">". The refusal may have at most 4 KiB.
 func TestHugeMethod(t *testing.T) {
 	p := start(t, "", "provider", "--version", "rr")
 	call := []byte("<methodCall><methodName>" + strings.Repeat(">", 16<<20-200) + "</methodName></methodCall>")
@@ -226,8 +226,8 @@ func TestHugeMethod(t *testing.T) {
 	p.holds(t, bound)
 }
 
-// TestSlowBodies sends 40 bodies of 15 MB without their last byte. A process once took 854 MB for
-// them.
+// TestSlowBodies sends 40 bodies of 15 MB without their last byte. The process must stay within its
+// memory bound, and answer another call within 5 s.
 func TestSlowBodies(t *testing.T) {
 	p := node(t, "")
 	body := xmlrpc.AppendCall(nil, "acceptSyn", text(strings.Repeat("x", 15<<20)), text("a:1"))
@@ -256,7 +256,7 @@ func TestSlowBodies(t *testing.T) {
 }
 
 // TestSlowHeaders opens more connections than the process has descriptors, and sends incomplete
-// headers. This once made a process deaf for 35 s.
+// headers. The process must answer another call within 8 s.
 func TestSlowHeaders(t *testing.T) {
 	p := node(t, "ulimit -n 256;")
 	for range 400 {
@@ -333,8 +333,8 @@ func TestWebPages(t *testing.T) {
 	}
 }
 
-// TestBombsAsAnswers starts a seed whose answers are small but decompress to a huge size. A node
-// once took 1.8 GB for them.
+// TestBombsAsAnswers starts a seed whose answers are small but decompress to a huge size. The node
+// must stay within its memory bound.
 func TestBombsAsAnswers(t *testing.T) {
 	bomb := packed(t, xmlrpc.AppendAnswer(nil, text(strings.Repeat("a", 60<<20))))
 	calls := make(chan struct{}, 1000)
@@ -365,8 +365,8 @@ func TestBombsAsAnswers(t *testing.T) {
 	p.holds(t, bound)
 }
 
-// TestOddFiles uses a pipe as results file or config file. This once made a process hang, or start
-// threads without limit.
+// TestOddFiles uses a pipe as results file or config file. The process must refuse it with exit
+// code 2, and not hang.
 func TestOddFiles(t *testing.T) {
 	needs.Seconds(t)
 	needs.Processes(t)

@@ -85,7 +85,7 @@ func runDraft(t *testing.T, d Draft) faults.Outcome {
 	return o
 }
 
-// TestAgreedAgain repeats runs in which nodes once gave false verdicts, or none.
+// TestAgreedAgain checks the verdicts of voting nodes whose news of each other is late or incomplete.
 func TestAgreedAgain(t *testing.T) {
 	for seed, why := range map[uint64]string{
 		1063: "a node joins a minority, which then is none",

@@ -1,5 +1,5 @@
 // Package start builds programs of this module and runs them. Mage targets use it, so that the
-// magefile itself needs only the standard library, and is compiled in seconds.
+// magefile compiles in seconds.
 //
 // The go command cannot do this itself. go run turns exit code 2 into 1, and does not pass SIGTERM on. go tool takes
 // no build tags, and may repeat the SIGINT of a Ctrl-C, which ends the program before it has removed its cluster.

@@ -85,6 +85,7 @@ func Build(ctx context.Context, o Recipe) error {
 }
 
 // Added returns how many bytes larger an image is than its base. New engines count packed and unpacked layers.
+// It only serves the released name in harness/tasks/image.
 func Added(ctx context.Context, tag, base string) (int64, error) {
 	sizes, err := tools.Output(ctx, "docker", "image", "inspect", "--format", "{{.Size}}", tag, base)
 	if err != nil {
