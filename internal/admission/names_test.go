@@ -72,7 +72,7 @@ func ask(t *testing.T, g *Gate, host, addr, want string) {
 	}
 }
 
-func TestAHostIsWhereItsNameLeads(t *testing.T) {
+func TestGateAdmitsOnlyResolvedAddresses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		z := &zone{hosts: map[string]string{"node1": "10.0.0.1 10.0.0.9 fd00::1", "node2": "::ffff:10.0.0.2"}}
 		g := z.gate()
@@ -200,7 +200,7 @@ func TestInventedNamesKeepNobodyOut(t *testing.T) {
 	})
 }
 
-func TestARefusalIsSaidOnceACallerAndMinute(t *testing.T) {
+func TestGateLogsRefusalOncePerCallerAndMinute(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		log, lines := logged()
 		g := gateOf(t, Settings{})

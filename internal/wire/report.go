@@ -215,8 +215,8 @@ type nodeListCache struct {
 	bytes int
 }
 
-// toldBytes bounds the memory of the cached lists. It suffices for about 20 lists of 4,096 nodes.
-const toldBytes = 4 << 20
+// maxCachedListBytes bounds the memory of the cached lists. It suffices for about 20 lists of 4,096 nodes.
+const maxCachedListBytes = 4 << 20
 
 func listBytes(list []gossip.Address) int {
 	n := 0
@@ -237,7 +237,7 @@ func (l *nodeListCache) keep(v gossip.FaultVector) {
 	for i := range v {
 		list[i] = v[i].Address
 	}
-	if listBytes(list) > toldBytes {
+	if listBytes(list) > maxCachedListBytes {
 		return
 	}
 	if l.known == nil {
@@ -246,7 +246,7 @@ func (l *nodeListCache) keep(v gossip.FaultVector) {
 	l.known[mark] = list
 	l.marks = append(l.marks, mark)
 	l.bytes += listBytes(list)
-	for l.bytes > toldBytes {
+	for l.bytes > maxCachedListBytes {
 		l.bytes -= listBytes(l.known[l.marks[0]])
 		delete(l.known, l.marks[0])
 		l.marks = l.marks[1:]

@@ -40,7 +40,7 @@ func TestReportsArriveWhole(t *testing.T) {
 		}
 		document := wholeCall(want)(nil)
 		if !compare(t, document, lax) {
-			t.Error("not read straight")
+			t.Error("the quick Reader refused the document")
 		}
 		_, c := xmlrpc.ReadCall(document, lax)
 		if diff := same(want, readWhole(reader{&c})); diff != "" {
@@ -53,7 +53,7 @@ func TestReportsArriveWhole(t *testing.T) {
 		lists.keep(want.Suspects.Vector)
 		document = markedCall(want, lists.marks[0])(nil)
 		if !compare(t, document, lax) {
-			t.Error("not read straight")
+			t.Error("the quick Reader refused the document")
 		}
 		_, c = xmlrpc.ReadCall(document, lax)
 		got, err := lists.whole(readMarked(reader{&c}))
@@ -121,8 +121,8 @@ func TestListsAreToldOnce(t *testing.T) {
 	}
 }
 
-// TestAListThatIsForgotten checks that a list that the monitor has evicted is sent again at once.
-func TestAListThatIsForgotten(t *testing.T) {
+// TestReportResendsEvictedList checks that a list that the monitor has evicted is sent again at once.
+func TestReportResendsEvictedList(t *testing.T) {
 	r := &recorder{}
 	to, called := counting(t, MonitorMethods(r))
 	_, c := serve(t, xmlrpc.Methods{})
@@ -169,21 +169,21 @@ func TestListsAreBounded(t *testing.T) {
 		for _, l := range lists.known {
 			held += listBytes(l)
 		}
-		if held > toldBytes || held != lists.bytes || len(lists.marks) != len(lists.known) {
+		if held > maxCachedListBytes || held != lists.bytes || len(lists.marks) != len(lists.known) {
 			t.Fatalf("%d lists: %d bytes held, %d counted, %d marks of %d", i+1, held, lists.bytes, len(lists.marks), len(lists.known))
 		}
 	}
 	if len(lists.marks) < 100 {
 		t.Errorf("%d lists are kept", len(lists.marks))
 	}
-	huge := gossip.FaultVector{{Address: gossip.Address(strings.Repeat("x", toldBytes))}}
+	huge := gossip.FaultVector{{Address: gossip.Address(strings.Repeat("x", maxCachedListBytes))}}
 	if lists.keep(huge); len(lists.marks) < 100 {
 		t.Error("one that is too large has displaced the others")
 	}
 }
 
-// TestWhoKnowsNoReports checks that a monitor without the extension is asked only once.
-func TestWhoKnowsNoReports(t *testing.T) {
+// TestReportTriesMissingExtensionOnce checks that a monitor without the extension is asked only once.
+func TestReportTriesMissingExtensionOnce(t *testing.T) {
 	methods := MonitorMethods(&recorder{})
 	delete(methods, "reportTerse")
 	delete(methods, "reportMarkedTerse")
@@ -243,10 +243,10 @@ func TestBadReports(t *testing.T) {
 				args = append(args, xmlrpc.StringValue(text))
 			}
 			document := xmlrpc.AppendCall(nil, test.method, args...)
-			straight := compare(t, document, lax)
+			quick := compare(t, document, lax)
 			read, err := general(document, lax)
-			if straight != (err == nil) {
-				t.Errorf("%s%.60q: read straight: %v, and %v", test.method, texts, straight, err)
+			if quick != (err == nil) {
+				t.Errorf("%s%.60q: accepted by the quick Reader: %v; error of the general one: %v", test.method, texts, quick, err)
 			}
 			if m, marked := read.(reportWithListHash); marked && err == nil {
 				_, err = lists.whole(m)
@@ -269,9 +269,9 @@ func TestBadReports(t *testing.T) {
 	}
 }
 
-// TestReportsWeighAsSaid checks that a decoded report fits in the memory that the server reserves
+// TestDecodedReportFitsReservedMemory checks that a decoded report fits in the memory that the server reserves
 // for a call.
-func TestReportsWeighAsSaid(t *testing.T) {
+func TestDecodedReportFitsReservedMemory(t *testing.T) {
 	r := machine.Report{Node: "n:1", Suspects: &machine.Suspects{}}
 	states := machine.States{}
 	for i := range 1000 {
@@ -294,7 +294,7 @@ func TestReportsWeighAsSaid(t *testing.T) {
 			_, c := xmlrpc.ReadCall(test.document, lax)
 			do := m(&c)
 			if do == nil {
-				t.Fatal("not read straight")
+				t.Fatal("the quick Reader refused the document")
 			}
 			if _, err := do(t.Context()); err != nil {
 				t.Fatal(err)

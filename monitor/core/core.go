@@ -42,7 +42,7 @@ type Core struct {
 	warnings  warningLimiter
 	announced announcements
 
-	outlets [2]*resultFile // results.txt and results.jsonl
+	resultFiles [2]*resultFile // results.txt and results.jsonl
 
 	running *runningTestCase // nil while no test case is running
 	// queue holds the results that still have to be printed, or written to one of the two files.
@@ -77,10 +77,10 @@ func New(c Config) (*Core, error) {
 	core := &Core{
 		config: c, setup: c.setup(), zone: c.zone(),
 		state: consensus.New(c.Timing.Fail), log: eventLog{size: c.MaxEvents},
-		states:    stateMapMemory{limit: maxStates, sizes: map[gossip.Address]int{}},
-		settings:  nodeSettings{nodes: map[gossip.Address]*reportedSettings{}},
-		strangers: unregisteredNodes{callers: map[gossip.Address]bool{}, seen: map[gossip.Address]time.Time{}},
-		outlets:   newOutlets(c.Results),
+		states:      stateMapMemory{limit: maxStates, sizes: map[gossip.Address]int{}},
+		settings:    nodeSettings{nodes: map[gossip.Address]*reportedSettings{}},
+		strangers:   unregisteredNodes{callers: map[gossip.Address]bool{}, seen: map[gossip.Address]time.Time{}},
+		resultFiles: newResultFiles(c.Results),
 	}
 	core.state.SetBound(core.setup.Bound)
 	core.state.SetMost(c.MaxNodes)
@@ -130,8 +130,8 @@ func (c *Core) Deadline() (time.Time, bool) {
 			next, ok = at, true
 		}
 	}
-	for _, o := range c.outlets {
-		sooner(o.next, !o.next.IsZero())
+	for _, f := range c.resultFiles {
+		sooner(f.next, !f.next.IsZero())
 	}
 	if c.running != nil {
 		sooner(c.running.nextProgress, true)

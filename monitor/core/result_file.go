@@ -35,58 +35,58 @@ const (
 	maxRetry = time.Minute
 )
 
-// newOutlets returns the two result files. results.txt has exactly the Python original's format, so that scripts
+// newResultFiles returns the two result files. results.txt has exactly the Python original's format, so that scripts
 // which read it keep working. All additional data goes to results.jsonl.
-func newOutlets(results string) [2]*resultFile {
+func newResultFiles(results string) [2]*resultFile {
 	text := func(r testcase.Result) ([]byte, error) { return []byte(r.File()), nil }
 	return [2]*resultFile{{file: results, block: text}, {file: Records(results), block: testcase.Result.Line}}
 }
 
 // advance starts the next write or a retry if it is due, or reports a slow write.
-func (c *Core) advance(now time.Time, o *resultFile) {
+func (c *Core) advance(now time.Time, f *resultFile) {
 	switch {
-	case now.Before(o.next):
-	case o.writeID != 0 && !o.next.IsZero():
-		o.next = time.Time{}
-		c.noteDelay(now, o, fmt.Sprintf("the write has not finished after %v", slowWrite))
-	case o.writeID == 0 && o.written < len(c.queue) && c.queue[o.written].lookupID == 0:
-		o.next = time.Time{}
-		if o.delayReason == "" {
-			o.next = now.Add(slowWrite)
+	case now.Before(f.next):
+	case f.writeID != 0 && !f.next.IsZero():
+		f.next = time.Time{}
+		c.noteDelay(now, f, fmt.Sprintf("the write has not finished after %v", slowWrite))
+	case f.writeID == 0 && f.written < len(c.queue) && c.queue[f.written].lookupID == 0:
+		f.next = time.Time{}
+		if f.delayReason == "" {
+			f.next = now.Add(slowWrite)
 		}
-		o.writeID = c.write(now, o, c.queue[o.written].result)
+		f.writeID = c.write(now, f, c.queue[f.written].result)
 	}
 }
 
 // write appends a result to a file. It returns the ID of the write.
-func (c *Core) write(now time.Time, o *resultFile, r testcase.Result) uint64 {
-	block, err := o.block(r)
+func (c *Core) write(now time.Time, f *resultFile, r testcase.Result) uint64 {
+	block, err := f.block(r)
 	if err != nil { // the file will lack this result
-		c.say(now, fmt.Sprintf("%s: %v", o.file, err))
+		c.say(now, fmt.Sprintf("%s: %v", f.file, err))
 	}
 	id := c.nextID()
-	c.emit(machine.Write{ID: id, File: o.file, Append: true, Data: block})
+	c.emit(machine.Write{ID: id, File: f.file, Append: true, Data: block})
 	return id
 }
 
 // appended handles the end of a write to a result file. It returns false if ev belongs to another write.
 func (c *Core) appended(now time.Time, ev machine.Written) bool {
-	for _, o := range c.outlets {
-		if o.writeID == 0 || o.writeID != ev.ID {
+	for _, f := range c.resultFiles {
+		if f.writeID == 0 || f.writeID != ev.ID {
 			continue
 		}
-		o.writeID, o.next = 0, time.Time{}
+		f.writeID, f.next = 0, time.Time{}
 		if ev.Error != "" {
-			o.backoff = min(max(firstRetry, 2*o.backoff), maxRetry)
-			o.next = now.Add(o.backoff)
-			c.noteDelay(now, o, "trying again: "+ev.Error)
+			f.backoff = min(max(firstRetry, 2*f.backoff), maxRetry)
+			f.next = now.Add(f.backoff)
+			c.noteDelay(now, f, "trying again: "+ev.Error)
 			return true
 		}
-		o.written++
-		o.backoff = 0
-		if o.delayReason != "" && o.written == len(c.queue) {
-			o.delayReason = ""
-			c.say(now, o.file+": all results are written")
+		f.written++
+		f.backoff = 0
+		if f.delayReason != "" && f.written == len(c.queue) {
+			f.delayReason = ""
+			c.say(now, f.file+": all results are written")
 		}
 		return true
 	}
@@ -94,11 +94,11 @@ func (c *Core) appended(now time.Time, ev machine.Written) bool {
 }
 
 // noteDelay records why results are not written to a file yet.
-func (c *Core) noteDelay(now time.Time, o *resultFile, why string) {
-	if o.delayReason == "" {
-		c.note(now, plainEntry(fmt.Sprintf("%s: not written, %s", o.file, short(why))))
+func (c *Core) noteDelay(now time.Time, f *resultFile, why string) {
+	if f.delayReason == "" {
+		c.note(now, plainEntry(fmt.Sprintf("%s: not written, %s", f.file, short(why))))
 	}
-	o.delayReason = why
+	f.delayReason = why
 }
 
 // say prints a line and notes it in the event log.
@@ -110,10 +110,10 @@ func (c *Core) say(now time.Time, text string) {
 // unwritten says which files lack results, and why. It returns "" if there are none.
 func (c *Core) unwritten() string {
 	var texts []string
-	for _, o := range c.outlets {
-		if o.delayReason != "" {
+	for _, f := range c.resultFiles {
+		if f.delayReason != "" {
 			texts = append(texts,
-				fmt.Sprintf("%s: %d not written yet, %s", o.file, len(c.queue)-o.written, short(o.delayReason)))
+				fmt.Sprintf("%s: %d not written yet, %s", f.file, len(c.queue)-f.written, short(f.delayReason)))
 		}
 	}
 	return strings.Join(texts, "; ")

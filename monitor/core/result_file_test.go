@@ -52,12 +52,12 @@ func TestResultsAreWrittenOnceInOrder(t *testing.T) {
 					q.lookupID = c.nextID()
 					asked = append(asked, q.lookupID)
 				}
-				for _, o := range c.outlets {
-					block, err := o.block(q.result)
+				for _, f := range c.resultFiles {
+					block, err := f.block(q.result)
 					if err != nil {
 						r.Fatal(err)
 					}
-					want[o.file] += string(block)
+					want[f.file] += string(block)
 				}
 				finished++
 				c.finish(now, q)
@@ -128,26 +128,26 @@ func TestWaitingResultsAreBounded(t *testing.T) {
 	}
 }
 
-// TestEachOutletWaitsForItself checks that a failed write delays only its own file, and that
+// TestResultFilesRetrySeparately checks that a failed write delays only its own file, and that
 // the earlier retry determines the monitor's deadline.
-func TestEachOutletWaitsForItself(t *testing.T) {
+func TestResultFilesRetrySeparately(t *testing.T) {
 	for _, order := range [][2]int{{0, 1}, {1, 0}} {
 		c := newCore(t)
 		began := time.Unix(1000, 0)
 		c.finish(began, queuedResult{})
 		for i, n := range order {
-			ended := machine.Written{ID: c.outlets[n].writeID, Error: "disk full"}
+			ended := machine.Written{ID: c.resultFiles[n].writeID, Error: "disk full"}
 			c.Step(began.Add(time.Duration(i)*time.Second), ended)
 		}
 		if at, due := c.Deadline(); !due || !at.Equal(began.Add(firstRetry)) {
 			t.Errorf("%v: due %v at %v, want %v after the first failure", order, due, at, firstRetry)
 		}
 		each := "%s: 1 not written yet, trying again: disk full"
-		if got, want := c.unwritten(), fmt.Sprintf(each+"; "+each, c.outlets[0].file, c.outlets[1].file); got != want {
+		if got, want := c.unwritten(), fmt.Sprintf(each+"; "+each, c.resultFiles[0].file, c.resultFiles[1].file); got != want {
 			t.Errorf("unwritten: %q, want %q", got, want)
 		}
 		// The first file takes the result. The second takes neither this result nor the next.
-		first, second := c.outlets[order[0]], c.outlets[order[1]]
+		first, second := c.resultFiles[order[0]], c.resultFiles[order[1]]
 		c.Step(began.Add(firstRetry), machine.Tick{})
 		c.Step(began.Add(firstRetry), machine.Written{ID: first.writeID})
 		c.finish(began.Add(firstRetry), queuedResult{})
@@ -162,7 +162,7 @@ func TestEachOutletWaitsForItself(t *testing.T) {
 // under way.
 func TestPeopleAreToldOfASlowDisk(t *testing.T) {
 	c, began := newCore(t), time.Unix(1000, 0)
-	o := c.outlets[0]
+	f := c.resultFiles[0]
 	var effects []machine.Effect
 	step := func(after time.Duration, ev machine.Event) {
 		effects = append(effects, c.Step(began.Add(after), ev)...)
@@ -171,22 +171,22 @@ func TestPeopleAreToldOfASlowDisk(t *testing.T) {
 	told := func() int { return strings.Count(fmt.Sprint(effects), "this result is not written yet, "+why) }
 	writes := func() (n int) {
 		for _, e := range effects {
-			if w, ok := e.(machine.Write); ok && w.File == o.file {
+			if w, ok := e.(machine.Write); ok && w.File == f.file {
 				n++
 			}
 		}
 		return n
 	}
 	c.finish(began, queuedResult{})
-	step(0, machine.Written{ID: c.outlets[1].writeID})
+	step(0, machine.Written{ID: c.resultFiles[1].writeID})
 	step(slowWrite-1, machine.Tick{})
 	if at, due := c.Deadline(); !due || !at.Equal(began.Add(slowWrite)) || told() > 0 || c.unwritten() != "" {
 		t.Fatalf("due at %v (%v), told %d times, %q before it is slow", at, due, told(), c.unwritten())
 	}
 	step(slowWrite, machine.Tick{})
 	c.finish(began.Add(slowWrite+1), queuedResult{})
-	step(slowWrite+1, machine.Written{ID: c.outlets[1].writeID})
-	if told() != 2 || c.unwritten() != o.file+": 2 not written yet, "+why {
+	step(slowWrite+1, machine.Written{ID: c.resultFiles[1].writeID})
+	if told() != 2 || c.unwritten() != f.file+": 2 not written yet, "+why {
 		t.Errorf("told %d times; %q", told(), c.unwritten())
 	}
 	if at, due := c.Deadline(); due {
@@ -196,7 +196,7 @@ func TestPeopleAreToldOfASlowDisk(t *testing.T) {
 		t.Errorf("%d writes, want one", n)
 	}
 	for range 2 {
-		step(time.Minute, machine.Written{ID: o.writeID})
+		step(time.Minute, machine.Written{ID: f.writeID})
 	}
 	if n := writes(); n != 2 || told() != 2 || c.unwritten() != "" {
 		t.Errorf("%d writes, told %d times, %q in the end", n, told(), c.unwritten())

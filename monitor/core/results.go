@@ -36,8 +36,8 @@ func (c *Core) finish(now time.Time, q queuedResult) {
 
 // deliver writes and prints the queued results that are ready.
 func (c *Core) deliver(now time.Time) {
-	for _, o := range c.outlets {
-		c.advance(now, o)
+	for _, f := range c.resultFiles {
+		c.advance(now, f)
 	}
 	for c.printed < len(c.queue) && c.queue[c.printed].lookupID == 0 {
 		failures, known := c.outcome(c.printed)
@@ -47,24 +47,24 @@ func (c *Core) deliver(now time.Time) {
 		c.printed++
 		c.printResult(c.queue[c.printed-1].result, failures)
 	}
-	everywhere := min(c.outlets[0].written, c.outlets[1].written)
+	everywhere := min(c.resultFiles[0].written, c.resultFiles[1].written)
 	c.queue = c.queue[everywhere:]
 	c.printed -= everywhere
-	for _, o := range c.outlets {
-		o.written -= everywhere
+	for _, f := range c.resultFiles {
+		f.written -= everywhere
 	}
 }
 
 // outcome returns the reasons why the i-th queued result is not in the files yet. known is false until each file
 // either has the result or has a reason for the delay.
 func (c *Core) outcome(i int) (failures []string, known bool) {
-	for _, o := range c.outlets {
+	for _, f := range c.resultFiles {
 		switch {
-		case o.written > i:
-		case o.delayReason == "":
+		case f.written > i:
+		case f.delayReason == "":
 			return nil, false
 		default:
-			failures = append(failures, o.delayReason)
+			failures = append(failures, f.delayReason)
 		}
 	}
 	return failures, true
@@ -72,14 +72,14 @@ func (c *Core) outcome(i int) (failures []string, known bool) {
 
 // writeAll starts the writes of all queued results at once. It is called when the process ends.
 func (c *Core) writeAll(now time.Time) {
-	for _, o := range c.outlets {
-		for i, q := range c.queue[o.written:] {
-			if i > 0 || o.writeID == 0 {
-				c.write(now, o, q.result)
+	for _, f := range c.resultFiles {
+		for i, q := range c.queue[f.written:] {
+			if i > 0 || f.writeID == 0 {
+				c.write(now, f, q.result)
 			}
 		}
 	}
-	c.queue, c.printed, c.outlets = nil, 0, newOutlets(c.config.Results)
+	c.queue, c.printed, c.resultFiles = nil, 0, newResultFiles(c.config.Results)
 }
 
 // printResult prints a result. If it could not be written to the files yet, failures has the reasons.

@@ -55,8 +55,9 @@ func runWith(t *testing.T, o Recipe, want string, wantErr error) (builds string)
 		t.Errorf("got %q, %v, want %q, %v", got, err, want, wantErr)
 	}
 	text, err := os.ReadFile("builds")
-	if err != nil || len(text) > 0 != (want == rebuilt && wantErr == nil) {
-		t.Errorf("%q with the builds %q, %v", want, text, err)
+	built, wantBuilt := len(text) > 0, want == rebuilt && wantErr == nil
+	if err != nil || built != wantBuilt {
+		t.Errorf("built an image: %t (%q, %v), want %t", built, text, err, wantBuilt)
 	}
 	return string(text)
 }
