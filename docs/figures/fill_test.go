@@ -242,16 +242,26 @@ func TestPages(t *testing.T) {
 	}
 }
 
-// TestEachFigureOnce checks that no value stands in two tables.
+// TestEachFigureOnce checks that no value stands in two tables, except that a headline table quotes another.
 func TestEachFigureOnce(t *testing.T) {
 	m, shown := published(t), map[string][]string{}
+	var quoted []string
 	for name, table := range tables {
 		_, sources, err := m.fill(table)
 		if err != nil {
 			t.Fatalf("table %s: %v", name, err)
 		}
+		if strings.HasPrefix(name, headline) {
+			quoted = append(quoted, sources...)
+			continue
+		}
 		for _, source := range sources {
 			shown[source] = append(shown[source], name)
+		}
+	}
+	for _, source := range quoted {
+		if shown[source] == nil {
+			t.Errorf("%s stands only in a headline table, want it in a table with its method too", source)
 		}
 	}
 	for source, names := range shown {

@@ -18,8 +18,31 @@ const (
 	healthyFailed = "healthy_nodes_failed_mean"
 )
 
+// headline begins the names of README's tables. They only quote cells of other tables, whose page has the method.
+const headline = "headline-"
+
 // tables has all published tables by their names.
 var tables = map[string]table{
+	headline + "protocols": {
+		corner: "32 nodes, {runs} runs", file: "detectors",
+		rows: []side{
+			under("detection time (s)", verdict, "crash"),
+			under("time that a running peer is suspected (%)", wrong, "crash"),
+		},
+		columns: []side{
+			judged("random", "monitor").as("`random`"), judged("scrr", "monitor").as("`scrr`"),
+			judged("brr", "monitor").as("`brr`"), judged("rr", "monitor").as("`rr`"),
+		},
+	},
+	headline + "library": {
+		corner: "8 containers, {runs} runs", file: "systems",
+		rows: []side{
+			under("time to detect a power loss (s)", verdict, "power").withInterval(),
+			under("longest pause tolerated (s)", firstVerdict, "hang").withInterval(),
+			under("time to detect a hung process (s)", verdict, "hang").withInterval(),
+		},
+		columns: contestants("library", "memberlist"),
+	},
 	"library": {
 		corner: "8 members in containers, {runs} runs", file: "library",
 		rows: []side{

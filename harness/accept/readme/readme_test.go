@@ -53,7 +53,7 @@ func read(t *testing.T, page string) (commands []command, files map[string]strin
 			switch typed, prompt := strings.CutPrefix(line, "$ "); {
 			case len(line) > columns[page]:
 				t.Errorf("%s: %d columns, want at most %d: %s", page, len(line), columns[page], line)
-			case b[1] == "yaml" || b[1] == "go": // a job for a CI service, or what TestSnippet compiles
+			case b[1] == "yaml": // a job for a CI service
 			case b[1] == "sh" || b[1] == "console" && prompt:
 				commands = append(commands, command{line: comment.ReplaceAllString(typed, "")})
 			case b[1] != "console" || len(commands) == 0:
@@ -223,26 +223,6 @@ func run(t *testing.T, c command, folder string, settings ...string) {
 	}
 	if err := cmd.Wait(); err != nil && !stopped || len(missing) > 0 {
 		t.Errorf("%s: %v; lacks the lines %q:\n%s", c.line, err, missing, &printed)
-	}
-}
-
-// TestSnippet compiles README's Go code: an import, and then the body of a function.
-func TestSnippet(t *testing.T) {
-	needs.Seconds(t)
-	page, err := os.ReadFile(filepath.Join(root, "README.md"))
-	_, rest, found := strings.Cut(string(page), "```go\n")
-	if err != nil || !found {
-		t.Fatalf("README.md has no Go code: %v", err)
-	}
-	code, _, _ := strings.Cut(rest, "```")
-	imports, body, _ := strings.Cut(code, "\n\n")
-	file := filepath.Join(t.TempDir(), "snippet.go")
-	head := `package snippet; import ("context"; "fmt"); ` + imports + `; func _(ctx context.Context) error {`
-	if err := os.WriteFile(file, []byte(head+body+"return nil }"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if out, err := exec.CommandContext(t.Context(), "go", "build", file).CombinedOutput(); err != nil {
-		t.Errorf("%v\n%s", err, out)
 	}
 }
 
