@@ -246,7 +246,7 @@ func TestBadReports(t *testing.T) {
 			quick := compare(t, document, lax)
 			read, err := general(document, lax)
 			if quick != (err == nil) {
-				t.Errorf("%s%.60q: accepted by the quick Reader: %v; error of the general one: %v", test.method, texts, quick, err)
+				t.Errorf("%s%.60q: the quick Reader accepts it: %v; error: %v", test.method, texts, quick, err)
 			}
 			if m, marked := read.(reportWithListHash); marked && err == nil {
 				_, err = lists.whole(m)

@@ -143,7 +143,8 @@ func TestResultFilesRetrySeparately(t *testing.T) {
 			t.Errorf("%v: due %v at %v, want %v after the first failure", order, due, at, firstRetry)
 		}
 		each := "%s: 1 not written yet, trying again: disk full"
-		if got, want := c.unwritten(), fmt.Sprintf(each+"; "+each, c.resultFiles[0].file, c.resultFiles[1].file); got != want {
+		want := fmt.Sprintf(each+"; "+each, c.resultFiles[0].file, c.resultFiles[1].file)
+		if got := c.unwritten(); got != want {
 			t.Errorf("unwritten: %q, want %q", got, want)
 		}
 		// The first file takes the result. The second takes neither this result nor the next.
