@@ -15,6 +15,7 @@ import (
 	"gossiprpc/gossipnode/member"
 	"gossiprpc/gossipnode/member/membertest"
 	"gossiprpc/harness/backend/authority"
+	"gossiprpc/internal/needs"
 )
 
 // signed returns a certificate for host from the CA in the folder by.
@@ -114,4 +115,15 @@ func TestAPodWithOtherCredentialsIsNotReady(t *testing.T) {
 			}
 		}
 	}
+}
+
+// The first pod's Service leads only to the pod itself. Only TCP shows that, so the test runs on loopback.
+func TestAPodIsNotLockedOutByItsOwnCertificate(t *testing.T) {
+	needs.Seconds(t)
+	needs.Processes(t)
+	port := fmt.Sprint(":", needs.Port(t))
+	dns.Set("alone.test", "127.0.0.1")
+	wantReady(t, true, joinTogether(t, member.Config{
+		Name: "127.0.0.1" + port, Seeds: []string{"alone.test." + port}, Access: signed(t, t.TempDir(), "127.0.0.1"),
+	})...)
 }

@@ -355,3 +355,29 @@ func TestAResumedMemberIsNotReadyBeforeItHasReturned(t *testing.T) {
 		})
 	}
 }
+
+// A rollout of a single replica ends the old pod as soon as the new one is ready.
+func TestANewcomerStaysReadyWhenItsOnlyPeerLeaves(t *testing.T) {
+	for _, roundTrip := range []time.Duration{fail / 1000, fail / 40, fail / 5} {
+		for _, after := range []time.Duration{0, fail / 2, 2 * fail} {
+			synctest.Test(t, func(t *testing.T) {
+				n := membertest.NewNetwork()
+				n.Delay("a:5000", "b:5000", roundTrip)
+				old := joinAll(t, n, 1)[0]
+				pass(5 * fail)
+				pod := joinTogether(t, n.Config("b:5000", "a:5000"))[0]
+				for end := time.Now().Add(fail); !pod.Health().Ready && time.Now().Before(end); {
+					pass(fail / 100)
+				}
+				pass(after)
+				if err := old.Leave(t.Context()); err != nil {
+					t.Fatal(err)
+				}
+				for range 50 {
+					wantReady(t, true, pod)
+					pass(fail / 10)
+				}
+			})
+		}
+	}
+}

@@ -39,6 +39,8 @@ func (p *Machine) noteCall(to gossip.Address, m machine.Message) {
 	case !sentToSeeds(m.Message), to == p.config.Self && p.node.Knows(m.From):
 		if p.ignored() {
 			b.invitedAt = p.now
+		} else if !p.invited() { // the invitation must not count again when the last peer leaves
+			b.invitedAt = time.Time{}
 		}
 		*b = callBackTracker{calledAt: p.now, invitedAt: b.invitedAt}
 	case p.node.Known() == 0:
