@@ -127,3 +127,24 @@ func TestAPodIsNotLockedOutByItsOwnCertificate(t *testing.T) {
 		Name: "127.0.0.1" + port, Seeds: []string{"alone.test." + port}, Access: signed(t, t.TempDir(), "127.0.0.1"),
 	})...)
 }
+
+// The old pod's certificate lacks the Service's name. That says nothing about the new pod once the old one has left.
+func TestARolloutRepairsACertificate(t *testing.T) {
+	ca := t.TempDir()
+	synctest.Test(t, func(t *testing.T) {
+		n := membertest.NewNetwork()
+		first, second := n.Config("a:5000"), n.Config("b:5000")
+		first.Access, second.Access = signed(t, ca, "a"), signed(t, ca, "b")
+		viaService(&second, "a:5000")
+		second.Seeds = append(second.Seeds, "a:5000")
+		old, pod := joinTogether(t, first)[0], joinTogether(t, second)[0]
+		pass(2 * fail)
+		if err := old.Leave(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		for range 20 {
+			pass(fail / 2)
+			wantReady(t, true, pod)
+		}
+	})
+}
