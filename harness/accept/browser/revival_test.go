@@ -55,7 +55,8 @@ func revivalIsShown(ctx context.Context, t *testing.T, _ *simulated) {
 			t.Errorf("the stream has %d counts, want one for each of three rounds", counts)
 		}
 		got := seeks(ctx, t, 70)
-		if want := "node8 is back: the other nodes knew it " + sinceRestart(t, stream) + " after the restart."; got != want {
+		want := "node8 is back: the other nodes knew it " + sinceRestart(t, stream) + " after the monitor noticed the return."
+		if got != want {
 			t.Errorf("the headline says %q, want %q", got, want)
 		}
 		if got := pictureOf(ctx, t); len(got.Aware) != 7 {
@@ -145,8 +146,9 @@ func timeSinceTheRestart(ctx context.Context, t *testing.T, _ *simulated) {
 		result := evaluate[string](ctx, t, afterFrames(shows("results")))
 		press(ctx, t, "3")
 		log := evaluate[string](ctx, t, afterFrames(shows("log")))
-		if !strings.HasPrefix(result, want+"a return") || !strings.Contains(result, "since the restart · at most 27.0 s") ||
-			!strings.Contains(log, "a return, "+want+" after the restart") {
+		if !strings.HasPrefix(result, want+"a return") ||
+			!strings.Contains(result, "since the monitor noticed the return · at most 27.0 s") ||
+			!strings.Contains(log, "a return, "+want+" after the monitor noticed it") {
 			t.Errorf("the result is %q and the log %q, want %s in both", result, log, want)
 		}
 	}

@@ -38,7 +38,7 @@ export function resultText(r) {
     took: back ? back.text : Number.isFinite(took) ? `${tenths(took)} s` : '–',
     what: [title, ...number(r.nodes, 'node'), r.protocol].filter(Boolean).join(', '),
     rest: [
-      ...back ? ['since the restart'] : detection ? [`since the ${detection.from}`] : [],
+      ...back ? ['since the monitor noticed the return'] : detection ? [`since the ${detection.from}`] : [],
       ...time(r.expected_s ?? r.settings?.bound_s, (t) => `at most ${t} expected`),
       ...back?.late ? ['the news had spread before the test case began'] : [],
       ...differs ? time(r.seconds, (t) => `the test case ran for ${t}`) : [],

@@ -361,7 +361,8 @@ function describeCase(e, state) {
       const found = state.results.find((r) => r.result === result)?.detection;
       if (found) return `measured: ${caseTitle(e.n)}, ${seconds(found.took)} after the ${found.from}`;
       const back = result && sinceRestart(result);
-      return `measured: ${caseTitle(e.n)}, ${back ? `${back.text} after the restart` : seconds(result?.seconds)}`;
+      const took = back ? `${back.text} after the monitor noticed it` : seconds(result?.seconds);
+      return `measured: ${caseTitle(e.n)}, ${took}`;
     }
     default: return `${caseTitle(e.n)}: ${e.waiting ?? e.what}`;
   }
