@@ -7,6 +7,9 @@ import (
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
+	"os"
+	"path/filepath"
+	"strings"
 	"sync/atomic"
 	"testing"
 )
@@ -41,6 +44,30 @@ func recoversFromLostFiles(ctx context.Context, t *testing.T, page string) {
 		if n := loads.Load(); n < 2 {
 			t.Errorf("without %s, the page was loaded %d times, want a reload", file, n)
 		}
+	}
+}
+
+// filesOfTheHost serves a site as a web host does that adds its own scripts to each page. The page's policy blocks the
+// script of another origin, and the other one is missing.
+func filesOfTheHost(ctx context.Context, t *testing.T, site string) {
+	page, err := os.ReadFile(filepath.Join(site, "index.html"))
+	must(t, err)
+	other := httptest.NewServer(http.NotFoundHandler())
+	t.Cleanup(other.Close)
+	added := `<script src="` + other.URL + `/count.js"></script><script src="/host/count.js"></script></body>`
+	var loads atomic.Int32
+	mux := http.NewServeMux()
+	mux.Handle("/", http.FileServer(http.Dir(site)))
+	mux.HandleFunc("/{$}", func(w http.ResponseWriter, _ *http.Request) {
+		loads.Add(1)
+		// An error means that the browser has gone.
+		_, _ = io.WriteString(w, strings.Replace(string(page), "</body>", added, 1))
+	})
+	host := httptest.NewServer(mux)
+	t.Cleanup(host.Close)
+	load(ctx, t, host.URL, staged)
+	if notice := evaluate[string](ctx, t, `document.getElementById('loading').textContent`); notice != "" {
+		t.Errorf("after %d loads the page says %q, want no notice", loads.Load(), notice)
 	}
 }
 

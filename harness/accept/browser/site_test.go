@@ -51,6 +51,12 @@ func TestSite(t *testing.T) {
 		{"faster", func(t *testing.T, ctx context.Context, address string) { faster(ctx, t, address+"#seed=1") }},
 		{"pause", func(t *testing.T, ctx context.Context, at string) { pauseStopsTheSimulation(ctx, t, at) }},
 		{"lost files", func(t *testing.T, ctx context.Context, at string) { recoversFromLostFiles(ctx, t, at) }},
+		{"files that the host adds", func(t *testing.T, ctx context.Context, _ string) {
+			filesOfTheHost(ctx, t, site)
+			if bad := complaints(); len(bad) == 0 {
+				t.Error("the page's policy has not blocked the script of another origin")
+			}
+		}},
 		{"script panel", scriptPanel},
 		{"a new cluster", aNewCluster},
 		{"scripts", scriptsOfTheSite},

@@ -10,7 +10,9 @@
   let lost = false;
 
   addEventListener('error', ({ target }) => {
-    if (target instanceof HTMLScriptElement || target instanceof HTMLLinkElement) lost = true;
+    if (!(target instanceof HTMLScriptElement || target instanceof HTMLLinkElement)) return;
+    // The page's own files lie beside it. A web host may add others, which the page does not need.
+    if (/^\w+\.(js|css)$/.test(target.getAttribute('src') || target.getAttribute('href') || '')) lost = true;
   }, true);
 
   addEventListener('load', () => {
