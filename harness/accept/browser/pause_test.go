@@ -8,16 +8,21 @@ import (
 	"github.com/chromedp/chromedp"
 )
 
+// eventsStop waits for half a second without events. At speed 5, a running simulation has several in that time.
+func eventsStop(ctx context.Context, t *testing.T) {
+	t.Helper()
+	await(ctx, t, "the events stop", `new Promise((done) => {
+		const count = () => String(gossip.views.map((v) => v.history.length)), before = count();
+		setTimeout(() => done(count() === before), 500);
+	})`)
+}
+
 // pauseStopsTheSimulation pauses a lab, and then leaves the pause in each possible way.
 func pauseStopsTheSimulation(ctx context.Context, t *testing.T, address string) {
 	visit(ctx, t, address+"#node=2&speed=5")
 	await(ctx, t, "the cluster has a past", `gossip.player.following && gossip.player.t > 4`)
 	press(ctx, t, " ")
-	// At this speed, a running simulation has several events in half a second.
-	await(ctx, t, "the events stop", `new Promise((done) => {
-		const count = () => String(gossip.views.map((v) => v.history.length)), before = count();
-		setTimeout(() => done(count() === before), 500);
-	})`)
+	eventsStop(ctx, t)
 	await(ctx, t, "the badge says so", `/simulation, paused|behind/.test(`+shows("source")+`)`)
 	snapshot(ctx, t, "paused.png")
 	seeks(ctx, t, evaluate[float64](ctx, t, `gossip.views[0].end`))
@@ -41,7 +46,11 @@ func pauseStopsTheSimulation(ctx context.Context, t *testing.T, address string) 
 		{"a test case", `testcase`, func() { click(ctx, t, `[data-do="menu"][data-line="2"]`) }},
 		{"a new cluster", `fate[1] === 0`, func() { click(ctx, t, `[data-do="new"]`) }},
 	} {
+		evaluate[bool](ctx, t, `(window.onkeypress = () => { window.typed = true; }, true)`)
 		press(ctx, t, " ")
+		if evaluate[bool](ctx, t, `window.typed === true`) {
+			t.Fatal("the space bar has also reached the browser, which scrolls the panel under the next click")
+		}
 		seeks(ctx, t, 1)
 		await(ctx, t, "the page says that it is behind", shows("source")+`.includes(' s behind')`)
 		snapshot(ctx, t, "paused-behind.png")

@@ -103,17 +103,29 @@ func click(ctx context.Context, t *testing.T, selector string) {
 	must(t, chromedp.Do(ctx, chromedp.Evaluate[chromedp.Void](
 		`gossip.views[0].panels.show('lab');
 		document.querySelectorAll('.lab details').forEach((d) => { d.open = true; })`)))
-	quoted, err := json.Marshal(selector)
-	must(t, err)
-	await(ctx, t, selector+" can be pressed", `document.querySelector(`+string(quoted)+`)?.disabled === false`)
-	must(t, chromedp.Do(ctx, chromedp.ScrollIntoView(selector), chromedp.Click(selector)))
+	hit(ctx, t, selector)
+}
+
+// hit waits until the pointer can reach a button, and clicks it in the same frame. chromedp.Click measures first and
+// clicks later, so it misses if the button moves in between, for example when the legend gets a second line.
+func hit(ctx context.Context, t *testing.T, selector string) {
+	t.Helper()
+	await(ctx, t, selector+" can be pressed", fmt.Sprintf(`((button) => {
+		if (button?.disabled !== false) return false;
+		button.scrollIntoViewIfNeeded();
+		const { x, y, width, height } = button.getBoundingClientRect();
+		if (!button.contains(document.elementFromPoint(x + width / 2, y + height / 2))) return false;
+		button.focus();
+		button.click();
+		return true;
+	})(document.querySelector(%q))`, selector))
 }
 
 // onNode opens the menu of the selected node in the first cluster, and clicks one of its acts.
 func onNode(ctx context.Context, t *testing.T, act string) {
 	t.Helper()
-	must(t, chromedp.Do(ctx, chromedp.Evaluate[chromedp.Void](`gossip.views[0].menu.show(false)`),
-		chromedp.Click(`.run:first-child .acts [data-do="`+act+`"]`)))
+	must(t, chromedp.Do(ctx, chromedp.Evaluate[chromedp.Void](`gossip.views[0].menu.show(false)`)))
+	hit(ctx, t, `.run:first-child .acts [data-do="`+act+`"]`)
 }
 
 func killedByAClick(t *testing.T, ctx context.Context, address string) {
@@ -174,7 +186,6 @@ func scriptsOfTheSite(t *testing.T, ctx context.Context, address string) {
 	play(ctx, t, "cluster 4 brr\nawait joined\nexpect dead node2\n")
 	await(ctx, t, "that it failed, and why", `(({ end, n }) => n === 4 && end?.verdict === 'fail' &&
 		end.text.includes('script.txt:3: expected dead'))(gossip.views[0].history.head)`)
-	evaluate[bool](ctx, t, afterFrames("true")) // the panel's layout changes when the script ends
 	click(ctx, t, `[data-do="new"]`)
 	await(ctx, t, "a cluster that goes on", `gossip.views[0].present !== null && gossip.views[0].history.head.t > 5`)
 }

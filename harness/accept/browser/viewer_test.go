@@ -20,6 +20,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/chromedp/cdproto/input"
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
@@ -289,9 +290,19 @@ func afterFrames(value string) string {
 	return `new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(() => done(` + value + `))))`
 }
 
+// press types keys. As on a keyboard, a key that the page has handled does nothing else. chromedp.KeyEvent sends the
+// character in an event of its own, so that a space would also scroll.
 func press(ctx context.Context, t *testing.T, keys string) {
 	t.Helper()
-	must(t, chromedp.Do(ctx, chromedp.KeyEvent(keys)))
+	for _, key := range keys {
+		events := kb.Encode(key)
+		down, up := events[0], events[len(events)-1]
+		down.Text, down.UnmodifiedText = events[1].Text, events[1].UnmodifiedText
+		for _, e := range []*input.DispatchKeyEventParams{down, up} {
+			_, err := chromedp.Call(ctx, input.DispatchKeyEvent, *e)
+			must(t, err)
+		}
+	}
 }
 
 // scrubbedIsFolded jumps to random times in the run. The state after each jump must be the same as
