@@ -345,3 +345,19 @@ func TestOneViewerCannotPauseAnother(t *testing.T) {
 	}
 	e.await(`"k":"voice","node":4,"eligible":false`)
 }
+
+// The page learns of a new cluster from its events, and cannot end a pause before that.
+func TestALatePauseDoesNotHideANewCluster(t *testing.T) {
+	address := openLab(t)
+	e := watchLab(t, address)
+	e.await(`"k":"voice"`)
+	// At the slowest pace, the pause arrives before any time has passed in the new cluster.
+	for _, act := range []string{
+		`{"do":"pace","rate":0.1}`, `{"do":"new","protocol":"brr","speed":0.1}`, `{"do":"pace","rate":0}`,
+	} {
+		if status, text := tell(t, address, tokenOf(address), "", act); status != http.StatusOK {
+			t.Fatalf("%s: %d %s", act, status, text)
+		}
+	}
+	e.await(`"source":"live","protocol":"brr"`)
+}

@@ -67,7 +67,8 @@ func (c *liveCluster) drive(ctx context.Context) error {
 		return err
 	}
 	for ctx.Err() == nil {
-		c.paused = c.paused && c.hub.Watchers() < 2 // one viewer must not stop the cluster for the others
+		// One viewer must not stop the cluster for the others. A new cluster must run until the page can see it.
+		c.paused = c.paused && c.hub.Watchers() < 2 && !c.written.Load().IsZero()
 		pause := time.Second
 		if c.session != nil && !c.paused {
 			pause = 0
