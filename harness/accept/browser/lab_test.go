@@ -8,6 +8,8 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"gossiprpc/harness"
+	"gossiprpc/harness/backend/local"
 	"gossiprpc/harness/internal/lab"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
@@ -16,9 +18,20 @@ import (
 // runLab runs a lab in virtual time, and returns its page's address.
 func runLab(t *testing.T) string {
 	t.Helper()
+	return runLabOn(t, sim.Backend{Live: true}, true)
+}
+
+// runLabOnProcesses runs the default lab, and returns its page's address.
+func runLabOnProcesses(t *testing.T) string {
+	t.Helper()
+	return runLabOn(t, new(local.Backend), false)
+}
+
+func runLabOn(t *testing.T, b harness.Backend, paced bool) string {
+	t.Helper()
 	o := scenario.DefaultOptions()
-	o.Backend, o.Protocol, o.Nodes, o.Speed, o.Seed, o.Runs = sim.Backend{Live: true}, "rr", 5, 5, 3, t.TempDir()
-	return served(t, func(ctx context.Context, ready func(string)) error { return lab.Run(ctx, o, true, ready) })
+	o.Backend, o.Protocol, o.Nodes, o.Speed, o.Seed, o.Runs = b, "rr", 5, 5, 3, t.TempDir()
+	return served(t, func(ctx context.Context, ready func(string)) error { return lab.Run(ctx, o, paced, ready) })
 }
 
 // served runs a server until the test ends, and returns its page's address.

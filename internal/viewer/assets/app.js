@@ -27,7 +27,8 @@ let replay = null;       // the steps of a link, while the simulations repeat th
 let course = null;       // null until it is first shown
 let beforeAct = false;   // a script has begun to play, and its first act is not known yet
 let captioned = null;    // {t, step}: the moment that the caption of an event is about
-let awaitedStep = null;  // {t, retry}: a step forward from time t, for which a paused simulation must go on
+let awaitedStep = null;  // {t, retry}: a step forward from time t, whose target has not happened yet
+let pacing = false;      // a request for a pace has no answer yet; a second one could overtake it
 let beforeDeath = Boolean(config.fromDeath); // the first death must be shown, and is not known yet
 let rewound = false;     // the page has gone back to that death by itself
 
@@ -215,14 +216,21 @@ function keepPace() {
   awaitedStep = null;
   if (step?.t === player.t && !player.following && !player.playing) step.retry();
   const rate = player.following || awaitedStep ? player.rate : 0;
-  if (!paced || replay || rate === current().pace || !current().steerable) return;
+  if (!paced || pacing || replay || rate === current().pace || !current().steerable) return;
   for (const v of views) v.setPace(rate);
-  send(config.lab, { do: 'pace', rate }).catch((e) => complaints.push(`speed: ${e.message}`));
+  pacing = true;
+  send(config.lab, { do: 'pace', rate }).catch((e) => complaints.push(`speed: ${e.message}`))
+    .finally(() => { pacing = false; });
 }
 
-// awaitStep lets a paused simulation run until a step forward finds its target. It returns false for other runs.
+// Another tab may have changed the pace while this one was hidden, so keepPace must send it again.
+document.addEventListener('visibilitychange', () => { if (paced && !config.lab.simulate) current().setPace(null); });
+
+// awaitStep repeats a step forward until a live run has its target. A paused simulation goes on for that long.
+// It returns false if no more events will come.
 function awaitStep(retry) {
-  if (!paced || player.following || !current().steerable) return false;
+  if (present() === null) return false;
+  player.following = false;
   awaitedStep = { t: player.t, retry };
   return true;
 }
@@ -326,11 +334,21 @@ function stepEvent(by) {
   write();
 }
 
+const heartbeat = () => current().history.head.run?.heartbeat || 1;
+
+function stepTo(t) {
+  seek(Math.max(player.t, Math.min(end(), t)));
+  if (player.t < t) awaitStep(() => stepTo(t));
+}
+
+const changes = (by) => views.map(({ history: { chronicle } }) =>
+  by > 0 ? chronicle.next(player.t) : chronicle.previous(player.t)).filter(Boolean);
+const runsOnDemand = () => paced && !player.following && current().steerable;
+
 function jump(by) {
-  const entries = views.map(({ history: { chronicle } }) =>
-    by > 0 ? chronicle.next(player.t) : chronicle.previous(player.t)).filter(Boolean);
+  const entries = changes(by);
   if (!entries.length) {
-    if (by > 0) awaitStep(() => jump(by));
+    if (by > 0 && runsOnDemand()) awaitStep(() => jump(by));
     return;
   }
   const e = entries.reduce((a, b) => (by > 0 ? a.t <= b.t : a.t >= b.t) ? a : b);
@@ -500,8 +518,8 @@ const keys = {
   '.': () => stepEvent(1),
   '[': () => jump(-1),
   ']': () => jump(1),
-  ArrowLeft: () => seek(Math.max(start(), player.t - (current().history.head.run?.heartbeat || 1))),
-  ArrowRight: () => seek(Math.min(end(), player.t + (current().history.head.run?.heartbeat || 1))),
+  ArrowLeft: () => seek(player.t - heartbeat()),
+  ArrowRight: () => stepTo(player.t + heartbeat()),
   Home: () => seek(start()),
   End: () => seek(end()),
   '-': () => { player.faster(-1); write(); },
@@ -555,6 +573,12 @@ function patchTransport() {
   setText(get('whole'), `of ${instant(finish)}`);
   setHidden(get('live'), present() === null);
   setAttribute(get('live'), 'aria-pressed', player.following);
+  const { history: events } = current(), at = player.step ?? events.count(player.t);
+  const possible = {
+    previous: changes(-1).length, back: at > events.base + 1,
+    forth: at < events.length || present() !== null, next: changes(1).length || runsOnDemand(),
+  };
+  for (const [id, can] of Object.entries(possible)) setAttribute(get(id), 'aria-disabled', can ? null : 'true');
   if (player.t !== captioned?.t || player.step !== captioned.step) setText(get('event'), '');
   const slider = get('slider');
   const value = String(Math.round((player.t - begin) / Math.max(1e-9, finish - begin) * 1000));

@@ -192,6 +192,9 @@ export class Course {
     for (const el of this.root.querySelectorAll('[data-in]')) setHidden(el, !el.dataset.in.split(' ').includes(step));
     if (this.number === this.lessons.length) setHidden(at('onward'), true);
     if (step === 'change') setHidden(at('to-rule'), !this.steps.includes('rule'));
+    for (const [button, key] of [[at('cue-before'), '←'], [at('cue-after'), '→']]) {
+      button.title = button.ariaLabel + (step === 'run' ? ` (${key})` : ''); // elsewhere the keys change the step
+    }
     if (step === 'compare') this.progress.keep(lesson, guess);
     if (['run', 'compare'].includes(step)) this.compare();
     if (step === 'change') this.drawPlots();
@@ -213,6 +216,7 @@ export class Course {
     this.sandbox = ['open', 'play'].includes(step) ? new Sandbox({ ...this.variant, ...play && { play } }) : null;
     if (this.sandbox) this.sandbox.changed = Boolean(play);
     this.begins = this.sandbox?.reach(t);
+    theatre.leadsOn = step === 'run';
     theatre.brief = ['predict', 'compare'].includes(step);
     this.offerTool();
     if (this.sandbox) return this.playOn();

@@ -38,6 +38,7 @@ export class Theatre {
     this.picked = null; // names of the predicted nodes, while they can be picked
     this.tool = null;   // the script's word for a click on a node, while the student plays with the cluster
     this.brief = false; // the legend below the picture has only the signs that are in it now
+    this.leadsOn = false; // the next step follows the last cue
     at('toggle').onclick = () => this.toggle();
     at('cue-before').onclick = () => this.back();
     at('cue-after').onclick = () => this.forth();
@@ -214,6 +215,8 @@ export class Theatre {
     setAttribute(at('cue'), 'data-now', now ? '' : null);
     setHidden(at('cue'), episode.cues.length === 0);
     setText(at('toggle'), this.playing ? 'Pause' : t >= episode.to ? 'Again' : 'Play');
+    setAttribute(at('cue-before'), 'aria-disabled', t > episode.from ? null : 'true');
+    setAttribute(at('cue-after'), 'aria-disabled', this.leadsOn || episode.cues.at(-1)?.t > t ? null : 'true');
     at('time').value = 100 * (t - episode.from) / this.length;
     setAttribute(at('time'), 'aria-valuetext', `${clock} ${of}`);
   }
