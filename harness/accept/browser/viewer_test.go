@@ -163,6 +163,9 @@ func TestViewer(t *testing.T) {
 		{"invalid settings", invalidSettings},
 		{"faster", func(ctx context.Context, t *testing.T, _ *simulated) { faster(ctx, t, runLab(t)) }},
 		{"pause", func(ctx context.Context, t *testing.T, _ *simulated) { pauseStopsTheSimulation(ctx, t, runLab(t)) }},
+		{"the pause of a closed tab", pauseOfAClosedTab},
+		{"paces keep their order", pacesKeepTheirOrder},
+		{"acts are announced", actsAreAnnounced},
 		{"lost files", func(ctx context.Context, t *testing.T, run *simulated) {
 			recoversFromLostFiles(ctx, t, serveStream(t, run.lines))
 		}},

@@ -17,7 +17,13 @@ const onNodes = [
 
 // send sends an act to the lab. It throws an error with the lab's answer if the act fails.
 export async function send(lab, act) {
-  await (lab.simulate ? lab.simulate(act) : post(lab, act));
+  lab.pending?.add(act);
+  try {
+    await (lab.simulate ? lab.simulate(act) : post(lab, act));
+  } catch (e) {
+    lab.pending?.remove(act);
+    throw e;
+  }
   lab.acted(act);
 }
 

@@ -5,6 +5,7 @@ import { usualSettings } from './controls.js';
 import { Course } from './course.js';
 import { setAttribute, setHidden, setText, make, patchList } from './dom.js';
 import { Journal, longestReplay } from './journal.js';
+import { Pending } from './pending.js';
 import { Player, rates } from './player.js';
 import { open } from './source.js';
 import { View } from './view.js';
@@ -119,6 +120,7 @@ function begin() {
     if (source?.act) simulations.push(source);
     return view;
   });
+  if (config.lab && !paced) config.lab.pending = new Pending(current());
   if (views.length === 1) { // a single run shares the page's header and footer, which leaves more room for the picture
     get('parts').before(current().at('heading'));
     get('slider').after(current().at('timeline-box'));

@@ -214,7 +214,8 @@ export class View {
     setAttribute(this.root, 'data-alone', run?.alone ? 'yes' : 'no');
     setAttribute(this.root, 'data-pings', run?.rules?.own ? 'yes' : 'no');
     const old = this.away && t >= this.history.finish;
-    const news = run ? headline(state, Boolean(this.menu) && this.steerable && !old) : '';
+    const underWay = this.flowing && this.menu?.lab.pending?.text(this.follows() ? t : Infinity);
+    const news = underWay || (run ? headline(state, Boolean(this.menu) && this.steerable && !old) : '');
     const since = old ? this.awaySince.toLocaleTimeString() : state.away && instant(state.t);
     const told = since && news ? `No news from the monitor since ${since}. Until then: ${news}` : news;
     const [first] = told.split(/(?<=\.) /); // the first sentence stands out
