@@ -41,6 +41,7 @@ func opensPanel(name string) promise {
 
 const (
 	zoomedIn = `v.zoom(0.25, p.t)`
+	realTime = `state === 'live' && !paced && !replay`
 	// jumped is true if a playing page has gone to a time, and a paused one stays there.
 	jumped = `const jumped = (t) => p.playing ? now.t === t : Math.abs(p.t - t) < 1e-6 && !p.following;`
 )
@@ -88,8 +89,8 @@ var labHelp = helpPage{
 		},
 		"Home": {effect: `jumped(h.start)`},
 		"End":  {effect: `now.t >= was.end && now.t <= now.end`},
-		"-":    {effect: `$('#speed').value === '1' && !$('#speed').disabled`, excuse: `state === 'live' && !paced && !replay`},
-		"+":    {effect: `$('#speed').value === '5'`, excuse: `state === 'live' && !paced && !replay`},
+		"-":    {effect: `$('#speed').value === '1' && !$('#speed').disabled`, excuse: realTime},
+		"+":    {effect: `$('#speed').value === '5'`, excuse: realTime},
 		"l":    {effect: `p.following && !v.behind`, excuse: `replay`},
 		"t":    {effect: `v.at('zoom-in').checkVisibility()`},
 		"z":    {prepare: zoomedIn, effect: `zoom() < was.zoom`},
@@ -223,7 +224,12 @@ func (p helpPage) try(ctx context.Context, t *testing.T, state, step string, c c
 		`%s.filter((e) => e.title === %q || keysOf(e).includes(%q)).some(unavailable)`, p.buttons, c.Title, c.Name))
 	evaluate[bool](ctx, t, p.script(state, step, fmt.Sprintf(`
 		for (const dialog of all('dialog[open]')) dialog.close();
-		for (const view of gossip.views) { view.chosen = []; view.menu?.close(); view.panels.show('none'); view.unfold(false); }
+		for (const view of gossip.views) {
+			view.chosen = [];
+			view.menu?.close();
+			view.panels.show('none');
+			view.unfold(false);
+		}
 		document.activeElement.blur();
 		%s;
 		%s
