@@ -62,10 +62,18 @@ const (
 	sixthFaults  = "testdata/b0e2d93f/faults-brr-4"
 )
 
+// Version 303f3cbb (1.1.0) has made these runs under edition 7 of the rules, and has printed their answers.txt.
+const (
+	seventhRevival = "testdata/303f3cbb/revive-brr-4"
+	seventhLibrary = "testdata/303f3cbb/single-library-4"
+	seventhFaults  = "testdata/303f3cbb/faults-brr-4"
+)
+
 var releasedRuns = []string{
 	oldRevival, oldLibrary, laterRevival, laterLibrary, secondRevival, secondLibrary,
 	thirdRevival, thirdLibrary, thirdFaults, fourthRevival, fourthLibrary, fourthFaults,
 	fifthRevival, fifthLibrary, fifthFaults, sixthRevival, sixthLibrary, sixthFaults,
+	seventhRevival, seventhLibrary, seventhFaults,
 }
 
 func TestReplayBlamesTheRulesOfAnEarlierRelease(t *testing.T) {
