@@ -30,9 +30,23 @@ func (r *Recorder) judgesOf(n *member) int {
 }
 
 // Detected records that the caller considers a node's death detected. Observers and judges that are away now do not
-// prolong the detection when they return.
+// prolong the detection when they return. Nor do new processes that have given no verdict, because they may never
+// have heard of the node.
 func (r *Recorder) Detected(node gossip.Address) {
-	if n := r.nodes[node]; n != nil && n.death != nil {
+	n := r.nodes[node]
+	if n == nil || n.death == nil {
+		return
+	}
+	n.closeWitnesses()
+	if r.byNodes && n.judges.First != None {
+		n.observers.dropUndecided()
+		n.judges.dropUndecided()
+	}
+}
+
+// closeWitnesses ends the wait for the observers and judges that are away, if n is dead.
+func (n *member) closeWitnesses() {
+	if n.death != nil {
 		n.observers.close()
 		n.judges.close()
 	}

@@ -101,7 +101,7 @@ func (r *Recorder) Leaves(node gossip.Address) {
 // away for no longer than bound, a missing verdict does not count as a missed death.
 func (r *Recorder) Tolerate(node gossip.Address, bound time.Duration) {
 	if n := r.nodes[node]; n != nil && n.death != nil {
-		r.Detected(node)
+		n.closeWitnesses()
 		n.death.Tolerated = r.now()-n.death.At <= bound && n.death.Verdicts.Last() == None
 	}
 }
@@ -119,7 +119,7 @@ func (r *Recorder) up(n *member) {
 	if r.condemned(n) {
 		n.returning = n.death
 	}
-	r.Detected(n.address)
+	n.closeWitnesses()
 	n.last, n.death = n.death, nil
 	if n.last == nil {
 		return

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"maps"
 	"time"
 
 	"gossiprpc/internal/gossip"
@@ -88,4 +89,10 @@ func (w witnesses) close() {
 		}
 	}
 	clear(w.away)
+}
+
+// dropUndecided ends the wait for all nodes that have not noticed the death.
+func (w witnesses) dropUndecided() {
+	maps.DeleteFunc(w.By, func(_ gossip.Address, since time.Duration) bool { return since == None })
+	clear(w.unaware)
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/history"
 	"gossiprpc/harness/internal/model/scriptgen"
 	"gossiprpc/internal/needs"
 )
@@ -56,6 +57,40 @@ func TestAnEpisodePassesWithEachDetector(t *testing.T) {
 		if out.Verdict != harness.Pass {
 			t.Errorf("seed %d: %s\n%s %q", seed, script, out.Verdict, out.Reasons)
 		}
+	}
+}
+
+// The faults of other episodes overlap with the death of node6, and the check may come at any point among them.
+func TestADeathThatPassesItsCheckIsNotMissed(t *testing.T) {
+	needs.NoRaceDetector(t)
+	count, passed := needs.BySize(2*len(scriptgen.Detectors), 1000), 0
+	for i := range count {
+		seed, c := uint64(i+1), scriptgen.Cluster(i, 5) // no episode is about node6
+		d := drawer{rand.New(rand.NewPCG(seed, 8))}
+		lines := c.Overlapping(d.Rand, d.IntN(3))
+		if d.IntN(2) == 0 {
+			absence := absences[d.IntN(len(absences))]
+			lines = append(lines, absence[0], absence[1])
+		}
+		death := d.IntN(max(1, len(lines)))
+		lines = slices.Insert(lines, death, d.oneOf("kill", "kill", "unplug", "interrupt", "pause")+" node6",
+			d.oneOf("sleep 0s", "sleep 1m", "sleep 1m"))
+		check := len(lines) - d.IntN(2)*d.IntN(len(lines)-death-1)
+		lines = slices.Insert(lines, check, d.oneOf("await", "expect")+" dead node6")
+		script := joinLines([]string{"cluster 6 " + c.Detector, "allow dead others", "await settled"}, lines)
+		out := inSim(t, seed, script)
+		if out.Verdict != harness.Pass {
+			continue
+		}
+		passed++
+		h := out.History
+		h.Deaths = slices.DeleteFunc(h.Deaths, func(d history.Death) bool { return d.Node != "node6:5000" })
+		if missed := history.Missed(h); missed != 0 {
+			t.Errorf("seed %d: %s\npasses with %v deaths of node6 missed", seed, script, missed)
+		}
+	}
+	if passed < count/2 {
+		t.Errorf("only %d of %d scripts pass", passed, count)
 	}
 }
 

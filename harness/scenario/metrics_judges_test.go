@@ -71,6 +71,24 @@ func TestAwaitingADeathDoesNotShortenItsDetection(t *testing.T) {
 	}
 }
 
+// A judge that has just returned only suspects the dead node. It never decides if it then loses its peers' messages.
+func TestAllChecksWaitForAJudgeThatReturns(t *testing.T) {
+	for _, absence := range absences {
+		for fault, want := range map[string]harness.Verdict{"": harness.Pass, "; loss 100% to node2": harness.Fail} {
+			for _, check := range []string{"await dead node4", "expect dead node4", "converge monitor bound"} {
+				script := joinLines([]string{
+					"cluster 6 library; allow dead others; await settled", absence[0], "kill node4; sleep 1m",
+					absence[1] + fault, check,
+				})
+				out := inSim(t, 1, script)
+				if missed := history.Missed(out.History); out.Verdict != want || (missed == 0) != (want == harness.Pass) {
+					t.Errorf("%s\n%s %q with %v deaths missed, want %s", script, out.Verdict, out.Reasons, missed, want)
+				}
+			}
+		}
+	}
+}
+
 // The monitor is a single judge. Nodes that all give the same verdicts must get the same counts.
 func TestVerdictsPerJudgeDoNotDependOnTheJudges(t *testing.T) {
 	pause := func(nodes string) string { return "; pause " + nodes + "; sleep 40s; resume " + nodes + "; sleep 40s" }
@@ -105,6 +123,16 @@ func TestDeathsMissedByAJudgeThatWasAway(t *testing.T) {
 		out := inSim(t, 1, "cluster 6 library; await settled; "+script)
 		if got := history.Missed(out.History); got != want {
 			t.Errorf("%s: %v deaths missed, want %v", script, got, want)
+		}
+	}
+}
+
+// A process that starts just before a death may never hear of the dead node.
+func TestAwaitDeadSettlesWhetherANewProcessIsAJudge(t *testing.T) {
+	const start = "cluster 6 brr monitor=off; await settled; restart node4; kill node6; sleep 1m"
+	for end, want := range map[string]float64{"": 1, "; await dead node6": 0, "; expect dead node6": 0} {
+		if got := history.Missed(inSim(t, 34, start+end).History); got != want {
+			t.Errorf("%s: %v deaths missed, want %v", start+end, got, want)
 		}
 	}
 }
