@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -70,6 +71,30 @@ func TestExcuses(t *testing.T) {
 				t.Errorf("%s, want %s with %q: %s", out.Verdict, c.verdict, c.reason, text)
 			}
 		})
+	}
+}
+
+// Nodes that were cut off declare the other side failed. After the repair, they may be the only judges of node1.
+func TestVerdictsOfJudgesThatWereCutOffAreExcused(t *testing.T) {
+	const wrong = "node1 is running, but the cluster declared it failed"
+	for _, detector := range []string{"swim", "swim+2002", "all-to-all"} {
+		for _, c := range []struct{ size, lines string }{
+			{"2", "partition node2; await dead node2; heal"},
+			{"3", "partition node2,node3; await dead node2 node3; mend"},
+			{"3", "kill node3; partition node2; await dead node2; heal"},
+			{"3", "partition node2; await dead node2; kill node3; heal"},
+			{"3", "partition node2; await dead node2; heal; pause node3"},
+		} {
+			script := "cluster " + c.size + " " + detector + " monitor=off; await settled; " + c.lines +
+				"; await alive node1 node2 within 1m"
+			if out := inSim(t, 1, script); out.Verdict != harness.Pass {
+				t.Errorf("%s: %s %q", script, out.Verdict, out.Reasons)
+			}
+			script += "; sleep 10s; loss 100% from node1; sleep 1m"
+			if out := inSim(t, 1, script); out.Verdict != harness.Fail || !slices.Contains(out.Reasons, wrong) {
+				t.Errorf("%s: %s %q, want %q", script, out.Verdict, out.Reasons, wrong)
+			}
+		}
 	}
 }
 
