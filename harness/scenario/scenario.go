@@ -66,9 +66,8 @@ func Run(ctx context.Context, o Options, file string, text []byte) (Outcome, err
 		o.Opened(f.path)
 	}
 	r := newRun(ctx, o, f, script)
-	if ignored := script.IgnoredFiles(); len(ignored) > 0 {
-		r.findings.note("the text below %s is ignored: it is an embedded file that no command uses",
-			strings.Join(few(ignored), " "))
+	for _, note := range script.Notes() {
+		r.findings.note("%s", note)
 	}
 	scriptErr := f.keep("script.txt", text)
 	if scriptErr == nil {

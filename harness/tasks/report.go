@@ -48,7 +48,7 @@ func report(out io.Writer, v settings.Values, runs []finishedRun, stopped error)
 		cases = append(cases, junit.Case{
 			Class: "scenario." + r.Protocol + r.Rules, Name: fmt.Sprintf("%s, %d nodes, %s", r.Name, r.Nodes, r.Backend),
 			Outcome: batch.JUnitOutcome(r.Verdict), Reason: reason, Folder: nearby(r.Folder),
-			Began: r.Began, Took: r.Ended.Sub(r.Began),
+			Began: r.Began, Took: r.Ended.Sub(r.Began), Notes: r.Notes,
 		})
 	}
 	result := concludeAfter(out, outcomes, v.Details, stopped)

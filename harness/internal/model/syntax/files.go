@@ -34,8 +34,25 @@ func (s Script) UnusedFile() Line {
 	return Line{}
 }
 
-// IgnoredFiles returns the markers, such as "-- notes --", of the files with some text that no command uses.
-func (s Script) IgnoredFiles() (markers []string) {
+// Notes returns what each command that runs the script must tell the user about its text.
+func (s Script) Notes() []string {
+	markers := s.ignoredFiles()
+	if len(markers) == 0 {
+		return nil
+	}
+	if len(markers) > mostMarkers {
+		markers = append(markers[:mostMarkers], fmt.Sprintf("and %d more", len(markers)-mostMarkers))
+	}
+	return []string{
+		"the text below " + strings.Join(markers, " ") + " is ignored: it is an embedded file that no command uses",
+	}
+}
+
+// mostMarkers limits the length of a note.
+const mostMarkers = 3
+
+// ignoredFiles returns the markers, such as "-- notes --", of the files with some text that no command uses.
+func (s Script) ignoredFiles() (markers []string) {
 	if len(s.Files) == 0 || slices.ContainsFunc(s.Files, isLesson) {
 		return nil
 	}

@@ -29,6 +29,7 @@ type Case struct {
 	Name    string
 	Outcome Outcome
 	Reason  string        // why the run did not pass
+	Notes   []string      // remarks that do not change the outcome
 	Folder  string        // where its logs are
 	Began   time.Time     // by the wall clock; zero: unknown
 	Took    time.Duration // by the wall clock
@@ -122,10 +123,15 @@ func span(cases []Case) (total time.Duration) {
 
 func (s *testSuite) add(c Case) {
 	entry := testCase{Class: c.Class, Name: c.Name, Time: seconds(c.Took)}
-	if c.Folder != "" {
-		// GitLab attaches the file that the output names as [[ATTACHMENT|path]]. A folder's name must not do that.
-		entry.Output = "logs: " + strings.ReplaceAll(c.Folder, "[[ATTACHMENT|", "[ [ATTACHMENT|")
+	var lines []string
+	for _, note := range c.Notes {
+		lines = append(lines, "note: "+note)
 	}
+	if c.Folder != "" {
+		lines = append(lines, "logs: "+c.Folder)
+	}
+	// GitLab attaches the file that the output names as [[ATTACHMENT|path]]. A name from the user must not do that.
+	entry.Output = strings.ReplaceAll(strings.Join(lines, "\n"), "[[ATTACHMENT|", "[ [ATTACHMENT|")
 	firstLine, _, _ := strings.Cut(c.Reason, "\n")
 	why := &failureElement{Message: firstLine, Text: strings.TrimSpace(c.Reason + "\n" + entry.Output)}
 	switch c.Outcome {
