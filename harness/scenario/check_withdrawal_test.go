@@ -2,6 +2,10 @@ package scenario
 
 import (
 	"fmt"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -196,6 +200,30 @@ func TestOnlyWithdrawalsAboutDeadNodesAreSubtracted(t *testing.T) {
 		out := runOnBackend(t, withoutStateMaps, 1, withFault(script, cutLink))
 		if (out.Verdict == harness.Pass) != (reason == "") || !strings.Contains(fmt.Sprint(out.Reasons), reason) {
 			t.Errorf("%s: %s %q, want the reason %q", script, out.Verdict, out.Reasons, reason)
+		}
+	}
+}
+
+// A paused observer may hold a later heartbeat of the dead node than any that a new monitor has seen.
+func TestAResumedObserverRevivesNoDeadNode(t *testing.T) {
+	needs.NoRaceDetector(t)
+	for i := range needs.BySize(30, 1200) {
+		d := drawer{rand.New(rand.NewPCG(uint64(i), 9))}
+		cluster, delay, away := "4 brr", 1500, "pause node2; kill node4; await dead node2 node4; resume node2"
+		if i >= 30 {
+			cluster, delay = d.oneOf("4 ", "5 ")+d.oneOf("random", "rr", "brr", "scrr"), d.IntN(6000)
+			away = d.oneOf(away, "partition node2; kill node4; await dead node2 node4; heal",
+				"kill node4; pause node2; await dead node4; resume node2")
+		}
+		script := fmt.Sprintf("cluster %s; await settled; restart monitor; sleep %dms; %s; sleep 15s", cluster, delay, away)
+		out := inSim(t, uint64(i+1), script)
+		log, err := os.ReadFile(filepath.Join(out.Folder, "events.jsonl"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		revived := regexp.MustCompile(`(?s)"node4"\],"event":"declared dead".*"node4"\],"event":"declared alive"`).Match(log)
+		if revived || out.Verdict != harness.Pass {
+			t.Errorf("seed %d: %s\n%s %q; node4 was declared alive: %t", i+1, script, out.Verdict, out.Reasons, revived)
 		}
 	}
 }

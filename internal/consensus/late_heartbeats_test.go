@@ -25,6 +25,7 @@ func TestWhichReportsWithdrawAVerdict(t *testing.T) {
 		late    = behind + "21s..60s states n3 n1=90000/5\n"
 		python  = "0s..60s states n2 n1=3600/50\n0s..60s states n3 n1=3600/50\n"
 		resumed = "1s beat n4\n20s..60s beat n4\n"
+		paused  = resumed + "1s states n4 gen=90000 n1=90000/1\n20s report n4 n1=0\n"
 		never   = 0
 	)
 	for name, c := range map[string]struct {
@@ -49,6 +50,9 @@ func TestWhichReportsWithdrawAVerdict(t *testing.T) {
 		"but only for T_fail":               {holder + resumed + "20s..60s report n4 n1=0", 30},
 		"a first map may be old":            {holder + "20s report n4 n1=0\n21s states n4 n1=90000/6", never},
 		"a second map is not":               {holder + "20s report n4 n1=0\n21s states n4 n1=90000/6\n24s states n4 n1=90000/7", 24},
+		"so may the first after a pause":    {holder + paused + "21s states n4 gen=90000 n1=90000/6", never},
+		"even before the next heartbeat":    {holder + paused + "19.5s states n4 gen=90000 n1=90000/6", never},
+		"unlike the second one":             {holder + paused + "21s states n4 gen=90000\n24s states n4 n1=90000/6", 24},
 		"the observer's maps lack the node": {briefly + holder + goNode + "22s..60s states n3 gen=90000", 23},
 		"one map is older than the report":  {briefly + holder + late + "20.1s states n3 gen=0", never},
 		"the reports outlast the bound":     {holder + late + "20s..60s report n3 n1=0", 36},
