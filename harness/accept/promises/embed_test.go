@@ -3,8 +3,10 @@ package promises
 import (
 	"os"
 	"os/exec"
+	"path"
 	"path/filepath"
 	"reflect"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -64,5 +66,20 @@ func TestEmbed(t *testing.T) {
 	const want = "simulated\nscenario: pass [node8]\njoined\n"
 	if got := output(t, embed, monitor, provider); got != want {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+// TestHintsOfATool runs gossiprpc as a tool of another module, and then the command that it suggests.
+func TestHintsOfATool(t *testing.T) {
+	needs.Seconds(t)
+	needs.Unix(t, "sh")
+	t.Chdir(filepath.Dir(ownModule(t, "joins")))
+	tool := path.Join(reflect.TypeFor[local.Backend]().PkgPath(), "../../gossiprpc")
+	output(t, "go", "mod", "edit", "-tool", tool)
+	output(t, "go", "list", "-mod=mod", "-deps", tool) // adds the tool's requirements
+	said := output(t, "go", "tool", "gossiprpc", "measure", "single", "--nodes=4", "--rerun-seed=1")
+	hint := regexp.MustCompile(`(?m)^ .* replay .* why .*$`).FindString(said)
+	if got := output(t, "sh", "-c", hint); !strings.Contains(got, "declared failed at") {
+		t.Errorf("the hint of:\n%s\nprints:\n%s", said, got)
 	}
 }
