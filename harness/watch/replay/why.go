@@ -93,7 +93,7 @@ func (c *failureEvidence) print(out io.Writer, v *verdict) error {
 		_, err := fmt.Fprintln(out, "the records do not say since when its observers suspected it")
 		return err
 	}
-	if c.tracesNews() {
+	if c.tracesNews() && v.restart == 0 {
 		c.printPath(out, v)
 	}
 	if err := c.printDoubts(out, v); err != nil {
@@ -101,6 +101,12 @@ func (c *failureEvidence) print(out io.Writer, v *verdict) error {
 	}
 	if c.run.Alone {
 		_, err := fmt.Fprintf(out, "\nthese %d nodes had declared it failed by then\n", v.observers)
+		return err
+	}
+	if v.restart != 0 {
+		_, err := fmt.Fprintf(out, "\nthe monitor restarted at %s and had to collect the suspicions again, which led to "+
+			"this verdict %v later; %d observers had reported theirs\n",
+			seconds(v.restart), (v.at - v.restart).Round(time.Millisecond), v.observers)
 		return err
 	}
 	end := v.doubts[len(v.doubts)-1]
@@ -165,7 +171,7 @@ func (c *failureEvidence) printDoubts(out io.Writer, v *verdict) error {
 			since = "has not reported on it yet"
 		case !d.since.Suspect:
 			since = "unknown: its record ends at " + seconds(d.lastSign)
-		case i == len(v.doubts)-1 && v.whole():
+		case i == len(v.doubts)-1 && v.whole() && v.restart == 0:
 			since += ", the last"
 		}
 		if c.run.Alone {

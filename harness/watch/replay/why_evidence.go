@@ -22,6 +22,8 @@ type failureEvidence struct {
 	declarations []string
 	// uncounted is true if one of them came from a node that was no judge then.
 	uncounted bool
+	// monitorRestart is when the monitor last restarted, or zero if it never did.
+	monitorRestart time.Duration
 	// monitor has the suspect matrix and the verdicts that stand.
 	monitor *viewer.State
 }
@@ -53,6 +55,9 @@ type verdict struct {
 	lastBeat  time.Duration // the node's last heartbeat before the verdict
 	notes     string
 	doubts    []observerSuspicion // sorted by their beginning
+	// restart is when the monitor restarted, if it has since heard neither the node nor the suspicions of all others.
+	// The last observer may then be missing from doubts.
+	restart time.Duration
 	// dissent describes the observers that reported no suspicion while the verdict stood.
 	dissent string
 }
@@ -80,6 +85,8 @@ func (c *failureEvidence) take(at time.Duration, e viewer.Event) {
 	case viewer.Start:
 		if e.Node != nil {
 			c.beginLife(*e.Node, at, true)
+		} else if e.Who == monitorName && e.Life > 1 {
+			c.monitorRestart = at
 		}
 	case viewer.Row:
 		if c.startedByHand(at, e) {
@@ -172,6 +179,9 @@ func (c *failureEvidence) observer(node int) *observer {
 func (c *failureEvidence) verdict(at time.Duration, by []int) *verdict {
 	v := &verdict{at: at, observers: len(by), fate: c.fate(), notes: c.notes(), lastBeat: c.observer(c.node).lastBeat}
 	v.partial = c.run.Note == partlyRecorded
+	if !c.run.Alone && c.monitorRestart > v.lastBeat && len(by) < len(c.nodes)-1 {
+		v.restart = c.monitorRestart
+	}
 	for _, node := range by {
 		if o := c.observers[node]; o != nil {
 			v.doubts = append(v.doubts, o.doubt())

@@ -3,6 +3,7 @@ package replay_test
 import (
 	"fmt"
 	"math/rand/v2"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -40,6 +41,43 @@ func TestLaterCommandsDoNotChangeWhy(t *testing.T) {
 				t.Errorf("%s\n%s\nhas become\n%s", script, want, got)
 			}
 		})
+	}
+}
+
+// A new monitor may give its verdict before all observers have reported to it.
+func TestWhyNamesTheTrueLastObserverOrNone(t *testing.T) {
+	needs.NoRaceDetector(t)
+	claim, claims := regexp.MustCompile(`hear of it was node(\d)|node(\d) .*, the last\n|after node(\d) began`), 0
+	for seed := range needs.BySize(8, 200) {
+		script := "cluster 6 " + []string{"brr", "rr", "random"}[seed%3] + "; await settled; kill node6; " + []string{
+			"sleep 3s; restart monitor; await dead node6; sleep 3s; restart monitor",
+			"await dead node6; kill monitor; sleep 5s; restart monitor",
+			"restart monitor", "await dead node6",
+		}[seed%4] + "; sleep 25s"
+		folder := folderOf(t, seed, script)
+		run, err := replay.Open(folder)
+		if err != nil {
+			t.Fatal(err)
+		}
+		began, last := map[string]time.Duration{}, time.Duration(0)
+		err = run.Stream(t.Context(), func(at time.Duration, e viewer.Event) {
+			if e, ok := e.(viewer.Opinion); ok && e.Of == 5 && e.Suspect {
+				began[fmt.Sprint(e.Node+1)], last = at, at
+			}
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		text := why(t, folder, "node6")
+		for _, m := range claim.FindAllStringSubmatch(text, -1) {
+			if claims++; began[m[1]+m[2]+m[3]] != last {
+				t.Errorf("seed %d: %s\nthe last suspicion began at %v:\n%s", seed+1, script, last, text)
+				break
+			}
+		}
+	}
+	if claims == 0 {
+		t.Error("no answer names a last observer")
 	}
 }
 
