@@ -56,11 +56,6 @@ func ChaosReplay(out io.Writer, path string) error {
 	return nil
 }
 
-// Hunt runs the seeds from first to last, and stores failing plans in the folder chaos of runs.
-func Hunt(ctx context.Context, out io.Writer, first, last uint64, agree bool, runs string) error {
-	return searched(chaos.Run(ctx, out, first, last, faults.Detector{Agree: agree}, filepath.Join(runs, "chaos")))
-}
-
 // searched returns the error of a chaos run. It sets exit code 1 if the run has found a bug.
 func searched(err error) error {
 	if errors.Is(err, faults.ErrFound) {

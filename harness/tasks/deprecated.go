@@ -4,9 +4,12 @@ package tasks
 import (
 	"context"
 	"io"
+	"path/filepath"
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/choice"
+	"gossiprpc/harness/faults"
+	"gossiprpc/harness/faults/chaos"
 	"gossiprpc/harness/grade"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks/settings"
@@ -97,4 +100,11 @@ func ForScript(environ []string, script []byte) []string {
 		return append([]string{"PROTOCOL=" + v.Choice.Base()}, environ...)
 	}
 	return environ
+}
+
+// Hunt runs the seeds from first to last, and stores failing plans in the folder chaos of runs.
+//
+// Deprecated: Use [PlaySeeds].
+func Hunt(ctx context.Context, out io.Writer, first, last uint64, agree bool, runs string) error {
+	return searched(chaos.Run(ctx, out, first, last, faults.Detector{Agree: agree}, filepath.Join(runs, "chaos")))
 }

@@ -77,7 +77,7 @@ func ReadScript(name string) (file string, text []byte, err error) {
 	return s.file, s.text, err
 }
 
-// maxScriptBytes limits a script with its embedded files. A run of 30 MB of commands took 6 GB of memory.
+// maxScriptBytes limits a script with its embedded files. A run of 30 MB of commands takes 6 GB of memory.
 const maxScriptBytes = 16 << 20
 
 // readScriptFile reads a file, which may be a pipe, up to the limit.

@@ -111,17 +111,6 @@ func (r *Run) when(c clusterDetail, h story.LoggedEvent) time.Duration {
 	return max(0, wall.Sub(r.start))
 }
 
-// Happened converts a line of a run's events.jsonl to an event for the viewer. It returns nil for
-// observations, which the viewer does not show. index returns the index of the node with the given
-// name.
-func Happened(line []byte, index func(name string) (int, bool)) (viewer.Event, error) {
-	var h story.LoggedEvent
-	if err := json.Unmarshal(line, &h); err != nil {
-		return nil, fmt.Errorf("%s: %w", diaryName, err)
-	}
-	return h.Untyped(index)
-}
-
 // sawVerdicts calls put for each change of a verdict in a line of the diary.
 func sawVerdicts(h story.LoggedEvent, index story.Index, put func(viewer.Verdict)) error {
 	v := viewer.Verdict{Failed: h.Event == "declared dead", Forgotten: h.Event == "forgotten", By: []int{}}
