@@ -85,6 +85,8 @@ How a run is judged:
   - A node that is paused or cut off may be declared failed. If a node was
     down, paused or cut off for at least half of T_fail, a verdict is also
     allowed for T_fail after its return.
+  - Without a monitor, a verdict is allowed for T_fail after a partition if all
+    the nodes that give it were cut off.
 
 What a run measures:
   - Detection times count from a kill, pause or partition. If there are several,
