@@ -40,6 +40,7 @@ func TestWhichReportsWithdrawAVerdict(t *testing.T) {
 		"a newer generation":                {briefly + holder + behind + "22s states n3 n1=90001/0", 22},
 		"a newer one at another observer":   {briefly + late + "9s states n2 n1=90000/5\n17s states n2 n1=90000/6", 20},
 		"a newer one, but all suspect":      {holder + behind + "22s states n3 n1=90000/6", never},
+		"its own map after a cut":           {briefly + holder + late + "2.5s states n1 gen=90000 hb=2\n25s states n1 gen=90000 hb=25", 25},
 		"the node itself calls":             {briefly + holder + late + "25s beat n1", 25},
 		"no map lists the node":             {briefly + goNode, 20},
 		"the observer sends no maps":        {briefly + holder, 20},
