@@ -11,6 +11,7 @@ import (
 	"regexp"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"gossiprpc/gossipnode/member"
 	"gossiprpc/gossipnode/member/membertest"
@@ -131,20 +132,26 @@ func TestAPodIsNotLockedOutByItsOwnCertificate(t *testing.T) {
 // The old pod's certificate lacks the Service's name. That says nothing about the new pod once the old one has left.
 func TestARolloutRepairsACertificate(t *testing.T) {
 	ca := t.TempDir()
-	synctest.Test(t, func(t *testing.T) {
-		n := membertest.NewNetwork()
-		first, second := n.Config("a:5000"), n.Config("b:5000")
-		first.Access, second.Access = signed(t, ca, "a"), signed(t, ca, "b")
-		viaService(&second, "a:5000")
-		second.Seeds = append(second.Seeds, "a:5000")
-		old, pod := joinTogether(t, first)[0], joinTogether(t, second)[0]
-		pass(2 * fail)
-		if err := old.Leave(t.Context()); err != nil {
-			t.Fatal(err)
-		}
-		for range 20 {
-			pass(fail / 2)
-			wantReady(t, true, pod)
-		}
-	})
+	for _, exitTakes := range []time.Duration{0, fail / 10, fail * 9 / 10} {
+		synctest.Test(t, func(t *testing.T) {
+			n := membertest.NewNetwork()
+			// The member at port stands for the old pod's port, which stays open until the process has ended.
+			first, port, second := n.Config("a:5000"), n.Config("a:5001"), n.Config("b:5000")
+			first.Access, second.Access = signed(t, ca, "a"), signed(t, ca, "b")
+			port.Access = first.Access
+			viaService(&second, port.Name)
+			second.Seeds = append(second.Seeds, first.Name)
+			old, pod := joinTogether(t, first, port), joinTogether(t, second)[0]
+			pass(2 * fail)
+			if err := old[0].Leave(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+			pass(exitTakes)
+			crash(t, old[1])
+			for range 20 {
+				wantReady(t, true, pod)
+				pass(fail / 2)
+			}
+		})
+	}
 }
