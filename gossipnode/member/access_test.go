@@ -132,7 +132,7 @@ func TestAPodIsNotLockedOutByItsOwnCertificate(t *testing.T) {
 // The old pod's certificate lacks the Service's name. That says nothing about the new pod once the old one has left.
 func TestARolloutRepairsACertificate(t *testing.T) {
 	ca := t.TempDir()
-	for _, exitTakes := range []time.Duration{0, fail / 10, fail * 9 / 10} {
+	for _, exitTakes := range []time.Duration{0, fail / 10, 3 * fail} {
 		synctest.Test(t, func(t *testing.T) {
 			n := membertest.NewNetwork()
 			// The member at port stands for the old pod's port, which stays open until the process has ended.
