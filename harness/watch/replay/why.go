@@ -104,8 +104,8 @@ func (c *failureEvidence) print(out io.Writer, v *verdict) error {
 		return err
 	}
 	if v.restart != 0 {
-		_, err := fmt.Fprintf(out, "\nthe monitor restarted at %s and had to collect the suspicions again, which led to "+
-			"this verdict %v later; %d observers had reported theirs\n",
+		_, err := fmt.Fprintf(out, "\nthe monitor restarted at %s, and declared it failed %v later; "+
+			"%d observers had reported a suspicion by then\n",
 			seconds(v.restart), (v.at - v.restart).Round(time.Millisecond), v.observers)
 		return err
 	}

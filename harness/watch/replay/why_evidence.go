@@ -55,8 +55,8 @@ type verdict struct {
 	lastBeat  time.Duration // the node's last heartbeat before the verdict
 	notes     string
 	doubts    []observerSuspicion // sorted by their beginning
-	// restart is when the monitor restarted, if it has since heard neither the node nor the suspicions of all others.
-	// The last observer may then be missing from doubts.
+	// restart is when the monitor restarted, if it has since heard neither the node nor the suspicions of all running
+	// observers. The last observer may then be missing from doubts.
 	restart time.Duration
 	// dissent describes the observers that reported no suspicion while the verdict stood.
 	dissent string
@@ -179,8 +179,11 @@ func (c *failureEvidence) observer(node int) *observer {
 func (c *failureEvidence) verdict(at time.Duration, by []int) *verdict {
 	v := &verdict{at: at, observers: len(by), fate: c.fate(), notes: c.notes(), lastBeat: c.observer(c.node).lastBeat}
 	v.partial = c.run.Note == partlyRecorded
-	if !c.run.Alone && c.monitorRestart > v.lastBeat && len(by) < len(c.nodes)-1 {
-		v.restart = c.monitorRestart
+	for node, o := range c.observers {
+		running := o.lastBeat > c.monitorRestart && (at-o.lastBeat).Seconds() < c.run.Fail
+		if c.monitorRestart > v.lastBeat && running && !slices.Contains(by, node) {
+			v.restart = c.monitorRestart
+		}
 	}
 	for _, node := range by {
 		if o := c.observers[node]; o != nil {

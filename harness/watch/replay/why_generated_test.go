@@ -81,6 +81,19 @@ func TestWhyNamesTheTrueLastObserverOrNone(t *testing.T) {
 	}
 }
 
+// The monitor is back long before the first suspicion, so it has to collect none again.
+func TestWhyBlamesNoRestartThatDelayedNothing(t *testing.T) {
+	needs.NoRaceDetector(t)
+	others := []string{"kill node7", "pause node7", "partition node7", "kill node7; await dead node7", "sleep 1s"}
+	for seed := range needs.BySize(1, 10) * len(others) {
+		script := "cluster 8 brr; await settled; " + others[seed%len(others)] +
+			"; kill node8; restart monitor; await dead node8"
+		if text := why(t, folderOf(t, seed, script), "node8"); !strings.Contains(text, "began to suspect it;") {
+			t.Errorf("seed %d: %s\nwant the last observer:\n%s", seed+1, script, text)
+		}
+	}
+}
+
 func TestOnlyACallCanGoUnanswered(t *testing.T) {
 	for seed := range needs.BySize(3, len(scriptgen.Detectors)) {
 		script := scriptgen.Cluster(seed, 16).Line() + "; allow dead others; sleep 20s; kill node1; sleep 15s"
