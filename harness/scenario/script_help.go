@@ -87,6 +87,8 @@ How a run is judged:
     allowed for T_fail after its return.
   - Without a monitor, a verdict is allowed for T_fail after a partition if all
     the nodes that give it were cut off.
+  - An allowed verdict may stand for any time. Use "await alive" to check that
+    it is withdrawn.
 
 What a run measures:
   - Detection times count from a kill, pause or partition. If there are several,
