@@ -31,7 +31,7 @@ type lateStart struct {
 }
 
 var lateStarts = rapid.Custom(func(t *rapid.T) lateStart {
-	times := rapid.SampledFrom([]int{30, 250, 1000, 1500, 2100, 7300, 12000})
+	times := rapid.SampledFrom([]int{30, 250, 1000, 1500, 2100, 7300, 12000, 22000})
 	return lateStart{
 		Stay: rapid.IntRange(1, 3).Draw(t, "stay"), Leave: rapid.IntRange(1, 5).Draw(t, "leave"),
 		LeaveAt: times.Draw(t, "leave at"), CallableAt: times.Draw(t, "callable at"),
@@ -45,6 +45,8 @@ func TestAPodIsReadyAlthoughMembersLeaveDuringItsStart(t *testing.T) {
 	all := slices.Repeat([]lateStart{{Stay: 2, Leave: 4, LeaveAt: 1000, CallableAt: 1500, Service: true}}, 6)
 	// The last member's SYN arrives after its call back, and the pod then gets only summaries.
 	all = append(all, slices.Repeat([]lateStart{{1, 2, 30, 12000, true, 400}}, 12)...)
+	// The pod joins when the members no longer gossip about the departures.
+	all = append(all, slices.Repeat([]lateStart{{1, 4, 7300, 12000, false, 50}}, 12)...)
 	for seed := range needs.BySize(40, 400) {
 		all = append(all, lateStarts.Example(seed))
 	}

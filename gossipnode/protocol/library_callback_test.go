@@ -3,6 +3,7 @@ package protocol
 import (
 	"fmt"
 	"math"
+	"slices"
 	"testing"
 	"time"
 
@@ -98,6 +99,22 @@ func TestHeartbeatsAgeWhileTheyWait(t *testing.T) {
 	verdicts, _ := n.Verdicts()
 	if b, c := verdicts.Members[1], verdicts.Members[2]; !b.Heard.Equal(began) || c.Heard.After(began) {
 		t.Errorf("got %+v and %+v, want b:1 with a heartbeat from %v, and c:1 with an older one", b, c, began)
+	}
+}
+
+// A peer sends its member list only once, and its calls may arrive in any order.
+func TestAWaitingMemberListIsNotReplacedByPartialGossip(t *testing.T) {
+	list, probe := listOf("b:1", 1, false), probeOf("b:1")
+	gossip.DigestIn(list.Message)[2].Generation = 1_000_000
+	for at := range 4 {
+		n := deciding(t, DefaultParameters(library))
+		var ids []uint64
+		for _, r := range slices.Insert([]Receive{probe, probe, probe}, at, list) {
+			ids = append(ids, n.callBacksIn(n.Step(began, r))...)
+		}
+		if n.Step(began, Delivered{ID: ids[0]}); !n.Knows("c:1") {
+			t.Errorf("the list is lost if it is message %d of 4", at+1)
+		}
 	}
 }
 

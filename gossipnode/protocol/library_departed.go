@@ -112,11 +112,14 @@ func (n *quiet) departures(chosen func(departure) bool) (all gossip.Digest) {
 // gossipFor returns the node's gossip for a peer, including the recent departures. A peer that is declared failed
 // also gets the older departures that it may have missed since it was last heard of.
 func (n *quiet) gossipFor(to gossip.Address) gossip.Message {
-	since := n.clock
+	recent := departureFactor * n.stall
 	if status, at := n.state.Status(to); status == agreement.Dead {
-		since -= n.now.Sub(at)
+		recent += n.now.Sub(at)
+	} else if e := n.find(to); e != nil && n.now.Sub(at) < n.timing.Fail {
+		// A peer that has just joined may be locked out by a member that has left since the peer's start.
+		recent = max(recent, min(time.Duration(e.heartbeat)*n.timing.Heartbeat, lockoutFactor*n.timing.Fail))
 	}
-	left := n.departures(func(d departure) bool { return since-d.at < departureFactor*n.stall })
+	left := n.departures(func(d departure) bool { return n.clock-d.at < recent })
 	if len(left) == 0 || !n.find(to).votes() {
 		return n.voter.gossipFor(to)
 	}
