@@ -36,6 +36,7 @@ type observer struct {
 	begins   time.Duration // start of the observer's current life
 	lastSign time.Duration // the observer's last sign of life
 	lastBeat time.Duration // arrival of its last heartbeat at the monitor
+	lastAct  time.Duration // when the harness last acted on it, for example to kill it
 	opinion  opinion
 	reported opinion             // its opinion as the monitor has it
 	declared time.Duration       // when it last declared the node failed
@@ -93,6 +94,10 @@ func (c *failureEvidence) take(at time.Duration, e viewer.Event) {
 			c.beginLife(e.By, at, false)
 		}
 		c.observer(e.By).reported = opinion{}
+	case viewer.Act:
+		for _, node := range e.Nodes {
+			c.observer(node).lastAct = at
+		}
 	case viewer.Voice:
 		c.observer(e.Node).judges = e.Eligible
 	case viewer.Send:
@@ -180,7 +185,7 @@ func (c *failureEvidence) verdict(at time.Duration, by []int) *verdict {
 	v := &verdict{at: at, observers: len(by), fate: c.fate(), notes: c.notes(), lastBeat: c.observer(c.node).lastBeat}
 	v.partial = c.run.Note == partlyRecorded
 	for node, o := range c.observers {
-		running := o.lastBeat > c.monitorRestart && (at-o.lastBeat).Seconds() < c.run.Fail
+		running := o.lastBeat > max(c.monitorRestart, o.lastAct) && (at-o.lastBeat).Seconds() < c.run.Fail
 		if c.monitorRestart > v.lastBeat && running && !slices.Contains(by, node) {
 			v.restart = c.monitorRestart
 		}
