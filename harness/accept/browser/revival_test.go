@@ -55,7 +55,7 @@ func revivalIsShown(ctx context.Context, t *testing.T, _ *simulated) {
 			t.Errorf("the stream has %d counts, want one for each of three rounds", counts)
 		}
 		got := seeks(ctx, t, 70)
-		want := "node8 is back: the other nodes knew it " + sinceRestart(t, stream) + " after the monitor did."
+		want := "node8 is back: the other nodes knew it " + sinceRestart(t, stream) + " after the monitor saw it."
 		if got != want {
 			t.Errorf("the headline says %q, want %q", got, want)
 		}

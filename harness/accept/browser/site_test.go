@@ -79,6 +79,9 @@ func TestSite(t *testing.T) {
 		{"try it begins with the lesson", beginsWithTheLesson},
 		{"nothing is covered", nothingCovered},
 		{"a lesson by keyboard", lessonByKeyboard},
+		{"events before the lab has begun", func(t *testing.T, ctx context.Context, at string) {
+			pageEvents(ctx, t, at+"#lesson=1")
+		}},
 		{"stored progress", storedProgress},
 		{"a lesson on all screens", lessonOnAllScreens},
 		{"addresses of the course", courseAddresses},
@@ -93,6 +96,21 @@ func TestSite(t *testing.T) {
 				t.Errorf("the browser complains: %s", strings.Join(bad, "; "))
 			}
 		})
+	}
+}
+
+// pageEvents sends a lesson each event that the browser gives to a whole page. No listener may throw an error.
+func pageEvents(ctx context.Context, t *testing.T, address string) {
+	load(ctx, t, address, staged)
+	thrown := evaluate[[]string](ctx, t, `((errors) => {
+		addEventListener('error', (e) => errors.push(e.message));
+		for (const type of ['visibilitychange', 'blur', 'focus', 'resize', 'pagehide', 'pageshow', 'offline', 'online']) {
+			document.dispatchEvent(new Event(type, { bubbles: true }));
+		}
+		return errors;
+	})([])`)
+	if len(thrown) > 0 {
+		t.Errorf("the page throws %q", thrown)
 	}
 }
 

@@ -226,7 +226,7 @@ function keepPace() {
 }
 
 // Another tab may have changed the pace while this one was hidden, so keepPace must send it again.
-document.addEventListener('visibilitychange', () => { if (paced && !config.lab.simulate) current().setPace(null); });
+document.addEventListener('visibilitychange', () => { if (paced && !config.lab.simulate) current()?.setPace(null); });
 
 // awaitStep repeats a step forward until a live run has its target. A paused simulation goes on for that long.
 // It returns false if no more events will come.

@@ -56,7 +56,7 @@ export function measured(state, from) {
   const [last] = state.results.slice(-1);
   if (!last || last.t <= from || !last.result.rests_on) return '';
   const { victims, disputed } = last.result, since = sinceRestart(last.result);
-  const took = since ? `${since.text} after the monitor did` : `after ${seconds(last.result.seconds)}`;
+  const took = since ? `${since.text} after the monitor saw it` : `after ${seconds(last.result.seconds)}`;
   const named = (/** @type {string[]} */ addresses) =>
     names(state, state.order.filter((i) => addresses.includes(state.nodes[i].address)), 4);
   const back = `${named(victims)} ${victims.length === 1 ? 'is' : 'are'} back`;
