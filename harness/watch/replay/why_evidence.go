@@ -36,7 +36,6 @@ type observer struct {
 	begins   time.Duration // start of the observer's current life
 	lastSign time.Duration // the observer's last sign of life
 	lastBeat time.Duration // arrival of its last heartbeat at the monitor
-	lastAct  time.Duration // when the harness last acted on it, for example to kill it
 	opinion  opinion
 	reported opinion             // its opinion as the monitor has it
 	declared time.Duration       // when it last declared the node failed
@@ -56,8 +55,8 @@ type verdict struct {
 	lastBeat  time.Duration // the node's last heartbeat before the verdict
 	notes     string
 	doubts    []observerSuspicion // sorted by their beginning
-	// restart is when the monitor restarted, if it has since heard neither the node nor the suspicions of all running
-	// observers. The last observer may then be missing from doubts.
+	// restart is when the monitor restarted, if it has since heard neither the node nor the suspicions of all others.
+	// The last observer may then be missing from doubts.
 	restart time.Duration
 	// dissent describes the observers that reported no suspicion while the verdict stood.
 	dissent string
@@ -94,10 +93,6 @@ func (c *failureEvidence) take(at time.Duration, e viewer.Event) {
 			c.beginLife(e.By, at, false)
 		}
 		c.observer(e.By).reported = opinion{}
-	case viewer.Act:
-		for _, node := range e.Nodes {
-			c.observer(node).lastAct = at
-		}
 	case viewer.Voice:
 		c.observer(e.Node).judges = e.Eligible
 	case viewer.Send:
@@ -184,11 +179,8 @@ func (c *failureEvidence) observer(node int) *observer {
 func (c *failureEvidence) verdict(at time.Duration, by []int) *verdict {
 	v := &verdict{at: at, observers: len(by), fate: c.fate(), notes: c.notes(), lastBeat: c.observer(c.node).lastBeat}
 	v.partial = c.run.Note == partlyRecorded
-	for node, o := range c.observers {
-		running := o.lastBeat > max(c.monitorRestart, o.lastAct) && (at-o.lastBeat).Seconds() < c.run.Fail
-		if c.monitorRestart > v.lastBeat && running && !slices.Contains(by, node) {
-			v.restart = c.monitorRestart
-		}
+	if !c.run.Alone && c.monitorRestart > v.lastBeat && len(by) < len(c.nodes)-1 {
+		v.restart = c.monitorRestart
 	}
 	for _, node := range by {
 		if o := c.observers[node]; o != nil {

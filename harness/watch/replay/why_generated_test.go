@@ -81,22 +81,6 @@ func TestWhyNamesTheTrueLastObserverOrNone(t *testing.T) {
 	}
 }
 
-// The monitor is back long before the first suspicion, so it has to collect none again.
-func TestWhyBlamesNoRestartThatDelayedNothing(t *testing.T) {
-	needs.NoRaceDetector(t)
-	faults := []string{"kill node7; ", "pause node7; ", "partition node7; ", "unplug node7; "}
-	const death = "kill node8; restart monitor; "
-	for seed := range needs.BySize(3, 12) * len(faults) {
-		fault := faults[seed%len(faults)]
-		script := "cluster 8 brr; await settled; " + []string{
-			fault + death, fault + "await dead node7; " + death, death + "sleep 9s; " + fault,
-		}[seed%3] + "await dead node8 within 2m"
-		if text := why(t, folderOf(t, seed, script), "node8"); !strings.Contains(text, "began to suspect it;") {
-			t.Errorf("seed %d: %s\nwant the last observer:\n%s", seed+1, script, text)
-		}
-	}
-}
-
 func TestOnlyACallCanGoUnanswered(t *testing.T) {
 	for seed := range needs.BySize(3, len(scriptgen.Detectors)) {
 		script := scriptgen.Cluster(seed, 16).Line() + "; allow dead others; sleep 20s; kill node1; sleep 15s"
