@@ -28,6 +28,8 @@ type lateStart struct {
 	// Service makes a service the only seed. Otherwise all members are seeds, and the first ones leave.
 	Service   bool
 	RoundTrip int // in milliseconds
+	// Mutual lets a seed of the members lead to the pod, so that their handshakes can cross.
+	Mutual bool
 }
 
 var lateStarts = rapid.Custom(func(t *rapid.T) lateStart {
@@ -36,6 +38,7 @@ var lateStarts = rapid.Custom(func(t *rapid.T) lateStart {
 		Stay: rapid.IntRange(1, 3).Draw(t, "stay"), Leave: rapid.IntRange(1, 5).Draw(t, "leave"),
 		LeaveAt: times.Draw(t, "leave at"), CallableAt: times.Draw(t, "callable at"),
 		Service: rapid.Bool().Draw(t, "service"), RoundTrip: rapid.SampledFrom([]int{1, 50, 400}).Draw(t, "round trip"),
+		Mutual: rapid.Bool().Draw(t, "mutual"),
 	}
 })
 
@@ -44,9 +47,13 @@ func TestAPodIsReadyAlthoughMembersLeaveDuringItsStart(t *testing.T) {
 	needs.NoRaceDetector(t)
 	all := slices.Repeat([]lateStart{{Stay: 2, Leave: 4, LeaveAt: 1000, CallableAt: 1500, Service: true}}, 6)
 	// The last member's SYN arrives after its call back, and the pod then gets only summaries.
-	all = append(all, slices.Repeat([]lateStart{{1, 2, 30, 12000, true, 400}}, 12)...)
+	all = append(all, slices.Repeat([]lateStart{{1, 2, 30, 12000, true, 400, false}}, 12)...)
 	// The pod joins when the members no longer gossip about the departures.
-	all = append(all, slices.Repeat([]lateStart{{1, 4, 7300, 12000, false, 50}}, 12)...)
+	late := []lateStart{{1, 4, 7300, 12000, false, 50, false}, {1, 2, 250, 22000, false, 50, true}}
+	all = append(all, slices.Repeat(late, 12)...)
+	for at := 0; at < 4000; at += 500 { // the last member and the pod find each other at the same time
+		all = append(all, lateStart{1, 1, 30, at, true, 1, true}, lateStart{1, 1, 30, at, true, 250, true})
+	}
 	for seed := range needs.BySize(40, 400) {
 		all = append(all, lateStarts.Example(seed))
 	}
@@ -67,7 +74,9 @@ func (s lateStart) run(t *testing.T) (problems []string) {
 				n.Delay(numbered(i), numbered(k), time.Duration(s.RoundTrip)*time.Millisecond)
 			}
 			c := n.Config(numbered(i), numbered(0))
-			c.Logger = slog.New(logs)
+			if c.Logger = slog.New(logs); s.Mutual {
+				c.Seeds, c.MayBeginAlone = append(c.Seeds, numbered(last)), true
+			}
 			members = append(members, join(t, c))
 		}
 		pass(5 * fail)

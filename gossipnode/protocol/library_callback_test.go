@@ -118,6 +118,27 @@ func TestAWaitingMemberListIsNotReplacedByPartialGossip(t *testing.T) {
 	}
 }
 
+// If two nodes call each other at once, the messages of their handshakes are interleaved.
+func TestASynGetsTheMemberListWhateverFollowsIt(t *testing.T) {
+	probe := probeOf("b:1").Message
+	syn := gossip.Syn{Digest: gossip.DigestIn(probe)}
+	for _, next := range []gossip.Message{syn, gossip.Ack{}, gossip.Ack2{}, probe} {
+		n, listed := deciding(t, DefaultParameters(library), "b:1"), false
+		effects := slices.Clone(n.Step(began, Receive{From: "b:1", Message: syn}))
+		effects = append(effects, n.Step(began, Receive{From: "b:1", Message: next})...)
+		for i := 0; i < len(effects); i++ {
+			if send, ok := effects[i].(Send); ok {
+				list, _ := send.Message.(gossip.Matrix)
+				listed = listed || len(list.Digest) == 2
+				effects = append(effects, n.Step(began, Delivered{ID: send.ID})...)
+			}
+		}
+		if !listed {
+			t.Errorf("after a SYN and %T, the peer gets no member list", next)
+		}
+	}
+}
+
 func TestWaitingMessagesAreLimited(t *testing.T) {
 	n := deciding(t, DefaultParameters(library))
 	for i := range 10 * maxCallBacks {

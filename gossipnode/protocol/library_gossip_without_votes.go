@@ -59,4 +59,8 @@ func (n *quiet) receiveGossip(from gossip.Address, m gossip.Message) {
 	if e = n.find(from); e != nil && probe && !owed && e.votes() && n.onlyNews() {
 		e.withheld = false
 	}
+	// The ACK2 that answers an ACK is no member list, and has no departures. The peer may need either to become ready.
+	if _, ack := m.(gossip.Ack); e != nil && ack && (owed || e.votes() && len(n.departed) > 0) {
+		e.withheld = true
+	}
 }
