@@ -64,6 +64,51 @@ func TestAPodIsReadyAlthoughMembersLeaveDuringItsStart(t *testing.T) {
 	}
 }
 
+// Calls pile up while the seed is silent. Those that get a connection must still have the time for its round trips.
+func TestAPodJoinsASeedThatWasSilent(t *testing.T) {
+	for _, secret := range []string{"", member.NewSecret()} {
+		for _, trip := range []time.Duration{time.Millisecond, 250 * time.Millisecond, 400 * time.Millisecond} {
+			synctest.Test(t, func(t *testing.T) {
+				n := membertest.NewNetwork()
+				seed, pod := n.Config("a:5000"), n.Config("p:5000", "a:5000")
+				seed.Access.Secret, pod.Access.Secret = secret, secret
+				n.Delay(seed.Name, pod.Name, trip)
+				n.Cut(pod.Name)
+				both := joinTogether(t, seed, pod)
+				pass(5 * fail)
+				n.Heal()
+				if pass(5 * fail); len(both[0].Members()) != 2 || !both[1].Health().Ready {
+					t.Errorf("round trip %v, key %t: the pod has not joined, and has %+v", trip, secret != "", both[1].Health())
+				}
+			})
+		}
+	}
+}
+
+func TestAPodThatAnotherBlockedPodHasJoinedWaitsForTheList(t *testing.T) {
+	for range 5 {
+		synctest.Test(t, func(t *testing.T) {
+			n := membertest.NewNetwork()
+			members := joinAll(t, n, 3)
+			block(n, members, "p:5000", "q:5000")
+			for _, m := range members {
+				n.Delay(m.Name(), "p:5000", 100*time.Millisecond)
+			}
+			pod := joinTogether(t, n.Config("p:5000", "a:5000"))[0]
+			pass(2 * fail)
+			joinTogether(t, n.Config("q:5000", "p:5000"))
+			pass(fail)
+			n.Heal()
+			for range 500 {
+				if pass(fail / 100); pod.Health().Ready && len(pod.Members()) < 5 {
+					t.Fatalf("the pod is ready, but lists only %v", pod.Members())
+				}
+			}
+			wantReady(t, true, pod)
+		})
+	}
+}
+
 // run returns the promises that were broken.
 func (s lateStart) run(t *testing.T) (problems []string) {
 	synctest.Test(t, func(t *testing.T) {

@@ -95,7 +95,8 @@ func (p *Machine) ignored() bool {
 // caller's handshake is then under way, unless the caller itself cannot be called.
 func (p *Machine) invited() bool {
 	joinedAt, complete := p.node.JoinedAt()
-	if complete && joinedAt.IsZero() { // the caller has joined this node, so there is no list to fetch
+	// There is no list to fetch if the caller has joined this node, and no larger cluster is in sight.
+	if complete && joinedAt.IsZero() && p.node.Known() == 1 && p.node.LockedOutBy() == "" {
 		return false
 	}
 	at := p.callBacks.invitedAt

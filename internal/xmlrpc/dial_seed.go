@@ -12,6 +12,10 @@ import (
 // supports. Otherwise a near node would overtake each attempt to reach a distant part of the cluster.
 const seedHeadStart = 400 * time.Millisecond
 
+// seedRoundTrips is how many round trips a call to a seed may take, with its TCP and TLS handshakes. Such calls get
+// that many times the connections. With fewer, each would time out after its wait in the queue for a distant seed.
+const seedRoundTrips = 4
+
 type seedKey struct{}
 
 // ToSeed returns a context for calls to a name whose addresses may belong to different nodes. The resolver's order
