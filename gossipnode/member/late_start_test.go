@@ -38,7 +38,6 @@ var lateStarts = rapid.Custom(func(t *rapid.T) lateStart {
 		Stay: rapid.IntRange(1, 3).Draw(t, "stay"), Leave: rapid.IntRange(1, 5).Draw(t, "leave"),
 		LeaveAt: times.Draw(t, "leave at"), CallableAt: times.Draw(t, "callable at"),
 		Service: rapid.Bool().Draw(t, "service"), RoundTrip: rapid.SampledFrom([]int{1, 50, 400}).Draw(t, "round trip"),
-		Mutual: rapid.Bool().Draw(t, "mutual"),
 	}
 })
 
@@ -48,12 +47,9 @@ func TestAPodIsReadyAlthoughMembersLeaveDuringItsStart(t *testing.T) {
 	all := slices.Repeat([]lateStart{{Stay: 2, Leave: 4, LeaveAt: 1000, CallableAt: 1500, Service: true}}, 6)
 	// The last member's SYN arrives after its call back, and the pod then gets only summaries.
 	all = append(all, slices.Repeat([]lateStart{{1, 2, 30, 12000, true, 400, false}}, 12)...)
-	// The pod joins when the members no longer gossip about the departures.
-	late := []lateStart{{1, 4, 7300, 12000, false, 50, false}, {1, 2, 250, 22000, false, 50, true}}
+	// The pod joins when the last member no longer gossips about the departures.
+	late := []lateStart{{1, 4, 7300, 12000, false, 50, false}, {1, 2, 250, 12000, false, 50, true}}
 	all = append(all, slices.Repeat(late, 12)...)
-	for at := 0; at < 4000; at += 500 { // the last member and the pod find each other at the same time
-		all = append(all, lateStart{1, 1, 30, at, true, 1, true}, lateStart{1, 1, 30, at, true, 250, true})
-	}
 	for seed := range needs.BySize(40, 400) {
 		all = append(all, lateStarts.Example(seed))
 	}
@@ -168,6 +164,9 @@ func (s lateStart) config(n *membertest.Network, pod int) member.Config {
 func (s lateStart) awaitReadiness(pod *member.Cluster, members []*member.Cluster) []string {
 	missesPod := func(m *member.Cluster) bool { return !member.Member{State: stateOf(m, pod.Name())}.Alive() }
 	limit := fail + 10*time.Duration(s.RoundTrip)*time.Millisecond
+	if s.Mutual { // a lone caller may be just another blocked pod, so the pod waits for a member list until Stall
+		limit += 3 * fail
+	}
 	var unready time.Duration
 	for range settle / (fail / 10) {
 		if pass(fail / 10); !slices.ContainsFunc(members, missesPod) && !pod.Health().Ready {

@@ -94,11 +94,7 @@ func (p *Machine) ignored() bool {
 // invited reports whether the node was ignored until a moment ago, and has not fetched the member list since. The
 // caller's handshake is then under way, unless the caller itself cannot be called.
 func (p *Machine) invited() bool {
-	joinedAt, complete := p.node.JoinedAt()
-	// There is no list to fetch if the caller has joined this node, and no larger cluster is in sight.
-	if complete && joinedAt.IsZero() && p.node.Known() == 1 && p.node.LockedOutBy() == "" {
-		return false
-	}
+	joinedAt, _ := p.node.JoinedAt()
 	at := p.callBacks.invitedAt
 	return joinedAt.Before(at) && p.now.Sub(at) < p.peerTimeout()
 }
