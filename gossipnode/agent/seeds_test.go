@@ -205,43 +205,70 @@ func (p pods) dialer(from net.Addr, dial xmlrpc.Dial) xmlrpc.Dial {
 
 // Each host has an inner and an outer address, and the members admit only the inner network.
 func TestAMemberIsDialledInTheResolversOrder(t *testing.T) {
-	inner, outer := netip.MustParsePrefix("2001:db8:0:1::/64"), netip.MustParsePrefix("2001:db8:0:2::/64")
 	hosts := []string{"a:5000", "b:5000", "c:5000", "d:5000"}
-	lookup := func(_ context.Context, host string) ([]netip.Addr, error) {
-		a, b := inner.Addr().As16(), outer.Addr().As16()
-		a[15], b[15] = host[0], host[0]
-		return []netip.Addr{netip.AddrFrom16(a), netip.AddrFrom16(b)}, nil
-	}
 	for _, detector := range detectors {
 		for _, seeds := range [][]string{hosts[:1], hosts} {
-			synctest.Test(t, func(t *testing.T) {
-				n, fail := membertest.NewNetwork(), timingOf(detector).Fail
-				all := make([]runningNode, len(hosts))
-				for _, i := range []int{0, 1, 2, 3, 0, 1, 2, 3} { // a start, and a rollout
-					if all[i].Agent != nil {
-						all[i].Leave(t.Context())
-						<-time.After(fail)
-						all[i].stop() // only nodes that give verdicts can leave
-						<-time.After(2*fail + 37*time.Millisecond)
+			for _, end := range []string{"leave", "crash", "power loss", "leave and power loss"} {
+				t.Run(fmt.Sprintf("%s, %d seeds, %s", detector, len(seeds), end), func(t *testing.T) {
+					if detector != "library" {
+						needs.Seconds(t)
 					}
-					link := n.Config(hosts[i])
-					dial := func(ctx context.Context, network, target string) (net.Conn, error) {
-						to := netip.MustParseAddrPort(target).Addr()
-						conn, err := link.Dial(ctx, network, fmt.Sprintf("%c:5000", to.As16()[15]))
-						if err == nil && ctx.Err() == nil && outer.Contains(to) {
-							t.Errorf("%s, seeds %v: %s calls the outer address %v at %s", detector, seeds, hosts[i], to,
-								time.Now().Format(time.StampMilli))
-						}
-						return conn, err
-					}
-					all[i] = runOn(t, nodeConfig(detector, hosts[i], seeds...), link.Listener, lookup, dial)
-					<-time.After(3*fail + 37*time.Millisecond)
-				}
-				if <-time.After(10 * fail); !knowEachOther(t, all, fail) {
-					t.Errorf("%s, seeds %v: the members stay apart", detector, seeds)
-				}
-			})
+					synctest.Test(t, func(t *testing.T) { restartInTurn(t, detector, hosts, seeds, end) })
+				})
+			}
 		}
+	}
+}
+
+// restartInTurn starts a node on each host. Then it ends each node in the given way, and starts it again.
+func restartInTurn(t *testing.T, detector string, hosts, seeds []string, end string) {
+	n, fail := membertest.NewNetwork(), timingOf(detector).Fail
+	all := make([]runningNode, len(hosts))
+	start := func(i int) {
+		link := n.Config(hosts[i])
+		all[i] = runOn(t, nodeConfig(detector, hosts[i], seeds...), link.Listener, innerAndOuter, innerFirst(t, link.Dial))
+		<-time.After(5*fail + 37*time.Millisecond)
+	}
+	for i := range hosts {
+		start(i)
+	}
+	for i := range hosts {
+		if strings.Contains(end, "leave") {
+			all[i].Leave(t.Context()) // only nodes that give verdicts can leave
+			<-time.After(fail)
+		}
+		if strings.Contains(end, "power loss") {
+			n.Cut(hosts[i])
+		}
+		all[i].stop()
+		<-time.After(30*fail + 37*time.Millisecond)
+		n.Heal()
+		<-time.After(2 * fail) // a pending attempt at the outer address could otherwise succeed first
+		start(i)
+		if !knowEachOther(t, all, 100*fail) {
+			t.Fatalf("the members stay apart after the restart of %s", hosts[i])
+		}
+	}
+}
+
+var inner, outer = netip.MustParsePrefix("2001:db8:0:1::/64"), netip.MustParsePrefix("2001:db8:0:2::/64")
+
+// innerAndOuter resolves a host whose name is one letter.
+func innerAndOuter(_ context.Context, host string) ([]netip.Addr, error) {
+	a, b := inner.Addr().As16(), outer.Addr().As16()
+	a[15], b[15] = host[0], host[0]
+	return []netip.Addr{netip.AddrFrom16(a), netip.AddrFrom16(b)}, nil
+}
+
+// innerFirst returns a TCP that fails the test if the first attempt at a connection goes to an outer address.
+func innerFirst(t *testing.T, dial xmlrpc.Dial) xmlrpc.Dial {
+	var begun sync.Map // the attempts at one connection share their context
+	return func(ctx context.Context, network, target string) (net.Conn, error) {
+		to := netip.MustParseAddrPort(target).Addr()
+		if _, later := begun.LoadOrStore(ctx, true); !later && outer.Contains(to) {
+			t.Errorf("the outer address %v is tried first at %s", to, time.Now().Format(time.StampMilli))
+		}
+		return dial(ctx, network, fmt.Sprintf("%c:5000", to.As16()[15]))
 	}
 }
 

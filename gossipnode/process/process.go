@@ -133,6 +133,8 @@ type Machine struct {
 	answering map[uint64]bool
 	// peers maps the protocol's ID of each pending call to its description.
 	peers map[uint64]peerCall
+	// memberSeeds holds the seeds that are a member's own name. They stay here after that member has left.
+	memberSeeds map[gossip.Address]bool
 	// unreached holds the peers that logFailure has already warned about.
 	unreached map[gossip.Address]bool
 	// warnsAt is T_fail after the protocol's start. Before that time, logFailure warns about no peer.
@@ -157,7 +159,7 @@ func New(c Config) (*Machine, error) {
 		return nil, err
 	}
 	return &Machine{
-		config: c, connect: c.Connect,
+		config: c, connect: c.Connect, memberSeeds: map[gossip.Address]bool{},
 		answering: map[uint64]bool{}, peers: map[uint64]peerCall{}, unreached: map[gossip.Address]bool{},
 		jitter:   rand.New(rand.NewPCG(^c.Random, nameHash(c.Self))),
 		provider: provider{waits: machine.Waits{First: c.Timing.Heartbeat}},
