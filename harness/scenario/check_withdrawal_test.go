@@ -204,7 +204,9 @@ func TestOnlyWithdrawalsAboutDeadNodesAreSubtracted(t *testing.T) {
 	}
 }
 
-// A paused observer may hold a later heartbeat of the dead node than any that a new monitor has seen.
+// A paused observer may hold a later heartbeat of the dead node than any that a new monitor has seen. After a
+// partition, that heartbeat can reach the monitor through a peer first. The manual allows a withdrawal then, but the
+// verdict must return.
 func TestAResumedObserverRevivesNoDeadNode(t *testing.T) {
 	needs.NoRaceDetector(t)
 	for i := range needs.BySize(30, 1200) {
@@ -215,14 +217,15 @@ func TestAResumedObserverRevivesNoDeadNode(t *testing.T) {
 			away = d.oneOf(away, "partition node2; kill node4; await dead node2 node4; heal",
 				"kill node4; pause node2; await dead node4; resume node2")
 		}
-		script := fmt.Sprintf("cluster %s; await settled; restart monitor; sleep %dms; %s; sleep 15s", cluster, delay, away)
+		script := fmt.Sprintf("cluster %s; await settled; restart monitor; sleep %dms; %s; sleep 15s; await dead node4",
+			cluster, delay, away)
 		out := inSim(t, uint64(i+1), script)
 		log, err := os.ReadFile(filepath.Join(out.Folder, "events.jsonl"))
 		if err != nil {
 			t.Fatal(err)
 		}
 		revived := regexp.MustCompile(`(?s)"node4"\],"event":"declared dead".*"node4"\],"event":"declared alive"`).Match(log)
-		if revived || out.Verdict != harness.Pass {
+		if revived && !strings.Contains(away, "partition") || out.Verdict != harness.Pass {
 			t.Errorf("seed %d: %s\n%s %q; node4 was declared alive: %t", i+1, script, out.Verdict, out.Reasons, revived)
 		}
 	}
