@@ -27,7 +27,7 @@ var tables = map[string]table{
 		corner: "32 nodes, {runs} runs", file: "detectors",
 		rows: []side{
 			under("detection time (s)", verdict, "crash"),
-			under("time that a node suspects a given running peer (%)", wrong, "crash"),
+			under("healthy peers that a node suspects, on average (%)", wrong, "crash"),
 		},
 		columns: []side{
 			judged("random", "monitor").as("`random`"), judged("scrr", "monitor").as("`scrr`"),
