@@ -94,8 +94,9 @@ func TestPageAgreesWithTheHarness(t *testing.T) {
 	for seed := range needs.BySize(12, 500) {
 		scripts[1000+seed] = generatedScript(seed)
 	}
-	// A judge returns with a mere suspicion; a heartbeat reaches an observer late; SWIM relays the provider's list.
-	for _, seed := range []int{254, 326, 399} {
+	// A judge returns with a mere suspicion; a heartbeat reaches an observer late; SWIM relays the provider's list;
+	// a new monitor has not heard all observers.
+	for _, seed := range []int{254, 326, 399, 37} {
 		scripts[1000+seed] = generatedScript(seed)
 	}
 	for _, seed := range slices.Sorted(maps.Keys(scripts)) {

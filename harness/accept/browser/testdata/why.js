@@ -34,7 +34,8 @@ function comparePaths(panel, answer, expect) {
   const relayed = /^\S+ s node\d+ to node\d+, ping/m.test(answer) && !/hear of it was node\d+, heartbeat/.test(answer);
   expect('a path begins at the node',
     !/no\. \d+: … →/.test(panel) && (relayed || !hops.length || hops[0][2] === subject));
-  expect('both have a path', !steps.length || hops.length);
+  // replay gives no path if a new monitor has not heard all observers.
+  expect('both have a path', !steps.length || hops.length || answer.includes('the monitor restarted'));
   // The panel has the path to the last observer to suspect the node, and replay that to the last one to hear of it.
   if (!steps.length || !hops.length || steps[steps.length - 1][1] !== hops[hops.length - 1][3]) return;
   expect('the path', steps.length === hops.length && panel.includes('… →') === (hops[0][2] !== subject) &&
