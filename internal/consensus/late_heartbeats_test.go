@@ -26,6 +26,7 @@ func TestWhichReportsWithdrawAVerdict(t *testing.T) {
 		python  = "0s..60s states n2 n1=3600/50\n0s..60s states n3 n1=3600/50\n"
 		resumed = "1s beat n4\n20s..60s beat n4\n"
 		paused  = resumed + "1s states n4 gen=90000 n1=90000/1\n20s report n4 n1=0\n"
+		lacking = "22s states n3 gen=90000 hb=22\n"
 		never   = 0
 	)
 	for name, c := range map[string]struct {
@@ -54,7 +55,11 @@ func TestWhichReportsWithdrawAVerdict(t *testing.T) {
 		"so may the first after a pause":    {holder + paused + "21s states n4 gen=90000 n1=90000/6", never},
 		"even before the next heartbeat":    {holder + paused + "19.5s states n4 gen=90000 n1=90000/6", never},
 		"unlike the second one":             {holder + paused + "21s states n4 gen=90000\n24s states n4 n1=90000/6", 24},
-		"the observer's maps lack the node": {briefly + holder + goNode + "22s..60s states n3 gen=90000", 23},
+		"the observer's maps lack the node": {briefly + holder + goNode + lacking + "23s states n3 gen=90000 hb=23", 23},
+		"one such map arrives twice":        {briefly + holder + goNode + lacking + lacking, never},
+		"it arrives again much later":       {briefly + holder + goNode + lacking + "28s states n3 gen=90000 hb=22", never},
+		"another one follows the copy":      {briefly + holder + goNode + lacking + lacking + "25s states n3 gen=90000 hb=25", 25},
+		"a foreign node's maps never vary":  {briefly + holder + behind + "22s..60s states n3 gen=90000", 23},
 		"one map is older than the report":  {briefly + holder + late + "20.1s states n3 gen=0", never},
 		"the reports outlast the bound":     {holder + late + "20s..60s report n3 n1=0", 36},
 		"the reports have a break":          {briefly + holder + late + "40.5s report n3 n1=0", never},
