@@ -43,9 +43,8 @@ type groundTruth struct {
 	died      map[string]time.Duration // when a process last ended
 	fetched   map[string]bool          // nodes that have fetched silent names from the provider
 
-	// standing holds the nodes that have been down since before their verdicts, each with its newest heartbeat in the
-	// monitor's state maps at the verdict.
-	standing map[string]gossip.DigestEntry
+	// standing holds the nodes that have been down since before their verdicts.
+	standing map[string]standingVerdict
 	// heardToTheEnd holds the nodes whose heartbeats reached this monitor until they last went down.
 	heardToTheEnd map[string]bool
 
@@ -65,7 +64,7 @@ func newGroundTruth(w *sim.World, patience Patience) *groundTruth {
 	t := &groundTruth{
 		faultEffectLog: newFaultEffectLog(w, patience), auditors: map[string]*nodeInvariantChecker{}, heard: map[string]bool{},
 		forgotten: map[string]bool{}, died: map[string]time.Duration{}, excused: map[scenario.Excuse]int{},
-		fetched: map[string]bool{}, standing: map[string]gossip.DigestEntry{}, heardToTheEnd: map[string]bool{},
+		fetched: map[string]bool{}, standing: map[string]standingVerdict{}, heardToTheEnd: map[string]bool{},
 	}
 	w.Observe(sim.Hooks{
 		Step: t.step, Process: t.process, Input: t.input, Result: t.result, Missed: t.miss, MissedRequest: t.missBeat,

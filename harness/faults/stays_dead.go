@@ -2,6 +2,7 @@ package faults
 
 import (
 	"slices"
+	"time"
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/scenario"
@@ -18,7 +19,15 @@ const (
 	callArrivedLate  scenario.Excuse = "a call of the dead node itself reached the monitor after the verdict"
 	heartbeatUnknown scenario.Excuse = "the dead node's last heartbeat had reached the monitor neither directly nor " +
 		"in a state map"
+	heartbeatSpreadSlowly scenario.Excuse = "links were cut, so the dead node's last heartbeat could still spread a " +
+		"whole detection bound after the verdict"
 )
+
+// standingVerdict has the time of a verdict, and the node's newest heartbeat in the monitor's state maps at that time.
+type standingVerdict struct {
+	gossip.DigestEntry
+	at time.Duration
+}
 
 // noteLife tracks which nodes have been down since their verdicts, and how much the monitor has heard of them.
 func (t *groundTruth) noteLife(name string, c sim.Change) {
@@ -42,7 +51,7 @@ func (t *groundTruth) checkStaysDead(sender string, events []consensus.Event) {
 			delete(t.heardToTheEnd, node)
 		case e.Kind == consensus.Failed && slices.Contains(t.nodes, node):
 			if !t.world.Running(node) || t.world.Paused(node) {
-				t.standing[node] = t.newestStated(e.Node)
+				t.standing[node] = standingVerdict{t.newestStated(e.Node), t.world.Elapsed()}
 			}
 		case e.Kind == consensus.Alive:
 			t.checkWithdrawal(sender, e)
@@ -60,6 +69,9 @@ func (t *groundTruth) checkWithdrawal(sender string, e consensus.Event) {
 		t.excused[callArrivedLate]++
 	case !t.heardToTheEnd[node] && (then.Address == "" || now.NewerThan(then.Generation, then.Heartbeat)):
 		t.excused[heartbeatUnknown]++
+	case t.world.Elapsed()-then.at >= t.parameters.DetectionBound(t.world.Monitor().Len(), 1) &&
+		slices.ContainsFunc(t.nodes, func(peer string) bool { return t.runs(peer) && t.lately(cutOff, peer) }):
+		t.excused[heartbeatSpreadSlowly]++
 	default:
 		t.fail(staysDead, "%s is down: %v", node, e)
 	}

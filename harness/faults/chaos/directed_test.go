@@ -96,6 +96,19 @@ func TestDeadNodesStayDead(t *testing.T) {
 	}
 }
 
+// TestSeedsThatWithdrewAVerdict runs two rare plans. In the first, a resumed observer's old state map arrives twice.
+// In the second, all links between the nodes are cut, and newcomers spread a dead node's last heartbeat slowly.
+func TestSeedsThatWithdrewAVerdict(t *testing.T) {
+	needs.Seconds(t)
+	for seed, excused := range map[uint64]bool{744829420: false, 744829561: true} {
+		var out strings.Builder
+		err := Run(t.Context(), &out, seed, seed, faults.Detector{}, t.TempDir())
+		if err != nil || strings.Contains(out.String(), "last heartbeat") != excused {
+			t.Errorf("seed %d: error %v, want none, and an excused withdrawal: %v\n%s", seed, err, excused, &out)
+		}
+	}
+}
+
 // TestAMinorityRegroups cuts off fewer than half of the library's members, splits them into changing groups, and
 // restarts some. Seeds never draw that, because their partitions have two sides and last at most 4 T_fail.
 func TestAMinorityRegroups(t *testing.T) {
