@@ -19,14 +19,13 @@ const (
 	callArrivedLate  scenario.Excuse = "a call of the dead node itself reached the monitor after the verdict"
 	heartbeatUnknown scenario.Excuse = "the dead node's last heartbeat had reached the monitor neither directly nor " +
 		"in a state map"
-	heartbeatSpreadSlowly scenario.Excuse = "links were cut, so the dead node's last heartbeat could still spread a " +
-		"whole detection bound after the verdict"
+	reportsLasted scenario.Excuse = "observers reported the dead node as alive for a whole detection bound"
 )
 
-// standingVerdict has the time of a verdict, and the node's newest heartbeat in the monitor's state maps at that time.
+// standingVerdict has a node's newest heartbeat in the monitor's state maps at its verdict.
 type standingVerdict struct {
 	gossip.DigestEntry
-	at time.Duration
+	unanimousAt time.Duration // when all observers last suspected the node
 }
 
 // noteLife tracks which nodes have been down since their verdicts, and how much the monitor has heard of them.
@@ -57,6 +56,15 @@ func (t *groundTruth) checkStaysDead(sender string, events []consensus.Event) {
 			t.checkWithdrawal(sender, e)
 		}
 	}
+	if len(t.standing) == 0 {
+		return
+	}
+	for _, n := range t.world.Monitor().Nodes() {
+		if v, stands := t.standing[n.Address.Name()]; stands && n.Suspecting == n.Opinions {
+			v.unanimousAt = t.world.Elapsed()
+			t.standing[n.Address.Name()] = v
+		}
+	}
 }
 
 func (t *groundTruth) checkWithdrawal(sender string, e consensus.Event) {
@@ -69,9 +77,8 @@ func (t *groundTruth) checkWithdrawal(sender string, e consensus.Event) {
 		t.excused[callArrivedLate]++
 	case !t.heardToTheEnd[node] && (then.Address == "" || now.NewerThan(then.Generation, then.Heartbeat)):
 		t.excused[heartbeatUnknown]++
-	case t.world.Elapsed()-then.at >= t.parameters.DetectionBound(t.world.Monitor().Len(), 1) &&
-		slices.ContainsFunc(t.nodes, func(peer string) bool { return t.runs(peer) && t.lately(cutOff, peer) }):
-		t.excused[heartbeatSpreadSlowly]++
+	case t.world.Elapsed()-then.unanimousAt >= t.parameters.DetectionBound(t.world.Monitor().Len(), 1):
+		t.excused[reportsLasted]++
 	default:
 		t.fail(staysDead, "%s is down: %v", node, e)
 	}

@@ -103,7 +103,7 @@ func TestSeedsThatWithdrewAVerdict(t *testing.T) {
 	for seed, excused := range map[uint64]bool{744829420: false, 744829561: true} {
 		var out strings.Builder
 		err := Run(t.Context(), &out, seed, seed, faults.Detector{}, t.TempDir())
-		if err != nil || strings.Contains(out.String(), "last heartbeat") != excused {
+		if err != nil || strings.Contains(out.String(), "the dead node") != excused {
 			t.Errorf("seed %d: error %v, want none, and an excused withdrawal: %v\n%s", seed, err, excused, &out)
 		}
 	}
