@@ -69,11 +69,18 @@ const (
 	seventhFaults  = "testdata/303f3cbb/faults-brr-4"
 )
 
+// Version af9ca161 (1.1.1) has made these runs under edition 8 of the rules, and has printed their answers.txt.
+const (
+	eighthRevival = "testdata/af9ca161/revive-scrr-4"
+	eighthLibrary = "testdata/af9ca161/single-library-4"
+	eighthFaults  = "testdata/af9ca161/faults-brr-4"
+)
+
 var releasedRuns = []string{
 	oldRevival, oldLibrary, laterRevival, laterLibrary, secondRevival, secondLibrary,
 	thirdRevival, thirdLibrary, thirdFaults, fourthRevival, fourthLibrary, fourthFaults,
 	fifthRevival, fifthLibrary, fifthFaults, sixthRevival, sixthLibrary, sixthFaults,
-	seventhRevival, seventhLibrary, seventhFaults,
+	seventhRevival, seventhLibrary, seventhFaults, eighthRevival, eighthLibrary, eighthFaults,
 }
 
 func TestReplayBlamesTheRulesOfAnEarlierRelease(t *testing.T) {
