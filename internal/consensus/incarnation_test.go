@@ -35,3 +35,19 @@ func TestRestartsOfPythonNodes(t *testing.T) {
 		}
 	}
 }
+
+// A Python node that is stuck in a call is running and no observer, also at the address of a former Go node.
+func TestBlockedSuccessorOfAGoNode(t *testing.T) {
+	steps, err := new(testinput.Reader).Parse("0s register n1\n1s states n1 gen=90000 hb=50\n1s traffic n1 4096\n" +
+		"2s register n1\n3s states n1 gen=3600 hb=1\n3s beat n1\n4s..30s report n1 n1=0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := newClusterState()
+	for _, step := range steps {
+		s.Step(clusterStart.Add(step.At), step.Input)
+	}
+	if n, _ := s.Node(testinput.Address("n1")); n.Silent || n.Eligible {
+		t.Errorf("silent %v, eligible %v, want neither", n.Silent, n.Eligible)
+	}
+}
