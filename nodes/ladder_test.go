@@ -217,6 +217,9 @@ var mistakes = []mistake{
 		"nobody is ever suspected", "rr", [][2]string{{`self.suspect_silent_members()`, `pass`}}, 5, "T_fail",
 	},
 	{
+		"its timeout is too long", "random", [][2]string{{`>= self.options.fail`, `>= 3 * self.options.fail`}}, 5, "is first suspected",
+	},
+	{
 		"relayed news count under random", "random",
 		[][2]string{{`self.protocol != RANDOM and not only_own_messages`, `True`}},
 		5, "that others relay do not count",

@@ -79,6 +79,9 @@ func Suspects(silent string, since time.Duration) Judge {
 		case t.early(silent, v.time):
 			c.Came = fmt.Sprintf("%s is suspected %.1f s after its last sign of life", silent, (v.time - t.heard(silent, v.time)).Seconds())
 			c.Hint, c.Final = "Only a silence of {fail} seconds is a reason, and not a call that fails. "+t.signsOfLife(), true
+		case t.late(silent, v.time):
+			c.Came = fmt.Sprintf("%s is first suspected %.1f s after its last sign of life", silent, (v.time - t.heard(silent, v.time)).Seconds())
+			c.Final = true
 		case len(names) > 1:
 			c.Hint = t.signsOfLife()
 		default:
@@ -92,6 +95,24 @@ func Suspects(silent string, since time.Duration) Judge {
 // sooner.
 func (t Transcript) early(of string, when time.Duration) bool {
 	return t.Protocol.Style() != protocol.SequenceCheck && when-t.heard(of, when) < t.Timing.Fail*3/4
+}
+
+// late reports whether the first suspicion took twice T_fail. A correct node can come close to that, if it counts
+// whole seconds and looks only once in each round. Long pauses between its heartbeats do not count, because the
+// machine may be busy.
+func (t Transcript) late(of string, when time.Duration) bool {
+	last, silence := t.heard(of, when), time.Duration(0)
+	for _, s := range sent[machine.Suspects](t, Monitor, last) {
+		if suspected, _ := s.what.Vector.Get(t.Addresses[of]); suspected {
+			when = min(when, s.time)
+		}
+	}
+	for _, beat := range sent[machine.Heartbeat](t, Monitor, last) {
+		if beat.time <= when {
+			last, silence = beat.time, silence+min(beat.time-last, 2*t.Timing.Heartbeat)
+		}
+	}
+	return silence > 2*t.Timing.Fail-t.Timing.Heartbeat/2
 }
 
 func (t Transcript) signsOfLife() string {
