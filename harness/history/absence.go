@@ -31,7 +31,7 @@ func (r *Recorder) judgesOf(n *member) int {
 
 // Detected records that the caller considers a node's death detected. Observers and judges that are away now do not
 // prolong the detection when they return. Nor do new processes that have given no verdict, because they may never
-// have heard of the node.
+// have heard of the node. A process that has restarted since the death still counts if it later gives a verdict.
 func (r *Recorder) Detected(node gossip.Address) {
 	n := r.nodes[node]
 	if n == nil || n.death == nil {

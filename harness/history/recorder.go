@@ -221,7 +221,7 @@ func (r *Recorder) Suspect(observer, node gossip.Address, suspected bool) {
 	bit := 1 - o.suspects.Bit(n.place)
 	o.suspects.SetBit(&o.suspects, n.place, bit)
 	r.lift(o, n)
-	if suspected && n.death != nil {
+	if suspected && n.death != nil && !n.judges.decided {
 		n.judges.admit(observer)
 	}
 	switch {

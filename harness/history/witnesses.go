@@ -19,10 +19,12 @@ type witnesses struct {
 	// away has the nodes that were down at the death, or went down before they had noticed it. The detection waits for
 	// them when they are back, until close is called.
 	away map[gossip.Address]bool
+	// decided is set by dropUndecided. From then on a suspicion does not make the detection wait for a verdict.
+	decided bool
 }
 
 func newWitnesses(d *Detection) witnesses {
-	return witnesses{d, map[gossip.Address]bool{}, map[gossip.Address]bool{}, map[gossip.Address]bool{}}
+	return witnesses{d, map[gossip.Address]bool{}, map[gossip.Address]bool{}, map[gossip.Address]bool{}, false}
 }
 
 // note records that an observer or judge considers the node dead, or no longer does. It reports whether the
@@ -92,7 +94,7 @@ func (w witnesses) close() {
 }
 
 // dropUndecided ends the wait for all nodes that have not noticed the death.
-func (w witnesses) dropUndecided() {
+func (w *witnesses) dropUndecided() {
 	maps.DeleteFunc(w.By, func(_ gossip.Address, since time.Duration) bool { return since == None })
-	clear(w.unaware)
+	w.decided = true
 }

@@ -71,6 +71,26 @@ func TestAwaitingADeathDoesNotShortenItsDetection(t *testing.T) {
 	}
 }
 
+// A judge that restarts after a death may still hear of the dead node, and decide after the check has passed.
+func TestARestartedJudgeCountsWhereverTheCheckStands(t *testing.T) {
+	const start = "cluster 6 all-to-all monitor=off; await settled; kill node4; sleep 5s; restart node2; "
+	want := inSim(t, 1, start+"sleep 30s").History.Deaths[0].Verdicts.Last()
+	for _, end := range []string{"await dead node4; sleep 30s", "sleep 6s; expect dead node4; sleep 30s"} {
+		if got := inSim(t, 1, start+end).History.Deaths[0].Verdicts.Last(); got != want {
+			t.Errorf("%s: detected after %v, but after %v without the check", start+end, got, want)
+		}
+	}
+}
+
+// The run ends while node2 only suspects the dead node.
+func TestALateSuspicionDoesNotUndoADetection(t *testing.T) {
+	out := inSim(t, 4, "cluster 5 rr+agree monitor=off; await settled; pause node1; kill node4; sleep 13s; "+
+		"restart node2; await dead node4; resume node1; sleep 6s")
+	if missed := history.Missed(out.History); out.Verdict != harness.Pass || missed != 0 {
+		t.Errorf("%s %q with %v deaths missed, want a pass with none", out.Verdict, out.Reasons, missed)
+	}
+}
+
 // A judge that has just returned only suspects the dead node. It never decides if it then loses its peers' messages.
 func TestAllChecksWaitForAJudgeThatReturns(t *testing.T) {
 	for _, absence := range absences {
