@@ -76,7 +76,11 @@ func (r *Resolver) Find(ctx context.Context, host string) ([]netip.Addr, error) 
 	last, known := r.Last(host, r.Keep)
 	var late <-chan time.Time
 	if known {
-		late = time.After(patience)
+		wait := patience
+		if end, bounded := ctx.Deadline(); bounded {
+			wait = min(wait, time.Until(end)/2) // the call needs the rest
+		}
+		late = time.After(wait)
 	}
 	select {
 	case got := <-result:

@@ -167,3 +167,24 @@ func TestAddressesAreNotLookedUp(t *testing.T) {
 		}
 	}
 }
+
+// Under the profile lan, a whole call has only 200 ms.
+func TestASlowLookupLeavesHalfOfACallsTime(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := &server{takes: time.Second, addr: one}
+		r := names.New(s.lookup, slog.New(slog.DiscardHandler))
+		if _, err := r.Find(t.Context(), "seed"); err != nil {
+			t.Fatal(err)
+		}
+		for _, timeout := range []time.Duration{50 * time.Millisecond, 200 * time.Millisecond, 3 * time.Second} {
+			ctx, cancel := context.WithTimeout(t.Context(), timeout)
+			began := time.Now()
+			got, err := r.Find(ctx, "seed")
+			cancel()
+			if took := time.Since(began); !slices.Equal(got, []netip.Addr{one}) || took > timeout/2 {
+				t.Errorf("a call of %v got %v, %v after %v, want %v within half its time", timeout, got, err, took, one)
+			}
+			<-time.After(s.takes) // the lookup ends
+		}
+	})
+}
