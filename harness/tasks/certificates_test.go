@@ -21,7 +21,10 @@ func TestLabCA(t *testing.T) {
 	if want := "--tls-cert " + filepath.Join(dir, "node1.pem") + " --tls-key "; !strings.Contains(out.String(), want) {
 		t.Errorf("%q lacks %q", out.String(), want)
 	}
-	for names, want := range map[string]string{" ,": "no names", "no/de": "want a name of letters"} {
+	for names, want := range map[string]string{
+		" ,": "no names", "no/de": "want letters", "ca": "other than ca",
+		"[fd00::1]:5000": `"[fd00::1]:5000" holds a port`, "fe80::1%eth0": `"fe80::1%eth0"`,
+	} {
 		if err := LabCA(&out, dir, names); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: error %v, want %q", names, err, want)
 		}
