@@ -51,7 +51,7 @@ func markOfList(v gossip.FaultVector) string {
 var errUnknownList = errors.New("no list with this mark has been told lately: tell the whole vector")
 
 // SentNodeList remembers the node list that a process last sent to the monitor. The zero value has no list.
-// Told is safe for concurrent use.
+// It is safe for concurrent use.
 type SentNodeList struct {
 	last atomic.Pointer[cachedNodeList]
 }

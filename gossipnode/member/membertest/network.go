@@ -91,6 +91,9 @@ func (n *Network) breakLinks() {
 }
 
 // Delay sets the time of a round trip between two members. A new connection takes one round trip more, as over TCP.
+//
+// With a key, a delay and a cut, virtual time under synctest can stop: TLS writes its closing alert while net/http
+// holds a mutex.
 func (n *Network) Delay(a, b string, roundTrip time.Duration) {
 	n.mu.Lock()
 	defer n.mu.Unlock()

@@ -37,7 +37,7 @@ type workspace struct {
 	built   int
 }
 
-// newWorkspace returns a bench for the module at root, and a function that removes its scratch
+// newWorkspace returns a workspace for the module at root, and a function that removes its scratch
 // folder.
 func newWorkspace(root string, limit time.Duration) (*workspace, func() error, error) {
 	root, err := filepath.Abs(root)
