@@ -55,11 +55,12 @@ for name in "$@"; do
 		compare compare-8-real library:speed=2 library library:speed=0.25 \
 			memberlist:speed=2 memberlist memberlist:speed=0.25 \
 			redis:node-timeout=2s redis:node-timeout=5s redis erlang:net-ticktime=4s erlang:net-ticktime=15s erlang \
-			--backend docker --conditions power,hang --calm 15s --repeat 5
+			--backend docker --conditions power,hang --calm 15s --repeat 5 --together 6
 		cp "$out/compare-8-real-patience.png" docs/figures/patience.png
 		;;
 	library)
-		compare compare-8-real library memberlist --backend docker --conditions crash,rack,pause,blip,lossy --repeat 5
+		compare compare-8-real library memberlist --backend docker --conditions crash,rack,pause,blip,lossy \
+			--repeat 5 --together 6
 		;;
 	scale)
 		RUNS=$out go tool mage scale brr 8,1000

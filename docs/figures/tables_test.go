@@ -38,7 +38,7 @@ var tables = map[string]table{
 		corner: "8 containers, {runs} runs", file: "systems",
 		rows: []side{
 			under("time to detect a power loss (s)", verdict, "power").withInterval(),
-			under("longest pause tolerated (s)", firstVerdict, "hang").withInterval(),
+			under("pause until the first verdict (s)", firstVerdict, "hang").withInterval(),
 			under("time to detect a hung process (s)", verdict, "hang").withInterval(),
 		},
 		columns: contestants("library", "memberlist"),
@@ -65,7 +65,7 @@ var tables = map[string]table{
 			"erlang:net-ticktime=4s", "erlang:net-ticktime=15s", "erlang"),
 		columns: []side{
 			under("time to detect a power loss (s)", verdict, "power").withInterval(),
-			under("longest pause tolerated (s)", firstVerdict, "hang").withInterval(),
+			under("pause until the first verdict (s)", firstVerdict, "hang").withInterval(),
 			under("time to detect a hung process (s)", verdict, "hang"),
 			under("traffic per node in steady state (bytes/s)", sent, "power"),
 		},
