@@ -97,9 +97,9 @@ func (t Transcript) early(of string, when time.Duration) bool {
 	return t.Protocol.Style() != protocol.SequenceCheck && when-t.heard(of, when) < t.Timing.Fail*3/4
 }
 
-// late reports whether the first suspicion took twice T_fail. A correct node can come close to that, if it counts
-// whole seconds and looks only once in each round. Long pauses between its heartbeats do not count, because the
-// machine may be busy.
+// late reports whether the first suspicion took nearly three times T_fail. A correct node can need more than twice
+// T_fail, if it looks only once in T_fail and reports later. Long pauses between its heartbeats do not count, because
+// the machine may be busy.
 func (t Transcript) late(of string, when time.Duration) bool {
 	last, silence := t.heard(of, when), time.Duration(0)
 	for _, s := range sent[machine.Suspects](t, Monitor, last) {
@@ -112,7 +112,7 @@ func (t Transcript) late(of string, when time.Duration) bool {
 			last, silence = beat.time, silence+min(beat.time-last, 2*t.Timing.Heartbeat)
 		}
 	}
-	return silence > 2*t.Timing.Fail-t.Timing.Heartbeat/2
+	return silence > t.Timing.Fail*11/4
 }
 
 func (t Transcript) signsOfLife() string {
