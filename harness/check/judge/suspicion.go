@@ -97,18 +97,20 @@ func (t Transcript) early(of string, when time.Duration) bool {
 	return t.Protocol.Style() != protocol.SequenceCheck && when-t.heard(of, when) < t.Timing.Fail*3/4
 }
 
-// late reports whether the first suspicion took nearly three times T_fail. A correct node can need more than twice
-// T_fail, if it looks only once in T_fail and reports later. Long pauses between its heartbeats do not count, because
-// the machine may be busy.
+// late reports whether the program still reported a peer as alive after nearly three times T_fail. A correct node can
+// do so for more than twice T_fail, if it counts whole seconds and looks only once in T_fail. The wait for its next
+// report does not count. Nor do long pauses between its heartbeats, because the machine may be busy.
 func (t Transcript) late(of string, when time.Duration) bool {
 	last, silence := t.heard(of, when), time.Duration(0)
+	aliveUntil := last
 	for _, s := range sent[machine.Suspects](t, Monitor, last) {
 		if suspected, _ := s.what.Vector.Get(t.Addresses[of]); suspected {
-			when = min(when, s.time)
+			break
 		}
+		aliveUntil = s.time
 	}
 	for _, beat := range sent[machine.Heartbeat](t, Monitor, last) {
-		if beat.time <= when {
+		if beat.time <= aliveUntil {
 			last, silence = beat.time, silence+min(beat.time-last, 2*t.Timing.Heartbeat)
 		}
 	}
