@@ -81,6 +81,35 @@ func withdrawnSuspicion(ctx context.Context, t *testing.T, _ *simulated) {
 	}
 }
 
+// noPrediction checks that the page promises no verdict on a silent node, whatever the observers say. The monitor may
+// know more than the stream shows: a Python node that waits for a hung peer sends no heartbeats, but still runs.
+func noPrediction(ctx context.Context, t *testing.T, _ *simulated) {
+	const suspects = `{"t":31,"k":"cell","by":%d,"of":7,"suspect":true}`
+	const ineligible = `{"t":31,"k":"voice","node":%d,"eligible":false}`
+	prediction := regexp.MustCompile(`will (be declared|declare|fail)`)
+	for _, c := range []struct {
+		observers   int
+		event, want string
+	}{
+		{6, suspects, "suspected by 6 of 7 observers; 1 observer reports it alive."},
+		{7, suspects, "suspected by 7 of 7 observers; no observer reports it alive."},
+		{7, ineligible, "no other observer counts now; no observer reports it alive."},
+	} {
+		stream := recordRun(t, func(*shown.World) {})
+		for observer := range c.observers {
+			stream = fmt.Appendf(stream, c.event+"\n", observer)
+		}
+		visit(ctx, t, serveStream(t, stream)+"#node=8")
+		seeks(ctx, t, 31)
+		if got := evaluate[string](ctx, t, shows("node-head")); !strings.HasSuffix(got, c.want) {
+			t.Errorf("the panel says %q, want it to end with %q", got, c.want)
+		}
+		if got := prediction.FindString(evaluate[string](ctx, t, "document.body.innerText")); got != "" {
+			t.Errorf("beside %q, the page says %q", c.want, got)
+		}
+	}
+}
+
 // agreementEnds ends a verdict of the nodes by a juror that has never shared it. Nobody declares the node alive.
 func agreementEnds(ctx context.Context, t *testing.T, _ *simulated) {
 	stream := append(recordRun(t, func(*shown.World) {}), `{"t":21,"k":"faults","down":{"node8":"killed"}}

@@ -146,6 +146,7 @@ func TestViewer(t *testing.T) {
 		{"a dead node is declared alive", wronglyAlive},
 		{"a verdict stands against an observer", verdictStands},
 		{"a suspicion is withdrawn", withdrawnSuspicion},
+		{"no verdict is predicted", noPrediction},
 		{"an agreement ends", agreementEnds},
 		{"accused after a return", accusedAfterAReturn},
 		{"relayed news without a number", newsWithoutANumber},
