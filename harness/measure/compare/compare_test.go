@@ -165,6 +165,10 @@ func TestPatience(t *testing.T) {
 			t.Errorf("want %s once in the figure, %v", want, err)
 		}
 	}
+	svg := string(drawn)
+	if !strings.Contains(svg, ">pause until the first verdict (s)<") || strings.Contains(svg, "tolerat") {
+		t.Error("want the pause until the first verdict, and no tolerated pause: a shorter one can also cause a verdict")
+	}
 }
 
 func TestDifference(t *testing.T) {

@@ -48,7 +48,7 @@ func (c comparison) caption(r results, drawn []history.Measure) string {
 	return description.Join(text, description.Bars)
 }
 
-// drawPatience draws the time to find a dead machine against the longest pause that is forgiven, if both were
+// drawPatience draws the time to find a dead machine against the pause until the first verdict, if both were
 // measured. Contestants that differ only in what follows a colon make one curve.
 func (c comparison) drawPatience(out io.Writer, name string, r results) error {
 	system := func(e resultRow) string {
@@ -88,7 +88,7 @@ func (c comparison) drawPatience(out io.Writer, name string, r results) error {
 	if err := figures.DrawPatience(c.Figures, name, c.caption(r, nil), points); err != nil {
 		return err
 	}
-	fmt.Fprintf(out, "plot of detection time against tolerated pauses: %s.png and .svg\n",
+	fmt.Fprintf(out, "plot of detection time against the pause until the first verdict: %s.png and .svg\n",
 		filepath.Join(c.Figures, name))
 	return nil
 }

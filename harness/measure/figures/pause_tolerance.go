@@ -13,12 +13,12 @@ import (
 type Patience struct {
 	System, Setting string
 	Finds           measure.Estimate // seconds until a dead machine is found
-	Forgives        measure.Estimate // seconds of the longest pause without a verdict
+	Forgives        measure.Estimate // seconds of a pause until the first verdict
 }
 
 // DrawPatience draws a curve for each system, as NAME.png and NAME.svg in folder.
 func DrawPatience(folder, name, note string, all []Patience) error {
-	p := panel{x: "longest pause tolerated (s)", y: "time to detect a power loss (s)", logX: true, logY: true}
+	p := panel{x: "pause until the first verdict (s)", y: "time to detect a power loss (s)", logX: true, logY: true}
 	shortest, longest := all[0].Forgives.Mean, all[0].Forgives.Mean
 	for _, at := range all {
 		i := slices.IndexFunc(p.series, func(s series) bool { return s.name == at.System })
@@ -46,7 +46,7 @@ func DrawPatience(folder, name, note string, all []Patience) error {
 		note += " A label gives the parameters that follow the detector's name."
 	}
 	s := panelGrid{
-		name: name, title: "Detection time against tolerated pauses (lower right is better)",
+		name: name, title: "Detection time against the pause until the first verdict (lower right is better)",
 		note:    note,
 		columns: 1, width: 6.4 * vg.Inch, height: 4.4 * vg.Inch, panels: []panel{p},
 	}
