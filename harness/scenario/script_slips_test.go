@@ -1,0 +1,163 @@
+package scenario_test
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/scenario"
+	"gossiprpc/harness/sim"
+	"gossiprpc/internal/gossip"
+	"gossiprpc/internal/needs"
+	"gossiprpc/monitor/testcase"
+)
+
+// falseScript is a script whose last check is false.
+type falseScript struct {
+	steps, check string
+	// holds asks the monitor whether the check is true. It uses none of the harness's checks.
+	holds func(*testing.T, harness.Cluster) bool
+}
+
+var falseScripts = []falseScript{
+	{"partition node5; await dead node5", "await alive node5", declared("node5", false)},
+	{"pause node2; await dead node2; resume node2; await alive node2", "expect dead node2", declared("node2", true)},
+	{"kill node3; menu 1; await results; kill node4; menu 1; await results", "expect victims node3", hasVictims("node3")},
+	{
+		"kill node3; menu 1; await dead node3; await results; restart node3; menu 3; sleep 40s; await results",
+		"expect case 1", isCase(1),
+	},
+	{
+		"kill node2 node3; menu 2; await results; expect case 2; kill node4; menu 1; await dead node4; await results",
+		"expect victims node2 node3", hasVictims("node2", "node3"),
+	},
+}
+
+// declared returns the condition that the monitor has declared a node failed, or that it has not.
+func declared(node string, failed bool) func(*testing.T, harness.Cluster) bool {
+	return func(t *testing.T, c harness.Cluster) bool {
+		_, dead, err := c.AliveDead(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		return slices.Contains(dead, c.Address(node)) == failed
+	}
+}
+
+// hasVictims returns the condition that the test case which began last has ended with these victims.
+func hasVictims(nodes ...string) func(*testing.T, harness.Cluster) bool {
+	return func(t *testing.T, c harness.Cluster) bool {
+		is := func(a gossip.Address, node string) bool { return a == c.Address(node) }
+		return slices.EqualFunc(slices.Sorted(slices.Values(lastResult(t, c).Victims)), nodes, is)
+	}
+}
+
+// isCase returns the condition that the test case which began last has ended, and has this number.
+func isCase(number testcase.Case) func(*testing.T, harness.Cluster) bool {
+	return func(t *testing.T, c harness.Cluster) bool { return lastResult(t, c).Case == number }
+}
+
+// lastResult returns the result of the test case that began last. It is empty if that case has not ended.
+func lastResult(t *testing.T, c harness.Cluster) (last testcase.Result) {
+	t.Helper()
+	menu, errMenu := c.MenuOutput(t.Context())
+	_, text, errResults := c.Results(t.Context())
+	err := errors.Join(errMenu, errResults)
+	records := slices.Collect(bytes.Lines(text))
+	if begun := strings.Count(menu, ": running (status, cancel)"); err == nil && begun > 0 && begun == len(records) {
+		err = json.Unmarshal(records[begun-1], &last)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return last
+}
+
+func (s falseScript) lines(protocol string) []string {
+	return strings.Split(fmt.Sprintf("cluster 5 %s; await settled; %s; %s", protocol, s.steps, s.check), "; ")
+}
+
+// slip leaves out a line, swaps two lines, or puts in a stop. The last line is never left out.
+func slip(draw *rand.Rand, lines []string) []string {
+	words := []string{"", "partition", "loss", "all", "node3", "localhost:5003", "$V", "test case", "'the pause'"}
+	i := draw.IntN(len(lines) - 1)
+	switch draw.IntN(3) {
+	case 0:
+		return slices.Delete(lines, i, i+1)
+	case 1:
+		j := i + 1 + draw.IntN(len(lines)-1-i)
+		lines[i], lines[j] = lines[j], lines[i]
+		return lines
+	}
+	return slices.Insert(lines, i+1, "stop "+words[draw.IntN(len(words))])
+}
+
+// runLines simulates a script, and calls atEnd while its cluster still runs. A refused script has no verdict.
+func runLines(t *testing.T, seed uint64, lines []string, atEnd func(harness.Cluster)) scenario.Outcome {
+	t.Helper()
+	o := scenario.DefaultOptions()
+	o.Backend, o.Runs, o.Seed, o.Unrecorded = sim.Backend{}, t.TempDir(), seed, true
+	o.Hold = func(c harness.Cluster, _ harness.Verdict, _ []string) { atEnd(c) }
+	out, err := scenario.Run(t.Context(), o, "script.txt", []byte(strings.Join(lines, "\n")))
+	if err != nil && !errors.Is(err, scenario.ErrScript) {
+		t.Fatal(err)
+	}
+	return out
+}
+
+// isTrue reports whether the check is true at its place among the lines, if no stop keeps it from running.
+func (s falseScript) isTrue(t *testing.T, seed uint64, lines []string) (holds bool) {
+	t.Helper()
+	lines = slices.DeleteFunc(slices.Clone(lines), func(l string) bool { return strings.HasPrefix(l, "stop") })
+	runLines(t, seed, lines[:slices.Index(lines, s.check)+1], func(c harness.Cluster) { holds = s.holds(t, c) })
+	return holds
+}
+
+// TestNoSlipPassesInSilence makes one slip in scripts whose last check is false. Each must then fail, be refused or get
+// a note, unless the slip has made its check true.
+func TestNoSlipPassesInSilence(t *testing.T) {
+	t.Parallel()
+	protocols := []string{"random", "rr", "brr", "scrr"}
+	for _, s := range falseScripts {
+		for _, protocol := range protocols {
+			lines := s.lines(protocol)
+			out := runLines(t, 1, lines, func(harness.Cluster) {})
+			atCheck := strings.Contains(strings.Join(out.Reasons, "\n"), fmt.Sprintf("script.txt:%d: ", len(lines)))
+			if out.Verdict != harness.Fail || !atCheck || len(out.Notes) > 0 || s.isTrue(t, 1, lines) {
+				t.Fatalf("%q: %s %q with the notes %q, want a false check in the last line, and no note",
+					lines, out.Verdict, out.Reasons, out.Notes)
+			}
+		}
+	}
+	seen := map[string]int{}
+	for seed := uint64(1); seed <= needs.BySize[uint64](300, 5000); seed++ {
+		draw := rand.New(rand.NewPCG(seed, 0))
+		s := falseScripts[draw.IntN(len(falseScripts))]
+		lines := slip(draw, s.lines(protocols[draw.IntN(len(protocols))]))
+		out := runLines(t, seed, lines, func(harness.Cluster) {})
+		switch notes := strings.Join(out.Notes, "\n"); {
+		case out.Verdict == "":
+			seen["refused"]++
+		case out.Verdict == harness.Fail || out.Verdict == harness.Unknown:
+			seen["not passed"]++
+		case strings.Contains(notes, "ends the whole script"):
+			seen["note on stop"]++
+		case strings.Contains(notes, "a later test case had begun"):
+			seen["note on an earlier case"]++
+		case s.isTrue(t, seed, lines):
+			seen["made true"]++
+		default:
+			t.Errorf("seed %d: %s without a note, although %q is false: %s", seed, out.Verdict, s.check,
+				strings.Join(lines, "; "))
+		}
+	}
+	if t.Log(seen); len(seen) != 5 {
+		t.Errorf("the slips have ended as %v, want each of the five ways", seen)
+	}
+}
