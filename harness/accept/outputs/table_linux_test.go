@@ -7,9 +7,14 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
+	"syscall"
 	"testing"
 
+	"golang.org/x/sync/errgroup"
 	"golang.org/x/sys/unix"
+
+	"gossiprpc/internal/needs"
 )
 
 // The bad states of an output.
@@ -176,9 +181,7 @@ func (p *process) startWith(file, state string) {
 	folder := filepath.Dir(p.file(file))
 	switch state {
 	case neverRead:
-		// A lease blocks each process that opens the file for writing, as a file server that hangs would.
-		_, err := unix.FcntlInt(open(p.T, p.file(file), os.O_RDONLY).Fd(), unix.F_SETLEASE, unix.F_RDLCK)
-		check(p.T, err)
+		check(p.T, lease(open(p.T, p.file(file), os.O_RDONLY)))
 	case full:
 		p.shell += "\nulimit -f 0"
 	case readOnly:
@@ -189,6 +192,38 @@ func (p *process) startWith(file, state string) {
 	if state == closed { // the folder is taken away
 		check(p.T, os.Rename(folder, folder+".gone"))
 	}
+}
+
+// lease blocks each process that opens the file for writing, as a file server that hangs would. It fails if the file is
+// open for writing already.
+func lease(f *os.File) error {
+	_, err := unix.FcntlInt(f.Fd(), unix.F_SETLEASE, unix.F_RDLCK)
+	return err
+}
+
+// The subtests of TestBadOutputs start processes at the same time, which must not keep one of them from its lease.
+func TestLeaseWhileProcessesStart(t *testing.T) {
+	needs.Program(t, "true")
+	var starting errgroup.Group
+	var started atomic.Int32
+	const processes = 100
+	for range processes {
+		starting.Go(func() error {
+			defer started.Add(1)
+			return exec.Command("true").Run()
+		})
+	}
+	p := &process{T: t, dir: t.TempDir()}
+	for n := 1; n == 1 || started.Load() < processes; n++ {
+		p.write("output", earlier)
+		f, err := os.Open(p.file("output"))
+		check(t, err)
+		if err := errors.Join(lease(f), f.Close(), os.Remove(f.Name())); err != nil {
+			t.Errorf("lease %d: %v", n, err)
+			break
+		}
+	}
+	check(t, starting.Wait())
 }
 
 // protect makes a folder read-only, and checks that a process cannot create a file in it.
@@ -206,6 +241,9 @@ func protect(t *testing.T, folder string) {
 func (p *process) write(file, text string) {
 	p.Helper()
 	check(p.T, os.MkdirAll(filepath.Dir(p.file(file)), 0o755))
+	// A process that another test starts meanwhile would inherit the open file until its exec, and make a lease fail.
+	syscall.ForkLock.RLock()
+	defer syscall.ForkLock.RUnlock()
 	check(p.T, os.WriteFile(p.file(file), []byte(text), 0o644))
 }
 
