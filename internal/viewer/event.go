@@ -245,6 +245,8 @@ type (
 		Verdict  string   `json:"verdict"` // pass, fail or unknown; empty: not judged
 		Text     string   `json:"text,omitempty"`
 		Measures []Figure `json:"measures,omitempty"`
+		// Notes has remarks that do not change the verdict, such as a check that the script has left out.
+		Notes []string `json:"notes,omitempty"`
 	}
 )
 

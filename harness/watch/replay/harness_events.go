@@ -143,11 +143,14 @@ func readEnd(folder string) (viewer.EndOfRun, error) {
 		Verdict  string             `json:"verdict"`
 		Reasons  []string           `json:"reasons"`
 		Measures map[string]float64 `json:"measures"`
+		Notes    []string           `json:"notes"`
 	}
 	if err := json.Unmarshal(text, &o); err != nil {
 		return viewer.EndOfRun{}, fmt.Errorf("%s: %w", verdictName, err)
 	}
-	return End(o.Verdict, o.Reasons, o.Measures), nil
+	end := End(o.Verdict, o.Reasons, o.Measures)
+	end.Notes = o.Notes
+	return end, nil
 }
 
 // End returns the last event of a run. measures has the names of [history.Measures].
