@@ -110,7 +110,7 @@ func TestStreamHasWhatTheHarnessDid(t *testing.T) {
 {"at_s":34,"event":"menu","detail":"status"}
 {"at_s":35,"event":"wrong","detail":"node1 is running"}
 {"at_s":36,"event":"restart","detail":["no`)
-	write(t, folder, "verdict.json", `{"verdict":"fail","reasons":["one","two"]}`)
+	write(t, folder, "verdict.json", `{"verdict":"fail","reasons":["one","two"],"notes":["three"]}`)
 	run, err := replay.Open(folder)
 	if err != nil {
 		t.Fatal(err)
@@ -141,7 +141,7 @@ func TestStreamHasWhatTheHarnessDid(t *testing.T) {
 		"32s {What:heal Nodes:[] Text:}",
 		"34s {What:menu Nodes:[] Text:status}",
 		"35s {Who:harness Text:node1 is running}",
-		"1m29s {Verdict:fail Text:one; two Measures:[]}",
+		"1m29s {Verdict:fail Text:one; two Measures:[] Notes:[three]}",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("want -, got +:\n%s", diff)
