@@ -49,6 +49,7 @@ type testscriptT struct {
 	failed  bool
 	skipped bool
 	why     string // reason for skipping the rest
+	noFlags bool   // a condition has asked for a flag of go test, and this program has none
 }
 
 // errStop unwinds a script that has failed or skipped the rest.
@@ -78,7 +79,10 @@ func (t *testscriptT) Verbose() bool { return true }
 
 func (t *testscriptT) Run(_ string, f func(testscript.T)) {
 	defer func() {
-		if p := recover(); p != nil && p != any(errStop) {
+		p := recover()
+		if text, _ := p.(string); strings.HasPrefix(text, "testing: Short called") {
+			t.noFlags = true
+		} else if p != nil && p != any(errStop) {
 			panic(p)
 		}
 	}()
@@ -88,6 +92,9 @@ func (t *testscriptT) Run(_ string, f func(testscript.T)) {
 // result returns the error that ended the script, or nil. It adds the file and line from
 // the engine's log, which has the form "FAIL: file:line: text".
 func (t *testscriptT) result(wordErr error) error {
+	if t.noFlags {
+		return errors.New("the conditions [short] and [net] depend on the flag -short, so they work only in a Go test")
+	}
 	if t.skipped {
 		if t.why == "" {
 			return errors.New("the script skipped the rest")

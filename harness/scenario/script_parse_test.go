@@ -52,13 +52,13 @@ func TestParserAgreesWithTheEngine(t *testing.T) {
 
 func TestMayExpect(t *testing.T) {
 	for text, want := range map[string]bool{
-		"EXPECT gossip":                         true,
-		"env WHAT=gossip\nexpect $WHAT":         true,
-		"repeat 2 sleep 1s ; expect gossip":     true,
-		"env W=gossip\n[gc] env W=x\nexpect $W": true,
-		"# expect gossip":                       false,
-		"[docker] expect gossip":                false,
-		"expect within gossip":                  false,
+		"EXPECT gossip":                          true,
+		"env WHAT=gossip\nexpect $WHAT":          true,
+		"repeat 2 sleep 1s ; expect gossip":      true,
+		"env W=gossip\n[net] env W=x\nexpect $W": true,
+		"# expect gossip":                        false,
+		"[docker] expect gossip":                 false,
+		"expect within gossip":                   false,
 	} {
 		r := &setup{options: Options{Backend: sim.Backend{}}, script: syntax.Parse([]byte(text))}
 		if got := r.mayExpect("gossip"); got != want {

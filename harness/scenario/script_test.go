@@ -91,6 +91,8 @@ func TestVerdicts(t *testing.T) {
 		reason  string
 	}{
 		{"nothing expected", nil, begin, harness.Ran, "expects nothing"},
+		{"short in a Go test", nil, begin + "[short] expect alive others\n[!short] expect alive others\n", harness.Pass, ""},
+		{"net in a Go test", nil, begin + "[net] expect alive others\n[!net] expect alive others\n", harness.Pass, ""},
 		{
 			"no start", func(b *fakeBackend) { b.startErr = errors.New("no engine") }, begin, harness.Unknown,
 			"mine.txt:1: start cluster: no engine",

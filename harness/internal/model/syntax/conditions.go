@@ -11,8 +11,7 @@ import (
 var (
 	backends  = strings.Fields("docker compose local sim kubernetes ssh swarm")
 	platforms = strings.Fields("linux darwin windows amd64 arm64")
-	// ofEngine leaves out short and net, for which testscript panics outside of go test.
-	ofEngine = regexp.MustCompile(`^(link|symlink|unix|gc|exec:.+|go1\.\d+)$`)
+	ofEngine  = regexp.MustCompile(`^(short|net|link|symlink|unix|gc|exec:.+|go1\.\d+)$`)
 )
 
 // Monitor is the condition that is true if the cluster has a monitor.

@@ -16,7 +16,7 @@ func TestCluster(t *testing.T) {
 		{"[sim] env N=4\ncluster $N rr", "sim", "4 rr", true},
 		{"[sim] env N=4\ncluster $N rr", "docker local", "8 rr", true},
 		{"[docker] env M=4\nenv N=$M\ncluster $N rr", "docker local", "4 rr", false},
-		{"[gc] env N=4\nenv N=5\ncluster $N rr", "", "5 rr", true},
+		{"[net] env N=4\nenv N=5\ncluster $N rr", "", "5 rr", true},
 		{"[cut] cluster 4 rr\n[!cut] cluster 5 rr", "sim", "4 rr", true},
 		{"[cut] cluster 4 rr\n[!cut] cluster 5 rr", "local", "4 rr", false},
 		{"[cut] cluster 4 rr", "local", "4 rr", true},
