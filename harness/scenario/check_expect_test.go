@@ -27,3 +27,12 @@ func TestCheckOfAnEarlierCaseGetsANote(t *testing.T) {
 		}
 	}
 }
+
+// Equal notes about several events must not be merged, or the log would explain only the first event.
+func TestEachEventGetsItsOwnNote(t *testing.T) {
+	out := simulate(t, "cluster 5 brr monitor=off\nawait settled\nrepeat 2 pause node2 ; kill node5 ; await dead node5 ; "+
+		"resume node2 ; expect dead node5 ; restart node5 ; await alive node5 ; sleep 60s")
+	if strings.Count(strings.Join(out.Notes, "\n"), "had to wait") != 2 || out.Verdict != harness.Pass {
+		t.Errorf("%s with the notes %q, want a pass with one for each wait", out.Verdict, out.Notes)
+	}
+}
