@@ -3,6 +3,7 @@ package tasks
 import (
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -135,14 +136,17 @@ func TestACaseThatBeganEarlyShowsTheTimeOfItsLimit(t *testing.T) {
 	}
 }
 
+// A run has a note for each event, and still counts as one run.
 func TestNotesNameTheirRuns(t *testing.T) {
-	a, b := outcome(harness.Pass), outcome(harness.Pass)
-	a.Protocol, a.Notes, b.Notes = "random", []string{"of both", "of one"}, []string{"of both"}
-	var out strings.Builder
-	err := Conclude(&out, []scenario.Outcome{a, b}, nil)
-	want := "\nnote: of both\n\nnote: of one (random " + a.Name + ")\n"
-	if err != nil || !strings.Contains(out.String(), want) {
-		t.Errorf("%v, want %q in\n%s", err, want, &out)
+	for _, events := range []int{1, 2, 3} {
+		a, b := outcome(harness.Pass), outcome(harness.Pass)
+		a.Protocol, a.Notes, b.Notes = "random", slices.Repeat([]string{"of both", "of one"}, events), []string{"of both"}
+		var out strings.Builder
+		err := Conclude(&out, []scenario.Outcome{a, b}, nil)
+		want := "\nnote: of both\n\nnote: of one (random " + a.Name + ")\n"
+		if err != nil || !strings.Contains(out.String(), want) {
+			t.Errorf("%d events: %v, want %q in\n%s", events, err, want, &out)
+		}
 	}
 }
 
