@@ -90,7 +90,8 @@ func TestVerdicts(t *testing.T) {
 		verdict harness.Verdict
 		reason  string
 	}{
-		{"nothing expected", nil, begin, harness.Ran, "expects nothing"},
+		{"nothing expected", nil, begin, harness.Ran, "no expectation"},
+		{"expectation skipped", nil, begin + "[docker] expect alive others\n", harness.Ran, "no expectation"},
 		{"short in a Go test", nil, begin + "[short] expect alive others\n[!short] expect alive others\n", harness.Pass, ""},
 		{"net in a Go test", nil, begin + "[net] expect alive others\n[!net] expect alive others\n", harness.Pass, ""},
 		{

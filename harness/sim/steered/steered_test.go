@@ -126,7 +126,7 @@ func TestScripts(t *testing.T) {
 	for _, c := range []struct{ script, verdict, text string }{
 		{"cluster 5 brr\nawait joined\nmenu 1\nkill node3\nawait results\nexpect victims node3\n", "pass", ""},
 		{"cluster 5 brr\nawait joined\nexpect dead node2\n", "fail", "script.txt:3: expected dead, but the monitor has not declared node2 failed"},
-		{"cluster $NODES $PROTOCOL\nawait joined\nadd\nawait joined\n", "ran", "expects nothing"},
+		{"cluster $NODES $PROTOCOL\nawait joined\nadd\nawait joined\n", "ran", "no expectation"},
 		{"cluster 4 rr\nawait joined\n[sim] skip 'of no use here'\n", "unknown", "of no use here"},
 	} {
 		cluster, state := start(t, `{"do":"new","protocol":"brr","nodes":6}`)
@@ -229,7 +229,7 @@ func TestWrongScripts(t *testing.T) {
 		{"cluster 4 rr\nexists x\n-- x --\n", "it has files in it", 0, 0},
 		{"cluster 200 rr\n", "200 nodes: want 128 at most", 0, 0},
 		{"kill node1\n", "no cluster yet", 0, 0},
-		{"", "nothing", 0, 0},
+		{"", "no expectation", 0, 0},
 	} {
 		cluster, _ := start(t, `{"do":"new"}`)
 		act, err := json.Marshal(Act{Do: "script", Text: c.script})
