@@ -1,0 +1,50 @@
+package syntax
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"gossiprpc/monitor/testcase"
+)
+
+// EarlierCaseNote is about a slip that shows only in a run. Each command that runs the script must pass it on.
+const EarlierCaseNote = `a result was checked although a later test case had begun; "await results" takes only ` +
+	`the oldest unread result, so write it for each case that ends, and check that case before the next one begins`
+
+// Notes returns what each command that runs the script must tell the user about its text.
+func (s Script) Notes() []string { return slices.Concat(s.stopNotes(), s.menuNotes(), s.fileNotes()) }
+
+func (s Script) stopNotes() []string {
+	stop := slices.IndexFunc(s.Lines, func(l Line) bool { return l.Command == "stop" && len(l.Conditions) == 0 })
+	if stop < 0 || stop == len(s.Lines)-1 {
+		return nil
+	}
+	return []string{fmt.Sprintf("stop in line %d ends the whole script, so the lines below it do not run "+
+		"and check nothing", s.Lines[stop].Number)}
+}
+
+// menuCommand matches what the monitor's menu takes besides a test case. A variable may stand for any input.
+var menuCommand = regexp.MustCompile(`(?i)^(|4|stop|status|cancel|collect|help|forget \S+|\$[\w{}]+( \S+)?)$`)
+
+// menuNotes returns a note on the first line that types something which the menu does not offer. The menu takes any
+// text, so after "menu 1;" the rest of a repeat line would be typed instead of run.
+func (s Script) menuNotes() []string {
+	for _, l := range s.Lines {
+		_, lines, _ := Unfold(l.Command, l.Args) // an invalid line fails when it runs
+		for _, typed := range lines {
+			text := strings.TrimSpace(strings.ReplaceAll(strings.Join(typed.Args, " "), "'", ""))
+			if _, isCase := testcase.Lookup(text); typed.Command != "menu" || isCase || menuCommand.MatchString(text) {
+				continue
+			}
+			note := fmt.Sprintf("menu in line %d types %.60q, but the menu's entries are 1 to 4, stop, status, cancel, "+
+				"forget NAME, collect and help", l.Number, text)
+			if strings.Contains(text, ";") {
+				note += `. A ";" separates commands only in repeat, and only with a space on each side`
+			}
+			return []string{note}
+		}
+	}
+	return nil
+}
