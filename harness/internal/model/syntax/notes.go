@@ -26,16 +26,26 @@ func (s Script) stopNotes() []string {
 }
 
 // menuCommand matches what the monitor's menu takes besides a test case. A variable may stand for any input.
-var menuCommand = regexp.MustCompile(`(?i)^(|4|stop|status|cancel|collect|help|forget \S+|\$[\w{}]+( \S+)?)$`)
+var menuCommand = regexp.MustCompile(`(?i)^(|4|stop|status|cancel|collect|help|forget +\S+|\$[\w$]+( \S+)?)$`)
+
+// mayBeOffered reports whether a text may be one of the menu's entries. The menu takes a test case only by its number.
+func mayBeOffered(text string) bool {
+	c, isCase := testcase.Lookup(text)
+	return isCase && text != c.Title() || menuCommand.MatchString(text)
+}
 
 // menuNotes returns a note on the first line that types something which the menu does not offer. The menu takes any
 // text, so after "menu 1;" the rest of a repeat line would be typed instead of run.
 func (s Script) menuNotes() []string {
-	for _, l := range s.Lines {
+	unknown := map[string]string{} // only the run knows the variables that no env line sets
+	for _, name := range s.Variables() {
+		unknown[name] = "$" + name
+	}
+	for _, l := range s.Expand(unknown) {
 		_, lines, _ := Unfold(l.Command, l.Args) // an invalid line fails when it runs
 		for _, typed := range lines {
-			text := strings.TrimSpace(strings.ReplaceAll(strings.Join(typed.Args, " "), "'", ""))
-			if _, isCase := testcase.Lookup(text); typed.Command != "menu" || isCase || menuCommand.MatchString(text) {
+			text := strings.TrimSpace(strings.Join(typed.Args, " "))
+			if typed.Command != "menu" || mayBeOffered(text) {
 				continue
 			}
 			note := fmt.Sprintf("menu in line %d types %.60q, but the menu's entries are 1 to 4, stop, status, cancel, "+
