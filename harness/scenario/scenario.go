@@ -11,6 +11,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -92,14 +93,33 @@ func (r *run) runScript(file, name string) error {
 	}
 	defer os.RemoveAll(work)
 	handlers := map[string]handler{}
+	var returned time.Time // when a handler has last returned to the engine
 	for _, c := range syntax.Commands() {
-		handlers[forEngine(c.Name)] = func(neg bool, args []string) error { return r.execute(line{c.Name, args}, neg) }
+		handlers[forEngine(c.Name)] = func(neg bool, args []string) error {
+			r.noteGap(returned)
+			err := r.execute(line{c.Name, args}, neg)
+			if r.cluster != nil {
+				returned = r.cluster.Now()
+			}
+			return err
+		}
 	}
 	t, err := r.setup.interpret(work, name, file, r.setup.script.Format(forEngine), handlers)
+	r.noteGap(returned)
 	if harness.Blames(err) && r.interrupted(err) {
 		err = r.ctx.Err()
 	}
 	return cmp.Or(r.log.folder.keep("engine.txt", []byte(t.log)), err)
+}
+
+// noteGap says so if the script's programs have cost several polls since the given time. Only the harness's own
+// commands poll.
+func (r *run) noteGap(since time.Time) {
+	isExec := func(l syntax.Line) bool { return l.Command == "exec" }
+	if r.cluster != nil && r.cluster.Now().Sub(since) > 5*r.setup.pollInterval() &&
+		slices.ContainsFunc(r.setup.script.Lines, isExec) {
+		r.findings.noteOnce(syntax.UnwatchedNote)
+	}
 }
 
 // signalDelay is how much later than a program of its script the harness may notice the same Ctrl-C.

@@ -9,9 +9,16 @@ import (
 	"gossiprpc/monitor/testcase"
 )
 
-// EarlierCaseNote is about a slip that shows only in a run. Each command that runs the script must pass it on.
-const EarlierCaseNote = `a result was checked although a later test case had begun; "await results" takes only ` +
-	`the oldest unread result, so write it for each case that ends, and check that case before the next one begins`
+// RunNotes are about slips that show only in a run. Each command that runs the script must pass them on.
+var RunNotes = []string{EarlierCaseNote, UnwatchedNote}
+
+// The texts of [RunNotes].
+const (
+	EarlierCaseNote = `a result was checked although a later test case had begun; "await results" takes only ` +
+		`the oldest unread result, so write it for each case that ends, and check that case before the next one begins`
+	UnwatchedNote = `the cluster was not watched while a program of the script ran (exec or wait), so measured ` +
+		`times may be wrong, and a late verdict or a false one may have gone unnoticed`
+)
 
 // Notes returns what each command that runs the script must tell the user about its text.
 func (s Script) Notes() []string { return slices.Concat(s.stopNotes(), s.menuNotes(), s.fileNotes()) }
