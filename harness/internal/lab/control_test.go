@@ -361,3 +361,25 @@ func TestALatePauseDoesNotHideANewCluster(t *testing.T) {
 	}
 	e.await(`"source":"live","protocol":"brr"`)
 }
+
+// A script must mean the same in the lab as on the command line, and its mistakes must be named.
+func TestScriptsOwnClusterLine(t *testing.T) {
+	for script, want := range map[string]string{
+		"cluster 7 brr\nawait joined\nkill $LAST\nawait dead node$NODES\nexpect dead node7": `"verdict":"pass"`,
+		"cluster 3 brr\nawait joined\nkill $LAST\nawait dead node$NODES\nexpect dead node3": `"verdict":"pass"`,
+
+		"cluster 4 brrr\nawait joined": `"text":"script: script.txt:1: unknown protocol`,
+		"await joined":                 `"text":"script: script.txt:1: no cluster yet`,
+	} {
+		address := openLab(t)
+		e := watchLab(t, address)
+		act, err := json.Marshal(map[string]string{"do": "script", "text": script})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if status, text := tell(t, address, tokenOf(address), "", string(act)); status != http.StatusOK {
+			t.Fatalf("%s: %d %s", script, status, text)
+		}
+		e.await(want)
+	}
+}

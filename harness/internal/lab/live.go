@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -191,8 +192,14 @@ func (c *liveCluster) runScript(ctx context.Context) error {
 	o := c.options
 	c.following = func() error { return nil }
 	o.Opened = func(folder string) { c.follow(ctx, folder) }
+	if _, cluster, ok := o.Planned([]byte(text)); ok {
+		o.Nodes = cluster.Nodes // for $NODES and $LAST
+	}
 	out, err := scenario.Run(ctx, o, steered.ScriptName, []byte(text))
 	err = errors.Join(err, c.following())
+	if errors.Is(err, replay.ErrUnrecorded) && out.Judge == "" && len(out.Reasons) > 0 { // no cluster has started
+		return errors.New(strings.Join(out.Reasons, "; "))
+	}
 	if err == nil {
 		o.Progress.Event(out.Took, fmt.Sprintf("script: %s; its folder is %s", out.Verdict, out.Folder))
 	}

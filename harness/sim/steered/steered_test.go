@@ -127,6 +127,7 @@ func TestScripts(t *testing.T) {
 		{"cluster 5 brr\nawait joined\nmenu 1\nkill node3\nawait results\nexpect victims node3\n", "pass", ""},
 		{"cluster 5 brr\nawait joined\nexpect dead node2\n", "fail", "script.txt:3: expected dead, but the monitor has not declared node2 failed"},
 		{"cluster $NODES $PROTOCOL\nawait joined\nadd\nawait joined\n", "ran", "no expectation"},
+		{"cluster 9 brr\nawait joined\nkill $LAST\nawait dead node$NODES\nexpect dead node9\n", "pass", ""},
 		{"cluster 4 rr\nawait joined\n[sim] skip 'of no use here'\n", "unknown", "of no use here"},
 	} {
 		cluster, state := start(t, `{"do":"new","protocol":"brr","nodes":6}`)
