@@ -66,7 +66,8 @@ var table = []Command{
 		"Kill processes as a power cut does: until a restart, calls to them time out instead of being refused."),
 	{
 		Name: "add", Group: stopAndAdd, Traits: InLab, Verb: timeline.Add, read: readAdd,
-		Help: "Start one more node, named with the next number.",
+		Help: "Start one more node, named with the next number. Without a monitor, it knows only node1 to node4, " +
+			"and joins only if it can reach one of them.",
 	},
 	{
 		Name: "machines", Usage: "N", Group: stopAndAdd, least: 1, most: 1, Traits: Setup | DisturbsNetwork,
