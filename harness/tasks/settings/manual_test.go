@@ -44,8 +44,9 @@ func targetsIn(cell string) (names []string) {
 	if strings.Contains(cell, "all commands") {
 		return targets.Names()
 	}
+	cell = strings.NewReplacer("`scenario`", "`scenario:single`", "`advise` without", "`gossiprpc advise`").Replace(cell)
 	for _, quoted := range regexp.MustCompile("`(.*?)`").FindAllStringSubmatch(cell, -1) {
-		names = append(names, strings.Replace(quoted[1], "scenario", "scenario:single", 1))
+		names = append(names, quoted[1])
 	}
 	return names
 }
