@@ -17,6 +17,7 @@ import (
 	"gossiprpc/docs/tutorial"
 	"gossiprpc/harness"
 	"gossiprpc/harness/measure/sweep"
+	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim/steered"
 	"gossiprpc/harness/tasks/terminal"
 	"gossiprpc/harness/watch/replay"
@@ -37,8 +38,8 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// TestAnswers checks that each run that the page can play has the stored answers, and that it agrees with
-// the lesson's claims. With -rewrite it measures all seeds, and stores the answers.
+// TestAnswers checks that each variant has the stored answers with all seeds, and that it agrees with the lesson's
+// claims. With -rewrite it stores the answers.
 func TestAnswers(t *testing.T) {
 	needs.Seconds(t)
 	lessons, err := tutorial.Lessons()
@@ -58,13 +59,17 @@ func TestAnswers(t *testing.T) {
 
 func checkAnswers(t *testing.T, l tutorial.Lesson) {
 	for i, v := range l.Variants {
-		r := measure(t, l, v, 1)[0]
+		runs := measure(t, l, v)
 		for _, m := range l.Measures {
-			if stored := v.Answers[m]; len(stored) != seeds || stored[0] != r.got[m] {
-				t.Errorf("%s | %s: measured %g, stored %g; %s", v.Name(), m, r.got[m], stored, outdated)
+			var got []float64
+			for _, r := range runs {
+				got = append(got, r.got[m])
+			}
+			if stored := v.Answers[m]; !slices.Equal(got, stored) {
+				t.Errorf("%s | %s: measured %g, stored %g; %s", v.Name(), m, got, stored, outdated)
 			}
 		}
-		if got := r.nodes[l.Measures[0]]; i == l.Played && l.Predict == "nodes" && !slices.Equal(got, l.Nodes) {
+		if got := runs[0].nodes[l.Measures[0]]; i == l.Played && l.Predict == "nodes" && !slices.Equal(got, l.Nodes) {
 			t.Errorf("nodes: measured %v, stored %v; %s", got, l.Nodes, outdated)
 		}
 	}
@@ -78,7 +83,7 @@ func measureAnew(t *testing.T, l tutorial.Lesson) tutorial.Lesson {
 	text, _, _ = bytes.Cut(text, []byte(section))
 	text = append(text, section...)
 	for i, v := range l.Variants {
-		runs := measure(t, l, v, seeds)
+		runs := measure(t, l, v)
 		for _, m := range l.Measures {
 			text = fmt.Appendf(text, "%s | %s:", v.Name(), m)
 			for _, r := range runs {
@@ -96,14 +101,19 @@ func measureAnew(t *testing.T, l tutorial.Lesson) tutorial.Lesson {
 	return l
 }
 
-// measure runs a variant with the seeds from 1 on, as gossiprpc measure does. It also runs each seed in the page's
-// simulator, which must find the same.
-func measure(t *testing.T, l tutorial.Lesson, v tutorial.Variant, repeat int) (runs []*reader) {
+// simulate runs a script with the seeds from 1 on, as gossiprpc measure does.
+func simulate(t *testing.T, file, script string) []scenario.Outcome {
 	t.Helper()
-	s, err := sweep.New([]string{fmt.Sprint("REPEAT=", repeat)}, l.File, []byte(v.Script), nil)
+	s, err := sweep.New([]string{fmt.Sprint("REPEAT=", seeds)}, file, []byte(script), nil)
 	must(t, err)
 	must(t, s.Play(t.Context(), terminal.On(io.Discard), t.TempDir()))
-	for i, out := range s.Points[0].Outcomes {
+	return s.Points[0].Outcomes
+}
+
+// measure simulates a variant. It also runs each seed in the page's simulator, which must find the same.
+func measure(t *testing.T, l tutorial.Lesson, v tutorial.Variant) (runs []*reader) {
+	t.Helper()
+	for i, out := range simulate(t, l.File, v.Script) {
 		r := watch(t, v, i+1)
 		if want := replay.End(string(harness.Pass), nil, out.Measures); !reflect.DeepEqual(r.end, want) {
 			t.Fatalf("%s, seed %d: the page ends with %+v, want %+v", v.Name(), i+1, r.end, want)
