@@ -7,7 +7,7 @@ const backends = {
 
 // failMeans explains T_fail.
 export const failMeans = (run) => run?.alone ? 'The time scale of the nodes’ detector.' :
-  run?.rules?.own ?
+  run?.rules?.own || run?.adaptive ?
   'The monitor considers a node silent after this long without a heartbeat.' :
   'An observer suspects a node after this long without a sign of life.';
 
@@ -36,7 +36,7 @@ export function settings(run) {
   }
   if (run.speed && Math.abs(run.speed - 1) > 0.001) {
     list.push(['Speed', `× ${Number(run.speed.toPrecision(3))}`,
-      'All intervals are shorter than the original’s by this factor.']);
+      'The default heartbeat interval, divided by that of this run.']);
   }
   if (run.backend) list.push(['The nodes run', backends[run.backend] ?? `on ${run.backend}`, '']);
   if (run.seed) list.push(['Random seed', String(run.seed), 'A simulation with this seed repeats the run exactly.']);

@@ -16,7 +16,8 @@ export function filled(text, run) {
 
 // rule explains in a sentence when a node is declared failed.
 export function rule(run) {
-  const how = filled(run?.rules?.suspects ?? 'after {fail} without a sign of life', run);
+  const rules = run?.rules?.suspects ?? 'after {fail} without a sign of life';
+  const how = filled(run?.adaptive ? rules.replace('{fail}', 'an unusually long time') : rules, run);
   if (run?.alone) {
     return 'There is no monitor. A node counts as failed here when ' +
       `${run.faults === 'all' ? 'all running nodes on the judging side of any partition' : 'enough others'} have declared it so. ` +
@@ -261,7 +262,7 @@ export function describe(e, state) {
       return `${name(e.node)} ${news}${e.via === e.node ? '' : ` from ${name(e.via)}`}`;
     }
     case 'opinion':
-      return e.suspect ? `${name(e.node)} suspects ${name(e.of)}${why(e.why)}` :
+      return e.suspect ? `${name(e.node)} suspects ${name(e.of)}${why(e.why, state.run)}` :
         `${name(e.node)} no longer suspects ${name(e.of)}`;
     case 'decision':
       if (e.node === e.of) return `${name(e.node)} decides by itself who has failed`;
@@ -303,8 +304,8 @@ export function describe(e, state) {
   }
 }
 
-function why(reason) {
-  if (reason === 'silent') return ': silent for T_fail';
+function why(reason, run) {
+  if (reason === 'silent') return run?.adaptive ? ': silent for unusually long' : ': silent for T_fail';
   if (reason === 'unanswered') return ': it does not answer';
   if (reason === 'detector') return '';
   if (reason === 'slot' || reason === 'missed slot') return ': it missed its turn';
