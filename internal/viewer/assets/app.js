@@ -116,7 +116,7 @@ function begin() {
     });
     const aligned = streams.length > 1;
     const start = stream.worker && forView(config.lab.journal.settings, i);
-    const source = open({ ...stream, start, aligned }, (...batch) => take(view, ...batch), (c) => view.tell(c));
+    const source = open({ ...stream, start, aligned }, (...batch) => take(view, ...batch), (c) => tell(view, c));
     if (source?.act) simulations.push(source);
     return view;
   });
@@ -156,7 +156,7 @@ function follow() {
   else if (wanted.panel) current().panels.show(wanted.panel);
   const differs = old && address.write(old.link) !== address.write(config.lab.journal.link);
   if (differs || replay || (old && wanted.t > end())) repeat();
-  else if (current().history.length) settle(current());
+  else if (loaded().length) settle(loaded());
 }
 
 // repeat lets the simulations repeat the journal, and then goes to the moment in the address.
@@ -170,7 +170,12 @@ async function repeat() {
   }
   if (replay !== steps) return;
   replay = null;
-  views.toReversed().forEach(settle); // the first view clears what is wanted
+  settle(views);
+}
+
+function tell(view, connection) {
+  view.tell(connection);
+  if (connection.state === 'broken' && !replay && loaded().length) finishLink(); // it may have waited for this run
 }
 
 function take(view, events, now) {
@@ -188,7 +193,7 @@ function take(view, events, now) {
   }
   if (replay) return;
   if (anew && simulations.length) write();
-  if (first || (anew && !beforeAct)) settle(view);
+  if (first || (anew && !beforeAct)) settle([view]);
   if (beforeAct && view === views[0]) skipCalm(view);
   if (beforeDeath) rewind(view);
   if (rewound && !view.history.head.run.faults) { // the user has taken over the cluster, and acts in the present
@@ -246,11 +251,14 @@ function skipCalm({ history }) {
   if (player.playing && player.t < t) seek(t);
 }
 
-// settle goes to the time and the node in the address. Without them it picks a useful starting point.
-function settle(view) {
-  // A script or an act can change the cluster that a link names.
-  const claimed = simulations.length ? { node: wanted.node, seed: wanted.text ? '' : wanted.seed } : wanted;
-  complaints = complaints.concat(address.disagreements(claimed, view.history.head));
+// settle applies the address to these views. Runs can load in any order, so the others may follow later.
+function settle(some) {
+  some.forEach(applyLink);
+  finishLink();
+}
+
+// applyLink goes to the time and the node in the address. Without them it picks a useful starting point.
+function applyLink(view) {
   if (wanted.node && wanted.node <= view.history.head.n) {
     view.chosen = [wanted.node - 1];
     if (view === views[0] && view.panels.shown === 'none' && !wanted.panel) view.panels.show('node');
@@ -260,11 +268,11 @@ function settle(view) {
   if (wanted.addresses) view.panels.showAddresses(wanted.addresses === 'on');
   view.dirty = true;
   if (view !== views[0]) return;
+  // A link names the cluster of the first run. A script or an act can change that cluster.
+  const claimed = simulations.length ? { node: wanted.node, seed: wanted.text ? '' : wanted.seed } : wanted;
+  complaints = complaints.concat(address.disagreements(claimed, view.history.head));
   Object.assign(span, wanted.zoom);
   if (wanted.t !== undefined) {
-    if (wanted.t > view.end && view.present === null) {
-      complaints.push(`t is ${wanted.t}: this run ends at ${instant(view.end)}`);
-    }
     seek(Math.min(wanted.t, view.end));
     beforeDeath = beforeAct = player.playing = false;
   } else if (beforeAct) skipCalm(view);
@@ -272,6 +280,19 @@ function settle(view) {
   else {
     const death = view.history.chronicle.deaths[0];
     seek(death ? Math.max(view.history.start, death.at - 0.5) : view.history.start);
+  }
+}
+
+// finishLink handles a time in the address that lies outside the first run, because another run may have that time.
+// It does nothing until each run has loaded or has failed to.
+function finishLink() {
+  if (views.some((v) => !v.history.length && v.connection.state !== 'broken')) return;
+  if (wanted.t < current().history.start || wanted.t > current().end) {
+    if (wanted.t > inAddress(end()) && views.every((v) => v.present === null)) {
+      complaints.push(`t is ${wanted.t}: this run ends at ${instant(end())}`);
+    }
+    Object.assign(span, wanted.zoom); // the timeline has followed the player meanwhile
+    seek(Math.min(wanted.t, end()));
   }
   wanted = {};
 }
@@ -295,6 +316,7 @@ const end = () => Math.max(0, ...views.map((v) => v.end));
 const start = () => Math.min(...views.map((v) => v.history.start));
 const present = () => views[0]?.present ?? null;
 const current = () => views[0];
+const loaded = () => views.filter((v) => v.history.length);
 
 function seek(t) {
   player.seek(Math.max(start(), t));
@@ -406,6 +428,11 @@ function write() {
   if (!writing) writing = setTimeout(writeNow, 300);
 }
 
+// inAddress rounds a time up to a millisecond, so that a link includes the events of that moment.
+function inAddress(t) {
+  return Math.ceil(t * 1000 - 1e-6) / 1000;
+}
+
 // writeNow writes the address. It names no time while the page follows a run, unless pinned is true.
 function writeNow(pinned = false) {
   clearTimeout(writing);
@@ -416,7 +443,7 @@ function writeNow(pinned = false) {
   const node = view.chosen.at(-1), { controls, shown } = view.panels;
   const text = address.write({
     protocol: run.protocol, nodes: view.history.head.n, seed: run.seed ? String(run.seed) : '',
-    t: player.following && !pinned ? '' : String(Math.ceil(player.t * 1000 - 1e-6) / 1000),
+    t: player.following && !pinned ? '' : String(inAddress(player.t)),
     node: node === undefined ? '' : node + 1,
     speed: player.rate === 1 ? '' : player.rate,
     panel: shown === (node === undefined ? 'none' : 'node') && !controls ? '' : shown,
