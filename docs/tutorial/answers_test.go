@@ -41,7 +41,7 @@ func must(t *testing.T, err error) {
 // TestAnswers checks that each variant has the stored answers with all seeds, and that it agrees with the lesson's
 // claims. With -rewrite it stores the answers.
 func TestAnswers(t *testing.T) {
-	needs.Seconds(t)
+	needs.Seconds(t) // it takes a minute, but CI must notice a stale answer
 	lessons, err := tutorial.Lessons()
 	must(t, err)
 	t.Cleanup(func() { checkManual(t, lessons) }) // after all lessons
