@@ -33,7 +33,7 @@ func each(v []float64) []float64    { return v }
 func lowest(v []float64) []float64  { return v[:1] }
 func highest(v []float64) []float64 { return v[len(v)-1:] }
 
-// median returns both middle values, so more than half of the runs reach each end of the range.
+// median returns the two middle values of an even number of runs.
 func median(v []float64) []float64 { return v[(len(v)-1)/2 : len(v)/2+1] }
 
 func mean(v []float64) []float64 {
@@ -71,26 +71,32 @@ func deafMonitor(before, after string) string {
 
 var reasons = []reason{
 	{"05-many-agree", "node6 calls somebody in each round, and one observer with news of it is enough", []experiment{
-		{"T_fail is hardly more than a round, so most observers err",
+		{
+			"T_fail is hardly more than a round",
 			"cluster 8 classic fail=4s; sleep 45s; allow dead others; cut node6 monitor; calm 60s",
-			wrongVerdicts, each, 0, 0},
-		{"the calls of node6 reach nobody",
+			wrongVerdicts, each, 0, 0,
+		},
+		{
+			"the calls of node6 reach nobody",
 			"cluster 8 classic; sleep 45s; allow dead others; cut node6 monitor; cut node6 others; calm 60s",
-			wrongVerdicts, each, 1, 1},
+			wrongVerdicts, each, 1, 1,
+		},
 	}},
 	{"06-many-die", "so it usually waits much longer", []experiment{
 		{"9 of 16 die: most runs wait", nineDie, verdictTime, median, 55, 75},
 		{"9 of 16 die: some runs do not", nineDie, verdictTime, lowest, 16, 25},
 	}},
-	{"08-back-from-the-dead", "keeps a second-hand heartbeat of the old life from counting as news", []experiment{
+	{"08-back-from-the-dead", "keep a second-hand heartbeat of the old life from counting as news", []experiment{
 		{"only second-hand heartbeats are late", lateMessages("cut node6 others"), verdictTime, each, 13, 19},
 		{"a message of node6 itself is late too", lateMessages(""), verdictTime, each, 21, 25},
 	}},
 	// Phi 2 stands for one error in 100 gaps. Phi's least deviation is a ninth of T_fail, so it matters less at 4 s.
 	{"10-learn", "assumes that gaps follow a bell curve, and these do not. So its threshold does not say", []experiment{
 		{"phi 2 never errs", "cluster 8 rr detector=phi; await joined; sleep 6m; calm 3m", observersWrong, each, 0, 0},
-		{"nor with a lower least deviation", "cluster 8 rr detector=phi fail=4s; await joined; sleep 6m; calm 3m",
-			observersWrong, each, 0, 0},
+		{
+			"nor with a lower least deviation", "cluster 8 rr detector=phi fail=4s; await joined; sleep 6m; calm 3m",
+			observersWrong, each, 0, 0,
+		},
 	}},
 	{"02-predict", "With 8, 16 or 32 nodes it takes at most T_fail + log2 n rounds", []experiment{
 		{"8 nodes", "cluster 8 brr; await settled" + death, verdictTime, each, 10, 19},
@@ -98,18 +104,22 @@ var reasons = []reason{
 		{"32 nodes", "cluster 32 brr; await settled" + death, verdictTime, each, 10, 25},
 		{"13 nodes take longer", "cluster 13 brr; await settled" + death, verdictTime, highest, 22.1, 25},
 	}},
-	{"02-predict", "it usually takes up to a round less", []experiment{
+	{"02-predict", "most runs take 19 to 22 s", []experiment{
 		{"16 nodes", "cluster 16 brr; await settled" + death, verdictTime, median, 19, 22},
 	}},
 	{"04-random-death", "all observers suspect node6 at most T_fail after its death", []experiment{
 		{"no news is relayed", "cluster 16 random; sleep 60s" + death, lastSuspicion, each, 7, 10},
-		{"news is relayed", "cluster 16 classic; sleep 60s" + death + " within 3*bound",
-			lastSuspicion, each, 10.1, 45},
+		{
+			"news is relayed", "cluster 16 classic; sleep 60s" + death + " within 3*bound",
+			lastSuspicion, each, 10.1, 45,
+		},
 	}},
-	{"04-random-death", "The monitor waits for its own timer too, and gives the verdict 9 to 10 s after", []experiment{
+	{"04-random-death", "The monitor also needs T_fail since the last heartbeat that it got itself", []experiment{
 		{"its timer runs", "cluster 16 random; sleep 60s" + death, verdictTime, each, 9, 10},
-		{"its timer starts 15 s sooner", "cluster 16 random; sleep 45s; cut node6 monitor; sleep 15s" + death,
-			verdictTime, median, 7, 8.9},
+		{
+			"its timer starts 15 s sooner", "cluster 16 random; sleep 45s; cut node6 monitor; sleep 15s" + death,
+			verdictTime, median, 7, 8.9,
+		},
 	}},
 	{"05-shorter-silence", "each second less of T_fail saves at most about a second", []experiment{
 		{"T_fail 15 s", "cluster 16 rr fail=15s; await settled; calm 40s" + death, verdictTime, mean, 30, 31},
@@ -118,11 +128,15 @@ var reasons = []reason{
 		{"T_fail 4 s", "cluster 16 rr fail=4s; await settled; calm 40s" + death, verdictTime, mean, 20, 21},
 	}},
 	{"06-half-the-ring", "the monitor still hears the heartbeats of the living", []experiment{
-		{"no gossip", "cluster 16 rr; await settled; allow dead others; loss 100%" + halfDies,
-			wrongVerdicts, each, 0, 0},
-		{"no gossip, and no heartbeats of node1",
+		{
+			"no gossip", "cluster 16 rr; await settled; allow dead others; loss 100%" + halfDies,
+			wrongVerdicts, each, 0, 0,
+		},
+		{
+			"no gossip, and no heartbeats of node1",
 			"cluster 16 rr; await settled; allow dead others; loss 100%; cut node1 monitor" + halfDies,
-			wrongVerdicts, each, 1, 1},
+			wrongVerdicts, each, 1, 1,
+		},
 	}},
 	{"07-deaf-monitor", "Each second of deafness after the death delays the verdict by a second", []experiment{
 		{"30 s before, 5 s after", deafMonitor("30s", "5s"), verdictTime, each, 31, 33},
@@ -131,20 +145,28 @@ var reasons = []reason{
 	}},
 	{"08-emission", "so here the death is found T_fail after the last heartbeat", []experiment{
 		{"8 nodes", "cluster 8 rr freshness=emission; await settled" + death, verdictTime, each, 9, 10},
-		{"16 nodes take longer", "cluster 16 rr freshness=emission; await settled" + death,
-			verdictTime, highest, 11, 17},
+		{
+			"16 nodes take longer", "cluster 16 rr freshness=emission; await settled" + death,
+			verdictTime, highest, 11, 17,
+		},
 	}},
 	{"09-loss", "Loss on the way to the monitor could delay verdicts", []experiment{
 		{"loss between nodes", "cluster 8 random; await settled; loss 20%; calm 30s" + death, verdictTime, each, 9, 10},
-		{"and on the way to the monitor",
+		{
+			"and on the way to the monitor",
 			"cluster 8 random; await settled; loss 20%; network servers lose 20%; calm 30s" + death + " within 3*bound",
-			verdictTime, mean, 11, 20},
+			verdictTime, mean, 11, 20,
+		},
 	}},
-	{"11-no-common-clock", "Here all false suspicions come from T_fail", []experiment{
-		{"longer T_fail, common rounds", "cluster 8 scrr align=true fail=13s; await settled; calm 100s",
-			observersWrong, each, 0, 0},
-		{"longer T_fail, no common rounds", "cluster 8 scrr align=false fail=13s; await settled; calm 100s",
-			observersWrong, each, 0, 0},
+	{"11-no-common-clock", "Here that causes no false suspicion. They all come from T_fail", []experiment{
+		{
+			"longer T_fail, common rounds", "cluster 8 scrr align=true fail=13s; await settled; calm 100s",
+			observersWrong, each, 0, 0,
+		},
+		{
+			"longer T_fail, no common rounds", "cluster 8 scrr align=false fail=13s; await settled; calm 100s",
+			observersWrong, each, 0, 0,
+		},
 	}},
 }
 

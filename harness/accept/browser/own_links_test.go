@@ -145,7 +145,9 @@ func linksOfTwoRuns(ctx context.Context, t *testing.T, _ *simulated) {
 // opensOwnLinks moves about with keys, and opens each link in a new page and in a page that is open already.
 func (c comparison) opensOwnLinks(ctx context.Context, t *testing.T) {
 	for _, move := range []struct{ name, to, keys string }{
-		{"the end", kb.End, ""}, {"the beginning", kb.Home, ""}, {"a node", kb.ArrowRight, "nn"},
+		{"the end", kb.End, ""},
+		{"the beginning", kb.Home, ""},
+		{"a node", kb.ArrowRight, "nn"},
 		{"a zoom into the end", kb.End, "zzzz"},
 	} {
 		c.open(ctx, t, "", nil)

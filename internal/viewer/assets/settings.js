@@ -36,7 +36,7 @@ export function settings(run) {
   }
   if (run.speed && Math.abs(run.speed - 1) > 0.001) {
     list.push(['Speed', `× ${Number(run.speed.toPrecision(3))}`,
-      'The default heartbeat interval, divided by that of this run.']);
+      'The nodes send heartbeats this many times as often as by default.']);
   }
   if (run.backend) list.push(['The nodes run', backends[run.backend] ?? `on ${run.backend}`, '']);
   if (run.seed) list.push(['Random seed', String(run.seed), 'A simulation with this seed repeats the run exactly.']);

@@ -20,8 +20,8 @@ const phiFail = 3.5;                               // s of T_fail, with which ph
 const mostMistakes = 60;                           // that the chart has room for
 
 const aboutPhi = 'Phi learns too, and yet stays near the timeouts. It gains time on the steady network, and loses ' +
-  'it on the others. There it also errs: it expects a bell curve, but their gaps are mostly 1 s, and a few are ' +
-  'very long.';
+  'it on the others. There it also errs: it expects a bell curve, but the gaps on those networks are mostly 1 s, ' +
+  'and a few are very long.';
 
 /** @param {unknown} e */
 const messageOf = (e) => e instanceof Error ? e.message : String(e);
