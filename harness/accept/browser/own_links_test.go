@@ -35,6 +35,7 @@ func runSingle(t *testing.T, protocol string, nodes int) string {
 // linkedView is what a link must restore, and the messages about it.
 type linkedView struct {
 	Time, Zoom string
+	Lanes      bool
 	Chosen     [][]int // in each run
 	Complaints []string
 }
@@ -44,6 +45,7 @@ func viewNow(ctx context.Context, t *testing.T) linkedView {
 	return evaluate[linkedView](ctx, t, afterFrames(`{
 		Time: document.getElementById('now').textContent, Chosen: gossip.views.map((v) => v.chosen),
 		Zoom: Object.values(gossip.views[0].timeline.window()).map((t) => t.toFixed(1)).join(),
+		Lanes: gossip.views[0].timeline.span.open,
 		Complaints: [...document.querySelectorAll('#complaints li')].map((li) => li.textContent),
 	}`))
 }
@@ -181,11 +183,21 @@ func secondRunIsSlowOrLost(ctx context.Context, t *testing.T, _ *simulated) {
 			t.Errorf("%s: the page shows %s and says %q, want %s and %q", what, got.Time, got.Complaints, time, complaints)
 		}
 	}
-	comparison{[2][]byte{story, story}, 1}.open(ctx, t, "#t=5", func() {
-		check("before the second run", "5.00 s")
-		seeks(ctx, t, 7)
-	})
-	check("the user has moved on before the second run", "7.00 s")
+	both := comparison{[2][]byte{story, readStory(t, runSingle(t, "brr", 6))}, 1}
+	for linked, reached := range map[string]string{"5": "5.00 s", "18": "13.58 s"} {
+		var want linkedView
+		both.open(ctx, t, "#node=3&lanes=all&t="+linked, func() {
+			check("before the second run", reached)
+			seeks(ctx, t, 7)
+			press(ctx, t, "nt") // selects node4, and closes the lanes
+			want = viewNow(ctx, t)
+		})
+		got := viewNow(ctx, t)
+		want.Zoom = got.Zoom // the time axis has grown
+		if diff := cmp.Diff(want, got); diff != "" {
+			t.Errorf("t=%s: the second run has undone what the user did (-):\n%s", linked, diff)
+		}
+	}
 	for late := range 2 {
 		comparison{[2][]byte{story, nil}, late}.open(ctx, t, "#t=15", nil)
 		check(fmt.Sprintf("the second run is lost, and run %d is late", late+1), "13.58 s",
@@ -193,4 +205,11 @@ func secondRunIsSlowOrLost(ctx context.Context, t *testing.T, _ *simulated) {
 	}
 	comparison{}.open(ctx, t, "#t=15", nil)
 	check("both runs are lost", "0.00 s")
+}
+
+// secondSimulationFails opens a link of which only the first simulation can run. That one must reach the link's time.
+func secondSimulationFails(t *testing.T, ctx context.Context, address string) {
+	visit(ctx, t, address+"compare.html#protocol=rr&other=nosuch&t=20")
+	await(ctx, t, "the message, and the first run at 20 s",
+		`gossip.complain().some((c) => c.includes('this link cannot run')) && gossip.player.t >= 20`)
 }

@@ -21,6 +21,7 @@ const paced = config.lab?.acts?.includes('pace'); // the cluster has virtual tim
 const player = new Player();
 const span = { from: 0, to: null, open: false, whole: () => [start(), end()] };
 let wanted = {};         // values from the address that have not been applied yet
+let linkedAt = null;     // where the player stood when the first run had applied them
 let complaints = [];
 let views = [];          // of the lab; empty until it is first shown
 let simulations = [];    // sources of the views that run in this browser
@@ -170,12 +171,13 @@ async function repeat() {
   }
   if (replay !== steps) return;
   replay = null;
-  settle(views);
+  views.forEach(applyLink);
+  finishLink();
 }
 
 function tell(view, connection) {
   view.tell(connection);
-  if (connection.state === 'broken' && !replay && loaded().length) finishLink(); // it may have waited for this run
+  if (connection.state === 'broken' && !replay && loaded().length) settle([]); // the link may have waited for this run
 }
 
 function take(view, events, now) {
@@ -251,10 +253,11 @@ function skipCalm({ history }) {
   if (player.playing && player.t < t) seek(t);
 }
 
-// settle applies the address to these views. Runs can load in any order, so the others may follow later.
+// settle applies the address to these views. Runs can load in any order, so it finishes the link only when each run
+// has loaded or has failed to.
 function settle(some) {
   some.forEach(applyLink);
-  finishLink();
+  if (views.every((v) => v.history.length || v.connection.state === 'broken')) finishLink();
 }
 
 // applyLink goes to the time and the node in the address. Without them it picks a useful starting point.
@@ -264,16 +267,17 @@ function applyLink(view) {
     if (view === views[0] && view.panels.shown === 'none' && !wanted.panel) view.panels.show('node');
   }
   if (wanted.lanes) view.timeline.everyone = wanted.lanes === 'all';
-  if (wanted.lanes || wanted.zoom) unfold(true);
   if (wanted.addresses) view.panels.showAddresses(wanted.addresses === 'on');
   view.dirty = true;
   if (view !== views[0]) return;
   // A link names the cluster of the first run. A script or an act can change that cluster.
   const claimed = simulations.length ? { node: wanted.node, seed: wanted.text ? '' : wanted.seed } : wanted;
   complaints = complaints.concat(address.disagreements(claimed, view.history.head));
+  if (wanted.lanes || wanted.zoom) unfold(true);
   Object.assign(span, wanted.zoom);
   if (wanted.t !== undefined) {
     seek(Math.min(wanted.t, view.end));
+    linkedAt = player.t;
     beforeDeath = beforeAct = player.playing = false;
   } else if (beforeAct) skipCalm(view);
   else if (view.present !== null) player.following = true;
@@ -284,20 +288,21 @@ function applyLink(view) {
 }
 
 // finishLink handles a time in the address that lies outside the first run, because another run may have that time.
-// It does nothing until each run has loaded or has failed to.
 function finishLink() {
-  if (views.some((v) => !v.history.length && v.connection.state !== 'broken')) return;
   if (wanted.t < current().history.start || wanted.t > current().end) {
     if (wanted.t > inAddress(end()) && views.every((v) => v.present === null)) {
       complaints.push(`t is ${wanted.t}: this run ends at ${instant(end())}`);
     }
-    Object.assign(span, wanted.zoom); // the timeline has followed the player meanwhile
-    seek(Math.min(wanted.t, end()));
+    if (player.t === linkedAt) { // otherwise the user has moved on
+      Object.assign(span, wanted.zoom); // the timeline has followed the player to the edge of the first run
+      seek(Math.min(wanted.t, end()));
+    }
   }
   wanted = {};
 }
 
 function select(view, node, more) {
+  delete wanted.node; // a run that loads late must not select another node
   if (node < 0) { if (!more) view.chosen = []; }
   else if (more && view.chosen.includes(node)) view.chosen = view.chosen.filter((i) => i !== node);
   else if (more) view.chosen = [...view.chosen, node];
