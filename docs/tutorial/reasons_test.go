@@ -133,6 +133,11 @@ var reasons = []reason{
 			wrongVerdicts, each, 0, 0,
 		},
 		{
+			"gossip, but no heartbeats of node1",
+			"cluster 16 rr; await settled; allow dead others; cut node1 monitor" + halfDies,
+			wrongVerdicts, each, 0, 0,
+		},
+		{
 			"no gossip, and no heartbeats of node1",
 			"cluster 16 rr; await settled; allow dead others; loss 100%; cut node1 monitor" + halfDies,
 			wrongVerdicts, each, 1, 1,
