@@ -79,7 +79,7 @@ func linkToTheEnd(ctx context.Context, t *testing.T, _ *simulated) {
 	}
 }
 
-// comparison is the page of two stored runs, of which one loads only after the other.
+// comparison is the page of two stored runs. The test decides which run loads last.
 type comparison struct {
 	stories [2][]byte // nil: the server has lost the run
 	late    int       // the run that loads last
@@ -150,7 +150,7 @@ func (c comparison) opensOwnLinks(ctx context.Context, t *testing.T) {
 		{"the end", kb.End, ""},
 		{"the beginning", kb.Home, ""},
 		{"a node", kb.ArrowRight, "nn"},
-		{"a zoom into the end", kb.End, "zzzz"},
+		{"a zoom that only the longer run reaches", kb.End + kb.ArrowLeft + kb.ArrowLeft, "zzzz"},
 	} {
 		c.open(ctx, t, "", nil)
 		must(t, chromedp.Do(ctx, chromedp.KeyEvent(move.to)))
@@ -198,6 +198,10 @@ func secondRunIsSlowOrLost(ctx context.Context, t *testing.T, _ *simulated) {
 			t.Errorf("t=%s: the second run has undone what the user did (-):\n%s", linked, diff)
 		}
 	}
+	both.open(ctx, t, "#t=18&zoom=15_18", func() { press(ctx, t, "w") })
+	if got := viewNow(ctx, t); got.Time != "18.00 s" || got.Zoom != "-33.8,18.3" {
+		t.Errorf("the user has zoomed out: the page is at %s and shows %s, want 18 s and all", got.Time, got.Zoom)
+	}
 	for late := range 2 {
 		comparison{[2][]byte{story, nil}, late}.open(ctx, t, "#t=15", nil)
 		check(fmt.Sprintf("the second run is lost, and run %d is late", late+1), "13.58 s",
@@ -207,7 +211,7 @@ func secondRunIsSlowOrLost(ctx context.Context, t *testing.T, _ *simulated) {
 	check("both runs are lost", "0.00 s")
 }
 
-// secondSimulationFails opens a link of which only the first simulation can run. That one must reach the link's time.
+// secondSimulationFails opens a link whose second simulation cannot run. The first must still reach the time.
 func secondSimulationFails(t *testing.T, ctx context.Context, address string) {
 	visit(ctx, t, address+"compare.html#protocol=rr&other=nosuch&t=20")
 	await(ctx, t, "the message, and the first run at 20 s",

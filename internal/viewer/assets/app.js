@@ -293,10 +293,7 @@ function finishLink() {
     if (wanted.t > inAddress(end()) && views.every((v) => v.present === null)) {
       complaints.push(`t is ${wanted.t}: this run ends at ${instant(end())}`);
     }
-    if (player.t === linkedAt) { // otherwise the user has moved on
-      Object.assign(span, wanted.zoom); // the timeline has followed the player to the edge of the first run
-      seek(Math.min(wanted.t, end()));
-    }
+    if (player.t === linkedAt) seek(Math.min(wanted.t, end())); // otherwise the user has moved on
   }
   wanted = {};
 }
