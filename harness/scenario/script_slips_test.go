@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/model/syntax"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/gossip"
@@ -21,7 +22,7 @@ import (
 // falseScript is a script whose last check is false.
 type falseScript struct {
 	steps, check string
-	// holds asks the monitor whether the check is true. It uses none of the harness's checks.
+	// holds asks the cluster whether the check is true. It uses none of the harness's checks.
 	holds func(*testing.T, harness.Cluster) bool
 }
 
@@ -37,6 +38,60 @@ var falseScripts = []falseScript{
 		"kill node2 node3; menu 2; await results; expect case 2; kill node4; menu 1; await dead node4; await results",
 		"expect victims node2 node3", hasVictims("node2", "node3"),
 	},
+	{"kill node4; await dead node4; pause node5; kill node3", "converge monitor 1s", monitorIsRight},
+	{"partition node5; await dead node5; kill node4", "converge monitor 1s", monitorIsRight},
+	{"kill monitor; kill node5; restart monitor; await dead node5; kill node4", "converge monitor 1s", monitorIsRight},
+	{"pause node5; sleep 1m; kill node4", "converge nodes 1s", nodesAreRight},
+	{"kill node5; restart node1..node4; sleep 1m; partition node4; kill node3", "converge nodes 1s", nodesAreRight},
+	{
+		"kill node5; sleep 40s; menu status; sleep 40s; menu status",
+		"await menu 5 alive", lastAnswerHas(" nodes: ", "5 alive"),
+	},
+	{
+		"kill node3; menu 1; menu cancel; sleep 40s; menu 2",
+		"await menu Consensus Achieved", lastAnswerHas(caseBegins, "Consensus Achieved"),
+	},
+}
+
+// caseBegins is part of the menu's answer when a test case starts.
+const caseBegins = ": running (status, cancel)"
+
+// downIn returns a function that reports whether the simulator has a node as dead, paused, or cut off from the monitor.
+func downIn(c harness.Cluster) func(node string) bool {
+	w := c.(interface{ World() *sim.World }).World()
+	return func(node string) bool { return !w.Running(node) || w.Paused(node) || !w.Calls(node, harness.Monitor) }
+}
+
+// monitorIsRight is the condition that the monitor has declared all nodes failed that are down, and no others.
+func monitorIsRight(t *testing.T, c harness.Cluster) bool {
+	return !slices.ContainsFunc(c.Nodes(), func(node string) bool { return !declared(node, downIn(c)(node))(t, c) })
+}
+
+// nodesAreRight is the condition that each node that is down has a verdict, and that no other node counts on it.
+// A node that has started later need not know it.
+func nodesAreRight(t *testing.T, c harness.Cluster) bool {
+	isDown := downIn(c)
+	views, err := c.(harness.Deciding).Views(t.Context(), slices.DeleteFunc(slices.Clone(c.Nodes()), isDown)...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return !slices.ContainsFunc(c.Nodes(), func(node string) bool {
+		gone := slices.ContainsFunc(views, func(v harness.View) bool { return v[c.Address(node)].Gone() })
+		lives := slices.ContainsFunc(views, func(v harness.View) bool { return v[c.Address(node)].Lives() })
+		return gone != isDown(node) || gone && lives
+	})
+}
+
+// lastAnswerHas returns the condition that the menu has printed a text since the last answer that has the heading.
+func lastAnswerHas(heading, text string) func(*testing.T, harness.Cluster) bool {
+	return func(t *testing.T, c harness.Cluster) bool {
+		menu, err := c.MenuOutput(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		last := strings.LastIndex(menu, heading)
+		return last >= 0 && strings.Contains(menu[last:], text)
+	}
 }
 
 // declared returns the condition that the monitor has declared a node failed, or that it has not.
@@ -70,7 +125,7 @@ func lastResult(t *testing.T, c harness.Cluster) (last testcase.Result) {
 	_, text, errResults := c.Results(t.Context())
 	err := errors.Join(errMenu, errResults)
 	records := slices.Collect(bytes.Lines(text))
-	if begun := strings.Count(menu, ": running (status, cancel)"); err == nil && begun > 0 && begun == len(records) {
+	if begun := strings.Count(menu, caseBegins); err == nil && begun > 0 && begun == len(records) {
 		err = json.Unmarshal(records[begun-1], &last)
 	}
 	if err != nil {
@@ -80,6 +135,9 @@ func lastResult(t *testing.T, c harness.Cluster) (last testcase.Result) {
 }
 
 func (s falseScript) lines(protocol string) []string {
+	if strings.HasPrefix(s.check, "converge nodes") {
+		protocol += "+agree"
+	}
 	return strings.Split(fmt.Sprintf("cluster 5 %s; await settled; %s; %s", protocol, s.steps, s.check), "; ")
 }
 
@@ -136,7 +194,7 @@ func TestNoSlipPassesInSilence(t *testing.T) {
 		}
 	}
 	seen := map[string]int{}
-	for seed := uint64(1); seed <= needs.BySize[uint64](300, 5000); seed++ {
+	for seed := uint64(1); seed <= needs.BySize[uint64](600, 10000); seed++ {
 		draw := rand.New(rand.NewPCG(seed, 0))
 		s := falseScripts[draw.IntN(len(falseScripts))]
 		lines := slip(draw, s.lines(protocols[draw.IntN(len(protocols))]))
@@ -152,12 +210,16 @@ func TestNoSlipPassesInSilence(t *testing.T) {
 			seen["note on an earlier case"]++
 		case s.isTrue(t, seed, lines):
 			seen["made true"]++
+		case slices.Contains(out.Notes, syntax.NoVerdictNote):
+			seen["note on a missing verdict"]++
+		case slices.Contains(out.Notes, syntax.OldTextNote):
+			seen["note on old text"]++
 		default:
 			t.Errorf("seed %d: %s without a note, although %q is false: %s", seed, out.Verdict, s.check,
 				strings.Join(lines, "; "))
 		}
 	}
-	if t.Log(seen); len(seen) != 5 {
-		t.Errorf("the slips have ended as %v, want each of the five ways", seen)
+	if t.Log(seen); len(seen) != 7 {
+		t.Errorf("the slips have ended as %v, want each of the seven ways", seen)
 	}
 }

@@ -3,7 +3,6 @@ package steered
 import (
 	"encoding/json"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -29,15 +28,16 @@ func slipsIn(t *testing.T, script string) int {
 	if state.End == nil || state.End.Verdict != "pass" {
 		t.Fatalf("the script ends with %+v, want a pass:\n%s", state.End, script)
 	}
-	isOther := func(note string) bool { return note != syntax.EarlierCaseNote && !strings.HasPrefix(note, "stop in") }
+	slips := slices.Concat(syntax.RunNotes, syntax.Parse([]byte(script)).Notes())
+	isOther := func(note string) bool { return !slices.Contains(slips, note) }
 	return len(slices.DeleteFunc(state.End.Notes, isOther))
 }
 
 func TestPageGetsTheNotes(t *testing.T) {
 	const script = "cluster 4 brr\nawait joined\nkill node4\nmenu 1\nawait results\nrestart node4\nmenu 3\n" +
-		"expect case 1\nstop\nheal"
-	if got := slipsIn(t, script); got != 2 {
-		t.Errorf("%d notes, want one on stop and one on the earlier case", got)
+		"expect case 1\nawait menu Consensus\npause node3\nconverge monitor 1m\nstop\nheal"
+	if got := slipsIn(t, script); got != 4 {
+		t.Errorf("%d notes, want one each on the earlier case, the old text, the missing verdict and stop", got)
 	}
 }
 

@@ -173,6 +173,11 @@ func (t Target) Uses(setting string) bool {
 	return slices.Contains(strings.Fields(t.Flags+" "+t.Variables), setting)
 }
 
+// IsSetting reports whether any target declares a setting, such as LOSS.
+func IsSetting(name string) bool {
+	return slices.ContainsFunc(Names(), func(target string) bool { return all[target].Uses(name) })
+}
+
 // RemoveReport removes the previous junit.xml if the named target writes one. Otherwise CI would publish the old
 // report if the target ends before its first run. runs is the setting RUNS, or "".
 func RemoveReport(name, runs string) error {
