@@ -21,6 +21,19 @@ func MachineNumber(text string) (int, error) {
 	return n, nil
 }
 
+// JoinMachines returns a copy of the arguments, in which "machine" and the number after it are one word. That includes
+// a machine in a list, as in "node1,machine 2".
+func JoinMachines(args []string) (joined []string) {
+	for i, arg := range args {
+		if i > 0 && strings.HasSuffix(","+strings.ToLower(args[i-1]), ","+MachineWord) {
+			joined[len(joined)-1] += arg
+		} else {
+			joined = append(joined, arg)
+		}
+	}
+	return joined
+}
+
 // checkMachines returns an error if a machine's number is missing or cannot be right.
 func checkMachines(args []string) error {
 	for i, arg := range args {
