@@ -197,6 +197,31 @@ func TestPagesHearPings(t *testing.T) {
 	t.Error("no ping")
 }
 
+// TestFirstPingFollowsTheEventsSoFar uses ?once, so that the response has no later ping. Only a monitor's ping has a time.
+func TestFirstPingFollowsTheEventsSoFar(t *testing.T) {
+	for source, ping := range map[viewer.Source]string{viewer.Live: `{}`, viewer.Monitored: `{"t":`} {
+		for _, beats := range []int{0, 1022, 1023, 3000} { // a batch has 1,024 events
+			hub, address := runHub(t, viewer.DefaultHistory)
+			hub.Put(0, viewer.Run{Version: viewer.Version, Source: source})
+			hub.Put(0, viewer.Node{Name: "node1"})
+			for range beats {
+				hub.Put(0, viewer.Beat{})
+			}
+			hub.Delivered(t.Context())
+			for query, pings := range map[string]int{"?once&ping": 1, "?once": 0} {
+				text, err := io.ReadAll(watch(t, address+query, "").answer.Body)
+				before, after, found := strings.Cut(string(text), "event: ping\ndata: ")
+				events := strings.Count(before, "\ndata: ")
+				if err != nil || events != 2+beats || strings.Count(string(text), "event: ping") != pings ||
+					found && !strings.HasPrefix(after, ping) {
+					t.Errorf("%s%s: %d events, then %.40q, error %v; want %d events, then %d pings with %s",
+						source, query, events, after, err, 2+beats, pings, ping)
+				}
+			}
+		}
+	}
+}
+
 // TestLateViewersLearnTheState checks that a new viewer gets the state of events that have been
 // dropped.
 func TestLateViewersLearnTheState(t *testing.T) {
