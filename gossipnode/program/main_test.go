@@ -219,6 +219,12 @@ func TestBadInput(t *testing.T) {
 		{"missing file", []string{"--config", "nowhere.json"}, 2, []string{"nowhere.json"}},
 		{"bad name", []string{"--advertise", "a b"}, 2, []string{`"a b"`}},
 		{"bad monitor", []string{"--monitor", "nowhere"}, 2, []string{"--monitor", "nowhere", "name:port"}},
+		{
+			"library with a monitor",
+			[]string{"--protocol", "library", "--monitor", "127.0.0.1:8000"},
+			2,
+			[]string{`monitor "127.0.0.1:8000"`, "library", "without a monitor"},
+		},
 		{"fail below gossip", []string{"--fail", "2s"}, 2, []string{"fail", "2s", "3s"}},
 		{"taken port", alone(t, taken.Addr().(*net.TCPAddr).Port), 1, []string{"bind: "}},
 	} {
