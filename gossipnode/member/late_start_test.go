@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"math/rand/v2"
 	"net"
 	"slices"
 	"sync"
@@ -145,14 +144,14 @@ func (s lateStart) config(n *membertest.Network, pod int) member.Config {
 	for i := range pod {
 		c.Seeds = append(c.Seeds, numbered(i))
 	}
-	if dial := c.Dial; s.Service {
+	if dial, draw := c.Dial, seeded(pod); s.Service {
 		c.Seeds, c.Dial = []string{numbered(service)}, func(ctx context.Context, network, to string) (net.Conn, error) {
 			first := 0
 			if time.Since(began) >= time.Duration(s.LeaveAt)*time.Millisecond {
 				first = s.Leave
 			}
 			if to == numbered(service) {
-				to = numbered(first + rand.N(pod-first))
+				to = numbered(first + draw(pod-first))
 			}
 			return dial(ctx, network, to)
 		}

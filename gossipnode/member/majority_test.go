@@ -109,15 +109,15 @@ func (s coldStart) setClock(m machine.Machine) machine.Machine {
 func (s coldStart) config(n *membertest.Network, pod int) member.Config {
 	c, pods := n.Config(numbered(pod), numbered(service)), len(s.Healthy)+len(s.Blocked)
 	if !s.Service {
-		c.Seeds = namesOf(rand.Perm(pods))
+		c.Seeds = namesOf(rand.New(rand.NewPCG(uint64(pod), 0)).Perm(pods))
 	}
-	dial := c.Dial
+	dial, draw := c.Dial, seeded(pod)
 	c.MayBeginAlone, c.Logger = true, slog.New(logs)
 	c.Dial = func(ctx context.Context, network, name string) (net.Conn, error) {
 		to := numberOf(name)
 		byName := to != service
 		if !byName {
-			to = rand.N(pods)
+			to = draw(pods)
 		}
 		switch {
 		case !s.blocks(pod, to, byName):

@@ -36,6 +36,7 @@ type world struct {
 	bytes     atomic.Int64 // of calls and answers
 	dials     atomic.Int64
 	readers   sync.WaitGroup
+	draw      func(n int) int // chooses the pod that the service leads to
 
 	mu       sync.Mutex
 	slots    []*slot
@@ -87,7 +88,7 @@ func inWorld(t *testing.T, count int, seeds []int, roundTrip func(a, b int) time
 func (w *world) run(t *testing.T, count int, run func(*world)) []string {
 	t.Helper()
 	synctest.Test(t, func(*testing.T) {
-		w.Network, w.began = membertest.NewNetwork(), time.Now()
+		w.Network, w.began, w.draw = membertest.NewNetwork(), time.Now(), seeded(count)
 		for range count {
 			w.add()
 			pass(37 * time.Millisecond)
@@ -101,6 +102,17 @@ func (w *world) run(t *testing.T, count int, run func(*world)) []string {
 		w.readers.Wait()
 	})
 	return w.problems
+}
+
+// seeded returns a function that draws a number below n. It is safe for concurrent use.
+func seeded(seed int) func(n int) int {
+	var mu sync.Mutex
+	random := rand.New(rand.NewPCG(uint64(seed), 0))
+	return func(n int) int {
+		mu.Lock()
+		defer mu.Unlock()
+		return random.IntN(n)
+	}
 }
 
 // near is the round trip of a local network.
@@ -258,7 +270,7 @@ func (w *world) dialer(dial func(context.Context, string, string) (net.Conn, err
 				err = cmp.Or(err, w.slots[i].nameErr)
 			}
 			if pods := w.pods(); i == service && len(pods) > 0 {
-				i = pods[rand.N(len(pods))]
+				i = pods[w.draw(len(pods))]
 			}
 			if to = numbered(i); i < len(w.slots) {
 				w.slots[i].dials++

@@ -302,10 +302,8 @@ func (pipes) Addr() net.Addr { return &net.UnixAddr{} }
 func TestAProcessCallsItself(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		memory := NewMemory(MinMemory)
-		random := make([]byte, MinMemory) // cannot be compressed
-		for i := range random {
-			random[i] = byte(rand.Uint32())
-		}
+		random := make([]byte, MinMemory)               // cannot be compressed
+		_, _ = rand.NewChaCha8([32]byte{}).Read(random) // never fails
 		o := DefaultServerOptions()
 		o.Memory = memory
 		s, err := NewServer(Methods{

@@ -3,11 +3,11 @@ package place
 import (
 	"bytes"
 	"context"
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
+	"math/rand/v2"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -121,7 +121,7 @@ func TestInterrupt(t *testing.T) {
 
 func noise(size int) []byte {
 	b := make([]byte, size)
-	_, _ = rand.Read(b)
+	_, _ = rand.NewChaCha8([32]byte{}).Read(b) // never fails
 	return b
 }
 

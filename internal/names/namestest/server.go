@@ -25,6 +25,8 @@ type Server struct {
 	// Down makes all queries fail.
 	Down  atomic.Bool
 	hosts sync.Map // from a name to its []string of addresses
+	// answers counts the shuffled answers. It is the seed of the next one.
+	answers atomic.Uint64
 }
 
 // Install makes a new server, which knows only localhost, answer all queries of this process. Call it before the
@@ -78,7 +80,7 @@ func (s *Server) records(q dnsmessage.Question) (all []dnsmessage.Resource, code
 		return nil, dnsmessage.RCodeNameError
 	}
 	if addrs := found.([]string); q.Type == dnsmessage.TypeA {
-		for _, i := range rand.Perm(len(addrs)) {
+		for _, i := range rand.New(rand.NewPCG(s.answers.Add(1), 0)).Perm(len(addrs)) {
 			all = append(all, dnsmessage.Resource{
 				Header: dnsmessage.ResourceHeader{Name: q.Name, Class: q.Class},
 				Body:   &dnsmessage.AResource{A: netip.MustParseAddr(addrs[i]).As4()},
