@@ -112,8 +112,12 @@ func tryUntil(ctx context.Context, t *testing.T, args ...string) (r result) {
 		}
 	}
 	tasks.Containers, tasks.StandIn = offline{}, func(b harness.Backend) harness.Backend {
-		if b.Name() == "sim" && args[0] != "lab" {
-			return b
+		if virtual, ok := b.(sim.Backend); ok && args[0] != "lab" {
+			virtual.World = func(c sim.Config) (*sim.World, error) {
+				t.Logf("%q runs with the seed %d", args, c.Seed) // without --seed, the command draws one
+				return sim.New(c)
+			}
+			return virtual
 		}
 		return standIn{b, note}
 	}

@@ -30,7 +30,7 @@ func (h *heard) Waiting(_ time.Duration, what, detail string) {
 
 func runSettled(t *testing.T, b *fakeBackend, script string, change func(*Options)) (Outcome, string) {
 	t.Helper()
-	o, h := DefaultOptions(), &heard{}
+	o, h := SeededOptions(), &heard{}
 	o.Backend, o.Runs, o.Progress = b, t.TempDir(), h
 	if change != nil {
 		change(&o)
@@ -144,7 +144,7 @@ func TestBeginVariable(t *testing.T) {
 			t.Errorf("%d nodes, BEGIN=%s: %s, %+v, want at rest: %v", c.nodes, c.begin, out.Verdict, out.Cases, c.atRest)
 		}
 	}
-	o := DefaultOptions()
+	o := SeededOptions()
 	o.Backend, o.Begin = goodBackend(), "soon"
 	if err := o.Validate(); err == nil || !strings.Contains(err.Error(), "BEGIN soon: want joined or settled") {
 		t.Errorf("BEGIN=soon: %v", err)

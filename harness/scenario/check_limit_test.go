@@ -201,7 +201,7 @@ func TestLinesThatTheEngineCannotReadAreRefused(t *testing.T) {
 	for _, line := range []string{
 		"await menu '1 failed", "menu it's", "exec echo 'a'' # b", "[sim]", "[sim] [!monitor] # why", "!", "[sim] ! ",
 	} {
-		b, o := goodBackend(), DefaultOptions()
+		b, o := goodBackend(), SeededOptions()
 		o.Backend, o.Runs = b, t.TempDir()
 		_, err := Run(t.Context(), o, "mine.txt", []byte(begin+line+"\n"))
 		if !errors.Is(err, ErrScript) || !strings.Contains(err.Error(), "mine.txt:3: ") || b.last != nil {

@@ -109,7 +109,7 @@ func TestRealMachines(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			b := &placedBackend{fakeBackend: goodBackend(), computers: c.computers, err: c.err}
-			o := DefaultOptions()
+			o := SeededOptions()
 			o.Backend, o.Runs = b, t.TempDir()
 			out, err := Run(t.Context(), o, "mine.txt", []byte(c.script))
 			if err != nil {

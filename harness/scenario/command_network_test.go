@@ -44,7 +44,7 @@ func TestWordsChooseTheirLinks(t *testing.T) {
 		"cut node3 node1; loss 5% from node3; mend from node3": "31:1",
 	} {
 		b := &noting{shares: map[string]float64{}}
-		o := scenario.DefaultOptions()
+		o := scenario.SeededOptions()
 		o.Runs, o.Backend, o.Unrecorded = t.TempDir(), b, true
 		out, err := scenario.Run(t.Context(), o, "links.txt", []byte("cluster 3 rr\n"+strings.ReplaceAll(lines, "; ", "\n")))
 		var got []string

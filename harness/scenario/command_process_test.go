@@ -9,7 +9,7 @@ import (
 func TestPowerTurnsKillIntoUnplug(t *testing.T) {
 	for power, want := range map[bool][]string{false: nil, true: {"node4"}} {
 		b := &placedBackend{fakeBackend: goodBackend()}
-		o := DefaultOptions()
+		o := SeededOptions()
 		o.Backend, o.Runs, o.Power = b, t.TempDir(), power
 		var said []string
 		o.Progress = Events(func(_ time.Duration, text string) { said = append(said, text) })

@@ -67,7 +67,7 @@ func TestVerdictsAreWatchedDuringAStart(t *testing.T) {
 			},
 		} {
 			synctest.Test(t, func(t *testing.T) {
-				b, o := goodBackend(), DefaultOptions()
+				b, o := goodBackend(), SeededOptions()
 				c.fault(b)
 				o.Backend, o.Runs = slowStarts{b}, t.TempDir()
 				got, err := Run(t.Context(), o, "slow.txt", []byte(begin+action+"\nsleep 2s\nexpect alive others\n"))
@@ -84,7 +84,7 @@ func TestASlowStartIsNotDetectionTime(t *testing.T) {
 	verdicts := map[time.Duration]harness.Verdict{time.Second: harness.Pass, 6 * time.Second: harness.Fail}
 	for revive, want := range verdicts {
 		synctest.Test(t, func(t *testing.T) {
-			b, o := goodBackend(), DefaultOptions()
+			b, o := goodBackend(), SeededOptions()
 			b.revive, o.Backend, o.Runs = revive, slowStarts{b}, t.TempDir()
 			if got, err := Run(t.Context(), o, "slow.txt", []byte(script)); err != nil || got.Verdict != want {
 				t.Errorf("alive after %v: %v, %s %q, want %s", revive, err, got.Verdict, got.Reasons, want)

@@ -32,7 +32,7 @@ func TestOnlyShortPausesAndCutsAreTolerated(t *testing.T) {
 // a while before it learns of the verdict.
 func TestRestartedNodeRevivesNobody(t *testing.T) {
 	for _, seed := range []string{"68", "69", "70", "71"} {
-		o := scenario.DefaultOptions()
+		o := scenario.SeededOptions()
 		o.Backend, o.Runs, o.Alone, o.Unrecorded = sim.Backend{}, t.TempDir(), true, true
 		script := "cluster 8 swim seed=" + seed + "\nawait joined\nkill node7\nawait dead node7\n" +
 			"kill node2 node8\nawait dead node2 node8\nrestart node8\nrepeat 50 sleep 200ms ; expect dead node2\n"

@@ -24,7 +24,7 @@ func (p *told) Event(_ time.Duration, text string) { p.events = append(p.events,
 // that it has no story, and keeps its verdict.
 func TestARunWithoutAStorySaysSo(t *testing.T) {
 	var p told
-	o := DefaultOptions()
+	o := SeededOptions()
 	o.Backend, o.Runs, o.Progress = goodBackend(), t.TempDir(), &p
 	o.Opened = func(folder string) {
 		records := filepath.Join(folder, harness.RecordFolder)

@@ -25,7 +25,7 @@ func TestFaultsThatABackendLacksAreRefusedBeforeTheStart(t *testing.T) {
 		"[partition] partition node1": false, "[sim] slow node1 1s": false, "stop\ncut node1 node2": false,
 		"[!loss] skip\nloss 10%": false, "unplug node1": false, "pause node1": false, "heal": false,
 	} {
-		b, o := &faultless{}, DefaultOptions()
+		b, o := &faultless{}, SeededOptions()
 		o.Backend, o.Runs, o.Nodes = b, t.TempDir(), 3
 		_, err := Run(t.Context(), o, "a.txt", []byte("cluster 3 rr\nawait joined\n"+line+"\n"))
 		if errors.Is(err, harness.ErrUnsupported) != refused || errors.Is(err, ErrScript) != refused || b.started == refused {
@@ -48,7 +48,7 @@ func TestAClusterOutOfReachIsUnknown(t *testing.T) {
 		"await joined", "await settled", "kill node3\nawait dead node3", "kill node3\nawait dead node3 within 1s",
 		"expect alive others", "kill node3\nexpect dead node3", "await menu x", "sleep 1s\nexpect alive node1",
 	} {
-		o := DefaultOptions()
+		o := SeededOptions()
 		o.Backend, o.Runs = outOfReach{goodBackend()}, t.TempDir()
 		out, err := Run(t.Context(), o, "a.txt", []byte("cluster 3 rr\n"+lines+"\n"))
 		if err != nil || out.Verdict != harness.Unknown || !strings.Contains(out.Reasons[0], "cannot reach the monitor") ||

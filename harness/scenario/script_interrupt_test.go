@@ -39,7 +39,7 @@ func TestAnInterruptedProgramFailsNoRun(t *testing.T) {
 		}()
 		_, port, _ := net.SplitHostPort(listener.Addr().String())
 		script := "cluster 2 rr\nenv PORT=" + port + "\n" + lines + "\n"
-		o := DefaultOptions()
+		o := SeededOptions()
 		o.Backend, o.Runs = sim.Backend{}, t.TempDir()
 		out, err := Run(ctx, o, "s.txt", []byte(script))
 		_ = listener.Close()

@@ -29,7 +29,7 @@ func TestWithoutMonitor(t *testing.T) {
 		"[!partition] stop\nmenu status": true,
 	} {
 		b := aloneBackend{goodBackend()}
-		o := DefaultOptions()
+		o := SeededOptions()
 		o.Backend, o.Runs = b, t.TempDir()
 		out, err := Run(t.Context(), o, "alone.txt", []byte("cluster 4 rr\nkill node4\n"+line+"\n"))
 		if needs != errors.Is(err, ErrScript) || needs != (b.last == nil) {
@@ -46,7 +46,7 @@ func TestWithoutMonitor(t *testing.T) {
 
 // TestClusterGivesVerdict checks that messages do not name a monitor that is not there.
 func TestClusterGivesVerdict(t *testing.T) {
-	o := DefaultOptions()
+	o := SeededOptions()
 	o.Backend, o.Runs = aloneBackend{goodBackend()}, t.TempDir()
 	out, err := Run(t.Context(), o, "alone.txt", []byte("cluster 4 rr\nexpect dead node4\n"))
 	if err != nil || !strings.Contains(strings.Join(out.Reasons, ""), "the cluster has not declared node4 failed") {

@@ -160,7 +160,7 @@ func TestMistakesNextToAMachine(t *testing.T) {
 		"mend machine 2 node1 node3":  "want FROM TO",
 		"distance machine 1 node2 x1": "is not a duration",
 	} {
-		o := scenario.DefaultOptions()
+		o := scenario.SeededOptions()
 		o.Backend = sim.Backend{}
 		_, err := scenario.Rehearse(t.Context(), o, "script.txt", []byte("machines 3\ncluster 6 brr\n"+line))
 		if err == nil || !strings.Contains(err.Error(), want) {

@@ -30,7 +30,7 @@ func TestRehearsalAcceptsShippedScripts(t *testing.T) {
 }
 
 func TestRehearsalWritesNothing(t *testing.T) {
-	o, folder := DefaultOptions(), filepath.Join(t.TempDir(), "made")
+	o, folder := SeededOptions(), filepath.Join(t.TempDir(), "made")
 	o.Backend, o.Variables = sim.Backend{}, map[string]string{"FOLDER": folder}
 	r, err := Rehearse(t.Context(), o, "x.txt", []byte("cluster 4 rr\nmkdir $FOLDER\n[!sim] sleep 5\n"))
 	if _, missing := os.Stat(folder); err != nil || missing == nil || len(r.Lines) != 1 || r.Cluster.Nodes != 4 {

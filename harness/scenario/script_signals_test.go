@@ -27,7 +27,7 @@ func TestSignalsAreRefusedBeforeTheStart(t *testing.T) {
 		"pause node2": true, "interrupt $LAST": true, "repeat 2 sleep 1s ; pause node2": true,
 		"kill node2": false, "[docker] pause node2": false, "stop\npause node2": false,
 	} {
-		b, o := &signalless{}, DefaultOptions()
+		b, o := &signalless{}, SeededOptions()
 		o.Backend, o.Runs, o.Nodes = b, t.TempDir(), 3
 		_, err := Run(t.Context(), o, "a.txt", []byte("cluster 3 rr\nawait joined\n"+line+"\n"))
 		if errors.Is(err, harness.ErrUnsupported) != refused || b.started == refused {

@@ -50,7 +50,7 @@ func TestTimeThatAProgramTakesGetsANote(t *testing.T) {
 		{"expect alive others\n" + program, 2 * time.Second, 1, true},
 		{"mkdir $MADE\nexpect alive others", 2 * time.Second, 1, false},
 	} {
-		o, folder := DefaultOptions(), t.TempDir()+"/made"
+		o, folder := SeededOptions(), t.TempDir()+"/made"
 		o.Backend, o.Runs, o.Speed = slowEngine{goodBackend(), folder, c.takes}, t.TempDir(), c.speed
 		o.Variables = map[string]string{"MADE": folder}
 		out, err := Run(t.Context(), o, "mine.txt", []byte(begin+"sleep 3s\n"+c.lines))

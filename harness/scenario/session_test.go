@@ -14,7 +14,7 @@ import (
 
 func openSession(t *testing.T, b *fakeBackend) *Session {
 	t.Helper()
-	o := DefaultOptions()
+	o := SeededOptions()
 	o.Backend, o.Runs, o.Name, o.Speed = b, t.TempDir(), "mine", 2
 	s, err := Open(t.Context(), o)
 	if err != nil {
@@ -99,7 +99,7 @@ func TestDuring(t *testing.T) {
 
 // TestWaitReportsVerdicts checks that a session reports a verdict when it comes, not at the next command.
 func TestWaitReportsVerdicts(t *testing.T) {
-	o := DefaultOptions()
+	o := SeededOptions()
 	o.Backend, o.Runs = goodBackend(), t.TempDir()
 	var last string
 	o.Progress = Events(func(_ time.Duration, text string) { last = text })

@@ -10,7 +10,7 @@ import (
 )
 
 func TestTheFolderIsNamedAfterTheClusterThatRan(t *testing.T) {
-	o := DefaultOptions()
+	o := SeededOptions()
 	o.Backend, o.Runs, o.Unrecorded = sim.Backend{}, t.TempDir(), true
 	o.Adjust = func(s *harness.ClusterSpec) {
 		s.Nodes = 5

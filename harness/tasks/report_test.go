@@ -126,7 +126,7 @@ func TestUncheckedRulesAreNamed(t *testing.T) {
 		t.Fatal(err)
 	}
 	var out strings.Builder
-	err := Script(t.Context(), &out, []string{"BACKEND=sim"}, "large.txt")
+	err := Script(t.Context(), &out, []string{"BACKEND=sim", "SEED=1"}, "large.txt")
 	if !strings.Contains(out.String(), "the rules are not checked") {
 		t.Errorf("%v, want a line about the rules in\n%s", err, &out)
 	}

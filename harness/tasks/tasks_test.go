@@ -207,7 +207,7 @@ func TestEnded(t *testing.T) {
 func TestAllInterrupted(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	out := &stopping{after: "pass", stop: cancel}
-	err := All(ctx, out, []string{"BACKEND=sim", "NODES=4", "RUNS=" + t.TempDir()})
+	err := All(ctx, out, []string{"BACKEND=sim", "SEED=1", "NODES=4", "RUNS=" + t.TempDir()})
 	if !errors.Is(err, context.Canceled) || !strings.Contains(out.String(), fromFile) {
 		t.Errorf("%v, want a table in\n%s", err, out)
 	}

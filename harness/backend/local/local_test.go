@@ -45,7 +45,7 @@ func built(t *testing.T) string {
 func options(t *testing.T, b *Backend) scenario.Options {
 	t.Helper()
 	o := scenario.DefaultOptions()
-	o.Backend, o.Speed, o.Runs = b, 10, t.TempDir()
+	o.Backend, o.Speed, o.Seed, o.Runs = b, 10, 1, t.TempDir()
 	return o
 }
 

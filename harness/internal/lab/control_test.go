@@ -135,7 +135,7 @@ func TestNodeKilledOnThePageIsFoundDead(t *testing.T) {
 	if !strings.HasPrefix(script, "cluster 5 rr seed=3\nsleep ") || !strings.HasSuffix(script, "\nkill node5\n") {
 		t.Errorf("what was done is:\n%s", script)
 	}
-	if status, text := tell(t, address, token, "", `{"do":"new","protocol":"brr","nodes":4}`); status != http.StatusOK {
+	if status, text := tell(t, address, token, "", `{"do":"new","protocol":"brr","nodes":4,"seed":3}`); status != http.StatusOK {
 		t.Fatalf("new: %d %s", status, text)
 	}
 	e.await(`"k":"end-of-run"`)
@@ -257,7 +257,7 @@ func TestClusterThatBreaksDownIsToldAndReplaced(t *testing.T) {
 		t.Errorf("heal: %d %s", status, text)
 	}
 	broken.Store(false)
-	if status, text := tell(t, address, tokenOf(address), "", `{"do":"new"}`); status != http.StatusOK {
+	if status, text := tell(t, address, tokenOf(address), "", `{"do":"new","seed":3}`); status != http.StatusOK {
 		t.Fatalf("new: %d %s", status, text)
 	}
 	e.await(`"k":"run"`)
@@ -353,7 +353,7 @@ func TestALatePauseDoesNotHideANewCluster(t *testing.T) {
 	e.await(`"k":"voice"`)
 	// At the slowest pace, the pause arrives before any time has passed in the new cluster.
 	for _, act := range []string{
-		`{"do":"pace","rate":0.1}`, `{"do":"new","protocol":"brr","speed":0.1}`, `{"do":"pace","rate":0}`,
+		`{"do":"pace","rate":0.1}`, `{"do":"new","protocol":"brr","speed":0.1,"seed":3}`, `{"do":"pace","rate":0}`,
 	} {
 		if status, text := tell(t, address, tokenOf(address), "", act); status != http.StatusOK {
 			t.Fatalf("%s: %d %s", act, status, text)

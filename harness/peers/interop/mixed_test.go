@@ -103,7 +103,7 @@ func TestMixedSettles(t *testing.T) {
 	needPython(t)
 	mix := Mixes()[0]
 	o := scenario.DefaultOptions()
-	o.Backend, o.Protocol, o.Speed, o.Runs = Backend{Mix: mix}, "brr", 5, t.TempDir()
+	o.Backend, o.Protocol, o.Speed, o.Seed, o.Runs = Backend{Mix: mix}, "brr", 5, 1, t.TempDir()
 	var progress strings.Builder
 	o.Progress = scenario.NewPrinter(&progress)
 	out, err := scenario.Run(t.Context(), o, "settled.txt",

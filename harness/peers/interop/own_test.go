@@ -30,7 +30,7 @@ func runOwn(t *testing.T, host, script string) scenario.Outcome {
 		t.Fatal(err)
 	}
 	o := scenario.DefaultOptions()
-	o.Backend, o.Protocol, o.Speed, o.Runs = &local.Backend{Own: nodes}, "rr", 5, t.TempDir()
+	o.Backend, o.Protocol, o.Speed, o.Seed, o.Runs = &local.Backend{Own: nodes}, "rr", 5, 1, t.TempDir()
 	out, err := scenario.Run(t.Context(), o, "own.txt", []byte(script))
 	if err != nil {
 		t.Fatal(err)

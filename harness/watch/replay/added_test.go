@@ -20,7 +20,7 @@ import (
 // when it starts.
 func TestAddedNodeIsNamedWhenItStarts(t *testing.T) {
 	o := scenario.DefaultOptions()
-	o.Backend, o.Protocol, o.Nodes, o.Speed, o.Runs = sim.Backend{}, "rr", 4, 5, t.TempDir()
+	o.Backend, o.Protocol, o.Nodes, o.Speed, o.Seed, o.Runs = sim.Backend{}, "rr", 4, 5, 1, t.TempDir()
 	out, err := scenario.Run(t.Context(), o, "add.txt",
 		[]byte("cluster $NODES $PROTOCOL\nawait joined\nadd\nawait joined\nexpect alive others\n"))
 	if err != nil || out.Verdict != harness.Pass {
@@ -64,7 +64,7 @@ func TestAddedNodeWithoutARecordHasItsName(t *testing.T) {
 	needs.Seconds(t)
 	needs.Processes(t)
 	o := scenario.DefaultOptions()
-	o.Backend, o.Speed, o.Runs = new(local.Backend), 10, t.TempDir()
+	o.Backend, o.Speed, o.Seed, o.Runs = new(local.Backend), 10, 1, t.TempDir()
 	out, err := scenario.Run(t.Context(), o, "add.txt",
 		[]byte("cluster 2 rr\nadd\nawait joined\nkill node3\nawait dead node3 within 5m\n"))
 	if err != nil {
