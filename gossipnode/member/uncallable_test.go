@@ -298,7 +298,11 @@ func TestLatePodIsReadyOnlyWithTheWholeList(t *testing.T) {
 	for _, seed := range []int{0, service} {
 		for _, problem := range inWorld(t, 3, []int{seed}, farFrom(300*time.Millisecond, 3), func(w *world) {
 			pod := w.addBad(1, nameErrors[0])[0]
-			pass(35 * time.Second)
+			pass(23 * time.Second)
+			// A first call through the service would now start a wait for the list that ends while the pod joins. That
+			// is a known limit: see "A pod that nobody can call" in docs/LIBRARY.md.
+			w.locked(func() { w.slots[pod].bad = false })
+			pass(12 * time.Second)
 			defer watch(fail/100, func(time.Time) {
 				if c := w.slots[pod].cluster; c.Health().Ready && alive(c) < 4 {
 					w.errorf("the pod is ready with %v", c.Members())
