@@ -197,7 +197,7 @@ func TestPagesHearPings(t *testing.T) {
 	t.Error("no ping")
 }
 
-// TestFirstPingFollowsTheEventsSoFar uses ?once, so that the response has no later ping. Only a monitor's ping has a time.
+// TestFirstPingFollowsTheEventsSoFar uses ?once, so that the response has no later ping.
 func TestFirstPingFollowsTheEventsSoFar(t *testing.T) {
 	for source, ping := range map[viewer.Source]string{viewer.Live: `{}`, viewer.Monitored: `{"t":`} {
 		for _, beats := range []int{0, 1022, 1023, 3000} { // a batch has 1,024 events
