@@ -107,10 +107,15 @@ func reloadOfAChangedLab(ctx context.Context, t *testing.T, _ *simulated) {
 func addressOfARestartedMonitor(ctx context.Context, t *testing.T, run *simulated) {
 	l := streamOf(t, run, viewer.Monitored)
 	visit(ctx, t, l.page+"#panel=table")
-	l.hub.Put(0, viewer.Run{Version: viewer.Version, Source: viewer.Monitored, Fail: 10})
-	await(ctx, t, "the new monitor knows no node", `gossip.views[0].history.head.n === 0`)
-	if got := afterTheWrite(ctx, t); got != "#panel=table" {
-		t.Errorf("the address has become %s", got)
+	for _, nodes := range []int{1, 0} { // a node may register at once
+		l.hub.Put(0, viewer.Run{Version: viewer.Version, Source: viewer.Monitored, Fail: 10})
+		for range nodes {
+			l.hub.Put(0, viewer.Node{Name: "node1"})
+		}
+		await(ctx, t, "the new monitor shows", fmt.Sprint(`gossip.views[0].history.head.n === `, nodes))
+		if got := afterTheWrite(ctx, t); got != "#panel=table" {
+			t.Errorf("with %d nodes, the address has become %s", nodes, got)
+		}
 	}
 	hit(ctx, t, `[data-tab="log"]`)
 	if got := afterTheWrite(ctx, t); got != "#panel=log" {
