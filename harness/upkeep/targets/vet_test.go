@@ -1,0 +1,47 @@
+package main
+
+import (
+	"go/version"
+	"os"
+	"runtime"
+	"strings"
+	"testing"
+
+	"gossiprpc/internal/needs"
+)
+
+func TestANewerVetFailsOnlyInCI(t *testing.T) {
+	needs.Source(t)
+	const (
+		older   = "1.21"
+		finding = "func f(a int) { a = a }"
+		note    = "fail only in CI"
+	)
+	same := strings.TrimPrefix(version.Lang(strings.Fields(runtime.Version())[0]), "go")
+	for name, c := range map[string]struct {
+		goMod, ci, code, shows string
+		fails, noted           bool
+	}{
+		"a newer Go":             {goMod: older, code: finding, shows: "self-assignment", noted: true},
+		"a newer Go in CI":       {goMod: older, ci: "true", code: finding, shows: "self-assignment", fails: true},
+		"the Go of go.mod":       {goMod: same, code: finding, shows: "self-assignment", fails: true},
+		"no finding":             {goMod: older},
+		"code that cannot build": {goMod: older, code: "var _ = nothing", shows: "undefined: nothing", fails: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Setenv("CI", c.ci)
+			t.Chdir(t.TempDir())
+			for file, text := range map[string]string{"go.mod": "module m\ngo " + c.goMod, "m.go": "package m\n" + c.code} {
+				if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+					t.Fatal(err)
+				}
+			}
+			var out strings.Builder
+			err := quickVet(t.Context(), &out)
+			if text := out.String(); (err != nil) != c.fails || !strings.Contains(text, c.shows) ||
+				strings.Contains(text, note) != c.noted {
+				t.Errorf("error %v; want a failure: %t, the note: %t, and %q in\n%s", err, c.fails, c.noted, c.shows, text)
+			}
+		})
+	}
+}
