@@ -212,40 +212,29 @@ func startProvider(t *testing.T) string {
 	return l.Addr().String()
 }
 
-// TestCaseAtTheMenu closes stdin while a test case is running. The case and the process must
-// go on.
-func TestCaseAtTheMenu(t *testing.T) {
-	p := startMonitor(
-		t,
-		"--provider",
-		startProvider(t),
-		"--heartbeat",
-		"50ms",
-		"--gossip",
-		"100ms",
-		"--fail",
-		"400ms",
-	)
+var threeNodes = []gossip.Address{"n1:5000", "n2:5000", "n3:5000"}
+
+// startQuickMonitor starts a monitor with short intervals, and registers three nodes.
+func startQuickMonitor(t *testing.T, args ...string) *process {
+	t.Helper()
+	p := startMonitor(t, append(args, "--provider", startProvider(t), "--heartbeat", "50ms", "--gossip", "100ms",
+		"--fail", "400ms")...)
 	p.stdout.await(t, wantMenu)
-	names := []gossip.Address{"n1:5000", "n2:5000", "n3:5000"}
-	for _, a := range names {
+	for _, a := range threeNodes {
 		for _, err := range []error{p.monitor.Register(t.Context(), a), p.monitor.Heartbeat(t.Context(), a)} {
 			if err != nil {
 				t.Fatal(err)
 			}
 		}
 	}
-	p.typed(t, "1")
-	p.stdout.await(t, "running")
-	if err := p.stdin.Close(); err != nil {
-		t.Fatal(err)
-	}
-	// n1 and n2 are alive and suspect n3, which is silent.
+	return p
+}
+
+// reportOneDeath makes n1 and n2 report that they are alive and suspect n3, until stop is called.
+func (p *process) reportOneDeath(t *testing.T) (stop func()) {
 	ctx, cancel := context.WithCancel(t.Context())
-	defer cancel()
+	suspects := gossip.FaultVector{{Address: "n1:5000"}, {Address: "n2:5000"}, {Address: "n3:5000", Suspected: true}}
 	var nodes sync.WaitGroup
-	defer nodes.Wait()
-	defer cancel()
 	nodes.Go(func() {
 		tick := time.NewTicker(20 * time.Millisecond)
 		defer tick.Stop()
@@ -255,21 +244,29 @@ func TestCaseAtTheMenu(t *testing.T) {
 				return
 			case <-tick.C:
 			}
-			for _, a := range names[:2] {
+			for _, a := range threeNodes[:2] {
 				_ = p.monitor.Heartbeat(ctx, a) // fails when the test ends
-				_ = p.monitor.UpdateSuspects(
-					ctx,
-					a,
-					gossip.FaultVector{
-						{Address: "n1:5000"},
-						{Address: "n2:5000"},
-						{Address: "n3:5000", Suspected: true},
-					},
-					1,
-				)
+				_ = p.monitor.UpdateSuspects(ctx, a, suspects, 1)
 			}
 		}
 	})
+	return func() {
+		cancel()
+		nodes.Wait()
+	}
+}
+
+// TestCaseAtTheMenu closes stdin while a test case is running. The case and the process must
+// go on.
+func TestCaseAtTheMenu(t *testing.T) {
+	p := startQuickMonitor(t)
+	p.typed(t, "1")
+	p.stdout.await(t, "running")
+	if err := p.stdin.Close(); err != nil {
+		t.Fatal(err)
+	}
+	stopReports := p.reportOneDeath(t)
+	defer stopReports()
 	got := p.stdout.await(t, wantMenu)
 	if !strings.Contains(got, "------------- Consensus Achieved --------------\nRun time for detection:  0.") ||
 		!strings.Contains(got, "Total Messages exchanged for consensus:  0\nFalse Failure Detection Count:  0\n1. ") {
@@ -292,8 +289,7 @@ func TestCaseAtTheMenu(t *testing.T) {
 		t.Errorf("results.jsonl: %s, %v", line, err)
 	}
 	// The end of the context is not an error, and neither is a signal.
-	cancel()
-	nodes.Wait()
+	stopReports()
 	p.stop()
 	if code := p.ended(t); code != 0 {
 		t.Errorf("exit code %d, want 0", code)
