@@ -62,6 +62,29 @@ func TestNoAdviceWithoutALikelyMistake(t *testing.T) {
 	}
 }
 
+// The help of pause says to expect a node alive just before its resume.
+func TestAdviceToResumeFirst(t *testing.T) {
+	const (
+		paused = "pause node3 / sleep 25s / "
+		resume = `"resume node3"`
+	)
+	for lines, want := range map[string]string{
+		paused + "expect alive node3 / resume node3":                           "",
+		paused + "expect alive node1..node4 / sleep 1s / resume node3":         "",
+		"repeat 2 pause node3 ; sleep 25s ; expect alive node3 ; resume node3": "",
+		paused + "expect alive node3":                                          resume,
+		paused + "await alive node3 / resume node3":                            resume,
+		"pause node3 / resume node3 / " + paused + "expect alive node3":        resume,
+		"kill node4 / " + paused + "expect alive node3 node4 / resume node3":   `"restart node4"`,
+	} {
+		out := runJoined(t, "brr", lines)
+		_, advice, _ := strings.Cut(strings.Join(out.Reasons, "\n"), "write ")
+		if out.Verdict != harness.Fail || strings.TrimSuffix(advice, " first") != want {
+			t.Errorf("%s: %s %q, want a failure with the advice %q", lines, out.Verdict, out.Reasons, want)
+		}
+	}
+}
+
 func TestNoAdviceToAwaitAWithdrawnVerdict(t *testing.T) {
 	out := runOnBackend(t, withoutStateMaps, 1,
 		"cluster 6 brr; await settled; kill node6; pause node1; await dead node6; resume node1; "+

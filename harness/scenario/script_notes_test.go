@@ -42,6 +42,13 @@ func TestConvergeWithoutAVerdictGetsANote(t *testing.T) {
 		sixNodes + "partition node5,node6; converge monitor bound; heal":                        note,
 		sixNodes + "kill monitor; kill node6; sleep 30s; restart monitor; converge monitor 5s":  note,
 		sixNodes + "kill others; converge monitor bound":                                        note,
+		sixNodes + "loss 10% to monitor; kill node6; converge monitor bound bound":              "",
+		sixNodes + "loss 10% to monitor; kill node6; converge monitor 5s 1m":                    note,
+		sixNodes + "loss 10% from monitor; kill node6; converge monitor 5s 1m":                  note,
+		sixNodes + "pause node6; converge monitor 5s 1m":                                        note,
+		sixNodes + "allow dead node6; loss 100% from node6; converge monitor 1s 1m":             note,
+		sixNodes + "cut node6 monitor; converge monitor 1s 1m":                                  "",
+		sixNodesAlone + "pause node6; converge nodes 1m 1m":                                     "",
 		sixNodesAlone + "kill node6; converge nodes 1m":                                         "",
 		sixNodesAlone + "leave node6; converge nodes 1m":                                        "",
 		sixNodesAlone + "partition node6; await dead node6; converge nodes 1m":                  "",
@@ -58,6 +65,43 @@ func TestConvergeWithoutAVerdictGetsANote(t *testing.T) {
 		"cluster 6 brr+agree; await settled; kill node6; pause node5; converge nodes 1m bound":  "",
 		"cluster 6 brr+agree; await settled; kill monitor; partition node6; converge nodes 10s": note,
 	})
+}
+
+func TestAFalseFailureOfSingleJudgesGetsANote(t *testing.T) {
+	t.Parallel()
+	const (
+		note  = syntax.FalseFailureNote
+		swim  = "cluster 8 swim monitor=off; await settled; "
+		soak  = "loss 30%; calm 10m; heal; sleep 1m; expect alive node1..node8"
+		twice = "kill node7 node8; await dead node7 node8; restart node7 node8; await alive node7 node8"
+	)
+	wantNotes(t, map[string]string{
+		swim + soak:                                                             note,
+		swim + twice + "; sleep 1m; " + soak:                                    note,
+		swim + "allow dead node1; " + soak:                                      note,
+		swim + "allow dead others; " + soak:                                     "",
+		swim + "calm 10m; expect alive node1..node8":                            "",
+		swim + "pause node8; await dead node8; resume node8; await alive node8": "",
+		"cluster 8 brr; await settled; " + soak:                                 "",
+	})
+}
+
+// A node that restarts can learn the old verdict on another one that has just returned. The help allows that.
+func TestAnAllowedFalseFailureGetsNoNote(t *testing.T) {
+	t.Parallel()
+	lines := "cluster 8 swim monitor=off; await settled; kill node7 node8; await dead node7 node8; " +
+		"restart node7 node8; await alive node7 node8"
+	withMistakes := 0
+	for seed := uint64(1); seed <= 20; seed++ {
+		out := runLines(t, seed, strings.Split(lines, "; "), func(harness.Cluster) {})
+		if out.Verdict != harness.Pass || len(out.Notes) > 0 {
+			t.Errorf("seed %d: %s %q with the notes %q, want a pass without one", seed, out.Verdict, out.Reasons, out.Notes)
+		}
+		withMistakes += min(1, len(out.History.Mistakes))
+	}
+	if withMistakes == 0 {
+		t.Error("no run has had a false failure")
+	}
 }
 
 func TestAwaitOfOldTextGetsANote(t *testing.T) {

@@ -26,6 +26,14 @@ type falseScript struct {
 	holds func(*testing.T, harness.Cluster) bool
 }
 
+// Two checks are about more than the moment at which their line ends.
+const (
+	// timelyCheck is true if the verdicts are right at the end of its time limit.
+	timelyCheck = "converge monitor 5s 1m"
+	// soakCheck ends a script without a monitor, which is meant to show that the run has no false failure.
+	soakCheck = "expect alive node1..node5"
+)
+
 var falseScripts = []falseScript{
 	{"partition node5; await dead node5", "await alive node5", declared("node5", false)},
 	{"pause node2; await dead node2; resume node2; await alive node2", "expect dead node2", declared("node2", true)},
@@ -41,6 +49,8 @@ var falseScripts = []falseScript{
 	{"kill node4; await dead node4; pause node5; kill node3", "converge monitor 1s", monitorIsRight},
 	{"partition node5; await dead node5; kill node4", "converge monitor 1s", monitorIsRight},
 	{"kill monitor; kill node5; restart monitor; await dead node5; kill node4", "converge monitor 1s", monitorIsRight},
+	{"loss 10% to monitor; heal; kill node4", timelyCheck, monitorIsRight},
+	{"loss 30%; calm 10m; heal; sleep 1m; kill node4; sleep 1m", soakCheck, nobodyIsGone},
 	{"pause node5; sleep 1m; kill node4", "converge nodes 1s", nodesAreRight},
 	{"kill node5; restart node1..node4; sleep 1m; partition node4; kill node3", "converge nodes 1s", nodesAreRight},
 	{
@@ -79,6 +89,19 @@ func nodesAreRight(t *testing.T, c harness.Cluster) bool {
 		gone := slices.ContainsFunc(views, func(v harness.View) bool { return v[c.Address(node)].Gone() })
 		lives := slices.ContainsFunc(views, func(v harness.View) bool { return v[c.Address(node)].Lives() })
 		return gone != isDown(node) || gone && lives
+	})
+}
+
+// nobodyIsGone is the condition that no running node has a verdict on any other.
+func nobodyIsGone(t *testing.T, c harness.Cluster) bool {
+	w := c.(interface{ World() *sim.World }).World()
+	running := slices.DeleteFunc(slices.Clone(c.Nodes()), func(node string) bool { return !w.Running(node) })
+	views, err := c.(harness.Deciding).Views(t.Context(), running...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return !slices.ContainsFunc(views, func(v harness.View) bool {
+		return slices.ContainsFunc(c.Nodes(), func(node string) bool { return v[c.Address(node)].Gone() })
 	})
 }
 
@@ -137,6 +160,8 @@ func lastResult(t *testing.T, c harness.Cluster) (last testcase.Result) {
 func (s falseScript) lines(protocol string) []string {
 	if strings.HasPrefix(s.check, "converge nodes") {
 		protocol += "+agree"
+	} else if s.check == soakCheck {
+		protocol = "swim monitor=off"
 	}
 	return strings.Split(fmt.Sprintf("cluster 5 %s; await settled; %s; %s", protocol, s.steps, s.check), "; ")
 }
@@ -173,8 +198,12 @@ func runLines(t *testing.T, seed uint64, lines []string, atEnd func(harness.Clus
 func (s falseScript) isTrue(t *testing.T, seed uint64, lines []string) (holds bool) {
 	t.Helper()
 	lines = slices.DeleteFunc(slices.Clone(lines), func(l string) bool { return strings.HasPrefix(l, "stop") })
-	runLines(t, seed, lines[:slices.Index(lines, s.check)+1], func(c harness.Cluster) { holds = s.holds(t, c) })
-	return holds
+	lines = lines[:slices.Index(lines, s.check)+1]
+	if s.check == timelyCheck {
+		lines[len(lines)-1] = "sleep 5s"
+	}
+	out := runLines(t, seed, lines, func(c harness.Cluster) { holds = s.holds(t, c) })
+	return holds && (s.check != soakCheck || out.Measures["false_verdicts"] == 0)
 }
 
 // TestNoSlipPassesInSilence makes one slip in scripts whose last check is false. Each must then fail, be refused or get
@@ -194,7 +223,7 @@ func TestNoSlipPassesInSilence(t *testing.T) {
 		}
 	}
 	seen := map[string]int{}
-	for seed := uint64(1); seed <= needs.BySize[uint64](600, 10000); seed++ {
+	for seed := uint64(1); seed <= needs.BySize[uint64](700, 10000); seed++ {
 		draw := rand.New(rand.NewPCG(seed, 0))
 		s := falseScripts[draw.IntN(len(falseScripts))]
 		lines := slip(draw, s.lines(protocols[draw.IntN(len(protocols))]))
@@ -214,12 +243,14 @@ func TestNoSlipPassesInSilence(t *testing.T) {
 			seen["note on a missing verdict"]++
 		case slices.Contains(out.Notes, syntax.OldTextNote):
 			seen["note on old text"]++
+		case slices.Contains(out.Notes, syntax.FalseFailureNote):
+			seen["note on false failures"]++
 		default:
 			t.Errorf("seed %d: %s without a note, although %q is false: %s", seed, out.Verdict, s.check,
 				strings.Join(lines, "; "))
 		}
 	}
-	if t.Log(seen); len(seen) != 7 {
-		t.Errorf("the slips have ended as %v, want each of the seven ways", seen)
+	if t.Log(seen); len(seen) != 8 {
+		t.Errorf("the slips have ended as %v, want each of the eight ways", seen)
 	}
 }
