@@ -110,8 +110,8 @@ func simulate(t *testing.T, file, script string) []scenario.Outcome {
 	return s.Points[0].Outcomes
 }
 
-// measure simulates a variant. It also runs each seed in the page's simulator, which must find the same, and must pass
-// without a note.
+// measure simulates a variant. It also runs each seed in the page's simulator, which must find the same. Each run
+// must pass without a note.
 func measure(t *testing.T, l tutorial.Lesson, v tutorial.Variant) (runs []*reader) {
 	t.Helper()
 	for i, out := range simulate(t, l.File, v.Script) {
