@@ -168,7 +168,8 @@ func (r *release) prepare() error {
 		}
 	}
 	return errors.Join(
-		r.addListed("", "README.md", "LICENSE", "ARCHITECTURE.md", "SECURITY.md", "config_files", "docs", "nodes",
+		r.addListed("", "README.md", "LICENSE", "ARCHITECTURE.md", "SECURITY.md", "CHANGELOG.md", "config_files", "docs",
+			"nodes",
 			":!*.go"),
 		// The modules of "gossiprpc new detector" are built against this folder.
 		r.addListed("source/", ":!*_test.go", ":!*/testdata/*", ":!docs/pictures", ":!.*"),
