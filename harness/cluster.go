@@ -204,9 +204,10 @@ type Cluster interface {
 // Growing is a Cluster to which nodes can be added.
 type Growing interface {
 	Cluster
-	// Add starts one more node, with the next number and with node1 as its seed. It returns when
-	// the node listens and the provider has registered it.
-	Add(ctx context.Context) error
+	// Add starts one more node, with the next number. Its seed is node1, or all running nodes if there is no
+	// provider. drops has the share that each faulty link of the node loses from the start, as in [Cutting].
+	// Add returns when the node listens and the provider has registered it.
+	Add(ctx context.Context, drops map[Link]float64) error
 }
 
 // Locked is a Cluster whose key can be changed while it runs.

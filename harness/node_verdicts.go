@@ -13,11 +13,11 @@ type Deciding interface {
 	Views(ctx context.Context, nodes ...string) ([]View, error)
 }
 
-// Recalling is a [Deciding] cluster that keeps the verdicts of its nodes. Views miss those that a node takes back
-// within milliseconds, as members of SWIM do after a pause.
+// Recalling is a cluster that keeps the verdicts of its judges. Queries miss those that a judge takes back within
+// milliseconds, as members of SWIM do after a pause.
 type Recalling interface {
-	// Declared lists the members that a node has declared failed since the last call for that node.
-	Declared(ctx context.Context, node string) ([]gossip.Address, error)
+	// Declared lists the members that a node or the monitor has declared failed since the last call for that judge.
+	Declared(ctx context.Context, judge string) ([]gossip.Address, error)
 }
 
 // View is what a node thinks of the members of its cluster.

@@ -29,19 +29,23 @@ func (r *Recorder) judgesOf(n *member) int {
 	return r.running - r.suspended - 1
 }
 
-// Detected records that the caller considers a node's death detected. Observers and judges that are away now do not
-// prolong the detection when they return. Nor do new processes that have given no verdict, because they may never
-// have heard of the node. A process that has restarted since the death still counts if it later gives a verdict.
+// Detected records that the caller has found a dead node declared failed. The detection time is final from now on:
+// judges that return, restart or change their minds later do not change it.
 func (r *Recorder) Detected(node gossip.Address) {
 	n := r.nodes[node]
 	if n == nil || n.death == nil {
 		return
 	}
 	n.closeWitnesses()
-	if r.byNodes && n.judges.First != None {
+	if r.byNodes {
 		n.observers.dropUndecided()
-		n.judges.dropUndecided()
 	}
+	n.judges.dropUndecided()
+	for judge := range n.judges.By {
+		n.judges.final[judge] = true
+	}
+	clear(n.prejudged)
+	n.observers.decided, n.judges.decided, n.death.Accepted = true, true, true
 }
 
 // closeWitnesses ends the wait for the observers and judges that are away, if n is dead.

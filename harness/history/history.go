@@ -15,7 +15,9 @@
 //
 // # Special cases
 //
-//   - With several deaths, the slowest detection counts.
+//   - With several deaths, the slowest detection counts. If a node was away for longer than that without a verdict,
+//     the detection time has only a lower bound.
+//   - A detection is final once the script has accepted it: see [Recorder.Detected].
 //   - A node that a script pauses or partitions counts as dead, and one that only loses a link counts as running. A
 //     missing verdict about the former is a missed death only if the fault outlasts the worst-case detection time, or
 //     the run ends before the fault does. A node that the script has marked as faulty counts as running in both cases.
@@ -24,8 +26,8 @@
 //   - An observer or judge that has noticed a death keeps its time if it later goes down or restarts. A node that
 //     restarts before that counts only if its new process comes to suspect the dead node.
 //   - A judge whose false failure still stands when the node dies is left out of the detection time. If that leaves no
-//     judge, the run has no detection time, and the death counts as missed. If a faulty node dies while it is paused or
-//     cut off, such a verdict has the time 0 instead.
+//     judge, the run has no detection time, and the death counts as missed unless the script accepts the verdict. If a
+//     faulty node dies while it is paused or cut off, such a verdict has the time 0 instead.
 //   - If all judges have considered a running node dead since the warm-up, it may never have joined. The result of the
 //     run is then unknown.
 //   - A node that votes suspects a peer when its own calls have gone unanswered for half of T_fail, or when it has
@@ -61,7 +63,7 @@ type History struct {
 	// Circumstances has an entry for each of the Mistakes.
 	Circumstances []Circumstances
 
-	// Stood counts the false verdicts that stood when the calm began.
+	// Stood counts the false verdicts from outside the calm that stood when a part of it began.
 	Stood int
 	// Absent has the running nodes that all judges held failed when the calm began, and that no judge has cleared
 	// since. These nodes may never have taken part, so the result of the run is unknown. A [Watcher] gives the
@@ -92,14 +94,13 @@ func (h History) Judge() string {
 // Where a metric of h is infinite, the same metric of the result is a lower bound for it.
 func (h History) AtBest() History {
 	h.Deaths = slices.Clone(h.Deaths)
-	allCount := h.onlyTolerated()
 	for i := range h.Deaths {
 		d := &h.Deaths[i]
 		d.Lingers = false
 		for _, detection := range []*Detection{&d.Suspicions, &d.Verdicts} {
 			detection.By = maps.Clone(detection.By)
 			for by, since := range detection.By {
-				if since == None && (allCount || !d.Tolerated) {
+				if since == None {
 					detection.By[by] = d.Lasted
 				}
 			}
@@ -133,6 +134,8 @@ type Death struct {
 	// Withdrawn is true if some judges do not consider the node failed at the end, but each of them has declared this
 	// death before.
 	Withdrawn bool
+	// Accepted is true if the script has found the node declared failed: see [Recorder.Detected].
+	Accepted bool
 }
 
 // Detection says when the observers, or the judges, noticed a death.

@@ -127,18 +127,17 @@ func mistakes(h History) float64 {
 	return float64(len(h.Mistakes))
 }
 
-// onlyTolerated reports whether all deaths were tolerated. They then give a lower bound for the detection time, because
-// a mean over runs must not leave out the slow ones. Beside other deaths they do not count.
-func (h History) onlyTolerated() bool {
-	return !slices.ContainsFunc(h.Deaths, func(d Death) bool { return !d.Tolerated })
-}
-
-// detected is [slowest] for the suspicions or verdicts of each death.
+// detected is [slowest] for the suspicions or verdicts of each death. It is also infinite if a tolerated pause or cut
+// went unnoticed for longer than that time, because a mean over runs must not leave out the slow detections.
 func detected(h History, of func(Death) Detection, when func(Detection) time.Duration) float64 {
-	allCount := h.onlyTolerated()
-	return slowest(h, func(d Death) (time.Duration, bool) {
-		return when(of(d)), len(of(d).By) > 0 && (allCount || !d.Tolerated)
-	})
+	longest := slowest(h, func(d Death) (time.Duration, bool) { return when(of(d)), len(of(d).By) > 0 && !d.Tolerated })
+	for _, d := range h.Deaths {
+		unnoticed := len(of(d).By) > 0 && when(of(d)) == None
+		if unnoticed && (math.IsNaN(longest) || d.Lasted.Seconds() > longest) {
+			return math.Inf(1)
+		}
+	}
+	return longest
 }
 
 // slowest returns the longest time of all deaths in seconds. It is infinite if an event was awaited and has not come.
@@ -163,14 +162,14 @@ func Seconds(d time.Duration) float64 {
 }
 
 // Missed returns the number of deaths that some judge has never declared. A death that all judges had declared before
-// it happened counts too. A tolerated pause or cut does not count.
+// it happened counts too. A tolerated pause or cut does not count, nor does a death that the script has accepted.
 func Missed(h History) float64 {
 	if len(h.Deaths) == 0 {
 		return math.NaN()
 	}
 	missed := 0.0
 	for _, d := range h.Deaths {
-		if d.Verdicts.Last() == None && !d.Tolerated && !d.Withdrawn {
+		if d.Verdicts.Last() == None && !d.Tolerated && !d.Withdrawn && !d.Accepted {
 			missed++
 		}
 	}

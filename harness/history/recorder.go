@@ -221,7 +221,7 @@ func (r *Recorder) Suspect(observer, node gossip.Address, suspected bool) {
 	bit := 1 - o.suspects.Bit(n.place)
 	o.suspects.SetBit(&o.suspects, n.place, bit)
 	r.lift(o, n)
-	if suspected && n.death != nil && !n.judges.decided {
+	if suspected && n.death != nil {
 		n.judges.admit(observer)
 	}
 	switch {
@@ -332,6 +332,9 @@ func (r *Recorder) endMistake(n *member, judge gossip.Address) {
 		r.verdicts--
 	}
 }
+
+// MistakesAfter returns the false verdicts so far, without the first n. The caller must not change them.
+func (r *Recorder) MistakesAfter(n int) []Mistake { return r.mistakes[n:] }
 
 // sum adds the time since its last call to the tally.
 func (r *Recorder) sum() {

@@ -35,15 +35,17 @@ type Watcher struct {
 
 	faulty Faulty
 
-	from, to *counterSnapshot // of the calm; to is nil while it lasts
+	// from and to enclose the calm, as if its parts had no gaps between them. to is nil while the calm lasts.
+	from, to *counterSnapshot
 }
 
 // counterSnapshot is the tally and the cost at an instant.
 type counterSnapshot struct {
-	tally Tally
-	wrong int // false verdicts that stand
-	cost  harness.Cost
-	err   error // the cost is unknown
+	tally    Tally
+	wrong    int // false verdicts that stand
+	mistakes int // false verdicts so far
+	cost     harness.Cost
+	err      error // the cost is unknown
 }
 
 // Watch begins the history of a cluster in which all nodes run. byNodes chooses the judges, as in [NewRecorder].
@@ -66,6 +68,9 @@ func (w *Watcher) Look(ctx context.Context) error {
 	if w.told {
 		return nil
 	}
+	if err := w.Recall(ctx); err != nil {
+		return err
+	}
 	if !w.byNodes {
 		live, dead, err := w.cluster.(harness.Cluster).AliveDead(ctx)
 		if err != nil {
@@ -83,9 +88,6 @@ func (w *Watcher) Look(ctx context.Context) error {
 		if w.judges(w.cluster.Address(name)) {
 			running = append(running, name)
 		}
-	}
-	if err := w.Recall(ctx); err != nil {
-		return err
 	}
 	views, err := deciding.Views(ctx, running...)
 	if err == nil {
@@ -124,20 +126,24 @@ func (w *Watcher) SawRestart(who gossip.Address) {
 	}
 }
 
-// Recall records the verdicts that the nodes have given since the last call, if the cluster is [harness.Recalling].
-// The next views take back those that no longer stand, so the caller must ask for the views afterwards.
+// Recall records the verdicts that the judges have given since the last call, if the cluster is [harness.Recalling].
+// Their next answers take back those that no longer stand, so the caller must ask the judges afterwards.
 func (w *Watcher) Recall(ctx context.Context) error {
 	recalling, ok := w.cluster.(harness.Recalling)
 	if !ok {
 		return nil
 	}
-	for _, name := range w.cluster.Nodes() {
+	judges := []string{harness.Monitor}
+	if w.byNodes {
+		judges = w.cluster.Nodes()
+	}
+	for _, name := range judges {
 		failed, err := recalling.Declared(ctx, name)
 		if err != nil {
 			return fmt.Errorf("verdicts of %s: %w", name, err)
 		}
 		for _, a := range failed {
-			w.Declare(w.cluster.Address(name), a, true)
+			w.Declare(cmp.Or(w.cluster.Address(name), Monitor), a, true)
 		}
 	}
 	return nil
@@ -205,6 +211,19 @@ func (w *Watcher) BeginCalm(ctx context.Context) {
 	w.markAbsent()
 }
 
+// ResumeCalm adds the time from now on to a measurement window that has ended.
+func (w *Watcher) ResumeCalm(ctx context.Context) {
+	now, earlier, end := w.read(ctx), w.from, w.to
+	now.tally, now.cost = now.tally.Since(end.tally.Since(earlier.tally)), now.cost.Since(end.cost.Since(earlier.cost))
+	now.wrong, now.err = earlier.wrong, cmp.Or(earlier.err, end.err, now.err)
+	for _, m := range w.MistakesAfter(end.mistakes) {
+		if m.Ended == None {
+			now.wrong++
+		}
+	}
+	w.from, w.to = now, nil
+}
+
 // EndCalm ends the measurement window for rates.
 func (w *Watcher) EndCalm(ctx context.Context) { w.to = w.read(ctx) }
 
@@ -212,7 +231,7 @@ func (w *Watcher) EndCalm(ctx context.Context) { w.to = w.read(ctx) }
 const costLimit = 30 * time.Second
 
 func (w *Watcher) read(ctx context.Context) *counterSnapshot {
-	r := &counterSnapshot{tally: w.Tally(), wrong: w.verdicts}
+	r := &counterSnapshot{tally: w.Tally(), wrong: w.verdicts, mistakes: len(w.mistakes)}
 	if metered, ok := w.cluster.(harness.Metered); ok {
 		ctx, cancel := context.WithTimeout(ctx, costLimit)
 		defer cancel()

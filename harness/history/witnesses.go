@@ -19,7 +19,7 @@ type witnesses struct {
 	// away has the nodes that were down at the death, or went down before they had noticed it. The detection waits for
 	// them when they are back, until close is called.
 	away map[gossip.Address]bool
-	// decided is set by dropUndecided. From then on a suspicion does not make the detection wait for a verdict.
+	// decided is set by [Recorder.Detected]. From then on the detection waits for no further observer or judge.
 	decided bool
 }
 
@@ -49,7 +49,7 @@ func (w witnesses) note(by gossip.Address, dead bool, since time.Duration) (awai
 
 // admit makes the detection wait for a restarted node that has turned out to know the dead one.
 func (w witnesses) admit(who gossip.Address) {
-	if w.unaware[who] {
+	if w.unaware[who] && !w.decided {
 		w.By[who], w.unaware[who] = None, false
 	}
 }
@@ -94,7 +94,6 @@ func (w witnesses) close() {
 }
 
 // dropUndecided ends the wait for all nodes that have not noticed the death.
-func (w *witnesses) dropUndecided() {
+func (w witnesses) dropUndecided() {
 	maps.DeleteFunc(w.By, func(_ gossip.Address, since time.Duration) bool { return since == None })
-	w.decided = true
 }

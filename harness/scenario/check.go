@@ -19,24 +19,25 @@ func newCheckDispatcher(s runContext, p *poller, m *metrics) *checkDispatcher {
 		waiter: w, metrics: m,
 		joining: &joinChecker{w}, verdicts: &verdictChecker{w}, cases: &caseChecker{waiter: w},
 		traffic: &trafficChecker{waiter: w}, rules: &ruleChecker{runContext: s},
-		falseFailures: newFalseFailureChecker(s, func() bool { return p.sourceErr != nil }),
+		falseFailures: newFalseFailureChecker(s, m.watcher.Recorder),
 	}
 }
 
-// allow runs the command "allow dead".
+// allow runs the commands "allow dead" and "allow alive".
 func (c *checkDispatcher) allow(l line) error {
 	nodes, err := c.names.Nodes(l.args[1:])
 	if err == nil {
-		c.falseFailures.allow(nodes)
+		dead := l.args[0] == "dead"
+		c.falseFailures.change(nodes, func(a *allowance) { a.dead, a.alive = a.dead || dead, a.alive || !dead })
 	}
 	return err
 }
 
-// faulty allows any verdict about some nodes, and has the metrics count those verdicts separately.
+// faulty allows any verdict on some nodes or by them, and has the metrics count the former separately.
 func (c *checkDispatcher) faulty(l line) error {
 	nodes, err := c.names.Nodes(l.args)
 	if err == nil {
-		c.falseFailures.allow(nodes)
+		c.falseFailures.change(nodes, func(a *allowance) { a.faulty = true })
 		c.metrics.markFaulty(nodes)
 	}
 	return err

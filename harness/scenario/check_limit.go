@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -13,15 +14,20 @@ import (
 
 // limit is the duration after "within". The zero value means that the line has none.
 type limit struct {
-	d     time.Duration
+	text  string
 	given bool
 }
 
-func (l limit) or(otherwise time.Duration) time.Duration {
-	if l.given {
-		return l.d
+// in returns the limit for a wait that counts from a step, or else "bound". The value of "bound" includes the time from
+// that step to a later one, last, because a later change can delay a verdict. No other term grows.
+func (l limit) in(b *bounds, since, last *timeline.Step) time.Duration {
+	parser := b.durations()
+	parser.Bound += max(0, last.CountsFrom.Sub(since.CountsFrom))
+	d, err := parser.Parse(cmp.Or(l.text, "bound"))
+	if err != nil { // cutLimit has accepted the text, so it has only become too long
+		return syntax.MaxSpan
 	}
-	return otherwise
+	return d
 }
 
 // cutLimit removes "within D" from the end of a line's arguments.
@@ -34,8 +40,8 @@ func cutLimit(args []string, parser syntax.DurationParser) (rest []string, _ lim
 		return nil, limit{}, errors.New(
 			`"within" must be followed by one duration at the end of the line, such as: within 30s`)
 	}
-	d, err := parser.Parse(args[i+1])
-	return args[:i], limit{d: d, given: true}, err
+	_, err := parser.Parse(args[i+1])
+	return args[:i], limit{text: args[i+1], given: true}, err
 }
 
 // limitStart is the time from which a limit counts, with its name for messages.
@@ -67,6 +73,20 @@ type observedEvent struct {
 
 func (a observedEvent) within(limit time.Duration) (took time.Duration, kept bool) {
 	return a.Within(a.from.at, limit)
+}
+
+// slowerThan reports whether the event took longer after its origin than another one after its own.
+func (a observedEvent) slowerThan(b observedEvent) bool {
+	return !a.Already && (b.Already || a.Seen.Sub(a.from.at) > b.Seen.Sub(b.from.at))
+}
+
+// judge returns an error if the event came later than the limit. what completes the text "it took 5 s for ...".
+func (a observedEvent) judge(limit time.Duration, what string) error {
+	took, kept := a.within(limit)
+	if kept {
+		return nil
+	}
+	return a.from.explain(a.blame("too late: it took %s for %s, expected within %s", seconds(took), what, seconds(limit)))
 }
 
 // blame returns the error for a late event. It blames the cluster, unless the machine stood still.

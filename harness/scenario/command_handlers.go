@@ -28,7 +28,7 @@ func (r *run) handle(l line) error {
 	case "faulty":
 		return r.checks.faulty(l)
 	case "converge":
-		return r.checks.verdicts.converge(l.args)
+		return r.checks.converge(l.args)
 	}
 	panic("the command " + l.name + " has no handler")
 }

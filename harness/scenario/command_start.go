@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/model/syntax"
 	"gossiprpc/harness/internal/model/timeline"
 	"gossiprpc/harness/internal/support/pollhook"
 )
@@ -44,6 +45,11 @@ func (c *actionRunner) restart(l line, a timeline.Action) (err error) {
 			return err
 		}
 	}
+	if slices.Contains(names, harness.Monitor) {
+		if err := c.poller.beginMenu(""); err != nil {
+			return err
+		}
+	}
 	c.log.say("restart %s", describe(l.args, names))
 	step := c.timeline.Begin(c.cluster.Now(), a)
 	if err := c.cluster.Restart(c.pollMeanwhile(names), names...); err != nil {
@@ -62,8 +68,14 @@ func (c *actionRunner) add(a timeline.Action) error {
 	}
 	name := a.Processes[0]
 	c.log.say("add %s", name)
+	a.Inherited = c.timeline.State().Inherited(name)
 	step := c.timeline.Begin(c.cluster.Now(), a)
-	err := growing.Add(c.pollMeanwhile(step.Nodes))
+	err := growing.Add(c.pollMeanwhile(step.Nodes), c.timeline.State().Drops(name))
+	for _, inherited := range a.Inherited {
+		if err == nil && syntax.Lookup(string(inherited.Verb)).Has(syntax.SimOnly) {
+			err = c.cluster.(simulatedCluster).World().Apply(inherited)
+		}
+	}
 	var created []string
 	if slices.Contains(c.cluster.Nodes(), name) { // also after an error, so that the node can be restarted
 		created = a.Processes

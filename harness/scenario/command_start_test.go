@@ -31,8 +31,8 @@ func (c slowCluster) boot(ctx context.Context) error {
 	return nil
 }
 
-func (c slowCluster) Add(ctx context.Context) error {
-	if err := c.growingCluster.Add(ctx); err != nil {
+func (c slowCluster) Add(ctx context.Context, drops map[harness.Link]float64) error {
+	if err := c.growingCluster.Add(ctx, drops); err != nil {
 		return err
 	}
 	return c.boot(ctx)

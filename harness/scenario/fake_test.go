@@ -71,7 +71,7 @@ func (b *fakeBackend) Start(_ context.Context, s harness.ClusterSpec) (harness.C
 // growingCluster is a cluster that accepts more nodes.
 type growingCluster struct{ *fakeCluster }
 
-func (c *growingCluster) Add(context.Context) error {
+func (c *growingCluster) Add(context.Context, map[harness.Link]float64) error {
 	c.names = append(c.names, fmt.Sprintf("node%d", len(c.names)+1))
 	return c.addErr
 }

@@ -18,6 +18,8 @@ type metrics struct {
 	lastMatrix time.Time
 	// hasWindow is true once the command calm has chosen the measurement window for rates.
 	hasWindow bool
+	// hasJoined is true once the script has awaited the joining, and disturbed once it has changed the cluster.
+	hasJoined, disturbed bool
 	// faulty has the nodes of all faulty lines so far.
 	faulty []gossip.Address
 }
@@ -93,20 +95,33 @@ func (m *metrics) logUnmeasured(err error) {
 	}
 }
 
-// joined begins the measurement window for rates, unless the script has chosen one or has already acted on nodes.
+// joined begins the measurement window for rates, unless the script has chosen one. A later call moves the start only
+// before the first fault.
 func (m *metrics) joined() {
-	if !m.hasWindow && m.timeline.LastOnNodes() == nil {
+	if !m.hasWindow && (!m.hasJoined || !m.disturbed) {
 		m.watcher.BeginCalm(m.ctx)
 	}
+	m.hasJoined = true
 }
 
-// measureRates uses the time that wait takes as the measurement window for rates.
+// measureRates adds the time that wait takes to the measurement window for rates.
 func (m *metrics) measureRates(wait func() error) error {
-	m.hasWindow = true
 	m.timeline.Reach(m.cluster.Now(), timeline.Calm, nil)
-	m.watcher.BeginCalm(m.ctx)
+	if m.hasWindow {
+		m.watcher.ResumeCalm(m.ctx)
+	} else {
+		m.watcher.BeginCalm(m.ctx)
+	}
+	m.hasWindow = true
 	defer m.watcher.EndCalm(m.ctx)
 	return wait()
+}
+
+// endRates ends the measurement window for rates, unless the script has chosen one.
+func (m *metrics) endRates() {
+	if !m.hasWindow {
+		m.watcher.EndCalm(m.ctx)
+	}
 }
 
 // markFaulty tells the history that nodes are partly broken from now on.

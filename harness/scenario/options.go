@@ -26,18 +26,25 @@ type Options struct {
 	// Freshness decides whether a relayed heartbeat counts from its arrival or from its emission.
 	Freshness protocol.Freshness
 	Detector  detector.Settings
-	Agree     bool   // the nodes also vote on who has failed, in addition to the monitor
-	Alone     bool   // there is no monitor and no provider, and the nodes' own verdicts count
-	Key       string // authenticates and encrypts all calls: see [harness.ClusterSpec.Key]
-	Power     bool   // kill ends nodes together with their machines, as unplug does
-	Explain   bool   // report progress as a summary of who suspects whom, instead of each step
-	Begin     Begin  // $BEGIN; if empty, AtRest up to 32 nodes and JustJoined above
-	Seed      uint64 // for the nodes' random sources; if 0, a random one (see Outcome.Seed)
-	Runs      string // parent folder of the run's folder
-	Progress  Progress
-	Loss      float64 // fraction of the messages between nodes that are lost from the start
+	Agree     bool // the nodes also vote on who has failed, in addition to the monitor
+	Alone     bool // there is no monitor and no provider, and the nodes' own verdicts count
+	// OwnVerdicts sets Alone for the detectors that give verdicts themselves, such as swim. The option monitor of the
+	// script's cluster line overrides both.
+	OwnVerdicts bool
+
+	Key      string // authenticates and encrypts all calls: see [harness.ClusterSpec.Key]
+	Power    bool   // kill ends nodes together with their machines, as unplug does
+	Explain  bool   // report progress as a summary of who suspects whom, instead of each step
+	Begin    Begin  // $BEGIN; if empty, AtRest up to 32 nodes and JustJoined above
+	Seed     uint64 // for the nodes' random sources; if 0, a random one (see Outcome.Seed)
+	Runs     string // parent folder of the run's folder
+	Progress Progress
+	Loss     float64 // fraction of the messages between nodes that are lost from the start
 	// Variables are more variables for the script, by their names. Optional.
 	Variables map[string]string
+	// Varied lets the cluster line have options that this detector does not use, because other runs of the command
+	// have other detectors. The caller checks them with [CheckOption].
+	Varied bool
 	// Adjust changes the cluster that the script's cluster line describes. Optional.
 	Adjust func(*harness.ClusterSpec)
 	// Name is the name of a [Session], which becomes part of its folder's name.

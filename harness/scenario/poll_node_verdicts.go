@@ -113,13 +113,32 @@ func (v *nodeViews) AliveDead(ctx context.Context) (live, dead []gossip.Address,
 	err = v.ask(ctx)
 	for _, node := range v.Nodes() {
 		switch {
-		case v.any(node, harness.Opinion.Lives) && !v.staysDead(node) || len(v.undecided(node)) > 0:
+		case v.any(node, harness.Opinion.Lives) && !v.staysDead(node), len(v.undecided(node)) > 0,
+			!v.timeline.HasLeft(node) && v.any(node, isLeft): // that is no verdict on the node's present process
 			live = append(live, v.Address(node))
 		case v.any(node, harness.Opinion.Gone) || v.timeline.HasLeft(node): // the library forgets a member that leaves
 			dead = append(dead, v.Address(node))
 		}
 	}
 	return live, dead, err
+}
+
+func isLeft(o harness.Opinion) bool { return o == harness.Left }
+
+// listsAsLeft describes a judge that knows only the departure of an earlier process of one of these nodes. It returns ""
+// if there is none, or if the cluster has a monitor.
+func (v *nodeViews) listsAsLeft(nodes ...string) string {
+	if v == nil {
+		return ""
+	}
+	for i, judge := range v.judges {
+		for _, node := range nodes {
+			if isLeft(v.views[i][v.Address(node)]) && !v.timeline.HasLeft(node) {
+				return judge + " still lists " + node + " as left"
+			}
+		}
+	}
+	return ""
 }
 
 // left tells departures from failures. Of the nodes that are no longer members, it marks those that no judge considers
@@ -148,8 +167,12 @@ func (v *nodeViews) accusers(nodes []string) string {
 	var parts []string
 	for _, node := range nodes {
 		by := without(v.judges, func(judge string) bool {
-			return !v.views[slices.Index(v.judges, judge)][v.Address(node)].Gone()
+			return v.views[slices.Index(v.judges, judge)][v.Address(node)] != harness.Failed
 		})
+		if len(by) == 0 {
+			parts = append(parts, v.listsAsLeft(node))
+			continue
+		}
 		parts = append(parts, node+" is declared failed by "+strings.Join(few(by), " "))
 	}
 	text, spec, size := strings.Join(few(parts), ", "), v.setup.spec, v.timeline.Size()

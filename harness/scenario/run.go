@@ -86,12 +86,17 @@ func (r *run) execute(l line, neg bool) error {
 }
 
 func (r *run) executeInCluster(l line, command syntax.Command) (err error) {
+	if err := r.setup.checkEffect(l); err != nil { // a session's lines and a script's variables are known only now
+		return err
+	}
 	r.poller.schedule.beginLine(l)
 	if last := r.timeline.Last(); !command.IsAction() {
 		err = r.handle(l)
 	} else if err = r.commands.run(l); r.timeline.Last() == last {
 		return err // the action has changed nothing, so the next line runs as if this one were not there
-	} else if err == nil && command.Verb == timeline.Menu {
+	} else if command.Verb != timeline.Menu {
+		r.metrics.disturbed = true
+	} else if err == nil {
 		err = r.checks.traffic.typed()
 	}
 	r.poller.schedule.endLine(l)
@@ -104,8 +109,13 @@ func (r *run) startCluster(l line) error {
 	if r.cluster != nil {
 		return errors.New("a cluster is running already, a script has one")
 	}
+	monitored := r.setup.options.Holds(harness.Monitor)
 	if err := r.setup.readCluster(l.args, r.log.folder.path); err != nil {
 		return err
+	}
+	if monitored != r.setup.options.Holds(harness.Monitor) && r.setup.asksForMonitorEarly() {
+		return errors.New("this line changes the value of [monitor], which is used above it or on it; " +
+			"write that condition only below the cluster line")
 	}
 	spec, backend := r.setup.spec, r.setup.options.Backend
 	if err := r.findings.examine(r.ctx, spec); err != nil {

@@ -53,7 +53,7 @@ func parse(file string, text []byte) (syntax.Script, error) {
 			return syntax.Script{}, placed(file, l, err)
 		}
 	}
-	if l := script.UnusedFile(); l.Err != nil {
+	if l := script.WithoutEffect(); l.Err != nil {
 		return syntax.Script{}, placed(file, l, l.Err)
 	}
 	return script, nil

@@ -28,6 +28,10 @@ func Rehearse(ctx context.Context, o Options, file string, text []byte) (_ Rehea
 	if err != nil {
 		return Rehearsal{}, err
 	}
+	o = o.withJudgeOf(script)
+	if err := o.checkLines(file, script); err != nil {
+		return Rehearsal{}, err
+	}
 	root, err := os.MkdirTemp("", "gossiprpc-rehearsal-")
 	if err != nil {
 		return Rehearsal{}, err

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -89,11 +90,10 @@ func (p *setup) readCluster(args []string, dir string) error {
 			args[1])
 	}
 	o := &p.options
-	o.Alone = o.Alone || d.Foreign() || d.Protocol.Style() == protocol.Library
 	p.chosen, o.Agree, o.Speed = d, o.Agree || d.Agree, o.Speed*d.Speed
 	spec := harness.ClusterSpec{
 		Parameters: d.Parameters, Nodes: n, Seed: o.Seed, Speed: o.Speed, Dir: dir, Unrecorded: o.Unrecorded,
-		Machines: p.machines, Key: o.Key, Alone: !o.Holds(harness.Monitor), Joining: p.joinLimit(),
+		Machines: p.machines, Key: o.Key, Joining: p.joinLimit(),
 	}
 	spec.Timing = o.Timing.Or(d.Timing).Scaled(o.Speed)
 	spec.Freshness, spec.Detector = max(d.Freshness, o.Freshness), cmp.Or(d.Detector, o.Detector)
@@ -103,12 +103,29 @@ func (p *setup) readCluster(args []string, dir string) error {
 	if p.options.Adjust != nil {
 		p.options.Adjust(&spec)
 	}
+	if err := p.chooseJudge(&spec, args[2:]); err != nil {
+		return err
+	}
 	spec.Agree = p.options.Agree || spec.Alone && !spec.Protocol.Decides()
 	p.spec = spec
 	if spec.Alone && spec.Votes(spec.Agree) && spec.Nodes > agreement.MaxMembers { // they would never all join
 		return fmt.Errorf("%d nodes: want at most %d, because no more can vote", spec.Nodes, agreement.MaxMembers)
 	}
-	return cmp.Or(checkSpread(spec.Machines, spec.Nodes), spec.CheckAgree(spec.Agree), spec.Validate())
+	return cmp.Or(checkSpread(spec.Machines, spec.Nodes), spec.CheckAgree(spec.Agree), spec.Validate(),
+		p.checkOptions(args[2:]))
+}
+
+// chooseJudge decides whether the cluster has a monitor. The options of the cluster line come before those of the run.
+func (p *setup) chooseJudge(spec *harness.ClusterSpec, options []string) error {
+	o, on := &p.options, slices.Contains(options, "monitor=on")
+	never := p.chosen.Foreign() || spec.Protocol.Style() == protocol.Library || !harness.Can(o.Backend, harness.Monitor)
+	if on && never {
+		return noEffectf("monitor=on: members of %s have no monitor; leave it out", p.chosen.Label())
+	}
+	byDefault := o.Alone || o.OwnVerdicts && spec.Protocol.Decides()
+	o.Alone = never || slices.Contains(options, "monitor=off") || byDefault && !on
+	spec.Alone = o.Alone
+	return nil
 }
 
 // durations returns a parser for the durations that are read before the cluster starts.
@@ -160,9 +177,9 @@ func (p *setup) readOption(spec *harness.ClusterSpec, without protocol.Timing, a
 		spec.Detector, err = readDetector(value, spec.Detector)
 	case "seed":
 		spec.Seed, err = strconv.ParseUint(value, 10, 64)
-	case harness.Monitor:
-		if spec.Alone, p.options.Alone = true, true; value != "off" {
-			err = fmt.Errorf("%q, want off", value)
+	case harness.Monitor: // see chooseJudge
+		if value != "on" && value != "off" {
+			err = fmt.Errorf("%q, want on or off", value)
 		}
 	case "tls":
 		if spec.TLS = value == "on"; !spec.TLS && value != "off" {

@@ -20,6 +20,17 @@ func (p *setup) lines() []syntax.Line {
 	return p.script.Assume(p.options.facts()).Expand(p.options.variables())
 }
 
+// asksForMonitorEarly reports whether the condition [monitor] stands above a cluster line, or on one.
+func (p *setup) asksForMonitorEarly() bool {
+	asked := false
+	for _, l := range p.script.Lines {
+		if asked = asked || l.Has(syntax.Monitor) || l.Has("!"+syntax.Monitor); asked && l.Command == "cluster" {
+			return true
+		}
+	}
+	return false
+}
+
 // mayExpect reports whether the script may run "expect" with one of the subjects, also within a repeat.
 func (p *setup) mayExpect(subjects ...string) bool {
 	for _, l := range p.lines() {

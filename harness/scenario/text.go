@@ -27,6 +27,28 @@ func listed(nodes []string) string {
 	return strings.Join(nodes, " ")
 }
 
+// asRanges returns sorted nodes as a script would name them, such as "node1 node3..node6".
+func asRanges(nodes []string) string {
+	var parts []string
+	number := func(i int) (n int) {
+		n, _ = strconv.Atoi(strings.TrimPrefix(nodes[i], "node")) // all nodes have such names
+		return n
+	}
+	for first := 0; first < len(nodes); {
+		last := first
+		for last+1 < len(nodes) && number(last+1) == number(last)+1 {
+			last++
+		}
+		if last-first < 2 {
+			parts = append(parts, nodes[first:last+1]...)
+		} else {
+			parts = append(parts, nodes[first]+".."+nodes[last])
+		}
+		first = last + 1
+	}
+	return strings.Join(parts, " ")
+}
+
 // few shortens a list to its first three parts and the number of the others.
 func few(parts []string) []string {
 	if len(parts) > 3 {

@@ -166,8 +166,16 @@ func (c *worldCluster) Restart(ctx context.Context, names ...string) error {
 }
 
 // Add implements [harness.Growing].
-func (c *worldCluster) Add(ctx context.Context) error {
-	name := c.world.Join()
+func (c *worldCluster) Add(ctx context.Context, drops map[harness.Link]float64) error {
+	w := c.world
+	running := slices.DeleteFunc(w.Nodes(), func(n string) bool { return !w.Running(n) })
+	h := w.addNode(len(w.Nodes()) + 1)
+	for link, share := range drops {
+		w.Drop(link.From, link.To, share)
+	}
+	h.seeds = running
+	w.start(h)
+	name := h.name
 	if !c.settle(ctx, []string{name}) {
 		return errors.Join(ctx.Err(), fmt.Errorf("%s is not up within %v", name, settleLimit))
 	}

@@ -86,7 +86,11 @@ func (w *World) nodeConfig(h *host) process.Config {
 	}
 	if w.config.Alone {
 		c.Seed, c.Monitor, c.Provider, c.Protocol = "", "", "", w.config.Protocol.Name
-		for _, seed := range without(w.Nodes()[:min(4, w.config.Nodes)], h.name) {
+		seeds := h.seeds
+		if len(seeds) == 0 {
+			seeds = without(w.Nodes()[:min(4, w.config.Nodes)], h.name)
+		}
+		for _, seed := range seeds {
 			c.Seeds = append(c.Seeds, w.Address(seed))
 		}
 	}

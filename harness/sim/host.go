@@ -21,7 +21,8 @@ type host struct {
 	kind    hostKind
 	address gossip.Address
 	seed    gossip.Address
-	begins  int64 // virtual time of the first start, or of the first gossip in a world that begins joined
+	seeds   []string // without a provider; empty: the first four nodes
+	begins  int64    // virtual time of the first start, or of the first gossip in a world that begins joined
 	clock   clock
 	work    int64         // nanoseconds that each event takes
 	group   int           // its group in the current partition

@@ -88,12 +88,6 @@ func byFields[T any](
 	return do(context.Background(), out, v)
 }
 
-// Deprecated: Set [settings.Input.Script], and the settings have the judge.
-func JudgesItself(v settings.Values, o scenario.Options, script []byte) bool {
-	_, cluster, ok := o.Planned(script)
-	return ok && v.NodesJudge(cluster, script)
-}
-
 // Deprecated: Set [settings.Input.Script].
 func ForScript(environ []string, script []byte) []string {
 	if v, err := (settings.Input{Script: script}).Plan(""); err == nil && v.Foreign() {

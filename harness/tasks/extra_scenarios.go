@@ -29,7 +29,7 @@ func PlayExtra(ctx context.Context, out io.Writer, v settings.Values) error {
 	return runEach(ctx, out, v, o, []string{o.Protocol}, names)
 }
 
-// OtherScripts returns the names of the scripts that [PlayExtra] runs. It prints those that the backend cannot run.
+// OtherScripts returns the names of the scripts that [PlayExtra] runs. It prints those that cannot run.
 func OtherScripts(out io.Writer, o scenario.Options) (names []string, err error) {
 	all, texts, err := scenario.Shipped()
 	for i, name := range all {
@@ -37,7 +37,9 @@ func OtherScripts(out io.Writer, o scenario.Options) (names []string, err error)
 		case name == "demo" || slices.Contains(Cases, name):
 		case skips(texts[i], o):
 			fmt.Fprintf(out, "%s: skipped, because it needs features that this cluster lacks on %s\n", name, o.Backend.Name())
-		case o.CheckMonitor(name, []byte(texts[i])) != nil:
+		case !fitsDetector(texts[i], o):
+			fmt.Fprintf(out, "%s: skipped, because %s cannot run its cluster line\n", name, o.Protocol)
+		case o.CheckLines(name, []byte(texts[i])) != nil:
 			fmt.Fprintf(out, "%s: skipped, because it needs a monitor\n", name)
 		case o.CheckSignals(name, []byte(texts[i])) != nil:
 			fmt.Fprintf(out, "%s: skipped, because it needs Unix signals\n", name)
@@ -51,6 +53,12 @@ func OtherScripts(out io.Writer, o scenario.Options) (names []string, err error)
 // skips reports whether a script skips itself on the chosen backend.
 func skips(script string, o scenario.Options) bool {
 	return syntax.Parse([]byte(script)).Assume(syntax.FactsOf(o.Holds)).Skips()
+}
+
+// fitsDetector reports whether the chosen detector supports the options of a script's cluster line.
+func fitsDetector(script string, o scenario.Options) bool {
+	_, _, ok := o.Planned([]byte(script))
+	return ok
 }
 
 // Announced runs a script that comes with the project. It prints the script's name before and the

@@ -176,8 +176,10 @@ func (s script) run(ctx context.Context, out io.Writer, v settings.Values) error
 		})
 	}
 	if v.Page && v.Given("LIVE_PAGE") {
-		fmt.Fprintf(screen, "note: %s: the live web UI needs real processes, a monitor and at most %d nodes\n",
-			v.Typed("LIVE_PAGE"), lab.MostNodes)
+		why := fmt.Sprintf("the live web UI needs real processes, a monitor and at most %d nodes", lab.MostNodes)
+		if err := v.NoteOne(screen, "LIVE_PAGE", why); err != nil {
+			return err
+		}
 	}
 	return s.runAndReport(ctx, screen, v, o, "")
 }

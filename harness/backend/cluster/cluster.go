@@ -102,7 +102,14 @@ func (c *Cluster) start(ctx context.Context) error {
 }
 
 // Add implements [harness.Growing].
-func (c *Cluster) Add(ctx context.Context) error { return c.admit(ctx, c.node(len(c.nodes)+1)) }
+func (c *Cluster) Add(ctx context.Context, drops map[harness.Link]float64) error {
+	if len(drops) > 0 {
+		if err := c.disturb(ctx, "add", c.faults.dropping(drops)); err != nil {
+			return err
+		}
+	}
+	return c.admit(ctx, c.node(len(c.nodes)+1))
+}
 
 func (c *Cluster) node(number int) Role { return c.role("node"+strconv.Itoa(number), number) }
 
@@ -127,6 +134,9 @@ func (c *Cluster) admit(ctx context.Context, roles ...Role) error {
 	}
 	for i, r := range roles {
 		p := &process{Role: r, down: true}
+		if r.Node > c.spec.Nodes {
+			p.seeds = only(c.nodes, running)
+		}
 		c.seat(p, seats[i])
 		c.all, c.named[r.Name] = append(c.all, p), p
 		if r.Node > 0 {

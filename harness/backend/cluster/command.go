@@ -51,7 +51,7 @@ func (c *Cluster) flags(p *process) []string {
 	if file, text := c.config(p); text != nil {
 		flags = append(flags, "--config", p.Place.Path(file))
 	}
-	if c.logsView(p) {
+	if c.logsView(p) || p.logsVerdicts() {
 		flags = append(flags, "--log-level", "info")
 	}
 	if p.Metrics != "" {
@@ -94,7 +94,7 @@ func (c *Cluster) roleFlags(p *process) []string {
 	flags := append(s.TimingFlags(), s.RuleFlags()...)
 	flags = append(flags, "--connect", "--seed", strconv.FormatUint(s.Seed+uint64(p.Node-1), 10))
 	if s.Alone {
-		return append(flags, "--protocol", s.Protocol.Name, "--seeds", c.seeds())
+		return append(flags, "--protocol", s.Protocol.Name, "--seeds", c.seeds(p))
 	}
 	for _, change := range s.Protocol.Changed() {
 		flags = append(flags, "--set", change)
@@ -112,11 +112,15 @@ func (c *Cluster) seed(p *process) *process {
 	return c.nodes[0]
 }
 
-// seeds returns the addresses through which nodes join a cluster that has no provider.
-func (c *Cluster) seeds() string {
+// seeds returns the addresses through which a node joins a cluster that has no provider.
+func (c *Cluster) seeds(of *process) string {
 	const most = 4
+	through := of.seeds
+	if len(through) == 0 {
+		through = c.nodes[:min(most, len(c.nodes))]
+	}
 	var seeds []string
-	for _, p := range c.nodes[:min(most, len(c.nodes))] {
+	for _, p := range through {
 		seeds = append(seeds, p.hostport())
 	}
 	return strings.Join(seeds, ",")

@@ -32,6 +32,15 @@ func (f Faults) Share(from, to Role) float64 {
 	return share
 }
 
+// dropping returns the faults with other fractions for some links.
+func (f Faults) dropping(drops map[harness.Link]float64) Faults {
+	all := map[harness.Link]float64{}
+	maps.Copy(all, f.Drops)
+	maps.Copy(all, drops)
+	f.Drops = all
+	return f
+}
+
 // Partition implements [harness.Cluster].
 func (c *Cluster) Partition(ctx context.Context, groups ...[]string) error {
 	f := c.faults
@@ -49,13 +58,12 @@ func (c *Cluster) Partition(ctx context.Context, groups ...[]string) error {
 
 // Drop implements [harness.Cutting].
 func (c *Cluster) Drop(ctx context.Context, share float64, links ...harness.Link) error {
-	f := c.faults
-	f.Drops = map[harness.Link]float64{}
-	maps.Copy(f.Drops, c.faults.Drops)
+	drops := map[harness.Link]float64{}
 	var ends []string
 	for _, l := range links {
-		f.Drops[l], ends = share, append(ends, l.From, l.To)
+		drops[l], ends = share, append(ends, l.From, l.To)
 	}
+	f := c.faults.dropping(drops)
 	command := cmp.Or(map[float64]string{0: "mend", 1: "cut"}[share], "loss")
 	return c.with(ends, func([]*process) error { return c.disturb(ctx, command, f) })
 }

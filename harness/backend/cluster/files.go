@@ -27,13 +27,13 @@ func (c *Cluster) fetch(ctx context.Context, name, file string) ([]byte, error) 
 	return (&place.Here{Folder: c.spec.Dir}).Read(ctx, file)
 }
 
-// opinions returns the output that has a node's verdicts, including those from before a restart.
+// opinions returns the output that has a judge's verdicts, including those from before a restart.
 func (c *Cluster) opinions(ctx context.Context, p *process) ([]byte, error) {
 	file := p.Name + ".out"
-	if p.Kind == Member || p.Kind == Contestant || c.logsView(p) {
+	if p.Kind == Member || p.Kind == Contestant || c.logsView(p) || p.logsVerdicts() {
 		file = p.log()
 	}
-	if err := p.Place.Follow(ctx, file, "verdict|^(up|suspect|down)[[:blank:]]"); err != nil {
+	if err := p.Place.Follow(ctx, file, "verdict| msg=failed |^(up|suspect|down)[[:blank:]]"); err != nil {
 		return nil, err
 	}
 	return (&place.Here{Folder: c.spec.Dir}).Read(ctx, file)

@@ -32,6 +32,7 @@ type process struct {
 	changes  int            // number of starts and logged changes before that answer
 	down     bool           // not started yet, or ended by the harness
 	paused   bool
+	seeds    []*process    // the nodes that ran when this one was added
 	toType   string        // the line that typeLines has yet to type in this life
 	spent    time.Duration // processor time of the lives that have ended
 }

@@ -154,6 +154,9 @@ func (c *Cluster) logsView(p *process) bool {
 	return p.Kind == Ours && p.Node > 0 && c.spec.Votes(c.spec.Agree)
 }
 
+// logsVerdicts reports whether a process is a monitor that logs each of its verdicts.
+func (p *process) logsVerdicts() bool { return p.Kind == Ours && p.Name == harness.Monitor }
+
 // loggedView returns a node's cached view, and refreshes it only after the node has logged a change or has restarted.
 // Each call through a shell starts programs, which would take processor time from the nodes.
 func (c *Cluster) loggedView(ctx context.Context, p *process) (harness.View, error) {
@@ -170,9 +173,9 @@ func (c *Cluster) loggedView(ctx context.Context, p *process) (harness.View, err
 }
 
 // Declared implements [harness.Recalling].
-func (c *Cluster) Declared(ctx context.Context, node string) (failed []gossip.Address, _ error) {
-	p := c.named[node]
-	if p.down {
+func (c *Cluster) Declared(ctx context.Context, judge string) (failed []gossip.Address, _ error) {
+	p := c.named[judge]
+	if p.down || p.Node == 0 && !p.logsVerdicts() {
 		return nil, nil
 	}
 	text, err := c.opinions(ctx, p)

@@ -76,7 +76,7 @@ func TestEachFaultLooksDifferentToACaller(t *testing.T) {
 	p.want("a cut of the answers", p.Drop(ctx, 1, back), silent)
 	p.want("mend", p.Drop(ctx, 0, back), accepted)
 	p.want("a partition of another node", p.Partition(ctx, []string{"node3"}), accepted)
-	p.want("partition, and add", errors.Join(p.Partition(ctx, []string{"node2"}), p.Add(ctx)), silent)
+	p.want("partition, and add", errors.Join(p.Partition(ctx, []string{"node2"}), p.Add(ctx, nil)), silent)
 	p.want("heal", p.Heal(ctx), accepted)
 }
 

@@ -62,7 +62,7 @@ func TestActs(t *testing.T) {
 	if err := c.Restart(t.Context(), "node3"); err != nil {
 		t.Fatal(err)
 	}
-	if err := c.Add(t.Context()); err != nil {
+	if err := c.Add(t.Context(), nil); err != nil {
 		t.Fatal(err)
 	}
 	if a := c.Address("node5"); a != "node-0.node:5002" {

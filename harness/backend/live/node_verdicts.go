@@ -66,9 +66,15 @@ type Verdict struct {
 // hashicorp/memberlist.
 var verdictLine = regexp.MustCompile(`(?:verdict: | text=")(\S+) has (failed|returned)`)
 
+// failureLine is a line in the monitor's log.
+var failureLine = regexp.MustCompile(` msg=failed node=(\S+)`)
+
 // Verdicts returns the verdicts in such an output or log.
 func Verdicts(text string) (all []Verdict) {
 	for line := range strings.Lines(text) {
+		if words := failureLine.FindStringSubmatch(line); words != nil {
+			all = append(all, Verdict{gossip.Address(words[1]), true})
+		}
 		if !strings.Contains(line, "verdict") { // most lines, which the slow expression need not see
 			continue
 		}

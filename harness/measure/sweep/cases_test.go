@@ -24,7 +24,7 @@ func victimsBySeed(t *testing.T, name string) (rows [][]string) {
 	for _, p := range s.Points {
 		var row []string
 		for _, o := range p.Outcomes {
-			if !passed(o) {
+			if !faultless(o) {
 				t.Fatalf("%s: %s", s.describe(p, o.Seed), o.Reasons)
 			}
 			row = append(row, strings.Join(slices.Sorted(slices.Values(o.Cases[0].Victims)), " "))

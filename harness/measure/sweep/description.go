@@ -26,7 +26,7 @@ func (s *Sweep) experiment() description.Experiment {
 		for _, o := range p.Outcomes {
 			if o.Verdict == harness.Fail {
 				point.Failed++
-			} else if !passed(o) {
+			} else if !faultless(o) {
 				point.Unknown++
 			}
 		}

@@ -16,7 +16,7 @@ func (s *Sweep) printFailures(screen *terminal.Screen) {
 	for _, p := range s.Points {
 		before := count
 		for _, o := range p.Outcomes {
-			if passed(o) {
+			if faultless(o) {
 				continue
 			}
 			if count++; count > rerun.MostPrinted && count > before+1 {
@@ -35,7 +35,9 @@ func (s *Sweep) printFailures(screen *terminal.Screen) {
 }
 
 // leftLogs reports whether a real cluster of the point has not passed, so that its logs are worth keeping.
-func (p *Point) leftLogs() bool { return !p.simulated() && p.passes() < len(p.Outcomes) }
+func (p *Point) leftLogs() bool {
+	return !p.simulated() && p.count(harness.Pass)+p.count(harness.Ran) < len(p.Outcomes)
+}
 
 // conclusion returns an error if a run has not passed.
 func (s *Sweep) conclusion() error {

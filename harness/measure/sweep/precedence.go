@@ -90,6 +90,9 @@ func (r *row) input(all settings.Input) settings.Input {
 	return in
 }
 
+// replacesIt ends the note on a flag or a variable that no row uses.
+const replacesIt = " replaces it"
+
 // remaining returns the flags and variables without what the row replaces.
 func (r *row) remaining(in settings.Input) (kept []string) {
 	for _, typed := range in.Typed() {
@@ -99,7 +102,7 @@ func (r *row) remaining(in settings.Input) (kept []string) {
 		switch {
 		case by != "":
 			if r.given.Typed(axis{name: name}.asVariable()) == typed {
-				r.notes = append(r.notes, fmt.Sprintf("%s: --vary %s replaces it", typed, by))
+				r.notes = append(r.notes, typed+": --vary "+by+replacesIt)
 			}
 		case typed == r.given.Typed("PROTOCOL") && r.shortened(value) != value:
 			kept = append(kept, as+"="+r.shortened(value))

@@ -218,18 +218,27 @@ func (s *Sweep) run(ctx context.Context, p *Point, i int) error {
 	if err := s.checkLabel(p, *cluster); err != nil {
 		return err
 	}
-	if p.Outcomes[i] = out; !s.reruns() && (passed(out) || p.simulated()) {
+	if p.Outcomes[i] = out; !s.reruns() && (faultless(out) || p.simulated()) {
 		return os.RemoveAll(out.Folder)
 	}
 	return nil
 }
 
-// passes returns how many runs have passed.
-func (p *Point) passes() int {
-	return len(p.Outcomes) - len(slices.DeleteFunc(slices.Clone(p.Outcomes), passed))
+// count returns how many runs have a verdict.
+func (p *Point) count(v harness.Verdict) int {
+	return len(slices.DeleteFunc(slices.Clone(p.Outcomes), func(o scenario.Outcome) bool { return o.Verdict != v }))
 }
 
-func passed(o scenario.Outcome) bool { return o.Verdict == harness.Pass || o.Verdict == harness.Ran }
+// passedCell returns the point's cell in the column "passed".
+func (p *Point) passedCell() string {
+	if n := len(p.Outcomes); n > 0 && p.count(harness.Ran) == n {
+		return "no check"
+	}
+	return fmt.Sprintf("%d of %d", p.count(harness.Pass), len(p.Outcomes))
+}
+
+// faultless reports whether a run has passed, or has reached its end without checking anything.
+func faultless(o scenario.Outcome) bool { return o.Verdict == harness.Pass || o.Verdict == harness.Ran }
 
 // describe names a run, such as "fail=5s, nodes=8, seed 3".
 func (s *Sweep) describe(p *Point, seed uint64) string {

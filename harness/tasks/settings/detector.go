@@ -197,8 +197,8 @@ func (v Values) ofNodes() string {
 	return "PROTOCOL"
 }
 
-// MostAlone limits the size of a cluster that has no monitor. The harness must then ask each node about all others, so
-// the cost of a poll grows with the square of the size.
+// MostAlone limits the size of a real cluster that has no monitor. The harness must then ask each node about all others,
+// so the cost of a poll grows with the square of the size.
 const MostAlone = 128
 
 // checkNodes returns an error if the nodes do not go with the other settings.
@@ -206,8 +206,6 @@ func (v Values) checkNodes() error {
 	switch d := v.Choice; {
 	case d.Alone && d.Runs == choice.Command:
 		return v.Errorf("NODE", "your nodes need a monitor, want MONITOR=on")
-	case d.Alone && !d.Foreign() && v.Nodes > MostAlone:
-		return v.Errorf("NODES", "without a monitor a cluster has at most %d", MostAlone)
 	case d.Alone && d.Gossips() && v.Given("AGREE") && !d.Agree:
 		return v.Errorf("AGREE",
 			"nodes without a monitor always agree by vote; leave out AGREE, or set MONITOR=on")
@@ -215,6 +213,19 @@ func (v Values) checkNodes() error {
 		return v.Errorf(v.ofNodes(), "only this project's nodes take a key; leave out KEY")
 	}
 	return nil
+}
+
+// checkSize returns an error if the backend cannot ask so many nodes for their verdicts.
+func (v Values) checkSize() error {
+	if !v.Choice.Alone || v.Foreign() || v.Nodes <= MostAlone || v.Backend == "sim" {
+		return nil
+	}
+	instead := "BACKEND=sim"
+	if v.Choice.Protocol.Style() != protocol.Library {
+		instead += " or MONITOR=on"
+	}
+	return Wrongf("%d nodes: without a monitor a real cluster has at most %d; want fewer nodes, or %s", v.Nodes, MostAlone,
+		v.Spell(instead))
 }
 
 // TimingOf returns the intervals that the user has set, and the protocol's own for the others.

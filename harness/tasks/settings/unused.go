@@ -25,11 +25,12 @@ func (r Reasons) Add(holds bool, settings, why string) {
 	}
 }
 
-// misleading is the setting that gets an error instead of a note if it has no effect. Users would otherwise take the
+// misleading is the variable that gets an error instead of a note if it has no effect. Users would otherwise take the
 // results of a fast network for those of a slow one.
 const misleading = "DELAY"
 
-// Note prints why settings that the user has set have no effect. It returns an error if the result would mislead.
+// Note returns an error for a flag that has no effect. Variables and config files are not typed for one command, so it
+// only prints why they have none.
 func (v Values) Note(out io.Writer, unused Reasons) error {
 	v.flushWarnings(out)
 	for name := range strings.FieldsSeq(targets.Timing) {
@@ -41,12 +42,20 @@ func (v Values) Note(out io.Writer, unused Reasons) error {
 		if slices.Contains(v.undeclared, name) { // it already has a note
 			continue
 		}
-		err := v.Errorf(name, "it has no effect, because %s", v.spell(name, unused[name]))
-		if name == misleading && v.Given(name) {
+		if err := v.NoteOne(out, name, unused[name]); err != nil {
 			return err
-		} else if v.Typed(name) != "" {
-			fmt.Fprintln(out, "note:", err)
 		}
+	}
+	return nil
+}
+
+// NoteOne is like [Values.Note] for one setting, and prints nothing else.
+func (v Values) NoteOne(out io.Writer, name, why string) error {
+	err := v.Errorf(name, "it has no effect, because %s", v.spell(name, why))
+	if v.typed[name].isFlag() || name == misleading && v.Given(name) {
+		return err
+	} else if v.Typed(name) != "" {
+		fmt.Fprintln(out, "note:", err)
 	}
 	return nil
 }
@@ -109,6 +118,7 @@ func (v Values) Unused() Reasons {
 	r.Add(d.Runs == choice.Command && v.Mix == "all" && d.Agree, "AGREE", "only built-in nodes vote; try MIX=half")
 	r.Add(d.Freshness == protocol.Emission && !d.Relays(), "FRESHNESS",
 		d.Base()+" resets no timeout for relayed heartbeats")
+	r.Add(d.Protocol.Style() == protocol.SWIM && d.Alone, "GOSSIP", "swim has no gossip rounds; set its pace with HEARTBEAT")
 	r.Add(d.Runs == choice.Memberlist, "GOSSIP FAIL", "memberlist takes all its intervals from HEARTBEAT")
 	r.Add(d.Runs == choice.Folder, "SPEED PROFILE HEARTBEAT GOSSIP FAIL",
 		fmt.Sprintf("%s has its own intervals; set them with its parameters %v", d.Label(), d.Tunable()))

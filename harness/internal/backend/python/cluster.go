@@ -72,7 +72,10 @@ func (c *mixedCluster) changed(err error) error {
 	return err
 }
 
-func (c *mixedCluster) Add(ctx context.Context) error  { return c.changed(c.Cluster.Add(ctx)) }
+func (c *mixedCluster) Add(ctx context.Context, drops map[harness.Link]float64) error {
+	return c.changed(c.Cluster.Add(ctx, drops))
+}
+
 func (c *mixedCluster) Heal(ctx context.Context) error { return c.changed(c.Cluster.Heal(ctx)) }
 
 func (c *mixedCluster) Restart(ctx context.Context, names ...string) error {

@@ -45,7 +45,7 @@ func TestJoinedWaitsAgainAfterEachChange(t *testing.T) {
 		{"partition", func() error { return c.Partition(ctx) }},
 		{"loss", func() error { return c.Loss(ctx, 0) }},
 		{"heal", func() error { return c.Heal(ctx) }},
-		{"add", func() error { return c.Add(ctx) }},
+		{"add", func() error { return c.Add(ctx, nil) }},
 	} {
 		c.completeAt = c.Now().Add(-time.Hour)
 		if err := change.do(); err != nil {

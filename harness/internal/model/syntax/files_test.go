@@ -16,7 +16,7 @@ func TestUnusedFileTakesLinearWork(t *testing.T) {
 		}
 		script := Parse([]byte(lines.String() + archive.String()))
 		return testing.AllocsPerRun(1, func() {
-			if err := script.UnusedFile().Err; err != nil {
+			if err := script.unusedFile().Err; err != nil {
 				t.Fatal(err)
 			}
 		})

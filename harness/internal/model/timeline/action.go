@@ -79,6 +79,12 @@ type Action struct {
 	// join the side that is not named.
 	Named [][]string `json:"named,omitempty"`
 
+	// FromAll and ToAll are true if From or To stands for all nodes, also for those that are added later.
+	FromAll bool `json:"-"`
+	ToAll   bool `json:"-"`
+	// Inherited has the earlier actions on links that also apply to the node of an Add: see [State.Inherited].
+	Inherited []Action `json:"inherited,omitempty"`
+
 	Span  time.Duration `json:"-"`
 	Count int           `json:"-"`
 }
@@ -98,4 +104,19 @@ func (a Action) Stored() Action {
 		return Action{Verb: Other, Command: a.Command}
 	}
 	return a
+}
+
+// repairs reports whether the action ends a fault.
+func (a Action) repairs() bool {
+	switch a.Verb {
+	case Restart, Resume, Reunite, Mend, Heal:
+		return true
+	case Calls:
+		return a.Text == "pass"
+	case Loss, Network:
+		return a.Share == 0
+	case Slow, Distance:
+		return a.Span == 0
+	}
+	return false
 }

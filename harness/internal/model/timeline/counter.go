@@ -78,12 +78,16 @@ func (t *Timeline) CaseStart(n int) (start *Step) {
 // AtResult returns a copy of the timeline for queries, with only the actions before the nth block in results.txt. If
 // no poll has found that block yet, the copy has all actions so far.
 func (t *Timeline) AtResult(n int) *Timeline {
-	written := t.reached(Results, func(blocks int) bool { return blocks >= n })
-	if !written.Happened() {
-		written.epoch = t.epoch
+	if written := t.reached(Results, func(blocks int) bool { return blocks >= n }); written.Happened() {
+		return t.atEpoch(written.epoch)
 	}
+	return t.atEpoch(t.epoch)
+}
+
+// atEpoch returns a copy of the timeline for queries, without the actions after an epoch.
+func (t *Timeline) atEpoch(epoch int) *Timeline {
 	past := *t
-	past.steps = slices.DeleteFunc(slices.Clone(t.steps), func(s *Step) bool { return s.atEpoch > written.epoch })
-	past.state, past.epoch = past.Last().after, written.epoch
+	past.steps = slices.DeleteFunc(slices.Clone(t.steps), func(s *Step) bool { return s.atEpoch > epoch })
+	past.state, past.epoch = past.Last().after, epoch
 	return &past
 }

@@ -104,27 +104,69 @@ func (t *Timeline) Confirmed(since *Step, f Fact) bool {
 	return h != nil && h.holds && h.periods[len(h.periods)-1].last >= since.countsFromEpoch
 }
 
+// ObserveSame records that a poll has found a fact as it was before.
+func (t *Timeline) ObserveSame(p Poll, f Fact) {
+	h := t.facts[f]
+	t.Observe(p, f, h != nil && h.holds)
+}
+
+// periodsSince returns the periods of a fact that a poll after a step has confirmed.
+func (t *Timeline) periodsSince(since *Step, f Fact) []factPeriod {
+	h := t.facts[f]
+	if h == nil {
+		return nil
+	}
+	return h.periods[sort.Search(len(h.periods), func(i int) bool { return h.periods[i].last >= since.countsFromEpoch }):]
+}
+
 // FirstHeld returns by when each of the facts had held at least once since a step. A fact that held before the step
 // counts only if the first poll after the step confirms it: a restarted monitor, for example, has lost its verdicts.
 func (t *Timeline) FirstHeld(since *Step, facts ...Fact) Observation {
-	all := Observation{Already: true}
+	return t.firstHeld(since, facts).Observation
+}
+
+// AtFirstHeld returns a copy of the timeline for queries, with only the actions before [Timeline.FirstHeld]. The copy
+// has all actions if that has not happened.
+func (t *Timeline) AtFirstHeld(since *Step, facts ...Fact) *Timeline {
+	if p := t.firstHeld(since, facts); p.Happened() {
+		return t.atEpoch(p.first)
+	}
+	return t.atEpoch(t.epoch)
+}
+
+func (t *Timeline) firstHeld(since *Step, facts []Fact) (all factPeriod) {
 	for _, f := range facts {
-		h := t.facts[f]
-		if h == nil {
-			return Observation{}
+		periods := t.periodsSince(since, f)
+		if len(periods) == 0 {
+			return factPeriod{}
 		}
-		i := sort.Search(len(h.periods), func(i int) bool { return h.periods[i].last >= since.countsFromEpoch })
-		if i == len(h.periods) {
-			return Observation{}
-		}
-		p := h.periods[i]
+		p := periods[0]
 		if p.Missed.After(all.Missed) {
 			all.Missed = p.Missed
 		}
 		if p.Seen.After(all.Seen) {
 			all.Seen, all.Stalled = p.Seen, p.Stalled
 		}
-		all.Already = all.Already && p.first < since.atEpoch
+		all.first = max(all.first, p.first)
 	}
+	all.Already = all.first < since.atEpoch
 	return all
+}
+
+// CauseOfVerdict returns the step that calls for a verdict about a node: its death, or its return if alive is true.
+// A later restart of the monitor takes that place, because the monitor has lost its verdicts.
+//
+// The result is the last change if the node has no such event. A return no longer counts once the node has been alive,
+// and has ceased to be.
+func (t *Timeline) CauseOfVerdict(node string, alive bool) *Step {
+	own := t.LastOn(node)
+	if own == nil || own.Returns != alive {
+		return t.LastChange()
+	}
+	own = Later(own, t.last((*Step).restartsMonitor))
+	fact := Declared(node, alive)
+	if periods := t.periodsSince(own, fact); alive && (len(periods) > 1 || len(periods) == 1 && !t.facts[fact].holds) {
+		return t.LastChange()
+	}
+	return own
 }

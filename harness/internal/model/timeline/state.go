@@ -47,7 +47,15 @@ type State struct {
 	named    [][]string // see Action.Named
 	sides    map[string]int
 	settings map[faultSetting]faultAmount
-	previous *State
+	// openEnded has the actions on links that also concern future nodes, in order.
+	openEnded []openAction
+	previous  *State
+}
+
+// openAction is an action with FromAll or ToAll. size is the number of nodes at its time.
+type openAction struct {
+	Action
+	size int
 }
 
 // faultSetting is something that the verbs Slow, Clock, Distance or Network change. Its amount is zero by default.
@@ -73,6 +81,9 @@ func (s *State) Apply(a Action) {
 		if s.set(a.Processes, Running); s.named != nil {
 			s.divide(s.Orient(Action{Verb: Partition, Groups: s.named}))
 		}
+		for _, inherited := range a.Inherited {
+			s.Apply(inherited)
+		}
 	case Kill, Interrupt:
 		s.set(s.having(a.Processes, Running, Paused), Killed)
 	case Unplug:
@@ -88,6 +99,7 @@ func (s *State) Apply(a Action) {
 	case Heal:
 		s.divide(Action{})
 		s.Links, s.Loss = nil, a.Share
+		s.openEnded = slices.DeleteFunc(slices.Clone(s.openEnded), func(a openAction) bool { return a.Verb != Distance })
 		s.changeSettings(Action{Verb: Network, Text: "servers lose"})
 	case Slow, Clock, Distance, Network:
 		s.changeSettings(a)
@@ -99,7 +111,33 @@ func (s *State) Apply(a Action) {
 		}
 		s.set(a.Processes, Killed)
 	}
+	if a.FromAll || a.ToAll {
+		s.openEnded = append(slices.Clip(s.openEnded), openAction{a, len(s.Nodes)})
+	}
 	s.previous = &before
+}
+
+// Inherited returns the actions that give the links of a new node the faults of lines such as "cut node1 others".
+func (s *State) Inherited(node string) (all []Action) {
+	for _, a := range s.openEnded {
+		from, to := slices.Clip(a.From), slices.Clip(a.To)
+		for _, added := range s.Nodes[a.size:] {
+			if a.FromAll {
+				from = append(from, added)
+			}
+			if a.ToAll {
+				to = append(to, added)
+			}
+		}
+		one := Action{Verb: a.Verb, Command: a.Command, Share: a.Share, Text: a.Text, Span: a.Span}
+		if one.From, one.To = []string{node}, to; a.FromAll {
+			all = append(all, one)
+		}
+		if one.From, one.To = from, []string{node}; a.ToAll {
+			all = append(all, one)
+		}
+	}
+	return all
 }
 
 func (s *State) having(names []string, conditions ...ProcessState) []string {
@@ -163,6 +201,20 @@ func (s *State) changeSettings(a Action) {
 	if a.Verb == Network {
 		set(a.Text, faultAmount{a.Share, a.Span})
 	}
+}
+
+// Drops returns the fraction that each link from or to a process drops, if it drops any.
+func (s *State) Drops(name string) map[harness.Link]float64 {
+	drops := map[harness.Link]float64{}
+	for link, f := range s.Links {
+		if f.Cut {
+			f.Loss = 1
+		}
+		if f.Loss > 0 && (link.From == name || link.To == name) {
+			drops[link] = f.Loss
+		}
+	}
+	return drops
 }
 
 // Work returns the time that a slow node takes for each event, and 0 for any other node.

@@ -177,18 +177,18 @@ func (t *Timeline) last(matches func(*Step) bool) *Step {
 // First returns the start of the cluster.
 func (t *Timeline) First() *Step { return t.steps[0] }
 
-// Last returns the latest step of any kind. Limits on the menu's output count from it.
+// Last returns the latest step of any kind.
 func (t *Timeline) Last() *Step { return t.last(func(*Step) bool { return true }) }
 
 // LastOnCases returns the latest step that can bring about the result of a test case. A line at the menu can only if
-// it starts a case, or makes the monitor forget a node. Limits on results count from this step.
+// it starts a case, or makes the monitor forget a node.
 func (t *Timeline) LastOnCases() *Step {
 	return t.last(func(s *Step) bool {
 		return s.Verb != Menu || s.Case != 0 || strings.HasPrefix(strings.ToLower(s.Text), "forget")
 	})
 }
 
-// LastChange returns the latest step that changed the cluster. All other limits count from it.
+// LastChange returns the latest step that changed the cluster.
 func (t *Timeline) LastChange() *Step { return t.last(func(s *Step) bool { return s.Verb != Menu }) }
 
 // LastOnNodes returns the latest step that took nodes down or brought them back, or nil.
@@ -198,6 +198,29 @@ func (t *Timeline) LastOnNodes() *Step { return t.last(func(s *Step) bool { retu
 func (t *Timeline) LastOn(node string) *Step {
 	return t.last(func(s *Step) bool { return slices.Contains(s.Nodes, node) })
 }
+
+// LastRepair returns the latest step that ended a fault, or nil.
+func (t *Timeline) LastRepair() *Step { return t.last(func(s *Step) bool { return s.repairs() }) }
+
+// LastAtMenu returns the latest step that typed a line at the menu or restarted the monitor, or nil.
+func (t *Timeline) LastAtMenu() *Step {
+	return t.last(func(s *Step) bool { return s.Verb == Menu || s.restartsMonitor() })
+}
+
+func (s *Step) restartsMonitor() bool {
+	return s.Verb == Restart && slices.Contains(s.Processes, harness.Monitor)
+}
+
+// Later returns the later of two steps. One of them may be nil.
+func Later(a, b *Step) *Step {
+	if a == nil || b != nil && b.atEpoch > a.atEpoch {
+		return b
+	}
+	return a
+}
+
+// Acting reports whether an action has begun and not ended.
+func (t *Timeline) Acting() bool { return t.pending != nil }
 
 // LastOnQuorum returns the latest step that let the monitor hear half of the nodes again, or nil.
 func (t *Timeline) LastOnQuorum() *Step { return t.last(func(s *Step) bool { return s.endsDeafness }) }
@@ -223,6 +246,9 @@ func (t *Timeline) Nodes(keep func(node string) bool) []string {
 
 // HasEnded reports whether a process is dead or has left.
 func (t *Timeline) HasEnded(name string) bool { return t.state.Processes[name].Ended() }
+
+// Killed reports whether a node is dead, and has not left by itself.
+func (t *Timeline) Killed(node string) bool { return t.HasEnded(node) && !t.HasLeft(node) }
 
 // HasLeft reports whether a node has left the cluster by itself.
 func (t *Timeline) HasLeft(node string) bool { return t.state.Processes[node] == Left }

@@ -3,6 +3,7 @@ package timeline
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -129,4 +130,14 @@ func (t *Timeline) DownAllAlong(node string, since *Step, end time.Time) bool {
 	return down != nil && !slices.ContainsFunc(t.changes[node], func(c verdictChange) bool {
 		return since.atEpoch <= c.epoch && c.epoch < down.atEpoch
 	})
+}
+
+// Forgotten reports whether the monitor has dropped a node since it went down, at the script's request.
+func (t *Timeline) Forgotten(node string) bool {
+	forgets := func(s *Step) bool {
+		words := strings.Fields(strings.ToLower(s.Text))
+		return s.Verb == Menu && len(words) == 2 && words[0] == "forget" && strings.Split(words[1], ":")[0] == node
+	}
+	forget := t.last(forgets)
+	return forget != nil && Later(forget, t.LastOn(node)) == forget && !t.verdicts.Known[node]
 }

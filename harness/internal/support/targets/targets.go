@@ -98,7 +98,10 @@ var all = map[string]Target{
 		Flags: "PROTOCOL DETAILS TOGETHER DEATH", Variables: "NODES SPEED SEED FRESHNESS RUNS IMAGE PREFIX",
 		Lenient: "TOGETHER", JUnit: true,
 	},
-	"lab": {Flags: clusterFlags + " RUNS", Variables: "BEGIN" + bases, Defaults: "PROTOCOL=brr BACKEND=local LOSS=0"},
+	"lab": {
+		Flags: clusterFlags + " RUNS", Variables: "BEGIN" + bases, Defaults: "PROTOCOL=brr BACKEND=local LOSS=0",
+		Monitored: true,
+	},
 	"check": {
 		Flags: "PROTOCOL SEED RUNS", Variables: "NODE", Defaults: "PROTOCOL=random", Detectors: GossipOnly, JSON: true,
 	},

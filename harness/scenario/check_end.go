@@ -1,0 +1,76 @@
+package scenario
+
+import (
+	"fmt"
+	"time"
+
+	"gossiprpc/harness"
+)
+
+// endBounds is how many times the worst-case detection time a run waits for the verdicts on its killed nodes.
+const endBounds = 4
+
+// finish lets the run go on after its last line: until T_fail after the last repair, and until no judge considers a
+// killed node alive. The measurement window for rates ends first.
+func (c *checkDispatcher) finish() error {
+	c.metrics.endRates()
+	if err := c.poller.awaitMenuAnswer(); err != nil {
+		return err
+	}
+	var watched time.Time
+	if repair := c.timeline.LastRepair(); repair != nil {
+		watched = repair.CountsFrom.Add(c.setup.spec.Timing.Fail)
+	}
+	if left := watched.Sub(c.cluster.Now()); left > 0 {
+		if err := c.poller.until("verdicts that the last repair may bring", left, c.poller.after(left, "")); err != nil {
+			return err
+		}
+	}
+	from, limit := originOf(c.timeline.LastChange()), endBounds*c.bounds.current()
+	err := c.poller.untilFrom(from.at, "the verdicts on the killed nodes", limit, func() (bool, string, error) {
+		nodes := c.undeclared()
+		return len(nodes) == 0, listed(nodes), nil
+	})
+	if isUnmet(err) {
+		return c.findings.excuseByStall(c.missed(c.undeclared(), from))
+	}
+	c.metrics.detected(c.timeline.Nodes(func(n string) bool { return c.timeline.Killed(n) && c.isDeclared(n) }))
+	return err
+}
+
+// undeclared returns the killed nodes that a judge still considers alive, unless the script allows that.
+func (c *checkDispatcher) undeclared() []string {
+	t := c.timeline
+	if c.setup.spec.Alone && len(t.Nodes(t.Up)) == 0 || !c.setup.spec.Alone && !t.Up(harness.Monitor) {
+		return nil
+	}
+	return t.Nodes(func(n string) bool { return c.needsVerdict(n) && t.Verdicts().Known[n] && !c.isDeclared(n) })
+}
+
+// needsVerdict reports whether a node was killed, and the script does not excuse a missing verdict on it.
+func (c *checkDispatcher) needsVerdict(node string) bool {
+	a := c.falseFailures.of(node)
+	return c.timeline.Killed(node) && !a.alive && !a.faulty
+}
+
+// isDeclared reports whether the last poll has found that all judges consider a node failed.
+func (c *checkDispatcher) isDeclared(node string) bool {
+	return c.timeline.Verdicts().Dead[node] && c.poller.views.lateJudge(node) == ""
+}
+
+// missed returns the error for killed nodes that have got no verdict.
+func (c *checkDispatcher) missed(nodes []string, from limitStart) error {
+	names, why := asRanges(nodes), ""
+	running := len(c.timeline.Nodes(c.timeline.Up))
+	members := len(c.timeline.Nodes(func(n string) bool { return !c.timeline.HasLeft(n) && !c.isDeclared(n) }))
+	switch spec := c.setup.spec; {
+	case spec.Alone && spec.Votes(spec.Agree) && !c.setup.foreign() && 2*running <= members:
+		why = fmt.Sprintf(": no majority is left to vote, only %d of %d members", running, members)
+	case running == 0:
+		why = ": no node is left to report to it"
+	case c.poller.views.listsAsLeft(nodes...) != "":
+		why = ": " + c.poller.views.listsAsLeft(nodes...)
+	}
+	return unmetf(`%s has not declared %s failed, %s after %s%s; if you expect that, write "allow alive %s"`,
+		c.setup.judge(), names, seconds(c.cluster.Now().Sub(from.at)), from.name, why, names)
+}

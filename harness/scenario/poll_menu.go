@@ -1,0 +1,69 @@
+package scenario
+
+import (
+	"gossiprpc/harness/internal/model/syntax"
+	"gossiprpc/harness/internal/model/timeline"
+)
+
+// typedLine follows the menu's answer to the last line that a script has typed.
+type typedLine struct {
+	// text is empty if no line was typed, or if its refusal has been reported.
+	text string
+	// answerAt is the length of the menu's output before that line, or before a later restart of the monitor.
+	answerAt int
+	// unanswered is true until the menu has printed anything more.
+	unanswered bool
+}
+
+// beginMenu marks the end of the menu's output so far, before a line is typed or the monitor restarts. typed is the
+// text of that line, or "".
+func (p *poller) beginMenu(typed string) error {
+	if err := p.awaitMenuAnswer(); err != nil {
+		return err
+	}
+	text, err := p.pollMenu()
+	if err != nil {
+		return prefixed("read the menu's output", err)
+	}
+	if len(p.setup.script.Lines) == 0 { // the user of a session sees a refusal, and goes on
+		typed = ""
+	}
+	p.menu = typedLine{text: typed, answerAt: len(text), unanswered: typed != ""}
+	return nil
+}
+
+// awaitMenuAnswer reads the answer to the last typed line. A real monitor needs a moment for it, and may print none.
+func (p *poller) awaitMenuAnswer() error {
+	if p.menu.text == "" {
+		return nil
+	}
+	for deadline := p.cluster.Now().Add(p.setup.maxPollGap()); ; {
+		if _, err := p.pollMenu(); err != nil {
+			return prefixed("read the menu's output", err)
+		}
+		if !p.menu.unanswered || isVirtual(p.cluster) || p.timeline.MonitorDown() || !p.cluster.Now().Before(deadline) {
+			return nil
+		}
+		if err := p.wait(p.setup.pollInterval() / 10); err != nil {
+			return err
+		}
+	}
+}
+
+// pollMenu returns all that the menu has printed. It fails the run if the menu has refused the last typed line.
+func (p *poller) pollMenu() (string, error) {
+	asked := p.cluster.Now()
+	text, err := p.cluster.MenuOutput(p.ctx)
+	if err != nil {
+		return text, err
+	}
+	p.timeline.Count(p.since(asked), timeline.MenuLength, len(text))
+	if answer := text[min(p.menu.answerAt, len(text)):]; answer != "" && p.menu.text != "" {
+		p.menu.unanswered = false
+		if refusal := syntax.MenuRefusal(p.menu.text, answer); refusal != "" {
+			p.findings.fail("the menu has refused %q: %s", "menu "+p.menu.text, refusal)
+			p.menu.text = ""
+		}
+	}
+	return text, nil
+}
