@@ -186,8 +186,8 @@ func TestSwimIgnoresTheFarFuture(t *testing.T) {
 	c := newLone(t, "swim", 3, nil, nil)
 	c.step(protocol.Connect{})
 	for _, p := range []gossip.Probe{
-		{Type: gossip.Ping, Generation: math.MaxInt32},
-		{Type: gossip.Ping, Updates: []gossip.Update{
+		{Type: gossip.Ping, Number: 1, Generation: math.MaxInt32},
+		{Type: gossip.Ping, Number: 2, Updates: []gossip.Update{
 			{Member: numbered(1), Status: gossip.Suspect, Incarnation: math.MaxInt64, From: numbered(2)},
 			{Member: numbered(3), Status: gossip.Dead, Incarnation: math.MaxInt64},
 		}},

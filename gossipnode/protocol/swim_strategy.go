@@ -38,7 +38,10 @@ type swimStrategy struct {
 	ownVerdicts
 	member    *swim.Member
 	seeds     seedCaller
+	lists     listSchedule
 	nextRetry time.Duration
+	// doubtedUntil holds the end of the doubt about each peer that has returned: see swim_doubt.go.
+	doubtedUntil map[gossip.Address]time.Duration
 }
 
 // newSwimStrategy returns a swimStrategy. SWIM's protocol period is one heartbeat interval, and a ping times out after
@@ -52,7 +55,10 @@ func newSwimStrategy(n *core, c Config) (*swimStrategy, error) {
 		s.Members = c.Known.addresses
 	}
 	member, err := swim.New(s)
-	return &swimStrategy{ownVerdicts: newOwnVerdicts(n), member: member, seeds: seedCaller{seeds: c.Seeds}}, err
+	return &swimStrategy{
+		ownVerdicts: newOwnVerdicts(n), member: member, seeds: seedCaller{seeds: c.Seeds},
+		doubtedUntil: map[gossip.Address]time.Duration{},
+	}, err
 }
 
 func (n *swimStrategy) connect() {
@@ -62,12 +68,16 @@ func (n *swimStrategy) connect() {
 	}
 }
 
-func (n *swimStrategy) afterBeat() { n.callSeeds() }
+func (n *swimStrategy) afterBeat() {
+	n.callSeeds()
+	n.requestList()
+}
 
-// callSeeds pings the seeds that are due. These pings carry no updates, because an update is sent only a few times.
+// callSeeds asks the seeds that are due for their lists. These pings carry no updates, because an update is sent only
+// a few times.
 func (n *swimStrategy) callSeeds() {
 	for _, a := range n.seeds.due(&n.ownVerdicts) {
-		n.post(a, swim.Message{Type: swim.Ping})
+		n.post(a, swim.Message{Type: swim.Ping, Number: listRequest})
 	}
 }
 
@@ -95,12 +105,16 @@ func (n *swimStrategy) step(ev swim.Event) {
 		case swim.Forgotten:
 			n.drop(func(a gossip.Address, _ *endpoint) bool { return a == e.Peer })
 			delete(n.standings, e.Peer)
+			delete(n.doubtedUntil, e.Peer)
 		}
 	}
 }
 
 // applyChange translates a change of status in SWIM to the node's own status for that peer.
 func (n *swimStrategy) applyChange(c swim.Changed) {
+	if c.Now < swim.Dead {
+		n.noteReturn(c.Peer)
+	}
 	switch c.Now {
 	case swim.Alive:
 		n.setStatus(c.Peer, agreement.Running, Refuted)
@@ -125,6 +139,7 @@ func (n *swimStrategy) receive(from gossip.Address, msg gossip.Message) {
 	m.Updates = slices.DeleteFunc(slices.Clone(m.Updates), func(u swim.Update) bool {
 		return n.tooFarAhead(generationOf(u.Incarnation))
 	})
+	m.Updates = n.credible(from, m.Updates)
 	names := []gossip.Address{from}
 	for _, u := range m.Updates {
 		if generationOf(u.Incarnation) > 0 {
@@ -145,14 +160,20 @@ func (n *swimStrategy) receive(from gossip.Address, msg gossip.Message) {
 		n.noteVersion(u.Member, generationOf(u.Incarnation), 0)
 	}
 	e.heard = n.clock
-	n.formOpinion(e)
+	n.noteLiving(from, m)
 	if m.Type == swim.Ping && !e.greeted { // the sender is new, or has restarted
 		e.greeted = true
 		n.step(swim.Join{Members: []gossip.Address{from}})
 	}
 	n.checkPace(from, m.Generation, m.Heartbeat)
 	n.checkClock(from, m.Generation)
+	if m.Number == listPart {
+		n.step(swim.Meet{Members: m.Updates})
+	}
 	n.step(swim.Receive{From: from, Message: m})
+	if m.Type == swim.Ping && m.Number == listRequest {
+		n.sendList(from)
+	}
 	// The sender was declared failed so long ago that SWIM has forgotten it. SWIM reports no change, so announce its
 	// return here.
 	if _, failed := n.failed[from]; failed && n.member.Status(from) == swim.Alive {

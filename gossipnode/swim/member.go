@@ -83,6 +83,8 @@ func (m *Member) Step(now time.Time, e Event) []Effect {
 		m.tick()
 	case Join:
 		m.join(e.Members)
+	case Meet:
+		m.meet(e.Members)
 	case Remove:
 		m.forget(func(a gossip.Address) bool { return a == e.Member })
 	case Retry:
@@ -120,6 +122,25 @@ func (m *Member) join(members []gossip.Address) {
 			m.news = append(m.news, rumour{Update: m.standing(a)})
 		}
 	}
+}
+
+func (m *Member) meet(members []Update) {
+	for _, u := range members {
+		if p := m.peers[u.Member]; p != nil && p.incarnation == 0 && p.status == Alive && u.Status == Alive {
+			p.incarnation, p.met = u.Incarnation, true
+		}
+	}
+}
+
+// Living returns the other members that are considered alive, with their incarnations.
+func (m *Member) Living() []Update {
+	var all []Update
+	for _, a := range m.order {
+		if m.peers[a].status == Alive {
+			all = append(all, m.standing(a))
+		}
+	}
+	return all
 }
 
 // longAgo reports whether a member has been dead, or has left, for at least d. It returns false if the member

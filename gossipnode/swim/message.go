@@ -2,7 +2,7 @@ package swim
 
 import "gossiprpc/internal/gossip"
 
-// Event is an input of a member: [Tick], [Receive], [Join], [Remove], [Retry] or [Leave].
+// Event is an input of a member: [Tick], [Receive], [Join], [Meet], [Remove], [Retry] or [Leave].
 type Event interface{ event() }
 
 // Tick says only that time has passed. It is due at [Member.Deadline].
@@ -17,6 +17,10 @@ type Receive struct {
 // Join adds members to the group, or greets members that have restarted.
 type Join struct{ Members []gossip.Address }
 
+// Meet gives the incarnations of members that have joined, from another member's list. That is no news to the group,
+// so the member does not pass it on. Members whose incarnation it already knows are not affected.
+type Meet struct{ Members []Update }
+
 // Remove drops a member without a verdict.
 type Remove struct{ Member gossip.Address }
 
@@ -30,6 +34,7 @@ type Leave struct{}
 func (Tick) event()    {}
 func (Receive) event() {}
 func (Join) event()    {}
+func (Meet) event()    {}
 func (Remove) event()  {}
 func (Retry) event()   {}
 func (Leave) event()   {}

@@ -37,6 +37,11 @@ func (m *Member) ends(s *suspicion) time.Time {
 	return s.began.Add(shortest + time.Duration(longer))
 }
 
+// LongestSuspicion returns the most time that a suspected member gets to refute the suspicion.
+func (m *Member) LongestSuspicion() time.Duration {
+	return patience * m.config.shortest(len(m.peers)+1)
+}
+
 // conclude declares the members dead that have not refuted their suspicion in time.
 func (m *Member) conclude() {
 	for _, a := range m.suspected() {

@@ -22,6 +22,8 @@ import (
 //
 // INCARNATION is the member's generation times 2^32, plus the suspicions that it has refuted. FROM is the
 // member that got no answer from a suspected one. A member has left if it is dead and FROM is the member itself.
+//
+// A ping with NUMBER 0 also asks for the list of living members. That list comes in ping-acks with NUMBER -1.
 
 func appendProbeCall(dst []byte, from gossip.Address, p gossip.Probe) []byte {
 	dst = appendCallStart(dst, receiveProbe)
