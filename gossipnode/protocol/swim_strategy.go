@@ -159,6 +159,8 @@ func (n *swimStrategy) receive(from gossip.Address, msg gossip.Message) {
 	for _, u := range m.Updates {
 		n.noteVersion(u.Member, generationOf(u.Incarnation), 0)
 	}
+	// The node may have just taken a higher generation. Peers then raise its incarnation, and so must its member.
+	m.Updates = append(m.Updates, swim.Update{Member: n.self, Incarnation: firstIncarnation(n.generation)})
 	e.heard = n.clock
 	n.noteLiving(from, m)
 	if m.Type == swim.Ping && !e.greeted { // the sender is new, or has restarted

@@ -104,8 +104,12 @@ func (m *Member) confirm(s *suspicion, u Update) {
 
 // refute answers a suspicion of the member itself with a higher incarnation. If the suspicion is older
 // than that, somebody has missed the answer, and gets it again.
+//
+// The group may know a higher incarnation from the member's earlier process. The member adopts it, because the others
+// would otherwise ignore its farewell.
 func (m *Member) refute(u Update) {
 	if u.Status == Alive {
+		m.incarnation = max(m.incarnation, u.Incarnation)
 		return
 	}
 	if u.Incarnation >= m.incarnation {
