@@ -28,6 +28,8 @@ func TestWhichReportsWithdrawAVerdict(t *testing.T) {
 		paused  = resumed + "1s states n4 gen=90000 n1=90000/1\n20s report n4 n1=0\n"
 		lacking = "22s states n3 gen=90000 hb=22\n"
 		never   = 0
+
+		unixBehind = "0s..19s states n3 gen=90000 n1=90000/2\n"
 	)
 	for name, c := range map[string]struct {
 		script    string
@@ -50,6 +52,8 @@ func TestWhichReportsWithdrawAVerdict(t *testing.T) {
 		"a newcomer's first map is awaited": {holder + "20s report n4 n1=0\n21s states n4 n1=90000/5", never},
 		"so is that of a resumed observer":  {holder + resumed + "20s report n4 n1=0\n21s states n4 n1=90000/5", never},
 		"but only for T_fail":               {holder + resumed + "20s..60s report n4 n1=0", 30},
+		"unless it has a Unix generation":   {holder + resumed + "20s..32s report n4 gen=90000 n1=0\n33s report n4 n1=1", never},
+		"and not a Python node's":           {holder + resumed + "20s..32s report n4 gen=3600 n1=0", 30},
 		"a first map may be old":            {holder + "20s report n4 n1=0\n21s states n4 n1=90000/6", never},
 		"a second map is not":               {holder + "20s report n4 n1=0\n21s states n4 n1=90000/6\n24s states n4 n1=90000/7", 24},
 		"so may the first after a pause":    {holder + paused + "21s states n4 gen=90000 n1=90000/6", never},
@@ -60,7 +64,7 @@ func TestWhichReportsWithdrawAVerdict(t *testing.T) {
 		"it arrives again much later":       {briefly + holder + goNode + lacking + "28s states n3 gen=90000 hb=22", never},
 		"another one follows the copy":      {briefly + holder + goNode + lacking + lacking + "25s states n3 gen=90000 hb=25", 25},
 		"a foreign node's maps never vary":  {briefly + holder + behind + "22s..60s states n3 gen=0", 23},
-		"a copy before any traffic report":  {briefly + holder + behind + lacking + lacking, never},
+		"a copy before any traffic report":  {briefly + holder + unixBehind + lacking + lacking, never},
 		"one map is older than the report":  {briefly + holder + late + "20.1s states n3 gen=0", never},
 		"the reports outlast the bound":     {holder + late + "20s..60s report n3 n1=0", 36},
 		"the reports have a break":          {briefly + holder + late + "40.5s report n3 n1=0", never},

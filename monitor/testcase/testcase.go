@@ -7,8 +7,9 @@
 //
 // A case ends when there are enough victims (or a revived node), and no node is disputed:
 // silent but not declared failed, or unaware of the return. Disputed nodes delay the end by at
-// most the bound. After that the case ends, and its result lists them. The monitor must also have
-// heard all other nodes since the entry, because the user may just have ended one of them.
+// most the bound, which begins again after a stall of the monitor. After that the case ends, and its result lists
+// them. The monitor must also have heard all other nodes since the entry, because the user may just have ended one
+// of them.
 //
 // A result's messages, bytes and false failures are the growth of the monitor's totals while the case ran.
 package testcase
@@ -122,6 +123,10 @@ func (r *Run) Check(now time.Time, s *consensus.State) (Result, bool) {
 	enough := len(f.counted) >= r.kind.needs()
 	if !r.enough {
 		r.since = now
+	}
+	// After a stall of the monitor all nodes may look silent, so the wait begins again.
+	if caughtUp := s.CaughtUpAt(); caughtUp.After(r.since) {
+		r.since = caughtUp
 	}
 	r.enough = enough
 	r.deadline = r.since.Add(f.bound)

@@ -9,6 +9,7 @@
 //	beat n1 n2
 //	report n1 n2=1 n3=0                 (n1's fault vector; its other opinions stay the same)
 //	report n1 n2=-                      (n1's fault vector no longer has n2)
+//	report n1 gen=7 n2=1                (with n1's generation, which is otherwise 0)
 //	states n1 gen=7 hb=3 msgs=12 n2=7   (n1's state map, with n2's generation)
 //	states n1 n2=7/5                    (with n2's generation and heartbeat)
 //	traffic n1 4096
@@ -68,9 +69,10 @@ func (r *Reader) Parse(text string) ([]Step, error) {
 // Input, and complete replaces it by a whole vector.
 type changedOpinions struct {
 	consensus.Tick
-	node  gossip.Address
-	says  map[gossip.Address]bool
-	leave []gossip.Address
+	node       gossip.Address
+	says       map[gossip.Address]bool
+	leave      []gossip.Address
+	generation int32
 }
 
 // complete returns in, or the whole vector if in is a changes.
@@ -100,7 +102,7 @@ func (r *Reader) complete(in consensus.Input) consensus.Input {
 		for a, suspected := range reported {
 			cells = append(cells, gossip.Suspicion{Address: a, Suspected: suspected})
 		}
-		return machine.Suspects{Node: in.node, Vector: gossip.NewFaultVector(cells)}
+		return machine.Suspects{Node: in.node, Vector: gossip.NewFaultVector(cells), Generation: in.generation}
 	}
 	return in
 }
@@ -161,7 +163,11 @@ func parseInputs(word string, args []string) ([]consensus.Input, error) {
 			if err != nil {
 				return nil, err
 			}
-			c.says[Address(name)] = value == 1
+			if name == "gen" {
+				c.generation = value
+			} else {
+				c.says[Address(name)] = value == 1
+			}
 		}
 		return append(inputs, c), nil
 	case "states":

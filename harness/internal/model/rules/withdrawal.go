@@ -12,6 +12,10 @@ import (
 type sinceVerdict struct {
 	// known is the node's newest heartbeat at the verdict.
 	known gossip.DigestEntry
+	// generation is the node's highest generation in the state maps at the verdict. generationInDoubt is set if the
+	// verdict may have preceded the last of these maps.
+	generation        int32
+	generationInDoubt bool
 	// newer is set if a state map has had a newer heartbeat since, or if none was known.
 	newer bool
 	// unclear is set if the monitor may hold that the state maps cannot tell whether the node runs.
@@ -36,7 +40,24 @@ func (l *monitorState) atVerdict(e *monitoredNode, s MonitorStep) sinceVerdict {
 	}
 	// The verdict may precede the step's state map, and a Python node may count from 0 again.
 	v.unclear = s.States != nil || v.known.Generation <= lastPythonGeneration
+	v.generation, v.generationInDoubt = v.known.Generation, s.States != nil
 	return v
+}
+
+// peersShowRestart reports whether a state map has a higher generation of e than at its verdict, which the change c
+// withdraws. If the order of a map and a change is unknown, the monitor's own count decides.
+func (l *monitorState) peersShowRestart(e *monitoredNode, c VerdictChange, s MonitorStep) bool {
+	v := e.sinceVerdict
+	if v.generation <= lastPythonGeneration {
+		return false
+	}
+	if v.generationInDoubt || s.States != nil && c.At < s.At {
+		return s.FalseFailures == len(l.mistakes)
+	}
+	return slices.ContainsFunc(l.entries, func(observer *monitoredNode) bool {
+		heard, listed := observer.states.Get(e.address)
+		return listed && heard.Generation > v.generation
+	})
 }
 
 // followVerdicts notes what the input of a step says about the failed nodes.
