@@ -37,6 +37,11 @@ func (m *Member) ends(s *suspicion) time.Time {
 	return s.began.Add(shortest + time.Duration(longer))
 }
 
+// LongestSuspicion returns the most time that a suspected member gets to refute the suspicion.
+func (m *Member) LongestSuspicion() time.Duration {
+	return patience * m.config.shortest(len(m.peers)+1)
+}
+
 // conclude declares the members dead that have not refuted their suspicion in time.
 func (m *Member) conclude() {
 	for _, a := range m.suspected() {
@@ -99,8 +104,12 @@ func (m *Member) confirm(s *suspicion, u Update) {
 
 // refute answers a suspicion of the member itself with a higher incarnation. If the suspicion is older
 // than that, somebody has missed the answer, and gets it again.
+//
+// The group may know a higher incarnation from the member's earlier process. The member adopts it, because the others
+// would otherwise ignore its farewell.
 func (m *Member) refute(u Update) {
 	if u.Status == Alive {
+		m.incarnation = max(m.incarnation, u.Incarnation)
 		return
 	}
 	if u.Incarnation >= m.incarnation {
