@@ -20,7 +20,7 @@ import (
 type Flags struct {
 	Config    string `help:"JSON file with these settings, such as one of config_files." type:"path" placeholder:"FILE"`
 	Host      string `help:"Read and ignored: the original's config files have it." hidden:""`
-	Bind      string `help:"Host or IP address to listen on; all addresses when empty." placeholder:"HOST"`
+	Bind      string `help:"Host or IP address to listen on. By default all addresses, or loopback if --advertise is a loopback address or localhost. If it is loopback, so is each port without a host, such as --metrics :9100." placeholder:"HOST"`
 	Advertise string `help:"Name of this process in the cluster; found by reverse DNS when not given." placeholder:"NAME"`
 	Admission
 	MaxBody     int64      `help:"Largest RPC request or answer, in bytes." default:"16777216"`
@@ -29,7 +29,7 @@ type Flags struct {
 	Record      string     `help:"Record every event in this file. The last 5 records are kept as FILE.1 to FILE.5. To replay it: gossiprpc replay FILE." type:"path" placeholder:"FILE"`
 	RecordLimit int64      `help:"Size limit of the --record file, in bytes; 0: no limit." default:"268435456" placeholder:"BYTES"`
 	LogLevel    slog.Level `help:"Minimum level of log lines: debug, info, warn or error." default:"warn"`
-	Metrics     string     `help:"HOST:PORT to serve /metrics (for Prometheus) and /healthz on; none when empty." placeholder:"HOST:PORT"`
+	Metrics     string     `help:"HOST:PORT to serve /metrics (for Prometheus), /healthz and /readyz on; none when empty." placeholder:"HOST:PORT"`
 }
 
 // Intervals are the settings that a node and its monitor must have in common. Their help needs the variables

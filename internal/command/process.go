@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -39,6 +40,7 @@ type Page struct {
 
 // Prepare checks the settings that all three commands take, and finds out the process's own name.
 func (f Flags) Prepare(ctx context.Context, port int, stderr io.Writer) (*Process, error) {
+	f.Bind = cmp.Or(f.Bind, loopback(f.Advertise))
 	p := &Process{Log: spool.TextLogger(stderr, f.LogLevel), flags: f, stderr: stderr}
 	if f.Metrics != "" {
 		if err := CheckListen(f.Metrics); err != nil {
@@ -85,7 +87,7 @@ func (p *Process) Run(
 	defer l.Close()
 	var page *PageListener
 	if p.Page != nil {
-		if page, err = ListenPage(ctx, p.Page.At, p.Gate, p.stderr); err != nil {
+		if page, err = ListenPage(ctx, FollowLoopback(p.Page.At, p.flags.Bind), p.Gate, p.stderr); err != nil {
 			return RuntimeError{err}
 		}
 		defer page.Close()
@@ -93,7 +95,8 @@ func (p *Process) Run(
 	}
 	var scrapes net.Listener
 	if m != nil {
-		if scrapes, err = new(net.ListenConfig).Listen(ctx, "tcp", p.flags.Metrics); err != nil {
+		at := FollowLoopback(p.flags.Metrics, p.flags.Bind)
+		if scrapes, err = new(net.ListenConfig).Listen(ctx, "tcp", at); err != nil {
 			return RuntimeError{fmt.Errorf("metrics: %w", err)}
 		}
 		defer scrapes.Close()

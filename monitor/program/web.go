@@ -27,7 +27,7 @@ type dashboardFlags struct {
 	command.CallerCredentials
 	Config   string     `help:"JSON file with these settings." type:"path" placeholder:"FILE"`
 	Monitor  string     `help:"Address of the monitor." default:"monitor-node:8000" placeholder:"NAME:PORT"`
-	Listen   string     `help:"Serve the web UI on this HOST:PORT. Without a host, it listens on all interfaces." default:":5000"`
+	Listen   string     `help:"Serve the web UI on this HOST:PORT. Without a host, it listens on loopback if --monitor is a loopback address or localhost, and otherwise on all addresses." default:":5000"`
 	WebHost  string     `help:"${webhost}" placeholder:"NAME,..."`
 	LogLevel slog.Level `help:"Lowest level logged: debug, info, warn or error." default:"warn"`
 }
@@ -71,7 +71,7 @@ func (f dashboardFlags) run(ctx context.Context, stderr io.Writer) error {
 		return err
 	}
 	defer client.Close()
-	l, err := command.ListenPage(ctx, f.Listen, gate, stderr)
+	l, err := command.ListenPage(ctx, command.FollowLoopback(f.Listen, monitor.Name()), gate, stderr)
 	if err == nil {
 		l.Announce()
 		page := dashboard.New(dashboard.Options{

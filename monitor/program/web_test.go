@@ -36,3 +36,22 @@ func TestATakenPageEndsTheMonitorBeforeItBegins(t *testing.T) {
 		t.Errorf("exit code %d, output %q, errors %q", code, stdout.String(), stderr.String())
 	}
 }
+
+func TestTheDashboardOfALocalMonitorListensOnLoopback(t *testing.T) {
+	for _, c := range []struct{ monitor, listen, want string }{
+		{"127.0.0.1", "", "127.0.0.1"},
+		{"http://localhost", "", "127.0.0.1"},
+		{"127.0.0.1", "0.0.0.0", "localhost"}, // the link to a port on all addresses
+	} {
+		port, stderr, ended := ":"+strconv.Itoa(needs.Port(t)), newScreen(), make(chan int)
+		monitor := c.monitor + ":" + strconv.Itoa(needs.Port(t))
+		args := []string{"dashboard", "--monitor", monitor, "--listen", c.listen + port}
+		ctx, stop := context.WithCancel(t.Context())
+		go func() { ended <- run(ctx, args, nil, newScreen(), stderr) }()
+		if got := stderr.await(t, port); !strings.HasSuffix(got, "web UI on http://"+c.want+port) {
+			t.Errorf("%q: %q, want the host %s", args, got, c.want)
+		}
+		stop()
+		<-ended
+	}
+}
