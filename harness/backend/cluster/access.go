@@ -11,6 +11,7 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/authority"
 	"gossiprpc/harness/backend/live"
+	"gossiprpc/harness/backend/place"
 	"gossiprpc/internal/admission"
 	"gossiprpc/internal/xmlrpc"
 )
@@ -36,12 +37,20 @@ func (c *Cluster) secure() error {
 		return fmt.Errorf("%s: %w: a contestant has no certificates", setting, harness.ErrUnsupported)
 	case c.spec.Member != "":
 		return fmt.Errorf("%s: %w: members of memberlist have no certificates", setting, harness.ErrUnsupported)
-	case c.spec.TLS:
+	default:
+		folder, err := os.MkdirTemp("", "gossiprpc-secrets-")
+		if err != nil {
+			return fmt.Errorf("%s: %w", setting, err)
+		}
+		c.secrets.Folder = folder
+	}
+	if c.spec.TLS {
 		files, err := c.certify("harness")
 		if err != nil {
 			return err
 		}
-		return c.connect(admission.Settings{Cert: c.copyOf(files[0]), Key: c.copyOf(files[1]), CA: c.copyOf(files[2])})
+		at := c.secrets.Path
+		return c.connect(admission.Settings{Cert: at(files[0]), Key: at(files[1]), CA: at(files[2])})
 	}
 	keys, err := live.ReadKey(c.spec.Key)
 	if err != nil {
@@ -78,19 +87,28 @@ func certificateFiles(name string) []string {
 	return []string{base + ".pem", base + "-key.pem", path.Join(certificates, authority.CAFile)}
 }
 
-// certify issues a certificate in the run's folder, and returns its files.
+// certify issues a certificate in the folder of secrets, and returns its files.
 func (c *Cluster) certify(name string, hosts ...string) ([]string, error) {
-	a, err := authority.Open(c.copyOf(certificates))
+	a, err := authority.Open(c.secrets.Path(certificates))
 	if err != nil {
 		return nil, err
 	}
 	return certificateFiles(name), a.Issue(name, hosts...)
 }
 
-// giveAccess puts the key or a certificate in a process's place.
+// secretsOf returns the place for a process's key or certificate. It is never the run's folder, because people pass
+// such folders on. The folder of a shell is private and temporary.
+func (c *Cluster) secretsOf(p *process) place.Place {
+	if _, here := p.Place.(*place.Here); here {
+		return &c.secrets
+	}
+	return p.Place
+}
+
+// giveAccess gives a process the key or a certificate.
 func (c *Cluster) giveAccess(ctx context.Context, p *process) error {
 	if c.keys != "" {
-		return p.Place.Write(ctx, keyFile, []byte(c.keys), 0o600)
+		return c.secretsOf(p).Write(ctx, keyFile, []byte(c.keys), 0o600)
 	}
 	if !c.spec.TLS {
 		return nil
@@ -100,9 +118,9 @@ func (c *Cluster) giveAccess(ctx context.Context, p *process) error {
 		return err
 	}
 	for _, file := range files {
-		text, err := os.ReadFile(c.copyOf(file))
+		text, err := os.ReadFile(c.secrets.Path(file))
 		if err == nil {
-			err = p.Place.Write(ctx, file, text, 0o600)
+			err = c.secretsOf(p).Write(ctx, file, text, 0o600)
 		}
 		if err != nil {
 			return err
@@ -112,7 +130,7 @@ func (c *Cluster) giveAccess(ctx context.Context, p *process) error {
 }
 
 func (c *Cluster) accessFlags(p *process) []string {
-	switch at := p.Place.Path; {
+	switch at := c.secretsOf(p).Path; {
 	case c.keys != "":
 		return []string{"--key-file", at(keyFile)}
 	case c.spec.TLS:
@@ -120,14 +138,6 @@ func (c *Cluster) accessFlags(p *process) []string {
 		return []string{"--tls-cert", at(files[0]), "--tls-key", at(files[1]), "--tls-ca", at(files[2])}
 	}
 	return nil
-}
-
-// forgetKey removes the key from the run's folder, because people pass such folders on.
-func (c *Cluster) forgetKey() error {
-	if c.keys == "" {
-		return nil
-	}
-	return os.RemoveAll(c.copyOf(keyFile))
 }
 
 // ChangeKey implements [harness.Locked]. It rotates the key as SECURITY.md describes. After each step it calls all

@@ -8,6 +8,7 @@ package cluster
 import (
 	"context"
 	"errors"
+	"os"
 	"strconv"
 	"sync"
 	"time"
@@ -57,6 +58,7 @@ type Cluster struct {
 
 	client    *xmlrpc.Client
 	keys      string               // content of the key file; "": the cluster has no key
+	secrets   place.Here           // private temporary folder for keys and certificates, if the cluster has any
 	installed map[place.Place]bool // places that have the files of memberlist or of the contestant
 	followers sync.WaitGroup
 	close     func() error
@@ -194,7 +196,7 @@ func (c *Cluster) remove() error {
 	}
 	recorded := only(c.all, func(p *process) bool { return !p.down && c.record(p, p.lives) != "" })
 	_ = c.end(ctx, place.Interrupt, recorded) // completes the records; incomplete ones are still readable
-	err := errors.Join(c.end(ctx, place.Kill, c.all), c.save(ctx), c.options.Ground.Close(), c.forgetKey())
+	err := errors.Join(c.end(ctx, place.Kill, c.all), c.save(ctx), c.options.Ground.Close())
 	c.followers.Wait()
-	return err
+	return errors.Join(err, os.RemoveAll(c.secrets.Folder))
 }

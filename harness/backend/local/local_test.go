@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"net"
 	"os"
 	"os/exec"
@@ -339,6 +340,7 @@ func TestKey(t *testing.T) {
 		}
 		return err == nil
 	}
+	hasNoSecret(t, session.Folder()) // a harness that is killed now leaves the folder as it is
 	if !admitted(key) || admitted("") {
 		t.Errorf("admitted with the key: %t, without: %t", admitted(key), admitted(""))
 	}
@@ -353,11 +355,42 @@ func TestKey(t *testing.T) {
 	if err := session.Close(); err != nil {
 		t.Error(err)
 	}
-	files, _ := filepath.Glob(filepath.Join(session.Folder(), "*"))
-	for _, file := range files {
-		if text, _ := os.ReadFile(file); admission.ContainsKey(string(text)) {
+	hasNoSecret(t, session.Folder())
+}
+
+func TestPrivateKeysStayOutOfTheRunsFolder(t *testing.T) {
+	needs.Seconds(t)
+	b, temp := &Backend{Programs: built(t)}, t.TempDir()
+	rr, _ := protocol.ByName("rr")
+	spec := harness.ClusterSpec{Parameters: protocol.DefaultParameters(rr), Nodes: 2, TLS: true, Dir: t.TempDir()}
+	t.Setenv("TMPDIR", temp)
+	c, err := b.Start(t.Context(), spec)
+	if err != nil {
+		t.Fatal(err)
+	}
+	hasNoSecret(t, spec.Dir)
+	if err := c.Close(); err != nil {
+		t.Error(err)
+	}
+	hasNoSecret(t, spec.Dir)
+	hasNoSecret(t, temp)
+}
+
+// hasNoSecret checks that no file below folder has a cluster's key, or the private key of a certificate.
+func hasNoSecret(t *testing.T, folder string) {
+	t.Helper()
+	err := filepath.WalkDir(folder, func(file string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return err
+		}
+		text, err := os.ReadFile(file)
+		if admission.ContainsKey(string(text)) || bytes.Contains(text, []byte("PRIVATE KEY")) {
 			t.Errorf("%s has a key", file)
 		}
+		return err
+	})
+	if err != nil {
+		t.Error(err)
 	}
 }
 

@@ -135,11 +135,15 @@ func (b *Backend) deploy(ctx context.Context, s harness.ClusterSpec, key string)
 		args = append(args, "--compose-file", filepath.Join(filepath.Dir(file), "alone.yml"))
 	}
 	if key != "" {
-		secret := filepath.Join(s.Dir, "key")
+		var private string
+		if private, err = os.MkdirTemp("", "gossiprpc-secrets-"); err != nil {
+			return err
+		}
+		defer func() { err = errors.Join(err, os.RemoveAll(private)) }()
+		secret := filepath.Join(private, "key")
 		if err := os.WriteFile(secret, []byte(key), 0o600); err != nil {
 			return err
 		}
-		defer func() { err = errors.Join(err, os.Remove(secret)) }()
 		args = append(args, "--compose-file", filepath.Join(filepath.Dir(file), "key.yml"))
 		environ = append(environ, "KEY="+secret)
 	}
