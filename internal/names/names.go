@@ -34,8 +34,22 @@ const (
 type Lookup func(ctx context.Context, host string) ([]netip.Addr, error)
 
 // System looks up host with this machine's resolver.
+//
+// Go reports "not found" if the bare name does not exist, even if the name server has failed for a search domain.
+// System therefore confirms that answer with a strict lookup, which returns the failure.
 func System(ctx context.Context, host string) ([]netip.Addr, error) {
-	return net.DefaultResolver.LookupNetIP(ctx, "ip", host)
+	usual := net.DefaultResolver
+	addrs, err := usual.LookupNetIP(ctx, "ip", host)
+	if !isNotFound(err) {
+		return addrs, err
+	}
+	strict := net.Resolver{PreferGo: usual.PreferGo, Dial: usual.Dial, StrictErrors: true}
+	return strict.LookupNetIP(ctx, "ip", host)
+}
+
+func isNotFound(err error) bool {
+	dns, ok := errors.AsType[*net.DNSError](err)
+	return ok && dns.IsNotFound
 }
 
 // Resolver looks up hosts and caches their latest addresses. It is safe for concurrent use.
@@ -87,7 +101,7 @@ func (r *Resolver) Find(ctx context.Context, host string) ([]netip.Addr, error) 
 		if got.Err == nil {
 			return got.Val.([]netip.Addr), nil
 		}
-		if dns := (*net.DNSError)(nil); known && (!errors.As(got.Err, &dns) || !dns.IsNotFound) {
+		if known && !isNotFound(got.Err) {
 			return last, nil
 		}
 		return nil, got.Err

@@ -24,7 +24,7 @@ const delay = 2 * time.Millisecond
 type Server struct {
 	// Down makes all queries fail.
 	Down  atomic.Bool
-	hosts sync.Map // from a name to its []string of addresses
+	hosts sync.Map // from a name to its []string of addresses, or to its dnsmessage.RCode
 	// answers counts the shuffled answers. It is the seed of the next one.
 	answers atomic.Uint64
 }
@@ -40,6 +40,9 @@ func Install() *Server {
 
 // Set replaces the IPv4 addresses of a host.
 func (s *Server) Set(host string, addrs ...string) { s.hosts.Store(host, addrs) }
+
+// Fail makes the server answer SERVFAIL for a host.
+func (s *Server) Fail(host string) { s.hosts.Store(host, dnsmessage.RCodeServerFailure) }
 
 func (s *Server) dial(context.Context, string, string) (net.Conn, error) {
 	if s.Down.Load() {
@@ -78,6 +81,9 @@ func (s *Server) records(q dnsmessage.Question) (all []dnsmessage.Resource, code
 	found, known := s.hosts.Load(strings.TrimSuffix(q.Name.String(), "."))
 	if !known {
 		return nil, dnsmessage.RCodeNameError
+	}
+	if code, fails := found.(dnsmessage.RCode); fails {
+		return nil, code
 	}
 	if addrs := found.([]string); q.Type == dnsmessage.TypeA {
 		for _, i := range rand.New(rand.NewPCG(s.answers.Add(1), 0)).Perm(len(addrs)) {
