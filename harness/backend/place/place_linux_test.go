@@ -260,3 +260,13 @@ func TestAnAbandonedDialLeavesNoJob(t *testing.T) {
 		return len(s.jobs) == 0
 	})
 }
+
+// Bash warns each time that it returns to a locale that is not installed.
+func TestReadingUnderAMissingLocale(t *testing.T) {
+	t.Setenv("LC_ALL", "xx_XX.UTF-8")
+	s := open(t)
+	must(t, s.Write(t.Context(), "file", []byte("text"), 0o600))
+	if got := read(t, s, "file"); got != "text" {
+		t.Errorf("got %q, want text", got)
+	}
+}

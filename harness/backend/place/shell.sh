@@ -91,7 +91,9 @@ watch() {
 get() {
 	[[ -e $folder/$1 ]] || return 0
 	# Logs are polled several times a second. For a short log that has not grown, the builtin read saves starting dd.
-	(($2 > 32768)) || [[ ! -r $folder/$1 ]] || LC_ALL=C read -r -d '' -n $(($2 + 1)) _ <"$folder/$1" || return 0
+	# Bash warns when it returns from C to a locale that is not installed.
+	(($2 > 32768)) || [[ ! -r $folder/$1 ]] ||
+		{ LC_ALL=C read -r -d '' -n $(($2 + 1)) _ <"$folder/$1"; } 2>/dev/null || return 0
 	dd if="$folder/$1" iflag=skip_bytes,fullblock skip="$2" bs="$3" count=1 status=none
 }
 

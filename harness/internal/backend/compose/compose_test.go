@@ -65,7 +65,7 @@ func (p composed) bash(service, script string) string {
 	return p.docker("exec", "-u", "root", p.name+"-"+service+"-1", "bash", "-c", script)
 }
 
-// up starts the containers for three nodes.
+// up starts the containers for three nodes. They lack the locale in their LC_ALL, so each bash begins with a warning.
 func up(t *testing.T) composed {
 	needs.Containers(t)
 	image := cmp.Or(os.Getenv("IMAGE"), "gossip")
@@ -80,7 +80,7 @@ func up(t *testing.T) composed {
 		starting.Go(func() error {
 			_, err := tools.Output(t.Context(), "docker", "run", "-dit", "--pull", "never", "--name", name,
 				"--network", p.name, "--label", projectLabel+"="+p.name, "--label", serviceLabel+"="+service,
-				"--label", numberLabel+"=1", "--label", oneOffLabel+"=False", image)
+				"--label", numberLabel+"=1", "--label", oneOffLabel+"=False", "--env", "LC_ALL=xx_XX.UTF-8", image)
 			return err
 		})
 	}

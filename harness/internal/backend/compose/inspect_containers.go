@@ -56,13 +56,13 @@ func (p *project) examine(ctx context.Context, engine *client.Client) error {
 	asking.SetLimit(atOnce)
 	for _, c := range p.all() {
 		asking.Go(func() error {
-			printed, err := output(ctx, engine, c, survey, append([]string{c.configFile}, resultFiles...)...)
+			printed, complaints, err := output(ctx, engine, c, survey, append([]string{c.configFile}, resultFiles...)...)
 			if err != nil {
 				return err
 			}
 			lines := strings.SplitN(printed, "\n", 5)
 			if len(lines) < 5 {
-				return fmt.Errorf("container %s cannot run bash: %s", c.name, strings.TrimSpace(printed))
+				return fmt.Errorf("container %s cannot run bash: %s", c.name, strings.TrimSpace(printed+complaints))
 			}
 			c.containerContents = containerContents{
 				foreign: lines[0] == "", home: lines[1], results: strings.Fields(lines[2]),
@@ -93,19 +93,20 @@ func runsNode(ctx context.Context, engine *client.Client, c *container) (bool, e
 	return slices.ContainsFunc(slices.Concat(top.Processes...), nodeCommand.MatchString), nil
 }
 
-// output runs a bash script in a container, and returns what it prints.
-func output(ctx context.Context, engine *client.Client, c *container, script string, args ...string) (string, error) {
+// output runs a bash script in a container, and returns its standard output and its standard error.
+func output(ctx context.Context, engine *client.Client, c *container, script string, args ...string,
+) (string, string, error) {
 	ctx, cancel := context.WithTimeout(ctx, live.Patience)
 	defer cancel()
 	_, conn, err := dockerio.Exec(ctx, engine, c.id, user, append([]string{"bash", "-c", script, "bash"}, args...)...)
 	if err != nil {
-		return "", fmt.Errorf("exec in container %s: %w", c.name, err)
+		return "", "", fmt.Errorf("exec in container %s: %w", c.name, err)
 	}
 	defer conn.Close()
 	defer context.AfterFunc(ctx, conn.Close)()
-	var printed bytes.Buffer
-	if _, err := stdcopy.StdCopy(&printed, &printed, conn.Reader); err != nil {
-		return "", fmt.Errorf("exec in container %s: %w", c.name, errors.Join(ctx.Err(), err))
+	var printed, complaints bytes.Buffer
+	if _, err := stdcopy.StdCopy(&printed, &complaints, conn.Reader); err != nil {
+		return "", "", fmt.Errorf("exec in container %s: %w", c.name, errors.Join(ctx.Err(), err))
 	}
-	return printed.String(), nil
+	return printed.String(), complaints.String(), nil
 }

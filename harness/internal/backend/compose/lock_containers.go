@@ -43,7 +43,10 @@ func reserve(ctx context.Context, engine *client.Client, c *container) error {
 		return fmt.Errorf("exec in container %s: %w", c.name, err)
 	}
 	defer context.AfterFunc(ctx, conn.Close)()
-	out := dockerio.Link(conn).Out
+	link := dockerio.Link(conn)
+	// Bash may warn before the script begins. An unread warning would hold back the script's output.
+	go func() { _, _ = io.Copy(io.Discard, link.Err) }()
+	out := link.Out
 	line, err := bufio.NewReader(out).ReadString('\n')
 	locked := line == "locked\n"
 	if locked {
