@@ -124,7 +124,7 @@ func whyNoContainers(ctx context.Context, tag string) error {
 	} else if err != nil {
 		return fmt.Errorf("no Docker engine answers: %w", err)
 	}
-	if _, err := tools.Output(ctx, "docker", "image", "inspect", tag); err != nil {
+	if _, err := tools.InspectImage(ctx, tag, "{{.Id}}"); err != nil {
 		return fmt.Errorf("the image %s is missing; `go tool mage image` builds it", tag)
 	}
 	return errors.New("this program was built without containers")

@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -48,6 +49,31 @@ func TestNoImage(t *testing.T) {
 	b.Image = "gossip-no-such-image"
 	if err := b.Available(t.Context()); !errors.Is(err, ErrNoImage) {
 		t.Errorf("got %v, want %v", err, ErrNoImage)
+	}
+}
+
+// In its Resource Saver mode, Docker Desktop lists images, but does not find them by name.
+func TestImagesOfAnIdleDockerDesktop(t *testing.T) {
+	engine := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Api-Version", "1.49")
+		filter := r.FormValue("filters")
+		switch {
+		case strings.HasSuffix(r.URL.Path, "/_ping"):
+		case !strings.HasSuffix(r.URL.Path, "/images/json"):
+			http.Error(w, "No such image", http.StatusNotFound)
+		case strings.Contains(filter, `"gossip:latest"`), strings.Contains(filter, `"mine:1"`),
+			strings.Contains(filter, `"mine"`): // a name without a tag matches all tags
+			fmt.Fprint(w, `[{"Id": "sha256:1"}]`)
+		default:
+			fmt.Fprint(w, `[]`)
+		}
+	}))
+	defer engine.Close()
+	for own, want := range map[string]error{"": nil, "mine:1": nil, "mine": ErrNoImage, "other": ErrNoImage} {
+		b := Backend{Host: "tcp://" + engine.Listener.Addr().String(), OwnImage: own}
+		if err := b.Available(t.Context()); !errors.Is(err, want) {
+			t.Errorf("gossip and %q: got %v, want %v", own, err, want)
+		}
 	}
 }
 

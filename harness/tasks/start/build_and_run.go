@@ -71,8 +71,13 @@ func mayUseContainers(ctx context.Context) bool {
 	if _, err := exec.LookPath("docker"); err == nil {
 		ctx, cancel := context.WithTimeout(ctx, engineLimit)
 		defer cancel()
-		err := exec.CommandContext(ctx, "docker", "image", "inspect", cmp.Or(os.Getenv("IMAGE"), "gossip")).Run()
-		return err == nil || ctx.Err() != nil
+		image := cmp.Or(os.Getenv("IMAGE"), "gossip")
+		if exec.CommandContext(ctx, "docker", "image", "inspect", image).Run() == nil {
+			return true
+		}
+		// An idle Docker Desktop has its images only in the list.
+		listed, err := exec.CommandContext(ctx, "docker", "image", "ls", "--quiet", image).Output()
+		return err == nil && len(listed) > 0 || ctx.Err() != nil
 	}
 	_, err := os.Stat("/var/run/docker.sock")
 	return err == nil || os.Getenv("DOCKER_HOST") != ""

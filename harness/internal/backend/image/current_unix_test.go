@@ -13,9 +13,15 @@ import (
 )
 
 // fakeDocker has one image, under any name. The file config has its labels, and the file programs its programs.
+// While the file idle exists, it finds the image only by its ID, like Docker Desktop in Resource Saver mode.
 const fakeDocker = `#!/bin/sh
 case $1 in
-image) cat config ;;
+image)
+	case "$*" in
+	"image ls "*) echo sha256:1 ;;
+	*sha256:1) cat config ;;
+	*) test ! -e idle && cat config ;;
+	esac ;;
 run) cat programs ;;
 build)
 	if grep mistake monitor; then exit 1; fi
@@ -99,4 +105,11 @@ func TestTheOriginalsImageStays(t *testing.T) {
 	if err := Build(t.Context(), Recipe{Dir: ".", Tag: "gossip"}); err != nil {
 		t.Errorf("asked by name: %v", err)
 	}
+}
+
+func TestAnIdleDockerDesktopHasTheImage(t *testing.T) {
+	enterCheckout(t)
+	write(t, "idle", "")
+	runWith(t, Recipe{}, rebuilt, nil)
+	runWith(t, Recipe{}, "passed\n", nil)
 }

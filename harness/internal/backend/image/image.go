@@ -140,7 +140,7 @@ func (o Recipe) fetch(ctx context.Context, names ...string) error {
 }
 
 func exists(ctx context.Context, name string) bool {
-	_, err := tools.Output(ctx, "docker", "image", "inspect", "--format", "{{.Id}}", name)
+	_, err := tools.InspectImage(ctx, name, "{{.Id}}")
 	return err == nil
 }
 

@@ -91,7 +91,7 @@ func Stale(ctx context.Context, dir, tag string) (bool, error) {
 }
 
 func labelsOf(ctx context.Context, tag string) (labels map[string]string, err error) {
-	text, err := tools.Output(ctx, "docker", "image", "inspect", "--format", "{{json .Config}}", tag)
+	text, err := tools.InspectImage(ctx, tag, "{{json .Config}}")
 	if err != nil {
 		return nil, err
 	}
