@@ -94,7 +94,7 @@ type publisher struct {
 func (p publisher) git(args ...string) (string, error) { return p.run(p.dir, "git", args...) }
 
 func (p publisher) run(dir, name string, args ...string) (string, error) {
-	return tools.OutputIn(p.ctx, dir, nil, name, args...)
+	return tools.OutputIn(p.ctx, dir, []string{"GOWORK=off"}, name, args...) // a workspace has other modules too
 }
 
 // rename renames the module in all files of the working tree.

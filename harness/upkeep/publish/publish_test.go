@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -115,7 +116,10 @@ func git(t *testing.T, dir string, args ...string) string {
 // TestModule publishes twice. The second commit must follow the first, so that no push needs force.
 func TestModule(t *testing.T) {
 	needs.Seconds(t)
-	dir := repository(t)
+	dir, workspace := repository(t), t.TempDir()
+	write(t, filepath.Join(workspace, "go.mod"), "module other\n") // the clone is one of two modules
+	write(t, filepath.Join(workspace, "go.work"), "go 1.26\nuse .\nuse "+strconv.Quote(dir)+"\n")
+	t.Setenv("GOWORK", filepath.Join(workspace, "go.work"))
 	publish := func() string {
 		t.Helper()
 		var said strings.Builder

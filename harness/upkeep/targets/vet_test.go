@@ -1,8 +1,10 @@
 package main
 
 import (
+	"errors"
 	"go/version"
 	"os"
+	"path/filepath"
 	"runtime"
 	"strings"
 	"testing"
@@ -20,19 +22,26 @@ func TestANewerVetFailsOnlyInCI(t *testing.T) {
 	same := strings.TrimPrefix(version.Lang(strings.Fields(runtime.Version())[0]), "go")
 	for name, c := range map[string]struct {
 		goMod, ci, code, shows string
-		fails, noted           bool
+		fails, noted, work     bool
 	}{
 		"a newer Go":             {goMod: older, code: finding, shows: "self-assignment", noted: true},
 		"a newer Go in CI":       {goMod: older, ci: "true", code: finding, shows: "self-assignment", fails: true},
 		"the Go of go.mod":       {goMod: same, code: finding, shows: "self-assignment", fails: true},
+		"in a workspace":         {goMod: same, work: true, code: finding, shows: "self-assignment", fails: true},
 		"no finding":             {goMod: older},
 		"code that cannot build": {goMod: older, code: "var _ = nothing", shows: "undefined: nothing", fails: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Setenv("CI", c.ci)
 			t.Chdir(t.TempDir())
-			for file, text := range map[string]string{"go.mod": "module m\ngo " + c.goMod, "m.go": "package m\n" + c.code} {
-				if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+			t.Setenv("GOWORK", "")
+			files := map[string]string{"go.mod": "module m\ngo " + c.goMod, "m.go": "package m\n" + c.code}
+			if c.work {
+				files["go.work"], files["other/go.mod"] = "go "+same+"\nuse .\nuse ./other", "module other\ngo "+older
+			}
+			for file, text := range files {
+				err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o700), os.WriteFile(file, []byte(text), 0o600))
+				if err != nil {
 					t.Fatal(err)
 				}
 			}
