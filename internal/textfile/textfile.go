@@ -3,6 +3,7 @@ package textfile
 
 import (
 	"bytes"
+	"slices"
 
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
@@ -23,6 +24,14 @@ func Decode(text []byte) []byte {
 		return text
 	}
 	return bytes.ReplaceAll(bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n")), []byte("\r"), []byte("\n"))
+}
+
+// DecodeAppended is like [Decode], for a file to which a program appends UTF-8, also after an editor has saved it as
+// UTF-16. That first part ends with the character that has the last zero byte.
+func DecodeAppended(text []byte) []byte {
+	end := bytes.LastIndexByte(text, 0) + 1
+	end = min(end+end%2, len(text))
+	return slices.Concat(Decode(text[:end]), Decode(text[end:]))
 }
 
 // utf16Order returns the byte order of a text in UTF-16, and false for any other text. Without a

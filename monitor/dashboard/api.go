@@ -9,6 +9,7 @@ import (
 	"os"
 
 	"gossiprpc/internal/gossip"
+	"gossiprpc/internal/textfile"
 )
 
 // snapshotJSON is the answer of /api/v1/snapshot.
@@ -82,7 +83,7 @@ func (d *Dashboard) resultList(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 		form.Results = []json.RawMessage{}
-		for line := range bytes.Lines(lines) {
+		for line := range bytes.Lines(textfile.DecodeAppended(lines)) {
 			if json.Valid(line) { // the last line may be incomplete
 				form.Results = append(form.Results, bytes.TrimSpace(line))
 			}

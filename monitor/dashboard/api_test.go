@@ -59,11 +59,16 @@ func TestResultList(t *testing.T) {
 	t.Cleanup(page.Close)
 	_, _, body = get(t, page.URL+"/api/v1/results")
 	holds(t, body, `{"results":[],"text":""}`)
-	if err := os.WriteFile(records, []byte("{\"case\":1}\n{\"case\":2}\n{\"ca"), 0o644); err != nil {
-		t.Fatal(err)
+	const first = `{"case":1}`
+	wide := strings.Join(strings.Split(first+"\r\n", ""), "\x00")
+	// An editor has saved the first result, and the monitor has appended the others.
+	for _, saved := range []string{first, "\ufeff" + first, "\xff\xfe" + wide + "\x00", "\xfe\xff\x00" + wide} {
+		if err := os.WriteFile(records, []byte(saved+"\n{\"case\":2}\n{\"ca"), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		_, _, body = get(t, page.URL+"/api/v1/results")
+		holds(t, body, `{"results":[{"case":1},{"case":2}],"text":""}`)
 	}
-	_, _, body = get(t, page.URL+"/api/v1/results")
-	holds(t, body, `{"results":[{"case":1},{"case":2}],"text":""}`)
 }
 
 // The stream of a polled monitor goes on while the monitor is away, and reports that it is away.

@@ -14,6 +14,7 @@ import (
 	"gossiprpc/internal/host"
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/regularfile"
+	"gossiprpc/internal/textfile"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
 	"gossiprpc/monitor/core"
@@ -176,7 +177,7 @@ func (s *Service) readResults() (string, error) {
 	from := max(0, info.Size()-maxResults)
 	text, err := io.ReadAll(io.NewSectionReader(f, from, maxResults))
 	if err != nil || from == 0 {
-		return string(text), err
+		return string(textfile.DecodeAppended(text)), err
 	}
 	_, lines, _ := strings.Cut(string(text), "\n")
 	left := info.Size() - int64(len(lines))

@@ -240,6 +240,18 @@ func TestResultsThatCannotBeWrittenAreKept(t *testing.T) {
 }
 
 // TestOnlyTheEndOfLongResultsIsSent also checks that only a regular file is read.
+func TestResultsThatAnEditorHasSaved(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := start(t, nil)
+		for _, saved := range []string{"\ufeffa\r\n", "\xff\xfea\x00\n\x00"} {
+			must(t, os.WriteFile(filepath.Join(r.folder, "results.txt"), []byte(saved+"appended\n"), 0o600))
+			if text, err := r.Results(t.Context()); text != "a\nappended\n" {
+				t.Errorf("%q: got %q, %v", saved, text, err)
+			}
+		}
+	})
+}
+
 func TestOnlyTheEndOfLongResultsIsSent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := start(t, nil)
