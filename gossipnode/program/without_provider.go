@@ -35,15 +35,20 @@ func (s settings) seeds() ([]gossip.Address, error) {
 		}
 		return nil, nil
 	}
-	if _, err := protocol.Parse(s.Protocol); err != nil && strings.Contains(s.Protocol, ":") {
+	name, _, _ := strings.Cut(s.Protocol, ":")
+	if _, known := protocol.ByName(name); !known {
+		return nil, fmt.Errorf("--protocol %q: want %s, library", s.Protocol, strings.Join(protocol.Choices(), ", "))
+	}
+	if _, err := protocol.Parse(s.Protocol); err != nil {
 		return nil, fmt.Errorf("--protocol: %w", err)
-	} else if err != nil {
-		return nil, fmt.Errorf("--protocol %q: want %s", s.Protocol, strings.Join(protocol.Choices(), ", "))
 	}
 	var seeds []gossip.Address
 	for _, text := range s.Seeds {
 		if text = strings.TrimSpace(text); text == "" {
 			continue // a comma at the end
+		}
+		if strings.ContainsAny(text, " \t\n;") {
+			return nil, fmt.Errorf("--seeds %q: want commas between the seeds, as in a:5000,b:5000", text)
 		}
 		if !strings.Contains(text, ":") || strings.HasSuffix(text, "]") {
 			text = fmt.Sprintf("%s:%d", text, gossip.DefaultPort)

@@ -59,8 +59,8 @@ func takesNext(arg string, flags []*kong.Flag) bool {
 }
 
 // Explain returns a clearer error in place of kong's about unknown flags, for the first argument that
-// resembles one of flags: -port, --Port, port, or –port with the dash of a word processor. Any other
-// error is returned as it is.
+// resembles one of flags: -port, --Port, port, or –port with the dash of a word processor. It also explains
+// a list with spaces in place of commas. Any other error is returned as it is.
 func Explain(err error, args []string, flags []*kong.Flag) error {
 	var known, names []string
 	for _, f := range flags {
@@ -85,6 +85,22 @@ func Explain(err error, args []string, flags []*kong.Flag) error {
 			if near := Nearest(name, names); near != "" {
 				return fmt.Errorf("unknown flag %s, did you mean --%s?", arg, strings.ReplaceAll(near, "_", "-"))
 			}
+		}
+	}
+	return explainList(err, args, flags)
+}
+
+// explainList adds advice to kong's error about an argument that follows the value of a list flag.
+func explainList(err error, args []string, flags []*kong.Flag) error {
+	for i, arg := range args {
+		name, _, _ := strings.Cut(arg, "=")
+		next := i + 1
+		if takesNext(arg, flags) {
+			next++
+		}
+		if next < len(args) && strings.HasPrefix(err.Error(), "unexpected argument "+args[next]) &&
+			slices.ContainsFunc(flags, func(f *kong.Flag) bool { return name == "--"+f.Name && takesList(f.Value) }) {
+			return fmt.Errorf("%w: want commas and no spaces between the values of %s", err, name)
 		}
 	}
 	return err

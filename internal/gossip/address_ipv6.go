@@ -76,6 +76,8 @@ func malformed(s string) error {
 	switch ip, ok := parseIPv6(host); {
 	case strings.Contains(s, "://"):
 		want += ", not a URL"
+	case strings.ContainsAny(s, " ,;"):
+		want = "want one address, as name:port"
 	case ip.Zone() != "":
 		want = wantNoZone + ", as in [fd00::1]:5000"
 	case ok:
