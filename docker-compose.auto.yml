@@ -6,12 +6,15 @@
 #
 # To add nodes later, give "up" the flag --no-recreate. It keeps the provider, and so the protocol.
 #
+# The web UI is on 127.0.0.1:5000. WEB_PORT sets another port, and WEB_BIND=0.0.0.0 shows it to other machines.
+#
 # If GOSSIP_KEY has the output of gossiprpc key, all calls and the web UI need that key.
 #
 # Processes may start in any order: each waits for those that it needs. None needs a
 # shell, root, a capability, or a place to write but its working directory.
 x-gossip: &gossip
   image: gossip
+  init: true # collects the ended background jobs of --on-verdict
   stdin_open: true
   tty: true
   networks: [gossip-network]
@@ -54,7 +57,7 @@ services:
     <<: *gossip
     container_name: flask-app
     command: monitor dashboard --monitor monitor-node:8000 --listen :5000
-    ports: ["${WEB_PORT:-5000}:5000"]
+    ports: ["${WEB_BIND:-127.0.0.1}:${WEB_PORT:-5000}:5000"]
     environment: {GOSSIP_KEY: "${GOSSIP_KEY:-}", GOMEMLIMIT: 200MiB}
     healthcheck: {disable: true} # it has no --metrics; the page itself says whether it hears the monitor
   node1:

@@ -6,6 +6,7 @@
 # For a cluster that starts by itself see docker-compose.auto.yml.
 x-gossip: &gossip
   image: gossip
+  init: true # collects the ended background jobs of --on-verdict
   command: bash
   stdin_open: true
   tty: true
@@ -24,7 +25,8 @@ services:
       # image without them.
       args: [BUILD_BASE, RUN_BASE, GOPROXY]
     # For `monitor --web :5000`. On macOS, AirPlay has port 5000: set WEB_PORT.
-    ports: ["${WEB_PORT:-5000}:5000"]
+    # WEB_BIND=0.0.0.0 shows the web UI to other machines.
+    ports: ["${WEB_BIND:-127.0.0.1}:${WEB_PORT:-5000}:5000"]
   provider-node:
     <<: *gossip
     container_name: provider-node

@@ -25,7 +25,8 @@ spec:
     metadata:
       labels: {app.kubernetes.io/name: node}
     spec:
-      terminationGracePeriodSeconds: 5
+      terminationGracePeriodSeconds: 10 # a node needs up to 7 s to stop
+      shareProcessNamespace: true # the pod's init process collects the ended background jobs of --on-verdict
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -73,8 +74,9 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 6
             failureThreshold: 6
+          # A rollout stops at the first node that cannot join.
           readinessProbe:
-            httpGet: {path: /healthz, port: metrics}
+            httpGet: {path: /readyz, port: metrics}
             periodSeconds: 5
             timeoutSeconds: 6
       volumes:

@@ -11,6 +11,7 @@ version: "3.8"
 
 x-process: &process
   image: ${IMAGE:-gossip}
+  init: true # collects the ended background jobs of --on-verdict
   networks: [gossip]
   read_only: true
   working_dir: /home/app_user/data

@@ -1,4 +1,5 @@
-// Package metrics serves a process's metrics for Prometheus at /metrics, and its health at /healthz.
+// Package metrics serves a process's metrics for Prometheus at /metrics, its health at /healthz, and its readiness
+// at /readyz.
 //
 // The values come from snapshots of the process, which are taken for each request, and from the
 // calls that its server answers. Names and units follow Prometheus's conventions:
@@ -26,6 +27,10 @@ import (
 
 // Metrics holds the metrics of a process. It is safe for concurrent use.
 type Metrics struct {
+	// Ready returns why the process is not ready, or nil. It must be set before Serve. By default, a process is ready
+	// if it is healthy.
+	Ready func(context.Context) error
+
 	registry *prometheus.Registry
 	look     source
 }
@@ -78,6 +83,7 @@ func New[V any](process string, look func(context.Context) (V, error), samples f
 		}
 		return err
 	}
+	m.Ready = m.health
 	about := prometheus.NewGauge(prometheus.GaugeOpts{
 		Name: "gossip_build_info", Help: "Always 1. The labels have the name and the version of the process.",
 		ConstLabels: prometheus.Labels{"process": process, "version": buildinfo.Version()},
@@ -112,25 +118,35 @@ func (look source) Collect(out chan<- prometheus.Metric) {
 	}
 }
 
-// ServeHTTP serves /metrics and /healthz.
+// ServeHTTP serves /metrics, /healthz and /readyz.
 func (m *Metrics) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	mux := http.NewServeMux()
 	mux.Handle("GET /metrics", promhttp.HandlerFor(m.registry, promhttp.HandlerOpts{}))
-	mux.HandleFunc("GET /healthz", m.health)
+	mux.Handle("GET /healthz", probe(m.health))
+	mux.Handle("GET /readyz", probe(m.Ready))
 	mux.ServeHTTP(w, r)
 }
 
-// health answers 200 if the process gives a snapshot in time, and otherwise 503 with the reason. A
-// working process can give one between any two of its steps.
-func (m *Metrics) health(w http.ResponseWriter, r *http.Request) {
+// health returns an error unless the process gives a snapshot in time. A working process can give one between any two
+// of its steps.
+func (m *Metrics) health(ctx context.Context) error {
+	if err := m.look(ctx, func(Sample) {}); err != nil {
+		return fmt.Errorf("the process does not answer: %w", err)
+	}
+	return nil
+}
+
+// probe is a handler that answers 200 if its check succeeds, and otherwise 503 with the reason.
+type probe func(context.Context) error
+
+func (check probe) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := context.WithTimeout(r.Context(), lookLimit)
 	defer cancel()
-	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
-	if err := m.look(ctx, func(Sample) {}); err != nil {
-		w.WriteHeader(http.StatusServiceUnavailable)
-		fmt.Fprintf(w, "the process does not answer: %v\n", err)
+	if err := check(ctx); err != nil {
+		http.Error(w, err.Error(), http.StatusServiceUnavailable)
 		return
 	}
+	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	fmt.Fprintln(w, "ok")
 }
 

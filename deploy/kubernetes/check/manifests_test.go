@@ -229,8 +229,11 @@ func TestPodsAreConfined(t *testing.T) {
 			for what, probe := range map[string]*corev1.Probe{
 				"liveness": container.LivenessProbe, "readiness": container.ReadinessProbe,
 			} {
-				if probe == nil || probe.HTTPGet == nil || probe.HTTPGet.Path != "/healthz" ||
-					!hasPort(container, probe) {
+				path := "/healthz"
+				if name == "node" && what == "readiness" {
+					path = "/readyz"
+				}
+				if probe == nil || probe.HTTPGet == nil || probe.HTTPGet.Path != path || !hasPort(container, probe) {
 					t.Errorf("%s: %s probe %+v", name, what, probe)
 				}
 			}

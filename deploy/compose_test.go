@@ -1,0 +1,24 @@
+package deploy
+
+import (
+	"os"
+	"regexp"
+	"testing"
+)
+
+func TestComposePublishesOnLoopbackAndHasAnInitProcess(t *testing.T) {
+	for _, name := range []string{"../docker-compose.yml", "../docker-compose.auto.yml"} {
+		text, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		const want = `["${WEB_BIND:-127.0.0.1}:${WEB_PORT:-5000}:5000"]`
+		if ports := regexp.MustCompile(`ports: *(.*)`).FindAllSubmatch(text, -1); len(ports) != 1 ||
+			string(ports[0][1]) != want {
+			t.Errorf("%s publishes %q, want only %s", name, ports, want)
+		}
+		if !regexp.MustCompile(`x-gossip: &gossip\n(  .*\n)*  init: true\b`).Match(text) {
+			t.Errorf("%s: the services have no init process", name)
+		}
+	}
+}

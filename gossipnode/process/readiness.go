@@ -1,0 +1,44 @@
+package process
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"gossiprpc/internal/gossip"
+)
+
+// Joined reports whether the node is part of a cluster of at least two: it knows a peer, a call of its own has been
+// answered, and its peers call it back.
+func (p *Machine) Joined() bool {
+	return p.node != nil && p.takenIn() && p.answered && (!p.config.Quiet || p.node.Ready())
+}
+
+// MayBeAlone returns nil if the node is the first of its cluster, and otherwise what it waits for. A first node is
+// one of its own seeds, or has none. It gives its other seeds T_fail to answer, because they may show that a cluster
+// exists which does not take it in.
+func (p *Machine) MayBeAlone() error {
+	if p.node == nil {
+		if p.provider.asked {
+			return fmt.Errorf("the provider %s has not admitted it", p.config.Provider)
+		}
+		return errors.New("it waits for connect")
+	}
+	seeds := p.config.Seeds
+	if len(seeds) == 0 && (p.config.Protocol == "" || p.config.Seed != defaultSeed) {
+		seeds = []gossip.Address{p.config.Seed}
+	}
+	others := slices.DeleteFunc(slices.Clone(seeds), func(a gossip.Address) bool { return a == p.config.Self })
+	switch {
+	case p.ignored() || p.node.LockedOutBy() != "":
+		return errors.New("a seed answers, but does not call back")
+	case len(others) == 0:
+		return nil
+	case p.now.Before(p.warnsAt), len(others) == len(seeds) && !p.printed.ownCall:
+		return fmt.Errorf("no other node has answered at %s", gossip.Few(others, 3))
+	}
+	return nil
+}
+
+// defaultSeed is the seed of a node whose user has named none.
+const defaultSeed gossip.Address = "node1:5000"
