@@ -45,6 +45,19 @@ func (a *Agent) OnVerdict(f func(agreement.Event)) {
 	})
 }
 
+// OnView makes the node call f with its view of all members after each event, once it decides by itself. The rules of
+// [Agent.OnVerdict] apply.
+func (a *Agent) OnView(f func(now time.Time, view []agreement.Member)) {
+	a.node.Observe(func(now time.Time, _ protocol.Event, _ []protocol.Effect) {
+		if v, decides := a.node.Verdicts(); decides {
+			f(now, v.Members)
+		}
+	})
+}
+
+// LeftUnheard reports whether the node has left without an answer from any of its peers. Run must have returned.
+func (a *Agent) LeftUnheard() bool { return a.node.LeavesUnheard() }
+
 // Joined returns a channel that is closed when a quiet node first has peers and a complete member list.
 func (a *Agent) Joined() <-chan struct{} { return a.joined }
 

@@ -2,7 +2,9 @@ package process
 
 import (
 	"maps"
+	"slices"
 
+	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/machine"
 )
@@ -16,7 +18,7 @@ func (p *Machine) leave() {
 		return
 	}
 	p.leaving = true
-	earlier := maps.Clone(p.peers)
+	p.beforeLeave = maps.Clone(p.peers)
 	if p.node != nil {
 		p.feed(protocol.Leave{})
 	}
@@ -25,11 +27,19 @@ func (p *Machine) leave() {
 	}
 	p.leaveCalls = map[uint64]bool{}
 	for id := range p.peers {
-		if earlier[id].to == "" {
+		if p.beforeLeave[id].to == "" {
 			p.leaveCalls[id] = true
 		}
 	}
 	p.leaveCallEnded(0)
+}
+
+// LeavesUnheard reports whether the node is leaving, and has peers of which none has answered a call since.
+func (p *Machine) LeavesUnheard() bool {
+	v, _ := p.Verdicts()
+	return p.leaving && !p.leaveHeard && slices.ContainsFunc(v.Members, func(m agreement.Member) bool {
+		return m.Node != p.config.Self && m.Status != agreement.Gone && m.Status != agreement.Unknown
+	})
 }
 
 // Unheard is the exit error of a node with Config.Quiet if no peer has acknowledged that it leaves.

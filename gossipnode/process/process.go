@@ -128,6 +128,10 @@ type Machine struct {
 	// leaveCalls holds the IDs of the calls that must end before a leaving node exits. It is nil until the node
 	// leaves.
 	leaveCalls map[uint64]bool
+	// beforeLeave holds the calls that were pending when the node began to leave. leaveHeard is set once a peer has
+	// answered a later call.
+	beforeLeave map[uint64]peerCall
+	leaveHeard  bool
 
 	// answering holds the protocol's IDs of the pending calls that carry an ACK or ACK2.
 	answering map[uint64]bool

@@ -8,12 +8,16 @@ import (
 	"time"
 )
 
-// outputDelay is how long output is still collected after a command has ended.
-const outputDelay = time.Second
+const (
+	// outputDelay is how long output is still collected after a command has ended.
+	outputDelay = time.Second
+	// hurriedDelay replaces outputDelay while the node stops, because further commands may wait for their turn.
+	hurriedDelay = 20 * time.Millisecond
+)
 
 // capture runs a command, and returns the beginning of its output. Jobs that the command leaves in the background share
 // that output. It stays open for them, because their next write to a closed pipe would kill them.
-func capture(cmd *exec.Cmd) (string, error) {
+func capture(cmd *exec.Cmd, hurry <-chan struct{}) (string, error) {
 	r, w, err := os.Pipe()
 	if err != nil {
 		return "", err
@@ -27,16 +31,26 @@ func capture(cmd *exec.Cmd) (string, error) {
 	cmd.Stdout, cmd.Stderr = w, w
 	err = cmd.Run()
 	w.Close()
-	select {
-	case <-read:
-	case <-time.After(outputDelay):
-		if handOver(r, read) != nil {
-			go discard(r)
-			return out.String(), err
-		}
+	if !awaitOutput(read, hurry) && handOver(r, read) != nil {
+		go discard(r)
+		return out.String(), err
 	}
 	r.Close()
 	return out.String(), err
+}
+
+// awaitOutput reports whether read is closed within the delay.
+func awaitOutput(read, hurry <-chan struct{}) bool {
+	for limit := time.After(outputDelay); ; {
+		select {
+		case <-read:
+			return true
+		case <-hurry:
+			limit, hurry = time.After(hurriedDelay), nil
+		case <-limit:
+			return false
+		}
+	}
 }
 
 // discard reads a pipe to its end, and closes it.

@@ -168,16 +168,13 @@ func (s settings) run(ctx context.Context, stdin io.Reader, stdout, stderr io.Wr
 		numbers = metrics.New("gossipnode", a.Vitals, samples)
 		a.Measure(numbers.Measure)
 	}
+	serve := func(ctx context.Context, l net.Listener) error { return s.serve(ctx, a, l, p.Log) }
 	onVerdict := newVerdictHook(s.OnVerdict, p.Self, p.Log)
 	if s.OnVerdict != "" {
 		a.OnVerdict(onVerdict.put)
-		defer onVerdict.logQueued()
+		a.OnView(onVerdict.see)
 	}
-	serve := a.Run
-	if s.LeaveOnTerminate {
-		serve = func(ctx context.Context, l net.Listener) error { return runAndLeave(ctx, a, l) }
-	}
-	return p.Run(ctx, numbers, serve, onVerdict.serve, func(ctx context.Context) error {
+	beside := []func(context.Context) error{func(ctx context.Context) error {
 		if !console {
 			writeConfig(p.Self, seed, p.Log)
 		}
@@ -188,7 +185,8 @@ func (s settings) run(ctx context.Context, stdin io.Reader, stdout, stderr io.Wr
 	}, func(ctx context.Context) error {
 		checkOwnName(ctx, p.Self, net.DefaultResolver.LookupHost, p.Log)
 		return nil
-	})
+	}}
+	return onVerdict.while(ctx, func() error { return p.Run(ctx, numbers, serve, beside...) })
 }
 
 // checkWaits checks --stall, --outage and --recover as far as the node's own settings do not.

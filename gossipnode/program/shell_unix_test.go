@@ -27,7 +27,7 @@ func TestOnVerdictLeavesNothingBehind(t *testing.T) {
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
-		h.run(ctx, agreement.Event{Kind: agreement.Failed, Node: "b:1"})
+		h.run(ctx, nil, agreement.Event{Kind: agreement.Failed, Node: "b:1"})
 	}()
 	held, err := os.Open(pipe) // waits for the child
 	stop()

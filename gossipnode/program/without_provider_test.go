@@ -87,7 +87,7 @@ func TestSwimLeaves(t *testing.T) {
 	if code := leaves.exit(t); code != 0 {
 		t.Errorf("exit code %d: %s", code, leaves.errors)
 	}
-	want := "left 127.0.0.1:" + second + lineEnd
+	want := "joined 127.0.0.1:" + second + lineEnd + "left 127.0.0.1:" + second + lineEnd
 	eventually(t, "the command runs", func() bool {
 		text, err := os.ReadFile("verdicts")
 		return err == nil && string(text) == want

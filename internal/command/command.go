@@ -20,30 +20,48 @@ import (
 	"gossiprpc/internal/gossip"
 )
 
-// exitInterrupted is the exit code that shells expect of a process ended by Ctrl-C.
-const exitInterrupted = 130
+// The exit codes that shells expect of a process that is ended by the loss of its terminal, and by Ctrl-C.
+const (
+	exitHungUp      = 129
+	exitInterrupted = 130
+)
 
 // ErrTerminated is the cause of a context that SIGTERM has ended.
 var ErrTerminated = errors.New("terminated")
 
-// WithSignals returns a context that ends at the first SIGINT or SIGTERM. One Ctrl-C is enough, and
+// WithSignals returns a context that ends at the first SIGINT, SIGHUP or SIGTERM. One Ctrl-C is enough, and
 // the process does not tell its peers, because the test cases use Ctrl-C to cause a failure. The returned
-// function releases the signals and returns the exit code: 130 after SIGINT, else 0.
+// function releases the signals and returns the exit code: 130 after SIGINT, 129 after SIGHUP, else 0.
 func WithSignals(ctx context.Context) (context.Context, func() int) {
-	interrupted, release := signal.NotifyContext(ctx, os.Interrupt)
+	hungUp, releaseHangUp := WithHangUp(ctx)
+	interrupted, release := signal.NotifyContext(hungUp, os.Interrupt)
 	ended, end := context.WithCancelCause(interrupted)
 	terminated, releaseTerm := signal.NotifyContext(context.WithoutCancel(ctx), syscall.SIGTERM)
 	context.AfterFunc(terminated, func() { end(ErrTerminated) })
 	return ended, func() int {
 		code := config.ExitOK
-		if interrupted.Err() != nil && ctx.Err() == nil {
+		switch {
+		case ctx.Err() != nil:
+		case hungUp.Err() != nil:
+			code = exitHungUp
+		case interrupted.Err() != nil:
 			code = exitInterrupted
 		}
 		end(nil)
 		releaseTerm()
 		release()
+		releaseHangUp()
 		return code
 	}
+}
+
+// WithHangUp returns a context that ends at SIGHUP, which a process gets when its terminal is closed. Under nohup the
+// signal stays ignored.
+func WithHangUp(ctx context.Context) (_ context.Context, release func()) {
+	if signal.Ignored(syscall.SIGHUP) {
+		return context.WithCancel(ctx)
+	}
+	return signal.NotifyContext(ctx, syscall.SIGHUP)
 }
 
 // Listen opens the port of the process self on host bind (empty: all addresses).

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
 	"os"
 	"os/signal"
 	"syscall"
@@ -18,9 +17,9 @@ import (
 	"gossiprpc/internal/spool"
 )
 
-// stopTimeout is how long a command may run on after a signal. With [spool.Patience] it stays below the 10 s after
+// StopTimeout is how long a command may run on after a signal. With [spool.Patience] it stays below the 10 s after
 // which Docker kills a process.
-const stopTimeout = 5 * time.Second
+const StopTimeout = 5 * time.Second
 
 // RuntimeError is an error that is not a usage error, such as a port that is taken.
 type RuntimeError struct{ Err error }
@@ -79,7 +78,7 @@ func (p Program) Main(ctx context.Context, args []string, stdout, stderr io.Writ
 	return config.ExitWrongUse
 }
 
-// runBounded calls Run, and waits for it at most stopTimeout after ctx has ended. A write to a disk that hangs
+// runBounded calls Run, and waits for it at most StopTimeout after ctx has ended. A write to a disk that hangs
 // cannot be interrupted.
 func (p Program) runBounded(ctx context.Context, stdout, stderr io.Writer) error {
 	done := make(chan error, 1)
@@ -92,9 +91,8 @@ func (p Program) runBounded(ctx context.Context, stdout, stderr io.Writer) error
 	select {
 	case err := <-done:
 		return err
-	case <-time.After(stopTimeout):
-		spool.TextLogger(stderr, slog.LevelWarn).Warn(
-			"a disk may hang: the process ends, and its last results or records may be missing", "after", stopTimeout)
-		return nil
+	case <-time.After(StopTimeout):
+		return RuntimeError{fmt.Errorf("the stop has taken over %v, so the last results or records may be missing: "+
+			"a disk may hang", StopTimeout)}
 	}
 }

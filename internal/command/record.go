@@ -1,6 +1,8 @@
 package command
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"log/slog"
 	"time"
@@ -68,8 +70,8 @@ func (r *Recording) Open(log *slog.Logger) {
 	}
 }
 
-// While runs process, which must step the wrapped machine, and returns its error. Records reach the
-// disk only during While.
+// While runs process, which must step the wrapped machine. Records reach the disk only during While. It returns the
+// error of process, and an error if the record is incomplete for another reason than its limit.
 func (r *Recording) While(log *slog.Logger, process func() error) error {
 	if r == nil {
 		return process()
@@ -81,8 +83,12 @@ func (r *Recording) While(log *slog.Logger, process func() error) error {
 		r.recorder.End("")
 		return err
 	})
-	if lost := r.file.Err(); lost != nil && !warned {
+	lost := cmp.Or(r.file.Err(), r.recorder.Err())
+	if lost == nil {
+		return err
+	}
+	if !warned {
 		log.Warn("the recording is incomplete", "err", lost)
 	}
-	return err
+	return errors.Join(err, fmt.Errorf("--record: %w", lost))
 }

@@ -2,6 +2,7 @@ package command
 
 import (
 	"context"
+	"errors"
 	"io"
 	"testing"
 	"testing/synctest"
@@ -24,8 +25,8 @@ func TestASignalEndsAStuckProgramInTime(t *testing.T) {
 			return nil
 		}}.runBounded(ctx, stdout, stderr)
 		finish(ctx)
-		if took := time.Since(began); err != nil || took < 5*time.Second || took > 7*time.Second {
-			t.Errorf("ended after %v with %v, want 5s to 7s and no error", took, err)
+		if took := time.Since(began); !errors.As(err, new(RuntimeError)) || took < 5*time.Second || took > 7*time.Second {
+			t.Errorf("ended after %v with %v, want 5s to 7s and a RuntimeError", took, err)
 		}
 	})
 }

@@ -12,6 +12,7 @@ import (
 	"errors"
 	"io"
 	"log/slog"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -46,7 +47,8 @@ type Host struct {
 	calls   sync.WaitGroup
 	next    chan machine.Call // to a goroutine that waits for a call to make
 	waiting atomic.Int32      // number of these goroutines
-	files   *backlog[machine.Write]
+	files   *backlog[*pendingWrite]
+	writes  []*pendingWrite      // whose outcome the machine has not had yet; only the loop uses them
 	flushes []spool.Flush        // of the terminal and the log
 	lists   wire.MemberListCache // cached member lists; only nodes use them
 	told    wire.SentNodeList    // what the monitor has been told; only nodes use it
@@ -69,21 +71,22 @@ func New(m machine.Machine, o Options) *Host {
 	o.Out, flushOut = spool.Output(o.Out, o.Logger)
 	return &Host{
 		machine: m, options: o, work: make(chan queuedEvent, workSize), ended: make(chan struct{}),
-		next: make(chan machine.Call), files: newBacklog[machine.Write](), flushes: []spool.Flush{flushOut, flushLog},
+		next: make(chan machine.Call), files: newBacklog[*pendingWrite](), flushes: []spool.Flush{flushOut, flushLog},
 	}
 }
 
-// Run runs the process until ctx ends or the machine exits. It finishes all pending writes to
-// files, and returns the machine's error, if any.
+// Run runs the process until ctx ends or the machine exits. It finishes all pending writes to files. It returns the
+// machine's error, and those of the writes that have failed too late for the machine to retry or report them.
 func (h *Host) Run(ctx context.Context) error {
 	ctx, stop := context.WithCancel(ctx)
 	var writing sync.WaitGroup
-	writing.Go(func() { h.files.serve(func(w machine.Write) { h.write(ctx, w) }) })
+	writing.Go(func() { h.files.serve(func(w *pendingWrite) { h.write(ctx, w) }) })
 	err := h.loop(ctx)
 	stop()
 	close(h.ended)
 	h.calls.Wait()
 	h.files.close()
+	err = errors.Join(err, h.awaitWrites())
 	writing.Wait()
 	deadline := time.Now().Add(spool.Patience)
 	for _, flush := range h.flushes {
@@ -127,6 +130,9 @@ func (h *Host) step(ctx context.Context, w queuedEvent) *machine.Exit {
 		w.done <- machine.Reply{}
 		return nil
 	}
+	if written, ok := w.event.(machine.Written); ok {
+		h.writes = slices.DeleteFunc(h.writes, func(w *pendingWrite) bool { return w.ID == written.ID })
+	}
 	var out *machine.Exit
 	for _, effect := range h.machine.Step(now, w.event) {
 		switch e := effect.(type) {
@@ -145,7 +151,9 @@ func (h *Host) step(ctx context.Context, w queuedEvent) *machine.Exit {
 		case machine.Log:
 			h.log(ctx, e)
 		case machine.Write:
-			h.files.put(e)
+			pending := &pendingWrite{Write: e, done: make(chan struct{})}
+			h.writes = append(h.writes, pending)
+			h.files.put(pending)
 		case machine.Exit:
 			out = &e
 		}

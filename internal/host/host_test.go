@@ -212,8 +212,8 @@ func TestFilesAreWrittenInOrder(t *testing.T) {
 		}
 	}})
 	r.Type(t.Context(), "go")
-	if err := r.waitEnd(t); err != nil {
-		t.Errorf("Run: %v", err)
+	if err := r.waitEnd(t); err == nil || !strings.Contains(err.Error(), "no folder is not saved") {
+		t.Errorf("Run: %v, want the error of the third write", err)
 	}
 	text, err := os.ReadFile(path)
 	if err != nil || string(text) != "one\ntwo\nthree\n" {

@@ -48,7 +48,9 @@ type Core struct {
 	// queue holds the results that still have to be printed, or written to one of the two files.
 	queue []queuedResult
 	// printed is the number of results at the front of queue that have been printed.
-	printed    int
+	printed int
+	// dropped counts the results that have found no room in queue.
+	dropped    int
 	collecting collectInProgress
 
 	// roomAt is the earliest time at which makeRoom may evict another node.

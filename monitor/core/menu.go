@@ -97,7 +97,11 @@ func (c *Core) typed(now time.Time, line string) {
 func (c *Core) stop(now time.Time) {
 	c.running = nil
 	c.writeAll(now)
-	c.emit(machine.Exit{})
+	var exit machine.Exit
+	if c.dropped > 0 {
+		exit.Error = fmt.Sprintf("%s lacks %d of the results: the log has them", c.config.Results, c.dropped)
+	}
+	c.emit(exit)
 }
 
 // forget drops a node that will not return. name is its address, or its name without the port

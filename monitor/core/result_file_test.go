@@ -126,6 +126,10 @@ func TestWaitingResultsAreBounded(t *testing.T) {
 	if text := fmt.Sprint(effects); strings.Count(text, "consensus:  ") != 7 {
 		t.Error("people were not told of each lost result")
 	}
+	effects = c.Step(time.Unix(0, 0), machine.Line{Text: "stop"})
+	if exit, _ := effects[len(effects)-1].(machine.Exit); !strings.Contains(exit.Error, "lacks 7 of the results") {
+		t.Errorf("the monitor ends with %+v, want an error that counts the lost results", exit)
+	}
 }
 
 // TestResultFilesRetrySeparately checks that a failed write delays only its own file, and that

@@ -28,6 +28,7 @@ func (c *Core) finish(now time.Time, q queuedResult) {
 			{Key: "block", Value: q.result.File()},
 		}})
 		c.printResult(q.result, nil)
+		c.dropped++
 		return
 	}
 	c.queue = append(c.queue, q)

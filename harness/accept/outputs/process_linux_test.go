@@ -157,11 +157,13 @@ func (p *process) says(output *needs.Buffer, want string) {
 // answers waits until the state machine of the process makes a step.
 func (p *process) answers() {
 	p.Helper()
+	p.await("/healthz answers", p.healthy)
+}
+
+func (p *process) healthy() bool {
 	client := http.Client{Timeout: time.Second, Transport: &http.Transport{DisableKeepAlives: true}}
-	p.await("/healthz answers", func() bool {
-		answer, err := client.Get("http://" + p.metrics + "/healthz")
-		return err == nil && answer.Body.Close() == nil && answer.StatusCode == http.StatusOK
-	})
+	answer, err := client.Get("http://" + p.metrics + "/healthz")
+	return err == nil && answer.Body.Close() == nil && answer.StatusCode == http.StatusOK
 }
 
 func (p *process) types(line string) {
@@ -186,9 +188,20 @@ func (p *process) exits(code int) {
 // terminate checks that the process still works, and that SIGTERM ends it.
 func (p *process) terminate() {
 	p.Helper()
+	p.terminateWith(0)
+}
+
+// terminateWith is like terminate, with another exit code.
+func (p *process) terminateWith(code int) {
+	p.Helper()
 	p.answers()
-	check(p.T, p.cmd.Process.Signal(syscall.SIGTERM))
-	p.exits(0)
+	p.signal(syscall.SIGTERM)
+	p.exits(code)
+}
+
+func (p *process) signal(s syscall.Signal) {
+	p.Helper()
+	check(p.T, p.cmd.Process.Signal(s))
 }
 
 func (p *process) kill() {
@@ -212,25 +225,33 @@ func (p *process) read(name string) string {
 // seesDeath makes a node or a monitor declare another node failed.
 func (p *process) seesDeath() {
 	p.Helper()
-	client, err := xmlrpc.NewClient(xmlrpc.DefaultClientOptions())
-	check(p.T, err)
-	defer client.Close()
 	if p.program == monitor {
-		p.runsCase(wire.Monitor{Client: client, HostPort: p.address})
+		p.runsCase(wire.Monitor{Client: p.client(), HostPort: p.address})
 		return
 	}
 	peer := prepare(p.T, node, "--seeds", p.address).start()
-	is := func(status string) func() bool {
-		return func() bool {
-			v, err := wire.Node{Client: client, HostPort: p.address}.Verdicts(p.Context())
-			return err == nil && slices.ContainsFunc(v.Members, func(m wire.Verdict) bool {
-				return string(m.Node) == peer.address && m.Status == status
-			})
-		}
-	}
-	p.await("the peer joins", is("alive"))
+	p.await("the peer joins", p.regards(peer, "alive"))
 	peer.kill()
-	p.await("the peer is declared failed", is("failed"))
+	p.await("the peer is declared failed", p.regards(peer, "failed"))
+}
+
+func (p *process) client() *xmlrpc.Client {
+	p.Helper()
+	client, err := xmlrpc.NewClient(xmlrpc.DefaultClientOptions())
+	check(p.T, err)
+	p.Cleanup(client.Close)
+	return client
+}
+
+// regards returns the condition that a node gives a peer this status.
+func (p *process) regards(peer *process, status string) func() bool {
+	n := wire.Node{Client: p.client(), HostPort: p.address}
+	return func() bool {
+		v, err := n.Verdicts(p.Context())
+		return err == nil && slices.ContainsFunc(v.Members, func(m wire.Verdict) bool {
+			return string(m.Node) == peer.address && m.Status == status
+		})
+	}
 }
 
 // runsCase makes the calls of three nodes during test case 1, until the case has ended with the third as its victim.

@@ -167,7 +167,7 @@ func (p *process) hasRecord(file, self string, proper bool) {
 // The job prints more than a pipe holds: once after its hook has ended, and once after the node has ended.
 func TestABackgroundJobRunsOn(t *testing.T) {
 	forEach(t, func(t *testing.T, program string) {
-		p := prepare(t, program, "--log-level", "info", "--on-verdict", "nohup sh ./replace.sh &")
+		p := prepare(t, program, "--log-level", "info", "--on-verdict", "[ $VERDICT = joined ] || nohup sh ./replace.sh &")
 		p.write("replace.sh", `set -e
 			for step in 1 2; do
 				while [ ! -e go$step ]; do sleep 0.1; test -e replace.sh; done
@@ -175,7 +175,7 @@ func TestABackgroundJobRunsOn(t *testing.T) {
 				echo >done$step
 			done`)
 		p.start().seesDeath()
-		p.says(&p.log, "msg=--on-verdict")
+		p.await("the hook has started the job", func() bool { return strings.Count(p.log.String(), "msg=--on-verdict") == 2 })
 		for _, step := range []string{"1", "2"} {
 			p.write("go"+step, "")
 			p.await("the job has printed", func() bool { return p.read("done"+step) != "" })

@@ -30,7 +30,7 @@ const (
 const earlier = "earlier data\n"
 
 // TestBadOutputs tries each program with each of its outputs in each bad state. The process must use the output, go on
-// answering, end on SIGTERM with exit code 0, and leave the earlier data.
+// answering, end on SIGTERM, and leave the earlier data. The exit code is 1 if a result, a record or a verdict is lost.
 func TestBadOutputs(t *testing.T) {
 	all := []string{node, monitor, provider}
 	tests := map[string]func(*testing.T){}
@@ -86,18 +86,20 @@ func tryRecord(p *process, state string) {
 		other := prepare(p.T, p.program, "--record", p.file(file))
 		check(p.T, os.Mkdir(p.file("data"), 0o755))
 		other.start().await("the record begins", func() bool { return p.read(file) != "" })
-		p.start().terminate()
+		p.start().terminateWith(1)
 		other.terminate()
 		p.hasRecord(file, other.address, true)
 		p.warned("record")
 		return
 	}
 	p.startWith(file, state)
-	p.terminate()
-	if state != closed {
-		p.keeps(file, file+".1")
-		p.warned("record")
+	if state == closed { // the open file has moved with its folder
+		p.terminate()
+		return
 	}
+	p.terminateWith(1)
+	p.keeps(file, file+".1")
+	p.warned("record")
 }
 
 func tryResults(p *process, state string) {
@@ -106,12 +108,13 @@ func tryResults(p *process, state string) {
 	p.startWith(file, state)
 	if state != inUse {
 		p.seesDeath()
-		p.terminate()
+		p.terminateWith(1)
+		p.says(&p.log, "Consensus Achieved")
 		if state != closed {
 			p.keeps(file)
 		}
 		if state == neverRead {
-			p.warned("a disk may hang")
+			p.says(&p.log, "a disk may hang")
 		} else {
 			p.warned("cannot write the file")
 		}
@@ -145,7 +148,17 @@ func tryCollect(p *process, state string) {
 	}
 	for _, q := range processes {
 		q.says(&q.out, "nonsense")
-		q.terminate()
+		switch state {
+		case neverRead:
+			q.terminateWith(1)
+		case full, readOnly: // once the process has reported the failure, its exit code need not
+			q.await("collect has failed", func() bool {
+				return strings.Contains(q.out.String(), "collect: ") || strings.Contains(q.log.String(), "not written")
+			})
+			fallthrough
+		default:
+			q.terminate()
+		}
 	}
 	if state == full || state == readOnly {
 		p.keeps(file)
@@ -168,8 +181,10 @@ func tryHook(p *process, state string) {
 	p.await("the hook begins", func() bool { return p.read("began") != "" })
 	if state == full || state == readOnly {
 		p.says(&p.log, "--on-verdict failed")
+		p.terminate()
+	} else {
+		p.terminateWith(1)
 	}
-	p.terminate()
 	p.keeps("output")
 }
 

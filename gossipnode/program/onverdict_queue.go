@@ -1,0 +1,78 @@
+package program
+
+import (
+	"log/slog"
+	"slices"
+	"sync"
+
+	"gossiprpc/gossipnode/agreement"
+)
+
+const (
+	// maxComplete is the length up to which a verdictQueue keeps every event.
+	maxComplete = 4096
+	// maxQueued limits a verdictQueue even if each event is about another member.
+	maxQueued = 4 * maxComplete
+)
+
+// verdictQueue holds the events that wait for the command of --on-verdict. In a long queue, a member's new event
+// replaces its earlier ones, so that the command's last word on each member is right.
+type verdictQueue struct {
+	log *slog.Logger
+
+	mu      sync.Mutex
+	changed sync.Cond
+	waiting []agreement.Event
+	closed  bool
+	// lost counts the events that were dropped without a newer one about the same member. It may be read after close.
+	lost int
+}
+
+func newVerdictQueue(log *slog.Logger) *verdictQueue {
+	q := &verdictQueue{log: log}
+	q.changed.L = &q.mu
+	return q
+}
+
+// put adds an event. It never waits for the command.
+func (q *verdictQueue) put(e agreement.Event) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if len(q.waiting) >= maxComplete {
+		q.waiting = slices.DeleteFunc(q.waiting, func(old agreement.Event) bool {
+			if old.Node == e.Node {
+				q.log.Warn("--on-verdict is too slow, so a newer verdict replaces this one", "verdict", old.String())
+			}
+			return old.Node == e.Node
+		})
+	}
+	if len(q.waiting) == maxQueued {
+		q.log.Error("--on-verdict is too slow, and does not run for this verdict", "verdict", q.waiting[0].String())
+		q.waiting = q.waiting[1:]
+		q.lost++
+	}
+	q.waiting = append(q.waiting, e)
+	q.changed.Signal()
+}
+
+// close tells take that no more events will come.
+func (q *verdictQueue) close() {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.closed = true
+	q.changed.Signal()
+}
+
+// take waits for the next event. It returns false when the queue is closed and empty.
+func (q *verdictQueue) take() (e agreement.Event, ok bool) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	for len(q.waiting) == 0 && !q.closed {
+		q.changed.Wait()
+	}
+	if len(q.waiting) == 0 {
+		return e, false
+	}
+	e, q.waiting = q.waiting[0], q.waiting[1:]
+	return e, true
+}
