@@ -50,11 +50,15 @@ func run(args []string, stdout, stderr io.Writer) int {
 	if local.Self, err = os.Executable(); err != nil {
 		return exitCode(fmt.Errorf("find this program: %w", err), stderr)
 	}
-	ctx, stop := tasks.Interruptible()
-	defer stop()
-	parsed.BindTo(ctx, (*context.Context)(nil))
+	switch parsed.Selected().Target.Interface().(type) {
+	case runNode, runMonitor, runProvider: // they handle signals and a lost reader themselves
+		return exitCode(parsed.Run(), stderr)
+	}
 	parsed.BindTo(stdout, (*io.Writer)(nil))
-	return exitCode(tasks.Ended(ctx, parsed.Run()), stderr)
+	return exitCode(tasks.Interruptible(func(ctx context.Context) error {
+		parsed.BindTo(ctx, (*context.Context)(nil))
+		return parsed.Run()
+	}), stderr)
 }
 
 // suggestion matches the command that the parser suggests for a misspelt one.
@@ -85,7 +89,9 @@ func exitCode(err error, stderr io.Writer) int {
 	if ended := silentExitError(0); errors.As(err, &ended) {
 		return int(ended) // the process has printed its error
 	}
-	fmt.Fprintf(stderr, "gossiprpc: %v\n", err)
+	if !errors.Is(err, tasks.ErrNoReader) {
+		fmt.Fprintf(stderr, "gossiprpc: %v\n", err)
+	}
 	return tasks.ExitStatus(err)
 }
 

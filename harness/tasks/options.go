@@ -8,18 +8,15 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
-	"os/signal"
-	"syscall"
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/lab"
-	"gossiprpc/harness/internal/support/commandhint"
 	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/harness/tasks/start"
 )
 
 // Exit codes of the targets.
@@ -60,24 +57,16 @@ func Ended(ctx context.Context, err error) error {
 	return exitError{exitUnknown, fmt.Errorf("interrupted, so any results above are partial: %w", err)}
 }
 
-// ExitStatus returns the exit code for a target's error.
+// ExitStatus returns the exit code for a target's error. A file that cannot be written or read is no failed check.
 func ExitStatus(err error) int {
 	var coded interface{ ExitStatus() int }
-	if errors.As(err, &coded) {
+	switch {
+	case errors.As(err, &coded):
 		return coded.ExitStatus()
+	case errors.As(err, new(*fs.PathError)), errors.As(err, new(*os.LinkError)):
+		return exitUnknown
 	}
 	return exitFailed
-}
-
-// Interruptible returns a context that ends at the first SIGINT or SIGTERM, or with mage. A second SIGINT ends the
-// process at once. The caller must call stop.
-func Interruptible() (ctx context.Context, stop func()) {
-	interrupted, release := signal.NotifyContext(context.Background(), os.Interrupt)
-	context.AfterFunc(interrupted, release)
-	ctx, releaseTerm := signal.NotifyContext(interrupted, syscall.SIGTERM)
-	start.EndWithMage(releaseTerm)
-	ctx, flush := commandhint.KeepLast(ctx, os.Stderr)
-	return ctx, func() { flush(); releaseTerm(); release() }
 }
 
 // Failed returns an error with exit code 1.

@@ -5,6 +5,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -85,12 +86,14 @@ func run(args []string) int {
 		fmt.Fprintln(os.Stderr, "Error: start targets with mage: go tool mage -l")
 		return 2
 	}
-	ctx, stop := tasks.Interruptible()
-	defer stop()
-	err := tasks.Ended(ctx, targets[args[0]](mageTargetInput{ctx, os.Stdout, settings.From(os.Environ()), args[1:]}))
+	err := tasks.Interruptible(func(ctx context.Context) error {
+		return targets[args[0]](mageTargetInput{ctx, os.Stdout, settings.From(os.Environ()), args[1:]})
+	})
 	if err == nil {
 		return 0
 	}
-	fmt.Fprintf(os.Stderr, "Error: %v\n", err)
+	if !errors.Is(err, tasks.ErrNoReader) {
+		fmt.Fprintf(os.Stderr, "Error: %v\n", err)
+	}
 	return tasks.ExitStatus(err)
 }
