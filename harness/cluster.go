@@ -245,8 +245,8 @@ type Unrest struct {
 	CannotTell []string
 }
 
-// mostRecorded is the largest number of nodes for which a cluster is recorded.
-const mostRecorded = 64
+// MostRecorded is the largest number of nodes for which a cluster is recorded. Nodes that a script adds count too.
+const MostRecorded = 64
 
 // RecordFolder is the name of the folder for flight records in a run's folder.
 const RecordFolder = "records"
@@ -255,7 +255,7 @@ const RecordFolder = "records"
 // It returns "" if the cluster is not recorded: because it is too large, has no folder, or has
 // recording turned off.
 func (s ClusterSpec) RecordFile(name string, life int) string {
-	if s.Dir == "" || s.Unrecorded || s.Nodes > mostRecorded {
+	if s.Dir == "" || s.Unrecorded || s.Nodes > MostRecorded {
 		return ""
 	}
 	return filepath.Join(s.Dir, RecordFolder, fmt.Sprintf("%s-%d.rec", name, life))

@@ -6,11 +6,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
 	"time"
 
+	"gossiprpc/harness"
 	"gossiprpc/harness/watch/replay"
 )
 
@@ -105,24 +107,42 @@ func (f *runFolder) keep(name string, text []byte) error {
 	if _, err := os.Stat(path); err == nil || len(text) == 0 {
 		return nil
 	}
-	return os.WriteFile(path, text, 0o644)
+	err := os.WriteFile(path, text, 0o644)
+	f.note(err)
+	return err
 }
 
 func (f *runFolder) note(err error) { f.err = cmp.Or(f.err, err) }
 
+// storyGrace is how long the story may still take once the run's context has ended. Without it, the records are replayed
+// when the run is opened.
+const storyGrace = 3 * time.Second
+
 // finish writes verdict.json, which tells the live web UI that the run has ended. Then it saves the story, the list of
-// events that the web UI shows. A failure to save the story is reported, but does not change the verdict.
-func (f *runFolder) finish(o Outcome, p Progress) error {
+// events that the web UI shows. If the folder could not be written, the verdict becomes unknown, because a full disk
+// also makes checks fail. A story that cannot be made is reported, but does not change the verdict.
+func (f *runFolder) finish(ctx context.Context, o *Outcome, p Progress) error {
 	if printer, ok := p.(*Printer); ok {
 		printer.screen.Clear() // remove the status line of the last wait
 	}
-	err := writeJSON(filepath.Join(f.path, "verdict.json"), o)
-	if e := replay.KeepStory(context.Background(), f.path); e != nil {
-		text := fmt.Sprintf("the story of this run could not be kept: %v", e)
+	saving, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	defer cancel()
+	defer context.AfterFunc(ctx, func() { time.AfterFunc(storyGrace, cancel) })()
+	if o.Backend != "sim" { // the simulator reports its errors when it is closed
+		f.note(replay.RecordError(saving, f.path))
+	}
+	if f.err != nil {
+		o.Verdict, o.Reasons = harness.Unknown, append([]string{f.err.Error()}, o.Reasons...)
+	}
+	f.note(writeJSON(filepath.Join(f.path, "verdict.json"), o))
+	if err := replay.KeepStory(saving, f.path); errors.As(err, new(*fs.PathError)) {
+		f.note(err)
+	} else if err != nil {
+		text := fmt.Sprintf("the story of this run could not be kept: %v", err)
 		f.log(o.Took, text)
 		p.Event(o.Took, text)
 	}
-	return errors.Join(err, f.close())
+	return f.close()
 }
 
 // writeJSON writes a file in one step, because the live web UI may be waiting for it. It does not wait for the disk,

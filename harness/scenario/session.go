@@ -161,5 +161,5 @@ func (s *Session) Close() error {
 	o := r.outcome(r.setup.options.Name)
 	o.Verdict, o.Reasons = s.verdict, s.reasons
 	err := errors.Join(r.log.folder.keep("script.txt", []byte(s.Script())), r.close())
-	return errors.Join(err, r.log.folder.finish(o, r.log.progress))
+	return errors.Join(err, r.log.folder.finish(r.ctx, &o, r.log.progress))
 }

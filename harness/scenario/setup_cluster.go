@@ -104,6 +104,7 @@ func (p *setup) readCluster(args []string, dir string) error {
 		p.options.Adjust(&spec)
 	}
 	spec.Agree = p.options.Agree || spec.Alone && !spec.Protocol.Decides()
+	spec.Unrecorded = spec.Unrecorded || spec.Nodes+p.addedNodes() > harness.MostRecorded
 	p.spec = spec
 	if spec.Alone && spec.Votes(spec.Agree) && spec.Nodes > agreement.MaxMembers { // they would never all join
 		return fmt.Errorf("%d nodes: want at most %d, because no more can vote", spec.Nodes, agreement.MaxMembers)

@@ -121,7 +121,30 @@ type Log struct {
 	Level  Level
 	Text   string
 	Fields []Field
+	// Verdict is set if the line reports a verdict. Flight records store it, and leave it out of their hash.
+	Verdict *Verdict `json:",omitempty"`
 }
+
+// Verdict is a conclusion of a process about a node.
+type Verdict struct {
+	Kind VerdictKind
+	Node gossip.Address
+	// By lists the observers whose opinions have led to the verdict.
+	By []gossip.Address
+	// False is set if a return shows that the node had not failed.
+	False bool
+}
+
+// VerdictKind says what has become of a node. Flight records store these numbers.
+type VerdictKind uint8
+
+// The kinds of verdict.
+const (
+	NodeFailed VerdictKind = iota + 1
+	NodeReturned
+	NodeLeft
+	NodeForgotten
+)
 
 // Level is the severity of a log line.
 type Level uint8

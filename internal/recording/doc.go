@@ -1,13 +1,14 @@
 // Package recording is the flight recorder of a process. It records every event that goes into a
 // [machine.Machine], with its time, and a running hash of the effects that come out. The events can
-// be played again to the same machine, and the hash shows whether its effects are the same.
+// be played again to the same machine, and the hash shows whether its effects are the same. The
+// verdicts are stored too, because a machine with other rules cannot compute them again.
 //
 // [Wrap] returns a machine that records another one: it passes events on, and writes each record to
 // an [io.Writer]. A [File] is such a writer for a process, which must not wait for its disk. A
 // simulation can use a bytes.Buffer. [Reader] returns the events, and [Play] feeds them to a
 // machine.
 //
-// # Format, version 4
+// # Format, version 5
 //
 // A file has the 8 bytes "gossiprc", one byte for the version, and frames. Each write adds whole
 // frames, so the file of a killed process can be read up to its last whole frame. A frame is
@@ -26,6 +27,7 @@
 //	shift     how much further the wall clock has moved since then, in nanoseconds
 //	fields    of the event
 //	effects   4 bytes: CRC-32C of all effects so far, including this step's
+//	verdicts  only if the step has any: a list of [machine.Verdict]
 //
 // The first record's shift counts from the header's Started. The kinds are 1 Start, 2 Tick, 3 Line,
 // 4 Called, 5 Ended and 6 Written. Kind 0 is the last record, and is missing if the process was
@@ -48,6 +50,7 @@
 // The rows of a matrix are the text of [gossip.Matrix.AppendRows]. Only nodes that decide by
 // themselves have them.
 //
+// Version 4 has no verdicts.
 // Version 3 has no identities in answers.
 // Version 2 has no causes of failed calls, no knocks, no summaries and no messages of other detectors.
 // Version 1 has no request Settings, no matrix, and no Rival in answers. Its files can still be read

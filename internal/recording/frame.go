@@ -11,7 +11,7 @@ import (
 
 const (
 	magic   = "gossiprc"
-	version = 4 // written version; the earlier ones can be read too
+	version = 5 // written version; the earlier ones can be read too
 
 	// maxPayload is the longest payload of a frame. The longest event is an XML-RPC call, whose
 	// body is no shorter than its record.

@@ -23,11 +23,15 @@ type Record struct {
 	Uptime  time.Duration // since the first event, monotonic
 	Event   machine.Event
 	Effects uint32 // running hash of all effects, up to this step
+	// Verdicts are those that the process gave in this step. See [Reader.HasVerdicts].
+	Verdicts []machine.Verdict
 }
 
 // Reader reads a recording. Only one goroutine may use it.
 type Reader struct {
 	Header Header
+	// HasVerdicts is false for the earlier versions of the format, whose records have only events.
+	HasVerdicts bool
 
 	frames frameReader
 	coder  coder
@@ -69,6 +73,7 @@ func NewReader(r io.Reader) (*Reader, error) {
 	rd := &Reader{frames: frameReader{r: buffered, offset: int64(len(head))}, coder: coder{
 		reading: true, names: &nameTable{}, first: v == 1,
 	}}
+	rd.HasVerdicts = v >= 5
 	text, _, err := rd.frames.next()
 	switch {
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
@@ -124,7 +129,9 @@ func (r *Reader) Next() (Record, error) {
 		c.fail(errors.New("a time before 1970 or after 2262"))
 	}
 	rec := Record{Number: r.number, Offset: at, Event: e.event}
-	c.four(&rec.Effects)
+	if c.four(&rec.Effects); r.HasVerdicts && c.at < len(c.buf) {
+		list(c, &rec.Verdicts, (*coder).verdict)
+	}
 	if err := r.checkEnd(at); err != nil {
 		return Record{}, err
 	}

@@ -66,6 +66,9 @@ func (r *Recorder) Step(now time.Time, ev machine.Event) []machine.Effect {
 	failed = errors.Join(failed, r.effects.add(effects))
 	if failed == nil {
 		r.events.four(&r.effects.sum)
+		if verdicts := verdictsIn(effects); verdicts != nil {
+			list(&r.events, &verdicts, (*coder).verdict)
+		}
 		r.record()
 	} else {
 		r.err = failed
@@ -78,7 +81,7 @@ func (r *Recorder) Step(now time.Time, ev machine.Event) []machine.Effect {
 }
 
 func (r *Recorder) farewell() machine.Effect {
-	why := limitReached
+	why := LimitReached
 	if r.err != nil {
 		why = r.err.Error()
 	}
@@ -117,17 +120,18 @@ func (r *Recorder) note(now time.Time, ev machine.Event) error {
 func (r *Recorder) record() {
 	frame, chain := appendFrame(r.frame[:0], r.events.buf[:r.events.at], r.chain)
 	if r.limit > 0 && r.size+int64(len(frame)+limitFrame) > r.limit {
-		r.End(limitReached)
+		r.End(LimitReached)
 		return
 	}
 	r.frame, r.chain = frame, chain
 	r.put()
 }
 
-const limitReached = "its limit is reached"
+// LimitReached is the reason with which a recording ends at its size limit.
+const LimitReached = "its limit is reached"
 
 // limitFrame is the size of a last record with this reason.
-var limitFrame = len(lastFrame(limitReached, 0))
+var limitFrame = len(lastFrame(LimitReached, 0))
 
 // End writes the last record, after which nothing is written. why is the reason if the recording
 // ends before its process does, and empty if the process ended in good order.

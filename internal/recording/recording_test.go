@@ -200,8 +200,8 @@ func TestADamagedByteIsFound(t *testing.T) {
 	for at := range file {
 		for _, change := range []byte{1, 0x80, 0xff} {
 			damaged := slices.Clone(file)
-			if damaged[at] ^= change; at == 8 && damaged[at] == 2 {
-				continue // version 3 only adds to version 2
+			if damaged[at] ^= change; at == 8 && damaged[at] == 4 {
+				continue // version 5 only adds to version 4
 			}
 			got, end, err := read(damaged)
 			if errors.Is(err, recording.ErrNoHeader) {
@@ -327,7 +327,7 @@ func TestStrangeNamesTakeNoMemory(t *testing.T) {
 func TestAnotherVersionIsRefused(t *testing.T) {
 	file, _ := sample(t)
 	file[8] = 9
-	if _, _, err := read(file); err == nil || !strings.Contains(err.Error(), "version 9: want version 1 to 4") {
+	if _, _, err := read(file); err == nil || !strings.Contains(err.Error(), "version 9: want version 1 to 5") {
 		t.Errorf("error %v", err)
 	}
 }

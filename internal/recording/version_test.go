@@ -4,10 +4,12 @@ import (
 	"bytes"
 	"errors"
 	"os"
+	"reflect"
 	"strings"
 	"testing"
 	"time"
 
+	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/recording"
 )
@@ -84,9 +86,54 @@ func TestARecordingIsWrittenAgainToTheByte(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	file[8] = 4 // this version only adds to version 2
+	file[8] = 5 // this version only adds to version 2
 	if !bytes.Equal(again.Bytes(), file) {
 		t.Errorf("it is\n%q, was\n%q", again.Bytes(), file)
+	}
+}
+
+// judge reports each typed line as a verdict.
+type judge struct {
+	echo
+	stores bool
+}
+
+func (j judge) Step(_ time.Time, ev machine.Event) []machine.Effect {
+	line := machine.Log{Text: "verdict"}
+	if typed, ok := ev.(machine.Line); ok && j.stores {
+		line.Verdict = verdictOn(typed.Text)
+	}
+	return []machine.Effect{line, line}
+}
+
+func verdictOn(node string) *machine.Verdict {
+	return &machine.Verdict{Kind: machine.NodeReturned, Node: gossip.Address(node), By: []gossip.Address{"a:1"}, False: true}
+}
+
+// The hash leaves the verdicts out, so that the records of earlier versions still have equal effects.
+func TestVerdictsAreStoredBesideTheHash(t *testing.T) {
+	var file bytes.Buffer
+	r := recording.Wrap(judge{stores: true}, &file, header(), 0)
+	for _, ev := range []machine.Event{machine.Line{Text: "b:1"}, machine.Tick{}, machine.Line{Text: "a:1"}} {
+		r.Step(header().Started, ev)
+	}
+	reader, err := recording.NewReader(&file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var got [][]machine.Verdict
+	for step, err := range recording.Play(reader, judge{}) {
+		if err != nil {
+			t.Fatal(err)
+		}
+		got = append(got, step.Verdicts)
+	}
+	a, b := *verdictOn("a:1"), *verdictOn("b:1")
+	if want := [][]machine.Verdict{{b, b}, nil, {a, a}}; !reflect.DeepEqual(got, want) {
+		t.Errorf("verdicts %v, want %v", got, want)
+	}
+	if !reader.HasVerdicts || open(t, "version2").HasVerdicts {
+		t.Error("HasVerdicts does not tell the versions apart")
 	}
 }
 
@@ -111,7 +158,8 @@ func TestWrongRecordsAreRefused(t *testing.T) {
 		payload []byte
 	}{
 		{"it ends too early", []byte{4, 0, 0}},
-		{"it is too long", []byte{1, 0, 0, 1, 2, 3, 4, 5}},
+		{"it is too long", []byte{1, 0, 0, 1, 2, 3, 4, 1, 5}},
+		{"it ends too early", []byte{1, 0, 0, 1, 2, 3, 4, 5}},
 		{"kind 0 of record is unknown", []byte{0x80, 0, 0, 0, 0}},
 		{"kind 7 of record is unknown", []byte{7, 0, 0}},
 		{"15 is no Request", []byte{4, 0, 0, 15}},

@@ -154,7 +154,7 @@ func (c *Core) conclude(now time.Time, in consensus.Input) {
 			if e.Node != "" {
 				fields = append([]machine.Field{{Key: "node", Value: string(e.Node)}}, fields...)
 			}
-			c.emit(machine.Log{Level: l, Text: e.Kind.String(), Fields: fields})
+			c.emit(machine.Log{Level: l, Text: e.Kind.String(), Fields: fields, Verdict: verdictOf(e)})
 		}
 		c.announce(now, e)
 	}
@@ -164,6 +164,19 @@ func (c *Core) conclude(now time.Time, in consensus.Input) {
 		}
 	}
 	c.check(now)
+}
+
+var verdictKinds = map[consensus.Kind]machine.VerdictKind{
+	consensus.Failed: machine.NodeFailed, consensus.Alive: machine.NodeReturned,
+	consensus.Forgotten: machine.NodeForgotten,
+}
+
+// verdictOf returns the verdict that an event reports, or nil.
+func verdictOf(e consensus.Event) *machine.Verdict {
+	if kind, ok := verdictKinds[e.Kind]; ok {
+		return &machine.Verdict{Kind: kind, Node: e.Node, By: e.Observers, False: e.False}
+	}
+	return nil
 }
 
 func level(k consensus.Kind) machine.Level {

@@ -383,3 +383,26 @@ func TestScriptsOwnClusterLine(t *testing.T) {
 		e.await(want)
 	}
 }
+
+// The script that follows shows that nothing replaces the verdict.
+func TestARunWithoutRecordsShowsItsVerdict(t *testing.T) {
+	for _, start := range []string{"cluster 65 brr", `cluster 64 brr\nadd`} {
+		address := openLab(t)
+		e := watchLab(t, address)
+		run := func(script string) bool {
+			status, _ := tell(t, address, tokenOf(address), "", `{"do":"script","text":"`+script+`"}`)
+			return status == http.StatusOK
+		}
+		if !run(start + `\nsleep 1s\nexpect alive node1`) {
+			t.Fatalf("%s is refused", start)
+		}
+		e.await("only its verdict is shown")
+		e.await(`"verdict":"pass"`)
+		for tick := time.Tick(10 * time.Millisecond); !run("await joined"); { // until the first script has ended
+			<-tick
+		}
+		if e.await(`"k":"end-of-run"`); !strings.Contains(e.lines.Text(), "no cluster yet") {
+			t.Errorf("%s: the verdict is followed by %s", start, e.lines.Text())
+		}
+	}
+}

@@ -21,6 +21,7 @@ import (
 	"slices"
 
 	"gossiprpc/harness/watch/replay"
+	"gossiprpc/internal/regularfile"
 	"gossiprpc/internal/viewer"
 )
 
@@ -50,7 +51,7 @@ func Export(ctx context.Context, run string) (string, error) {
 		return "", pageErr
 	}
 	path := filepath.Join(folder, name)
-	if e := os.WriteFile(path, page, 0o644); e != nil {
+	if e := regularfile.Replace(path, page); e != nil {
 		return "", fmt.Errorf("export: %w", e)
 	}
 	return path, err

@@ -196,8 +196,10 @@ func (c *liveCluster) runScript(ctx context.Context) error {
 		o.Nodes = cluster.Nodes // for $NODES and $LAST
 	}
 	out, err := scenario.Run(ctx, o, steered.ScriptName, []byte(text))
-	err = errors.Join(err, c.following())
-	if errors.Is(err, replay.ErrUnrecorded) && out.Judge == "" && len(out.Reasons) > 0 { // no cluster has started
+	switch shown := c.following(); {
+	case !errors.Is(shown, replay.ErrUnrecorded): // without records, the page still gets the verdict
+		err = errors.Join(err, shown)
+	case out.Judge == "" && len(out.Reasons) > 0: // no cluster has started
 		return errors.New(strings.Join(out.Reasons, "; "))
 	}
 	if err == nil {

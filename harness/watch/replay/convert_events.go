@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness"
 	"gossiprpc/harness/internal/model/story"
 	"gossiprpc/harness/watch"
 	"gossiprpc/internal/gossip"
@@ -33,6 +34,8 @@ const (
 		"Messages and the cluster's verdicts are the run's own; the opinions of single nodes were not kept."
 	retoldAlone = "This record has no story and was made under other rules. " +
 		"Messages and reports are its own; the monitor's verdicts were not kept."
+	retoldWithVerdicts = "This record has no story and was made under other rules. " +
+		"Messages, reports and verdicts are its own; which news counted, and why, is inferred."
 )
 
 // unchanged reports whether today's machines accept the recorded settings, and still produce the recorded effects. If a
@@ -47,26 +50,32 @@ func (r *Run) unchanged(ctx context.Context) bool {
 
 // retell streams a run that was recorded under other rules than today's. Replaying the machines
 // would then give wrong results. Instead, retell reports the messages and reports that the
-// processes received, and the verdicts that the harness observed.
+// processes received. The verdicts are those that the harness observed, or else those in the records.
 func (r *Run) retell(ctx context.Context, put Put) error {
 	d, err := r.openDiary()
 	if err != nil {
 		return err
 	}
 	defer d.close()
-	about, spec, err := r.about(d)
+	about, spec, err := r.about(ctx, d)
 	if err != nil {
 		return err
 	}
 	about.Source, about.Note = viewer.Recorded, retold
-	if d.file == nil {
+	switch {
+	case d.file == nil && slices.ContainsFunc(r.lives, func(l *processLifetime) bool { return !l.hasVerdicts }):
 		about.Note = retoldAlone
-	} else if about.Alone {
+	case d.file == nil:
+		about.Note, about.Blind = retoldWithVerdicts, about.Alone
+	case about.Alone:
 		about.Note, about.Blind = retoldBlind, true
 	}
 	f := &eventConverter{
 		spec: spec, run: about, start: r.start, state: viewer.NewState(),
 		versions: map[viewer.Pair]gossip.DigestEntry{}, reported: map[int]time.Duration{},
+	}
+	if f.readsStatuses() {
+		put = story.NewNodeVerdictReporter(put).Put
 	}
 	put = r.asPrinted(d.cluster, put)
 	f.stream = viewer.NewStream(func(at time.Duration, e viewer.Event) {
@@ -129,7 +138,9 @@ func (f *eventConverter) track(results []result) eventSource {
 		results = results[1:]
 		return at, func() error {
 			for _, victim := range r.Victims {
-				f.verdict(at, f.stream.Node(at, victim), r.Case != revival)
+				if f.run.Note != retoldWithVerdicts {
+					f.verdict(at, f.stream.Node(at, victim), r.Case != revival)
+				}
 			}
 			f.stream.Put(at, viewer.Case{Number: r.Case, What: viewer.CaseEnds, Result: r.line})
 			return nil
@@ -238,6 +249,9 @@ func (w *placeholderMachine) heard(at time.Duration, to, from int, m machine.Mes
 	h := viewer.Heard{Node: to, Via: from, Message: m.Message.Kind()}
 	add := func(of int, e gossip.DigestEntry, renewed int) {
 		pair := viewer.Pair{By: to, Of: of}
+		if _, knew := w.versions[pair]; !knew && w.readsStatuses() {
+			w.stream.Put(at, viewer.Status{Node: to, Of: of, Status: string(harness.Alive)})
+		}
 		generation := e.Generation
 		if generation == w.versions[pair].Generation {
 			generation = 0

@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -29,7 +30,7 @@ type Follower struct {
 var ErrUnrecorded = errors.New("the run has ended without any records")
 
 // Stream streams the run from its beginning. It waits for new events until the run's folder has a
-// verdict or ctx ends. If there are no records, the verdict is the only event.
+// verdict or ctx ends. If there are no records, the stream only describes the run, and has its verdict.
 func (f Follower) Stream(ctx context.Context, put Put) error {
 	tick := time.NewTicker(f.Every)
 	defer tick.Stop()
@@ -47,7 +48,7 @@ func (f Follower) Stream(ctx context.Context, put Put) error {
 		}
 		var err error
 		if s == nil {
-			s, err = f.begin(written, put)
+			s, err = f.begin(ctx, written, put)
 		} else {
 			err = s.addNew()
 		}
@@ -60,12 +61,7 @@ func (f Follower) Stream(ctx context.Context, put Put) error {
 		case over && s != nil:
 			return s.end()
 		case over:
-			end, err := readEnd(f.Folder)
-			if err != nil {
-				return err
-			}
-			put(0, end)
-			return fmt.Errorf("%s: %w", f.Folder, ErrUnrecorded)
+			return cmp.Or(f.withoutRecords(ctx, put), fmt.Errorf("%s: %w", f.Folder, ErrUnrecorded))
 		}
 		select {
 		case <-ctx.Done():
@@ -75,6 +71,32 @@ func (f Follower) Stream(ctx context.Context, put Put) error {
 	}
 }
 
+// unrecorded is the note for a cluster that has run without records.
+const unrecorded = "This run has no flight records, so only its verdict is shown."
+
+// withoutRecords streams a run that has ended without records.
+func (f Follower) withoutRecords(ctx context.Context, put Put) error {
+	run := &Run{folder: f.Folder}
+	d, err := run.openDiary()
+	if err != nil {
+		return err
+	}
+	defer d.close()
+	if !d.cluster.Began.IsZero() { // or the page would add the verdict to the cluster that it has shown before
+		about, _, err := run.about(ctx, d)
+		if err != nil {
+			return err
+		}
+		about.Source, about.Note = viewer.Live, unrecorded
+		put(0, about)
+	}
+	end, err := readEnd(f.Folder)
+	if err == nil {
+		put(0, end)
+	}
+	return err
+}
+
 func exists(path string) bool {
 	_, err := os.Stat(path)
 	return !errors.Is(err, fs.ErrNotExist)
@@ -82,7 +104,7 @@ func exists(path string) bool {
 
 // begin starts the replay. It returns nil until the first events of all initial processes are on the
 // disk, because times are relative to the run's first event.
-func (f Follower) begin(written time.Time, put Put) (*replayState, error) {
+func (f Follower) begin(ctx context.Context, written time.Time, put Put) (*replayState, error) {
 	if !exists(filepath.Join(f.Folder, diaryName)) || !exists(filepath.Join(f.Folder, recordFolder)) {
 		return nil, nil
 	}
@@ -101,7 +123,7 @@ func (f Follower) begin(written time.Time, put Put) (*replayState, error) {
 		d.close()
 		return nil, nil
 	}
-	s, err := run.begin(d, viewer.Live, put)
+	s, err := run.begin(ctx, d, viewer.Live, put)
 	if err != nil {
 		d.close()
 		return nil, err

@@ -264,7 +264,18 @@ func TestWhyOfASingleRecord(t *testing.T) {
 		t.Errorf("printed\n%s, want\n%s", got, unknown)
 	}
 	alone := filepath.Join(otherRules(t, filepath.Dir(records)), "records", "monitor-1.rec")
-	if got := why(t, alone, "node6"); !strings.Contains(got, "under other rules") || !strings.HasSuffix(got, unknown) {
-		t.Errorf("under other rules printed\n%s, want\n%s", got, unknown)
+	if got := why(t, alone, "node6"); !strings.Contains(got, "under other rules") || !strings.HasSuffix(got, monitor) {
+		t.Errorf("under other rules printed\n%s, want\n%s", got, monitor)
+	}
+	// An earlier version of the format has no verdicts.
+	earlier := bare(t, otherRules(t, filepath.Join(stored, "single-rr-8")), "monitor-1.rec")
+	text, err := os.ReadFile(earlier)
+	if err != nil {
+		t.Fatal(err)
+	}
+	text[len("gossiprc")] = 4
+	write(t, filepath.Dir(earlier), "monitor-1.rec", string(text))
+	if got := why(t, earlier, "node6"); !strings.Contains(got, "were not kept") || !strings.HasSuffix(got, unknown) {
+		t.Errorf("for version 4 printed\n%s, want\n%s", got, unknown)
 	}
 }

@@ -2,6 +2,7 @@ package replay
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -38,6 +39,8 @@ type processLifetime struct {
 	header recording.Header
 	ahead  time.Duration // how far its clock was ahead of the run's
 	first  time.Time     // time of the first event, on the run's clock
+	// hasVerdicts is set if the record stores the verdicts of its process.
+	hasVerdicts bool
 }
 
 // recordFolder is the name of the folder for flight records in a run's folder.
@@ -113,7 +116,7 @@ func readLife(path string) (*processLifetime, error) {
 		return nil, err
 	}
 	defer r.close()
-	l.header = r.Header
+	l.header, l.hasVerdicts = r.Header, r.HasVerdicts
 	l.name = l.header.Self.Name()
 	if m := fileName.FindStringSubmatch(l.file); m != nil {
 		l.name = m[1]
@@ -183,6 +186,22 @@ func (l *processLifetime) open() (record, error) {
 }
 
 func (r record) close() { closeQuietly(r.file) }
+
+// read calls take for each event of the life, and returns how its record ends.
+func (l *processLifetime) read(ctx context.Context, take func(recording.Record)) (recording.End, error) {
+	r, err := l.open()
+	if err != nil {
+		return recording.End{}, err
+	}
+	defer r.close()
+	for event, err := range r.All() {
+		if err := cmp.Or(err, ctx.Err()); err != nil {
+			return recording.End{}, err
+		}
+		take(event)
+	}
+	return r.End(), nil
+}
 
 // machines has a constructor for the machine of each kind of process.
 var machines = map[recording.Kind]func(settings json.RawMessage) (machine.Machine, error){

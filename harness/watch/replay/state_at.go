@@ -24,6 +24,7 @@ func (s *Story) At(ctx context.Context, out io.Writer, when time.Duration, name 
 	if err := k.check(); err != nil {
 		return err
 	}
+	s.printCut(ctx, out)
 	if when > k.last {
 		fmt.Fprintf(out, "the record ends at %s, so this is the state at that time\n\n", seconds(k.last))
 	}
@@ -180,7 +181,7 @@ func (k *stateAtTime) printNode(out io.Writer) error {
 		}
 		if o := k.suspects[of]; o.Suspect {
 			suspected = "since " + o.String()
-		} else if k.run.Blind || k.run.Note == retoldAlone && !slices.Contains(k.others, monitorName) {
+		} else if k.run.Blind || k.retoldRecord() && !slices.Contains(k.others, monitorName) {
 			suspected = "not recorded"
 		}
 		when := "unknown"
@@ -191,6 +192,11 @@ func (k *stateAtTime) printNode(out io.Writer) error {
 			k.through(of, h), suspected)
 	}
 	return table.Flush()
+}
+
+// retoldRecord reports whether the story comes from records under other rules, without their run's folder.
+func (k *stateAtTime) retoldRecord() bool {
+	return k.run.Note == retoldAlone || k.run.Note == retoldWithVerdicts
 }
 
 // printReports prints what is known of a node without a flight record, such as a Python node.

@@ -50,11 +50,13 @@ func otherRules(t *testing.T, run string) string {
 			t.Fatal(err)
 		}
 		var changed bytes.Buffer
-		m := recording.Wrap(stranger{}, &changed, r.Header, 0)
+		other := &stranger{}
+		m := recording.Wrap(other, &changed, r.Header, 0)
 		for rec, err := range r.All() {
 			if err != nil {
 				t.Fatal(err)
 			}
+			other.verdicts = rec.Verdicts
 			rec.Feed(m)
 		}
 		write(t, filepath.Dir(path), filepath.Base(path), changed.String())
@@ -62,13 +64,17 @@ func otherRules(t *testing.T, run string) string {
 	return folder
 }
 
-// stranger is a machine whose effects no machine of this project has.
-type stranger struct{}
+// stranger is a machine whose effects no machine of this project has. It gives the verdicts that it is handed.
+type stranger struct{ verdicts []machine.Verdict }
 
 func (stranger) Deadline() (time.Time, bool) { return time.Time{}, false }
 
-func (stranger) Step(time.Time, machine.Event) []machine.Effect {
-	return []machine.Effect{machine.Print{Text: "?"}}
+func (s stranger) Step(time.Time, machine.Event) []machine.Effect {
+	effects := []machine.Effect{machine.Print{Text: "other rules"}}
+	for _, v := range s.verdicts {
+		effects = append(effects, machine.Log{Verdict: &v})
+	}
+	return effects
 }
 
 func why(t *testing.T, run, node string) string {

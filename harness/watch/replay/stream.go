@@ -30,7 +30,7 @@ func (r *Run) Stream(ctx context.Context, put Put) error {
 		return err
 	}
 	defer d.close()
-	s, err := r.begin(d, viewer.Recorded, put)
+	s, err := r.begin(ctx, d, viewer.Recorded, put)
 	if err != nil {
 		return err
 	}
@@ -80,8 +80,8 @@ func (s *replayState) close() {
 }
 
 // begin starts a replay. It describes the run and introduces its nodes.
-func (r *Run) begin(d *diaryReader, source viewer.Source, put Put) (*replayState, error) {
-	about, spec, err := r.about(d)
+func (r *Run) begin(ctx context.Context, d *diaryReader, source viewer.Source, put Put) (*replayState, error) {
+	about, spec, err := r.about(ctx, d)
 	if err != nil {
 		return nil, err
 	}
@@ -183,6 +183,9 @@ func (s *replayState) addLife(l *processLifetime) error {
 		}
 		return at(event.Time), func() error {
 			event.Feed(m)
+			if s.facts != nil {
+				s.facts.stored(at(event.Time), l.header, event.Verdicts)
+			}
 			return nil
 		}, nil
 	})

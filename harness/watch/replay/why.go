@@ -26,10 +26,13 @@ func (s *Story) Why(ctx context.Context, out io.Writer, name string) error {
 		return err
 	}
 	c.endLife()
+	cut := s.printCut(ctx, out)
 	c.printNote(out)
 	if len(c.verdicts) == 0 {
 		text := "the monitor has never declared it failed"
-		if c.seenByHarness() {
+		if cut {
+			text = "what is left of the records has no verdict about it"
+		} else if c.seenByHarness() {
 			text = "the harness saw no verdict of all other nodes about it"
 		} else if c.run.Alone && c.run.Note != retoldAlone {
 			text = c.withoutAgreement()
@@ -46,7 +49,7 @@ func (s *Story) Why(ctx context.Context, out io.Writer, name string) error {
 		if err := c.print(out, v); err != nil {
 			return err
 		}
-		fmt.Fprint(out, v.notes, v.dissent)
+		fmt.Fprint(out, c.reportDelays(v), v.notes, v.dissent)
 	}
 	return nil
 }
@@ -85,7 +88,7 @@ func (c *failureEvidence) print(out io.Writer, v *verdict) error {
 	case v.lastBeat != 0:
 		fmt.Fprintln(out, "its last heartbeat before that reached the monitor at", seconds(v.lastBeat))
 	}
-	if v.observers == 0 && !c.seenByHarness() {
+	if v.observers == 0 && len(v.doubts) == 0 && !c.seenByHarness() {
 		_, err := fmt.Fprintln(out, "no observer suspected it by then")
 		return err
 	}
@@ -110,6 +113,11 @@ func (c *failureEvidence) print(out io.Writer, v *verdict) error {
 		return err
 	}
 	end := v.doubts[len(v.doubts)-1]
+	if end.trusts {
+		_, err := fmt.Fprintf(out, "\nthe monitor declared it failed before all observers suspected it; %d of %d did\n",
+			v.suspecting(), len(v.doubts))
+		return err
+	}
 	if !end.since.Suspect {
 		_, err := fmt.Fprintf(out, "\nthe monitor declared it failed; %d observers suspected it, "+
 			"and the last of them is not recorded\n", v.observers)
@@ -121,7 +129,7 @@ func (c *failureEvidence) print(out io.Writer, v *verdict) error {
 		at, what = end.reported.at, "reported its suspicion ("+seconds(end.reported.at)+")"
 	}
 	_, err := fmt.Fprintf(out, "\nthe monitor declared it failed %v after %s %s; %d observers suspected it\n",
-		(v.at - at).Round(time.Millisecond), c.nodes[end.observer.node].Name, what, v.observers)
+		(v.at - at).Round(time.Millisecond), c.nodes[end.observer.node].Name, what, v.observers+v.uncounted())
 	return err
 }
 
@@ -167,6 +175,8 @@ func (c *failureEvidence) printDoubts(out io.Writer, v *verdict) error {
 		switch {
 		case c.run.Blind:
 			since = "not recorded"
+		case d.trusts:
+			since = "not at the time of the verdict"
 		case !d.since.Suspect && !d.observer.recorded:
 			since = "has not reported on it yet"
 		case !d.since.Suspect:

@@ -24,6 +24,8 @@ type failureEvidence struct {
 	uncounted bool
 	// monitorRestart is when the monitor last restarted, or zero if it never did.
 	monitorRestart time.Duration
+	// down has the processes that do not run.
+	down map[string]string
 	// monitor has the suspect matrix and the verdicts that stand.
 	monitor *viewer.State
 }
@@ -33,8 +35,10 @@ type observer struct {
 	node     int
 	recorded bool          // it has a flight record; otherwise all is known from the monitor and the harness
 	judges   bool          // its opinion counts
+	silenced time.Duration // when its opinion last ceased to count
 	begins   time.Duration // start of the observer's current life
 	lastSign time.Duration // the observer's last sign of life
+	lastCall time.Duration // its last call to a peer
 	lastBeat time.Duration // arrival of its last heartbeat at the monitor
 	opinion  opinion
 	reported opinion             // its opinion as the monitor has it
@@ -70,6 +74,8 @@ type observerSuspicion struct {
 	since    opinion           // if it is not a suspicion, the observer's record ends before the suspicion began
 	reported opinion           // the suspicion as the monitor got it; zero: the monitor has assumed it
 	last     receivedHeartbeat // the last news of the node that counted before the suspicion; zero: none
+	// counted is set if the verdict names the observer. trusts is set if the observer is known not to suspect the node.
+	counted, trusts bool
 }
 
 // relayedMessage is a message that carried news of the node.
@@ -94,9 +100,14 @@ func (c *failureEvidence) take(at time.Duration, e viewer.Event) {
 		}
 		c.observer(e.By).reported = opinion{}
 	case viewer.Voice:
-		c.observer(e.Node).judges = e.Eligible
+		o := c.observer(e.Node)
+		if o.judges = e.Eligible; !e.Eligible {
+			o.silenced = at
+		}
+	case viewer.Faults:
+		c.down = e.Down
 	case viewer.Send:
-		c.sign(e.From, at)
+		c.sign(e.From, at).lastCall = at
 	case viewer.Beat:
 		c.sign(e.Node, at).lastBeat = at
 	case viewer.Opinion:
@@ -184,9 +195,13 @@ func (c *failureEvidence) verdict(at time.Duration, by []int) *verdict {
 	}
 	for _, node := range by {
 		if o := c.observers[node]; o != nil {
-			v.doubts = append(v.doubts, o.doubt())
+			d := o.doubt()
+			// The monitor may not have got the report that withdrew the suspicion.
+			d.counted, d.trusts = true, !c.run.Alone && o.recorded && !o.opinion.Suspect && o.opinion.at > o.reported.at && c.runs(o, at)
+			v.doubts = append(v.doubts, d)
 		}
 	}
+	v.doubts = append(v.doubts, c.uncountedDoubts(at, by)...)
 	slices.SortStableFunc(v.doubts, func(a, b observerSuspicion) int { return cmp.Compare(a.began(), b.began()) })
 	return v
 }
