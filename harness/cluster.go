@@ -210,6 +210,13 @@ type Growing interface {
 	Add(ctx context.Context, drops map[Link]float64) error
 }
 
+// Leaving is a Cluster whose nodes can shut down gracefully.
+type Leaving interface {
+	Cluster
+	// Leave makes nodes announce their departure and end, as SIGTERM does. A paused node does so when it is resumed.
+	Leave(ctx context.Context, nodes ...string) error
+}
+
 // Locked is a Cluster whose key can be changed while it runs.
 type Locked interface {
 	Cluster

@@ -82,6 +82,7 @@ type worldCluster struct {
 var (
 	_ harness.Cutting    = (*worldCluster)(nil)
 	_ harness.Growing    = (*worldCluster)(nil)
+	_ harness.Leaving    = (*worldCluster)(nil)
 	_ harness.Unplugging = (*worldCluster)(nil)
 	_ harness.Sensing    = (*worldCluster)(nil)
 )
@@ -152,6 +153,11 @@ func (c *worldCluster) Unplug(_ context.Context, names ...string) error {
 
 func (c *worldCluster) Interrupt(_ context.Context, names ...string) error {
 	return c.apply(timeline.Interrupt, names)
+}
+
+// Leave implements [harness.Leaving]. It lets no time pass, so the nodes end a moment later.
+func (c *worldCluster) Leave(_ context.Context, nodes ...string) error {
+	return c.apply(timeline.Leave, nodes)
 }
 
 func (c *worldCluster) Restart(ctx context.Context, names ...string) error {

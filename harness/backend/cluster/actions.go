@@ -10,10 +10,14 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/backend/live"
 	"gossiprpc/harness/backend/place"
+	"gossiprpc/harness/internal/support/pollhook"
 )
 
 // interruptLimit is how long a process may take to end after a Ctrl-C.
 const interruptLimit = 5 * time.Second
+
+// leaveLimit is how long a node may take to end after SIGTERM. Docker allows the same time.
+const leaveLimit = 10 * time.Second
 
 // Kill implements [harness.Cluster].
 func (c *Cluster) Kill(ctx context.Context, names ...string) error {
@@ -23,6 +27,25 @@ func (c *Cluster) Kill(ctx context.Context, names ...string) error {
 // Interrupt implements [harness.Cluster].
 func (c *Cluster) Interrupt(ctx context.Context, names ...string) error {
 	return c.with(names, func(ps []*process) error { return c.end(ctx, place.Interrupt, only(ps, running)) })
+}
+
+// Leave implements [harness.Leaving]. It returns when the nodes that are not paused have ended.
+func (c *Cluster) Leave(ctx context.Context, nodes ...string) error {
+	return c.with(nodes, func(ps []*process) error {
+		if i := slices.IndexFunc(ps, func(p *process) bool { return p.Kind != Ours }); i >= 0 {
+			return fmt.Errorf("%w: %s runs another program, which announces no departure; write kill instead",
+				harness.ErrUnsupported, ps[i].Name)
+		}
+		ps = only(ps, running)
+		if err := takeDown(place.Terminate, ps); err != nil {
+			return err
+		}
+		for _, p := range ps {
+			p.left = true
+		}
+		ending := only(ps, func(p *process) bool { return !p.paused })
+		return pollhook.Do(ctx, func() error { return awaitEnd(ctx, ending, leaveLimit, "SIGTERM") })
+	})
 }
 
 // Unplug implements [harness.Unplugging]. If the ground cannot drop packets, Unplug stops the processes for ever.
@@ -74,7 +97,7 @@ func (c *Cluster) Resume(_ context.Context, names ...string) error {
 
 func (c *Cluster) hold(s place.Signal, names []string) error {
 	return c.with(names, func(ps []*process) error {
-		if i := slices.IndexFunc(ps, func(p *process) bool { return p.down }); i >= 0 {
+		if i := slices.IndexFunc(ps, func(p *process) bool { return p.down && !p.left }); i >= 0 {
 			return fmt.Errorf("%s is not running", ps[i].Name)
 		}
 		if err := signal(s, ps); err != nil {
@@ -113,6 +136,20 @@ func (c *Cluster) with(names []string, do func([]*process) error) error {
 // end sends a signal to all processes first, and only then waits until they have ended.
 func (c *Cluster) end(ctx context.Context, s place.Signal, ps []*process) error {
 	ps = only(ps, func(p *process) bool { return p.last != nil })
+	if err := takeDown(s, ps); err != nil {
+		return err
+	}
+	if s != place.Interrupt {
+		return awaitEnd(ctx, ps, live.Patience, "SIGKILL")
+	}
+	if err := signal(place.Continue, only(ps, func(p *process) bool { return p.paused })); err != nil {
+		return err
+	}
+	return awaitEnd(ctx, ps, interruptLimit, "a Ctrl-C")
+}
+
+// takeDown sends a signal that ends processes, and marks them as down.
+func takeDown(s place.Signal, ps []*process) error {
 	for _, p := range ps {
 		if u, err := p.usage(); err == nil { // an error means that the process has just exited
 			p.spent = u.CPU
@@ -124,13 +161,11 @@ func (c *Cluster) end(ctx context.Context, s place.Signal, ps []*process) error 
 	for _, p := range ps {
 		p.down = true
 	}
-	limit, cause := live.Patience, "SIGKILL"
-	if s == place.Interrupt {
-		limit, cause = interruptLimit, "a Ctrl-C"
-		if err := signal(place.Continue, only(ps, func(p *process) bool { return p.paused })); err != nil {
-			return err
-		}
-	}
+	return nil
+}
+
+// awaitEnd waits until processes have ended. cause names their signal in the error.
+func awaitEnd(ctx context.Context, ps []*process, limit time.Duration, cause string) error {
 	late := time.After(limit)
 	for _, p := range ps {
 		select {

@@ -68,6 +68,7 @@ var _ interface {
 	harness.Growing
 	harness.Cutting
 	harness.Deciding
+	harness.Leaving
 	harness.Locked
 	harness.Metered
 	harness.Placed

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"runtime"
 	"strings"
@@ -65,6 +66,17 @@ func TestGreetings(t *testing.T) {
 	} {
 		if !greeting.MatchString(line) {
 			t.Errorf("%q is taken for the reason of an end", line)
+		}
+	}
+}
+
+// SIGTERM would end any other program like a crash, while the script goes on as if it had left.
+func TestOnlyOurNodesLeave(t *testing.T) {
+	for _, kind := range []Kind{Alike, Original, Own, Member, Contestant} {
+		p := &process{Role: Role{Name: "node1", Node: 1, Kind: kind}}
+		c := &Cluster{named: map[string]*process{p.Name: p}}
+		if err := c.Leave(t.Context(), p.Name); !errors.Is(err, harness.ErrUnsupported) || p.down {
+			t.Errorf("kind %d: %v, down: %t, want a refusal", kind, err, p.down)
 		}
 	}
 }

@@ -32,6 +32,7 @@ type process struct {
 	changes  int            // number of starts and logged changes before that answer
 	down     bool           // not started yet, or ended by the harness
 	paused   bool
+	left     bool          // told to leave in this life; it is down, but may still exist while it is paused
 	seeds    []*process    // the nodes that ran when this one was added
 	toType   string        // the line that typeLines has yet to type in this life
 	spent    time.Duration // processor time of the lives that have ended
@@ -96,7 +97,7 @@ func (c *Cluster) spawn(ctx context.Context, p *process) error {
 	if err != nil {
 		return fmt.Errorf("start %s: %w", p.Name, err)
 	}
-	p.last, p.down, p.paused = started, false, false
+	p.last, p.down, p.paused, p.left = started, false, false, false
 	p.toType = c.options.Instead[p.Name].Typed
 	c.follow(p)
 	if c.spec.Alone { // the first read of a file is slow, so do it before a poll with a time limit needs it

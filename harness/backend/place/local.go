@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
+	"syscall"
 	"time"
 
 	"gossiprpc/harness"
@@ -59,7 +60,9 @@ func (h *Here) Start(_ context.Context, c Command) (*Process, error) {
 	return started, nil
 }
 
-var signals = map[Signal]os.Signal{Kill: os.Kill, Interrupt: os.Interrupt, Stop: child.Stop, Continue: child.Continue}
+var signals = map[Signal]os.Signal{
+	Kill: os.Kill, Interrupt: os.Interrupt, Terminate: syscall.SIGTERM, Stop: child.Stop, Continue: child.Continue,
+}
 
 // Signal implements [Place].
 func (*Here) Signal(s Signal, to ...*Process) (failed error) {

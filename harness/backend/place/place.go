@@ -80,6 +80,7 @@ type Signal string
 const (
 	Kill      Signal = "KILL"
 	Interrupt Signal = "INT"
+	Terminate Signal = "TERM"
 	Stop      Signal = "STOP"
 	Continue  Signal = "CONT"
 )

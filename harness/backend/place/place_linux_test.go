@@ -119,6 +119,16 @@ func TestInterrupt(t *testing.T) {
 	await(t, "the end", p.HasEnded)
 }
 
+// The shell itself ignores SIGTERM. Its programs must not inherit that.
+func TestTerminate(t *testing.T) {
+	inBoth(t, func(t *testing.T, at Place) {
+		p := start(t, at, "echo up; exec sleep 100")
+		await(t, "the start", func() bool { return read(t, at, "out") != "" })
+		must(t, at.Signal(Terminate, p))
+		await(t, "the end", p.HasEnded)
+	})
+}
+
 func noise(size int) []byte {
 	b := make([]byte, size)
 	_, _ = rand.NewChaCha8([32]byte{}).Read(b) // never fails

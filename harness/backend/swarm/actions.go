@@ -25,6 +25,11 @@ func (c *stackCluster) Interrupt(ctx context.Context, names ...string) error {
 	return c.end(ctx, "SIGINT", names)
 }
 
+// Leave implements [harness.Leaving].
+func (c *stackCluster) Leave(ctx context.Context, nodes ...string) error {
+	return c.end(ctx, "SIGTERM", nodes)
+}
+
 func (c *stackCluster) end(ctx context.Context, signal string, names []string) error {
 	if slices.Contains(names, harness.Monitor) {
 		return fmt.Errorf("end %s: %w: its menu would be lost", harness.Monitor, harness.ErrUnsupported)
