@@ -112,9 +112,22 @@ func (m *Member) refute(u Update) {
 		m.incarnation = max(m.incarnation, u.Incarnation)
 		return
 	}
-	if u.Incarnation >= m.incarnation {
+	unrefuted := u.Incarnation >= m.incarnation
+	if unrefuted {
 		m.incarnation = u.Incarnation + 1
 		m.feel(1)
 	}
 	m.spread(Update{Member: m.config.Self, Status: Alive, Incarnation: m.incarnation})
+	if unrefuted && u.Status == Dead {
+		m.pingSuspected()
+	}
+}
+
+// pingSuspected tells each suspected member of the suspicion, so that it can refute it. A member that was declared dead
+// may have been cut off. Its suspicions are then wrong, and the others do not pass them on.
+func (m *Member) pingSuspected() {
+	for _, a := range m.suspected() {
+		m.number++
+		m.send(a, Message{Type: Ping, Number: m.number})
+	}
 }

@@ -143,6 +143,21 @@ func TestSwimSidesKeepTheirMembers(t *testing.T) {
 	}
 }
 
+// A member that was cut off returns with suspicions of healthy members. Within T_fail the others find it again, and no
+// such suspicion may become a verdict afterwards.
+func TestSwimEndsOldSuspicionsAfterAReturn(t *testing.T) {
+	for seed := range uint64(40) {
+		c := joinedSwim(t, "swim", 8, seed)
+		c.Partition([]string{"node8"})
+		c.Run(time.Duration(20+seed) * time.Second)
+		c.Heal()
+		c.Run(c.Config().Timing.Fail)
+		c.verdicts = nil
+		c.Run(time.Minute)
+		c.wantNoFailure()
+	}
+}
+
 // Distrust of a member that has returned must not delay a right verdict, on either side.
 func TestSwimFindsADeathSoonAfterAPartition(t *testing.T) {
 	for _, nodes := range []int{3, 8} {
