@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"gossiprpc/harness"
@@ -45,6 +46,17 @@ func (c *actionRunner) unplug(l line, a timeline.Action) error {
 			return cluster.Unplug(ctx, names...)
 		}
 		return c.cluster.Kill(ctx, names...)
+	})
+}
+
+// leave shuts nodes down gracefully. That can take seconds, so the verdicts are watched meanwhile.
+func (c *actionRunner) leave(l line, a timeline.Action) error {
+	cluster, ok := c.cluster.(harness.Leaving)
+	if !ok {
+		return fmt.Errorf("leave: %w: its nodes cannot shut down gracefully", harness.ErrUnsupported)
+	}
+	return c.signal(l, a, func(_ context.Context, nodes ...string) error {
+		return cluster.Leave(c.pollMeanwhile(nodes), nodes...)
 	})
 }
 

@@ -90,8 +90,8 @@ func (c *actionRunner) add(a timeline.Action) error {
 	return nil
 }
 
-// pollMeanwhile returns the context for starting processes. It makes the backend poll the verdicts during the start,
-// which can take longer than T_fail on a busy machine.
+// pollMeanwhile returns the context for starting or ending processes. It makes the backend poll the verdicts during
+// that action, which can take longer than T_fail on a busy machine.
 func (c *actionRunner) pollMeanwhile(names []string) context.Context {
 	if slices.Contains(names, harness.Monitor) { // it cannot be asked while it starts
 		return c.ctx

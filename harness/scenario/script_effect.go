@@ -73,6 +73,8 @@ func (p *setup) checkEffect(l line) error {
 		return noEffectf("%s: this cluster has no monitor and no provider, only its nodes; %s", l, p.insteadOfServers(l))
 	case l.name == "clock" && plugIn:
 		return noEffectf("%s: a plug-in detector never reads the wall clock; remove the line", l)
+	case l.name == "leave" && (p.foreign() || p.chosen.Foreign()):
+		return noEffectf("%s: the harness cannot tell a member of %s to leave; write kill instead", l, p.title())
 	case l.name == "leave" && plugIn:
 		return noEffectf("%s: a plug-in detector has no message for a departure; write kill instead", l)
 	case l.name == "leave" && !spec.Agree && !spec.Protocol.Leaves():

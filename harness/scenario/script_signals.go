@@ -9,7 +9,7 @@ import (
 	"gossiprpc/harness/internal/model/syntax"
 )
 
-// CheckSignals returns an error if a script would pause or interrupt a process, and the backend cannot do that.
+// CheckSignals returns an error if a script would send a signal, such as for pause, and the backend cannot do that.
 func (o Options) CheckSignals(file string, text []byte) error {
 	if harness.Can(o.Backend, "pause") {
 		return nil
