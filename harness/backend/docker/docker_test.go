@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -97,6 +98,26 @@ await alive node2
 await joined
 expect alive others
 `)
+}
+
+// TestLeave restarts nodes one at a time.
+func TestLeave(t *testing.T) {
+	out := runScript(t, backend(t), "swim", 4, `
+cluster $NODES $PROTOCOL monitor=off
+await joined
+leave node1
+await dead node1
+restart node1
+await joined
+leave node2
+restart node2
+await joined
+expect alive others
+`)
+	printed, err := os.ReadFile(filepath.Join(out.Folder, "node4.out"))
+	if text := string(printed); strings.Count(text, " has left") != 2 || strings.Contains(text, " has failed") {
+		t.Errorf("node4 has printed %q, %v, want two departures and no failure", text, err)
+	}
 }
 
 // TestPartition checks that the monitor sees only the nodes of its group.
