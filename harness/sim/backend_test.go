@@ -13,6 +13,7 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/choice"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/needs"
@@ -53,8 +54,8 @@ func TestScenarios(t *testing.T) {
 			if needs.BySize(k != i%len(protocols()), false) {
 				continue
 			}
-			if p.Decides() && script.Name() == "emission.txt" {
-				continue // it has no relayed news
+			if d := (choice.Detector{Parameters: protocol.DefaultParameters(p)}); !d.Relays() && script.Name() == "emission.txt" {
+				continue // it resets no timeout for relayed heartbeats
 			}
 			t.Run(fmt.Sprintf("%s/%s", script.Name(), p.Name), func(t *testing.T) {
 				o := options(t, p.Name, 8)
@@ -195,8 +196,10 @@ await dead node2
 restart provider
 restart node2
 await alive node2
-menu forget node9
-await menu unknown.node
+kill node6
+await dead node6
+menu forget node6
+await menu forgotten
 `
 	for _, p := range protocols() {
 		t.Run(p.Name, func(t *testing.T) {

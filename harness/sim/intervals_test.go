@@ -14,11 +14,14 @@ func TestBoundsFollowTheIntervals(t *testing.T) {
 	const deaths = "\nawait joined\nkill node8\nawait dead node8\nkill node2 node5\nawait dead node2 node5\n" +
 		"restart node8\nawait alive node8\n"
 	clusters := []string{
-		"library heartbeat=1s", "library gossip=1s", "library fail=10s", "swim gossip=1s fail=1500ms monitor=off",
+		"library heartbeat=1s", "library gossip=1s", "library fail=10s", "swim heartbeat=4s fail=6s monitor=off",
 	}
 	for _, name := range protocol.Choices() {
 		for _, interval := range []string{"heartbeat=4s", "heartbeat=200ms", "gossip=1s", "fail=1m"} {
-			clusters = append(clusters, name+" "+interval+" monitor=off", name+" "+interval)
+			clusters = append(clusters, name+" "+interval+" monitor=on")
+			if name != "swim" || interval != "gossip=1s" { // swim has no gossip rounds
+				clusters = append(clusters, name+" "+interval+" monitor=off")
+			}
 		}
 	}
 	for _, cluster := range clusters {
@@ -29,15 +32,19 @@ func TestBoundsFollowTheIntervals(t *testing.T) {
 			if strings.HasSuffix(cluster, "heartbeat=4s monitor=off") {
 				runs = 6 // the time of a vote then depends much on the phases of the heartbeats
 			}
+			script := "cluster 8 " + cluster
+			if cluster == "classic heartbeat=4s monitor=off" {
+				script += "\nallow dead others" // classic has false failures at the default T_fail
+			}
 			for range runs {
-				runScript(t, o, "intervals.txt", []byte("cluster 8 "+cluster+deaths))
+				runScript(t, o, "intervals.txt", []byte(script+deaths))
 				o.Seed--
 			}
 		})
 	}
 }
 
-// SWIM pings one peer in each heartbeat interval, so joining takes as many of them as there are nodes.
+// SWIM spreads the news of a join once in each heartbeat interval, so the limit must grow with that interval.
 func TestJoinLimitFollowsTheHeartbeat(t *testing.T) {
 	runScript(t, options(t, "swim", 24), "join.txt",
 		[]byte("cluster 24 swim heartbeat=9s monitor=off\nawait joined\nexpect alive others\n"))
