@@ -19,7 +19,7 @@ func (c *swimCluster) wantNoFailure() {
 	}
 }
 
-// swimRestarts are ways to give node4 a process whose first incarnation need not be above that of the last one.
+// swimRestarts are ways to give node4 a process whose first incarnation is not just above that of the last one.
 var swimRestarts = map[string]func(c *swimCluster){
 	"twice in a second": func(c *swimCluster) {
 		c.Restart("node4")
@@ -33,7 +33,14 @@ var swimRestarts = map[string]func(c *swimCluster){
 		c.SetClock("node4", -time.Hour)
 		c.Restart("node4")
 	},
-	"after its verdict, an hour behind": func(c *swimCluster) { c.reviveWithClock(-time.Hour) },
+	"after its verdict, an hour behind":  func(c *swimCluster) { c.reviveWithClock(-time.Hour) },
+	"after its verdict, 25 hours behind": func(c *swimCluster) { c.reviveWithClock(-25 * time.Hour) },
+	"after its verdict, 25 hours ahead":  func(c *swimCluster) { c.reviveWithClock(25 * time.Hour) },
+	"25 hours ahead, and then corrected": func(c *swimCluster) {
+		c.reviveWithClock(25 * time.Hour)
+		c.Run(30 * time.Second)
+		c.reviveWithClock(-25 * time.Hour)
+	},
 }
 
 // reviveWithClock kills node4, moves its clock, and starts it again after the verdict.
