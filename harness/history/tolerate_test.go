@@ -12,7 +12,7 @@ func TestTolerate(t *testing.T) {
 	for _, c := range []struct {
 		pause                   time.Duration
 		missed, verdict, atBest float64
-	}{{bound, 0, 3, 3}, {bound + time.Second, 1, math.Inf(1), 11}} {
+	}{{2 * time.Second, 0, 3, 3}, {bound, 0, math.Inf(1), 10}, {bound + time.Second, 1, math.Inf(1), 11}} {
 		var now time.Duration
 		r := NewRecorder(func() time.Duration { return now }, false)
 		r.Runs("a", true)

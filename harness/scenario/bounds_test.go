@@ -58,13 +58,14 @@ func TestAllowancesForPythonNodes(t *testing.T) {
 	}
 }
 
-// A monitor that has lost its quorum waits for the whole bound, from when it hears the nodes again.
+// A monitor that has lost its quorum waits for the whole bound, from when it hears the nodes again. The limit still
+// counts from the death.
 func TestBoundAfterTheMonitorHearsAgain(t *testing.T) {
 	for lines, want := range map[string]string{
-		"partition monitor; kill node3; sleep 40s; heal":                   "29 s",
+		"partition monitor; kill node3; sleep 40s; heal":                   "69 s",
 		"partition node2..node8; sleep 20s; heal; kill node3":              "29 s",
 		"cut others monitor; sleep 20s; heal; kill node3":                  "29 s",
-		"pause monitor; kill node3; sleep 20s; resume monitor":             "29 s",
+		"pause monitor; kill node3; sleep 20s; resume monitor":             "49 s",
 		"pause others; sleep 20s; resume node1..node8; kill node3":         "29 s",
 		"partition monitor; sleep 20s; heal; sleep 1s; kill node3":         "28 s",
 		"partition monitor; sleep 20s; heal; sleep 5s; kill node3":         "27 s",

@@ -22,12 +22,12 @@ func (c *checkDispatcher) finish() error {
 		watched = repair.CountsFrom.Add(c.setup.spec.Timing.Fail)
 	}
 	if left := watched.Sub(c.cluster.Now()); left > 0 {
-		if err := c.poller.until("verdicts that the last repair may bring", left, c.poller.after(left, "")); err != nil {
+		if err := c.poller.until("late false failures after the last repair", left, c.poller.after(left, "")); err != nil {
 			return err
 		}
 	}
 	from, limit := originOf(c.timeline.LastChange()), endBounds*c.bounds.current()
-	err := c.poller.untilFrom(from.at, "the verdicts on the killed nodes", limit, func() (bool, string, error) {
+	err := c.poller.untilFrom(from.at, "the killed nodes to be declared failed", limit, func() (bool, string, error) {
 		nodes := c.undeclared()
 		return len(nodes) == 0, listed(nodes), nil
 	})

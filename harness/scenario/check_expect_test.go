@@ -12,14 +12,13 @@ func TestCheckOfAnEarlierCaseGetsANote(t *testing.T) {
 	const checks = "; expect case 1; expect victims node3"
 	for lines, notes := range map[string]int{
 		"await results" + checks + "; kill node4; menu 1; await results; expect victims node4": 0,
-		"menu 1; await results" + checks:                                   0,
-		"await results; menu status" + checks:                              0,
-		"await results; kill node4; menu 1; expect results 1":              0,
-		"await results; kill node4; menu 1" + checks:                       1,
-		"await results; kill node4; menu 1" + checks + "; await results":   1,
-		"await results; restart node3; menu 3; sleep 40s" + checks:         1,
-		"sleep 40s; kill node4; menu 1; await results" + checks:            1,
-		"await dead node3; sleep 5s; restart node3; menu 3; await results": 1,
+		"await results; menu status" + checks:                                                  0,
+		"await results; kill node4; menu 1; expect results 1":                                  0,
+		"await results; kill node4; menu 1" + checks:                                           1,
+		"await results; kill node4; menu 1" + checks + "; await results":                       1,
+		"await results; restart node3; menu 3; sleep 40s" + checks:                             1,
+		"sleep 40s; kill node4; menu 1; await results" + checks:                                1,
+		"await dead node3; sleep 5s; restart node3; menu 3; await results":                     1,
 	} {
 		out := simulate(t, strings.ReplaceAll("cluster 5 brr; await settled; kill node3; menu 1; "+lines, "; ", "\n"))
 		if strings.Count(strings.Join(out.Notes, "\n"), "a later test case had begun") != notes || out.Verdict != harness.Pass {

@@ -3,9 +3,11 @@ package scenario
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
+	"gossiprpc/gossipnode/door/textbook"
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
 	"gossiprpc/harness/internal/model/timeline"
@@ -184,6 +186,17 @@ func (c *falseFailureChecker) advice() string {
 		return ""
 	}
 	names := asRanges(slices.SortedFunc(slices.Values(c.accused), harness.CompareNames))
-	return fmt.Sprintf(`the run had %s; if you expect such verdicts, write "allow dead %s" before them`,
-		plural(c.unexcused, "false failure"), names)
+	return fmt.Sprintf(`the run had %s; if you expect such verdicts, write "allow dead %s" before them%s`,
+		plural(c.unexcused, "false failure"), names, c.shortTimeout())
+}
+
+// shortTimeout says so if T_fail is too short for the detector classic, by the rule of thumb of [textbook.Classic].
+func (c *falseFailureChecker) shortTimeout() string {
+	spec, size := c.setup.spec, c.timeline.Size()
+	need := time.Duration(3.5 * math.Log2(float64(size)) * float64(spec.Timing.Gossip))
+	if spec.Protocol.Family() != textbook.Classic.Name || need <= spec.Timing.Fail {
+		return ""
+	}
+	return fmt.Sprintf("; classic needs a T_fail of about %s at %d nodes, and has %s",
+		seconds(need), size, seconds(spec.Timing.Fail))
 }

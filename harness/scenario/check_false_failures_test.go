@@ -1,7 +1,7 @@
 package scenario
 
 import (
-	"slices"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -76,7 +76,7 @@ func TestExcuses(t *testing.T) {
 
 // Nodes that were cut off declare the other side failed. After the repair, they may be the only judges of node1.
 func TestVerdictsOfJudgesThatWereCutOffAreExcused(t *testing.T) {
-	const wrong = "node1 is running, but the cluster declared it failed"
+	const wrong = "node1 is running, but node"
 	for _, detector := range []string{"swim", "swim+2002", "all-to-all"} {
 		for _, c := range []struct{ size, lines string }{
 			{"2", "partition node2; await dead node2; heal"},
@@ -91,7 +91,7 @@ func TestVerdictsOfJudgesThatWereCutOffAreExcused(t *testing.T) {
 				t.Errorf("%s: %s %q", script, out.Verdict, out.Reasons)
 			}
 			script += "; sleep 10s; loss 100% from node1; sleep 1m"
-			if out := inSim(t, 1, script); out.Verdict != harness.Fail || !slices.Contains(out.Reasons, wrong) {
+			if out := inSim(t, 1, script); out.Verdict != harness.Fail || !strings.Contains(fmt.Sprint(out.Reasons), wrong) {
 				t.Errorf("%s: %s %q, want %q", script, out.Verdict, out.Reasons, wrong)
 			}
 		}

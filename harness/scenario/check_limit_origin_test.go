@@ -129,7 +129,7 @@ func TestTheLimitAllowsForTheHoldOnAFlappingMember(t *testing.T) {
 	}
 }
 
-func TestLimitsCountFromTheLastChange(t *testing.T) {
+func TestTheOriginOfEachKindOfLimit(t *testing.T) {
 	const (
 		dead    = "kill node8; await dead node8; "
 		earlier = dead + "restart node8; sleep 3m; "
@@ -143,7 +143,7 @@ func TestLimitsCountFromTheLastChange(t *testing.T) {
 		earlier + mute + "menu 1; await results; expect within 3s":  "after menu 1: expected within 3.0 s",
 		earlier + "restart monitor; converge monitor 20s":           "pass: ",
 		earlier + "restart monitor; await alive others within 20s":  `pass: 8 nodes alive within 20 s of "restart monitor"`,
-		dead + "loss 1%; await dead node8 within 1s":                `pass: node8 failed within 1 s of "loss 1%", already`,
+		dead + "loss 1%; await dead node8 within 1s":                `the limit counts from "kill node8"`,
 		dead + "restart monitor; await dead node8 within 1s":        `the limit counts from "restart monitor"`,
 		dead + "machines 2; await dead node8 within 1s":             `the limit counts from "kill node8"`,
 		dead + "menu 1; await results within 5s":                    `pass: node8 failed within 5 s of "menu 1"`,

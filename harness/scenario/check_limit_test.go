@@ -27,6 +27,9 @@ func inSim(t *testing.T, seed uint64, script string) Outcome {
 	return out
 }
 
+// cutShort is a last line that fails, so that the run ends there and waits for no further verdict.
+const cutShort = "; exists nothing"
+
 // drawScript returns a script whose last action has lasting effects. SLEEP marks the place before each later await.
 func drawScript(r *rand.Rand) string {
 	oneOf := func(texts ...string) string { return texts[r.IntN(len(texts))] }
@@ -119,7 +122,7 @@ func TestLimitsJudgeTheTimeOfTheEvent(t *testing.T) {
 		{kill + "await dead node8 within 0s", "timed out after 0.0 s", 0},
 		{kill + "menu 1; sleep 30s; await menu Consensus within 15s", late + "16.0 s for the menu", 0},
 		{kill + "menu 1; sleep 30s; await menu Consensus within 16s", "", 0},
-		{kill + "sleep 30s; kill node7; await dead node8 within 0s", "", 0},
+		{kill + "sleep 30s; kill node7; await dead node8 within 15s", late + "16.0 s", 0},
 		{kill + "sleep 60s; restart monitor; sleep 20s; await alive others", "", time.Second},
 		{kill + "menu 1; sleep 30s; repeat 2 await menu Consensus within 5s", late, 0},
 		{"add; sleep 60s; await joined within 1s", late, 0},
@@ -127,14 +130,14 @@ func TestLimitsJudgeTheTimeOfTheEvent(t *testing.T) {
 		{"add; sleep 10m; await settled within 5s", late, 0},
 		{"add; sleep 10m; await settled within 5m", "", 0},
 		{"add; sleep 10m; await settled", "", 0},
-		// A verdict that was right in time and is wrong now gets the whole limit again.
-		{"allow dead node8; slow node8 30s; sleep 55s; await alive node8 within 50s", "", -1},
+		// A verdict that was right in time must still be right at its line.
+		{"allow dead node8; slow node8 30s; sleep 55s; await alive node8 within 50s", "timed out after 50.0 s", 0},
 	} {
 		out := inSim(t, 1, "cluster 8 rr; await joined; "+c.script+"; expect results 0..1")
 		if got := strings.Join(out.Reasons, "\n"); !strings.Contains(got, c.reason) ||
 			out.Verdict != map[bool]harness.Verdict{true: harness.Pass, false: harness.Fail}[c.reason == ""] {
 			t.Errorf("%s: %s %q, want the reason %q", c.script, out.Verdict, got, c.reason)
-		} else if n := len(out.Awaited); c.reason == "" && c.took >= 0 && n > 0 && out.Awaited[n-1].Took != c.took {
+		} else if n := len(out.Awaited); c.reason == "" && n > 0 && out.Awaited[n-1].Took != c.took {
 			t.Errorf("%s: took %v, want %v", c.script, out.Awaited[n-1].Took, c.took)
 		}
 	}

@@ -35,7 +35,7 @@ func TestCommandsOfChaosPlans(t *testing.T) {
 		"unplug node4; converge monitor 1s":                                            "has not declared node4 failed",
 		"kill node4; converge nodes 1s":                                                "does not consider node4 failed",
 		"partition node4; await dead node4; mend; await alive node4; partition node3":  "",
-		"cut node1 monitor; cut node2 monitor; kill node3 node4; converge monitor 30s": "",
+		"cut node1 monitor; cut node2 monitor; kill node3 node4; converge monitor 30s": "has not declared node3 node4",
 		"cut node1 monitor; mend node1 monitor; kill node2..node4; await dead node2":   "",
 		"network servers lose 100%; sleep 15s; converge monitor 1s":                    "no sign of",
 		"network servers lose 100%; converge monitor 1s 30s":                           "no sign of",

@@ -43,8 +43,8 @@
 // Three rules hold throughout:
 //
 //   - Only the timeline knows which processes run and which links are cut.
-//   - A time limit starts at the last command that changed the cluster. "Time limits" in docs/SCENARIOS.md has the
-//     details for test cases and the menu.
+//   - A time limit starts at the event that its line waits for, such as the node's death. [Words] has all five rules
+//     by which a run is judged, and rules_search_test.go looks for runs that break them.
 //   - An event is judged by when it happened, as exactly as the polls can tell, not by when the script asks about it.
 //
 // Two ways to write one experiment give the same result. equivalence_test.go checks that.
@@ -66,8 +66,8 @@
 //  5. "menu 1" (command.go) writes "1" to the monitor's standard input, which starts test case 1.
 //  6. "await results" (check_case.go) polls until results.txt has a new block. poll_results.go parses the block, and
 //     compares its text with the format of the Python program that this project ports.
-//  7. The "expect" lines check the block's numbers. Meanwhile check_excuse.go has checked at each poll that no running
-//     node is declared failed without an [Excuse].
+//  7. The "expect" lines check the block's numbers. Meanwhile check_false_failures.go has checked that no running
+//     node is declared failed without an [Excuse]. check_end.go waits for the verdicts that are still due.
 //  8. Run ends the processes. For the line "expect rules", check_rules.go then compares their flight records with the
 //     definition of the protocol. Run writes verdict.json, and package harness/tasks prints the table of results.
 //

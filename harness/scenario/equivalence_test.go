@@ -152,8 +152,11 @@ func TestACommandThatChangesNothingChangesNoResult(t *testing.T) {
 		other = []string{plain[0], plain[1], "heal", plain[2]}
 		episode, lastAction := c.Episode(d.Rand), ""
 		idle := []string{
-			"resume node6", "calls node6 node1 pass", "mend node6 node1", "slow node6 0s", "clock node6 0s",
-			"distance node1 node6 0s", "network servers lose 0",
+			"resume node6", "calls node6 node1 pass", "mend node6 node1", "slow node6 0s",
+			"distance node1 node6 0s", "[monitor] network servers lose 0",
+		}
+		if !c.PlugIn {
+			idle = append(idle, "clock node6 0s")
 		}
 		if text := joinLines(episode); !networkFault.MatchString(text) {
 			idle = append(idle, "heal", "mend", "loss 0", "mend to node1")
@@ -299,7 +302,7 @@ func TestAWithdrawnVerdictIsNoMissedDeath(t *testing.T) {
 		"kill node8; await dead node8; restart monitor; sleep 2s": 0,
 		"kill node8; sleep 2s": 1,
 	} {
-		if got := inSim(t, 1, "cluster 8 brr; await joined; "+script).Measures["deaths_missed"]; got != want {
+		if got := inSim(t, 1, "cluster 8 brr; await joined; "+script+cutShort).Measures["deaths_missed"]; got != want {
 			t.Errorf("%s: %v deaths missed, want %v", script, got, want)
 		}
 	}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"gossiprpc/harness"
@@ -245,7 +244,11 @@ func (c *fakeCluster) Menu(_ context.Context, line string) error {
 }
 
 func (c *fakeCluster) MenuOutput(context.Context) (string, error) {
-	return strings.Join(c.typed, "\n") + "\nwaiting: 1 of 2 failed", nil
+	text := ""
+	for _, line := range c.typed {
+		text += line + "\nwaiting: 1 of 2 failed\n"
+	}
+	return text, nil
 }
 
 func (c *fakeCluster) AliveDead(context.Context) (live, dead []gossip.Address, err error) {

@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
@@ -34,10 +35,9 @@ func TestMetricsCountTheJudgesOfAwaitDead(t *testing.T) {
 		cluster := d.oneOf("library", "library", "brr monitor=off", "swim monitor=off", "all-to-all monitor=off")
 		fault := d.oneOf("kill node4; "+absence[0], absence[0]+"; kill node4")
 		start := joinLines([]string{"cluster 6 " + cluster, "allow dead others", "await settled", fault})
-		away := 1 + d.IntN(8)
-		wait := fmt.Sprintf("; sleep %ds; %s; await dead node4 within 2m", away, absence[1])
+		wait := fmt.Sprintf("; sleep %ds; %s; await dead node4 within 2m", 1+d.IntN(8), absence[1])
 		if d.IntN(3) == 0 {
-			away, wait = 0, "; await dead node4 within 2m; "+absence[1]+d.oneOf("", "; sleep 30s")
+			wait = "; await dead node4 within 2m; " + absence[1] + d.oneOf("", "; sleep 30s")
 		}
 		out := inSim(t, seed, start+wait)
 		got, took := math.NaN(), out.Awaited[0].Took.Seconds()
@@ -46,8 +46,7 @@ func TestMetricsCountTheJudgesOfAwaitDead(t *testing.T) {
 				got = history.Seconds(death.Verdicts.Last())
 			}
 		}
-		// The await counts from the judge's return.
-		if !(math.Abs(max(0, got-float64(away))-took) <= polling) {
+		if !(math.Abs(got-took) <= polling) {
 			t.Errorf("seed %d: %s\nthe last verdict counts at %v s, but the table has %s", seed, start+wait, got,
 				lastRow(out))
 		}
@@ -72,12 +71,19 @@ func TestAwaitingADeathDoesNotShortenItsDetection(t *testing.T) {
 }
 
 // A judge that restarts after a death may still hear of the dead node, and decide after the check has passed.
-func TestARestartedJudgeCountsWhereverTheCheckStands(t *testing.T) {
+func TestARestartedJudgeCountsOnlyBeforeTheCheck(t *testing.T) {
 	const start = "cluster 6 all-to-all monitor=off; await settled; kill node4; sleep 5s; restart node2; "
-	want := inSim(t, 1, start+"sleep 30s").History.Deaths[0].Verdicts.Last()
-	for _, end := range []string{"await dead node4; sleep 30s", "sleep 6s; expect dead node4; sleep 30s"} {
-		if got := inSim(t, 1, start+end).History.Deaths[0].Verdicts.Last(); got != want {
-			t.Errorf("%s: detected after %v, but after %v without the check", start+end, got, want)
+	detection := func(end string) time.Duration { return inSim(t, 1, start+end).History.Deaths[0].Verdicts.Last() }
+	checked, unchecked := detection("await dead node4"), detection("sleep 30s")
+	if checked >= unchecked {
+		t.Fatalf("detected after %v with the check, and after %v without, want node2 to decide later", checked, unchecked)
+	}
+	for end, want := range map[string]time.Duration{
+		"await dead node4; sleep 30s": checked, "sleep 6s; expect dead node4; sleep 30s": checked,
+		"sleep 30s; await dead node4": unchecked,
+	} {
+		if got := detection(end); got != want {
+			t.Errorf("%s: detected after %v, want %v", start+end, got, want)
 		}
 	}
 }
@@ -95,7 +101,7 @@ func TestALateSuspicionDoesNotUndoADetection(t *testing.T) {
 func TestAllChecksWaitForAJudgeThatReturns(t *testing.T) {
 	for _, absence := range absences {
 		for fault, want := range map[string]harness.Verdict{"": harness.Pass, "; loss 100% to node2": harness.Fail} {
-			for _, check := range []string{"await dead node4", "expect dead node4", "converge monitor bound"} {
+			for _, check := range []string{"await dead node4", "expect dead node4", "converge nodes bound"} {
 				script := joinLines([]string{
 					"cluster 6 library; allow dead others; await settled", absence[0], "kill node4; sleep 1m",
 					absence[1] + fault, check,
@@ -140,7 +146,7 @@ func TestDeathsMissedByAJudgeThatWasAway(t *testing.T) {
 		"kill node2 node4; sleep 30s; restart node2; sleep 5s; pause node2; resume node2": 0,
 		"kill node4; pause node2; sleep 30s; resume node2; restart node4":                 0,
 	} {
-		out := inSim(t, 1, "cluster 6 library; await settled; "+script)
+		out := inSim(t, 1, "cluster 6 library; await settled; "+script+cutShort)
 		if got := history.Missed(out.History); got != want {
 			t.Errorf("%s: %v deaths missed, want %v", script, got, want)
 		}
@@ -150,7 +156,7 @@ func TestDeathsMissedByAJudgeThatWasAway(t *testing.T) {
 // A process that starts just before a death may never hear of the dead node.
 func TestAwaitDeadSettlesWhetherANewProcessIsAJudge(t *testing.T) {
 	const start = "cluster 6 brr monitor=off; await settled; restart node4; kill node6; sleep 1m"
-	for end, want := range map[string]float64{"": 1, "; await dead node6": 0, "; expect dead node6": 0} {
+	for end, want := range map[string]float64{cutShort: 1, "": 0, "; await dead node6": 0, "; expect dead node6": 0} {
 		if got := history.Missed(inSim(t, 34, start+end).History); got != want {
 			t.Errorf("%s: %v deaths missed, want %v", start+end, got, want)
 		}

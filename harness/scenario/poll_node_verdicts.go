@@ -2,13 +2,10 @@ package scenario
 
 import (
 	"context"
-	"fmt"
-	"math"
 	"slices"
 	"strings"
 	"time"
 
-	"gossiprpc/gossipnode/door/textbook"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/model/timeline"
 	"gossiprpc/internal/gossip"
@@ -175,16 +172,7 @@ func (v *nodeViews) accusers(nodes []string) string {
 		}
 		parts = append(parts, node+" is declared failed by "+strings.Join(few(by), " "))
 	}
-	text, spec, size := strings.Join(few(parts), ", "), v.setup.spec, v.timeline.Size()
-	if spec.Protocol.Family() != textbook.Classic.Name {
-		return text
-	}
-	// The comment of textbook.Classic has this rule of thumb.
-	if need := time.Duration(3.5 * math.Log2(float64(size)) * float64(spec.Timing.Gossip)); need > spec.Timing.Fail {
-		text += fmt.Sprintf("; classic needs a T_fail of about %s at %d nodes, and has %s",
-			seconds(need), size, seconds(spec.Timing.Fail))
-	}
-	return text
+	return strings.Join(few(parts), ", ")
 }
 
 // SuspectMatrix has empty rows for the nodes that are not judges.

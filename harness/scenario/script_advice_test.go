@@ -123,12 +123,12 @@ func TestAHeadingIsNoFile(t *testing.T) {
 		"kill node1\n-- node1 --\nexpect dead node1":              2,
 		"exec echo part 2\n-- part 2 --\n# why\nKill node1":       2,
 		"grep x data\n-- data --\nx\n\n-- a --\nawait dead node1": 5,
-		"stop\n-- notes --\nsome text":                            0,
+		"stop\n-- notes --\nsome text":                            2,
 		"add\n-- part 2 --\nexpect failed node2":                  2,
 		"add\n-- part 2 --\nawait menu Failed:":                   2,
 		"kill node1\n-- end --":                                   0,
-		"add\n-- notes --\nKill the last node\nAdd two more":      0,
-		"add\n-- notes --\nWait a minute, or\nsleep longer.":      0,
+		"add\n-- notes --\nKill the last node\nAdd two more":      2,
+		"add\n-- notes --\nWait a minute, or\nsleep longer.":      2,
 		"add\n-- notes --\nSome text.\n[sim] kill $A node1":       2,
 		"add\n-- end --\n-- check --\ngrep x results.txt":         3,
 		"exec ls\n-- часть --\nkill machine 2":                    2,
@@ -143,20 +143,8 @@ func TestAHeadingIsNoFile(t *testing.T) {
 	} {
 		_, err := parse("mine.txt", []byte(text))
 		place := new(PlaceError)
-		if errors.As(err, &place); place.Line != line || err != nil && !strings.Contains(err.Error(), `"# `) {
+		if errors.As(err, &place); place.Line != line || err != nil && !strings.Contains(err.Error(), "#") {
 			t.Errorf("%q: %v, want advice at line %d", text, err, line)
-		}
-	}
-}
-
-// A mistyped command looks like prose.
-func TestANoteNamesEachSectionThatDidNotRun(t *testing.T) {
-	for text, noted := range map[string]bool{
-		"-- b --; expct dead node2": true, "-- b --; kill 2": true, "-- b --; ": false, "exists b; -- b --; x": false,
-	} {
-		out := inSim(t, 1, "cluster 3 rr; await joined; "+text)
-		if strings.Contains(strings.Join(out.Notes, ""), `"-- b --"`) != noted {
-			t.Errorf("%q: the notes are %q, want the section named: %t", text, out.Notes, noted)
 		}
 	}
 }

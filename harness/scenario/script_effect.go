@@ -124,7 +124,8 @@ func (p *setup) checkOptions(options []string) error {
 		return noEffectf("tls=on and key=new exclude each other: certificates replace the shared key; write only one")
 	}
 	for _, option := range options {
-		if err := CheckOption(p.spec, option); err != nil && !p.options.Varied {
+		isTerm := option == given["gossip"] && p.script.CountsInRounds()
+		if err := CheckOption(p.spec, option); err != nil && !p.options.Varied && !isTerm {
 			return err
 		}
 	}
@@ -136,7 +137,8 @@ func CheckOption(spec harness.ClusterSpec, option string) error {
 	name, _, _ := strings.Cut(option, "=")
 	d, style := choice.Detector{Parameters: spec.Parameters}, spec.Protocol.Style()
 	switch {
-	case name == "gossip" && style == protocol.SWIM && spec.Alone:
+	case name == "gossip" && style == protocol.SWIM && spec.Alone &&
+		spec.Timing.Fail > spec.Protocol.DefaultTiming().Scaled(spec.Speed).Gossip: // else T_fail needs a shorter interval
 		return noEffectf("%s has no effect, because swim has no gossip rounds; set its pace with heartbeat=", option)
 	case name == "align" && !spec.Aligned && (style == protocol.SWIM || style == protocol.Guest):
 		return noEffectf("%s has no effect, because %s has no gossip rounds; leave it out", option, spec.Protocol.Name)

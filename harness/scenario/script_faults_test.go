@@ -22,7 +22,7 @@ func TestFaultsThatABackendLacksAreRefusedBeforeTheStart(t *testing.T) {
 		"partition node1": true, "cut node1 node2": true, "loss 10%": true, "loss 10% from $LAST": true,
 		"repeat 2 sleep 1s ; partition node1 ; heal": true, "slow node1 1s": true, "calls node1 node2 drop": true,
 		"clock node1 1s": true, "network peers lose 1%": true, "distance node1 node2 1s": true, "ghosts 1": true,
-		"[partition] partition node1": false, "[sim] slow node1 1s": false, "stop\ncut node1 node2": false,
+		"[partition] partition node1": false, "[sim] slow node1 1s": false, "[!cut] stop\ncut node1 node2": false,
 		"[!loss] skip\nloss 10%": false, "unplug node1": false, "pause node1": false, "heal": false,
 	} {
 		b, o := &faultless{}, SeededOptions()

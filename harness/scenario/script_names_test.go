@@ -51,6 +51,7 @@ var aroundName = map[string]string{
 	"expect dead NAME":    "pause #; sleep 1m; @",
 	"expect victims NAME": "kill #; menu 1; await results; @",
 	"allow dead NAME":     "@; cut # node1..node6; cut # monitor; sleep 1m",
+	"allow alive NAME":    "@; kill node1..node6",
 	"faulty NAME":         "@; cut # node1..node6; cut # monitor; sleep 1m",
 	"resume NAME":         "pause #; @",
 	"mend FROM TO":        "cut # node1; cut node1 #; @",
@@ -110,6 +111,9 @@ func compareForms(t *testing.T, usage string, at []int, form, processes string) 
 			around = "@"
 		}
 		lines := strings.NewReplacer("@", line, "#", processes).Replace(around)
+		if !strings.HasPrefix(usage, "allow alive") { // the death of a machine is found in another way than that of a process
+			lines += "; allow alive node1..node6"
+		}
 		script := strings.Split("machines 4; cluster 6 brr+agree; await joined; "+lines, "; ")
 		return line, runLines(t, 1, script, func(harness.Cluster) {})
 	}

@@ -25,7 +25,7 @@ func (b *signalless) Start(ctx context.Context, s harness.ClusterSpec) (harness.
 func TestSignalsAreRefusedBeforeTheStart(t *testing.T) {
 	for line, refused := range map[string]bool{
 		"pause node2": true, "interrupt $LAST": true, "repeat 2 sleep 1s ; pause node2": true,
-		"kill node2": false, "[docker] pause node2": false, "stop\npause node2": false,
+		"kill node2": false, "[docker] pause node2": false, "[sim] stop\npause node2": false,
 	} {
 		b, o := &signalless{}, SeededOptions()
 		o.Backend, o.Runs, o.Nodes = b, t.TempDir(), 3

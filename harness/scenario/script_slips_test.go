@@ -11,7 +11,6 @@ import (
 	"testing"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/model/syntax"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/gossip"
@@ -66,21 +65,27 @@ var falseScripts = []falseScript{
 // caseBegins is part of the menu's answer when a test case starts.
 const caseBegins = ": running (status, cancel)"
 
-// downIn returns a function that reports whether the simulator has a node as dead, paused, or cut off from the monitor.
-func downIn(c harness.Cluster) func(node string) bool {
+// isKilled and isAway ask the simulator whether a node is dead, and whether it is paused or cut off from the monitor.
+func isKilled(c harness.Cluster, node string) bool {
+	return !c.(interface{ World() *sim.World }).World().Running(node)
+}
+
+func isAway(c harness.Cluster, node string) bool {
 	w := c.(interface{ World() *sim.World }).World()
-	return func(node string) bool { return !w.Running(node) || w.Paused(node) || !w.Calls(node, harness.Monitor) }
+	return w.Running(node) && (w.Paused(node) || !w.Calls(node, harness.Monitor))
 }
 
-// monitorIsRight is the condition that the monitor has declared all nodes failed that are down, and no others.
+// monitorIsRight is the condition that the monitor has declared all killed nodes failed, and no running one.
 func monitorIsRight(t *testing.T, c harness.Cluster) bool {
-	return !slices.ContainsFunc(c.Nodes(), func(node string) bool { return !declared(node, downIn(c)(node))(t, c) })
+	return !slices.ContainsFunc(c.Nodes(), func(node string) bool {
+		return !isAway(c, node) && !declared(node, isKilled(c, node))(t, c)
+	})
 }
 
-// nodesAreRight is the condition that each node that is down has a verdict, and that no other node counts on it.
+// nodesAreRight is the condition that each killed node has a verdict, and that no other node counts on it.
 // A node that has started later need not know it.
 func nodesAreRight(t *testing.T, c harness.Cluster) bool {
-	isDown := downIn(c)
+	isDown := func(node string) bool { return isKilled(c, node) || isAway(c, node) }
 	views, err := c.(harness.Deciding).Views(t.Context(), slices.DeleteFunc(slices.Clone(c.Nodes()), isDown)...)
 	if err != nil {
 		t.Fatal(err)
@@ -88,7 +93,7 @@ func nodesAreRight(t *testing.T, c harness.Cluster) bool {
 	return !slices.ContainsFunc(c.Nodes(), func(node string) bool {
 		gone := slices.ContainsFunc(views, func(v harness.View) bool { return v[c.Address(node)].Gone() })
 		lives := slices.ContainsFunc(views, func(v harness.View) bool { return v[c.Address(node)].Lives() })
-		return gone != isDown(node) || gone && lives
+		return !isAway(c, node) && (gone != isKilled(c, node) || gone && lives)
 	})
 }
 
@@ -202,12 +207,13 @@ func (s falseScript) isTrue(t *testing.T, seed uint64, lines []string) (holds bo
 	if s.check == timelyCheck {
 		lines[len(lines)-1] = "sleep 5s"
 	}
+	lines = append(lines, "exists nothing") // it fails, so the run waits for no further verdict
 	out := runLines(t, seed, lines, func(c harness.Cluster) { holds = s.holds(t, c) })
 	return holds && (s.check != soakCheck || out.Measures["false_verdicts"] == 0)
 }
 
-// TestNoSlipPassesInSilence makes one slip in scripts whose last check is false. Each must then fail, be refused or get
-// a note, unless the slip has made its check true.
+// TestNoSlipPassesInSilence makes one slip in scripts whose last check is false. Each must then fail or be refused,
+// unless the slip has made its check true, or the check is about an earlier test case.
 func TestNoSlipPassesInSilence(t *testing.T) {
 	t.Parallel()
 	protocols := []string{"random", "rr", "brr", "scrr"}
@@ -233,24 +239,16 @@ func TestNoSlipPassesInSilence(t *testing.T) {
 			seen["refused"]++
 		case out.Verdict == harness.Fail || out.Verdict == harness.Unknown:
 			seen["not passed"]++
-		case strings.Contains(notes, "ends the whole script"):
-			seen["note on stop"]++
 		case strings.Contains(notes, "a later test case had begun"):
 			seen["note on an earlier case"]++
 		case s.isTrue(t, seed, lines):
 			seen["made true"]++
-		case slices.Contains(out.Notes, syntax.NoVerdictNote):
-			seen["note on a missing verdict"]++
-		case slices.Contains(out.Notes, syntax.OldTextNote):
-			seen["note on old text"]++
-		case slices.Contains(out.Notes, syntax.FalseFailureNote):
-			seen["note on false failures"]++
 		default:
 			t.Errorf("seed %d: %s without a note, although %q is false: %s", seed, out.Verdict, s.check,
 				strings.Join(lines, "; "))
 		}
 	}
-	if t.Log(seen); len(seen) != 8 {
-		t.Errorf("the slips have ended as %v, want each of the eight ways", seen)
+	if t.Log(seen); len(seen) != 4 {
+		t.Errorf("the slips have ended as %v, want each of the four ways", seen)
 	}
 }

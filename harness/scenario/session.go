@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"time"
 
@@ -84,6 +85,10 @@ func (s *Session) do(text string, allowed func(syntax.Command) bool) error {
 		// Times in scripts are those at SPEED=1.
 		atSpeed1 := time.Duration(float64(passed) * s.run.setup.options.Speed)
 		fmt.Fprintf(&s.script, "sleep %v\n", atSpeed1.Round(time.Millisecond))
+	}
+	if spec := s.run.setup.spec; name == "cluster" && !spec.Alone && spec.Protocol.Decides() &&
+		!slices.Contains(args, "monitor=on") {
+		text = fmt.Sprint(line{name, args}, " monitor=on") // gossiprpc scenario gives this detector no monitor by itself
 	}
 	fmt.Fprintln(&s.script, text)
 	s.last = s.run.log.elapsed()

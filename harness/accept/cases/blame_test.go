@@ -1,6 +1,8 @@
 package cases_test
 
 import (
+	"regexp"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -8,6 +10,7 @@ import (
 	"gossiprpc/gossipnode/door"
 	"gossiprpc/gossipnode/door/textbook"
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness"
 )
 
 // addImpatient adds all-to-all with a T_fail that is shorter than the start of a cluster.
@@ -35,5 +38,8 @@ func TestFailureNamesTheAccuser(t *testing.T) {
 	o := options(t, "classic", 8, 1)
 	o.Alone = true
 	out := runText(t, o, "calm", "cluster 8 classic\nawait joined\nrepeat 100 sleep 1s ; expect alive others\n")
-	wantFailure(t, out, `node\d is declared failed by node\d.*; classic needs a T_fail of about 31.5 s at 8 nodes, and has 10`)
+	want := regexp.MustCompile(`but node\d declared it failed.*classic needs a T_fail of about 31.5 s at 8 nodes, and has 10`)
+	if reasons := strings.Join(out.Reasons, " "); out.Verdict != harness.Fail || !want.MatchString(reasons) {
+		t.Errorf("%s %q, want a failure that matches %s", out.Verdict, out.Reasons, want)
+	}
 }

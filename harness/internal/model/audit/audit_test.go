@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -202,7 +203,11 @@ func TestFaultsBreakNoRule(t *testing.T) {
 			out := run(t, o, script)
 			// A slow restart may make the verdict unknown, but the script must reach its end.
 			stopped := strings.Contains(strings.Join(out.Reasons, " "), "script:")
-			if stopped || out.Verdict == harness.Fail || !strings.Contains(having(out, "pass"), "reports, restart, member list") {
+			// The script types its test cases at random, also while one is running.
+			failed := out.Verdict == harness.Fail && slices.ContainsFunc(out.Reasons, func(reason string) bool {
+				return !strings.HasPrefix(reason, "the menu has refused")
+			})
+			if stopped || failed || !strings.Contains(having(out, "pass"), "reports, restart, member list") {
 				t.Errorf("%s %q %q\n%s", out.Verdict, out.Reasons, out.Checks, script)
 			}
 		})

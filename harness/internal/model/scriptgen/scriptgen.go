@@ -13,6 +13,7 @@ import (
 type ClusterShape struct {
 	Nodes   int
 	Monitor bool
+	PlugIn  bool
 	// Leaves is true if the nodes support the command leave.
 	Leaves bool
 	// Detector is the end of the cluster line.
@@ -23,17 +24,17 @@ type ClusterShape struct {
 // runs only a few scripts.
 var Detectors = []string{
 	"brr", "library", "swim monitor=off", "scrr monitor=off", "random", "brr+agree", "classic monitor=off", "rr+phi",
-	"swim", "scrr", "brr monitor=off", "classic", "rr", "all-to-all monitor=off", "brr+emission", "swim+2002 monitor=off",
-	"random monitor=off", "all-to-all", "brr+phi monitor=off", "swim+2002", "rr monitor=off", "brr+phi",
-	"brr+emission monitor=off",
+	"swim monitor=on", "scrr", "brr monitor=off", "classic monitor=on", "rr", "all-to-all monitor=off", "brr+emission",
+	"swim+2002 monitor=off", "random monitor=off", "all-to-all monitor=on", "brr+phi monitor=off", "swim+2002 monitor=on",
+	"rr monitor=off", "brr+phi", "brr+emission monitor=off",
 }
 
 // Cluster returns a cluster with the nth of the [Detectors]. The list repeats.
 func Cluster(n, nodes int) ClusterShape {
 	d := Detectors[n%len(Detectors)]
 	c := ClusterShape{Nodes: nodes, Detector: d, Monitor: d != "library" && !strings.HasSuffix(d, "=off")}
-	plugin := strings.HasPrefix(d, "classic") || strings.HasPrefix(d, "all-to-all")
-	c.Leaves = (!c.Monitor || strings.HasSuffix(d, "+agree")) && !plugin
+	c.PlugIn = strings.HasPrefix(d, "classic") || strings.HasPrefix(d, "all-to-all")
+	c.Leaves = (!c.Monitor || strings.HasSuffix(d, "+agree")) && !c.PlugIn
 	return c
 }
 
@@ -100,7 +101,8 @@ var (
 // Episode returns lines that inject a fault, repair it, and await the verdicts. Afterwards all processes are running.
 func (c ClusterShape) Episode(r *rand.Rand) (lines []string) {
 	fitting := slices.DeleteFunc(slices.Clone(episodes), func(e string) bool {
-		return !c.Monitor && needsMonitor.MatchString(e) || !c.Leaves && strings.HasPrefix(e, "leave")
+		return !c.Monitor && needsMonitor.MatchString(e) || !c.Leaves && strings.HasPrefix(e, "leave") ||
+			c.PlugIn && strings.HasPrefix(e, "clock")
 	})
 	order := r.Perm(c.Nodes)
 	choices := map[string][]string{

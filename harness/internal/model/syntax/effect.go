@@ -3,6 +3,7 @@ package syntax
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -59,3 +60,12 @@ func (s Script) unreadVariables() map[int]string {
 	}
 	return unread
 }
+
+// CountsInRounds reports whether a duration in the script builds on the gossip interval, as in "sleep 2*gossip".
+func (s Script) CountsInRounds() bool {
+	return slices.ContainsFunc(s.Lines, func(l Line) bool {
+		return slices.ContainsFunc(l.Args, gossipTerm.MatchString) && (l.Command != "expect" || l.Args[0] != "gossip")
+	})
+}
+
+var gossipTerm = regexp.MustCompile(`\bgossip($|[^=])`)

@@ -1,0 +1,275 @@
+package scenario
+
+import (
+	"errors"
+	"math"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/history"
+	"gossiprpc/harness/sim"
+)
+
+// This file has examples of the five rules in [Words]. rules_search_test.go looks for scripts that break them.
+
+const (
+	passes    = "pass"
+	monitored = "cluster 8 brr; await settled; "
+	voting    = "cluster 8 brr monitor=off; await settled; "
+	swimming  = "cluster 8 swim monitor=off; await settled; "
+)
+
+// wantResults simulates scripts with a seed. For each, results has [passes], or a part of the reasons for its failure.
+func wantResults(t *testing.T, seed uint64, results map[string]string) {
+	t.Helper()
+	for script, want := range results {
+		out := inSim(t, seed, script)
+		reasons := strings.Join(out.Reasons, "\n")
+		if want == passes && out.Verdict != harness.Pass ||
+			want != passes && (out.Verdict != harness.Fail || !strings.Contains(reasons, want)) {
+			t.Errorf("seed %d: %s\n%s %q, want %q", seed, script, out.Verdict, out.Reasons, want)
+		}
+	}
+}
+
+func TestAFalseFailureOfAnyJudgeFailsTheRun(t *testing.T) {
+	t.Parallel()
+	const (
+		soak = "loss 30%; calm 10m; loss 0; sleep 1m; expect alive others"
+		mute = "loss 100% from node8; sleep 1m; heal; await alive node8"
+	)
+	wantResults(t, 1, map[string]string{
+		swimming + soak:                                               " declared it failed at ",
+		swimming + soak + "; allow dead others":                       `write "allow dead node`,
+		swimming + "allow dead others; " + soak:                       passes,
+		swimming + "allow alive others; " + soak:                      " declared it failed at ",
+		swimming + "calm 10m; expect alive others":                    passes,
+		swimming + "allow dead node8; " + mute:                        "is running, but node8 declared it failed",
+		swimming + "faulty node8; " + mute:                            passes,
+		monitored + mute:                                              "node8 is running, but the monitor declared it failed",
+		monitored + "allow dead node7; " + mute:                       "node8 is running, but the monitor declared it failed",
+		monitored + "allow dead node8; " + mute:                       passes,
+		voting + "partition node8; sleep 1m; heal; await alive node8": passes,
+	})
+	if out := inSim(t, 1, swimming+soak); out.Measures["false_verdicts"] == 0 || out.Took < 11*time.Minute {
+		t.Errorf("the run ended after %v with %v, want all of it, with its false failures", out.Took, out.Measures)
+	}
+}
+
+func TestExpectAliveEndsTheAllowanceAfterAnAbsence(t *testing.T) {
+	t.Parallel()
+	for check, want := range map[string]harness.Verdict{"node1": harness.Pass, "node3": harness.Fail} {
+		b := goodBackend() // its cluster has joined after 5 s
+		b.wrongly, b.wronglyFrom, b.wronglyFor = "node3", 16*time.Second, time.Second
+		if out := runScript(t, b, begin+"pause node3\nsleep 6s\nresume node3\nexpect alive "+check); out.Verdict != want {
+			t.Errorf("expect alive %s: %s %q, want %s", check, out.Verdict, out.Reasons, want)
+		}
+	}
+}
+
+func TestLeftIsNotFailed(t *testing.T) {
+	t.Parallel()
+	wantResults(t, 4, map[string]string{
+		"cluster 4 random monitor=off; await settled; leave node1; sleep 1s; restart node1; leave node2; sleep 1s; " +
+			"restart node2; sleep 30s; expect alive others": passes,
+	})
+	for seed := range uint64(4) {
+		out := inSim(t, seed+1, "cluster 12 brr monitor=off; await settled; leave node4; sleep 5s; restart node4; "+
+			"sleep 1s; kill node4; await dead node4 within 1m")
+		if row := out.Awaited[0]; row.Already || out.Verdict == harness.Pass && row.Took < 5*time.Second {
+			t.Errorf("seed %d: %s, want a wait for the verdict", seed+1, lastRow(out))
+		}
+	}
+}
+
+func TestARunWaitsForTheVerdictsOnItsDeaths(t *testing.T) {
+	t.Parallel()
+	const massDeath = "cluster 8 library; await settled; kill node3..node8; sleep 1m; "
+	wantResults(t, 1, map[string]string{
+		massDeath + "expect alive others": `no majority is left to vote, only 2 of 8 members; if you expect that, ` +
+			`write "allow alive node3..node8"`,
+		massDeath + "allow alive node3..node7; expect alive others":        `write "allow alive node8"`,
+		massDeath + "allow alive node3..node8; expect alive others":        passes,
+		massDeath + "faulty node3..node8; expect alive others":             passes,
+		massDeath + "converge nodes 1m":                                    "does not consider node3 failed",
+		monitored + "expect alive others; kill others":                     "no node is left to report",
+		monitored + "expect alive others; kill node8; kill monitor":        passes,
+		monitored + "expect alive others; kill node8; pause monitor":       passes,
+		monitored + "expect alive others; pause node8":                     passes,
+		voting + "expect alive others; pause node1; kill node8":            passes,
+		monitored + "loss 10% to monitor; kill node8; converge monitor 5s": "has not declared node8 failed",
+	})
+	for _, cluster := range []string{monitored, voting, swimming} {
+		short := inSim(t, 1, cluster+"kill node8; sleep 1s; expect alive others")
+		long := inSim(t, 1, cluster+"kill node8; await dead node8")
+		if got, want := short.Measures["verdict_s"], long.Measures["verdict_s"]; short.Verdict != harness.Pass ||
+			got != want || want == 0 || short.Measures["deaths_missed"] != 0 {
+			t.Errorf("%s: %s with %v, want a pass with a verdict after %v s", cluster, short.Verdict, short.Measures, want)
+		}
+	}
+}
+
+func TestARunGoesOnAfterItsLastRepair(t *testing.T) {
+	t.Parallel()
+	for from, want := range map[time.Duration]harness.Verdict{15 * time.Second: harness.Fail, 18 * time.Second: harness.Pass} {
+		b := goodBackend() // the repair is at 6 s
+		b.wrongly, b.wronglyFrom, b.wronglyFor = "node3", from, time.Second
+		if out := runScript(t, b, begin+"pause node2\nsleep 1s\nresume node2\nexpect alive others"); out.Verdict != want {
+			t.Errorf("a false failure at %v: %s %q, want %s", from, out.Verdict, out.Reasons, want)
+		}
+	}
+}
+
+func TestALimitCountsFromItsOwnEvent(t *testing.T) {
+	t.Parallel()
+	const (
+		late   = "kill node8; sleep 15s; loss 1%; await dead node8 within "
+		status = "menu status; await menu ' 0 failed'; "
+		first  = "kill node8; menu 1; await menu Consensus Achieved; "
+	)
+	wantResults(t, 7, map[string]string{
+		monitored + late + "10s":   `the limit counts from "kill node8"`,
+		monitored + late + "30s":   passes,
+		monitored + late + "bound": passes,
+		monitored + "kill node8; sleep 15s; kill node7; await dead node7 node8 within 12s":       `"kill node8"`,
+		monitored + "kill node8; sleep 1m; kill node7; await dead node7 node8 within 30s":        passes,
+		monitored + "kill node8; sleep 1m; restart monitor; await dead node8 within 40s":         passes,
+		monitored + "kill node8; menu 1; sleep 15s; loss 1%; await results within 10s":           "the limit counts from",
+		monitored + "sleep 5m; await alive node8 within 1s":                                      passes,
+		monitored + status + "kill node8; await dead node8; " + status + "expect alive others":   "timed out",
+		monitored + status + "kill node8; await dead node8; menu status; await menu ' 1 failed'": passes,
+		monitored + first + "kill node7; menu 1; await menu Consensus Achieved within 1s":        `"menu 1"`,
+	})
+}
+
+func TestALineWithoutEffectIsRefused(t *testing.T) {
+	t.Parallel()
+	const check = "; expect alive others"
+	for script, want := range map[string]string{
+		swimming + "ghosts 10" + check:                     `write "[monitor] ghosts 10"`,
+		swimming + "network servers lose 5%" + check:       "write monitor=on in the cluster line",
+		swimming + "kill monitor" + check:                  "this cluster has no monitor",
+		swimming + "repeat 2 sleep 1s ; menu 1" + check:    "this cluster has no monitor",
+		"cluster 8 library; restart provider" + check:      "this cluster has no monitor",
+		"env LOSS=100%; " + monitored + "add" + check:      "env sets $LOSS, which no later line reads",
+		monitored + "stop loss" + check:                    "line 4 would never run",
+		monitored + "menu 1;kill node8" + check:            "write each command on a line of its own",
+		monitored + "leave node8" + check:                  "brr+agree or monitor=off",
+		"cluster 8 brr tls=on key=new" + check:             "exclude each other",
+		"cluster 8 brr fail=5s fail=6s" + check:            "fail=5s has no effect",
+		"cluster 8 swim monitor=off gossip=1s" + check:     "swim has no gossip rounds",
+		"cluster 8 classic; clock node1 1s" + check:        "never reads the wall clock",
+		"cluster 8 classic; leave node1" + check:           "has no message for a departure",
+		"cluster 8 swim monitor=on; converge nodes 1m":     "this cluster has a monitor, which gives the verdicts",
+		monitored + "add" + check + "; -- notes.txt --; x": "notes.txt",
+
+		swimming + "[monitor] ghosts 10" + check:                                     "",
+		swimming + "sleep 5s; expect observers-wrong 1%":                             "",
+		"env LOSS=1%; " + monitored + "loss $LOSS" + check:                           "",
+		"cluster 4 swim monitor=off gossip=1s; await joined; sleep 2*gossip" + check: "",
+		"cluster 4 swim monitor=off gossip=1s fail=2s; await joined" + check:         "",
+		monitored + "[docker] stop" + check:                                          "",
+		"[monitor] stop; " + swimming + "sleep 1s" + check:                           "",
+		"cluster 8 swim monitor=on; await joined; ghosts 1" + check:                  "",
+	} {
+		o := DefaultOptions()
+		o.Backend, o.Seed, o.Runs, o.Unrecorded = sim.Backend{}, 1, t.TempDir(), true
+		out, err := Run(t.Context(), o, "mine.txt", []byte(regexp.MustCompile(`(\S); `).ReplaceAllString(script, "$1\n")))
+		if want == "" && (err != nil || out.Verdict != harness.Pass) ||
+			want != "" && (!errors.Is(err, ErrScript) || !strings.Contains(err.Error(), want)) {
+			t.Errorf("%s: %s %q, %v; want %q", script, out.Verdict, out.Reasons, err, want)
+		}
+	}
+}
+
+func TestALineThatTheMenuRefusesFailsTheRun(t *testing.T) {
+	t.Parallel()
+	const check = "; expect alive others"
+	wantResults(t, 1, map[string]string{
+		monitored + "menu 1; menu 2" + check:                       `refused "menu 2": a test case is running`,
+		monitored + "menu cancel" + check:                          `refused "menu cancel": no test case is running`,
+		monitored + "menu forget node9" + check:                    `refused "menu forget node9": unknown node`,
+		monitored + "expect alive others; menu cancel":             `refused "menu cancel"`,
+		monitored + "menu 1; menu cancel; menu 2" + check:          passes,
+		monitored + "menu status; menu help; menu collect" + check: passes,
+	})
+}
+
+func TestRatesCoverTheWholeMeasurement(t *testing.T) {
+	t.Parallel()
+	const lossy = "allow dead others; loss 70%; sleep 5m; heal; await settled; sleep 40s; "
+	wantResults(t, 7, map[string]string{
+		monitored + lossy + "expect observers-wrong 1%":           "expected 0 to 1 % of the time",
+		monitored + lossy + "calm 40s; expect observers-wrong 1%": passes,
+	})
+	wrong := func(lines string) float64 {
+		return history.ObserversWrong(inSim(t, 7, monitored+"allow dead others; loss 70%; "+lines).History)
+	}
+	first, both := wrong("calm 5m"), wrong("calm 5m; heal; sleep 1m; calm 5m")
+	if first == 0 || math.Abs(both-first/2) > 1e-6 {
+		t.Errorf("observers were wrong for %v %% of one calm, and %v %% of it and a healthy one; want half", first, both)
+	}
+	// The time in which the run waits for its last verdicts does not count.
+	if got := wrong("sleep 5m; kill node8"); got != first {
+		t.Errorf("observers were wrong for %v %% until the last line, want %v %%", got, first)
+	}
+}
+
+func TestAnAbsenceWithoutAVerdictMakesTheDetectionTimeALowerBound(t *testing.T) {
+	t.Parallel()
+	const split = swimming + "allow dead others; partition node3,node4; "
+	h := inSim(t, 7, split+"sleep 1m").History
+	times := []time.Duration{h.Deaths[0].Verdicts.Last(), h.Deaths[1].Verdicts.Last()}
+	const poll = 200 * time.Millisecond
+	between := slices.Min(times).Truncate(poll) + poll
+	if between >= slices.Max(times) {
+		t.Fatalf("the verdicts came after %v, want a gap between them", times)
+	}
+	h = inSim(t, 7, split+"sleep "+between.String()+"; heal").History
+	if got, least := history.Verdict(h), history.Verdict(h.AtBest()); !math.IsInf(got, 1) || math.Abs(least-between.Seconds()) > 1e-6 {
+		t.Errorf("the detection time is %v, and at least %v; want more than %v", got, least, between)
+	}
+}
+
+func TestAnAcceptedDetectionIsFinal(t *testing.T) {
+	t.Parallel()
+	for _, later := range []string{"restart node1; sleep 5m", "resume node2; sleep 5m"} {
+		const death = voting + "pause node2; kill node8; await dead node8"
+		want, got := inSim(t, 1, death).History, inSim(t, 1, death+"; sleep 5m; "+later).History
+		if a, b := want.Deaths[1].Verdicts.Last(), got.Deaths[1].Verdicts.Last(); a != b || a == history.None {
+			t.Errorf("%s: the detection time changes from %v to %v", later, a, b)
+		}
+	}
+}
+
+func TestAnAddedNodeHasAllSeedsAndTheEarlierFaults(t *testing.T) {
+	t.Parallel()
+	wantResults(t, 1, map[string]string{
+		swimming + "kill node1..node4; await dead node1..node4; add; await alive node9":                          passes,
+		monitored + "allow dead node8; loss 100% from node8; await dead node8; add; sleep 2m; expect dead node8": passes,
+		monitored + "allow dead node8; cut node8 others; cut node8 monitor; await dead node8; add; sleep 2m; " +
+			"expect dead node8": passes,
+	})
+}
+
+func TestTheScriptOfASessionKeepsItsJudge(t *testing.T) {
+	t.Parallel()
+	o := DefaultOptions()
+	o.Backend, o.Seed, o.Runs, o.Unrecorded = sim.Backend{}, 1, t.TempDir(), true
+	o.Protocol = "swim"
+	s, err := Open(t.Context(), o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := errors.Join(s.Do("kill monitor"), s.Close()); err != nil {
+		t.Fatal(err)
+	}
+	o.OwnVerdicts = true
+	if err := o.CheckLines("script.txt", []byte(s.Script())); err != nil {
+		t.Errorf("%s: %v", s.Script(), err)
+	}
+}
