@@ -54,7 +54,8 @@ func TestScenarios(t *testing.T) {
 			if needs.BySize(k != i%len(protocols()), false) {
 				continue
 			}
-			if d := (choice.Detector{Parameters: protocol.DefaultParameters(p)}); !d.Relays() && script.Name() == "emission.txt" {
+			d := choice.Detector{Parameters: protocol.DefaultParameters(p)}
+			if !d.Relays() && script.Name() == "emission.txt" {
 				continue // it resets no timeout for relayed heartbeats
 			}
 			t.Run(fmt.Sprintf("%s/%s", script.Name(), p.Name), func(t *testing.T) {
