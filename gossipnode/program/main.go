@@ -63,7 +63,7 @@ type settings struct {
 	Provider string `help:"Address of the provider." default:"provider-node:9000"`
 
 	Agree            bool     `help:"Decide with the other nodes who has failed, and print the verdicts."`
-	OnVerdict        string   `help:"Shell command to run for each verdict, which is in the variables VERDICT, VERDICT_NODE and VERDICT_TEXT. Needs --agree, or a protocol such as swim or library." placeholder:"COMMAND"`
+	OnVerdict        string   `help:"Shell command to run for each verdict and each join, which is in the variables VERDICT, VERDICT_NODE and VERDICT_TEXT. Needs --agree, or a protocol such as swim or library." placeholder:"COMMAND"`
 	LeaveOnTerminate bool     `help:"On SIGTERM, tell the peers that this node is leaving, so that they do not declare it failed. Applies if the nodes decide by themselves." default:"true" negatable:""`
 	Protocol         string   `help:"Protocol of the cluster: random, rr, brr, scrr, swim, library, all-to-all, classic, or a detector of your own. The node then calls no provider. Under library it ignores --profile, and uses lan." placeholder:"NAME" env:"GOSSIP_NODE_PROTOCOL"`
 	Seeds            []string `help:"Nodes to join through, such as a:5000,b:5000. Needs --protocol." placeholder:"HOST:PORT,..."`
@@ -166,6 +166,7 @@ func (s settings) run(ctx context.Context, stdin io.Reader, stdout, stderr io.Wr
 	var numbers *metrics.Metrics
 	if s.Metrics != "" {
 		numbers = metrics.New("gossipnode", a.Vitals, samples)
+		numbers.Ready = a.Readiness()
 		a.Measure(numbers.Measure)
 	}
 	serve := func(ctx context.Context, l net.Listener) error { return s.serve(ctx, a, l, p.Log) }
