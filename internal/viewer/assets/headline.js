@@ -34,7 +34,7 @@ export function headline(state, steered) {
  * @type {(state: State, steered: boolean) => string[]}
  */
 function told(state, steered) {
-  if (!state.order.length) return ['No node is known yet.'];
+  if (!state.order.length) return state.end ? [] : ['No node is known yet.'];
   const groups = outages(state), impaired = impairment(state), lost = losses(state);
   const split = state.partial ? '' : sides(state);
   const tell = (/** @type {number[][]} */ some) => some.map((nodes, k) => outage(state, nodes, k > 0 || !!impaired));
