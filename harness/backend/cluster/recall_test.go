@@ -15,7 +15,8 @@ func TestDeclared(t *testing.T) {
 	dir := t.TempDir()
 	c := &Cluster{spec: harness.ClusterSpec{Dir: dir}, named: map[string]*process{}}
 	for kind, name := range map[Kind]string{Ours: "node1", Member: "node2"} {
-		c.named[name] = &process{Role: Role{Name: name, Kind: kind}, Seat: Seat{Place: &place.Here{Folder: dir}}}
+		role := Role{Name: name, Kind: kind, Node: len(c.named) + 1}
+		c.named[name] = &process{Role: role, Seat: Seat{Place: &place.Here{Folder: dir}}}
 	}
 	for name, f := range map[string]struct{ file, line string }{
 		"node1": {"node1.out", "verdict: %s\n"},
