@@ -73,12 +73,12 @@ var reasons = []reason{
 	{"05-many-agree", "node6 calls somebody in each round, and one observer with news of it is enough", []experiment{
 		{
 			"T_fail is hardly more than a round",
-			"cluster 8 classic fail=4s; sleep 45s; allow dead others; cut node6 monitor; calm 60s",
+			"cluster 8 classic fail=4s monitor=on; sleep 45s; allow dead others; cut node6 monitor; calm 60s",
 			wrongVerdicts, each, 0, 0,
 		},
 		{
 			"the calls of node6 reach nobody",
-			"cluster 8 classic; sleep 45s; allow dead others; cut node6 monitor; cut node6 others; calm 60s",
+			"cluster 8 classic monitor=on; sleep 45s; allow dead others; cut node6 monitor; cut node6 others; calm 60s",
 			wrongVerdicts, each, 1, 1,
 		},
 	}},
@@ -110,7 +110,7 @@ var reasons = []reason{
 	{"04-random-death", "all observers suspect node6 at most T_fail after its death", []experiment{
 		{"no news is relayed", "cluster 16 random; sleep 60s" + death, lastSuspicion, each, 7, 10},
 		{
-			"news is relayed", "cluster 16 classic; sleep 60s" + death + " within 3*bound",
+			"news is relayed", "cluster 16 classic monitor=on; sleep 60s" + death + " within 3*bound",
 			lastSuspicion, each, 10.1, 45,
 		},
 	}},
