@@ -23,8 +23,9 @@ export class Sandbox {
    *   begins with the lines of play.
    */
   constructor({ script, play = '' }) {
-    const [cluster, count] = /^cluster (\d+).*(\n+(await|sleep) .*)*/m.exec(script) || ['', ''];
-    this.head = [cluster, `allow dead node1..node${count}`, `calm ${calm}s`];
+    const [, cluster, warmUp] = /^(cluster .*)((?:\n+(?:allow|await|sleep) .*)*)/m.exec(script) || ['', '', ''];
+    // A student's faults may cause any verdict, or prevent it. Neither must fail the run.
+    this.head = [cluster, 'allow dead others', 'allow alive others', warmUp.trim(), `calm ${calm}s`];
     /** @type {{t: number, line: string}[]} */
     this.acts = [];
     let t = calm;
