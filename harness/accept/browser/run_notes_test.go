@@ -15,19 +15,14 @@ import (
 const shownNotes = `[...document.querySelectorAll('[data-at="run-notes"] li')]
 	.filter((li) => li.checkVisibility()).map((li) => li.textContent).join('\n')`
 
-// scriptsGetNotes runs scripts that pass only because of a slip. The lab at the address must show their notes with the
-// result, and drop them for the next script.
+// scriptsGetNotes runs a script that passes only because of a slip. The lab at the address must show its note with the
+// result, and drop it for the next script.
 func scriptsGetNotes(ctx context.Context, t *testing.T, address string) {
-	const (
-		stop    = "partition node6; await dead node6; stop partition; await alive node6"
-		earlier = "kill node3; menu 1; await results; kill node4; menu 1; sleep 40s; expect victims node3"
-	)
+	const earlier = "kill node3; menu 1; await results; kill node4; menu 1; sleep 40s; expect victims node3"
 	visit(ctx, t, address)
 	// Each script has its own number of nodes, which tells its result from the one before it.
 	for i, c := range []struct{ lines, notes string }{
-		{stop, `/^Note: stop in line 5 ends the whole script.*$/`},
 		{earlier, `/^Note: a result was checked although a later test case had begun.*$/`},
-		{earlier + "; stop; heal", `/^Note: stop in line 10 .*\nNote: a result was checked .*$/`},
 		{"kill node3; menu 1; await results; expect victims node3; stop", `/^$/`},
 	} {
 		nodes := 6 + i

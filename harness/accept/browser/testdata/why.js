@@ -60,7 +60,9 @@ function compare(panel, answer, expect) {
   expect('the verdict', same(find(panel, /Declared failed at (\S+) s/)[0], find(answer, /failed at (\S+) s/)[0]));
   comparePaths(panel, answer, expect);
   if (panel.includes('the monitor restarted')) return; // the panel then names no observer
-  const rows = rowsOf(answer);
+  // The panel has the observers that the monitor has counted. replay also lists the others.
+  const uncounted = [...answer.matchAll(/^(node\d+)\b.* (?:did not count it|was not counted)/gm)].map(([, name]) => name);
+  const rows = rowsOf(answer).filter((row) => !uncounted.includes(row.name));
   compareLastObserver(panel, rows, expect);
   const [beat, first, at, count] = find(panel, /got was no\. (\d+): (node\d+) got it first, at (\S+) s, and (\d+)/);
   const holders = rows.filter((r) => r.beat === Math.max(...rows.map((o) => o.beat || 0)));
