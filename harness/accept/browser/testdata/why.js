@@ -66,7 +66,10 @@ function compare(panel, answer, expect) {
   compareLastObserver(panel, rows, expect);
   const [beat, first, at, count] = find(panel, /got was no\. (\d+): (node\d+) got it first, at (\S+) s, and (\d+)/);
   const holders = rows.filter((r) => r.beat === Math.max(...rows.map((o) => o.beat || 0)));
-  expect('the newest heartbeat', !beat || holders.length === Number(count) &&
+  // After a restart of the monitor, replay does not say which observers were not counted.
+  const sameCount = answer.includes('the monitor restarted') ? holders.length >= Number(count) :
+    holders.length === Number(count);
+  expect('the newest heartbeat', !beat || sameCount &&
     holders.some((r) => r.name === first && r.beat === Number(beat)) &&
     holders.every((r) => r.heard >= Number(at) - rounding));
   const [earliest, latest] = find(panel, /declared it failed at (\S+) s, and the last at (\S+) s/);
