@@ -60,11 +60,16 @@ function compare(panel, answer, expect) {
   expect('the verdict', same(find(panel, /Declared failed at (\S+) s/)[0], find(answer, /failed at (\S+) s/)[0]));
   comparePaths(panel, answer, expect);
   if (panel.includes('the monitor restarted')) return; // the panel then names no observer
-  const rows = rowsOf(answer);
+  // The panel has the observers that the monitor has counted. replay also lists the others.
+  const uncounted = [...answer.matchAll(/^(node\d+)\b.* (?:did not count it|was not counted)/gm)].map(([, name]) => name);
+  const rows = rowsOf(answer).filter((row) => !uncounted.includes(row.name));
   compareLastObserver(panel, rows, expect);
   const [beat, first, at, count] = find(panel, /got was no\. (\d+): (node\d+) got it first, at (\S+) s, and (\d+)/);
   const holders = rows.filter((r) => r.beat === Math.max(...rows.map((o) => o.beat || 0)));
-  expect('the newest heartbeat', !beat || holders.length === Number(count) &&
+  // After a restart of the monitor, replay does not say which observers were not counted.
+  const sameCount = answer.includes('the monitor restarted') ? holders.length >= Number(count) :
+    holders.length === Number(count);
+  expect('the newest heartbeat', !beat || sameCount &&
     holders.some((r) => r.name === first && r.beat === Number(beat)) &&
     holders.every((r) => r.heard >= Number(at) - rounding));
   const [earliest, latest] = find(panel, /declared it failed at (\S+) s, and the last at (\S+) s/);
