@@ -4,11 +4,9 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
-	"gossiprpc/gossipnode/detector"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/model/syntax"
 	"gossiprpc/harness/internal/model/timeline"
@@ -18,12 +16,11 @@ import (
 
 // Player runs lines in virtual time. It skips all lines after a failure or an error.
 type Player struct {
-	plan    Plan
-	world   *sim.World
-	truth   *groundTruth
-	script  strings.Builder
-	allowed []string // running nodes that the script allows to be declared dead
-	err     error
+	plan   Plan
+	world  *sim.World
+	truth  *groundTruth
+	writer *scriptWriter
+	err    error
 }
 
 // Play runs a plan. The error is about a plan that cannot be run.
@@ -52,15 +49,7 @@ func Start(s Setup, patience Patience) (*Player, error) {
 		return nil, fmt.Errorf("plan: %w", err)
 	}
 	p := &Player{plan: Plan{Setup: s, Patience: patience}, world: w, truth: newGroundTruth(w, patience)}
-	fmt.Fprintf(&p.script, "cluster %d %s seed=%d align=%v freshness=%v", s.Nodes, s.Protocol, s.Seed, s.Aligned,
-		s.Freshness)
-	if s.Detector.Rule == detector.Phi {
-		fmt.Fprintf(&p.script, " detector=phi:%g", s.Detector.Threshold)
-	}
-	if c.Alone {
-		p.script.WriteString(" monitor=off")
-	}
-	p.script.WriteString("\n")
+	p.writer = newScriptWriter(p.truth, s)
 	return p, nil
 }
 
@@ -72,7 +61,7 @@ func (p *Player) Deaths() int { return p.truth.deaths() }
 
 // Outcome returns the result of the lines so far, or the error about a line that could not be run.
 func (p *Player) Outcome() (Outcome, error) {
-	return Outcome{Plan: p.plan, Failure: p.truth.failure, Excused: p.truth.excused, Script: p.script.String()},
+	return Outcome{Plan: p.plan, Failure: p.truth.failure, Excused: p.truth.excused, Script: p.writer.script()},
 		cmp.Or(p.err, p.world.Err())
 }
 
@@ -97,32 +86,20 @@ func (p *Player) do(line string) error {
 	}
 	switch command {
 	case "sleep", "await", "converge":
+		began := p.world.Elapsed()
 		p.truth.update()
-		p.allow()
+		p.writer.beforeWait()
 		err = p.wait(command, args)
+		p.writer.waited(line, p.world.Elapsed()-began)
 	case "menu":
 		p.truth.typed(args)
-		if !p.world.Type(strings.Join(args, " ")) {
-			return nil // the script leaves the line out, because it would end there
-		}
+		p.writer.menu(line, args)
+		p.world.Type(strings.Join(args, " "))
 	default:
 		err = p.act(command, args)
+		p.writer.act(line, command, args)
 	}
-	fmt.Fprintln(&p.script, line)
 	return err
-}
-
-// allow permits the script verdicts about running nodes whose heartbeats may not arrive, and all verdicts of a
-// detector that may err.
-func (p *Player) allow() {
-	t := p.truth
-	for _, name := range t.nodes {
-		hidden := !t.alive(name) || t.state.Work(name) > 0 || t.serversLossy() || p.world.Config().Alone && !t.agrees()
-		if hidden && p.world.Running(name) && !slices.Contains(p.allowed, name) {
-			p.allowed = append(p.allowed, name)
-			fmt.Fprintln(&p.script, "allow dead", name)
-		}
-	}
 }
 
 // act carries out a line that takes no time.

@@ -31,49 +31,62 @@ func (r result) exit() int {
 	return tasks.ExitStatus(r.err)
 }
 
-func TestEachCommandNotesFalseFailuresOfSingleJudges(t *testing.T) {
-	const soak = "cluster 8 swim; await settled; loss 30%; calm 10m; expect alive node1..node8"
+func TestAFalseFailureOfOneJudgeFailsEachCommand(t *testing.T) {
+	const soak = "; await settled; loss 30%; calm 10m; expect alive node1..node8"
 	for command, flags := range map[string]string{"scenario": "--seed 7", "measure": "--seed 7 --repeat 1"} {
-		if r := tryScript(t, command, soak, flags); r.err != nil || strings.Count(r.out, syntax.FalseFailureNote) != 1 {
-			t.Errorf("%s: %v, want a pass with the note once\n%s", command, r.err, r.out)
+		r := tryScript(t, command, "cluster 8 swim"+soak, flags)
+		if r.exit() != 1 || !strings.Contains(r.out, "declared it failed at") || !strings.Contains(r.out, "an hour") {
+			t.Errorf("%s: %v, want a failure, and the rate of false failures\n%s", command, r.err, r.out)
 		}
-	}
-	// The help names this line for a run that must have no false failure.
-	r := tryScript(t, "scenario", strings.Replace(soak, "calm 10m", "converge nodes 0s 10m", 1), "--seed 7")
-	if r.exit() != 1 || !strings.Contains(r.out, "does not consider") {
-		t.Errorf("converge: %v, want it to fail\n%s", r.err, r.out)
+		if r := tryScript(t, command, "cluster 8 swim; allow dead others"+soak, flags); r.err != nil {
+			t.Errorf("%s with allow dead: %v\n%s", command, r.err, r.out)
+		}
 	}
 }
 
-func TestALineThatAddsAMonitorGetsANote(t *testing.T) {
-	needs.Seconds(t)
-	const (
-		soak  = "; await settled; loss 10%; calm 10m; expect alive node1..node8"
-		short = "; await settled; calm 10s; expect alive others"
-		line  = "; expect observers-wrong 90%"
-	)
-	for _, c := range []struct {
-		command, script, flags string
-		exit, notes            int
-	}{
-		{"scenario", "swim+2002" + soak, "", 1, 0},
-		{"scenario", "swim+2002" + soak + line, "", 0, 1},
-		{"scenario", "swim+2002 monitor=off" + soak + line, "", 1, 0},
-		{"scenario", "$PROTOCOL" + short + line, "--protocol swim", 0, 1},
-		{"scenario", "all-to-all" + short + "; menu status", "", 0, 1},
-		{"scenario", "swim" + short + line, "--monitor on", 0, 0},
-		{"scenario", "library" + short + line, "", 0, 0},
-		{"scenario", "brr" + short + line, "", 0, 0},
-		{"measure", "swim" + short + line, "--repeat 2", 0, 1},
-		{"measure", "swim" + short + line, "--repeat 1 --vary protocol=brr,swim", 0, 1},
-		{"measure", "swim" + short + line, "--repeat 1 --vary protocol=swim,brr", 0, 1},
-		{"measure", "swim" + short + line, "--repeat 1 --vary protocol=brr,rr", 0, 0},
-		{"measure", "swim" + short, "--repeat 1 --vary protocol=brr,swim", 0, 0},
+func TestOnlyTheClusterLineAndTheSettingsChooseTheJudge(t *testing.T) {
+	const nodes, monitor, refused = "by the nodes", "by the monitor", "monitor=on in the cluster line"
+	for _, c := range []struct{ cluster, flags, want string }{
+		{"rr", "", monitor},
+		{"swim", "", nodes},
+		{"$PROTOCOL", "--protocol swim", nodes},
+		{"swim; expect observers-wrong 100%", "", nodes},
+		{"swim; [monitor] menu status", "", nodes},
+		{"all-to-all; [monitor] ghosts 3", "", nodes},
+		{"swim monitor=on; menu status", "", monitor},
+		{"swim; menu status", "--monitor on", monitor},
+		{"rr monitor=off", "", nodes},
+		{"swim; menu status", "", refused},
+		{"all-to-all; kill monitor", "", refused},
+		{"library monitor=on", "", "have no monitor"},
 	} {
-		r := tryScript(t, c.command, "cluster 8 "+c.script, c.flags+" --seed 7")
-		if r.exit() != c.exit || strings.Count(r.out, "note: "+syntax.AddedMonitorNote) != c.notes {
-			t.Errorf("%+v: %v\n%s", c, r.err, r.out)
+		for command, flags := range map[string]string{"scenario": " --seed 7", "measure": " --repeat 1"} {
+			r := tryScript(t, command, "cluster 4 "+c.cluster+"; await joined", c.flags+flags)
+			said := r.out
+			if r.err != nil {
+				said = r.err.Error()
+			}
+			if !strings.Contains(said, c.want) || wrongUse(r.err) != (c.want != nodes && c.want != monitor) {
+				t.Errorf("%s %+v: %v\n%s", command, c, r.err, r.out)
+			}
 		}
+	}
+}
+
+// The flags of measure replace the cluster line, while scenario refuses a flag that the line overrides.
+func TestTheFlagMonitorAgainstTheClusterLine(t *testing.T) {
+	for _, c := range []struct{ option, flag, judge string }{{"off", "on", "monitor"}, {"on", "off", "nodes"}} {
+		script, flag := "cluster 4 swim monitor="+c.option+"; await joined", "--monitor="+c.flag
+		if r := tryScript(t, "measure", script, flag+" --repeat 1"); r.err != nil ||
+			!strings.Contains(r.out, "by the "+c.judge) {
+			t.Errorf("measure %+v: %v\n%s", c, r.err, r.out)
+		}
+		if r := tryScript(t, "scenario", script, flag); !wrongUse(r.err) || !strings.Contains(r.err.Error(), flag) {
+			t.Errorf("scenario %+v: %v, want a refusal of the flag", c, r.err)
+		}
+	}
+	if r := tryScript(t, "measure", "cluster 4 library; await joined", "--vary monitor=on,off"); !wrongUse(r.err) {
+		t.Errorf("%v, want no row that claims a monitor for the library\n%s", r.err, r.out)
 	}
 }
 
@@ -95,8 +108,8 @@ func drawSteps(draw *rand.Rand) string {
 	return steps[draw.IntN(len(steps))]
 }
 
-// The settings choose who judges a run, and they read the whole script. So even a last line can change a verdict.
-func TestOneMoreCheckNeverTurnsAFailIntoASilentPass(t *testing.T) {
+// The settings read the whole script before the run, so even a last line could change a verdict.
+func TestOneMoreCheckNeverTurnsAFailIntoAPass(t *testing.T) {
 	needs.Seconds(t)
 	for usage := range strings.SplitSeq(syntax.Lookup("expect").Usage, "|") {
 		kind := strings.Fields(usage)[0]
@@ -117,18 +130,14 @@ func TestOneMoreCheckNeverTurnsAFailIntoASilentPass(t *testing.T) {
 			}
 			seen["fails under "+detector]++
 			for _, line := range expectLines {
-				switch r := tryScript(t, "scenario", script+"; expect "+line, flags); {
-				case r.err != nil:
-					seen[fmt.Sprint("exit code ", r.exit())]++
-				case strings.Contains(r.out, "note: "+syntax.AddedMonitorNote):
-					seen["note"]++
-				default:
-					t.Errorf("%s (%s) fails, but passes in silence with expect %s", script, flags, line)
+				r := tryScript(t, "scenario", script+"; expect "+line, flags)
+				if seen[fmt.Sprint("exit code ", r.exit())]++; r.err == nil {
+					t.Errorf("%s (%s) fails, but passes with expect %s", script, flags, line)
 				}
 			}
 		}
 	}
-	if t.Log(seen); len(seen) != 6 {
-		t.Errorf("the runs have ended as %v, want failures under each detector, refusals and notes", seen)
+	if t.Log(seen); len(seen) != 5 {
+		t.Errorf("the runs have ended as %v, want failures under each detector, and refusals", seen)
 	}
 }

@@ -23,7 +23,9 @@ func TestScriptsOfABackend(t *testing.T) {
 		{&local.Backend{}, []string{cuts, partitions}},
 		{&kubernetes.Backend{}, []string{cuts, partitions}},
 	} {
-		scripts, err := OtherScripts(io.Discard, scenario.Options{Backend: c.backend})
+		o := scenario.DefaultOptions()
+		o.Backend = c.backend
+		scripts, err := OtherScripts(io.Discard, o)
 		if err != nil {
 			t.Fatal(err)
 		}

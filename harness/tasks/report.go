@@ -26,6 +26,11 @@ type finishedRun struct {
 func repeatSettings(v settings.Values, o scenario.Outcome) rerun.Settings {
 	s := rerun.Given(v)
 	s["SEED"], s["BACKEND"] = strconv.FormatUint(o.Seed, 10), o.Backend
+	if v.Given("LIVE_PAGE") && v.Page { // not every cluster can be shown, but the setting has also chosen the judge
+		if delete(s, "LIVE_PAGE"); o.Judge == harness.Monitor {
+			s["MONITOR"] = "on"
+		}
+	}
 	return s
 }
 

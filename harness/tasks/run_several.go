@@ -32,7 +32,8 @@ func runEach(ctx context.Context, out io.Writer, v settings.Values, o scenario.O
 				if len(of) > 1 {
 					again["PROTOCOL"] = protocol
 				}
-				return finishedRun{outcome, again.Command("scenario "+name, "scenario:run "+name)}, err
+				s, _ := shipped(name) // its run has reported the error
+				return finishedRun{outcome, again.ForScript(s.text).Command("scenario "+name, "scenario:run "+name)}, err
 			}
 			runs.Jobs = append(runs.Jobs, batch.Job[finishedRun]{
 				Name: protocol + " " + name, Length: length(protocol, name, o.Nodes), Do: do,

@@ -71,7 +71,7 @@ func TestInterrupted(t *testing.T) {
 	}
 }
 
-// TestDeathIsPassedOnWhereItApplies compares the note and the command that repeats a run with the trial itself.
+// TestDeathIsPassedOnWhereItApplies compares the refusal and the command that repeats a run with the trial itself.
 func TestDeathIsPassedOnWhereItApplies(t *testing.T) {
 	plan := func(flags string) comparison {
 		v, err := settings.From(strings.Fields(flags)).Plan("compare")
@@ -87,13 +87,11 @@ func TestDeathIsPassedOnWhereItApplies(t *testing.T) {
 			flags := "--conditions=" + name + " " + shares
 			c := plan(flags + " --death=power")
 			applies := c.conditions[0].Power != plan(flags + " --death=crash").conditions[0].Power
-			var notes strings.Builder
-			if _, err := c.settle(&notes); err != nil {
-				t.Fatal(err)
-			}
+			_, err := c.settle(io.Discard)
+			refused := err != nil && strings.HasPrefix(err.Error(), "--death=power: it has no effect")
 			command := c.command(c.entries(c.contestants[0], c.conditions)[0], "sim")(1)
-			if strings.Contains(command, "--death") != applies || strings.Contains(notes.String(), "--death") == applies {
-				t.Errorf("%s: --death applies: %t; notes %q, command %s", flags, applies, &notes, command)
+			if strings.Contains(command, "--death") != applies || refused == applies || applies && err != nil {
+				t.Errorf("%s: --death applies: %t; error %v, command %s", flags, applies, err, command)
 			}
 		}
 	}

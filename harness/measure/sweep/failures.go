@@ -2,10 +2,12 @@ package sweep
 
 import (
 	"fmt"
+	"slices"
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/internal/tasks/rerun"
+	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks"
 )
 
@@ -36,7 +38,7 @@ func (s *Sweep) printFailures(screen *terminal.Screen) {
 
 // leftLogs reports whether a real cluster of the point has not passed, so that its logs are worth keeping.
 func (p *Point) leftLogs() bool {
-	return !p.simulated() && p.count(harness.Pass)+p.count(harness.Ran) < len(p.Outcomes)
+	return !p.simulated() && slices.ContainsFunc(p.Outcomes, func(o scenario.Outcome) bool { return !faultless(o) })
 }
 
 // conclusion returns an error if a run has not passed.

@@ -117,7 +117,8 @@ func TestNoMeanOfTheQuickRuns(t *testing.T) {
 }
 
 func TestOneOfTwoDeathsIsMissed(t *testing.T) {
-	out, err := run(t, "cluster 6 random\nawait settled\nkill node4\nawait dead node4\nkill node5\nsleep 2s\n", "--repeat=2")
+	const script = "cluster 6 random\nawait settled\nkill node4\nawait dead node4\nkill node5\nallow alive node5\n"
+	out, err := run(t, script+"sleep 2s\n", "--repeat=2")
 	const means = "measure-mine.csv"
 	if err != nil || column(t, means, "found")[0] != "0" || column(t, means, "verdict_s_mean")[0] != "" {
 		t.Errorf("%v, want no run that counts as found\n%s", err, out)

@@ -22,8 +22,9 @@ type row struct {
 	given settings.Values
 	// flags has the settings that the row adds to its values, in the form "--detector=timeout".
 	flags []string
-	// notes name the flags and variables that are replaced.
-	notes []string
+	// unused has the flags and variables that are replaced as a whole, and notes names those that are in part.
+	unused settings.Reasons
+	notes  []string
 	// relative names the intervals that the cluster line derives from their own settings, without an axis.
 	relative []string
 }
@@ -44,7 +45,7 @@ var inName = map[string]*regexp.Regexp{
 var withoutSuffix = map[string]string{"freshness": "arrival", "detector": "timeout"}
 
 func newRow(axes []axis, values []string, given settings.Values) *row {
-	r := &row{axes: axes, values: values, given: given, replaced: map[string]string{}}
+	r := &row{axes: axes, values: values, given: given, replaced: map[string]string{}, unused: settings.Reasons{}}
 	for _, a := range axes {
 		if !a.setting {
 			continue
@@ -90,20 +91,19 @@ func (r *row) input(all settings.Input) settings.Input {
 	return in
 }
 
-// replacesIt ends the note on a flag or a variable that no row uses.
-const replacesIt = " replaces it"
+// replacer returns the name of the axis that replaces a setting, or "" if there is none.
+func (r *row) replacer(setting string) string {
+	return cmp.Or(r.replaced[setting], when(slices.Contains(intervals, setting), r.replaced["profile"]))
+}
 
 // remaining returns the flags and variables without what the row replaces.
 func (r *row) remaining(in settings.Input) (kept []string) {
 	for _, typed := range in.Typed() {
 		as, value, _ := strings.Cut(typed, "=")
 		name := plain(strings.TrimPrefix(as, "--"))
-		by := cmp.Or(r.replaced[name], when(slices.Contains(intervals, name), r.replaced["profile"]))
-		switch {
+		switch by, variable := r.replacer(name), (axis{name: name}).asVariable(); {
 		case by != "":
-			if r.given.Typed(axis{name: name}.asVariable()) == typed {
-				r.notes = append(r.notes, typed+": --vary "+by+replacesIt)
-			}
+			r.unused.Add(r.given.Typed(variable) == typed, variable, "--vary "+by+" replaces it")
 		case typed == r.given.Typed("PROTOCOL") && r.shortened(value) != value:
 			kept = append(kept, as+"="+r.shortened(value))
 			r.notes = append(r.notes, fmt.Sprintf("%s: --vary replaces all but %s", typed, r.shortened(value)))
@@ -223,10 +223,10 @@ func (r *row) isRelative(option string) bool {
 }
 
 // overrides reports whether a profile or a flag overrides an option that must then leave the cluster line. Another
-// option may build on an interval, as in gossip=2s fail=4*gossip, and monitor=off decides which lines run.
+// option may build on an interval, as in gossip=2s fail=4*gossip, and the option monitor decides which lines run.
 func (r *row) overrides(setting string) bool {
 	if setting == "monitor" {
-		return r.given.Given("MONITOR") && !r.given.Choice.Alone
+		return r.given.Given("MONITOR")
 	}
 	return slices.Contains(intervals, setting) &&
 		(r.replaced["profile"] != "" || r.given.Given("PROFILE") || r.given.Given(strings.ToUpper(setting)))

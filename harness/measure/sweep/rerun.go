@@ -2,6 +2,7 @@ package sweep
 
 import (
 	"context"
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -20,13 +21,11 @@ func (s *Sweep) command(p *Point) func(seed uint64) string {
 			continue // the protocol's name has it
 		}
 		arguments = append(arguments, "--vary="+a.name+"="+p.Settings[i])
-		if a.setting {
-			delete(flags, a.asVariable())
-		}
 		if a.setting && a.name == "detector" && strings.Contains(p.Settings[i], ":") {
 			delete(flags, "PHI_THRESHOLD")
 		}
 	}
+	maps.DeleteFunc(flags, func(name, _ string) bool { return p.row.replacer(plain(name)) != "" })
 	// A row may owe its protocol and its beginning to the other rows: see giveWay and beginAlike.
 	if p.options.Protocol != p.values.Choice.Base() {
 		flags["PROTOCOL"] = p.options.Protocol
@@ -45,7 +44,7 @@ func (s *Sweep) command(p *Point) func(seed uint64) string {
 func (p *Point) derivedIntervals() map[string]string {
 	c, derived := p.rehearsal.Cluster, map[string]string{}
 	for i, d := range []time.Duration{c.Timing.Heartbeat, c.Timing.Gossip, c.Timing.Fail} {
-		if name := intervals[i]; slices.Contains(p.relative, name) && p.values.Typed(strings.ToUpper(name)) != "" {
+		if name := intervals[i]; slices.Contains(p.row.relative, name) && p.values.Typed(strings.ToUpper(name)) != "" {
 			derived[name] = time.Duration(math.Ceil(float64(d) * c.Speed)).String()
 		}
 	}

@@ -2,8 +2,6 @@ package sweep
 
 import (
 	"cmp"
-	"fmt"
-	"io"
 	"slices"
 	"strconv"
 	"strings"
@@ -144,13 +142,8 @@ func (s *Sweep) aboutServers() string {
 	return when(!s.sets("death") && slices.ContainsFunc(s.Points, unplugs), "A killed monitor or provider loses power.")
 }
 
-// noteReplaced names the settings whose values the script replaces in all rows.
-func (s *Sweep) noteReplaced(out io.Writer) {
-	lossApplies := func(p *Point) bool { return slices.Contains(p.network().peers, p.options.Loss) }
-	if s.settings.Given("LOSS") && !slices.ContainsFunc(s.Points, lossApplies) {
-		fmt.Fprintf(out, "note: %s: the script sets another loss before any time has passed\n", s.settings.Typed("LOSS"))
-	}
-	if s.sets("death") && !s.runsLine("kill ") {
-		fmt.Fprintln(out, "note: --vary death: it applies to the command kill, which the script does not run")
-	}
+// lossIsReplaced reports whether the script replaces the setting LOSS in all rows before it can act.
+func (s *Sweep) lossIsReplaced() bool {
+	applies := func(p *Point) bool { return slices.Contains(p.network().peers, p.options.Loss) }
+	return s.settings.Given("LOSS") && !slices.ContainsFunc(s.Points, applies)
 }

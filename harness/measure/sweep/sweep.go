@@ -40,7 +40,6 @@ type Sweep struct {
 	axes     []axis
 	wish     plotRequest
 	leftOut  []string        // protocols that cannot run with the settings, each with the reason
-	replaced []string        // notes about the flags and variables that --vary replaces
 	given    settings.Values // without the values that vary
 	settings settings.Values // of the first point
 }
@@ -53,7 +52,7 @@ type Point struct {
 	script    script
 	text      []byte   // the script as the point runs it
 	variables []string // those that the script reads
-	relative  []string // see [row]
+	row       *row
 	values    settings.Values
 	options   scenario.Options
 	rehearsal scenario.Rehearsal
@@ -119,7 +118,7 @@ func (s *Sweep) point(ctx context.Context, in settings.Input, values []string) (
 	o, err := tasks.OnBackend(ctx, io.Discard, v)
 	o.Unrecorded, o.Progress = true, scenario.Silent{}
 	p := &Point{Point: measure.Point{Settings: values, FirstSeed: v.Seed}, values: v, options: o}
-	p.text, p.relative, s.replaced = in.Script, r.relative, r.notes
+	p.text, p.row = in.Script, r
 	return p, cmp.Or(err, s.align(p))
 }
 
@@ -189,7 +188,6 @@ func (s *Sweep) check(ctx context.Context, screen *terminal.Screen) error {
 	if err := cmp.Or(s.checkEffects(), s.checkUse(screen)); err != nil {
 		return err
 	}
-	s.noteReplaced(screen)
 	s.noteSparedMonitor(screen)
 	return nil
 }

@@ -13,7 +13,7 @@ func TestMonitorKeyAndHosts(t *testing.T) {
 	}
 	for given, want := range map[string]string{
 		"MONITOR=of":              "MONITOR=of: want on or off",
-		"MONITOR=off NODES=129":   "NODES=129: without a monitor a cluster has at most 128",
+		"MONITOR=off NODES=129":   "129 nodes: without a monitor a real cluster has at most 128",
 		"MONITOR=off NODE={port}": "NODE={port}: your nodes need a monitor",
 		"KEY=new NODE=memberlist": "NODE=memberlist: only this project's nodes take a key",
 		"KEY=new BACKEND=sim":     "BACKEND=sim: the simulator has no connections",

@@ -10,6 +10,7 @@ import (
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/choice"
+	"gossiprpc/harness/internal/model/syntax"
 	"gossiprpc/harness/internal/support/targets"
 )
 
@@ -118,11 +119,24 @@ func (v Values) Unused() Reasons {
 	r.Add(d.Runs == choice.Command && v.Mix == "all" && d.Agree, "AGREE", "only built-in nodes vote; try MIX=half")
 	r.Add(d.Freshness == protocol.Emission && !d.Relays(), "FRESHNESS",
 		d.Base()+" resets no timeout for relayed heartbeats")
-	r.Add(d.Protocol.Style() == protocol.SWIM && d.Alone, "GOSSIP", "swim has no gossip rounds; set its pace with HEARTBEAT")
+	r.Add(v.ignoresGossip(), "GOSSIP", "swim has no gossip rounds; set its pace with HEARTBEAT")
 	r.Add(d.Runs == choice.Memberlist, "GOSSIP FAIL", "memberlist takes all its intervals from HEARTBEAT")
 	r.Add(d.Runs == choice.Folder, "SPEED PROFILE HEARTBEAT GOSSIP FAIL",
 		fmt.Sprintf("%s has its own intervals; set them with its parameters %v", d.Label(), d.Tunable()))
 	return r
+}
+
+// ignoresGossip reports whether the cluster has no use for a gossip interval. SWIM needs one only for a monitor, to
+// keep it below a short T_fail, and where the script builds on it.
+func (v Values) ignoresGossip() bool {
+	p, speed := v.Choice.Parameters, 1.0
+	if v.cluster != nil {
+		p, speed = v.cluster.Parameters, v.cluster.Speed
+	}
+	names := func(arg string) bool { return strings.Contains(arg, "gossip") }
+	buildsOn := func(l syntax.Line) bool { return l.Command != "expect" && slices.ContainsFunc(l.Args, names) }
+	return p.Protocol.Style() == protocol.SWIM && v.Choice.Alone && !v.Foreign() &&
+		p.Timing.Fail > p.Protocol.DefaultTiming().Scaled(speed).Gossip && !slices.ContainsFunc(v.script.Lines, buildsOn)
 }
 
 // dropUnused takes settings without effect out of the values, so that no heading names them.
@@ -136,5 +150,9 @@ func (v *Values) dropUnused() {
 			v.overruled[name] = unused[name]
 			drop()
 		}
+	}
+	if v.ignoresGossip() { // the simulator would still spread the starts of the nodes over it
+		v.Intervals.Gossip, v.configured.Gossip = 0, 0
+		v.Choice.Timing = v.TimingOf(v.Choice.Protocol)
 	}
 }

@@ -30,14 +30,33 @@ func Given(v settings.Values, more ...string) Settings {
 // effective returns those settings that have an effect, and for which keep returns true.
 func effective(v settings.Values, keep func(name string) bool) Settings {
 	s := Settings{}
-	for _, flag := range v.Effective() {
-		name, value, _ := strings.Cut(strings.TrimPrefix(flag, "--"), "=")
+	for _, typed := range v.Effective() {
+		name, value, _ := strings.Cut(strings.TrimPrefix(typed, "--"), "=")
 		if name = strings.ToUpper(strings.ReplaceAll(name, "-", "_")); keep(name) {
 			s[name] = value
 		}
 	}
 	return s
 }
+
+// ForScript returns the settings without those that "scenario" would refuse, because they have no effect on a script.
+// They may have had one on other scripts of the same command.
+func (s Settings) ForScript(script []byte) Settings {
+	in := settings.Input{Script: script}
+	for name, value := range s {
+		in = in.With(flag(name), value)
+	}
+	v, err := in.Plan("scenario:run")
+	if err != nil {
+		return s // the command reports the mistake
+	}
+	used, unused := maps.Clone(s), v.Unused()
+	maps.DeleteFunc(used, func(name, _ string) bool { return unused[name] != "" })
+	return used
+}
+
+// flag returns the flag for the name of a variable.
+func flag(name string) string { return "--" + strings.ToLower(strings.ReplaceAll(name, "_", "-")) }
 
 // Mage returns the command line of a mage target, with the settings as variables.
 func (s Settings) Mage(target string) string {
@@ -60,7 +79,7 @@ func (s Settings) Command(arguments, target string) string {
 func (s Settings) withFlags(arguments string) string {
 	words := []string{commandhint.Program(), arguments}
 	for _, name := range slices.Sorted(maps.Keys(s)) {
-		words = append(words, "--"+strings.ToLower(strings.ReplaceAll(name, "_", "-"))+"="+commandhint.Path(s[name]))
+		words = append(words, flag(name)+"="+commandhint.Path(s[name]))
 	}
 	return strings.Join(words, " ")
 }
