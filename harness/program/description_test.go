@@ -187,7 +187,9 @@ func TestANoteSaysThatTheMonitorIsSpared(t *testing.T) {
 		"servers.txt --vary protocol=brr,swim --vary speed=1": false,
 	} {
 		inSweepFolder(t)
-		for name, line := range map[string]string{"peers.txt": "loss 10%", "servers.txt": "network servers lose 10%"} {
+		for name, line := range map[string]string{
+			"peers.txt": "loss 10%", "servers.txt": "[monitor] network servers lose 10%",
+		} {
 			text := strings.Replace(sweepFiles["open.txt"], "calm", line+"\ncalm", 1)
 			if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
 				t.Fatal(err)

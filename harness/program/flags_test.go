@@ -16,7 +16,7 @@ import (
 	"gossiprpc/internal/needs"
 )
 
-// others has values for each flag, separated by "|". One of them must change a run, or be named.
+// others has values for each flag, separated by "|". One of them must change a run, or be refused.
 var others = map[string]string{
 	"protocol": "brr+phi|rr", "node": "library|memberlist", "freshness": "emission", "detector": "phi",
 	"phi-threshold": "8", "agree": "on|off", "monitor": "off|on", "mix": "half", "node-image": "mine",
@@ -113,7 +113,7 @@ func longSimulation(tb testing.TB) {
 }
 
 // TestEveryFlag adds each flag of each command to some command lines. The flag must change the clusters or the
-// results, or get a note or an error that names it as it was typed. After a note, nothing may change.
+// results, or get an error that names it as it was typed.
 func TestEveryFlag(t *testing.T) {
 	all := flagsByCommand()
 	for command, flags := range all {
@@ -156,15 +156,11 @@ func tryFlag(t *testing.T, args []string, flag string, base result) {
 			}
 			return
 		}
-		noted, changed := strings.Contains(r.out, "note: --"+flag+"="), effect(r, flag) != effect(base, flag)
-		if noted && changed {
-			t.Errorf("--%s=%s has an effect, although:\n%s", flag, value, r.out)
-		}
-		if noted || changed {
+		if effect(r, flag) != effect(base, flag) {
 			return
 		}
 	}
-	t.Errorf("--%s=%s is taken, and has neither an effect nor a note", flag, others[flag])
+	t.Errorf("--%s=%s is taken, and has no effect", flag, others[flag])
 }
 
 // variables matches settings in the spelling of the environment.

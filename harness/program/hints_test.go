@@ -31,7 +31,7 @@ func TestPrintedPathsSurviveAShell(t *testing.T) {
 	for line, paths := range map[string]int{
 		"ca DIR/certs node1": 3, "key DIR/key": 1, "new python DIR/node": 1, "new detector DIR/mine": 1,
 		"scenario DIR/late.txt --backend=sim --runs=DIR":               3,
-		"measure DIR/late.txt --backend=sim --runs=DIR --repeat=1":     1,
+		"measure DIR/late.txt --backend=sim --repeat=1":                1,
 		"measure DIR/late.txt --backend=sim --runs=DIR --rerun-seed=1": 2,
 	} {
 		args := strings.Fields(line)

@@ -35,8 +35,8 @@ func TestAFalseFailureOfOneJudgeFailsEachCommand(t *testing.T) {
 	const soak = "; await settled; loss 30%; calm 10m; expect alive node1..node8"
 	for command, flags := range map[string]string{"scenario": "--seed 7", "measure": "--seed 7 --repeat 1"} {
 		r := tryScript(t, command, "cluster 8 swim"+soak, flags)
-		if r.exit() != 1 || !strings.Contains(r.out, "declared it failed at") || !strings.Contains(r.out, "an hour") {
-			t.Errorf("%s: %v, want a failure, and the rate of false failures\n%s", command, r.err, r.out)
+		if r.exit() != 1 || !strings.Contains(r.out, "declared it failed at") || !strings.Contains(r.out, "false failures") {
+			t.Errorf("%s: %v, want a failure, and the count of false failures\n%s", command, r.err, r.out)
 		}
 		if r := tryScript(t, command, "cluster 8 swim; allow dead others"+soak, flags); r.err != nil {
 			t.Errorf("%s with allow dead: %v\n%s", command, r.err, r.out)
@@ -50,7 +50,7 @@ func TestOnlyTheClusterLineAndTheSettingsChooseTheJudge(t *testing.T) {
 		{"rr", "", monitor},
 		{"swim", "", nodes},
 		{"$PROTOCOL", "--protocol swim", nodes},
-		{"swim; expect observers-wrong 100%", "", nodes},
+		{"swim; await joined; calm 1s; expect observers-wrong 100%", "", nodes},
 		{"swim; [monitor] menu status", "", nodes},
 		{"all-to-all; [monitor] ghosts 3", "", nodes},
 		{"swim monitor=on; menu status", "", monitor},

@@ -20,8 +20,8 @@ var neutralEdits = []string{
 	"# [monitor] menu 1, await $BEGIN, expect gossip\n%s",
 	"%s # [monitor] cluster 9 rr fail=$FAIL",
 	"%s#why",
-	"env VICTIM=node4\n%s",
-	"[exec:sh] env UNUSED='[monitor] $BEGIN'\n%s",
+	"env PAUSE=1s\n%s\n[docker] sleep $PAUSE",
+	"[exec:sh] env TEXT='[monitor] $BEGIN'\n%s\n[docker] sleep $TEXT",
 	"[sim] %s",
 	"[!docker] [partition] %s",
 	"[docker] cluster 5 random\n%s",
@@ -34,7 +34,8 @@ var judgedBy = regexp.MustCompile(`judged\s+by\s+the\s+\w+`)
 // observed returns the results of a command line, its notes, and who has decided.
 func observed(t *testing.T, line string) string {
 	t.Helper()
-	r := try(t, strings.Fields(line)...)
+	t.Chdir(t.TempDir())
+	r := tryLine(t, line)
 	return fmt.Sprint(r.err, judgedBy.FindString(r.out), notes.FindAllString(r.out, -1), r.files)
 }
 
@@ -44,9 +45,9 @@ func TestNeutralEditsNeverChangeARun(t *testing.T) {
 	needs.NoRaceDetector(t)
 	const scenario, measure = "scenario --backend=sim --seed=1 ", "measure --repeat=1 "
 	for cluster, command := range map[string]string{
-		"4 swim":           scenario + "--nodes=6 --protocol=rr --begin=joined",
+		"4 swim":           "NODES=6 PROTOCOL=rr BEGIN=joined " + scenario,
 		"4 brr:speed=2":    scenario + "--protocol=brr:speed=2",
-		"4 rr fail=8s":     scenario + "--fail=9s",
+		"4 rr fail=8s":     "FAIL=9s " + scenario,
 		"$NODES $PROTOCOL": scenario + "--nodes=4 --protocol=swim",
 		"4 classic":        measure + "--vary=cleanup=2,3",
 	} {
@@ -104,9 +105,9 @@ func TestClusterLinesWithVariablesAndConditions(t *testing.T) {
 		"env P=swim\ncluster 4 $P":                      "by the nodes",
 		"cluster '4' 'swim'":                            "by the nodes",
 		"[docker] cluster 4 swim":                       "by the nodes",
-		"[monitor] cluster 4 classic":                   "by the monitor",
+		"[monitor] cluster 4 rr":                        "by the monitor",
 		"[sim] cluster 4 rr\n[!sim] cluster 4 swim":     "by the nodes",
-		"[local] cluster 4 rr\n[docker] cluster 4 swim": "note: the script's cluster line depends on",
+		"[local] cluster 4 rr\n[docker] cluster 4 swim": "by the nodes",
 	} {
 		r := ran(t, "scenario --seed=1 --live-page=off "+scriptFile(t, text+"\nawait joined\nexpect alive others"))
 		if !strings.Contains(r.out, want) {

@@ -280,7 +280,8 @@ func TestAVariableMayHaveTheNameOfAColumn(t *testing.T) {
 
 func TestARowsCommandKeepsItsRunWhereTheUserSaid(t *testing.T) {
 	for _, line := range []string{"measure mine.txt", "compare rr --conditions=crash --calm=1s --agree=off"} {
-		rows, err := sweepOf(t, "cluster 4 rr\nsleep 5s", line+" --nodes=4 --repeat=1 --runs 'my runs'")
+		t.Setenv("RUNS", "my runs")
+		rows, err := sweepOf(t, "cluster 4 rr\nsleep 5s", line+" --nodes=4 --repeat=1")
 		if err != nil {
 			t.Fatal(err)
 		}

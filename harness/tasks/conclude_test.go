@@ -67,13 +67,12 @@ func TestReadAtAGlance(t *testing.T) {
 	}
 }
 
-// TestActOnAnotherNode checks that a result and a verdict are not ascribed to a later act on another node.
+// TestActOnAnotherNode checks that a result counts from its own death, and not from a later act on another node.
 func TestActOnAnotherNode(t *testing.T) {
 	inNewFolder(t)
 	out, err := simulated(t, "slow")
-	want := `node8 failed \([\d.]+ s after \w+ node3\)(?s:.*)\nslow +node8 failed within 2 s of(?s:.*)` +
-		`counts from "\w+ node3"`
-	if err != nil || !regexp.MustCompile(want).MatchString(out) {
+	want := `\nslow +node8 failed within [\d.]+ s +[12]\d\.\d s .* pass\n`
+	if err != nil || !regexp.MustCompile(want).MatchString(out) || strings.Contains(out, "counts from") {
 		t.Errorf("%v, want %s in\n%s", err, want, out)
 	}
 }
@@ -150,15 +149,15 @@ func TestNotesNameTheirRuns(t *testing.T) {
 	}
 }
 
-func TestAnEarlierVerdictShowsAsAlready(t *testing.T) {
+func TestALaterFaultLeavesTheTimeOfAVerdict(t *testing.T) {
 	inNewFolder(t)
 	const script = "cluster 5 brr\nawait joined\nkill node5\nsleep 40s\nloss 100% from node4\nawait dead node5\n"
 	if err := os.WriteFile("a-script-with-two-faults.txt", []byte(script), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	out, err := simulated(t, "a-script-with-two-faults.txt")
-	row := regexp.MustCompile(`(?m)^.* node5 failed .* already +pass$`).FindString(out)
+	row := regexp.MustCompile(`(?m)^.* node5 failed .* 10\.0 s +pass$`).FindString(out)
 	if err != nil || row == "" || len(row) > 80 {
-		t.Errorf("%v, want a row with \"already\" within 80 columns:\n%s", err, out)
+		t.Errorf("%v, want a row with the time since the kill, within 80 columns:\n%s", err, out)
 	}
 }

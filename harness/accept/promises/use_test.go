@@ -29,7 +29,8 @@ func TestAllWordsAreUsed(t *testing.T) {
 			used[words[0]] = append(used[words[0]], words...)
 		}
 	}
-	usages := regexp.MustCompile(`(?m)^  [a-z].*$`).FindAllString(scenario.Words(), -1)
+	commands, _, _ := strings.Cut(scenario.Words(), "How a run is judged")
+	usages := regexp.MustCompile(`(?m)^  [a-z].*$`).FindAllString(commands, -1)
 	if len(usages) < 20 {
 		t.Fatalf("%d usage lines in:\n%s", len(usages), scenario.Words())
 	}

@@ -19,7 +19,7 @@ func TestScriptsOfAllDetectorsPass(t *testing.T) {
 		"library": {Protocol: "library"}, "swim": {Protocol: "swim"}, "classic": {Protocol: "classic"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			for seed := *first; seed < *first+needs.BySize[uint64](12, 12); seed++ {
+			for seed := *first; seed < *first+12; seed++ {
 				plan := runDraft(t, DrawFor(seed, d))
 				o := scenario.DefaultOptions()
 				o.Backend, o.Runs, o.Agree, o.Unrecorded = sim.Backend{}, t.TempDir(), d.Agree, true

@@ -72,7 +72,7 @@ func unknown(name string) error {
 	return settings.Wrongf("unknown contestant %q, want some of %s", name, strings.Join(known, ", "))
 }
 
-// settle returns the settings with the backend that runs all contestants. It names the settings that change nothing.
+// settle returns the settings with the backend that runs all contestants. It refuses the flags that change nothing.
 func (c comparison) settle(out io.Writer) (settings.Values, error) {
 	v := c.Values
 	var all []choice.Detector
@@ -83,6 +83,14 @@ func (c comparison) settle(out io.Writer) (settings.Values, error) {
 		return v, err
 	}
 	v.Backend = cmp.Or(v.Backend, "local")
+	if err := c.checkIntervals(out); err != nil {
+		return v, err
+	}
+	return v, v.Note(out, c.unused(v))
+}
+
+// unused returns the settings that no run of the comparison uses. v has its backend.
+func (c comparison) unused(v settings.Values) settings.Reasons {
 	none := func(is func(Contestant) bool) bool { return !slices.ContainsFunc(c.contestants, is) }
 	never := func(is func(faultCondition) bool) bool { return !slices.ContainsFunc(c.conditions, is) }
 	lossy, slow := func(u faultCondition) bool { return u.Loss > 0 }, func(u faultCondition) bool { return u.Slow > 0 }
@@ -95,8 +103,5 @@ func (c comparison) settle(out io.Writer) (settings.Values, error) {
 	unused.Add(v.Given("CONDITIONS") && never(faultCondition.takesDeath), "DEATH", "CONDITIONS says how the nodes die")
 	unused.Add(v.Backend == "sim", "TOGETHER", "all clusters are simulated")
 	unused.Add(v.Backend == "sim" && !c.reruns(), "RUNS", "simulated runs are kept only with RERUN_SEED")
-	if err := c.checkIntervals(out); err != nil {
-		return v, err
-	}
-	return v, v.Note(out, unused)
+	return unused
 }

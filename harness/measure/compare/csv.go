@@ -81,7 +81,8 @@ func (c comparison) writePoints(
 
 // writeRecipe writes what has run, and how to make all files of the comparison again.
 func (c comparison) writeRecipe(out io.Writer, all []results) error {
-	lines := []string{c.Recipe()}
+	unused := c.unused(c.Values)
+	lines := []string{c.Recipe(func(name string) bool { return unused[name] != "" })}
 	for _, r := range all {
 		if r.anyRun() {
 			lines = append(lines, c.experiment(r).Recipe(headline)...)

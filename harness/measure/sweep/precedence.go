@@ -96,6 +96,13 @@ func (r *row) replacer(setting string) string {
 	return cmp.Or(r.replaced[setting], when(slices.Contains(intervals, setting), r.replaced["profile"]))
 }
 
+// omits reports whether a command with the row's values must lack a setting, because one of the values replaces it.
+func (r *row) omits(variable string) bool {
+	name := plain(variable)
+	added := func(flag string) bool { return strings.HasPrefix(flag, "--"+name+"=") }
+	return r.replacer(name) != "" && !slices.ContainsFunc(r.flags, added)
+}
+
 // remaining returns the flags and variables without what the row replaces.
 func (r *row) remaining(in settings.Input) (kept []string) {
 	for _, typed := range in.Typed() {

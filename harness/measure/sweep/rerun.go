@@ -25,7 +25,7 @@ func (s *Sweep) command(p *Point) func(seed uint64) string {
 			delete(flags, "PHI_THRESHOLD")
 		}
 	}
-	maps.DeleteFunc(flags, func(name, _ string) bool { return p.row.replacer(plain(name)) != "" })
+	maps.DeleteFunc(flags, func(name, _ string) bool { return p.row.omits(name) })
 	// A row may owe its protocol and its beginning to the other rows: see giveWay and beginAlike.
 	if p.options.Protocol != p.values.Choice.Base() {
 		flags["PROTOCOL"] = p.options.Protocol

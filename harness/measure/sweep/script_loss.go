@@ -142,8 +142,5 @@ func (s *Sweep) aboutServers() string {
 	return when(!s.sets("death") && slices.ContainsFunc(s.Points, unplugs), "A killed monitor or provider loses power.")
 }
 
-// lossIsReplaced reports whether the script replaces the setting LOSS in all rows before it can act.
-func (s *Sweep) lossIsReplaced() bool {
-	applies := func(p *Point) bool { return slices.Contains(p.network().peers, p.options.Loss) }
-	return s.settings.Given("LOSS") && !slices.ContainsFunc(s.Points, applies)
-}
+// lossApplies reports whether some time passes before the script replaces the setting LOSS.
+func (p *Point) lossApplies() bool { return slices.Contains(p.network().peers, p.options.Loss) }

@@ -12,15 +12,15 @@ func TestTheDescriptionFollowsTheScript(t *testing.T) {
 	needs.Seconds(t)
 	for _, c := range []struct{ lines, flags, vary, want, not, lost string }{
 		{"loss 20%", "", "", "message loss 20 %", "note:", "between nodes"},
-		{"loss 20%", "--loss=5%", "", "message loss 20 %|note: --loss=5%", "loss 5 %", "between nodes"},
-		{"loss 0", "--loss=30%", "", "note: --loss=30%", "essage loss", "none"},
+		{"loss 20%", "LOSS=5%", "", "message loss 20 %|note: LOSS=5%", "loss 5 %", "between nodes"},
+		{"loss 0", "LOSS=30%", "", "note: LOSS=30%", "essage loss", "none"},
 		{"sleep 1s\nloss 20%\nsleep 1s\nheal", "--loss=5%", "", "message loss 5 % then 20 % then 5 %", "note:", "between nodes"},
 		{"network peers lose 0.1\nnetwork servers lose 20%", "", "", "loss 10 %|monitor's links 20 %", "note:", "all"},
 		{"loss $SHARE", "", "share=0,0.1", "With share 0.1: message loss 10 %", "note:", "none"},
 		{"loss $LOSS from node2", "", "loss=50%", `"loss 50% from node2"`, "message loss 50", "from or to some processes"},
 		{"network peers delay 100% 500ms", "", "", `"network peers delay 100% 500ms"`, "note:", "none"},
 		{"distance node1 node2 1s", "", "", `"distance node1 node2 1s"`, "note:", "none"},
-		{"unplug node2", "", "death=crash,power", "death by power loss|note: --vary death", "monitor, simulated", "none"},
+		{"unplug node2", "", "", "death by power loss", "monitor, simulated", "none"},
 		{"kill node1\nunplug node2", "", "", "death by crash and by power loss", "note:", "none"},
 		// Only the deaths of nodes count.
 		{"kill node1", "--death=power", "", "death by power loss", "note:", "none"},
@@ -37,9 +37,9 @@ func TestTheDescriptionFollowsTheScript(t *testing.T) {
 		{"kill monitor", "", "", "", "loses power", "none"},
 		{"interrupt monitor\nkill node1", "--death=power", "", "", "loses power", "none"},
 		// A loss needs links, and some time.
-		{"network servers lose 20%", "--monitor=off", "", "", "links", "none"},
-		{"network servers lose 20%", "", "monitor=off,on", "on: verdicts by the monitor, loss on the", "note:", "none"},
-		{"loss $LOSS\nnetwork servers lose $LOSS", "", "loss=9% monitor=off,on", "all links", "links 9 %", "all"},
+		{"[monitor] network servers lose 20%", "--monitor=off", "", "", "links", "none"},
+		{"[monitor] network servers lose 20%", "", "monitor=off,on", "on: verdicts by the monitor, loss on the", "note:", "none"},
+		{"loss $LOSS\n[monitor] network servers lose $LOSS", "", "loss=9% monitor=on,off", "all links", "links 9 %", "all"},
 		{"sleep 1s\nloss 20%\nloss 10%", "", "", "message loss 0 % then 10 %", "20 %", "between nodes"},
 		{"sleep 1s\nloss 20%\nheal", "", "", "", "essage loss", "none"},
 		{"expect rules\nrepeat 2 loss 20% ; sleep 1s", "", "", "message loss 20 %", "then", "between nodes"},

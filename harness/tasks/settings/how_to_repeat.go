@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -33,8 +34,14 @@ func quoted(words []string) (text string) {
 	return text
 }
 
-// Recipe returns the line of a recipe with all settings, also those from variables and defaults.
-func (v Values) Recipe() string { return "settings, with defaults:" + quoted(v.Effective()) }
+// Recipe returns the line of a recipe with all settings, also those from variables and defaults. It leaves out the
+// settings for which omit returns true, because the command would refuse them as flags.
+func (v Values) Recipe(omit func(variable string) bool) string {
+	return "settings, with defaults:" + quoted(slices.DeleteFunc(v.Effective(), func(flag string) bool {
+		name, _, _ := strings.Cut(flag, "=")
+		return omit(variableOf(name))
+	}))
+}
 
 // Effective returns the flags that give these settings again, together with the script.
 func (v Values) Effective() (flags []string) {
