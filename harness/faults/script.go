@@ -28,7 +28,7 @@ type scriptWriter struct {
 
 func newScriptWriter(t *groundTruth, s Setup) *scriptWriter {
 	w, c := &scriptWriter{truth: t, allowed: map[string]bool{}}, t.world.Config()
-	options := []string{fmt.Sprint("seed=", s.Seed), fmt.Sprint("align=", s.Aligned), fmt.Sprint("freshness=", s.Freshness)}
+	options := strings.Fields(fmt.Sprintf("seed=%d align=%v freshness=%v", s.Seed, s.Aligned, s.Freshness))
 	if s.Detector.Rule == detector.Phi {
 		options = append(options, fmt.Sprintf("detector=phi:%g", s.Detector.Threshold))
 	}

@@ -35,7 +35,8 @@ func TestAFalseFailureOfOneJudgeFailsEachCommand(t *testing.T) {
 	const soak = "; await settled; loss 30%; calm 10m; expect alive node1..node8"
 	for command, flags := range map[string]string{"scenario": "--seed 7", "measure": "--seed 7 --repeat 1"} {
 		r := tryScript(t, command, "cluster 8 swim"+soak, flags)
-		if r.exit() != 1 || !strings.Contains(r.out, "declared it failed at") || !strings.Contains(r.out, "false failures") {
+		if r.exit() != 1 || !strings.Contains(r.out, "declared it failed at") ||
+			!strings.Contains(r.out, "false failures") {
 			t.Errorf("%s: %v, want a failure, and the count of false failures\n%s", command, r.err, r.out)
 		}
 		if r := tryScript(t, command, "cluster 8 swim; allow dead others"+soak, flags); r.err != nil {

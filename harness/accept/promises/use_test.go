@@ -75,7 +75,7 @@ var (
 	elsewhere = regexp.MustCompile(`\b[A-Z]{2,}\b|[$'"*]|--help|--backend (docker|kubernetes|local|ssh|swarm)|` +
 		`\b(corosync|erlang|memberlist|mine|redis)\b| \./|--mix`)
 	// failing matches the manual's example of a run that does not pass.
-	failing = regexp.MustCompile(`^measure .*swim .*seed[ =]11\b`)
+	failing = regexp.MustCompile(`^measure .*swim .*seed[ =]14\b`)
 	// large matches the settings that make a command take long.
 	large = regexp.MustCompile(`--(nodes|repeat|calm|seeds)[ =]\S+`)
 )
@@ -101,6 +101,9 @@ func shownCommands(t *testing.T) (all []string) {
 func small(command string) string {
 	if !simulated.MatchString(command) || elsewhere.MatchString(command) {
 		return regexp.MustCompile(`'.*'|".*"|\$\S+`).ReplaceAllString(command, "text") + " --help"
+	}
+	if strings.Contains(command, "--rerun-seed") { // one run is small enough
+		return command
 	}
 	name, _, _ := strings.Cut(command, " ")
 	command = large.ReplaceAllString(command, "") + map[string]string{

@@ -178,6 +178,22 @@ func (r *row) writeInto(text []byte) []byte {
 		if l.Command == "cluster" && len(l.Args) >= 2 {
 			r.findPassed(l.Args)
 			text = syntax.ReplaceArgs(text, script.Lines[i], r.clusterArgs(script.Lines[i].Args, l))
+			text = keepRead(text, script.Lines[i], syntax.Parse(text).Lines[i])
+		}
+	}
+	return text
+}
+
+// keepRead makes env lines print the variables that a cluster line has read before the row changed it. The run would
+// otherwise refuse these lines, because nothing reads their variables.
+func keepRead(text []byte, before, after syntax.Line) []byte {
+	for _, name := range before.Variables() {
+		sets := func(arg string) bool { return strings.HasPrefix(strings.TrimPrefix(arg, "'"), name+"=") }
+		for _, l := range syntax.Parse(text).Lines {
+			if l.Command == "env" && l.Number < before.Number && slices.ContainsFunc(l.Args, sets) &&
+				!slices.Contains(after.Variables(), name) {
+				text = syntax.ReplaceArgs(text, l, append([]string{name}, l.Args...))
+			}
 		}
 	}
 	return text

@@ -10,6 +10,7 @@ import (
 // TestTheDescriptionFollowsTheScript has scripts that replace a setting, or add to it.
 func TestTheDescriptionFollowsTheScript(t *testing.T) {
 	needs.Seconds(t)
+	const servers = "[monitor] network servers lose "
 	for _, c := range []struct{ lines, flags, vary, want, not, lost string }{
 		{"loss 20%", "", "", "message loss 20 %", "note:", "between nodes"},
 		{"loss 20%", "LOSS=5%", "", "message loss 20 %|note: LOSS=5%", "loss 5 %", "between nodes"},
@@ -37,9 +38,9 @@ func TestTheDescriptionFollowsTheScript(t *testing.T) {
 		{"kill monitor", "", "", "", "loses power", "none"},
 		{"interrupt monitor\nkill node1", "--death=power", "", "", "loses power", "none"},
 		// A loss needs links, and some time.
-		{"[monitor] network servers lose 20%", "--monitor=off", "", "", "links", "none"},
-		{"[monitor] network servers lose 20%", "", "monitor=off,on", "on: verdicts by the monitor, loss on the", "note:", "none"},
-		{"loss $LOSS\n[monitor] network servers lose $LOSS", "", "loss=9% monitor=on,off", "all links", "links 9 %", "all"},
+		{servers + "20%", "--monitor=off", "", "", "links", "none"},
+		{servers + "20%", "", "monitor=off,on", "on: verdicts by the monitor, loss on the", "note:", "none"},
+		{"loss $LOSS\n" + servers + "$LOSS", "", "loss=9% monitor=on,off", "all links", "links 9 %", "all"},
 		{"sleep 1s\nloss 20%\nloss 10%", "", "", "message loss 0 % then 10 %", "20 %", "between nodes"},
 		{"sleep 1s\nloss 20%\nheal", "", "", "", "essage loss", "none"},
 		{"expect rules\nrepeat 2 loss 20% ; sleep 1s", "", "", "message loss 20 %", "then", "between nodes"},

@@ -10,7 +10,6 @@ import (
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/choice"
-	"gossiprpc/harness/internal/model/syntax"
 	"gossiprpc/harness/internal/support/targets"
 )
 
@@ -108,7 +107,8 @@ func (v Values) Unused() Reasons {
 	r.Add(v.KeepCluster && v.Backend == "sim", "KEEP_CLUSTER", "a simulated cluster has no processes to keep")
 	r.Add(several && v.Together > 1 && slices.Contains(oneAtATime, v.Backend), "TOGETHER",
 		"this backend runs one cluster at a time")
-	r.Add(strings.HasPrefix(v.target.name, targets.Scenarios) && !several, "TOGETHER", "a single scenario has only one cluster")
+	r.Add(strings.HasPrefix(v.target.name, targets.Scenarios) && !several, "TOGETHER",
+		"a single scenario has only one cluster")
 	r.Add(v.script.text != nil && !slices.Contains(v.script.Variables(), "BEGIN"), "BEGIN",
 		"the script has no $BEGIN")
 	r.Add(d.Detector.Rule != detector.Phi && (v.script.text == nil || v.cluster != nil), "PHI_THRESHOLD",
@@ -133,10 +133,8 @@ func (v Values) ignoresGossip() bool {
 	if v.cluster != nil {
 		p, speed = v.cluster.Parameters, v.cluster.Speed
 	}
-	names := func(arg string) bool { return strings.Contains(arg, "gossip") }
-	buildsOn := func(l syntax.Line) bool { return l.Command != "expect" && slices.ContainsFunc(l.Args, names) }
 	return p.Protocol.Style() == protocol.SWIM && v.Choice.Alone && !v.Foreign() &&
-		p.Timing.Fail > p.Protocol.DefaultTiming().Scaled(speed).Gossip && !slices.ContainsFunc(v.script.Lines, buildsOn)
+		p.Timing.Fail > p.Protocol.DefaultTiming().Scaled(speed).Gossip && !v.script.CountsInRounds()
 }
 
 // dropUnused takes settings without effect out of the values, so that no heading names them.
