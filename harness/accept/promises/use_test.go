@@ -75,7 +75,7 @@ var (
 	elsewhere = regexp.MustCompile(`\b[A-Z]{2,}\b|[$'"*]|--help|--backend (docker|kubernetes|local|ssh|swarm)|` +
 		`\b(corosync|erlang|memberlist|mine|redis)\b| \./|--mix`)
 	// failing matches the manual's example of a run that does not pass.
-	failing = regexp.MustCompile(`^measure .*swim .*seed[ =]14\b`)
+	failing = regexp.MustCompile(`^measure .*swim .*rerun-seed=2\b`)
 	// large matches the settings that make a command take long.
 	large = regexp.MustCompile(`--(nodes|repeat|calm|seeds)[ =]\S+`)
 )
