@@ -235,7 +235,8 @@ func TestVaryWins(t *testing.T) {
 		{"env P=rr+agree\ncluster 4 $P monitor=off", "--vary agree=off --vary monitor=on", "cluster 4 rr"},
 		{"cluster 4 rr", "--protocol brr+phi:4:speed=2 --vary speed=1 --vary detector=timeout", "cluster 4 brr"},
 		{"cluster 4 brr:speed=5", "--vary protocol=rr:speed=2 --vary speed=2", "cluster 4 rr:speed=4"},
-		{"cluster $N $P", "--nodes 6 --protocol rr --vary n=4 --vary p=brr", "cluster 4 brr"},
+		{"env T=9s P=rr\ncluster 4 $P fail=$T", "--fail 7s --vary protocol=brr", "cluster 4 brr fail=7s"},
+		{"cluster $N $P", "--vary n=4 --vary p=brr", "cluster 4 brr"},
 		{"cluster 4 rr fail=$FAIL", "--profile lan --vary fail=3s", "cluster 4 rr heartbeat=200ms gossip=200ms fail=3s"},
 		{"cluster 4 rr fail=5*gossip gossip=2s", "--vary gossip=1s", "cluster 4 rr fail=5*gossip gossip=1s"},
 		{"cluster 4 rr gossip=1s fail=4*gossip", "--gossip 5s", "cluster 4 rr gossip=5s fail=20s"},
@@ -280,7 +281,8 @@ func TestAVariableMayHaveTheNameOfAColumn(t *testing.T) {
 
 func TestARowsCommandKeepsItsRunWhereTheUserSaid(t *testing.T) {
 	for _, line := range []string{"measure mine.txt", "compare rr --conditions=crash --calm=1s --agree=off"} {
-		rows, err := sweepOf(t, "cluster 4 rr\nsleep 5s", line+" --nodes=4 --repeat=1 --runs 'my runs'")
+		t.Setenv("RUNS", "my runs")
+		rows, err := sweepOf(t, "cluster 4 rr\nsleep 5s", line+" --nodes=4 --repeat=1")
 		if err != nil {
 			t.Fatal(err)
 		}

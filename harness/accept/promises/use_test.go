@@ -29,7 +29,8 @@ func TestAllWordsAreUsed(t *testing.T) {
 			used[words[0]] = append(used[words[0]], words...)
 		}
 	}
-	usages := regexp.MustCompile(`(?m)^  [a-z].*$`).FindAllString(scenario.Words(), -1)
+	commands, _, _ := strings.Cut(scenario.Words(), "How a run is judged")
+	usages := regexp.MustCompile(`(?m)^  [a-z].*$`).FindAllString(commands, -1)
 	if len(usages) < 20 {
 		t.Fatalf("%d usage lines in:\n%s", len(usages), scenario.Words())
 	}
@@ -74,7 +75,7 @@ var (
 	elsewhere = regexp.MustCompile(`\b[A-Z]{2,}\b|[$'"*]|--help|--backend (docker|kubernetes|local|ssh|swarm)|` +
 		`\b(corosync|erlang|memberlist|mine|redis)\b| \./|--mix`)
 	// failing matches the manual's example of a run that does not pass.
-	failing = regexp.MustCompile(`^measure .*swim .*seed[ =]11\b`)
+	failing = regexp.MustCompile(`^measure .*swim .*rerun-seed=2\b`)
 	// large matches the settings that make a command take long.
 	large = regexp.MustCompile(`--(nodes|repeat|calm|seeds)[ =]\S+`)
 )
@@ -100,6 +101,9 @@ func shownCommands(t *testing.T) (all []string) {
 func small(command string) string {
 	if !simulated.MatchString(command) || elsewhere.MatchString(command) {
 		return regexp.MustCompile(`'.*'|".*"|\$\S+`).ReplaceAllString(command, "text") + " --help"
+	}
+	if strings.Contains(command, "--rerun-seed") { // one run is small enough
+		return command
 	}
 	name, _, _ := strings.Cut(command, " ")
 	command = large.ReplaceAllString(command, "") + map[string]string{

@@ -107,7 +107,8 @@ func (v Values) Unused() Reasons {
 	r.Add(v.KeepCluster && v.Backend == "sim", "KEEP_CLUSTER", "a simulated cluster has no processes to keep")
 	r.Add(several && v.Together > 1 && slices.Contains(oneAtATime, v.Backend), "TOGETHER",
 		"this backend runs one cluster at a time")
-	r.Add(strings.HasPrefix(v.target.name, targets.Scenarios) && !several, "TOGETHER", "a single scenario has only one cluster")
+	r.Add(strings.HasPrefix(v.target.name, targets.Scenarios) && !several, "TOGETHER",
+		"a single scenario has only one cluster")
 	r.Add(v.script.text != nil && !slices.Contains(v.script.Variables(), "BEGIN"), "BEGIN",
 		"the script has no $BEGIN")
 	r.Add(d.Detector.Rule != detector.Phi && (v.script.text == nil || v.cluster != nil), "PHI_THRESHOLD",
@@ -118,11 +119,22 @@ func (v Values) Unused() Reasons {
 	r.Add(d.Runs == choice.Command && v.Mix == "all" && d.Agree, "AGREE", "only built-in nodes vote; try MIX=half")
 	r.Add(d.Freshness == protocol.Emission && !d.Relays(), "FRESHNESS",
 		d.Base()+" resets no timeout for relayed heartbeats")
-	r.Add(d.Protocol.Style() == protocol.SWIM && d.Alone, "GOSSIP", "swim has no gossip rounds; set its pace with HEARTBEAT")
+	r.Add(v.ignoresGossip(), "GOSSIP", "swim has no gossip rounds; set its pace with HEARTBEAT")
 	r.Add(d.Runs == choice.Memberlist, "GOSSIP FAIL", "memberlist takes all its intervals from HEARTBEAT")
 	r.Add(d.Runs == choice.Folder, "SPEED PROFILE HEARTBEAT GOSSIP FAIL",
 		fmt.Sprintf("%s has its own intervals; set them with its parameters %v", d.Label(), d.Tunable()))
 	return r
+}
+
+// ignoresGossip reports whether the cluster has no use for a gossip interval. SWIM needs one only for a monitor, to
+// keep it below a short T_fail, and where the script builds on it.
+func (v Values) ignoresGossip() bool {
+	p, speed := v.Choice.Parameters, 1.0
+	if v.cluster != nil {
+		p, speed = v.cluster.Parameters, v.cluster.Speed
+	}
+	return p.Protocol.Style() == protocol.SWIM && v.Choice.Alone && !v.Foreign() &&
+		p.Timing.Fail > p.Protocol.DefaultTiming().Scaled(speed).Gossip && !v.script.CountsInRounds()
 }
 
 // dropUnused takes settings without effect out of the values, so that no heading names them.
@@ -136,5 +148,9 @@ func (v *Values) dropUnused() {
 			v.overruled[name] = unused[name]
 			drop()
 		}
+	}
+	if v.ignoresGossip() { // the simulator would still spread the starts of the nodes over it
+		v.Intervals.Gossip, v.configured.Gossip = 0, 0
+		v.Choice.Timing = v.TimingOf(v.Choice.Protocol)
 	}
 }
