@@ -16,6 +16,7 @@ type Detector struct {
 	Protocol  string            // empty: the gossip protocols that go with Suspicion
 	Suspicion detector.Settings // of gossip protocols
 	Agree     bool              // the nodes of gossip protocols give verdicts too
+	Alone     bool              // they run without a monitor and a provider, which implies Agree
 }
 
 // Protocols returns the protocols that the detector stands for.

@@ -134,15 +134,7 @@ func (l *faultEffectLog) update() {
 	}
 	l.note(peersLossy, "", severe(l.world.Peers()))
 	l.note(flooded, "", false)
-	side, cutPeers := l.state.Side, map[string]bool{}
-	for _, a := range l.nodes {
-		for _, b := range l.nodes {
-			cut := l.link(a, b).Cut || l.link(b, a).Cut || l.broken(a, b)
-			cutPeers[a], cutPeers[b] = cutPeers[a] || cut, cutPeers[b] || cut
-			l.note(unreached, pair(a, b), cut)
-			l.note(parted, pair(a, b), side(a) != side(b))
-		}
-	}
+	side, cutPeers := l.state.Side, l.updateLinks()
 	servers := l.runs(harness.Monitor) && l.runs(harness.Provider) && !l.serversLossy()
 	for _, n := range l.nodes {
 		elsewhere := func(name string) bool { return side(name) != side(n) }
@@ -155,6 +147,23 @@ func (l *faultEffectLog) update() {
 		l.note(offMonitor, n, !l.linked(n, harness.Monitor) && !beyond)
 		l.note(cutOff, n, beyond || cutPeers[n])
 	}
+}
+
+// updateLinks notes the troubles of all pairs of nodes, and returns the nodes that have a bad link to a peer.
+func (l *faultEffectLog) updateLinks() map[string]bool {
+	cutPeers, wasWhole := map[string]bool{}, l.wasWhole
+	if l.wasWhole = l.whole(); wasWhole && l.whole() {
+		return cutPeers // the pairs of hundreds of nodes would take most of a run's time
+	}
+	for _, a := range l.nodes {
+		for _, b := range l.nodes {
+			cut := l.link(a, b).Cut || l.link(b, a).Cut || l.broken(a, b)
+			cutPeers[a], cutPeers[b] = cutPeers[a] || cut, cutPeers[b] || cut
+			l.note(unreached, pair(a, b), cut)
+			l.note(parted, pair(a, b), l.state.Side(a) != l.state.Side(b))
+		}
+	}
+	return cutPeers
 }
 
 // excuse returns the reason for which the monitor may declare a running node dead, or "" if there is none. A node

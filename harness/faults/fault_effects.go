@@ -22,6 +22,8 @@ type faultEffectLog struct {
 
 	splits []partitionState // the partitions that are over
 	last   map[affectedNode]time.Duration
+	// wasWhole is the result of whole at the last update.
+	wasWhole bool
 
 	declared map[string]time.Duration // when a node last declared another one failed: see pair
 

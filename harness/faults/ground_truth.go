@@ -48,6 +48,8 @@ type groundTruth struct {
 	// heardToTheEnd holds the nodes whose heartbeats reached this monitor until they last went down.
 	heardToTheEnd map[string]bool
 
+	membership membershipLog
+
 	monitorBegan time.Duration
 	knew         map[string]gossip.Digest // what each node knew then
 
@@ -65,6 +67,7 @@ func newGroundTruth(w *sim.World, patience Patience) *groundTruth {
 		faultEffectLog: newFaultEffectLog(w, patience), auditors: map[string]*nodeInvariantChecker{}, heard: map[string]bool{},
 		forgotten: map[string]bool{}, died: map[string]time.Duration{}, excused: map[scenario.Excuse]int{},
 		fetched: map[string]bool{}, standing: map[string]standingVerdict{}, heardToTheEnd: map[string]bool{},
+		membership: membershipLog{left: map[string]bool{}, everLeft: map[string]bool{}},
 	}
 	w.Observe(sim.Hooks{
 		Step: t.step, Process: t.process, Input: t.input, Result: t.result, Missed: t.miss, MissedRequest: t.missBeat,
@@ -112,7 +115,7 @@ func (t *groundTruth) process(at time.Duration, name string, c sim.Change) {
 
 // step checks a step of a node.
 func (t *groundTruth) step(s sim.Step) {
-	gossips := !t.parameters.Protocol.Decides()
+	gossips := !t.world.Config().Alone
 	if gossips {
 		t.audit(s)
 	}
@@ -124,6 +127,8 @@ func (t *groundTruth) step(s sim.Step) {
 		switch e := effect.(type) {
 		case protocol.Decided:
 			t.nodeVerdict(s, e)
+		case protocol.Send:
+			t.checkLevel(s, e)
 		case protocol.OpinionChanged:
 			t.decided = true
 		case protocol.ReportHeartbeat:
@@ -137,7 +142,7 @@ func (t *groundTruth) step(s sim.Step) {
 	}
 }
 
-// audit checks the opinions of a node that gossips.
+// audit checks the opinions of a node that reports to a monitor.
 func (t *groundTruth) audit(s sim.Step) {
 	a := t.auditors[s.Name]
 	if a == nil || a.life != s.Life {

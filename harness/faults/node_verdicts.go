@@ -23,6 +23,7 @@ func (t *groundTruth) nodeVerdict(s sim.Step, d protocol.Decided) {
 		return
 	}
 	t.declared[pair(s.Name, about)] = t.world.Elapsed()
+	t.checkMembershipVerdict(s, d)
 	why := t.excuseAmongNodes(s, about, counted(s, nil))
 	if why == "" {
 		why = t.excuseAmongNodes(s, about, counted(s, d.Others))
@@ -89,16 +90,19 @@ func (t *groundTruth) excuseAmongNodes(s sim.Step, about string, members []strin
 // failed that it knows, unless more than half of all nodes are dead. Then it must say that it is cut off, because it
 // cannot tell the two apart. While links are bad, nothing is promised unless more than half of the nodes are healthy.
 // A detector that may err must take back each false verdict from before the last act, once all links work.
+// A node that has left a healthy cluster must count as gone, however many have left with it.
 func (t *groundTruth) nodeErrors() string {
 	healthy, spec := t.healthy(), t.parameters.Protocol
 	if !t.whole() && 2*len(healthy) <= len(t.nodes) {
 		return ""
 	}
 	// Without a provider, nodes meet only through their seeds. SWIM tells of a newcomer only a few times.
-	seeds := t.nodes[:min(4, t.world.Config().Nodes)]
-	meet := !spec.Decides() || spec.Style() == protocol.Library &&
-		slices.ContainsFunc(seeds, func(seed string) bool { return slices.Contains(healthy, seed) })
+	meet := !t.world.Config().Alone || t.agrees() &&
+		slices.ContainsFunc(t.seeds(), func(seed string) bool { return slices.Contains(healthy, seed) })
 	accurate := t.agrees() || spec.Style() == protocol.SWIM && t.whole()
+	if stranded := t.strandedNode(healthy); stranded != "" {
+		return stranded
+	}
 	var all []string
 	for _, observer := range healthy {
 		node := t.world.Node(observer)
@@ -115,7 +119,8 @@ func (t *groundTruth) nodeErrors() string {
 		}
 		for _, name := range t.nodes {
 			status, running := seen[name], t.world.Running(name)
-			wrong := status != agreement.Dead && status != agreement.Unknown && !verdicts.CutOff
+			ended := status == agreement.Dead || status == agreement.Gone && t.membership.everLeft[name]
+			wrong := !ended && status != agreement.Unknown && (!verdicts.CutOff || t.membership.left[name])
 			if running {
 				overdue := status == agreement.Dead && t.whole() && t.declared[pair(observer, name)] <= t.acted
 				wrong = (accurate || overdue) && name != observer && slices.Contains(healthy, name) &&

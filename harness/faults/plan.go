@@ -43,7 +43,14 @@ type Setup struct {
 	Servers   sim.Network        `json:"servers"`
 	Machines  []sim.Machine      `json:"machines"`        // node1's first; the last applies to all further nodes
 	Agree     bool               `json:"agree,omitempty"` // the nodes give verdicts too
+	Alone     bool               `json:"alone,omitempty"` // gossip nodes run without a monitor; it needs Agree
 	Detector  detector.Settings  `json:"detector,omitzero"`
+}
+
+// Monitored reports whether the cluster has a monitor and a provider.
+func (s Setup) Monitored() bool {
+	spec, _ := protocol.ByName(s.Protocol)
+	return !s.Alone && !spec.Decides()
 }
 
 // Patience says how long the cluster may need to recover from a fault.
@@ -74,8 +81,9 @@ type Outcome struct {
 }
 
 // Version is the version of the files that [Outcome.Save] writes. Version 2 has no detector, no cluster without a
-// monitor and no half-broken nodes. Version 3 lacks the commands distance and leave.
-const Version = 4
+// monitor and no half-broken nodes. Version 3 lacks the commands distance and leave. Version 4 has no gossip
+// protocol without a monitor.
+const Version = 5
 
 // Stored is the content of such a file.
 type Stored struct {

@@ -42,7 +42,7 @@ func Start(s Setup, patience Patience) (*Player, error) {
 	if err != nil {
 		return nil, fmt.Errorf("plan: %w", err)
 	}
-	c := sim.Config{Parameters: parameters, Nodes: s.Nodes, Agree: s.Agree, Alone: parameters.Protocol.Decides()}
+	c := sim.Config{Parameters: parameters, Nodes: s.Nodes, Agree: s.Agree, Alone: !s.Monitored()}
 	c.Seed, c.Peers, c.Servers, c.Spread = s.Seed, s.Peers, s.Servers, s.Timing.Gossip
 	if len(s.Machines) > 0 {
 		c.Machine = func(node int) sim.Machine { return s.Machines[min(node, len(s.Machines))-1] }
@@ -133,6 +133,7 @@ func (p *Player) act(command string, args []string) error {
 	if err != nil {
 		return err
 	}
+	t.noteOperation(a)
 	t.acts(a.Verb)
 	if err := p.world.Apply(a); err != nil {
 		return err

@@ -46,7 +46,7 @@ func TestCommandsOfChaosPlans(t *testing.T) {
 		"converge all 1s":           "want monitor or nodes",
 		"slow monitor 1s":           `"monitor" is not a node`,
 		"slow node1 -1s":            "not a duration",
-		"clock node1 2h":            "not a duration of up to 1h",
+		"clock node1 9000h":         "not a duration",
 		"leave node9":               `"node9" is not a process`,
 		"distance node1 node9 1s":   `"node9" is not a process`,
 		"distance node1 node2 2h":   "not a duration of up to 1h",

@@ -23,6 +23,7 @@ func PlaySeeds(ctx context.Context, out io.Writer, v settings.Values) error {
 	if err != nil {
 		return err
 	}
+	d.Alone = v.Choice.Alone
 	return searched(chaos.Run(ctx, out, v.FirstSeed, v.LastSeed, d, filepath.Join(v.Runs, "chaos")))
 }
 

@@ -20,15 +20,20 @@ func DrawFor(seed uint64, det faults.Detector) Draft {
 		d.Protocol = all[seed/5%uint64(len(all))]
 	}
 	spec, _ := protocol.ByName(d.Protocol)
-	if spec.Decides() && seed%4 != 0 || !spec.Decides() && seed%5 == 4 {
+	if det.Alone && !spec.Decides() {
+		d.Alone, d.Agree = true, true
+	}
+	if !d.Monitored() && seed%4 != 0 || d.Monitored() && seed%5 == 4 {
 		d.breakHalf()
 	}
-	if spec.Decides() {
-		d.leaveAlone(spec)
+	if d.Monitored() {
+		return d
 	}
-	if spec.Style() == protocol.Library {
+	d.leaveAlone(spec)
+	if d.parameters().Votes(d.Agree) {
 		d.operate()
 	}
+	d.drawEpisodes(spec)
 	return d
 }
 
@@ -78,14 +83,19 @@ func (d *Draft) operate() {
 	slices.SortStableFunc(d.Faults, func(a, b Fault) int { return cmp.Compare(a.At, b.At) })
 }
 
-// leaveAlone fits the draft to a protocol without monitor and provider, and to its intervals.
+// leaveAlone fits the draft to a protocol without monitor and provider, and to its intervals. A gossip protocol gets
+// those of the profile lan in half of the seeds.
 func (d *Draft) leaveAlone(spec protocol.Spec) {
 	server := func(name string) bool { return name == harness.Monitor || name == harness.Provider }
 	d.Faults = slices.DeleteFunc(d.Faults, func(f Fault) bool {
 		return f.Kind == Case || f.Kind == Forget || f.Kind == OldNames || slices.ContainsFunc(f.Who, server)
 	})
-	faster := d.Timing.Fail / spec.DefaultTiming().Fail
-	d.Timing, d.Freshness, d.Chaos = spec.DefaultTiming(), protocol.Arrival, d.Chaos/faster
+	timing := spec.DefaultTiming()
+	if d.Alone && d.Seed/7%2 == 0 {
+		timing = protocol.LANTiming()
+	}
+	faster := d.Timing.Fail / timing.Fail
+	d.Timing, d.Freshness, d.Chaos = timing, protocol.Arrival, d.Chaos/faster
 	d.Aligned = d.Aligned || spec.Style() == protocol.Library // it has no such setting
 	for _, all := range [][]Fault{d.Faults, d.Last} {
 		for i := range all {

@@ -3,12 +3,14 @@
 // A seed determines a [Draft]: a protocol, a cluster, a network and a list of faults. Each draft uses a random
 // subset of the kinds of faults (swarm testing). [Draft.Plan] writes it as lines. After the faults these heal the
 // cluster, and the monitor must get everything right within the bound. Finally they kill some nodes. The monitor
-// must find them and end a test case within the bound of a calm cluster.
+// must find them and end a test case within the bound of a calm cluster. Without a monitor, half of the plans
+// go on with what operators do: see episodes.go.
 //
 // [Shrink] reduces a failing draft to a few faults.
 package chaos
 
 import (
+	"slices"
 	"time"
 
 	"gossiprpc/harness/faults"
@@ -28,6 +30,8 @@ type Draft struct {
 	Heir bool    `json:"heir,omitempty"`
 
 	Far []Distance `json:"far,omitempty"` // in force from the start
+
+	Episodes []Fault `json:"episodes,omitempty"` // their At is a pause before they begin
 }
 
 // Distance makes the round trips between two groups of nodes longer.
@@ -58,7 +62,7 @@ const (
 	Forget    Kind = "forget"    // the monitor is told to forget the node Who
 	Apart     Kind = "apart"     // the nodes Who reach the monitor and the provider, but not each other
 	OldNames  Kind = "old-names" // the provider lists Number more names, whose hosts are silent
-	Leave     Kind = "leave"     // the nodes Who leave on purpose, for good if For is 0; only members of the library
+	Leave     Kind = "leave"     // the nodes Who leave on purpose, for good if For is 0; only without a monitor
 
 	// These make the node Who[0] half broken. Its calls end as How says. Further nodes in Who are the only ones that
 	// the fault concerns.
@@ -68,7 +72,9 @@ const (
 )
 
 // Kinds lists all kinds of faults.
-func Kinds() []Kind { return append(mixed(), Apart, OldNames, Mute, Deaf, Lossy, Leave) }
+func Kinds() []Kind {
+	return slices.Concat(mixed(), []Kind{Apart, OldNames, Mute, Deaf, Lossy, Leave}, episodeKinds())
+}
 
 // mixed lists the kinds that can be drawn for any time of a run. Another kind in this
 // list would change the plans of all seeds.

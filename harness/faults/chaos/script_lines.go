@@ -37,7 +37,7 @@ func (d Draft) Plan() faults.Plan {
 	w.faults(d.Faults, d.Chaos)
 	settle := d.settleLimit()
 	w.say("heal")
-	if d.parameters().Protocol.Decides() {
+	if !d.Monitored() {
 		w.say("converge nodes %v %v", settle, d.Timing.Fail)
 		w.say("sleep %v", d.restTime())
 	} else {
@@ -50,6 +50,7 @@ func (d Draft) Plan() faults.Plan {
 		w.say("converge nodes %v", 2*settle)
 	}
 	w.finish(d)
+	w.episodes(d)
 	patience := faults.Patience{Heartbeats: settle, Gossip: settle, Verdicts: settle}
 	return faults.Plan{Setup: d.Setup, Patience: patience, Lines: w.lines}
 }
@@ -215,7 +216,7 @@ func (w *lineWriter) finish(d Draft) {
 		return
 	}
 	rand.New(rand.NewPCG(d.Seed, 0xca1)).Shuffle(len(live), func(i, k int) { live[i], live[k] = live[k], live[i] })
-	if len(d.Last) > 0 || d.parameters().Protocol.Decides() {
+	if len(d.Last) > 0 || !d.Monitored() {
 		w.finishBroken(d, live[:victims], live[victims:])
 		return
 	}
@@ -261,7 +262,7 @@ func (w *lineWriter) finishBroken(d Draft, victims, others []string) {
 	switch p := d.parameters(); {
 	case p.Protocol.Style() == protocol.Library:
 		w.say("converge nodes %v %v", p.AgreementBound(len(w.nodes)), d.Timing.Fail)
-	case p.Protocol.Decides():
+	case !d.Monitored():
 		w.say("converge nodes %v", d.settleLimit())
 	default:
 		w.say("converge monitor %v", d.settleLimit())
@@ -296,7 +297,7 @@ func (d Draft) settleLimit() time.Duration {
 		}
 	}
 	limit := d.parameters().DetectionBound(nodes, 3)*2 + 8*d.Timing.Heartbeat
-	if d.parameters().Protocol.Decides() {
+	if !d.Monitored() {
 		limit += time.Duration(16+nodes) * d.Timing.Fail
 	}
 	return limit

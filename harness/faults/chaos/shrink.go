@@ -67,6 +67,11 @@ func (s *shrinker) simplify() {
 		d.Last = slices.Delete(slices.Clone(d.Last), i, i+1)
 		s.try(d)
 	}
+	for i := len(s.best.Episodes) - 1; i >= 0; i-- {
+		d := s.best
+		d.Episodes = slices.Delete(slices.Clone(d.Episodes), i, i+1)
+		s.try(d)
+	}
 	for i := range s.best.Faults {
 		for range 4 {
 			d := s.best

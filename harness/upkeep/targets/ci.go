@@ -135,15 +135,17 @@ func otherModules(ctx context.Context, out io.Writer, modules ...string) (all re
 	return all, err
 }
 
-// chaos runs seeds from first on. Nodes that decide by themselves, and the library, get a quarter of them each.
+// chaos runs seeds from first on. Voting nodes with and without a monitor, and the library, get a quarter each.
 func (c *ciRun) chaos(ctx context.Context, s *stages, first, count uint64) {
 	for _, search := range []struct {
 		detector string
 		count    uint64
-	}{{"AGREE=off", count}, {"AGREE=on", count / 4}, {"PROTOCOL=library", count / 4}} {
+	}{{"AGREE=off", count}, {"AGREE=on", count / 4}, {"MONITOR=off", count / 4}, {"PROTOCOL=library", count / 4}} {
 		seeds := fmt.Sprintf("SEEDS=%d-%d", first, first+search.count-1)
 		s.run("chaos with "+search.detector+" "+seeds, func() error {
-			environ := []string{lessGC, "SEED=", "PROTOCOL=", "AGREE=", seeds, search.detector, "RUNS=" + c.values.Runs}
+			environ := []string{
+				lessGC, "SEED=", "PROTOCOL=", "AGREE=", "MONITOR=", seeds, search.detector, "RUNS=" + c.values.Runs,
+			}
 			if err := inOwnProcess(ctx, s.out, environ, "chaos"); err != nil {
 				return fmt.Errorf("chaos with %s %s: %w", search.detector, seeds, err)
 			}

@@ -142,7 +142,7 @@ var all = map[string]Target{
 	},
 	"bench": {},
 
-	"chaos":       {Flags: "SEED SEEDS" + searchFlags, Detectors: Simulated},
+	"chaos":       {Flags: "SEED SEEDS MONITOR" + searchFlags, Detectors: Simulated},
 	"chaos:small": {Flags: "SMALL_SIZES STEPS SEED" + searchFlags, Defaults: "SEED=1", Detectors: Simulated},
 	"mutants":     {Variables: "MUTANTS SEED SEEDS", Defaults: "SEEDS=1-2000"},
 	"soak": {
