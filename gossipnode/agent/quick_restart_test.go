@@ -121,9 +121,6 @@ func restartQuickly(t *testing.T, detector string, provider gossip.Address) {
 	d.crash()
 	rest()
 	whole := []agreement.Kind{agreement.Left, agreement.Returned, agreement.Failed}
-	if detector == "library" { // its event is Joined, which only --on-verdict turns into Returned
-		whole = []agreement.Kind{agreement.Left, agreement.Failed}
-	}
 	sawItLeave := false
 	for i, peer := range peers {
 		got := peer.verdictsOn(victim)
@@ -134,44 +131,5 @@ func restartQuickly(t *testing.T, detector string, provider gossip.Address) {
 	}
 	if !sawItLeave {
 		t.Error("no peer has seen the node leave")
-	}
-}
-
-func TestOnlyTheFirstSecondDelaysTheEnd(t *testing.T) {
-	const ms = time.Millisecond
-	leave := func(t *testing.T, j *judge) { j.leave(t) }
-	crash := func(_ *testing.T, j *judge) { j.crash() }
-	stop := func(t *testing.T, j *judge) {
-		lines := make(chan string, 1)
-		lines <- "stop"
-		close(lines)
-		j.Console(t.Context(), lines)
-		<-j.ended
-	}
-	for name, c := range map[string]struct {
-		detector  string
-		end       func(*testing.T, *judge)
-		age, want time.Duration
-	}{
-		"an early leave":         {"brr+agree", leave, 300 * ms, 600 * ms},
-		"in the next second":     {"brr+agree", leave, 950 * ms, 0},
-		"a later leave":          {"brr+agree", leave, time.Minute, 0},
-		"an early stop":          {"brr+agree", stop, 300 * ms, 0},
-		"an early crash":         {"brr+agree", crash, 300 * ms, 0},
-		"an early leave of swim": {"swim", leave, 300 * ms, 0},
-		"an early member":        {"library", leave, 300 * ms, 0},
-	} {
-		t.Run(name, func(t *testing.T) {
-			inMemory(t, func(t *testing.T) {
-				startJudge(t, c.detector, "a:5000", "")
-				untilNextSecond(100 * ms)
-				j := startJudge(t, c.detector, "b:5000", "")
-				<-time.After(c.age)
-				began := time.Now()
-				if c.end(t, j); time.Since(began).Round(10*ms) != c.want {
-					t.Errorf("the node has ended after %v, want %v", time.Since(began), c.want)
-				}
-			})
-		})
 	}
 }

@@ -21,6 +21,14 @@ const (
 // hasColumn reports whether the matrix has a column for the member.
 func (m *member) hasColumn() bool { return m.status != Gone && !m.buried }
 
+// InMatrix reports whether a is a member that has neither left nor been buried.
+func (s *State) InMatrix(a gossip.Address) bool {
+	return s.members[a] != nil && s.members[a].hasColumn()
+}
+
+// Full reports whether there is no room for another member.
+func (s *State) Full() bool { return len(s.members)-len(s.buried) >= MaxMembers }
+
 func (s *State) forget(in Forget) {
 	m := s.members[in.Node]
 	if m == nil || in.Node == s.config.Self {

@@ -1,40 +1,48 @@
 package agreement
 
 import (
+	"slices"
 	"time"
 
 	"gossiprpc/internal/gossip"
 )
 
-// With [Config.Quiet], a node that is cut off signals that in its row of the matrix. It leaves out its opinion of
-// itself, and of the members that it has declared failed. The members that such a row suspects have therefore not
-// been declared failed, and a new process must count them.
+// A node that is cut off signals that in its row of the matrix. It leaves out its opinion of itself, and of the members
+// that it has declared failed. The members that such a row suspects have therefore not been declared failed, and a new
+// process must count them.
 
 // newFor is how long a process counts as new, as a multiple of T_fail. A new process may not know yet that it is cut
 // off.
 const newFor = 8
 
+// age returns how long a member's process had run when it wrote its row.
+func (s *State) age(m *member) time.Duration { return time.Duration(m.row) * s.config.Heartbeat }
+
+func (s *State) isNew(m *member) bool { return s.age(m) < newFor*s.config.Fail }
+
+// saysCutOff reports whether the member's row says that it is cut off.
+func (m *member) saysCutOff() bool { return !m.opinions.vouches(m.address) }
+
 // omits reports whether the node leaves m out of its own row. While it is cut off, it leaves out itself and the
 // failed members, so that its peers can tell.
 func (s *State) omits(m *member) bool {
-	return s.config.Quiet && s.cutOff && (m.address == s.config.Self || m.status == Dead && m.silence.accusing)
+	return s.cutOff && (m.address == s.config.Self || m.status == Dead && m.silence.accusing)
 }
 
 // inherit handles a new process whose older peers are all cut off. The process starts to count the members that those
 // peers suspect, although it has never heard from them. Otherwise restarts would make the small side of a partition
 // believe that it is the whole cluster.
 func (s *State) inherit(self *member) {
-	isNew := func(m *member) bool { return time.Duration(m.row)*s.config.Heartbeat < newFor*s.config.Fail }
-	if !s.config.Quiet || !isNew(self) {
+	if !s.isNew(self) {
 		return
 	}
 	var cutOff []*member
 	for _, by := range s.sorted {
 		switch {
 		case by == self || !by.counted():
-		case !by.opinions.vouches(by.address):
+		case by.saysCutOff():
 			cutOff = append(cutOff, by)
-		case !isNew(by):
+		case !s.isNew(by):
 			return
 		}
 	}
@@ -56,5 +64,52 @@ func (s *State) Lost(a gossip.Address) bool {
 }
 
 func (s *State) lost(m *member) bool {
-	return s.config.Quiet && s.cutOff && m.active() && s.silentFor(m) >= s.config.Stall+2*s.config.Fail
+	return m.active() && s.overdue(m) && !s.awaitsBurial(m)
+}
+
+// overdue reports whether the node is cut off, and m has been silent for longer than any verdict takes.
+func (s *State) overdue(m *member) bool {
+	return s.cutOff && s.silentFor(m) >= s.config.Stall+2*s.config.Fail
+}
+
+// reaches reports whether by is another member that answers, and whose row counts.
+func (s *State) reaches(by *member) bool {
+	return by.address != s.config.Self && by.counted() && !by.silent()
+}
+
+// awaitsBurial reports whether a peer that is not cut off suspects m. That peer will bury m, and the node needs its
+// later rows for missedVerdict.
+func (s *State) awaitsBurial(m *member) bool {
+	return !s.uncalled && slices.ContainsFunc(s.sorted, func(by *member) bool {
+		return s.reaches(by) && !by.saysCutOff() && by.opinions.suspects(m.address)
+	})
+}
+
+// missedVerdict reports whether the others have declared m failed and buried it while the node was away. If most
+// members have died meanwhile, the node is cut off by its own count, and no vote can tell it.
+//
+// The evidence is that the peers which are not cut off have no opinion of m. On the small side of a partition, peers
+// are cut off too, or still suspect m. One peer is enough if it already ran when m was last heard of. Processes that
+// have started since may merely never have heard from m. It then takes two that are no longer new, and no peer may be
+// cut off.
+func (s *State) missedVerdict(m *member) bool {
+	if !s.overdue(m) || s.uncalled {
+		return false
+	}
+	var older, younger, cutOff int
+	for _, by := range s.sorted {
+		switch {
+		case !s.reaches(by):
+		case by.opinions.vouches(m.address), !by.saysCutOff() && by.opinions.suspects(m.address):
+			return false
+		case by.saysCutOff():
+			cutOff++
+		case !by.rowAt.After(m.silence.since):
+		case by.rowAt.Add(s.config.Fail - s.age(by)).Before(m.aliveAt):
+			older++
+		case !s.isNew(by):
+			younger++
+		}
+	}
+	return older > 0 || younger > 1 && cutOff == 0
 }

@@ -17,7 +17,7 @@ func TestWhoInheritsMissedMembers(t *testing.T) {
 		own, third int32 // first heartbeats of the node and of c
 		want       agreement.Status
 	}{{0, 0, agreement.Suspicion}, {0, old, agreement.Unknown}, {old, 0, agreement.Unknown}} {
-		s := agreement.New(agreement.Config{Self: "a:1", Heartbeat: time.Second, Fail: fail, Quiet: true})
+		s := agreement.New(agreement.Config{Self: "a:1", Heartbeat: time.Second, Fail: fail})
 		now, columns := time.Unix(1000, 0), []gossip.Address{"b:1", "c:1", "d:1"}
 		s.Step(now, agreement.Heard{From: "b:1", Digest: entryOf("d:1", 1)})
 		for beat := range int32(2 * fail / time.Second) {

@@ -15,6 +15,7 @@ import (
 //	Suspicion       Running    Cleared    it gives a sign of life
 //	Running, Susp.  Running    Restarted  a new process gives a sign of life
 //	Running, Susp.  Dead       Failed     half of the members agree, and the wait is over: see failed
+//	Suspicion       Dead       Failed     the others have decided while the node was away: see missedVerdict
 //	Dead            Running    Returned   a new process runs, or the old one keeps answering: see recovery.go
 //	any             Gone       Left       it says that it leaves
 //	Gone            Running    Returned   a new process runs
@@ -50,7 +51,7 @@ func (s *State) conclude() {
 func (s *State) decide(m *member, open bool) {
 	switch {
 	case m.status == Gone && m.life != restarted, m.status == Dead && !s.recovered(m):
-	case !m.ended() && m.silent() && s.failed(m, open):
+	case !m.ended() && m.silent() && (s.failed(m, open) || s.missedVerdict(m)):
 		s.change(m, Dead, Event{Kind: Failed, Others: s.accusers(m, m.silence.since)})
 		s.noteFailure(m)
 	case m.ended():

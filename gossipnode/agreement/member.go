@@ -108,7 +108,7 @@ func (s *State) hear(in Heard) {
 			row, aged = in.Rows[i], true
 		}
 		m := s.members[e.Address]
-		if (m == nil || m.buried) && len(s.members)-len(s.buried) >= MaxMembers {
+		if (m == nil || m.buried) && s.Full() {
 			s.sayFull()
 			continue
 		}
@@ -117,9 +117,11 @@ func (s *State) hear(in Heard) {
 			m = s.admit(e.Address)
 		}
 		s.unbury(m)
-		proof := e.Address == in.From || !learnt && (!s.config.Quiet || aged && s.recent(m, row.Age))
+		// The heartbeats of a Python node often have no age. It has no vote, so counting it wrongly decides nothing.
+		recent := aged && s.recent(m, row.Age) || e.AppVersion != gossip.AppVersionDeciding
+		proof := e.Address == in.From || !learnt && recent
 		s.readEntry(m, e, row, aged, proof)
-		if s.config.Quiet && e.Address == in.From && e.Generation == m.generation {
+		if e.Address == in.From && e.Generation == m.generation {
 			m.life = max(m.life, proven) // even if a later heartbeat was relayed while the message waited
 		}
 		if row.Said != nil {

@@ -17,8 +17,7 @@ func (s *State) DoubtedAt() (at time.Time) {
 	return at
 }
 
-// Unanimous reports whether the rows of the matrix agreed with the node's verdicts at its last heartbeat. It is always
-// false without [Config.Quiet].
+// Unanimous reports whether the rows of the matrix agreed with the node's verdicts at its last heartbeat.
 func (s *State) Unanimous() bool { return s.unanimous }
 
 // rowsAgree reports whether no row vouches for a failed member, and no recent row suspects an active one. It is false

@@ -49,6 +49,7 @@ type Cluster struct {
 	stop    context.CancelFunc
 	work    sync.WaitGroup
 	err     error // set before the agent's goroutine ends
+	left    bool  // set with err, if the node has ended by itself after Leave
 }
 
 // Join makes this program a member of a cluster. If there are no seeds other than this member, it returns at once.
@@ -100,6 +101,7 @@ func start(ctx context.Context, c Config) (*Cluster, error) {
 func (c *Cluster) serve(l net.Listener) {
 	defer c.stop()
 	c.err = c.agent.Run(c.running, l)
+	c.left = c.running.Err() == nil
 }
 
 // heard takes a verdict of the node, which waits for it.
@@ -174,12 +176,16 @@ func (c *Cluster) Events() <-chan Event { return c.events }
 
 // Leave shuts this member down gracefully: the others get [Left] instead of [Failed]. It returns nil once a remaining
 // member has acknowledged that, or if no other member is running. It returns an error if ctx ends first, or if no
-// member answers within [Config.Stall]. The membership ends in either case.
+// member answers within [Config.Stall]. The membership ends in either case. After [Cluster.Close] it is too late to
+// tell the others, and Leave returns an error too.
 func (c *Cluster) Leave(ctx context.Context) error {
 	c.flushMeta(ctx)
 	c.agent.Leave(ctx)
 	c.wait(ctx, nil)
-	return errors.Join(ctx.Err(), c.Close())
+	if err := errors.Join(ctx.Err(), c.Close()); err != nil || c.left {
+		return err
+	}
+	return errors.New("leave: this member was closed before it had told the others, so they declare it failed")
 }
 
 // ErrUnknownMember is wrapped by the error of [Cluster.Forget] for a name that [Cluster.Members] does not list.

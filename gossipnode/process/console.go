@@ -40,7 +40,9 @@ func (p *Machine) typed(line string) {
 	case "3", "collect", "3.collect":
 		p.collect()
 	case "leave":
-		p.leave()
+		if p.leave(); p.votes() {
+			p.leaveCalls = nil // the process exits when the protocol emits Gone
+		}
 		return
 	default:
 		p.print("unknown word %q, want connect, stop or collect (or 1, 2, 3)\n", line)

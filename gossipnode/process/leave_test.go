@@ -33,7 +33,7 @@ func TestLeave(t *testing.T) {
 	if r.exited() {
 		t.Error("the node has ended while its farewell is under way")
 	}
-	r.refuse(take[machine.Message](r))
+	r.answer(take[machine.Message](r), machine.Answer{})
 	if !r.exited() {
 		t.Error("the node has not ended")
 	}

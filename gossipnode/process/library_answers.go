@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
@@ -16,11 +17,16 @@ import (
 // addresses are reused.
 const otherNode = "is not here: its name leads to"
 
-// isLeaving is the end of the fault text with which a node with Config.Quiet refuses calls while it leaves.
+// isLeaving is the end of the fault text with which a voting node refuses calls while it leaves.
 const isLeaving = "is leaving the cluster"
 
-// libraryState is the part of a [Machine] that only a node with Config.Quiet uses.
+// isFull is part of the fault text with which a voting node refuses a new member for lack of room.
+const isFull = "the cluster is full"
+
+// libraryState is the part of a [Machine] that only a voting node uses.
 type libraryState struct {
+	// refusal is the fault text of a full cluster that has refused the node, until a call succeeds.
+	refusal string
 	// listed is set once a peer's gossip or answer has shown that it lists this node.
 	listed bool
 	// answeredBy is the target of the latest call that was answered.
@@ -43,13 +49,21 @@ func (p *Machine) refuseAsMember(to gossip.Address, m machine.Message) bool {
 		p.noteCall(to, m)
 		p.feed(protocol.Receive{From: m.From, Message: m.Message})
 	// Refuse the call, so that a peer that is also leaving goes on to tell a node that stays.
-	case p.leaving && p.config.Quiet && p.node.Understands(m.Message):
+	case p.leaving && p.votes() && p.node.Understands(m.Message):
 		p.emit(machine.Reply{Fault: fmt.Sprintf("%s %s", p.config.Self, isLeaving)})
 		p.feed(protocol.Receive{From: m.From, Message: m.Message})
+	case !p.node.HasRoomFor(m.From):
+		p.emit(machine.Reply{Fault: fmt.Sprintf("%s does not take %s in, because %s: at most %d members can vote",
+			p.config.Self, m.From, isFull, agreement.MaxMembers)})
 	default:
 		return false
 	}
 	return true
+}
+
+// votes reports whether the node runs a gossip protocol with votes.
+func (p *Machine) votes() bool {
+	return p.config.Agree && p.node != nil && !p.node.Protocol().Decides()
 }
 
 func leadsTo(name gossip.Address, other string) string {

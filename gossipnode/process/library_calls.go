@@ -40,6 +40,18 @@ func (p *Machine) noteResponse(at gossip.Address, e machine.Ended) {
 	if (e.Error == nil || e.Error.Fault) && (!own || p.library.answeredBy == "") {
 		p.library.answeredBy = at
 	}
+	p.noteRefusal(e.Error)
+}
+
+// noteRefusal says once that a full cluster has refused the node.
+func (p *Machine) noteRefusal(err *machine.CallError) {
+	switch {
+	case err == nil && p.node.Known() > 0:
+		p.library.refusal = ""
+	case err != nil && err.Fault && strings.Contains(err.Text, isFull) && p.library.refusal == "":
+		p.library.refusal = err.Text
+		p.log(machine.Warn, "the join was refused, trying again", field("node", p.config.Self), field("err", err.Text))
+	}
 }
 
 // readResponder records whether the responder lists this node. It returns a refusal if a member with another name has

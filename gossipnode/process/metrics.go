@@ -26,6 +26,8 @@ type Vitals struct {
 	AnsweredBy string
 	// Ignored is set if another node has recently answered the node's call, but no peer calls it by its own name.
 	Ignored bool
+	// Refusal is the reason for which a full cluster does not take the node in, or "".
+	Refusal string
 	// LockedOutBy is the result of [protocol.Node.LockedOutBy].
 	LockedOutBy string
 	// Caller is the last peer that has called the node and was called back, if the node still knows no peer.
@@ -52,7 +54,7 @@ func (p *Machine) Vitals() Vitals {
 	v.Protocol, v.Known, v.Messages = p.detectorName(), p.node.Known(), p.node.Messages()
 	v.Generation, v.Heartbeat = p.node.Version()
 	v.Ignored, v.Ready = p.ignored(), p.node.Ready() && !p.invited()
-	v.LockedOutBy = p.node.LockedOutBy()
+	v.LockedOutBy, v.Refusal = p.node.LockedOutBy(), p.library.refusal
 	if v.Known == 0 {
 		v.Caller = string(p.library.calledBack)
 	}

@@ -37,7 +37,7 @@ func (p *Machine) join() {
 // list fetches the provider's list, unless a fetch is already under way.
 func (p *Machine) list() {
 	if p.config.Protocol != "" {
-		p.pending = append(p.pending, protocol.Members{List: p.ownList()})
+		p.pending = append(p.pending, protocol.Members{List: p.ownList(), Monitored: p.config.Monitor != ""})
 		return
 	}
 	if !p.provider.listing {
@@ -57,7 +57,7 @@ func (p *Machine) provided(kind callKind, e machine.Ended) {
 	case toList:
 		p.provider.listing = false
 		if e.Error == nil {
-			p.feed(protocol.Members{List: e.Answer.Addresses})
+			p.feed(protocol.Members{List: e.Answer.Addresses, Monitored: true})
 		}
 	}
 }

@@ -90,7 +90,7 @@ func (p *Machine) sayOwnCall(from gossip.Address) {
 // warnIfIgnored warns once if a seed has answered the node, but has not called back for T_fail.
 func (p *Machine) warnIfIgnored() {
 	switch s := &p.printed; {
-	case s.ignored || !p.config.SeedNews || p.node == nil:
+	case s.ignored || !p.config.SeedNews || p.node == nil || p.library.refusal != "":
 	case !p.ignored():
 		s.ignoredSince = time.Time{}
 	case s.ignoredSince.IsZero():
@@ -115,7 +115,7 @@ func (p *Machine) sayOpinion(e protocol.OpinionChanged) {
 		protocol.Unanswered: "it does not answer pings",
 		protocol.Refuted:    "it has answered the suspicion",
 	}[e.Reason]; {
-	case e.Reason == protocol.Departed: // printed as a verdict instead
+	case e.Reason == protocol.Departed, e.Suspected && p.node.HasLeft(e.Peer): // printed as a verdict instead
 	case e.Suspected:
 		p.say("suspects %s: %s", e.Peer, why)
 	default:

@@ -34,13 +34,14 @@
 // A reader of the port can skip the files with these prefixes. The port calls them only for options that the original
 // lacks:
 //
-//	variant_  freshness by emission, an option of the gossip protocols
-//	vote_     verdicts without a monitor; begin with vote_voter.go
-//	library_  the further rules of the Go library, gossipnode/member; begin with library_quiet.go
-//	swim_     SWIM
-//	plugin_   plug-in detectors, written against package door
-//	verdict_  code that the last four share
-//	measure_  time bounds and the steady state, for the monitor and the harness
+//	variant_     freshness by emission, an option of the gossip protocols
+//	vote_        verdicts without a monitor; begin with vote_voter.go
+//	membership_  who is a member, for all nodes that vote; see "Membership" below
+//	library_     how the Go library, gossipnode/member, saves traffic; begin with library_quiet.go
+//	swim_        SWIM
+//	plugin_      plug-in detectors, written against package door
+//	verdict_     code that the last five share
+//	measure_     time bounds and the steady state, for the monitor and the harness
 //
 // # How the types build on each other
 //
@@ -49,14 +50,14 @@
 //
 //	core                  the time, the node's own heartbeat, its endpoints and its pending calls
 //	├─ gossiper           gossips in rounds, and suspects silent peers; this is all that the port needs
-//	│  └─ voter           also probes silent peers, and votes on verdicts (package agreement)
+//	│  └─ voter           also probes silent peers, and votes on members and verdicts (package agreement)
 //	│     └─ quiet        also pauses its rounds while nothing changes; this is the library
 //	└─ ownVerdicts        turns the statuses from another detector into suspicions and verdicts
 //	   ├─ swimStrategy    runs SWIM (package swim)
 //	   └─ pluginDetector  runs a plug-in detector (package door)
 //
 // An embedded type cannot call the methods of the type around it. So a gossiper calls the overrides of voter and
-// quiet through the interface gossipHooks, and a voter calls those of quiet through callPolicy.
+// quiet through the interface gossipHooks, and a voter calls those of quiet through callPolicy and trafficHooks.
 //
 // # Invariants
 //
@@ -71,7 +72,37 @@
 //   - An endpoint becomes or ceases to be suspected only in core.suspect and core.trust, which emit [OpinionChanged].
 //     A node never suspects itself.
 //   - Each [Send] and [Knock] has a new ID. It stays in core.calls until the caller passes in [Delivered] or [Failed],
-//     except that a quiet node discards its pending calls when it begins to leave.
+//     except that a voting node discards its pending calls when it begins to leave.
+//
+// # Membership
+//
+// All nodes that vote follow the same rules of membership, with or without [Config.Quiet]. The rules are methods of
+// voter, and package agreement counts the members for them. These invariants hold:
+//
+// Who is a member (membership_confirm_alive.go):
+//
+//   - A name counts only after a sign of life: a message, an answer, or a relayed heartbeat that is recent. The one
+//     exception is a new process among peers that are cut off, which counts the members that they miss.
+//   - At most [agreement.MaxMembers] members are in the matrix. Further names are refused: see [Node.HasRoomFor].
+//
+// Which process it is (membership_process.go):
+//
+//   - A process is a name and a generation. Of two processes, the one with the higher generation is the present one.
+//   - A running node that hears of its own departure, or of a later version of itself, takes a higher generation. A
+//     peer that holds such a record sends it. So neither a quick restart nor a wrong clock can hide a process.
+//
+// When it has left (membership_farewell.go, membership_departed.go, membership_dismissal.go):
+//
+//   - A node that leaves calls its peers until one that stays has acknowledged that, or [Config.Stall] has passed.
+//   - A process that has left has no vote and gets no verdict. No relayed entry brings it back, not even from a
+//     Python node, which never forgets a name. Only a tentative dismissal can be withdrawn.
+//
+// When it is forgotten (membership_forget.go):
+//
+//   - A member that has left is dropped at once, and a failed one after 9*T_fail or 3*Stall, whichever is longer. Only
+//     a record stays, which costs no gossip. A node with a monitor keeps the endpoint for a day, for its reports.
+//   - A node that is cut off drops no failed member. It gives no verdict either, except those that its peers have
+//     evidently reached while it was away.
 //
 // # Adding a detector
 //

@@ -109,7 +109,7 @@ type Decided struct{ agreement.Event }
 // node has stopped the detector.
 type Broken struct{ Err error }
 
-// Gone says that a node with [Config.Quiet] has finished its [Leave].
+// Gone says that a node with [Config.Agree] has finished its [Leave].
 type Gone struct {
 	// Unheard is set if no peer has acknowledged the departure, although some may still be running.
 	Unheard bool

@@ -42,10 +42,15 @@ type Failed struct {
 }
 
 // Members is the provider's list in join order, the answer to [FetchMembers].
-type Members struct{ List []gossip.Address }
+type Members struct {
+	List []gossip.Address
+	// Monitored is set if a monitor reads the node's reports. A node with [Config.Agree] then keeps its opinions of
+	// members that have failed or left for a day.
+	Monitored bool
+}
 
-// Leave makes the node announce a graceful shutdown, if it has [Config.Agree] or runs SWIM. After Leave, the caller
-// should pass in only the outcomes of the remaining calls.
+// Leave makes the node announce a graceful shutdown, if it has [Config.Agree] or runs SWIM. A node with Agree needs
+// all further events until it emits [Gone]. Under SWIM, pass in only the outcomes of the remaining calls.
 type Leave struct{}
 
 // Forget says that a member is gone for good. A node with [Config.Quiet] then tells its peers that the member has

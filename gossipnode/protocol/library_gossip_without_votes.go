@@ -46,19 +46,14 @@ func (n *quiet) newsFor(to gossip.Address) gossip.Message {
 	return m
 }
 
-// receiveGossip handles any message but a summary or a farewell.
-//
-// A new member calls all others once it has the list from its seed. While there is only news, they reply with their own
-// entries alone. Otherwise it would get the whole list from each of them.
+// receiveGossip handles any message but a summary or a farewell. Its replies are terse only while there is only news,
+// because no round may follow that would bring the sender the votes.
 func (n *quiet) receiveGossip(from gossip.Address, m gossip.Message) {
 	n.gossipAt = n.clock
 	e := n.find(from)
 	owed := e != nil && e.withheld
-	n.voter.receive(from, m)
-	_, probe := m.(gossip.Gossip)
-	if e = n.find(from); e != nil && probe && !owed && e.votes() && n.onlyNews() {
-		e.withheld = false
-	}
+	n.readGossip(from, m, n.onlyNews)
+	e = n.find(from)
 	// The ACK2 that answers an ACK is no member list, and has no departures. The peer may need either to become ready.
 	if _, ack := m.(gossip.Ack); e != nil && ack && (owed || e.votes() && len(n.departed) > 0) {
 		e.withheld = true

@@ -6,16 +6,12 @@ import (
 	"slices"
 	"time"
 
-	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/internal/gossip"
 )
 
-// A quiet node soon buries a failed member: it drops the member from its gossip and its ring, and keeps only a
-// record. Otherwise rolling updates would fill the suspect matrix with old names.
-//
-// A buried member may still be running on the other side of a partition. An alias may lead there too: a seed that
-// answers but is no member, such as a load balancer. So the node sends buried members and aliases an occasional
-// summary, less often the longer the cluster has been calm.
+// A buried member (see membership_forget.go) may still be running on the other side of a partition. An alias may lead
+// there too: a seed that answers but is no member, such as a load balancer. So a quiet node sends buried members and
+// aliases an occasional summary, less often the longer the cluster has been calm.
 
 // absentSearch is the state of the node's occasional calls to buried members and aliases.
 type absentSearch struct {
@@ -26,37 +22,10 @@ type absentSearch struct {
 	pause time.Duration
 }
 
-// expired reports whether a member that is not running should now be dropped from the gossip. A node without running
-// peers keeps such members longer, because it sends no gossip that they would enlarge.
-func (n *quiet) expired(a gossip.Address, e *endpoint) bool {
-	status, since := n.state.Status(a)
-	keep := departureFactor * n.stall
-	if len(n.addresses) >= agreement.MaxMembers {
-		keep = n.timing.Fail
-	}
-	silent := min(n.now.Sub(since), n.clock-e.heard)
-	return !active(status) && !n.state.CutOff() && n.watched > 0 && silent >= keep || n.voter.expired(a, e)
-}
-
 func (n *quiet) forgot(a gossip.Address) {
-	delete(n.quickest, a)
 	delete(n.search.aliases, a)
 	delete(n.lastCalls, a)
-	delete(n.disputes, a)
-	n.decide(agreement.Forget{Node: a, Bury: true})
-}
-
-// remembers reports whether a is another member that the node has a record of, even if it no longer gossips about it.
-func (n *quiet) remembers(a gossip.Address) bool {
-	_, since := n.state.Status(a)
-	return a != n.self && !since.IsZero()
-}
-
-// ignores reports whether a digest entry must not add a member. The node ignores outdated entries of members that
-// have failed or left, and placeholders without a generation.
-func (n *quiet) ignores(e gossip.DigestEntry) bool {
-	_, buried := n.state.Buried(e)
-	return buried || n.hasLeft(e) || e.Generation == 0 && e.Heartbeat == 0
+	n.voter.forgot(a)
 }
 
 // absent returns the seeds that are not members, except those that are known to be aliases of members.
@@ -92,18 +61,6 @@ func (n *quiet) searchAbsent() {
 			n.track(n.sendSummary(a), a, verdictCall{isSearch: true})
 		}
 	}
-}
-
-// buried returns the failed or unproven members that the node no longer gossips about, most recent first. Those that
-// package agreement has already forgotten come last.
-func (n *quiet) buried() (all []gossip.Address) {
-	members := n.state.Verdicts().Members
-	slices.SortStableFunc(members, func(a, b agreement.Member) int { return b.Since.Compare(a.Since) })
-	for _, m := range members {
-		all = append(all, m.Node)
-	}
-	all = append(all, slices.DeleteFunc(slices.Sorted(maps.Keys(n.failed)), n.remembers)...)
-	return slices.DeleteFunc(all, func(a gossip.Address) bool { return a == n.self || n.find(a) != nil })
 }
 
 // absentEnded handles the end of a call to an address that is not a current member. A peer whose member list differs

@@ -108,13 +108,6 @@ func (n *quiet) hasOnlyOwnGap(from gossip.Address, m gossip.Message) bool {
 	return summary && (n.walk.gap || n.walk.lastGap) && status == agreement.Running && s.Mark == n.ownMark()
 }
 
-// Knows reports whether the node knows another node called a. Failed members count too, even if the node no longer
-// gossips about them.
-func (n *Node) Knows(a gossip.Address) bool {
-	q, quiet := n.strategy.(*quiet)
-	return n.find(a) != nil || quiet && q.remembers(a)
-}
-
 // noteUncalled tells the agreement whether the node can call its peers, but no peer can call it. Normally its
 // predecessor calls it regularly.
 //

@@ -44,8 +44,10 @@ func (t *groundTruth) noteOperation(a timeline.Action) {
 	switch a.Verb {
 	case timeline.Leave:
 		l.orderly = l.orderly || t.settled()
+		// A SWIM node tells only a few peers, and cannot know whether these leave too.
+		heard := l.orderly && (t.agrees() || len(a.Processes) == 1)
 		for _, name := range a.Processes {
-			l.everLeft[name], l.left[name] = true, l.left[name] || l.orderly && t.runs(name)
+			l.everLeft[name], l.left[name] = true, l.left[name] || heard && t.runs(name)
 		}
 	case timeline.Add:
 		l.orderly, l.minority = l.orderly || t.settled(), nil

@@ -27,7 +27,9 @@ func TestOperation(t *testing.T) {
 	}
 	knows := func() bool {
 		v, _ := p.World().Node("node1").Verdicts()
-		return slices.ContainsFunc(v.Members, func(m agreement.Member) bool { return m.Node.Name() == "node3" })
+		return slices.ContainsFunc(v.Members, func(m agreement.Member) bool {
+			return m.Node.Name() == "node3" && m.Status != agreement.Gone
+		})
 	}
 	p.Do("distance node3 node1,node2 300ms", "await joined within 90s", "sleep 10s", "leave node3", "sleep 100ms")
 	early := knows()

@@ -5,12 +5,12 @@ import "gossiprpc/gossipnode/agreement"
 // maxChecks is the number of pending calls to members at which checkUnproven stops making more.
 const maxChecks = 8
 
-// checkUnproven calls each member that may be running but has not proved it yet, once. These are the members that a
-// joining node waits for, and those whose relayed heartbeat has risen. A new node cannot trust relayed heartbeats at
-// first, so without these calls it would need seconds to list the members.
-func (n *quiet) checkUnproven() {
+// checkUnproven calls each member that may be running but has not proved it yet, once. These are the members whose
+// relayed heartbeat has risen, and those that a joining node waits for. A new node cannot trust relayed heartbeats at
+// first, so without these calls it would need seconds to count the members.
+func (n *voter) checkUnproven() {
 	for a, e := range n.others() {
-		if e.checked || !e.seenAlive && !n.joinAwaits(a) {
+		if e.checked || !e.seenAlive && !n.traffic.joinAwaits(a) {
 			continue
 		}
 		if status, _ := n.state.Status(a); status == agreement.Unknown {

@@ -1,0 +1,121 @@
+package protocol
+
+import (
+	"math"
+
+	"gossiprpc/internal/gossip"
+)
+
+// A process is known by its name and its generation. This file has the rules by which a voting node tells the present
+// process of a member from earlier ones, its own included.
+
+// receive handles a peer's message.
+func (n *voter) receive(from gossip.Address, m gossip.Message) {
+	switch m = n.readMembership(from, m); {
+	case n.left:
+	case n.sentByDeparted(from, m):
+		n.readFarewell(from, m)
+	default:
+		n.readGossip(from, m, func() bool { return true })
+		n.checkUnproven()
+	}
+}
+
+// readGossip merges any message but a summary or a farewell.
+//
+// A new member calls all others to see whether they run: see checkUnproven. If terse is true afterwards, the node
+// replies to such a call with its own entry alone. Otherwise the new member would get the whole list from each peer.
+func (n *voter) readGossip(from gossip.Address, m gossip.Message, terse func() bool) {
+	e := n.find(from)
+	owed := e != nil && e.withheld
+	n.gossiper.receive(from, m)
+	_, probe := m.(gossip.Gossip)
+	if e = n.find(from); e != nil && probe && !owed && e.votes() && terse() {
+		e.withheld = false
+	}
+}
+
+// readMembership applies the rules of membership to a message, and returns the part of it that is still to be merged.
+// While the node is leaving, it only records the departures, which it passes on with its own.
+func (n *voter) readMembership(from gossip.Address, m gossip.Message) gossip.Message {
+	m = n.filterDismissals(m)
+	all := asMatrix(m)
+	if n.readDepartures(all); !n.left {
+		n.outliveEarlierProcess(all)
+		n.withdraw(from, all)
+		n.sendCorrections(from, all)
+	}
+	return m
+}
+
+// sentByDeparted reports whether the sender of a message is recorded as having left, and shows no later generation.
+func (n *voter) sentByDeparted(from gossip.Address, m gossip.Message) bool {
+	if _, left := n.departed[from]; !left || n.find(from) != nil {
+		return false
+	}
+	sender, _ := gossip.DigestIn(m).Get(from)
+	sender.Address = from
+	return n.hasLeft(sender)
+}
+
+// readFarewell merges the message of a process that has left, because it may name members that only its sender knew.
+func (n *voter) readFarewell(from gossip.Address, m gossip.Message) {
+	all := asMatrix(m)
+	n.merge(from, all.Digest)
+	n.merged(from, all)
+}
+
+// outliveEarlierProcess takes a new generation if a message shows that an earlier process has used the node's name
+// and generation, or a later generation. That happens if the node restarts within one second, or with its clock set
+// back. Peers would not notice such a restart.
+func (n *voter) outliveEarlierProcess(m gossip.Matrix) {
+	for i, e := range m.Digest {
+		if e.Address == n.self && !n.tooFarAhead(e.Generation) &&
+			(e.NewerThan(n.generation, n.heartbeat) || m.Rows != nil && m.Rows[i].Left) {
+			e.Heartbeat = math.MaxInt32
+			n.stepOver(e)
+			n.traffic.resumeGossip()
+		}
+	}
+}
+
+// sendCorrections answers a message that still lists members which left long ago, by sending their departures.
+//
+// It also tells the peer if the peer's own name is recorded as left or buried, in the peer's generation or a later
+// one. The peer then takes a higher generation, so that it can rejoin. A Python node can do neither, and is not told.
+func (n *voter) sendCorrections(peer gossip.Address, m gossip.Matrix) {
+	own, named := m.Digest.Get(peer)
+	if named && own.Generation < originalGenerations && own.AppVersion != gossip.AppVersionDeciding {
+		return
+	}
+	if last, outdated := n.state.Buried(own); outdated {
+		n.send(peer, gossip.Gossip{Digest: gossip.Digest{last}})
+	}
+	var missed gossip.Digest
+	for i, e := range m.Digest {
+		if !n.hasLeft(e) || n.retaken(e.Address) || m.Rows != nil && m.Rows[i].Left ||
+			e.Address == peer && n.mayWithdraw(e) {
+			continue
+		}
+		if d := n.departed[e.Address]; e.Address == peer || m.Rows != nil && n.clock-d.at >= departureFactor*n.stall {
+			missed = append(missed, d.entry)
+		}
+	}
+	n.sendDepartures(peer, missed)
+}
+
+// generationOf returns the last known generation of a member, even if it has failed and was dropped. It returns 0 for
+// an unknown address.
+func (n *voter) generationOf(a gossip.Address) int32 {
+	if e := n.find(a); e != nil {
+		return max(e.generation, n.failed[a].generation)
+	}
+	return n.failed[a].generation
+}
+
+// runs reports whether the process with the address and generation in m is a member that is alive or suspected.
+func (n *voter) runs(m gossip.DigestEntry) bool {
+	status, _ := n.state.Status(m.Address)
+	e := n.find(m.Address)
+	return e != nil && e.generation == m.Generation && active(status)
+}
