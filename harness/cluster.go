@@ -204,9 +204,10 @@ type Cluster interface {
 // Growing is a Cluster to which nodes can be added.
 type Growing interface {
 	Cluster
-	// Add starts one more node, with the next number and with node1 as its seed. It returns when
-	// the node listens and the provider has registered it.
-	Add(ctx context.Context) error
+	// Add starts one more node, with the next number. Its seed is node1, or all running nodes if there is no
+	// provider. drops has the share that each faulty link of the node loses from the start, as in [Cutting].
+	// Add returns when the node listens and the provider has registered it.
+	Add(ctx context.Context, drops map[Link]float64) error
 }
 
 // Locked is a Cluster whose key can be changed while it runs.
@@ -245,8 +246,8 @@ type Unrest struct {
 	CannotTell []string
 }
 
-// mostRecorded is the largest number of nodes for which a cluster is recorded.
-const mostRecorded = 64
+// MostRecorded is the largest number of nodes for which a cluster is recorded. Nodes that a script adds count too.
+const MostRecorded = 64
 
 // RecordFolder is the name of the folder for flight records in a run's folder.
 const RecordFolder = "records"
@@ -255,7 +256,7 @@ const RecordFolder = "records"
 // It returns "" if the cluster is not recorded: because it is too large, has no folder, or has
 // recording turned off.
 func (s ClusterSpec) RecordFile(name string, life int) string {
-	if s.Dir == "" || s.Unrecorded || s.Nodes > mostRecorded {
+	if s.Dir == "" || s.Unrecorded || s.Nodes > MostRecorded {
 		return ""
 	}
 	return filepath.Join(s.Dir, RecordFolder, fmt.Sprintf("%s-%d.rec", name, life))

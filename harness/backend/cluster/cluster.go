@@ -8,6 +8,7 @@ package cluster
 import (
 	"context"
 	"errors"
+	"os"
 	"strconv"
 	"sync"
 	"time"
@@ -57,6 +58,7 @@ type Cluster struct {
 
 	client    *xmlrpc.Client
 	keys      string               // content of the key file; "": the cluster has no key
+	secrets   place.Here           // private temporary folder for keys and certificates, if the cluster has any
 	installed map[place.Place]bool // places that have the files of memberlist or of the contestant
 	followers sync.WaitGroup
 	close     func() error
@@ -102,7 +104,14 @@ func (c *Cluster) start(ctx context.Context) error {
 }
 
 // Add implements [harness.Growing].
-func (c *Cluster) Add(ctx context.Context) error { return c.admit(ctx, c.node(len(c.nodes)+1)) }
+func (c *Cluster) Add(ctx context.Context, drops map[harness.Link]float64) error {
+	if len(drops) > 0 {
+		if err := c.disturb(ctx, "add", c.faults.dropping(drops)); err != nil {
+			return err
+		}
+	}
+	return c.admit(ctx, c.node(len(c.nodes)+1))
+}
 
 func (c *Cluster) node(number int) Role { return c.role("node"+strconv.Itoa(number), number) }
 
@@ -127,6 +136,9 @@ func (c *Cluster) admit(ctx context.Context, roles ...Role) error {
 	}
 	for i, r := range roles {
 		p := &process{Role: r, down: true}
+		if r.Node > c.spec.Nodes {
+			p.seeds = only(c.nodes, running)
+		}
 		c.seat(p, seats[i])
 		c.all, c.named[r.Name] = append(c.all, p), p
 		if r.Node > 0 {
@@ -194,7 +206,7 @@ func (c *Cluster) remove() error {
 	}
 	recorded := only(c.all, func(p *process) bool { return !p.down && c.record(p, p.lives) != "" })
 	_ = c.end(ctx, place.Interrupt, recorded) // completes the records; incomplete ones are still readable
-	err := errors.Join(c.end(ctx, place.Kill, c.all), c.save(ctx), c.options.Ground.Close(), c.forgetKey())
+	err := errors.Join(c.end(ctx, place.Kill, c.all), c.save(ctx), c.options.Ground.Close())
 	c.followers.Wait()
-	return err
+	return errors.Join(err, os.RemoveAll(c.secrets.Folder))
 }
