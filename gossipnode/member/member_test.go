@@ -148,6 +148,23 @@ func TestCut(t *testing.T) {
 	})
 }
 
+func TestLeaveAfterCloseIsAnError(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		all := joinAll(t, membertest.NewNetwork(), 3)
+		if err := all[1].Close(); err != nil {
+			t.Fatal(err)
+		}
+		if all[1].Leave(t.Context()) == nil {
+			t.Error("Leave after Close returns nil, although nobody was told")
+		}
+		for i := range 2 {
+			if err := all[2].Leave(t.Context()); err != nil {
+				t.Errorf("call %d of Leave: %v", i+1, err)
+			}
+		}
+	})
+}
+
 // TestLeave checks that a member that leaves is not taken for a failed one.
 func TestLeave(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

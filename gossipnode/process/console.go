@@ -40,9 +40,7 @@ func (p *Machine) typed(line string) {
 	case "3", "collect", "3.collect":
 		p.collect()
 	case "leave":
-		if p.leave(); p.votes() {
-			p.leaveCalls = nil // the process exits when the protocol emits Gone
-		}
+		p.leave()
 		return
 	default:
 		p.print("unknown word %q, want connect, stop or collect (or 1, 2, 3)\n", line)

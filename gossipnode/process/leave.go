@@ -10,7 +10,7 @@ import (
 )
 
 // leave starts a graceful shutdown. The node tells some peers that it leaves, so that they do not declare it failed.
-// The process exits when these calls have ended. With Config.Quiet, it exits when the protocol emits Gone instead.
+// A voting node exits when the protocol emits Gone. Any other node exits when these calls have ended.
 func (p *Machine) leave() {
 	if !p.config.Agree && (p.node == nil || !p.node.Protocol().Leaves()) {
 		p.print("leave needs --agree or the protocol swim: otherwise the other nodes cannot tell a node that leaves from one that fails\n")
@@ -22,7 +22,7 @@ func (p *Machine) leave() {
 	if p.node != nil {
 		p.feed(protocol.Leave{})
 	}
-	if p.node != nil && p.config.Quiet {
+	if p.votes() {
 		return
 	}
 	p.leaveCalls = map[uint64]bool{}
@@ -42,10 +42,10 @@ func (p *Machine) LeavesUnheard() bool {
 	})
 }
 
-// Unheard is the exit error of a node with Config.Quiet if no peer has acknowledged that it leaves.
+// Unheard is the exit error of a voting node if no peer has acknowledged that it leaves.
 const Unheard = "leave: no member has answered, so the others may declare this one failed"
 
-// gone ends the process of a node with Config.Quiet that has finished leaving.
+// gone ends the process of a voting node that has finished leaving.
 func (p *Machine) gone(e protocol.Gone) {
 	var exit machine.Exit
 	if e.Unheard {

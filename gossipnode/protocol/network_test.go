@@ -36,6 +36,8 @@ type network struct {
 	check     func(h *host, effects []protocol.Effect)
 
 	generations map[string]int32 // of nodes that act as originals
+	agree       bool             // the other nodes vote
+	monitored   bool             // see protocol.Members
 }
 
 type host struct {
@@ -113,7 +115,7 @@ func (w *network) start(name string) *host {
 		generation = int32(w.now.Unix())
 	}
 	node, err := protocol.New(protocol.Config{
-		Self: self, Seed: address(seed), Parameters: w.parameters(),
+		Self: self, Seed: address(seed), Parameters: w.parameters(), Agree: w.agree && !ok,
 		Generation: generation, Random: rand.New(rand.NewPCG(w.seed, uint64(len(w.nodes)))),
 	}, w.now)
 	if err != nil {
@@ -193,7 +195,7 @@ func (w *network) apply(h *host, effect protocol.Effect) {
 		w.deliver(h, e)
 	case protocol.FetchMembers:
 		if !w.noList {
-			w.push(w.now.Add(w.delay), h, protocol.Members{List: slices.Clone(w.list)})
+			w.push(w.now.Add(w.delay), h, protocol.Members{List: slices.Clone(w.list), Monitored: w.monitored})
 		}
 	case protocol.Rejoin:
 		w.say(h, "rejoin")
