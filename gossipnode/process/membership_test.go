@@ -90,6 +90,57 @@ func TestNothingIsPrintedAboutAMemberThatHasLeft(t *testing.T) {
 	})
 }
 
+// departuresTo returns the members that the pending calls to a peer report as having left.
+func (r *rig) departuresTo(to gossip.Address) (left []gossip.Address) {
+	for _, c := range r.calls {
+		message, _ := c.Request.(machine.Message)
+		m, _ := message.Message.(gossip.Matrix)
+		for i, row := range m.Rows {
+			if c.To == to && row.Left {
+				left = append(left, m.Digest[i].Address)
+			}
+		}
+	}
+	return left
+}
+
+// Under random gossip, a node often suspects healthy peers merely because no round has brought their heartbeats.
+func TestFarewellGoesToPeersWhoseHeartbeatsAreLate(t *testing.T) {
+	eachVoter(t, func(t *testing.T, r *rig) {
+		r.tellJoin(peer)
+		for range 150 {
+			r.pass(100 * time.Millisecond)
+			r.answerPeers()
+		}
+		if r.step(machine.Line{Text: "leave"}); !slices.Contains(r.departuresTo(peer), self) {
+			t.Error("a peer that answers all calls is not told that the node leaves")
+		}
+	})
+}
+
+func TestAccuserIsToldOfADeparture(t *testing.T) {
+	eachVoter(t, func(t *testing.T, r *rig) {
+		r.tellJoin(member(1))
+		r.tellJoin(member(2))
+		r.tellFarewell(member(1))
+		for _, accuses := range []bool{false, true} {
+			row := gossip.Row{Said: gossip.NewBits(1), Suspected: gossip.NewBits(1)}
+			if row.Said.Add(0); accuses {
+				row.Suspected.Add(0)
+			}
+			m := gossip.Matrix{
+				Digest:  gossip.Digest{voting(member(1), 1), voting(member(2), 2)},
+				Columns: []gossip.Address{member(1)}, Rows: []gossip.Row{{}, row},
+			}
+			r.tell(member(2), gossip.Gossip{Digest: m.Digest[1:]}) // the greetings are over
+			r.step(machine.Called{Request: machine.Message{From: member(2), Message: m}})
+			if told := slices.Contains(r.departuresTo(member(2)), member(1)); told != accuses {
+				t.Errorf("the peer accuses the member: %t; it is told of the departure: %t", accuses, told)
+			}
+		}
+	})
+}
+
 func TestMemberThatHasLeftIsListedForADay(t *testing.T) {
 	eachVoter(t, func(t *testing.T, r *rig) {
 		r.tellJoin(member(1))

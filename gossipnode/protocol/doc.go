@@ -96,6 +96,7 @@
 //   - A node that leaves calls its peers until one that stays has acknowledged that, or [Config.Stall] has passed.
 //   - A process that has left has no vote and gets no verdict. No relayed entry brings it back, not even from a
 //     Python node, which never forgets a name. Only a tentative dismissal can be withdrawn.
+//   - A peer that accuses such a process gets its departure in reply.
 //
 // When it is forgotten (membership_forget.go):
 //

@@ -2,6 +2,7 @@ package protocol
 
 import (
 	"math"
+	"slices"
 
 	"gossiprpc/internal/gossip"
 )
@@ -79,7 +80,8 @@ func (n *voter) outliveEarlierProcess(m gossip.Matrix) {
 	}
 }
 
-// sendCorrections answers a message that still lists members which left long ago, by sending their departures.
+// sendCorrections answers a message that still lists members which left long ago, by sending their departures. It does
+// so at once if the peer accuses such a member, because accusations spread faster than the rounds spread a farewell.
 //
 // It also tells the peer if the peer's own name is recorded as left or buried, in the peer's generation or a later
 // one. The peer then takes a higher generation, so that it can rejoin. A Python node can do neither, and is not told.
@@ -97,11 +99,20 @@ func (n *voter) sendCorrections(peer gossip.Address, m gossip.Matrix) {
 			e.Address == peer && n.mayWithdraw(e) {
 			continue
 		}
-		if d := n.departed[e.Address]; e.Address == peer || m.Rows != nil && n.clock-d.at >= departureFactor*n.stall {
+		d := n.departed[e.Address]
+		old := m.Rows != nil && n.clock-d.at >= departureFactor*n.stall
+		if e.Address == peer || old || !isDismissal(d.entry) && accuses(m, peer, e.Address) {
 			missed = append(missed, d.entry)
 		}
 	}
 	n.sendDepartures(peer, missed)
+}
+
+// accuses reports whether the row of the member by in m suspects the member a.
+func accuses(m gossip.Matrix, by, a gossip.Address) bool {
+	row := slices.IndexFunc(m.Digest, func(e gossip.DigestEntry) bool { return e.Address == by })
+	column := slices.Index(m.Columns, a)
+	return m.Rows != nil && row >= 0 && column >= 0 && m.Rows[row].Suspected.Has(column)
 }
 
 // generationOf returns the last known generation of a member, even if it has failed and was dropped. It returns 0 for

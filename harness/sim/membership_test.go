@@ -1,25 +1,78 @@
 package sim_test
 
 import (
+	"slices"
 	"testing"
 	"time"
 
+	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/needs"
 )
 
-func TestTrafficReturnsAfterShortLivedMembers(t *testing.T) {
+// eachVotingCluster runs a test on joined clusters without a monitor, for each detector whose nodes vote.
+func eachVotingCluster(t *testing.T, nodes int, seeds uint64, test func(*testing.T, *sim.World)) {
 	needs.Seconds(t)
 	for _, name := range []string{"random", "rr", "scrr", "brr", "library"} {
-		spec, _ := protocol.ByName(name)
-		c := sim.DefaultConfig(spec)
-		c.Nodes, c.Alone, c.Agree = 8, true, !spec.Decides()
-		w, err := sim.New(c)
-		if err != nil {
-			t.Fatal(err)
+		t.Run(name, func(t *testing.T) {
+			for seed := range seeds {
+				spec, _ := protocol.ByName(name)
+				c := sim.DefaultConfig(spec)
+				c.Nodes, c.Alone, c.Agree, c.Seed = nodes, true, !spec.Decides(), seed+1
+				w, err := sim.New(c)
+				if err != nil {
+					t.Fatal(err)
+				}
+				if !w.AwaitJoined(30 * c.Timing.Fail) {
+					t.Fatalf("seed %d: the nodes have not joined", c.Seed)
+				}
+				w.Run(3*c.Timing.Fail + time.Duration(seed)*c.Timing.Gossip/time.Duration(seeds))
+				test(t, w)
+			}
+		})
+	}
+}
+
+// forbidVerdicts fails the test if one of the judges declares any node failed from now on.
+func forbidVerdicts(t *testing.T, w *sim.World, judges []string) {
+	w.Observe(sim.Hooks{Step: func(s sim.Step) {
+		for _, effect := range s.Effects {
+			if d, ok := effect.(protocol.Decided); ok && d.Kind == agreement.Failed && slices.Contains(judges, s.Name) {
+				t.Errorf("seed %d: %s says: %v", w.Config().Seed, s.Name, d.Event)
+			}
 		}
+	}})
+}
+
+func TestLeaveBeforeTheSeedHasAnswered(t *testing.T) {
+	eachVotingCluster(t, 4, 1, func(t *testing.T, w *sim.World) {
+		forbidVerdicts(t, w, w.Nodes())
+		for after := range 40 {
+			guest := w.Join()
+			w.RunUntil(func() bool { return w.Node(guest) != nil }, time.Minute)
+			w.Run(time.Duration(after) * time.Millisecond / 4)
+			w.Leave(guest)
+			w.Run(4 * w.Config().Timing.Fail)
+		}
+	})
+}
+
+// Just after the cut, the peers of the new process hold different last heartbeats of the other side.
+func TestRestartOnTheSmallSideGivesNoVerdict(t *testing.T) {
+	eachVotingCluster(t, 8, 10, func(t *testing.T, w *sim.World) {
+		few, timing := nodeNames(6, 8), w.Config().Timing
+		forbidVerdicts(t, w, few)
+		w.Partition(few)
+		w.Run(time.Duration(w.Config().Seed%4) * timing.Gossip / 2)
+		w.Restart("node6")
+		w.Run(30 * timing.Fail)
+	})
+}
+
+func TestTrafficReturnsAfterShortLivedMembers(t *testing.T) {
+	eachVotingCluster(t, 8, 1, func(t *testing.T, w *sim.World) {
 		sent := 0
 		w.Observe(sim.Hooks{Sent: func(_, _ gossip.Address, _ gossip.Message, bytes int) { sent += bytes }})
 		inFifthMinute := func() int {
@@ -31,11 +84,11 @@ func TestTrafficReturnsAfterShortLivedMembers(t *testing.T) {
 		before := inFifthMinute()
 		for range 100 {
 			guest := w.Join()
-			w.Run(c.Timing.Fail)
+			w.Run(w.Config().Timing.Fail)
 			w.Leave(guest)
 		}
 		if after := inFifthMinute(); before == 0 || after > before*11/10 || after < before*9/10 {
-			t.Errorf("%s: %d bytes a minute after 100 nodes have joined and left, and %d before", name, after, before)
+			t.Errorf("%d bytes a minute after 100 nodes have joined and left, and %d before", after, before)
 		}
-	}
+	})
 }

@@ -68,7 +68,8 @@ func (d *Draft) drawEpisode(r *rand.Rand, k Kind) Fault {
 		f.Who, f.How = d.some(r, max(0, d.Nodes-2-r.IntN(2))), []string{"pause", "partition"}[r.IntN(2)]
 		f.Number = r.IntN(2) * (d.Nodes - len(f.Who))
 	case SmallSide:
-		f.Who, f.Span = d.some(r, (d.Nodes-1)/2), span(5*d.Timing.Fail)
+		f.Who = d.some(r, (d.Nodes-1)/2)
+		f.Span = span([]time.Duration{d.Timing.Gossip, 5 * d.Timing.Fail}[r.IntN(2)])
 	}
 	return f
 }
