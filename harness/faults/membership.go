@@ -167,16 +167,20 @@ func (t *groundTruth) strandedNode(healthy []string) string {
 	if !t.whole() || !t.agrees() || len(healthy) < 3 {
 		return ""
 	}
-	var stranded []string
+	cutOff, text := 0, ""
 	for _, name := range healthy {
-		if node := t.world.Node(name); node != nil {
-			if v, _ := node.Verdicts(); v.CutOff && v.Hears == len(healthy) {
-				stranded = append(stranded, fmt.Sprintf("only %s is cut off, and hears %d of %d", name, v.Hears, v.Of))
+		node := t.world.Node(name)
+		if node == nil {
+			continue
+		}
+		if v, _ := node.Verdicts(); v.CutOff {
+			if cutOff++; v.Hears == len(healthy) {
+				text = fmt.Sprintf("only %s is cut off, and hears %d of %d", name, v.Hears, v.Of)
 			}
 		}
 	}
-	if len(stranded) != 1 {
+	if cutOff != 1 {
 		return ""
 	}
-	return stranded[0]
+	return text
 }

@@ -36,7 +36,7 @@ func TestEpisodes(t *testing.T) {
 		"a leave while joining":     {4, Fault{Kind: Churn, Who: nodes(1, 1), Number: 20, Span: 5 * ms}},
 		"most leave at once":        {32, Fault{Kind: Exodus, Who: nodes(5, 32)}},
 		"one leaves":                {16, Fault{Kind: Exodus, Who: nodes(6, 6), At: 30 * time.Second}},
-		"a restart while cut off":   {8, Fault{Kind: SmallSide, Who: nodes(6, 8), Span: 30 * time.Second}},
+		"a restart while cut off":   {8, Fault{Kind: SmallSide, Who: nodes(6, 8), Span: ms, At: time.Second}},
 		"a clock a day ahead":       {4, Fault{Kind: WrongDate, Who: nodes(4, 4), Span: 25 * time.Hour}},
 		"a clock a day behind":      {4, Fault{Kind: WrongDate, Who: nodes(4, 4), Span: -25 * time.Hour}},
 	} {
