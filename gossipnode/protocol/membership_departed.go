@@ -58,7 +58,10 @@ func (n *voter) readDepartures(m gossip.Matrix) {
 	}
 	if len(known.Digest) > 0 {
 		n.decide(known)
-		n.forget(func(a gossip.Address, _ *endpoint) bool { _, left := known.Digest.Get(a); return left && !n.monitored })
+		n.forget(func(a gossip.Address, _ *endpoint) bool {
+			_, left := known.Digest.Get(a)
+			return left && !n.monitored
+		})
 		// forget visits only members that have an endpoint. Long-failed members have none, but need the same clean-up.
 		for _, e := range known.Digest {
 			n.policy.forgot(e.Address)
