@@ -57,6 +57,13 @@ func (s *State) inherit(self *member) {
 	}
 }
 
+// mayInherit reports whether a member that is known only by name counts against a verdict. It does so until the peers
+// have had time to say that they are cut off. Otherwise a process that starts just as a partition begins would take
+// its own side for a majority.
+func (s *State) mayInherit(m *member) bool {
+	return !m.buried && s.now.Sub(s.began) < newFor/2*s.config.Fail
+}
+
 // Lost reports whether the node is cut off, and a member has not answered for longer than any verdict would take. The
 // member still counts towards the size of the cluster, but no longer keeps the node from pausing its gossip.
 func (s *State) Lost(a gossip.Address) bool {

@@ -153,7 +153,7 @@ func (s *State) half(chosen func(*member) bool) bool {
 	// Each count is the number of chosen members minus the number of the others.
 	var active, failed int
 	for _, m := range s.sorted {
-		if !m.decides || m.life == nameOnly || m.status == Gone {
+		if !m.decides || m.life == nameOnly && !s.mayInherit(m) || m.status == Gone {
 			continue
 		}
 		count := &active

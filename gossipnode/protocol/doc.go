@@ -82,7 +82,8 @@
 // Who is a member (membership_confirm_alive.go):
 //
 //   - A name counts only after a sign of life: a message, an answer, or a relayed heartbeat that is recent. The one
-//     exception is a new process among peers that are cut off, which counts the members that they miss.
+//     exception is a new process among peers that are cut off, which counts the members that they miss. Until it
+//     can know that, for 4*T_fail, its verdicts need half of all names.
 //   - At most [agreement.MaxMembers] members are in the matrix. Further names are refused: see [Node.HasRoomFor].
 //
 // Which process it is (membership_process.go):

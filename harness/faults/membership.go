@@ -161,6 +161,13 @@ func listsAsFailed(v agreement.Verdicts, a gossip.Address) bool {
 // seeds returns the nodes through which the others join if there is no provider.
 func (t *groundTruth) seeds() []string { return t.nodes[:min(4, t.world.Config().Nodes)] }
 
+// returnedUnseen reports whether a running node has left earlier, and its new process does not know the observer. Like
+// any new node, it then needs a seed.
+func (t *groundTruth) returnedUnseen(name, observer string) bool {
+	node := t.world.Node(name)
+	return t.membership.everLeft[name] && (node == nil || !node.Knows(t.world.Address(observer)))
+}
+
 // strandedNode describes a healthy node that stays cut off, although at least two others run and none of them is.
 // These have reached the verdicts that the node lacks. It returns "" if there is no such node.
 func (t *groundTruth) strandedNode(healthy []string) string {

@@ -123,8 +123,9 @@ func (t *groundTruth) nodeErrors() string {
 			wrong := !ended && status != agreement.Unknown && (!verdicts.CutOff || t.membership.left[name])
 			if running {
 				overdue := status == agreement.Dead && t.whole() && t.declared[pair(observer, name)] <= t.acted
+				unmet := status == agreement.Unknown || status == agreement.Gone && t.returnedUnseen(name, observer)
 				wrong = (accurate || overdue) && name != observer && slices.Contains(healthy, name) &&
-					(meet || status != agreement.Unknown) && status != agreement.Running && status != agreement.Suspicion
+					(meet || !unmet) && status != agreement.Running && status != agreement.Suspicion
 			}
 			if wrong {
 				all = append(all, fmt.Sprintf("%s considers %s %s, running: %v", observer, name, status, running))
