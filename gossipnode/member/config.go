@@ -277,7 +277,7 @@ func (c Config) cluster(l net.Listener) (*Cluster, error) {
 	members := newMemberTable(Member{Name: string(self), State: Joined, Since: time.Now(), Meta: c.Meta})
 	cluster := &Cluster{
 		config: c, name: string(self), events: make(chan Event), log: log, members: members, gate: gate,
-		started: make(chan gossip.Address, agreement.MaxMembers), flushLog: flushLog,
+		started: make(chan gossip.Address, agreement.MaxMembers), flushLog: flushLog, listens: l.Addr(),
 	}
 	cluster.agent, err = agent.New(agent.Config{
 		Config: node, Server: server, Dial: c.Dial, Logger: log, Gate: gate, Rooted: c.rooted(),

@@ -22,6 +22,7 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"gossiprpc/gossipnode/agent"
@@ -41,6 +42,9 @@ type Cluster struct {
 	members *memberTable
 	events  chan Event
 	started chan gossip.Address // members whose host is still to be looked up
+
+	listens     net.Addr
+	otherFamily atomic.Bool // see checkSeedFamily
 
 	log      *slog.Logger // queued
 	flushLog spool.Flush
@@ -67,6 +71,7 @@ func Join(ctx context.Context, c Config) (*Cluster, error) {
 		return nil, fmt.Errorf("join: %w", errors.Join(err, cluster.Close()))
 	}
 	if len(c.others(cluster.name)) > 0 {
+		cluster.checkSeedFamily(ctx)
 		cluster.work.Go(cluster.warnIfLockedOut)
 	}
 	return cluster, nil
