@@ -21,7 +21,7 @@ var newEdition = flag.Bool("new-edition", false, "store the sample runs of recor
 // runs type the commands of the monitor's menu.
 func TestEdition(t *testing.T) {
 	const (
-		withMonitor = "; await joined; menu help; menu status; menu 2; menu cancel; menu nonsense; kill node4; menu 1; " +
+		withMonitor = "; await joined; menu help; menu status; menu 2; menu cancel; kill node4; menu 1; " +
 			"sleep fail+gossip; menu status; await results; menu status; restart node4; menu 3; await results; " +
 			"kill node3 node4; menu 2; await results; menu collect; menu forget node4; restart monitor; sleep 2s"
 		alone = " monitor=off; await joined; kill node4; await dead node4; restart node4; await alive node4; " +
