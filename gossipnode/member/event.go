@@ -22,13 +22,13 @@ const (
 	Updated                    // it runs, and has new metadata
 )
 
-var names = [...]string{
+var stateNames = [...]string{
 	Joined: "joined", Suspected: "suspected", Failed: "failed", Returned: "returned", Left: "left", Updated: "updated",
 }
 
 func (s State) String() string {
-	if int(s) < len(names) && names[s] != "" {
-		return names[s]
+	if int(s) < len(stateNames) && stateNames[s] != "" {
+		return stateNames[s]
 	}
 	return "unknown"
 }
