@@ -49,6 +49,7 @@ func TestReturnAfterAWeekend(t *testing.T) {
 	}
 }
 
+// Nodes that give their own verdicts accept such a clock, so they have nothing to warn of.
 func TestRestartWithAWrongClock(t *testing.T) {
 	for _, name := range []string{"brr", "swim"} {
 		for _, wrong := range []time.Duration{48 * time.Hour, 0, -48 * time.Hour} {
@@ -58,7 +59,7 @@ func TestRestartWithAWrongClock(t *testing.T) {
 			w.SetClock("node3", wrong)
 			w.Restart("node3")
 			w.Run(50 * time.Second)
-			if n := len(*warnings); (n > 0) != (wrong != 0) || n > 3 {
+			if n := len(*warnings); (n > 0) != (wrong != 0 && name != "swim") || n > 3 {
 				t.Errorf("%s, clock wrong by %v: warnings %v", name, wrong, *warnings)
 			}
 		}
