@@ -96,6 +96,9 @@ func (p *Player) do(line string) error {
 		p.writer.menu(line, args)
 		p.world.Type(strings.Join(args, " "))
 	default:
+		if command == "restart" {
+			p.writer.beforeRestart()
+		}
 		err = p.act(command, args)
 		p.writer.act(line, command, args)
 	}

@@ -24,6 +24,8 @@ type scriptWriter struct {
 	allowed map[string]bool
 	// caseRuns is true while the monitor runs a test case.
 	caseRuns bool
+	// quiet is the time since the last line that has acted.
+	quiet time.Duration
 }
 
 func newScriptWriter(t *groundTruth, s Setup) *scriptWriter {
@@ -57,6 +59,13 @@ func (w *scriptWriter) script() string {
 	return text
 }
 
+// beforeRestart allows the deaths that have long been without a verdict. A script fails if a restart hides them.
+func (w *scriptWriter) beforeRestart() {
+	if w.quiet >= 4*w.truth.world.Config().Timing.Fail {
+		w.allowUndeclared()
+	}
+}
+
 // act writes a line that takes no time, unless it cannot act in this cluster.
 func (w *scriptWriter) act(line, command string, args []string) {
 	c := w.truth.world.Config()
@@ -64,6 +73,7 @@ func (w *scriptWriter) act(line, command string, args []string) {
 	if c.Alone && needsServers || c.Protocol.Style() == protocol.Guest && command == "clock" {
 		return
 	}
+	w.quiet = 0
 	if (command == "add" || command == "restart") && w.truth.world.Paused(harness.Provider) {
 		line = "resume provider\n" + line + "\npause provider" // a script waits until the provider has registered a node
 	}
@@ -110,17 +120,21 @@ func (w *scriptWriter) beforeWait() {
 // only of and on healthy ones in a plan. If the plan has passed with less, the script only lets the time pass.
 func (w *scriptWriter) waited(line string, took time.Duration) {
 	t := w.truth
-	if t.failure != nil || !strings.HasPrefix(line, "converge ") {
+	if w.quiet += took; t.failure != nil || !strings.HasPrefix(line, "converge ") {
 		fmt.Fprintln(&w.text, line)
 		return
 	}
-	for _, name := range w.undeclared() {
-		w.allow("alive", name)
-	}
+	w.allowUndeclared()
 	if strings.HasPrefix(line, "converge nodes") && (!t.whole() || !w.allSeeEachOther()) {
 		line = fmt.Sprint("sleep ", took)
 	}
 	fmt.Fprintln(&w.text, line)
+}
+
+func (w *scriptWriter) allowUndeclared() {
+	for _, name := range w.undeclared() {
+		w.allow("alive", name)
+	}
 }
 
 func (w *scriptWriter) allow(verdict, name string) {

@@ -120,6 +120,7 @@ type Death struct {
 
 	Suspicions, Verdicts Detection
 
+	Returned  bool
 	Lasted    time.Duration // until the node returned, or the history ended
 	Uncleared time.Duration // how long a verdict stood after the node's return, if it was never taken back
 

@@ -127,10 +127,10 @@ func mistakes(h History) float64 {
 	return float64(len(h.Mistakes))
 }
 
-// detected is [slowest] for the suspicions or verdicts of each death. It is also infinite if a tolerated pause or cut
-// went unnoticed for longer than that time, because a mean over runs must not leave out the slow detections.
+// detected is [slowest] for the suspicions or verdicts of each death. It is also infinite if a node that has returned
+// was away unnoticed for longer than that time, because a mean over runs must not leave out the slow detections.
 func detected(h History, of func(Death) Detection, when func(Detection) time.Duration) float64 {
-	longest := slowest(h, func(d Death) (time.Duration, bool) { return when(of(d)), len(of(d).By) > 0 && !d.Tolerated })
+	longest := slowest(h, func(d Death) (time.Duration, bool) { return when(of(d)), len(of(d).By) > 0 && !d.Returned })
 	for _, d := range h.Deaths {
 		unnoticed := len(of(d).By) > 0 && when(of(d)) == None
 		if unnoticed && (math.IsNaN(longest) || d.Lasted.Seconds() > longest) {

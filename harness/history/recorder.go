@@ -124,6 +124,7 @@ func (r *Recorder) up(n *member) {
 	if n.last == nil {
 		return
 	}
+	n.last.Returned = true
 	r.awaitAgain(n)
 	n.lingering = map[[2]*member]bool{}
 	for _, other := range r.nodes {

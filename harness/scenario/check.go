@@ -1,5 +1,11 @@
 package scenario
 
+import (
+	"slices"
+
+	"gossiprpc/harness/internal/model/syntax"
+)
+
 // checkDispatcher passes the lines that await or expect something to the checker for their subject.
 type checkDispatcher struct {
 	waiter
@@ -28,7 +34,10 @@ func (c *checkDispatcher) allow(l line) error {
 	nodes, err := c.names.Nodes(l.args[1:])
 	if err == nil {
 		dead := l.args[0] == "dead"
-		c.falseFailures.change(nodes, func(a *allowance) { a.dead, a.alive = a.dead || dead, a.alive || !dead })
+		allow := func(a *allowance) { a.dead, a.alive = a.dead || dead, a.alive || !dead }
+		if c.falseFailures.change(nodes, allow); slices.Contains(syntax.SplitNames(l.args[1:]), "others") {
+			allow(&c.falseFailures.ofAdded)
+		}
 	}
 	return err
 }

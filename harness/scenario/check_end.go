@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"gossiprpc/harness"
@@ -36,6 +37,23 @@ func (c *checkDispatcher) finish() error {
 	}
 	c.metrics.detected(c.timeline.Nodes(func(n string) bool { return c.timeline.Killed(n) && c.isDeclared(n) }))
 	return err
+}
+
+// beforeRestart fails if a node that is about to be restarted has had no verdict for as long as the end of a run would
+// wait. The restart would hide that.
+func (c *checkDispatcher) beforeRestart(l line) error {
+	from := originOf(c.timeline.LastChange())
+	if c.cluster.Now().Sub(from.at) < endBounds*c.bounds.current() {
+		return nil
+	}
+	restarted, err := c.names.Processes(l.args)
+	if err != nil {
+		return err
+	}
+	if nodes := without(c.undeclared(), func(n string) bool { return !slices.Contains(restarted, n) }); len(nodes) > 0 {
+		return c.missed(nodes, from)
+	}
+	return nil
 }
 
 // undeclared returns the killed nodes that a judge still considers alive, unless the script allows that.

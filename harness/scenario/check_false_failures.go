@@ -37,6 +37,8 @@ type falseFailureChecker struct {
 	recorder *history.Recorder
 
 	nodes map[string]*allowance
+	// ofAdded is the allowance with which a node from "add" begins.
+	ofAdded allowance
 	// judged is the number of the history's mistakes that the checker has judged.
 	judged int
 	// accused has the nodes with a false failure that nothing excuses, and unexcused counts those verdicts.
@@ -92,6 +94,9 @@ func (c *falseFailureChecker) foundAlive(nodes []string) {
 func (c *falseFailureChecker) receive(now time.Time, e timeline.Event) {
 	switch e := e.(type) {
 	case timeline.ActionBegan:
+		if e.Verb == timeline.Add {
+			c.change(e.Nodes, func(a *allowance) { *a = c.ofAdded })
+		}
 		c.change(e.Nodes, func(a *allowance) { a.awaySince = cmp.Or(a.awaySince, now) })
 	case timeline.ActionEnded:
 		c.afterAction(now, e.Verb)

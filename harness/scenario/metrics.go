@@ -20,6 +20,8 @@ type metrics struct {
 	hasWindow bool
 	// hasJoined is true once the script has awaited the joining, and disturbed once it has changed the cluster.
 	hasJoined, disturbed bool
+	// checked and checkedBefore are the sums of the calm lines up to the last two checks of a rate.
+	checked, checkedBefore history.Tally
 	// faulty has the nodes of all faulty lines so far.
 	faulty []gossip.Address
 }
@@ -115,6 +117,17 @@ func (m *metrics) measureRates(wait func() error) error {
 	m.hasWindow = true
 	defer m.watcher.EndCalm(m.ctx)
 	return wait()
+}
+
+// sinceLastCheck returns the history for a check of a rate. It leaves out the calm lines that an earlier check has
+// covered, unless there is no later one. Otherwise a long healthy phase would dilute a short bad one.
+func (m *metrics) sinceLastCheck() history.History {
+	h := m.history(nil)
+	if m.hasWindow && h.Calm != m.checked {
+		m.checkedBefore, m.checked = m.checked, h.Calm
+	}
+	h.Calm = h.Calm.Since(m.checkedBefore)
+	return h
 }
 
 // endRates ends the measurement window for rates, unless the script has chosen one.

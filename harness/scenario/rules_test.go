@@ -135,6 +135,7 @@ func TestALimitCountsFromItsOwnEvent(t *testing.T) {
 		monitored + late + "10s":   `the limit counts from "kill node8"`,
 		monitored + late + "30s":   passes,
 		monitored + late + "bound": passes,
+		monitored + "kill node8; sleep 12s; unplug node8; await dead node8 within 12s":           `"kill node8"`,
 		monitored + "kill node8; sleep 15s; kill node7; await dead node7 node8 within 12s":       `"kill node8"`,
 		monitored + "kill node8; sleep 1m; kill node7; await dead node7 node8 within 30s":        passes,
 		monitored + "kill node8; sleep 1m; restart monitor; await dead node8 within 40s":         passes,
@@ -272,4 +273,52 @@ func TestTheScriptOfASessionKeepsItsJudge(t *testing.T) {
 	if err := o.CheckLines("script.txt", []byte(s.Script())); err != nil {
 		t.Errorf("%s: %v", s.Script(), err)
 	}
+}
+
+func TestACheckOfARateCoversTheCalmSinceTheLastCheck(t *testing.T) {
+	t.Parallel()
+	const (
+		healthy = monitored + "allow dead others; calm 10m; expect observers-wrong 10%; loss 100%; sleep 20s; calm 1m; "
+		broken  = monitored + "allow dead others; loss 100%; sleep 20s; calm 1m; expect observers-wrong 90%..100%; "
+	)
+	wantResults(t, 1, map[string]string{
+		healthy + "expect observers-wrong 10%":                                   "got 100 %",
+		healthy + "expect observers-wrong 90%..100%; expect observers-wrong 10%": "got 100 %",
+		broken + "heal; sleep 1m; calm 1m; expect observers-wrong 1%":            passes,
+	})
+}
+
+func TestARestartDoesNotHideAMissedDeath(t *testing.T) {
+	t.Parallel()
+	const (
+		massDeath = "cluster 8 library; await settled; kill node3..node8; "
+		back      = "restart node3..node8; sleep 30s; expect alive others"
+	)
+	wantResults(t, 1, map[string]string{
+		massDeath + "sleep 10m; " + back:                                      `write "allow alive node3..node8"`,
+		massDeath + "sleep 10m; allow alive node3..node8; " + back:            passes,
+		massDeath + "sleep 10s; " + back:                                      passes,
+		monitored + "kill node8; sleep 10m; restart node8; await alive node8": passes,
+	})
+}
+
+func TestAShortAbsenceLeavesTheDetectionTimeExact(t *testing.T) {
+	t.Parallel()
+	for _, absence := range []string{"kill node3; sleep 2s; restart node3", "unplug node3; sleep 2s; restart node3",
+		"pause node3; sleep 2s; resume node3"} {
+		out := inSim(t, 1, monitored+absence+"; sleep 1m; kill node4; await dead node4")
+		if got, want := history.Verdict(out.History), out.History.Deaths[1].Verdicts.Last().Seconds(); got != want {
+			t.Errorf("%s: the detection time is %v, want %v", absence, got, want)
+		}
+	}
+}
+
+func TestAllowOthersCoversAddedNodes(t *testing.T) {
+	t.Parallel()
+	const mute = "add; await joined; loss 100% from node9; await dead node9"
+	wantResults(t, 1, map[string]string{
+		monitored + "allow dead others; " + mute:       passes,
+		monitored + "allow dead node1..node8; " + mute: "node9 is running",
+		monitored + "allow alive others; " + mute:      "node9 is running",
+	})
 }

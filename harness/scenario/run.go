@@ -89,6 +89,11 @@ func (r *run) executeInCluster(l line, command syntax.Command) (err error) {
 	if err := r.setup.checkEffect(l); err != nil { // a session's lines and a script's variables are known only now
 		return err
 	}
+	if command.Verb == timeline.Restart {
+		if err := r.checks.beforeRestart(l); err != nil {
+			return err
+		}
+	}
 	r.poller.schedule.beginLine(l)
 	if last := r.timeline.Last(); !command.IsAction() {
 		err = r.handle(l)

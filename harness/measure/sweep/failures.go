@@ -26,6 +26,9 @@ func (s *Sweep) printFailures(screen *terminal.Screen) {
 			}
 			text := fmt.Sprintf("%s: %s: %s", s.describe(p, o.Seed), tasks.PaintVerdict(screen, o.Verdict), o.Reasons[0])
 			fmt.Fprintln(screen, screen.Fill(text+when(!p.simulated(), "; see "+o.Folder), 4))
+			if last := len(o.Reasons) - 1; last > 0 && count == before+1 { // it says what to write in the script
+				fmt.Fprintln(screen, screen.Fill("  "+o.Reasons[last], 4))
+			}
 			if count <= rerun.MostPrinted && !s.reruns() {
 				fmt.Fprintln(screen, "  repeat it:", s.command(p)(o.Seed))
 			}

@@ -282,8 +282,8 @@ func TestRecordsThatEndEarly(t *testing.T) {
 	}
 	for _, want := range []string{
 		"node1-1.rec: its last record was cut short and is left out\n",
-		"node2-1.rec: no events, because its process ended at once\n",
-		"node3-1.rec: no events, because its process ended at once\n",
+		"node2-1.rec: cut short before its first event\n",
+		"node3-1.rec: cut short before its first event\n",
 		"9 processes, ",
 	} {
 		if !strings.Contains(out.String(), want) {

@@ -1,6 +1,7 @@
 package timeline
 
 import (
+	"slices"
 	"sort"
 	"time"
 )
@@ -162,6 +163,14 @@ func (t *Timeline) CauseOfVerdict(node string, alive bool) *Step {
 	own := t.LastOn(node)
 	if own == nil || own.Returns != alive {
 		return t.LastChange()
+	}
+	for s := range t.Backward() { // unplugging a killed node is no second death
+		if slices.Contains(s.Nodes, node) {
+			if !s.after.Processes[node].Ended() {
+				break
+			}
+			own = s
+		}
 	}
 	own = Later(own, t.last((*Step).restartsMonitor))
 	fact := Declared(node, alive)
