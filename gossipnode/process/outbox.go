@@ -187,10 +187,12 @@ func (p *Machine) sendExtraBeat() {
 	}
 	o.extraBeatAt = time.Time{}
 	switch {
-	// The node has not registered yet, so retry that instead. A registration after a heartbeat would look like a
-	// restart.
-	case o.step == idle && !o.introduced:
-		o.retryAt = p.now
+	// The node has not registered yet, so retry or await that instead. After a heartbeat, a registration would look like
+	// a restart, and the heartbeat of a restarted node like a sign that its verdict was wrong.
+	case !o.introduced:
+		if o.step == idle {
+			o.retryAt = p.now
+		}
 	case o.extraBeats < maxExtraBeats(p.config.Timing):
 		o.extraBeats++
 		o.queue.heartbeat = false

@@ -12,11 +12,11 @@ import (
 // meanwhile declared healthy members dead, and its messages still say so. A node therefore doubts such a member for a
 // while.
 
-// noteReturn starts the doubt about a peer that was declared dead, unless the peer has restarted since. It is called
-// before the peer gets a better status. The doubt lasts until the peer's suspicions have timed out, and as long again
-// for its verdicts to spread.
+// noteReturn starts the doubt about a peer that was declared dead. A restart is no exception, because a new process
+// takes over the verdicts of its side. It is called before the peer gets a better status. The doubt lasts until the
+// peer's suspicions have timed out, and as long again for its verdicts to spread.
 func (n *swimStrategy) noteReturn(peer gossip.Address) {
-	if was := n.standings[peer]; was.status == agreement.Dead && was.generation == n.find(peer).generation {
+	if n.standings[peer].status == agreement.Dead {
 		n.doubtedUntil[peer] = n.clock + 2*n.member.LongestSuspicion()
 	}
 }

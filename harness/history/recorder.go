@@ -89,12 +89,15 @@ func (r *Recorder) Runs(node gossip.Address, runs bool) {
 	}
 }
 
-// Leaves records that a node leaves the cluster on purpose. It no longer runs, but there is no death to detect.
+// Leaves records that a node leaves the cluster on purpose. It no longer runs, but there is no death to detect. That
+// also ends a pause or a cut without a verdict.
 func (r *Recorder) Leaves(node gossip.Address) {
-	if n := r.nodes[node]; n != nil && n.runs {
-		r.Runs(node, false)
-		r.deaths, n.death = r.deaths[:len(r.deaths)-1], nil
+	n := r.nodes[node]
+	if n == nil || n.death != nil && n.death.Verdicts.Last() != None {
+		return
 	}
+	r.Runs(node, false)
+	r.deaths, n.death = slices.DeleteFunc(r.deaths, func(d *Death) bool { return d == n.death }), nil
 }
 
 // Tolerate records that a pause or a network cut of a node ends now. Call it before [Recorder.Runs]. If the node was

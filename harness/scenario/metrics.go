@@ -33,7 +33,7 @@ func (m *metrics) receive(_ time.Time, e timeline.Event) {
 	switch e := e.(type) {
 	case timeline.ActionBegan:
 		if e.Verb == timeline.Leave {
-			for _, node := range e.Nodes {
+			for _, node := range without(e.Processes, func(node string) bool { return e.Before.Processes[node].Ended() }) {
 				m.watcher.Leaves(m.cluster.Address(node))
 			}
 		} else if !slices.Contains(countsAtEnd, e.Verb) {

@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"errors"
+	"fmt"
 	"math"
 	"regexp"
 	"slices"
@@ -321,4 +322,28 @@ func TestAllowOthersCoversAddedNodes(t *testing.T) {
 		monitored + "allow dead node1..node8; " + mute: "node9 is running",
 		monitored + "allow alive others; " + mute:      "node9 is running",
 	})
+}
+
+func TestANodeThatLeavesWhileItIsAwayIsNoMissedDeath(t *testing.T) {
+	t.Parallel()
+	for _, away := range []string{
+		"pause node4; leave node4; sleep 1s; resume node4", "pause node4; sleep 1s; resume node4; leave node4",
+	} {
+		out := inSim(t, 1, voting+away+"; sleep 1m; kill node2; await dead node2")
+		if out.Verdict != harness.Pass || out.Measures["deaths_missed"] != 0 || out.Measures["verdict_s"] == 0 {
+			t.Errorf("%s: %s with %v, want a pass with a detection time", away, out.Verdict, out.Measures)
+		}
+	}
+}
+
+func TestARestartBehindAFaultIsNoFalseFailure(t *testing.T) {
+	t.Parallel()
+	results := map[string]string{}
+	for _, fault := range []string{"partition node7", "cut node7 monitor"} {
+		for seconds := 16; seconds < 23; seconds++ {
+			results[fmt.Sprintf("%skill node7; await dead node7; %s; restart node7; sleep %ds; heal; menu 3; await results; "+
+				"expect false-failures 0", monitored, fault, seconds)] = passes
+		}
+	}
+	wantResults(t, 1, results)
 }

@@ -123,11 +123,15 @@ func TestSwimListsAreRare(t *testing.T) {
 func TestSwimSidesKeepTheirMembers(t *testing.T) {
 	for _, variant := range []string{"swim", "swim+2002"} {
 		for _, split := range []struct{ nodes, away int }{{8, 1}, {8, 3}, {8, 4}, {24, 2}} {
-			for seed := range uint64(5) {
+			for seed := range uint64(7) {
 				c := joinedSwim(t, variant, split.nodes, seed)
-				away := c.Nodes()[split.nodes-split.away:]
+				away := slices.Clone(c.Nodes()[:split.away])
 				c.Partition(away)
 				c.Run(time.Duration(2+seed) * time.Minute)
+				for _, name := range away[:min(int(seed), len(away)-1)] { // new processes take over their side's verdicts
+					c.Restart(name)
+					c.Run(time.Duration(seed*seed*seed) * time.Second)
+				}
 				c.Heal()
 				c.Run(2 * time.Minute)
 				if i := slices.IndexFunc(c.verdicts, func(v nodeVerdict) bool {
