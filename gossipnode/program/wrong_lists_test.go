@@ -19,8 +19,8 @@ func TestErrorsNameWhatIsAllowed(t *testing.T) {
 		{"commas", []string{"--protocol", "swim", "--seeds=a:5000,", "b:5000"}},
 		{"commas", []string{"--allow", "127.0.0.1", "127.0.0.2"}},
 		{"one address", []string{"--monitor", "a:8000 b:8000"}},
-		{"classic, library", []string{"--protocol", "libary"}},
-		{"classic, library", []string{"--protocol", "libary:cleanup=3"}},
+		{"classic, library", []string{"--protocol", "lbrary"}},
+		{"classic, library", []string{"--protocol", "lbrary:cleanup=3"}},
 		{"cleanup", []string{"--protocol", "classic:clean=3"}},
 	} {
 		var out, stderr needs.Buffer

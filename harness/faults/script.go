@@ -125,7 +125,8 @@ func (w *scriptWriter) waited(line string, took time.Duration) {
 		return
 	}
 	w.allowUndeclared()
-	if strings.HasPrefix(line, "converge nodes") && (!t.whole() || !w.allSeeEachOther()) {
+	mayErr := t.world.Config().Protocol.Style() == protocol.Guest
+	if strings.HasPrefix(line, "converge nodes") && (mayErr || !t.whole() || !w.allSeeEachOther()) {
 		line = fmt.Sprint("sleep ", took)
 	}
 	fmt.Fprintln(&w.text, line)

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/scenario"
 )
 
@@ -65,7 +66,10 @@ func (l lab) crashTimes(t *testing.T, arguments string, nodes, repeat int) (meas
 	}
 
 	measured = l.rows(t, "measure single --protocol "+often, "measure-single.csv")[0]
-	compared = l.rows(t, "compare "+often+" --conditions crash --calm 1s --agree off",
+	if spec, builtIn := protocol.ByName(strings.Fields(arguments)[0]); builtIn && !spec.Decides() {
+		often += " --agree off"
+	}
+	compared = l.rows(t, "compare "+often+" --conditions crash --calm 1s",
 		fmt.Sprintf("compare-%d-conditions.csv", nodes))[0]
 	agree(t, arguments, measured.estimate(t, "verdict_s"), compared.estimate(t, "verdict_s"))
 	return measured, compared

@@ -49,7 +49,8 @@ func (c *failureEvidence) reportDelays(v *verdict) (text string) {
 	for _, d := range v.doubts {
 		o, name := d.observer, c.nodes[d.observer.node].Name
 		// Until freed, the monitor took the observer's earlier report for its opinion.
-		freed, line := o.silenced, ""
+		freed := o.silenced
+		var line string
 		switch {
 		case d.counted && d.trusts:
 			line = fmt.Sprintf("%s had withdrawn its suspicion at %s, but that report had not arrived", name,
