@@ -42,13 +42,14 @@ func (p *Machine) LeavesUnheard() bool {
 	})
 }
 
-// Unheard is the exit error of a voting node if no peer has acknowledged that it leaves.
+// Unheard is the exit error of a library member if no peer has acknowledged that it leaves. Other nodes exit as usual:
+// see [Machine.LeavesUnheard].
 const Unheard = "leave: no member has answered, so the others may declare this one failed"
 
 // gone ends the process of a voting node that has finished leaving.
 func (p *Machine) gone(e protocol.Gone) {
 	var exit machine.Exit
-	if e.Unheard {
+	if e.Unheard && p.config.Quiet {
 		exit.Error = Unheard
 	}
 	p.emit(exit)

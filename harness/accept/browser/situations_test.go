@@ -127,8 +127,9 @@ func releasedRunsOpen(ctx context.Context, t *testing.T, _ *simulated) {
 	if err != nil || len(runs) == 0 {
 		t.Fatalf("stored runs: %v, %v", runs, err)
 	}
-	// One run restarts its node at the instant of the verdict.
-	want := regexp.MustCompile(`node\d was declared failed [\d.]+ s after the death\.$|still considers it failed`)
+	// One run restarts its node at the instant of the verdict, and one begins with a false failure under loss.
+	want := regexp.MustCompile(`node\d was declared failed [\d.]+ s after the death\.$|still considers it failed|` +
+		`although it is running\. 25% of the messages`)
 	for _, run := range runs {
 		visit(ctx, t, serveStream(t, readStory(t, run))+"#panel=node")
 		got := seeks(ctx, t, evaluate[float64](ctx, t,
