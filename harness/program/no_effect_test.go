@@ -67,6 +67,13 @@ func TestMeasureDoesNotCountARunWithoutACheckAsPassed(t *testing.T) {
 	}
 }
 
+func TestMeasureSaysOnceHowToAllowFalseFailures(t *testing.T) {
+	r := try(t, "measure", "single", "--protocol=classic", "--repeat=2")
+	if r.exit() != 1 || strings.Count(r.out, `"allow dead`) != 1 || !strings.Contains(r.out, "classic needs") {
+		t.Errorf("%v, want a failure with the advice:\n%s", r.err, r.out)
+	}
+}
+
 var repeatCommand = regexp.MustCompile(`(?m)^repeat it: \S+ (.*)`)
 
 // TestRepeatCommandsRun has failing runs with variables that would be refused as flags.

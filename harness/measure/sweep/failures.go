@@ -12,7 +12,7 @@ import (
 )
 
 // printFailures prints why runs have not passed: the first few with the command that repeats them, and then the first
-// run of each further point.
+// run of each further point. Only the first run gets all its reasons.
 func (s *Sweep) printFailures(screen *terminal.Screen) {
 	count := 0
 	for _, p := range s.Points {
@@ -26,8 +26,10 @@ func (s *Sweep) printFailures(screen *terminal.Screen) {
 			}
 			text := fmt.Sprintf("%s: %s: %s", s.describe(p, o.Seed), tasks.PaintVerdict(screen, o.Verdict), o.Reasons[0])
 			fmt.Fprintln(screen, screen.Fill(text+when(!p.simulated(), "; see "+o.Folder), 4))
-			if last := len(o.Reasons) - 1; last > 0 && count == before+1 { // it says what to write in the script
-				fmt.Fprintln(screen, screen.Fill("  "+o.Reasons[last], 4))
+			if count == 1 { // a further reason may say what to write in the script
+				for _, reason := range o.Reasons[1:] {
+					fmt.Fprintln(screen, screen.Fill("  "+reason, 4))
+				}
 			}
 			if count <= rerun.MostPrinted && !s.reruns() {
 				fmt.Fprintln(screen, "  repeat it:", s.command(p)(o.Seed))
