@@ -64,7 +64,7 @@ var aroundName = map[string]string{
 func makesSense(c syntax.Command, usage, form, processes string) bool {
 	switch {
 	case !strings.HasPrefix(processes, "node"):
-		return c.IsAction() && !c.Has(syntax.SimOnly)
+		return c.IsAction() && !c.Has(syntax.SimOnly) && c.Name != "leave"
 	case c.Name == "redirect":
 		return !strings.Contains(processes, ",")
 	case form == "others": // it means no node once all are down
