@@ -2,6 +2,7 @@ package protocol
 
 import (
 	"slices"
+	"time"
 
 	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/gossipnode/swim"
@@ -13,27 +14,35 @@ import (
 // while.
 
 // noteReturn starts the doubt about a peer that was declared dead. A restart is no exception, because a new process
-// takes over the verdicts of its side. It is called before the peer gets a better status. The doubt lasts until the
-// peer's suspicions have timed out, and as long again for its verdicts to spread.
+// takes over the verdicts of its side. It is called before the peer gets a better status.
 func (n *swimStrategy) noteReturn(peer gossip.Address) {
 	if n.standings[peer].status == agreement.Dead {
-		n.doubtedUntil[peer] = n.clock + 2*n.member.LongestSuspicion()
+		n.returnedAt[peer] = n.clock
 	}
 }
 
-// doubts reports whether a peer is declared dead, or has recently returned.
-func (n *swimStrategy) doubts(peer gossip.Address) bool {
-	return n.member.Status(peer) == swim.Dead || n.clock < n.doubtedUntil[peer]
+// doubtFor returns for how long after a peer's return the node doubts an accusation of this kind. The peer's old
+// suspicions end at once, because it pings those members. Its old verdicts go on spreading. A true verdict follows a
+// suspicion, so the longer doubt does not delay it.
+func (n *swimStrategy) doubtFor(accusation swim.Status) time.Duration {
+	if accusation == swim.Suspect {
+		return 3 * n.timing.Heartbeat
+	}
+	return 2 * n.member.LongestSuspicion()
+}
+
+// doubts reports whether a peer is declared dead, or has returned within the given time.
+func (n *swimStrategy) doubts(peer gossip.Address, within time.Duration) bool {
+	at, returned := n.returnedAt[peer]
+	return n.member.Status(peer) == swim.Dead || returned && n.clock-at < within
 }
 
 // credible removes from the updates of a doubted sender its accusations of members that this node has never lost.
 // Accusations of the node itself stay, so that it can refute them.
 func (n *swimStrategy) credible(from gossip.Address, updates []swim.Update) []swim.Update {
-	if !n.doubts(from) {
-		return updates
-	}
 	return slices.DeleteFunc(updates, func(u swim.Update) bool {
 		accuses := u.Status == swim.Suspect || u.Status == swim.Dead
-		return accuses && u.Member != n.self && n.member.Status(u.Member) == swim.Alive && !n.doubts(u.Member)
+		return accuses && n.doubts(from, n.doubtFor(u.Status)) && u.Member != n.self &&
+			n.member.Status(u.Member) == swim.Alive && !n.doubts(u.Member, n.doubtFor(swim.Dead))
 	})
 }

@@ -40,8 +40,8 @@ type swimStrategy struct {
 	seeds     seedCaller
 	lists     listSchedule
 	nextRetry time.Duration
-	// doubtedUntil holds the end of the doubt about each peer that has returned: see swim_doubt.go.
-	doubtedUntil map[gossip.Address]time.Duration
+	// returnedAt holds the time of the last return of each peer that was declared dead: see swim_doubt.go.
+	returnedAt map[gossip.Address]time.Duration
 }
 
 // newSwimStrategy returns a swimStrategy. SWIM's protocol period is one heartbeat interval, and a ping times out after
@@ -57,7 +57,7 @@ func newSwimStrategy(n *core, c Config) (*swimStrategy, error) {
 	member, err := swim.New(s)
 	return &swimStrategy{
 		ownVerdicts: newOwnVerdicts(n), member: member, seeds: seedCaller{seeds: c.Seeds},
-		doubtedUntil: map[gossip.Address]time.Duration{},
+		returnedAt: map[gossip.Address]time.Duration{},
 	}, err
 }
 
@@ -105,7 +105,7 @@ func (n *swimStrategy) step(ev swim.Event) {
 		case swim.Forgotten:
 			n.drop(func(a gossip.Address, _ *endpoint) bool { return a == e.Peer })
 			delete(n.standings, e.Peer)
-			delete(n.doubtedUntil, e.Peer)
+			delete(n.returnedAt, e.Peer)
 		}
 	}
 }

@@ -24,8 +24,10 @@ type scriptWriter struct {
 	allowed map[string]bool
 	// caseRuns is true while the monitor runs a test case.
 	caseRuns bool
-	// quiet is the time since the last line that has acted.
-	quiet time.Duration
+	// longWait is true once the script has waited so long that a verdict may be overdue, and quiet is the time since the
+	// last line that has acted.
+	longWait bool
+	quiet    time.Duration
 }
 
 func newScriptWriter(t *groundTruth, s Setup) *scriptWriter {
@@ -59,9 +61,9 @@ func (w *scriptWriter) script() string {
 	return text
 }
 
-// beforeRestart allows the deaths that have long been without a verdict. A script fails if a restart hides them.
+// beforeRestart allows the deaths that may long have been without a verdict. A script fails if a restart hides them.
 func (w *scriptWriter) beforeRestart() {
-	if w.quiet >= 4*w.truth.world.Config().Timing.Fail {
+	if w.longWait {
 		w.allowUndeclared()
 	}
 }
@@ -120,7 +122,9 @@ func (w *scriptWriter) beforeWait() {
 // only of and on healthy ones in a plan. If the plan has passed with less, the script only lets the time pass.
 func (w *scriptWriter) waited(line string, took time.Duration) {
 	t := w.truth
-	if w.quiet += took; t.failure != nil || !strings.HasPrefix(line, "converge ") {
+	w.quiet += took
+	w.longWait = w.longWait || w.quiet >= 4*t.world.Config().Timing.Fail
+	if t.failure != nil || !strings.HasPrefix(line, "converge ") {
 		fmt.Fprintln(&w.text, line)
 		return
 	}

@@ -137,6 +137,8 @@ type Death struct {
 	Withdrawn bool
 	// Accepted is true if the script has found the node declared failed: see [Recorder.Detected].
 	Accepted bool
+
+	left bool // see [Recorder.Leaves]
 }
 
 // Detection says when the observers, or the judges, noticed a death.

@@ -89,15 +89,17 @@ func (r *Recorder) Runs(node gossip.Address, runs bool) {
 	}
 }
 
-// Leaves records that a node leaves the cluster on purpose. It no longer runs, but there is no death to detect. That
-// also ends a pause or a cut without a verdict.
+// Leaves records that a node leaves the cluster on purpose. It no longer runs, but there is no death to detect. If it
+// is paused or cut off, nobody may hear of that. Its absence then counts only if all judges declare it failed.
 func (r *Recorder) Leaves(node gossip.Address) {
-	n := r.nodes[node]
-	if n == nil || n.death != nil && n.death.Verdicts.Last() != None {
-		return
+	switch n := r.nodes[node]; {
+	case n == nil:
+	case n.runs:
+		r.Runs(node, false)
+		r.deaths, n.death = r.deaths[:len(r.deaths)-1], nil
+	case n.death != nil:
+		n.death.left = true
 	}
-	r.Runs(node, false)
-	r.deaths, n.death = slices.DeleteFunc(r.deaths, func(d *Death) bool { return d == n.death }), nil
 }
 
 // Tolerate records that a pause or a network cut of a node ends now. Call it before [Recorder.Runs]. If the node was
@@ -375,6 +377,9 @@ func (r *Recorder) History() History {
 	}
 	slices.Sort(h.Absent)
 	for _, d := range r.deaths {
+		if d.left && d.Verdicts.Last() == None {
+			continue
+		}
 		death := *d
 		death.Suspicions.By, death.Verdicts.By = maps.Clone(d.Suspicions.By), maps.Clone(d.Verdicts.By)
 		death.Withdrawn = r.withdrawn(d)

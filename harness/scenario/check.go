@@ -10,6 +10,8 @@ import (
 type checkDispatcher struct {
 	waiter
 	metrics *metrics
+	// overdue has the killed nodes whose verdict is overdue, with the change from which the limit has counted.
+	overdue map[string]limitStart
 
 	joining       *joinChecker
 	verdicts      *verdictChecker
@@ -22,7 +24,7 @@ type checkDispatcher struct {
 func newCheckDispatcher(s runContext, p *poller, m *metrics) *checkDispatcher {
 	w := waiter{s, p}
 	return &checkDispatcher{
-		waiter: w, metrics: m,
+		waiter: w, metrics: m, overdue: map[string]limitStart{},
 		joining: &joinChecker{w}, verdicts: &verdictChecker{w}, cases: &caseChecker{waiter: w},
 		traffic: &trafficChecker{waiter: w}, rules: &ruleChecker{runContext: s},
 		falseFailures: newFalseFailureChecker(s, m.watcher.Recorder),

@@ -2,10 +2,12 @@ package scenario
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/model/timeline"
 )
 
 // endBounds is how many times the worst-case detection time a run waits for the verdicts on its killed nodes.
@@ -39,21 +41,24 @@ func (c *checkDispatcher) finish() error {
 	return err
 }
 
-// beforeRestart fails if a node that is about to be restarted has had no verdict for as long as the end of a run would
-// wait. The restart would hide that.
-func (c *checkDispatcher) beforeRestart(l line) error {
-	from := originOf(c.timeline.LastChange())
-	if c.cluster.Now().Sub(from.at) < endBounds*c.bounds.current() {
+// beforeAction notes the killed nodes that have had no verdict for as long as the end of a run would wait. It fails if
+// the line restarts such a node, which would hide that.
+func (c *checkDispatcher) beforeAction(l line, verb timeline.Verb) error {
+	undeclared := c.undeclared()
+	maps.DeleteFunc(c.overdue, func(n string, _ limitStart) bool { return !slices.Contains(undeclared, n) })
+	if from := originOf(c.timeline.LastChange()); c.cluster.Now().Sub(from.at) >= endBounds*c.bounds.current() {
+		for _, n := range undeclared {
+			c.overdue[n] = from
+		}
+	}
+	if verb != timeline.Restart || len(c.overdue) == 0 {
 		return nil
 	}
 	restarted, err := c.names.Processes(l.args)
-	if err != nil {
-		return err
+	if nodes := without(restarted, func(n string) bool { return c.overdue[n].at.IsZero() }); len(nodes) > 0 {
+		return c.missed(nodes, c.overdue[nodes[0]])
 	}
-	if nodes := without(c.undeclared(), func(n string) bool { return !slices.Contains(restarted, n) }); len(nodes) > 0 {
-		return c.missed(nodes, from)
-	}
-	return nil
+	return err
 }
 
 // undeclared returns the killed nodes that a judge still considers alive, unless the script allows that.

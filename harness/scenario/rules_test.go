@@ -298,6 +298,7 @@ func TestARestartDoesNotHideAMissedDeath(t *testing.T) {
 	wantResults(t, 1, map[string]string{
 		massDeath + "sleep 10m; " + back:                                      `write "allow alive node3..node8"`,
 		massDeath + "sleep 10m; allow alive node3..node8; " + back:            passes,
+		massDeath + "sleep 10m; loss 1%; heal; " + back:                       `write "allow alive node3..node8"`,
 		massDeath + "sleep 10s; " + back:                                      passes,
 		monitored + "kill node8; sleep 10m; restart node8; await alive node8": passes,
 	})
@@ -333,6 +334,22 @@ func TestANodeThatLeavesWhileItIsAwayIsNoMissedDeath(t *testing.T) {
 		if out.Verdict != harness.Pass || out.Measures["deaths_missed"] != 0 || out.Measures["verdict_s"] == 0 {
 			t.Errorf("%s: %s with %v, want a pass with a detection time", away, out.Verdict, out.Measures)
 		}
+	}
+}
+
+func TestALeaveThatNobodyHearsKeepsItsDetectionTime(t *testing.T) {
+	t.Parallel()
+	for _, away := range []string{"partition node8; sleep 2s; leave node8", "pause node8; leave node8; sleep 2s; kill node8"} {
+		if out := inSim(t, 1, voting+away+"; await dead node8"); out.Verdict != harness.Pass || out.Measures["verdict_s"] == 0 {
+			t.Errorf("%s: %s with %v, want a pass with a detection time", away, out.Verdict, out.Measures)
+		}
+	}
+}
+
+func TestANodeThatHasLeftOwesNoVerdict(t *testing.T) {
+	t.Parallel()
+	for _, end := range []string{"kill", "unplug", "interrupt"} {
+		wantResults(t, 1, map[string]string{swimming + "leave node8; sleep 30s; " + end + " node8; expect alive others": passes})
 	}
 }
 

@@ -89,8 +89,8 @@ func (r *run) executeInCluster(l line, command syntax.Command) (err error) {
 	if err := r.setup.checkEffect(l); err != nil { // a session's lines and a script's variables are known only now
 		return err
 	}
-	if command.Verb == timeline.Restart {
-		if err := r.checks.beforeRestart(l); err != nil {
+	if command.IsAction() {
+		if err := r.checks.beforeAction(l, command.Verb); err != nil {
 			return err
 		}
 	}

@@ -177,3 +177,24 @@ func TestSwimFindsADeathSoonAfterAPartition(t *testing.T) {
 		}
 	}
 }
+
+// A node that doubts most of its peers must still learn of a death that they have found.
+func TestSwimFindsADeathSoonAfterMostHaveReturned(t *testing.T) {
+	for name, fault := range map[string]struct{ begin, end func(*sim.World, ...string) }{
+		"restart": {(*sim.World).Kill, (*sim.World).Restart}, "pause": {(*sim.World).Pause, (*sim.World).Resume},
+	} {
+		for seed := range uint64(30) {
+			c := joinedSwim(t, "swim", 8, seed)
+			away := c.Nodes()[1:6]
+			fault.begin(c.World, away...)
+			c.Run(40 * time.Second)
+			fault.end(c.World, away...)
+			c.Run(10 * time.Second)
+			c.Kill("node8")
+			c.Run(21 * time.Second)
+			if c.wantStatus("node8", agreement.Dead); t.Failed() {
+				t.Fatal("after the", name)
+			}
+		}
+	}
+}

@@ -87,7 +87,8 @@ func (s *State) Apply(a Action) {
 	case Kill, Interrupt:
 		s.set(s.having(a.Processes, Running, Paused), Killed)
 	case Unplug:
-		s.set(a.Processes, Unplugged)
+		hasLeft := func(p string) bool { return s.Processes[p] == Left }
+		s.set(slices.DeleteFunc(slices.Clone(a.Processes), hasLeft), Unplugged)
 	case Leave:
 		s.set(s.having(a.Processes, Running, Paused), Left)
 	case Pause:
