@@ -23,7 +23,7 @@ func (n *swimStrategy) noteReturn(peer gossip.Address) {
 
 // doubtFor returns for how long after a peer's return the node doubts an accusation of this kind. The peer's old
 // suspicions end at once, because it pings those members. Its old verdicts go on spreading. A true verdict follows a
-// suspicion, so the longer doubt does not delay it.
+// suspicion, so the longer doubt delays it only at a node that has missed the suspicion.
 func (n *swimStrategy) doubtFor(accusation swim.Status) time.Duration {
 	if accusation == swim.Suspect {
 		return 3 * n.timing.Heartbeat
