@@ -55,8 +55,7 @@ func TestHashes(t *testing.T) {
 	}
 }
 
-// TestNoCommits checks that no page names a release, by its commit or by a letter. Package harness/accept/promises
-// has the commits.
+// TestNoCommits checks that no page names a release, by its commit or by a letter.
 func TestNoCommits(t *testing.T) {
 	for name, text := range pages(t) {
 		if found := append(hashes(text), letter.FindAllString(text, -1)...); len(found) > 0 {

@@ -47,7 +47,7 @@ var mutual = [][2]string{
 // pure has the packages that do no I/O, read no clock, start no goroutine, and use no global random source.
 var pure = strings.Fields(`internal/consensus internal/gossip internal/machine internal/textfile internal/wire/size
 	internal/wire/statesfile gossipnode/agreement gossipnode/bounds gossipnode/detector gossipnode/door
-	gossipnode/door/textbook gossipnode/process gossipnode/protocol gossipnode/swim monitor/consensus monitor/core
+	gossipnode/door/textbook gossipnode/process gossipnode/protocol gossipnode/swim monitor/core
 	monitor/feed monitor/testcase provider/registry harness/check/judge harness/internal/model/rules
 	harness/internal/model/scriptgen harness/internal/model/story harness/internal/model/timeline harness/watch`)
 

@@ -14,8 +14,8 @@ import (
 	"gossiprpc/internal/textfile"
 )
 
-// parse reads the file of a lesson.
-func parse(file string, content []byte) (Lesson, error) {
+// Parse reads the file of a lesson.
+func Parse(file string, content []byte) (Lesson, error) {
 	archive := txtar.Parse(textfile.Decode(content))
 	l := Lesson{
 		File: file, Name: strings.TrimSuffix(path.Base(file), ".txt"), Further: path.Dir(file) == ".",
@@ -142,8 +142,8 @@ func words(text string) *regexp.Regexp {
 	return regexp.MustCompile(`(^|\s)` + regexp.QuoteMeta(text) + `(\s)`)
 }
 
-// name returns the name of a variant in claims and answers.
-func (v Variant) name() string { return strings.Join(v.Values, " ") }
+// Name returns the name of a variant in claims and answers.
+func (v Variant) Name() string { return strings.Join(v.Values, " ") }
 
 // addClaim reads a line such as "16 brr | found, s: 17 to 22".
 func (l *Lesson) addClaim(key, span string) error {
@@ -152,16 +152,16 @@ func (l *Lesson) addClaim(key, span string) error {
 	if _, err := fmt.Sscanf(span, "%g to %g", &c.Least, &c.Most); err != nil {
 		return fmt.Errorf("want a range such as 17 to 22: %w", err)
 	}
-	if !slices.ContainsFunc(l.Variants, c.covers) {
-		return fmt.Errorf("no such variant, want one such as %q, or *", l.Variants[0].name())
+	if !slices.ContainsFunc(l.Variants, c.Covers) {
+		return fmt.Errorf("no such variant, want one such as %q, or *", l.Variants[0].Name())
 	}
 	l.Claims = append(l.Claims, c)
 	return nil
 }
 
-// covers reports whether the claim is about a variant. A malformed pattern covers none.
-func (c Claim) covers(v Variant) bool {
-	ok, err := path.Match(c.Variants, v.name())
+// Covers reports whether the claim is about a variant. A malformed pattern covers none.
+func (c Claim) Covers(v Variant) bool {
+	ok, err := path.Match(c.Variants, v.Name())
 	return ok && err == nil
 }
 
@@ -173,7 +173,7 @@ func (l *Lesson) addAnswer(key, values string) error {
 		return nil
 	}
 	name, measure, _ := strings.Cut(key, " | ")
-	i := slices.IndexFunc(l.Variants, func(v Variant) bool { return v.name() == name })
+	i := slices.IndexFunc(l.Variants, func(v Variant) bool { return v.Name() == name })
 	if i < 0 {
 		return nil
 	}

@@ -31,7 +31,7 @@
 // The tests measure the answers. After a change of a lesson or of the protocols, this command writes
 // the answers and docs/TUTORIAL.md anew:
 //
-//	go test ./docs/tutorial -rewrite
+//	go test ./harness/accept/course -rewrite
 package tutorial
 
 import (
@@ -109,7 +109,7 @@ func Lessons() ([]Lesson, error) {
 			if err != nil {
 				return nil, err
 			}
-			l, err := parse(name, text)
+			l, err := Parse(name, text)
 			if err != nil {
 				return nil, fmt.Errorf("lesson %s: %w", name, err)
 			}

@@ -36,7 +36,7 @@ func TestMistakesInALesson(t *testing.T) {
 		"-- claims --\n* | found, s: soon":     "want a range",
 		"-- claims --\n16 | found, s: 1 to 20": "no such variant",
 	} {
-		_, err := parse("a.txt", []byte("cluster 8 brr\n"+sections))
+		_, err := Parse("a.txt", []byte("cluster 8 brr\n"+sections))
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: error %v, want %q", sections, err, want)
 		}

@@ -281,7 +281,7 @@ func (c Config) cluster(l net.Listener) (*Cluster, error) {
 	}
 	cluster.agent, err = agent.New(agent.Config{
 		Config: node, Server: server, Dial: c.Dial, Logger: log, Gate: gate, Rooted: c.rooted(),
-		Meta: c.Meta, KnownMeta: members.firstValue, MetaValue: members.value, MetaChanged: cluster.metaChanged,
+		Meta: c.Meta, MetaValue: members.value, MetaChanged: cluster.metaChanged,
 	})
 	if err != nil {
 		return nil, err

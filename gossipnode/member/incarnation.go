@@ -139,14 +139,14 @@ func (t *memberTable) answered(x metaCall, by gossip.Address, values wire.MetaVa
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, w := range x.wanted {
-		v, known := values.Of[w.Address]
+		v, known := values[w.Address]
 		e := t.members[string(w.Address)]
 		if !known || e == nil || e.generation != w.Generation {
 			continue
 		}
 		owner := w.Address == by
 		// The owner's answer also replaces a higher version, which an earlier process of the same second has left.
-		if v.Version >= e.value.Version || owner && by == x.peer && values.Latest && e.value == x.held {
+		if v.Version >= e.value.Version || owner && by == x.peer && e.value == x.held {
 			t.take(e, v)
 		} else if !owner {
 			continue
@@ -199,12 +199,6 @@ func (t *memberTable) value(member gossip.Address, generation int32) (wire.MetaV
 		return wire.MetaValue{}, false
 	}
 	return e.value, true
-}
-
-// firstValue is value for members of earlier versions, which would take a changed value for a restart.
-func (t *memberTable) firstValue(member gossip.Address, generation int32) (string, bool) {
-	v, known := t.value(member, generation)
-	return v.Meta, known && v.Version == 0
 }
 
 // allTold reports whether all running members have taken this one's value.

@@ -9,8 +9,8 @@ import (
 	"gossiprpc/internal/wire"
 )
 
-// Each process has one metadata value with a version. Gossip does not carry it, because originals and nodes of
-// earlier versions would not understand it. So a member calls each peer with which it is out of step. It asks for the
+// Each process has one metadata value with a version. Gossip does not carry it, because originals
+// would not understand it. So a member calls each peer with which it is out of step. It asks for the
 // peer's value if it lacks that, and tells its own value if that has changed. If the call fails, it tries through
 // another member. incarnation.go has the rules, and this file makes the calls.
 

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
-	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/wire"
 )
 
@@ -23,7 +22,7 @@ func answer(table *memberTable, v wire.MetaValue) bool {
 }
 
 func valueOfB(v wire.MetaValue) wire.MetaValues {
-	return wire.MetaValues{Of: map[gossip.Address]wire.MetaValue{"b:1": v}, Latest: true}
+	return wire.MetaValues{"b:1": v}
 }
 
 // Metadata that arrives late does not undo later news of its member.

@@ -12,7 +12,6 @@ import (
 	"gossiprpc/gossipnode/member/membertest"
 	"gossiprpc/gossipnode/process"
 	"gossiprpc/gossipnode/protocol"
-	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
 	calls "gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
@@ -50,49 +49,6 @@ func TestOtherNodes(t *testing.T) {
 		}
 		pass(2 * fail)
 		expect(t, all[0], "old:5000 failed")
-	})
-}
-
-// TestMetadataOfEarlierVersions checks the exchange with a member that has only getMeta, getMetas and changeMeta.
-func TestMetadataOfEarlierVersions(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := membertest.NewNetwork()
-		a := joinAll(t, n, 1)[0]
-		c, changes := n.Config("old:5000"), make(chan calls.MetaChange, 1)
-		node, err := agent.New(agent.Config{
-			Config: process.Config{
-				Self: "old:5000", Seed: "a:5000", Protocol: "library", Timing: protocol.LANTiming(), Connect: true,
-			},
-			Server: xmlrpc.DefaultServerOptions(), Dial: c.Dial, Logger: slog.New(slog.DiscardHandler), Meta: "first",
-			MetaChanged: func(_ context.Context, c calls.MetaChange) error { changes <- c; return nil },
-		})
-		if err != nil {
-			t.Fatal(err)
-		}
-		go func() {
-			if err := node.Run(t.Context(), c.Listener); err != nil {
-				t.Error(err)
-			}
-		}()
-		if e := next(t, a); e.Meta != "first" {
-			t.Errorf("got %+v, want the first value", e)
-		}
-		v, err := node.Vitals(t.Context())
-		change := calls.MetaChange{
-			Owner: "old:5000", Generation: v.Generation, Version: 1, Meta: "second", To: "a:5000",
-		}
-		if err := errors.Join(err, node.ChangeMeta(t.Context(), "a:5000", change), a.SetMeta("draining")); err != nil {
-			t.Fatal(err)
-		}
-		pass(2 * fail) // the member asks again, and gets the first value again
-		if got := a.Members()[1]; got.Meta != "second" || len(changes) != 1 || (<-changes).Meta != "draining" {
-			t.Errorf("the member has %+v, want the second value, and that it tells its own", got)
-		}
-		wanted := gossip.Digest{{Address: "old:5000", Generation: v.Generation}}
-		metas, err := node.MetasOf(t.Context(), "a:5000", wanted)
-		if err != nil || metas.Own != "" || len(metas.Others) > 0 {
-			t.Errorf("got %+v, %v, want no changed values: they would look like restarts", metas, err)
-		}
 	})
 }
 

@@ -19,9 +19,6 @@ import (
 //     T_fail/2. All nodes then accept it, and a process that is still running rejoins in a new generation.
 //
 // On the wire, a dismissal is an entry with the highest possible heartbeat, and its app version gives the kind.
-// Earlier releases send only binding dismissals, and treat both kinds as binding. After a partition, their members
-// may therefore report running peers as Left, and other members may get Returned for these peers. That ends within
-// half a minute if the cluster has a member with tentative dismissals, and can last otherwise.
 const (
 	binding   = gossip.AppVersionDeciding
 	tentative = binding + 1
@@ -32,8 +29,7 @@ func isDismissal(e gossip.DigestEntry) bool { return e.Heartbeat == math.MaxInt3
 
 // filterDismissals returns m without the tentative dismissals of members that the node sees running.
 //
-// A dismissal of the node itself is always kept. If it is tentative, it comes from a peer of an earlier release,
-// which readmits the node only in a new generation.
+// A dismissal of the node itself is always kept. The node then takes a new generation.
 func (n *voter) filterDismissals(m gossip.Message) gossip.Message {
 	all := asMatrix(m)
 	if !slices.ContainsFunc(all.Rows, func(row gossip.Row) bool { return row.Left }) {
@@ -47,37 +43,11 @@ func (n *voter) filterDismissals(m gossip.Message) gossip.Message {
 			// held up by a partition.
 			e.AppVersion, ignored = tentative, n.seesRunning(e.Address, row.Age)
 		}
-		if ignored {
-			n.forwardLasting(e, row)
-		} else {
+		if !ignored {
 			kept.Digest, kept.Rows = append(kept.Digest, e), append(kept.Rows, row)
 		}
 	}
 	return kept
-}
-
-// disputedDismissal is a period in which peers keep sending the dismissal of a member that the node sees running.
-type disputedDismissal struct{ first, last time.Duration }
-
-// forwardLasting forwards an ignored dismissal to the dismissed member, if peers keep repeating it. The member then
-// takes a new generation. Without that, peers of earlier releases would consider it gone for good.
-//
-// Only old dismissals count, because peers send those in reply to gossip that lists the member. A peer of the current
-// release would withdraw the dismissal within seconds of such gossip.
-func (n *voter) forwardLasting(e gossip.DigestEntry, row gossip.Row) {
-	if row.Age < departureFactor*n.stall || !n.runs(e) {
-		return
-	}
-	patience := n.stall + n.timing.Fail
-	d, open := n.disputes[e.Address]
-	if !open || n.clock-d.last > patience {
-		d.first = n.clock
-	}
-	if n.clock-d.first >= patience {
-		n.send(e.Address, gossip.Matrix{Digest: gossip.Digest{e}, Rows: []gossip.Row{row}})
-		d.first = n.clock
-	}
-	n.disputes[e.Address] = disputedDismissal{d.first, n.clock}
 }
 
 // seesRunning reports whether the node should ignore a tentative dismissal of the member a. age is the time since a

@@ -48,7 +48,6 @@ func (n *voter) expired(a gossip.Address, e *endpoint) bool {
 
 func (n *voter) forgot(a gossip.Address) {
 	delete(n.quickest, a)
-	delete(n.disputes, a)
 	n.decide(agreement.Forget{Node: a, Bury: true})
 }
 

@@ -69,8 +69,6 @@ type Extra struct {
 	Name    string
 	OfPoint func(point int) string
 	OfRun   func(point, run int) string
-	// Last puts the column after all others, so that those of earlier releases keep their places.
-	Last bool
 }
 
 // WritePoints writes two CSV files: BASE.csv has the means of each point, and BASE-runs.csv has each run. head
@@ -112,14 +110,11 @@ func WritePoints(base string, head []string, measures []history.Measure, points 
 	columns = append(columns,
 		ofRuns("mistake_duration_s", func(h Histories) string { d, _ := h.Mistakes(); return Number(d) }),
 		ofRuns("mistake_recurrence_s", func(h Histories) string { _, r := h.Mistakes(); return Number(r) }))
-	isLast := func(e Extra) bool { return e.Last }
-	last := slices.DeleteFunc(slices.Clone(extras), func(e Extra) bool { return !e.Last })
-	columns = append(slices.DeleteFunc(columns, isLast), last...)
 	return writeColumns(base, withUniqueNames(columns, len(head)), points)
 }
 
 // withUniqueNames renames a setting to vary_NAME if another column has its name. The first columns are the settings.
-// A file that lacks the other column also has the setting under its own name, as it had in earlier releases.
+// A file that lacks the other column also has the setting under its own name.
 func withUniqueNames(columns []Extra, settings int) []Extra {
 	for i := range settings {
 		own := columns[i]

@@ -18,7 +18,7 @@ import (
 
 // The tag light leaves out containers and measurements, whose large packages would delay the first build.
 func init() {
-	tasks.Containers, contest, sweepTask = customImageEngine{}, detectors.Run, sweep.RunAndPlot
+	tasks.Containers, contest, sweepTask = customImageEngine{}, detectors.Run, sweep.Run
 }
 
 // customImageEngine gives a program with detectors of its own an image that has them.

@@ -27,7 +27,7 @@ func TestFallingBackToProcessesSaysWhy(t *testing.T) {
 			}
 		}
 		var out strings.Builder
-		o, err := Read("demo", &out, []string{"RUNS=" + t.TempDir(), "IMAGE=" + c.image})
+		o, err := demoOptions(t, &out, []string{"RUNS=" + t.TempDir(), "IMAGE=" + c.image})
 		said := strings.Join(strings.Fields(out.String()), " ")
 		if err != nil || o.Backend.Name() != "local" || !strings.Contains(said, c.want) ||
 			strings.Contains(said, "built without") != (c.docker == "true") {

@@ -9,20 +9,21 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/scenario"
+	"gossiprpc/harness/tasks/settings"
 )
 
 // simulated runs a script, or "demo" or "all", in virtual time and returns its output, as a pipe gets it.
-func simulated(t *testing.T, name string, settings ...string) (string, error) {
+func simulated(t *testing.T, name string, more ...string) (string, error) {
 	t.Helper()
 	var out strings.Builder
 	var err error
-	switch environ := append(settings, "BACKEND=sim", "SEED=1"); name {
+	switch environ := append(more, "BACKEND=sim", "SEED=1"); name {
 	case "demo":
-		err = Demo(t.Context(), &out, environ)
+		err = settings.From(environ).Run(t.Context(), &out, "demo", PlayDemo)
 	case "all":
-		err = All(t.Context(), &out, environ)
+		err = settings.From(environ).Run(t.Context(), &out, "scenario:all", PlayAll)
 	default:
-		err = Script(t.Context(), &out, environ, name)
+		err = PlayScript(t.Context(), &out, settings.From(environ), name)
 	}
 	return out.String(), err
 }

@@ -13,14 +13,16 @@ import (
 	"time"
 
 	"gossiprpc/harness/scenario"
+	"gossiprpc/harness/tasks/settings"
 )
 
-func simulatedDemo(t *testing.T, settings ...string) (printed string, outcome scenario.Outcome) {
+func simulatedDemo(t *testing.T, more ...string) (printed string, outcome scenario.Outcome) {
 	t.Helper()
 	var out strings.Builder
 	runs := t.TempDir()
-	if err := Demo(t.Context(), &out, append(settings, "BACKEND=sim", "RUNS="+runs)); err != nil {
-		t.Fatalf("%v: %v\n%s", settings, err, &out)
+	in := settings.From(append(more, "BACKEND=sim", "RUNS="+runs))
+	if err := in.Run(t.Context(), &out, "demo", PlayDemo); err != nil {
+		t.Fatalf("%v: %v\n%s", more, err, &out)
 	}
 	files, _ := filepath.Glob(filepath.Join(runs, "*", "verdict.json"))
 	text, err := os.ReadFile(files[0])

@@ -16,6 +16,7 @@ import (
 	"gossiprpc/harness/backend/child"
 	"gossiprpc/harness/internal/backend/python"
 	"gossiprpc/harness/internal/support/commandhint"
+	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/internal/needs"
 )
 
@@ -47,7 +48,7 @@ func TestKeepCluster(t *testing.T) {
 			before = listening(out.String())
 			interrupt()
 		}
-		err := Ended(ctx, Script(ctx, out, []string{"BACKEND=local", "KEEP_CLUSTER=on", "RUNS=" + t.TempDir()}, file))
+		err := Ended(ctx, PlayScript(ctx, out, settings.From([]string{"BACKEND=local", "KEEP_CLUSTER=on", "RUNS=" + t.TempDir()}), file))
 		if (err == nil) != (code == 0) || err != nil && ExitStatus(err) != code {
 			t.Errorf("%s: %v, want exit code %d\n%s", last, err, code, out)
 		}
@@ -104,7 +105,7 @@ func TestTheCommandsOfAKeptClusterWork(t *testing.T) {
 		awaitOutput(t, printedCommand(t, out.String(), "monitor.out"), "Test Case")
 	}
 	env := []string{"BACKEND=local", "SPEED=10", "KEEP_CLUSTER=on", "RUNS=" + t.TempDir()}
-	if err := Ended(ctx, Script(ctx, out, env, file)); err != nil {
+	if err := Ended(ctx, PlayScript(ctx, out, settings.From(env), file)); err != nil {
 		t.Errorf("%v\n%s", err, out)
 	}
 	if !strings.Contains(out.String(), "rules are not checked yet") {
@@ -123,7 +124,7 @@ func keep(t *testing.T, script string, use func(out string), env ...string) {
 		use(out.String())
 	}
 	env = append(env, "KEEP_CLUSTER=on", "LIVE_PAGE=off", "RUNS="+t.TempDir())
-	if err := Ended(ctx, Script(ctx, out, env, scriptFile(t, script))); err != nil {
+	if err := Ended(ctx, PlayScript(ctx, out, settings.From(env), scriptFile(t, script))); err != nil {
 		t.Errorf("%v\n%s", err, out)
 	}
 }

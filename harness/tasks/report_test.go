@@ -46,12 +46,12 @@ func TestThePrintedCommandRepeatsAFailure(t *testing.T) {
 		t.Setenv(start.Mage, mage)
 		var first, second strings.Builder
 		given := []string{"BACKEND=sim", "--nodes=5", "PROTOCOL=rr+phi", "PHI_THRESHOLD=3", "SPEED=2"}
-		err := Script(t.Context(), &first, given, "mine.txt")
+		err := PlayScript(t.Context(), &first, settings.From(given), "mine.txt")
 		command := regexp.MustCompile(pattern).FindStringSubmatch(first.String())
 		if command == nil {
 			t.Fatalf("%v, want %s in\n%s", err, pattern, &first)
 		}
-		err = Script(t.Context(), &second, strings.Fields(command[1]), "mine.txt")
+		err = PlayScript(t.Context(), &second, settings.From(strings.Fields(command[1])), "mine.txt")
 		if summaryOf(t, first.String()) != summaryOf(t, second.String()) {
 			t.Errorf("%v: the runs differ:\n%s\n%s", err, &first, &second)
 		}
@@ -114,7 +114,7 @@ func TestNoOldReportOutlivesAnError(t *testing.T) {
 	if err := os.WriteFile("bad.txt", []byte("cluster 4 rr\nkil node1\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	err := Script(t.Context(), io.Discard, []string{"BACKEND=sim"}, "bad.txt")
+	err := PlayScript(t.Context(), io.Discard, settings.From([]string{"BACKEND=sim"}), "bad.txt")
 	if _, errReport := os.Stat(filepath.Join("runs", "junit.xml")); err == nil || !os.IsNotExist(errReport) {
 		t.Errorf("the script gives %v and the report %v, want an error and no report", err, errReport)
 	}
@@ -126,7 +126,7 @@ func TestUncheckedRulesAreNamed(t *testing.T) {
 		t.Fatal(err)
 	}
 	var out strings.Builder
-	err := Script(t.Context(), &out, []string{"BACKEND=sim", "SEED=1"}, "large.txt")
+	err := PlayScript(t.Context(), &out, settings.From([]string{"BACKEND=sim", "SEED=1"}), "large.txt")
 	if !strings.Contains(out.String(), "the rules are not checked") {
 		t.Errorf("%v, want a line about the rules in\n%s", err, &out)
 	}
@@ -156,7 +156,7 @@ func TestAnInterruptedBatchPrintsItsFinishedRows(t *testing.T) {
 		inNewFolder(t)
 		ctx, interrupt := context.WithCancel(t.Context())
 		out := &stopping{after: after, stop: interrupt}
-		err := Ended(ctx, All(ctx, out, []string{"BACKEND=sim", "NODES=4", "SEED=1", "TOGETHER=" + together}))
+		err := Ended(ctx, settings.From([]string{"BACKEND=sim", "NODES=4", "SEED=1", "TOGETHER=" + together}).Run(ctx, out, "scenario:all", PlayAll))
 		interrupt()
 		passed := len(regexp.MustCompile(`(?m)^(pass$|.* pass after )`).FindAllString(out.String(), -1))
 		want := fmt.Sprintf("interrupted, so any results above are partial: %d of %d runs did not finish",

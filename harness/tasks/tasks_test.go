@@ -16,12 +16,13 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/scenario"
+	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/harness/tasks/start"
 )
 
 func TestOptions(t *testing.T) {
 	t.Chdir(t.TempDir())
-	o, err := Read("demo", io.Discard, []string{
+	o, err := demoOptions(t, io.Discard, []string{
 		"PROTOCOL=BRR", "NODES=16", "SPEED=2.5", "BACKEND=local",
 		"RUNS=/tmp/x", "SEED=9",
 	})
@@ -33,7 +34,7 @@ func TestOptions(t *testing.T) {
 		t.Errorf("options %+v", o)
 	}
 	// The defaults must equal those of package scenario.
-	o, err = Read("demo", io.Discard, []string{"BACKEND=sim"})
+	o, err = demoOptions(t, io.Discard, []string{"BACKEND=sim"})
 	want := scenario.DefaultOptions()
 	if err != nil || o.Backend.Name() != "sim" || o.Protocol != want.Protocol || o.Nodes != want.Nodes ||
 		o.Speed != want.Speed ||
@@ -53,18 +54,18 @@ func TestWrongUse(t *testing.T) {
 		want string
 	}{
 		"protocol": {
-			Script(t.Context(), io.Discard, append(environ, "--protocol=x"), "single"),
+			PlayScript(t.Context(), io.Discard, settings.From(append(environ, "--protocol=x")), "single"),
 			"--protocol=x: want a protocol: random, ",
 		},
 		"nodes": {
-			Script(t.Context(), io.Discard, append(environ, "--nodes=2"), "single"),
+			PlayScript(t.Context(), io.Discard, settings.From(append(environ, "--nodes=2")), "single"),
 			"--nodes=2: want a number of nodes, 4 to",
 		},
-		"seeds":        {Chaos(t.Context(), io.Discard, append(environ, "SEEDS=9-3")), "SEEDS=9-3"},
-		"small worlds": {ChaosSmall(t.Context(), io.Discard, []string{"SMALL_SIZES=0"}), "SMALL_SIZES=0: want numbers of"},
-		"NODES=4":      {ChaosSmall(t.Context(), io.Discard, []string{"NODES=4"}), "NODES=4: chaos:small takes"},
-		"no file":      {Script(t.Context(), io.Discard, environ, "missing.txt"), "missing.txt"},
-		"bad file":     {Script(t.Context(), io.Discard, environ, bad), bad + ":2: "},
+		"seeds":        {settings.From(append(environ, "SEEDS=9-3")).Run(t.Context(), io.Discard, "chaos", PlaySeeds), "SEEDS=9-3"},
+		"small worlds": {settings.From([]string{"SMALL_SIZES=0"}).Run(t.Context(), io.Discard, "chaos:small", PlaySmall), "SMALL_SIZES=0: want numbers of"},
+		"NODES=4":      {settings.From([]string{"NODES=4"}).Run(t.Context(), io.Discard, "chaos:small", PlaySmall), "NODES=4: chaos:small takes"},
+		"no file":      {PlayScript(t.Context(), io.Discard, settings.From(environ), "missing.txt"), "missing.txt"},
+		"bad file":     {PlayScript(t.Context(), io.Discard, settings.From(environ), bad), bad + ":2: "},
 	} {
 		var coded interface{ ExitStatus() int }
 		if c.err == nil || !strings.Contains(c.err.Error(), c.want) || !errors.As(c.err, &coded) ||
@@ -207,7 +208,7 @@ func TestEnded(t *testing.T) {
 func TestAllInterrupted(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	out := &stopping{after: "pass", stop: cancel}
-	err := All(ctx, out, []string{"BACKEND=sim", "SEED=1", "NODES=4", "RUNS=" + t.TempDir()})
+	err := settings.From([]string{"BACKEND=sim", "SEED=1", "NODES=4", "RUNS=" + t.TempDir()}).Run(ctx, out, "scenario:all", PlayAll)
 	if !errors.Is(err, context.Canceled) || !strings.Contains(out.String(), fromFile) {
 		t.Errorf("%v, want a table in\n%s", err, out)
 	}
@@ -247,4 +248,13 @@ func TestTableSaysHowItWasMeasured(t *testing.T) {
 			t.Errorf("the table lacks %q:\n%s", want, text)
 		}
 	}
+}
+
+// demoOptions returns the options with which the demo would run.
+func demoOptions(t *testing.T, out io.Writer, environ []string) (scenario.Options, error) {
+	v, err := settings.From(environ).Plan("demo")
+	if err != nil {
+		return scenario.Options{}, err
+	}
+	return Prepare(t.Context(), out, v)
 }

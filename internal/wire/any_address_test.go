@@ -40,7 +40,7 @@ func TestMetaCarriesAnyAddress(t *testing.T) {
 		wanted := digests().Draw(rt, "wanted")
 		got, err := node.MetaValues(t.Context(), wanted)
 		for _, e := range wanted {
-			if err != nil || got.Of[e.Address].Meta != string(e.Address) {
+			if err != nil || got[e.Address].Meta != string(e.Address) {
 				rt.Fatalf("%s: %+v, %v", e.Address, got, err)
 			}
 			change := MetaChange{From: e.Address, Owner: e.Address, To: e.Address}

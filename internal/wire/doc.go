@@ -26,7 +26,6 @@ const (
 	receiveMatrix = "receiveMatrix" // extension between nodes that decide by themselves: see matrix.go
 	summary       = "summary"       // extension between quiet nodes: see summary.go
 	identify      = "identify"      // extension that no node serves: see identity.go
-	getMetas      = "getMetas"      // extension between members of the library: see meta.go
 	getMetaValues = "getMetaValues" // extension between members of the library: see meta.go
 	changeMeta    = "changeMeta"    // extension between members of the library: see meta.go
 	receiveProbe  = "receiveProbe"  // extension between nodes that run SWIM: see probe.go

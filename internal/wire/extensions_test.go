@@ -163,7 +163,7 @@ func TestQueriesFallBackForAnyServer(t *testing.T) {
 		if _, err := n.Awaits(t.Context()); !errors.Is(err, ErrCannotTell) {
 			t.Errorf("%s, %s: %v", name, getAwaits, err)
 		}
-		_, err := n.MetaValues(t.Context(), nil) // falls back to getMetas and getMeta
+		_, err := n.MetaValues(t.Context(), nil) // falls back to getMeta
 		if err := errors.Join(err, n.ChangeMeta(t.Context(), MetaChange{To: gossip.Address(to)})); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}

@@ -20,7 +20,7 @@ const (
 // depends on the number of nodes.
 func BodyLimit(method string) int64 {
 	switch strings.TrimSuffix(method, terse.suffix) {
-	case acceptSyn, acceptAck, acceptAck2, receiveGossip, receiveMatrix, receiveOpaque, getMetas, getMetaValues,
+	case acceptSyn, acceptAck, acceptAck2, receiveGossip, receiveMatrix, receiveOpaque, getMetaValues,
 		sendEpStateMap, receiveStateMap, updateSuspectMatrix, reportAll, reportMarked:
 		return 0
 	case receiveProbe:

@@ -47,9 +47,6 @@ func NodeMethods(h Handler) xmlrpc.Methods {
 	if m, ok := h.(MetaHandler); ok {
 		methods[getMeta] = askedValue(m.Meta, encodeMeta)
 	}
-	if m, ok := h.(MetasHandler); ok {
-		methods[getMetas] = metasMethod(m)
-	}
 	return methods
 }
 

@@ -39,72 +39,15 @@ func (n Node) Meta(ctx context.Context) (string, error) {
 	return meta, err
 }
 
-// A member asks for the metadata of many others by an extension. With getMeta alone, n members that start
-// together would open n² connections.
-//
-//	getMetas(DIGEST)
-//
-// DIGEST names members and their generations, as in receiveMatrix. The answer is an array: the node's own metadata,
-// and then for each entry its metadata or nil.
-
-// MetasHandler is a node's [Handler] that also offers the extension getMetas.
-type MetasHandler interface {
-	MetaHandler
-	KnownMeta(member gossip.Address, generation int32) (string, bool)
-}
-
-// Metas is the answer to getMetas.
-type Metas struct {
-	Own    string
-	Others map[gossip.Address]string
-}
-
 func readWanted(r reader) gossip.Digest { return argument(r, "members", reader.brief) }
 
-func metasMethod(h MetasHandler) xmlrpc.Method {
-	return method(readWanted, func(ctx context.Context, wanted gossip.Digest) (xmlrpc.Value, error) {
-		own, err := h.Meta(ctx)
-		items := make([]xmlrpc.Value, 1+len(wanted))
-		items[0] = encodeMeta(own)
-		for i, e := range wanted {
-			if meta, known := h.KnownMeta(e.Address, e.Generation); known {
-				items[1+i] = encodeMeta(meta)
-			}
-		}
-		return xmlrpc.ArrayValue(items...), err
-	})
-}
-
-// Metas asks the node for its own metadata and for that of the wanted members. If the node answers with a fault,
-// Metas asks for its own alone.
-func (n Node) Metas(ctx context.Context, wanted gossip.Digest) (Metas, error) {
-	read := func(r reader) Metas { return r.metas(wanted) }
-	members := xmlrpc.StringValue(string(wanted.AppendBrief(nil)))
-	m, err := ask(ctx, n.Client, n.HostPort, getMetas, "metadata", read, members)
-	if errors.As(err, new(*xmlrpc.Fault)) {
-		m.Own, err = n.Meta(ctx)
-	}
-	return m, err
-}
-
-func (r reader) metas(wanted gossip.Digest) Metas {
-	m := Metas{Others: map[gossip.Address]string{}}
-	r.Tuple(1+len(wanted), "values")
-	m.Own = r.meta()
-	for _, e := range wanted {
-		if !r.Nil() {
-			m.Others[e.Address] = r.meta()
-		}
-	}
-	r.EndTuple()
-	return m
-}
-
-// A member asks for the latest metadata of members by an extension. The node that it asks may be one of them.
+// A member asks for the latest metadata of members by an extension. The node that it asks may be one of them. With
+// getMeta alone, n members that start together would open n² connections.
 //
 //	getMetaValues(DIGEST)
 //
-// The answer is an array with two items for each entry: VERSION and META as in changeMeta, or twice nil.
+// DIGEST names members and their generations, as in receiveMatrix. The answer is an array with two items for each
+// entry: VERSION and META as in changeMeta, or twice nil.
 
 // MetaValue is the metadata of a member's process. The value with which a process begins has version 0.
 type MetaValue struct {
@@ -113,10 +56,7 @@ type MetaValue struct {
 }
 
 // MetaValues is the answer to getMetaValues.
-type MetaValues struct {
-	Of     map[gossip.Address]MetaValue
-	Latest bool // false: the node is of an earlier version, and tells only the values with which processes began
-}
+type MetaValues map[gossip.Address]MetaValue
 
 // OfferMetaValues adds the extension to the methods of a node.
 func OfferMetaValues(methods xmlrpc.Methods, value func(gossip.Address, int32) (MetaValue, bool)) {
@@ -131,8 +71,8 @@ func OfferMetaValues(methods xmlrpc.Methods, value func(gossip.Address, int32) (
 	})
 }
 
-// MetaValues asks the node for the metadata of the wanted members. If it answers with a fault, MetaValues asks as
-// [Node.Metas] does.
+// MetaValues asks the node for the metadata of the wanted members. A node that is no member of the library answers
+// with a fault, and is then asked for its own alone.
 func (n Node) MetaValues(ctx context.Context, wanted gossip.Digest) (MetaValues, error) {
 	read := func(r reader) MetaValues { return r.metaValues(wanted) }
 	members := xmlrpc.StringValue(string(wanted.AppendBrief(nil)))
@@ -140,21 +80,16 @@ func (n Node) MetaValues(ctx context.Context, wanted gossip.Digest) (MetaValues,
 	if !errors.As(err, new(*xmlrpc.Fault)) {
 		return all, err
 	}
-	first, err := n.Metas(ctx, wanted)
-	all = MetaValues{Of: map[gossip.Address]MetaValue{}}
-	for member, meta := range first.Others {
-		all.Of[member] = MetaValue{Meta: meta}
-	}
-	all.Of[gossip.Address(n.HostPort)] = MetaValue{Meta: first.Own}
-	return all, err
+	own, err := n.Meta(ctx)
+	return MetaValues{gossip.Address(n.HostPort): {Meta: own}}, err
 }
 
 func (r reader) metaValues(wanted gossip.Digest) MetaValues {
-	all := MetaValues{Of: map[gossip.Address]MetaValue{}, Latest: true}
+	all := MetaValues{}
 	r.Tuple(2*len(wanted), "values")
 	for _, e := range wanted {
 		if !r.Nil() {
-			all.Of[e.Address] = MetaValue{r.metaVersion(), r.meta()}
+			all[e.Address] = MetaValue{r.metaVersion(), r.meta()}
 		} else if !r.Nil() {
 			r.Wrong("nil")
 		}
@@ -163,8 +98,8 @@ func (r reader) metaValues(wanted gossip.Digest) MetaValues {
 	return all
 }
 
-// A member tells the others of new metadata by an extension. getMeta and getMetas keep to the metadata with which a
-// process began, because earlier versions take a change for a restart.
+// A member tells the others of new metadata by an extension. getMeta keeps to the metadata with which a
+// process began.
 //
 //	changeMeta(FROM, OWNER, GENERATION, VERSION, META, TO)
 //

@@ -41,16 +41,12 @@ func MonitorMethods(h MonitorHandler) xmlrpc.Methods {
 	if v, ok := h.(RevisionSource); ok {
 		revision = v.Revision
 	}
-	oldMapping := xmlrpc.Share(asked(func(ctx context.Context) (map[gossip.Address]int, error) {
-		mapping, err := h.Mapping(ctx)
-		return mappingWithoutIPv6(mapping), err
-	}, appendMapping), revision)
 	methods := xmlrpc.Methods{
 		setMapping:       takes(h, func(r reader) machine.Request { return machine.Register{Node: r.sender()} }),
 		setheartbeatTime: takes(h, func(r reader) machine.Request { return machine.Heartbeat{Node: r.sender()} }),
 		reportTraffic:    takes(h, readTraffic),
 		reportSettings:   settingsMethod(h),
-		getMapping:       byRelease(xmlrpc.Share(asked(h.Mapping, appendMapping), revision), oldMapping),
+		getMapping:       xmlrpc.Share(asked(h.Mapping, appendMapping), revision),
 		getSuspectMatrix: xmlrpc.Share(asked(h.SuspectMatrix, appendMatrix), revision),
 		getFaultVector:   xmlrpc.Share(asked(h.FaultVector, appendCells), revision),
 		readFile:         xmlrpc.Share(asked(h.Results, appendResults), nil),

@@ -35,6 +35,9 @@ func (p Provider) Protocol(ctx context.Context) (gossip.ProtocolNumber, error) {
 
 func (r reader) protocol() gossip.ProtocolNumber { return gossip.ProtocolNumber(r.Int()) }
 
+// agentWithIPv6 is the User-Agent without which a server of 1.1.9 leaves the IPv6 addresses out of its member list.
+const agentWithIPv6 = xmlrpc.Agent + "/6"
+
 // Members returns all nodes that joined, in join order.
 func (p Provider) Members(ctx context.Context) ([]gossip.Address, error) {
 	return ask(xmlrpc.WithAgent(ctx, agentWithIPv6), p.Client, p.HostPort, getMapping, "members", reader.addresses)
@@ -50,20 +53,14 @@ func ProviderMethods(h Handler) xmlrpc.Methods {
 		answer, err := h.Call(ctx, machine.Members{})
 		return answer.Addresses, err
 	}
-	oldMembers := func(ctx context.Context) ([]gossip.Address, error) {
-		list, err := members(ctx)
-		return listWithoutIPv6(list), err
-	}
-	list := byRelease(
-		xmlrpc.Share(asked(members, appendAddresses), nil), xmlrpc.Share(asked(oldMembers, appendAddresses), nil))
 	protocol := func(ctx context.Context) (int32, error) {
 		answer, err := h.Call(ctx, machine.Protocol{})
 		return int32(answer.Protocol), err
 	}
 	return xmlrpc.Methods{
 		setMapping:                method(func(r reader) machine.Request { return machine.Join{Node: r.sender()} }, join),
-		getMapping:                list,
-		getMapping + terse.suffix: byRelease(markedList(members), markedList(oldMembers)),
+		getMapping:                xmlrpc.Share(asked(members, appendAddresses), nil),
+		getMapping + terse.suffix: markedList(members),
 		getProtocol:               asked(protocol, xmlrpc.AppendInt),
 	}
 }

@@ -211,9 +211,6 @@ func (s *Server) reply(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	if c.method == s.options.Short {
-		offerShort(w.Header())
-	}
 	document := v.Bytes
 	switch v.Kind {
 	case prepared:

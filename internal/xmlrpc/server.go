@@ -159,7 +159,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	path, query := r.URL.EscapedPath(), r.URL.RawQuery
-	if !short && path != "/" && path != "/RPC2" || query != "" && (!short || query != offerQuery) {
+	if !short && path != "/" && path != "/RPC2" || query != "" {
 		refuse(w, &httpStatusError{http.StatusNotFound, "No such page"})
 		return
 	}

@@ -16,15 +16,8 @@ import (
 // identity in any answer offers the form. A browser sends such a request only with Origin, which is refused.
 const shortVerb = "TELL"
 
-// offerQuery is the query with which a caller of an earlier release asks for offerShort in a short answer.
-const offerQuery = "offer"
-
 // maxShort limits the path of a short call in bytes.
 const maxShort = 1 << 10
-
-// offerShort offers the form to callers of earlier releases. It takes two lines, because one of these releases compares
-// the whole first line with the verb.
-func offerShort(h http.Header) { h["Allow"] = []string{shortVerb, http.MethodPost} }
 
 // serveShort answers a short call of an admitted caller.
 func (s *Server) serveShort(w http.ResponseWriter, r *http.Request) {
@@ -33,9 +26,6 @@ func (s *Server) serveShort(w http.ResponseWriter, r *http.Request) {
 	if err != nil || r.ContentLength != 0 || int64(len(path)) > min(maxShort, s.options.MaxBody) {
 		refuse(w, &httpStatusError{http.StatusBadRequest, "want an escaped text of at most 1 KiB as the path, and no body"})
 		return
-	}
-	if r.URL.RawQuery == offerQuery {
-		offerShort(w.Header())
 	}
 	args := ReadValues(StringValue(text))
 	v, err := s.make(callContext(w, r), call{s.options.Short, s.methods[s.options.Short](&args)})

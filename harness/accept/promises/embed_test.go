@@ -55,16 +55,10 @@ func TestJoins(t *testing.T) {
 	}
 }
 
-// TestEmbed runs testdata/embed, which uses the packages that version feff13d had.
+// TestEmbed runs testdata/embed, which simulates a script as a user's Go test would.
 func TestEmbed(t *testing.T) {
 	needs.Seconds(t)
-	needs.Processes(t)
-	embed := ownModule(t, "embed")
-	folder, monitor, provider := build(t), needs.Address(t), needs.Address(t)
-	start(t, program(folder, "provider"), []string{provider}, "--port", port(provider), "--version", "scrr")
-	start(t, program(folder, "monitor"), []string{monitor}, "--port", port(monitor), "--provider", provider)
-	const want = "simulated\nscenario: pass [node8]\njoined\n"
-	if got := output(t, embed, monitor, provider); got != want {
+	if got, want := output(t, ownModule(t, "embed")), "scenario: pass [node8]\n"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -81,14 +81,14 @@ var (
 )
 
 // shownCommands returns the commands that the docs show, or showed in a released version, without "gossiprpc".
-func shownCommands(t *testing.T) (all []string) {
+func shownCommands(t *testing.T, gossiprpc string) (all []string) {
+	help := output(t, gossiprpc, "--help")
 	pages, _ := filepath.Glob("../../../docs/*.md") // the pattern is valid
 	for _, page := range append(pages, "../../../README.md", "../../../SECURITY.md", "testdata/shown.txt") {
 		for _, found := range shown.FindAllStringSubmatch(read(t, page), -1) {
 			name, _, _ := strings.Cut(found[1], " ")
-			if !strings.HasPrefix(found[0], "gossiprpc") || slices.ContainsFunc(released(t, "command"), func(c []string) bool {
-				return strings.HasPrefix(c[0]+"/", "gossiprpc/"+name+"/")
-			}) { // a sentence may begin with the program's name
+			// A sentence may begin with the program's name.
+			if !strings.HasPrefix(found[0], "gossiprpc") || strings.Contains(help, "\n  "+name+" ") {
 				all = append(all, strings.TrimSpace(found[1]))
 			}
 		}
@@ -117,7 +117,7 @@ func small(command string) string {
 // EXPERIMENTS.md has their text.
 func everyCommand(t *testing.T, gossiprpc string) {
 	var commands []string
-	for _, command := range shownCommands(t) {
+	for _, command := range shownCommands(t, gossiprpc) {
 		if !strings.Contains(command, "COMMAND") {
 			commands = append(commands, small(command))
 		}

@@ -211,9 +211,8 @@ func (c *Cluster) ending(ctx context.Context, p *process) string {
 	return status + ": " + last
 }
 
-// greeting matches the lines that our processes log at their start, which never explain an exit. The last two forms
-// come from older images.
-var greeting = regexp.MustCompile(`^(listening on|using key|using certificates|no key in|locked with|not locked:)`)
+// greeting matches the lines that our processes log at their start, which never explain an exit.
+var greeting = regexp.MustCompile(`^(listening on|using key|using certificates|no key in)`)
 
 // blame adds the last output to an error about a user's program. It returns errors about other
 // processes, and about a run that was stopped, unchanged.

@@ -8,6 +8,7 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/internal/support/terminal"
+	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/internal/needs"
 )
 
@@ -41,7 +42,7 @@ func TestSomethingFitsIfDefaultsDo(t *testing.T) {
 func TestLibraryOnASlowNetwork(t *testing.T) {
 	needs.Seconds(t)
 	var out strings.Builder
-	err := Recommend(t.Context(), &out, strings.Fields("--nodes=5 --monitor=off --delay=80ms --within=5s --effort=0.1"))
+	err := settings.From(strings.Fields("--nodes=5 --monitor=off --delay=80ms --within=5s --effort=0.1")).Run(t.Context(), &out, Target, Answer)
 	if err != nil || !strings.Contains(out.String(), "Recommended: library") {
 		t.Errorf("%v\n%s", err, &out)
 	}

@@ -39,7 +39,8 @@ func TestReadSearch(t *testing.T) {
 		{"rr", "8", "0", "FAIL=2s", "more than the gossip interval"},
 		{"rr", "8", "0", "SERVERS_LOSS=2", "SERVERS_LOSS=2"},
 	} {
-		err := Limits(t.Context(), io.Discard, []string{c.environ, "NODES=" + c.nodes, "LOSS=" + c.loss}, c.protocol)
+		err := settings.From([]string{c.environ, "NODES=" + c.nodes, "LOSS=" + c.loss}).With("PROTOCOL", c.protocol).
+			Run(t.Context(), io.Discard, "advise", FindLimits)
 		if err == nil || !strings.Contains(err.Error(), c.want) || !errors.As(err, new(settings.WrongUse)) {
 			t.Errorf("%+v: %v", c, err)
 		}

@@ -28,7 +28,7 @@ func TestRead(t *testing.T) {
 		"--effort=NaN":                "--effort=NaN: want a number",
 		"--nodes=32 --within=forever": "--within=forever: want a duration",
 	} {
-		err := Recommend(t.Context(), io.Discard, strings.Fields(given))
+		err := settings.From(strings.Fields(given)).Run(t.Context(), io.Discard, Target, Answer)
 		if err == nil || !strings.Contains(err.Error(), want) || !errors.As(err, new(settings.WrongUse)) {
 			t.Errorf("%s: %v, want %s", given, err, want)
 		}
@@ -188,7 +188,7 @@ func TestPartial(t *testing.T) {
 	for limit := time.Duration(0); limit < time.Minute; limit = 2*limit + 100*time.Millisecond {
 		var out strings.Builder
 		ctx, cancel := context.WithTimeout(t.Context(), limit)
-		err := Recommend(ctx, &out, []string{"--nodes=4", "--monitor=on", "--effort=100"})
+		err := settings.From([]string{"--nodes=4", "--monitor=on", "--effort=100"}).Run(ctx, &out, Target, Answer)
 		cancel()
 		text := out.String()
 		if !errors.Is(err, context.DeadlineExceeded) || !strings.Contains(text, "\nPartial: ") ||

@@ -119,7 +119,7 @@ func TestARefusedCallIsAnError(t *testing.T) {
 }
 
 func TestWrongUse(t *testing.T) {
-	err := Task(t.Context(), &bytes.Buffer{}, []string{"--speed=fast"})
+	err := settings.From([]string{"--speed=fast"}).Run(t.Context(), &bytes.Buffer{}, "bench", Run)
 	if wrong := (settings.WrongUse{}); !errors.As(err, &wrong) {
 		t.Errorf("a wrong setting: %v", err)
 	}

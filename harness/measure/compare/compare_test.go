@@ -129,7 +129,7 @@ func TestConditions(t *testing.T) {
 func TestOverview(t *testing.T) {
 	var out strings.Builder
 	flags := strings.Fields("--nodes=4 --repeat=1 --calm=20s --figures=" + t.TempDir())
-	if err := Task(t.Context(), &out, flags, []string{"brr", "all-to-all"}); err != nil {
+	if err := Run(t.Context(), &out, settings.From(flags), []string{"brr", "all-to-all"}); err != nil {
 		t.Fatal(err)
 	}
 	table := strings.Split(strings.Split(out.String(), "\n\n")[1], "\n")
@@ -156,7 +156,7 @@ func TestPatience(t *testing.T) {
 	}
 	folder := t.TempDir()
 	flags := strings.Fields("--conditions=power,hang --repeat=2 --calm=1s --agree=off --figures=" + folder)
-	if err := Task(t.Context(), io.Discard, flags, []string{"swim", "swim:speed=2", "brr"}); err != nil {
+	if err := Run(t.Context(), io.Discard, settings.From(flags), []string{"swim", "swim:speed=2", "brr"}); err != nil {
 		t.Fatal(err)
 	}
 	drawn, err := os.ReadFile(filepath.Join(folder, "compare-8-patience.svg"))
@@ -189,7 +189,7 @@ func TestTask(t *testing.T) {
 	folder := t.TempDir()
 	var out strings.Builder
 	flags := strings.Fields("--nodes=4 --repeat=2 --calm=20s --slow=0 --details=on --figures=" + folder)
-	if err := Task(t.Context(), &out, flags, []string{"brr", "swim", "swim+2002"}); err != nil {
+	if err := Run(t.Context(), &out, settings.From(flags), []string{"brr", "swim", "swim+2002"}); err != nil {
 		t.Fatal(err)
 	}
 	for _, want := range []string{
@@ -218,7 +218,7 @@ func TestTask(t *testing.T) {
 		"--delay=2s":         "want a duration, 0s to 1s",
 		"--fail=1s":          "do not go together",
 	} {
-		if err := Task(t.Context(), io.Discard, []string{setting}, []string{"rr"}); err == nil || !strings.Contains(err.Error(), want) {
+		if err := Run(t.Context(), io.Discard, settings.From([]string{setting}), []string{"rr"}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %s", setting, err, want)
 		}
 	}
@@ -230,7 +230,7 @@ func TestMemberlistIsRefusedAtOnce(t *testing.T) {
 	t.Setenv("PATH", "")
 	for setting, want := range map[string]string{"--nodes=65": "64 at most", "--nodes=8": "memberlist needs Go"} {
 		var out strings.Builder
-		err := Task(t.Context(), &out, []string{setting}, []string{"rr", Memberlist})
+		err := Run(t.Context(), &out, settings.From([]string{setting}), []string{"rr", Memberlist})
 		if err == nil || !strings.Contains(err.Error(), want) || out.Len() > 0 {
 			t.Errorf("%s: %v, want %s; printed %q", setting, err, want, &out)
 		}
@@ -248,7 +248,7 @@ func TestInRealTime(t *testing.T) {
 	var out strings.Builder
 	flags := strings.Fields("--nodes=4 --repeat=1 --calm=2s --heartbeat=200ms --gossip=400ms --fail=2s " +
 		"--conditions=crash,loss,slow --figures=" + folder + " --runs=" + folder)
-	if err := Task(t.Context(), &out, flags, []string{"random", Memberlist}); err != nil {
+	if err := Run(t.Context(), &out, settings.From(flags), []string{"random", Memberlist}); err != nil {
 		t.Fatal(err)
 	}
 	logs, err := filepath.Glob(filepath.Join(folder, "*-compare-4", "*-memberlist-nodes-loss-1", "node4.log"))

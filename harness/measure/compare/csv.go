@@ -70,11 +70,11 @@ func (c comparison) writePoints(
 		OfPoint: func(p int) string { return r.entries[p].defect },
 		OfRun:   func(p, _ int) string { return r.entries[p].defect },
 	}, measure.Extra{
-		Name: description.LossColumn, Last: true,
+		Name:    description.LossColumn,
 		OfPoint: func(p int) string { return r.entries[p].loss().String() },
 		OfRun:   func(p, _ int) string { return r.entries[p].loss().String() },
 	}, measure.Extra{
-		Name: rerun.Column, Last: true,
+		Name:  rerun.Column,
 		OfRun: func(p, run int) string { return commands[p](points[p].FirstSeed + uint64(run)) },
 	})
 }

@@ -66,8 +66,10 @@ func TestRead(t *testing.T) {
 		o.Runs != 3 {
 		t.Errorf("%+v, %v", o, err)
 	}
-	for _, task := range []func(context.Context, io.Writer, []string) error{Task, RealTask, LargeTask} {
-		if err := task(t.Context(), io.Discard, []string{"LOSS=1"}); !errors.As(err, new(settings.WrongUse)) {
+	commands := map[string]settings.Command{"figures": MakeAll, "figures:real": MakeReal, "figures:large": MakeLarge}
+	for target, do := range commands {
+		err := settings.From([]string{"LOSS=1"}).Run(t.Context(), io.Discard, target, do)
+		if !errors.As(err, new(settings.WrongUse)) {
 			t.Errorf("LOSS=1: %v", err)
 		}
 	}
@@ -99,7 +101,7 @@ func TestReadReal(t *testing.T) {
 // TestLargeColumns checks that large runs are read as they are written.
 func TestLargeColumns(t *testing.T) {
 	folder := t.TempDir()
-	if err := LargeTask(t.Context(), io.Discard, []string{"SIZES=8", "FIGURES=" + folder}); err != nil {
+	if err := settings.From([]string{"SIZES=8", "FIGURES=" + folder}).Run(t.Context(), io.Discard, "figures:large", MakeLarge); err != nil {
 		t.Fatal(err)
 	}
 	if runs, err := readLarge(folder); err != nil || len(runs) != len(DefaultOptions().large(8)) {

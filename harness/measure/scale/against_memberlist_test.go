@@ -64,7 +64,7 @@ func TestCompare(t *testing.T) {
 }
 
 func TestAgainstTooFew(t *testing.T) {
-	err := Against(t.Context(), &bytes.Buffer{}, nil, "7")
+	err := Race(t.Context(), &bytes.Buffer{}, settings.From(nil), "7")
 	if wrong := new(settings.WrongUse); !errors.As(err, wrong) || !strings.Contains(err.Error(), "NODES=7: want 8 to") {
 		t.Errorf("%v", err)
 	}

@@ -26,7 +26,7 @@ func TestSizes(t *testing.T) {
 		if wrong == "8,5000" && runtime.GOOS != "linux" {
 			continue // other systems refuse the 8 first
 		}
-		err := Task(t.Context(), &bytes.Buffer{}, []string{"RUNS=" + t.TempDir()}, "brr", wrong)
+		err := Grow(t.Context(), &bytes.Buffer{}, settings.From([]string{"RUNS=" + t.TempDir()}), "brr", wrong)
 		if use := new(settings.WrongUse); !errors.As(err, use) || !strings.Contains(err.Error(), "NODES=") {
 			t.Errorf("%q: %v, want it to say which number is wrong", wrong, err)
 		}

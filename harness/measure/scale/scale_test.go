@@ -131,12 +131,12 @@ func TestWhatDoesNotFitIsSaidBefore(t *testing.T) {
 		}
 	}
 	for _, nodes := range []string{"7", "5000", "many"} {
-		err := Task(context.Background(), &bytes.Buffer{}, nil, "brr", nodes)
+		err := Grow(context.Background(), &bytes.Buffer{}, settings.From(nil), "brr", nodes)
 		if wrong := (settings.WrongUse{}); !errors.As(err, &wrong) {
 			t.Errorf("NODES=%s: %v", nodes, err)
 		}
 	}
-	err := Task(context.Background(), &bytes.Buffer{}, []string{"SPEED=50", "HEARTBEAT=200ms", "FAIL=4s"}, "brr", "8")
+	err := Grow(context.Background(), &bytes.Buffer{}, settings.From([]string{"SPEED=50", "HEARTBEAT=200ms", "FAIL=4s"}), "brr", "8")
 	if wrong := (settings.WrongUse{}); !errors.As(err, &wrong) || !strings.Contains(err.Error(), "4ms") {
 		t.Errorf("heartbeats of 4 ms: %v", err)
 	}

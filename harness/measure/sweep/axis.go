@@ -28,10 +28,6 @@ type axis struct {
 // alignAxis is an option of the cluster line that can vary, although it has no flag.
 const alignAxis = "align"
 
-// yielding lists the settings whose names a script may use for variables with any meaning. Earlier releases could vary
-// only such a variable.
-var yielding = []string{"profile", alignAxis}
-
 // withExample adds an example to an error about the value of a setting.
 func withExample(err error) error {
 	for i, name := range targets.Varied() {
@@ -87,8 +83,7 @@ func (a axis) isSeedOf(script syntax.Script) bool {
 }
 
 // place decides whether the axis is a setting. A setting stays one if the script has a variable of its name. There
-// are three exceptions: the script passes it on itself, as in fail=$FAIL, it decides when loss or delay apply, or the
-// setting is [yielding].
+// are two exceptions: the script passes it on itself, as in fail=$FAIL, or it decides when loss or delay apply.
 func (a *axis) place(script syntax.Script) {
 	passes := func(arg string) bool { return arg == a.name+"=$"+a.variable || arg == a.name+"=${"+a.variable+"}" }
 	passed := false
@@ -98,8 +93,7 @@ func (a *axis) place(script syntax.Script) {
 			passed = passed || slices.ContainsFunc(l.Args, passes)
 		}
 	}
-	taken := a.name == "loss" || a.name == "delay" || slices.Contains(yielding, a.name)
-	taken = taken && slices.Contains(script.Variables(), a.variable)
+	taken := (a.name == "loss" || a.name == "delay") && slices.Contains(script.Variables(), a.variable)
 	a.setting = slices.Contains(targets.Varied(), a.name) && !passed && !taken
 }
 

@@ -11,6 +11,7 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/scenario"
+	"gossiprpc/harness/tasks/settings"
 )
 
 // runShipped measures a built-in script in a new working directory, and returns what it has printed.
@@ -18,7 +19,7 @@ func runShipped(t *testing.T, name, flags string, vary ...string) string {
 	t.Helper()
 	t.Chdir(t.TempDir())
 	var out strings.Builder
-	if err := Task(t.Context(), &out, strings.Fields(flags), name, vary); err != nil {
+	if err := Run(t.Context(), &out, settings.From(strings.Fields(flags)), name, vary, nil); err != nil {
 		t.Fatalf("%v\n%s", err, &out)
 	}
 	return out.String()

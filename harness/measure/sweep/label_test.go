@@ -14,6 +14,7 @@ import (
 	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/sim"
 	"gossiprpc/harness/tasks"
+	"gossiprpc/harness/tasks/settings"
 )
 
 // column returns the cells of a column in a CSV file.
@@ -168,7 +169,7 @@ func TestEarlierResultsStay(t *testing.T) {
 	}
 	first, err := os.ReadFile("figures/measure-mine.csv")
 	for i := 0; i < 2 && err == nil; i++ {
-		err = Task(t.Context(), io.Discard, []string{"--repeat=1"}, "mine.txt", nil)
+		err = Run(t.Context(), io.Discard, settings.From([]string{"--repeat=1"}), "mine.txt", nil, nil)
 	}
 	if err != nil {
 		t.Fatal(err)

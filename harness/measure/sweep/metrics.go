@@ -185,9 +185,9 @@ func (s *Sweep) lastColumns(all ...history.Measure) (columns []measure.Extra) {
 		half := func(p int) string { return measure.Number(s.Points[p].Mean(m.Of).Half) }
 		ofRun := func(p, run int) string { return measure.Number(m.Of(s.Points[p].Histories[run])) }
 		columns = append(columns,
-			measure.Extra{Name: m.Name + "_mean", OfPoint: mean, Last: true},
-			measure.Extra{Name: m.Name + "_ci95", OfPoint: half, Last: true},
-			measure.Extra{Name: m.Name, OfRun: ofRun, Last: true})
+			measure.Extra{Name: m.Name + "_mean", OfPoint: mean},
+			measure.Extra{Name: m.Name + "_ci95", OfPoint: half},
+			measure.Extra{Name: m.Name, OfRun: ofRun})
 	}
 	return columns
 }

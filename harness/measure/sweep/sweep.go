@@ -59,6 +59,11 @@ type Point struct {
 	defect    exam.Defect
 }
 
+// New returns the sweep of one script. environ has settings such as "REPEAT=3".
+func New(environ []string, file string, text []byte, vary []string) (*Sweep, error) {
+	return newSweep(context.Background(), settings.From(environ), vary, script{file, text, file})
+}
+
 // newSweep checks the settings of all combinations. vary has arguments such as "fail=5s,10s". If there are several
 // scripts, they must have the same variables.
 func newSweep(ctx context.Context, in settings.Input, vary []string, scripts ...script) (*Sweep, error) {

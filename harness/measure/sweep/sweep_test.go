@@ -15,6 +15,7 @@ import (
 	"gossiprpc/harness/history"
 	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/tasks"
+	"gossiprpc/harness/tasks/settings"
 )
 
 // run measures a script in a new working directory, and returns what it has printed.
@@ -25,7 +26,7 @@ func run(t *testing.T, script, flags string, vary ...string) (string, error) {
 		t.Fatal(err)
 	}
 	var out strings.Builder
-	err := Task(t.Context(), &out, strings.Fields(flags), "mine.txt", vary)
+	err := Run(t.Context(), &out, settings.From(strings.Fields(flags)), "mine.txt", vary, nil)
 	return out.String(), err
 }
 

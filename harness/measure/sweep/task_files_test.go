@@ -8,6 +8,7 @@ import (
 	"sync"
 	"testing"
 
+	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/internal/needs"
 )
 
@@ -19,7 +20,7 @@ func TestParallelSweepsKeepTheirFiles(t *testing.T) {
 	for _, seed := range []string{"1", "2", "3"} {
 		sweeps.Go(func() {
 			flags := []string{"--nodes=4", "--repeat=1", "--seed=" + seed, "--figures=" + folder}
-			if err := Task(t.Context(), io.Discard, flags, "single", nil); err != nil {
+			if err := Run(t.Context(), io.Discard, settings.From(flags), "single", nil, nil); err != nil {
 				t.Error(err)
 			}
 		})

@@ -19,7 +19,7 @@ func TestWrongUse(t *testing.T) {
 	for pair, peers := range map[string]string{
 		"NODES=16": "local", "SPEED=0": "local", "SPEED=2": "an-image",
 	} {
-		err := Mixed(t.Context(), io.Discard, []string{pair}, peers)
+		err := settings.From([]string{pair}).Run(t.Context(), io.Discard, "interop:mixed", Peers(peers).Run)
 		if !errors.As(err, new(settings.WrongUse)) || !strings.Contains(err.Error(), pair) {
 			t.Errorf("%s %s: %v", pair, peers, err)
 		}

@@ -7,8 +7,8 @@ import (
 )
 
 func TestMonitorKeyAndHosts(t *testing.T) {
-	v, err := Read("scenario:pause", []string{"MONITOR=off", "--key=new", "HOSTS=lab1, me@lab2\r\nlab3,"})
-	if err != nil || !v.Alone || v.Key != "new" || !slices.Equal(v.Hosts, []string{"lab1", "me@lab2", "lab3"}) {
+	v, err := From([]string{"MONITOR=off", "--key=new", "HOSTS=lab1, me@lab2\r\nlab3,"}).Plan("scenario:pause")
+	if err != nil || !v.Choice.Alone || v.Key != "new" || !slices.Equal(v.Hosts, []string{"lab1", "me@lab2", "lab3"}) {
 		t.Errorf("%+v, %v", v, err)
 	}
 	for given, want := range map[string]string{
@@ -20,7 +20,7 @@ func TestMonitorKeyAndHosts(t *testing.T) {
 		"--key=gossipkey-secret":  "--key: want new, off, or a file",
 		"KEY=.":                   "KEY: want new, off, or a file",
 	} {
-		_, err := Read("scenario:single", strings.Fields(given))
+		_, err := From(strings.Fields(given)).Plan("scenario:single")
 		refused(t, given, err, want)
 	}
 }

@@ -31,8 +31,7 @@ func (v Values) Foreign() bool { return v.Choice.Foreign() }
 
 // Use sets Choice to d, and updates the fields that duplicate parts of it.
 func (v *Values) Use(d choice.Detector) {
-	v.Choice, v.Node, v.Contestant, v.Alone, v.Agree = d, d.Source, d.Folder, d.Alone, d.Agree
-	v.Protocol, v.Timing, v.Freshness, v.Detector = d.Protocol, d.Timing, d.Freshness, d.Detector
+	v.Choice, v.Node, v.Agree, v.Freshness = d, d.Source, d.Agree, d.Freshness
 }
 
 // chooseDetector combines PROTOCOL with NODE, FRESHNESS, DETECTOR, AGREE and MONITOR into Choice.

@@ -4,11 +4,9 @@ import (
 	"regexp"
 	"time"
 
-	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/choice"
-	"gossiprpc/harness/contestant"
 	"gossiprpc/harness/sim"
 )
 
@@ -92,17 +90,6 @@ type Values struct {
 	GaveWay   string          // why another protocol replaces the default one, or ""
 	Threshold float64         // phi's threshold, even if Choice does not use phi
 	Intervals protocol.Timing // those that PROFILE, HEARTBEAT, GOSSIP and FAIL set; the others are 0
-
-	// Deprecated: Use Choice.Protocol.
-	Protocol protocol.Spec
-	// Deprecated: Use Choice.Detector.
-	Detector detector.Settings
-	// Deprecated: Use Choice.Timing.
-	Timing protocol.Timing
-	// Deprecated: Use Choice.Folder.
-	Contestant *contestant.Contestant
-	// Deprecated: Use Choice.Alone.
-	Alone bool
 
 	FirstSeed, LastSeed uint64 // SEEDS, or SEED
 

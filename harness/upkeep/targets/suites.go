@@ -54,7 +54,7 @@ func newSuites(ctx context.Context, flags ...string) (suites, error) {
 			part = &s.browser
 		case !concurrent.Match(source):
 			part = &s.virtual
-		case strings.Contains(pkg, "/harness/") || strings.HasSuffix(pkg, "/nodes"):
+		case strings.Contains(pkg, "/harness/"):
 			part = &s.lab
 		}
 		part.packages, err = append(part.packages, pkg), errors.Join(err, errSource)

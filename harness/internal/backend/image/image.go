@@ -84,20 +84,6 @@ func Build(ctx context.Context, o Recipe) error {
 	return nil
 }
 
-// Added returns how many bytes larger an image is than its base. New engines count packed and unpacked layers.
-// It only serves the released name in harness/tasks/image.
-func Added(ctx context.Context, tag, base string) (int64, error) {
-	sizes, err := tools.Output(ctx, "docker", "image", "inspect", "--format", "{{.Size}}", tag, base)
-	if err != nil {
-		return 0, err
-	}
-	var ours, theirs int64
-	if _, err := fmt.Sscan(sizes, &ours, &theirs); err != nil {
-		return 0, fmt.Errorf("sizes of images %s and %s: %w", tag, base, err)
-	}
-	return ours - theirs, nil
-}
-
 type baseImages struct{ build, run string }
 
 // bases returns the images to build from: those in o, those that the Dockerfile names, or

@@ -78,18 +78,6 @@ func Older(dir string, labels map[string]string, built time.Time) (bool, error) 
 	}
 }
 
-// Stale reports whether an image was built from other source code than the repository
-// contains now. It returns false for images that [Build] has not made, because they have no
-// checksum. It only serves the released name in harness/tasks/image.
-func Stale(ctx context.Context, dir, tag string) (bool, error) {
-	now, err := Source(dir)
-	if err != nil {
-		return false, err
-	}
-	labels, err := labelsOf(ctx, tag)
-	return labels[sourceLabel] != "" && labels[sourceLabel] != now, err
-}
-
 func labelsOf(ctx context.Context, tag string) (labels map[string]string, err error) {
 	text, err := tools.InspectImage(ctx, tag, "{{json .Config}}")
 	if err != nil {

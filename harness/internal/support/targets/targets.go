@@ -24,7 +24,7 @@ type Target struct {
 	Variables string
 	// Defaults has NAME=value for each default that differs from the usual one.
 	Defaults string
-	// Lenient lists variables that earlier releases of the target ignored. Another program may own them, so an
+	// Lenient lists variables with common names. Another program may own them, so an
 	// invalid value gets a note instead of an error.
 	Lenient string
 	// MayBeZero lists the settings that the value 0 turns off, although it is outside their range.
@@ -174,11 +174,6 @@ func Named(name string) (_ Target, declared bool) {
 // Uses reports whether the target declares a setting.
 func (t Target) Uses(setting string) bool {
 	return slices.Contains(strings.Fields(t.Flags+" "+t.Variables), setting)
-}
-
-// IsSetting reports whether any target declares a setting, such as LOSS.
-func IsSetting(name string) bool {
-	return slices.ContainsFunc(Names(), func(target string) bool { return all[target].Uses(name) })
 }
 
 // RemoveReport removes the previous junit.xml if the named target writes one. Otherwise CI would publish the old

@@ -1,4 +1,4 @@
-package tutorial_test
+package course
 
 import (
 	"fmt"
@@ -13,7 +13,7 @@ import (
 
 // checkManual checks that TUTORIAL.md is what the lessons say. With -rewrite it writes the file.
 func checkManual(t *testing.T, lessons []tutorial.Lesson) {
-	const file = "../TUTORIAL.md"
+	const file = "../../../docs/TUTORIAL.md"
 	page, err := template.New("manual.tmpl").Funcs(template.FuncMap{
 		"number": func(i int) int { return i + 1 }, "seeds": func() int { return seeds }, "span": span,
 		"source": source,

@@ -27,8 +27,12 @@ var programs = map[string]string{"node": "gossipnode", "monitor": "monitor", "pr
 
 func unitFile(command string) string { return "gossiprpc-" + command + ".service" }
 
+// read returns the text of a file. A relative path begins in the folder of the units.
 func read(t *testing.T, file string) string {
 	t.Helper()
+	if !filepath.IsAbs(file) {
+		file = filepath.Join("../../../deploy/systemd", file)
+	}
 	text, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)

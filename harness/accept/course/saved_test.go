@@ -1,4 +1,4 @@
-package tutorial_test
+package course
 
 import (
 	"io"
@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/measure/sweep"
-	"gossiprpc/harness/tasks/terminal"
 )
 
 // TestSavedScriptNamesItsMonitor takes a student's copy of a lesson from the lab to gossiprpc measure. The lessons of

@@ -1,6 +1,7 @@
-package nodes_test
+package starters
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 	"os"
@@ -18,9 +19,9 @@ import (
 )
 
 // TestMain lets several tests run at once, because they wait most of the time. More than a few would keep the
-// machine so busy that the nodes miss their rounds.
+// machine so busy that the nodes miss their rounds. The tests run in the folder of the nodes.
 func TestMain(m *testing.M) {
-	if err := flag.Set("test.parallel", "4"); err != nil {
+	if err := errors.Join(flag.Set("test.parallel", "4"), os.Chdir("../../../nodes")); err != nil {
 		panic(err)
 	}
 	os.Exit(m.Run())

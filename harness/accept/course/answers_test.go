@@ -1,4 +1,4 @@
-package tutorial_test
+package course
 
 import (
 	"bytes"
@@ -16,10 +16,10 @@ import (
 
 	"gossiprpc/docs/tutorial"
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/measure/sweep"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim/steered"
-	"gossiprpc/harness/tasks/terminal"
 	"gossiprpc/harness/watch/replay"
 	"gossiprpc/internal/needs"
 )
@@ -28,7 +28,8 @@ var rewrite = flag.Bool("rewrite", false, "measure all answers, and write them t
 
 const (
 	seeds    = 12 // runs of each variant
-	outdated = "if that is intended, run: go test ./docs/tutorial -rewrite"
+	lessons  = "../../../docs/tutorial/"
+	outdated = "if that is intended, run: go test ./harness/accept/course -rewrite"
 )
 
 func must(t *testing.T, err error) {
@@ -78,7 +79,7 @@ func checkAnswers(t *testing.T, l tutorial.Lesson) {
 // measureAnew replaces the answers in a lesson's file, and returns the new lesson.
 func measureAnew(t *testing.T, l tutorial.Lesson) tutorial.Lesson {
 	const section = "-- answers --\n"
-	text, err := os.ReadFile(l.File)
+	text, err := os.ReadFile(lessons + l.File)
 	must(t, err)
 	text, _, _ = bytes.Cut(text, []byte(section))
 	text = append(text, section...)
@@ -97,7 +98,7 @@ func measureAnew(t *testing.T, l tutorial.Lesson) tutorial.Lesson {
 	}
 	l, err = tutorial.Parse(l.File, text)
 	must(t, err)
-	must(t, os.WriteFile(l.File, text, 0o644))
+	must(t, os.WriteFile(lessons+l.File, text, 0o644))
 	return l
 }
 

@@ -1,0 +1,2 @@
+// Package systemd tests the units in deploy/systemd.
+package systemd
