@@ -10,13 +10,11 @@ import (
 	"strings"
 
 	"github.com/rogpeppe/go-internal/txtar"
-
-	"gossiprpc/internal/textfile"
 )
 
 // Parse reads the file of a lesson.
 func Parse(file string, content []byte) (Lesson, error) {
-	archive := txtar.Parse(textfile.Decode(content))
+	archive := txtar.Parse(content)
 	l := Lesson{
 		File: file, Name: strings.TrimSuffix(path.Base(file), ".txt"), Further: path.Dir(file) == ".",
 		Variants: []Variant{{Script: strings.TrimSpace(string(archive.Comment)) + "\n"}},

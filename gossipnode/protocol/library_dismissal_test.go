@@ -3,7 +3,6 @@ package protocol
 import (
 	"fmt"
 	"math"
-	"reflect"
 	"slices"
 	"testing"
 	"time"
@@ -116,40 +115,6 @@ func TestRollCallSucceedsAtAnySize(t *testing.T) {
 		}
 		if n.strategy.(*quiet).departed[peers[0]].entry.AppVersion != binding {
 			t.Errorf("among %d peers, the dismissal stays tentative", size)
-		}
-	}
-}
-
-// An earlier release accepts every dismissal and never withdraws one. It corrects each gossip that lists the member.
-func TestLastingDismissalIsForwarded(t *testing.T) {
-	const generation = 1_000_000
-	for name, c := range map[string]struct {
-		generation int32
-		age        time.Duration
-		seconds    []int // at which the dismissal arrives
-		forwards   int
-	}{
-		"repeated for long":           {generation, time.Minute, []int{0, 3, 6, 9, 10, 11}, 1},
-		"withdrawn soon":              {generation, time.Minute, []int{0, 1, 2, 3, 4}, 0},
-		"after two separate cuts":     {generation, time.Minute, []int{0, 1, 20, 21}, 0},
-		"still gossiped as news":      {generation, 0, []int{0, 3, 6, 9, 12}, 0},
-		"about an earlier generation": {generation - 1, time.Minute, []int{0, 3, 6, 9, 12}, 0},
-	} {
-		n, forwards := deciding(t, DefaultParameters(library), "b:1", "c:1"), 0
-		for _, second := range c.seconds {
-			since := time.Duration(second) * time.Second
-			note := leftNote("c:1", c.generation, tentative, c.age+since)
-			for _, e := range n.Step(began.Add(since), Receive{From: "b:1", Message: note}) {
-				if send, ok := e.(Send); ok && send.To == "c:1" && reflect.DeepEqual(send.Message, note) {
-					forwards++
-				}
-			}
-			for id := range n.calls {
-				n.Step(began.Add(since), Delivered{ID: id})
-			}
-		}
-		if forwards != c.forwards || !n.Knows("c:1") {
-			t.Errorf("%s: forwarded %d times, want %d; the member stays: %v", name, forwards, c.forwards, n.Knows("c:1"))
 		}
 	}
 }

@@ -104,7 +104,7 @@ func (c *Contestant) describe() error {
 		return nil
 	}
 	text = bytes.ToValidUTF8(textfile.Decode(text), []byte("\uFFFD")) // a title in another encoding does no harm
-	if err := textfile.CheckJSON(text, `{"title": "My detector"}`); err != nil {
+	if err := textfile.CheckJSON(text); err != nil {
 		return fmt.Errorf("%s: %w", Description, err)
 	}
 	d := json.NewDecoder(bytes.NewReader(text))

@@ -1,7 +1,6 @@
 package contestant
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -30,7 +29,7 @@ func (c *Contestant) read(folder fs.FS) error {
 	if len(c.Files[Script]) == 0 {
 		return errors.New("want a bash script with the name start, which starts one member")
 	}
-	c.Files[Script] = bytes.ReplaceAll(textfile.Decode(c.Files[Script]), []byte("\r\n"), []byte("\n"))
+	c.Files[Script] = textfile.Decode(c.Files[Script])
 	for _, name := range subfolders {
 		if strings.HasPrefix(name, ".") || name == "runs" {
 			continue

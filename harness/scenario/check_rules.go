@@ -9,7 +9,6 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/model/audit"
 	"gossiprpc/harness/internal/model/rules"
-	"gossiprpc/internal/textfile"
 )
 
 // RuleCheck is the result of one of the rules that the command "expect rules" checks.
@@ -96,7 +95,7 @@ func (c *ruleChecker) check(text []byte, complete bool) (checks []RuleCheck) {
 func (c *ruleChecker) isStandardCase(text []byte) bool {
 	is := func(name string) bool {
 		shipped, err := Scenarios.ReadFile("scenarios/" + name + ".txt")
-		return err == nil && bytes.Equal(text, textfile.Decode(shipped))
+		return err == nil && bytes.Equal(text, shipped)
 	}
 	long := is("demo") || c.setup.options.begin() == AtRest && (is("single") || is("simultaneous") || is("revive"))
 	calm := c.setup.unusual() == "" && roundTrip(c.cluster) < c.setup.spec.Timing.Gossip/8 &&

@@ -68,10 +68,7 @@ func (f Field) Text(path string, value any) (string, error) {
 // maxFile is far above the size of any config file. It protects against a wrong path.
 const maxFile = 1 << 20
 
-const (
-	example    = `{"port": 5000}`
-	wantObject = "want a JSON object such as " + example
-)
+const wantObject = `want a JSON object such as {"port": 5000}`
 
 // Read returns the fields of a config file. Numbers have the type json.Number. Errors and warnings name the file,
 // and the line or the field if possible.
@@ -80,7 +77,7 @@ func Read(path string) (object map[string]any, warnings []string, err error) {
 	if err != nil {
 		return nil, nil, fmt.Errorf("config file: %w", err)
 	}
-	if len(bytes.TrimSpace(textfile.Decode(text))) == 0 {
+	if text = textfile.Decode(text); len(bytes.TrimSpace(text)) == 0 {
 		return nil, nil, fmt.Errorf("config file %s is empty, %s", path, wantObject)
 	}
 	object, repeated, err := decode(text)
@@ -145,8 +142,7 @@ func load(path string, fields []Field) (fileContents, error) {
 
 // decode returns the fields of a JSON object, and the names that occur again.
 func decode(text []byte) (object map[string]any, repeated []string, err error) {
-	text = textfile.Decode(text)
-	if err := textfile.CheckJSON(text, example); err != nil {
+	if err := textfile.CheckJSON(text); err != nil {
 		return nil, nil, err
 	}
 	d := json.NewDecoder(bytes.NewReader(text))

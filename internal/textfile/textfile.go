@@ -9,20 +9,10 @@ import (
 	"golang.org/x/text/transform"
 )
 
-// Decode returns a text in UTF-8, without a byte-order mark, whose lines end in "\n". It recognizes
-// UTF-8 and UTF-16, with or without a byte-order mark. Text in another encoding is returned as it
-// is, apart from its line ends, so callers that need valid UTF-8 must check the result.
+// Decode returns a text in UTF-8 whose lines end in "\n". A byte-order mark gives the encoding, and is removed. A text
+// without one is not converted, so callers that need valid UTF-8 must check the result.
 func Decode(text []byte) []byte {
-	text = bytes.TrimPrefix(text, []byte("\xef\xbb\xbf"))
-	if order, ok := utf16Order(text); ok {
-		decoder := unicode.UTF16(order, unicode.UseBOM).NewDecoder()
-		if decoded, _, err := transform.Bytes(decoder, text); err == nil {
-			text = decoded
-		}
-	}
-	if bytes.IndexByte(text, '\r') < 0 {
-		return text
-	}
+	text, _, _ = transform.Bytes(unicode.BOMOverride(transform.Nop), text) // the decoders replace what they cannot read
 	return bytes.ReplaceAll(bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n")), []byte("\r"), []byte("\n"))
 }
 
@@ -32,17 +22,4 @@ func DecodeAppended(text []byte) []byte {
 	end := bytes.LastIndexByte(text, 0) + 1
 	end = min(end+end%2, len(text))
 	return slices.Concat(Decode(text[:end]), Decode(text[end:]))
-}
-
-// utf16Order returns the byte order of a text in UTF-16, and false for any other text. Without a
-// byte-order mark, a first character with one zero byte shows UTF-16, because texts begin with an
-// ASCII character and hold no zeros.
-func utf16Order(text []byte) (unicode.Endianness, bool) {
-	switch {
-	case len(text) < 2:
-		return unicode.BigEndian, false
-	case bytes.HasPrefix(text, []byte("\xff\xfe")), text[0] != 0 && text[1] == 0:
-		return unicode.LittleEndian, true
-	}
-	return unicode.BigEndian, bytes.HasPrefix(text, []byte("\xfe\xff")) || text[0] == 0 && text[1] != 0
 }

@@ -23,14 +23,12 @@ func TestDecode(t *testing.T) {
 	const want = "# Köln 🦀\ncluster 4 brr\n"
 	const windows = "# Köln 🦀\r\ncluster 4 brr\r\n"
 	for name, text := range map[string][]byte{
-		"UTF-8":                       []byte(want),
-		"UTF-8 with a mark":           []byte("\ufeff" + want),
-		"Windows line ends":           []byte(windows),
-		"old Macintosh line ends":     []byte("# Köln 🦀\rcluster 4 brr\r"),
-		"UTF-16 little-endian":        utf16Of("\ufeff"+windows, false),
-		"UTF-16 big-endian":           utf16Of("\ufeff"+windows, true),
-		"UTF-16 little-endian, plain": utf16Of(want, false),
-		"UTF-16 big-endian, plain":    utf16Of(want, true),
+		"UTF-8":                   []byte(want),
+		"UTF-8 with a mark":       []byte("\ufeff" + want),
+		"Windows line ends":       []byte(windows),
+		"old Macintosh line ends": []byte("# Köln 🦀\rcluster 4 brr\r"),
+		"UTF-16 little-endian":    utf16Of("\ufeff"+windows, false),
+		"UTF-16 big-endian":       utf16Of("\ufeff"+windows, true),
 	} {
 		if got := string(Decode(text)); got != want {
 			t.Errorf("%s: %q, want %q", name, got, want)

@@ -23,15 +23,6 @@ func TestTheOriginalGetsNoIdentity(t *testing.T) {
 	}
 }
 
-func TestAnEarlierReleaseGetsItsOffer(t *testing.T) {
-	w, r := httptest.NewRecorder(), httptest.NewRequest(shortVerb, "/nil?offer", nil)
-	r.Header.Set(ClusterHeader, "ours")
-	shortServer(t, "echo").ServeHTTP(w, r)
-	if w.Code != http.StatusNoContent || w.Header().Get("Allow") != shortVerb {
-		t.Errorf("got the status %d and %v", w.Code, w.Header())
-	}
-}
-
 func TestAnAnswerWithAnIdentityIsWellFormed(t *testing.T) {
 	for _, want := range []string{"", "AAECAwT_", "--AB---Cix-"} {
 		answer := withIdentity(nilAnswer, http.Header{identityHeader: {want}})

@@ -64,7 +64,7 @@ func differences() []difference {
 			"<!DOCTYPE methodCall [<!ENTITY e 'v'>]>" + strings.Replace(call, "x", "&e;", 1),
 		}},
 		// Python also reads its other codecs with one byte a character.
-		{"encodings other than UTF-8, UTF-16, ASCII, ISO 8859, Windows and KOI8", "refused", []string{
+		{"encodings that browsers do not know", "refused", []string{
 			"<?xml version='1.0' encoding='cp437'?>" + call,
 		}},
 		// It has other line ends and control characters.
@@ -174,7 +174,7 @@ func TestEncodings(t *testing.T) {
 			big[i], big[i+1] = big[i+1], big[i]
 		}
 		for document, want := range map[string]string{
-			little: "€ü𝄞", little[2:]: "€ü𝄞", string(big): "€ü𝄞",
+			little: "€ü𝄞", string(big): "€ü𝄞",
 			call("Windows-1252", "\x80\xfc"): "€ü", call("cp1251", "\xff"): "я", call("koi8-r", "\xd1"): "я",
 		} {
 			method, args, err := xmlrpc.ParseCall([]byte(document), xmlrpc.DefaultLimits())

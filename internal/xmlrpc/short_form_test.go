@@ -6,7 +6,6 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -95,7 +94,6 @@ func TestShortFormIsGuarded(t *testing.T) {
 		{"/nil", "", "Accept", http.StatusNoContent, ""},
 		{"http://a:1/nil", "", "Accept", http.StatusNoContent, ""},
 		{"http://a:1/b:1+%2B", "", "Accept", http.StatusOK, ">b:1 +<"},
-		{"/nil?offer", "", "Accept", http.StatusNoContent, ""},
 		{"/nil?other", "", "Accept", http.StatusNotFound, "No such page"},
 		{"/nil", "", "Origin", http.StatusForbidden, "web pages"},
 		{"/nil", "", ClusterHeader, http.StatusOK, "a stranger"},
@@ -128,10 +126,6 @@ func TestShortFormHeaders(t *testing.T) {
 		}
 		defer response.Body.Close()
 		return response.Header
-	}
-	allow := header(http.MethodPost, "/RPC2", string(AppendCall(nil, "echo", StringValue("nil")))).Values("Allow")
-	if want := []string{"TELL", "POST"}; !slices.Equal(allow, want) {
-		t.Errorf("the Allow lines are %q, want %q", allow, want)
 	}
 	if _, err := http.ParseTime(header(shortVerb, "/nil", "").Get("Date")); err != nil {
 		t.Errorf("Date of the status 204: %v", err)

@@ -17,7 +17,6 @@ import (
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/internal/textfile"
 )
 
 // allCases is the name of the three test cases together.
@@ -41,7 +40,7 @@ func (s script) name() string { return strings.TrimSuffix(filepath.Base(s.file),
 // isCase reports whether the script is a built-in test case. A user's own file may have the same path.
 func (s script) isCase() bool {
 	shipped, err := scenario.Scenarios.ReadFile(s.file)
-	return caseTitles[s.name()] != "" && err == nil && bytes.Equal(s.text, textfile.Decode(shipped))
+	return caseTitles[s.name()] != "" && err == nil && bytes.Equal(s.text, shipped)
 }
 
 // victimStream keeps the draw of the victims independent of the run's other random numbers.

@@ -23,7 +23,6 @@ import (
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/tasks"
 	"gossiprpc/harness/tasks/settings"
-	"gossiprpc/internal/textfile"
 )
 
 // mostRuns is the largest number of runs in a sweep.
@@ -67,9 +66,6 @@ func New(environ []string, file string, text []byte, vary []string) (*Sweep, err
 // newSweep checks the settings of all combinations. vary has arguments such as "fail=5s,10s". If there are several
 // scripts, they must have the same variables.
 func newSweep(ctx context.Context, in settings.Input, vary []string, scripts ...script) (*Sweep, error) {
-	for i := range scripts {
-		scripts[i].text = textfile.Decode(scripts[i].text)
-	}
 	in.Script = scripts[0].text
 	given, _ := in.Plan("measure") // the points report wrong settings, which may be right with the values that vary
 	axes, err := readAxes(vary, in.Script, given.Choice.Tunable())
