@@ -3,7 +3,7 @@
 // clocks and the computers are simulated.
 //
 // A [Config] describes a cluster. While the cluster runs, a caller can kill and pause
-// processes, cut links and set clocks. [Hooks] report each event and a [Meter] measures
+// processes, cut links and set clocks. [Hooks] report each event and [World.Record] measures
 // how well failures are detected. [Backend] runs scenario scripts.
 //
 // To begin, pass [DefaultConfig] to [New], call [World.Run] to let time pass, and

@@ -93,3 +93,24 @@ func (w *World) tellPresent(r *history.Recorder, byVotes bool) {
 		}
 	}
 }
+
+// Record begins to record deaths, suspicions and the monitor's verdicts. It returns a function that gives the history
+// so far. A paused node counts as dead. Wrong opinions that stand now count from now on, but not as new ones.
+func (w *World) Record() func() history.History {
+	r := history.NewRecorder(w.Elapsed, false)
+	for _, name := range w.Nodes() {
+		r.Runs(w.Address(name), w.Running(name) && !w.Paused(name))
+	}
+	w.Observe(Hooks{Process: func(_ time.Duration, name string, c Change) {
+		if a := w.Address(name); a != "" {
+			r.Runs(a, c == Started || c == Resumed)
+		}
+	}})
+	w.tell(r)
+	before := r.Tally()
+	return func() history.History {
+		h := r.History()
+		h.Calm = h.Whole.Since(before)
+		return h
+	}
+}

@@ -38,7 +38,7 @@ func TestToldAndPolledOpinionsAgree(t *testing.T) {
 }
 
 // Members of the library drop a failed peer after 18 s. Its return must still end the gossip protocol's suspicion,
-// which the web UI shows and a [sim.Meter] counts.
+// which the web UI shows and a history counts.
 func TestSuspicionOfADroppedPeerEnds(t *testing.T) {
 	library, _ := protocol.ByName("library")
 	c := sim.DefaultConfig(library)
@@ -48,14 +48,14 @@ func TestSuspicionOfADroppedPeerEnds(t *testing.T) {
 		t.Fatal(err)
 	}
 	w.Run(time.Minute)
-	meter := sim.NewMeter(w)
+	recorded := w.Record()
 	w.Partition([]string{"node1", "node2", "node3", "node4"})
 	w.Run(time.Minute)
 	w.Heal()
 	w.Run(time.Minute)
-	healed := meter.Result().SuspicionTime
+	healed := recorded().Calm.Suspicions.Time
 	w.Run(time.Minute)
-	if later := meter.Result().SuspicionTime; healed == 0 || later != healed {
+	if later := recorded().Calm.Suspicions.Time; healed == 0 || later != healed {
 		t.Errorf("suspicions lasted %v until the cluster had healed, and %v until a minute later", healed, later)
 	}
 }

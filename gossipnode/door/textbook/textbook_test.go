@@ -5,7 +5,9 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/history"
 	"gossiprpc/harness/sim"
+	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/needs"
 )
 
@@ -21,35 +23,39 @@ func config(t *testing.T, name string, nodes int) sim.Config {
 }
 
 // measure lets a cluster run for a minute, calls do, and measures for the given time.
-func measure(t *testing.T, c sim.Config, length time.Duration, do func(*sim.World)) (sim.Result, *sim.World) {
+func measure(t *testing.T, c sim.Config, length time.Duration, do func(*sim.World)) (history.History, *sim.World) {
 	t.Helper()
 	w, err := sim.New(c)
 	if err != nil {
 		t.Fatal(err)
 	}
 	w.Run(time.Minute)
-	m := sim.NewMeter(w)
+	recorded := w.Record()
 	do(w)
 	if w.Run(length); w.Err() != nil {
 		t.Fatal(w.Err())
 	}
-	return m.Result(), w
+	return recorded(), w
 }
 
 func killOne(w *sim.World) { w.Kill("node3") }
 
 func TestAllToAllTakesTFailAtAnySize(t *testing.T) {
 	for _, n := range []int{4, 24} {
-		r, _ := measure(t, config(t, "all-to-all", n), 20*time.Second, killOne)
-		for by, after := range r.SuspectedBy[0] {
+		calls := 0
+		r, _ := measure(t, config(t, "all-to-all", n), 20*time.Second, func(w *sim.World) {
+			w.Observe(sim.Hooks{Sent: func(gossip.Address, gossip.Address, gossip.Message, int) { calls++ }})
+			killOne(w)
+		})
+		for by, after := range r.Deaths[0].Suspicions.By {
 			if after < 9*time.Second || after > 10*time.Second+50*time.Millisecond {
 				t.Errorf("%d nodes: %s suspects after %v, want 9 to 10 s", n, by, after)
 			}
 		}
-		want := int64(20 * (n - 1) * (n - 1))
-		if len(r.SuspectedBy[0]) != n-1 || r.Suspicions != 0 || r.Calls["message"] != want {
-			t.Errorf("%d nodes: %d suspect it, %d mistakes, calls %v; want all, none and %d", n, len(r.SuspectedBy[0]),
-				r.Suspicions, r.Calls, want)
+		want := 20 * (n - 1) * (n - 1)
+		if len(r.Deaths[0].Suspicions.By) != n-1 || r.Calm.Suspicions.Count != 0 || calls != want {
+			t.Errorf("%d nodes: %d suspect it, %d mistakes, calls %v; want all, none and %d", n, len(r.Deaths[0].Suspicions.By),
+				r.Calm.Suspicions.Count, calls, want)
 		}
 	}
 }
@@ -82,8 +88,8 @@ func TestClassicMistakes(t *testing.T) {
 		c := config(t, "classic", n)
 		c.Timing.Gossip, c.Timing.Fail, c.Timing.Heartbeat = round, fail, 5*time.Second
 		r, _ := measure(t, c, rounds*round, killOne)
-		t.Logf("T_fail %v: %.3f mistakes in a round; the paper's bound is %.3f", fail, float64(r.Suspicions)/rounds, bound(fail))
-		return float64(r.Suspicions) / rounds
+		t.Logf("T_fail %v: %.3f mistakes in a round; the paper's bound is %.3f", fail, float64(r.Calm.Suspicions.Count)/rounds, bound(fail))
+		return float64(r.Calm.Suspicions.Count) / rounds
 	}
 	if got := rate(18 * time.Second); got == 0 || got > bound(18*time.Second) {
 		t.Errorf("%g mistakes in a round at 18 s, want some, and fewer than the bound", got)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/history"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/needs"
 )
@@ -183,7 +184,7 @@ func TestNeighboursDie(t *testing.T) {
 		slowest := time.Duration(0)
 		for round := 0; round < s.Period(c.nodes); round += c.step {
 			took, err := NeighboursDie(config, c.deaths, int64(round))
-			if err != nil || took == sim.None {
+			if err != nil || took == history.None {
 				t.Errorf(
 					"%s, %d of %d nodes die in round %d: a wrong verdict, or none within the bound; %v",
 					c.name,

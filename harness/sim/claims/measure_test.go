@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/history"
 	"gossiprpc/harness/sim"
 )
 
@@ -83,7 +84,7 @@ func HalfDies(c sim.Config, runs int, seed uint64) (wrong, missed Share, err err
 		dead := c.Nodes / 2
 		bound := c.DetectionBound(c.Nodes, dead)
 		warm := time.Minute + time.Duration(i)*c.Timing.Gossip/7 // another point of the cycle in each run
-		r, err := sim.Measure(c, warm, bound, func(w *sim.World) {
+		r, err := measureAfter(c, warm, bound, func(w *sim.World) {
 			names := ring(w)
 			// The victims are every other node in even runs and neighbours in odd runs.
 			// Each run begins at another node of the ring.
@@ -103,7 +104,7 @@ func HalfDies(c sim.Config, runs int, seed uint64) (wrong, missed Share, err err
 		if len(r.Mistakes) > 0 {
 			wrong.Hits++
 		}
-		if r.Quality().Missed > 0 {
+		if history.Missed(r) > 0 {
 			missed.Hits++
 		}
 	}
@@ -126,21 +127,21 @@ func NeighboursDie(c sim.Config, deaths int, round int64) (time.Duration, error)
 	if 2*deaths > c.Nodes {
 		bound *= 2
 	}
-	r, err := sim.Measure(c, before*c.Timing.Gossip, bound, func(w *sim.World) {
+	r, err := measureAfter(c, before*c.Timing.Gossip, bound, func(w *sim.World) {
 		w.Kill(ring(w)[:deaths]...)
 	})
 	if err != nil {
 		return 0, err
 	}
 	if len(r.Mistakes) > 0 {
-		return sim.None, nil
+		return history.None, nil
 	}
 	slowest := time.Duration(0)
 	for _, d := range r.Deaths {
-		if d.Verdict == sim.None {
-			return sim.None, nil
+		if d.Verdicts.First == history.None {
+			return history.None, nil
 		}
-		slowest = max(slowest, d.Verdict)
+		slowest = max(slowest, d.Verdicts.First)
 	}
 	return slowest, nil
 }
@@ -156,8 +157,8 @@ func ring(w *sim.World) []string {
 }
 
 // Calm measures a cluster without any fault, in which every suspicion is wrong.
-func Calm(c sim.Config, length time.Duration) (sim.Result, error) {
-	return sim.Measure(c, time.Minute, length, nil)
+func Calm(c sim.Config, length time.Duration) (history.History, error) {
+	return measureAfter(c, time.Minute, length, nil)
 }
 
 // TooTight returns the smallest of the sizes at which single nodes suspect live nodes
@@ -170,7 +171,7 @@ func TooTight(c sim.Config, sizes []int, length time.Duration) (int, error) {
 		if err != nil {
 			return 0, err
 		}
-		if r.Suspicions > 0 {
+		if r.Calm.Suspicions.Count > 0 {
 			return n, nil
 		}
 	}
@@ -205,4 +206,23 @@ func Untouched(c sim.Config, length time.Duration) (Share, error) {
 	}})
 	w.Run(length)
 	return share, nil
+}
+
+// measureAfter lets a new world join, and runs it for the time warm. Then it calls do, which may be nil, and returns
+// the history of the time length.
+func measureAfter(c sim.Config, warm, length time.Duration, do func(*sim.World)) (history.History, error) {
+	w, err := sim.New(c)
+	if err != nil {
+		return history.History{}, err
+	}
+	if !w.AwaitJoined(10*c.Timing.Fail + time.Minute) {
+		return history.History{}, fmt.Errorf("%s with %d nodes, seed %d, has not joined", c.Protocol.Name, c.Nodes, c.Seed)
+	}
+	w.Run(warm)
+	recorded := w.Record()
+	if do != nil {
+		do(w)
+	}
+	w.Run(length)
+	return recorded(), nil
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/history"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/needs"
@@ -31,12 +32,12 @@ type silentDeaths struct {
 }
 
 // measure returns the measurements from the deaths until the detection bound has passed.
-func (d silentDeaths) measure(s protocol.Spec) (sim.Result, error) {
+func (d silentDeaths) measure(s protocol.Spec) (history.History, error) {
 	c := sim.DefaultConfig(s)
 	c.Nodes, c.Joined, c.Lean, c.Seed = d.nodes, true, true, d.seed
 	warm := time.Minute + time.Duration(d.seed)*c.Timing.Gossip/7 // another point of the cycle in each run
 	bound := c.DetectionBound(d.nodes, d.deaths)
-	return sim.Measure(c, warm, bound, func(w *sim.World) { dieSilently(w, d.victims(s, w.Nodes())...) })
+	return measureAfter(c, warm, bound, func(w *sim.World) { dieSilently(w, d.victims(s, w.Nodes())...) })
 }
 
 // victims chooses the nodes to kill. names must be in join order.
@@ -120,11 +121,11 @@ func TestSilentDeaths(t *testing.T) {
 					if len(r.Mistakes) > 0 {
 						t.Errorf("%s, %+v: declared dead though it lives: %v", s.Name, d, r.Mistakes)
 					}
-					if missed := r.Quality().Missed; missed > 0 {
-						t.Errorf("%s, %+v: %d not found within the bound", s.Name, d, missed)
+					if missed := history.Missed(r); missed > 0 {
+						t.Errorf("%s, %+v: %v not found within the bound", s.Name, d, missed)
 					}
 					for _, death := range r.Deaths {
-						slowest = max(slowest, death.Verdict)
+						slowest = max(slowest, death.Verdicts.First)
 					}
 				}
 				t.Logf("%s, %d of %d nodes silent, neighbours %v: found after %v at most",

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/history"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/monitor/testcase"
@@ -18,11 +19,11 @@ import (
 
 // Outcome is the result of one run.
 type Outcome struct {
-	Wrong   int           // false failure verdicts, about nodes that run
-	Endings int           // victims in the results of test cases although they run
-	Share   float64       // share of node-time with a wrong verdict
-	Found   []sim.Death   // the deaths, and when they were found
-	Ended   time.Duration // duration of the test case; sim.None if it did not end
+	Wrong   int             // false failure verdicts, about nodes that run
+	Endings int             // victims in the results of test cases although they run
+	Share   float64         // share of node-time with a wrong verdict
+	Found   []history.Death // the deaths, and when they were found
+	Ended   time.Duration   // duration of the test case; history.None if it did not end
 }
 
 // Fault is a fault of the monitor.
@@ -93,7 +94,7 @@ func Die(c sim.Config, deaths int, share float64, length time.Duration) (Outcome
 // measure lets a cluster join and warm up, begins a test case, calls do and measures for
 // the duration length.
 func measure(c sim.Config, warm, length time.Duration, kind testcase.Case, do func(*sim.World)) (Outcome, error) {
-	out := Outcome{Ended: sim.None}
+	out := Outcome{Ended: history.None}
 	w, err := sim.New(c)
 	if err != nil {
 		return out, err
@@ -102,7 +103,7 @@ func measure(c sim.Config, warm, length time.Duration, kind testcase.Case, do fu
 		return out, fmt.Errorf("%s, %d nodes, seed %d: not joined", c.Protocol.Name, c.Nodes, c.Seed)
 	}
 	w.Run(warm)
-	m := sim.NewMeter(w)
+	recorded := w.Record()
 	began := w.Elapsed()
 	w.Observe(sim.Hooks{
 		Result: func(r testcase.Result) {
@@ -119,8 +120,8 @@ func measure(c sim.Config, warm, length time.Duration, kind testcase.Case, do fu
 	}
 	do(w)
 	w.Run(length)
-	r := m.Result()
-	out.Wrong, out.Share, out.Found = len(r.Mistakes), 1-r.Quality().Accuracy, r.Deaths
+	r := recorded()
+	out.Wrong, out.Share, out.Found = len(r.Mistakes), r.Calm.Verdicts.Share(), r.Deaths
 	return out, nil
 }
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"gossiprpc/harness/sim"
+	"gossiprpc/harness/history"
 )
 
 // total sums up several runs: wrong verdicts, wrong victims of test cases, and the mean
@@ -29,17 +29,17 @@ func sum(outcomes []Outcome) string {
 		}
 		latest := time.Duration(0)
 		for _, d := range o.Found {
-			if d.Verdict == sim.None {
+			if d.Verdicts.First == history.None {
 				missed++
 				continue
 			}
 			deaths++
-			all += d.Verdict
-			latest = max(latest, d.Verdict)
+			all += d.Verdicts.First
+			latest = max(latest, d.Verdicts.First)
 		}
 		last += latest
 		slowest = max(slowest, latest)
-		if o.Ended != sim.None {
+		if o.Ended != history.None {
 			ended++
 			end += o.Ended
 		}

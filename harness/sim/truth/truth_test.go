@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/history"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/needs"
 )
@@ -99,11 +100,11 @@ func TestOrdinaryDeaths(t *testing.T) {
 				limit := d.bounds * c.DetectionBound(c.Nodes, deaths)
 				o, err := Die(c, deaths, 0, limit)
 				for _, found := range o.Found {
-					if found.Verdict == sim.None {
+					if found.Verdicts.First == history.None {
 						t.Errorf("%s, %d nodes, seed %d: %s not found within %v", c.Protocol.Name, c.Nodes, c.Seed, found.Node, limit)
 					}
 				}
-				if err == nil && (o.Wrong > 0 || o.Ended == sim.None) {
+				if err == nil && (o.Wrong > 0 || o.Ended == history.None) {
 					t.Errorf("%s, %d nodes, seed %d: %d wrong verdicts, the case ended after %v",
 						c.Protocol.Name, c.Nodes, c.Seed, o.Wrong, o.Ended)
 				}
@@ -123,8 +124,8 @@ func TestDeathsUnderLoss(t *testing.T) {
 			}) {
 				var sum, longest time.Duration
 				for _, o := range outcomes {
-					found := o.Found[0].Verdict
-					if found == sim.None {
+					found := o.Found[0].Verdicts.First
+					if found == history.None {
 						t.Errorf("%s: a death was not found in 3 minutes", name)
 					}
 					sum, longest = sum+found, max(longest, found)
@@ -146,7 +147,7 @@ func TestOneNodeUnheard(t *testing.T) {
 			if err != nil {
 				return o, err
 			}
-			if found := o.Found[0].Verdict; found == sim.None || found > bound+c.Timing.Fail {
+			if found := o.Found[0].Verdicts.First; found == history.None || found > bound+c.Timing.Fail {
 				t.Errorf("%s, %d nodes, seed %d: found after %v, bound %v", c.Protocol.Name, c.Nodes, c.Seed, found, bound)
 			}
 			return o, nil

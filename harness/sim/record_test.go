@@ -1,88 +1,66 @@
 package sim
 
 import (
-	"maps"
-	"slices"
 	"testing"
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
-	"gossiprpc/harness"
+	"gossiprpc/harness/history"
 )
 
-// TestMeter checks that a death and a long pause are timed. A running node that is cut off
-// from all others must count as a mistake for as long as the monitor considers it failed.
-func TestMeter(t *testing.T) {
+// TestRecord checks that a death and a long pause are timed. A running node that is cut off from all others must count
+// as a mistake for as long as the monitor considers it failed.
+func TestRecord(t *testing.T) {
 	c := config(t, "brr", 6)
-	bound := c.DetectionBound(c.Nodes, 2)
-	r, err := Measure(c, 30*time.Second, 2*time.Minute, func(w *World) {
-		w.Kill("node4")
-		w.Pause("node5")
-		w.At(w.Elapsed()+time.Minute, func() {
-			for _, other := range append(w.Nodes(), harness.Monitor) {
-				if other != "node2" {
-					w.Cut("node2", other)
-					w.Cut(other, "node2")
-				}
-			}
-		})
-		w.At(w.Elapsed()+100*time.Second, func() { w.Heal() })
-	})
-	if err != nil {
-		t.Fatal(err)
+	w := joinedWorld(t, c)
+	w.Run(30 * time.Second)
+	recorded := w.Record()
+	w.Kill("node4")
+	w.Pause("node5")
+	w.Run(time.Minute)
+	w.Partition([]string{"node2"})
+	w.Run(40 * time.Second)
+	w.Heal()
+	w.Run(20 * time.Second)
+	h := recorded()
+	if len(h.Deaths) != 2 {
+		t.Fatalf("deaths %+v, want node4's and node5's", h.Deaths)
 	}
-	if len(r.Deaths) != 2 {
-		t.Fatalf("deaths %+v, want node4's and node5's", r.Deaths)
-	}
-	for i, d := range r.Deaths {
-		first := slices.Min(slices.Collect(maps.Values(r.SuspectedBy[i])))
-		if first <= 0 || d.Suspected != first || d.Verdict < first || d.Verdict > bound || d.Final != d.Verdict {
+	for _, d := range h.Deaths {
+		first, bound := d.Suspicions.First, c.DetectionBound(c.Nodes, 2)
+		if first <= 0 || d.Verdicts.First < first || d.Verdicts.First > bound || d.Verdicts.Last() != d.Verdicts.First {
 			t.Errorf("%+v: want 0 < suspected <= verdict <= %v", d, bound)
 		}
 	}
-	if len(r.Mistakes) != 1 || r.Mistakes[0].Node != "node2:5000" || r.Mistakes[0].Ended == None {
-		t.Fatalf("mistakes %+v, want one about node2, ended", r.Mistakes)
+	if len(h.Mistakes) != 1 || h.Mistakes[0].Node != "node2:5000" ||
+		h.Calm.Verdicts.Time != h.Mistakes[0].Ended-h.Mistakes[0].Began {
+		t.Fatalf("mistakes %+v in %+v, want one about node2, ended", h.Mistakes, h.Calm)
 	}
-	q := r.Quality()
-	if q.Missed != 0 || len(q.Detection) != 2 || q.Duration != r.Mistakes[0].Ended-r.Mistakes[0].Began || q.Recurrence != r.NodeTime {
-		t.Errorf("quality %+v", q)
-	}
-	if want := 4 * 2 * time.Minute; r.NodeTime != want || r.PairTime != 3*want {
-		t.Errorf("node time %v, pair time %v; want %v and three times that", r.NodeTime, r.PairTime, want)
-	}
-	if q.Accuracy >= 1 || q.Accuracy < 0.9 {
-		t.Errorf("accuracy %g: one mistake of some 20 s in 480 s", q.Accuracy)
-	}
-	if r.Calls["gossip"] == 0 || r.Bytes < 1000*r.Calls["gossip"] {
-		t.Errorf("%v calls, %d bytes: a digest of 6 takes over 1000", r.Calls, r.Bytes)
+	if want := 4 * 2 * time.Minute; h.Calm.NodeTime != want || h.Calm.Suspicions.Watched != 3*want {
+		t.Errorf("%+v, want a node time of %v, and three times that for the pairs", h.Calm, want)
 	}
 }
 
-// TestMeterBeginsAmidMistakes checks that existing mistakes count from the start of the
-// measurement, and that they count as right once the node dies.
-func TestMeterBeginsAmidMistakes(t *testing.T) {
-	w := newWorld(t, config(t, "brr", 6))
-	w.AwaitJoined(time.Minute)
+// TestRecordBeginsAmidMistakes checks that existing mistakes count from the start of the record, and that they count as
+// right once the node dies.
+func TestRecordBeginsAmidMistakes(t *testing.T) {
+	w := joinedWorld(t, config(t, "brr", 6))
 	w.Partition([]string{"node2"})
 	w.Run(time.Minute)
-	m := NewMeter(w)
+	recorded, began := w.Record(), w.Elapsed()
 	w.Run(10 * time.Second)
-	before := m.Result()
+	if m := recorded().Mistakes; len(m) != 1 || m[0].Node != "node2:5000" || m[0].Began != began || m[0].Ended != history.None {
+		t.Errorf("mistakes %+v, want one about node2 since %v", m, began)
+	}
 	w.Kill("node2")
 	w.Run(10 * time.Second)
-	if len(before.Mistakes) != 1 || before.Mistakes[0] != (Mistake{"node2:5000", before.From, None}) {
-		t.Errorf("mistakes %+v, want one about node2 since %v", before.Mistakes, before.From)
-	}
-	after := m.Result()
+	h := recorded()
 	// Five nodes suspect node2, and node2 suspects the five.
-	if want := 10 * 10 * time.Second; before.SuspicionTime != want || after.SuspicionTime != want || after.Suspicions != 0 {
-		t.Errorf("suspicions for %v, later %v, want %v; %d new ones", before.SuspicionTime, after.SuspicionTime, want, after.Suspicions)
+	if wrong, want := h.Calm.Suspicions, 10*10*time.Second; wrong.Time != want || wrong.Count != 0 {
+		t.Errorf("wrong suspicions %+v, want no new ones, and old ones for %v", wrong, want)
 	}
-	if d := after.Deaths[0]; d.Suspected != 0 || d.Verdict != None || d.Final != None {
-		t.Errorf("%+v: want it suspected at once, and no detection by the old verdict", d)
-	}
-	if by := after.SuspectedBy[0]; len(by) != 5 || by["node1:5000"] != 0 {
-		t.Errorf("suspected by %v, want five nodes from the beginning", by)
+	if d := h.Deaths[0]; d.Suspicions.Last() != 0 || len(d.Suspicions.By) != 5 || d.Verdicts.First != history.None {
+		t.Errorf("%+v: want it suspected at once by five nodes, and no detection by the old verdict", d)
 	}
 }
 
@@ -118,9 +96,10 @@ func TestSlowNode(t *testing.T) {
 		}
 		return Machine{}
 	}
-	r, err := Measure(c, time.Minute, 2*time.Minute, nil)
-	if err != nil || len(r.Mistakes) > 0 {
-		t.Errorf("%v, mistakes %v", err, r.Mistakes)
+	w := joinedWorld(t, c)
+	recorded := w.Record()
+	if w.Run(3 * time.Minute); len(recorded().Mistakes) > 0 {
+		t.Errorf("mistakes %v", recorded().Mistakes)
 	}
 }
 
@@ -178,10 +157,10 @@ func TestClocks(t *testing.T) {
 	for _, by := range []time.Duration{-time.Hour, -4 * time.Second, 4 * time.Second, time.Hour} {
 		w := newWorld(t, config(t, "rr", 5))
 		w.AwaitJoined(time.Minute)
-		m := NewMeter(w)
+		recorded := w.Record()
 		w.SetClock("node2", by)
 		w.Run(2 * time.Minute)
-		if r := m.Result(); len(r.Mistakes) > 0 {
+		if r := recorded(); len(r.Mistakes) > 0 {
 			t.Errorf("clock set by %v: %+v", by, r.Mistakes)
 		}
 		if w.Spinning("node2") {
@@ -197,14 +176,14 @@ func TestStall(t *testing.T) {
 	c.Joined = true
 	w := must(New(c))
 	w.Run(time.Minute)
-	m := NewMeter(w)
+	recorded := w.Record()
 	w.Stall("node3", 20*time.Second)
 	w.Run(20*time.Second - time.Nanosecond)
-	if r := m.Result(); len(r.Deaths) != 0 || r.Suspicions < c.Nodes-1 {
-		t.Errorf("%d deaths and %d wrong suspicions, want none and one for each other node", len(r.Deaths), r.Suspicions)
+	if r := recorded(); len(r.Deaths) != 0 || r.Calm.Suspicions.Count < c.Nodes-1 {
+		t.Errorf("%d deaths and %d wrong suspicions, want none and one for each other node", len(r.Deaths), r.Calm.Suspicions.Count)
 	}
 	w.Run(time.Minute)
-	if r := m.Result(); len(r.Mistakes) != 1 || r.Mistakes[0].Ended == None {
+	if r := recorded(); len(r.Mistakes) != 1 || r.Mistakes[0].Ended == history.None {
 		t.Errorf("false failures %+v, want one that has ended", r.Mistakes)
 	}
 }
