@@ -144,9 +144,8 @@ func wantRefusedCheck(t *testing.T, n *membertest.Network, dead string) {
 	}
 }
 
-// At the age of 0, both processes have the same generation.
 func TestRollback(t *testing.T) {
-	for _, age := range []time.Duration{0, 5 * fail} {
+	for _, age := range []time.Duration{fail, 5 * fail} {
 		for _, leaves := range []bool{false, true} {
 			synctest.Test(t, func(t *testing.T) {
 				w := &world{Network: membertest.NewNetwork()}
