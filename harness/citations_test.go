@@ -18,7 +18,7 @@ var (
 )
 
 // storedRuns is the folder with the runs of earlier releases. They cite the pages of their time, and must not change.
-const storedRuns = "harness/watch/replay/testdata/"
+const storedRuns = "harness/internal/replay/testdata/"
 
 // TestCitations checks that everything exists that comments, pages and tables refer to.
 func TestCitations(t *testing.T) {

@@ -2,8 +2,8 @@
 // on a running monitor, provider and nodes, and the verdicts on a run.
 //
 // The package contains only what scenarios and backends must agree on. A [Backend] starts a
-// [Cluster] from a [ClusterSpec]. The backend in harness/backend/local uses processes on loopback,
-// harness/backend/docker uses containers, and harness/sim uses virtual time. The package
+// [Cluster] from a [ClusterSpec]. The backend in harness/internal/backend/local uses processes on loopback,
+// harness/internal/backend/docker uses containers, and harness/sim uses virtual time. The package
 // harness/scenario runs scripts that act on clusters and check the results.
 package harness
 

@@ -7,10 +7,12 @@ import (
 	"go/parser"
 	"go/token"
 	"io"
+	"os"
 	"os/exec"
 	"path"
 	"path/filepath"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -18,38 +20,30 @@ import (
 	"gossiprpc/internal/needs"
 )
 
-// This file has the rules for imports that ARCHITECTURE.md states. Only the one on aliases applies to tests.
+// This file has the rules for imports that ARCHITECTURE.md states. They do not apply to tests.
 
-// layers has the folders of the module, the lowest layer first. A package belongs to the longest folder that contains
-// it. It may import from its own layer and from lower ones, so the programs never import the harness.
-var layers = []string{
-	"internal",
-	"gossipnode",
-	"monitor provider",
-	"deploy docs nodes",
-	"harness harness/choice harness/contestant harness/history harness/internal/model harness/internal/support",
-	"harness/watch",
-	"harness/backend harness/internal/backend harness/sim",
-	"harness/exam",
-	"harness/scenario",
-	"harness/check harness/faults harness/grade harness/internal/lab harness/sim/steered",
-	"harness/tasks harness/internal/tasks harness/measure harness/peers",
-	"harness/gossiprpc harness/program harness/upkeep harness/accept",
-}
+var folderRow = regexp.MustCompile("(?m)^\\| `([\\w./]+)` \\|")
 
-// mutual has the pairs of folders in the harness that may import each other. In each, a released package lies in a
-// folder of another layer, and moving it would leave more aliases than that is worth.
-var mutual = [][2]string{
-	{"scenario", "sim"},  // sim/steered runs scripts
-	{"measure", "tasks"}, // tasks uses the worker pool and the tables in the root of measure
+// folders returns the folders of the module. Each may import only those before it. README.md has those of the harness.
+func folders(t *testing.T) []string {
+	t.Helper()
+	page, err := os.ReadFile("README.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	all := strings.Fields("internal gossipnode monitor provider deploy docs nodes")
+	for _, row := range folderRow.FindAllSubmatch(page, -1) {
+		all = append(all, path.Join("harness", string(row[1])))
+	}
+	return all
 }
 
 // pure has the packages that do no I/O, read no clock, start no goroutine, and use no global random source.
 var pure = strings.Fields(`internal/consensus internal/gossip internal/machine internal/textfile internal/wire/size
 	internal/wire/statesfile gossipnode/agreement gossipnode/bounds gossipnode/detector gossipnode/door
 	gossipnode/door/textbook gossipnode/process gossipnode/protocol gossipnode/swim monitor/core
-	monitor/feed monitor/testcase provider/registry harness/check/judge harness/internal/model/rules
-	harness/internal/model/scriptgen harness/internal/model/story harness/internal/model/timeline harness/watch`)
+	monitor/feed monitor/testcase provider/registry harness/internal/grading/check/judge harness/internal/script/rules
+	harness/internal/script/scriptgen harness/internal/replay/story harness/internal/script/timeline harness/internal/replay/webfeed`)
 
 // besidePure has the other packages that a pure one may import, for their types or for one pure function.
 var besidePure = strings.Fields("harness internal/panics internal/viewer internal/xmlrpc golang.org/x/text")
@@ -64,9 +58,6 @@ type listed struct {
 }
 
 func (p listed) folder() string { return strings.TrimPrefix(p.ImportPath, module+"/") }
-
-// isAliases reports whether the package only keeps a released import path.
-func (p listed) isAliases() bool { return slices.Equal(p.GoFiles, []string{"aliases.go"}) }
 
 // own returns the folders of this module among some import paths.
 func own(paths []string) (folders []string) {
@@ -105,58 +96,23 @@ func listPackages(t *testing.T) []listed {
 	return all
 }
 
-// layerOf returns the index of a package's layer, or -1.
-func layerOf(folder string) int {
-	best, longest := -1, 0
-	for i, layer := range layers {
-		for parent := range strings.FieldsSeq(layer) {
-			if len(parent) > longest && (folder == parent || parent != "harness" && within(folder, parent)) {
-				best, longest = i, len(parent)
-			}
-		}
-	}
-	return best
-}
-
-// groupOf returns the folder of the harness to which a package belongs: "tasks" for harness/tasks/settings, and also
-// for harness/internal/tasks/batch.
-func groupOf(folder string) string {
-	group, _, _ := strings.Cut(strings.TrimPrefix(strings.TrimPrefix(folder, "harness/"), "internal/"), "/")
-	return group
+// place returns the index of the folder to which a package belongs, or -1.
+func place(order []string, pkg string) int {
+	return slices.IndexFunc(order, func(folder string) bool {
+		return pkg == folder || folder != "harness" && within(pkg, folder)
+	})
 }
 
 // objections returns the imports of the packages that break a rule.
-func objections(packages []listed) (all []string) {
-	var aliases []string
-	for _, p := range packages {
-		if p.isAliases() {
-			aliases = append(aliases, p.folder())
-		}
-	}
-	imported := map[[2]string]bool{}
+func objections(order []string, packages []listed) (all []string) {
 	for _, p := range packages {
 		from := p.folder()
-		if layerOf(from) < 0 {
-			all = append(all, from+" is in no layer")
-		}
-		for _, to := range own(slices.Concat(p.Imports, p.TestImports, p.XTestImports)) {
-			// Tests elsewhere cannot import the harness's internal packages.
-			if slices.Contains(aliases, to) && (within(from, "harness") || slices.Contains(own(p.Imports), to)) {
-				all = append(all, from+" imports the deprecated "+to)
-			}
+		if place(order, from) < 0 {
+			all = append(all, from+" is in no folder of harness/README.md")
 		}
 		for _, to := range own(p.Imports) {
-			if why := objection(from, to); why != "" && !p.isAliases() {
+			if why := objection(order, from, to); why != "" {
 				all = append(all, from+" imports "+to+", but "+why)
-			}
-			pair := [2]string{groupOf(from), groupOf(to)}
-			if !within(from, "harness") || !within(to, "harness") || pair[0] == pair[1] || p.isAliases() {
-				continue
-			}
-			imported[pair] = true
-			if back := [2]string{pair[1], pair[0]}; imported[back] && !slices.Contains(mutual, pair) &&
-				!slices.Contains(mutual, back) {
-				all = append(all, "the folders "+pair[0]+" and "+pair[1]+" import each other")
 			}
 		}
 	}
@@ -164,15 +120,15 @@ func objections(packages []listed) (all []string) {
 }
 
 // objection returns the rule that forbids one package to import another, or "".
-func objection(from, to string) string {
+func objection(order []string, from, to string) string {
 	switch {
-	case layerOf(to) > layerOf(from):
-		return "that is in a higher layer"
+	case place(order, to) > place(order, from):
+		return "that comes later in the order of folders"
 	case slices.Contains(pure, from) && !slices.Contains(pure, to) && !slices.Contains(besidePure, to):
 		return "a pure package imports only pure ones"
-	case groupOf(from) == "backend" && within(to, "gossipnode", "monitor", "provider") && !slices.Contains(pure, to):
+	case within(from, "harness/internal/backend") && within(to, "gossipnode", "monitor", "provider") && !slices.Contains(pure, to):
 		return "a backend starts the programs as processes"
-	case from == "harness/internal/model/rules" && to != "internal/gossip":
+	case from == "harness/internal/script/rules" && to != "internal/gossip":
 		return "the rules must not depend on the code that they check"
 	}
 	return ""
@@ -183,7 +139,7 @@ func TestImports(t *testing.T) {
 	if len(packages) < 100 {
 		t.Fatalf("go list found only %d packages", len(packages))
 	}
-	for _, text := range objections(packages) {
+	for _, text := range objections(folders(t), packages) {
 		t.Error(text)
 	}
 }
@@ -192,18 +148,15 @@ func TestEachRuleObjects(t *testing.T) {
 	importing := func(from, to string) listed {
 		return listed{ImportPath: module + "/" + from, Imports: []string{module + "/" + to}}
 	}
-	old := listed{ImportPath: module + "/harness/tasks/hint", GoFiles: []string{"aliases.go"}}
 	for want, packages := range map[string][]listed{
-		"":                  {importing("harness/faults/new", "harness/sim"), importing("monitor/core", "internal/gossip")},
-		"higher layer":      {importing("monitor/program", "harness")},
-		"in no layer":       {{ImportPath: module + "/harness/new"}},
-		"only pure ones":    {importing("gossipnode/protocol", "internal/wire")},
-		"as processes":      {importing("harness/backend/local", "monitor/service")},
-		"that they check":   {importing("harness/internal/model/rules", "gossipnode/protocol")},
-		"the deprecated":    {old, importing("harness/program", "harness/tasks/hint")},
-		"import each other": {importing("harness/check", "harness/faults"), importing("harness/faults/soak", "harness/check")},
+		"":                {importing("harness/internal/chaos/new", "harness/sim"), importing("monitor/core", "internal/gossip")},
+		"comes later":     {importing("monitor/program", "harness")},
+		"in no folder":    {{ImportPath: module + "/harness/new"}},
+		"only pure ones":  {importing("gossipnode/protocol", "internal/wire")},
+		"as processes":    {importing("harness/internal/backend/local", "monitor/service")},
+		"that they check": {importing("harness/internal/script/rules", "gossipnode/protocol")},
 	} {
-		if got := strings.Join(objections(packages), "; "); !strings.Contains(got, want) || want == "" && got != "" {
+		if got := strings.Join(objections(folders(t), packages), "; "); !strings.Contains(got, want) || want == "" && got != "" {
 			t.Errorf("objections %q, want %q", got, want)
 		}
 	}
@@ -289,17 +242,17 @@ func impure(of, name string) bool {
 func TestLightBuilds(t *testing.T) {
 	needs.Source(t)
 	support := module + "/harness/internal/support/"
-	heavy := "gonum.org github.com/moby go.opentelemetry.io github.com/chromedp github.com/evanw " + module + "/harness/upkeep"
+	heavy := "gonum.org github.com/moby go.opentelemetry.io github.com/chromedp github.com/evanw " + module + "/harness/internal/dev"
 	for _, c := range []struct {
 		what, tag, folder string
 		allowed           string // empty: all but the heavy modules
 	}{
 		{
 			"the magefile", "mage", ".",
-			"github.com/magefile/mage " + module + "/harness/tasks/start " + support + "targets " + support + "junit",
+			"github.com/magefile/mage " + module + "/harness/mage " + support + "targets " + support + "junit",
 		},
 		{"gossiprpc, as mage builds it", "light", "./harness/gossiprpc", ""},
-		{"the simulator for browsers", "", "./harness/sim/steered", ""},
+		{"the simulator for browsers", "", "./harness/internal/lab/websim", ""},
 		{"the library", "", "./gossipnode/member", "golang.org/x " + module + "/gossipnode " + module + "/internal"},
 	} {
 		cmd := exec.CommandContext(t.Context(), "go", "list", "-C", "..", "-deps", "-tags", c.tag,

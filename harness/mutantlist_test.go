@@ -4,7 +4,7 @@ import (
 	"os"
 	"testing"
 
-	"gossiprpc/harness/upkeep/mutants"
+	"gossiprpc/harness/internal/dev/mutants"
 )
 
 // TestTheListOfMutantsFits checks that all listed mutants apply to the current source code. If a

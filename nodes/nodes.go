@@ -1,7 +1,7 @@
 // Package nodes has gossip nodes in other languages than Go, and the beginning of a failure detector in Go.
 //
 // The folders python and ruby have finished nodes. The folder start has their beginnings, from which users
-// write nodes of their own. Beside each node the file command says how to start it: see package own.
+// write nodes of their own. Beside each node the file command says how to start it: see package usernode.
 package nodes
 
 import (

@@ -31,7 +31,7 @@
 // The tests measure the answers. After a change of a lesson or of the protocols, this command writes
 // the answers and docs/TUTORIAL.md anew:
 //
-//	go test ./harness/accept/course -rewrite
+//	go test ./harness/e2e/course -rewrite
 package tutorial
 
 import (

@@ -15,7 +15,7 @@ import (
 
 	"gossiprpc/gossipnode/member"
 	"gossiprpc/gossipnode/member/membertest"
-	"gossiprpc/harness/backend/authority"
+	"gossiprpc/internal/authority"
 	"gossiprpc/internal/needs"
 )
 

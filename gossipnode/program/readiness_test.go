@@ -12,7 +12,7 @@ import (
 	"gossiprpc/internal/needs"
 )
 
-// Package harness/accept/outputs has the other detectors and mistakes.
+// Package harness/e2e/outputs has the other detectors and mistakes.
 func TestReadinessGivesTheReason(t *testing.T) {
 	t.Chdir(t.TempDir())
 	if err := os.WriteFile("other.key", []byte(admission.NewKey()), 0o600); err != nil {

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"gossiprpc/gossipnode/protocol"
-	"gossiprpc/harness/measure/advise"
+	"gossiprpc/harness/internal/experiments/advise"
 )
 
 type adviseCommand struct {

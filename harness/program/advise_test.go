@@ -14,8 +14,8 @@ import (
 
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
-	"gossiprpc/harness/backend/local"
-	"gossiprpc/harness/measure/advise"
+	"gossiprpc/harness/internal/backend/local"
+	"gossiprpc/harness/internal/experiments/advise"
 	"gossiprpc/internal/needs"
 )
 

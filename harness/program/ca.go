@@ -4,7 +4,7 @@ import (
 	"io"
 	"strings"
 
-	"gossiprpc/harness/tasks"
+	"gossiprpc/harness/internal/commands"
 )
 
 type caCommand struct {
@@ -20,5 +20,5 @@ func (caCommand) Help() string {
 
 // Run issues the certificates.
 func (c caCommand) Run(out io.Writer) error {
-	return tasks.LabCA(out, c.Folder, strings.Join(c.Names, " "))
+	return commands.LabCA(out, c.Folder, strings.Join(c.Names, " "))
 }

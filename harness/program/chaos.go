@@ -3,7 +3,7 @@ package program
 import (
 	"io"
 
-	"gossiprpc/harness/tasks"
+	"gossiprpc/harness/internal/commands"
 )
 
 type chaos struct {
@@ -27,4 +27,4 @@ type chaosReplayCommand struct {
 }
 
 // Run runs the plan.
-func (c chaosReplayCommand) Run(out io.Writer) error { return tasks.ChaosReplay(out, c.File) }
+func (c chaosReplayCommand) Run(out io.Writer) error { return commands.ChaosReplay(out, c.File) }

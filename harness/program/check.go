@@ -4,7 +4,7 @@ import (
 	"context"
 	"io"
 
-	"gossiprpc/harness/tasks"
+	"gossiprpc/harness/internal/commands"
 )
 
 type checkNode struct {
@@ -30,6 +30,6 @@ Exit codes: 0 all steps passed, 1 a step has failed, 2 no clear result or wrong 
 
 // Run checks the program.
 func (c checkNode) Run(ctx context.Context, out io.Writer) error {
-	o := tasks.CheckOptions{Command: c.Command, Until: c.Until, JSON: c.JSON}
+	o := commands.CheckOptions{Command: c.Command, Until: c.Until, JSON: c.JSON}
 	return given(c.Settings).Run(ctx, out, "check", o.Run)
 }

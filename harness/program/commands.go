@@ -13,13 +13,13 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"gossiprpc/harness/measure/advise"
-	"gossiprpc/harness/tasks"
-	"gossiprpc/harness/tasks/settings"
+	"gossiprpc/harness/internal/commands"
+	"gossiprpc/harness/internal/commands/settings"
+	"gossiprpc/harness/internal/experiments/advise"
 )
 
-// commands lists all commands. Each has its own file.
-type commands struct {
+// commandTree lists all commands. Each has its own file.
+type commandTree struct {
 	Demo     demo            `cmd:"" group:"test" help:"Kill and restart nodes, and watch the cluster notice."`
 	Scenario scenarioCommand `cmd:"" group:"test" help:"Run a test case, or a script of your own."`
 	Lab      labCommand      `cmd:"" group:"test" help:"Start a cluster, and kill and restart nodes in a browser."`
@@ -67,20 +67,20 @@ func (p commandWithoutArguments) Run(ctx context.Context, out io.Writer) error {
 }
 
 // newCommands returns the commands. Each has the settings of a mage target as flags.
-func newCommands() *commands {
+func newCommands() *commandTree {
 	of := settings.Flags
 	command := func(target string, do settings.Command) commandWithoutArguments {
 		return commandWithoutArguments{of(target), target, do}
 	}
-	return &commands{
+	return &commandTree{
 		Demo:     demo{Settings: of("demo")},
-		Lab:      labCommand{command("lab", tasks.ServeLab)},
+		Lab:      labCommand{command("lab", commands.ServeLab)},
 		Scenario: scenarioCommand{Settings: of("scenario:run")},
 		Check:    checkNode{Settings: of("check")},
 		Compare:  compare{Settings: of("compare")},
 		Measure:  measureScript{Settings: of("measure")},
 		Advise:   adviseCommand{Settings: of(advise.Target)},
 		Grade:    gradeAll{Settings: of("check")},
-		Chaos:    chaos{Hunt: command("chaos", tasks.PlaySeeds), Small: command("chaos:small", tasks.PlaySmall)},
+		Chaos:    chaos{Hunt: command("chaos", commands.PlaySeeds), Small: command("chaos:small", commands.PlaySmall)},
 	}
 }

@@ -6,9 +6,9 @@ import (
 	"os"
 	"strings"
 
-	"gossiprpc/harness/choice"
-	"gossiprpc/harness/tasks"
-	"gossiprpc/harness/tasks/settings"
+	"gossiprpc/harness/internal/commands"
+	"gossiprpc/harness/internal/commands/settings"
+	"gossiprpc/harness/internal/detectors"
 )
 
 type compare struct {
@@ -22,7 +22,7 @@ type compare struct {
 func (compare) Help() string {
 	return `Compare prints each detector's detection time, false failures and network traffic.
 
-Protocols: ` + choice.Allowed() + `. docs/SCENARIOS.md explains each, and docs/ADD-A-PROTOCOL.md has the format of
+Protocols: ` + detectors.Allowed() + `. docs/SCENARIOS.md explains each, and docs/ADD-A-PROTOCOL.md has the format of
 such a folder.
 
 A variant adds options to a name: +phi learns the timeout from earlier heartbeats, and +phi:1 does so with the
@@ -58,7 +58,7 @@ func (c compare) Run(ctx context.Context, out io.Writer) error {
 		if flags := (settings.Input{}).WithFlags(c.Settings).Typed(); len(flags) > 0 {
 			return settings.Wrongf("%s: only for measurements, not to show two runs", strings.Join(flags, " "))
 		}
-		return tasks.LabOpen(ctx, out, c.What[0], c.What[1])
+		return commands.LabOpen(ctx, out, c.What[0], c.What[1])
 	}
 	return contest(ctx, out, withDetails(c.Sources.given(c.Settings), c.Details), c.What)
 }

@@ -5,7 +5,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"gossiprpc/harness/tasks/settings"
+	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/internal/config"
 )
 

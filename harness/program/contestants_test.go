@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"gossiprpc/harness/backend/docker"
+	"gossiprpc/harness/internal/backend/docker"
 	"gossiprpc/internal/needs"
 )
 

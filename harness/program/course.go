@@ -4,7 +4,7 @@ import (
 	"context"
 	"io"
 
-	"gossiprpc/harness/tasks"
+	"gossiprpc/harness/internal/commands"
 )
 
 type course struct {
@@ -23,4 +23,6 @@ Examples:
 }
 
 // Run serves the course until Ctrl-C.
-func (c course) Run(ctx context.Context, out io.Writer) error { return tasks.Course(ctx, out, c.Port) }
+func (c course) Run(ctx context.Context, out io.Writer) error {
+	return commands.Course(ctx, out, c.Port)
+}

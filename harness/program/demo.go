@@ -4,7 +4,7 @@ import (
 	"context"
 	"io"
 
-	"gossiprpc/harness/tasks"
+	"gossiprpc/harness/internal/commands"
 )
 
 type demo struct {
@@ -27,5 +27,5 @@ Examples:
 
 // Run runs the demo.
 func (d demo) Run(ctx context.Context, out io.Writer) error {
-	return withDetails(given(d.Settings), d.Details).Run(ctx, out, "demo", tasks.PlayDemo)
+	return withDetails(given(d.Settings), d.Details).Run(ctx, out, "demo", commands.PlayDemo)
 }

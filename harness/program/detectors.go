@@ -8,8 +8,8 @@ import (
 
 	"gossiprpc/gossipnode/door"
 	"gossiprpc/gossipnode/protocol"
-	"gossiprpc/harness/choice"
-	"gossiprpc/harness/tasks/settings"
+	"gossiprpc/harness/internal/commands/settings"
+	"gossiprpc/harness/internal/detectors"
 )
 
 // extended is true if the program has detectors that the usual image lacks.
@@ -17,9 +17,9 @@ var extended bool
 
 // Main runs gossiprpc with the arguments of this process, and returns the exit code. The detectors become protocols
 // of all its commands.
-func Main(detectors ...door.Kind) int {
+func Main(chosen ...door.Kind) int {
 	stuck := func(err error) { os.Exit(exitCode(err, os.Stderr)) } // nothing else stops a goroutine
-	for _, k := range detectors {
+	for _, k := range chosen {
 		if err := add(watched(k, stuck)); err != nil {
 			return exitCode(settings.WrongUse{Err: err}, os.Stderr)
 		}
@@ -30,7 +30,7 @@ func Main(detectors ...door.Kind) int {
 
 // add makes a detector a protocol of this program, unless another detector has its name.
 func add(k door.Kind) error {
-	if err := choice.CheckFree(k.Name); err != nil {
+	if err := detectors.CheckFree(k.Name); err != nil {
 		return err
 	}
 	return protocol.Add(k)

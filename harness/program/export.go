@@ -6,7 +6,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"gossiprpc/harness/tasks"
+	"gossiprpc/harness/internal/commands"
 )
 
 type export struct {
@@ -22,5 +22,5 @@ func (e export) Run(ctx context.Context, out io.Writer, line *kong.Context) erro
 	if err != nil {
 		return err
 	}
-	return tasks.LabExport(ctx, out, run)
+	return commands.LabExport(ctx, out, run)
 }

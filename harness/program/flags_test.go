@@ -12,7 +12,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"gossiprpc/harness/tasks/settings"
+	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/internal/needs"
 )
 
@@ -44,12 +44,12 @@ var unseen = map[string]string{
 	"compare: flags-only":                  "the same",
 	"compare: together":                    "it changes only how long the real runs take",
 	"scenario: together":                   "the same",
-	"scenario: keep-cluster":               "it waits for Ctrl-C: see harness/tasks",
-	"compare: runs":                        "only real runs have logs: see harness/measure/compare",
-	"check: json until protocol seed runs": "needs a real node: see harness/check",
-	"grade: command until time memory files processes protocol seed runs": "needs real nodes: see harness/grade",
+	"scenario: keep-cluster":               "it waits for Ctrl-C: see harness/internal/commands",
+	"compare: runs":                        "only real runs have logs: see harness/internal/experiments/compare",
+	"check: json until protocol seed runs": "needs a real node: see harness/internal/grading/check",
+	"grade: command until time memory files processes protocol seed runs": "needs real nodes: see harness/internal/grading/grade",
 	"course: port": "see course_test.go",
-	"new: source":  "see harness/accept/addprotocol",
+	"new: source":  "see harness/e2e/addprotocol",
 }
 
 // A line is a command line to which the test adds each flag of its command.

@@ -9,16 +9,16 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/backend/image"
-	detectors "gossiprpc/harness/measure/compare"
-	"gossiprpc/harness/measure/sweep"
-	"gossiprpc/harness/tasks"
-	"gossiprpc/harness/tasks/containers"
-	"gossiprpc/harness/tasks/settings"
+	"gossiprpc/harness/internal/commands"
+	"gossiprpc/harness/internal/commands/containers"
+	"gossiprpc/harness/internal/commands/settings"
+	detectors "gossiprpc/harness/internal/experiments/compare"
+	"gossiprpc/harness/internal/experiments/sweep"
 )
 
 // The tag light leaves out containers and measurements, whose large packages would delay the first build.
 func init() {
-	tasks.Containers, contest, sweepTask = customImageEngine{}, detectors.Run, sweep.Run
+	commands.Containers, contest, sweepTask = customImageEngine{}, detectors.Run, sweep.Run
 }
 
 // customImageEngine gives a program with detectors of its own an image that has them.

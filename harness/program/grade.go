@@ -6,9 +6,9 @@ import (
 	"os"
 	"time"
 
-	"gossiprpc/harness/backend/local"
-	"gossiprpc/harness/grade"
-	"gossiprpc/harness/tasks"
+	"gossiprpc/harness/internal/backend/local"
+	"gossiprpc/harness/internal/commands"
+	"gossiprpc/harness/internal/grading/grade"
 )
 
 type gradeAll struct {
@@ -32,7 +32,7 @@ func (gradeAll) Help() string {
 
 // Run grades all submissions.
 func (g gradeAll) Run(ctx context.Context, out io.Writer) error {
-	return given(g.Settings).Run(ctx, out, "check", tasks.Class{
+	return given(g.Settings).Run(ctx, out, "check", commands.Class{
 		Paths: g.Paths, Command: g.Command, Until: g.Until, Self: local.Self,
 		Limits: grade.Limits{Time: g.Time, Memory: g.Memory << 20, Files: g.Files << 20, Processes: g.Processes},
 	}.Run)

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"gossiprpc/harness/internal/model/syntax"
-	"gossiprpc/harness/tasks"
+	"gossiprpc/harness/internal/commands"
+	"gossiprpc/harness/internal/script/syntax"
 	"gossiprpc/internal/needs"
 )
 
@@ -28,7 +28,7 @@ func (r result) exit() int {
 	if r.err == nil {
 		return 0
 	}
-	return tasks.ExitStatus(r.err)
+	return commands.ExitStatus(r.err)
 }
 
 func TestAFalseFailureOfOneJudgeFailsEachCommand(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 	"io/fs"
 	"os"
 
+	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/harness/internal/support/commandhint"
-	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/internal/admission"
 )
 

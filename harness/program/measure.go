@@ -5,8 +5,8 @@ import (
 	"io"
 	"strings"
 
+	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/harness/internal/support/targets"
-	"gossiprpc/harness/tasks/settings"
 )
 
 type measureScript struct {

@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"gossiprpc/gossipnode/door"
-	"gossiprpc/harness/choice"
+	"gossiprpc/harness/internal/commands/settings"
+	"gossiprpc/harness/internal/detectors"
 	"gossiprpc/harness/internal/support/commandhint"
-	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/nodes"
 )
 
@@ -47,7 +47,7 @@ func (b newCommand) detector(out io.Writer) error {
 		return err
 	}
 	name := strings.ToLower(filepath.Base(folder))
-	if err := cmp.Or(door.CheckName(name), choice.CheckFree(name)); err != nil {
+	if err := cmp.Or(door.CheckName(name), detectors.CheckFree(name)); err != nil {
 		return settings.Wrongf("a detector has the name of its folder: %w", err)
 	}
 	paths, err := nodes.BeginDetector(name, b.Folder, b.Source)

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"gossiprpc/harness/tasks/settings"
+	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/internal/needs"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"gossiprpc/harness/tasks"
+	"gossiprpc/harness/internal/commands"
 )
 
 type openCommand struct {
@@ -22,5 +22,5 @@ func (o openCommand) Run(ctx context.Context, out io.Writer, line *kong.Context)
 	if err != nil {
 		return err
 	}
-	return tasks.LabOpen(ctx, out, run)
+	return commands.LabOpen(ctx, out, run)
 }

@@ -11,7 +11,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"gossiprpc/harness/choice"
+	"gossiprpc/harness/internal/detectors"
 )
 
 // TestHelpListsTheAcceptedProtocols gives each protocol to each command that takes one. The commands are
@@ -34,7 +34,7 @@ func TestHelpListsTheAcceptedProtocols(t *testing.T) {
 		}
 		commands++
 		listed := regexp.MustCompile(`[\w+-]+`).FindAllString(help, -1)
-		for _, name := range append(choice.Names(), "brr+phi") {
+		for _, name := range append(detectors.Names(), "brr+phi") {
 			err := tryUntil(ctx, t, strings.Fields(line+name)...).err
 			quotesName := regexp.MustCompile(`[="]` + regexp.QuoteMeta(name))
 			refused := wrongUse(err) && quotesName.MatchString(err.Error())

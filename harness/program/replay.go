@@ -9,8 +9,8 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"gossiprpc/harness/tasks"
-	"gossiprpc/harness/tasks/settings"
+	"gossiprpc/harness/internal/commands"
+	"gossiprpc/harness/internal/commands/settings"
 )
 
 type replay struct {
@@ -50,9 +50,9 @@ func (r replay) Run(ctx context.Context, out io.Writer, line *kong.Context) erro
 	case err != nil:
 		return err
 	case is("why", 2):
-		return tasks.ReplayWhy(ctx, out, run, question[1])
+		return commands.ReplayWhy(ctx, out, run, question[1])
 	case is("at", 3):
-		return tasks.ReplayAt(ctx, out, run, question[1], question[2])
+		return commands.ReplayAt(ctx, out, run, question[1], question[2])
 	}
-	return tasks.Replay(ctx, out, run)
+	return commands.Replay(ctx, out, run)
 }

@@ -11,10 +11,10 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"gossiprpc/harness/backend/local"
+	"gossiprpc/harness/internal/backend/local"
+	"gossiprpc/harness/internal/commands"
+	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/harness/internal/support/targets"
-	"gossiprpc/harness/tasks"
-	"gossiprpc/harness/tasks/settings"
 	"gossiprpc/internal/config"
 )
 
@@ -55,7 +55,7 @@ func run(args []string, stdout, stderr io.Writer) int {
 		return exitCode(parsed.Run(), stderr)
 	}
 	parsed.BindTo(stdout, (*io.Writer)(nil))
-	return exitCode(tasks.Interruptible(func(ctx context.Context) error {
+	return exitCode(commands.Interruptible(func(ctx context.Context) error {
 		parsed.BindTo(ctx, (*context.Context)(nil))
 		return parsed.Run()
 	}), stderr)
@@ -89,10 +89,10 @@ func exitCode(err error, stderr io.Writer) int {
 	if ended := silentExitError(0); errors.As(err, &ended) {
 		return int(ended) // the process has printed its error
 	}
-	if !errors.Is(err, tasks.ErrNoReader) {
+	if !errors.Is(err, commands.ErrNoReader) {
 		fmt.Fprintf(stderr, "gossiprpc: %v\n", err)
 	}
-	return tasks.ExitStatus(err)
+	return commands.ExitStatus(err)
 }
 
 // given returns the settings from the environment and from a command's flags.

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"time"
 
-	"gossiprpc/harness/tasks/settings"
+	"gossiprpc/harness/internal/commands/settings"
 )
 
 // severalRuns explains the arguments of the commands that look at a run.

@@ -4,8 +4,8 @@ import (
 	"context"
 	"io"
 
-	"gossiprpc/harness/tasks"
-	"gossiprpc/harness/tasks/settings"
+	"gossiprpc/harness/internal/commands"
+	"gossiprpc/harness/internal/commands/settings"
 )
 
 type scenarioCommand struct {
@@ -38,13 +38,13 @@ func (p scenarioCommand) Run(ctx context.Context, out io.Writer) error {
 	in := withDetails(given(p.Settings), p.Details)
 	switch p.Script {
 	case "words":
-		return tasks.Words(out)
+		return commands.Words(out)
 	case "all":
-		return in.Run(ctx, out, "scenario:all", tasks.PlayAll)
+		return in.Run(ctx, out, "scenario:all", commands.PlayAll)
 	case "extra":
-		return in.Run(ctx, out, "scenario:extra", tasks.PlayExtra)
+		return in.Run(ctx, out, "scenario:extra", commands.PlayExtra)
 	}
-	return tasks.PlayScript(ctx, out, in, p.Script)
+	return commands.PlayScript(ctx, out, in, p.Script)
 }
 
 // withDetails adds the flag --details to the settings, if the user has given it.

@@ -4,7 +4,7 @@ import (
 	"context"
 	"io"
 
-	"gossiprpc/harness/tasks"
+	"gossiprpc/harness/internal/commands"
 )
 
 type siteCommand struct {
@@ -13,5 +13,5 @@ type siteCommand struct {
 
 // Run writes the site.
 func (s siteCommand) Run(ctx context.Context, out io.Writer) error {
-	return tasks.LabSite(ctx, out, s.Folder)
+	return commands.LabSite(ctx, out, s.Folder)
 }

@@ -19,12 +19,12 @@ import (
 	"github.com/alecthomas/kong"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/backend/docker"
-	"gossiprpc/harness/backend/local"
+	"gossiprpc/harness/internal/backend/docker"
+	"gossiprpc/harness/internal/backend/local"
+	"gossiprpc/harness/internal/commands"
+	"gossiprpc/harness/internal/commands/containers"
+	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/harness/sim"
-	"gossiprpc/harness/tasks"
-	"gossiprpc/harness/tasks/containers"
-	"gossiprpc/harness/tasks/settings"
 )
 
 // offline is an engine whose backends are all available. It asks no real engine and no computer.
@@ -101,8 +101,8 @@ func tryUntil(ctx context.Context, t *testing.T, args ...string) (r result) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	engine, usual := tasks.Containers, tasks.StandIn
-	defer func() { tasks.Containers, tasks.StandIn = engine, usual }()
+	engine, usual := commands.Containers, commands.StandIn
+	defer func() { commands.Containers, commands.StandIn = engine, usual }()
 	var mutex sync.Mutex
 	note := func(cluster string) {
 		mutex.Lock()
@@ -111,7 +111,7 @@ func tryUntil(ctx context.Context, t *testing.T, args ...string) (r result) {
 			cancel() // the lab runs until Ctrl-C
 		}
 	}
-	tasks.Containers, tasks.StandIn = offline{}, func(b harness.Backend) harness.Backend {
+	commands.Containers, commands.StandIn = offline{}, func(b harness.Backend) harness.Backend {
 		if virtual, ok := b.(sim.Backend); ok && args[0] != "lab" {
 			virtual.World = func(c sim.Config) (*sim.World, error) {
 				t.Logf("%q runs with the seed %d", args, c.Seed) // without --seed, the command draws one

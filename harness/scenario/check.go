@@ -3,7 +3,7 @@ package scenario
 import (
 	"slices"
 
-	"gossiprpc/harness/internal/model/syntax"
+	"gossiprpc/harness/internal/script/syntax"
 )
 
 // checkDispatcher passes the lines that await or expect something to the checker for their subject.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/model/timeline"
+	"gossiprpc/harness/internal/script/timeline"
 )
 
 // endBounds is how many times the worst-case detection time a run waits for the verdicts on its killed nodes.

@@ -10,7 +10,7 @@ import (
 	"gossiprpc/gossipnode/door/textbook"
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
-	"gossiprpc/harness/internal/model/timeline"
+	"gossiprpc/harness/internal/script/timeline"
 )
 
 // Excuse is a reason for which a running node may be declared failed. Each use is counted.

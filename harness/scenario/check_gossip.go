@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/model/timeline"
+	"gossiprpc/harness/internal/script/timeline"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/monitor/testcase"
 )

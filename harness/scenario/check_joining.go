@@ -5,7 +5,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"gossiprpc/harness/internal/model/timeline"
+	"gossiprpc/harness/internal/script/timeline"
 )
 
 // joinChecker runs "await joined" and "await settled".

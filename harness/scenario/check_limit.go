@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"time"
 
-	"gossiprpc/harness/internal/model/syntax"
-	"gossiprpc/harness/internal/model/timeline"
+	"gossiprpc/harness/internal/script/syntax"
+	"gossiprpc/harness/internal/script/timeline"
 )
 
 // limit is the duration after "within". The zero value means that the line has none.

@@ -9,7 +9,7 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
-	"gossiprpc/harness/internal/model/scriptgen"
+	"gossiprpc/harness/internal/script/scriptgen"
 	"gossiprpc/internal/needs"
 )
 

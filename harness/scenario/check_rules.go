@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/model/audit"
-	"gossiprpc/harness/internal/model/rules"
+	"gossiprpc/harness/internal/script/audit"
+	"gossiprpc/harness/internal/script/rules"
 )
 
 // RuleCheck is the result of one of the rules that the command "expect rules" checks.

@@ -3,7 +3,7 @@ package scenario
 import (
 	"time"
 
-	"gossiprpc/harness/internal/model/timeline"
+	"gossiprpc/harness/internal/script/timeline"
 )
 
 // awaitedCondition is something that a line waits for.

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"gossiprpc/harness/internal/model/timeline"
+	"gossiprpc/harness/internal/script/timeline"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/monitor/testcase"
 )

@@ -3,7 +3,7 @@ package scenario
 import (
 	"strings"
 
-	"gossiprpc/harness/internal/model/syntax"
+	"gossiprpc/harness/internal/script/syntax"
 )
 
 // handle runs a command that is no action. Package syntax has the table of all commands.

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/model/syntax"
-	"gossiprpc/harness/internal/model/timeline"
+	"gossiprpc/harness/internal/script/syntax"
+	"gossiprpc/harness/internal/script/timeline"
 )
 
 // spreadNodes spreads the nodes over machines. Before the cluster line it is a request to the backend.

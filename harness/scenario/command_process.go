@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/model/timeline"
+	"gossiprpc/harness/internal/script/timeline"
 )
 
 func (c *actionRunner) kill(l line, a timeline.Action) error {

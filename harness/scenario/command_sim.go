@@ -6,7 +6,7 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
-	"gossiprpc/harness/internal/model/timeline"
+	"gossiprpc/harness/internal/script/timeline"
 	"gossiprpc/harness/sim"
 )
 

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/model/syntax"
-	"gossiprpc/harness/internal/model/timeline"
+	"gossiprpc/harness/internal/script/syntax"
+	"gossiprpc/harness/internal/script/timeline"
 	"gossiprpc/harness/internal/support/pollhook"
 )
 

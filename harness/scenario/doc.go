@@ -19,7 +19,7 @@
 //
 // # The parts
 //
-// A run has one account of what happened: its timeline, from package harness/internal/model/timeline.
+// A run has one account of what happened: its timeline, from package harness/internal/script/timeline.
 //
 //	script ─▶ commands ─▶ cluster ─▶ poller
 //	             │ actions             │ observations
@@ -37,7 +37,7 @@
 //	check*     judge the timeline, with one checker each for verdicts, test cases, joining and so on
 //	report_*   write the progress, the log and the run's folder
 //
-// Package harness/internal/model/syntax has the table of all commands, and turns a line into an action.
+// Package harness/internal/script/syntax has the table of all commands, and turns a line into an action.
 // bounds.go calculates the default time limits. metrics.go feeds harness/history, which calculates the metrics.
 //
 // Three rules hold throughout:
@@ -54,13 +54,13 @@
 // This is what "BACKEND=compose go tool mage scenario:single rr 8" does:
 //
 //  1. Scenario.Single in magefile.go builds the program gossiprpc, and runs "gossiprpc scenario single".
-//  2. Package harness/program reads the flags and variables, and has harness/tasks/settings check and combine
-//     them. tasks.PlayScript turns the settings into [Options] with a backend, and calls [Run] with
+//  2. Package harness/program reads the flags and variables, and has harness/internal/commands/settings check and combine
+//     them. commands.PlayScript turns the settings into [Options] with a backend, and calls [Run] with
 //     scenarios/single.txt.
 //  3. Run checks the script, and writes a copy in which "kill" has another name, because testscript has its own kill.
 //     Testscript runs that copy (script_engine.go): it evaluates conditions and variables, and calls run.execute for
 //     each of our commands. The line "cluster" starts the backend: harness/internal/backend/compose finds the
-//     containers, and opens a bash in each by "docker exec". Package harness/backend/cluster starts the monitor, the
+//     containers, and opens a bash in each by "docker exec". Package harness/internal/backend/cluster starts the monitor, the
 //     provider and the nodes as jobs of these shells.
 //  4. "kill $LAST" (command_process.go), here node8, adds an action to the timeline, and has its shell send SIGKILL.
 //  5. "menu 1" (command.go) writes "1" to the monitor's standard input, which starts test case 1.
@@ -69,16 +69,16 @@
 //  7. The "expect" lines check the block's numbers. Meanwhile check_false_failures.go has checked that no running
 //     node is declared failed without an [Excuse]. check_end.go waits for the verdicts that are still due.
 //  8. Run ends the processes. For the line "expect rules", check_rules.go then compares their flight records with the
-//     definition of the protocol. Run writes verdict.json, and package harness/tasks prints the table of results.
+//     definition of the protocol. Run writes verdict.json, and package harness/internal/commands prints the table of results.
 //
 // # Names in the code
 //
 // docs/GLOSSARY.md defines the terms of the manual.
 //
 //   - A Backend (package harness) starts a Cluster, on which the commands act.
-//   - A Place (harness/backend/place) runs processes and holds their files. It is this computer, or a shell in a
+//   - A Place (harness/internal/backend/place) runs processes and holds their files. It is this computer, or a shell in a
 //     container, in a pod or on another computer.
-//   - A Role (harness/backend/cluster) is a process that the cluster needs, such as node3. Its Seat is the place
+//   - A Role (harness/internal/backend/cluster) is a process that the cluster needs, such as node3. Its Seat is the place
 //     where it runs, with its address and its command.
 //   - A Ground provides the seats of one run, and cleans up afterwards. For the backend docker, it creates the
 //     network and the containers.

@@ -13,7 +13,7 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
-	"gossiprpc/harness/internal/model/scriptgen"
+	"gossiprpc/harness/internal/script/scriptgen"
 	"gossiprpc/internal/needs"
 )
 

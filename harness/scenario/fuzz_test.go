@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
-	"gossiprpc/harness/internal/model/syntax"
+	"gossiprpc/harness/internal/script/syntax"
 )
 
 // FuzzScript checks that each script is either translated, always in the same way, or

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"gossiprpc/harness/history"
-	"gossiprpc/harness/internal/model/timeline"
+	"gossiprpc/harness/internal/script/timeline"
 	"gossiprpc/internal/gossip"
 )
 

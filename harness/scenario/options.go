@@ -9,8 +9,8 @@ import (
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
-	"gossiprpc/harness/choice"
-	"gossiprpc/harness/internal/model/syntax"
+	"gossiprpc/harness/internal/detectors"
+	"gossiprpc/harness/internal/script/syntax"
 )
 
 // Options say how to run a script.
@@ -20,7 +20,7 @@ type Options struct {
 	Nodes    int     // $NODES; $LAST is the last node's name, $LAST2 the one before it, $LAST3 the next
 	Speed    float64 // divides all intervals; 1 is the original's pace
 	// Chosen is Protocol in parsed form. If it is nil, the run parses Protocol itself.
-	Chosen *choice.Detector
+	Chosen *detectors.Detector
 	// Timing replaces the intervals of the protocol, before Speed divides them. Zero fields keep the default.
 	Timing protocol.Timing
 	// Freshness decides whether a relayed heartbeat counts from its arrival or from its emission.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/model/timeline"
+	"gossiprpc/harness/internal/script/timeline"
 )
 
 // pollJoined reports whether all running nodes have heard of each other.

@@ -1,8 +1,8 @@
 package scenario
 
 import (
-	"gossiprpc/harness/internal/model/syntax"
-	"gossiprpc/harness/internal/model/timeline"
+	"gossiprpc/harness/internal/script/syntax"
+	"gossiprpc/harness/internal/script/timeline"
 )
 
 // typedLine follows the menu's answer to the last line that a script has typed.

@@ -9,7 +9,7 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
-	"gossiprpc/harness/internal/model/timeline"
+	"gossiprpc/harness/internal/script/timeline"
 	"gossiprpc/internal/gossip"
 )
 

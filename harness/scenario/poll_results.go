@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"gossiprpc/harness/internal/model/timeline"
+	"gossiprpc/harness/internal/script/timeline"
 	"gossiprpc/monitor/testcase"
 )
 

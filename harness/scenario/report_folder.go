@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/watch/replay"
+	"gossiprpc/harness/internal/replay"
 )
 
 // runFolder is the folder of a run. It contains:
@@ -26,7 +26,7 @@ import (
 //	results.*      the monitor's results
 //	verdict.json   pass, fail or unknown, the reasons, the test cases and the measures
 //	records/       flight records of all processes, in runs that keep them
-//	story.jsonl.gz the run's events, computed from the files above (harness/watch/replay)
+//	story.jsonl.gz the run's events, computed from the files above (harness/internal/replay)
 type runFolder struct {
 	path   string
 	events *os.File

@@ -9,7 +9,7 @@ import (
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/model/timeline"
+	"gossiprpc/harness/internal/script/timeline"
 )
 
 // Up to these sizes, a run reports each change of the suspicions about a node that is down.

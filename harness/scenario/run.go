@@ -9,8 +9,8 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
-	"gossiprpc/harness/internal/model/syntax"
-	"gossiprpc/harness/internal/model/timeline"
+	"gossiprpc/harness/internal/script/syntax"
+	"gossiprpc/harness/internal/script/timeline"
 )
 
 // run connects the parts of a running script, which the package comment describes. It belongs to one goroutine.

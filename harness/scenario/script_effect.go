@@ -8,8 +8,8 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
-	"gossiprpc/harness/choice"
-	"gossiprpc/harness/internal/model/syntax"
+	"gossiprpc/harness/internal/detectors"
+	"gossiprpc/harness/internal/script/syntax"
 )
 
 // CheckLines returns an error for the first line of a script that cannot act in the cluster that the script starts.
@@ -137,7 +137,7 @@ func (p *setup) checkOptions(options []string) error {
 // CheckOption returns an error if the detector of a cluster does not use an option of its cluster line.
 func CheckOption(spec harness.ClusterSpec, option string) error {
 	name, _, _ := strings.Cut(option, "=")
-	d, style := choice.Detector{Parameters: spec.Parameters}, spec.Protocol.Style()
+	d, style := detectors.Detector{Parameters: spec.Parameters}, spec.Protocol.Style()
 	switch {
 	case name == "gossip" && style == protocol.SWIM && spec.Alone &&
 		spec.Timing.Fail > spec.Protocol.DefaultTiming().Scaled(spec.Speed).Gossip: // else T_fail needs a shorter interval

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/model/syntax"
+	"gossiprpc/harness/internal/script/syntax"
 )
 
 // checkFaults returns an error if a script would inject a fault that the backend does not have. Such a run would end

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/model/syntax"
-	"gossiprpc/harness/internal/model/timeline"
+	"gossiprpc/harness/internal/script/syntax"
+	"gossiprpc/harness/internal/script/timeline"
 	"gossiprpc/internal/gossip"
 )
 

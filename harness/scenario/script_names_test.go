@@ -12,7 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/model/syntax"
+	"gossiprpc/harness/internal/script/syntax"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/needs"

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"gossiprpc/harness/internal/model/syntax"
+	"gossiprpc/harness/internal/script/syntax"
 )
 
 // ErrScript is wrapped by every error about a script that cannot be run as it is written.

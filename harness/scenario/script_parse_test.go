@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"gossiprpc/harness/internal/model/syntax"
+	"gossiprpc/harness/internal/script/syntax"
 	"gossiprpc/harness/sim"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/model/syntax"
+	"gossiprpc/harness/internal/script/syntax"
 )
 
 // CheckSignals returns an error if a script would send a signal, such as for pause, and the backend cannot do that.

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/model/syntax"
+	"gossiprpc/harness/internal/script/syntax"
 )
 
 // Session is a running cluster that is controlled one command at a time. It records the commands

@@ -8,8 +8,8 @@ import (
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
-	"gossiprpc/harness/choice"
-	"gossiprpc/harness/internal/model/syntax"
+	"gossiprpc/harness/internal/detectors"
+	"gossiprpc/harness/internal/script/syntax"
 )
 
 // setup has the options, the script, and the cluster that they describe. It does not change after the cluster line.
@@ -22,7 +22,7 @@ type setup struct {
 
 	// The fields chosen and spec come from the script's "cluster" command. spec.Nodes does not count nodes added
 	// later.
-	chosen choice.Detector
+	chosen detectors.Detector
 	spec   harness.ClusterSpec
 	// pythonNodes is the number of nodes that the backend has started as Python programs.
 	pythonNodes int

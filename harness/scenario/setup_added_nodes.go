@@ -1,8 +1,8 @@
 package scenario
 
 import (
-	"gossiprpc/harness/internal/model/syntax"
-	"gossiprpc/harness/internal/model/timeline"
+	"gossiprpc/harness/internal/script/syntax"
+	"gossiprpc/harness/internal/script/timeline"
 )
 
 // addedNodes returns how many nodes the script may add to its cluster.

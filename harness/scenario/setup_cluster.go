@@ -13,8 +13,8 @@ import (
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
-	"gossiprpc/harness/choice"
-	"gossiprpc/harness/internal/model/syntax"
+	"gossiprpc/harness/internal/detectors"
+	"gossiprpc/harness/internal/script/syntax"
 )
 
 // ClusterLine returns the arguments of a script's cluster line with their variables expanded, or nil if there is no
@@ -29,11 +29,11 @@ func (o Options) clusterLine(script syntax.Script) (args []string, sure bool) {
 }
 
 // Planned returns the detector and the cluster that a script will start. It returns false if only a run can tell.
-func (o Options) Planned(text []byte) (choice.Detector, harness.ClusterSpec, bool) {
+func (o Options) Planned(text []byte) (detectors.Detector, harness.ClusterSpec, bool) {
 	script := syntax.Parse(text)
 	args, sure := o.clusterLine(script)
 	if !sure {
-		return choice.Detector{}, harness.ClusterSpec{}, false
+		return detectors.Detector{}, harness.ClusterSpec{}, false
 	}
 	p := &setup{options: o, script: script}
 	err := p.readCluster(args, "")
@@ -60,12 +60,12 @@ func (o Options) label(script syntax.Script) (name string, nodes int) {
 
 // detector returns the detector that a cluster line names. If the options choose another system, such as memberlist,
 // that system replaces whatever the line names.
-func (o Options) detector(name string) (d choice.Detector, err error) {
+func (o Options) detector(name string) (d detectors.Detector, err error) {
 	chosen := o.Chosen != nil && o.Chosen.Base() == o.Protocol
 	if chosen && name == o.Protocol {
 		return *o.Chosen, nil
 	}
-	if d, err = choice.Parse(name); chosen && o.Chosen.Foreign() && d.Base() != o.Protocol {
+	if d, err = detectors.Parse(name); chosen && o.Chosen.Foreign() && d.Base() != o.Protocol {
 		return *o.Chosen, err
 	}
 	return d, err
@@ -80,7 +80,7 @@ func (p *setup) readCluster(args []string, dir string) error {
 	}
 	d, err := p.options.detector(args[1])
 	switch {
-	case errors.Is(err, choice.ErrUnknown):
+	case errors.Is(err, detectors.ErrUnknown):
 		return err
 	case err != nil:
 		return fmt.Errorf("%s: %w", args[1], err)

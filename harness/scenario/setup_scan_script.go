@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"gossiprpc/harness/internal/model/syntax"
+	"gossiprpc/harness/internal/script/syntax"
 )
 
 // facts returns the conditions that are known before a line runs.

@@ -3,7 +3,7 @@ package scenario
 import (
 	"testing"
 
-	"gossiprpc/harness/internal/model/syntax"
+	"gossiprpc/harness/internal/script/syntax"
 )
 
 func TestNetworkFaultsAreForeseen(t *testing.T) {

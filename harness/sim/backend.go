@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/model/timeline"
+	"gossiprpc/harness/internal/script/timeline"
 	"gossiprpc/harness/internal/support/pollhook"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/monitor/core"

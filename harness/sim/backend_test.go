@@ -13,7 +13,7 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
-	"gossiprpc/harness/choice"
+	"gossiprpc/harness/internal/detectors"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/needs"
@@ -54,7 +54,7 @@ func TestScenarios(t *testing.T) {
 			if needs.BySize(k != i%len(protocols()), false) {
 				continue
 			}
-			d := choice.Detector{Parameters: protocol.DefaultParameters(p)}
+			d := detectors.Detector{Parameters: protocol.DefaultParameters(p)}
 			if !d.Relays() && script.Name() == "emission.txt" {
 				continue // it resets no timeout for relayed heartbeats
 			}

@@ -16,7 +16,7 @@ import (
 	"testing/iotest"
 	"time"
 
-	"gossiprpc/harness/backend/authority"
+	"gossiprpc/internal/authority"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/needs"

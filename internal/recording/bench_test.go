@@ -10,7 +10,7 @@ import (
 
 // BenchmarkRecording reads the record of a node in a cluster of eight, and writes it again.
 func BenchmarkRecording(b *testing.B) {
-	file, err := os.ReadFile("../../harness/watch/replay/testdata/feff13d/single-rr-8/records/node1-1.rec")
+	file, err := os.ReadFile("../../harness/internal/replay/testdata/feff13d/single-rr-8/records/node1-1.rec")
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -3,7 +3,7 @@
 // line of each kind.
 //
 // This package turns events and their times into lines of JSON. The events come from monitor/feed
-// and harness/watch, which read a monitor, a flight record or a simulation. Simulations also run in
+// and harness/internal/replay/webfeed, which read a monitor, a flight record or a simulation. Simulations also run in
 // browsers, so files that need net/http have a build tag that excludes js. With them a visitor
 // would download twice as much.
 package viewer
@@ -59,7 +59,7 @@ type (
 		// Polled is true if the source asks its monitor once a second. A change then has the time of the next answer.
 		Polled bool `json:"polled,omitempty"`
 		// Python names the nodes that run a Python program. They have no flight records. It is a pointer so that
-		// Run, which package watch exports, stays comparable.
+		// Run stays comparable.
 		Python *[]string `json:"python,omitempty"`
 	}
 	// Settings are the settings that the nodes have reported. They replace those in Run.

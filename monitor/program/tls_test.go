@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"gossiprpc/harness/backend/authority"
+	"gossiprpc/internal/authority"
 	"gossiprpc/internal/needs"
 )
 

@@ -337,7 +337,7 @@ func TestOverlayOfTheHarness(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, path := range append(manifests, "../../../harness/backend/kubernetes/testdata/kustomization.yaml") {
+	for _, path := range append(manifests, "../../../harness/internal/backend/kubernetes/testdata/kustomization.yaml") {
 		text, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)

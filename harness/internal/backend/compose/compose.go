@@ -16,8 +16,8 @@ import (
 	"github.com/moby/moby/client"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/backend/cluster"
-	"gossiprpc/harness/backend/docker"
+	"gossiprpc/harness/internal/backend/cluster"
+	"gossiprpc/harness/internal/backend/docker"
 	"gossiprpc/harness/internal/support/commandhint"
 )
 

@@ -18,7 +18,7 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
-	"gossiprpc/harness/backend/live"
+	"gossiprpc/harness/internal/backend/live"
 	"gossiprpc/harness/internal/support/tools"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/internal/needs"

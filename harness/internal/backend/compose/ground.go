@@ -13,9 +13,9 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/backend/cluster"
-	"gossiprpc/harness/backend/place"
+	"gossiprpc/harness/internal/backend/cluster"
 	"gossiprpc/harness/internal/backend/dockerio"
+	"gossiprpc/harness/internal/backend/place"
 	"gossiprpc/harness/internal/support/commandhint"
 )
 

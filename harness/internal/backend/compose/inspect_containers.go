@@ -15,8 +15,8 @@ import (
 	"github.com/moby/moby/client"
 	"golang.org/x/sync/errgroup"
 
-	"gossiprpc/harness/backend/live"
 	"gossiprpc/harness/internal/backend/dockerio"
+	"gossiprpc/harness/internal/backend/live"
 )
 
 // user runs the programs, as in BY-HAND. Only root can append to a results.txt that a run by hand has left.

@@ -11,8 +11,8 @@ import (
 
 	"github.com/moby/moby/client"
 
-	"gossiprpc/harness/backend/live"
 	"gossiprpc/harness/internal/backend/dockerio"
+	"gossiprpc/harness/internal/backend/live"
 )
 
 // lock is a script that locks a container until its input ends, and prints one line. Docker gives each container its

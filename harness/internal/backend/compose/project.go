@@ -14,7 +14,7 @@ import (
 	"github.com/moby/moby/client"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/backend/cluster"
+	"gossiprpc/harness/internal/backend/cluster"
 )
 
 // The labels that Compose v1 and v2 give their containers.

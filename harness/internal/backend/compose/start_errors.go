@@ -1,7 +1,7 @@
 package compose
 
 // This file has the reasons why a run cannot start, and the commands that help. TestAdviceWorks in
-// harness/accept/byhand runs these commands.
+// harness/e2e/byhand runs these commands.
 
 import (
 	"context"

@@ -8,7 +8,7 @@ import (
 	"github.com/moby/moby/api/pkg/stdcopy"
 	"github.com/moby/moby/client"
 
-	"gossiprpc/harness/backend/place"
+	"gossiprpc/harness/internal/backend/place"
 )
 
 // Exec starts a command in a running container, like docker exec -i -u user. An empty user means that of the image.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/backend/cluster"
+	"gossiprpc/harness/internal/backend/cluster"
 	"gossiprpc/internal/gossip"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
-	"gossiprpc/harness/backend/live"
+	"gossiprpc/harness/internal/backend/live"
 	"gossiprpc/internal/needs"
 )
 

@@ -8,7 +8,7 @@ import (
 	"sync"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/backend/local"
+	"gossiprpc/harness/internal/backend/local"
 )
 
 // Local is a backend that runs stand-ins and Go programs on this machine. It is safe for concurrent use.

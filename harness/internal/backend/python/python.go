@@ -16,7 +16,7 @@ import (
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
-	"gossiprpc/harness/backend/own"
+	"gossiprpc/harness/internal/backend/usernode"
 )
 
 // StandIns is the name by which users choose the stand-ins instead of an image.
@@ -42,7 +42,7 @@ func Processes(nodes int, isPython func(process string) bool) []string {
 
 // Nodes returns the names of the Python nodes for a value of MIX. They take the same places as a user's own nodes.
 func Nodes(mix string, nodes int) ([]string, error) {
-	places, err := own.New("python", mix)
+	places, err := usernode.New("python", mix)
 	return Processes(nodes, func(name string) bool {
 		number, notNode := strconv.Atoi(strings.TrimPrefix(name, "node"))
 		return notNode == nil && places.Has(number, nodes)

@@ -1,5 +1,5 @@
 // Package targets declares the commands of gossiprpc and the mage targets: which settings each one uses, its own
-// defaults, and whether it writes junit.xml. Package harness/tasks/settings prints a note for any other setting.
+// defaults, and whether it writes junit.xml. Package harness/internal/commands/settings prints a note for any other setting.
 //
 // The magefile imports this package, so it must stay quick to compile.
 package targets

@@ -10,7 +10,7 @@ import (
 	"regexp"
 
 	"gossiprpc/harness"
-	"gossiprpc/harness/backend/docker"
+	"gossiprpc/harness/internal/backend/docker"
 	"gossiprpc/harness/internal/backend/image"
 	"gossiprpc/harness/internal/backend/python"
 )

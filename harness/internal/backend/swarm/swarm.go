@@ -1,0 +1,186 @@
+// Package swarm runs clusters as deploy/swarm describes them: as one stack on a Docker Swarm, in
+// which the nodes are the tasks of one service.
+//
+// [Backend.Start] takes a harness.ClusterSpec and returns a harness.Cluster. It writes the output
+// of each task to files in the run's folder. Swarm itself restarts a task that has ended, after a
+// delay set in the stack's file. So the harness restarts a node by waiting. The nodes join in any
+// order, and their random seeds are not fixed. The harness reaches only processes on its own
+// machine, so the swarm must consist of this machine alone.
+package swarm
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/moby/moby/api/types/swarm"
+	"github.com/moby/moby/client"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/internal/backend/docker"
+	"gossiprpc/harness/internal/support/tools"
+)
+
+// Reasons why a stack cannot be deployed, in addition to those in harness/internal/backend/docker.
+var (
+	ErrNoSwarm = errors.New("the engine is not a swarm manager")
+	ErrTaken   = errors.New("stack name taken")
+)
+
+// Backend deploys stacks. The zero value is ready to use, and the comments on the fields name the
+// defaults. Backend is safe for concurrent use, but stacks that run at the same time need different
+// names.
+type Backend struct {
+	File  string // compose file of the stack; default: "deploy/swarm/stack.yml"
+	Image string // image with the three commands; default: "gossip"
+	Stack string // name of the stack; default: "gossip-run"
+	Web   int    // port of the web page on this machine; 0: 5000
+}
+
+// Name returns "swarm".
+func (b *Backend) Name() string { return "swarm" }
+
+// Cannot implements [harness.Limited].
+func (b *Backend) Cannot() []string { return []string{"partition", "cut", "loss"} }
+
+func (b *Backend) stack() string { return cmp.Or(b.Stack, "gossip-run") }
+
+// Available returns nil if stacks can be deployed. Otherwise the error wraps [ErrNoSwarm],
+// [ErrTaken] or an error of harness/internal/backend/docker.
+func (b *Backend) Available(ctx context.Context) error {
+	engine, err := b.connect(ctx)
+	if err != nil {
+		return err
+	}
+	return engine.Close()
+}
+
+func (b *Backend) connect(ctx context.Context) (*client.Client, error) {
+	engine, err := (&docker.Backend{Image: b.Image}).Connect(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if err := b.free(ctx, engine); err != nil {
+		return nil, errors.Join(err, engine.Close())
+	}
+	return engine, nil
+}
+
+// free returns an error unless the engine manages a swarm that has no stack with this name.
+func (b *Backend) free(ctx context.Context, engine *client.Client) error {
+	about, err := engine.Info(ctx, client.InfoOptions{})
+	if err != nil {
+		return fmt.Errorf("ask the engine about its swarm: %w", err)
+	}
+	if s := about.Info.Swarm; s.LocalNodeState != swarm.LocalNodeStateActive || !s.ControlAvailable {
+		return fmt.Errorf("%w (swarm state: %s); `docker swarm init` makes it one", ErrNoSwarm, s.LocalNodeState)
+	}
+	services, err := engine.ServiceList(ctx, client.ServiceListOptions{Filters: ofStack(b.stack())})
+	if err != nil {
+		return fmt.Errorf("list services: %w", err)
+	}
+	if len(services.Items) > 0 {
+		return fmt.Errorf("%w: the stack %s exists already; `go tool mage swarm:down` removes it", ErrTaken, b.stack())
+	}
+	return nil
+}
+
+// ofStack returns a filter for everything that belongs to a stack.
+func ofStack(name string) client.Filters {
+	return client.Filters{}.Add("label", "com.docker.stack.namespace="+name)
+}
+
+// restartDelay returns the time between the end of a task and its restart. It is longer than the
+// detection bound, so that users can see the cluster detect the death.
+func restartDelay(s harness.ClusterSpec) time.Duration {
+	return (2 * s.DetectionBound(s.Nodes, 1)).Round(time.Second) + time.Second
+}
+
+// environment returns the variables that the stack's file uses.
+func (b *Backend) environment(s harness.ClusterSpec) []string {
+	var labels []string
+	for name, value := range s.Labels(b) {
+		labels = append(labels, name+"="+value)
+	}
+	slices.Sort(labels)
+	environ := []string{
+		"IMAGE=" + cmp.Or(b.Image, "gossip"), "PROTOCOL=" + s.Protocol.Name, "NODES=" + strconv.Itoa(s.Nodes),
+		"HEARTBEAT=" + s.Timing.Heartbeat.String(), "GOSSIP=" + s.Timing.Gossip.String(),
+		"FAIL=" + s.Timing.Fail.String(), "ALIGN=" + strconv.FormatBool(s.Aligned),
+		"FRESHNESS=" + s.Freshness.String(), "AGREE=" + strconv.FormatBool(s.Agree),
+		"LABEL=" + strings.Join(labels, ";"), "RESTART_DELAY=" + restartDelay(s).String(),
+	}
+	if s.Detector.Rule != "" {
+		environ = append(environ, "DETECTOR="+s.Detector.Rule, fmt.Sprintf("PHI_THRESHOLD=%g", s.Detector.Threshold))
+	}
+	if b.Web != 0 {
+		environ = append(environ, "WEB_PORT="+strconv.Itoa(b.Web))
+	}
+	return environ
+}
+
+// deploy deploys the stack with the docker command, because that can read the stack's file.
+// The files beside the stack's file add the key, or take the monitor and the provider away.
+func (b *Backend) deploy(ctx context.Context, s harness.ClusterSpec, key string) (err error) {
+	file := cmp.Or(b.File, "deploy/swarm/stack.yml")
+	args, environ := []string{"stack", "deploy", "--compose-file", file}, b.environment(s)
+	if s.Alone {
+		args = append(args, "--compose-file", filepath.Join(filepath.Dir(file), "alone.yml"))
+	}
+	if key != "" {
+		var private string
+		if private, err = os.MkdirTemp("", "gossiprpc-secrets-"); err != nil {
+			return err
+		}
+		defer func() { err = errors.Join(err, os.RemoveAll(private)) }()
+		secret := filepath.Join(private, "key")
+		if err := os.WriteFile(secret, []byte(key), 0o600); err != nil {
+			return err
+		}
+		args = append(args, "--compose-file", filepath.Join(filepath.Dir(file), "key.yml"))
+		environ = append(environ, "KEY="+secret)
+	}
+	_, err = tools.OutputIn(ctx, ".", environ, "docker", append(args, b.stack())...)
+	return err
+}
+
+// Down removes the stack with its results, and waits until it is gone.
+func (b *Backend) Down(ctx context.Context) (err error) {
+	engine, err := docker.Dial(ctx, "")
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, engine.Close()) }()
+	return b.down(ctx, engine)
+}
+
+func (b *Backend) down(ctx context.Context, engine *client.Client) error {
+	if _, err := tools.Output(ctx, "docker", "stack", "rm", b.stack()); err != nil {
+		return err
+	}
+	// Docker removes the parts of a stack one after the other: services, tasks, the network.
+	all := client.ContainerListOptions{All: true, Filters: ofStack(b.stack())}
+	return poll(ctx, "stack "+b.stack()+" to be gone", removeLimit, func() (bool, error) {
+		containers, err := engine.ContainerList(ctx, all)
+		if err != nil {
+			return false, fmt.Errorf("list containers: %w", err)
+		}
+		networks, err := engine.NetworkList(ctx, client.NetworkListOptions{Filters: ofStack(b.stack())})
+		if err != nil {
+			return false, fmt.Errorf("list networks: %w", err)
+		}
+		if len(containers.Items)+len(networks.Items) > 0 {
+			return false, nil
+		}
+		volume := b.stack() + "_results"
+		_, err = engine.VolumeRemove(ctx, volume, client.VolumeRemoveOptions{Force: true})
+		return err == nil, nil // the volume stays in use for a moment
+	})
+}

@@ -1,0 +1,55 @@
+package chaos
+
+import (
+	"slices"
+
+	"gossiprpc/gossipnode/detector"
+	"gossiprpc/gossipnode/protocol"
+)
+
+// Detector chooses what a search tests. Each detector is held to its own promises:
+//
+//	gossip with a monitor        the monitor finds each death, and declares no running node dead without an excuse
+//	Agree, and the library       so does each healthy node, while more than half of the nodes are healthy
+//	SWIM and other detectors     each healthy node finds each death; false verdicts are counted, and must end
+type Detector struct {
+	Protocol  string            // empty: the gossip protocols that go with Suspicion
+	Suspicion detector.Settings // of gossip protocols
+	Agree     bool              // the nodes of gossip protocols give verdicts too
+	Alone     bool              // they run without a monitor and a provider, which implies Agree
+}
+
+// Protocols returns the protocols that the detector stands for.
+func (d Detector) Protocols() []string {
+	if d.Protocol != "" {
+		return []string{d.Protocol}
+	}
+	return slices.DeleteFunc(protocol.Names(), func(name string) bool {
+		return Detector{Protocol: name, Suspicion: d.Suspicion}.Validate() != nil
+	})
+}
+
+// Validate returns an error if the protocol does not go with the other fields.
+func (d Detector) Validate() error {
+	if d.Protocol == "" {
+		return d.Suspicion.Validate()
+	}
+	s := Setup{Protocol: d.Protocol, Timing: protocol.DefaultTiming(), Detector: d.Suspicion, Agree: d.Agree}
+	_, err := s.Parameters()
+	return err
+}
+
+// Parameters returns the parameters of a cluster, or an error if they are invalid.
+func (s Setup) Parameters() (protocol.Parameters, error) {
+	spec, err := protocol.Parse(s.Protocol)
+	p := protocol.Parameters{
+		Protocol: spec, Timing: s.Timing, Aligned: s.Aligned, Freshness: s.Freshness, Detector: s.Detector,
+	}
+	if err == nil {
+		err = p.CheckAgree(s.Agree)
+	}
+	if err == nil {
+		err = p.Validate()
+	}
+	return p, err
+}

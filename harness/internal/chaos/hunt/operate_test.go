@@ -1,0 +1,52 @@
+package hunt
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"gossiprpc/gossipnode/agreement"
+	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/internal/chaos"
+)
+
+// TestOperation checks that plans of the library have long links and leaves, and that both take effect.
+func TestOperation(t *testing.T) {
+	lines := DrawFor(15, chaos.Detector{Protocol: "library"}).Plan().Lines
+	for _, word := range []string{"distance ", "leave "} {
+		if !slices.ContainsFunc(lines, func(line string) bool { return strings.HasPrefix(line, word) }) {
+			t.Errorf("no line begins with %q: %q", word, lines)
+		}
+	}
+
+	setup := chaos.Setup{Protocol: "library", Nodes: 3, Aligned: true, Timing: protocol.LANTiming()}
+	p, err := chaos.Start(setup, chaos.Patience{Verdicts: time.Minute})
+	if err != nil {
+		t.Fatal(err)
+	}
+	knows := func() bool {
+		v, _ := p.World().Node("node1").Verdicts()
+		return slices.ContainsFunc(v.Members, func(m agreement.Member) bool {
+			return m.Node.Name() == "node3" && m.Status != agreement.Gone
+		})
+	}
+	p.Do("distance node3 node1,node2 300ms", "await joined within 90s", "sleep 10s", "leave node3", "sleep 100ms")
+	early := knows()
+	p.Do("sleep 1s")
+	if o, err := p.Outcome(); err != nil || o.Failure != nil || !early || knows() || p.World().Running("node3") {
+		t.Errorf("%v, %v; node3 is known after 0.1 s: %v, after 1.1 s: %v", err, o.Failure, early, knows())
+	}
+}
+
+// TestLibraryAgain runs seeds that once failed. In the first, members die while others are held. In the second, a
+// member's last answers were late, and all its peers leave and return. In the third, a call to a far member that
+// was declared failed is always under way. In the fourth, a held member joins the small side of a second partition.
+// In the fifth, a held member makes its side one half.
+func TestLibraryAgain(t *testing.T) {
+	for _, seed := range []uint64{5000569, 8000531, 8010843, 9119912, 8110082} {
+		if o := runDraft(t, DrawFor(seed, chaos.Detector{Protocol: "library"})); o.Failure != nil {
+			t.Errorf("seed %d: %v", seed, o.Failure)
+		}
+	}
+}

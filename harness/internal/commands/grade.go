@@ -1,0 +1,73 @@
+package commands
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"time"
+
+	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/internal/backend/usernode"
+	"gossiprpc/harness/internal/commands/settings"
+	"gossiprpc/harness/internal/grading/check"
+	"gossiprpc/harness/internal/grading/grade"
+	"gossiprpc/harness/internal/support/commandhint"
+	"gossiprpc/harness/internal/support/terminal"
+)
+
+// Class has the submissions of a class, and their limits.
+type Class grade.Options
+
+// Run checks all submissions of a class, and prints a table of the results.
+func (c Class) Run(ctx context.Context, out io.Writer, v settings.Values) error {
+	o := grade.Options(c)
+	if err := validate(o, v.Choice.Protocol); err != nil {
+		return settings.WrongUse{Err: err}
+	}
+	runs, err := folderForRuns(v, out)
+	if err != nil {
+		return err
+	}
+	o.Folder = filepath.Join(runs, time.Now().Format("20060102-150405")+"-grade")
+	o.Protocol, o.Seed = v.Choice.Protocol.Name, cmp.Or(v.Seed, 1) // the same task for everybody
+	screen := terminal.On(out)
+	o.Warn = func(dangers string) { fmt.Fprintln(screen, screen.Fill(dangers, 0)) }
+	var results []grade.Result
+	begin := func(name string) { screen.Bottom(name) }
+	err = grade.Run(ctx, o, begin, func(r grade.Result) { results = append(results, r) })
+	screen.Clear()
+	if len(results) == 0 {
+		return err
+	}
+	screen.Table(grade.Table(results)) // also after an error or Ctrl-C
+	fmt.Fprintf(screen, "\nwith explanations: %s and %s\n", commandhint.Path(filepath.Join(o.Folder, grade.HTMLFile)),
+		grade.CSVFile)
+	return err
+}
+
+// validate returns an error if the options are wrong, whatever the submissions do.
+func validate(o grade.Options, p protocol.Spec) error {
+	switch {
+	case o.Until < 0 || o.Until > check.Steps():
+		return fmt.Errorf("--until=%d: want 1 to %d", o.Until, check.Steps())
+	case o.Limits.Time <= 0 || o.Limits.Memory <= 0 || o.Limits.Files <= 0 || o.Limits.Processes <= 0:
+		return fmt.Errorf("--time=%v --memory=%d --files=%d --processes=%d: want limits above 0",
+			o.Limits.Time, o.Limits.Memory>>20, o.Limits.Files>>20, o.Limits.Processes)
+	}
+	for _, path := range o.Paths {
+		if _, err := os.Stat(path); err != nil {
+			return err
+		}
+	}
+	if o.Command == "" {
+		return nil // each submission has its own command
+	}
+	nodes, err := usernode.New(o.Command, usernode.All)
+	if err != nil {
+		return err
+	}
+	return nodes.Check(protocol.DefaultParameters(p), false)
+}

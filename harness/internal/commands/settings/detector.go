@@ -1,0 +1,231 @@
+package settings
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	"gossiprpc/gossipnode/detector"
+	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/internal/backend/contestant"
+	"gossiprpc/harness/internal/backend/usernode"
+	"gossiprpc/harness/internal/detectors"
+	"gossiprpc/harness/internal/support/targets"
+	"gossiprpc/internal/config"
+)
+
+// Values of NODE that name a built-in system instead of a command.
+const (
+	Library    = detectors.LibraryName
+	Memberlist = detectors.MemberlistName
+)
+
+// IsContestant reports whether a name means another system: memberlist, or a contestant's folder.
+func IsContestant(name string) bool { return name == Memberlist || contestant.Is(name) }
+
+// Foreign reports whether the nodes are those of another system.
+func (v Values) Foreign() bool { return v.Choice.Foreign() }
+
+// Use sets Choice to d, and updates the fields that duplicate parts of it.
+func (v *Values) Use(d detectors.Detector) {
+	v.Choice, v.Node, v.Agree, v.Freshness = d, d.Source, d.Agree, d.Freshness
+}
+
+// chooseDetector combines PROTOCOL with NODE, FRESHNESS, DETECTOR, AGREE and MONITOR into Choice.
+func (in *allFields) chooseDetector() error {
+	if in.target.Detectors == targets.ByArguments {
+		in.Choice = detectors.Detector{Agree: in.Agree, Alone: in.Given("MONITOR") && !in.Monitor}
+		in.Choice.Protocol, _ = protocol.ByName(in.Name)
+		in.Choice.Timing = in.TimingOf(protocol.Spec{})
+		return nil
+	}
+	d, err := detectors.Parse(in.Name)
+	if errors.Is(err, detectors.ErrUnknown) {
+		if nearest := config.Nearest(in.Name, detectors.Variants()); nearest != "" {
+			return in.refuse("PROTOCOL", "did you mean "+nearest+"? Otherwise")
+		}
+		return in.refuse("PROTOCOL", "")
+	} else if err != nil {
+		return in.Errorf("PROTOCOL", "%w", err)
+	}
+	if d, err = in.withNode(d); err != nil {
+		return err
+	}
+	if d, err = in.withRules(in.withScript(d)); err != nil {
+		return err
+	}
+	_, _, named := in.scripted() // if the script names the detector, the run validates it
+	if d.Validate() != nil && !named && !in.Given("PROTOCOL") && d.Detector.Rule == detector.Phi {
+		d.Protocol, _ = protocol.ByName("brr")
+		in.GaveWay = "the default protocol " + in.Name + " does not support phi, so this run uses brr"
+	}
+	if err := d.Validate(); err != nil && (!named || d.Runs != detectors.Ours) {
+		return in.Errorf("PROTOCOL", "%w"+in.rulesTyped(), err)
+	}
+	if d.Runs == detectors.Folder { // see [Values.Unused]
+		in.Speed, in.Intervals, in.configured = 1, protocol.Timing{}, protocol.Timing{}
+	} else if d.Runs == detectors.Memberlist && in.intervals().Heartbeat < d.Timing.Fail {
+		in.Intervals.Gossip, in.Intervals.Fail, in.configured.Gossip, in.configured.Fail = 0, 0, 0, 0
+	}
+	if in.Speed *= d.Speed; !within(reflect.ValueOf(in.Speed), settingNamed("SPEED").Tag.Get("range")) {
+		return in.refuse("SPEED", fmt.Sprintf("multiplied by the protocol's :speed it is %g,", in.Speed))
+	}
+	d.Timing = in.TimingOf(d.Protocol)
+	in.Use(d)
+	return cmp.Or(in.checkTarget(), in.checkNodes())
+}
+
+// withNode applies NODE to the detector that PROTOCOL names.
+func (in *allFields) withNode(named detectors.Detector) (detectors.Detector, error) {
+	if in.Node == "" {
+		return named, nil
+	}
+	d, err := detectors.ParseNode(in.Node, named)
+	if in.target.name == "check" { // NODE may be the folder of a node there
+		d, err = named, nil
+		d.Runs, d.Source = detectors.Command, in.Node
+	}
+	switch {
+	case err != nil:
+		return d, in.Errorf("NODE", "%w", err)
+	case d.Runs == detectors.Command:
+		if other, err := detectors.Parse(in.Node); err == nil && other.Runs == detectors.Ours && in.NodeImage == "" {
+			return d, in.Errorf("NODE", "this is a protocol, not a command, want PROTOCOL=%s", in.Node)
+		}
+		if _, err := usernode.New(in.Node, usernode.All); err != nil {
+			return d, in.refuse("NODE", err.Error()+",")
+		}
+		if named.Foreign() {
+			return d, in.Errorf("NODE", "%s brings its own nodes; leave out NODE", in.Typed("PROTOCOL"))
+		}
+		return d, nil
+	case in.Given("PROTOCOL") && named.Base() != d.Base() && (d.Runs != detectors.Memberlist || named.Base() != "swim"):
+		return d, in.Errorf("NODE", "%s has its own protocol; leave out PROTOCOL", d.Label())
+	}
+	in.typed["PROTOCOL"] = in.typed["NODE"]
+	return d, nil
+}
+
+// withRules applies FRESHNESS, DETECTOR, PHI_THRESHOLD, AGREE and MONITOR to d. A suffix of the protocol's name counts
+// as the matching setting: brr+phi implies DETECTOR=phi.
+func (in *allFields) withRules(d detectors.Detector) (_ detectors.Detector, err error) {
+	named := d
+	rule, err := detector.Choose(in.Rule, nil)
+	if err != nil {
+		return d, in.refuse("DETECTOR", "")
+	}
+	d.Detector = cmp.Or(d.Detector, rule)
+	if in.Given("PHI_THRESHOLD") {
+		phi, err := detector.Choose(detector.Phi, &in.PhiThreshold)
+		hasPhi := d.Detector.Rule == detector.Phi
+		if err != nil || !hasPhi && !in.target.hasFlag("BACKEND") { // these targets would ignore it without a note
+			return d, in.refuse("PHI_THRESHOLD", "")
+		}
+		in.Threshold = phi.Threshold
+		if hasPhi {
+			d.Detector = phi
+		}
+	}
+	ownThreshold := cmp.Or(named.Detector.Threshold, detector.DefaultThreshold) != detector.DefaultThreshold
+	for _, part := range []struct {
+		setting        string
+		inName, agrees bool
+	}{
+		{"FRESHNESS", named.Freshness == protocol.Emission, in.Freshness == protocol.Emission},
+		{"DETECTOR", named.Detector.Rule == detector.Phi, rule.Rule == detector.Phi},
+		{"PHI_THRESHOLD", ownThreshold, d.Detector == named.Detector},
+		{"AGREE", named.Agree, in.Agree},
+		{"SPEED", named.Speed != 1, true}, // both apply
+	} {
+		switch {
+		case !part.inName:
+		case in.target.Detectors != targets.AnyDetector && !in.target.hasFlag(part.setting):
+			return d, in.Errorf("PROTOCOL", "%s cannot change "+part.setting+", which this variant does, want %s",
+				in.target.name, d.Base())
+		case !in.Given(part.setting):
+			in.typed[part.setting] = in.typed["PROTOCOL"]
+		case !part.agrees:
+			return d, in.Errorf(part.setting, "%s contradicts it; set only one of them", in.Typed("PROTOCOL"))
+		}
+	}
+	d.Freshness, d.Agree = max(d.Freshness, in.Freshness), d.Agree || in.Agree
+	if d.Detector.Rule == detector.Phi {
+		in.Threshold = d.Detector.Threshold
+	}
+	if in.Given("MONITOR") && in.Monitor && d.Alone {
+		return d, in.Errorf("PROTOCOL", "members of %s have no monitor, want MONITOR=off", d.Label())
+	}
+	d.Alone = d.Alone || in.Given("MONITOR") && !in.Monitor
+	return d, nil
+}
+
+// rulesTyped returns advice such as "; or leave out AGREE", for the given settings that modify PROTOCOL.
+func (v Values) rulesTyped() string {
+	given := slices.DeleteFunc(strings.Fields("NODE FRESHNESS DETECTOR AGREE"), func(name string) bool {
+		return !v.Given(name) || v.typed[name] == v.typed["PROTOCOL"]
+	})
+	if len(given) == 0 {
+		return ""
+	}
+	return "; or leave out " + strings.Join(given, " or ")
+}
+
+// checkTarget returns an error if the target cannot run the detector.
+func (v Values) checkTarget() error {
+	switch d, t := v.Choice, v.target; {
+	case t.Detectors == targets.GossipOnly && !d.Gossips():
+		return v.Errorf("PROTOCOL", "%s knows only the gossip protocols, want one of %s", t.name,
+			strings.Join(protocol.Names(), ", "))
+	case t.Detectors == targets.Simulated && d.Runs != detectors.Ours:
+		return v.Errorf(v.ofNodes(), "it cannot be simulated, want a PROTOCOL such as brr, swim or library")
+	case d.Foreign() && t.needsMonitor():
+		return v.Errorf("PROTOCOL", "members of %s have no monitor, which %s needs; want one scenario, such as single",
+			d.Label(), t.name)
+	}
+	return nil
+}
+
+// ofNodes returns the setting that has chosen the nodes' program: NODE or PROTOCOL.
+func (v Values) ofNodes() string {
+	if v.Given("NODE") {
+		return "NODE"
+	}
+	return "PROTOCOL"
+}
+
+// MostAlone limits the size of a real cluster that has no monitor. The harness must then ask each node about all others,
+// so the cost of a poll grows with the square of the size.
+const MostAlone = 128
+
+// checkNodes returns an error if the nodes do not go with the other settings.
+func (v Values) checkNodes() error {
+	switch d := v.Choice; {
+	case d.Alone && d.Runs == detectors.Command:
+		return v.Errorf("NODE", "your nodes need a monitor, want MONITOR=on")
+	case d.Alone && d.Gossips() && v.Given("AGREE") && !d.Agree:
+		return v.Errorf("AGREE",
+			"nodes without a monitor always agree by vote; leave out AGREE, or set MONITOR=on")
+	case d.Runs != detectors.Ours && v.Key != "":
+		return v.Errorf(v.ofNodes(), "only this project's nodes take a key; leave out KEY")
+	}
+	return nil
+}
+
+// checkSize returns an error if the backend cannot ask so many nodes for their verdicts.
+func (v Values) checkSize() error {
+	if !v.Choice.Alone || v.Foreign() || v.Nodes <= MostAlone || v.Backend == "sim" {
+		return nil
+	}
+	instead := "BACKEND=sim"
+	if v.Choice.Protocol.Style() != protocol.Library {
+		instead += " or MONITOR=on"
+	}
+	return Wrongf("%d nodes: without a monitor a real cluster has at most %d; want fewer nodes, or %s", v.Nodes, MostAlone,
+		v.Spell(instead))
+}
+
+// TimingOf returns the intervals that the user has set, and the protocol's own for the others.
+func (v Values) TimingOf(s protocol.Spec) protocol.Timing { return v.intervals().Or(s.DefaultTiming()) }

@@ -1,0 +1,79 @@
+package settings
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"gossiprpc/harness/internal/detectors"
+	"gossiprpc/harness/internal/support/commandhint"
+	"gossiprpc/harness/internal/support/targets"
+	"gossiprpc/internal/buildinfo"
+)
+
+// WriteRecipe writes BASE-how.txt, which says how to make the tables beside it again. It has the command line of
+// this process, the program's version, and further lines.
+func WriteRecipe(base string, lines ...string) error {
+	program := commandhint.Program()
+	if program == commandhint.Path(os.Args[0]) { // the file is for other machines too
+		program = commandhint.Path(filepath.Base(os.Args[0]))
+	}
+	command := program + quoted(os.Args[1:])
+	text := fmt.Sprintf("command: %s\nversion: %s\n%s\n", command, buildinfo.Version(), strings.Join(lines, "\n"))
+	return os.WriteFile(base+"-how.txt", []byte(text), 0o644)
+}
+
+func quoted(words []string) (text string) {
+	for _, word := range words {
+		text += " " + commandhint.Path(word)
+	}
+	return text
+}
+
+// Recipe returns the line of a recipe with all settings, also those from variables and defaults. It leaves out the
+// settings for which omit returns true, because the command would refuse them as flags.
+func (v Values) Recipe(omit func(variable string) bool) string {
+	return "settings, with defaults:" + quoted(slices.DeleteFunc(v.Effective(), func(flag string) bool {
+		name, _, _ := strings.Cut(flag, "=")
+		return omit(variableOf(name))
+	}))
+}
+
+// Effective returns the flags that give these settings again, together with the script.
+func (v Values) Effective() (flags []string) {
+	// FRESHNESS, DETECTOR and AGREE get no usual default: it would override the script, or a suffix such as +phi.
+	effective := map[string]string{
+		"PROTOCOL": v.Choice.Base(), "NODES": strconv.Itoa(v.Nodes), "BACKEND": v.Backend, "MIX": v.Mix,
+		"FRESHNESS": "", "DETECTOR": "", "AGREE": v.target.ownDefault("AGREE"),
+	}
+	if v.script.text != nil && v.cluster == nil {
+		effective["PROTOCOL"], effective["NODES"] = "", ""
+	} else if v.target.Detectors == targets.ByArguments && v.Backend != "sim" { // real time has other defaults
+		effective["REPEAT"], effective["CALM"] = "", ""
+	}
+	unused := v.Unused()
+	for name := range strings.FieldsSeq(v.target.Flags) {
+		s, e := settingNamed(name), v.typed[name]
+		value, ok := effective[name]
+		if !ok || e.as != "" {
+			value = cmp.Or(e.text, v.target.defaultOf(s))
+		}
+		if partOfOther := v.Given(name) && variableOf(e.as) != name; value != "" && !partOfOther && unused[name] == "" {
+			flags = append(flags, "--"+s.flag+"="+value)
+		}
+	}
+	return flags
+}
+
+// Tuning returns the line of a recipe with all parameters of a detector, also those that have their defaults.
+func Tuning(d detectors.Detector) string {
+	var all any = d.Protocol.Parameters()
+	if d.Folder != nil {
+		all = d.Folder.Parameters
+	}
+	return fmt.Sprintf("parameters of %s: %s", d.Base(), strings.TrimPrefix(fmt.Sprint(all), "map"))
+}

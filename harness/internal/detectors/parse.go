@@ -1,0 +1,160 @@
+package detectors
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+
+	"gossiprpc/gossipnode/detector"
+	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/internal/backend/contestant"
+)
+
+// Names of the two libraries.
+const (
+	LibraryName    = "library"
+	MemberlistName = "memberlist"
+)
+
+// ErrUnknown is the error for a name that means no detector.
+var ErrUnknown = errors.New("unknown protocol")
+
+// Names returns the names of all detectors that this program has, without rules and parameters.
+func Names() []string {
+	return slices.Concat(protocol.Choices(), []string{"swim+2002", LibraryName, MemberlistName}, contestant.Shipped())
+}
+
+// Variants returns [Names], and each gossip protocol with each rule of freshness and suspicion that changes it.
+func Variants() (all []string) {
+	for _, name := range Names() {
+		for _, name := range []string{name, name + "+emission"} {
+			if _, err := Parse(name); err != nil {
+				continue
+			}
+			all = append(all, name)
+			if _, err := Parse(name + "+phi"); err == nil {
+				all = append(all, name+"+phi")
+			}
+		}
+	}
+	return all
+}
+
+// Allowed says which names [Parse] accepts, for help texts and errors.
+func Allowed() string {
+	return list(Names()) + ", a variant such as brr+phi, or a folder that describes another system"
+}
+
+func list(names []string) string { return strings.Join(names, ", ") }
+
+// CheckFree returns an error if a new detector cannot have this name.
+func CheckFree(name string) error {
+	if slices.Contains(Names(), strings.ToLower(name)) {
+		return fmt.Errorf("there is a detector %s already, want a name other than %s", name, list(Names()))
+	}
+	return nil
+}
+
+// Parse returns the detector with a name. A protocol comes before a folder of the same name.
+func Parse(name string) (Detector, error) {
+	parts := strings.Split(name, ":")
+	head := strings.ToLower(parts[0])
+	rules := strings.Split(head, "+")
+	base, rules := rules[0], rules[1:]
+	if _, ok := protocol.ByName(head); ok { // swim+2002 is one name
+		base, rules = head, nil
+	}
+	spec, ours := protocol.ByName(base)
+	d := Detector{Parameters: protocol.DefaultParameters(spec), Speed: 1, Alone: spec.Style() == protocol.Library}
+	switch {
+	case ours:
+	case base == MemberlistName:
+		d = foreign(Memberlist, base)
+	case contestant.Is(name) || isFolder(parts[0]):
+		return ParseFolder(name)
+	default:
+		return d, fmt.Errorf("%w %q, want one of %s", ErrUnknown, name, Allowed())
+	}
+	for _, rule := range rules {
+		switch rule {
+		case "emission":
+			d.Freshness = protocol.Emission
+		case "agree":
+			d.Agree = true
+		case detector.Phi:
+			d.Detector = detector.Settings{Rule: detector.Phi, Threshold: detector.DefaultThreshold}
+		default:
+			return d, fmt.Errorf("%w %q, want +phi, +emission or +agree after %s", ErrUnknown, name, base)
+		}
+	}
+	for _, parameter := range parts[1:] {
+		if err := d.set(parameter); err != nil {
+			return d, err
+		}
+	}
+	if d.Freshness == protocol.Emission && d.Gossips() && !d.Relays() {
+		return d, fmt.Errorf("%s resets no timeout for relayed heartbeats, so +emission has no effect; "+
+			"want rr, scrr or brr", base)
+	}
+	return d, d.Validate()
+}
+
+// set applies a part of a name that follows a colon.
+func (d *Detector) set(part string) (err error) {
+	name, value, isPair := strings.Cut(part, "=")
+	_, ownSpeed := d.Protocol.Parameters()["speed"]
+	switch {
+	case name == "speed" && !ownSpeed:
+		if d.Speed, err = strconv.ParseFloat(value, 64); err != nil || !(d.Speed >= 0.01 && d.Speed <= 10) {
+			return fmt.Errorf("want a speed from 0.01 to 10, such as %s:speed=2", d.Base())
+		}
+	case d.Foreign():
+		return fmt.Errorf("%s has no parameter but speed", d.Base())
+	case isPair || d.Protocol.Opaque():
+		d.Protocol, err = d.Protocol.With(part)
+	default:
+		threshold, wrong := strconv.ParseFloat(part, 64)
+		if wrong != nil {
+			return errors.New("want a threshold after the colon, such as brr+phi:1")
+		}
+		d.Detector, err = detector.Choose(d.Detector.Rule, &threshold)
+	}
+	return err
+}
+
+// ParseFolder returns the contestant with a name, whether or not a protocol has this name too.
+func ParseFolder(name string) (d Detector, err error) {
+	d = foreign(Folder, name)
+	d.Folder, err = contestant.Find(name)
+	return d, err
+}
+
+// ParseNode returns the detector that a value of --node means: another system, the library, or else the nodes that
+// a command starts. These speak the protocol of the detector with.
+func ParseNode(node string, with Detector) (Detector, error) {
+	base, _, _ := strings.Cut(node, ":")
+	switch {
+	case base == LibraryName || base == MemberlistName:
+		return Parse(node)
+	case contestant.Is(node) || isFolder(node):
+		return ParseFolder(node)
+	case node == "":
+		return with, nil
+	}
+	with.Runs, with.Source, with.Folder = Command, node, nil
+	return with, nil
+}
+
+// foreign returns the detector of another system.
+func foreign(runs Program, source string) Detector {
+	swim, _ := protocol.ByName("swim")
+	return Detector{Parameters: protocol.DefaultParameters(swim), Speed: 1, Runs: runs, Source: source, Alone: true}
+}
+
+func isFolder(name string) bool {
+	info, err := os.Stat(name)
+	return err == nil && info.IsDir()
+}

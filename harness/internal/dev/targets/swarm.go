@@ -1,0 +1,73 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	"gossiprpc/harness"
+	"gossiprpc/harness/internal/backend/image"
+	"gossiprpc/harness/internal/backend/swarm"
+	"gossiprpc/harness/internal/commands"
+	"gossiprpc/harness/internal/commands/settings"
+	"gossiprpc/harness/scenario"
+)
+
+// stack is the name of the stack that swarmUp deploys. Scenarios use another one.
+const stack = "gossip"
+
+// swarmUp deploys a stack with the given number of nodes, and leaves it running.
+func swarmUp(ctx context.Context, out io.Writer, v settings.Values) (err error) {
+	b, recipe := &swarm.Backend{Image: v.Image, Stack: stack}, image.Recipe{Dir: ".", Tag: v.Image, Out: out}
+	if err := cmp.Or(b.Available(ctx), image.Current(ctx, recipe)); err != nil {
+		return err
+	}
+	dir, err := os.MkdirTemp("", "gossip-swarm-")
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+	p := v.Choice.Parameters
+	p.Timing = p.Timing.Scaled(v.Speed)
+	fmt.Fprintf(out, "deploying stack %s: %d nodes, %s\n", stack, v.Nodes, v.Choice.Protocol.Title)
+	spec := harness.ClusterSpec{Parameters: p, Nodes: v.Nodes, Speed: v.Speed, Key: v.Key, Dir: dir}
+	spec.Agree, spec.Alone = v.Choice.Agree, v.Choice.Alone
+	if err := b.Up(ctx, spec); err != nil {
+		return err
+	}
+	page := "http://localhost:" + cmp.Or(os.Getenv("WEB_PORT"), "5000")
+	if v.Key != "" {
+		page = strings.Replace(page, "http", "https", 1) +
+			"\n  its key       docker exec $(docker ps -qf name=" + stack + "_monitor-node) cat /run/secrets/key"
+	}
+	fmt.Fprintf(out, "all %d nodes have heard of each other\n\n"+
+		"  web UI        %s\n"+
+		"  menu          docker attach $(docker ps -qf name=%s_monitor-node)\n"+
+		"  kill a node   docker kill $(docker ps -qf name=%s_node.%d) (Swarm restarts it after a while)\n"+
+		"  remove all    go tool mage swarm:down\n",
+		v.Nodes, page, stack, stack, v.Nodes)
+	return nil
+}
+
+// swarmScenario runs one of the project's scripts on a stack of its own, which it then
+// removes.
+func swarmScenario(ctx context.Context, out io.Writer, in settings.Input, name, protocolName, nodes string) error {
+	if _, err := scenario.Scenarios.ReadFile("scenarios/" + name + ".txt"); err != nil {
+		return settings.Wrongf("no scenario %q, want one of harness/scenario/scenarios", name)
+	}
+	in = in.With("BACKEND", "swarm").With("PROTOCOL", protocolName).With("NODES", nodes)
+	return commands.PlayScript(ctx, out, in, name)
+}
+
+// swarmDown removes the stack that swarmUp has deployed, with its results.
+func swarmDown(ctx context.Context, out io.Writer) error {
+	if err := (&swarm.Backend{Stack: stack}).Down(ctx); err != nil {
+		return err
+	}
+	fmt.Fprintf(out, "stack %s is gone\n", stack)
+	return nil
+}

@@ -1,0 +1,49 @@
+package advise
+
+import (
+	"io"
+	"strings"
+	"testing"
+	"time"
+
+	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/internal/commands/settings"
+	"gossiprpc/harness/internal/support/terminal"
+	"gossiprpc/internal/needs"
+)
+
+// TestSomethingFitsIfDefaultsDo asks for just what each detector achieves with its defaults.
+func TestSomethingFitsIfDefaultsDo(t *testing.T) {
+	needs.Seconds(t)
+	screen := terminal.On(io.Discard)
+	for _, delay := range needs.BySize([]int{300}, []int{1, 80, 300}) {
+		for _, name := range needs.BySize([]string{"random", "swim"}, append(protocol.Choices(), "library")) {
+			spec, _ := protocol.ByName(name)
+			q := requirements{
+				Conditions: Conditions{Nodes: 4, Delay: time.Duration(delay) * time.Millisecond},
+				alone:      []bool{spec.Decides()}, seed: 1,
+			}
+			usual, err := q.test(t.Context(), screen, "", []Candidate{{protocol.DefaultParameters(spec), q.alone[0]}})
+			if err != nil {
+				t.Fatal(err)
+			}
+			q.Wishes = Wishes{min(usual[0].slowest(), time.Hour), max(1, usual[0].alarmRate()), usual[0].bytes}
+			all, err := q.recommend(t.Context(), screen)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if unmet := q.unmet(all[0]); len(unmet) > len(q.unmet(usual[0])) {
+				t.Errorf("%s with a delay of %v: the best is %v, but %s", name, q.Delay, all[0].Candidate, unmet)
+			}
+		}
+	}
+}
+
+func TestLibraryOnASlowNetwork(t *testing.T) {
+	needs.Seconds(t)
+	var out strings.Builder
+	err := settings.From(strings.Fields("--nodes=5 --monitor=off --delay=80ms --within=5s --effort=0.1")).Run(t.Context(), &out, Target, Answer)
+	if err != nil || !strings.Contains(out.String(), "Recommended: library") {
+		t.Errorf("%v\n%s", err, &out)
+	}
+}

@@ -1,0 +1,11 @@
+//go:build mage
+
+package main
+
+import (
+	"context"
+
+	"gossiprpc/harness/mage"
+)
+
+func Run(ctx context.Context, cleanup string) error { return start.Upkeep(ctx, cleanup) }
