@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"gossiprpc/harness/internal/script/syntax"
+	"gossiprpc/internal/textfile"
 )
 
 // ErrScript is wrapped by every error about a script that cannot be run as it is written.
@@ -75,7 +76,7 @@ func checkLine(l syntax.Line) error {
 // A guest's script may act on the cluster and skip what a backend cannot do. Testscript's
 // other commands are not allowed, because they run programs and write files.
 func CheckGuest(file string, text []byte) error {
-	script, err := parse(file, text)
+	script, err := parse(file, textfile.Decode(text))
 	if err != nil {
 		return err
 	}

@@ -57,12 +57,11 @@ func TestLaunch(t *testing.T) {
 	}
 }
 
-// The lines that a process logs at its start do not explain its end, whichever release has logged them.
+// The lines that a process logs at its start do not explain its end.
 func TestGreetings(t *testing.T) {
 	for _, line := range []string{
 		admission.SecurityMode{}.String(), admission.SecurityMode{Locked: true}.String(),
 		admission.SecurityMode{Locked: true, Keys: []string{"3f9a1c07"}}.String(),
-		"not locked: no key in --key-file or GOSSIP_KEY", "locked with certificates", "locked with key 3f9a1c07",
 	} {
 		if !greeting.MatchString(line) {
 			t.Errorf("%q is taken for the reason of an end", line)

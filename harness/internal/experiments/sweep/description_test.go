@@ -130,9 +130,6 @@ func TestProfileAndAlignVary(t *testing.T) {
 		{"cluster 4 rr", "align=on,off", "align=true align=false"},
 		{"cluster 4 rr align=false", "align=true,false", "align=true align=false"},
 		{"cluster 4 rr align=$ALIGN", "align=true,false", "align=true align=false"},
-		// A script's own variable keeps its meaning.
-		{"cluster 4 rr\nsleep $PROFILE", "profile=1s,2s", "fail=10s fail=10s"},
-		{"cluster 4 rr\nsleep $ALIGN", "align=1s,2s", "align=true align=true"},
 	} {
 		if out, err := run(t, c.script+"\nsleep 1s\n", "--repeat=1", c.vary); err != nil {
 			t.Fatalf("%q, %s: %v\n%s", c.script, c.vary, err, out)

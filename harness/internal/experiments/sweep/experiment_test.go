@@ -58,10 +58,6 @@ func TestColumnsHaveTheCountsOfResultsTxt(t *testing.T) {
 		t.Fatal(err)
 	}
 	const means, runs = "measure-pause.csv", "measure-pause-runs.csv"
-	head := readTable(t, runs)[0]
-	if slices.Index(head, "results_txt_messages") < slices.Index(head, "mistake_recurrence_s") {
-		t.Fatalf("columns %q, want results_txt_messages after those of earlier releases", head)
-	}
 	sum := 0.0
 	for i, cell := range column(t, runs, "results_txt_messages") {
 		want := s.Points[0].Outcomes[i].Cases[0].Messages

@@ -178,8 +178,8 @@ func (p *Point) runsLine(prefix string) bool {
 	return slices.ContainsFunc(p.rehearsal.Lines, func(line string) bool { return strings.HasPrefix(line, prefix) })
 }
 
-// lastColumns returns the columns of some metrics. They stand last, so that older columns keep their places.
-func (s *Sweep) lastColumns(all ...history.Measure) (columns []trial.Extra) {
+// columnsOf returns the columns of some metrics.
+func (s *Sweep) columnsOf(all ...history.Measure) (columns []trial.Extra) {
 	for _, m := range all {
 		mean := func(p int) string { return trial.Number(s.Points[p].Mean(m.Of).Mean) }
 		half := func(p int) string { return trial.Number(s.Points[p].Mean(m.Of).Half) }

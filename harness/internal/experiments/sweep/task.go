@@ -206,7 +206,7 @@ func (s *Sweep) extras() []trial.Extra {
 		{Name: "cluster", OfPoint: cluster, OfRun: func(p, _ int) string { return cluster(p) }},
 		{Name: "verdict_by", OfPoint: judge, OfRun: func(p, _ int) string { return judge(p) }},
 		{Name: "defect", OfPoint: defect, OfRun: func(p, _ int) string { return defect(p) }},
-	}, s.lastColumns(reportedMessages, reportedFalse), []trial.Extra{
+	}, s.columnsOf(reportedMessages, reportedFalse), []trial.Extra{
 		{Name: "begun", OfPoint: begun, OfRun: func(p, _ int) string { return begun(p) }},
 		{Name: "ran_on", OfPoint: backend, OfRun: func(p, _ int) string { return backend(p) }},
 		{Name: "drawn_victims", OfRun: victims},
