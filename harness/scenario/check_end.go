@@ -3,7 +3,6 @@ package scenario
 import (
 	"fmt"
 	"maps"
-	"slices"
 	"time"
 
 	"gossiprpc/harness"
@@ -44,10 +43,9 @@ func (c *checkDispatcher) finish() error {
 // beforeAction notes the killed nodes that have had no verdict for as long as the end of a run would wait. It fails if
 // the line restarts such a node, which would hide that.
 func (c *checkDispatcher) beforeAction(l line, verb timeline.Verb) error {
-	undeclared := c.undeclared()
 	maps.DeleteFunc(c.overdue, func(n string, _ limitStart) bool { return !c.needsVerdict(n) || c.isDeclared(n) })
 	if from := originOf(c.timeline.LastChange()); c.cluster.Now().Sub(from.at) >= endBounds*c.bounds.current() {
-		for _, n := range undeclared {
+		for _, n := range c.undeclared() {
 			c.overdue[n] = from
 		}
 	}
@@ -55,8 +53,7 @@ func (c *checkDispatcher) beforeAction(l line, verb timeline.Verb) error {
 		return nil
 	}
 	restarted, err := c.names.Processes(l.args)
-	excused := func(n string) bool { return c.overdue[n].at.IsZero() || !slices.Contains(undeclared, n) }
-	if nodes := without(restarted, excused); len(nodes) > 0 {
+	if nodes := without(restarted, func(n string) bool { return c.overdue[n].at.IsZero() }); len(nodes) > 0 {
 		return c.missed(nodes, c.overdue[nodes[0]])
 	}
 	return err

@@ -299,6 +299,7 @@ func TestARestartDoesNotHideAMissedDeath(t *testing.T) {
 		massDeath + "sleep 10m; " + back:                                                                      `write "allow alive node3..node8"`,
 		massDeath + "sleep 10m; allow alive node3..node8; " + back:                                            passes,
 		massDeath + "sleep 10m; loss 1%; heal; " + back:                                                       `write "allow alive node3..node8"`,
+		massDeath + "sleep 10m; pause node1 node2; resume node1 node2; " + back:                               "allow alive",
 		monitored + "cut others monitor; kill node8; sleep 10m; pause monitor; resume monitor; restart node8": "allow alive",
 		massDeath + "sleep 10s; " + back:                                                                      passes,
 		monitored + "kill node8; sleep 10m; restart node8; await alive node8":                                 passes,

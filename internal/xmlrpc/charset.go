@@ -35,10 +35,14 @@ func toUTF8(document []byte) (rest []byte, start int, err error) {
 		start, name = len(found[0]), strings.ToLower(strings.Trim(string(found[1]), `"'`))
 	}
 	rest = document[start:]
-	switch declared, unknown := htmlindex.Get(cmp.Or(name, "utf-8")); {
-	case name != "" && wide != strings.HasPrefix(name, "utf-16"):
+	// Python ignores the separators in a name, and writes it as its user has spelt it.
+	bare := strings.NewReplacer("-", "", "_", "").Replace(name)
+	withDashes, _ := htmlindex.Get(strings.ReplaceAll(name, "_", "-"))
+	without, _ := htmlindex.Get(cmp.Or(bare, "utf8"))
+	switch declared := cmp.Or(withDashes, without); {
+	case name != "" && wide != strings.HasPrefix(bare, "utf16"):
 		err = fmt.Errorf("the document declares the encoding %q, but has another", name)
-	case unknown != nil:
+	case declared == nil && !wide:
 		err = fmt.Errorf("encoding %q is not supported, want one such as utf-8 or iso-8859-1", name)
 	case wide, declared == unicode.UTF8:
 		if !utf8.Valid(rest) {

@@ -176,6 +176,9 @@ func TestEncodings(t *testing.T) {
 		for document, want := range map[string]string{
 			little: "€ü𝄞", string(big): "€ü𝄞",
 			call("Windows-1252", "\x80\xfc"): "€ü", call("cp1251", "\xff"): "я", call("koi8-r", "\xd1"): "я",
+			// Python writes a name as its user has spelt it.
+			call("latin-1", "\xfc"): "ü", call("latin_1", "\xfc"): "ü", call("iso8859_15", "\xa4"): "€", call("utf_8", "ü"): "ü",
+			call("koi8_r", "\xd1"): "я", inUTF16(call("utf16", "ü")): "ü", inUTF16(call("utf_16", "ü")): "ü",
 		} {
 			method, args, err := xmlrpc.ParseCall([]byte(document), xmlrpc.DefaultLimits())
 			if err != nil || method != "m" || args[0].Str != want {
