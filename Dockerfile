@@ -18,7 +18,7 @@ COPY go.mod go.sum ./
 # Likewise for the modules, so that a build after an edit is quick and needs no network.
 RUN go build github.com/alecthomas/kong github.com/miekg/dns github.com/google/nftables \
     github.com/prometheus/client_golang/prometheus/promhttp golang.org/x/sync/errgroup golang.org/x/term \
-    golang.org/x/text/encoding/htmlindex
+    golang.org/x/text/encoding/unicode
 COPY internal internal
 COPY gossipnode gossipnode
 COPY provider provider

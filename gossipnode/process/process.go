@@ -289,7 +289,7 @@ const (
 	toJoin
 	toRejoin
 	toList
-	toMonitorExtra // a heartbeat outside the flush
+	toMonitorExtra // a call outside the flush: see sendExtraBeat
 	toKnock
 	kindBits = 3
 )
@@ -302,9 +302,11 @@ func (p *Machine) ended(e machine.Ended) {
 	case toKnock:
 		p.knocked(e)
 	case toMonitor:
-		p.reported(p.identify(kind, e))
+		if e.ID == p.reports.call { // otherwise extraEnded has replaced it
+			p.reported(p.identify(kind, e))
+		}
 	case toMonitorExtra:
-		p.reports.extraBeats-- // no retry: the next heartbeat replaces a lost one
+		p.extraEnded(e)
 	default:
 		p.provided(kind, p.identify(kind, e))
 	}
@@ -316,13 +318,15 @@ func monitorTimeout(t protocol.Timing) time.Duration { return max(t.Fail/3, 500*
 
 // call starts a call to the monitor or the provider. Calls to the provider get at least 5 s, because a Python
 // provider may take seconds to answer.
-func (p *Machine) call(kind callKind, to gossip.Address, r machine.Request) {
+func (p *Machine) call(kind callKind, to gossip.Address, r machine.Request) (id uint64) {
 	timeout := max(p.config.Timing.Fail, 5*time.Second)
 	if kind == toMonitor || kind == toMonitorExtra {
 		timeout = monitorTimeout(p.config.Timing)
 	}
 	p.lastID++
-	p.emit(machine.Call{ID: p.lastID<<kindBits | uint64(kind), To: to, Request: r, Timeout: timeout})
+	id = p.lastID<<kindBits | uint64(kind)
+	p.emit(machine.Call{ID: id, To: to, Request: r, Timeout: timeout})
+	return id
 }
 
 func (p *Machine) emit(e machine.Effect) { p.effects = append(p.effects, e) }

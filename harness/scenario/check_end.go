@@ -36,27 +36,36 @@ func (c *checkDispatcher) finish() error {
 	if isUnmet(err) {
 		return c.findings.excuseByStall(c.missed(c.undeclared(), from))
 	}
+	if err != nil {
+		return err
+	}
 	c.metrics.detected(c.timeline.Nodes(func(n string) bool { return c.timeline.Killed(n) && c.isDeclared(n) }))
-	return err
+	return c.failOverdue(c.timeline.State().Nodes) // their judges may have gone since
 }
 
 // beforeAction notes the killed nodes that have had no verdict for as long as the end of a run would wait. It fails if
 // the line restarts such a node, which would hide that.
 func (c *checkDispatcher) beforeAction(l line, verb timeline.Verb) error {
-	maps.DeleteFunc(c.overdue, func(n string, _ limitStart) bool { return !c.needsVerdict(n) || c.isDeclared(n) })
 	if from := originOf(c.timeline.LastChange()); c.cluster.Now().Sub(from.at) >= endBounds*c.bounds.current() {
 		for _, n := range c.undeclared() {
 			c.overdue[n] = from
 		}
 	}
-	if verb != timeline.Restart || len(c.overdue) == 0 {
-		return nil
+	var restarted []string
+	if verb == timeline.Restart {
+		restarted, _ = c.names.Processes(l.args) // the action itself reports wrong names
 	}
-	restarted, err := c.names.Processes(l.args)
-	if nodes := without(restarted, func(n string) bool { return c.overdue[n].at.IsZero() }); len(nodes) > 0 {
+	return c.failOverdue(restarted)
+}
+
+// failOverdue forgets the overdue verdicts that have come since or are allowed now. It returns an error if one on any
+// of the nodes is left.
+func (c *checkDispatcher) failOverdue(nodes []string) error {
+	maps.DeleteFunc(c.overdue, func(n string, _ limitStart) bool { return !c.needsVerdict(n) || c.isDeclared(n) })
+	if nodes = without(nodes, func(n string) bool { return c.overdue[n].at.IsZero() }); len(nodes) > 0 {
 		return c.missed(nodes, c.overdue[nodes[0]])
 	}
-	return err
+	return nil
 }
 
 // undeclared returns the killed nodes that a judge still considers alive, unless the script allows that.

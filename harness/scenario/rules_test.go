@@ -301,6 +301,8 @@ func TestARestartDoesNotHideAMissedDeath(t *testing.T) {
 		massDeath + "sleep 10m; loss 1%; heal; " + back:                                                       `write "allow alive node3..node8"`,
 		massDeath + "sleep 10m; pause node1 node2; resume node1 node2; " + back:                               "allow alive",
 		monitored + "cut others monitor; kill node8; sleep 10m; pause monitor; resume monitor; restart node8": "allow alive",
+		massDeath + "sleep 10m; expect alive others; restart node1 node2":                                     "allow alive",
+		monitored + "cut others monitor; kill node8; sleep 10m; kill monitor":                                 "allow alive",
 		massDeath + "sleep 10s; " + back:                                                                      passes,
 		monitored + "kill node8; sleep 10m; restart node8; await alive node8":                                 passes,
 	})
@@ -353,6 +355,17 @@ func TestANodeThatHasLeftOwesNoVerdict(t *testing.T) {
 	for _, end := range []string{"kill", "unplug", "interrupt"} {
 		wantResults(t, 1, map[string]string{swimming + "leave node8; sleep 30s; " + end + " node8; expect alive others": passes})
 	}
+}
+
+// The monitor must hear of a restarted node within about a heartbeat interval of the repair, at any phase of its calls.
+func TestARestartBehindAFaultIsSeenSoonAfterTheRepair(t *testing.T) {
+	t.Parallel()
+	results := map[string]string{}
+	for wait := 16 * time.Second; wait < 20*time.Second; wait += 400 * time.Millisecond {
+		results[fmt.Sprintf("%skill node7; await dead node7; partition node7; restart node7; sleep %v; heal; "+
+			"await alive node7 within 1.7s", monitored, wait)] = passes
+	}
+	wantResults(t, 1, results)
 }
 
 func TestARestartBehindAFaultIsNoFalseFailure(t *testing.T) {

@@ -2,15 +2,13 @@ package xmlrpc
 
 import (
 	"bytes"
-	"cmp"
 	"errors"
 	"fmt"
 	"regexp"
 	"strings"
 	"unicode/utf8"
 
-	"golang.org/x/text/encoding/htmlindex"
-	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/encoding/charmap"
 
 	"gossiprpc/internal/textfile"
 )
@@ -23,6 +21,10 @@ func isUTF16(document []byte) bool {
 	return bytes.HasPrefix(document, []byte("\xfe\xff")) || bytes.HasPrefix(document, []byte("\xff\xfe"))
 }
 
+// bareName gives the spellings of an encoding one form. Python writes a name as its user has spelt it, and the indexes
+// of golang.org/x/text know only some of these spellings.
+var bareName = strings.NewReplacer("-", "", "_", "", " ", "", "cp125", "windows125")
+
 // toUTF8 returns the document after its XML declaration in UTF-8, and the length of the declaration.
 func toUTF8(document []byte) (rest []byte, start int, err error) {
 	wide := isUTF16(document)
@@ -30,28 +32,39 @@ func toUTF8(document []byte) (rest []byte, start int, err error) {
 		document = textfile.Decode(document)
 	}
 	document = bytes.TrimPrefix(document, []byte("\uFEFF"))
-	name := ""
+	encoding := ""
 	if found := declaration.FindSubmatch(document[:min(len(document), maxDeclaration)]); found != nil {
-		start, name = len(found[0]), strings.ToLower(strings.Trim(string(found[1]), `"'`))
+		start, encoding = len(found[0]), strings.ToLower(strings.Trim(string(found[1]), `"'`))
 	}
 	rest = document[start:]
-	// Python ignores the separators in a name, and writes it as its user has spelt it.
-	bare := strings.NewReplacer("-", "", "_", "").Replace(name)
-	withDashes, _ := htmlindex.Get(strings.ReplaceAll(name, "_", "-"))
-	without, _ := htmlindex.Get(cmp.Or(bare, "utf8"))
-	switch declared := cmp.Or(withDashes, without); {
-	case name != "" && wide != strings.HasPrefix(bare, "utf16"):
-		err = fmt.Errorf("the document declares the encoding %q, but has another", name)
-	case declared == nil && !wide:
-		err = fmt.Errorf("encoding %q is not supported, want one such as utf-8 or iso-8859-1", name)
-	case wide, declared == unicode.UTF8:
+	switch name := bareName.Replace(encoding); {
+	case name != "" && wide != strings.HasPrefix(name, "utf16"):
+		err = fmt.Errorf("the document declares the encoding %q, but has another", encoding)
+	case wide, name == "", name == "utf8", name == "usascii", name == "ascii":
 		if !utf8.Valid(rest) {
 			err = errors.New("the document is not UTF-8")
 		}
+	case singleByte(name) == nil:
+		err = fmt.Errorf("encoding %q is not supported, want utf-8, utf-16, us-ascii, iso-8859-*, windows-* or koi8-*",
+			encoding)
 	default:
-		if rest, err = declared.NewDecoder().Bytes(rest); bytes.ContainsRune(rest, utf8.RuneError) {
-			err = fmt.Errorf("the document has a byte that %s lacks", name)
+		if rest, err = singleByte(name).NewDecoder().Bytes(rest); bytes.ContainsRune(rest, utf8.RuneError) {
+			err = fmt.Errorf("the document has a byte that %s lacks", encoding)
 		}
 	}
 	return rest, start, err
+}
+
+// singleByte returns the extension of ASCII with this bare name, or nil.
+func singleByte(name string) *charmap.Charmap {
+	if name == "latin1" {
+		return charmap.ISO8859_1
+	}
+	for _, e := range charmap.All {
+		if m, ok := e.(*charmap.Charmap); ok && m.DecodeByte('<') == '<' &&
+			bareName.Replace(strings.ToLower(m.String())) == name {
+			return m
+		}
+	}
+	return nil
 }

@@ -64,7 +64,7 @@ func differences() []difference {
 			"<!DOCTYPE methodCall [<!ENTITY e 'v'>]>" + strings.Replace(call, "x", "&e;", 1),
 		}},
 		// Python also reads its other codecs with one byte a character.
-		{"encodings that browsers do not know", "refused", []string{
+		{"encodings other than UTF-8, UTF-16, ASCII, ISO 8859, Windows and KOI8", "refused", []string{
 			"<?xml version='1.0' encoding='cp437'?>" + call,
 		}},
 		// It has other line ends and control characters.
@@ -178,6 +178,7 @@ func TestEncodings(t *testing.T) {
 			call("Windows-1252", "\x80\xfc"): "€ü", call("cp1251", "\xff"): "я", call("koi8-r", "\xd1"): "я",
 			// Python writes a name as its user has spelt it.
 			call("latin-1", "\xfc"): "ü", call("latin_1", "\xfc"): "ü", call("iso8859_15", "\xa4"): "€", call("utf_8", "ü"): "ü",
+			call("iso8859_16", "\xa4"): "€", call("ISO 8859-1", "\x80"): "\u0080",
 			call("koi8_r", "\xd1"): "я", inUTF16(call("utf16", "ü")): "ü", inUTF16(call("utf_16", "ü")): "ü",
 		} {
 			method, args, err := xmlrpc.ParseCall([]byte(document), xmlrpc.DefaultLimits())
