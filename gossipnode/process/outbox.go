@@ -21,10 +21,9 @@ type outbox struct {
 	// sending holds the reports that the current flush has yet to deliver.
 	sending unsentReports
 	step    flushStep
-	// call is the ID of the current call of the flush, and began is when it began.
-	call  uint64
+	// began is when the current call of the flush began.
 	began time.Time
-	// extraBeats is the number of pending calls that were made outside the flush.
+	// extraBeats is the number of pending heartbeat calls that were made outside the flush.
 	extraBeats int
 	// extraBeatAt is when a queued heartbeat stops waiting for the flush and is sent on its own. It is zero if no
 	// heartbeat is waiting.
@@ -188,27 +187,14 @@ func (p *Machine) sendExtraBeat() {
 	}
 	o.extraBeatAt = time.Time{}
 	switch {
-	// A node that has not registered sends no heartbeat. A registration after it would look like a restart, and the
-	// heartbeat of a restarted node like a sign that its verdict was wrong.
-	case !o.introduced && o.step == idle:
+	// The node has not registered yet, so retry that instead. A registration after a heartbeat would look like a
+	// restart.
+	case o.step == idle && !o.introduced:
 		o.retryAt = p.now
-	case o.extraBeats >= maxExtraBeats(p.config.Timing):
-	case !o.introduced: // see extraEnded
-		o.extraBeats++
-		p.call(toMonitorExtra, p.config.Monitor, machine.Mapping{})
-	default:
+	case o.extraBeats < maxExtraBeats(p.config.Timing):
 		o.extraBeats++
 		o.queue.heartbeat = false
 		p.call(toMonitorExtra, p.config.Monitor, machine.Heartbeat{Node: p.config.Self})
-	}
-}
-
-// extraEnded handles the outcome of a call outside the flush. There is no retry, because the next heartbeat replaces a
-// lost one. But if the call has overtaken the registration, that is stuck, and the node registers again at once.
-func (p *Machine) extraEnded(e machine.Ended) {
-	o := &p.reports
-	if o.extraBeats--; e.Error == nil && o.step == registering && e.ID > o.call {
-		p.continueFlush()
 	}
 }
 
@@ -217,7 +203,7 @@ func (p *Machine) callMonitor(s flushStep, r machine.Request) {
 	if s == sendingHeartbeat || s == sendingAll {
 		p.reports.extraBeatAt = time.Time{}
 	}
-	p.reports.call = p.call(toMonitor, p.config.Monitor, r)
+	p.call(toMonitor, p.config.Monitor, r)
 }
 
 // reported handles the outcome of a call to the monitor.

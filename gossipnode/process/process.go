@@ -289,7 +289,7 @@ const (
 	toJoin
 	toRejoin
 	toList
-	toMonitorExtra // a call outside the flush: see sendExtraBeat
+	toMonitorExtra // a heartbeat outside the flush
 	toKnock
 	kindBits = 3
 )
@@ -302,11 +302,9 @@ func (p *Machine) ended(e machine.Ended) {
 	case toKnock:
 		p.knocked(e)
 	case toMonitor:
-		if e.ID == p.reports.call { // otherwise extraEnded has replaced it
-			p.reported(p.identify(kind, e))
-		}
+		p.reported(p.identify(kind, e))
 	case toMonitorExtra:
-		p.extraEnded(e)
+		p.reports.extraBeats-- // no retry: the next heartbeat replaces a lost one
 	default:
 		p.provided(kind, p.identify(kind, e))
 	}
@@ -318,15 +316,13 @@ func monitorTimeout(t protocol.Timing) time.Duration { return max(t.Fail/3, 500*
 
 // call starts a call to the monitor or the provider. Calls to the provider get at least 5 s, because a Python
 // provider may take seconds to answer.
-func (p *Machine) call(kind callKind, to gossip.Address, r machine.Request) (id uint64) {
+func (p *Machine) call(kind callKind, to gossip.Address, r machine.Request) {
 	timeout := max(p.config.Timing.Fail, 5*time.Second)
 	if kind == toMonitor || kind == toMonitorExtra {
 		timeout = monitorTimeout(p.config.Timing)
 	}
 	p.lastID++
-	id = p.lastID<<kindBits | uint64(kind)
-	p.emit(machine.Call{ID: id, To: to, Request: r, Timeout: timeout})
-	return id
+	p.emit(machine.Call{ID: p.lastID<<kindBits | uint64(kind), To: to, Request: r, Timeout: timeout})
 }
 
 func (p *Machine) emit(e machine.Effect) { p.effects = append(p.effects, e) }

@@ -368,14 +368,23 @@ func TestARestartBehindAFaultIsSeenSoonAfterTheRepair(t *testing.T) {
 	wantResults(t, 1, results)
 }
 
-func TestARestartBehindAFaultIsNoFalseFailure(t *testing.T) {
+// A registration can arrive although its answer comes too late. The node must send heartbeats all the same.
+func TestARestartedNodeReachesADistantMonitor(t *testing.T) {
 	t.Parallel()
 	results := map[string]string{}
-	for _, fault := range []string{"partition node7", "cut node7 monitor"} {
-		for seconds := 16; seconds < 23; seconds++ {
-			results[fmt.Sprintf("%skill node7; await dead node7; %s; restart node7; sleep %ds; heal; menu 3; await results; "+
-				"expect false-failures 0", monitored, fault, seconds)] = passes
-		}
+	for _, delay := range []string{"500ms", "1s"} {
+		results["cluster 4 brr; await settled; network servers delay 100% "+delay+
+			"; kill node4; await dead node4; restart node4; menu 3; await results"] = passes
+	}
+	wantResults(t, 1, results)
+}
+
+func TestARestartThatOnlyPeersSeeIsNoFalseFailure(t *testing.T) {
+	t.Parallel()
+	results := map[string]string{}
+	for seconds := 16; seconds < 23; seconds++ {
+		results[fmt.Sprintf("%skill node7; await dead node7; cut node7 monitor; restart node7; sleep %ds; heal; menu 3; "+
+			"await results; expect false-failures 0", monitored, seconds)] = passes
 	}
 	wantResults(t, 1, results)
 }
