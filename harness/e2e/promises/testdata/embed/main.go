@@ -40,4 +40,3 @@ expect victims node8
 	fmt.Println("scenario:", out.Verdict, out.Cases[0].Victims)
 	return nil
 }
-
