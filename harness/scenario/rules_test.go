@@ -368,6 +368,17 @@ func TestARestartBehindAFaultIsSeenSoonAfterTheRepair(t *testing.T) {
 	wantResults(t, 1, results)
 }
 
+// Nodes whose calls are slow, or have been, must still look for seeds that have left.
+func TestSlowNodesFindTheirSeedsAgain(t *testing.T) {
+	t.Parallel()
+	results := map[string]string{}
+	for _, detector := range []string{"random", "brr", "scrr", "library"} {
+		results["cluster 7 "+detector+" monitor=off heartbeat=200ms gossip=200ms fail=2s; distance node5 node1..node7 200ms; "+
+			"await joined within 90s; sleep 4s; leave node1..node4; sleep 5s; restart node1..node4; await joined within 1m"] = passes
+	}
+	wantResults(t, 1, results)
+}
+
 // A registration can arrive although its answer comes too late. The node must send heartbeats all the same.
 func TestARestartedNodeReachesADistantMonitor(t *testing.T) {
 	t.Parallel()
