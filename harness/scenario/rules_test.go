@@ -310,8 +310,9 @@ func TestARestartDoesNotHideAMissedDeath(t *testing.T) {
 
 func TestAShortAbsenceLeavesTheDetectionTimeExact(t *testing.T) {
 	t.Parallel()
-	for _, absence := range []string{"kill node3; sleep 2s; restart node3", "unplug node3; sleep 2s; restart node3",
-		"pause node3; sleep 2s; resume node3"} {
+	for _, absence := range []string{
+		"kill node3; sleep 2s; restart node3", "unplug node3; sleep 2s; restart node3", "pause node3; sleep 2s; resume node3",
+	} {
 		out := inSim(t, 1, monitored+absence+"; sleep 1m; kill node4; await dead node4")
 		if got, want := history.Verdict(out.History), out.History.Deaths[1].Verdicts.Last().Seconds(); got != want {
 			t.Errorf("%s: the detection time is %v, want %v", absence, got, want)
