@@ -140,37 +140,29 @@ func TestForgetOfTheDeadCrossesAHealedCut(t *testing.T) {
 	}
 }
 
-// A member that was away while the cluster shrank below half stays cut off. docs/LIBRARY.md gives these remedies.
+// A member that was away while the cluster shrank below half learns of the deaths from the survivors.
 func TestAwayWhileTheClusterShrinks(t *testing.T) {
 	needs.Seconds(t)
 	const away = 2
-	lost := []int{3, 4, 5, 6, 7}
-	for name, remedy := range map[string]func(*world){
-		"Forget on that member": func(w *world) { w.forget(away, lost...) },
-		"Forget on another":     func(w *world) { w.forget(0, lost...) },
-		"a restart":             func(w *world) { w.crash(away); w.start(away) },
-	} {
-		for _, paused := range []bool{false, true} {
-			t.Run(fmt.Sprintf("%s, paused %v", name, paused), func(t *testing.T) {
-				check(t, 8, near, func(w *world) {
-					if w.excuse(time.Hour, away); paused {
-						each(w.Pause, away)
-					} else {
-						each(w.Cut, away)
-					}
-					for _, i := range lost {
-						pass(bound(8))
-						w.crash(i)
-					}
-					pass(settle)
-					w.Heal()
-					each(w.Resume, away)
-					pass(settle)
-					w.health(member.Health{CutOff: true, Hears: 3, Of: 8}, away)
-					remedy(w)
-					w.healthy()
-				})
+	for _, paused := range []bool{false, true} {
+		t.Run(fmt.Sprint("paused ", paused), func(t *testing.T) {
+			check(t, 8, near, func(w *world) {
+				if w.excuse(time.Hour, away); paused {
+					each(w.Pause, away)
+				} else {
+					each(w.Cut, away)
+				}
+				for i := 3; i < 8; i++ {
+					pass(bound(8))
+					w.crash(i)
+				}
+				pass(settle)
+				w.Heal()
+				each(w.Resume, away)
+				pass(settle)
+				w.health(member.Health{Hears: 3, Of: 3, Ready: true}, away)
+				w.healthy()
 			})
-		}
+		})
 	}
 }

@@ -68,7 +68,7 @@ func TestHintsOfATool(t *testing.T) {
 	needs.Seconds(t)
 	needs.Unix(t, "sh")
 	t.Chdir(filepath.Dir(ownModule(t, "joins")))
-	tool := path.Join(reflect.TypeFor[local.Backend]().PkgPath(), "../../gossiprpc")
+	tool := path.Join(reflect.TypeFor[local.Backend]().PkgPath(), "../../../gossiprpc")
 	output(t, "go", "mod", "edit", "-tool", tool)
 	output(t, "go", "list", "-mod=mod", "-deps", tool) // adds the tool's requirements
 	said := output(t, "go", "tool", "gossiprpc", "measure", "single", "--nodes=4", "--rerun-seed=1")

@@ -8,4 +8,4 @@ import (
 	"gossiprpc/harness/mage"
 )
 
-func Run(ctx context.Context, cleanup string) error { return start.Upkeep(ctx, cleanup) }
+func Run(ctx context.Context, cleanup string) error { return mage.Upkeep(ctx, cleanup) }
