@@ -75,11 +75,11 @@ func (p *Machine) logIdentityMissing(peer gossip.Address) {
 
 // voterTimeout returns the shortest timeout of a call to a peer for a node that votes, and 0 for other nodes.
 //
-// A node with Config.Agree counts any answer as a sign of life, so it waits longer if its rounds are short. On an
-// overloaded machine, no answer comes within the 200 ms of the profile lan.
+// A node with Config.Agree counts any answer as a sign of life, so it waits for one as long as T_fail. An overloaded
+// or distant peer may need several rounds to answer on a new connection, and a call that is given up closes that.
 func (p *Machine) voterTimeout() (timeout time.Duration) {
 	if p.config.Agree {
-		timeout = p.config.Timing.Unanswered()
+		timeout = p.config.Timing.Fail
 	}
 	// With Quiet, the protocol limits its pending calls itself. A long timeout lets a stalled peer answer when it
 	// resumes.

@@ -194,7 +194,7 @@ func (p *Machine) sendExtraBeat() {
 	case o.extraBeats < maxExtraBeats(p.config.Timing):
 		o.extraBeats++
 		o.queue.heartbeat = false
-		p.call(toMonitorExtra, p.config.Monitor, machine.Heartbeat{Node: p.config.Self})
+		p.call(toMonitorExtra, p.config.Monitor, machine.Heartbeat{Node: p.config.Self, Unregistered: !o.introduced})
 	}
 }
 

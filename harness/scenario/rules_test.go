@@ -391,12 +391,31 @@ func TestARestartedNodeReachesADistantMonitor(t *testing.T) {
 	wantResults(t, 1, results)
 }
 
-func TestARestartThatOnlyPeersSeeIsNoFalseFailure(t *testing.T) {
+// The verdict was right, whatever tells the monitor first that the node is back: a peer, its registration, or a heartbeat.
+func TestARestartBehindAFaultIsNoFalseFailure(t *testing.T) {
 	t.Parallel()
 	results := map[string]string{}
-	for seconds := 16; seconds < 23; seconds++ {
-		results[fmt.Sprintf("%skill node7; await dead node7; cut node7 monitor; restart node7; sleep %ds; heal; menu 3; "+
-			"await results; expect false-failures 0", monitored, seconds)] = passes
+	for _, fault := range []string{"cut node7 monitor", "partition node7", "partition node7,provider"} {
+		for seconds := 16; seconds < 31; seconds++ {
+			results[fmt.Sprintf("%skill node7; await dead node7; menu 3; %s; restart node7; sleep %ds; heal; "+
+				"await results; expect false-failures 0", monitored, fault, seconds)] = passes
+		}
+	}
+	wantResults(t, 1, results)
+}
+
+// A node that cannot call out lives by its answers alone. They count even if a new connection takes most of T_fail.
+func TestADistantNodeThatOnlyAnswersIsNotDeclaredFailed(t *testing.T) {
+	t.Parallel()
+	results := map[string]string{}
+	for _, detector := range []string{"random", "rr", "brr", "scrr", "library"} {
+		for _, far := range [][2]string{
+			{"heartbeat=1s gossip=3s fail=10s", "3s"},
+			{"heartbeat=200ms gossip=200ms fail=2s", "600ms"},
+		} {
+			results[fmt.Sprintf("cluster 6 %s monitor=off %s; distance node6 node1..node5 %s; await joined within 3m; sleep 1m; "+
+				"calls node6 node1..node5 refuse; sleep 2m; expect alive node6", detector, far[0], far[1])] = passes
+		}
 	}
 	wantResults(t, 1, results)
 }

@@ -33,7 +33,11 @@ type (
 	// has a Protocol only if a provider was called instead of the monitor.
 	Register struct{ Node gossip.Address }
 	// Heartbeat tells the monitor that a node is up.
-	Heartbeat struct{ Node gossip.Address }
+	Heartbeat struct {
+		Node gossip.Address
+		// Unregistered is set if the heartbeat may overtake the node's registration, which has got no answer yet.
+		Unregistered bool `json:",omitempty"`
+	}
 	// States tells the monitor all endpoint states that a node knows, and the number of messages
 	// that the node has counted so far.
 	States struct {

@@ -50,7 +50,7 @@
 // The rows of a matrix are the text of [gossip.Matrix.AppendRows]. Only nodes that decide by
 // themselves have them.
 //
-// Version 4 has no verdicts.
+// Version 4 has no verdicts, and no heartbeats of unregistered nodes.
 // Version 3 has no identities in answers.
 // Version 2 has no causes of failed calls, no knocks, no summaries and no messages of other detectors.
 // Version 1 has no request Settings, no matrix, and no Rival in answers. Its files can still be read

@@ -25,6 +25,7 @@ var (
 		machine.Settings{},
 		machine.Misdirected{},
 		machine.Knock{},
+		unregisteredHeartbeat{},
 	}
 	messages = []gossip.Message{
 		nil,
@@ -39,9 +40,18 @@ var (
 	}
 )
 
+// unregisteredHeartbeat is a heartbeat whose field Unregistered is set. The format tells that by its type.
+type unregisteredHeartbeat struct{ machine.Heartbeat }
+
 func (c *coder) request(r *machine.Request) {
+	if beat, ok := (*r).(machine.Heartbeat); ok && beat.Unregistered {
+		*r = unregisteredHeartbeat{beat}
+	}
 	kind(c, requests, r)
 	switch v := (*r).(type) {
+	case unregisteredHeartbeat:
+		c.address(&v.Node)
+		*r = machine.Heartbeat{Node: v.Node, Unregistered: true}
 	case machine.Message:
 		c.address(&v.From)
 		c.message(&v.Message)

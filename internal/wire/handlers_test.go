@@ -59,6 +59,9 @@ func (r *recorder) take(q machine.Request) error {
 	case machine.Register:
 		return r.note("register %s", q.Node)
 	case machine.Heartbeat:
+		if q.Unregistered {
+			return r.note("heartbeat %s, unregistered", q.Node)
+		}
 		return r.note("heartbeat %s", q.Node)
 	case machine.States:
 		r.states = q.Map

@@ -43,7 +43,7 @@ func MonitorMethods(h MonitorHandler) xmlrpc.Methods {
 	}
 	methods := xmlrpc.Methods{
 		setMapping:       takes(h, func(r reader) machine.Request { return machine.Register{Node: r.sender()} }),
-		setheartbeatTime: takes(h, func(r reader) machine.Request { return machine.Heartbeat{Node: r.sender()} }),
+		setheartbeatTime: heartbeatMethod(h),
 		reportTraffic:    takes(h, readTraffic),
 		reportSettings:   settingsMethod(h),
 		getMapping:       xmlrpc.Share(asked(h.Mapping, appendMapping), revision),

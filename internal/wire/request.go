@@ -25,6 +25,8 @@ func Do(ctx context.Context, c *xmlrpc.Client, to gossip.Address, r machine.Requ
 			answer.Rival, err = monitor.reportSettings(ctx, r)
 			return err
 		})
+	case machine.Heartbeat:
+		err = tellHeartbeat(ctx, c, to, r)
 	case machine.Traffic:
 		err = monitor.optional(reportTraffic, func() error { return tell(ctx, c, to, r) })
 	case machine.Report:

@@ -22,6 +22,11 @@ func (c *Core) answer(now time.Time, r machine.Request) machine.Reply {
 			}
 		}
 		return machine.Reply{}
+	case machine.Heartbeat:
+		// The heartbeat withdraws the verdict. Without the registration, a correct verdict would count as false.
+		if n, _ := c.state.Node(r.Node); r.Unregistered && n.Failed {
+			c.answer(now, machine.Register{Node: r.Node})
+		}
 	}
 	if err := validateReport(r); err != nil {
 		return machine.Reply{Fault: err.Error()}
