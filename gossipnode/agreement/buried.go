@@ -34,18 +34,31 @@ func (s *State) forget(in Forget) {
 	if m == nil || in.Node == s.config.Self {
 		return
 	}
+	s.unsettle(m)
 	if s.unbury(m); in.Bury && (m.status == Dead || m.status == Unknown) {
 		m.buried, m.opinions, m.row, s.buried = true, opinions{}, noRow, append(s.buried, m)
 	} else {
-		delete(s.members, in.Node)
-		s.sorted = slices.DeleteFunc(s.sorted, func(other *member) bool { return other == m })
+		s.drop(m)
 	}
-	s.cachedColumns = nil
+	s.revision++
+}
+
+// drop removes a member that is not buried.
+func (s *State) drop(m *member) {
+	delete(s.members, m.address)
+	s.sorted = slices.Delete(s.sorted, m.rank, m.rank+1)
+	s.renumber(m.rank)
+	s.unsettled = slices.DeleteFunc(s.unsettled, func(other *member) bool { return other == m })
+	s.doubtedAt = time.Time{}
+	for _, other := range s.sorted {
+		s.doubtedAt = latest(s.doubtedAt, other.doubtedAt)
+	}
 }
 
 func (s *State) unbury(m *member) {
 	if m.buried {
-		m.buried, s.cachedColumns = false, nil
+		m.buried = false
+		s.revision++
 		s.buried = slices.DeleteFunc(s.buried, func(other *member) bool { return other == m })
 	}
 }
@@ -59,6 +72,9 @@ func (s *State) forgetBuried() {
 // Buried reports whether e is an outdated entry of a buried member, that is, a member taken out of the matrix. If so,
 // it also returns the member's last known entry.
 func (s *State) Buried(e gossip.DigestEntry) (last gossip.DigestEntry, outdated bool) {
+	if len(s.buried) == 0 {
+		return last, false
+	}
 	m := s.members[e.Address]
 	if m == nil || !m.buried || e.NewerThan(m.generation, m.heartbeat) {
 		return last, false

@@ -21,7 +21,7 @@ func (s *State) age(m *member) time.Duration { return time.Duration(m.row) * s.c
 func (s *State) isNew(m *member) bool { return s.age(m) < newFor*s.config.Fail }
 
 // saysCutOff reports whether the member's row says that it is cut off.
-func (m *member) saysCutOff() bool { return !m.opinions.vouches(m.address) }
+func (m *member) saysCutOff() bool { return !m.opinions.vouches(m) }
 
 // omits reports whether the node leaves m out of its own row. While it is cut off, it leaves out itself and the
 // failed members, so that its peers can tell.
@@ -48,8 +48,9 @@ func (s *State) inherit(self *member) {
 	}
 	for _, by := range cutOff {
 		for _, m := range s.sorted {
-			missed := m.life == nameOnly && m.hasColumn() && by.opinions.suspects(m.address)
+			missed := m.life == nameOnly && m.hasColumn() && by.opinions.suspects(m)
 			if missed && s.now.Sub(m.statusSince) >= s.config.Fail {
+				s.unsettle(m)
 				m.life, m.silence = proven, unansweredPeriod{since: s.now, accusing: true}
 				s.change(m, Suspicion, Event{Kind: Suspected})
 			}
@@ -88,7 +89,7 @@ func (s *State) reaches(by *member) bool {
 // later rows for missedVerdict.
 func (s *State) awaitsBurial(m *member) bool {
 	return !s.uncalled && slices.ContainsFunc(s.sorted, func(by *member) bool {
-		return s.reaches(by) && !by.saysCutOff() && by.opinions.suspects(m.address)
+		return s.reaches(by) && !by.saysCutOff() && by.opinions.suspects(m)
 	})
 }
 
@@ -107,7 +108,7 @@ func (s *State) missedVerdict(m *member) bool {
 	for _, by := range s.sorted {
 		switch {
 		case !s.reaches(by):
-		case by.opinions.vouches(m.address), !by.saysCutOff() && by.opinions.suspects(m.address):
+		case by.opinions.vouches(m), !by.saysCutOff() && by.opinions.suspects(m):
 			return false
 		case by.saysCutOff():
 			cutOff++

@@ -1,6 +1,7 @@
 package agreement
 
 import (
+	"slices"
 	"time"
 
 	"gossiprpc/internal/gossip"
@@ -23,8 +24,9 @@ import (
 // conclude updates the status of all members. It handles the responsive ones first, because a member that has just
 // returned counts in the verdicts about the silent ones.
 func (s *State) conclude() {
+	s.settle()
 	var silent []*member
-	for _, m := range s.sorted {
+	for _, m := range s.unsettled {
 		switch {
 		case m.life == nameOnly || m.buried:
 		case m.silent():
@@ -33,13 +35,14 @@ func (s *State) conclude() {
 			s.decide(m, false)
 		}
 		if m.active() && (m.silent() || m.accused()) && !s.lost(m) || m.recovering() {
-			s.troubledAt, m.doubtedAt = s.now, s.now
+			s.troubledAt = s.now
+			s.doubt(m, s.now)
 		}
-		if s.cutOff && m.address == s.config.Self {
-			m.doubtedAt = s.now
+		if s.cutOff && m == s.self {
+			s.doubt(m, s.now)
 		}
 	}
-	open := len(silent) > 0 && s.mayAgree()
+	open := slices.ContainsFunc(silent, func(m *member) bool { return !m.ended() }) && s.mayAgree()
 	for _, m := range silent {
 		s.decide(m, open)
 	}
@@ -118,11 +121,11 @@ func (s *State) accusers(m *member, since time.Time) []gossip.Address {
 // For the same reason, the row of a member that the node itself accuses does not count. A row with no opinion of m
 // counts as a vote, but only once its owner has run for T_fail, and so has had time to hear of m.
 func (s *State) accuses(by, m *member, since time.Time) bool {
-	if by.address == s.config.Self {
+	if by == s.self {
 		return true
 	}
 	return by != m && by.counted() && by.rowAt.After(since) &&
-		(by.opinions.suspects(m.address) || !by.opinions.vouches(m.address) && s.now.Sub(by.startedAt) >= s.config.Fail)
+		(by.opinions.suspects(m) || !by.opinions.vouches(m) && s.now.Sub(by.startedAt) >= s.config.Fail)
 }
 
 // counted reports whether the member's row counts in votes: the member has a vote and a row, and the node does not
@@ -132,7 +135,7 @@ func (m *member) counted() bool { return m.votes() && m.row != noRow && !m.silen
 // mayAgree reports whether enough members are able to vote for any verdict to be possible. It is a shortcut: a node
 // that is cut off from a large cluster need not count the votes for each silent member.
 func (s *State) mayAgree() bool {
-	return s.half(func(by *member) bool { return by.address == s.config.Self || by.counted() })
+	return s.half(func(by *member) bool { return by == s.self || by.counted() })
 }
 
 // agreed reports whether at least half of the members have accused m after since.
@@ -172,7 +175,8 @@ func (s *State) half(chosen func(*member) bool) bool {
 // quorum returns how many voting members the node hears, and how many there are. A member counts as heard unless it
 // has been silent for T_fail.
 func (s *State) quorum() (hears, of int) {
-	for _, m := range s.sorted {
+	hears, of = s.settledVoters, s.settledVoters
+	for _, m := range s.unsettled {
 		if m.votes() {
 			of++
 			if s.silentFor(m) < s.config.Fail {
@@ -216,7 +220,7 @@ func (s *State) Deadline() (time.Time, bool) { return s.due, !s.due.IsZero() }
 
 // deadline computes the result of Deadline. It returns the zero time if there is none.
 func (s *State) deadline() (due time.Time) {
-	for _, m := range s.sorted {
+	for _, m := range s.unsettled {
 		if !m.silent() || m.ended() {
 			continue
 		}
@@ -232,7 +236,8 @@ func (s *State) deadline() (due time.Time) {
 
 // change sets a member's status. It emits e, unless the member is the node itself.
 func (s *State) change(m *member, to Status, e Event) {
-	m.status, m.statusSince, s.cachedColumns = to, s.now, nil
+	m.status, m.statusSince = to, s.now
+	s.revision++
 	if to == Running {
 		m.life = proven
 	}

@@ -18,11 +18,12 @@ func (s *State) Matrix(now time.Time, d gossip.Digest) gossip.Matrix {
 
 // write builds the message. Its size grows with the square of the number of members.
 func (s *State) write(now time.Time, d gossip.Digest) gossip.Matrix {
-	columns := s.columns()
+	columns := s.roster().columns
 	m := gossip.Matrix{Digest: d, Columns: columns, Rows: make([]gossip.Row, len(d))}
+	var known *member
 	for i, e := range d {
-		row, known := &m.Rows[i], s.members[e.Address]
-		if known == nil || e.Generation != known.generation {
+		row := &m.Rows[i]
+		if known = s.after(known, e.Address); known == nil || e.Generation != known.generation {
 			continue
 		}
 		row.Age, row.Left = max(now.Sub(known.beatAt), 0).Truncate(gossip.AgeUnit), known.status == Gone
@@ -33,21 +34,4 @@ func (s *State) write(now time.Time, d gossip.Digest) gossip.Matrix {
 		row.Behind, row.Said, row.Suspected = e.Heartbeat-known.row, opinions.reported, opinions.suspected
 	}
 	return m
-}
-
-// columns returns the addresses that the suspect matrix has columns for, sorted: all members that have not left and
-// are not buried. Members known only by name are included, because the rows that the node relays may have opinions
-// about them.
-func (s *State) columns() []gossip.Address {
-	if s.cachedColumns != nil {
-		return s.cachedColumns
-	}
-	all := make([]gossip.Address, 0, len(s.members))
-	for _, m := range s.sorted {
-		if m.hasColumn() {
-			all = append(all, m.address)
-		}
-	}
-	s.cachedColumns = all
-	return all
 }

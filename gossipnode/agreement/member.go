@@ -51,6 +51,10 @@ type member struct {
 	failure     failure
 	// buried is set if the member was taken out of the matrix. See buried.go.
 	buried bool
+	// unsettled is set while the member is in State.unsettled.
+	unsettled bool
+	// rank is the member's index in State.sorted. column is its index in the roster's columns, if it has one.
+	rank, column int
 }
 
 // processState is what the node knows of a member's process.
@@ -86,28 +90,51 @@ func (s *State) admit(a gossip.Address) *member {
 		return cmp.Compare(m.address, a)
 	})
 	s.sorted = slices.Insert(s.sorted, at, m)
-	s.members[a], s.cachedColumns, s.changedAt = m, nil, s.now
+	s.members[a], s.changedAt = m, s.now
+	s.renumber(at)
+	s.unsettle(m)
 	return m
+}
+
+// renumber is called after s.sorted has changed at an index.
+func (s *State) renumber(from int) {
+	s.revision++
+	for i := from; i < len(s.sorted); i++ {
+		s.sorted[i].rank = i
+	}
+}
+
+// after returns the member a, or nil. It is quickest if a follows the member previous, which may be nil.
+func (s *State) after(previous *member, a gossip.Address) *member {
+	if previous != nil && previous.rank+1 < len(s.sorted) && s.sorted[previous.rank+1].address == a {
+		return s.sorted[previous.rank+1]
+	}
+	return s.members[a]
+}
+
+// doubt records that a member may have needed votes at the given time.
+func (s *State) doubt(m *member, at time.Time) {
+	m.doubtedAt, s.doubtedAt = latest(m.doubtedAt, at), latest(s.doubtedAt, at)
 }
 
 // hear merges a peer's gossip: newer heartbeats, and newer rows of the suspect matrix.
 func (s *State) hear(in Heard) {
-	if all := s.columns(); slices.Equal(in.Columns, all) {
+	if all := s.roster().columns; slices.Equal(in.Columns, all) {
 		// Share the slice, so that withColumns can compare pointers instead of names for each row.
 		in.Columns = all
 	}
 	if s.firstHeardAt.IsZero() {
 		s.firstHeardAt = s.now
 	}
+	var m *member
 	for i, e := range in.Digest {
-		if e.Address == s.config.Self {
+		if m = s.after(m, e.Address); e.Address == s.config.Self {
 			continue // the node knows its own state best
 		}
 		row, aged := gossip.Row{}, e.Address == in.From
 		if i < len(in.Rows) {
 			row, aged = in.Rows[i], true
 		}
-		m := s.members[e.Address]
 		if (m == nil || m.buried) && s.Full() {
 			s.sayFull()
 			continue
@@ -116,6 +143,7 @@ func (s *State) hear(in Heard) {
 		if learnt {
 			m = s.admit(e.Address)
 		}
+		s.unsettle(m)
 		s.unbury(m)
 		// The heartbeats of a Python node often have no age. It has no vote, so counting it wrongly decides nothing.
 		recent := aged && s.recent(m, row.Age) || e.AppVersion != gossip.AppVersionDeciding
@@ -127,6 +155,7 @@ func (s *State) hear(in Heard) {
 		if row.Said != nil {
 			s.readRow(m, e, row, in.Columns)
 		}
+		s.settleLast()
 	}
 }
 
@@ -188,11 +217,12 @@ func (s *State) readRow(m *member, e gossip.DigestEntry, row gossip.Row, columns
 		if accused == nil {
 			continue
 		}
-		accused.doubtedAt = latest(accused.doubtedAt, m.rowAt)
+		s.unsettle(accused)
+		s.doubt(accused, m.rowAt)
 		// A repeated accusation counts as new once it is T_fail later than the accused member's last sign of life.
 		// The node may have missed that it ended and began again.
 		lasts := accused.active() && m.rowAt.Sub(accused.aliveAt) > s.config.Fail
-		if was.suspects(accused.address) && !lasts {
+		if was.suspects(accused) && !lasts {
 			continue
 		}
 		if accused.accusedAt = s.now; !accused.firstAccusedAt.After(accused.aliveAt) {
@@ -200,7 +230,7 @@ func (s *State) readRow(m *member, e gossip.DigestEntry, row gossip.Row, columns
 		}
 		// The accuser has changed its mind, and needs fresh rows for its verdict. So keep gossiping, even if all
 		// other members have reached theirs.
-		if was.vouches(accused.address) {
+		if was.vouches(accused) {
 			s.troubledAt = s.now
 		}
 	}
@@ -222,6 +252,7 @@ func (m *member) alive(at time.Time) {
 // member's next heartbeat shows whether it has restarted.
 func (s *State) answered(a gossip.Address) {
 	if m := s.members[a]; m != nil && !m.buried && (!m.ended() || m.recovering()) {
+		s.unsettle(m)
 		m.alive(s.now)
 		m.life, m.answeredAt, m.badLink = max(m.life, proven), s.now, false
 	}

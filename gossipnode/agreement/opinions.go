@@ -15,33 +15,37 @@ type opinions struct {
 
 // own returns the opinions of the node itself.
 func (s *State) own() opinions {
-	o := opinions{columns: s.columns()}
-	o.reported, o.suspected = gossip.NewBits(len(o.columns)), gossip.NewBits(len(o.columns))
-	i := 0
-	for _, m := range s.sorted {
-		if !m.hasColumn() {
-			continue
+	r := s.roster()
+	o := opinions{r.columns, slices.Clone(r.proven), gossip.NewBits(len(r.columns))}
+	for _, m := range s.unsettled {
+		switch {
+		case !m.hasColumn() || m.life == nameOnly:
+		case s.omits(m):
+			o.reported.Remove(m.column)
+		case m.silence.accusing:
+			o.suspected.Add(m.column)
 		}
-		if m.life != nameOnly && !s.omits(m) {
-			o.reported.Add(i)
-			if m.silence.accusing {
-				o.suspected.Add(i)
-			}
-		}
-		i++
 	}
 	return o
 }
 
-// suspects reports whether the member suspects a.
-func (o opinions) suspects(a gossip.Address) bool {
-	i, listed := slices.BinarySearch(o.columns, a)
+// column returns the index of m in the row, and whether it is there. Most rows have the columns of the node's roster.
+func (o opinions) column(m *member) (int, bool) {
+	if m.column < len(o.columns) && o.columns[m.column] == m.address {
+		return m.column, true
+	}
+	return slices.BinarySearch(o.columns, m.address)
+}
+
+// suspects reports whether the row's owner suspects m.
+func (o opinions) suspects(m *member) bool {
+	i, listed := o.column(m)
 	return listed && o.suspected.Has(i)
 }
 
-// vouches reports whether the member considers a alive.
-func (o opinions) vouches(a gossip.Address) bool {
-	i, listed := slices.BinarySearch(o.columns, a)
+// vouches reports whether the row's owner considers m alive.
+func (o opinions) vouches(m *member) bool {
+	i, listed := o.column(m)
 	return listed && o.reported.Has(i) && !o.suspected.Has(i)
 }
 
@@ -53,15 +57,19 @@ func (o opinions) withColumns(columns []gossip.Address) opinions {
 	to := opinions{columns, gossip.NewBits(len(columns)), gossip.NewBits(len(columns))}
 	i := 0
 	for k, a := range columns {
-		for i < len(o.columns) && o.columns[i] < a {
+		for i < len(o.columns) && o.columns[i] != a && o.columns[i] < a {
 			i++
 		}
-		if i < len(o.columns) && o.columns[i] == a && o.reported.Has(i) {
+		if i == len(o.columns) || o.columns[i] != a {
+			continue
+		}
+		if o.reported.Has(i) {
 			to.reported.Add(k)
 			if o.suspected.Has(i) {
 				to.suspected.Add(k)
 			}
 		}
+		i++
 	}
 	return to
 }

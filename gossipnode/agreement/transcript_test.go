@@ -218,6 +218,9 @@ func (c *cluster) deliver(from *node, m gossip.Matrix) {
 }
 
 func (c *cluster) say(n *node, events []agreement.Event) {
+	if err := n.state.CheckLists(); err != nil {
+		panic(fmt.Sprintf("%s at %v: %v", n.name, c.now.Sub(c.began), err))
+	}
 	for _, e := range events {
 		if c.judge != nil {
 			c.judge(n, e)

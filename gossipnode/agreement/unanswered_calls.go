@@ -64,6 +64,7 @@ func (s *State) unanswered(in Unanswered) {
 	if m == nil || m.status == Gone || in.Called.Before(s.stallEndedAt) || in.Routine && s.excused(m) {
 		return
 	}
+	s.unsettle(m)
 	if in.Called.Before(m.aliveAt) {
 		m.badLink = m.badLink || in.Called.After(m.answeredAt)
 		return
@@ -77,10 +78,10 @@ func (s *State) unanswered(in Unanswered) {
 		t.cause = in.Cause
 	}
 	t.lastCall = latest(t.lastCall, in.Called)
-	if self := s.members[s.config.Self]; m.hangs(in) && self != nil && self.rowAt.Equal(s.now) {
+	if m.hangs(in) && s.self != nil && s.self.rowAt.Equal(s.now) {
 		// Late calls are found just after a heartbeat has written the node's row. Rewrite the row, so that the
 		// accusation need not wait for the next heartbeat.
-		self.opinions = s.own()
+		s.self.opinions = s.own()
 	}
 }
 
@@ -95,7 +96,7 @@ func (s *State) excused(m *member) bool {
 	accused := m.accused() || !m.silence.agreedAt.IsZero()
 	watches := func(by *member) bool {
 		reached := by.address != s.config.Self && !by.silent() && !by.badLink
-		return reached && by.counted() && by.opinions.vouches(m.address)
+		return reached && by.counted() && by.opinions.vouches(m)
 	}
 	return m.badLink && !accused && s.now.Sub(m.aliveAt) < excusedFor*s.config.Fail &&
 		slices.ContainsFunc(s.sorted, watches)
@@ -126,7 +127,7 @@ func (s *State) WantsKnock(late Unanswered) bool {
 // With a full conntrack table or a failed name server, new connections fail while open ones still carry gossip.
 // Failed calls then say nothing about the member.
 func (s *State) Witnesses() (all []gossip.Address) {
-	if !slices.ContainsFunc(s.sorted, func(m *member) bool {
+	if !slices.ContainsFunc(s.unsettled, func(m *member) bool {
 		return m.active() && m.silent() && !s.witnessed(m) && s.seconded(m)
 	}) {
 		return nil

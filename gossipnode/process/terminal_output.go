@@ -104,6 +104,9 @@ func (p *Machine) warnIfIgnored() {
 
 // sayOpinion prints which node is suspected or cleared, and why.
 func (p *Machine) sayOpinion(e protocol.OpinionChanged) {
+	if !p.config.Talk {
+		return
+	}
 	silent := "silent for " + p.config.Timing.Fail.String()
 	if p.config.Detector.Rule == detector.Phi {
 		silent = "silent for longer than usual"

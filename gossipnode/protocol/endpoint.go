@@ -65,6 +65,28 @@ func (n *core) find(a gossip.Address) *endpoint {
 	return nil
 }
 
+// findEach iterates over names, with what find returns for each. It is quickest for sorted names.
+func (n *core) findEach(names []gossip.Address) iter.Seq2[gossip.Address, *endpoint] {
+	return func(yield func(gossip.Address, *endpoint) bool) {
+		next := 0
+		for _, a := range names {
+			i, known := next, next < len(n.addresses) && n.addresses[next] == a
+			if !known {
+				i, known = slices.BinarySearch(n.addresses, a)
+			}
+			var e *endpoint
+			if next = i; known {
+				if next++; i != n.ownIndex {
+					e = &n.endpoints[i]
+				}
+			}
+			if !yield(a, e) {
+				return
+			}
+		}
+	}
+}
+
 // seek searches n.addresses for a, from index i on. It returns the index at which a is or would be, and whether a is
 // known. Repeated calls merge another sorted list with the node's own in one pass.
 func (n *core) seek(i int, a gossip.Address) (int, bool) {

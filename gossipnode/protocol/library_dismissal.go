@@ -3,6 +3,7 @@ package protocol
 import (
 	"maps"
 	"math"
+	"slices"
 	"time"
 
 	"gossiprpc/gossipnode/agreement"
@@ -114,7 +115,13 @@ func (n *quiet) answeredPromptly(c call) bool {
 // tellReturned sends each peer that is reachable again the dismissals that were gossiped while it was away. A peer
 // that has already dropped the dismissed member from its gossip would learn of them in no other way.
 func (n *quiet) tellReturned() {
-	for a, e := range n.others() {
+	// All other peers are running, and have not been away.
+	peers := slices.Concat(n.unwatched(), n.state.Suspected(), slices.Collect(maps.Keys(n.away)))
+	slices.Sort(peers)
+	for a, e := range n.findEach(slices.Compact(peers)) {
+		if e == nil {
+			continue
+		}
 		since, wasAway := n.away[a]
 		if status, _ := n.state.Status(a); status != agreement.Running {
 			n.noteAway(a)

@@ -16,7 +16,7 @@ import (
 // onlyNews reports whether the node gossips only because members have joined or left.
 func (n *quiet) onlyNews() bool {
 	_, long := n.periods()
-	return n.joining == nil && !n.runs(n.listener) &&
+	return n.joining == nil && !n.listenerRuns() &&
 		n.now.Sub(n.state.CalmSince()) < long && n.now.Sub(n.state.DoubtedAt()) >= long
 }
 

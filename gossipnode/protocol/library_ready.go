@@ -48,16 +48,18 @@ func (n *Node) Ready() bool {
 
 // expectsVerdict reports whether the node is cut off, has just been stalled for T_fail, or is distrusted by most peers.
 func (n *quiet) expectsVerdict() bool {
-	return n.state.CutOff() || n.clock-n.reviewedAt >= n.timing.Heartbeat+n.timing.Fail || n.mostPeers(n.distrusts)
+	anyDistrust := n.omittedAt > n.clock-n.stall || n.state.Accused()
+	return n.state.CutOff() || n.clock-n.reviewedAt >= n.timing.Heartbeat+n.timing.Fail ||
+		anyDistrust && n.mostPeers(n.distrusts)
 }
 
 // mostPeers reports whether chosen is true for more than half of the peers that are alive or suspected. Exactly half
 // are not enough, because they may be a minority that is just back from a partition.
 func (n *quiet) mostPeers(chosen func(gossip.Address) bool) bool {
 	lead := 0
-	for a := range n.others() {
+	for a, e := range n.findEach(n.state.Watched()) {
 		switch {
-		case !n.watches(a):
+		case e == nil:
 		case chosen(a):
 			lead++
 		default:
@@ -135,17 +137,16 @@ func (n *quiet) noteGossip(from gossip.Address) {
 // tell from an ordinary summary that it is left out, unless it is the only one.
 func (n *quiet) tellHeldBack() {
 	var next gossip.Address
-	missing, oldest := 0, n.clock-n.stall/2 // the member remembers it for Config.Stall
-	for a := range n.others() {
-		if n.watches(a) {
-			continue
-		}
-		missing++
-		if at := n.lastCalls[a].toldAt; at < oldest && n.state.Recovering(a) {
+	oldest := n.clock - n.stall/2 // the member remembers it for Config.Stall
+	for a, e := range n.findEach(n.state.Recovering()) {
+		if at := n.lastCalls[a].toldAt; e != nil && at < oldest {
 			next, oldest = a, at
 		}
 	}
-	if missing > 1 && next != "" {
+	if next == "" {
+		return
+	}
+	if len(n.unwatched()) > 1 {
 		last := n.lastCalls[next]
 		last.toldAt = n.clock
 		n.lastCalls[next] = last
@@ -165,8 +166,8 @@ func (n *quiet) noteSummary(from gossip.Address, mark uint32) {
 	switch mark {
 	case n.ownMark():
 		last.omittedAt = 0
-	case emptyMark, n.markOf(func(a gossip.Address) bool { return a != n.self && n.watches(a) }):
-		last.omittedAt = n.clock
+	case emptyMark, n.mark(false):
+		last.omittedAt, n.omittedAt = n.clock, n.clock
 	}
 	n.lastCalls[from] = last
 }

@@ -145,7 +145,7 @@ func TestWhichSummariesShowAHold(t *testing.T) {
 		"the peers are new": {7 * time.Second, 5, true},
 	} {
 		n := newTrio(t, c.after, c.heartbeat)
-		others := gossip.Summary{Mark: n.strategy.(*quiet).markOf(func(a gossip.Address) bool { return a != n.self })}
+		others := gossip.Summary{Mark: n.strategy.(*quiet).mark(false)}
 		if n.step(Receive{From: "b:1", Message: others}); !n.Ready() {
 			t.Errorf("%s: one of two peers makes the node not ready", name)
 		}

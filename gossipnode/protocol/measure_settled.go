@@ -1,7 +1,6 @@
 package protocol
 
 import (
-	"fmt"
 	"slices"
 
 	"gossiprpc/internal/gossip"
@@ -26,29 +25,33 @@ func (n *Node) Awaits() string {
 // digest, so until all have had one, heartbeats spread faster than in the steady state. Suspected peers that do not
 // answer are ignored.
 func (n *gossiper) awaits() string {
-	for _, a := range n.roundTargets() {
-		e := n.find(a)
-		if e == nil || e.suspected() && e.lastCall != answered {
-			continue
-		}
-		if met := e.greeted || e.original() && e.reached; !met || e.withheld {
-			return fmt.Sprintf("its first message to %s is due", a)
+	due := func(e endpoint) bool {
+		met := e.greeted || e.original() && e.reached
+		return (!met || e.withheld) && (!e.suspected() || e.lastCall == answered)
+	}
+	if !slices.ContainsFunc(n.endpoints, due) {
+		return ""
+	}
+	for a := range n.roundTargets {
+		if e := n.find(a); e != nil && due(*e) {
+			return "its first message to " + string(a) + " is due"
 		}
 	}
 	return ""
 }
 
-// roundTargets returns the targets of one cycle of rounds. Under brr these are a few places of the
+// roundTargets yields the targets of one cycle of rounds. Under brr these are a few places of the
 // ring, otherwise all nodes.
-func (n *gossiper) roundTargets() []gossip.Address {
+func (n *gossiper) roundTargets(yield func(gossip.Address) bool) {
 	order := n.inOrder() // not n.ring, because a query must not change the cached ring
-	ring := ring{order, slices.Index(order, n.self)}
 	if n.spec.Offset == nil {
-		return ring.order
+		slices.Values(order)(yield)
+		return
 	}
-	var targets []gossip.Address
+	ring := ring{order, slices.Index(order, n.self)}
 	for r := range n.spec.Period(ring.size()) {
-		targets = append(targets, ring.after(n.spec.Offset(int64(r), ring.size())))
+		if !yield(ring.after(n.spec.Offset(int64(r), ring.size()))) {
+			return
+		}
 	}
-	return targets
 }

@@ -125,6 +125,9 @@ func (n *voter) listsAsLeft(a gossip.Address) bool {
 // verdicts returns the agreement's verdicts, with the members that have left.
 func (n *voter) verdicts() (agreement.Verdicts, bool) {
 	v := n.state.Verdicts()
+	if len(n.departed) == 0 {
+		return v, true
+	}
 	for a, d := range n.departed {
 		if n.listsAsLeft(a) && !n.remembers(a) {
 			at := n.origin.Add(d.at)

@@ -28,8 +28,11 @@ func (n *voter) buryAfter() time.Duration {
 // idleFor reports whether a member has been failed, gone or unknown, and silent, for the given time. It is false while
 // the node is cut off. Otherwise its side of the partition would soon count as half of the cluster.
 func (n *voter) idleFor(a gossip.Address, e *endpoint, d time.Duration) bool {
+	if n.clock-e.heard < d || n.state.CutOff() {
+		return false
+	}
 	status, since := n.state.Status(a)
-	return !active(status) && !n.state.CutOff() && min(n.now.Sub(since), n.clock-e.heard) >= d
+	return !active(status) && n.now.Sub(since) >= d
 }
 
 // dueForBurial reports whether a member should now be taken out of the matrix. A node without running peers keeps its
@@ -105,7 +108,7 @@ func (n *voter) ignores(e gossip.DigestEntry) bool {
 // buried returns the failed or unproven members that the node no longer gossips about, most recent first. Those that
 // package agreement has already forgotten come last.
 func (n *voter) buried() (all []gossip.Address) {
-	members := n.state.Verdicts().Members
+	members := slices.DeleteFunc(n.state.Verdicts().Members, func(m agreement.Member) bool { return n.find(m.Node) != nil })
 	slices.SortStableFunc(members, func(a, b agreement.Member) int { return b.Since.Compare(a.Since) })
 	for _, m := range members {
 		all = append(all, m.Node)

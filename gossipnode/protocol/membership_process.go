@@ -126,7 +126,9 @@ func (n *voter) generationOf(a gossip.Address) int32 {
 
 // runs reports whether the process with the address and generation in m is a member that is alive or suspected.
 func (n *voter) runs(m gossip.DigestEntry) bool {
-	status, _ := n.state.Status(m.Address)
+	if status, _ := n.state.Status(m.Address); !active(status) {
+		return false
+	}
 	e := n.find(m.Address)
-	return e != nil && e.generation == m.Generation && active(status)
+	return e != nil && e.generation == m.Generation
 }

@@ -63,8 +63,9 @@ func (n *swimStrategy) sendList(to gossip.Address) {
 // noteLiving makes the node trust the sender of a message, and the members that the message calls alive, unless it has
 // an opinion of them. A member that it first hears of in another way than by SWIM's updates is a sign of a gap.
 func (n *swimStrategy) noteLiving(from gossip.Address, m swim.Message) {
-	gap := n.find(from).opinion == learntOf
-	n.formOpinion(n.find(from))
+	sender := n.find(from)
+	gap := sender.opinion == learntOf
+	n.formOpinion(sender)
 	for _, u := range m.Updates {
 		e := n.find(u.Member)
 		if e != nil && e.opinion == learntOf && u.Status == swim.Alive && generationOf(u.Incarnation) > 0 {

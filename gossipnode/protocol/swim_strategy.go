@@ -136,11 +136,12 @@ func (n *swimStrategy) receive(from gossip.Address, msg gossip.Message) {
 		return
 	}
 	n.connect()
-	m.Updates = slices.DeleteFunc(slices.Clone(m.Updates), func(u swim.Update) bool {
+	// The copy has room for the two updates that are added below.
+	m.Updates = slices.DeleteFunc(append(make([]swim.Update, 0, len(m.Updates)+2), m.Updates...), func(u swim.Update) bool {
 		return n.tooFarAhead(generationOf(u.Incarnation))
 	})
 	m.Updates = n.credible(from, m.Updates)
-	names := []gossip.Address{from}
+	names := append(make([]gossip.Address, 0, 1+len(m.Updates)), from)
 	for _, u := range m.Updates {
 		if generationOf(u.Incarnation) > 0 {
 			names = append(names, u.Member)

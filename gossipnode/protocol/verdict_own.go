@@ -38,6 +38,7 @@ func (s peerStatus) ended() bool { return s.status == agreement.Dead || s.status
 // failed, left or returned.
 func (n *ownVerdicts) setStatus(peer gossip.Address, status agreement.Status, why Reason) {
 	e, was := n.find(peer), n.standings[peer]
+	n.statusChanges++
 	n.standings[peer] = peerStatus{status, n.now, e.generation}
 	if status == agreement.Running {
 		n.trust(peer, e, why)

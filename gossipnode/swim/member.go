@@ -20,6 +20,7 @@
 package swim
 
 import (
+	"cmp"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -35,10 +36,11 @@ type Member struct {
 	incarnation uint64 // of the member itself; it grows when the member refutes a suspicion
 	health      int    // Lifeguard's local health multiplier less one; 0 is healthy
 	peers       map[gossip.Address]*peer
-	order       []gossip.Address // in which the peers are probed
-	turn        int              // index in order of the next one
-	number      int32            // of the last ping
-	next        time.Time        // when the next period begins; zero before the first
+	order       []*peer   // in which the peers are probed
+	troubled    []*peer   // those that are not alive, sorted by address; most work concerns only them
+	turn        int       // index in order of the next one
+	number      int32     // of the last ping
+	next        time.Time // when the next period begins; zero before the first
 	probe       *probe
 	favours     map[int32]indirectPing // pings for other members, by their number
 	news        []rumour
@@ -47,6 +49,7 @@ type Member struct {
 
 // peer is what a member knows of another one.
 type peer struct {
+	address     gossip.Address
 	status      Status
 	incarnation uint64
 	suspicion   *suspicion // set while status is Suspect
@@ -86,7 +89,7 @@ func (m *Member) Step(now time.Time, e Event) []Effect {
 	case Meet:
 		m.meet(e.Members)
 	case Remove:
-		m.forget(func(a gossip.Address) bool { return a == e.Member })
+		m.forget(func(p *peer) bool { return p.address == e.Member })
 	case Retry:
 		m.retry(e.Strangers)
 	case Leave:
@@ -100,8 +103,22 @@ func (m *Member) Step(now time.Time, e Event) []Effect {
 // add adds a member, which is probed at the given place of the order.
 func (m *Member) add(a gossip.Address, place int) {
 	if a != m.config.Self && m.peers[a] == nil {
-		m.peers[a] = &peer{}
-		m.order = slices.Insert(m.order, place, a)
+		m.peers[a] = &peer{address: a}
+		m.order = slices.Insert(m.order, place, m.peers[a])
+	}
+}
+
+// setStatus changes the status of a peer, and keeps m.troubled up to date.
+func (m *Member) setStatus(p *peer, to Status) {
+	p.status = to
+	at, listed := slices.BinarySearchFunc(m.troubled, p.address, func(p *peer, a gossip.Address) int {
+		return cmp.Compare(p.address, a)
+	})
+	switch {
+	case listed && to == Alive:
+		m.troubled = slices.Delete(m.troubled, at, at+1)
+	case !listed && to != Alive:
+		m.troubled = slices.Insert(m.troubled, at, p)
 	}
 }
 
@@ -112,14 +129,17 @@ func (m *Member) join(members []gossip.Address) {
 	for _, a := range members {
 		m.add(a, m.turn+m.random.IntN(len(m.order)-m.turn+1))
 	}
+	if len(m.troubled) == 0 {
+		return
+	}
 	// One pass in place of a call of spread for each: strangers can name thousands of members.
 	m.news = slices.DeleteFunc(m.news, func(r rumour) bool {
 		p := m.peers[r.Member]
-		return p != nil && p.status != Alive && r.yields(m.standing(r.Member))
+		return p != nil && p.status != Alive && r.yields(p.standing())
 	})
-	for _, a := range m.order {
-		if p := m.peers[a]; p.status != Alive && p.met && !m.longAgo(p, m.config.Forget/2) {
-			m.news = append(m.news, rumour{Update: m.standing(a)})
+	for _, p := range m.order {
+		if p.status != Alive && p.met && !m.longAgo(p, m.config.Forget/2) {
+			m.news = append(m.news, rumour{Update: p.standing()})
 		}
 	}
 }
@@ -134,10 +154,10 @@ func (m *Member) meet(members []Update) {
 
 // Living returns the other members that are considered alive, with their incarnations.
 func (m *Member) Living() []Update {
-	var all []Update
-	for _, a := range m.order {
-		if m.peers[a].status == Alive {
-			all = append(all, m.standing(a))
+	all := make([]Update, 0, len(m.order))
+	for _, p := range m.order {
+		if p.status == Alive {
+			all = append(all, p.standing())
 		}
 	}
 	return all
@@ -150,9 +170,10 @@ func (m *Member) longAgo(p *peer, d time.Duration) bool {
 }
 
 // forget drops the members for which gone returns true.
-func (m *Member) forget(gone func(gossip.Address) bool) {
+func (m *Member) forget(gone func(*peer) bool) {
+	m.troubled = slices.DeleteFunc(m.troubled, gone)
 	for i := len(m.order) - 1; i >= 0; i-- {
-		if a := m.order[i]; gone(a) {
+		if a := m.order[i].address; gone(m.order[i]) {
 			delete(m.peers, a)
 			m.order = slices.Delete(m.order, i, i+1)
 			if i < m.turn {
@@ -166,10 +187,9 @@ func (m *Member) forget(gone func(gossip.Address) bool) {
 	}
 }
 
-// standing returns the member's opinion of another one.
-func (m *Member) standing(of gossip.Address) Update {
-	p := m.peers[of]
-	u := Update{Member: of, Status: p.status, Incarnation: p.incarnation}
+// standing returns the member's opinion of the peer.
+func (p *peer) standing() Update {
+	u := Update{Member: p.address, Status: p.status, Incarnation: p.incarnation}
 	if p.suspicion != nil {
 		u.From = p.suspicion.from[0]
 	}
@@ -187,7 +207,7 @@ func (m *Member) Deadline() time.Time {
 			due = earlier(due, f.tell)
 		}
 	}
-	for _, p := range m.peers {
+	for _, p := range m.troubled {
 		if p.suspicion != nil {
 			due = earlier(due, m.ends(p.suspicion))
 		}
@@ -222,7 +242,9 @@ func (m *Member) tick() {
 	}
 	if !m.now.Before(m.next) {
 		m.judge()
-		m.forget(func(a gossip.Address) bool { return m.longAgo(m.peers[a], m.config.Forget) })
+		if old := func(p *peer) bool { return m.longAgo(p, m.config.Forget) }; slices.ContainsFunc(m.troubled, old) {
+			m.forget(old)
+		}
 		m.begin()
 	}
 }

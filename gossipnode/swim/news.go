@@ -27,10 +27,13 @@ func (r rumour) yields(to Update) bool {
 // updatesFor returns the updates for a message: the least repeated ones first (SWIM, 4.1).
 func (m *Member) updatesFor(to gossip.Address) []Update {
 	var all []Update
+	if len(m.news) > 0 {
+		all = make([]Update, 0, min(1+len(m.news), gossip.MaxUpdates))
+	}
 	if p := m.peers[to]; p != nil && (p.status >= Dead || p.status == Suspect && m.config.Lifeguard) {
 		// The member itself has to know most of all, since only it can refute this (Lifeguard's buddy
 		// system).
-		all = append(all, m.standing(to))
+		all = append(all, p.standing())
 	}
 	slices.SortStableFunc(m.news, func(a, b rumour) int { return a.sent - b.sent })
 	for i := range m.news {

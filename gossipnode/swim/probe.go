@@ -36,7 +36,7 @@ func (m *Member) begin() {
 	m.probe = nil
 	for range 2 { // the rest of this order, and the next one
 		for ; m.turn < len(m.order); m.turn++ {
-			if target := m.order[m.turn]; m.peers[target].status < Dead {
+			if target := m.order[m.turn].address; m.order[m.turn].status < Dead {
 				m.turn++
 				m.number++
 				m.probe = &probe{target: target, number: m.number, ask: m.now.Add(m.scaled(m.config.Timeout))}
@@ -68,9 +68,9 @@ func (m *Member) askOthers(p *probe) {
 // alive returns the members that are considered alive, without one, in random order.
 func (m *Member) alive(without gossip.Address) []gossip.Address {
 	var all []gossip.Address
-	for _, a := range m.order {
-		if a != without && m.peers[a].status == Alive {
-			all = append(all, a)
+	for _, p := range m.order {
+		if p.address != without && p.status == Alive {
+			all = append(all, p.address)
 		}
 	}
 	m.random.Shuffle(len(all), func(i, k int) { all[i], all[k] = all[k], all[i] })
@@ -108,6 +108,9 @@ func (m *Member) answered(from gossip.Address, number int32) {
 // tellUnanswered tells other members which of their targets have not answered yet. A member that asked, and
 // does not hear even this, has reason to doubt itself.
 func (m *Member) tellUnanswered() {
+	if len(m.favours) == 0 {
+		return
+	}
 	for _, number := range slices.Sorted(maps.Keys(m.favours)) {
 		f := m.favours[number]
 		if !f.told && !m.now.Before(f.tell) {
@@ -149,9 +152,9 @@ func (m *Member) feel(change int) {
 // it refutes that.
 func (m *Member) retry(strangers []gossip.Address) {
 	dead := slices.Clone(strangers)
-	for _, a := range m.order {
-		if m.peers[a].status == Dead {
-			dead = append(dead, a)
+	for _, p := range m.order {
+		if p.status == Dead {
+			dead = append(dead, p.address)
 		}
 	}
 	if len(dead) > 0 {

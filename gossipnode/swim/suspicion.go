@@ -53,12 +53,11 @@ func (m *Member) conclude() {
 
 func (m *Member) suspected() []gossip.Address {
 	var all []gossip.Address
-	for a, p := range m.peers {
+	for _, p := range m.troubled {
 		if p.suspicion != nil {
-			all = append(all, a)
+			all = append(all, p.address)
 		}
 	}
-	slices.Sort(all)
 	return all
 }
 
@@ -83,7 +82,8 @@ func (m *Member) learn(u Update) {
 		return
 	}
 	changed := p.status != u.Status
-	p.status, p.incarnation, p.suspicion, p.since = u.Status, u.Incarnation, nil, m.now
+	m.setStatus(p, u.Status)
+	p.incarnation, p.suspicion, p.since = u.Incarnation, nil, m.now
 	p.met = p.met || u.Status == Alive
 	if u.Status == Suspect {
 		p.suspicion = &suspicion{began: m.now, from: []gossip.Address{u.From}}

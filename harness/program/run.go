@@ -14,6 +14,7 @@ import (
 	"gossiprpc/harness/internal/backend/local"
 	"gossiprpc/harness/internal/commands"
 	"gossiprpc/harness/internal/commands/settings"
+	"gossiprpc/harness/internal/support/garbage"
 	"gossiprpc/harness/internal/support/targets"
 	"gossiprpc/internal/config"
 )
@@ -54,6 +55,7 @@ func run(args []string, stdout, stderr io.Writer) int {
 	case runNode, runMonitor, runProvider: // they handle signals and a lost reader themselves
 		return exitCode(parsed.Run(), stderr)
 	}
+	garbage.Allow()
 	parsed.BindTo(stdout, (*io.Writer)(nil))
 	return exitCode(commands.Interruptible(func(ctx context.Context) error {
 		parsed.BindTo(ctx, (*context.Context)(nil))

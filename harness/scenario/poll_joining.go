@@ -33,7 +33,13 @@ func (p *poller) pollJoined() (bool, string, error) {
 func (p *poller) stillUnheard(missing map[string][]string) map[string][]string {
 	if p.unheard != nil {
 		for name, others := range missing {
-			missing[name] = without(others, func(other string) bool { return !slices.Contains(p.unheard[name], other) })
+			if before := p.unheard[name]; !slices.Equal(others, before) {
+				listed := make(map[string]bool, len(before))
+				for _, other := range before {
+					listed[other] = true
+				}
+				missing[name] = without(others, func(other string) bool { return !listed[other] })
+			}
 		}
 		maps.DeleteFunc(missing, func(_ string, others []string) bool { return len(others) == 0 })
 	}

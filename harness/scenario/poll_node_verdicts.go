@@ -108,7 +108,9 @@ func (v *nodeViews) startedAfterDeath(judge, node string) bool {
 // AliveDead lists the living and the dead nodes. It omits nodes that no judge has heard of.
 func (v *nodeViews) AliveDead(ctx context.Context) (live, dead []gossip.Address, err error) {
 	err = v.ask(ctx)
-	for _, node := range v.Nodes() {
+	nodes := v.Nodes()
+	live = make([]gossip.Address, 0, len(nodes))
+	for _, node := range nodes {
 		switch {
 		case v.any(node, harness.Opinion.Lives) && !v.staysDead(node), len(v.undecided(node)) > 0,
 			!v.timeline.HasLeft(node) && v.any(node, isLeft): // that is no verdict on the node's present process

@@ -47,7 +47,11 @@ func (t *nodeNameTable) nameOf(a gossip.Address) string {
 
 // set returns the names of the nodes in the lists. It skips addresses that do not belong to this run.
 func (t *nodeNameTable) set(lists ...[]gossip.Address) map[string]bool {
-	all := map[string]bool{}
+	size := 0
+	for _, list := range lists {
+		size += len(list)
+	}
+	all := make(map[string]bool, size)
 	for _, list := range lists {
 		for _, a := range list {
 			if name, ours := t.byAddress[a]; ours {

@@ -146,7 +146,7 @@ func (w *World) Spinning(name string) bool { return w.host(name).spun }
 
 // Nodes lists the nodes in the order of their numbers.
 func (w *World) Nodes() []string {
-	var names []string
+	names := make([]string, 0, len(w.hosts))
 	for _, h := range w.hosts {
 		if h.kind == aNode {
 			names = append(names, h.name)

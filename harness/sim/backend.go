@@ -364,7 +364,17 @@ func (c *worldCluster) Joined(context.Context) (map[string][]string, error) {
 
 // outdated lists for each running node the others of which its digest has no recent entry.
 func (c *worldCluster) outdated(running []string) map[string][]string {
-	missing := map[string][]string{}
+	type wanted struct {
+		since gossip.DigestEntry
+		index int // in running
+	}
+	all := make([]wanted, len(running))
+	for i, name := range running {
+		all[i] = wanted{c.since[name], i}
+		all[i].since.Address = c.Address(name)
+	}
+	slices.SortFunc(all, func(a, b wanted) int { return cmp.Compare(a.since.Address, b.since.Address) }) // like digests
+	missing, lacks := map[string][]string{}, make([]bool, len(running))
 	for _, name := range running {
 		h := c.world.named[name]
 		if c.whole[name] == h.life {
@@ -375,16 +385,30 @@ func (c *worldCluster) outdated(running []string) map[string][]string {
 			missing[name] = without(running, name)
 			continue
 		}
-		digest := node.Digest()
-		for _, other := range running {
-			since := c.since[other]
-			if e, ok := digest.Get(c.Address(other)); !ok || !e.NewerThan(since.Generation, since.Heartbeat) {
-				missing[name] = append(missing[name], other)
+		digest, count := node.Digest(), 0
+		for _, w := range all {
+			for len(digest) > 0 && digest[0].Address != w.since.Address && digest[0].Address < w.since.Address {
+				digest = digest[1:]
+			}
+			listed := len(digest) > 0 && digest[0].Address == w.since.Address
+			if lacks[w.index] = !listed || !digest[0].NewerThan(w.since.Generation, w.since.Heartbeat); lacks[w.index] {
+				count++
+			}
+			if listed {
+				digest = digest[1:]
 			}
 		}
-		if missing[name] == nil {
+		if count == 0 {
 			c.whole[name] = h.life
+			continue
 		}
+		names := make([]string, 0, count)
+		for i, other := range running {
+			if lacks[i] {
+				names = append(names, other)
+			}
+		}
+		missing[name] = names
 	}
 	return missing
 }
@@ -398,8 +422,10 @@ func (c *worldCluster) Unsettled(context.Context) (harness.Unrest, error) {
 		case !h.up:
 		case h.paused:
 			unrest.Awaits[name] = "it is paused"
-		case h.node.Awaits() != "":
-			unrest.Awaits[name] = h.node.Awaits()
+		default:
+			if what := h.node.Awaits(); what != "" {
+				unrest.Awaits[name] = what
+			}
 		}
 	}
 	return unrest, nil

@@ -38,6 +38,7 @@ type host struct {
 	machine machine.Machine
 	node    *process.Machine // state machine of a node, else nil
 	monitor *core.Core       // state machine of the monitor, else nil
+	view    lastView
 
 	tickAt int64              // virtual time of the only valid tick in the queue, or 0
 	spun   bool               // its next deadline had already passed after the last step
@@ -104,7 +105,7 @@ func (w *World) end(h *host, silent bool) {
 			w.unserved(i.call)
 		}
 	}
-	h.inbox, h.machine, h.node, h.monitor = nil, nil, nil, nil
+	h.inbox, h.machine, h.node, h.monitor, h.view = nil, nil, nil, nil, lastView{}
 	w.tellProcess(h, Ended)
 }
 

@@ -7,7 +7,6 @@ import (
 
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
-	"gossiprpc/internal/wire/size"
 )
 
 // Network describes how messages travel between two processes. A call takes two messages,
@@ -59,11 +58,11 @@ func (w *World) call(h *host, e machine.Call) {
 	to := w.addressed[e.To]
 	c := &call{
 		from: h, to: to, name: e.To, life: h.life, id: e.ID, timeout: e.Timeout, deadline: w.now + int64(e.Timeout),
-		request: e.Request, size: w.sizeOf(e.Request),
+		request: e.Request,
 	}
+	c.bytes, c.size = w.sizeOf(e.Request)
 	switch r := e.Request.(type) {
 	case machine.Message:
-		c.bytes = size.OfMessage(h.address, r.Message)
 		w.cost.Messages++
 		for i := range w.hooks {
 			if f := w.hooks[i].Sent; f != nil {

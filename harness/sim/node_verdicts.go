@@ -12,20 +12,36 @@ func (c *worldCluster) Views(_ context.Context, nodes ...string) ([]harness.View
 	if err := c.world.checkNames(nodes); err != nil {
 		return nil, err
 	}
-	var views []harness.View
+	views := make([]harness.View, 0, len(nodes))
 	for _, name := range nodes {
 		views = append(views, c.view(name))
 	}
 	return views, nil
 }
 
+// lastView is a node's view at a revision of its statuses.
+type lastView struct {
+	harness.View
+	revision uint64
+}
+
+// view returns what a node thinks of the members. The map is read-only, and is shared until a status changes.
 func (c *worldCluster) view(name string) harness.View {
-	view := harness.View{}
-	if node := c.world.Node(name); node != nil {
-		verdicts, _ := node.Verdicts()
-		for _, m := range verdicts.Members {
-			view[m.Node] = harness.Opinion(m.Status.String())
-		}
+	node, last := c.world.Node(name), &c.world.named[name].view
+	if node == nil {
+		return harness.View{}
+	}
+	revision, reliable := node.StatusRevision()
+	if reliable && last.View != nil && last.revision == revision {
+		return last.View
+	}
+	verdicts, _ := node.Verdicts()
+	view := make(harness.View, len(verdicts.Members))
+	for _, m := range verdicts.Members {
+		view[m.Node] = harness.Opinion(m.Status.String())
+	}
+	if *last = (lastView{}); reliable {
+		*last = lastView{view, revision}
 	}
 	return view
 }
@@ -43,13 +59,20 @@ func (c *worldCluster) Digests(context.Context) (_ map[gossip.Address]gossip.Dig
 
 // strangers lists for each running node the others that it does not consider alive.
 func (c *worldCluster) strangers(running []string) map[string][]string {
-	missing := map[string][]string{}
+	missing, addresses := map[string][]string{}, make([]gossip.Address, len(running))
+	for i, name := range running {
+		addresses[i] = c.Address(name)
+	}
 	for _, name := range running {
 		view := c.view(name)
-		for _, other := range without(running, name) {
-			if !view[c.Address(other)].Lives() {
-				missing[name] = append(missing[name], other)
+		var unknown []string
+		for i, other := range running {
+			if other != name && !view[addresses[i]].Lives() {
+				unknown = append(unknown, other)
 			}
+		}
+		if unknown != nil {
+			missing[name] = unknown
 		}
 	}
 	return missing

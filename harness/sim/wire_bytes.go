@@ -19,12 +19,16 @@ const (
 	keepAlive = int64(15 * time.Second)
 )
 
-// sizeOf returns the bytes that a process writes to its connection for a call.
-func (w *World) sizeOf(r machine.Request) int {
-	if w.config.Protocol.Style() == protocol.Library {
-		return size.OfLibraryCall(r)
+// sizeOf returns the bytes that a process writes to its connection for a call, and those of its body if it is a message.
+func (w *World) sizeOf(r machine.Request) (body, call int) {
+	m, isMessage := r.(machine.Message)
+	switch {
+	case !isMessage:
+		return 0, size.OfCall(r)
+	case w.config.Protocol.Style() == protocol.Library:
+		return size.OfLibraryCall(m)
 	}
-	return size.OfCall(r)
+	return size.OfMessageCall(m)
 }
 
 // transmit counts bytes that a process sends, if it is a node.

@@ -13,7 +13,7 @@ func (s bitSet) grow(i int) bitSet {
 	return s
 }
 
-func (s bitSet) has(i int) bool { return s[i/64]>>(i%64)&1 == 1 }
+func (s bitSet) has(i int) bool { return s[uint(i)/64]>>(uint(i)%64)&1 == 1 }
 
 func (s bitSet) put(i int, in bool) {
 	s[i/64] &^= 1 << (i % 64)

@@ -1,6 +1,9 @@
 package gossip
 
-import "iter"
+import (
+	"bytes"
+	"iter"
+)
 
 // Bits is a set of small numbers, such as the positions of nodes in a list. Number i is bit i%8 of
 // byte i/8, counted from the lowest bit.
@@ -14,6 +17,12 @@ func (b Bits) Has(i int) bool { return i>>3 < len(b) && b[i>>3]>>(i&7)&1 == 1 }
 
 // Add adds i to the set, which must have room for it.
 func (b Bits) Add(i int) { b[i>>3] |= 1 << (i & 7) }
+
+// Remove removes i from the set, which must have room for it.
+func (b Bits) Remove(i int) { b[i>>3] &^= 1 << (i & 7) }
+
+// Empty reports whether the set has no number.
+func (b Bits) Empty() bool { return bytes.Count(b, []byte{0}) == len(b) }
 
 // Cells returns 1 for each number below n that is in the set, and 0 for the others.
 func (b Bits) Cells(n int) []int {

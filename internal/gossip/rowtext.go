@@ -1,6 +1,7 @@
 package gossip
 
 import (
+	"bytes"
 	"encoding/base64"
 	"fmt"
 	"slices"
@@ -43,11 +44,11 @@ func (m Matrix) AppendRows(dst []byte) []byte {
 			dst = append(dst, " left"...)
 		case row.Said == nil:
 			dst = append(dst, " -"...)
-		case row.Behind == 0 && above.Said != nil && slices.Equal(row.Said, above.Said) && slices.Equal(row.Suspected, above.Suspected):
+		case row.Behind == 0 && above.Said != nil && bytes.Equal(row.Said, above.Said) && bytes.Equal(row.Suspected, above.Suspected):
 		default:
 			dst = strconv.AppendInt(append(dst, ' '), int64(row.Behind), 10)
 			dst = base64.RawURLEncoding.AppendEncode(append(dst, ' '), row.Suspected)
-			if !slices.Equal(row.Said, all) {
+			if !bytes.Equal(row.Said, all) {
 				dst = base64.RawURLEncoding.AppendEncode(append(dst, ' '), row.Said)
 			}
 		}
@@ -159,10 +160,10 @@ func parseRow(line string, above Row, all Bits) (Row, error) {
 	return row, nil
 }
 
-func parseBits(text string, bytes int) (Bits, error) {
+func parseBits(text string, size int) (Bits, error) {
 	bits, err := base64.RawURLEncoding.DecodeString(text)
-	if err != nil || len(bits) != bytes {
-		return nil, fmt.Errorf("bits %.20q: want %d bytes in base64", text, bytes)
+	if err != nil || len(bits) != size {
+		return nil, fmt.Errorf("bits %.20q: want %d bytes in base64", text, size)
 	}
 	return bits, nil
 }

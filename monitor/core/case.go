@@ -40,7 +40,7 @@ func (c *Core) begin(now time.Time, kind testcase.Case) error {
 		began:        c.wall(now),
 		nextProgress: now.Add(progressInterval),
 	}
-	c.note(now, plainEntry(fmt.Sprintf("test case %d began: %s", kind, kind.Title())))
+	c.note(now, fmt.Sprintf("test case %d began: %s", kind, kind.Title()))
 	c.printf("%s: running (status, cancel)\n", kind.Title())
 	c.running.lookupID = c.lookUpProtocol()
 	c.check(now)
@@ -53,7 +53,7 @@ func (c *Core) cancel(now time.Time) error {
 		return errors.New("no test case is running")
 	}
 	kind := c.running.Case()
-	c.note(now, plainEntry(fmt.Sprintf("test case %d cancelled", kind)))
+	c.note(now, fmt.Sprintf("test case %d cancelled", kind))
 	c.running = nil
 	c.printf("%s: cancelled\n", kind.Title())
 	return nil
@@ -71,7 +71,7 @@ func (c *Core) check(now time.Time) {
 	result = c.settings.correct(result)
 	result.Began, result.Ended = c.running.began, c.wall(now)
 	text := "test case %d ended after %.1f s: victims [%s]"
-	c.note(now, plainEntry(fmt.Sprintf(text, result.Case, result.Seconds, few(result.Victims))))
+	c.note(now, fmt.Sprintf(text, result.Case, result.Seconds, few(result.Victims)))
 	for _, o := range c.watchers {
 		if o.Result != nil {
 			o.Result(result)

@@ -148,7 +148,7 @@ func (c *Core) conclude(now time.Time, in consensus.Input) {
 	events := c.state.Step(now, in)
 	for _, e := range events {
 		b := briefly(e)
-		c.note(e.At, b)
+		c.log.add(loggedEvent{at: c.wall(e.At), event: b})
 		if l := level(e.Kind); l > machine.Debug || c.config.Debug {
 			fields := []machine.Field{{Key: "event", Value: b.String()}}
 			if e.Node != "" {
@@ -193,7 +193,7 @@ func level(k consensus.Kind) machine.Level {
 func (c *Core) wall(at time.Time) time.Time { return at.Add(c.ahead) }
 
 // note adds a line to the event log.
-func (c *Core) note(at time.Time, what fmt.Stringer) { c.log.add(c.wall(at), what) }
+func (c *Core) note(at time.Time, text string) { c.log.add(loggedEvent{at: c.wall(at), text: text}) }
 
 func (c *Core) emit(e machine.Effect) { c.effects = append(c.effects, e) }
 

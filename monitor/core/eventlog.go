@@ -25,15 +25,19 @@ type eventLog struct {
 	oldest int
 }
 
+// loggedEvent is a text, or else an event of the consensus.
 type loggedEvent struct {
-	at   time.Time
-	what fmt.Stringer
+	at    time.Time
+	text  string
+	event shortenedEvent
 }
 
-// plainEntry is an entry of the event log that needs no formatting.
-type plainEntry string
-
-func (s plainEntry) String() string { return string(s) }
+func (e loggedEvent) String() string {
+	if e.text != "" {
+		return e.text
+	}
+	return e.event.String()
+}
 
 // maxNamed limits the node names in one message. A name has up to 253 characters, and any caller can invent thousands
 // of nodes.
@@ -65,8 +69,7 @@ func briefly(e consensus.Event) shortenedEvent {
 
 func (b shortenedEvent) String() string { return b.event.String() + more(b.more) }
 
-func (l *eventLog) add(at time.Time, what fmt.Stringer) {
-	e := loggedEvent{at, what}
+func (l *eventLog) add(e loggedEvent) {
 	if len(l.ring) < l.size {
 		l.ring = append(l.ring, e)
 		return
@@ -81,7 +84,7 @@ func (l *eventLog) latest(n int) []Entry {
 	out := make([]Entry, 0, n)
 	for i := len(l.ring) - n; i < len(l.ring); i++ {
 		e := l.ring[(l.oldest+i)%len(l.ring)]
-		out = append(out, Entry{At: e.at, Text: e.what.String()})
+		out = append(out, Entry{At: e.at, Text: e.String()})
 	}
 	return out
 }
@@ -105,5 +108,5 @@ func (c *Core) warn(now time.Time, text string, fields ...machine.Field) {
 	}
 	l := machine.Log{Level: machine.Warn, Text: text, Fields: fields}
 	c.emit(l)
-	c.note(now, plainEntry(l.String()))
+	c.note(now, l.String())
 }

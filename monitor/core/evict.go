@@ -28,7 +28,7 @@ func (c *Core) makeRoom(now time.Time) bool {
 	c.conclude(now, consensus.Tick{}) // updates which nodes are silent
 	for i := range c.state.Len() {
 		if n := c.state.At(i); n.Silent && n.HeartbeatAt.IsZero() {
-			c.note(now, plainEntry(fmt.Sprintf("%s never sent a heartbeat: dropped to make room for another node", n.Address)))
+			c.note(now, fmt.Sprintf("%s never sent a heartbeat: dropped to make room for another node", n.Address))
 			c.drop(now, n.Address)
 			return true
 		}
@@ -45,7 +45,7 @@ func (c *Core) sweep(now time.Time) {
 	c.sweepAt = now.Add(sweepInterval)
 	for _, n := range c.state.Nodes() {
 		if n.Failed && !now.Before(n.FailedAt.Add(forgetAfter)) {
-			c.note(now, plainEntry(fmt.Sprintf("%s was declared failed %.0f hours ago: dropped", n.Address, forgetAfter.Hours())))
+			c.note(now, fmt.Sprintf("%s was declared failed %.0f hours ago: dropped", n.Address, forgetAfter.Hours()))
 			c.drop(now, n.Address)
 		}
 	}

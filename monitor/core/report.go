@@ -24,7 +24,7 @@ func (c *Core) answer(now time.Time, r machine.Request) machine.Reply {
 		return machine.Reply{}
 	case machine.Heartbeat:
 		// The heartbeat withdraws the verdict. Without the registration, a correct verdict would count as false.
-		if n, _ := c.state.Node(r.Node); r.Unregistered && n.Failed {
+		if r.Unregistered && c.state.IsFailed(r.Node) {
 			c.answer(now, machine.Register{Node: r.Node})
 		}
 	}
@@ -40,7 +40,7 @@ func (c *Core) answer(now time.Time, r machine.Request) machine.Reply {
 		return machine.Reply{}
 	}
 	if states, ok := r.(machine.States); ok {
-		states.Map = c.states.keep(node, states.Map, c.state.Known)
+		states.Map = c.states.keep(node, states.Map, c.state.Sorted())
 		r = states
 	}
 	c.conclude(now, r)

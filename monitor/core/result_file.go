@@ -96,14 +96,14 @@ func (c *Core) appended(now time.Time, ev machine.Written) bool {
 // noteDelay records why results are not written to a file yet.
 func (c *Core) noteDelay(now time.Time, f *resultFile, why string) {
 	if f.delayReason == "" {
-		c.note(now, plainEntry(fmt.Sprintf("%s: not written, %s", f.file, short(why))))
+		c.note(now, fmt.Sprintf("%s: not written, %s", f.file, short(why)))
 	}
 	f.delayReason = why
 }
 
 // say prints a line and notes it in the event log.
 func (c *Core) say(now time.Time, text string) {
-	c.note(now, plainEntry(text))
+	c.note(now, text)
 	c.printf("%s\n", text)
 }
 

@@ -240,8 +240,7 @@ func TestAResultWithoutALineIsInTheFile(t *testing.T) {
 // TestStateMapsThatDoNotFit checks that only a node's own state is kept beyond the limit,
 // that strings count, and that a new state map replaces the node's old one.
 func TestStateMapsThatDoNotFit(t *testing.T) {
-	all := map[gossip.Address]gossip.Address{"a:1": "a:1", "b:1": "b:1"}
-	known := func(a gossip.Address) (gossip.Address, bool) { name, ok := all[a]; return name, ok }
+	known := []gossip.Address{"a:1", "b:1"}
 	both := func(status string) gossip.StateMap {
 		return gossip.NewStateMap([]gossip.EndpointState{{Address: "a:1", Status: status}, {Address: "b:1", Status: status}})
 	}

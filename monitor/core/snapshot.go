@@ -120,7 +120,7 @@ func (c *Core) Verdicts() []bool {
 
 // AliveDead returns the live and the failed nodes, each in join order.
 func (c *Core) AliveDead() (live, dead []gossip.Address) {
-	live, dead = []gossip.Address{}, []gossip.Address{}
+	live, dead = make([]gossip.Address, 0, c.state.Len()), []gossip.Address{}
 	for i := range c.state.Len() {
 		if n := c.state.At(i); n.Failed {
 			dead = append(dead, n.Address)

@@ -23,15 +23,17 @@ type stateMapMemory struct {
 
 // keep returns the part of a node's state map that the monitor stores: the whole map, or only the node's own state if
 // the memory limit is reached. Addresses of known nodes are shared, so they take no extra memory.
-func (k *stateMapMemory) keep(
-	a gossip.Address, m gossip.StateMap, known func(gossip.Address) (gossip.Address, bool),
-) gossip.StateMap {
+// known must be sorted, as m is.
+func (k *stateMapMemory) keep(a gossip.Address, m gossip.StateMap, known []gossip.Address) gossip.StateMap {
 	m = slices.Clone(m)
 	size := 0
 	for i := range m {
 		size += stateSize
-		if name, ok := known(m[i].Address); ok {
-			m[i].Address = name
+		for len(known) > 0 && known[0] != m[i].Address && known[0] < m[i].Address {
+			known = known[1:]
+		}
+		if len(known) > 0 && known[0] == m[i].Address {
+			m[i].Address, known = known[0], known[1:]
 		} else {
 			size += len(m[i].Address)
 		}

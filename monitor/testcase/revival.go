@@ -68,7 +68,6 @@ func (r *Run) follow(s *consensus.State, n consensus.Node, f *clusterState) {
 	}
 	// An original keeps its generation within the hour, so its peers take relayed news of it for outdated.
 	kept := !due && n.Generation <= n.FormerGeneration && (!n.TrafficReported || stated(n))
-	reason, _ := s.Reason(n.Address)
 	var aware, unaware []gossip.Address
 	var weakest revivalEvidence
 	for i := range s.Len() {
@@ -77,22 +76,23 @@ func (r *Run) follow(s *consensus.State, n consensus.Node, f *clusterState) {
 			continue
 		}
 		key := observerKnowledge{o.Address, n.Address, n.Incarnation}
+		learnt := r.learnt[key]
 		entry, listed := s.States(o.Address).Get(n.Address)
 		// Originals and other people's nodes may send no state maps, and a blocked original sends none.
 		states := o.TrafficReported || listed && o.Fresh && n.Since.Sub(o.StatedAt) < s.Fail()
 		switch {
 		case n.Generation > n.FormerGeneration && entry.Generation >= n.Generation:
-			r.learnt[key] = generations
-		case r.learnt[key] != 0: // under random an opinion lasts only for T_fail
-		case (kept || !r.relays || !o.TrafficReported) && slices.Contains(reason.Missing, o.Address):
-			r.learnt[key] = opinions
+			learnt = generations
+		case learnt != 0: // under random an opinion lasts only for T_fail
+		case (kept || !r.relays || !o.TrafficReported) && s.Vouches(i, n.Index):
+			learnt = opinions
 		case states || kept:
 			unaware = append(unaware, o.Address)
 		}
-		if r.learnt[key] != 0 {
-			aware = append(aware, o.Address)
+		if learnt != 0 {
+			r.learnt[key], aware = learnt, append(slices.Grow(aware, s.Len()-i), o.Address)
 		}
-		weakest = max(weakest, r.learnt[key])
+		weakest = max(weakest, learnt)
 	}
 	f.returns = append(f.returns, gossip.Return{Node: n.Address, Aware: aware, Unaware: unaware})
 	switch {

@@ -24,10 +24,8 @@ const (
 func OfCall(r machine.Request) int {
 	switch r := r.(type) {
 	case machine.Message:
-		if s, ok := r.Message.(gossip.Summary); ok {
-			return tell + len(r.From) + summarySize(s)
-		}
-		return header + OfMessage(r.From, r.Message)
+		_, call := OfMessageCall(r)
+		return call
 	case machine.States:
 		return header + OfMessage(r.Node, gossip.Ack2{States: r.Map})
 	case machine.Suspects:
@@ -43,6 +41,15 @@ func OfCall(r machine.Request) int {
 		return bytes
 	}
 	return header + empty
+}
+
+// OfMessageCall returns both [OfMessage] and [OfCall] for a message.
+func OfMessageCall(m machine.Message) (body, call int) {
+	body = OfMessage(m.From, m.Message)
+	if s, ok := m.Message.(gossip.Summary); ok {
+		return body, tell + len(m.From) + summarySize(s)
+	}
+	return body, header + body
 }
 
 // OfAnswer is like OfCall, for the usual answer.

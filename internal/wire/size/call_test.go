@@ -106,7 +106,8 @@ func TestOfCall(t *testing.T) {
 		if _, err := wire.Do(t.Context(), brief, to, r); err != nil {
 			t.Fatal(err)
 		}
-		if got, want := int64(size.OfLibraryCall(r)), written.Load(); got < want*9/10 || got > want*11/10 {
+		_, call := size.OfLibraryCall(r)
+		if got, want := int64(call), written.Load(); got < want*9/10 || got > want*11/10 {
 			t.Errorf("a matrix of %d members: %d bytes, want about %d", n, got, want)
 		}
 	}

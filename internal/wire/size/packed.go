@@ -22,19 +22,21 @@ var packers = sync.Pool{New: func() any {
 	return z
 }}
 
-// OfLibraryCall is like [OfCall] for a member of the library, which compresses large matrices.
-func OfLibraryCall(r machine.Request) int {
-	plain := OfCall(r)
-	message, _ := r.(machine.Message)
+// OfLibraryCall is like [OfMessageCall] for a member of the library, which compresses large matrices.
+func OfLibraryCall(message machine.Message) (body, call int) {
 	m, isMatrix := message.Message.(gossip.Matrix)
-	if !isMatrix || plain <= header+packedOver {
-		return plain
+	if !isMatrix {
+		return OfMessageCall(message)
+	}
+	text := matrixText(m)
+	if body = matrixSize(message.From, text); body <= packedOver {
+		return body, header + body
 	}
 	z := packers.Get().(*gzip.Writer)
 	defer packers.Put(z)
 	var packed bytes.Buffer
 	z.Reset(&packed)
-	_, _ = z.Write(m.AppendRows(m.Digest.AppendBrief(nil))) // a Buffer does not fail
+	_, _ = z.Write(text) // a Buffer does not fail
 	_ = z.Close()
-	return header + packedFrame + packed.Len()
+	return body, header + packedFrame + packed.Len()
 }

@@ -7,12 +7,12 @@ import (
 	"io"
 	"maps"
 	"os"
-	"runtime/debug"
 	"slices"
 	"strings"
 	"time"
 
 	"gossiprpc/harness/internal/chaos"
+	"gossiprpc/harness/internal/support/garbage"
 	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/internal/textfile"
@@ -27,7 +27,7 @@ const mostKept = 10
 // Hunt runs the seeds from first to last: see [chaos.Search].
 func Hunt(ctx context.Context, first, last uint64, d chaos.Detector, done func(chaos.Outcome, chaos.Tally),
 ) chaos.Tally {
-	defer debug.SetGCPercent(debug.SetGCPercent(800)) // saves a quarter of the time, for some 100 MB of memory
+	garbage.Allow()
 	return chaos.Search(ctx, last-first+1, func(i uint64) (chaos.Outcome, error) {
 		return chaos.Play(DrawFor(first+i, d).Plan())
 	}, done)
