@@ -91,6 +91,7 @@ func TestAWeakerFaultIsNamed(t *testing.T) {
 }
 
 func TestFiles(t *testing.T) {
+	t.Setenv("COLUMNS", "1000") // no title is broken
 	out, err := run(t, "\ufeff"+strings.ReplaceAll(oneDeath, "\n", "\r\n"), "--repeat=2", "protocol=rr,swim", "loss=0,10%")
 	if err != nil || !strings.Contains(out, "observers wrong (% of time)") || strings.Count(out, "2 of 2") != 4 {
 		t.Fatalf("%v\n%s", err, out)

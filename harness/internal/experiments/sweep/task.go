@@ -89,7 +89,7 @@ func (s *Sweep) print(screen *terminal.Screen) {
 	all := s.histories()
 	shown := legend.Labelled(s.shown(all))
 	fmt.Fprint(screen, screen.Bounded().Fill(s.experiment().Text(shown), 0), "\n\n")
-	screen.Table(s.table(shown))
+	screen.Wide().Table(s.table(shown))
 	fmt.Fprint(screen, "\n", screen.Fill(legend.Of(shown), 2), screen.Fill(s.remarks(all, shown), 0))
 }
 
@@ -160,9 +160,18 @@ func (s *Sweep) table(shown []history.Measure) terminal.Table {
 		labels[len(labels)-len(s.axes)+i] += a.scope()
 	}
 	different := e.Differing()
-	labels = append(labels, different...)
+	// The text above the table has these settings too. A narrow window leaves them out, after the spare metrics.
+	described, measures := terminal.Titled(different...), trial.Columns(shown)
+	for i := range described {
+		described[i].Spare = 1
+	}
+	for i := range measures {
+		if measures[i].Spare > 0 {
+			measures[i].Spare++
+		}
+	}
 	t := terminal.Table{
-		Columns: slices.Concat(terminal.Titled(labels...), trial.Columns(shown), terminal.Titled("passed")),
+		Columns: slices.Concat(terminal.Titled(labels...), described, measures, terminal.Titled("passed")),
 		More:    "; a wider window and the CSV files show more",
 	}
 	if slices.ContainsFunc(s.Points, func(p *Point) bool { return p.defect.Name != "" }) {

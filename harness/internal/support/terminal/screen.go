@@ -64,11 +64,19 @@ func columnsOf(text string) int {
 }
 
 // Bounded returns a Screen for the same output. If s has no limit, as in a pipe, the new Screen has the usual width.
-func (s *Screen) Bounded() *Screen {
+func (s *Screen) Bounded() *Screen { return s.orWidth(usual) }
+
+// wideWindow is the width of a large table in a pipe or a file.
+const wideWindow = 120
+
+// Wide is like [Screen.Bounded], but has room for a table with many columns.
+func (s *Screen) Wide() *Screen { return s.orWidth(wideWindow) }
+
+func (s *Screen) orWidth(columns int) *Screen {
 	if s.size() > 0 {
 		return s
 	}
-	return &Screen{out: s, size: func() int { return usual }}
+	return &Screen{out: s, size: func() int { return columns }}
 }
 
 // Terminal reports whether the output is a terminal.
