@@ -47,7 +47,7 @@ var unseen = map[string]string{
 	"scenario: keep-cluster":               "it waits for Ctrl-C: see harness/internal/commands",
 	"compare: runs":                        "only real runs have logs: see harness/internal/experiments/compare",
 	"check: json until protocol seed runs": "needs a real node: see harness/internal/grading/check",
-	"grade: command until time memory files processes protocol seed runs": "needs real nodes: see harness/internal/grading/grade",
+	"grade: command until together time memory files processes protocol seed runs": "needs real nodes: see harness/internal/grading/grade",
 	"course: port": "see course_test.go",
 	"new: source":  "see harness/e2e/addprotocol",
 }

@@ -15,6 +15,7 @@ type gradeAll struct {
 	Paths     []string      `arg:"" name:"submission" help:"Folder of a submission, its ZIP file, or its only file."`
 	Command   string        `help:"Command that starts a submission in its folder. Default: the line in its file named 'command', or else node.py or node.rb."`
 	Until     int           `help:"Stop after this step of the check. Default: all steps." placeholder:"STEP"`
+	Together  int           `help:"Number of submissions to check at the same time. Default: three for each core, at most 12." placeholder:"N"`
 	Time      time.Duration `help:"Time limit for each submission." default:"20m"`
 	Memory    int64         `help:"Memory limit for each submission, in MB." default:"2048"`
 	Files     int64         `help:"Disk space limit for each submission, in MB." default:"1024"`
@@ -33,7 +34,7 @@ func (gradeAll) Help() string {
 // Run grades all submissions.
 func (g gradeAll) Run(ctx context.Context, out io.Writer) error {
 	return given(g.Settings).Run(ctx, out, "check", commands.Class{
-		Paths: g.Paths, Command: g.Command, Until: g.Until, Self: local.Self,
+		Paths: g.Paths, Command: g.Command, Until: g.Until, Together: g.Together, Self: local.Self,
 		Limits: grade.Limits{Time: g.Time, Memory: g.Memory << 20, Files: g.Files << 20, Processes: g.Processes},
 	}.Run)
 }

@@ -21,6 +21,9 @@ type Options struct {
 	Until    int           // the last step to climb; 0: all
 	Folder   string        // for the program's output and all messages; made if it does not exist
 	MaxLog   int64         // size at which Command cuts off the output, for explanations; 0: own.MaxLog
+	// KeepSpeed makes a test case without a clear result an error. Otherwise it runs again with longer intervals, at
+	// which a slow program may pass.
+	KeepSpeed bool
 	// Doing is called when a long step begins with another part. Optional.
 	Doing func(what string)
 	// Began is called when a step begins, with the time that a good program needs for it. Ended is called
@@ -51,6 +54,9 @@ func Steps() int { return len(ladder) }
 
 // speed divides the intervals if the command takes them.
 const speed = 5
+
+// FastTiming returns the intervals of a program whose command takes them.
+func FastTiming() protocol.Timing { return protocol.DefaultTiming().Scaled(speed) }
 
 // Run checks a program. The report says what it does wrong. An error means that the command cannot start a
 // node, or that the check itself has failed.

@@ -14,8 +14,8 @@ import (
 	"gossiprpc/harness/scenario"
 )
 
-// clusterSize is the number of nodes in the clusters of step 7.
-const clusterSize = 8
+// ClusterSize is the number of nodes in the clusters of step 7.
+const ClusterSize = 8
 
 // clusters is step 7. It runs the three test cases with a cluster of the program alone, and with one that
 // has as many nodes of this project.
@@ -45,7 +45,7 @@ func (c *runningCheck) cluster(ctx context.Context, mix, name string) error {
 	which := map[string]string{usernode.All: "all of them yours", usernode.Half: "half of them yours"}[mix]
 	for try := 1; ; try, o.Speed = try+1, max(min(1, o.Speed), o.Speed/2) {
 		if c.options.Doing != nil {
-			c.options.Doing(fmt.Sprintf("%s, %d nodes, %s", name, clusterSize, which))
+			c.options.Doing(fmt.Sprintf("%s, %d nodes, %s", name, ClusterSize, which))
 		}
 		outcome, err := scenario.Run(ctx, o, name+".txt", text)
 		if err := errors.Join(err, endStrays(mark)); err != nil {
@@ -57,10 +57,10 @@ func (c *runningCheck) cluster(ctx context.Context, mix, name string) error {
 			return nil
 		case outcome.Verdict == harness.Fail:
 			return failure{Explanation{
-				Expected: fmt.Sprintf("the test case %q passes with %d nodes, %s", name, clusterSize, which), Came: reasons,
+				Expected: fmt.Sprintf("the test case %q passes with %d nodes, %s", name, ClusterSize, which), Came: reasons,
 				Hint: "Open the run: the web UI shows who suspected whom, and why the monitor decided so.", Run: outcome.Folder,
 			}}
-		case try == 3 || ctx.Err() != nil:
+		case try == 3 || c.options.KeepSpeed || ctx.Err() != nil:
 			return errors.Join(ctx.Err(), fmt.Errorf("the test case %q has no clear result: %s", name, reasons))
 		}
 	}
@@ -73,7 +73,7 @@ func (c *runningCheck) scenario(mix, mark string) (o scenario.Options, err error
 		return o, err
 	}
 	o = scenario.DefaultOptions()
-	o.Backend, o.Protocol, o.Nodes = &local.Backend{Own: nodes}, c.params.Protocol.Name, clusterSize
+	o.Backend, o.Protocol, o.Nodes = &local.Backend{Own: nodes}, c.params.Protocol.Name, ClusterSize
 	o.Speed = float64(protocol.DefaultTiming().Gossip) / float64(c.params.Timing.Gossip)
 	o.Begin, o.Runs, o.Seed = scenario.JustJoined, c.options.Folder, c.options.Seed
 	return o, nil

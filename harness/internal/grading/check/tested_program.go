@@ -38,7 +38,7 @@ func (c *runningCheck) logOf(step int) string {
 // The program cannot say so itself any more.
 func (c *runningCheck) fullLog(step int, run string) string {
 	logs, limit := []string{c.logOf(step)}, cmp.Or(c.options.MaxLog, usernode.MaxLog)
-	for i := 1; run != "" && i <= clusterSize; i++ {
+	for i := 1; run != "" && i <= ClusterSize; i++ {
 		logs = append(logs, filepath.Join(run, fmt.Sprintf("node%d.log", i)))
 	}
 	for _, log := range logs {

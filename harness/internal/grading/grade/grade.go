@@ -1,13 +1,16 @@
-// Package grade checks the submissions of a class, one after another, and makes tables of the results.
+// Package grade checks the submissions of a class, several at a time, and makes tables of the results.
 //
 // Submissions are strangers' programs. So each is copied to a folder of its own, and a separate process climbs
 // the ladder of package check with it ([Examine]). On Linux, that process and the submission cannot reach other
 // processes, and have a network and temporary folders of their own. The submission itself runs as an
 // ordinary user ([Confine]).
+//
+// A submission must get the grade that it would get alone. So clusters start only while the machine has room
+// (cluster_gate.go). A result that other submissions may still have changed is dropped (doubt.go), and the
+// submission is graded again when they have ended (class.go).
 package grade
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -29,6 +32,7 @@ type Options struct {
 	Seed     uint64
 	Until    int // the last step to climb; 0: all
 	Limits   Limits
+	Together int    // how many submissions run at a time; 0: one
 	Folder   string // for tables and logs
 	Self     string // path of a program that calls Examine and Confine for the commands "examine" and "confine"
 
@@ -52,6 +56,9 @@ type Result struct {
 	Problem string       // why the ladder was not climbed to its end, if no step says so
 	Took    time.Duration
 	Logs    string // folder with the program's output and all messages
+
+	// doubt says how other submissions may have changed this result. A result with a doubt is no grade.
+	doubt string
 }
 
 // Reached returns the number of steps that the submission has passed.
@@ -60,43 +67,30 @@ func (r Result) Reached() int { return check.Report{Steps: r.Steps}.Reached() }
 // Failed returns the step that the submission has not passed, or nil.
 func (r Result) Failed() *check.Step { return check.Report{Steps: r.Steps}.Failed() }
 
-// Run grades all submissions, and writes the tables anew after each. It calls began with each submission's number
-// and name, and ended with its result.
-func Run(ctx context.Context, o Options, began func(name string), ended func(Result)) error {
+// Run grades the submissions in a pool, and writes the tables anew after each. It returns the results in the order
+// of the paths. After an error or the end of ctx, it returns those that are final.
+func Run(ctx context.Context, o Options, pool Pool) ([]Result, error) {
 	if runtime.GOOS == "windows" { // every submission would fail
-		return errors.New("grade needs a Unix shell. On Windows, run gossiprpc for Linux in WSL (wsl --install)")
+		return nil, errors.New("grade needs a Unix shell. On Windows, run gossiprpc for Linux in WSL (wsl --install)")
 	}
 	all, err := find(o.Paths)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if err := errors.Join(os.MkdirAll(o.Folder, 0o755), resolve(&o.Folder), resolve(&o.Self)); err != nil {
-		return err
+		return nil, err
 	}
 	level := o.bestIsolation(ctx)
 	if dangers := level.dangers(); dangers != "" {
 		o.Warn(dangers)
 	}
-	var results []Result
-	for i, s := range all {
-		logs := filepath.Join(o.Folder, fmt.Sprintf("%02d-%.100s", i+1, strings.Map(harmless, filepath.Base(s.name))))
-		if err := os.MkdirAll(logs, 0o755); err != nil {
-			return err
-		}
-		began(fmt.Sprintf("%d of %d: %s", i+1, len(all), plain(s.name)))
-		start := time.Now()
-		r := o.inScratch(level, logs, func(j gradingRequest) Result { return o.grade(ctx, s, j) })
-		if ctx.Err() != nil {
-			return context.Cause(ctx)
-		}
-		r.Name, r.Logs, r.Took, r.Of = s.name, logs, time.Since(start), cmp.Or(o.Until, check.Steps())
-		results = append(results, r)
-		if err := write(o.Folder, results); err != nil {
-			return err
-		}
-		ended(r)
+	c := newClass(o, level, all)
+	err = c.gradeAll(ctx, pool)
+	results := c.results()
+	if ctx.Err() != nil && len(results) < len(all) {
+		err = fmt.Errorf("%d of %d submissions have no grade: %w", len(all)-len(results), len(all), context.Cause(ctx))
 	}
-	return nil
+	return results, err
 }
 
 // harmless replaces letters that could surprise in the name of a folder, for strings.Map.
@@ -117,7 +111,7 @@ func resolve(path *string) (err error) {
 }
 
 // inScratch calls do with a job that has a new temporary folder, and removes the folder afterwards.
-func (o Options) inScratch(level isolation, logs string, do func(gradingRequest) Result) (r Result) {
+func (o Options) inScratch(level isolation, user int, logs string, do func(gradingRequest) Result) (r Result) {
 	folder, err := os.MkdirTemp("", "gossiprpc-grade-")
 	if err != nil {
 		return Result{Problem: err.Error()}
@@ -129,16 +123,16 @@ func (o Options) inScratch(level isolation, logs string, do func(gradingRequest)
 	}()
 	j := gradingRequest{
 		Command: o.Command, Folder: folder, Logs: logs, Protocol: o.Protocol, Seed: o.Seed, Until: o.Until,
-		User: stranger(), Limits: o.Limits, Isolation: level,
+		User: user, Limits: o.Limits, Isolation: level,
 	}
-	if err := errors.Join(os.Chmod(folder, 0o755), resolve(&j.Folder)); err != nil {
+	if err := errors.Join(openTo(folder, user), resolve(&j.Folder)); err != nil {
 		return Result{Problem: err.Error()}
 	}
 	return do(j)
 }
 
 // grade grades a copy of one submission.
-func (o Options) grade(ctx context.Context, s submission, j gradingRequest) Result {
+func (o Options) grade(ctx context.Context, s submission, j gradingRequest, before beforeStep) Result {
 	err := s.copyTo(j.home())
 	if err == nil {
 		j.Place, err = locate(j.home(), o.Command, o.Limits.Files)
@@ -152,9 +146,12 @@ func (o Options) grade(ctx context.Context, s submission, j gradingRequest) Resu
 	if err != nil {
 		return Result{Problem: err.Error()}
 	}
-	r := o.examine(ctx, j, os.Stderr)
+	r := o.examine(ctx, j, os.Stderr, before)
 	if failed := r.Failed(); failed != nil {
 		j.explain(failed.Explanation)
+	}
+	if j.Shared && r.doubt == "" {
+		r.doubt = j.Isolation.doubt(r)
 	}
 	return r
 }

@@ -75,9 +75,8 @@ func grade(t *testing.T, limits Limits, paths ...string) (results map[string]Res
 	t.Helper()
 	o := options(t, limits, paths...)
 	results = map[string]Result{}
-	err := Run(t.Context(), o, func(string) {}, func(r Result) { results[r.Name] = r })
-	if err != nil {
-		t.Fatal(err)
+	for _, r := range new(testPool).grade(t, o) {
+		results[r.Name] = r
 	}
 	return results, o.Folder
 }

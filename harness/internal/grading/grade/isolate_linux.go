@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"runtime"
+	"slices"
 	"strconv"
 	"syscall"
 
@@ -15,22 +16,32 @@ import (
 	"gossiprpc/harness/internal/backend/usernode"
 )
 
-// stranger returns the user that runs submissions, or 0 if only root could change to another user. The number
-// has no entry in /etc/passwd, so no other program runs as this user.
-func stranger() int {
+// stranger returns the user that runs the submissions in a slot, or 0 if only root could change to another user. The
+// number has no entry in /etc/passwd, so no other program runs as this user. Each slot needs a user of its own,
+// because the kernel counts the limit of processes by user, across namespaces.
+func stranger(slot int) int {
 	if os.Geteuid() != 0 {
 		return 0
 	}
-	return 60606
+	return 60606 + slot
 }
+
+// oneThread keeps the Go runtime of the check, the monitor and our nodes from waking further threads for each call.
+// [Confine] hides it from the submission.
+const oneThread = "GOMAXPROCS=1"
 
 // isolate gives a command a network of its own, without a way out, and processes of its own, which all end
 // with it. Only root may do this everywhere: other users get a user namespace, if the system allows it.
+//
+// The command always gets a session of its own. Ctrl-C then reaches only this process, so an interruption cannot look
+// like a result. A kernel with autogroups also shares the processors evenly among sessions.
 func isolate(cmd *exec.Cmd, level isolation) {
+	alone := &syscall.SysProcAttr{Setsid: true}
+	cmd.SysProcAttr, cmd.Env = alone, append(cmd.Env, oneThread)
 	if level == notIsolated {
 		return
 	}
-	alone := &syscall.SysProcAttr{Cloneflags: unix.CLONE_NEWNET | unix.CLONE_NEWPID | unix.CLONE_NEWIPC}
+	alone.Cloneflags = unix.CLONE_NEWNET | unix.CLONE_NEWPID | unix.CLONE_NEWIPC
 	if level == ownFolders {
 		alone.Cloneflags |= unix.CLONE_NEWNS
 	}
@@ -39,7 +50,6 @@ func isolate(cmd *exec.Cmd, level isolation) {
 		alone.UidMappings = []syscall.SysProcIDMap{{HostID: os.Geteuid(), Size: 1}}
 		alone.GidMappings = []syscall.SysProcIDMap{{HostID: os.Getegid(), Size: 1}}
 	}
-	cmd.SysProcAttr = alone
 }
 
 // raiseLoopback turns on the loopback device of a new network.
@@ -99,7 +109,8 @@ func Confine(args []string) error {
 	if err := unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0); err != nil {
 		return fmt.Errorf("keep the user: %w", err)
 	}
+	environ := slices.DeleteFunc(os.Environ(), func(v string) bool { return v == oneThread })
 	// Temporary files go to the copy of the submission, which is removed in the end.
-	environ := append(os.Environ(), "TMPDIR="+os.Getenv("HOME"))
+	environ = append(environ, "TMPDIR="+os.Getenv("HOME"))
 	return syscall.Exec("/bin/sh", []string{"sh", "-c", args[2]}, environ)
 }

@@ -6,13 +6,14 @@ import (
 	"errors"
 	"io"
 	"os/exec"
+	"time"
 
 	"gossiprpc/harness/internal/backend/usernode"
 )
 
 const maxFile = usernode.MaxLog
 
-func stranger() int { return 0 }
+func stranger(int) int { return 0 }
 
 func isolate(*exec.Cmd, isolation) {}
 
@@ -26,3 +27,5 @@ func Confine([]string) error { return errors.ErrUnsupported }
 func threadsOf(int) int { return 0 }
 
 func (gradingRequest) memory() int64 { return 0 }
+
+func (gradingRequest) processorTime() time.Duration { return 0 }

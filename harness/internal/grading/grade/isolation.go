@@ -31,9 +31,9 @@ func (o Options) bestIsolation(ctx context.Context) isolation {
 	}
 	o.Limits.Time = time.Minute
 	for level := ownFolders; level > notIsolated; level-- {
-		r := o.inScratch(level, o.Folder, func(j gradingRequest) Result {
+		r := o.inScratch(level, stranger(0), o.Folder, func(j gradingRequest) Result {
 			j.Trial, j.Place = true, j.Folder
-			return o.examine(ctx, j, io.Discard)
+			return o.examine(ctx, j, io.Discard, nil)
 		})
 		if r.Problem == "" {
 			return level

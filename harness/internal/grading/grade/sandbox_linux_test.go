@@ -44,11 +44,11 @@ func TestRefusedIsolation(t *testing.T) {
 		o.Self = put(t, filepath.Join(t.TempDir(), "weak"),
 			fmt.Sprintf("#!/bin/sh\nexec setpriv --inh-caps -all --bounding-set -%s %s \"$@\"",
 				capability, usernode.Quote(o.Self)))
-		var warned, printed string
+		var warned string
 		o.Warn = func(dangers string) { warned += dangers }
-		err := Run(t.Context(), o, func(string) {}, func(r Result) { printed = output(t, r) })
-		if err != nil || printed != "I run" || !strings.Contains(warned, want) {
-			t.Errorf("without %s: %v, printed %q, warned %q, want %q", capability, err, printed, warned, want)
+		printed := output(t, new(testPool).grade(t, o)[0])
+		if printed != "I run" || !strings.Contains(warned, want) {
+			t.Errorf("without %s: printed %q, warned %q, want %q", capability, printed, warned, want)
 		}
 	}
 }
@@ -70,6 +70,7 @@ func TestASubmissionIsAlone(t *testing.T) {
 		{"ls " + left + " 2>/dev/null | wc -l", "0"},
 		{fmt.Sprintf("ls /tmp/%s.socket /run/%[1]s.socket 2>/dev/null | wc -l", name), "0"},
 		{`tr '\0' '\n' </proc/1/cmdline | tail -1`, "examine"},
+		{"echo ${GOMAXPROCS-unset}", "unset"},
 		{"echo $(whoami) $(id -gn) $USER", "student student student"},
 		{"for i in $(seq 400); do (true &) || exit; done; echo no orphans", "no orphans"},
 	} {

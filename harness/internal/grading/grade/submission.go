@@ -67,6 +67,15 @@ func (s submission) copyTo(folder string) error {
 // usualName returns the name under which a program starts without a command.
 func usualName(program string) string { return "node" + strings.ToLower(filepath.Ext(program)) }
 
+// openTo lets a user enter a new temporary folder, which stays closed to the users of other submissions. User 0
+// means the owner.
+func openTo(folder string, user int) error {
+	if user == 0 {
+		return nil
+	}
+	return errors.Join(os.Chown(folder, -1, user), os.Chmod(folder, 0o750))
+}
+
 // handOver makes a user the owner of all in a folder. User 0 means that the owner stays.
 func handOver(folder string, user int) error {
 	if user == 0 {
