@@ -11,7 +11,8 @@ import (
 func TestTablesFitALog(t *testing.T) {
 	t.Setenv("COLUMNS", "")
 	var out strings.Builder
-	flags := strings.Fields("--nodes=4 --repeat=2 --calm=20s --conditions=crash,pause --details=on --figures=" + t.TempDir())
+	flags := strings.Fields("--nodes=4 --repeat=2 --calm=20s --conditions=crash,pause --details=on")
+	flags = append(flags, "--figures="+t.TempDir())
 	if err := Run(t.Context(), &out, settings.From(flags), []string{"brr", "swim"}); err != nil {
 		t.Fatal(err)
 	}

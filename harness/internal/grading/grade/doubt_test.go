@@ -55,7 +55,8 @@ func TestFailuresThatRaiseADoubt(t *testing.T) {
 		"a full disk":     {failed("exit status 1", "OSError: No space left on device"), true, true},
 		"no room to copy": {Result{Problem: "copy: no space left on device"}, true, true},
 	} {
-		for level, want := range map[isolation]bool{ownFolders: c.isolated, ownNetwork: c.unisolated, notIsolated: c.unisolated} {
+		wanted := map[isolation]bool{ownFolders: c.isolated, ownNetwork: c.unisolated, notIsolated: c.unisolated}
+		for level, want := range wanted {
 			if got := level.doubt(c.result); (got != "") != want {
 				t.Errorf("%s, isolation %d: the doubt is %q, want one: %t", name, level, got, want)
 			}
