@@ -128,7 +128,11 @@ const maxNamed = 8
 func join(all []gossip.Address) string { return gossip.Few(all, maxNamed) }
 
 func (s *State) emit(e Event) {
-	e.At, s.changedAt = s.now, s.now
+	if e.At = s.now; e.Kind == Failed {
+		s.failedAt = s.now
+	} else {
+		s.changedAt = s.now
+	}
 	if e.Kind != Joined && e.Kind != Left {
 		s.troubledAt = s.now
 	}

@@ -44,6 +44,7 @@ type host struct {
 	spun   bool               // its next deadline had already passed after the last step
 	sent   int64              // bytes of calls to nodes since its last start
 	kept   map[int]connection // its open connections, by id of the other host
+	offers map[*host]int64    // until when it may send each peer its matrices in short calls
 
 	lookups map[int]dnsCacheEntry // by id of the other host
 
@@ -82,7 +83,7 @@ func (w *World) start(h *host) {
 	h.clock.start()
 	h.free, h.inbox = w.now, nil
 	h.tickAt, h.spun, h.sent, h.kept = 0, false, 0, map[int]connection{}
-	h.lookups = map[int]dnsCacheEntry{}
+	h.lookups, h.offers = map[int]dnsCacheEntry{}, map[*host]int64{}
 	w.tellProcess(h, Started)
 	w.equip(h)
 	w.act(h, machine.Start{})

@@ -8,6 +8,7 @@ import (
 	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/sim"
+	"gossiprpc/internal/gossip"
 )
 
 // A proxy makes a dead machine look stalled to one member. That member needs fresh votes when its longer wait ends,
@@ -35,5 +36,36 @@ func TestLateVoterOfTheLibraryGetsVotes(t *testing.T) {
 	want := c.Timing.LibraryStall() - c.Timing.LibraryOutage()
 	if later := verdictOf("node2").Sub(verdictOf("node1")); (later - want).Abs() > 1500*time.Millisecond {
 		t.Errorf("the verdict of node2 is %v later than that of node1, want about %v", later, want)
+	}
+}
+
+// The members stop their gossip just after the verdict, so a death costs little more than a calm cluster.
+func TestTheLibraryIsQuietAfterAVerdict(t *testing.T) {
+	library, _ := protocol.ByName("library")
+	for seed := range uint64(10) {
+		c := sim.DefaultConfig(library)
+		c.Alone, c.Seed = true, seed
+		w, err := sim.New(c)
+		if err != nil {
+			t.Fatal(err)
+		}
+		w.Run(30*time.Second + time.Duration(seed)*137*time.Millisecond)
+		verdicts, matrices := 0, 0
+		w.Observe(sim.Hooks{Step: func(s sim.Step) {
+			for _, e := range s.Effects {
+				if d, ok := e.(protocol.Decided); ok && d.Kind == agreement.Failed {
+					verdicts++
+				}
+				if send, ok := e.(protocol.Send); ok && verdicts == c.Nodes-1 {
+					if _, is := send.Message.(gossip.Matrix); is {
+						matrices++
+					}
+				}
+			}
+		}})
+		w.Unplug("node5")
+		if w.Run(20 * time.Second); verdicts != c.Nodes-1 || matrices > 2*c.Nodes {
+			t.Errorf("seed %d: %d matrices after %d verdicts, want at most two rounds after %d", seed, matrices, verdicts, c.Nodes-1)
+		}
 	}
 }

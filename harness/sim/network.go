@@ -32,6 +32,7 @@ type call struct {
 	settled  bool // the caller has its outcome
 	bytes    int  // size of its body, if it goes to a node
 	size     int  // of its request, with the HTTP header
+	short    bool // it has the short form
 	request  machine.Request
 	reply    machine.Reply
 }
@@ -60,7 +61,7 @@ func (w *World) call(h *host, e machine.Call) {
 		from: h, to: to, name: e.To, life: h.life, id: e.ID, timeout: e.Timeout, deadline: w.now + int64(e.Timeout),
 		request: e.Request,
 	}
-	c.bytes, c.size = w.sizeOf(e.Request)
+	w.measure(c)
 	switch r := e.Request.(type) {
 	case machine.Message:
 		w.cost.Messages++
@@ -293,6 +294,7 @@ func (w *World) ends(e event) {
 		ended.Error = &machine.CallError{Fault: true, Text: c.reply.Fault}
 	case e.ok:
 		ended.Answer = c.reply.Answer
+		w.noteOffer(c)
 	case w.now >= c.deadline && c.knocks():
 		ended.Error = &machine.CallError{Text: "no connection", Cause: machine.Unreachable}
 	case w.now >= c.deadline:

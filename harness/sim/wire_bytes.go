@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/wire/size"
 )
@@ -17,18 +18,29 @@ const (
 
 	// keepAlive is the idle time after which each end of a connection sends a probe, and the other end answers.
 	keepAlive = int64(15 * time.Second)
+	// offerLasts is how long a client remembers that a peer takes matrices in short calls.
+	offerLasts = int64(10 * time.Minute)
 )
 
-// sizeOf returns the bytes that a process writes to its connection for a call, and those of its body if it is a message.
-func (w *World) sizeOf(r machine.Request) (body, call int) {
-	m, isMessage := r.(machine.Message)
+// measure works out the sizes of a call that has just begun.
+func (w *World) measure(c *call) {
+	m, isMessage := c.request.(machine.Message)
 	switch {
 	case !isMessage:
-		return 0, size.OfCall(r)
+		c.size = size.OfCall(c.request)
 	case w.config.Protocol.Style() == protocol.Library:
-		return size.OfLibraryCall(m)
+		c.bytes, c.size, c.short = size.OfLibraryCall(m, w.now < c.from.offers[c.to])
+	default:
+		c.bytes, c.size = size.OfMessageCall(m)
+		c.short = size.IsSummary(m)
 	}
-	return size.OfMessageCall(m)
+}
+
+// noteOffer remembers that an answer has offered to take matrices in short calls.
+func (w *World) noteOffer(c *call) {
+	if c.reply.Answer.By.Offer == gossip.ShortMatrix {
+		c.from.offers[c.to] = w.now + offerLasts
+	}
 }
 
 // transmit counts bytes that a process sends, if it is a node.
@@ -59,6 +71,6 @@ func (w *World) transmitConnection(c *call) {
 
 // transmitAnswer counts an answer and its acknowledgement.
 func (w *World) transmitAnswer(c *call) {
-	w.transmit(c.to, packet+size.OfAnswer(c.request)+size.OfResponder(c.request, c.reply.Answer.By))
+	w.transmit(c.to, packet+size.OfAnswer(c.short, c.reply.Answer.By))
 	w.transmit(c.from, packet)
 }

@@ -23,6 +23,9 @@ func tellMember(ctx context.Context, c *xmlrpc.Client, to gossip.Address, m mach
 	}
 	a.By.Stripped = identity.Stripped
 	c.NoteSupport(string(to), identify)
+	if a.By.Standing == gossip.Inside {
+		c.NoteOffer(string(to), receiveMatrix, a.By.Offer == gossip.ShortMatrix)
+	}
 	return a, nil
 }
 

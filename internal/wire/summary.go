@@ -16,7 +16,7 @@ import (
 //	summary("ADDRESS MARK [LISTENER GENERATION]")
 //
 // MARK is hexadecimal. The answer is true for [machine.Answer.Gap], and otherwise nil, as earlier versions always
-// answer. Other nodes answer that the method is not supported.
+// answer. Other nodes answer that the method is not supported. The argument can also be a matrix: see matrix.go.
 
 // Short is the method for [xmlrpc.ServerOptions.Short].
 const Short = summary
@@ -44,7 +44,11 @@ func tellSummary(ctx context.Context, c *xmlrpc.Client, to, from gossip.Address,
 
 func (r reader) summary() machine.Message {
 	const want = "ADDRESS MARK [LISTENER GENERATION]"
-	fields := bytes.Fields(r.Text())
+	text := r.Text()
+	if bytes.Contains(text, []byte(",")) {
+		return r.shortMatrix(text)
+	}
+	fields := bytes.Fields(text)
 	if len(fields) != 2 && len(fields) != 4 {
 		r.Wrong(want)
 		return machine.Message{}

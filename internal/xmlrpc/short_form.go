@@ -2,6 +2,7 @@ package xmlrpc
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"net/url"
 	"strings"
@@ -42,9 +43,47 @@ func (s *Server) serveShort(w http.ResponseWriter, r *http.Request) {
 // CallShort is like Call. A client with [ClientOptions.Brief] uses the short form if the server has offered it.
 func (c *Client) CallShort(ctx context.Context, hostport, method, text string) (answer Value, err error) {
 	out := outgoingCall{to: hostport, method: method, document: AppendCall(nil, method, StringValue(text))}
-	if form, now := (unsupportedFeature{hostport, shortVerb}), time.Now(); c.options.Brief && c.offers.has(form, now) {
-		out.path = "/" + strings.ReplaceAll(url.QueryEscape(text), "%3A", ":")
-	}
+	out.path = c.shortPath(hostport, text)
 	err = c.post(ctx, out, min(maxNil, c.options.MaxBody), func(r *Reader) { answer = r.answer() })
 	return answer, err
+}
+
+// TellShort is like Tell, for a method whose call the server's short method also accepts, as the result of text. It
+// uses that form only after [Client.NoteOffer]. After a fault it repeats the call as a plain one, because an earlier
+// release may have taken the server's place.
+func (c *Client) TellShort(ctx context.Context, hostport, method string, write func([]byte) []byte, text func() string) error {
+	out := outgoingCall{to: hostport, method: method, document: write(nil)}
+	if c.offers.has(unsupportedFeature{hostport, method}, time.Now()) {
+		out.path = c.shortPath(hostport, text())
+	}
+	err := c.tell(ctx, out)
+	if out.path != "" && errors.As(err, new(*Fault)) {
+		c.NoteOffer(hostport, method, false)
+		out.path, out.counted = "", true
+		return c.tell(ctx, out)
+	}
+	return err
+}
+
+// NoteOffer records for some minutes whether a host accepts the calls of a method in the short form.
+func (c *Client) NoteOffer(hostport, method string, offered bool) {
+	if what := (unsupportedFeature{hostport, method}); offered {
+		c.offers.add(what, time.Now())
+	} else {
+		c.offers.set(what, time.Time{})
+	}
+}
+
+// pathCharacters restores two characters that a path may have, and that are frequent in short calls.
+var pathCharacters = strings.NewReplacer("%3A", ":", "%2C", ",")
+
+// shortPath returns the path of a short call, or "" if the call must be a plain one.
+func (c *Client) shortPath(hostport, text string) string {
+	if !c.options.Brief || len(text) >= maxShort || !c.offers.has(unsupportedFeature{hostport, shortVerb}, time.Now()) {
+		return ""
+	}
+	if path := "/" + pathCharacters.Replace(url.QueryEscape(text)); len(path) <= maxShort {
+		return path
+	}
+	return ""
 }

@@ -52,23 +52,24 @@ func OfMessageCall(m machine.Message) (body, call int) {
 	return body, header + body
 }
 
-// OfAnswer is like OfCall, for the usual answer.
-func OfAnswer(r machine.Request) int {
+// IsSummary reports whether a request is a summary, which is sent as a short call.
+func IsSummary(r machine.Request) bool {
 	m, _ := r.(machine.Message)
-	if _, short := m.Message.(gossip.Summary); short {
-		return noContent
-	}
-	return Answer
+	_, is := m.Message.(gossip.Summary)
+	return is
 }
 
-// OfResponder returns the bytes that a library member's identity adds to the usual answer.
-func OfResponder(r machine.Request, by gossip.Responder) int {
-	if by.Identity == 0 {
-		return 0
+// OfAnswer is like OfCall, for the usual answer to a short or a plain call. by is the identity of a library member, if
+// it has one.
+func OfAnswer(short bool, by gossip.Responder) int {
+	switch identity := len(by.String()); {
+	case short && identity == 0:
+		return noContent
+	case short:
+		return noContent + len("By: \r\n") + identity
+	case identity == 0:
+		return Answer
+	default:
+		return Answer + len("By: \r\n<!--By  -->") + 2*identity
 	}
-	length := len(by.String())
-	if OfAnswer(r) == noContent {
-		return len("By: \r\n") + length
-	}
-	return len("By: \r\n<!--By  -->") + 2*length
 }

@@ -34,7 +34,9 @@ func (member) Call(ctx context.Context, _ machine.Request) (machine.Answer, erro
 	return machine.Answer{}, nil
 }
 
-var responder = gossip.Responder{Identity: gossip.NewIdentity("node1:5000", 1, 1)}
+var responder = gossip.Responder{
+	Identity: gossip.NewIdentity("node1:5000", 1, 1), Standing: gossip.Inside, Offer: gossip.ShortMatrix,
+}
 
 // counted counts the bytes in each direction.
 type counted struct {
@@ -100,13 +102,13 @@ func TestOfCall(t *testing.T) {
 	if _, err := wire.Do(t.Context(), brief, to, summary); err != nil { // the answer offers the short form
 		t.Fatal(err)
 	}
-	for _, n := range []int{8, 64, 128, 1024} {
+	for _, n := range []int{8, 32, 64, 128, 1024} {
 		r := machine.Message{From: from, Message: matrixOf(n)}
 		written.Store(0)
 		if _, err := wire.Do(t.Context(), brief, to, r); err != nil {
 			t.Fatal(err)
 		}
-		_, call := size.OfLibraryCall(r)
+		_, call, _ := size.OfLibraryCall(r, true)
 		if got, want := int64(call), written.Load(); got < want*9/10 || got > want*11/10 {
 			t.Errorf("a matrix of %d members: %d bytes, want about %d", n, got, want)
 		}
@@ -148,9 +150,9 @@ func TestOfCall(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			answer := size.OfAnswer(r)
+			answer := size.OfAnswer(false, gossip.Responder{})
 			if _, toMember := r.(machine.Message); toMember {
-				answer += size.OfResponder(r, responder)
+				answer = size.OfAnswer(size.IsSummary(r), responder)
 			}
 			for got, want := range map[int]int64{size.OfCall(r): written.Load(), answer: read.Load()} {
 				if int64(got) < want*9/10 || int64(got) > want*11/10 {

@@ -14,6 +14,8 @@ const (
 	packedOver = 1400
 	// packedFrame is about what the XML around a matrix adds to the compressed body.
 	packedFrame = 170
+	// maxPath is the size of the longest path of a short call.
+	maxPath = 1 << 10
 )
 
 // packers is a pool, because a new gzip.Writer takes about a megabyte.
@@ -22,15 +24,21 @@ var packers = sync.Pool{New: func() any {
 	return z
 }}
 
-// OfLibraryCall is like [OfMessageCall] for a member of the library, which compresses large matrices.
-func OfLibraryCall(message machine.Message) (body, call int) {
+// OfLibraryCall is like [OfMessageCall] for a member of the library, which compresses large matrices. It sends
+// a small one as a short call if the peer has offered that. short says whether the call is a short one.
+func OfLibraryCall(message machine.Message, offered bool) (body, call int, short bool) {
 	m, isMatrix := message.Message.(gossip.Matrix)
 	if !isMatrix {
-		return OfMessageCall(message)
+		body, call = OfMessageCall(message)
+		return body, call, IsSummary(message)
 	}
 	text := matrixText(m)
-	if body = matrixSize(message.From, text); body <= packedOver {
-		return body, header + body
+	body = matrixSize(message.From, text)
+	if path := len("/,,") + len(message.From) + len(text); offered && path <= maxPath {
+		return body, tell + path, true
+	}
+	if body <= packedOver {
+		return body, header + body, false
 	}
 	z := packers.Get().(*gzip.Writer)
 	defer packers.Put(z)
@@ -38,5 +46,5 @@ func OfLibraryCall(message machine.Message) (body, call int) {
 	z.Reset(&packed)
 	_, _ = z.Write(text) // a Buffer does not fail
 	_ = z.Close()
-	return body, header + packedFrame + packed.Len()
+	return body, header + packedFrame + packed.Len(), false
 }
