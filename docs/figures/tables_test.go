@@ -46,13 +46,8 @@ var tables = map[string]table{
 	"library": {
 		corner: "8 members in containers, {runs} runs", file: "library",
 		rows: []side{
-			under("time to detect a crashed process (s)", verdict, "crash").withInterval(),
-			under("time to detect that a quarter of the machines lost power (s)", verdict, "rack").withInterval(),
-			under("verdicts about a member that pauses for 5 s", faultyFailed, "pause"),
-			under("verdicts about a member whose network is down for 2 s", faultyFailed, "blip"),
-			under("verdicts about a member that loses 80 % of its packets for a minute", faultyFailed, "lossy").
-				withInterval(),
-			under("healthy members declared failed during that packet loss", healthyFailed, "lossy").withInterval(),
+			under("verdicts about that member, by each healthy one", faultyFailed, "lossy").withInterval(),
+			under("healthy members declared failed", healthyFailed, "lossy").withInterval(),
 		},
 		columns: contestants("library", "memberlist"),
 	},

@@ -6,6 +6,7 @@ import (
 	"os"
 	"regexp"
 	"strconv"
+	"strings"
 	"testing"
 
 	"gossiprpc/internal/needs"
@@ -15,17 +16,20 @@ import (
 func TestTradeOffsOfTheManual(t *testing.T) {
 	needs.Seconds(t)
 	manual := fileText(t, "../../docs/EXPERIMENTS.md")
+	_, pauses, _ := strings.Cut(manual, "cat > pauses.txt <<'END'\n")
+	pauses, _, _ = strings.Cut(pauses, "END\n")
+	scripts := map[string]string{"pauses": pauses, "phi": fileText(t, "../../docs/figures/phi.txt")}
 	t.Chdir(t.TempDir())
-	for _, name := range []string{"pauses", "phi"} {
-		pattern := `(?s)cat > ` + name + `.txt <<'END'\n(.*?)END\ngossiprpc ([^\n]* --plot (\w+),(\w+))`
+	for name, script := range scripts {
+		pattern := `gossiprpc measure (?:docs/figures/)?(` + name + `\.txt [^\n]* --plot (\w+),(\w+))`
 		example := regexp.MustCompile(pattern).FindStringSubmatch(manual)
 		if example == nil {
-			t.Fatalf("EXPERIMENTS.md has no script %s.txt", name)
+			t.Fatalf("EXPERIMENTS.md has no command for %s.txt", name)
 		}
-		if err := os.WriteFile(name+".txt", []byte(example[1]), 0o600); err != nil {
+		if err := os.WriteFile(name+".txt", []byte(script), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if r := tryLine(t, example[2]+" --repeat=1"); r.err != nil {
+		if r := tryLine(t, "measure "+example[1]+" --repeat=1"); r.err != nil {
 			t.Fatalf("%s: %v\n%s", name, r.err, r.out)
 		}
 		rows := csvRows(t, "measure-"+name+"-runs.csv")
@@ -36,7 +40,7 @@ func TestTradeOffsOfTheManual(t *testing.T) {
 			}
 			return v
 		}
-		mistakes, took, last := example[3], example[4], len(rows)-1
+		mistakes, took, last := example[2], example[3], len(rows)-1
 		if value(0, mistakes) == 0 || value(last, mistakes) > 0 || value(0, took) >= value(last, took) {
 			t.Errorf("%s: no trade-off between %s and %s in\n%v\n%v", name, mistakes, took, rows[0], rows[last])
 		}

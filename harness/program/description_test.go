@@ -137,12 +137,12 @@ func TestDescriptionsSayWhatRan(t *testing.T) {
 func TestLossAgrees(t *testing.T) {
 	needs.Seconds(t)
 	manual := fileText(t, "../../docs/EXPERIMENTS.md")
-	example := regexp.MustCompile(`(?s)cat > lossy.txt <<'END'\n(.*?)END\ngossiprpc (measure [^\n]*)`)
-	script := example.FindStringSubmatch(manual)
-	if script == nil {
-		t.Fatal("EXPERIMENTS.md has no script lossy.txt")
+	example := regexp.MustCompile(`gossiprpc measure docs/figures/(lossy\.txt [^\n]*)`).FindStringSubmatch(manual)
+	if example == nil {
+		t.Fatal("EXPERIMENTS.md has no command for lossy.txt")
 	}
-	spared := strings.Replace(script[1], "network servers lose $LOSS\n", "", 1)
+	lossy := fileText(t, "../../docs/figures/lossy.txt")
+	spared := strings.Replace(lossy, "network servers lose $LOSS\n", "", 1)
 	// detection returns the detection time of brr under loss, half its interval, and which messages were lost.
 	detection := func(line, script, file string) (mean, half float64, lost string) {
 		t.Chdir(t.TempDir())
@@ -166,8 +166,8 @@ func TestLossAgrees(t *testing.T) {
 	if lost != "all" {
 		t.Errorf("compare loses %q messages, want all", lost)
 	}
-	for text, wantLost := range map[string]string{script[1]: "all", spared: "between nodes"} {
-		got, half, lost := detection(script[2], text, "measure-lossy.csv")
+	for text, wantLost := range map[string]string{lossy: "all", spared: "between nodes"} {
+		got, half, lost := detection("measure "+example[1], text, "measure-lossy.csv")
 		if agrees := math.Abs(got-want) <= math.Hypot(half, wantHalf); lost != wantLost || agrees != (lost == "all") {
 			t.Errorf("measure takes %v ± %v s and loses %q messages, want %q; compare takes %v ± %v s", got, half, lost,
 				wantLost, want, wantHalf)

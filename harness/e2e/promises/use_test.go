@@ -113,8 +113,15 @@ func small(command string) string {
 	return strings.Join(strings.Fields(command), " ")
 }
 
+// movedScripts has the files of the scripts that EXPERIMENTS.md showed in a released version.
+var movedScripts = map[string]string{
+	"away.txt":  "testdata/away.txt",
+	"lossy.txt": "../../../docs/figures/lossy.txt",
+	"phi.txt":   "../../../docs/figures/phi.txt",
+}
+
 // everyCommand runs the commands of the docs. A short script stands for those that the reader writes, unless
-// EXPERIMENTS.md has their text.
+// the docs give their text, or gave it in a released version.
 func everyCommand(t *testing.T, gossiprpc string) {
 	var commands []string
 	for _, command := range shownCommands(t, gossiprpc) {
@@ -131,13 +138,17 @@ func everyCommand(t *testing.T, gossiprpc string) {
 		text := script
 		if _, rest, given := strings.Cut(read(t, "../../../docs/EXPERIMENTS.md"), "cat > "+file[1]+" <<'END'\n"); given {
 			text, _, _ = strings.Cut(rest, "END\n")
+		} else if source, moved := movedScripts[file[1]]; moved {
+			text = read(t, source)
 		}
 		if err := os.WriteFile(filepath.Join(folder, file[1]), []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if err := os.CopyFS(filepath.Join(folder, "docs", "tutorial"), os.DirFS("../../../docs/tutorial")); err != nil {
-		t.Fatal(err)
+	for _, name := range []string{"tutorial", "figures"} {
+		if err := os.CopyFS(filepath.Join(folder, "docs", name), os.DirFS("../../../docs/"+name)); err != nil {
+			t.Fatal(err)
+		}
 	}
 	t.Chdir(folder)
 	t.Setenv("BACKEND", "sim")
