@@ -68,10 +68,8 @@ func rows(t *testing.T, cli any, options ...kong.Option) []string {
 }
 
 func row(f *kong.Flag) string {
-	key, name, value := strings.ReplaceAll(f.Name, "-", "_"), "--"+f.Name, f.Default
+	name, value := "--"+f.Name, f.Default
 	switch f.Name {
-	case "config": // a file cannot name another file
-		key = ""
 	case "heartbeat", "gossip", "fail": // the profile supplies their defaults, which the help shows as placeholders
 		value = f.PlaceHolder
 	}
@@ -81,9 +79,14 @@ func row(f *kong.Flag) string {
 	if f.IsBool() && value == "" {
 		value = "false"
 	}
+	name = asCode(name)
+	// The page says how a flag's name gives its variable, so a row names the variable only if it differs.
+	usual := "GOSSIP_" + strings.ToUpper(strings.ReplaceAll(f.Name, "-", "_"))
+	if variables := strings.Join(f.Envs, " "); variables != usual {
+		name += " (variable: " + asCode(variables) + ")"
+	}
 	meaning := strings.NewReplacer("|", `\|`, "<", "&lt;").Replace(f.Help)
-	return fmt.Sprintf("| %s | %s<br>%s | %s | %s |\n",
-		asCode(key), asCode(name), asCode(strings.Join(f.Envs, " ")), asCode(value), meaning)
+	return fmt.Sprintf("| %s | %s | %s |\n", name, asCode(value), meaning)
 }
 
 func asCode(text string) string {
@@ -101,7 +104,7 @@ func checkTable(t *testing.T, name string, rows []string) {
 	}
 	text, mark := string(content), "<!--flags:"+name+"-->\n"
 	got := regexp.MustCompile(mark + `(\|.*\n)*`).FindString(text)
-	want := mark + "| key in the file | flag, variable | default | meaning |\n|---|---|---|---|\n" + strings.Join(rows, "")
+	want := mark + "| flag | default | meaning |\n|---|---|---|\n" + strings.Join(rows, "")
 	switch {
 	case got == "":
 		t.Errorf("%s lacks the line %s", page, mark)

@@ -15,7 +15,7 @@ var tableRow = regexp.MustCompile("(?m)^\\| `([A-Z_]+)` \\|.* as in `(.*)` \\|(.
 
 // The manual has a table of the invalid values that some commands ignore. Each of its cells must be true.
 func TestManualNamesTheIgnoredValues(t *testing.T) {
-	page, err := os.ReadFile("../../../../docs/SCENARIOS.md")
+	page, err := os.ReadFile("../../../../docs/CONFIGURATION.md")
 	if err != nil {
 		t.Fatal(err)
 	}
