@@ -49,7 +49,7 @@ func TestCostOfAKey(t *testing.T) {
 
 var rollout = flag.Int("rollout", 8, "number of members in TestCostOfARollout")
 
-// TestCostOfARollout logs a figure of docs/LIBRARY.md. Each second, a new member joins and an old one leaves.
+// TestCostOfARollout logs and limits the traffic of a rollout. Each second, a new member joins and an old one leaves.
 func TestCostOfARollout(t *testing.T) {
 	for _, problem := range inWorld(t, *rollout, []int{service}, near, func(w *world) {
 		pass(10 * fail)

@@ -300,7 +300,7 @@ func TestLatePodIsReadyOnlyWithTheWholeList(t *testing.T) {
 			pod := w.addBad(1, nameErrors[0])[0]
 			pass(23 * time.Second)
 			// A first call through the service would now start a wait for the list that ends while the pod joins. That
-			// is a known limit: see "A pod that nobody can call" in docs/LIBRARY.md.
+			// is a known limit: see "A readiness probe" in docs/LIBRARY.md.
 			w.locked(func() { w.slots[pod].bad = false })
 			pass(12 * time.Second)
 			defer watch(fail/100, func(time.Time) {
