@@ -39,17 +39,17 @@ for name in "$@"; do
 		go run ./harness/gossiprpc measure all --vary nodes=8,16,32 --vary protocol=random,rr,brr,scrr --figures "$out"
 		cp "$out/measure-all.png" docs/figures
 		;;
-	calm | pauses) # the script and the flags are those in EXPERIMENTS.md
+	calm) # the script and the flags are those in EXPERIMENTS.md
 		mkdir -p "$out"
 		sed -n "/^cat > $name.txt/,/^END/p" docs/EXPERIMENTS.md | sed '1d;$d' >"$out/$name.txt"
 		read -ra flags < <(sed -n "s/^gossiprpc measure $name.txt //p" docs/EXPERIMENTS.md)
 		go run ./harness/gossiprpc measure "$out/$name.txt" "${flags[@]}" --figures "$out"
 		cp "$out/measure-$name.png" docs/figures
 		;;
-	phi) # the flags are those in EXPERIMENTS.md
-		read -ra flags < <(sed -n "s|^gossiprpc measure docs/figures/phi.txt ||p" docs/EXPERIMENTS.md)
-		go run ./harness/gossiprpc measure docs/figures/phi.txt "${flags[@]}" --figures "$out"
-		cp "$out/measure-phi.png" docs/figures
+	pauses | phi) # the flags are those in EXPERIMENTS.md
+		read -ra flags < <(sed -n "s|^gossiprpc measure docs/figures/$name.txt ||p" docs/EXPERIMENTS.md)
+		go run ./harness/gossiprpc measure "docs/figures/$name.txt" "${flags[@]}" --figures "$out"
+		cp "$out/measure-$name.png" docs/figures
 		;;
 
 	# Real time needs a quiet machine. Containers need the image of `go tool mage image`.

@@ -6,7 +6,6 @@ import (
 	"os"
 	"regexp"
 	"strconv"
-	"strings"
 	"testing"
 
 	"gossiprpc/internal/needs"
@@ -16,12 +15,13 @@ import (
 func TestTradeOffsOfTheManual(t *testing.T) {
 	needs.Seconds(t)
 	manual := fileText(t, "../../docs/EXPERIMENTS.md")
-	_, pauses, _ := strings.Cut(manual, "cat > pauses.txt <<'END'\n")
-	pauses, _, _ = strings.Cut(pauses, "END\n")
-	scripts := map[string]string{"pauses": pauses, "phi": fileText(t, "../../docs/figures/phi.txt")}
+	scripts := map[string]string{}
+	for _, name := range []string{"pauses", "phi"} {
+		scripts[name] = fileText(t, "../../docs/figures/"+name+".txt")
+	}
 	t.Chdir(t.TempDir())
 	for name, script := range scripts {
-		pattern := `gossiprpc measure (?:docs/figures/)?(` + name + `\.txt [^\n]* --plot (\w+),(\w+))`
+		pattern := `gossiprpc measure docs/figures/(` + name + `\.txt [^\n]* --plot (\w+),(\w+))`
 		example := regexp.MustCompile(pattern).FindStringSubmatch(manual)
 		if example == nil {
 			t.Fatalf("EXPERIMENTS.md has no command for %s.txt", name)

@@ -115,9 +115,10 @@ func small(command string) string {
 
 // movedScripts has the files of the scripts that EXPERIMENTS.md showed in a released version.
 var movedScripts = map[string]string{
-	"away.txt":  "testdata/away.txt",
-	"lossy.txt": "../../../docs/figures/lossy.txt",
-	"phi.txt":   "../../../docs/figures/phi.txt",
+	"away.txt":   "testdata/away.txt",
+	"lossy.txt":  "../../../docs/figures/lossy.txt",
+	"pauses.txt": "../../../docs/figures/pauses.txt",
+	"phi.txt":    "../../../docs/figures/phi.txt",
 }
 
 // everyCommand runs the commands of the docs. A short script stands for those that the reader writes, unless
