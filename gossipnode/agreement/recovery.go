@@ -1,6 +1,10 @@
 package agreement
 
-import "time"
+import (
+	"time"
+
+	"gossiprpc/internal/gossip"
+)
 
 // A member that loses most of its packets would fail and return again and again, and programs would fail over each
 // time. So a process that was declared failed is held back: it returns only after it has kept answering for
@@ -11,6 +15,8 @@ type failure struct {
 	// generation identifies the process that was declared failed.
 	generation int32
 	at         time.Time // time of the verdict
+	// refused is set if the member's machine refused the calls, and so was running.
+	refused bool
 	// hold is how long that process must keep answering before it counts as alive again.
 	hold time.Duration
 	// soundSince is when the process began to answer again. It is zero while the process is silent.
@@ -34,8 +40,15 @@ func (s *State) noteFailure(m *member) {
 	if last.generation == m.generation && s.now.Sub(last.at) < holdResetFactor*hold {
 		hold = min(holdGrowth*last.hold, maxHoldFactor*hold)
 	}
-	m.failure = failure{generation: m.generation, at: s.now, hold: hold}
+	m.failure = failure{generation: m.generation, at: s.now, hold: hold, refused: m.silence.cause == Refused}
 	m.silence = unansweredPeriod{since: s.now, accusing: true}
+}
+
+// Mute reports whether a member was declared failed because calls got no response at all, and has given no sign of life
+// since.
+func (s *State) Mute(a gossip.Address) bool {
+	m := s.members[a]
+	return m != nil && m.status == Dead && !m.failure.refused && !m.recovering()
 }
 
 // recovering reports whether a member is declared failed, but has given a sign of life and is waiting out its hold.

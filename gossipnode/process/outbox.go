@@ -194,7 +194,11 @@ func (p *Machine) sendExtraBeat() {
 	case o.extraBeats < maxExtraBeats(p.config.Timing):
 		o.extraBeats++
 		o.queue.heartbeat = false
-		p.call(toMonitorExtra, p.config.Monitor, machine.Heartbeat{Node: p.config.Self, Unregistered: !o.introduced})
+		beat := machine.Heartbeat{Node: p.config.Self}
+		if !o.introduced {
+			beat.Age = p.now.Sub(p.startedAt).Truncate(time.Millisecond)
+		}
+		p.call(toMonitorExtra, p.config.Monitor, beat)
 	}
 }
 

@@ -102,7 +102,7 @@ func (c Config) Validate() error {
 type Machine struct {
 	config Config
 	// now is the time of the event that is being handled.
-	now time.Time
+	now, startedAt time.Time
 	// ahead is the offset of the wall clock from now. See machine.WallClock.
 	ahead  time.Duration
 	lastID uint64
@@ -239,6 +239,7 @@ func (p *Machine) Deadline() (time.Time, bool) {
 // Otherwise a peer might report a restarted node as alive before the monitor knows of the restart. The monitor would
 // conclude that the node had never died, and count its correct verdict as a false failure.
 func (p *Machine) start() {
+	p.startedAt = p.now
 	p.prompt()
 	if p.config.Monitor == "" {
 		p.join()

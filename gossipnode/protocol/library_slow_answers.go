@@ -1,6 +1,7 @@
 package protocol
 
 import (
+	"math"
 	"time"
 
 	"gossiprpc/internal/gossip"
@@ -9,6 +10,9 @@ import (
 // backlogged always returns false for a quiet node. Its calls have a long timeout, so an answer after T_fail may come
 // from a stalled peer, and does not show a backlog.
 func (*quiet) backlogged() bool { return false }
+
+// expiresAt lets no call of a quiet node expire. It looks for late calls at its heartbeats.
+func (*quiet) expiresAt(call) time.Duration { return math.MaxInt64 }
 
 // lateAfter returns how long a call may be pending before it counts as unanswered. The time grows when all answers
 // are slow, because a late answer then says little about its peer.

@@ -40,6 +40,16 @@ func (n *quiet) beginWalk(running []gossip.Address) {
 	}
 }
 
+// precedes reports whether none of the running peers, which must be sorted, is between the node and a in the ring.
+func (n *quiet) precedes(a gossip.Address, running []gossip.Address) bool {
+	own, _ := slices.BinarySearch(running, n.self)
+	other, _ := slices.BinarySearch(running, a)
+	if a < n.self { // the ring wraps round
+		other += len(running)
+	}
+	return own == other
+}
+
 // routine reports whether the failure of a call may be excused by a bad link, because other members then watch its
 // target. The node must have at least one other running peer.
 func (n *quiet) routine(c call) bool { return n.watched > 1 && !c.alwaysCounts }

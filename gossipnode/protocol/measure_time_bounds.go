@@ -75,6 +75,8 @@ func (p Parameters) AgreementBound(nodes int) time.Duration {
 		// intervals up to 0.9*T_fail.
 		steps := 2 * (bounds.CeilLog2(max(nodes, 2)) + 2)
 		bound += time.Duration(steps) * max(0, p.Timing.Heartbeat-p.Timing.Fail/10)
+		// Two calls in a row must go unanswered, one before the vote and one after it. The formula allows a round for each.
+		bound += 2 * max(0, p.Timing.Unanswered()-p.Timing.Gossip)
 	}
 	return bound
 }

@@ -10,6 +10,8 @@ import (
 type verdictCall struct {
 	// alwaysCounts is set if a failure counts against the peer even when the link to it is known to be bad.
 	alwaysCounts bool
+	// expired is set once the call has counted as failed, although it may still get its answer. See expireCalls.
+	expired bool
 	// isSearch is set if the call looks for members at a seed, or at a member that failed some time ago.
 	isSearch bool
 	// callsBack is set if the call only checks that a message's sender can be called. See library_callback.go.

@@ -1,6 +1,7 @@
 package protocol
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -62,4 +63,31 @@ func (n *voter) knockTimeout(peer gossip.Address) time.Duration {
 		return max(n.answerWindow(peer), n.timing.Fail/4)
 	}
 	return n.answerWindow(peer)
+}
+
+// expiresAt gives a call one round, but at least [Timing.Unanswered]. Its answer still counts after that.
+func (n *voter) expiresAt(c call) time.Duration {
+	if c.expired || c.knockFor > 0 {
+		return math.MaxInt64
+	}
+	return c.at + max(n.timing.Gossip, n.timing.Unanswered())
+}
+
+// expireCalls counts the overdue calls as failed. A verdict waits for such calls, so they must not wait for the next
+// heartbeat, or for their timeout.
+func (n *voter) expireCalls() {
+	var ids []uint64
+	for id, c := range n.calls {
+		if n.clock >= n.callPolicy.expiresAt(c) {
+			ids = append(ids, id)
+		}
+	}
+	slices.Sort(ids)
+	for _, id := range ids {
+		c := n.calls[id]
+		c.expired = true
+		if n.calls[id] = c; !n.callPolicy.backlogged() {
+			n.decide(n.asUnanswered(c, failed))
+		}
+	}
 }

@@ -419,3 +419,21 @@ func TestADistantNodeThatOnlyAnswersIsNotDeclaredFailed(t *testing.T) {
 	}
 	wantResults(t, 1, results)
 }
+
+// A silent death costs calls that must go unanswered, which takes several rounds if those are short.
+func TestVotersFindASilentDeathWithinTheBound(t *testing.T) {
+	t.Parallel()
+	for seed := range uint64(3) {
+		results := map[string]string{}
+		for _, detector := range []string{"random", "rr", "brr", "scrr"} {
+			for _, nodes := range []int{5, 8, 13} {
+				results[fmt.Sprintf("cluster %d %s monitor=off heartbeat=200ms gossip=200ms fail=2s; await joined; sleep 5s; "+
+					"unplug node4; await dead node4", nodes, detector)] = passes
+			}
+		}
+		// The long timeout of the calls must not delay the verdict.
+		results["cluster 8 brr monitor=off heartbeat=200ms gossip=200ms fail=2s; await settled; unplug node4; "+
+			"await dead node4 within 5.1s"] = passes
+		wantResults(t, seed+1, results)
+	}
+}

@@ -50,7 +50,7 @@ func TestTheLibraryIsQuietAfterAVerdict(t *testing.T) {
 			t.Fatal(err)
 		}
 		w.Run(30*time.Second + time.Duration(seed)*137*time.Millisecond)
-		verdicts, matrices := 0, 0
+		verdicts, matrices, callers := 0, 0, map[string]bool{}
 		w.Observe(sim.Hooks{Step: func(s sim.Step) {
 			for _, e := range s.Effects {
 				if d, ok := e.(protocol.Decided); ok && d.Kind == agreement.Failed {
@@ -59,13 +59,18 @@ func TestTheLibraryIsQuietAfterAVerdict(t *testing.T) {
 				if send, ok := e.(protocol.Send); ok && verdicts == c.Nodes-1 {
 					if _, is := send.Message.(gossip.Matrix); is {
 						matrices++
+					} else if send.To == w.Address("node5") {
+						callers[s.Name] = true
 					}
 				}
 			}
 		}})
 		w.Unplug("node5")
-		if w.Run(20 * time.Second); verdicts != c.Nodes-1 || matrices > 2*c.Nodes {
+		if w.Run(18 * time.Second); verdicts != c.Nodes-1 || matrices > 2*c.Nodes {
 			t.Errorf("seed %d: %d matrices after %d verdicts, want at most two rounds after %d", seed, matrices, verdicts, c.Nodes-1)
+		}
+		if len(callers) != 1 || !callers["node4"] {
+			t.Errorf("seed %d: %v call the dead machine, want only its predecessor", seed, callers)
 		}
 	}
 }

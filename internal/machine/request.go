@@ -35,8 +35,9 @@ type (
 	// Heartbeat tells the monitor that a node is up.
 	Heartbeat struct {
 		Node gossip.Address
-		// Unregistered is set if the heartbeat may overtake the node's registration, which has got no answer yet.
-		Unregistered bool `json:",omitempty"`
+		// Age is how long the node's process has run, in whole milliseconds. It is set only if the heartbeat may
+		// overtake the node's registration, which has got no answer yet.
+		Age time.Duration `json:",omitempty"`
 	}
 	// States tells the monitor all endpoint states that a node knows, and the number of messages
 	// that the node has counted so far.

@@ -40,18 +40,19 @@ var (
 	}
 )
 
-// unregisteredHeartbeat is a heartbeat whose field Unregistered is set. The format tells that by its type.
+// unregisteredHeartbeat is a heartbeat with an Age. The format tells that by its type.
 type unregisteredHeartbeat struct{ machine.Heartbeat }
 
 func (c *coder) request(r *machine.Request) {
-	if beat, ok := (*r).(machine.Heartbeat); ok && beat.Unregistered {
+	if beat, ok := (*r).(machine.Heartbeat); ok && beat.Age != 0 {
 		*r = unregisteredHeartbeat{beat}
 	}
 	kind(c, requests, r)
 	switch v := (*r).(type) {
 	case unregisteredHeartbeat:
 		c.address(&v.Node)
-		*r = machine.Heartbeat{Node: v.Node, Unregistered: true}
+		number(c, &v.Age)
+		*r = v.Heartbeat
 	case machine.Message:
 		c.address(&v.From)
 		c.message(&v.Message)

@@ -59,8 +59,8 @@ func (r *recorder) take(q machine.Request) error {
 	case machine.Register:
 		return r.note("register %s", q.Node)
 	case machine.Heartbeat:
-		if q.Unregistered {
-			return r.note("heartbeat %s, unregistered", q.Node)
+		if q.Age != 0 {
+			return r.note("heartbeat %s, age %v", q.Node, q.Age)
 		}
 		return r.note("heartbeat %s", q.Node)
 	case machine.States:

@@ -2,19 +2,21 @@ package wire
 
 import (
 	"context"
+	"strings"
+	"time"
 
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/xmlrpc"
 )
 
-// agentUnregistered is the header User-Agent of a heartbeat with [machine.Heartbeat.Unregistered]. A Python monitor
-// ignores the header, whereas it would refuse a second argument.
-const agentUnregistered = xmlrpc.Agent + " (unregistered)"
+// The header User-Agent carries [machine.Heartbeat.Age], as in "gossiprpc age/4.5s". A Python monitor ignores the
+// header, whereas it would refuse a second argument.
+const agentWithAge = xmlrpc.Agent + " age/"
 
 func tellHeartbeat(ctx context.Context, c *xmlrpc.Client, to gossip.Address, beat machine.Heartbeat) error {
-	if beat.Unregistered {
-		ctx = xmlrpc.WithAgent(ctx, agentUnregistered)
+	if beat.Age > 0 {
+		ctx = xmlrpc.WithAgent(ctx, agentWithAge+beat.Age.String())
 	}
 	return tell(ctx, c, to, beat)
 }
@@ -22,7 +24,22 @@ func tellHeartbeat(ctx context.Context, c *xmlrpc.Client, to gossip.Address, bea
 func heartbeatMethod(h Handler) xmlrpc.Method {
 	return method(reader.sender, func(ctx context.Context, node gossip.Address) (v xmlrpc.Value, err error) {
 		caller, _ := xmlrpc.CallerOf(ctx)
-		_, err = h.Call(ctx, machine.Heartbeat{Node: node, Unregistered: caller.Agent == agentUnregistered})
+		_, err = h.Call(ctx, machine.Heartbeat{Node: node, Age: ageIn(caller.Agent)})
 		return v, err
 	})
+}
+
+// ageIn returns the age in a header User-Agent, or 0. A proxy may have changed the header, and the heartbeat must count
+// all the same.
+func ageIn(agent string) time.Duration {
+	text, found := strings.CutPrefix(agent, agentWithAge)
+	if !found {
+		return 0
+	}
+	text, _, _ = strings.Cut(text, " ")
+	age, err := time.ParseDuration(text)
+	if err != nil {
+		return 0
+	}
+	return max(age, 0)
 }

@@ -24,7 +24,7 @@ func (c *Core) answer(now time.Time, r machine.Request) machine.Reply {
 		return machine.Reply{}
 	case machine.Heartbeat:
 		// The heartbeat withdraws the verdict. Without the registration, a correct verdict would count as false.
-		if r.Unregistered && c.state.IsFailed(r.Node) {
+		if r.Age > 0 && c.state.FailedBefore(r.Node, now.Add(-r.Age)) {
 			c.answer(now, machine.Register{Node: r.Node})
 		}
 	}

@@ -45,7 +45,7 @@ func (c Class) Run(ctx context.Context, out io.Writer, v settings.Values) error 
 		return err
 	}
 	fmt.Fprintln(screen)
-	screen.Wide().Table(grade.Table(results)) // also after an error or Ctrl-C
+	screen.Table(grade.Table(results)) // also after an error or Ctrl-C
 	fmt.Fprintf(screen, "\nwith explanations: %s and %s\n", commandhint.Path(filepath.Join(o.Folder, grade.HTMLFile)),
 		grade.CSVFile)
 	return err

@@ -48,7 +48,7 @@ func newClient(ctx context.Context, host string) (*client.Client, error) {
 
 // defaultCertificates returns the option that makes the client use the certificates in Docker's configuration folder.
 // The docker command takes them if DOCKER_TLS_VERIFY is set without DOCKER_CERT_PATH, but [client.FromEnv] does not.
-// Without a ca.pem there is no option, and the client speaks plain HTTP.
+// Without a ca.pem the client trusts the system's authorities.
 func defaultCertificates() []client.Opt {
 	if os.Getenv(client.EnvTLSVerify) == "" || os.Getenv(client.EnvOverrideCertPath) != "" ||
 		!strings.HasPrefix(os.Getenv(client.EnvOverrideHost), "tcp://") {
@@ -58,7 +58,7 @@ func defaultCertificates() []client.Opt {
 	if folder == "" {
 		home, err := os.UserHomeDir()
 		if err != nil {
-			return nil // a user without a home has no such folder
+			return []client.Opt{client.WithTLSClientConfig("", "", "")} // a user without a home has no such folder
 		}
 		folder = filepath.Join(home, ".docker")
 	}
@@ -68,9 +68,6 @@ func defaultCertificates() []client.Opt {
 			return ""
 		}
 		return path
-	}
-	if file("ca.pem") == "" {
-		return nil
 	}
 	return []client.Opt{client.WithTLSClientConfig(file("ca.pem"), file("cert.pem"), file("key.pem"))}
 }

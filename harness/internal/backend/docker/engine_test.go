@@ -215,7 +215,8 @@ func setFolder(t *testing.T, variable string) string {
 	return folder
 }
 
-// TestPlainEngine checks that the client speaks plain HTTP without DOCKER_TLS_VERIFY, and without certificates.
+// TestPlainEngine checks that the client speaks plain HTTP without DOCKER_TLS_VERIFY. With it, the client never does,
+// even if it has no certificates.
 func TestPlainEngine(t *testing.T) {
 	plain := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	defer plain.Close()
@@ -231,8 +232,8 @@ func TestPlainEngine(t *testing.T) {
 			t.Fatal(err)
 		}
 		_, err = engine.Ping(t.Context(), client.PingOptions{})
-		if err := errors.Join(err, engine.Close()); err != nil {
-			t.Errorf("DOCKER_TLS_VERIFY=%s: %v", verify, err)
+		if err := errors.Join(err, engine.Close()); (err == nil) != (verify == "") {
+			t.Errorf("DOCKER_TLS_VERIFY=%s: the ping of a plain engine gives the error %v", verify, err)
 		}
 	}
 }

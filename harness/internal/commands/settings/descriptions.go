@@ -89,7 +89,7 @@ type flagHelp struct{ description, byDefault string }
 var ownHelp = map[string]map[string]flagHelp{
 	"check": {
 		"PROTOCOL": {description: "Protocol that the node must speak: ${protocols}."},
-		"SEED":     {description: "Seed for the random choices of the check.", byDefault: "a new one each time"},
+		"SEED":     {description: "Seed for the random choices of the check.", byDefault: "a new one for each check, but 1 for grade"},
 	},
 	"compare": {
 		"DEATH": {

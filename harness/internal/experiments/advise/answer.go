@@ -39,7 +39,7 @@ func Answer(ctx context.Context, out io.Writer, v settings.Values) error {
 	}
 	fmt.Fprintln(screen, "  "+best.intervals())
 	fmt.Fprintln(screen)
-	screen.Wide().Table(q.table(best))
+	screen.Table(q.table(best))
 	fmt.Fprint(screen, "\n", screen.Fill(q.sureness(best), 0))
 	fmt.Fprintln(screen, "\nNext best:")
 	for i, p := range all[1:] {
@@ -69,7 +69,7 @@ func printPartial(screen *terminal.Screen, all []prediction) {
 	for _, p := range all {
 		t.Row(p.Candidate, p.intervals(), p.times(), p.alarmsSeen(), number(p.bytes))
 	}
-	screen.Wide().Table(t)
+	screen.Table(t)
 	fmt.Fprint(screen, screen.Fill("Partial: the work ended before all runs were done, so nothing is recommended.\n", 0))
 }
 

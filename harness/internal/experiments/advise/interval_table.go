@@ -94,12 +94,12 @@ func (s intervalSearch) print(ctx context.Context) error {
 		{"- observers too", s.withGossip, (*intervalTrial).safeForObservers},
 	} {
 		if found[i], err = s.lowest(ctx, row.at, row.good); err != nil {
-			out.Wide().Table(table)
+			out.Table(table)
 			return err
 		}
 		addRow(&table, row.title, found[i])
 	}
-	out.Wide().Table(table)
+	out.Table(table)
 	for _, w := range warnings(given, found[0], found[1]) {
 		fmt.Fprintln(out, out.Fill(out.Paint(terminal.Unsure, "warning")+": "+w, 4))
 	}

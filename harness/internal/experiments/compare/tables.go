@@ -76,7 +76,7 @@ func rows(all []resultRow) [][]resultRow {
 func (c comparison) print(screen *terminal.Screen, r results) {
 	all := r.entries
 	fmt.Fprint(screen, "\n", screen.Bounded().Fill(c.experiment(r).Text(headline), 0), "\n\n")
-	screen.Wide().Table(overview(all))
+	screen.Table(overview(all))
 	for _, e := range all {
 		if found, of := e.fewJudges(); found > 0 && e.Fault == nil {
 			fmt.Fprintf(screen, "Some: %s, %s: at most %d of %d members reported the death, the first after %v s.\n",
@@ -97,10 +97,10 @@ func (c comparison) print(screen *terminal.Screen, r results) {
 	}
 	for _, entries := range byCondition(all) {
 		fmt.Fprintf(screen, "\n%d nodes, %s\n", c.Nodes, entries[0].under.title)
-		screen.Wide().Table(means(entries))
+		screen.Table(means(entries))
 		if r.simulated() && entries[0].Name != entries[len(entries)-1].Name { // real runs make no pairs
 			fmt.Fprintf(screen, "\ndifference to %s, over the same seeds\n", entries[0].Name)
-			screen.Wide().Table(differences(entries))
+			screen.Table(differences(entries))
 		}
 	}
 }

@@ -52,3 +52,21 @@ func TestALargeSweepFits(t *testing.T) {
 		t.Errorf("%d different CSV files, want 1", len(files))
 	}
 }
+
+// However narrow the table is, it never leaves out a count of mistakes that is not 0.
+func TestANarrowTableKeepsTheMistakes(t *testing.T) {
+	const script = "cluster 8 $PROTOCOL monitor=off\nallow dead others\nallow alive others\nawait joined\n" +
+		"pause node8\nsleep 40s\nresume node8\npartition node7\nsleep 40s\nheal\ncalm 40s\nkill node2..node7\nsleep 60s\n"
+	for _, columns := range []string{"", "80", "50"} {
+		t.Setenv("COLUMNS", columns)
+		out, err := run(t, script, "--repeat=1", "protocol=brr,swim", "loss=0,0.4")
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, rest, _ := strings.Cut(strings.Join(strings.Fields(out), " "), "Left out: ")
+		left, _, _ := strings.Cut(rest, ";")
+		if strings.Contains(left, "deaths not detected") || strings.Contains(left, "false failures in the run") {
+			t.Errorf("COLUMNS=%s: mistakes are left out:\n%s", columns, out)
+		}
+	}
+}

@@ -105,8 +105,10 @@ func (s *Sweep) shown(all trial.Histories) []history.Measure {
 		wanted = union(wanted, s.wish.named)
 	}
 	shown, _ := measured(wanted, all)
-	for i, m := range shown { // a narrow terminal keeps the metrics that the user has named
-		if hasMetric(s.wish.named, m) {
+	mistakes := append(history.Named("deaths_missed", "false_verdicts"), reportedFalse)
+	for i, m := range shown { // a narrow terminal keeps the metrics that the user has named, and all mistakes
+		happened := slices.ContainsFunc(all, func(h history.History) bool { return m.Of(h) > 0 })
+		if hasMetric(s.wish.named, m) || happened && hasMetric(mistakes, m) {
 			shown[i].Spare = 0
 		} else if len(s.wish.named) > 0 {
 			shown[i].Spare++
@@ -172,7 +174,7 @@ func (s *Sweep) table(shown []history.Measure) terminal.Table {
 	}
 	t := terminal.Table{
 		Columns: slices.Concat(terminal.Titled(labels...), described, measures, terminal.Titled("passed")),
-		More:    "; a wider window and the CSV files show more",
+		More:    "; a wider window, COLUMNS=500 and the CSV files show more",
 	}
 	if slices.ContainsFunc(s.Points, func(p *Point) bool { return p.defect.Name != "" }) {
 		t.Columns = append(t.Columns, terminal.Column{Title: "defect", Wrap: 11})
