@@ -195,7 +195,7 @@ func (p *Machine) sendExtraBeat() {
 		o.extraBeats++
 		o.queue.heartbeat = false
 		beat := machine.Heartbeat{Node: p.config.Self}
-		if !o.introduced {
+		if !o.introduced && !p.config.Edition9 {
 			beat.Age = p.now.Sub(p.startedAt).Truncate(time.Millisecond)
 		}
 		p.call(toMonitorExtra, p.config.Monitor, beat)

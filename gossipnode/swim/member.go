@@ -42,7 +42,8 @@ type Member struct {
 	number      int32     // of the last ping
 	next        time.Time // when the next period begins; zero before the first
 	probe       *probe
-	favours     map[int32]indirectPing // pings for other members, by their number
+	favours     map[int32]indirectPing  // pings for other members, by their number
+	retried     map[gossip.Address]bool // in the present turn of retries
 	news        []rumour
 	effects     []Effect
 }
@@ -64,7 +65,7 @@ func New(c Config) (*Member, error) {
 	}
 	m := &Member{
 		config: c, random: rand.New(rand.NewPCG(c.Random, 5)), peers: map[gossip.Address]*peer{},
-		favours: map[int32]indirectPing{}, incarnation: c.Incarnation,
+		favours: map[int32]indirectPing{}, retried: map[gossip.Address]bool{}, incarnation: c.Incarnation,
 	}
 	for _, a := range slices.Sorted(slices.Values(c.Members)) {
 		m.add(a, len(m.order))

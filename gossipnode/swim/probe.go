@@ -149,7 +149,7 @@ func (m *Member) feel(change int) {
 }
 
 // retry pings one of the strangers and of the members that are considered dead. The ping tells a member so, and
-// it refutes that.
+// it refutes that. All get their turn before any is pinged again, so the few that run are found among many that are dead.
 func (m *Member) retry(strangers []gossip.Address) {
 	dead := slices.Clone(strangers)
 	for _, p := range m.order {
@@ -157,8 +157,15 @@ func (m *Member) retry(strangers []gossip.Address) {
 			dead = append(dead, p.address)
 		}
 	}
-	if len(dead) > 0 {
+	due := slices.DeleteFunc(slices.Clone(dead), func(a gossip.Address) bool { return m.retried[a] })
+	if len(due) == 0 {
+		clear(m.retried)
+		due = dead
+	}
+	if len(due) > 0 {
+		to := due[m.random.IntN(len(due))]
 		m.number++
-		m.send(dead[m.random.IntN(len(dead))], Message{Type: Ping, Number: m.number})
+		m.retried[to] = true
+		m.send(to, Message{Type: Ping, Number: m.number})
 	}
 }

@@ -437,3 +437,14 @@ func TestVotersFindASilentDeathWithinTheBound(t *testing.T) {
 		wantResults(t, seed+1, results)
 	}
 }
+
+// Two survivors that have declared each other failed, like all the others, call each other within one turn of retries.
+func TestSwimSurvivorsFindEachOtherAmongTheDead(t *testing.T) {
+	t.Parallel()
+	for seed := range uint64(30) {
+		wantResults(t, seed+1, map[string]string{
+			"cluster 12 swim monitor=off; await joined; allow dead others; allow alive others; partition node2; " +
+				"kill node3..node12; sleep 10m; heal; converge nodes 2m": passes,
+		})
+	}
+}

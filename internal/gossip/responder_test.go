@@ -8,7 +8,7 @@ func TestResponderOnTheWire(t *testing.T) {
 		"AAECAwT_":          {Identity: id},
 		"AAECAwT_i10":       {Identity: id, Standing: Inside, Offer: 36},
 		"AAECAwT_sz":        {Identity: id, Standing: Outside, Size: 35},
-		"AAECAwT_izzzzzzzz": {Identity: id, Standing: Inside, Offer: 36*36*36*36*36*36*36*36 - 1}, // from version 1.1.9
+		"AAECAwT_izzzzzzzz": {Identity: id, Standing: Inside, Offer: NoOffer},
 	} {
 		if got, err := ParseResponder(text); got != want || err != nil || want.String() != text {
 			t.Errorf("%q is read as %#v, %v, and written as %q", text, got, err, want)

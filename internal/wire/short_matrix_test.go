@@ -31,7 +31,7 @@ func memberServer(t *testing.T, in inbox, earlier bool) *xmlrpc.Server {
 	t.Helper()
 	h := offering{in, gossip.ShortMatrix}
 	if earlier {
-		h.offer = 36*36*36*36*36*36*36*36 - 1
+		h.offer = gossip.NoOffer
 	}
 	methods := NodeMethods(h)
 	OfferSummary(methods, h)

@@ -12,3 +12,10 @@ func TestLibraryRunWithoutIdentitiesReplays(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+// The same holds for the last version whose records have no verdicts.
+func TestLibraryRunOfVersion119Replays(t *testing.T) {
+	if _, err := replay.Folder(t.Context(), t.Output(), "testdata/523d8171/single-library-4"); err != nil {
+		t.Error(err)
+	}
+}

@@ -229,9 +229,9 @@ func (l *processLifetime) rebuild() (machine.Machine, error) {
 	if !ok {
 		return nil, fmt.Errorf("%s: a process of kind %q is unknown", l.file, l.header.Kind)
 	}
-	if l.header.Kind == recording.Node && l.header.Edition < identityEdition {
+	if l.header.Kind == recording.Node && l.header.Edition <= 9 {
 		build = builder(func(c process.Config) (*process.Machine, error) {
-			c.Anonymous = true
+			c.Anonymous, c.Edition9 = l.header.Edition < identityEdition, true
 			return process.New(c)
 		})
 	}
