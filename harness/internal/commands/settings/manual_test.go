@@ -42,7 +42,7 @@ func TestManualNamesTheIgnoredValues(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	listed := regexp.MustCompile("other\\s+software\\s+may\\s+use[^.]+").FindString(string(page))
+	listed := regexp.MustCompile(`other\s+software\s+may\s+use[^.]+`).FindString(string(page))
 	for _, s := range allSettings() {
 		v, _ := From([]string{s.variable() + "=no-1"}).Plan("scenario:single") // most settings refuse it
 		ignored := strings.Contains(strings.Join(v.warnings, "\n"), "is ignored")
