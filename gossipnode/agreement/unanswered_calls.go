@@ -109,6 +109,12 @@ func (s *State) Doubtful(a gossip.Address) bool {
 	return m == nil || m.silent() || m.badLink || !m.active()
 }
 
+// Unreachable reports whether a TCP probe of a silent member has got no connection, and no later call has fared better.
+func (s *State) Unreachable(a gossip.Address) bool {
+	m := s.members[a]
+	return m != nil && m.silence.cause == Unreachable && !m.accepts()
+}
+
 // Woke returns when the node's own process last resumed after a stall.
 func (s *State) Woke() time.Time { return s.stallEndedAt }
 

@@ -96,5 +96,5 @@ func (p *Machine) ignored() bool {
 func (p *Machine) invited() bool {
 	joinedAt, _ := p.node.JoinedAt()
 	at := p.callBacks.invitedAt
-	return joinedAt.Before(at) && p.now.Sub(at) < p.peerTimeout()
+	return joinedAt.Before(at) && p.now.Sub(at) < p.peerTimeout("")
 }

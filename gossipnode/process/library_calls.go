@@ -77,13 +77,13 @@ func (p *Machine) logIdentityMissing(peer gossip.Address) {
 //
 // A node with Config.Agree counts any answer as a sign of life, so it waits for one as long as T_fail. An overloaded
 // or distant peer may need several rounds to answer on a new connection, and a call that is given up closes that.
-func (p *Machine) voterTimeout() (timeout time.Duration) {
+func (p *Machine) voterTimeout(peer gossip.Address) (timeout time.Duration) {
 	if p.config.Agree {
 		timeout = p.config.Timing.Fail
 	}
 	// With Quiet, the protocol limits its pending calls itself. A long timeout lets a stalled peer answer when it
-	// resumes.
-	if p.config.Quiet {
+	// resumes. A dead machine would only make the kernel repeat its attempts to connect.
+	if p.config.Quiet && !p.node.Unreachable(peer) {
 		timeout = max(timeout, 2*p.config.Timing.Fail, p.config.Stall)
 	}
 	return timeout

@@ -14,6 +14,13 @@ func (*quiet) backlogged() bool { return false }
 // expiresAt lets no call of a quiet node expire. It looks for late calls at its heartbeats.
 func (*quiet) expiresAt(call) time.Duration { return math.MaxInt64 }
 
+// Unreachable reports whether a node with [Config.Quiet] has found that the machine of a silent peer accepts no
+// connections.
+func (n *Node) Unreachable(peer gossip.Address) bool {
+	q, ok := n.strategy.(*quiet)
+	return ok && !q.edition9 && q.state.Unreachable(peer)
+}
+
 // lateAfter returns how long a call may be pending before it counts as unanswered. The time grows when all answers
 // are slow, because a late answer then says little about its peer.
 func (n *quiet) lateAfter(peer gossip.Address) time.Duration {

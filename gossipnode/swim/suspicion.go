@@ -79,6 +79,9 @@ func (m *Member) learn(u Update) {
 		if u.Status == Suspect && p.status == Suspect && u.Incarnation == p.incarnation {
 			m.confirm(p.suspicion, u)
 		}
+		if p.status == Left && (u.Status == Suspect || u.Status == Dead) {
+			m.spread(p.standing()) // the accuser has missed the departure, and the member cannot refute
+		}
 		return
 	}
 	changed := p.status != u.Status

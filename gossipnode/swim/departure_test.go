@@ -1,0 +1,36 @@
+package swim_test
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"gossiprpc/gossipnode/swim"
+	"gossiprpc/internal/gossip"
+)
+
+// A member can miss all news of a departure. Whoever it then tells of its suspicion or verdict corrects it at once.
+func TestAnAccuserLearnsOfTheDeparture(t *testing.T) {
+	left := swim.Update{Member: "c:1", Status: swim.Left, Incarnation: 3}
+	for _, accusation := range []swim.Status{swim.Suspect, swim.Dead} {
+		for _, incarnation := range []uint64{2, 3} {
+			m, err := swim.New(swim.DefaultConfig("a:1", []gossip.Address{"b:1", "c:1"}))
+			if err != nil {
+				t.Fatal(err)
+			}
+			tellsOfDeparture := func(updates ...swim.Update) bool {
+				ping := swim.Receive{From: "b:1", Message: swim.Message{Type: swim.Ping, Number: 1, Updates: updates}}
+				return slices.ContainsFunc(m.Step(time.Unix(1, 0), ping), func(e swim.Effect) bool {
+					send, ok := e.(swim.Send)
+					return ok && slices.Contains(send.Message.Updates, left)
+				})
+			}
+			for news := tellsOfDeparture(left); news; {
+				news = tellsOfDeparture()
+			}
+			if u := (swim.Update{Member: "c:1", Status: accusation, Incarnation: incarnation, From: "b:1"}); !tellsOfDeparture(u) {
+				t.Errorf("the answer to %+v does not say that the member has left", u)
+			}
+		}
+	}
+}
