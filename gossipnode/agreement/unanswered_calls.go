@@ -109,10 +109,11 @@ func (s *State) Doubtful(a gossip.Address) bool {
 	return m == nil || m.silent() || m.badLink || !m.active()
 }
 
-// Unreachable reports whether a TCP probe of a silent member has got no connection, and no later call has fared better.
+// Unreachable reports whether a verdict about a member is near, because TCP probes get no connection to it. It is false
+// after the verdict, and after [Config.Stall], because the member may by then be back behind a slow link.
 func (s *State) Unreachable(a gossip.Address) bool {
 	m := s.members[a]
-	return m != nil && m.silence.cause == Unreachable && !m.accepts()
+	return m != nil && m.active() && m.silence.cause == Unreachable && !m.accepts() && s.silentFor(m) < s.config.Stall
 }
 
 // Woke returns when the node's own process last resumed after a stall.

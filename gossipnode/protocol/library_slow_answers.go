@@ -14,7 +14,7 @@ func (*quiet) backlogged() bool { return false }
 // expiresAt lets no call of a quiet node expire. It looks for late calls at its heartbeats.
 func (*quiet) expiresAt(call) time.Duration { return math.MaxInt64 }
 
-// Unreachable reports whether a node with [Config.Quiet] has found that the machine of a silent peer accepts no
+// Unreachable reports whether a node with [Config.Quiet] is about to declare a peer failed whose machine accepts no
 // connections.
 func (n *Node) Unreachable(peer gossip.Address) bool {
 	q, ok := n.strategy.(*quiet)

@@ -448,3 +448,16 @@ func TestSwimSurvivorsFindEachOtherAmongTheDead(t *testing.T) {
 		})
 	}
 }
+
+// A member whose machine was out of reach returns, also if each call to it now takes longer than T_fail.
+func TestALibraryMemberReturnsOverASlowLink(t *testing.T) {
+	t.Parallel()
+	results := map[string]string{}
+	for _, roundTrip := range []string{"1900ms", "2s", "2200ms"} {
+		for _, away := range []string{"partition node4; sleep 20s; heal", "unplug node4; sleep 20s; restart node4"} {
+			results["cluster 5 library; await joined; allow dead others; distance node4 node1,node2,node3,node5 "+roundTrip+"; "+
+				away+"; await alive node4 within 30s"] = passes
+		}
+	}
+	wantResults(t, 1, results)
+}
