@@ -111,6 +111,16 @@ func (n *quiet) joinAwaits(a gossip.Address) bool {
 	return status == agreement.Unknown || status == agreement.Suspicion
 }
 
+// joinAwaitsAny searches from the end, because checkUnproven calls the members from the start.
+func (n *quiet) joinAwaitsAny() bool {
+	for _, a := range slices.Backward(n.addresses) {
+		if a != n.self && n.joinAwaits(a) {
+			return true
+		}
+	}
+	return false
+}
+
 // finishJoining ends the joining phase once the member list is complete. It gives up waiting after Stall plus
 // 2*T_fail, the longest time that a verdict takes. The list may include a silent name that no peer will ever suspect.
 func (n *quiet) finishJoining() {
@@ -118,8 +128,7 @@ func (n *quiet) finishJoining() {
 	if j == nil {
 		return
 	}
-	complete := j.listed && (j.seeded || !n.expectsSeed()) &&
-		!slices.ContainsFunc(n.addresses, func(a gossip.Address) bool { return a != n.self && n.joinAwaits(a) })
+	complete := j.listed && (j.seeded || !n.expectsSeed()) && !n.joinAwaitsAny()
 	if complete || n.Known() == 0 || n.clock-j.since >= n.stall+2*n.timing.Fail {
 		n.joining, n.joinedAt = nil, n.now
 	}

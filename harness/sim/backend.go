@@ -375,6 +375,7 @@ func (c *worldCluster) outdated(running []string) map[string][]string {
 	}
 	slices.SortFunc(all, func(a, b wanted) int { return cmp.Compare(a.since.Address, b.since.Address) }) // like digests
 	missing, lacks := map[string][]string{}, make([]bool, len(running))
+	var buffer gossip.Digest
 	for _, name := range running {
 		h := c.world.named[name]
 		if c.whole[name] == h.life {
@@ -385,7 +386,8 @@ func (c *worldCluster) outdated(running []string) map[string][]string {
 			missing[name] = without(running, name)
 			continue
 		}
-		digest, count := node.Digest(), 0
+		buffer = node.AppendDigest(buffer[:0])
+		digest, count := buffer, 0
 		for _, w := range all {
 			for len(digest) > 0 && digest[0].Address != w.since.Address && digest[0].Address < w.since.Address {
 				digest = digest[1:]
