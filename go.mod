@@ -71,4 +71,4 @@ require (
 	google.golang.org/protobuf v1.36.12 // indirect
 )
 
-tool github.com/magefile/mage
+tool gossiprpc/harness/mage/mage

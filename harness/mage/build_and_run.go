@@ -125,7 +125,7 @@ func program(ctx context.Context, pkg, tags string, args []string) error {
 // launcher is the process of the mage command, which has compiled and started the magefile.
 var launcher = os.Getppid()
 
-// whenOrphaned calls end if the launcher ends before ctx. It dies of a SIGTERM without passing the signal on.
+// whenOrphaned calls end if the launcher ends before ctx. It exits after a SIGTERM without passing the signal on.
 func whenOrphaned(ctx context.Context, end func()) {
 	for poll := time.Tick(200 * time.Millisecond); os.Getppid() == launcher; {
 		select {

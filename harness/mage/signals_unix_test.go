@@ -51,7 +51,11 @@ func TestSignalsToMage(t *testing.T) {
 		_ = mage.Wait()
 		return mage.ProcessState.ExitCode()
 	}
-	run("100ms", func(pid int) error { return syscall.Kill(pid, syscall.SIGTERM) })
+	for _, cancel := range []syscall.Signal{syscall.SIGTERM, syscall.SIGHUP} {
+		if code := run("100ms", func(pid int) error { return syscall.Kill(pid, cancel) }); code != 2 {
+			t.Errorf("exit code %d after the signal %q, want 2", code, cancel)
+		}
+	}
 	if code := run("5.5s", func(pid int) error { return syscall.Kill(-pid, syscall.SIGINT) }); code != 2 {
 		t.Errorf("exit code %d after Ctrl-C, want 2", code)
 	}

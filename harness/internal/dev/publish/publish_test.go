@@ -54,6 +54,7 @@ func TestRename(t *testing.T) {
 		{"a.go", "package a\n\nvar q = lab/cmd + lab\n", "package a\n\nvar q = lab/cmd + lab\n"},
 		{"testdata/broken.go", "package \"lab/cmd\" '", "package \"lab/cmd\" '"},
 		{"go.mod", "module lab\n\ngo 1.26\n\ntool lab.org/cmd\n", "module example.org/x\n\ngo 1.26\n\ntool lab.org/cmd\n"},
+		{"go.mod", "module lab\n\ntool lab/cmd/mage\n", "module example.org/x\n\ntool example.org/x/cmd/mage\n"},
 		{"sub/go.mod", "module lab/sub\n", "module example.org/x/sub\n"},
 		{"other/go.mod", "module labour\n", "module labour\n"},
 		{".golangci.yml", "local-prefixes: [lab]\n", "local-prefixes: [example.org/x]\n"},

@@ -102,7 +102,8 @@ func (r modulePathRewriter) goMod(name string, text []byte) ([]byte, error) {
 	if err := f.AddModuleStmt(strings.TrimSuffix(r.to+"/"+rest, "/")); err != nil {
 		return nil, err
 	}
-	return f.Format()
+	text, err = f.Format()
+	return r.words(text), err // the module may have a tool of its own
 }
 
 // goFile renames the module in string literals, which include all imports, and in comments.
