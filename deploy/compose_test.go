@@ -1,7 +1,9 @@
 package deploy
 
 import (
+	"bytes"
 	"os"
+	"path/filepath"
 	"regexp"
 	"testing"
 )
@@ -19,6 +21,23 @@ func TestComposePublishesOnLoopbackAndHasAnInitProcess(t *testing.T) {
 		}
 		if !regexp.MustCompile(`x-gossip: &gossip\n(  .*\n)*  init: true\b`).Match(text) {
 			t.Errorf("%s: the services have no init process", name)
+		}
+	}
+}
+
+// Swarm publishes a port on all addresses of a machine, so a stack must not do that unless its user asks for it.
+func TestSwarmPublishesOnlyOnRequest(t *testing.T) {
+	files, err := filepath.Glob("swarm/*.yml")
+	if err != nil || len(files) == 0 {
+		t.Fatalf("the files of the stack: %v, %v", files, err)
+	}
+	for _, name := range files {
+		text, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if publishes := bytes.Contains(text, []byte("ports:")); publishes != (filepath.Base(name) == "web.yml") {
+			t.Errorf("%s publishes a port: %v; want that only of web.yml", name, publishes)
 		}
 	}
 }

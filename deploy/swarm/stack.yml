@@ -6,7 +6,7 @@
 #
 # `go tool mage swarm:up 32` does the same and waits until all nodes have heard of each other.
 # All engines need the image, so with several machines it must come from a registry (IMAGE).
-# The web UI is on port 5000 of the machine that runs the monitor.
+# web.yml publishes the web UI.
 version: "3.8"
 
 x-process: &process
@@ -44,7 +44,6 @@ services:
       GOSSIP_LABEL: ${LABEL:-backend=swarm}
       GOMEMLIMIT: 400MiB
     volumes: ["results:/home/app_user/data"]
-    ports: [{target: 5000, published: "${WEB_PORT:-5000}", mode: host}]
     deploy:
       endpoint_mode: dnsrr # the name resolves to the process itself, not to a load balancer
       resources: {limits: {memory: 512M}}

@@ -41,7 +41,7 @@ type Backend struct {
 	File  string // compose file of the stack; default: "deploy/swarm/stack.yml"
 	Image string // image with the three commands; default: "gossip"
 	Stack string // name of the stack; default: "gossip-run"
-	Web   int    // port of the web page on this machine; 0: 5000
+	Web   int    // port of the web page on all addresses of this machine; 0: none
 }
 
 // Name returns "swarm".
@@ -127,12 +127,15 @@ func (b *Backend) environment(s harness.ClusterSpec) []string {
 }
 
 // deploy deploys the stack with the docker command, because that can read the stack's file.
-// The files beside the stack's file add the key, or take the monitor and the provider away.
+// The files beside the stack's file add the key or the web page, or take the monitor and the provider away.
 func (b *Backend) deploy(ctx context.Context, s harness.ClusterSpec, key string) (err error) {
 	file := cmp.Or(b.File, "deploy/swarm/stack.yml")
 	args, environ := []string{"stack", "deploy", "--compose-file", file}, b.environment(s)
 	if s.Alone {
 		args = append(args, "--compose-file", filepath.Join(filepath.Dir(file), "alone.yml"))
+	}
+	if b.Web != 0 {
+		args = append(args, "--compose-file", filepath.Join(filepath.Dir(file), "web.yml"))
 	}
 	if key != "" {
 		var private string

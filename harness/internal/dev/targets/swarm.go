@@ -6,7 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"os"
+	"strconv"
 	"strings"
 
 	"gossiprpc/harness"
@@ -23,6 +25,11 @@ const stack = "gossip"
 // swarmUp deploys a stack with the given number of nodes, and leaves it running.
 func swarmUp(ctx context.Context, out io.Writer, v settings.Values) (err error) {
 	b, recipe := &swarm.Backend{Image: v.Image, Stack: stack}, image.Recipe{Dir: ".", Tag: v.Image, Out: out}
+	if port := os.Getenv("WEB_PORT"); port != "" {
+		if b.Web, err = strconv.Atoi(port); err != nil || b.Web < 1 || b.Web > math.MaxUint16 {
+			return settings.Wrongf("WEB_PORT=%s, want a port from 1 to 65535", port)
+		}
+	}
 	if err := cmp.Or(b.Available(ctx), image.Current(ctx, recipe)); err != nil {
 		return err
 	}
@@ -39,8 +46,10 @@ func swarmUp(ctx context.Context, out io.Writer, v settings.Values) (err error) 
 	if err := b.Up(ctx, spec); err != nil {
 		return err
 	}
-	page := "http://localhost:" + cmp.Or(os.Getenv("WEB_PORT"), "5000")
-	if v.Key != "" {
+	page := "http://localhost:" + strconv.Itoa(b.Web)
+	if b.Web == 0 {
+		page = "not published; WEB_PORT=5000 publishes it on all addresses of this machine"
+	} else if v.Key != "" {
 		page = strings.Replace(page, "http", "https", 1) +
 			"\n  its key       docker exec $(docker ps -qf name=" + stack + "_monitor-node) cat /run/secrets/key"
 	}
