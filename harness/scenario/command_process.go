@@ -40,7 +40,7 @@ func (c *actionRunner) unplug(l line, a timeline.Action) error {
 		cluster, ok := c.cluster.(harness.Unplugging)
 		if !ok || !c.setup.options.Holds("unplug") {
 			c.findings.setCaveat("unplug: here the process ends, but its machine still answers; " +
-				"sim, docker, and local as root on Linux are silent")
+				"sim, docker, and local on Linux are silent")
 		}
 		if ok {
 			return cluster.Unplug(ctx, names...)

@@ -44,7 +44,7 @@ func (c *Cluster) Leave(ctx context.Context, nodes ...string) error {
 			p.left = true
 		}
 		ending := only(ps, func(p *process) bool { return !p.paused })
-		return pollhook.Do(ctx, func() error { return awaitEnd(ctx, ending, leaveLimit, "SIGTERM") })
+		return pollhook.Do(ctx, func() error { return c.awaitEnd(ctx, ending, leaveLimit, "SIGTERM") })
 	})
 }
 
@@ -140,12 +140,12 @@ func (c *Cluster) end(ctx context.Context, s place.Signal, ps []*process) error 
 		return err
 	}
 	if s != place.Interrupt {
-		return awaitEnd(ctx, ps, live.Patience, "SIGKILL")
+		return c.awaitEnd(ctx, ps, live.Patience, "SIGKILL")
 	}
 	if err := signal(place.Continue, only(ps, func(p *process) bool { return p.paused })); err != nil {
 		return err
 	}
-	return awaitEnd(ctx, ps, interruptLimit, "a Ctrl-C")
+	return c.awaitEnd(ctx, ps, interruptLimit, "a Ctrl-C")
 }
 
 // takeDown sends a signal that ends processes, and marks them as down.
@@ -165,16 +165,26 @@ func takeDown(s place.Signal, ps []*process) error {
 }
 
 // awaitEnd waits until processes have ended. cause names their signal in the error.
-func awaitEnd(ctx context.Context, ps []*process, limit time.Duration, cause string) error {
+func (c *Cluster) awaitEnd(ctx context.Context, ps []*process, limit time.Duration, cause string) error {
 	late := time.After(limit)
 	for _, p := range ps {
 		select {
 		case <-p.last.Ended:
+			if err := c.setEnded(p, true); err != nil {
+				return err
+			}
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-late:
 			return harness.Unmet(fmt.Errorf("%s is still running %s after %s", p.Name, limit, cause))
 		}
+	}
+	return nil
+}
+
+func (c *Cluster) setEnded(p *process, ended bool) error {
+	if g, ok := c.options.Ground.(Relayed); ok {
+		return g.SetEnded(p.Name, ended)
 	}
 	return nil
 }

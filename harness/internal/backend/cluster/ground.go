@@ -26,6 +26,12 @@ type Network interface {
 	Disturb(ctx context.Context, f Faults) error
 }
 
+// Relayed is a Ground in which something else listens in place of the processes.
+type Relayed interface {
+	// SetEnded is called when a process has been ended, and before it starts.
+	SetEnded(name string, ended bool) error
+}
+
 // Wired is a Ground in which each node has a network interface of its own.
 type Wired interface {
 	// Sent returns the bytes that these interfaces have sent, with all headers.

@@ -84,7 +84,7 @@ func (c *Cluster) launch(ctx context.Context, ps ...*process) error {
 }
 
 func (c *Cluster) spawn(ctx context.Context, p *process) error {
-	if err := c.prepare(ctx, p); err != nil {
+	if err := errors.Join(c.prepare(ctx, p), c.setEnded(p, false)); err != nil {
 		return fmt.Errorf("start %s: %w", p.Name, err)
 	}
 	p.lives++

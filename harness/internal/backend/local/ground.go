@@ -82,6 +82,14 @@ func (g *ground) Disturb(_ context.Context, f cluster.Faults) error {
 	return g.relays.Unplug(f.Unplugged)
 }
 
+// SetEnded implements [cluster.Relayed].
+func (g *ground) SetEnded(name string, ended bool) error {
+	if g.relays == nil {
+		return nil
+	}
+	return g.relays.SetEnded(name, ended)
+}
+
 // Close implements [cluster.Ground].
 func (g *ground) Close() error {
 	if g.relays != nil {

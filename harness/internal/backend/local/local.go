@@ -63,8 +63,6 @@ func (b *Backend) Cannot() []string {
 		return []string{"partition", "cut", "loss", "pause", "resume", "interrupt"}
 	case !b.relayed():
 		return []string{"partition", "cut", "loss"}
-	case !relay.CanUnplug():
-		return []string{"unplug"}
 	}
 	return nil
 }

@@ -70,8 +70,8 @@ loss 0
 	}
 }
 
-// TestUnplugWithoutPrivileges unplugs a node as an ordinary user, for whom newer kernels refuse the relays' packet
-// filter. Root runs the test again without its capability to do that.
+// TestUnplugWithoutPrivileges unplugs a node as an ordinary user. Root runs the test again without its capability to
+// change the network.
 func TestUnplugWithoutPrivileges(t *testing.T) {
 	needs.Seconds(t)
 	needs.Processes(t)
@@ -100,8 +100,8 @@ await alive node4 within bound
 	if err != nil || out.Verdict != harness.Pass {
 		t.Fatalf("%v, %s: %v\n%s", err, out.Verdict, out.Reasons, &said)
 	}
-	if can := harness.Can(o.Backend, "unplug"); can == strings.Contains(said.String(), "unplug: here") {
-		t.Errorf("the backend can unplug: %v; want a note exactly if it cannot:\n%s", can, &said)
+	if strings.Contains(said.String(), "unplug: here") {
+		t.Errorf("the machine still answers:\n%s", &said)
 	}
 }
 
@@ -200,5 +200,25 @@ func TestWhatRelaysCannot(t *testing.T) {
 	}
 	if err := c.Heal(t.Context()); err != nil {
 		t.Error(err)
+	}
+}
+
+// The library tells by a new connection how a peer has died. Behind a relay it must find the same as on a real network,
+// and so must not wait as long as for a stalled process.
+func TestARelayShowsHowItsProcessHasDied(t *testing.T) {
+	needs.Seconds(t)
+	needs.Processes(t)
+	for _, death := range []string{"kill", "unplug"} {
+		t.Run(death, func(t *testing.T) {
+			t.Parallel()
+			once := "sleep 3s\n" + death + " node4\nawait dead node4 within 6s\nrestart node4\nawait alive node4 within bound\n"
+			o := options(t, &Backend{Programs: built(t), Relays: true})
+			var said strings.Builder
+			o.Speed, o.Progress = 1, scenario.NewPrinter(&said)
+			out, err := scenario.Run(t.Context(), o, "death.txt", []byte("cluster 4 library\nawait joined\n"+once+once))
+			if err != nil || out.Verdict != harness.Pass {
+				t.Fatalf("%v, %s: %v\n%s", err, out.Verdict, out.Reasons, &said)
+			}
+		})
 	}
 }

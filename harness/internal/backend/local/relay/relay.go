@@ -18,7 +18,6 @@ import (
 	"net/netip"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"gossiprpc/harness"
@@ -45,7 +44,8 @@ type Network struct {
 	drops     map[harness.Link]float64
 	loss      float64
 	unplugged map[string]bool
-	sockets   map[syscall.Conn]string // listeners and their connections, with the name of the process behind them
+	ended     map[string]bool
+	ports     map[string]*port // by the name of their process
 	random    *rand.Rand
 	changed   chan struct{} // closed and replaced at each change
 }
@@ -56,7 +56,7 @@ func New(hold time.Duration, seed uint64) *Network {
 	ctx, end := context.WithCancel(context.Background())
 	return &Network{
 		hold: hold, ctx: ctx, end: end,
-		byIP: map[netip.Addr]Process{}, sockets: map[syscall.Conn]string{},
+		byIP: map[netip.Addr]Process{}, ended: map[string]bool{}, ports: map[string]*port{},
 		random: rand.New(rand.NewPCG(seed, 1)), changed: make(chan struct{}),
 	}
 }
@@ -67,34 +67,14 @@ func (n *Network) Relay(p Process) error {
 	if err != nil {
 		return err
 	}
-	l, err := listen(n.ctx, p.Public)
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	opened, err := openPort(n.ctx, p.Public, func(front net.Conn) { n.tasks.Go(func() { n.carry(front, p) }) })
 	if err != nil {
 		return err
 	}
-	n.mu.Lock()
-	n.byIP[own.Addr()], n.sockets[l.(syscall.Conn)] = p, p.Name
-	n.mu.Unlock()
-	context.AfterFunc(n.ctx, func() { _ = l.Close() }) // makes Accept return
-	n.tasks.Go(func() {
-		for {
-			front, err := l.Accept()
-			switch {
-			case n.ctx.Err() != nil:
-				return
-			case err != nil: // for example, no file descriptors are left
-				pause(n.ctx, 10*time.Millisecond)
-			default:
-				n.tasks.Go(func() { n.carry(front, p) })
-			}
-		}
-	})
+	n.byIP[own.Addr()], n.ports[p.Name] = p, opened
 	return nil
-}
-
-func listen(ctx context.Context, address string) (net.Listener, error) {
-	var config net.ListenConfig
-	config.SetMultipathTCP(false) // such sockets take no packet filter
-	return config.Listen(ctx, "tcp", address)
 }
 
 // Partition cuts the connections between processes on different sides. sides maps the names of
@@ -109,29 +89,37 @@ func (n *Network) Drop(shares map[harness.Link]float64) {
 	n.change(func() { n.drops = shares })
 }
 
-// CanUnplug reports whether the kernel allows [Network.Unplug]. Newer versions of Linux let only a process with
-// CAP_NET_ADMIN filter the packets of a TCP socket.
-func CanUnplug() bool { return mayFilter() }
-
-var mayFilter = sync.OnceValue(func() bool {
-	l, err := listen(context.Background(), "127.0.0.1:0")
-	return err == nil && errors.Join(silence(l.(syscall.Conn), true), l.Close()) == nil
-})
-
 // Unplug makes the relays of these processes answer nothing, not even a connection request. All others answer again.
 func (n *Network) Unplug(names map[string]bool) (err error) {
 	n.change(func() {
-		for socket, name := range n.sockets {
-			if names[name] == n.unplugged[name] {
-				continue
-			}
-			if failed := silence(socket, names[name]); failed != nil && !errors.Is(failed, net.ErrClosed) {
-				err = fmt.Errorf("filter the packets of %s: %w", name, failed)
-			}
-		}
 		n.unplugged = names
+		for name := range n.ports {
+			err = errors.Join(err, n.updatePort(name))
+		}
 	})
 	return err
+}
+
+// SetEnded says whether a process has ended. If so, its relay refuses connections, even those from across a cut.
+func (n *Network) SetEnded(name string, ended bool) error {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.ended[name] = ended
+	return n.updatePort(name)
+}
+
+// updatePort lets a process's port react as its machine would. The caller holds the mutex.
+func (n *Network) updatePort(name string) error {
+	r := accepts
+	if n.unplugged[name] {
+		r = ignores
+	} else if n.ended[name] {
+		r = refuses
+	}
+	if err := n.ports[name].react(n.ctx, r); err != nil {
+		return fmt.Errorf("change the relay of %s: %w", name, err)
+	}
+	return nil
 }
 
 // Lose sets the share of messages between nodes that are lost, from 0 to 1.
@@ -150,6 +138,11 @@ func (n *Network) change(do func()) {
 // Close closes all relays and their connections, and waits for their goroutines.
 func (n *Network) Close() {
 	n.end()
+	n.mu.Lock()
+	for _, p := range n.ports {
+		p.close()
+	}
+	n.mu.Unlock()
 	n.tasks.Wait()
 }
 
@@ -167,14 +160,6 @@ func (n *Network) carry(front net.Conn, to Process) {
 	ctx, end := context.WithCancel(n.ctx)
 	defer end()
 	context.AfterFunc(ctx, func() { _ = front.Close() }) // makes reads and writes return
-	n.mu.Lock()
-	n.sockets[front.(syscall.Conn)] = to.Name
-	n.mu.Unlock()
-	defer func() {
-		n.mu.Lock()
-		defer n.mu.Unlock()
-		delete(n.sockets, front.(syscall.Conn))
-	}()
 	l := &link{network: n, to: to, front: front}
 	if from, err := netip.ParseAddrPort(front.RemoteAddr().String()); err == nil {
 		l.caller = from.Addr()
@@ -184,7 +169,7 @@ func (n *Network) carry(front net.Conn, to Process) {
 }
 
 // forward sends the caller's data to the process. It connects to the process when the first data
-// arrives. If the process is dead, it resets the caller's connection, which looks like a refusal.
+// arrives. If the process does not listen, it resets the caller's connection.
 func (l *link) forward(ctx context.Context, end context.CancelFunc) {
 	var back net.Conn
 	incoming := l.read(ctx)

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 
@@ -176,9 +177,6 @@ func TestCut(t *testing.T) {
 }
 
 func TestUnpluggedRelayAnswersNothing(t *testing.T) {
-	if !relay.CanUnplug() {
-		t.Skip("filters the packets of a TCP socket: needs CAP_NET_ADMIN")
-	}
 	c := newCluster(t, relay.Process{Name: "node1", Node: true}, relay.Process{Name: "node2", Node: true})
 	one := c.client("node1")
 	if err := errors.Join(c.call(one, "node2", long), c.network.Unplug(map[string]bool{"node2": true})); err != nil {
@@ -193,6 +191,35 @@ func TestUnpluggedRelayAnswersNothing(t *testing.T) {
 	}
 	if err := errors.Join(c.network.Unplug(nil), c.call(one, "node2", long)); err != nil {
 		t.Errorf("plugged in again: %v", err)
+	}
+}
+
+func TestAPortReactsAsItsMachineAfterAnyChanges(t *testing.T) {
+	c := newCluster(t, relay.Process{Name: "node1", Node: true})
+	var ended, unplugged bool
+	for i, change := range "eeuueueuueueue" { // each state from each of its neighbours
+		var err error
+		if change == 'e' {
+			ended = !ended
+			err = c.network.SetEnded("node1", ended)
+		} else {
+			unplugged = !unplugged
+			err = c.network.Unplug(map[string]bool{"node1": unplugged})
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !ended && !unplugged {
+			if err := c.call(c.client(""), "node1", long); err != nil {
+				t.Errorf("change %d: %v, want an answer", i, err)
+			}
+			continue
+		}
+		_, err = net.DialTimeout("tcp", c.public["node1"], soon)
+		late, _ := errors.AsType[net.Error](err)
+		if err == nil || late.Timeout() != unplugged || errors.Is(err, syscall.ECONNREFUSED) == unplugged {
+			t.Errorf("change %d: ended %v, unplugged %v: a new connection gets %v", i, ended, unplugged, err)
+		}
 	}
 }
 

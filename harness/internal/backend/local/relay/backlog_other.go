@@ -1,0 +1,10 @@
+//go:build !linux
+
+package relay
+
+import (
+	"errors"
+	"syscall"
+)
+
+func setBacklog(syscall.Conn, int) error { return errors.ErrUnsupported }
