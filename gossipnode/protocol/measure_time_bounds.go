@@ -58,6 +58,14 @@ func (p Parameters) DetectionBound(nodes, deaths int) time.Duration {
 	return bound
 }
 
+// MonitorBound is like DetectionBound, but also holds for a plug-in detector that suspects sooner than T_fail. The
+// monitor needs that much silence for a verdict.
+func (p Parameters) MonitorBound(nodes, deaths int) time.Duration {
+	b := p.bounds(nodes)
+	b.Silence = max(b.Silence, p.Timing.Fail)
+	return max(p.DetectionBound(nodes, deaths), b.DetectionBound(nodes, deaths))
+}
+
 // ReturnBound returns the longest time from a node's return until all nodes have reported it to the monitor.
 func (p Parameters) ReturnBound(nodes, deaths int) time.Duration {
 	return p.bounds(nodes).ReturnBound(nodes, deaths) + p.Timing.StateInterval(nodes) - p.Timing.Gossip

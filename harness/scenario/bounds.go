@@ -85,6 +85,9 @@ func (b *bounds) untilQuorum() time.Duration {
 // detection returns the time within which simultaneous deaths must be found.
 func (b *bounds) detection(deaths int) time.Duration {
 	bound := b.setup.spec.DetectionBound(b.timeline.Size(), deaths)
+	if !b.setup.spec.Alone {
+		bound = b.setup.spec.MonitorBound(b.timeline.Size(), deaths)
+	}
 	if b.setup.pythonNodes > 0 { // the formula holds for Go nodes; docs/INTEROP.md has the differences
 		return 2 * bound
 	}
