@@ -55,6 +55,7 @@ type peer struct {
 	incarnation uint64
 	suspicion   *suspicion // set while status is Suspect
 	since       time.Time  // when the member learnt of status and incarnation
+	heard       time.Time  // when its last message arrived while it was considered alive
 	met         bool       // it was alive when the member already knew it
 }
 
@@ -255,7 +256,9 @@ func (m *Member) receive(from gossip.Address, msg Message) {
 	if p == nil {
 		return // not a member
 	}
-	p.met = true
+	if p.met = true; p.status == Alive {
+		p.heard = m.now
+	}
 	for _, u := range msg.Updates {
 		m.learn(u)
 	}

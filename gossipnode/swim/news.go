@@ -35,6 +35,7 @@ func (m *Member) updatesFor(to gossip.Address) []Update {
 		// system).
 		all = append(all, p.standing())
 	}
+	all = m.appendMissedDepartures(all, m.peers[to])
 	slices.SortStableFunc(m.news, func(a, b rumour) int { return a.sent - b.sent })
 	for i := range m.news {
 		if len(all) == gossip.MaxUpdates {
@@ -45,5 +46,25 @@ func (m *Member) updatesFor(to gossip.Address) []Update {
 	}
 	limit := m.config.repeats(len(m.peers) + 1)
 	m.news = slices.DeleteFunc(m.news, func(r rumour) bool { return r.sent >= limit })
+	return all
+}
+
+// appendMissedDepartures adds the members that have left since the last message of a peer that is suspected or dead.
+// The peer may have been cut off until the news had died out, and a member that has left cannot refute its suspicion.
+// Half of a message stays free for the news.
+func (m *Member) appendMissedDepartures(all []Update, to *peer) []Update {
+	if to == nil || to.status != Suspect && to.status != Dead {
+		return all
+	}
+	var missed []*peer
+	for _, p := range m.troubled {
+		if p.status == Left && p.met && p.since.After(to.heard.Add(-m.config.Period)) && !m.longAgo(p, m.config.Forget/2) {
+			missed = append(missed, p)
+		}
+	}
+	slices.SortStableFunc(missed, func(a, b *peer) int { return a.since.Compare(b.since) }) // it suspects these first
+	for _, p := range missed[:min(len(missed), gossip.MaxUpdates/2)] {
+		all = append(all, p.standing())
+	}
 	return all
 }
