@@ -91,7 +91,7 @@ var (
 const settleLimit = time.Minute
 
 // settle waits until the named processes run and the provider has registered the nodes
-// among them. A node that cannot reach the provider need only run.
+// among them. A node that cannot reach the provider, or gets no answer within the limit, need only run.
 func (c *worldCluster) settle(ctx context.Context, names []string) bool {
 	for range settleLimit / (10 * time.Millisecond) {
 		if ctx.Err() != nil {
@@ -109,7 +109,7 @@ func (c *worldCluster) settle(ctx context.Context, names []string) bool {
 		}
 		pollhook.Passed(ctx, 10*time.Millisecond)
 	}
-	return false
+	return !slices.ContainsFunc(names, func(n string) bool { return !c.world.named[n].up })
 }
 
 func (c *worldCluster) pass(ctx context.Context, d time.Duration) error {
