@@ -19,7 +19,7 @@ type Excuse string
 // The excuses. Faults of the monitor, the provider or other nodes are no excuse.
 const (
 	// WasDown applies for T_fail after the node's return.
-	WasDown Excuse = "the node itself was down or paused just before"
+	WasDown Excuse = "the node itself was down, paused or cut off just before"
 	// WasLate keeps the run from passing, because the harness could not observe
 	// the cluster properly.
 	WasLate Excuse = "the machine stood still: the harness itself could not run"
