@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/gossipnode/swim"
 	"gossiprpc/internal/gossip"
 )
@@ -13,10 +12,10 @@ import (
 // meanwhile declared healthy members dead, and its messages still say so. A node therefore doubts such a member for a
 // while.
 
-// noteReturn starts the doubt about a peer that was declared dead. A restart is no exception, because a new process
-// takes over the verdicts of its side. It is called before the peer gets a better status.
+// noteReturn starts the doubt about a peer that was declared dead or has left. A restart is no exception, because a
+// new process takes over the verdicts of its side. It is called before the peer gets a better status.
 func (n *swimStrategy) noteReturn(peer gossip.Address) {
-	if n.standings[peer].status == agreement.Dead {
+	if n.standings[peer].ended() {
 		n.returnedAt[peer] = n.clock
 	}
 }
@@ -31,10 +30,10 @@ func (n *swimStrategy) doubtFor(accusation swim.Status) time.Duration {
 	return 2 * n.member.LongestSuspicion()
 }
 
-// doubts reports whether a peer is declared dead, or has returned within the given time.
+// doubts reports whether a peer is declared dead or has left, or has returned within the given time.
 func (n *swimStrategy) doubts(peer gossip.Address, within time.Duration) bool {
 	at, returned := n.returnedAt[peer]
-	return n.member.Status(peer) == swim.Dead || returned && n.clock-at < within
+	return n.member.Status(peer) >= swim.Dead || returned && n.clock-at < within
 }
 
 // credible removes from the updates of a doubted sender its accusations of members that this node has never lost.

@@ -40,7 +40,7 @@ type swimStrategy struct {
 	seeds     seedCaller
 	lists     listSchedule
 	nextRetry time.Duration
-	// returnedAt holds the time of the last return of each peer that was declared dead: see swim_doubt.go.
+	// returnedAt holds the time of the last return of each peer that was dead or had left: see swim_doubt.go.
 	returnedAt map[gossip.Address]time.Duration
 }
 

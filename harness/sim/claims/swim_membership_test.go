@@ -147,6 +147,31 @@ func TestSwimSidesKeepTheirMembers(t *testing.T) {
 	}
 }
 
+// A new process takes over the verdicts of its side, however its earlier one has ended.
+func TestSwimDoubtsAMemberThatReturnsFromTheOtherSide(t *testing.T) {
+	for _, how := range []string{"kill", "leave"} {
+		for seed := range uint64(60) {
+			c, away := joinedSwim(t, "swim", 6, seed), []string{"node5", "node6"}
+			if how == "kill" {
+				c.Kill("node6")
+			} else {
+				c.Leave("node6")
+			}
+			c.Run(time.Second)
+			c.Partition(away)
+			c.Restart("node6")
+			c.Run(time.Duration(2+seed%3) * time.Minute)
+			c.Heal()
+			c.Run(time.Minute)
+			if i := slices.IndexFunc(c.verdicts, func(v nodeVerdict) bool {
+				return v.kind == agreement.Failed && !slices.Contains(away, v.by) && !slices.Contains(away, v.about)
+			}); i >= 0 {
+				t.Errorf("%v, after %s: %+v", c, how, c.verdicts[i])
+			}
+		}
+	}
+}
+
 // A member that was cut off returns with suspicions of healthy members. Within T_fail the others find it again, and no
 // such suspicion may become a verdict afterwards.
 func TestSwimEndsOldSuspicionsAfterAReturn(t *testing.T) {
