@@ -94,11 +94,14 @@ func TestListsOfNames(t *testing.T) {
 
 // A process that runs has started, even if the network keeps it from registering.
 func TestAStartNeedsNoRegistration(t *testing.T) {
-	for _, fault := range []string{"network servers delay 50% 15s", "network servers lose 100%", "pause provider"} {
+	for _, fault := range []string{"network servers delay 50% 15s", "network servers lose 100%", "pause provider", "loss 99% to provider"} {
 		for _, start := range []string{"restart node4", "add"} {
 			lines := "allow dead others; kill node4; await dead node4; " + fault + "; " + start + "; sleep 1s"
-			if out, _ := simulated(t, lines); out.Verdict != harness.Pass {
-				t.Errorf("%s: %s: %v", lines, out.Verdict, out.Reasons)
+			_, without := simulated(t, strings.Replace(lines, start+"; ", "", 1))
+			out, world := simulated(t, lines)
+			// The end of a run waits for up to T_fail for the news of a return.
+			if took := world.Elapsed() - without.Elapsed(); out.Verdict != harness.Pass || took > 11*time.Second {
+				t.Errorf("%s: %s: %v; the start has taken %v", lines, out.Verdict, out.Reasons, took)
 			}
 		}
 	}
