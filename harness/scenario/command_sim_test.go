@@ -106,3 +106,23 @@ func TestAStartNeedsNoRegistration(t *testing.T) {
 		}
 	}
 }
+
+// What the peers remember of a node's earlier process is no news of one that registers late.
+func TestJoinedWaitsForAProcessThatRegistersLate(t *testing.T) {
+	for _, restart := range []string{
+		"network servers delay 100% 100ms; restart node3",
+		"pause provider; restart node3; resume provider",
+		"kill provider; restart node3; restart provider",
+		"pause provider; restart node3; cut node1 node2; mend; resume provider",
+	} {
+		o := scenario.DefaultOptions()
+		o.Runs, o.Seed, o.Backend, o.Unrecorded = t.TempDir(), 1, sim.Backend{}, true
+		for limit, want := range map[string]harness.Verdict{"3s": harness.Fail, "1m": harness.Pass} { // it takes rounds
+			lines := "cluster 16 rr; await settled; " + restart + "; await joined within " + limit + "; expect alive node1"
+			out, err := scenario.Run(t.Context(), o, "late.txt", []byte(strings.ReplaceAll(lines, "; ", "\n")))
+			if err != nil || out.Verdict != want {
+				t.Errorf("%s: %v, %s: %v; want %s", lines, err, out.Verdict, out.Reasons, want)
+			}
+		}
+	}
+}

@@ -220,6 +220,9 @@ func (c *worldCluster) hearAgain() {
 	}
 }
 
+// unregistered stands for the generation of a process that has none yet. No entry is newer.
+const unregistered = gossip.MaxGeneration
+
 // hearOf makes Joined wait until all running nodes have heard of the nodes that were just started.
 func (c *worldCluster) hearOf(started []string) {
 	clear(c.whole)
@@ -230,9 +233,10 @@ func (c *worldCluster) hearOf(started []string) {
 	}
 }
 
-// own returns a node's digest entry about itself. The entry is zero if name is not a
-// node, or a node that has not registered yet.
-func (c *worldCluster) own(name string) (e gossip.DigestEntry) {
+// own returns a node's digest entry about itself. Its generation is [unregistered] if name is not a node, or a node that
+// has not registered yet.
+func (c *worldCluster) own(name string) gossip.DigestEntry {
+	e := gossip.DigestEntry{Generation: unregistered}
 	if node := c.world.Node(name); node != nil {
 		e, _ = node.Digest().Get(c.Address(name))
 	}
@@ -376,6 +380,9 @@ func (c *worldCluster) outdated(running []string) map[string][]string {
 	}
 	all := make([]wanted, len(running))
 	for i, name := range running {
+		if c.since[name].Generation == unregistered {
+			c.hearOf([]string{name})
+		}
 		all[i] = wanted{c.since[name], i}
 		all[i].since.Address = c.Address(name)
 	}
