@@ -92,28 +92,13 @@ func TestListsOfNames(t *testing.T) {
 	}
 }
 
-// A process that runs has started, even if the network keeps it from registering.
-func TestAStartNeedsNoRegistration(t *testing.T) {
-	for _, fault := range []string{"network servers delay 50% 15s", "network servers lose 100%", "pause provider", "loss 99% to provider"} {
-		for _, start := range []string{"restart node4", "add"} {
-			lines := "allow dead others; kill node4; await dead node4; " + fault + "; " + start + "; sleep 1s"
-			_, without := simulated(t, strings.Replace(lines, start+"; ", "", 1))
-			out, world := simulated(t, lines)
-			// The end of a run waits for up to T_fail for the news of a return.
-			if took := world.Elapsed() - without.Elapsed(); out.Verdict != harness.Pass || took > 11*time.Second {
-				t.Errorf("%s: %s: %v; the start has taken %v", lines, out.Verdict, out.Reasons, took)
-			}
-		}
-	}
-}
-
 // What the peers remember of a node's earlier process is no news of one that registers late.
 func TestJoinedWaitsForAProcessThatRegistersLate(t *testing.T) {
 	for _, restart := range []string{
 		"network servers delay 100% 100ms; restart node3",
-		"pause provider; restart node3; resume provider",
+		"cut node3 provider; restart node3; heal",
 		"kill provider; restart node3; restart provider",
-		"pause provider; restart node3; cut node1 node2; mend; resume provider",
+		"kill provider; restart node3; cut node1 node2; heal; restart provider",
 	} {
 		o := scenario.DefaultOptions()
 		o.Runs, o.Seed, o.Backend, o.Unrecorded = t.TempDir(), 1, sim.Backend{}, true

@@ -60,7 +60,7 @@ func (b Backend) Start(ctx context.Context, s harness.ClusterSpec) (harness.Clus
 	cluster := &worldCluster{
 		backend: b, world: w, record: record, whole: map[string]uint32{}, since: map[string]gossip.DigestEntry{},
 	}
-	if !cluster.settle(ctx, w.Nodes(), settleLimit) {
+	if !cluster.settle(ctx, w.Nodes()) {
 		return nil, cmp.Or(w.err, errors.Join(ctx.Err(), errors.New("simulation: the provider has not registered all nodes")))
 	}
 	return cluster, nil
@@ -90,17 +90,16 @@ var (
 // settleLimit is how long processes may take to start.
 const settleLimit = time.Minute
 
-// settle waits until the named processes run and the provider has registered the nodes among them. It waits for the
-// registrations for at most patience. A node that cannot reach the provider need only run.
-func (c *worldCluster) settle(ctx context.Context, names []string, patience time.Duration) bool {
-	for waited := time.Duration(0); waited < settleLimit; waited += 10 * time.Millisecond {
+// settle waits until the named processes run and the provider has registered the nodes
+// among them. A node that cannot reach the provider need only run.
+func (c *worldCluster) settle(ctx context.Context, names []string) bool {
+	for range settleLimit / (10 * time.Millisecond) {
 		if ctx.Err() != nil {
 			return false
 		}
 		ready := !slices.ContainsFunc(names, func(n string) bool {
 			h := c.world.named[n]
-			return !h.up || h.kind == aNode && h.node.Node() == nil && waited < patience &&
-				c.world.provider.up && c.world.linked(h, c.world.provider)
+			return !h.up || h.kind == aNode && h.node.Node() == nil && c.world.provider.up && c.world.linked(h, c.world.provider)
 		})
 		if ready {
 			return true
@@ -111,11 +110,6 @@ func (c *worldCluster) settle(ctx context.Context, names []string, patience time
 		pollhook.Passed(ctx, 10*time.Millisecond)
 	}
 	return false
-}
-
-// registrationTime returns ample time for a registration on a healthy network. A fault must not hold a script up.
-func (c *worldCluster) registrationTime() time.Duration {
-	return 100*time.Millisecond + 20*c.world.servers.Delay.Mean()
 }
 
 func (c *worldCluster) pass(ctx context.Context, d time.Duration) error {
@@ -170,7 +164,7 @@ func (c *worldCluster) Restart(ctx context.Context, names ...string) error {
 	if err := c.apply(timeline.Restart, names); err != nil {
 		return err
 	}
-	if !c.settle(ctx, names, c.registrationTime()) {
+	if !c.settle(ctx, names) {
 		return errors.Join(ctx.Err(), c.world.err, fmt.Errorf("restart %v: not up within %v", names, settleLimit))
 	}
 	c.hearOf(names)
@@ -188,7 +182,7 @@ func (c *worldCluster) Add(ctx context.Context, drops map[harness.Link]float64) 
 	h.seeds = running
 	w.start(h)
 	name := h.name
-	if !c.settle(ctx, []string{name}, c.registrationTime()) {
+	if !c.settle(ctx, []string{name}) {
 		return errors.Join(ctx.Err(), fmt.Errorf("%s is not up within %v", name, settleLimit))
 	}
 	c.hearOf([]string{name})
