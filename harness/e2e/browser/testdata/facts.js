@@ -109,8 +109,8 @@ const claims = [
   [/[Tt]he monitor/g, (s) => !s.run.alone],
   [/are joining/g, (s) => s.t < s.run.fail],
   [/one (\d+) positions ahead/g, (s, [, ahead]) => s.run.protocol !== 'brr' || Math.log2(Number(ahead)) % 1 === 0 ||
-    // The ring in the picture has dead nodes that no running process has ever met.
-    s.order.some((i) => s.fate[i] !== Up && s.order.every((o) => s.fate[o] !== Up || s.startedAt[o] > s.fateAt[i]))],
+    // The nodes' own rings can lack a node of the picture that is down or cut off.
+    s.order.some((i) => s.fate[i] !== Up || s.order.some((o) => s.apart(i, o)))],
 ];
 for (const [text, holds] of aboutNodes) {
   claims.push([new RegExp(text.replace('@', subject), 'g'), (s, m) => named(s, m[1]).every((i) => holds(s, i, m))]);
@@ -219,6 +219,9 @@ export function check(story, facts) {
         const [i] = named(history.at(t + rounding), name), before = history.at(t - polling);
         const given = events.some((e) => e.k === 'verdict' && e.node === i && e.failed === gone &&
           e.t >= t - polling && e.t <= t + rounding);
+        // For the harness, a departure ends with the node's restart, before any judge has heard of that.
+        const faults = events.filter((e) => e.k === 'faults' && e.t < t - polling).pop();
+        if (list === 'declared alive' && faults && faults.down && faults.down[name] === 'left') continue;
         at(t)(list, given || before.failed[i] === gone || list === 'forgotten' && !history.at(t + rounding).failed[i],
           `the page disagrees about ${name}`);
       }

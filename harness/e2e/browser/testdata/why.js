@@ -30,8 +30,9 @@ const rowsOf = (answer) =>
 function comparePaths(panel, answer, expect) {
   const [subject] = find(answer, /(node\d+)/), hops = [...answer.matchAll(/^(\S+) s (node\d+) to (node\d+), /gm)];
   const steps = [...panel.matchAll(/→ (node\d+) at (\S+) s/g)];
-  // SWIM also relays what a member knows from the provider's list. Such news has no heartbeat.
-  const relayed = /^\S+ s node\d+ to node\d+, ping/m.test(answer) && !/hear of it was node\d+, heartbeat/.test(answer);
+  // SWIM and plug-ins also relay what a member knows from the provider's list. Such news has no heartbeat.
+  const relayed = /^\S+ s node\d+ to node\d+, (ping|members)/m.test(answer) &&
+    !/hear of it was node\d+, heartbeat/.test(answer);
   expect('a path begins at the node',
     !/no\. \d+: … →/.test(panel) && (relayed || !hops.length || hops[0][2] === subject));
   // replay gives no path if a new monitor has not heard all observers.
