@@ -81,12 +81,17 @@ var lesserLines = map[string]func(f fullRecord, m []string) bool{
 	`the monitor declared it failed \S+ after NODE reported its suspicion \(TIME\)(; .*)`: func(
 		f fullRecord, m []string,
 	) bool {
-		return f.reports(m[1], m[2]) && f.says(m[3])
+		return f.reports(m[1], m[2]) && f.counts(m[3])
 	},
-	`the monitor declared it failed(; \d+ observers suspected it), and the last of them is not recorded`: func(
+	`the monitor declared it failed(; .* observers suspected it), and the last of them is not recorded`: func(
 		f fullRecord, m []string,
 	) bool {
-		return f.says(m[1])
+		return f.counts(m[1])
+	},
+	`(the monitor declared it failed (?:before all observers suspected it|\S+ after node\d+ began to suspect it))(; .*)`: func(
+		f fullRecord, m []string,
+	) bool {
+		return f.says(m[1]) && f.counts(m[2])
 	},
 }
 
@@ -121,6 +126,20 @@ func polledParts(full, polled []string) (parts []string) {
 func stamp(at time.Duration) string { return fmt.Sprintf("%.3f s", at.Seconds()) }
 
 func (f fullRecord) says(text string) bool { return strings.Contains(f.answer, text) }
+
+var (
+	lowerBound = regexp.MustCompile(`^; at least (\d+) `)
+	suspecting = regexp.MustCompile(`; (\d+) (?:observers suspected it|of \d+ did)`)
+)
+
+// counts reports whether the full answer supports a clause about the number of observers that suspected the node.
+func (f fullRecord) counts(clause string) bool {
+	least, all := lowerBound.FindStringSubmatch(clause), suspecting.FindStringSubmatch(f.answer)
+	if least == nil || all == nil {
+		return f.says(clause)
+	}
+	return cmp.Or(cmp.Compare(len(least[1]), len(all[1])), cmp.Compare(least[1], all[1])) <= 0
+}
 
 func (f fullRecord) state() *viewer.State {
 	state := viewer.NewState()

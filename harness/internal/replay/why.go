@@ -114,13 +114,16 @@ func (c *failureEvidence) print(out io.Writer, v *verdict) error {
 	}
 	end := v.doubts[len(v.doubts)-1]
 	if end.trusts {
-		_, err := fmt.Fprintf(out, "\nthe monitor declared it failed before all observers suspected it; %d of %d did\n",
-			v.suspecting(), len(v.doubts))
+		share := fmt.Sprintf("%d of %d", v.suspecting(), len(v.doubts))
+		if v.more {
+			share = v.atLeast(v.suspecting())
+		}
+		_, err := fmt.Fprintf(out, "\nthe monitor declared it failed before all observers suspected it; %s did\n", share)
 		return err
 	}
 	if !end.since.Suspect {
-		_, err := fmt.Fprintf(out, "\nthe monitor declared it failed; %d observers suspected it, "+
-			"and the last of them is not recorded\n", v.observers)
+		_, err := fmt.Fprintf(out, "\nthe monitor declared it failed; %s observers suspected it, "+
+			"and the last of them is not recorded\n", v.atLeast(v.observers))
 		return err
 	}
 	at, what := end.since.at, "began to suspect it"
@@ -128,8 +131,8 @@ func (c *failureEvidence) print(out io.Writer, v *verdict) error {
 		end = slices.MaxFunc(v.doubts, func(a, b observerSuspicion) int { return cmp.Compare(a.reported.at, b.reported.at) })
 		at, what = end.reported.at, "reported its suspicion ("+seconds(end.reported.at)+")"
 	}
-	_, err := fmt.Fprintf(out, "\nthe monitor declared it failed %v after %s %s; %d observers suspected it\n",
-		(v.at - at).Round(time.Millisecond), c.nodes[end.observer.node].Name, what, v.observers+v.uncounted())
+	_, err := fmt.Fprintf(out, "\nthe monitor declared it failed %v after %s %s; %s observers suspected it\n",
+		(v.at - at).Round(time.Millisecond), c.nodes[end.observer.node].Name, what, v.atLeast(v.observers+v.uncounted()))
 	return err
 }
 

@@ -54,6 +54,7 @@ type verdict struct {
 	at        time.Duration
 	observers int
 	partial   bool          // observers without a record are left out
+	more      bool          // further nodes may have suspected it: they have no record, and were not counted
 	fate      string        // fate of the node
 	lastSign  time.Duration // the node's first sign of life after the verdict in that life, or else its last one
 	lastBeat  time.Duration // the node's last heartbeat before the verdict
@@ -202,6 +203,7 @@ func (c *failureEvidence) verdict(at time.Duration, by []int) *verdict {
 		}
 	}
 	v.doubts = append(v.doubts, c.uncountedDoubts(at, by)...)
+	v.more = c.hasUnknownObserver(by)
 	slices.SortStableFunc(v.doubts, func(a, b observerSuspicion) int { return cmp.Compare(a.began(), b.began()) })
 	return v
 }

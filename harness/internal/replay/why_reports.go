@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"time"
 )
 
@@ -26,6 +27,25 @@ func (c *failureEvidence) uncountedDoubts(at time.Duration, counted []int) (doub
 		}
 	}
 	return doubts
+}
+
+// hasUnknownObserver reports whether a node may run whose opinion is neither recorded nor among the counted ones.
+func (c *failureEvidence) hasUnknownObserver(counted []int) bool {
+	for node, about := range c.nodes {
+		o := c.observers[node]
+		if node != c.node && !slices.Contains(counted, node) && c.down[about.Name] == "" && (o == nil || !o.recorded) {
+			return true
+		}
+	}
+	return false
+}
+
+// atLeast returns a number of observers, as a lower bound if there may be more.
+func (v *verdict) atLeast(observers int) string {
+	if v.more {
+		return fmt.Sprint("at least ", observers)
+	}
+	return strconv.Itoa(observers)
 }
 
 // suspecting returns the number of observers that suspected the node.
