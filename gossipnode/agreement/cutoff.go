@@ -15,6 +15,10 @@ import (
 // off.
 const newFor = 8
 
+// aloneFor is like newFor for a process that has begun alone, from its first contact on. It is longer, because a peer
+// that is cut off calls each lost member only rarely.
+const aloneFor = 32
+
 // age returns how long a member's process had run when it wrote its row.
 func (s *State) age(m *member) time.Duration { return time.Duration(m.row) * s.config.Heartbeat }
 
@@ -32,8 +36,12 @@ func (s *State) omits(m *member) bool {
 // inherit handles a new process whose older peers are all cut off. The process starts to count the members that those
 // peers suspect, although it has never heard from them. Otherwise restarts would make the small side of a partition
 // believe that it is the whole cluster.
+//
+// A process that has begun alone is new from its first contact on. It trusts no peer's age, because that peer may have
+// been alone too.
 func (s *State) inherit(self *member) {
-	if !s.isNew(self) {
+	wasAlone := s.firstHeardAt.Sub(s.began) >= s.config.Fail && s.now.Sub(s.firstHeardAt) < aloneFor*s.config.Fail
+	if !s.isNew(self) && !wasAlone {
 		return
 	}
 	var cutOff []*member
@@ -42,7 +50,7 @@ func (s *State) inherit(self *member) {
 		case by == self || !by.counted():
 		case by.saysCutOff():
 			cutOff = append(cutOff, by)
-		case !s.isNew(by):
+		case !s.isNew(by) && !wasAlone:
 			return
 		}
 	}
@@ -97,9 +105,10 @@ func (s *State) awaitsBurial(m *member) bool {
 // members have died meanwhile, the node is cut off by its own count, and no vote can tell it.
 //
 // The evidence is that the peers which are not cut off have no opinion of m. On the small side of a partition, peers
-// are cut off too, or still suspect m. One peer is enough if it already ran when m was last heard of. Processes that
-// have started since may merely never have heard from m. It then takes two that are no longer new, and no peer may be
-// cut off.
+// are cut off too, or still suspect m. One peer is enough if the node knew its process when m was last heard of. Other
+// processes may merely never have heard from m. It then takes two that are no longer new, and no peer may be cut off.
+// Such a process first gets time to inherit m. It does not count if its predecessor was cut off, because it has then
+// started on the small side.
 func (s *State) missedVerdict(m *member) bool {
 	if !s.overdue(m) || s.uncalled {
 		return false
@@ -113,9 +122,9 @@ func (s *State) missedVerdict(m *member) bool {
 		case by.saysCutOff():
 			cutOff++
 		case !by.rowAt.After(m.silence.since):
-		case by.rowAt.Add(s.config.Fail - s.age(by)).Before(m.aliveAt):
+		case by.startedAt.Before(m.aliveAt):
 			older++
-		case !s.isNew(by):
+		case !s.isNew(by) && !by.startedCutOff && s.now.Sub(by.startedAt) >= newFor/2*s.config.Fail:
 			younger++
 		}
 	}

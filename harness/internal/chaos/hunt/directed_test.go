@@ -113,7 +113,7 @@ func TestSeedsThatWithdrewAVerdict(t *testing.T) {
 // restarts some. Seeds never draw that, because their partitions have two sides and last at most 4 T_fail.
 func TestAMinorityRegroups(t *testing.T) {
 	quiet := sim.Network{Delay: sim.DefaultDelay()}
-	searchPlans(t, needs.BySize[uint64](30, 500), func(seed uint64, r *rand.Rand) chaos.Plan {
+	searchPlans(t, needs.BySize[uint64](90, 500), func(seed uint64, r *rand.Rand) chaos.Plan {
 		d := Draft{Setup: chaos.Setup{
 			Seed: seed, Protocol: "library", Nodes: 5 + r.IntN(4), Aligned: true, Timing: protocol.LANTiming(),
 			Peers: quiet,
@@ -133,6 +133,28 @@ func TestAMinorityRegroups(t *testing.T) {
 		// The minority unites first. Otherwise one of its groups could join the majority's verdict on another just
 		// after the healing, and the checker allows such a verdict only on the majority's side.
 		lines = append(lines, "mend", "partition "+strings.Join(few, ","), "sleep 30s",
+			"heal", fmt.Sprint("converge nodes ", d.settleLimit()))
+		return chaos.Plan{Setup: d.Setup, Patience: chaos.Patience{Verdicts: d.settleLimit()}, Lines: lines}
+	})
+}
+
+// TestAMinorityRestartsApart restarts all but one member of a minority while each is alone. They then meet the one that
+// remembers the cluster.
+func TestAMinorityRestartsApart(t *testing.T) {
+	searchPlans(t, needs.BySize[uint64](20, 200), func(seed uint64, r *rand.Rand) chaos.Plan {
+		d := Draft{Setup: chaos.Setup{
+			Seed: seed, Protocol: "library", Nodes: 7 + r.IntN(4), Aligned: true, Timing: protocol.LANTiming(),
+			Peers: sim.Network{Delay: sim.DefaultDelay()},
+		}}
+		var few []string
+		for _, i := range r.Perm(d.Nodes)[:(d.Nodes-1)/2] {
+			few = append(few, fmt.Sprint("node", i+1))
+		}
+		lines := []string{"await joined within 90s", "sleep 10s", "partition " + strings.Join(few, " ")}
+		for _, name := range few[1:] {
+			lines = append(lines, "restart "+name, fmt.Sprintf("sleep %dms", r.IntN(25_000)))
+		}
+		lines = append(lines, "mend", "partition "+strings.Join(few, ","), "sleep 40s",
 			"heal", fmt.Sprint("converge nodes ", d.settleLimit()))
 		return chaos.Plan{Setup: d.Setup, Patience: chaos.Patience{Verdicts: d.settleLimit()}, Lines: lines}
 	})
