@@ -40,7 +40,8 @@ func (s *State) omits(m *member) bool {
 // A process that has begun alone is new from its first contact on. It trusts no peer's age, because that peer may have
 // been alone too.
 func (s *State) inherit(self *member) {
-	wasAlone := s.firstHeardAt.Sub(s.began) >= s.config.Fail && s.now.Sub(s.firstHeardAt) < aloneFor*s.config.Fail
+	wasAlone := s.firstHeardAt.Sub(s.began) >= newFor/2*s.config.Fail &&
+		s.now.Sub(s.firstHeardAt) < aloneFor*s.config.Fail
 	if !s.isNew(self) && !wasAlone {
 		return
 	}
@@ -107,8 +108,7 @@ func (s *State) awaitsBurial(m *member) bool {
 // The evidence is that the peers which are not cut off have no opinion of m. On the small side of a partition, peers
 // are cut off too, or still suspect m. One peer is enough if the node knew its process when m was last heard of. Other
 // processes may merely never have heard from m. It then takes two that are no longer new, and no peer may be cut off.
-// Such a process first gets time to inherit m. It does not count if its predecessor was cut off, because it has then
-// started on the small side.
+// Such a process first gets time to inherit m.
 func (s *State) missedVerdict(m *member) bool {
 	if !s.overdue(m) || s.uncalled {
 		return false
@@ -124,7 +124,7 @@ func (s *State) missedVerdict(m *member) bool {
 		case !by.rowAt.After(m.silence.since):
 		case by.startedAt.Before(m.aliveAt):
 			older++
-		case !s.isNew(by) && !by.startedCutOff && s.now.Sub(by.startedAt) >= newFor/2*s.config.Fail:
+		case !s.isNew(by) && s.now.Sub(by.startedAt) >= newFor/2*s.config.Fail:
 			younger++
 		}
 	}

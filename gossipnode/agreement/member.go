@@ -16,9 +16,7 @@ type member struct {
 	beatAt time.Time
 	// startedAt is when the node first heard of the member's current process.
 	startedAt time.Time
-	// startedCutOff is set if that process follows one that was cut off together with the node.
-	startedCutOff bool
-	life          processState
+	life      processState
 	// decides is set if the member takes part in votes, as its app version shows. Python nodes do not.
 	decides bool
 
@@ -187,7 +185,6 @@ func (s *State) readEntry(m *member, e gossip.DigestEntry, row gossip.Row, aged,
 		return
 	}
 	if e.Generation > m.generation {
-		m.startedCutOff = s.cutOff && (m.startedCutOff || m.row != noRow && m.saysCutOff())
 		m.row, m.startedAt = noRow, s.now
 		if m.life != nameOnly || m.status == Gone {
 			m.life = restarted
