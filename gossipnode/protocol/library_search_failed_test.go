@@ -72,6 +72,47 @@ func TestVoterAfterDaysOfSilence(t *testing.T) {
 	}
 }
 
+// A member that answers calls is running, however long its gossip fails to arrive.
+func TestVoterKeepsAMemberThatOnlyAnswers(t *testing.T) {
+	p := DefaultParameters(binaryRoundRobin)
+	p.Timing = Timing{Heartbeat: 2 * time.Minute, Gossip: 2 * time.Minute, Fail: 20 * time.Minute}
+	n := deciding(t, p, "b:1", "c:1")
+	for now := began; now.Sub(began) < 50*time.Hour; now = n.Deadline() {
+		n.Step(now, Tick{})
+		for id := range n.calls {
+			n.Step(now, Delivered{ID: id})
+		}
+		if n.Known() != 2 {
+			t.Fatalf("after %v the node knows %d members, want both", now.Sub(began), n.Known())
+		}
+	}
+}
+
+// SWIM forgets a failed member after a day. The node still calls it, because it may be behind a partition.
+func TestSwimCallsAMemberThatItHasForgotten(t *testing.T) {
+	p := DefaultParameters(pinging)
+	p.Timing = Timing{Heartbeat: 2 * time.Minute, Gossip: 2 * time.Minute, Fail: 20 * time.Minute}
+	n, err := New(Config{Parameters: p, Self: "a:1", Random: rand.New(rand.NewPCG(1, 2))}.Resolved(), began)
+	if err != nil {
+		t.Fatal(err)
+	}
+	n.Step(began, Receive{From: "b:1", Message: gossip.Probe{Type: gossip.Ping, Number: 1, Generation: 1_000_000}})
+	var lastCall time.Duration
+	for now := began; now.Sub(began) < 50*time.Hour; now = n.Deadline() {
+		for _, e := range n.Step(now, Tick{}) {
+			if call, ok := e.(Send); ok && call.To == "b:1" {
+				lastCall = n.clock
+			}
+		}
+		for id := range n.calls {
+			n.Step(now, Failed{ID: id, Refused: true})
+		}
+	}
+	if n.Known() != 0 || lastCall < 49*time.Hour {
+		t.Errorf("the node knows %d members, want none; its last call was at %v", n.Known(), lastCall)
+	}
+}
+
 // A congested node skips its rounds and probes, and would notice late that it is cut off.
 func TestSearchesDoNotCongest(t *testing.T) {
 	for _, searches := range []bool{false, true} {
