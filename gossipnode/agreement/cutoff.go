@@ -108,7 +108,7 @@ func (s *State) awaitsBurial(m *member) bool {
 // The evidence is that the peers which are not cut off have no opinion of m. On the small side of a partition, peers
 // are cut off too, or still suspect m. One peer is enough if the node knew its process when m was last heard of. Other
 // processes may merely never have heard from m. It then takes two that are no longer new, and no peer may be cut off.
-// Such a process first gets time to inherit m.
+// The node must also have known those two for a while, so that they have had time to count m: see [State.inherit].
 func (s *State) missedVerdict(m *member) bool {
 	if !s.overdue(m) || s.uncalled {
 		return false

@@ -366,7 +366,7 @@ func (c *worldCluster) Joined(context.Context) (map[string][]string, error) {
 	return missing, nil
 }
 
-// outdated lists for each running node the others of which its digest has no recent entry.
+// outdated returns, for each running node, the other nodes that it has not heard of recently.
 func (c *worldCluster) outdated(running []string) map[string][]string {
 	type wanted struct {
 		since gossip.DigestEntry
