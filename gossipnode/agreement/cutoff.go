@@ -107,8 +107,10 @@ func (s *State) awaitsBurial(m *member) bool {
 //
 // The evidence is that the peers which are not cut off have no opinion of m. On the small side of a partition, peers
 // are cut off too, or still suspect m. One peer is enough if the node knew its process when m was last heard of. Other
-// processes may merely never have heard from m. It then takes two that are no longer new, and no peer may be cut off.
-// The node must also have known those two for a while, so that they have had time to count m: see [State.inherit].
+// processes may merely never have heard from m, as on the small side of a partition. So m's machine must then refuse the
+// node's calls. A firewall can do that too, so it also takes two such processes that are no longer new, and no peer may
+// be cut off. The node must have known those two for a while, so that they have had time to count m: see
+// [State.inherit].
 func (s *State) missedVerdict(m *member) bool {
 	if !s.overdue(m) || s.uncalled {
 		return false
@@ -128,5 +130,5 @@ func (s *State) missedVerdict(m *member) bool {
 			younger++
 		}
 	}
-	return older > 0 || younger > 1 && cutOff == 0
+	return older > 0 || m.silence.cause == Refused && younger > 1 && cutOff == 0
 }

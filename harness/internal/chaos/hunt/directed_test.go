@@ -159,3 +159,28 @@ func TestAMinorityRestartsApart(t *testing.T) {
 		return chaos.Plan{Setup: d.Setup, Patience: chaos.Patience{Verdicts: d.settleLimit()}, Lines: lines}
 	})
 }
+
+// TestAMinorityRestartsWithoutItsOldest restarts all but one member of a minority while that one is away, since before
+// or after the partition began. The new processes know nothing of the majority, and form a cluster of their own.
+func TestAMinorityRestartsWithoutItsOldest(t *testing.T) {
+	searchPlans(t, needs.BySize[uint64](20, 200), func(seed uint64, r *rand.Rand) chaos.Plan {
+		detector := []string{"library", "library", "brr", "random"}[r.IntN(4)]
+		d := Draft{Setup: chaos.Setup{
+			Seed: seed, Protocol: detector, Nodes: 7 + r.IntN(4), Aligned: true, Timing: protocol.LANTiming(),
+			Agree: detector != "library", Alone: detector != "library", Peers: sim.Network{Delay: sim.DefaultDelay()},
+		}}
+		var few []string
+		for _, i := range r.Perm(d.Nodes)[:(d.Nodes-1)/2] {
+			few = append(few, fmt.Sprint("node", i+1))
+		}
+		faults := []string{"partition " + strings.Join(few, ","), "pause " + few[0]}
+		first := r.IntN(2)
+		lines := []string{
+			"await joined within 90s", "sleep 10s",
+			faults[first], fmt.Sprintf("sleep %dms", r.IntN(25_000)), faults[1-first], "sleep 1s",
+			"restart " + strings.Join(few[1:], " "), fmt.Sprintf("sleep %dms", r.IntN(90_000)),
+			"resume " + few[0], "sleep 60s", "heal", fmt.Sprint("converge nodes ", d.settleLimit()),
+		}
+		return chaos.Plan{Setup: d.Setup, Patience: chaos.Patience{Verdicts: d.settleLimit()}, Lines: lines}
+	})
+}

@@ -142,6 +142,7 @@ func (w episodeWriter) churn(f Fault) {
 }
 
 // absence lets nodes die in groups that leave a majority each time. The survivors then restart one by one.
+// After silent deaths one of them keeps its process, because the absent node could not tell the rest from a partition.
 func (w episodeWriter) absence(f Fault) {
 	away, wait := f.Who[0], w.d.parameters().AgreementBound(len(w.lasting))
 	w.say("%s %s", f.How, away)
@@ -153,6 +154,9 @@ func (w episodeWriter) absence(f Fault) {
 		doomed = doomed[count:]
 	}
 	survivors := slices.DeleteFunc(w.running(), func(name string) bool { return name == away })
+	if w.d.Silent && len(survivors) > 0 {
+		survivors = survivors[1:]
+	}
 	for _, name := range survivors[:min(f.Number, len(survivors))] {
 		w.say("restart %s", name)
 		w.sleep(10 * w.d.Timing.Fail)

@@ -32,6 +32,7 @@ func TestEpisodes(t *testing.T) {
 		"deaths during a pause":     {8, Fault{Kind: Absence, Who: nodes(1, 6), How: "pause"}},
 		"deaths during a partition": {8, Fault{Kind: Absence, Who: nodes(1, 6), How: "partition"}},
 		"survivors that restart":    {8, Fault{Kind: Absence, Who: nodes(1, 6), How: "pause", Number: 2}},
+		"restarts in a partition":   {8, Fault{Kind: Absence, Who: nodes(1, 6), How: "partition", Number: 2}},
 		"short-lived members":       {8, Fault{Kind: Churn, Who: nodes(1, 1), Number: 20, Span: 5 * time.Second}},
 		"a leave while joining":     {4, Fault{Kind: Churn, Who: nodes(1, 1), Number: 20, Span: 5 * ms}},
 		"most leave at once":        {32, Fault{Kind: Exodus, Who: nodes(5, 32)}},
