@@ -68,6 +68,17 @@ func (v *nodeViews) any(node string, has func(harness.Opinion) bool) bool {
 	return false
 }
 
+// livesFor reports whether one of these judges considers a node alive, or merely suspects it.
+func (v *nodeViews) livesFor(node string, judges []string) bool {
+	about := v.Address(node)
+	for i, view := range v.views {
+		if v.judges[i] != node && view[about].Lives() && slices.Contains(judges, v.judges[i]) {
+			return true
+		}
+	}
+	return false
+}
+
 // staysDead reports whether a killed node stays declared failed, although some nodes merely suspect it. A node that
 // has just restarted does not know the verdict, and begins with a suspicion. That must not bring the dead node back.
 func (v *nodeViews) staysDead(node string) bool {

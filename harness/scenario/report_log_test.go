@@ -59,3 +59,25 @@ func TestProgressNamesTheGroupsOfAPartition(t *testing.T) {
 		}
 	}
 }
+
+// A restart or a heal can end the nodes' agreement before any message has arrived. Nobody has declared anything then.
+func TestAReturnIsToldOnlyWhenANodeHasSeenIt(t *testing.T) {
+	for _, detector := range []string{"swim", "library", "brr"} {
+		for _, c := range []struct{ away, back string }{
+			{"kill node1", "restart node1"},
+			{"leave node1", "restart node1"},
+			{"partition node1", "heal"},
+			{"partition node1,node2", "heal"},
+			{"leave node1\nsleep 1s\npartition node1\nrestart node1", "heal"},
+		} {
+			_, lines := runTold(t, "cluster 7 "+detector+" monitor=off\nawait joined\nallow dead others\n"+c.away+
+				"\nsleep 90s\nnetwork peers delay 100% 100ms\n"+c.back+"\nawait alive node1 within 2m\n")
+			told := slices.DeleteFunc(lines, func(line string) bool {
+				return !strings.HasPrefix(line, "a first node declares node1")
+			})
+			if len(told) != 1 || strings.Contains(told[0], "(0.0 s") {
+				t.Errorf("%s, %q: %q", detector, c.away, told)
+			}
+		}
+	}
+}

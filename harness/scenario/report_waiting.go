@@ -3,6 +3,7 @@ package scenario
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -22,7 +23,11 @@ const (
 type statusReporter struct {
 	runContext
 	source verdictSource
+	// views is nil if the cluster has a monitor.
+	views *nodeViews
 
+	// agreed has the judges that last agreed that a node is gone, until one of them declares it alive.
+	agreed map[string][]string
 	// updated is when the status of the running wait was last shown.
 	updated time.Time
 	// printed has the last line that was printed about each node.
@@ -31,33 +36,51 @@ type statusReporter struct {
 
 // receive reports a new verdict.
 func (s *statusReporter) receive(_ time.Time, e timeline.Event) {
-	v, ok := e.(timeline.VerdictChanged)
-	if !ok {
-		return
+	switch e := e.(type) {
+	case timeline.VerdictChanged:
+		format := map[timeline.VerdictKind]string{
+			timeline.DeclaredDead:  "%s declares %s failed%s",
+			timeline.DeclaredAlive: "%s declares %s alive%s",
+			timeline.DeclaredLeft:  "%s knows that %s has left%s",
+			timeline.Forgotten:     "%s no longer knows %s%s",
+		}[e.Change]
+		if s.views == nil || e.Change != timeline.DeclaredAlive {
+			s.log.say(format, s.setup.judge(), strings.Join(e.Nodes, " "), s.sinceAction(e.Nodes))
+		}
+	case timeline.Polled:
+		if s.views != nil {
+			s.reportDissent(e.Before)
+		}
 	}
-	if s.setup.spec.Alone && v.Change == timeline.DeclaredAlive {
-		s.reportDissent(v.Nodes)
-		return
-	}
-	format := map[timeline.VerdictKind]string{
-		timeline.DeclaredDead:  "%s declares %s failed%s",
-		timeline.DeclaredAlive: "%s declares %s alive%s",
-		timeline.DeclaredLeft:  "%s knows that %s has left%s",
-		timeline.Forgotten:     "%s no longer knows %s%s",
-	}[v.Change]
-	s.log.say(format, s.setup.judge(), strings.Join(v.Nodes, " "), s.sinceAction(v.Nodes))
 }
 
-// reportDissent reports that the nodes no longer agree that some peers have failed. If such a peer is still down, the
-// usual cause is a judge that has just returned, and has declared nothing yet.
-func (s *statusReporter) reportDissent(peers []string) {
-	isUp := s.timeline.State().Up
-	if up := without(peers, func(peer string) bool { return !isUp(peer) }); len(up) > 0 {
-		// "await alive" says when the others have followed.
-		s.log.say("a first node declares %s alive%s", strings.Join(up, " "), s.sinceAction(up))
+// reportDissent reports that the nodes no longer agree that some peers are gone. A peer is declared alive only by a
+// judge that has shared the verdict. If the peer is still down, the usual cause is a judge that has just returned, and
+// has declared nothing yet.
+func (s *statusReporter) reportDissent(before timeline.Verdicts) {
+	now := s.timeline.Verdicts()
+	var back, lacking []string
+	for peer, judges := range s.agreed {
+		switch isUp := s.timeline.Up(peer); {
+		case now.Dead[peer] || !now.Known[peer]:
+		case isUp && s.views.livesFor(peer, judges):
+			back = append(back, peer)
+			delete(s.agreed, peer)
+		case !isUp && before.Dead[peer] && !before.Left[peer]:
+			lacking = append(lacking, peer)
+		}
 	}
-	if down := without(peers, isUp); len(down) > 0 {
-		s.log.say("a node lacks the verdict on %s%s", strings.Join(down, " "), s.sinceAction(down))
+	for peer := range now.Dead {
+		s.agreed[peer] = s.views.judges
+	}
+	s.sayOf("a first node declares %s alive%s", back) // "await alive" says when the others have followed
+	s.sayOf("a node lacks the verdict on %s%s", lacking)
+}
+
+func (s *statusReporter) sayOf(format string, nodes []string) {
+	if len(nodes) > 0 {
+		slices.SortFunc(nodes, harness.CompareNames)
+		s.log.say(format, strings.Join(nodes, " "), s.sinceAction(nodes))
 	}
 }
 
