@@ -252,3 +252,24 @@ func TestQuietNodeCallsItsSeedAfterLateAnswers(t *testing.T) {
 	}
 	t.Error("the node has not called its seed for 5 s")
 }
+
+// A calm node has no rounds, which would call the seed otherwise.
+func TestCalmNodeKeepsCallingAnAbsentSeed(t *testing.T) {
+	c := newLone(t, "brr", 2, nil, func(c *protocol.Config) { c.Agree, c.Quiet, c.Timing = true, true, protocol.LANTiming() })
+	seed, called := numbered(9), 0
+	c.meets(2)
+	c.step(protocol.Members{List: []gossip.Address{numbered(1), seed}})
+	for round := range 300 {
+		c.pass(c.rounds)
+		for _, call := range c.calls {
+			if call.To != seed {
+				c.step(protocol.Delivered{ID: call.ID})
+			} else if c.step(protocol.Failed{ID: call.ID, Refused: true}); round >= 200 {
+				called++
+			}
+		}
+	}
+	if called < 3 {
+		t.Errorf("the node has called its seed %d times in 20 s", called)
+	}
+}
