@@ -81,6 +81,37 @@ func TestForgetByAMinority(t *testing.T) {
 	}
 }
 
+// Member 0 returns just after the only survivors have restarted, so all three are cut off.
+func TestForgetFreesSurvivorsThatHaveJustStarted(t *testing.T) {
+	check(t, 7, near, func(w *world) {
+		cutOff := func(want bool) {
+			for _, i := range w.running() {
+				if got := w.slots[i].cluster.Health().CutOff; got != want {
+					w.errorf("%s is cut off: %v", numbered(i), got)
+				}
+			}
+		}
+		pass(3 * fail)
+		w.cutOff(0)
+		for dead := 3; dead < 7; dead++ {
+			pass(10 * fail)
+			w.crash(dead)
+		}
+		pass(10 * fail)
+		w.crash(1, 2)
+		w.start(1)
+		w.start(2)
+		w.Heal()
+		pass(30 * fail)
+		cutOff(true)
+		w.forget(0, 3, 4, 5, 6)
+		pass(2 * fail)
+		cutOff(false)
+		w.crash(2)
+		w.found(2)
+	})
+}
+
 func TestForgetInAConnectedCluster(t *testing.T) {
 	check(t, 8, near, func(w *world) {
 		pass(3 * fail)
