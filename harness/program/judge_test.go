@@ -112,6 +112,7 @@ func drawSteps(draw *rand.Rand) string {
 // The settings read the whole script before the run, so even a last line could change a verdict.
 func TestOneMoreCheckNeverTurnsAFailIntoAPass(t *testing.T) {
 	needs.Seconds(t)
+	needs.NoRaceDetector(t)
 	for usage := range strings.SplitSeq(syntax.Lookup("expect").Usage, "|") {
 		kind := strings.Fields(usage)[0]
 		if !slices.ContainsFunc(expectLines, func(line string) bool { return strings.Fields(line)[0] == kind }) {
