@@ -25,8 +25,8 @@ func TestCostOfChanges(t *testing.T) {
 			pass(10 * fail)
 			join, death := w.joinCost(), w.cost(func() { w.crash(3) })
 			t.Logf("%d members: a join costs each %d bytes, and a death %d", count, join, death)
-			if count <= 64 && join > 14_000 {
-				w.errorf("a join among %d costs each member %d bytes, want at most 14,000", count, join)
+			if count <= 64 && join > 9_000 {
+				w.errorf("a join among %d costs each member %d bytes, want at most 9,000", count, join)
 			}
 		})
 	}

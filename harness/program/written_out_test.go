@@ -37,6 +37,11 @@ func (v scriptValues) text(options bool) string {
 	if v["detector"] != "phi" {
 		delete(v, "phi-threshold")
 	}
+	if v["protocol"] == "swim" { // a sweep leaves these to its other protocols
+		if delete(v, "align"); !strings.Contains(v["fail"], "gossip") {
+			delete(v, "gossip")
+		}
+	}
 	name, rest := v["protocol"], ""
 	if options && v["phi-threshold"] != "" {
 		v["detector"], v["phi-threshold"] = "phi:"+v["phi-threshold"], ""

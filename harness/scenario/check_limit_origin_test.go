@@ -51,7 +51,9 @@ func TestAnEpisodePassesWithEachDetector(t *testing.T) {
 		seed, c := uint64(i+1), scriptgen.Cluster(i, 5+i%4)
 		script := joinLines([]string{c.Line(), "await settled"}, c.Episode(rand.New(rand.NewPCG(seed, 6))))
 		out := inSim(t, seed, script)
-		if out.Verdict == harness.Fail && c.Errs() && len(out.History.Mistakes) > 0 { // those are results
+		// A judge of all-to-all decides alone, also if the silence is due to its own pause or its own link.
+		errs := c.Errs() || c.Detector == "all-to-all monitor=off"
+		if out.Verdict == harness.Fail && errs && len(out.History.Mistakes) > 0 { // those are results
 			out = inSim(t, seed, strings.Replace(script, "; ", "; allow dead others; ", 1))
 		}
 		if out.Verdict != harness.Pass {

@@ -190,7 +190,7 @@ func TestLaterCommandsDoNotChangeAResult(t *testing.T) {
 			"sleep 1m",
 		}
 		later := []string{
-			d.oneOf("restart node6", "kill node6", "kill node1..node4", "add", "pause node1", "partition node1,node2",
+			d.oneOf("restart node6", "kill node6", "kill node1..node4; allow alive node1..node4", "add", "pause node1", "partition node1,node2",
 				"loss 1%", "restart provider", "cut node1 node2; heal", "kill node1; menu 1", "pause monitor", "restart node1"),
 			d.oneOf("sleep 0s", "sleep 5s", "sleep 1m"),
 		}
@@ -304,6 +304,18 @@ func TestAWithdrawnVerdictIsNoMissedDeath(t *testing.T) {
 	} {
 		if got := inSim(t, 1, "cluster 8 brr; await joined; "+script+cutShort).Measures["deaths_missed"]; got != want {
 			t.Errorf("%s: %v deaths missed, want %v", script, got, want)
+		}
+	}
+}
+
+// A poll between two lines must not take the views of earlier processes for those of the restarted judges.
+func TestALineAfterARestartSeesTheNewProcesses(t *testing.T) {
+	for _, detector := range []string{"classic", "all-to-all", "swim", "brr", "library"} {
+		script := "cluster 4 " + detector + " monitor=off; allow dead others; await joined; await alive others; " +
+			"restart others; %ssleep 5s; restart node4; await alive others"
+		want := resultOf(inSim(t, 1, fmt.Sprintf(script, "")))
+		if diff := cmp.Diff(want, resultOf(inSim(t, 1, fmt.Sprintf(script, "resume node1; ")))); diff != "" {
+			t.Errorf("%s: %s", detector, diff)
 		}
 	}
 }

@@ -160,8 +160,8 @@ func (r *storyReader) readFaults(e storyEvent) {
 
 func (r *storyReader) readStatus(at float64, judge, node int, status string) {
 	r.view[judge][node] = status
-	_, away := r.awaySince[node]
-	allowed := away || slices.Contains(r.mayBeDead, node) || at <= r.onUntil[node] ||
+	since, away := r.awaySince[node]
+	allowed := away && since < at || slices.Contains(r.mayBeDead, node) || at <= r.onUntil[node] ||
 		judge < searchNodes && at <= r.byUntil[judge]
 	if status == "failed" && r.isJudge(judge) && !allowed {
 		r.findings["false failure"] = fmt.Sprintf("judge %d on %s at %v", judge+1, nodeName(node), at)
@@ -176,7 +176,9 @@ func (r *storyReader) read(e storyEvent) {
 		r.readFaults(e)
 	case e.K == "start" && isNode:
 		r.view[node], r.started[node] = [searchNodes]string{}, e.T
-		r.comesBack(node, e.T)
+		if name := nodeName(node); r.down[name] == "" && !slices.Contains(r.cutOff, name) { // unless it is away again
+			r.comesBack(node, e.T)
+		}
 	case e.K == "status" && json.Unmarshal(e.Of, &of) == nil:
 		r.readStatus(e.T, node, of, e.Status)
 	case e.K == "verdict" && r.byMonitor:
