@@ -78,10 +78,9 @@ func TestReunionAfterManyDeaths(t *testing.T) {
 func TestNewcomerSoonListsAll(t *testing.T) {
 	check(t, 11, near, func(w *world) {
 		pass(5 * fail)
-		newcomer := w.add()
-		pass(fail / 2)
-		if got := len(w.slots[newcomer].cluster.Members()); got != 12 {
-			w.errorf("after a second the newcomer lists %d members, want 12", got)
+		began, newcomer := time.Now(), w.add()
+		if got, took := len(w.slots[newcomer].cluster.Members()), time.Since(began); got != 12 || took > fail/2 {
+			w.errorf("after %v the newcomer lists %d members, want 12 within a second", took, got)
 		}
 	})
 }

@@ -86,7 +86,9 @@ func TestNothingIsPrintedAboutAMemberThatHasLeft(t *testing.T) {
 	}
 	eachVoter(t, test)
 	t.Run("with a monitor", func(t *testing.T) {
-		test(t, joined(t, func(c *process.Config) { c.Agree, c.Talk = true, true }))
+		r := joined(t, func(c *process.Config) { c.Agree, c.Talk = true, true })
+		r.answer(await[machine.Members](r), machine.Answer{Addresses: []gossip.Address{self}}) // it then keeps who leaves
+		test(t, r)
 	})
 }
 
