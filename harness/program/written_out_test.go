@@ -37,11 +37,6 @@ func (v scriptValues) text(options bool) string {
 	if v["detector"] != "phi" {
 		delete(v, "phi-threshold")
 	}
-	if v["protocol"] == "swim" { // a sweep leaves these to its other protocols
-		if delete(v, "align"); !strings.Contains(v["fail"], "gossip") {
-			delete(v, "gossip")
-		}
-	}
 	name, rest := v["protocol"], ""
 	if options && v["phi-threshold"] != "" {
 		v["detector"], v["phi-threshold"] = "phi:"+v["phi-threshold"], ""
@@ -171,6 +166,9 @@ func compareDrawnSweep(t *testing.T, seed uint64) bool {
 				value = map[string]string{"1": "2", "2": "4"}[value]
 			}
 			written.writeIn(name, value, list, options)
+		}
+		if written["protocol"] == "swim" && (written["gossip"] != "" || written["align"] != "") {
+			continue // the sweep takes these for its other protocols, but a script for swim alone is refused
 		}
 		equalsScript(t, row, written.text(options), "--monitor="+cmp.Or(row["monitor"], judgeFlag(written)))
 	}

@@ -68,11 +68,11 @@ func (v *nodeViews) any(node string, has func(harness.Opinion) bool) bool {
 	return false
 }
 
-// livesFor reports whether one of these judges considers a node alive, or merely suspects it.
+// livesFor reports whether one of these judges considers a node alive. A suspicion is not enough.
 func (v *nodeViews) livesFor(node string, judges []string) bool {
 	about := v.Address(node)
 	for i, view := range v.views {
-		if v.judges[i] != node && view[about].Lives() && slices.Contains(judges, v.judges[i]) {
+		if v.judges[i] != node && view[about] == harness.Alive && slices.Contains(judges, v.judges[i]) {
 			return true
 		}
 	}

@@ -81,3 +81,17 @@ func TestAReturnIsToldOnlyWhenANodeHasSeenIt(t *testing.T) {
 		}
 	}
 }
+
+// The judge node1 was away during the verdict, and only suspects node5. Nothing from node5 can arrive.
+func TestASuspicionIsNotToldAsAReturn(t *testing.T) {
+	for _, detector := range []string{"swim", "library", "brr"} {
+		for wait := range 8 {
+			_, lines := runTold(t, fmt.Sprintf("cluster 5 %s monitor=off\nawait settled\nallow dead others\nsleep %ds\n"+
+				"pause node1\nkill node5\nawait dead node5\nresume node1\ncut node5 others\nrestart node5\nsleep 20s\n",
+				detector, wait))
+			if text := strings.Join(lines, "\n"); strings.Contains(text, "declares node5 alive") {
+				t.Errorf("%s:\n%s", detector, text)
+			}
+		}
+	}
+}
