@@ -18,7 +18,9 @@ func TestWhoInheritsMissedMembers(t *testing.T) {
 		alone      time.Duration
 		want       agreement.Status
 	}{
-		{0, 0, 0, agreement.Suspicion}, {0, old, 0, agreement.Unknown}, {old, 0, 0, agreement.Unknown},
+		{0, 0, 0, agreement.Suspicion},
+		{0, old, 0, agreement.Unknown},
+		{old, 0, 0, agreement.Unknown},
 		{old, old, 20 * fail, agreement.Suspicion},
 	} {
 		s := agreement.New(agreement.Config{Self: "a:1", Heartbeat: time.Second, Fail: fail})
