@@ -122,7 +122,11 @@ func (p *Machine) continueFlush() {
 		// Ask whether the monitor still lists the node. Registering again would look like a restart.
 		p.callMonitor(asking, machine.Mapping{})
 	case !o.registered:
-		p.callMonitor(registering, machine.Register{Node: self})
+		r := machine.Register{Node: self}
+		if p.provider.asked { // the first registration has ended
+			r.Age = p.age()
+		}
+		p.callMonitor(registering, r)
 	case (o.sending.heartbeat || o.sending.vector != nil) && o.sending.large() && !o.sendSeparately:
 		p.callMonitor(sendingAll, p.combinedReport())
 	case o.sending.heartbeat:
@@ -195,11 +199,19 @@ func (p *Machine) sendExtraBeat() {
 		o.extraBeats++
 		o.queue.heartbeat = false
 		beat := machine.Heartbeat{Node: p.config.Self}
-		if !o.introduced && !p.config.Edition9 {
-			beat.Age = p.now.Sub(p.startedAt).Truncate(time.Millisecond)
+		if !o.introduced {
+			beat.Age = p.age()
 		}
 		p.call(toMonitorExtra, p.config.Monitor, beat)
 	}
+}
+
+// age returns how long the process has run. From that, the monitor tells whether a verdict is about its predecessor.
+func (p *Machine) age() time.Duration {
+	if p.config.Edition9 {
+		return 0
+	}
+	return p.now.Sub(p.startedAt).Truncate(time.Millisecond)
 }
 
 func (p *Machine) callMonitor(s flushStep, r machine.Request) {

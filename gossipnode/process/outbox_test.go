@@ -3,7 +3,6 @@ package process_test
 import (
 	"fmt"
 	"math/rand/v2"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -455,8 +454,13 @@ func TestRegistrationComesBeforeHeartbeats(t *testing.T) {
 	r := newRig(t, nil)
 	r.step(machine.Start{})
 	requests := r.toMonitor(30*time.Second, r.refuse)
-	if len(requests) < 29 || len(slices.Compact(slices.Clone(requests))) != 1 {
+	if len(requests) < 29 {
 		t.Errorf("%#v, want a registration in each of 30 seconds", requests)
+	}
+	for i, request := range requests {
+		if got, ok := request.(machine.Register); !ok || (got.Age > 0) != (i > 0) {
+			t.Errorf("request %d is %#v, want a registration, which gives the age if it is repeated", i, request)
+		}
 	}
 }
 

@@ -31,7 +31,11 @@ type (
 
 	// Register makes a node known to the monitor, or begins the node's next incarnation. The answer
 	// has a Protocol only if a provider was called instead of the monitor.
-	Register struct{ Node gossip.Address }
+	Register struct {
+		Node gossip.Address
+		// Age is like [Heartbeat.Age]. It is set in each registration but the first of a process.
+		Age time.Duration `json:",omitempty"`
+	}
 	// Heartbeat tells the monitor that a node is up.
 	Heartbeat struct {
 		Node gossip.Address

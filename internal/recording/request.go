@@ -26,6 +26,7 @@ var (
 		machine.Misdirected{},
 		machine.Knock{},
 		unregisteredHeartbeat{},
+		repeatedRegistration{},
 	}
 	messages = []gossip.Message{
 		nil,
@@ -40,12 +41,17 @@ var (
 	}
 )
 
-// unregisteredHeartbeat is a heartbeat with an Age. The format tells that by its type.
-type unregisteredHeartbeat struct{ machine.Heartbeat }
+// These are requests with an Age. The format tells that by their type.
+type (
+	unregisteredHeartbeat struct{ machine.Heartbeat }
+	repeatedRegistration  struct{ machine.Register }
+)
 
 func (c *coder) request(r *machine.Request) {
 	if beat, ok := (*r).(machine.Heartbeat); ok && beat.Age != 0 {
 		*r = unregisteredHeartbeat{beat}
+	} else if again, ok := (*r).(machine.Register); ok && again.Age != 0 {
+		*r = repeatedRegistration{again}
 	}
 	kind(c, requests, r)
 	switch v := (*r).(type) {
@@ -53,6 +59,10 @@ func (c *coder) request(r *machine.Request) {
 		c.address(&v.Node)
 		number(c, &v.Age)
 		*r = v.Heartbeat
+	case repeatedRegistration:
+		c.address(&v.Node)
+		number(c, &v.Age)
+		*r = v.Register
 	case machine.Message:
 		c.address(&v.From)
 		c.message(&v.Message)

@@ -162,7 +162,7 @@ func TestWrongRecordsAreRefused(t *testing.T) {
 		{"it ends too early", []byte{1, 0, 0, 1, 2, 3, 4, 5}},
 		{"kind 0 of record is unknown", []byte{0x80, 0, 0, 0, 0}},
 		{"kind 7 of record is unknown", []byte{7, 0, 0}},
-		{"16 is no Request", []byte{4, 0, 0, 16}},
+		{"17 is no Request", []byte{4, 0, 0, 17}},
 		{"a name's number is not given yet", []byte{4, 0, 0, 2, 2}},
 		{"neither true nor false", []byte{5, 0, 0, 0, 0, 0, 0, 0, 16}},
 		{"a number has more than 32 bits", []byte{5, 0, 0, 0, 0, 0x80, 0x80, 0x80, 0x80, 0x20}},

@@ -57,6 +57,9 @@ func (r *recorder) take(q machine.Request) error {
 		r.from, r.message = q.From, q.Message
 		return r.note("%s from %s", q.Message.Kind(), q.From)
 	case machine.Register:
+		if q.Age != 0 {
+			return r.note("register %s, age %v", q.Node, q.Age)
+		}
 		return r.note("register %s", q.Node)
 	case machine.Heartbeat:
 		if q.Age != 0 {

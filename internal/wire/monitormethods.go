@@ -42,8 +42,8 @@ func MonitorMethods(h MonitorHandler) xmlrpc.Methods {
 		revision = v.Revision
 	}
 	methods := xmlrpc.Methods{
-		setMapping:       takes(h, func(r reader) machine.Request { return machine.Register{Node: r.sender()} }),
-		setheartbeatTime: heartbeatMethod(h),
+		setMapping:       agedMethod[machine.Register](h),
+		setheartbeatTime: agedMethod[machine.Heartbeat](h),
 		reportTraffic:    takes(h, readTraffic),
 		reportSettings:   settingsMethod(h),
 		getMapping:       xmlrpc.Share(asked(h.Mapping, appendMapping), revision),

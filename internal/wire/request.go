@@ -17,16 +17,18 @@ func Do(ctx context.Context, c *xmlrpc.Client, to gossip.Address, r machine.Requ
 	var answer machine.Answer
 	var err error
 	switch r := r.(type) {
-	case machine.Register, machine.Join: // one method; only a provider answers with a number
+	case machine.Register: // the same method as Join; only a provider answers with a number
+		return Do(withAge(ctx, r.Age), c, to, machine.Join{Node: r.Node})
+	case machine.Join:
 		monitor.forgetLacks()
-		answer.Protocol, err = provider.Join(ctx, r.Sender())
+		answer.Protocol, err = provider.Join(ctx, r.Node)
 	case machine.Settings:
 		err = monitor.optional(reportSettings, func() (err error) {
 			answer.Rival, err = monitor.reportSettings(ctx, r)
 			return err
 		})
 	case machine.Heartbeat:
-		err = tellHeartbeat(ctx, c, to, r)
+		err = tell(withAge(ctx, r.Age), c, to, r)
 	case machine.Traffic:
 		err = monitor.optional(reportTraffic, func() error { return tell(ctx, c, to, r) })
 	case machine.Report:

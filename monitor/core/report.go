@@ -27,6 +27,11 @@ func (c *Core) answer(now time.Time, r machine.Request) machine.Reply {
 		if r.Age > 0 && c.state.FailedBefore(r.Node, now.Add(-r.Age)) {
 			c.answer(now, machine.Register{Node: r.Node})
 		}
+	case machine.Register:
+		// The registration withdraws the verdict. Without the heartbeat, a false one would count as correct.
+		if n, _ := c.state.Node(r.Node); r.Age > 0 && n.Failed && !c.state.FailedBefore(r.Node, now.Add(-r.Age)) {
+			c.answer(now, machine.Heartbeat{Node: r.Node})
+		}
 	}
 	if err := validateReport(r); err != nil {
 		return machine.Reply{Fault: err.Error()}
