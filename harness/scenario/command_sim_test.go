@@ -92,11 +92,51 @@ func TestListsOfNames(t *testing.T) {
 	}
 }
 
+// A start waits for the node's registration only if the provider can answer.
+func TestAStartDoesNotWaitForAProviderThatCannotAnswer(t *testing.T) {
+	for _, fault := range []string{
+		"kill provider", "unplug provider", "pause provider", "partition provider", "cut others provider",
+		"cut provider others", "loss 100% to provider", "network servers lose 100%",
+	} {
+		for _, start := range []string{"restart node4", "add"} {
+			lines := "allow dead others; kill node4; await dead node4; " + fault + "; " + start + "; sleep 1s"
+			_, without := simulated(t, strings.Replace(lines, start+"; ", "", 1))
+			out, world := simulated(t, lines)
+			// The end of a run waits for up to T_fail for the news of a return.
+			if took := world.Elapsed() - without.Elapsed(); out.Verdict != harness.Pass || took > 11*time.Second {
+				t.Errorf("%s: %s: %v; the start has taken %v", lines, out.Verdict, out.Reasons, took)
+			}
+		}
+	}
+}
+
+// A process that first reaches the monitor after a verdict may be older than the verdict. Its peers have reported it.
+func TestALateRegistrationHidesNoFalseFailure(t *testing.T) {
+	const verdict = "; partition node3; await dead node3 within 2m; "
+	for away := range 8 {
+		for _, cut := range []string{"cut monitor node3", "cut node3 monitor", "clock node3 -2s; cut node3 monitor"} {
+			back := fmt.Sprintf("sleep %dms; heal; await alive node3 within 1m; sleep 20s", away*1700)
+			for lines, want := range map[string]int64{
+				cut + "; restart node3; sleep 30s" + verdict + back:                     1,
+				cut + verdict + "restart node3; sleep 20s; " + back:                     0,
+				cut + "; restart node3; sleep 30s" + verdict + "restart node3; " + back: 0,
+			} {
+				out, world := simulated(t, "allow dead others; "+lines)
+				if got := world.Monitor().Totals().FalseFailures; got != want || out.Verdict != harness.Pass {
+					t.Errorf("%s: %s with %d false failures, want %d", lines, out.Verdict, got, want)
+				}
+			}
+		}
+	}
+}
+
 // What the peers remember of a node's earlier process is no news of one that registers late.
 func TestJoinedWaitsForAProcessThatRegistersLate(t *testing.T) {
 	for _, restart := range []string{
 		"network servers delay 100% 100ms; restart node3",
 		"cut node3 provider; restart node3; heal",
+		"pause provider; restart node3; resume provider",
+		"pause provider; restart node3; cut node1 node2; mend; resume provider",
 		"kill provider; restart node3; restart provider",
 		"kill provider; restart node3; cut node1 node2; heal; restart provider",
 	} {

@@ -91,7 +91,7 @@ var (
 const settleLimit = time.Minute
 
 // settle waits until the named processes run and the provider has registered the nodes
-// among them. A node that cannot reach the provider need only run.
+// among them. A node that the provider cannot answer need only run.
 func (c *worldCluster) settle(ctx context.Context, names []string) bool {
 	for range settleLimit / (10 * time.Millisecond) {
 		if ctx.Err() != nil {
@@ -99,7 +99,7 @@ func (c *worldCluster) settle(ctx context.Context, names []string) bool {
 		}
 		ready := !slices.ContainsFunc(names, func(n string) bool {
 			h := c.world.named[n]
-			return !h.up || h.kind == aNode && h.node.Node() == nil && c.world.provider.up && c.world.linked(h, c.world.provider)
+			return !h.up || h.kind == aNode && h.node.Node() == nil && c.world.providerCanAnswer(h)
 		})
 		if ready {
 			return true

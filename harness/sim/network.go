@@ -191,6 +191,11 @@ func (w *World) dropped(from, to *host) float64 {
 // linked reports whether two processes can call each other.
 func (w *World) linked(a, b *host) bool { return w.open(a, b) && w.open(b, a) }
 
+// providerCanAnswer reports whether a node's calls to the provider get answers, at least now and then.
+func (w *World) providerCanAnswer(node *host) bool {
+	return w.provider.up && !w.provider.paused && w.linked(node, w.provider) && w.servers.Loss < 1
+}
+
 func (w *World) networkOf(from, to *host) *Network {
 	if from.kind == aNode && to.kind == aNode {
 		return &w.peers
