@@ -119,6 +119,20 @@ func TestARowEqualsItsWrittenOutScript(t *testing.T) {
 	}
 }
 
+// An option that only the other rows of a sweep can use must not change a row.
+func TestARowIgnoresOptionsThatItCannotUse(t *testing.T) {
+	for _, c := range []struct{ detector, option string }{
+		{"swim", "gossip=1s"}, {"swim", "gossip=7s"}, {"swim", "align=false"}, {"all-to-all", "align=false"},
+	} {
+		const rest = "\nawait settled\ncalm 9s\nkill node3\nawait dead node3\n"
+		rows, err := sweepOf(t, "cluster 5 brr "+c.option+rest, "measure mine.txt --repeat=1 --vary=protocol=brr,"+c.detector)
+		if err != nil || len(rows) != 2 {
+			t.Fatalf("%v: %d rows, %v", c, len(rows), err)
+		}
+		equalsScript(t, rows[1], "cluster 5 "+c.detector+rest, "--monitor=off")
+	}
+}
+
 // axesInTurn returns one or two indexes of drawnAxes. Consecutive seeds go through all axes and all pairs.
 func axesInTurn(seed uint64) []int {
 	var all [][]int
@@ -167,8 +181,10 @@ func compareDrawnSweep(t *testing.T, seed uint64) bool {
 			}
 			written.writeIn(name, value, list, options)
 		}
-		if written["protocol"] == "swim" && (written["gossip"] != "" || written["align"] != "") {
-			continue // the sweep takes these for its other protocols, but a script for swim alone is refused
+		if written["protocol"] == "swim" { // the sweep takes these for its other protocols
+			if written["align"] = ""; written["fail"] != "2s" && !strings.Contains(written["fail"], "gossip") {
+				written["gossip"] = ""
+			}
 		}
 		equalsScript(t, row, written.text(options), "--monitor="+cmp.Or(row["monitor"], judgeFlag(written)))
 	}

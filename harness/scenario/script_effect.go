@@ -139,8 +139,7 @@ func CheckOption(spec harness.ClusterSpec, option string) error {
 	name, _, _ := strings.Cut(option, "=")
 	d, style := detectors.Detector{Parameters: spec.Parameters}, spec.Protocol.Style()
 	switch {
-	case name == "gossip" && style == protocol.SWIM && spec.Alone &&
-		spec.Timing.Fail > spec.Protocol.DefaultTiming().Scaled(spec.Speed).Gossip: // else T_fail needs a shorter interval
+	case name == "gossip" && ignoresGossip(spec):
 		return noEffectf("%s has no effect, because swim has no gossip rounds; set its pace with heartbeat=", option)
 	case name == "align" && !spec.Aligned && (style == protocol.SWIM || style == protocol.Guest):
 		return noEffectf("%s has no effect, because %s has no gossip rounds; leave it out", option, spec.Protocol.Name)
@@ -149,4 +148,11 @@ func CheckOption(spec harness.ClusterSpec, option string) error {
 			"choose a protocol such as brr", option, spec.Protocol.Name)
 	}
 	return nil
+}
+
+// ignoresGossip reports whether a cluster has no use for a gossip interval. SWIM needs one only for a monitor, and to
+// keep it below a short T_fail.
+func ignoresGossip(spec harness.ClusterSpec) bool {
+	return spec.Protocol.Style() == protocol.SWIM && spec.Alone &&
+		spec.Timing.Fail > spec.Protocol.DefaultTiming().Scaled(spec.Speed).Gossip
 }

@@ -97,6 +97,7 @@ func (p *setup) readCluster(args []string, dir string) error {
 	}
 	spec.Timing = o.Timing.Or(d.Timing).Scaled(o.Speed)
 	spec.Freshness, spec.Detector = max(d.Freshness, o.Freshness), cmp.Or(d.Detector, o.Detector)
+	usualGossip := spec.Timing.Gossip
 	if err := p.readOptions(&spec, args[2:]); err != nil {
 		return err
 	}
@@ -105,6 +106,9 @@ func (p *setup) readCluster(args []string, dir string) error {
 	}
 	if err := p.chooseJudge(&spec, args[2:]); err != nil {
 		return err
+	}
+	if o.Varied && !p.script.CountsInRounds() && ignoresGossip(spec) {
+		spec.Timing.Gossip = usualGossip // the simulator would still spread the starts of the nodes over the option's value
 	}
 	spec.Agree = p.options.Agree || spec.Alone && !spec.Protocol.Decides()
 	spec.Unrecorded = spec.Unrecorded || spec.Nodes+p.addedNodes() > harness.MostRecorded
