@@ -31,9 +31,19 @@ type nodeViews struct {
 	judges []string
 	views  []harness.View
 	asked  time.Time
+	// agreed has the judges that last agreed that a node is gone, until one of them declares it alive.
+	agreed map[string][]string
 }
 
 func (v *nodeViews) expire() { v.asked = time.Time{} }
+
+// restarted forgets what the earlier processes of these judges have said.
+func (v *nodeViews) restarted(judges []string) {
+	v.expire()
+	for node, agreed := range v.agreed {
+		v.agreed[node] = without(agreed, func(judge string) bool { return slices.Contains(judges, judge) })
+	}
+}
 
 // ask brings the views up to date. That is costly, so it asks the same judges only once in a polling interval.
 func (v *nodeViews) ask(ctx context.Context) error {
@@ -68,15 +78,32 @@ func (v *nodeViews) any(node string, has func(harness.Opinion) bool) bool {
 	return false
 }
 
-// livesFor reports whether one of these judges considers a node alive. A suspicion is not enough.
-func (v *nodeViews) livesFor(node string, judges []string) bool {
-	about := v.Address(node)
-	for i, view := range v.views {
-		if v.judges[i] != node && view[about] == harness.Alive && slices.Contains(judges, v.judges[i]) {
-			return true
+// withdrawn returns the nodes that a judge considers alive for the first time since all judges agreed that they are
+// gone. A suspicion is not enough. Only the judges that have shared that verdict count, as long as one of them is left.
+// It returns nil if the cluster has a monitor.
+func (v *nodeViews) withdrawn(now timeline.Verdicts) (back []string) {
+	if v == nil {
+		return nil
+	}
+	for node, agreed := range v.agreed {
+		if now.Dead[node] {
+			continue
+		}
+		shared := func(judge string) bool { return slices.Contains(agreed, judge) }
+		about, anyShared := v.Address(node), slices.ContainsFunc(v.judges, shared)
+		for i, judge := range v.judges {
+			if judge != node && v.views[i][about] == harness.Alive && (shared(judge) || !anyShared && v.timeline.Up(node)) {
+				back = append(back, node)
+				delete(v.agreed, node)
+				break
+			}
 		}
 	}
-	return false
+	for node := range now.Dead {
+		v.agreed[node] = v.judges
+	}
+	slices.SortFunc(back, harness.CompareNames)
+	return back
 }
 
 // staysDead reports whether a killed node stays declared failed, although some nodes merely suspect it. A node that

@@ -32,7 +32,9 @@ func (w eventWriter) receive(at time.Time, e timeline.Event) {
 	case timeline.ActionFailed:
 		lines = append(w.addressLines(e.Step), eventLine{Event: "mark", Detail: e.Command + " has failed", Action: &e.Undo})
 	case timeline.VerdictChanged:
-		lines = []eventLine{{Event: string(e.Change), Detail: e.Nodes}}
+		if !w.onlyDissent(e) {
+			lines = []eventLine{{Event: string(e.Change), Detail: e.Nodes}}
+		}
 	case timeline.Milestone:
 		lines = []eventLine{{Event: string(e.Kind), Detail: e.Detail}}
 	}
@@ -40,6 +42,12 @@ func (w eventWriter) receive(at time.Time, e timeline.Event) {
 		l.At, l.Time = at.Sub(w.log.began).Seconds(), time.Now()
 		w.log.folder.event(l)
 	}
+}
+
+// onlyDissent reports whether a change merely says that the nodes no longer agree on a verdict. None of them need have
+// withdrawn it, because a heal or a restart adds judges that never gave it. [timeline.SeenAlive] tells a withdrawal.
+func (r runContext) onlyDissent(e timeline.VerdictChanged) bool {
+	return r.setup.spec.Alone && e.Change == timeline.DeclaredAlive
 }
 
 // addressLines returns a line with the address of an added node. A node that the user wrote has no record that could

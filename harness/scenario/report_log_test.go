@@ -1,13 +1,18 @@
 package scenario_test
 
 import (
+	"bytes"
+	"encoding/json"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/replay/story"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
 )
@@ -29,6 +34,25 @@ func runTold(t *testing.T, script string) (scenario.Outcome, []string) {
 		t.Fatalf("%s %q, %v", out.Verdict, out.Reasons, err)
 	}
 	return out, told.lines
+}
+
+// loggedAt returns the times of the lines of events.jsonl that have this event, and this text in their detail.
+func loggedAt(t *testing.T, out scenario.Outcome, event, detail string) (times []float64) {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join(out.Folder, "events.jsonl"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for line := range bytes.Lines(text) {
+		var e story.LoggedEvent
+		if err := json.Unmarshal(line, &e); err != nil {
+			t.Fatal(err)
+		}
+		if e.Event == event && bytes.Contains(e.Detail, []byte(detail)) {
+			times = append(times, e.At)
+		}
+	}
+	return times
 }
 
 // The table of a run and its progress lines must give the same time for the cluster's verdict.
@@ -70,13 +94,17 @@ func TestAReturnIsToldOnlyWhenANodeHasSeenIt(t *testing.T) {
 			{"partition node1,node2", "heal"},
 			{"leave node1\nsleep 1s\npartition node1\nrestart node1", "heal"},
 		} {
-			_, lines := runTold(t, "cluster 7 "+detector+" monitor=off\nawait joined\nallow dead others\n"+c.away+
+			out, lines := runTold(t, "cluster 7 "+detector+" monitor=off\nawait joined\nallow dead others\n"+c.away+
 				"\nsleep 90s\nnetwork peers delay 100% 100ms\n"+c.back+"\nawait alive node1 within 2m\n")
 			told := slices.DeleteFunc(lines, func(line string) bool {
 				return !strings.HasPrefix(line, "a first node declares node1")
 			})
 			if len(told) != 1 || strings.Contains(told[0], "(0.0 s") {
 				t.Errorf("%s, %q: %q", detector, c.away, told)
+			}
+			acted := loggedAt(t, out, strings.Fields(c.back)[0], "")
+			if seen := loggedAt(t, out, "declared alive", "node1"); len(seen) != 1 || seen[0] <= slices.Max(acted) {
+				t.Errorf("%s, %q: events.jsonl has the return at %v, and its cause at %v", detector, c.away, seen, acted)
 			}
 		}
 	}
@@ -86,11 +114,27 @@ func TestAReturnIsToldOnlyWhenANodeHasSeenIt(t *testing.T) {
 func TestASuspicionIsNotToldAsAReturn(t *testing.T) {
 	for _, detector := range []string{"swim", "library", "brr"} {
 		for wait := range 8 {
-			_, lines := runTold(t, fmt.Sprintf("cluster 5 %s monitor=off\nawait settled\nallow dead others\nsleep %ds\n"+
+			out, lines := runTold(t, fmt.Sprintf("cluster 5 %s monitor=off\nawait settled\nallow dead others\nsleep %ds\n"+
 				"pause node1\nkill node5\nawait dead node5\nresume node1\ncut node5 others\nrestart node5\nsleep 20s\n",
 				detector, wait))
 			if text := strings.Join(lines, "\n"); strings.Contains(text, "declares node5 alive") {
 				t.Errorf("%s:\n%s", detector, text)
+			}
+			if seen := loggedAt(t, out, "declared alive", "node5"); len(seen) > 0 {
+				t.Errorf("%s: events.jsonl has a return at %v", detector, seen)
+			}
+		}
+	}
+}
+
+// A return is told even if no judge that shared the verdict is left to withdraw it.
+func TestAReturnIsToldAfterTheJudgesHaveChanged(t *testing.T) {
+	for _, detector := range []string{"swim", "library", "brr", "all-to-all"} {
+		for _, change := range []string{"partition node2..node4\nresume node1", "resume node1\nrestart node2..node4"} {
+			out, _ := runTold(t, "cluster 5 "+detector+" monitor=off\nawait settled\nallow dead others\n"+
+				"allow alive node2..node4\npause node1\nkill node5\nawait dead node5\n"+change+"\nrestart node5\nsleep 1m\n")
+			if seen := loggedAt(t, out, "declared alive", "node5"); len(seen) != 1 {
+				t.Errorf("%s, %q: events.jsonl has the return at %v", detector, change, seen)
 			}
 		}
 	}

@@ -26,8 +26,6 @@ type statusReporter struct {
 	// views is nil if the cluster has a monitor.
 	views *nodeViews
 
-	// agreed has the judges that last agreed that a node is gone, until one of them declares it alive.
-	agreed map[string][]string
 	// updated is when the status of the running wait was last shown.
 	updated time.Time
 	// printed has the last line that was printed about each node.
@@ -44,8 +42,12 @@ func (s *statusReporter) receive(_ time.Time, e timeline.Event) {
 			timeline.DeclaredLeft:  "%s knows that %s has left%s",
 			timeline.Forgotten:     "%s no longer knows %s%s",
 		}[e.Change]
-		if s.views == nil || e.Change != timeline.DeclaredAlive {
+		if !s.onlyDissent(e) {
 			s.log.say(format, s.setup.judge(), strings.Join(e.Nodes, " "), s.sinceAction(e.Nodes))
+		}
+	case timeline.Milestone:
+		if nodes, ok := e.Detail.([]string); ok && e.Kind == timeline.SeenAlive {
+			s.sayOf("a first node declares %s alive%s", nodes) // "await alive" says when the others have followed
 		}
 	case timeline.Polled:
 		if s.views != nil {
@@ -54,26 +56,16 @@ func (s *statusReporter) receive(_ time.Time, e timeline.Event) {
 	}
 }
 
-// reportDissent reports that the nodes no longer agree that some peers are gone. A peer is declared alive only by a
-// judge that has shared the verdict. If the peer is still down, the usual cause is a judge that has just returned, and
-// has declared nothing yet.
+// reportDissent reports that the nodes no longer agree that some peers are gone, which are still down. The usual cause
+// is a judge that has just returned, and has declared nothing yet.
 func (s *statusReporter) reportDissent(before timeline.Verdicts) {
 	now := s.timeline.Verdicts()
-	var back, lacking []string
-	for peer, judges := range s.agreed {
-		switch isUp := s.timeline.Up(peer); {
-		case now.Dead[peer] || !now.Known[peer]:
-		case isUp && s.views.livesFor(peer, judges):
-			back = append(back, peer)
-			delete(s.agreed, peer)
-		case !isUp && before.Dead[peer] && !before.Left[peer]:
+	var lacking []string
+	for peer := range before.Dead {
+		if now.Known[peer] && !now.Dead[peer] && !s.timeline.Up(peer) && !before.Left[peer] {
 			lacking = append(lacking, peer)
 		}
 	}
-	for peer := range now.Dead {
-		s.agreed[peer] = s.views.judges
-	}
-	s.sayOf("a first node declares %s alive%s", back) // "await alive" says when the others have followed
 	s.sayOf("a node lacks the verdict on %s%s", lacking)
 }
 

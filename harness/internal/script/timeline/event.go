@@ -59,6 +59,9 @@ const (
 	Result     MilestoneKind = "result"   // a test case has ended
 	Kept       MilestoneKind = "kept"     // the script has ended, and the user controls the cluster
 	Wrong      MilestoneKind = "wrong"    // the run will fail
+
+	// SeenAlive says that a first judge of a cluster without a monitor has withdrawn its verdict on some nodes.
+	SeenAlive = MilestoneKind(DeclaredAlive)
 )
 
 func (ActionBegan) isEvent()    {}
