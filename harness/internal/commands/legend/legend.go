@@ -9,10 +9,10 @@ import (
 
 // meanings has the meaning of each of [history.Measures], by its name.
 var meanings = map[string]string{
-	"first_suspicion_s":       "from a death until a node suspects it; 0 if one did already",
-	"last_suspicion_s":        "from a death until all nodes suspect it",
-	"verdict_s":               "from a death until the judge (the monitor, or every node) declares it",
-	"first_verdict_s":         "from a death until the first node declares it; of several deaths, the longest",
+	"first_suspicion_s":       "from the fault until a node suspects it; 0 if one did already",
+	"last_suspicion_s":        "from the fault until all nodes suspect it",
+	"verdict_s":               "from the fault until the judge (the monitor, or every node) declares it",
+	"first_verdict_s":         "from the fault until the first node declares it; of several, the longest",
 	"deaths_missed":           "deaths that a judge never declared",
 	"return_s":                "from a node's return until no judge considers it failed",
 	"suspicions_end_s":        "from a node's return until old suspicions of and by it end",
