@@ -124,7 +124,7 @@ func (p *Machine) continueFlush() {
 	case !o.registered:
 		r := machine.Register{Node: self}
 		if p.provider.asked { // the first registration has ended
-			r.Age = p.age()
+			r.Origin = p.origin()
 		}
 		p.callMonitor(registering, r)
 	case (o.sending.heartbeat || o.sending.vector != nil) && o.sending.large() && !o.sendSeparately:
@@ -200,18 +200,20 @@ func (p *Machine) sendExtraBeat() {
 		o.queue.heartbeat = false
 		beat := machine.Heartbeat{Node: p.config.Self}
 		if !o.introduced {
-			beat.Age = p.age()
+			beat.Origin = p.origin()
 		}
 		p.call(toMonitorExtra, p.config.Monitor, beat)
 	}
 }
 
-// age returns how long the process has run. From that, the monitor tells whether a verdict is about its predecessor.
-func (p *Machine) age() time.Duration {
+func (p *Machine) origin() (o machine.Origin) {
 	if p.config.Edition9 {
-		return 0
+		return o
 	}
-	return p.now.Sub(p.startedAt).Truncate(time.Millisecond)
+	if o.Age = p.now.Sub(p.startedAt).Truncate(time.Millisecond); o.Age > 0 && p.node != nil {
+		o.Generation, _ = p.node.Version()
+	}
+	return o
 }
 
 func (p *Machine) callMonitor(s flushStep, r machine.Request) {

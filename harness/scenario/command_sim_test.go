@@ -112,7 +112,8 @@ func TestAStartDoesNotWaitForAProviderThatCannotAnswer(t *testing.T) {
 
 // A process that first reaches the monitor after a verdict may be older than the verdict. Its peers have reported it.
 func TestALateRegistrationHidesNoFalseFailure(t *testing.T) {
-	const verdict = "; partition node3; await dead node3 within 2m; "
+	const failed = "; await dead node3 within 2m; "
+	const verdict = "; partition node3" + failed
 	for away := range 8 {
 		for _, cut := range []string{"cut monitor node3", "cut node3 monitor", "clock node3 -2s; cut node3 monitor"} {
 			back := fmt.Sprintf("sleep %dms; heal; await alive node3 within 1m; sleep 20s", away*1700)
@@ -120,6 +121,12 @@ func TestALateRegistrationHidesNoFalseFailure(t *testing.T) {
 				cut + "; restart node3; sleep 30s" + verdict + back:                     1,
 				cut + verdict + "restart node3; sleep 20s; " + back:                     0,
 				cut + "; restart node3; sleep 30s" + verdict + "restart node3; " + back: 0,
+
+				// The peers know a generation that the monitor has not had from node3, but it is a predecessor's.
+				cut + "; restart node3; sleep 30s; partition node3; restart node3" + failed + back: 0,
+				"kill node3; restart monitor; partition node3; restart node3" + failed + back:      0,
+				"kill node3; partition node3; restart node3; restart monitor" + failed + back:      0,
+				cut + "; restart node3; sleep 30s; restart monitor" + verdict + back:               1,
 			} {
 				out, world := simulated(t, "allow dead others; "+lines)
 				if got := world.Monitor().Totals().FalseFailures; got != want || out.Verdict != harness.Pass {

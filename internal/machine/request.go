@@ -33,15 +33,14 @@ type (
 	// has a Protocol only if a provider was called instead of the monitor.
 	Register struct {
 		Node gossip.Address
-		// Age is like [Heartbeat.Age]. It is set in each registration but the first of a process.
-		Age time.Duration `json:",omitempty"`
+		// Origin is set in each registration but the first of a process.
+		Origin
 	}
 	// Heartbeat tells the monitor that a node is up.
 	Heartbeat struct {
 		Node gossip.Address
-		// Age is how long the node's process has run, in whole milliseconds. It is set only if the heartbeat may
-		// overtake the node's registration, which has got no answer yet.
-		Age time.Duration `json:",omitempty"`
+		// Origin is set only if the heartbeat may overtake the node's registration, which has got no answer yet.
+		Origin
 	}
 	// States tells the monitor all endpoint states that a node knows, and the number of messages
 	// that the node has counted so far.
@@ -143,4 +142,12 @@ type Answer struct {
 type Rival struct {
 	Process string // empty: there is none
 	Runs    bool   // both processes run, so they conflict
+}
+
+// Origin describes the process that calls. From it, the monitor tells whether a verdict is about a predecessor.
+type Origin struct {
+	// Age is how long the process has run, in whole milliseconds. If it is 0, the caller tells nothing.
+	Age time.Duration `json:",omitempty"`
+	// Generation is 0 until the process gossips.
+	Generation int32 `json:",omitempty"`
 }

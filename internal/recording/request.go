@@ -41,7 +41,7 @@ var (
 	}
 )
 
-// These are requests with an Age. The format tells that by their type.
+// These are requests with a [machine.Origin]. The format tells that by their type.
 type (
 	unregisteredHeartbeat struct{ machine.Heartbeat }
 	repeatedRegistration  struct{ machine.Register }
@@ -58,10 +58,12 @@ func (c *coder) request(r *machine.Request) {
 	case unregisteredHeartbeat:
 		c.address(&v.Node)
 		number(c, &v.Age)
+		number(c, &v.Generation)
 		*r = v.Heartbeat
 	case repeatedRegistration:
 		c.address(&v.Node)
 		number(c, &v.Age)
+		number(c, &v.Generation)
 		*r = v.Register
 	case machine.Message:
 		c.address(&v.From)

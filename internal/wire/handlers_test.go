@@ -58,12 +58,12 @@ func (r *recorder) take(q machine.Request) error {
 		return r.note("%s from %s", q.Message.Kind(), q.From)
 	case machine.Register:
 		if q.Age != 0 {
-			return r.note("register %s, age %v", q.Node, q.Age)
+			return r.note("register %s from %v", q.Node, q.Origin)
 		}
 		return r.note("register %s", q.Node)
 	case machine.Heartbeat:
 		if q.Age != 0 {
-			return r.note("heartbeat %s, age %v", q.Node, q.Age)
+			return r.note("heartbeat %s from %v", q.Node, q.Origin)
 		}
 		return r.note("heartbeat %s", q.Node)
 	case machine.States:

@@ -42,8 +42,8 @@ func MonitorMethods(h MonitorHandler) xmlrpc.Methods {
 		revision = v.Revision
 	}
 	methods := xmlrpc.Methods{
-		setMapping:       agedMethod[machine.Register](h),
-		setheartbeatTime: agedMethod[machine.Heartbeat](h),
+		setMapping:       originMethod[machine.Register](h),
+		setheartbeatTime: originMethod[machine.Heartbeat](h),
 		reportTraffic:    takes(h, readTraffic),
 		reportSettings:   settingsMethod(h),
 		getMapping:       xmlrpc.Share(asked(h.Mapping, appendMapping), revision),

@@ -18,7 +18,7 @@ func Do(ctx context.Context, c *xmlrpc.Client, to gossip.Address, r machine.Requ
 	var err error
 	switch r := r.(type) {
 	case machine.Register: // the same method as Join; only a provider answers with a number
-		return Do(withAge(ctx, r.Age), c, to, machine.Join{Node: r.Node})
+		return Do(withOrigin(ctx, r.Origin), c, to, machine.Join{Node: r.Node})
 	case machine.Join:
 		monitor.forgetLacks()
 		answer.Protocol, err = provider.Join(ctx, r.Node)
@@ -28,7 +28,7 @@ func Do(ctx context.Context, c *xmlrpc.Client, to gossip.Address, r machine.Requ
 			return err
 		})
 	case machine.Heartbeat:
-		err = tell(withAge(ctx, r.Age), c, to, r)
+		err = tell(withOrigin(ctx, r.Origin), c, to, r)
 	case machine.Traffic:
 		err = monitor.optional(reportTraffic, func() error { return tell(ctx, c, to, r) })
 	case machine.Report:

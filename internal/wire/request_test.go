@@ -26,9 +26,13 @@ func TestEveryRequestHasItsCall(t *testing.T) {
 	}{
 		{machine.Message{From: "n:1", Message: gossip.Ack2{}}, "ACK2 from n:1", machine.Answer{}},
 		{machine.Register{Node: "n:1"}, "register n:1", machine.Answer{}},
-		{machine.Register{Node: "n:1", Age: 2 * time.Second}, "register n:1, age 2s", machine.Answer{}},
+		{machine.Register{Node: "n:1", Origin: machine.Origin{Age: 2 * time.Second}}, "register n:1 from {2s 0}", machine.Answer{}},
 		{machine.Heartbeat{Node: "n:1"}, "heartbeat n:1", machine.Answer{}},
-		{machine.Heartbeat{Node: "n:1", Age: 61500 * time.Millisecond}, "heartbeat n:1, age 1m1.5s", machine.Answer{}},
+		{
+			machine.Heartbeat{Node: "n:1", Origin: machine.Origin{Age: 61500 * time.Millisecond, Generation: 1800000000}},
+			"heartbeat n:1 from {1m1.5s 1800000000}",
+			machine.Answer{},
+		},
 		{machine.States{Node: "n:1", Messages: 3}, "states of n:1, 3 messages", machine.Answer{}},
 		{machine.Suspects{Node: "n:1", Generation: 5}, "suspects of n:1, generation 5", machine.Answer{}},
 		{machine.Traffic{Node: "n:1", Bytes: 7}, "traffic of n:1: 7", machine.Answer{}},

@@ -24,12 +24,13 @@ func (c *Core) answer(now time.Time, r machine.Request) machine.Reply {
 		return machine.Reply{}
 	case machine.Heartbeat:
 		// The heartbeat withdraws the verdict. Without the registration, a correct verdict would count as false.
-		if r.Age > 0 && c.state.FailedBefore(r.Node, now.Add(-r.Age)) {
+		if r.Age > 0 && c.state.FailedBefore(r.Node, now.Add(-r.Age), r.Generation) {
 			c.answer(now, machine.Register{Node: r.Node})
 		}
 	case machine.Register:
 		// The registration withdraws the verdict. Without the heartbeat, a false one would count as correct.
-		if n, _ := c.state.Node(r.Node); r.Age > 0 && n.Failed && !c.state.FailedBefore(r.Node, now.Add(-r.Age)) {
+		n, _ := c.state.Node(r.Node)
+		if r.Age > 0 && n.Failed && !c.state.FailedBefore(r.Node, now.Add(-r.Age), r.Generation) {
 			c.answer(now, machine.Heartbeat{Node: r.Node})
 		}
 	}
