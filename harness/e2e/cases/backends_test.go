@@ -30,9 +30,10 @@ func TestSimAndLocalAgree(t *testing.T) {
 		"kill node5; pause node5; resume node5; kill node5; heal; await dead node5",
 		"kill node5; menu 1; await dead node5; sleep 3s; restart node5; await results; expect within 3s",
 		"partition monitor,provider,node1..node5 node5; add; heal; await alive node6",
+		"pause provider; add; restart node2; resume provider; await joined",
 	}
 	onlySim := regexp.MustCompile(`redirect|calls|network|slow|clock|distance`)
-	for r := rand.New(rand.NewPCG(1, 4)); len(scripts) < needs.BySize(4, 24); {
+	for r := rand.New(rand.NewPCG(1, 4)); len(scripts) < needs.BySize(5, 25); {
 		episode := strings.Join(scriptgen.ClusterShape{Nodes: 5, Monitor: true}.Episode(r), "; ")
 		if !onlySim.MatchString(episode) {
 			scripts = append(scripts, episode)

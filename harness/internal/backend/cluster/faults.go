@@ -130,5 +130,5 @@ func (c *Cluster) disturb(ctx context.Context, command string, f Faults) error {
 
 // reaches reports whether a process can call another one, as far as the injected faults go.
 func (c *Cluster) reaches(from, to *process) bool {
-	return !to.down && c.faults.Share(from.Role, to.Role) < 1 && c.faults.Share(to.Role, from.Role) < 1
+	return awake(to) && c.faults.Share(from.Role, to.Role) < 1 && c.faults.Share(to.Role, from.Role) < 1
 }
