@@ -133,6 +133,24 @@ func TestARowIgnoresOptionsThatItCannotUse(t *testing.T) {
 	}
 }
 
+// A row that ignores an option must neither be refused for the value that the option replaces, nor hide a refusal.
+func TestIgnoringAnOptionChangesNoRefusal(t *testing.T) {
+	const rest = "\nawait joined\nkill node3\nawait dead node3\n"
+	t.Chdir(t.TempDir())
+	writeText(t, "config_files/config1.json", `{"gossip": "6s"}`)
+	for _, c := range []struct{ cluster, vary, refusal string }{
+		{"brr gossip=1s fail=5s", "protocol=brr,swim", ""},
+		{"brr gossip=1s fail=6s", "protocol=brr,swim", ""},
+		{"swim gossip=$G", "g=500ms,2s", "swim has no gossip rounds"},
+	} {
+		writeText(t, "mine.txt", "cluster 5 "+c.cluster+rest)
+		err := tryLine(t, "measure mine.txt --repeat=1 --vary="+c.vary).err
+		if (err == nil) != (c.refusal == "") || err != nil && !strings.Contains(err.Error(), c.refusal) {
+			t.Errorf("%s: %v, want the refusal %q", c.cluster, err, c.refusal)
+		}
+	}
+}
+
 // axesInTurn returns one or two indexes of drawnAxes. Consecutive seeds go through all axes and all pairs.
 func axesInTurn(seed uint64) []int {
 	var all [][]int

@@ -29,7 +29,7 @@ func (s *Sweep) giveWay(out io.Writer) {
 	s.settings.Choice.Protocol = s.Points[i].values.Choice.Protocol
 }
 
-// checkUse refuses the flags, axes and options that have no effect in any row. It only names such variables.
+// checkUse refuses the flags and axes that have no effect in any row. It only names such variables.
 func (s *Sweep) checkUse(out io.Writer) error {
 	inAll := s.settings.Unused()
 	for _, p := range s.Points {
@@ -49,9 +49,6 @@ func (s *Sweep) checkUse(out io.Writer) error {
 		} else if a.setting && s.reruns() { // the setting may have had an effect on other rows of the sweep
 			delete(inAll, name)
 		}
-	}
-	if err := s.checkOptions(); err != nil {
-		return err
 	}
 	r := s.Points[0].row
 	for _, name := range slices.Sorted(maps.Keys(r.unused)) {

@@ -186,6 +186,9 @@ func (s *Sweep) check(ctx context.Context, screen *terminal.Screen) error {
 		}
 	}
 	screen.Clear()
+	if err := s.checkOptions(); err != nil {
+		return err
+	}
 	if err := cmp.Or(s.checkEffects(), s.checkUse(screen)); err != nil {
 		return err
 	}
