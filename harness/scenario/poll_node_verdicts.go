@@ -31,17 +31,25 @@ type nodeViews struct {
 	judges []string
 	views  []harness.View
 	asked  time.Time
-	// agreed has the judges that last agreed that a node is gone, until one of them declares it alive.
-	agreed map[string][]string
+	// agreed has the last agreement that a node is gone, until a judge declares it alive.
+	agreed map[string]agreedDeath
+}
+
+type agreedDeath struct {
+	judges []string // those whose processes have not been replaced since
+	// replaced is set once the node has a new process, or all the judges have.
+	replaced bool
 }
 
 func (v *nodeViews) expire() { v.asked = time.Time{} }
 
-// restarted forgets what the earlier processes of these judges have said.
-func (v *nodeViews) restarted(judges []string) {
+// restarted forgets what the earlier processes of these nodes have said.
+func (v *nodeViews) restarted(nodes []string) {
 	v.expire()
 	for node, agreed := range v.agreed {
-		v.agreed[node] = without(agreed, func(judge string) bool { return slices.Contains(judges, judge) })
+		agreed.judges = without(agreed.judges, func(judge string) bool { return slices.Contains(nodes, judge) })
+		agreed.replaced = agreed.replaced || slices.Contains(nodes, node) || len(agreed.judges) == 0
+		v.agreed[node] = agreed
 	}
 }
 
@@ -79,8 +87,8 @@ func (v *nodeViews) any(node string, has func(harness.Opinion) bool) bool {
 }
 
 // withdrawn returns the nodes that a judge considers alive for the first time since all judges agreed that they are
-// gone. A suspicion is not enough. Only the judges that have shared that verdict count, as long as one of them is left.
-// It returns nil if the cluster has a monitor.
+// gone. A suspicion is not enough. Only the judges that have shared that verdict count. If none of them is left, any
+// judge counts, provided that a restart has given it something new to see. It returns nil if the cluster has a monitor.
 func (v *nodeViews) withdrawn(now timeline.Verdicts) (back []string) {
 	if v == nil {
 		return nil
@@ -89,10 +97,11 @@ func (v *nodeViews) withdrawn(now timeline.Verdicts) (back []string) {
 		if now.Dead[node] {
 			continue
 		}
-		shared := func(judge string) bool { return slices.Contains(agreed, judge) }
-		about, anyShared := v.Address(node), slices.ContainsFunc(v.judges, shared)
+		shared := func(judge string) bool { return slices.Contains(agreed.judges, judge) }
+		anyJudge := agreed.replaced && v.timeline.Up(node) && !slices.ContainsFunc(v.judges, shared)
+		about := v.Address(node)
 		for i, judge := range v.judges {
-			if judge != node && v.views[i][about] == harness.Alive && (shared(judge) || !anyShared && v.timeline.Up(node)) {
+			if judge != node && v.views[i][about] == harness.Alive && (anyJudge || shared(judge)) {
 				back = append(back, node)
 				delete(v.agreed, node)
 				break
@@ -100,7 +109,7 @@ func (v *nodeViews) withdrawn(now timeline.Verdicts) (back []string) {
 		}
 	}
 	for node := range now.Dead {
-		v.agreed[node] = v.judges
+		v.agreed[node] = agreedDeath{judges: v.judges}
 	}
 	slices.SortFunc(back, harness.CompareNames)
 	return back

@@ -140,6 +140,21 @@ func TestAReturnIsToldAfterTheJudgesHaveChanged(t *testing.T) {
 	}
 }
 
+// The nodes on the other side of a partition have never given the verdict, so they cannot withdraw it.
+func TestOtherJudgesAloneAreNoReturn(t *testing.T) {
+	for _, detector := range []string{"swim", "library", "brr"} {
+		for change, returns := range map[string]int{"heal\npartition node1..node4": 1, "kill node1..node4\nheal": 0} {
+			out, _ := runTold(t, "cluster 7 "+detector+" monitor=off\nawait settled\nallow dead others\n"+
+				"allow alive others\npartition node5..node7\nawait dead node5..node7 within 2m\n"+change+
+				"\nsleep 30s\nheal\nsleep 1m\n")
+			seen, healed := loggedAt(t, out, "declared alive", "node5"), slices.Max(loggedAt(t, out, "heal", ""))
+			if len(seen) != returns || returns > 0 && seen[0] <= healed {
+				t.Errorf("%s, %q: events.jsonl has returns at %v, want %d after %v", detector, change, seen, returns, healed)
+			}
+		}
+	}
+}
+
 // Commas and spaces mean different things in a partition, so the line that tells it must work as a line of a script.
 func TestAPartitionIsToldAsAScriptWritesIt(t *testing.T) {
 	for written, want := range map[string]string{
