@@ -110,6 +110,19 @@ func TestAStartDoesNotWaitForAProviderThatCannotAnswer(t *testing.T) {
 	}
 }
 
+// A node that runs has started, however rarely the provider's answers reach it.
+func TestABadLinkToTheProviderDoesNotEndARun(t *testing.T) {
+	for _, fault := range []string{"loss 95% to provider", "network servers lose 95%", "network servers delay 100% 5s"} {
+		for _, start := range []string{"restart node4", "add"} {
+			lines := "allow dead others; kill node4; await dead node4; " + fault + "; " + start +
+				"; heal; network servers lose 0%; network servers delay 0% 1s; await joined"
+			if out, _ := simulated(t, lines); out.Verdict != harness.Pass {
+				t.Errorf("%s: %s: %v", lines, out.Verdict, out.Reasons)
+			}
+		}
+	}
+}
+
 // A process that first reaches the monitor after a verdict may be older than the verdict. Its peers have reported it.
 func TestALateRegistrationHidesNoFalseFailure(t *testing.T) {
 	const failed = "; await dead node3 within 2m; "

@@ -60,8 +60,8 @@ func (b Backend) Start(ctx context.Context, s harness.ClusterSpec) (harness.Clus
 	cluster := &worldCluster{
 		backend: b, world: w, record: record, whole: map[string]uint32{}, since: map[string]gossip.DigestEntry{},
 	}
-	if !cluster.settle(ctx, w.Nodes()) {
-		return nil, cmp.Or(w.err, errors.Join(ctx.Err(), errors.New("simulation: the provider has not registered all nodes")))
+	if settled, err := cluster.settle(ctx, w.Nodes()); !settled {
+		return nil, cmp.Or(err, errors.New("simulation: the provider has not registered all nodes"))
 	}
 	return cluster, nil
 }
@@ -92,24 +92,24 @@ const settleLimit = time.Minute
 
 // settle waits until the named processes run and the provider has registered the nodes
 // among them. A node that the provider cannot answer need only run.
-func (c *worldCluster) settle(ctx context.Context, names []string) bool {
+func (c *worldCluster) settle(ctx context.Context, names []string) (settled bool, err error) {
 	for range settleLimit / (10 * time.Millisecond) {
 		if ctx.Err() != nil {
-			return false
+			return false, ctx.Err()
 		}
 		ready := !slices.ContainsFunc(names, func(n string) bool {
 			h := c.world.named[n]
 			return !h.up || h.kind == aNode && h.node.Node() == nil && c.world.providerCanAnswer(h)
 		})
 		if ready {
-			return true
+			return true, nil
 		}
 		if err := c.pass(ctx, 10*time.Millisecond); err != nil {
-			return false
+			return false, err
 		}
 		pollhook.Passed(ctx, 10*time.Millisecond)
 	}
-	return false
+	return false, nil
 }
 
 func (c *worldCluster) pass(ctx context.Context, d time.Duration) error {
@@ -164,8 +164,17 @@ func (c *worldCluster) Restart(ctx context.Context, names ...string) error {
 	if err := c.apply(timeline.Restart, names); err != nil {
 		return err
 	}
-	if !c.settle(ctx, names) {
-		return errors.Join(ctx.Err(), c.world.err, fmt.Errorf("restart %v: not up within %v", names, settleLimit))
+	return c.awaitStarts(ctx, names)
+}
+
+// awaitStarts waits for processes that have just started. A node that runs has started even if the script's faults
+// keep it from the provider for longer than settleLimit.
+func (c *worldCluster) awaitStarts(ctx context.Context, names []string) error {
+	if _, err := c.settle(ctx, names); err != nil {
+		return err
+	}
+	if slices.ContainsFunc(names, func(n string) bool { return !c.world.named[n].up }) {
+		return fmt.Errorf("not up within %v", settleLimit)
 	}
 	c.hearOf(names)
 	return nil
@@ -181,12 +190,7 @@ func (c *worldCluster) Add(ctx context.Context, drops map[harness.Link]float64) 
 	}
 	h.seeds = running
 	w.start(h)
-	name := h.name
-	if !c.settle(ctx, []string{name}) {
-		return errors.Join(ctx.Err(), fmt.Errorf("%s is not up within %v", name, settleLimit))
-	}
-	c.hearOf([]string{name})
-	return nil
+	return c.awaitStarts(ctx, []string{h.name})
 }
 
 func (c *worldCluster) Pause(_ context.Context, names ...string) error {
