@@ -158,14 +158,15 @@ func TestOtherJudgesAloneAreNoReturn(t *testing.T) {
 // Commas and spaces mean different things in a partition, so the line that tells it must work as a line of a script.
 func TestAPartitionIsToldAsAScriptWritesIt(t *testing.T) {
 	for written, want := range map[string]string{
-		"node7 node7":               "node7",
-		"node7":                     "node7",
-		"node6,node7":               "node6,node7",
-		"node6 node7":               "node6 node7",
-		"node5..node7":              "node5,node6,node7",
-		"node1,node2 node7":         "node1,node2 node7",
-		"node1,node2 node2,node3":   "node1,node2 node3",
-		"monitor,node1 node5,node6": "monitor,node1 node5,node6",
+		"node7 node7":                      "node7",
+		"node7":                            "node7",
+		"node6,node7":                      "node6,node7",
+		"node6 node7":                      "node6 node7",
+		"node5..node7":                     "node5..node7",
+		"monitor,node1,node2,node4..node6": "monitor,node1,node2,node4..node6",
+		"node1,node2 node7":                "node1,node2 node7",
+		"node1,node2 node2,node3":          "node1,node2 node3",
+		"monitor,node1 node5,node6":        "monitor,node1 node5,node6",
 	} {
 		_, lines := runTold(t, "cluster 7 brr\nawait joined\npartition "+written+"\nheal\nexpect alive others\n")
 		if !slices.Contains(lines, "partition "+want) {

@@ -27,16 +27,16 @@ func listed(nodes []string) string {
 	return strings.Join(nodes, " ")
 }
 
-// asRanges returns sorted nodes as a script would name them, such as "node1 node3..node6".
+// asRanges returns sorted processes as a script would name them, such as "node1 node3..node6".
 func asRanges(nodes []string) string {
 	var parts []string
 	number := func(i int) (n int) {
-		n, _ = strconv.Atoi(strings.TrimPrefix(nodes[i], "node")) // all nodes have such names
+		n, _ = strconv.Atoi(strings.TrimPrefix(nodes[i], "node")) // 0 for the monitor and the provider
 		return n
 	}
 	for first := 0; first < len(nodes); {
 		last := first
-		for last+1 < len(nodes) && number(last+1) == number(last)+1 {
+		for last+1 < len(nodes) && number(last) > 0 && number(last+1) == number(last)+1 {
 			last++
 		}
 		if last-first < 2 {
