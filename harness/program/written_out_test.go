@@ -142,6 +142,8 @@ func TestIgnoringAnOptionChangesNoRefusal(t *testing.T) {
 		{"brr gossip=1s fail=5s", "protocol=brr,swim", ""},
 		{"brr gossip=1s fail=6s", "protocol=brr,swim", ""},
 		{"swim gossip=$G", "g=500ms,2s", "swim has no gossip rounds"},
+		{"swim gossip=$G\ncalm 2*gossip", "g=500ms,2s", ""},
+		{"swim gossip=4s\nsleep 2*gossip", "nodes=4,5", ""},
 	} {
 		writeText(t, "mine.txt", "cluster 5 "+c.cluster+rest)
 		err := tryLine(t, "measure mine.txt --repeat=1 --vary="+c.vary).err

@@ -43,7 +43,7 @@ type Options struct {
 	// Variables are more variables for the script, by their names. Optional.
 	Variables map[string]string
 	// Varied lets the cluster line have options that this detector does not use, because other runs of the command
-	// have other detectors. The caller checks them with [CheckOption].
+	// have other detectors. The caller checks them with [Rehearsal.CheckOption].
 	Varied bool
 	// Adjust changes the cluster that the script's cluster line describes. Optional.
 	Adjust func(*harness.ClusterSpec)

@@ -126,12 +126,19 @@ func (p *setup) checkOptions(options []string) error {
 		return noEffectf("tls=on and key=new exclude each other: certificates replace the shared key; write only one")
 	}
 	for _, option := range options {
-		isTerm := option == given["gossip"] && p.script.CountsInRounds()
-		if err := CheckOption(p.spec, option); err != nil && !p.options.Varied && !isTerm {
+		if err := checkOptionOf(p.script, p.spec, option); err != nil && !p.options.Varied {
 			return err
 		}
 	}
 	return nil
+}
+
+// checkOptionOf is like [CheckOption], but also knows that a script's durations may build on the gossip interval.
+func checkOptionOf(script syntax.Script, spec harness.ClusterSpec, option string) error {
+	if strings.HasPrefix(option, "gossip=") && script.CountsInRounds() {
+		return nil
+	}
+	return CheckOption(spec, option)
 }
 
 // CheckOption returns an error if the detector of a cluster does not use an option of its cluster line.

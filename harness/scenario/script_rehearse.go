@@ -19,6 +19,13 @@ import (
 type Rehearsal struct {
 	Cluster harness.ClusterSpec // as it starts, before the script adds nodes
 	Lines   []string            // the other lines that would run, and the script's files, with their variables expanded
+
+	script syntax.Script
+}
+
+// CheckOption returns an error if neither the detector nor the script uses an option of the cluster line.
+func (r Rehearsal) CheckOption(option string) error {
+	return checkOptionOf(r.script, r.Cluster, option)
 }
 
 // Rehearse returns the first error in a script's arguments, such as a duration without a unit or a node that the
@@ -41,7 +48,7 @@ func Rehearse(ctx context.Context, o Options, file string, text []byte) (_ Rehea
 	if err != nil {
 		return Rehearsal{}, err
 	}
-	b := &rehearsalBackend{Backend: o.Backend}
+	b := &rehearsalBackend{Backend: o.Backend, Rehearsal: Rehearsal{script: script}}
 	o.Backend, o.Progress = b, Silent{}
 	b.run = newRun(ctx, o, f, script)
 	err = errors.Join(b.runScript(file, script), b.run.close(), f.close())

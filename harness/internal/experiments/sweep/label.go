@@ -70,9 +70,9 @@ func (s *Sweep) checkOptions() error {
 	first := s.Points[0]
 	args, _ := first.options.ClusterLine(first.text)
 	for _, option := range args[min(2, len(args)):] {
-		uses := func(p *Point) bool { return scenario.CheckOption(p.rehearsal.Cluster, option) == nil }
+		uses := func(p *Point) bool { return p.rehearsal.CheckOption(option) == nil }
 		if !slices.ContainsFunc(s.Points, uses) {
-			return settings.Wrongf("%s: %w", first.script.file, scenario.CheckOption(first.rehearsal.Cluster, option))
+			return settings.Wrongf("%s: %w", first.script.file, first.rehearsal.CheckOption(option))
 		}
 	}
 	return nil
