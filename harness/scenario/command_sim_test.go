@@ -119,6 +119,15 @@ func TestABadLinkToTheProviderDoesNotEndARun(t *testing.T) {
 			if out, _ := simulated(t, lines); out.Verdict != harness.Pass {
 				t.Errorf("%s: %s: %v", lines, out.Verdict, out.Reasons)
 			}
+			// The start neither holds up the next line, nor hides how late a verdict comes.
+			lines = "allow dead node4; " + fault + "; pause node2; " + start + "; resume node2; expect alive node2"
+			if out, _ := simulated(t, lines); out.Verdict != harness.Pass {
+				t.Errorf("%s: %s: %v", lines, out.Verdict, out.Reasons)
+			}
+		}
+		lines := "allow dead others; " + fault + "; kill node2; restart monitor node4; await dead node2 within 5s"
+		if out, _ := simulated(t, lines); out.Verdict != harness.Fail {
+			t.Errorf("%s: %s: %v", lines, out.Verdict, out.Reasons)
 		}
 	}
 }

@@ -60,7 +60,7 @@ func (b Backend) Start(ctx context.Context, s harness.ClusterSpec) (harness.Clus
 	cluster := &worldCluster{
 		backend: b, world: w, record: record, whole: map[string]uint32{}, since: map[string]gossip.DigestEntry{},
 	}
-	if settled, err := cluster.settle(ctx, w.Nodes()); !settled {
+	if settled, err := cluster.settle(ctx, w.Nodes(), settleLimit); !settled {
 		return nil, cmp.Or(err, errors.New("simulation: the provider has not registered all nodes"))
 	}
 	return cluster, nil
@@ -87,13 +87,13 @@ var (
 	_ harness.Sensing    = (*worldCluster)(nil)
 )
 
-// settleLimit is how long processes may take to start.
+// settleLimit is how long a cluster may take to start.
 const settleLimit = time.Minute
 
 // settle waits until the named processes run and the provider has registered the nodes
 // among them. A node that the provider cannot answer need only run.
-func (c *worldCluster) settle(ctx context.Context, names []string) (settled bool, err error) {
-	for range settleLimit / (10 * time.Millisecond) {
+func (c *worldCluster) settle(ctx context.Context, names []string, limit time.Duration) (settled bool, err error) {
+	for range limit / (10 * time.Millisecond) {
 		if ctx.Err() != nil {
 			return false, ctx.Err()
 		}
@@ -167,14 +167,14 @@ func (c *worldCluster) Restart(ctx context.Context, names ...string) error {
 	return c.awaitStarts(ctx, names)
 }
 
-// awaitStarts waits for processes that have just started. A node that runs has started even if the script's faults
-// keep it from the provider for longer than settleLimit.
+// awaitStarts waits for processes that have just started. A node gets one heartbeat interval to register. If the
+// script's faults delay that, the next line must not wait, or each fault would last longer than the script says.
 func (c *worldCluster) awaitStarts(ctx context.Context, names []string) error {
-	if _, err := c.settle(ctx, names); err != nil {
+	if _, err := c.settle(ctx, names, c.world.config.Timing.Heartbeat); err != nil {
 		return err
 	}
 	if slices.ContainsFunc(names, func(n string) bool { return !c.world.named[n].up }) {
-		return fmt.Errorf("not up within %v", settleLimit)
+		return errors.New("the process has ended at once")
 	}
 	c.hearOf(names)
 	return nil
