@@ -133,6 +133,16 @@ func TestARowIgnoresOptionsThatItCannotUse(t *testing.T) {
 	}
 }
 
+func TestARowKeepsAnOptionThatItsVariablesBuildOn(t *testing.T) {
+	const script = "cluster 5 %s gossip=1s\nawait settled\nsleep %s\nkill node3\nawait dead node3\n"
+	rows, err := sweepOf(t, fmt.Sprintf(script, "brr", "$P"),
+		"measure mine.txt --repeat=1 --vary=protocol=brr,swim --vary=p=3*gossip")
+	if err != nil || len(rows) != 2 {
+		t.Fatalf("%d rows, %v", len(rows), err)
+	}
+	equalsScript(t, rows[1], fmt.Sprintf(script, "swim", "3*gossip"), "--monitor=off")
+}
+
 // A row that ignores an option must neither be refused for the value that the option replaces, nor hide a refusal.
 func TestIgnoringAnOptionChangesNoRefusal(t *testing.T) {
 	const rest = "\nawait joined\nkill node3\nawait dead node3\n"
@@ -144,6 +154,8 @@ func TestIgnoringAnOptionChangesNoRefusal(t *testing.T) {
 		{"swim gossip=$G", "g=500ms,2s", "swim has no gossip rounds"},
 		{"swim gossip=$G\ncalm 2*gossip", "g=500ms,2s", ""},
 		{"swim gossip=4s\nsleep 2*gossip", "nodes=4,5", ""},
+		{"swim gossip=4s\nsleep $P", "p=2*gossip,3*gossip", ""},
+		{"swim\nsleep $P", "p=2*gossip,3*gossip --gossip=4s", ""},
 	} {
 		writeText(t, "mine.txt", "cluster 5 "+c.cluster+rest)
 		err := tryLine(t, "measure mine.txt --repeat=1 --vary="+c.vary).err

@@ -126,16 +126,18 @@ func (p *setup) checkOptions(options []string) error {
 		return noEffectf("tls=on and key=new exclude each other: certificates replace the shared key; write only one")
 	}
 	for _, option := range options {
-		if err := checkOptionOf(p.script, p.spec, option); err != nil && !p.options.Varied {
+		if err := checkOptionOf(p.spec, option, p.countsInRounds()); err != nil && !p.options.Varied {
 			return err
 		}
 	}
 	return nil
 }
 
+func (p *setup) countsInRounds() bool { return p.script.CountsInRounds(p.options.Variables) }
+
 // checkOptionOf is like [CheckOption], but also knows that a script's durations may build on the gossip interval.
-func checkOptionOf(script syntax.Script, spec harness.ClusterSpec, option string) error {
-	if strings.HasPrefix(option, "gossip=") && script.CountsInRounds() {
+func checkOptionOf(spec harness.ClusterSpec, option string, countsInRounds bool) error {
+	if strings.HasPrefix(option, "gossip=") && countsInRounds {
 		return nil
 	}
 	return CheckOption(spec, option)

@@ -20,12 +20,12 @@ type Rehearsal struct {
 	Cluster harness.ClusterSpec // as it starts, before the script adds nodes
 	Lines   []string            // the other lines that would run, and the script's files, with their variables expanded
 
-	script syntax.Script
+	countsInRounds bool
 }
 
 // CheckOption returns an error if neither the detector nor the script uses an option of the cluster line.
 func (r Rehearsal) CheckOption(option string) error {
-	return checkOptionOf(r.script, r.Cluster, option)
+	return checkOptionOf(r.Cluster, option, r.countsInRounds)
 }
 
 // Rehearse returns the first error in a script's arguments, such as a duration without a unit or a node that the
@@ -48,9 +48,10 @@ func Rehearse(ctx context.Context, o Options, file string, text []byte) (_ Rehea
 	if err != nil {
 		return Rehearsal{}, err
 	}
-	b := &rehearsalBackend{Backend: o.Backend, Rehearsal: Rehearsal{script: script}}
+	b := &rehearsalBackend{Backend: o.Backend}
 	o.Backend, o.Progress = b, Silent{}
 	b.run = newRun(ctx, o, f, script)
+	b.countsInRounds = b.run.setup.countsInRounds()
 	err = errors.Join(b.runScript(file, script), b.run.close(), f.close())
 	if err == nil && b.run.cluster == nil {
 		err = fmt.Errorf("%s: the script starts no cluster on %s, want a line such as: cluster 8 rr", file, b.Name())

@@ -107,7 +107,7 @@ func (p *setup) readCluster(args []string, dir string) error {
 	if err := p.chooseJudge(&spec, args[2:]); err != nil {
 		return err
 	}
-	if o.Varied && !p.script.CountsInRounds() && ignoresGossip(spec) && usualGossip < spec.Timing.Fail {
+	if o.Varied && !p.countsInRounds() && ignoresGossip(spec) && usualGossip < spec.Timing.Fail {
 		spec.Timing.Gossip = usualGossip // the simulator would still spread the starts of the nodes over the option's value
 	}
 	spec.Agree = p.options.Agree || spec.Alone && !spec.Protocol.Decides()

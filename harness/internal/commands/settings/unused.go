@@ -134,7 +134,7 @@ func (v Values) ignoresGossip() bool {
 		p, speed = v.cluster.Parameters, v.cluster.Speed
 	}
 	return p.Protocol.Style() == protocol.SWIM && v.Choice.Alone && !v.Foreign() &&
-		p.Timing.Fail > p.Protocol.DefaultTiming().Scaled(speed).Gossip && !v.script.CountsInRounds()
+		p.Timing.Fail > p.Protocol.DefaultTiming().Scaled(speed).Gossip && !v.script.CountsInRounds(v.script.variables)
 }
 
 // dropUnused takes settings without effect out of the values, so that no heading names them.

@@ -3,6 +3,7 @@ package syntax
 import (
 	"errors"
 	"fmt"
+	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -62,9 +63,13 @@ func (s Script) unreadVariables() map[int]string {
 }
 
 // CountsInRounds reports whether a duration in the script builds on the gossip interval, as in "sleep 2*gossip".
-func (s Script) CountsInRounds() bool {
+// It may do so through the value of a variable.
+func (s Script) CountsInRounds(variables map[string]string) bool {
+	counts := func(arg string) bool {
+		return gossipTerm.MatchString(os.Expand(arg, func(name string) string { return variables[name] }))
+	}
 	return slices.ContainsFunc(s.Lines, func(l Line) bool {
-		return slices.ContainsFunc(l.Args, gossipTerm.MatchString) && (l.Command != "expect" || l.Args[0] != "gossip")
+		return slices.ContainsFunc(l.Args, counts) && (l.Command != "expect" || l.Args[0] != "gossip")
 	})
 }
 
