@@ -60,8 +60,8 @@ func (b Backend) Start(ctx context.Context, s harness.ClusterSpec) (harness.Clus
 	cluster := &worldCluster{
 		backend: b, world: w, record: record, whole: map[string]uint32{}, since: map[string]gossip.DigestEntry{},
 	}
-	if settled, err := cluster.settle(ctx, w.Nodes(), settleLimit); !settled {
-		return nil, cmp.Or(err, errors.New("simulation: the provider has not registered all nodes"))
+	if !cluster.settle(ctx, w.Nodes()) {
+		return nil, cmp.Or(w.err, errors.Join(ctx.Err(), errors.New("simulation: the provider has not registered all nodes")))
 	}
 	return cluster, nil
 }
@@ -87,29 +87,29 @@ var (
 	_ harness.Sensing    = (*worldCluster)(nil)
 )
 
-// settleLimit is how long a cluster may take to start.
+// settleLimit is how long processes may take to start.
 const settleLimit = time.Minute
 
 // settle waits until the named processes run and the provider has registered the nodes
 // among them. A node that the provider cannot answer need only run.
-func (c *worldCluster) settle(ctx context.Context, names []string, limit time.Duration) (settled bool, err error) {
-	for range limit / (10 * time.Millisecond) {
+func (c *worldCluster) settle(ctx context.Context, names []string) bool {
+	for range settleLimit / (10 * time.Millisecond) {
 		if ctx.Err() != nil {
-			return false, ctx.Err()
+			return false
 		}
 		ready := !slices.ContainsFunc(names, func(n string) bool {
 			h := c.world.named[n]
 			return !h.up || h.kind == aNode && h.node.Node() == nil && c.world.providerCanAnswer(h)
 		})
 		if ready {
-			return true, nil
+			return true
 		}
 		if err := c.pass(ctx, 10*time.Millisecond); err != nil {
-			return false, err
+			return false
 		}
 		pollhook.Passed(ctx, 10*time.Millisecond)
 	}
-	return false, nil
+	return false
 }
 
 func (c *worldCluster) pass(ctx context.Context, d time.Duration) error {
@@ -164,17 +164,8 @@ func (c *worldCluster) Restart(ctx context.Context, names ...string) error {
 	if err := c.apply(timeline.Restart, names); err != nil {
 		return err
 	}
-	return c.awaitStarts(ctx, names)
-}
-
-// awaitStarts waits for processes that have just started. A node gets one heartbeat interval to register. If the
-// script's faults delay that, the next line must not wait, or each fault would last longer than the script says.
-func (c *worldCluster) awaitStarts(ctx context.Context, names []string) error {
-	if _, err := c.settle(ctx, names, c.world.config.Timing.Heartbeat); err != nil {
-		return err
-	}
-	if slices.ContainsFunc(names, func(n string) bool { return !c.world.named[n].up }) {
-		return errors.New("the process has ended at once")
+	if !c.settle(ctx, names) {
+		return errors.Join(ctx.Err(), c.world.err, fmt.Errorf("restart %v: not up within %v", names, settleLimit))
 	}
 	c.hearOf(names)
 	return nil
@@ -190,7 +181,12 @@ func (c *worldCluster) Add(ctx context.Context, drops map[harness.Link]float64) 
 	}
 	h.seeds = running
 	w.start(h)
-	return c.awaitStarts(ctx, []string{h.name})
+	name := h.name
+	if !c.settle(ctx, []string{name}) {
+		return errors.Join(ctx.Err(), fmt.Errorf("%s is not up within %v", name, settleLimit))
+	}
+	c.hearOf([]string{name})
+	return nil
 }
 
 func (c *worldCluster) Pause(_ context.Context, names ...string) error {
