@@ -122,6 +122,25 @@ func TestAStartWaitsForTheRegistrationOnASlowNetwork(t *testing.T) {
 	}
 }
 
+// No verdict of a monitor comes within 5 s. A limit must not pass because the harness was busy with a start meanwhile.
+func TestALongStartHidesNoLateVerdict(t *testing.T) {
+	for _, start := range []string{"add", "restart node4", "restart monitor node4", "restart provider monitor node3 node4"} {
+		longest := time.Duration(0)
+		for loss := 50; loss <= 85; loss += 5 {
+			lines := fmt.Sprintf("allow dead others; loss %d%% to provider; kill node2; %s; await dead node2 within 5s", loss, start)
+			out, world := simulated(t, lines)
+			if out.Verdict == harness.Pass {
+				t.Errorf("%s: passes after %v", lines, world.Elapsed())
+			} else if out.Verdict == harness.Fail {
+				longest = max(longest, world.Elapsed())
+			}
+		}
+		if longest < 10*time.Second {
+			t.Errorf("%s: the longest failed run took %v, so no start has outlasted the limit", start, longest)
+		}
+	}
+}
+
 // A process that first reaches the monitor after a verdict may be older than the verdict. Its peers have reported it.
 func TestALateRegistrationHidesNoFalseFailure(t *testing.T) {
 	const failed = "; await dead node3 within 2m; "

@@ -93,7 +93,7 @@ func (c *actionRunner) add(a timeline.Action) error {
 // pollMeanwhile returns the context for starting or ending processes. It makes the backend poll the verdicts during
 // that action, which can take longer than T_fail on a busy machine.
 func (c *actionRunner) pollMeanwhile(names []string) context.Context {
-	if slices.Contains(names, harness.Monitor) { // it cannot be asked while it starts
+	if slices.Contains(names, harness.Monitor) && !isVirtual(c.cluster) { // a real one cannot be asked while it starts
 		return c.ctx
 	}
 	return pollhook.Every(c.ctx, c.setup.pollInterval(), func() {
