@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -94,7 +95,7 @@ func TestAdviceWorks(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Cleanup(func() { sweep(t) })
-			t.Setenv("WEB_PORT", needs.Address(t))
+			t.Setenv("WEB_PORT", strconv.Itoa(needs.Port(t)))
 			t.Setenv("COMPOSE_PROJECT_NAME", cmp.Or(c.project, "gossiprpc"))
 			here := newCheckout(t)
 			here.run(t, 0, compose(c.before))
