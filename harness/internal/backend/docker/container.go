@@ -23,48 +23,6 @@ import (
 	"gossiprpc/harness/internal/backend/place"
 )
 
-// makeNetwork creates a network and returns its ID. It replaces an empty network of the same name
-// that an earlier run has left behind.
-func (g *ground) makeNetwork(ctx context.Context, name string) (string, error) {
-	name = g.prefix + name
-	if err := g.dropStale(ctx, name); err != nil {
-		return "", err
-	}
-	create, cancel := context.WithTimeout(context.WithoutCancel(ctx), patience) // see makeContainer
-	defer cancel()
-	made, err := g.engine.NetworkCreate(create, name, client.NetworkCreateOptions{
-		Driver: "bridge", Labels: map[string]string{Label: g.backend.prefix()},
-		EnableIPv6: new(false), // whatever the engine's default: cuts and loss match IPv4 addresses
-	})
-	if cerrdefs.IsConflict(err) || cerrdefs.IsAlreadyExists(err) {
-		return "", taken("network", name)
-	}
-	if err != nil {
-		return "", fmt.Errorf("make network %s: %w", name, err)
-	}
-	return made.ID, nil
-}
-
-// dropStale removes a network of this name that an earlier run has left behind. The engine would
-// otherwise refuse to create the new one, or create a second network of the same name.
-func (g *ground) dropStale(ctx context.Context, name string) error {
-	found, err := g.engine.NetworkInspect(ctx, name, client.NetworkInspectOptions{})
-	if cerrdefs.IsNotFound(err) {
-		return nil
-	}
-	if err != nil {
-		return fmt.Errorf("look for network %s: %w", name, err)
-	}
-	if _, ours := found.Network.Labels[Label]; !ours || found.Network.Name != name || len(found.Network.Containers) > 0 {
-		return taken("network", name)
-	}
-	if _, err := g.engine.NetworkRemove(ctx, found.Network.ID, client.NetworkRemoveOptions{}); err != nil &&
-		!cerrdefs.IsNotFound(err) {
-		return fmt.Errorf("remove network %s, left over by an earlier run: %w", name, err)
-	}
-	return nil
-}
-
 func taken(what, name string) error {
 	return fmt.Errorf("%w: the %s %s exists already. If another run is active, set another name prefix "+
 		"(PREFIX=...). If not, `go tool mage docker:clean` removes it", ErrTaken, what, name)
@@ -202,14 +160,6 @@ func removeContainer(ctx context.Context, engine *client.Client, id string) erro
 	})
 }
 
-func removeNetwork(ctx context.Context, engine *client.Client, id string) error {
-	_, err := engine.NetworkRemove(ctx, id, client.NetworkRemoveOptions{})
-	if err != nil && !cerrdefs.IsNotFound(err) {
-		return fmt.Errorf("remove network %s: %w", id, err)
-	}
-	return nil
-}
-
 // Clean removes all containers and networks that have [Label] and this prefix, even those of
 // running clusters, and prints their names. An empty prefix matches all. host is the same as in
 // [Backend].
@@ -238,7 +188,10 @@ func Clean(ctx context.Context, host, prefix string, out io.Writer) (err error) 
 	}
 	for _, n := range networks.Items {
 		fmt.Fprintf(out, "removing network %s\n", n.Name)
-		err = errors.Join(err, removeNetwork(ctx, engine, n.ID))
+		kept, errRemove := removeNetwork(ctx, engine, n.ID)
+		if err = errors.Join(err, errRemove); kept {
+			fmt.Fprintln(out, "Docker keeps this empty network until it restarts. Runs can still use it.")
+		}
 	}
 	return err
 }

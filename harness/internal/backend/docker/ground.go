@@ -200,7 +200,8 @@ func (g *ground) Close() error {
 	})
 	for _, id := range append(g.parts, g.home) {
 		if id != "" {
-			err = errors.Join(err, removeNetwork(ctx, g.engine, id))
+			_, errRemove := removeNetwork(ctx, g.engine, id) // if the engine keeps it, the next run uses it
+			err = errors.Join(err, errRemove)
 		}
 	}
 	return errors.Join(err, g.engine.Close())

@@ -38,7 +38,7 @@ func (g *ground) heal(ctx context.Context) error {
 		return err
 	}
 	for len(g.parts) > 0 {
-		if err := removeNetwork(ctx, g.engine, g.parts[0]); err != nil {
+		if _, err := removeNetwork(ctx, g.engine, g.parts[0]); err != nil {
 			return err
 		}
 		g.parts = g.parts[1:]
