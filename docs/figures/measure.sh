@@ -68,7 +68,7 @@ for name in "$@"; do
 			--repeat 5 --together 6
 		;;
 	scale)
-		RUNS=$out go tool mage scale brr 8,1000
+		RUNS=$out go tool mage scale brr 8,500
 		cp "$out/scale-brr.csv" "$csv"
 		;;
 	*)

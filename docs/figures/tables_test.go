@@ -136,7 +136,7 @@ var tables = map[string]table{
 			{title: "CPU of the provider (cores)", column: "provider_cores"},
 			{title: "gossip sent per node, without headers (bytes/s)", column: "sent_bytes_s"},
 		},
-		columns: []side{{title: "1,000 nodes", where: filter{"nodes": {"1000"}}}},
+		columns: []side{{title: "500 nodes", where: filter{"nodes": {"500"}}}},
 	},
 }
 
