@@ -54,7 +54,7 @@ func (g *ground) dropStale(ctx context.Context, name string) (string, error) {
 }
 
 // removeNetwork removes a network, or reports that the engine keeps it although it is empty. The engine does that once
-// it has miscounted the network's containers (moby/moby issue 42119). Such a network still works.
+// it has miscounted the network's containers: https://github.com/moby/moby/issues/42119. Such a network still works.
 func removeNetwork(ctx context.Context, engine *client.Client, id string) (kept bool, _ error) {
 	_, err := engine.NetworkRemove(ctx, id, client.NetworkRemoveOptions{})
 	if err == nil || cerrdefs.IsNotFound(err) {
