@@ -131,7 +131,8 @@ func TestALongStartHidesNoLateVerdict(t *testing.T) {
 			out, world := simulated(t, lines)
 			if out.Verdict == harness.Pass {
 				t.Errorf("%s: passes after %v", lines, world.Elapsed())
-			} else if out.Verdict == harness.Fail {
+			}
+			if out.Verdict == harness.Fail {
 				longest = max(longest, world.Elapsed())
 			}
 		}
