@@ -3,7 +3,7 @@
 #
 # The base images are arguments, so that the image can be built without a registry: `go tool
 # mage image` then builds stand-ins for them.
-ARG BUILD_BASE=golang:1.26
+ARG BUILD_BASE=golang:1.27
 ARG RUN_BASE=debian:bookworm-slim
 
 FROM ${BUILD_BASE} AS build

@@ -61,7 +61,7 @@ func tidy(ctx context.Context, out io.Writer) error {
 	return command(ctx, out, nil, "go", "mod", "tidy", "-diff")
 }
 
-const lintVersion = "2.15.0"
+const lintVersion = "2.16.0"
 
 // lint runs golangci-lint, and builds it first if this machine has none. It is not a tool in
 // go.mod because it would bring 399 modules with it.
