@@ -14,7 +14,7 @@ import (
 	"gossiprpc/internal/needs"
 )
 
-// pluginVariable may have the absolute path of a build of Compose v2. The tests then use it instead of this machine's
+// pluginVariable may have the absolute path of a build of Compose. The tests then use it instead of this machine's
 // Compose. test:all runs them both ways.
 const pluginVariable = "TEST_COMPOSE"
 

@@ -54,7 +54,7 @@ func testAll(ctx context.Context, out io.Writer, v settings.Values) error {
 		})
 	}))
 	// These stages run alone, because they keep all processors busy and have tests in real time.
-	s.test("Compose v2", func() (results, error) { return withComposeV2(ctx, out, c.lab, c.values.Image) })
+	s.test("latest Compose", func() (results, error) { return withComposePlugin(ctx, out, c.lab, c.values.Image) })
 	s.run("the quick tests with Go alone", func() error { return asNewcomer(ctx, out, c.values.Image) })
 	s.run("the quick tests as on a laptop", func() error { return asLaptop(ctx, out) })
 	return c.conclude(ctx, &s)

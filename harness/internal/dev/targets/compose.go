@@ -14,15 +14,15 @@ import (
 )
 
 const (
-	composeModule  = "github.com/docker/compose/v2"
-	composeVersion = "v2.40.3"
+	composeModule  = "github.com/docker/compose/v5"
+	composeVersion = "v5.8.1"
 )
 
-// withComposeV2 repeats the tests that call Compose, with version 2. Without an engine or an image it is skipped,
+// withComposePlugin repeats the tests that call Compose, with its latest release. Without an engine or an image it is skipped,
 // except in CI.
-func withComposeV2(ctx context.Context, out io.Writer, s suite, image string) (results, error) {
+func withComposePlugin(ctx context.Context, out io.Writer, s suite, image string) (results, error) {
 	if err := (&docker.Backend{Image: image}).Available(ctx); err != nil && !inCI() {
-		fmt.Fprintf(out, "no tests with Compose v2: %v\n", err)
+		fmt.Fprintf(out, "no tests with Compose %s: %v\n", composeVersion, err)
 		return nil, nil
 	}
 	plugin, err := ownCompose(ctx, out)
@@ -33,12 +33,12 @@ func withComposeV2(ctx context.Context, out io.Writer, s suite, image string) (r
 	all, err := s.run(ctx, out)
 	for i := range all {
 		// Under the same name, a pass would count as the second try of a test that has failed with the machine's Compose.
-		all[i].Package += " (Compose v2)"
+		all[i].Package += " (Compose " + composeVersion + ")"
 	}
 	return all, err
 }
 
-// ownCompose returns the path of Compose v2, and builds it first if it is missing. Like the linter, it stays out of
+// ownCompose returns the path of that Compose, and builds it first if it is missing. Like the linter, it stays out of
 // go.mod. Docker does not look for plug-ins in that folder, so the user's docker compose is unchanged.
 func ownCompose(ctx context.Context, out io.Writer) (string, error) {
 	plugin := filepath.Join(toolFolder(), "compose-"+composeVersion, "docker-compose")
