@@ -26,7 +26,7 @@ func TestStatedConfinement(t *testing.T) {
 		{stack, "read_only: true", 1},
 		{stack, "init: true", 1},
 		{stack, "user:", 0},
-		{stack, "test: [CMD, gossipnode, health,", 1},
+		{stack, `test: ["${HEALTH_CHECK_KIND:-CMD}", gossipnode, health,`, 1},
 		{stack, "resources: {limits: {memory: ", 3},
 		{"kubernetes/*", "runAsNonRoot: true", 3},
 		{"kubernetes/*", "readOnlyRootFilesystem: true", 3},

@@ -236,14 +236,6 @@ type Sensing interface {
 	Signs(ctx context.Context) ([]gossip.Address, error)
 }
 
-// SelfHealing is a Cluster in which something else, such as an orchestrator, restarts dead
-// processes after some time. Restart then only waits for that.
-type SelfHealing interface {
-	Cluster
-	// Returned reports whether all of these processes are running again after their end.
-	Returned(ctx context.Context, names ...string) (bool, error)
-}
-
 // Unrest describes what keeps a cluster from being settled: see protocol.Node.Awaits.
 type Unrest struct {
 	// Awaits has the reason for each node that is not settled. It refers to peers by their

@@ -17,7 +17,7 @@ x-process: &process
   working_dir: /home/app_user/data
   cap_drop: [ALL]
   healthcheck:
-    test: [CMD, gossipnode, health, "127.0.0.1:9100"]
+    test: ["${HEALTH_CHECK_KIND:-CMD}", gossipnode, health, "127.0.0.1:9100"] # NONE turns it off
     interval: 10s
     timeout: 5s
     retries: 6

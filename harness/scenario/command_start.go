@@ -38,13 +38,8 @@ func (c *actionRunner) allProcesses() []string {
 	return slices.Concat(c.cluster.Nodes(), []string{harness.Monitor, harness.Provider})
 }
 
-func (c *actionRunner) restart(l line, a timeline.Action) (err error) {
+func (c *actionRunner) restart(l line, a timeline.Action) error {
 	names, began := a.Processes, c.cluster.Now()
-	if healing, ok := c.cluster.(harness.SelfHealing); ok {
-		if began, err = c.awaitReturn(healing, names); err != nil {
-			return err
-		}
-	}
 	if slices.Contains(names, harness.Monitor) {
 		if err := c.poller.beginMenu(""); err != nil {
 			return err
@@ -114,26 +109,4 @@ func (c *actionRunner) endStart(step *timeline.Step, began time.Time) {
 		began = now
 	}
 	c.timeline.End(now, began)
-}
-
-// returnLimit is how long an orchestrator may take to restart a process.
-const returnLimit = 5 * time.Minute
-
-// awaitReturn waits until an orchestrator has restarted processes. It returns the last
-// time at which not all of them were running.
-func (c *actionRunner) awaitReturn(cluster harness.SelfHealing, names []string) (at time.Time, err error) {
-	if err := cluster.Kill(c.ctx, names...); err != nil {
-		return at, err
-	}
-	at = cluster.Now()
-	err = c.poller.until("the orchestrator to start "+strings.Join(names, " ")+" again", returnLimit,
-		func() (bool, string, error) {
-			asked := cluster.Now()
-			returned, err := cluster.Returned(c.ctx, names...)
-			if !returned {
-				at = asked
-			}
-			return returned, "not all run", err
-		})
-	return at, err
 }

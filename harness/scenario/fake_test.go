@@ -32,7 +32,6 @@ type fakeBackend struct {
 	change         func(*testcase.Result) // modifies each result
 	unknown        string                 // a node that the monitor does not know
 	silent         string                 // a node without any sign of life at the monitor
-	heals          time.Duration          // time after which dead nodes are restarted; 0 if never
 	grows          bool
 	addErr         error // error of a new node that does not start
 	closed         int
@@ -58,9 +57,6 @@ func (b *fakeBackend) Start(_ context.Context, s harness.ClusterSpec) (harness.C
 		c.names = append(c.names, fmt.Sprintf("node%d", i+1))
 	}
 	b.last = c
-	if b.heals > 0 {
-		return &healingCluster{c}, nil
-	}
 	if b.grows {
 		return &growingCluster{c}, nil
 	}
@@ -73,28 +69,6 @@ type growingCluster struct{ *fakeCluster }
 func (c *growingCluster) Add(context.Context, map[harness.Link]float64) error {
 	c.names = append(c.names, fmt.Sprintf("node%d", len(c.names)+1))
 	return c.addErr
-}
-
-// healingCluster is a cluster whose dead nodes are restarted by an orchestrator.
-type healingCluster struct{ *fakeCluster }
-
-func (c *healingCluster) Kill(ctx context.Context, names ...string) error {
-	names = slices.DeleteFunc(slices.Clone(names), func(n string) bool { return !c.died[n].IsZero() })
-	return c.fakeCluster.Kill(ctx, names...)
-}
-
-func (c *healingCluster) Returned(_ context.Context, names ...string) (bool, error) {
-	return !slices.ContainsFunc(names, func(n string) bool { return c.now.Before(c.died[n].Add(c.heals)) }), nil
-}
-
-// Restart takes as long as the orchestrator does.
-func (c *healingCluster) Restart(ctx context.Context, names ...string) error {
-	for _, n := range names {
-		if back := c.died[n].Add(c.heals); back.After(c.now) {
-			c.now = back
-		}
-	}
-	return c.fakeCluster.Restart(ctx, names...)
 }
 
 type fakeCluster struct {

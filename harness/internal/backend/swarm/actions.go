@@ -13,6 +13,7 @@ import (
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/backend/live"
+	"gossiprpc/harness/internal/support/pollhook"
 )
 
 // Kill implements [harness.Cluster].
@@ -87,36 +88,20 @@ func (c *stackCluster) each(ctx context.Context, names []string, do func(context
 	return nil
 }
 
-// Returned implements [harness.SelfHealing].
-func (c *stackCluster) Returned(ctx context.Context, names ...string) (bool, error) {
-	tasks, err := c.tasks(ctx)
-	if err != nil {
-		return false, err
-	}
-	for _, name := range names {
-		if t := tasks[name]; t.address == "" || t.container == c.ended[name] {
-			return false, nil
-		}
-	}
-	return true, nil
-}
-
-// Restart kills the tasks that are still running, and waits until Swarm has started their
-// successors.
+// Restart kills the processes that are still running, and starts them in their next tasks.
 func (c *stackCluster) Restart(ctx context.Context, names ...string) error {
 	if err := c.Kill(ctx, names...); err != nil {
 		return err
 	}
-	limit := restartDelay(c.spec) + upLimit
-	err := poll(ctx, fmt.Sprintf("swarm to start %v again", names), limit, func() (bool, error) {
-		return c.Returned(ctx, names...)
+	var tasks map[string]task
+	err := pollhook.Do(ctx, func() (err error) {
+		if tasks, err = c.awaitTasks(ctx, names); err != nil {
+			return err
+		}
+		return c.release(ctx, tasks)
 	})
-	if err != nil {
-		return err
-	}
-	tasks, err := c.tasks(ctx)
-	for _, name := range names {
-		c.running[name] = tasks[name]
+	if err == nil {
+		c.note(tasks)
 	}
 	return err
 }

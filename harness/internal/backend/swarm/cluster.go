@@ -56,6 +56,15 @@ type stackCluster struct {
 
 // Start implements [harness.Backend].
 func (b *Backend) Start(ctx context.Context, s harness.ClusterSpec) (harness.Cluster, error) {
+	c, err := b.start(ctx, s, true)
+	if err != nil {
+		return nil, err
+	}
+	return c, nil
+}
+
+// start deploys a stack. If its tasks are held, only the harness starts their processes.
+func (b *Backend) start(ctx context.Context, s harness.ClusterSpec, held bool) (*stackCluster, error) {
 	if s.TLS {
 		return nil, fmt.Errorf("tls=on: %w: the stack has no certificates", harness.ErrUnsupported)
 	}
@@ -85,7 +94,7 @@ func (b *Backend) Start(ctx context.Context, s harness.ClusterSpec) (harness.Clu
 	c.close = sync.OnceValue(c.remove)
 	c.Processes = c
 	c.Monitor.Client, c.Provider.Client = calls, calls
-	if err := c.start(ctx, key); err != nil {
+	if err := c.start(ctx, key, held); err != nil {
 		return nil, errors.Join(err, c.Close())
 	}
 	return c, nil
@@ -93,11 +102,10 @@ func (b *Backend) Start(ctx context.Context, s harness.ClusterSpec) (harness.Clu
 
 // Up deploys a stack, and leaves it running once all nodes have heard of each other.
 func (b *Backend) Up(ctx context.Context, s harness.ClusterSpec) error {
-	started, err := b.Start(ctx, s)
+	c, err := b.start(ctx, s, false)
 	if err != nil {
 		return err
 	}
-	c := started.(*stackCluster)
 	err = poll(ctx, "all nodes to have heard of each other", upLimit, func() (bool, error) {
 		missing, err := c.Joined(ctx)
 		return len(missing) == 0, err
@@ -109,32 +117,25 @@ func (b *Backend) Up(ctx context.Context, s harness.ClusterSpec) error {
 	return c.engine.Close()
 }
 
-func (c *stackCluster) start(ctx context.Context, key string) error {
-	if err := c.backend.deploy(ctx, c.spec, key); err != nil {
+func (c *stackCluster) start(ctx context.Context, key string, held bool) error {
+	if err := c.backend.deploy(ctx, c.spec, key, held); err != nil {
 		return err
 	}
 	everyone := c.Nodes()
 	if !c.spec.Alone {
 		everyone = append(everyone, harness.Monitor, harness.Provider)
 	}
-	err := poll(ctx, "the stack's tasks to run", upLimit, func() (bool, error) {
-		tasks, err := c.tasks(ctx)
-		if err != nil {
-			return false, err
-		}
-		for _, name := range everyone {
-			if tasks[name].address == "" {
-				return false, nil
-			}
-			c.running[name] = tasks[name]
-		}
-		return true, nil
-	})
+	tasks, err := c.awaitTasks(ctx, everyone)
+	if err != nil {
+		return err
+	}
+	c.note(tasks)
+	if held {
+		err = c.release(ctx, tasks)
+	}
 	if err != nil || c.spec.Alone {
 		return err
 	}
-	c.Monitor.HostPort = net.JoinHostPort(c.running[harness.Monitor].address, "8000")
-	c.Provider.HostPort = net.JoinHostPort(c.running[harness.Provider].address, "9000")
 	if err := c.attach(ctx); err != nil {
 		return err
 	}
@@ -222,8 +223,6 @@ func (c *stackCluster) saveLog(ctx context.Context, container, path string) (err
 	return err
 }
 
-var _ harness.SelfHealing = (*stackCluster)(nil)
-
 // Close implements [harness.Cluster].
 func (c *stackCluster) Close() error { return c.close() }
 
@@ -268,14 +267,7 @@ func (c *stackCluster) ReadStates(ctx context.Context) ([]byte, error) {
 
 // RemoveStates implements [live.Processes].
 func (c *stackCluster) RemoveStates(ctx context.Context) error {
-	command := []string{"rm", "-f", dataDir + "/states.json"}
-	_, conn, err := docker.Exec(ctx, c.engine, c.running[harness.Monitor].container, command...)
-	if err != nil {
-		return fmt.Errorf("run %v in %s: %w", command, harness.Monitor, err)
-	}
-	defer conn.Close()
-	_, err = io.Copy(io.Discard, conn.Reader) // returns when the program has ended
-	return err
+	return c.exec(ctx, c.running[harness.Monitor], "rm", "-f", dataDir+"/states.json")
 }
 
 // Awaits implements [live.Processes].
@@ -284,7 +276,7 @@ func (c *stackCluster) Awaits(ctx context.Context, name string) (string, error) 
 	if !ok {
 		return "", fmt.Errorf("%s is not running", name)
 	}
-	return live.Awaits(ctx, c.node(t))
+	return live.Awaits(ctx, c.node(name, t))
 }
 
 // View implements [live.Processes].
@@ -293,11 +285,11 @@ func (c *stackCluster) View(ctx context.Context, name string) (harness.View, err
 	if !ok || c.paused[name] {
 		return harness.View{}, nil
 	}
-	return live.ViewOf(ctx, c.node(t))
+	return live.ViewOf(ctx, c.node(name, t))
 }
 
-func (c *stackCluster) node(t task) wire.Node {
-	return wire.Node{Client: c.client, HostPort: net.JoinHostPort(t.address, strconv.Itoa(nodePort))}
+func (c *stackCluster) node(name string, t task) wire.Node {
+	return wire.Node{Client: c.client, HostPort: t.hostPort(name)}
 }
 
 // Running implements [live.Processes].

@@ -23,7 +23,7 @@ func TestTheKeyStaysOutOfTheRunsFolder(t *testing.T) {
 	t.Setenv("TMPDIR", temp)
 	rr, _ := protocol.ByName("rr")
 	spec := harness.ClusterSpec{Parameters: protocol.DefaultParameters(rr), Nodes: 3, Dir: run}
-	if err := new(Backend).deploy(t.Context(), spec, "secret"); err != nil {
+	if err := new(Backend).deploy(t.Context(), spec, "secret", true); err != nil {
 		t.Fatal(err)
 	}
 	if got, err := os.ReadFile("deployed"); !strings.HasPrefix(string(got), "secret "+temp) {

@@ -2,10 +2,9 @@
 // which the nodes are the tasks of one service.
 //
 // [Backend.Start] takes a harness.ClusterSpec and returns a harness.Cluster. It writes the output
-// of each task to files in the run's folder. Swarm itself restarts a task that has ended, after a
-// delay set in the stack's file. So the harness restarts a node by waiting. The nodes join in any
-// order, and their random seeds are not fixed. The harness reaches only processes on its own
-// machine, so the swarm must consist of this machine alone.
+// of each task to files in the run's folder. A process that a script has ended stays down until the
+// script restarts it: see held.yml. The nodes join in any order, and their random seeds are not fixed.
+// The harness reaches only processes on its own machine, so the swarm must consist of this machine alone.
 package swarm
 
 import (
@@ -23,6 +22,7 @@ import (
 	"github.com/moby/moby/api/types/swarm"
 	"github.com/moby/moby/client"
 
+	stackfiles "gossiprpc/deploy/swarm"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/backend/docker"
 	"gossiprpc/harness/internal/support/tools"
@@ -38,7 +38,6 @@ var (
 // defaults. Backend is safe for concurrent use, but stacks that run at the same time need different
 // names.
 type Backend struct {
-	File  string // compose file of the stack; default: "deploy/swarm/stack.yml"
 	Image string // image with the three commands; default: "gossip"
 	Stack string // name of the stack; default: "gossip-run"
 	Web   int    // port of the web page on all addresses of this machine; 0: none
@@ -97,8 +96,8 @@ func ofStack(name string) client.Filters {
 	return client.Filters{}.Add("label", "com.docker.stack.namespace="+name)
 }
 
-// restartDelay returns the time between the end of a task and its restart. It is longer than the
-// detection bound, so that users can see the cluster detect the death.
+// restartDelay returns the time between the end of a task and its restart, in a stack that runs without a script.
+// It is longer than the detection bound, so that users can see the cluster detect the death.
 func restartDelay(s harness.ClusterSpec) time.Duration {
 	return (2 * s.DetectionBound(s.Nodes, 1)).Round(time.Second) + time.Second
 }
@@ -127,29 +126,32 @@ func (b *Backend) environment(s harness.ClusterSpec) []string {
 }
 
 // deploy deploys the stack with the docker command, because that can read the stack's file.
-// The files beside the stack's file add the key or the web page, or take the monitor and the provider away.
-func (b *Backend) deploy(ctx context.Context, s harness.ClusterSpec, key string) (err error) {
-	file := cmp.Or(b.File, "deploy/swarm/stack.yml")
-	args, environ := []string{"stack", "deploy", "--compose-file", file}, b.environment(s)
-	if s.Alone {
-		args = append(args, "--compose-file", filepath.Join(filepath.Dir(file), "alone.yml"))
+// Further files add the key or the web page, take the monitor and the provider away, or hold the tasks.
+func (b *Backend) deploy(ctx context.Context, s harness.ClusterSpec, key string, held bool) (err error) {
+	private, err := os.MkdirTemp("", "gossiprpc-stack-")
+	if err != nil {
+		return err
 	}
-	if b.Web != 0 {
-		args = append(args, "--compose-file", filepath.Join(filepath.Dir(file), "web.yml"))
+	defer func() { err = errors.Join(err, os.RemoveAll(private)) }()
+	secret := filepath.Join(private, "key")
+	if err := errors.Join(os.CopyFS(private, stackfiles.Files), os.WriteFile(secret, []byte(key), 0o600),
+		os.WriteFile(filepath.Join(private, "held.yml"), heldFile, 0o600)); err != nil {
+		return err
 	}
-	if key != "" {
-		var private string
-		if private, err = os.MkdirTemp("", "gossiprpc-secrets-"); err != nil {
-			return err
+	args := []string{"stack", "deploy"}
+	for _, file := range []struct {
+		name   string
+		wanted bool
+	}{{"stack.yml", true}, {"alone.yml", s.Alone}, {"web.yml", b.Web != 0}, {"key.yml", key != ""}, {"held.yml", held}} {
+		if file.wanted {
+			args = append(args, "--compose-file", filepath.Join(private, file.name))
 		}
-		defer func() { err = errors.Join(err, os.RemoveAll(private)) }()
-		secret := filepath.Join(private, "key")
-		if err := os.WriteFile(secret, []byte(key), 0o600); err != nil {
-			return err
-		}
-		args = append(args, "--compose-file", filepath.Join(filepath.Dir(file), "key.yml"))
-		environ = append(environ, "KEY="+secret)
 	}
+	checks := "CMD"
+	if held { // a health check would end a task that waits. held.yml cannot replace it, because Docker joins lists
+		checks = "NONE"
+	}
+	environ := append(b.environment(s), "KEY="+secret, "HEALTH_CHECK_KIND="+checks)
 	_, err = tools.OutputIn(ctx, ".", environ, "docker", append(args, b.stack())...)
 	return err
 }

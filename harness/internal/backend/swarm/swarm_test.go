@@ -10,7 +10,9 @@ import (
 
 	"go.uber.org/goleak"
 
+	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/support/tools"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/internal/needs"
 )
@@ -23,7 +25,8 @@ func backend(t *testing.T) *Backend {
 	t.Helper()
 	needs.Minutes(t)
 	needs.Containers(t)
-	b := &Backend{File: "../../../../deploy/swarm/stack.yml", Stack: "gossip-test", Web: 5999}
+	t.Chdir(t.TempDir()) // as after go install
+	b := &Backend{Stack: "gossip-test", Web: 5999}
 	err := b.Available(t.Context())
 	if errors.Is(err, ErrNoSwarm) && os.Getenv("CI") != "" {
 		run(t, "docker", "swarm", "init", "--advertise-addr", "127.0.0.1")
@@ -45,15 +48,11 @@ func run(t *testing.T, command ...string) {
 	}
 }
 
-// TestCases runs the three test cases in a locked stack. Swarm itself restarts the dead nodes. Nodes must be
-// able to write to their working directory, which is in memory.
+// TestCases runs the three test cases in a locked stack. Nodes must be able to write to their working directory,
+// which is in memory.
 func TestCases(t *testing.T) {
-	o := scenario.DefaultOptions()
-	o.Backend, o.Protocol, o.Nodes, o.Speed, o.Runs = backend(t), "brr", 5, 5, t.TempDir()
-	var progress bytes.Buffer
-	o.Progress = scenario.NewPrinter(&progress)
-	outcome, err := scenario.Run(t.Context(), o, "cases", []byte(`
-cluster $NODES $PROTOCOL key=new
+	play(t, `
+cluster 5 brr key=new
 await joined
 exec sh -c 'docker exec $(docker ps -qf name=gossip-test_node.1) sh -c "touch written && stat -fc %T ."'
 stdout tmpfs
@@ -78,7 +77,73 @@ expect case 2
 expect victims node2 node5
 expect within bound
 expect false-failures 0
-`))
+`)
+}
+
+// However a process has ended, and however long ago, only the script brings it back.
+func TestProcessesStayAsTheScriptLeftThem(t *testing.T) {
+	const countProviders = `exec sh -c 'docker top $(docker ps -qf name=gossip-test_provider) | grep -cE ":[0-9]+ +provider" || true'`
+	play(t, `
+cluster 9 brr+agree
+await joined
+kill node2 provider
+interrupt node3
+leave node4
+pause node5
+await dead node2 node3 node4 node5
+sleep 2m
+expect dead node2 node3 node4 node5
+`+countProviders+`
+stdout ^0
+restart node2 provider
+`+countProviders+`
+stdout ^1
+resume node5
+await alive node2 node5
+leave node2
+restart node2 node3
+await alive node2 node3
+sleep 30s
+expect dead node4
+expect alive others
+`)
+}
+
+// Without a script, the health checks pass, and Swarm itself restarts a dead node.
+func TestAStackThatIsLeftRunningHealsItself(t *testing.T) {
+	b := backend(t)
+	brr, _ := protocol.ByName("brr")
+	spec := harness.ClusterSpec{Parameters: protocol.DefaultParameters(brr), Nodes: 3, Speed: 5, Dir: t.TempDir()}
+	spec.Timing = spec.Timing.Scaled(spec.Speed)
+	if err := b.Up(t.Context(), spec); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := b.Down(context.Background()); err != nil {
+			t.Error(err)
+		}
+	})
+	healthy := func(except string) (id string) {
+		if err := poll(t.Context(), "a healthy node2", upLimit, func() (ok bool, err error) {
+			id, err = tools.Output(t.Context(), "docker", "ps", "-qf", "name=gossip-test_node.2", "-f", "health=healthy")
+			return id != "" && id != except, err
+		}); err != nil {
+			t.Fatal(err)
+		}
+		return id
+	}
+	first := healthy("")
+	run(t, "docker", "kill", first)
+	healthy(first)
+}
+
+func play(t *testing.T, script string) {
+	t.Helper()
+	o := scenario.DefaultOptions()
+	o.Backend, o.Speed, o.Runs = backend(t), 5, t.TempDir()
+	var progress bytes.Buffer
+	o.Progress = scenario.NewPrinter(&progress)
+	outcome, err := scenario.Run(t.Context(), o, "script", []byte(script))
 	if err != nil || outcome.Verdict != harness.Pass {
 		t.Errorf("%s: %v %v\n%s", outcome.Verdict, err, outcome.Reasons, progress.String())
 	}

@@ -4,7 +4,10 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
+	"net"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -23,6 +26,39 @@ type task struct {
 	container string
 	address   string // IP address at which this machine reaches the task; "" until it has one
 	started   time.Time
+}
+
+// hostPort returns where this machine reaches the process of that name in the task.
+func (t task) hostPort(name string) string {
+	port := map[string]int{harness.Monitor: 8000, harness.Provider: 9000}[name]
+	return net.JoinHostPort(t.address, strconv.Itoa(cmp.Or(port, nodePort)))
+}
+
+// awaitTasks waits until each of these processes has a task that the harness has not ended.
+func (c *stackCluster) awaitTasks(ctx context.Context, names []string) (map[string]task, error) {
+	found := map[string]task{}
+	return found, poll(ctx, "Swarm to start the tasks of "+strings.Join(names, " "), upLimit, func() (bool, error) {
+		tasks, err := c.tasks(ctx)
+		for _, name := range names {
+			t := tasks[name]
+			if t.address == "" || t.container == c.ended[name] {
+				return false, err
+			}
+			found[name] = t
+		}
+		return true, err
+	})
+}
+
+// note records that processes run in these tasks.
+func (c *stackCluster) note(tasks map[string]task) {
+	maps.Copy(c.running, tasks)
+	if t, ok := tasks[harness.Monitor]; ok {
+		c.Monitor.HostPort = t.hostPort(harness.Monitor)
+	}
+	if t, ok := tasks[harness.Provider]; ok {
+		c.Provider.HostPort = t.hostPort(harness.Provider)
+	}
 }
 
 // tasks returns the latest running task of each process. Paused tasks count as running.
