@@ -55,8 +55,8 @@ func MakeFolder(root, name string, now time.Time) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("folder for runs: %w", err)
 	}
-	base := filepath.Join(root, now.Format("20060102-150405")+"-"+name)
-	path := base
+	second := filepath.Join(root, now.Format("20060102-150405"))
+	path := second + "-" + name
 	for i := 2; ; i++ {
 		err := os.Mkdir(path, 0o755)
 		if err == nil {
@@ -65,7 +65,7 @@ func MakeFolder(root, name string, now time.Time) (string, error) {
 		if !errors.Is(err, os.ErrExist) {
 			return "", fmt.Errorf("folder for this run: %w", err)
 		}
-		path = fmt.Sprintf("%s-%d", base, i)
+		path = fmt.Sprintf("%s.%d-%s", second, i, name) // the name stays last, for patterns such as runs/*-single-brr-8
 	}
 }
 

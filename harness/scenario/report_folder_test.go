@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -60,5 +61,26 @@ func TestTheVerdictIsWrittenInOneStep(t *testing.T) {
 	}
 	if first, second := write(), write(); os.SameFile(first, second) {
 		t.Error("the file was overwritten in place")
+	}
+}
+
+// The manual finds runs by patterns such as runs/*-single-brr-8, and simulated runs often begin in the same second.
+func TestAPatternMatchesEachFolderOfItsName(t *testing.T) {
+	root, now := t.TempDir(), time.Now()
+	made := map[string][]string{}
+	for range 12 {
+		for _, name := range []string{"single-brr-8", "single-brr-8-2", "lab"} {
+			folder, err := MakeFolder(root, name, now)
+			if err != nil {
+				t.Fatal(err)
+			}
+			made[name] = append(made[name], folder)
+		}
+	}
+	for name, want := range made {
+		slices.Sort(want)
+		if got, err := filepath.Glob(filepath.Join(root, "*-"+name)); err != nil || !slices.Equal(got, want) {
+			t.Errorf("*-%s matches %d folders, want the %d of that name: %v", name, len(got), len(want), err)
+		}
 	}
 }
