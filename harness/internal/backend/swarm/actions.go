@@ -26,22 +26,43 @@ func (c *stackCluster) Interrupt(ctx context.Context, names ...string) error {
 	return c.end(ctx, "SIGINT", names)
 }
 
-// Leave implements [harness.Leaving].
+// Leave implements [harness.Leaving]. A paused node gets the signal when it is resumed, because Docker would wake it.
 func (c *stackCluster) Leave(ctx context.Context, nodes ...string) error {
-	return c.end(ctx, "SIGTERM", nodes)
+	var awake []string
+	for _, name := range nodes {
+		t, running := c.running[name]
+		if c.paused[name] {
+			c.leaving[name] = t
+			delete(c.running, name)
+			delete(c.paused, name)
+		} else if running {
+			awake = append(awake, name)
+		}
+	}
+	return c.end(ctx, "SIGTERM", awake)
 }
 
+// end ends processes by a signal, and saves their output, because Swarm keeps only the last few tasks.
 func (c *stackCluster) end(ctx context.Context, signal string, names []string) error {
 	if slices.Contains(names, harness.Monitor) {
 		return fmt.Errorf("end %s: %w: its menu would be lost", harness.Monitor, harness.ErrUnsupported)
+	}
+	for _, name := range names {
+		if t, ok := c.leaving[name]; ok {
+			c.running[name] = t
+			delete(c.leaving, name)
+		}
 	}
 	return c.each(ctx, names, func(ctx context.Context, name string, t task) error {
 		if _, err := c.engine.ContainerKill(ctx, t.container, client.ContainerKillOptions{Signal: signal}); err != nil {
 			return err
 		}
-		return live.Poll(ctx, name+" to end at "+signal, func() (bool, error) { return c.over(ctx, t) })
+		if err := live.Poll(ctx, name+" to end at "+signal, func() (bool, error) { return c.over(ctx, t) }); err != nil {
+			return err
+		}
+		return c.saveLog(ctx, t.container, name)
 	}, func(name string) {
-		c.ended[name] = c.running[name].container
+		c.ended[c.running[name].container] = true
 		delete(c.running, name)
 		delete(c.paused, name)
 	})
@@ -117,6 +138,10 @@ func (c *stackCluster) Pause(ctx context.Context, names ...string) error {
 
 // Resume implements [harness.Cluster].
 func (c *stackCluster) Resume(ctx context.Context, names ...string) error {
+	leaving := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return c.leaving[name].container == "" })
+	if err := c.end(ctx, "SIGTERM", leaving); err != nil {
+		return err
+	}
 	names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !c.paused[name] })
 	return c.each(ctx, names, func(ctx context.Context, _ string, t task) error {
 		_, err := c.engine.ContainerUnpause(ctx, t.container, client.ContainerUnpauseOptions{})

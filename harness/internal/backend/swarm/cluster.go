@@ -41,8 +41,9 @@ type stackCluster struct {
 	spec    harness.ClusterSpec
 	names   []string
 
-	running map[string]task   // by process, without those that the harness has ended
-	ended   map[string]string // containers of the ended tasks, by process
+	running map[string]task // by process, without those that the harness has ended
+	ended   map[string]bool // the containers that the harness has ended, and whose output it has saved
+	leaving map[string]task // paused nodes that leave when they are resumed
 	paused  map[string]bool
 
 	menu   client.HijackedResponse
@@ -85,7 +86,7 @@ func (b *Backend) start(ctx context.Context, s harness.ClusterSpec, held bool) (
 	}
 	c := &stackCluster{
 		backend: b, engine: engine, spec: s, client: calls,
-		running: map[string]task{}, ended: map[string]string{}, paused: map[string]bool{},
+		running: map[string]task{}, ended: map[string]bool{}, leaving: map[string]task{}, paused: map[string]bool{},
 		output: filepath.Join(s.Dir, "monitor.out"),
 	}
 	for i := range s.Nodes {
@@ -187,7 +188,7 @@ func (c *stackCluster) letGo() {
 	c.reader.Wait()
 }
 
-// saveLogs saves the output of each task. Swarm keeps the containers of ended tasks.
+// saveLogs saves the output of each task that the harness has not ended.
 func (c *stackCluster) saveLogs(ctx context.Context) error {
 	all := client.ContainerListOptions{All: true, Filters: ofStack(c.backend.stack())}
 	found, err := c.engine.ContainerList(ctx, all)
@@ -198,15 +199,16 @@ func (c *stackCluster) saveLogs(ctx context.Context) error {
 	var failed error
 	for _, item := range found.Items {
 		name := c.processOf(item.Labels)
-		if name == harness.Monitor || name == "" {
+		if name == harness.Monitor || name == "" || c.ended[item.ID] {
 			continue // attach saves the monitor's output
 		}
-		failed = errors.Join(failed, c.saveLog(ctx, item.ID, filepath.Join(c.spec.Dir, name)))
+		failed = errors.Join(failed, c.saveLog(ctx, item.ID, name))
 	}
 	return failed
 }
 
-func (c *stackCluster) saveLog(ctx context.Context, container, path string) (err error) {
+func (c *stackCluster) saveLog(ctx context.Context, container, name string) (err error) {
+	path := filepath.Join(c.spec.Dir, name)
 	logs, err := c.engine.ContainerLogs(ctx, container, client.ContainerLogsOptions{ShowStdout: true, ShowStderr: true})
 	if err != nil {
 		return fmt.Errorf("read the log of container %s: %w", container, err)

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"testing"
 
 	"go.uber.org/goleak"
@@ -109,6 +110,46 @@ expect alive others
 `)
 }
 
+// Swarm keeps only the last five tasks of a node.
+func TestTheRunKeepsTheOutputOfEachLife(t *testing.T) {
+	folder := play(t, `
+cluster 4 brr
+await joined
+repeat 7 restart node2 ; await joined
+restart node3
+await joined
+expect alive others
+`)
+	for node, want := range map[string]int{"node1": 1, "node2": 8, "node3": 2} {
+		log, err := os.ReadFile(filepath.Join(folder, node+".log"))
+		if got := bytes.Count(log, []byte("no key in")); err != nil || got != want {
+			t.Errorf("%s.log has %d lives, want %d: %v", node, got, want, err)
+		}
+	}
+}
+
+// Docker wakes a paused container when it sends it a signal.
+func TestAPausedNodeLeavesOnlyWhenItIsResumed(t *testing.T) {
+	const countPaused = `exec sh -c 'docker ps -qf name=gossip-test_node -f status=paused | wc -l'`
+	play(t, `
+cluster 7 swim
+await joined
+pause node2 node3 node4
+leave node2 node3 node4
+leave node2
+`+countPaused+`
+stdout 3
+await dead node2 node3 node4
+resume node2
+restart node3
+kill node4
+`+countPaused+`
+stdout 0
+restart node2 node4
+await alive node2 node3 node4
+`)
+}
+
 // Without a script, the health checks pass, and Swarm itself restarts a dead node.
 func TestAStackThatIsLeftRunningHealsItself(t *testing.T) {
 	b := backend(t)
@@ -137,7 +178,7 @@ func TestAStackThatIsLeftRunningHealsItself(t *testing.T) {
 	healthy(first)
 }
 
-func play(t *testing.T, script string) {
+func play(t *testing.T, script string) (folder string) {
 	t.Helper()
 	o := scenario.DefaultOptions()
 	o.Backend, o.Speed, o.Runs = backend(t), 5, t.TempDir()
@@ -147,6 +188,7 @@ func play(t *testing.T, script string) {
 	if err != nil || outcome.Verdict != harness.Pass {
 		t.Errorf("%s: %v %v\n%s", outcome.Verdict, err, outcome.Reasons, progress.String())
 	}
+	return outcome.Folder
 }
 
 func TestTaskName(t *testing.T) {

@@ -41,7 +41,7 @@ func (c *stackCluster) awaitTasks(ctx context.Context, names []string) (map[stri
 		tasks, err := c.tasks(ctx)
 		for _, name := range names {
 			t := tasks[name]
-			if t.address == "" || t.container == c.ended[name] {
+			if t.address == "" || c.ended[t.container] {
 				return false, err
 			}
 			found[name] = t
