@@ -138,15 +138,15 @@ func (c *stackCluster) Pause(ctx context.Context, names ...string) error {
 
 // Resume implements [harness.Cluster].
 func (c *stackCluster) Resume(ctx context.Context, names ...string) error {
-	leaving := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return c.leaving[name].container == "" })
-	if err := c.end(ctx, "SIGTERM", leaving); err != nil {
-		return err
-	}
-	names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !c.paused[name] })
-	return c.each(ctx, names, func(ctx context.Context, _ string, t task) error {
+	paused := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !c.paused[name] })
+	if err := c.each(ctx, paused, func(ctx context.Context, _ string, t task) error {
 		_, err := c.engine.ContainerUnpause(ctx, t.container, client.ContainerUnpauseOptions{})
 		return err
-	}, func(name string) { delete(c.paused, name) })
+	}, func(name string) { delete(c.paused, name) }); err != nil {
+		return err
+	}
+	leaving := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return c.leaving[name].container == "" })
+	return c.end(ctx, "SIGTERM", leaving) // last, because it waits until they have ended
 }
 
 // Partition implements [harness.Cluster].

@@ -128,7 +128,7 @@ expect alive others
 	}
 }
 
-// Docker wakes a paused container when it sends it a signal.
+// Docker wakes a paused container when it sends it a signal. Nodes that are resumed with it must not wait for its end.
 func TestAPausedNodeLeavesOnlyWhenItIsResumed(t *testing.T) {
 	const countPaused = `exec sh -c 'docker ps -qf name=gossip-test_node -f status=paused | wc -l'`
 	play(t, `
@@ -140,7 +140,10 @@ leave node2
 `+countPaused+`
 stdout 3
 await dead node2 node3 node4
-resume node2
+pause node5
+resume node2 node5
+exec sh -c 'docker events --since 1m --until $(date +%s).999999999 -f event=unpause -f event=die | tail -n 1'
+stdout 'container die .*gossip-test_node.2'
 restart node3
 kill node4
 `+countPaused+`
