@@ -4,6 +4,7 @@ import (
 	"cmp"
 	_ "embed"
 	"fmt"
+	"go/version"
 	"os"
 	"path"
 	"path/filepath"
@@ -40,11 +41,10 @@ func BeginDetector(name, folder, source string) ([]string, error) {
 
 // requirements returns go.mod and go.sum. They repeat those of the source, so that Go need not search for anything.
 func requirements(name, source string) ([]file, error) {
-	source, version := cmp.Or(source, OwnSource()), "v0.0.0"
+	source = cmp.Or(source, OwnSource())
 	own := "detector/" + name // a bare name could be that of a standard package
 	if info, ok := debug.ReadBuildInfo(); ok && source == "" && info.Main.Sum != "" {
-		text := fmt.Appendf(nil, "module %s\n\ngo 1.26.0\n\nrequire %s %s\n", own, module, info.Main.Version)
-		return []file{{"go.mod", text}}, nil
+		return []file{{"go.mod", publishedGoMod(own, info)}}, nil
 	}
 	if !isSource(source) {
 		return nil, fmt.Errorf("no source code of %s in %q, want --source with the folder of a checkout",
@@ -66,12 +66,20 @@ func requirements(name, source string) ([]file, error) {
 	if err != nil {
 		return nil, err
 	}
-	text = fmt.Appendf(nil, "module %s\n\ngo %s\n\nrequire %s %s\n\nreplace %[3]s => %[5]s\n\nrequire (\n",
-		own, mod.Go.Version, module, version, modfile.AutoQuote(source))
+	text = fmt.Appendf(nil, "module %s\n\ngo %s\n\nrequire %s v0.0.0\n\nreplace %[3]s => %[4]s\n\nrequire (\n",
+		own, mod.Go.Version, module, modfile.AutoQuote(source))
 	for _, r := range mod.Require {
 		text = fmt.Appendf(text, "\t%s %s // indirect\n", r.Mod.Path, r.Mod.Version)
 	}
 	return []file{{"go.mod", append(text, ")\n"...)}, {"go.sum", sums}}, nil
+}
+
+// publishedGoMod returns a go.mod that requires the published version of this program. Its Go is the one that has
+// built the program, so it is new enough for that version.
+func publishedGoMod(own string, info *debug.BuildInfo) []byte {
+	built, _, _ := strings.Cut(info.GoVersion, " ") // a distribution may add its name
+	return fmt.Appendf(nil, "module %s\n\ngo %s.0\n\nrequire %s %s\n",
+		own, strings.TrimPrefix(version.Lang(built), "go"), module, info.Main.Version)
 }
 
 // OwnSource returns the folder with this program's source, or "" if there is none or Go downloads it.

@@ -3,9 +3,12 @@ package nodes
 import (
 	"os"
 	"path/filepath"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"testing"
+
+	"golang.org/x/mod/modfile"
 )
 
 func TestBegin(t *testing.T) {
@@ -52,5 +55,20 @@ func TestBeginKeepsFiles(t *testing.T) {
 	}
 	if _, err := Begin("cobol", folder); err == nil || !strings.Contains(err.Error(), "want python or ruby") {
 		t.Errorf("%v, want the languages", err)
+	}
+}
+
+func TestADetectorOfAPublishedVersionRequiresTheGoThatHasBuiltIt(t *testing.T) {
+	for built, want := range map[string]string{
+		"go1.27.5": "1.27.0", "go1.28.1 (Debian)": "1.28.0", "go1.27.2-X:nodwarf5": "1.27.0",
+	} {
+		info := &debug.BuildInfo{GoVersion: built, Main: debug.Module{Version: "v1.3.0"}}
+		mod, err := modfile.Parse("go.mod", publishedGoMod("detector/mine", info), nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if mod.Go.Version != want || len(mod.Require) != 1 || mod.Require[0].Mod.Version != "v1.3.0" {
+			t.Errorf("built with %s: go %s with %v, want go %s and v1.3.0", built, mod.Go.Version, mod.Require, want)
+		}
 	}
 }

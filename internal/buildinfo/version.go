@@ -15,7 +15,7 @@ const Release = "1.2.0"
 // commit is the commit of a release archive. The linker sets it.
 var commit string
 
-// Version returns what the program was built from, such as "1.0.0+0123456789ab, go1.26.8". The part after the plus sign
+// Version returns what the program was built from, such as "1.0.0+0123456789ab, go1.27.5". The part after the plus sign
 // is the commit, and is left out if that is unknown.
 func Version() string {
 	v := Release

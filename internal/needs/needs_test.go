@@ -65,7 +65,7 @@ func TestCacheSeesEdits(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	write("go.mod", "module m\ngo 1.26\n")
+	write("go.mod", "module m\ngo 1.27.0\n")
 	write("magefile.go", "")
 	write("accept/x_test.go", `package x; import ("testing"; "m/needs")
 		func Test(t *testing.T) { t.Chdir(t.TempDir()); needs.Processes(t) }`)

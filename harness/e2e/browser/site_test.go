@@ -1,7 +1,6 @@
 package browser
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -32,14 +31,9 @@ func TestSite(t *testing.T) {
 	must(t, server.Site(ctx, site))
 	simulator, err := os.ReadFile(filepath.Join(site, "sim.wasm"))
 	must(t, err)
-	// Every visitor downloads this file. The script engine takes 2 MB. The limit leaves room for Go 1.27, whose standard
-	// library is larger.
+	// Every visitor downloads this file. The script engine takes 2 MB.
 	if mib := float64(len(simulator)) / (1 << 20); mib > 12.5 {
-		t.Errorf("sim.wasm has %.1f MiB, want 12.5 at most: what does it import?", mib)
-	}
-	// The mere import of net/http adds 1.5 MiB, which would fit under that limit with Go 1.26.
-	if bytes.Contains(simulator, []byte("net/http.")) {
-		t.Error("sim.wasm has functions of net/http: which package imports it?")
+		t.Errorf("sim.wasm has %.1f MiB, want 12.5 at most: what does it import? net/http alone adds 1.5 MiB", mib)
 	}
 	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Cache-Control", "no-cache") // the last subtest removes a file

@@ -31,7 +31,7 @@ func ownModule(t *testing.T, name string) string {
 	}
 	own, _, _ := strings.Cut(reflect.TypeFor[local.Backend]().PkgPath(), "/harness/") // path of this module
 	for name, text := range map[string]string{
-		"go.mod": "module example.org/" + name + "\n\ngo 1.26\n\nrequire " + own + " v0.0.0\n\nreplace " + own + " => " + root + "\n",
+		"go.mod": "module example.org/" + name + "\n\ngo 1.27.0\n\nrequire " + own + " v0.0.0\n\nreplace " + own + " => " + root + "\n",
 		"go.sum": string(sums),
 	} {
 		if err := os.WriteFile(filepath.Join(module, name), []byte(text), 0o600); err != nil {

@@ -1,5 +1,6 @@
-// Command mage is what `go tool mage` runs: the build tool mage, with an exit code after a signal. If a signal kills a
-// tool, `go tool` exits with 0, so a cancelled job would look like a pass.
+// Command mage is what `go tool mage` runs: the build tool mage, with an exit code after a signal. If a signal killed a
+// tool, `go tool` used to exit with 0, so a cancelled job looked like a pass (golang/go#79540). Go 1.27.5 no longer
+// does, but go.mod also allows the earlier releases of 1.27.
 package main
 
 import (

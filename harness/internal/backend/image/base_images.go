@@ -30,7 +30,7 @@ const (
 type baseImageSources struct {
 	mirror string // apt mirror for debootstrap, from the machine's apt sources
 	goroot string
-	goName string // such as go1.26.8
+	goName string // such as go1.27.5
 	cas    string // file with the certificates that this machine trusts
 }
 

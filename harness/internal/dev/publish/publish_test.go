@@ -53,7 +53,7 @@ func TestRename(t *testing.T) {
 		{"a.go", "package a\n\nconst p = `-X lab/cmd.v=1`\n", "package a\n\nconst p = `-X example.org/x/cmd.v=1`\n"},
 		{"a.go", "package a\n\nvar q = lab/cmd + lab\n", "package a\n\nvar q = lab/cmd + lab\n"},
 		{"testdata/broken.go", "package \"lab/cmd\" '", "package \"lab/cmd\" '"},
-		{"go.mod", "module lab\n\ngo 1.26\n\ntool lab.org/cmd\n", "module example.org/x\n\ngo 1.26\n\ntool lab.org/cmd\n"},
+		{"go.mod", "module lab\n\ngo 1.27.0\n\ntool lab.org/cmd\n", "module example.org/x\n\ngo 1.27.0\n\ntool lab.org/cmd\n"},
 		{"go.mod", "module lab\n\ntool lab/cmd/mage\n", "module example.org/x\n\ntool example.org/x/cmd/mage\n"},
 		{"sub/go.mod", "module lab/sub\n", "module example.org/x/sub\n"},
 		{"other/go.mod", "module labour\n", "module labour\n"},
@@ -79,7 +79,7 @@ func repository(t *testing.T) string {
 	needs.Present(t, "git", missing)
 	dir := t.TempDir()
 	for name, text := range map[string]string{
-		"go.mod":      "module lab\n\ngo 1.26\n",
+		"go.mod":      "module lab\n\ngo 1.27.0\n",
 		"cmd/main.go": "package main\n\nimport \"lab/text\"\n\nfunc main() { print(text.Text) }\n",
 		"text/a.go":   "package text\n\nconst Text = \"lab\"\n",
 	} {
@@ -119,7 +119,7 @@ func TestModule(t *testing.T) {
 	needs.Seconds(t)
 	dir, workspace := repository(t), t.TempDir()
 	write(t, filepath.Join(workspace, "go.mod"), "module other\n") // the clone is one of two modules
-	write(t, filepath.Join(workspace, "go.work"), "go 1.26\nuse .\nuse "+strconv.Quote(dir)+"\n")
+	write(t, filepath.Join(workspace, "go.work"), "go 1.27.0\nuse .\nuse "+strconv.Quote(dir)+"\n")
 	t.Setenv("GOWORK", filepath.Join(workspace, "go.work"))
 	publish := func() string {
 		t.Helper()

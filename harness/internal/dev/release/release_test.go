@@ -15,7 +15,7 @@ import (
 // small has the files of a repository that is laid out like this one. Its program writes a site and
 // completion scripts, too.
 var small = map[string]string{
-	"go.mod":                        "module small\n\ngo 1.26\n",
+	"go.mod":                        "module small\n\ngo 1.27.0\n",
 	"README.md":                     "Read me.\n",
 	"docs/API.md":                   "One.\n",
 	"docs/code.go":                  "package docs\n",
