@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"maps"
 	"net"
 	"slices"
 	"strconv"
@@ -17,7 +18,6 @@ import (
 
 	"gossiprpc/gossipnode/agent"
 	"gossiprpc/gossipnode/member/membertest"
-	"gossiprpc/gossipnode/process"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
@@ -100,9 +100,7 @@ func (m *monitorDouble) Mapping(context.Context) (map[gossip.Address]int, error)
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	mapping := map[gossip.Address]int{}
-	for a, i := range m.known {
-		mapping[a] = i
-	}
+	maps.Copy(mapping, m.known)
 	return mapping, nil
 }
 
@@ -253,10 +251,8 @@ func config(l net.Listener, seed, monitor, provider gossip.Address) agent.Config
 	limits := xmlrpc.DefaultServerOptions()
 	limits.Logger = slog.New(slog.DiscardHandler)
 	return agent.Config{
-		Config: process.Config{
-			Self: gossip.Address(l.Addr().String()), Seed: seed, Monitor: monitor, Provider: provider,
-			Connect: true, Timing: fast, Aligned: true,
-		},
+		Self: gossip.Address(l.Addr().String()), Seed: seed, Monitor: monitor, Provider: provider,
+		Connect: true, Timing: fast, Aligned: true,
 		Server: limits,
 		Dial:   dial(),
 		Logger: slog.New(slog.DiscardHandler),

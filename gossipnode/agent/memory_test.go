@@ -10,7 +10,6 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"gossiprpc/gossipnode/process"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/xmlrpc"
 )
@@ -32,7 +31,7 @@ func TestCallsShareTheServersMemory(t *testing.T) {
 		limits := xmlrpc.DefaultServerOptions()
 		limits.Memory = xmlrpc.NewMemory(xmlrpc.MinMemory)
 		a, err := New(Config{
-			Config: process.Config{Self: "a:1", Seed: "b:1", Monitor: "m:1", Provider: "p:1", Timing: protocol.DefaultTiming()},
+			Self: "a:1", Seed: "b:1", Monitor: "m:1", Provider: "p:1", Timing: protocol.DefaultTiming(),
 			Server: limits, Dial: dialHalfAnswer, Logger: slog.New(slog.DiscardHandler),
 		})
 		if err != nil {

@@ -39,7 +39,7 @@ func Example() {
 	kind := door.Kind{Name: "pinger", New: func(n door.Node) door.Detector { return &pinger{Node: n, next: n.Started} }}
 
 	now := time.Now()
-	d := kind.New(door.Node{Settings: door.Settings{Heartbeat: time.Second}, Self: "node1:5000", Started: now})
+	d := kind.New(door.Node{Heartbeat: time.Second, Self: "node1:5000", Started: now})
 	for _, event := range []door.Event{
 		door.Members{Peers: []door.Address{"node2:5000"}},
 		door.Tick{},

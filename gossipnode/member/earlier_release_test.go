@@ -56,10 +56,8 @@ func runWrapped(ctx context.Context, c member.Config, wrap func(machine.Machine)
 		}
 	}
 	node, err := agent.New(agent.Config{
-		Config: process.Config{
-			Self: gossip.Address(c.Name), Seed: seeds[0], Seeds: seeds, Protocol: "library",
-			Timing: protocol.LANTiming(), Aligned: true, Connect: true,
-		},
+		Self: gossip.Address(c.Name), Seed: seeds[0], Seeds: seeds, Protocol: "library",
+		Timing: protocol.LANTiming(), Aligned: true, Connect: true,
 		Server: xmlrpc.DefaultServerOptions(), Dial: c.Dial, Logger: slog.New(logs), Wrap: wrap,
 	})
 	if err != nil {

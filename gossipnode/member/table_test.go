@@ -33,7 +33,7 @@ func TestLateAnswer(t *testing.T) {
 	table.note(Member{Name: "b:1", State: Failed}, 1)
 	table.answered(due[0], "b:1", valueOfB(wire.MetaValue{Meta: "late"}))
 	e, step, unread := table.next()
-	if !unread || e != (Event{Member: Member{Name: "b:1", State: Failed, Meta: "late"}}) {
+	if !unread || e != (Event{Name: "b:1", State: Failed, Meta: "late"}) {
 		t.Errorf("%+v, want only that b has failed", e)
 	}
 	table.took(e.Name, step)

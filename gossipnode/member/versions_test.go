@@ -10,7 +10,6 @@ import (
 
 	"gossiprpc/gossipnode/agent"
 	"gossiprpc/gossipnode/member/membertest"
-	"gossiprpc/gossipnode/process"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/machine"
 	calls "gossiprpc/internal/wire"
@@ -26,9 +25,7 @@ func TestOtherNodes(t *testing.T) {
 		told(all[0])
 		c := n.Config("old:5000")
 		node, err := agent.New(agent.Config{
-			Config: process.Config{
-				Self: "old:5000", Seed: "a:5000", Protocol: "brr", Timing: protocol.LANTiming(), Aligned: true, Connect: true,
-			},
+			Self: "old:5000", Seed: "a:5000", Protocol: "brr", Timing: protocol.LANTiming(), Aligned: true, Connect: true,
 			Server: xmlrpc.DefaultServerOptions(), Dial: c.Dial, Logger: slog.New(slog.DiscardHandler),
 		})
 		if err != nil {
@@ -75,9 +72,7 @@ func TestMetadataAfterTheClockWasSetBack(t *testing.T) {
 		}
 		c := n.Config("b:5000")
 		node, err := agent.New(agent.Config{
-			Config: process.Config{
-				Self: "b:5000", Seed: "a:5000", Protocol: "library", Timing: protocol.LANTiming(), Connect: true,
-			},
+			Self: "b:5000", Seed: "a:5000", Protocol: "library", Timing: protocol.LANTiming(), Connect: true,
 			Server: xmlrpc.DefaultServerOptions(), Dial: c.Dial, Logger: slog.New(slog.DiscardHandler), Meta: "first",
 			Wrap: func(m machine.Machine) machine.Machine { return ahead{m} },
 		})
@@ -120,9 +115,7 @@ func TestLateRestartAfterTheClockWasSetBack(t *testing.T) {
 		n := membertest.NewNetwork()
 		a, c := joinAll(t, n, 2)[0], n.Config("c:5000")
 		node, err := agent.New(agent.Config{
-			Config: process.Config{
-				Self: "c:5000", Seed: "a:5000", Protocol: "library", Timing: protocol.LANTiming(), Connect: true,
-			},
+			Self: "c:5000", Seed: "a:5000", Protocol: "library", Timing: protocol.LANTiming(), Connect: true,
 			Server: xmlrpc.DefaultServerOptions(), Dial: c.Dial, Logger: slog.New(slog.DiscardHandler),
 			Wrap: func(m machine.Machine) machine.Machine { return ahead{m} },
 		})

@@ -174,8 +174,8 @@ func (m *Member) longAgo(p *peer, d time.Duration) bool {
 // forget drops the members for which gone returns true.
 func (m *Member) forget(gone func(*peer) bool) {
 	m.troubled = slices.DeleteFunc(m.troubled, gone)
-	for i := len(m.order) - 1; i >= 0; i-- {
-		if a := m.order[i].address; gone(m.order[i]) {
+	for i, v := range slices.Backward(m.order) {
+		if a := v.address; gone(v) {
 			delete(m.peers, a)
 			m.order = slices.Delete(m.order, i, i+1)
 			if i < m.turn {
@@ -279,7 +279,7 @@ func (m *Member) receive(from gossip.Address, msg Message) {
 // leave tells some members that this one leaves. They tell the others. The message is an answer to no ping, and
 // so needs none itself.
 func (m *Member) leave() {
-	m.news = []rumour{{Update: Update{Member: m.config.Self, Status: Left, Incarnation: m.incarnation}}}
+	m.news = []rumour{{Member: m.config.Self, Status: Left, Incarnation: m.incarnation}}
 	others := m.alive("")
 	for _, a := range others[:min(m.config.repeats(len(m.peers)+1), len(others))] {
 		m.send(a, Message{Type: Ack})

@@ -41,7 +41,7 @@ func (v scriptValues) text(options bool) string {
 	if options && v["phi-threshold"] != "" {
 		v["detector"], v["phi-threshold"] = "phi:"+v["phi-threshold"], ""
 	}
-	for _, option := range strings.Fields("freshness detector heartbeat gossip fail align monitor") {
+	for option := range strings.FieldsSeq("freshness detector heartbeat gossip fail align monitor") {
 		if v[option] != "" && v[option] != "on" && (options || option != "freshness" && option != "detector") {
 			rest, v[option] = rest+" "+option+"="+v[option], ""
 		}

@@ -44,7 +44,7 @@ func viewsOf(views string, a timeline.Action) *nodeViews {
 		t.Begin(c.Now(), t.State().Orient(a))
 		t.End(c.Now(), c.Now())
 	}
-	m := &metrics{runContext: runContext{cluster: c, timeline: t}, watcher: history.Watch(c, true)}
+	m := &metrics{cluster: c, timeline: t, watcher: history.Watch(c, true)}
 	return &nodeViews{Deciding: c, setup: &setup{}, timeline: t, metrics: m}
 }
 

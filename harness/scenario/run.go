@@ -42,10 +42,9 @@ type runContext struct {
 func newRun(ctx context.Context, o Options, f *runFolder, script syntax.Script) *run {
 	p, t := &setup{options: o, script: script}, &timeline.Timeline{}
 	log := &runLog{folder: f, progress: o.Progress, brief: o.Explain}
-	return &run{runContext: runContext{
+	return &run{
 		ctx: ctx, setup: p, timeline: t, bounds: &bounds{setup: p, timeline: t}, log: log,
-		findings: &findings{timeline: t, log: log},
-	}}
+		findings: &findings{timeline: t, log: log}}
 }
 
 // line is a command of a script with its arguments, in which the variables are expanded.

@@ -19,7 +19,7 @@ type nodeNameTable struct {
 }
 
 func newNodeNameTable(c harness.Cluster, t *timeline.Timeline) *nodeNameTable {
-	names := &nodeNameTable{NameParser: syntax.NameParser{State: t.State()}, byAddress: map[gossip.Address]string{}}
+	names := &nodeNameTable{State: t.State(), byAddress: map[gossip.Address]string{}}
 	for _, node := range c.Nodes() {
 		names.add(node, c.Address(node))
 	}

@@ -3,6 +3,7 @@ package admission
 import (
 	"context"
 	"log/slog"
+	"maps"
 	"net"
 	"net/netip"
 	"strings"
@@ -59,9 +60,7 @@ func serve(t *testing.T, gate *Gate) served {
 	go func() { ended <- h.Run(ctx) }()
 	s := served{calls: &m.calls, lines: lines}
 	nodeAndMonitor := wire.MonitorMethods(anything{host: h})
-	for name, method := range wire.NodeMethods(h) {
-		nodeAndMonitor[name] = method
-	}
+	maps.Copy(nodeAndMonitor, wire.NodeMethods(h))
 	for i, methods := range []xmlrpc.Methods{nodeAndMonitor, wire.ProviderMethods(h)} {
 		server, err := xmlrpc.NewServer(methods, gate.Server(xmlrpc.DefaultServerOptions()))
 		if err != nil {

@@ -41,7 +41,7 @@ func TestMisspeltAdmission(t *testing.T) {
 			try(true, name[:i+1]+name[i:])
 		}
 	}
-	for _, name := range strings.Fields("key GOSSIP_KEY keyFile tls ssl_cert allowed_networks cluster_name bnid") {
+	for name := range strings.FieldsSeq("key GOSSIP_KEY keyFile tls ssl_cert allowed_networks cluster_name bnid") {
 		try(true, name)
 	}
 	for words, refused := range map[string]bool{
@@ -53,7 +53,7 @@ func TestMisspeltAdmission(t *testing.T) {
 			try(refused, strings.ReplaceAll(words, " ", separator))
 		}
 	}
-	for _, name := range strings.Fields("comment id kind name keywords cluster_size log_lvel") {
+	for name := range strings.FieldsSeq("comment id kind name keywords cluster_size log_lvel") {
 		try(false, name)
 	}
 }
@@ -78,7 +78,7 @@ func TestSecurityKeysOfOtherPrograms(t *testing.T) {
 		`"a": {"b": [1, {"c": {"caFile": "hidden"}}]}`:      `"a.b.c.caFile"`,
 		`"listeners": [{"port": 1}, {"use_tls": "hidden"}]`: `"listeners.use_tls"`,
 	}
-	for _, name := range strings.Fields(`encrypt encrypt_key cert_file ca_file certFile CAFile caCert ENCRYPT_KEY certfile
+	for name := range strings.FieldsSeq(`encrypt encrypt_key cert_file ca_file certFile CAFile caCert ENCRYPT_KEY certfile
 		cacert encryptkey encryption encrypt_verify_incoming auto_encrypt keyring_file rpc_auth ca_path acl_token
 		shared-secret my.password serverCertificate enableTLS useSSL mTLS tls13 private_keys psk ip_allowlist`) {
 		fields[fmt.Sprintf(`%q: "hidden"`, name)] = fmt.Sprintf("%q", name)
@@ -118,7 +118,7 @@ func TestSecurityKeysOfOtherPrograms(t *testing.T) {
 
 func TestHarmlessKeysKeepTheirWarning(t *testing.T) {
 	fields := []string{`"notes": {"find": "key", "author": {"location": "ca"}}`, `"tags": ["tls", "secret"]`}
-	for _, name := range strings.Fields(`author authors location monkey keyboard cache case cast concert certain
+	for name := range strings.FieldsSeq(`author authors location monkey keyboard cache case cast concert certain
 		secretary datacenter node_name data_dir scale capacity hotkey tokenizer`) {
 		fields = append(fields, fmt.Sprintf(`%q: "x"`, name))
 	}

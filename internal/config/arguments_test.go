@@ -39,8 +39,8 @@ func TestEmptyVariablesAreNotSet(t *testing.T) {
 	if !ok || want.Port != 5000 || !want.Align {
 		t.Fatalf("%+v: %s", want, said)
 	}
-	for i := range reflect.TypeFor[everyKind]().NumField() {
-		name := reflect.TypeFor[everyKind]().Field(i).Name
+	for field := range reflect.TypeFor[everyKind]().Fields() {
+		name := field.Name
 		env := map[string]string{"LogLevel": "GOSSIP_LOG_LEVEL"}[name]
 		if env == "" {
 			env = "GOSSIP_" + strings.ToUpper(name)

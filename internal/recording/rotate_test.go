@@ -34,7 +34,7 @@ func TestEarlierRecordsAreKept(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Chdir(t.TempDir())
-			for _, file := range strings.Fields(c.before) {
+			for file := range strings.FieldsSeq(c.before) {
 				name, text, _ := strings.Cut(file, "=")
 				if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
 					t.Fatal(err)

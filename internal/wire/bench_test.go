@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"maps"
 	"testing"
 
 	"gossiprpc/internal/gossip"
@@ -11,9 +12,7 @@ import (
 // BenchmarkRead measures how fast a server reads calls with 32 entries, up to the call of the handler.
 func BenchmarkRead(b *testing.B) {
 	methods := MonitorMethods(&recorder{})
-	for name, m := range NodeMethods(&recorder{}) {
-		methods[name] = m
-	}
+	maps.Copy(methods, NodeMethods(&recorder{}))
 	for name, document := range benchmarked() {
 		b.Run(name, func(b *testing.B) {
 			b.ReportAllocs()
@@ -30,9 +29,7 @@ func BenchmarkRead(b *testing.B) {
 // BenchmarkReadGeneral is BenchmarkRead for calls that are not in canonical form.
 func BenchmarkReadGeneral(b *testing.B) {
 	methods := MonitorMethods(&recorder{})
-	for name, m := range NodeMethods(&recorder{}) {
-		methods[name] = m
-	}
+	maps.Copy(methods, NodeMethods(&recorder{}))
 	for name, document := range benchmarked() {
 		b.Run(name, func(b *testing.B) {
 			b.ReportAllocs()

@@ -3,6 +3,7 @@ package wire
 import (
 	"bytes"
 	"errors"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -33,9 +34,7 @@ func FuzzServer(f *testing.F) {
 	r := &recorder{}
 	methods := MonitorMethods(r)
 	for _, more := range []xmlrpc.Methods{NodeMethods(r), ProviderMethods(r)} {
-		for name, method := range more {
-			methods[name] = method
-		}
+		maps.Copy(methods, more)
 	}
 	server, err := xmlrpc.NewServer(methods, xmlrpc.DefaultServerOptions())
 	if err != nil {

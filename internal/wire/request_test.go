@@ -26,10 +26,10 @@ func TestEveryRequestHasItsCall(t *testing.T) {
 	}{
 		{machine.Message{From: "n:1", Message: gossip.Ack2{}}, "ACK2 from n:1", machine.Answer{}},
 		{machine.Register{Node: "n:1"}, "register n:1", machine.Answer{}},
-		{machine.Register{Node: "n:1", Origin: machine.Origin{Age: 2 * time.Second}}, "register n:1 from {2s 0}", machine.Answer{}},
+		{machine.Register{Node: "n:1", Age: 2 * time.Second}, "register n:1 from {2s 0}", machine.Answer{}},
 		{machine.Heartbeat{Node: "n:1"}, "heartbeat n:1", machine.Answer{}},
 		{
-			machine.Heartbeat{Node: "n:1", Origin: machine.Origin{Age: 61500 * time.Millisecond, Generation: 1800000000}},
+			machine.Heartbeat{Node: "n:1", Age: 61500 * time.Millisecond, Generation: 1800000000},
 			"heartbeat n:1 from {1m1.5s 1800000000}",
 			machine.Answer{},
 		},

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"log/slog"
+	"maps"
 	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
@@ -336,9 +337,7 @@ func TestServersAnswerAlike(t *testing.T) {
 	for i := range sides {
 		told := &recorder{}
 		methods := MonitorMethods(told)
-		for name, m := range NodeMethods(told) {
-			methods[name] = m
-		}
+		maps.Copy(methods, NodeMethods(told))
 		for name, m := range methods {
 			if i == 1 {
 				methods[name] = xmlrpc.Func(m.Call)

@@ -2,6 +2,7 @@ package wire
 
 import (
 	"errors"
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -257,9 +258,7 @@ func TestWrongArgumentsAreFaults(t *testing.T) {
 	a, empty := encodeAddress("n:1"), xmlrpc.StructValue()
 	i, d, s := xmlrpc.IntValue, xmlrpc.DoubleValue, xmlrpc.StringValue
 	all := MonitorMethods(r)
-	for name, m := range NodeMethods(r) {
-		all[name] = m
-	}
+	maps.Copy(all, NodeMethods(r))
 	bad := func(path ...string) func(xmlrpc.Value) xmlrpc.Value {
 		return func(v xmlrpc.Value) xmlrpc.Value {
 			return one("n:1", state(func(s *xmlrpc.Value) { set(s, v, path...) }))

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
+	"strings"
 )
 
 // ErrValue is wrapped by every error about a value that has the wrong type or is out of range.
@@ -34,17 +35,18 @@ func (p *parsedCursor) length() int { return max(len(p.top().of.Items), len(p.to
 
 // path returns the position of the last value that was read, such as states[node1:5000][appState].
 func (p *parsedCursor) path() string {
-	path := p.argument
+	var path strings.Builder
+	path.WriteString(p.argument)
 	for _, in := range p.within[1:] {
 		switch {
 		case in.at < 0:
 		case in.of.Kind == Struct:
-			path += "[" + shorten(in.of.Members[in.at].Name) + "]"
+			path.WriteString("[" + shorten(in.of.Members[in.at].Name) + "]")
 		default:
-			path += "[" + strconv.Itoa(in.at) + "]"
+			path.WriteString("[" + strconv.Itoa(in.at) + "]")
 		}
 	}
-	return path
+	return path.String()
 }
 
 // last returns the value that was read last.

@@ -1,5 +1,7 @@
 package xmlrpc
 
+import "slices"
+
 // Kind is the type of a Value.
 type Kind uint8
 
@@ -85,9 +87,9 @@ func StructValue(members ...Member) Value { return Value{Kind: Struct, Members: 
 // Member returns the value of a struct's member. If several members have the name, the last one
 // counts, as in Python.
 func (v Value) Member(name string) (Value, bool) {
-	for i := len(v.Members) - 1; i >= 0; i-- {
-		if v.Members[i].Name == name {
-			return v.Members[i].Value, true
+	for _, v0 := range slices.Backward(v.Members) {
+		if v0.Name == name {
+			return v0.Value, true
 		}
 	}
 	return Value{}, false

@@ -23,7 +23,7 @@ func TestAHeartbeatsAgeTellsARestartFromAFalseFailure(t *testing.T) {
 			call(at, machine.Heartbeat{Node: "b:1"})
 			call(at, machine.Suspects{Node: "b:1", Vector: gossip.FaultVector{{Address: "a:1", Suspected: true}}})
 		}
-		call(silence, machine.Heartbeat{Node: "a:1", Origin: machine.Origin{Age: age}})
+		call(silence, machine.Heartbeat{Node: "a:1", Age: age})
 		n, _ := c.State().Node("a:1")
 		if got := c.State().Totals().FalseFailures; n.FailedAt.IsZero() || n.Failed || got != want {
 			t.Errorf("age %v: %d false failures, want a withdrawn verdict and %d; the node is %+v", age, got, want, n)

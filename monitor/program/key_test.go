@@ -75,7 +75,7 @@ func TestAKeyLocksThePage(t *testing.T) {
 			}
 		}
 		b := browser(t, fingerprint)
-		for _, path := range strings.Fields("/ /?pass= /plain /suspect_matrix /api/v1/events /api/v1/snapshot") {
+		for path := range strings.FieldsSeq("/ /?pass= /plain /suspect_matrix /api/v1/events /api/v1/snapshot") {
 			want(401, path, "needs a key", shown(b.Get("http://"+at+path)))
 		}
 		want(401, "/", "does not open", shown(b.PostForm(page+"/", url.Values{"pass": {admission.NewKey()}})))

@@ -114,7 +114,7 @@ func TestVerdictsOfNodes(t *testing.T) {
 		truth := passed(t, "rr", lines)
 		w := truth.world
 		truth.nodeVerdict(sim.Step{Name: "node1", Node: w.Node("node1"), Now: w.Now()},
-			protocol.Decided{Event: agreement.Event{Kind: agreement.Failed, Node: w.Address("node3")}})
+			protocol.Decided{Kind: agreement.Failed, Node: w.Address("node3")})
 		if (truth.failure == nil) != excused {
 			t.Errorf("%s: %v, want excused: %v", lines, truth.failure, excused)
 		}

@@ -19,7 +19,7 @@ func TestTheBytesOfARealSummaryArePossible(t *testing.T) {
 		if err := counted.check(recording.Step{Now: []machine.Effect{call}}); err != nil {
 			t.Fatal(err)
 		}
-		err := counted.check(recording.Step{Record: recording.Record{Event: machine.Ended{ID: 1, Sent: sent}}})
+		err := counted.check(recording.Step{Event: machine.Ended{ID: 1, Sent: sent}})
 		if (err == nil) != possible {
 			t.Errorf("%d bytes for a body of %d: error %v", sent, body, err)
 		}
@@ -38,7 +38,7 @@ func TestADepartureMayCountItsNameOnceOrTwice(t *testing.T) {
 		if err := counted.check(recording.Step{Now: []machine.Effect{call}}); err != nil {
 			t.Fatal(err)
 		}
-		err := counted.check(recording.Step{Record: recording.Record{Event: machine.Ended{ID: 1, Sent: sent}}})
+		err := counted.check(recording.Step{Event: machine.Ended{ID: 1, Sent: sent}})
 		if (err == nil) != possible {
 			t.Errorf("%d bytes for a body of %d: error %v", sent, twice, err)
 		}

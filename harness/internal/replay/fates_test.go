@@ -71,7 +71,7 @@ func TestAtNamesTheSideThatIsCutOff(t *testing.T) {
 		`["monitor"]`:                   "monitor",
 	} {
 		run := storyOf(t, `{"t":5,"k":"faults","groups":[`+groups+`]}`)
-		for _, name := range strings.Fields("monitor node1 node2 node3") {
+		for name := range strings.FieldsSeq("monitor node1 node2 node3") {
 			if got := at(t, run, 5*time.Second, name); strings.Contains(got, "cut off") != strings.Contains(want, name) {
 				t.Errorf("%s: want only %s cut off:\n%s", groups, want, got)
 			}

@@ -22,6 +22,7 @@ import (
 	"reflect"
 	"runtime"
 	"strconv"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -182,9 +183,9 @@ func (olderEditionError) Unwrap() error   { return ErrDiffers }
 // oneLine formats an event or an effect. It prints the names of its types, from the outside in, and
 // then its fields as JSON: Called Register {"Request":{"Node":"node3:5000"}}.
 func oneLine(v any) string {
-	names := ""
+	var names strings.Builder
 	for inner := v; inner != nil; {
-		names += reflect.TypeOf(inner).Name() + " "
+		names.WriteString(reflect.TypeOf(inner).Name() + " ")
 		switch outer := inner.(type) {
 		case machine.Called:
 			inner = outer.Request
@@ -204,9 +205,9 @@ func oneLine(v any) string {
 	}
 	fields, err := json.Marshal(v)
 	if err != nil {
-		return fmt.Sprintf("%s%+v", names, v)
+		return fmt.Sprintf("%s%+v", names.String(), v)
 	}
-	return names + string(fields)
+	return names.String() + string(fields)
 }
 
 func seconds(d time.Duration) string { return fmt.Sprintf("%.3f s", d.Seconds()) }

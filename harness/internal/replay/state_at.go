@@ -17,7 +17,7 @@ import (
 // At prints what a process knew at a given time: the endpoints of a node, or the verdicts of the
 // monitor. The time is on the clock of the terminal and the page.
 func (s *Story) At(ctx context.Context, out io.Writer, when time.Duration, name string) error {
-	k := stateAtTime{storyProcesses: storyProcesses{asked: name, node: -1}, when: when, reports: viewer.NewState()}
+	k := stateAtTime{asked: name, node: -1, when: when, reports: viewer.NewState()}
 	if err := s.read(ctx, k.take); err != nil {
 		return err
 	}

@@ -17,7 +17,7 @@ import (
 // when each observer began to suspect the node, and when it was declared failed.
 func (s *Story) Why(ctx context.Context, out io.Writer, name string) error {
 	c := failureEvidence{
-		storyProcesses: storyProcesses{asked: name, node: -1}, observers: map[int]*observer{}, monitor: viewer.NewState(),
+		asked: name, node: -1, observers: map[int]*observer{}, monitor: viewer.NewState(),
 	}
 	if err := s.read(ctx, c.take); err != nil {
 		return err

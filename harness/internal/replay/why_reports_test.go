@@ -30,7 +30,7 @@ func TestWhyAgreesWithAtIfReportsAreLost(t *testing.T) {
 		verdictAt, late := lateReport(t, folder, 3)
 		text := why(t, folder, "node4")
 		heard, latest := map[string]float64{}, 0.0
-		for _, observer := range strings.Fields("node1 node2 node3 node5 node6 node7 node8") {
+		for observer := range strings.FieldsSeq("node1 node2 node3 node5 node6 node7 node8") {
 			want := field(at(t, folder, verdictAt, observer), `(?m)^node4 +\d+ +\d+ +([\d.]+) s`)
 			if got := field(text, `(?m)^%s +([\d.]+) s`, observer); got != want || want == "" {
 				t.Errorf("seed %d: at says that %s last heard of node4 at %s s, and why says\n%s", seed+1, observer, want, text)

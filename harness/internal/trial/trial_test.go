@@ -27,8 +27,8 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 func trialOf(name string) Trial {
 	p, _ := protocol.ByName(name)
 	return Trial{
-		ClusterSpec: harness.ClusterSpec{Parameters: protocol.DefaultParameters(p), Nodes: 8, Seed: 1},
-		Delay:       time.Millisecond, Calm: time.Minute,
+		Parameters: protocol.DefaultParameters(p), Nodes: 8, Seed: 1,
+		Delay: time.Millisecond, Calm: time.Minute,
 	}
 }
 

@@ -45,7 +45,7 @@ func TestLaunch(t *testing.T) {
 		"echo listening on [::]:5000 as localhost:5000 >&2; read line": "node1 reports a wrong name",
 		"echo first >&2; echo last >&2; exit 4":                        "node1 did not start (exit status 4): last",
 	} {
-		g := &scripted{Here: place.Here{Folder: t.TempDir()}, script: script}
+		g := &scripted{Folder: t.TempDir(), script: script}
 		spec := harness.ClusterSpec{Nodes: 1, Alone: true, Unrecorded: true, Dir: g.Folder}
 		c, err := Start(t.Context(), spec, Options{Ground: g})
 		if err == nil {
@@ -72,7 +72,7 @@ func TestGreetings(t *testing.T) {
 // SIGTERM would end any other program like a crash, while the script goes on as if it had left.
 func TestOnlyOurNodesLeave(t *testing.T) {
 	for _, kind := range []Kind{Alike, Original, Own, Member, Contestant} {
-		p := &process{Role: Role{Name: "node1", Node: 1, Kind: kind}}
+		p := &process{Name: "node1", Node: 1, Kind: kind}
 		c := &Cluster{named: map[string]*process{p.Name: p}}
 		if err := c.Leave(t.Context(), p.Name); !errors.Is(err, harness.ErrUnsupported) || p.down {
 			t.Errorf("kind %d: %v, down: %t, want a refusal", kind, err, p.down)
@@ -82,7 +82,7 @@ func TestOnlyOurNodesLeave(t *testing.T) {
 
 // A run that the user stops says nothing about the user's program.
 func TestStoppedStartBlamesNobody(t *testing.T) {
-	err := new(Cluster).blame(t.Context(), &process{Role: Role{Kind: Own}}, context.Canceled)
+	err := new(Cluster).blame(t.Context(), &process{Kind: Own}, context.Canceled)
 	if err == nil || harness.Blames(err) {
 		t.Errorf("%v: the program is blamed", err)
 	}
@@ -94,7 +94,7 @@ func members(t *testing.T, n int) (c *Cluster, told func() string) {
 	t.Helper()
 	c = &Cluster{spec: harness.ClusterSpec{Member: "program"}, named: map[string]*process{}}
 	for i := range n {
-		p := &process{Role: c.node(i + 1), Seat: Seat{Host: "h", Port: i + 1}, last: &place.Process{In: &bytes.Buffer{}}}
+		p := &process{Role: c.node(i + 1), Host: "h", Port: i + 1, last: &place.Process{In: &bytes.Buffer{}}}
 		c.nodes, c.named[p.Name] = append(c.nodes, p), p
 	}
 	return c, func() string {

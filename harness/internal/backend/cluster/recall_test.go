@@ -16,7 +16,7 @@ func TestDeclared(t *testing.T) {
 	c := &Cluster{spec: harness.ClusterSpec{Dir: dir}, named: map[string]*process{}}
 	for kind, name := range map[Kind]string{Ours: "node1", Member: "node2"} {
 		role := Role{Name: name, Kind: kind, Node: len(c.named) + 1}
-		c.named[name] = &process{Role: role, Seat: Seat{Place: &place.Here{Folder: dir}}}
+		c.named[name] = &process{Role: role, Place: &place.Here{Folder: dir}}
 	}
 	for name, f := range map[string]struct{ file, line string }{
 		"node1": {"node1.out", "verdict: %s\n"},

@@ -250,7 +250,7 @@ func (s standIn) provide() (port int, err error) {
 func (s standIn) Call(context.Context, machine.Request) (machine.Answer, error) {
 	text, err := os.ReadFile(s.file("members"))
 	var members []gossip.Address
-	for _, line := range strings.Fields(string(text)) {
+	for line := range strings.FieldsSeq(string(text)) {
 		members = append(members, gossip.Address(line))
 	}
 	return machine.Answer{Addresses: members}, err

@@ -107,10 +107,8 @@ func startFour(t *testing.T) (*cluster.Cluster, string) {
 	rr, _ := protocol.ByName("rr")
 	dir := t.TempDir()
 	c, err := (&Backend{Programs: built(t)}).Start(t.Context(), harness.ClusterSpec{
-		Parameters: protocol.Parameters{
-			Protocol: rr, Timing: protocol.DefaultTiming().Scaled(10),
-			Aligned: true,
-		}, Nodes: 4, Seed: 1, Dir: dir,
+		Protocol: rr, Timing: protocol.DefaultTiming().Scaled(10),
+		Aligned: true, Nodes: 4, Seed: 1, Dir: dir,
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -239,7 +237,7 @@ func TestStartFails(t *testing.T) {
 	needs.Processes(t)
 	rr, _ := protocol.ByName("rr")
 	spec := harness.ClusterSpec{
-		Parameters: protocol.Parameters{Protocol: rr, Timing: protocol.DefaultTiming()}, Nodes: 4,
+		Protocol: rr, Timing: protocol.DefaultTiming(), Nodes: 4,
 		Dir: t.TempDir(),
 	}
 	if _, err := (&Backend{Programs: t.TempDir()}).Start(t.Context(), spec); err == nil {

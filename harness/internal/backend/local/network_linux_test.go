@@ -113,8 +113,8 @@ func TestCutOffMonitor(t *testing.T) {
 	needs.Processes(t)
 	brr, _ := protocol.ByName("brr")
 	started, err := (&Backend{Programs: built(t), Relays: true}).Start(t.Context(), harness.ClusterSpec{
-		Parameters: protocol.Parameters{Protocol: brr, Timing: protocol.DefaultTiming().Scaled(10), Aligned: true},
-		Nodes:      3, Seed: 1, Dir: t.TempDir(),
+		Protocol: brr, Timing: protocol.DefaultTiming().Scaled(10), Aligned: true,
+		Nodes: 3, Seed: 1, Dir: t.TempDir(),
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -170,8 +170,8 @@ func TestWhatRelaysCannot(t *testing.T) {
 	needs.Processes(t)
 	rr, _ := protocol.ByName("rr")
 	c, err := (&Backend{Programs: built(t), Relays: true}).Start(t.Context(), harness.ClusterSpec{
-		Parameters: protocol.Parameters{Protocol: rr, Timing: protocol.DefaultTiming().Scaled(10), Aligned: true},
-		Nodes:      2, Seed: 1, Dir: t.TempDir(), TLS: true,
+		Protocol: rr, Timing: protocol.DefaultTiming().Scaled(10), Aligned: true,
+		Nodes: 2, Seed: 1, Dir: t.TempDir(), TLS: true,
 	})
 	if err != nil {
 		t.Fatal(err)

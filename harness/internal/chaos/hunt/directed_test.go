@@ -20,10 +20,8 @@ func directed(t *testing.T, nodes int, agree bool, draw func(*rand.Rand) string)
 	quiet, names := sim.Network{Delay: sim.DefaultDelay()}, protocol.Names()
 	return searchPlans(t, needs.BySize[uint64](200, 4000), func(seed uint64, r *rand.Rand) chaos.Plan {
 		return chaos.Plan{
-			Setup: chaos.Setup{
-				Seed: seed, Protocol: names[r.IntN(len(names))], Nodes: nodes + r.IntN(3), Aligned: true,
-				Timing: protocol.DefaultTiming(), Peers: quiet, Servers: quiet, Agree: agree,
-			},
+			Seed: seed, Protocol: names[r.IntN(len(names))], Nodes: nodes + r.IntN(3), Aligned: true,
+			Timing: protocol.DefaultTiming(), Peers: quiet, Servers: quiet, Agree: agree,
 			Patience: chaos.Patience{Heartbeats: 20 * time.Second, Gossip: time.Minute, Verdicts: time.Minute},
 			Lines:    strings.Split("await joined within 90s; sleep 20s; "+draw(r), "; "),
 		}
@@ -114,10 +112,9 @@ func TestSeedsThatWithdrewAVerdict(t *testing.T) {
 func TestAMinorityRegroups(t *testing.T) {
 	quiet := sim.Network{Delay: sim.DefaultDelay()}
 	searchPlans(t, needs.BySize[uint64](90, 500), func(seed uint64, r *rand.Rand) chaos.Plan {
-		d := Draft{Setup: chaos.Setup{
+		d := Draft{
 			Seed: seed, Protocol: "library", Nodes: 5 + r.IntN(4), Aligned: true, Timing: protocol.LANTiming(),
-			Peers: quiet,
-		}}
+			Peers: quiet}
 		few, lines := d.some(r, (d.Nodes-1)/2), []string{"await joined within 90s", "sleep 10s"}
 		for range 1 + r.IntN(3) {
 			groups := few[0]
@@ -142,10 +139,9 @@ func TestAMinorityRegroups(t *testing.T) {
 // remembers the cluster.
 func TestAMinorityRestartsApart(t *testing.T) {
 	searchPlans(t, needs.BySize[uint64](20, 200), func(seed uint64, r *rand.Rand) chaos.Plan {
-		d := Draft{Setup: chaos.Setup{
+		d := Draft{
 			Seed: seed, Protocol: "library", Nodes: 7 + r.IntN(4), Aligned: true, Timing: protocol.LANTiming(),
-			Peers: sim.Network{Delay: sim.DefaultDelay()},
-		}}
+			Peers: sim.Network{Delay: sim.DefaultDelay()}}
 		var few []string
 		for _, i := range r.Perm(d.Nodes)[:(d.Nodes-1)/2] {
 			few = append(few, fmt.Sprint("node", i+1))
@@ -165,10 +161,9 @@ func TestAMinorityRestartsApart(t *testing.T) {
 func TestAMinorityRestartsWithoutItsOldest(t *testing.T) {
 	searchPlans(t, needs.BySize[uint64](20, 200), func(seed uint64, r *rand.Rand) chaos.Plan {
 		detector := []string{"library", "library", "brr", "random"}[r.IntN(4)]
-		d := Draft{Setup: chaos.Setup{
+		d := Draft{
 			Seed: seed, Protocol: detector, Nodes: 7 + r.IntN(4), Aligned: true, Timing: protocol.LANTiming(),
-			Agree: detector != "library", Alone: detector != "library", Peers: sim.Network{Delay: sim.DefaultDelay()},
-		}}
+			Agree: detector != "library", Alone: detector != "library", Peers: sim.Network{Delay: sim.DefaultDelay()}}
 		var few []string
 		for _, i := range r.Perm(d.Nodes)[:(d.Nodes-1)/2] {
 			few = append(few, fmt.Sprint("node", i+1))

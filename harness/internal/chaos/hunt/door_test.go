@@ -32,7 +32,7 @@ var errUnforgiving = protocol.Add(door.Kind{
 func TestFalseVerdictsCountAndMustEnd(t *testing.T) {
 	runDraft := func(name string) chaos.Outcome {
 		o, err := chaos.Play(chaos.Plan{
-			Setup: chaos.Setup{Seed: 1, Protocol: name, Nodes: 4, Aligned: true, Timing: protocol.DefaultTiming()},
+			Seed: 1, Protocol: name, Nodes: 4, Aligned: true, Timing: protocol.DefaultTiming(),
 			Lines: []string{"await joined within 1m", "cut node1 node2", "sleep 30s", "heal", "converge nodes 1m"},
 		})
 		if err != nil || errUnforgiving != nil {

@@ -8,7 +8,6 @@ import (
 
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
-	"gossiprpc/harness/internal/chaos"
 	"gossiprpc/harness/sim"
 )
 
@@ -19,10 +18,9 @@ var drawn = []string{"random", "rr", "scrr", "brr"}
 // Draw returns the draft for a seed.
 func Draw(seed uint64) Draft {
 	r := rand.New(rand.NewPCG(seed, 0xc4a05))
-	d := Draft{Setup: chaos.Setup{
+	d := Draft{
 		Seed: seed, Protocol: drawn[r.IntN(len(drawn))], Nodes: 2 + r.IntN(9), Aligned: r.IntN(4) > 0,
-		Timing: protocol.DefaultTiming(),
-	}}
+		Timing: protocol.DefaultTiming()}
 	d.Chaos = time.Duration(30+r.IntN(90)) * time.Second
 	if r.IntN(8) == 0 {
 		d.Nodes = 11 + r.IntN(22)

@@ -62,12 +62,12 @@ func (s *shrinker) simplify() {
 	d = s.best
 	d.Far = nil
 	s.try(d)
-	for i := len(s.best.Last) - 1; i >= 0; i-- {
+	for i := range slices.Backward(s.best.Last) {
 		d := s.best
 		d.Last = slices.Delete(slices.Clone(d.Last), i, i+1)
 		s.try(d)
 	}
-	for i := len(s.best.Episodes) - 1; i >= 0; i-- {
+	for i := range slices.Backward(s.best.Episodes) {
 		d := s.best
 		d.Episodes = slices.Delete(slices.Clone(d.Episodes), i, i+1)
 		s.try(d)

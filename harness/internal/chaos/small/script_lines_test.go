@@ -77,7 +77,7 @@ func TestManySidesNeedNoExcuse(t *testing.T) {
 
 // TestLibrary runs the library's small worlds of four members with up to two steps.
 func TestLibrary(t *testing.T) {
-	s := Scope{Detector: chaos.Detector{Protocol: "library"}, Nodes: []int{4}, Seed: 1, Folder: t.TempDir()}
+	s := Scope{Protocol: "library", Nodes: []int{4}, Seed: 1, Folder: t.TempDir()}
 	s.Steps = needs.BySize(1, 2)
 	var out strings.Builder
 	if err := Run(t.Context(), &out, s); err != nil {

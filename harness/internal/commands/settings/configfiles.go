@@ -94,7 +94,7 @@ func (in *allFields) configure(e rawValue) error {
 		return cmp.Or(part("heartbeat", t.Heartbeat), part("gossip", t.Gossip), part("fail", t.Fail))
 	}
 	name := strings.ToUpper(e.as)
-	read := allFields{Values: Values{typed: map[string]rawValue{name: e}}}
+	read := allFields{typed: map[string]rawValue{name: e}}
 	if name == "PROFILE" || !settingNamed(name).read(&read, e.text) {
 		return read.refuse(name, "")
 	}

@@ -106,7 +106,7 @@ func (in Input) Plan(target string) (Values, error) {
 
 // resolve reads each setting of a target, and combines the settings with the script.
 func (in Input) resolve(t target, script script) (Values, error) {
-	all := allFields{Values: Values{typed: map[string]rawValue{}, target: t, script: script}, flagsOnly: in.flagsOnly()}
+	all := allFields{typed: map[string]rawValue{}, target: t, script: script, flagsOnly: in.flagsOnly()}
 	for _, name := range slices.Sorted(maps.Keys(in.typed)) {
 		if known := meant(name); known != "" { // the value may be another program's secret, so the note leaves it out
 			all.warnings = append(all.warnings, fmt.Sprintf("%s is not a setting, did you mean %s? (%s lists them all)",

@@ -110,7 +110,7 @@ func TestNames(t *testing.T) {
 // TestLimits gives each setting with a range its lowest and its highest value.
 func TestLimits(t *testing.T) {
 	for _, s := range allSettings() {
-		for _, text := range strings.Fields(s.Tag.Get("range")) {
+		for text := range strings.FieldsSeq(s.Tag.Get("range")) {
 			if !slices.Contains([]string{"to", "or", "more"}, text) && !s.read(new(allFields), text) {
 				t.Errorf("%s=%s is refused", s.variable(), text)
 			}

@@ -99,7 +99,7 @@ func (t Trial) tryAll(ctx context.Context, out io.Writer, all []Mutant, texts []
 		}
 		b.sound = sound
 		for i := taken.Add(1) - 1; i < int64(len(all)); i = taken.Add(1) - 1 {
-			began, a := time.Now(), &attempt{MutantResult: MutantResult{Mutant: all[i]}}
+			began, a := time.Now(), &attempt{Mutant: all[i]}
 			if a.Noticed, a.err = t.try(ctx, b, all[i], texts[i]); ctx.Err() != nil {
 				break
 			}

@@ -20,8 +20,8 @@ func TestSomethingFitsIfDefaultsDo(t *testing.T) {
 		for _, name := range needs.BySize([]string{"random", "swim"}, append(protocol.Choices(), "library")) {
 			spec, _ := protocol.ByName(name)
 			q := requirements{
-				Conditions: Conditions{Nodes: 4, Delay: time.Duration(delay) * time.Millisecond},
-				alone:      []bool{spec.Decides()}, seed: 1,
+				Nodes: 4, Delay: time.Duration(delay) * time.Millisecond,
+				alone: []bool{spec.Decides()}, seed: 1,
 			}
 			usual, err := q.test(t.Context(), screen, "", []Candidate{{protocol.DefaultParameters(spec), q.alone[0]}})
 			if err != nil {

@@ -83,7 +83,7 @@ func TestUnsafe(t *testing.T) {
 func TestConclusion(t *testing.T) {
 	const s = time.Second
 	at := func(heartbeat, fail time.Duration) *intervalTrial {
-		return &intervalTrial{Timing: protocol.Timing{Heartbeat: heartbeat, Gossip: 3 * s, Fail: fail}}
+		return &intervalTrial{Heartbeat: heartbeat, Gossip: 3 * s, Fail: fail}
 	}
 	for _, c := range []struct {
 		safe, forObservers *intervalTrial

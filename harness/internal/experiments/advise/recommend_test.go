@@ -90,7 +90,7 @@ func TestPredict(t *testing.T) {
 
 // TestCompare checks the order of predictions.
 func TestCompare(t *testing.T) {
-	q := requirements{Wishes: Wishes{Within: 10 * time.Second, FalseAlarms: 1, Bytes: 1000}}
+	q := requirements{Within: 10 * time.Second, FalseAlarms: 1, Bytes: 1000}
 	at := func(found time.Duration, bytes float64, alarms, hard int) prediction {
 		return prediction{
 			found: []time.Duration{found}, bytes: bytes, alarms: alarms, watched: time.Hour,
@@ -116,8 +116,8 @@ func TestCompare(t *testing.T) {
 // TestTexts checks that the answer claims no more than the simulation shows.
 func TestTexts(t *testing.T) {
 	q := requirements{
-		Conditions: Conditions{Nodes: 8, Loss: 0.01},
-		Wishes:     Wishes{Within: time.Minute, FalseAlarms: 1, Bytes: 100},
+		Nodes: 8, Loss: 0.01,
+		Within: time.Minute, FalseAlarms: 1, Bytes: 100,
 	}
 	p := prediction{
 		Candidate: kinds(8, false)[0], found: []time.Duration{80 * time.Second}, bytes: 300, watched: 3 * time.Hour, wrong: 0.5,
@@ -176,7 +176,7 @@ func TestStallOfSwimGrowsWithTheCluster(t *testing.T) {
 	spec, _ := protocol.ByName("swim")
 	p := prediction{Candidate: Candidate{protocol.DefaultParameters(spec), true}, alarms: 1, hard: &prediction{}}
 	for nodes, want := range map[int]string{4: "5s", 10: "5s", 32: "7.525s", 100: "10s"} {
-		q := requirements{Conditions: Conditions{Nodes: nodes}}
+		q := requirements{Nodes: nodes}
 		if text := q.sureness(p); !strings.Contains(text, "shortest suspicion, "+want+",") {
 			t.Errorf("%d nodes: want a shortest suspicion of %s in\n%s", nodes, want, text)
 		}

@@ -12,8 +12,8 @@ import (
 // TestASlowLoserGetsAnotherTry gives the library intervals that miss the wish. With shorter ones it is the cheapest.
 func TestASlowLoserGetsAnotherTry(t *testing.T) {
 	q := requirements{
-		Conditions: Conditions{Nodes: 4, Delay: time.Millisecond},
-		Wishes:     Wishes{Within: 15 * time.Second, FalseAlarms: 1}, seed: 1,
+		Nodes: 4, Delay: time.Millisecond,
+		Within: 15 * time.Second, FalseAlarms: 1, seed: 1,
 	}
 	spec, _ := protocol.ByName("library")
 	library := Candidate{protocol.DefaultParameters(spec), true}.with(12*time.Second, 10, q.Delay)

@@ -21,8 +21,7 @@ type faultCondition struct {
 func conditions(v settings.Values) ([]faultCondition, error) {
 	power, quarter := v.Power(), max(2, v.Nodes/4)
 	lossy := trial.Trial{Loss: v.Loss, ServersLoss: v.Loss, Power: power}
-	slow := trial.Trial{Slow: v.Slow, Power: power}
-	slow.Nodes = v.Nodes
+	slow := trial.Trial{Slow: v.Slow, Power: power, Nodes: v.Nodes}
 	all := []faultCondition{
 		{"crash", "a process crashes", trial.Trial{}},
 		{"power", "a machine loses power", trial.Trial{Power: true}},

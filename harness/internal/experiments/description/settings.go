@@ -212,14 +212,14 @@ func (e Experiment) aboutSettings() string {
 			}
 		}
 	}
-	exceptions := ""
+	var exceptions strings.Builder
 	for _, points := range phrases.keys {
 		if points != "" {
-			exceptions += " With " + points + ": " + phrases.list(points) + "."
+			exceptions.WriteString(" With " + points + ": " + phrases.list(points) + ".")
 		}
 	}
-	if exceptions == "" {
+	if exceptions.Len() == 0 {
 		return "Settings: " + phrases.list("") + "."
 	}
-	return "Settings, unless noted: " + phrases.list("") + "." + exceptions
+	return "Settings, unless noted: " + phrases.list("") + "." + exceptions.String()
 }

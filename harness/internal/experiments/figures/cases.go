@@ -137,7 +137,7 @@ func printFailed(out io.Writer, runs []caseRun) {
 // weight estimates the processor time of a run.
 func (p caseSettings) weight() float64 {
 	spec, _ := protocol.ByName(p.Protocol)
-	t := trial.Trial{ClusterSpec: harness.ClusterSpec{Parameters: protocol.DefaultParameters(spec), Nodes: p.Nodes}}
+	t := trial.Trial{Parameters: protocol.DefaultParameters(spec), Nodes: p.Nodes}
 	if p.Begin == scenario.AtRest {
 		t.Calm = t.SettleTime(p.Nodes) + t.RestPeriod(p.Nodes)
 	}

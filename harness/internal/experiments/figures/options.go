@@ -52,8 +52,7 @@ func read(v settings.Values) Options {
 func (o Options) trials(n int, calm time.Duration) (all []trial.Trial) {
 	for _, p := range protocol.All() {
 		for _, rule := range trial.Rules(p) {
-			t := trial.Trial{Delay: sim.DefaultDelay().Low, Calm: calm}
-			t.Parameters = protocol.DefaultParameters(p)
+			t := trial.Trial{Delay: sim.DefaultDelay().Low, Calm: calm, Parameters: protocol.DefaultParameters(p)}
 			t.Nodes, t.Seed, t.Timing, t.Freshness = n, o.Seed, o.Timing, rule
 			all = append(all, t)
 		}

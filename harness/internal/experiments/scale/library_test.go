@@ -21,11 +21,11 @@ func TestBeside(t *testing.T) {
 		err := beside(terminal.On(&out), time.Minute, []resultsAtSize{
 			{
 				8,
-				result{libraryResults: libraryResults{Joined: 0.5, Found: 2.5, Cores: 0.01, Bytes: 432}},
-				result{libraryResults: libraryResults{Joined: 0.25, Found: 6, Cores: 0.008, Bytes: 99}},
+				result{Joined: 0.5, Found: 2.5, Cores: 0.01, Bytes: 432},
+				result{Joined: 0.25, Found: 6, Cores: 0.008, Bytes: 99},
 			},
-			{32, result{libraryResults: libraryResults{Found: 1}}, result{libraryResults: libraryResults{Found: 9}}},
-			{32, result{libraryResults: libraryResults{Found: 3}}, result{libraryResults: libraryResults{Found: theirs}}},
+			{32, result{Found: 1}, result{Found: 9}},
+			{32, result{Found: 3}, result{Found: theirs}},
 		})
 		if errors.Is(err, ErrFailed) != slow {
 			t.Errorf("3 s beside %v s: %v", theirs, err)
@@ -41,7 +41,7 @@ func TestBeside(t *testing.T) {
 	err := beside(terminal.On(&out), time.Minute, []resultsAtSize{{
 		8,
 		result{err: lost},
-		result{libraryResults: libraryResults{Found: 6}},
+		result{Found: 6},
 	}})
 	if !errors.Is(err, lost) || errors.Is(err, ErrFailed) || !strings.Contains(out.String(), "unknown") || !strings.Contains(out.String(), "6.0") {
 		t.Errorf("%v\n%s", err, &out)
@@ -53,7 +53,7 @@ func TestLibraryMissesAnAim(t *testing.T) {
 		if err := (resultsAtSize{
 			8,
 			result{libraryResults: ours},
-			result{libraryResults: libraryResults{Bytes: 100, Cores: 1}},
+			result{Bytes: 100, Cores: 1},
 		}).check(); !errors.Is(err, ErrFailed) {
 			t.Errorf("%+v: %v", ours, err)
 		}

@@ -10,7 +10,6 @@ import (
 	"runtime"
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/internal/backend/image"
 	"gossiprpc/harness/internal/backend/kubernetes"
 	"gossiprpc/harness/internal/backend/local"
@@ -152,9 +151,7 @@ func prepare(ctx context.Context, v settings.Values) (o Options, err error) {
 		return o, err
 	}
 	o = Options{
-		Parameters: protocol.Parameters{
-			Protocol: v.Choice.Protocol, Timing: v.Choice.Timing, Aligned: true, Freshness: v.Freshness,
-		},
+		Protocol: v.Choice.Protocol, Timing: v.Choice.Timing, Aligned: true, Freshness: v.Freshness,
 		Nodes: v.Nodes, Seed: v.Seed, Runs: v.Runs, Crowds: processes, Calm: v.Calm,
 	}
 	if o.Programs, err = local.Build(ctx); err != nil {

@@ -118,7 +118,7 @@ func (s *Sweep) point(ctx context.Context, in settings.Input, values []string) (
 	}
 	o, err := commands.OnBackend(ctx, io.Discard, v)
 	o.Unrecorded, o.Progress = true, scenario.Silent{}
-	p := &Point{Point: trial.Point{Settings: values, FirstSeed: v.Seed}, values: v, options: o}
+	p := &Point{Settings: values, FirstSeed: v.Seed, values: v, options: o}
 	p.text, p.row = in.Script, r
 	return p, cmp.Or(err, s.align(p))
 }

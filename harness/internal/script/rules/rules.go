@@ -94,7 +94,7 @@ type Checker struct {
 func New(protocol string, names map[gossip.Address]string) *Checker {
 	c := &Checker{protocol: protocol, names: names, tallies: map[rule]*ruleFindings{}, starts: map[gossip.Address]Step{}}
 	for _, r := range all {
-		c.tallies[r] = &ruleFindings{Result: Result{Rule: r.name, Unit: r.unit}}
+		c.tallies[r] = &ruleFindings{Rule: r.name, Unit: r.unit}
 	}
 	return c
 }

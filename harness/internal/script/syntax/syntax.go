@@ -126,11 +126,12 @@ func (l Line) Written() string { return l.written }
 
 // Quoted returns the command and the expanded arguments as a line of a script.
 func (l Line) Quoted() string {
-	text := l.Command
+	var text strings.Builder
+	text.WriteString(l.Command)
 	for _, arg := range l.Args {
-		text += " " + Quote(arg)
+		text.WriteString(" " + Quote(arg))
 	}
-	return text
+	return text.String()
 }
 
 // Quote returns a value as one argument, in which no variable is expanded.

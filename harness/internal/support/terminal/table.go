@@ -191,7 +191,7 @@ func groups(shown []column) (all []column) {
 		if i > 0 && c.Group == shown[i-1].Group {
 			all[len(all)-1].width += len(gap) + c.width
 		} else {
-			all = append(all, column{Column: Column{Title: c.Group}, width: c.width})
+			all = append(all, column{Title: c.Group, width: c.width})
 		}
 	}
 	return all

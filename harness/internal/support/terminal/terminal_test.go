@@ -97,7 +97,7 @@ func TestTablesFit(t *testing.T) {
 				continue
 			}
 			for _, row := range table.rows {
-				for _, word := range strings.Fields(row[c]) {
+				for word := range strings.FieldsSeq(row[c]) {
 					if !strings.Contains(got, word) {
 						t.Fatalf("%q of column %q is lost:\n%s", word, column.Title, got)
 					}
