@@ -70,7 +70,7 @@ func TestPhiFollowsTheNews(t *testing.T) {
 		high := detector.Settings{Rule: detector.Phi, Threshold: threshold + 1}
 		a, b := low.New(fail), high.New(fail)
 		for range random.IntN(200) {
-			silence := time.Duration(random.Int64N(int64(fail)))
+			silence := random.N(fail)
 			for _, judge := range []detector.Detector{a, b} {
 				judge.Heard("quick:1", silence)
 				judge.Heard("slow:1", fail+2*silence)

@@ -148,7 +148,7 @@ func (p plan) roundTrip(a, b int) time.Duration {
 	long := time.Duration(p.RoundTrip) * time.Millisecond
 	switch {
 	case p.Links == "any":
-		return time.Millisecond + time.Duration(rand.New(rand.NewPCG(uint64(a), uint64(b))).Int64N(int64(long)))
+		return time.Millisecond + rand.New(rand.NewPCG(uint64(a), uint64(b))).N(long)
 	case p.Links == "all", p.Links == "one member" && (a == 2 || b == 2),
 		p.Links == "a third" && (a%3 == 1 || b%3 == 1):
 		return long

@@ -134,7 +134,7 @@ func TestCalmAfterRandomFaults(t *testing.T) {
 						dead[numbered(i)] = true
 					}
 				}
-				pass(time.Duration(r.Int64N(int64(8 * fail))))
+				pass(r.N(8 * fail))
 			}
 			w.Heal()
 			pass(15 * fail)

@@ -40,7 +40,7 @@ func TestSlowQuarter(t *testing.T) {
 
 func slowQuarter(t *testing.T, count int, seed uint64) {
 	r := rand.New(rand.NewPCG(seed, 0))
-	moment := func() time.Duration { return time.Duration(r.Int64N(int64(10 * time.Second))) }
+	moment := func() time.Duration { return r.N(10 * time.Second) }
 	w, all := calmCluster(t, count)
 	r.Shuffle(count, func(i, k int) { all[i], all[k] = all[k], all[i] })
 	crashed, unplugged, slow, healthy := all[0], all[1], all[2:2+count/4], all[2+count/4:]

@@ -50,7 +50,7 @@ func (n *swimStrategy) requestList() {
 	}
 	s.quick = max(s.quick-1, 0)
 	// The random part keeps nodes that have started together from asking together.
-	s.next = n.clock + n.listPause()/2 + time.Duration(n.rand.Int64N(int64(n.listPause())))
+	s.next = n.clock + n.listPause()/2 + n.rand.N(n.listPause())
 }
 
 // sendList sends the list of living members, in as many messages as it needs.

@@ -59,7 +59,7 @@ func (c *joinChecker) awaitSettled(l limit) error {
 // randomPhase returns a wait of up to one cycle of the protocol, drawn from the seed. Without it, the next action
 // would come at about the same point of the cycle in all runs.
 func randomPhase(seed uint64, cycle time.Duration) time.Duration {
-	return time.Duration(rand.New(rand.NewPCG(seed, 0)).Int64N(int64(cycle)))
+	return rand.New(rand.NewPCG(seed, 0)).N(cycle)
 }
 
 // awaitEstimates waits until the traffic of joining no longer affects the timeouts that +phi and +emission learn. That

@@ -2,7 +2,6 @@ package scenario
 
 import (
 	"math/rand/v2"
-	"time"
 )
 
 // briefWait is the name of a wait that is too short for a line of progress.
@@ -57,7 +56,7 @@ func (s *sleeper) sleepRandom() error {
 		what, period = "a random point of the schedule", s.setup.spec.Cycle(s.timeline.Size())
 	}
 	s.draws++
-	point := time.Duration(rand.New(rand.NewPCG(s.setup.spec.Seed, s.draws)).Int64N(int64(period)))
+	point := rand.New(rand.NewPCG(s.setup.spec.Seed, s.draws)).N(period)
 	d := (point + period - s.log.elapsed()%period) % period
 	return s.poller.until(what, d, s.poller.after(d, ""))
 }

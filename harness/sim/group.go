@@ -64,7 +64,7 @@ func NewGroup(c GroupConfig, hooks GroupHooks) (*Group, error) {
 		g.members[a] = m
 		begins := time.Duration(0)
 		if !c.Together {
-			begins = time.Duration(w.draws.Int64N(int64(s.Period)))
+			begins = w.draws.N(s.Period)
 		}
 		w.At(begins, m.wake)
 	}

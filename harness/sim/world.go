@@ -140,7 +140,7 @@ func New(c Config) (*World, error) {
 	}
 	w.epoch = c.Epoch.UnixNano()
 	if c.Epoch.IsZero() {
-		w.epoch = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC).Add(time.Duration(w.draws.Int64N(int64(24 * time.Hour)))).UnixNano()
+		w.epoch = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC).Add(w.draws.N(24 * time.Hour)).UnixNano()
 	}
 	w.monitor = w.add(harness.Monitor, aMonitor, monitorAddress, Machine{})
 	w.provider = w.add(harness.Provider, aProvider, providerAddress, Machine{})

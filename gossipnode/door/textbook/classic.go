@@ -31,7 +31,7 @@ var Classic = door.Kind{
 	New: func(n door.Node) door.Detector {
 		// The counter begins at the clock, so that it is higher than in the node's last life.
 		d := &classicGossip{Node: n, counter: n.Started.UnixMilli(), list: map[door.Address]heartbeatEntry{}}
-		d.nextRound = n.Started.Add(time.Duration(n.Random.Int64N(int64(n.Gossip))))
+		d.nextRound = n.Started.Add(n.Random.N(n.Gossip))
 		d.deadline = d.nextRound
 		return d
 	},

@@ -140,7 +140,7 @@ func (e *examination) longCalm() {
 // toggle ends each node if it runs, and otherwise starts it. Each act comes at a random instant, and is checked.
 func (e *examination) toggle(names ...string) {
 	for _, name := range names {
-		if e.pass(time.Duration(e.random.Int64N(int64(e.world.Config().Timing.Gossip)))); e.err != nil {
+		if e.pass(e.random.N(e.world.Config().Timing.Gossip)); e.err != nil {
 			return
 		}
 		word, act := "kill", e.world.Kill

@@ -53,7 +53,7 @@ func (p *trialRun) slowDown(name string, random *rand.Rand) {
 
 // upTo returns a random time from 0 to d.
 func upTo(random *rand.Rand, d time.Duration) time.Duration {
-	return time.Duration(random.Int64N(int64(d)))
+	return random.N(d)
 }
 
 // pass lets the time d pass, or less if done returns true. done may be nil.

@@ -39,11 +39,11 @@ const (
 // seed. A test case waits for a victim meanwhile, but no node dies.
 func Deafen(c sim.Config, f Fault) (Outcome, error) {
 	draw := rand.New(rand.NewPCG(c.Seed, 10))
-	length := 5*time.Second + time.Duration(draw.Int64N(int64(295*time.Second)))
+	length := 5*time.Second + draw.N(295*time.Second)
 	if draw.IntN(2) == 0 { // half of the faults are short, near T_fail, where errors are most likely
-		length = 5*time.Second + time.Duration(draw.Int64N(int64(15*time.Second)))
+		length = 5*time.Second + draw.N(15*time.Second)
 	}
-	warm := 20*time.Second + time.Duration(draw.Int64N(int64(20*time.Second)))
+	warm := 20*time.Second + draw.N(20*time.Second)
 	return measure(c, warm, length+2*time.Minute, 1, func(w *sim.World) {
 		end := w.Elapsed() + length
 		switch f {
@@ -82,7 +82,7 @@ func Unheard(c sim.Config, ahead time.Duration) (Outcome, error) {
 // all messages is lost.
 func Die(c sim.Config, deaths int, share float64, length time.Duration) (Outcome, error) {
 	draw := rand.New(rand.NewPCG(c.Seed, 11))
-	warm := 20*time.Second + time.Duration(draw.Int64N(int64(20*time.Second)))
+	warm := 20*time.Second + draw.N(20*time.Second)
 	return measure(c, warm, length, testcase.Case(min(deaths, 2)), func(w *sim.World) {
 		lose(w, share)
 		names := w.Nodes()

@@ -27,7 +27,7 @@ func chen(name string) door.Kind {
 		Bound:      func(s door.Settings, _ int) time.Duration { return s.Heartbeat + s.Duration("delta") },
 		New: func(n door.Node) door.Detector {
 			return &nfd{Node: n, bug: name, of: map[door.Address]*peer{},
-				next: n.Started.Add(time.Duration(n.Random.Int64N(int64(n.Heartbeat))))}
+				next: n.Started.Add(n.Random.N(n.Heartbeat))}
 		},
 	}
 }

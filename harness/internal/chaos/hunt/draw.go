@@ -89,7 +89,7 @@ func (d *Draft) drawMachines(r *rand.Rand) {
 func (d *Draft) draw(r *rand.Rand, k Kind) Fault {
 	// Times are whole milliseconds, so that some faults coincide.
 	span := func(most time.Duration) time.Duration {
-		return time.Duration(1+r.Int64N(int64(most/time.Millisecond))) * time.Millisecond
+		return (1 + r.N(most/time.Millisecond)) * time.Millisecond
 	}
 	f := Fault{Kind: k, At: span(d.Chaos)}
 	f.For = span(min(d.Chaos-f.At+time.Millisecond, 40*time.Second))

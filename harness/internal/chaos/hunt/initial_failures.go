@@ -17,7 +17,7 @@ func beginsBadly(seed uint64) bool { return seed%10 < 2 }
 func (d *Draft) beginBadly() {
 	r := rand.New(rand.NewPCG(d.Seed, 0xbe61))
 	after := func(most time.Duration) time.Duration {
-		return time.Duration(1+r.Int64N(int64(most/time.Millisecond))) * time.Millisecond
+		return (1 + r.N(most/time.Millisecond)) * time.Millisecond
 	}
 	all := d.some(r, d.Nodes)
 	at := time.Millisecond

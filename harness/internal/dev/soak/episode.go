@@ -122,5 +122,5 @@ func (d *episodeGenerator) some(names []string, n int) []string {
 
 // span draws a duration of up to most.
 func (d *episodeGenerator) span(most time.Duration) time.Duration {
-	return time.Duration(1 + d.random.Int64N(int64(most)))
+	return 1 + d.random.N(most)
 }

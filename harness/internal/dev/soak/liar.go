@@ -93,7 +93,7 @@ func (l *liar) run(ctx context.Context) {
 	}
 }
 
-func (l *liar) pause() time.Duration { return time.Duration(l.random.Int64N(int64(liarPause))) }
+func (l *liar) pause() time.Duration { return l.random.N(liarPause) }
 
 func (l *liar) whom(to string) string {
 	switch node := l.nodes[l.random.IntN(len(l.nodes))]; to {
