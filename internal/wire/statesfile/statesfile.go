@@ -4,8 +4,10 @@
 package statesfile
 
 import (
-	"bytes"
+	"cmp"
 	"encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"fmt"
 	"maps"
 	"slices"
@@ -82,28 +84,13 @@ type member struct {
 
 func (o *object) add(name gossip.Address, value any) { *o = append(*o, member{name, value}) }
 
-// MarshalJSON writes the members in order.
-func (o object) MarshalJSON() ([]byte, error) {
-	var b bytes.Buffer
-	b.WriteByte('{')
-	for i, m := range o {
-		if i > 0 {
-			b.WriteByte(',')
-		}
-		name, err := json.Marshal(m.name)
-		if err != nil {
-			return nil, err
-		}
-		value, err := json.Marshal(m.value)
-		if err != nil {
-			return nil, err
-		}
-		b.Write(name)
-		b.WriteByte(':')
-		b.Write(value)
+// MarshalJSONTo writes the members in order.
+func (o object) MarshalJSONTo(to *jsontext.Encoder) error {
+	err := to.WriteToken(jsontext.BeginObject)
+	for _, m := range o {
+		err = cmp.Or(err, to.WriteToken(jsontext.String(string(m.name))), jsonv2.MarshalEncode(to, m.value))
 	}
-	b.WriteByte('}')
-	return b.Bytes(), nil
+	return cmp.Or(err, to.WriteToken(jsontext.EndObject))
 }
 
 // endpoint is a state in the original's JSON format.
