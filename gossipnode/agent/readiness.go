@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"sync/atomic"
 	"time"
-
-	"gossiprpc/internal/host"
 )
 
 // mismatchFor is how long, in T_fail, a call with the wrong key keeps a lone node unready. A node without peers calls
@@ -20,7 +18,7 @@ const mismatchFor = 15
 func (a *Agent) Readiness() func(context.Context) error {
 	var joined atomic.Bool
 	return func(ctx context.Context) error {
-		alone, err := host.Look(ctx, a.host, func(time.Time) error {
+		alone, err := a.host.Look(ctx, func(time.Time) error {
 			if a.node.Joined() {
 				joined.Store(true)
 			}

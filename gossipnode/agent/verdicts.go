@@ -7,14 +7,13 @@ import (
 
 	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/gossipnode/protocol"
-	"gossiprpc/internal/host"
 	"gossiprpc/internal/wire"
 )
 
 // Verdicts returns the node's view of all members. It implements [wire.VerdictsHandler].
 func (a *Agent) Verdicts(ctx context.Context) (wire.Verdicts, error) {
 	var verdicts agreement.Verdicts
-	decides, err := host.Look(ctx, a.host, func(time.Time) (ok bool) {
+	decides, err := a.host.Look(ctx, func(time.Time) (ok bool) {
 		verdicts, ok = a.node.Verdicts()
 		return ok
 	})

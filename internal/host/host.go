@@ -229,7 +229,7 @@ func (h *Host) Console(ctx context.Context, lines <-chan string) {
 
 // Look calls f between two steps of the machine, and returns the result of f. f must not step the
 // machine, and must be quick because the machine waits for it.
-func Look[T any](ctx context.Context, h *Host, f func(now time.Time) T) (T, error) {
+func (h *Host) Look[T any](ctx context.Context, f func(now time.Time) T) (T, error) {
 	seen := make(chan T, 1) // f may still run after ctx has ended
 	if _, err := h.hand(ctx, queuedEvent{look: func(now time.Time) { seen <- f(now) }}); err != nil {
 		return *new(T), err

@@ -115,7 +115,7 @@ func TestCallsAreAnsweredAndFaultsAreErrors(t *testing.T) {
 	if _, err := r.Call(t.Context(), machine.Members{}); err == nil || err.Error() != "not here" {
 		t.Errorf("members: error %v, want the fault", err)
 	}
-	if seen, err := host.Look(t.Context(), r.Host, func(time.Time) string { return "as it is" }); err != nil || seen != "as it is" {
+	if seen, err := r.Host.Look(t.Context(), func(time.Time) string { return "as it is" }); err != nil || seen != "as it is" {
 		t.Errorf("look: %q, %v", seen, err)
 	}
 	if err := r.stop(); err != nil {
@@ -256,7 +256,7 @@ func (r rig) waitEnd(t *testing.T) error {
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	for {
-		_, err := host.Look(ctx, r.Host, func(time.Time) bool { return true })
+		_, err := r.Host.Look(ctx, func(time.Time) bool { return true })
 		if errors.Is(err, host.ErrEnded) {
 			return r.stop()
 		}
@@ -293,7 +293,7 @@ func TestTheEndOfTheConsoleIsNotTheProcess(t *testing.T) {
 	if l := await[machine.Line](t, r); l.Text != "hello" {
 		t.Errorf("typed %q", l.Text)
 	}
-	if _, err := host.Look(t.Context(), r.Host, func(time.Time) bool { return true }); err != nil {
+	if _, err := r.Host.Look(t.Context(), func(time.Time) bool { return true }); err != nil {
 		t.Errorf("the process is gone: %v", err)
 	}
 }

@@ -113,7 +113,7 @@ func (c *coder) uint(v *uint64) {
 }
 
 // number codes a signed integer.
-func number[T ~int32 | ~int64](c *coder, v *T) {
+func (c *coder) number[T ~int32 | ~int64](v *T) {
 	if !c.reading {
 		c.at += binary.PutVarint(c.space(binary.MaxVarintLen64), int64(*v))
 		return
@@ -124,11 +124,11 @@ func number[T ~int32 | ~int64](c *coder, v *T) {
 		return
 	}
 	c.at += n
-	narrow(c, v, read)
+	c.narrow(v, read)
 }
 
 // narrow sets v to a number that has been read, and fails if the number is too large for v.
-func narrow[T ~int32 | ~int64](c *coder, v *T, read int64) {
+func (c *coder) narrow[T ~int32 | ~int64](v *T, read int64) {
 	if *v = T(read); int64(*v) != read {
 		c.fail(errors.New("a number has more than 32 bits"))
 	}
@@ -148,7 +148,7 @@ func (c *coder) text(s *string) {
 // from the wire.
 func (c *coder) instant(t *time.Time) {
 	seconds, nanoseconds := t.Unix(), uint64(t.Nanosecond())
-	number(c, &seconds)
+	c.number(&seconds)
 	c.uint(&nanoseconds)
 	if !c.reading {
 		return
@@ -183,10 +183,10 @@ func list[T any, L ~[]T](c *coder, l *L, element func(*coder, *T)) {
 
 // kind codes the type of v as one byte, its index in all. When reading, it sets v to that type's
 // zero value.
-func kind[T any](c *coder, all []T, v *T) {
+func (c *coder) kind[T any](all []T, v *T) {
 	b := byte(0)
 	if !c.reading {
-		b = kindOf(c, all, *v)
+		b = c.kindOf(all, *v)
 	}
 	c.byte(&b)
 	if !c.reading {
@@ -200,7 +200,7 @@ func kind[T any](c *coder, all []T, v *T) {
 }
 
 // kindOf returns the index of v's type in all. It fails if the format does not have that type.
-func kindOf[T any](c *coder, all []T, v T) byte {
+func (c *coder) kindOf[T any](all []T, v T) byte {
 	for i := range all {
 		if reflect.TypeOf(all[i]) == reflect.TypeOf(v) {
 			return byte(i)

@@ -38,7 +38,7 @@ func (c *coder) endpoint(a *gossip.Address, app, generation, heartbeat *int32) {
 	c.uint(&growth)
 	if c.reading {
 		*app, *generation = before.app, before.generation
-		narrow(c, heartbeat, int64(before.heartbeat)+unzigzag(growth>>1))
+		c.narrow(heartbeat, int64(before.heartbeat)+unzigzag(growth>>1))
 	}
 	if growth&1 == 1 {
 		c.difference(generation, before.generation)
@@ -49,9 +49,9 @@ func (c *coder) endpoint(a *gossip.Address, app, generation, heartbeat *int32) {
 
 func (c *coder) difference(v *int32, before int32) {
 	d := int64(*v) - int64(before)
-	number(c, &d)
+	c.number(&d)
 	if c.reading {
-		narrow(c, v, int64(before)+d)
+		c.narrow(v, int64(before)+d)
 	}
 }
 

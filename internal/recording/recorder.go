@@ -97,7 +97,7 @@ func (r *Recorder) Deadline() (time.Time, bool) { return r.machine.Deadline() }
 func (r *Recorder) note(now time.Time, ev machine.Event) error {
 	c := &r.events
 	c.at = 0
-	e := entry{kind: kindOf(c, events, ev), event: ev}
+	e := entry{kind: c.kindOf(events, ev), event: ev}
 	if e.kind == last {
 		return fmt.Errorf("the format has no event of type %T", ev)
 	}

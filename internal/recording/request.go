@@ -53,17 +53,17 @@ func (c *coder) request(r *machine.Request) {
 	} else if again, ok := (*r).(machine.Register); ok && again.Age != 0 {
 		*r = repeatedRegistration{again}
 	}
-	kind(c, requests, r)
+	c.kind(requests, r)
 	switch v := (*r).(type) {
 	case unregisteredHeartbeat:
 		c.address(&v.Node)
-		number(c, &v.Age)
-		number(c, &v.Generation)
+		c.number(&v.Age)
+		c.number(&v.Generation)
 		*r = v.Heartbeat
 	case repeatedRegistration:
 		c.address(&v.Node)
-		number(c, &v.Age)
-		number(c, &v.Generation)
+		c.number(&v.Age)
+		c.number(&v.Generation)
 		*r = v.Register
 	case machine.Message:
 		c.address(&v.From)
@@ -91,10 +91,10 @@ func (c *coder) request(r *machine.Request) {
 		*r = v
 	case machine.Settings:
 		c.address(&v.Node)
-		number(c, &v.Protocol)
-		number(c, &v.Heartbeat)
-		number(c, &v.Gossip)
-		number(c, &v.Fail)
+		c.number(&v.Protocol)
+		c.number(&v.Heartbeat)
+		c.number(&v.Gossip)
+		c.number(&v.Fail)
 		c.bools(&v.Connected)
 		phi := v.Phi != 0
 		c.bools(&v.Answered, &phi)
@@ -116,31 +116,31 @@ func (c *coder) request(r *machine.Request) {
 func (c *coder) states(s *machine.States) {
 	c.address(&s.Node)
 	list(c, &s.Map, (*coder).state)
-	number(c, &s.Messages)
+	c.number(&s.Messages)
 }
 
 func (c *coder) suspects(s *machine.Suspects) {
 	c.address(&s.Node)
 	list(c, &s.Vector, (*coder).suspicion)
-	number(c, &s.Generation)
+	c.number(&s.Generation)
 }
 
 func (c *coder) traffic(t *machine.Traffic) {
 	c.address(&t.Node)
-	number(c, &t.Bytes)
+	c.number(&t.Bytes)
 }
 
 // report codes the number of the report's parts, and then each part as a request.
 func (c *coder) report(r *machine.Report) {
 	parts := r.Parts()
 	length := int64(len(parts))
-	number(c, &length)
+	c.number(&length)
 	for i := range length {
 		var part machine.Request
 		if !c.reading {
 			part = parts[i]
 		}
-		kind(c, requests, &part)
+		c.kind(requests, &part)
 		switch part := part.(type) {
 		case machine.Heartbeat:
 			c.address(&part.Node)
@@ -162,10 +162,10 @@ func (c *coder) report(r *machine.Report) {
 }
 
 func (c *coder) message(m *gossip.Message) {
-	kind(c, messages, m)
+	c.kind(messages, m)
 	switch v := (*m).(type) {
 	case gossip.Syn:
-		number(c, &v.ClusterID)
+		c.number(&v.ClusterID)
 		list(c, &v.Digest, (*coder).digestEntry)
 		*m = v
 	case gossip.Ack:
@@ -190,17 +190,17 @@ func (c *coder) message(m *gossip.Message) {
 			*m = matrix
 		}
 	case gossip.Opaque:
-		number(c, &v.Protocol)
-		number(c, &v.Generation)
-		number(c, &v.Heartbeat)
-		number(c, &v.Mark)
+		c.number(&v.Protocol)
+		c.number(&v.Generation)
+		c.number(&v.Heartbeat)
+		c.number(&v.Mark)
 		list(c, &v.Members, (*coder).listed)
 		c.text(&v.Body)
 		*m = v
 	case gossip.Summary:
 		c.four(&v.Mark)
 		c.address(&v.Listener)
-		number(c, &v.Generation)
+		c.number(&v.Generation)
 		*m = v
 	case gossip.Probe:
 		c.probe(&v)
@@ -210,11 +210,11 @@ func (c *coder) message(m *gossip.Message) {
 
 func (c *coder) probe(p *gossip.Probe) {
 	c.name((*string)(&p.Type))
-	number(c, &p.Number)
+	c.number(&p.Number)
 	c.address(&p.Target)
 	list(c, &p.Updates, (*coder).update)
-	number(c, &p.Generation)
-	number(c, &p.Heartbeat)
+	c.number(&p.Generation)
+	c.number(&p.Heartbeat)
 }
 
 func (c *coder) update(update *gossip.Update) {

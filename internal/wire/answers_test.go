@@ -16,7 +16,7 @@ func readCounting(t *testing.T, document []byte, read func(reader) any) (got any
 	t.Helper()
 	limits := xmlrpc.Limits{MaxDepth: xmlrpc.DefaultMaxDepth, MaxElements: xmlrpc.DefaultClientOptions().MaxElements}
 	err := xmlrpc.ReadAnswer(document, limits, func(r *xmlrpc.Reader) {
-		got = argument(reader{r}, "answer", read)
+		got = reader{r}.argument("answer", read)
 		runs++
 	})
 	if err != nil {

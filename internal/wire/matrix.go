@@ -64,8 +64,8 @@ func (r reader) shortMatrix(text []byte) machine.Message {
 }
 
 func readMatrix(r reader) machine.Request {
-	digest := argument(r, "digest", reader.brief)
-	m := argument(r, "rows", func(r reader) gossip.Matrix { return r.rows(digest, r.Text()) })
+	digest := r.argument("digest", reader.brief)
+	m := r.argument("rows", func(r reader) gossip.Matrix { return r.rows(digest, r.Text()) })
 	return machine.Message{Message: m, From: r.sender()}
 }
 

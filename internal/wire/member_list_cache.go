@@ -87,7 +87,7 @@ func begun(list []gossip.Address, mark string) int {
 	return n
 }
 
-func markArgument(r reader) string { return argument(r, "mark", reader.text) }
+func markArgument(r reader) string { return r.argument("mark", reader.text) }
 
 // markedList returns the provider's method. Concurrent callers that need the whole list share one
 // answer.

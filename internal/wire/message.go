@@ -55,24 +55,24 @@ func (f entryEncoding) syn(r reader) machine.Request {
 	r.Param("syn")
 	r.Struct()
 	syn.ClusterID = r.intMember(clusterID)
-	syn.Digest = member(r, digestList, f.digest.read)
+	syn.Digest = r.member(digestList, f.digest.read)
 	r.EndStruct()
 	r.EndParam()
 	return machine.Message{Message: syn, From: r.sender()}
 }
 
 func (f entryEncoding) ack(r reader) machine.Request {
-	wanted := argument(r, "wanted", reader.addresses)
-	states := argument(r, "states", f.states.read)
+	wanted := r.argument("wanted", reader.addresses)
+	states := r.argument("states", f.states.read)
 	return machine.Message{Message: gossip.Ack{Wanted: wanted, States: states}, From: r.sender()}
 }
 
 func (f entryEncoding) ack2(r reader) machine.Request {
-	states := argument(r, "states", f.states.read)
+	states := r.argument("states", f.states.read)
 	return machine.Message{Message: gossip.Ack2{States: states}, From: r.sender()}
 }
 
 func (f entryEncoding) gossip(r reader) machine.Request {
-	digest := argument(r, "digest", f.digest.read)
+	digest := r.argument("digest", f.digest.read)
 	return machine.Message{Message: gossip.Gossip{Digest: digest}, From: r.sender()}
 }

@@ -39,7 +39,7 @@ func (n Node) Meta(ctx context.Context) (string, error) {
 	return meta, err
 }
 
-func readWanted(r reader) gossip.Digest { return argument(r, "members", reader.brief) }
+func readWanted(r reader) gossip.Digest { return r.argument("members", reader.brief) }
 
 // A member asks for the latest metadata of members by an extension. The node that it asks may be one of them. With
 // getMeta alone, n members that start together would open n² connections.
@@ -122,10 +122,10 @@ func OfferMetaChange(methods xmlrpc.Methods, take func(context.Context, MetaChan
 }
 
 func (r reader) metaChange() (c MetaChange) {
-	c.From, c.Owner = argument(r, "sender", reader.address), argument(r, "owner", reader.address)
-	c.Generation = argument(r, "generation", reader.Int)
-	c.Version = argument(r, "version", reader.metaVersion)
-	c.Meta, c.To = argument(r, "metadata", reader.meta), argument(r, "receiver", reader.address)
+	c.From, c.Owner = r.argument("sender", reader.address), r.argument("owner", reader.address)
+	c.Generation = r.argument("generation", reader.Int)
+	c.Version = r.argument("version", reader.metaVersion)
+	c.Meta, c.To = r.argument("metadata", reader.meta), r.argument("receiver", reader.address)
 	return c
 }
 

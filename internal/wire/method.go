@@ -54,7 +54,7 @@ func ask[T any](
 	ctx context.Context, c *xmlrpc.Client, hostport, method, what string, read func(reader) T, args ...xmlrpc.Value,
 ) (T, error) {
 	var answer, none T
-	err := c.Ask(ctx, hostport, method, func(r *xmlrpc.Reader) { answer = argument(reader{r}, what, read) }, args...)
+	err := c.Ask(ctx, hostport, method, func(r *xmlrpc.Reader) { answer = reader{r}.argument(what, read) }, args...)
 	if err != nil {
 		return none, err
 	}

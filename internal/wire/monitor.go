@@ -63,8 +63,8 @@ func (m Monitor) AliveDead(ctx context.Context) (live, dead []gossip.Address, er
 
 func (r reader) nodes() (n nodes) {
 	r.Struct()
-	n.live = member(r, liveNodes, reader.addresses)
-	n.dead = member(r, deadNodes, reader.addresses)
+	n.live = r.member(liveNodes, reader.addresses)
+	n.dead = r.member(deadNodes, reader.addresses)
 	r.EndStruct()
 	return n
 }

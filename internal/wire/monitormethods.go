@@ -71,19 +71,19 @@ func MonitorMethods(h MonitorHandler) xmlrpc.Methods {
 
 func (f entryEncoding) readStates(r reader) machine.Request {
 	node := r.sender()
-	states := argument(r, "states", f.states.read)
-	return machine.States{Node: node, Map: states, Messages: argument(r, "message count", reader.Int)}
+	states := r.argument("states", f.states.read)
+	return machine.States{Node: node, Map: states, Messages: r.argument("message count", reader.Int)}
 }
 
 func (f entryEncoding) readSuspects(r reader) machine.Request {
 	node := r.sender()
-	vector := argument(r, "fault vector", f.vector.read)
-	return machine.Suspects{Node: node, Vector: vector, Generation: argument(r, "generation", reader.Int)}
+	vector := r.argument("fault vector", f.vector.read)
+	return machine.Suspects{Node: node, Vector: vector, Generation: r.argument("generation", reader.Int)}
 }
 
 func readTraffic(r reader) machine.Request {
 	node := r.sender()
-	return machine.Traffic{Node: node, Bytes: argument(r, "bytes", reader.bytes)}
+	return machine.Traffic{Node: node, Bytes: r.argument("bytes", reader.bytes)}
 }
 
 const maxBytes = 1 << 53

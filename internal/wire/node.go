@@ -97,7 +97,7 @@ func (r reader) verdicts() (v Verdicts) {
 		m := Verdict{Node: a}
 		r.Struct()
 		m.Status = r.printable(r.textMember(verdictStatus), maxStatus)
-		m.Since = member(r, verdictSince, reader.since)
+		m.Since = r.member(verdictSince, reader.since)
 		m.Unreachable = r.boolMember(verdictUnreachable)
 		r.EndStruct()
 		r.EndMember()

@@ -27,10 +27,10 @@ func appendOpaqueCall(dst []byte, from gossip.Address, o gossip.Opaque) []byte {
 
 func readOpaque(r reader) machine.Request {
 	o := gossip.Opaque{
-		Protocol:   gossip.ProtocolNumber(argument(r, "protocol", reader.Int)),
-		Generation: argument(r, "generation", reader.Int), Heartbeat: argument(r, "heartbeat", reader.Int),
-		Mark: argument(r, "mark", reader.Int), Members: argument(r, "members", reader.addresses),
-		Body: argument(r, "body", reader.body),
+		Protocol:   gossip.ProtocolNumber(r.argument("protocol", reader.Int)),
+		Generation: r.argument("generation", reader.Int), Heartbeat: r.argument("heartbeat", reader.Int),
+		Mark: r.argument("mark", reader.Int), Members: r.argument("members", reader.addresses),
+		Body: r.argument("body", reader.body),
 	}
 	return machine.Message{Message: o, From: r.sender()}
 }

@@ -38,17 +38,17 @@ func appendProbeCall(dst []byte, from gossip.Address, p gossip.Probe) []byte {
 }
 
 func readProbe(r reader) machine.Request {
-	p := gossip.Probe{Type: argument(r, "type", reader.probeType), Number: argument(r, "number", reader.Int)}
-	p.Target = argument(r, "target", func(r reader) gossip.Address {
+	p := gossip.Probe{Type: r.argument("type", reader.probeType), Number: r.argument("number", reader.Int)}
+	p.Target = r.argument("target", func(r reader) gossip.Address {
 		text := r.Text()
 		if p.Type != gossip.PingRequest && len(text) == 0 {
 			return ""
 		}
 		return r.known(text)
 	})
-	p.Generation = argument(r, "generation", reader.Int)
-	p.Heartbeat = argument(r, "heartbeat", reader.Int)
-	p.Updates = argument(r, "updates", updateLines.read)
+	p.Generation = r.argument("generation", reader.Int)
+	p.Heartbeat = r.argument("heartbeat", reader.Int)
+	p.Updates = r.argument("updates", updateLines.read)
 	if len(p.Updates) > gossip.MaxUpdates {
 		r.Refuse(fmt.Errorf("%w: %d updates, want at most %d", xmlrpc.ErrValue, len(p.Updates), gossip.MaxUpdates))
 	}

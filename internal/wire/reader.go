@@ -72,7 +72,7 @@ func (r reader) boolean() bool {
 }
 
 // member reads the value of a struct's member.
-func member[T any](r reader, name string, read func(reader) T) T {
+func (r reader) member[T any](name string, read func(reader) T) T {
 	r.Member(name)
 	t := read(r)
 	r.EndMember()
@@ -80,21 +80,21 @@ func member[T any](r reader, name string, read func(reader) T) T {
 }
 
 // optional is like member, but returns the zero value if the member is missing.
-func optional[T any](r reader, name string, read func(reader) T) (t T) {
+func (r reader) optional[T any](name string, read func(reader) T) (t T) {
 	if r.Has(name) {
-		t = member(r, name, read)
+		t = r.member(name, read)
 	}
 	return t
 }
 
-func (r reader) intMember(name string) int32 { return member(r, name, reader.Int) }
+func (r reader) intMember(name string) int32 { return r.member(name, reader.Int) }
 
-func (r reader) textMember(name string) []byte { return member(r, name, reader.Text) }
+func (r reader) textMember(name string) []byte { return r.member(name, reader.Text) }
 
-func (r reader) boolMember(name string) bool { return member(r, name, reader.boolean) }
+func (r reader) boolMember(name string) bool { return r.member(name, reader.boolean) }
 
 // argument reads an argument. Error messages use its name.
-func argument[T any](r reader, name string, read func(reader) T) T {
+func (r reader) argument[T any](name string, read func(reader) T) T {
 	r.Param(name)
 	t := read(r)
 	r.EndParam()
@@ -102,7 +102,7 @@ func argument[T any](r reader, name string, read func(reader) T) T {
 }
 
 // sender reads the address of the calling node.
-func (r reader) sender() gossip.Address { return argument(r, "address", reader.address) }
+func (r reader) sender() gossip.Address { return r.argument("address", reader.address) }
 
 // printable checks a text that is shown to people and relayed to other nodes, and returns it.
 func (r reader) printable(text []byte, most int) string {

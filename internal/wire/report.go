@@ -164,8 +164,8 @@ type reportWithListHash struct {
 
 func readWhole(r reader) machine.Report {
 	report := machine.Report{Node: r.sender()}
-	vector := argument(r, "vector", vectorLines.read)
-	states := argument(r, "states", stateLines.read)
+	vector := r.argument("vector", vectorLines.read)
+	states := r.argument("states", stateLines.read)
 	r.counts(&report, vector, states)
 	return report
 }

@@ -64,7 +64,7 @@ func decode[T any](read func(reader) T, args ...xmlrpc.Value) (T, error) {
 // answer returns a function that reads a parsed answer.
 func answer[T any](what string, read func(reader) T) func(xmlrpc.Value) (T, error) {
 	return func(v xmlrpc.Value) (T, error) {
-		return decode(func(r reader) T { return argument(r, what, read) }, v)
+		return decode(func(r reader) T { return r.argument(what, read) }, v)
 	}
 }
 

@@ -23,7 +23,7 @@ const Short = summary
 
 // OfferSummary adds the extension to the methods of a quiet node.
 func OfferSummary(methods xmlrpc.Methods, h Handler) {
-	read := func(r reader) machine.Request { return argument(r, "summary", reader.summary) }
+	read := func(r reader) machine.Request { return r.argument("summary", reader.summary) }
 	methods[summary] = method(read, func(ctx context.Context, r machine.Request) (v xmlrpc.Value, err error) {
 		answer, err := h.Call(ctx, r)
 		if answer.Gap {

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"gossiprpc/internal/gossip"
-	"gossiprpc/internal/host"
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/regularfile"
 	"gossiprpc/internal/textfile"
@@ -51,7 +50,7 @@ func (s *Service) SuspectMatrix(ctx context.Context) ([][]int, error) {
 		nodes int
 		rows  []gossip.Bits
 	}
-	now, err := host.Look(ctx, s.host, func(time.Time) seen {
+	now, err := s.host.Look(ctx, func(time.Time) seen {
 		v := seen{nodes: s.core.State().Len()}
 		if v.nodes <= wire.MaxMatrix {
 			v.rows = s.core.Matrix()
@@ -75,18 +74,18 @@ func (s *Service) SuspectMatrix(ctx context.Context) ([][]int, error) {
 
 // Revision returns a number that rises whenever the nodes, the matrix or a verdict changes.
 func (s *Service) Revision(ctx context.Context) (uint64, error) {
-	return host.Look(ctx, s.host, func(time.Time) uint64 { return s.core.State().Revision() })
+	return s.host.Look(ctx, func(time.Time) uint64 { return s.core.State().Revision() })
 }
 
 // FaultVector returns the verdicts in join order, 1 for failed.
 func (s *Service) FaultVector(ctx context.Context) ([]int, error) {
-	return host.Look(ctx, s.host, func(time.Time) []int { return bits(s.core.Verdicts()) })
+	return s.host.Look(ctx, func(time.Time) []int { return bits(s.core.Verdicts()) })
 }
 
 // AliveDead returns the nodes by verdict, each list in join order.
 func (s *Service) AliveDead(ctx context.Context) (live, dead []gossip.Address, err error) {
 	type nodes struct{ live, dead []gossip.Address }
-	n, err := host.Look(ctx, s.host, func(time.Time) (n nodes) {
+	n, err := s.host.Look(ctx, func(time.Time) (n nodes) {
 		n.live, n.dead = s.core.AliveDead()
 		return n
 	})
@@ -105,7 +104,7 @@ func bits(flags []bool) []int {
 
 // Vitals returns the monitor's key figures, read between two of its steps.
 func (s *Service) Vitals(ctx context.Context) (core.Vitals, error) {
-	return host.Look(ctx, s.host, s.core.Vitals)
+	return s.host.Look(ctx, s.core.Vitals)
 }
 
 // Status returns the monitor's present state for the web page.
@@ -116,7 +115,7 @@ func (s *Service) Status(ctx context.Context) (wire.Status, error) {
 		bytes   int64
 		returns []gossip.Return
 	}
-	snapshot, err := host.Look(ctx, s.host, func(now time.Time) seen {
+	snapshot, err := s.host.Look(ctx, func(now time.Time) seen {
 		return seen{s.core.Snapshot(now), s.core.Matrix(), s.core.State().Totals().Bytes, s.core.Returns()}
 	})
 	if err != nil {

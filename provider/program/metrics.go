@@ -16,7 +16,7 @@ var (
 
 func newMetrics(h *host.Host, p *registry.Provider, protocol string) *metrics.Metrics {
 	look := func(ctx context.Context) (int, error) {
-		return host.Look(ctx, h, func(time.Time) int { return p.Len() })
+		return h.Look(ctx, func(time.Time) int { return p.Len() })
 	}
 	return metrics.New("provider", look, func(members int, yield func(metrics.Sample)) {
 		yield(infoKind.Of(1, protocol))
