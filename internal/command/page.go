@@ -22,8 +22,8 @@ func CheckListen(at string) error {
 	if _, rest, isURL := strings.Cut(at, "://"); isURL {
 		address = strings.TrimSuffix(rest, "/")
 	}
-	if i := strings.LastIndexByte(address, ':'); i >= 0 && net.ParseIP(address[:i]) != nil {
-		address = net.JoinHostPort(address[:i], address[i+1:])
+	if host, port, ok := strings.CutLast(address, ":"); ok && net.ParseIP(host) != nil {
+		address = net.JoinHostPort(host, port)
 	}
 	for _, meant := range []string{address, ":" + address} {
 		if checkListen(meant) == nil {

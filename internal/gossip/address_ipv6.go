@@ -13,12 +13,11 @@ const wantNoZone = "want an IPv6 address that other machines can call without a 
 // splitHostPort splits an address as net.SplitHostPort does, which a pure package may not import. It leaves stray
 // brackets to the checks of host and port.
 func splitHostPort(s string) (host, port string, ok bool) {
-	colon := strings.LastIndexByte(s, ':')
-	switch {
-	case colon > 0 && s[0] == '[' && s[colon-1] == ']':
-		return s[1 : colon-1], s[colon+1:], true
-	case colon >= 0 && strings.IndexByte(s, ':') == colon:
-		return s[:colon], s[colon+1:], true
+	switch host, port, ok = strings.CutLast(s, ":"); {
+	case ok && strings.HasPrefix(host, "[") && strings.HasSuffix(host, "]"):
+		return host[1 : len(host)-1], port, true
+	case ok && !strings.Contains(host, ":"):
+		return host, port, true
 	}
 	return "", "", false
 }
@@ -66,11 +65,10 @@ func parseBracketed(s string) (Address, error) {
 // malformed returns the error for a text that is not a host and a port. It shows the form that was probably meant.
 func malformed(s string) error {
 	host, port := s, "PORT"
-	if i := strings.LastIndexByte(s, ':'); i >= 0 {
-		_, err := strconv.Atoi(s[i+1:])
-		if _, ok := parseIPv6(s[:i]); ok && err == nil {
-			host, port = s[:i], s[i+1:]
-		}
+	before, after, _ := strings.CutLast(s, ":")
+	_, err := strconv.Atoi(after)
+	if _, ok := parseIPv6(before); ok && err == nil {
+		host, port = before, after
 	}
 	want := "want name:port"
 	switch ip, ok := parseIPv6(host); {

@@ -47,8 +47,8 @@ func withIdentity(document []byte, h http.Header) []byte {
 // cutIdentity reverses withIdentity.
 func cutIdentity(answer []byte) (document []byte, identity string) {
 	if rest, ok := bytes.CutSuffix(answer, []byte(commentEnd)); ok {
-		if i := bytes.LastIndex(rest, []byte(commentStart)); i >= 0 {
-			return rest[:i], strings.ReplaceAll(string(rest[i+len(commentStart):]), ".", "-")
+		if document, comment, ok := bytes.CutLast(rest, []byte(commentStart)); ok {
+			return document, strings.ReplaceAll(string(comment), ".", "-")
 		}
 	}
 	return answer, ""
