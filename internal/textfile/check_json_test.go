@@ -8,7 +8,6 @@ import (
 	"unicode/utf8"
 )
 
-// The versions of Go differ in how many bytes of a wrong character they count.
 func TestCheckJSONPointsAtAWrongCharacterOfAnyLength(t *testing.T) {
 	const text = `{"Köln": [1, true], "port": 5000}`
 	for _, wrong := range []string{"'", "«", "“", "\u00a0", "ü", "\u200b", "🦀"} {
