@@ -9,6 +9,7 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"gossiprpc/internal/viewer"
@@ -28,35 +29,32 @@ type watcher struct {
 	scanner *bufio.Scanner
 }
 
-// runHub serves a hub until the test ends, and returns its address.
-func runHub(t *testing.T, limit int) (*viewer.Hub, string) {
+// runHub serves a hub until the test ends, on a network in memory.
+func runHub(t *testing.T, limit int) (*viewer.Hub, *httptest.Server) {
 	hub := viewer.NewHub(limit)
 	ctx, stop := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
 	go func() { ended <- hub.Run(ctx) }()
-	server := httptest.NewServer(hub)
+	server := httptest.NewTestServer(t, hub)
 	t.Cleanup(func() {
-		server.CloseClientConnections()
-		server.Close()
 		stop()
 		if err := <-ended; err != nil {
 			t.Error(err)
 		}
-		http.DefaultClient.CloseIdleConnections()
 	})
-	return hub, server.URL
+	return hub, server
 }
 
-func watch(t *testing.T, address, had string) *watcher {
+func watch(t *testing.T, server *httptest.Server, query, had string) *watcher {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 	t.Cleanup(cancel)
-	r, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
+	r, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://hub/"+query, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	r.Header.Set("Last-Event-ID", had)
-	answer, err := http.DefaultClient.Do(r)
+	answer, err := server.Client().Do(r)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -109,8 +107,8 @@ func begin(hub *viewer.Hub) {
 
 // TestProxiesPassTheStreamOn checks the headers that tell proxies not to cache or buffer the stream.
 func TestProxiesPassTheStreamOn(t *testing.T) {
-	_, address := runHub(t, viewer.DefaultHistory)
-	header := watch(t, address, "").answer.Header
+	_, server := runHub(t, viewer.DefaultHistory)
+	header := watch(t, server, "", "").answer.Header
 	for name, want := range map[string]string{
 		"Content-Type": "text/event-stream", "Cache-Control": "no-store, no-transform", "X-Accel-Buffering": "no",
 	} {
@@ -121,12 +119,12 @@ func TestProxiesPassTheStreamOn(t *testing.T) {
 }
 
 func TestViewersGoOnWhereTheyWere(t *testing.T) {
-	hub, address := runHub(t, viewer.DefaultHistory)
+	hub, server := runHub(t, viewer.DefaultHistory)
 	begin(hub)
 	for i := range 5 {
 		hub.Put(time.Duration(i)*time.Second, viewer.Beat{})
 	}
-	first := watch(t, address, "")
+	first := watch(t, server, "", "")
 	if m := first.next(); !strings.Contains(m.data, `"k":"run"`) {
 		t.Errorf("a stream begins with %s", m.data)
 	}
@@ -139,14 +137,14 @@ func TestViewersGoOnWhereTheyWere(t *testing.T) {
 	}
 	// Events are kept while no viewer is connected.
 	hub.Put(5*time.Second, viewer.Beat{})
-	again := watch(t, address, third.id)
+	again := watch(t, server, "", third.id)
 	for i := 3; i < 6; i++ {
 		if m := again.next(); m.data != beat(i) {
 			t.Errorf("after %s came %s, want %s", third.id, m.data, beat(i))
 		}
 	}
 	for _, stranger := range []string{"other-3", "7", third.id + "0000", "-", third.id + "x"} {
-		if m := watch(t, address, stranger).next(); !strings.Contains(m.data, `"k":"run"`) {
+		if m := watch(t, server, "", stranger).next(); !strings.Contains(m.data, `"k":"run"`) {
 			t.Errorf("a viewer that says it has had %q is sent %s", stranger, m.data)
 		}
 	}
@@ -155,7 +153,7 @@ func TestViewersGoOnWhereTheyWere(t *testing.T) {
 // TestPollingViewersMissNothing checks a viewer that asks again and again, as the page does behind a
 // proxy that holds streams back.
 func TestPollingViewersMissNothing(t *testing.T) {
-	hub, address := runHub(t, 8<<10)
+	hub, server := runHub(t, 8<<10)
 	begin(hub)
 	var last message
 	for round := range 3 {
@@ -163,7 +161,7 @@ func TestPollingViewersMissNothing(t *testing.T) {
 			hub.Put(time.Duration(500*round+i)*time.Second, viewer.Beat{})
 		}
 		await(t, hub, time.Duration(500*round+499)*time.Second)
-		v := watch(t, address+"?once&after="+last.id, "")
+		v := watch(t, server, "?once&after="+last.id, "")
 		for v.scanner.Scan() { // the answer ends after the events so far
 			if id, ok := strings.CutPrefix(v.scanner.Text(), "id: "); ok {
 				last.id = id
@@ -181,27 +179,29 @@ func TestPollingViewersMissNothing(t *testing.T) {
 	}
 	hub.Put(2000*time.Second, viewer.Deaf{Text: "the last"})
 	await(t, hub, 2000*time.Second)
-	if m := watch(t, address+"?once&after="+last.id, "").next(); !strings.Contains(m.data, "the last") {
+	if m := watch(t, server, "?once&after="+last.id, "").next(); !strings.Contains(m.data, "the last") {
 		t.Errorf("after %s came %s", last.id, m.data)
 	}
 }
 
 // TestPagesHearPings checks that a page hears from the hub while nothing happens.
 func TestPagesHearPings(t *testing.T) {
-	_, address := runHub(t, viewer.DefaultHistory)
-	for lines := watch(t, address+"?ping", "").scanner; lines.Scan(); {
-		if lines.Text() == "event: ping" {
-			return
+	synctest.Test(t, func(t *testing.T) {
+		_, server := runHub(t, viewer.DefaultHistory)
+		for lines := watch(t, server, "?ping", "").scanner; lines.Scan(); {
+			if lines.Text() == "event: ping" {
+				return
+			}
 		}
-	}
-	t.Error("no ping")
+		t.Error("no ping")
+	})
 }
 
 // TestFirstPingFollowsTheEventsSoFar uses ?once, so that the response has no later ping.
 func TestFirstPingFollowsTheEventsSoFar(t *testing.T) {
 	for source, ping := range map[viewer.Source]string{viewer.Live: `{}`, viewer.Monitored: `{"t":`} {
 		for _, beats := range []int{0, 1022, 1023, 3000} { // a batch has 1,024 events
-			hub, address := runHub(t, viewer.DefaultHistory)
+			hub, server := runHub(t, viewer.DefaultHistory)
 			hub.Put(0, viewer.Run{Version: viewer.Version, Source: source})
 			hub.Put(0, viewer.Node{Name: "node1"})
 			for range beats {
@@ -209,7 +209,7 @@ func TestFirstPingFollowsTheEventsSoFar(t *testing.T) {
 			}
 			hub.Delivered(t.Context())
 			for query, pings := range map[string]int{"?once&ping": 1, "?once": 0} {
-				text, err := io.ReadAll(watch(t, address+query, "").answer.Body)
+				text, err := io.ReadAll(watch(t, server, query, "").answer.Body)
 				before, after, found := strings.Cut(string(text), "event: ping\ndata: ")
 				events := strings.Count(before, "\ndata: ")
 				if err != nil || events != 2+beats || strings.Count(string(text), "event: ping") != pings ||
@@ -225,7 +225,7 @@ func TestFirstPingFollowsTheEventsSoFar(t *testing.T) {
 // TestLateViewersLearnTheState checks that a new viewer gets the state of events that have been
 // dropped.
 func TestLateViewersLearnTheState(t *testing.T) {
-	hub, address := runHub(t, 8<<10)
+	hub, server := runHub(t, 8<<10)
 	want := viewer.NewState()
 	put := func(at time.Duration, e viewer.Event) {
 		hub.Put(at, e)
@@ -246,7 +246,7 @@ func TestLateViewersLearnTheState(t *testing.T) {
 	}
 	put(2000*time.Second, viewer.Deaf{Text: "the last"})
 	await(t, hub, want.At)
-	late := watch(t, address, "")
+	late := watch(t, server, "", "")
 	var kinds []string
 	lines := 0
 	for {
@@ -279,14 +279,14 @@ func TestLateViewersLearnTheState(t *testing.T) {
 
 // TestAnotherRunBegins checks that a new run replaces the old one for all viewers.
 func TestAnotherRunBegins(t *testing.T) {
-	hub, address := runHub(t, viewer.DefaultHistory)
+	hub, server := runHub(t, viewer.DefaultHistory)
 	begin(hub)
-	early := watch(t, address, "")
+	early := watch(t, server, "", "")
 	early.next()
 	early.next()
 	begin(hub)
 	hub.Put(time.Second, viewer.Beat{})
-	for _, v := range []*watcher{early, watch(t, address, "")} {
+	for _, v := range []*watcher{early, watch(t, server, "", "")} {
 		if m := v.next(); !strings.Contains(m.data, `"k":"run"`) {
 			t.Errorf("sent %s, want run", m.data)
 		}
@@ -300,15 +300,15 @@ func TestAnotherRunBegins(t *testing.T) {
 // TestSlowViewerIsDropped checks that a viewer that does not read neither blocks the hub nor makes
 // it keep more events. The hub disconnects it.
 func TestSlowViewerIsDropped(t *testing.T) {
-	hub, address := runHub(t, 64<<10)
+	hub, server := runHub(t, 64<<10)
 	begin(hub)
-	slow := watch(t, address, "")
+	slow := watch(t, server, "", "")
 	text := strings.Repeat("x", 1000)
 	for i := range 20_000 {
 		hub.Put(time.Duration(i)*time.Second, viewer.Log{Text: text}) // 20 MB, more than a socket buffers
 	}
 	await(t, hub, 19_999*time.Second)
-	quick := watch(t, address, "")
+	quick := watch(t, server, "", "")
 	if m := quick.next(); !strings.Contains(m.data, `"k":"run"`) {
 		t.Errorf("sent %s", m.data)
 	}

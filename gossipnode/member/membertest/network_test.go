@@ -16,8 +16,6 @@ import (
 )
 
 // TestFailover has the steps of the example in docs/LIBRARY.md.
-//
-//nolint:forbidigo // its time is virtual
 func TestFailover(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		network := membertest.NewNetwork()
@@ -31,15 +29,15 @@ func TestFailover(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer b.Close()
-		time.Sleep(time.Second) // the members get to know each other
+		synctest.Sleep(time.Second) // the members get to know each other
 
 		network.Cut("b:5000") // as if its cable had been pulled
-		time.Sleep(10 * time.Second)
+		synctest.Sleep(10 * time.Second)
 		if m := a.Members()[1]; m.Name != "b:5000" || m.State != member.Failed {
 			t.Errorf("%+v, want b to have failed", m)
 		}
 		network.Heal()
-		time.Sleep(10 * time.Second)
+		synctest.Sleep(10 * time.Second)
 		if m := a.Members()[1]; m.State != member.Returned {
 			t.Errorf("%+v, want b to have returned", m)
 		}
@@ -47,8 +45,6 @@ func TestFailover(t *testing.T) {
 }
 
 // TestSpelling checks that neither the letter case of a name nor a trailing dot matters.
-//
-//nolint:forbidigo // its time is virtual
 func TestSpelling(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		network := membertest.NewNetwork()
@@ -64,9 +60,9 @@ func TestSpelling(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer b.Close()
-		time.Sleep(time.Second)
+		synctest.Sleep(time.Second)
 		network.Cut("B.:5000")
-		time.Sleep(10 * time.Second)
+		synctest.Sleep(10 * time.Second)
 		if m := a.Members()[1]; m.Name != "b:5000" || m.State != member.Failed {
 			t.Errorf("%+v, want b to have failed", m)
 		}
@@ -145,7 +141,6 @@ func TestCutOneWay(t *testing.T) {
 	})
 }
 
-//nolint:forbidigo // its time is virtual
 func TestSpellingsOfIPv6(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		network := membertest.NewNetwork()
@@ -161,9 +156,9 @@ func TestSpellingsOfIPv6(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer b.Close()
-		time.Sleep(time.Second)
+		synctest.Sleep(time.Second)
 		network.Cut("[fd00::0:b]:5000")
-		time.Sleep(10 * time.Second)
+		synctest.Sleep(10 * time.Second)
 		if m := a.Members()[1]; m.Name != "[fd00::b]:5000" || m.State != member.Failed {
 			t.Errorf("%+v, want b to have failed", m)
 		}

@@ -50,7 +50,7 @@ func TestLabCASaysWhenAnOlderCAExpires(t *testing.T) {
 		const day = 24 * time.Hour
 		dir, created := t.TempDir(), time.Now()
 		for _, age := range []time.Duration{0, 29 * day} {
-			time.Sleep(time.Until(created.Add(age))) //nolint:forbidigo // the clock is simulated
+			synctest.Sleep(time.Until(created.Add(age)))
 			var out strings.Builder
 			if err := LabCA(&out, dir, "node1"); err != nil {
 				t.Fatal(err)
