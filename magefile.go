@@ -47,7 +47,7 @@ func (Test) All(ctx context.Context) error { return mage.Upkeep(ctx, "test:all")
 // Build builds everything for Linux, macOS and Windows
 func Build(ctx context.Context) error { return mage.Upkeep(ctx, "build") }
 
-// Lint runs golangci-lint, and builds it first if it is missing
+// Lint runs go fix -diff and golangci-lint, which it builds first if it is missing
 func Lint(ctx context.Context) error { return mage.Upkeep(ctx, "lint") }
 
 // Scenario has the targets for the test cases and for users' own scripts.

@@ -61,10 +61,18 @@ func tidy(ctx context.Context, out io.Writer) error {
 	return command(ctx, out, nil, "go", "mod", "tidy", "-diff")
 }
 
+// modernized returns an error if go fix would change the code.
+func modernized(ctx context.Context, out io.Writer) error {
+	if err := command(ctx, out, []string{lessGC}, "go", "fix", "-diff", "./..."); err != nil {
+		return fmt.Errorf("%w: run go fix ./... to apply the changes", err)
+	}
+	return nil
+}
+
 const lintVersion = "2.16.0"
 
-// lint runs golangci-lint, and builds it first if this machine has none. It is not a tool in
-// go.mod because it would bring 399 modules with it.
+// lint checks that go fix has nothing to do, and runs golangci-lint, which it builds first if this machine has none.
+// The linter is not a tool in go.mod because it would bring 399 modules with it.
 func lint(ctx context.Context, out io.Writer) error {
 	linter := installedLinter(ctx)
 	if linter == "" {
@@ -75,7 +83,7 @@ func lint(ctx context.Context, out io.Writer) error {
 			return err
 		}
 	}
-	return command(ctx, out, nil, linter, "run", "./...")
+	return errors.Join(modernized(ctx, out), command(ctx, out, nil, linter, "run", "./..."))
 }
 
 // ownLinter is the path of the linter that lint builds.
