@@ -207,9 +207,6 @@ func (p *Machine) sendExtraBeat() {
 }
 
 func (p *Machine) origin() (o machine.Origin) {
-	if p.config.Edition9 {
-		return o
-	}
 	if o.Age = p.now.Sub(p.startedAt).Truncate(time.Millisecond); o.Age > 0 && p.node != nil {
 		o.Generation, _ = p.node.Version()
 	}

@@ -41,10 +41,6 @@ type Config struct {
 	Agree bool `json:"agree,omitempty"`
 	// Quiet makes the node pause its gossip while nothing changes. It requires Protocol, and an empty Monitor.
 	Quiet bool `json:"quiet,omitempty"`
-	// Anonymous is [protocol.Config.Anonymous].
-	Anonymous bool `json:"anonymous,omitempty"`
-	// Edition9 is [protocol.Config.Edition9]. Such a node also gives no age in its calls to the monitor.
-	Edition9 bool `json:"-"`
 	// Stall, Outage and Recover are the timeouts of the same names in [protocol.Config].
 	Stall   time.Duration `json:"stall,omitempty"`
 	Outage  time.Duration `json:"outage,omitempty"`

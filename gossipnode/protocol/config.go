@@ -37,12 +37,6 @@ type Config struct {
 	// then makes no periodic reports and asks for the member list only once. So Quiet is for clusters without a
 	// monitor and a provider.
 	Quiet bool
-	// Anonymous makes a quiet node neither give nor check identities, so that flight records from before these rules
-	// replay unchanged. See library_identity.go.
-	Anonymous bool
-	// Edition9 makes a quiet node answer, call and pause as version 1.1.9 did. Flight records up to that
-	// version store no verdicts, so they must replay unchanged.
-	Edition9 bool
 	// Stall is the wait before a verdict about a member that neither answers nor refuses calls. It applies only with
 	// Agree, and is at least T_fail.
 	Stall time.Duration

@@ -18,7 +18,7 @@ func (*quiet) expiresAt(call) time.Duration { return math.MaxInt64 }
 // connections.
 func (n *Node) Unreachable(peer gossip.Address) bool {
 	q, ok := n.strategy.(*quiet)
-	return ok && !q.edition9 && q.state.Unreachable(peer)
+	return ok && q.state.Unreachable(peer)
 }
 
 // lateAfter returns how long a call may be pending before it counts as unanswered. The time grows when all answers

@@ -109,6 +109,20 @@ func TestBareRecordsOfARunningNodeKeepTheirVerdicts(t *testing.T) {
 	}
 }
 
+// Records of 1.1.9 and earlier have no verdicts, and today's rules cannot compute them.
+func TestABareRecordWithoutVerdictsOpensAndSaysSo(t *testing.T) {
+	for _, run := range []string{"76dfd2a7/single-library-4", "523d8171/single-library-4", "523d8171/vote-brr-4"} {
+		record := bare(t, filepath.Join("testdata", run), "node1-1.rec")
+		if _, err := replay.Folder(t.Context(), io.Discard, record); err == nil ||
+			!strings.Contains(err.Error(), "its verdicts need that release") {
+			t.Errorf("%s: %v, want that the verdicts need their release", run, err)
+		}
+		if events := stream(t, record); !strings.Contains(events, `"k":"call"`) || strings.Contains(events, `"k":"verdict"`) {
+			t.Errorf("%s: want the calls, and no invented verdict:\n%.2000s", run, events)
+		}
+	}
+}
+
 // withoutNews removes what these releases said about the library's signs of life, which no story can show.
 func withoutNews(answer string) string {
 	answer = regexp.MustCompile(`the last observer to hear.*\n(.+\n)+\n`).ReplaceAllString(answer, "")

@@ -220,20 +220,11 @@ func builder[C any, M machine.Machine](build func(C) (M, error)) func(json.RawMe
 	}
 }
 
-// identityEdition is the first [recording.Edition] in which library members give their identity.
-const identityEdition = 6
-
 // rebuild returns the machine that was recorded, in its initial state.
 func (l *processLifetime) rebuild() (machine.Machine, error) {
 	build, ok := machines[l.header.Kind]
 	if !ok {
 		return nil, fmt.Errorf("%s: a process of kind %q is unknown", l.file, l.header.Kind)
-	}
-	if l.header.Kind == recording.Node && l.header.Edition <= 9 {
-		build = builder(func(c process.Config) (*process.Machine, error) {
-			c.Anonymous, c.Edition9 = l.header.Edition < identityEdition, true
-			return process.New(c)
-		})
 	}
 	m, err := build(l.header.Settings)
 	if err != nil {
