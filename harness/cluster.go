@@ -102,6 +102,9 @@ func (s ClusterSpec) RuleFlags() []string {
 	if s.Agree {
 		flags = append(flags, "--agree")
 	}
+	if s.Quorum > 0 {
+		flags = append(flags, "--quorum", strconv.Itoa(s.Quorum))
+	}
 	return flags
 }
 

@@ -49,12 +49,13 @@ groups:
         annotations:
           summary: "Members declared failed: {{ $value }}. The nodes' output names them."
 
+      # Without --quorum a node is cut off for only 30 times --fail, which is a minute under the profile lan.
       - alert: GossipNodeCutOff
         expr: gossip_node_cut_off == 1
-        for: 1m
+        for: 15s
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} hears fewer than half of the members, so it declares nobody failed."
+          summary: "{{ $labels.instance }} reaches too few members, or none can call it, so it declares nobody failed."
 
       # If Prometheus watches several clusters, copy this rule for each, and add its job label to the metric.
       - alert: GossipNodesMissing

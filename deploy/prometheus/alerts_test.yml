@@ -78,7 +78,18 @@ tests:
         alertname: GossipNodeCutOff
         exp_alerts:
           - exp_labels: {severity: warning, job: g, instance: c}
-            exp_annotations: {summary: "c hears fewer than half of the members, so it declares nobody failed."}
+            exp_annotations: {summary: "c reaches too few members, or none can call it, so it declares nobody failed."}
+
+  - name: a node under the profile lan is cut off for only a minute
+    interval: 15s
+    input_series:
+      - {series: 'gossip_node_cut_off{job="g", instance="c"}', values: 0 1 1 1 1 0}
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: GossipNodeCutOff
+        exp_alerts:
+          - exp_labels: {severity: warning, job: g, instance: c}
+            exp_annotations: {summary: "c reaches too few members, or none can call it, so it declares nobody failed."}
 
   - name: all nodes die after one minute, the monitor restarts and has forgotten them, and one returns after an hour
     interval: 1m

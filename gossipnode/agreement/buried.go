@@ -64,7 +64,7 @@ func (s *State) unbury(m *member) {
 }
 
 func (s *State) forgetBuried() {
-	for len(s.buried) > maxBuried || len(s.buried) > 0 && !s.cutOff && s.now.Sub(s.buried[0].statusSince) > buriedFor {
+	for len(s.buried) > maxBuried || len(s.buried) > 0 && !s.standing.isolated && s.now.Sub(s.buried[0].statusSince) > buriedFor {
 		s.forget(Forget{Node: s.buried[0].address})
 	}
 }

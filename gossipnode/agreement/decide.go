@@ -11,12 +11,10 @@ import (
 //
 //	from            to         event      when
 //	Unknown         Running    Joined     it gives a sign of life
-//	Unknown         Suspicion  Suspected  peers that are cut off still count it: see inherit
 //	Running         Suspicion  Suspected  it has been silent for T_fail/2: see suspect
 //	Suspicion       Running    Cleared    it gives a sign of life
 //	Running, Susp.  Running    Restarted  a new process gives a sign of life
 //	Running, Susp.  Dead       Failed     half of the members agree, and the wait is over: see failed
-//	Suspicion       Dead       Failed     the others have decided while the node was away: see missedVerdict
 //	Dead            Running    Returned   a new process runs, or the old one keeps answering: see recovery.go
 //	any             Gone       Left       it says that it leaves
 //	Gone            Running    Returned   a new process runs
@@ -28,7 +26,9 @@ func (s *State) conclude() {
 	var silent []*member
 	for _, m := range s.unsettled {
 		switch {
-		case m.life == nameOnly || m.buried:
+		case m.buried:
+		case m.life == nameOnly:
+			s.outvote(m)
 		case m.silent():
 			silent = append(silent, m)
 		case m.status != Running || m.life == restarted:
@@ -38,7 +38,7 @@ func (s *State) conclude() {
 			s.troubledAt = s.now
 			s.doubt(m, s.now)
 		}
-		if s.cutOff && m == s.self {
+		if s.standing.isolated && m == s.self {
 			s.doubt(m, s.now)
 		}
 	}
@@ -46,7 +46,7 @@ func (s *State) conclude() {
 	for _, m := range silent {
 		s.decide(m, open)
 	}
-	s.updateQuorum()
+	s.updateStanding()
 }
 
 // decide updates the status of a member. The member can be declared failed only if open is true, which means that
@@ -54,7 +54,7 @@ func (s *State) conclude() {
 func (s *State) decide(m *member, open bool) {
 	switch {
 	case m.status == Gone && m.life != restarted, m.status == Dead && !s.recovered(m):
-	case !m.ended() && m.silent() && (s.failed(m, open) || s.missedVerdict(m)):
+	case !m.ended() && m.silent() && s.failed(m, open):
 		s.change(m, Dead, Event{Kind: Failed, Others: s.accusers(m, m.silence.since)})
 		s.noteFailure(m)
 	case m.ended():
@@ -75,7 +75,7 @@ func (s *State) decide(m *member, open bool) {
 // failure.
 func (s *State) suspect(m *member) bool {
 	silent := s.silentFor(m)
-	return silent >= s.config.Fail/2 && (!s.config.Second || s.cutOff || silent >= 2*s.config.Fail || s.seconded(m))
+	return silent >= s.config.Fail/2 && (!s.config.Second || s.CutOff() || silent >= 2*s.config.Fail || s.seconded(m))
 }
 
 // seconded reports whether another member also accuses the silent member m. It is also true if the node's own vote is
@@ -92,7 +92,7 @@ func (s *State) seconded(m *member) bool {
 //     wait.
 func (s *State) failed(m *member, open bool) bool {
 	t := &m.silence
-	if !open || !s.witnessed(m) || !s.agreed(m, t.since) {
+	if !open || !s.witnessed(m) || !s.agreed(m, t.since) || !s.reachesQuorum(m) {
 		t.agreedAt = time.Time{}
 		return false
 	}
@@ -132,10 +132,9 @@ func (s *State) accuses(by, m *member, since time.Time) bool {
 // accuse it.
 func (m *member) counted() bool { return m.votes() && m.row != noRow && !m.silence.accusing }
 
-// mayAgree reports whether enough members are able to vote for any verdict to be possible. It is a shortcut: a node
-// that is cut off from a large cluster need not count the votes for each silent member.
+// mayAgree reports whether enough members are able to vote for any verdict to be possible.
 func (s *State) mayAgree() bool {
-	return s.half(func(by *member) bool { return by == s.self || by.counted() })
+	return !s.stand().cutOff() && s.half(func(by *member) bool { return by == s.self || by.counted() })
 }
 
 // agreed reports whether at least half of the members have accused m after since.
@@ -156,7 +155,7 @@ func (s *State) half(chosen func(*member) bool) bool {
 	// Each count is the number of chosen members minus the number of the others.
 	var active, failed int
 	for _, m := range s.sorted {
-		if !m.decides || m.life == nameOnly && !s.mayInherit(m) || m.status == Gone {
+		if !m.decides || m.status == Gone || m.status != Dead && !s.counts(m) {
 			continue
 		}
 		count := &active
@@ -170,49 +169,6 @@ func (s *State) half(chosen func(*member) bool) bool {
 		}
 	}
 	return active >= 0 || active+failed >= 0
-}
-
-// quorum returns how many voting members the node hears, and how many there are. A member counts as heard unless it
-// has been silent for T_fail.
-func (s *State) quorum() (hears, of int) {
-	hears, of = s.settledVoters, s.settledVoters
-	for _, m := range s.unsettled {
-		if m.votes() {
-			of++
-			if s.silentFor(m) < s.config.Fail {
-				hears++
-			}
-		}
-	}
-	if s.uncalled {
-		hears = 1
-	}
-	return hears, of
-}
-
-// updateQuorum emits an event when the node becomes cut off, or is connected again.
-func (s *State) updateQuorum() {
-	hears, of := s.quorum()
-	if cutOff := 2*hears < of || s.uncalled; cutOff != s.cutOff {
-		s.cutOff = cutOff
-		e := Event{Kind: Connected, Hears: hears, Of: of}
-		if s.cutOff {
-			e.Kind, e.Others = CutOff, s.unreachable()
-		}
-		s.emit(e)
-	}
-}
-
-// unreachable lists the members that have been silent for T_fail while the node is cut off, and are not declared
-// failed.
-func (s *State) unreachable() []gossip.Address {
-	var all []gossip.Address
-	for _, v := range s.Verdicts().Members {
-		if v.Unreachable {
-			all = append(all, v.Node)
-		}
-	}
-	return all
 }
 
 // Deadline returns when the next [Tick] is due. It returns false if nothing changes by itself.

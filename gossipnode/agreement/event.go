@@ -47,9 +47,9 @@ const (
 	Restarted
 	// Left means that the member has left the cluster on purpose.
 	Left
-	// CutOff means that the node hears fewer than half of the members, so it declares nobody failed.
+	// CutOff means that the node reaches too few members, or none can call it. So it declares nobody failed.
 	CutOff
-	// Connected means that the node hears at least half of the members again.
+	// Connected means that the node is no longer cut off.
 	Connected
 	// Full means that there are more than MaxMembers members. The node gives no verdicts about the rest.
 	Full
@@ -83,6 +83,11 @@ type Event struct {
 	// Hears is the number of members that the node hears, itself included, and Of is the number of all voting
 	// members. Both are set for CutOff and Connected.
 	Hears, Of int
+	// Quorum is set in a CutOff event if the node hears fewer members than that. Uncalled is set if none can call it.
+	Quorum   int
+	Uncalled bool
+	// GaveUp is set in a Connected event if the node has stopped waiting for a majority.
+	GaveUp bool
 }
 
 // String returns the event as a sentence without its time.
@@ -111,15 +116,29 @@ func (e Event) String() string {
 	case Forgotten:
 		return fmt.Sprintf("%s is forgotten: it failed long ago, and would join as a new member", e.Node)
 	case CutOff:
-		if len(e.Others) == 0 {
-			return "cut off: members answer this one, but none calls it: check its name, and the firewall"
-		}
-		return fmt.Sprintf("cut off: hears %d of %d members, and declares nobody failed; unreachable: %s",
-			e.Hears, e.Of, join(e.Others))
+		return "cut off: " + e.whyCutOff()
 	case Connected:
+		if e.GaveUp {
+			return fmt.Sprintf("goes on without its former majority: hears %d of %d members, and no longer counts the others",
+				e.Hears, e.Of)
+		}
 		return fmt.Sprintf("connected again: hears %d of %d members", e.Hears, e.Of)
 	}
 	return fmt.Sprintf("more than %d members: no verdicts about the others", MaxMembers)
+}
+
+func (e Event) whyCutOff() string {
+	if e.Uncalled {
+		return "members answer this one, but none calls it: check its name, and the firewall"
+	}
+	text := fmt.Sprintf("hears %d of %d members", e.Hears, e.Of)
+	if e.Quorum > 0 {
+		text += fmt.Sprintf(", needs a quorum of %d", e.Quorum)
+	}
+	if text += ", and declares nobody failed"; len(e.Others) > 0 {
+		text += "; unreachable: " + join(e.Others)
+	}
+	return text
 }
 
 // maxNamed limits the member names in the text of an event.

@@ -11,14 +11,16 @@ import (
 // caller must not change the message, because it is cached and shared between peers.
 func (s *State) Matrix(now time.Time, d gossip.Digest) gossip.Matrix {
 	if s.cached.Columns == nil || !now.Equal(s.cachedAt) || !slices.Equal(d, s.cached.Digest) {
-		s.cached, s.cachedAt = s.write(now, d), now
+		s.cached, s.cachedAt = s.write(now, d, s.roster().columns), now
 	}
 	return s.cached
 }
 
-// write builds the message. Its size grows with the square of the number of members.
-func (s *State) write(now time.Time, d gossip.Digest) gossip.Matrix {
-	columns := s.roster().columns
+// Ages is like [State.Matrix], but has only the ages of the heartbeats, and no opinions.
+func (s *State) Ages(now time.Time, d gossip.Digest) gossip.Matrix { return s.write(now, d, nil) }
+
+// write builds the message. With columns, its size grows with the square of the number of members.
+func (s *State) write(now time.Time, d gossip.Digest, columns []gossip.Address) gossip.Matrix {
 	m := gossip.Matrix{Digest: d, Columns: columns, Rows: make([]gossip.Row, len(d))}
 	var known *member
 	for i, e := range d {
@@ -27,7 +29,7 @@ func (s *State) write(now time.Time, d gossip.Digest) gossip.Matrix {
 			continue
 		}
 		row.Age, row.Left = max(now.Sub(known.beatAt), 0).Truncate(gossip.AgeUnit), known.status == Gone
-		if known.row == noRow || e.Heartbeat < known.row {
+		if columns == nil || known.row == noRow || e.Heartbeat < known.row {
 			continue
 		}
 		opinions := known.opinions.withColumns(columns)

@@ -43,12 +43,16 @@ type member struct {
 	opinions opinions
 	// row is the value of the member's heartbeat counter when it wrote that row, or noRow.
 	row int32
-	// rowAt is when the member wrote its row.
-	rowAt time.Time
+	// wroteAt is when the member wrote its row. rowAt is the same, but zero if the row must not count as a vote.
+	wroteAt, rowAt time.Time
 
 	status      Status
 	statusSince time.Time
 	failure     failure
+	// missed is set once an isolated peer has suspected the member while the node knew it only by name.
+	missed bool
+	// outvoted is set once such a member has met rule 1. It gets no verdict, because the node has never known it alive.
+	outvoted bool
 	// buried is set if the member was taken out of the matrix. See buried.go.
 	buried bool
 	// unsettled is set while the member is in State.unsettled.
@@ -123,9 +127,7 @@ func (s *State) hear(in Heard) {
 		// Share the slice, so that withColumns can compare pointers instead of names for each row.
 		in.Columns = all
 	}
-	if s.firstHeardAt.IsZero() {
-		s.firstHeardAt = s.now
-	}
+	sender := in.senderRow()
 	var m *member
 	for i, e := range in.Digest {
 		if m = s.after(m, e.Address); e.Address == s.config.Self {
@@ -146,11 +148,10 @@ func (s *State) hear(in Heard) {
 		s.unsettle(m)
 		s.unbury(m)
 		// The heartbeats of a Python node often have no age. It has no vote, so counting it wrongly decides nothing.
-		recent := aged && s.recent(m, row.Age) || e.AppVersion != gossip.AppVersionDeciding
-		proof := e.Address == in.From || !learnt && recent
-		s.readEntry(m, e, row, aged, proof)
-		if e.Address == in.From && e.Generation == m.generation {
-			m.life = max(m.life, proven) // even if a later heartbeat was relayed while the message waited
+		rose := s.readEntry(m, e, row, aged)
+		if m.life == nameOnly && m.status != Gone && e.Generation == m.generation && (e.Address == in.From ||
+			aged && s.recent(m, row.Age) && !sender.suspects(m) || rose && !learnt && !m.decides) {
+			s.prove(m, row, aged)
 		}
 		if row.Said != nil {
 			s.readRow(m, e, row, in.Columns)
@@ -159,30 +160,45 @@ func (s *State) hear(in Heard) {
 	}
 }
 
-// recent reports whether a relayed heartbeat of this age proves that m is running, when m is known only by name.
-//
-// A higher heartbeat alone is no proof, because peers that were cut off keep different old heartbeats of a dead
-// member. The heartbeat must also date from well after the node's own start, because its age does not include the
-// time in transit. That adds up over long links, on which the node also waits longer for its first message.
-func (s *State) recent(m *member, age time.Duration) bool {
-	transit := max(s.config.Fail/2, 2*min(s.firstHeardAt.Sub(s.began), s.config.Fail))
-	return s.arrival().Add(-age).After(latest(s.began.Add(transit), m.statusSince.Add(-s.config.Fail)))
+// senderRow returns the sender's own opinions. They are empty if the message has none.
+func (in Heard) senderRow() opinions {
+	i := slices.IndexFunc(in.Digest, func(e gossip.DigestEntry) bool { return e.Address == in.From })
+	if i < 0 || i >= len(in.Rows) {
+		return opinions{}
+	}
+	return opinions{in.Columns, in.Rows[i].Said, in.Rows[i].Suspected}
 }
 
-// readEntry merges the digest entry e into m. aged says that the heartbeat's age is known, and proof that the entry
-// shows m to be running.
+// recent reports whether a relayed heartbeat of this age is a sign of life of m, which is known only by name. It must
+// have been younger than T_fail when the node learnt that name. So the node may count a member that has just died, as
+// its peers still do, and then shares their verdict.
 //
-// A member counts only after such proof, because it may have died before the node learnt its name. Otherwise a new
-// node would count dead members among those that it should reach, and consider itself cut off.
-func (s *State) readEntry(m *member, e gossip.DigestEntry, row gossip.Row, aged, proof bool) {
+// A higher heartbeat alone is no proof, because peers that were cut off keep different old heartbeats of a dead
+// member. Nor is a peer's opinion, because that peer may just have resumed after a long stall.
+func (s *State) recent(m *member, age time.Duration) bool {
+	return s.arrival().Add(-age).After(m.statusSince.Add(-s.config.Fail))
+}
+
+// prove records the first sign of life of a member that was known only by name. The heartbeat need not be new, because
+// a handshake may already have brought it without its age.
+func (s *State) prove(m *member, row gossip.Row, aged bool) {
+	if m.life = proven; aged {
+		m.beatAt = latest(m.beatAt, s.arrival().Add(-row.Age))
+		m.alive(m.beatAt)
+	}
+}
+
+// readEntry merges the digest entry e into m, and reports whether it has a newer heartbeat. aged says that the
+// heartbeat's age is known.
+func (s *State) readEntry(m *member, e gossip.DigestEntry, row gossip.Row, aged bool) (rose bool) {
 	newer := e.NewerThan(m.generation, m.heartbeat)
 	if row.Left && (newer || e.Generation == m.generation && e.Heartbeat == m.heartbeat) {
 		m.generation, m.heartbeat = e.Generation, e.Heartbeat
 		s.leave(m)
-		return
+		return false
 	}
 	if !newer || m.status == Gone && e.Generation == m.generation {
-		return
+		return false
 	}
 	if e.Generation > m.generation {
 		m.row, m.startedAt = noRow, s.now
@@ -191,14 +207,12 @@ func (s *State) readEntry(m *member, e gossip.DigestEntry, row gossip.Row, aged,
 		}
 	}
 	m.generation, m.heartbeat, m.decides = e.Generation, e.Heartbeat, e.AppVersion == gossip.AppVersionDeciding
-	if proof {
-		m.life = max(m.life, proven)
-	}
 	if aged {
 		m.beatAt = s.arrival().Add(-row.Age)
 		m.alive(m.beatAt)
 	}
 	m.badLink = m.badLink && m.life != restarted
+	return true
 }
 
 // readRow stores a member's row of the suspect matrix, if it is newer than the known one. It also notes new
@@ -209,9 +223,11 @@ func (s *State) readRow(m *member, e gossip.DigestEntry, row gossip.Row, columns
 		reported <= m.row {
 		return
 	}
-	was := m.opinions
+	was, wasAt := m.opinions, m.wroteAt
 	m.row, m.opinions = reported, opinions{columns, row.Said, row.Suspected}
 	m.rowAt = s.arrival().Add(-row.Age).Add(-time.Duration(row.Behind) * s.config.Heartbeat)
+	m.wroteAt = m.rowAt
+	isolated := !row.Suspected.Empty() && !m.opinions.vouches(m)
 	for i := range row.Suspected.Below(len(columns)) {
 		accused := s.members[columns[i]]
 		if accused == nil {
@@ -219,9 +235,11 @@ func (s *State) readRow(m *member, e gossip.DigestEntry, row gossip.Row, columns
 		}
 		s.unsettle(accused)
 		s.doubt(accused, m.rowAt)
+		accused.missed = accused.missed || isolated && accused.life == nameOnly
 		// A repeated accusation counts as new once it is T_fail later than the accused member's last sign of life.
 		// The node may have missed that it ended and began again.
-		lasts := accused.active() && m.rowAt.Sub(accused.aliveAt) > s.config.Fail
+		lasts := accused.active() && m.rowAt.Sub(accused.aliveAt) > s.config.Fail ||
+			accused == s.self && m.rowAt.Sub(wasAt) > s.config.Fail
 		if was.suspects(accused) && !lasts {
 			continue
 		}

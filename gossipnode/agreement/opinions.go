@@ -19,6 +19,9 @@ func (s *State) own() opinions {
 	o := opinions{r.columns, slices.Clone(r.proven), gossip.NewBits(len(r.columns))}
 	for _, m := range s.unsettled {
 		switch {
+		case s.standing.isolated && s.misses(m):
+			o.reported.Add(m.column)
+			o.suspected.Add(m.column)
 		case !m.hasColumn() || m.life == nameOnly:
 		case s.omits(m):
 			o.reported.Remove(m.column)

@@ -55,7 +55,7 @@ func (s *State) roster() *roster {
 // Watched returns the members that are alive or suspected, and are not [State.Lost], sorted. They include the node
 // itself. The caller must not change the slice.
 func (s *State) Watched() []gossip.Address {
-	if !s.cutOff {
+	if !s.CutOff() {
 		return s.roster().active
 	}
 	return slices.DeleteFunc(slices.Clone(s.roster().active), s.Lost)

@@ -14,7 +14,7 @@ func (s *State) DoubtedAt() time.Time { return s.doubtedAt }
 func (s *State) Unanimous() bool { return s.unanimous }
 
 // rowsAgree reports whether no row vouches for a failed member, and no recent row suspects an active one. It is false
-// if the node is cut off or has a bad link, because it then depends on relayed heartbeats.
+// if the node is isolated or has a bad link, because it then depends on relayed heartbeats.
 func (s *State) rowsAgree() bool {
 	var failed []*member
 	among := s.unsettled // a settled member can only disagree by vouching for a failed one
@@ -23,7 +23,7 @@ func (s *State) rowsAgree() bool {
 			failed, among = append(failed, m), s.sorted
 		}
 	}
-	return !s.cutOff && !slices.ContainsFunc(among, func(by *member) bool {
+	return !s.standing.isolated && !slices.ContainsFunc(among, func(by *member) bool {
 		return by.counted() && (by.badLink || slices.ContainsFunc(failed, by.opinions.vouches) || s.suspectsActive(by))
 	})
 }

@@ -35,6 +35,8 @@ type unansweredPeriod struct {
 	// since and lastCall are the start times of the first and the latest unanswered call.
 	since    time.Time
 	lastCall time.Time
+	// presentAt is when the member last called the node, or a voter that called listed it as alive.
+	presentAt time.Time
 	// agreedAt is when half of the members came to accuse the member. It is zero while fewer do.
 	agreedAt time.Time
 	// accusing is set once the silence is more than a single lost call. The node then accuses the member in its own
@@ -42,6 +44,9 @@ type unansweredPeriod struct {
 	accusing bool
 	cause    Cause
 }
+
+// absentSince returns when the member's absence began, which decides how long it counts. See [State.counts].
+func (t *unansweredPeriod) absentSince() time.Time { return latest(t.since, t.presentAt) }
 
 func (m *member) silent() bool { return !m.silence.since.IsZero() }
 
@@ -154,8 +159,7 @@ func (s *State) witnessed(m *member) bool {
 	if !s.config.Witness || !s.dialedAt.Before(m.silence.since) {
 		return true
 	}
-	_, of := s.quorum()
-	return of <= 2
+	return s.stand().counted <= 2
 }
 
 // accepts reports whether the member's machine has accepted a TCP probe since the member's last sign of life.

@@ -11,7 +11,7 @@ import (
 // isSettled reports whether nothing can become of a member until an input changes it: it runs or is only a name, it
 // answers, nobody accuses it, and it has accused nobody of late. The node itself is never settled.
 func (s *State) isSettled(m *member) bool {
-	return (m.status == Running && m.life == proven || m.status == Unknown && m.life == nameOnly) &&
+	return (m.status == Running && m.life == proven || m.status == Unknown && m.life == nameOnly && !m.missed) &&
 		!m.silent() && !m.badLink && !m.accused() && !s.hasRecentSuspicion(m) && m != s.self
 }
 

@@ -68,6 +68,12 @@ type Config struct {
 	// raised to Outage if you set a longer one.
 	Stall time.Duration
 
+	// Quorum is the number of members, this one included, that it must reach to act. With fewer it is cut off: it
+	// declares nobody failed and is not ready, however long that lasts. Set it to more than half of your replicas if two
+	// active sides of a partition would do harm. Zero means none: a group without a majority then waits for 30 times
+	// Fail, and goes on by itself. Join does not wait for the quorum, and [Cluster.Forget] does not override it.
+	Quorum int
+
 	// Access restricts who may join. By default anyone who can reach the port may.
 	Access Access
 
@@ -113,6 +119,9 @@ func (c Config) Validate() error {
 	}
 	if node.Stall < c.Outage {
 		return fmt.Errorf("setting Stall is %v: want at least Outage, which is %v", c.Stall, c.Outage)
+	}
+	if c.Quorum < 0 || c.Quorum > agreement.MaxMembers {
+		return fmt.Errorf("setting Quorum is %d: want 0 for none, or up to %d members", c.Quorum, agreement.MaxMembers)
 	}
 	_, err := c.Access.gate(gossip.CanonicalHost(hostOf(c.Name)), c.logger())
 	return err
@@ -171,7 +180,8 @@ func (c Config) timing() protocol.Timing {
 // node returns the rules and the waits of the member's node.
 func (c Config) node() process.Config {
 	node := process.Config{
-		Protocol: "library", Timing: c.timing(), Stall: c.Stall, Outage: c.Outage, Aligned: true, Connect: true,
+		Protocol: "library", Timing: c.timing(), Stall: c.Stall, Outage: c.Outage, Quorum: c.Quorum,
+		Aligned: true, Connect: true,
 	}
 	if c.Stall == 0 && c.Fail != 0 {
 		node.Stall = max(c.Fail, c.Outage)

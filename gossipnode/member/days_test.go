@@ -12,13 +12,13 @@ import (
 )
 
 // joinSlowly is like joinAll, with intervals that let days pass quickly.
-func joinSlowly(t *testing.T, n *membertest.Network, count int) []*member.Cluster {
+func joinSlowly(t *testing.T, n *membertest.Network, count, quorum int) []*member.Cluster {
 	t.Helper()
 	var all []*member.Cluster
 	for i := range count {
 		c := n.Config(fmt.Sprintf("%c:5000", 'a'+i), "a:5000")
 		c.Heartbeat, c.Gossip, c.Fail = 2*time.Minute, 2*time.Minute, 20*time.Minute
-		c.Logger = slog.New(slog.DiscardHandler)
+		c.Quorum, c.Logger = quorum, slog.New(slog.DiscardHandler)
 		all = append(all, join(t, c))
 	}
 	pass(time.Hour)
@@ -37,10 +37,10 @@ func crash(t *testing.T, all ...*member.Cluster) {
 	}
 }
 
-func TestCutOffForDays(t *testing.T) {
+func TestBelowTheQuorumForDays(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := membertest.NewNetwork()
-		all := joinSlowly(t, n, 3)
+		all := joinSlowly(t, n, 3, 2)
 		n.Cut("c:5000")
 		pass(50 * time.Hour)
 		expect(t, all[2], "a:5000 suspected", "b:5000 suspected")
@@ -60,7 +60,7 @@ func TestHalvesMeetWithoutSeed(t *testing.T) {
 	for _, cut := range []time.Duration{13 * time.Hour, 50 * time.Hour} {
 		synctest.Test(t, func(t *testing.T) {
 			n := membertest.NewNetwork()
-			all := joinSlowly(t, n, 5)
+			all := joinSlowly(t, n, 5, 0)
 			if err := all[0].Leave(t.Context()); err != nil {
 				t.Fatal(err)
 			}
@@ -77,7 +77,7 @@ func TestHalvesMeetWithoutSeed(t *testing.T) {
 
 func TestEndedMembersAreDroppedAfterADay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		all := joinSlowly(t, membertest.NewNetwork(), 4)
+		all := joinSlowly(t, membertest.NewNetwork(), 4, 0)
 		crash(t, all[2])
 		if err := all[3].Leave(t.Context()); err != nil {
 			t.Fatal(err)

@@ -120,35 +120,23 @@ func ExampleCluster_Forget() {
 	}
 }
 
-// hasMajority reports whether more than half of the replicas are alive. replicas comes from the program's own
-// configuration, and is the largest number of members that can run at once. The length of Members cannot replace it,
-// because a new process does not list the members that failed before its start.
-func hasMajority(cluster *member.Cluster, replicas int) bool {
-	alive := 0
-	for _, m := range cluster.Members() {
-		if m.Alive() {
-			alive++
-		}
-	}
-	return alive > replicas/2
-}
-
 // A service with three replicas avoids split brain: it accepts writes only on the side of a partition that has two.
 func Example_splitBrain() {
 	const replicas = 3
-	ctx := context.Background()
-	a, err := member.Join(ctx, member.Config{Name: "127.0.0.1:0"})
+	ctx, config := context.Background(), member.Config{Name: "127.0.0.1:0", Quorum: replicas/2 + 1}
+	a, err := member.Join(ctx, config)
 	if err != nil {
 		log.Fatal(err)
 	}
 	defer a.Close()
-	fmt.Println("one replica may write:", hasMajority(a, replicas))
-	b, err := member.Join(ctx, member.Config{Name: "127.0.0.1:0", Seeds: []string{a.Name()}})
+	fmt.Println("one replica may write:", !a.Health().CutOff)
+	config.Seeds = []string{a.Name()}
+	b, err := member.Join(ctx, config)
 	if err != nil {
 		log.Fatal(err)
 	}
 	defer b.Close()
-	fmt.Println("two replicas may write:", hasMajority(b, replicas))
+	fmt.Println("two replicas may write:", !b.Health().CutOff)
 	// Output:
 	// one replica may write: false
 	// two replicas may write: true

@@ -94,15 +94,15 @@ func TestForgetFreesSurvivorsThatHaveJustStarted(t *testing.T) {
 		pass(3 * fail)
 		w.cutOff(0)
 		for dead := 3; dead < 7; dead++ {
-			pass(10 * fail)
+			pass(3 * fail)
 			w.crash(dead)
 		}
-		pass(10 * fail)
+		pass(5 * fail)
 		w.crash(1, 2)
 		w.start(1)
 		w.start(2)
 		w.Heal()
-		pass(30 * fail)
+		pass(8 * fail)
 		cutOff(true)
 		w.forget(0, 3, 4, 5, 6)
 		pass(2 * fail)

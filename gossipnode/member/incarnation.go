@@ -18,6 +18,8 @@ type incarnation struct {
 	certainty  metaCertainty
 	told       int64     // version of this member's own value that the process has taken
 	retry      time.Time // no exchange begins earlier
+	// refused is set if its machine has refused the last call, so the process has probably crashed.
+	refused bool
 	// asking and telling are set while an exchange of that kind is under way. A question that hangs must not hold up
 	// this member's last value before it leaves.
 	asking, telling bool
@@ -40,6 +42,11 @@ const (
 	maxExchanges = 16
 )
 
+// fewValues is the number of open values up to which a member asks each owner at once. If more are open after its first
+// answers, many members have started together, and each would tell only its own. The member then waits for a second.
+// By that time the values can be confirmed, and spread like gossip.
+const fewValues = 16
+
 // metaCall is one call about metadata, which asks or tells.
 type metaCall struct {
 	peer, helper gossip.Address // the helper is empty if no other member runs
@@ -47,6 +54,7 @@ type metaCall struct {
 	began        time.Time
 	held         wire.MetaValue // the peer's value when the exchange began
 	own          wire.MetaValue
+	refused      bool          // the peer's machine has refused the call
 	wanted       gossip.Digest // the processes to ask about; nil: the exchange tells
 }
 
@@ -73,18 +81,24 @@ func (t *memberTable) dueExchanges() (due []metaCall, open bool) {
 	defer t.mu.Unlock()
 	var running []string // in random order, so that members ask different peers
 	var wanted gossip.Digest
+	tentatives := 0
 	for name, e := range t.members {
 		if !t.runs(e) {
 			continue
+		}
+		if e.certainty == tentative {
+			tentatives++
 		}
 		if running = append(running, name); e.certainty != confirmed {
 			wanted = append(wanted, gossip.DigestEntry{Address: gossip.Address(name), Generation: e.generation})
 		}
 	}
 	wanted, now := gossip.NewDigest(wanted), time.Now()
+	coldStart := len(wanted) > fewValues && tentatives >= maxQuestions
 	for i, name := range running {
 		p := t.members[name].incarnation
-		asks := t.questions < maxQuestions && (p.certainty == missing || p.certainty == tentative && p.settled(now))
+		asks := t.questions < maxQuestions && p.certainty != confirmed &&
+			(p.settled(now) || p.certainty == missing && !coldStart)
 		tells := p.told != t.self.value.Version
 		open = open || tells || p.certainty != confirmed
 		if now.Before(p.retry) {
@@ -118,6 +132,7 @@ func (t *memberTable) ended(x metaCall, ok bool, timing protocol.Timing) {
 	defer t.mu.Unlock()
 	p := x.with
 	t.exchanges--
+	p.refused = x.refused
 	if x.wanted != nil {
 		p.asking = false
 		t.questions--

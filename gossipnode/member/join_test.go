@@ -109,8 +109,12 @@ func (w *world) joinLists(within time.Duration, start func() int) {
 
 func TestJoinListsAllMembers(t *testing.T) {
 	check(t, 1, near, func(w *world) {
-		for range needs.BySize(15, 63) { // the seed has only just met the previous member
-			w.joinLists(fail/10, w.add)
+		for i := range needs.BySize(15, 63) { // the seed has only just met the previous member
+			within := fail / 10
+			if i >= 15 {
+				within += time.Second // so many new members wait until their metadata can spread
+			}
+			w.joinLists(within, w.add)
 		}
 		pass(10 * fail)
 		w.joinLists(fail/10, w.add)
@@ -142,6 +146,7 @@ func TestJoinWithAShortTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := membertest.NewNetwork()
 		joinAll(t, n, 3)
+		pass(3 * fail) // a recent heartbeat of c would count as its sign of life
 		n.Cut("c:5000")
 		ctx, cancel := context.WithTimeout(t.Context(), fail/4)
 		defer cancel()

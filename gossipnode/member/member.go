@@ -150,12 +150,15 @@ func (c *Cluster) Members() []Member { return c.members.all() }
 
 // Health says how well a member is connected. Programs can export it as a metric.
 type Health struct {
-	CutOff bool // it reaches fewer than half of the members, or none can call it. It then declares nobody failed
-	Hears  int  // members that it reaches, itself included; a peer drops out after Fail. 1 if none can call it
-	Of     int  // members that have not failed or left, itself included
+	// CutOff reports that this member declares nobody failed. It reaches fewer members than [Config.Quorum], or none can
+	// call it, or it is waiting for a majority.
+	CutOff bool
+	Hears  int // members that it reaches, itself included; a peer drops out after Fail. 1 if none can call it
+	Of     int // members that have not failed or left, itself included
 	// Ready reports that this member's list is complete, and that the others consider it alive as far as it knows. It
-	// is meant for a readiness probe. A member that is alone is ready, unless a running seed does not take it in. A
-	// member that was cut off, stalled or suspected by most others is not ready until half of them confirm its list.
+	// is meant for a readiness probe. A member that is alone is ready, unless it is cut off or a running seed does
+	// not take it in. A member that was cut off, stalled or suspected by most others is not ready until half of them
+	// confirm its list.
 	Ready bool
 }
 
@@ -165,9 +168,8 @@ func (c *Cluster) Health() Health {
 	if err != nil || v.Verdicts == nil {
 		return Health{CutOff: true}
 	}
-	// Before its first heartbeat the node does not count itself.
 	return Health{
-		CutOff: v.Verdicts.CutOff, Hears: max(v.Verdicts.Hears, 1), Of: max(v.Verdicts.Of, 1),
+		CutOff: v.Verdicts.CutOff, Hears: v.Verdicts.Hears, Of: v.Verdicts.Of,
 		Ready: v.Ready && !c.lockedOut(v) && c.members.lists(v.JoinedAt),
 	}
 }
@@ -197,8 +199,8 @@ func (c *Cluster) Leave(ctx context.Context) error {
 var ErrUnknownMember = errors.New("no such member")
 
 // Forget removes another member that is gone for good. All members get [Left] for it, and it no longer counts towards
-// the quorum. Use Forget when most members have crashed, so that the rest are too few to declare them failed. A
-// forgotten member that is still running comes back as [Returned].
+// a majority. Use Forget when most members have crashed, and the rest should not wait for them. It does not override
+// [Config.Quorum]. A forgotten member that is still running comes back as [Returned].
 //
 // Members that still see the forgotten one running accept a Forget only if more than half of the members answer the
 // caller within half of [Config.Fail]. So a minority that is cut off cannot evict healthy members. But a minority

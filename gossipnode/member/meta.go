@@ -7,6 +7,7 @@ import (
 
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/wire"
+	"gossiprpc/internal/xmlrpc"
 )
 
 // Each process has one metadata value with a version. Gossip does not carry it, because originals
@@ -53,6 +54,7 @@ func (c *Cluster) exchange(x metaCall) {
 		call = c.ask
 	}
 	err := call(x.peer, x)
+	x.refused = xmlrpc.IsRefusal(err)
 	if err != nil && x.helper != "" {
 		err = call(x.helper, x)
 	}

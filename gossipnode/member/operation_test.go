@@ -82,7 +82,7 @@ func TestDepartureDuringALongCut(t *testing.T) {
 		w.excuse(time.Minute, 1)
 		w.Cut(numbered(1))
 		w.leave(2)
-		pass(time.Minute)
+		pass(25 * fail) // it still waits for a majority
 		w.Heal()
 		w.await(settle, func(of int, m member.Member) string {
 			if of == 2 && m.State == member.Failed {

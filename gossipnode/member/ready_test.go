@@ -252,6 +252,7 @@ func TestReadyOnlyWithTheWholeList(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := membertest.NewNetwork()
 		joinAll(t, n, 3)
+		pass(3 * fail) // a recent heartbeat of c would count as its sign of life
 		n.Cut("c:5000")
 		c := n.Config("d:5000", "a:5000")
 		ctx, cancel := context.WithTimeout(t.Context(), fail/20)

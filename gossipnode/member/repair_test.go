@@ -99,14 +99,14 @@ func TestCallsThroughTheServiceTakeNobodyIn(t *testing.T) {
 	}
 }
 
-// The guide warns that a rollout which waits for readiness stops here, and names the ways out.
+// A rollout that waits for readiness stops here until the wait for a majority is over. There are two quicker ways out.
 func TestFirstReplacementOfMostMembersIsNotReady(t *testing.T) {
 	for _, forget := range []bool{false, true} {
 		check(t, 5, near, func(w *world) {
 			w.crash(1, 2, 3, 4)
 			pass(10 * fail)
 			w.start(1)
-			pass(20 * fail)
+			pass(10 * fail)
 			w.health(member.Health{CutOff: true, Hears: 2, Of: 5}, 0, 1)
 			if forget {
 				w.forget(0, 2, 3, 4)

@@ -74,12 +74,12 @@ func (t *memberTable) alive(name string) bool {
 }
 
 // lists reports whether the table lists all members that the node knew at the given time. A new member is missing
-// while its metadata is being fetched.
+// while its metadata is being fetched. One that has just crashed is not waited for.
 func (t *memberTable) lists(at time.Time) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, e := range t.members {
-		if e.State == 0 && !e.waiting.Since.After(at) {
+		if e.State == 0 && !e.refused && !e.waiting.Since.After(at) {
 			return false
 		}
 	}

@@ -5,7 +5,9 @@ import (
 	"flag"
 	"fmt"
 	"net"
+	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -124,4 +126,49 @@ func TestCostOfADistantJoin(t *testing.T) {
 	if cost := total / joins; cost > 30_000 {
 		t.Errorf("a join costs each member %d bytes on average, want at most 30,000", cost)
 	}
+}
+
+// TestCostOfAColdStart starts all members at once, and counts their connections and bytes in the first 15 s. These
+// include the calls for metadata, which the simulator leaves out.
+func TestCostOfAColdStart(t *testing.T) {
+	needs.Seconds(t)
+	needs.NoRaceDetector(t)
+	const count = 128
+	synctest.Test(t, func(t *testing.T) {
+		n, began := membertest.NewNetwork(), time.Now()
+		var sent, connections atomic.Int64
+		var joining sync.WaitGroup
+		all := make([]*member.Cluster, count)
+		for i := range all {
+			c := n.Config(fmt.Sprintf("m%d:5000", i), "m0:5000")
+			dial := c.Dial
+			c.Meta, c.Dial = c.Name, func(ctx context.Context, network, to string) (net.Conn, error) {
+				connections.Add(1)
+				conn, err := dial(ctx, network, to)
+				return tallied{conn, &sent}, err
+			}
+			joining.Go(func() { all[i] = join(t, c) })
+		}
+		joining.Wait()
+		joined := time.Since(began)
+		incomplete := func(c *member.Cluster) bool { return alive(c) < count || !c.Health().Ready }
+		for slices.ContainsFunc(all, incomplete) && time.Since(began) < 15*time.Second {
+			pass(fail / 20)
+		}
+		took := time.Since(began)
+		pass(15*time.Second - took)
+		each, kB := connections.Load()/count, sent.Load()/count/1000
+		t.Logf("Join takes up to %v, and all are ready after %v. Each opens %d connections, and sends %d kB",
+			joined, took, each, kB)
+		if each > 40 || kB > 50 || took > 2*fail {
+			t.Errorf("want at most 40 connections and 50 kB, and all ready within %v", 2*fail)
+		}
+		for _, c := range all {
+			for _, m := range c.Members() {
+				if m.Meta != m.Name {
+					t.Fatalf("%s lists %+v, want its name as its metadata", c.Name(), m)
+				}
+			}
+		}
+	})
 }

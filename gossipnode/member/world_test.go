@@ -213,7 +213,9 @@ func (w *world) start(i int) {
 		w.slots[i].lives++
 		w.slots[i].ended = time.Time{}
 		for k, s := range w.slots {
-			endedBefore[w.name(k)] = s.ended
+			if time.Since(s.ended) >= fail { // a more recent heartbeat counts as a sign of life
+				endedBefore[w.name(k)] = s.ended
+			}
 		}
 	})
 	runs := func(seed int) bool { return seed == i || seed == service || slices.Contains(running, seed) }
@@ -335,7 +337,7 @@ func (c tapped) Write(p []byte) (int, error) {
 }
 
 // judge checks an event that member i has got. known says that it has had others about that name. ended is
-// the name's slot.ended at the start of member i.
+// the name's slot.ended at the start of member i, if that was at least Fail earlier.
 func (w *world) judge(i int, e member.Event, known bool, ended time.Time) {
 	var by, of slot
 	var inMajority bool

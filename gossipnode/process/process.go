@@ -41,6 +41,8 @@ type Config struct {
 	Agree bool `json:"agree,omitempty"`
 	// Quiet makes the node pause its gossip while nothing changes. It requires Protocol, and an empty Monitor.
 	Quiet bool `json:"quiet,omitempty"`
+	// Quorum is [protocol.Parameters.Quorum].
+	Quorum int `json:"quorum,omitempty"`
 	// Stall, Outage and Recover are the timeouts of the same names in [protocol.Config].
 	Stall   time.Duration `json:"stall,omitempty"`
 	Outage  time.Duration `json:"outage,omitempty"`

@@ -11,7 +11,7 @@ import (
 // Joined reports whether the node is part of a cluster of at least two: it knows a peer, a call of its own has been
 // answered, and its peers call it back.
 func (p *Machine) Joined() bool {
-	return p.node != nil && p.takenIn() && p.answered && (!p.config.Quiet || p.node.Ready())
+	return p.node != nil && p.takenIn() && p.answered && (!p.config.Quiet || p.node.Accepted())
 }
 
 // MayBeAlone returns nil if the node is the first of its cluster, and otherwise what it waits for. A first node is

@@ -28,6 +28,9 @@ func (p *Machine) decided(e agreement.Event) {
 	if kind, ok := verdictKinds[e.Kind]; ok {
 		line.Verdict = &machine.Verdict{Kind: kind, Node: e.Node, By: e.Others, False: e.False}
 	}
+	if e.GaveUp {
+		line.Level = machine.Warn
+	}
 	p.emit(line)
 	if e.IsVerdict() {
 		p.say("verdict: %s", e)

@@ -19,6 +19,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"gossiprpc/gossipnode/agent"
+	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/process"
 	"gossiprpc/gossipnode/protocol"
@@ -72,6 +73,7 @@ type settings struct {
 	Stall        time.Duration      `help:"How long a member may be silent although its machine accepts connections. Needs --agree or --protocol library. The default is --fail, or three times that under library." placeholder:"6s"`
 	Outage       time.Duration      `help:"How long a member's machine may be unreachable: at least --fail, and at most --stall. Needs --agree or --protocol library. The default is the value of --stall if you set it. Otherwise it is --fail, or 1.25 times --fail under library." placeholder:"2.5s"`
 	Recover      time.Duration      `help:"How long a process that was declared failed must keep answering before it counts as alive again. Needs --agree or --protocol library. The default is 0s, or --fail under library." placeholder:"2s"`
+	Quorum       int                `help:"Declare nobody failed while this node reaches fewer voting nodes, itself included. Needs --agree or --protocol library. By default, a group without a majority goes on by itself after 30 times --fail." placeholder:"N"`
 	Align        bool               `help:"Align rounds with the wall clock. With --no-align they start at connect, as in the original." default:"true" negatable:""`
 	Freshness    protocol.Freshness `help:"When the timeout restarts for a relayed heartbeat: arrival (when it is received, as in the original) or emission (an estimate of when it was first sent)." default:"arrival" placeholder:"RULE"`
 	Detector     string             `help:"When to suspect a silent node: timeout waits for --fail, as in the original, and phi learns a timeout from the gaps between earlier heartbeats." default:"timeout" placeholder:"RULE"`
@@ -152,7 +154,7 @@ func (s settings) run(ctx context.Context, stdin io.Reader, stdout, stderr io.Wr
 		Self: p.Self, Seed: seed, Monitor: monitor, Provider: provider, ClusterID: p.Gate.ClusterID(),
 		Timing: timing, Aligned: s.Align, Freshness: s.Freshness, Detector: suspicion,
 		Connect: s.Connect || !console, Console: console, Talk: !s.Quiet, SeedNews: true, Random: *random,
-		Process: command.ProcessName(), Stall: s.Stall, Outage: s.Outage, Recover: s.Recover,
+		Process: command.ProcessName(), Stall: s.Stall, Outage: s.Outage, Recover: s.Recover, Quorum: s.Quorum,
 	}
 	if p.Record, err = s.NewRecording(recording.Node, p.Self, node); err != nil {
 		return err
@@ -190,11 +192,16 @@ func (s settings) run(ctx context.Context, stdin io.Reader, stdout, stderr io.Wr
 	return onVerdict.while(ctx, func() error { return p.Run(ctx, numbers, serve, beside...) })
 }
 
-// checkWaits checks --stall, --outage and --recover as far as the node's own settings do not.
+// checkWaits checks --stall, --outage, --recover and --quorum as far as the node's own settings do not.
 func (s settings) checkWaits(own protocol.Spec, timing protocol.Timing) error {
 	switch {
 	case (s.Stall != 0 || s.Outage != 0 || s.Recover != 0) && !s.Agree && own.Style() != protocol.Library:
 		return errors.New("--stall, --outage and --recover need --agree or --protocol library")
+	case s.Quorum != 0 && own.Style() != protocol.Library && (!s.Agree || own.Decides()):
+		return fmt.Errorf("--quorum %d needs nodes that vote: want --protocol library, or --agree with a gossip protocol",
+			s.Quorum)
+	case s.Quorum < 0 || s.Quorum > agreement.MaxMembers:
+		return fmt.Errorf("--quorum %d: want 0 for none, or up to %d nodes", s.Quorum, agreement.MaxMembers)
 	case s.Stall != 0 && s.Stall < timing.Fail:
 		return fmt.Errorf("--stall %v: want at least the fail interval %v", s.Stall, timing.Fail)
 	case s.Outage != 0 && s.Outage < timing.Fail:

@@ -74,6 +74,16 @@
 //   - Each [Send] and [Knock] has a new ID. It stays in core.calls until the caller passes in [Delivered] or [Failed],
 //     except that a voting node discards its pending calls when it begins to leave.
 //
+// # Verdicts without a monitor
+//
+// All nodes that vote follow three rules, which package agreement implements:
+//
+//  1. A member has failed when the node's own calls to it fail, and half of the members agree.
+//  2. An absent member counts for 30*T_fail, and then no longer. So a group without a majority waits that long, and then
+//     goes on by itself. A new process counts the names that it is told in the same way.
+//  3. A node that reaches fewer voters than [Parameters.Quorum] is cut off. It declares nobody failed, however long
+//     that lasts.
+//
 // # Membership
 //
 // All nodes that vote follow the same rules of membership, with or without [Config.Quiet]. The rules are methods of
@@ -81,9 +91,8 @@
 //
 // Who is a member (membership_confirm_alive.go):
 //
-//   - A name counts only after a sign of life: a message, an answer, or a relayed heartbeat that is recent. The one
-//     exception is a new process among peers that are cut off, which counts the members that they miss. Until it
-//     can know that, for 4*T_fail, its verdicts need half of all names.
+//   - A name is a member only after a sign of life: a message, an answer, or a relayed heartbeat that is younger than
+//     T_fail. The heartbeat does not count if its sender suspects the member. Each other name gets one call.
 //   - At most [agreement.MaxMembers] members are in the matrix. Further names are refused: see [Node.HasRoomFor].
 //
 // Which process it is (membership_process.go):
@@ -103,8 +112,7 @@
 //
 //   - A member that has left is dropped at once, and a failed one after 9*T_fail or 3*Stall, whichever is longer. Only
 //     a record stays, which costs no gossip. A node with a monitor keeps the endpoint for a day, for its reports.
-//   - A node that is cut off drops no failed member. It gives no verdict either, except those that its peers have
-//     evidently reached while it was away.
+//   - A node that lacks a majority drops no member.
 //
 // # Adding a detector
 //

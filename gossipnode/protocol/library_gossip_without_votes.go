@@ -28,22 +28,17 @@ func (n *quiet) newsFor(to gossip.Address) gossip.Message {
 		_, since := n.state.Status(a)
 		return n.now.Sub(since) < long
 	}
-	if e := n.find(to); e == nil || !e.votes() || !e.greeted || e.withheld || recent(to) || !n.onlyNews() {
+	if e := n.find(to); e == nil || !e.votes() || !e.greeted || e.withheld || !n.onlyNews() {
 		return nil
 	}
 	joined := slices.DeleteFunc(n.Digest(), func(e gossip.DigestEntry) bool {
-		return e.Address != n.self && !recent(e.Address)
+		return e.Address == to || e.Address != n.self && !recent(e.Address)
 	})
 	// Dismissals stay for their full time, because no summary reveals that a peer has missed one of a failed member.
 	left := n.departures(func(d departure) bool {
 		return n.clock-d.at < long || isDismissal(d.entry) && n.clock-d.at < departureFactor*n.stall
 	})
-	m := n.markLeft(n.state.Matrix(n.now, gossip.NewDigest(append(left, joined...))))
-	m.Columns = nil
-	for i, row := range m.Rows {
-		m.Rows[i] = gossip.Row{Age: row.Age, Left: row.Left}
-	}
-	return m
+	return n.markLeft(n.state.Ages(n.now, gossip.NewDigest(append(left, joined...))))
 }
 
 // receiveGossip handles any message but a summary or a farewell. Its replies are terse only while there is only news,

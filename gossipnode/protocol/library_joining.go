@@ -16,6 +16,8 @@ import (
 // joinState is the state of a node whose member list is incomplete.
 type joinState struct {
 	since time.Duration
+	// askedAt is when askForList last sent a SYN.
+	askedAt time.Duration
 	// contact is the first peer that has answered the node's SYN. Its name may differ from that of the seed.
 	contact gossip.Address
 	// listed is set once a peer that is not cut off has sent its whole member list.
@@ -55,6 +57,16 @@ func (n *quiet) offerList(to gossip.Address, m gossip.Message) {
 	_, syn := m.(gossip.Syn)
 	if e := n.find(to); syn && e != nil && e.votes() {
 		e.withheld = true
+	}
+}
+
+// askForList sends a SYN to a member if no list has come yet, because rounds may carry only news.
+func (n *quiet) askForList() {
+	if j := n.joining; j != nil && !j.listed && n.clock-max(j.since, j.askedAt) >= n.timing.Fail/4 {
+		if a, ok := pick(n.rand, n.state.Watched()); ok && a != n.self {
+			j.askedAt = n.clock
+			n.greet(a)
+		}
 	}
 }
 

@@ -41,15 +41,18 @@ const probationFactor = 18
 
 // Ready reports whether a node with [Config.Quiet] has a complete member list, and knows of no reason why its peers
 // would not consider it alive. A node without peers is ready, even if a seed refuses to take it in.
-func (n *Node) Ready() bool {
+func (n *Node) Ready() bool { return n.Accepted() && !n.voter().state.CutOff() }
+
+// Accepted is like [Node.Ready], but does not wait for [Parameters.Quorum].
+func (n *Node) Accepted() bool {
 	q, ok := n.strategy.(*quiet)
 	return ok && !q.left && q.joining == nil && q.probation == nil && !q.expectsVerdict()
 }
 
-// expectsVerdict reports whether the node is cut off, has just been stalled for T_fail, or is distrusted by most peers.
+// expectsVerdict reports whether the node is isolated, has just been stalled for T_fail, or is distrusted by most peers.
 func (n *quiet) expectsVerdict() bool {
-	anyDistrust := n.omittedAt > n.clock-n.stall || n.state.Accused()
-	return n.state.CutOff() || n.clock-n.reviewedAt >= n.timing.Heartbeat+n.timing.Fail ||
+	anyDistrust := n.omittedAt > max(n.clock-n.stall, 0) || n.state.Accused()
+	return n.state.Isolated() || n.clock-n.reviewedAt >= n.timing.Heartbeat+n.timing.Fail ||
 		anyDistrust && n.mostPeers(n.distrusts)
 }
 
@@ -115,10 +118,10 @@ func (n *quiet) continueProbation() {
 }
 
 // confirm records that a peer had the node's member list at the given time. Calls from the first moment of a probation
-// do not count, because they may have waited in a queue since before the verdict. Nor do calls while the node is cut
-// off, when its list may have only its own side.
+// do not count, because they may have waited in a queue since before the verdict. Nor do calls while the node is
+// isolated, when its list may have only its own side.
 func (n *quiet) confirm(peer gossip.Address, at time.Duration) {
-	if p := n.probation; p != nil && at-p.since >= n.timing.Heartbeat/2 && !p.confirmed[peer] && !n.state.CutOff() {
+	if p := n.probation; p != nil && at-p.since >= n.timing.Heartbeat/2 && !p.confirmed[peer] && !n.state.Isolated() {
 		p.confirmed[peer] = true
 		n.continueProbation()
 	}

@@ -14,7 +14,7 @@ func listOf(peer gossip.Address, heartbeat int32, suspects bool) Receive {
 	m := gossip.Matrix{Columns: []gossip.Address{"a:1", "b:1", "c:1"}, Rows: make([]gossip.Row, 3)}
 	for i, a := range m.Columns {
 		e := gossip.DigestEntry{Address: a, AppVersion: gossip.AppVersionDeciding}
-		if a == peer {
+		if m.Rows[i].Age = time.Minute; a == peer {
 			e.Generation, e.Heartbeat = 1_000_000, heartbeat
 			m.Rows[i] = gossip.Row{Said: gossip.Bits{0b111}, Suspected: gossip.NewBits(3)}
 			if suspects {
@@ -63,7 +63,7 @@ func (n *trio) step(ev Event) (sent []Send) {
 func (n *trio) pass(d time.Duration) (sent []Send) {
 	for end := n.at.Add(d); n.at.Before(end); {
 		n.at = n.at.Add(50 * time.Millisecond)
-		n.strategy.(*quiet).calledAt = n.clock
+		n.strategy.(*quiet).incoming.calledAt = n.clock
 		sent = append(sent, n.step(Tick{})...)
 	}
 	return sent

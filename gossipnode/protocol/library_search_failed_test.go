@@ -52,11 +52,12 @@ func TestSummaryOfAForgottenMemberGetsAHandshake(t *testing.T) {
 	}
 }
 
-// A voter forgets a failed member after a day, and nobody while it is cut off. It calls them in both cases.
+// A voter forgets a failed member after a day, and nobody while it is below its quorum. It calls them in both cases.
 func TestVoterAfterDaysOfSilence(t *testing.T) {
 	p := DefaultParameters(binaryRoundRobin)
 	p.Timing = Timing{Heartbeat: 2 * time.Minute, Gossip: 2 * time.Minute, Fail: 20 * time.Minute}
 	for known, peers := range map[int][]gossip.Address{0: {"b:1"}, 2: {"b:1", "c:1"}} {
+		p.Quorum = known
 		n := deciding(t, p, peers...)
 		var lastCall time.Duration
 		for now := began; now.Sub(began) < 50*time.Hour; now = n.Deadline() {

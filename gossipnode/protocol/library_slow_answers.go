@@ -47,22 +47,3 @@ func (n *quiet) nextLag(c call, lag time.Duration) time.Duration {
 	// The increase is capped. Otherwise, after one network stall, no call would count as late for many seconds.
 	return raiseLag(lag, min(n.clock-c.at-n.answerTime(c.to), n.timing.Fail/2))
 }
-
-// congested reports whether too many of the node's calls are pending. A call to a distant peer counts only once its
-// answer is due. A call to a peer that is not expected to answer counts only while other answers are slow too.
-func (n *quiet) congested() bool {
-	if len(n.calls) < maxWaiting {
-		return false
-	}
-	waiting := 0
-	for _, c := range n.calls {
-		if c.isSearch || c.knockFor > 0 || n.late(c) {
-			continue // most searches are never answered, and must not hold up calls to members
-		}
-		due := n.clock-c.at+n.timing.Heartbeat/2 >= n.answerTime(c.to)
-		if due && (!n.state.Doubtful(c.to) || n.lag > n.timing.Heartbeat) {
-			waiting++
-		}
-	}
-	return waiting >= maxWaiting
-}

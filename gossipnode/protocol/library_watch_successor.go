@@ -117,22 +117,3 @@ func (n *quiet) hasOnlyOwnGap(from gossip.Address, m gossip.Message) bool {
 	status, _ := n.state.Status(from)
 	return summary && (n.walk.gap || n.walk.lastGap) && status == agreement.Running && s.Mark == n.ownMark()
 }
-
-// noteUncalled tells the agreement whether the node can call its peers, but no peer can call it. Normally its
-// predecessor calls it regularly.
-//
-// Peers that cannot reach the node declare it failed. Their member lists then differ from the node's, which they say
-// when they answer its summaries: see [Node.Gap]. The node counts as uncalled after 2*T_fail of such answers without
-// any incoming call.
-func (n *quiet) noteUncalled() {
-	since := max(n.calledAt, n.clock-n.now.Sub(n.state.Woke()))
-	uncalled := n.watched > 0 && n.firstGapAt > since && n.lastGapAt-n.firstGapAt >= 2*n.timing.Fail &&
-		n.clock-n.lastGapAt < n.stall+n.timing.Fail
-	if n.firstGapAt <= since {
-		n.firstGapAt = n.lastGapAt
-	}
-	if uncalled != n.uncalled {
-		n.uncalled = uncalled
-		n.decide(agreement.Uncalled(uncalled))
-	}
-}

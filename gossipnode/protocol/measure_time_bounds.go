@@ -3,6 +3,7 @@ package protocol
 import (
 	"time"
 
+	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/gossipnode/bounds"
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/swim"
@@ -87,6 +88,11 @@ func (p Parameters) AgreementBound(nodes int) time.Duration {
 		bound += 2 * max(0, p.Timing.Unanswered()-p.Timing.Gossip)
 	}
 	return bound
+}
+
+// MajorityWait returns how long voting nodes that have lost their majority wait before they go on by themselves.
+func (p Parameters) MajorityWait() time.Duration {
+	return agreement.MajorityWait(p.Timing.Fail, p.Timing.LibraryStall())
 }
 
 // RestPeriod returns how long all nodes must have been [Node.Settled] before the cluster is in its steady state.

@@ -6,8 +6,8 @@ import "gossiprpc/gossipnode/agreement"
 const maxChecks = 8
 
 // checkUnproven calls each member that may be running but has not proved it yet, once. These are the members whose
-// relayed heartbeat has risen, and those that a joining node waits for. A new node cannot trust relayed heartbeats at
-// first, so without these calls it would need seconds to count the members.
+// relayed heartbeat has risen, and those that a joining node waits for. Members with a recent heartbeat
+// already count, so nodes that start together make hardly any of these calls.
 func (n *voter) checkUnproven() {
 	for a, e := range n.others() {
 		if e.checked || !e.seenAlive && !n.traffic.joinAwaits(a) {

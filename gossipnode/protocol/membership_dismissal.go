@@ -94,8 +94,8 @@ func (n *voter) withdraw(from gossip.Address, m gossip.Matrix) {
 	}
 }
 
-// askForEntry sends a SYN to the address of a member that has left. If a process is running there, its ACK gives its
-// generation.
-func (n *voter) askForEntry(a gossip.Address) {
-	n.send(a, gossip.Syn{ClusterID: n.clusterID, Digest: gossip.Digest{n.ownEntry()}})
+// askForEntry sends a SYN with only the node's own entry, and returns the call's ID. If a process is running at the
+// address, its ACK gives its generation.
+func (n *voter) askForEntry(a gossip.Address) uint64 {
+	return n.send(a, gossip.Syn{ClusterID: n.clusterID, Digest: gossip.Digest{n.ownEntry()}})
 }

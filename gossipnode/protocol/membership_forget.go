@@ -16,8 +16,7 @@ import (
 // A monitor judges by the nodes' opinions, also those of members that have failed or left. So a node that reports to
 // one takes such a member only out of the matrix, and keeps the endpoint for a day, as nodes without votes do.
 
-// buryAfter returns how long a member that is not running stays in the matrix. It is longer than a process counts as
-// new, because a new process may yet have to count a name that it has never heard from: see agreement/cutoff.go.
+// buryAfter returns how long a member that is not running stays in the matrix.
 func (n *voter) buryAfter() time.Duration {
 	if n.state.Full() {
 		return n.timing.Fail
@@ -26,9 +25,9 @@ func (n *voter) buryAfter() time.Duration {
 }
 
 // idleFor reports whether a member has been failed, gone or unknown, and silent, for the given time. It is false while
-// the node is cut off. Otherwise its side of the partition would soon count as half of the cluster.
+// the node is isolated. Otherwise its side of the partition would soon count as half of the cluster.
 func (n *voter) idleFor(a gossip.Address, e *endpoint, d time.Duration) bool {
-	if n.clock-e.heard < d || n.state.CutOff() {
+	if n.clock-e.heard < d || n.state.Isolated() {
 		return false
 	}
 	status, since := n.state.Status(a)
@@ -54,15 +53,15 @@ func (n *voter) forgot(a gossip.Address) {
 	n.decide(agreement.Forget{Node: a, Bury: true})
 }
 
-// tendEndpoints runs at each heartbeat. A node that is cut off keeps gossiping about the members that it misses, so
+// tendEndpoints runs at each heartbeat. An isolated node keeps gossiping about the members that it misses, so
 // that new processes learn of them: see relays. A node with a monitor buries the members whose endpoints it keeps.
 func (n *voter) tendEndpoints() {
-	if !n.state.CutOff() && !n.monitored {
+	if !n.state.Isolated() && !n.monitored {
 		return
 	}
 	for a, e := range n.others() {
-		switch status, _ := n.state.Status(a); {
-		case active(status) && e.suspected() && n.state.CutOff():
+		switch {
+		case e.suspected() && n.state.Misses(a):
 			e.seenAlive, e.heard = true, max(e.heard, n.clock-forgetAfter/4)
 		case n.monitored && n.state.InMatrix(a) && n.dueForBurial(a, e):
 			n.forgot(a)

@@ -12,6 +12,7 @@ import (
 
 // receive handles a peer's message.
 func (n *voter) receive(from gossip.Address, m gossip.Message) {
+	n.incoming.calledAt = n.clock
 	switch m = n.readMembership(from, m); {
 	case n.left:
 	case n.sentByDeparted(from, m):

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/gossipnode/detector"
 )
 
@@ -24,6 +25,8 @@ type Parameters struct {
 	Freshness Freshness
 	// Detector decides how long a peer may be silent before it is suspected. Zero means the fixed timeout T_fail.
 	Detector detector.Settings
+	// Quorum is the number of voters, itself included, that a voting node must reach to give verdicts. Zero means none.
+	Quorum int
 }
 
 // DefaultParameters returns the protocol's default intervals, with aligned rounds and the freshness [Arrival].
@@ -41,6 +44,9 @@ func (p Parameters) Validate() error {
 	}
 	if p.Freshness == Emission && p.Protocol.Decides() {
 		return fmt.Errorf("freshness emission: %s does not relay heartbeats, want arrival", p.Protocol.Name)
+	}
+	if p.Quorum < 0 || p.Quorum > agreement.MaxMembers {
+		return fmt.Errorf("quorum %d: want 0 for none, or up to %d members", p.Quorum, agreement.MaxMembers)
 	}
 	if err := p.checkDetector(); err != nil {
 		return err
@@ -69,8 +75,13 @@ func (p Parameters) checkDetector() error {
 	return fmt.Errorf("detector phi: %s suspects nodes %s, want one of %s", p.Protocol.Name, own, strings.Join(names(able), ", "))
 }
 
-// CheckAgree returns an error if agree is true, but the protocol does not support [Config.Agree].
+// CheckAgree returns an error if agree is true, but the protocol does not support [Config.Agree]. It also does so if the
+// nodes have a quorum, but do not vote.
 func (p Parameters) CheckAgree(agree bool) error {
+	if p.Quorum != 0 && !p.Votes(agree) {
+		return fmt.Errorf("quorum %d: nodes that run %s do not vote, want library, or a gossip protocol with agree",
+			p.Quorum, p.Protocol.Name)
+	}
 	if agree && p.Protocol.Decides() {
 		return fmt.Errorf("agree: nodes that run %s have verdicts of their own, want one of %s",
 			p.Protocol.Name, strings.Join(Names(), ", "))

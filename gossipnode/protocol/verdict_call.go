@@ -16,6 +16,8 @@ type verdictCall struct {
 	isSearch bool
 	// callsBack is set if the call only checks that a message's sender can be called. See library_callback.go.
 	callsBack bool
+	// asksForCall is set if the peer should call the node after its answer. See vote_uncalled.go.
+	asksForCall bool
 	// gap is the peer's answer to a summary. See [Node.Gap].
 	gap bool
 	// by is the process that has answered, and isHint is set if the answer does not matter. See library_identity.go.

@@ -60,8 +60,8 @@ func (b *bounds) verdicts() time.Duration {
 		return b.detection(1)
 	}
 	bound := b.detection(max(s.Down, 1))
-	if s.Undeclared <= b.timeline.Size()-s.Down {
-		return bound + b.untilQuorum()
+	if s.Undeclared <= b.timeline.Size()-s.Down || b.setup.judgesVote() {
+		return bound + b.untilQuorum() + b.untilMajority()
 	}
 	// The monitor now hears fewer than half of the nodes. It first waits until all observers suspect the dead nodes,
 	// then for the worst-case detection time, and gives its verdicts at the next heartbeat.

@@ -1,7 +1,6 @@
 package scenario
 
 import (
-	"fmt"
 	"maps"
 	"time"
 
@@ -29,6 +28,9 @@ func (c *checkDispatcher) finish() error {
 		}
 	}
 	from, limit := originOf(c.timeline.LastChange()), endBounds*c.bounds.current()
+	if nodes := c.undeclared(); len(nodes) > 0 && c.lacksQuorum() != "" {
+		return c.missed(nodes, from)
+	}
 	err := c.poller.untilFrom(from.at, "the killed nodes to be declared failed", limit, func() (bool, string, error) {
 		nodes := c.undeclared()
 		return len(nodes) == 0, listed(nodes), nil
@@ -92,10 +94,9 @@ func (c *checkDispatcher) isDeclared(node string) bool {
 func (c *checkDispatcher) missed(nodes []string, from limitStart) error {
 	names, why := asRanges(nodes), ""
 	running := len(c.timeline.Nodes(c.timeline.Up))
-	members := len(c.timeline.Nodes(func(n string) bool { return !c.timeline.HasLeft(n) && !c.isDeclared(n) }))
-	switch spec := c.setup.spec; {
-	case spec.Alone && spec.Votes(spec.Agree) && !c.setup.foreign() && 2*running <= members:
-		why = fmt.Sprintf(": no majority is left to vote, only %d of %d members", running, members)
+	switch {
+	case c.lacksQuorum() != "":
+		why = ": " + c.lacksQuorum()
 	case running == 0:
 		why = ": no node is left to report to it"
 	case c.poller.views.listsAsLeft(nodes...) != "":

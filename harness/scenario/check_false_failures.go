@@ -23,6 +23,8 @@ const (
 	// WasLate keeps the run from passing, because the harness could not observe
 	// the cluster properly.
 	WasLate Excuse = "the machine stood still: the harness itself could not run"
+	// WaitedForMajority applies to voting nodes, which go on by themselves after that wait.
+	WaitedForMajority Excuse = "its judge had waited for a majority, and had no contact with one"
 	// judgeWasCutOff applies without a monitor, for T_fail after a partition.
 	judgeWasCutOff Excuse = "its judge was cut off just before"
 )
@@ -156,6 +158,8 @@ func (c *falseFailureChecker) judge(m history.Mistake) {
 		why = WasDown
 	case at.Before(by.byUntil):
 		why = judgeWasCutOff
+	case c.waitedForMajority(judge, node, at):
+		why = WaitedForMajority
 	case c.timeline.Stalled(at):
 		why = WasLate
 	default:

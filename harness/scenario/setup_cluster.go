@@ -180,6 +180,10 @@ func (p *setup) readOption(spec *harness.ClusterSpec, without protocol.Timing, a
 		spec.Freshness, err = protocol.ParseFreshness(value)
 	case "detector":
 		spec.Detector, err = readDetector(value, spec.Detector)
+	case "quorum":
+		if spec.Quorum, err = strconv.Atoi(value); err != nil {
+			err = fmt.Errorf("%q, want a number of nodes", value)
+		}
 	case "seed":
 		spec.Seed, err = strconv.ParseUint(value, 10, 64)
 	case harness.Monitor: // see chooseJudge
@@ -199,7 +203,7 @@ func (p *setup) readOption(spec *harness.ClusterSpec, without protocol.Timing, a
 		}
 	default:
 		return fmt.Errorf("unknown option %q, want one of heartbeat, gossip, fail, align, freshness, detector, seed, "+
-			"tls, key, monitor", name)
+			"tls, key, monitor, quorum", name)
 	}
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)

@@ -78,8 +78,8 @@ func (w *World) nodeConfig(h *host) process.Config {
 	c := process.Config{
 		Self: h.address, Seed: h.seed, Monitor: monitorAddress, Provider: providerAddress,
 		Timing: w.config.Timing, Aligned: w.config.Aligned, Freshness: w.config.Freshness,
-		Detector: w.config.Detector,
-		Agree:    w.config.Agree, Connect: true, Random: w.config.Seed + uint64(h.life) - 1,
+		Detector: w.config.Detector, Quorum: w.config.Quorum,
+		Agree: w.config.Agree, Connect: true, Random: w.config.Seed + uint64(h.life) - 1,
 	}
 	if w.config.Protocol.Decides() {
 		c.Set, c.RunSeed = w.config.Protocol.Changed(), w.config.Seed

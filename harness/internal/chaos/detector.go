@@ -44,6 +44,7 @@ func (s Setup) Parameters() (protocol.Parameters, error) {
 	spec, err := protocol.Parse(s.Protocol)
 	p := protocol.Parameters{
 		Protocol: spec, Timing: s.Timing, Aligned: s.Aligned, Freshness: s.Freshness, Detector: s.Detector,
+		Quorum: s.Quorum,
 	}
 	if err == nil {
 		err = p.CheckAgree(s.Agree)

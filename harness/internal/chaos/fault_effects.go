@@ -26,6 +26,8 @@ type faultEffectLog struct {
 	wasWhole bool
 
 	declared map[string]time.Duration // when a node last declared another one failed: see pair
+	// outOfReach holds the latest period in which a node could not call another one: see pair.
+	outOfReach map[string]period
 
 	acted time.Duration // time of the last act
 	calm  bool          // the last acts were deaths in a cluster that had recovered from all faults
@@ -37,13 +39,15 @@ type partitionState struct {
 	ended time.Duration
 }
 
+type period struct{ began, ended time.Duration }
+
 // lasting is the end of a fault that is still in force.
 const lasting time.Duration = math.MaxInt64
 
 func newFaultEffectLog(w *sim.World, patience Patience) *faultEffectLog {
 	l := &faultEffectLog{
 		world: w, parameters: w.Config().Parameters, patience: patience, acted: lasting,
-		last: map[affectedNode]time.Duration{}, declared: map[string]time.Duration{},
+		last: map[affectedNode]time.Duration{}, declared: map[string]time.Duration{}, outOfReach: map[string]period{},
 	}
 	l.apply(timeline.Action{Verb: timeline.Start, Processes: append(w.Nodes(), harness.Monitor, harness.Provider)})
 	return l
@@ -89,6 +93,27 @@ func (l *faultEffectLog) whole() bool { return len(l.state.Links) == 0 && l.stat
 // calls reports whether the calls of one node reach another, and their answers come back.
 func (l *faultEffectLog) calls(from, to string) bool {
 	return l.linked(from, to) && !l.broken(from, to)
+}
+
+// noteReach records which nodes can call each other now.
+func (l *faultEffectLog) noteReach() {
+	if !l.parameters.Votes(l.world.Config().Agree) {
+		return
+	}
+	whole, judges := l.whole(), slices.DeleteFunc(slices.Clone(l.nodes), func(n string) bool { return !l.world.Running(n) })
+	for _, to := range l.nodes {
+		runs := l.runs(to)
+		for _, from := range judges {
+			key := pair(from, to)
+			last := l.outOfReach[key]
+			switch reaches := runs && (whole || l.calls(from, to)); {
+			case !reaches && last.ended != lasting:
+				l.outOfReach[key] = period{l.world.Elapsed(), lasting}
+			case reaches && last.ended == lasting:
+				l.outOfReach[key] = period{last.began, l.world.Elapsed()}
+			}
+		}
+	}
 }
 
 // healthy returns running nodes that can all call each other. It leaves out the node with the most bad links, again

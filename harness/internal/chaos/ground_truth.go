@@ -49,6 +49,8 @@ type groundTruth struct {
 	heardToTheEnd map[string]bool
 
 	membership membershipLog
+	// ready holds the readiness of each member of the library after its last step.
+	ready map[string]bool
 
 	monitorBegan time.Duration
 	knew         map[string]gossip.Digest // what each node knew then
@@ -67,7 +69,7 @@ func newGroundTruth(w *sim.World, patience Patience) *groundTruth {
 		faultEffectLog: newFaultEffectLog(w, patience), auditors: map[string]*nodeInvariantChecker{}, heard: map[string]bool{},
 		forgotten: map[string]bool{}, died: map[string]time.Duration{}, excused: map[scenario.Excuse]int{},
 		fetched: map[string]bool{}, standing: map[string]standingVerdict{}, heardToTheEnd: map[string]bool{},
-		membership: membershipLog{left: map[string]bool{}, everLeft: map[string]bool{}},
+		membership: membershipLog{left: map[string]bool{}, everLeft: map[string]bool{}}, ready: map[string]bool{},
 	}
 	w.Observe(sim.Hooks{
 		Step: t.step, Process: t.process, Input: t.input, Result: t.result, Missed: t.miss, MissedRequest: t.missBeat,
@@ -137,6 +139,7 @@ func (t *groundTruth) step(s sim.Step) {
 			}
 		}
 	}
+	t.checkReady(s)
 	if !s.Node.Deadline().After(s.Now) {
 		t.fail(Rests, "after %T, the next deadline of %s is not in the future", s.Event, s.Name)
 	}

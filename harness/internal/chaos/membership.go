@@ -1,8 +1,8 @@
 package chaos
 
 import (
-	"fmt"
 	"slices"
+	"time"
 
 	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/gossipnode/protocol"
@@ -14,7 +14,6 @@ import (
 // The names of the invariants that this file checks. They apply to clusters without a monitor.
 const (
 	departs    = "a node that has left a healthy cluster is never declared failed"
-	smallSide  = "the small side of a partition declares nobody failed"
 	levelsDown = "traffic and state return to their level after nodes have gone"
 )
 
@@ -33,6 +32,8 @@ type membershipLog struct {
 	// minority holds the nodes on the small sides of a partition that began at such an agreement. The value is false
 	// once the node has restarted.
 	minority map[string]bool
+	// partedAt is when that partition began.
+	partedAt time.Duration
 }
 
 // noteOperation updates the log for an action that is about to change the cluster.
@@ -54,6 +55,9 @@ func (t *groundTruth) noteOperation(a timeline.Action) {
 	case timeline.Clock:
 	case timeline.Restart:
 		l.orderly = (l.orderly || t.settled()) && !slices.ContainsFunc(a.Processes, t.world.Running)
+		if slices.ContainsFunc(a.Processes, func(n string) bool { return !t.world.Running(n) }) {
+			l.minority = nil // like a new node, it may give its side half of the votes
+		}
 		for _, name := range a.Processes {
 			delete(l.left, name)
 			if _, small := l.minority[name]; small {
@@ -61,7 +65,7 @@ func (t *groundTruth) noteOperation(a timeline.Action) {
 			}
 		}
 	case timeline.Partition:
-		l.orderly, l.minority = false, t.minorityOf(a)
+		l.orderly, l.minority, l.partedAt = false, t.minorityOf(a), t.world.Elapsed()
 	default:
 		l.orderly, l.minority = false, nil
 	}
@@ -95,8 +99,9 @@ func (t *groundTruth) seesExactly(observer string, running int) bool {
 	return running == 0
 }
 
-// minorityOf returns the running nodes that a partition leaves with fewer than half of all running nodes. It returns
-// nil unless the nodes vote, and have agreed on the truth for as long as a fault can explain a verdict.
+// minorityOf returns the running nodes that a partition leaves with fewer than half of all running nodes, or fewer
+// than the quorum. It returns nil unless the nodes vote, and have agreed on the truth for as long as a fault can
+// explain a verdict.
 func (t *groundTruth) minorityOf(partition timeline.Action) map[string]bool {
 	if !t.agrees() || t.steady() < t.excusing() || !t.settled() {
 		return nil
@@ -107,24 +112,17 @@ func (t *groundTruth) minorityOf(partition timeline.Action) map[string]bool {
 	minority := map[string]bool{}
 	for _, name := range t.nodes {
 		beside := t.count(func(n string) bool { return t.runs(n) && side(n) == side(name) })
-		if t.runs(name) && 2*beside < t.count(t.runs) {
+		if t.runs(name) && (2*beside < t.count(t.runs) || beside < t.parameters.Quorum) {
 			minority[name] = true
 		}
 	}
 	return minority
 }
 
-// checkMembershipVerdict checks that a node may declare another one failed. If all processes of a small side have
-// restarted, they cannot know the size of the cluster.
-func (t *groundTruth) checkMembershipVerdict(s sim.Step, d protocol.Decided) {
-	l, about := &t.membership, d.Node.Name()
-	if l.left[about] {
+// checkDeparture checks that a verdict is not about a node that has left.
+func (t *groundTruth) checkDeparture(s sim.Step, d protocol.Decided) {
+	if about := d.Node.Name(); t.membership.left[about] {
 		t.fail(departs, "%s has left, but %s says: %v", about, s.Name, d.Event)
-	}
-	_, small := l.minority[s.Name]
-	remembers := func(name string) bool { return l.minority[name] && t.open(name, s.Name) }
-	if small && !t.open(s.Name, about) && slices.ContainsFunc(t.nodes, remembers) {
-		t.fail(smallSide, "%s says: %v", s.Name, d.Event)
 	}
 }
 
@@ -134,6 +132,9 @@ func (t *groundTruth) checkMembershipVerdict(s sim.Step, d protocol.Decided) {
 func (t *groundTruth) checkLevel(s sim.Step, send protocol.Send) {
 	if !t.world.Config().Alone || !t.agrees() || t.steady() < levelsAfter*t.parameters.Timing.Fail || !t.whole() ||
 		!t.undisturbed() && !t.membership.orderly {
+		return
+	}
+	if t.mayLackMajority() && t.steady() < t.majorityWait()+levelsAfter*t.parameters.Timing.Fail {
 		return
 	}
 	verdicts, _ := s.Node.Verdicts()
@@ -166,28 +167,4 @@ func (t *groundTruth) seeds() []string { return t.nodes[:min(4, t.world.Config()
 func (t *groundTruth) returnedUnseen(name, observer string) bool {
 	node := t.world.Node(name)
 	return t.membership.everLeft[name] && (node == nil || !node.Knows(t.world.Address(observer)))
-}
-
-// strandedNode describes a healthy node that stays cut off, although at least two others run and none of them is.
-// These have reached the verdicts that the node lacks. It returns "" if there is no such node.
-func (t *groundTruth) strandedNode(healthy []string) string {
-	if !t.whole() || !t.agrees() || len(healthy) < 3 {
-		return ""
-	}
-	cutOff, text := 0, ""
-	for _, name := range healthy {
-		node := t.world.Node(name)
-		if node == nil {
-			continue
-		}
-		if v, _ := node.Verdicts(); v.CutOff {
-			if cutOff++; v.Hears == len(healthy) {
-				text = fmt.Sprintf("only %s is cut off, and hears %d of %d", name, v.Hears, v.Of)
-			}
-		}
-	}
-	if cutOff != 1 {
-		return ""
-	}
-	return text
 }

@@ -1,6 +1,7 @@
 package chaos
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -18,20 +19,37 @@ const MayErr scenario.Excuse = "no other excuse applies, but this detector may e
 // nodeVerdict checks a verdict of a node that decides by itself.
 func (t *groundTruth) nodeVerdict(s sim.Step, d protocol.Decided) {
 	t.decided = true
+	t.checkCutOff(s, d)
 	about := d.Node.Name()
 	if d.Kind != agreement.Failed || t.world.Address(about) == "" {
 		return
 	}
 	t.declared[pair(s.Name, about)] = t.world.Elapsed()
-	t.checkMembershipVerdict(s, d)
-	why := t.excuseAmongNodes(s, about, counted(s, nil))
-	if why == "" {
-		why = t.excuseAmongNodes(s, about, counted(s, d.Others))
+	t.checkDeparture(s, d)
+	t.checkSmallSide(s, d)
+	why := cmp.Or(t.excuseAmongNodes(s, about, counted(s, nil)), t.excuseAmongNodes(s, about, counted(s, d.Others)))
+	if why == "" && t.excuseAmongNodes(s, about, t.stillCounted(s.Name, counted(s, nil))) != "" {
+		why = scenario.WaitedForMajority
+	}
+	if why == "" && t.hidesRestart(s.Name, d) {
+		why = scenario.WasDown
 	}
 	if why == "" && !t.agrees() {
 		why = MayErr
 	}
 	t.accuse(Sound, about, why, fmt.Sprintf("%s says: %v", s.Name, d.Event))
+}
+
+// hidesRestart reports whether a verdict is about an earlier process of a node, whose new process could not call the
+// judge of late.
+func (t *groundTruth) hidesRestart(judge string, d protocol.Decided) bool {
+	about := d.Node.Name()
+	node := t.world.Node(about)
+	if node == nil {
+		return false
+	}
+	generation, _ := node.Version()
+	return d.Generation < generation && t.lately(unreached, pair(about, judge))
 }
 
 // agrees reports whether the nodes' verdicts rest on agreement. Other detectors may give false verdicts.
@@ -87,8 +105,8 @@ func (t *groundTruth) excuseAmongNodes(s sim.Step, about string, members []strin
 
 // nodeErrors describes what the first healthy node gets wrong about others. A node must know all healthy nodes and
 // declare none of them failed. Under random gossip it may suspect one for a moment. It must declare the dead nodes
-// failed that it knows, unless more than half of all nodes are dead. Then it must say that it is cut off, because it
-// cannot tell the two apart. While links are bad, nothing is promised unless more than half of the nodes are healthy.
+// failed that it knows, unless it has no quorum. While links are bad, nothing is promised unless more than half of the
+// nodes are healthy.
 // A detector that may err must take back each false verdict from before the last act, once all links work.
 // A node that has left a healthy cluster must count as gone, however many have left with it.
 func (t *groundTruth) nodeErrors() string {
@@ -100,9 +118,6 @@ func (t *groundTruth) nodeErrors() string {
 	meet := !t.world.Config().Alone || t.agrees() &&
 		slices.ContainsFunc(t.seeds(), func(seed string) bool { return slices.Contains(healthy, seed) })
 	accurate := t.agrees() || spec.Style() == protocol.SWIM && t.whole()
-	if stranded := t.strandedNode(healthy); stranded != "" {
-		return stranded
-	}
 	var all []string
 	for _, observer := range healthy {
 		node := t.world.Node(observer)
@@ -110,8 +125,8 @@ func (t *groundTruth) nodeErrors() string {
 			continue
 		}
 		verdicts, _ := node.Verdicts()
-		if verdicts.CutOff && 2*len(healthy) >= len(t.nodes) && meet {
-			all = append(all, fmt.Sprintf("%s is cut off and hears %d of %d", observer, verdicts.Hears, verdicts.Of))
+		if wrong := t.standingError(observer, len(healthy), meet); wrong != "" {
+			all = append(all, wrong)
 		}
 		seen := map[string]agreement.Status{}
 		for _, m := range verdicts.Members {
@@ -120,7 +135,7 @@ func (t *groundTruth) nodeErrors() string {
 		for _, name := range t.nodes {
 			status, running := seen[name], t.world.Running(name)
 			ended := status == agreement.Dead || status == agreement.Gone && t.membership.everLeft[name]
-			wrong := !ended && status != agreement.Unknown && (!verdicts.CutOff || t.membership.left[name])
+			wrong := !ended && status != agreement.Unknown && (!verdicts.CutOff && len(healthy) >= t.parameters.Quorum || t.membership.left[name])
 			if running {
 				overdue := status == agreement.Dead && t.whole() && t.declared[pair(observer, name)] <= t.acted
 				unmet := status == agreement.Unknown || status == agreement.Gone && t.returnedUnseen(name, observer)

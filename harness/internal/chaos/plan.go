@@ -45,6 +45,7 @@ type Setup struct {
 	Agree     bool               `json:"agree,omitempty"` // the nodes give verdicts too
 	Alone     bool               `json:"alone,omitempty"` // gossip nodes run without a monitor; it needs Agree
 	Detector  detector.Settings  `json:"detector,omitzero"`
+	Quorum    int                `json:"quorum,omitempty"` // of nodes that vote
 }
 
 // Monitored reports whether the cluster has a monitor and a provider.
@@ -82,8 +83,8 @@ type Outcome struct {
 
 // Version is the version of the files that [Outcome.Save] writes. Version 2 has no detector, no cluster without a
 // monitor and no half-broken nodes. Version 3 lacks the commands distance and leave. Version 4 has no gossip
-// protocol without a monitor.
-const Version = 5
+// protocol without a monitor. Version 5 has no quorum.
+const Version = 6
 
 // Stored is the content of such a file.
 type Stored struct {

@@ -88,6 +88,7 @@ func (p *Player) do(line string) error {
 	case "sleep", "await", "converge":
 		began := p.world.Elapsed()
 		p.truth.update()
+		p.truth.noteReach()
 		p.writer.beforeWait()
 		err = p.wait(command, args)
 		p.writer.waited(line, p.world.Elapsed()-began)
@@ -169,6 +170,8 @@ func (p *Player) wait(command string, args []string) error {
 		invariant := Agree
 		if !t.whole() {
 			invariant = Complete
+		} else if t.mayLackMajority() {
+			within += t.majorityWait() + t.parameters.AgreementBound(len(t.nodes))
 		}
 		p.converge(invariant, within, hold, t.nodeErrors, &t.decided)
 	default:

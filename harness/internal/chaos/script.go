@@ -36,6 +36,9 @@ func newScriptWriter(t *groundTruth, s Setup) *scriptWriter {
 	if s.Detector.Rule == detector.Phi {
 		options = append(options, fmt.Sprintf("detector=phi:%g", s.Detector.Threshold))
 	}
+	if s.Quorum > 0 {
+		options = append(options, fmt.Sprint("quorum=", s.Quorum))
+	}
 	if c.Alone {
 		options = append(options, "monitor=off")
 	}

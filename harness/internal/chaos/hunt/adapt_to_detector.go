@@ -26,14 +26,17 @@ func DrawFor(seed uint64, det chaos.Detector) Draft {
 	if !d.Monitored() && seed%4 != 0 || d.Monitored() && seed%5 == 4 {
 		d.breakHalf()
 	}
-	if d.Monitored() {
-		return d
+	votes := d.parameters().Votes(d.Agree)
+	if !d.Monitored() {
+		d.leaveAlone(spec)
+		if votes {
+			d.operate()
+		}
+		d.drawEpisodes(spec)
 	}
-	d.leaveAlone(spec)
-	if d.parameters().Votes(d.Agree) {
-		d.operate()
+	if votes {
+		d.drawMajority()
 	}
-	d.drawEpisodes(spec)
 	return d
 }
 

@@ -19,9 +19,16 @@ const (
 	WrongDate Kind = "wrong-date" // the node Who dies, restarts with its clock moved by Span, and later with it right
 	Absence   Kind = "absence"    // Who[0] is away as How says while the rest of Who die; Number others restart
 	SmallSide Kind = "small-side" // the nodes Who are cut off, and the first of them restarts after Span
+
+	// These are only for nodes that vote.
+	MostDie   Kind = "most-die"   // the nodes Who, which are more than half, die at once
+	Dwindle   Kind = "dwindle"    // the nodes Who die, each after the verdict on the last; the first then restarts
+	LongSplit Kind = "long-split" // the nodes Who are cut off for longer than they wait; Number restart, Span apart
 )
 
-func episodeKinds() []Kind { return []Kind{Bounce, Exodus, Churn, WrongDate, Absence, SmallSide} }
+func episodeKinds() []Kind {
+	return []Kind{Bounce, Exodus, Churn, WrongDate, Absence, SmallSide, MostDie, Dwindle, LongSplit}
+}
 
 // drawEpisodes gives half of the seeds some episodes. It has its own random source.
 func (d *Draft) drawEpisodes(spec protocol.Spec) {
@@ -42,6 +49,18 @@ func (d *Draft) drawEpisodes(spec protocol.Spec) {
 		if len(f.Who) > 0 {
 			d.Episodes = append(d.Episodes, f)
 		}
+	}
+}
+
+// drawMajority gives a fifth of the seeds a quorum, which is mostly a majority. Without a monitor, a quarter get an
+// episode in which nodes lose their majority. It has its own random source.
+func (d *Draft) drawMajority() {
+	r := rand.New(rand.NewPCG(d.Seed, 0x3a10))
+	if r.IntN(5) == 0 {
+		d.Quorum = []int{d.Nodes/2 + 1, d.Nodes/2 + 1, 1 + r.IntN(d.Nodes)}[r.IntN(3)]
+	}
+	if r.IntN(4) == 0 && !d.Monitored() && d.Nodes > 2 {
+		d.Episodes = append(d.Episodes, d.drawEpisode(r, []Kind{MostDie, Dwindle, LongSplit}[r.IntN(3)]))
 	}
 }
 
@@ -70,6 +89,11 @@ func (d *Draft) drawEpisode(r *rand.Rand, k Kind) Fault {
 	case SmallSide:
 		f.Who = d.some(r, (d.Nodes-1)/2)
 		f.Span = span([]time.Duration{d.Timing.Gossip, 5 * d.Timing.Fail}[r.IntN(2)])
+	case MostDie, Dwindle:
+		f.Who = d.some(r, d.Nodes-1-r.IntN((d.Nodes-1)/2))
+	case LongSplit:
+		f.Who = d.some(r, d.Nodes/2-r.IntN(2)*r.IntN(d.Nodes/2))
+		f.Number, f.Span = r.IntN(2)*len(f.Who), span(20*d.Timing.Fail/time.Duration(len(f.Who)))
 	}
 	return f
 }
@@ -125,6 +149,24 @@ func (w episodeWriter) episode(f Fault) {
 		w.say("restart %s", first)
 		w.sleep(20 * w.d.Timing.Fail)
 		w.say("heal")
+	case MostDie:
+		w.end(w.d.Silent, f.Who...)
+	case Dwindle:
+		for _, name := range f.Who {
+			w.end(w.d.Silent, name)
+			w.say("converge nodes %v", w.d.settleLimit())
+		}
+		w.say("restart %s", first)
+		delete(w.down, first)
+		w.sleep(4 * w.d.Timing.Fail)
+	case LongSplit:
+		w.say("partition %s", strings.Join(f.Who, ","))
+		for _, name := range f.Who[:f.Number] {
+			w.sleep(f.Span)
+			w.say("restart %s", name)
+		}
+		w.sleep(45 * w.d.Timing.Fail)
+		w.say("heal")
 	}
 	w.converge()
 }
@@ -142,7 +184,6 @@ func (w episodeWriter) churn(f Fault) {
 }
 
 // absence lets nodes die in groups that leave a majority each time. The survivors then restart one by one.
-// After silent deaths one of them keeps its process, because the absent node could not tell the rest from a partition.
 func (w episodeWriter) absence(f Fault) {
 	away, wait := f.Who[0], w.d.parameters().AgreementBound(len(w.lasting))
 	w.say("%s %s", f.How, away)
@@ -154,9 +195,6 @@ func (w episodeWriter) absence(f Fault) {
 		doomed = doomed[count:]
 	}
 	survivors := slices.DeleteFunc(w.running(), func(name string) bool { return name == away })
-	if w.d.Silent && len(survivors) > 0 {
-		survivors = survivors[1:]
-	}
 	for _, name := range survivors[:min(f.Number, len(survivors))] {
 		w.say("restart %s", name)
 		w.sleep(10 * w.d.Timing.Fail)

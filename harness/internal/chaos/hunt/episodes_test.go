@@ -38,6 +38,10 @@ func TestEpisodes(t *testing.T) {
 		"most leave at once":        {32, Fault{Kind: Exodus, Who: nodes(5, 32)}},
 		"one leaves":                {16, Fault{Kind: Exodus, Who: nodes(6, 6), At: 30 * time.Second}},
 		"a restart while cut off":   {8, Fault{Kind: SmallSide, Who: nodes(6, 8), Span: ms, At: time.Second}},
+		"most die at once":          {8, Fault{Kind: MostDie, Who: nodes(3, 8)}},
+		"a joiner after deaths":     {8, Fault{Kind: Dwindle, Who: nodes(3, 8)}},
+		"a long partition":          {8, Fault{Kind: LongSplit, Who: nodes(6, 8), At: time.Second}},
+		"a rollout while cut off":   {8, Fault{Kind: LongSplit, Who: nodes(3, 4), Number: 2, Span: 15 * time.Second, At: time.Second}},
 		"a clock a day ahead":       {4, Fault{Kind: WrongDate, Who: nodes(4, 4), Span: 25 * time.Hour}},
 		"a clock a day behind":      {4, Fault{Kind: WrongDate, Who: nodes(4, 4), Span: -25 * time.Hour}},
 	} {

@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"io"
 	"slices"
 	"strings"
 	"testing"
@@ -9,6 +10,7 @@ import (
 	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/internal/chaos"
+	"gossiprpc/internal/needs"
 )
 
 // TestOperation checks that plans of the library have long links and leaves, and that both take effect.
@@ -45,8 +47,22 @@ func TestOperation(t *testing.T) {
 // In the fifth, a held member makes its side one half.
 func TestLibraryAgain(t *testing.T) {
 	for _, seed := range []uint64{5000569, 8000531, 8010843, 9119912, 8110082} {
-		if o := runDraft(t, DrawFor(seed, chaos.Detector{Protocol: "library"})); o.Failure != nil {
+		d := DrawFor(seed, chaos.Detector{Protocol: "library"})
+		d.Quorum = 0
+		if o := runDraft(t, d); o.Failure != nil {
 			t.Errorf("seed %d: %v", seed, o.Failure)
+		}
+	}
+}
+
+// Version 1.2.0 has saved these plans. In the first, a node returns after most others have died, and must not keep
+// their names alive. In the second, a verdict is about the earlier process of a node that has restarted and cannot
+// call. In the third, a dead node restarts on the small side of a partition, and gives it half of the votes.
+func TestPlansThatFailedWithVersion120(t *testing.T) {
+	needs.Seconds(t)
+	for _, seed := range []string{"8400867", "8408015", "8404414"} {
+		if f, err := Replay(io.Discard, "testdata/chaos-"+seed+".json"); f != nil || err != nil {
+			t.Errorf("seed %s: %v, %v", seed, f, err)
 		}
 	}
 }

@@ -68,6 +68,9 @@ type Step struct {
 	atEpoch, countsFromEpoch int
 }
 
+// After returns the true state of the cluster after the action. The caller must not change it.
+func (s *Step) After() *State { return &s.after }
+
 // CommandName returns the script's command for the action, such as "kill".
 func (s *Step) CommandName() string {
 	if s.Verb == Reunite {

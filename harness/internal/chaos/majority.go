@@ -1,0 +1,107 @@
+package chaos
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"gossiprpc/gossipnode/agreement"
+	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness/internal/script/timeline"
+	"gossiprpc/harness/sim"
+)
+
+// The names of the invariants that this file checks. They apply to voting nodes without a monitor.
+const (
+	smallSide      = "the small side of a partition declares nobody failed"
+	smallSideWaits = "the small side of a partition is not ready until it has waited for a majority"
+	joinsConnected = "nobody is cut off while nodes only join and leave a healthy cluster"
+)
+
+// majorityWait returns how long an absent member counts. The checker states that time by itself, so that it notices a
+// change of the rule. Plans do not set a Stall that would lengthen it.
+func (t *groundTruth) majorityWait() time.Duration { return 30 * t.parameters.Timing.Fail }
+
+// waited reports whether a node may have given up on a member that has been absent for this long. The node's first
+// unanswered call may have begun before the fault.
+func (t *groundTruth) waited(absent time.Duration) bool {
+	return absent >= t.majorityWait()-t.parameters.Timing.Fail
+}
+
+// mayLackMajority reports whether so many nodes are down that the others may have to wait before their verdicts.
+func (t *groundTruth) mayLackMajority() bool {
+	members := t.count(func(n string) bool { return t.state.Processes[n] != timeline.Left })
+	return t.agrees() && 2*t.count(t.runs) < members
+}
+
+// stillCounted returns the members that a judge may not have given up on yet.
+func (t *groundTruth) stillCounted(judge string, members []string) []string {
+	return slices.DeleteFunc(members, func(name string) bool {
+		period, ok := t.outOfReach[pair(judge, name)]
+		now := t.world.Elapsed()
+		return ok && now-period.ended < t.excusing() && t.waited(min(now, period.ended)-period.began)
+	})
+}
+
+// mustWait reports whether a node is on the small side of a partition, and must still wait for the others.
+func (t *groundTruth) mustWait(name string) bool {
+	l := &t.membership
+	_, small := l.minority[name]
+	return small && (!t.waited(t.world.Elapsed()-l.partedAt) || t.lacksQuorum(name))
+}
+
+// lacksQuorum reports whether fewer nodes than the quorum run on a node's side of the partition, if there is one.
+func (t *groundTruth) lacksQuorum(name string) bool {
+	return t.count(func(n string) bool { return t.runs(n) && t.state.Side(n) == t.state.Side(name) }) < t.parameters.Quorum
+}
+
+// checkSmallSide checks that a node may declare another one failed. Without a quorum, a small side whose processes have
+// all restarted cannot know the size of the cluster.
+func (t *groundTruth) checkSmallSide(s sim.Step, d protocol.Decided) {
+	remembers := func(name string) bool { return t.membership.minority[name] && t.open(name, s.Name) }
+	if t.mustWait(s.Name) && !t.open(s.Name, d.Node.Name()) &&
+		(t.lacksQuorum(s.Name) || slices.ContainsFunc(t.nodes, remembers)) {
+		t.fail(smallSide, "%s says: %v", s.Name, d.Event)
+	}
+}
+
+// checkCutOff checks that a node has a reason to become cut off, or to stop being so.
+func (t *groundTruth) checkCutOff(s sim.Step, d protocol.Decided) {
+	switch {
+	case d.Kind == agreement.Connected && t.mustWait(s.Name):
+		t.fail(smallSideWaits, "%s says: %v", s.Name, d.Event)
+	case d.Kind == agreement.CutOff && t.membership.orderly && t.parameters.Quorum == 0:
+		t.fail(joinsConnected, "%s says: %v", s.Name, d.Event)
+	}
+}
+
+// checkReady checks the readiness of a member of the library after a step.
+func (t *groundTruth) checkReady(s sim.Step) {
+	ready, l := s.Node.Ready(), &t.membership
+	if ready != t.ready[s.Name] {
+		t.ready[s.Name], t.decided = ready, true
+	}
+	if ready && l.minority[s.Name] && t.mustWait(s.Name) &&
+		t.world.Elapsed()-l.partedAt > t.parameters.AgreementBound(len(t.nodes)) {
+		t.fail(smallSideWaits, "%s is ready", s.Name)
+	}
+}
+
+// standingError describes what is wrong with a healthy node's own state once the cluster has settled, or returns "".
+// Nobody stays cut off on a whole network, unless fewer members than the quorum run. meet says whether the healthy
+// nodes can all find each other.
+func (t *groundTruth) standingError(name string, healthy int, meet bool) string {
+	node := t.world.Node(name)
+	v, _ := node.Verdicts()
+	quorum, library := t.parameters.Quorum, t.parameters.Protocol.Style() == protocol.Library
+	switch {
+	case t.lacksQuorum(name) && (!v.CutOff || node.Ready()):
+		return name + " has no quorum, but is ready or not cut off"
+	case healthy < quorum, !meet && (quorum > 0 || !t.whole()):
+	case v.CutOff:
+		return fmt.Sprintf("%s is cut off and hears %d of %d", name, v.Hears, v.Of)
+	case library && t.whole() && !node.Ready():
+		return name + " is not ready"
+	}
+	return ""
+}
