@@ -3,6 +3,7 @@ package scenario
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"gossiprpc/harness"
@@ -15,27 +16,45 @@ func (o Options) checkFaults(ctx context.Context, file string, script syntax.Scr
 	if _, limited := o.Backend.(harness.Limited); !limited || o.Holds("sim") {
 		return nil
 	}
-	lacks := func(c syntax.Command) bool {
-		return c.Has(syntax.SimOnly) || c.Has(syntax.NeedsBackend) && !harness.Can(o.Backend, string(c.Verb))
-	}
-	if !script.Uses(lacks) {
+	mayLack := func(c syntax.Command) bool { return c.Has(syntax.SimOnly | syntax.DisturbsNetwork) }
+	if !script.Uses(mayLack) && !o.Power {
 		return nil
 	}
 	rehearsal, _ := Rehearse(ctx, o, file, text) // the run itself reports other mistakes
-	for _, line := range rehearsal.Lines {
-		name, _, _ := strings.Cut(line, " ")
-		if !lacks(syntax.Lookup(name)) {
-			continue
+	for _, text := range rehearsal.Lines {
+		words := strings.Split(text, " ")
+		if why := o.lacks(line{words[0], words[1:]}); why != "" {
+			return scriptError{fmt.Errorf("%s: %s: %w (%s); %s", file, text, harness.ErrUnsupported, o.Backend.Name(), why)}
 		}
-		able := "the backends sim and docker can do it, and so can local on Linux with this project's nodes"
-		if syntax.Lookup(name).Has(syntax.SimOnly) {
-			able = "only the backend sim can do it"
-		} else if b, ok := o.Backend.(interface{ Missing() error }); ok {
-			able = fmt.Sprint(b.Missing())
-		}
-		return scriptError{fmt.Errorf("%s: %s: %w (%s); %s", file, line, harness.ErrUnsupported, o.Backend.Name(), able)}
 	}
 	return nil
+}
+
+// lacks says why the backend cannot run a line, or returns "".
+func (o Options) lacks(l line) string {
+	switch c := syntax.Lookup(l.name); {
+	case c.Has(syntax.SimOnly):
+		return "only the backend sim can do it"
+	case c.Has(syntax.NeedsBackend) && !harness.Can(o.Backend, string(c.Verb)):
+		return o.missing("the backends sim and docker can do it, and so can local on Linux with this project's nodes")
+	case o.cutsPower(l) && o.Holds("docker") && !o.Holds("unplug"):
+		return "a loss of power would look like a hung process: " + o.missing("containers drop packets only with nftables")
+	}
+	return ""
+}
+
+// missing returns the backend's own reason for which it cannot drop packets, or else the usual one.
+func (o Options) missing(usual string) string {
+	if b, ok := o.Backend.(interface{ Missing() error }); ok {
+		return fmt.Sprint(b.Missing())
+	}
+	return usual
+}
+
+// cutsPower reports whether a line takes a machine off the network.
+func (o Options) cutsPower(l line) bool {
+	isMachine := func(name string) bool { return strings.HasPrefix(name, syntax.MachineWord) }
+	return l.name == "unplug" || l.name == "kill" && (o.Power || slices.ContainsFunc(syntax.SplitNames(l.args), isMachine))
 }
 
 // scriptError is an [ErrScript] with a text of its own.

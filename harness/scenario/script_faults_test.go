@@ -34,6 +34,37 @@ func TestFaultsThatABackendLacksAreRefusedBeforeTheStart(t *testing.T) {
 	}
 }
 
+// filterless is like the backend docker on a kernel without nftables.
+type filterless struct{ signalless }
+
+func (*filterless) Name() string { return "docker" }
+
+func (*filterless) Cannot() []string { return []string{"cut", "loss"} }
+
+func TestALossOfPowerIsRefusedOnDockerWithoutAFilter(t *testing.T) {
+	for _, c := range []struct {
+		line           string
+		power, refused bool
+	}{
+		{"unplug node1", false, true},
+		{"repeat 2 unplug $LAST ; restart $LAST", false, true},
+		{"kill node1", true, true},
+		{"machines 2\nkill machine 2", false, true},
+		{"machines 2\nkill node1,Machine2", false, true},
+		{"machines 2\nkill node1", false, false},
+		{"[unplug] unplug node1", false, false},
+		{"pause node1", true, false},
+	} {
+		b, o := &filterless{}, SeededOptions()
+		o.Backend, o.Runs, o.Nodes, o.Power = b, t.TempDir(), 3, c.power
+		_, err := Run(t.Context(), o, "a.txt", []byte("cluster 3 rr\nawait joined\n"+c.line+"\n"))
+		named := errors.Is(err, ErrScript) && strings.Contains(err.Error(), "nftables")
+		if named != c.refused || b.started == c.refused {
+			t.Errorf("%+v: %v, started: %t", c, err, b.started)
+		}
+	}
+}
+
 // outOfReach starts clusters whose monitor the harness can never ask.
 type outOfReach struct{ *fakeBackend }
 
