@@ -24,7 +24,8 @@
 //   - An observer or judge that is paused or cut off counts again when it is back, unless the script has meanwhile
 //     awaited or expected the verdict, or the monitor has given it. It is left out if the dead node returns first.
 //   - An observer or judge that has noticed a death keeps its time if it later goes down or restarts. A node that
-//     restarts before that counts only if its new process comes to suspect the dead node.
+//     restarts before that counts only if its new process comes to suspect the dead node. Without a monitor, even that
+//     process is left out if other judges have run all along, and all of them have declared the death.
 //   - A judge whose false failure still stands when the node dies is left out of the detection time. If that leaves no
 //     judge, the run has no detection time, and the death counts as missed unless the script accepts the verdict. If a
 //     faulty node dies while it is paused or cut off, such a verdict has the time 0 instead.
@@ -139,6 +140,8 @@ type Death struct {
 	Accepted bool
 
 	left bool // see [Recorder.Leaves]
+	// newcomers has the nodes whose processes have started since the death, and had not noticed it before.
+	newcomers map[gossip.Address]bool
 }
 
 // Detection says when the observers, or the judges, noticed a death.

@@ -167,7 +167,7 @@ func (r *Recorder) clock(n *member) {
 
 func (r *Recorder) down(n *member) {
 	r.clock(n)
-	d := &Death{Node: n.address, At: r.now(), Cleared: None, Standing: r.suspicions}
+	d := &Death{Node: n.address, At: r.now(), Cleared: None, Standing: r.suspicions, newcomers: map[gossip.Address]bool{}}
 	r.deaths = append(r.deaths, d)
 	n.runs, n.death, n.changed, n.returning, n.lingering = false, d, d.At, nil, nil
 	r.running--
@@ -293,6 +293,9 @@ func (n *member) release(who gossip.Address, restarted bool) {
 	if since, ok := n.observers.By[who]; ok && since == 0 && n.judges.Last() == None {
 		n.observers.note(who, false, 0)
 	}
+	if restarted && !n.judges.noticed(who) {
+		n.death.newcomers[who] = true
+	}
 	n.observers.release(who, restarted)
 	n.judges.release(who, restarted)
 	delete(n.prejudged, who)
@@ -382,7 +385,10 @@ func (r *Recorder) History() History {
 		}
 		death := *d
 		death.Suspicions.By, death.Verdicts.By = maps.Clone(d.Suspicions.By), maps.Clone(d.Verdicts.By)
-		death.Withdrawn = r.withdrawn(d)
+		if r.byNodes {
+			death.dropNewcomers()
+		}
+		death.Withdrawn, death.newcomers = r.withdrawn(d), nil
 		h.Deaths = append(h.Deaths, death)
 	}
 	return h

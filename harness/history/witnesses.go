@@ -97,3 +97,25 @@ func (w witnesses) close() {
 func (w witnesses) dropUndecided() {
 	maps.DeleteFunc(w.By, func(_ gossip.Address, since time.Duration) bool { return since == None })
 }
+
+// noticed reports whether an observer or judge considers the node dead, or did so when its process ended.
+func (d Detection) noticed(who gossip.Address) bool {
+	since, awaited := d.By[who]
+	return awaited && since != None
+}
+
+// dropNewcomers leaves out the processes that have started since the death, if the other judges have all declared it.
+// A newcomer that has withdrawn its suspicion stays, because it lists the node as alive and still owes a verdict.
+func (d *Death) dropNewcomers() {
+	others := Detection{By: maps.Clone(d.Verdicts.By)}
+	maps.DeleteFunc(others.By, func(judge gossip.Address, _ time.Duration) bool { return d.newcomers[judge] })
+	if others.Last() == None {
+		return
+	}
+	for judge := range d.newcomers {
+		if d.Verdicts.noticed(judge) || d.Suspicions.noticed(judge) {
+			delete(d.Verdicts.By, judge)
+			delete(d.Suspicions.By, judge)
+		}
+	}
+}

@@ -70,21 +70,21 @@ func TestAwaitingADeathDoesNotShortenItsDetection(t *testing.T) {
 	}
 }
 
-// A judge that restarts after a death may still hear of the dead node, and decide after the check has passed.
-func TestARestartedJudgeCountsOnlyBeforeTheCheck(t *testing.T) {
-	const start = "cluster 6 all-to-all monitor=off; await settled; kill node4; sleep 5s; restart node2; "
+// A judge that restarts after a death may still hear of the dead node, and decide later than the others.
+func TestARestartedJudgeCountsOnlyIfNoOtherIsLeft(t *testing.T) {
+	const start = "cluster 6 all-to-all monitor=off; await settled; kill node4; sleep 5s; "
 	detection := func(end string) time.Duration { return inSim(t, 1, start+end).History.Deaths[0].Verdicts.Last() }
-	checked, unchecked := detection("await dead node4"), detection("sleep 30s")
-	if checked >= unchecked {
-		t.Fatalf("detected after %v with the check, and after %v without, want node2 to decide later", checked, unchecked)
-	}
-	for end, want := range map[string]time.Duration{
-		"await dead node4; sleep 30s": checked, "sleep 6s; expect dead node4; sleep 30s": checked,
-		"sleep 30s; await dead node4": unchecked,
+	want := detection("await dead node4")
+	for _, end := range []string{
+		"await dead node4; sleep 30s", "sleep 6s; expect dead node4; sleep 30s", "sleep 30s; await dead node4", "sleep 30s",
+		"sleep 7s; restart node4",
 	} {
-		if got := detection(end); got != want {
-			t.Errorf("%s: detected after %v, want %v", start+end, got, want)
+		if got := detection("restart node2; " + end); got != want {
+			t.Errorf("%s: detected after %v, want %v", end, got, want)
 		}
+	}
+	if got := detection("restart node2; sleep 1s; kill node1 node3 node5 node6; sleep 30s"); got < want+3*time.Second {
+		t.Errorf("detected after %v, want the later verdict of the only judge", got)
 	}
 }
 
