@@ -26,3 +26,7 @@ func ParseLoss(text string) (share float64, err error) {
 
 // LossOfOne is a word for [Can]: a single node loses a share of what it sends or receives. It needs loss too.
 const LossOfOne = "loss of one"
+
+// HeavyLoss is the loss on a node's link from or to the provider at which a start no longer waits for the node's
+// registration. That could take minutes, and all other faults would last that much longer.
+const HeavyLoss = 0.5

@@ -91,7 +91,7 @@ var (
 const settleLimit = time.Minute
 
 // settle waits until the named processes run and the provider has registered the nodes
-// among them. A node that the provider cannot answer need only run.
+// among them. A node with a bad link to the provider need only run.
 func (c *worldCluster) settle(ctx context.Context, names []string) bool {
 	for range settleLimit / (10 * time.Millisecond) {
 		if ctx.Err() != nil {
@@ -99,7 +99,7 @@ func (c *worldCluster) settle(ctx context.Context, names []string) bool {
 		}
 		ready := !slices.ContainsFunc(names, func(n string) bool {
 			h := c.world.named[n]
-			return !h.up || h.kind == aNode && h.node.Node() == nil && c.world.providerCanAnswer(h)
+			return !h.up || h.kind == aNode && h.node.Node() == nil && c.world.providerAnswersWell(h)
 		})
 		if ready {
 			return true
@@ -164,8 +164,19 @@ func (c *worldCluster) Restart(ctx context.Context, names ...string) error {
 	if err := c.apply(timeline.Restart, names); err != nil {
 		return err
 	}
+	return c.awaitStarts(ctx, names)
+}
+
+// awaitStarts waits for processes that a script has started. A node that runs has started, even if the script's faults
+// keep it from registering.
+func (c *worldCluster) awaitStarts(ctx context.Context, names []string) error {
 	if !c.settle(ctx, names) {
-		return errors.Join(ctx.Err(), c.world.err, fmt.Errorf("restart %v: not up within %v", names, settleLimit))
+		if err := errors.Join(ctx.Err(), c.world.err); err != nil {
+			return err
+		}
+	}
+	if i := slices.IndexFunc(names, func(n string) bool { return !c.world.named[n].up }); i >= 0 {
+		return fmt.Errorf("%s is not up within %v", names[i], settleLimit)
 	}
 	c.hearOf(names)
 	return nil
@@ -181,12 +192,7 @@ func (c *worldCluster) Add(ctx context.Context, drops map[harness.Link]float64) 
 	}
 	h.seeds = running
 	w.start(h)
-	name := h.name
-	if !c.settle(ctx, []string{name}) {
-		return errors.Join(ctx.Err(), fmt.Errorf("%s is not up within %v", name, settleLimit))
-	}
-	c.hearOf([]string{name})
-	return nil
+	return c.awaitStarts(ctx, []string{h.name})
 }
 
 func (c *worldCluster) Pause(_ context.Context, names ...string) error {

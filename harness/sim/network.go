@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"gossiprpc/harness"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
 )
@@ -191,9 +192,16 @@ func (w *World) dropped(from, to *host) float64 {
 // linked reports whether two processes can call each other.
 func (w *World) linked(a, b *host) bool { return w.open(a, b) && w.open(b, a) }
 
-// providerCanAnswer reports whether a node's calls to the provider get answers, at least now and then.
-func (w *World) providerCanAnswer(node *host) bool {
-	return w.provider.up && !w.provider.paused && w.linked(node, w.provider) && w.servers.Loss < 1
+// heavyDelay is the one-way delay with which a call to the provider can time out.
+const heavyDelay = 2500 * time.Millisecond
+
+// providerAnswersWell reports whether a node can expect the provider to answer its calls in time.
+func (w *World) providerAnswersWell(node *host) bool {
+	lost := max(w.servers.Loss, w.dropped(node, w.provider), w.dropped(w.provider, node))
+	if w.servers.Late >= heavyDelay {
+		lost = max(lost, w.servers.Reorder)
+	}
+	return w.provider.up && !w.provider.paused && w.linked(node, w.provider) && lost < harness.HeavyLoss
 }
 
 func (w *World) networkOf(from, to *host) *Network {

@@ -31,9 +31,10 @@ func TestSimAndLocalAgree(t *testing.T) {
 		"kill node5; menu 1; await dead node5; sleep 3s; restart node5; await results; expect within 3s",
 		"partition monitor,provider,node1..node5 node5; add; heal; await alive node6",
 		"pause provider; add; restart node2; resume provider; await joined",
+		"loss 90% to provider; add; restart node2; heal; await joined within 2m; expect alive node6",
 	}
 	onlySim := regexp.MustCompile(`redirect|calls|network|slow|clock|distance`)
-	for r := rand.New(rand.NewPCG(1, 4)); len(scripts) < needs.BySize(5, 25); {
+	for r := rand.New(rand.NewPCG(1, 4)); len(scripts) < needs.BySize(6, 26); {
 		episode := strings.Join(scriptgen.ClusterShape{Nodes: 5, Monitor: true}.Episode(r), "; ")
 		if !onlySim.MatchString(episode) {
 			scripts = append(scripts, episode)

@@ -179,10 +179,14 @@ func (c *Cluster) seat(p *process, s Seat) {
 // register waits until the provider has registered a node, unless a fault keeps the node from it.
 func (c *Cluster) register(ctx context.Context, p *process) error {
 	switch {
-	case p.Node == 0 || c.spec.Alone || !c.reaches(p, c.named[harness.Provider]):
+	case p.Node == 0 || c.spec.Alone || c.lossToProvider(p) >= harness.HeavyLoss:
 		return nil
 	case p.Kind != Own:
-		return c.AwaitAskedIn(ctx, p.Name, p.address())
+		err := c.AwaitAskedIn(ctx, p.Name, p.address())
+		if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil && c.lossToProvider(p) > 0 {
+			return nil // the script's loss explains it, and the node keeps trying
+		}
+		return err
 	}
 	err := c.AwaitOwn(ctx, c, p.Name)
 	if errors.Is(err, harness.ErrEnded) {

@@ -128,7 +128,12 @@ func (c *Cluster) disturb(ctx context.Context, command string, f Faults) error {
 	return c.tell(command == "heal", c.nodes)
 }
 
-// reaches reports whether a process can call another one, as far as the injected faults go.
-func (c *Cluster) reaches(from, to *process) bool {
-	return awake(to) && c.faults.Share(from.Role, to.Role) < 1 && c.faults.Share(to.Role, from.Role) < 1
+// lossToProvider returns the fraction that the worse direction between a node and the provider drops. It is 1 if the
+// provider is down or paused.
+func (c *Cluster) lossToProvider(node *process) float64 {
+	provider := c.named[harness.Provider]
+	if !awake(provider) {
+		return 1
+	}
+	return max(c.faults.Share(node.Role, provider.Role), c.faults.Share(provider.Role, node.Role))
 }
