@@ -63,9 +63,12 @@ func (c *actionRunner) add(a timeline.Action) error {
 	}
 	name := a.Processes[0]
 	c.log.say("add %s", name)
-	a.Inherited = c.timeline.State().Inherited(name)
+	a.Inherited, a.Groups = c.timeline.State().Inherited(name), c.timeline.State().GroupsWith(name)
 	step := c.timeline.Begin(c.cluster.Now(), a)
 	err := growing.Add(c.pollMeanwhile(step.Nodes), c.timeline.State().Drops(name))
+	if err == nil && a.Groups != nil {
+		err = c.cluster.Partition(c.ctx, a.Groups...)
+	}
 	for _, inherited := range a.Inherited {
 		if err == nil && syntax.Lookup(string(inherited.Verb)).Has(syntax.SimOnly) {
 			err = c.cluster.(simulatedCluster).World().Apply(inherited)

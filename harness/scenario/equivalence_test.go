@@ -278,7 +278,7 @@ func TestMeaning(t *testing.T) {
 		{"partition node1..node8; converge monitor 1m 10s; heal; await alive node1..node8", "pass: "},
 		{"partition node1..node8; add; await alive node9; sleep 3m; heal; await alive node1..node9", "pass: "},
 		{"partition monitor,node1..node6; add; sleep 1m; expect alive others; heal; await alive node9", "pass: "},
-		{"partition monitor,provider,node1..node8; add; await alive node9 within 20s", "does not know node9"},
+		{"partition monitor,provider,node1..node8; add; await alive node9 within 20s", "pass: "},
 		{"kill node3; menu 1; sleep 5s; cut node5 monitor; sleep 25s; heal; await results; expect within bound", "pass: "},
 		{"kill node3; menu 1; sleep 5s; pause monitor; sleep 25s; resume monitor; await results; expect within bound", "pass: "},
 		{"await joined within 5m", "pass: "},
@@ -316,6 +316,22 @@ func TestALineAfterARestartSeesTheNewProcesses(t *testing.T) {
 		want := resultOf(inSim(t, 1, fmt.Sprintf(script, "")))
 		if diff := cmp.Diff(want, resultOf(inSim(t, 1, fmt.Sprintf(script, "resume node1; ")))); diff != "" {
 			t.Errorf("%s: %s", detector, diff)
+		}
+	}
+}
+
+// A judge that restarts between a death and its verdict must not make the detection time depend on the script's checks.
+func TestTheDetectionTimeIsTheSameWhereverTheCheckStands(t *testing.T) {
+	needs.NoRaceDetector(t)
+	for i := range needs.BySize(len(scriptgen.Detectors), 500) {
+		seed, c := uint64(i+1), scriptgen.Cluster(i, 6)
+		d := drawer{rand.New(rand.NewPCG(seed, 6))}
+		start := c.Line() + "; allow dead others; await settled; kill node4; sleep " + d.oneOf("1s", "5s") + "; restart " +
+			d.oneOf("node2", "node2 node5")
+		first := inSim(t, seed, start+"; await dead node4 within 3m; sleep 1m")
+		last := inSim(t, seed, start+"; sleep 1m; await dead node4 within 3m")
+		if a, b := first.Measures["verdict_s"], last.Measures["verdict_s"]; a != b || a == 0 {
+			t.Errorf("seed %d: %s: %g s with the check first, and %g s with it last; %q", seed, start, a, b, first.Reasons)
 		}
 	}
 }

@@ -7,8 +7,8 @@ import (
 	"gossiprpc/harness"
 )
 
-// Partitioned reports whether a partition is in force. One that names all processes cuts off only nodes added later.
-func (s *State) Partitioned() bool { return s.Groups != nil || s.named != nil }
+// Partitioned reports whether a partition is in force.
+func (s *State) Partitioned() bool { return s.Groups != nil }
 
 func (s *State) divide(a Action) {
 	s.Groups, s.named, s.sides = nil, a.Named, map[string]int{}
@@ -39,7 +39,7 @@ func (s *State) Orient(a Action) Action {
 	for _, name := range slices.SortedFunc(maps.Keys(s.Processes), harness.CompareNames) {
 		sides[named.Side(name)] = append(sides[named.Side(name)], name)
 	}
-	judges := sides[named.Side(harness.Monitor)]
+	judges, namesAll := sides[named.Side(harness.Monitor)], sides[0] == nil
 	sides = slices.DeleteFunc(sides, func(side []string) bool { return side == nil })
 	if s.Processes[harness.Monitor] == "" {
 		judges = sides[0]
@@ -50,11 +50,25 @@ func (s *State) Orient(a Action) Action {
 		judges = slices.MaxFunc(sides, func(x, y []string) int { return s.countNodes(x) - s.countNodes(y) })
 	}
 	sides = slices.DeleteFunc(sides, func(side []string) bool { return side[0] == judges[0] })
-	if !slices.EqualFunc(sides, a.Groups, slices.Equal) {
+	if namesAll { // the judges become the side that is not named, so that added nodes join them
+		a.Groups = sides
+	} else if !slices.EqualFunc(sides, a.Groups, slices.Equal) {
 		a.Named, a.Groups = a.Groups, sides
 	}
 	a.Processes = slices.SortedFunc(slices.Values(slices.Concat(a.Groups...)), harness.CompareNames)
 	return a
+}
+
+// GroupsWith returns the partition with a new node in its first group, if that group judges because the cluster has no
+// monitor and all other nodes have ended. Otherwise it returns nil, and the node joins the side that is not named.
+func (s *State) GroupsWith(node string) [][]string {
+	remains := func(n string) bool { return s.Side(n) == 0 && !s.Processes[n].Ended() }
+	if s.Groups == nil || s.Processes[harness.Monitor] != "" || slices.ContainsFunc(s.Nodes, remains) {
+		return nil
+	}
+	groups := slices.Clone(s.Groups)
+	groups[0] = append(slices.Clip(groups[0]), node)
+	return groups
 }
 
 func (s *State) countNodes(names []string) (n int) {

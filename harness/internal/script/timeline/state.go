@@ -78,7 +78,9 @@ func (s *State) Apply(a Action) {
 	case Start, Restart:
 		s.set(a.Processes, Running)
 	case Add:
-		if s.set(a.Processes, Running); s.named != nil {
+		if s.set(a.Processes, Running); a.Groups != nil { // see GroupsWith
+			s.divide(a)
+		} else if s.named != nil {
 			s.divide(s.Orient(Action{Verb: Partition, Groups: s.named}))
 		}
 		for _, inherited := range a.Inherited {
