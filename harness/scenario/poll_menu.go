@@ -1,8 +1,13 @@
 package scenario
 
 import (
+	"regexp"
+	"slices"
+	"strings"
+
 	"gossiprpc/harness/internal/script/syntax"
 	"gossiprpc/harness/internal/script/timeline"
+	"gossiprpc/internal/gossip"
 )
 
 // typedLine follows the menu's answer to the last line that a script has typed.
@@ -67,3 +72,51 @@ func (p *poller) pollMenu() (string, error) {
 	}
 	return text, nil
 }
+
+// outdateMenu records that the menu's output so far is older than a fault or a repair of some nodes.
+func (p *poller) outdateMenu(step *timeline.Step) {
+	nodes := p.timeline.Affected(step)
+	if p.setup.spec.Alone || step.Idle || len(nodes) == 0 {
+		return
+	}
+	if _, err := p.pollMenu(); err != nil { // the output of the last successful poll counts as old then
+		p.log.record("read the menu's output: " + err.Error())
+	}
+	for _, node := range nodes {
+		p.menuOutdated[node] = p.timeline.Value(timeline.MenuLength)
+	}
+}
+
+// currentMenu returns the part of the menu's output that "await menu" may match. It begins after the last typed line.
+// A line about a node is empty if it is older than that node's last fault or repair.
+func (p *poller) currentMenu(text string) string {
+	var current strings.Builder
+	at := min(p.menu.answerAt, len(text))
+	for line := range strings.Lines(text[at:]) {
+		content := strings.TrimSuffix(line, "\n")
+		outdated := slices.ContainsFunc(p.subjects(content), func(node string) bool {
+			return at+len(content) <= p.menuOutdated[node]
+		})
+		if at += len(line); outdated {
+			line = line[len(content):]
+		}
+		current.WriteString(line)
+	}
+	return current.String()
+}
+
+// subjects returns the nodes that a line of the menu is about: the first that it names, and those that directly follow.
+// Later ones, as in "node8 failed: suspected by node7", are only observers.
+func (p *poller) subjects(line string) (nodes []string) {
+	for _, word := range menuWord.FindAllString(line, -1) {
+		if name := p.names.nameOf(gossip.Address(word)); p.timeline.State().IsNode(name) {
+			nodes = append(nodes, name)
+		} else if nodes != nil {
+			break
+		}
+	}
+	return nodes
+}
+
+// menuWord matches a word of the menu's output, which may be the name or the address of a node.
+var menuWord = regexp.MustCompile(`\[[^\]]+\]:\d+|[\w.-]*\w(:\d+)?`)
