@@ -44,6 +44,8 @@ type falseFailureChecker struct {
 	// accused has the nodes with a false failure that nothing excuses, and unexcused counts those verdicts.
 	accused   []string
 	unexcused int
+	// accusers has the judges that gave them.
+	accusers []string
 	// verdicts counts all failure verdicts, and excused the false ones that had an excuse.
 	verdicts int
 	excused  map[Excuse]int
@@ -174,6 +176,9 @@ func (c *falseFailureChecker) judge(m history.Mistake) {
 
 // accuse fails the run for a false failure.
 func (c *falseFailureChecker) accuse(node, judge string, at time.Duration) {
+	if !slices.Contains(c.accusers, judge) {
+		c.accusers = append(c.accusers, judge)
+	}
 	if c.unexcused++; slices.Contains(c.accused, node) {
 		return
 	}
@@ -190,9 +195,26 @@ func (c *falseFailureChecker) advice() string {
 	if c.unexcused == 0 {
 		return ""
 	}
-	names := asRanges(slices.SortedFunc(slices.Values(c.accused), harness.CompareNames))
-	return fmt.Sprintf(`the run had %s; if you expect such verdicts, write "allow dead %s" before them%s`,
-		plural(c.unexcused, "false failure"), names, c.shortTimeout())
+	count := "the run had " + plural(c.unexcused, "false failure")
+	if c.unexcused < c.judged {
+		verb := map[bool]string{true: "was", false: "were"}[c.unexcused == 1]
+		count = fmt.Sprintf("%d of %d false failures %s not allowed", c.unexcused, c.judged, verb)
+	}
+	return fmt.Sprintf(`%s; if you expect such verdicts, write %q after the cluster line%s`, count, c.remedy(),
+		c.shortTimeout())
+}
+
+// remedy returns a line that allows the false failures with any seed. The seed decides whom they hit. It also decides
+// who gives them, unless the script has impaired that node.
+func (c *falseFailureChecker) remedy() string {
+	if accuser := c.accusers[0]; len(c.accusers) == 1 && accuser != harness.Monitor {
+		for step := range c.timeline.Backward() {
+			if slices.Equal(step.Impaired(), c.accusers) {
+				return "faulty " + accuser
+			}
+		}
+	}
+	return "allow dead others"
 }
 
 // shortTimeout says so if T_fail is too short for the detector classic, by the rule of thumb of [textbook.Classic].

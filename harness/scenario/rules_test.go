@@ -45,7 +45,7 @@ func TestAFalseFailureOfAnyJudgeFailsTheRun(t *testing.T) {
 	)
 	wantResults(t, 1, map[string]string{
 		swimming + soak:                                               " declared it failed at ",
-		swimming + soak + "; allow dead others":                       `write "allow dead node`,
+		swimming + soak + "; allow dead others":                       `write "allow dead others"`,
 		swimming + "allow dead others; " + soak:                       passes,
 		swimming + "allow alive others; " + soak:                      " declared it failed at ",
 		swimming + "calm 10m; expect alive others":                    passes,
@@ -460,4 +460,41 @@ func TestALibraryMemberReturnsOverASlowLink(t *testing.T) {
 		}
 	}
 	wantResults(t, 1, results)
+}
+
+func TestANodeThatIsAddedInAPartitionJoinsTheJudges(t *testing.T) {
+	t.Parallel()
+	const death = "; sleep 40s; add; sleep 10s; kill node2; await dead node2; expect alive node9"
+	results := map[string]string{
+		monitored + "partition monitor,provider,node1..node5 node6..node8" + death: passes,
+	}
+	for _, start := range []string{voting, "cluster 8 library; await settled; ", swimming} {
+		results[start+"partition node1..node5 node6..node8"+death] = passes
+		results[start+"partition node1..node8"+death] = passes
+		results[start+"kill node8; await dead node8; partition node1..node5 node6,node7"+death] = passes
+	}
+	wantResults(t, 1, results)
+}
+
+func TestTheAdviceOnFalseFailuresMendsAllSeeds(t *testing.T) {
+	t.Parallel()
+	advice := regexp.MustCompile(`write "([^"]+)" after`)
+	for faults, want := range map[string]string{
+		"allow dead node5; cut others node5; sleep 30s; heal; converge nodes 60s": "faulty node5",
+		"loss 40%; sleep 3m; heal; converge nodes 2m":                             "allow dead others",
+	} {
+		const start = "cluster 8 swim monitor=off; await joined; "
+		for seed := range uint64(6) {
+			reasons := strings.Join(inSim(t, seed+1, start+faults).Reasons, "\n")
+			if found := advice.FindStringSubmatch(reasons); reasons != "" && (found == nil || found[1] != want) {
+				t.Errorf("seed %d: %s: %s, want the advice %q", seed+1, faults, reasons, want)
+			}
+			wantResults(t, seed+1, map[string]string{start + want + "; " + faults: passes})
+		}
+	}
+	out := inSim(t, 1, "cluster 8 swim monitor=off; await joined; allow dead node5; cut others node5; sleep 30s; "+
+		"heal; converge nodes 60s")
+	if want := fmt.Sprintf(" of %g false failures ", out.Measures["false_verdicts"]); !strings.Contains(fmt.Sprint(out.Reasons), want) {
+		t.Errorf("%q, want %q as in the table", out.Reasons, want)
+	}
 }
