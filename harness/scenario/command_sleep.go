@@ -7,6 +7,9 @@ import (
 // briefWait is the name of a wait that is too short for a line of progress.
 const briefWait = "a random point of the round"
 
+// sleepWait follows the duration in the name of a sleep.
+const sleepWait = " to pass"
+
 // sleeper runs the command sleep.
 type sleeper struct {
 	runContext
@@ -39,7 +42,7 @@ func (s *sleeper) sleepFor(duration string) error {
 		return err
 	}
 	// The longer limit lets the sleep end at a regular poll, so that it does not shift later polls.
-	return s.poller.until(seconds(d)+" to pass", d+s.setup.pollInterval(), s.poller.after(d, ""))
+	return s.poller.until(seconds(d)+sleepWait, d+s.setup.pollInterval(), s.poller.after(d, ""))
 }
 
 // sleepRandom waits for a random point of the protocol's cycle of rounds. If the cluster has not settled, it waits at

@@ -30,6 +30,8 @@ type statusReporter struct {
 	updated time.Time
 	// printed has the last line that was printed about each node.
 	printed map[string]string
+	// lastWait is the wait that was shown last.
+	lastWait string
 }
 
 // receive reports a new verdict.
@@ -134,6 +136,10 @@ func (s *statusReporter) explain(what, detail string) {
 			detail = fmt.Sprintf("%s; %d of %d suspect %s", detail, len(by), len(by)+len(not), down[0])
 		}
 	}
+	if what == s.lastWait && strings.HasSuffix(what, sleepWait) && isVirtual(s.cluster) {
+		return // virtual time passes too quickly to need a reminder
+	}
+	s.lastWait = what
 	s.log.waiting(what, strings.TrimPrefix(detail, "; "))
 }
 
