@@ -123,6 +123,9 @@ type Limited interface {
 	Cannot() []string
 }
 
+// EndOfMonitor is a word for [Can]: a script ends or restarts the monitor.
+const EndOfMonitor = "end of the monitor"
+
 // Foreign is a Backend whose nodes are those of another system, which ignores the intervals of a [ClusterSpec].
 type Foreign interface {
 	Backend
@@ -206,7 +209,7 @@ type Growing interface {
 	Cluster
 	// Add starts one more node, with the next number. Its seed is node1, or all running nodes if there is no
 	// provider. drops has the share that each faulty link of the node loses from the start, as in [Cutting].
-	// Add returns when the node listens and the provider has registered it.
+	// Add returns when the node listens and, unless a fault is in the way, the provider has registered it.
 	Add(ctx context.Context, drops map[Link]float64) error
 }
 

@@ -35,7 +35,7 @@ func runSettled(t *testing.T, b *fakeBackend, script string, change func(*Option
 	if change != nil {
 		change(&o)
 	}
-	out, err := Run(t.Context(), o, "mine.txt", []byte(script))
+	out, err := RunOrRefuse(t.Context(), o, "mine.txt", []byte(script))
 	if err != nil {
 		t.Fatal(err)
 	}

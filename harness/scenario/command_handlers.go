@@ -15,6 +15,8 @@ func (r *run) handle(l line) error {
 		return r.spreadNodes(l)
 	case syntax.Repeat:
 		return r.repeat(l)
+	case syntax.Rollout:
+		return r.rollout(l)
 	case "sleep":
 		return r.sleeper.sleep(l)
 	case "calm":

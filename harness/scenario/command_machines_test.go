@@ -22,6 +22,8 @@ type placedBackend struct {
 	unplugged []string
 }
 
+func (*placedBackend) Name() string { return "ssh" }
+
 func (b *placedBackend) Start(ctx context.Context, s harness.ClusterSpec) (harness.Cluster, error) {
 	b.asked = s.Machines
 	_, err := b.fakeBackend.Start(ctx, s)

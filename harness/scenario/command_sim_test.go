@@ -22,7 +22,7 @@ func simulated(t *testing.T, lines string) (scenario.Outcome, *sim.World) {
 		return world, err
 	}}
 	text := "cluster 4 rr\nawait joined\n" + strings.ReplaceAll(lines, "; ", "\n") + "\n"
-	out, err := scenario.Run(t.Context(), o, "plan.txt", []byte(text))
+	out, err := scenario.RunOrRefuse(t.Context(), o, "plan.txt", []byte(text))
 	if err != nil {
 		t.Fatalf("%s: %v", lines, err)
 	}
@@ -126,8 +126,10 @@ func TestAStartWaitsForTheRegistrationOnASlowNetwork(t *testing.T) {
 func TestALongStartHidesNoLateVerdict(t *testing.T) {
 	for _, start := range []string{"add", "restart node4", "restart monitor node4", "restart provider monitor node3 node4"} {
 		longest := time.Duration(0)
-		for loss := 50; loss <= 85; loss += 5 {
-			lines := fmt.Sprintf("allow dead others; loss %d%% to provider; kill node2; %s; await dead node2 within 5s", loss, start)
+		for _, fault := range []string{
+			"loss 45% to provider", "loss 85% to provider", "network servers delay 100% 1s", "network servers delay 100% 2s",
+		} {
+			lines := fmt.Sprintf("allow dead others; %s; kill node2; %s; await dead node2 within 5s", fault, start)
 			out, world := simulated(t, lines)
 			if out.Verdict == harness.Pass {
 				t.Errorf("%s: passes after %v", lines, world.Elapsed())
@@ -186,6 +188,29 @@ func TestJoinedWaitsForAProcessThatRegistersLate(t *testing.T) {
 			out, err := scenario.Run(t.Context(), o, "late.txt", []byte(strings.ReplaceAll(lines, "; ", "\n")))
 			if err != nil || out.Verdict != want {
 				t.Errorf("%s: %v, %s: %v; want %s", lines, err, out.Verdict, out.Reasons, want)
+			}
+		}
+	}
+}
+
+// A node that runs has started, however rarely or late the provider's answers reach it.
+func TestABadLinkToTheProviderDoesNotEndARun(t *testing.T) {
+	const repair = "; heal; network servers delay 0% 1s; await joined; expect alive node1"
+	for fault, hopeless := range map[string]bool{
+		"loss 90% to provider": true, "loss 90% from provider": true, "network servers lose 90%": true,
+		"network servers delay 100% 3s": true, "network servers delay 100% 20s": true,
+		"network servers delay 100% 2s": false, "network servers delay 45% 1m": false,
+		"network servers lose 45%; loss 45% to provider; loss 45% from provider": false,
+	} {
+		for _, start := range []string{"restart node4", "add", "restart node3 node4; add"} {
+			lines := "allow dead others; " + fault + "; " + start
+			if out, _ := simulated(t, lines+repair); out.Verdict != harness.Pass {
+				t.Errorf("%s: %s: %v", lines, out.Verdict, out.Reasons)
+			}
+			// As with a paused provider, the start must not make other faults last longer than the script says.
+			paused, _ := simulated(t, "pause provider; "+start+"; exists nothing")
+			if out, _ := simulated(t, lines+"; exists nothing"); hopeless && out.Took != paused.Took {
+				t.Errorf("%s: it takes %v, and %v with a paused provider", lines, out.Took, paused.Took)
 			}
 		}
 	}

@@ -57,7 +57,7 @@
 //  2. Package harness/program reads the flags and variables, and has harness/internal/commands/settings check and combine
 //     them. commands.PlayScript turns the settings into [Options] with a backend, and calls [Run] with
 //     scenarios/single.txt.
-//  3. Run checks the script, and writes a copy in which "kill" has another name, because testscript has its own kill.
+//  3. Run rehearses the script, and writes a copy in which "kill" has another name, because testscript has its own kill.
 //     Testscript runs that copy (script_engine.go): it evaluates conditions and variables, and calls run.execute for
 //     each of our commands. The line "cluster" starts the backend: harness/internal/backend/compose finds the
 //     containers, and opens a bash in each by "docker exec". Package harness/internal/backend/cluster starts the monitor, the

@@ -16,7 +16,7 @@ func simulate(t *testing.T, script string) scenario.Outcome {
 	t.Helper()
 	o := scenario.DefaultOptions()
 	o.Backend, o.Runs, o.Seed, o.Unrecorded = sim.Backend{}, t.TempDir(), 1, true
-	out, err := scenario.Run(t.Context(), o, "script.txt", []byte(script))
+	out, err := scenario.RunOrRefuse(t.Context(), o, "script.txt", []byte(script))
 	if err != nil {
 		t.Fatal(err)
 	}

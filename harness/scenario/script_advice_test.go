@@ -98,7 +98,7 @@ func TestARowHasItsOwnResult(t *testing.T) {
 	const died, result = "kill node3 / await dead node3 / ", "kill node3 / menu 1 / await results / "
 	for lines, want := range map[string]string{
 		died + "expect alive node3":                            "pass",
-		died + "sleep never":                                   "pass",
+		died + "exists nothing":                                "pass",
 		died + "await dead node2":                              "pass fail",
 		result + "expect dead node2":                           "pass",
 		result + "expect victims node2":                        "fail",

@@ -68,16 +68,17 @@ func (p *setup) checkEffect(l line) error {
 	if len(l.args) > 0 {
 		subject = l.args[0]
 	}
+	leaves := l.name == "leave" || l.name == syntax.Rollout
 	switch plugIn := spec.Protocol.Style() == protocol.Guest; {
 	case spec.Alone && needsServers(l):
 		return noEffectf("%s: this cluster has no monitor and no provider, only its nodes; %s", l, p.insteadOfServers(l))
 	case l.name == "clock" && plugIn:
 		return noEffectf("%s: a plug-in detector never reads the wall clock; remove the line", l)
-	case l.name == "leave" && (p.foreign() || p.chosen.Foreign()):
+	case leaves && (p.foreign() || p.chosen.Foreign()):
 		return noEffectf("%s: the harness cannot tell a member of %s to leave; write kill instead", l, p.title())
-	case l.name == "leave" && plugIn:
+	case leaves && plugIn:
 		return noEffectf("%s: a plug-in detector has no message for a departure; write kill instead", l)
-	case l.name == "leave" && !spec.Agree && !spec.Protocol.Leaves():
+	case leaves && !spec.Agree && !spec.Protocol.Leaves():
 		return noEffectf("%s: nodes of %s cannot leave while only a monitor judges; write %[2]s+agree or monitor=off "+
 			"in the cluster line", l, spec.Protocol.Name)
 	case l.name == "converge" && subject == "nodes" && !spec.Alone && spec.Protocol.Decides():
@@ -126,7 +127,7 @@ func (p *setup) checkOptions(options []string) error {
 		return noEffectf("tls=on and key=new exclude each other: certificates replace the shared key; write only one")
 	}
 	for _, option := range options {
-		if err := checkOptionOf(p.spec, option, p.countsInRounds()); err != nil && !p.options.Varied {
+		if err := p.checkOption(option); err != nil && !p.options.Varied {
 			return err
 		}
 	}
@@ -135,12 +136,21 @@ func (p *setup) checkOptions(options []string) error {
 
 func (p *setup) countsInRounds() bool { return p.script.CountsInRounds(p.options.Variables) }
 
-// checkOptionOf is like [CheckOption], but also knows that a script's durations may build on the gossip interval.
-func checkOptionOf(spec harness.ClusterSpec, option string, countsInRounds bool) error {
-	if strings.HasPrefix(option, "gossip=") && countsInRounds {
+// ignoresGossip reports whether neither a cluster nor the script has a use for the gossip interval.
+func (p *setup) ignoresGossip(spec harness.ClusterSpec) bool {
+	return detectors.IgnoresGossip(spec.Protocol, spec.Alone) && !p.countsInRounds()
+}
+
+// checkOption is like [CheckOption], but also knows the script. Its durations may build on the gossip interval, and its
+// detector may be a variable, for whose other values the option has an effect.
+func (p *setup) checkOption(option string) error {
+	variable := slices.ContainsFunc(p.script.Lines, func(l syntax.Line) bool {
+		return l.Command == "cluster" && len(l.Args) > 1 && len(syntax.Line{Args: l.Args[1:2]}.Variables()) > 0
+	})
+	if variable || strings.HasPrefix(option, "gossip=") && p.countsInRounds() {
 		return nil
 	}
-	return CheckOption(spec, option)
+	return CheckOption(p.spec, option)
 }
 
 // CheckOption returns an error if the detector of a cluster does not use an option of its cluster line.
@@ -148,7 +158,7 @@ func CheckOption(spec harness.ClusterSpec, option string) error {
 	name, _, _ := strings.Cut(option, "=")
 	d, style := detectors.Detector{Parameters: spec.Parameters}, spec.Protocol.Style()
 	switch {
-	case name == "gossip" && ignoresGossip(spec):
+	case name == "gossip" && detectors.RefusesGossip(spec.Parameters, spec.Alone, spec.Speed):
 		return noEffectf("%s has no effect, because swim has no gossip rounds; set its pace with heartbeat=", option)
 	case name == "align" && !spec.Aligned && (style == protocol.SWIM || style == protocol.Guest):
 		return noEffectf("%s has no effect, because %s has no gossip rounds; leave it out", option, spec.Protocol.Name)
@@ -157,11 +167,4 @@ func CheckOption(spec harness.ClusterSpec, option string) error {
 			"choose a protocol such as brr", option, spec.Protocol.Name)
 	}
 	return nil
-}
-
-// ignoresGossip reports whether a cluster has no use for a gossip interval. SWIM needs one only for a monitor, and to
-// keep it below a short T_fail.
-func ignoresGossip(spec harness.ClusterSpec) bool {
-	return spec.Protocol.Style() == protocol.SWIM && spec.Alone &&
-		spec.Timing.Fail > spec.Protocol.DefaultTiming().Scaled(spec.Speed).Gossip
 }

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,7 +10,9 @@ import (
 	"strings"
 	"time"
 
+	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/detectorcheck"
 	"gossiprpc/harness/internal/script/syntax"
 	"gossiprpc/harness/internal/script/timeline"
 	"gossiprpc/harness/sim"
@@ -20,13 +23,14 @@ type Rehearsal struct {
 	Cluster harness.ClusterSpec // as it starts, before the script adds nodes
 	Lines   []string            // the other lines that would run, and the script's files, with their variables expanded
 
-	countsInRounds bool
+	setup *setup
 }
 
 // CheckOption returns an error if neither the detector nor the script uses an option of the cluster line.
-func (r Rehearsal) CheckOption(option string) error {
-	return checkOptionOf(r.Cluster, option, r.countsInRounds)
-}
+func (r Rehearsal) CheckOption(option string) error { return r.setup.checkOption(option) }
+
+// UsesGossip reports whether the detector or the script uses the cluster's gossip interval.
+func (r Rehearsal) UsesGossip() bool { return r.setup == nil || !r.setup.ignoresGossip(r.Cluster) }
 
 // Rehearse returns the first error in a script's arguments, such as a duration without a unit or a node that the
 // cluster lacks. It runs the commands on a simulated cluster and skips all waits, so it is quick. It runs no programs.
@@ -48,10 +52,10 @@ func Rehearse(ctx context.Context, o Options, file string, text []byte) (_ Rehea
 	if err != nil {
 		return Rehearsal{}, err
 	}
-	b := &rehearsalBackend{Backend: o.Backend}
+	b := &rehearsalBackend{Backend: o.Backend, real: o}
 	o.Backend, o.Progress = b, Silent{}
 	b.run = newRun(ctx, o, f, script)
-	b.countsInRounds = b.run.setup.countsInRounds()
+	b.setup = b.run.setup
 	err = errors.Join(b.runScript(file, script), b.run.close(), f.close())
 	if err == nil && b.run.cluster == nil {
 		err = fmt.Errorf("%s: the script starts no cluster on %s, want a line such as: cluster 8 rr", file, b.Name())
@@ -59,10 +63,22 @@ func Rehearse(ctx context.Context, o Options, file string, text []byte) (_ Rehea
 	return b.Rehearsal, err
 }
 
+// checkByRehearsal returns an error for the first line after the cluster line that cannot run. A run would get there
+// perhaps minutes after its start. It reports the earlier mistakes itself, at once.
+func (o Options) checkByRehearsal(ctx context.Context, file string, text []byte) error {
+	o.Seed = 1 // no mistake depends on it
+	rehearsal, err := Rehearse(ctx, o, file, text)
+	if err == nil || rehearsal.Cluster.Nodes == 0 || ctx.Err() != nil {
+		return nil //nolint:nilerr // the run reports it, with a folder and a verdict
+	}
+	return scriptError{err}
+}
+
 // rehearsalBackend has the name and the limits of a backend, but its cluster is simulated.
 type rehearsalBackend struct {
 	harness.Backend
 	Rehearsal
+	real     Options // with the backend of the run
 	run      *run
 	world    *sim.World
 	starting bool // time passes only while processes start
@@ -79,6 +95,9 @@ func (b *rehearsalBackend) Cannot() []string {
 func (b *rehearsalBackend) Start(ctx context.Context, s harness.ClusterSpec) (harness.Cluster, error) {
 	if s.Unrecorded = true; b.Name() != "sim" {
 		s.TLS, s.Key = false, ""
+	}
+	if detectorcheck.Applies(s.Protocol) { // a user's detector may print or panic, and no line depends on its verdicts
+		s.Protocol, _ = protocol.ByName("swim")
 	}
 	return sim.Backend{
 		World: func(c sim.Config) (_ *sim.World, err error) {
@@ -103,8 +122,9 @@ func (b *rehearsalBackend) runScript(file string, script syntax.Script) error {
 	}
 	script.Files = nil // a rehearsal writes no files
 	commands := map[string]handler{}
+	executes := slices.ContainsFunc(script.Lines, func(l syntax.Line) bool { return l.Command == "exec" })
 	text := script.Format(func(name string) string {
-		if name == "env" || slices.Contains(harmless, name) {
+		if name == "env" || slices.Contains(harmless, name) || name == "wait" && !executes {
 			return name
 		}
 		commands["rehearse-"+name] = func(neg bool, args []string) error { return b.execute(name, neg, args) }
@@ -125,30 +145,51 @@ func (b *rehearsalBackend) execute(name string, neg bool, args []string) error {
 	}
 	command := syntax.Lookup(name)
 	if command.Name == "" {
-		return nil
+		return syntax.CheckEngineCommand(name, args)
 	}
-	if name == syntax.Repeat && syntax.Check(name, args) == nil {
-		times, lines, _ := syntax.Unfold(name, args) // Check has read them
-		for _, l := range slices.Repeat(lines, times) {
-			if err := b.execute(l.Command, false, l.Args); err != nil {
-				return err
-			}
+	if b.run.cluster != nil && !neg && syntax.Check(name, args) == nil { // else the run's own code reports the mistake
+		if err := b.real.checkBackend(line{name, args}, b.Cluster); err != nil {
+			return err
 		}
-		return nil
+		if name == syntax.Repeat || name == syntax.Rollout {
+			return b.executeParts(line{name, args})
+		}
 	}
 	b.starting = name == "cluster" || command.Verb == timeline.Restart || command.Verb == timeline.Add
 	err := b.run.execute(line{name, args}, neg)
 	if err == nil && name == "cluster" {
 		b.Cluster = b.run.setup.spec
 		b.Cluster.NoNetworkFaults = !b.run.setup.mayDisturbNetwork()
-		b.run.checks.cases.assumeResult()
 		b.world.Run(time.Millisecond) // rates divide by the elapsed time
 	}
+	if b.run.cluster != nil && name == "await" && slices.Contains(args, "results") {
+		b.run.checks.cases.assumeResult()
+	}
 	noMachines := b.run.names == nil || b.run.names.Machines == nil
-	realOnly := errors.Is(err, harness.ErrUnsupported) || noMachines && strings.Contains(text, syntax.MachineWord)
+	mayHaveMachines := !slices.Contains([]string{"sim", "local", "docker", "compose", "swarm"}, b.Name())
+	realOnly := errors.Is(err, harness.ErrUnsupported) && b.Name() != "sim" ||
+		noMachines && mayHaveMachines && strings.Contains(text, syntax.MachineWord)
 	needsTime := errors.Is(err, errNoWait) || errors.Is(err, errUnmeasured)
-	if needsTime || harness.Blames(err) || realOnly && b.Name() != "sim" {
+	if needsTime || harness.Blames(err) || realOnly {
 		return nil
 	}
 	return err
+}
+
+// executeParts runs the lines for which a repeat or a rollout stands. The first of their waits would end the command.
+func (b *rehearsalBackend) executeParts(l line) error {
+	times, lines, _ := syntax.Unfold(l.name, l.args) // Check has read them
+	if l.name == syntax.Rollout {
+		nodes, _, err := b.run.readRollout(l)
+		if err := cmp.Or(b.run.setup.checkEffect(l), err); err != nil {
+			return err
+		}
+		lines = []syntax.Line{{Command: "leave", Args: nodes}, {Command: "restart", Args: nodes}}
+	}
+	for _, part := range slices.Repeat(lines, times) {
+		if err := b.execute(part.Command, false, part.Args); err != nil {
+			return err
+		}
+	}
+	return nil
 }

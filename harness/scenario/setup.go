@@ -103,7 +103,9 @@ func (p *setup) unusual() string {
 	}
 	t, usual := p.spec.Timing.Scaled(1/p.options.Speed), p.spec.Protocol.DefaultTiming()
 	add("heartbeat", t.Heartbeat.Round(time.Microsecond), usual.Heartbeat)
-	add("gossip", t.Gossip.Round(time.Microsecond), usual.Gossip)
+	if !p.ignoresGossip(p.spec) {
+		add("gossip", t.Gossip.Round(time.Microsecond), usual.Gossip)
+	}
 	add("fail", t.Fail.Round(time.Microsecond), usual.Fail)
 	add("loss", p.options.Loss, 0.0)
 	if p.options.Power {

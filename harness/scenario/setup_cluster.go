@@ -97,7 +97,6 @@ func (p *setup) readCluster(args []string, dir string) error {
 	}
 	spec.Timing = o.Timing.Or(d.Timing).Scaled(o.Speed)
 	spec.Freshness, spec.Detector = max(d.Freshness, o.Freshness), cmp.Or(d.Detector, o.Detector)
-	usualGossip := spec.Timing.Gossip
 	if err := p.readOptions(&spec, args[2:]); err != nil {
 		return err
 	}
@@ -107,8 +106,8 @@ func (p *setup) readCluster(args []string, dir string) error {
 	if err := p.chooseJudge(&spec, args[2:]); err != nil {
 		return err
 	}
-	if o.Varied && !p.countsInRounds() && ignoresGossip(spec) && usualGossip < spec.Timing.Fail {
-		spec.Timing.Gossip = usualGossip // the simulator would still spread the starts of the nodes over the option's value
+	if t := spec.Timing; detectors.IgnoresGossip(spec.Protocol, spec.Alone) && (!p.countsInRounds() || t.Gossip >= t.Fail) {
+		spec.Timing.Gossip = detectors.FillerGossip(t, spec.Speed)
 	}
 	spec.Agree = p.options.Agree || spec.Alone && !spec.Protocol.Decides()
 	spec.Unrecorded = spec.Unrecorded || spec.Nodes+p.addedNodes() > harness.MostRecorded

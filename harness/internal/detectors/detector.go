@@ -15,6 +15,7 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
@@ -104,4 +105,22 @@ func (d Detector) Validate() error {
 		return fmt.Errorf("nodes of your own cannot run it, want one of %s", list(protocol.Names()))
 	}
 	return cmp.Or(d.CheckAgree(d.Agree), d.Parameters.Validate())
+}
+
+// IgnoresGossip reports whether a cluster has no use for a gossip interval. alone is true if it has no monitor.
+func IgnoresGossip(s protocol.Spec, alone bool) bool { return alone && s.Style() == protocol.SWIM }
+
+// FillerGossip returns the gossip interval for a cluster that ignores the user's, because the programs take only
+// complete intervals. It is the default, or the heartbeat interval if T_fail is too short for that.
+func FillerGossip(t protocol.Timing, speed float64) time.Duration {
+	if usual := protocol.DefaultTiming().Scaled(speed).Gossip; usual < t.Fail {
+		return usual
+	}
+	return t.Heartbeat
+}
+
+// RefusesGossip reports whether a gossip interval is refused as a setting without effect. With a short T_fail it is
+// only ignored, because that T_fail goes with a short gossip interval under all other detectors.
+func RefusesGossip(p protocol.Parameters, alone bool, speed float64) bool {
+	return IgnoresGossip(p.Protocol, alone) && p.Timing.Fail > protocol.DefaultTiming().Scaled(speed).Gossip
 }

@@ -47,7 +47,9 @@ type Backend struct {
 func (b *Backend) Name() string { return "swarm" }
 
 // Cannot implements [harness.Limited].
-func (b *Backend) Cannot() []string { return []string{"partition", "cut", "loss"} }
+func (b *Backend) Cannot() []string {
+	return []string{"partition", "cut", "loss", "add", "rekey", harness.EndOfMonitor}
+}
 
 func (b *Backend) stack() string { return cmp.Or(b.Stack, "gossip-run") }
 

@@ -42,7 +42,7 @@ var descriptions = map[string]string{
 	"RUNS":      "Folder for logs and results. Each run gets a subfolder.",
 	"FIGURES":   "Folder for CSV files and plots.",
 	"LIVE_PAGE": "Serve a web UI that shows the cluster during the run: on or off.",
-	"DETAILS":   "Print more steps and tables in demo, scenario, compare and interop:mixed: on or off.",
+	"DETAILS":   "Print more steps and tables in demo, scenario, measure, compare and interop:mixed: on or off.",
 
 	"DEATH": "How a killed node dies: crash (calls to it are refused) or power (its machine is gone too, so calls " +
 		"time out).",

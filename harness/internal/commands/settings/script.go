@@ -108,7 +108,9 @@ func (in *allFields) followScript() {
 		}
 		return
 	}
-	d, cluster, ok := in.Options().Planned([]byte(line.Quoted()))
+	o := in.Options()
+	o.Varied = true // only the whole script tells whether an option has an effect
+	d, cluster, ok := o.Planned([]byte(line.Quoted()))
 	if !ok {
 		return
 	}
@@ -165,8 +167,9 @@ func (v Values) Replaced(d detectors.Detector, s harness.ClusterSpec) Reasons {
 	r.Add(s.Nodes != v.Nodes, "NODES", ownValue+"; write $NODES in that line")
 	r.Add(d.Base() != v.Choice.Base() && !v.target.Replaces, "PROTOCOL", ownValue+"; write $PROTOCOL in that line")
 	for name, differs := range map[string]bool{
-		"HEARTBEAT": s.Timing.Heartbeat != t.Heartbeat, "GOSSIP": s.Timing.Gossip != t.Gossip,
-		"FAIL": s.Timing.Fail != t.Fail, "FRESHNESS": s.Freshness != v.Freshness, "AGREE": s.Agree && !v.Agree,
+		"HEARTBEAT": s.Timing.Heartbeat != t.Heartbeat,
+		"GOSSIP":    s.Timing.Gossip != t.Gossip && !detectors.IgnoresGossip(s.Protocol, s.Alone),
+		"FAIL":      s.Timing.Fail != t.Fail, "FRESHNESS": s.Freshness != v.Freshness, "AGREE": s.Agree && !v.Agree,
 		"DETECTOR": s.Detector.Rule != v.Choice.Detector.Rule, "PHI_THRESHOLD": s.Detector.Threshold != v.Threshold,
 		"MONITOR": s.Alone != v.Choice.Alone, "SEED": s.Seed != v.Seed, "KEY": s.Key != v.Key,
 	} {

@@ -97,9 +97,9 @@ func (v Values) Unused() Reasons {
 	if v.target.Detectors == targets.ByArguments {
 		return r
 	}
-	d := v.Choice
+	d, speed := v.Choice, 1.0
 	if v.cluster != nil {
-		d.Parameters = v.cluster.Parameters
+		d.Parameters, speed = v.cluster.Parameters, v.cluster.Speed
 	}
 	r.Add(v.Page && v.target.name == "scenario:all", "LIVE_PAGE", "the web UI shows only a single scenario")
 	several := v.target.name == "scenario:all" || v.target.name == "scenario:extra"
@@ -119,22 +119,21 @@ func (v Values) Unused() Reasons {
 	r.Add(d.Runs == detectors.Command && v.Mix == "all" && d.Agree, "AGREE", "only built-in nodes vote; try MIX=half")
 	r.Add(d.Freshness == protocol.Emission && !d.Relays(), "FRESHNESS",
 		d.Base()+" resets no timeout for relayed heartbeats")
-	r.Add(v.ignoresGossip(), "GOSSIP", "swim has no gossip rounds; set its pace with HEARTBEAT")
+	r.Add(v.ignoresGossip() && detectors.RefusesGossip(d.Parameters, d.Alone, speed), "GOSSIP",
+		"swim has no gossip rounds; set its pace with HEARTBEAT")
 	r.Add(d.Runs == detectors.Memberlist, "GOSSIP FAIL", "memberlist takes all its intervals from HEARTBEAT")
 	r.Add(d.Runs == detectors.Folder, "SPEED PROFILE HEARTBEAT GOSSIP FAIL",
 		fmt.Sprintf("%s has its own intervals; set them with its parameters %v", d.Label(), d.Tunable()))
 	return r
 }
 
-// ignoresGossip reports whether the cluster has no use for a gossip interval. SWIM needs one only for a monitor, to
-// keep it below a short T_fail, and where the script builds on it.
+// ignoresGossip reports whether neither the cluster nor the script has a use for a gossip interval.
 func (v Values) ignoresGossip() bool {
-	p, speed := v.Choice.Parameters, 1.0
+	s := v.Choice.Protocol
 	if v.cluster != nil {
-		p, speed = v.cluster.Parameters, v.cluster.Speed
+		s = v.cluster.Protocol
 	}
-	return p.Protocol.Style() == protocol.SWIM && v.Choice.Alone && !v.Foreign() &&
-		p.Timing.Fail > p.Protocol.DefaultTiming().Scaled(speed).Gossip && !v.script.CountsInRounds(v.script.variables)
+	return detectors.IgnoresGossip(s, v.Choice.Alone) && !v.Foreign() && !v.script.CountsInRounds(v.script.variables)
 }
 
 // dropUnused takes settings without effect out of the values, so that no heading names them.
@@ -152,5 +151,6 @@ func (v *Values) dropUnused() {
 	if v.ignoresGossip() { // the simulator would still spread the starts of the nodes over it
 		v.Intervals.Gossip, v.configured.Gossip = 0, 0
 		v.Choice.Timing = v.TimingOf(v.Choice.Protocol)
+		v.Choice.Timing.Gossip = detectors.FillerGossip(v.Choice.Timing, 1)
 	}
 }

@@ -61,6 +61,7 @@ var episodes = []string{
 	"unplug NODE" + dead + "restart NODE" + alive,
 	"interrupt NODE" + dead + "restart NODE" + alive,
 	"leave NODE" + dead + "restart NODE" + alive,
+	"rollout NODE PEER" + allAlive,
 	"pause NODE" + dead + "resume NODE" + alive,
 	"partition NODE" + dead + "heal" + alive,
 	"partition NODE PEER; WAIT; await dead NODE PEER LIMIT; WAIT; mend" + allAlive,
@@ -82,6 +83,7 @@ var episodes = []string{
 	"clock NODE 1s; WAIT; clock NODE -1s" + allAlive,
 	"distance NODE PEER 50ms; WAIT; distance NODE PEER 0s" + allAlive,
 	"menu status; await menu alive within 5s",
+	strings.Repeat("kill NODE; await menu 'NODE.*failed'; expect dead NODE; restart NODE"+alive+"; ", 2),
 	"kill NODE" + dead + "restart PROCESS; WAIT; restart NODE" + allAlive,
 	"kill NODE; WAIT; restart PROCESS; sleep 30s; restart NODE" + allAlive,
 	"kill NODE" + dead + "restart others; sleep 10s; WAIT; restart NODE" + allAlive,
@@ -95,13 +97,14 @@ var episodes = []string{
 var (
 	placeholder  = regexp.MustCompile(`NODE|PEER|PROCESS|WAIT|LIMIT`)
 	needsMonitor = regexp.MustCompile(`monitor|provider|menu`)
-	notAFault    = regexp.MustCompile(`^(await|expect|allow|sleep|menu|redirect) `)
+	needsLeave   = regexp.MustCompile(`^(leave|rollout) `)
+	notAFault    = regexp.MustCompile(`^(await|expect|allow|sleep|menu|redirect|rollout) `)
 )
 
 // Episode returns lines that inject a fault, repair it, and await the verdicts. Afterwards all processes are running.
 func (c ClusterShape) Episode(r *rand.Rand) (lines []string) {
 	fitting := slices.DeleteFunc(slices.Clone(episodes), func(e string) bool {
-		return !c.Monitor && needsMonitor.MatchString(e) || !c.Leaves && strings.HasPrefix(e, "leave") ||
+		return !c.Monitor && needsMonitor.MatchString(e) || !c.Leaves && needsLeave.MatchString(e) ||
 			c.PlugIn && strings.HasPrefix(e, "clock")
 	})
 	order := r.Perm(c.Nodes)

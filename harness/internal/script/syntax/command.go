@@ -111,6 +111,21 @@ func List(keep func(Command) bool) string {
 var EngineCommands = strings.Fields("cd chmod cmp cmpenv cp env exec exists grep mkdir mv rm skip stderr stdin stdout " +
 	"stop symlink ttyin ttyout unix2dos unquote wait")
 
+// CheckEngineCommand returns an error if a line of testscript's own has too few arguments.
+func CheckEngineCommand(name string, args []string) error {
+	least := 1
+	switch name {
+	case "env", "skip", "stop", "unquote", "wait":
+		least = 0
+	case "chmod", "cmp", "cmpenv", "cp", "grep", "mv", "symlink":
+		least = 2
+	}
+	if len(args) < least {
+		return fmt.Errorf("%q lacks an argument, want at least %d", join(name, args), least)
+	}
+	return nil
+}
+
 // Exists reports whether the language has a command, which may be one of testscript's own.
 func Exists(name string) bool {
 	return Lookup(name).Name != "" || slices.Contains(EngineCommands, name)
@@ -184,6 +199,9 @@ func join(name string, args []string) string {
 
 // Repeat is the command that runs other commands several times.
 const Repeat = "repeat"
+
+// Rollout is the command that replaces the processes of nodes, one after the other.
+const Rollout = "rollout"
 
 // maxRepeat is the maximum number of repetitions. There is a limit because scripts may come over the network.
 const maxRepeat = 1000

@@ -72,6 +72,11 @@ var table = []Command{
 		Help: "Make nodes leave the cluster gracefully (SIGTERM). A paused node leaves when it is resumed. Needs swim " +
 			"or library, or a gossip protocol with +agree or monitor=off.",
 	},
+	{
+		Name: Rollout, Usage: "NODE... [every D]", Group: stopAndAdd, least: 1, most: -1, Traits: NeedsSignals,
+		Help: `Replace nodes one at a time, by their numbers: "leave", "restart" and "await alive" for each. With ` +
+			"every, a node leaves no sooner than D after the previous one did. Works wherever leave does.",
+	},
 	onProcesses("unplug", timeline.Unplug, stopAndAdd, DisturbsNetwork|IsCondition,
 		"Kill processes as a power cut does: until a restart, calls to them time out instead of being refused."),
 	{
@@ -200,7 +205,8 @@ const awaitHelp = `Wait until a condition is true, and fail if that took longer 
   results           the test case has written its result
   dead, alive       the monitor has declared the nodes failed, or alive
   menu              the monitor has printed a matching text since the
-                    last line that was typed there`
+                    last line that was typed there. A line about a node
+                    must be newer than its last fault or repair`
 
 const expectHelp = `Fail unless a condition is true.
   dead, alive       the monitor now considers the nodes failed, or alive
