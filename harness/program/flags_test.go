@@ -40,6 +40,7 @@ var unseen = map[string]string{
 	"chaos small: detector":                "the same",
 	"lab: death loss delay runs":           "the lab ends before its cluster runs; the options are those of scenario",
 	"measure: plot":                        "it changes only the figure: see measure_test.go",
+	"measure: title details":               "see harness/internal/experiments/sweep",
 	"measure: flags-only":                  "it needs a variable to ignore: see rerun_test.go",
 	"compare: flags-only":                  "the same",
 	"compare: together":                    "it changes only how long the real runs take",

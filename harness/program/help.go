@@ -20,7 +20,7 @@ var commandGroups = []kong.Group{
 var flagGroups = []config.FlagGroup{
 	{
 		Title: "What to measure:", Main: "vary plot conditions=LIST repeat=N",
-		More: "calm=TIME slow=FRACTION rerun-seed=N flags-only",
+		More: "calm=TIME slow=FRACTION title=TEXT rerun-seed=N flags-only",
 	},
 	{Title: "Your requirements:", Main: "within=TIME false-alarms=N bytes=N", More: "effort=X"},
 	{

@@ -13,6 +13,8 @@ type measureScript struct {
 	Script   string   `arg:"" help:"A script file, a built-in script such as single, or all for the three test cases."`
 	Vary     []string `sep:"none" placeholder:"NAME=A,B" help:"Try each value of a setting or script variable. May be repeated."`
 	Plot     []string `placeholder:"NAME" help:"Metrics to plot, by their names in the CSV files, or all. Default: those that answer the script's question."`
+	Title    string   `placeholder:"TEXT" help:"Title of the plot. Default: the name of the script."`
+	Details  bool     `help:"Also explain the metrics of the table."`
 	Sources  sources  `embed:""`
 	Settings any      `embed:""`
 }
@@ -59,11 +61,11 @@ Examples:
 }
 
 // sweepTask measures a script. Programs that are built with the tag light do not have it.
-var sweepTask = func(context.Context, io.Writer, settings.Input, string, []string, []string) error {
+var sweepTask = func(context.Context, io.Writer, settings.Input, string, []string, []string, string) error {
 	return settings.Wrongf("this build cannot draw plots; `go run ./harness/gossiprpc measure` can")
 }
 
 // Run measures the script.
 func (m measureScript) Run(ctx context.Context, out io.Writer) error {
-	return sweepTask(ctx, out, m.Sources.given(m.Settings), m.Script, m.Vary, m.Plot)
+	return sweepTask(ctx, out, withDetails(m.Sources.given(m.Settings), m.Details), m.Script, m.Vary, m.Plot, m.Title)
 }

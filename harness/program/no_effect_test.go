@@ -36,8 +36,8 @@ func TestASweepRefusesOnlyWhatNoRowUses(t *testing.T) {
 	}
 }
 
-// A T_fail must be above the gossip interval, also under SWIM.
-func TestSWIMTakesAGossipIntervalThatItNeeds(t *testing.T) {
+// Commands and scripts may name a gossip interval below a short T_fail, as all other detectors need one.
+func TestSWIMTakesAGossipIntervalWithAShortTFail(t *testing.T) {
 	ran(t, "scenario --backend=sim --seed=1 --heartbeat=200ms --gossip=1s --fail=2s "+deathIn(t, "4 swim"))
 }
 
@@ -105,5 +105,38 @@ func TestExtraSkipsWhatADetectorCannotRun(t *testing.T) {
 		if r.err != nil || !strings.Contains(r.out, "emission: skipped") || !strings.Contains(r.out, "scenarios passed") {
 			t.Errorf("%s: %v\n%s", name, r.err, r.out)
 		}
+	}
+}
+
+func TestAnOptionRunsIfAnyValueOfTheVariableUsesIt(t *testing.T) {
+	for _, options := range []string{
+		"heartbeat=500ms gossip=1s fail=5s", "heartbeat=500ms gossip=1s fail=2s", "heartbeat=500ms fail=2s", "align=false",
+		"heartbeat=500ms gossip=3s fail=2s",
+	} {
+		for command, flags := range map[string]string{"scenario": "--seed 1", "measure": "--repeat 1"} {
+			r := tryScript(t, command, "cluster 4 $PROTOCOL "+options+"; await joined; kill node4; await dead node4",
+				flags+" --protocol swim")
+			if r.err != nil || regexp.MustCompile(`gossip (\d|interval)`).MatchString(r.out) {
+				t.Errorf("%s with %s: %v, want a pass without a gossip interval\n%s", command, options, r.err, r.out)
+			}
+		}
+	}
+	ran(t, "scenario all --backend=sim --seed=1 --protocol=swim --heartbeat=200ms --fail=2s")
+}
+
+func TestSWIMsRowsHaveNoGossipInterval(t *testing.T) {
+	r := tryScript(t, "measure", "cluster 4 brr; await joined; kill node4; await dead node4",
+		"--repeat 1 --profile lan --monitor off --vary fail=2s,5s --vary protocol=swim,brr")
+	if r.err != nil || strings.Count(r.out, "gossip ") != 1 || strings.Contains(r.out, "unless noted") {
+		t.Errorf("%v, want only the gossip interval of brr\n%s", r.err, r.out)
+	}
+	for _, row := range csvRows(t, "*-runs.csv") {
+		if strings.Contains(row["cluster"], "gossip=") != (row["protocol"] == "brr") {
+			t.Errorf("%s has the cluster %s", row["protocol"], row["cluster"])
+		}
+		repeatRow(t, row)
+	}
+	if r := tryScript(t, "measure", "cluster 4 swim fail=2s; await joined", "--vary gossip=1s,500ms"); !wrongUse(r.err) {
+		t.Errorf("%v, want a refusal of an axis without effect", r.err)
 	}
 }

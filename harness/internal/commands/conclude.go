@@ -46,7 +46,7 @@ func printEnding(out io.Writer, outcomes []scenario.Outcome, details bool) {
 	// A user's own script always gets the metrics.
 	metrics := details || len(outcomes) == 1 && outcomes[0].Name != "demo" && !slices.Contains(Cases, outcomes[0].Name)
 	if metrics {
-		printMeasures(screen, outcomes)
+		printMeasures(screen, outcomes, details)
 	}
 	printSummary(screen.Bounded(), outcomes, metrics)
 	fmt.Fprintln(out)

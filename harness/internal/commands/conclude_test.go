@@ -95,8 +95,12 @@ func TestOwnScriptHasItsMeasures(t *testing.T) {
 	if err := os.WriteFile("mine.txt", []byte("cluster 4 rr\nawait joined\ncalm 10s\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if out, err := simulated(t, "mine.txt"); err != nil || !strings.Contains(out, "observers wrong, %") {
-		t.Errorf("%v, want the measures in\n%s", err, out)
+	for flag, explained := range map[string]bool{"--details=off": false, "--details=on": true} {
+		out, err := simulated(t, "mine.txt", flag)
+		if err != nil || !strings.Contains(out, "observers wrong, %") || strings.Contains(out, "observers wrong: ") != explained ||
+			strings.Contains(out, "EXPERIMENTS.md") == explained {
+			t.Errorf("%s: %v, want the metrics, explained: %t\n%s", flag, err, explained, out)
+		}
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
 	"gossiprpc/harness/internal/commands/legend"
+	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/harness/internal/lab/baseline"
 	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/internal/trial"
@@ -22,7 +23,7 @@ func PrintResults(out *terminal.Screen, outcomes []scenario.Outcome) {
 	if len(outcomes) > 0 {
 		printCases(out, outcomes)
 		printRules(out, outcomes)
-		printMeasures(out, outcomes)
+		printMeasures(out, outcomes, true)
 		printSummary(out.Bounded(), outcomes, true)
 	}
 }
@@ -64,7 +65,7 @@ func printCases(out *terminal.Screen, outcomes []scenario.Outcome) {
 }
 
 // printMeasures prints the measures that any of the runs has: as a list for one run, and else with a row for each.
-func printMeasures(out *terminal.Screen, outcomes []scenario.Outcome) {
+func printMeasures(out *terminal.Screen, outcomes []scenario.Outcome, details bool) {
 	var histories []history.History
 	for _, o := range outcomes {
 		histories = append(histories, o.History)
@@ -92,7 +93,7 @@ func printMeasures(out *terminal.Screen, outcomes []scenario.Outcome) {
 	}
 	fmt.Fprintln(out)
 	out.Table(t)
-	fmt.Fprint(out, "\n", out.Paint(terminal.Faint, out.Fill(legend.Of(shown), 2)))
+	fmt.Fprint(out, "\n", out.Paint(terminal.Faint, out.Fill(settings.Values{}.Spell(legend.Below(shown, out.LeftOut(t), details)), 2)))
 }
 
 // figure returns a measure of a run as a text, or "" if the run does not have it.

@@ -2,6 +2,7 @@
 package legend
 
 import (
+	"slices"
 	"strings"
 
 	"gossiprpc/harness/history"
@@ -27,6 +28,17 @@ var meanings = map[string]string{
 	"healthy_nodes_failed":    "nodes without a fault that a healthy judge declared failed",
 	"faulty_node_verdicts":    "how often a judge declared the faulty, running node failed",
 	"verdict_changes":         "how often a judge declared the faulty node failed or took that back",
+}
+
+// Below returns the text below a table of metrics, which lacks the columns with the titles in leftOut. With details, it
+// explains the metrics that the table shows. Otherwise it says where they are explained.
+func Below(metrics []history.Measure, leftOut []string, details bool) string {
+	if !details {
+		return "DETAILS=on explains these metrics, and so does docs/EXPERIMENTS.md.\n"
+	}
+	return Of(slices.DeleteFunc(slices.Clone(metrics), func(m history.Measure) bool {
+		return slices.Contains(leftOut, strings.ReplaceAll(m.Title, "\n", " "))
+	}))
 }
 
 // Of returns a line with the title and the meaning of each metric. It skips those that are not in [history.Measures].

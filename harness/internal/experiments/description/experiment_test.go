@@ -65,7 +65,11 @@ func TestASettingIsNamedOnlyWhereItApplies(t *testing.T) {
 	for _, s := range known {
 		e := grid(3)
 		e.Points[0].Settings, e.Points[1].Settings = Settings{s.name: "7"}, Settings{s.name: "7"}
-		if text, want := e.Caption(nil), "With a0 or a1: "+Phrase(s.name, "7"); !strings.Contains(text, want) {
+		want := "With a0 or a1: " + Phrase(s.name, "7")
+		if s.inline {
+			want = Phrase(s.name, "7") + " (for a0 or a1)"
+		}
+		if text := e.Caption(nil); !strings.Contains(text, want) {
 			t.Errorf("%q lacks %q", text, want)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/commands/settings"
+	"gossiprpc/harness/internal/detectors"
 )
 
 // Settings has the values with which a point really ran, whether they come from the user, a script or a default. The
@@ -24,6 +25,8 @@ type setting struct {
 	words string
 	// usual is a value that a description leaves out. Optional.
 	usual string
+	// inline is true if its only value needs no sentence of its own where the setting applies to only some points.
+	inline bool
 }
 
 // known has all settings, in the order of a description.
@@ -31,7 +34,7 @@ var known = []setting{
 	{name: "protocol"},
 	{name: "nodes"},
 	{name: "heartbeat", words: "heartbeat interval"},
-	{name: "gossip", words: "gossip interval"},
+	{name: "gossip", words: "gossip interval", inline: true},
 	{name: "fail", words: "timeout T_fail"},
 	{name: "speed", words: "speed factor", usual: "1"},
 	{name: "freshness", words: "timeout from", usual: "arrival"},
@@ -93,6 +96,9 @@ func Of(c harness.ClusterSpec, hasIntervals bool, backend string, v settings.Val
 		if s[name] = ownIntervals; hasIntervals {
 			s[name] = time.Duration(float64(d) * speed).Round(time.Microsecond).String()
 		}
+	}
+	if hasIntervals && detectors.IgnoresGossip(c.Protocol, c.Alone) {
+		delete(s, "gossip")
 	}
 	switch {
 	case backend == "sim":
@@ -205,7 +211,9 @@ func (e Experiment) aboutSettings() string {
 	for _, s := range known {
 		all := e.valuesOf(s.name)
 		for _, g := range all {
-			if g.value != s.rule(all, len(e.Points)) {
+			if s.inline && len(all) == 1 && len(g.points) < len(e.Points) {
+				phrases.add("", Phrase(s.name, g.value)+" (for "+e.name(g)+")")
+			} else if g.value != s.rule(all, len(e.Points)) {
 				phrases.add(e.name(g), Phrase(s.name, g.value))
 			} else if g.value != s.usual {
 				phrases.add("", Phrase(s.name, g.value))

@@ -18,6 +18,7 @@ import (
 // axis is something that varies, with its values.
 type axis struct {
 	name      string
+	words     string // replaces its usual name in plots and captions; optional
 	values    []string
 	variable  string // its name in the script; "": it has none
 	inCluster bool   // the variable stands in the cluster line

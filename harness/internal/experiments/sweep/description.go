@@ -137,6 +137,7 @@ func (s *Sweep) aboutNodes() (all []string) {
 			system, _ := foreign.System()
 			add(p.values.Choice.Base() + " is " + system + ".")
 		}
+		add(p.aboutOwnTimeouts())
 		add(when(p.defect.Name != "", p.rehearsal.Cluster.Protocol.Name+" has a defect: "+p.defect.Name+"."))
 		if death := p.death(); death == "crash" || death == "both" {
 			add(description.AboutCrashes(p.rehearsal.Cluster, p.options.Backend))

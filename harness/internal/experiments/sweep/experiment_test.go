@@ -19,7 +19,7 @@ func runShipped(t *testing.T, name, flags string, vary ...string) string {
 	t.Helper()
 	t.Chdir(t.TempDir())
 	var out strings.Builder
-	if err := Run(t.Context(), &out, settings.From(strings.Fields(flags)), name, vary, nil); err != nil {
+	if err := Run(t.Context(), &out, settings.From(strings.Fields(flags)), name, vary, nil, ""); err != nil {
 		t.Fatalf("%v\n%s", err, &out)
 	}
 	return out.String()

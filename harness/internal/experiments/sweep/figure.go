@@ -44,6 +44,7 @@ func (s *Sweep) draw(out io.Writer, name string) error {
 	if len(s.scripts) > 1 {
 		c.Title = "The three test cases" + when(len(drawn) == 1, ": "+legend.LabelOf(drawn[0]).Words)
 	}
+	c.Title = cmp.Or(s.title, c.Title)
 	c.Measures = legend.Labelled(drawn)
 	if err := c.Draw(s.settings.Figures, name); err != nil {
 		return err
@@ -139,6 +140,8 @@ func (a axis) phrase(value string) string {
 	switch {
 	case a.name == "protocol":
 		return value
+	case a.words != "":
+		return a.words + "\u00a0" + description.Spaced(value)
 	case a.setting || a.inCluster:
 		return description.Phrase(a.name, a.canonical(value))
 	}
@@ -157,7 +160,7 @@ func (a axis) canonical(value string) string {
 func (a axis) ticks() (title string, words []string) {
 	title, places := a.name, a.places()
 	if a.setting || a.inCluster {
-		title = cmp.Or(when(a.name == "nodes", "number of nodes"), description.Words(a.name)+a.scope())
+		title = cmp.Or(a.words, when(a.name == "nodes", "number of nodes"), description.Words(a.name)+a.scope())
 	}
 	isDuration := func(value string) bool { d, err := time.ParseDuration(value); return err == nil && d != 0 }
 	isPercent := func(value string) bool { return strings.HasSuffix(value, "%") }

@@ -32,7 +32,7 @@ func plotted(t *testing.T, name, flags, plot string, vary ...string) (figure, pr
 		name = "mine.txt"
 	}
 	var out strings.Builder
-	if err := Run(t.Context(), &out, input("--repeat=2 "+flags), name, vary, strings.Fields(plot)); err != nil {
+	if err := Run(t.Context(), &out, input("--repeat=2 "+flags), name, vary, strings.Fields(plot), ""); err != nil {
 		t.Fatalf("%v\n%s", err, &out)
 	}
 	return figureText(t, strings.TrimSuffix(name, ".txt")), out.String()
@@ -159,7 +159,7 @@ func TestAMetricWithoutValuesIsNamed(t *testing.T) {
 func TestAnUnknownMetricIsRefusedAtOnce(t *testing.T) {
 	for name, want := range map[string]string{"verdict": "did you mean verdict_s?", "": "want all or some of first_"} {
 		var out strings.Builder
-		err := Run(t.Context(), &out, input(""), "single", nil, []string{name})
+		err := Run(t.Context(), &out, input(""), "single", nil, []string{name}, "")
 		if err == nil || !strings.Contains(err.Error(), want) || commands.ExitStatus(err) != 2 || out.Len() > 0 {
 			t.Errorf("%q: %v, printed %q; want %q and exit code 2", name, err, &out, want)
 		}

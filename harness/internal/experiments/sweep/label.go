@@ -43,6 +43,8 @@ func (s *Sweep) checkUse(out io.Writer) error {
 	}
 	inAll.Add(s.sets("death") && !s.runsLine("kill "), "DEATH",
 		"it applies to the command kill, which the script does not run")
+	usesGossip := func(p *Point) bool { return p.rehearsal.UsesGossip() }
+	inAll.Add(s.sets("gossip") && !slices.ContainsFunc(s.Points, usesGossip), "GOSSIP", "these nodes have no gossip rounds")
 	for _, a := range s.axes {
 		if name := a.asVariable(); a.setting && len(a.values) > 1 && inAll[name] != "" {
 			return settings.Wrongf("--vary %s: it has no effect, because %s", a.name, s.settings.Spell(inAll[name]))
@@ -97,7 +99,11 @@ func (p *Point) describeCluster() string {
 		name, _ := foreign.System()
 		return fmt.Sprint(p.rehearsal.Cluster.Nodes, " ", name)
 	}
-	return describeCluster(p.rehearsal.Cluster)
+	text := describeCluster(p.rehearsal.Cluster)
+	if !p.rehearsal.UsesGossip() {
+		text = strings.Replace(text, fmt.Sprint(" gossip=", p.rehearsal.Cluster.Timing.Gossip), "", 1)
+	}
+	return text
 }
 
 // checkLabel returns an error if a cluster differs from what the label of its row says.

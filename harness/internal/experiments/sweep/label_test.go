@@ -169,7 +169,7 @@ func TestEarlierResultsStay(t *testing.T) {
 	}
 	first, err := os.ReadFile("figures/measure-mine.csv")
 	for i := 0; i < 2 && err == nil; i++ {
-		err = Run(t.Context(), io.Discard, settings.From([]string{"--repeat=1"}), "mine.txt", nil, nil)
+		err = Run(t.Context(), io.Discard, settings.From([]string{"--repeat=1"}), "mine.txt", nil, nil, "")
 	}
 	if err != nil {
 		t.Fatal(err)

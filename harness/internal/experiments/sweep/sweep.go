@@ -38,6 +38,7 @@ type Sweep struct {
 	scripts  []script // one, or the three test cases
 	axes     []axis
 	wish     plotRequest
+	title    string          // of the plot; "": the script names it
 	leftOut  []string        // protocols that cannot run with the settings, each with the reason
 	given    settings.Values // without the values that vary
 	settings settings.Values // of the first point
@@ -192,6 +193,7 @@ func (s *Sweep) check(ctx context.Context, screen *terminal.Screen) error {
 	if err := cmp.Or(s.checkEffects(), s.checkUse(screen)); err != nil {
 		return err
 	}
+	s.nameFailAxis()
 	s.noteSparedMonitor(screen)
 	return nil
 }

@@ -26,7 +26,7 @@ func run(t *testing.T, script, flags string, vary ...string) (string, error) {
 		t.Fatal(err)
 	}
 	var out strings.Builder
-	err := Run(t.Context(), &out, settings.From(strings.Fields(flags)), "mine.txt", vary, nil)
+	err := Run(t.Context(), &out, settings.From(strings.Fields(flags)), "mine.txt", vary, nil, "")
 	return out.String(), err
 }
 

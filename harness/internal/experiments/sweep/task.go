@@ -31,8 +31,8 @@ import (
 // error afterwards. If it ends early, table and files have the runs that have finished.
 //
 // It plots the metrics whose names in the CSV files are in plot, or "all". Without names it plots those that answer the
-// script's question.
-func Run(ctx context.Context, out io.Writer, in settings.Input, name string, vary, plot []string) error {
+// script's question. title names the plot, and may be empty.
+func Run(ctx context.Context, out io.Writer, in settings.Input, name string, vary, plot []string, title string) error {
 	w, err := readWish(plot)
 	if err != nil {
 		return err
@@ -41,7 +41,7 @@ func Run(ctx context.Context, out io.Writer, in settings.Input, name string, var
 	if err != nil {
 		return err
 	}
-	s.wish = w
+	s.wish, s.title = w, title
 	return s.task(ctx, terminal.On(out))
 }
 
@@ -89,8 +89,10 @@ func (s *Sweep) print(screen *terminal.Screen) {
 	all := s.histories()
 	shown := legend.Labelled(s.shown(all))
 	fmt.Fprint(screen, screen.Bounded().Fill(s.experiment().Text(shown), 0), "\n\n")
-	screen.Wide().Table(s.table(shown))
-	fmt.Fprint(screen, "\n", screen.Fill(legend.Of(shown), 2), screen.Fill(s.remarks(all, shown), 0))
+	table := s.table(shown)
+	screen.Wide().Table(table)
+	explained := s.settings.Spell(legend.Below(shown, screen.Wide().LeftOut(table), s.settings.Details))
+	fmt.Fprint(screen, "\n", screen.Fill(explained, 2), screen.Fill(s.remarks(all, shown), 0))
 }
 
 // shown returns the metrics of the table. For the three cases together, these are the numbers of the original's
@@ -259,7 +261,8 @@ func (s *Sweep) recipe() []string {
 	// Flags alone would leave the script's values in force, and its variables unset.
 	varies := !slices.Equal(p.text, p.script.text) || slices.ContainsFunc(s.axes, isVariable)
 	first := s.settings.Recipe(func(name string) bool {
-		return varies && p.row.omits(name) || name == "LOSS" && !p.lossApplies()
+		return varies && p.row.omits(name) || name == "LOSS" && !p.lossApplies() ||
+			name == "GOSSIP" && !p.rehearsal.UsesGossip()
 	})
 	if begin := p.options.Begin; s.settings.Begin == "" && begin != "" {
 		first += " --begin=" + string(begin)

@@ -20,7 +20,7 @@ func TestParallelSweepsKeepTheirFiles(t *testing.T) {
 	for _, seed := range []string{"1", "2", "3"} {
 		sweeps.Go(func() {
 			flags := []string{"--nodes=4", "--repeat=1", "--seed=" + seed, "--figures=" + folder}
-			if err := Run(t.Context(), io.Discard, settings.From(flags), "single", nil, nil); err != nil {
+			if err := Run(t.Context(), io.Discard, settings.From(flags), "single", nil, nil, ""); err != nil {
 				t.Error(err)
 			}
 		})

@@ -107,7 +107,7 @@ var all = map[string]Target{
 	},
 
 	"measure": {
-		Flags: "REPEAT FIGURES " + clusterFlags + " BEGIN RERUN_SEED RUNS", Variables: bases,
+		Flags: "REPEAT FIGURES " + clusterFlags + " BEGIN RERUN_SEED RUNS", Variables: "DETAILS" + bases,
 		Defaults: "SEED=1 LOSS=0 BACKEND=sim", Replaces: true,
 	},
 	"compare": {

@@ -64,6 +64,12 @@ func (s *Screen) Table(t Table) {
 	fmt.Fprint(s, t.render(s.size(), s.colours))
 }
 
+// LeftOut returns the titles of the columns that [Screen.Table] leaves out.
+func (s *Screen) LeftOut(t Table) []string {
+	_, left := t.fit(s.size())
+	return left
+}
+
 // gap separates two columns.
 const gap = "  "
 
@@ -80,12 +86,18 @@ func (t Table) render(window int, colours bool) string {
 	if !colours {
 		t.Colour = nil
 	}
+	fitted, _ := t.fit(window)
+	return fitted
+}
+
+// fit returns the text of the table for a window, and the titles of the columns that it leaves out.
+func (t Table) fit(window int) (_ string, left []string) {
 	var all []column
 	for place := range t.Columns {
 		all = append(all, t.measure(place))
 	}
 	if _, width := total(all); window == 0 || width <= window {
-		return t.lines(all)
+		return t.lines(all), nil
 	}
 	var before, after string
 	rest, same := t.common(all)
@@ -93,11 +105,10 @@ func (t Table) render(window int, colours bool) string {
 		before = fill(strings.Join(same, "; ")+"\n", window, 0)
 	}
 	shown := slices.Clone(rest)
-	var left []string
 	for !narrow(shown, window) {
 		spare := slices.MaxFunc(shown, func(a, b column) int { return a.Spare - b.Spare })
 		if spare.Spare == 0 {
-			return before + t.records(rest, window)
+			return before + t.records(rest, window), nil
 		}
 		left = append(left, strings.ReplaceAll(spare.Title, "\n", " "))
 		shown = slices.DeleteFunc(shown, func(c column) bool { return c == spare })
@@ -105,7 +116,7 @@ func (t Table) render(window int, colours bool) string {
 	if len(left) > 0 {
 		after = fill(fmt.Sprintf("Left out: %s%s\n", strings.Join(left, ", "), t.More), window, 0)
 	}
-	return before + t.lines(shown) + after
+	return before + t.lines(shown) + after, left
 }
 
 // common removes the columns in which all rows are equal, and returns their titles and
