@@ -34,7 +34,7 @@ var meanings = map[string]string{
 // explains the metrics that the table shows. Otherwise it says where they are explained.
 func Below(metrics []history.Measure, leftOut []string, details bool) string {
 	if !details {
-		return "DETAILS=on explains these metrics, and so does docs/EXPERIMENTS.md.\n"
+		return "docs/EXPERIMENTS.md explains these metrics, and so does the setting DETAILS.\n"
 	}
 	return Of(slices.DeleteFunc(slices.Clone(metrics), func(m history.Measure) bool {
 		return slices.Contains(leftOut, strings.ReplaceAll(m.Title, "\n", " "))
