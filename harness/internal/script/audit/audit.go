@@ -12,6 +12,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"time"
 
@@ -38,6 +39,9 @@ var ErrOtherVersion = errors.New("the cluster ran another version of the program
 // Check returns the result of each rule, and the nodes that were left out because they have no record. An error says
 // why the run cannot be checked.
 func (r Run) Check() (results []rules.Result, unrecorded []string, err error) {
+	if runtime.GOOS == "js" { // the browser's simulator records nothing, so the linker may drop the rules from it
+		return nil, nil, ErrUnrecorded
+	}
 	checker := rules.New(r.Spec.Protocol.Name, r.Names)
 	paths := slices.Concat(r.records(harness.Monitor), r.records(harness.Provider))
 	for _, name := range slices.SortedFunc(maps.Values(r.Names), harness.CompareNames) {
