@@ -19,8 +19,8 @@ var commandGroups = []kong.Group{
 // flagGroups are the groups in the help of all commands that have many flags.
 var flagGroups = []config.FlagGroup{
 	{
-		Title: "What to measure:", Main: "vary plot conditions=LIST repeat=N",
-		More: "calm=TIME slow=FRACTION title=TEXT rerun-seed=N flags-only",
+		Title: "What to measure:", Main: "vary conditions=LIST repeat=N",
+		More: "calm=TIME slow=FRACTION plot title=TEXT rerun-seed=N flags-only",
 	},
 	{Title: "Your requirements:", Main: "within=TIME false-alarms=N bytes=N", More: "effort=X"},
 	{

@@ -55,6 +55,7 @@ Examples:
   gossiprpc measure revive --vary nodes=8,16 --plot results_txt_s,verdict_s
   gossiprpc measure mine.txt --vary protocol=random,swim --vary loss=0,10%
   gossiprpc measure mine.txt --vary pause=2s,20s    # sets the script's $PAUSE
+  gossiprpc measure mine.txt --vary fail=5s,10s --title "Our cluster"
   gossiprpc measure single --rerun-seed 7           # to look at that run
   gossiprpc measure single --protocol memberlist --backend docker --repeat 3
   gossiprpc measure single --monitor off --backend kubernetes --repeat 3`
