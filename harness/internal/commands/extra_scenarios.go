@@ -55,10 +55,11 @@ func skips(script string, o scenario.Options) bool {
 	return syntax.Parse([]byte(script)).Assume(syntax.FactsOf(o.Holds)).Skips()
 }
 
-// fitsDetector reports whether the chosen detector supports the options of a script's cluster line.
+// fitsDetector reports whether the chosen detector uses the options of a script's cluster line.
 func fitsDetector(script string, o scenario.Options) bool {
-	_, _, ok := o.Planned([]byte(script))
-	return ok
+	_, cluster, ok := o.Planned([]byte(script))
+	args, _ := o.ClusterLine([]byte(script))
+	return ok && !slices.ContainsFunc(args, func(option string) bool { return scenario.CheckOption(cluster, option) != nil })
 }
 
 // Announced runs a script that comes with the project. It prints the script's name before and the
