@@ -128,6 +128,15 @@ func TestCostOfADistantJoin(t *testing.T) {
 	}
 }
 
+// talliedBothWays counts the answers too.
+type talliedBothWays struct{ tallied }
+
+func (c talliedBothWays) Read(p []byte) (int, error) {
+	n, err := c.Conn.Read(p)
+	c.bytes.Add(int64(n))
+	return n, err
+}
+
 // TestCostOfAColdStart starts all members at once, and counts their connections and bytes in the first 15 s. These
 // include the calls for metadata, which the simulator leaves out.
 func TestCostOfAColdStart(t *testing.T) {
@@ -145,7 +154,7 @@ func TestCostOfAColdStart(t *testing.T) {
 			c.Meta, c.Dial = c.Name, func(ctx context.Context, network, to string) (net.Conn, error) {
 				connections.Add(1)
 				conn, err := dial(ctx, network, to)
-				return tallied{conn, &sent}, err
+				return talliedBothWays{tallied{conn, &sent}}, err
 			}
 			joining.Go(func() { all[i] = join(t, c) })
 		}

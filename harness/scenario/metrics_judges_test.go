@@ -97,13 +97,14 @@ func TestALateSuspicionDoesNotUndoADetection(t *testing.T) {
 	}
 }
 
-// A judge that has just returned only suspects the dead node. It never decides if it then loses its peers' messages.
+// A judge that has just returned only suspects the dead node. It never decides if it then loses its peers' messages,
+// because its quorum keeps it from going on alone.
 func TestAllChecksWaitForAJudgeThatReturns(t *testing.T) {
 	for _, absence := range absences {
 		for fault, want := range map[string]harness.Verdict{"": harness.Pass, "; loss 100% to node2": harness.Fail} {
 			for _, check := range []string{"await dead node4", "expect dead node4", "converge nodes bound"} {
 				script := joinLines([]string{
-					"cluster 6 library; allow dead others; await settled", absence[0], "kill node4; sleep 1m",
+					"cluster 6 library quorum=4; allow dead others; await settled", absence[0], "kill node4; sleep 1m",
 					absence[1] + fault, check,
 				})
 				out := inSim(t, 1, script)
@@ -155,7 +156,8 @@ func TestDeathsMissedByAJudgeThatWasAway(t *testing.T) {
 
 // A process that starts just before a death may never hear of the dead node.
 func TestAwaitDeadSettlesWhetherANewProcessIsAJudge(t *testing.T) {
-	const start = "cluster 6 brr monitor=off; await settled; restart node4; kill node6; sleep 1m"
+	const start = "cluster 6 brr monitor=off; await settled; loss 100% to node4; " +
+		"restart node4; allow dead node4; kill node6; sleep 20s; heal; sleep 1m"
 	for end, want := range map[string]float64{cutShort: 1, "": 0, "; await dead node6": 0, "; expect dead node6": 0} {
 		if got := history.Missed(inSim(t, 34, start+end).History); got != want {
 			t.Errorf("%s: %v deaths missed, want %v", start+end, got, want)

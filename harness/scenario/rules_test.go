@@ -89,9 +89,9 @@ func TestLeftIsNotFailed(t *testing.T) {
 
 func TestARunWaitsForTheVerdictsOnItsDeaths(t *testing.T) {
 	t.Parallel()
-	const massDeath = "cluster 8 library; await settled; kill node3..node8; sleep 1m; "
+	const massDeath = "cluster 8 library quorum=5; await settled; kill node3..node8; sleep 1m; "
 	wantResults(t, 1, map[string]string{
-		massDeath + "expect alive others": `no majority is left to vote, only 2 of 8 members; if you expect that, ` +
+		massDeath + "expect alive others": `quorum=5 forbids the verdict, because only 2 can vote; if you expect that, ` +
 			`write "allow alive node3..node8"`,
 		massDeath + "allow alive node3..node7; expect alive others":        `write "allow alive node8"`,
 		massDeath + "allow alive node3..node8; expect alive others":        passes,
@@ -292,7 +292,7 @@ func TestACheckOfARateCoversTheCalmSinceTheLastCheck(t *testing.T) {
 func TestARestartDoesNotHideAMissedDeath(t *testing.T) {
 	t.Parallel()
 	const (
-		massDeath = "cluster 8 library; await settled; kill node3..node8; "
+		massDeath = "cluster 8 library quorum=5; await settled; kill node3..node8; "
 		back      = "restart node3..node8; sleep 30s; expect alive others"
 	)
 	wantResults(t, 1, map[string]string{

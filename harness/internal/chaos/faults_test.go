@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"strings"
 	"testing"
 	"time"
@@ -113,8 +114,9 @@ func TestVerdictsOfNodes(t *testing.T) {
 	} {
 		truth := passed(t, "rr", lines)
 		w := truth.world
+		generation := int32(math.MaxInt32) // the verdict is not about an earlier process
 		truth.nodeVerdict(sim.Step{Name: "node1", Node: w.Node("node1"), Now: w.Now()},
-			protocol.Decided{Kind: agreement.Failed, Node: w.Address("node3")})
+			protocol.Decided{Kind: agreement.Failed, Node: w.Address("node3"), Generation: generation})
 		if (truth.failure == nil) != excused {
 			t.Errorf("%s: %v, want excused: %v", lines, truth.failure, excused)
 		}

@@ -117,7 +117,7 @@ func TestABareRecordWithoutVerdictsOpensAndSaysSo(t *testing.T) {
 			!strings.Contains(err.Error(), "its verdicts need that release") {
 			t.Errorf("%s: %v, want that the verdicts need their release", run, err)
 		}
-		if events := stream(t, record); !strings.Contains(events, `"k":"call"`) || strings.Contains(events, `"k":"verdict"`) {
+		if events := stream(t, record); !strings.Contains(events, `"k":"send"`) || strings.Contains(events, `"k":"verdict"`) {
 			t.Errorf("%s: want the calls, and no invented verdict:\n%.2000s", run, events)
 		}
 	}

@@ -210,8 +210,8 @@ func TestUnreadablePlans(t *testing.T) {
 		t.Fatal(err)
 	}
 	for text, want := range map[string]string{
-		`{"version": 6}`:               "not a plan of version 1 to 5",
-		`{}`:                           "not a plan of version 1 to 5",
+		`{"version": 7}`:               "not a plan of version 1 to 6",
+		`{}`:                           "not a plan of version 1 to 6",
 		`{"plan": {"protocol": "xy"}}`: `protocol "xy"`,
 		strings.ReplaceAll(string(stored), `"kind": "`, `"kind": "x`): "unknown word",
 	} {
