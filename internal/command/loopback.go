@@ -21,10 +21,10 @@ func loopback(host string) string {
 }
 
 // FollowLoopback returns where to listen for the setting at, which is HOST:PORT or :PORT. A port without a host is on
-// loopback if the host beside is, and otherwise on all addresses.
+// all addresses, unless the host beside is on loopback. It is then on 127.0.0.1, where callers seek such a port.
 func FollowLoopback(at, beside string) string {
-	if host, port, err := net.SplitHostPort(at); err == nil && host == "" {
-		return net.JoinHostPort(loopback(beside), port)
+	if host, port, err := net.SplitHostPort(at); err == nil && host == "" && loopback(beside) != "" {
+		return net.JoinHostPort("127.0.0.1", port)
 	}
 	return at
 }

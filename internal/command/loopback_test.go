@@ -74,3 +74,15 @@ func TestAProcessThatNamesOnlyLoopbackListensOnlyThere(t *testing.T) {
 		}
 	}
 }
+
+// "gossipnode health :9100" and a browser at localhost call 127.0.0.1, whichever loopback address the process has.
+func TestAPortWithoutAHostIsOnLocalhost(t *testing.T) {
+	for _, beside := range []string{"127.0.0.1", "127.0.0.2", "127.255.0.9", "::1", "[::1]", "localhost"} {
+		if got := command.FollowLoopback(":9100", beside); got != "127.0.0.1:9100" {
+			t.Errorf("beside %s, :9100 is %s, want 127.0.0.1:9100", beside, got)
+		}
+		if got := command.FollowLoopback("127.0.0.3:9100", beside); got != "127.0.0.3:9100" {
+			t.Errorf("beside %s, 127.0.0.3:9100 is %s", beside, got)
+		}
+	}
+}
