@@ -72,6 +72,10 @@ func (f flags) run(ctx context.Context, stdout, stderr io.Writer) error {
 		}
 		fmt.Fprintf(stdout, "--version %q is unknown, so the cluster runs random, as the original does.%s\n", f.Version, meant)
 	}
+	if spec.Style() == protocol.Library {
+		return fmt.Errorf("--version %s: want one of %s. The library's protocol needs no provider: "+
+			"give each node --protocol library and --seeds", f.Version, known)
+	}
 	if len(spec.Changed()) > 0 {
 		return fmt.Errorf("--version %s: want %s here, and the parameters in each node's --set", f.Version, spec.Family())
 	}
