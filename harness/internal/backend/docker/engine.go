@@ -40,10 +40,21 @@ func newClient(ctx context.Context, host string) (*client.Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	if strings.HasPrefix(engine.DaemonHost(), "ssh://") {
-		return nil, errors.Join(fmt.Errorf("%s: engines behind ssh are not supported", engine.DaemonHost()), engine.Close())
+	if err := checkScheme(engine.DaemonHost()); err != nil {
+		return nil, errors.Join(err, engine.Close())
 	}
 	return engine, nil
+}
+
+// checkScheme refuses an engine's address to which the client would speak plain HTTP by mistake, such as https://HOST.
+func checkScheme(host string) error {
+	switch scheme, _, _ := strings.Cut(host, "://"); scheme {
+	case "tcp", "unix", "npipe":
+		return nil
+	case "ssh":
+		return fmt.Errorf("%s: engines behind ssh are not supported", host)
+	}
+	return fmt.Errorf("%s: want tcp://, unix:// or npipe://. For TLS, use tcp:// with DOCKER_TLS_VERIFY=1", host)
 }
 
 // defaultCertificates returns the option that makes the client use the certificates in Docker's configuration folder.

@@ -237,3 +237,18 @@ func TestPlainEngine(t *testing.T) {
 		}
 	}
 }
+
+// The client would speak plain HTTP to these addresses, even to https:// and with DOCKER_TLS_VERIFY.
+func TestSchemesThatTheDockerCommandRefuses(t *testing.T) {
+	setOrUnset(t, "DOCKER_CERT_PATH", "")
+	setFolder(t, "DOCKER_CONFIG")
+	for _, host := range []string{"https://127.0.0.1:1", "http://127.0.0.1:1", "tls://127.0.0.1:1", "TCP://127.0.0.1:1"} {
+		for _, verify := range []string{"1", ""} {
+			t.Setenv("DOCKER_HOST", host)
+			setOrUnset(t, "DOCKER_TLS_VERIFY", verify)
+			if _, err := newClient(t.Context(), ""); err == nil || !strings.Contains(err.Error(), host+": want tcp://") {
+				t.Errorf("%s with DOCKER_TLS_VERIFY=%s: error %v, want one that names the schemes", host, verify, err)
+			}
+		}
+	}
+}
