@@ -12,14 +12,23 @@ import (
 
 var errShort = errors.New("it ends too early")
 
+// These limit the lists that are read, because an entry takes up to 72 times as much memory as it does of the file.
+const (
+	// maxList limits one list. It is four times the longest list that a call may have.
+	maxList = 1 << 16
+	// maxEntries limits all lists of a record. The verdicts of half of a monitor's nodes on the other half fit.
+	maxEntries = 5_000_000
+)
+
 // coder writes values to a buffer or reads them from it, so that the format is described once for
 // both. It takes a pointer to each value, and changes the value only when it reads: written values
 // may be shared with other goroutines.
 type coder struct {
 	reading bool
 	buf     []byte
-	at      int   // how much of buf has been written or read
-	err     error // the first error; nothing is read after it
+	at      int    // how much of buf has been written or read
+	entries uint64 // of all lists that have been read from buf
+	err     error  // the first error; nothing is read after it
 
 	// names has the numbers of names that occurred before. It is nil for effects, whose encoding
 	// must not depend on earlier records.
@@ -167,8 +176,8 @@ func list[T any, L ~[]T](c *coder, l *L, element func(*coder, *T)) {
 	}
 	c.uint(&length)
 	if c.reading && length > 0 {
-		if length-1 > uint64(len(c.buf)-c.at) { // each element has a byte at least
-			c.fail(errShort)
+		if err := c.reserve(length - 1); err != nil {
+			c.fail(err)
 			return
 		}
 		*l = make(L, length-1)
@@ -179,6 +188,19 @@ func list[T any, L ~[]T](c *coder, l *L, element func(*coder, *T)) {
 			return
 		}
 	}
+}
+
+// reserve counts the entries of a list that is about to be read. It returns an error if there are too many.
+func (c *coder) reserve(entries uint64) error {
+	switch c.entries += entries; {
+	case entries > uint64(len(c.buf)-c.at): // each has a byte at least
+		return errShort
+	case entries > maxList:
+		return fmt.Errorf("a list has %d entries, want at most %d", entries, maxList)
+	case c.entries > maxEntries:
+		return fmt.Errorf("its lists have over %d entries", maxEntries)
+	}
+	return nil
 }
 
 // kind codes the type of v as one byte, its index in all. When reading, it sets v to that type's

@@ -111,7 +111,7 @@ func (r *Reader) Next() (Record, error) {
 		return Record{}, err
 	}
 	c := &r.coder
-	c.buf, c.at = payload, 0
+	c.buf, c.at, c.entries = payload, 0, 0
 	var e entry
 	c.entry(&e)
 	if e.kind == last {

@@ -47,6 +47,16 @@ type Setup struct {
 	Detector  detector.Settings  `json:"detector,omitzero"`
 }
 
+// maxNodes limits the cluster of a plan, because its memory grows with the square of the nodes. Searches draw far fewer.
+const maxNodes = 256
+
+func checkSize(nodes int) error {
+	if nodes > maxNodes {
+		return fmt.Errorf("%d nodes: want at most %d", nodes, maxNodes)
+	}
+	return nil
+}
+
 // Monitored reports whether the cluster has a monitor and a provider.
 func (s Setup) Monitored() bool {
 	spec, _ := protocol.ByName(s.Protocol)

@@ -36,7 +36,7 @@ func Play(plan Plan) (Outcome, error) {
 // Start returns a player for a caller that chooses lines as the run goes on.
 func Start(s Setup, patience Patience) (*Player, error) {
 	parameters, err := s.Parameters()
-	if err != nil {
+	if err := cmp.Or(err, checkSize(s.Nodes)); err != nil {
 		return nil, fmt.Errorf("plan: %w", err)
 	}
 	c := sim.Config{Parameters: parameters, Nodes: s.Nodes, Agree: s.Agree, Alone: !s.Monitored()}
@@ -112,6 +112,11 @@ func (p *Player) act(command string, args []string) error {
 	a, err := names.Action(command, args, syntax.DurationParser{Speed: 1, Timing: p.plan.Timing})
 	if err != nil {
 		return err
+	}
+	if a.Verb == timeline.Add {
+		if err := checkSize(len(p.world.Nodes()) + 1); err != nil {
+			return err
+		}
 	}
 	t.noteOperation(a)
 	t.acts(a.Verb)

@@ -224,6 +224,20 @@ func TestUnreadablePlans(t *testing.T) {
 	}
 }
 
+func TestPlansHaveALimitedSize(t *testing.T) {
+	const most = 256
+	large, growing := Draw(364).Plan(), Draw(364).Plan()
+	large.Nodes, large.Lines = most+1, nil
+	growing.Nodes, growing.Lines = most-1, []string{"add", "add"}
+	for want, plan := range map[string]chaos.Plan{
+		"plan: 257 nodes: want at most 256": large, "line 2, add: 257 nodes: want at most 256": growing,
+	} {
+		if _, err := chaos.Play(plan); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("error %v, want %q", err, want)
+		}
+	}
+}
+
 // TestRepeatable checks that the same plan gives the same steps at the same instants.
 func TestRepeatable(t *testing.T) {
 	trace := func(plan chaos.Plan) uint64 {
