@@ -10,7 +10,21 @@ import (
 
 // In SWIM's papers a member that is declared dead has no say any more. Here it can return. If it was cut off, it has
 // meanwhile declared healthy members dead, and its messages still say so. A node therefore doubts such a member for a
-// while.
+// while. It also doubts a member that it has just met, because it cannot know whether that member was cut off.
+
+// noteMeeting starts the doubt about a peer that the node has not known alive so far. It is called before the node
+// trusts the peer.
+func (n *swimStrategy) noteMeeting(peer gossip.Address) {
+	if !n.hasMet(peer) {
+		n.metAt[peer] = n.clock
+	}
+}
+
+// isNew reports whether the node has not met a peer, or has met it within the given time.
+func (n *swimStrategy) isNew(peer gossip.Address, within time.Duration) bool {
+	at, met := n.metAt[peer]
+	return !n.hasMet(peer) || met && n.clock-at < within
+}
 
 // noteReturn starts the doubt about a peer that was declared dead or has left. A restart is no exception, because a
 // new process takes over the verdicts of its side. It is called before the peer gets a better status.
@@ -36,12 +50,15 @@ func (n *swimStrategy) doubts(peer gossip.Address, within time.Duration) bool {
 	return n.member.Status(peer) >= swim.Dead || returned && n.clock-at < within
 }
 
-// credible removes from the updates of a doubted sender its accusations of members that this node has never lost.
-// Accusations of the node itself stay, so that it can refute them.
+// credible removes from the updates of a doubted or new sender its accusations of members that this node has met, and
+// never lost. Accusations of the node itself stay, so that it can refute them.
 func (n *swimStrategy) credible(from gossip.Address, updates []swim.Update) []swim.Update {
 	return slices.DeleteFunc(updates, func(u swim.Update) bool {
-		accuses := u.Status == swim.Suspect || u.Status == swim.Dead
-		return accuses && n.doubts(from, n.doubtFor(u.Status)) && u.Member != n.self &&
+		if u.Status != swim.Suspect && u.Status != swim.Dead || u.Member == n.self {
+			return false
+		}
+		within := n.doubtFor(u.Status)
+		return (n.doubts(from, within) || n.isNew(from, within)) && n.hasMet(u.Member) &&
 			n.member.Status(u.Member) == swim.Alive && !n.doubts(u.Member, n.doubtFor(swim.Dead))
 	})
 }

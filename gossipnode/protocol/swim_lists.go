@@ -65,10 +65,14 @@ func (n *swimStrategy) sendList(to gossip.Address) {
 func (n *swimStrategy) noteLiving(from gossip.Address, m swim.Message) {
 	sender := n.find(from)
 	gap := sender.opinion == learntOf
+	if gap {
+		n.noteMeeting(from)
+	}
 	n.formOpinion(sender)
 	for _, u := range m.Updates {
 		e := n.find(u.Member)
 		if e != nil && e.opinion == learntOf && u.Status == swim.Alive && generationOf(u.Incarnation) > 0 {
+			n.noteMeeting(u.Member)
 			n.formOpinion(e)
 			gap = gap || m.Number == listPart
 		}

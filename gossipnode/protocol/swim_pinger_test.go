@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -16,12 +17,25 @@ import (
 
 // TestSwimSettles runs clusters with loss, deaths, returns and a partition, and at last without a provider. When the
 // network works again, each running node must suspect exactly the dead ones, and all must know the same generation of
-// each node.
+// each node. It must have declared those dead nodes failed that it has known alive, and no others.
 func TestSwimSettles(t *testing.T) {
 	for seed := range uint64(15) {
 		const n = 8
 		w := newNetwork(t, "swim", protocol.DefaultTiming())
 		w.seed, w.random, w.loss = seed, rand.New(rand.NewPCG(seed, 0)), 0.1
+		type meeting struct {
+			process *protocol.Node
+			peer    gossip.Address
+		}
+		met := map[meeting]bool{}
+		w.check = func(h *host, _ []protocol.Effect) {
+			verdicts, _ := h.node.Verdicts()
+			for _, m := range verdicts.Members {
+				if m.Status == agreement.Running {
+					met[meeting{h.node, m.Node}] = true
+				}
+			}
+		}
 		w.cluster(n)
 		draws := rand.New(rand.NewPCG(seed, 1))
 		for range 12 {
@@ -44,8 +58,14 @@ func TestSwimSettles(t *testing.T) {
 			}
 			verdicts, _ := h.node.Verdicts()
 			for _, m := range verdicts.Members {
-				if want := w.nodes[m.Node.Name()].up; (m.Status == agreement.Running) != want || (m.Status == agreement.Dead) == want {
-					t.Errorf("seed %d: %s considers %s %s; it runs: %t", seed, name, m.Node, m.Status, want)
+				want := agreement.Unknown
+				if w.nodes[m.Node.Name()].up {
+					want = agreement.Running
+				} else if met[meeting{h.node, m.Node}] {
+					want = agreement.Dead
+				}
+				if m.Status != want {
+					t.Errorf("seed %d: %s considers %s %s, want %s", seed, name, m.Node, m.Status, want)
 				}
 			}
 			for other, o := range w.nodes {
@@ -164,7 +184,7 @@ func TestSwimIsQuietAfterLeaving(t *testing.T) {
 }
 
 // TestSwimGreetsARestartedNode restarts a node long after another one has died. The others tell it of the
-// death. By itself it would suspect the dead node for 5 s at least before it gives a verdict.
+// death, so it suspects the dead node at once. It gives no verdict, because it has never known that node alive.
 func TestSwimGreetsARestartedNode(t *testing.T) {
 	w := newNetwork(t, "swim", protocol.DefaultTiming())
 	w.cluster(5)
@@ -175,8 +195,11 @@ func TestSwimGreetsARestartedNode(t *testing.T) {
 	w.start("node4")
 	w.run(4 * time.Second)
 	verdicts, _ := w.nodes["node4"].node.Verdicts()
-	if m := verdicts.Members[4]; m.Node != address("node5") || m.Status != agreement.Dead {
-		t.Errorf("node4 considers %s %s, want node5 failed", m.Node, m.Status)
+	if m := verdicts.Members[4]; m.Node != address("node5") || m.Status != agreement.Unknown {
+		t.Errorf("node4 considers %s %s, want node5 unknown", m.Node, m.Status)
+	}
+	if suspects := w.suspects("node4"); !slices.Equal(suspects, []string{"node5"}) {
+		t.Errorf("node4 suspects %v, want node5", suspects)
 	}
 }
 

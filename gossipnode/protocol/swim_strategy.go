@@ -42,6 +42,8 @@ type swimStrategy struct {
 	nextRetry time.Duration
 	// returnedAt holds the time of the last return of each peer that was dead or had left: see swim_doubt.go.
 	returnedAt map[gossip.Address]time.Duration
+	// metAt holds the time at which the node first knew each peer alive. Peers from [Config.Known] have no entry.
+	metAt map[gossip.Address]time.Duration
 }
 
 // newSwimStrategy returns a swimStrategy. SWIM's protocol period is one heartbeat interval, and a ping times out after
@@ -57,7 +59,7 @@ func newSwimStrategy(n *core, c Config) (*swimStrategy, error) {
 	member, err := swim.New(s)
 	return &swimStrategy{
 		ownVerdicts: newOwnVerdicts(n), member: member, seeds: seedCaller{seeds: c.Seeds},
-		returnedAt: map[gossip.Address]time.Duration{},
+		returnedAt: map[gossip.Address]time.Duration{}, metAt: map[gossip.Address]time.Duration{},
 	}, err
 }
 
@@ -106,30 +108,44 @@ func (n *swimStrategy) step(ev swim.Event) {
 			n.drop(func(a gossip.Address, _ *endpoint) bool { return a == e.Peer })
 			delete(n.standings, e.Peer)
 			delete(n.returnedAt, e.Peer)
+			delete(n.metAt, e.Peer)
 		}
 	}
 }
 
-// applyChange translates a change of status in SWIM to the node's own status for that peer.
+// applyChange translates a change of status in SWIM to the node's own status for that peer. The provider may list a
+// peer that the node has never known alive. The node can suspect that peer to the monitor, but gives no verdict on it.
 func (n *swimStrategy) applyChange(c swim.Changed) {
 	if c.Now < swim.Dead {
 		n.noteReturn(c.Peer)
 	}
+	status, why := agreement.Running, Refuted
 	switch c.Now {
 	case swim.Alive:
-		n.setStatus(c.Peer, agreement.Running, Refuted)
+		n.noteMeeting(c.Peer)
 	case swim.Suspect:
-		n.setStatus(c.Peer, agreement.Suspicion, Unanswered)
+		status, why = agreement.Suspicion, Unanswered
 	case swim.Dead:
-		n.setStatus(c.Peer, agreement.Dead, Unanswered)
+		status, why = agreement.Dead, Unanswered
 	case swim.Left:
-		n.setStatus(c.Peer, agreement.Gone, Departed)
+		status, why = agreement.Gone, Departed
 	}
+	if c.Now != swim.Alive && !n.hasMet(c.Peer) {
+		status = agreement.Unknown
+	}
+	n.setStatus(c.Peer, status, why)
 }
 
-// receive handles a SWIM message. It first adds the sender, and the nodes in the message's updates, if they are
-// unknown. Updates without a generation add no node. They are about nodes that nobody has heard from, such as dead
-// ones that the provider still lists.
+// hasMet reports whether the node has known a peer alive, from its messages or from those of others.
+func (n *swimStrategy) hasMet(peer gossip.Address) bool {
+	e := n.find(peer)
+	s, changed := n.standings[peer]
+	return e != nil && e.opinion != learntOf && (!changed || s.status != agreement.Unknown)
+}
+
+// receive handles a SWIM message. It first adds the sender, and the nodes that the message's updates call alive, if
+// they are unknown. Updates without a generation add no node. They are about nodes that nobody has heard from, such as
+// dead ones that the provider still lists.
 func (n *swimStrategy) receive(from gossip.Address, msg gossip.Message) {
 	m := msg.(gossip.Probe)
 	if n.left {
@@ -143,7 +159,7 @@ func (n *swimStrategy) receive(from gossip.Address, msg gossip.Message) {
 	m.Updates = n.credible(from, m.Updates)
 	names := append(make([]gossip.Address, 0, 1+len(m.Updates)), from)
 	for _, u := range m.Updates {
-		if generationOf(u.Incarnation) > 0 {
+		if u.Status == swim.Alive && generationOf(u.Incarnation) > 0 {
 			names = append(names, u.Member)
 		}
 	}
