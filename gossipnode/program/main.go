@@ -103,7 +103,11 @@ func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 
 // run runs the node until ctx ends, or "stop" is typed.
 func (s settings) run(ctx context.Context, stdin io.Reader, stdout, stderr io.Writer) error {
-	own, _ := protocol.ByName(s.Protocol) // Validate checks the name
+	seeds, err := s.seeds() // first, because it checks the protocol, on which other checks depend
+	if err != nil {
+		return err
+	}
+	own, _ := protocol.ByName(s.Protocol)
 	profile, _ := protocol.ProfileTiming(s.Profile)
 	if own.Style() == protocol.Library {
 		profile = own.DefaultTiming()
@@ -133,10 +137,6 @@ func (s settings) run(ctx context.Context, stdin io.Reader, stdout, stderr io.Wr
 	seed, err := gossip.NewAddress(s.SeedHost, s.SeedPort)
 	if err != nil {
 		return fmt.Errorf("--seed-host: %w", err) // the port has been checked
-	}
-	seeds, err := s.seeds()
-	if err != nil {
-		return err
 	}
 	p, err := s.Prepare(ctx, s.Port, stderr)
 	if err != nil {

@@ -73,6 +73,18 @@ func (q *verdictQueue) take() (e agreement.Event, ok bool) {
 	if len(q.waiting) == 0 {
 		return e, false
 	}
-	e, q.waiting = q.waiting[0], q.waiting[1:]
+	i := q.next()
+	e = q.waiting[i]
+	q.waiting = slices.Delete(q.waiting, i, i+1)
 	return e, true
+}
+
+// next returns the index of the event whose turn it is. While a failure waits, joins yield to all other events, because
+// a node that starts gets a join for each member. The events about one member always keep their order.
+func (q *verdictQueue) next() int {
+	if !slices.ContainsFunc(q.waiting, func(e agreement.Event) bool { return e.Kind == agreement.Failed }) {
+		return 0
+	}
+	urgent := slices.IndexFunc(q.waiting, func(e agreement.Event) bool { return e.Kind != agreement.Joined })
+	return slices.IndexFunc(q.waiting, func(e agreement.Event) bool { return e.Node == q.waiting[urgent].Node })
 }

@@ -2,6 +2,7 @@ package systemd
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -10,11 +11,13 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
 
+	"gossiprpc/harness/internal/backend/live"
 	"gossiprpc/harness/internal/backend/local"
 	"gossiprpc/internal/admission"
 	"gossiprpc/internal/needs"
@@ -162,5 +165,45 @@ func await(t *testing.T, at, line string) {
 		case <-limit:
 			t.Fatalf("the metrics at %s lack %s", at, line)
 		}
+	}
+}
+
+// TestAStopFinishesTheHook stops a node during a hook, with the signals that the unit's KillMode implies.
+func TestAStopFinishesTheHook(t *testing.T) {
+	needs.Seconds(t)
+	needs.Processes(t)
+	folder, err := local.Build(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	port, metrics := fmt.Sprint(needs.Port(t)), needs.Address(t)
+	swim := []string{"--advertise=127.0.0.1", "--protocol=swim", "--profile=lan", "--seeds=127.0.0.1:" + port}
+	node := exec.CommandContext(t.Context(), filepath.Join(folder, programs["node"]), append(swim, "--port", port,
+		"--metrics", metrics, "--on-verdict", `[ $VERDICT = failed ] || exit 0; echo $$ >hook; sleep 2; touch finished`)...)
+	peer := exec.CommandContext(t.Context(), node.Path, append(swim, "--port", fmt.Sprint(needs.Port(t)))...)
+	node.Dir, node.Stderr, peer.Dir = t.TempDir(), t.Output(), t.TempDir()
+	if err := errors.Join(node.Start(), peer.Start()); err != nil {
+		t.Fatal(err)
+	}
+	await(t, metrics, `gossip_node_members{verdict="alive"} 2`)
+	if err := peer.Process.Kill(); err != nil || peer.Wait() == nil {
+		t.Fatalf("the peer was not killed: %v", err)
+	}
+	var hook int
+	err = live.Poll(t.Context(), "the hook", func() (bool, error) {
+		text, _ := os.ReadFile(filepath.Join(node.Dir, "hook")) // it is missing or empty at first
+		hook, _ = strconv.Atoi(strings.TrimSpace(string(text)))
+		return hook > 0, nil
+	})
+	if err = errors.Join(err, node.Process.Signal(syscall.SIGTERM)); err != nil {
+		t.Fatal(err)
+	}
+	if !strings.Contains(read(t, unitFile("node")), "\nKillMode=mixed\n") { // by default systemd signals all processes
+		err = syscall.Kill(-hook, syscall.SIGTERM)
+	}
+	errNode := node.Wait()
+	_, errFinished := os.Stat(filepath.Join(node.Dir, "finished"))
+	if err := errors.Join(err, errNode, errFinished); err != nil {
+		t.Error(err)
 	}
 }
