@@ -18,16 +18,18 @@ const mismatchFor = 15
 func (a *Agent) Readiness() func(context.Context) error {
 	var joined atomic.Bool
 	return func(ctx context.Context) error {
-		alone, err := a.host.Look(ctx, func(time.Time) error {
+		why, err := a.host.Look(ctx, func(time.Time) error {
 			if a.node.Joined() {
 				joined.Store(true)
 			}
-			return a.node.MayBeAlone()
+			if a.node.ListedAlone() {
+				return nil
+			}
+			return cmp.Or(a.config.Gate.KeyMismatch(mismatchFor*a.config.Timing.Fail), a.node.MayBeAlone())
 		})
 		if err != nil {
 			return fmt.Errorf("the node does not answer: %w", err)
 		}
-		why := cmp.Or(a.config.Gate.KeyMismatch(mismatchFor*a.config.Timing.Fail), alone)
 		if why != nil && !joined.Load() {
 			return fmt.Errorf("the node has not joined: %w", why)
 		}

@@ -22,6 +22,24 @@ type provider struct {
 	away    bool
 	// number is the wire number of the node's protocol.
 	number int32
+	// aloneSince is when the lists began to name this node and no other. It is zero if the last list was another one.
+	// alone is set once such lists have come for T_fail.
+	aloneSince time.Time
+	alone      bool
+}
+
+// noteList records whether the provider lists this node alone. The first such list is not enough, because running nodes
+// take up to T_fail to register with a provider that has restarted.
+func (p *Machine) noteList(list []gossip.Address) {
+	s := &p.provider
+	switch {
+	case len(list) != 1 || list[0] != p.config.Self:
+		s.aloneSince, s.alone = time.Time{}, false
+	case s.aloneSince.IsZero():
+		s.aloneSince = p.now
+	default:
+		s.alone = p.now.Sub(s.aloneSince) >= p.config.Timing.Fail
+	}
 }
 
 // join asks the provider to admit the node.
@@ -57,6 +75,7 @@ func (p *Machine) provided(kind callKind, e machine.Ended) {
 	case toList:
 		p.provider.listing = false
 		if e.Error == nil {
+			p.noteList(e.Answer.Addresses)
 			p.feed(protocol.Members{List: e.Answer.Addresses, Monitored: true})
 		}
 	}

@@ -70,6 +70,30 @@ func TestJoiningAgain(t *testing.T) {
 	}
 }
 
+// Under rr, each list comes at least T_fail after the one before.
+func TestListedAlone(t *testing.T) {
+	r := joined(t, nil)
+	for i, c := range []struct {
+		list []gossip.Address
+		want bool
+	}{
+		{[]gossip.Address{self}, false}, // the others may not have registered again yet
+		{[]gossip.Address{self}, true},
+		{[]gossip.Address{self, peer}, false},
+		{[]gossip.Address{self, peer}, false},
+		{[]gossip.Address{peer}, false},
+		{[]gossip.Address{peer}, false},
+		{[]gossip.Address{self}, false},
+		{[]gossip.Address{self}, true},
+		{nil, false},
+	} {
+		r.answer(await[machine.Members](r), machine.Answer{Addresses: c.list})
+		if got := r.node.ListedAlone(); got != c.want {
+			t.Errorf("list %d, %v: alone is %t", i+1, c.list, got)
+		}
+	}
+}
+
 // Users choose a protocol by its name, so the warning has both names. An unknown protocol has only its number.
 func TestAnotherProtocolIsLoggedByName(t *testing.T) {
 	for number, name := range map[gossip.ProtocolNumber]string{1: "random", 3: "scrr", 4: "brr", 5: "swim", 77: "77"} {

@@ -14,9 +14,13 @@ func (p *Machine) Joined() bool {
 	return p.node != nil && p.takenIn() && p.answered && (!p.config.Quiet || p.node.Ready())
 }
 
-// MayBeAlone returns nil if the node is the first of its cluster, and otherwise what it waits for. A first node is
-// one of its own seeds, or has none. It gives its other seeds T_fail to answer, because they may show that a cluster
-// exists which does not take it in.
+// ListedAlone reports whether the provider has admitted the node, and lists no other. The node is then the first of its
+// cluster, whatever its seed answers. During a rollout, the seed may still have the old key or cluster name.
+func (p *Machine) ListedAlone() bool { return p.provider.alone }
+
+// MayBeAlone returns nil if the node's seeds make it the first of its cluster, and otherwise what it waits for. Such a
+// node is one of its own seeds, or has none. It gives its other seeds T_fail to answer, because they may show that a
+// cluster exists which does not take it in.
 func (p *Machine) MayBeAlone() error {
 	if p.node == nil {
 		if p.provider.asked {

@@ -3,12 +3,15 @@ package outputs
 import (
 	"io"
 	"net/http"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"gossiprpc/internal/admission"
+	"gossiprpc/internal/authority"
 	"gossiprpc/internal/needs"
 )
 
@@ -116,4 +119,48 @@ func TestNodesWithAProviderAreReadyOnceTheyHaveJoined(t *testing.T) {
 	for _, p := range []*process{second.start(), registry, judge} {
 		p.await("the "+p.program+" is ready", p.ready)
 	}
+}
+
+// A rollout replaces the provider and one node, and waits until that node is ready. Its seed is still of the old kind.
+// If the provider is not replaced, the new setting is a mistake, and the rollout must stop.
+func TestARolloutChangesWhoMaySpeak(t *testing.T) {
+	dir := t.TempDir()
+	ca, err := authority.Open(dir)
+	check(t, err)
+	check(t, ca.Issue("host", "127.0.0.1"))
+	key := filepath.Join(dir, "cluster.key")
+	check(t, os.WriteFile(key, []byte(admission.NewKey()), 0o600))
+	tests := map[string]func(*testing.T){}
+	for name, flags := range map[string][]string{
+		"key": {"--key-file", key}, "name": {"--cluster", "blue"}, "certificates": authority.Flags(dir, "host"),
+	} {
+		tests["add "+name] = func(t *testing.T) { rollOut(t, nil, flags) }
+		tests["remove "+name] = func(t *testing.T) { rollOut(t, flags, nil) }
+	}
+	atOnce(t, tests)
+}
+
+func rollOut(t *testing.T, before, after []string) {
+	t.Helper()
+	registry, seed := prepare(t, provider, "--version", "brr"), seeded(t, "")
+	common := []string{
+		"--protocol=", "--provider", registry.address, "--monitor", needs.Address(t),
+		"--seed-host", "127.0.0.1", "--seed-port", port(seed.address),
+	}
+	plain := registry.args
+	registry.args, seed.args = slices.Concat(plain, before), slices.Concat(seed.args, common, before)
+	registry.start()
+	seed.start()
+	first := seeded(t, "", slices.Concat(common, after)...).start()
+	seed.await("the old node is ready", func() bool {
+		waited := seed.ready()
+		first.isUnready("a setting that the provider lacks")
+		return waited
+	})
+	registry.kill()
+	registry.args = slices.Concat(plain, after)
+	registry.start()
+	first.await("the first new node is ready", first.ready)
+	second := seeded(t, "", slices.Concat(common, after)...).start()
+	second.await("the second new node is ready", second.ready)
 }
