@@ -15,6 +15,7 @@
 x-gossip: &gossip
   image: gossip
   init: true # collects the ended background jobs of --on-verdict
+  entrypoint: [env, --ignore-signal=TSTP] # Ctrl-Z would freeze the process, and there is no shell to continue it
   stdin_open: true
   tty: true
   networks: [gossip-network]

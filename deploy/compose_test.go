@@ -25,6 +25,20 @@ func TestComposePublishesOnLoopbackAndHasAnInitProcess(t *testing.T) {
 	}
 }
 
+// Under an init process, Ctrl-Z stops a process at a terminal. Only test:all types it, in harness/e2e/byhand.
+func TestTerminalsWithoutAShellIgnoreCtrlZ(t *testing.T) {
+	for _, name := range []string{"../docker-compose.auto.yml", "swarm/stack.yml"} {
+		text, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		terminals := bytes.Count(text, []byte("tty: true"))
+		if guarded := bytes.Count(text, []byte("entrypoint: [env, --ignore-signal=TSTP]")); guarded != terminals {
+			t.Errorf("%s asks for a terminal in %d places, and ignores Ctrl-Z in %d", name, terminals, guarded)
+		}
+	}
+}
+
 // Swarm publishes a port on all addresses of a machine, so a stack must not do that unless its user asks for it.
 func TestSwarmPublishesOnlyOnRequest(t *testing.T) {
 	files, err := filepath.Glob("swarm/*.yml")

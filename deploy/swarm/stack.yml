@@ -34,6 +34,7 @@ x-settings: &settings
 services:
   monitor-node:
     <<: *process
+    entrypoint: [env, --ignore-signal=TSTP] # Ctrl-Z would freeze the monitor, and there is no shell to continue it
     command: monitor --web :5000
     # To reach the menu, use docker attach. Ctrl-P Ctrl-Q leaves it.
     stdin_open: true
