@@ -143,7 +143,7 @@ func (Swarm) Down(ctx context.Context) error { return mage.Upkeep(ctx, "swarm:do
 // Kubernetes has the targets for clusters on Kubernetes.
 type Kubernetes mg.Namespace
 
-// Test runs the demo and most scripts on the cluster of kubectl's current context: about half an hour
+// Test runs the manifests, the demo and most scripts on the cluster of kubectl's current context: about half an hour
 func (Kubernetes) Test(ctx context.Context) error {
 	return mage.Upkeep(ctx, "kubernetes:test")
 }

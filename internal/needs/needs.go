@@ -28,7 +28,7 @@ const (
 
 // The keys of the attributes by which the test runner learns of a test's needs.
 const (
-	LeftTo   = "left-to"   // the test is skipped because of its size; the value is CI, test:all or Unraced
+	LeftTo   = "left-to"   // the test is skipped because of its size; the value is CI, test:all, kubernetes:test or Unraced
 	RealTime = "real-time" // the test gets a second try; the value says what runs in real time
 )
 

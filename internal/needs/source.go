@@ -18,7 +18,7 @@ import (
 // cache sees only the files that the test's own process opens. After Source, any edit in the module makes go test run
 // the package's tests again.
 //
-// [Seconds], [Minutes], [Processes], [Containers], [Browser] and [Program] call Source.
+// [Seconds], [Minutes], [Processes], [Containers], [Browser], [Program], [Swarm] and [Kubernetes] call Source.
 func Source(tb testing.TB) {
 	tb.Helper()
 	if err := visitOnce(); err != nil {

@@ -61,7 +61,7 @@ func (m mentions) reaches(from string, names []string, seen map[string]bool) boo
 func TestCacheKnowsAllPrograms(t *testing.T) {
 	starting := strings.Fields("exec.Command exec.CommandContext tools.Output tools.OutputIn local.Build")
 	declaring := strings.Fields(`Source Seconds needs.Source needs.Seconds needs.Minutes needs.Processes
-		needs.Containers needs.Browser needs.Program`)
+		needs.Containers needs.Browser needs.Program needs.Swarm needs.Kubernetes`)
 	packages := map[string]mentions{}
 	err := filepath.WalkDir("../..", func(path string, entry fs.DirEntry, err error) error {
 		if err == nil && entry.IsDir() && slices.Contains(generated, strings.TrimPrefix(filepath.ToSlash(path), "../../")) {

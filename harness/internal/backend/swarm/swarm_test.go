@@ -3,7 +3,6 @@ package swarm
 import (
 	"bytes"
 	"context"
-	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -20,21 +19,13 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// backend returns a backend for stacks that only this test uses. In CI it makes this machine a
-// swarm manager if necessary. Elsewhere it skips the test in that case.
+// backend returns a backend for stacks that only this test uses.
 func backend(t *testing.T) *Backend {
 	t.Helper()
-	needs.Minutes(t)
-	needs.Containers(t)
+	needs.Swarm(t)
 	t.Chdir(t.TempDir()) // as after go install
 	b := &Backend{Stack: "gossip-test", Web: 5999}
-	err := b.Available(t.Context())
-	if errors.Is(err, ErrNoSwarm) && os.Getenv("CI") != "" {
-		run(t, "docker", "swarm", "init", "--advertise-addr", "127.0.0.1")
-		t.Cleanup(func() { run(t, "docker", "swarm", "leave", "--force") })
-		err = b.Available(t.Context())
-	}
-	if err != nil {
+	if err := b.Available(t.Context()); err != nil {
 		t.Skip(err)
 	}
 	return b

@@ -30,7 +30,7 @@ func testAll(ctx context.Context, out io.Writer, v settings.Values) error {
 	if err := os.Setenv(needs.All, "on"); err != nil {
 		return err
 	}
-	s := stages{out: out}
+	s := stages{out: out, larger: []string{"kubernetes:test"}}
 	s.errs = append(s.errs, s.beside(func(s *stages) {
 		s.run("build and vet", func() error { return errors.Join(build(ctx, s.out), vet(ctx, s.out)) })
 		s.run("lint", func() error { return errors.Join(tidy(ctx, s.out), lint(ctx, s.out), licences(ctx, s.out)) })

@@ -42,7 +42,7 @@ func testCI(ctx context.Context, out io.Writer, v settings.Values) error {
 	if err != nil {
 		return err
 	}
-	s := stages{out: out, larger: []string{"test:all"}, tests: quick}
+	s := stages{out: out, larger: []string{"test:all", "kubernetes:test"}, tests: quick}
 	s.errs = append(s.errs, s.beside(func(s *stages) {
 		s.run("lint", func() error { return errors.Join(tidy(ctx, s.out), lint(ctx, s.out), licences(ctx, s.out)) })
 		s.test("longer tests", func() (results, error) { return c.virtual.each(ctx, s.out, left, 1) })

@@ -30,6 +30,7 @@ func withComposePlugin(ctx context.Context, out io.Writer, s suite, image string
 		return nil, fmt.Errorf("build Compose %s: %w", composeVersion, err)
 	}
 	s.packages, s.env = []string{"./harness/e2e/byhand"}, append(slices.Clone(s.env), "TEST_COMPOSE="+plugin)
+	s.flags = append(slices.Clone(s.flags), "-skip", "TestLifeUnderSwarm") // it takes minutes, and calls no Compose
 	all, err := s.run(ctx, out)
 	for i := range all {
 		// Under the same name, a pass would count as the second try of a test that has failed with the machine's Compose.

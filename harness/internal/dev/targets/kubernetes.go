@@ -6,13 +6,18 @@ import (
 
 	"gossiprpc/harness/internal/commands"
 	"gossiprpc/harness/internal/commands/settings"
+	"gossiprpc/internal/needs"
 )
 
-// kubernetesTest runs the demo and the scenarios of scenariosInContainers on the Kubernetes cluster of the
-// current context. CI has no such cluster.
+// kubernetesTest runs the shipped manifests, the demo and the scenarios of scenariosInContainers on the Kubernetes
+// cluster of the current context. CI has no such cluster.
 func kubernetesTest(ctx context.Context, out io.Writer, v settings.Values) error {
 	o, err := commands.Prepare(ctx, out, v)
 	if err != nil {
+		return err
+	}
+	if err := command(ctx, out, []string{needs.KubernetesImage + "=" + v.Image},
+		"go", "test", "-count=1", "-timeout=30m", "-run=TestLifeUnderKubernetes", "./harness/e2e/byhand"); err != nil {
 		return err
 	}
 	outcomes, err := inContainers(ctx, out, o, true, 1)

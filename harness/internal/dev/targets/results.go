@@ -32,7 +32,7 @@ type result struct {
 	Seconds  float64
 	Said     []string // the lines of its output
 	RealTime bool     // it has said that it needs real time
-	LeftTo   string   // it was skipped for its size, and left to CI or test:all
+	LeftTo   string   // it was skipped for its size, and left to CI, test:all or kubernetes:test
 	FirstTry string   // the end of its output at a first try that has failed
 }
 

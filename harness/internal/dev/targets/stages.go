@@ -20,7 +20,7 @@ func inCI() bool { return os.Getenv("CI") != "" }
 // records how long each takes.
 type stages struct {
 	out    io.Writer
-	larger []string // the sets of tests to which this one may leave a test: CI, test:all
+	larger []string // the sets of tests to which this one may leave a test: CI, test:all, kubernetes:test
 	errs   []error
 	took   []string
 	tests  results
