@@ -31,6 +31,7 @@ func TestStatedConfinement(t *testing.T) {
 		{"kubernetes/*", "runAsNonRoot: true", 3},
 		{"kubernetes/*", "readOnlyRootFilesystem: true", 3},
 		{"kubernetes/*", "limits: {memory: ", 3},
+		{"kubernetes/*", "- configMapRef: {name: settings}", 3}, // a cluster name must reach all programs
 		{"kubernetes/*", "livenessProbe:", 3},
 		{"kubernetes/*", "readinessProbe:", 3},
 		{"kubernetes/*", "httpGet: {path: /healthz, port: metrics}", 5},

@@ -37,10 +37,10 @@ spec:
           imagePullPolicy: IfNotPresent # the default for latest, Always, fails for images that were loaded by hand
           command: [provider]
           envFrom:
+            - configMapRef: {name: settings} # such as GOSSIP_CLUSTER, which all programs must share
             - configMapRef: {name: protocol}
           env:
             - {name: GOSSIP_ADVERTISE, value: provider}
-            - {name: GOSSIP_METRICS, value: ":9100"}
             - {name: GOMEMLIMIT, value: 200MiB}
           ports:
             - {name: rpc, containerPort: 9000}
