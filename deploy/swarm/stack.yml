@@ -76,6 +76,7 @@ services:
       GOSSIP_DETECTOR: ${DETECTOR:-timeout}
       GOSSIP_PHI_THRESHOLD: ${PHI_THRESHOLD:-}
       GOSSIP_AGREE: ${AGREE:-false}
+      GOSSIP_QUORUM: ${QUORUM:-0}
       GOMEMLIMIT: 200MiB
     deploy:
       replicas: ${NODES:-8}

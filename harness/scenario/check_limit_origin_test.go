@@ -99,7 +99,7 @@ func TestADeathThatPassesItsCheckIsNotMissed(t *testing.T) {
 func TestAVerdictJustAfterHealIsAllowedWithoutAMonitor(t *testing.T) {
 	mistakes := 0
 	for seed := range uint64(needs.BySize(4, 40)) {
-		out := inSim(t, seed+1, "cluster 8 swim monitor=off; await settled; partition node7,node8; "+
+		out := inSim(t, seed+1, "cluster 8 swim monitor=off; await settled; sleep 1m; partition node7,node8; "+
 			"await dead node7 node8 within 30s; heal; await alive node7 node8; expect alive others")
 		if mistakes += len(out.History.Mistakes); out.Verdict != harness.Pass {
 			t.Errorf("seed %d: %s %q", seed+1, out.Verdict, out.Reasons)
