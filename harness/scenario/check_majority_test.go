@@ -30,8 +30,10 @@ func TestScriptsKnowTheWaitForAMajority(t *testing.T) {
 			"quorum=5", "kill node6; await dead node6; allow alive node5; kill node5; await dead node6", "",
 		},
 		// The judges are in contact with half of the nodes, so the wait is no excuse.
-		"two halves": {"", "calls node1..node3 node4..node6 refuse; calls node4..node6 node1..node3 refuse; sleep 7m",
-			"is running, but"},
+		"two halves": {
+			"", "calls node1..node3 node4..node6 refuse; calls node4..node6 node1..node3 refuse; sleep 7m",
+			"is running, but",
+		},
 	} {
 		for _, detector := range []string{"library", "brr monitor=off"} {
 			t.Run(name+"/"+detector, func(t *testing.T) {

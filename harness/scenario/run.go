@@ -44,7 +44,8 @@ func newRun(ctx context.Context, o Options, f *runFolder, script syntax.Script) 
 	log := &runLog{folder: f, progress: o.Progress, brief: o.Explain}
 	return &run{
 		ctx: ctx, setup: p, timeline: t, bounds: &bounds{setup: p, timeline: t}, log: log,
-		findings: &findings{timeline: t, log: log}}
+		findings: &findings{timeline: t, log: log},
+	}
 }
 
 // line is a command of a script with its arguments, in which the variables are expanded.

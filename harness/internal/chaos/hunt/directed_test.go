@@ -114,7 +114,8 @@ func TestAMinorityRegroups(t *testing.T) {
 	searchPlans(t, needs.BySize[uint64](90, 500), func(seed uint64, r *rand.Rand) chaos.Plan {
 		d := Draft{
 			Seed: seed, Protocol: "library", Nodes: 5 + r.IntN(4), Aligned: true, Timing: protocol.LANTiming(),
-			Peers: quiet}
+			Peers: quiet,
+		}
 		few, lines := d.some(r, (d.Nodes-1)/2), []string{"await joined within 90s", "sleep 10s"}
 		for range 1 + r.IntN(3) {
 			groups := few[0]
@@ -141,7 +142,8 @@ func TestAMinorityRestartsApart(t *testing.T) {
 	searchPlans(t, needs.BySize[uint64](20, 200), func(seed uint64, r *rand.Rand) chaos.Plan {
 		d := Draft{
 			Seed: seed, Protocol: "library", Nodes: 7 + r.IntN(4), Aligned: true, Timing: protocol.LANTiming(),
-			Peers: sim.Network{Delay: sim.DefaultDelay()}}
+			Peers: sim.Network{Delay: sim.DefaultDelay()},
+		}
 		var few []string
 		for _, i := range r.Perm(d.Nodes)[:(d.Nodes-1)/2] {
 			few = append(few, fmt.Sprint("node", i+1))
@@ -163,7 +165,8 @@ func TestAMinorityRestartsWithoutItsOldest(t *testing.T) {
 		detector := []string{"library", "library", "brr", "random"}[r.IntN(4)]
 		d := Draft{
 			Seed: seed, Protocol: detector, Nodes: 7 + r.IntN(4), Aligned: true, Timing: protocol.LANTiming(),
-			Agree: detector != "library", Alone: detector != "library", Peers: sim.Network{Delay: sim.DefaultDelay()}}
+			Agree: detector != "library", Alone: detector != "library", Peers: sim.Network{Delay: sim.DefaultDelay()},
+		}
 		var few []string
 		for _, i := range r.Perm(d.Nodes)[:(d.Nodes-1)/2] {
 			few = append(few, fmt.Sprint("node", i+1))

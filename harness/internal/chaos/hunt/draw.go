@@ -20,7 +20,8 @@ func Draw(seed uint64) Draft {
 	r := rand.New(rand.NewPCG(seed, 0xc4a05))
 	d := Draft{
 		Seed: seed, Protocol: drawn[r.IntN(len(drawn))], Nodes: 2 + r.IntN(9), Aligned: r.IntN(4) > 0,
-		Timing: protocol.DefaultTiming()}
+		Timing: protocol.DefaultTiming(),
+	}
 	d.Chaos = time.Duration(30+r.IntN(90)) * time.Second
 	if r.IntN(8) == 0 {
 		d.Nodes = 11 + r.IntN(22)

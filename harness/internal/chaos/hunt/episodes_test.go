@@ -49,9 +49,11 @@ func TestEpisodes(t *testing.T) {
 			t.Run(name+"/"+detector, func(t *testing.T) {
 				for seed, timing := range []protocol.Timing{protocol.LANTiming(), protocol.DefaultTiming()} {
 					gossips := detector != "library"
-					d := Draft{Episodes: []Fault{c.Fault},
-						Seed: uint64(seed), Protocol: detector, Nodes: c.size, Aligned: true, Timing: timing,
-						Agree: gossips, Alone: gossips, Peers: Draw(0).Peers}
+					d := Draft{
+						Episodes: []Fault{c.Fault},
+						Seed:     uint64(seed), Protocol: detector, Nodes: c.size, Aligned: true, Timing: timing,
+						Agree: gossips, Alone: gossips, Peers: Draw(0).Peers,
+					}
 					if f := runDraft(t, d).Failure; f != nil {
 						t.Errorf("T_fail %v: %v", timing.Fail, f)
 					}
