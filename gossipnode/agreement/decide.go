@@ -26,9 +26,7 @@ func (s *State) conclude() {
 	var silent []*member
 	for _, m := range s.unsettled {
 		switch {
-		case m.buried:
-		case m.life == nameOnly:
-			s.outvote(m)
+		case m.life == nameOnly || m.buried:
 		case m.silent():
 			silent = append(silent, m)
 		case m.status != Running || m.life == restarted:

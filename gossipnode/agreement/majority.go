@@ -56,7 +56,8 @@ func (s *State) stand() standing {
 }
 
 // counts reports whether a member counts towards the size of the cluster. It does until it has been absent for the
-// whole wait. A member that the node knows only by name has been absent since the node's start.
+// whole wait. A member that the node knows only by name has been absent since the node's start, and counts until
+// a peer has declared it failed.
 func (s *State) counts(m *member) bool {
 	if m.life == nameOnly {
 		return !m.buried && !m.outvoted && s.now.Before(s.namesCountUntil)
@@ -74,26 +75,22 @@ func (s *State) misses(m *member) bool {
 		s.now.Sub(m.statusSince) >= s.config.Fail
 }
 
-// outvote stops counting a member that is known only by name, once the node's calls fail and half of the members agree.
-func (s *State) outvote(m *member) {
-	if s.counts(m) && s.silentFor(m) >= s.config.Fail && !s.CutOff() && s.agreed(m, m.silence.since) {
-		m.outvoted = true
-	}
-}
-
-// called handles a message from a member. That member is not absent, nor are those that it may list as alive.
+// called handles a message from a member. That member is not absent, nor are those that it lists as alive, in a row that
+// it has written since they fell silent.
 //
-// A node whose own calls all fail hears little else. In a calm cluster of the library, only its predecessor calls it,
-// and sends no row. So the caller lists each member as alive, unless it has written a row that says otherwise since
-// that member fell silent.
+// In a calm cluster of the library only the predecessor calls, and it sends no row. A node whose own calls all fail
+// cannot ask for one. So a caller that the node cannot reach lists all members as alive, until a row says otherwise.
 func (s *State) called(from gossip.Address) {
 	by := s.members[from]
 	if by == nil || !by.active() {
 		return
 	}
 	for _, m := range s.unsettled {
-		denies := by.row != noRow && by.wroteAt.After(m.silence.since) && !by.opinions.vouches(m)
-		if m.silent() && (m == by || by.decides && !denies) {
+		lists := by.silent()
+		if by.row != noRow && by.wroteAt.After(m.silence.since) {
+			lists = by.opinions.vouches(m)
+		}
+		if m.silent() && (m == by || by.decides && lists) {
 			m.silence.presentAt = s.now
 		}
 	}

@@ -29,6 +29,11 @@ func (s *State) write(now time.Time, d gossip.Digest, columns []gossip.Address) 
 			continue
 		}
 		row.Age, row.Left = max(now.Sub(known.beatAt), 0).Truncate(gossip.AgeUnit), known.status == Gone
+		// The highest age marks a failed member, so that a new process does not wait for it: see [State.counts].
+		if row.Age = min(row.Age, gossip.MaxAge-gossip.AgeUnit); known.status == Dead && !known.recovering() {
+			row.Age = gossip.MaxAge
+			continue
+		}
 		if columns == nil || known.row == noRow || e.Heartbeat < known.row {
 			continue
 		}

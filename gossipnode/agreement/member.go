@@ -51,7 +51,8 @@ type member struct {
 	failure     failure
 	// missed is set once an isolated peer has suspected the member while the node knew it only by name.
 	missed bool
-	// outvoted is set once such a member has met rule 1. It gets no verdict, because the node has never known it alive.
+	// outvoted is set once a peer has declared such a member failed. It gets no verdict from the node, which has never
+	// known it alive.
 	outvoted bool
 	// buried is set if the member was taken out of the matrix. See buried.go.
 	buried bool
@@ -135,7 +136,7 @@ func (s *State) hear(in Heard) {
 		}
 		row, aged := gossip.Row{}, e.Address == in.From
 		if i < len(in.Rows) {
-			row, aged = in.Rows[i], true
+			row, aged = in.Rows[i], in.Rows[i].Age < gossip.MaxAge
 		}
 		if (m == nil || m.buried) && s.Full() {
 			s.sayFull()
@@ -152,6 +153,9 @@ func (s *State) hear(in Heard) {
 		if m.life == nameOnly && m.status != Gone && e.Generation == m.generation && (e.Address == in.From ||
 			aged && s.recent(m, row.Age) && !sender.suspects(m) || rose && !learnt && !m.decides) {
 			s.prove(m, row, aged)
+		}
+		if m.life == nameOnly && row.Age >= gossip.MaxAge && sender.reported != nil && !sender.vouches(m) {
+			m.outvoted = true
 		}
 		if row.Said != nil {
 			s.readRow(m, e, row, in.Columns)

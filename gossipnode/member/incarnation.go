@@ -126,7 +126,8 @@ func (t *memberTable) dueExchanges() (due []metaCall, open bool) {
 func (p *incarnation) settled(at time.Time) bool { return at.Sub(p.met) >= time.Second }
 
 // ended records the end of an exchange. If a value is still missing after Fail, the program gets the news that has
-// waited for it, with the last known metadata.
+// waited for it, with the last known metadata. A new member has none, so its news waits until a dead one would be
+// suspected.
 func (t *memberTable) ended(x metaCall, ok bool, timing protocol.Timing) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -142,8 +143,10 @@ func (t *memberTable) ended(x metaCall, ok bool, timing protocol.Timing) {
 	if !ok {
 		p.retry = time.Now().Add(timing.Gossip)
 	}
-	if e := t.members[string(x.peer)]; e != nil && e.waiting.State != 0 && time.Since(e.met) >= timing.Fail {
-		t.change(e, e.waiting)
+	if e := t.members[string(x.peer)]; e != nil && e.waiting.State != 0 {
+		if waited := time.Since(e.met); waited >= timing.Fail && (e.State != 0 || waited >= 3*timing.Fail) {
+			t.change(e, e.waiting)
+		}
 	}
 	signal(t.outOfStep)
 	signal(t.exchanged)

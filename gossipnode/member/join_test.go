@@ -214,3 +214,38 @@ func TestLoneMemberThatIsLockedOut(t *testing.T) {
 		})
 	}
 }
+
+// The newcomer counts a member by a recent heartbeat, but nobody can tell it that member's metadata any more.
+func TestAMemberThatDiedBeforeItsMetadataCameIsNeverAlive(t *testing.T) {
+	for _, powerLoss := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			n := membertest.NewNetwork()
+			start := func(name string) *member.Cluster {
+				c := n.Config(name, "a:5000")
+				c.Meta = name
+				return join(t, c)
+			}
+			var last *member.Cluster
+			for _, name := range []string{"a:5000", "b:5000", "c:5000", "d:5000", "e:5000"} {
+				last = start(name)
+			}
+			pass(fail / 4)
+			if powerLoss {
+				n.Cut(last.Name())
+			}
+			crash(t, last)
+			newcomer := start("f:5000")
+			for range 40 {
+				for _, m := range newcomer.Members() {
+					if m.Alive() && m.Meta != m.Name {
+						t.Fatalf("power loss %t: the newcomer lists %+v", powerLoss, m)
+					}
+				}
+				pass(fail / 4)
+			}
+			if h := newcomer.Health(); !h.Ready || alive(newcomer) != 5 {
+				t.Errorf("power loss %t: the newcomer has %+v, and lists %v", powerLoss, h, newcomer.Members())
+			}
+		})
+	}
+}

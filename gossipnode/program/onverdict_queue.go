@@ -79,12 +79,13 @@ func (q *verdictQueue) take() (e agreement.Event, ok bool) {
 	return e, true
 }
 
-// next returns the index of the event whose turn it is. While a failure waits, joins yield to all other events, because
-// a node that starts gets a join for each member. The events about one member always keep their order.
+// next returns the index of the event whose turn it is. A failure does not wait for the events about other members,
+// because a node that starts gets a join for each of them. It does wait for those about the node itself, such as the end
+// of being cut off. The events about one member always keep their order.
 func (q *verdictQueue) next() int {
-	if !slices.ContainsFunc(q.waiting, func(e agreement.Event) bool { return e.Kind == agreement.Failed }) {
+	failed := slices.IndexFunc(q.waiting, func(e agreement.Event) bool { return e.Kind == agreement.Failed })
+	if failed < 0 {
 		return 0
 	}
-	urgent := slices.IndexFunc(q.waiting, func(e agreement.Event) bool { return e.Kind != agreement.Joined })
-	return slices.IndexFunc(q.waiting, func(e agreement.Event) bool { return e.Node == q.waiting[urgent].Node })
+	return slices.IndexFunc(q.waiting, func(e agreement.Event) bool { return e.Node == "" || e.Node == q.waiting[failed].Node })
 }

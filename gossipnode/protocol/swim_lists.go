@@ -60,7 +60,7 @@ func (n *swimStrategy) sendList(to gossip.Address) {
 	}
 }
 
-// noteLiving makes the node trust the sender of a message, and the members that the message calls alive, unless it has
+// noteLiving makes the node trust the sender of a message, and the members that the message introduces, unless it has
 // an opinion of them. A member that it first hears of in another way than by SWIM's updates is a sign of a gap.
 func (n *swimStrategy) noteLiving(from gossip.Address, m swim.Message) {
 	sender := n.find(from)
@@ -71,7 +71,7 @@ func (n *swimStrategy) noteLiving(from gossip.Address, m swim.Message) {
 	n.formOpinion(sender)
 	for _, u := range m.Updates {
 		e := n.find(u.Member)
-		if e != nil && e.opinion == learntOf && u.Status == swim.Alive && generationOf(u.Incarnation) > 0 {
+		if e != nil && e.opinion == learntOf && introduces(u) {
 			n.noteMeeting(u.Member)
 			n.formOpinion(e)
 			gap = gap || m.Number == listPart

@@ -17,7 +17,7 @@ import (
 
 // TestSwimSettles runs clusters with loss, deaths, returns and a partition, and at last without a provider. When the
 // network works again, each running node must suspect exactly the dead ones, and all must know the same generation of
-// each node. It must have declared those dead nodes failed that it has known alive, and no others.
+// each node. It must have declared those dead nodes failed that it has known as alive or suspected, and no others.
 func TestSwimSettles(t *testing.T) {
 	for seed := range uint64(15) {
 		const n = 8
@@ -31,7 +31,7 @@ func TestSwimSettles(t *testing.T) {
 		w.check = func(h *host, _ []protocol.Effect) {
 			verdicts, _ := h.node.Verdicts()
 			for _, m := range verdicts.Members {
-				if m.Status == agreement.Running {
+				if m.Status == agreement.Running || m.Status == agreement.Suspicion {
 					met[meeting{h.node, m.Node}] = true
 				}
 			}

@@ -143,9 +143,13 @@ func (n *swimStrategy) hasMet(peer gossip.Address) bool {
 	return e != nil && e.opinion != learntOf && (!changed || s.status != agreement.Unknown)
 }
 
-// receive handles a SWIM message. It first adds the sender, and the nodes that the message's updates call alive, if
-// they are unknown. Updates without a generation add no node. They are about nodes that nobody has heard from, such as
-// dead ones that the provider still lists.
+// introduces reports whether an update is about a member that may be running. That includes a suspected one, or the
+// suspicion would end with the processes that began it. Updates without a generation are about nodes that nobody has
+// heard from, such as dead ones that the provider still lists.
+func introduces(u swim.Update) bool { return u.Status < swim.Dead && generationOf(u.Incarnation) > 0 }
+
+// receive handles a SWIM message. It first adds the sender, and the nodes that the message's updates introduce, if
+// they are unknown.
 func (n *swimStrategy) receive(from gossip.Address, msg gossip.Message) {
 	m := msg.(gossip.Probe)
 	if n.left {
@@ -159,7 +163,7 @@ func (n *swimStrategy) receive(from gossip.Address, msg gossip.Message) {
 	m.Updates = n.credible(from, m.Updates)
 	names := append(make([]gossip.Address, 0, 1+len(m.Updates)), from)
 	for _, u := range m.Updates {
-		if u.Status == swim.Alive && generationOf(u.Incarnation) > 0 {
+		if introduces(u) {
 			names = append(names, u.Member)
 		}
 	}

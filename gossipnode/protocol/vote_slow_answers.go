@@ -45,6 +45,9 @@ func (n *voter) noteBacklog(c call) {
 
 func (n *voter) backlogged() bool { return n.clock < n.backlogUntil }
 
+// behind reports whether the node has a backlog, or is building one up because answers take longer than a round.
+func (n *voter) behind() bool { return n.backlogged() || n.lag > n.timing.Gossip && n.congested() }
+
 // answerTime returns how long a call to a peer takes when nobody is busy, or 0 if the peer has never answered. It
 // allows two round trips, because the call may need a new connection.
 func (n *voter) answerTime(peer gossip.Address) time.Duration {

@@ -2,6 +2,7 @@ package sim_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -75,6 +76,25 @@ func TestNoVerdictOnAMemberThatWasNeverKnownAlive(t *testing.T) {
 			if len(said) != 1 || said["failed"] != len(late) {
 				t.Errorf("%+v: node5 %s, started and died; the verdicts are %v, want one failure each", c, ending, said)
 			}
+		}
+	}
+}
+
+// A suspicion must survive the processes that began it, and newcomers must help to confirm it.
+func TestANewcomerTakesOverAnOpenSuspicion(t *testing.T) {
+	for name, script := range map[string]string{
+		"a rolling restart": "cluster 3 swim; await joined; sleep 10s; kill node3; sleep 3s; leave node2; restart node2; " +
+			"sleep 2s; leave node1; restart node1; await dead node3 within 15s",
+		"a scale-up": "cluster 2 swim; await joined; sleep 10s; kill node2; sleep 2s; add; add; await dead node2 within 15s",
+		"a replacement": "cluster 2 swim; await joined; sleep 10s; kill node2; sleep 2s; add; sleep 2s; leave node1; " +
+			"await dead node2 within 15s",
+	} {
+		for seed := range needs.BySize[uint64](3, 6) {
+			t.Run(fmt.Sprint(name, " ", seed), func(t *testing.T) {
+				o := options(t, "swim", 3)
+				o.Seed, o.Alone, o.Unrecorded = seed+1, true, true
+				runScript(t, o, "suspicion.txt", []byte(strings.ReplaceAll(script, "; ", "\n")))
+			})
 		}
 	}
 }

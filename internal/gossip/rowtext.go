@@ -38,7 +38,7 @@ func (m Matrix) AppendRows(dst []byte) []byte {
 	all := allBits(len(m.Columns))
 	var above Row
 	for _, row := range m.Rows {
-		dst = strconv.AppendInt(dst, int64(min(row.Age, maxAge)/AgeUnit), 10)
+		dst = strconv.AppendInt(dst, int64(min(row.Age, MaxAge)/AgeUnit), 10)
 		switch {
 		case row.Left:
 			dst = append(dst, " left"...)
@@ -124,15 +124,15 @@ func (m *Matrix) parseColumns(line string) error {
 	return nil
 }
 
-// maxAge limits [Row.Age]: nodes forget silent names after a day. News can be older if the node was
-// paused. It is then sent with this age.
-const maxAge = 48 * time.Hour
+// MaxAge limits [Row.Age]: nodes forget silent names after a day. News can be older if the node was
+// paused. It is then sent with this age. A voter also gives this age to a member that it has declared failed.
+const MaxAge = 48 * time.Hour
 
 func parseRow(line string, above Row, all Bits) (Row, error) {
 	fields := strings.Split(line, " ")
 	age, err := strconv.ParseUint(fields[0], 10, 32)
-	if err != nil || time.Duration(age)*AgeUnit > maxAge {
-		return Row{}, fmt.Errorf("age %.20q: want 0 to %d", fields[0], maxAge/AgeUnit)
+	if err != nil || time.Duration(age)*AgeUnit > MaxAge {
+		return Row{}, fmt.Errorf("age %.20q: want 0 to %d", fields[0], MaxAge/AgeUnit)
 	}
 	row := Row{Age: time.Duration(age) * AgeUnit}
 	switch {

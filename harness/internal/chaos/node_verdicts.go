@@ -49,7 +49,8 @@ func (t *groundTruth) hidesRestart(judge string, d protocol.Decided) bool {
 		return false
 	}
 	generation, _ := node.Version()
-	return d.Generation < generation && t.lately(unreached, pair(about, judge))
+	link, within := pair(about, judge), t.parameters.AgreementBound(len(t.nodes))
+	return d.Generation < generation && (t.had(unreached, link, within) || t.had(parted, link, within))
 }
 
 // agrees reports whether the nodes' verdicts rest on agreement. Other detectors may give false verdicts.

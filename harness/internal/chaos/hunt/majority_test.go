@@ -258,3 +258,46 @@ func TestANewNodeFindsACrashJustAfterItsStart(t *testing.T) {
 		})
 	}
 }
+
+// The new node2 counts node4 and node5, which it knows only by name, until node1 has declared them failed.
+func TestNamesNoLongerCountAfterTheVote(t *testing.T) {
+	withVoters(t, 5, 0, func(c votingCluster) {
+		c.do("kill node2..node5; wait 4; restart node2; wait 4")
+		c.areCutOff(nodes(1, 2), true)
+		c.do("restart node3; wait 4; kill node3; wait 5")
+		c.haveDeclared(nodes(2, 2), "node3")
+		c.areCutOff(nodes(1, 2), false)
+	})
+}
+
+// Peers still name the members that they have just declared failed. These may outnumber the running ones.
+func TestANewNodeDoesNotWaitForMembersThatHaveFailed(t *testing.T) {
+	for size, deaths := range map[int]string{4: "kill node3 node4", 8: "kill node5..node8; wait 3; kill node3 node4"} {
+		withVoters(t, size, 0, func(c votingCluster) {
+			c.do(deaths + "; wait 3; add; wait 1; kill node2; wait 4")
+			c.haveDeclared(nodes(size+1, size+1), "node2")
+		})
+	}
+}
+
+func TestNewProcessesDoNotLengthenTheWait(t *testing.T) {
+	for _, start := range []string{"restart node2", "add", "add; wait 2; kill node2"} {
+		withVoters(t, 9, 0, func(c votingCluster) {
+			c.do("kill node3..node9; wait 20; " + start + "; wait 7; restart node2; wait 9")
+			delete(c.declared["node1"], "node2")
+			c.haveDeclared(nodes(1, 1), nodes(3, 9)...)
+			c.areCutOff(nodes(1, 2), false)
+		})
+	}
+}
+
+// The node is too slow to answer in time, but its own gossip shows that it runs.
+func TestAnOverloadedVoterIsNotDeclaredFailed(t *testing.T) {
+	for _, work := range []string{"100ms", "200ms"} {
+		withVoters(t, 8, 0, func(c votingCluster) {
+			if c.do("slow node2 " + work + "; wait 20"); !c.isLibrary() { // a calm member sends no gossip
+				c.haveDeclared(nodes(1, 8))
+			}
+		})
+	}
+}
