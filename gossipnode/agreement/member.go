@@ -154,7 +154,7 @@ func (s *State) hear(in Heard) {
 			aged && s.recent(m, row.Age) && !sender.suspects(m) || rose && !learnt && !m.decides) {
 			s.prove(m, row, aged)
 		}
-		if m.life == nameOnly && row.Age >= gossip.MaxAge && sender.reported != nil && !sender.vouches(m) {
+		if m.life == nameOnly && row.Age >= gossip.MaxAge && sender.suspects(m) {
 			m.outvoted = true
 		}
 		if row.Said != nil {

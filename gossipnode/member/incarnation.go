@@ -144,7 +144,8 @@ func (t *memberTable) ended(x metaCall, ok bool, timing protocol.Timing) {
 		p.retry = time.Now().Add(timing.Gossip)
 	}
 	if e := t.members[string(x.peer)]; e != nil && e.waiting.State != 0 {
-		if waited := time.Since(e.met); waited >= timing.Fail && (e.State != 0 || waited >= 3*timing.Fail) {
+		mayBeDead := e.State == 0 && x.helper != "" // only a third member may have heard from it
+		if waited := time.Since(e.met); waited >= timing.Fail && (!mayBeDead || waited >= 3*timing.Fail) {
 			t.change(e, e.waiting)
 		}
 	}

@@ -48,7 +48,7 @@ type Setup struct {
 	Quorum    int                `json:"quorum,omitempty"` // of nodes that vote
 }
 
-// maxNodes limits the cluster of a plan, because its memory grows with the square of the nodes. Searches draw far fewer.
+// maxNodes limits the nodes of a plan that run at once, because memory grows with their square.
 const maxNodes = 256
 
 func checkSize(nodes int) error {

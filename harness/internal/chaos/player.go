@@ -115,7 +115,7 @@ func (p *Player) act(command string, args []string) error {
 		return err
 	}
 	if a.Verb == timeline.Add {
-		if err := checkSize(len(p.world.Nodes()) + 1); err != nil {
+		if err := checkSize(t.count(p.world.Running) + 1); err != nil {
 			return err
 		}
 	}

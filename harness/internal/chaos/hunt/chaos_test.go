@@ -326,3 +326,12 @@ func TestBeginnings(t *testing.T) {
 		}
 	}
 }
+
+// Searches draw hundreds of short lives, and earlier releases have saved such plans.
+func TestNodesThatHaveEndedDoNotCountTowardsTheSize(t *testing.T) {
+	plan := Draw(364).Plan()
+	plan.Nodes, plan.Lines = 256, []string{"kill node256", "add"}
+	if _, err := chaos.Play(plan); err != nil {
+		t.Error(err)
+	}
+}

@@ -203,6 +203,17 @@ func TestRestartsDoNotShortenTheWait(t *testing.T) {
 	})
 }
 
+// In the end no process of the small side has ever heard from the large one.
+func TestARolloutOfTheWholeSmallSideDoesNotShortenTheWait(t *testing.T) {
+	for _, apart := range []string{"wait 2", "wait 3", "wait 7"} {
+		withVoters(t, 8, 0, func(c votingCluster) {
+			c.do("partition node2,node3,node5; wait 5; restart node5; " + apart + "; restart node2; " + apart +
+				"; restart node3; wait 4")
+			c.areCutOff([]string{"node2", "node3", "node5"}, true)
+		})
+	}
+}
+
 func TestANodeWhoseOwnCallsFailKeepsWaiting(t *testing.T) {
 	for _, how := range []string{"drop", "refuse", "hang"} {
 		withVoters(t, 8, 0, func(c votingCluster) {
