@@ -75,7 +75,27 @@ func (s ClusterSpec) Labels(b Backend) map[string]string {
 	if s.Speed > 0 {
 		labels["speed"] = strconv.FormatFloat(s.Speed, 'g', -1, 64)
 	}
+	maps.Copy(labels, s.votingSet())
 	return labels
+}
+
+// votingSet returns those of stall, outage and quorum that are set, by their names.
+func (s ClusterSpec) votingSet() map[string]string {
+	set := map[string]string{"stall": s.Stall.String(), "outage": s.Outage.String(), "quorum": strconv.Itoa(s.Quorum)}
+	maps.DeleteFunc(set, func(_, value string) bool { return value == "0s" || value == "0" })
+	return set
+}
+
+// VotingInEffect returns the stall, outage and quorum with which the nodes run, by their names. It leaves out the
+// timeouts of nodes that have only T_fail, and a quorum that is not set.
+func (s ClusterSpec) VotingInEffect() map[string]string {
+	if !s.Votes(s.Agree) {
+		return nil
+	}
+	if outage, stall := s.Timeouts(); stall > s.Timing.Fail || s.Stall > 0 {
+		s.Outage, s.Stall = outage.Round(time.Microsecond), stall.Round(time.Microsecond)
+	}
+	return s.votingSet()
 }
 
 // MonitorFlags returns the flags that pass the labels and the seed to a monitor.
@@ -102,8 +122,9 @@ func (s ClusterSpec) RuleFlags() []string {
 	if s.Agree {
 		flags = append(flags, "--agree")
 	}
-	if s.Quorum > 0 {
-		flags = append(flags, "--quorum", strconv.Itoa(s.Quorum))
+	voting := s.votingSet()
+	for _, name := range slices.Sorted(maps.Keys(voting)) {
+		flags = append(flags, "--"+name, voting[name])
 	}
 	return flags
 }

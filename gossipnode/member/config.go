@@ -53,19 +53,18 @@ type Config struct {
 	// s. A crash is reported after one to three times Fail, typically after 3 to 4 s with the default. A larger value
 	// also reduces the steady-state traffic.
 	//
-	// If you set Fail, set Stall too. Otherwise Stall becomes equal to Fail: a Fail of 3 s lowers it from 6 s to 3 s,
-	// and Join logs a warning.
+	// If you set only Fail, Outage and Stall keep their default ratios to it: a Fail of 4 s gives 5 s and 12 s.
 	Fail time.Duration
 	// Outage is how long connection attempts to a member may time out before it is declared failed, as after a power
-	// loss, in a partition, or while a virtual machine is frozen. Zero means Stall if that is set, else Fail if that
-	// is set, else 2.5 s.
+	// loss, in a partition, or while a virtual machine is frozen. Zero means Stall if that is set, and
+	// otherwise 1.25 times Fail, which is 2.5 s by default.
 	//
 	// A stalled process also looks like an outage once calls have filled its listen backlog, which holds only 128
 	// connections on macOS. Raise Outage if that happens.
 	Outage time.Duration
 	// Stall is how long a member may fail to answer in any other way before it is declared failed, as when its process
-	// hangs or a proxy accepts its connections. Zero means Fail if that is set, else 6 s. Either default is
-	// raised to Outage if you set a longer one.
+	// hangs or a proxy accepts its connections. Zero means three times Fail, which is 6 s by default, or Outage if
+	// that is longer.
 	Stall time.Duration
 
 	// Quorum is the number of members, this one included, that it must reach to act. With fewer it is cut off: it
@@ -110,14 +109,14 @@ func (c Config) Validate() error {
 	if err := c.timing().Validate(); err != nil {
 		return err
 	}
-	fail, node := c.timing().Fail, c.node()
+	fail := c.timing().Fail
 	if c.Outage != 0 && (c.Outage < fail || c.Outage > 24*time.Hour) {
 		return fmt.Errorf("setting Outage is %v: want the fail interval %v to 24h", c.Outage, fail)
 	}
-	if node.Stall < fail || node.Stall > 24*time.Hour {
+	if c.Stall != 0 && (c.Stall < fail || c.Stall > 24*time.Hour) {
 		return fmt.Errorf("setting Stall is %v: want the fail interval %v to 24h", c.Stall, fail)
 	}
-	if node.Stall < c.Outage {
+	if c.Stall != 0 && c.Stall < c.Outage {
 		return fmt.Errorf("setting Stall is %v: want at least Outage, which is %v", c.Stall, c.Outage)
 	}
 	if c.Quorum < 0 || c.Quorum > agreement.MaxMembers {
@@ -179,14 +178,10 @@ func (c Config) timing() protocol.Timing {
 
 // node returns the rules and the waits of the member's node.
 func (c Config) node() process.Config {
-	node := process.Config{
+	return process.Config{
 		Protocol: "library", Timing: c.timing(), Stall: c.Stall, Outage: c.Outage, Quorum: c.Quorum,
 		Aligned: true, Connect: true,
-	}
-	if c.Stall == 0 && c.Fail != 0 {
-		node.Stall = max(c.Fail, c.Outage)
-	}
-	return node.Resolved()
+	}.Resolved()
 }
 
 func (c Config) logger() *slog.Logger {
@@ -271,10 +266,6 @@ func (c Config) cluster(l net.Listener) (*Cluster, error) {
 		return nil, err
 	}
 	node := c.node()
-	if usual := (Config{}).node().Stall; c.Stall == 0 && node.Stall < usual {
-		log.Warn("setting Fail without Stall has shortened Stall, so a shorter pause counts as a failure; set Stall too",
-			"member", self, "stall", node.Stall, "default", usual)
-	}
 	node.Self, node.ClusterID, node.Random = self, gate.ClusterID(), rand.Uint64()
 	for _, seed := range c.others(string(self)) {
 		node.Seeds = append(node.Seeds, gossip.Address(seed))

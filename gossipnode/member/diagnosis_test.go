@@ -1,7 +1,6 @@
 package member_test
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"log/slog"
@@ -10,7 +9,6 @@ import (
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
-	"time"
 
 	"gossiprpc/gossipnode/member"
 	"gossiprpc/gossipnode/member/membertest"
@@ -36,29 +34,6 @@ func TestJoinSaysThatTheKeysDiffer(t *testing.T) {
 				t.Errorf("got %v, want the context's error and %q", err, c.want)
 			}
 		})
-	}
-}
-
-func TestWarningIfFailShortensStall(t *testing.T) {
-	for _, c := range []struct {
-		fail, outage, stall time.Duration
-		warns               bool
-	}{
-		{},
-		{fail: 3 * time.Second, warns: true},
-		{fail: 3 * time.Second, outage: 4 * time.Second, warns: true},
-		{fail: 3 * time.Second, outage: 6 * time.Second},
-		{fail: 3 * time.Second, stall: 3 * time.Second},
-		{fail: 6 * time.Second},
-	} {
-		var log bytes.Buffer
-		config := membertest.NewNetwork().Config("a:5000")
-		config.Fail, config.Outage, config.Stall = c.fail, c.outage, c.stall
-		config.Logger = slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelWarn}))
-		crash(t, join(t, config))
-		if strings.Contains(log.String(), "Stall") != c.warns {
-			t.Errorf("%+v: the log is %q", c, &log)
-		}
 	}
 }
 

@@ -70,10 +70,12 @@ func TestALoggerThatHangsStallsNothing(t *testing.T) {
 func TestCloseWaitsForASlowLogger(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		log := &delayedLog{Handler: slog.DiscardHandler, wait: func() { pass(100 * time.Millisecond) }}
-		config := membertest.NewNetwork().Config("a:5000")
-		config.Fail, config.Logger = 3*time.Second, slog.New(log)
+		network := membertest.NewNetwork()
+		join(t, network.Config("b:5000"))
+		config := network.Config("a:5000", "b:5000")
+		config.Logger = slog.New(log)
 		crash(t, join(t, config))
-		if got := strings.Join(log.lines, "\n"); !strings.Contains(got, "has shortened Stall") {
+		if got := strings.Join(log.lines, "\n"); !strings.Contains(got, "joined") {
 			t.Errorf("after Close the log has %q", got)
 		}
 	})

@@ -84,11 +84,11 @@ func stateOf(c *member.Cluster, name string) (state member.State) {
 	return state
 }
 
-// A member that is cut off is declared failed after Outage, or after Stall or Fail if only these are set.
+// A member that is cut off is declared failed after Outage, which follows Stall or Fail if only these are set.
 func TestStallSetting(t *testing.T) {
 	for _, c := range []struct{ fail, stall, outage, want time.Duration }{
 		{0, 0, 0, 2500 * time.Millisecond},
-		{fail, 0, 0, fail},
+		{2 * fail, 0, 0, 2 * fail * 5 / 4},
 		{0, 20 * time.Second, 0, 20 * time.Second},
 		{0, 20 * time.Second, 4 * time.Second, 4 * time.Second},
 		{0, 0, 9 * time.Second, 9 * time.Second},
@@ -103,7 +103,7 @@ func TestStallSetting(t *testing.T) {
 			n.Cut("b:5000")
 			pass(c.want - time.Millisecond)
 			before := stateOf(a, "b:5000")
-			pass(fail)
+			pass(max(fail, c.fail))
 			if after := stateOf(a, "b:5000"); before == member.Failed || after != member.Failed {
 				t.Errorf("%+v: b is %v and then %v", c, before, after)
 			}

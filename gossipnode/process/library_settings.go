@@ -10,8 +10,8 @@ import (
 // Resolved returns the settings with which the node runs: see [protocol.Config.Resolved].
 func (c Config) Resolved() Config {
 	if spec, _ := protocol.ByName(c.Protocol); spec.Style() == protocol.Library {
-		p := protocol.Parameters{Protocol: spec, Timing: c.Timing}
-		r := protocol.Config{Parameters: p, Stall: c.Stall, Outage: c.Outage, Recover: c.Recover}.Resolved()
+		p := protocol.Parameters{Protocol: spec, Timing: c.Timing, Stall: c.Stall, Outage: c.Outage}
+		r := protocol.Config{Parameters: p, Recover: c.Recover}.Resolved()
 		c.Protocol, c.Agree, c.Quiet = r.Protocol.Name, r.Agree, r.Quiet
 		c.Stall, c.Outage, c.Recover = r.Stall, r.Outage, r.Recover
 	}
@@ -27,13 +27,10 @@ func (p *Machine) detectorName() string {
 	return p.node.Protocol().Name
 }
 
-// validateWaits checks Outage and Recover.
+// validateWaits checks Stall, Outage and Recover.
 func (c Config) validateWaits() error {
-	switch stall := max(c.Stall, c.Timing.Fail); {
-	case c.Outage < 0 || c.Outage > stall:
-		return fmt.Errorf("outage %v: want the fail interval %v to the stall %v", c.Outage, c.Timing.Fail, stall)
-	case c.Recover < 0 || c.Recover > 24*time.Hour:
+	if c.Recover < 0 || c.Recover > 24*time.Hour {
 		return fmt.Errorf("recover %v: want 0s to 24h", c.Recover)
 	}
-	return nil
+	return protocol.Parameters{Timing: c.Timing, Stall: c.Stall, Outage: c.Outage}.CheckTimeouts()
 }

@@ -202,10 +202,10 @@ func (s settings) checkWaits(own protocol.Spec, timing protocol.Timing) error {
 			s.Quorum)
 	case s.Quorum < 0 || s.Quorum > agreement.MaxMembers:
 		return fmt.Errorf("--quorum %d: want 0 for none, or up to %d nodes", s.Quorum, agreement.MaxMembers)
-	case s.Stall != 0 && s.Stall < timing.Fail:
-		return fmt.Errorf("--stall %v: want at least the fail interval %v", s.Stall, timing.Fail)
-	case s.Outage != 0 && s.Outage < timing.Fail:
-		return fmt.Errorf("--outage %v: want at least the fail interval %v", s.Outage, timing.Fail)
+	}
+	p := protocol.Parameters{Protocol: own, Timing: timing, Stall: s.Stall, Outage: s.Outage}
+	if err := p.CheckTimeouts(); err != nil {
+		return fmt.Errorf("--%w", err)
 	}
 	return nil
 }

@@ -37,12 +37,6 @@ type Config struct {
 	// then makes no periodic reports and asks for the member list only once. So Quiet is for clusters without a
 	// monitor and a provider.
 	Quiet bool
-	// Stall is the wait before a verdict about a member that neither answers nor refuses calls. It applies only with
-	// Agree, and is at least T_fail.
-	Stall time.Duration
-	// Outage is the wait before a verdict about a member whose machine accepts no connections. It applies only with
-	// Agree. Zero means Stall.
-	Outage time.Duration
 	// Recover is how long a process that was declared failed must keep answering before it counts as alive again.
 	Recover time.Duration
 	// Known lists the peers that the node knows from the start, without a handshake. It is for simulations of
@@ -54,9 +48,8 @@ type Config struct {
 // and Quiet, and with defaults for Stall, Outage and Recover. Other protocols are returned unchanged.
 func (c Config) Resolved() Config {
 	if c.Protocol.Style() == Library {
+		c.Outage, c.Stall = c.Timeouts()
 		c.Protocol, c.Agree, c.Quiet = binaryRoundRobin, true, true // brr spreads a change in the fewest rounds
-		c.Outage = cmp.Or(c.Outage, c.Stall, c.Timing.LibraryOutage())
-		c.Stall = cmp.Or(c.Stall, max(c.Outage, c.Timing.LibraryStall()))
 		c.Recover = cmp.Or(c.Recover, c.Timing.Fail)
 	}
 	return c

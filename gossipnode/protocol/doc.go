@@ -26,6 +26,7 @@
 //	event.go, effect.go, call.go         inputs, outputs and pending calls
 //	protocol.go                          Spec, and the table of protocols
 //	config.go, parameters.go, timing.go  settings
+//	parameters_voting.go                 the timeouts and the quorum of voting nodes
 //	forget.go, overload.go               dropping old peers, backing off under load
 //	heartbeat_interval.go                warning of wrong intervals
 //	seed_backoff.go                      calling a seed less often if it is no member's name

@@ -26,11 +26,11 @@ func (s Spec) DefaultTiming() Timing {
 	return DefaultTiming()
 }
 
-// LibraryStall returns the library's default for [Config.Stall]. With T_fail at 2 s it is 6 s, so a member can stall
+// LibraryStall returns the library's default for [Voting.Stall]. With T_fail at 2 s it is 6 s, so a member can stall
 // for 5 s and still has a second to answer.
 func (t Timing) LibraryStall() time.Duration { return 3 * t.Fail }
 
-// LibraryOutage returns the library's default for [Config.Outage]. With T_fail at 2 s it is 2.5 s, so a member
+// LibraryOutage returns the library's default for [Voting.Outage]. With T_fail at 2 s it is 2.5 s, so a member
 // survives a network outage of 2 s.
 func (t Timing) LibraryOutage() time.Duration { return t.Fail * 5 / 4 }
 
@@ -40,5 +40,6 @@ func (t Timing) LibraryOutage() time.Duration { return t.Fail * 5 / 4 }
 func (p Parameters) libraryBound(nodes int) time.Duration {
 	t := p.Timing
 	rounds := time.Duration(binaryRoundRobin.SpreadRounds(max(nodes, 2)))
-	return t.LibraryStall() + 3*t.Fail + time.Duration(nodes)*t.Heartbeat + 2*rounds*t.Gossip
+	_, stall := p.Timeouts()
+	return stall + 3*t.Fail + time.Duration(nodes)*t.Heartbeat + 2*rounds*t.Gossip
 }

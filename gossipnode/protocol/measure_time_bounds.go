@@ -86,13 +86,16 @@ func (p Parameters) AgreementBound(nodes int) time.Duration {
 		bound += time.Duration(steps) * max(0, p.Timing.Heartbeat-p.Timing.Fail/10)
 		// Two calls in a row must go unanswered, one before the vote and one after it. The formula allows a round for each.
 		bound += 2 * max(0, p.Timing.Unanswered()-p.Timing.Gossip)
+		_, stall := p.Timeouts()
+		bound += stall - p.Timing.Fail // a dead node may look stalled
 	}
 	return bound
 }
 
 // MajorityWait returns how long voting nodes that have lost their majority wait before they go on by themselves.
 func (p Parameters) MajorityWait() time.Duration {
-	return agreement.MajorityWait(p.Timing.Fail, p.Timing.LibraryStall())
+	_, stall := p.Timeouts()
+	return agreement.MajorityWait(p.Timing.Fail, stall)
 }
 
 // RestPeriod returns how long all nodes must have been [Node.Settled] before the cluster is in its steady state.

@@ -1,6 +1,7 @@
 package protocol
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -25,8 +26,7 @@ type Parameters struct {
 	Freshness Freshness
 	// Detector decides how long a peer may be silent before it is suspected. Zero means the fixed timeout T_fail.
 	Detector detector.Settings
-	// Quorum is the number of voters, itself included, that a voting node must reach to give verdicts. Zero means none.
-	Quorum int
+	Voting
 }
 
 // DefaultParameters returns the protocol's default intervals, with aligned rounds and the freshness [Arrival].
@@ -51,7 +51,7 @@ func (p Parameters) Validate() error {
 	if err := p.checkDetector(); err != nil {
 		return err
 	}
-	if err := p.Timing.Validate(); err != nil {
+	if err := cmp.Or(p.Timing.Validate(), p.CheckTimeouts()); err != nil {
 		return err
 	}
 	return p.checkKind()

@@ -23,6 +23,8 @@ type Options struct {
 	Chosen *detectors.Detector
 	// Timing replaces the intervals of the protocol, before Speed divides them. Zero fields keep the default.
 	Timing protocol.Timing
+	// Voting has the timeouts, before Speed divides them, and the quorum. It applies only if the nodes vote.
+	Voting protocol.Voting
 	// Freshness decides whether a relayed heartbeat counts from its arrival or from its emission.
 	Freshness protocol.Freshness
 	Detector  detector.Settings

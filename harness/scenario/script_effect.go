@@ -160,6 +160,8 @@ func CheckOption(spec harness.ClusterSpec, option string) error {
 	switch {
 	case name == "gossip" && detectors.RefusesGossip(spec.Parameters, spec.Alone, spec.Speed):
 		return noEffectf("%s has no effect, because swim has no gossip rounds; set its pace with heartbeat=", option)
+	case detectors.IsVoting(name) && !spec.Votes(spec.Agree):
+		return noEffectf("%s has no effect, because %s", option, detectors.NoVote)
 	case name == "align" && !spec.Aligned && (style == protocol.SWIM || style == protocol.Guest):
 		return noEffectf("%s has no effect, because %s has no gossip rounds; leave it out", option, spec.Protocol.Name)
 	case name == "freshness" && spec.Freshness == protocol.Emission && !d.Relays():

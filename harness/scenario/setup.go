@@ -107,6 +107,10 @@ func (p *setup) unusual() string {
 		add("gossip", t.Gossip.Round(time.Microsecond), usual.Gossip)
 	}
 	add("fail", t.Fail.Round(time.Microsecond), usual.Fail)
+	voting := p.spec.Voting.Scaled(1 / p.options.Speed)
+	add("outage", voting.Outage.Round(time.Microsecond), time.Duration(0))
+	add("stall", voting.Stall.Round(time.Microsecond), time.Duration(0))
+	add("quorum", voting.Quorum, 0)
 	add("loss", p.options.Loss, 0.0)
 	if p.options.Power {
 		all = append(all, "death power")

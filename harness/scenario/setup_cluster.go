@@ -96,6 +96,7 @@ func (p *setup) readCluster(args []string, dir string) error {
 		Machines: p.machines, Key: o.Key, Joining: p.joinLimit(),
 	}
 	spec.Timing = o.Timing.Or(d.Timing).Scaled(o.Speed)
+	spec.Voting = d.Voting.Or(o.Voting).Scaled(o.Speed)
 	spec.Freshness, spec.Detector = max(d.Freshness, o.Freshness), cmp.Or(d.Detector, o.Detector)
 	if err := p.readOptions(&spec, args[2:]); err != nil {
 		return err
@@ -110,6 +111,9 @@ func (p *setup) readCluster(args []string, dir string) error {
 		spec.Timing.Gossip = detectors.FillerGossip(t, spec.Speed)
 	}
 	spec.Agree = p.options.Agree || spec.Alone && !spec.Protocol.Decides()
+	if !spec.Votes(spec.Agree) { // see CheckOption
+		spec.Voting = protocol.Voting{}
+	}
 	spec.Unrecorded = spec.Unrecorded || spec.Nodes+p.addedNodes() > harness.MostRecorded
 	p.spec = spec
 	if spec.Alone && spec.Votes(spec.Agree) && spec.Nodes > agreement.MaxMembers { // they would never all join
@@ -179,10 +183,8 @@ func (p *setup) readOption(spec *harness.ClusterSpec, without protocol.Timing, a
 		spec.Freshness, err = protocol.ParseFreshness(value)
 	case "detector":
 		spec.Detector, err = readDetector(value, spec.Detector)
-	case "quorum":
-		if spec.Quorum, err = strconv.Atoi(value); err != nil {
-			err = fmt.Errorf("%q, want a number of nodes", value)
-		}
+	case "stall", "outage", "quorum":
+		err = detectors.SetVoting(&spec.Voting, name, value, durations.Parse)
 	case "seed":
 		spec.Seed, err = strconv.ParseUint(value, 10, 64)
 	case harness.Monitor: // see chooseJudge
@@ -202,7 +204,7 @@ func (p *setup) readOption(spec *harness.ClusterSpec, without protocol.Timing, a
 		}
 	default:
 		return fmt.Errorf("unknown option %q, want one of heartbeat, gossip, fail, align, freshness, detector, seed, "+
-			"tls, key, monitor, quorum", name)
+			"tls, key, monitor, stall, outage, quorum", name)
 	}
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)

@@ -78,7 +78,7 @@ func (w *World) nodeConfig(h *host) process.Config {
 	c := process.Config{
 		Self: h.address, Seed: h.seed, Monitor: monitorAddress, Provider: providerAddress,
 		Timing: w.config.Timing, Aligned: w.config.Aligned, Freshness: w.config.Freshness,
-		Detector: w.config.Detector, Quorum: w.config.Quorum,
+		Detector: w.config.Detector, Stall: w.config.Stall, Outage: w.config.Outage, Quorum: w.config.Quorum,
 		Agree: w.config.Agree, Connect: true, Random: w.config.Seed + uint64(h.life) - 1,
 	}
 	if w.config.Protocol.Decides() {

@@ -4,6 +4,7 @@
 //	brr, swim, swim+2002, library     a protocol of this program
 //	brr+emission+agree+phi:1          a gossip protocol with other rules
 //	classic:cleanup=1                 a detector of package door, with a parameter
+//	library:stall=3s:quorum=5         voting nodes, with a stall, an outage or a quorum
 //	library:speed=2                   any of these, or memberlist, with all intervals divided by a speed
 //	memberlist                        members of hashicorp/memberlist
 //	redis:node-timeout=5s, ./mine     a contestant: another system, which a folder describes
@@ -104,6 +105,7 @@ func (d Detector) Validate() error {
 	case d.Runs == Command && !d.Gossips():
 		return fmt.Errorf("nodes of your own cannot run it, want one of %s", list(protocol.Names()))
 	}
+	d.Voting = protocol.Voting{} // only a cluster has the final intervals and the judge that it must suit
 	return cmp.Or(d.CheckAgree(d.Agree), d.Parameters.Validate())
 }
 

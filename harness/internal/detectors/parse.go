@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
@@ -113,6 +114,12 @@ func (d *Detector) set(part string) (err error) {
 		}
 	case d.Foreign():
 		return fmt.Errorf("%s has no parameter but speed", d.Base())
+	case IsVoting(name) && d.Votes(d.Agree):
+		if err := SetVoting(&d.Voting, name, value, time.ParseDuration); err != nil {
+			return fmt.Errorf("%s: %w", name, err)
+		}
+	case IsVoting(name) && d.Protocol.Style() != protocol.Guest:
+		return fmt.Errorf("%s has no effect, because %s", part, NoVote)
 	case isPair || d.Protocol.Opaque():
 		d.Protocol, err = d.Protocol.With(part)
 	default:

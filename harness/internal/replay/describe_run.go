@@ -116,5 +116,6 @@ func (l *processLifetime) settings(p *protocol.Parameters) error {
 	var c process.Config
 	err := json.Unmarshal(l.header.Settings, &c)
 	p.Timing, p.Aligned, p.Freshness, p.Detector = c.Timing, c.Aligned, c.Freshness, c.Detector
+	p.Voting = protocol.Voting{Stall: c.Stall, Outage: c.Outage, Quorum: c.Quorum}
 	return err
 }

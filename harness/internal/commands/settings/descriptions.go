@@ -24,6 +24,9 @@ var descriptions = map[string]string{
 	"HEARTBEAT": "Time between two heartbeats of a node.",
 	"GOSSIP":    "Time between two gossip rounds.",
 	"FAIL":      "Suspect a node after this long without a sign of life (T_fail).",
+	"STALL":     "How long voting nodes, such as those of library, wait for a process that hangs.",
+	"OUTAGE":    "How long voting nodes wait for a machine that is unreachable.",
+	"QUORUM":    "A voting node that reaches fewer nodes, itself included, declares nobody failed.",
 	"DETECTOR": "When to suspect a silent node: timeout waits for a fixed time (T_fail), and phi learns a timeout " +
 		"from the gaps between earlier heartbeats.",
 	"PHI_THRESHOLD": "How patient DETECTOR=phi is. At 2, it waits for the mean gap between heartbeats plus 2.3 " +

@@ -129,6 +129,7 @@ func (in *allFields) withRules(d detectors.Detector) (_ detectors.Detector, err 
 			d.Detector = phi
 		}
 	}
+	d.Voting = protocol.Voting{Stall: in.Stall, Outage: in.Outage, Quorum: in.Quorum}.Or(named.Voting)
 	ownThreshold := cmp.Or(named.Detector.Threshold, detector.DefaultThreshold) != detector.DefaultThreshold
 	for _, part := range []struct {
 		setting        string
@@ -138,6 +139,9 @@ func (in *allFields) withRules(d detectors.Detector) (_ detectors.Detector, err 
 		{"DETECTOR", named.Detector.Rule == detector.Phi, rule.Rule == detector.Phi},
 		{"PHI_THRESHOLD", ownThreshold, d.Detector == named.Detector},
 		{"AGREE", named.Agree, in.Agree},
+		{"STALL", named.Stall != 0, d.Stall == named.Stall},
+		{"OUTAGE", named.Outage != 0, d.Outage == named.Outage},
+		{"QUORUM", named.Quorum != 0, in.Quorum == named.Quorum},
 		{"SPEED", named.Speed != 1, true}, // both apply
 	} {
 		switch {

@@ -21,6 +21,7 @@ func (v Values) Options() scenario.Options {
 	o, d, named := scenario.DefaultOptions(), v.Choice, withoutRules(v.Choice)
 	o.Protocol, o.Chosen, o.Nodes, o.Speed, o.Timing = d.Base(), &named, v.Nodes, v.Speed, v.intervals()
 	o.Freshness, o.Detector, o.Agree, o.Alone = d.Freshness, d.Detector, d.Agree, d.Alone
+	o.Voting = d.Voting
 	o.Seed, o.Begin, o.Power, o.Key = v.Seed, scenario.Begin(v.Begin), v.Power(), v.Key
 	o.Variables, o.OwnVerdicts = v.script.variables, !v.Given("MONITOR") && !v.watched()
 	if v.Given("LOSS") {
@@ -143,6 +144,9 @@ func (v Values) impose(s *harness.ClusterSpec) {
 	if v.Given("PHI_THRESHOLD") && s.Detector.Rule == detector.Phi {
 		s.Detector.Threshold = v.Threshold
 	}
+	if s.Voting = d.Voting.Scaled(s.Speed).Or(s.Voting); v.Given("QUORUM") { // 0 is a value too
+		s.Quorum = d.Quorum
+	}
 	s.Timing, s.Seed = v.withoutRelative(v.Intervals).Scaled(s.Speed).Or(s.Timing), v.Seed
 }
 
@@ -166,7 +170,9 @@ func (v Values) Replaced(d detectors.Detector, s harness.ClusterSpec) Reasons {
 	r, t := Reasons{}, v.withoutRelative(v.intervals()).Scaled(s.Speed).Or(s.Timing)
 	r.Add(s.Nodes != v.Nodes, "NODES", ownValue+"; write $NODES in that line")
 	r.Add(d.Base() != v.Choice.Base() && !v.target.Replaces, "PROTOCOL", ownValue+"; write $PROTOCOL in that line")
+	voting := v.Choice.Voting.Scaled(s.Speed).Or(s.Voting)
 	for name, differs := range map[string]bool{
+		"STALL": s.Stall != voting.Stall, "OUTAGE": s.Outage != voting.Outage, "QUORUM": s.Quorum != v.Choice.Quorum,
 		"HEARTBEAT": s.Timing.Heartbeat != t.Heartbeat,
 		"GOSSIP":    s.Timing.Gossip != t.Gossip && !detectors.IgnoresGossip(s.Protocol, s.Alone),
 		"FAIL":      s.Timing.Fail != t.Fail, "FRESHNESS": s.Freshness != v.Freshness, "AGREE": s.Agree && !v.Agree,

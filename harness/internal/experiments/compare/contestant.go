@@ -56,6 +56,7 @@ func Choose(names []string) (all []Contestant, _ error) {
 		case slices.Contains(names[:i], name):
 			return nil, settings.Wrongf("%s is named twice", name)
 		}
+		d.Voting = d.Voting.Scaled(d.Speed)
 		cluster := harness.ClusterSpec{Parameters: d.Parameters, Agree: d.Agree, Alone: d.Agree || !d.Gossips()}
 		all = append(all, Contestant{
 			Name: name, ClusterSpec: cluster, OwnTiming: d.OwnTiming(), Foreign: d.Foreign(), chosen: d, speed: d.Speed,

@@ -86,6 +86,9 @@ func (c comparison) reruns() bool { return c.RerunSeed > 0 }
 func (c comparison) examine(ctx context.Context) (err error) {
 	for i, of := range c.contestants {
 		of.Timing = c.timing(of)
+		if err := of.Validate(); err != nil {
+			return settings.Wrongf("%s: %w", of.Name, err)
+		}
 		if err := detectorcheck.Admit(ctx, of.Parameters, true); err != nil {
 			return err
 		}

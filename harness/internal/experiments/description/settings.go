@@ -3,6 +3,7 @@ package description
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -36,6 +37,9 @@ var known = []setting{
 	{name: "heartbeat", words: "heartbeat interval"},
 	{name: "gossip", words: "gossip interval", inline: true},
 	{name: "fail", words: "timeout T_fail"},
+	{name: "outage", words: "timeout Outage", inline: true},
+	{name: "stall", words: "timeout Stall", inline: true},
+	{name: "quorum", inline: true},
 	{name: "speed", words: "speed factor", usual: "1"},
 	{name: "freshness", words: "timeout from", usual: "arrival"},
 	{name: "detector", usual: "timeout"},
@@ -97,6 +101,8 @@ func Of(c harness.ClusterSpec, hasIntervals bool, backend string, v settings.Val
 			s[name] = time.Duration(float64(d) * speed).Round(time.Microsecond).String()
 		}
 	}
+	c.Timing, c.Voting = t.Scaled(1/speed), c.Voting.Scaled(1/speed)
+	maps.Copy(s, c.VotingInEffect())
 	if hasIntervals && detectors.IgnoresGossip(c.Protocol, c.Alone) {
 		delete(s, "gossip")
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"gossiprpc/harness/internal/commands/settings"
+	"gossiprpc/harness/internal/detectors"
 	"gossiprpc/harness/internal/script/syntax"
 	"gossiprpc/harness/internal/support/targets"
 	"gossiprpc/internal/config"
@@ -84,7 +85,8 @@ func (a axis) isSeedOf(script syntax.Script) bool {
 }
 
 // place decides whether the axis is a setting. A setting stays one if the script has a variable of its name. There
-// are two exceptions: the script passes it on itself, as in fail=$FAIL, or it decides when loss or delay apply.
+// are two exceptions: the script passes it on itself, as in fail=$FAIL, or the name is also that of a fault, as in
+// "loss $LOSS" or "sleep $STALL".
 func (a *axis) place(script syntax.Script) {
 	passes := func(arg string) bool { return arg == a.name+"=$"+a.variable || arg == a.name+"=${"+a.variable+"}" }
 	passed := false
@@ -94,7 +96,8 @@ func (a *axis) place(script syntax.Script) {
 			passed = passed || slices.ContainsFunc(l.Args, passes)
 		}
 	}
-	taken := (a.name == "loss" || a.name == "delay") && slices.Contains(script.Variables(), a.variable)
+	own := a.name == "loss" || a.name == "delay" || detectors.IsVoting(a.name)
+	taken := own && slices.Contains(script.Variables(), a.variable)
 	a.setting = slices.Contains(targets.Varied(), a.name) && !passed && !taken
 }
 

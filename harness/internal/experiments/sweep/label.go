@@ -88,9 +88,15 @@ func (p *Point) hasRounds() bool {
 
 // describeCluster returns the settings of a cluster, in the form of a script's cluster line.
 func describeCluster(s harness.ClusterSpec) string {
-	return fmt.Sprintf("%d %s heartbeat=%v gossip=%v fail=%v freshness=%v detector=%s align=%t", s.Nodes,
+	text := fmt.Sprintf("%d %s heartbeat=%v gossip=%v fail=%v freshness=%v detector=%s align=%t", s.Nodes,
 		s.Protocol.Name, s.Timing.Heartbeat, s.Timing.Gossip, s.Timing.Fail, s.Freshness,
 		strings.ReplaceAll(s.Detector.String(), " ", ":"), s.Aligned)
+	voting := s.VotingInEffect()
+	options := []string{text}
+	for _, name := range slices.Sorted(maps.Keys(voting)) {
+		options = append(options, name+"="+voting[name])
+	}
+	return strings.Join(options, " ")
 }
 
 // describeCluster returns the settings of a point's cluster, or those of the other system that it runs.

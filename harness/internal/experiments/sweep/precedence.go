@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"gossiprpc/harness/internal/commands/settings"
+	"gossiprpc/harness/internal/detectors"
 	"gossiprpc/harness/internal/script/syntax"
 )
 
@@ -39,6 +40,9 @@ var inName = map[string]*regexp.Regexp{
 	"detector":      regexp.MustCompile(`(?i)\+phi\b`),
 	"phi-threshold": regexp.MustCompile(`:[\d.]+`),
 	"speed":         regexp.MustCompile(`:speed=[\d.]+`),
+	"stall":         regexp.MustCompile(`:stall=[^:]+`),
+	"outage":        regexp.MustCompile(`:outage=[^:]+`),
+	"quorum":        regexp.MustCompile(`:quorum=[^:]+`),
 }
 
 // withoutSuffix has the options of a cluster line that a suffix can set, with their values if there is no suffix.
@@ -53,7 +57,8 @@ func newRow(axes []axis, values []string, given settings.Values) *row {
 		r.replaced[a.name] = a.name
 		// If one value has a suffix, the others mean its absence: protocol=brr,brr+phi varies the detector too.
 		for setting, suffix := range inName {
-			named := a.name == "protocol" && setting != "speed" || a.name == "detector" && setting == "phi-threshold"
+			named := a.name == "protocol" && setting != "speed" && !detectors.IsVoting(setting) ||
+				a.name == "detector" && setting == "phi-threshold"
 			if named && slices.ContainsFunc(a.values, suffix.MatchString) {
 				r.replaced[setting] = cmp.Or(r.replaced[setting], a.name)
 			}

@@ -6,13 +6,15 @@ import "gossiprpc/harness/internal/script/timeline"
 // only a row here. Any other command also needs a handler in package scenario.
 var table = []Command{
 	{
-		Name: "cluster", Group: runTest, least: 2, most: 13, Traits: Setup,
+		Name: "cluster", Group: runTest, least: 2, most: 15, Traits: Setup,
 		Usage: "N PROTOCOL [heartbeat=D] [gossip=D] [fail=D] [align=BOOL] [freshness=arrival|emission] " +
-			"[detector=timeout|phi|phi:THRESHOLD] [seed=N] [tls=on|off] [key=new] [monitor=on|off] [quorum=N]",
+			"[detector=timeout|phi|phi:THRESHOLD] [seed=N] [tls=on|off] [key=new] [monitor=on|off] " +
+			"[stall=D] [outage=D] [quorum=N]",
 		Help: "Start a monitor, a provider and N nodes. tls=on gives them certificates, and key=new one shared key. " +
 			"With monitor=off the nodes decide by themselves who has failed, as those of swim and of plug-in " +
 			"detectors do unless you write monitor=on. " +
-			"With quorum=N a voting node that reaches fewer than N nodes declares nobody failed. " +
+			"Voting nodes, such as those of library, wait for stall=D if a process hangs, and for outage=D if its " +
+			"machine is unreachable. With quorum=N, one that reaches fewer than N nodes declares nobody failed. " +
 			"With align=false each node times its rounds from its own start, not by the clock. " +
 			"Under swim, heartbeat=D sets the nodes' timeouts, and fail=D how often they call a failed node again.",
 	},
