@@ -85,7 +85,7 @@ var elsewhere = []string{"LESS", "LOGS", "MAIL"}
 
 // common are settings that other programs use as variables too. Similar names are not taken for misspellings.
 var common = strings.Fields("NODE MIX DETECTOR AGREE MONITOR KEY SLOW DELAY WITHIN BYTES EFFORT CONTEXT HOSTS " +
-	"FIRST_PORT PROFILE KEEP_CLUSTER RERUN_SEED")
+	"FIRST_PORT PROFILE KEEP_CLUSTER RERUN_SEED STALL PAUSE RACKS")
 
 // meant returns the setting that name is probably a misspelling of. One letter may be
 // missing, extra, wrong, or swapped with its neighbour. In settings of five letters or more
