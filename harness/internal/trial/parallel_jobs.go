@@ -29,7 +29,7 @@ func Work(ctx context.Context, screen *terminal.Screen, what string, jobs []Job)
 // long one runs alone at the end.
 func WorkLimited(ctx context.Context, screen *terminal.Screen, what string, jobs []Job, limit int) error {
 	defer screen.Clear()
-	p := progress{screen: screen, what: what, jobs: len(jobs), began: time.Now()}
+	p := progress{screen: screen, what: what, jobs: len(jobs), workers: min(limit, len(jobs)), began: time.Now()}
 	for _, j := range jobs {
 		p.weight += j.Weight
 	}
@@ -42,7 +42,7 @@ func WorkLimited(ctx context.Context, screen *terminal.Screen, what string, jobs
 			if ctx.Err() != nil {
 				return ctx.Err()
 			}
-			defer p.done(j.Weight)
+			defer p.done(j.Weight, time.Now())
 			return j.Do(ctx)
 		})
 	}
@@ -51,23 +51,38 @@ func WorkLimited(ctx context.Context, screen *terminal.Screen, what string, jobs
 
 // progress shows how much time is left.
 type progress struct {
-	screen *terminal.Screen
-	what   string
-	began  time.Time
-	jobs   int
-	weight float64
+	screen  *terminal.Screen
+	what    string
+	began   time.Time
+	jobs    int
+	workers int
+	weight  float64
 
 	mu       sync.Mutex
 	finished int
-	ready    float64 // weight of the finished jobs
+	ready    float64       // weight of the finished jobs
+	busy     time.Duration // the sum of their durations
 }
 
-func (p *progress) done(weight float64) {
+// left returns the time until all jobs are done. It scales the durations of the finished jobs, and not the elapsed time,
+// in which other workers have done parts of further jobs.
+func (p *progress) left(elapsed time.Duration) time.Duration {
+	if p.finished == p.jobs {
+		return 0
+	}
+	meanJob := time.Duration(float64(p.busy) / p.ready * p.weight / float64(p.jobs))
+	waves := (p.jobs + p.workers - 1) / p.workers
+	return max(time.Duration(waves)*meanJob-elapsed, meanJob/2) // a job that is under way is about half done
+}
+
+// done counts a job that began at some time, and has just finished.
+func (p *progress) done(weight float64, began time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.finished++
 	p.ready += weight
-	left := time.Duration(float64(time.Since(p.began)) / p.ready * (p.weight - p.ready))
+	p.busy += time.Since(began)
+	left := p.left(time.Since(p.began))
 	p.screen.NowAndThen(fmt.Sprintf("%s: %d of %d runs, %.0f %% of the work, about %v to go", p.what, p.finished, p.jobs,
 		100*p.ready/p.weight, left.Round(time.Second)))
 }
