@@ -18,8 +18,8 @@ type adviseCommand struct {
 func (adviseCommand) Help() string {
 	return `Describe your cluster and your requirements with the flags, which are all optional. Advise simulates the
 best candidates among the gossip protocols and the Go library,
-and recommends a protocol, its intervals, and whether to run a monitor. Above 64 nodes, it
-tunes clusters without a monitor only if you pass --monitor off.
+and recommends a protocol, its intervals, and whether to run a monitor. It also writes the script figures/advice.txt,
+which checks the advice, and which measure can vary. Above 64 nodes, it tunes clusters without a monitor only if you pass --monitor off.
 
 If you name a protocol, advise finds its shortest safe failure timeout (T_fail) and its longest safe gossip interval.
 Safe means that the simulations detected every death, and declared no running node failed.
@@ -30,7 +30,7 @@ between the nodes and the monitor. This search works only for the four gossip pr
 Protocols: ` + strings.Join(protocol.Names(), ", ") + `.
 
 Examples:
-  gossiprpc advise --nodes 32
+  gossiprpc advise --nodes 30 --within 10s --pause 2s --racks 2
   gossiprpc advise --nodes 32 --loss 5% --within 15s --bytes 3000
   gossiprpc advise --within 5s --monitor off    the nodes decide alone
   gossiprpc advise --effort 10                  ten times the simulated time

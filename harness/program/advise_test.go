@@ -28,14 +28,14 @@ func TestAdvice(t *testing.T) {
 	needs.Processes(t)
 	for _, monitor := range []string{"on", "off"} {
 		t.Run(monitor, func(t *testing.T) {
-			cmd := started(t, "advise", "--nodes", "4", "--within", "10s", "--effort", "0.1", "--monitor", monitor)
+			cmd := started(t, "advise", "--nodes", "4", "--within", "10s", "--pause", "2s", "--effort", "0.1", "--monitor", monitor)
 			text, err := cmd.CombinedOutput()
 			if err != nil {
 				t.Fatalf("%v\n%s", err, text)
 			}
 			advice := string(text)
 			startProcesses(t, cmd.Args[0], advice)
-			watchDeath(t, advice)
+			runScriptCommands(t, cmd.Dir, cmd.Args[0], advice)
 			if monitor == "off" {
 				compileSettings(t, advice)
 			}
@@ -54,12 +54,11 @@ func TestAdviceOfPhi(t *testing.T) {
 	for _, alone := range []bool{false, true} {
 		c := advise.Candidate{Parameters: protocol.DefaultParameters(brr), Alone: alone}
 		c.Freshness, c.Detector = protocol.Emission, detector.Settings{Rule: detector.Phi, Threshold: 1}
-		advice := c.Commands(advise.Conditions{Nodes: 4})
-		if n := strings.Count(advice, "--detector phi"); n < 3 {
-			t.Errorf("%d commands set phi, want those of two nodes and the scenario:\n%s", n, advice)
+		advice := c.Processes()
+		if n := strings.Count(advice, "--detector phi"); n != 2 {
+			t.Errorf("%d commands set phi, want those of two nodes:\n%s", n, advice)
 		}
 		startProcesses(t, os.Args[0], advice)
-		watchDeath(t, advice)
 	}
 }
 
@@ -115,17 +114,19 @@ func freePorts(t *testing.T, ports ...string) *strings.Replacer {
 	return strings.NewReplacer(pairs...)
 }
 
-// watchDeath runs the scenario in the advice, in virtual time.
-func watchDeath(t *testing.T, advice string) {
+// runScriptCommands runs the commands of the advice that use its script, in the folder of that script.
+func runScriptCommands(t *testing.T, dir, program, advice string) {
 	t.Helper()
 	needs.Processes(t)
-	_, script, _ := strings.Cut(advice, "\ncat > ")
-	script, rest, _ := strings.Cut(script, "\nEND\n")
-	command, _, _ := strings.Cut(rest, "\n")
-	cmd := exec.CommandContext(t.Context(), "sh", "-c", "cat > "+script+"\nEND\n"+command)
-	cmd.Dir, cmd.Env = t.TempDir(), append(os.Environ(), asProgram+"=1", "BACKEND=sim")
-	if out, err := cmd.CombinedOutput(); err != nil || !strings.Contains(string(out), " declares node4 failed") {
-		t.Errorf("%s: %v\n%s", command, err, out)
+	for command, want := range map[string]string{" scenario ": "passed", " measure ": "measure-advice.png"} {
+		_, rest, _ := strings.Cut(advice, "\n"+program+command)
+		arguments, _, _ := strings.Cut(rest, "\n")
+		cmd := exec.CommandContext(t.Context(), "sh", "-c", program+command+arguments)
+		cmd.Dir, cmd.Env = dir, append(os.Environ(), asProgram+"=1", "REPEAT=1")
+		// A row of measure may miss a requirement, which gives the exit code 1.
+		if out, err := cmd.CombinedOutput(); !strings.Contains(string(out), want) || command == " scenario " && err != nil {
+			t.Errorf("%s%s: %v\n%s", command, arguments, err, out)
+		}
 	}
 }
 

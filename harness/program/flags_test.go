@@ -27,7 +27,7 @@ var others = map[string]string{
 	"figures": "other", "live-page": "off|on", "details": "true", "repeat": "2", "vary": "fail=6s,9s", "calm": "40s",
 	"conditions": "pause", "together": "2", "within": "4s", "false-alarms": "1000|0.01", "bytes": "100",
 	"effort": "0.2", "seeds": "3-4", "small-sizes": "2", "steps": "2", "keep-cluster": "on", "python-nodes": "theirs",
-	"rerun-seed": "2", "stall": "20s", "outage": "4s|20s", "quorum": "4",
+	"rerun-seed": "2", "stall": "20s", "outage": "4s|20s", "quorum": "4", "pause": "3s", "racks": "2",
 }
 
 // shownOnly are the flags that change only what a command prints, with a text that one of their values prints.

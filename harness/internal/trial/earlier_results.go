@@ -21,12 +21,12 @@ func Prepare(folder string) error {
 	return os.Remove(probe)
 }
 
-// SetAside moves the tables and plots with these names from folder into a new folder below folder/earlier, and says
+// SetAside moves the tables, plots and scripts with these names from folder into a new folder below folder/earlier, and says
 // so. New results then replace none, and do not stand beside old ones. A name has no ending.
 func SetAside(out io.Writer, folder string, names ...string) error {
 	kept := ""
 	for _, name := range names {
-		for _, ending := range []string{".csv", "-runs.csv", "-real.csv", ".png", ".svg", "-how.txt"} {
+		for _, ending := range []string{".csv", "-runs.csv", "-real.csv", ".png", ".svg", "-how.txt", ".txt"} {
 			file := filepath.Join(folder, name+ending)
 			info, err := os.Lstat(file)
 			if errors.Is(err, fs.ErrNotExist) {

@@ -25,7 +25,7 @@ const Recovery = 20 * time.Second
 // The faults. Lossy, Deaf and DeadLink follow Suresh and others (Rapid, USENIX ATC 2018).
 var (
 	// Pause stops a process for 5 s.
-	Pause = &Fault{"pause", 1, []time.Duration{Stop}, pause}
+	Pause = Pauses(Stop, 1)
 	// Blip pulls a node's cable for 2 s.
 	Blip = &Fault{"cut", 1, []time.Duration{2 * time.Second}, dropping(1, func(faulty, all []string) []harness.Link {
 		return append(harness.Links(faulty, all), harness.Links(all, faulty)...)
@@ -41,6 +41,11 @@ var (
 		return harness.Links(faulty, faulty)
 	})}
 )
+
+// Pauses returns the fault of a process that stops several times, each time for d.
+func Pauses(d time.Duration, times int) *Fault {
+	return &Fault{"pause", 1, slices.Repeat([]time.Duration{d}, times), pause}
+}
 
 func pause(ctx context.Context, c harness.Cutting, faulty, _ []string, on bool) error {
 	if on {

@@ -81,6 +81,9 @@ func (t Trial) patience() time.Duration {
 	if t.Agree {
 		bound = max(bound, t.AgreementBound(t.Nodes))
 	}
+	if t.Rack && 2*t.Deaths >= t.Nodes && t.Votes(t.Agree) {
+		bound += t.MajorityWait()
+	}
 	return 3*max(bound, t.timeout) + time.Minute
 }
 

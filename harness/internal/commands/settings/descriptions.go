@@ -65,10 +65,12 @@ var descriptions = map[string]string{
 	"SIZES": "Cluster sizes that the figures targets measure, such as 8,32.",
 	"CASES": "Test cases that figures:real runs, such as 1,3.",
 
-	"WITHIN":       "Longest acceptable time from a node's death until it is declared failed.",
+	"WITHIN":       "Longest acceptable time from the death of a single node until it is declared failed.",
+	"PAUSE":        "Longest stall of a process, as for garbage collection, that must cause no verdict.",
+	"RACKS":        "Number of racks that share the nodes. One of them can lose power.",
 	"FALSE_ALARMS": "How many false failures (a running node is declared failed) the cluster may have in a week.",
 	"BYTES":        "Most bytes per second that a node may send.",
-	"EFFORT":       "Simulate this many times as long, for more reliable advice. 1 takes about a minute for 32 nodes.",
+	"EFFORT":       "Simulate this many times as long, for more reliable advice. 1 takes about 30 s of CPU for 30 nodes.",
 
 	"SEEDS":       "Seeds that chaos tries, as FROM-TO. Each seed gives one random sequence of faults.",
 	"SMALL_SIZES": "Cluster sizes for the exhaustive search of chaos, separated by commas.",
@@ -121,6 +123,7 @@ var ownHelp = map[string]map[string]flagHelp{
 	"measure": {"RUNS": {description: "Folder for the runs that RERUN_SEED keeps."}},
 	"gossiprpc advise": {
 		"MONITOR": {byDefault: "try both"},
+		"FIGURES": {description: "Folder for the script that checks the advice."},
 		"LOSS": {
 			description: "Fraction of the messages that are lost, such as 0.1 or 10%. For advice on one protocol, it " +
 				"applies only between nodes. Range: ${loss}.",

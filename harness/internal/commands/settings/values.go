@@ -67,6 +67,8 @@ type Values struct {
 	Delays sim.Delay     `name:"delay" default:"1ms" want:"${delay}"`
 	Delay  time.Duration // the mean of Delays
 	Within time.Duration `default:"30s" range:"1s to 1h" want:"a duration"`
+	Pause  time.Duration `unset:"none" range:"10ms to 1h" want:"a duration"`
+	Racks  int           `unset:"none" range:"2 to 512" want:"a number of racks"`
 	Calm   time.Duration `default:"20s" range:"1s or more" want:"a duration"`
 
 	FalseAlarms float64 `default:"1" range:"0.01 to 1000" want:"a number"`

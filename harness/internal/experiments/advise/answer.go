@@ -2,6 +2,7 @@ package advise
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"math"
@@ -9,14 +10,13 @@ import (
 	"strings"
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
-	"gossiprpc/gossipnode/swim"
 	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/harness/internal/support/terminal"
 )
 
-// Answer prints how to run the cluster that the settings describe. It returns an error if no candidate fulfils
-// all wishes. If ctx ends early, it prints the candidates that have finished.
+// Answer prints how to run the cluster that the settings describe, and writes a script that checks it. It returns an
+// error if no candidate fulfils all wishes.
+// If ctx ends early, it prints the candidates that have finished.
 func Answer(ctx context.Context, out io.Writer, v settings.Values) error {
 	q, err := read(out, v)
 	if err != nil {
@@ -40,17 +40,22 @@ func Answer(ctx context.Context, out io.Writer, v settings.Values) error {
 	fmt.Fprintln(screen, "  "+best.intervals())
 	fmt.Fprintln(screen)
 	screen.Table(q.table(best))
-	fmt.Fprint(screen, "\n", screen.Fill(q.sureness(best), 0))
+	fmt.Fprint(screen, "\n", screen.Fill(q.aboutRacks(best.Candidate)+q.sureness(best), 0))
 	fmt.Fprintln(screen, "\nNext best:")
 	for i, p := range all[1:] {
 		fmt.Fprint(screen, screen.Fill(fmt.Sprintf("%d. %s: %s\n", i+2, p.Candidate, q.behind(p, best)), 3))
 	}
-	fmt.Fprint(screen, "\n", q.commands(all))
-	if len(unmet) == 0 {
-		return nil
+	fmt.Fprint(screen, "\n", best.Processes())
+	file, err := q.writeScript(screen, v.Figures, best)
+	if err == nil {
+		fmt.Fprint(screen, q.scriptCommands(file, best.Candidate))
 	}
-	return fmt.Errorf("no candidate meets all requirements. With the closest one, %s%s",
-		strings.Join(unmet, ", and "), q.compromise(best))
+	fmt.Fprint(screen, q.library(all))
+	if len(unmet) == 0 {
+		return err
+	}
+	return errors.Join(err, fmt.Errorf("no candidate meets all requirements. With the closest one, %s%s",
+		strings.Join(unmet, ", and "), q.compromise(best)))
 }
 
 // printPartial prints the candidates that had finished when the work ended.
@@ -100,7 +105,11 @@ func (c Candidate) String() string {
 }
 
 func (c Candidate) intervals() string {
-	return fmt.Sprintf("heartbeat %v, gossip %v, T_fail %v", c.Timing.Heartbeat, c.Timing.Gossip, c.Timing.Fail)
+	text := fmt.Sprintf("heartbeat %v, gossip %v, T_fail %v", c.Timing.Heartbeat, c.Timing.Gossip, c.Timing.Fail)
+	if outage, stall := c.Timeouts(); stall > c.Timing.Fail {
+		text += fmt.Sprintf(", outage %v, stall %v", outage, stall)
+	}
+	return text
 }
 
 // table shows each prediction beside the wish.
@@ -112,6 +121,12 @@ func (q requirements) table(p prediction) terminal.Table {
 	e := q.excess(p)
 	t.Row("detection time", brief(q.Within)+" at most", mark(e.time)+p.times())
 	t.Row("false failures a week", fmt.Sprintf("%g at most", q.FalseAlarms), mark(e.alarms)+p.alarmsSeen())
+	if p.rack != nil {
+		t.Row(fmt.Sprintf("detection time, rack of %d nodes", q.rackSize()), "no limit", p.rack.times())
+	}
+	if q.Pause > 0 {
+		t.Row("false failures in pauses of "+brief(q.Pause), "none", mark(e.pause)+p.pausesSeen())
+	}
 	limit := "no limit"
 	if q.Bytes > 0 {
 		limit = fmt.Sprintf("%.0f at most", q.Bytes)
@@ -150,6 +165,14 @@ func (p prediction) alarmsSeen() string {
 	return fmt.Sprintf("none in %s", span(p.watched))
 }
 
+// pausesSeen says how many false failures the pauses have caused.
+func (p prediction) pausesSeen() string {
+	if p.paused > 0 {
+		return fmt.Sprintf("%d in %d pauses", p.paused, p.pauses)
+	}
+	return fmt.Sprintf("none in %d pauses", p.pauses)
+}
+
 // sureness says what the simulation shows, and what not.
 func (q requirements) sureness(p prediction) string {
 	var b strings.Builder
@@ -169,26 +192,16 @@ func (q requirements) sureness(p prediction) string {
 	}
 	fmt.Fprintf(&b, "In a stress test with %.4g %% message loss, %s in %s.\n",
 		100*q.hardLoss(), seen, span(p.hard.watched))
-	name, stall := "T_fail", p.Timing.Fail
-	if p.Protocol.Style() == protocol.Library {
-		name, stall = "the library's limit for pauses (Config.Stall)", p.Timing.LibraryStall()
+	if q.Pause == 0 {
+		b.WriteString("Pauses were not simulated: see --pause. ")
 	}
-	if p.Protocol.Style() == protocol.SWIM {
-		name, stall = "SWIM's shortest suspicion", shortestSuspicion(q.Nodes, p.Timing.Heartbeat)
-	}
-	fmt.Fprintf(&b, "Slow machines were not simulated: a node that stalls for longer than %s, %v, "+
-		"may be declared failed.\n", name, stall)
+	name, limit := p.pauseLimit(q.Nodes)
+	fmt.Fprintf(&b, "A node that stalls for longer than %s, %v, may be declared failed.\n", name, limit)
 	if p.wrong > 0.05 {
 		fmt.Fprintf(&b, "Wait until a node is declared failed before you act: each node suspects a healthy peer "+
 			"for %.0f %% of the time.\n", 100*p.wrong)
 	}
 	return b.String()
-}
-
-// shortestSuspicion returns the least time that a suspected SWIM member has to answer. See [swim.Config.Suspicion].
-func shortestSuspicion(nodes int, heartbeat time.Duration) time.Duration {
-	periods := swim.DefaultConfig("", nil).Suspicion * max(1, math.Log10(float64(nodes)))
-	return time.Duration(periods * float64(heartbeat)).Truncate(time.Millisecond)
 }
 
 // mostAlarms returns how many false alarms a week are still possible if none was seen: the upper end of the
@@ -209,6 +222,12 @@ func (q requirements) unmet(p prediction) []string {
 	if e.alarms > 1 {
 		all = append(all, fmt.Sprintf("there are %s false failures a week, not %g", number(p.alarmRate()), q.FalseAlarms))
 	}
+	if e.pause > 1 {
+		all = append(all, "pauses cause false failures: "+p.pausesSeen())
+	}
+	if p.rack != nil && p.rack.missed > 0 {
+		all = append(all, "after the loss of a rack, "+p.rack.times())
+	}
 	if e.bytes > 1 {
 		all = append(all, fmt.Sprintf("a node sends %s bytes a second, not %.0f", number(p.bytes), q.Bytes))
 	}
@@ -220,6 +239,9 @@ func (q requirements) behind(p, best prediction) string {
 	unmet := q.unmet(p)
 	figures := fmt.Sprintf("slowest simulated detection %s, %s bytes a second", seconds(p.slowest()), number(p.bytes))
 	switch {
+	case p.hard == nil:
+		return fmt.Sprintf("dropped after short simulations, because it needs about %s bytes a second",
+			number(q.adjusted(p).bytes))
 	case len(unmet) > 0:
 		return strings.Join(unmet, ", and ")
 	case p.alarmRate() > best.alarmRate():
@@ -276,20 +298,6 @@ func brief(d time.Duration) string {
 	}
 	if strings.HasSuffix(text, "h0m") {
 		text = text[:len(text)-2]
-	}
-	return text
-}
-
-// commands returns the command lines that run the best candidate, and the settings for Go programs.
-func (q requirements) commands(all []prediction) string {
-	text := all[0].Commands(q.Conditions)
-	if q.power { // the scenario's command is the last line
-		text = strings.TrimSuffix(text, "\n") + " --death power\n"
-	}
-	for i, p := range all {
-		if p.Protocol.Style() == protocol.Library {
-			return text + "\n" + p.member(i == 0) + p.comparison(q.Conditions)
-		}
 	}
 	return text
 }

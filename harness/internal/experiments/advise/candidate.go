@@ -16,6 +16,9 @@ type Candidate struct {
 	Alone bool // no monitor: the nodes decide by themselves
 }
 
+// votes reports whether the nodes vote on their verdicts.
+func (c Candidate) votes() bool { return c.Votes(c.Alone && !c.Protocol.Decides()) }
+
 // phiThreshold is lower than the default. Nodes then suspect others sooner, and a verdict needs many of them.
 const phiThreshold = 1
 

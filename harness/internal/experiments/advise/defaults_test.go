@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
-	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/internal/needs"
 )
@@ -23,16 +22,16 @@ func TestSomethingFitsIfDefaultsDo(t *testing.T) {
 				Nodes: 4, Delay: time.Duration(delay) * time.Millisecond,
 				alone: []bool{spec.Decides()}, seed: 1,
 			}
-			usual, err := q.test(t.Context(), screen, "", []Candidate{{protocol.DefaultParameters(spec), q.alone[0]}})
+			usual, err := q.test(t.Context(), screen, Candidate{protocol.DefaultParameters(spec), q.alone[0]}, never)
 			if err != nil {
 				t.Fatal(err)
 			}
-			q.Wishes = Wishes{min(usual[0].slowest(), time.Hour), max(1, usual[0].alarmRate()), usual[0].bytes}
+			q.Wishes = Wishes{min(usual.slowest(), time.Hour), max(1, usual.alarmRate()), usual.bytes}
 			all, err := q.recommend(t.Context(), screen)
 			if err != nil {
 				t.Fatal(err)
 			}
-			if unmet := q.unmet(all[0]); len(unmet) > len(q.unmet(usual[0])) {
+			if unmet := q.unmet(all[0]); len(unmet) > len(q.unmet(usual)) {
 				t.Errorf("%s with a delay of %v: the best is %v, but %s", name, q.Delay, all[0].Candidate, unmet)
 			}
 		}
@@ -41,9 +40,9 @@ func TestSomethingFitsIfDefaultsDo(t *testing.T) {
 
 func TestLibraryOnASlowNetwork(t *testing.T) {
 	needs.Seconds(t)
-	var out strings.Builder
-	err := settings.From(strings.Fields("--nodes=5 --monitor=off --delay=80ms --within=5s --effort=0.1")).Run(t.Context(), &out, Target, Answer)
-	if err != nil || !strings.Contains(out.String(), "Recommended: library") {
-		t.Errorf("%v\n%s", err, &out)
+	t.Chdir(t.TempDir())
+	out := answer(t, "--nodes=5 --monitor=off --delay=80ms --within=5s --effort=0.1")
+	if !strings.Contains(out, "Recommended: library") || !strings.Contains(out, "advice.txt --delay 80ms") {
+		t.Error(out)
 	}
 }

@@ -41,7 +41,7 @@ func readSearch(screen *terminal.Screen, v settings.Values) (intervalSearch, err
 	s.Loss, s.ServersLoss, s.Delay, s.Delays = v.Loss, v.ServersLoss, cmp.Or(v.Delay, sim.DefaultDelay().Low), v.Delays
 	s.Runs, s.Calm = budget(s.Nodes, s.Timing, v.Effort)
 	unused := settings.Reasons{}
-	unused.Add(true, "WITHIN FALSE_ALARMS BYTES MONITOR", "advise uses it only without a protocol")
+	unused.Add(true, "WITHIN FALSE_ALARMS BYTES MONITOR PAUSE RACKS FIGURES", "advise uses it only without a protocol")
 	return s, v.Note(screen, unused)
 }
 

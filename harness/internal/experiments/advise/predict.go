@@ -20,8 +20,11 @@ type prediction struct {
 	watched time.Duration   // virtual time in which they were counted
 	bytes   float64         // that a node sends in a second
 	wrong   float64         // share of time for which a node suspects another one that runs
+	pauses  int             // that were simulated
+	paused  int             // false failures in the runs with these pauses
 
-	hard *prediction // the same with more loss; nil: not simulated
+	hard *prediction // the same with more loss; nil: only short simulations were made
+	rack *prediction // the same if a rack loses power; nil: not simulated
 }
 
 // deaths returns how many nodes die in a trial. Most nodes must stay up, as in a real cluster.
@@ -37,12 +40,11 @@ func (q requirements) series(c Candidate, loss float64, runs int, calm time.Dura
 	return &trial.Series{Trial: t, Runs: runs}
 }
 
-// predict simulates the series, and some others beside them. If the work ends early, it returns the predictions of
-// the series that have finished.
-func predict(ctx context.Context, screen *terminal.Screen, what string, all []*trial.Series,
-	beside ...*trial.Series,
+// predict simulates the series. If the work ends early, it returns the predictions of those that have finished.
+func predict(
+	ctx context.Context, screen *terminal.Screen, what string, all []*trial.Series,
 ) (finished []prediction, err error) {
-	err = trial.Work(ctx, screen, what, trial.Jobs(slices.Concat(all, beside)...))
+	err = trial.Work(ctx, screen, what, trial.Jobs(all...))
 	for _, s := range all {
 		if !s.Partial() {
 			finished = append(finished, summary(s))

@@ -9,136 +9,83 @@ import (
 
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
-	"gossiprpc/harness"
 	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/internal/trial"
 )
 
-// recommend returns the tested candidates, the best first. The rules of the protocols say which candidates are worth
-// a try. Short simulations show how long their intervals may be, and longer ones test the best.
+// recommend returns the candidates, the best first. The rules of the protocols say which candidates are worth a try.
+// Short simulations show how long their intervals may be, and longer ones test those that may win.
 //
-// With an error it returns the candidates that have finished, in the last stage and in the one before.
-func (q requirements) recommend(ctx context.Context, screen *terminal.Screen) ([]prediction, error) {
-	tried, err := predict(ctx, screen, "short simulations", q.scouts())
-	if err != nil {
-		return tried, err
-	}
-	finals, err := q.test(ctx, screen, "long simulations", q.finalists(tried))
-	if err != nil {
-		return append(finals, tried...), err
-	}
-	if finals, err = q.shorten(ctx, screen, finals); err != nil || len(q.unmet(finals[0])) == 0 {
-		return finals, err
-	}
-	return q.withDefaults(ctx, screen, finals)
-}
-
-// shorten tests each finalist that was too slow again with shorter intervals, at most twice. It may then be the best.
-func (q requirements) shorten(ctx context.Context, screen *terminal.Screen, finals []prediction) ([]prediction, error) {
-	for range 2 {
-		var shorter []Candidate
-		kept := slices.DeleteFunc(slices.Clone(finals), func(p prediction) bool {
-			slow, fail := q.excess(p).time > 1, p.Timing.Fail
-			if q.adjust(&p); !slow || p.Timing.Fail >= fail {
-				return false
-			}
-			shorter = append(shorter, p.Candidate)
-			return true
-		})
-		if len(shorter) == 0 {
-			break
+// With an error it returns the candidates that have finished their long or their short simulations.
+func (q requirements) recommend(ctx context.Context, screen *terminal.Screen) (_ []prediction, err error) {
+	c := &contest{requirements: q, screen: screen}
+	for _, alone := range slices.Backward(q.searched()) { // nodes without a monitor send less, so they often win
+		if err == nil {
+			err = c.enterScouts(ctx, alone)
 		}
-		again, err := q.test(ctx, screen, "again, with shorter intervals", shorter)
-		if err != nil {
-			return append(again, finals...), err
-		}
-		finals = slices.SortedStableFunc(slices.Values(append(kept, again...)), q.compare)
 	}
-	return finals, nil
+	if _, fulfilled := c.leader(); err == nil && !fulfilled {
+		err = c.enterDefaults(ctx)
+	}
+	if err == nil {
+		c.tested[0].rack, err = q.loseRack(ctx, screen, c.tested[0].Candidate)
+	}
+	return append(c.tested, c.dropped...), err
 }
-
-// test simulates the candidates for long, and returns the best first.
-func (q requirements) test(
-	ctx context.Context, screen *terminal.Screen, what string, best []Candidate,
-) ([]prediction, error) {
-	lossy := q.long(best, q.hardLoss())
-	finals, err := predict(ctx, screen, what, q.long(best, q.Loss), lossy...)
-	if err != nil {
-		return finals, err
-	}
-	for i, s := range lossy {
-		hard := summary(s)
-		finals[i].hard = &hard
-	}
-	slices.SortStableFunc(finals, q.compare)
-	return finals, nil
-}
-
-// hardLoss returns a loss that is greater than what the user expects. It shows which candidates have reserves.
-func (q requirements) hardLoss() float64 { return min(max(2*q.Loss, 0.1), harness.MostLoss) }
 
 // scouts returns short runs of the candidates that should be the best by the rules.
-func (q requirements) scouts() []*trial.Series {
-	var series []*trial.Series
-	runs := max(2, 8/q.deaths())
-	for _, alone := range q.searched() {
-		few := 4
-		if alone {
-			few = 2 // they take longer to simulate
-		}
-		candidates := kinds(q.Nodes, alone)[:few]
-		if alone {
-			library, _ := protocol.ByName(settings.Library)
-			candidates[few-1] = Candidate{Parameters: protocol.DefaultParameters(library), Alone: true}
-		}
-		for _, c := range candidates {
-			for _, rounds := range c.rounds() {
-				usual := c.Timing
-				c.Timing.Fail = time.Duration(rounds * float64(usual.Gossip))
-				fail := float64(c.Timing.Fail) * float64(q.Within) / float64(c.estimate(q.Nodes))
-				c := c.with(time.Duration(fail), rounds, q.Delay)
-				series = append(series, q.series(c, q.Loss, runs, 10*c.Timing.Gossip))
+func (q requirements) scouts(alone bool) (series []*trial.Series) {
+	candidates := kinds(q.Nodes, alone)[:4]
+	if alone { // fewer, because they take longer to simulate
+		library, _ := protocol.ByName(settings.Library)
+		candidates = []Candidate{candidates[0], {Parameters: protocol.DefaultParameters(library), Alone: true}}
+	}
+	for _, c := range candidates {
+		for _, rounds := range c.rounds() {
+			c.Timing.Fail = time.Duration(rounds * float64(c.Timing.Gossip))
+			fail := float64(c.Timing.Fail) * float64(q.Within) / float64(c.estimate(q.Nodes))
+			c := q.tuned(c, time.Duration(fail), rounds)
+			calm := 10 * c.Timing.Gossip
+			if c.Protocol.Style() == protocol.Library {
+				calm *= 10 // its traffic comes in bursts, one for each lost call
 			}
+			series = append(series, q.series(c, q.Loss, max(2, 8/q.deaths()), calm))
 		}
 	}
 	return series
 }
 
-// finalists returns the best candidates, with adjusted intervals: two with a monitor and two without, or
-// three if the user wants only one of these.
-func (q requirements) finalists(tried []prediction) []Candidate {
-	tried = slices.Clone(tried)
-	for i := range tried {
-		q.adjust(&tried[i])
+// tuned is like [Candidate.with], but its timeouts also outlast the user's pauses.
+func (q requirements) tuned(c Candidate, fail time.Duration, rounds float64) Candidate {
+	if !c.votes() {
+		fail = max(fail, q.leastLimit())
 	}
-	slices.SortStableFunc(tried, q.compare)
+	return q.withStall(c.with(fail, rounds, q.Delay))
+}
+
+// finalists returns the scouts of one way to decide that are the best with adjusted intervals: two, or three if the
+// user wants only this way.
+func (q requirements) finalists(tried []prediction) (best []prediction) {
 	most := 2
 	if len(q.searched()) == 1 {
 		most = 3
 	}
-	type kind struct {
-		alone              bool
-		protocol, detector string
-	}
-	seen, count := map[kind]bool{}, map[bool]int{}
-	var best []Candidate
-	for _, p := range tried {
-		k := kind{p.Alone, p.Protocol.Name, p.Detector.Rule}
-		if !seen[k] && count[p.Alone] < most {
-			best = append(best, p.Candidate)
-			count[p.Alone]++
+	better := func(a, b prediction) int { return q.compare(q.adjusted(a), q.adjusted(b)) }
+	for _, p := range slices.SortedStableFunc(slices.Values(tried), better) {
+		alike := func(b prediction) bool { return b.Protocol.Name == p.Protocol.Name && b.Detector == p.Detector }
+		if len(best) < most && !slices.ContainsFunc(best, alike) {
+			best = append(best, p)
 		}
-		seen[k] = true
 	}
 	return best
 }
 
-// adjust gives the candidate the longest intervals that are fast enough, since they cost the least. It leaves
+// adjusted returns the prediction for the longest intervals that are fast enough, since they cost the least. It leaves
 // a fifth of the time for deaths that take longer than those simulated, or less if the bytes require that.
-func (q requirements) adjust(p *prediction) {
+func (q requirements) adjusted(p prediction) prediction {
 	if p.missed > 0 {
-		return
+		return p
 	}
 	longest := float64(q.Within) / float64(p.slowest())
 	by := 0.8 * longest
@@ -146,7 +93,7 @@ func (q requirements) adjust(p *prediction) {
 		by = min(max(by, math.Sqrt(longest*p.bytes/q.Bytes)), 0.93*longest)
 	}
 	rounds := float64(p.Timing.Fail) / float64(p.Timing.Gossip)
-	c := p.with(time.Duration(by*float64(p.Timing.Fail)), rounds, q.Delay)
+	c := q.tuned(p.Candidate, time.Duration(by*float64(p.Timing.Fail)), rounds)
 	by = float64(c.Timing.Gossip) / float64(p.Timing.Gossip)
 	p.Candidate = c
 	p.bytes /= by
@@ -154,25 +101,7 @@ func (q requirements) adjust(p *prediction) {
 	for i := range p.found {
 		p.found[i] = time.Duration(by * float64(p.found[i]))
 	}
-}
-
-// long returns the long runs of the finalists.
-func (q requirements) long(best []Candidate, loss float64) []*trial.Series {
-	series := make([]*trial.Series, len(best))
-	for i, c := range best {
-		budget := 4 * time.Second // of processor time
-		if c.Alone {
-			budget *= 5 // or hardly any time could be simulated
-		}
-		if loss > q.Loss {
-			budget /= 2
-		}
-		s := q.series(c, loss, max(4, 16/q.deaths()), 0)
-		rounds := (q.effort*float64(budget)/float64(s.Runs) - float64(s.Effort())) / float64(s.RoundEffort())
-		s.Calm = time.Duration(max(rounds, 20) * float64(c.Timing.Gossip))
-		series[i] = s
-	}
-	return series
+	return p
 }
 
 // slowest returns the longest time to a verdict. It is infinite if a death was not found.
@@ -199,10 +128,11 @@ func (p prediction) reserve() float64 {
 }
 
 // predictionOverLimit says how many times as much as the user wants each prediction is. Up to 1 the wish is fulfilled.
-type predictionOverLimit struct{ time, alarms, bytes float64 }
+type predictionOverLimit struct{ time, alarms, bytes, pause float64 }
 
 func (q requirements) excess(p prediction) predictionOverLimit {
 	e := predictionOverLimit{time: float64(p.slowest()) / float64(q.Within), alarms: p.alarmRate() / q.FalseAlarms}
+	e.pause = 1 + float64(p.paused)
 	if q.Bytes > 0 {
 		e.bytes = p.bytes / q.Bytes
 	}
@@ -211,7 +141,7 @@ func (q requirements) excess(p prediction) predictionOverLimit {
 
 // distance is 0 if all wishes are fulfilled.
 func (e predictionOverLimit) distance() float64 {
-	return math.Log(max(1, e.time)) + math.Log(max(1, e.alarms)) + math.Log(max(1, e.bytes))
+	return math.Log(max(1, e.time)) + math.Log(max(1, e.alarms)) + math.Log(max(1, e.bytes)) + math.Log(e.pause)
 }
 
 // compare sorts the better prediction first: the one closer to the wishes, else the one with fewer false

@@ -23,6 +23,9 @@ func TestRead(t *testing.T) {
 		"--within=10ms":               "--within=10ms: want a duration, 1s to 1h",
 		"--within=1s --delay=600ms":   "detection within 1s is too soon if each message takes 600ms: want 1.2s or more",
 		"--false-alarms=0":            "--false-alarms=0: want a number, 0.01 to 1000",
+		"--pause=0s":                  "--pause=0s: want a duration, 10ms to 1h",
+		"--racks=1":                   "--racks=1: want a number of racks, 2 to 512",
+		"--racks=9":                   "there are only 8 nodes, want 2 to 8 racks",
 		"--bytes=-5":                  "--bytes=-5: want a number, 10 or more",
 		"--monitor=maybe":             "--monitor=maybe: want on or off",
 		"--effort=NaN":                "--effort=NaN: want a number",
@@ -71,7 +74,7 @@ func TestIntervals(t *testing.T) {
 
 // TestPredict checks that each death is found, and that a monitor costs bytes.
 func TestPredict(t *testing.T) {
-	q := requirements{Conditions: Conditions{16, 0.05, time.Millisecond}, seed: 3}
+	q := requirements{Nodes: 16, Loss: 0.05, Delay: time.Millisecond, seed: 3}
 	all, err := predict(t.Context(), terminal.On(io.Discard), "", []*trial.Series{
 		q.series(kinds(16, false)[0], q.Loss, 1, time.Minute), q.series(kinds(16, true)[0], q.Loss, 1, time.Minute),
 	})
@@ -142,17 +145,8 @@ func TestTexts(t *testing.T) {
 		t.Errorf("clusters without a monitor were tried, but it says %q", text)
 	}
 	p.missed = 1
-	if text := p.member(false); !strings.Contains(text, "1 of 2 deaths were not detected") {
+	if text := p.asAlternative(); !strings.Contains(text, "1 of 2 deaths were not detected") {
 		t.Errorf("it does not say that a death was not found:\n%s", text)
-	}
-}
-
-func TestLargeScenariosAreSimulated(t *testing.T) {
-	for nodes, want := range map[int]bool{mostProcesses: false, mostProcesses + 1: true} {
-		text := kinds(nodes, false)[0].scenario(Conditions{Nodes: nodes})
-		if strings.Contains(text, " --backend sim") != want {
-			t.Errorf("%d nodes: simulated %v, want %v:\n%s", nodes, !want, want, text)
-		}
 	}
 }
 

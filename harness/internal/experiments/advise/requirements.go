@@ -19,11 +19,13 @@ type Conditions struct {
 	Nodes int
 	Loss  float64       // share of all messages that are lost, those to the monitor too
 	Delay time.Duration // of each message
+	Pause time.Duration // the longest stall of a process, which must cause no verdict; 0: none
+	Racks int           // one of which can be lost; 0: none
 }
 
 // Wishes are what the user wants.
 type Wishes struct {
-	Within      time.Duration // from a death to the verdict
+	Within      time.Duration // from a single death to the verdict
 	FalseAlarms float64       // in a week, at most
 	Bytes       float64       // that a node sends in a second, at most; 0: no limit
 }
@@ -52,7 +54,7 @@ func read(out io.Writer, v settings.Values) (requirements, error) {
 		return requirements{}, v.Errorf("DELAY", "advise takes no distribution, want a duration")
 	}
 	q := requirements{
-		Conditions: Conditions{v.Nodes, v.Loss, v.Delay}, Wishes: Wishes{v.Within, v.FalseAlarms, v.Bytes},
+		Conditions: Conditions{v.Nodes, v.Loss, v.Delay, v.Pause, v.Racks}, Wishes: Wishes{v.Within, v.FalseAlarms, v.Bytes},
 		alone: []bool{v.Choice.Alone}, power: v.Power(), effort: v.Effort, seed: v.Seed,
 	}
 	if !v.Given("MONITOR") && v.Nodes <= mostAlone {
@@ -64,6 +66,8 @@ func read(out io.Writer, v settings.Values) (requirements, error) {
 	case v.Choice.Alone && v.Nodes > mostAlone:
 		return q, settings.Wrongf("%d nodes: without a monitor advise takes %d at most, because larger clusters take too long to simulate",
 			v.Nodes, mostAlone)
+	case v.Racks > v.Nodes:
+		return q, v.Errorf("RACKS", "there are only %d nodes, want 2 to %[1]d racks", v.Nodes)
 	case v.Within < 2*v.Delay: // one round trip
 		return q, settings.Wrongf("detection within %v is too soon if each message takes %v: want %v or more", v.Within,
 			v.Delay, 2*v.Delay)

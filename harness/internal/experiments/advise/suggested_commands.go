@@ -2,6 +2,7 @@ package advise
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -10,17 +11,12 @@ import (
 	"gossiprpc/harness/internal/support/commandhint"
 )
 
-// Commands returns the command lines that start a cluster with these settings, and those that show a death in it.
-func (c Candidate) Commands(of Conditions) string {
-	return c.processes() + "\nTo watch a node die on this machine:\n\n" + c.scenario(of)
-}
-
-// processes returns the command lines of a cluster of two nodes on this machine.
-func (c Candidate) processes() string {
+// Processes returns the command lines of a cluster of two nodes on this machine.
+func (c Candidate) Processes() string {
 	spec := harness.ClusterSpec{Parameters: c.Parameters}
 	timing := strings.Join(spec.TimingFlags()[:6], " ") // aligned rounds are the default
 	rules := ""
-	if c.Freshness != protocol.Arrival || c.Detector.Rule != "" {
+	if c.Freshness != protocol.Arrival || c.Detector.Rule != "" || c.Stall > 0 {
 		rules = " " + strings.Join(spec.RuleFlags(), " ")
 	}
 	var b strings.Builder
@@ -49,66 +45,52 @@ func (c Candidate) processes() string {
 	return b.String()
 }
 
-// mostProcesses is the largest cluster that the printed scenario runs as processes. Larger ones would keep one
-// machine busy, so they run in simulation.
-const mostProcesses = 64
+// library returns the end of the answer: the settings for programs with the Go library, if that was a candidate.
+func (q requirements) library(all []prediction) string {
+	i := slices.IndexFunc(all, func(p prediction) bool { return p.Protocol.Style() == protocol.Library })
+	if i < 0 {
+		return ""
+	}
+	p, text := all[i], ""
+	if i > 0 {
+		text = p.asAlternative()
+	}
+	return text + p.comparison(q.Conditions) + p.member()
+}
 
-// scenario returns commands that show a death in a cluster with these settings.
-func (c Candidate) scenario(of Conditions) string {
-	flags := " --monitor on"
-	if c.Alone {
-		flags = " --monitor off"
-	}
-	if of.Nodes > mostProcesses {
-		flags += " --backend sim"
-	}
-	if c.Freshness != protocol.Arrival {
-		flags += " --freshness " + c.Freshness.String()
-	}
-	if rule := c.Detector.Flags(); len(rule) > 0 {
-		flags += " " + strings.Join(rule, " ")
-	}
-	loss := ""
-	if of.Loss > 0 {
-		loss = fmt.Sprintf("[loss] loss %g\n", of.Loss)
-	}
-	return fmt.Sprintf(`cat > advice.txt <<'END'
-cluster %d %s heartbeat=%v gossip=%v fail=%v
-await joined
-%skill $LAST
-await dead $LAST
-END
-%s scenario advice.txt%s
-`, of.Nodes, c.Protocol.Name, c.Timing.Heartbeat, c.Timing.Gossip, c.Timing.Fail, loss, commandhint.Program(), flags)
+// asAlternative introduces the library if another candidate is the best.
+func (p prediction) asAlternative() string {
+	return fmt.Sprintf("\nThe rest is about an alternative to the recommendation: the Go library, which you can embed\n"+
+		"in a program. It needs no monitor, and was simulated for %s.\n"+
+		"Detection time: %s.\nAt this message loss, a member sends %s bytes a second.\n",
+		span(p.watched), p.times(), number(p.bytes))
 }
 
 // member returns the settings for programs with the Go library.
-func (p prediction) member(best bool) string {
-	head := "In a Go program, with the package gossipnode/member:\n"
-	if !best {
-		head = fmt.Sprintf("The rest is about an alternative to the recommendation: the Go library\n"+
-			"(package gossipnode/member), which you can embed in a program. It needs no monitor.\n"+
-			"Detection time: %s.\nAt this message loss, a member sends %s bytes a second:\n", p.times(), number(p.bytes))
-	}
-	t := p.Timing
-	return head + fmt.Sprintf(`
+func (c Candidate) member() string {
+	t := c.Timing
+	outage, stall := c.Timeouts()
+	return fmt.Sprintf(`
+In a Go program, with the package gossipnode/member. Outage is how long a member's machine
+may be unreachable, and Stall how long its process may pause:
+
   member.Config{
       Name: "a:5000", Seeds: []string{"b:5000"},
-      Heartbeat: %s, Gossip: %s, Fail: %s,
-      Outage: %s, Stall: %s,
+      Heartbeat: %s, Gossip: %s,
+      Fail: %s, Outage: %s, Stall: %s,
   }
-
-Outage is how long a member's machine may be unreachable, and Stall how long its process may pause.
-On the command line, both are derived from --fail and get these same values.
-`, inGo(t.Heartbeat), inGo(t.Gossip), inGo(t.Fail), inGo(t.LibraryOutage()), inGo(t.LibraryStall()))
+`, inGo(t.Heartbeat), inGo(t.Gossip), inGo(t.Fail), inGo(outage), inGo(stall))
 }
 
 // comparison returns the command that measures the candidate under other faults.
 func (c Candidate) comparison(of Conditions) string {
-	t := c.Timing
-	return fmt.Sprintf("\nTo see how the library with these settings copes with pauses, slow nodes and broken links:\n\n"+
+	t, name := c.Timing, c.Protocol.Name
+	if c.Stall > 0 {
+		name += fmt.Sprintf(":outage=%v:stall=%v", c.Outage, c.Stall)
+	}
+	return fmt.Sprintf("\nTo see how the library copes with pauses, slow nodes and broken links:\n\n"+
 		"%s compare %s --nodes %d --loss %g --delay %v --heartbeat %v --gossip %v --fail %v\n",
-		commandhint.Program(), c.Protocol.Name, of.Nodes, of.Loss, of.Delay, t.Heartbeat, t.Gossip, t.Fail)
+		commandhint.Program(), name, of.Nodes, of.Loss, of.Delay, t.Heartbeat, t.Gossip, t.Fail)
 }
 
 // inGo returns a duration as Go code.

@@ -117,7 +117,8 @@ var all = map[string]Target{
 		MayBeZero: "CALM",
 	},
 	"gossiprpc advise": {
-		Flags:    "NODES DEATH LOSS DELAY WITHIN FALSE_ALARMS BYTES MONITOR EFFORT SEED HEARTBEAT GOSSIP FAIL SERVERS_LOSS",
+		Flags: "NODES DEATH LOSS DELAY WITHIN PAUSE RACKS FALSE_ALARMS BYTES MONITOR EFFORT SEED FIGURES " +
+			"HEARTBEAT GOSSIP FAIL SERVERS_LOSS",
 		Defaults: "SEED=1 LOSS=0.01", Detectors: ByArguments,
 	},
 	"advise": { // for one protocol
