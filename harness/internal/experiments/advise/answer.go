@@ -192,6 +192,10 @@ func (q requirements) sureness(p prediction) string {
 	}
 	fmt.Fprintf(&b, "In a stress test with %.4g %% message loss, %s in %s.\n",
 		100*q.hardLoss(), seen, span(p.hard.watched))
+	if q.tight(p) && p.slowest() <= q.Within {
+		fmt.Fprintf(&b, "The slowest simulated detection is close to %s, so a few in a hundred may take longer.\n",
+			brief(q.Within))
+	}
 	if q.Pause == 0 {
 		b.WriteString("Pauses were not simulated: see --pause. ")
 	}
@@ -248,6 +252,8 @@ func (q requirements) behind(p, best prediction) string {
 		return fmt.Sprintf("%s, but false failures: %s", figures, p.alarmsSeen())
 	case p.reserve() > best.reserve():
 		return fmt.Sprintf("%s, but more false failures if %.4g %% of the messages are lost: %s", figures, 100*q.hardLoss(), p.hard.alarmsSeen())
+	case q.tight(p) && !q.tight(best):
+		return figures + ", which leaves too little time for a rare slow detection"
 	case p.bytes > 1.1*best.bytes:
 		return fmt.Sprintf("%s, which is %.1f times the traffic", figures, p.bytes/best.bytes)
 	case p.Detector.Rule != "" && p.Alone:

@@ -28,10 +28,10 @@ func (c *contest) leader() (_ prediction, ok bool) {
 	return c.tested[0], c.excess(c.tested[0]).distance() == 0
 }
 
-// outpriced reports whether a candidate at this price cannot win, because a cheaper one has made no mistake at all.
+// outpriced reports whether a candidate at this price cannot win, because a cheaper one has no weakness.
 func (c *contest) outpriced(price float64) bool {
 	best, ok := c.leader()
-	return ok && best.alarms == 0 && best.reserve() == 0 && price > chance*best.price()
+	return ok && best.alarms == 0 && best.reserve() == 0 && !c.tight(best) && price > chance*best.price()
 }
 
 // beaten reports whether a candidate cannot win, whatever the rest of its runs show.
@@ -74,8 +74,7 @@ func (c *contest) enter(ctx context.Context, candidate Candidate) error {
 	for try := 0; ; try++ {
 		retries := func(p prediction) bool {
 			shorter := c.adjusted(p)
-			tight := p.slowest() > c.Within || 10*shorter.Timing.Fail < 9*p.Timing.Fail
-			return try < mostRetries && tight && shorter.Timing.Fail < p.Timing.Fail && !c.outpriced(shorter.price())
+			return try < mostRetries && c.tight(p) && shorter.Timing.Fail < p.Timing.Fail && !c.outpriced(shorter.price())
 		}
 		p, err := c.test(ctx, c.screen, candidate, func(p prediction) bool { return retries(p) || c.beaten(p) })
 		if err != nil {

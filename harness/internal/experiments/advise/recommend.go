@@ -144,13 +144,18 @@ func (e predictionOverLimit) distance() float64 {
 	return math.Log(max(1, e.time)) + math.Log(max(1, e.alarms)) + math.Log(max(1, e.bytes)) + math.Log(e.pause)
 }
 
+// tight reports whether the simulated deaths leave less than 15 % of the time for rarer ones, which take longer.
+func (q requirements) tight(p prediction) bool { return float64(p.slowest()) > 0.85*float64(q.Within) }
+
 // compare sorts the better prediction first: the one closer to the wishes, else the one with fewer false
-// alarms, now or with more loss, else the one with fewer bytes.
+// alarms, now or with more loss, else the one that is not tight, else the one with fewer bytes.
 func (q requirements) compare(a, b prediction) int {
+	rank := map[bool]int{true: 1}
 	return cmp.Or(
 		cmp.Compare(q.excess(a).distance(), q.excess(b).distance()),
 		cmp.Compare(a.alarmRate(), b.alarmRate()),
 		cmp.Compare(a.reserve(), b.reserve()),
+		cmp.Compare(rank[q.tight(a)], rank[q.tight(b)]),
 		cmp.Compare(a.price(), b.price()),
 	)
 }

@@ -101,8 +101,9 @@ func TestCompare(t *testing.T) {
 		}
 	}
 	order := []prediction{
-		at(9*time.Second, 500, 0, 0),
+		at(8*time.Second, 500, 0, 0),
 		at(2*time.Second, 600, 0, 0),  // more bytes
+		at(9*time.Second, 100, 0, 0),  // too little time for rare deaths
 		at(2*time.Second, 100, 0, 1),  // alarms if more is lost
 		at(11*time.Second, 100, 0, 0), // too late
 		at(2*time.Second, 5000, 0, 0), // far too many bytes

@@ -63,7 +63,7 @@ func (q requirements) script(p prediction) string {
 	add(q.Loss > 0 && !p.Alone, "[sim] network servers lose %g", q.Loss)
 	add(true, "calm 3*fail\n%s $LAST\nawait dead $LAST within %s", death, within)
 	revive := func(applies bool, nodes string) {
-		add(applies, "restart %s\nawait alive %[1]s within %s\nsleep bound", nodes, patience)
+		add(applies, "sleep random\nrestart %s\nawait alive %[1]s within %s\nsleep bound\nsleep random", nodes, patience)
 	}
 	revive(q.Racks > 0 || q.Pause > 0, "$LAST")
 	if q.Racks > 0 {
