@@ -66,8 +66,9 @@ func (c *contest) enterScouts(ctx context.Context, alone bool) error {
 	return err
 }
 
-// mostRetries limits how often a candidate is tested again with shorter intervals.
-const mostRetries = 2
+// mostRetries limits how often a candidate is tested again with shorter intervals. A try may end after its first
+// deaths, which need not include a slow one, so several tries can be needed.
+const mostRetries = 5
 
 // enter tests a candidate. If it is too slow, or leaves too little time for rare deaths, it gets shorter intervals.
 func (c *contest) enter(ctx context.Context, candidate Candidate) error {
