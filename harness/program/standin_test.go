@@ -115,6 +115,9 @@ func tryUntil(ctx context.Context, t *testing.T, args ...string) (r result) {
 		if virtual, ok := b.(sim.Backend); ok && args[0] != "lab" {
 			virtual.World = func(c sim.Config) (*sim.World, error) {
 				t.Logf("%q runs with the seed %d", args, c.Seed) // without --seed, the command draws one
+				if c.Stall > 0 || c.Outage > 0 {                 // they change no result if nodes only crash
+					note(fmt.Sprint("simulated with ", c.Voting))
+				}
 				return sim.New(c)
 			}
 			return virtual
