@@ -67,6 +67,8 @@ type Values struct {
 	Delays sim.Delay     `name:"delay" default:"1ms" want:"${delay}"`
 	Delay  time.Duration // the mean of Delays
 	Within time.Duration `default:"30s" range:"1s to 1h" want:"a duration"`
+	Pause  time.Duration `unset:"none" range:"10ms to 1h" want:"a duration"`
+	Racks  int           `unset:"none" range:"2 to 512" want:"a number of racks"`
 	Calm   time.Duration `default:"20s" range:"1s or more" want:"a duration"`
 
 	FalseAlarms float64 `default:"1" range:"0.01 to 1000" want:"a number"`
@@ -121,6 +123,10 @@ type allFields struct {
 	Heartbeat time.Duration `unset:"${heartbeat}" range:"10ms to 24h" want:"a duration"`
 	Gossip    time.Duration `unset:"${gossip}" range:"10ms to 24h" want:"a duration"`
 	Fail      time.Duration `unset:"${fail}" range:"10ms to 24h" want:"a duration"`
+
+	Stall  time.Duration `unset:"3 times T_fail for library, else T_fail" range:"10ms to 24h" want:"a duration"`
+	Outage time.Duration `unset:"STALL if set, else 1.25 times T_fail for library, else T_fail" range:"10ms to 24h" want:"a duration"`
+	Quorum int           `unset:"none" range:"0 to 1024" want:"a number of nodes"`
 
 	Seeds   string `default:"1-10000" want:"FROM-TO, two whole numbers, 1 or more"`
 	Monitor bool   `unset:"on, but off if the protocol needs none, like swim" want:"on or off"`
