@@ -76,6 +76,8 @@ services:
       GOSSIP_DETECTOR: ${DETECTOR:-timeout}
       GOSSIP_PHI_THRESHOLD: ${PHI_THRESHOLD:-}
       GOSSIP_AGREE: ${AGREE:-false}
+      GOSSIP_STALL: ${STALL:-0s}
+      GOSSIP_OUTAGE: ${OUTAGE:-0s}
       GOSSIP_QUORUM: ${QUORUM:-0}
       GOMEMLIMIT: 200MiB
     deploy:

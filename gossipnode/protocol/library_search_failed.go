@@ -49,7 +49,7 @@ func (n *quiet) searchAbsent() {
 	if n.clock-s.at < max(n.timing.Fail, min(n.now.Sub(n.state.CalmSince())/2, s.pause)) {
 		return
 	}
-	s.at, s.pause = n.clock, time.Duration(n.rand.IntN(4*len(n.addresses)))*n.timing.Fail
+	s.at, s.pause = n.clock, time.Duration(n.rand.N(4*n.size()))*n.timing.Fail
 	maps.DeleteFunc(s.aliases, func(a gossip.Address, _ bool) bool { return n.find(a) != nil })
 	alias, _ := pick(n.rand, slices.Sorted(maps.Keys(s.aliases)))
 	buried := n.buried()

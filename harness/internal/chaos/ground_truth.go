@@ -69,7 +69,8 @@ func newGroundTruth(w *sim.World, patience Patience) *groundTruth {
 		faultEffectLog: newFaultEffectLog(w, patience), auditors: map[string]*nodeInvariantChecker{}, heard: map[string]bool{},
 		forgotten: map[string]bool{}, died: map[string]time.Duration{}, excused: map[scenario.Excuse]int{},
 		fetched: map[string]bool{}, standing: map[string]standingVerdict{}, heardToTheEnd: map[string]bool{},
-		membership: membershipLog{left: map[string]bool{}, everLeft: map[string]bool{}}, ready: map[string]bool{},
+		membership: membershipLog{left: map[string]bool{}, everLeft: map[string]bool{}, unheard: map[string]bool{}},
+		ready: map[string]bool{},
 	}
 	w.Observe(sim.Hooks{
 		Step: t.step, Process: t.process, Input: t.input, Result: t.result, Missed: t.miss, MissedRequest: t.missBeat,

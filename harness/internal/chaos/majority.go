@@ -30,7 +30,7 @@ func (t *groundTruth) waited(absent time.Duration) bool {
 
 // mayLackMajority reports whether so many nodes are down that the others may have to wait before their verdicts.
 func (t *groundTruth) mayLackMajority() bool {
-	members := t.count(func(n string) bool { return t.state.Processes[n] != timeline.Left })
+	members := t.count(func(n string) bool { return t.state.Processes[n] != timeline.Left || t.membership.unheard[n] })
 	return t.agrees() && 2*t.count(t.runs) < members
 }
 
@@ -70,9 +70,24 @@ func (t *groundTruth) checkCutOff(s sim.Step, d protocol.Decided) {
 	switch {
 	case d.Kind == agreement.Connected && t.mustWait(s.Name):
 		t.fail(smallSideWaits, "%s says: %v", s.Name, d.Event)
-	case d.Kind == agreement.CutOff && t.membership.orderly && t.parameters.Quorum == 0:
+	case d.Kind == agreement.Connected:
+		t.membership.connectedAt = t.world.Elapsed()
+	case d.Kind == agreement.CutOff && t.membership.orderly && t.parameters.Quorum == 0 && !t.otherWasCutOff(s.Name):
 		t.fail(joinsConnected, "%s says: %v", s.Name, d.Event)
 	}
+}
+
+// otherWasCutOff reports whether another node is cut off, or has just been. A new node then waits with it.
+func (t *groundTruth) otherWasCutOff(name string) bool {
+	at := t.membership.connectedAt
+	return at > 0 && t.world.Elapsed()-at < t.excusing() || slices.ContainsFunc(t.nodes, func(other string) bool {
+		node := t.world.Node(other)
+		if node == nil || other == name {
+			return false
+		}
+		v, _ := node.Verdicts()
+		return v.CutOff
+	})
 }
 
 // checkReady checks the readiness of a member of the library after a step.

@@ -27,8 +27,10 @@ type membershipLog struct {
 	orderly bool
 	// left holds the nodes that have left while orderly was set, and have not started again.
 	left map[string]bool
-	// everLeft holds all nodes that were ever told to leave.
-	everLeft map[string]bool
+	// everLeft holds all nodes that were ever told to leave. unheard is true if the last farewell may have been lost.
+	everLeft, unheard map[string]bool
+	// connectedAt is when a node last ceased to be cut off, or 0.
+	connectedAt time.Duration
 	// minority holds the nodes on the small sides of a partition that began at such an agreement. The value is false
 	// once the node has restarted.
 	minority map[string]bool
@@ -49,6 +51,7 @@ func (t *groundTruth) noteOperation(a timeline.Action) {
 		heard := l.orderly && (t.agrees() || len(a.Processes) == 1)
 		for _, name := range a.Processes {
 			l.everLeft[name], l.left[name] = true, l.left[name] || heard && t.runs(name)
+			l.unheard[name] = !l.left[name]
 		}
 	case timeline.Add:
 		l.orderly, l.minority = l.orderly || t.settled(), nil

@@ -116,7 +116,7 @@ func (b *Backend) environment(s harness.ClusterSpec) []string {
 		"HEARTBEAT=" + s.Timing.Heartbeat.String(), "GOSSIP=" + s.Timing.Gossip.String(),
 		"FAIL=" + s.Timing.Fail.String(), "ALIGN=" + strconv.FormatBool(s.Aligned),
 		"FRESHNESS=" + s.Freshness.String(), "AGREE=" + strconv.FormatBool(s.Agree),
-		"QUORUM=" + strconv.Itoa(s.Quorum),
+		"STALL=" + s.Stall.String(), "OUTAGE=" + s.Outage.String(), "QUORUM=" + strconv.Itoa(s.Quorum),
 		"LABEL=" + strings.Join(labels, ";"), "RESTART_DELAY=" + restartDelay(s).String(),
 	}
 	if s.Detector.Rule != "" {

@@ -44,9 +44,10 @@ func TestOperation(t *testing.T) {
 // TestLibraryAgain runs seeds that once failed. In the first, members die while others are held. In the second, a
 // member's last answers were late, and all its peers leave and return. In the third, a call to a far member that
 // was declared failed is always under way. In the fourth, a held member joins the small side of a second partition.
-// In the fifth, a held member makes its side one half.
+// In the fifth, a held member makes its side one half. In the sixth, a last survivor must find a node among many failed
+// ones. In the seventh, the last process of a small side that has heard from the large one restarts.
 func TestLibraryAgain(t *testing.T) {
-	for _, seed := range []uint64{5000569, 8000531, 8010843, 9119912, 8110082} {
+	for _, seed := range []uint64{5000569, 8000531, 8010843, 9119912, 8110082, 9102566, 9100035} {
 		d := DrawFor(seed, chaos.Detector{Protocol: "library"})
 		d.Quorum = 0
 		if o := runDraft(t, d); o.Failure != nil {
