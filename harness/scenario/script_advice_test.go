@@ -148,3 +148,12 @@ func TestAHeadingIsNoFile(t *testing.T) {
 		}
 	}
 }
+
+func TestTheAdviceOnCommandsThatShareALine(t *testing.T) {
+	const want = "write each command on a line of its own"
+	for _, line := range []string{"pause node1 ; sleep 2s", "pause node1 ; sleep 2s ; resume node1"} {
+		if got := strings.Join(runJoined(t, "brr", line).Reasons, "\n"); !strings.Contains(got, want) {
+			t.Errorf("%s: %s, want %q", line, got, want)
+		}
+	}
+}

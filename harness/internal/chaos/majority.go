@@ -68,7 +68,8 @@ func (t *groundTruth) checkSmallSide(s sim.Step, d protocol.Decided) {
 // checkCutOff checks that a node has a reason to become cut off, or to stop being so.
 func (t *groundTruth) checkCutOff(s sim.Step, d protocol.Decided) {
 	switch {
-	case d.Kind == agreement.Connected && t.mustWait(s.Name):
+	// A new process may reach a low quorum before it learns that its side is the smaller one.
+	case d.Kind == agreement.Connected && t.mustWait(s.Name) && (t.parameters.Quorum == 0 || t.lacksQuorum(s.Name)):
 		t.fail(smallSideWaits, "%s says: %v", s.Name, d.Event)
 	case d.Kind == agreement.Connected:
 		t.membership.connectedAt = t.world.Elapsed()

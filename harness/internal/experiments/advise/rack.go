@@ -40,7 +40,7 @@ func (q requirements) aboutRacks(c Candidate) string {
 	case 2*left < q.Nodes:
 		text += fmt.Sprintf("They have no majority, so they wait for %s first. ", brief(c.MajorityWait()))
 	}
-	text += fmt.Sprintf("A Quorum of %d, which keeps both sides of a partition from acting at once, would ", quorum)
+	text += fmt.Sprintf("A Quorum of %d, with which a smaller group of nodes declares nobody failed, would ", quorum)
 	if left < quorum {
 		return text + "stop the verdicts on that rack. These settings have no Quorum.\n"
 	}
