@@ -115,7 +115,8 @@ func (p *Player) act(command string, args []string) error {
 		return err
 	}
 	if a.Verb == timeline.Add {
-		if err := checkSize(t.count(p.world.Running) + 1); err != nil {
+		live := t.count(func(n string) bool { return !t.state.Processes[n].Ended() })
+		if err := checkSize(live + 1); err != nil {
 			return err
 		}
 	}

@@ -65,7 +65,9 @@ func (q requirements) script(p prediction) string {
 	revive := func(applies bool, nodes string) {
 		add(applies, "sleep random\nrestart %s\nawait alive %[1]s within %s\nsleep bound\nsleep random", nodes, patience)
 	}
-	revive(q.Racks > 0 || q.Pause > 0, "$LAST")
+	revive(q.Racks > 0 || q.Pause > 0 || p.votes(), "$LAST")
+	add(p.votes(), "\n# A process hangs. Its verdict waits for the timeout stall, so it may come later than that of a death.\n"+
+		"pause $LAST\nawait dead $LAST within %s\nresume $LAST\nawait alive $LAST within %[1]s\nsleep bound", patience)
 	if q.Racks > 0 {
 		rack := fmt.Sprintf("node%d..node%d", q.Nodes-q.rackSize()+1, q.Nodes)
 		add(true, "\n# A rack loses power.\nunplug %s\nawait dead %[1]s within %s", rack, patience)
@@ -98,8 +100,8 @@ func (q requirements) scriptCommands(file string, c Candidate) string {
 	}
 	name, from := "fail", round(c.Timing.Fail/2)
 	if c.votes() {
-		name = "stall"
-		from, _ = c.Timeouts()
+		outage, stall := c.Timeouts()
+		name, from = "stall", max(outage, round(stall/2))
 	} else if c.Protocol.Style() == protocol.SWIM {
 		name, from = "heartbeat", c.Timing.Heartbeat/2
 	}

@@ -1,13 +1,16 @@
 package advise
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/harness/internal/detectors"
@@ -137,5 +140,27 @@ func TestWhetherAQuorumStopsTheVerdictsOnARack(t *testing.T) {
 		if !strings.Contains(text, start) || !strings.Contains(text, end) {
 			t.Errorf("%+v: %s, want %s", c, text, want)
 		}
+	}
+}
+
+// The command that advise prints varies the stall of voting nodes, so the script must show what that costs.
+func TestALongerStallLengthensTheScriptsDetectionTime(t *testing.T) {
+	spec, _ := protocol.ByName("library")
+	q, previous := requirements{Nodes: 6, Within: 20 * time.Second, Racks: 3, Pause: time.Second}, time.Duration(0)
+	for _, stall := range []time.Duration{6 * time.Second, 12 * time.Second} {
+		var p prediction
+		p.Parameters, p.Alone = protocol.DefaultParameters(spec), true
+		p.Outage, p.Stall = 3*time.Second, stall
+		o := scenario.DefaultOptions()
+		o.Backend, o.Nodes, o.Seed, o.Runs, o.Unrecorded = sim.Backend{}, q.Nodes, 1, t.TempDir(), true
+		out, err := scenario.Run(t.Context(), o, "advice.txt", []byte(q.script(p)))
+		if err != nil || out.Verdict != harness.Pass {
+			t.Fatalf("stall %v: %s %q, %v", stall, out.Verdict, out.Reasons, err)
+		}
+		slowest := slices.MaxFunc(out.Awaited, func(a, b scenario.Awaited) int { return cmp.Compare(a.Took, b.Took) }).Took
+		if slowest < stall || slowest <= previous {
+			t.Errorf("stall %v: the slowest verdict takes %v, and %v with half of it", stall, slowest, previous)
+		}
+		previous = slowest
 	}
 }

@@ -173,7 +173,8 @@ func (s *Sweep) checkEffects() error {
 		}
 		switch {
 		case !matters && a.inCluster:
-			return settings.Wrongf("--vary %s: all values give the cluster %s; remove the setting that replaces $%s",
+			return settings.Wrongf("--vary %s: all values give the cluster %s; either the detector does not use that "+
+				"option, or another setting replaces $%s",
 				a.name, describeCluster(s.Points[0].rehearsal.Cluster), a.variable)
 		case !matters:
 			return settings.Wrongf("--vary %s: all values give the same runs, want $%s in a line of the script that runs",

@@ -80,7 +80,7 @@ func TestRefusedBeforeTheFirstRun(t *testing.T) {
 		{begin, "--monitor=off", "agree=on,off", "agree=off: nodes without a monitor always agree"},
 		{"cluster 4 rr seed=$SEED", "", "seed=3,4", "the seeds from --seed on"},
 		{"cluster 4 rr seed=$S", "", "s=3", "the seeds from --seed on"},
-		{"cluster 4 classic:cleanup=$N", "--protocol=rr", "n=4,6", "remove the setting that replaces $N"},
+		{"cluster 4 classic:cleanup=$N", "--protocol=rr", "n=4,6", "another setting replaces $N"},
 	} {
 		out, err := run(t, c.script+"\n", c.flags, c.vary)
 		if err == nil || !strings.Contains(err.Error(), c.want) || commands.ExitStatus(err) != 2 ||
