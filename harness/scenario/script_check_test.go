@@ -71,3 +71,21 @@ func TestWhatABackendCannotDoIsRefusedBeforeTheStart(t *testing.T) {
 		wantRefusal(t, &standIn{name: c.backend, cannot: []string{c.cannot}}, "cluster 4 "+c.script)
 	}
 }
+
+// withUsersNodes is a backend on which each second node runs a program that the user wrote.
+type withUsersNodes struct{ *standIn }
+
+func (withUsersNodes) RunsUsersNode(number, _ int) bool { return number%2 == 0 }
+
+func TestTheDepartureOfAUsersNodeIsRefusedBeforeTheStart(t *testing.T) {
+	for line, refused := range map[string]bool{
+		"leave node2": true, "rollout others": true, "repeat 2 leave node1..node2": true, "leave node1 node3": false,
+	} {
+		o := SeededOptions()
+		o.Backend = withUsersNodes{&standIn{name: "local"}}
+		_, err := Rehearse(t.Context(), o, "a.txt", []byte("cluster 4 brr+agree\nawait joined\n"+line+"\n"))
+		if (err != nil) != refused || refused && !strings.Contains(err.Error(), "node2 runs your own program") {
+			t.Errorf("%s: %v, want a refusal: %t", line, err, refused)
+		}
+	}
+}

@@ -157,6 +157,9 @@ func (b *rehearsalBackend) execute(name string, neg bool, args []string) error {
 	}
 	b.starting = name == "cluster" || command.Verb == timeline.Restart || command.Verb == timeline.Add
 	err := b.run.execute(line{name, args}, neg)
+	if err == nil && name == "leave" {
+		return b.checkDeparture(args)
+	}
 	if err == nil && name == "cluster" {
 		b.Cluster = b.run.setup.spec
 		b.Cluster.NoNetworkFaults = !b.run.setup.mayDisturbNetwork()
@@ -189,6 +192,18 @@ func (b *rehearsalBackend) executeParts(l line) error {
 	for _, part := range slices.Repeat(lines, times) {
 		if err := b.execute(part.Command, false, part.Args); err != nil {
 			return err
+		}
+	}
+	return nil
+}
+
+// checkDeparture returns an error if the line leave names a node that runs a user's program on the real backend.
+func (b *rehearsalBackend) checkDeparture(args []string) error {
+	backend, ok := b.Backend.(interface{ RunsUsersNode(number, nodes int) bool })
+	for i, node := range b.run.timeline.State().Nodes {
+		if ok && b.run.timeline.HasLeft(node) && backend.RunsUsersNode(i+1, b.Cluster.Nodes) {
+			return fmt.Errorf("%s: %s runs your own program, which announces no departure; write kill instead",
+				line{"leave", args}, node)
 		}
 	}
 	return nil

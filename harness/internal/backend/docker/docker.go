@@ -81,6 +81,9 @@ type Program struct {
 // Name returns "docker".
 func (b *Backend) Name() string { return "docker" }
 
+// RunsUsersNode reports whether the node with this number, of so many at the start, runs a program that the user wrote.
+func (b *Backend) RunsUsersNode(number, nodes int) bool { return b.Own.Has(number, nodes) }
+
 // Cannot implements [harness.Limited].
 func (b *Backend) Cannot() []string {
 	if b.Missing() != nil {

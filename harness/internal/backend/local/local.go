@@ -56,6 +56,9 @@ type Backend struct {
 // Name returns "local".
 func (b *Backend) Name() string { return "local" }
 
+// RunsUsersNode reports whether the node with this number, of so many at the start, runs a program that the user wrote.
+func (b *Backend) RunsUsersNode(number, nodes int) bool { return b.Own.Has(number, nodes) }
+
 // Cannot implements [harness.Limited].
 func (b *Backend) Cannot() []string {
 	switch {
