@@ -34,6 +34,9 @@ func (t *groundTruth) nodeVerdict(s sim.Step, d protocol.Decided) {
 	if why == "" && t.hidesRestart(s.Name, d) {
 		why = scenario.WasDown
 	}
+	if why == "" && t.missedRecovery(s.Name, about, counted(s, nil)) {
+		why = WasCutOff
+	}
 	if why == "" && !t.agrees() {
 		why = MayErr
 	}
@@ -51,6 +54,15 @@ func (t *groundTruth) hidesRestart(judge string, d protocol.Decided) bool {
 	generation, _ := node.Version()
 	link, within := pair(about, judge), t.parameters.AgreementBound(len(t.nodes))
 	return d.Generation < generation && (t.had(unreached, link, within) || t.had(parted, link, within))
+}
+
+// missedRecovery reports whether half of the members could not call a node of late, and the judge has not reached it
+// since. The judge may then give its verdict on votes that were true, because it cannot learn of the repair.
+func (t *groundTruth) missedRecovery(judge, about string, members []string) bool {
+	period := t.outOfReach[pair(judge, about)]
+	within := min(t.world.Elapsed()-period.began, t.parameters.AgreementBound(len(t.nodes)))
+	voted := func(n string) bool { return slices.Contains(members, n) && t.had(unreached, pair(n, about), within) }
+	return period.ended == lasting && 2*t.count(voted) >= len(members)
 }
 
 // agrees reports whether the nodes' verdicts rest on agreement. Other detectors may give false verdicts.
