@@ -158,6 +158,7 @@ func TestAFirewallThatRefusesIsNoCrashOfTheLargeSide(t *testing.T) {
 }
 
 func TestALongPartition(t *testing.T) {
+	needs.Seconds(t)
 	for _, quorum := range []int{0, 5} {
 		withVoters(t, 8, quorum, func(c votingCluster) {
 			c.do("partition node6..node8; wait 29")
@@ -215,6 +216,7 @@ func TestARolloutOfTheWholeSmallSideDoesNotShortenTheWait(t *testing.T) {
 }
 
 func TestANodeWhoseOwnCallsFailKeepsWaiting(t *testing.T) {
+	needs.Seconds(t)
 	for _, how := range []string{"drop", "refuse", "hang"} {
 		withVoters(t, 8, 0, func(c votingCluster) {
 			c.do("calls node5 others " + how + "; wait 40; kill node4; wait 40; add; calls node5 node9 " + how +

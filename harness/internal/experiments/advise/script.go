@@ -67,7 +67,8 @@ func (q requirements) script(p prediction) string {
 	}
 	revive(q.Racks > 0 || q.Pause > 0 || p.votes(), "$LAST")
 	add(p.votes(), "\n# A process hangs. Its verdict waits for the timeout stall, so it may come later than that of a death.\n"+
-		"pause $LAST\nawait dead $LAST within %s\nresume $LAST\nawait alive $LAST within %[1]s\nsleep bound", patience)
+		"pause $LAST\nawait dead $LAST within %s\nsleep random\nresume $LAST\n"+
+		"await alive $LAST within %[1]s\nsleep bound\nsleep random", patience)
 	if q.Racks > 0 {
 		rack := fmt.Sprintf("node%d..node%d", q.Nodes-q.rackSize()+1, q.Nodes)
 		add(true, "\n# A rack loses power.\nunplug %s\nawait dead %[1]s within %s", rack, patience)

@@ -209,7 +209,7 @@ const awaitHelp = `Wait until a condition is true, and fail if that took longer 
   dead, alive       the monitor has declared the nodes failed, or alive
   menu              the monitor has printed a matching text since the
                     last line that was typed there. Its lines about a node
-                    count only if they follow that node's last fault or repair`
+                    count only after that node's last fault or repair`
 
 const expectHelp = `Fail unless a condition is true.
   dead, alive       the monitor now considers the nodes failed, or alive
