@@ -70,7 +70,7 @@ func newGroundTruth(w *sim.World, patience Patience) *groundTruth {
 		forgotten: map[string]bool{}, died: map[string]time.Duration{}, excused: map[scenario.Excuse]int{},
 		fetched: map[string]bool{}, standing: map[string]standingVerdict{}, heardToTheEnd: map[string]bool{},
 		membership: membershipLog{left: map[string]bool{}, everLeft: map[string]bool{}, unheard: map[string]bool{}},
-		ready: map[string]bool{},
+		ready:      map[string]bool{},
 	}
 	w.Observe(sim.Hooks{
 		Step: t.step, Process: t.process, Input: t.input, Result: t.result, Missed: t.miss, MissedRequest: t.missBeat,
