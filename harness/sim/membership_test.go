@@ -75,19 +75,21 @@ func TestTrafficReturnsAfterShortLivedMembers(t *testing.T) {
 	eachVotingCluster(t, 8, 1, func(t *testing.T, w *sim.World) {
 		sent := 0
 		w.Observe(sim.Hooks{Sent: func(_, _ gossip.Address, _ gossip.Message, bytes int) { sent += bytes }})
-		inFifthMinute := func() int {
+		// At rest, the traffic of rr swings by a fifth from minute to minute, and repeats itself after 7 minutes.
+		const minutes = 7
+		atRest := func() int {
 			w.Run(4 * time.Minute)
 			sent = 0
-			w.Run(time.Minute)
-			return sent
+			w.Run(minutes * time.Minute)
+			return sent / minutes
 		}
-		before := inFifthMinute()
+		before := atRest()
 		for range 100 {
 			guest := w.Join()
 			w.Run(w.Config().Timing.Fail)
 			w.Leave(guest)
 		}
-		if after := inFifthMinute(); before == 0 || after > before*11/10 || after < before*9/10 {
+		if after := atRest(); before == 0 || after > before*11/10 || after < before*9/10 {
 			t.Errorf("%d bytes a minute after 100 nodes have joined and left, and %d before", after, before)
 		}
 	})
