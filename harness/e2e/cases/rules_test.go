@@ -24,6 +24,7 @@ func TestRulesOfScriptsWithRealProcesses(t *testing.T) {
 	const (
 		monitored = "cluster 4 brr; await joined; expect alive others; "
 		alone     = "cluster 4 brr monitor=off; await joined; expect alive others; "
+		strict    = "cluster 4 brr monitor=off quorum=3; await joined; expect alive others; "
 		mute      = "loss 100% from node4; await dead node4; heal; await alive node4"
 	)
 	for name, c := range map[string]struct{ script, reason string }{ // no reason: the run passes
@@ -32,7 +33,7 @@ func TestRulesOfScriptsWithRealProcesses(t *testing.T) {
 		"allowed false failure": {monitored + "allow dead node4; " + mute, ""},
 		"false failure in exec": {monitored + "loss 100% from node4; exec sleep 7; heal", "node4 is running"},
 		"last death":            {monitored + "kill node4", ""},
-		"undeclared death":      {alone + "kill node2..node4", `write "allow alive node2..node4"`},
+		"undeclared death":      {strict + "kill node2..node4", `write "allow alive node2..node4"`},
 		"limit":                 {monitored + "kill node4; sleep 6s; loss 1%; await dead node4 within 5s", `"kill node4"`},
 		"old menu text":         {monitored + "menu status; await menu alive; menu help; await menu '4 alive' within 5s", "timed out"},
 		"refused menu line":     {monitored + "menu cancel", "no test case is running"},
