@@ -108,7 +108,7 @@ func savedScriptsRun(t *testing.T, ctx context.Context, address string) {
 		},
 		{
 			"05-many-agree", "cluster 8 classic monitor=off fail=10s\nsleep 45s\nallow dead others\ncalm 6s\n",
-			head + `.end?.text?.includes('write "allow dead node')`,
+			head + `.end?.text?.includes('write "allow dead others" after the cluster line')`,
 		},
 		{
 			"09-ask", "cluster 6 swim monitor=off\nawait settled\nnetwork servers lose 10%\ncalm 6s\n",

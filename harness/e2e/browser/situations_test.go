@@ -38,9 +38,9 @@ var situations = []situation{
 	},
 	{
 		"dead-on-one-side", "brr monitor=off", "kill node8; await dead node8; partition node1,node2; sleep 20s",
-		`e.k === 'cell' && e.suspect && e.by > 1 && e.of < 2 && !gossip.views[0].history.at(e.t - 1e-3).count[e.of] && ` +
-			`e.of === 0`,
-		`\. node[3-7] only suspects node1( and node2)?\. \|`,
+		`e.k === 'cell' && e.suspect && e.by > 1 && e.of < 2 && ` +
+			`[0, 1].every((of) => !gossip.views[0].history.at(e.t - 1e-3).count[of])`,
+		`\. node[3-7] only suspects (node[12]|the other 2)\. \|`,
 	},
 	{"cut", "brr", "cut node3 node4", `e.what === 'cut'`, `though everything that node3 sends to node4 is lost\. \|`},
 	{
@@ -127,9 +127,10 @@ func releasedRunsOpen(ctx context.Context, t *testing.T, _ *simulated) {
 	if err != nil || len(runs) == 0 {
 		t.Fatalf("stored runs: %v, %v", runs, err)
 	}
-	// One run restarts its node at the instant of the verdict, and one begins with a false failure under loss.
+	// One run restarts its node at the instant of the verdict, one begins with a false failure under loss, and one
+	// cuts a node off.
 	want := regexp.MustCompile(`node\d was declared failed [\d.]+ s after the death\.$|still considers it failed|` +
-		`although it is running\. 25% of the messages`)
+		`although it is running\. 25% of the messages|^node4 was declared failed [\d.]+ s after the cut\.`)
 	for _, run := range runs {
 		visit(ctx, t, serveStream(t, readStory(t, run))+"#panel=node")
 		got := seeks(ctx, t, evaluate[float64](ctx, t,

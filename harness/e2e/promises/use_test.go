@@ -74,8 +74,8 @@ var (
 	// pages and of the backends run such commands.
 	elsewhere = regexp.MustCompile(`\b[A-Z]{2,}\b|[$'"*]|--help|--backend (docker|kubernetes|local|ssh|swarm)|` +
 		`\b(corosync|erlang|memberlist|mine|redis)\b| \./|--mix`)
-	// failing matches the manual's example of a run that does not pass.
-	failing = regexp.MustCompile(`^measure .*swim .*rerun-seed=2\b`)
+	// failing matches the examples of runs that do not pass. With 30 % loss, that is a third of all seeds.
+	failing = regexp.MustCompile(`^measure .*swim .*seed[ =](2|11)\b`)
 	// large matches the settings that make a command take long.
 	large = regexp.MustCompile(`--(nodes|repeat|calm|seeds)[ =]\S+`)
 )
