@@ -16,7 +16,7 @@ import (
 	"strconv"
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/internal/gossip"
 )
 
@@ -29,7 +29,7 @@ const (
 
 // ClusterSpec describes the cluster that a script's `cluster` line asks for.
 type ClusterSpec struct {
-	protocol.Parameters
+	catalog.Parameters
 	Nodes int // at least 1
 	// Machines is the number of computers over which the script spreads the nodes. If it is 0, the
 	// backend decides. Only backends with [Placed] clusters use it.

@@ -42,6 +42,7 @@ func folders(t *testing.T) []string {
 var pure = strings.Fields(`internal/consensus internal/gossip internal/machine internal/textfile internal/wire/size
 	internal/wire/statesfile gossipnode/agreement gossipnode/bounds gossipnode/detector gossipnode/door
 	gossipnode/door/textbook gossipnode/process gossipnode/protocol gossipnode/swim monitor/core
+	gossipnode/catalog gossipnode/internal/adapters gossipnode/internal/voting
 	monitor/feed monitor/testcase provider/registry harness/internal/grading/check/judge harness/internal/script/rules
 	harness/internal/script/scriptgen harness/internal/replay/story harness/internal/script/timeline harness/internal/replay/webfeed`)
 

@@ -17,6 +17,7 @@ import (
 	"go.uber.org/goleak"
 
 	"gossiprpc/gossipnode/agent"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/member/membertest"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/gossip"
@@ -278,7 +279,7 @@ func TestNodesFindADeadPeerAndItsReturn(t *testing.T) {
 }
 
 func findADeadPeer(t *testing.T, name string) {
-	spec, _ := protocol.ByName(name)
+	spec, _ := catalog.ByName(name)
 	monitor := newMonitorDouble()
 	m := serve(t, anyPort, wire.MonitorMethods(monitor))
 	p := serve(t, anyPort, wire.ProviderMethods(&providerDouble{protocol: spec.Number}))

@@ -12,7 +12,7 @@ import (
 
 	"gossiprpc/gossipnode/agent"
 	"gossiprpc/gossipnode/agreement"
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/wire"
 	"gossiprpc/internal/xmlrpc"
@@ -80,7 +80,7 @@ func untilNextSecond(offset time.Duration) {
 // A generation counts whole seconds, so two processes that start within one second have the same.
 func TestAQuickRestartHidesNoDeath(t *testing.T) {
 	for _, name := range []string{"random", "rr", "brr", "scrr"} {
-		spec, _ := protocol.ByName(name)
+		spec, _ := catalog.ByName(name)
 		for _, withProvider := range []bool{false, true} {
 			t.Run(fmt.Sprintf("%s/provider=%t", name, withProvider), func(t *testing.T) {
 				inMemory(t, func(t *testing.T) {

@@ -37,8 +37,8 @@ func (a *Agent) Verdicts(ctx context.Context) (wire.Verdicts, error) {
 func (a *Agent) OnVerdict(f func(agreement.Event)) {
 	a.node.Observe(func(_ time.Time, _ protocol.Event, effects []protocol.Effect) {
 		for _, e := range effects {
-			if d, ok := e.(protocol.Decided); ok {
-				f(d.Event)
+			if d, ok := e.(agreement.Event); ok {
+				f(d)
 			}
 		}
 	})
@@ -64,7 +64,7 @@ func (a *Agent) Joined() <-chan struct{} { return a.joined }
 func (a *Agent) watchJoining() {
 	closeOnce := sync.OnceFunc(func() { close(a.joined) })
 	a.node.Observe(func(time.Time, protocol.Event, []protocol.Effect) {
-		if _, joined := a.node.Node().JoinedAt(); joined {
+		if _, joined := a.node.Node().Library.JoinedAt(); joined {
 			closeOnce()
 		}
 	})

@@ -7,6 +7,9 @@ import (
 	"time"
 )
 
+// CrowdedFrom is the size of a cluster from which its nodes report only with a heartbeat.
+const CrowdedFrom = 65
+
 // Parameters are the facts about a cluster that the formulas need.
 type Parameters struct {
 	Schedule
@@ -14,7 +17,6 @@ type Parameters struct {
 
 	Silence       time.Duration // the longest silence that the detector allows
 	SlowestPing   time.Duration // the longest period of a SWIM member; 0 for gossip
-	CrowdedFrom   int           // the size from which nodes report only with a heartbeat
 	Aligned       bool          // all nodes begin their rounds at the same time
 	Phi           bool          // the detector is phi
 	HearsayClears bool          // relayed news ends a suspicion
@@ -42,7 +44,7 @@ func (p Parameters) DetectionBound(nodes, deaths int) time.Duration {
 		rounds *= 2
 	}
 	bound := p.Silence + time.Duration(rounds+2)*p.Gossip + boundMargin
-	if nodes >= p.CrowdedFrom {
+	if nodes >= CrowdedFrom {
 		bound += max(0, p.Heartbeat-boundMargin/2)
 	}
 	return bound + p.slowdown(nodes, deaths)

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/door"
 	"gossiprpc/gossipnode/door/textbook"
 	"gossiprpc/gossipnode/protocol"
@@ -58,14 +59,14 @@ var unrulyKind = door.Kind{
 	New: func(n door.Node) door.Detector { return &unruly{Node: n, next: n.Started} },
 }
 
-var addUnruly = sync.OnceValue(func() error { return protocol.Add(unrulyKind) })
+var addUnruly = sync.OnceValue(func() error { return catalog.Add(unrulyKind) })
 
 func unrulyWorld(t *testing.T, rule, nodes int) *sim.World {
 	t.Helper()
 	if err := addUnruly(); err != nil {
 		t.Fatal(err)
 	}
-	spec, err := protocol.Parse(fmt.Sprint("Unruly:rule=", rule))
+	spec, err := catalog.Parse(fmt.Sprint("Unruly:rule=", rule))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -103,7 +104,7 @@ func TestNodesFindMembersForTheirDetector(t *testing.T) {
 }
 
 func TestSpecsThatCannotRunAreRefused(t *testing.T) {
-	changed, _ := protocol.ByName("rr")
+	changed, _ := catalog.ByName("rr")
 	changed.Offset = func(int64, int) int { return 1 }
 	unknown := changed
 	unknown.Name = "mine"
@@ -115,12 +116,12 @@ func TestSpecsThatCannotRunAreRefused(t *testing.T) {
 }
 
 func TestWrongKindsAndParametersAreRefused(t *testing.T) {
-	parse := func(name string) error { _, err := protocol.Parse(name); return err }
+	parse := func(name string) error { _, err := catalog.Parse(name); return err }
 	for want, err := range map[string]error{
-		"the protocol rr has this name": protocol.Add(door.Kind{Name: "rr", New: unrulyKind.New}),
-		`name "a b"`:                    protocol.Add(door.Kind{Name: "a b", New: unrulyKind.New}),
-		"New is not set":                protocol.Add(door.Kind{Name: "a"}),
-		"want an int, a float64":        protocol.Add(door.Kind{Name: "a", New: unrulyKind.New, Parameters: map[string]any{"x": "y"}}),
+		"the protocol rr has this name": catalog.Add(door.Kind{Name: "rr", New: unrulyKind.New}),
+		`name "a b"`:                    catalog.Add(door.Kind{Name: "a b", New: unrulyKind.New}),
+		"New is not set":                catalog.Add(door.Kind{Name: "a"}),
+		"want an int, a float64":        catalog.Add(door.Kind{Name: "a", New: unrulyKind.New, Parameters: map[string]any{"x": "y"}}),
 		"want one of cleanup":           parse("classic:clean=1"),
 		"cleanup=NaN: want a number":    parse("classic:cleanup=NaN"),
 		"rr has no parameters":          parse("rr:x=1"),
@@ -155,13 +156,13 @@ func (d *chatty) Step(now time.Time, e door.Event) []door.Effect {
 	return effects
 }
 
-var errChatty = protocol.Add(door.Kind{
+var errChatty = catalog.Add(door.Kind{
 	Name: "chatty", New: func(n door.Node) door.Detector { return &chatty{Detector: textbook.AllToAll.New(n)} },
 })
 
 func chattyWorld(t *testing.T) *sim.World {
 	t.Helper()
-	spec, _ := protocol.ByName("chatty")
+	spec, _ := catalog.ByName("chatty")
 	c := sim.DefaultConfig(spec)
 	c.Alone = true
 	w, err := sim.New(c)
@@ -176,7 +177,7 @@ func TestNotesTellARefusalFromSilence(t *testing.T) {
 	w, notes := chattyWorld(t), map[string]string{}
 	w.Observe(sim.Hooks{Step: func(s sim.Step) {
 		for _, e := range s.Effects {
-			if note, ok := e.(protocol.Noted); ok {
+			if note, ok := e.(door.Note); ok {
 				notes[note.Peer.Name()] = note.Text
 			}
 		}

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/door"
-	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/sim"
 )
 
@@ -33,7 +33,7 @@ func (d *trusting) Step(now time.Time, e door.Event) []door.Effect {
 }
 
 var addTrusting = sync.OnceValue(func() error {
-	return protocol.Add(door.Kind{
+	return catalog.Add(door.Kind{
 		Name: "trusting", New: func(n door.Node) door.Detector { return &trusting{next: n.Started.Add(time.Second)} },
 	})
 })
@@ -43,7 +43,7 @@ func TestDetectorsDoNotNoticeSilentSeeds(t *testing.T) {
 	if err := addTrusting(); err != nil {
 		t.Fatal(err)
 	}
-	spec, _ := protocol.ByName("trusting")
+	spec, _ := catalog.ByName("trusting")
 	c := sim.DefaultConfig(spec)
 	c.Nodes, c.Alone = 3, true
 	w, err := sim.New(c)
@@ -58,7 +58,7 @@ func TestDetectorsDoNotNoticeSilentSeeds(t *testing.T) {
 		t.Fatalf("%v, want node1 to know only node2", w.Err())
 	}
 	w.Heal()
-	if w.Run(time.Minute); w.Err() != nil || w.Node("node3").Known() != 2 || w.Node("node3").Ticks() == 0 {
+	if w.Run(time.Minute); w.Err() != nil || w.Node("node3").Known() != 2 || w.Node("node3").Plugin.Ticks() == 0 {
 		t.Errorf("%v, want node3 to know both others, and to run its detector", w.Err())
 	}
 }

@@ -26,7 +26,7 @@ func (p *Machine) prompt() {
 // typed handles a typed line: one of the original's commands, or its number.
 func (p *Machine) typed(line string) {
 	p.printed.atPrompt = false // the typed line has ended with a newline
-	if name, ok := strings.CutPrefix(line, "forget "); ok && p.config.Quiet && p.node != nil {
+	if name, ok := strings.CutPrefix(line, "forget "); ok && p.votes == VotesQuietly && p.node != nil {
 		p.feed(protocol.Forget{Node: gossip.Address(name).Canonical()})
 		line = ""
 	}

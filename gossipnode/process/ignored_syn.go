@@ -94,7 +94,7 @@ func (p *Machine) ignored() bool {
 // invited reports whether the node was ignored until a moment ago, and has not fetched the member list since. The
 // caller's handshake is then under way, unless the caller itself cannot be called.
 func (p *Machine) invited() bool {
-	joinedAt, _ := p.node.JoinedAt()
+	joinedAt, _ := p.node.Library.JoinedAt()
 	at := p.callBacks.invitedAt
 	return joinedAt.Before(at) && p.now.Sub(at) < p.peerTimeout("")
 }

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"gossiprpc/gossipnode/agreement"
+	"gossiprpc/gossipnode/catalog"
+	"gossiprpc/gossipnode/internal/voting"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/machine"
 )
@@ -12,7 +14,7 @@ import (
 // leave starts a graceful shutdown. The node tells some peers that it leaves, so that they do not declare it failed.
 // A voting node exits when the protocol emits Gone. Any other node exits when these calls have ended.
 func (p *Machine) leave() {
-	if !p.config.Agree && (p.node == nil || !p.node.Protocol().Leaves()) {
+	if p.votes == NoVotes && (p.node == nil || !catalog.Leaves(p.node.Protocol())) {
 		p.print("leave needs --agree or the protocol swim: otherwise the other nodes cannot tell a node that leaves from one that fails\n")
 		p.prompt()
 		return
@@ -22,7 +24,7 @@ func (p *Machine) leave() {
 	if p.node != nil {
 		p.feed(protocol.Leave{})
 	}
-	if p.votes() {
+	if p.isVoter() {
 		return
 	}
 	p.leaveCalls = map[uint64]bool{}
@@ -47,9 +49,9 @@ func (p *Machine) LeavesUnheard() bool {
 const Unheard = "leave: no member has answered, so the others may declare this one failed"
 
 // gone ends the process of a voting node that has finished leaving.
-func (p *Machine) gone(e protocol.Gone) {
+func (p *Machine) gone(e voting.Gone) {
 	var exit machine.Exit
-	if e.Unheard && p.config.Quiet {
+	if e.Unheard && p.votes == VotesQuietly {
 		exit.Error = Unheard
 	}
 	p.emit(exit)

@@ -28,13 +28,13 @@ type Vitals struct {
 	Ignored bool
 	// Refusal is the reason for which a full cluster does not take the node in, or "".
 	Refusal string
-	// LockedOutBy is the result of [protocol.Node.LockedOutBy].
+	// LockedOutBy is the result of [voting.Quiet.LockedOutBy].
 	LockedOutBy string
 	// Caller is the last peer that has called the node and was called back, if the node still knows no peer.
 	Caller string
-	// Ready is the result of [protocol.Node.Ready], but stays false from the end of Ignored until the node has joined.
+	// Ready is the result of [voting.Quiet.Ready], but stays false from the end of Ignored until the node has joined.
 	Ready bool
-	// JoinedAt is the time from [protocol.Node.JoinedAt].
+	// JoinedAt is the time from [voting.Quiet.JoinedAt].
 	JoinedAt time.Time
 	// MonitorAway and ProviderAway are set if the last call to that server failed.
 	MonitorAway, ProviderAway bool
@@ -53,12 +53,12 @@ func (p *Machine) Vitals() Vitals {
 	}
 	v.Protocol, v.Known, v.Messages = p.detectorName(), p.node.Known(), p.node.Messages()
 	v.Generation, v.Heartbeat = p.node.Version()
-	v.Ignored, v.Ready = p.ignored(), p.node.Ready() && !p.invited()
-	v.LockedOutBy, v.Refusal = p.node.LockedOutBy(), p.library.refusal
+	v.Ignored, v.Ready = p.ignored(), p.node.Library.Ready() && !p.invited()
+	v.LockedOutBy, v.Refusal = p.node.Library.LockedOutBy(), p.library.refusal
 	if v.Known == 0 {
 		v.Caller = string(p.library.calledBack)
 	}
-	v.JoinedAt, _ = p.node.JoinedAt()
+	v.JoinedAt, _ = p.node.Library.JoinedAt()
 	if verdicts, ok := p.node.Verdicts(); ok {
 		v.Verdicts = &verdicts
 	}

@@ -6,7 +6,7 @@
 // out for a real process, and harness/sim in virtual time. internal/recording replays recorded
 // processes. Two processes with equal settings and equal events have equal effects, byte for byte.
 //
-// A reader of the port can skip the files with the prefix library_.
+// A reader of the port can skip refusals.go and voter_calls.go, and node.go beyond NewNode.
 package process
 
 import (
@@ -41,9 +41,9 @@ type Config struct {
 	Agree bool `json:"agree,omitempty"`
 	// Quiet makes the node pause its gossip while nothing changes. It requires Protocol, and an empty Monitor.
 	Quiet bool `json:"quiet,omitempty"`
-	// Quorum is [protocol.Parameters.Quorum].
+	// Quorum is [catalog.Voting.Quorum].
 	Quorum int `json:"quorum,omitempty"`
-	// Stall, Outage and Recover are the timeouts of the same names in [protocol.Config].
+	// Stall, Outage and Recover are the timeouts of the same names in [catalog.Config].
 	Stall   time.Duration `json:"stall,omitempty"`
 	Outage  time.Duration `json:"outage,omitempty"`
 	Recover time.Duration `json:"recover,omitempty"`
@@ -101,6 +101,7 @@ func (c Config) Validate() error {
 // shared between goroutines.
 type Machine struct {
 	config Config
+	votes  Votes
 	// now is the time of the event that is being handled.
 	now, startedAt time.Time
 	// ahead is the offset of the wall clock from now. See machine.WallClock.
@@ -110,7 +111,7 @@ type Machine struct {
 	jitter  *rand.Rand
 	effects []machine.Effect
 
-	node *protocol.Node // nil until the provider has admitted the node
+	node *Node // nil until the provider has admitted the node
 	// connect is set if the rounds are to start as soon as the provider has admitted the node.
 	connect bool
 	// beatAt is when to send the next heartbeat while the node waits for the provider. It is zero at other times.
@@ -163,7 +164,7 @@ func New(c Config) (*Machine, error) {
 		return nil, err
 	}
 	return &Machine{
-		config: c, connect: c.Connect, memberSeeds: map[gossip.Address]bool{},
+		config: c, votes: c.votes(), connect: c.Connect, memberSeeds: map[gossip.Address]bool{},
 		answering: map[uint64]bool{}, peers: map[uint64]peerCall{}, unreached: map[gossip.Address]bool{},
 		jitter:   rand.New(rand.NewPCG(^c.Random, nameHash(c.Self))),
 		provider: provider{waits: machine.Waits{First: c.Timing.Heartbeat}},
@@ -176,7 +177,7 @@ func (p *Machine) Observe(o Observer) { p.observe = append(p.observe, o) }
 
 // Node returns the protocol's state, or nil if the provider has not admitted the node yet. The
 // caller must not step it.
-func (p *Machine) Node() *protocol.Node { return p.node }
+func (p *Machine) Node() *Node { return p.node }
 
 // Awaits returns what the node still needs to finish joining, or "" if it has finished.
 func (p *Machine) Awaits() string {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
@@ -88,7 +89,7 @@ func (p *Machine) joinEnded(e machine.Ended) {
 		p.provider.retryAt = p.now.Add(p.provider.waits.Next(p.jitter))
 		return
 	}
-	spec, err := protocol.ByNumber(e.Answer.Protocol)
+	spec, err := catalog.ByNumber(e.Answer.Protocol)
 	if err != nil {
 		p.emit(machine.Exit{Error: fmt.Sprintf("provider %s: %v", p.config.Provider, err)})
 		return
@@ -113,7 +114,7 @@ func (p *Machine) rejoinEnded(e machine.Ended) {
 
 // protocolName returns the name of a protocol, or its number if this program does not have it.
 func protocolName(n gossip.ProtocolNumber) string {
-	if spec, err := protocol.ByNumber(n); err == nil {
+	if spec, err := catalog.ByNumber(n); err == nil {
 		return spec.Name
 	}
 	return fmt.Sprint(int(n))

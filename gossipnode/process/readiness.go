@@ -11,7 +11,7 @@ import (
 // Joined reports whether the node is part of a cluster of at least two: it knows a peer, a call of its own has been
 // answered, and its peers call it back.
 func (p *Machine) Joined() bool {
-	return p.node != nil && p.takenIn() && p.answered && (!p.config.Quiet || p.node.Accepted())
+	return p.node != nil && p.takenIn() && p.answered && (p.votes != VotesQuietly || p.node.Library.Accepted())
 }
 
 // ListedAlone reports whether the provider has admitted the node, and lists no other. The node is then the first of its
@@ -34,7 +34,7 @@ func (p *Machine) MayBeAlone() error {
 	}
 	others := slices.DeleteFunc(slices.Clone(seeds), func(a gossip.Address) bool { return a == p.config.Self })
 	switch {
-	case p.ignored() || p.node.LockedOutBy() != "":
+	case p.ignored() || p.node.Library.LockedOutBy() != "":
 		return errors.New("a seed answers, but does not call back")
 	case len(others) == 0:
 		return nil

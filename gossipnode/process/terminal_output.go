@@ -4,6 +4,7 @@ import (
 	"strings"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/gossip"
@@ -115,10 +116,10 @@ func (p *Machine) sayOpinion(e protocol.OpinionChanged) {
 		protocol.Silent:     silent,
 		protocol.MissedSlot: "its message did not arrive in time",
 		protocol.Heard:      "heard of again",
-		protocol.Unanswered: "it does not answer pings",
-		protocol.Refuted:    "it has answered the suspicion",
+		catalog.Unanswered:  "it does not answer pings",
+		catalog.Refuted:     "it has answered the suspicion",
 	}[e.Reason]; {
-	case e.Reason == protocol.Departed, e.Suspected && p.node.HasLeft(e.Peer): // printed as a verdict instead
+	case e.Reason == catalog.Departed, e.Suspected && p.node.Voter.HasLeft(e.Peer): // printed as a verdict instead
 	case e.Suspected:
 		p.say("suspects %s: %s", e.Peer, why)
 	default:

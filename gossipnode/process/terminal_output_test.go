@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/process"
-	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
 )
@@ -120,7 +120,7 @@ func TestANodeSaysThatItWaitsForConnect(t *testing.T) {
 }
 
 func TestANodeNamesTheDetectorThatWasChosen(t *testing.T) {
-	for _, name := range append(protocol.Choices(), "library") {
+	for _, name := range append(catalog.Choices(), "library") {
 		r := newRig(t, func(c *process.Config) { c.Talk, c.Protocol, c.Monitor = true, name, "" })
 		r.step(machine.Start{})
 		if got := r.printed(); !strings.Contains(got, " runs "+name+"\n") {

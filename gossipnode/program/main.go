@@ -20,6 +20,7 @@ import (
 
 	"gossiprpc/gossipnode/agent"
 	"gossiprpc/gossipnode/agreement"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/process"
 	"gossiprpc/gossipnode/protocol"
@@ -109,10 +110,10 @@ func (s settings) run(ctx context.Context, stdin io.Reader, stdout, stderr io.Wr
 	if err != nil {
 		return err
 	}
-	own, _ := protocol.ByName(s.Protocol)
+	own, _ := catalog.ByName(s.Protocol)
 	profile, _ := protocol.ProfileTiming(s.Profile)
-	if own.Style() == protocol.Library {
-		profile = own.DefaultTiming()
+	if catalog.StyleOf(own) == catalog.Library {
+		profile = catalog.DefaultTiming(own)
 	}
 	timing := profile.With(s.Heartbeat, s.Gossip, s.Fail)
 	if err := timing.Validate(); err != nil {
@@ -181,7 +182,7 @@ func (s settings) run(ctx context.Context, stdin io.Reader, stdout, stderr io.Wr
 		if !console {
 			writeConfig(p.Self, seed, p.Log)
 		}
-		if console || s.Agree || own.Leaves() {
+		if console || s.Agree || catalog.Leaves(own) {
 			a.Console(ctx, command.Lines(ctx, stdin, stderr))
 		}
 		return nil
@@ -195,15 +196,15 @@ func (s settings) run(ctx context.Context, stdin io.Reader, stdout, stderr io.Wr
 // checkWaits checks --stall, --outage, --recover and --quorum as far as the node's own settings do not.
 func (s settings) checkWaits(own protocol.Spec, timing protocol.Timing) error {
 	switch {
-	case (s.Stall != 0 || s.Outage != 0 || s.Recover != 0) && !s.Agree && own.Style() != protocol.Library:
+	case (s.Stall != 0 || s.Outage != 0 || s.Recover != 0) && !s.Agree && catalog.StyleOf(own) != catalog.Library:
 		return errors.New("--stall, --outage and --recover need --agree or --protocol library")
-	case s.Quorum != 0 && own.Style() != protocol.Library && (!s.Agree || own.Decides()):
+	case s.Quorum != 0 && catalog.StyleOf(own) != catalog.Library && (!s.Agree || own.Decides()):
 		return fmt.Errorf("--quorum %d needs nodes that vote: want --protocol library, or --agree with a gossip protocol",
 			s.Quorum)
 	case s.Quorum < 0 || s.Quorum > agreement.MaxMembers:
 		return fmt.Errorf("--quorum %d: want 0 for none, or up to %d nodes", s.Quorum, agreement.MaxMembers)
 	}
-	p := protocol.Parameters{Protocol: own, Timing: timing, Stall: s.Stall, Outage: s.Outage}
+	p := catalog.Parameters{Protocol: own, Timing: timing, Stall: s.Stall, Outage: s.Outage}
 	if err := p.CheckTimeouts(); err != nil {
 		return fmt.Errorf("--%w", err)
 	}

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"testing"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/internal/names/namestest"
 	"gossiprpc/internal/needs"
 	"gossiprpc/internal/wire"
@@ -34,7 +34,7 @@ func (s *site) start(name string, seeds ...string) *session {
 		"--bind", machines[len(s.nodes)], "--port", s.port, "--advertise", name, "--profile", "lan",
 		"--protocol", s.detector, "--seeds", strings.Join(seeds, ":"+s.port+",") + ":" + s.port,
 	}
-	if spec, _ := protocol.ByName(s.detector); !spec.Decides() {
+	if spec, _ := catalog.ByName(s.detector); !spec.Decides() {
 		args = append(args, "--agree")
 	}
 	node := begin(s.T, args...)
@@ -144,7 +144,7 @@ func TestWaysToNameASeed(t *testing.T) {
 		"does not call back": seedCannotCallBack,
 	} {
 		var cases sync.WaitGroup // they mostly wait, and t.Parallel would run only one for each CPU
-		for _, detector := range append(protocol.Choices(), "library") {
+		for _, detector := range append(catalog.Choices(), "library") {
 			cases.Go(func() {
 				t.Run(way+"/"+detector, func(t *testing.T) {
 					test(&site{T: t, detector: detector, port: fmt.Sprint(needs.Port(t))})

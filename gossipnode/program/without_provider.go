@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/internal/command"
 	"gossiprpc/internal/gossip"
 )
@@ -36,10 +36,10 @@ func (s settings) seeds() ([]gossip.Address, error) {
 		return nil, nil
 	}
 	name, _, _ := strings.Cut(s.Protocol, ":")
-	if _, known := protocol.ByName(name); !known {
-		return nil, fmt.Errorf("--protocol %q: want %s, library", s.Protocol, strings.Join(protocol.Choices(), ", "))
+	if _, known := catalog.ByName(name); !known {
+		return nil, fmt.Errorf("--protocol %q: want %s, library", s.Protocol, strings.Join(catalog.Choices(), ", "))
 	}
-	if _, err := protocol.Parse(s.Protocol); err != nil {
+	if _, err := catalog.Parse(s.Protocol); err != nil {
 		return nil, fmt.Errorf("--protocol: %w", err)
 	}
 	var seeds []gossip.Address

@@ -6,16 +6,17 @@ import (
 	"gossiprpc/internal/gossip"
 )
 
-// call is an outgoing message or TCP probe whose outcome has not arrived yet.
-type call struct {
-	to gossip.Address
-	at time.Duration
+// Call is an outgoing message whose outcome has not arrived yet.
+type Call struct {
+	To gossip.Address
+	// At is when the call began, as the time since the node's creation.
+	At time.Duration
 	// round is the number of the round that made the call, or never if no round did.
 	round int64
 	// roundDeadline is when the round stops waiting for the answer. It is 0 if no round is waiting.
 	roundDeadline time.Duration
-
-	verdictCall // zero in the port
+	// bare is set if the call has no message: see [Core.Await].
+	bare bool
 }
 
 // never is the round number for "no round". It marks calls outside the rounds, and a node that has not begun its
@@ -24,49 +25,34 @@ const never = -1
 
 func (n *core) send(to gossip.Address, m gossip.Message) uint64 {
 	n.lastID++
-	n.calls[n.lastID] = call{to: to, at: n.clock, round: never}
+	n.calls[n.lastID] = Call{To: to, At: n.clock, round: never}
 	n.emit(Send{ID: n.lastID, To: to, Message: m})
 	return n.lastID
 }
 
-// callOutcome is how a call has ended.
+// callOutcome is how a round's call has ended.
 type callOutcome uint8
 
 const (
 	answered callOutcome = iota
-	failed
-	dropped     // the call was not made, because too many were pending
-	unsupported // the peer does not know this kind of message
-	refused     // no process listens, or another node has answered
-	unreachable // a TCP probe got no connection
+	failed               // it has timed out
+	refused              // it has failed at once
 )
 
-func (n *Node) ended(id uint64, o callOutcome, answer Delivered) {
+// ended handles the outcome of the call with this ID, which is [Delivered] or [Failed].
+func (n *Node) ended(id uint64, outcome Event) {
 	c, underWay := n.calls[id]
-	c.gap, c.by = answer.Gap, answer.By
+	if !underWay {
+		return
+	}
 	delete(n.calls, id)
-	if e := n.find(c.to); e != nil && o == answered && c.knockFor == 0 {
-		e.reached = true
+	_, delivered := outcome.(Delivered)
+	if delivered {
+		if e := n.find(c.To); e != nil && !c.bare {
+			e.reached = true
+		}
+		n.noteAlias(c.To)
 	}
-	if o == answered {
-		n.noteAlias(c.to)
-	}
-	if underWay {
-		n.spoilPace(c, o)
-		n.strategy.callEnded(c, o)
-	}
-}
-
-func (f Failed) outcome() callOutcome {
-	switch {
-	case f.Dropped:
-		return dropped
-	case f.Unsupported:
-		return unsupported
-	case f.Refused:
-		return refused
-	case f.Unreachable:
-		return unreachable
-	}
-	return failed
+	n.spoilPace(c, delivered)
+	n.strategy.Ended(c, outcome)
 }

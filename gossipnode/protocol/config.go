@@ -1,13 +1,11 @@
 package protocol
 
 import (
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"time"
 
 	"gossiprpc/internal/gossip"
 )
@@ -19,9 +17,8 @@ type Config struct {
 	Self gossip.Address
 	// Seed is the node that gets the first SYN. If it is empty, the node joins through the provider's list.
 	Seed gossip.Address
-	// Seeds are the addresses at which SWIM or a plug-in detector looks for members. Unlike the names in [Members],
-	// they do not become members themselves. The gossip protocols call only the seeds that are in Members too.
-	// Every protocol calls a seed less often if it answers without being a member: see seed_backoff.go.
+	// Seeds are further addresses at which members may be found. The node calls those that are in [Members] too, and
+	// calls one less often if it answers without being a member: see seed_backoff.go.
 	Seeds []gossip.Address
 	// Generation is the time of the node's start in Unix seconds.
 	Generation int32
@@ -29,30 +26,9 @@ type Config struct {
 	ClusterID int32
 	// Random is the source for all random choices. It is required, and must not be shared with other nodes.
 	Random *rand.Rand
-	// RunSeed is the random seed of the whole run. Error messages quote it, so that the run can be repeated.
-	RunSeed uint64
-	// Agree makes the node vote with its peers on which members have failed. See vote_voter.go.
-	Agree bool
-	// Quiet makes the node pause its rounds while nothing changes, and requires Agree. See library_quiet.go. The node
-	// then makes no periodic reports and asks for the member list only once. So Quiet is for clusters without a
-	// monitor and a provider.
-	Quiet bool
-	// Recover is how long a process that was declared failed must keep answering before it counts as alive again.
-	Recover time.Duration
 	// Known lists the peers that the node knows from the start, without a handshake. It is for simulations of
 	// clusters that have already joined. Real processes leave it nil.
 	Known *Acquaintance
-}
-
-// Resolved returns the settings that the node really runs with. It expands the protocol "library" to brr with Agree
-// and Quiet, and with defaults for Stall, Outage and Recover. Other protocols are returned unchanged.
-func (c Config) Resolved() Config {
-	if c.Protocol.Style() == Library {
-		c.Outage, c.Stall = c.Timeouts()
-		c.Protocol, c.Agree, c.Quiet = binaryRoundRobin, true, true // brr spreads a change in the fewest rounds
-		c.Recover = cmp.Or(c.Recover, c.Timing.Fail)
-	}
-	return c
 }
 
 // Validate returns an error for the first invalid field.
@@ -68,16 +44,13 @@ func (c Config) Validate() error {
 	if c.Random == nil {
 		return errors.New("random source: not set")
 	}
-	if c.Quiet && !c.Agree {
-		return errors.New("quiet: want Agree too")
-	}
 	if c.Generation < 0 {
 		return fmt.Errorf("generation %d: want 0 to %d", c.Generation, gossip.MaxGeneration)
 	}
 	if c.Known != nil && !slices.Contains(c.Known.addresses, c.Self) {
 		return fmt.Errorf("known nodes: %s is not among them", c.Self)
 	}
-	return cmp.Or(c.CheckAgree(c.Agree), c.Parameters.Validate())
+	return c.Parameters.Validate()
 }
 
 // Acquaintance is a cluster whose nodes know each other from the start. It is

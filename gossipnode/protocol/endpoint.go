@@ -29,8 +29,8 @@ type endpoint struct {
 	seenAlive bool
 	// reached is set once the peer has answered a call.
 	reached bool
-	// checked is set once checkUnproven has dealt with the peer, so that it calls the peer at most once.
-	checked bool
+	// marked is set by [Peer.Mark].
+	marked bool
 	// withheld is set if the node owes the peer the other nodes' entries. It sends them as soon as the peer answers a
 	// call. See statesFor.
 	withheld bool

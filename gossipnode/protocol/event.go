@@ -18,16 +18,15 @@ type Receive struct {
 	Message gossip.Message
 }
 
-// Delivered reports the success of the [Send] or [Knock] with this ID.
+// Delivered reports the success of the [Send] with this ID.
 type Delivered struct {
 	ID uint64
-	// Gap is the value that [Node.Gap] returned at the peer for this message.
+	// Gap and By are what another [Strategy] at the peer has put into its answer. The port ignores them.
 	Gap bool
-	// By is the value that [Node.Responder] returned there.
-	By gossip.Responder
+	By  gossip.Responder
 }
 
-// Failed reports the failure of the [Send] or [Knock] with this ID.
+// Failed reports the failure of the [Send] with this ID.
 type Failed struct {
 	ID uint64
 	// Dropped says that the call was not made, because too many others were under way. So it tells nothing
@@ -37,24 +36,21 @@ type Failed struct {
 	Unsupported bool
 	// Refused says that no process listens at the peer's address, or that another node has answered there.
 	Refused bool
-	// Unreachable says that a [Knock] got no connection in time.
+	// Unreachable says that a call without a message (see [Core.Await]) got no connection in time.
 	Unreachable bool
 }
 
 // Members is the provider's list in join order, the answer to [FetchMembers].
 type Members struct {
 	List []gossip.Address
-	// Monitored is set if a monitor reads the node's reports. A node with [Config.Agree] then keeps its opinions of
-	// members that have failed or left for a day.
+	// Monitored is set if a monitor reads the node's reports. The port ignores it.
 	Monitored bool
 }
 
-// Leave makes the node announce a graceful shutdown, if it has [Config.Agree] or runs SWIM. A node with Agree needs
-// all further events until it emits [Gone]. Under SWIM, pass in only the outcomes of the remaining calls.
+// Leave asks the node's [Strategy] to announce a graceful shutdown. The port ignores it.
 type Leave struct{}
 
-// Forget says that a member is gone for good. A node with [Config.Quiet] then tells its peers that the member has
-// left. Other nodes ignore the event.
+// Forget tells the node's [Strategy] that a member is gone for good. The port ignores it.
 type Forget struct{ Node gossip.Address }
 
 func (Forget) event()    {}

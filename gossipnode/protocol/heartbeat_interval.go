@@ -57,13 +57,13 @@ func (n *core) checkPace(peer gossip.Address, generation, heartbeat int32) {
 
 // spoilPace discards the measurements of a peer's heartbeat interval, if a call to the peer has failed or has taken
 // half of T_fail. A peer with another interval still answers promptly, and a paused one does not.
-func (n *core) spoilPace(c call, o callOutcome) {
-	if o == answered && n.clock-c.at < n.timing.Fail/2 {
+func (n *core) spoilPace(c Call, delivered bool) {
+	if delivered && n.clock-c.At < n.timing.Fail/2 {
 		return
 	}
-	if s, ok := n.pace[c.to]; ok {
+	if s, ok := n.pace[c.To]; ok {
 		s.spoilt = true
-		n.pace[c.to] = s
+		n.pace[c.To] = s
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"gossiprpc/gossipnode/internal/nodetest"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/gossip"
 )
@@ -14,14 +15,14 @@ func TestAnotherPaceIsToldOfOnce(t *testing.T) {
 	for interval, times := range map[time.Duration]int{
 		500 * time.Millisecond: 1, 800 * time.Millisecond: 0, time.Second: 0, 1300 * time.Millisecond: 0, 2 * time.Second: 1,
 	} {
-		c := newLone(t, "rr", 2, nil, nil)
+		c := nodetest.NewLone(t, "rr", 2, nil, nil)
 		told := 0
 		for after := time.Duration(0); after < 10*time.Minute; after += 4 * time.Second {
-			c.at(after)
-			said := only[protocol.PaceMismatch](c.gossips(2, entry(2, int32(after/interval))))
+			c.At(after)
+			said := nodetest.Only[protocol.PaceMismatch](c.Gossips(2, nodetest.Entry(2, int32(after/interval))))
 			told += len(said)
 			for _, s := range said {
-				if s.Peer != numbered(2) || s.Observed < interval*9/10 || s.Observed > interval*11/10 {
+				if s.Peer != nodetest.Numbered(2) || s.Observed < interval*9/10 || s.Observed > interval*11/10 {
 					t.Errorf("says %+v of a peer that beats every %v", s, interval)
 				}
 				if after < time.Minute {
@@ -40,11 +41,11 @@ func TestTheEdgesOfThePace(t *testing.T) {
 	for interval, told := range map[time.Duration]int{
 		1500 * time.Millisecond: 0, 1501 * time.Millisecond: 1, time.Second * 2 / 3: 0, 666 * time.Millisecond: 1,
 	} {
-		c := newLone(t, "rr", 2, nil, nil)
+		c := nodetest.NewLone(t, "rr", 2, nil, nil)
 		n := 0
 		for beats := int32(0); beats <= 180; beats += 60 {
-			c.at(time.Duration(beats) * interval)
-			n += len(only[protocol.PaceMismatch](c.gossips(2, entry(2, beats))))
+			c.At(time.Duration(beats) * interval)
+			n += len(nodetest.Only[protocol.PaceMismatch](c.Gossips(2, nodetest.Entry(2, beats))))
 		}
 		if n != told {
 			t.Errorf("a heartbeat every %v is told of %d times, want %d", interval, n, told)
@@ -57,15 +58,15 @@ func TestTheEdgesOfThePace(t *testing.T) {
 func TestPaceOfARestartedPythonNode(t *testing.T) {
 	for _, life := range []time.Duration{10 * time.Second, 5 * time.Minute} {
 		for interval, want := range map[time.Duration]int{time.Second: 0, 2 * time.Second: 1} {
-			c := newLone(t, "rr", 2, map[int]int32{2: 57_600}, nil)
+			c := nodetest.NewLone(t, "rr", 2, map[int]int32{2: 57_600}, nil)
 			var said []protocol.PaceMismatch
 			for after := time.Duration(0); after < 2*life+2*time.Minute; after += 4 * time.Second {
-				own := gossip.DigestEntry{Address: numbered(2), AppVersion: 1, Generation: 57_600}
+				own := gossip.DigestEntry{Address: nodetest.Numbered(2), AppVersion: 1, Generation: 57_600}
 				if own.Heartbeat = 100 + int32(after/time.Second); after >= life {
 					own.Heartbeat = int32((after - life) / interval)
 				}
-				c.at(after)
-				said = append(said, only[protocol.PaceMismatch](c.gossips(2, own))...)
+				c.At(after)
+				said = append(said, nodetest.Only[protocol.PaceMismatch](c.Gossips(2, own))...)
 			}
 			if len(said) != want || want == 1 && said[0].Observed != interval {
 				t.Errorf("a heartbeat every %v after a life of %v: warnings %+v, want %d", interval, life, said, want)
@@ -76,11 +77,11 @@ func TestPaceOfARestartedPythonNode(t *testing.T) {
 
 // A pause of the node itself makes one measurement too long, and the next one too short.
 func TestOwnPausesAreNoOtherInterval(t *testing.T) {
-	c := newLone(t, "rr", 2, nil, nil)
+	c := nodetest.NewLone(t, "rr", 2, nil, nil)
 	for i := range 10 {
 		sent := time.Duration(i) * 45 * time.Second
-		c.at(sent + time.Duration(i%2)*25*time.Second)
-		if said := only[protocol.PaceMismatch](c.gossips(2, entry(2, int32(sent/time.Second)))); len(said) > 0 {
+		c.At(sent + time.Duration(i%2)*25*time.Second)
+		if said := nodetest.Only[protocol.PaceMismatch](c.Gossips(2, nodetest.Entry(2, int32(sent/time.Second)))); len(said) > 0 {
 			t.Errorf("measurement %d: %+v", i, said)
 		}
 	}
@@ -90,14 +91,14 @@ func TestOwnPausesAreNoOtherInterval(t *testing.T) {
 // second.
 func TestStateMapsAreLimited(t *testing.T) {
 	for n, want := range map[int]int{8: 20, 1000: 5} { // 1000 states take 12.5 s
-		c := newLone(t, "rr", n, nil, nil)
+		c := nodetest.NewLone(t, "rr", n, nil, nil)
 		states, vectors := 0, 0
-		for end := began.Add(time.Minute); c.now.Before(end); c.now = c.node.Deadline() {
-			effects := c.effects(protocol.Tick{})
-			states += len(only[protocol.ReportStates](effects))
-			vectors += len(only[protocol.ReportVector](effects))
-			for _, call := range only[protocol.Send](effects) {
-				c.effects(protocol.Delivered{ID: call.ID})
+		for end := nodetest.Began.Add(time.Minute); c.Now.Before(end); c.Now = c.Node.Deadline() {
+			effects := c.Effects(protocol.Tick{})
+			states += len(nodetest.Only[protocol.ReportStates](effects))
+			vectors += len(nodetest.Only[protocol.ReportVector](effects))
+			for _, call := range nodetest.Only[protocol.Send](effects) {
+				c.Effects(protocol.Delivered{ID: call.ID})
 			}
 		}
 		if states < want-1 || states > want+1 || vectors < 19 {
@@ -108,21 +109,21 @@ func TestStateMapsAreLimited(t *testing.T) {
 
 // A wall clock that is set back across a round boundary does not repeat a round.
 func TestAClockThatSlipsBack(t *testing.T) {
-	c := newLone(t, "rr", 4, nil, nil)
-	c.pass(c.rounds/2 + 10*time.Millisecond)
-	if len(c.calls) != 1 {
-		t.Fatalf("%d calls in the round, want 1", len(c.calls))
+	c := nodetest.NewLone(t, "rr", 4, nil, nil)
+	c.Pass(c.Rounds/2 + 10*time.Millisecond)
+	if len(c.Calls) != 1 {
+		t.Fatalf("%d calls in the round, want 1", len(c.Calls))
 	}
-	c.answerAll()
+	c.AnswerAll()
 	for _, slip := range []time.Duration{-50 * time.Millisecond, 60 * time.Millisecond} {
-		c.pass(slip)
-		if len(c.calls) > 0 {
-			t.Errorf("the clock is set by %v, and %v are called again", slip, c.targets())
+		c.Pass(slip)
+		if len(c.Calls) > 0 {
+			t.Errorf("the clock is set by %v, and %v are called again", slip, c.Targets())
 		}
 	}
-	c.step(protocol.Receive{From: numbered(2), Message: gossip.Gossip{}})
-	c.pass(c.rounds)
-	if len(c.calls) != 1 {
-		t.Errorf("%d calls in the next round, want 1", len(c.calls))
+	c.Step(protocol.Receive{From: nodetest.Numbered(2), Message: gossip.Gossip{}})
+	c.Pass(c.Rounds)
+	if len(c.Calls) != 1 {
+		t.Errorf("%d calls in the next round, want 1", len(c.Calls))
 	}
 }

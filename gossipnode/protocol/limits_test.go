@@ -106,25 +106,12 @@ func TestWorkIsSpreadByName(t *testing.T) {
 }
 
 func TestForgottenSuspectsAreBounded(t *testing.T) {
-	g := ours(t, maxFailed+10).strategy.(*gossiper)
+	g := ours(t, maxUncleared+10).strategy.(*gossiper)
 	g.forget(func(_ gossip.Address, e *endpoint) bool {
 		e.opinion = suspected
 		return true
 	})
-	if len(g.uncleared) != maxFailed {
-		t.Errorf("%d names are kept, want %d", len(g.uncleared), maxFailed)
-	}
-}
-
-func TestDeparturesAreBounded(t *testing.T) {
-	n := deciding(t, DefaultParameters(library)).strategy.(*quiet)
-	var m gossip.Matrix
-	for i := range maxFailed + 1 {
-		m.Digest = append(m.Digest, gossip.DigestEntry{Address: gossip.Address(fmt.Sprintf("n%04d:1", i)), Generation: 1})
-		m.Rows = append(m.Rows, gossip.Row{Left: true, Age: time.Duration(i) * time.Millisecond})
-	}
-	n.readDepartures(m)
-	if oldest := m.Digest[maxFailed]; len(n.departed) != maxFailed || n.hasLeft(oldest) {
-		t.Errorf("%d departures are kept, want the latest %d", len(n.departed), maxFailed)
+	if len(g.uncleared) != maxUncleared {
+		t.Errorf("%d names are kept, want %d", len(g.uncleared), maxUncleared)
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
+	"gossiprpc/gossipnode/internal/nodetest"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/gossip"
 )
@@ -53,7 +54,7 @@ func (p *lonePlayer) play(t *testing.T, d *datadriven.TestData) string {
 			if err != nil {
 				d.Fatalf(t, "%v", err)
 			}
-			p.now = began.Add(after)
+			p.now = nodetest.Began.Add(after)
 			p.step(parseEvent(t, event))
 		}
 	case "run":
@@ -78,7 +79,7 @@ func (p *lonePlayer) make(t *testing.T, d *datadriven.TestData) {
 		d.Fatalf(t, "no protocol %q", name)
 	}
 	c := protocol.Config{
-		Self: numbered(1), Parameters: protocol.DefaultParameters(spec), Generation: int32(began.Unix()),
+		Self: nodetest.Numbered(1), Parameters: protocol.DefaultParameters(spec), Generation: int32(nodetest.Began.Unix()),
 		Random: rand.New(rand.NewPCG(1, 1)),
 	}
 	c.Aligned = !d.HasArg("unaligned")
@@ -86,12 +87,12 @@ func (p *lonePlayer) make(t *testing.T, d *datadriven.TestData) {
 		c.Freshness = protocol.Emission
 	}
 	if seed > 0 {
-		c.Seed = numbered(seed)
+		c.Seed = nodetest.Numbered(seed)
 	}
 	if !d.HasArg("alone") {
 		var known gossip.Digest
 		for i := 1; i <= n; i++ {
-			e := entry(i, 0)
+			e := nodetest.Entry(i, 0)
 			if i == original {
 				e.Generation = 57_600
 			}
@@ -99,11 +100,11 @@ func (p *lonePlayer) make(t *testing.T, d *datadriven.TestData) {
 		}
 		c.Known = protocol.NewAcquaintance(known)
 	}
-	node, err := protocol.New(c, began)
+	node, err := protocol.New(c, nodetest.Began)
 	if err != nil {
 		d.Fatalf(t, "%v", err)
 	}
-	p.node, p.now = node, began
+	p.node, p.now = node, nodetest.Began
 }
 
 func (p *lonePlayer) run(t *testing.T, d *datadriven.TestData) {
@@ -113,7 +114,7 @@ func (p *lonePlayer) run(t *testing.T, d *datadriven.TestData) {
 	if err != nil {
 		d.Fatalf(t, "%v", err)
 	}
-	for due := p.node.Deadline(); !due.After(began.Add(length)); due = p.node.Deadline() {
+	for due := p.node.Deadline(); !due.After(nodetest.Began.Add(length)); due = p.node.Deadline() {
 		p.now = due
 		calls := p.step(protocol.Tick{})
 		for len(calls) > 0 {
@@ -134,18 +135,18 @@ func (p *lonePlayer) step(ev protocol.Event) []protocol.Send {
 	before := p.node.Deadline()
 	effects := p.node.Step(p.now, ev)
 	for _, e := range effects {
-		fmt.Fprintf(&p.out, "%v %s\n", p.now.Sub(began), p.effect(e))
+		fmt.Fprintf(&p.out, "%v %s\n", p.now.Sub(nodetest.Began), p.effect(e))
 	}
 	if due := p.node.Deadline(); len(effects) == 0 || !due.Equal(before) {
-		fmt.Fprintf(&p.out, "%v   next tick at %v\n", p.now.Sub(began), due.Sub(began))
+		fmt.Fprintf(&p.out, "%v   next tick at %v\n", p.now.Sub(nodetest.Began), due.Sub(nodetest.Began))
 	}
-	return only[protocol.Send](effects)
+	return nodetest.Only[protocol.Send](effects)
 }
 
 func (p *lonePlayer) know() {
 	fmt.Fprintf(&p.out, "%s; %s; awaits %q\n", digestText(p.node.Digest()), vectorText(p.node.FaultVector()), p.node.Awaits())
 	if r, ok := p.node.NextRound(); ok {
-		fmt.Fprintf(&p.out, "the next round is at %v and goes to %q\n", r.At.Sub(began), shortName(r.Target))
+		fmt.Fprintf(&p.out, "the next round is at %v and goes to %q\n", r.At.Sub(nodetest.Began), shortName(r.Target))
 	}
 }
 
@@ -166,7 +167,7 @@ func (p *lonePlayer) effect(e protocol.Effect) string {
 	case protocol.OpinionChanged:
 		return fmt.Sprintf("suspects %s: %v, %s", shortName(e.Peer), e.Suspected, e.Reason)
 	case protocol.SteppedOver:
-		return fmt.Sprintf("steps over to heartbeat %d, generation %+d", e.Heartbeat, e.Generation-int32(began.Unix()))
+		return fmt.Sprintf("steps over to heartbeat %d, generation %+d", e.Heartbeat, e.Generation-int32(nodetest.Began.Unix()))
 	case protocol.PaceMismatch:
 		return fmt.Sprintf("%s beats every %v", shortName(e.Peer), e.Observed)
 	}
@@ -199,9 +200,9 @@ func messageText(s protocol.Send, now time.Time) string {
 
 func versionText(a gossip.Address, generation, heartbeat int32) string {
 	text := fmt.Sprintf("%s:%d", shortName(a), heartbeat)
-	if generation != int32(began.Unix()) && generation < 86_400 {
+	if generation != int32(nodetest.Began.Unix()) && generation < 86_400 {
 		return text + fmt.Sprintf("=%d", generation)
-	} else if later := generation - int32(began.Unix()); later != 0 {
+	} else if later := generation - int32(nodetest.Began.Unix()); later != 0 {
 		return text + fmt.Sprintf("%+d", later)
 	}
 	return text
@@ -255,11 +256,11 @@ func parseEvent(t *testing.T, text string) protocol.Event {
 	case "list":
 		var list []gossip.Address
 		for _, w := range words[1:] {
-			list = append(list, numbered(number(t, w)))
+			list = append(list, nodetest.Numbered(number(t, w)))
 		}
 		return protocol.Members{List: list}
 	}
-	return protocol.Receive{From: numbered(number(t, words[0])), Message: parseMessage(t, words[1], words[2:])}
+	return protocol.Receive{From: nodetest.Numbered(number(t, words[0])), Message: parseMessage(t, words[1], words[2:])}
 }
 
 func parseMessage(t *testing.T, kind string, words []string) gossip.Message {
@@ -273,7 +274,7 @@ func parseMessage(t *testing.T, kind string, words []string) gossip.Message {
 		}
 		w, later, _ := strings.Cut(w, "+")
 		node, heartbeat, _ := strings.Cut(w, ":")
-		e := entry(number(t, node), int32(number(t, heartbeat)))
+		e := nodetest.Entry(number(t, node), int32(number(t, heartbeat)))
 		if later != "" {
 			e.Generation += int32(number(t, later))
 		}

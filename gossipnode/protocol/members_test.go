@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"gossiprpc/gossipnode/internal/nodetest"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/gossip"
 )
@@ -14,17 +15,17 @@ import (
 // at once.
 func TestJoinBeginsAnewOnlyWithARound(t *testing.T) {
 	for _, name := range protocol.Names() {
-		w := newNetwork(t, name, protocol.DefaultTiming())
-		w.cluster(4)
-		w.run(time.Minute)
-		for _, node := range w.names() {
-			w.kill(node)
+		w := nodetest.NewNetwork(t, name, protocol.DefaultTiming())
+		w.Cluster(4)
+		w.Run(time.Minute)
+		for _, node := range w.Names() {
+			w.Kill(node)
 		}
-		h := w.start("node1")
-		before := h.sent["syn"]
-		w.run(30 * time.Second)
+		h := w.Start("node1")
+		before := h.Sent["syn"]
+		w.Run(30 * time.Second)
 		// The seed, the two other nodes of the list, and the target of the round.
-		if rounds, sent := 11, h.sent["syn"]-before; sent > 6*rounds {
+		if rounds, sent := 11, h.Sent["syn"]-before; sent > 6*rounds {
 			t.Errorf("%s: %d SYNs in %d rounds with nobody there", name, sent, rounds)
 		} else if sent < rounds {
 			t.Errorf("%s: %d SYNs in %d rounds: it has given up", name, sent, rounds)
@@ -34,16 +35,16 @@ func TestJoinBeginsAnewOnlyWithARound(t *testing.T) {
 
 // A listed name that nobody has ever heard of must not keep a node from adopting a new list.
 func TestAStrangerDoesNotFreezeTheRing(t *testing.T) {
-	w := newNetwork(t, "brr", protocol.DefaultTiming())
-	w.list = []gossip.Address{"typo:5000"}
-	w.cluster(4)
-	w.run(time.Minute)
-	w.list = nil // the provider is restarted
-	w.run(time.Minute)
-	w.start("node5")
-	w.run(2 * time.Minute)
-	for _, name := range w.names() {
-		if s := w.suspects(name); len(s) > 0 {
+	w := nodetest.NewNetwork(t, "brr", protocol.DefaultTiming())
+	w.List = []gossip.Address{"typo:5000"}
+	w.Cluster(4)
+	w.Run(time.Minute)
+	w.List = nil // the provider is restarted
+	w.Run(time.Minute)
+	w.Start("node5")
+	w.Run(2 * time.Minute)
+	for _, name := range w.Names() {
+		if s := w.Suspects(name); len(s) > 0 {
 			t.Errorf("%s suspects %v", name, s)
 		}
 	}
@@ -52,15 +53,15 @@ func TestAStrangerDoesNotFreezeTheRing(t *testing.T) {
 // A node that knows exactly as many names as it may is not full yet.
 func TestAsManyAsThereIsRoomFor(t *testing.T) {
 	const most = 1<<14 - 1 // one place is kept for a sender
-	c := newLone(t, "rr", 3, nil, nil)
+	c := nodetest.NewLone(t, "rr", 3, nil, nil)
 	var d gossip.Digest
-	for i := range most - c.node.Known() {
+	for i := range most - c.Node.Known() {
 		d = append(d, gossip.DigestEntry{Address: gossip.Address(fmt.Sprintf("n%05d:1", i)), Generation: 1})
 	}
-	if full := only[protocol.Full](c.gossips(2, d...)); len(full) > 0 || c.node.Known() != most {
-		t.Errorf("knows %d, says %v", c.node.Known(), full)
+	if full := nodetest.Only[protocol.Full](c.Gossips(2, d...)); len(full) > 0 || c.Node.Known() != most {
+		t.Errorf("knows %d, says %v", c.Node.Known(), full)
 	}
-	if full := only[protocol.Full](c.gossips(2, gossip.DigestEntry{Address: "one.more:1"})); len(full) != 1 {
+	if full := nodetest.Only[protocol.Full](c.Gossips(2, gossip.DigestEntry{Address: "one.more:1"})); len(full) != 1 {
 		t.Errorf("says %v of one more", full)
 	}
 }

@@ -39,7 +39,7 @@ func raiseLag(lag, took time.Duration) time.Duration { return max(took, lag-lag/
 // busy peers, the round's later waves carry only the node's own entry. They only need to show that the node is alive,
 // and whole digests would add to the load.
 func (n *gossiper) sendRoundMessage(to gossip.Address) uint64 {
-	if news := n.policy.newsFor(to); news != nil {
+	if news := n.policy.NewsFor(to); news != nil {
 		return n.send(to, news)
 	}
 	e := n.find(to)

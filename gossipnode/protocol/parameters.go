@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/gossipnode/detector"
 )
 
@@ -26,12 +25,11 @@ type Parameters struct {
 	Freshness Freshness
 	// Detector decides how long a peer may be silent before it is suspected. Zero means the fixed timeout T_fail.
 	Detector detector.Settings
-	Voting
 }
 
-// DefaultParameters returns the protocol's default intervals, with aligned rounds and the freshness [Arrival].
+// DefaultParameters returns the default intervals, with aligned rounds and the freshness [Arrival].
 func DefaultParameters(s Spec) Parameters {
-	return Parameters{Protocol: s, Timing: s.DefaultTiming(), Aligned: true}
+	return Parameters{Protocol: s, Timing: DefaultTiming(), Aligned: true}
 }
 
 // Validate returns an error for the first invalid parameter.
@@ -45,16 +43,7 @@ func (p Parameters) Validate() error {
 	if p.Freshness == Emission && p.Protocol.Decides() {
 		return fmt.Errorf("freshness emission: %s does not relay heartbeats, want arrival", p.Protocol.Name)
 	}
-	if p.Quorum < 0 || p.Quorum > agreement.MaxMembers {
-		return fmt.Errorf("quorum %d: want 0 for none, or up to %d members", p.Quorum, agreement.MaxMembers)
-	}
-	if err := p.checkDetector(); err != nil {
-		return err
-	}
-	if err := cmp.Or(p.Timing.Validate(), p.CheckTimeouts()); err != nil {
-		return err
-	}
-	return p.checkKind()
+	return cmp.Or(p.checkDetector(), p.Timing.Validate())
 }
 
 // checkDetector returns an error if the protocol cannot be combined with p.Detector. Phi does not work with protocols
@@ -63,7 +52,7 @@ func (p Parameters) checkDetector() error {
 	own := ""
 	switch {
 	case p.Detector.Rule != detector.Phi:
-	case p.Protocol.Style() == SequenceCheck:
+	case p.Protocol.Slots:
 		own = "by their slots"
 	case p.Protocol.Decides():
 		own = "by a rule of its own"
@@ -71,26 +60,9 @@ func (p Parameters) checkDetector() error {
 	if own == "" {
 		return p.Detector.Validate()
 	}
-	able := slices.DeleteFunc(All(), func(s Spec) bool { return s.Style() == SequenceCheck })
+	able := slices.DeleteFunc(All(), func(s Spec) bool { return s.Slots })
 	return fmt.Errorf("detector phi: %s suspects nodes %s, want one of %s", p.Protocol.Name, own, strings.Join(names(able), ", "))
 }
-
-// CheckAgree returns an error if agree is true, but the protocol does not support [Config.Agree]. It also does so if the
-// nodes have a quorum, but do not vote.
-func (p Parameters) CheckAgree(agree bool) error {
-	if p.Quorum != 0 && !p.Votes(agree) {
-		return fmt.Errorf("quorum %d: nodes that run %s do not vote, want library, or a gossip protocol with agree",
-			p.Quorum, p.Protocol.Name)
-	}
-	if agree && p.Protocol.Decides() {
-		return fmt.Errorf("agree: nodes that run %s have verdicts of their own, want one of %s",
-			p.Protocol.Name, strings.Join(Names(), ", "))
-	}
-	return nil
-}
-
-// Votes reports whether the nodes vote on failures (package agreement), given the value of [Config.Agree].
-func (p Parameters) Votes(agree bool) bool { return agree || p.Protocol.Style() == Library }
 
 // rules returns the Spec that the node really runs. With phi, relayed heartbeats count as signs of life even under
 // random gossip, as in Cassandra. A peer's direct messages are too rare for phi to learn from.

@@ -2,13 +2,12 @@ package protocol_test
 
 import (
 	"encoding"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"gossiprpc/gossipnode/internal/nodetest"
 	"gossiprpc/gossipnode/protocol"
-	"gossiprpc/internal/gossip"
 )
 
 func TestFreshnessIsReadAsWritten(t *testing.T) {
@@ -27,31 +26,6 @@ func TestFreshnessIsReadAsWritten(t *testing.T) {
 	const want = `freshness "late": want arrival or emission`
 	if _, err := protocol.ParseFreshness("late"); err == nil || err.Error() != want {
 		t.Errorf("%v, want %s", err, want)
-	}
-}
-
-func TestProtocolsAreFoundByNameAndNumber(t *testing.T) {
-	for _, name := range protocol.Choices() {
-		byName, ok := protocol.ByName(strings.ToUpper(name))
-		number := byName.Number
-		if fixed := slices.Index([]string{"random", "rr", "scrr", "brr", "swim"}, name); fixed >= 0 {
-			number = gossip.ProtocolNumber(fixed + 1) // released programs answer with these
-		}
-		byNumber, err := protocol.ByNumber(number)
-		if !ok || err != nil || byName.Name != name || byNumber.Name != name {
-			t.Errorf("%s: %s, %v; %s, %v", name, byName.Name, ok, byNumber.Name, err)
-		}
-	}
-	if slices.Contains(protocol.Names(), "swim") || len(protocol.Names()) != len(protocol.All()) {
-		t.Errorf("gossip protocols: %v, want those of All", protocol.Names())
-	}
-	if _, ok := protocol.ByName("none"); ok {
-		t.Error("there is a protocol called none")
-	}
-	for _, n := range []gossip.ProtocolNumber{0, 999} {
-		if _, err := protocol.ByNumber(n); err == nil || !strings.Contains(err.Error(), "is unknown, want 1 to ") {
-			t.Errorf("number %d: %v", n, err)
-		}
 	}
 }
 
@@ -94,16 +68,16 @@ func TestConfigLimits(t *testing.T) {
 		"protocol":      func(c *protocol.Config) { c.Protocol = protocol.Spec{} },
 		"freshness 2":   func(c *protocol.Config) { c.Freshness = 2 },
 		"fail interval": func(c *protocol.Config) { c.Timing.Fail = 0 },
-		"":              func(c *protocol.Config) { c.Seed, c.Generation = numbered(3), 0 },
+		"":              func(c *protocol.Config) { c.Seed, c.Generation = nodetest.Numbered(3), 0 },
 	} {
 		var config protocol.Config
-		newLone(t, "rr", 2, nil, func(c *protocol.Config) { config = *c })
+		nodetest.NewLone(t, "rr", 2, nil, func(c *nodetest.Config) { config = c.Config.Config })
 		change(&config)
 		err := config.Validate()
 		if (err == nil) != (wrong == "") || err != nil && !strings.HasPrefix(err.Error(), wrong) {
 			t.Errorf("%q: %v", wrong, err)
 		}
-		if _, err := protocol.New(config, began); (err == nil) != (wrong == "") {
+		if _, err := protocol.New(config, nodetest.Began); (err == nil) != (wrong == "") {
 			t.Errorf("%q: a node is made: %v", wrong, err)
 		}
 	}

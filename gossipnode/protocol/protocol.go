@@ -1,11 +1,9 @@
 package protocol
 
 import (
-	"fmt"
-	"slices"
 	"strings"
 
-	"gossiprpc/gossipnode/door"
+	"gossiprpc/gossipnode/bounds"
 	"gossiprpc/internal/gossip"
 )
 
@@ -34,106 +32,30 @@ type Spec struct {
 	Hearsay func(suspected bool) bool
 	// Slots enables the sequence check: a node suspects a peer that misses its turn to call.
 	Slots bool
-	// Pings replaces the gossip rounds with SWIM. See swim_strategy.go.
-	Pings bool
-	// Library selects the rules of the Go library, gossipnode/member, which runs without a monitor. See
-	// library_spec.go.
-	Library bool
 
-	// Sends and Suspects describe the protocol to people, as in [door.Kind]. Gossip protocols may leave them empty.
+	// Sends and Suspects describe the protocol to people. Gossip protocols may leave them empty.
 	Sends, Suspects string
 
-	// noLifeguard turns off SWIM's Lifeguard extensions.
-	noLifeguard bool
-	// kind is the plug-in detector that replaces the gossip rounds, or nil. See plugin_detector.go.
-	kind *door.Kind
-	// values holds the plug-in detector's parameters.
-	values map[string]any
+	// Other is nil for the gossip protocols. Otherwise it describes a protocol that needs another [Strategy].
+	Other any
 }
 
-// Style is the method by which the nodes of a protocol detect failures.
-type Style uint8
+// Decides reports whether the protocol has its own messages, and declares nodes failed by itself.
+// [Parameters.Freshness] and [Parameters.Detector] do not apply to it.
+func (s Spec) Decides() bool { return s.Other != nil }
 
-// The styles of the protocols.
-const (
-	// Gossip means rounds of gossip, with a timeout for each peer.
-	Gossip Style = iota
-	// SequenceCheck means gossip in which a node also knows which peer must call it in each round.
-	SequenceCheck
-	// SWIM means direct and indirect pings instead of gossip rounds.
-	SWIM
-	// Library means the rules of the Go library, gossipnode/member, in a cluster without a monitor.
-	Library
-	// Guest means a plug-in detector, written against package door.
-	Guest
-)
-
-// Style returns the protocol's style. Other packages should use it instead of the fields Slots, Pings and Library.
-func (s Spec) Style() Style {
-	switch {
-	case s.kind != nil:
-		return Guest
-	case s.Pings:
-		return SWIM
-	case s.Library:
-		return Library
-	case s.Slots:
-		return SequenceCheck
-	}
-	return Gossip
+// Schedule returns the protocol's offsets in the form that package bounds takes.
+func (s Spec) Schedule() bounds.Schedule {
+	return bounds.Schedule{Name: s.Name, Offset: s.Offset, Period: s.Period, Spread: s.Spread}
 }
 
-// Decides reports whether the protocol has its own messages and declares nodes failed by itself, as SWIM does.
-// [Parameters.Freshness], [Parameters.Detector] and [Config.Agree] do not apply to it.
-func (s Spec) Decides() bool { return s.Style() >= SWIM }
+// SpreadRounds returns the number of rounds that a heartbeat needs to reach all n nodes, in the worst case.
+func (s Spec) SpreadRounds(n int) int { return s.Schedule().SpreadRounds(n) }
 
-// Leaves reports whether the protocol's nodes can announce a graceful shutdown even without [Config.Agree].
-func (s Spec) Leaves() bool { return s.Style() == SWIM || s.Style() == Library }
-
-// Reason returns the usual reason for a suspicion under this protocol.
-func (s Spec) Reason() Reason {
-	switch s.Style() {
-	case Guest:
-		return Detected
-	case SWIM:
-		return Unanswered
-	default:
-		return Silent
-	}
-}
-
-// Opaque reports whether the protocol is a plug-in detector, whose message bodies the node cannot read. The node then
-// knows the generation and heartbeat only of the peers that call it.
-func (s Spec) Opaque() bool { return s.Style() == Guest }
-
-// Listed returns an error unless s is the same protocol that [ByName] returns for its name. Processes tell each other
-// only a protocol's name or number, so a cluster cannot run an unregistered or modified Spec.
-func (s Spec) Listed() error {
-	listed, err := Parse(s.Name)
-	if err == nil && listed.identity() != s.identity() {
-		err = fmt.Errorf("protocol %q: it differs from the protocol of this name", s.Name)
-	}
-	if err != nil {
-		return fmt.Errorf("%w; docs/ADD-A-PROTOCOL.md says how to add one", err)
-	}
-	return s.checkNumber()
-}
-
-// checkNumber returns an error if two protocols have the number of s. Nodes learn only the number from the provider,
-// so they would run the wrong protocol.
-func (s Spec) checkNumber() error {
-	same := slices.DeleteFunc(append(known(), barePinging(), library), func(o Spec) bool { return o.Number != s.Number })
-	if len(same) > 1 {
-		return fmt.Errorf("the protocols %s have the same wire number %d: give each Spec its own Number",
-			strings.Join(names(same), " and "), s.Number)
-	}
-	return nil
-}
-
-// identity returns a text that differs between protocols that behave differently.
-func (s Spec) identity() string {
-	return fmt.Sprintf("%d %d %t %t %p %p %p %p %p", s.Number, s.Ring, s.Slots, s.Pings, s.Offset, s.Period, s.Spread,
-		s.Hearsay, s.kind)
+// SpreadRoundsFrom is like [Spec.SpreadRounds] for a heartbeat that is first sent in the given round. [Spec.Offset]
+// must be set.
+func (s Spec) SpreadRoundsFrom(n int, round int64) int {
+	return s.Schedule().SpreadRoundsFrom(n, round)
 }
 
 // Ring selects the order in which a protocol goes through the nodes.
@@ -151,22 +73,11 @@ const (
 // table holds the gossip protocols in the order of their numbers.
 var table = []Spec{random, roundRobin, sequenceCheck, binaryRoundRobin}
 
-// All returns the gossip protocols in the order of their numbers. It omits SWIM, the library and added detectors.
+// All returns the gossip protocols in the order of their numbers.
 func All() []Spec { return append([]Spec(nil), table...) }
-
-// known returns all protocols that a node can run.
-func known() []Spec {
-	added.RLock()
-	defer added.RUnlock()
-	return slices.Concat(table, []Spec{pinging}, added.specs)
-}
 
 // Names returns the names of the gossip protocols.
 func Names() []string { return names(All()) }
-
-// Choices returns the names that [ByName] accepts: those of the gossip protocols, swim, and the added ones.
-// The library is not among them, because it runs only without a monitor.
-func Choices() []string { return names(known()) }
 
 func names(of []Spec) []string {
 	names := make([]string, len(of))
@@ -176,33 +87,14 @@ func names(of []Spec) []string {
 	return names
 }
 
-// ByName returns the protocol with the given name, ignoring case. Parameters may follow the name, as in
-// classic:cleanup=3.
+// ByName returns the gossip protocol with the given name, ignoring case.
 func ByName(name string) (Spec, bool) {
-	s, err := Parse(name)
-	return s, err == nil
-}
-
-// Parse is like [ByName], but its error says what is wrong.
-func Parse(name string) (Spec, error) {
-	parts := strings.Split(name, ":")
-	for _, s := range append(known(), barePinging(), library) {
-		if strings.EqualFold(s.Name, parts[0]) {
-			return s.With(parts[1:]...)
+	for _, s := range table {
+		if strings.EqualFold(s.Name, name) {
+			return s, true
 		}
 	}
-	return Spec{}, fmt.Errorf("protocol %q: want one of %s", name, strings.Join(Choices(), ", "))
-}
-
-// ByNumber returns the protocol with the provider's number n.
-func ByNumber(n gossip.ProtocolNumber) (Spec, error) {
-	for _, s := range append(known(), barePinging()) {
-		if s.Number == n {
-			return s, s.checkNumber()
-		}
-	}
-	return Spec{}, fmt.Errorf("protocol number %d is unknown, want 1 to %d, or the program that has this detector",
-		n, len(table)+1)
+	return Spec{}, false
 }
 
 // always is the Hearsay rule of protocols in which a relayed heartbeat is always a sign of life.

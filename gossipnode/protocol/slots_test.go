@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"gossiprpc/gossipnode/internal/nodetest"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/gossip"
 )
@@ -11,7 +12,7 @@ import (
 // slots holds a node under scrr. The test plays the rest of the ring. In each round the sender of
 // the slot tells news of all others, so that nobody falls silent.
 type slots struct {
-	*caller
+	*nodetest.Caller
 	generations map[int]int32
 	ring        []int
 	news        int32
@@ -23,10 +24,10 @@ func newSequenceCheckState(t *testing.T, generations map[int]int32) *slots {
 }
 
 func newSlotsOf(t *testing.T, generations map[int]int32, timing protocol.Timing) *slots {
-	one := newLone(t, "scrr", 4, generations, func(c *protocol.Config) { c.Timing = timing })
-	s := &slots{caller: one, generations: generations}
+	one := nodetest.NewLone(t, "scrr", 4, generations, func(c *nodetest.Config) { c.Timing = timing })
+	s := &slots{Caller: one, generations: generations}
 	s.list(1, 2, 3, 4)
-	s.now = s.now.Add(s.rounds / 2)
+	s.Now = s.Now.Add(s.Rounds / 2)
 	return s
 }
 
@@ -35,16 +36,16 @@ func (s *slots) list(ring ...int) {
 	s.ring = ring
 	var list []gossip.Address
 	for _, i := range ring {
-		list = append(list, numbered(i))
+		list = append(list, nodetest.Numbered(i))
 	}
-	s.step(protocol.Members{List: list})
+	s.Step(protocol.Members{List: list})
 }
 
 // sender returns the node that must send in the current round.
 func (s *slots) sender() int {
 	spec, _ := protocol.ByName("scrr")
 	n := len(s.ring)
-	offset := spec.Offset(s.now.UnixNano()/int64(s.rounds), n)
+	offset := spec.Offset(s.Now.UnixNano()/int64(s.Rounds), n)
 	return s.ring[(slices.Index(s.ring, 1)-offset+n)%n]
 }
 
@@ -52,27 +53,27 @@ func (s *slots) sender() int {
 // slot.
 func (s *slots) round(late int) {
 	s.news++
-	begin := s.effects(protocol.Tick{})
-	for _, e := range only[protocol.OpinionChanged](begin) {
+	begin := s.Effects(protocol.Tick{})
+	for _, e := range nodetest.Only[protocol.OpinionChanged](begin) {
 		if e.Reason == protocol.MissedSlot {
 			s.missed = append(s.missed, e.Peer)
 		}
 	}
-	for _, call := range only[protocol.Send](begin) {
-		s.effects(protocol.Delivered{ID: call.ID})
+	for _, call := range nodetest.Only[protocol.Send](begin) {
+		s.Effects(protocol.Delivered{ID: call.ID})
 	}
 	if from := s.sender(); from != late {
 		var news []gossip.DigestEntry
 		for i := 2; i <= 4; i++ {
-			e := entry(i, s.news)
+			e := nodetest.Entry(i, s.news)
 			if g, ok := s.generations[i]; ok {
 				e.Generation = g
 			}
 			news = append(news, e)
 		}
-		s.gossips(from, news...)
+		s.Gossips(from, news...)
 	}
-	s.now = s.now.Add(s.rounds)
+	s.Now = s.Now.Add(s.Rounds)
 }
 
 // until lets rounds pass until the slot of sender.
@@ -89,9 +90,9 @@ func (s *slots) cycles(late int) {
 }
 
 func (s *slots) want(why string, missed ...gossip.Address) {
-	s.t.Helper()
+	s.T.Helper()
 	if !slices.Equal(s.missed, missed) {
-		s.t.Errorf("%s: missed slots of %v are noticed, want %v", why, s.missed, missed)
+		s.T.Errorf("%s: missed slots of %v are noticed, want %v", why, s.missed, missed)
 	}
 }
 
@@ -100,7 +101,7 @@ func TestSlotsThatWereKeptBefore(t *testing.T) {
 	s.cycles(0)
 	s.want("all send in their slots")
 	s.cycles(3)
-	s.want("one ceases to", numbered(3))
+	s.want("one ceases to", nodetest.Numbered(3))
 
 	s = newSequenceCheckState(t, nil)
 	s.cycles(3)
@@ -113,7 +114,7 @@ func TestSlotsOfShortRounds(t *testing.T) {
 	s := newSlotsOf(t, nil, protocol.DefaultTiming().Scaled(30))
 	s.cycles(0)
 	s.cycles(3)
-	s.want("one ceases to", numbered(3))
+	s.want("one ceases to", nodetest.Numbered(3))
 }
 
 func TestOriginalsKeepNoSlots(t *testing.T) {
@@ -127,7 +128,7 @@ func TestOriginalsKeepNoSlots(t *testing.T) {
 func TestANewIncarnationHasKeptNoSlot(t *testing.T) {
 	s := newSequenceCheckState(t, map[int]int32{})
 	s.cycles(0)
-	s.generations[3] = int32(began.Unix()) + 60
+	s.generations[3] = int32(nodetest.Began.Unix()) + 60
 	s.cycles(3)
 	s.want("one restarts and does not send in its slot")
 }
@@ -138,7 +139,7 @@ func TestSlotsAfterMissedRounds(t *testing.T) {
 	s.cycles(0)
 	s.until(3, 0)
 	s.round(0)
-	s.now = s.now.Add(s.rounds) // a whole round passes without the node
+	s.Now = s.Now.Add(s.Rounds) // a whole round passes without the node
 	s.cycles(3)
 	s.want("one ceases to send just as the node misses a round")
 }

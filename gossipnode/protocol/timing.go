@@ -90,7 +90,3 @@ func (t Timing) Validate() error {
 	}
 	return nil
 }
-
-// Unanswered returns how long a voting node waits for an answer before it considers the peer silent. The time does
-// not depend on the gossip interval, because an overloaded machine cannot answer within a round of 200 ms.
-func (t Timing) Unanswered() time.Duration { return min(t.Fail/2, time.Second) }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
+	"gossiprpc/gossipnode/internal/nodetest"
 	"gossiprpc/gossipnode/protocol"
 )
 
@@ -31,7 +32,7 @@ func TestTranscripts(t *testing.T) {
 //	run DURATION [trace]                prints changed opinions; with trace all messages too
 //	suspects                            prints the nodes that each node suspects
 type player struct {
-	w    *network
+	w    *nodetest.Network
 	zero time.Time
 	out  []string
 }
@@ -40,7 +41,7 @@ func (p *player) play(t *testing.T, d *datadriven.TestData) string {
 	p.out = nil
 	trace := d.HasArg("trace")
 	if p.w != nil {
-		p.w.trace = p.tracer(trace)
+		p.w.Trace = p.tracer(trace)
 	}
 	switch d.Cmd {
 	case "cluster":
@@ -48,15 +49,15 @@ func (p *player) play(t *testing.T, d *datadriven.TestData) string {
 		var n int
 		d.ScanArgs(t, "protocol", &name)
 		d.ScanArgs(t, "n", &n)
-		p.w = newNetwork(t, name, protocol.DefaultTiming())
-		p.zero = p.w.now
-		p.w.trace = p.tracer(trace)
-		p.w.cluster(n)
-		p.w.run(20 * time.Second)
-		p.w.trace = nil
-		p.w.run(160 * time.Second)
-		for _, node := range p.w.names() {
-			if got := len(p.w.nodes[node].node.Digest()); got != n {
+		p.w = nodetest.NewNetwork(t, name, protocol.DefaultTiming())
+		p.zero = p.w.Now
+		p.w.Trace = p.tracer(trace)
+		p.w.Cluster(n)
+		p.w.Run(20 * time.Second)
+		p.w.Trace = nil
+		p.w.Run(160 * time.Second)
+		for _, node := range p.w.Names() {
+			if got := len(p.w.Nodes[node].Node.Digest()); got != n {
 				t.Fatalf("%s knows %d of %d nodes", node, got, n)
 			}
 		}
@@ -64,25 +65,25 @@ func (p *player) play(t *testing.T, d *datadriven.TestData) string {
 	case "kill":
 		var offset int
 		d.ScanArgs(t, "offset", &offset)
-		p.w.untilOffset(offset)
-		p.zero = p.w.now.Add(time.Nanosecond)
+		untilOffset(p.w, offset)
+		p.zero = p.w.Now.Add(time.Nanosecond)
 		if victim := d.CmdArgs[0].Key; d.HasArg("silent") {
-			p.w.silence(victim)
+			p.w.Silence(victim)
 		} else {
-			p.w.kill(victim)
+			p.w.Kill(victim)
 		}
 	case "start":
-		p.w.start(d.CmdArgs[0].Key)
+		p.w.Start(d.CmdArgs[0].Key)
 	case "run":
 		length, err := time.ParseDuration(d.CmdArgs[0].Key)
 		if err != nil {
 			d.Fatalf(t, "%v", err)
 		}
-		p.w.run(length)
+		p.w.Run(length)
 	case "suspects":
-		for _, node := range p.w.names() {
-			if p.w.nodes[node].up {
-				p.out = append(p.out, fmt.Sprintf("%s: %s", node, strings.Join(p.w.suspects(node), " ")))
+		for _, node := range p.w.Names() {
+			if p.w.Nodes[node].Up {
+				p.out = append(p.out, fmt.Sprintf("%s: %s", node, strings.Join(p.w.Suspects(node), " ")))
 			}
 		}
 	default:
@@ -115,10 +116,10 @@ func (p *player) text() string {
 
 // untilOffset lets time pass until just before a round of the given offset. Random gossip has no
 // offsets, so any round will do.
-func (w *network) untilOffset(offset int) {
+func untilOffset(w *nodetest.Network, offset int) {
 	period := int64(1)
-	if w.spec.Offset != nil {
-		period = int64(w.spec.Period(len(w.nodes)))
+	if w.Spec.Offset != nil {
+		period = int64(w.Spec.Period(len(w.Nodes)))
 	}
-	w.untilRound(int64(offset-1)%period, period)
+	w.UntilRound(int64(offset-1)%period, period)
 }

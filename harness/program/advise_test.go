@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/internal/backend/local"
@@ -50,9 +51,9 @@ func TestAdviceOfPhi(t *testing.T) {
 	}
 	needs.Seconds(t)
 	needs.Processes(t)
-	brr, _ := protocol.ByName("brr")
+	brr, _ := catalog.ByName("brr")
 	for _, alone := range []bool{false, true} {
-		c := advise.Candidate{Parameters: protocol.DefaultParameters(brr), Alone: alone}
+		c := advise.Candidate{Parameters: catalog.DefaultParameters(brr), Alone: alone}
 		c.Freshness, c.Detector = protocol.Emission, detector.Settings{Rule: detector.Phi, Threshold: 1}
 		advice := c.Processes()
 		if n := strings.Count(advice, "--detector phi"); n != 2 {

@@ -6,8 +6,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/door"
-	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/harness/internal/detectors"
 )
@@ -33,7 +33,7 @@ func add(k door.Kind) error {
 	if err := detectors.CheckFree(k.Name); err != nil {
 		return err
 	}
-	return protocol.Add(k)
+	return catalog.Add(k)
 }
 
 // stuckAfter is how many seconds a call of a detector may take.

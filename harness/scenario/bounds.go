@@ -3,7 +3,7 @@ package scenario
 import (
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/script/syntax"
 	"gossiprpc/harness/internal/script/timeline"
@@ -36,7 +36,7 @@ func (b *bounds) current() time.Duration {
 // ofReturns returns the bounds for a line that waits until nodes count as alive. The library holds back a process that
 // fails repeatedly. "Members that flap" in docs/LIBRARY.md has the factors. The usual bound covers the first hold.
 func (b *bounds) ofReturns() *bounds {
-	if b.setup.spec.Protocol.Style() != protocol.Library {
+	if catalog.StyleOf(b.setup.spec.Protocol) != catalog.Library {
 		return b
 	}
 	longer, fail := *b, b.setup.spec.Timing.Fail
@@ -135,7 +135,7 @@ func (b *bounds) settling() time.Duration {
 // library keep gossiping for T_fail plus twice the time that the change needs to reach all. A late difference between
 // two members restarts that period, so they get it twice.
 func (b *bounds) restPeriod() time.Duration {
-	if b.setup.spec.Protocol.Style() == protocol.Library {
+	if catalog.StyleOf(b.setup.spec.Protocol) == catalog.Library {
 		return 2 * (b.setup.spec.Timing.Fail + 2*b.setup.spec.NewsSpread(b.timeline.Size()))
 	}
 	return b.setup.spec.RestPeriod(b.timeline.Size())

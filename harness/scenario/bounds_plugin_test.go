@@ -4,16 +4,16 @@ import (
 	"testing"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/door"
 	"gossiprpc/gossipnode/door/textbook"
-	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
 )
 
 // errHasty is the result of adding a detector whose timeout is 5 s, whatever T_fail is.
-var errHasty = protocol.Add(door.Kind{
+var errHasty = catalog.Add(door.Kind{
 	Name:  "hasty",
 	Bound: func(door.Settings, int) time.Duration { return 5 * time.Second },
 	New: func(n door.Node) door.Detector {

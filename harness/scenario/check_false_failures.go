@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/door/textbook"
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
@@ -225,7 +226,7 @@ func (c *falseFailureChecker) remedy() string {
 func (c *falseFailureChecker) shortTimeout() string {
 	spec, size := c.setup.spec, c.timeline.Size()
 	need := time.Duration(3.5 * math.Log2(float64(size)) * float64(spec.Timing.Gossip))
-	if spec.Protocol.Family() != textbook.Classic.Name || need <= spec.Timing.Fail {
+	if catalog.Family(spec.Protocol) != textbook.Classic.Name || need <= spec.Timing.Fail {
 		return ""
 	}
 	return fmt.Sprintf("; classic needs a T_fail of about %s at %d nodes, and has %s",

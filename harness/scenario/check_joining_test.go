@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 )
@@ -15,7 +16,7 @@ const rest = "cluster 8 rr\nawait settled\n"
 
 // justAfter reports whether a run of 8 nodes of rr has taken least, its phase, and at most two polls (2 s).
 func justAfter(out Outcome, least time.Duration) bool {
-	rr := protocol.DefaultParameters(protocol.All()[1])
+	rr := catalog.DefaultParameters(protocol.All()[1])
 	least += randomPhase(out.Seed, rr.Cycle(8))
 	return out.Took >= least && out.Took <= least+2*time.Second
 }

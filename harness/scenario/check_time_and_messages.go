@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/swim"
 	"gossiprpc/harness"
 	"gossiprpc/monitor/testcase"
@@ -72,7 +72,7 @@ func (t *trafficChecker) messageRange(c CaseResult, d time.Duration) (least, mos
 	shortest, longest := float64(d-age), float64(d+age)
 	slowest, fastest, each := timing.Gossip, timing.Gossip, 1.0 // a round counts once, however many calls it needs
 	switch {
-	case t.setup.spec.Protocol.Style() == protocol.SWIM:
+	case catalog.StyleOf(t.setup.spec.Protocol) == catalog.SWIM:
 		// A ping and its answer, and four messages by way of each of three helpers.
 		slowest, fastest, each = swim.Slowest*timing.Heartbeat, timing.Heartbeat, 2+4*3
 	case t.setup.spec.Protocol.Decides() || len(t.own) > 0:

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"strconv"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
@@ -24,7 +25,7 @@ type Options struct {
 	// Timing replaces the intervals of the protocol, before Speed divides them. Zero fields keep the default.
 	Timing protocol.Timing
 	// Voting has the timeouts, before Speed divides them, and the quorum. It applies only if the nodes vote.
-	Voting protocol.Voting
+	Voting catalog.Voting
 	// Freshness decides whether a relayed heartbeat counts from its arrival or from its emission.
 	Freshness protocol.Freshness
 	Detector  detector.Settings

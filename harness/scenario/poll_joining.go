@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/script/timeline"
 )
@@ -21,7 +22,7 @@ func (p *poller) pollJoined() (bool, string, error) {
 	if err != nil {
 		return false, err.Error(), p.ctx.Err()
 	}
-	if p.setup.spec.Alone || p.setup.spec.Protocol.Opaque() {
+	if p.setup.spec.Alone || catalog.Opaque(p.setup.spec.Protocol) {
 		missing = p.stillUnheard(missing)
 	}
 	p.timeline.Observe(p.since(asked), timeline.Joined, len(missing) == 0)

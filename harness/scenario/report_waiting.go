@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/detector"
-	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/script/timeline"
 )
@@ -191,12 +191,12 @@ func reason(p harness.ClusterSpec) string {
 	case p.Protocol.Decides() && !strings.Contains(p.Protocol.Suspects, "{"):
 		return p.Protocol.Suspects
 	case p.Protocol.Decides():
-		return "by the rule of " + p.Protocol.Family()
+		return "by the rule of " + catalog.Family(p.Protocol)
 	case p.Alone:
 		return "that has not answered for " + seconds(p.Timing.Fail/2)
 	case p.Detector.Rule == detector.Phi:
 		return "that is silent for longer than usual"
-	case p.Protocol.Style() == protocol.SequenceCheck:
+	case catalog.StyleOf(p.Protocol) == catalog.SequenceCheck:
 		return "that misses its turn or is silent for " + seconds(p.Timing.Fail)
 	}
 	return "after " + seconds(p.Timing.Fail) + " without a sign of life"

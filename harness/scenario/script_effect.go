@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/detectors"
@@ -69,7 +70,7 @@ func (p *setup) checkEffect(l line) error {
 		subject = l.args[0]
 	}
 	leaves := l.name == "leave" || l.name == syntax.Rollout
-	switch plugIn := spec.Protocol.Style() == protocol.Guest; {
+	switch plugIn := catalog.StyleOf(spec.Protocol) == catalog.Guest; {
 	case spec.Alone && needsServers(l):
 		return noEffectf("%s: this cluster has no monitor and no provider, only its nodes; %s", l, p.insteadOfServers(l))
 	case l.name == "clock" && plugIn:
@@ -78,7 +79,7 @@ func (p *setup) checkEffect(l line) error {
 		return noEffectf("%s: the harness cannot tell a member of %s to leave; write kill instead", l, p.title())
 	case leaves && plugIn:
 		return noEffectf("%s: a plug-in detector has no message for a departure; write kill instead", l)
-	case leaves && !spec.Agree && !spec.Protocol.Leaves():
+	case leaves && !spec.Agree && !catalog.Leaves(spec.Protocol):
 		return noEffectf("%s: nodes of %s cannot leave while only a monitor judges; write %[2]s+agree or monitor=off "+
 			"in the cluster line", l, spec.Protocol.Name)
 	case l.name == "converge" && subject == "nodes" && !spec.Alone && spec.Protocol.Decides():
@@ -107,7 +108,7 @@ func (p *setup) insteadOfServers(l line) string {
 	if syntax.Lookup(l.name, l.args...).Has(syntax.NeedsMonitor) {
 		instead += `, and check the nodes' verdicts with "await dead" and "expect alive"`
 	}
-	if p.foreign() || p.spec.Protocol.Style() == protocol.Library || !harness.Can(p.options.Backend, harness.Monitor) {
+	if p.foreign() || catalog.StyleOf(p.spec.Protocol) == catalog.Library || !harness.Can(p.options.Backend, harness.Monitor) {
 		return instead
 	}
 	return "write monitor=on in the cluster line, or " + instead
@@ -156,13 +157,13 @@ func (p *setup) checkOption(option string) error {
 // CheckOption returns an error if the detector of a cluster does not use an option of its cluster line.
 func CheckOption(spec harness.ClusterSpec, option string) error {
 	name, _, _ := strings.Cut(option, "=")
-	d, style := detectors.Detector{Parameters: spec.Parameters}, spec.Protocol.Style()
+	d, style := detectors.Detector{Parameters: spec.Parameters}, catalog.StyleOf(spec.Protocol)
 	switch {
 	case name == "gossip" && detectors.RefusesGossip(spec.Parameters, spec.Alone, spec.Speed):
 		return noEffectf("%s has no effect, because swim has no gossip rounds; set its pace with heartbeat=", option)
 	case detectors.IsVoting(name) && !spec.Votes(spec.Agree):
 		return noEffectf("%s has no effect, because %s", option, detectors.NoVote)
-	case name == "align" && !spec.Aligned && (style == protocol.SWIM || style == protocol.Guest):
+	case name == "align" && !spec.Aligned && (style == catalog.SWIM || style == catalog.Guest):
 		return noEffectf("%s has no effect, because %s has no gossip rounds; leave it out", option, spec.Protocol.Name)
 	case name == "freshness" && spec.Freshness == protocol.Emission && !d.Relays():
 		return noEffectf("%s has no effect, because %s resets no timeout for relayed heartbeats; leave it out, or "+

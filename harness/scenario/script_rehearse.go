@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/detectorcheck"
 	"gossiprpc/harness/internal/script/syntax"
@@ -97,7 +97,7 @@ func (b *rehearsalBackend) Start(ctx context.Context, s harness.ClusterSpec) (ha
 		s.TLS, s.Key = false, ""
 	}
 	if detectorcheck.Applies(s.Protocol) { // a user's detector may print or panic, and no line depends on its verdicts
-		s.Protocol, _ = protocol.ByName("swim")
+		s.Protocol, _ = catalog.ByName("swim")
 	}
 	return sim.Backend{
 		World: func(c sim.Config) (_ *sim.World, err error) {

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
@@ -101,7 +102,7 @@ func (p *setup) unusual() string {
 			all = append(all, fmt.Sprint(name, " ", value))
 		}
 	}
-	t, usual := p.spec.Timing.Scaled(1/p.options.Speed), p.spec.Protocol.DefaultTiming()
+	t, usual := p.spec.Timing.Scaled(1/p.options.Speed), catalog.DefaultTiming(p.spec.Protocol)
 	add("heartbeat", t.Heartbeat.Round(time.Microsecond), usual.Heartbeat)
 	if !p.ignoresGossip(p.spec) {
 		add("gossip", t.Gossip.Round(time.Microsecond), usual.Gossip)

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"gossiprpc/gossipnode/agreement"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
@@ -112,7 +113,7 @@ func (p *setup) readCluster(args []string, dir string) error {
 	}
 	spec.Agree = p.options.Agree || spec.Alone && !spec.Protocol.Decides()
 	if !spec.Votes(spec.Agree) { // see CheckOption
-		spec.Voting = protocol.Voting{}
+		spec.Voting = catalog.Voting{}
 	}
 	spec.Unrecorded = spec.Unrecorded || spec.Nodes+p.addedNodes() > harness.MostRecorded
 	p.spec = spec
@@ -126,7 +127,7 @@ func (p *setup) readCluster(args []string, dir string) error {
 // chooseJudge decides whether the cluster has a monitor. The options of the cluster line come before those of the run.
 func (p *setup) chooseJudge(spec *harness.ClusterSpec, options []string) error {
 	o, on := &p.options, slices.Contains(options, "monitor=on")
-	never := p.chosen.Foreign() || spec.Protocol.Style() == protocol.Library || !harness.Can(o.Backend, harness.Monitor)
+	never := p.chosen.Foreign() || catalog.StyleOf(spec.Protocol) == catalog.Library || !harness.Can(o.Backend, harness.Monitor)
 	if on && never {
 		return noEffectf("monitor=on: members of %s have no monitor; leave it out", p.chosen.Label())
 	}

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
 	"gossiprpc/harness/sim"
 )
@@ -14,7 +14,7 @@ func TestTheFolderIsNamedAfterTheClusterThatRan(t *testing.T) {
 	o.Backend, o.Runs, o.Unrecorded = sim.Backend{}, t.TempDir(), true
 	o.Adjust = func(s *harness.ClusterSpec) {
 		s.Nodes = 5
-		s.Protocol, _ = protocol.ByName("brr")
+		s.Protocol, _ = catalog.ByName("brr")
 	}
 	out, err := Run(t.Context(), o, "mine.txt", []byte("cluster 4 rr\n"))
 	if err != nil || !strings.HasSuffix(out.Folder, "-mine-brr-5") {

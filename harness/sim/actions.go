@@ -4,7 +4,7 @@ import (
 	"strings"
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/process"
 	"gossiprpc/internal/consensus"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
@@ -127,7 +127,7 @@ func (w *World) Monitor() *consensus.State {
 
 // Node returns a node's protocol state machine. It returns nil if the process does not
 // run or has not registered with the provider yet. The caller must not step the machine.
-func (w *World) Node(name string) *protocol.Node {
+func (w *World) Node(name string) *process.Node {
 	if h := w.host(name); h.node != nil {
 		return h.node.Node()
 	}

@@ -30,7 +30,7 @@ func decidingCluster(t *testing.T, spec protocol.Spec, nodes int, seed uint64) *
 	d := &deciding{w, t, map[string]time.Duration{}, map[string]bool{}}
 	w.Observe(sim.Hooks{Step: func(s sim.Step) {
 		for _, effect := range s.Effects {
-			e, ok := effect.(protocol.Decided)
+			e, ok := effect.(agreement.Event)
 			pair := s.Name + " " + e.Node.Name()
 			switch {
 			case !ok:

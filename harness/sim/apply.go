@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/script/timeline"
 	"gossiprpc/internal/machine"
@@ -72,7 +72,7 @@ func (w *World) checkNames(names []string) error {
 
 func (w *World) applyToNodes(a timeline.Action) error {
 	c := w.config
-	if a.Verb == timeline.Leave && !c.Agree && !c.Protocol.Leaves() && c.Protocol.Style() != protocol.Library {
+	if a.Verb == timeline.Leave && !c.Agree && !catalog.Leaves(c.Protocol) && catalog.StyleOf(c.Protocol) != catalog.Library {
 		return fmt.Errorf("nodes of %s cannot leave: want library, swim or --agree", c.Protocol.Name)
 	}
 	for _, name := range a.Processes {

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/script/timeline"
 	"gossiprpc/harness/internal/support/pollhook"
@@ -356,7 +357,7 @@ func (c *worldCluster) Results(context.Context) (text, records []byte, err error
 func (c *worldCluster) Joined(context.Context) (map[string][]string, error) {
 	running := slices.DeleteFunc(c.world.Nodes(), func(n string) bool { return !c.world.named[n].up })
 	ask := c.outdated
-	if c.world.config.Alone || c.world.config.Protocol.Opaque() {
+	if c.world.config.Alone || catalog.Opaque(c.world.config.Protocol) {
 		ask = c.strangers
 	}
 	missing := ask(running)

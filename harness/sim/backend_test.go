@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/detectors"
@@ -29,8 +30,8 @@ var deaths = []string{
 // protocols returns all protocols that a node can run, with SWIM.
 func protocols() []protocol.Spec {
 	all := protocol.All()
-	for _, name := range protocol.Choices()[len(all):] {
-		p, _ := protocol.ByName(name)
+	for _, name := range catalog.Choices()[len(all):] {
+		p, _ := catalog.ByName(name)
 		all = append(all, p)
 	}
 	return all
@@ -54,7 +55,7 @@ func TestScenarios(t *testing.T) {
 			if needs.BySize(k != i%len(protocols()), false) {
 				continue
 			}
-			d := detectors.Detector{Parameters: protocol.DefaultParameters(p)}
+			d := detectors.Detector{Parameters: catalog.DefaultParameters(p)}
 			if !d.Relays() && script.Name() == "emission.txt" {
 				continue // it resets no timeout for relayed heartbeats
 			}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/process"
 	"gossiprpc/internal/consensus"
@@ -82,7 +83,7 @@ func (w *World) nodeConfig(h *host) process.Config {
 		Agree: w.config.Agree, Connect: true, Random: w.config.Seed + uint64(h.life) - 1,
 	}
 	if w.config.Protocol.Decides() {
-		c.Set, c.RunSeed = w.config.Protocol.Changed(), w.config.Seed
+		c.Set, c.RunSeed = catalog.Changed(w.config.Protocol), w.config.Seed
 	}
 	if w.config.Alone {
 		c.Seed, c.Monitor, c.Provider, c.Protocol = "", "", "", w.config.Protocol.Name

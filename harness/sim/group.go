@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/swim"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
@@ -41,7 +41,7 @@ func NewGroup(c GroupConfig, hooks GroupHooks) (*Group, error) {
 		return nil, fmt.Errorf("group of %d nodes with loss %g: want 1 node or more, and a loss from 0 to 1", c.Nodes, c.Loss)
 	}
 	g := &Group{members: map[gossip.Address]*groupMemberMachine{}, hooks: hooks}
-	spec, _ := protocol.ByName("swim")
+	spec, _ := catalog.ByName("swim")
 	config := DefaultConfig(spec)
 	config.Nodes, config.Seed, config.Peers = c.Nodes, c.Seed, Network{Delay: c.Delay, Loss: c.Loss}
 	config.Alone, config.Spread = true, 0

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/agreement"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
@@ -18,7 +19,9 @@ func (c *worldCluster) Tell(r *history.Recorder) { c.world.tell(r) }
 func (c *worldCluster) Cost(context.Context) (harness.Cost, error) { return c.world.cost, nil }
 
 // votes reports whether the nodes give verdicts by package agreement.
-func (w *World) votes() bool { return w.config.Agree || w.config.Protocol.Style() == protocol.Library }
+func (w *World) votes() bool {
+	return w.config.Agree || catalog.StyleOf(w.config.Protocol) == catalog.Library
+}
 
 // suspectedAfter says for each event that changes a member's status whether the member then counts as suspected.
 var suspectedAfter = map[agreement.Kind]bool{
@@ -48,7 +51,7 @@ func (w *World) tell(r *history.Recorder) {
 					if !byVotes {
 						r.Suspect(s.Node.Self(), e.Peer, e.Suspected)
 					}
-				case protocol.Decided:
+				case agreement.Event:
 					if suspected, changes := suspectedAfter[e.Kind]; byVotes && changes {
 						r.Suspect(s.Node.Self(), e.Node, suspected)
 					}

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
 	"gossiprpc/harness/sim"
@@ -17,14 +17,14 @@ type polled struct{ harness.Deciding }
 
 // TestToldAndPolledOpinionsAgree records one run twice: as the simulator does, and as the real backends do.
 func TestToldAndPolledOpinionsAgree(t *testing.T) {
-	for _, name := range append(protocol.Choices(), "library") {
+	for _, name := range append(catalog.Choices(), "library") {
 		t.Run(name, func(t *testing.T) {
-			spec, ok := protocol.ByName(name)
+			spec, ok := catalog.ByName(name)
 			if !ok {
 				t.Fatalf("unknown protocol %s", name)
 			}
 			told, asked := recordTwice(t, harness.ClusterSpec{
-				Parameters: protocol.DefaultParameters(spec), Nodes: 8, Seed: 1,
+				Parameters: catalog.DefaultParameters(spec), Nodes: 8, Seed: 1,
 				Alone: true, Agree: !spec.Decides(), Unrecorded: true,
 			})
 			for _, m := range history.Named("first_suspicion_s", "last_suspicion_s", "first_verdict_s", "verdict_s",
@@ -40,7 +40,7 @@ func TestToldAndPolledOpinionsAgree(t *testing.T) {
 // Members of the library drop a failed peer after 18 s. Its return must still end the gossip protocol's suspicion,
 // which the web UI shows and a history counts.
 func TestSuspicionOfADroppedPeerEnds(t *testing.T) {
-	library, _ := protocol.ByName("library")
+	library, _ := catalog.ByName("library")
 	c := sim.DefaultConfig(library)
 	c.Nodes, c.Alone = 8, true
 	w, err := sim.New(c)

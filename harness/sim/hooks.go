@@ -3,6 +3,7 @@ package sim
 import (
 	"time"
 
+	"gossiprpc/gossipnode/process"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/consensus"
 	"gossiprpc/internal/gossip"
@@ -38,7 +39,7 @@ type Step struct {
 	Wall    time.Time     // by the node's wall clock
 	Name    string
 	Life    uint32 // grows with each start of the process
-	Node    *protocol.Node
+	Node    *process.Node
 	Event   protocol.Event
 	Effects []protocol.Effect
 }

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/internal/needs"
 )
 
@@ -16,7 +16,7 @@ func TestBoundsFollowTheIntervals(t *testing.T) {
 	clusters := []string{
 		"library heartbeat=1s", "library gossip=1s", "library fail=10s", "swim heartbeat=4s fail=6s monitor=off",
 	}
-	for _, name := range protocol.Choices() {
+	for _, name := range catalog.Choices() {
 		for _, interval := range []string{"heartbeat=4s", "heartbeat=200ms", "gossip=1s", "fail=1m"} {
 			clusters = append(clusters, name+" "+interval+" monitor=on")
 			if name != "swim" || interval != "gossip=1s" { // swim has no gossip rounds

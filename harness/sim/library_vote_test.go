@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/agreement"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/gossip"
@@ -14,7 +15,7 @@ import (
 // A proxy makes a dead machine look stalled to one member. That member needs fresh votes when its longer wait ends,
 // although the others have long agreed.
 func TestLateVoterOfTheLibraryGetsVotes(t *testing.T) {
-	library, _ := protocol.ByName("library")
+	library, _ := catalog.ByName("library")
 	c := sim.DefaultConfig(library)
 	c.Nodes, c.Alone = 48, true
 	w, err := sim.New(c)
@@ -33,7 +34,7 @@ func TestLateVoterOfTheLibraryGetsVotes(t *testing.T) {
 		return v.Members[i].Since
 	}
 	w.Run(13 * time.Second)
-	want := c.Timing.LibraryStall() - c.Timing.LibraryOutage()
+	want := catalog.LibraryStall(c.Timing) - catalog.LibraryOutage(c.Timing)
 	if later := verdictOf("node2").Sub(verdictOf("node1")); (later - want).Abs() > 1500*time.Millisecond {
 		t.Errorf("the verdict of node2 is %v later than that of node1, want about %v", later, want)
 	}
@@ -41,7 +42,7 @@ func TestLateVoterOfTheLibraryGetsVotes(t *testing.T) {
 
 // The members stop their gossip just after the verdict, so a death costs little more than a calm cluster.
 func TestTheLibraryIsQuietAfterAVerdict(t *testing.T) {
-	library, _ := protocol.ByName("library")
+	library, _ := catalog.ByName("library")
 	for seed := range uint64(10) {
 		c := sim.DefaultConfig(library)
 		c.Alone, c.Seed = true, seed
@@ -53,7 +54,7 @@ func TestTheLibraryIsQuietAfterAVerdict(t *testing.T) {
 		verdicts, matrices, callers := 0, 0, map[string]bool{}
 		w.Observe(sim.Hooks{Step: func(s sim.Step) {
 			for _, e := range s.Effects {
-				if d, ok := e.(protocol.Decided); ok && d.Kind == agreement.Failed {
+				if d, ok := e.(agreement.Event); ok && d.Kind == agreement.Failed {
 					verdicts++
 				}
 				if send, ok := e.(protocol.Send); ok && verdicts == c.Nodes-1 {

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/agreement"
+	"gossiprpc/gossipnode/catalog"
+	"gossiprpc/gossipnode/process"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/gossip"
 )
@@ -15,14 +17,14 @@ import (
 // change needs an event.
 func TestEachChangeOfOpinionIsLogged(t *testing.T) {
 	for _, name := range []string{"brr", "random", "library"} {
-		spec, _ := protocol.ByName(name)
+		spec, _ := catalog.ByName(name)
 		c := DefaultConfig(spec)
 		c.Nodes, c.Alone, c.Agree, c.Peers.Loss = 8, true, !spec.Decides(), 0.1
 		w, err := New(c)
 		if err != nil {
 			t.Fatal(err)
 		}
-		last, changes := map[*protocol.Node]map[gossip.Address]agreement.Status{}, 0
+		last, changes := map[*process.Node]map[gossip.Address]agreement.Status{}, 0
 		w.Observe(Hooks{Step: func(s Step) {
 			verdicts, _ := s.Node.Verdicts()
 			now := map[gossip.Address]agreement.Status{}
@@ -33,7 +35,7 @@ func TestEachChangeOfOpinionIsLogged(t *testing.T) {
 			}
 			if !maps.Equal(now, last[s.Node]) {
 				changes++
-				if !slices.ContainsFunc(s.Effects, func(e protocol.Effect) bool { _, ok := e.(protocol.Decided); return ok }) {
+				if !slices.ContainsFunc(s.Effects, func(e protocol.Effect) bool { _, ok := e.(agreement.Event); return ok }) {
 					t.Errorf("%s, %s at %v: from %v to %v without an event", name, s.Name, s.At, last[s.Node], now)
 				}
 			}

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/agreement"
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/needs"
@@ -18,7 +18,7 @@ func eachVotingCluster(t *testing.T, nodes int, seeds uint64, test func(*testing
 	for _, name := range []string{"random", "rr", "scrr", "brr", "library"} {
 		t.Run(name, func(t *testing.T) {
 			for seed := range seeds {
-				spec, _ := protocol.ByName(name)
+				spec, _ := catalog.ByName(name)
 				c := sim.DefaultConfig(spec)
 				c.Nodes, c.Alone, c.Agree, c.Seed = nodes, true, !spec.Decides(), seed+1
 				w, err := sim.New(c)
@@ -39,8 +39,8 @@ func eachVotingCluster(t *testing.T, nodes int, seeds uint64, test func(*testing
 func forbidVerdicts(t *testing.T, w *sim.World, judges []string) {
 	w.Observe(sim.Hooks{Step: func(s sim.Step) {
 		for _, effect := range s.Effects {
-			if d, ok := effect.(protocol.Decided); ok && d.Kind == agreement.Failed && slices.Contains(judges, s.Name) {
-				t.Errorf("seed %d: %s says: %v", w.Config().Seed, s.Name, d.Event)
+			if d, ok := effect.(agreement.Event); ok && d.Kind == agreement.Failed && slices.Contains(judges, s.Name) {
+				t.Errorf("seed %d: %s says: %v", w.Config().Seed, s.Name, d)
 			}
 		}
 	}})

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"gossiprpc/gossipnode/agreement"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/internal/consensus"
@@ -29,7 +31,7 @@ func TestReturnAfterAWeekend(t *testing.T) {
 		c.Agree, c.Timing = name != "swim", c.Timing.Scaled(0.02)
 		w := newWorld(t, c)
 		w.Run(time.Hour)
-		events := collect[protocol.Decided](w)
+		events := collect[agreement.Event](w)
 		w.Kill("node3")
 		w.Run(60 * time.Hour)
 		if known := w.Node("node1").Known(); known != 1 {
@@ -67,7 +69,7 @@ func TestRestartWithAWrongClock(t *testing.T) {
 }
 
 func TestPauseIsNoOtherInterval(t *testing.T) {
-	for _, name := range protocol.Choices() {
+	for _, name := range catalog.Choices() {
 		for at := time.Minute; at < 80*time.Second; at += 2 * time.Second {
 			w := newWorld(t, config(t, name, 3))
 			warnings := collect[protocol.PaceMismatch](w)

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/agreement"
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/needs"
 )
@@ -40,7 +40,7 @@ func TestNoVerdictOnAMemberThatWasNeverKnownAlive(t *testing.T) {
 			"died": func(w *sim.World) { w.Kill("node5") },
 			"left": func(w *sim.World) { w.Leave("node5") },
 		} {
-			spec, _ := protocol.ByName(c.protocol)
+			spec, _ := catalog.ByName(c.protocol)
 			config := sim.DefaultConfig(spec)
 			config.Nodes, config.Alone = 5, c.alone
 			w, err := sim.New(config)
@@ -55,7 +55,7 @@ func TestNoVerdictOnAMemberThatWasNeverKnownAlive(t *testing.T) {
 			late, said := map[string]bool{"node3": true, w.Join(): true}, map[string]int{}
 			w.Observe(sim.Hooks{Step: func(s sim.Step) {
 				for _, e := range s.Effects {
-					if d, ok := e.(protocol.Decided); ok && late[s.Name] && d.IsVerdict() && d.Node.Name() == "node5" {
+					if d, ok := e.(agreement.Event); ok && late[s.Name] && d.IsVerdict() && d.Node.Name() == "node5" {
 						said[d.Kind.String()]++
 					}
 				}

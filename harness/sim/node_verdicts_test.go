@@ -3,14 +3,14 @@ package sim_test
 import (
 	"testing"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
 	"gossiprpc/harness/scenario"
 )
 
 // TestWithoutMonitor runs the three cases and the demo with the nodes' own verdicts.
 func TestWithoutMonitor(t *testing.T) {
-	for _, name := range protocol.Choices() {
+	for _, name := range catalog.Choices() {
 		for _, script := range []string{"single.txt", "simultaneous.txt", "revive.txt", "demo.txt"} {
 			text, err := scenario.Scenarios.ReadFile("scenarios/" + script)
 			if err != nil {

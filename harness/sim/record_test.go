@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/history"
 )
@@ -171,7 +172,7 @@ func TestClocks(t *testing.T) {
 
 // TestStall stops a node for longer than T_fail. It runs all the time, so it is wrong to suspect it.
 func TestStall(t *testing.T) {
-	p, _ := protocol.ByName("brr")
+	p, _ := catalog.ByName("brr")
 	c := DefaultConfig(p)
 	c.Joined = true
 	w := must(New(c))

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
@@ -39,11 +40,11 @@ func (w *World) acquaint() {
 // connectLater lets a node of a world that begins joined start its protocol at h.begins. SWIM and the detectors of
 // package door would start their timers at the first message, and so run in lockstep. They are stalled until then.
 func (w *World) connectLater(h *host) {
-	life, begins, style := h.life, time.Duration(h.begins), w.config.Protocol.Style()
-	if style == protocol.Guest { // answering a backlog could count as a flood, so the messages are lost
+	life, begins, style := h.life, time.Duration(h.begins), catalog.StyleOf(w.config.Protocol)
+	if style == catalog.Guest { // answering a backlog could count as a flood, so the messages are lost
 		w.At(begins, func() { h.inbox = slices.DeleteFunc(h.inbox, func(i pendingInput) bool { return i.call != nil }) })
 	}
-	if style == protocol.Guest || style == protocol.SWIM {
+	if style == catalog.Guest || style == catalog.SWIM {
 		w.Stall(h.name, begins-w.Elapsed())
 	}
 	w.At(begins, func() { w.deliver(h, life, machine.Line{Text: "connect"}) })

@@ -3,7 +3,7 @@ package sim
 import (
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/wire/size"
@@ -28,7 +28,7 @@ func (w *World) measure(c *call) {
 	switch {
 	case !isMessage:
 		c.size = size.OfCall(c.request)
-	case w.config.Protocol.Style() == protocol.Library:
+	case catalog.StyleOf(w.config.Protocol) == catalog.Library:
 		c.bytes, c.size, c.short = size.OfLibraryCall(m, w.now < c.from.offers[c.to])
 	default:
 		c.bytes, c.size = size.OfMessageCall(m)

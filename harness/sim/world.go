@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/internal/gossip"
@@ -15,7 +16,7 @@ import (
 
 // Config holds the initial settings of a world. Start from [DefaultConfig].
 type Config struct {
-	protocol.Parameters
+	catalog.Parameters
 	Nodes   int
 	Seed    uint64
 	Peers   Network // between nodes
@@ -69,7 +70,7 @@ type Machine struct {
 // DefaultConfig returns a cluster of 8 nodes with the original's timing on a quiet network.
 func DefaultConfig(s protocol.Spec) Config {
 	n := Network{Delay: DefaultDelay()}
-	p := protocol.DefaultParameters(s)
+	p := catalog.DefaultParameters(s)
 	return Config{Parameters: p, Nodes: 8, Seed: 1, Peers: n, Servers: n, Spread: p.Timing.Gossip}
 }
 
@@ -78,7 +79,7 @@ func (c Config) Validate() error {
 	switch {
 	case c.Nodes < 1:
 		return fmt.Errorf("nodes %d: want 1 or more", c.Nodes)
-	case c.Protocol.Style() == protocol.Library && !c.Alone:
+	case catalog.StyleOf(c.Protocol) == catalog.Library && !c.Alone:
 		return errors.New("protocol library: its members have no monitor, want Alone")
 	case c.Spread < 0:
 		return fmt.Errorf("spread %v: want 0 or more", c.Spread)
@@ -91,7 +92,7 @@ func (c Config) Validate() error {
 			return err
 		}
 	}
-	return cmp.Or(c.CheckAgree(c.Agree), c.Parameters.Validate(), c.Protocol.Listed())
+	return cmp.Or(c.CheckAgree(c.Agree), c.Parameters.Validate(), catalog.Listed(c.Protocol))
 }
 
 // World is a cluster in virtual time. It belongs to one goroutine. Processes are
@@ -148,7 +149,7 @@ func New(c Config) (*World, error) {
 		h := w.addNode(i + 1)
 		share := (float64(i) + w.draws.Float64()) / float64(c.Nodes)
 		h.begins = int64(share * float64(c.Spread))
-		if c.Joined && c.Protocol.Style() == protocol.SWIM {
+		if c.Joined && catalog.StyleOf(c.Protocol) == catalog.SWIM {
 			h.begins %= int64(c.Timing.Heartbeat) // the same phase, but soon enough to answer the first pings
 		}
 		at := h.begins

@@ -4,13 +4,14 @@ import (
 	"testing"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/consensus"
 )
 
 func config(t testing.TB, name string, nodes int) Config {
 	t.Helper()
-	s, ok := protocol.ByName(name)
+	s, ok := catalog.ByName(name)
 	if !ok {
 		t.Fatalf("no protocol %q", name)
 	}

@@ -9,6 +9,7 @@ package gossip
 
 import (
 	"cmp"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"time"
@@ -227,4 +228,25 @@ func DigestIn(m Message) Digest {
 		return m.States.Digest()
 	}
 	return nil
+}
+
+// Pick returns a random one of the addresses, or false if there is none.
+func Pick(r *rand.Rand, from []Address) (Address, bool) {
+	if len(from) == 0 {
+		return "", false
+	}
+	return from[r.IntN(len(from))], true
+}
+
+// OriginalGenerations is the limit below which a generation identifies a Python node. A Python node's generation is
+// the hour of the day in seconds, whereas a Go node's is a Unix time.
+const OriginalGenerations = 86_400
+
+// IsGossip reports whether the gossip protocols use this kind of message.
+func IsGossip(m Message) bool {
+	switch m.(type) {
+	case Opaque, Probe:
+		return false
+	}
+	return true
 }

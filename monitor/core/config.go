@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/monitor/testcase"
@@ -61,8 +62,8 @@ func (c Config) Validate() error {
 	if err := suspicion(c.Phi).Validate(); err != nil {
 		return err
 	}
-	if _, ok := protocol.ByName(c.Protocol); !ok && c.Protocol != "" {
-		return fmt.Errorf("protocol %q: want one of %s", c.Protocol, strings.Join(protocol.Choices(), ", "))
+	if _, ok := catalog.ByName(c.Protocol); !ok && c.Protocol != "" {
+		return fmt.Errorf("protocol %q: want one of %s", c.Protocol, strings.Join(catalog.Choices(), ", "))
 	}
 	if c.Provider != "" {
 		if _, err := gossip.ParseAddress(string(c.Provider)); err != nil {
@@ -95,7 +96,7 @@ func (c Config) setup() testcase.Setup {
 		Heartbeat: c.Timing.Heartbeat, Gossip: c.Timing.Gossip, Fail: c.Timing.Fail,
 		Aligned: c.Aligned, Seed: c.Seed, Labels: c.Labels, Bound: c.slowest,
 	}
-	if spec, ok := protocol.ByName(c.Protocol); ok {
+	if spec, ok := catalog.ByName(c.Protocol); ok {
 		s.Protocol, s.Bound = spec.Name, c.bound(spec)
 	}
 	return s
@@ -103,17 +104,17 @@ func (c Config) setup() testcase.Setup {
 
 // bound returns the detection bound of a cluster that runs the protocol s.
 func (c Config) bound(s protocol.Spec) func(nodes, deaths int) time.Duration {
-	return protocol.Parameters{Protocol: s, Timing: c.Timing, Aligned: c.Aligned, Detector: suspicion(c.Phi)}.DetectionBound
+	return catalog.Parameters{Protocol: s, Timing: c.Timing, Aligned: c.Aligned, Detector: suspicion(c.Phi)}.DetectionBound
 }
 
 // slowest returns the longest detection bound of any protocol. It is used while the protocol
 // is unknown.
 func (c Config) slowest(nodes, deaths int) time.Duration {
-	return slowest(protocol.Parameters{Timing: c.Timing, Aligned: c.Aligned, Detector: suspicion(c.Phi)}, nodes, deaths)
+	return slowest(catalog.Parameters{Timing: c.Timing, Aligned: c.Aligned, Detector: suspicion(c.Phi)}, nodes, deaths)
 }
 
 // slowest returns the longest detection bound of any protocol. It uses the parameters in p, except for p.Protocol.
-func slowest(p protocol.Parameters, nodes, deaths int) time.Duration {
+func slowest(p catalog.Parameters, nodes, deaths int) time.Duration {
 	var most time.Duration
 	for _, p.Protocol = range protocol.All() {
 		most = max(most, p.DetectionBound(nodes, deaths))

@@ -3,6 +3,7 @@ package core
 import (
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/machine"
 )
@@ -58,5 +59,5 @@ func answered(ev machine.Ended) (protocol.Spec, error) {
 	if ev.Error != nil {
 		return protocol.Spec{}, ev.Error
 	}
-	return protocol.ByNumber(ev.Answer.Protocol)
+	return catalog.ByNumber(ev.Answer.Protocol)
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/gossip"
@@ -199,14 +200,14 @@ func flags(t protocol.Timing) string {
 func (c *Core) survey() {
 	c.settings.changed = false
 	var now Reported
-	own, _ := protocol.ByName(c.config.Protocol)
+	own, _ := catalog.ByName(c.config.Protocol)
 	for i := range c.state.Len() {
 		n := c.state.At(i)
 		t := c.settings.nodes[n.Address]
 		if t == nil || n.Failed {
 			continue
 		}
-		spec, err := protocol.ByNumber(t.latest.Protocol)
+		spec, err := catalog.ByNumber(t.latest.Protocol)
 		// The wire number does not include a protocol's parameters, so take them from the monitor's own settings.
 		if own.Number == spec.Number {
 			spec = own
@@ -238,9 +239,9 @@ func (c *Core) survey() {
 // boundOf returns the detection bound for the settings that nodes have reported. If the
 // monitor's own T_fail is longer, it is used instead of theirs.
 func (c Config) boundOf(cluster Reported) func(nodes, deaths int) time.Duration {
-	p := protocol.Parameters{Timing: cluster.Timing, Aligned: c.Aligned, Detector: suspicion(cluster.Phi)}
+	p := catalog.Parameters{Timing: cluster.Timing, Aligned: c.Aligned, Detector: suspicion(cluster.Phi)}
 	p.Timing.Fail = max(c.Timing.Fail, cluster.Timing.Fail)
-	if spec, ok := protocol.ByName(cluster.Protocol); ok {
+	if spec, ok := catalog.ByName(cluster.Protocol); ok {
 		p.Protocol = spec
 		return p.DetectionBound
 	}

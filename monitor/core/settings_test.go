@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
@@ -40,13 +41,13 @@ func warned(effects []machine.Effect) (lines []string) {
 func TestResultsSayWhatTheNodesRun(t *testing.T) {
 	lan := protocol.LANTiming()
 	bound := func(name string, fail time.Duration) float64 {
-		spec, _ := protocol.ByName(name)
+		spec, _ := catalog.ByName(name)
 		timing := lan
 		if name == "random" {
 			timing = protocol.DefaultTiming()
 		}
 		timing.Fail = fail
-		return protocol.Parameters{Protocol: spec, Timing: timing, Aligned: true}.DetectionBound(3, 1).Seconds()
+		return catalog.Parameters{Protocol: spec, Timing: timing, Aligned: true}.DetectionBound(3, 1).Seconds()
 	}
 	for _, c := range []struct {
 		numbers  []gossip.ProtocolNumber // reported by the nodes; none: original nodes

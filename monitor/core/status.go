@@ -8,7 +8,7 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/internal/gossip"
 )
 
@@ -61,7 +61,7 @@ func (c *Core) nodesByProtocol(nodes []NodeStatus) (groups []string) {
 	running := map[string][]gossip.Address{}
 	for _, n := range nodes {
 		if reported := c.settings.nodes[n.Address]; reported != nil && !n.Failed {
-			if spec, err := protocol.ByNumber(reported.latest.Protocol); err == nil {
+			if spec, err := catalog.ByNumber(reported.latest.Protocol); err == nil {
 				running[spec.Name] = append(running[spec.Name], n.Address)
 			}
 		}
@@ -77,7 +77,7 @@ func (c *Core) nodesByProtocol(nodes []NodeStatus) (groups []string) {
 // idle for longer.
 func (c *Core) hearsNobody(a gossip.Address) bool {
 	cluster, states := c.Cluster(), c.state.States(a)
-	spec, _ := protocol.ByName(cluster.Protocol)
+	spec, _ := catalog.ByName(cluster.Protocol)
 	own, ok := states.Get(a)
 	return ok && !spec.Decides() && c.state.Hearing().Hears > 1 &&
 		!slices.ContainsFunc(states, func(e gossip.EndpointState) bool {

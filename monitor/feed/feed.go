@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/consensus"
 	"gossiprpc/internal/gossip"
@@ -68,7 +69,7 @@ func about(c core.Config, start time.Time) viewer.Run {
 		Speed: float64(protocol.DefaultTiming().Heartbeat) / float64(c.Timing.Heartbeat),
 		Start: start.Format(time.RFC3339Nano),
 	}
-	if spec, ok := protocol.ByName(c.Protocol); ok {
+	if spec, ok := catalog.ByName(c.Protocol); ok {
 		r.Protocol, r.Rules = spec.Name, Rules(spec.Name)
 	}
 	return r
@@ -76,17 +77,17 @@ func about(c core.Config, start time.Time) viewer.Run {
 
 // Rules describes the named protocol for the page. The result is zero for an unknown name.
 func Rules(name string) viewer.Rules {
-	s, ok := protocol.ByName(name)
+	s, ok := catalog.ByName(name)
 	if !ok {
 		return viewer.Rules{}
 	}
 	var values []string
-	for name, value := range s.Parameters() {
+	for name, value := range catalog.Values(s) {
 		values = append(values, "{"+name+"}", fmt.Sprint(value))
 	}
 	fill := strings.NewReplacer(values...).Replace
 	return viewer.Rules{
-		Title: strings.Join(append([]string{s.Title}, s.Changed()...), ", "), Own: s.Decides(), Sends: fill(s.Sends),
+		Title: strings.Join(append([]string{s.Title}, catalog.Changed(s)...), ", "), Own: s.Decides(), Sends: fill(s.Sends),
 		Suspects: fill(cmp.Or(s.Suspects, "after {fail} without a sign of life")),
 	}
 }

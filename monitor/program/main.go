@@ -19,6 +19,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/command"
 	"gossiprpc/internal/config"
@@ -75,7 +76,7 @@ type flags struct {
 }
 
 // protocols fills in the protocols' names in the help text.
-var protocols = kong.Vars{"protocols": strings.Join(protocol.Choices(), ", ")}
+var protocols = kong.Vars{"protocols": strings.Join(catalog.Choices(), ", ")}
 
 // intervals fills in the default intervals in the help text.
 var intervals = config.IntervalVars(protocol.DefaultTiming(), protocol.LANTiming())

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/consensus"
 	"gossiprpc/internal/gossip"
@@ -122,5 +123,5 @@ func (r *Run) Returns(s *consensus.State) []gossip.Return {
 // returnBound returns how long the nodes may take to report a return.
 func (r *Run) returnBound(nodes, deaths int) time.Duration {
 	t := protocol.Timing{Heartbeat: r.setup.Heartbeat, Gossip: r.setup.Gossip, Fail: r.setup.Fail}
-	return protocol.Parameters{Protocol: r.spec, Timing: t, Aligned: r.setup.Aligned}.ReturnBound(nodes, deaths)
+	return catalog.Parameters{Protocol: r.spec, Timing: t, Aligned: r.setup.Aligned}.ReturnBound(nodes, deaths)
 }

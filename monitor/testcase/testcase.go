@@ -18,6 +18,7 @@ import (
 	"slices"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/consensus"
 	"gossiprpc/internal/gossip"
@@ -95,7 +96,7 @@ func (r *Run) Began() time.Time { return r.began }
 // after the case began.
 func (r *Run) Identify(name string, bound func(nodes, deaths int) time.Duration) {
 	r.setup.Protocol, r.setup.Bound = name, bound
-	spec, known := protocol.ByName(name)
+	spec, known := catalog.ByName(name)
 	r.spec, r.relays = spec, known && !spec.Decides()
 	r.seen-- // the bound is another one: look again
 }

@@ -8,7 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/internal/consensus"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
@@ -68,8 +68,8 @@ func (p *plain) over(now time.Time, s *consensus.State) (victims []consensus.Nod
 		}
 	}
 	if p.kind == testcase.Revival {
-		random, _ := protocol.ByName("random")
-		bound = protocol.DefaultParameters(random).ReturnBound(s.Len(), dead)
+		random, _ := catalog.ByName("random")
+		bound = catalog.DefaultParameters(random).ReturnBound(s.Len(), dead)
 		for _, n := range victims {
 			p.disputed = append(p.disputed, p.unaware(s, n)...)
 		}

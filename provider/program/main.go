@@ -11,7 +11,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/internal/command"
 	"gossiprpc/internal/config"
 	"gossiprpc/internal/host"
@@ -40,7 +40,7 @@ type flags struct {
 }
 
 // protocols has the names for --help.
-var protocols = kong.Vars{"protocols": strings.Join(protocol.Choices(), ", ")}
+var protocols = kong.Vars{"protocols": strings.Join(catalog.Choices(), ", ")}
 
 // run runs the command until ctx or a signal ends it, and returns the exit code.
 func run(ctx context.Context, args []string, _ io.Reader, stdout, stderr io.Writer) int {
@@ -53,7 +53,7 @@ func run(ctx context.Context, args []string, _ io.Reader, stdout, stderr io.Writ
 
 // run serves until ctx ends.
 func (f flags) run(ctx context.Context, stdout, stderr io.Writer) error {
-	known := strings.Join(protocol.Choices(), ", ")
+	known := strings.Join(catalog.Choices(), ", ")
 	p, err := f.Prepare(ctx, f.Port, stderr)
 	if err != nil {
 		return err
@@ -62,22 +62,22 @@ func (f flags) run(ctx context.Context, stdout, stderr io.Writer) error {
 		f.Version = "random"
 		fmt.Fprintf(stdout, "--version is not set, so the cluster runs random. The choices are %s.\n", known)
 	}
-	spec, ok := protocol.ByName(f.Version)
+	spec, ok := catalog.ByName(f.Version)
 	if !ok {
 		p.Log.Warn("unknown --version, running random as the original does", "version", f.Version, "known", known)
-		spec, _ = protocol.ByName("random")
+		spec, _ = catalog.ByName("random")
 		meant := ""
-		if near := config.Nearest(f.Version, protocol.Choices()); near != "" {
+		if near := config.Nearest(f.Version, catalog.Choices()); near != "" {
 			meant = fmt.Sprintf(" Did you mean %s?", near)
 		}
 		fmt.Fprintf(stdout, "--version %q is unknown, so the cluster runs random, as the original does.%s\n", f.Version, meant)
 	}
-	if spec.Style() == protocol.Library {
+	if catalog.StyleOf(spec) == catalog.Library {
 		return fmt.Errorf("--version %s: want one of %s. The library's protocol needs no provider: "+
 			"give each node --protocol library and --seeds", f.Version, known)
 	}
-	if len(spec.Changed()) > 0 {
-		return fmt.Errorf("--version %s: want %s here, and the parameters in each node's --set", f.Version, spec.Family())
+	if len(catalog.Changed(spec)) > 0 {
+		return fmt.Errorf("--version %s: want %s here, and the parameters in each node's --set", f.Version, catalog.Family(spec))
 	}
 	c := registry.Config{Protocol: spec.Name}
 	m, err := registry.NewProvider(c)

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
 )
@@ -25,9 +25,9 @@ type Provider struct {
 
 // NewProvider returns a provider without members.
 func NewProvider(c Config) (*Provider, error) {
-	spec, ok := protocol.ByName(c.Protocol)
+	spec, ok := catalog.ByName(c.Protocol)
 	if !ok {
-		return nil, fmt.Errorf("protocol %q: want one of %s", c.Protocol, strings.Join(protocol.Choices(), ", "))
+		return nil, fmt.Errorf("protocol %q: want one of %s", c.Protocol, strings.Join(catalog.Choices(), ", "))
 	}
 	return &Provider{number: spec.Number}, nil
 }

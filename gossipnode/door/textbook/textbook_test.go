@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness/history"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/gossip"
@@ -13,7 +13,7 @@ import (
 
 func config(t *testing.T, name string, nodes int) sim.Config {
 	t.Helper()
-	spec, err := protocol.Parse(name)
+	spec, err := catalog.Parse(name)
 	if err != nil {
 		t.Fatal(err)
 	}

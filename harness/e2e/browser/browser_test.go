@@ -17,6 +17,7 @@ import (
 	"github.com/chromedp/chromedp"
 	"go.uber.org/goleak"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/backend/local"
@@ -160,7 +161,7 @@ func chromium(t testing.TB) (path string) {
 
 func startCluster(ctx context.Context, t *testing.T) harness.Cluster {
 	t.Helper()
-	spec, _ := protocol.ByName("rr")
+	spec, _ := catalog.ByName("rr")
 	cluster, err := new(local.Backend).Start(ctx, harness.ClusterSpec{
 		Protocol: spec, Timing: protocol.DefaultTiming().Scaled(5),
 		Aligned: true, Nodes: 4, Seed: 1, Dir: t.TempDir(),

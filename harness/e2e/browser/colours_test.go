@@ -11,7 +11,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness/internal/lab/simfeed"
 	"gossiprpc/harness/sim"
 )
@@ -28,7 +28,7 @@ func coloursOfTheLab(ctx context.Context, t *testing.T, _ *simulated) {
 		w.Run(20 * time.Second)
 	}))
 	bars := serveStream(t, simulate(t, 41, func(c *sim.Config) {
-		c.Protocol, _ = protocol.ByName("random")
+		c.Protocol, _ = catalog.ByName("random")
 		c.Joined, c.Lean = true, true
 	}).lines)
 	for address, moments := range map[string]map[string][]string{

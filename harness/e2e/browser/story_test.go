@@ -11,7 +11,7 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness/internal/lab/simfeed"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/viewer"
@@ -20,7 +20,7 @@ import (
 // recordRun returns the stream of a simulated run of brr with 8 nodes.
 func recordRun(t *testing.T, play func(*simfeed.World)) []byte {
 	t.Helper()
-	spec, _ := protocol.ByName("brr")
+	spec, _ := catalog.ByName("brr")
 	c := sim.DefaultConfig(spec)
 	c.Nodes, c.Seed = 8, 5
 	var lines []byte

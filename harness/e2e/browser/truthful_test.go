@@ -11,7 +11,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness/internal/lab/server"
 	"gossiprpc/harness/internal/lab/simfeed"
 	"gossiprpc/harness/scenario"
@@ -188,7 +188,7 @@ func observersOfMany(ctx context.Context, t *testing.T, _ *simulated) {
 
 // notYetDeclared checks what the page says around a death under random, where live nodes are suspected too.
 func notYetDeclared(ctx context.Context, t *testing.T, _ *simulated) {
-	run := simulate(t, 8, func(c *sim.Config) { c.Protocol, _ = protocol.ByName("random") })
+	run := simulate(t, 8, func(c *sim.Config) { c.Protocol, _ = catalog.ByName("random") })
 	visit(ctx, t, serveStream(t, run.lines)+"#panel=node")
 	seeks(ctx, t, 18)
 	for _, part := range []string{`gossip.views[0].nodeText(7)`, shows("node-head")} {

@@ -24,7 +24,7 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness/internal/lab/server"
 	"gossiprpc/harness/internal/lab/simfeed"
 	"gossiprpc/harness/scenario"
@@ -42,7 +42,7 @@ type simulated struct {
 
 func simulate(t testing.TB, nodes int, prepare func(*sim.Config)) *simulated {
 	t.Helper()
-	spec, _ := protocol.ByName("rr")
+	spec, _ := catalog.ByName("rr")
 	c := sim.DefaultConfig(spec)
 	c.Nodes, c.Seed = nodes, 7
 	if prepare != nil {

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness/scenario"
 )
 
@@ -66,7 +66,7 @@ func (l lab) crashTimes(t *testing.T, arguments string, nodes, repeat int) (meas
 	}
 
 	measured = l.rows(t, "measure single --protocol "+often, "measure-single.csv")[0]
-	if spec, builtIn := protocol.ByName(strings.Fields(arguments)[0]); builtIn && !spec.Decides() {
+	if spec, builtIn := catalog.ByName(strings.Fields(arguments)[0]); builtIn && !spec.Decides() {
 		often += " --agree off"
 	}
 	compared = l.rows(t, "compare "+often+" --conditions crash --calm 1s",

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/door"
 	"gossiprpc/gossipnode/door/textbook"
-	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 )
 
@@ -20,7 +20,7 @@ var addImpatient = sync.OnceValue(func() error {
 		n.Fail = 1500 * time.Millisecond
 		return textbook.AllToAll.New(n)
 	}
-	return protocol.Add(kind)
+	return catalog.Add(kind)
 })
 
 // With a short T_fail, a node declares its seed dead before the seed has started.

@@ -69,7 +69,7 @@ var mistakes = []mistake{
 	},
 	{
 		"random takes the first candidate", protocol + "random.go",
-		[]edit{{"r.IntN(len(from))", "either(ON, 0, RIGHT)"}},
+		[]edit{{"return gossip.Pick(n.rand, rested)", "if ON { return rested[0], true }; RIGHT"}},
 		broken("randomness", "N again called N right after N"),
 	},
 	{
@@ -149,7 +149,7 @@ var mistakes = []mistake{
 	},
 	{
 		"nodes beat twice in an interval", protocol + "node.go",
-		[]edit{{"n.strategy.afterBeat()", "RIGHT; if ON { n.nextBeat = n.clock + n.timing.Heartbeat/2 }"}},
+		[]edit{{"n.beat()", "RIGHT; if ON { n.nextBeat = n.clock + n.timing.Heartbeat/2 }"}},
 		broken("heartbeat", "N sent more than one heartbeat in each interval"),
 	},
 	{

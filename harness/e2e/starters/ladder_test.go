@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/internal/backend/usernode"
 	"gossiprpc/harness/internal/grading/check"
@@ -34,7 +35,7 @@ func climb(t *testing.T, folder, protocolName string, until int) check.Report {
 	if err != nil {
 		t.Fatal(err)
 	}
-	spec, known := protocol.ByName(protocolName)
+	spec, known := catalog.ByName(protocolName)
 	if !known {
 		t.Fatalf("no protocol %s", protocolName)
 	}

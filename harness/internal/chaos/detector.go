@@ -3,6 +3,7 @@ package chaos
 import (
 	"slices"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 )
@@ -40,9 +41,9 @@ func (d Detector) Validate() error {
 }
 
 // Parameters returns the parameters of a cluster, or an error if they are invalid.
-func (s Setup) Parameters() (protocol.Parameters, error) {
-	spec, err := protocol.Parse(s.Protocol)
-	p := protocol.Parameters{
+func (s Setup) Parameters() (catalog.Parameters, error) {
+	spec, err := catalog.Parse(s.Protocol)
+	p := catalog.Parameters{
 		Protocol: spec, Timing: s.Timing, Aligned: s.Aligned, Freshness: s.Freshness, Detector: s.Detector,
 		Quorum: s.Quorum,
 	}

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/script/timeline"
 	"gossiprpc/harness/sim"
@@ -15,7 +15,7 @@ import (
 // [timeline.State].
 type faultEffectLog struct {
 	world      *sim.World
-	parameters protocol.Parameters
+	parameters catalog.Parameters
 	patience   Patience
 	state      timeline.State
 	nodes      []string // the same as state.Nodes

@@ -116,7 +116,7 @@ func TestVerdictsOfNodes(t *testing.T) {
 		w := truth.world
 		generation := int32(math.MaxInt32) // the verdict is not about an earlier process
 		truth.nodeVerdict(sim.Step{Name: "node1", Node: w.Node("node1"), Now: w.Now()},
-			protocol.Decided{Kind: agreement.Failed, Node: w.Address("node3"), Generation: generation})
+			agreement.Event{Kind: agreement.Failed, Node: w.Address("node3"), Generation: generation})
 		if (truth.failure == nil) != excused {
 			t.Errorf("%s: %v, want excused: %v", lines, truth.failure, excused)
 		}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
@@ -128,7 +129,7 @@ func (t *groundTruth) step(s sim.Step) {
 	}
 	for _, effect := range s.Effects {
 		switch e := effect.(type) {
-		case protocol.Decided:
+		case agreement.Event:
 			t.nodeVerdict(s, e)
 		case protocol.Send:
 			t.checkLevel(s, e)

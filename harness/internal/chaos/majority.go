@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/agreement"
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness/internal/script/timeline"
 	"gossiprpc/harness/sim"
 )
@@ -57,24 +57,24 @@ func (t *groundTruth) lacksQuorum(name string) bool {
 
 // checkSmallSide checks that a node may declare another one failed. Without a quorum, a small side whose processes have
 // all restarted cannot know the size of the cluster.
-func (t *groundTruth) checkSmallSide(s sim.Step, d protocol.Decided) {
+func (t *groundTruth) checkSmallSide(s sim.Step, d agreement.Event) {
 	remembers := func(name string) bool { return t.membership.minority[name] && t.open(name, s.Name) }
 	if t.mustWait(s.Name) && !t.open(s.Name, d.Node.Name()) &&
 		(t.lacksQuorum(s.Name) || slices.ContainsFunc(t.nodes, remembers)) {
-		t.fail(smallSide, "%s says: %v", s.Name, d.Event)
+		t.fail(smallSide, "%s says: %v", s.Name, d)
 	}
 }
 
 // checkCutOff checks that a node has a reason to become cut off, or to stop being so.
-func (t *groundTruth) checkCutOff(s sim.Step, d protocol.Decided) {
+func (t *groundTruth) checkCutOff(s sim.Step, d agreement.Event) {
 	switch {
 	// A new process may reach a low quorum before it learns that its side is the smaller one.
 	case d.Kind == agreement.Connected && t.mustWait(s.Name) && (t.parameters.Quorum == 0 || t.lacksQuorum(s.Name)):
-		t.fail(smallSideWaits, "%s says: %v", s.Name, d.Event)
+		t.fail(smallSideWaits, "%s says: %v", s.Name, d)
 	case d.Kind == agreement.Connected:
 		t.membership.connectedAt = t.world.Elapsed()
 	case d.Kind == agreement.CutOff && t.membership.orderly && t.parameters.Quorum == 0 && !t.otherWasCutOff(s.Name):
-		t.fail(joinsConnected, "%s says: %v", s.Name, d.Event)
+		t.fail(joinsConnected, "%s says: %v", s.Name, d)
 	}
 }
 
@@ -93,7 +93,7 @@ func (t *groundTruth) otherWasCutOff(name string) bool {
 
 // checkReady checks the readiness of a member of the library after a step.
 func (t *groundTruth) checkReady(s sim.Step) {
-	ready, l := s.Node.Ready(), &t.membership
+	ready, l := s.Node.Library.Ready(), &t.membership
 	if ready != t.ready[s.Name] {
 		t.ready[s.Name], t.decided = ready, true
 	}
@@ -109,14 +109,14 @@ func (t *groundTruth) checkReady(s sim.Step) {
 func (t *groundTruth) standingError(name string, healthy int, meet bool) string {
 	node := t.world.Node(name)
 	v, _ := node.Verdicts()
-	quorum, library := t.parameters.Quorum, t.parameters.Protocol.Style() == protocol.Library
+	quorum, library := t.parameters.Quorum, catalog.StyleOf(t.parameters.Protocol) == catalog.Library
 	switch {
-	case t.lacksQuorum(name) && (!v.CutOff || node.Ready()):
+	case t.lacksQuorum(name) && (!v.CutOff || node.Library.Ready()):
 		return name + " has no quorum, but is ready or not cut off"
 	case healthy < quorum, !meet && (quorum > 0 || !t.whole()):
 	case v.CutOff:
 		return fmt.Sprintf("%s is cut off and hears %d of %d", name, v.Hears, v.Of)
-	case library && t.whole() && !node.Ready():
+	case library && t.whole() && !node.Library.Ready():
 		return name + " is not ready"
 	}
 	return ""

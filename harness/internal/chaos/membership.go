@@ -123,9 +123,9 @@ func (t *groundTruth) minorityOf(partition timeline.Action) map[string]bool {
 }
 
 // checkDeparture checks that a verdict is not about a node that has left.
-func (t *groundTruth) checkDeparture(s sim.Step, d protocol.Decided) {
+func (t *groundTruth) checkDeparture(s sim.Step, d agreement.Event) {
 	if about := d.Node.Name(); t.membership.left[about] {
-		t.fail(departs, "%s has left, but %s says: %v", about, s.Name, d.Event)
+		t.fail(departs, "%s has left, but %s says: %v", about, s.Name, d)
 	}
 }
 

@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/detector"
+	"gossiprpc/gossipnode/process"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/gossip"
@@ -36,7 +38,7 @@ func (v heartbeatVersion) less(o heartbeatVersion) bool {
 	return v.generation < o.generation || v.generation == o.generation && v.heartbeat < o.heartbeat
 }
 
-func newNodeInvariantChecker(s sim.Step, p protocol.Parameters) *nodeInvariantChecker {
+func newNodeInvariantChecker(s sim.Step, p catalog.Parameters) *nodeInvariantChecker {
 	if p.Detector.Rule == detector.Phi { // any news counts
 		p.Protocol.Hearsay = func(bool) bool { return true }
 	}
@@ -163,7 +165,7 @@ func (au *nodeInvariantChecker) counted(a gossip.Address) time.Time {
 //
 // Rounds follow the wall clock. Shortly after the clock was set, slot checks nothing.
 func (au *nodeInvariantChecker) slot(now time.Time, peer gossip.Address) error {
-	if au.spec.Style() != protocol.SequenceCheck {
+	if catalog.StyleOf(au.spec) != catalog.SequenceCheck {
 		return fmt.Errorf("suspects %s for a missed slot, but its protocol has no slots", peer)
 	}
 	if !au.jumped.IsZero() && now.Sub(au.jumped) < 5*au.timing.Gossip {
@@ -203,7 +205,7 @@ func (au *nodeInvariantChecker) vector(now time.Time, v gossip.FaultVector) erro
 }
 
 // versions checks that no known version has gone back, and that no node was forgotten: no run lasts a day.
-func (au *nodeInvariantChecker) versions(n *protocol.Node) error {
+func (au *nodeInvariantChecker) versions(n *process.Node) error {
 	for e := range n.Endpoints() {
 		v := heartbeatVersion{e.Generation, e.Heartbeat}
 		if was, ok := au.version[e.Address]; ok && v.less(was) {

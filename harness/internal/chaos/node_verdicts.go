@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"gossiprpc/gossipnode/agreement"
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/gossip"
@@ -17,7 +17,7 @@ import (
 const MayErr scenario.Excuse = "no other excuse applies, but this detector may err if it takes the verdict back"
 
 // nodeVerdict checks a verdict of a node that decides by itself.
-func (t *groundTruth) nodeVerdict(s sim.Step, d protocol.Decided) {
+func (t *groundTruth) nodeVerdict(s sim.Step, d agreement.Event) {
 	t.decided = true
 	t.checkCutOff(s, d)
 	about := d.Node.Name()
@@ -40,12 +40,12 @@ func (t *groundTruth) nodeVerdict(s sim.Step, d protocol.Decided) {
 	if why == "" && !t.agrees() {
 		why = MayErr
 	}
-	t.accuse(Sound, about, why, fmt.Sprintf("%s says: %v", s.Name, d.Event))
+	t.accuse(Sound, about, why, fmt.Sprintf("%s says: %v", s.Name, d))
 }
 
 // hidesRestart reports whether a verdict is about an earlier process of a node, whose new process could not call the
 // judge of late.
-func (t *groundTruth) hidesRestart(judge string, d protocol.Decided) bool {
+func (t *groundTruth) hidesRestart(judge string, d agreement.Event) bool {
 	about := d.Node.Name()
 	node := t.world.Node(about)
 	if node == nil {
@@ -130,7 +130,7 @@ func (t *groundTruth) nodeErrors() string {
 	// Without a provider, nodes meet only through their seeds. SWIM tells of a newcomer only a few times.
 	meet := !t.world.Config().Alone || t.agrees() &&
 		slices.ContainsFunc(t.seeds(), func(seed string) bool { return slices.Contains(healthy, seed) })
-	accurate := t.agrees() || spec.Style() == protocol.SWIM && t.whole()
+	accurate := t.agrees() || catalog.StyleOf(spec) == catalog.SWIM && t.whole()
 	var all []string
 	for _, observer := range healthy {
 		node := t.world.Node(observer)

@@ -16,6 +16,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
@@ -60,7 +61,7 @@ func checkSize(nodes int) error {
 
 // Monitored reports whether the cluster has a monitor and a provider.
 func (s Setup) Monitored() bool {
-	spec, _ := protocol.ByName(s.Protocol)
+	spec, _ := catalog.ByName(s.Protocol)
 	return !s.Alone && !spec.Decides()
 }
 

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/agreement"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/detector"
-	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
@@ -75,7 +75,7 @@ func (w *scriptWriter) beforeRestart() {
 func (w *scriptWriter) act(line, command string, args []string) {
 	c := w.truth.world.Config()
 	needsServers := command == "ghosts" || command == "network" && slices.Contains(args, "servers")
-	if c.Alone && needsServers || c.Protocol.Style() == protocol.Guest && command == "clock" {
+	if c.Alone && needsServers || catalog.StyleOf(c.Protocol) == catalog.Guest && command == "clock" {
 		return
 	}
 	w.quiet = 0
@@ -132,7 +132,7 @@ func (w *scriptWriter) waited(line string, took time.Duration) {
 		return
 	}
 	w.allowUndeclared()
-	mayErr := t.world.Config().Protocol.Style() == protocol.Guest
+	mayErr := catalog.StyleOf(t.world.Config().Protocol) == catalog.Guest
 	if strings.HasPrefix(line, "converge nodes") && (mayErr || !t.whole() || !w.allSeeEachOther()) {
 		line = fmt.Sprint("sleep ", took)
 	}

@@ -7,7 +7,7 @@ import (
 	"io"
 	"path/filepath"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness/internal/chaos"
 	"gossiprpc/harness/internal/chaos/hunt"
 	"gossiprpc/harness/internal/chaos/small"
@@ -34,7 +34,7 @@ func searchedDetector(ctx context.Context, out io.Writer, v settings.Values) (ch
 	if v.Given("PROTOCOL") {
 		d.Protocol = v.Choice.Base()
 	}
-	p := protocol.DefaultParameters(v.Choice.Protocol)
+	p := catalog.DefaultParameters(v.Choice.Protocol)
 	if err := detectorcheck.Admit(ctx, p, true); err != nil {
 		return d, err
 	}

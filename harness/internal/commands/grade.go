@@ -10,6 +10,7 @@ import (
 	"runtime"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/internal/backend/usernode"
 	"gossiprpc/harness/internal/commands/batch"
@@ -102,5 +103,5 @@ func validate(o grade.Options, p protocol.Spec) error {
 	if err != nil {
 		return err
 	}
-	return nodes.Check(protocol.DefaultParameters(p), false)
+	return nodes.Check(catalog.DefaultParameters(p), false)
 }

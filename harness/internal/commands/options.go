@@ -11,7 +11,7 @@ import (
 	"io/fs"
 	"os"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/harness/internal/lab/server"
@@ -106,7 +106,7 @@ func OnBackend(ctx context.Context, out io.Writer, v settings.Values) (o scenari
 	case o.Loss > 0 && !o.Holds("loss"):
 		return o, v.Errorf("LOSS", "this cluster cannot drop messages; use BACKEND=sim, or local without KEY and NODE")
 	case !o.Alone || v.Foreign():
-	case v.Given("MONITOR") || v.Choice.Protocol.Style() == protocol.Library:
+	case v.Given("MONITOR") || catalog.StyleOf(v.Choice.Protocol) == catalog.Library:
 		fmt.Fprintln(out, "There is no monitor or provider: the nodes decide who has failed.")
 	default:
 		fmt.Fprintln(out, v.Spell("The nodes decide who has failed (with MONITOR=on, a monitor does)."))

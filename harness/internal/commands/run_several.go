@@ -8,7 +8,7 @@ import (
 	"runtime"
 	"slices"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness/internal/commands/batch"
 	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/harness/internal/detectorcheck"
@@ -47,11 +47,11 @@ func runEach(ctx context.Context, out io.Writer, v settings.Values, o scenario.O
 // length ranks the runs of the test cases by their duration. Most of it is spent waiting for the protocol's cycles,
 // and revive waits for more of them. It returns 0 for detectors other than the built-in protocols.
 func length(name, script string, nodes int) float64 {
-	p, builtIn := protocol.ByName(name)
+	p, builtIn := catalog.ByName(name)
 	if !builtIn {
 		return 0
 	}
-	cycle := protocol.DefaultParameters(p).Cycle(nodes).Seconds()
+	cycle := catalog.DefaultParameters(p).Cycle(nodes).Seconds()
 	if script == "revive" {
 		return 2 * cycle
 	}

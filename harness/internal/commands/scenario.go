@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/commands/settings"
@@ -32,7 +33,7 @@ func PlayDemo(ctx context.Context, out io.Writer, v settings.Values) error {
 		name, plot = "revive", "One node dies, and comes back.\n\n"
 	}
 	if d := v.Choice; !d.Foreign() {
-		others := slices.DeleteFunc(protocol.Choices(), func(name string) bool { return name == d.Base() })
+		others := slices.DeleteFunc(catalog.Choices(), func(name string) bool { return name == d.Base() })
 		plot = fmt.Sprintf(v.Spell("%d nodes, %s (PROTOCOL=%s).\nYou can also try: %s.\n%s"), v.Nodes, d.Protocol.Title,
 			d.Base(), strings.Join(others, ", "), plot)
 	}
@@ -104,7 +105,7 @@ func PlayAll(ctx context.Context, out io.Writer, v settings.Values) error {
 	names := []string{o.Protocol}
 	if d := v.Choice; !v.Given("PROTOCOL") {
 		names = slices.DeleteFunc(protocol.Names(), func(name string) bool {
-			d.Protocol, _ = protocol.ByName(name)
+			d.Protocol, _ = catalog.ByName(name)
 			err := d.Validate()
 			if err != nil {
 				fmt.Fprintf(out, "%s is skipped: %v\n", name, err)

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 )
 
 // defects are the faults of a detector that do not keep it from running. Each has a run that exposes it.
@@ -36,7 +36,7 @@ var diagnoses = map[string]Defect{} // guarded by mu
 
 // Diagnose returns the defects of a user's detector. It returns none for other protocols, for a detector that fails
 // [Admit], and after ctx has ended.
-func Diagnose(ctx context.Context, p protocol.Parameters, byNodes bool) (Defect, error) {
+func Diagnose(ctx context.Context, p catalog.Parameters, byNodes bool) (Defect, error) {
 	if admitted := Applies(p.Protocol) && Admit(ctx, p, byNodes) == nil; !admitted {
 		return Defect{}, ctx.Err()
 	}
@@ -53,7 +53,7 @@ func Diagnose(ctx context.Context, p protocol.Parameters, byNodes bool) (Defect,
 	return d, nil
 }
 
-func diagnose(ctx context.Context, p protocol.Parameters, byNodes bool) Defect {
+func diagnose(ctx context.Context, p catalog.Parameters, byNodes bool) Defect {
 	var names, explanations []string
 	for i, d := range defects {
 		if err := (candidate{p, byNodes}).run(ctx, uint64(4+i), nodes, nil, d.act); err != nil {

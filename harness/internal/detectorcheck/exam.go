@@ -13,6 +13,7 @@ import (
 	"sync"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/door/textbook"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
@@ -21,7 +22,7 @@ import (
 
 // Applies reports whether a protocol is a user's detector. Those of package textbook may be set up to fail.
 func Applies(s protocol.Spec) bool {
-	return s.Opaque() && !slices.Contains([]string{textbook.AllToAll.Name, textbook.Classic.Name}, s.Family())
+	return catalog.Opaque(s) && !slices.Contains([]string{textbook.AllToAll.Name, textbook.Classic.Name}, catalog.Family(s))
 }
 
 var (
@@ -30,7 +31,7 @@ var (
 )
 
 // Admit examines a user's detector once for each setting, and lets all other protocols pass. See [Examine].
-func Admit(ctx context.Context, p protocol.Parameters, byNodes bool) error {
+func Admit(ctx context.Context, p catalog.Parameters, byNodes bool) error {
 	if !Applies(p.Protocol) {
 		return nil
 	}
@@ -47,7 +48,7 @@ func Admit(ctx context.Context, p protocol.Parameters, byNodes bool) error {
 }
 
 // key identifies the settings that an examination depends on.
-func key(p protocol.Parameters, byNodes bool) string {
+func key(p catalog.Parameters, byNodes bool) string {
 	return fmt.Sprint(p.Protocol.Name, p.Timing, byNodes)
 }
 
@@ -60,7 +61,7 @@ const (
 // Examine checks that a detector repeats and shares nothing. In a few seeded runs, all nodes must find each death
 // within the bound, keep that verdict, and clear each return. The error has a sentence with the likely cause. If
 // byNodes is false a monitor gives the verdicts, so the detector need only suspect.
-func Examine(ctx context.Context, p protocol.Parameters, byNodes bool) error {
+func Examine(ctx context.Context, p catalog.Parameters, byNodes bool) error {
 	c := candidate{p, byNodes}
 	var taped linkRecordings
 	err := errors.Join(c.run(ctx, 1, nodes, &taped, (*examination).oneDeath), taped.check())
@@ -75,7 +76,7 @@ func Examine(ctx context.Context, p protocol.Parameters, byNodes bool) error {
 
 // candidate is the detector that is examined.
 type candidate struct {
-	protocol.Parameters
+	catalog.Parameters
 	byNodes bool
 }
 

@@ -76,7 +76,7 @@ func (e *examination) revives(p observerPair) bool {
 
 // deathsAreFound checks the dead nodes, at least a bound after the last act.
 func (e *examination) deathsAreFound() error {
-	late, ticks := e.pairs(e.misses), e.world.Node(witness).Ticks()
+	late, ticks := e.pairs(e.misses), e.world.Node(witness).Plugin.Ticks()
 	p, missed := e.outlasts(e.misses)
 	if all := e.pairs(e.revives); len(all) > 0 {
 		back := all[0]
@@ -95,7 +95,7 @@ func (e *examination) deathsAreFound() error {
 	case !missed:
 		return fmt.Errorf("%s has not found the death of %s within the %.1f s that a test case waits, but later; the "+
 			"kind's Bound is too short", late[0].judge, late[0].node, e.limit.Seconds())
-	case e.world.Node(witness).Ticks() == ticks && len(e.acts) == 1:
+	case e.world.Node(witness).Plugin.Ticks() == ticks && len(e.acts) == 1:
 		return errors.New("it gets no door.Tick, and finds no death; Deadline must return when the next one is due")
 	case e.changed[p.judge] > e.changed[p.node]:
 		cause = "a node must also return " + effect + " for a peer that it has never heard"

@@ -18,6 +18,7 @@ import (
 	"slices"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/internal/backend/contestant"
@@ -38,7 +39,7 @@ const (
 type Detector struct {
 	// Parameters are those of the nodes, with the detector's own intervals. Other systems have those of SWIM,
 	// from which the harness takes its time limits.
-	protocol.Parameters
+	catalog.Parameters
 	Speed float64 // divides all intervals
 
 	Runs   Program
@@ -62,7 +63,9 @@ func (d Detector) Relays() bool {
 
 // OwnTiming reports whether the detector has other default intervals than the gossip protocols, or uses them
 // differently.
-func (d Detector) OwnTiming() bool { return !d.Gossips() && d.Protocol.Style() != protocol.Guest }
+func (d Detector) OwnTiming() bool {
+	return !d.Gossips() && catalog.StyleOf(d.Protocol) != catalog.Guest
+}
 
 // Backends returns the backends that can run the nodes.
 func (d Detector) Backends() []string {
@@ -82,7 +85,7 @@ func (d Detector) Tunable() []string {
 	if d.Runs == Folder {
 		return d.Folder.Names()
 	}
-	return slices.Sorted(maps.Keys(d.Protocol.Parameters()))
+	return slices.Sorted(maps.Keys(catalog.Values(d.Protocol)))
 }
 
 // Base returns the name without rules and speed. [Parse] accepts it.
@@ -105,12 +108,14 @@ func (d Detector) Validate() error {
 	case d.Runs == Command && !d.Gossips():
 		return fmt.Errorf("nodes of your own cannot run it, want one of %s", list(protocol.Names()))
 	}
-	d.Voting = protocol.Voting{} // only a cluster has the final intervals and the judge that it must suit
+	d.Voting = catalog.Voting{} // only a cluster has the final intervals and the judge that it must suit
 	return cmp.Or(d.CheckAgree(d.Agree), d.Parameters.Validate())
 }
 
 // IgnoresGossip reports whether a cluster has no use for a gossip interval. alone is true if it has no monitor.
-func IgnoresGossip(s protocol.Spec, alone bool) bool { return alone && s.Style() == protocol.SWIM }
+func IgnoresGossip(s protocol.Spec, alone bool) bool {
+	return alone && catalog.StyleOf(s) == catalog.SWIM
+}
 
 // FillerGossip returns the gossip interval for a cluster that ignores the user's, because the programs take only
 // complete intervals. It is the default, or the heartbeat interval if T_fail is too short for that.
@@ -123,6 +128,6 @@ func FillerGossip(t protocol.Timing, speed float64) time.Duration {
 
 // RefusesGossip reports whether a gossip interval is refused as a setting without effect. With a short T_fail it is
 // only ignored, because that T_fail goes with a short gossip interval under all other detectors.
-func RefusesGossip(p protocol.Parameters, alone bool, speed float64) bool {
+func RefusesGossip(p catalog.Parameters, alone bool, speed float64) bool {
 	return IgnoresGossip(p.Protocol, alone) && p.Timing.Fail > protocol.DefaultTiming().Scaled(speed).Gossip
 }

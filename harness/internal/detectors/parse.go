@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/internal/backend/contestant"
@@ -25,7 +26,7 @@ var ErrUnknown = errors.New("unknown protocol")
 
 // Names returns the names of all detectors that this program has, without rules and parameters.
 func Names() []string {
-	return slices.Concat(protocol.Choices(), []string{"swim+2002", LibraryName, MemberlistName}, contestant.Shipped())
+	return slices.Concat(catalog.Choices(), []string{"swim+2002", LibraryName, MemberlistName}, contestant.Shipped())
 }
 
 // Variants returns [Names], and each gossip protocol with each rule of freshness and suspicion that changes it.
@@ -65,11 +66,11 @@ func Parse(name string) (Detector, error) {
 	head := strings.ToLower(parts[0])
 	rules := strings.Split(head, "+")
 	base, rules := rules[0], rules[1:]
-	if _, ok := protocol.ByName(head); ok { // swim+2002 is one name
+	if _, ok := catalog.ByName(head); ok { // swim+2002 is one name
 		base, rules = head, nil
 	}
-	spec, ours := protocol.ByName(base)
-	d := Detector{Parameters: protocol.DefaultParameters(spec), Speed: 1, Alone: spec.Style() == protocol.Library}
+	spec, ours := catalog.ByName(base)
+	d := Detector{Parameters: catalog.DefaultParameters(spec), Speed: 1, Alone: catalog.StyleOf(spec) == catalog.Library}
 	switch {
 	case ours:
 	case base == MemberlistName:
@@ -106,7 +107,7 @@ func Parse(name string) (Detector, error) {
 // set applies a part of a name that follows a colon.
 func (d *Detector) set(part string) (err error) {
 	name, value, isPair := strings.Cut(part, "=")
-	_, ownSpeed := d.Protocol.Parameters()["speed"]
+	_, ownSpeed := catalog.Values(d.Protocol)["speed"]
 	switch {
 	case name == "speed" && !ownSpeed:
 		if d.Speed, err = strconv.ParseFloat(value, 64); err != nil || !(d.Speed >= 0.01 && d.Speed <= 10) {
@@ -118,10 +119,10 @@ func (d *Detector) set(part string) (err error) {
 		if err := SetVoting(&d.Voting, name, value, time.ParseDuration); err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
-	case IsVoting(name) && d.Protocol.Style() != protocol.Guest:
+	case IsVoting(name) && catalog.StyleOf(d.Protocol) != catalog.Guest:
 		return fmt.Errorf("%s has no effect, because %s", part, NoVote)
-	case isPair || d.Protocol.Opaque():
-		d.Protocol, err = d.Protocol.With(part)
+	case isPair || catalog.Opaque(d.Protocol):
+		d.Protocol, err = catalog.With(d.Protocol, part)
 	default:
 		threshold, wrong := strconv.ParseFloat(part, 64)
 		if wrong != nil {
@@ -157,8 +158,8 @@ func ParseNode(node string, with Detector) (Detector, error) {
 
 // foreign returns the detector of another system.
 func foreign(runs Program, source string) Detector {
-	swim, _ := protocol.ByName("swim")
-	return Detector{Parameters: protocol.DefaultParameters(swim), Speed: 1, Runs: runs, Source: source, Alone: true}
+	swim, _ := catalog.ByName("swim")
+	return Detector{Parameters: catalog.DefaultParameters(swim), Speed: 1, Runs: runs, Source: source, Alone: true}
 }
 
 func isFolder(name string) bool {

@@ -84,19 +84,19 @@ func TestNoNewDetectorTakesAName(t *testing.T) {
 	}
 }
 
-// TestOnlyStyleReadsSlotsPingsAndLibrary looks for code outside package protocol that reads these fields of Spec.
-func TestOnlyStyleReadsSlotsPingsAndLibrary(t *testing.T) {
-	asks := regexp.MustCompile(`(Protocol|spec)\.(Slots|Pings|Library)\b`)
+// TestOnlyStyleReadsSlotsAndOther looks for code outside the packages protocol and catalog that reads these fields of Spec.
+func TestOnlyStyleReadsSlotsAndOther(t *testing.T) {
+	asks := regexp.MustCompile(`(Protocol|spec)\.(Slots|Other)\b`)
 	source := os.DirFS("../../..")
 	for _, top := range []string{"gossipnode", "monitor", "provider", "harness"} {
 		err := fs.WalkDir(source, top, func(path string, _ fs.DirEntry, err error) error {
 			if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") ||
-				strings.HasPrefix(path, "gossipnode/protocol/") {
+				strings.HasPrefix(path, "gossipnode/protocol/") || strings.HasPrefix(path, "gossipnode/catalog/") {
 				return err
 			}
 			text, err := fs.ReadFile(source, path)
 			if found := asks.Find(text); found != nil {
-				t.Errorf("%s reads %s, want Style()", path, found)
+				t.Errorf("%s reads %s, want catalog.StyleOf", path, found)
 			}
 			return err
 		})

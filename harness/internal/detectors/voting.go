@@ -5,14 +5,14 @@ import (
 	"strconv"
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 )
 
-// IsVoting reports whether a name is that of a setting in [protocol.Voting].
+// IsVoting reports whether a name is that of a setting in [catalog.Voting].
 func IsVoting(name string) bool { return name == "stall" || name == "outage" || name == "quorum" }
 
 // SetVoting sets the setting with a name for which [IsVoting] is true. parse reads a duration.
-func SetVoting(v *protocol.Voting, name, value string, parse func(string) (time.Duration, error)) (err error) {
+func SetVoting(v *catalog.Voting, name, value string, parse func(string) (time.Duration, error)) (err error) {
 	if name == "quorum" {
 		if v.Quorum, err = strconv.Atoi(value); err != nil {
 			return fmt.Errorf("%q, want a number of nodes", value)
@@ -33,5 +33,5 @@ func SetVoting(v *protocol.Voting, name, value string, parse func(string) (time.
 	return nil
 }
 
-// NoVote is the reason why the settings in [protocol.Voting] have no effect on a cluster.
+// NoVote is the reason why the settings in [catalog.Voting] have no effect on a cluster.
 const NoVote = "these nodes do not vote; want library, or a gossip protocol with +agree or without a monitor"

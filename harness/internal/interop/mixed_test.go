@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/backend/docker"
@@ -86,7 +87,7 @@ func TestMixedInContainers(t *testing.T) {
 	o := DefaultOptions()
 	o.Runs, o.Progress = t.TempDir(), scenario.NewPrinter(t.Output())
 	o.Start = func(m Mix) harness.Backend { return Docker{Mix: m, Image: name, Prefix: "gossip-test-mixed-"} }
-	brr, _ := protocol.ByName("brr")
+	brr, _ := catalog.ByName("brr")
 	report, err := Run(t.Context(), o, Mixes()[0], brr)
 	if err != nil || report.Verdict != harness.Pass || len(report.Cases) != 4 {
 		t.Errorf("%v: %s after %d cases: %q", err, report.Verdict, len(report.Cases), report.Reasons)

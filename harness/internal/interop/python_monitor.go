@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/backend/python"
@@ -32,7 +33,7 @@ func watch(ctx context.Context, o Options, b harness.Backend, spec protocol.Spec
 		report.Folder = o.Runs
 		return report, nil
 	}
-	p := protocol.Parameters{Protocol: spec, Timing: python.OriginalTiming().Scaled(o.Speed), Freshness: o.Freshness}
+	p := catalog.Parameters{Protocol: spec, Timing: python.OriginalTiming().Scaled(o.Speed), Freshness: o.Freshness}
 	// The bound is that of rounds which are not aligned, as those of the Python nodes are not.
 	w := &pythonMonitorDriver{
 		session: s, cluster: s.Cluster(), options: o, mix: report.Mix,

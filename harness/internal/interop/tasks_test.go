@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/backend/docker"
@@ -59,7 +60,7 @@ func TestImagesAreCheckedFirst(t *testing.T) {
 			t.Errorf("%s, want %q", got, want)
 		}
 	}
-	spec := harness.ClusterSpec{Parameters: protocol.DefaultParameters(protocol.All()[0]), Nodes: 4, Dir: t.TempDir()}
+	spec := harness.ClusterSpec{Parameters: catalog.DefaultParameters(protocol.All()[0]), Nodes: 4, Dir: t.TempDir()}
 	_, err := Docker{Mix: Mixes()[0], Image: ours, Ours: missing}.Start(t.Context(), spec)
 	if !errors.Is(err, docker.ErrNoImage) {
 		t.Errorf("a cluster from the image %s: %v, want it to be missing", missing, err)

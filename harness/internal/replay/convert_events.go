@@ -15,6 +15,7 @@ import (
 	"slices"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/replay/story"
@@ -315,10 +316,10 @@ func (f *eventConverter) reason(at time.Duration, p viewer.Pair, suspected bool)
 	switch {
 	case !suspected:
 		return string(protocol.Heard)
-	case f.spec.Style() == protocol.SequenceCheck && viewer.Seconds(at-f.state.News[p].Heard) < f.run.Fail:
+	case catalog.StyleOf(f.spec) == catalog.SequenceCheck && viewer.Seconds(at-f.state.News[p].Heard) < f.run.Fail:
 		return string(protocol.MissedSlot)
 	}
-	return string(f.spec.Reason())
+	return string(catalog.Reason(f.spec))
 }
 
 // voices reports whose opinions count. These are the observers that have sent a report within

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/process"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/internal/replay/story"
@@ -25,7 +26,7 @@ import (
 // names the protocol, the returned Spec is zero.
 func (r *Run) about(ctx context.Context, diary *diaryReader) (viewer.Run, protocol.Spec, error) {
 	d := diary.cluster
-	p := protocol.Parameters{Timing: d.Timing, Aligned: true} // nodes that the user wrote have no records that could tell
+	p := catalog.Parameters{Timing: d.Timing, Aligned: true} // nodes that the user wrote have no records that could tell
 	nodes, served := 0, false
 	for _, l := range r.lives {
 		served = served || l.header.Kind != recording.Node
@@ -97,7 +98,7 @@ func (r *Run) namedNodes(ctx context.Context) int {
 }
 
 // settings copies the cluster's parameters from a process's settings to p.
-func (l *processLifetime) settings(p *protocol.Parameters) error {
+func (l *processLifetime) settings(p *catalog.Parameters) error {
 	// The settings of all three processes name the protocol alike. Only those of nodes have all other parameters.
 	var named struct {
 		Protocol string
@@ -106,7 +107,7 @@ func (l *processLifetime) settings(p *protocol.Parameters) error {
 	if err := json.Unmarshal(l.header.Settings, &named); err != nil {
 		return err
 	}
-	if spec, ok := protocol.ByName(named.Protocol); ok || l.header.Kind == recording.Provider {
+	if spec, ok := catalog.ByName(named.Protocol); ok || l.header.Kind == recording.Provider {
 		p.Protocol = spec
 	}
 	if l.header.Kind != recording.Node {
@@ -116,6 +117,6 @@ func (l *processLifetime) settings(p *protocol.Parameters) error {
 	var c process.Config
 	err := json.Unmarshal(l.header.Settings, &c)
 	p.Timing, p.Aligned, p.Freshness, p.Detector = c.Timing, c.Aligned, c.Freshness, c.Detector
-	p.Voting = protocol.Voting{Stall: c.Stall, Outage: c.Outage, Quorum: c.Quorum}
+	p.Voting = catalog.Voting{Stall: c.Stall, Outage: c.Outage, Quorum: c.Quorum}
 	return err
 }

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/process"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
@@ -46,7 +47,7 @@ func rehearse(t testing.TB, protocolName string, nodes int, lies ...lie) *rehear
 
 func rehearseWith(t testing.TB, protocolName string, nodes int, change func(*sim.Config), lies ...lie) *rehearsal {
 	t.Helper()
-	spec, ok := protocol.ByName(protocolName)
+	spec, ok := catalog.ByName(protocolName)
 	if !ok {
 		t.Fatalf("no protocol %s", protocolName)
 	}

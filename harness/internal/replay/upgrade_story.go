@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness/internal/replay/story"
 	"gossiprpc/internal/viewer"
 	"gossiprpc/monitor/feed"
@@ -36,7 +36,7 @@ func beginUpgrade(out *lineWriter, first []byte) (*storyUpgrader, error) {
 	if run.Faults == "" {
 		u.actions = &story.ActionReporter{Put: func(e viewer.Event) { out.put(u.at, e) }}
 		more["faults"] = viewer.SomeFaults
-		if spec, ok := protocol.ByName(run.Protocol); ok && run.Alone && story.Votes(spec) {
+		if spec, ok := catalog.ByName(run.Protocol); ok && run.Alone && story.Votes(spec) {
 			u.blind, more["blind"], more["votes"] = true, true, true
 		}
 	}

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
 	"gossiprpc/harness/sim"
 )
@@ -12,9 +12,9 @@ import (
 // TestOverloadEnds checks that late answers and further calls do not keep each other up once their cause is gone.
 func TestOverloadEnds(t *testing.T) {
 	const busy, overloaded = 200 * time.Millisecond, 600 * time.Millisecond // for each event
-	brr, _ := protocol.ByName("brr")
+	brr, _ := catalog.ByName("brr")
 	trial := Trial{Delay: time.Millisecond}
-	trial.Parameters, trial.Nodes, trial.Seed = protocol.DefaultParameters(brr), 80, 1
+	trial.Parameters, trial.Nodes, trial.Seed = catalog.DefaultParameters(brr), 80, 1
 	cluster, err := sim.Backend{Configure: trial.Configure}.Start(t.Context(), trial.ClusterSpec)
 	if err != nil {
 		t.Fatal(err)

@@ -12,6 +12,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
@@ -25,9 +26,9 @@ import (
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 func trialOf(name string) Trial {
-	p, _ := protocol.ByName(name)
+	p, _ := catalog.ByName(name)
 	return Trial{
-		Parameters: protocol.DefaultParameters(p), Nodes: 8, Seed: 1,
+		Parameters: catalog.DefaultParameters(p), Nodes: 8, Seed: 1,
 		Delay: time.Millisecond, Calm: time.Minute,
 	}
 }

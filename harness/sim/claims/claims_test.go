@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/history"
 	"gossiprpc/harness/sim"
@@ -15,7 +16,7 @@ import (
 
 func spec(t *testing.T, name string) protocol.Spec {
 	t.Helper()
-	s, ok := protocol.ByName(name)
+	s, ok := catalog.ByName(name)
 	if !ok {
 		t.Fatalf("no protocol %q", name)
 	}

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness/sim"
 	"gossiprpc/monitor/testcase"
 )
@@ -13,7 +13,7 @@ import (
 // withDeadNode returns a cluster of eight whose monitor has declared node8 failed, and the results of its test cases.
 func withDeadNode(t *testing.T, name string, seed uint64) (*sim.World, *[]testcase.Result) {
 	t.Helper()
-	spec, _ := protocol.ByName(name)
+	spec, _ := catalog.ByName(name)
 	c := sim.DefaultConfig(spec)
 	c.Seed = seed
 	w, err := sim.New(c)

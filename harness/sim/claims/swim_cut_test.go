@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/gossip"
@@ -15,7 +16,7 @@ import (
 // one dead. After the cut all nodes must clear each other within two T_fail, and the search for the other half
 // must add less than a tenth to the messages.
 func TestSwimMeetsAgain(t *testing.T) {
-	spec, _ := protocol.ByName("swim")
+	spec, _ := catalog.ByName("swim")
 	for _, n := range []int{8, 32} {
 		var longest time.Duration
 		var search float64

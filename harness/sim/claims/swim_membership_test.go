@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/agreement"
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/needs"
@@ -29,7 +29,7 @@ type nodeVerdict struct {
 // joinedSwim starts a cluster, and waits for at most a minute until all nodes have heard of each other.
 func joinedSwim(t *testing.T, variant string, nodes int, seed uint64) *swimCluster {
 	t.Helper()
-	spec, _ := protocol.ByName(variant)
+	spec, _ := catalog.ByName(variant)
 	config := sim.DefaultConfig(spec)
 	config.Nodes, config.Alone, config.Seed = nodes, true, seed
 	w, err := sim.New(config)
@@ -39,7 +39,7 @@ func joinedSwim(t *testing.T, variant string, nodes int, seed uint64) *swimClust
 	c := &swimCluster{World: w, t: t}
 	w.Observe(sim.Hooks{Step: func(s sim.Step) {
 		for _, e := range s.Effects {
-			if d, ok := e.(protocol.Decided); ok {
+			if d, ok := e.(agreement.Event); ok {
 				c.verdicts = append(c.verdicts, nodeVerdict{s.Name, d.Node.Name(), d.Kind})
 			}
 		}

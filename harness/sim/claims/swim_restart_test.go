@@ -122,11 +122,11 @@ func TestSwimSaysNothingAfterADeparture(t *testing.T) {
 		c.Observe(sim.Hooks{Step: func(s sim.Step) {
 			for _, e := range s.Effects {
 				switch e.(type) {
-				case protocol.Decided, protocol.OpinionChanged:
+				case agreement.Event, protocol.OpinionChanged:
 					if told[s.Name] {
 						t.Errorf("%v: after the departure, %s reports %+v", c, s.Name, e)
 					}
-					_, told[s.Name] = e.(protocol.Decided)
+					_, told[s.Name] = e.(agreement.Event)
 				}
 			}
 		}})

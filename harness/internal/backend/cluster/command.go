@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/backend/place"
 	"gossiprpc/harness/internal/backend/usernode"
@@ -77,7 +78,7 @@ func (c *Cluster) roleFlags(p *process) []string {
 	s := c.spec
 	switch p.Name {
 	case harness.Provider:
-		return []string{"--version", s.Protocol.Family()}
+		return []string{"--version", catalog.Family(s.Protocol)}
 	case harness.Monitor:
 		flags := append(s.TimingFlags(), "--provider", c.Provider.HostPort, "--results", p.Place.Path("results.txt"))
 		if p.Kind == Ours { // only our monitor writes results.jsonl
@@ -86,7 +87,7 @@ func (c *Cluster) roleFlags(p *process) []string {
 		// The monitor needs the protocol and its parameters to calculate the worst-case detection time. It gets them
 		// as a flag if it cannot learn them from the provider.
 		pythonProvider := c.options.Instead[harness.Provider].Kind != Ours
-		if len(s.Protocol.Changed()) > 0 || p.Kind == Ours && pythonProvider {
+		if len(catalog.Changed(s.Protocol)) > 0 || p.Kind == Ours && pythonProvider {
 			flags = append(flags, "--protocol", s.Protocol.Name)
 		}
 		return flags
@@ -96,7 +97,7 @@ func (c *Cluster) roleFlags(p *process) []string {
 	if s.Alone {
 		return append(flags, "--protocol", s.Protocol.Name, "--seeds", c.seeds(p))
 	}
-	for _, change := range s.Protocol.Changed() {
+	for _, change := range catalog.Changed(s.Protocol) {
 		flags = append(flags, "--set", change)
 	}
 	return append(flags, "--seed-host", c.seed(p).Host, "--seed-port", strconv.Itoa(c.seed(p).Port),

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/backend/live"
 	"gossiprpc/internal/gossip"
@@ -196,7 +197,7 @@ func (c *Cluster) Declared(ctx context.Context, judge string) (failed []gossip.A
 // Joined implements [harness.Cluster]. The monitor's states do not tell whom a detector with opaque messages has
 // heard of, so the nodes are asked.
 func (c *Cluster) Joined(ctx context.Context) (map[string][]string, error) {
-	if c.spec.Protocol.Opaque() {
+	if catalog.Opaque(c.spec.Protocol) {
 		return c.Strangers(ctx)
 	}
 	return c.Servers.Joined(ctx)

@@ -16,7 +16,7 @@ import (
 	"go.uber.org/goleak"
 	"golang.org/x/sync/errgroup"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/backend/live"
 	"gossiprpc/harness/internal/support/tools"
@@ -30,8 +30,8 @@ const otherHarness = "GOSSIP_TEST_OTHER_HARNESS"
 
 func TestMain(m *testing.M) {
 	if name := os.Getenv(otherHarness); name != "" {
-		rr, _ := protocol.ByName("rr")
-		spec := harness.ClusterSpec{Parameters: protocol.DefaultParameters(rr), Nodes: 3, Dir: "."}
+		rr, _ := catalog.ByName("rr")
+		spec := harness.ClusterSpec{Parameters: catalog.DefaultParameters(rr), Nodes: 3, Dir: "."}
 		c, err := (&Backend{Project: name}).Start(context.Background(), spec)
 		if err == nil {
 			err = c.Pause(context.Background(), "node2")

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/backend/cluster"
 	"gossiprpc/harness/internal/backend/contestant"
@@ -36,7 +36,7 @@ func contest(t *testing.T, b *Backend, files map[string]string) (*cluster.Cluste
 	}
 	b.OwnImage = b.image()
 	s := specOf(2, t.TempDir())
-	s.Protocol, _ = protocol.ByName("swim")
+	s.Protocol, _ = catalog.ByName("swim")
 	c, err := Contestant{On: b, Folder: found}.Start(t.Context(), s)
 	if err != nil {
 		return nil, err

@@ -8,7 +8,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
 )
 
@@ -33,8 +33,8 @@ func startAndHang(prefix string) {
 }
 
 func specOf(nodes int, dir string) harness.ClusterSpec {
-	scrr, _ := protocol.ByName("scrr")
-	p := protocol.DefaultParameters(scrr)
+	scrr, _ := catalog.ByName("scrr")
+	p := catalog.DefaultParameters(scrr)
 	p.Timing = p.Timing.Scaled(5)
 	return harness.ClusterSpec{Parameters: p, Nodes: nodes, Seed: 1, Dir: dir}
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/backend/live"
@@ -61,7 +62,7 @@ func TestReadFile(t *testing.T) {
 func TestRecordsAreFollowed(t *testing.T) {
 	b := backend(t)
 	b.Follow = true
-	spec := harness.ClusterSpec{Parameters: protocol.DefaultParameters(protocol.All()[0]), Nodes: 2, Seed: 1, Dir: t.TempDir()}
+	spec := harness.ClusterSpec{Parameters: catalog.DefaultParameters(protocol.All()[0]), Nodes: 2, Seed: 1, Dir: t.TempDir()}
 	spec.Timing = spec.Timing.Scaled(5)
 	c, err := b.Start(t.Context(), spec)
 	if err != nil {

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness/history"
 	"gossiprpc/harness/internal/trial"
 	"gossiprpc/internal/needs"
@@ -18,7 +18,7 @@ func TestSimulatedBytes(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			b := backend(t)
 			one := trial.Trial{ClusterSpec: specOf(4, t.TempDir()), Warm: 4 * time.Second, Calm: 4 * time.Second}
-			one.Protocol, _ = protocol.ByName(name)
+			one.Protocol, _ = catalog.ByName(name)
 			one.Alone, one.Delay = alone, time.Millisecond
 			counted, err := one.Run(t.Context(), b)
 			if err != nil {

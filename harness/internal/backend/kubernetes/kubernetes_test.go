@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/backend/live"
 	"gossiprpc/internal/needs"
@@ -17,8 +17,8 @@ import (
 
 func spec(t *testing.T, nodes int) harness.ClusterSpec {
 	t.Helper()
-	p, _ := protocol.ByName("brr")
-	return harness.ClusterSpec{Parameters: protocol.DefaultParameters(p), Nodes: nodes, Seed: 1, Dir: t.TempDir()}
+	p, _ := catalog.ByName("brr")
+	return harness.ClusterSpec{Parameters: catalog.DefaultParameters(p), Nodes: nodes, Seed: 1, Dir: t.TempDir()}
 }
 
 func start(t *testing.T, b *Backend, s harness.ClusterSpec) Pods {

@@ -18,6 +18,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/backend/cluster"
@@ -104,7 +105,7 @@ await alive others
 func startFour(t *testing.T) (*cluster.Cluster, string) {
 	t.Helper()
 	needs.Processes(t)
-	rr, _ := protocol.ByName("rr")
+	rr, _ := catalog.ByName("rr")
 	dir := t.TempDir()
 	c, err := (&Backend{Programs: built(t)}).Start(t.Context(), harness.ClusterSpec{
 		Protocol: rr, Timing: protocol.DefaultTiming().Scaled(10),
@@ -235,7 +236,7 @@ func TestNotPossibleLocally(t *testing.T) {
 
 func TestStartFails(t *testing.T) {
 	needs.Processes(t)
-	rr, _ := protocol.ByName("rr")
+	rr, _ := catalog.ByName("rr")
 	spec := harness.ClusterSpec{
 		Protocol: rr, Timing: protocol.DefaultTiming(), Nodes: 4,
 		Dir: t.TempDir(),
@@ -302,7 +303,7 @@ func TestWithoutMonitor(t *testing.T) {
 	needs.Seconds(t)
 	needs.Processes(t)
 	b := &Backend{}
-	for _, name := range protocol.Choices() {
+	for _, name := range catalog.Choices() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			o := options(t, b)
@@ -359,8 +360,8 @@ func TestKey(t *testing.T) {
 func TestPrivateKeysStayOutOfTheRunsFolder(t *testing.T) {
 	needs.Seconds(t)
 	b, temp := &Backend{Programs: built(t)}, t.TempDir()
-	rr, _ := protocol.ByName("rr")
-	spec := harness.ClusterSpec{Parameters: protocol.DefaultParameters(rr), Nodes: 2, TLS: true, Dir: t.TempDir()}
+	rr, _ := catalog.ByName("rr")
+	spec := harness.ClusterSpec{Parameters: catalog.DefaultParameters(rr), Nodes: 2, TLS: true, Dir: t.TempDir()}
 	t.Setenv("TMPDIR", temp)
 	c, err := b.Start(t.Context(), spec)
 	if err != nil {

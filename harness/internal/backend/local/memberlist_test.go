@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/internal/needs"
@@ -59,11 +59,11 @@ func TestMemberlistCannot(t *testing.T) {
 	needs.Seconds(t)
 	needs.Processes(t)
 	for want, change := range map[string]func(*harness.ClusterSpec){
-		"rr: memberlist runs SWIM only": func(s *harness.ClusterSpec) { s.Protocol, _ = protocol.ByName("rr") },
+		"rr: memberlist runs SWIM only": func(s *harness.ClusterSpec) { s.Protocol, _ = catalog.ByName("rr") },
 		"no certificates":               func(s *harness.ClusterSpec) { s.TLS = true },
 	} {
-		swim, _ := protocol.ByName("swim")
-		s := harness.ClusterSpec{Parameters: protocol.DefaultParameters(swim), Nodes: 2, Dir: t.TempDir()}
+		swim, _ := catalog.ByName("swim")
+		s := harness.ClusterSpec{Parameters: catalog.DefaultParameters(swim), Nodes: 2, Dir: t.TempDir()}
 		change(&s)
 		if _, err := (Memberlist{}).Start(t.Context(), s); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %s", err, want)

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/backend/cluster"
@@ -111,7 +112,7 @@ await alive node4 within bound
 func TestCutOffMonitor(t *testing.T) {
 	needs.Seconds(t)
 	needs.Processes(t)
-	brr, _ := protocol.ByName("brr")
+	brr, _ := catalog.ByName("brr")
 	started, err := (&Backend{Programs: built(t), Relays: true}).Start(t.Context(), harness.ClusterSpec{
 		Protocol: brr, Timing: protocol.DefaultTiming().Scaled(10), Aligned: true,
 		Nodes: 3, Seed: 1, Dir: t.TempDir(),
@@ -168,7 +169,7 @@ func TestCutOffMonitor(t *testing.T) {
 
 func TestWhatRelaysCannot(t *testing.T) {
 	needs.Processes(t)
-	rr, _ := protocol.ByName("rr")
+	rr, _ := catalog.ByName("rr")
 	c, err := (&Backend{Programs: built(t), Relays: true}).Start(t.Context(), harness.ClusterSpec{
 		Protocol: rr, Timing: protocol.DefaultTiming().Scaled(10), Aligned: true,
 		Nodes: 2, Seed: 1, Dir: t.TempDir(), TLS: true,

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/backend/live"
@@ -22,7 +23,7 @@ func TestJoinedWaitsAgainAfterEachChange(t *testing.T) {
 	needs.Present(t, "python3", err)
 	ctx := t.Context()
 	spec := harness.ClusterSpec{Nodes: 2, Speed: 5, Dir: t.TempDir(), Unrecorded: true}
-	spec.Protocol, _ = protocol.ByName("brr")
+	spec.Protocol, _ = catalog.ByName("brr")
 	spec.Timing = protocol.DefaultTiming().Scaled(spec.Speed)
 	started, err := Local{Mix: "all", Relays: true}.Start(ctx, spec)
 	if err != nil {

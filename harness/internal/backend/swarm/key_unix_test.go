@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
 )
 
@@ -21,8 +21,8 @@ func TestTheKeyStaysOutOfTheRunsFolder(t *testing.T) {
 	}
 	t.Setenv("PATH", bin+":/usr/bin:/bin")
 	t.Setenv("TMPDIR", temp)
-	rr, _ := protocol.ByName("rr")
-	spec := harness.ClusterSpec{Parameters: protocol.DefaultParameters(rr), Nodes: 3, Dir: run}
+	rr, _ := catalog.ByName("rr")
+	spec := harness.ClusterSpec{Parameters: catalog.DefaultParameters(rr), Nodes: 3, Dir: run}
 	if err := new(Backend).deploy(t.Context(), spec, "secret", true); err != nil {
 		t.Fatal(err)
 	}

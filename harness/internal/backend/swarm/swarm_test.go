@@ -10,7 +10,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/support/tools"
 	"gossiprpc/harness/scenario"
@@ -147,8 +147,8 @@ await alive node2 node3 node4
 // Without a script, the health checks pass, and Swarm itself restarts a dead node.
 func TestAStackThatIsLeftRunningHealsItself(t *testing.T) {
 	b := backend(t)
-	brr, _ := protocol.ByName("brr")
-	spec := harness.ClusterSpec{Parameters: protocol.DefaultParameters(brr), Nodes: 3, Speed: 5, Dir: t.TempDir()}
+	brr, _ := catalog.ByName("brr")
+	spec := harness.ClusterSpec{Parameters: catalog.DefaultParameters(brr), Nodes: 3, Speed: 5, Dir: t.TempDir()}
 	spec.Timing = spec.Timing.Scaled(spec.Speed)
 	if err := b.Up(t.Context(), spec); err != nil {
 		t.Fatal(err)

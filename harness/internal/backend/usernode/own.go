@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 )
 
@@ -34,7 +35,7 @@ type Place struct {
 	Port int    // the port that the node must listen on
 	// Seed, Monitor and Provider are the addresses HOST:PORT of the processes that the node calls.
 	Seed, Monitor, Provider string
-	protocol.Parameters
+	catalog.Parameters
 }
 
 // slots maps the names that a command may have in braces to their values.
@@ -109,7 +110,7 @@ func (n *Nodes) takes(name string) bool { return strings.Contains(n.command, "{"
 
 // Check returns an error if the command cannot start nodes with these parameters. samePort says that
 // every node has a computer of its own, so that all may listen on one port.
-func (n *Nodes) Check(p protocol.Parameters, samePort bool) error {
+func (n *Nodes) Check(p catalog.Parameters, samePort bool) error {
 	if n == nil {
 		return nil
 	}

@@ -6,13 +6,13 @@ import (
 	"strings"
 	"testing"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 )
 
-func parameters(t *testing.T, speed float64) protocol.Parameters {
+func parameters(t *testing.T, speed float64) catalog.Parameters {
 	t.Helper()
-	spec, _ := protocol.ByName("rr")
-	p := protocol.DefaultParameters(spec)
+	spec, _ := catalog.ByName("rr")
+	p := catalog.DefaultParameters(spec)
 	p.Timing = p.Timing.Scaled(speed)
 	return p
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/chaos"
@@ -19,7 +20,7 @@ func DrawFor(seed uint64, det chaos.Detector) Draft {
 	if all := det.Protocols(); !slices.Contains(all, d.Protocol) {
 		d.Protocol = all[seed/5%uint64(len(all))]
 	}
-	spec, _ := protocol.ByName(d.Protocol)
+	spec, _ := catalog.ByName(d.Protocol)
 	if det.Alone && !spec.Decides() {
 		d.Alone, d.Agree = true, true
 	}
@@ -93,13 +94,13 @@ func (d *Draft) leaveAlone(spec protocol.Spec) {
 	d.Faults = slices.DeleteFunc(d.Faults, func(f Fault) bool {
 		return f.Kind == Case || f.Kind == Forget || f.Kind == OldNames || slices.ContainsFunc(f.Who, server)
 	})
-	timing := spec.DefaultTiming()
+	timing := catalog.DefaultTiming(spec)
 	if d.Alone && d.Seed/7%2 == 0 {
 		timing = protocol.LANTiming()
 	}
 	faster := d.Timing.Fail / timing.Fail
 	d.Timing, d.Freshness, d.Chaos = timing, protocol.Arrival, d.Chaos/faster
-	d.Aligned = d.Aligned || spec.Style() == protocol.Library // it has no such setting
+	d.Aligned = d.Aligned || catalog.StyleOf(spec) == catalog.Library // it has no such setting
 	for _, all := range [][]Fault{d.Faults, d.Last} {
 		for i := range all {
 			f := &all[i]

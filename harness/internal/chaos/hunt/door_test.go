@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/door"
 	"gossiprpc/gossipnode/door/textbook"
 	"gossiprpc/gossipnode/protocol"
@@ -24,7 +25,7 @@ func (d unforgiving) Step(now time.Time, e door.Event) []door.Effect {
 	return slices.DeleteFunc(d.Detector.Step(now, e), func(e door.Effect) bool { _, is := e.(door.Clear); return is })
 }
 
-var errUnforgiving = protocol.Add(door.Kind{
+var errUnforgiving = catalog.Add(door.Kind{
 	Name: "unforgiving", New: func(n door.Node) door.Detector { return unforgiving{textbook.AllToAll.New(n)} },
 })
 

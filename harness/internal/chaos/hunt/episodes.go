@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 )
 
@@ -34,7 +35,7 @@ func episodeKinds() []Kind {
 func (d *Draft) drawEpisodes(spec protocol.Spec) {
 	r := rand.New(rand.NewPCG(d.Seed, 0xe915))
 	votes, kinds := d.parameters().Votes(d.Agree), []Kind{Bounce, WrongDate, Absence}
-	leaves := votes || spec.Leaves()
+	leaves := votes || catalog.Leaves(spec)
 	if leaves {
 		kinds = append(kinds, Exodus, Churn)
 	}

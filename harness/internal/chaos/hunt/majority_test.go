@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/agreement"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/internal/chaos"
 	"gossiprpc/harness/sim"
@@ -51,7 +52,7 @@ func withVoters(t *testing.T, size, quorum int, test func(c votingCluster)) {
 
 func (c votingCluster) noteVerdicts(s sim.Step) {
 	for _, effect := range s.Effects {
-		if d, ok := effect.(protocol.Decided); ok && d.Kind == agreement.Failed {
+		if d, ok := effect.(agreement.Event); ok && d.Kind == agreement.Failed {
 			if c.declared[s.Name] == nil {
 				c.declared[s.Name] = map[string]bool{}
 			}
@@ -90,14 +91,14 @@ func (c votingCluster) areCutOff(names []string, want bool) {
 	c.Helper()
 	for _, name := range names {
 		node := c.player.World().Node(name)
-		if v, _ := node.Verdicts(); v.CutOff != want || c.isLibrary() && node.Ready() == want {
-			c.Errorf("at %v, %s is cut off: %t, and ready: %t", c.player.World().Elapsed(), name, v.CutOff, node.Ready())
+		if v, _ := node.Verdicts(); v.CutOff != want || c.isLibrary() && node.Library.Ready() == want {
+			c.Errorf("at %v, %s is cut off: %t, and ready: %t", c.player.World().Elapsed(), name, v.CutOff, node.Library.Ready())
 		}
 	}
 }
 
 func (c votingCluster) isLibrary() bool {
-	return c.player.World().Config().Protocol.Style() == protocol.Library
+	return catalog.StyleOf(c.player.World().Config().Protocol) == catalog.Library
 }
 
 func TestSurvivorsGoOnAfterTheWait(t *testing.T) {

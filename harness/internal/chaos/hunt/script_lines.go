@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness/internal/chaos"
 	"gossiprpc/harness/sim"
 )
@@ -260,7 +260,7 @@ func (w *lineWriter) finishBroken(d Draft, victims, others []string) {
 		w.say("redirect %s %s", victims[0], others[0])
 	}
 	switch p := d.parameters(); {
-	case p.Protocol.Style() == protocol.Library:
+	case catalog.StyleOf(p.Protocol) == catalog.Library:
 		w.say("converge nodes %v %v", p.AgreementBound(len(w.nodes)), d.Timing.Fail)
 	case !d.Monitored():
 		w.say("converge nodes %v", d.settleLimit())
@@ -276,9 +276,9 @@ func (w *lineWriter) finishBroken(d Draft, victims, others []string) {
 func (d Draft) restTime() time.Duration { return time.Duration(d.Seed%7) * d.Timing.Fail }
 
 // parameters returns the protocol and the timing of the draft, without aligned rounds.
-func (d Draft) parameters() protocol.Parameters {
-	spec, _ := protocol.ByName(d.Protocol)
-	return protocol.Parameters{Protocol: spec, Timing: d.Timing, Detector: d.Detector}
+func (d Draft) parameters() catalog.Parameters {
+	spec, _ := catalog.ByName(d.Protocol)
+	return catalog.Parameters{Protocol: spec, Timing: d.Timing, Detector: d.Detector}
 }
 
 // settleLimit returns how long the monitor may take to get everything right after

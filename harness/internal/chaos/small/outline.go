@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 )
 
 // Kind is what a step does.
@@ -107,7 +107,7 @@ func (o Outline) steps() string {
 
 // alone reports whether the cluster has no monitor.
 func (o Outline) alone() bool {
-	spec, _ := protocol.ByName(o.Protocol)
+	spec, _ := catalog.ByName(o.Protocol)
 	return spec.Decides()
 }
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/chaos"
 	"gossiprpc/harness/sim"
@@ -27,7 +27,7 @@ type lineWriter struct {
 // Play runs an outline. The seed decides which node is A, B and so on, and in which phase of its rounds the
 // cluster starts. The detector's protocol is not used.
 func (o Outline) Play(seed uint64, d chaos.Detector) (chaos.Outcome, error) {
-	spec, ok := protocol.ByName(o.Protocol)
+	spec, ok := catalog.ByName(o.Protocol)
 	if !ok {
 		return chaos.Outcome{}, fmt.Errorf("play %v: unknown protocol", o)
 	}

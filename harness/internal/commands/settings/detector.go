@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/internal/backend/contestant"
@@ -38,7 +39,7 @@ func (v *Values) Use(d detectors.Detector) {
 func (in *allFields) chooseDetector() error {
 	if in.target.Detectors == targets.ByArguments {
 		in.Choice = detectors.Detector{Agree: in.Agree, Alone: in.Given("MONITOR") && !in.Monitor}
-		in.Choice.Protocol, _ = protocol.ByName(in.Name)
+		in.Choice.Protocol, _ = catalog.ByName(in.Name)
 		in.Choice.Timing = in.TimingOf(protocol.Spec{})
 		return nil
 	}
@@ -59,7 +60,7 @@ func (in *allFields) chooseDetector() error {
 	}
 	_, _, named := in.scripted() // if the script names the detector, the run validates it
 	if d.Validate() != nil && !named && !in.Given("PROTOCOL") && d.Detector.Rule == detector.Phi {
-		d.Protocol, _ = protocol.ByName("brr")
+		d.Protocol, _ = catalog.ByName("brr")
 		in.GaveWay = "the default protocol " + in.Name + " does not support phi, so this run uses brr"
 	}
 	if err := d.Validate(); err != nil && (!named || d.Runs != detectors.Ours) {
@@ -129,7 +130,7 @@ func (in *allFields) withRules(d detectors.Detector) (_ detectors.Detector, err 
 			d.Detector = phi
 		}
 	}
-	d.Voting = protocol.Voting{Stall: in.Stall, Outage: in.Outage, Quorum: in.Quorum}.Or(named.Voting)
+	d.Voting = catalog.Voting{Stall: in.Stall, Outage: in.Outage, Quorum: in.Quorum}.Or(named.Voting)
 	ownThreshold := cmp.Or(named.Detector.Threshold, detector.DefaultThreshold) != detector.DefaultThreshold
 	for _, part := range []struct {
 		setting        string
@@ -224,7 +225,7 @@ func (v Values) checkSize() error {
 		return nil
 	}
 	instead := "BACKEND=sim"
-	if v.Choice.Protocol.Style() != protocol.Library {
+	if catalog.StyleOf(v.Choice.Protocol) != catalog.Library {
 		instead += " or MONITOR=on"
 	}
 	return Wrongf("%d nodes: without a monitor a real cluster has at most %d; want fewer nodes, or %s", v.Nodes, MostAlone,
@@ -232,4 +233,6 @@ func (v Values) checkSize() error {
 }
 
 // TimingOf returns the intervals that the user has set, and the protocol's own for the others.
-func (v Values) TimingOf(s protocol.Spec) protocol.Timing { return v.intervals().Or(s.DefaultTiming()) }
+func (v Values) TimingOf(s protocol.Spec) protocol.Timing {
+	return v.intervals().Or(catalog.DefaultTiming(s))
+}

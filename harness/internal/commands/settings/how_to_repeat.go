@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness/internal/detectors"
 	"gossiprpc/harness/internal/support/commandhint"
 	"gossiprpc/harness/internal/support/targets"
@@ -71,7 +72,7 @@ func (v Values) Effective() (flags []string) {
 
 // Tuning returns the line of a recipe with all parameters of a detector, also those that have their defaults.
 func Tuning(d detectors.Detector) string {
-	var all any = d.Protocol.Parameters()
+	var all any = catalog.Values(d.Protocol)
 	if d.Folder != nil {
 		all = d.Folder.Parameters
 	}

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
@@ -40,7 +41,7 @@ func (v Values) watched() bool {
 
 // withoutRules returns the detector that [detectors.Detector.Base] names.
 func withoutRules(d detectors.Detector) detectors.Detector {
-	d.Parameters, d.Speed, d.Agree, d.Alone = protocol.DefaultParameters(d.Protocol), 1, false, d.Foreign()
+	d.Parameters, d.Speed, d.Agree, d.Alone = catalog.DefaultParameters(d.Protocol), 1, false, d.Foreign()
 	return d
 }
 

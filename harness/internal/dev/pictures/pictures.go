@@ -19,7 +19,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness/internal/lab/server"
 	"gossiprpc/harness/internal/lab/simfeed"
 	"gossiprpc/harness/sim"
@@ -199,7 +199,7 @@ type deathRun struct {
 }
 
 func simulate(nodes int) (*deathRun, error) {
-	spec, _ := protocol.ByName("brr")
+	spec, _ := catalog.ByName("brr")
 	c := sim.DefaultConfig(spec)
 	c.Nodes, c.Seed = nodes, 7
 	r := &deathRun{}

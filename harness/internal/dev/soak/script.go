@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
 	"gossiprpc/harness/scenario"
 )
@@ -19,7 +19,7 @@ type step struct {
 
 // clusterDurations determines the durations that depend on the cluster.
 type clusterDurations struct {
-	protocol.Parameters
+	catalog.Parameters
 	nodes int
 	speed float64
 }

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
 	"gossiprpc/harness/scenario"
 	"gossiprpc/harness/sim"
@@ -13,8 +13,8 @@ import (
 
 // scrrPace returns the pace of eight nodes of scrr.
 func scrrPace(speed float64) clusterDurations {
-	spec, _ := protocol.ByName("scrr")
-	p := clusterDurations{protocol.DefaultParameters(spec), len(eight), speed}
+	spec, _ := catalog.ByName("scrr")
+	p := clusterDurations{catalog.DefaultParameters(spec), len(eight), speed}
 	p.Timing = p.Timing.Scaled(speed)
 	return p
 }

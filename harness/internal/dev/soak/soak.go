@@ -31,6 +31,7 @@ import (
 	"sync"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/backend/local"
@@ -97,7 +98,7 @@ func Run(ctx context.Context, o Config, tell scenario.Events) (out Outcome, err 
 	if err != nil {
 		return Outcome{}, err
 	}
-	parameters := protocol.DefaultParameters(o.Protocol)
+	parameters := catalog.DefaultParameters(o.Protocol)
 	parameters.Timing = parameters.Timing.Scaled(o.Speed)
 	p := &episodeRunner{
 		session: session, pace: clusterDurations{parameters, o.Nodes, o.Speed},

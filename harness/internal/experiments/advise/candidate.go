@@ -6,13 +6,14 @@ import (
 	"slices"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 )
 
 // Candidate is a way to run the cluster.
 type Candidate struct {
-	protocol.Parameters
+	catalog.Parameters
 	Alone bool // no monitor: the nodes decide by themselves
 }
 
@@ -29,7 +30,7 @@ func kinds(nodes int, alone bool) []Candidate {
 	protocols := protocol.All()
 	slices.Reverse(protocols[:4]) // the original's, of which brr is the last
 	for _, p := range protocols {
-		c := Candidate{Parameters: protocol.DefaultParameters(p), Alone: alone}
+		c := Candidate{Parameters: catalog.DefaultParameters(p), Alone: alone}
 		all = append(all, c)
 		c.Freshness = protocol.Emission
 		// Without hearsay the rule of freshness makes no difference. Nodes that decide by themselves always
@@ -50,7 +51,7 @@ func kinds(nodes int, alone bool) []Candidate {
 // the node spreads. By emission, news that spreads slowly counts for less. Nodes that decide by themselves do
 // not wait for news.
 func (c Candidate) estimate(nodes int) time.Duration {
-	if c.Protocol.Style() == protocol.Library {
+	if catalog.StyleOf(c.Protocol) == catalog.Library {
 		return 3 * c.Timing.Fail
 	}
 	if c.Alone {
@@ -67,7 +68,7 @@ func (c Candidate) estimate(nodes int) time.Duration {
 // second suits protocols that relay news: for the same bytes and the same time to a verdict T_fail is longer,
 // so the nodes bear longer pauses.
 func (c Candidate) rounds() []float64 {
-	if c.Protocol.Style() == protocol.Library {
+	if catalog.StyleOf(c.Protocol) == catalog.Library {
 		return []float64{10} // as in its defaults
 	}
 	if c.Alone {
@@ -83,7 +84,7 @@ const beats = 20
 // with returns the candidate with this T_fail and as many gossip rounds in it. The intervals are no shorter
 // than a network with this delay allows.
 func (c Candidate) with(fail time.Duration, rounds float64, delay time.Duration) Candidate {
-	if c.Protocol.Style() == protocol.Library {
+	if catalog.StyleOf(c.Protocol) == catalog.Library {
 		delay /= 10 // its guarantee needs a T_fail of five round trips, and this gives ten
 	}
 	least := shortest(delay)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/door/textbook"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/internal/commands/settings"
@@ -16,11 +17,11 @@ func (q requirements) defaults() (all []Candidate) {
 	deciding := []string{settings.Library, "swim", "swim+2002", textbook.AllToAll.Name, textbook.Classic.Name}
 	for _, alone := range q.alone {
 		for _, name := range slices.Concat(protocol.Names(), deciding) {
-			spec, ok := protocol.ByName(name)
+			spec, ok := catalog.ByName(name)
 			if !ok || !alone && spec.Decides() {
 				continue
 			}
-			if c := q.withStall(Candidate{protocol.DefaultParameters(spec), alone}); q.bearsPause(c) {
+			if c := q.withStall(Candidate{catalog.DefaultParameters(spec), alone}); q.bearsPause(c) {
 				all = append(all, c)
 			}
 		}

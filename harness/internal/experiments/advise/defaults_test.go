@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/internal/needs"
 )
@@ -16,13 +16,13 @@ func TestSomethingFitsIfDefaultsDo(t *testing.T) {
 	needs.Seconds(t)
 	screen := terminal.On(io.Discard)
 	for _, delay := range needs.BySize([]int{300}, []int{1, 80, 300}) {
-		for _, name := range needs.BySize([]string{"random", "swim"}, append(protocol.Choices(), "library")) {
-			spec, _ := protocol.ByName(name)
+		for _, name := range needs.BySize([]string{"random", "swim"}, append(catalog.Choices(), "library")) {
+			spec, _ := catalog.ByName(name)
 			q := requirements{
 				Nodes: 4, Delay: time.Duration(delay) * time.Millisecond,
 				alone: []bool{spec.Decides()}, seed: 1,
 			}
-			usual, err := q.test(t.Context(), screen, Candidate{protocol.DefaultParameters(spec), q.alone[0]}, never)
+			usual, err := q.test(t.Context(), screen, Candidate{catalog.DefaultParameters(spec), q.alone[0]}, never)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/history"
 	"gossiprpc/harness/internal/commands/settings"
@@ -36,7 +37,7 @@ func readSearch(screen *terminal.Screen, v settings.Values) (intervalSearch, err
 	if v.Nodes > mostNodes {
 		return s, tooMany(v.Nodes)
 	}
-	s.Parameters = protocol.DefaultParameters(v.Choice.Protocol)
+	s.Parameters = catalog.DefaultParameters(v.Choice.Protocol)
 	s.Nodes, s.Seed, s.Timing, s.Power = v.Nodes, v.Seed, v.Choice.Timing, v.Power()
 	s.Loss, s.ServersLoss, s.Delay, s.Delays = v.Loss, v.ServersLoss, cmp.Or(v.Delay, sim.DefaultDelay().Low), v.Delays
 	s.Runs, s.Calm = budget(s.Nodes, s.Timing, v.Effort)

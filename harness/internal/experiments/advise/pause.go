@@ -4,7 +4,7 @@ import (
 	"math"
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/swim"
 )
 
@@ -12,9 +12,9 @@ import (
 func (c Candidate) pauseLimit(nodes int) (name string, limit time.Duration) {
 	_, stall := c.Timeouts()
 	switch {
-	case c.Protocol.Style() == protocol.Library:
+	case catalog.StyleOf(c.Protocol) == catalog.Library:
 		return "the library's limit for pauses (Config.Stall)", stall
-	case c.Protocol.Style() == protocol.SWIM:
+	case catalog.StyleOf(c.Protocol) == catalog.SWIM:
 		return "SWIM's shortest suspicion", shortestSuspicion(nodes, c.Timing.Heartbeat)
 	case c.Stall > 0:
 		return "--stall", stall
@@ -35,7 +35,7 @@ func (q requirements) leastLimit() time.Duration { return q.Pause * 3 / 2 }
 // withStall gives voting nodes a Stall that outlasts the user's pauses by T_fail/2 or more. Outage keeps its default,
 // so that a dead machine is detected no later. Stall is a multiple of T_fail, which a script can then vary.
 func (q requirements) withStall(c Candidate) Candidate {
-	c.Voting = protocol.Voting{}
+	c.Voting = catalog.Voting{}
 	fail := c.Timing.Fail
 	if outage, stall := c.Timeouts(); c.votes() && stall < q.Pause+fail/2 {
 		c.Outage, c.Stall = outage, (q.Pause + fail/2 + fail - 1).Truncate(fail)

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/detector"
-	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/harness/internal/trial"
@@ -38,8 +38,8 @@ func (q requirements) recommend(ctx context.Context, screen *terminal.Screen) (_
 func (q requirements) scouts(alone bool) (series []*trial.Series) {
 	candidates := kinds(q.Nodes, alone)[:4]
 	if alone { // fewer, because they take longer to simulate
-		library, _ := protocol.ByName(settings.Library)
-		candidates = []Candidate{candidates[0], {Parameters: protocol.DefaultParameters(library), Alone: true}}
+		library, _ := catalog.ByName(settings.Library)
+		candidates = []Candidate{candidates[0], {Parameters: catalog.DefaultParameters(library), Alone: true}}
 	}
 	for _, c := range candidates {
 		for _, rounds := range c.rounds() {
@@ -47,7 +47,7 @@ func (q requirements) scouts(alone bool) (series []*trial.Series) {
 			fail := float64(c.Timing.Fail) * float64(q.Within) / float64(c.estimate(q.Nodes))
 			c := q.tuned(c, time.Duration(fail), rounds)
 			calm := 10 * c.Timing.Gossip
-			if c.Protocol.Style() == protocol.Library {
+			if catalog.StyleOf(c.Protocol) == catalog.Library {
 				calm *= 10 // its traffic comes in bursts, one for each lost call
 			}
 			series = append(series, q.series(c, q.Loss, max(2, 8/q.deaths()), calm))

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/internal/support/commandhint"
 	"gossiprpc/harness/internal/trial"
@@ -21,7 +22,7 @@ const scriptName = "advice"
 func (c Candidate) ClusterLine(nodes int) string {
 	t := c.Timing
 	line := fmt.Sprintf("cluster %d %s heartbeat=%v", nodes, c.Protocol.Name, t.Heartbeat)
-	if c.Protocol.Style() != protocol.SWIM {
+	if catalog.StyleOf(c.Protocol) != catalog.SWIM {
 		line += fmt.Sprint(" gossip=", t.Gossip)
 	}
 	line += fmt.Sprint(" fail=", t.Fail)
@@ -103,7 +104,7 @@ func (q requirements) scriptCommands(file string, c Candidate) string {
 	if c.votes() {
 		outage, stall := c.Timeouts()
 		name, from = "stall", max(outage, round(stall/2))
-	} else if c.Protocol.Style() == protocol.SWIM {
+	} else if catalog.StyleOf(c.Protocol) == catalog.SWIM {
 		name, from = "heartbeat", c.Timing.Heartbeat/2
 	}
 	vary := fmt.Sprintf("%s=%s,%s,%s", name, brief(from), brief(2*from), brief(4*from))

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/harness/internal/detectors"
@@ -145,11 +145,11 @@ func TestWhetherAQuorumStopsTheVerdictsOnARack(t *testing.T) {
 
 // The command that advise prints varies the stall of voting nodes, so the script must show what that costs.
 func TestALongerStallLengthensTheScriptsDetectionTime(t *testing.T) {
-	spec, _ := protocol.ByName("library")
+	spec, _ := catalog.ByName("library")
 	q, previous := requirements{Nodes: 6, Within: 20 * time.Second, Racks: 3, Pause: time.Second}, time.Duration(0)
 	for _, stall := range []time.Duration{6 * time.Second, 12 * time.Second} {
 		var p prediction
-		p.Parameters, p.Alone = protocol.DefaultParameters(spec), true
+		p.Parameters, p.Alone = catalog.DefaultParameters(spec), true
 		p.Outage, p.Stall = 3*time.Second, stall
 		o := scenario.DefaultOptions()
 		o.Backend, o.Nodes, o.Seed, o.Runs, o.Unrecorded = sim.Backend{}, q.Nodes, 1, t.TempDir(), true

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/support/commandhint"
@@ -47,7 +48,7 @@ func (c Candidate) Processes() string {
 
 // library returns the end of the answer: the settings for programs with the Go library, if that was a candidate.
 func (q requirements) library(all []prediction) string {
-	i := slices.IndexFunc(all, func(p prediction) bool { return p.Protocol.Style() == protocol.Library })
+	i := slices.IndexFunc(all, func(p prediction) bool { return catalog.StyleOf(p.Protocol) == catalog.Library })
 	if i < 0 {
 		return ""
 	}

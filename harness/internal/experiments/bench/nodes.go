@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/backend/local"
 	"gossiprpc/harness/internal/interop"
@@ -84,8 +84,8 @@ func (m measurement) nodes(ctx context.Context, folder string) (figures []speedR
 		return nil, err
 	}
 	all := func(string) bool { return true }
-	random, _ := protocol.ByName("random")
-	spec := harness.ClusterSpec{Parameters: protocol.DefaultParameters(random), Nodes: clusterNodes, Unrecorded: true}
+	random, _ := catalog.ByName("random")
+	spec := harness.ClusterSpec{Parameters: catalog.DefaultParameters(random), Nodes: clusterNodes, Unrecorded: true}
 	spec.Timing = spec.Timing.Scaled(m.speed)
 	m.tell(what+": the clusters join", 0)
 	ctx, end := context.WithCancel(ctx)

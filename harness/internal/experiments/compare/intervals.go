@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/internal/commands/settings"
 )
@@ -65,7 +66,7 @@ func (c comparison) checkIntervals(out io.Writer) error {
 func (c comparison) explainIntervals() string {
 	var b strings.Builder
 	for _, note := range intervalNotes {
-		applies := func(of Contestant) bool { return !of.Foreign && of.Protocol.Style() == note.style }
+		applies := func(of Contestant) bool { return !of.Foreign && catalog.StyleOf(of.Protocol) == note.style }
 		if slices.ContainsFunc(c.contestants, applies) {
 			b.WriteString(note.text + "\n")
 		}
@@ -75,10 +76,10 @@ func (c comparison) explainIntervals() string {
 
 // intervalNotes has the kinds of detectors that use the intervals differently from the gossip protocols.
 var intervalNotes = []struct {
-	style protocol.Style
+	style catalog.Style
 	text  string
 }{
-	{protocol.SWIM, "SWIM derives its timeouts from the heartbeat interval, not from T_fail."},
-	{protocol.Library, "The library gossips only while something changes. Otherwise it makes one call every 0.75 T_fail."},
-	{protocol.Guest, "A plug-in detector may ignore some intervals: the template of 'new detector' ignores T_fail."},
+	{catalog.SWIM, "SWIM derives its timeouts from the heartbeat interval, not from T_fail."},
+	{catalog.Library, "The library gossips only while something changes. Otherwise it makes one call every 0.75 T_fail."},
+	{catalog.Guest, "A plug-in detector may ignore some intervals: the template of 'new detector' ignores T_fail."},
 }

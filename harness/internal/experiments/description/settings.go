@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/harness/internal/detectors"
@@ -131,7 +131,7 @@ func Of(c harness.ClusterSpec, hasIntervals bool, backend string, v settings.Val
 // AboutCrashes returns a sentence if a backend makes a crash look like another fault to the nodes of a cluster.
 func AboutCrashes(c harness.ClusterSpec, on harness.Backend) string {
 	relayed := on.Name() == "local" && harness.Can(on, "cut")
-	if !relayed || c.Protocol.Style() != protocol.Library {
+	if !relayed || catalog.StyleOf(c.Protocol) != catalog.Library {
 		return ""
 	}
 	return "On the backend local, a proxy still accepts connections for a killed node, so the library takes a crash " +

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strconv"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/trial"
@@ -136,8 +137,8 @@ func printFailed(out io.Writer, runs []caseRun) {
 
 // weight estimates the processor time of a run.
 func (p caseSettings) weight() float64 {
-	spec, _ := protocol.ByName(p.Protocol)
-	t := trial.Trial{Parameters: protocol.DefaultParameters(spec), Nodes: p.Nodes}
+	spec, _ := catalog.ByName(p.Protocol)
+	t := trial.Trial{Parameters: catalog.DefaultParameters(spec), Nodes: p.Nodes}
 	if p.Begin == scenario.AtRest {
 		t.Calm = t.SettleTime(p.Nodes) + t.RestPeriod(p.Nodes)
 	}

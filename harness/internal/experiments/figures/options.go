@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/harness/internal/trial"
@@ -52,7 +53,7 @@ func read(v settings.Values) Options {
 func (o Options) trials(n int, calm time.Duration) (all []trial.Trial) {
 	for _, p := range protocol.All() {
 		for _, rule := range trial.Rules(p) {
-			t := trial.Trial{Delay: sim.DefaultDelay().Low, Calm: calm, Parameters: protocol.DefaultParameters(p)}
+			t := trial.Trial{Delay: sim.DefaultDelay().Low, Calm: calm, Parameters: catalog.DefaultParameters(p)}
 			t.Nodes, t.Seed, t.Timing, t.Freshness = n, o.Seed, o.Timing, rule
 			all = append(all, t)
 		}

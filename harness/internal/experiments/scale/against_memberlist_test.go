@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/internal/needs"
@@ -43,8 +43,8 @@ func TestPrograms(t *testing.T) {
 // TestCompare checks that both results are printed, and that the comparison fails unless ours is
 // faster.
 func TestCompare(t *testing.T) {
-	brr, _ := protocol.ByName("brr")
-	o := Options{Parameters: protocol.DefaultParameters(brr), Nodes: 32}
+	brr, _ := catalog.ByName("brr")
+	o := Options{Parameters: catalog.DefaultParameters(brr), Nodes: 32}
 	ours := Report{
 		Steps: []Step{{Name: "joined", Took: time.Hour}, {Name: oneKilled, Took: 3 * time.Second}, {Name: "three", Took: time.Hour}},
 		Costs: []Cost{{Cores: 0.25}, {Cores: 0.5}}, Sent: 3000,

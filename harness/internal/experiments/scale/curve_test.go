@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/harness/internal/experiments/figures"
@@ -74,8 +74,8 @@ func TestCurve(t *testing.T) {
 // carried out.
 func TestWhatCannotBeRunEndsAll(t *testing.T) {
 	var out bytes.Buffer
-	brr, _ := protocol.ByName("brr")
-	o := Options{Parameters: protocol.DefaultParameters(brr), Nodes: 8, Runs: t.TempDir(), Programs: t.TempDir(), Crowds: 1}
+	brr, _ := catalog.ByName("brr")
+	o := Options{Parameters: catalog.DefaultParameters(brr), Nodes: 8, Runs: t.TempDir(), Programs: t.TempDir(), Crowds: 1}
 	grown, err := each(t.Context(), terminal.On(&out), []Options{o, o})
 	if err == nil || errors.Is(err, ErrFailed) || len(grown) != 0 {
 		t.Errorf("%v, %v, want the error of a program that is not there", grown, err)

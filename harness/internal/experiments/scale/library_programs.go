@@ -15,7 +15,7 @@ import (
 	"strings"
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
 	"gossiprpc/harness/internal/support/procusage"
@@ -97,9 +97,9 @@ func (m *members) runTrial(ctx context.Context, nodes int, calm time.Duration) (
 		return libraryResults{}, fmt.Errorf("after %d of %d pairs have met: %w", len(m.known), nodes*(nodes-1), err)
 	}
 	joined := time.Since(began)
-	swim, _ := protocol.ByName("swim") // its bound is long enough for both libraries
+	swim, _ := catalog.ByName("swim") // its bound is long enough for both libraries
 	t := trial.Trial{Warm: lastJoins, Calm: calm}
-	t.Parameters, t.Nodes, t.Alone, t.Seed = protocol.DefaultParameters(swim), nodes, true, rand.Uint64()
+	t.Parameters, t.Nodes, t.Alone, t.Seed = catalog.DefaultParameters(swim), nodes, true, rand.Uint64()
 	t.Timing.Fail = t.Timing.Gossip // for which the verdict must stand
 	h, err := t.Play(ctx, m)
 	if err == nil && history.Missed(h) > 0 {

@@ -16,7 +16,7 @@ import (
 	"strings"
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
 	"gossiprpc/harness/internal/backend/kubernetes"
@@ -25,7 +25,7 @@ import (
 
 // Options are the settings of a run.
 type Options struct {
-	protocol.Parameters
+	catalog.Parameters
 	Nodes    int // at least 6
 	Seed     uint64
 	Runs     string              // folder that the run's own folder is made in

@@ -16,6 +16,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/backend/local"
@@ -31,13 +32,13 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 func TestASmallRun(t *testing.T) {
 	needs.Minutes(t)
 	needs.Processes(t)
-	spec, _ := protocol.ByName("brr")
+	spec, _ := catalog.ByName("brr")
 	programs, err := local.Build(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
 	o := Options{
-		Parameters: protocol.DefaultParameters(spec), Nodes: 12, Seed: 7, Runs: t.TempDir(), Programs: programs,
+		Parameters: catalog.DefaultParameters(spec), Nodes: 12, Seed: 7, Runs: t.TempDir(), Programs: programs,
 		Crowd: filepath.Join(t.TempDir(), "gossip-crowd"), Crowds: 2, Calm: time.Second, Tell: func(line string) { t.Log(line) },
 	}
 	folder := ""

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/internal/commands"
 	"gossiprpc/harness/internal/commands/settings"
@@ -114,7 +115,7 @@ func newCasesSweep(ctx context.Context, out io.Writer, in settings.Input, vary [
 	names := slices.DeleteFunc(protocol.Names(), func(name string) bool {
 		for _, p := range s.Points {
 			d := p.values.Choice
-			d.Protocol, _ = protocol.ByName(name)
+			d.Protocol, _ = catalog.ByName(name)
 			if err := d.Validate(); err != nil && p.values.Choice.Validate() == nil {
 				fmt.Fprintf(out, "%s is skipped: %v\n", name, err)
 				leftOut = append(leftOut, name+", which cannot run with these settings")

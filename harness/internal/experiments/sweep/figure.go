@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/internal/commands/legend"
 	"gossiprpc/harness/internal/experiments/description"
@@ -129,7 +130,7 @@ func (s *Sweep) phrases(p *Point, from, to int) string {
 
 // spelledOut adds its title to a gossip protocol's abbreviation.
 func spelledOut(name string) string {
-	if p, ok := protocol.ByName(name); ok && p.Offset != nil && p.Name == name && slices.Contains(protocol.Names(), name) {
+	if p, ok := catalog.ByName(name); ok && p.Offset != nil && p.Name == name && slices.Contains(protocol.Names(), name) {
 		return name + " (" + p.Title + ")"
 	}
 	return name

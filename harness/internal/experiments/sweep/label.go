@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/commands/settings"
 	"gossiprpc/harness/internal/detectorcheck"
@@ -83,7 +83,7 @@ func (s *Sweep) checkOptions() error {
 // hasRounds reports whether the nodes of a point gossip in rounds, which may be aligned.
 func (p *Point) hasRounds() bool {
 	spec := p.rehearsal.Cluster.Protocol
-	return !spec.Decides() || spec.Style() == protocol.Library
+	return !spec.Decides() || catalog.StyleOf(spec) == catalog.Library
 }
 
 // describeCluster returns the settings of a cluster, in the form of a script's cluster line.

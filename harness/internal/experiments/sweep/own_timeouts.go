@@ -3,8 +3,8 @@ package sweep
 import (
 	"slices"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/detector"
-	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/internal/detectors"
 )
 
@@ -17,7 +17,7 @@ func (p *Point) aboutOwnTimeouts() string {
 		return "The timeouts of " + d.Label() + " follow its parameters, not T_fail."
 	case d.Runs == detectors.Memberlist:
 		return "The timeouts of memberlist follow the heartbeat interval, not T_fail."
-	case c.Protocol.Style() == protocol.SWIM:
+	case catalog.StyleOf(c.Protocol) == catalog.SWIM:
 		return "The timeouts of " + c.Protocol.Name + " follow the heartbeat interval, and T_fail sets how often its " +
 			"nodes call a failed one again."
 	case c.Detector.Rule == detector.Phi:

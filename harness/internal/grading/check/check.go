@@ -9,6 +9,7 @@ import (
 	"runtime"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/internal/backend/usernode"
 )
@@ -46,7 +47,7 @@ type step struct {
 type runningCheck struct {
 	options Options
 	nodes   *usernode.Nodes
-	params  protocol.Parameters
+	params  catalog.Parameters
 }
 
 // Steps returns the number of steps.
@@ -61,7 +62,7 @@ func FastTiming() protocol.Timing { return protocol.DefaultTiming().Scaled(speed
 // Run checks a program. The report says what it does wrong. An error means that the command cannot start a
 // node, or that the check itself has failed.
 func Run(ctx context.Context, o Options) (Report, error) {
-	c := &runningCheck{options: o, params: protocol.DefaultParameters(o.Protocol)}
+	c := &runningCheck{options: o, params: catalog.DefaultParameters(o.Protocol)}
 	r := Report{
 		Version: FormatVersion, Command: o.Command, Protocol: o.Protocol.Name, Seed: o.Seed, Folder: o.Folder,
 		Steps: make([]Step, len(ladder)),

@@ -18,6 +18,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/program"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness/internal/grading/check/judge"
@@ -51,10 +52,10 @@ func ourNode(t *testing.T) string {
 
 func climber(t *testing.T, name, command string) *runningCheck {
 	t.Helper()
-	spec, _ := protocol.ByName(name)
+	spec, _ := catalog.ByName(name)
 	c := &runningCheck{
 		options: Options{Command: command, Protocol: spec, Seed: 1, Folder: t.TempDir()},
-		params:  protocol.DefaultParameters(spec),
+		params:  catalog.DefaultParameters(spec),
 	}
 	if err := c.prepare(); err != nil {
 		t.Fatal(err)
@@ -98,7 +99,7 @@ func TestFirstStepFails(t *testing.T) {
 	} {
 		t.Run(want, func(t *testing.T) {
 			t.Parallel()
-			spec, _ := protocol.ByName("rr")
+			spec, _ := catalog.ByName("rr")
 			var ended []Step
 			r, err := Run(t.Context(), Options{
 				Command: command, Protocol: spec, Folder: t.TempDir(), Ended: func(s Step) { ended = append(ended, s) },
@@ -152,7 +153,7 @@ func leaveStray(t *testing.T, check func(Options) error) {
 		_, err := os.ReadFile(dir + "/held")
 		read <- err
 	}()
-	spec, _ := protocol.ByName("rr")
+	spec, _ := catalog.ByName("rr")
 	err := check(Options{
 		Command:  fmt.Sprintf("cd '%s'; setsid sh -c 'echo >started; exec sleep 100' 1<>held & read x <'%[1]s/started'; exit 3 # {port}", dir),
 		Protocol: spec, Folder: t.TempDir(),
@@ -198,7 +199,7 @@ func TestUnmarked(t *testing.T) {
 }
 
 func TestWrongCommands(t *testing.T) {
-	spec, _ := protocol.ByName("rr")
+	spec, _ := catalog.ByName("rr")
 	for _, command := range []string{"", "node", "node {prot}"} {
 		o := Options{Command: command, Protocol: spec, Folder: t.TempDir()}
 		if _, err := Run(t.Context(), o); !errors.Is(err, ErrCommand) {
@@ -250,8 +251,8 @@ func TestHangingUpIsNoMisuse(t *testing.T) {
 
 // TestBusyMachineGetsMoreTime checks that a wait goes on after a pause between heartbeats.
 func TestBusyMachineGetsMoreTime(t *testing.T) {
-	spec, _ := protocol.ByName("rr")
-	s := &stepEnvironment{params: protocol.DefaultParameters(spec), began: time.Now().Add(-20 * time.Second)}
+	spec, _ := catalog.ByName("rr")
+	s := &stepEnvironment{params: catalog.DefaultParameters(spec), began: time.Now().Add(-20 * time.Second)}
 	s.params.Timing = s.params.Timing.Scaled(speed)
 	for _, c := range []struct {
 		pause time.Duration // until the last second

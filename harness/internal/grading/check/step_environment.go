@@ -14,7 +14,7 @@ import (
 	"sync"
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness/internal/backend/child"
 	"gossiprpc/harness/internal/backend/usernode"
 	"gossiprpc/harness/internal/grading/check/judge"
@@ -28,7 +28,7 @@ import (
 type stepEnvironment struct {
 	ctx    context.Context
 	cancel context.CancelFunc
-	params protocol.Parameters
+	params catalog.Parameters
 	nodes  *usernode.Nodes
 	draw   *rand.Rand
 	log    string // file with the program's output

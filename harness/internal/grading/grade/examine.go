@@ -13,7 +13,7 @@ import (
 	"sync"
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness/internal/backend/usernode"
 	"gossiprpc/harness/internal/grading/check"
 )
@@ -201,14 +201,14 @@ func (j gradingRequest) climb(ctx context.Context, self string, began func(check
 	if j.Isolation == notIsolated {
 		processes += threadsOf(cmp.Or(j.User, os.Geteuid())) // the system counts these too
 	}
-	spec, known := protocol.ByName(j.Protocol)
+	spec, known := catalog.ByName(j.Protocol)
 	if !known {
 		return fmt.Errorf("unknown protocol %q", j.Protocol)
 	}
 	// Errors about the command must show it as the student wrote it, so it is checked before confined wraps it.
 	nodes, err := usernode.New(j.Command, usernode.All)
 	if err == nil {
-		err = nodes.Check(protocol.DefaultParameters(spec), false)
+		err = nodes.Check(catalog.DefaultParameters(spec), false)
 	}
 	if err != nil {
 		return err

@@ -15,7 +15,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/lab/websim"
 	"gossiprpc/harness/scenario"
@@ -77,7 +77,7 @@ func control(c *liveCluster, token string) (http.Handler, error) {
 	}
 	lab := &viewer.LabControl{
 		Act: "act", Header: tokenHeader, Token: token, Acts: actsOn(c.options.Backend, c.paced),
-		Protocols: protocol.Choices(), Scripts: scripts, MostNodes: MostNodes,
+		Protocols: catalog.Choices(), Scripts: scripts, MostNodes: MostNodes,
 	}
 	page, err := withAuthors(viewer.PageConfig{Streams: []viewer.Feed{{SSE: "events"}}, Lab: lab})
 	if err != nil {
@@ -174,8 +174,8 @@ type settings struct {
 
 // anew returns a function that replaces the current cluster by a new one.
 func (c *liveCluster) anew(a settings) (func(context.Context) error, error) {
-	if _, ok := protocol.ByName(a.Protocol); a.Protocol != "" && !ok {
-		return nil, fmt.Errorf("protocol %q: want one of %s", a.Protocol, strings.Join(protocol.Choices(), ", "))
+	if _, ok := catalog.ByName(a.Protocol); a.Protocol != "" && !ok {
+		return nil, fmt.Errorf("protocol %q: want one of %s", a.Protocol, strings.Join(catalog.Choices(), ", "))
 	}
 	if a.Nodes != 0 && (a.Nodes < 2 || a.Nodes > MostNodes) {
 		return nil, fmt.Errorf("%d nodes: want 2 to %d", a.Nodes, MostNodes)

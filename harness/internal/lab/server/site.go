@@ -16,7 +16,7 @@ import (
 	"strings"
 
 	"gossiprpc/docs/tutorial"
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness/internal/lab/websim"
 	"gossiprpc/internal/viewer"
 )
@@ -141,7 +141,7 @@ func sitePage(name string, protocols []string) ([]byte, error) {
 		return nil, err
 	}
 	c := viewer.PageConfig{Lab: &viewer.LabControl{
-		Acts: websim.Acts(), Protocols: protocol.Choices(), Settings: []string{"fail", "delay", "drift"},
+		Acts: websim.Acts(), Protocols: catalog.Choices(), Settings: []string{"fail", "delay", "drift"},
 		Beside: map[string]string{alonePage: besidePage, besidePage: alonePage + "#seed=1"}[name], Scripts: scripts,
 		MostNodes: websim.MostNodes,
 	}}

@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
+	"gossiprpc/gossipnode/process"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/sim"
@@ -124,7 +126,7 @@ func count(n *int, yes bool) {
 	}
 }
 
-func compareNode(t *testing.T, w *World, s *viewer.State, n *protocol.Node, index map[gossip.Address]int) {
+func compareNode(t *testing.T, w *World, s *viewer.State, n *process.Node, index map[gossip.Address]int) {
 	t.Helper()
 	known := 0
 	for e := range n.Endpoints() {
@@ -148,7 +150,7 @@ func compareNode(t *testing.T, w *World, s *viewer.State, n *protocol.Node, inde
 // TestWatchingChangesNothing checks that a watched world handles as many events as an
 // unwatched one with the same seed.
 func TestWatchingChangesNothing(t *testing.T) {
-	spec, _ := protocol.ByName("scrr")
+	spec, _ := catalog.ByName("scrr")
 	c := sim.DefaultConfig(spec)
 	c.Nodes, c.Seed = 9, 5
 	plain, err := sim.New(c)

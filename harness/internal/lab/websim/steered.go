@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/lab/simfeed"
@@ -46,10 +47,10 @@ func DefaultSettings() Settings {
 
 // config returns the configuration of a world, or an error if s is invalid.
 func (s Settings) config() (sim.Config, error) {
-	spec, ok := protocol.ByName(s.Protocol)
+	spec, ok := catalog.ByName(s.Protocol)
 	switch {
 	case !ok:
-		return sim.Config{}, fmt.Errorf("protocol %q: want one of %s", s.Protocol, strings.Join(protocol.Choices(), ", "))
+		return sim.Config{}, fmt.Errorf("protocol %q: want one of %s", s.Protocol, strings.Join(catalog.Choices(), ", "))
 	case s.Nodes < 2 || s.Nodes > MostNodes:
 		return sim.Config{}, fmt.Errorf("%d nodes: want 2 to %d", s.Nodes, MostNodes)
 	case s.Speed < 0.1 || s.Speed > 50:

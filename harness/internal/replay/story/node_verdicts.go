@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/script/timeline"
@@ -79,7 +80,7 @@ func (j *NodeVerdictReporter) Put(at time.Duration, e viewer.Event) {
 }
 
 // Votes reports whether the nodes of a protocol vote on failures when they have no monitor.
-func Votes(s protocol.Spec) bool { return protocol.Parameters{Protocol: s}.Votes(!s.Decides()) }
+func Votes(s protocol.Spec) bool { return catalog.Parameters{Protocol: s}.Votes(!s.Decides()) }
 
 // Suspects reports whether the web UI shows an opinion as a suspicion. A member that has left is not suspected.
 func Suspects(o harness.Opinion) bool { return o == harness.Suspected || o == harness.Failed }

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/agreement"
+	"gossiprpc/gossipnode/catalog"
+	"gossiprpc/gossipnode/door"
 	"gossiprpc/gossipnode/process"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/gossipnode/swim"
@@ -138,9 +140,9 @@ func (n *narratedNode) observe(now time.Time, ev protocol.Event, effects []proto
 			n.put(viewer.Opinion{
 				Node: n.self, Of: n.stream.Node(n.now, e.Peer), Suspect: e.Suspected, Why: n.reason(ev, e),
 			})
-		case protocol.Noted:
+		case door.Note:
 			n.put(viewer.Note{Node: n.self, Of: n.stream.Node(n.now, e.Peer), Text: e.Text})
-		case protocol.Decided:
+		case agreement.Event:
 			if !run.Alone && (e.Kind == agreement.Failed || e.Kind == agreement.Returned) {
 				n.put(viewer.Decision{Node: n.self, Of: n.stream.Node(n.now, e.Node), Failed: e.Kind == agreement.Failed})
 			}
@@ -156,7 +158,7 @@ func (n *narratedNode) reason(cause protocol.Event, e protocol.OpinionChanged) s
 	r, _ := cause.(protocol.Receive)
 	probe, _ := r.Message.(gossip.Probe)
 	accuses := func(u swim.Update) bool { return u.Member == e.Peer && u.Status != swim.Alive }
-	if e.Reason == protocol.Unanswered && slices.ContainsFunc(probe.Updates, accuses) {
+	if e.Reason == catalog.Unanswered && slices.ContainsFunc(probe.Updates, accuses) {
 		return "told by " + n.stream.Label(n.stream.Node(n.now, r.From))
 	}
 	return string(e.Reason)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"gossiprpc/gossipnode/agreement"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/internal/replay/story"
@@ -53,8 +54,8 @@ func (n *narratedNode) setStatus(a gossip.Address, was, now harness.Opinion) {
 
 // voterReasons says why a node that votes begins or ceases to suspect a member, by the member's new status.
 var voterReasons = map[harness.Opinion]string{
-	harness.Suspected: string(protocol.Unanswered),
+	harness.Suspected: string(catalog.Unanswered),
 	harness.Failed:    "votes of others",
 	harness.Alive:     string(protocol.Heard),
-	harness.Left:      string(protocol.Departed),
+	harness.Left:      string(catalog.Departed),
 }

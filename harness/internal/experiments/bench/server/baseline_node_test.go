@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/machine"
 )
@@ -27,7 +27,7 @@ func (c counted) Step(now time.Time, ev machine.Event) []machine.Effect {
 
 // A baseline with too many calls would flatter the node.
 func TestBareMakesAsManyCallsAsANode(t *testing.T) {
-	random, _ := protocol.ByName("random")
+	random, _ := catalog.ByName("random")
 	c, calls := sim.DefaultConfig(random), 0.0
 	c.Wrap = func(l sim.Life, m machine.Machine) machine.Machine {
 		if l.Name == "node3" {

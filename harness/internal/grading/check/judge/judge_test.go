@@ -11,6 +11,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
@@ -31,7 +32,7 @@ func TestTranscripts(t *testing.T) {
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			var name string
 			d.MaybeScanArgs(t, "protocol", &name)
-			spec, _ := protocol.ByName(cmp.Or(name, "random"))
+			spec, _ := catalog.ByName(cmp.Or(name, "random"))
 			tr := transcriptOf(t, spec, d.Input)
 			c := judgeNamed(t, d)(tr)
 			if c == nil {
@@ -67,7 +68,7 @@ func judgeNamed(t *testing.T, d *datadriven.TestData) Judge {
 
 func transcriptOf(t *testing.T, spec protocol.Spec, text string) Transcript {
 	tr := Transcript{
-		Parameters: protocol.DefaultParameters(spec), Addresses: map[string]gossip.Address{},
+		Parameters: catalog.DefaultParameters(spec), Addresses: map[string]gossip.Address{},
 		Ring: []string{"peer1", "peer2", Node, "peer3", "peer4", "peer5", "peer6", "peer7"},
 	}
 	tr.Timing = tr.Timing.Scaled(5)

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
 )
@@ -36,7 +36,7 @@ type Message struct {
 
 // Transcript is what has happened so far.
 type Transcript struct {
-	protocol.Parameters
+	catalog.Parameters
 	Addresses map[string]gossip.Address // of all processes, by name
 	Ring      []string                  // the provider's list in join order
 	Messages  []Message                 // in the order of their times

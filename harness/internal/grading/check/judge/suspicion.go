@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
 )
@@ -94,7 +94,7 @@ func Suspects(silent string, since time.Duration) Judge {
 // early reports whether a suspicion came clearly before T_fail. The sequence check may suspect a node
 // sooner.
 func (t Transcript) early(of string, when time.Duration) bool {
-	return t.Protocol.Style() != protocol.SequenceCheck && when-t.heard(of, when) < t.Timing.Fail*3/4
+	return catalog.StyleOf(t.Protocol) != catalog.SequenceCheck && when-t.heard(of, when) < t.Timing.Fail*3/4
 }
 
 // late reports whether the program still reported a peer as alive after nearly three times T_fail. A correct node can

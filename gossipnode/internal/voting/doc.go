@@ -1,0 +1,67 @@
+// Package voting lets nodes declare failures without a monitor. It is a pure state machine, which runs inside a
+// [protocol.Node].
+//
+// # The three rules for a verdict
+//
+//  1. A member has failed when the node's own calls to it fail, and half of the members agree.
+//  2. An absent member counts for 30*T_fail, or Stall+2*T_fail if that is longer, and then no longer. So a group without
+//     a majority waits that long, and then goes on by itself. A new process counts the names that it is told in the
+//     same way.
+//  3. A node that reaches fewer voters than [catalog.Voting.Quorum], itself included, is cut off. It declares nobody
+//     failed, however long that lasts.
+//
+// Package agreement does the counting: rule 1 in its decide.go, and the others in its majority.go. This package gives it
+// the evidence, in Voter.decide. Stall and Outage are the timeouts of [catalog.Voting].
+//
+// # Reading the package
+//
+// A [Voter] has a gossiper of package protocol, and tells it what to do. The gossiper asks back only through
+// [protocol.Policy]. Begin with voter.go:
+//
+//	call.go, slow_answers.go   pending calls, and when they count as unanswered
+//	probes.go                  calls to silent members; a knock is a TCP probe
+//	uncalled.go                noticing that no peer can call the node
+//
+// [Quiet] is the library's node: a Voter that pauses its rounds while nothing changes. It overrides only the methods of
+// [protocol.Strategy]. Wherever else a Voter acts differently for it, the code tests the field quiet. Begin with
+// quiet.go:
+//
+//	successor.go, news.go         what it sends in place of whole gossip
+//	seeds.go, joining.go          how it joins
+//	callback.go, identity.go      which messages and answers it believes
+//	ready.go, lockout.go          when it is ready
+//	search.go, roll_call.go       looking for failed members, and dismissing one
+//
+// The queries Ready, Accepted, JoinedAt and LockedOutBy of Quiet, and HasLeft, HasRoomFor and Remembers of Voter, also
+// work on nil, which stands for a node with another strategy.
+//
+// # Membership
+//
+// All nodes that vote follow the same rules of membership, quiet or not. The rules are methods of
+// Voter, and package agreement counts the members for them. These invariants hold:
+//
+// Who is a member (confirm_alive.go):
+//
+//   - A name is a member only after a sign of life: a message, an answer, or a relayed heartbeat that is younger than
+//     T_fail. The heartbeat does not count if its sender suspects the member. Each other name gets one call.
+//   - At most [agreement.MaxMembers] members are in the matrix. Further names are refused: see [Voter.HasRoomFor].
+//
+// Which process it is (process.go):
+//
+//   - A process is a name and a generation. Of two processes, the one with the higher generation is the present one.
+//   - A running node that hears of its own departure, or of a later version of itself, takes a higher generation. A
+//     peer that holds such a record sends it. So neither a quick restart nor a wrong clock can hide a process.
+//
+// When it has left (farewell.go, departed.go, dismissal.go):
+//
+//   - A node that leaves calls its peers until one that stays has acknowledged that, or Stall has passed.
+//   - A process that has left has no vote and gets no verdict. No relayed entry brings it back, not even from a
+//     Python node, which never forgets a name. Only a tentative dismissal can be withdrawn.
+//   - A peer that accuses such a process gets its departure in reply.
+//
+// When it is forgotten (forget.go):
+//
+//   - A member that has left is dropped at once, and a failed one after 9*T_fail or 3*Stall, whichever is longer. Only
+//     a record stays, which costs no gossip. A node with a monitor keeps the endpoint for a day, for its reports.
+//   - A node that lacks a majority drops no member.
+package voting

@@ -1,0 +1,153 @@
+package voting
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"gossiprpc/gossipnode/catalog"
+	"gossiprpc/internal/gossip"
+)
+
+// An answer can be slow for two reasons, which the node tracks separately. The peer may be far away, which says
+// nothing about other peers, so each peer has its own answer time. Or the machines may be busy, which delays all
+// answers. The gossiper's lag estimates this delay.
+
+func (n *Voter) lag() time.Duration {
+	lag, _ := n.gossiper.Lag()
+	return lag
+}
+
+// shortestRoundTrip is a peer's shortest recent round-trip time, and when it was measured.
+type shortestRoundTrip struct{ took, at time.Duration }
+
+// quickestLasts is how long a peer's shortest round-trip time stays valid, as a multiple of T_fail. It expires
+// because the peer may move to a more distant machine.
+const quickestLasts = 30
+
+// noteAnswerTime records how long a peer took to answer a call.
+func (n *Voter) noteAnswerTime(c call) {
+	if n.Peer(c.To) == nil && !slices.Contains(n.list, c.To) {
+		return // an entry for an unknown address would never be removed
+	}
+	last, known := n.quickest[c.To]
+	if took := n.clock - c.At; !known || took <= last.took || n.clock-last.at > quickestLasts*n.timing.Fail {
+		n.quickest[c.To] = shortestRoundTrip{took, n.clock}
+	}
+}
+
+// noteBacklog checks, for an answered call, whether the node is behind with its own event queue. An answer that is
+// read more than T_fail after the call must have waited in that queue, where newer signs of life may still be
+// waiting.
+//
+// The backlog ends with the next timely answer, or after T_fail without a late one. Calls from before a stall of the
+// node are no sign of a backlog.
+func (n *Voter) noteBacklog(c call) {
+	n.backlogUntil = 0
+	if n.clock-c.At > n.timing.Fail && !n.instant(c.At).Before(n.state.Woke()) {
+		n.backlogUntil = n.clock + n.timing.Fail
+	}
+}
+
+// backlogged reports whether the node is so far behind with its events that failed calls must not count. A quiet node
+// never is: its calls have a long timeout, so an answer after T_fail may come from a stalled peer.
+func (n *Voter) backlogged() bool { return n.quiet == nil && n.clock < n.backlogUntil }
+
+// lateAfter returns how long a call may be pending before it counts as unanswered. For a quiet node the time grows when
+// all answers are slow, because a late answer then says little about its peer.
+func (n *Voter) lateAfter(peer gossip.Address) time.Duration {
+	if n.quiet == nil {
+		return catalog.AnswerWait(n.timing)
+	}
+	return max(catalog.AnswerWait(n.timing), n.answerWindow(peer))
+}
+
+// behind reports whether the node has a backlog, or is building one up because answers take longer than a round.
+func (n *Voter) behind() bool { return n.backlogged() || n.lag() > n.timing.Gossip && n.congested() }
+
+// answerTime returns how long a call to a peer takes when nobody is busy, or 0 if the peer has never answered. It
+// allows two round trips, because the call may need a new connection.
+func (n *Voter) answerTime(peer gossip.Address) time.Duration {
+	return min(2*n.quickest[peer].took, catalog.AnswerWait(n.timing))
+}
+
+// answerWindow returns the time within which a running peer normally answers a call.
+func (n *Voter) answerWindow(peer gossip.Address) time.Duration {
+	return max(n.timing.Fail/12, n.answerTime(peer)+4*n.lag())
+}
+
+// knockTimeout returns the timeout of a TCP probe. It is longer for a peer that has never answered, which may be far
+// away.
+func (n *Voter) knockTimeout(peer gossip.Address) time.Duration {
+	if _, known := n.quickest[peer]; !known {
+		return max(n.answerWindow(peer), n.timing.Fail/4)
+	}
+	return n.answerWindow(peer)
+}
+
+// expiresAt gives a call one round, but at least [catalog.AnswerWait]. Its answer still counts after that.
+// No call of a quiet node expires: it looks for late calls at its heartbeats.
+func (n *Voter) expiresAt(c call) time.Duration {
+	if n.quiet != nil || c.expired || c.knockFor > 0 {
+		return math.MaxInt64
+	}
+	return c.At + max(n.timing.Gossip, catalog.AnswerWait(n.timing))
+}
+
+// expireCalls counts the overdue calls as failed. A verdict waits for such calls, so they must not wait for the next
+// heartbeat, or for their timeout.
+func (n *Voter) expireCalls() {
+	for _, c := range n.sortedCalls(func(c call) bool { return n.clock >= n.expiresAt(c) }) {
+		c.expired = true
+		if n.track(c.id, c.purpose); !n.backlogged() {
+			n.decide(n.asUnanswered(c, failed))
+		}
+	}
+}
+
+// congested reports whether too many of the node's calls are pending. A call to a distant peer counts only once its
+// answer is due. A call to a peer that is not expected to answer counts only while other answers are slow too.
+func (n *Voter) congested() bool {
+	waiting := 0
+	for _, c := range n.calls {
+		if c.isSearch || c.knockFor > 0 || n.late(c) {
+			continue // most searches are never answered, and must not hold up calls to members
+		}
+		due := n.clock-c.At+n.timing.Heartbeat/2 >= n.answerTime(c.To)
+		if due && (!n.state.Doubtful(c.To) || n.lag() > n.timing.Heartbeat) {
+			waiting++
+		}
+	}
+	return waiting >= maxWaiting
+}
+
+// delay returns what a quiet node takes from an answer for its estimate of the lag: see [protocol.Gossiper.CorrectLag].
+// It counts only the time by which the answer exceeded the peer's usual answer time.
+func (n *Quiet) delay(c call, lag time.Duration) (_, took time.Duration) {
+	// Searches do not count. An alias has no usual answer time, because it leads to near and far members.
+	if c.isSearch {
+		return lag, lag
+	}
+	n.lastAnswered = max(n.lastAnswered, c.At)
+	// Ignore the delay if later calls were answered first, because then only this peer was slow. Also ignore it if
+	// the node itself was stalled.
+	if n.lastAnswered > c.At+n.timing.Heartbeat || n.instant(c.At).Before(n.state.Woke()) {
+		return lag, lag
+	}
+	// A calm node makes so few calls that an old slow answer would count for many seconds. So start afresh.
+	if n.calm() {
+		lag = 0
+	}
+	// The increase is capped. Otherwise, after one network stall, no call would count as late for many seconds.
+	return lag, min(n.clock-c.At-n.answerTime(c.To), n.timing.Fail/2)
+}
+
+// CallTimeout returns the shortest timeout of a call to a peer. The protocol limits the pending calls itself, and a long
+// timeout lets a stalled peer answer when it resumes. A dead machine would only make the kernel repeat its attempts to
+// connect.
+func (n *Quiet) CallTimeout(peer gossip.Address) time.Duration {
+	if n.state.Unreachable(peer) {
+		return n.timing.Fail
+	}
+	return max(2*n.timing.Fail, n.stall)
+}

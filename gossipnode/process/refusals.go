@@ -1,0 +1,105 @@
+package process
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"gossiprpc/gossipnode/agreement"
+	"gossiprpc/gossipnode/internal/voting"
+	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/internal/gossip"
+	"gossiprpc/internal/machine"
+)
+
+// Nodes that reach their own verdicts take an answer for a sign of life. This file has their rules for incoming calls.
+
+// otherNode is part of the fault text for a message that was meant for another node. These messages arrive because IP
+// addresses are reused.
+const otherNode = "is not here: its name leads to"
+
+// isLeaving is the end of the fault text with which a voting node refuses calls while it leaves.
+const isLeaving = "is leaving the cluster"
+
+// isFull is part of the fault text with which a voting node refuses a new member for lack of room.
+const isFull = "the cluster is full"
+
+// libraryState is the part of a [Machine] that only a voting node uses.
+type libraryState struct {
+	// refusal is the fault text of a full cluster that has refused the node, until a call succeeds.
+	refusal string
+	// listed is set once a peer's gossip or answer has shown that it lists this node.
+	listed bool
+	// answeredBy is the target of the latest call that was answered.
+	answeredBy gossip.Address
+	// calledBack is the target of the latest call back.
+	calledBack gossip.Address
+	// warnsAgainAt is the time from which a failed call back clears Machine.unreached.
+	warnsAgainAt time.Time
+}
+
+// refuseAsMember refuses a message to the name to if an answer would mislead its sender. It reports whether it did so.
+func (p *Machine) refuseAsMember(to gossip.Address, m machine.Message) bool {
+	switch misdirected := to != p.config.Self; {
+	case misdirected && p.meansAnother(to):
+		p.emit(machine.Reply{Fault: leadsTo(to, string(p.config.Self))})
+	// Read the summary all the same. The refusal makes the caller gossip, from which the node learns the names of the
+	// members.
+	case misdirected && p.checksOnAnother(m):
+		p.emit(machine.Reply{Fault: leadsTo(to, string(p.config.Self))})
+		p.noteCall(to, m)
+		p.feed(protocol.Receive{From: m.From, Message: m.Message})
+	// Refuse the call, so that a peer that is also leaving goes on to tell a node that stays.
+	case p.leaving && p.isVoter() && p.node.Understands(m.Message):
+		p.emit(machine.Reply{Fault: fmt.Sprintf("%s %s", p.config.Self, isLeaving)})
+		p.feed(protocol.Receive{From: m.From, Message: m.Message})
+	case !p.node.Voter.HasRoomFor(m.From):
+		p.emit(machine.Reply{Fault: fmt.Sprintf("%s does not take %s in, because %s: at most %d members can vote",
+			p.config.Self, m.From, isFull, agreement.MaxMembers)})
+	default:
+		return false
+	}
+	return true
+}
+
+// isVoter reports whether the node runs a gossip protocol with votes.
+func (p *Machine) isVoter() bool { return p.node != nil && p.node.Voter != nil }
+
+func leadsTo(name gossip.Address, other string) string {
+	return fmt.Sprintf("%s %s %s", name, otherNode, other)
+}
+
+// isMemberRefusal reports whether an error comes from the peer's refuseAsMember.
+func isMemberRefusal(err *machine.CallError) bool {
+	return err.Fault && (strings.Contains(err.Text, otherNode) || strings.Contains(err.Text, isLeaving))
+}
+
+// meansAnother reports whether a name is that of another node, whose sign of life an answer would be. An unknown name
+// is taken for an alias of this node.
+func (p *Machine) meansAnother(to gossip.Address) bool {
+	return p.node.Knows(to) && (p.votes != NoVotes || p.node.Protocol().Decides())
+}
+
+// isStrayCallBack reports whether a message is a call back to another name. It does not show that this node can be
+// called by its own.
+func (p *Machine) isStrayCallBack(to gossip.Address, m machine.Message) bool {
+	return p.votes == VotesQuietly && to != p.config.Self && voting.IsCallBack(m.Message)
+}
+
+// checksOnAnother reports whether a message to an unknown name is a summary, and no peer has listed this node yet. The
+// summary cannot be a check on this node then. A caller of an earlier release reads no identity, so an answer would
+// keep another member alive.
+func (p *Machine) checksOnAnother(m machine.Message) bool {
+	_, summary := m.Message.(gossip.Summary)
+	return summary && p.votes == VotesQuietly && m.From != p.config.Self && !p.library.listed
+}
+
+// answerAsMember returns the answer to a message that the node accepts. It is empty without Config.Quiet.
+func (p *Machine) answerAsMember(m machine.Message) machine.Answer {
+	own, _ := gossip.DigestIn(m.Message).Get(p.config.Self)
+	p.library.listed = p.library.listed || own.Generation != 0 && m.From != p.config.Self
+	if l := p.node.Library; l != nil {
+		return machine.Answer{Gap: l.Gap(m.Message), By: l.Responder(m.From, m.Message)}
+	}
+	return machine.Answer{}
+}
