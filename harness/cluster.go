@@ -42,11 +42,8 @@ type ClusterSpec struct {
 	// preparing for such faults, which makes the first of them slow.
 	NoNetworkFaults bool
 
-	// Agree makes the nodes decide by themselves who has failed, beside the monitor.
-	Agree bool
-	// Alone leaves out the monitor and the provider. The nodes must decide by themselves: see [Deciding].
-	Alone bool
-	// Member is the program of members of hashicorp/memberlist, which run in place of all nodes. It needs Alone.
+	Judges Judges
+	// Member is the program of members of hashicorp/memberlist, which run in place of all nodes. It needs [NodesAlone].
 	Member string
 	// Joining is how long the start waits for the members of a [Foreign] system to find each other, if that is longer
 	// than a minute.
@@ -89,7 +86,7 @@ func (s ClusterSpec) votingSet() map[string]string {
 // VotingInEffect returns the stall, outage and quorum with which the nodes run, by their names. It leaves out the
 // timeouts of nodes that have only T_fail, and a quorum that is not set.
 func (s ClusterSpec) VotingInEffect() map[string]string {
-	if !s.Votes(s.Agree) {
+	if !s.NodesVote() {
 		return nil
 	}
 	if outage, stall := s.Timeouts(); stall > s.Timing.Fail || s.Stall > 0 {
@@ -119,7 +116,7 @@ func (s ClusterSpec) TimingFlags() []string {
 // RuleFlags returns the flags that pass the rules of freshness, suspicion and verdicts to a node.
 func (s ClusterSpec) RuleFlags() []string {
 	flags := append([]string{"--freshness", s.Freshness.String()}, s.Detector.Flags()...)
-	if s.Agree {
+	if s.Agree() {
 		flags = append(flags, "--agree")
 	}
 	voting := s.votingSet()

@@ -85,7 +85,7 @@ func (b *bounds) untilQuorum() time.Duration {
 // detection returns the time within which simultaneous deaths must be found.
 func (b *bounds) detection(deaths int) time.Duration {
 	bound := b.setup.spec.DetectionBound(b.timeline.Size(), deaths)
-	if !b.setup.spec.Alone {
+	if !b.setup.spec.Alone() {
 		bound = b.setup.spec.MonitorBound(b.timeline.Size(), deaths)
 	}
 	if b.setup.pythonNodes > 0 { // the formula holds for Go nodes; docs/INTEROP.md has the differences
@@ -95,7 +95,7 @@ func (b *bounds) detection(deaths int) time.Duration {
 		_, timeout := foreign.System()
 		return max(bound, 2*timeout)
 	}
-	if b.setup.spec.Alone && b.setup.spec.Agree {
+	if b.setup.spec.Alone() && b.setup.spec.Agree() {
 		return max(bound, b.setup.spec.AgreementBound(b.timeline.Size()))
 	}
 	return bound

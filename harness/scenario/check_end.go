@@ -73,7 +73,7 @@ func (c *checkDispatcher) failOverdue(nodes []string) error {
 // undeclared returns the killed nodes that a judge still considers alive, unless the script allows that.
 func (c *checkDispatcher) undeclared() []string {
 	t := c.timeline
-	if c.setup.spec.Alone && len(t.Nodes(t.Up)) == 0 || !c.setup.spec.Alone && !t.Up(harness.Monitor) {
+	if c.setup.spec.Alone() && len(t.Nodes(t.Up)) == 0 || !c.setup.spec.Alone() && !t.Up(harness.Monitor) {
 		return nil
 	}
 	return t.Nodes(func(n string) bool { return c.needsVerdict(n) && t.Verdicts().Known[n] && !c.isDeclared(n) })

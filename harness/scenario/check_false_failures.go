@@ -112,7 +112,7 @@ func (c *falseFailureChecker) receive(now time.Time, e timeline.Event) {
 		}
 		// The monitor knows of the return now. A Python node restarts with its old generation, so the monitor may
 		// take its return for a late heartbeat, and declare it failed again.
-		if e.Change == timeline.DeclaredAlive && !c.setup.spec.Alone && c.setup.pythonNodes == 0 {
+		if e.Change == timeline.DeclaredAlive && !c.setup.spec.Alone() && c.setup.pythonNodes == 0 {
 			c.change(e.Nodes, func(a *allowance) { a.onUntil = time.Time{} })
 		}
 	case timeline.Polled:
@@ -126,7 +126,7 @@ func (c *falseFailureChecker) afterAction(now time.Time, verb timeline.Verb) {
 	timing := c.setup.spec.Timing
 	for _, node := range c.timeline.State().Nodes {
 		switch a := c.of(node); {
-		case verb == timeline.Start && c.setup.spec.Alone: // a peer's timeout may have begun before the node's start
+		case verb == timeline.Start && c.setup.spec.Alone(): // a peer's timeout may have begun before the node's start
 			a.onUntil = now.Add(2 * timing.Heartbeat)
 		case !c.timeline.Up(node):
 			a.cutOff = a.cutOff || c.timeline.State().Side(node) != 0

@@ -13,7 +13,7 @@ import (
 // do. This file has what follows from that for limits, false failures and waits.
 
 // judgesVote reports whether the verdicts of the run come from nodes that vote.
-func (p *setup) judgesVote() bool { return p.spec.Alone && p.spec.Votes(p.spec.Agree) && !p.foreign() }
+func (p *setup) judgesVote() bool { return p.spec.Alone() && p.spec.NodesVote() && !p.foreign() }
 
 // untilMajority returns how much later than usual the verdicts after the last action on nodes may come, because judges
 // are waiting for a majority.

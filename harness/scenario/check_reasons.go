@@ -16,7 +16,7 @@ func (c *checkDispatcher) circumstances() (reasons []string) {
 		return c.timeline.Withdrawn(node) || slices.Contains(c.cases.lateHeartbeats, node)
 	})
 	format := "the monitor withdrew a verdict about %s while that node was down"
-	if c.setup.spec.Alone { // a judge that has just returned or joined may never have given the verdict
+	if c.setup.spec.Alone() { // a judge that has just returned or joined may never have given the verdict
 		format = "the cluster had declared %s failed, but later a node lacked that verdict"
 	}
 	for _, node := range withdrawn[:min(3, len(withdrawn))] {

@@ -77,7 +77,7 @@ func (t *trafficChecker) messageRange(c CaseResult, d time.Duration) (least, mos
 		slowest, fastest, each = swim.Slowest*timing.Heartbeat, timing.Heartbeat, 2+4*3
 	case t.setup.spec.Protocol.Decides() || len(t.own) > 0:
 		return 0, 0, false
-	case t.setup.spec.Agree:
+	case t.setup.spec.Agree():
 		fastest, each = min(timing.Heartbeat, timing.Gossip/2), nodes // a voting node may call all peers at once
 	case !c.AtRest || c.Case == int(testcase.Revival):
 		each = 2 // a node answers the first digest that it gets from a peer

@@ -121,7 +121,7 @@ func (c *verdictChecker) allWithdrawn(nodes []string) bool {
 // within the worst-case detection time.
 func (c *verdictChecker) awaitFinal(nodes []string) error {
 	cause := "a correct verdict had been withdrawn"
-	if c.setup.spec.Alone {
+	if c.setup.spec.Alone() {
 		cause = "a node lacked a verdict on which the cluster had agreed"
 	}
 	c.findings.note("expect dead %s had to wait, because %s", listed(nodes), cause)

@@ -18,7 +18,7 @@ import (
 // recordStart adds the cluster's start to the timeline. Then it applies the run's message loss, and assigns the nodes
 // to machines.
 func (c *actionRunner) recordStart(l line) error {
-	a := timeline.Action{Verb: timeline.Start, Command: l.String(), Processes: c.allProcesses()}
+	a := timeline.Action{Verb: timeline.Start, Command: l.String(), Processes: c.setup.spec.WithServers(c.cluster.Nodes())}
 	c.timeline.Begin(c.log.began, a)
 	err := c.poller.reachMonitor()
 	c.timeline.End(c.cluster.Now(), c.cluster.Now())
@@ -29,13 +29,6 @@ func (c *actionRunner) recordStart(l line) error {
 		return err
 	}
 	return c.place(c.setup.spec.Machines)
-}
-
-func (c *actionRunner) allProcesses() []string {
-	if c.setup.spec.Alone {
-		return c.cluster.Nodes()
-	}
-	return slices.Concat(c.cluster.Nodes(), []string{harness.Monitor, harness.Provider})
 }
 
 func (c *actionRunner) restart(l line, a timeline.Action) error {

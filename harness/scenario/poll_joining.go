@@ -21,7 +21,7 @@ func (p *poller) pollJoined() (bool, string, error) {
 	if err != nil {
 		return false, err.Error(), p.ctx.Err()
 	}
-	if p.setup.spec.Alone || p.setup.spec.Protocol.Opaque() {
+	if p.setup.spec.Alone() || p.setup.spec.Protocol.Opaque() {
 		missing = p.stillUnheard(missing)
 	}
 	p.timeline.Observe(p.since(asked), timeline.Joined, len(missing) == 0)

@@ -76,7 +76,7 @@ func (p *poller) pollMenu() (string, error) {
 // outdateMenu records that the menu's output so far is older than a fault or a repair of some nodes.
 func (p *poller) outdateMenu(step *timeline.Step) {
 	nodes := p.timeline.Affected(step)
-	if p.setup.spec.Alone || step.Idle || len(nodes) == 0 {
+	if p.setup.spec.Alone() || step.Idle || len(nodes) == 0 {
 		return
 	}
 	if _, err := p.pollMenu(); err != nil { // the output of the last successful poll counts as old then

@@ -47,7 +47,7 @@ func (w eventWriter) receive(at time.Time, e timeline.Event) {
 // onlyDissent reports whether a change merely says that the nodes no longer agree on a verdict. None of them need have
 // withdrawn it, because a heal or a restart adds judges that never gave it. [timeline.SeenAlive] tells a withdrawal.
 func (r runContext) onlyDissent(e timeline.VerdictChanged) bool {
-	return r.setup.spec.Alone && e.Change == timeline.DeclaredAlive
+	return r.setup.spec.Alone() && e.Change == timeline.DeclaredAlive
 }
 
 // addressLines returns a line with the address of an added node. A node that the user wrote has no record that could

@@ -192,7 +192,7 @@ func reason(p harness.ClusterSpec) string {
 		return p.Protocol.Suspects
 	case p.Protocol.Decides():
 		return "by the rule of " + p.Protocol.Family()
-	case p.Alone:
+	case p.Alone():
 		return "that has not answered for " + seconds(p.Timing.Fail/2)
 	case p.Detector.Rule == detector.Phi:
 		return "that is silent for longer than usual"

@@ -144,7 +144,7 @@ func (r *run) connect(cluster harness.Cluster) {
 	r.cluster, r.names = cluster, newNodeNameTable(cluster, r.timeline)
 	r.timeline.Instant = r.setup.pollInterval() / 2
 	r.log.startClock(cluster.Now)
-	r.metrics = &metrics{runContext: r.runContext, watcher: history.Watch(cluster, r.setup.spec.Alone)}
+	r.metrics = &metrics{runContext: r.runContext, watcher: history.Watch(cluster, r.setup.spec.Alone())}
 	r.poller = newPoller(r.runContext, r.metrics)
 	r.commands = &actionRunner{r.runContext, r.poller}
 	r.sleeper = &sleeper{runContext: r.runContext, poller: r.poller}

@@ -70,7 +70,7 @@ func (p *setup) checkEffect(l line) error {
 	}
 	leaves := l.name == "leave" || l.name == syntax.Rollout
 	switch plugIn := spec.Protocol.Style() == protocol.Guest; {
-	case spec.Alone && needsServers(l):
+	case spec.Alone() && needsServers(l):
 		return noEffectf("%s: this cluster has no monitor and no provider, only its nodes; %s", l, p.insteadOfServers(l))
 	case l.name == "clock" && plugIn:
 		return noEffectf("%s: a plug-in detector never reads the wall clock; remove the line", l)
@@ -78,13 +78,13 @@ func (p *setup) checkEffect(l line) error {
 		return noEffectf("%s: the harness cannot tell a member of %s to leave; write kill instead", l, p.title())
 	case leaves && plugIn:
 		return noEffectf("%s: a plug-in detector has no message for a departure; write kill instead", l)
-	case leaves && !spec.Agree && !spec.Protocol.Leaves():
+	case leaves && !spec.Agree() && !spec.Protocol.Leaves():
 		return noEffectf("%s: nodes of %s cannot leave while only a monitor judges; write %[2]s+agree or monitor=off "+
 			"in the cluster line", l, spec.Protocol.Name)
-	case l.name == "converge" && subject == "nodes" && !spec.Alone && spec.Protocol.Decides():
+	case l.name == "converge" && subject == "nodes" && !spec.Alone() && spec.Protocol.Decides():
 		return noEffectf(`converge nodes: this cluster has a monitor, which gives the verdicts; write "converge ` +
 			`monitor", or monitor=off in the cluster line`)
-	case l.name == "converge" && subject == "nodes" && !spec.Alone && !spec.Agree:
+	case l.name == "converge" && subject == "nodes" && spec.Judges == harness.MonitorAlone:
 		return noEffectf("converge nodes: the nodes give no verdicts, want AGREE=on, or %s+agree in the cluster line",
 			spec.Protocol.Name)
 	case l.name == "rekey" && spec.Key == "":
@@ -138,7 +138,7 @@ func (p *setup) countsInRounds() bool { return p.script.CountsInRounds(p.options
 
 // ignoresGossip reports whether neither a cluster nor the script has a use for the gossip interval.
 func (p *setup) ignoresGossip(spec harness.ClusterSpec) bool {
-	return detectors.IgnoresGossip(spec.Protocol, spec.Alone) && !p.countsInRounds()
+	return detectors.IgnoresGossip(spec.Protocol, spec.Alone()) && !p.countsInRounds()
 }
 
 // checkOption is like [CheckOption], but also knows the script. Its durations may build on the gossip interval, and its
@@ -158,9 +158,9 @@ func CheckOption(spec harness.ClusterSpec, option string) error {
 	name, _, _ := strings.Cut(option, "=")
 	d, style := detectors.Detector{Parameters: spec.Parameters}, spec.Protocol.Style()
 	switch {
-	case name == "gossip" && detectors.RefusesGossip(spec.Parameters, spec.Alone, spec.Speed):
+	case name == "gossip" && detectors.RefusesGossip(spec.Parameters, spec.Alone(), spec.Speed):
 		return noEffectf("%s has no effect, because swim has no gossip rounds; set its pace with heartbeat=", option)
-	case detectors.IsVoting(name) && !spec.Votes(spec.Agree):
+	case detectors.IsVoting(name) && !spec.NodesVote():
 		return noEffectf("%s has no effect, because %s", option, detectors.NoVote)
 	case name == "align" && !spec.Aligned && (style == protocol.SWIM || style == protocol.Guest):
 		return noEffectf("%s has no effect, because %s has no gossip rounds; leave it out", option, spec.Protocol.Name)

@@ -86,7 +86,7 @@ func (s *Session) do(text string, allowed func(syntax.Command) bool) error {
 		atSpeed1 := time.Duration(float64(passed) * s.run.setup.options.Speed)
 		fmt.Fprintf(&s.script, "sleep %v\n", atSpeed1.Round(time.Millisecond))
 	}
-	if spec := s.run.setup.spec; name == "cluster" && !spec.Alone && spec.Protocol.Decides() &&
+	if spec := s.run.setup.spec; name == "cluster" && !spec.Alone() && spec.Protocol.Decides() &&
 		!slices.Contains(args, "monitor=on") {
 		text = fmt.Sprint(line{name, args}, " monitor=on") // gossiprpc scenario gives this detector no monitor by itself
 	}

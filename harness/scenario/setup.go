@@ -84,7 +84,7 @@ func (p *setup) variants() (rules string) {
 	if p.spec.Freshness == protocol.Emission {
 		rules += "+emission"
 	}
-	if p.spec.Agree && !p.spec.Alone { // without a monitor the nodes always vote
+	if p.spec.Judges == harness.MonitorAndNodes { // without a monitor the nodes always vote
 		rules += "+agree"
 	}
 	if p.spec.Detector.Rule == detector.Phi {

@@ -107,19 +107,18 @@ func (p *setup) readCluster(args []string, dir string) error {
 	if err := p.chooseJudge(&spec, args[2:]); err != nil {
 		return err
 	}
-	if t := spec.Timing; detectors.IgnoresGossip(spec.Protocol, spec.Alone) && (!p.countsInRounds() || t.Gossip >= t.Fail) {
+	if t := spec.Timing; detectors.IgnoresGossip(spec.Protocol, spec.Alone()) && (!p.countsInRounds() || t.Gossip >= t.Fail) {
 		spec.Timing.Gossip = detectors.FillerGossip(t, spec.Speed)
 	}
-	spec.Agree = p.options.Agree || spec.Alone && !spec.Protocol.Decides()
-	if !spec.Votes(spec.Agree) { // see CheckOption
+	if !spec.NodesVote() { // see CheckOption
 		spec.Voting = protocol.Voting{}
 	}
 	spec.Unrecorded = spec.Unrecorded || spec.Nodes+p.addedNodes() > harness.MostRecorded
 	p.spec = spec
-	if spec.Alone && spec.Votes(spec.Agree) && spec.Nodes > agreement.MaxMembers { // they would never all join
+	if spec.Alone() && spec.Votes(o.Agree || spec.Agree()) && spec.Nodes > agreement.MaxMembers { // they would never all join
 		return fmt.Errorf("%d nodes: want at most %d, because no more can vote", spec.Nodes, agreement.MaxMembers)
 	}
-	return cmp.Or(checkSpread(spec.Machines, spec.Nodes), spec.CheckAgree(spec.Agree), spec.Validate(),
+	return cmp.Or(checkSpread(spec.Machines, spec.Nodes), spec.CheckAgree(o.Agree || spec.Agree()), spec.Validate(),
 		p.checkOptions(args[2:]))
 }
 
@@ -132,7 +131,7 @@ func (p *setup) chooseJudge(spec *harness.ClusterSpec, options []string) error {
 	}
 	byDefault := o.Alone || o.OwnVerdicts && spec.Protocol.Decides()
 	o.Alone = never || slices.Contains(options, "monitor=off") || byDefault && !on
-	spec.Alone = o.Alone
+	spec.Judges = harness.JudgesOf(o.Agree, o.Alone)
 	return nil
 }
 

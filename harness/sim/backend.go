@@ -40,7 +40,7 @@ func (b Backend) Start(ctx context.Context, s harness.ClusterSpec) (harness.Clus
 	}
 	c := DefaultConfig(s.Protocol)
 	c.Parameters, c.Nodes, c.Seed, c.Spread = s.Parameters, s.Nodes, s.Seed, s.Timing.Gossip
-	c.Labels, c.Agree, c.Alone, c.talk = s.Labels(b), s.Agree, s.Alone, true
+	c.Labels, c.Agree, c.Alone, c.talk = s.Labels(b), s.Agree(), s.Alone(), true
 	if b.Configure != nil {
 		b.Configure(&c)
 	}

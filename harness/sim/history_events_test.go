@@ -25,7 +25,7 @@ func TestToldAndPolledOpinionsAgree(t *testing.T) {
 			}
 			told, asked := recordTwice(t, harness.ClusterSpec{
 				Parameters: protocol.DefaultParameters(spec), Nodes: 8, Seed: 1,
-				Alone: true, Agree: !spec.Decides(), Unrecorded: true,
+				Judges: harness.NodesAlone, Unrecorded: true,
 			})
 			for _, m := range history.Named("first_suspicion_s", "last_suspicion_s", "first_verdict_s", "verdict_s",
 				"deaths_missed", "return_s", "suspicions_end_s", "wrong_suspicion_percent", "false_verdicts") {

@@ -5,18 +5,18 @@ import (
 
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness"
 )
 
 // Detector chooses what a search tests. Each detector is held to its own promises:
 //
 //	gossip with a monitor        the monitor finds each death, and declares no running node dead without an excuse
-//	Agree, and the library       so does each healthy node, while more than half of the nodes are healthy
+//	voting nodes, the library    so does each healthy node, while more than half of the nodes are healthy
 //	SWIM and other detectors     each healthy node finds each death; false verdicts are counted, and must end
 type Detector struct {
 	Protocol  string            // empty: the gossip protocols that go with Suspicion
 	Suspicion detector.Settings // of gossip protocols
-	Agree     bool              // the nodes of gossip protocols give verdicts too
-	Alone     bool              // they run without a monitor and a provider, which implies Agree
+	Judges    harness.Judges    // of gossip protocols
 }
 
 // Protocols returns the protocols that the detector stands for.
@@ -34,9 +34,16 @@ func (d Detector) Validate() error {
 	if d.Protocol == "" {
 		return d.Suspicion.Validate()
 	}
-	s := Setup{Protocol: d.Protocol, Timing: protocol.DefaultTiming(), Detector: d.Suspicion, Agree: d.Agree}
-	_, err := s.Parameters()
+	_, err := d.Apply(Setup{Protocol: d.Protocol, Timing: protocol.DefaultTiming()}).Parameters()
 	return err
+}
+
+// Apply returns the setup with the detector's rule of suspicion and its judges.
+func (d Detector) Apply(s Setup) Setup {
+	c := harness.ClusterSpec{Judges: d.Judges}
+	c.Protocol, _ = protocol.ByName(s.Protocol)
+	s.Detector, s.Agree, s.Alone = d.Suspicion, c.Agree(), c.Alone() && c.Agree()
+	return s
 }
 
 // Parameters returns the parameters of a cluster, or an error if they are invalid.

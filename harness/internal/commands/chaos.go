@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness"
 	"gossiprpc/harness/internal/chaos"
 	"gossiprpc/harness/internal/chaos/hunt"
 	"gossiprpc/harness/internal/chaos/small"
@@ -23,14 +24,14 @@ func PlaySeeds(ctx context.Context, out io.Writer, v settings.Values) error {
 	if err != nil {
 		return err
 	}
-	d.Alone = v.Choice.Alone
+	d.Judges = v.Choice.Cluster().Judges
 	return searched(hunt.Run(ctx, out, v.FirstSeed, v.LastSeed, d, filepath.Join(v.Runs, "chaos")))
 }
 
 // searchedDetector returns the detector to search for bugs in. A user's detector must first pass the checks of package
 // exam.
 func searchedDetector(ctx context.Context, out io.Writer, v settings.Values) (chaos.Detector, error) {
-	d := chaos.Detector{Agree: v.Choice.Agree, Suspicion: v.Choice.Detector}
+	d := chaos.Detector{Judges: harness.JudgesOf(v.Choice.Agree, false), Suspicion: v.Choice.Detector}
 	if v.Given("PROTOCOL") {
 		d.Protocol = v.Choice.Base()
 	}

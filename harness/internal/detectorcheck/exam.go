@@ -91,7 +91,9 @@ func (c candidate) run(ctx context.Context, seed uint64, size int, taped *linkRe
 		}
 		e.world, err = sim.New(config)
 		return e.world, err
-	}}.Start(ctx, harness.ClusterSpec{Parameters: c.Parameters, Nodes: size, Seed: seed, Alone: true, Unrecorded: true})
+	}}.Start(ctx, harness.ClusterSpec{
+		Parameters: c.Parameters, Nodes: size, Seed: seed, Judges: harness.NodesAlone, Unrecorded: true,
+	})
 	if e.err != nil {
 		return e.err
 	}

@@ -20,6 +20,7 @@ import (
 
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness"
 	"gossiprpc/harness/internal/backend/contestant"
 )
 
@@ -47,6 +48,11 @@ type Detector struct {
 
 	Alone bool // there is no monitor, so the nodes judge
 	Agree bool // the nodes of a gossip protocol judge, even beside a monitor
+}
+
+// Cluster returns the parameters and the judges of a cluster that runs the detector.
+func (d Detector) Cluster() harness.ClusterSpec {
+	return harness.ClusterSpec{Parameters: d.Parameters, Judges: harness.JudgesOf(d.Agree, d.Alone)}
 }
 
 // Foreign reports whether the nodes are those of another system.

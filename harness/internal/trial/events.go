@@ -28,16 +28,13 @@ func startEvents(t Trial, backend string, c harness.Cluster) *eventLog {
 	if t.Events == nil {
 		return &eventLog{}
 	}
-	began, addresses, all := c.Now(), map[string]gossip.Address{}, c.Nodes()
-	for _, node := range all {
+	began, addresses := c.Now(), map[string]gossip.Address{}
+	for _, node := range c.Nodes() {
 		addresses[node] = c.Address(node)
-	}
-	if !t.Alone {
-		all = slices.Concat(all, []string{harness.Monitor, harness.Provider})
 	}
 	l := &eventLog{lines: json.NewEncoder(t.Events), elapsed: func() time.Duration { return c.Now().Sub(began) }}
 	command := fmt.Sprint("cluster ", t.Nodes, " ", t.Protocol.Name)
-	start := timeline.Action{Verb: timeline.Start, Command: command, Processes: all}
+	start := timeline.Action{Verb: timeline.Start, Command: command, Processes: t.WithServers(c.Nodes())}
 	l.write(string(start.Verb), map[string]any{
 		"nodes": t.Nodes, "protocol": t.Protocol.Name, "timing": t.Timing, "seed": t.Seed, "backend": backend,
 		"began": began, "addresses": addresses, "judge": history.History{ByNodes: t.ByNodes()}.Judge(),
@@ -72,7 +69,7 @@ func (l *eventLog) loss(t Trial) {
 	if t.Loss > 0 {
 		l.network(timeline.Action{Verb: timeline.Loss, Command: fmt.Sprint("loss ", t.Loss), Share: t.Loss})
 	}
-	if t.ServersLoss > 0 && !t.Alone {
+	if t.ServersLoss > 0 && !t.Alone() {
 		l.network(timeline.Action{Verb: timeline.Other, Command: fmt.Sprint("network servers lose ", t.ServersLoss)})
 	}
 }

@@ -68,11 +68,8 @@ func dropping(
 
 // bear lets a node, and as many neighbours as the fault needs, bear the trial's fault.
 func (p *trialRun) bear(first string) {
-	f, all := p.trial.Fault, p.cluster.Nodes()
-	faulty := neighbours(all, first, f.nodes)
-	if !p.trial.Alone {
-		all = slices.Concat(all, []string{harness.Monitor, harness.Provider})
-	}
+	f, all := p.trial.Fault, p.trial.WithServers(p.cluster.Nodes())
+	faulty := neighbours(p.cluster.Nodes(), first, f.nodes)
 	var addresses []gossip.Address
 	for _, name := range faulty {
 		addresses = append(addresses, p.cluster.Address(name))

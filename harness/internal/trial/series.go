@@ -70,7 +70,7 @@ func (t Trial) Effort() time.Duration {
 // longer, because each one judges all others.
 func (t Trial) RoundEffort() time.Duration {
 	n := time.Duration(t.Nodes)
-	if t.Agree {
+	if t.Agree() {
 		return (10*n + 7*n*n) * time.Microsecond
 	}
 	return (25*n + n*n) * time.Microsecond

@@ -54,7 +54,7 @@ const Stop = 5 * time.Second
 func (t Trial) SlowNodes() int { return int(math.Round(t.Slow * float64(t.Nodes))) }
 
 // ByNodes reports whether the nodes are the judges.
-func (t Trial) ByNodes() bool { return t.Agree || t.Alone }
+func (t Trial) ByNodes() bool { return t.Judges != harness.MonitorAlone }
 
 // WarmUp returns Warm, or else the time after which the start of a cluster has no influence any more. By then
 // news has reached all nodes, older news has timed out, and phi and emission have learnt.
@@ -78,10 +78,10 @@ func (t Trial) phases() time.Duration {
 // patience returns the time after which a death counts as missed.
 func (t Trial) patience() time.Duration {
 	bound := t.DetectionBound(t.Nodes, 1)
-	if t.Agree {
+	if t.Agree() {
 		bound = max(bound, t.AgreementBound(t.Nodes))
 	}
-	if t.Rack && 2*t.Deaths >= t.Nodes && t.Votes(t.Agree) {
+	if t.Rack && 2*t.Deaths >= t.Nodes && t.NodesVote() {
 		bound += t.MajorityWait()
 	}
 	return 3*max(bound, t.timeout) + time.Minute

@@ -44,7 +44,7 @@ func (b silent) Start(ctx context.Context, s harness.ClusterSpec) (harness.Clust
 func TestAskedLikeTold(t *testing.T) {
 	for _, agree := range []bool{false, true} {
 		trial := trialOf("rr")
-		trial.Agree, trial.Deaths = agree, 2
+		trial.Judges, trial.Deaths = harness.JudgesOf(agree, false), 2
 		asked, err := trial.Run(t.Context(), silent{sim.Backend{Configure: trial.Configure}})
 		if err != nil {
 			t.Fatal(err)

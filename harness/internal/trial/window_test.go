@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"gossiprpc/harness"
 	"gossiprpc/harness/history"
 	"gossiprpc/internal/needs"
 )
@@ -18,7 +19,7 @@ func TestShortWindowsGiveTheLongTermRate(t *testing.T) {
 			var all Histories
 			for seed := range runs {
 				trial := trialOf(name)
-				trial.Nodes, trial.Calm, trial.Seed, trial.Alone = 4, calm, seed+1, trial.Protocol.Decides()
+				trial.Nodes, trial.Calm, trial.Seed, trial.Judges = 4, calm, seed+1, harness.JudgesOf(false, trial.Protocol.Decides())
 				h, err := trial.Simulate(t.Context())
 				if err != nil {
 					t.Fatal(err)

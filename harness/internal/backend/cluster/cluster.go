@@ -92,7 +92,7 @@ func (c *Cluster) start(ctx context.Context) error {
 		return err
 	}
 	var roles []Role
-	if !c.spec.Alone {
+	if !c.spec.Alone() {
 		roles = append(roles, c.role(harness.Monitor, 0), c.role(harness.Provider, 0))
 	}
 	for i := range c.spec.Nodes {
@@ -179,7 +179,7 @@ func (c *Cluster) seat(p *process, s Seat) {
 // register waits until the provider has registered a node, unless a fault keeps the node from it.
 func (c *Cluster) register(ctx context.Context, p *process) error {
 	switch {
-	case p.Node == 0 || c.spec.Alone || c.lossToProvider(p) >= harness.HeavyLoss:
+	case p.Node == 0 || c.spec.Alone() || c.lossToProvider(p) >= harness.HeavyLoss:
 		return nil
 	case p.Kind != Own:
 		err := c.AwaitAskedIn(ctx, p.Name, p.address())

@@ -46,7 +46,7 @@ func TestLaunch(t *testing.T) {
 		"echo first >&2; echo last >&2; exit 4":                        "node1 did not start (exit status 4): last",
 	} {
 		g := &scripted{Folder: t.TempDir(), script: script}
-		spec := harness.ClusterSpec{Nodes: 1, Alone: true, Unrecorded: true, Dir: g.Folder}
+		spec := harness.ClusterSpec{Nodes: 1, Judges: harness.NodesAlone, Unrecorded: true, Dir: g.Folder}
 		c, err := Start(t.Context(), spec, Options{Ground: g})
 		if err == nil {
 			err = c.Close()

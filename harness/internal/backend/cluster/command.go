@@ -93,7 +93,7 @@ func (c *Cluster) roleFlags(p *process) []string {
 	}
 	flags := append(s.TimingFlags(), s.RuleFlags()...)
 	flags = append(flags, "--connect", "--seed", strconv.FormatUint(s.Seed+uint64(p.Node-1), 10))
-	if s.Alone {
+	if s.Alone() {
 		return append(flags, "--protocol", s.Protocol.Name, "--seeds", c.seeds(p))
 	}
 	for _, change := range s.Protocol.Changed() {

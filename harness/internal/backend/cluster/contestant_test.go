@@ -34,7 +34,7 @@ func startScript(t *testing.T, joining time.Duration, script string) (*Cluster, 
 		t.Skip("no bash there")
 	}
 	g := &numbered{place.Here{Folder: t.TempDir()}}
-	return Start(t.Context(), harness.ClusterSpec{Nodes: 3, Alone: true, Joining: joining, Dir: g.Folder}, Options{
+	return Start(t.Context(), harness.ClusterSpec{Nodes: 3, Judges: harness.NodesAlone, Joining: joining, Dir: g.Folder}, Options{
 		Ground: g, Contestant: &contestant.Contestant{Files: map[string][]byte{contestant.Script: []byte(script)}},
 	})
 }

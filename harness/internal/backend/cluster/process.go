@@ -100,7 +100,7 @@ func (c *Cluster) spawn(ctx context.Context, p *process) error {
 	p.last, p.down, p.paused, p.left = started, false, false, false
 	p.toType = c.options.Instead[p.Name].Typed
 	c.follow(p)
-	if c.spec.Alone { // the first read of a file is slow, so do it before a poll with a time limit needs it
+	if c.spec.Alone() { // the first read of a file is slow, so do it before a poll with a time limit needs it
 		_, err = c.opinions(ctx, p)
 	}
 	return err

@@ -151,7 +151,7 @@ func (c *Cluster) View(ctx context.Context, name string) (harness.View, error) {
 
 // logsView reports whether a node logs each change of its opinions.
 func (c *Cluster) logsView(p *process) bool {
-	return p.Kind == Ours && p.Node > 0 && c.spec.Votes(c.spec.Agree)
+	return p.Kind == Ours && p.Node > 0 && c.spec.NodesVote()
 }
 
 // logsVerdicts reports whether a process is a monitor that logs each of its verdicts.

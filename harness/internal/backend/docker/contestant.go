@@ -31,6 +31,6 @@ func (c Contestant) Start(ctx context.Context, s harness.ClusterSpec) (harness.C
 		return nil, fmt.Errorf("%s: %s has its own protocol, want $PROTOCOL after the number of nodes", s.Protocol.Name,
 			c.Folder.Title)
 	}
-	s.Alone = true
+	s.Judges = harness.NodesAlone
 	return c.On.start(ctx, s, c.Folder)
 }

@@ -27,7 +27,7 @@ func probe(t *testing.T, b *Backend) probed {
 
 func probeSpec(t *testing.T, b *Backend, s harness.ClusterSpec) probed {
 	t.Helper()
-	s.Alone, s.Agree, s.Key = true, true, harness.NewKey
+	s.Judges, s.Key = harness.NodesAlone, harness.NewKey
 	c, err := b.Start(t.Context(), s)
 	if err != nil {
 		t.Fatal(err)

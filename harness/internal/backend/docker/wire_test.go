@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness"
 	"gossiprpc/harness/history"
 	"gossiprpc/harness/internal/trial"
 	"gossiprpc/internal/needs"
@@ -14,12 +15,12 @@ import (
 // TestSimulatedBytes holds the bytes that the simulator reckons within 25 % of those that containers send.
 func TestSimulatedBytes(t *testing.T) {
 	needs.Minutes(t)
-	for name, alone := range map[string]bool{"brr": false, "swim": true} {
+	for name, judges := range map[string]harness.Judges{"brr": harness.MonitorAlone, "swim": harness.NodesAlone} {
 		t.Run(name, func(t *testing.T) {
 			b := backend(t)
 			one := trial.Trial{ClusterSpec: specOf(4, t.TempDir()), Warm: 4 * time.Second, Calm: 4 * time.Second}
 			one.Protocol, _ = protocol.ByName(name)
-			one.Alone, one.Delay = alone, time.Millisecond
+			one.Judges, one.Delay = judges, time.Millisecond
 			counted, err := one.Run(t.Context(), b)
 			if err != nil {
 				t.Fatal(err)

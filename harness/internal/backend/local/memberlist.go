@@ -78,6 +78,6 @@ func (b Memberlist) Start(ctx context.Context, s harness.ClusterSpec) (harness.C
 	if s.Member, err = buildMemberlist(ctx, b.Name() != "local"); err != nil {
 		return nil, err
 	}
-	s.Alone = true
+	s.Judges = harness.NodesAlone
 	return b.on().Start(ctx, s)
 }

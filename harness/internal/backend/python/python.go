@@ -60,9 +60,9 @@ func Check(source string, s harness.ClusterSpec) error {
 		return errors.New("the original cannot authenticate or encrypt its calls, so it takes no key or certificate")
 	case !slices.Contains([]string{"random", "rr", "brr", "scrr"}, s.Protocol.Name):
 		return errors.New("the original has only the protocols random, rr, brr and scrr")
-	case s.Alone:
+	case s.Alone():
 		return errors.New("the original's nodes need a monitor")
-	case s.Agree || s.Detector.Rule == detector.Phi || s.Freshness == protocol.Emission:
+	case s.Agree() || s.Detector.Rule == detector.Phi || s.Freshness == protocol.Emission:
 		return errors.New("the original's only detector is a fixed timeout, without phi, emission or agree")
 	case s.Timing != usual:
 		return fmt.Errorf("the original's intervals are fixed: heartbeat %s, gossip %s and fail %s, not %s, %s and %s",

@@ -123,7 +123,7 @@ func (c *stackCluster) start(ctx context.Context, key string, held bool) error {
 		return err
 	}
 	everyone := c.Nodes()
-	if !c.spec.Alone {
+	if !c.spec.Alone() {
 		everyone = append(everyone, harness.Monitor, harness.Provider)
 	}
 	tasks, err := c.awaitTasks(ctx, everyone)
@@ -134,7 +134,7 @@ func (c *stackCluster) start(ctx context.Context, key string, held bool) error {
 	if held {
 		err = c.release(ctx, tasks)
 	}
-	if err != nil || c.spec.Alone {
+	if err != nil || c.spec.Alone() {
 		return err
 	}
 	if err := c.attach(ctx); err != nil {
@@ -250,7 +250,7 @@ func (c *stackCluster) MenuOutput(context.Context) (string, error) {
 }
 
 func (c *stackCluster) Results(ctx context.Context) (text, records []byte, err error) {
-	if c.spec.Alone {
+	if c.spec.Alone() {
 		return nil, nil, nil
 	}
 	text, errText := c.read(ctx, "results.txt")

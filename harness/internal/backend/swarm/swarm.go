@@ -115,7 +115,7 @@ func (b *Backend) environment(s harness.ClusterSpec) []string {
 		"IMAGE=" + cmp.Or(b.Image, "gossip"), "PROTOCOL=" + s.Protocol.Name, "NODES=" + strconv.Itoa(s.Nodes),
 		"HEARTBEAT=" + s.Timing.Heartbeat.String(), "GOSSIP=" + s.Timing.Gossip.String(),
 		"FAIL=" + s.Timing.Fail.String(), "ALIGN=" + strconv.FormatBool(s.Aligned),
-		"FRESHNESS=" + s.Freshness.String(), "AGREE=" + strconv.FormatBool(s.Agree),
+		"FRESHNESS=" + s.Freshness.String(), "AGREE=" + strconv.FormatBool(s.Agree()),
 		"STALL=" + s.Stall.String(), "OUTAGE=" + s.Outage.String(), "QUORUM=" + strconv.Itoa(s.Quorum),
 		"LABEL=" + strings.Join(labels, ";"), "RESTART_DELAY=" + restartDelay(s).String(),
 	}
@@ -145,7 +145,7 @@ func (b *Backend) deploy(ctx context.Context, s harness.ClusterSpec, key string,
 	for _, file := range []struct {
 		name   string
 		wanted bool
-	}{{"stack.yml", true}, {"alone.yml", s.Alone}, {"web.yml", b.Web != 0}, {"key.yml", key != ""}, {"held.yml", held}} {
+	}{{"stack.yml", true}, {"alone.yml", s.Alone()}, {"web.yml", b.Web != 0}, {"key.yml", key != ""}, {"held.yml", held}} {
 		if file.wanted {
 			args = append(args, "--compose-file", filepath.Join(private, file.name))
 		}

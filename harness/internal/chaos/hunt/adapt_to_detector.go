@@ -15,14 +15,11 @@ import (
 // monitor, and else three quarters.
 func DrawFor(seed uint64, det chaos.Detector) Draft {
 	d := Draw(seed)
-	d.Agree, d.Detector = det.Agree, det.Suspicion
 	if all := det.Protocols(); !slices.Contains(all, d.Protocol) {
 		d.Protocol = all[seed/5%uint64(len(all))]
 	}
 	spec, _ := protocol.ByName(d.Protocol)
-	if det.Alone && !spec.Decides() {
-		d.Alone, d.Agree = true, true
-	}
+	d.Setup = det.Apply(d.Setup)
 	if !d.Monitored() && seed%4 != 0 || d.Monitored() && seed%5 == 4 {
 		d.breakHalf()
 	}

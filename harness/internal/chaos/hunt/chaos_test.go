@@ -31,10 +31,12 @@ var (
 func TestHunt(t *testing.T) { hunt(t, *last, chaos.Detector{}) }
 
 // TestHuntAgreed also checks the verdicts of the nodes themselves.
-func TestHuntAgreed(t *testing.T) { hunt(t, *first+99, chaos.Detector{Agree: true}) }
+func TestHuntAgreed(t *testing.T) {
+	hunt(t, *first+99, chaos.Detector{Judges: harness.MonitorAndNodes})
+}
 
 // TestHuntAlone runs the gossip protocols without a monitor.
-func TestHuntAlone(t *testing.T) { hunt(t, *first+39, chaos.Detector{Alone: true}) }
+func TestHuntAlone(t *testing.T) { hunt(t, *first+39, chaos.Detector{Judges: harness.NodesAlone}) }
 
 // TestHuntAllDetectors runs some seeds with each other detector that the project ships.
 func TestHuntAllDetectors(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness"
 	"gossiprpc/harness/internal/chaos"
 	"gossiprpc/internal/needs"
 )
@@ -76,7 +77,7 @@ func TestEpisodesFollowAllOtherLines(t *testing.T) {
 		if short := d.Plan().Lines; !slices.Equal(whole[:len(short)], short) {
 			t.Errorf("seed %d: %q does not begin with %q", seed, whole, short)
 		}
-		if monitored := DrawFor(seed, chaos.Detector{Agree: true}); monitored.Episodes != nil {
+		if monitored := DrawFor(seed, chaos.Detector{Judges: harness.MonitorAndNodes}); monitored.Episodes != nil {
 			t.Errorf("seed %d has episodes with a monitor: %v", seed, monitored.Episodes)
 		}
 	}

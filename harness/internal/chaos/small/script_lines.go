@@ -34,10 +34,10 @@ func (o Outline) Play(seed uint64, d chaos.Detector) (chaos.Outcome, error) {
 	c := sim.DefaultConfig(spec)
 	c.Detector = d.Suspicion
 	seed, fail := o.seed(seed), c.Timing.Fail
-	player, err := chaos.Start(chaos.Setup{
+	player, err := chaos.Start(d.Apply(chaos.Setup{
 		Seed: seed, Protocol: o.Protocol, Nodes: o.Nodes, Aligned: c.Aligned, Timing: c.Timing, Freshness: c.Freshness,
-		Peers: c.Peers, Servers: c.Servers, Agree: d.Agree, Detector: d.Suspicion,
-	}, chaos.Patience{Heartbeats: fail, Gossip: 2 * fail, Verdicts: c.AgreementBound(2 * o.Nodes)})
+		Peers: c.Peers, Servers: c.Servers,
+	}), chaos.Patience{Heartbeats: fail, Gossip: 2 * fail, Verdicts: c.AgreementBound(2 * o.Nodes)})
 	if err != nil {
 		return chaos.Outcome{}, fmt.Errorf("play %v: %w", o, err)
 	}

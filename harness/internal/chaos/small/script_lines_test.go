@@ -56,7 +56,7 @@ func TestCases(t *testing.T) {
 // In this plan a running node is declared failed for a moment. ARCHITECTURE.md lists the limit.
 func TestKnownLimitIsExcused(t *testing.T) {
 	outline := Outline{"random", 3, []Step{{Soon, CutFromMonitor, 0}, {Next, Restart, 1}, {Next, Restart, 0}}}
-	o, err := outline.Play(1, chaos.Detector{Agree: true})
+	o, err := outline.Play(1, chaos.Detector{Judges: harness.MonitorAndNodes})
 	if err != nil || o.Failure != nil || o.Excused[chaos.NewsLost] == 0 {
 		t.Errorf("%v: %v, %v, excused: %v", outline, err, o.Failure, o.Excused)
 	}
@@ -67,7 +67,7 @@ func TestManySidesNeedNoExcuse(t *testing.T) {
 	for _, name := range []string{"rr", "library"} {
 		for seed := range uint64(20) {
 			outline := Outline{name, 3, []Step{{Soon, Join, 0}, {Next, CutOff, All}, {Late, Heal, 0}}}
-			o, err := outline.Play(seed, chaos.Detector{Agree: name == "rr"})
+			o, err := outline.Play(seed, chaos.Detector{Judges: harness.JudgesOf(name == "rr", false)})
 			if err != nil || o.Failure != nil {
 				t.Errorf("%v, seed %d: %v, %v", outline, seed, err, o.Failure)
 			}

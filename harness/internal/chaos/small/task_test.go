@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"gossiprpc/harness"
 	"gossiprpc/harness/internal/chaos"
 	"gossiprpc/harness/internal/support/terminal"
 	"gossiprpc/internal/needs"
@@ -21,7 +22,7 @@ func TestSmallWorlds(t *testing.T) {
 	if err := Run(t.Context(), &out, o); err != nil {
 		t.Errorf("%v\n%s", err, out.String())
 	}
-	o.Agree = true
+	o.Judges = harness.MonitorAndNodes
 	if o.Steps > 1 { // one protocol takes as long as the rest of this test may
 		o.Protocol, o.Nodes = "brr", []int{2, 3}
 	}

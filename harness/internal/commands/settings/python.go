@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"gossiprpc/harness"
 	"gossiprpc/harness/internal/backend/python"
 	"gossiprpc/harness/internal/backend/usernode"
 	"gossiprpc/harness/internal/detectors"
@@ -23,8 +22,8 @@ func (v *Values) applyPython() error {
 	if d.Runs != detectors.Ours {
 		return v.Errorf("PYTHON_NODES", "%s replaces the nodes too; set only one of them", v.Typed(v.ofNodes()))
 	}
-	bySettings := harness.ClusterSpec{Parameters: d.Parameters, Speed: v.Speed, Key: v.Key, Agree: d.Agree, Alone: d.Alone}
-	bySettings.Timing = d.Timing.Scaled(v.Speed)
+	bySettings := d.Cluster()
+	bySettings.Speed, bySettings.Key, bySettings.Timing = v.Speed, v.Key, d.Timing.Scaled(v.Speed)
 	if err := python.Check(v.PythonNodes, *cmp.Or(v.cluster, &bySettings)); err != nil {
 		return v.Errorf("PYTHON_NODES", "%w", err)
 	}

@@ -120,7 +120,7 @@ func (in *allFields) followScript() {
 	if nodes, _, _ := in.scripted(); nodes > 0 {
 		in.Nodes = cluster.Nodes
 	}
-	in.Choice.Alone = cluster.Alone
+	in.Choice.Alone = cluster.Alone()
 }
 
 // impose overrides the script's cluster with the settings that the user has given.
@@ -174,10 +174,10 @@ func (v Values) Replaced(d detectors.Detector, s harness.ClusterSpec) Reasons {
 	for name, differs := range map[string]bool{
 		"STALL": s.Stall != voting.Stall, "OUTAGE": s.Outage != voting.Outage, "QUORUM": s.Quorum != v.Choice.Quorum,
 		"HEARTBEAT": s.Timing.Heartbeat != t.Heartbeat,
-		"GOSSIP":    s.Timing.Gossip != t.Gossip && !detectors.IgnoresGossip(s.Protocol, s.Alone),
-		"FAIL":      s.Timing.Fail != t.Fail, "FRESHNESS": s.Freshness != v.Freshness, "AGREE": s.Agree && !v.Agree,
+		"GOSSIP":    s.Timing.Gossip != t.Gossip && !detectors.IgnoresGossip(s.Protocol, s.Alone()),
+		"FAIL":      s.Timing.Fail != t.Fail, "FRESHNESS": s.Freshness != v.Freshness, "AGREE": s.Agree() && !v.Agree,
 		"DETECTOR": s.Detector.Rule != v.Choice.Detector.Rule, "PHI_THRESHOLD": s.Detector.Threshold != v.Threshold,
-		"MONITOR": s.Alone != v.Choice.Alone, "SEED": s.Seed != v.Seed, "KEY": s.Key != v.Key,
+		"MONITOR": s.Alone() != v.Choice.Alone, "SEED": s.Seed != v.Seed, "KEY": s.Key != v.Key,
 	} {
 		r.Add(differs, name, ownValue)
 	}

@@ -97,12 +97,11 @@ func (v Values) Unused() Reasons {
 	if v.target.Detectors == targets.ByArguments {
 		return r
 	}
-	d, speed := v.Choice, 1.0
-	agree := d.Agree || d.Alone && d.Gossips()
+	d, speed, votes := v.Choice, 1.0, v.Choice.Cluster().NodesVote()
 	if v.cluster != nil {
-		d.Parameters, speed, agree = v.cluster.Parameters, v.cluster.Speed, v.cluster.Agree
+		d.Parameters, speed, votes = v.cluster.Parameters, v.cluster.Speed, v.cluster.NodesVote()
 	}
-	r.Add(!d.Votes(agree) && (v.script.text == nil || v.cluster != nil), "STALL OUTAGE QUORUM", detectors.NoVote)
+	r.Add(!votes && (v.script.text == nil || v.cluster != nil), "STALL OUTAGE QUORUM", detectors.NoVote)
 	r.Add(v.Page && v.target.name == "scenario:all", "LIVE_PAGE", "the web UI shows only a single scenario")
 	several := v.target.name == "scenario:all" || v.target.name == "scenario:extra"
 	r.Add(v.KeepCluster && several, "KEEP_CLUSTER", "only a single scenario can keep its cluster")

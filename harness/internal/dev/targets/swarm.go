@@ -11,7 +11,6 @@ import (
 	"strconv"
 	"strings"
 
-	"gossiprpc/harness"
 	"gossiprpc/harness/internal/backend/image"
 	"gossiprpc/harness/internal/backend/swarm"
 	"gossiprpc/harness/internal/commands"
@@ -38,11 +37,9 @@ func swarmUp(ctx context.Context, out io.Writer, v settings.Values) (err error) 
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	p := v.Choice.Parameters
-	p.Timing = p.Timing.Scaled(v.Speed)
 	fmt.Fprintf(out, "deploying stack %s: %d nodes, %s\n", stack, v.Nodes, v.Choice.Protocol.Title)
-	spec := harness.ClusterSpec{Parameters: p, Nodes: v.Nodes, Speed: v.Speed, Key: v.Key, Dir: dir}
-	spec.Agree, spec.Alone = v.Choice.Agree, v.Choice.Alone
+	spec := v.Choice.Cluster()
+	spec.Timing, spec.Nodes, spec.Speed, spec.Key, spec.Dir = spec.Timing.Scaled(v.Speed), v.Nodes, v.Speed, v.Key, dir
 	if err := b.Up(ctx, spec); err != nil {
 		return err
 	}

@@ -8,6 +8,7 @@ import (
 
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness"
 )
 
 // Candidate is a way to run the cluster.
@@ -16,8 +17,9 @@ type Candidate struct {
 	Alone bool // no monitor: the nodes decide by themselves
 }
 
-// votes reports whether the nodes vote on their verdicts.
-func (c Candidate) votes() bool { return c.Votes(c.Alone && !c.Protocol.Decides()) }
+func (c Candidate) cluster() harness.ClusterSpec {
+	return harness.ClusterSpec{Parameters: c.Parameters, Judges: harness.JudgesOf(false, c.Alone)}
+}
 
 // phiThreshold is lower than the default. Nodes then suspect others sooner, and a verdict needs many of them.
 const phiThreshold = 1

@@ -37,7 +37,7 @@ func (q requirements) leastLimit() time.Duration { return q.Pause * 3 / 2 }
 func (q requirements) withStall(c Candidate) Candidate {
 	c.Voting = protocol.Voting{}
 	fail := c.Timing.Fail
-	if outage, stall := c.Timeouts(); c.votes() && stall < q.Pause+fail/2 {
+	if outage, stall := c.Timeouts(); c.cluster().NodesVote() && stall < q.Pause+fail/2 {
 		c.Outage, c.Stall = outage, (q.Pause + fail/2 + fail - 1).Truncate(fail)
 	}
 	return c
@@ -46,5 +46,5 @@ func (q requirements) withStall(c Candidate) Candidate {
 // bearsPause reports whether the candidate's rules tolerate the user's pauses.
 func (q requirements) bearsPause(c Candidate) bool {
 	_, limit := c.pauseLimit(q.Nodes)
-	return limit >= q.leastLimit() || c.votes() && limit >= q.Pause+c.Timing.Fail/2
+	return limit >= q.leastLimit() || c.cluster().NodesVote() && limit >= q.Pause+c.Timing.Fail/2
 }

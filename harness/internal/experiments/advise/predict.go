@@ -33,8 +33,8 @@ func (q requirements) deaths() int { return min(max(1, q.Nodes/8), 4) }
 // series returns the runs of a candidate. Run i of each candidate has the same seed.
 func (q requirements) series(c Candidate, loss float64, runs int, calm time.Duration) *trial.Series {
 	t := trial.Trial{Loss: loss, ServersLoss: loss, Delay: q.Delay, Calm: calm, Deaths: q.deaths(), Power: q.power}
-	t.Parameters, t.Nodes, t.Seed, t.Alone = c.Parameters, q.Nodes, q.seed, c.Alone
-	t.Agree = c.Alone && !c.Protocol.Decides()
+	t.ClusterSpec = c.cluster()
+	t.Nodes, t.Seed = q.Nodes, q.seed
 	// Phi gets quicker as it learns, and the advice must also hold for a young cluster.
 	t.Warm = t.WarmUp() - t.Memory(q.Nodes) + t.Memory(2)
 	return &trial.Series{Trial: t, Runs: runs}
@@ -54,7 +54,7 @@ func predict(
 }
 
 func summary(s *trial.Series) prediction {
-	p := prediction{Candidate: Candidate{s.Parameters, s.Alone}, missed: int(s.Sum(history.Missed))}
+	p := prediction{Candidate: Candidate{s.Parameters, s.Alone()}, missed: int(s.Sum(history.Missed))}
 	p.bytes, p.wrong = s.Mean(history.Wire).Mean, s.Mean(history.ObserversWrong).Mean/100
 	p.alarms, p.watched = falseVerdicts(s.Histories)
 	for _, h := range s.Histories {

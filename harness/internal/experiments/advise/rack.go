@@ -35,7 +35,7 @@ func (q requirements) aboutRacks(c Candidate) string {
 	switch {
 	case !c.Alone:
 		return text + "The monitor must not be in that rack. Only nodes that vote have a Quorum.\n"
-	case !c.votes():
+	case !c.cluster().NodesVote():
 		return text + "Only nodes that vote have a Quorum, and these do not.\n"
 	case 2*left < q.Nodes:
 		text += fmt.Sprintf("They have no majority, so they wait for %s first. ", brief(c.MajorityWait()))

@@ -58,7 +58,7 @@ func (q requirements) scouts(alone bool) (series []*trial.Series) {
 
 // tuned is like [Candidate.with], but its timeouts also outlast the user's pauses.
 func (q requirements) tuned(c Candidate, fail time.Duration, rounds float64) Candidate {
-	if !c.votes() {
+	if !c.cluster().NodesVote() {
 		fail = max(fail, q.leastLimit())
 	}
 	return q.withStall(c.with(fail, rounds, q.Delay))

@@ -25,7 +25,7 @@ func (c Candidate) ClusterLine(nodes int) string {
 		line += fmt.Sprint(" gossip=", t.Gossip)
 	}
 	line += fmt.Sprint(" fail=", t.Fail)
-	if outage, stall := c.Timeouts(); c.votes() {
+	if outage, stall := c.Timeouts(); c.cluster().NodesVote() {
 		line += fmt.Sprintf(" outage=%g*fail stall=%g*fail", float64(outage)/float64(t.Fail), float64(stall)/float64(t.Fail))
 	}
 	if c.Freshness != protocol.Arrival {
@@ -65,8 +65,8 @@ func (q requirements) script(p prediction) string {
 	revive := func(applies bool, nodes string) {
 		add(applies, "sleep random\nrestart %s\nawait alive %[1]s within %s\nsleep bound\nsleep random", nodes, patience)
 	}
-	revive(q.Racks > 0 || q.Pause > 0 || p.votes(), "$LAST")
-	add(p.votes(), "\n# A process hangs. Its verdict waits for the timeout stall, so it may come later than that of a death.\n"+
+	revive(q.Racks > 0 || q.Pause > 0 || p.cluster().NodesVote(), "$LAST")
+	add(p.cluster().NodesVote(), "\n# A process hangs. Its verdict waits for the timeout stall, so it may come later than that of a death.\n"+
 		"pause $LAST\nawait dead $LAST within %s\nsleep random\nresume $LAST\n"+
 		"await alive $LAST within %[1]s\nsleep bound\nsleep random", patience)
 	if q.Racks > 0 {
@@ -100,7 +100,7 @@ func (q requirements) scriptCommands(file string, c Candidate) string {
 		script += fmt.Sprint(" --delay ", q.Delay)
 	}
 	name, from := "fail", round(c.Timing.Fail/2)
-	if c.votes() {
+	if c.cluster().NodesVote() {
 		outage, stall := c.Timeouts()
 		name, from = "stall", max(outage, round(stall/2))
 	} else if c.Protocol.Style() == protocol.SWIM {

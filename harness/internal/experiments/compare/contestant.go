@@ -57,7 +57,7 @@ func Choose(names []string) (all []Contestant, _ error) {
 			return nil, settings.Wrongf("%s is named twice", name)
 		}
 		d.Voting = d.Voting.Scaled(d.Speed)
-		cluster := harness.ClusterSpec{Parameters: d.Parameters, Agree: d.Agree, Alone: d.Agree || !d.Gossips()}
+		cluster := harness.ClusterSpec{Parameters: d.Parameters, Judges: harness.JudgesOf(false, d.Agree || !d.Gossips())}
 		all = append(all, Contestant{
 			Name: name, ClusterSpec: cluster, OwnTiming: d.OwnTiming(), Foreign: d.Foreign(), chosen: d, speed: d.Speed,
 		})
@@ -98,7 +98,7 @@ func (c comparison) unused(v settings.Values) settings.Reasons {
 	unused := v.Unused()
 	unused.Add(none(func(of Contestant) bool { return !of.Foreign }), "PROFILE HEARTBEAT GOSSIP FAIL",
 		"other systems keep their own intervals; want a name such as memberlist:speed=2")
-	unused.Add(none(func(of Contestant) bool { return !of.Alone }), "AGREE", "these nodes always judge by themselves")
+	unused.Add(none(func(of Contestant) bool { return !of.Alone() }), "AGREE", "these nodes always judge by themselves")
 	unused.Add(v.Loss > 0 && never(lossy), "LOSS", "CONDITIONS does not include loss")
 	unused.Add(v.Slow > 0 && never(slow), "SLOW", "CONDITIONS does not include slow")
 	unused.Add(v.Given("CONDITIONS") && never(faultCondition.takesDeath), "DEATH", "CONDITIONS says how the nodes die")

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"gossiprpc/harness"
 	"gossiprpc/harness/history"
 	"gossiprpc/harness/internal/commands"
 	"gossiprpc/harness/internal/commands/settings"
@@ -119,7 +120,7 @@ func (c comparison) entries(of Contestant, under []faultCondition) (all []result
 		}
 		add(false)
 		if c.Agree && !t.ByNodes() && t.CheckAgree(true) == nil {
-			t.Agree, t.Alone = true, true
+			t.Judges = harness.NodesAlone
 			add(true)
 		}
 	}

@@ -103,7 +103,7 @@ func Of(c harness.ClusterSpec, hasIntervals bool, backend string, v settings.Val
 	}
 	c.Timing, c.Voting = t.Scaled(1/speed), c.Voting.Scaled(1/speed)
 	maps.Copy(s, c.VotingInEffect())
-	if hasIntervals && detectors.IgnoresGossip(c.Protocol, c.Alone) {
+	if hasIntervals && detectors.IgnoresGossip(c.Protocol, c.Alone()) {
 		delete(s, "gossip")
 	}
 	switch {

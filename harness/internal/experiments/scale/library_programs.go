@@ -99,7 +99,7 @@ func (m *members) runTrial(ctx context.Context, nodes int, calm time.Duration) (
 	joined := time.Since(began)
 	swim, _ := protocol.ByName("swim") // its bound is long enough for both libraries
 	t := trial.Trial{Warm: lastJoins, Calm: calm}
-	t.Parameters, t.Nodes, t.Alone, t.Seed = protocol.DefaultParameters(swim), nodes, true, rand.Uint64()
+	t.Parameters, t.Nodes, t.Judges, t.Seed = protocol.DefaultParameters(swim), nodes, harness.NodesAlone, rand.Uint64()
 	t.Timing.Fail = t.Timing.Gossip // for which the verdict must stand
 	h, err := t.Play(ctx, m)
 	if err == nil && history.Missed(h) > 0 {

@@ -57,12 +57,12 @@ func (s *Sweep) settingsOf(p *Point) description.Settings {
 		if s.sets("detector") && !s.sets("phi-threshold") && slices.Contains(p.Settings, "phi") && v.Given("PHI_THRESHOLD") {
 			all["phi-threshold"] = fmt.Sprint(c.Detector.Threshold) // the label lacks it
 		}
-		all["agree"] = when(!c.Alone, onOff(c.Agree)) // without a monitor, the judge says it
+		all["agree"] = when(!c.Alone(), onOff(c.Agree())) // without a monitor, the judge says it
 	}
 	all["judge"], all["begin"] = p.judge(), string(p.begun())
 	all["key"], all["tls"] = onOff(c.Key != ""), onOff(c.TLS)
 	n := p.network()
-	all["death"], all["loss"], all["servers-loss"] = p.death(), n.peers.String(), when(!c.Alone, n.servers.String())
+	all["death"], all["loss"], all["servers-loss"] = p.death(), n.peers.String(), when(!c.Alone(), n.servers.String())
 	all["node"] = when(v.Choice.Runs == detectors.Command, v.Choice.Source+" (mix "+v.Mix+")")
 	return all
 }
@@ -100,8 +100,8 @@ func (s *Sweep) labels(name string, described []description.SettingCombination) 
 
 // noteSparedMonitor warns if loss harms the rows without a monitor more than those with one.
 func (s *Sweep) noteSparedMonitor(out io.Writer) {
-	spared := func(p *Point) bool { return !p.rehearsal.Cluster.Alone && p.loss() == description.Loss{Peers: true} }
-	exposed := func(p *Point) bool { return p.rehearsal.Cluster.Alone && p.loss().Peers }
+	spared := func(p *Point) bool { return !p.rehearsal.Cluster.Alone() && p.loss() == description.Loss{Peers: true} }
+	exposed := func(p *Point) bool { return p.rehearsal.Cluster.Alone() && p.loss().Peers }
 	if slices.ContainsFunc(s.Points, spared) && slices.ContainsFunc(s.Points, exposed) {
 		fmt.Fprintln(out, "note: the monitor's links are spared from the loss, which favours the rows with a monitor; "+
 			`in the simulator, a line such as "network servers lose 10%" in the script drops its messages too`)
@@ -118,7 +118,9 @@ const mostFullReports = 64
 
 // aboutSizes explains the step that a line may have where the nodes change their way of reporting.
 func (s *Sweep) aboutSizes() string {
-	large := func(p *Point) bool { return p.rehearsal.Cluster.Nodes > mostFullReports && !p.rehearsal.Cluster.Alone }
+	large := func(p *Point) bool {
+		return p.rehearsal.Cluster.Nodes > mostFullReports && !p.rehearsal.Cluster.Alone()
+	}
 	small := func(p *Point) bool { return p.rehearsal.Cluster.Nodes <= mostFullReports }
 	return when(slices.ContainsFunc(s.Points, large) && slices.ContainsFunc(s.Points, small),
 		fmt.Sprintf("Above %d nodes, the nodes send fewer and shorter reports.", mostFullReports))

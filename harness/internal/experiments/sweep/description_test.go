@@ -23,8 +23,8 @@ func actual(p *Point) map[string]string {
 	all := map[string]string{}
 	for name, value := range map[string]any{
 		"nodes": c.Nodes, "protocol": c.Protocol.Name, "heartbeat": t.Heartbeat, "gossip": t.Gossip, "fail": t.Fail,
-		"speed": c.Speed, "align": c.Aligned, "freshness": c.Freshness, "detector": c.Detector, "judge": c.Alone,
-		"agree": c.Agree && !c.Alone, "key": c.Key, "tls": c.TLS, "seed": o.Seed, "loss": o.Loss, "death": o.Power,
+		"speed": c.Speed, "align": c.Aligned, "freshness": c.Freshness, "detector": c.Detector, "judge": c.Alone(),
+		"agree": c.Agree() && !c.Alone(), "key": c.Key, "tls": c.TLS, "seed": o.Seed, "loss": o.Loss, "death": o.Power,
 		"backend": o.Backend.Name(), "delay": p.values.Delays, "repeat": p.values.Repeat, "begin": p.rehearsal.Lines,
 	} {
 		all[name] = fmt.Sprint(value)

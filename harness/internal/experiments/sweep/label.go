@@ -120,7 +120,7 @@ func (s *Sweep) checkLabel(p *Point, cluster harness.ClusterSpec) error {
 	switch v := p.values; {
 	case describeCluster(wanted) != describeCluster(cluster):
 		why = "the script overrides these values, and starts the cluster " + describeCluster(cluster)
-	case s.sets("agree") && cluster.Agree != v.Agree:
+	case s.sets("agree") && cluster.Agree() != v.Agree:
 		why = "nodes without a monitor always agree; want --vary agree with --monitor on, or only --vary monitor=on,off"
 	case s.sets("monitor") && v.Unused()["MONITOR"] != "":
 		why = "the detector or the script's cluster line decides who judges; leave out --vary monitor"
@@ -149,10 +149,10 @@ func (s *Sweep) rehearse(ctx context.Context, p *Point) (err error) {
 		}
 	}
 	c := p.rehearsal.Cluster
-	if err := cmp.Or(s.checkLabel(p, c), detectorcheck.Admit(ctx, c.Parameters, c.Alone)); err != nil {
+	if err := cmp.Or(s.checkLabel(p, c), detectorcheck.Admit(ctx, c.Parameters, c.Alone())); err != nil {
 		return err
 	}
-	p.defect, err = detectorcheck.Diagnose(ctx, c.Parameters, c.Alone)
+	p.defect, err = detectorcheck.Diagnose(ctx, c.Parameters, c.Alone())
 	return err
 }
 

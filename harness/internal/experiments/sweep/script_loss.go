@@ -84,7 +84,7 @@ func (p *Point) network() (n network) {
 func (p *Point) loss() description.Loss {
 	n := p.network()
 	l := description.Loss{Peers: slices.Max(n.peers) > 0, Servers: slices.Max(n.servers) > 0, Single: n.single}
-	if p.rehearsal.Cluster.Alone { // there are no servers, so the line can only confirm that all links lose messages
+	if p.rehearsal.Cluster.Alone() { // there are no servers, so the line can only confirm that all links lose messages
 		l.Servers = l.Servers && l.Peers
 	}
 	return l

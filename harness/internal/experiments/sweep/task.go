@@ -148,7 +148,7 @@ func (s *Sweep) remarks(all trial.Histories, shown []history.Measure) string {
 }
 
 // judge returns who gives the verdicts of a point.
-func (p *Point) judge() string { return history.History{ByNodes: p.rehearsal.Cluster.Alone}.Judge() }
+func (p *Point) judge() string { return history.History{ByNodes: p.rehearsal.Cluster.Alone()}.Judge() }
 
 // runs returns how many runs have finished.
 func (s *Sweep) runs() (count int) {
