@@ -1,22 +1,24 @@
 package trial
 
 import (
-	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"gossiprpc/harness"
+	"gossiprpc/harness/internal/script/timeline"
 	"gossiprpc/internal/gossip"
 )
 
 // Fault is a way in which a node runs, but is half broken. A trial with a fault has no death.
 type Fault struct {
 	Needs  string          // a command for [harness.Can]
-	nodes  int             // that are faulty
 	spells []time.Duration // for which the fault lasts; a [Recovery] follows each
-	// set begins or ends the fault. all has every process of the cluster.
-	set func(ctx context.Context, c harness.Cutting, faulty, all []string, on bool) error
+	// out and in are the shares that the node loses of what it sends and receives. If both are 0, it is paused instead.
+	out, in float64
+	// pair limits the loss to the links with the next node, which then counts as faulty too.
+	pair bool
 }
 
 // Recovery is the time after a fault in which verdicts still count.
@@ -27,65 +29,70 @@ var (
 	// Pause stops a process for 5 s.
 	Pause = Pauses(Stop, 1)
 	// Blip pulls a node's cable for 2 s.
-	Blip = &Fault{"cut", 1, []time.Duration{2 * time.Second}, dropping(1, func(faulty, all []string) []harness.Link {
-		return append(harness.Links(faulty, all), harness.Links(all, faulty)...)
-	})}
+	Blip = &Fault{Needs: "cut", spells: []time.Duration{2 * time.Second}, out: 1, in: 1}
 	// Lossy loses 80 % of what a node sends, for a minute.
-	Lossy = &Fault{"loss", 1, []time.Duration{time.Minute}, dropping(0.8, harness.Links)}
+	Lossy = &Fault{Needs: "loss", spells: []time.Duration{time.Minute}, out: 0.8}
 	// Deaf lets a node receive nothing for half of the time, twice.
-	Deaf = &Fault{"cut", 1, []time.Duration{Recovery, Recovery}, dropping(1, func(faulty, all []string) []harness.Link {
-		return harness.Links(all, faulty)
-	})}
+	Deaf = &Fault{Needs: "cut", spells: []time.Duration{Recovery, Recovery}, in: 1}
 	// DeadLink cuts both directions between two neighbours, for a minute.
-	DeadLink = &Fault{"cut", 2, []time.Duration{time.Minute}, dropping(1, func(faulty, _ []string) []harness.Link {
-		return harness.Links(faulty, faulty)
-	})}
+	DeadLink = &Fault{Needs: "cut", spells: []time.Duration{time.Minute}, out: 1, in: 1, pair: true}
 )
 
 // Pauses returns the fault of a process that stops several times, each time for d.
 func Pauses(d time.Duration, times int) *Fault {
-	return &Fault{"pause", 1, slices.Repeat([]time.Duration{d}, times), pause}
+	return &Fault{Needs: "pause", spells: slices.Repeat([]time.Duration{d}, times)}
 }
 
-func pause(ctx context.Context, c harness.Cutting, faulty, _ []string, on bool) error {
-	if on {
-		return c.Pause(ctx, faulty...)
-	}
-	return c.Resume(ctx, faulty...)
+// onProcesses returns an action on some processes.
+func onProcesses(verb timeline.Verb, names ...string) timeline.Action {
+	return timeline.Action{Verb: verb, Command: string(verb) + " " + strings.Join(names, " "), Processes: names}
 }
 
-// dropping returns the set function of a fault in which some links lose a share of what they carry.
-func dropping(
-	share float64, links func(faulty, all []string) []harness.Link,
-) func(context.Context, harness.Cutting, []string, []string, bool) error {
-	return func(ctx context.Context, c harness.Cutting, faulty, all []string, on bool) error {
-		if on {
-			return c.Drop(ctx, share, links(faulty, all)...)
-		}
-		return c.Drop(ctx, 0, links(faulty, all)...)
+// onLinks returns the action that makes links lose a share of what they carry.
+func onLinks(from, to []string, share float64) timeline.Action {
+	a := timeline.Action{From: from, To: to, Share: share}
+	switch from, to := strings.Join(from, ","), strings.Join(to, ","); share {
+	case 0:
+		a.Verb, a.Command = timeline.Mend, "mend "+from+" "+to
+	case 1:
+		a.Verb, a.Command = timeline.Cut, "cut "+from+" "+to
+	default:
+		a.Verb, a.Command = timeline.Loss, fmt.Sprint("loss ", share, " from ", from)
 	}
+	return a
 }
 
-// bear lets a node, and as many neighbours as the fault needs, bear the trial's fault.
-func (p *trialRun) bear(first string) {
-	f, all := p.trial.Fault, p.trial.WithServers(p.cluster.Nodes())
-	faulty := neighbours(p.cluster.Nodes(), first, f.nodes)
-	var addresses []gossip.Address
-	for _, name := range faulty {
-		addresses = append(addresses, p.cluster.Address(name))
+// actions returns the actions that begin the fault between a node and its peers, and those that end it.
+func (f *Fault) actions(node, peers []string) (begin, end []timeline.Action) {
+	if f.out > 0 {
+		begin, end = append(begin, onLinks(node, peers, f.out)), append(end, onLinks(node, peers, 0))
 	}
-	p.watcher.MarkFaulty(addresses...)
-	set := func(on bool, length time.Duration) {
-		p.do(func(ctx context.Context) error {
-			if c, ok := p.cluster.(harness.Cutting); ok {
-				return f.set(ctx, faultLoggingCluster{c, p.events}, faulty, all, on)
-			}
-			return fmt.Errorf("half-broken nodes: %w", harness.ErrUnsupported)
-		})
-		p.pass(length, nil)
+	if f.in > 0 {
+		begin, end = append(begin, onLinks(peers, node, f.in)), append(end, onLinks(peers, node, 0))
 	}
+	if begin == nil {
+		return append(begin, onProcesses(timeline.Pause, node...)), append(end, onProcesses(timeline.Resume, node...))
+	}
+	return begin, end
+}
+
+// bear lets a node bear the trial's fault.
+func (p *trialRun) bear(node string) {
+	f, faulty := p.trial.Fault, []gossip.Address{p.cluster.Address(node)}
+	peers := slices.DeleteFunc(p.trial.WithServers(p.cluster.Nodes()), func(name string) bool { return name == node })
+	if f.pair {
+		peers = neighbours(p.cluster.Nodes(), node, 2)[1:]
+		faulty = append(faulty, p.cluster.Address(peers[0]))
+	}
+	p.watcher.MarkFaulty(faulty...)
+	if _, ok := p.cluster.(harness.Cutting); !ok && p.err == nil {
+		p.err = fmt.Errorf("half-broken nodes: %w", harness.ErrUnsupported)
+	}
+	begin, end := f.actions([]string{node}, peers)
 	for _, spell := range f.spells {
-		set(true, spell)
-		set(false, Recovery)
+		p.act(begin...)
+		p.pass(spell, nil)
+		p.act(end...)
+		p.pass(Recovery, nil)
 	}
 }

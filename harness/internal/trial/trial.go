@@ -19,6 +19,8 @@ import (
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
+	"gossiprpc/harness/internal/script/inject"
+	"gossiprpc/harness/internal/script/timeline"
 	"gossiprpc/harness/sim"
 )
 
@@ -104,11 +106,15 @@ func (t Trial) Run(ctx context.Context, b harness.Backend) (h history.History, e
 		return h, err
 	}
 	if t.Loss > 0 {
-		if err := c.Loss(ctx, t.Loss); err != nil {
+		loss := timeline.Action{Verb: timeline.Loss, Command: fmt.Sprint("loss ", t.Loss), Share: t.Loss}
+		if err := inject.Apply(ctx, c, loss); err != nil {
 			return h, err
 		}
+		events.action(loss)
 	}
-	events.loss(t)
+	if t.ServersLoss > 0 && !t.Alone() { // the simulator has begun it
+		events.action(timeline.Action{Verb: timeline.Other, Command: fmt.Sprint("network servers lose ", t.ServersLoss)})
+	}
 	return t.runOn(ctx, c, events)
 }
 
@@ -131,10 +137,8 @@ func (t Trial) awaitJoined(ctx context.Context, c harness.Cluster) error {
 // Subject is the part of a [harness.Cluster] that a trial acts on.
 type Subject interface {
 	history.Watched
+	inject.Target
 	Wait(ctx context.Context, d time.Duration) error
-	Kill(ctx context.Context, names ...string) error
-	Pause(ctx context.Context, names ...string) error
-	Resume(ctx context.Context, names ...string) error
 }
 
 // Play runs the trial on a cluster whose nodes know each other.
@@ -151,7 +155,7 @@ func (t Trial) runOn(ctx context.Context, c Subject, events *eventLog) (history.
 	for _, name := range slow {
 		p.slowDown(name, rand.New(rand.NewPCG(random.Uint64(), 0)))
 	}
-	p.warmUp(upTo(random, t.phases())) // so the calm begins at a random phase, and so does the fault at its end
+	p.warmUp(random.N(t.phases())) // so the calm begins at a random phase, and so does the fault at its end
 	p.calm()
 	if t.Fault != nil {
 		p.bear(victims[0])
@@ -163,7 +167,7 @@ func (t Trial) runOn(ctx context.Context, c Subject, events *eventLog) (history.
 	}
 	for i, names := range deaths {
 		if i > 0 {
-			p.pass(upTo(random, t.phases()), nil)
+			p.pass(random.N(t.phases()), nil)
 		}
 		p.kill(names)
 	}

@@ -2,13 +2,13 @@ package trial
 
 import (
 	"context"
-	"fmt"
 	"math/rand/v2"
 	"slices"
 	"time"
 
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
+	"gossiprpc/harness/internal/script/inject"
 	"gossiprpc/harness/internal/script/timeline"
 	"gossiprpc/internal/gossip"
 )
@@ -46,14 +46,21 @@ func (p *trialRun) do(f func(context.Context) error) {
 	}
 }
 
-// slowDown makes a node slow.
-func (p *trialRun) slowDown(name string, random *rand.Rand) {
-	p.slow = append(p.slow, &slowNode{name: name, due: p.cluster.Now().Add(upTo(random, 2*Stop)), random: random})
+// act logs actions, and carries them out. Several actions must differ only in their links, which change at once.
+func (p *trialRun) act(actions ...timeline.Action) {
+	p.do(func(ctx context.Context) error {
+		var links []harness.Link
+		for _, a := range actions {
+			p.events.action(a)
+			links = append(links, harness.Links(a.From, a.To)...)
+		}
+		return inject.Apply(ctx, p.cluster, actions[0], links...)
+	})
 }
 
-// upTo returns a random time from 0 to d.
-func upTo(random *rand.Rand, d time.Duration) time.Duration {
-	return random.N(d)
+// slowDown makes a node slow.
+func (p *trialRun) slowDown(name string, random *rand.Rand) {
+	p.slow = append(p.slow, &slowNode{name: name, due: p.cluster.Now().Add(random.N(2 * Stop)), random: random})
 }
 
 // pass lets the time d pass, or less if done returns true. done may be nil.
@@ -80,15 +87,14 @@ func (p *trialRun) follow(n *slowNode) {
 	if p.cluster.Now().Before(n.due) {
 		return
 	}
-	act, verb, length := p.cluster.Pause, timeline.Pause, Stop
+	verb, length := timeline.Pause, Stop
 	if n.stopped {
 		// A node's timers start anew when it resumes. Without a random part, each stop would hit the same
 		// instant of its round, and the figures would depend on which comes first.
-		act, verb, length = p.cluster.Resume, timeline.Resume, Stop-time.Second/2+upTo(n.random, time.Second)
+		verb, length = timeline.Resume, Stop-time.Second/2+n.random.N(time.Second)
 	}
 	n.stopped, n.due = !n.stopped, n.due.Add(length)
-	p.events.processes(verb, n.name)
-	p.do(func(ctx context.Context) error { return act(ctx, n.name) })
+	p.act(onProcesses(verb, n.name))
 }
 
 // warmUp lets the warm-up and an extra time pass. Questions about a real cluster's opinions take its processor time. So
@@ -131,21 +137,13 @@ func (p *trialRun) kill(names []string) {
 	for _, name := range names {
 		p.watcher.Runs(p.cluster.Address(name), false)
 	}
-	p.do(func(ctx context.Context) error {
-		if p.trial.Hang {
-			p.events.processes(timeline.Pause, names...)
-			return p.cluster.Pause(ctx, names...)
-		}
-		if !p.trial.Power {
-			p.events.processes(timeline.Kill, names...)
-			return p.cluster.Kill(ctx, names...)
-		}
-		if c, ok := p.cluster.(harness.Unplugging); ok {
-			p.events.processes(timeline.Unplug, names...)
-			return c.Unplug(ctx, names...)
-		}
-		return fmt.Errorf("loss of power: %w", harness.ErrUnsupported)
-	})
+	verb := timeline.Kill
+	if p.trial.Hang {
+		verb = timeline.Pause
+	} else if p.trial.Power {
+		verb = timeline.Unplug
+	}
+	p.act(onProcesses(verb, names...))
 	open := func(name string) bool { return !p.watcher.Final(p.cluster.Address(name), p.trial.Timing.Fail) }
 	p.pass(p.trial.patience(), func() bool { return !slices.ContainsFunc(names, open) })
 }
