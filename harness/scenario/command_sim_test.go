@@ -56,6 +56,13 @@ func TestCommandsOfChaosPlans(t *testing.T) {
 		"network peers lose 2":      "not a share",
 		"network peers delay 0.1":   "delay SHARE D",
 		"network peers delay 0.1 x": "not a duration",
+		"allow dead node4; loss 99.9% from node4; await dead node4 within 5m; mend from node4; await alive node4": "",
+		"loss 20% to node4; sleep 2m; expect alive others":                                                        "",
+		"[unplug] unplug node4; await dead node4; restart node4; await alive node4":                               "",
+		"loss 80% node3":      `"node3": want from or to, and then names`,
+		"loss 80% from":       `"from": want from or to`,
+		"loss 80% from node9": `"node9" is not a process`,
+		"mend node1":          "want FROM TO, from NAME...",
 	} {
 		out, _ := simulated(t, lines)
 		if (out.Verdict == harness.Pass) != (want == "") || !strings.Contains(fmt.Sprint(out.Reasons), want) {

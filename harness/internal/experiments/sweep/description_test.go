@@ -124,21 +124,7 @@ func TestAllRowsBeginAlike(t *testing.T) {
 	}
 }
 
-func TestProfileAndAlignVary(t *testing.T) {
-	for _, c := range []struct{ script, vary, want string }{
-		{"cluster 4 rr fail=8s", "profile=original,lan", "fail=10s fail=2s"},
-		{"cluster 4 rr", "align=on,off", "align=true align=false"},
-		{"cluster 4 rr align=false", "align=true,false", "align=true align=false"},
-		{"cluster 4 rr align=$ALIGN", "align=true,false", "align=true align=false"},
-	} {
-		if out, err := run(t, c.script+"\nsleep 1s\n", "--repeat=1", c.vary); err != nil {
-			t.Fatalf("%q, %s: %v\n%s", c.script, c.vary, err, out)
-		}
-		got := column(t, "measure-mine-runs.csv", "cluster")
-		if !slices.EqualFunc(got, strings.Fields(c.want), strings.Contains) {
-			t.Errorf("%q, %s: clusters %q, want %s", c.script, c.vary, got, c.want)
-		}
-	}
+func TestWrongProfilesAndAlignsAreRefused(t *testing.T) {
 	for _, c := range []struct{ cluster, vary, want string }{
 		{"rr", "align=yes,no", "--vary align=yes: want on or off"},
 		{"rr", "profile=lan,wan", "--profile=wan: want original or lan"},

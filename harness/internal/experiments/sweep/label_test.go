@@ -44,6 +44,10 @@ func TestRowsRunWithTheirLabel(t *testing.T) {
 		{"cluster 4 rr detector=phi:8", "detector=timeout,phi,phi:1", "=timeout =phi:2 =phi:1"},
 		{"cluster 4 rr detector=phi:8", "phi-threshold=1,3", "=phi:1 =phi:3"},
 		{"cluster 4 rr", "detector=timeout,phi", "=timeout =phi:2"},
+		{"cluster 4 rr fail=8s", "profile=original,lan", "fail=10s fail=2s"},
+		{"cluster 4 rr", "align=on,off", "align=true align=false"},
+		{"cluster 4 rr align=false", "align=true,false", "align=true align=false"},
+		{"cluster 4 rr align=$ALIGN", "align=true,false", "align=true align=false"},
 	} {
 		if out, err := run(t, c.script+"\nsleep 1s\n", "--repeat=1", c.vary); err != nil {
 			t.Fatalf("%q, %s: %v\n%s", c.script, c.vary, err, out)
