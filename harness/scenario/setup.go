@@ -8,6 +8,7 @@ import (
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/history"
 	"gossiprpc/harness/internal/detectors"
 	"gossiprpc/harness/internal/script/syntax"
 )
@@ -73,10 +74,7 @@ func (p *setup) judge() string {
 
 // judgeName returns the value of [Outcome.Judge].
 func (p *setup) judgeName() string {
-	if p.options.Holds(harness.Monitor) {
-		return harness.Monitor
-	}
-	return "nodes"
+	return history.History{ByNodes: !p.options.Holds(harness.Monitor)}.Judge()
 }
 
 // variants returns the value of [Outcome.Rules].

@@ -115,10 +115,11 @@ func (p *setup) readCluster(args []string, dir string) error {
 	}
 	spec.Unrecorded = spec.Unrecorded || spec.Nodes+p.addedNodes() > harness.MostRecorded
 	p.spec = spec
-	if spec.Alone() && spec.Votes(o.Agree || spec.Agree()) && spec.Nodes > agreement.MaxMembers { // they would never all join
+	agree := o.Agree || spec.Agree()                                            // the wish counts, so that swim with agree is refused
+	if spec.Alone() && spec.Votes(agree) && spec.Nodes > agreement.MaxMembers { // they would never all join
 		return fmt.Errorf("%d nodes: want at most %d, because no more can vote", spec.Nodes, agreement.MaxMembers)
 	}
-	return cmp.Or(checkSpread(spec.Machines, spec.Nodes), spec.CheckAgree(o.Agree || spec.Agree()), spec.Validate(),
+	return cmp.Or(checkSpread(spec.Machines, spec.Nodes), spec.CheckAgree(agree), spec.Validate(),
 		p.checkOptions(args[2:]))
 }
 

@@ -169,10 +169,10 @@ func (w *scriptWriter) declared(name string) bool {
 			return false
 		}
 	}
-	statuses := w.statuses(name)
+	c, statuses := t.world.Config(), w.statuses(name)
 	lives := func(s agreement.Status) bool { return s == agreement.Running || s == agreement.Suspicion }
 	known := func(s agreement.Status) bool { return s != agreement.Unknown }
-	return !w.nodesJudge() || !slices.ContainsFunc(statuses, lives) && slices.ContainsFunc(statuses, known)
+	return !c.Agree && !c.Alone || !slices.ContainsFunc(statuses, lives) && slices.ContainsFunc(statuses, known)
 }
 
 // allSeeEachOther reports whether all running nodes consider each other alive.
@@ -181,12 +181,6 @@ func (w *scriptWriter) allSeeEachOther() bool {
 	return !slices.ContainsFunc(w.truth.nodes, func(name string) bool {
 		return w.truth.runs(name) && slices.ContainsFunc(w.statuses(name), missing)
 	})
-}
-
-// nodesJudge reports whether the nodes give verdicts.
-func (w *scriptWriter) nodesJudge() bool {
-	c := w.truth.world.Config()
-	return c.Agree || c.Alone
 }
 
 // statuses returns the status of a node at each other running node.

@@ -19,7 +19,8 @@ func TestShortWindowsGiveTheLongTermRate(t *testing.T) {
 			var all Histories
 			for seed := range runs {
 				trial := trialOf(name)
-				trial.Nodes, trial.Calm, trial.Seed, trial.Judges = 4, calm, seed+1, harness.JudgesOf(false, trial.Protocol.Decides())
+				trial.Nodes, trial.Calm, trial.Seed = 4, calm, seed+1
+				trial.Judges = harness.JudgesOf(false, trial.Protocol.Decides())
 				h, err := trial.Simulate(t.Context())
 				if err != nil {
 					t.Fatal(err)
