@@ -22,7 +22,7 @@ func (p *poller) pollJoined() (bool, string, error) {
 	if err != nil {
 		return false, err.Error(), p.ctx.Err()
 	}
-	if p.setup.spec.Alone || catalog.Opaque(p.setup.spec.Protocol) {
+	if p.setup.spec.Alone() || catalog.Opaque(p.setup.spec.Protocol) {
 		missing = p.stillUnheard(missing)
 	}
 	p.timeline.Observe(p.since(asked), timeline.Joined, len(missing) == 0)

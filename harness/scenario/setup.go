@@ -9,6 +9,7 @@ import (
 	"gossiprpc/gossipnode/detector"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
+	"gossiprpc/harness/history"
 	"gossiprpc/harness/internal/detectors"
 	"gossiprpc/harness/internal/script/syntax"
 )
@@ -74,10 +75,7 @@ func (p *setup) judge() string {
 
 // judgeName returns the value of [Outcome.Judge].
 func (p *setup) judgeName() string {
-	if p.options.Holds(harness.Monitor) {
-		return harness.Monitor
-	}
-	return "nodes"
+	return history.History{ByNodes: !p.options.Holds(harness.Monitor)}.Judge()
 }
 
 // variants returns the value of [Outcome.Rules].
@@ -85,7 +83,7 @@ func (p *setup) variants() (rules string) {
 	if p.spec.Freshness == protocol.Emission {
 		rules += "+emission"
 	}
-	if p.spec.Agree && !p.spec.Alone { // without a monitor the nodes always vote
+	if p.spec.Judges == harness.MonitorAndNodes { // without a monitor the nodes always vote
 		rules += "+agree"
 	}
 	if p.spec.Detector.Rule == detector.Phi {

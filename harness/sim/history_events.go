@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/agreement"
-	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/harness"
 	"gossiprpc/harness/history"
@@ -19,9 +18,7 @@ func (c *worldCluster) Tell(r *history.Recorder) { c.world.tell(r) }
 func (c *worldCluster) Cost(context.Context) (harness.Cost, error) { return c.world.cost, nil }
 
 // votes reports whether the nodes give verdicts by package agreement.
-func (w *World) votes() bool {
-	return w.config.Agree || catalog.StyleOf(w.config.Protocol) == catalog.Library
-}
+func (w *World) votes() bool { return w.config.Votes(w.config.Agree) }
 
 // suspectedAfter says for each event that changes a member's status whether the member then counts as suspected.
 var suspectedAfter = map[agreement.Kind]bool{

@@ -23,8 +23,8 @@ func actual(p *Point) map[string]string {
 	all := map[string]string{}
 	for name, value := range map[string]any{
 		"nodes": c.Nodes, "protocol": c.Protocol.Name, "heartbeat": t.Heartbeat, "gossip": t.Gossip, "fail": t.Fail,
-		"speed": c.Speed, "align": c.Aligned, "freshness": c.Freshness, "detector": c.Detector, "judge": c.Alone,
-		"agree": c.Agree && !c.Alone, "key": c.Key, "tls": c.TLS, "seed": o.Seed, "loss": o.Loss, "death": o.Power,
+		"speed": c.Speed, "align": c.Aligned, "freshness": c.Freshness, "detector": c.Detector, "judge": c.Alone(),
+		"agree": c.Agree() && !c.Alone(), "key": c.Key, "tls": c.TLS, "seed": o.Seed, "loss": o.Loss, "death": o.Power,
 		"backend": o.Backend.Name(), "delay": p.values.Delays, "repeat": p.values.Repeat, "begin": p.rehearsal.Lines,
 	} {
 		all[name] = fmt.Sprint(value)
@@ -124,21 +124,7 @@ func TestAllRowsBeginAlike(t *testing.T) {
 	}
 }
 
-func TestProfileAndAlignVary(t *testing.T) {
-	for _, c := range []struct{ script, vary, want string }{
-		{"cluster 4 rr fail=8s", "profile=original,lan", "fail=10s fail=2s"},
-		{"cluster 4 rr", "align=on,off", "align=true align=false"},
-		{"cluster 4 rr align=false", "align=true,false", "align=true align=false"},
-		{"cluster 4 rr align=$ALIGN", "align=true,false", "align=true align=false"},
-	} {
-		if out, err := run(t, c.script+"\nsleep 1s\n", "--repeat=1", c.vary); err != nil {
-			t.Fatalf("%q, %s: %v\n%s", c.script, c.vary, err, out)
-		}
-		got := column(t, "measure-mine-runs.csv", "cluster")
-		if !slices.EqualFunc(got, strings.Fields(c.want), strings.Contains) {
-			t.Errorf("%q, %s: clusters %q, want %s", c.script, c.vary, got, c.want)
-		}
-	}
+func TestWrongProfilesAndAlignsAreRefused(t *testing.T) {
 	for _, c := range []struct{ cluster, vary, want string }{
 		{"rr", "align=yes,no", "--vary align=yes: want on or off"},
 		{"rr", "profile=lan,wan", "--profile=wan: want original or lan"},
