@@ -91,7 +91,7 @@ func (s *State) unanswered(in Unanswered) {
 }
 
 // excusedFor limits how long a bad link can excuse a member that gives no sign of life, as a multiple of T_fail. The
-// limit is needed because members of earlier releases do not take over watching it.
+// limit is needed because nodes outside the library do not take over watching it.
 const excusedFor = 150
 
 // excused reports whether the node may ignore a member's silence because the link to it is known to be bad. The node

@@ -14,8 +14,10 @@ import (
 	"testing/synctest"
 	"time"
 
+	"gossiprpc/gossipnode/agent"
 	"gossiprpc/gossipnode/member"
 	"gossiprpc/gossipnode/member/membertest"
+	"gossiprpc/gossipnode/protocol"
 	"gossiprpc/internal/needs"
 	"gossiprpc/internal/xmlrpc"
 )
@@ -42,9 +44,21 @@ var strangers = map[string]stranger{
 		w.runPod(ctx, c)
 		w.runPod(ctx, peer)
 	},
-	"a pod of an earlier release that nobody can call": func(ctx context.Context, w *world, c member.Config) {
-		c.Name = badName
-		w.readers.Go(func() { runEarlierRelease(ctx, c) })
+	"a node outside the library": func(ctx context.Context, w *world, c member.Config) {
+		node, err := agent.New(agent.Config{
+			Self: "other:5000", Protocol: "brr", Timing: protocol.LANTiming(), Connect: true,
+			Server: xmlrpc.DefaultServerOptions(), Dial: func(context.Context, string, string) (net.Conn, error) {
+				return nil, syscall.ENETUNREACH
+			}, Logger: slog.New(logs),
+		})
+		if err != nil {
+			panic(err) // the settings are valid
+		}
+		w.readers.Go(func() {
+			if err := node.Run(ctx, c.Listener); err != nil {
+				w.errorf("%s: %v", c.Name, err)
+			}
+		})
 	},
 	"a new process that cannot call out": func(ctx context.Context, w *world, c member.Config) {
 		beforeDial(&c, func(context.Context, string) error { return syscall.ENETUNREACH })
@@ -261,6 +275,30 @@ func TestQuickRestartsLeaveNoOldMetadata(t *testing.T) {
 			pass(3 * fail)
 			if got := b.Members()[0]; got.Meta != "2" || !got.Alive() {
 				t.Errorf("timing %d: the peer has %+v, want the last value", timing, got)
+			}
+		})
+	}
+}
+
+// A node with --agree reads no identity, so a member must refuse its calls to a dead member's name. That holds also long
+// after the death, when the member no longer gossips about the dead one.
+func TestMemberRefusesCallsForADeadMember(t *testing.T) {
+	for _, after := range []time.Duration{0, 3 * fail, 20 * fail, 100 * fail} {
+		synctest.Test(t, func(t *testing.T) {
+			n := membertest.NewNetwork()
+			crash(t, joinAll(t, n, 4)[3])
+			pass(after)
+			caller, options := n.Config("other:5000"), xmlrpc.DefaultClientOptions()
+			redirect(&caller, "d:5000", "a:5000")
+			options.Dial = caller.Dial
+			client, err := xmlrpc.NewClient(options)
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer client.Close()
+			_, err = client.CallShort(t.Context(), "d:5000", "summary", "other:5000 1")
+			if err == nil || !strings.Contains(err.Error(), "its name leads to a:5000") {
+				t.Errorf("after %v: got %v, want a refusal", after, err)
 			}
 		})
 	}

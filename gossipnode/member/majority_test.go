@@ -15,10 +15,14 @@ import (
 
 	"pgregory.net/rapid"
 
+	"gossiprpc/gossipnode/agent"
 	"gossiprpc/gossipnode/member"
 	"gossiprpc/gossipnode/member/membertest"
+	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
 	"gossiprpc/internal/needs"
+	"gossiprpc/internal/xmlrpc"
 )
 
 // coldStart is the part of the model in which healthy pods start among fewer blocked ones. The healthy pods must meet
@@ -151,4 +155,25 @@ func awaitLastingReadiness(all []*member.Cluster) (problems []string) {
 		}
 	}
 	return nil
+}
+
+// runWrapped runs a member until ctx ends, with a change to its state machine.
+func runWrapped(ctx context.Context, c member.Config, wrap func(machine.Machine) machine.Machine) {
+	var seeds []gossip.Address
+	for _, seed := range c.Seeds {
+		if seed != c.Name {
+			seeds = append(seeds, gossip.Address(seed))
+		}
+	}
+	node, err := agent.New(agent.Config{
+		Self: gossip.Address(c.Name), Seed: seeds[0], Seeds: seeds, Protocol: "library",
+		Timing: protocol.LANTiming(), Aligned: true, Connect: true,
+		Server: xmlrpc.DefaultServerOptions(), Dial: c.Dial, Logger: slog.New(logs), Wrap: wrap,
+	})
+	if err == nil {
+		err = node.Run(ctx, c.Listener)
+	}
+	if err != nil {
+		panic(err) // the settings are valid, and a listener in memory does not fail
+	}
 }

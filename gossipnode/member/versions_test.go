@@ -16,8 +16,7 @@ import (
 	"gossiprpc/internal/xmlrpc"
 )
 
-// TestOtherNodes checks that members learn of the failure of a node that only gossips, as originals and nodes of
-// earlier versions do.
+// TestOtherNodes checks that members learn of the failure of a node that only gossips, as originals do.
 func TestOtherNodes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := membertest.NewNetwork()

@@ -28,8 +28,6 @@ const isFull = "the cluster is full"
 type libraryState struct {
 	// refusal is the fault text of a full cluster that has refused the node, until a call succeeds.
 	refusal string
-	// listed is set once a peer's gossip or answer has shown that it lists this node.
-	listed bool
 	// answeredBy is the target of the latest call that was answered.
 	answeredBy gossip.Address
 	// calledBack is the target of the latest call back.
@@ -40,15 +38,9 @@ type libraryState struct {
 
 // refuseAsMember refuses a message to the name to if an answer would mislead its sender. It reports whether it did so.
 func (p *Machine) refuseAsMember(to gossip.Address, m machine.Message) bool {
-	switch misdirected := to != p.config.Self; {
-	case misdirected && p.meansAnother(to):
+	switch {
+	case to != p.config.Self && p.meansAnother(to):
 		p.emit(machine.Reply{Fault: leadsTo(to, string(p.config.Self))})
-	// Read the summary all the same. The refusal makes the caller gossip, from which the node learns the names of the
-	// members.
-	case misdirected && p.checksOnAnother(m):
-		p.emit(machine.Reply{Fault: leadsTo(to, string(p.config.Self))})
-		p.noteCall(to, m)
-		p.feed(protocol.Receive{From: m.From, Message: m.Message})
 	// Refuse the call, so that a peer that is also leaving goes on to tell a node that stays.
 	case p.leaving && p.isVoter() && p.node.Understands(m.Message):
 		p.emit(machine.Reply{Fault: fmt.Sprintf("%s %s", p.config.Self, isLeaving)})
@@ -86,18 +78,8 @@ func (p *Machine) isStrayCallBack(to gossip.Address, m machine.Message) bool {
 	return p.votes == VotesQuietly && to != p.config.Self && voting.IsCallBack(m.Message)
 }
 
-// checksOnAnother reports whether a message to an unknown name is a summary, and no peer has listed this node yet. The
-// summary cannot be a check on this node then. A caller of an earlier release reads no identity, so an answer would
-// keep another member alive.
-func (p *Machine) checksOnAnother(m machine.Message) bool {
-	_, summary := m.Message.(gossip.Summary)
-	return summary && p.votes == VotesQuietly && m.From != p.config.Self && !p.library.listed
-}
-
-// answerAsMember returns the answer to a message that the node accepts. It is empty without Config.Quiet.
+// answerAsMember returns the answer to a message that the node accepts. It is empty outside the library.
 func (p *Machine) answerAsMember(m machine.Message) machine.Answer {
-	own, _ := gossip.DigestIn(m.Message).Get(p.config.Self)
-	p.library.listed = p.library.listed || own.Generation != 0 && m.From != p.config.Self
 	if l := p.node.Library; l != nil {
 		return machine.Answer{Gap: l.Gap(m.Message), By: l.Responder(m.From, m.Message)}
 	}

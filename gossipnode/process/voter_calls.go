@@ -50,10 +50,8 @@ func (p *Machine) noteRefusal(err *machine.CallError) {
 	}
 }
 
-// readResponder records whether the responder lists this node. It returns a refusal if a member with another name has
-// answered a call back, and nil otherwise.
+// readResponder returns a refusal if a member with another name has answered a call back, and nil otherwise.
 func (p *Machine) readResponder(c peerCall, a machine.Answer) *machine.CallError {
-	p.library.listed = p.library.listed || a.By.Standing == gossip.Inside
 	if !c.callsBack || !a.By.Identity.Excludes(c.to, 0) {
 		return nil
 	}
@@ -66,7 +64,7 @@ func (p *Machine) readResponder(c peerCall, a machine.Answer) *machine.CallError
 
 func (p *Machine) logIdentityMissing(peer gossip.Address) {
 	p.log(machine.Warn, "a peer's answers lack the header By, which costs more traffic: a proxy strips it, "+
-		"or an earlier release now runs at that address", field("node", p.config.Self), field("peer", peer))
+		"or another program now runs at that address", field("node", p.config.Self), field("peer", peer))
 }
 
 // voterTimeout returns the shortest timeout of a call to a peer for a node that votes, and 0 for other nodes.

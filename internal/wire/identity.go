@@ -29,7 +29,7 @@ func tellMember(ctx context.Context, c *xmlrpc.Client, to gossip.Address, m mach
 	return a, nil
 }
 
-// checkIsNode tells a node without an identity, such as a member from before 1.0, from a server that accepts every
+// checkIsNode tells a node without an identity, such as a Python node, from a server that accepts every
 // call. No node has the method identify, so a node answers it with a fault.
 func checkIsNode(ctx context.Context, c *xmlrpc.Client, to string) error {
 	if c.Lacks(to, identify) {

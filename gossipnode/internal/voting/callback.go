@@ -17,10 +17,7 @@ import (
 // other members need not reach it themselves. A process that was declared failed must be reached again.
 //
 // If a call back fails, the fault may be the node's own. So it refers the sender to another member, which then greets
-// it. A referral is a digest of one name without a generation, which earlier releases ignore.
-//
-// Members of earlier releases accept a process without calling it back. While one of them runs, a process that nobody
-// can call may join, fail and return again and again.
+// it. A referral is a digest of one name without a generation.
 
 // awaitedCallBacks holds the messages that wait for a call back.
 type awaitedCallBacks struct {

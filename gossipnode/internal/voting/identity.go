@@ -14,8 +14,9 @@ import (
 // member's address: another pod, a new process of the member, a proxy or an unrelated server. So each answer of a quiet
 // node has a [gossip.Identity], and another identity than the member's counts as a refusal.
 //
-// Members of earlier releases answer anonymously. Such an answer counts unless the member's process has given its
-// identity before, or it is the first answer, and another member suspects the process.
+// Nodes outside the library, such as Python nodes, answer anonymously. Such an answer counts unless the member's process
+// has given its identity before. Nor does a first answer count while another member suspects the process, and from then
+// on until its heartbeat rises.
 
 // identities holds what a quiet node knows of its own identity and those of its peers.
 type identities struct {
@@ -32,6 +33,8 @@ type peerIdentity struct {
 	gossip.Identity
 	// listedDown is set if the peer was suspected in the list that the node got when it joined.
 	listedDown bool
+	// doubted is the peer's entry at the last anonymous answer that has not counted.
+	doubted gossip.DigestEntry
 }
 
 func newIdentities(c catalog.Config, start time.Time) identities {
@@ -39,8 +42,8 @@ func newIdentities(c catalog.Config, start time.Time) identities {
 	return identities{nonce: uint16(nonce), peers: map[gossip.Address]peerIdentity{}}
 }
 
-// IdentityMissing says that the identity is missing from the answers of Peer, because a proxy strips it, or because an
-// earlier release has taken over the address. It is emitted again only after an hour without such a case.
+// IdentityMissing says that the identity is missing from the answers of Peer, because a proxy strips it, or because
+// another program has taken over the address. It is emitted again only after an hour without such a case.
 type IdentityMissing struct{ Peer gossip.Address }
 
 // Responder returns what the node says about itself in its answer to a message. The sender gets it in [protocol.Delivered].
@@ -71,18 +74,16 @@ func (n *Quiet) checkIdentity(c call, o callOutcome) callOutcome {
 	case by.Excludes(c.To, entry.Generation), known && by == 0:
 		return refused
 	// The others may know that this answer is a stranger's. If the member runs, its heartbeat will show that.
-	case by == 0 && last.listedDown && votes(e) && n.introduced(entry),
-		by == 0 && !met && o == answered && votes(e) && n.state.SuspectedByOthers(c.To):
+	case by == 0 && votes(e) && (last.listedDown && n.introduced(entry) || last.doubted == entry ||
+		(!met || last.doubted.Address != "") && n.state.SuspectedByOthers(c.To)):
+		last.doubted = entry
+		n.identities.peers[c.To] = last
 		return refused
 	// Gossip cannot tell two processes of one generation apart. This entry makes the new one take the next generation.
 	case known && by != 0 && by != last.Identity:
 		entry.Heartbeat = math.MaxInt32
 		n.sendHint(entry)
 		return refused
-	// The anonymous process has another member list, and may be a stranger. It will refuse further calls by itself once
-	// it knows the member's name.
-	case by == 0 && c.gap && n.watches(c.To):
-		n.sendHint(entry)
 	}
 	n.identities.peers[c.To] = peerIdentity{Identity: by}
 	return o

@@ -24,9 +24,9 @@ func TestWhichDismissalsRemoveARunningMember(t *testing.T) {
 		age   time.Duration
 		stays bool
 	}{
-		"tentative":                          {tentative, 0, true},
-		"binding":                            {binding, time.Second, false},
-		"of an earlier release behind a cut": {binding, time.Minute, true},
+		"tentative":                  {tentative, 0, true},
+		"binding":                    {binding, time.Second, false},
+		"binding, from behind a cut": {binding, time.Minute, true},
 	} {
 		n := deciding(t, catalog.DefaultParameters(library), "b:1", "c:1")
 		n.Step(began, protocol.Receive{From: "b:1", Message: leftNote("c:1", 1_000_000, c.kind, c.age)})
@@ -36,8 +36,7 @@ func TestWhichDismissalsRemoveARunningMember(t *testing.T) {
 	}
 }
 
-// An earlier release cannot withdraw a tentative dismissal, and readmits only a new generation.
-func TestCorrectionByAnEarlierReleaseRaisesTheGeneration(t *testing.T) {
+func TestOwnDismissalRaisesTheGeneration(t *testing.T) {
 	n := deciding(t, catalog.DefaultParameters(library), "b:1")
 	before := n.own().Generation
 	n.Step(began, protocol.Receive{From: "b:1", Message: leftNote(n.self, before, tentative, time.Minute)})
