@@ -28,10 +28,23 @@
 //	config.go, parameters.go, timing.go  settings
 //	forget.go, overload.go               dropping old peers, backing off under load
 //	heartbeat_interval.go                warning of wrong intervals
-//	seed_backoff.go                      calling a seed less often if it is no member's name
+//	seed_backoff.go                      calling a seed less often if it is a DNS name for several nodes
 //	freshness.go, heartbeat_time.go      an option that counts a relayed heartbeat from when it was sent
 //	inspect.go, settled.go               read-only queries
 //	seam.go                              what the detectors of other packages may use
+//
+// # From egnode.py
+//
+//	__init__                            New
+//	updateHearbeat                      core.beat
+//	sendSYN                             gossiper.greet
+//	acceptSyn, acceptAck, acceptAck2    gossiper.receive
+//	isInHandshake, isInLivenodes        endpoint.greeted, Node.Knows
+//	startGossip                         gossiper.beginRound
+//	initiateRandomGossip and the like   the four Specs, and gossiper.target
+//	receiveGossip                       gossiper.hear; its sequence check is gossiper.checkSlot
+//	updateAliveStatus, updateTimestamp  Spec.Hearsay, gossiper.heardOf
+//	getGeneration                       core.Version: a report has the node's own generation, not a peer's
 //
 // # Invariants
 //

@@ -39,6 +39,9 @@ type endpoint struct {
 	greeted bool
 }
 
+// original reports whether the peer is a Python node, whose generations are small: see [gossip.OriginalGenerations].
+func (e *endpoint) original() bool { return e.generation < gossip.OriginalGenerations }
+
 func (e *endpoint) timedOut() bool { return e.lastCall == failed }
 
 // maxKnown limits how many nodes a node knows. Peers would reject a larger digest because of its

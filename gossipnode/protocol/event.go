@@ -26,7 +26,8 @@ type Delivered struct {
 	By  gossip.Responder
 }
 
-// Failed reports the failure of the [Send] with this ID.
+// Failed reports the failure of the [Send] with this ID. The port reads none of the causes: it takes a quick failure for a
+// refusal.
 type Failed struct {
 	ID uint64
 	// Dropped says that the call was not made, because too many others were under way. So it tells nothing

@@ -36,7 +36,7 @@ type Spec struct {
 	// Sends and Suspects describe the protocol to people. Gossip protocols may leave them empty.
 	Sends, Suspects string
 
-	// Other is nil for the gossip protocols. Otherwise it describes a protocol that needs another [Strategy].
+	// Other is nil for the gossip protocols. Package catalog sets it for those that need another [Strategy].
 	Other any
 }
 

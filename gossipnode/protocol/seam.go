@@ -13,13 +13,13 @@ import (
 
 // Strategy is the part of a node that detects failures. That of the port is a gossiper.
 type Strategy interface {
-	// Understands reports whether the strategy takes this kind of message. Handle gets no others.
+	// Understands reports whether the strategy takes this kind of message. Handle gets a Tick in place of others.
 	Understands(m gossip.Message) bool
 	// Handle begins each step. The clock never goes back.
 	Handle(now time.Time, clock time.Duration, ev Event)
 	// Ended follows Handle if the event is the outcome of a pending call: [Delivered] or [Failed].
 	Ended(c Call, outcome Event)
-	// Work ends each step, and does whatever is due. beats says whether the node has just raised its heartbeat.
+	// Work comes last, before the reports, and does whatever is due. beats says whether the node has just raised its heartbeat.
 	Work(beats bool)
 	// Due returns when Work must be called next.
 	Due() time.Duration
@@ -122,7 +122,8 @@ func (n Core) Renew(e gossip.DigestEntry) {
 	}
 }
 
-// Hear records the time of a peer's message, and warns if its version shows a wrong interval or clock.
+// Hear is for a strategy without a Gossiper, as are Add, Meet and Judge. It records the time of a peer's message,
+// and warns if its version shows a wrong interval or clock.
 func (n Core) Hear(from gossip.Address, generation, heartbeat int32) {
 	if e := n.find(from); e != nil {
 		e.heard = n.clock
@@ -173,7 +174,9 @@ func (p *Peer) SetWithheld(to bool)  { p.withheld = to }
 func (p *Peer) Mark()        { p.marked = true }
 func (p *Peer) Marked() bool { return p.marked }
 
-// Gossiper is the [Strategy] of the port, as a part of another one. The owner passes it the events that it should see.
+// Gossiper is the [Strategy] of the port, as a part of another one. The owner calls its Handle and Ended for the
+// events that it should see, its Advance in each Work, and includes its Due. The other methods are for an owner that
+// pauses the rounds, or judges answers differently.
 type Gossiper struct{ *gossiper }
 
 // NewGossiper returns a gossiper that follows p. Its entry tells the peers that the node gives its own verdicts.
@@ -202,7 +205,7 @@ func (n Gossiper) Advance(skip bool) bool {
 	return n.round != round
 }
 
-// Tend looks for a missing peer, and optionally drops the expired ones, as each round does.
+// Tend looks for a missing peer, and optionally drops the expired ones, in place of a round.
 func (n Gossiper) Tend(drop bool) {
 	if n.reconnect(); drop {
 		n.forgetSilent()
@@ -243,19 +246,19 @@ func (n Gossiper) Regreet(a gossip.Address) bool {
 
 // Policy answers the questions of a gossiper about members, and gives it its messages.
 type Policy interface {
-	// Ignores reports whether an entry of an unknown node must not add that node.
+	// Ignores reports whether an incoming entry of an unknown node must not add that node.
 	Ignores(e gossip.DigestEntry) bool
 	// GossipFor returns the gossip message for a peer.
 	GossipFor(to gossip.Address) gossip.Message
-	// NewsFor returns a shorter message that a round may send in place of the gossip, or nil.
+	// NewsFor is asked before each call of a round. It returns a message to send in place of the gossip, or nil.
 	NewsFor(to gossip.Address) gossip.Message
 	// Merged is called after a peer's digest has been merged.
 	Merged(from gossip.Address, m gossip.Matrix)
-	// Expired reports whether the node may drop the endpoint a, which has been silent for this long.
+	// Expired is asked once in T_fail whether to drop the endpoint a, which has been silent for this long.
 	Expired(a gossip.Address, silence time.Duration) bool
 	// Forgot is called after the endpoint a has been dropped.
 	Forgot(a gossip.Address)
-	// Absent returns the addresses without an endpoint that the node may call.
+	// Absent returns addresses without an endpoint. The node calls one of them once in T_fail.
 	Absent() []gossip.Address
 }
 

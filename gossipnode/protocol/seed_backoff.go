@@ -16,8 +16,8 @@ func (n *core) noteAlias(a gossip.Address) {
 	}
 }
 
-// spares reports whether a is an alias that has answered too recently for another call. A node without peers spares
-// none.
+// spares reports whether a is an alias that has answered too recently for another call. The pause is as long as the
+// node had learnt of no new peer when the alias answered. A node without peers spares none.
 func (n *core) spares(a gossip.Address) bool {
 	at := n.aliasAnswers[a]
 	return n.Known() > 0 && n.clock-at < min(at-n.grewAt, maxAliasPause*n.timing.Fail)

@@ -26,7 +26,7 @@ type purpose struct {
 	alwaysCounts bool
 	// expired is set once the call has counted as failed, although it may still get its answer. See expireCalls.
 	expired bool
-	// isSearch is set if the call looks for members at a seed, or at a member that failed some time ago.
+	// isSearch is set if the target may well not answer, such as a seed, a stranger or a member that failed long ago.
 	isSearch bool
 	// callsBack is set if the call only checks that a message's sender can be called. See callback.go.
 	callsBack bool
@@ -40,7 +40,7 @@ type purpose struct {
 	wakes bool
 	// roll is the number of the roll call that this call belongs to, or 0. See roll_call.go.
 	roll uint32
-	// knockFor is nonzero if this call is a TCP probe. It is the start time of the late call that the probe checks.
+	// knockFor is nonzero if this call is a TCP probe. It is the start time of the late call that the probe checks, if any.
 	knockFor time.Duration
 	// knockedAt is when the node last sent a TCP probe because this call was late.
 	knockedAt time.Duration

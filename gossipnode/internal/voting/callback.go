@@ -192,7 +192,7 @@ func (n *Quiet) greetReferred(a gossip.Address) {
 	}
 }
 
-// noteReach handles the end of any call but a TCP probe. After an answer it reads the messages that have waited for
+// noteReach handles the end of any call but a TCP probe or a hint. After an answer it reads the messages that have waited for
 // one.
 func (n *Quiet) noteReach(c call, o callOutcome) {
 	b := &n.callBacks

@@ -3,7 +3,8 @@
 //
 // # The three rules for a verdict
 //
-//  1. A member has failed when the node's own calls to it fail, and half of the members agree.
+//  1. A member has failed when the node's own calls to it fail, and half of the members agree. The calls must have
+//     failed for T_fail if they are refused, for Outage if its machine accepts no connections, and otherwise for Stall.
 //  2. An absent member counts for 30*T_fail, or Stall+2*T_fail if that is longer, and then no longer. So a group without
 //     a majority waits that long, and then goes on by itself. A new process counts the names that it is told in the
 //     same way.
@@ -11,7 +12,8 @@
 //     failed, however long that lasts.
 //
 // Package agreement does the counting: rule 1 in its decide.go, and the others in its majority.go. This package gives it
-// the evidence, in Voter.decide. Stall and Outage are the timeouts of [catalog.Voting].
+// the evidence, in Voter.decide. Stall and Outage are the timeouts of [catalog.Voting]. A node also says that it is cut
+// off while it waits under rule 2, and while no peer can call it.
 //
 // # Reading the package
 //
@@ -43,7 +45,8 @@
 // Who is a member (confirm_alive.go):
 //
 //   - A name is a member only after a sign of life: a message, an answer, or a relayed heartbeat that is younger than
-//     T_fail. The heartbeat does not count if its sender suspects the member. Each other name gets one call.
+//     T_fail. The heartbeat does not count if its sender suspects the member. Each other name gets one call, as soon
+//     as its heartbeat rises or a joining node waits for it.
 //   - At most [agreement.MaxMembers] members are in the matrix. Further names are refused: see [Voter.HasRoomFor].
 //
 // Which process it is (process.go):
@@ -63,5 +66,5 @@
 //
 //   - A member that has left is dropped at once, and a failed one after 9*T_fail or 3*Stall, whichever is longer. Only
 //     a record stays, which costs no gossip. A node with a monitor keeps the endpoint for a day, for its reports.
-//   - A node that lacks a majority drops no member.
+//   - A node that lacks a majority drops no failed member.
 package voting

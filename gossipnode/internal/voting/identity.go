@@ -59,7 +59,7 @@ func (n *Quiet) checkIdentity(c call, o callOutcome) callOutcome {
 		return o
 	}
 	by := c.by.Identity
-	last, met := n.identities.peers[c.To]
+	last := n.identities.peers[c.To]
 	if c.by.Stripped || by == 0 && last.Identity != 0 && o == answered {
 		n.sayIdentityMissing(c.To)
 	}
@@ -74,8 +74,7 @@ func (n *Quiet) checkIdentity(c call, o callOutcome) callOutcome {
 	case by.Excludes(c.To, entry.Generation), known && by == 0:
 		return refused
 	// The others may know that this answer is a stranger's. If the member runs, its heartbeat will show that.
-	case by == 0 && votes(e) && (last.listedDown && n.introduced(entry) || last.doubted == entry ||
-		(!met || last.doubted.Address != "") && n.state.SuspectedByOthers(c.To)):
+	case by == 0 && votes(e) && n.doubts(entry):
 		last.doubted = entry
 		n.identities.peers[c.To] = last
 		return refused
@@ -87,6 +86,15 @@ func (n *Quiet) checkIdentity(c call, o callOutcome) callOutcome {
 	}
 	n.identities.peers[c.To] = peerIdentity{Identity: by}
 	return o
+}
+
+// doubts reports whether an anonymous answer must not count for the member with this entry.
+func (n *Quiet) doubts(entry gossip.DigestEntry) bool {
+	last, met := n.identities.peers[entry.Address]
+	unproven := !met || last.doubted.Address != "" // no answer has counted yet
+	return last.listedDown && n.introduced(entry) ||
+		unproven && n.state.SuspectedByOthers(entry.Address) ||
+		last.doubted == entry // the heartbeat has not risen since the last doubt
 }
 
 func (i *identities) noteListedDown(a gossip.Address) {

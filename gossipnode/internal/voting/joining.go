@@ -134,7 +134,7 @@ func (n *Quiet) joinAwaitsAny() bool {
 }
 
 // finishJoining ends the joining phase once the member list is complete. It gives up waiting after Stall plus
-// 2*T_fail, the longest time that a verdict takes. The list may include a silent name that no peer will ever suspect.
+// 2*T_fail, the longest time that a majority needs for a verdict. The list may include a silent name that no peer will ever suspect.
 func (n *Quiet) finishJoining() {
 	j := n.joining
 	if j == nil {

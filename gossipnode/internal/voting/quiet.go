@@ -66,8 +66,8 @@ type Quiet struct {
 	listener gossip.DigestEntry
 }
 
-// maxWaiting is the number of pending calls at which a quiet node starts to skip rounds. Its rounds are short, so on
-// a busy machine further calls would pile up until none is answered in time.
+// maxWaiting is the number of pending calls at which a node is congested. A quiet one then skips rounds. These are short,
+// so on a busy machine further calls would pile up until none is answered in time.
 const maxWaiting = 2
 
 // NewQuiet returns the strategy of a library's node. wall is what the wall clock shows now.
@@ -210,6 +210,7 @@ func (n *Quiet) afterBeat() {
 	n.recheckLockout()
 	n.askForList()
 	n.finishJoining()
+	// A connection to another member shows that the node's own network works: see [agreement.Config.Witness].
 	if a, ok := gossip.Pick(n.rand, n.state.Witnesses()); ok {
 		n.knockAt(a, n.clock, n.lateAfter(a))
 	}
@@ -364,7 +365,7 @@ func (n *Quiet) Ended(ended protocol.Call, outcome protocol.Event) {
 	if o == answered {
 		n.noteStanding(c)
 	}
-	defer n.noteReach(c, o)
+	defer n.noteReach(c, o) // with the outcome so far: a new process at the address has been reached too
 	if o = n.checkIdentity(c, o); c.callsBack {
 		return
 	}

@@ -53,7 +53,7 @@ func (n *Voter) noteBacklog(c call) {
 // never is: its calls have a long timeout, so an answer after T_fail may come from a stalled peer.
 func (n *Voter) backlogged() bool { return n.quiet == nil && n.clock < n.backlogUntil }
 
-// lateAfter returns how long a call may be pending before it counts as unanswered. For a quiet node the time grows when
+// lateAfter returns the least time for which a call may be pending before it is late. For a quiet node the time grows when
 // all answers are slow, because a late answer then says little about its peer.
 func (n *Voter) lateAfter(peer gossip.Address) time.Duration {
 	if n.quiet == nil {

@@ -36,7 +36,7 @@ type Voter struct {
 	purposes map[uint64]purpose
 	failed   agreement.Failures
 
-	// stall is Stall, but at least T_fail.
+	// stall is [catalog.Voting.Stall], but at least T_fail.
 	stall time.Duration
 	// departed holds the last departure under each name, for up to [agreement.MaxFailures] names.
 	departed map[gossip.Address]departure
