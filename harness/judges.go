@@ -1,6 +1,10 @@
 package harness
 
-import "slices"
+import (
+	"slices"
+
+	"gossiprpc/gossipnode/protocol"
+)
 
 // Judges says who decides that a node has failed.
 type Judges uint8
@@ -23,13 +27,16 @@ func JudgesOf(agree, alone bool) Judges {
 	return MonitorAlone
 }
 
+// Agree reports whether nodes need --agree for these judges. Protocols with verdicts of their own, such as swim, do not.
+func (j Judges) Agree(s protocol.Spec) bool {
+	return j == MonitorAndNodes || j == NodesAlone && !s.Decides()
+}
+
 // Alone reports whether the cluster has no monitor and no provider.
 func (s ClusterSpec) Alone() bool { return s.Judges == NodesAlone }
 
-// Agree reports whether the nodes run with --agree. Protocols with verdicts of their own, such as swim, do not need it.
-func (s ClusterSpec) Agree() bool {
-	return s.Judges == MonitorAndNodes || s.Alone() && !s.Protocol.Decides()
-}
+// Agree reports whether the nodes run with --agree.
+func (s ClusterSpec) Agree() bool { return s.Judges.Agree(s.Protocol) }
 
 // NodesVote reports whether the nodes vote on failures, as those with --agree and the library's members do.
 func (s ClusterSpec) NodesVote() bool { return s.Votes(s.Agree()) }

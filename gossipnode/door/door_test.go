@@ -12,6 +12,7 @@ import (
 	"gossiprpc/gossipnode/door"
 	"gossiprpc/gossipnode/door/textbook"
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness"
 	"gossiprpc/harness/sim"
 )
 
@@ -71,7 +72,7 @@ func unrulyWorld(t *testing.T, rule, nodes int) *sim.World {
 		t.Fatal(err)
 	}
 	c := sim.DefaultConfig(spec)
-	c.Nodes, c.Seed, c.Alone = nodes, 42, true
+	c.Nodes, c.Seed, c.Judges = nodes, 42, harness.NodesAlone
 	w, err := sim.New(c)
 	if err != nil {
 		t.Fatal(err)
@@ -164,7 +165,7 @@ func chattyWorld(t *testing.T) *sim.World {
 	t.Helper()
 	spec, _ := catalog.ByName("chatty")
 	c := sim.DefaultConfig(spec)
-	c.Alone = true
+	c.Judges = harness.NodesAlone
 	w, err := sim.New(c)
 	if err != nil || errChatty != nil {
 		t.Fatal(err, errChatty)

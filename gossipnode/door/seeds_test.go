@@ -8,6 +8,7 @@ import (
 
 	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/door"
+	"gossiprpc/harness"
 	"gossiprpc/harness/sim"
 )
 
@@ -45,7 +46,7 @@ func TestDetectorsDoNotNoticeSilentSeeds(t *testing.T) {
 	}
 	spec, _ := catalog.ByName("trusting")
 	c := sim.DefaultConfig(spec)
-	c.Nodes, c.Alone = 3, true
+	c.Nodes, c.Judges = 3, harness.NodesAlone
 	w, err := sim.New(c)
 	if err != nil {
 		t.Fatal(err)

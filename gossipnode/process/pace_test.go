@@ -6,6 +6,7 @@ import (
 
 	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness"
 	"gossiprpc/harness/sim"
 )
 
@@ -17,7 +18,7 @@ func simulate(t *testing.T, name string, seed uint64, see func(protocol.Effect))
 		t.Fatal(err)
 	}
 	c := sim.DefaultConfig(spec)
-	c.Nodes, c.Seed, c.Alone = 8, seed, true
+	c.Nodes, c.Seed, c.Judges = 8, seed, harness.NodesAlone
 	w, err := sim.New(c)
 	if err != nil {
 		t.Fatal(err)

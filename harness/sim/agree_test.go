@@ -7,6 +7,7 @@ import (
 
 	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/needs"
 )
@@ -22,7 +23,7 @@ type deciding struct {
 func decidingCluster(t *testing.T, spec protocol.Spec, nodes int, seed uint64) *deciding {
 	t.Helper()
 	c := sim.DefaultConfig(spec)
-	c.Nodes, c.Joined, c.Lean, c.Agree, c.Seed = nodes, true, true, true, seed
+	c.Nodes, c.Joined, c.Lean, c.Judges, c.Seed = nodes, true, true, harness.MonitorAndNodes, seed
 	w, err := sim.New(c)
 	if err != nil {
 		t.Fatal(err)

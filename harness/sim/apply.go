@@ -72,7 +72,7 @@ func (w *World) checkNames(names []string) error {
 
 func (w *World) applyToNodes(a timeline.Action) error {
 	c := w.config
-	if a.Verb == timeline.Leave && !c.Agree && !catalog.Leaves(c.Protocol) && catalog.StyleOf(c.Protocol) != catalog.Library {
+	if a.Verb == timeline.Leave && !c.NodesVote() && !catalog.Leaves(c.Protocol) {
 		return fmt.Errorf("nodes of %s cannot leave: want library, swim or --agree", c.Protocol.Name)
 	}
 	for _, name := range a.Processes {

@@ -41,7 +41,7 @@ func (b Backend) Start(ctx context.Context, s harness.ClusterSpec) (harness.Clus
 	}
 	c := DefaultConfig(s.Protocol)
 	c.Parameters, c.Nodes, c.Seed, c.Spread = s.Parameters, s.Nodes, s.Seed, s.Timing.Gossip
-	c.Labels, c.Agree, c.Alone, c.talk = s.Labels(b), s.Agree(), s.Alone(), true
+	c.Labels, c.Judges, c.talk = s.Labels(b), s.Judges, true
 	if b.Configure != nil {
 		b.Configure(&c)
 	}
@@ -357,7 +357,7 @@ func (c *worldCluster) Results(context.Context) (text, records []byte, err error
 func (c *worldCluster) Joined(context.Context) (map[string][]string, error) {
 	running := slices.DeleteFunc(c.world.Nodes(), func(n string) bool { return !c.world.named[n].up })
 	ask := c.outdated
-	if c.world.config.Alone || catalog.Opaque(c.world.config.Protocol) {
+	if c.world.config.Alone() || catalog.Opaque(c.world.config.Protocol) {
 		ask = c.strangers
 	}
 	missing := ask(running)

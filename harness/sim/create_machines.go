@@ -80,12 +80,12 @@ func (w *World) nodeConfig(h *host) process.Config {
 		Self: h.address, Seed: h.seed, Monitor: monitorAddress, Provider: providerAddress,
 		Timing: w.config.Timing, Aligned: w.config.Aligned, Freshness: w.config.Freshness,
 		Detector: w.config.Detector, Stall: w.config.Stall, Outage: w.config.Outage, Quorum: w.config.Quorum,
-		Agree: w.config.Agree, Connect: true, Random: w.config.Seed + uint64(h.life) - 1,
+		Agree: w.config.Agree(), Connect: true, Random: w.config.Seed + uint64(h.life) - 1,
 	}
 	if w.config.Protocol.Decides() {
 		c.Set, c.RunSeed = catalog.Changed(w.config.Protocol), w.config.Seed
 	}
-	if w.config.Alone {
+	if w.config.Alone() {
 		c.Seed, c.Monitor, c.Provider, c.Protocol = "", "", "", w.config.Protocol.Name
 		seeds := h.seeds
 		if len(seeds) == 0 {

@@ -6,6 +6,7 @@ import (
 
 	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/swim"
+	"gossiprpc/harness"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/machine"
 )
@@ -44,7 +45,7 @@ func NewGroup(c GroupConfig, hooks GroupHooks) (*Group, error) {
 	spec, _ := catalog.ByName("swim")
 	config := DefaultConfig(spec)
 	config.Nodes, config.Seed, config.Peers = c.Nodes, c.Seed, Network{Delay: c.Delay, Loss: c.Loss}
-	config.Alone, config.Spread = true, 0
+	config.Judges, config.Spread = harness.NodesAlone, 0
 	config.Wrap = func(l Life, _ machine.Machine) machine.Machine { return g.members[l.Self] }
 	var err error
 	if g.world, err = New(config); err != nil {

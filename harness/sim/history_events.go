@@ -18,7 +18,7 @@ func (c *worldCluster) Tell(r *history.Recorder) { c.world.tell(r) }
 func (c *worldCluster) Cost(context.Context) (harness.Cost, error) { return c.world.cost, nil }
 
 // votes reports whether the nodes give verdicts by package agreement.
-func (w *World) votes() bool { return w.config.Votes(w.config.Agree) }
+func (w *World) votes() bool { return w.config.NodesVote() }
 
 // suspectedAfter says for each event that changes a member's status whether the member then counts as suspected.
 var suspectedAfter = map[agreement.Kind]bool{

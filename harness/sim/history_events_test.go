@@ -42,7 +42,7 @@ func TestToldAndPolledOpinionsAgree(t *testing.T) {
 func TestSuspicionOfADroppedPeerEnds(t *testing.T) {
 	library, _ := catalog.ByName("library")
 	c := sim.DefaultConfig(library)
-	c.Nodes, c.Alone = 8, true
+	c.Nodes, c.Judges = 8, harness.NodesAlone
 	w, err := sim.New(c)
 	if err != nil {
 		t.Fatal(err)

@@ -8,6 +8,7 @@ import (
 	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/gossip"
 )
@@ -17,7 +18,7 @@ import (
 func TestLateVoterOfTheLibraryGetsVotes(t *testing.T) {
 	library, _ := catalog.ByName("library")
 	c := sim.DefaultConfig(library)
-	c.Nodes, c.Alone = 48, true
+	c.Nodes, c.Judges = 48, harness.NodesAlone
 	w, err := sim.New(c)
 	if err != nil {
 		t.Fatal(err)
@@ -45,7 +46,7 @@ func TestTheLibraryIsQuietAfterAVerdict(t *testing.T) {
 	library, _ := catalog.ByName("library")
 	for seed := range uint64(10) {
 		c := sim.DefaultConfig(library)
-		c.Alone, c.Seed = true, seed
+		c.Judges, c.Seed = harness.NodesAlone, seed
 		w, err := sim.New(c)
 		if err != nil {
 			t.Fatal(err)

@@ -10,6 +10,7 @@ import (
 	"gossiprpc/gossipnode/catalog"
 	"gossiprpc/gossipnode/process"
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness"
 	"gossiprpc/internal/gossip"
 )
 
@@ -19,7 +20,7 @@ func TestEachChangeOfOpinionIsLogged(t *testing.T) {
 	for _, name := range []string{"brr", "random", "library"} {
 		spec, _ := catalog.ByName(name)
 		c := DefaultConfig(spec)
-		c.Nodes, c.Alone, c.Agree, c.Peers.Loss = 8, true, !spec.Decides(), 0.1
+		c.Nodes, c.Judges, c.Peers.Loss = 8, harness.NodesAlone, 0.1
 		w, err := New(c)
 		if err != nil {
 			t.Fatal(err)

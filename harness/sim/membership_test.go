@@ -7,6 +7,7 @@ import (
 
 	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/gossipnode/catalog"
+	"gossiprpc/harness"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/needs"
@@ -20,7 +21,7 @@ func eachVotingCluster(t *testing.T, nodes int, seeds uint64, test func(*testing
 			for seed := range seeds {
 				spec, _ := catalog.ByName(name)
 				c := sim.DefaultConfig(spec)
-				c.Nodes, c.Alone, c.Agree, c.Seed = nodes, true, !spec.Decides(), seed+1
+				c.Nodes, c.Judges, c.Seed = nodes, harness.NodesAlone, seed+1
 				w, err := sim.New(c)
 				if err != nil {
 					t.Fatal(err)

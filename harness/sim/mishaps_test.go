@@ -28,7 +28,7 @@ func collect[T protocol.Effect](w *World) *[]T {
 func TestReturnAfterAWeekend(t *testing.T) {
 	for _, name := range []string{"brr", "random", "swim"} {
 		c := config(t, name, 3)
-		c.Agree, c.Timing = name != "swim", c.Timing.Scaled(0.02)
+		c.Judges, c.Timing = harness.JudgesOf(name != "swim", false), c.Timing.Scaled(0.02)
 		w := newWorld(t, c)
 		w.Run(time.Hour)
 		events := collect[agreement.Event](w)

@@ -8,6 +8,7 @@ import (
 
 	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/gossipnode/catalog"
+	"gossiprpc/harness"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/needs"
 )
@@ -42,7 +43,7 @@ func TestNoVerdictOnAMemberThatWasNeverKnownAlive(t *testing.T) {
 		} {
 			spec, _ := catalog.ByName(c.protocol)
 			config := sim.DefaultConfig(spec)
-			config.Nodes, config.Alone = 5, c.alone
+			config.Nodes, config.Judges = 5, harness.JudgesOf(false, c.alone)
 			w, err := sim.New(config)
 			if err != nil {
 				t.Fatal(err)

@@ -6,13 +6,14 @@ import (
 	"time"
 
 	"gossiprpc/gossipnode/protocol"
+	"gossiprpc/harness"
 )
 
 // TestJoinedNodesAreNotInLockstep checks that the first node's messages do not start the timers of the others.
 func TestJoinedNodesAreNotInLockstep(t *testing.T) {
 	for _, name := range []string{"swim", "all-to-all", "classic"} {
 		c := config(t, name, 8)
-		c.Joined, c.Alone = true, true
+		c.Joined, c.Judges = true, harness.NodesAlone
 		w := newWorld(t, c)
 		first := map[string]time.Duration{}
 		w.Observe(Hooks{Step: func(s Step) {

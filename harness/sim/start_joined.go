@@ -19,13 +19,13 @@ type initialKnowledge struct {
 // acquaint prepares a world whose nodes know each other from the start.
 func (w *World) acquaint() {
 	version := gossip.AppVersion
-	if w.config.Agree {
+	if w.config.Agree() {
 		version = gossip.AppVersionDeciding
 	}
 	var versions []gossip.DigestEntry
 	for _, h := range w.hosts {
 		if h.kind == aNode {
-			if !w.config.Alone {
+			if !w.config.Alone() {
 				w.step(w.provider, machine.Called{Request: machine.Join{Node: h.address}})
 			}
 			versions = append(versions, gossip.DigestEntry{

@@ -35,10 +35,8 @@ type Config struct {
 	// all views are identical. With Joined, the nodes start over one second, so that they
 	// do not all hold the states of all nodes at once.
 	Lean bool
-	// Agree makes the nodes decide by themselves who has failed.
-	Agree bool
-	// Alone leaves out the monitor and the provider. Nodes join through the first four.
-	Alone bool
+	// Judges says who decides that a node has failed. Without a monitor, nodes join through the first four.
+	Judges harness.Judges
 	// Epoch is the wall time at the beginning. If it is zero, the seed decides, so that
 	// runs begin in different rounds of the protocols' cycles.
 	Epoch time.Time
@@ -74,13 +72,22 @@ func DefaultConfig(s protocol.Spec) Config {
 	return Config{Parameters: p, Nodes: 8, Seed: 1, Peers: n, Servers: n, Spread: p.Timing.Gossip}
 }
 
+// Alone reports whether the world has no monitor and no provider.
+func (c Config) Alone() bool { return c.Judges == harness.NodesAlone }
+
+// Agree reports whether the nodes run with --agree.
+func (c Config) Agree() bool { return c.Judges.Agree(c.Protocol) }
+
+// NodesVote reports whether the nodes vote on failures, as those with --agree and the library's members do.
+func (c Config) NodesVote() bool { return c.Votes(c.Agree()) }
+
 // Validate returns an error for the first invalid field.
 func (c Config) Validate() error {
 	switch {
 	case c.Nodes < 1:
 		return fmt.Errorf("nodes %d: want 1 or more", c.Nodes)
-	case catalog.StyleOf(c.Protocol) == catalog.Library && !c.Alone:
-		return errors.New("protocol library: its members have no monitor, want Alone")
+	case catalog.StyleOf(c.Protocol) == catalog.Library && !c.Alone():
+		return errors.New("protocol library: its members have no monitor, want NodesAlone")
 	case c.Spread < 0:
 		return fmt.Errorf("spread %v: want 0 or more", c.Spread)
 	}
@@ -92,7 +99,7 @@ func (c Config) Validate() error {
 			return err
 		}
 	}
-	return cmp.Or(c.CheckAgree(c.Agree), c.Parameters.Validate(), catalog.Listed(c.Protocol))
+	return cmp.Or(c.CheckAgree(c.Agree()), c.Parameters.Validate(), catalog.Listed(c.Protocol))
 }
 
 // World is a cluster in virtual time. It belongs to one goroutine. Processes are
@@ -162,7 +169,7 @@ func New(c Config) (*World, error) {
 		}
 		w.queue.push(event{at: at, kind: actionDue, do: func() { w.start(h) }})
 	}
-	if !c.Alone {
+	if !c.Alone() {
 		w.start(w.monitor)
 		w.start(w.provider)
 	}

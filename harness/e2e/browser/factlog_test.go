@@ -84,7 +84,7 @@ func (f *factLog) lists() map[string][]string {
 		}
 	}
 	processes := w.Nodes()
-	if !w.Config().Alone {
+	if !w.Config().Alone() {
 		processes = append(processes, harness.Monitor)
 	}
 	for _, name := range processes {
@@ -113,7 +113,7 @@ func (f *factLog) lists() map[string][]string {
 // opinions adds the suspicions of a node that lead to verdicts, and without a monitor its own verdicts.
 func (f *factLog) opinions(name string, add func(list, item string, holds bool)) {
 	node := f.world.Node(name)
-	if !f.world.Config().Alone {
+	if !f.world.Config().Alone() {
 		for e := range node.Endpoints() {
 			add("knows", name+" "+e.Address.Name(), true)
 			add("suspects", name+" "+e.Address.Name(), e.Suspected)

@@ -25,6 +25,7 @@ import (
 	"github.com/chromedp/chromedp/kb"
 
 	"gossiprpc/gossipnode/catalog"
+	"gossiprpc/harness"
 	"gossiprpc/harness/internal/lab/server"
 	"gossiprpc/harness/internal/lab/simfeed"
 	"gossiprpc/harness/scenario"
@@ -625,7 +626,7 @@ func nodesOwnWord(ctx context.Context, t *testing.T, run *simulated) {
 
 // nodesDisagree checks that the page shows which nodes do not share the monitor's opinion.
 func nodesDisagree(ctx context.Context, t *testing.T, _ *simulated) {
-	run := simulate(t, 8, func(c *sim.Config) { c.Agree = true })
+	run := simulate(t, 8, func(c *sim.Config) { c.Judges = harness.MonitorAndNodes })
 	verdict := slices.IndexFunc(run.events, func(e viewer.Event) bool { v, ok := e.(viewer.Verdict); return ok && v.Failed })
 	if verdict < 0 {
 		t.Fatal("the monitor has found no death")

@@ -97,7 +97,7 @@ func (l *faultEffectLog) calls(from, to string) bool {
 
 // noteReach records which nodes can call each other now.
 func (l *faultEffectLog) noteReach() {
-	if !l.parameters.Votes(l.world.Config().Agree) {
+	if !l.world.Config().NodesVote() {
 		return
 	}
 	whole, judges := l.whole(), slices.DeleteFunc(slices.Clone(l.nodes), func(n string) bool { return !l.world.Running(n) })

@@ -113,13 +113,13 @@ func (t *groundTruth) process(at time.Duration, name string, c sim.Change) {
 		}
 	case c == sim.Started && t.died[name] > 0:
 		t.note(restarted, name, true)
-		t.note(joining, name, !t.world.Config().Alone)
+		t.note(joining, name, !t.world.Config().Alone())
 	}
 }
 
 // step checks a step of a node.
 func (t *groundTruth) step(s sim.Step) {
-	gossips := !t.world.Config().Alone
+	gossips := !t.world.Config().Alone()
 	if gossips {
 		t.audit(s)
 	}

@@ -41,7 +41,7 @@ type membershipLog struct {
 // noteOperation updates the log for an action that is about to change the cluster.
 func (t *groundTruth) noteOperation(a timeline.Action) {
 	l := &t.membership
-	if !t.world.Config().Alone {
+	if !t.world.Config().Alone() {
 		return
 	}
 	switch a.Verb {
@@ -133,7 +133,7 @@ func (t *groundTruth) checkDeparture(s sim.Step, d agreement.Event) {
 // a member that has gone, and must not call one that has left, unless that is a seed. A node that is alone or cut off
 // may keep its members.
 func (t *groundTruth) checkLevel(s sim.Step, send protocol.Send) {
-	if !t.world.Config().Alone || !t.agrees() || t.steady() < levelsAfter*t.parameters.Timing.Fail || !t.whole() ||
+	if !t.world.Config().Alone() || !t.agrees() || t.steady() < levelsAfter*t.parameters.Timing.Fail || !t.whole() ||
 		!t.undisturbed() && !t.membership.orderly {
 		return
 	}

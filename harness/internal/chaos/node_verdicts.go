@@ -66,7 +66,7 @@ func (t *groundTruth) missedRecovery(judge, about string, members []string) bool
 }
 
 // agrees reports whether the nodes' verdicts rest on agreement. Other detectors may give false verdicts.
-func (t *groundTruth) agrees() bool { return t.parameters.Votes(t.world.Config().Agree) }
+func (t *groundTruth) agrees() bool { return t.world.Config().NodesVote() }
 
 // counted returns the members of which a verdict needs half. A node cannot count members that it does not know. It
 // counts those that it has declared failed before only if one of them is among the voters, and then all of them.
@@ -128,7 +128,7 @@ func (t *groundTruth) nodeErrors() string {
 		return ""
 	}
 	// Without a provider, nodes meet only through their seeds. SWIM tells of a newcomer only a few times.
-	meet := !t.world.Config().Alone || t.agrees() &&
+	meet := !t.world.Config().Alone() || t.agrees() &&
 		slices.ContainsFunc(t.seeds(), func(seed string) bool { return slices.Contains(healthy, seed) })
 	accurate := t.agrees() || catalog.StyleOf(spec) == catalog.SWIM && t.whole()
 	var all []string

@@ -39,7 +39,7 @@ func Start(s Setup, patience Patience) (*Player, error) {
 	if err := cmp.Or(err, checkSize(s.Nodes)); err != nil {
 		return nil, fmt.Errorf("plan: %w", err)
 	}
-	c := sim.Config{Parameters: parameters, Nodes: s.Nodes, Agree: s.Agree, Alone: !s.Monitored()}
+	c := sim.Config{Parameters: parameters, Nodes: s.Nodes, Judges: harness.JudgesOf(s.Agree, !s.Monitored())}
 	c.Seed, c.Peers, c.Servers, c.Spread = s.Seed, s.Peers, s.Servers, s.Timing.Gossip
 	if len(s.Machines) > 0 {
 		c.Machine = func(node int) sim.Machine { return s.Machines[min(node, len(s.Machines))-1] }

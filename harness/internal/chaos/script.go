@@ -39,7 +39,7 @@ func newScriptWriter(t *groundTruth, s Setup) *scriptWriter {
 	if s.Quorum > 0 {
 		options = append(options, fmt.Sprint("quorum=", s.Quorum))
 	}
-	if c.Alone {
+	if c.Alone() {
 		options = append(options, "monitor=off")
 	}
 	spec := harness.ClusterSpec{Parameters: c.Parameters}
@@ -75,7 +75,7 @@ func (w *scriptWriter) beforeRestart() {
 func (w *scriptWriter) act(line, command string, args []string) {
 	c := w.truth.world.Config()
 	needsServers := command == "ghosts" || command == "network" && slices.Contains(args, "servers")
-	if c.Alone && needsServers || catalog.StyleOf(c.Protocol) == catalog.Guest && command == "clock" {
+	if c.Alone() && needsServers || catalog.StyleOf(c.Protocol) == catalog.Guest && command == "clock" {
 		return
 	}
 	w.quiet = 0
@@ -111,11 +111,11 @@ func (w *scriptWriter) menu(line string, args []string) {
 func (w *scriptWriter) beforeWait() {
 	t := w.truth
 	c := t.world.Config()
-	nodesMisled := c.Alone && (!t.whole() || t.peersLossy())
+	nodesMisled := c.Alone() && (!t.whole() || t.peersLossy())
 	for _, name := range t.nodes {
-		monitorMisled := !c.Alone && (t.serversLossy() || t.excuse(name) != "" && t.excuse(name) != scenario.WasDown)
+		monitorMisled := !c.Alone() && (t.serversLossy() || t.excuse(name) != "" && t.excuse(name) != scenario.WasDown)
 		hidden := !t.alive(name) || t.state.Work(name) > 0 || nodesMisled || monitorMisled
-		if hidden && t.world.Running(name) || c.Alone && !t.agrees() {
+		if hidden && t.world.Running(name) || c.Alone() && !t.agrees() {
 			w.allow("dead", name)
 		}
 	}
@@ -172,7 +172,7 @@ func (w *scriptWriter) declared(name string) bool {
 	c, statuses := t.world.Config(), w.statuses(name)
 	lives := func(s agreement.Status) bool { return s == agreement.Running || s == agreement.Suspicion }
 	known := func(s agreement.Status) bool { return s != agreement.Unknown }
-	return !c.Agree && !c.Alone || !slices.ContainsFunc(statuses, lives) && slices.ContainsFunc(statuses, known)
+	return c.Judges == harness.MonitorAlone || !slices.ContainsFunc(statuses, lives) && slices.ContainsFunc(statuses, known)
 }
 
 // allSeeEachOther reports whether all running nodes consider each other alive.

@@ -8,6 +8,7 @@ import (
 
 	"gossiprpc/gossipnode/agreement"
 	"gossiprpc/gossipnode/catalog"
+	"gossiprpc/harness"
 	"gossiprpc/harness/sim"
 	"gossiprpc/internal/gossip"
 	"gossiprpc/internal/needs"
@@ -31,7 +32,7 @@ func joinedSwim(t *testing.T, variant string, nodes int, seed uint64) *swimClust
 	t.Helper()
 	spec, _ := catalog.ByName(variant)
 	config := sim.DefaultConfig(spec)
-	config.Nodes, config.Alone, config.Seed = nodes, true, seed
+	config.Nodes, config.Judges, config.Seed = nodes, harness.NodesAlone, seed
 	w, err := sim.New(config)
 	if err != nil {
 		t.Fatal(err)

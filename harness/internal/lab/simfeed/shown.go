@@ -36,8 +36,8 @@ func New(c sim.Config, put func(at time.Duration, e viewer.Event)) (*World, erro
 	w.stream = viewer.NewStream(func(at time.Duration, e viewer.Event) { hold(at, e) })
 	about := webfeed.About(c.Parameters, c.Nodes)
 	about.Source, about.Backend, about.Seed, about.Faults = viewer.Simulated, "sim", c.Seed, viewer.AllFaults
-	if c.Alone {
-		about.Alone, about.Votes = true, c.Votes(c.Agree)
+	if c.Alone() {
+		about.Alone, about.Votes = true, c.NodesVote()
 		put = story.NewNodeVerdictReporter(put).Put
 	}
 	w.stream.Put(0, about)
