@@ -42,7 +42,7 @@ func newScriptWriter(t *groundTruth, s Setup) *scriptWriter {
 	if c.Alone() {
 		options = append(options, "monitor=off")
 	}
-	spec := harness.ClusterSpec{Parameters: c.Parameters}
+	spec := harness.ClusterSpec{Parameters: c.Parameters, Judges: c.Judges}
 	options = slices.DeleteFunc(options, func(option string) bool { return scenario.CheckOption(spec, option) != nil })
 	fmt.Fprintln(&w.text, "cluster", s.Nodes, s.Protocol, strings.Join(options, " "))
 	t.world.Observe(sim.Hooks{
